@@ -48,7 +48,7 @@ struct capture {
         CAPTURE_PCAP,
         CAPTURE_PCAPNG,
     } kind;
-    uint16_t port;    /* only packets with this port count; ignored for plain hex */
+    uint16_t port;    /* port filter; ignored for plain hex */
     bool big_endian;  /* the file's byte order */
     uint64_t skipped; /* packets ignored, including fragments */
     unsigned link_count;

@@ -198,27 +198,17 @@ static int end_hex_line(struct capture *capture, struct place *place, bool *ret_
     return 0;
 }
 
-static int digit_of(int character)
-{
-    if (character >= '0' && character <= '9')
-        return character - '0';
-    if (isxdigit(character) != 0)
-        return tolower(character) - 'a' + 10;
-    return -1;
-}
-
 static int take_digit(struct capture *capture, struct place *place, int character)
 {
-    const int digit = digit_of(character);
-
     if (character == '#') {
         place->in_comment = true;
         return 0;
     }
     if (!place->has_half && memchr(separators, character, sizeof(separators)) != NULL)
         return 0;
-    if (digit < 0)
+    if (isxdigit(character) == 0)
         return refuse(capture, capture->line, "invalid hex digit");
+    const int digit = character <= '9' ? character - '0' : tolower(character) - 'a' + 10;
     if (!place->has_half) {
         place->has_half = true;
         place->half = (uint8_t)(digit << 4);

@@ -282,7 +282,7 @@ static void decode_one(struct decoder *decoder, const struct captured *captured)
         decoder->any_bad |= !decode_beacon(
             &decoder->text, &decoder->conf, decoder->has_keys ? &decoder->keys : NULL,
             (struct keyring_span){captured->bytes, captured->length});
-        decoder->self = NO_SELF; /* the beacon may have added nodes to the keyring */
+        decoder->self = NO_SELF; /* rebuild the keyring: the beacon may have added nodes */
         return;
     }
     if (!show_header(decoder, captured, &header) || !verify_mac(decoder, captured, &header))

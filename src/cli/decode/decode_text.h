@@ -21,7 +21,6 @@ void decode_text_captured(const struct decode_text *text, uint64_t number,
                           const struct captured *captured);
 void decode_text_header(const struct decode_text *text, const struct inspect_header *header);
 void decode_text_parcel(const struct decode_text *text, const struct inspect_parcel *parcel);
-/* Prints one labelled line. */
 __attribute__((format(printf, 3, 4))) void decode_text_line(const struct decode_text *text,
                                                             const char *label, const char *format,
                                                             ...);

@@ -41,7 +41,7 @@ static bool is_about(const struct assignment *assignment, struct assignment_subj
     return assignment->subject.vip == subject.vip && assignment->subject.hook == subject.hook;
 }
 
-/* Ends the tenure. */
+/* Clears the state of the current tenure. */
 static void reset(struct assignment *assignment, struct assignment_subject subject)
 {
     const bool is_same = is_about(assignment, subject);
@@ -158,8 +158,8 @@ static struct mono note_success(struct assignment *assignment, const struct ipc_
     return mono_add(now, double_pause(&assignment->confirmations, routine_ns(cluster)));
 }
 
-/* Returns true if the failure means that clients are not served. A failure without a lookup result
- * counts as such while the move is being confirmed. */
+/* Returns true if a failed call means that clients are not served. That is assumed for a failure
+ * without a lookup result until the move has settled. */
 static bool is_misplaced(const struct assignment *assignment, const struct ipc_hook_result *result,
                          struct mono now)
 {
@@ -174,7 +174,7 @@ static void set_pace(struct assignment *assignment, const struct ipc_hook_result
     const uint64_t cost_ns = routine_ns(cluster) / 2;
 
     assignment->earliest = mono_add(now, result->wait_s * NS_PER_S);
-    /* While clients are not served, only the provider may delay a retry. */
+    /* While clients are not served, only the provider's rate limit may delay a retry. */
     if (assignment->state != ASSIGNED_YES || !assignment->hook_looks) {
         return;
     }

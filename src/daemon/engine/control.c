@@ -6,7 +6,7 @@
 #include <sys/socket.h>
 
 #define DRAIN_KEEP_MS 30000U
-#define MS_DIGITS_MAX 12U /* keeps the value within 64 bits in nanoseconds */
+#define MS_DIGITS_MAX 12U /* so that the value still fits 64 bits as nanoseconds */
 
 static const struct {
     const char *line;

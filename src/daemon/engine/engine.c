@@ -43,8 +43,6 @@
 #include <string.h>
 #include <sys/socket.h>
 
-#include "confine.h"
-#include "core/view.h"
 #include "engine/mapping.h"
 #include "internal.h"
 #include "log/log.h"
@@ -117,7 +115,7 @@ static void on_keeper_gone(void *arg, const char *why)
         log_error("lost the keeper: %s; the engine is exiting", why);
         step_end(engine, 1);
     }
-    /* If the keeper has ended, on_prepare() reacts, because a core step may be in progress here. */
+    /* Otherwise on_prepare() starts the shutdown, because a core step may be in progress here. */
 }
 
 /* The last check results stay in force until the daemon exits; status shows `checker_lost`. */
@@ -253,15 +251,11 @@ static void bind_addresses(struct engine *engine)
  * datagrams are not logged individually. */
 static void hint_at_keys(struct engine *engine)
 {
-    struct node_view view;
     bool any_silent = false;
 
     for (uint8_t n = 0; n < engine->conf.node_count; n++) {
-        if (n == engine->core_config.self || (conf_nodes(&engine->conf) >> n & 1) == 0) {
-            continue;
-        }
-        core_view_node(engine->core, n, engine->now, &view);
-        if (view.state != MEMBER_UNKNOWN) {
+        if (n == engine->core_config.self || (conf_nodes(&engine->conf) >> n & 1) == 0 ||
+            engine_node(engine, n).state != MEMBER_UNKNOWN) {
             continue;
         }
         any_silent = true;
@@ -339,7 +333,7 @@ static void on_bind(uv_timer_t *timer)
     }
 }
 
-/* Returns 0 or -errno. Nothing is undone after an error, because the process exits. */
+/* Opens the loop and its handles. Returns 0 or -errno, without cleanup: the process exits. */
 static int open_all(struct engine *engine, const struct engine_descriptors *descriptors)
 {
     const struct udp_handlers udp = {driver_on_datagram, driver_on_unreachable, engine};

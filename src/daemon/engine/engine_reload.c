@@ -151,7 +151,7 @@ static void change_checks(struct engine *engine)
         }
     }
     if ((next->change.checks >> engine->swarm_check & 1) != 0) {
-        /* the check that reported it has changed */
+        /* the Docker check was reconfigured */
         engine->swarm = (struct swarm_report){.knows = false};
     }
 }

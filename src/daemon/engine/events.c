@@ -36,8 +36,8 @@ struct events_fields events_fields(const struct change *change, const struct con
         .vip = has_vip ? conf->vips[change->vip].name : NULL,
         .node = has_node ? text_node(conf, change->node) : NULL,
         .check = is_check ? conf->checks[change->check].name : NULL,
-        .from = text_change_from(conf, change),
-        .to = text_change_to(conf, change),
+        .from = text_change_value(conf, change->type, change->from),
+        .to = text_change_value(conf, change->type, change->to),
         .reason = reason_text(change->reason),
         .reason_code = reason_code(change->reason),
     };

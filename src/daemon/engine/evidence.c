@@ -13,8 +13,8 @@
 #define GAP_MIN_NS (10 * NS_PER_S)
 #define GAP_MAX_NS (600 * NS_PER_S)
 
-/* This many episodes of moves, each within FLAPPING_NS of the last, count as one problem. Fewer
- * expire separately, so that a fix shows at once. */
+/* This many episodes of moves, each within FLAPPING_NS of the last, are reported as one problem.
+ * Isolated episodes expire sooner, so that status recovers soon after a fix. */
 #define FLAPPING_EPISODES 3U
 #define FLAPPING_NS       (900 * NS_PER_S)
 
@@ -169,8 +169,9 @@ static void add_flap(struct flapping *flapping, bool begins_episode, struct mono
     flapping->episodes += begins_episode ? 1 : 0;
 }
 
-/* Counts a move as flapping unless it goes to the last recorded holder: planned moves are not
- * recorded, so that is the return from one. A return to a node that had crashed does count. */
+/* Counts a move as flapping, unless it returns the VIP after a planned move. Planned moves are not
+ * recorded, so such a return goes to the last recorded holder. A return after a crash does
+ * count. */
 static void note_flapping(struct evidence *evidence, const struct change *change, struct mono now)
 {
     if (change->type == CHANGE_HOLDER) {

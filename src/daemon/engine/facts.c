@@ -85,7 +85,8 @@ static void pack_check(const struct facts *facts, uint8_t index, struct pack *pa
     pack_key_int(pack, "weight", check->weight);
     pack_key_bool(pack, "role", check->role);
     pack_key_bool(pack, "error", note->is_error);
-    facts_pack_vip_names(facts, pack, "vips", check->vips); /* empty: all VIPs */
+    /* empty if the check applies to all VIPs */
+    facts_pack_vip_names(facts, pack, "vips", check->vips);
     pack_end(pack);
 }
 
@@ -272,7 +273,7 @@ static void pack_join(const struct discovery *discovery, const struct conf *conf
     pack_end(pack);
 }
 
-/* A closed cluster cannot have more nodes than it lists. */
+/* Returns min_nodes, capped at the size of a closed cluster. */
 static unsigned min_nodes(const struct conf *conf)
 {
     const unsigned listed = (unsigned)__builtin_popcountll(conf_nodes(conf));

@@ -9,8 +9,8 @@
 #include "core/view.h"
 #include "engine/mapping.h"
 
-/* Datagrams of an ended incarnation in this many different seconds mean a duplicate node, not
- * delay. */
+/* A node is a duplicate once its ended incarnation has been heard in this many different seconds.
+ * Fewer may just be delayed datagrams. */
 #define DUPLICATE_SECONDS 4
 /* A duplicate node that has been silent for this long has stopped. */
 #define DUPLICATE_NS (10 * NS_PER_S)

@@ -19,7 +19,7 @@ static unsigned event_of_state(const struct change *change)
     case VIP_FAULT:
         return IPC_NEWS_FAULT;
     case VIP_STANDBY:
-        /* A withdrawn claim never had an address. */
+        /* An abandoned claim is not reported, because no address was ever added. */
         return change->from == VIP_CLAIMING ? 0 : IPC_NEWS_STANDBY;
     default:
         return 0;
@@ -43,7 +43,7 @@ static unsigned event_of(const struct change *change)
     case CHANGE_MEMBER:
     case CHANGE_VERIFIED:
     case CHANGE_KEPT:
-    case CHANGE_AVAILABILITY: /* its effects are reported separately */
+    case CHANGE_AVAILABILITY: /* any resulting move is reported by itself */
         break;
     }
     return 0;

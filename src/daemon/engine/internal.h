@@ -7,6 +7,7 @@
 #define ENGINE_INTERNAL_H
 
 #include "core/discovery.h"
+#include "core/view.h"
 #include "engine/assignment.h"
 #include "engine/checker_link.h"
 #include "engine/clock.h"
@@ -34,7 +35,7 @@ struct reload {
     enum reload_phase phase;
     uint64_t requests; /* reload requests received */
     uint64_t number;   /* requests answered so far; a reload by SIGHUP does not count */
-    bool any;          /* a reload has finished; `failed` and `text` describe the last */
+    bool any;          /* a reload has finished, so `failed` and `text` are valid */
     bool failed;
     char text[IPC_SENTENCE_MAX];
     uint64_t retired;  /* bit per removed VIP */
@@ -96,7 +97,7 @@ struct engine {
     struct evidence evidence;
     struct redundancy redundancy;
     struct absences absences;
-    struct cause causes[CONF_VIPS_MAX]; /* explains each VIP's current reason */
+    struct cause causes[CONF_VIPS_MAX]; /* the cause of each VIP's current state */
     uint8_t deployment;                 /* enum ipc_deployment */
     struct {
         bool node;     /* the whole node is drained */
@@ -111,7 +112,7 @@ struct engine {
     struct keyprobe keyprobe;
     struct mono started;
     struct mono now; /* time of the last event; never decreases */
-    bool has_vip;    /* `status_only` because the host's only address is a VIP */
+    bool has_vip;    /* `status_only` because the host's own address is a VIP */
     /* The node cannot run: it has no node address, or another host uses its name. */
     bool status_only;
     struct mono retry;        /* next attempt to claim the name; 0: waiting for an address */
@@ -132,6 +133,25 @@ struct engine {
     uint8_t other_mac_count;
     bool mute; /* the last heartbeat could not be sent to any node */
 };
+
+static inline struct vip_view engine_vip(const struct engine *engine, uint8_t vip)
+{
+    struct vip_view view;
+
+    core_view_vip(engine->core, vip, engine->now, &view);
+    return view;
+}
+
+/* Accepts NODE_NONE, for which the state is unknown and there is no record. */
+static inline struct node_view engine_node(const struct engine *engine, uint8_t node)
+{
+    struct node_view view = {.state = MEMBER_UNKNOWN};
+
+    if (node != NODE_NONE) {
+        core_view_node(engine->core, node, engine->now, &view);
+    }
+    return view;
+}
 
 /* --- driver.c --- */
 
@@ -159,7 +179,7 @@ bool reload_is_pending(const struct engine *engine);
 void reload_on_configuration(void *arg, const struct ipc_reload *from);
 void reload_on_failure(void *arg, const struct ipc_failure *failure);
 void reload_on_switched(struct engine *engine);
-/* Applies the new configuration once the removed VIPs are released. Not during a core step. */
+/* Applies the new configuration once the removed VIPs are released. Call outside a core step. */
 void reload_step(struct engine *engine);
 
 /* --- peering.c --- */
@@ -282,5 +302,12 @@ void report_daemon(struct engine *engine, enum reason reason, const char *text);
 
 /* Reports a drain or undrain by `user`. `vip` is NULL for the whole node. */
 void report_drain(struct engine *engine, bool drained, const char *vip, const char *user);
+
+/* --- confine.c --- */
+
+/* Restricts file access and system calls. Call after opening everything, before reading from the
+ * network. Tolerates missing kernel support: the engine has no capabilities. Returns 0 or -errno.
+ */
+int confine_engine(void);
 
 #endif

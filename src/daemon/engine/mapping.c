@@ -7,8 +7,8 @@
 #include "common/name.h"
 #include "conf/routed.h"
 
-/* Time allowed for a checker's first result, enough for one restart on a slow machine. It exceeds
- * the gap between results while a check rises. */
+/* Time allowed for the checker's first result: enough for one restart on a slow machine, and longer
+ * than the gap between results while a check is rising. */
 #define CHECKER_START_NS (5 * NS_PER_S)
 
 _Static_assert(CONF_NODES_MAX == NODES_MAX, "conf and core agree on the number of nodes");

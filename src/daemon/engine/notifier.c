@@ -4,8 +4,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "core/view.h"
-
 /* Returns true while the scripts must not run: keepalived still has the address, or its last script
  * may still be running. */
 static bool is_quiet(struct vrrp_state *state, const struct vrrp_facts *facts, struct mono now)
@@ -114,9 +112,7 @@ static void add_health(const struct engine *engine, uint8_t vip, struct vrrp_fac
 static struct vrrp_facts facts_of(const struct engine *engine, uint8_t vip)
 {
     const struct conf_vip *section = &engine->conf.vips[vip];
-    struct vip_view view;
-
-    core_view_vip(engine->core, vip, engine->now, &view);
+    const struct vip_view view = engine_vip(engine, vip);
     struct vrrp_facts ret = {
         .holds = view.state == VIP_HOLDING || view.state == VIP_RELEASING,
         .is_undecided = core_is_starting(engine->core) || core_is_stopping(engine->core),

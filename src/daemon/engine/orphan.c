@@ -1,23 +1,22 @@
 // SPDX-License-Identifier: MIT
 /*
- * orphan: shuts down after the keeper has died or stalled. Its addresses stay in the kernel until
- * their lifetime ends, and no other process can remove them. Falling silent now would cause two
- * holders, so the engine shuts down cleanly but waits for the lifetimes instead of the keeper's
- * confirmation [SPEC R46].
+ * orphan: shuts down after the keeper has died or stalled. The keeper's addresses stay in the
+ * kernel until their lifetime ends, and no other process can remove them. Going silent now would
+ * cause two holders, so the engine shuts down cleanly, but waits for the lifetimes to end instead
+ * of for the keeper's confirmation [SPEC R46].
  *
  * A daemon that starts meanwhile takes over the control socket and removes the addresses. Its
  * engine starts once this one has released the port.
  *
- * With kernel_lease = "off" an address stays until vipgossipd is restarted, so the node cannot
- * announce a release and just falls silent. So does a sole holder, whose addresses have a long
- * lifetime: its last record warns the peers, and an early exit means an early restart [SPEC R48].
+ * With kernel_lease = "off" an address stays until vipgossipd is restarted, so the node exits
+ * without announcing a release. So does a sole holder, whose addresses have a long lifetime: its
+ * last record has warned the peers, and exiting early lets the daemon restart early [SPEC R48].
  */
 #include "internal.h"
 
 #include <errno.h>
 
 #include "common/sole.h"
-#include "core/view.h"
 #include "log/log.h"
 
 /* The kernel may remove an address this long after its lifetime ends. Its timers can also be late
@@ -33,22 +32,21 @@
 /* Returns true if the addresses may be in the kernel; the keeper's reply may have been lost. */
 static bool may_be_there(const struct engine *engine, uint8_t vip)
 {
-    struct vip_view view;
+    const struct vip_view view = engine_vip(engine, vip);
 
-    core_view_vip(engine->core, vip, engine->now, &view);
     return view.may_be_there || view.state == VIP_CLAIMING || view.state == VIP_HOLDING ||
            view.state == VIP_RELEASING;
 }
 
-/* Counts the VIPs that may be on this host, and whose lifetime is extended [SPEC R48] or is not. */
+/* Counts the VIPs that may be on this host: those with a sole holder's extended lifetime if
+ * `is_extended`, otherwise the rest. */
 static unsigned count_there(const struct engine *engine, bool is_extended)
 {
     unsigned count = 0;
 
     for (uint8_t vip = 0; engine->running && vip < engine->conf.vip_count; vip++) {
-        struct vip_view view;
+        const struct vip_view view = engine_vip(engine, vip);
 
-        core_view_vip(engine->core, vip, engine->now, &view);
         if (may_be_there(engine, vip) &&
             is_extended == (view.lingers && !engine->conf.vips[vip].has_kernel_lease)) {
             count++;
@@ -116,9 +114,9 @@ void orphan_begin(struct engine *engine)
     if (!engine->keeper.silent) {
         control_retire(&engine->control); /* lets the next daemon start at once */
     }
-    keep_no_connections(engine); /* those of earlier moves; a standby exits in the next step */
+    keep_no_connections(engine); /* connections of earlier moves; a standby exits on EVENT_STOP */
     step_feed(engine, &stop);
-    keep_no_connections(engine); /* those of the VIPs that EVENT_STOP has released */
+    keep_no_connections(engine); /* connections of the VIPs that were just released */
 }
 
 struct mono orphan_deadline(const struct engine *engine)

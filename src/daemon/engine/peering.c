@@ -6,7 +6,6 @@
 
 #include "common/name.h"
 #include "conf/members.h"
-#include "core/view.h"
 #include "engine/mapping.h"
 #include "log/log.h"
 #include "wire/beacon.h"
@@ -226,7 +225,7 @@ static void store(struct engine *engine)
     state_link_store_members(&engine->state, &saved);
 }
 
-/* Tombstones of nodes that were never members here change without a reload. */
+/* A reload is not enough to save tombstones: those of non-members change without one. */
 void peering_store_tombstones(struct engine *engine)
 {
     if (!engine->members.discovery.is_open) {
@@ -327,8 +326,8 @@ struct mono peering_step(struct engine *engine)
 
 void peering_second(struct engine *engine)
 {
-    /* Sends fail at once if an IPv4 address is lost, but not for IPv6, so also check
-     * periodically. */
+    /* The loss of an IPv4 address makes sends fail. That of an IPv6 address does not, so poll
+     * too. */
     const uint64_t uptime_s = mono_elapsed(clock_now(), engine->started) / NS_PER_S;
     const bool is_due = engine->mute || uptime_s % ADDRESSES_EVERY_S == 0;
 
@@ -397,14 +396,12 @@ const char *peering_forget(void *arg, const char *name)
 
 static bool has_live_peer(const struct engine *engine)
 {
-    struct node_view view = {.state = MEMBER_UNKNOWN};
-
-    for (uint8_t n = 0; n < engine->conf.node_count && view.state != MEMBER_ALIVE; n++) {
-        if (n != engine->core_config.self) {
-            core_view_node(engine->core, n, engine->now, &view);
+    for (uint8_t n = 0; n < engine->conf.node_count; n++) {
+        if (n != engine->core_config.self && engine_node(engine, n).state == MEMBER_ALIVE) {
+            return true;
         }
     }
-    return view.state == MEMBER_ALIVE;
+    return false;
 }
 
 static void send_activity(struct engine *engine)

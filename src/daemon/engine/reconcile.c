@@ -16,9 +16,8 @@ static uint64_t survey(const struct engine *engine, struct assignment_cluster *r
         }
     }
     for (uint8_t node = 0; node < engine->core_config.node_count; node++) {
-        struct node_view view;
+        const struct node_view view = engine_node(engine, node);
 
-        core_view_node(engine->core, node, engine->now, &view);
         if (view.state == MEMBER_ALIVE || view.state == MEMBER_SUSPECT) {
             incarnations ^= view.incarnation;
             ret->live++;
@@ -63,7 +62,8 @@ static void update(struct engine *engine, uint8_t vip, struct mono now)
     }
 }
 
-/* Makes one call at a time, so that a slow API queues no lookups ahead of a failover's call. */
+/* Makes the next due hook call. Only one runs at a time, so that lookups cannot queue up ahead of
+ * the call for a failover. */
 static void call_next(struct engine *engine, struct mono now)
 {
     struct change reassert = {.type = CHANGE_SPLIT_BRAIN, .to = NODE_NONE};
@@ -113,7 +113,7 @@ void reconcile_on_hook(void *arg, const struct ipc_hook_result *result)
     if (!engine->running) {
         return;
     }
-    watch_peers(engine); /* the death that caused a failover must count before its first result */
+    watch_peers(engine); /* record the death that caused a failover before the hook's result */
     (void)survey(engine, &cluster);
     for (uint8_t vip = 0; vip < engine->conf.vip_count; vip++) {
         if (strcmp(engine->conf.vips[vip].name, result->vip) == 0) {

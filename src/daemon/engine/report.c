@@ -5,7 +5,6 @@
 #include <string.h>
 
 #include "common/name.h"
-#include "core/view.h"
 #include "engine/mapping.h"
 #include "log/log.h"
 
@@ -50,9 +49,9 @@ static void call_hook(struct engine *engine, const struct change *change, const 
     checker_link_tell(&engine->checker, news);
 }
 
-/* Returns the VIP to name in a hook call about another node, or VIP_NONE if this node should not
- * make the call. The caller is the holder of the held VIP with the lowest id. If no VIP is held, it
- * is the next holder or, failing that, every node. */
+/* Returns the VIP to name in a hook call about another node, or VIP_NONE if the call is another
+ * node's job. It is the job of the node that holds the held VIP with the lowest id. If no VIP is
+ * held, the next holder makes the call or, if there is none, every node. */
 static uint8_t vip_for_node_event(const struct engine *engine, struct vip_view *ret)
 {
     const uint8_t self = engine->core_config.self;
@@ -61,9 +60,7 @@ static uint8_t vip_for_node_event(const struct engine *engine, struct vip_view *
 
     for (uint64_t left = conf_vips(&engine->conf); left != 0; left &= left - 1) {
         const uint8_t vip = (uint8_t)__builtin_ctzll(left);
-        struct vip_view view;
-
-        core_view_vip(engine->core, vip, engine->now, &view);
+        const struct vip_view view = engine_vip(engine, vip);
         const uint64_t rank =
             (uint64_t)(view.holders == 0) << 32 | engine->core_config.vips[vip].id;
         if (rank < best_rank) {
@@ -109,10 +106,8 @@ static void call_hook_for_node(struct engine *engine, enum ipc_news_event event,
 static void note_member(struct engine *engine, uint8_t node)
 {
     const char *name = engine->conf.nodes[node].name;
-    struct node_view view;
 
-    core_view_node(engine->core, node, engine->now, &view);
-    if (absences_note(&engine->absences, name, view.state, clock_now())) {
+    if (absences_note(&engine->absences, name, engine_node(engine, node).state, clock_now())) {
         call_hook_for_node(engine, IPC_NEWS_NODE_BACK, name, "it sends heartbeats again");
     }
 }
@@ -131,7 +126,7 @@ void report_absences(struct engine *engine)
         if (lost->state == MEMBER_LEFT) {
             call_hook_for_node(engine, IPC_NEWS_NODE_LOST, lost->name, "its daemon has stopped");
         } else if (lost->state == MEMBER_DEAD || core_counters(engine->core)->handovers == 0) {
-            /* A node that was never heard has been reported by the former holder, if any. */
+            /* Skip a node that was never heard if a former holder has already reported it. */
             call_hook_for_node(engine, IPC_NEWS_NODE_LOST, lost->name, "it does not reply");
         }
     }
@@ -178,12 +173,11 @@ static void write_log(const struct engine *engine, const struct change *change, 
 static bool is_planned(const struct engine *engine, const struct change *change)
 {
     const struct record_vip *entry;
-    struct node_view former;
 
     if (change->type != CHANGE_HOLDER || change->from == NODE_NONE) {
         return false;
     }
-    core_view_node(engine->core, change->from, engine->now, &former);
+    const struct node_view former = engine_node(engine, change->from);
     entry = mapping_find_vip(former.record, engine->core_config.vips[change->vip].id);
     return former.state == MEMBER_LEFT || (entry != NULL && entry->drained != 0) ||
            (former.record != NULL &&
@@ -199,9 +193,8 @@ static const char *at_least(uint16_t count)
 static void describe_kept(const struct engine *engine, const struct change *change,
                           char text[static TEXT_MAX / 2])
 {
-    struct vip_view view;
+    const struct vip_view view = engine_vip(engine, change->vip);
 
-    core_view_vip(engine->core, change->vip, engine->now, &view);
     if (change->to == KEPT_SERVING) {
         (void)snprintf(text, TEXT_MAX / 2, "%s%d here", at_least(view.kept), view.kept);
         return;
@@ -217,31 +210,18 @@ static void describe_kept(const struct engine *engine, const struct change *chan
     }
 }
 
-static const struct record *record_of(const struct engine *engine, uint8_t node)
-{
-    struct node_view view = {.record = NULL};
-
-    if (node != NODE_NONE) {
-        core_view_node(engine->core, node, engine->now, &view);
-    }
-    return view.record;
-}
-
 /* Finds the cause, and remembers it for the status if it explains the VIP's current reason. */
 static struct cause find_cause(struct engine *engine, const struct change *change)
 {
     struct cause_move move = cause_move_of(change, engine->core_config.self);
-    struct vip_view view;
     struct cause cause;
 
-    move.from_record = record_of(engine, move.from);
-    move.to_record = record_of(engine, move.to);
+    move.from_record = engine_node(engine, move.from).record;
+    move.to_record = engine_node(engine, move.to).record;
     cause = cause_find(&engine->conf, change, &move);
-    if (change->type == CHANGE_VIP || change->type == CHANGE_HOLDER) {
-        core_view_vip(engine->core, change->vip, engine->now, &view);
-        if (view.reason == change->reason) {
-            engine->causes[change->vip] = cause;
-        }
+    if ((change->type == CHANGE_VIP || change->type == CHANGE_HOLDER) &&
+        engine_vip(engine, change->vip).reason == change->reason) {
+        engine->causes[change->vip] = cause;
     }
     return cause;
 }
@@ -297,12 +277,7 @@ void report_daemon(struct engine *engine, enum reason reason, const char *text)
 
 void report_forgotten(struct engine *engine, const char *node, const char *why)
 {
-    const uint8_t index = core_node_index(engine->core, name_id(node));
-    struct node_view view = {.state = MEMBER_UNKNOWN};
-
-    if (index != NODE_NONE) {
-        core_view_node(engine->core, index, engine->now, &view);
-    }
+    const struct node_view view = engine_node(engine, core_node_index(engine->core, name_id(node)));
     const struct events_fields fields = {.kind = text_change_kind(CHANGE_MEMBER),
                                          .node = node,
                                          .from = member_state_name(view.state),

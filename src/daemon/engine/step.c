@@ -2,7 +2,6 @@
 #include "internal.h"
 
 #include "common/sole.h"
-#include "core/view.h"
 #include "ipc/alive.h"
 #include "log/log.h"
 
@@ -23,10 +22,7 @@ void step_end(struct engine *engine, int exit_code)
 static bool lingers(const struct engine *engine)
 {
     for (uint8_t vip = 0; engine->running && vip < engine->conf.vip_count; vip++) {
-        struct vip_view view;
-
-        core_view_vip(engine->core, vip, engine->now, &view);
-        if (view.lingers) {
+        if (engine_vip(engine, vip).lingers) {
             return true;
         }
     }
@@ -185,7 +181,7 @@ static void carry_out_one(struct engine *engine, const struct action *action, bo
         order_verify(engine, action);
         break;
     case ACTION_DEADLINE:
-        if (sent || engine->mute) { /* if mute, the core has already allowed for it */
+        if (sent || engine->mute) { /* when mute, the core's deadline already allows for that */
             order_deadline(engine, action);
         }
         break;

@@ -30,7 +30,7 @@ const char *text_change_kind(enum change_type type)
     return names[type];
 }
 
-static const char *value_text(const struct conf *conf, enum change_type type, uint8_t value)
+const char *text_change_value(const struct conf *conf, enum change_type type, uint8_t value)
 {
     switch (type) {
     case CHANGE_VIP:
@@ -52,16 +52,6 @@ static const char *value_text(const struct conf *conf, enum change_type type, ui
         return kept_role_name((enum kept_role)value);
     }
     return NULL;
-}
-
-const char *text_change_from(const struct conf *conf, const struct change *change)
-{
-    return value_text(conf, change->type, change->from);
-}
-
-const char *text_change_to(const struct conf *conf, const struct change *change)
-{
-    return value_text(conf, change->type, change->to);
 }
 
 const char *text_link_state(const struct ipc_message *link)
@@ -184,11 +174,12 @@ const char *text_change(const struct conf *conf, const struct change *change, co
                        other != NULL ? ")" : "");
         return text;
     }
-    (void)snprintf(text, TEXT_MAX, "%s %s: %s%s -> %s%s%s%s%s%s", subject.kind, subject.name,
-                   what_of(change->type), or_nobody(text_change_from(conf, change)),
-                   or_nobody(text_change_to(conf, change)), reason[0] != '\0' ? ": " : "", reason,
-                   other != NULL ? role_of_other(change) : "", other != NULL ? other : "",
-                   other != NULL ? ")" : "");
+    (void)snprintf(
+        text, TEXT_MAX, "%s %s: %s%s -> %s%s%s%s%s%s", subject.kind, subject.name,
+        what_of(change->type), or_nobody(text_change_value(conf, change->type, change->from)),
+        or_nobody(text_change_value(conf, change->type, change->to)), reason[0] != '\0' ? ": " : "",
+        reason, other != NULL ? role_of_other(change) : "", other != NULL ? other : "",
+        other != NULL ? ")" : "");
     return text;
 }
 

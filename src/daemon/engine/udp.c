@@ -312,7 +312,7 @@ static int open_socket(const struct conf_address *address, uint16_t port, bind_f
  * kernel delivers all datagrams and ICMP errors to the reading socket.
  *
  * SO_REUSEPORT admits only sockets of the same user. The reading socket must not have SO_REUSEADDR,
- * or the senders would overlook each other.
+ * or the kernel would not detect port conflicts between senders.
  */
 static int bind_sender(int fd, const struct sockaddr *local, socklen_t length)
 {

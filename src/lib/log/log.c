@@ -168,7 +168,7 @@ static size_t line_begin(enum log_level level, char *line, size_t size)
         return strlen(line);
     }
     (void)clock_gettime(CLOCK_REALTIME, &now);
-    /* UTC, so that the logs of several nodes line up, and no time zone file is needed. */
+    /* Use UTC, so that the logs of several nodes line up and no time zone file is needed. */
     (void)gmtime_r(&now.tv_sec, &calendar);
     (void)strftime(date, sizeof(date), "%Y-%m-%dT%H:%M:%S", &calendar);
     (void)snprintf(line, size, "%s.%03ldZ %s: %s%s", date, now.tv_nsec / 1000000, log_state.program,

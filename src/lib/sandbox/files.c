@@ -72,7 +72,8 @@ int sandbox_read_only(const char *const *paths)
         return rules;
     for (; *paths != NULL; paths++) {
         (void)allow(rules, *paths, LANDLOCK_ACCESS_FS_READ_FILE);
-        (void)allow(rules, *paths, LANDLOCK_ACCESS_FS_READ_DIR); /* fails for a file */
+        /* fails harmlessly for a regular file */
+        (void)allow(rules, *paths, LANDLOCK_ACCESS_FS_READ_DIR);
     }
     return enforce(rules, 0);
 }

@@ -38,7 +38,7 @@ void sandbox_hide(void)
     (void)prctl(PR_SET_DUMPABLE, 0, 0, 0, 0);
 }
 
-/* sodium_mlock() fails to exclude memory from core dumps unless it is page-aligned. */
+/* sodium_mlock() is not used: it excludes only page-aligned memory from core dumps. */
 int sandbox_lock_secret(void *bytes, size_t length)
 {
     const size_t page = (size_t)sysconf(_SC_PAGESIZE);

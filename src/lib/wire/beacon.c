@@ -3,7 +3,6 @@
 
 #include <string.h>
 
-#include "common/cursor.h"
 #include "common/name.h"
 #include "datagram.h"
 

@@ -114,6 +114,13 @@ void datagram_mac_parts(const uint8_t *bytes, size_t length, struct keyring_span
     ret[1] = (struct keyring_span){bytes + DATAGRAM_HEADER, length - DATAGRAM_HEADER};
 }
 
+void datagram_read_fixed(struct cursor *cursor, void *ret, size_t length)
+{
+    const uint8_t *bytes = cursor_bytes(cursor, (struct cursor_range){length, length}, &length);
+    if (bytes != NULL)
+        memcpy(ret, bytes, length);
+}
+
 static int write_bytes(void *arg, const char *bytes, size_t length)
 {
     struct buffer *buffer = arg;

@@ -21,6 +21,7 @@
 #include <stdint.h>
 #include <stdlib.h>
 
+#include "common/cursor.h"
 #include "wire/wire.h"
 
 /* Asserts a condition that only a bug can violate. Enabled in every build: an engine with corrupt
@@ -29,7 +30,7 @@
 
 #define DATAGRAM_VERSION       1 /* raised only for incompatible changes [SPEC D8] */
 #define DATAGRAM_MAC_OFFSET    32
-#define DATAGRAM_PARCEL_HEADER (DATAGRAM_HEADER + 8) /* adds the receiver's incarnation */
+#define DATAGRAM_PARCEL_HEADER (DATAGRAM_HEADER + 8) /* plus the receiver's incarnation */
 #define ELEMENTS_LIMIT         64                    /* maximum length of an extensible array */
 #define DATAGRAM_ITEMS_MAX     (DATAGRAM_MAX - DATAGRAM_HEADER)
 _Static_assert(DATAGRAM_MAC_OFFSET + MAC_BYTES == DATAGRAM_HEADER, "the MAC ends the header");
@@ -60,7 +61,7 @@ void datagram_seal(struct datagram *datagram, const struct keyring *keyring, uin
 void datagram_seal_beacon(struct datagram *datagram, const struct keyring *keyring,
                           const struct header *header);
 
-/* Big-endian conversion of a number of `width` bytes. */
+/* Writes a number as `width` big-endian bytes; datagram_get() reads it. */
 void datagram_put(uint8_t *bytes, unsigned width, uint64_t number);
 uint64_t datagram_get(const uint8_t *bytes, unsigned width);
 
@@ -76,6 +77,9 @@ struct buffer {
 
 /* Returns a packer for `buffer`. Its functions return nonzero if the value does not fit. */
 msgpack_packer buffer_packer(struct buffer *buffer);
+
+/* Reads a byte string of exactly `length` bytes. Leaves `ret` unchanged if the cursor fails. */
+void datagram_read_fixed(struct cursor *cursor, void *ret, size_t length);
 
 /* Returns the header of a datagram from this node to `peer`. */
 static inline struct header datagram_header(const struct wire *wire, uint8_t peer, uint64_t counter)

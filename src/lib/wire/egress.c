@@ -119,8 +119,8 @@ static bool put_record(struct packing *packing, const struct signed_record *reco
     return fits;
 }
 
-/* Once a peer has been sent the record twice, it gets only the renewal, a third of the size. A peer
- * that missed both requests the record [SPEC R16]. */
+/* Packs this node's record. A peer that has been sent it twice gets only the renewal, a third of
+ * the size; if it missed both copies, it requests the record [SPEC R16]. */
 static void pack_own_record(struct packing *packing, const struct core *core,
                             const struct message_out *message)
 {

@@ -75,8 +75,8 @@ static struct replay_windows follow_core(const struct arrival *arrival)
     return windows;
 }
 
-/* Selects the window for the sender's incarnation. A replaced incarnation retains its window,
- * although it counts as ended only while its successor is alive. */
+/* Selects the window for the sender's incarnation. A replaced incarnation continues to use its old
+ * window, even if the core no longer considers it ended because its successor has died. */
 static struct replay_window *find_window(const struct arrival *arrival,
                                          struct replay_windows *windows)
 {
@@ -112,7 +112,7 @@ static enum drop admit(struct arrival *arrival, struct keyring_span datagram)
     if (drop != DROP_NONE)
         return drop;
 
-    uint64_t incarnation = arrival->header.incarnation; /* 0 or ended: dropped [SPEC D4] */
+    uint64_t incarnation = arrival->header.incarnation; /* must be nonzero and current [SPEC D4] */
     if (incarnation == 0)
         return DROP_MALFORMED;
     struct replay_windows windows = follow_core(arrival);
@@ -249,7 +249,7 @@ static bool signature_is_good(struct arrival *arrival, uint8_t node, uint8_t at)
            keyring_verify(&arrival->wire->keyring, node, &message, &raw->signature);
 }
 
-/* Returns true unless the record's renewal fails to follow the stored one or the signed anchor. */
+/* Checks the record's renewal, if any, against the stored renewal or the signed anchor. */
 static bool is_renewed(const struct arrival *arrival, uint8_t node, uint8_t at)
 {
     const struct message_record *carried = &arrival->message->records[at];
@@ -380,7 +380,7 @@ enum drop wire_ingress(struct wire *wire, const struct core *core, const uint8_t
     arrival.confirmed =
         arrival.confirmed || is_confirmed_by_echo(&arrival, arrival.sender, ret->incarnation);
     if (!arrival.confirmed) {
-        /* An unconfirmed incarnation may only introduce itself [SPEC D6]. */
+        /* An unconfirmed incarnation may send only what is needed to confirm it [SPEC D6]. */
         discard_restricted(ret);
         /* The peer may have restarted and lost this node's record. */
         wire->peers[arrival.sender].told_times = 0;

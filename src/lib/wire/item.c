@@ -3,9 +3,6 @@
 
 #include "common/span.h"
 
-#include <string.h>
-
-#include "common/cursor.h"
 #include "record.h"
 
 /* Elements of each item, including its type. Later versions may append more. */
@@ -24,7 +21,6 @@ static const struct cursor_range some_u64 = {1, UINT64_MAX};
 static const struct cursor_range any_u64 = {0, UINT64_MAX};
 static const struct cursor_range any_key_id = {0, UINT8_MAX};
 static const struct cursor_range any_id = {0, UINT32_MAX};
-static const struct cursor_range signature_length = {SIGNATURE_BYTES, SIGNATURE_BYTES};
 
 /* A renewal consists of the step count and the token. */
 #define RENEWAL_BYTES (1 + TOKEN_BYTES)
@@ -174,13 +170,8 @@ void item_echo_signed(const struct echo *echo, uint8_t ret[static ITEM_ECHO_SIGN
 
 static void read_renewal(struct cursor *cursor, struct renewal *ret)
 {
-    size_t length = 0;
-    const uint8_t *bytes =
-        cursor_bytes(cursor, (struct cursor_range){RENEWAL_BYTES, RENEWAL_BYTES}, &length);
     ret->steps = 0;
-    if (bytes == NULL)
-        return;
-    memcpy(ret, bytes, RENEWAL_BYTES);
+    datagram_read_fixed(cursor, ret, RENEWAL_BYTES);
 }
 
 /* Decodes a record's optional renewal, which advances its seq [SPEC I2]. */
@@ -208,14 +199,12 @@ static void decode_record(struct decoding *decoding)
     }
     struct message_record *record = &message->records[message->record_count];
     struct item_record *raw = &decoding->raw[message->record_count];
-    size_t length = 0;
     record->age_ns = cursor_uint(cursor, (struct cursor_range){0, ITEM_AGE_US_MAX}) * NS_PER_US;
     raw->signature.key_id = (uint8_t)cursor_uint(cursor, any_key_id);
-    const uint8_t *signature = cursor_bytes(cursor, signature_length, &length);
+    datagram_read_fixed(cursor, raw->signature.bytes, SIGNATURE_BYTES);
     raw->span.bytes = cursor_bytes(cursor, (struct cursor_range){1, RECORD_MAX}, &raw->span.length);
     if (cursor->failed)
         return;
-    memcpy(raw->signature.bytes, signature, SIGNATURE_BYTES);
     if (!record_decode(raw->span.bytes, raw->span.length, &record->record))
         cursor->failed = true;
     else
@@ -284,16 +273,13 @@ static void decode_echo(struct decoding *decoding)
         return;
     }
     struct echo *echo = &message->echoes[message->echo_count++];
-    size_t length = 0;
     echo->node = (uint32_t)cursor_uint(cursor, some_id);
     echo->incarnation = cursor_uint(cursor, some_u64);
     echo->seq = cursor_uint(cursor, some_u64);
     echo->asker = (uint32_t)cursor_uint(cursor, some_id);
     echo->challenge = cursor_uint(cursor, any_u64);
     echo->key_id = (uint8_t)cursor_uint(cursor, any_key_id);
-    const uint8_t *signature = cursor_bytes(cursor, signature_length, &length);
-    if (signature != NULL)
-        memcpy(echo->signature, signature, SIGNATURE_BYTES);
+    datagram_read_fixed(cursor, echo->signature, SIGNATURE_BYTES);
 }
 
 static void decode_vote(struct cursor *cursor, struct vote *ret)

@@ -3,8 +3,6 @@
 
 #include <string.h>
 
-#include "common/cursor.h"
-
 /* Array lengths. Later versions may append more elements [SPEC F6]. */
 #define RECORD_ELEMENTS  9
 #define UNHEARD_ELEMENTS (1 + RELAYS_MAX)
@@ -13,7 +11,7 @@
 #define SWARM_ELEMENTS   3
 #define LINK_ELEMENTS    3 /* required elements; verifies, misses and other are optional */
 #define LINK_APPENDED    3
-#define APPENDED         6 /* swarm, link, understands, anchor, epoch, failed_check */
+#define APPENDED         6 /* optional: swarm, link, understands, anchor, epoch, failed_check */
 
 /* A VIP's state, readiness, mode, health and drain share one byte, so that 32 VIPs fit [SPEC
  * F4]. */
@@ -177,15 +175,6 @@ bool record_encode(const struct record *record, struct buffer *buffer)
     return failed == 0;
 }
 
-static void decode_anchor(struct cursor *cursor, uint8_t ret[static TOKEN_BYTES])
-{
-    size_t length = 0;
-    const uint8_t *bytes =
-        cursor_bytes(cursor, (struct cursor_range){TOKEN_BYTES, TOKEN_BYTES}, &length);
-    if (bytes != NULL)
-        memcpy(ret, bytes, TOKEN_BYTES);
-}
-
 static void decode_unheard(struct cursor *cursor, struct record_unheard *ret)
 {
     uint32_t elements =
@@ -308,7 +297,7 @@ bool record_decode(const uint8_t *bytes, size_t length, struct record *ret)
         ret->understands = (uint8_t)cursor_uint(&cursor, (struct cursor_range){0, UINT8_MAX});
     memset(ret->anchor, 0, sizeof(ret->anchor));
     if (elements > RECORD_ELEMENTS + 3)
-        decode_anchor(&cursor, ret->anchor);
+        datagram_read_fixed(&cursor, ret->anchor, TOKEN_BYTES);
     ret->epoch = elements > RECORD_ELEMENTS + 4 ? (uint32_t)cursor_uint(&cursor, any_u32) : 0;
     ret->failed_check =
         elements > RECORD_ELEMENTS + 5 ? (uint32_t)cursor_uint(&cursor, any_u32) : ID_NONE;

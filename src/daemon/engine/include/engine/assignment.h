@@ -34,14 +34,14 @@ struct assignment {
     bool is_held;    /* the fields below describe the current tenure */
     enum assigned state;
     bool is_called;        /* a call is in progress; it times out at `due` */
-    bool is_incumbent;     /* a peer has died since the first result */
+    bool is_incumbent;     /* a peer has died since the addresses were assigned */
     uint8_t failures;      /* consecutive failed calls */
     uint8_t confirmations; /* successful calls since the last assignment_doubt() */
     uint8_t losses;        /* consecutive calls that had to take the addresses back */
-    struct mono due;       /* the next call, or MONO_NEVER */
+    struct mono due;       /* time of the next call, or MONO_NEVER */
     struct mono earliest;  /* the rate limit allows no call before this */
     struct mono spent;     /* token bucket: the call budget is spent up to this time */
-    struct mono settled;   /* end of the period in which the move is confirmed */
+    struct mono settled;   /* when the confirmation period ends */
     char detail[IPC_DETAIL_MAX];
 };
 

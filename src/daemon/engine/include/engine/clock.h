@@ -21,7 +21,7 @@ int64_t clock_wall_ms(void);
 struct clock_timer {
     uv_poll_t poll;
     int fd;
-    struct mono armed; /* MONO_NEVER: not running */
+    struct mono armed; /* expiry time; MONO_NEVER if stopped */
     void (*expired)(void *arg);
     void *arg;
 };

@@ -52,7 +52,7 @@ struct dropout {
     bool is_open;           /* the node has not returned yet */
 };
 
-/* Unplanned moves of a VIP across episodes, which catches a VIP that flaps every few minutes. */
+/* Unplanned moves of a VIP across episodes, to detect a VIP that flaps every few minutes. */
 struct flapping {
     struct episode moves;
     uint32_t episodes; /* number of episodes among these moves */
@@ -83,8 +83,8 @@ struct episode evidence_moves(const struct evidence *evidence, uint8_t vip, stru
 /* Forgets the nodes and VIPs that a reload has changed. */
 void evidence_forget(struct evidence *evidence, const struct conf_change *reload);
 
-/* Records since when each VIP has had no standby, and each node of the swarm stack no daemon (0:
- * not lacking). `vipgossip status` decides when that becomes a problem. */
+/* Tracks VIPs without a standby, and swarm nodes without a daemon. Each time is 0 unless the
+ * condition applies. `vipgossip status` decides when it has lasted too long. */
 struct redundancy {
     struct {
         uint32_t id;

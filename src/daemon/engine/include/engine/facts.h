@@ -45,7 +45,7 @@ struct facts {
     bool checker_lost;
     bool mute;             /* the last heartbeat could not be sent to any node */
     bool status_only;      /* this host has no node address, or another host uses its name */
-    bool has_vip;          /* `status_only` because the host's only address is a VIP */
+    bool has_vip;          /* `status_only` because the host's own address is a VIP */
     struct mono retry;     /* next attempt to claim the name; 0: waiting for an address */
     bool running;          /* a node address is bound */
     bool drained;          /* an operator has drained the whole node */
@@ -67,7 +67,6 @@ struct facts {
 
 void facts_pack(const struct facts *facts, struct pack *pack);
 
-/* Parts of facts_pack(). */
 void facts_pack_vips(const struct facts *facts, struct pack *pack);
 void facts_pack_nodes(const struct facts *facts, struct pack *pack);
 /* Packs the names of a set of VIPs, in configuration order. */

@@ -26,7 +26,7 @@ struct ipc_news *hook_event_of_node(enum ipc_news_event event, const struct conf
 struct absence {
     uint32_t id; /* ID_NONE: unused entry */
     char name[CONF_NAME_MAX + 1];
-    enum member_state state; /* at the start of the absence: dead, left or unknown */
+    enum member_state state; /* state when the absence began: dead, left or unknown */
     bool is_lost;
     struct mono since;
 };

@@ -19,7 +19,6 @@
 
 #define PACK_DEPTH_MAX 8 /* nesting of maps and arrays */
 
-/* An open map or array. */
 struct pack_nest {
     size_t begin;  /* offset of the first element; pack_end() inserts the header here */
     size_t values; /* number of elements, including keys */

@@ -20,9 +20,8 @@ const char *text_node(const struct conf *conf, uint8_t node);
 /* Returns the `kind` of an event, such as "state" or "holder". */
 const char *text_change_kind(enum change_type type);
 
-/* Returns the old value of a change as text: a state, a node's name, or NULL. */
-const char *text_change_from(const struct conf *conf, const struct change *change);
-const char *text_change_to(const struct conf *conf, const struct change *change);
+/* Returns a change's `from` or `to` as text: a state, a node's name, or NULL. */
+const char *text_change_value(const struct conf *conf, enum change_type type, uint8_t value);
 
 /* Returns the state in an IPC_LINK, such as "no carrier"; NULL before the keeper's first report. */
 const char *text_link_state(const struct ipc_message *link);

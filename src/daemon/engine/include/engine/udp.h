@@ -44,7 +44,7 @@ void paths_init(struct paths *paths, const struct conf *conf, uint8_t self);
 /* Returns the index of the peer with this address and port, or -1. */
 int paths_peer(const struct paths *paths, const union endpoint *address);
 
-#define UDP_ANY_PORT 9  /* for a connect() that only looks up a route */
+#define UDP_ANY_PORT 9  /* arbitrary port for a connect() that only looks up a route */
 #define UDP_BATCH    16 /* datagrams per system call */
 
 /* The reason that ICMP gives for an undelivered datagram. */
@@ -61,7 +61,7 @@ struct udp_handlers {
     void *arg;
 };
 
-/* The result of sending a datagram, on the best of its paths. */
+/* The result of sending a datagram, from worst to best. */
 enum udp_sent {
     UDP_REFUSED,
     UDP_FULL, /* the send buffer is full: the host does not respond, or the link is slow */
@@ -71,7 +71,7 @@ enum udp_sent {
 struct udp_socket {
     uv_poll_t poll;
     struct udp *udp;
-    int fd; /* -1: not bound yet */
+    int fd; /* -1 until bound */
     bool warned;
     bool is_closing; /* libuv is still closing `poll` */
     struct conf_address address;

@@ -32,9 +32,9 @@ void log_info(const char *format, ...) __attribute__((format(printf, 1, 2)));
 void log_debug(const char *format, ...) __attribute__((format(printf, 1, 2)));
 
 /*
- * Lines with fields, for `journalctl NAME=VALUE`. The fields are dropped unless log_open_journal()
- * has found that standard error is the journal. Call it before the process is sandboxed, and leave
- * its descriptor open.
+ * log_fields() adds journal fields to a line, for `journalctl NAME=VALUE`. The fields are dropped
+ * unless log_open_journal() has found that standard error is the journal. Call log_open_journal()
+ * before the process is sandboxed, and leave its descriptor open.
  */
 #define LOG_JOURNAL_SOCKET "/run/systemd/journal/socket"
 

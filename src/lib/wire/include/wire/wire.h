@@ -10,7 +10,7 @@
 #include "wire/keyring.h"
 
 #define DATAGRAM_MAX    1400
-#define DATAGRAM_HEADER 48 /* [SPEC D1] */
+#define DATAGRAM_HEADER 48 /* bytes [SPEC D1] */
 /* Maximum size of an encoded record without its signature, which leaves room for a probe and a
  * reply in the same datagram [SPEC F6]. This version needs at most 1213 bytes. */
 #define RECORD_MAX 1214
@@ -93,7 +93,7 @@ struct item_record {
 struct wire_peer {
     struct replay_windows windows;
     struct replay_window parcels;
-    uint64_t counter;          /* for the next datagram to this peer */
+    uint64_t counter;          /* counter of the next datagram to this peer */
     uint64_t mac_failures;     /* datagrams in this peer's name with a bad MAC */
     uint64_t cluster_failures; /* datagrams in this peer's name for another cluster */
     uint64_t sent_seq;         /* seq of the last record sent to this peer in full */
@@ -141,7 +141,7 @@ struct datagram {
 };
 
 /* The worst case: one datagram for this node's record and the reply, one for every eight probed
- * nodes (the last also takes asks and echoes), and one per relayed record. */
+ * nodes (the last also takes the ask and echo items), and one per relayed record. */
 #define EGRESS_DATAGRAMS_MAX (1 + NODES_MAX / MESSAGE_ABOUT_MAX + NODES_MAX)
 
 /*

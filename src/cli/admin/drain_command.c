@@ -16,14 +16,14 @@
 #include <string.h>
 #include <unistd.h>
 
-/* Saving the drain writes one small file. If that takes longer, the disk hangs. */
+/* Saving the drain writes one small file. If that takes longer than this, the disk is hung. */
 #define SAVE_WAIT_MS 5000
 #define SLOW_POLL_MS 500 /* while waiting for connections to end */
 
-/* How long a ping may take to show a move that the new holder does not report. */
+/* How long to wait for a ping to confirm a move that the new holder does not report. */
 #define PROOF_WAIT_MS 30000
 
-/* Connections outlast the wait by this margin, so that its result can say how many were left. */
+/* Connections are kept this much longer than --wait, so that the final report can count them. */
 #define KEEP_MARGIN_MS 250
 #define KEEP_MAX_MS    (INT64_C(24) * 60 * 60 * 1000)
 
@@ -33,7 +33,7 @@ struct order {
     int64_t begin_ms;
 };
 
-/* Returns how long the daemon is to keep connections, where keep_connections is not set. */
+/* Returns how long the daemon should keep connections on VIPs that do not set keep_connections. */
 static int64_t keep_ms(int64_t wait_ms)
 {
     if (wait_ms == 0)
@@ -67,7 +67,6 @@ static int send_order(const struct order *order)
     return code;
 }
 
-/* Returns true if the order applies to the VIP. */
 static bool concerns(const struct order *order, const struct snapshot_vip *vip)
 {
     return order->invocation->vip == NULL || snapshot_is(vip->name, order->invocation->vip);
@@ -102,7 +101,6 @@ static bool is_not_refused(const struct snapshot *facts, const struct snapshot_v
     return !is_elsewhere(facts, vip) || !snapshot_is(vip->assignment, "failed");
 }
 
-/* Returns the number of the VIP's connections that this node still serves. */
 static int64_t kept_connections(const struct snapshot_vip *vip)
 {
     return vip->kept_connections.here > 0 ? vip->kept_connections.here : 0;
@@ -115,7 +113,6 @@ static bool is_gone(const struct snapshot *facts, const struct snapshot_vip *vip
            kept_connections(vip) == 0;
 }
 
-/* Sums the kept connections of all VIPs that the order applies to. */
 static int64_t all_kept(const struct order *order, const struct snapshot *facts)
 {
     int64_t ret = 0;
@@ -138,20 +135,18 @@ static bool every_vip(const struct order *order, const struct snapshot *facts,
 
 static void print_unmoved(const struct snapshot_vip *vip, FILE *out)
 {
-    const char *holder = vip->holder;
-
-    (void)fprintf(out, "%s: held by %s, but ", vip->name, holder);
+    (void)fprintf(out, "%s: held by %s, but ", vip->name, vip->holder);
     if (snapshot_is(vip->assignment, "pending"))
         (void)fputs("the provider has not moved its addresses yet\n", out);
     else if (snapshot_is(vip->assignment, "failed"))
         (void)fprintf(
             out, "the hook there has failed to move its addresses; see 'vipgossip status' on %s\n",
-            holder);
+            vip->holder);
     else
         (void)fprintf(out,
                       "neither that node nor a ping confirms that its addresses have moved; see "
                       "'vipgossip status' on %s\n",
-                      holder);
+                      vip->holder);
 }
 
 /* Prints one line about the VIP, such as "ingress: held by swarm-2". */
@@ -159,7 +154,6 @@ static void print_vip(const struct snapshot *facts, const struct snapshot_vip *v
 {
     const char *name = vip->name;
     const char *holder = vip->holder;
-    const char *next = vip->next;
 
     if (is_elsewhere(facts, vip) && !has_moved(facts, vip))
         print_unmoved(vip, out);
@@ -176,8 +170,8 @@ static void print_vip(const struct snapshot *facts, const struct snapshot_vip *v
         (void)fprintf(out, "%s: held by %s\n", name, holder);
     else if (holder == NULL)
         (void)fprintf(out, "%s: no holder at the moment; see 'vipgossip status'\n", name);
-    else if (next != NULL)
-        (void)fprintf(out, "%s: still here, moving to %s\n", name, next);
+    else if (vip->next != NULL)
+        (void)fprintf(out, "%s: still here, moving to %s\n", name, vip->next);
     else
         (void)fprintf(out, "%s: stays here until another candidate is up; see 'vipgossip status'\n",
                       name);
@@ -199,7 +193,7 @@ static void print_state(const struct order *order, const struct snapshot *facts)
     }
 }
 
-/* Prints the content of print_state() as one JSON object. */
+/* Prints the same information as print_state(), as one JSON object. */
 static void print_json(const struct order *order, const struct snapshot *facts)
 {
     json_t *vips = json_array();
@@ -220,7 +214,6 @@ static void print_json(const struct order *order, const struct snapshot *facts)
     json_decref(answer);
 }
 
-/* Returns true if there is nothing left to wait for. */
 static bool is_over(const struct order *order, const struct snapshot *facts)
 {
     const int64_t waited_ms = query_now_ms() - order->begin_ms;

@@ -11,7 +11,7 @@
 
 #define PATIENCE_MS 10000
 
-/* The nodes that match a name best. */
+/* The nodes that best match a name. */
 struct found {
     enum name_match match;
     unsigned count;

@@ -21,105 +21,6 @@
 static_assert(crypto_sign_SEEDBYTES == CONF_KEY_BYTES, "a key is a seed");
 static_assert(crypto_sign_PUBLICKEYBYTES == CONF_KEY_BYTES, "a public key is as long as a key");
 
-static int parse_only_key(const char *text, uint8_t ret[static CONF_KEY_BYTES]);
-static int write_new_file(const char *path, const char *line, FILE *err);
-static int refuse_file(const char *path, int reason, FILE *err);
-static bool write_all(int fd, const char *text, size_t length);
-static void warn_if_readable(FILE *out, FILE *err);
-
-int keygen_command(const struct invocation *invocation)
-{
-    const struct cli_streams *streams = &invocation->streams;
-    uint8_t key[CONF_KEY_BYTES];
-    char line[CONF_KEY_TEXT + 1];
-    int code = CLI_DONE;
-
-    if (sodium_init() < 0) {
-        (void)fprintf(streams->err, "vipgossip: cannot get random numbers from the kernel\n");
-        return CLI_REFUSED;
-    }
-    randombytes_buf(key, sizeof(key));
-    conf_key_text(key, line);
-    (void)strcat(line, "\n");
-    if (invocation->operand != NULL) {
-        code = write_new_file(invocation->operand, line, streams->err);
-    } else {
-        warn_if_readable(streams->out, streams->err);
-        (void)fputs(line, streams->out);
-    }
-    sodium_memzero(key, sizeof(key));
-    sodium_memzero(line, sizeof(line));
-    return code;
-}
-
-int pubkey_command(const struct invocation *invocation)
-{
-    const struct cli_streams *streams = &invocation->streams;
-    char input[KEY_INPUT_MAX];
-    uint8_t seed[CONF_KEY_BYTES];
-    uint8_t public_key[crypto_sign_PUBLICKEYBYTES];
-    uint8_t secret_key[crypto_sign_SECRETKEYBYTES];
-    char line[CONF_KEY_TEXT];
-    int result = -1;
-
-    const size_t length = fread(input, 1, sizeof(input) - 1, streams->in);
-    input[length] = '\0';
-    if (sodium_init() >= 0 && length < sizeof(input) - 1 && strlen(input) == length)
-        result = parse_only_key(input, seed);
-    const bool is_utf16 = conf_is_utf16(input, length);
-    sodium_memzero(input, sizeof(input));
-    if (is_utf16) {
-        (void)fprintf(streams->err,
-                      "vipgossip: standard input is UTF-16 text; convert it to UTF-8\n");
-        return CLI_REFUSED;
-    }
-    if (result != 0) {
-        (void)fprintf(streams->err, "vipgossip: standard input is not a key: expected one line of "
-                                    "44 base64 characters, as printed by 'vipgossip keygen'\n");
-        return CLI_REFUSED;
-    }
-    (void)crypto_sign_seed_keypair(public_key, secret_key, seed);
-    sodium_memzero(seed, sizeof(seed));
-    sodium_memzero(secret_key, sizeof(secret_key));
-    conf_key_text(public_key, line);
-    (void)fprintf(streams->out, "%s\n", line);
-    return CLI_DONE;
-}
-
-/* Parses exactly one key: with two it would be unclear which public key is wanted. */
-static int parse_only_key(const char *text, uint8_t ret[static CONF_KEY_BYTES])
-{
-    size_t length;
-    size_t rest;
-    int line = 1;
-
-    text = conf_key_next(text, &length, &line);
-    (void)conf_key_next(text + length, &rest, &line);
-    return rest == 0 ? conf_key_parse(text, length, ret) : -1;
-}
-
-/* Creates `path` with mode 0600. An existing file is never overwritten, since it may hold the key
- * of a running cluster. */
-static int write_new_file(const char *path, const char *line, FILE *err)
-{
-    const int fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0600);
-    bool written;
-    int reason;
-
-    if (fd < 0)
-        return refuse_file(path, errno, err);
-    written = write_all(fd, line, strlen(line)) && fsync(fd) == 0;
-    reason = errno;
-    if (close(fd) != 0 && written) {
-        reason = errno;
-        written = false;
-    }
-    if (written)
-        return CLI_DONE;
-    (void)unlink(path);
-    return refuse_file(path, reason, err);
-}
-
 static int refuse_file(const char *path, int reason, FILE *err)
 {
     struct stat status;
@@ -163,6 +64,28 @@ static bool write_all(int fd, const char *text, size_t length)
     return true;
 }
 
+/* Creates `path` with mode 0600. An existing file is never overwritten, since it may hold the key
+ * of a running cluster. */
+static int write_new_file(const char *path, const char *line, FILE *err)
+{
+    const int fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0600);
+    bool written;
+    int reason;
+
+    if (fd < 0)
+        return refuse_file(path, errno, err);
+    written = write_all(fd, line, strlen(line)) && fsync(fd) == 0;
+    reason = errno;
+    if (close(fd) != 0 && written) {
+        reason = errno;
+        written = false;
+    }
+    if (written)
+        return CLI_DONE;
+    (void)unlink(path);
+    return refuse_file(path, reason, err);
+}
+
 /* Warns early about a world-readable output file, which the daemon would refuse. */
 static void warn_if_readable(FILE *out, FILE *err)
 {
@@ -174,4 +97,75 @@ static void warn_if_readable(FILE *out, FILE *err)
         (void)fprintf(err,
                       "vipgossip: warning: the output file is world-readable, and vipgossipd will "
                       "refuse it; run 'chmod 600' on it, or use 'vipgossip keygen FILE'\n");
+}
+
+int keygen_command(const struct invocation *invocation)
+{
+    const struct cli_streams *streams = &invocation->streams;
+    uint8_t key[CONF_KEY_BYTES];
+    char line[CONF_KEY_TEXT + 1];
+    int code = CLI_DONE;
+
+    if (sodium_init() < 0) {
+        (void)fprintf(streams->err, "vipgossip: cannot get random numbers from the kernel\n");
+        return CLI_REFUSED;
+    }
+    randombytes_buf(key, sizeof(key));
+    conf_key_text(key, line);
+    (void)strcat(line, "\n");
+    if (invocation->operand != NULL) {
+        code = write_new_file(invocation->operand, line, streams->err);
+    } else {
+        warn_if_readable(streams->out, streams->err);
+        (void)fputs(line, streams->out);
+    }
+    sodium_memzero(key, sizeof(key));
+    sodium_memzero(line, sizeof(line));
+    return code;
+}
+
+/* Parses exactly one key: with two it would be unclear which public key is wanted. */
+static int parse_only_key(const char *text, uint8_t ret[static CONF_KEY_BYTES])
+{
+    size_t length;
+    size_t rest;
+    int line = 1;
+
+    text = conf_key_next(text, &length, &line);
+    (void)conf_key_next(text + length, &rest, &line);
+    return rest == 0 ? conf_key_parse(text, length, ret) : -1;
+}
+
+int pubkey_command(const struct invocation *invocation)
+{
+    const struct cli_streams *streams = &invocation->streams;
+    char input[KEY_INPUT_MAX];
+    uint8_t seed[CONF_KEY_BYTES];
+    uint8_t public_key[crypto_sign_PUBLICKEYBYTES];
+    uint8_t secret_key[crypto_sign_SECRETKEYBYTES];
+    char line[CONF_KEY_TEXT];
+    int result = -1;
+
+    const size_t length = fread(input, 1, sizeof(input) - 1, streams->in);
+    input[length] = '\0';
+    if (sodium_init() >= 0 && length < sizeof(input) - 1 && strlen(input) == length)
+        result = parse_only_key(input, seed);
+    const bool is_utf16 = conf_is_utf16(input, length);
+    sodium_memzero(input, sizeof(input));
+    if (is_utf16) {
+        (void)fprintf(streams->err,
+                      "vipgossip: standard input is UTF-16 text; convert it to UTF-8\n");
+        return CLI_REFUSED;
+    }
+    if (result != 0) {
+        (void)fprintf(streams->err, "vipgossip: standard input is not a key: expected one line of "
+                                    "44 base64 characters, as printed by 'vipgossip keygen'\n");
+        return CLI_REFUSED;
+    }
+    (void)crypto_sign_seed_keypair(public_key, secret_key, seed);
+    sodium_memzero(seed, sizeof(seed));
+    sodium_memzero(secret_key, sizeof(secret_key));
+    conf_key_text(public_key, line);
+    (void)fprintf(streams->out, "%s\n", line);
+    return CLI_DONE;
 }

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: MIT
-/*
- * `vipgossip reload`: this node reads its configuration and its keys again.
- */
+/* `vipgossip reload`: makes the daemon reread its configuration and keys. */
 #include "admin/command.h"
 #include "ipc/control.h"
 #include "shared/facts.h"

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * aws: a secondary private IPv4 address of EC2, by the Query API of version 2016-11-15. The
- * credentials are those of the instance's IAM role, from the metadata service (IMDSv2).
+ * aws: moves a secondary private IPv4 address of EC2, using the Query API of version 2016-11-15.
+ * The credentials are those of the instance's IAM role, from the metadata service (IMDSv2).
  */
 #include "http.h"
 

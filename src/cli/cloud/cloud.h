@@ -6,7 +6,7 @@
  *   move          the order of the requests, which is the same for every provider
  *   aws, digitalocean, hetzner   the requests
  *   rest          what the JSON APIs have in common: a bearer token, errors, actions
- * http          one request
+ *   http          one request
  */
 #ifndef CLOUD_CLOUD_H
 #define CLOUD_CLOUD_H
@@ -41,7 +41,7 @@ struct call {
     bool is_routed;     /* the VIP was on lo when the call began */
 
     CURL *curl;
-    int64_t deadline_ms;  /* by http_now_ms() */
+    int64_t deadline_ms;  /* on the clock of http_now_ms() */
     int64_t timeout_ms;   /* hook_timeout */
     int64_t throttled_ms; /* rate limit: send no request before this time */
     char token[CLOUD_SECRET_MAX];
@@ -52,7 +52,7 @@ struct call {
         char region[CLOUD_ID_MAX];
     } aws;
     char error[256];  /* why the last unsuccessful step failed */
-    char warning[64]; /* follows the message of a success; may be empty */
+    char warning[64]; /* appended to the success message; may be empty */
 };
 
 enum place {
@@ -71,7 +71,7 @@ struct move {
     char resource[CLOUD_ID_MAX]; /* Hetzner: id of the floating IP; AWS: MAC address of `target` */
     enum place place;
     int64_t action;     /* id of the running asynchronous action; 0: none */
-    bool must_unassign; /* the API wants the address taken off its present server first */
+    bool must_unassign; /* the API requires unassigning the address from its server first */
     int64_t owner;      /* id of the server that has the address, at PLACE_ELSEWHERE */
     int64_t taken_from; /* id of the server from which this call has unassigned it; 0: none */
     int64_t shown_ms;   /* when the API should show an accepted assignment */
@@ -82,7 +82,7 @@ struct move {
     enum outcome outcome;
 };
 
-/* A step that does not return OUTCOME_DONE says why in call->error. */
+/* A step that does not return OUTCOME_DONE puts the reason into call->error. */
 typedef enum outcome provider_step(struct call *call, struct move *move);
 
 struct provider {
@@ -91,7 +91,7 @@ struct provider {
     const char *metadata;
     provider_step *prepare; /* gets the credentials and sets `target` */
     provider_step *locate;  /* sets `place` */
-    provider_step *assign;  /* or unassigns, if `must_unassign`; may set that, or `action` */
+    provider_step *assign;  /* unassigns if `must_unassign`; may set that flag or `action` */
     provider_step *await;   /* polls `action` once; NULL if the API has no actions */
 };
 

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: MIT
-/*
- * hetzner: Floating IPs of Hetzner Cloud, https://docs.hetzner.cloud/reference/cloud
- */
+/* hetzner: Floating IPs of Hetzner Cloud, https://docs.hetzner.cloud/reference/cloud */
 #include "rest.h"
 
 #include "shared/facts.h"
@@ -22,7 +20,8 @@ static enum outcome request(struct call *call, const char *path, const char *bod
 
     if (outcome != OUTCOME_DONE || ret->http.status / 100 == 2)
         return outcome;
-    /* One request is refunded each second; RateLimit-Reset says when all of them are. */
+    /* The quota refills by one request per second. RateLimit-Reset is ignored, because it gives the
+     * time of a full refill. */
     if (ret->http.status == 429)
         http_throttle(call, ret->http.retry_after_s);
     return http_reject(call, ret->http.status, facts_text_or(error, "code", ""),
@@ -62,7 +61,7 @@ static bool find_in_page(const json_t *page, struct move *move)
     return false;
 }
 
-/* The API cannot filter by address. */
+/* Pages through all floating IPs, because the API cannot filter by address. */
 static enum outcome locate(struct call *call, struct move *move)
 {
     int64_t page = 1;

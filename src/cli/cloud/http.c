@@ -128,7 +128,7 @@ static size_t on_header(const char *bytes, size_t size, size_t count, void *arg)
     return size * count;
 }
 
-/* A header that is lost for lack of memory makes the API refuse the request. */
+/* Builds the header list. If a header is lost for lack of memory, the API refuses the request. */
 static struct curl_slist *list_headers(const struct http_request *request)
 {
     struct curl_slist *list = NULL;

@@ -13,7 +13,7 @@
 #define HTTP_HEADERS_MAX 2
 
 struct http_header {
-    const char *name; /* with the colon, and whatever else precedes the value */
+    const char *name; /* includes the colon, and any prefix of the value */
     const char *value;
 };
 
@@ -34,10 +34,10 @@ struct http_reply {
     int64_t date_s;
 };
 
-/* Monotonic time. */
+/* Returns the time by CLOCK_MONOTONIC. */
 int64_t http_now_ms(void);
 
-/* Returns OUTCOME_DONE for a reply of any status. */
+/* Sends the request. Returns OUTCOME_DONE if there is a reply, whatever its status. */
 enum outcome http_send(struct call *call, const struct http_request *request,
                        struct http_reply *ret);
 

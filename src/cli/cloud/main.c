@@ -46,7 +46,8 @@ static const char *variable(const char *name)
     return value != NULL ? value : "";
 }
 
-/* "ID" is for any node, "NODE=ID" for one, so that all nodes can have the same configuration. */
+/* Parses --instance. "ID" applies to any node and "NODE=ID" to one, so that all nodes can share one
+ * configuration. */
 static void take_instance(struct call *call, const char *text)
 {
     const char *node = variable("VIPGOSSIP_NODE");

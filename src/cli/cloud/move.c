@@ -20,7 +20,7 @@
 
 #define PAUSE_FIRST_MS 125
 #define PAUSE_MAX_MS   1000
-#define ROUND_MS       500 /* no round begins with less time than this */
+#define ROUND_MS       500 /* minimum time left for starting a round */
 #define PUT_BACK_S     30
 #define REPLY_MS       250  /* a running daemon replies within this time */
 #define SHOWN_MS       3000 /* lookups may lag; after this, another node has taken the address */
@@ -97,7 +97,7 @@ static enum outcome change(struct call *call, struct move *move)
     if (move->place != PLACE_ELSEWHERE)
         move->must_unassign = false;
     if (move->must_unassign)
-        move->taken_from = move->owner; /* even if the reply is lost */
+        move->taken_from = move->owner; /* recorded first, as the reply may be lost */
     outcome = call->provider->assign(call, move);
     move->is_rejected = outcome != OUTCOME_DONE && !move->must_unassign;
     if (outcome != OUTCOME_DONE)
@@ -134,7 +134,8 @@ static enum outcome advance(struct call *call, struct move *move)
         return http_fail(call, OUTCOME_AGAIN,
                          "assigned, but the API does not show it on this node yet");
     outcome = change(call, move);
-    /* After an earlier request, "already assigned" may mean to this node: that needs a lookup. */
+    /* Retry at once only after the first request. After a later one, "already assigned" may refer
+     * to this node, which only a lookup can tell. */
     if (is_first && move->must_unassign && move->place == PLACE_ELSEWHERE)
         return change(call, move);
     return outcome;
@@ -196,7 +197,7 @@ static bool was_elsewhere(const struct move *moves, size_t count)
 
 /* Returns true if a repeated call has only failed lookups. The daemon retries those, since waiting
  * here would delay the calls for other VIPs. */
-static bool is_blind(const struct call *call, const struct move *moves, size_t count)
+static bool has_only_failed_lookups(const struct call *call, const struct move *moves, size_t count)
 {
     for (size_t i = 0; i < count; i++) {
         if (moves[i].outcome == OUTCOME_AGAIN && moves[i].is_located)
@@ -225,7 +226,8 @@ static int run_rounds(struct call *call, struct move *moves, size_t count, struc
         wait_ms = call->throttled_ms - http_now_ms();
         if (wait_ms < pause_ms)
             wait_ms = pause_ms;
-        if (http_now_ms() + wait_ms + ROUND_MS > call->deadline_ms || is_blind(call, moves, count))
+        if (http_now_ms() + wait_ms + ROUND_MS > call->deadline_ms ||
+            has_only_failed_lookups(call, moves, count))
             return IPC_HOOK_NOT_MOVED;
         (void)poll(NULL, 0, (int)wait_ms);
         pause_ms = 2 * pause_ms < PAUSE_MAX_MS ? 2 * pause_ms : PAUSE_MAX_MS;

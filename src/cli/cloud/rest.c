@@ -14,8 +14,8 @@ static enum outcome refuse_token_file(struct call *call, const char *why)
     return http_fail(call, OUTCOME_REFUSED, "%s: %s", call->token_file, why);
 }
 
-/* Unlike a key file, an exposed token file is used: a refusal would show only in a failover, and
- * leave the address on a dead node. */
+/* Warns about a token file that others can read. Unlike a key file, it is still used: a refusal
+ * would surface only during a failover, and leave the address on a dead node. */
 static void warn_if_exposed(struct call *call, FILE *file)
 {
     struct stat status;

@@ -28,8 +28,8 @@ enum needs {
     NEEDS_SELF = 1U << 2,
     NEEDS_DAEMON = 1U << 3,
     NEEDS_HOLDER = 1U << 4, /* skipped on a witness */
-    /* Finds causes of what `status` reports. While a daemon runs, its status decides the severity.
-     */
+    /* The check finds causes of problems that `status` reports. While a daemon runs, its status
+     * limits the severity. */
     EXPLAINS = 1U << 5,
 };
 #define NEEDS_LINK (NEEDS_CONF | NEEDS_HOST | NEEDS_HOLDER)
@@ -120,8 +120,6 @@ void doctor_list_checks(FILE *out)
         (void)fprintf(out, "  %-*s  %s\n", NAME_WIDTH, checks[i].name, checks[i].about);
 }
 
-/* --- gathering --- */
-
 /* Connects to the daemon's socket, and returns 0 or the errno. `ret_pid` receives the listening
  * process, or 0 if that is in another pid namespace. */
 static int try_socket(const char *path, long *ret_pid)
@@ -147,9 +145,9 @@ static int try_socket(const char *path, long *ret_pid)
     return result;
 }
 
-/* Chooses the configuration as vipgossipd does. Without -c and the environment, the file of the
- * running daemon comes before the default. A child parses it, because the parser may end its
- * process. */
+/* Chooses the configuration as vipgossipd does. Without -c or environment variables, the running
+ * daemon's file is preferred to the default. The file is parsed in a child process, because the
+ * parser may exit. */
 static void read_configuration(struct doctor *doctor, const char *given)
 {
     const bool environment =
@@ -192,7 +190,7 @@ bool doctor_find_configuration(const struct invocation *invocation,
     return true;
 }
 
-/* Keeps the previous status if there is no reply. */
+/* Fetches the status. Keeps the previous one if there is no reply. */
 static void fetch_status(struct doctor *doctor)
 {
     struct client_error error;
@@ -248,12 +246,10 @@ static void gather(struct doctor *doctor, const struct invocation *invocation)
         doctor_try_keeping(doctor);
         doctor_wire_ask(doctor);
     }
-    /* The daemon has seen the probes, and knows by now who replied. */
+    /* The daemon has seen the probes too, and now knows which hosts replied. */
     if (doctor->status->is_known)
         fetch_status(doctor);
 }
-
-/* --- judging --- */
 
 /* Returns why a check cannot run, or NULL. */
 static const char *obstacle(const struct doctor *doctor, unsigned needs)
@@ -287,8 +283,6 @@ static void judge(const struct doctor *doctor, struct doctor_line lines[static C
             lines[i].remedy[0] = '\0'; /* drop the remedies of skipped findings */
     }
 }
-
-/* --- printing --- */
 
 static const char *own_name(const struct doctor *doctor)
 {
@@ -360,7 +354,7 @@ static enum doctor_result worst_of(const struct doctor_line *lines)
     return worst;
 }
 
-/* A skipped check is shown if it has a remedy: the user can make it run. */
+/* Prints the findings. A skipped check is shown if its remedy tells the user how to make it run. */
 static void print_text(const struct doctor *doctor, const struct doctor_line *lines, bool verbose,
                        FILE *out)
 {

@@ -17,7 +17,6 @@
 #include "status/advice.h"
 #include "status/problems.h"
 
-#include <jansson.h>
 #include <pwd.h>
 #include <stdbool.h>
 #include <stddef.h>
@@ -44,8 +43,8 @@ struct doctor_finding {
 
 struct doctor_line {
     enum doctor_result result;
-    bool is_last_shown; /* the last finding was accepted, so its remedy is too */
-    bool is_capped;     /* no finding is worse than a warning */
+    bool is_last_shown; /* the last finding was recorded, so record its remedy too */
+    bool is_capped;     /* failures are downgraded to warnings */
     char detail[4096];
     char remedy[8192]; /* empty: nothing to do */
     unsigned finding_count;
@@ -56,7 +55,7 @@ struct doctor_line {
 
 #define DOCTOR_SPEAKERS_MAX 16
 #define DOCTOR_ANSWERS_MAX  32
-#define DOCTOR_ASKED_MAX    16 /* addresses that are probed with ARP */
+#define DOCTOR_ASKED_MAX    16 /* maximum number of addresses probed with ARP */
 
 enum doctor_reach {
     REACH_UNKNOWN,   /* not tried */
@@ -115,18 +114,17 @@ struct doctor {
     struct conf_error conf_error; /* set unless has_conf */
     bool has_host;
     struct host host;
-    int self; /* index of conf.nodes, -1: not known */
-    struct snapshot
-        *status;      /* Without a running daemon, this has only a guess at the deployment. */
-    int socket_error; /* errno of connecting to the daemon, or 0 */
+    int self;                /* index of conf.nodes, -1: not known */
+    struct snapshot *status; /* without a daemon, only the guessed deployment */
+    int socket_error;        /* errno of connecting to the daemon, or 0 */
     struct doctor_wire wire;
     int keep_rules_error;     /* errno of trying the rules that keep connections, or 0 */
-    struct problems problems; /* of `status` */
+    struct problems problems; /* the problems found in `status` */
 };
 
 /* --- findings, doctor_finding.c --- */
 
-/* Adds a finding. It replaces milder findings, and joins those of equal severity. */
+/* Adds a finding. It replaces less severe findings, and is appended to equally severe ones. */
 void doctor_say(struct doctor_line *line, enum doctor_result result, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 /* Adds the remedy for the last finding: a sentence without its full stop. */
@@ -147,13 +145,13 @@ struct doctor_setting {
 
 /* Guesses what a daemon here would report about its deployment. */
 void doctor_guess_deployment(struct doctor *doctor);
-/* "run 'systemctl start vipgossipd' on this host", and so on */
+/* Remedies for this host, such as "run 'systemctl start vipgossipd' on this host". */
 struct advice_text doctor_advise_start(const struct doctor *doctor);
 struct advice_text doctor_advise_restart(const struct doctor *doctor);
 struct advice_text doctor_advise_apply(const struct doctor *doctor);
-/* Stops another program, such as keepalived, for good. */
+/* Advises stopping and disabling another program, such as keepalived. */
 struct advice_text doctor_advise_disable(const struct doctor *doctor, const char *program);
-/* "interface = "br0" in the vip section", "VIPGOSSIP_INTERFACE=br0" */
+/* Formats a setting as `interface = "br0" in the vip section` or as `VIPGOSSIP_INTERFACE=br0`. */
 struct advice_text doctor_advise_setting(const struct doctor *doctor,
                                          struct doctor_setting setting);
 
@@ -219,8 +217,9 @@ void doctor_proxy_note(struct doctor_wire *wire, const struct conf_address *addr
 bool doctor_is_witness(const struct doctor *doctor);
 /* Returns whether this node may hold the VIP. If not, the VIP's interface is not checked. */
 bool doctor_is_candidate(const struct doctor *doctor, const struct conf_vip *vip);
-/* Copy the interface name of a VIP's address at `index`, or of its first address: configured, or
- * found by route. The name is "" if no route matches or this node is not a candidate. */
+/* These copy the name of the interface for a VIP's address at `index`, or for its first address.
+ * The interface is the configured one, or is found by route. The name is "" if no route matches or
+ * this node is not a candidate. */
 void doctor_address_interface(const struct doctor *doctor, const struct conf_vip *vip,
                               unsigned index, char name[static 16]);
 void doctor_vip_interface(const struct doctor *doctor, const struct conf_vip *vip,
@@ -240,8 +239,8 @@ bool doctor_is_own_address(const struct doctor *doctor, const struct kernel_addr
 /* Returns the VIP that has the address, or NULL. */
 const struct conf_vip *doctor_find_vip(const struct doctor *doctor,
                                        const struct conf_address *address);
-/* Returns whether this VIP address is on another interface, where the host does not answer for it
- * (host/kernel.h). */
+/* Returns whether this VIP address is on another interface, where the host does not answer ARP for
+ * it (host/kernel.h). */
 bool doctor_is_silent(const struct doctor *doctor, const struct kernel_address *address);
 /* Returns whether the daemon hears that node directly, so that its port need not be probed. */
 bool doctor_is_heard(const struct doctor *doctor, const char *name);
@@ -249,7 +248,6 @@ bool doctor_is_heard(const struct doctor *doctor, const char *name);
 void doctor_sysctl_name(const char *interface, char name[static 16]);
 /* Reads vipgossipd.service; returns false if it is not installed. */
 bool doctor_read_unit(const struct doctor *doctor, char *text, size_t size);
-/* Returns the plural suffix: "s", or "" for one. */
 const char *doctor_plural(unsigned count);
 
 /* Probes the network and listens to it for about two seconds. */

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: MIT
-/*
- * Of the doctor: the configuration, the keys, and which node this is.
- */
+/* Checks the configuration, the keys, state_dir, and which node this host is. */
 #include "conf/key.h"
 #include "doctor.h"
 #include "launch/launch.h"
@@ -19,7 +17,8 @@
 
 #define LIST_BYTES 300
 
-/* The unit makes these files readable before each start (tmpfiles.conf, vipgossipd --groups). */
+/* Returns whether the unit makes this file readable before each start (tmpfiles.conf, vipgossipd
+ * --groups). */
 static bool is_opened_at_start(const char *path, const struct stat *status)
 {
     return strcmp(path, "/etc/vipgossip/cluster.key") == 0 ||
@@ -111,7 +110,7 @@ static void list_nodes(const struct conf *conf, char text[static LIST_BYTES])
     local_list_addresses(all, count, text, LIST_BYTES);
 }
 
-#define LOCAL_MAX 64 /* most host addresses that are listed */
+#define LOCAL_MAX 64 /* maximum number of host addresses listed */
 
 static size_t local_addresses(const struct host *host, struct conf_address list[static LOCAL_MAX])
 {
@@ -160,7 +159,8 @@ static bool is_same_network(const struct conf_address *a, const struct conf_addr
            ((a->bytes[bytes] ^ b->bytes[bytes]) & mask) == 0;
 }
 
-/* A VIP does not count: an isolated node may have claimed it. */
+/* Returns whether the interface has an IPv4 address. VIPs do not count, because an isolated node
+ * may have claimed them. */
 static bool has_ipv4(const struct doctor *doctor, unsigned ifindex)
 {
     for (size_t i = 0; i < doctor->host.address_count; i++) {
@@ -203,7 +203,7 @@ static unsigned common_prefix(const struct doctor *doctor)
     return prefix;
 }
 
-/* Skipped if a running daemon already reports that it waits for an address. */
+/* Reports that this node has no address, unless a running daemon already does so. */
 static void say_no_address(const struct doctor *doctor, struct doctor_line *line)
 {
     if (doctor->status->waits_for != NULL) {
@@ -279,7 +279,7 @@ static bool is_without_inodes(const struct statvfs *space)
     return space->f_files > 0 && space->f_favail == 0;
 }
 
-/* Checked as the user of the unit, because root may write anywhere. */
+/* Checks access as the unit's user, because root may write anywhere. */
 void doctor_state_dir(const struct doctor *doctor, struct doctor_line *line)
 {
     const char *path = doctor->conf.state_dir;

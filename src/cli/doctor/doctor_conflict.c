@@ -174,7 +174,7 @@ void doctor_other_daemons(const struct doctor *doctor, struct doctor_line *line)
     }
 }
 
-/* One reply is not enough: the address may be the host's own. */
+/* Replies needed to conclude proxy ARP. One is not enough, as the address may be the host's own. */
 #define ANSWERED_MIN 2
 
 static bool is_known(const struct doctor *doctor, const struct conf_address *address)
@@ -189,18 +189,10 @@ static bool is_known(const struct doctor *doctor, const struct conf_address *add
     return known;
 }
 
-/* Returns the address with these bits of its last byte flipped. */
-static struct conf_address flip_bits(const struct conf_address *address, uint8_t bits)
-{
-    struct conf_address ret = *address;
-
-    ret.bytes[3] ^= bits;
-    return ret;
-}
-
 static void choose(struct doctor *doctor, const struct conf_address *vip)
 {
-    /* Far from the VIP, because a host's other addresses tend to be adjacent. */
+    /* XOR masks that give addresses far from the VIP, because a host's own addresses tend to be
+     * adjacent. */
     static const uint8_t distances[] = {0x80, 0x40, 0xc0, 0x20, 0xa0, 0x10};
     const struct host *host = &doctor->host;
     const struct local_route *route = local_find_route(vip, host->routes, host->route_count);
@@ -208,8 +200,9 @@ static void choose(struct doctor *doctor, const struct conf_address *vip)
 
     wire->spare_count = 0;
     for (size_t i = 0; route != NULL && i < sizeof(distances) / sizeof(distances[0]); i++) {
-        const struct conf_address spare = flip_bits(vip, distances[i]);
+        struct conf_address spare = *vip;
 
+        spare.bytes[3] ^= distances[i];
         if (local_find_route(&spare, route, 1) != NULL && !local_is_edge(&spare, route) &&
             !is_known(doctor, &spare) && wire->spare_count < DOCTOR_SPARES_MAX)
             wire->spares[wire->spare_count++] = (struct doctor_spare){.address = spare};
@@ -263,8 +256,9 @@ static bool is_proxy(const struct doctor_wire *wire, const char *mac)
     return count >= ANSWERED_MIN;
 }
 
-/* Reports proxy ARP, and returns true, if the foreign host replied for several unused addresses. */
-static bool doctor_proxy_judge(const struct doctor *doctor, struct doctor_line *line)
+/* Returns true, after reporting proxy ARP, if the foreign host replied for several unused
+ * addresses. */
+static bool judge_proxy_arp(const struct doctor *doctor, struct doctor_line *line)
 {
     const struct conf *conf = &doctor->conf;
 
@@ -347,8 +341,9 @@ static void describe_mac(const struct doctor *doctor, const uint8_t *mac, char *
         (void)snprintf(text, size, "%s (not a known node)", mac_text);
 }
 
-/* A Linux host may reply on several interfaces in one network. The nodes exchange their MAC
- * addresses, so the daemon reports a conflict for any other one. */
+/* Returns whether all replies for the address come from nodes. A Linux host may reply on several
+ * interfaces in one network. The nodes exchange their MAC addresses, so the daemon would report a
+ * conflict for any other host. */
 static bool are_all_of_nodes(const struct doctor *doctor, const struct conf_address *address)
 {
     const struct conf_vip *vip = doctor_find_vip(doctor, address);
@@ -385,7 +380,7 @@ static bool is_mac_of_vip(const struct doctor *doctor, const struct conf_address
 
 static void judge_answers(const struct doctor *doctor, uint16_t address, struct doctor_line *line)
 {
-    const struct conf_address *asked = &doctor->conf.addresses[address];
+    const struct conf_address *probed = &doctor->conf.addresses[address];
     const struct doctor_answer *answers[2];
     char text[CONF_ADDRESS_TEXT];
     char one[NAMES_BYTES];
@@ -394,16 +389,16 @@ static void judge_answers(const struct doctor *doctor, uint16_t address, struct 
     find_answers(&doctor->wire, address, answers);
     if (answers[0] == NULL)
         return;
-    (void)conf_address_text(asked, false, text);
+    (void)conf_address_text(probed, false, text);
     describe_mac(doctor, answers[0]->mac, one, sizeof(one));
     if (answers[1] != NULL)
         describe_mac(doctor, answers[1]->mac, other, sizeof(other));
-    if ((answers[1] != NULL || is_here(doctor, asked)) && are_all_of_nodes(doctor, asked)) {
+    if ((answers[1] != NULL || is_here(doctor, probed)) && are_all_of_nodes(doctor, probed)) {
         doctor_say(line, DOCTOR_OK, "only nodes answer for %s", text);
-    } else if (answers[1] != NULL || is_here(doctor, asked)) {
+    } else if (answers[1] != NULL || is_here(doctor, probed)) {
         doctor_say(line, DOCTOR_FAIL, "%s is in use on both %s and %s", text, other, one);
         doctor_remedy(line, COMPARE_MAC);
-    } else if (is_mac_of_vip(doctor, asked, answers[0]->mac)) {
+    } else if (is_mac_of_vip(doctor, probed, answers[0]->mac)) {
         doctor_say(line, DOCTOR_OK, "%s replies from its virtual MAC address", text);
     } else if (node_of_mac(doctor, answers[0]->mac) == NULL) {
         doctor_say(line, DOCTOR_WARN, "%s is in use on %s", text, one);
@@ -420,7 +415,7 @@ void doctor_duplicate(const struct doctor *doctor, struct doctor_line *line)
         doctor_remedy(line, "Run 'sudo vipgossip doctor'");
         return;
     }
-    if (doctor_proxy_judge(doctor, line))
+    if (judge_proxy_arp(doctor, line))
         return;
     for (uint16_t i = 0; i < doctor->conf.address_count; i++)
         judge_answers(doctor, i, line);

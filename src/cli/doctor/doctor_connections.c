@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: MIT
-/*
- * The doctor's check of whether this host can keep TCP connections across a planned move.
- */
+/* Checks whether this host can keep TCP connections across a switchover. */
 #include "doctor.h"
 
 #include "conns/trial.h"
@@ -65,7 +63,8 @@ static void judge_ipvs(const struct doctor *doctor, const struct conf_vip *vip,
             .text);
 }
 
-/* "old_release" is not reported: it is not this host's fault, and ends with the upgrade. */
+/* Reports why connections were not kept. "old_release" is skipped: it is not this host's fault, and
+ * ends with the upgrade. */
 static void judge_obstacle(const char *vip, const char *node, const char *obstacle,
                            struct doctor_line *line)
 {
@@ -95,19 +94,17 @@ static void judge_daemon(const struct doctor *doctor, struct doctor_line *line)
 {
     EACH_VIP (vip, doctor->status) {
         const struct snapshot_kept *kept = &vip->kept_connections;
-        const char *name = vip->name;
-        const char *error = kept->error;
 
-        if (error != NULL) {
+        if (kept->error != NULL) {
             doctor_say(line, DOCTOR_WARN, "vipgossipd cannot keep the connections of VIP %s: %s",
-                       name, error);
+                       vip->name, kept->error);
             doctor_remedy(line, "To find the cause, %s; to retry, %s",
                           advice_log(doctor->status, "this host").text,
                           doctor_advise_restart(doctor).text);
         }
         EACH_ENTRY (node, &kept->obstacles)
             if (node->text != NULL)
-                judge_obstacle(name, node->name, node->text, line);
+                judge_obstacle(vip->name, node->name, node->text, line);
     }
 }
 

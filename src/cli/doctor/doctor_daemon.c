@@ -1,18 +1,13 @@
 // SPDX-License-Identifier: MIT
-/*
- * Checks the running daemon, its unit, and whether it runs the current configuration.
- */
+/* Checks the running daemon, its unit, and whether it runs the current configuration. */
 #include "doctor.h"
 #include "shared/duration.h"
 #include "shared/facts.h"
 #include "status/advice.h"
 #include "status/problems.h"
 
-#include <arpa/inet.h>
 #include <errno.h>
-#include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #define DAEMON "vipgossipd"
@@ -61,10 +56,10 @@ static void say_no_daemon(const struct doctor *doctor, struct doctor_line *line)
     }
 }
 
-/* The checks that show problems with these codes. All other problems appear under "daemon". */
+/* The check under which each problem code is shown. All other problems appear under "daemon". */
 static const struct {
     const char *check;
-    const char *codes; /* each between spaces */
+    const char *codes; /* each surrounded by spaces */
 } topics[] = {
     {"checks", " check_failed check_no_result check_stale "},
     {"agreement", " config_mismatch other_addresses reload_failed "},
@@ -108,7 +103,8 @@ static int useful_length(const char *remedy, const char *node)
     return length;
 }
 
-/* A line has one result, so a warning beside a critical problem is marked as such. */
+/* Adds the check's problems of one severity. A line has only one result, so a warning that follows
+ * a critical problem is prefixed with "warning:". */
 static void say_list(const struct doctor *doctor, const char *check, enum status status,
                      struct doctor_line *line)
 {

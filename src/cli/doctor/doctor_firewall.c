@@ -16,7 +16,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-/* The names for one address family. */
+/* The names that nft and iptables use for one address family. */
 static const struct family {
     const char *nft;
     const char *iptables;
@@ -35,7 +35,8 @@ struct firewall {
     bool is_unsure;
 };
 
-/* Appends the rules that a program lists: "nft", or a variant of iptables. False if it fails. */
+/* Appends the rules listed by `program`: "nft", or a variant of iptables. Returns false on
+ * failure. */
 static bool read_rules(json_t *rules, const char *program)
 {
     const bool is_nft = strcmp(program, "nft") == 0;
@@ -68,7 +69,7 @@ static bool read_rules(json_t *rules, const char *program)
     return pid > 0 && waitpid(pid, &status, 0) == pid && status == 0 && is_read && output != NULL;
 }
 
-/* Returns whether a rule of that table, or of any if it is NULL, has a statement of iptables. */
+/* Returns whether a rule in `table` (NULL: any table) has an opaque iptables statement. */
 static bool has_xt(const struct firewall *firewall, const char *table)
 {
     for (size_t i = 0; i < json_array_size(firewall->rules); i++) {
@@ -111,7 +112,8 @@ static bool is_iptables(const json_t *chain)
     return strstr(facts_text_or(chain, "family", ""), "tables") != NULL;
 }
 
-/* The daemon's own tables drop no heartbeat. A table that iptables has written is judged once. */
+/* Returns whether the chain filters heartbeats. The daemon's own tables never drop them. A table
+ * that both nft and iptables list is evaluated only once. */
 static bool sees_heartbeats(const struct firewall *firewall, const json_t *chain)
 {
     const char *table = facts_text_or(chain, "table", "");
@@ -188,7 +190,8 @@ static void advise_opening(const json_t *chain, unsigned port, struct doctor_lin
                       family, table, name, port, port);
 }
 
-/* A firewall that admits replies lets heartbeats pass once both nodes send to each other. */
+/* Reports a chain that drops heartbeats. If it admits replies, that is only a warning: heartbeats
+ * pass once both nodes send to each other. */
 static void look_at_chain(struct firewall *firewall, const json_t *chain, struct doctor_line *line)
 {
     const json_t *rule = NULL;

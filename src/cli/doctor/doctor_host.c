@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* What the checks share to look at the host: its files, and the interfaces of the VIPs. */
+/* Helpers with which the checks inspect the host: its files, and the interfaces of the VIPs. */
 #include "doctor.h"
 
 #include <ctype.h>
@@ -18,7 +18,7 @@
 #define BLANKS    " \t"
 #define FILES_MAX 256 /* files searched per directory */
 
-/* O_NONBLOCK: a named pipe without a writer must not hang the doctor. */
+/* Opens a path below the root. O_NONBLOCK keeps a named pipe without a writer from blocking. */
 static int open_below(const struct doctor *doctor, const char *path, int flags)
 {
     char whole[DOCTOR_PATH_MAX];
@@ -215,7 +215,8 @@ bool doctor_has_own_ipv4(const struct doctor *doctor, const char *interface)
     return false;
 }
 
-/* An added address follows the host's primary address, or has a host prefix. */
+/* An address that a program added either comes after the host's primary address, or is a /32 or
+ * /128. */
 bool doctor_is_own_address(const struct doctor *doctor, const struct kernel_address *address)
 {
     const struct kernel_link *link = host_find_link(&doctor->host, address->ifindex);

@@ -1,10 +1,7 @@
 // SPDX-License-Identifier: MIT
-/*
- * Checks the kernel's features, and the daemon's capabilities and resource limits.
- */
+/* Checks the kernel's features, and the daemon's capabilities and resource limits. */
 #include "doctor.h"
 
-#include <errno.h>
 #include <linux/capability.h>
 #include <linux/landlock.h>
 #include <stdio.h>
@@ -86,7 +83,7 @@ void doctor_capabilities(const struct doctor *doctor, struct doctor_line *line)
     }
 }
 
-/* How to raise a limit. */
+/* The setting that raises a limit, under systemd and in a container. */
 struct limit {
     const char *in_unit;
     const char *in_container;

@@ -101,8 +101,8 @@ static void write_moves(const struct doctor *doctor, const struct kernel_link *l
     }
 }
 
-/* The host's address must move to the bridge, because it is unreachable on the port. A VIP that
- * names the port must move too, so the remedy has up to two steps. */
+/* Reports an interface that is a port of a bridge or bond. The remedy has up to two steps: move the
+ * host's address, which is unreachable on the port, and correct any VIP that names the port. */
 static void say_port(const struct doctor *doctor, const struct kernel_link *link,
                      const struct kernel_link *master, struct doctor_line *line)
 {
@@ -176,7 +176,7 @@ void doctor_interface(const struct doctor *doctor, struct doctor_line *line)
     doctor_each_interface(doctor, 0, line, look_at_link);
 }
 
-/* The keeper adds a route for such an address's network. */
+/* Returns whether the keeper adds a route for the address's network. */
 static bool brings_network(const struct conf_vip *vip, const struct conf_address *address)
 {
     return vip->interface[0] != '\0' && address->family == AF_INET && address->prefix < 32;

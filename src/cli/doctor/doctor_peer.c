@@ -11,7 +11,6 @@
 #include "status/peer.h"
 
 #include <stdio.h>
-#include <string.h>
 
 static void read_node(const struct snapshot_node *facts, struct conf_node *ret)
 {
@@ -59,7 +58,7 @@ void doctor_members(const struct doctor *doctor, struct doctor_line *line)
                        : "");
 }
 
-/* A peer's faults are reported by doctor_say_problems(). */
+/* Reports only the state of each path; doctor_say_problems() reports the faults. */
 void doctor_peers(const struct doctor *doctor, struct doctor_line *line)
 {
     if (doctor->status->waits_for != NULL) {

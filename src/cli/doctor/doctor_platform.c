@@ -22,9 +22,9 @@ struct cloud {
     const char *how; /* the command, with %s for a VIP's address; or vipgossip-cloud's arguments */
 };
 
-/* Some clouds refuse an address that another machine has, even a dead one, so it is removed from
- * OLD first. If OLD lacks it or was deleted, the first command fails and the second must still
- * run. */
+/* Commands that move an address. Some clouds refuse an address that another machine has, even a
+ * dead one, so it is removed from OLD first. If OLD lacks it or was deleted, the first command
+ * fails and the second must still run. */
 #define OPENSTACK_ALLOW "openstack port set --allowed-address ip-address=%s PORT"
 
 #define GOOGLE_UPDATE "gcloud compute instances network-interfaces update "
@@ -128,7 +128,7 @@ void doctor_clock(const struct doctor *doctor, struct doctor_line *line)
     doctor_say(line, DOCTOR_OK, "the nodes' clocks need not be synchronised");
 }
 
-/* Matched against the start of DMI's sys_vendor. */
+/* Hypervisors that may filter MAC addresses. `vendor` is a prefix of DMI's sys_vendor. */
 static const struct {
     const char *vendor;
     const char *name;
@@ -144,7 +144,8 @@ static const struct {
     {"OpenStack", "OpenStack", "Add the VIP and its MAC address to allowed-address-pairs"},
 };
 
-/* Returns whether a standby has reached the VIP, whose virtual MAC address it probes. */
+/* Returns whether a standby has reached the VIP, which proves that its virtual MAC address
+ * works. */
 static bool is_verified(const struct doctor *doctor, const struct conf_vip *vip)
 {
     return snapshot_vip(doctor->status, vip->name)->verified_by.count > 0;

@@ -120,8 +120,7 @@ static void look_at_certificate(const struct doctor *doctor, const char *subject
                   path);
 }
 
-/* Checks the permissions of the token file, which vipgossip-cloud uses even if others can read
- * it. */
+/* Warns if other users can read the token file. vipgossip-cloud uses such a file regardless. */
 static void look_at_token(const struct conf *conf, struct doctor_line *line)
 {
     static const char option[] = "--token-file";
@@ -168,8 +167,6 @@ void doctor_programs(const struct doctor *doctor, struct doctor_line *line)
     look_at_token(conf, line);
 }
 
-/* --- failed checks --- */
-
 static const struct conf_check *find_check(const struct doctor *doctor, const char *name)
 {
     for (unsigned i = 0; doctor->has_conf && i < doctor->conf.check_count; i++)
@@ -188,7 +185,7 @@ static bool is_hidden_process(const struct doctor *doctor, const struct conf_che
     return name[0] != '/' && doctor_find_process(doctor, name) != 0;
 }
 
-/* Returns NAME in "killall -0 NAME", a check that works only as root. */
+/* Returns NAME from "killall -0 NAME", a check that works only as root. */
 static const char *signalled_process(const struct doctor *doctor, const struct conf_check *check)
 {
     const struct conf_words *words = &check->target;
@@ -196,16 +193,16 @@ static const char *signalled_process(const struct doctor *doctor, const struct c
     return words->count > 2 ? conf_word(&doctor->conf, words, words->count - 1U) : "NAME";
 }
 
-/* Adds a cause that only this host shows. The failure itself is a problem of the status. */
+/* Adds causes of a failed check that are visible only on this host. The status reports the failure
+ * itself. */
 static void say_failed(const struct doctor *doctor, const struct snapshot_check *item,
                        struct doctor_line *line)
 {
-    const char *name = item->name;
     const char *detail = snapshot_or(item->detail, "it has not run yet");
-    const struct conf_check *check = find_check(doctor, name);
+    const struct conf_check *check = find_check(doctor, item->name);
     char subject[CONF_NAME_MAX + 8];
 
-    (void)snprintf(subject, sizeof(subject), "check %s", name);
+    (void)snprintf(subject, sizeof(subject), "check %s", item->name);
     if (check != NULL && strncmp(detail, DENIED, strlen(DENIED)) == 0) {
         const struct conf_words *socket =
             check->kind == CONF_CHECK_DOCKER ? &check->target : &check->socket;

@@ -103,7 +103,8 @@ static bool has_scope_host(const struct doctor *doctor, const char *interface)
     return !doctor_has_own_ipv4(doctor, interface);
 }
 
-/* No client's packet arrives on lo, so its settings do not matter. Returns true for lo. */
+/* Returns true, after adding a finding, for lo. No client packets arrive there, so its settings do
+ * not matter. */
 static bool say_routed(const char *interface, struct doctor_line *line)
 {
     if (!conf_is_routed(interface))

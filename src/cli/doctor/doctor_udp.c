@@ -24,7 +24,7 @@
 #define DAEMON      "vipgossipd"
 #define TABLE_BYTES (1024UL * 1024UL)
 #define SOCKETS_MAX 1024
-#define PORTS_MAX   64 /* limit: each port needs a search through /proc */
+#define PORTS_MAX   64 /* each port costs a search through /proc */
 
 /* A line of /proc/net/udp. */
 struct udp_socket {
@@ -123,7 +123,8 @@ static bool is_ephemeral(const struct doctor *doctor, unsigned port)
 
 static bool is_service_port(const struct doctor *doctor, unsigned port)
 {
-    /* DHCP clients; SNMP traps and syslog, which never reply; discovery by multicast. */
+    /* Ports of DHCP clients, of SNMP traps and syslog (which never reply), and of multicast
+     * discovery. */
     static const unsigned others[] = {68, 546, 162, 514, 1900, 3702, 5353, 5355};
 
     for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++)
@@ -194,7 +195,8 @@ static bool has_own_socket(const struct doctor *doctor, const struct listeners *
     return false;
 }
 
-/* With `source`, IPv6 may choose the VIP for replies; IPv4 does if it is the only address. */
+/* Returns whether the kernel may send replies from the VIP. With `source` set, IPv6 may choose it,
+ * and IPv4 does if the interface has no other address. */
 static bool may_be_source(const struct doctor *doctor, const struct conf_vip *vip,
                           const struct conf_address *address, const char *interface)
 {
@@ -346,9 +348,8 @@ static void name_stray(const struct doctor *doctor, const struct doctor_stray *s
 
     (void)conf_address_text(&stray->from, false, text);
     for (unsigned i = 0; i < conf->node_count; i++)
-        for (unsigned j = 0; j < conf->nodes[i].address_count; j++)
-            if (conf_address_equal(&conf->nodes[i].addresses[j], &stray->from))
-                (void)snprintf(text, CONF_NAME_MAX + 1, "%s", conf->nodes[i].name);
+        if (local_has_node(&conf->nodes[i], &stray->from, 1))
+            (void)snprintf(text, CONF_NAME_MAX + 1, "%s", conf->nodes[i].name);
 }
 
 static unsigned count_heard(const struct doctor *doctor)
@@ -360,7 +361,8 @@ static unsigned count_heard(const struct doctor *doctor)
     return count;
 }
 
-/* Reports heartbeats to another port, and assumes that the minority of nodes has the wrong one. */
+/* Reports heartbeats that are sent to another port. The remedy assumes that the majority of nodes
+ * has the right port. */
 static void judge_strays(const struct doctor *doctor, struct doctor_line *line)
 {
     const struct doctor_wire *wire = &doctor->wire;

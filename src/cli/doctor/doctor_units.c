@@ -11,7 +11,8 @@
 
 #define RULES "/etc/polkit-1/rules.d"
 
-/* In the order of systemd.unit(5). Generators make units of fstab, init scripts and Quadlet. */
+/* The unit search path, in the order of systemd.unit(5). Generators create units from fstab, init
+ * scripts and Quadlet files. */
 static const char *const places[] = {
     "/run/systemd/transient",       "/run/systemd/generator.early",  "/etc/systemd/system",
     "/etc/systemd/system.attached", "/run/systemd/system",           "/run/systemd/system.attached",
@@ -75,8 +76,8 @@ static bool has_polkit(const struct doctor *doctor)
            doctor_exists(doctor, "/usr/libexec/polkit-1/polkitd");
 }
 
-/* polkit 0.105 (Debian 11, Ubuntu 22.04 and older) reads only .pkla files. Those cannot name a
- * unit, and the right to manage every unit would make the daemon root. */
+/* Detects polkit 0.105 (Debian 11, Ubuntu 22.04 and older), which reads only .pkla files. Those
+ * cannot name a unit, and the right to manage every unit is equivalent to root. */
 static bool has_polkit_without_rules(const struct doctor *doctor)
 {
     return !doctor_exists(doctor, "/usr/lib/polkit-1/polkitd") &&

@@ -46,7 +46,7 @@ bool doctor_unit_user(const struct doctor *doctor, struct passwd *ret)
     return entry != NULL && entry->pw_uid != 0;
 }
 
-/* The setting of the unit that hides this path from the daemon, or NULL. */
+/* Returns the unit setting that hides this path from the daemon, or NULL. */
 static const char *hiding_setting(const struct doctor *doctor, const char *path)
 {
     static const struct {
@@ -94,7 +94,7 @@ const char *doctor_why_hidden(const struct doctor *doctor, const char *path,
     return NULL;
 }
 
-/* Ordered from least to most. */
+/* Whether the daemon's user needs a group, in increasing order of certainty. */
 enum need {
     NEED_NONE,
     NEED_UNKNOWN, /* a program may need it, or a socket that is missing now */
@@ -111,7 +111,8 @@ static bool is_docker(const struct group *group)
     return strcmp(group->gr_name, PRIVILEGE_DOCKER_GROUP) == 0;
 }
 
-/* The group docker is equivalent to root, so it never gets the benefit of the doubt. */
+/* Returns the need to assume when it cannot be determined. The group docker is equivalent to root,
+ * so it never gets the benefit of the doubt. */
 static enum need doubt(const struct group *group)
 {
     return is_docker(group) ? NEED_NONE : NEED_UNKNOWN;

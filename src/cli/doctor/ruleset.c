@@ -72,7 +72,8 @@ static const json_t *elements_of(const struct walk *walk, const json_t *set, con
 
 static struct value header_value(const struct ruleset_packet *packet, const json_t *payload)
 {
-    const char *protocol = facts_text_or(payload, "protocol", "ether"); /* or raw bytes */
+    /* absent for raw payload matches */
+    const char *protocol = facts_text_or(payload, "protocol", "ether");
     const bool is_udp = strcmp(protocol, "udp") == 0 || strcmp(protocol, "th") == 0;
     const bool is_ip = strcmp(protocol, packet->source.family == AF_INET ? "ip" : "ip6") == 0;
 
@@ -87,7 +88,8 @@ static struct value header_value(const struct ruleset_packet *packet, const json
     return (struct value){.is_absent = !is_udp && !is_ip && strcmp(protocol, "ether") != 0};
 }
 
-/* If the result has neither a word nor an address, the value is unknown. */
+/* Returns the packet's value for the left side of a match. The value is unknown if it has neither a
+ * word nor an address. */
 static struct value value_of(const struct ruleset_packet *packet, const json_t *left)
 {
     const char *meta = facts_text_or(json_object_get(left, "meta"), "key", "");
@@ -141,7 +143,7 @@ static bool has_value(const struct walk *walk, const json_t *right, const struct
     for (size_t i = 0; i < json_array_size(elements); i++)
         if (has_value(walk, json_array_get(elements, i), value))
             return true;
-    if (json_object_get(right, "elem") != NULL) /* with a timeout or a comment */
+    if (json_object_get(right, "elem") != NULL) /* an element with a timeout or a comment */
         return has_value(walk, json_object_get(json_object_get(right, "elem"), "val"), value);
     if (value->address != NULL)
         return has_address(right, value->address);
@@ -285,9 +287,9 @@ enum ruleset_fate ruleset_follow(const json_t *rules, const json_t *chain,
 
 /* --- converting the output of iptables-save; an unknown option becomes an opaque match --- */
 
-/* What an option compares. */
+/* The nft expression that corresponds to each iptables option. */
 static const struct option {
-    const char *names; /* each between spaces */
+    const char *names; /* each surrounded by spaces */
     const char *kind;
     const char *protocol;
     const char *key;
@@ -378,7 +380,7 @@ static json_t *convert_option(const char *name, char **line, bool is_negated)
     if (strcmp(name, "-j") == 0 || strcmp(name, "-g") == 0) {
         json_t *ret = convert_target(next_word(line), name[1] == 'g');
 
-        *line += strlen(*line); /* the target's own options */
+        *line += strlen(*line); /* skip the target's own options */
         return ret;
     }
     if (strcmp(name, "-m") == 0 || strcmp(name, "--comment") == 0)

@@ -9,15 +9,14 @@
 #include "conf/conf.h"
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdio.h>
 
 struct ruleset_packet {
     struct conf_address source;
     struct conf_address destination;
     const char *interface; /* NULL: not known */
-    const char *state;     /* of connection tracking: "new" or "established" */
-    unsigned port;         /* at both ends */
+    const char *state;     /* conntrack state: "new" or "established" */
+    unsigned port;         /* both source and destination port */
 };
 
 /* Ordered, so that the worst of several is their maximum. */
@@ -27,7 +26,8 @@ enum ruleset_fate {
     RULESET_DROPPED,
 };
 
-/* Follows the packet from a base chain. `ret_rule` is the rule that drops it; NULL: the policy. */
+/* Follows the packet from a base chain. Sets `ret_rule` to the rule that drops it, or to NULL if no
+ * rule does. */
 enum ruleset_fate ruleset_follow(const json_t *rules, const json_t *chain,
                                  const struct ruleset_packet *packet, const json_t **ret_rule);
 

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: MIT
-/*
- * `vipgossip events`: what changed, when and why, one line each.
- */
+/* `vipgossip events`: prints one line for each change, with its time and reason. */
 #include "conf/conf.h"
 #include "events/command.h"
 #include "events/since.h"
@@ -10,7 +8,6 @@
 #include "ipc/control.h"
 #include "shared/client.h"
 #include "shared/facts.h"
-#include "shared/table.h"
 #include "text/utf8.h"
 
 #include <stdbool.h>
@@ -65,7 +62,7 @@ static const char *label(const json_t *event)
     return facts_text_or(event, "kind", "-");
 }
 
-/* "2026-11-22 14:03:11.123  ingress  holder swarm-1 -> swarm-2  swarm-1 was drained" */
+/* Prints a line such as "2026-11-22 14:03:11.123 ingress holder swarm-1 -> swarm-2 REASON". */
 static void print_event(const json_t *event, FILE *out)
 {
     const char *nothing = facts_is(event, "kind", "holder") ? "nobody" : "-";
@@ -104,7 +101,8 @@ static void print_event(const json_t *event, FILE *out)
     free(text);
 }
 
-/* An event whose time cannot be parsed is shown regardless of --since. */
+/* Prints an event unless it is filtered out. An event whose time cannot be parsed is shown
+ * regardless of --since. */
 static void show(void *arg, const json_t *event)
 {
     struct view *view = arg;

@@ -20,9 +20,9 @@
 #include <time.h>
 #include <unistd.h>
 
-#define TIMEOUT_S 60 /* for one run */
+#define TIMEOUT_S 60 /* limit for one run of the program */
 #define RETRY_S   1  /* before reconnecting or polling */
-#define DEFER_S   10 /* time for a claim after another program releases the VIP */
+#define DEFER_S   10 /* time allowed for a claim after another program releases the VIP */
 
 /* The state of a VIP that the program was last run with. */
 struct notified {
@@ -166,7 +166,7 @@ static bool is_deferred(const struct follower *follower, struct notified *notifi
     (void)clock_gettime(CLOCK_MONOTONIC, &now);
     if (snapshot_has(&vip->taken_on, follower->facts->node) && vip->state != VIP_IS_HOLDING) {
         notified->deferred_until_s = now.tv_sec + DEFER_S;
-        notified->state[0] = '\0'; /* that program may undo the last run */
+        notified->state[0] = '\0'; /* the other program may undo the last run */
     } else if (vip->holder != NULL) {
         notified->deferred_until_s = 0;
     }
@@ -177,10 +177,9 @@ static bool is_deferred(const struct follower *follower, struct notified *notifi
 static void update_vip(struct follower *follower, const struct snapshot_vip *vip)
 {
     const char *wanted = follower->invocation->vip;
-    const char *name = vip->name;
     const char *event = event_of(vip);
     struct notified *notified =
-        wanted == NULL || strcmp(wanted, name) == 0 ? entry_of(follower, name) : NULL;
+        wanted == NULL || strcmp(wanted, vip->name) == 0 ? entry_of(follower, vip->name) : NULL;
 
     if (notified != NULL && is_deferred(follower, notified, vip)) {
         follower->has_deferred = true;
@@ -222,7 +221,7 @@ static void notify_lost(struct follower *follower)
     }
 }
 
-/* The signal is never read, so the result stays true once it has arrived. */
+/* Returns whether SIGTERM has arrived. The signal is never read, so the result stays true. */
 static bool is_stopped(const struct follower *follower, int wait_ms)
 {
     return poll(&(struct pollfd){.fd = follower->signal_fd, .events = POLLIN}, 1, wait_ms) > 0;
@@ -268,7 +267,8 @@ static bool follow_daemon(struct follower *follower, struct client_error *error)
     return answers && is_last;
 }
 
-/* At shutdown, SIGTERM arrives right after the daemon exits, when "standby" is still to be run. */
+/* Follows the daemon until SIGTERM. The signal is blocked, because at shutdown it arrives right
+ * after the daemon exits, before the program has been run with "standby". */
 static void follow(struct follower *follower)
 {
     struct client_error error = {.text = ""};

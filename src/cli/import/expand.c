@@ -2,7 +2,6 @@
 #include "expand.h"
 
 #include <ctype.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -19,7 +18,7 @@ struct sequence {
     long last;
 };
 
-#define REPLACED_MAX 1000 /* per line, since a definition may be recursive */
+#define REPLACED_MAX 1000 /* substitutions per line, since a definition may be recursive */
 
 /* $NAME, ${NAME} or ${NAME PARAMETERS} in a line. */
 struct reference {
@@ -281,9 +280,9 @@ static bool sequence_next(struct sequence *sequence, struct definitions *definit
                                     : next_number(sequence, definitions, pool);
 }
 
-#define LINES_MAX       20000 /* produced by expansion */
+#define LINES_MAX       20000 /* lines produced by expansion */
 #define DEPTH_MAX       24    /* nesting of definitions and includes */
-#define QUOTE_LINES_MAX 50    /* in one quoted string */
+#define QUOTE_LINES_MAX 50    /* lines in one quoted string */
 
 /* A text that is read line by line. */
 struct text {

@@ -5,13 +5,12 @@
 #include "plan.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
 #include <unistd.h>
 
-/* The files on the command line. */
+/* The files named on the command line. */
 struct reading {
     struct plan *plan;
     const char *names[HOSTS_MAX];
@@ -240,7 +239,7 @@ static const char *after_path(const char *text, const char *path)
     return strncmp(text, path, length) == 0 && text[length] == ':' ? text + length + 1 : text;
 }
 
-/* Loads the result as the daemon would. Returns NULL, or why it is refused. */
+/* Loads the result as the daemon would. Returns NULL, or the reason why it is refused. */
 static const char *refusal_of(struct pool *pool, const char *text, size_t length)
 {
     struct conf *conf = malloc(sizeof(*conf));
@@ -260,7 +259,7 @@ static const char *refusal_of(struct pool *pool, const char *text, size_t length
     return ret;
 }
 
-/* Prints the result only if the daemon accepts it. Returns NULL, or why there is none. */
+/* Prints the result if the daemon would accept it. Returns NULL, or the reason for failure. */
 static const char *print_result(struct plan *plan, FILE *out)
 {
     char *text = NULL;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
 #include "input.h"
+#include "value.h"
 
 #include "conf/character.h"
 #include "conf/key.h"
@@ -108,14 +109,6 @@ const char *source_read_stream(struct pool *pool, FILE *stream, const char **ret
     return ret;
 }
 
-/* Waits for the writer of a named pipe to start. Without a writer the pipe reads as empty. */
-static void await_writer(int fd)
-{
-    struct pollfd pipe = {.fd = fd, .events = POLLIN};
-
-    (void)poll(&pipe, 1, WRITER_MS);
-}
-
 /* Opens a regular file or a pipe. Returns the descriptor, or -1 with a message in `ret_error`. */
 static int open_source(struct pool *pool, const char *path, const char **ret_error)
 {
@@ -140,8 +133,9 @@ static int open_source(struct pool *pool, const char *path, const char **ret_err
         *ret_error = "not a regular file or a pipe";
     else if (S_ISFIFO(status.st_mode) && fcntl(fd, F_SETFL, O_RDONLY) < 0)
         *ret_error = pool_format(pool, "cannot read the pipe: %s", strerror(errno));
+    /* Wait for the writer of a named pipe. Without one, the pipe reads as empty. */
     if (*ret_error == NULL && S_ISFIFO(status.st_mode))
-        await_writer(fd);
+        (void)poll(&(struct pollfd){.fd = fd, .events = POLLIN}, 1, WRITER_MS);
     if (*ret_error == NULL)
         return fd;
     (void)close(fd);
@@ -233,17 +227,11 @@ void include_find(struct pool *pool, const char *directory, const char *pattern,
         add_matches(pool, path, ret);
 }
 
-static const char *base_of(const char *path)
-{
-    const char *slash = strrchr(path, '/');
-
-    return slash != NULL ? slash + 1 : path;
-}
-
 bool include_is_given(const char *pattern, const char *file, const char *const *given, size_t count)
 {
     for (size_t i = 0; i < count; i++) {
-        if (strcmp(given[i], file) != 0 && fnmatch(base_of(pattern), base_of(given[i]), 0) == 0)
+        if (strcmp(given[i], file) != 0 &&
+            fnmatch(value_base_name(pattern), value_base_name(given[i]), 0) == 0)
             return true;
     }
     return false;
@@ -264,7 +252,7 @@ static const char prefix[] = "KEEPALIVED_";
 
 /* The variables that are converted, with the keepalived.conf text that surrounds their value. */
 static const struct {
-    const char *name; /* a number may follow */
+    const char *name; /* may be followed by _NUMBER */
     const char *before;
     const char *after;
 } variables[] = {

@@ -3,8 +3,8 @@
  * input: reads files, finds included files, and translates the variables of keepalived containers
  * into a keepalived.conf.
  *
- * Whatever editor wrote a file, the text that is returned is UTF-8 with Unix line ends and ASCII
- * blanks, quotes and hyphens.
+ * The returned text is normalised to UTF-8, with Unix line endings and ASCII blanks, quotes and
+ * hyphens.
  */
 #ifndef IMPORT_INPUT_H
 #define IMPORT_INPUT_H

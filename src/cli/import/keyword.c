@@ -1,22 +1,21 @@
 // SPDX-License-Identifier: MIT
-/* How each keyword of keepalived is converted. A test compares docs/KEEPALIVED.md with the tables.
- */
+/* How each keepalived keyword is converted. A test compares the tables with docs/KEEPALIVED.md. */
 #include "note.h"
 #include "value.h"
 
 #include <string.h>
 
-enum fate {
+enum handling {
     TAKEN,  /* another module converts it, or it has no effect on behaviour */
-    INFO,   /* NOTE_INFO */
-    REVIEW, /* NOTE_REVIEW */
+    INFO,   /* gets a NOTE_INFO */
+    REVIEW, /* gets a NOTE_REVIEW */
 };
 
 #define UNKNOWN_SHOWN_MAX 3 /* limits the noise from an unrelated file */
 
 struct keyword {
     const char *name;
-    enum fate fate;
+    enum handling handling;
     const char *reason;
 };
 
@@ -233,7 +232,6 @@ static const struct keyword file[] = {
     {NULL, TAKEN, NULL},
 };
 
-/* The keyword table of each section. */
 static const struct {
     const char *section;
     const struct keyword *keywords;
@@ -263,7 +261,7 @@ static void say(struct notes *notes, const struct statement *statement,
                 const struct keyword *keyword, const void *subject)
 {
     const struct note what = {
-        .weight = keyword != NULL && keyword->fate == INFO ? NOTE_INFO : NOTE_REVIEW,
+        .weight = keyword != NULL && keyword->handling == INFO ? NOTE_INFO : NOTE_REVIEW,
         .place = statement->place,
         .subject = subject,
     };
@@ -271,7 +269,7 @@ static void say(struct notes *notes, const struct statement *statement,
     if (keyword == NULL)
         note_add(notes, &what, "%.80s: skipped, because it is not a known keyword in this section.",
                  statement->text);
-    else if (keyword->fate != TAKEN)
+    else if (keyword->handling != TAKEN)
         note_add(notes, &what, "%.80s: %s", keyword->name, keyword->reason);
 }
 

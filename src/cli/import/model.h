@@ -32,7 +32,7 @@ struct member {
     const char *device; /* NULL: the instance's interface */
     const char *label;
     bool has_vmac;
-    const char *weight; /* NULL: that of the tracked object */
+    const char *weight; /* NULL: the tracked object's own weight */
     bool is_reverse;
 };
 
@@ -69,7 +69,7 @@ struct instance {
     const char *refresh;
     const char *unicast_source;
     const char *multicast_source;
-    const struct statement *vmac; /* use_vmac */
+    const struct statement *vmac; /* the use_vmac line, or NULL */
     const char *virtual_device;   /* argument of use_vmac or use_ipvlan; NULL: neither is set */
     const struct member *addresses;
     const struct member *excluded_addresses;
@@ -83,7 +83,7 @@ struct tracked {
     const struct statement *section;
     enum track_kind kind;
     const char *name;
-    bool has_old_keyword; /* vrrp_track_file */
+    bool has_old_keyword; /* declared as vrrp_track_file */
     const struct statement *weight;
     const struct statement *script;
     const struct statement *user;
@@ -103,14 +103,14 @@ struct globals {
     const struct statement *script_user;
 };
 
-/* A file as one host reads it. */
+/* A configuration file as one host reads it. */
 struct host {
     const char *file;
     const char *id; /* selects the @ID lines; may be "" */
     struct statement *root;
     int node; /* index into plan->nodes; -1: no instance, so all nodes share the file */
     const struct included *included;
-    bool is_local; /* it is the configuration of the host that import runs on */
+    bool is_local; /* import is running on this host */
     struct globals globals;
     const struct instance *instances;
     const struct sync_group *groups;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 #include "note.h"
 
-#include "conf/character.h"
 #include "text/utf8.h"
 
 #include <stdarg.h>

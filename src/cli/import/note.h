@@ -9,7 +9,7 @@
 #include "tree.h"
 
 enum note_weight {
-    NOTE_INFO,   /* the holder and the calls of scripts stay the same */
+    NOTE_INFO,   /* no effect on which node holds a VIP, or on script calls */
     NOTE_REVIEW, /* the result differs from keepalived, or needs an action: exit code 1 */
 };
 
@@ -32,7 +32,6 @@ struct notes {
 void note_add(struct notes *notes, const struct note *what, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 
-/* Returns true if any note has this weight. */
 bool note_is_there(const struct notes *notes, enum note_weight weight);
 
 /* Adds a note for each top-level section that is not converted. */

@@ -28,18 +28,16 @@ bool plan_sees(const struct plan *plan, unsigned node, const char *interface)
     return plan_is_local(plan, node) && local_has_interface(value_plain(plan->pool, interface));
 }
 
-/* Returns true for an address on `interface` that is not a VIP. keepalived may be master here while
- * import runs. */
+/* Returns true if the address is on `interface` and is not a VIP. VIPs may be present, because
+ * keepalived may be master while import runs. */
 static bool is_own(const struct plan *plan, const struct local_address *address,
                    const char *interface)
 {
     if (interface != NULL && strcmp(address->interface, interface) != 0)
         return false;
     for (const struct plan_vip *vip = plan->vips; vip < plan->vips + plan->vip_count; vip++) {
-        for (unsigned i = 0; i < vip->address_count; i++) {
-            if (strcmp(vip->addresses[i].value.text, address->value.text) == 0)
-                return false;
-        }
+        if (plan_vip_has(vip, address->value.text))
+            return false;
     }
     return true;
 }
@@ -143,6 +141,29 @@ struct globals plan_globals(const struct plan *plan, unsigned node)
             ret.script_user = host->globals.script_user;
     }
     return ret;
+}
+
+bool plan_vip_has(const struct plan_vip *vip, const char *address)
+{
+    for (unsigned i = 0; i < vip->address_count; i++) {
+        if (strcmp(vip->addresses[i].value.text, address) == 0)
+            return true;
+    }
+    return false;
+}
+
+bool plan_has_node_in(const struct plan *plan, const struct value_address *address, unsigned prefix)
+{
+    struct value_address own;
+
+    for (unsigned i = 0; i < plan->node_count; i++) {
+        for (unsigned j = 0; j < plan->nodes[i].address_count; j++) {
+            if (value_address(plan->pool, plan->nodes[i].addresses[j], &own) &&
+                value_is_in_network(&own, address, prefix))
+                return true;
+        }
+    }
+    return false;
 }
 
 bool plan_move_together(const struct plan_vip *a, const struct plan_vip *b)

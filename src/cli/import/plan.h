@@ -24,7 +24,7 @@ struct plan_node {
     const char *name;
     const char *addresses[CONF_PATHS_MAX];
     unsigned address_count;
-    int priority; /* on every VIP; 0: it differs between VIPs */
+    int priority; /* if the same for every VIP; otherwise 0 */
 };
 
 struct plan_address {
@@ -41,7 +41,7 @@ struct plan_vip {
     const char *macs[CONF_NODES_MAX]; /* "": the device's own MAC address */
     uint64_t candidates;              /* bit per node that may hold it */
     int priorities[CONF_NODES_MAX];
-    int bonus[CONF_NODES_MAX]; /* what keepalived's weights add while every check passes */
+    int bonus[CONF_NODES_MAX]; /* added by keepalived's weights while every check passes */
     const char *group;         /* NULL: none */
     const char *interface;     /* NULL: chosen by the routing table */
     const char *mac;           /* NULL: none */
@@ -59,7 +59,7 @@ struct plan_check {
     const char *key;      /* the kind of check: "exec", "process"... */
     const char **values;  /* the values of `key`; ends with NULL */
     const char **exec;    /* an equivalent command, used if the check must be wrapped */
-    const char *user;     /* NULL: it needs no privileges */
+    const char *user;     /* NULL: needs no privileges */
     const char *interval; /* a template variable, in seconds; may be NULL */
     int64_t interval_ms;
     int64_t timeout_ms; /* 0: default */
@@ -70,14 +70,14 @@ struct plan_check {
     bool takes_any_status;
     bool is_insecure;
     uint32_t vips;  /* bit per VIP */
-    uint64_t nodes; /* bit per node whose file has it for these VIPs */
+    uint64_t nodes; /* bit per node whose file has this check for these VIPs */
 };
 
 struct plan_notify {
     unsigned vip;
-    const char *when; /* the name of the section */
+    const char *when; /* title of the notify section, such as "master" */
     const char **exec;
-    const char *user; /* NULL: it needs no privileges */
+    const char *user; /* NULL: needs no privileges */
 };
 
 struct plan {
@@ -91,7 +91,7 @@ struct plan {
     unsigned join_count;
     const char *heartbeat_interfaces[CONF_PATHS_MAX];
     unsigned heartbeat_interface_count;
-    const struct local_address *local_addresses; /* NULL unless a file is this host's */
+    const struct local_address *local_addresses; /* NULL unless this host's own file was given */
     struct plan_vip vips[CONF_VIPS_MAX];
     unsigned vip_count;
     unsigned address_count; /* of all VIPs */
@@ -116,7 +116,7 @@ void plan_notifies(struct plan *plan);
 /* Prints the plan as vipgossip.conf, with each note beside its subject. */
 void plan_write(const struct plan *plan, FILE *out);
 
-/* Helpers shared by the steps (plan.c). */
+/* --- helpers shared by the steps, plan.c --- */
 
 /* Returns true if the result is for one host only. It must then agree with the results of the other
  * hosts, so no value that nodes compare may depend on a name in this host's file. */
@@ -137,10 +137,10 @@ bool plan_has_own(const struct plan *plan, const char *interface, int family);
 bool plan_is_on_link(const struct plan *plan, const char *interface,
                      const struct value_address *address);
 
-/* Returns a name that vipgossip.conf accepts, from any text; "" if nothing is left of it. */
+/* Reduces `text` to a name that vipgossip.conf accepts. The result may be "". */
 const char *plan_name(struct pool *pool, const char *text);
 
-/* Concatenates two lists that end with NULL; `second` may be NULL. Returns NULL without memory. */
+/* Concatenates two NULL-terminated lists; `second` may be NULL. Returns NULL if out of memory. */
 const char **plan_list(struct plan *plan, const char *const *first, const char *const *second);
 bool plan_lists_equal(const char *const *a, const char *const *b);
 
@@ -155,10 +155,16 @@ struct globals plan_globals(const struct plan *plan, unsigned node);
 const struct sync_group *plan_group_of(const struct plan *plan, unsigned node,
                                        const struct instance *instance);
 
+bool plan_vip_has(const struct plan_vip *vip, const char *address);
+
+/* Returns true if a node has an address that shares its first `prefix` bits with `address`. */
+bool plan_has_node_in(const struct plan *plan, const struct value_address *address,
+                      unsigned prefix);
+
 /* Returns true if both are the same VIP, or in the same group. */
 bool plan_move_together(const struct plan_vip *a, const struct plan_vip *b);
 
-/* Returns the interface of an address without dev; "" if the files do not say. */
+/* Returns the interface for addresses that have no `dev`, or "" if none is configured. */
 const char *plan_interface(const struct plan *plan, unsigned node, const struct instance *instance);
 
 /* Returns the interface `name`, or its parent if keepalived creates it (use_vmac). */

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Converts the objects that instances and sync groups track into checks. A positive weight, which
- * counts while a script passes, becomes a higher priority plus a negative weight, with the same
- * sum.
+ * Converts the objects that instances and sync groups track into checks. In keepalived a positive
+ * weight applies while a script passes. It is converted to a higher priority plus a negative
+ * weight, which gives the same totals.
  *
  * Every node runs every check. A check that only some files have is wrapped in a fixed shell line
  * that receives the command as arguments, so no shell ever parses text from the input.
@@ -31,7 +31,7 @@ struct track {
 #define TIMEOUT_DEFAULT_MS 10000 /* timeout of checks that had none in keepalived */
 #define LISTEN_ADVERTS     3
 #define COUNT_MAX          100
-/* A file that is missing, or contains only a 0, passes. */
+/* A shell test that passes if the file is missing or contains only 0. */
 #define FILE_IS_ZERO "! grep -qsv '^[[:blank:]]*0*[[:blank:]]*$' \"$1\""
 #define HAS_CARRIER  "ip -o link show dev \"$1\" | grep -q LOWER_UP"
 
@@ -57,8 +57,8 @@ static void find_weight(struct plan *plan, struct track *track)
     }
     const bool is_file = track->kind == TRACK_FILE;
     int weight = value_number(plan->pool, text, is_file ? 1 : 0);
-    /* A file's weight applies while its value is not 0, whatever the sign. For a script that
-     * corresponds to a negative weight, which `reverse` turns into a gain. */
+    /* A file's weight, whatever its sign, applies while the value in the file is not 0. For a
+     * script, that corresponds to a negative weight, which `reverse` turns into an increase. */
     if (is_file && weight > 0) {
         weight = -weight;
         track->is_reverse = !track->is_reverse;
@@ -113,7 +113,7 @@ static void read_timing(struct plan *plan, const struct tracked *script, struct 
     ret->rise = script->rise;
     ret->fall = script->fall;
     ret->rises_at_start = script->init_fail;
-    /* ${NAME:-3} may stay a variable. */
+    /* An interval such as ${NAME:-3} can remain a variable in the result. */
     if (seconds != NULL && value_variable(seconds, &variable) && seconds[variable.length] == '\0' &&
         variable.word_length > 0 && strspn(variable.word, "0123456789") == variable.word_length)
         ret->interval = seconds;
@@ -167,8 +167,7 @@ static bool convert_script(struct plan *plan, const struct track *track, struct 
 static void convert_process(struct plan *plan, const struct track *track, struct plan_check *ret)
 {
     const char *path = track->definition->path;
-    const char *slash = path != NULL ? strrchr(path, '/') : NULL;
-    const char *name = slash != NULL ? slash + 1 : path != NULL ? path : "";
+    const char *name = path != NULL ? value_base_name(path) : "";
 
     ret->key = "process";
     ret->values = name[0] != '\0' ? plan_list(plan, LIST(name), NULL) : NULL;
@@ -295,7 +294,7 @@ static bool wrap(struct plan *plan, struct plan_check *check, const char *line)
     return check->values != NULL;
 }
 
-/* Without a weight, `reverse` makes a success a fault. */
+/* Inverts a check. With `reverse` and no weight, keepalived treats success as a fault. */
 static bool invert(struct plan *plan, struct plan_check *check)
 {
     const int rise = check->rise;
@@ -333,15 +332,16 @@ static void collect(struct collection *all, const struct track *track,
     all->checks[i].nodes |= node;
 }
 
-/* A node holds a VIP only while the interface of the VIP has a carrier. */
+/* Returns true if the track needs no check, because a node already holds a VIP only while the VIP's
+ * interface has a carrier. */
 static bool is_own_interface(const struct plan *plan, const struct track *track)
 {
     return track->kind == TRACK_INTERFACE && track->weight == 0 && !track->is_reverse &&
            strcmp(track->member.text, plan->vips[track->vip].devices[track->node]) == 0;
 }
 
-/* Applies keepalived's rules for weights. Returns false if it ignores the entry. */
-static bool is_heeded(struct plan *plan, struct track *track, const struct unit *section)
+/* Applies keepalived's rules for weights. Returns false if keepalived ignores the entry. */
+static bool apply_weight_rules(struct plan *plan, struct track *track, const struct unit *section)
 {
     const struct instance *instance = plan->vips[track->vip].instances[track->node];
     const struct sync_group *group = plan_group_of(plan, track->node, instance);
@@ -383,7 +383,7 @@ static void take_track(struct collection *all, struct track track, const struct 
 
     if (is_interface)
         track.member.text = plan_device(plan, track.node, track.member.text);
-    if (!track_find(plan, &track) || !is_heeded(plan, &track, section) ||
+    if (!track_find(plan, &track) || !apply_weight_rules(plan, &track, section) ||
         is_own_interface(plan, &track) || !track_convert(plan, &track, &check))
         return;
     check.name = plan_name(plan->pool, pool_format(plan->pool, "%s%.48s",
@@ -405,7 +405,8 @@ static void take_blocks(struct collection *all, struct track track, const struct
     }
 }
 
-/* keepalived also tracks the interface that VRRP runs on, wherever the addresses are. */
+/* Adds a check for the interface that VRRP runs on, which keepalived tracks even if the addresses
+ * are on another one. */
 static void take_primary(struct collection *all, struct track track,
                          const struct instance *instance)
 {

@@ -123,7 +123,8 @@ static int64_t delay_of_instance(struct plan *plan, const struct instance *insta
     return nopreempt && !is_owner ? DELAY_NEVER : value_within(delay_ms, 0, DELAY_MAX_MS);
 }
 
-/* A sync group preempts when all of its instances do. */
+/* Returns the node's preempt delay for a VIP. A sync group preempts only when all of its instances
+ * do. */
 static int64_t delay_of(struct plan *plan, const struct plan_vip *vip, unsigned node)
 {
     int64_t ret = 0;
@@ -178,7 +179,7 @@ static void take_preemption(struct plan *plan, struct plan_vip *vip)
     bool has_checks = false;
 
     if (plan_is_per_host(plan)) {
-        vip->preempt = true; /* nodes compare this key, and the other hosts may lack nopreempt */
+        vip->preempt = true; /* must match on all nodes, and other hosts may lack nopreempt */
         vip->preempt_delay_ms = delay_of(plan, vip, 0);
     } else {
         agree_on_delay(plan, vip);

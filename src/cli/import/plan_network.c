@@ -36,10 +36,8 @@ static bool has_vip_on(const struct plan *plan, unsigned node, const char *inter
 
 static void add_heartbeat_interface(struct plan *plan, const char *interface)
 {
-    for (unsigned i = 0; i < plan->heartbeat_interface_count; i++) {
-        if (strcmp(plan->heartbeat_interfaces[i], interface) == 0)
-            return;
-    }
+    if (value_is_among(plan->heartbeat_interfaces, plan->heartbeat_interface_count, interface))
+        return;
     if (plan->heartbeat_interface_count < CONF_PATHS_MAX)
         plan->heartbeat_interfaces[plan->heartbeat_interface_count++] = interface;
     else
@@ -49,8 +47,9 @@ static void add_heartbeat_interface(struct plan *plan, const char *interface)
                  interface, CONF_PATHS_MAX);
 }
 
-/* Without `join`, nodes look for each other on the links of the VIPs only. */
-static void find_meeting_place(struct plan *plan, const struct plan_vip *vip, unsigned node)
+/* Makes sure that the nodes can discover each other. Without `join`, they search only on the links
+ * of the VIPs. */
+static void plan_discovery(struct plan *plan, const struct plan_vip *vip, unsigned node)
 {
     const struct instance *instance = vip->instances[node];
     const char *interface = plan_interface(plan, node, instance);
@@ -103,9 +102,10 @@ static void add_vip_links(struct plan *plan, struct links *links, unsigned node,
 }
 
 /*
+ * Makes sure that heartbeats use VRRP's interfaces, the only ones known to reach the other hosts.
  * The daemon uses the first CONF_PATHS_MAX of: heartbeat_interface, the links of IPv4 VIPs, those
- * of IPv6 VIPs, and the routes to `join`. Only VRRP's interfaces are known to reach the other
- * hosts, so list them if one would be left out. Otherwise omit the key, which 1.0.0 rejects.
+ * of IPv6 VIPs, and the routes to `join`. heartbeat_interface is set only if necessary, because
+ * 1.0.0 rejects that key.
  */
 static void keep_vrrp_links(struct plan *plan, unsigned node)
 {
@@ -151,7 +151,8 @@ static bool is_link_shared(struct plan *plan, const struct plan_vip *vip, unsign
            strcmp(vip->devices[node], plan_interface(plan, node, instance)) == 0;
 }
 
-/* A standby verifies a VIP by ARP, and reports a provider's floating address as unreachable. */
+/* Notes a VIP that may be a provider's floating address. Standbys verify a VIP by ARP, and would
+ * report such an address as unreachable. */
 static void note_floating(struct plan *plan, const struct plan_vip *vip, unsigned node)
 {
     const struct value_address *address = &vip->addresses[0].value;
@@ -189,7 +190,7 @@ void plan_networks(struct plan *plan)
         for (unsigned node = 0; node < plan->node_count; node++) {
             if (vip->instances[node] == NULL)
                 continue;
-            find_meeting_place(plan, vip, node);
+            plan_discovery(plan, vip, node);
             if (conf_is_routed(vip->devices[node]))
                 note_local_networks(plan, vip);
             else

@@ -75,7 +75,7 @@ static bool is_alone_in_file(const struct plan *plan, const struct host *host)
 
 /* Returns candidate number `index` for the host's name, best first. Returns "" if that candidate is
  * unavailable, and NULL after the last one. */
-static const char *naming_next(struct plan *plan, const struct host *host, unsigned index)
+static const char *candidate_name(struct plan *plan, const struct host *host, unsigned index)
 {
     switch (index) {
     case 0:
@@ -92,20 +92,11 @@ static const char *naming_next(struct plan *plan, const struct host *host, unsig
     }
 }
 
-static bool node_has(const struct plan_node *node, const char *address)
-{
-    for (unsigned i = 0; i < node->address_count; i++) {
-        if (strcmp(node->addresses[i], address) == 0)
-            return true;
-    }
-    return false;
-}
-
 /* Returns the index of the node with that address, or -1. */
 static int node_of(const struct plan *plan, const char *address)
 {
     for (unsigned i = 0; i < plan->node_count; i++) {
-        if (node_has(&plan->nodes[i], address))
+        if (value_is_among(plan->nodes[i].addresses, plan->nodes[i].address_count, address))
             return (int)i;
     }
     return -1;
@@ -246,7 +237,8 @@ static void name_node(struct plan *plan, const struct host *host)
     struct plan_node *node = &plan->nodes[host->node];
     const char *name;
 
-    for (unsigned i = 0; node->name == NULL && (name = naming_next(plan, host, i)) != NULL; i++) {
+    for (unsigned i = 0; node->name == NULL && (name = candidate_name(plan, host, i)) != NULL;
+         i++) {
         if (is_free(plan, name))
             node->name = name;
     }
@@ -322,11 +314,7 @@ static void find_source(struct plan *plan, int node)
 
 static void join_add(struct plan *plan, const char *address)
 {
-    for (unsigned i = 0; i < plan->join_count; i++) {
-        if (strcmp(plan->join[i], address) == 0)
-            return;
-    }
-    if (plan->join_count < CONF_NODES_MAX)
+    if (plan->join_count < CONF_NODES_MAX && !value_is_among(plan->join, plan->join_count, address))
         plan->join[plan->join_count++] = pool_text(plan->pool, address, strlen(address));
 }
 

@@ -15,7 +15,7 @@ struct route {
     const char *metric;
     const char *unused; /* receives the values of ignored options */
     bool is_onlink;
-    bool is_on_vmac; /* keepalived creates the device, so it has only the VIP */
+    bool is_on_vmac; /* the device is keepalived's own, so it has only the VIP */
 };
 
 /* Returns the field for the value of option `word`, or NULL if there is no such option. */
@@ -93,15 +93,6 @@ static bool read_route(struct plan *plan, unsigned node, const struct statement 
     return ret->network[0] != '\0' && (!ret->is_onlink || ret->gateway != NULL);
 }
 
-static bool vip_has(const struct plan_vip *vip, const char *address)
-{
-    for (unsigned i = 0; i < vip->address_count; i++) {
-        if (strcmp(vip->addresses[i].value.text, address) == 0)
-            return true;
-    }
-    return false;
-}
-
 /* Returns the instance's VIP that has the route's source, or else the one on its interface. */
 static struct plan_vip *vip_for(struct plan *plan, unsigned node, const struct instance *instance,
                                 const struct route *route)
@@ -112,7 +103,7 @@ static struct plan_vip *vip_for(struct plan *plan, unsigned node, const struct i
         struct plan_vip *vip = &plan->vips[i];
         if (vip->instances[node] != instance)
             continue;
-        if (route->source != NULL && vip_has(vip, route->source))
+        if (route->source != NULL && plan_vip_has(vip, route->source))
             return vip;
         if (ret == NULL ||
             (route->device != NULL && strcmp(vip->devices[node], route->device) == 0))
@@ -140,29 +131,6 @@ static const char *text_of(struct plan *plan, const struct plan_vip *vip, const 
                        route->is_onlink ? " onlink" : "");
 }
 
-static bool is_known(const struct plan_vip *vip, const char *text)
-{
-    for (unsigned i = 0; i < vip->route_count; i++) {
-        if (strcmp(vip->routes[i], text) == 0)
-            return true;
-    }
-    return false;
-}
-
-static bool has_node_in(struct plan *plan, const struct value_address *network)
-{
-    struct value_address own;
-
-    for (unsigned i = 0; i < plan->node_count; i++) {
-        for (unsigned j = 0; j < plan->nodes[i].address_count; j++) {
-            if (value_address(plan->pool, plan->nodes[i].addresses[j], &own) &&
-                value_is_in_network(&own, network, network->prefix))
-                return true;
-        }
-    }
-    return false;
-}
-
 /* Returns true if the daemon accepts the route: one address family, and a numeric metric. */
 static bool is_allowed(struct plan *plan, const struct route *route)
 {
@@ -180,9 +148,9 @@ static bool is_allowed(struct plan *plan, const struct route *route)
     return route->metric == NULL || strspn(route->metric, "0123456789") == strlen(route->metric);
 }
 
-/* Returns the first address of the VIP whose network has the gateway, or NULL. */
-static const struct value_address *find_neighbour(const struct plan_vip *vip,
-                                                  const struct value_address *gateway)
+/* Returns the VIP's first address whose network contains the gateway, or NULL. */
+static const struct value_address *find_in_network(const struct plan_vip *vip,
+                                                   const struct value_address *gateway)
 {
     for (unsigned i = 0; i < vip->address_count; i++) {
         const struct value_address *address = &vip->addresses[i].value;
@@ -224,7 +192,8 @@ static bool guess_is_alone(struct plan *plan, const struct plan_vip *vip,
     const bool has_vrrp =
         strcmp(vip->devices[node], plan_interface(plan, node, vip->instances[node])) == 0;
 
-    if (value_has_network(address) && (has_node_in(plan, address) || has_peer_in(plan, address)))
+    if (value_has_network(address) &&
+        (plan_has_node_in(plan, address, address->prefix) || has_peer_in(plan, address)))
         return false;
     /* VRRP is sent from an address of its interface, which unicast_src_ip names. */
     if (has_vrrp && (!has_gateway || vip->instances[node]->unicast_source != NULL))
@@ -238,8 +207,9 @@ static bool guess_is_alone(struct plan *plan, const struct plan_vip *vip,
 }
 
 /*
- * Returns the address of the VIP that the kernel sends from under keepalived, or NULL. It prefers
- * the host's first address in the network of the gateway, then its first one on the interface.
+ * Returns the VIP address that the route uses as its source under keepalived, or NULL. The kernel
+ * prefers the host's first address in the gateway's network, then its first address on the
+ * interface.
  */
 static const struct value_address *find_source(struct plan *plan, const struct plan_vip *vip,
                                                const struct route *route)
@@ -252,7 +222,7 @@ static const struct value_address *find_source(struct plan *plan, const struct p
                                                   : vip->addresses[0].value.family};
     const bool has_gateway =
         route->gateway != NULL && value_address(plan->pool, route->gateway, &gateway);
-    const struct value_address *near = has_gateway ? find_neighbour(vip, &gateway) : NULL;
+    const struct value_address *near = has_gateway ? find_in_network(vip, &gateway) : NULL;
     const struct value_address *address = near != NULL ? near : find_first(vip, gateway.family);
 
     if (address == NULL ||
@@ -267,13 +237,12 @@ static const struct value_address *find_source(struct plan *plan, const struct p
     return plan_has_own(plan, device, address->family) ? NULL : address;
 }
 
-/* The routes of one VIP. */
 struct routes {
     unsigned count;
     struct route all[CONF_ROUTES_MAX];
 };
 
-/* Returns true if this host has nothing but the VIP to send from on its interface. */
+/* Returns true if the VIP is the only IPv4 source address that this host has on its interface. */
 static bool is_only_address(struct plan *plan, const struct plan_vip *vip)
 {
     const unsigned node = (unsigned)__builtin_ctzll(vip->candidates);
@@ -314,7 +283,7 @@ static void route_add(struct plan *plan, struct plan_vip *vip, const struct rout
 {
     const char *text = text_of(plan, vip, route);
 
-    if (is_known(vip, text))
+    if (value_is_among(vip->routes, vip->route_count, text))
         return;
     vip->routes[vip->route_count++] = text;
     plan->route_count++;
@@ -340,7 +309,7 @@ static void take_routes(struct plan *plan, struct plan_vip *vip, unsigned node)
                      line->text);
             continue;
         }
-        if (route.source != NULL && !vip_has(vip, route.source)) {
+        if (route.source != NULL && !plan_vip_has(vip, route.source)) {
             note_add(plan->notes, &what,
                      "virtual_routes %.120s: src is dropped, because it is not an address of the "
                      "VIP.",
@@ -379,10 +348,7 @@ static void note_missing(struct plan *plan, const struct plan_vip *vip,
                          const struct node_routes *own, const struct node_routes *other)
 {
     for (unsigned i = 0; i < own->count; i++) {
-        bool is_there = false;
-        for (unsigned j = 0; j < other->count; j++)
-            is_there |= strcmp(own->texts[i], other->texts[j]) == 0;
-        if (!is_there)
+        if (!value_is_among(other->texts, other->count, own->texts[i]))
             note_add(plan->notes, &(struct note){.weight = NOTE_REVIEW, .subject = vip},
                      "virtual_routes %.120s: %s has this route and %s does not. To keep the "
                      "difference, run 'vipgossip import' on each host.",
@@ -415,7 +381,7 @@ static void add_ipv6_networks(struct plan *plan, struct plan_vip *vip)
 
         if (address->value.family != AF_INET6 || strchr(address->text, '/') == NULL ||
             route.network[0] == '\0' || value_is_link_local(&address->value) ||
-            has_node_in(plan, &address->value))
+            plan_has_node_in(plan, &address->value, address->value.prefix))
             continue;
         route_add(plan, vip, &route);
     }

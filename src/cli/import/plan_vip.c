@@ -23,19 +23,8 @@ struct source {
     const char *mac; /* "": the device's own MAC address */
 };
 
-static bool has_address(const struct plan_vip *vip, const struct value_address *address)
-{
-    for (unsigned i = 0; i < vip->address_count; i++) {
-        if (strcmp(vip->addresses[i].value.text, address->text) == 0)
-            return true;
-    }
-    return false;
-}
-
-/*
- * Rates how likely the VIP is on the link of `source`; 0: it is not. Hosts may name an interface
- * differently, but VRRP needs the same router id on both.
- */
+/* Rates how likely it is that the VIP is on the link of `source`; 0 means that it is not. Hosts may
+ * name an interface differently, but VRRP needs the same router ID on both. */
 static unsigned rate_link(const struct plan_vip *vip, const struct source *source)
 {
     const unsigned first = (unsigned)__builtin_ctzll(vip->candidates);
@@ -55,7 +44,7 @@ static int vip_of_address(const struct plan *plan, const struct source *source,
     int ret = -1;
 
     for (unsigned i = 0; i < plan->vip_count; i++) {
-        if (!has_address(&plan->vips[i], address))
+        if (!plan_vip_has(&plan->vips[i], address->text))
             continue;
         const unsigned rating =
             value_is_link_local(address) ? rate_link(&plan->vips[i], source) : 1;
@@ -101,7 +90,7 @@ static int vip_add(struct plan *plan, const struct source *source)
 
 /* When no more VIPs fit, merges the instance into a VIP with the same priority, and returns that
  * VIP or -1. Each address of such a VIP goes on the interface of its own network. */
-static int vip_alike(struct plan *plan, const struct source *source)
+static int merge_into_vip(struct plan *plan, const struct source *source)
 {
     const int priority = value_number(plan->pool, source->instance->priority_text, 100);
 
@@ -134,7 +123,7 @@ static int vip_for(struct plan *plan, const struct source *source)
             strcmp(vip->macs[source->node], source->mac) == 0)
             return (int)i;
     }
-    /* Another host has the instance with other addresses. */
+    /* Another host may have the same instance with different addresses. */
     for (unsigned i = 0; i < plan->vip_count; i++) {
         for (unsigned n = 0; n < plan->node_count; n++) {
             const struct instance *other = plan->vips[i].instances[n];
@@ -144,7 +133,7 @@ static int vip_for(struct plan *plan, const struct source *source)
                 return (int)i;
         }
     }
-    return plan->vip_count < CONF_VIPS_MAX ? vip_add(plan, source) : vip_alike(plan, source);
+    return plan->vip_count < CONF_VIPS_MAX ? vip_add(plan, source) : merge_into_vip(plan, source);
 }
 
 static bool is_taken(const struct plan *plan, const struct source *source)
@@ -243,14 +232,11 @@ static void address_add(struct plan *plan, const struct source *source, const st
 
 static bool is_of_a_host(const struct plan *plan, const struct value_address *address)
 {
-    bool ret = false;
+    bool ret = value_is_among(plan->join, plan->join_count, address->text);
 
-    for (unsigned i = 0; i < plan->join_count; i++)
-        ret |= strcmp(plan->join[i], address->text) == 0;
-    for (unsigned i = 0; i < plan->node_count; i++) {
-        for (unsigned j = 0; j < plan->nodes[i].address_count; j++)
-            ret |= strcmp(plan->nodes[i].addresses[j], address->text) == 0;
-    }
+    for (unsigned i = 0; i < plan->node_count; i++)
+        ret |=
+            value_is_among(plan->nodes[i].addresses, plan->nodes[i].address_count, address->text);
     return ret;
 }
 
@@ -326,25 +312,6 @@ static void take_addresses(struct plan *plan, struct source *source)
                  source->instance->unit.name);
 }
 
-/* Returns true if a node is in the address's network. Sets `ret_is_known` if any node has a known
- * address of that family. */
-static bool has_node(struct plan *plan, const struct value_address *address, bool *ret_is_known)
-{
-    struct value_address own;
-
-    for (unsigned i = 0; i < plan->node_count; i++) {
-        for (unsigned j = 0; j < plan->nodes[i].address_count; j++) {
-            if (!value_address(plan->pool, plan->nodes[i].addresses[j], &own) ||
-                own.family != address->family)
-                continue;
-            *ret_is_known = true;
-            if (value_is_in_network(&own, address, address->prefix))
-                return true;
-        }
-    }
-    return false;
-}
-
 /* Returns true if, on some node, the VIP is not on VRRP's interface. */
 static bool is_elsewhere(const struct plan *plan, const struct plan_vip *vip)
 {
@@ -360,22 +327,21 @@ static bool is_elsewhere(const struct plan *plan, const struct plan_vip *vip)
  * not, and hosts that convert their own files must agree. */
 static bool keeps_prefix(struct plan *plan, const struct value_address *address)
 {
-    bool is_known = false;
-
     return value_has_network(address) && !value_is_edge(address) &&
-           (plan_is_per_host(plan) || !has_node(plan, address, &is_known));
+           (plan_is_per_host(plan) || !plan_has_node_in(plan, address, address->prefix));
 }
 
 /* Returns true if the files suggest that the nodes have an address in the VIP's network. */
-static bool is_routed(struct plan *plan, const struct plan_vip *vip)
+static bool has_route_to(struct plan *plan, const struct plan_vip *vip)
 {
     struct value_address network = vip->addresses[0].value;
     const unsigned whole = network.family == AF_INET ? 32 : 128;
-    bool is_known = false;
+    const bool knows_family = plan_has_node_in(plan, &network, 0);
 
     if (!value_has_network(&network))
-        network.prefix = whole / 2; /* hardly any link is larger */
-    return !is_elsewhere(plan, vip) && (has_node(plan, &network, &is_known) || !is_known);
+        network.prefix = whole / 2; /* assume a generously large link */
+    return !is_elsewhere(plan, vip) &&
+           (plan_has_node_in(plan, &network, network.prefix) || !knows_family);
 }
 
 /* Sets the VIP's interface if all nodes use the same name. Otherwise the routing table decides. */
@@ -392,7 +358,7 @@ static void find_interface(struct plan *plan, struct plan_vip *vip)
         if (vip->instances[i] == NULL || !value_is_interface(plan->pool, vip->devices[i]))
             continue;
         if (found != NULL && strcmp(found, vip->devices[i]) != 0) {
-            const bool is_found = !has_link_local && is_routed(plan, vip);
+            const bool is_found = !has_link_local && has_route_to(plan, vip);
             note_add(plan->notes,
                      &(struct note){.weight = is_found ? NOTE_INFO : NOTE_REVIEW, .subject = vip},
                      "%s: the interface differs between the nodes (%s, %s). %s", vip->name, found,
@@ -450,8 +416,8 @@ static void finish(struct plan *plan, struct plan_vip *vip)
     }
 }
 
-/* A cluster has one interval. Use the shortest, so that no instance fails over later than
- * before. */
+/* Picks the shortest advert_int as the cluster's single interval, so that no instance fails over
+ * later than before. */
 static void find_interval(struct plan *plan, const struct instance *instance)
 {
     const int64_t ms = value_within(instance->advert_ms, INTERVAL_MIN_MS, INTERVAL_MAX_MS);
@@ -506,7 +472,7 @@ static const char *name_of_vip(struct plan *plan, const struct plan_vip *vip)
 }
 
 /* Names the VIPs of one host after their addresses, on which the files of all hosts agree. */
-static void naming_vips(struct plan *plan)
+static void name_vips(struct plan *plan)
 {
     for (struct plan_vip *vip = plan->vips; vip < plan->vips + plan->vip_count; vip++)
         vip->name = name_of_vip(plan, vip);
@@ -527,7 +493,7 @@ void plan_vips(struct plan *plan)
         }
     }
     if (plan_is_per_host(plan))
-        naming_vips(plan);
+        name_vips(plan);
     for (unsigned i = 0; i < plan->vip_count; i++)
         finish(plan, &plan->vips[i]);
 }

@@ -72,11 +72,9 @@ const char *words_at(const struct words *words, unsigned index)
     return index < words->count ? words->all[index] : "";
 }
 
-const char *program_name(const struct words *words)
+static const char *program_name(const struct words *words)
 {
-    const char *slash = strrchr(words_at(words, 0), '/');
-
-    return slash != NULL ? slash + 1 : words_at(words, 0);
+    return value_base_name(words_at(words, 0));
 }
 
 static bool is_shell_syntax(const char *word)
@@ -85,7 +83,7 @@ static bool is_shell_syntax(const char *word)
            strncmp(word, "$(", 2) == 0 || word[0] == '`';
 }
 
-/* A file or a socket may be readable by root only. */
+/* Returns true if an argument is a path. The file or socket may be readable by root only. */
 static bool names_a_file(const struct words *words)
 {
     for (unsigned i = 1; i < words->count; i++) {
@@ -98,7 +96,7 @@ static bool names_a_file(const struct words *words)
     return false;
 }
 
-/* Returns true for the programs that are known to do the same for every user. */
+/* Returns true for programs that are known to behave the same for every user. */
 static bool needs_no_privileges(const struct words *words)
 {
     const char *name = program_name(words);
@@ -117,7 +115,7 @@ static const char *user_of(struct plan *plan, const struct program_site *site, c
 
     if (own[0] != '\0')
         return own;
-    /* keepalived gives a script its user when it reads the script's section. */
+    /* script_user applies only to scripts that come after it in the file. */
     if (global != NULL && global->word_count > 1 && !tree_is_below(global, site->statement))
         return global->words[1];
     return plan_is_local(plan, site->node) && local_has_user("keepalived_script")
@@ -255,7 +253,7 @@ void program_note_user(struct plan *plan, const struct program *program, const s
 static const struct finder {
     const char *program;
     const char *options;  /* options that do not change the test */
-    const char *required; /* without these it sends a signal, or matches parts of names */
+    const char *required; /* options without which it sends a signal or matches partial names */
 } finders[] = {
     {"killall", "0qe", "0"},
     {"pidof", "sxq", ""},
@@ -305,7 +303,7 @@ static bool take_endpoint(struct pool *pool, const char *host, const char *port,
     return is_name(host) && conf_split_host_port(ret->value, unused_host, &unused_port);
 }
 
-/* "</dev/tcp/HOST/PORT" */
+/* Recognises "</dev/tcp/HOST/PORT". */
 static bool find_device(struct pool *pool, const struct words *words, struct native *ret)
 {
     static const char device[] = "</dev/tcp/";
@@ -319,7 +317,7 @@ static bool find_device(struct pool *pool, const struct words *words, struct nat
            take_endpoint(pool, pool_text(pool, host, length), host + length + 1, ret);
 }
 
-/* "nc -z [-w SECONDS] HOST PORT" */
+/* Recognises "nc -z [-w SECONDS] HOST PORT". */
 static bool find_netcat(struct pool *pool, const struct words *words, struct native *ret)
 {
     bool only_connects = false;

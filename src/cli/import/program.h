@@ -17,10 +17,8 @@ struct words {
     unsigned count;
 };
 
-/*
- * Returns false if a quote is not closed, there are too many words, or a word has a control
- * character, which vipgossip.conf cannot express.
- */
+/* Splits a command as keepalived does. Returns false for an unclosed quote, too many words, or a
+ * control character, which vipgossip.conf cannot express. */
 bool words_split(struct pool *pool, const char *line, struct words *ret);
 
 /* Returns word number `index`, or "" if there is none. */
@@ -40,14 +38,12 @@ struct program {
     const char *user;   /* NULL: the program needs no privileges */
 };
 
-/* Returns false, after a note, if keepalived does not run the script or the result cannot. */
+/* Converts a script. Returns false, after adding a note, if keepalived would not run it or it
+ * cannot be converted. */
 bool program_read(struct plan *plan, const struct program_site *site, struct program *ret);
 
 /* Notes that the program needs vipgossip-scripts, if it has a user. */
 void program_note_user(struct plan *plan, const struct program *program, const struct place *place);
-
-/* Returns the name of the program without its directory. */
-const char *program_name(const struct words *words);
 
 struct native {
     const char *key; /* "process", "tcp" or "http" */
@@ -57,12 +53,12 @@ struct native {
     int64_t timeout_ms;    /* the command's own limit; 0: none */
 };
 
-/* Returns false if no built-in check means the same. */
+/* Finds a built-in check that is equivalent to the command. Returns false if there is none. */
 bool native_find(struct pool *pool, const struct words *words, struct native *ret);
 
 struct reliance {
     bool is_found;
-    struct place place; /* in a script; file NULL: in the command itself */
+    struct place place; /* position in a script; file NULL: in the command itself */
     bool is_read;       /* a script that the command names could be read */
 };
 

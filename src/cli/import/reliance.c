@@ -31,7 +31,7 @@
 
 struct search {
     struct pool *pool;
-    const char *scripts[SCRIPTS_MAX]; /* to be read, in this order */
+    const char *scripts[SCRIPTS_MAX]; /* queue of scripts to read */
     unsigned script_count;
     unsigned named_count;                      /* how many of them the command itself names */
     char variables[VARIABLES_MAX][WORD_BYTES]; /* assigned a mention of keepalived */
@@ -60,13 +60,6 @@ struct command {
     char variable[WORD_BYTES]; /* the variable being assigned */
 };
 
-static const char *base_of(const char *path)
-{
-    const char *slash = strrchr(path, '/');
-
-    return slash != NULL ? slash + 1 : path;
-}
-
 static bool ends_with(const char *text, const char *end)
 {
     return strlen(text) >= strlen(end) && strcmp(text + strlen(text) - strlen(end), end) == 0;
@@ -76,10 +69,8 @@ static void add_path(struct search *search, const char *path)
 {
     struct stat status;
 
-    for (unsigned i = 0; i < search->script_count; i++) {
-        if (strcmp(search->scripts[i], path) == 0)
-            return;
-    }
+    if (value_is_among(search->scripts, search->script_count, path))
+        return;
     /* The files of /proc have no size, and reading some of them blocks. */
     if (search->script_count < SCRIPTS_MAX && stat(path, &status) == 0 && S_ISREG(status.st_mode) &&
         status.st_size > 0 && (size_t)status.st_size <= SCRIPT_BYTES_MAX)
@@ -91,8 +82,9 @@ static void add_path(struct search *search, const char *path)
 static void add_script(struct search *search, const char *word, const char *named_in)
 {
     char beside[2 * WORD_BYTES];
-    const int length = snprintf(beside, sizeof(beside), "%.*s%s",
-                                (int)(base_of(named_in) - named_in), named_in, base_of(word));
+    const int length =
+        snprintf(beside, sizeof(beside), "%.*s%s", (int)(value_base_name(named_in) - named_in),
+                 named_in, value_base_name(word));
 
     if (word[0] == '/')
         add_path(search, word);
@@ -102,13 +94,14 @@ static void add_script(struct search *search, const char *word, const char *name
 
 static bool has_name(const char *text)
 {
-    return strstr(text, "eepalived") != NULL; /* grep [k]eepalived */
+    return strstr(text, "eepalived") != NULL; /* also matches "grep [k]eepalived" */
 }
 
-/* Returns true unless the path is a script, a log or the like that only has the name in it. */
+/* Returns true if the path is keepalived's program, unit, PID file or run directory, rather than a
+ * script or log that is merely named after it. */
 static bool is_handle(const char *path)
 {
-    const char *name = base_of(path);
+    const char *name = value_base_name(path);
     const char *directory = name > path ? name - 1 : name;
     char parent[WORD_BYTES];
 
@@ -119,7 +112,7 @@ static bool is_handle(const char *path)
     if (strcmp(name, "keepalived") != 0)
         return false;
     (void)snprintf(parent, sizeof(parent), "%.*s", (int)(directory - path), path);
-    return !value_is_in(DATA_DIRECTORIES, base_of(parent));
+    return !value_is_in(DATA_DIRECTORIES, value_base_name(parent));
 }
 
 static bool is_mention(const struct search *search, const char *word)
@@ -134,7 +127,7 @@ static bool is_mention(const struct search *search, const char *word)
     return has_name(word) || value_is_in("keepalive PPID vrrp.pid ", word);
 }
 
-/* Returns false if there is no room to follow the variable. */
+/* Starts tracking a variable. Returns false if the table is full. */
 static bool add_variable(struct search *search, const char *name)
 {
     if (search->variable_count == VARIABLES_MAX)
@@ -167,9 +160,10 @@ static bool take_word(struct search *search, struct command *command, const char
         return false;
     }
     command->is_grep = ends_with(word, "grep") && !ends_with(word, "pgrep");
-    /* What a substitution prints becomes part of another command. */
-    command->role =
-        command->depth == 0 && value_is_in(PRINTERS, base_of(word)) ? ROLE_MESSAGE : ROLE_ARGUMENT;
+    /* The output of a substitution is not a message: it becomes part of another command. */
+    command->role = command->depth == 0 && value_is_in(PRINTERS, value_base_name(word))
+                        ? ROLE_MESSAGE
+                        : ROLE_ARGUMENT;
     return command->role != ROLE_MESSAGE && (is_named || command->has_mention);
 }
 
@@ -278,7 +272,7 @@ static int search_text(struct search *search, const char *text, const char *file
     return 0;
 }
 
-/* Reads script number `index` into `text`. Returns false if it is a binary or a file of data. */
+/* Reads script number `index` into `text`. Returns false for a binary or a data file. */
 static bool read_script(const struct search *search, unsigned index, char *text)
 {
     const char *path = search->scripts[index];

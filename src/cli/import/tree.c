@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#define WORDS_MAX 1024 /* per statement */
+#define WORDS_MAX 1024 /* words per statement */
 #define DEPTH_MAX 16
 
 /* The state of the tokenizer within a line. */
@@ -180,7 +180,7 @@ static void take_word(struct line *line)
 
 void tree_add_line(struct tree *tree, const struct place *place, const char *text)
 {
-    struct line line; /* its arrays are not worth clearing for every line */
+    struct line line; /* not initialised: clearing its arrays for every line is slow */
 
     line.at = line.begin = text;
     line.count = 0;

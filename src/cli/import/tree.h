@@ -34,7 +34,7 @@ struct tree {
     unsigned depth;
     unsigned nameless;        /* open blocks that lack a statement or nest too deeply */
     struct place extra_brace; /* the first unmatched }; line 0: none */
-    struct place no_brace;    /* the section before which a } is missing */
+    struct place no_brace;    /* the first section that is preceded by a missing } */
 };
 
 void tree_init(struct tree *tree, struct pool *pool);

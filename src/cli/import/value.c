@@ -3,7 +3,6 @@
 
 #include <arpa/inet.h>
 #include <ctype.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "conf/conf.h"
@@ -19,6 +18,22 @@ bool value_is_in(const char *list, const char *word)
             return true;
     }
     return false;
+}
+
+bool value_is_among(const char *const *texts, unsigned count, const char *text)
+{
+    for (unsigned i = 0; i < count; i++) {
+        if (strcmp(texts[i], text) == 0)
+            return true;
+    }
+    return false;
+}
+
+const char *value_base_name(const char *path)
+{
+    const char *slash = strrchr(path, '/');
+
+    return slash != NULL ? slash + 1 : path;
 }
 
 int64_t value_within(int64_t value, int64_t min, int64_t max)
@@ -151,7 +166,7 @@ bool value_is_interface(struct pool *pool, const char *name)
 
     for (size_t i = 0; i < length; i++) {
         if (iscntrl((unsigned char)plain[i]) != 0)
-            return false; /* the result would have a blank instead */
+            return false; /* it would be written as a blank */
     }
     return length > 0 && length <= 15 && strcspn(plain, "/: ") == length &&
            !value_is_template(plain) && strcmp(plain, ".") != 0 && strcmp(plain, "..") != 0;
@@ -178,23 +193,15 @@ bool value_is_in_network(const struct value_address *a, const struct value_addre
            (mask == 0 || ((a->bytes[whole] ^ b->bytes[whole]) & mask) == 0);
 }
 
-/* Returns the host part of an IPv4 address, counted from the start or the end of its network. */
-static uint32_t host_bits(const struct value_address *address, bool from_end)
-{
-    const uint32_t mask = UINT32_MAX >> address->prefix;
-    uint32_t bits;
-
-    memcpy(&bits, address->bytes, sizeof(bits));
-    bits = ntohl(bits) & mask;
-    return from_end ? mask - bits : bits;
-}
-
-static bool has_edges(const struct value_address *address)
-{
-    return address->family == AF_INET && address->prefix > 0 && address->prefix <= 30;
-}
-
 bool value_is_edge(const struct value_address *address)
 {
-    return has_edges(address) && (host_bits(address, false) == 0 || host_bits(address, true) == 0);
+    uint32_t bits;
+
+    if (address->family != AF_INET || address->prefix == 0 || address->prefix > 30)
+        return false;
+    memcpy(&bits, address->bytes, sizeof(bits));
+    const uint32_t host_mask = UINT32_MAX >> address->prefix;
+    const uint32_t host = ntohl(bits) & host_mask;
+
+    return host == 0 || host == host_mask;
 }

@@ -8,8 +8,13 @@
 #include <netinet/in.h>
 #include <stdint.h>
 
-/* Returns true if `word` is in `list`, in which a blank follows each word. */
+/* Returns true if `word` is in `list`. Every word in `list`, even the last, ends with a space. */
 bool value_is_in(const char *list, const char *word);
+
+bool value_is_among(const char *const *texts, unsigned count, const char *text);
+
+/* Returns the last component of a path. */
+const char *value_base_name(const char *path);
 
 int64_t value_within(int64_t value, int64_t min, int64_t max);
 
@@ -29,8 +34,8 @@ bool value_variable(const char *at, struct value_variable *ret);
 /* Returns `text` with each ${NAME:-DEFAULT} replaced by its default. */
 const char *value_plain(struct pool *pool, const char *text);
 
-/* Parse an integer, or fractional seconds into milliseconds. Both return `otherwise` if `text` is
- * NULL or not a number. */
+/* These parse an integer, and fractional seconds into milliseconds. Both return `otherwise` if
+ * `text` is NULL or not a number. */
 int value_number(struct pool *pool, const char *text, int otherwise);
 int64_t value_ms(struct pool *pool, const char *text, int64_t otherwise);
 
@@ -43,10 +48,9 @@ struct value_address {
 };
 
 bool value_address(struct pool *pool, const char *text, struct value_address *ret);
-/* Returns true if `name` is a valid interface name. */
 bool value_is_interface(struct pool *pool, const char *name);
 bool value_is_link_local(const struct value_address *address);
-/* Returns true if its prefix is that of a network, not of one host. */
+/* Returns true if the address has a network prefix, shorter than /32 or /128. */
 bool value_has_network(const struct value_address *address);
 /* Returns true if both addresses share their first `prefix` bits. */
 bool value_is_in_network(const struct value_address *a, const struct value_address *b,

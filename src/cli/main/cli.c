@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * The subcommands, and how argv selects one of them. Options may stand before or after the
- * subcommand; the table says which options a subcommand knows.
+ * Parses the command line and runs a subcommand. Options may come before or after the subcommand;
+ * the table in commands.c says which options each one accepts.
  */
 #include "cli/cli.h"
 
@@ -25,11 +25,10 @@ enum {
     OPTION_ROW = 256 /* the code of the table's first row */
 };
 
-/* The parsed arguments. */
 struct request {
     const char *command_name;
     struct invocation invocation;
-    const char *operands[OPERANDS_MAX + 1]; /* one extra, to name it in the error */
+    const char *operands[OPERANDS_MAX + 1]; /* one extra, so that the error can name it */
     char allowed_hosts[1024];               /* all --allow-host values */
     char error[160];                        /* empty if there is none */
 };
@@ -57,7 +56,8 @@ static ssize_t write_lines(void *arg, const char *bytes, size_t size)
     return is_written ? (ssize_t)size : 0;
 }
 
-/* Returns a stream to close while `discreet` lives, or its target if there is nothing to hide. */
+/* Returns a redacting stream, which must be closed while `redactor` is still valid. Returns the
+ * target stream itself if there is nothing to hide. */
 static FILE *open_redactor(struct redactor *redactor)
 {
     bool has_secret = false;
@@ -127,7 +127,7 @@ static void take_option(const struct option_row *row, const char *value, struct 
         take_hosts(value, request);
 }
 
-/* Records only the first error. */
+/* Records an invalid option, unless an error has been recorded already. */
 static void take_error(int option, const char *word, struct request *request)
 {
     char *text = request->error;

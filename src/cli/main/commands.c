@@ -68,7 +68,7 @@ int options_summary(const char *help)
     return (int)length - (length > 0 && help[length - 1] == ',' ? 1 : 0);
 }
 
-void options_print(unsigned flags, FILE *out)
+static void print_options(unsigned flags, FILE *out)
 {
     for (const struct option_row *row = rows; row < rows + ROW_COUNT; row++) {
         const char letter[] = {'-', row->letter, ',', ' ', '\0'};
@@ -313,7 +313,7 @@ static void print_overview(FILE *out)
         (void)fprintf(out, "  %-27s%s%.*s\n", commands[i].usage, gap, options_summary(help), help);
     }
     (void)fprintf(out, "\n");
-    options_print(FLAGS_COMMON, out);
+    print_options(FLAGS_COMMON, out);
     (void)fprintf(out, "\n"
                        "See vipgossip(8) for details.\n");
 }
@@ -328,7 +328,7 @@ void commands_print_help(const struct command *command, FILE *out)
                   command->help);
     if (command->flags != 0) {
         (void)fprintf(out, "\n");
-        options_print(command->flags, out);
+        print_options(command->flags, out);
     }
     if (command->print_more_help != NULL)
         command->print_more_help(out);

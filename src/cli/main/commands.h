@@ -46,8 +46,6 @@ const struct option_row *options_at(size_t index);
 const struct option_row *options_find(const char *word);
 /* Returns the length of a help text's summary: its first clause or line. */
 int options_summary(const char *help);
-/* Prints a line for each option that is in `flags`. */
-void options_print(unsigned flags, FILE *out);
 
 /* Returns the command at `index`, or NULL past the end. */
 const struct command *commands_at(size_t index);

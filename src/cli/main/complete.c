@@ -56,7 +56,7 @@ static void offer_options(const struct line *line, FILE *out)
     }
 }
 
-/* A name from the daemon must not carry control characters into the shell. */
+/* Offers a name from the daemon, without letting control characters reach the shell. */
 static void offer_name(const struct line *line, const char *name, const char *detail, FILE *out)
 {
     char clean[TABLE_CELL_BYTES];
@@ -138,7 +138,7 @@ static void take_word(struct line *line, const char *word)
     }
 }
 
-/* The word may be an option with its value: "--vip=in". */
+/* Records the word being completed, which may be an option with a value: "--vip=in". */
 static void take_last_word(struct line *line, const char *word)
 {
     const char *equals = strchr(word, '=');

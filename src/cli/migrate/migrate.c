@@ -40,7 +40,7 @@
 #define DRAIN_FILE   "%s/drained" /* in state_dir */
 #define LOOK_MS      20
 #define IDLE_LOOK_MS 200
-#define READY_MS     90000 /* longer than the longest timeout of a check */
+#define READY_MS     90000 /* exceeds the maximum timeout of a check */
 #define TAKEOVER_MS  3000
 #define VRRP_ADVERTS 4 /* a lone keepalived becomes master within this many intervals */
 #define MS_PER_S     1000
@@ -194,7 +194,7 @@ static bool is_master(const struct migration *self)
     return self->copies != 0 || progress_is_taken_here(self->facts, NULL);
 }
 
-/* Stops keepalived, and lets the daemon take the VIPs of which it had a copy. */
+/* Stops keepalived, and undrains the VIPs that keepalived had on the uplink. */
 static bool stop_keepalived(const struct migration *self)
 {
     if (!RUN(self, "systemctl", "stop", "keepalived"))
@@ -206,8 +206,8 @@ static bool stop_keepalived(const struct migration *self)
     return true;
 }
 
-/* Adds a VIP to the daemon's saved drain state. Root does not own the directory, so links are
- * refused. */
+/* Adds a VIP to the daemon's saved drain state. Links are refused, because the directory belongs to
+ * an unprivileged user. */
 static bool save_drain(const struct migration *self, const char *vip)
 {
     char path[PATH_MAX];
@@ -227,7 +227,7 @@ static bool save_drain(const struct migration *self, const char *vip)
     return ret;
 }
 
-/* Before the daemon starts, drains the VIPs on which the daemon cannot detect keepalived. */
+/* Before the daemon starts, drains the VIPs for which it cannot detect keepalived. */
 static bool hold_back(struct migration *self)
 {
     if (!survey(self))
@@ -294,7 +294,7 @@ static bool watch(struct migration *self)
         if (refresh_status(self) && progress_is_ready(self->facts)) {
             if (before != NULL && progress_has_released(before, self->facts)) {
                 if (self->conf.hook.count > 0)
-                    (void)survey(self); /* keepalived may have moved a copy meanwhile */
+                    (void)survey(self); /* keepalived may have moved a VIP meanwhile */
                 (void)stop_keepalived(self);
             }
             /* A node in state fault retries periodically, and reports no conflict during a
@@ -327,7 +327,8 @@ static bool finish(struct migration *self)
     }
     if (!progress_allows_finish(self->facts, self->err) || !survey(self))
         return false;
-    /* Hosts with copies cannot see each other's VIPs, so they must not wait for each other. */
+    /* Hosts that have a routed VIP on their uplink cannot see each other's VIPs, so they must not
+     * wait for each other. */
     if (self->copies == 0 && !await(self, progress_has_masters, TAKEOVER_MS)) {
         (void)fprintf(self->err,
                       "vipgossip: every node is drained for a VIP that keepalived may still have.\n"
@@ -345,7 +346,7 @@ static bool finish(struct migration *self)
         return false;
     (void)await(self, is_complete, TAKEOVER_MS);
     if (!progress_has_unseen(self->facts))
-        order_for_others(self, CONTROL_UNDRAIN); /* a reboot may have ended the watcher */
+        order_for_others(self, CONTROL_UNDRAIN); /* a reboot may have killed the watcher */
     if (!await(self, is_complete, TAKEOVER_MS)) {
         (void)fprintf(self->err, "vipgossip: keepalived has stopped, but the cluster does not hold "
                                  "every VIP.\nSee 'vipgossip status'.\n");

@@ -98,10 +98,8 @@ bool progress_has_released(const struct snapshot *before, const struct snapshot 
         if (is_unseen(before, former) && vip->holder != NULL)
             return true;
         EACH_NODE (node, now) {
-            const char *name = node->name;
-
-            if (node->state == NODE_IS_ALIVE && snapshot_has(&former->taken_on, name) &&
-                !snapshot_has(&vip->taken_on, name))
+            if (node->state == NODE_IS_ALIVE && snapshot_has(&former->taken_on, node->name) &&
+                !snapshot_has(&vip->taken_on, node->name))
                 return true;
         }
     }
@@ -111,19 +109,17 @@ bool progress_has_released(const struct snapshot *before, const struct snapshot 
 static bool nodes_allow_finish(const struct snapshot *facts, FILE *err)
 {
     EACH_NODE (node, facts) {
-        const char *name = node->name;
-
         if (node->state == NODE_IS_UNKNOWN) {
             (void)fprintf(err,
                           "vipgossip: %s has not joined.\nRun 'vipgossip migrate prepare' there.\n",
-                          name);
+                          node->name);
             return false;
         }
         if (node->state == NODE_IS_ALIVE && node->config == CONFIG_IS_DIFFERS) {
             (void)fprintf(err,
                           "vipgossip: %s has different VIPs or a different preempt setting.\n"
                           "Make the vip sections agree, and run 'vipgossip reload'.\n",
-                          name);
+                          node->name);
             return false;
         }
     }
@@ -134,8 +130,8 @@ static bool nodes_allow_finish(const struct snapshot *facts, FILE *err)
     return false;
 }
 
-/* Returns a failed check of the VIP, or NULL. keepalived is master here, so its script passes and
- * the conversion is to blame. */
+/* Returns a failed check of the VIP, or NULL. keepalived is master here, so its own script passes;
+ * the check must have been converted incorrectly. */
 static const struct snapshot_check *failed_check(const struct snapshot *facts,
                                                  const struct snapshot_vip *vip)
 {

@@ -17,19 +17,19 @@ bool progress_is_taken_here(const struct snapshot *facts, const struct snapshot_
 /* Returns true if keepalived has a VIP on any host, prepared or not. */
 bool progress_is_taken(const struct snapshot *facts);
 
-/* Returns true if a node of the cluster holds each VIP. */
+/* Returns true if every VIP is held by a node of the cluster. */
 bool progress_has_holders(const struct snapshot *facts);
 
 /* Returns true if this node is drained for a routed VIP that keepalived may have elsewhere. */
 bool progress_has_unseen(const struct snapshot *facts);
 
-/* Returns true if each VIP that progress_has_unseen() counts has a live, undrained node: its
- * master. */
+/* Returns true if each VIP that progress_has_unseen() counts has a live node that is not drained
+ * for it. That node is keepalived's master. */
 bool progress_has_masters(const struct snapshot *facts);
 
 bool progress_has_peer(const struct snapshot *facts);
 
-/* Returns true if keepalived on a live node has released a VIP between the two readings. */
+/* Returns true if keepalived on a live node released a VIP between the two snapshots. */
 bool progress_has_released(const struct snapshot *before, const struct snapshot *now);
 
 /* Returns true if keepalived can stop. Otherwise prints the reason and the remedy to `err`. */

@@ -165,7 +165,7 @@ static int copy_attributes(int from, int to)
 
     if (length < 0)
         return errno == ENOTSUP ? 0 : -errno;
-    (void)fremovexattr(to, ACL); /* inherited from the directory */
+    (void)fremovexattr(to, ACL); /* drop the ACL inherited from the directory */
     for (const char *name = names; name < names + length; name += strlen(name) + 1) {
         /* These two attributes are the kernel's hashes of the old contents. */
         if (strcmp(name, "security.ima") == 0 || strcmp(name, "security.evm") == 0)
@@ -209,6 +209,6 @@ int keyfile_replace(const struct keyfile *file, const char *text)
     if (error < 0)
         (void)unlinkat(file->directory, TEMPORARY, 0);
     else
-        (void)fsync(file->directory); /* the file is replaced, whatever this returns */
+        (void)fsync(file->directory); /* the file is replaced even if this fails */
     return error;
 }

@@ -45,8 +45,8 @@ bool keytext_place(const struct keytext *before, const uint8_t key[static CONF_K
                    enum keytext_place place, struct keytext *ret);
 
 struct keyfile {
-    int directory; /* locked */
-    int original;  /* the file before any replacement */
+    int directory; /* descriptor that holds the lock */
+    int original;  /* descriptor of the file as it was opened */
     char name[NAME_MAX + 1];
 };
 

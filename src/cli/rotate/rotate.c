@@ -32,7 +32,7 @@ enum peers_need {
 struct peers_check {
     const struct invocation *invocation;
     const struct snapshot *facts;
-    const struct keytext *keys; /* what the key file holds now */
+    const struct keytext *keys; /* current contents of the key file */
     enum peers_need need;
 };
 
@@ -161,7 +161,7 @@ static int peers_check(const struct peers_check *check)
 #define MANUAL "'Rotate the key' in docs/OPERATIONS.md"
 
 struct rotation {
-    struct invocation invocation; /* with the socket of the configuration */
+    struct invocation invocation; /* a copy that uses the configured socket */
     struct conf conf;
     struct snapshot *facts;
     struct keyfile file;
@@ -216,7 +216,7 @@ static int place(struct rotation *self, const uint8_t *key, enum keytext_place w
                   self->conf.key_file);
 }
 
-/* Files that were edited by hand, or by Ansible, have no mark. */
+/* Refuses a file without KEYTEXT_MARK, such as one that was edited by hand or by Ansible. */
 static int refuse_unmarked(const struct rotation *self)
 {
     return refuse(self,
@@ -361,8 +361,8 @@ static int check_peers(const struct rotation *self)
     return peers_check(&check);
 }
 
-/* Reloads even if the file stays the same: an earlier run may have been killed before its reload.
- */
+/* Replaces the file and reloads. Reloads even if the file is unchanged, because an earlier run may
+ * have been killed before its reload. */
 static int apply(const struct rotation *self)
 {
     const bool changes = strcmp(self->before.text, self->after.text) != 0;

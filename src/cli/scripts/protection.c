@@ -158,7 +158,7 @@ bool protection_covers_path(const char *path, const struct passwd *user, char re
 
 enum role {
     ROLE_WRAPPER,     /* runs the command in its arguments */
-    ROLE_LOCKER,      /* likewise, after the name of a file */
+    ROLE_LOCKER,      /* a wrapper whose first argument is a lock file */
     ROLE_SHELL,       /* runs a script, or the commands after -c */
     ROLE_INTERPRETER, /* runs a script, unless it is given code or a module */
 };
@@ -229,7 +229,7 @@ static bool check_first_line(struct search search, const char *program)
     char *rest = line + 2;
 
     if (fd < 0)
-        return true; /* only a binary can be executed without being read */
+        return true; /* an unreadable program can only be a binary */
     (void)!read(fd, line, FIRST_LINE_MAX);
     (void)close(fd);
     if (strncmp(line, "#!", 2) != 0)
@@ -264,8 +264,9 @@ static const char *take_word(const char *text, char *ret)
     return text;
 }
 
-/* Splits a shell's next command into `ret`, up to the first word that only the shell can resolve.
- * `parameters` replace "$@", and `room` is as large as `text`. Returns what follows the command. */
+/* Splits the next shell command into `ret`, stopping at the first word that only the shell can
+ * expand. "$@" is replaced by `parameters`. `room` must be as large as `text`. Returns the text
+ * after the command. */
 static const char *take_command(const char *text, const char *const *parameters, char *room,
                                 const char *ret[static WORDS_MAX + 1])
 {
@@ -334,7 +335,8 @@ static bool check_wrapped(struct search search, bool takes_file, const char *con
     return true;
 }
 
-/* `arguments` follow -c: more options, the text, $0, and the parameters. */
+/* Checks the script of `sh -c`. `arguments` are the words after -c: more options, the script, $0,
+ * and the parameters. */
 static bool check_shell_text(struct search search, const char *const *arguments)
 {
     while (*arguments != NULL && (*arguments)[0] == '-')

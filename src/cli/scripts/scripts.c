@@ -24,7 +24,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#define REQUESTS_MAX    64 /* concurrent: every check, plus those being killed */
+#define REQUESTS_MAX    64 /* concurrent requests: every check, plus those being killed */
 #define REQUEST_WAIT_MS 5000
 #define EXIT_SIGNALED   128 /* plus the signal, as in a shell */
 
@@ -76,7 +76,8 @@ static bool become_user(const char *name)
            setuid(user->pw_uid) == 0;
 }
 
-/* Standard output is discarded, because a check may print every second; errors go to the log. */
+/* Executes the program as its user. Standard output is discarded, because a check may print every
+ * second; errors go to the log. */
 static _Noreturn void become_program(const struct script_request *request, FILE *log)
 {
     const int null = open("/dev/null", O_RDWR | O_CLOEXEC);
@@ -188,7 +189,7 @@ int scripts_command(const struct invocation *invocation)
     server->path = invocation->config != NULL ? invocation->config : CONF_FILE_DEFAULT;
     server->log = invocation->streams.err;
     (void)load(server); /* after a failure the list is empty, and each request tries again */
-    (void)fcntl(STDIN_FILENO, F_SETFL, 0); /* systemd's socket does not block */
+    (void)fcntl(STDIN_FILENO, F_SETFL, 0); /* systemd passes a non-blocking socket */
     const int code = accept_all(server);
     free(server);
     return code;

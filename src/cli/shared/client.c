@@ -30,7 +30,7 @@ __attribute__((format(printf, 2, 3))) static int fail(struct client_error *error
     return -1;
 }
 
-/* Names the group that may use the socket, if this user can see it. */
+/* Reports that access was denied, naming the socket's group if it can be determined. */
 static int explain_access(const char *path, struct client_error *error)
 {
     const struct group *group = NULL;
@@ -65,7 +65,7 @@ static int explain_connect(const char *path, int reason, struct client_error *er
     }
 }
 
-/* Returns a connected socket, or -1 and `error`. */
+/* Returns a connected socket, or -1 with `error` set. */
 static int connect_to(const char *path, bool follow, struct client_error *error)
 {
     const struct timeval wait = {.tv_sec = CLIENT_WAIT_S};
@@ -90,7 +90,7 @@ static int connect_to(const char *path, bool follow, struct client_error *error)
     return -1;
 }
 
-/* Sends the request and its newline; 0 or -1 and errno. */
+/* Sends the request and a newline. Returns 0, or -1 and sets errno. */
 static int send_request(int fd, const char *request)
 {
     char line[CONTROL_REQUEST_MAX];
@@ -129,7 +129,7 @@ int client_open(const char *path, const char *request, bool follow, struct clien
     return 0;
 }
 
-/* Reads more bytes. Returns 1, 0 at a clean end of the stream, or -1 and `error`. */
+/* Reads more bytes. Returns 1, 0 at a clean end of the stream, or -1 with `error` set. */
 static int receive(struct client *client, struct client_error *error)
 {
     const size_t rest = client->end - client->begin;
@@ -181,7 +181,7 @@ static int take_value(json_t *value, json_t **ret, struct client_error *error)
                            "'vipgossip --version'");
     }
     refusal = json_string_value(json_object_get(value, "error"));
-    /* An event has a key "error" too, but also a kind. */
+    /* Events have an "error" key too, but never as their only key. */
     if (refusal != NULL && json_object_size(value) == 1) {
         (void)fail(error, "vipgossipd refused the request: %s%s", refusal,
                    strncmp(refusal, CONTROL_NO_SUCH_REQUEST, strlen(CONTROL_NO_SUCH_REQUEST)) != 0

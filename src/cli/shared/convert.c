@@ -52,7 +52,8 @@ static int read_pair(struct cursor *input, json_t *map, unsigned depth)
     return result;
 }
 
-/* Fills and returns an empty map or array; frees it if an element is missing or bad. */
+/* Fills the empty map or array `into` and returns it. If an element is missing or invalid, frees it
+ * and returns NULL. */
 static json_t *read_elements(struct cursor *input, json_t *into, uint64_t count, unsigned depth)
 {
     int result = depth < CONVERT_DEPTH_MAX ? 0 : -1;

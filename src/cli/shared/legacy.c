@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: MIT
-/* Supplies the reason codes that release 0.1.0 neither reports nor stores. */
+/* Adds reason codes to the status and events of release 0.1.0, which has none. */
 #include "shared/facts.h"
 
 #include <stddef.h>
 
-/* The sentences of that release. They are lookup keys, and must never be reworded. */
+/* The reasons as 0.1.0 words them. They are lookup keys, and must never be reworded. */
 static const struct {
     const char *code;
     const char *sentence;

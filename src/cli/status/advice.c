@@ -121,14 +121,15 @@ static void print_option(const char *option, const char *path, FILE *out)
     (void)fprintf(out, " %s %s%s%s", option, quote, path, quote);
 }
 
-/* Of several commands joined by &&, only the last is adapted. */
+/* Prints a command, adapted to the deployment. If several are joined by &&, only the last is
+ * adapted. */
 static void print_command(const struct snapshot *facts, const char *command, const char *after,
                           FILE *out)
 {
     const char *last = strrchr(command, '&') != NULL ? strrchr(command, '&') + 1 : command;
     const char *ours = last + strspn(last, " ");
 
-    const bool is_sudo = begins(ours, "sudo "); /* repeats the user's own command */
+    const bool is_sudo = begins(ours, "sudo "); /* such a remedy repeats the user's own command */
 
     ours += is_sudo ? strlen("sudo ") : 0;
     const bool is_tool = begins(ours, "vipgossip ") && !begins(ours, "vipgossip keygen");
@@ -173,8 +174,8 @@ char *advice_adapt(const struct snapshot *facts, const char *text)
 #define RENAME \
     "if %.63s is a copy, give it a host name of its own, or set VIPGOSSIP_NODE, and restart it"
 
-/* Advises a node section for `host`. A second section of that name would keep the daemon from
- * starting. */
+/* Advises adding a node section for `host`. It must replace any section of that name, because the
+ * daemon does not start with duplicates. */
 static void advise_section(const struct snapshot *facts, const struct snapshot_refusal *host,
                            struct diagnosis *ret)
 {
@@ -205,7 +206,8 @@ static void advise_listing(const struct snapshot *facts, const struct snapshot_r
         advise_section(facts, host, ret);
 }
 
-/* Only the operator knows which of two hosts is the original. */
+/* Advises renaming a host. The advice is conditional, because only the operator knows which of the
+ * two hosts is the original. */
 static void advise_renaming(const struct snapshot *facts, const char *host, const char *name,
                             struct diagnosis *ret)
 {

@@ -149,7 +149,7 @@ enum type {
 static const struct {
     const char *name;
     const char *prometheus_name;
-    const char *suffix; /* of the samples' name */
+    const char *suffix; /* appended to the name of each sample */
 } types[] = {
     [TYPE_GAUGE] = {"gauge", "gauge", ""},
     [TYPE_COUNTER] = {"counter", "counter", "_total"},
@@ -172,7 +172,7 @@ static void print_head(const struct text *text, const char *name, enum type type
                   open ? types[type].name : types[type].prometheus_name, name, suffix, help);
 }
 
-/* Escapes the value, so that a configured name cannot end the label. */
+/* Prints a label. The value is escaped, so that a configured name cannot break out of it. */
 static void print_label(FILE *out, const char *name, const char *value, const char *before)
 {
     (void)fprintf(out, "%s%s=\"", before, name);
@@ -187,7 +187,7 @@ static void print_label(FILE *out, const char *name, const char *value, const ch
     (void)fputc('"', out);
 }
 
-/* Returns false if the value is unknown. */
+/* Converts a value to its base unit. Returns false if the value is unknown. */
 static bool value_of(const json_t *fact, enum unit unit, double *ret)
 {
     static const double parts[] = {[UNIT_PLAIN] = 1,
@@ -216,7 +216,7 @@ static const json_t *fact_of(const struct family *family, const json_t *object)
     return json_object_get(map, family->key);
 }
 
-/* `label` is the label that carries the object's name, or NULL for none. */
+/* Prints one sample. Unless `label` is NULL, it is set to the object's name. */
 static void print_sample(FILE *out, const struct family *family, const char *label,
                          const json_t *object)
 {
@@ -247,7 +247,7 @@ static void print_families(const struct text *text, const struct family *familie
     }
 }
 
-/* A value, and the label that says whose it is. */
+/* A sample's value, with the name and value of its label. */
 struct labelled {
     const char *label;
     const char *name;
@@ -284,7 +284,8 @@ static void print_holders(const struct text *text, const struct snapshot *facts)
                              (struct labelled){"node", vip->holder, 1});
 }
 
-/* Every node knows these counts, but only the holder has samples, so that sums are correct. */
+/* Prints the forwarded connections. Every node knows these counts, but only the holder exports
+ * them, so that sums across the cluster are correct. */
 static void print_passed(const struct text *text, const struct snapshot *facts)
 {
     print_head(text, "vip_passed_connections", TYPE_GAUGE,
@@ -387,7 +388,8 @@ void metrics_print(const json_t *json, enum metrics_format format, FILE *out)
     snapshot_free(facts);
 }
 
-int metrics_format_parse(const char *text)
+/* Returns the enum metrics_format with this name, or -1. */
+static int parse_format(const char *text)
 {
     static const char *const names[] = {
         [METRICS_OPENMETRICS] = "openmetrics", [METRICS_PROMETHEUS] = "prometheus"};
@@ -402,7 +404,7 @@ int metrics_format_parse(const char *text)
 int metrics_command(const struct invocation *invocation)
 {
     const int format =
-        invocation->format != NULL ? metrics_format_parse(invocation->format) : METRICS_OPENMETRICS;
+        invocation->format != NULL ? parse_format(invocation->format) : METRICS_OPENMETRICS;
     struct snapshot *facts;
     int code;
 
@@ -420,7 +422,7 @@ int metrics_command(const struct invocation *invocation)
     return CLI_DONE;
 }
 
-/* Prints 'swarm-1 rtt'=, replacing characters that would end the label. */
+/* Prints a label such as 'swarm-1 rtt'=, replacing characters that would end it early. */
 static void print_perf_label(FILE *out, const char *name, const char *what)
 {
     (void)fputs(" '", out);
@@ -437,15 +439,12 @@ static void print_perf_count(FILE *out, const char *what, size_t count, size_t a
 
 static void print_perf_node(FILE *out, const struct snapshot_node *node)
 {
-    const char *name = node->name;
-    const int64_t rtt_us = node->rtt_us;
-
-    if (rtt_us != FACTS_UNKNOWN) {
-        print_perf_label(out, name, "rtt");
-        (void)fprintf(out, "%gs;;;0", (double)rtt_us / 1e6);
+    if (node->rtt_us != FACTS_UNKNOWN) {
+        print_perf_label(out, node->name, "rtt");
+        (void)fprintf(out, "%gs;;;0", (double)node->rtt_us / 1e6);
     }
     if (node->loss_percent >= 0) {
-        print_perf_label(out, name, "loss");
+        print_perf_label(out, node->name, "loss");
         (void)fprintf(out, "%g%%;;;0;100", node->loss_percent);
     }
 }

@@ -38,7 +38,7 @@ enum peer_state peer_state(const struct snapshot_node *node)
     return node->state == NODE_IS_LEFT ? PEER_LEFT : PEER_ALIVE;
 }
 
-/* A relayed record still says whether its node hears this one. */
+/* Even a relayed record reports whether the peer hears this node. */
 enum peer_path peer_path(const struct snapshot_node *node)
 {
     if (node->path == NULL || snapshot_is(node->path, "direct"))

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: MIT
-/* The order in which the rules run, what they share, and the rules about this node itself. */
+/* Runs the rules in order. Also has their shared helpers, and the rules about this node itself. */
 #include "status/problems.h"
 
 #include "problems_view.h"
 #include "shared/duration.h"
 
 #include <assert.h>
-#include <inttypes.h>
 #include <stdarg.h>
 #include <stdbool.h>
 #include <stdio.h>
@@ -134,7 +133,8 @@ static void judge_mute(const struct view *view)
     }
 }
 
-/* Only a warning, because the other host keeps serving. */
+/* Reports that this host stays idle as a duplicate node. This is only a warning, because the other
+ * host keeps serving. */
 static void report_idle_duplicate(const struct view *view)
 {
     problems_add(view, WARNING("duplicate_of_this_node"),
@@ -146,21 +146,19 @@ static void report_idle_duplicate(const struct view *view)
                     advice_restart(view->facts, "this host").text);
 }
 
-/* After a failed reload, the file and the running configuration differ. Variables cannot change
- * while a process runs, so they never need correcting. */
+/* Reports a failed reload, after which the file differs from the running configuration. That cannot
+ * happen with environment variables, which are fixed while the daemon runs. */
 static void judge_reload(const struct view *view, const struct snapshot_reload *reload)
 {
-    const char *error = reload->error;
-
-    if (error != NULL && !view->facts->environment) {
+    if (reload->error != NULL && !view->facts->environment) {
         problems_add(view, WARNING("reload_failed"),
                      "the last reload of %s failed; it still runs the previous configuration",
                      view->self);
-        problems_remedy(view, "%s; correct it and run 'vipgossip reload'", error);
+        problems_remedy(view, "%s; correct it and run 'vipgossip reload'", reload->error);
     }
 }
 
-/* Reports a node that has not joined yet, and returns true if it is one. */
+/* Returns true, after reporting why, if this node is still waiting to join. */
 static bool judge_waiting(const struct view *view)
 {
     const char *waits_for = view->facts->waits_for;
@@ -194,30 +192,28 @@ static bool judge_waiting(const struct view *view)
 
 static void judge_check(const struct view *view, const struct snapshot_check *check)
 {
-    const char *name = check->name;
-    const char *detail = check->detail;
-    const int64_t heard_ms = check->heard_ms;
     const int64_t limit_ms = check->interval_ms + check->timeout_ms + STALE_MS;
 
-    if (check->ok == TRUTH_NO && detail == NULL) {
+    if (check->ok == TRUTH_NO && check->detail == NULL) {
         problems_add(view, WARNING("check_no_result"),
-                     "check %s has had no result on %s since the start and counts as failed", name,
-                     view->self);
+                     "check %s has had no result on %s since the start and counts as failed",
+                     check->name, view->self);
         problems_remedy(view, "%s", advice_log(view->facts, view->self).text);
     } else if (check->ok == TRUTH_NO && !problems_is_idle_role(check)) {
-        problems_add(view, WARNING("check_failed"), "check %s failed on %s: %s", name, view->self,
-                     detail);
+        problems_add(view, WARNING("check_failed"), "check %s failed on %s: %s", check->name,
+                     view->self, check->detail);
         problems_remedy(view, "repair the checked service; the check recovers by itself");
     }
-    if (heard_ms > limit_ms) {
+    if (check->heard_ms > limit_ms) {
         problems_add(view, WARNING("check_stale"),
-                     "check %s has had no result on %s for %s; its last result still counts", name,
-                     view->self, duration_from_ms(heard_ms).text);
+                     "check %s has had no result on %s for %s; its last result still counts",
+                     check->name, view->self, duration_from_ms(check->heard_ms).text);
         problems_remedy(view, "%s", advice_log(view->facts, view->self).text);
     }
 }
 
-/* Managers are compared by the index of their swarm's log, which fails across two swarms. */
+/* Reports managers of different swarms. The newest view of the swarm is chosen by log index, and
+ * the indexes of two swarms are not comparable. */
 static void judge_swarm(const struct view *view, const struct snapshot_list *split)
 {
     const char *one = split->items[0];
@@ -271,7 +267,7 @@ void problems_judge(const struct snapshot *facts, struct problems *ret)
     problems_find_redundancy(&view);
 }
 
-/* Lists one key of each problem, the worst first. */
+/* Returns an array with the value of `key` for each problem, worst first. */
 static json_t *column(const struct problems *problems, const char *key)
 {
     const json_t *const lists[] = {problems->critical, problems->warnings};

@@ -17,7 +17,7 @@
 
 /* A standby probes an address about every ten seconds, and a host that has it replies. */
 #define PROBED_WITHIN_MS 15000
-/* A record reports on one VIP at a time. */
+/* Extra delay for each other VIP, because a record reports on one VIP at a time. */
 #define GOSSIPED_WITHIN_MS 2000
 
 bool problems_conflict_is_over(const struct snapshot *facts, const struct snapshot_vip *vip)
@@ -40,7 +40,6 @@ static bool is_mismatched(const struct snapshot_node *node)
     return peer_state(node) == PEER_OTHER_KEY || peer_state(node) == PEER_OTHER_CLUSTER;
 }
 
-/* Lists the nodes that run with another key or cluster name. */
 static struct snapshot_list find_mismatched(const struct view *view)
 {
     struct snapshot_list ret = {0};
@@ -59,17 +58,15 @@ bool problems_has_mismatch(const struct view *view)
 static void report_unreachable_node(const struct view *view, const struct snapshot_vip *vip,
                                     const char *node)
 {
-    const char *name = vip->name;
     const char *mac = vip->conflict.mac;
-    const char *holder = vip->holder;
     const struct snapshot_node *other = snapshot_node(view->facts, node);
 
-    if (holder != NULL && strcmp(holder, node) != 0)
-        problems_add(view, CRITICAL("split_brain"), "VIP %s is held by both %s and %s (%s)", name,
-                     holder, node, mac);
+    if (vip->holder != NULL && strcmp(vip->holder, node) != 0)
+        problems_add(view, CRITICAL("split_brain"), "VIP %s is held by both %s and %s (%s)",
+                     vip->name, vip->holder, node, mac);
     else
         problems_add(view, CRITICAL("held_by_unheard_node"),
-                     "VIP %s is in use on %s (%s), which %s does not hear", name, node, mac,
+                     "VIP %s is in use on %s (%s), which %s does not hear", vip->name, node, mac,
                      view->self);
     if (is_mismatched(other))
         problems_remedy(view, "give %s and %s the same cluster %s", view->self, node,
@@ -81,8 +78,8 @@ static void report_unreachable_node(const struct view *view, const struct snapsh
                         node);
 }
 
-/* A node that restarts with a new key has never learnt its peers' MAC addresses, so it cannot name
- * the host. */
+/* Reports a conflict that is probably caused by one of `nodes`. The host cannot be identified: a
+ * node that restarted with a new key has not learnt its peers' MAC addresses. */
 static void report_mismatched(const struct view *view, const struct snapshot_vip *vip,
                               const struct snapshot_list *nodes)
 {
@@ -94,12 +91,12 @@ static void report_mismatched(const struct view *view, const struct snapshot_vip
                           "address by hand, because that node may be serving it");
 }
 
-/* The host may have the address for a good reason. */
+/* The remedy for a foreign host, which may have a legitimate claim to the address. */
 #define FOREIGN_REMEDY                                                                          \
     "if it runs keepalived, stop keepalived everywhere else first and there last; if it needs " \
     "the address, give the VIP an unused address in %s on every node"
 
-/* Returns whether the cluster may have peers, although none is heard. */
+/* Returns whether no peer is heard, although the cluster may have some. */
 static bool is_alone(const struct view *view)
 {
     EACH_NODE (node, view->facts)
@@ -150,7 +147,8 @@ static void report_foreign(const struct view *view, const struct snapshot_vip *v
                         advice_configuration(view->facts), view->self);
 }
 
-/* Never advises removing the address from the gateway: that would cut the network off. */
+/* Reports a conflict with the gateway. Never advises removing the address from it, which would cut
+ * off the network. */
 static void report_gateway(const struct view *view, const struct snapshot_vip *vip)
 {
     problems_add(view, CRITICAL("address_conflict"),
@@ -166,13 +164,12 @@ static void report_gateway(const struct view *view, const struct snapshot_vip *v
 bool problems_find_conflict(const struct view *view, const struct snapshot_vip *vip)
 {
     const struct snapshot_conflict *conflict = &vip->conflict;
-    const char *node = conflict->node;
     const struct snapshot_list mismatched = find_mismatched(view);
 
     if (!conflict->is_known || problems_conflict_is_over(view->facts, vip))
         return false;
-    if (node != NULL)
-        report_unreachable_node(view, vip, node);
+    if (conflict->node != NULL)
+        report_unreachable_node(view, vip, conflict->node);
     else if (mismatched.count > 0)
         report_mismatched(view, vip, &mismatched);
     else if (conflict->gateway)
@@ -182,11 +179,11 @@ bool problems_find_conflict(const struct view *view, const struct snapshot_vip *
     return snapshot_is(vip->reason_code, "address_in_use") && vip->holder == NULL;
 }
 
-/* A rolling restart can cause fewer moves than this. */
+/* This many moves count as flapping; a rolling restart causes fewer. */
 #define MOVES_MANY 12
 /* A node that falls silent this often is blamed for the moves. */
 #define LAPSES_MANY 3
-/* A VIP flaps once a silent holder has lost it this often. */
+/* A VIP also counts as flapping once it has left a silent holder this many times. */
 #define LOSSES_MANY 3
 
 #define OWN_ADDRESS "if %s needs that address for itself, give the VIP an unused address; "
@@ -194,24 +191,22 @@ bool problems_find_conflict(const struct view *view, const struct snapshot_vip *
 bool problems_find_taken(const struct view *view, const struct snapshot_vip *vip)
 {
     const struct snapshot_list *nodes = &vip->taken_on;
-    const char *name = vip->name;
-    const char *holder = vip->holder;
 
     for (size_t i = 0; i < nodes->count; i++) {
         const char *where = nodes->items[i];
 
-        if (holder != NULL) {
+        if (vip->holder != NULL) {
             problems_add(
                 view, CRITICAL("address_added_locally"),
-                "VIP %s is on %s too, added by another program or by hand; the holder is %s", name,
-                where, holder);
+                "VIP %s is on %s too, added by another program or by hand; the holder is %s",
+                vip->name, where, vip->holder);
             problems_remedy(
                 view, OWN_ADDRESS "otherwise run 'vipgossip doctor' on %s to see what added it",
                 where, where);
         } else {
             problems_add(view, CRITICAL("address_added_locally"),
                          "VIP %s is on %s, added by keepalived or by hand, so no node claims it",
-                         name, where);
+                         vip->name, where);
             problems_remedy(
                 view,
                 "to migrate, stop keepalived on all other hosts first and on %s last; " OWN_ADDRESS
@@ -219,7 +214,7 @@ bool problems_find_taken(const struct view *view, const struct snapshot_vip *vip
                 where, where, where);
         }
     }
-    return nodes->count > 0 && holder == NULL;
+    return nodes->count > 0 && vip->holder == NULL;
 }
 
 const struct snapshot_node *problems_duplicate_node(const struct view *view)
@@ -258,7 +253,7 @@ void problems_find_duplicate(const struct view *view)
 }
 
 /* Returns the node that falls silent most often, or NULL if none does so repeatedly. */
-static const char *find_lapsing(const struct view *view)
+static const char *find_unstable_node(const struct view *view)
 {
     const char *found = NULL;
     int64_t most = LAPSES_MANY - 1;
@@ -274,22 +269,22 @@ static const char *find_lapsing(const struct view *view)
 
 void problems_find_moves(const struct view *view, const struct snapshot_vip *vip)
 {
-    const int64_t moves = vip->moves;
     const struct snapshot_silence *silence = &vip->fell_silent;
     const bool is_known = silence->count >= LOSSES_MANY;
     const bool is_here = view->facts->recent_stalls >= LAPSES_MANY;
-    const char *node = is_here ? view->self : is_known ? silence->node : find_lapsing(view);
+    const char *node = is_here ? view->self : is_known ? silence->node : find_unstable_node(view);
     char text[256];
 
-    if (moves < MOVES_MANY && !is_known)
+    if (vip->moves < MOVES_MANY && !is_known)
         return;
-    /* The episode of moves can end before the episode of losses does. */
-    if (moves < LOSSES_MANY)
+    /* Moves and losses are counted in separate episodes, and `moves` may have been reset
+     * already. */
+    if (vip->moves < LOSSES_MANY)
         (void)snprintf(text, sizeof(text), "VIP %s has left %s %" PRId64 " times", vip->name,
                        snapshot_or(silence->node, "?"), silence->count);
     else
         (void)snprintf(text, sizeof(text), "VIP %s has moved %" PRId64 " times in %s", vip->name,
-                       moves, duration_from_ms(vip->moves_ms).text);
+                       vip->moves, duration_from_ms(vip->moves_ms).text);
     if (node != NULL) {
         problems_add(view, WARNING("vip_flapping"), "%s, because %s keeps %s", text, node,
                      is_here ? "stalling" : "falling silent");

@@ -61,8 +61,9 @@ static struct names difference(const struct snapshot_node *node)
     return ret;
 }
 
-/* Reports that `outlier` differs from `others`. The remedy never overwrites a configuration: it may
- * be the first of a rollout, have settings for its own host, or not have been read yet. */
+/* Reports that the configuration of `outlier` differs from that of `others`. The remedy never
+ * overwrites a configuration, which may be the first of a rollout, contain host-specific settings,
+ * or not have been loaded yet. */
 static void report_mismatch(const struct view *view, const char *outlier,
                             const struct snapshot_list *others, const char *where)
 {
@@ -83,8 +84,8 @@ static void report_mismatch(const struct view *view, const char *outlier,
                         advice_configuration(facts), advice_apply(facts, "each node").text);
 }
 
-/* Returns whether an unlisted node sends heartbeats, so that the local configuration lacks it. In
- * an open cluster such heartbeats come from a joining node. */
+/* Returns whether an unlisted node sends heartbeats, which means that the local configuration lacks
+ * it. In an open cluster such heartbeats come from a joining node. */
 static bool misses_a_node(const struct view *view)
 {
     const int64_t age_ms = view->facts->unlisted_ms;
@@ -170,12 +171,12 @@ static void advise_mismatch(const struct view *view, struct mismatch mismatch,
 
 /* The other nodes, grouped by why they are not heard. */
 struct silence {
-    unsigned count; /* of nodes that should be heard */
+    unsigned count; /* nodes that should be heard */
     unsigned silent;
-    struct snapshot_list names; /* of the nodes in `count` */
+    struct snapshot_list names; /* the nodes counted in `count` */
     struct snapshot_list wrong_key;
     struct snapshot_list other_cluster;
-    struct snapshot_list refuse; /* their port is closed */
+    struct snapshot_list refuse; /* nodes whose port is closed */
 };
 
 static void note(struct silence *silence, const struct snapshot_node *node)
@@ -309,24 +310,23 @@ static size_t count_live(const struct view *view)
  * a majority. */
 static void judge_mismatch(const struct view *view, const struct snapshot_node *node)
 {
-    const char *name = node->name;
     const bool is_key = peer_state(node) == PEER_OTHER_KEY;
     const struct mismatch mismatch = {.right = view->self,
-                                      .wrong = name,
+                                      .wrong = node->name,
                                       .is_key = is_key,
                                       .is_certain = problems_is_majority(view, count_live(view))};
     struct diagnosis text;
 
     problems_add(view, is_key ? WARNING("key_mismatch") : WARNING("cluster_name_mismatch"),
-                 "node %s has a different cluster %s than %s", name, is_key ? "key" : "name",
+                 "node %s has a different cluster %s than %s", node->name, is_key ? "key" : "name",
                  view->self);
     advise_mismatch(view, mismatch, &text);
     problems_remedy(view, "%s", text.remedy);
 }
 
-/* The ICMP error, if any, points to the cause. A host without the daemon reports the closed port at
- * once. A host that is off is reported only when its ARP entry has expired, so silence must not be
- * blamed on the daemon. */
+/* Reports a dead node, using any ICMP error to name the cause. A host without the daemon reports
+ * its closed port at once, but a powered-off host causes an error only after its ARP entry expires.
+ * Silence alone must therefore not be blamed on the daemon. */
 static void judge_dead(const struct view *view, const struct snapshot_node *node)
 {
     const char *name = node->name;
@@ -387,7 +387,8 @@ static void judge_silence(const struct view *view, const struct snapshot_node *n
         judge_dead(view, node);
 }
 
-/* Returns whether one of these VIPs is in a group, where an interface may be the cause. */
+/* Returns whether one of these VIPs is in a group. An interface of another VIP in the group may
+ * then make the node unhealthy. */
 static bool is_grouped(const struct view *view, const struct snapshot_list *names)
 {
     EACH_VIP (vip, view->facts)
@@ -397,10 +398,8 @@ static bool is_grouped(const struct view *view, const struct snapshot_list *name
 }
 
 /* Reports an unhealthy peer. This node's own checks are judged one by one. */
-static void judge_fitness(const struct view *view, const struct snapshot_node *node)
+static void judge_health(const struct view *view, const struct snapshot_node *node)
 {
-    const char *name = node->name;
-    const char *check = node->failed_check;
     const struct snapshot_list *vips = &node->unhealthy_vips;
     const bool is_general = node->healthy == TRUTH_NO;
     char text[sizeof(struct names) + 16] = "";
@@ -409,24 +408,24 @@ static void judge_fitness(const struct view *view, const struct snapshot_node *n
         return;
     if (!is_general)
         (void)snprintf(text, sizeof(text), " for VIP %s", problems_join(vips).text);
-    if (check != NULL)
+    if (node->failed_check != NULL)
         problems_add(view, WARNING("node_unhealthy"), "node %s is unhealthy%s: check %s failed",
-                     name, text, check);
+                     node->name, text, node->failed_check);
     else
-        problems_add(view, WARNING("node_unhealthy"), "node %s is unhealthy%s", name, text);
-    problems_remedy(view, "run 'vipgossip status' on %s, and fix the check%s that it names", name,
-                    is_grouped(view, vips) ? " or interface" : "");
+        problems_add(view, WARNING("node_unhealthy"), "node %s is unhealthy%s", node->name, text);
+    problems_remedy(view, "run 'vipgossip status' on %s, and fix the check%s that it names",
+                    node->name, is_grouped(view, vips) ? " or interface" : "");
 }
 
 /* Returns whether a live peer hears none of the other live nodes, which points at its own host. */
-static bool hears_nobody(const struct view *view, const struct snapshot_node *node)
+static bool is_isolated(const struct view *view, const struct snapshot_node *node)
 {
     const size_t others = count_live(view) - 1;
 
     return others > 1 && node->unheard.count >= others;
 }
 
-/* A firewall is the usual cause, but not the only one. */
+/* Sets the remedy for a broken path. A firewall is the usual cause, but not the only one. */
 static void advise_path(const struct view *view, const char *from, const char *to,
                         bool is_both_ways)
 {
@@ -444,7 +443,7 @@ static void judge_path(const struct view *view, const struct snapshot_node *node
     const char *name = node->name;
     const char *path = snapshot_or(node->path, "");
 
-    if (hears_nobody(view, node)) {
+    if (is_isolated(view, node)) {
         problems_add(view, WARNING("node_isolated"), "node %s hears none of the other nodes", name);
         problems_remedy(view, "check its firewall: run 'vipgossip doctor' on %s", name);
     } else if (strncmp(path, relayed, sizeof(relayed) - 1) == 0) {
@@ -459,18 +458,15 @@ static void judge_path(const struct view *view, const struct snapshot_node *node
     }
 }
 
-/* A long round trip is fine as long as it is shorter than `interval`. */
-static void judge_distance(const struct view *view, const struct snapshot_node *node)
+/* Reports a round-trip time that exceeds `interval`. */
+static void judge_round_trip(const struct view *view, const struct snapshot_node *node)
 {
-    const char *name = node->name;
-    const int64_t rtt_us = node->rtt_us;
-
-    if (view->facts->interval_ms > 0 && rtt_us > view->facts->interval_ms * 1000) {
+    if (view->facts->interval_ms > 0 && node->rtt_us > view->facts->interval_ms * 1000) {
         problems_add(view, WARNING("interval_too_short"),
                      "a round trip from %s to node %s takes %s, longer than `interval` (%d ms)",
-                     view->self, name, duration_from_us(rtt_us).text,
+                     view->self, node->name, duration_from_us(node->rtt_us).text,
                      (int)view->facts->interval_ms);
-        const int seconds = (int)(rtt_us / 500000 + 1);
+        const int seconds = (int)(node->rtt_us / 500000 + 1);
         const struct advice_text apply = advice_apply(view->facts, "each");
 
         if (view->facts->environment)
@@ -489,8 +485,8 @@ void problems_find_node(const struct view *view, const struct snapshot_node *nod
     judge_silence(view, node);
     if (!peer_is_live(node))
         return;
-    judge_fitness(view, node);
+    judge_health(view, node);
     if (node->config != CONFIG_IS_DIFFERS)
         judge_path(view, node);
-    judge_distance(view, node);
+    judge_round_trip(view, node);
 }

@@ -1,16 +1,15 @@
 // SPDX-License-Identifier: MIT
 /*
- * Whether the cluster has the nodes that the next failover needs, and whether a node of an open
- * cluster can find the others. Other rules name causes; these report what is left unexplained.
+ * Checks that the cluster has enough nodes for the next failover, and that a node of an open
+ * cluster can find the others. These rules report only what no other rule has explained.
  */
 #include "problems_view.h"
 
-#include "shared/duration.h"
 #include "status/peer.h"
 
 #include <stdio.h>
 
-/* A failover takes two intervals on average and five at worst, and a start one more. */
+/* A failover takes two intervals on average and five at worst; startup adds one more. */
 #define VACANT_INTERVALS 10
 
 static const char *join_key(const struct view *view)
@@ -22,7 +21,8 @@ static bool find_unanswered(const struct view *view)
 {
     const struct snapshot *facts = view->facts;
     const struct snapshot_join *join = &facts->join;
-    /* The first node of a shared list is meant to run alone until the others start. */
+    /* When all nodes share one `join` list, the first node is expected to run alone until the
+     * others start. */
     const bool is_intended = join->self.count > 0 && facts->min_nodes == 1;
 
     if (join->silent_ms < GRACE_MS || is_intended)
@@ -70,7 +70,8 @@ static struct advice_text declare_single(const struct view *view)
     return ret;
 }
 
-/* Lists the nodes that were shut down. Outside mode quorum a witness does not help `vip`. */
+/* Lists the nodes that were shut down. Witnesses are left out if `vip` is given and is not in mode
+ * quorum. */
 static struct snapshot_list find_stopped(const struct view *view, const struct snapshot_vip *vip)
 {
     struct snapshot_list ret = {0};
@@ -174,7 +175,7 @@ void problems_find_redundancy(const struct view *view)
     const bool is_new =
         facts->starting || (facts->uptime_ms < GRACE_MS && facts->counters.deaths <= 0);
     int live = 0;
-    int missed = 0; /* reported by another rule, or restarting */
+    int missed = 0; /* nodes that another rule reports, or that are restarting */
 
     EACH_NODE (node, facts) {
         if (peer_is_live(node))

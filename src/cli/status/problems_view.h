@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: MIT
-/*
- * problems_view: what the rules for problems share.
- */
+/* problems_view: the context and helpers that the rules for problems share. */
 #ifndef STATUS_PROBLEMS_VIEW_H
 #define STATUS_PROBLEMS_VIEW_H
 
@@ -21,28 +19,28 @@ struct problem_kind {
 #define WARNING(code)         PROBLEM(STATUS_WARNING, code)
 #define CRITICAL(code)        PROBLEM(STATUS_CRITICAL, code)
 
-/* Why this node hears nobody, or only a minority. */
+/* The reason why this node hears no peers, or only a minority of them. */
 struct cut_off {
     struct problem_kind kind; /* the code is NULL if this node is not cut off */
     struct diagnosis text;
 };
 
-/* The context of every rule. */
 struct view {
     const struct snapshot *facts;
-    const char *self; /* name of this node */
+    const char *self;
     struct cut_off cut_off;
     struct problems *problems;
 };
 
-/* "swarm-1, swarm-2 and swarm-3" */
+/* A list of names as text: "swarm-1, swarm-2 and swarm-3". */
 struct names {
     char text[512];
 };
 
 struct names problems_join(const struct snapshot_list *list);
 
-/* Adds one short line: what is wrong, and where. The only place where the status gets worse. */
+/* Adds a problem: one short line that says what is wrong, and where. Only this function raises the
+ * status. */
 void problems_add(const struct view *view, struct problem_kind kind, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 /* Sets the remedy of the problem that was added last. */
@@ -53,7 +51,7 @@ void problems_remedy(const struct view *view, const char *format, ...)
  * configuration may be the correct one. */
 bool problems_is_majority(const struct view *view, size_t count);
 
-/* Returns whether a VIP has no holder, other than for the moment that a failover takes. */
+/* Returns whether a VIP has no holder, ignoring the brief gap during a failover. */
 bool problems_is_unserved(const struct view *view, const struct snapshot_vip *vip);
 /* Sets the remedy for a node that hears no peer while some host answers for a VIP. */
 void problems_advise_unreachable_peer(const struct view *view);
@@ -63,17 +61,15 @@ void problems_find_cause(struct view *view);
 /* Reports view->cut_off, as critical if a VIP is affected. */
 void problems_report_cause(const struct view *view);
 void problems_find_vip(const struct view *view, const struct snapshot_vip *vip);
-/* Reports another host that answers for the VIP. Returns true if that leaves it without a
- * holder. */
+/* Reports another host that answers for the VIP. Returns true if the VIP has no holder as a
+ * result. */
 bool problems_find_conflict(const struct view *view, const struct snapshot_vip *vip);
-/* Returns whether some node runs with another key or cluster name. */
 bool problems_has_mismatch(const struct view *view);
 /* Reports a VIP that another program has added. Returns true if that leaves it without a holder. */
 bool problems_find_taken(const struct view *view, const struct snapshot_vip *vip);
-/* Returns a node whose name two daemons use, or NULL. That explains conflicts and moves. */
+/* Returns a node whose name two daemons use, or NULL. A duplicate explains conflicts and moves. */
 const struct snapshot_node *problems_duplicate_node(const struct view *view);
 void problems_find_duplicate(const struct view *view);
-/* Reports a VIP that flaps. */
 void problems_find_moves(const struct view *view, const struct snapshot_vip *vip);
 /* Reports nodes whose configuration differs from that of the others. */
 void problems_find_config(const struct view *view);
@@ -82,7 +78,8 @@ void problems_find_identity(const struct view *view);
 /* Reports too few nodes or standbys. Runs last, because most other problems explain a shortage. */
 void problems_find_redundancy(const struct view *view);
 bool problems_is_vacant_too_long(const struct view *view, int64_t vacant_ms);
-/* A node without an address serves nothing and hears no holder: CRITICAL after the startup. */
+/* Returns the status of a node that waits for an address: CRITICAL once startup is over, because it
+ * serves nothing and hears no holder. */
 enum status problems_status_of_waiting(const struct view *view);
 void problems_find_node(const struct view *view, const struct snapshot_node *node);
 

@@ -46,17 +46,15 @@ static bool applies_to(const struct snapshot_check *check, const char *vip)
 static bool concerns(const struct view *view, const struct snapshot_check *check,
                      const struct snapshot_vip *vip)
 {
-    const char *group = vip->group;
-
     EACH_VIP (other, view->facts) {
-        if ((other == vip || (group != NULL && snapshot_is(other->group, group))) &&
+        if ((other == vip || (vip->group != NULL && snapshot_is(other->group, vip->group))) &&
             applies_to(check, other->name))
             return true;
     }
     return false;
 }
 
-/* Reports a VIP whose role check passes on no candidate, and returns true if so. */
+/* Returns true, after reporting it, if the VIP's role check passes on no candidate. */
 static bool judge_role(const struct view *view, const struct snapshot_vip *vip)
 {
     if (view->facts->starting || vip->holder != NULL || vip->next != NULL)
@@ -80,7 +78,7 @@ enum tier {
     TIER_DRAINED = 2,
 };
 
-/* Reports a holder that keeps serving although its heartbeats are lost. Returns true if so. */
+/* Returns true, after reporting it, if the holder keeps serving while its heartbeats are lost. */
 static bool judge_held_on_link(const struct view *view, const struct snapshot_vip *vip)
 {
     const struct snapshot_node *holder = snapshot_node(view->facts, vip->holder);
@@ -156,7 +154,6 @@ static bool judge_link(const struct view *view, const struct snapshot_vip *vip)
 /* Reports the nodes in state fault. Returns true if that leaves the VIP without a holder. */
 static bool judge_faults(const struct view *view, const struct snapshot_vip *vip)
 {
-    const char *name = vip->name;
     const char *holder = vip->holder;
     const char *detail = vip->error;
     const enum status status = problems_is_unserved(view, vip) ? STATUS_CRITICAL : STATUS_WARNING;
@@ -167,7 +164,7 @@ static bool judge_faults(const struct view *view, const struct snapshot_vip *vip
         if (detail == NULL)
             detail = snapshot_or(vip->reason, "no reason known");
         problems_add(view, PROBLEM(status, "vip_fault"),
-                     "VIP %s is in fault on %s (%s), held by %s", name, view->self, detail,
+                     "VIP %s is in fault on %s (%s), held by %s", vip->name, view->self, detail,
                      holder != NULL ? holder : "nobody");
         problems_remedy(
             view, "run 'vipgossip doctor' on %s to find the cause; vipgossipd retries by itself",
@@ -180,7 +177,7 @@ static bool judge_faults(const struct view *view, const struct snapshot_vip *vip
             continue;
         found = true;
         problems_add(view, PROBLEM(status, "vip_fault"), "VIP %s is in fault on %s, held by %s",
-                     name, node, holder != NULL ? holder : "nobody");
+                     vip->name, node, holder != NULL ? holder : "nobody");
         problems_remedy(view, "run 'vipgossip status' on %s to see why", node);
     }
     return found && status == STATUS_CRITICAL;
@@ -200,23 +197,21 @@ static void report_former_voters(const struct view *view, const struct snapshot_
                     problems_join(&vip->votes.former).text);
 }
 
-/* Reports the minority side of a partition in mode quorum. Returns true if so. */
+/* Returns true, after reporting it, if this node is in the minority of a partition in mode
+ * quorum. */
 static bool judge_majority(const struct view *view, const struct snapshot_vip *vip)
 {
-    const char *name = vip->name;
     const struct snapshot_votes *votes = &vip->votes;
-    const int64_t needed = votes->needed;
-    const int64_t former = votes->former_needed;
 
     if (vip->sees_majority != TRUTH_NO || view->facts->starting)
         return false;
-    if (former > 0) {
-        report_former_voters(view, vip, former);
+    if (votes->former_needed > 0) {
+        report_former_voters(view, vip, votes->former_needed);
         return true;
     }
     problems_add(view, CRITICAL("no_quorum"),
-                 "VIP %s has no quorum on %s: fewer than %" PRId64 " voters hear each other", name,
-                 view->self, needed);
+                 "VIP %s has no quorum on %s: fewer than %" PRId64 " voters hear each other",
+                 vip->name, view->self, votes->needed);
     problems_remedy(view, "restore the network between the voters, or start those that are dead");
     return true;
 }
@@ -224,17 +219,15 @@ static bool judge_majority(const struct view *view, const struct snapshot_vip *v
 static void judge_vacancy(const struct view *view, const struct snapshot_vip *vip)
 {
     const char *name = vip->name;
-    const char *next = vip->next;
-    const int64_t since_ms = vip->since_ms;
-    const struct duration_text since = duration_from_ms(since_ms);
+    const struct duration_text since = duration_from_ms(vip->since_ms);
 
-    if (vip->holder != NULL || !problems_is_vacant_too_long(view, since_ms))
+    if (vip->holder != NULL || !problems_is_vacant_too_long(view, vip->since_ms))
         return;
-    if (next != NULL) {
+    if (vip->next != NULL) {
         problems_add(view, CRITICAL("no_holder"),
                      "VIP %s has had no holder for %s, although %s should take it", name,
-                     since.text, next);
-        problems_remedy(view, "run 'vipgossip status' on %s to see why it does not", next);
+                     since.text, vip->next);
+        problems_remedy(view, "run 'vipgossip status' on %s to see why it does not", vip->next);
     } else {
         problems_add(view, CRITICAL("no_candidate"),
                      "VIP %s has had no holder for %s, and no node can take it", name, since.text);
@@ -242,7 +235,7 @@ static void judge_vacancy(const struct view *view, const struct snapshot_vip *vi
     }
 }
 
-/* Only a warning: the VIP stays up even if its service fails. */
+/* Reports a failed service. This is only a warning, because the VIP stays up. */
 static void judge_service(const struct view *view, const struct snapshot_vip *vip)
 {
     const struct snapshot_service *service = &vip->service;
@@ -255,7 +248,8 @@ static void judge_service(const struct view *view, const struct snapshot_vip *vi
     }
 }
 
-/* Reported on a standby too: a router that pins the MAC address would not follow the VIP here. */
+/* Reports that the virtual MAC address does not work. This matters on a standby too: a router that
+ * pins the MAC address would not follow the VIP here. */
 static void judge_mac(const struct view *view, const struct snapshot_vip *vip)
 {
     const char *name = vip->name;
@@ -296,16 +290,14 @@ static void judge_mac(const struct view *view, const struct snapshot_vip *vip)
     }
 }
 
-/* Only a warning: the VIP stays up even if a route is missing. */
+/* Reports missing routes. This is only a warning, because the VIP stays up. */
 static void judge_routes(const struct view *view, const struct snapshot_vip *vip)
 {
     SNAPSHOT_EACH (struct snapshot_route, route, vip->routes, vip->routes_count) {
-        const char *error = route->error;
-
-        if (error != NULL) {
+        if (route->error != NULL) {
             problems_add(view, WARNING("route_missing"), "the route %s of VIP %s is missing on %s",
                          route->route, vip->name, view->self);
-            problems_remedy(view, "%s", error);
+            problems_remedy(view, "%s", route->error);
         }
     }
 }
@@ -315,19 +307,18 @@ static void judge_routes(const struct view *view, const struct snapshot_vip *vip
 static bool judge_switchover(const struct view *view, const struct snapshot_vip *vip,
                              const char *holder)
 {
-    const char *name = vip->name;
     const struct snapshot_list *holders = &vip->holders;
 
     if (!holders->is_known || holders->count > 0)
         return vip->state == VIP_IS_CLAIMING;
     if (snapshot_is(vip->mode, "quorum") && vip->service.is_known) {
         problems_add(view, WARNING("service_stopping"),
-                     "VIP %s is not served until its service has stopped on %s", name, holder);
+                     "VIP %s is not served until its service has stopped on %s", vip->name, holder);
         problems_remedy(view, "%s on %s; the wait ends after service_stop_timeout",
                         view->facts->container ? "check the service" : "run 'systemctl list-jobs'",
                         holder);
     } else if (vip->tier > 0) {
-        problems_add(view, WARNING("vip_releasing"), "VIP %s is being released by %s", name,
+        problems_add(view, WARNING("vip_releasing"), "VIP %s is being released by %s", vip->name,
                      holder);
         problems_remedy(view, "if this persists, run 'vipgossip doctor' on %s", holder);
     }
@@ -338,16 +329,16 @@ static bool judge_switchover(const struct view *view, const struct snapshot_vip 
 static bool has_better_successor(const struct view *view, const struct snapshot_vip *vip,
                                  int64_t tier)
 {
-    const char *name = vip->name;
     const struct snapshot_node *next = snapshot_node(view->facts, vip->next);
 
-    if (next->drained != TRUTH_NO || snapshot_has(&next->drained_vips, name))
+    if (next->drained != TRUTH_NO || snapshot_has(&next->drained_vips, vip->name))
         return false;
     return tier == TIER_DRAINED || (tier == TIER_UNHEALTHY && next->healthy == TRUTH_YES &&
-                                    !snapshot_has(&next->unhealthy_vips, name));
+                                    !snapshot_has(&next->unhealthy_vips, vip->name));
 }
 
-/* A better node is up, but waits for checks that all nodes may share, or for its preempt_delay. */
+/* Reports that a better node is up but has not taken over. It waits for its preempt_delay, or for
+ * the results of checks that may be failing on all nodes. */
 static void report_successor_waits(const struct view *view, const struct snapshot_vip *vip,
                                    int64_t tier)
 {
@@ -364,10 +355,10 @@ static void report_successor_waits(const struct view *view, const struct snapsho
                     holder, next, next);
 }
 
-/* Unhealthy or drained nodes serve when no other candidate is alive (fail_open). */
+/* Reports an unhealthy or drained holder. Such a node serves when no other candidate is alive
+ * (fail_open). */
 static void judge_tier(const struct view *view, const struct snapshot_vip *vip)
 {
-    const char *name = vip->name;
     const char *holder = vip->holder;
     const int64_t tier = vip->tier;
 
@@ -379,8 +370,8 @@ static void judge_tier(const struct view *view, const struct snapshot_vip *vip)
     }
     if (tier == TIER_UNHEALTHY) {
         problems_add(view, WARNING("holder_unhealthy"),
-                     "VIP %s is held by %s, which is unhealthy: no healthy candidate is up", name,
-                     holder);
+                     "VIP %s is held by %s, which is unhealthy: no healthy candidate is up",
+                     vip->name, holder);
         problems_remedy(view, "repair the checked services on %s, or start another candidate",
                         holder);
     }
@@ -388,14 +379,14 @@ static void judge_tier(const struct view *view, const struct snapshot_vip *vip)
         snapshot_node(view->facts, holder)->availability == SWARM_IS_DRAIN) {
         problems_add(
             view, WARNING("holder_drained"),
-            "VIP %s is held by %s, which is drained in the swarm: no other candidate is up", name,
-            holder);
+            "VIP %s is held by %s, which is drained in the swarm: no other candidate is up",
+            vip->name, holder);
         problems_remedy(
             view, "start another candidate, or run 'docker node update --availability active %s'",
             holder);
     } else if (tier == TIER_DRAINED) {
         problems_add(view, WARNING("holder_drained"),
-                     "VIP %s is held by %s, which is drained: no other candidate is up", name,
+                     "VIP %s is held by %s, which is drained: no other candidate is up", vip->name,
                      holder);
         problems_remedy(view, "start another candidate, or run 'vipgossip undrain' on %s", holder);
     }
@@ -404,24 +395,22 @@ static void judge_tier(const struct view *view, const struct snapshot_vip *vip)
 /* A restarted standby probes the VIP again within this time. */
 #define RESTART_MS 15000
 
-/* The network carries heartbeats but drops the VIP. If one standby reaches the VIP, the network
- * does not drop it, and the failure of another one is only a note (status_notes.c). */
+/* Reports a network that carries heartbeats but drops the VIP's traffic. If any standby reaches the
+ * VIP, the failures of others are only notes (status_notes.c). */
 static void judge_reach(const struct view *view, const struct snapshot_vip *vip)
 {
-    const char *name = vip->name;
     const char *holder = vip->holder;
     const struct snapshot_list *unverified = &vip->unverified_by;
-    const int64_t verified_ms = vip->verified_ms;
 
     if (holder == NULL || unverified->count == 0 || vip->verified_by.count > 0)
         return;
-    /* The standby that verified it may be restarting. */
-    if (verified_ms >= 0 && verified_ms < RESTART_MS)
+    /* The standby that last reached the VIP may be restarting. */
+    if (vip->verified_ms >= 0 && vip->verified_ms < RESTART_MS)
         return;
     if (conf_is_routed(snapshot_or(vip->interface, ""))) {
         problems_add(view, CRITICAL("vip_unreachable"),
                      "VIP %s is held by %s, but pings from %s do not reach it through the router",
-                     name, holder, problems_join(unverified).text);
+                     vip->name, holder, problems_join(unverified).text);
         problems_remedy(view,
                         "check the routing daemon or cloud hook on %s, the router's route to the "
                         "VIP, and that firewalls allow ping",
@@ -429,8 +418,8 @@ static void judge_reach(const struct view *view, const struct snapshot_vip *vip)
         return;
     }
     problems_add(view, CRITICAL("vip_unreachable"),
-                 "VIP %s is held by %s but unreachable: probes from %s get no reply", name, holder,
-                 problems_join(unverified).text);
+                 "VIP %s is held by %s but unreachable: probes from %s get no reply", vip->name,
+                 holder, problems_join(unverified).text);
     problems_remedy(
         view,
         "allow the address on every node's port (OpenStack: allowed-address-pairs; AWS, Google "
@@ -448,8 +437,7 @@ static bool is_consequence(const struct view *view, const struct snapshot_vip *v
            problems_duplicate_node(view) != NULL;
 }
 
-/* A node that leaves the VIP to another host is in state fault, although nothing is wrong with
- * it. */
+/* Returns whether this node is in state fault only because it leaves the VIP to another host. */
 static bool yields_to_other_host(const struct snapshot_vip *vip)
 {
     return vip->error == NULL && (vip->answered_by != NULL || vip->conflict.is_known);
@@ -457,16 +445,14 @@ static bool yields_to_other_host(const struct snapshot_vip *vip)
 
 void problems_find_vip(const struct view *view, const struct snapshot_vip *vip)
 {
-    const char *name = vip->name;
     const struct snapshot_list *holders = &vip->holders;
-    const char *answered_by = vip->answered_by;
     bool explained = problems_find_taken(view, vip);
 
     judge_cloud(view, vip);
     explained = judge_link(view, vip) || explained;
     explained = judge_held_on_link(view, vip) || explained;
     if (is_consequence(view, vip)) {
-        /* Two holders are worse than their cause. */
+        /* A split brain is worse than its cause, so report it anyway. */
         if (vip->holder != NULL && problems_duplicate_node(view) == NULL)
             (void)problems_find_conflict(view, vip);
         /* Local failures have their own causes, and this may be the last live node. */
@@ -480,14 +466,14 @@ void problems_find_vip(const struct view *view, const struct snapshot_vip *vip)
     problems_find_moves(view, vip);
     if (holders->count > 1) {
         problems_add(view, CRITICAL("split_brain"),
-                     "VIP %s is held by %s at once: they do not hear each other", name,
+                     "VIP %s is held by %s at once: they do not hear each other", vip->name,
                      problems_join(holders).text);
         problems_remedy(view, "run 'vipgossip doctor' on both to find where UDP is dropped");
     }
-    if (answered_by != NULL) {
+    if (vip->answered_by != NULL) {
         problems_add(view, CRITICAL("address_answered"),
                      "%s does not claim VIP %s: it hears no peer, and %s answers for the address",
-                     view->self, name, answered_by);
+                     view->self, vip->name, vip->answered_by);
         if (view->facts->mute)
             problems_remedy(view,
                             "run 'vipgossip doctor' on %s to find why it cannot send heartbeats",
@@ -498,7 +484,7 @@ void problems_find_vip(const struct view *view, const struct snapshot_vip *vip)
         explained = problems_find_conflict(view, vip);
     explained = (!explained && judge_faults(view, vip)) || explained;
     explained = judge_majority(view, vip) || explained;
-    if (!explained && answered_by == NULL && !judge_role(view, vip))
+    if (!explained && vip->answered_by == NULL && !judge_role(view, vip))
         judge_vacancy(view, vip);
     judge_tier(view, vip);
     judge_service(view, vip);

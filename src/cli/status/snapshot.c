@@ -28,7 +28,7 @@ struct field {
     const char *key;
     enum kind kind;
     size_t offset;
-    size_t count;               /* of `words`, or the capacity of an array */
+    size_t count;               /* length of `words`, or capacity of an array */
     const char *const *words;   /* indexed by the member's enum */
     const struct field *fields; /* of an object, or of each element */
     size_t element_size;
@@ -361,7 +361,7 @@ static void read_field(json_t *json, const struct field *field, char *owner)
     }
 }
 
-/* `ret` must be zeroed, and its first member must be `is_known`. */
+/* Reads an object into `ret`, which must be zeroed and must begin with `is_known`. */
 static void read_object(const json_t *json, const struct field *fields, void *ret)
 {
     *(bool *)ret = json_is_object(json);
@@ -372,12 +372,12 @@ static void read_object(const json_t *json, const struct field *fields, void *re
 /* Derives the keys that a daemon of an earlier release does not report. */
 static void complete(const json_t *json, struct snapshot *ret)
 {
-    /* When configured by variables, such a daemon names nodes by their addresses. */
+    /* An old daemon that is configured by variables names the nodes by their addresses. */
     if (json_object_get(json, "environment") == NULL)
         ret->environment = snapshot_is(ret->nodes[0].name, ret->nodes[0].addresses.items[0]);
     if (json_object_get(json, "container") == NULL)
         ret->container = ret->environment;
-    /* Such a daemon only counts authentication failures. The count proves a wrong key only if the
+    /* An old daemon only counts authentication failures. The count proves a wrong key only if the
      * node was never heard. */
     for (size_t i = 0; i < ret->nodes_count; i++) {
         const json_t *node = json_array_get(json_object_get(json, "nodes"), i);
@@ -448,7 +448,8 @@ void snapshot_free(struct snapshot *snapshot)
     free(snapshot);
 }
 
-/* Any different time counts: the clock may have been set, or a copied file may be older. */
+/* Any change of the modification time counts: the clock may have been set, or an older file copied
+ * into place. */
 void snapshot_check_file(struct snapshot *snapshot)
 {
     struct stat status;

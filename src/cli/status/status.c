@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: MIT
-/*
- * `vipgossip status`: the problems, and tables of the VIPs and the nodes; or all of it as JSON.
- */
+/* `vipgossip status`: prints the problems and tables of VIPs and nodes, or everything as JSON. */
 #include "shared/duration.h"
 #include "shared/facts.h"
 #include "shared/table.h"
@@ -19,9 +17,9 @@
 #include <time.h>
 #include <unistd.h>
 
-#define VIPS_NAMED_MAX 4 /* in the line "OK: ..." */
+#define VIPS_NAMED_MAX 4 /* VIPs named in the line "OK: ..." */
 
-/* How to print one block. */
+/* The output options. */
 struct style {
     FILE *out;
     bool coloured;
@@ -52,7 +50,7 @@ static void print_json(json_t *facts, const struct style *style)
     json_decref(ordered);
 }
 
-/* "WARNING: node swarm-2 is dead..." */
+/* Prints a line such as "WARNING: node swarm-2 is dead". */
 static void print_headline(const struct style *style, enum status status, const char *sentence)
 {
     char *clean = strdup(sentence);
@@ -64,7 +62,7 @@ static void print_headline(const struct style *style, enum status status, const 
     free(clean);
 }
 
-/* "OK: ingress held by swarm-1 for 2 h 3 m; swarm-3 left" */
+/* Prints a line such as "OK: ingress held by swarm-1 for 2 h 3 m; swarm-3 left". */
 static void print_ok(const struct snapshot *facts, const struct style *style)
 {
     char *text = NULL;
@@ -101,7 +99,7 @@ static void print_ok(const struct snapshot *facts, const struct style *style)
     free(text);
 }
 
-/* "192.168.4.3/32 + 2 more" */
+/* Adds a cell such as "192.168.4.3/32 + 2 more". */
 static void add_addresses(struct table *table, const struct snapshot_list *addresses)
 {
     const char *first = addresses->items[0];
@@ -146,12 +144,11 @@ static void print_vips(const struct snapshot *facts, const struct style *style)
 
     table_init(&table, headings, sizeof(headings) / sizeof(headings[0]));
     EACH_VIP (vip, facts) {
-        const char *holder = vip->holder;
         const char *reason = snapshot_or(vip->reason, "");
         table_add(&table, COLOUR_NONE, "%s", vip->name);
         add_addresses(&table, &vip->addresses);
-        table_add(&table, holder != NULL ? COLOUR_NONE : COLOUR_RED, "%s",
-                  holder != NULL ? holder : "nobody");
+        table_add(&table, vip->holder != NULL ? COLOUR_NONE : COLOUR_RED, "%s",
+                  vip->holder != NULL ? vip->holder : "nobody");
         table_add(&table, COLOUR_NONE, "%s", duration_from_ms(vip->since_ms).text);
         table_add(&table, vip_state_colour(vip), "%s",
                   snapshot_or(snapshot_vip_states[vip->state], "-"));
@@ -179,7 +176,7 @@ static const char *drained_text(const struct snapshot_node *node)
     return node->drained_vips.count > 0 ? ", partly drained" : "";
 }
 
-/* "alive", "alive, witness", "this node, drained" */
+/* Adds a cell such as "alive", "alive, witness" or "this node, drained". */
 static void add_node_state(struct table *table, const struct snapshot_node *node)
 {
     const char *state = snapshot_or(snapshot_node_states[node->state], "-");
@@ -194,7 +191,7 @@ static void add_node_state(struct table *table, const struct snapshot_node *node
               drained_text(node));
 }
 
-/* "200", or "200 (web 150)", "200 (web 150 and 2 more)" where it differs on some VIPs. */
+/* Adds "200", or "200 (web 150 and 2 more)" if the priority differs for some VIPs. */
 static void add_priority(struct table *table, const struct snapshot_node *node)
 {
     const int64_t priority = node->priority;
@@ -225,12 +222,10 @@ static void add_priority(struct table *table, const struct snapshot_node *node)
 
 static void add_heard(struct table *table, const struct snapshot_node *node)
 {
-    const int64_t heard_ms = node->last_heard_ms;
-
-    if (heard_ms < 0)
+    if (node->last_heard_ms < 0)
         table_add(table, COLOUR_NONE, "%s", node->self ? "-" : "never");
     else
-        table_add(table, COLOUR_NONE, "%s ago", duration_from_ms(heard_ms).text);
+        table_add(table, COLOUR_NONE, "%s ago", duration_from_ms(node->last_heard_ms).text);
     table_add(table, COLOUR_NONE, "%s", duration_from_us(node->rtt_us).text);
     if (node->loss_percent >= 0)
         table_add(table, COLOUR_NONE, "%.3g %%", node->loss_percent);
@@ -278,15 +273,14 @@ static void add_check_state(struct table *table, const struct snapshot_check *ch
 /* Adds the effect of a failure: "unhealthy", "priority -20", "unhealthy for web". */
 static void add_check_effect(struct table *table, const struct snapshot_check *check)
 {
-    const int64_t weight = check->weight;
     const char *vip = check->vips.items[0];
     const size_t count = check->vips.count;
     char text[160] = "unhealthy";
 
     if (check->role)
         (void)snprintf(text, sizeof(text), "no candidate");
-    if (weight != 0)
-        (void)snprintf(text, sizeof(text), "priority %+" PRId64, weight);
+    if (check->weight != 0)
+        (void)snprintf(text, sizeof(text), "priority %+d", check->weight);
     if (vip == NULL)
         table_add(table, COLOUR_NONE, "%s", text);
     else if (count == 1)

@@ -3,7 +3,6 @@
 
 #include "shared/duration.h"
 #include "shared/facts.h"
-#include "shared/table.h"
 #include "status/advice.h"
 #include "status/peer.h"
 #include "status/problems.h"
@@ -16,9 +15,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define LOSS_PERCENT   10.0
-#define STALLS_MANY    3
-#define SILENCE_LAG_MS 5000 /* from a mismatched packet to the end of the silence */
+#define LOSS_PERCENT 10.0
+#define STALLS_MANY  3
+#define SILENCE_LAG_MS                                                         \
+    5000 /* allowed delay between a mismatched packet and the end of a silence \
+          */
 
 void status_print_remedy(FILE *out, const char *format, ...)
 {
@@ -36,7 +37,6 @@ void status_print_remedy(FILE *out, const char *format, ...)
     free(text);
 }
 
-/* Notes a node that its swarm has drained or paused. */
 static void print_availability(const struct snapshot_node *node, FILE *out)
 {
     const char *name = node->name;
@@ -54,16 +54,15 @@ static void print_availability(const struct snapshot_node *node, FILE *out)
 static void print_reach(const struct snapshot_vip *vip, FILE *out)
 {
     const struct snapshot_list *unverified = &vip->unverified_by;
-    const char *holder = vip->holder;
 
-    if (holder == NULL || vip->verified_by.count == 0)
+    if (vip->holder == NULL || vip->verified_by.count == 0)
         return;
     for (size_t i = 0; i < unverified->count; i++) {
         const char *node = unverified->items[i];
 
         (void)fprintf(
             out, "Note: %s gets no reply from %s when it probes VIP %s, although other nodes do.\n",
-            node, holder, vip->name);
+            node, vip->holder, vip->name);
         status_print_remedy(out, "check the network between the two");
     }
 }
@@ -72,13 +71,12 @@ static void print_reach(const struct snapshot_vip *vip, FILE *out)
  * here. */
 static void print_drain_details(const struct snapshot_node *node, FILE *out)
 {
-    const int64_t since_ms = node->drained_ms;
     const int64_t uid = node->drained_by;
     const struct passwd *user = uid >= 0 ? getpwuid((uid_t)uid) : NULL;
 
-    if (since_ms >= 0)
+    if (node->drained_ms >= 0)
         (void)fprintf(out, ", for %s%s", uid >= 0 ? "" : "at least ",
-                      duration_from_ms(since_ms).text);
+                      duration_from_ms(node->drained_ms).text);
     if (user != NULL)
         (void)fprintf(out, ", by %s", user->pw_name);
     else if (uid >= 0)
@@ -112,14 +110,12 @@ static void print_drained(const struct snapshot_node *node, FILE *out)
  * as does a node that restarted on another port. */
 static void print_left(const struct snapshot *facts, const struct snapshot_node *node, FILE *out)
 {
-    const char *name = node->name;
-    const int64_t since_ms = node->last_heard_ms;
     const bool is_host_down = node->refusal == BOUNCE_IS_NO_HOST;
 
-    if (peer_state(node) != PEER_LEFT || since_ms < GRACE_MS)
+    if (peer_state(node) != PEER_LEFT || node->last_heard_ms < GRACE_MS)
         return;
-    (void)fprintf(out, "Note: %s was shut down %s ago, and %s.\n", name,
-                  duration_from_ms(since_ms).text,
+    (void)fprintf(out, "Note: %s was shut down %s ago, and %s.\n", node->name,
+                  duration_from_ms(node->last_heard_ms).text,
                   is_host_down ? "its host is unreachable" : "has not been heard since");
     if (is_host_down)
         status_print_remedy(out, "power on the host, or check its cable and IP address");
@@ -127,7 +123,7 @@ static void print_left(const struct snapshot *facts, const struct snapshot_node 
         status_print_remedy(out,
                             "if its host is up, %s; if the daemon runs already or fails to start, "
                             "run 'vipgossip doctor' on %s",
-                            advice_start(facts, name).text, name);
+                            advice_start(facts, node->name).text, node->name);
 }
 
 static bool is_live_peer(const struct snapshot *facts, const char *name)
@@ -142,17 +138,15 @@ static bool is_live_peer(const struct snapshot *facts, const char *name)
 static void print_broken_paths(const struct snapshot *facts, const struct snapshot_node *node,
                                FILE *out)
 {
-    const char *name = node->name;
-
-    if (!is_live_peer(facts, name))
+    if (!is_live_peer(facts, node->name))
         return;
     for (size_t i = 0; i < node->unheard.count; i++) {
         const char *other = node->unheard.items[i];
 
         if (is_live_peer(facts, other)) {
-            (void)fprintf(out, "Note: %s does not hear %s directly.\n", name, other);
+            (void)fprintf(out, "Note: %s does not hear %s directly.\n", node->name, other);
             status_print_remedy(out, "run 'vipgossip doctor' on %s to find where UDP is dropped",
-                                name);
+                                node->name);
         }
     }
 }
@@ -160,11 +154,9 @@ static void print_broken_paths(const struct snapshot *facts, const struct snapsh
 /* Notes packet loss, which heartbeats tolerate but which hurts connections. */
 static void print_loss(const struct snapshot *facts, const struct snapshot_node *node, FILE *out)
 {
-    const double loss = node->loss_percent;
-
-    if (loss >= LOSS_PERCENT && node->state == NODE_IS_ALIVE) {
-        (void)fprintf(out, "Note: %.0f %% of the packets from %s to %s are lost.\n", loss,
-                      node->name, snapshot_or(facts->node, "?"));
+    if (node->loss_percent >= LOSS_PERCENT && node->state == NODE_IS_ALIVE) {
+        (void)fprintf(out, "Note: %.0f %% of the packets from %s to %s are lost.\n",
+                      node->loss_percent, node->name, snapshot_or(facts->node, "?"));
         status_print_remedy(out, "check the link; 'ip -s link' on both shows errors and drops");
     }
 }
@@ -229,16 +221,15 @@ static void print_obstacle(const struct snapshot *facts, const struct snapshot_v
                            const char *node, const char *obstacle, FILE *out)
 {
     const char *self = snapshot_or(facts->node, "this node");
-    const char *name = vip->name;
 
     if (strcmp(obstacle, "old_release") == 0) {
         (void)fprintf(out,
                       "Note: a move of VIP %s between %s and %s resets its connections, because %s "
                       "runs an earlier release: upgrade it.\n",
-                      name, self, node, node);
+                      vip->name, self, node, node);
         return;
     }
-    (void)fprintf(out, "Note: connections of VIP %s could not be kept between %s and %s", name,
+    (void)fprintf(out, "Note: connections of VIP %s could not be kept between %s and %s", vip->name,
                   self, node);
     if (strcmp(obstacle, "no_reply") == 0)
         (void)fprintf(out, ", because %s did not reply in time: check its load and its log", node);
@@ -260,7 +251,6 @@ static void print_obstacle(const struct snapshot *facts, const struct snapshot_v
 static void print_kept(const struct snapshot *facts, const struct snapshot_vip *vip, FILE *out)
 {
     const struct snapshot_kept *kept = &vip->kept_connections;
-    const char *error = kept->error;
 
     if (kept->here > 0) {
         print_served(snapshot_or(facts->node, "this node"), kept->here, vip, out);
@@ -270,11 +260,11 @@ static void print_kept(const struct snapshot *facts, const struct snapshot_vip *
         print_served(node->name, node->number, vip, out);
         (void)fputs(".\n", out);
     }
-    if (error != NULL && !snapshot_self(facts)->witness) {
+    if (kept->error != NULL && !snapshot_self(facts)->witness) {
         (void)fprintf(out,
                       "Note: a planned move resets the connections of VIP %s, because this host "
                       "cannot keep them (%s).\n",
-                      vip->name, error);
+                      vip->name, kept->error);
         status_print_remedy(out, "run 'vipgossip doctor' to see what is missing");
     }
     EACH_ENTRY (node, &kept->obstacles)
@@ -317,17 +307,16 @@ static void print_notes(const struct snapshot *facts, FILE *out)
             facts->join.needed_for, snapshot_or(facts->node, "this node"));
     print_stalls(facts, out);
     EACH_VIP (vip, facts) {
-        const int64_t removals = vip->foreign_removals;
         print_reach(vip, out);
         print_brief_silence(facts, vip, out);
         print_past_conflict(facts, vip, out);
         print_kept(facts, vip, out);
-        if (removals <= 0)
+        if (vip->foreign_removals <= 0)
             continue;
         (void)fprintf(out,
                       "Note: another program removed an address of VIP %s from this node (%" PRId64
                       " so far); it was put back.\n",
-                      vip->name, removals);
+                      vip->name, vip->foreign_removals);
         status_print_remedy(out,
                             "%s to see which process; if that manages the interface, 'vipgossip "
                             "doctor' shows how to exclude the VIP",

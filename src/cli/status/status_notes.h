@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: MIT
-/*
- * status_notes: what an operator should know, but does not have to fix at once.
- */
+/* status_notes: things that an operator should know, but need not fix at once. */
 #ifndef STATUS_NOTES_H
 #define STATUS_NOTES_H
 

@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: MIT
-/*
- * command: the subcommands that change this node or make its keys.
- * Each returns its exit code.
- */
+/* command: the subcommands that control this node or generate keys. Each returns its exit code. */
 #ifndef ADMIN_COMMAND_H
 #define ADMIN_COMMAND_H
 

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: MIT
-/*
- * command: `vipgossip doctor`, which checks everything that a VIP needs on this host.
- */
+/* command: `vipgossip doctor`, which checks everything that a VIP needs on this host. */
 #ifndef DOCTOR_COMMAND_H
 #define DOCTOR_COMMAND_H
 
@@ -10,7 +8,6 @@
 #include <stdbool.h>
 #include <stdio.h>
 
-/* Returns the exit code. */
 int doctor_command(const struct invocation *invocation);
 
 /* Finds the configuration file that the doctor checks. Returns false if the environment is used. */

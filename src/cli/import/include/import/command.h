@@ -28,7 +28,6 @@ struct import_file {
 enum import_result import_files(const struct import_file *files, size_t count, FILE *out,
                                 FILE *err);
 
-/* Runs `vipgossip import`. Returns the exit code. */
 int import_command(const struct invocation *invocation);
 
 #endif

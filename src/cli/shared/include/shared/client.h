@@ -16,12 +16,12 @@
 
 struct client {
     int fd;
-    char *buffer; /* CLIENT_VALUE_BYTES_MAX, owned */
+    char *buffer; /* owned; CLIENT_VALUE_BYTES_MAX bytes */
     size_t begin; /* offset of the first unconsumed byte */
     size_t end;
 };
 
-/* A sentence for the user, without a newline, that ends in what to do. */
+/* A message for the user that ends with the remedy. It has no trailing newline. */
 struct client_error {
     char text[512];
 };

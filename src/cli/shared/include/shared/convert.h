@@ -1,21 +1,21 @@
 // SPDX-License-Identifier: MIT
-/*
- * convert: a msgpack value as a JSON value.
- */
+/* convert: converts msgpack to JSON. */
 #ifndef SHARED_CONVERT_H
 #define SHARED_CONVERT_H
 
 #include <jansson.h>
 #include <stddef.h>
 
-#define CONVERT_DEPTH_MAX 16 /* maps and arrays inside each other */
+#define CONVERT_DEPTH_MAX 16 /* nesting of maps and arrays */
 
 /*
- * Reads the first value of `bytes`. Returns 1, a new reference and how many bytes it took; 0 if
- * more bytes are needed; -1 for what is no msgpack or what JSON cannot say: a key that is no
- * string, a key used twice, binary data, extensions, more than CONVERT_DEPTH_MAX levels. Strings
- * that are not UTF-8 get a '?' for each byte beyond ASCII; integers beyond 2^63 - 1 become reals;
- * NaN and infinity become null. Memory is used in proportion to `length`.
+ * Converts the first value in `bytes`. Returns 1 with a new reference and the number of bytes
+ * consumed, 0 if more bytes are needed, or -1 for invalid msgpack and for values that JSON cannot
+ * represent: non-string or duplicate keys, binary data, extensions, or nesting beyond
+ * CONVERT_DEPTH_MAX.
+ *
+ * In a string that is not UTF-8, each non-ASCII byte becomes '?'. Integers above 2^63 - 1 become
+ * reals; NaN and infinity become null. Memory use is proportional to `length`.
  */
 int convert_value(const char *bytes, size_t length, size_t *ret_taken, json_t **ret);
 

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: MIT
-/*
- * invocation: the arguments and exit codes of the subcommands of `vipgossip`.
- */
+/* invocation: the arguments and exit codes of the subcommands of `vipgossip`. */
 #ifndef SHARED_INVOCATION_H
 #define SHARED_INVOCATION_H
 
@@ -13,7 +11,7 @@
 /* Exit codes of every command but `status`, whose codes are those of monitoring plugins. */
 enum cli_exit {
     CLI_DONE = 0,
-    CLI_REFUSED = 1, /* or failed */
+    CLI_REFUSED = 1, /* the request was refused, or failed */
     CLI_USAGE = 2,
     CLI_NO_DAEMON = 3, /* no daemon answers, or no access to its socket */
 };
@@ -46,10 +44,10 @@ enum command_flag {
 struct invocation {
     const char *socket; /* path of the control socket */
     bool socket_is_given;
-    const char *operand; /* the first one; NULL: none was given */
+    const char *operand; /* the first operand, or NULL */
     const char *const *operands;
     size_t operand_count;
-    unsigned flags;            /* of enum command_flag */
+    unsigned flags;            /* bits of enum command_flag */
     const char *vip;           /* NULL: all */
     int64_t wait_ms;           /* -1: do not wait */
     const char *config;        /* NULL: the daemon's default */

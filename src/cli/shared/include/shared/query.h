@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: MIT
-/*
- * query: helpers for commands that send the daemon a request and wait for the result.
- */
+/* query: helpers for commands that send the daemon a request and wait for the result. */
 #ifndef SHARED_QUERY_H
 #define SHARED_QUERY_H
 
@@ -13,14 +11,14 @@
  * returns an exit code. */
 int query_daemon(const struct invocation *invocation, const char *request, json_t **ret);
 
-/* Does the same, but sends `fallback` to a daemon of an earlier release that lacks the request. */
+/* Like query_daemon(), but sends `fallback` if the daemon is too old to know `request`. */
 int query_daemon_or(const struct invocation *invocation, const char *request, const char *fallback,
                     json_t **ret);
 
 /* The pause between two polls of the status. */
 #define QUERY_POLL_MS 20
 
-/* CLOCK_BOOTTIME. */
+/* Returns the time by CLOCK_BOOTTIME. */
 int64_t query_now_ms(void);
 void query_pause_ms(long ms);
 

@@ -49,7 +49,6 @@ void table_deinit(struct table *table);
 /* Returns whether `out` is a terminal that supports colour, and NO_COLOR is not set. */
 bool colour_is_wanted(FILE *out);
 
-/* Prints `text` in `colour` if `coloured`. */
 void colour_print(FILE *out, bool coloured, enum colour colour, const char *text);
 
 #endif

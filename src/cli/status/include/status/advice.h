@@ -15,27 +15,28 @@ struct advice_text {
     char text[320];
 };
 
-/* "run 'systemctl restart vipgossipd' on NODE", "restart the vipgossip container on NODE" */
+/* Returns "run 'systemctl restart vipgossipd' on NODE", or its equivalent for a container. */
 struct advice_text advice_restart(const struct snapshot *facts, const char *node);
 struct advice_text advice_start(const struct snapshot *facts, const char *node);
-/* Stops the daemon so that it stays stopped after a reboot. */
+/* Advises stopping the daemon so that it stays stopped after a reboot. */
 struct advice_text advice_disable(const struct snapshot *facts, const char *node);
 struct advice_text advice_log(const struct snapshot *facts, const char *node);
-/* Puts a changed configuration into effect. */
+/* Advises how to put a changed configuration into effect. */
 struct advice_text advice_apply(const struct snapshot *facts, const char *node);
-/* "vipgossip.conf", the path given with -c, or "the VIPGOSSIP_ variables" */
+/* Returns "vipgossip.conf", the path given with -c, or "the VIPGOSSIP_ variables". */
 const char *advice_configuration(const struct snapshot *facts);
-/* Returns the advice for a host that stalls. No variable sets `realtime`. */
+/* Returns the advice for a host that stalls. `realtime` is suggested only if there is a
+ * configuration file, because no variable sets it. */
 const char *advice_for_stalls(const struct snapshot *facts);
 
-/* Rewrites the 'vipgossip ...' and 'vipgossipd ...' commands in `text`, so that they can be pasted
- * into a shell on the host: with the socket and the file in use, and through `docker exec`. The
- * caller frees the result. NULL without memory. */
+/* Rewrites the 'vipgossip ...' and 'vipgossipd ...' commands in `text` so that they can be pasted
+ * into a shell on the host: adds --socket, -c and `docker exec` where needed. The caller frees the
+ * result, which is NULL if out of memory. */
 char *advice_adapt(const struct snapshot *facts, const char *text);
 /* Returns whether `text` begins with the whole name of `node`, which may be NULL. */
 bool advice_names_node(const char *text, const char *node);
 
-/* Why a host that has the key cannot join. */
+/* A problem and its remedy. */
 struct diagnosis {
     char problem[768];
     char remedy[1600];

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: MIT
-/*
- * metrics: the status as numbers for monitoring systems (docs/STATUS.md).
- */
+/* metrics: the status as numbers for monitoring systems (docs/STATUS.md). */
 #ifndef STATUS_METRICS_H
 #define STATUS_METRICS_H
 
@@ -11,12 +9,9 @@
 #include <stdio.h>
 
 enum metrics_format {
-    METRICS_OPENMETRICS, /* 1.0.0; ends in # EOF */
-    METRICS_PROMETHEUS,  /* the older text format, 0.0.4: node_exporter's textfile collector */
+    METRICS_OPENMETRICS, /* OpenMetrics 1.0.0; ends with "# EOF" */
+    METRICS_PROMETHEUS,  /* text format 0.0.4, for node_exporter's textfile collector */
 };
-
-/* Parses "openmetrics" or "prometheus"; returns -1 for anything else. */
-int metrics_format_parse(const char *text);
 
 /* Prints every family with its type and help, and a sample for each known value. */
 void metrics_print(const json_t *json, enum metrics_format format, FILE *out);

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: MIT
-/*
- * peer: classifies another node from its entry in the status, for both `status` and `doctor`.
- */
+/* peer: classifies another node from its entry in the status, for `status` and `doctor`. */
 #ifndef STATUS_PEER_H
 #define STATUS_PEER_H
 
@@ -9,7 +7,8 @@
 
 #include <stdbool.h>
 
-/* A misconfigured peer sends with every heartbeat, so an older mismatch no longer applies. */
+/* Key and cluster name mismatches older than this are ignored: a peer that is still misconfigured
+ * causes a new one with every heartbeat. */
 #define PEER_RECENT_MS 60000
 
 enum peer_state {
@@ -17,7 +16,7 @@ enum peer_state {
     PEER_SUSPECT,
     PEER_OTHER_KEY,     /* not heard, because it sends with another cluster key */
     PEER_OTHER_CLUSTER, /* not heard, because it sends with another cluster name */
-    PEER_CRASHED,       /* its keeper sent the last will */
+    PEER_CRASHED,       /* its keeper reported that the engine crashed */
     PEER_LEFT,          /* a clean shutdown */
     PEER_DEAD,
     PEER_NEVER_HEARD,
@@ -34,9 +33,9 @@ enum peer_path {
 enum peer_state peer_state(const struct snapshot_node *node);
 enum peer_path peer_path(const struct snapshot_node *node);
 
-/* Alive or suspect. */
+/* Returns whether the node is alive or suspect. */
 bool peer_is_live(const struct snapshot_node *node);
-/* Dead or never heard, whatever the cause. */
+/* Returns whether the node is dead or was never heard, whatever the cause. */
 bool peer_is_silent(const struct snapshot_node *node);
 
 #endif

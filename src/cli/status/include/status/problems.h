@@ -11,7 +11,7 @@
 #include <jansson.h>
 #include <stdbool.h>
 
-/* A restart takes less than this, and hosts that boot together have all started by then. */
+/* Long enough for a daemon to restart, and for hosts that boot together to come up. */
 #define GRACE_MS 10000
 
 /* The numbers are the exit codes of monitoring plugins. */
@@ -23,7 +23,7 @@ enum status {
     STATUS_COUNT,
 };
 
-/* "ok", "warning", "critical", "unknown". */
+/* Returns "ok", "warning", "critical" or "unknown". */
 const char *problems_status_name(enum status status);
 
 struct problems {
@@ -33,23 +33,23 @@ struct problems {
     json_t *newest; /* the problem that was added last */
 };
 
-/* Finds the problems; an unknown value is never one. Free `ret` with problems_deinit(). */
+/* Finds the problems. Unknown values never count as problems. Free `ret` with problems_deinit(). */
 void problems_judge(const struct snapshot *facts, struct problems *ret);
 /* Adapts the commands in the remedies to the deployment: see advice_adapt(). */
 void problems_adapt(struct problems *problems, const struct snapshot *facts);
-/* Parses a status, then judges and adapts it. `socket` is where it came from, or NULL. */
+/* Parses a status, finds its problems and adapts their remedies. `socket` is the control socket
+ * that the status came from, or NULL. */
 void problems_find(const json_t *json, const char *socket, struct problems *ret);
 
-/* Adds `status`, `problems` (the worst first), `problem_codes` and `problem_remedies` to `facts`.
- */
+/* Adds `status`, `problems` (worst first), `problem_codes` and `problem_remedies` to `facts`. */
 void problems_write(const struct problems *problems, json_t *facts);
 
 void problems_deinit(struct problems *problems);
 
-/* Returns whether a role check merely finds the role absent here, which is not a problem. */
+/* Returns whether a role check fails only because this node lacks the role, which is normal. */
 bool problems_is_idle_role(const struct snapshot_check *check);
 
-/* Returns whether the host in `conflict` of this VIP has since stopped replying to probes. */
+/* Returns whether the conflicting host of this VIP has stopped replying to probes. */
 bool problems_conflict_is_over(const struct snapshot *facts, const struct snapshot_vip *vip);
 
 #endif

@@ -36,7 +36,7 @@ struct snapshot_list {
     const char *items[SNAPSHOT_LIST_MAX];
 };
 
-/* Numbers or strings, by the name of a node or VIP. */
+/* Maps the name of a node or VIP to a number or a string. */
 struct snapshot_map {
     size_t count;
     struct snapshot_entry {
@@ -306,7 +306,7 @@ struct snapshot_counters {
 struct snapshot {
     bool is_known;
     json_t *json;       /* owns the strings */
-    const char *socket; /* where the status came from, or NULL */
+    const char *socket; /* the control socket that was queried, or NULL */
     bool is_file_newer; /* see snapshot_check_file() */
     const char *version;
     const char *cluster;
@@ -348,7 +348,7 @@ struct snapshot {
     struct snapshot_node nodes[CONF_NODES_MAX];
     size_t checks_count;
     struct snapshot_check checks[CONF_CHECKS_MAX];
-    struct snapshot_vip no_vip; /* what a failed search returns */
+    struct snapshot_vip no_vip; /* returned by failed lookups */
     struct snapshot_node no_node;
 };
 
@@ -362,24 +362,24 @@ struct snapshot {
 #define EACH_ENTRY(entry, map) \
     SNAPSHOT_EACH (struct snapshot_entry, entry, (map)->entries, (map)->count)
 
-/* The names of the states as the status spells them; NULL for the first. */
+/* The state names used in the status. The entry for an unknown state is NULL. */
 extern const char *const snapshot_vip_states[VIP_STATES];
 extern const char *const snapshot_node_states[NODE_STATES];
 
-/* Copies `json`. If that is NULL, nothing is known. Returns NULL without memory. */
+/* Parses a copy of `json`; NULL yields an empty snapshot. Returns NULL if out of memory. */
 struct snapshot *snapshot_parse(const json_t *json);
 /* Fetches the status from the daemon at `socket`. Returns NULL on failure, with `error` as after
  * client_query(). */
 struct snapshot *snapshot_fetch(const char *socket, struct client_error *error);
-/* Like query_daemon(): returns CLI_DONE and the status, or prints why not and returns an exit
- * code and NULL. */
+/* Fetches the status. Returns CLI_DONE, or prints an error, sets `ret` to NULL and returns an exit
+ * code. */
 int snapshot_query(const struct invocation *invocation, struct snapshot **ret);
 void snapshot_free(struct snapshot *snapshot);
-/* Finds out whether the configuration file has changed since the daemon read it. A file that a
- * reload has refused is a problem of its own. */
+/* Sets `is_file_newer` if the configuration file has changed since the daemon read it. A file that
+ * a reload has refused is reported as reload_failed instead. */
 void snapshot_check_file(struct snapshot *snapshot);
 
-/* These never return NULL: a failed search yields an empty entry. `name` may be NULL. */
+/* Lookups. A failed lookup returns an empty entry, never NULL. `name` may be NULL. */
 const struct snapshot_vip *snapshot_vip(const struct snapshot *snapshot, const char *name);
 const struct snapshot_node *snapshot_node(const struct snapshot *snapshot, const char *name);
 const struct snapshot_node *snapshot_self(const struct snapshot *snapshot);

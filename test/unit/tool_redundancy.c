@@ -64,28 +64,10 @@ static void test_ok_needs_a_served_vip_and_enough_nodes(void **state)
     }
 }
 
-static void test_several_stopped_nodes_get_a_command_to_paste(void **state)
-{
-    json_t *facts =
-        parse_facts(OPEN_WITH("", ",'no_standby_ms':10000",
-                              "," ALIVE ",{'name':'c','state':'left'},{'name':'d','state':'left'},"
-                              "{'name':'w','state':'left','witness':true}"));
-    struct problems problems;
-
-    (void)state;
-    problems_find(facts, NULL, &problems);
-    assert_string_equal(
-        json_string_value(json_object_get(json_array_get(problems.warnings, 0), "remedy")),
-        "run 'systemctl start vipgossipd' on c and d, or only on those that may hold the VIP");
-    problems_deinit(&problems);
-    json_decref(facts);
-}
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_ok_needs_a_served_vip_and_enough_nodes),
-        cmocka_unit_test(test_several_stopped_nodes_get_a_command_to_paste),
     };
     return cmocka_run_group_tests_name("tool_redundancy", tests, NULL, NULL);
 }

@@ -134,7 +134,7 @@ static void test_no_standby_names_a_node_that_helps(void **state)
     assert_said(NO_STANDBY("available", WITNESS STOPPED("b")), STATUS_WARNING,
                 "start vipgossipd' on b");
     assert_said(NO_STANDBY("available", WITNESS STOPPED("b") STOPPED("c")), STATUS_WARNING,
-                "that may hold the VIP (stopped: b and c)");
+                "run 'systemctl start vipgossipd' on b and c, or only on those that may hold");
 }
 
 static void test_a_silent_host_is_told_from_a_daemon_that_is_down(void **state)

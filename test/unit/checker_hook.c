@@ -19,6 +19,7 @@ struct fixture {
     struct conf conf;
     struct hook hook;
     unsigned changes;
+    unsigned results;          /* that the engine would get */
     enum hook_state states[8]; /* after each change */
 };
 
@@ -28,6 +29,14 @@ static void on_changed(void *arg)
 
     assert_true(fixture->changes < sizeof(fixture->states) / sizeof(fixture->states[0]));
     fixture->states[fixture->changes++] = hook_state(&fixture->hook);
+}
+
+static void on_result(void *arg, const struct ipc_hook_result *result)
+{
+    struct fixture *fixture = arg;
+
+    assert_string_equal(result->vip, "web");
+    fixture->results++;
 }
 
 static void add_word(struct conf *conf, const char *word)
@@ -50,6 +59,7 @@ static struct fixture *begin(uint64_t timeout_ms)
     fixture->hook.conf = &fixture->conf;
     fixture->hook.node = "n1";
     fixture->hook.changed = on_changed;
+    fixture->hook.ended = on_result;
     fixture->hook.arg = fixture;
     hook_open(&fixture->hook);
     return fixture;
@@ -114,12 +124,37 @@ static void test_no_call_is_made_until_one_of_those_that_hang_has_ended(void **s
     end(fixture);
 }
 
+static void test_the_end_of_a_notify_script_is_not_reported_as_a_hook_result(void **state)
+{
+    static const struct ipc_news holding = {.event = IPC_NEWS_HOLDING, .vip = "web"};
+    static const struct ipc_news notify = {
+        .event = IPC_NEWS_NOTIFY, .vip = "web", .notify.state = CONF_NOTIFY_MASTER};
+    struct fixture *fixture = begin(10000);
+    struct conf *conf = &fixture->conf;
+
+    (void)state;
+    add_word(conf, "/bin/true");
+    conf->vip_count = 1;
+    conf->vips[0] = (struct conf_vip){.name = "web", .notify_count = 1};
+    conf->notifies[0] = (struct conf_notify){.exec = conf->hook, .when = CONF_NOTIFY_MASTER};
+    hook_call(&fixture->hook, &holding);
+    (void)uv_run(&fixture->loop, UV_RUN_DEFAULT);
+    assert_int_equal(fixture->results, 1);
+    hook_call(&fixture->hook, &notify);
+    assert_int_equal(hook_state(&fixture->hook), HOOK_RUNS);
+    (void)uv_run(&fixture->loop, UV_RUN_DEFAULT);
+    assert_int_equal(fixture->changes, 2);
+    assert_int_equal(fixture->results, 1);
+    end(fixture);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_a_call_runs_and_the_hook_is_free_again),
         cmocka_unit_test(test_a_hook_that_a_reload_has_taken_away_is_not_called),
         cmocka_unit_test(test_no_call_is_made_until_one_of_those_that_hang_has_ended),
+        cmocka_unit_test(test_the_end_of_a_notify_script_is_not_reported_as_a_hook_result),
     };
 
     return cmocka_run_group_tests_name("checker_hook", tests, NULL, NULL);

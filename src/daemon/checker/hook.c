@@ -255,6 +255,7 @@ static void on_ended(void *arg, enum spawn_end end, int number, const char *line
 static void prepare(struct hook *hook, const char *event, const struct conf_words *command)
 {
     hook->event = event;
+    hook->vip[0] = '\0';
     hook->timeout_ms = hook->conf->hook_timeout_ns / NS_PER_MS;
     (void)snprintf(hook->program, sizeof(hook->program), "%s", conf_word(hook->conf, command, 0));
 }
@@ -376,7 +377,8 @@ void hook_call(struct hook *hook, const struct ipc_news *news)
     if (hook->conf->hook.count == 0)
         return; /* a reload has removed the hook since the event was sent */
     prepare(hook, ipc_news_event_name((enum ipc_news_event)news->event), &hook->conf->hook);
-    ipc_text_set(hook->vip, sizeof(hook->vip), may_move ? news->vip : "");
+    if (may_move)
+        ipc_text_set(hook->vip, sizeof(hook->vip), news->vip);
     error = start_hook(hook, news);
     if (error == 0)
         return;

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-# The parts of the page's script, in their order.
+# The parts of the page's script, in the order in which they are concatenated.
 set(SCRIPTS state.js elements.js words.js meaning.js verdict.js tables.js timeline.js events.js
             present.js)
 set(PAGE_BYTES ${CMAKE_CURRENT_BINARY_DIR}/page_bytes.c)
@@ -15,7 +15,7 @@ vg_library(serve
   LINK vg_conf vg_ipc vg_launch vg_log vg_sandbox vg_status PkgConfig::UV PkgConfig::MICROHTTPD
        PkgConfig::JANSSON PkgConfig::SODIUM PkgConfig::SECCOMP)
 
-# `vipgossip serve` becomes this program. It alone links libmicrohttpd.
+# `vipgossip serve` executes this program, the only one that links libmicrohttpd.
 add_executable(vipgossip-serve main.c)
 target_compile_definitions(vipgossip-serve PRIVATE _GNU_SOURCE)
 target_link_libraries(vipgossip-serve PRIVATE vg_serve)

@@ -13,7 +13,6 @@
 
 /* --- the page --- */
 
-#define PAGE_POLICY_MAX 512
 #define HASH_TEXT \
     sodium_base64_ENCODED_LEN(crypto_hash_sha256_BYTES, sodium_base64_VARIANT_ORIGINAL)
 
@@ -36,28 +35,10 @@ static void hash_between(const char *open, const char *close, char text[static H
     (void)sodium_bin2base64(text, HASH_TEXT, hash, sizeof(hash), sodium_base64_VARIANT_ORIGINAL);
 }
 
-/* Writes a Content-Security-Policy that allows only the page's own script and style, and requests
- * to this server. */
-static void page_policy(char *policy, size_t size)
-{
-    char script[HASH_TEXT];
-    char style[HASH_TEXT];
-
-    hash_between("<script>", "</script>", script);
-    hash_between("<style>", "</style>", style);
-    (void)snprintf(policy, size,
-                   "default-src 'none'; script-src 'sha256-%s'; style-src 'sha256-%s'; "
-                   "connect-src 'self'; img-src data:; base-uri 'none'; form-action 'none'; "
-                   "frame-ancestors 'none'; require-trusted-types-for 'script'",
-                   script, style);
-}
-
 /* --- server-sent events --- */
 
 #define BLOCK_BYTES     16384
 #define EVENT_BYTES_MAX (UPSTREAM_EVENT_BYTES + 16)
-#define BEFORE          "data: "
-#define AFTER           "\n\n"
 /* An SSE comment. Browsers report a stream as open only once data arrives, and a dead connection is
  * noticed only on a write. "retry" makes a browser reconnect after one second. */
 #define KEEPALIVE "retry: 1000\n:\n\n"
@@ -66,7 +47,7 @@ static void page_policy(char *policy, size_t size)
 static void copy_event(struct http_client *client, size_t *used, char *buffer, size_t size)
 {
     char text[EVENT_BYTES_MAX];
-    const int length = snprintf(text, sizeof(text), BEFORE "%s" AFTER,
+    const int length = snprintf(text, sizeof(text), "data: %s\n\n",
                                 upstream_event(&client->server->upstream, client->event));
     const size_t rest = (size_t)length - client->offset;
     const size_t count = rest < size - *used ? rest : size - *used;
@@ -178,13 +159,6 @@ __attribute__((format(printf, 3, 4))) static enum MHD_Result refuse(struct http_
     return send_text(client, code, TEXT_TYPE, text);
 }
 
-static enum MHD_Result refuse_without_daemon(struct http_client *client,
-                                             const struct upstream_failure *why)
-{
-    return refuse(client, MHD_HTTP_SERVICE_UNAVAILABLE, "%s\n  Fix: %s\n", why->problem,
-                  why->remedy);
-}
-
 static enum MHD_Result defer(struct http_client *client)
 {
     if (client->is_closing)
@@ -193,13 +167,31 @@ static enum MHD_Result defer(struct http_client *client)
     return MHD_YES;
 }
 
+static enum MHD_Result defer_or_refuse(struct http_client *client, enum upstream_state state,
+                                       const struct upstream_failure *why)
+{
+    if (state == UPSTREAM_WAITING)
+        return defer(client);
+    return refuse(client, MHD_HTTP_SERVICE_UNAVAILABLE, "%s\n  Fix: %s\n", why->problem,
+                  why->remedy);
+}
+
+/* The policy allows only the page's own script and style, and requests to this server. */
 static enum MHD_Result answer_page(struct http_client *client)
 {
-    char policy[PAGE_POLICY_MAX];
+    char script[HASH_TEXT];
+    char style[HASH_TEXT];
+    char policy[512];
     struct MHD_Response *response = MHD_create_response_from_buffer(
         page_length, (void *)(uintptr_t)page_bytes, MHD_RESPMEM_PERSISTENT);
 
-    page_policy(policy, sizeof(policy));
+    hash_between("<script>", "</script>", script);
+    hash_between("<style>", "</style>", style);
+    (void)snprintf(policy, sizeof(policy),
+                   "default-src 'none'; script-src 'sha256-%s'; style-src 'sha256-%s'; "
+                   "connect-src 'self'; img-src data:; base-uri 'none'; form-action 'none'; "
+                   "frame-ancestors 'none'; require-trusted-types-for 'script'",
+                   script, style);
     if (response != NULL)
         (void)MHD_add_response_header(response, "Content-Security-Policy", policy);
     return send_response(client, MHD_HTTP_OK, "text/html; charset=utf-8", response);
@@ -210,18 +202,15 @@ static enum MHD_Result answer_page(struct http_client *client)
 static enum MHD_Result answer_status(struct http_client *client)
 {
     struct upstream *upstream = &client->server->upstream;
+    const enum upstream_state state = upstream_get_status(upstream, client->requested_ms);
     json_t *unknown;
     char *text;
 
-    switch (upstream_get_status(upstream, client->requested_ms)) {
-    case UPSTREAM_WAITING:
+    if (state == UPSTREAM_WAITING)
         return defer(client);
-    case UPSTREAM_READY:
+    if (state == UPSTREAM_READY)
         return send_text(client, MHD_HTTP_OK, JSON_TYPE,
                          json_dumps(upstream->facts, JSON_INDENT(2) | JSON_PRESERVE_ORDER));
-    case UPSTREAM_LOST:
-        break;
-    }
     unknown = json_pack("{s:s,s:[s],s:[s],s:[s]}", "status", "unknown", "problems",
                         upstream->error.problem, "problem_codes", "no_daemon", "problem_remedies",
                         upstream->error.remedy);
@@ -250,17 +239,12 @@ static enum MHD_Result answer_metrics(struct http_client *client)
     struct upstream *upstream = &client->server->upstream;
     const enum metrics_format format =
         request_format(MHD_lookup_connection_value(client->connection, MHD_HEADER_KIND, "Accept"));
+    const enum upstream_state state = upstream_get_status(upstream, client->requested_ms);
 
-    switch (upstream_get_status(upstream, client->requested_ms)) {
-    case UPSTREAM_WAITING:
-        return defer(client);
-    case UPSTREAM_READY:
-        return send_text(client, MHD_HTTP_OK, metrics_types[format],
-                         metrics_text(upstream->facts, format));
-    case UPSTREAM_LOST:
-        break;
-    }
-    return refuse_without_daemon(client, &upstream->error);
+    if (state != UPSTREAM_READY)
+        return defer_or_refuse(client, state, &upstream->error);
+    return send_text(client, MHD_HTTP_OK, metrics_types[format],
+                     metrics_text(upstream->facts, format));
 }
 
 static enum MHD_Result answer_events(struct http_client *client)
@@ -270,15 +254,11 @@ static enum MHD_Result answer_events(struct http_client *client)
     if (client_followers(client->server) >= FOLLOWERS_MAX)
         return refuse(client, MHD_HTTP_SERVICE_UNAVAILABLE,
                       "too many event streams are open: close some browser tabs\n");
-    switch (upstream_follow(upstream)) {
-    case UPSTREAM_WAITING:
-        return defer(client);
-    case UPSTREAM_READY:
-        return send_response(client, MHD_HTTP_OK, "text/event-stream", stream_events(client));
-    case UPSTREAM_LOST:
-        break;
-    }
-    return refuse_without_daemon(client, &upstream->events_error);
+    const enum upstream_state state = upstream_follow(upstream);
+
+    if (state != UPSTREAM_READY)
+        return defer_or_refuse(client, state, &upstream->events_error);
+    return send_response(client, MHD_HTTP_OK, "text/event-stream", stream_events(client));
 }
 
 static const struct {

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
-# cmake -D FROM=DIRECTORY -D SCRIPTS=a.js,b.js -D TO=page_bytes.c -P embed.cmake: the page as one
-# file, in an array of C. All of it is in hexadecimal digits: text would lose its semicolons.
+# cmake -D FROM=DIRECTORY -D SCRIPTS=a.js,b.js -D TO=page_bytes.c -P embed.cmake
+# Embeds the page in a C array. It works on hex digits, because CMake strips semicolons from text.
 file(READ ${FROM}/index.html PAGE HEX)
 file(READ ${FROM}/style.css STYLE HEX)
 string(REPLACE "," ";" SCRIPTS "${SCRIPTS}")

@@ -48,20 +48,16 @@ bool listen_parse(const char *text, union endpoint *ret)
     const char *port_text;
     uint16_t port = LISTEN_PORT_DEFAULT;
 
-    memset(ret, 0, sizeof(*ret));
     if (!split(text, host, sizeof(host), &port_text) ||
         (port_text != NULL && !parse_port(port_text, &port)))
         return false;
-    if (inet_pton(AF_INET, strcmp(host, "localhost") == 0 ? "127.0.0.1" : host,
-                  &ret->v4.sin_addr) == 1) {
-        ret->v4.sin_family = AF_INET;
-        ret->v4.sin_port = htons(port);
-        return true;
-    }
-    memset(ret, 0, sizeof(*ret));
-    ret->v6.sin6_family = AF_INET6;
-    ret->v6.sin6_port = htons(port);
-    return inet_pton(AF_INET6, host, &ret->v6.sin6_addr) == 1;
+    struct conf_address address = {.family = strchr(host, ':') != NULL ? AF_INET6 : AF_INET};
+
+    if (inet_pton(address.family, strcmp(host, "localhost") == 0 ? "127.0.0.1" : host,
+                  address.bytes) != 1)
+        return false;
+    (void)endpoint_fill(&address, port, ret);
+    return true;
 }
 
 int listen_open(const union endpoint *endpoint)

@@ -13,10 +13,8 @@
 #include "shared/invocation.h"
 
 #include <errno.h>
-#include <netinet/in.h>
 #include <seccomp.h>
 #include <signal.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>

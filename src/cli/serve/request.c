@@ -11,9 +11,6 @@
 #include <strings.h>
 #include <unistd.h>
 
-#define OPENMETRICS "application/openmetrics-text"
-#define PLAIN       "text/plain"
-
 static void add_name(struct request_names *names, const char *host, const char *domain)
 {
     char *name;
@@ -103,23 +100,9 @@ static bool is_port(const char *text)
            (text[0] == ':' && strspn(text + 1, "0123456789") == strlen(text + 1));
 }
 
-static bool is_address(const char *name)
-{
-    const size_t length = strlen(name);
-    struct in6_addr bytes;
-    char inner[INET6_ADDRSTRLEN];
-
-    if (name[0] != '[')
-        return inet_pton(AF_INET, name, &bytes) == 1;
-    if (length < 3 || length - 2 >= sizeof(inner) || name[length - 1] != ']')
-        return false;
-    memcpy(inner, name + 1, length - 2);
-    inner[length - 2] = '\0';
-    return inet_pton(AF_INET6, inner, &bytes) == 1;
-}
-
 bool request_names_us(const char *host, const struct request_names *names)
 {
+    struct in6_addr bytes;
     char name[256];
     size_t length;
 
@@ -130,7 +113,11 @@ bool request_names_us(const char *host, const struct request_names *names)
         return false;
     memcpy(name, host, length);
     name[length] = '\0';
-    if (is_address(name) || strcasecmp(name, "localhost") == 0)
+    if (name[0] == '[' && name[length - 1] == ']') {
+        name[length - 1] = '\0';
+        return inet_pton(AF_INET6, name + 1, &bytes) == 1;
+    }
+    if (inet_pton(AF_INET, name, &bytes) == 1 || strcasecmp(name, "localhost") == 0)
         return true;
     for (size_t i = 0; i < names->count; i++) {
         if (strcasecmp(name, names->names[i]) == 0)
@@ -172,6 +159,7 @@ enum metrics_format request_format(const char *accept)
 
     if (accept == NULL)
         return METRICS_PROMETHEUS;
-    open = weight_of(accept, OPENMETRICS);
-    return open > 0 && open >= weight_of(accept, PLAIN) ? METRICS_OPENMETRICS : METRICS_PROMETHEUS;
+    open = weight_of(accept, "application/openmetrics-text");
+    return open > 0 && open >= weight_of(accept, "text/plain") ? METRICS_OPENMETRICS
+                                                               : METRICS_PROMETHEUS;
 }

@@ -220,15 +220,6 @@ __attribute__((format(printf, 2, 0))) static void report(void *arg, const char *
     log_debug("%s", text);
 }
 
-static struct MHD_Daemon *start_http(struct server *server)
-{
-    return MHD_start_daemon(
-        MHD_USE_EPOLL | MHD_USE_NO_LISTEN_SOCKET | MHD_ALLOW_SUSPEND_RESUME | MHD_USE_ERROR_LOG, 0,
-        NULL, NULL, answer_request, server, MHD_OPTION_EXTERNAL_LOGGER, report, NULL,
-        MHD_OPTION_CONNECTION_LIMIT, (unsigned)CLIENTS_MAX, MHD_OPTION_CONNECTION_MEMORY_LIMIT,
-        CLIENT_MEMORY, MHD_OPTION_NOTIFY_CONNECTION, on_connection, server, MHD_OPTION_END);
-}
-
 static int watch(struct server *server)
 {
     const int traffic = MHD_get_daemon_info(server->http, MHD_DAEMON_INFO_EPOLL_FD)->epoll_fd;
@@ -264,7 +255,11 @@ struct server *server_open(uv_loop_t *loop, int fd, const char *socket,
     server->upstream.changed = on_upstream_changed;
     server->upstream.arg = server;
     server->names = *names;
-    server->http = start_http(server);
+    server->http = MHD_start_daemon(
+        MHD_USE_EPOLL | MHD_USE_NO_LISTEN_SOCKET | MHD_ALLOW_SUSPEND_RESUME | MHD_USE_ERROR_LOG, 0,
+        NULL, NULL, answer_request, server, MHD_OPTION_EXTERNAL_LOGGER, report, NULL,
+        MHD_OPTION_CONNECTION_LIMIT, (unsigned)CLIENTS_MAX, MHD_OPTION_CONNECTION_MEMORY_LIMIT,
+        CLIENT_MEMORY, MHD_OPTION_NOTIFY_CONNECTION, on_connection, server, MHD_OPTION_END);
     if (server->http == NULL || watch(server) != 0) {
         log_error("cannot start the HTTP server: %s", strerror(errno));
         return NULL; /* no cleanup, as the program exits */

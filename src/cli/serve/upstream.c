@@ -6,7 +6,6 @@
 #include "shared/facts.h"
 #include "status/problems.h"
 
-#include <errno.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -23,10 +22,9 @@
 
 /* Callbacks of an exchange. None is called before exchange_start() has returned. */
 struct exchange_listener {
-    void (*opened)(void *arg);                                  /* the request is sent; optional */
-    void (*value)(void *arg, json_t *value);                    /* takes ownership of `value` */
-    void (*end)(void *arg, const struct upstream_failure *why); /* always the last call */
-    void *arg;
+    void (*opened)(struct upstream *upstream);               /* the request is sent; optional */
+    void (*value)(struct upstream *upstream, json_t *value); /* takes ownership of `value` */
+    void (*end)(struct upstream *upstream, const struct upstream_failure *why); /* the last call */
 };
 
 /* A request and its replies. It frees itself once both handles are closed. */
@@ -36,7 +34,7 @@ struct exchange {
     uv_connect_t connect;
     uv_write_t write;
     struct exchange_listener listener;
-    const char *path;
+    struct upstream *upstream;
     unsigned handles; /* number still open */
     char line[CONTROL_REQUEST_MAX];
     char *buffer;
@@ -57,6 +55,8 @@ static void on_closed(uv_handle_t *handle)
 /* Closes the exchange without any further callback. Must not be called after `end`. */
 static void exchange_stop(struct exchange *exchange)
 {
+    if (exchange == NULL)
+        return;
     uv_close((uv_handle_t *)&exchange->pipe, on_closed);
     uv_close((uv_handle_t *)&exchange->timeout, on_closed);
 }
@@ -65,7 +65,6 @@ __attribute__((format(printf, 3, 4))) static void finish(struct exchange *exchan
                                                          const char *remedy, const char *format,
                                                          ...)
 {
-    const struct exchange_listener listener = exchange->listener;
     struct upstream_failure why = {.remedy = remedy};
     va_list arguments;
 
@@ -75,7 +74,7 @@ __attribute__((format(printf, 3, 4))) static void finish(struct exchange *exchan
     (void)vsnprintf(why.problem, sizeof(why.problem), format, arguments);
     va_end(arguments);
     exchange_stop(exchange);
-    listener.end(listener.arg, &why);
+    exchange->listener.end(exchange->upstream, &why);
 }
 
 static void finish_late(uv_timer_t *timer)
@@ -88,14 +87,14 @@ static void finish_unopened(struct exchange *exchange, int error)
     if (error == UV_EACCES || error == UV_EPERM)
         finish(exchange,
                "run 'vipgossip serve' as a member of the socket's group, usually vipgossip",
-               "no access to the control socket: %s", exchange->path);
+               "no access to the control socket: %s", exchange->upstream->socket);
     else if (error == UV_EAGAIN)
         finish(exchange, RESTART,
                "vipgossipd is not responding: it hangs, is frozen or has too many clients at %s",
-               exchange->path);
+               exchange->upstream->socket);
     else
         finish(exchange, START, "cannot connect to vipgossipd: %s (%s)", uv_strerror(error),
-               exchange->path);
+               exchange->upstream->socket);
 }
 
 /* Passes every complete value in the buffer to the listener. */
@@ -110,7 +109,7 @@ static void take_values(struct exchange *exchange)
     while ((result = client_take(exchange->buffer + begin, exchange->length - begin, &taken, &value,
                                  &error)) == 1) {
         begin += taken;
-        exchange->listener.value(exchange->listener.arg, value);
+        exchange->listener.value(exchange->upstream, value);
         if (uv_is_closing((uv_handle_t *)&exchange->pipe))
             return;
     }
@@ -159,12 +158,6 @@ static void on_read(uv_stream_t *stream, ssize_t length, const uv_buf_t *buffer)
     }
 }
 
-static void on_written(uv_write_t *request, int status)
-{
-    (void)request;
-    (void)status; /* on_read() gets the daemon's refusal or the EOF */
-}
-
 static void on_connected(uv_connect_t *request, int status)
 {
     struct exchange *exchange = request->data;
@@ -172,19 +165,19 @@ static void on_connected(uv_connect_t *request, int status)
 
     if (status == UV_ECANCELED)
         return;
+    /* A failed write needs no callback: on_read() gets the daemon's refusal or the EOF. */
     if (status == 0)
-        status = uv_write(&exchange->write, (uv_stream_t *)&exchange->pipe, &line, 1, on_written);
+        status = uv_write(&exchange->write, (uv_stream_t *)&exchange->pipe, &line, 1, NULL);
     if (status == 0)
         status = uv_read_start((uv_stream_t *)&exchange->pipe, on_allocate, on_read);
     if (status != 0)
         finish_unopened(exchange, status);
     else if (exchange->listener.opened != NULL)
-        exchange->listener.opened(exchange->listener.arg);
+        exchange->listener.opened(exchange->upstream);
 }
 
-/* Sends `request` to the socket at `path`. The exchange times out after `wait_ms`, or never if that
- * is 0. Returns NULL if out of memory. */
-static struct exchange *exchange_start(uv_loop_t *loop, const char *path, const char *request,
+/* Sends a request with a timeout of `wait_ms`, or none for 0. Returns NULL if out of memory. */
+static struct exchange *exchange_start(struct upstream *upstream, const char *request,
                                        unsigned wait_ms, const struct exchange_listener *listener)
 {
     struct exchange *exchange = calloc(1, sizeof(*exchange));
@@ -192,17 +185,17 @@ static struct exchange *exchange_start(uv_loop_t *loop, const char *path, const 
     if (exchange == NULL)
         return NULL;
     exchange->listener = *listener;
-    exchange->path = path;
+    exchange->upstream = upstream;
     exchange->handles = 2;
     (void)snprintf(exchange->line, sizeof(exchange->line), "%s\n", request);
-    (void)uv_pipe_init(loop, &exchange->pipe, 0);
-    (void)uv_timer_init(loop, &exchange->timeout);
+    (void)uv_pipe_init(upstream->loop, &exchange->pipe, 0);
+    (void)uv_timer_init(upstream->loop, &exchange->timeout);
     exchange->pipe.data = exchange;
     exchange->timeout.data = exchange;
     exchange->connect.data = exchange;
     if (wait_ms != 0)
         (void)uv_timer_start(&exchange->timeout, finish_late, wait_ms, 0);
-    uv_pipe_connect(&exchange->connect, &exchange->pipe, path, on_connected);
+    uv_pipe_connect(&exchange->connect, &exchange->pipe, upstream->socket, on_connected);
     return exchange;
 }
 
@@ -229,55 +222,45 @@ void upstream_init(struct upstream *upstream, uv_loop_t *loop, const char *socke
     upstream->socket = socket;
 }
 
-static void forget_facts(struct upstream *upstream)
+static void set_facts(struct upstream *upstream, json_t *facts)
 {
     json_decref(upstream->facts);
-    upstream->facts = NULL;
+    upstream->facts = facts;
+    upstream->updated_ms = uv_now(upstream->loop);
+    upstream->status = NULL;
+    upstream->changed(upstream->arg);
 }
 
-static void on_facts(void *arg, json_t *facts)
+static void on_facts(struct upstream *upstream, json_t *facts)
 {
-    struct upstream *upstream = arg;
     struct problems problems;
 
-    forget_facts(upstream);
     problems_find(facts, upstream->socket, &problems);
     problems_write(&problems, facts);
     problems_deinit(&problems);
-    upstream->facts = facts_in_order(facts);
-    json_decref(facts);
-    upstream->updated_ms = uv_now(upstream->loop);
     exchange_stop(upstream->status);
-    upstream->status = NULL;
-    upstream->changed(upstream->arg);
+    set_facts(upstream, facts_in_order(facts));
+    json_decref(facts);
 }
 
-static void on_no_facts(void *arg, const struct upstream_failure *why)
+static void on_no_facts(struct upstream *upstream, const struct upstream_failure *why)
 {
-    struct upstream *upstream = arg;
-
-    forget_facts(upstream);
     upstream->error = *why;
-    upstream->updated_ms = uv_now(upstream->loop);
-    upstream->status = NULL;
-    upstream->changed(upstream->arg);
+    set_facts(upstream, NULL);
 }
 
 enum upstream_state upstream_get_status(struct upstream *upstream, uint64_t requested_ms)
 {
-    const struct exchange_listener listener = {
-        .value = on_facts, .end = on_no_facts, .arg = upstream};
+    const struct exchange_listener listener = {.value = on_facts, .end = on_no_facts};
 
     if (upstream->status != NULL)
         return UPSTREAM_WAITING;
     if (upstream->updated_ms != 0 && upstream->updated_ms + FRESH_MS > requested_ms)
         return upstream->facts != NULL ? UPSTREAM_READY : UPSTREAM_LOST;
-    upstream->status =
-        exchange_start(upstream->loop, upstream->socket, CONTROL_STATUS, WAIT_MS, &listener);
+    upstream->status = exchange_start(upstream, CONTROL_STATUS, WAIT_MS, &listener);
     if (upstream->status != NULL)
         return UPSTREAM_WAITING;
     upstream->error = out_of_memory;
-    forget_facts(upstream);
     return UPSTREAM_LOST;
 }
 
@@ -304,9 +287,8 @@ static bool is_known(const struct upstream *upstream, const char *line)
     return false;
 }
 
-static void on_event(void *arg, json_t *event)
+static void on_event(struct upstream *upstream, json_t *event)
 {
-    struct upstream *upstream = arg;
     char *line = json_dumps(event, JSON_COMPACT | JSON_PRESERVE_ORDER);
     char **place = &upstream->events[upstream->event_count % UPSTREAM_EVENTS_MAX];
 
@@ -321,18 +303,14 @@ static void on_event(void *arg, json_t *event)
     upstream->changed(upstream->arg);
 }
 
-static void on_followed(void *arg)
+static void on_followed(struct upstream *upstream)
 {
-    struct upstream *upstream = arg;
-
     upstream->follows = true;
     upstream->changed(upstream->arg);
 }
 
-static void on_no_events(void *arg, const struct upstream_failure *why)
+static void on_no_events(struct upstream *upstream, const struct upstream_failure *why)
 {
-    struct upstream *upstream = arg;
-
     upstream->follower = NULL;
     upstream->follows = false;
     upstream->tried_ms = uv_now(upstream->loop);
@@ -343,14 +321,13 @@ static void on_no_events(void *arg, const struct upstream_failure *why)
 enum upstream_state upstream_follow(struct upstream *upstream)
 {
     const struct exchange_listener listener = {
-        .opened = on_followed, .value = on_event, .end = on_no_events, .arg = upstream};
+        .opened = on_followed, .value = on_event, .end = on_no_events};
 
     if (upstream->follower != NULL)
         return upstream->follows ? UPSTREAM_READY : UPSTREAM_WAITING;
     if (upstream->tried_ms != 0 && uv_now(upstream->loop) - upstream->tried_ms < RETRY_MS)
         return UPSTREAM_LOST;
-    upstream->follower =
-        exchange_start(upstream->loop, upstream->socket, CONTROL_EVENTS_FOLLOW, 0, &listener);
+    upstream->follower = exchange_start(upstream, CONTROL_EVENTS_FOLLOW, 0, &listener);
     if (upstream->follower != NULL)
         return UPSTREAM_WAITING;
     upstream->events_error = out_of_memory;
@@ -359,8 +336,7 @@ enum upstream_state upstream_follow(struct upstream *upstream)
 
 void upstream_unfollow(struct upstream *upstream)
 {
-    if (upstream->follower != NULL)
-        exchange_stop(upstream->follower);
+    exchange_stop(upstream->follower);
     upstream->follower = NULL;
     upstream->follows = false;
 }
@@ -368,10 +344,8 @@ void upstream_unfollow(struct upstream *upstream)
 void upstream_close(struct upstream *upstream)
 {
     upstream_unfollow(upstream);
-    if (upstream->status != NULL)
-        exchange_stop(upstream->status);
-    upstream->status = NULL;
-    forget_facts(upstream);
+    exchange_stop(upstream->status);
+    json_decref(upstream->facts);
     for (size_t i = 0; i < UPSTREAM_EVENTS_MAX; i++)
         free(upstream->events[i]);
 }

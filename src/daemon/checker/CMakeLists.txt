@@ -9,8 +9,8 @@ vg_library(checker
        PkgConfig::CURL
        PkgConfig::JANSSON PkgConfig::SODIUM)
 
-# Started by vipgossipd only, where the configuration has checks or a hook. What links libcurl and
-# jansson is this, and no other process of the daemon.
+# vipgossipd starts this program if the configuration needs it. No other process of the daemon
+# links libcurl or jansson.
 add_executable(vipgossip-checker main.c)
 target_compile_definitions(vipgossip-checker PRIVATE _GNU_SOURCE)
 target_link_libraries(vipgossip-checker PRIVATE vg_checker)

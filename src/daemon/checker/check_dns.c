@@ -53,13 +53,6 @@ static const char *status_text(int status)
     }
 }
 
-/* ares_destroy() calls on_socket() for each socket, which stops watching it. */
-static void run_free(struct run *run)
-{
-    ares_destroy(run->channel);
-    free(run);
-}
-
 static void on_reply(void *arg, int status, int timeouts, unsigned char *reply, int length)
 {
     struct run *run = arg;
@@ -89,7 +82,7 @@ static void advance(struct run *run)
     else
         task_done(task, IPC_OUTCOME_FAILED, "%s: %s: %s", server_of(task), status_text(run->status),
                   task_target(task));
-    run_free(run);
+    ares_destroy(run->channel); /* also unwatches the sockets, through on_socket() */
 }
 
 static void on_poll(uv_poll_t *poll, int status, int events)
@@ -168,19 +161,15 @@ static int open_channel(struct run *run)
 
 static void start(struct task *task)
 {
-    struct run *run = calloc(1, sizeof(*run));
-    int status = ARES_ENOMEM;
+    struct run *run = task->state;
 
-    if (run != NULL) {
-        *run = (struct run){.task = task, .type = ns_t_a};
-        status = open_channel(run);
-    }
+    *run = (struct run){.task = task, .type = ns_t_a};
+    const int status = open_channel(run);
+
     if (status != ARES_SUCCESS) {
-        free(run);
         task_done(task, IPC_OUTCOME_ERROR, "cannot start a query: %s", ares_strerror(status));
         return;
     }
-    task->run = run;
     task_expect(task, IPC_OUTCOME_FAILED, "%s: no reply within %" PRIu64 " ms: %s", server_of(task),
                 task_timeout_ms(task), task_target(task));
     ares_query(run->channel, task_target(task), ns_c_in, run->type, on_reply, run);
@@ -189,7 +178,9 @@ static void start(struct task *task)
 
 static void stop(struct task *task)
 {
-    run_free(task->run);
+    const struct run *run = task->state;
+
+    ares_destroy(run->channel);
 }
 
-const struct task_kind check_dns = {.start = start, .stop = stop};
+const struct task_kind check_dns = {.state_size = sizeof(struct run), .start = start, .stop = stop};

@@ -20,7 +20,6 @@
 #include "log/log.h"
 
 #include <inttypes.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -71,7 +70,7 @@ static const struct {
 };
 
 static void request_info(struct task *task, bool is_active);
-static void request_nodes(struct task *task);
+static void on_nodes(void *arg, const struct fetch_reply *reply);
 
 static void request(struct task *task, const char *path, fetch_done *done)
 {
@@ -108,20 +107,6 @@ static void fail(struct task *task, const char *sentence, const char *more)
     task_done(task, IPC_OUTCOME_FAILED, "%s%s%s", sentence, more[0] != '\0' ? ": " : "", more);
 }
 
-/* Caches the result of /info, for this run and for later ones that skip the request. */
-__attribute__((format(printf, 3, 4))) static void remember(struct task *task,
-                                                           enum ipc_outcome outcome,
-                                                           const char *format, ...)
-{
-    struct engine *engine = task->state;
-    va_list arguments;
-
-    va_start(arguments, format);
-    (void)vsnprintf(engine->detail, sizeof(engine->detail), format, arguments);
-    va_end(arguments);
-    engine->outcome = outcome;
-}
-
 /* Ends the run with the cached result of /info, and reports the node list if there is one. */
 static void conclude(struct task *task)
 {
@@ -147,10 +132,18 @@ static void request_nodes_if_due(struct task *task)
     const struct engine *engine = task->state;
 
     if (engine->fingerprint != 0 || engine->has_error ||
-        (engine->state[0] != '\0' && !engine->is_manager))
+        (engine->state[0] != '\0' && !engine->is_manager)) {
         conclude(task);
+        return;
+    }
+    /* A timeout here does not change the outcome, but makes the next run request /info. */
+    if (engine->is_manager)
+        task_expect(task, engine->outcome,
+                    "%s" NODES_UNKNOWN "/nodes timed out after %" PRIu64 " ms", engine->detail,
+                    task_timeout_ms(task));
     else
-        request_nodes(task);
+        task_expect(task, engine->outcome, "%s", engine->detail);
+    request(task, "/nodes", on_nodes);
 }
 
 /* Handles a swarm state other than "active". `why` is the engine's explanation, or empty. */
@@ -173,8 +166,9 @@ static void fail_state(struct task *task, const char *state, const char *why)
             return;
         }
         engine->is_manager = false;
-        remember(task, IPC_OUTCOME_FAILED, "%s%s%s", states[i].sentence,
-                 more[0] != '\0' ? ": " : "", more);
+        engine->outcome = IPC_OUTCOME_FAILED;
+        (void)snprintf(engine->detail, sizeof(engine->detail), "%s%s%s", states[i].sentence,
+                       more[0] != '\0' ? ": " : "", more);
         request_nodes_if_due(task);
         return;
     }
@@ -238,40 +232,6 @@ static void on_nodes(void *arg, const struct fetch_reply *reply)
         request_info(task, false);
 }
 
-/* A timeout here does not change the check's outcome, but makes the next run request /info. */
-static void request_nodes(struct task *task)
-{
-    const struct engine *engine = task->state;
-
-    if (engine->is_manager)
-        task_expect(task, engine->outcome,
-                    "%s" NODES_UNKNOWN "/nodes timed out after %" PRIu64 " ms", engine->detail,
-                    task_timeout_ms(task));
-    else
-        task_expect(task, engine->outcome, "%s", engine->detail);
-    request(task, "/nodes", on_nodes);
-}
-
-/* The swarm section of /info. The strings are owned by `document`. */
-struct swarm_info {
-    json_t *document;
-    const char *state;
-    const char *error;
-    const char *address;
-    const char *node_id;
-    int is_manager;
-};
-
-static bool parse_info(const struct fetch_reply *reply, struct swarm_info *ret)
-{
-    *ret = (struct swarm_info){.error = "", .address = "", .node_id = ""};
-    ret->document = json_loadb(reply->body, reply->length, 0, NULL);
-    return ret->document != NULL &&
-           json_unpack(ret->document, "{s:{s:s, s?s, s?s, s?s, s?b}}", "Swarm", "LocalNodeState",
-                       &ret->state, "Error", &ret->error, "NodeAddr", &ret->address, "NodeID",
-                       &ret->node_id, "ControlAvailable", &ret->is_manager) == 0;
-}
-
 /* Records the managers' addresses as seeds for an open cluster. Workers know them too. */
 static void take_managers(struct engine *engine, const json_t *document)
 {
@@ -289,24 +249,38 @@ static void take_managers(struct engine *engine, const json_t *document)
     }
 }
 
-static void judge_info(struct task *task, const struct swarm_info *info)
+static void judge_info(struct task *task, json_t *info)
 {
     struct engine *engine = task->state;
-    const char *role = info->is_manager != 0 ? "manager" : "worker";
+    const char *state = "";
+    const char *error = "";
+    const char *address = "";
+    const char *node_id = "";
+    int is_manager = 0;
 
-    engine->has_error = false;
-    if (strcmp(info->state, "active") != 0) {
-        fail_state(task, info->state, info->error);
+    if (json_unpack(info, "{s:{s:s, s?s, s?s, s?s, s?b}}", "Swarm", "LocalNodeState", &state,
+                    "Error", &error, "NodeAddr", &address, "NodeID", &node_id, "ControlAvailable",
+                    &is_manager) != 0) {
+        fail(task, "malformed reply to /info", "");
         return;
     }
-    check_address(task, info->address);
-    take_managers(engine, info->document);
-    engine->is_manager = info->is_manager != 0;
-    engine->is_known = info->node_id[0] != '\0';
-    engine->own = engine->is_known ? nodes_key(info->node_id) : 0;
-    (void)snprintf(engine->stack.node, sizeof(engine->stack.node), "%s", info->node_id);
-    engine->has_error = info->error[0] != '\0';
-    remember(task, IPC_OUTCOME_OK, "swarm active, %s", engine->has_error ? info->error : role);
+    engine->has_error = false;
+    if (strcmp(state, "active") != 0) {
+        fail_state(task, state, error);
+        return;
+    }
+    check_address(task, address);
+    take_managers(engine, info);
+    engine->is_manager = is_manager != 0;
+    engine->is_known = node_id[0] != '\0';
+    engine->own = engine->is_known ? nodes_key(node_id) : 0;
+    (void)snprintf(engine->stack.node, sizeof(engine->stack.node), "%s", node_id);
+    engine->has_error = error[0] != '\0';
+    engine->outcome = IPC_OUTCOME_OK;
+    const char *role = engine->is_manager ? "manager" : "worker";
+
+    (void)snprintf(engine->detail, sizeof(engine->detail), "swarm active, %s",
+                   engine->has_error ? error : role);
     request_nodes_if_due(task);
 }
 
@@ -315,20 +289,19 @@ static void end_without_info(struct task *task, const char *why)
 {
     struct engine *engine = task->state;
 
-    if (task->timeout_result.outcome == IPC_OUTCOME_FAILED) {
+    if (task->timeout_outcome == IPC_OUTCOME_FAILED) {
         fail(task, why, "");
         return;
     }
     engine->info_age = 0;
     report_swarm(task, &(struct ipc_swarm){.knows = 0});
-    task_done(task, (enum ipc_outcome)task->timeout_result.outcome, "%s; %s",
+    task_done(task, task->timeout_outcome, "%s; %s",
               engine->is_manager ? "swarm manager is up" : "swarm active", why);
 }
 
 static void on_info(void *arg, const struct fetch_reply *reply)
 {
     struct task *task = arg;
-    struct swarm_info info;
     char text[IPC_DETAIL_MAX];
 
     if (reply->error != NULL || reply->status != 200) {
@@ -336,17 +309,14 @@ static void on_info(void *arg, const struct fetch_reply *reply)
                        reply->error != NULL ? ", " : "",
                        reply->error != NULL ? reply->error : docker_explain_status(reply->status));
         end_without_info(task, text);
-        return;
-    }
-    if (reply->cut) {
+    } else if (reply->cut) {
         end_without_info(task, "reply to /info exceeds 1 MiB");
-        return;
+    } else {
+        json_t *info = json_loadb(reply->body, reply->length, 0, NULL);
+
+        judge_info(task, info);
+        json_decref(info);
     }
-    if (parse_info(reply, &info))
-        judge_info(task, &info);
-    else
-        fail(task, "malformed reply to /info", "");
-    json_decref(info.document);
 }
 
 /* Requests /info. Its failure does not fail the check if /_ping has reported an active swarm

@@ -12,7 +12,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#define PATH_SHOWN   50 /* leaves room for the key and the reason */
+#define PATH_SHOWN   50 /* characters of a path; the rest of the detail is for key and reason */
 #define GRACE_DETAIL "no response for %" PRIu64 " ms, within the grace period"
 
 struct http {

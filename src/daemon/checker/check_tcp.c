@@ -29,8 +29,7 @@ static void finish(struct run *run)
     if (run->task != NULL)
         task_done(run->task, IPC_OUTCOME_FAILED, "%s: %s", task_target(run->task),
                   uv_strerror(run->error));
-    if (run->addresses != NULL)
-        uv_freeaddrinfo(run->addresses);
+    uv_freeaddrinfo(run->addresses);
     free(run);
 }
 

@@ -7,20 +7,6 @@
 #include <stdio.h>
 #include <string.h>
 
-static const char *sentence_of(const struct fetch_reply *reply)
-{
-    switch (reply->os_error) {
-    case ENOENT:
-        return "the Docker socket does not exist: is Docker installed and running?";
-    case ECONNREFUSED:
-        return "the Docker engine is down: connection refused";
-    case EAGAIN: /* the listen backlog is full */
-        return "the Docker engine hangs: it no longer accepts connections";
-    default:
-        return reply->error;
-    }
-}
-
 static bool is_tcp(const struct docker *docker)
 {
     return strncmp(docker->endpoint, CONF_DOCKER_TCP, strlen(CONF_DOCKER_TCP)) == 0;
@@ -33,8 +19,15 @@ const char *docker_explain_status(long status)
 
 struct docker_text docker_explain(const struct docker *docker, const struct fetch_reply *reply)
 {
+    const char *why = reply->error;
     struct docker_text ret;
 
+    if (reply->os_error == ENOENT)
+        why = "the Docker socket does not exist: is Docker installed and running?";
+    else if (reply->os_error == ECONNREFUSED)
+        why = "the Docker engine is down: connection refused";
+    else if (reply->os_error == EAGAIN) /* the listen backlog is full */
+        why = "the Docker engine hangs: it no longer accepts connections";
     if (is_tcp(docker))
         (void)snprintf(ret.text, sizeof(ret.text), "cannot reach Docker at %s: %s",
                        docker->endpoint,
@@ -42,7 +35,7 @@ struct docker_text docker_explain(const struct docker *docker, const struct fetc
     else if (reply->os_error == EACCES)
         (void)snprintf(ret.text, sizeof(ret.text), TASK_DENIED, docker->endpoint);
     else
-        (void)snprintf(ret.text, sizeof(ret.text), "%s", sentence_of(reply));
+        (void)snprintf(ret.text, sizeof(ret.text), "%s", why);
     return ret;
 }
 

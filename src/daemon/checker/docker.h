@@ -23,7 +23,7 @@ struct docker_text {
 /* Like fetch_start(), but derives the plan's URL and socket from `path`. */
 struct fetch *docker_get(const struct docker *docker, const char *path, struct fetch_plan plan);
 
-/* Adopts the API version in a reply to /_ping for all later requests. */
+/* Uses the API version from a reply to /_ping for all later requests. */
 void docker_note_version(struct docker *docker, const struct fetch_reply *reply);
 
 /* Explains why a request got no reply. */

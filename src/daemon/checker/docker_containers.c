@@ -202,7 +202,7 @@ static void apply(struct container *container, const json_t *event, uint64_t now
         state = CONTAINER_PAUSED;
     } else if (strcmp(action, "health_status: unhealthy") == 0) {
         state = CONTAINER_UNHEALTHY;
-    } else if (text_is(event, "HealthStatus", "unhealthy")) { /* Podman */
+    } else if (text_is(event, "HealthStatus", "unhealthy")) { /* Podman's form of the event */
         container->health = CONTAINER_UNHEALTHY;
     }
     container->state = state > container->state ? state : container->state;

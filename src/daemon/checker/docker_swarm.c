@@ -6,8 +6,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* --- /nodes --- */
-
 /* The low two bits of an exception hold the protocol's enum availability [SPEC F7]. */
 #define PAUSED  2U
 #define DRAINED 3U
@@ -127,8 +125,6 @@ const char *nodes_parse(const char *body, size_t length, const struct stack *sta
     ret->knows = 1;
     return NULL;
 }
-
-/* --- /tasks --- */
 
 /* The filter is {"desired-state":["ready","running"],"KIND":["ID"]}. A task that is waiting to be
  * restarted, for example because its image is missing, has the desired state "ready". */

@@ -93,7 +93,7 @@ static void finish(struct fetch *fetch, CURLcode code)
     fetch_free(fetch);
 }
 
-/* Lets libcurl work, and finishes the transfers that have ended. */
+/* Runs libcurl, and finishes the transfers that have ended. */
 static void act(struct fetcher *fetcher, curl_socket_t socket, int events)
 {
     CURLMsg *message;
@@ -298,19 +298,6 @@ static bool add_headers(struct fetch *fetch, const struct fetch_plan *plan)
     return true;
 }
 
-/* Sets the options that an older libcurl lacks or names differently. */
-static void set_options_of_version(CURL *easy)
-{
-#if FETCH_CURL_VERSION >= 0x075500
-    (void)curl_easy_setopt(easy, CURLOPT_PROTOCOLS_STR, "http,https");
-#else
-    (void)curl_easy_setopt(easy, CURLOPT_PROTOCOLS, (long)(CURLPROTO_HTTP | CURLPROTO_HTTPS));
-#endif
-#if !WAITS_FOR_NAMES
-    (void)curl_easy_setopt(easy, CURLOPT_QUICK_EXIT, 1L);
-#endif
-}
-
 static void set_tls(CURL *easy, const struct fetch_tls *tls)
 {
     if (tls->ca_file != NULL || tls->insecure) {
@@ -333,10 +320,16 @@ static void set_options(struct fetch *fetch, const struct fetch_plan *plan)
 
     (void)curl_easy_setopt(easy, CURLOPT_PRIVATE, fetch);
     (void)curl_easy_setopt(easy, CURLOPT_URL, plan->url);
-    set_options_of_version(easy);
+#if FETCH_CURL_VERSION >= 0x075500
+    (void)curl_easy_setopt(easy, CURLOPT_PROTOCOLS_STR, "http,https");
+#else
+    (void)curl_easy_setopt(easy, CURLOPT_PROTOCOLS, (long)(CURLPROTO_HTTP | CURLPROTO_HTTPS));
+#endif
+#if !WAITS_FOR_NAMES
+    (void)curl_easy_setopt(easy, CURLOPT_QUICK_EXIT, 1L);
+#endif
     set_tls(easy, &plan->tls);
-    if (plan->socket != NULL)
-        (void)curl_easy_setopt(easy, CURLOPT_UNIX_SOCKET_PATH, plan->socket);
+    (void)curl_easy_setopt(easy, CURLOPT_UNIX_SOCKET_PATH, plan->socket);
     (void)curl_easy_setopt(easy, CURLOPT_PROXY, "");
     (void)curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
     (void)curl_easy_setopt(easy, CURLOPT_FORBID_REUSE, 1L);

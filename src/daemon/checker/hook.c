@@ -21,7 +21,7 @@
 struct environment {
     char texts[VARIABLES][VARIABLE_TEXT];
     char addresses[ADDRESS_TEXT];
-    const char *list[VARIABLES + 3];
+    const char *list[VARIABLES + 2];
 };
 
 /* Writes the VIP's addresses, separated by spaces and without prefix lengths. */
@@ -67,7 +67,8 @@ static struct sentence describe(const struct hook *hook, const struct ipc_news *
     return ret;
 }
 
-static struct environment *make_environment(const struct hook *hook, const struct ipc_news *news)
+static void make_environment(const struct hook *hook, const struct ipc_news *news,
+                             struct environment *environment)
 {
     const struct sentence sentence = describe(hook, news);
     char timeout_ms[24];
@@ -89,10 +90,7 @@ static struct environment *make_environment(const struct hook *hook, const struc
         {"HOOK_SOCKET", hook->conf->control_socket},
         {"HOOK_TIMEOUT_MS", timeout_ms},
     };
-    struct environment *environment = calloc(1, sizeof(*environment));
 
-    if (environment == NULL)
-        return NULL;
     (void)snprintf(timeout_ms, sizeof(timeout_ms), "%" PRIu64, hook->timeout_ms);
     for (unsigned i = 0; i < VARIABLES; i++) {
         (void)snprintf(environment->texts[i], VARIABLE_TEXT, "%s=%s", variables[i].name,
@@ -101,7 +99,7 @@ static struct environment *make_environment(const struct hook *hook, const struc
     }
     write_addresses(news, environment->addresses, sizeof(environment->addresses));
     environment->list[VARIABLES] = environment->addresses;
-    return environment;
+    environment->list[VARIABLES + 1] = NULL;
 }
 
 static json_t *text_or_null(const char *text)
@@ -277,16 +275,15 @@ static int start(struct hook *hook, struct spawn_plan *plan)
 static int start_hook(struct hook *hook, const struct ipc_news *news)
 {
     const char *arguments[CONF_ARGUMENTS_MAX + 1] = {NULL};
-    struct environment *environment = make_environment(hook, news);
+    struct environment environment;
     char *input = make_input(hook, news);
-    int error = -ENOMEM;
+    struct spawn_plan plan = {
+        .arguments = arguments, .environment = environment.list, .input = input};
 
     (void)spawn_arguments(hook->conf, &hook->conf->hook, arguments);
-    if (environment != NULL && input != NULL)
-        error = start(hook, &(struct spawn_plan){.arguments = arguments,
-                                                 .environment = environment->list,
-                                                 .input = input});
-    free(environment);
+    make_environment(hook, news, &environment);
+    const int error = input != NULL ? start(hook, &plan) : -ENOMEM;
+
     free(input);
     return error;
 }

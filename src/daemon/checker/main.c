@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: MIT
-/*
- * vipgossip-checker is started by vipgossipd, with the descriptors listed in ipc/checker.h.
- */
+/* vipgossip-checker is started by vipgossipd, with the descriptors listed in ipc/checker.h. */
 #include "checker/checker.h"
 #include "log/log.h"
 

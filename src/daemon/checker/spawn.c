@@ -9,6 +9,7 @@
  */
 #include "spawn.h"
 
+#include "ipc/checker.h"
 #include "launch/launch.h"
 #include "text/secret.h"
 
@@ -201,7 +202,7 @@ struct spawn {
     size_t printed;
     size_t length;
     bool line_is_whole;
-    char line[2 * IPC_DETAIL_MAX]; /* with room for a secret that straddles the limit */
+    char line[2 * IPC_DETAIL_MAX]; /* oversized, so that a secret at the cut is still hidden */
     spawn_ended *ended;
     void *arg;
 };
@@ -223,21 +224,26 @@ static int open_input(const char *text)
     return fd;
 }
 
-static void on_closed(uv_handle_t *handle)
+static void spawn_free(struct spawn *spawn)
 {
-    struct spawn *spawn = handle->data;
-
-    if (--spawn->open_handles > 0)
-        return;
     (void)close(spawn->end_fd);
     (void)close(spawn->output_fd);
     free(spawn);
 }
 
-/* Kills the program without waiting for it: a process that is stuck in the kernel, for example on a
- * dead file system, can take any time to exit. */
-static void give_up(struct spawn *spawn)
+static void on_closed(uv_handle_t *handle)
 {
+    struct spawn *spawn = handle->data;
+
+    if (--spawn->open_handles == 0)
+        spawn_free(spawn);
+}
+
+/* Does not wait, because a process that is stuck on a dead file system may never exit. */
+void spawn_kill(struct spawn *spawn)
+{
+    if (spawn == NULL || spawn->is_killed)
+        return;
     spawn->is_killed = true;
     (*spawn->lingering)++;
     (void)uv_poll_stop(&spawn->output);
@@ -286,7 +292,7 @@ static void on_output(uv_poll_t *handle, int status, int events)
     (void)events;
     if (spawn->is_killed || read_output(spawn))
         return;
-    give_up(spawn);
+    spawn_kill(spawn);
     report(spawn, SPAWN_FLOODED, 0);
 }
 
@@ -311,23 +317,30 @@ static void on_end(uv_poll_t *handle, int status, int events)
     uv_close((uv_handle_t *)&spawn->output, on_closed);
 }
 
+/* Returns 0, or -errno after killing the program and releasing `spawn`. */
 static int watch(uv_loop_t *loop, struct spawn *spawn)
 {
     int error = uv_poll_init(loop, &spawn->end, spawn->end_fd);
 
-    if (error != 0)
-        return error;
-    error = uv_poll_init(loop, &spawn->output, spawn->output_fd);
-    if (error != 0) {
-        uv_close((uv_handle_t *)&spawn->end, NULL);
-        return error;
-    }
     spawn->end.data = spawn;
-    spawn->output.data = spawn;
-    spawn->open_handles = 2;
-    (void)uv_poll_start(&spawn->end, UV_READABLE, on_end);
-    (void)uv_poll_start(&spawn->output, UV_READABLE, on_output);
-    return 0;
+    if (error == 0) {
+        spawn->open_handles = 1;
+        error = uv_poll_init(loop, &spawn->output, spawn->output_fd);
+    }
+    if (error == 0) {
+        spawn->output.data = spawn;
+        spawn->open_handles = 2;
+        (void)uv_poll_start(&spawn->end, UV_READABLE, on_end);
+        (void)uv_poll_start(&spawn->output, UV_READABLE, on_output);
+        return 0;
+    }
+    (void)kill(spawn->pid, SUBREAPER_SIGNAL);
+    (void)waitpid(spawn->pid, NULL, 0);
+    if (spawn->open_handles > 0)
+        uv_close((uv_handle_t *)&spawn->end, on_closed);
+    else
+        spawn_free(spawn);
+    return error;
 }
 
 /* Forks the subreaper. Returns 0, or -errno with no descriptor left open. */
@@ -371,19 +384,12 @@ int spawn_start(uv_loop_t *loop, const struct spawn_plan *plan, struct spawn **r
         return -ENOMEM;
     *spawn = (struct spawn){.lingering = plan->lingering, .ended = plan->ended, .arg = plan->arg};
     error = start(spawn, plan);
-    if (error == 0)
+    if (error != 0)
+        free(spawn);
+    else
         error = watch(loop, spawn);
-    if (error == 0) {
+    if (error == 0)
         *ret = spawn;
-        return 0;
-    }
-    if (spawn->pid > 0) {
-        (void)kill(spawn->pid, SUBREAPER_SIGNAL);
-        (void)waitpid(spawn->pid, NULL, 0);
-        (void)close(spawn->output_fd);
-        (void)close(spawn->end_fd);
-    }
-    free(spawn);
     return error;
 }
 
@@ -394,12 +400,6 @@ unsigned spawn_arguments(const struct conf *conf, const struct conf_words *words
     for (; count < words->count && count < CONF_ARGUMENTS_MAX; count++)
         ret[count] = conf_word(conf, words, count);
     return count;
-}
-
-void spawn_kill(struct spawn *spawn)
-{
-    if (spawn != NULL && !spawn->is_killed)
-        give_up(spawn);
 }
 
 /* --- programs of other users --- */
@@ -413,8 +413,8 @@ static int fail(const char *why)
     return SCRIPT_NOT_RUN;
 }
 
-/* Has vipgossip-scripts run the request, and returns the program's exit code. This runs in a fork
- * of a threaded process, so it may call only async-signal-safe functions. */
+/* Stands in for a program that vipgossip-scripts runs: it exits like the program, and killing
+ * it kills the program. As a fork of the checker, it may call only async-signal-safe functions. */
 static int stand_in(const void *request)
 {
     static const struct sockaddr_un address = {.sun_family = AF_UNIX, .sun_path = SCRIPT_SOCKET};

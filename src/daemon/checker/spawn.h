@@ -6,12 +6,10 @@
 #ifndef CHECKER_SPAWN_H
 #define CHECKER_SPAWN_H
 
-#include "ipc/checker.h"
+#include "conf/conf.h"
 #include "script/script.h"
 
 #include <stdbool.h>
-#include <stddef.h>
-#include <sys/types.h>
 #include <uv.h>
 
 #define SPAWN_OUTPUT_MAX (64 * 1024) /* a program that prints more bytes is killed */

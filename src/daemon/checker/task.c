@@ -80,10 +80,16 @@ void task_report(struct task *task, enum ipc_outcome outcome, const char *detail
     task->report(task->arg, &result);
 }
 
-static void finish(struct task *task, enum ipc_outcome outcome, const char *detail)
+void task_done(struct task *task, enum ipc_outcome outcome, const char *detail, ...)
 {
-    struct ipc_result result = result_of(task, outcome, detail);
     const uint64_t took_us = (uv_hrtime() - task->started_ns) / NS_PER_US;
+    char text[2 * IPC_DETAIL_MAX];
+    va_list arguments;
+
+    va_start(arguments, detail);
+    (void)vsnprintf(text, sizeof(text), detail, arguments);
+    va_end(arguments);
+    struct ipc_result result = result_of(task, outcome, text);
 
     result.took_us = took_us > UINT32_MAX ? UINT32_MAX : (uint32_t)took_us;
     if (outcome != IPC_OUTCOME_OK)
@@ -97,26 +103,14 @@ static void finish(struct task *task, enum ipc_outcome outcome, const char *deta
     task->report(task->arg, &result);
 }
 
-void task_done(struct task *task, enum ipc_outcome outcome, const char *detail, ...)
-{
-    char text[2 * IPC_DETAIL_MAX];
-    va_list arguments;
-
-    va_start(arguments, detail);
-    (void)vsnprintf(text, sizeof(text), detail, arguments);
-    va_end(arguments);
-    finish(task, outcome, text);
-}
-
 void task_expect(struct task *task, enum ipc_outcome outcome, const char *detail, ...)
 {
     va_list arguments;
 
     va_start(arguments, detail);
-    (void)vsnprintf(task->timeout_result.detail, sizeof(task->timeout_result.detail), detail,
-                    arguments);
+    (void)vsnprintf(task->timeout_detail, sizeof(task->timeout_detail), detail, arguments);
     va_end(arguments);
-    task->timeout_result.outcome = (uint16_t)outcome;
+    task->timeout_outcome = outcome;
 }
 
 static void on_limit(uv_timer_t *timer)
@@ -130,7 +124,7 @@ static void on_limit(uv_timer_t *timer)
     }
     if (task->kind->stop != NULL)
         task->kind->stop(task);
-    finish(task, (enum ipc_outcome)task->timeout_result.outcome, task->timeout_result.detail);
+    task_done(task, task->timeout_outcome, "%s", task->timeout_detail);
 }
 
 static void on_due(uv_timer_t *timer)
@@ -148,15 +142,11 @@ static void on_due(uv_timer_t *timer)
 /* Returns a task whose first run is due at once, or NULL if out of memory. */
 static struct task *task_new(uv_loop_t *loop, const struct task_kind *kind)
 {
-    struct task *task = calloc(1, sizeof(*task));
-    void *state = kind->state_size > 0 ? calloc(1, kind->state_size) : NULL;
+    struct task *task = calloc(1, sizeof(*task) + kind->state_size);
 
-    if (task == NULL || (state == NULL && kind->state_size > 0)) {
-        free(task);
-        free(state);
+    if (task == NULL)
         return NULL;
-    }
-    *task = (struct task){.loop = loop, .kind = kind, .state = state, .open_timers = 2};
+    *task = (struct task){.loop = loop, .kind = kind, .state = task + 1, .open_timers = 2};
     (void)uv_timer_init(loop, &task->due);
     (void)uv_timer_init(loop, &task->limit);
     task->due.data = task;
@@ -184,17 +174,6 @@ static void on_closed(uv_handle_t *timer)
     struct task *task = timer->data;
 
     task->open_timers--;
-}
-
-static void task_end(struct task *task)
-{
-    if (task->running && task->kind->stop != NULL)
-        task->kind->stop(task);
-    task->running = false;
-    if (task->kind->end != NULL)
-        task->kind->end(task);
-    uv_close((uv_handle_t *)&task->due, on_closed);
-    uv_close((uv_handle_t *)&task->limit, on_closed);
 }
 
 /* Removes and returns the task that already runs this check, or returns NULL. */
@@ -227,7 +206,6 @@ void tasks_free(struct tasks *tasks)
             at = &task->next;
         } else {
             *at = task->next;
-            free(task->state);
             free(task);
         }
     }
@@ -240,7 +218,13 @@ void tasks_end(struct tasks *tasks)
 
         if (task == NULL)
             continue;
-        task_end(task);
+        if (task->running && task->kind->stop != NULL)
+            task->kind->stop(task);
+        task->running = false;
+        if (task->kind->end != NULL)
+            task->kind->end(task);
+        uv_close((uv_handle_t *)&task->due, on_closed);
+        uv_close((uv_handle_t *)&task->limit, on_closed);
         task->next = tasks->ended;
         tasks->ended = task;
         tasks->running[i] = NULL;
@@ -284,7 +268,7 @@ int tasks_take(struct tasks *tasks, const struct ipc_checker_setup *setup)
             continue;
         }
         configure(tasks, task, setup, i);
-        /* Only the first docker check reports the swarm, so that the node belongs to just one. */
+        /* Only the first docker check reports the swarm, because a node can be in only one. */
         task->report_swarm = has_docker ? NULL : tasks->report_swarm;
         has_docker = has_docker || check->kind == CONF_CHECK_DOCKER;
         if (unchanged[i] != NULL && !task->running)

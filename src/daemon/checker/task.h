@@ -40,20 +40,17 @@ struct task {
     uv_timer_t limit;
     unsigned open_timers;
     bool running;
-    bool late;           /* the timeout has expired, and the run gets one last poll */
-    bool has_risen;      /* the check has passed `rise` times in a row since startup */
-    unsigned passed;     /* consecutive passes, counted until `has_risen` */
-    uint64_t started_ns; /* start of the last run, by uv_hrtime() */
-    void *run;           /* the kind's data for the current run */
-    void *state;         /* the kind's data that persists between runs */
-    unsigned lingering;  /* killed programs that have not exited yet */
-    struct {
-        uint16_t outcome; /* enum ipc_outcome */
-        char detail[IPC_DETAIL_MAX];
-    } timeout_result; /* reported if the current run times out */
+    bool late;                        /* the timeout has expired, and the run gets one last poll */
+    bool has_risen;                   /* the check has passed `rise` times in a row since startup */
+    unsigned passed;                  /* consecutive passes, counted until `has_risen` */
+    uint64_t started_ns;              /* start of the last run, by uv_hrtime() */
+    void *run;                        /* the kind's data for the current run */
+    void *state;                      /* the kind's data that persists between runs */
+    unsigned lingering;               /* killed programs that have not exited yet */
+    enum ipc_outcome timeout_outcome; /* see task_expect() */
+    char timeout_detail[IPC_DETAIL_MAX];
     void (*report)(void *arg, const struct ipc_result *result);
-    void (*report_swarm)(void *arg,
-                         const struct ipc_swarm *swarm); /* NULL if another check reports it */
+    void (*report_swarm)(void *arg, const struct ipc_swarm *swarm); /* may be NULL */
     void *arg;
     struct task *next; /* in the list of ended tasks */
 };
@@ -98,8 +95,8 @@ struct tasks {
     struct task *ended;                    /* list of tasks that are waiting to be freed */
 };
 
-/* Ends the tasks of removed checks and starts those of new ones. `setup` must stay valid until the
- * next call has returned. Returns 0, or -ENOMEM if some checks could not be started. */
+/* Ends the tasks of removed checks and starts those of new ones; unchanged checks run on with their
+ * schedule and state. `setup` must stay valid until the next call returns. Returns 0 or -ENOMEM. */
 int tasks_take(struct tasks *tasks, const struct ipc_checker_setup *setup);
 
 /* Passes a reply from the gateway process to the gateway checks. */

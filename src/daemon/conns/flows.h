@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: MIT
-/*
- * Sets of TCP connections to a VIP, identified by their addresses and ports.
- */
+/* Sets of TCP connections to a VIP, identified by their addresses and ports. */
 #ifndef CONNECTIONS_FLOWS_H
 #define CONNECTIONS_FLOWS_H
 
@@ -26,7 +24,7 @@ enum flow_kind {
 };
 
 struct flow {
-    uint8_t vip[16]; /* as in struct conf_address */
+    uint8_t vip[16]; /* an IPv4 address takes the first 4 bytes */
     uint8_t client[16];
     uint16_t vip_port; /* network byte order */
     uint16_t client_port;

@@ -104,8 +104,7 @@ bool list_decode(const uint8_t *bytes, size_t length, struct list *ret)
     return true;
 }
 
-/* --- sending a list in acknowledged chunks --- */
-
+/* A small window, so that a list never fills a queue that heartbeats need. */
 #define IN_FLIGHT_BYTES ((size_t)4 * MESSAGE_BODY_MAX)
 #define RESEND_NS       (50 * NS_PER_MS)
 /* Timeout without progress. The last ACK is sent only after the list is loaded into the kernel. */

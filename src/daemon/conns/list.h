@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: MIT
 /*
- * list: the connections of a VIP and the nodes that serve them, as they travel [SPEC C3].
+ * The wire format for the connections of a VIP and the nodes that serve them [SPEC C3], in bytes:
  *
- *   kind 1, obstacle 1, number of owners 1
+ *   header:           kind 1, obstacle 1, number of owners 1
  *   each owner:       id 4, milliseconds left 4, MAC address 6, own IPv4 address or zero 4
- *   each connection:  owner 1 (from 0; 255: reset it), IP version 1 (4 or 6), address of the VIP
- * and of the client (4 or 16 each), port of the VIP and of the client (2 each)
+ *   each connection:  owner index 1 (255: reset it), IP version 1 (4 or 6),
+ *                     VIP address and client address 4 or 16 each, VIP port 2, client port 2
  */
 #ifndef CONNECTIONS_LIST_H
 #define CONNECTIONS_LIST_H
@@ -49,8 +49,7 @@ uint8_t *list_encode(const struct list *list, size_t *ret_length);
 /* Returns false if the list is malformed or too large. `ret` then holds nothing to free. */
 bool list_decode(const uint8_t *bytes, size_t length, struct list *ret);
 
-/* --- sending a list in acknowledged chunks --- */
-
+/* A list is sent in chunks, over parcels that may be lost (go-back-N). */
 struct transfer_out {
     uint8_t *bytes; /* NULL if nothing is being sent */
     size_t length;

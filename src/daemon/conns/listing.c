@@ -12,7 +12,6 @@
 #include <linux/sock_diag.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
-#include <stdlib.h>
 #include <string.h>
 
 /* Returns the list for the connection's VIP, or NULL if that VIP was not requested. Flows have no
@@ -176,19 +175,9 @@ static bool is_open(struct nlattr *info)
     const struct netlink_attributes tcp = netlink_parse_nested(protocol.of[CTA_PROTOINFO_TCP]);
     const struct nlattr *state = tcp.of[CTA_PROTOINFO_TCP_STATE];
 
-    if (state == NULL)
-        return false;
-    switch (nla_get_u8(state)) {
-    case TCP_CONNTRACK_SYN_SENT:
-    case TCP_CONNTRACK_SYN_RECV:
-    case TCP_CONNTRACK_ESTABLISHED:
-    case TCP_CONNTRACK_FIN_WAIT:
-    case TCP_CONNTRACK_CLOSE_WAIT:
-    case TCP_CONNTRACK_LAST_ACK:
-        return true;
-    default:
-        return false;
-    }
+    /* The range also holds SYN_RECV, ESTABLISHED, FIN_WAIT and CLOSE_WAIT. */
+    return state != NULL && nla_get_u8(state) >= TCP_CONNTRACK_SYN_SENT &&
+           nla_get_u8(state) <= TCP_CONNTRACK_LAST_ACK;
 }
 
 struct search {

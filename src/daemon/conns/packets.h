@@ -14,8 +14,6 @@
 
 #include "topology.h"
 
-/* --- probes --- */
-
 #define PROBE_ECHO_ID 0x7667
 
 enum probe_kind {
@@ -45,8 +43,6 @@ void probe_send_arp(int fd, const struct place *place, const struct list_host *t
 
 /* Receives one frame and stores its source MAC address. Returns an enum probe_kind, or -errno. */
 int probe_receive(int fd, struct vip_ref vip, uint8_t ret_mac[static KERNEL_MAC_BYTES]);
-
-/* --- tickles --- */
 
 struct tickle {
     struct flows flows;

@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: MIT
 /*
- * parking: lets a former holder serve the connections of a VIP without owning the address.
+ * Parking lets a former holder serve the connections of a VIP without owning the address.
  *
- *   ip rule add pref 7112 iif eth0 ipproto tcp lookup TABLE      and for UDP and ICMP; not for ARP
+ *   ip rule add pref 7112 iif eth0 ipproto tcp lookup TABLE      also UDP and ICMP, but not ARP
  *   ip route add local 192.168.4.3 dev vipgossipXXXXXX table TABLE
  *   ip addr add 192.168.4.3/32 dev vipgossipXXXXXX valid_lft 10  without its route in table local
  *
  * An IPv4 socket can send only while its address is on some device. That device stays down, which
- * hides it from routing daemons. IPv6 needs only rule and route. Addresses and routes expire; the
- * rules and the device have no effect without them. XXXXXX and TABLE follow from the first address.
+ * hides it from routing daemons. IPv6 needs only the rule and the route. Addresses and routes
+ * expire, and the rules and the device have no effect without them. XXXXXX and TABLE are derived
+ * from the VIP's first address.
  */
 #ifndef CONNECTIONS_PARKING_H
 #define CONNECTIONS_PARKING_H

@@ -1,31 +1,36 @@
 // SPDX-License-Identifier: MIT
 /*
- * rules: the nftables rules of one VIP, in a netdev table that sees packets before conntrack and
- * the firewall do. With T for "ip saddr . ip daddr . tcp sport . tcp dport", and likewise for IPv6:
+ * The nftables rules of one VIP. They are in a netdev table, which sees packets before conntrack
+ * and the firewall do. The table belongs to this process: `nft flush ruleset` leaves it alone, and
+ * it disappears when the process exits. All functions return 0 or -errno.
  *
- *   chain ingress  pkttype host, ip daddr @vip4:  RELAY                  only in a plain move
- *                                                 tcp goto tcp4;  "too big" goto icmp
- *                  drop the replies to the holder's pings, which have a local source address
- *   chain tcp4     syn goto open4
- *                  T @relayed4  RELAY                                    only while parked
- *                  T @mine4 accept
- *                  ether daddr set T map @kept4  goto watch4
- *                  ether daddr set FORMER  goto forward                  only in the window
- *   chain open4    syn without ack, not local:  add @relayed4 { T }  RELAY    if parked, else drop
- *                  add @mine4 { T }                                 in the window, or if T is
- * listed chain watch4   no data  goto forward T is sampled, and T . seq keeps coming:  add @mine4 {
- * T }  accept goto forward chain forward  not local  drop ether daddr OWNER  ether saddr != OWNER
- * ether saddr set OWN  fwd to "eth0"
+ * The IPv4 chains, with T for "ip saddr . ip daddr . tcp sport . tcp dport":
+ *
+ *   ingress  to the VIP:  RELAY                         (after a move that keeps nothing)
+ *            to the VIP:  tcp goto tcp4;  "too big" goto icmp
+ *            drop the replies to the holder's pings, whose source is a local address
+ *   tcp4     syn  goto open4
+ *            T @relayed4  RELAY                         (while parked)
+ *            T @mine4  accept
+ *            ether daddr set T map @kept4  goto watch4
+ *            ether daddr set FORMER  goto forward       (in the window, see keep_holder.c)
+ *   open4    syn, no ack, not local:  add @relayed4 { T }  RELAY if parked, else drop
+ *            add @mine4 { T }                           (in the window, or if T is kept)
+ *   watch4   no data  goto forward
+ *            T is sampled and repeats a sequence number:  add @mine4 { T }  accept
+ *            goto forward
+ *   forward  not local  drop
+ *            ether daddr OWNER  ether saddr != OWNER  ether saddr set OWN  fwd to "eth0"
  *
  * "Not local" is `fib daddr type != local`: this host does not hold the VIP. RELAY is "not local,
- * fwd ip to ip daddr": as on a router, the kernel queues the packet until a holder has announced
+ * fwd ip to ip daddr": like a router, the kernel queues the packet until a holder has announced
  * itself, and sends it there [SPEC C8].
  *
- * A client that keeps retransmitting does not hear the former holder, whatever the cause. Its
- * connection becomes the holder's, whose stack resets it [SPEC C7].
+ * A client that keeps retransmitting is not getting the former holder's replies, whatever the
+ * cause. Its connection is passed to the holder's stack, which resets it [SPEC C7].
  *
- * Only a node that has the address forwards, never back to the sender, and a former holder relays
- * only to a node that has the address: no loop can form.
+ * No loop can form: only a node that has the address forwards, never back to the sender, and a
+ * former holder relays only to a node that has the address.
  */
 #ifndef CONNECTIONS_RULESET_H
 #define CONNECTIONS_RULESET_H

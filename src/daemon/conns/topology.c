@@ -10,8 +10,6 @@
 #include <netinet/in.h>
 #include <string.h>
 
-/* --- the VIP's interface --- */
-
 struct search {
     struct vip_ref vip;
     struct place *place;
@@ -75,8 +73,6 @@ bool place_is_local(const struct place *place, struct vip_ref vip, const struct 
     return vip_ref_find(vip, flow->family, flow->client) >= 0;
 }
 
-/* --- route lookups --- */
-
 struct route {
     uint8_t type; /* RTN_UNSPEC if there is no route */
     uint32_t ifindex;
@@ -117,8 +113,6 @@ static struct route look_up(struct netlink *route, struct nl_msg *request)
     (void)netlink_query(route, request, NETLINK_VISITOR(note_route, &ret));
     return ret;
 }
-
-/* --- the target of DNAT --- */
 
 static bool is_vip_link(const struct routing_targets *targets, uint32_t ifindex)
 {
@@ -170,8 +164,6 @@ enum routing_target routing_find_target(struct routing_targets *targets,
     }
     return targets->known[slot].target;
 }
-
-/* --- the path to and from a client --- */
 
 /* Returns true if the client is in a network, or behind a route, that moves with the VIP. */
 static bool depends_on(struct vip_ref vip, const struct flow *flow)

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: MIT
-/*
- * Queries the kernel about a VIP's interface, and about the routes to its clients and servers.
- */
+/* Queries the kernel about a VIP's interface, and about the routes to its clients and servers. */
 #ifndef CONNECTIONS_TOPOLOGY_H
 #define CONNECTIONS_TOPOLOGY_H
 

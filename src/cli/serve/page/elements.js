@@ -3,7 +3,7 @@
 const present = children =>
   children.flat(2).filter(child => child !== null && child !== undefined && child !== false);
 
-/* An element, or with a name like "svg:line" one of a drawing. Strings become text, never HTML. */
+/* Creates an HTML element, or an SVG one for a name like "svg:line". Strings become text nodes. */
 function make(name, attributes, ...children) {
   const [, svg, tag] = name.match(/^(svg:)?(.*)$/);
   const element = svg
@@ -44,7 +44,7 @@ const text = (element, words) => {
   if (element.textContent !== words) element.textContent = words;
 };
 
-/* Each tone has its own shape, so that no state is told by colour alone. */
+/* Each tone has its own shape, so that no state is shown by colour alone. */
 const SIGNS = {
   good: 'M9 25l10 10 20-22',
   warn: 'M24 8v20M24 40h.01',
@@ -61,7 +61,7 @@ const sign = tone =>
     make('svg:path', { d: SIGNS[tone] }),
   );
 
-/* A state as sign, words and colour. */
+/* Shows a state as an icon, a label and a colour. */
 const badge = (tone, words) =>
   make('span', { class: `state ${tone}` }, sign(tone), make('span', null, words));
 

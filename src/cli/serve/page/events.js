@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MIT
-/* The events of the last hour, each with its title and, apart from that, its reason. */
+/* The events of the last hour, each with a title and a reason. */
 const EVENTS_SHOWN = 10;
 const START_UP_MS = 5000;
 
-/* A daemon that has just started meets all of its peers, which is no news. */
+/* A daemon that has just started discovers all of its peers, which is not worth showing. */
 const isStartUp = time =>
   events.some(one => one.to === 'started' && time >= one.at && time < one.at + START_UP_MS);
 

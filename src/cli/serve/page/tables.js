@@ -21,7 +21,7 @@ function vipFacts(vip) {
   );
 }
 
-/* An IPv6 address is set smaller, and wraps after a colon. */
+/* An IPv6 address gets a smaller font, and wraps after a colon. */
 function addressHeading(vip) {
   const address = addressOf(vip);
   const prefix = plain(vip.addresses[0]).slice(address.length);

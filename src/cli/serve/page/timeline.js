@@ -6,7 +6,7 @@ const TIMELINES_MAX = 4;
 
 const movesOf = vip => events.filter(event => event.kind === 'holder' && event.vip === vip.name);
 
-/* Returns when the daemon next stopped, and so saw nothing more. */
+/* Returns the time of the daemon's next stop, after which it observed nothing. */
 function blind(time) {
   const stop = events.find(
     event => event.kind === 'daemon' && event.to === 'stopped' && event.at >= time,

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: MIT
-/*
- * The listening socket of the HTTP server.
- */
+/* The listening socket of the HTTP server. */
 #ifndef SERVE_LISTEN_H
 #define SERVE_LISTEN_H
 

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: MIT
-/*
- * Tests whether the kernel accepts the rules for kept connections, without installing them.
- */
+/* Tests whether the kernel accepts the rules for kept connections, without installing them. */
 #ifndef CONNECTIONS_TRIAL_H
 #define CONNECTIONS_TRIAL_H
 

@@ -43,12 +43,12 @@ static void test_a_host_is_named_by_an_address_or_by_its_own_names(void **state)
     (void)state;
 
     for (size_t i = 0; i < sizeof(ours) / sizeof(ours[0]); i++)
-        if (!request_names_us(ours[i], &names))
+        if (!request_host_is_allowed(ours[i], &names))
             fail_msg("'%s' is this host", ours[i]);
     for (size_t i = 0; i < sizeof(foreign) / sizeof(foreign[0]); i++)
-        if (request_names_us(foreign[i], &names))
+        if (request_host_is_allowed(foreign[i], &names))
             fail_msg("'%s' is another host", foreign[i]);
-    assert_true(request_names_us(NULL, &names));
+    assert_true(request_host_is_allowed(NULL, &names));
 }
 
 static void test_this_host_knows_its_own_name(void **state)
@@ -60,12 +60,12 @@ static void test_this_host_knows_its_own_name(void **state)
     request_names_find(&own);
     assert_int_equal(gethostname(host, sizeof(host) - 1), 0);
     assert_true(own.count > 0);
-    assert_true(request_names_us(host, &own));
-    assert_false(request_names_us("vip.example.org", &own));
+    assert_true(request_host_is_allowed(host, &own));
+    assert_false(request_host_is_allowed("vip.example.org", &own));
     own.count = 0;
     assert_true(request_names_allow(&own, ",vip.example.org,,other"));
-    assert_true(request_names_us("VIP.example.org:9712", &own));
-    assert_true(request_names_us("other", &own));
+    assert_true(request_host_is_allowed("VIP.example.org:9712", &own));
+    assert_true(request_host_is_allowed("other", &own));
     assert_false(request_names_allow(&own, "*.example.org"));
     assert_false(request_names_allow(&own, "vip:9712"));
 }
@@ -74,13 +74,13 @@ static void test_only_pages_from_here_may_ask(void **state)
 {
     (void)state;
 
-    assert_true(request_is_from_here(NULL, "localhost:9712"));
-    assert_true(request_is_from_here("http://localhost:9712", "localhost:9712"));
-    assert_true(request_is_from_here("https://Localhost:9712", "localhost:9712"));
-    assert_false(request_is_from_here("http://localhost:80", "localhost:9712"));
-    assert_false(request_is_from_here("http://evil.example", "localhost:9712"));
-    assert_false(request_is_from_here("null", "localhost:9712"));
-    assert_false(request_is_from_here("http://localhost:9712", NULL));
+    assert_true(request_is_same_origin(NULL, "localhost:9712"));
+    assert_true(request_is_same_origin("http://localhost:9712", "localhost:9712"));
+    assert_true(request_is_same_origin("https://Localhost:9712", "localhost:9712"));
+    assert_false(request_is_same_origin("http://localhost:80", "localhost:9712"));
+    assert_false(request_is_same_origin("http://evil.example", "localhost:9712"));
+    assert_false(request_is_same_origin("null", "localhost:9712"));
+    assert_false(request_is_same_origin("http://localhost:9712", NULL));
 }
 
 static void test_a_collector_gets_the_format_that_it_prefers(void **state)

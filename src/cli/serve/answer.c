@@ -277,14 +277,14 @@ static enum MHD_Result refuse_if_invalid(struct http_client *client, const char 
     const char *host = MHD_lookup_connection_value(connection, MHD_HEADER_KIND, "Host");
     const char *length = MHD_lookup_connection_value(connection, MHD_HEADER_KIND, "Content-Length");
 
-    if (!request_names_us(host, &client->server->names))
+    if (!request_host_is_allowed(host, &client->server->names))
         return refuse(
             client, MHD_HTTP_FORBIDDEN,
             "unknown host name: use this host's IP address, localhost or its own name, or start "
             "'vipgossip serve' with --allow-host NAME. A reverse proxy can send 'Host: "
             "localhost'\n");
-    if (!request_is_from_here(MHD_lookup_connection_value(connection, MHD_HEADER_KIND, "Origin"),
-                              host))
+    if (!request_is_same_origin(MHD_lookup_connection_value(connection, MHD_HEADER_KIND, "Origin"),
+                                host))
         return refuse(client, MHD_HTTP_FORBIDDEN, "cross-origin requests are not allowed\n");
     if (strcmp(method, "GET") != 0 && strcmp(method, "HEAD") != 0)
         return refuse(client, MHD_HTTP_METHOD_NOT_ALLOWED,

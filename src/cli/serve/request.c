@@ -100,7 +100,7 @@ static bool is_port(const char *text)
            (text[0] == ':' && strspn(text + 1, "0123456789") == strlen(text + 1));
 }
 
-bool request_names_us(const char *host, const struct request_names *names)
+bool request_host_is_allowed(const char *host, const struct request_names *names)
 {
     struct in6_addr bytes;
     char name[256];
@@ -126,7 +126,7 @@ bool request_names_us(const char *host, const struct request_names *names)
     return false;
 }
 
-bool request_is_from_here(const char *origin, const char *host)
+bool request_is_same_origin(const char *origin, const char *host)
 {
     const char *rest;
 

@@ -151,7 +151,7 @@ static void refuse(int fd)
     (void)close(fd);
 }
 
-static void on_arrival(uv_poll_t *poll, int status, int events)
+static void on_accept(uv_poll_t *poll, int status, int events)
 {
     struct server *server = poll->data;
 
@@ -223,7 +223,7 @@ __attribute__((format(printf, 2, 0))) static void report(void *arg, const char *
 static int watch(struct server *server)
 {
     const int traffic = MHD_get_daemon_info(server->http, MHD_DAEMON_INFO_EPOLL_FD)->epoll_fd;
-    int error = uv_poll_init(server->loop, &server->arrivals, server->listener);
+    int error = uv_poll_init(server->loop, &server->accepts, server->listener);
 
     if (error == 0)
         error = uv_poll_init(server->loop, &server->traffic, traffic);
@@ -231,12 +231,12 @@ static int watch(struct server *server)
         return error;
     (void)uv_timer_init(server->loop, &server->again);
     (void)uv_timer_init(server->loop, &server->sweep);
-    server->arrivals.data = server;
+    server->accepts.data = server;
     server->traffic.data = server;
     server->again.data = server;
     server->sweep.data = server;
     (void)uv_timer_start(&server->sweep, on_sweep, SWEEP_MS, SWEEP_MS);
-    error = uv_poll_start(&server->arrivals, UV_READABLE, on_arrival);
+    error = uv_poll_start(&server->accepts, UV_READABLE, on_accept);
     return error != 0 ? error : uv_poll_start(&server->traffic, UV_READABLE, on_traffic);
 }
 
@@ -269,7 +269,7 @@ struct server *server_open(uv_loop_t *loop, int fd, const char *socket,
 
 void server_close(struct server *server)
 {
-    uv_handle_t *const handles[] = {(uv_handle_t *)&server->arrivals,
+    uv_handle_t *const handles[] = {(uv_handle_t *)&server->accepts,
                                     (uv_handle_t *)&server->traffic, (uv_handle_t *)&server->again,
                                     (uv_handle_t *)&server->sweep};
 

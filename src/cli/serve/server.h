@@ -43,7 +43,7 @@ struct server {
     uv_loop_t *loop;
     struct MHD_Daemon *http;
     int listener;
-    uv_poll_t arrivals;
+    uv_poll_t accepts;
     uv_poll_t traffic;
     uv_timer_t again; /* for libmicrohttpd's timeouts */
     uv_timer_t sweep;

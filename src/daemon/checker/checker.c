@@ -28,7 +28,7 @@ struct checker {
     struct hook hook;
     struct services services;
     struct ipc_held stale; /* the keeper's last message to the previous checker */
-    bool over;             /* the engine has exited, and all its events have been handled */
+    bool engine_done;      /* the engine has exited, and all its events have been handled */
     bool settled;          /* the keeper has exited, so no VIP will come or go any more */
     bool retired;          /* a new checker will make the next hook call */
     _Alignas(struct ipc_news) char inbox[IPC_NEWS_BYTES_MAX];
@@ -73,11 +73,11 @@ static void end_when_done(void *arg)
 {
     struct checker *checker = arg;
 
-    if (checker->over && services_are_done(&checker->services, checker->settled))
+    if (checker->engine_done && services_are_done(&checker->services, checker->settled))
         uv_stop(&checker->loop);
 }
 
-/* Tells the keeper, which may be waiting for them, which units are still stopping. The keeper
+/* Reports the units that are still stopping, as the keeper may be waiting for them. The keeper
  * replies to the first report with the VIPs that this node holds. */
 static void report_stops(const struct checker *checker)
 {
@@ -100,7 +100,7 @@ static void fail(struct checker *checker)
 }
 
 /* Handles the engine's next event. Returns false if there is none or the checker is exiting. */
-static bool tell_next(struct checker *checker)
+static bool handle_event(struct checker *checker)
 {
     const struct ipc_news *news = (const void *)checker->inbox;
     const long length =
@@ -119,7 +119,7 @@ static bool tell_next(struct checker *checker)
         log_error("the checker received an invalid message from the engine");
         fail(checker);
     }
-    checker->over = true;
+    checker->engine_done = true;
     return false;
 }
 
@@ -132,7 +132,7 @@ static void await_next(void *arg)
     struct checker *checker = arg;
     const enum hook_state state = hook_state(&checker->hook);
 
-    if (checker->over) {
+    if (checker->engine_done) {
         (void)uv_poll_stop(&checker->engine);
         end_when_done(checker);
     } else if (checker->retired && state != HOOK_RUNS)
@@ -149,7 +149,7 @@ static void on_engine(uv_poll_t *poll, int status, int events)
 
     (void)status;
     (void)events;
-    while (hook_state(&checker->hook) == HOOK_FREE && tell_next(checker)) {
+    while (hook_state(&checker->hook) == HOOK_FREE && handle_event(checker)) {
     }
     await_next(checker);
 }
@@ -243,7 +243,7 @@ static void on_gateway(uv_poll_t *poll, int status, int events)
     (void)status;
     (void)events;
     if (length == (long)sizeof(answer))
-        tasks_hear(&checker->tasks, &answer);
+        tasks_pass_reply(&checker->tasks, &answer);
     else if (length == 0)
         (void)uv_poll_stop(poll);
 }

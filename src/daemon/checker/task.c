@@ -284,7 +284,7 @@ void tasks_run_now(struct tasks *tasks, const char *name)
             task_run_now(tasks->running[i]);
 }
 
-void tasks_hear(struct tasks *tasks, const struct ipc_neighbour *answer)
+void tasks_pass_reply(struct tasks *tasks, const struct ipc_neighbour *answer)
 {
     for (unsigned i = 0; i < CONF_CHECKS_MAX; i++)
         if (tasks->running[i] != NULL)

@@ -100,7 +100,7 @@ struct tasks {
 int tasks_take(struct tasks *tasks, const struct ipc_checker_setup *setup);
 
 /* Passes a reply from the gateway process to the gateway checks. */
-void tasks_hear(struct tasks *tasks, const struct ipc_neighbour *answer);
+void tasks_pass_reply(struct tasks *tasks, const struct ipc_neighbour *answer);
 
 /* Runs the named check now, unless a run is in progress. */
 void tasks_run_now(struct tasks *tasks, const char *name);

@@ -30,10 +30,10 @@ void request_names_find(struct request_names *ret);
  * an IP address, "localhost" or one of `names`. A request without a Host header is not from a
  * browser, and is accepted too.
  */
-bool request_names_us(const char *host, const struct request_names *names);
+bool request_host_is_allowed(const char *host, const struct request_names *names);
 
 /* Returns true if the Origin header is missing or names the same host as the Host header. */
-bool request_is_from_here(const char *origin, const char *host);
+bool request_is_same_origin(const char *origin, const char *host);
 
 /* Returns the format that the Accept header prefers. The default is Prometheus text. */
 enum metrics_format request_format(const char *accept);

@@ -3,56 +3,40 @@
  * The modules of conf. Each calls only the layers below it, which test/layers.sh checks.
  * First the parser:
  *
- *   conf                    the entry points, and which node this is
- *   conf_offer              a new key for a container that has none
- *   conf_text               a file as text in memory
- *   conf_environment        VIPGOSSIP_*
- *   conf_keepalived         KEEPALIVED_*
- *   conf_environment_check  the checks that variables ask for
- *   conf_virtual            the addresses of KEEPALIVED_VIRTUAL_IPS
- *   conf_variable           one variable and its value
- *   conf_check              what can be checked only when all sections are known
- *   conf_file               the grammar
- *   conf_unknown            what was meant by an unknown key
- *   conf_scan               tokens
- *   conf_section            the keys of each section
- *   conf_open               the keys of an open cluster
- *   conf_notify             section notify
- *   conf_health             section check
- *   conf_socket             sockets and hosts of checks
- *   conf_program            the hook and the units
- *   conf_route              key route
- *   conf_mac                key mac
- *   conf_draft              defaults, and adding a node
- *   conf_value              one function per kind of value
- *   conf_nearest            the word with the fewest typing errors
+ *   conf              entry points: reads a file or the environment, and identifies this node
+ *   conf_environment  VIPGOSSIP_* variables
+ *   conf_keepalived   KEEPALIVED_* variables
+ *   conf_virtual      the addresses in KEEPALIVED_VIRTUAL_IPS
+ *   conf_variable     values and lists in variables, and the checks that variables define
+ *   conf_validate     rules that involve several keys or sections
+ *   conf_file         the grammar, and hints for syntax errors
+ *   conf_scan         the tokenizer
+ *   conf_section      the start and end of a section, and computed defaults
+ *   conf_setting      sets a key as its row in the table prescribes
+ *   conf_check        parsers for the values of check keys
+ *   conf_route        the parser for routes
+ *   conf_value        parsers for names, paths, numbers, durations and addresses
  *
- * Then what works on a configuration that was read. A program that needs only these does not link
- * the parser:
+ * Then the modules that work on a parsed configuration. A program that needs only these does not
+ * link the parser:
  *
- *   conf_notes              warnings about an allowed configuration
- *   conf_alike              what has to be equal on all nodes, as text
- *   conf_slots              indexes that stay over a reload
- *   conf_change             what a reload changes
- *   conf_hash               what has to be equal on all nodes, as a number
- *   conf_key                cluster keys and node keys
- *   conf_members            adding, removing and renaming nodes
- *   conf_names              which node a name stands for, and its priorities
- *   conf_node               finding nodes, VIPs and checks
- *   conf_slip               values that would be misread
- *   conf_lifetime           how late the kernel may remove an address
- *   conf_unit               a check of a unit that follows the VIP
- *   conf_words              the words of programs, checks and units
- *   conf_address            addresses and routes: compared, and as text
- *   conf_fail               the text of an error
- *   conf_character          invisible and misleading characters
- *   endpoint                a socket address
+ *   conf_notes        warnings about a valid configuration
+ *   conf_change       what a reload changes, what it refuses, and the slots that it preserves
+ *   conf_hash         the settings that must match on all nodes, as a hash and as text
+ *   conf_key          cluster keys and node keys
+ *   conf_members      the members of an open cluster, and the settings that their names select
+ *   conf_query        lookups and derived values
+ *   conf_keywords     the table of keys
+ *   conf_slip         recognizes values that would be misread
+ *   conf_address      compares, formats and converts addresses and routes
+ *   conf_fail         error messages
  */
 #include "conf/conf.h"
-
-#include "conf_internal.h"
+#include "conf_variable.h"
 
 #include <arpa/inet.h>
+#include <errno.h>
+#include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -60,9 +44,83 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-static int self_set(struct conf_draft *draft, const struct conf_place *place, const char *name);
-static int read_with(int (*read)(struct conf_draft *draft), struct conf_draft *draft,
-                     const char *self_name, struct conf *ret);
+#define FILE_BYTES_MAX (1024 * 1024)
+
+/* There is no file if the environment was meant to be the configuration and is misspelt. */
+static int fail_open(const struct conf_place *place, int reason)
+{
+    char ignored[400];
+    const char *keepalived = reason == ENOENT ? conf_keepalived_file() : NULL;
+    if (keepalived != NULL && strcmp(place->file, CONF_FILE_DEFAULT) == 0)
+        return conf_fail(place,
+                         "no such file, but there is a keepalived configuration in %.80s; convert "
+                         "it with 'vipgossip import %.80s >vipgossip.conf' and put the result here",
+                         keepalived, keepalived);
+    if (reason == ENOENT && conf_environment_ignored(place->file, ignored, sizeof(ignored)))
+        return conf_fail(place, "cannot be opened: %s; %s", strerror(reason), ignored);
+    if (reason == ENOENT && strcmp(place->file, CONF_FILE_DEFAULT) == 0)
+        return conf_fail(place,
+                         "cannot be opened: %s; create it, or set VIPGOSSIP_VIRTUAL_IPS to "
+                         "configure by environment variables",
+                         strerror(reason));
+    return conf_fail_open(place, reason);
+}
+
+static int source_check(const struct conf_place *place, int fd)
+{
+    struct stat status;
+    if (fstat(fd, &status) < 0)
+        return conf_fail(place, "cannot stat the file: %s", strerror(errno));
+    if (S_ISDIR(status.st_mode))
+        return conf_fail(place, "is a directory, not a file");
+    if (!S_ISREG(status.st_mode) && !S_ISFIFO(status.st_mode))
+        return conf_fail(place, "not a regular file");
+    /* The writer of a pipe may take a while. */
+    if (S_ISFIFO(status.st_mode) && fcntl(fd, F_SETFL, O_RDONLY) < 0)
+        return conf_fail(place, "cannot read the pipe: %s", strerror(errno));
+    return 0;
+}
+
+/* Parses the `length` bytes of a file. The buffer must have room for one more. */
+static int parse_bytes(struct conf_draft *draft, const struct conf_place *place, char *bytes,
+                       size_t length)
+{
+    static const char mark[] = "\xef\xbb\xbf"; /* U+FEFF, the byte order mark */
+    if (length > FILE_BYTES_MAX)
+        return conf_fail(place, "too large; the limit is %d bytes", FILE_BYTES_MAX);
+    if (length == 0)
+        return conf_fail(place, "the file is empty");
+    bytes[length] = '\0';
+    if (conf_is_utf16(bytes, length))
+        return conf_fail(place, CONF_UTF16);
+    if (strncmp(bytes, mark, strlen(mark)) == 0) {
+        bytes += strlen(mark);
+        length -= strlen(mark);
+    }
+    /* With bare CR line endings, the first comment would extend to the end of the file. */
+    if (memchr(bytes, '\n', length) == NULL) {
+        for (size_t i = 0; i < length; i++)
+            bytes[i] = bytes[i] == '\r' ? '\n' : bytes[i];
+    }
+    return conf_file_parse(draft, bytes, length);
+}
+
+static int read_descriptor(struct conf_draft *draft, const struct conf_place *place, int fd)
+{
+    char *bytes = malloc(FILE_BYTES_MAX + 1);
+    if (bytes == NULL)
+        return conf_fail(place, "out of memory");
+    size_t length = 0;
+    ssize_t added = 1;
+    while (added > 0 && length <= FILE_BYTES_MAX) {
+        added = read(fd, bytes + length, FILE_BYTES_MAX + 1 - length);
+        length += added > 0 ? (size_t)added : 0;
+    }
+    const int result = added < 0 ? conf_fail(place, "cannot be read: %s", strerror(errno))
+                                 : parse_bytes(draft, place, bytes, length);
+    free(bytes);
+    return result;
+}
 
 /* Lets `vipgossip status` name the file, and tell that it has changed since. */
 static void note_file(const char *path, struct conf *ret)
@@ -82,46 +140,13 @@ static void note_file(const char *path, struct conf *ret)
 static int read_file(struct conf_draft *draft)
 {
     const struct conf_place place = {draft->file, 0, NULL, draft->error};
-    struct conf_text text;
     note_file(draft->file, &draft->conf);
-    if (conf_text_read(&place, &text) < 0)
-        return -1;
-    const int result = conf_file_parse(draft, text.begin, text.length);
-    free(text.bytes);
-    return result;
-}
-
-int conf_read_file(const char *path, const char *self_name, struct conf *ret,
-                   struct conf_error *error)
-{
-    struct conf_draft draft;
-    conf_draft_init(&draft, path, error);
-    return read_with(read_file, &draft, self_name, ret);
-}
-
-int conf_read_environment(const char *self_name, struct conf *ret, struct conf_error *error)
-{
-    struct conf_draft draft;
-    conf_draft_init(&draft, NULL, error);
-    int result = read_with(conf_environment_read, &draft, self_name, ret);
-    explicit_bzero(&draft, sizeof(draft)); /* VIPGOSSIP_KEY is in it */
-    return result;
-}
-
-int conf_self_find(struct conf_draft *draft, const char *name)
-{
-    static const char variable[] = "VIPGOSSIP_NODE";
-    struct conf_place place = {NULL, 0, variable, draft->error};
-    if (name != NULL) {
-        place = (struct conf_place){draft->file, 0, "-n", draft->error};
-        return self_set(draft, &place, name);
-    }
-    if (getenv(variable) == NULL)
-        return 0;
-    char *value = conf_environment_value(variable);
-    int result =
-        value != NULL ? self_set(draft, &place, value) : conf_fail(&place, "out of memory");
-    free(value);
+    /* Without O_NONBLOCK, open() would block on a pipe that has no writer. */
+    const int fd = open(draft->file, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
+    if (fd < 0)
+        return fail_open(&place, errno);
+    const int result = source_check(&place, fd) < 0 ? -1 : read_descriptor(draft, &place, fd);
+    (void)close(fd);
     return result;
 }
 
@@ -143,13 +168,48 @@ static int self_set(struct conf_draft *draft, const struct conf_place *place, co
                          : conf_fail_node(place, conf, name);
 }
 
-static int read_with(int (*read)(struct conf_draft *draft), struct conf_draft *draft,
+/* Sets self_name from -n (`name`, may be NULL) or VIPGOSSIP_NODE. */
+static int self_find(struct conf_draft *draft, const char *name)
+{
+    static const char variable[] = "VIPGOSSIP_NODE";
+    struct conf_place place = {NULL, 0, variable, draft->error};
+    if (name != NULL) {
+        place = (struct conf_place){draft->file, 0, "-n", draft->error};
+        return self_set(draft, &place, name);
+    }
+    if (getenv(variable) == NULL)
+        return 0;
+    char *value = conf_environment_value(variable);
+    int result =
+        value != NULL ? self_set(draft, &place, value) : conf_fail(&place, "out of memory");
+    free(value);
+    return result;
+}
+
+static int read_with(int (*reader)(struct conf_draft *draft), struct conf_draft *draft,
                      const char *self_name, struct conf *ret)
 {
     draft->error->text[0] = '\0';
-    if (read(draft) < 0 || conf_validate(draft) < 0 || conf_self_find(draft, self_name) < 0)
+    if (reader(draft) < 0 || conf_validate(draft) < 0 || self_find(draft, self_name) < 0)
         return -1;
-    conf_open_finish(&draft->conf);
+    conf_draft_finish(draft);
     *ret = draft->conf;
     return 0;
+}
+
+int conf_read_file(const char *path, const char *self_name, struct conf *ret,
+                   struct conf_error *error)
+{
+    struct conf_draft draft;
+    conf_draft_init(&draft, path, error);
+    return read_with(read_file, &draft, self_name, ret);
+}
+
+int conf_read_environment(const char *self_name, struct conf *ret, struct conf_error *error)
+{
+    struct conf_draft draft;
+    conf_draft_init(&draft, NULL, error);
+    int result = read_with(conf_environment_read, &draft, self_name, ret);
+    explicit_bzero(&draft, sizeof(draft)); /* VIPGOSSIP_KEY is in it */
+    return result;
 }

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: MIT
-/* Addresses and routes: compared, and as text. */
+/* Compares, formats and converts addresses and routes, and pairs the addresses of two nodes. */
 #include "conf/conf.h"
+#include "conf/endpoint.h"
 
 #include <arpa/inet.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/socket.h>
 
 const char *conf_address_text(const struct conf_address *address, bool with_prefix, char *text)
 {
@@ -108,4 +110,88 @@ bool conf_vip_has_family(const struct conf *conf, const struct conf_vip *vip, ui
         if (conf->addresses[vip->address_first + i].family == family)
             return true;
     return false;
+}
+
+/* Addresses of the family among the first `count`. */
+static unsigned count_family(const struct conf_node *node, uint8_t family, unsigned count)
+{
+    unsigned found = 0;
+
+    for (unsigned i = 0; i < count; i++)
+        found += node->addresses[i].family == family ? 1 : 0;
+    return found;
+}
+
+/* The length of the prefix that two addresses of one family have in common. */
+static unsigned common_bits(const struct conf_address *a, const struct conf_address *b)
+{
+    const unsigned bits = a->family == AF_INET ? 32 : 128;
+    unsigned count = 0;
+
+    while (count < bits &&
+           ((a->bytes[count / 8] ^ b->bytes[count / 8]) & (0x80U >> count % 8)) == 0)
+        count++;
+    return count;
+}
+
+/* Has address `index` of the node a longer prefix in common with `target` than its others? */
+static bool is_nearest(const struct conf_node *node, unsigned index,
+                       const struct conf_address *target)
+{
+    const unsigned bits = common_bits(&node->addresses[index], target);
+
+    for (unsigned i = 0; i < node->address_count; i++) {
+        if (i != index && node->addresses[i].family == target->family &&
+            common_bits(&node->addresses[i], target) >= bits)
+            return false;
+    }
+    return true;
+}
+
+bool conf_is_path(const struct conf_node *own, unsigned from, const struct conf_node *peer,
+                  unsigned to)
+{
+    const uint8_t family = own->addresses[from].family;
+
+    if (peer->addresses[to].family != family)
+        return false;
+    if (count_family(own, family, own->address_count) !=
+        count_family(peer, family, peer->address_count))
+        return true;
+    if (count_family(own, family, from) == count_family(peer, family, to))
+        return true;
+    /* Nobody has lined up the addresses of a discovered node with ours. Two addresses in one subnet
+     * are nearest to each other, so this gives every shared network a path. */
+    return peer->joined && is_nearest(own, from, &peer->addresses[to]) &&
+           is_nearest(peer, to, &own->addresses[from]);
+}
+
+socklen_t endpoint_fill(const struct conf_address *address, uint16_t port, union endpoint *ret)
+{
+    memset(ret, 0, sizeof(*ret));
+    ret->any.sa_family = address->family;
+    if (address->family == AF_INET) {
+        ret->v4.sin_port = htons(port);
+        memcpy(&ret->v4.sin_addr, address->bytes, sizeof(ret->v4.sin_addr));
+        return sizeof(ret->v4);
+    }
+    ret->v6.sin6_port = htons(port);
+    memcpy(&ret->v6.sin6_addr, address->bytes, sizeof(ret->v6.sin6_addr));
+    return sizeof(ret->v6);
+}
+
+bool endpoint_read(const struct sockaddr *name, struct conf_address *ret)
+{
+    union endpoint copy;
+
+    if (name->sa_family == AF_INET) {
+        memcpy(&copy.v4, name, sizeof(copy.v4));
+        *ret = (struct conf_address){.family = AF_INET, .prefix = 32};
+        memcpy(ret->bytes, &copy.v4.sin_addr, sizeof(copy.v4.sin_addr));
+    } else if (name->sa_family == AF_INET6) {
+        memcpy(&copy.v6, name, sizeof(copy.v6));
+        *ret = (struct conf_address){.family = AF_INET6, .prefix = 128};
+        memcpy(ret->bytes, &copy.v6.sin6_addr, sizeof(copy.v6.sin6_addr));
+    }
+    return name->sa_family == AF_INET || name->sa_family == AF_INET6;
 }

@@ -1,12 +1,22 @@
 // SPDX-License-Identifier: MIT
+/* Reloads: what changes, which changes are refused, and the slot of each node, VIP and check. */
 #include "conf/change.h"
-
+#include "conf/keywords.h"
 #include "conf/members.h"
+#include "conf/slots.h"
 
+#include <assert.h>
+#include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 
-bool conf_change_is_same_vip(const struct conf_reload *reload, unsigned before, unsigned after)
+#define NEEDS_RESTART "; this change requires a restart"
+
+/* Index in reload->before of what has that index in reload->after, or -1: it is new. */
+typedef int find_before(const struct conf_reload *reload, unsigned after);
+
+/* A VIP that moves to another interface counts as new: it must be released and claimed again. */
+static bool is_same_vip(const struct conf_reload *reload, unsigned before, unsigned after)
 {
     return strcmp(reload->before->vips[before].name, reload->after->vips[after].name) == 0 &&
            strncmp(reload->interfaces_before[before], reload->interfaces_after[after],
@@ -24,22 +34,31 @@ static bool words_equal(const struct conf_reload *reload, const struct conf_word
     return true;
 }
 
+/* Compares a key in two records of its section, one of reload->before and one of reload->after. */
+static bool is_same_value(const struct conf_reload *reload, const struct conf_keyword *key,
+                          const void *before, const void *after)
+{
+    const void *was = conf_field(key, before);
+    const void *now = conf_field(key, after);
+
+    if (key->storage == CONF_STORED_WORDS)
+        return words_equal(reload, was, now);
+    return (key->storage == CONF_STORED_STRING ? strcmp(was, now) : memcmp(was, now, key->size)) ==
+           0;
+}
+
 bool conf_change_is_same_check(const struct conf_reload *reload, unsigned before, unsigned after)
 {
     const struct conf_check *was = &reload->before->checks[before];
     const struct conf_check *now = &reload->after->checks[after];
 
-    return strcmp(was->name, now->name) == 0 && was->kind == now->kind &&
-           was->status_min == now->status_min && was->status_max == now->status_max &&
-           words_equal(reload, &was->target, &now->target) &&
-           words_equal(reload, &was->user, &now->user) &&
-           words_equal(reload, &was->socket, &now->socket) &&
-           words_equal(reload, &was->contains, &now->contains) &&
-           words_equal(reload, &was->headers, &now->headers) && was->insecure == now->insecure &&
-           words_equal(reload, &was->server, &now->server) &&
-           words_equal(reload, &was->ca_file, &now->ca_file) &&
-           words_equal(reload, &was->cert_file, &now->cert_file) &&
-           words_equal(reload, &was->cert_key_file, &now->cert_key_file);
+    if (strcmp(was->name, now->name) != 0 || was->kind != now->kind)
+        return false;
+    for (const struct conf_keyword *key = conf_keywords; key->name != NULL; key++)
+        if (key->section == CONF_SECTION_CHECK && (key->flags & CONF_KEEPS_RESULT) == 0 &&
+            !is_same_value(reload, key, was, now))
+            return false;
+    return true;
 }
 
 void conf_change_find(const struct conf_reload *reload, struct conf_change *ret)
@@ -57,16 +76,21 @@ void conf_change_find(const struct conf_reload *reload, struct conf_change *ret)
     if ((ret->nodes >> reload->self & 1) != 0 && before->nodes[reload->self].joined)
         ret->nodes = (conf_nodes(before) | conf_nodes(after)) & ~(UINT64_C(1) << reload->self);
     for (unsigned i = 0; i < before->vip_count && i < after->vip_count; i++)
-        if (conf_change_is_same_vip(reload, i, i))
+        if (is_same_vip(reload, i, i))
             ret->vips &= ~(UINT32_C(1) << i);
     for (unsigned i = 0; i < before->check_count && i < after->check_count; i++)
         if (conf_change_is_same_check(reload, i, i))
             ret->checks &= ~(UINT32_C(1) << i);
 }
 
-static int refuse(struct conf_error *error, const char *what)
+__attribute__((format(printf, 2, 3))) static int refuse(struct conf_error *error,
+                                                        const char *format, ...)
 {
-    (void)snprintf(error->text, sizeof(error->text), "%s; this change requires a restart", what);
+    va_list arguments;
+
+    va_start(arguments, format);
+    (void)vsnprintf(error->text, sizeof(error->text), format, arguments);
+    va_end(arguments);
     return -1;
 }
 
@@ -92,10 +116,10 @@ static int self_is_allowed(const struct conf_reload *reload, unsigned self,
     const struct conf_node *after = &reload->after->nodes[self];
 
     if (conf_stays_witness(reload->before, reload->self) != conf_stays_witness(reload->after, self))
-        return refuse(error, "\"witness\" of this node has changed");
+        return refuse(error, "\"witness\" of this node has changed" NEEDS_RESTART);
     if (before->has_public_key != after->has_public_key ||
         memcmp(before->public_key, after->public_key, sizeof(before->public_key)) != 0)
-        return refuse(error, "\"public_key\" of this node has changed");
+        return refuse(error, "\"public_key\" of this node has changed" NEEDS_RESTART);
     return 0;
 }
 
@@ -108,7 +132,7 @@ static const char *quorum_name(const struct conf *conf)
     return NULL;
 }
 
-/* How many nodes came, and how many went. */
+/* How many nodes added, and how many removed. */
 static unsigned count_new(const struct conf *before, const struct conf *after)
 {
     unsigned count = 0;
@@ -119,28 +143,19 @@ static unsigned count_new(const struct conf *before, const struct conf *after)
     return count;
 }
 
-static int refuse_quorum(struct conf_error *error, const char *what)
-{
-    (void)snprintf(error->text, sizeof(error->text),
-                   "%s, and a VIP is in mode quorum, where voters must remember their votes; stop "
-                   "all nodes, then start them again",
-                   what);
-    return -1;
-}
-
 /* Was the VIP there with a lease at least as long? Only then the promise that is kept over a
  * restart covers it. */
-static bool lease_was_there(const struct conf_reload *reload, unsigned vip)
+static bool lease_is_covered(const struct conf_reload *reload, unsigned vip)
 {
     for (unsigned was = 0; was < reload->before->vip_count; was++)
-        if (conf_change_is_same_vip(reload, was, vip))
+        if (is_same_vip(reload, was, vip))
             return reload->before->vips[was].lease_ns >= reload->after->vips[vip].lease_ns;
     return false;
 }
 
 /* Every node votes, and no two sets of voters that are in use may differ by more than one [SPEC
  * R103]. */
-static int set_is_allowed(const struct conf_reload *reload, struct conf_error *error)
+static int voter_count_is_allowed(const struct conf_reload *reload, struct conf_error *error)
 {
     const unsigned added = count_new(reload->before, reload->after);
     const unsigned removed = count_new(reload->after, reload->before);
@@ -148,23 +163,19 @@ static int set_is_allowed(const struct conf_reload *reload, struct conf_error *e
 
     if (vip == NULL)
         vip = quorum_name(reload->before);
-    if (added + removed > 1) {
-        (void)snprintf(
-            error->text, sizeof(error->text),
+    if (added + removed > 1)
+        return refuse(
+            error,
             "vip \"%.63s\" is in mode quorum, which allows only one voter to be added or removed "
             "at a time (%u added, %u removed); apply one change on every node, and wait until "
             "'vipgossip status' reports no configuration mismatch before the next",
             vip, added, removed);
-        return -1;
-    }
-    if (removed > 0 && __builtin_popcountll(conf_nodes(reload->after)) == 1) {
-        (void)snprintf(
-            error->text, sizeof(error->text),
+    if (removed > 0 && __builtin_popcountll(conf_nodes(reload->after)) == 1)
+        return refuse(
+            error,
             "vip \"%.63s\" is in mode quorum, where one of two voters is not a majority and cannot "
             "remove the other by a reload; stop both nodes, then start the remaining one",
             vip);
-        return -1;
-    }
     return 0;
 }
 
@@ -174,12 +185,14 @@ static int voters_are_allowed(const struct conf_reload *reload, struct conf_erro
 
     if (quorum_name(reload->before) == NULL && quorum_name(after) == NULL)
         return 0;
-    if (set_is_allowed(reload, error) < 0)
+    if (voter_count_is_allowed(reload, error) < 0)
         return -1;
     for (unsigned i = 0; i < after->vip_count; i++)
-        if (after->vips[i].mode == CONF_QUORUM && !lease_was_there(reload, i))
-            return refuse_quorum(error, "a VIP in mode quorum was added, moved to another "
-                                        "interface or given a longer lease");
+        if (after->vips[i].mode == CONF_QUORUM && !lease_is_covered(reload, i))
+            return refuse(error,
+                          "a VIP in mode quorum was added, moved to another interface or given a "
+                          "longer lease, and a VIP is in mode quorum, where voters must remember "
+                          "their votes; stop all nodes, then start them again");
     return 0;
 }
 
@@ -189,14 +202,12 @@ static int modes_are_allowed(const struct conf *before, const struct conf *after
     for (unsigned i = 0; i < after->vip_count; i++)
         for (unsigned was = 0; was < before->vip_count; was++)
             if (strcmp(after->vips[i].name, before->vips[was].name) == 0 &&
-                after->vips[i].mode != before->vips[was].mode) {
-                (void)snprintf(
-                    error->text, sizeof(error->text),
+                after->vips[i].mode != before->vips[was].mode)
+                return refuse(
+                    error,
                     "\"mode\" of vip \"%.63s\" has changed, and nodes in different modes could "
                     "both hold the VIP; stop all nodes, then start them again",
                     after->vips[i].name);
-                return -1;
-            }
     return 0;
 }
 
@@ -212,12 +223,11 @@ static int move_is_allowed(const struct conf *before, const struct conf_vip *now
         (now->mode != CONF_QUORUM && was->mode != CONF_QUORUM) ||
         (conf_address_is_link_local_v6(address) && strcmp(now->interface, was->interface) != 0))
         return 0;
-    (void)snprintf(error->text, sizeof(error->text),
-                   "%s moves from vip \"%.63s\" to vip \"%.63s\", and mode quorum cannot "
-                   "guarantee a single holder during the change; remove it from the first on "
-                   "every node, wait 10s, then add it to the second",
-                   conf_address_text(address, false, text), was->name, now->name);
-    return -1;
+    return refuse(error,
+                  "%s moves from vip \"%.63s\" to vip \"%.63s\", and mode quorum cannot "
+                  "guarantee a single holder during the change; remove it from the first on "
+                  "every node, wait 10s, then add it to the second",
+                  conf_address_text(address, false, text), was->name, now->name);
 }
 
 static int addresses_are_allowed(const struct conf *before, const struct conf *after,
@@ -237,21 +247,17 @@ int conf_change_is_allowed(const struct conf_reload *reload, struct conf_error *
     const struct conf *after = reload->after;
     const int self = conf_node_index(after, before->nodes[reload->self].name);
 
-    if (strcmp(before->cluster, after->cluster) != 0)
-        return refuse(error, "\"cluster\" has changed");
-    if (self < 0)
-        return refuse(error, "this node is no longer in the configuration");
-    if (before->port != after->port)
-        return refuse(error, "\"port\" has changed");
-    if (strcmp(before->control_socket, after->control_socket) != 0)
-        return refuse(error, "\"control_socket\" has changed");
-    if (strcmp(before->state_dir, after->state_dir) != 0)
-        return refuse(error, "\"state_dir\" has changed");
-    if (before->realtime != after->realtime)
-        return refuse(error, "\"realtime\" has changed");
+    if (self < 0 && strcmp(before->cluster, after->cluster) == 0)
+        return refuse(error, "this node is no longer in the configuration" NEEDS_RESTART);
+    for (const struct conf_keyword *key = conf_keywords; key->name != NULL; key++)
+        if (key->section == CONF_SECTION_TOP && (key->flags & CONF_RESTART) != 0 &&
+            !is_same_value(reload, key, before, after))
+            return refuse(error, "\"%s\" has changed" NEEDS_RESTART, key->name);
+    assert(self >= 0);
+    /* The keys of nodes and VIPs that need a restart each have a rule of their own. */
     if (!before->is_open && !after->is_open &&
         !paths_are_equal(&before->nodes[reload->self], &after->nodes[self]))
-        return refuse(error, "the addresses of this node have changed");
+        return refuse(error, "the addresses of this node have changed" NEEDS_RESTART);
     if (self_is_allowed(reload, (unsigned)self, error) < 0)
         return -1;
     if (modes_are_allowed(before, after, error) < 0 || voters_are_allowed(reload, error) < 0)
@@ -259,25 +265,25 @@ int conf_change_is_allowed(const struct conf_reload *reload, struct conf_error *
     return addresses_are_allowed(before, after, error);
 }
 
-struct words {
+struct summary {
     char *text;
     size_t size;
     size_t length;
 };
 
-static void add_count(struct words *words, unsigned count, const char *thing, const char *what)
+static void add_count(struct summary *summary, unsigned count, const char *thing, const char *what)
 {
-    if (count == 0 || words->length >= words->size)
+    if (count == 0 || summary->length >= summary->size)
         return;
-    words->length +=
-        (size_t)snprintf(words->text + words->length, words->size - words->length, "%s%u %s%s %s",
-                         words->length > 0 ? ", " : "", count, thing, count == 1 ? "" : "s", what);
+    summary->length += (size_t)snprintf(
+        summary->text + summary->length, summary->size - summary->length, "%s%u %s%s %s",
+        summary->length > 0 ? ", " : "", count, thing, count == 1 ? "" : "s", what);
 }
 
-static void add_things(struct words *words, uint64_t came, uint64_t went, const char *thing)
+static void add_things(struct summary *summary, uint64_t added, uint64_t removed, const char *thing)
 {
-    add_count(words, (unsigned)__builtin_popcountll(came), thing, "added");
-    add_count(words, (unsigned)__builtin_popcountll(went), thing, "removed");
+    add_count(summary, (unsigned)__builtin_popcountll(added), thing, "added");
+    add_count(summary, (unsigned)__builtin_popcountll(removed), thing, "removed");
 }
 
 void conf_change_text(const struct conf_reload *reload, const struct conf_change *change,
@@ -285,98 +291,167 @@ void conf_change_text(const struct conf_reload *reload, const struct conf_change
 {
     const struct conf *before = reload->before;
     const struct conf *after = reload->after;
-    struct words words = {.text = text, .size = size};
+    struct summary summary = {.text = text, .size = size};
     unsigned moved = 0;
 
     text[0] = '\0';
-    add_things(&words, change->nodes & conf_nodes(after), change->nodes & conf_nodes(before),
+    add_things(&summary, change->nodes & conf_nodes(after), change->nodes & conf_nodes(before),
                "node");
-    add_things(&words, change->vips & conf_vips(after), change->vips & conf_vips(before), "VIP");
+    add_things(&summary, change->vips & conf_vips(after), change->vips & conf_vips(before), "VIP");
     for (int i = 0; i < after->vip_count; i++)
         if ((change->vips >> i & 1) == 0 &&
             conf_vip_addresses_hash(after, i) != conf_vip_addresses_hash(before, i))
             moved++;
-    add_count(&words, moved, "VIP", "with changed addresses");
-    add_things(&words, change->checks & conf_checks(after), change->checks & conf_checks(before),
+    add_count(&summary, moved, "VIP", "with changed addresses");
+    add_things(&summary, change->checks & conf_checks(after), change->checks & conf_checks(before),
                "check");
-    if (words.length == 0)
+    if (summary.length == 0)
         (void)snprintf(text, size, "same nodes, VIPs and checks");
 }
 
-static bool is_ended(const char *text, size_t size)
+/* Slots of what stands in a file, by its index there. */
+struct choice {
+    uint8_t slots[CONF_NODES_MAX];
+    uint8_t count; /* of slots, the empty ones among them */
+};
+
+_Static_assert(CONF_VIPS_MAX <= CONF_NODES_MAX && CONF_CHECKS_MAX <= CONF_NODES_MAX,
+               "a choice has room for VIPs and checks");
+
+static int find_node(const struct conf_reload *reload, unsigned after)
 {
-    return memchr(text, '\0', size) != NULL;
+    return conf_node_index(reload->before, reload->after->nodes[after].name);
 }
 
-#define IS_ENDED(field) is_ended(field, sizeof(field))
-
-/* So many strings begin and end there. */
-static bool words_are_sound(const struct conf *conf, const struct conf_words *words)
+static int find_vip(const struct conf_reload *reload, unsigned after)
 {
-    unsigned ends = 0;
-
-    if (words->first > conf->words_length)
-        return false;
-    for (unsigned i = words->first; i < conf->words_length && ends < words->count; i++)
-        ends += conf->words[i] == '\0' ? 1 : 0;
-    return ends == words->count;
+    for (unsigned was = 0; was < reload->before->vip_count; was++)
+        if (is_same_vip(reload, was, after))
+            return (int)was;
+    return -1;
 }
 
-static bool vip_is_sound(const struct conf *conf, const struct conf_vip *vip)
+static int find_check(const struct conf_reload *reload, unsigned after)
 {
-    return IS_ENDED(vip->name) && IS_ENDED(vip->interface) && IS_ENDED(vip->group) &&
-           (vip->address_count > 0 || vip->name[0] == '\0') &&
-           (unsigned)vip->address_first + vip->address_count <= conf->address_count &&
-           vip->route_first + vip->route_count <= conf->route_count &&
-           vip->notify_first + vip->notify_count <= conf->notify_count &&
-           words_are_sound(conf, &vip->services);
+    for (unsigned was = 0; was < reload->before->check_count; was++)
+        if (conf_change_is_same_check(reload, was, after))
+            return (int)was;
+    return -1;
 }
 
-static bool check_is_sound(const struct conf *conf, const struct conf_check *check)
+/* New entries take the first free slots, once those that stay have theirs. */
+static struct choice choose(const struct conf_reload *reload, unsigned count, find_before *find)
 {
-    return IS_ENDED(check->name) && check->kind < CONF_CHECK_KIND_COUNT &&
-           words_are_sound(conf, &check->user) && words_are_sound(conf, &check->target) &&
-           words_are_sound(conf, &check->socket) && words_are_sound(conf, &check->contains) &&
-           words_are_sound(conf, &check->headers) && words_are_sound(conf, &check->server) &&
-           words_are_sound(conf, &check->ca_file) && words_are_sound(conf, &check->cert_file) &&
-           words_are_sound(conf, &check->cert_key_file);
+    struct choice choice = {.count = 0};
+    uint64_t taken = 0;
+
+    for (unsigned i = 0; i < count; i++)
+        taken |= find(reload, i) < 0 ? 0 : UINT64_C(1) << find(reload, i);
+    for (unsigned i = 0; i < count; i++) {
+        const int was = find(reload, i);
+        const int slot = was < 0 ? __builtin_ctzll(~taken) : was;
+
+        taken |= UINT64_C(1) << slot;
+        choice.slots[i] = (uint8_t)slot;
+        choice.count = slot < choice.count ? choice.count : (uint8_t)(slot + 1);
+    }
+    return choice;
 }
 
-static bool counts_are_sound(const struct conf *conf)
+static uint64_t move_set(const struct choice *choice, unsigned count, uint64_t set)
 {
-    return conf->node_count > 0 && conf->node_count <= CONF_NODES_MAX &&
-           conf->vip_count <= CONF_VIPS_MAX && conf->address_count <= CONF_ADDRESSES_MAX &&
-           conf->route_count <= CONF_ROUTES_MAX && conf->check_count <= CONF_CHECKS_MAX &&
-           conf->notify_count <= CONF_NOTIFIES_MAX && conf->words_length <= CONF_WORDS_BYTES &&
-           conf->settings_count <= CONF_NODES_MAX;
+    uint64_t ret = 0;
+
+    for (unsigned i = 0; i < count; i++)
+        ret |= (set >> i & 1) << choice->slots[i];
+    return ret;
 }
 
-bool conf_is_sound(const struct conf *conf)
+static void move_nodes(const struct conf *read, const struct choice *nodes, struct conf *ret)
 {
-    if (!IS_ENDED(conf->cluster) || !IS_ENDED(conf->key_file) || !IS_ENDED(conf->node_key_file) ||
-        !IS_ENDED(conf->control_socket) || !IS_ENDED(conf->state_dir) || !IS_ENDED(conf->file) ||
-        !IS_ENDED(conf->self_name) || !IS_ENDED(conf->identity.name) || !counts_are_sound(conf) ||
-        !words_are_sound(conf, &conf->hook) || !words_are_sound(conf, &conf->join) ||
-        !words_are_sound(conf, &conf->heartbeat_interfaces))
-        return false;
-    for (unsigned i = 0; i < conf->settings_count; i++)
-        if (!IS_ENDED(conf->settings[i].name))
-            return false;
-    for (unsigned i = 0; i < conf->node_count; i++)
-        if (!IS_ENDED(conf->nodes[i].name) || conf->nodes[i].address_count > CONF_PATHS_MAX)
-            return false;
-    for (unsigned i = 0; i < conf->vip_count; i++)
-        if (!vip_is_sound(conf, &conf->vips[i]))
-            return false;
-    for (unsigned i = 0; i < conf->notify_count; i++)
-        if (!words_are_sound(conf, &conf->notifies[i].exec) ||
-            !words_are_sound(conf, &conf->notifies[i].user))
-            return false;
-    for (unsigned i = 0; i < conf->route_count; i++)
-        if (!IS_ENDED(conf->routes[i].interface))
-            return false;
-    for (unsigned i = 0; i < conf->check_count; i++)
-        if (!check_is_sound(conf, &conf->checks[i]))
-            return false;
-    return true;
+    memset(ret->nodes, 0, sizeof(ret->nodes));
+    for (unsigned i = 0; i < read->node_count; i++) {
+        ret->nodes[nodes->slots[i]] = read->nodes[i];
+        ret->nodes[nodes->slots[i]].rank = (uint8_t)i;
+    }
+    ret->node_count = nodes->count;
 }
+
+static void move_vips(const struct conf *read, const struct choice *nodes,
+                      const struct choice *vips, struct conf *ret)
+{
+    memset(ret->vips, 0, sizeof(ret->vips));
+    for (unsigned i = 0; i < read->vip_count; i++) {
+        struct conf_vip *vip = &ret->vips[vips->slots[i]];
+
+        *vip = read->vips[i];
+        vip->rank = (uint8_t)i;
+        vip->candidates = move_set(nodes, read->node_count, vip->candidates);
+        memset(vip->priority, 0, sizeof(vip->priority));
+        for (unsigned node = 0; node < read->node_count; node++)
+            vip->priority[nodes->slots[node]] = read->vips[i].priority[node];
+    }
+    ret->vip_count = vips->count;
+}
+
+static void move_checks(const struct conf *read, const struct choice *vips,
+                        const struct choice *checks, struct conf *ret)
+{
+    memset(ret->checks, 0, sizeof(ret->checks));
+    for (unsigned i = 0; i < read->check_count; i++) {
+        struct conf_check *check = &ret->checks[checks->slots[i]];
+
+        *check = read->checks[i];
+        check->rank = (uint8_t)i;
+        check->vips = (uint32_t)move_set(vips, read->vip_count, check->vips);
+    }
+    ret->check_count = checks->count;
+}
+
+void conf_slots_preserve(const struct conf_reload *reload, struct conf *conf,
+                         char (*interfaces)[16])
+{
+    const struct choice nodes = choose(reload, conf->node_count, find_node);
+    const struct choice vips = choose(reload, conf->vip_count, find_vip);
+    const struct choice checks = choose(reload, conf->check_count, find_check);
+    const struct conf read = *conf;
+    char names[CONF_VIPS_MAX][16];
+
+    move_nodes(&read, &nodes, conf);
+    move_vips(&read, &nodes, &vips, conf);
+    move_checks(&read, &vips, &checks, conf);
+    if (conf->is_open)
+        conf_members_sort(conf);
+    memcpy(names, interfaces, sizeof(names));
+    memset(interfaces, 0, sizeof(names));
+    for (unsigned i = 0; i < read.vip_count; i++)
+        memcpy(interfaces[vips.slots[i]], names[i], sizeof(names[i]));
+}
+
+/* Puts the slot behind those that do not come after it in the file. */
+static void insert(uint8_t *slots, unsigned count, const uint8_t *ranks, uint8_t slot)
+{
+    unsigned at = count;
+
+    for (; at > 0 && ranks[slots[at - 1]] > ranks[slot]; at--)
+        slots[at] = slots[at - 1];
+    slots[at] = slot;
+}
+
+#define DEFINE_SLOTS_OF(things, counter, most)                                          \
+    unsigned conf_slots_of_##things(const struct conf *conf, uint8_t ret[static(most)]) \
+    {                                                                                   \
+        uint8_t ranks[most];                                                            \
+        unsigned count = 0;                                                             \
+                                                                                        \
+        for (uint8_t slot = 0; slot < conf->counter; slot++) {                          \
+            ranks[slot] = conf->things[slot].rank;                                      \
+            if (conf->things[slot].name[0] != '\0')                                     \
+                insert(ret, count++, ranks, slot);                                      \
+        }                                                                               \
+        return count;                                                                   \
+    }
+
+DEFINE_SLOTS_OF(nodes, node_count, CONF_NODES_MAX)
+DEFINE_SLOTS_OF(vips, vip_count, CONF_VIPS_MAX)
+DEFINE_SLOTS_OF(checks, check_count, CONF_CHECKS_MAX)

@@ -1,314 +1,300 @@
 // SPDX-License-Identifier: MIT
-/*
- * Checks that need the whole configuration. Both the file and the environment pass them.
- */
+/* Parsers for the values of check keys. */
 #include "conf_internal.h"
 
 #include "common/name.h"
+#include "text/secret.h"
 
-#include <inttypes.h>
+#include <arpa/inet.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
 
-static int check_is_complete(const struct conf_draft *draft);
-static int check_node_names(const struct conf_draft *draft);
-static int check_vip_names(const struct conf_draft *draft);
-static int check_name_pair(const struct conf_place *place, const char *name, const char *earlier);
-static int check_node_addresses(const struct conf_draft *draft);
-static int check_node_address(const struct conf_draft *draft, int node, int path);
-static int check_vip_addresses(const struct conf_draft *draft);
-static int check_vip_address(const struct conf_draft *draft, const struct conf_vip *vip,
-                             int address);
-static int check_link_local(const struct conf_draft *draft);
-static int check_candidates(const struct conf_draft *draft);
-static int check_leases(const struct conf_draft *draft);
-static int check_connections(struct conf_draft *draft);
-static int check_routes(struct conf_draft *draft);
-static int check_groups(const struct conf_draft *draft);
-static struct conf_place place_of(const struct conf_draft *draft, int line, const char *key,
-                                  const char *variable);
+#define DOCKER_PORT 2375 /* without TLS */
 
-int conf_validate(struct conf_draft *draft)
+static bool has_control_characters(const char *text)
 {
-    if (conf_open_check(draft) < 0 || check_is_complete(draft) < 0 || check_node_names(draft) < 0 ||
-        check_vip_names(draft) < 0 || check_node_addresses(draft) < 0 ||
-        check_link_local(draft) < 0 || check_vip_addresses(draft) < 0)
-        return -1;
-    if (check_candidates(draft) < 0 || check_leases(draft) < 0 || check_connections(draft) < 0)
-        return -1;
-    return check_routes(draft) < 0 || conf_mac_check(draft) < 0 ? -1 : check_groups(draft);
-}
-
-static int check_is_complete(const struct conf_draft *draft)
-{
-    struct conf_place place = {draft->file, 1, NULL, draft->error};
-    if (draft->conf.vip_count == 0)
-        return conf_fail(&place, "no VIP is defined; add a section vip \"NAME\" { address = ... }");
-    return 0;
-}
-
-static int check_node_names(const struct conf_draft *draft)
-{
-    const struct conf_node *nodes = draft->conf.nodes;
-    for (int i = 0; i < draft->conf.node_count; i++) {
-        struct conf_place place = place_of(draft, draft->node_line[i], "node", "VIPGOSSIP_PEERS");
-        for (int j = 0; j < i; j++) {
-            if (check_name_pair(&place, nodes[i].name, nodes[j].name) < 0)
-                return -1;
-        }
-    }
-    return 0;
-}
-
-static int check_vip_names(const struct conf_draft *draft)
-{
-    const struct conf_vip *vips = draft->conf.vips;
-    for (int i = 0; i < draft->conf.vip_count; i++) {
-        struct conf_place place =
-            place_of(draft, draft->vip_line[i], "vip", "VIPGOSSIP_VIRTUAL_IPS");
-        for (int j = 0; j < i; j++) {
-            if (check_name_pair(&place, vips[i].name, vips[j].name) < 0)
-                return -1;
-        }
-    }
-    return 0;
-}
-
-/* Datagrams name nodes and VIPs by their name_id(): two names with one id would be one node or one
- * VIP. */
-static int check_name_pair(const struct conf_place *place, const char *name, const char *earlier)
-{
-    if (strcmp(name, earlier) == 0)
-        return conf_fail(place, "\"%s\" is defined twice; names must be unique", name);
-    if (name_id(name) == name_id(earlier))
-        return conf_fail(place, "\"%s\" and \"%s\" have the same hash; rename one of them", name,
-                         earlier);
-    return 0;
-}
-
-static int check_node_addresses(const struct conf_draft *draft)
-{
-    for (int node = 0; node < draft->conf.node_count; node++) {
-        for (int path = 0; path < draft->conf.nodes[node].address_count; path++) {
-            if (check_node_address(draft, node, path) < 0)
-                return -1;
-        }
-    }
-    return 0;
-}
-
-/* Against all addresses of nodes that stand before it. */
-static int check_node_address(const struct conf_draft *draft, int node, int path)
-{
-    const struct conf_node *nodes = draft->conf.nodes;
-    const struct conf_address *address = &nodes[node].addresses[path];
-    struct conf_place place =
-        place_of(draft, draft->node_address_line[node][path], "address", "VIPGOSSIP_PEERS");
-    char text[CONF_ADDRESS_TEXT];
-    for (int i = 0; i <= node; i++) {
-        int path_end = i == node ? path : nodes[i].address_count;
-        for (int j = 0; j < path_end; j++) {
-            if (conf_address_equal(address, &nodes[i].addresses[j]))
-                return conf_fail(&place, "%s is already an address of node \"%s\"",
-                                 conf_address_text(address, false, text), nodes[i].name);
-        }
-    }
-    return 0;
-}
-
-static int check_vip_addresses(const struct conf_draft *draft)
-{
-    for (int i = 0; i < draft->conf.vip_count; i++) {
-        const struct conf_vip *vip = &draft->conf.vips[i];
-        for (int j = 0; j < vip->address_count; j++) {
-            if (check_vip_address(draft, vip, vip->address_first + j) < 0)
-                return -1;
-        }
-    }
-    return 0;
-}
-
-/* A link-local address is a different address on each interface. */
-static bool is_listed_before(const struct conf *conf, const struct conf_vip *vip, int address)
-{
-    const struct conf_address *wanted = &conf->addresses[address];
-    for (const struct conf_vip *other = conf->vips; other <= vip; other++) {
-        if (conf_address_is_link_local_v6(wanted) && strcmp(other->interface, vip->interface) != 0)
-            continue;
-        const int end = other == vip ? address : other->address_first + other->address_count;
-        for (int i = other->address_first; i < end; i++) {
-            if (conf_address_equal(wanted, &conf->addresses[i]))
-                return true;
-        }
+    for (; *text != '\0'; text++) {
+        if ((unsigned char)*text < ' ' || *text == 0x7f)
+            return true;
     }
     return false;
 }
 
-/* Against all addresses of nodes, and those of VIPs that stand before it. */
-static int check_vip_address(const struct conf_draft *draft, const struct conf_vip *vip,
-                             int address)
+/* Accepts a path, or "unix://PATH". */
+static int parse_unix_socket(struct conf_input *in)
 {
-    const struct conf *conf = &draft->conf;
-    const struct conf_address *wanted = &conf->addresses[address];
-    struct conf_place place =
-        place_of(draft, draft->vip_address_line[address], "address", "VIPGOSSIP_VIRTUAL_IPS");
-    char text[CONF_ADDRESS_TEXT];
-    for (int node = 0; node < conf->node_count; node++) {
-        for (int path = 0; path < conf->nodes[node].address_count; path++) {
-            if (conf_address_equal(wanted, &conf->nodes[node].addresses[path]))
-                return conf_fail(
-                    &place,
-                    "%s is an address of node \"%s\"; a VIP must not be a host's own address",
-                    conf_address_text(wanted, false, text), conf->nodes[node].name);
-        }
-    }
-    if (!is_listed_before(conf, vip, address))
+    static const char scheme[] = "unix://";
+    const char *path =
+        in->text + (strncmp(in->text, scheme, strlen(scheme)) == 0 ? strlen(scheme) : 0);
+    if (path[0] != '/' || strlen(path) > CONF_SOCKET_PATH_MAX || secret_has_key(path))
+        return conf_fail(in->place,
+                         "\"%.64s\" is not a socket path; expected an absolute path of at most %d "
+                         "bytes, such as /var/run/docker.sock",
+                         in->text, CONF_SOCKET_PATH_MAX);
+    in->text = path;
+    return 0;
+}
+
+/* Refuses 10.0.0.010, which resolvers read as 10.0.0.8. A port or a path may follow `host`. */
+static int check_host(const struct conf_place *place, const char *host)
+{
+    const size_t length = strcspn(host, ":/?#");
+    if (!conf_slip_is_octal(host, length))
         return 0;
-    return conf_fail(&place, "%s is listed twice; an address may appear only once%s",
-                     conf_address_text(wanted, false, text),
-                     conf_address_is_link_local_v6(wanted) ? " on each interface" : ", in one VIP");
+    return conf_fail(place, "%.*s would be read as octal numbers; remove the leading zeros",
+                     (int)length, host);
 }
 
-/* Every interface has the route fe80::/64, so that no route can name the interface. */
-static int check_link_local(const struct conf_draft *draft)
+/* Takes "HOST" or "HOST:PORT", perhaps with a slash behind it. */
+static bool split_engine(const char *text, char host[static CONF_HOST_MAX + 1], uint16_t *port)
 {
-    const struct conf *conf = &draft->conf;
-    for (int i = 0; i < conf->vip_count; i++) {
-        const struct conf_vip *vip = &conf->vips[i];
-        for (int j = 0; j < vip->address_count && vip->interface[0] == '\0'; j++) {
-            int address = vip->address_first + j;
-            struct conf_place place = place_of(draft, draft->vip_address_line[address], "address",
-                                               "VIPGOSSIP_VIRTUAL_IPS");
-            char text[CONF_ADDRESS_TEXT];
-            if (conf_address_is_link_local_v6(&conf->addresses[address]))
-                return conf_fail(&place, "%s is link-local; set the interface too",
-                                 conf_address_text(&conf->addresses[address], false, text));
-        }
-    }
-    return 0;
+    char whole[CONF_HOST_MAX + 16];
+    const int length = (int)strspn(text, NAME_CHARACTERS "[]");
+    if (length > CONF_HOST_MAX || (text[length] != '\0' && strcmp(text + length, "/") != 0))
+        return false;
+    (void)snprintf(whole, sizeof(whole), "%.*s", length, text);
+    if (conf_split_host_port(whole, host, port))
+        return true;
+    (void)snprintf(whole, sizeof(whole), "%.*s:%d", length, text, DOCKER_PORT);
+    return conf_split_host_port(whole, host, port);
 }
 
-static int check_candidates(const struct conf_draft *draft)
+static int parse_docker_socket(struct conf_input *in)
 {
-    for (int i = 0; i < draft->conf.vip_count; i++) {
-        struct conf_place place =
-            place_of(draft, draft->vip_line[i], "vip", "VIPGOSSIP_VIRTUAL_IPS");
-        if (draft->conf.vips[i].candidates == 0 && !draft->conf.is_open)
-            return conf_fail(&place,
-                             "\"%s\" has no candidate; at least one node must not be a "
-                             "witness",
-                             draft->conf.vips[i].name);
-    }
-    return 0;
-}
-
-/* Three heartbeats at least, so that a lease outlives a lost one; by default it is four. */
-static int check_leases(const struct conf_draft *draft)
-{
-    const struct conf *conf = &draft->conf;
-    for (int i = 0; i < conf->vip_count; i++) {
-        const struct conf_vip *vip = &conf->vips[i];
-        struct conf_place place =
-            place_of(draft, draft->vip_lease_line[i], "lease", "VIPGOSSIP_MODE");
-        if (vip->mode == CONF_QUORUM &&
-            (vip->lease_ns < 3 * conf->interval_ns || vip->lease_ns > CONF_LEASE_MAX_NS))
-            return conf_fail(
-                &place,
-                "%" PRIu64
-                "ms is out of range for \"%s\"; mode quorum requires 3 x interval (%" PRIu64
-                "ms) to 10s, and the default is 4 x interval",
-                vip->lease_ns / NS_PER_MS, vip->name, 3 * conf->interval_ns / NS_PER_MS);
-    }
-    return 0;
-}
-
-/* In mode quorum nobody may serve beside the holder, unless somebody has said that it may be so. */
-static int check_connections(struct conf_draft *draft)
-{
-    for (int i = 0; i < draft->conf.vip_count; i++) {
-        struct conf_vip *vip = &draft->conf.vips[i];
-        int line = draft->vip_keep_line[i];
-        struct conf_place place =
-            place_of(draft, line, "keep_connections", "VIPGOSSIP_KEEP_CONNECTIONS");
-        if (vip->mode != CONF_QUORUM || vip->allow_two_servers)
-            continue;
-        if (!vip->keep_only_on_drain && vip->keep_connections_ns != 0)
-            return conf_fail(
-                &place,
-                "the former holder of \"%s\" would keep serving its connections alongside the new "
-                "holder, which mode quorum must prevent; remove this setting, or add "
-                "allow_two_servers = true%s if the service tolerates two servers",
-                vip->name, draft->file != NULL ? "" : " (in a configuration file)");
-        vip->keep_connections_ns = 0;
-        vip->keep_only_on_drain = false;
-    }
-    return 0;
-}
-
-static int check_route(struct conf_draft *draft, const struct conf_vip *vip, int index)
-{
-    struct conf *conf = &draft->conf;
-    struct conf_route *route = &conf->routes[index];
-    struct conf_place place = place_of(draft, draft->route_line[index], "route", "route");
-    char text[CONF_ADDRESS_TEXT];
-    if (conf_route_check(&place, conf, vip, route) < 0)
+    char host[CONF_HOST_MAX + 1];
+    uint16_t port;
+    if (strstr(in->text, "://") == NULL || strncmp(in->text, "unix://", 7) == 0)
+        return parse_unix_socket(in);
+    if (strncmp(in->text, CONF_DOCKER_TCP, strlen(CONF_DOCKER_TCP)) != 0 ||
+        !split_engine(in->text + strlen(CONF_DOCKER_TCP), host, &port))
+        return conf_fail(in->place,
+                         "expected the path of a socket, or the address of a socket proxy "
+                         "without TLS, such as tcp://127.0.0.1:2375");
+    const bool is_v6 = strchr(host, ':') != NULL;
+    if (!is_v6 && check_host(in->place, host) < 0)
         return -1;
-    for (int i = 0; i < index; i++) {
-        if (conf_route_is_same(&conf->routes[i], route))
-            return conf_fail(
-                &place,
-                "there are two routes to %s with the same metric; give this one a different metric",
-                conf_address_text(&route->network, true, text));
-    }
+    (void)snprintf(in->buffer, sizeof(in->buffer), CONF_DOCKER_TCP "%s%s%s:%u", is_v6 ? "[" : "",
+                   host, is_v6 ? "]" : "", port);
+    in->text = in->buffer;
     return 0;
 }
 
-static int check_routes(struct conf_draft *draft)
+static int parse_container(struct conf_input *in)
 {
-    for (int i = 0; i < draft->conf.vip_count; i++) {
-        const struct conf_vip *vip = &draft->conf.vips[i];
-        for (int j = 0; j < vip->route_count; j++) {
-            if (check_route(draft, vip, vip->route_first + j) < 0)
-                return -1;
+    if (in->text[0] == '\0' || in->text[strspn(in->text, CONF_ALPHANUMERIC "_.-")] != '\0')
+        return conf_fail(in->place,
+                         "\"%.64s\" is not a service or container name; expected letters, digits "
+                         "and _.-, such as proxy_traefik",
+                         in->text);
+    if (conf_slip_is_off(in->text) || conf_slip_is_on(in->text))
+        return conf_fail(in->place,
+                         "\"%s\" would be read as the name of a service; give the name that "
+                         "'docker service ls' or 'docker ps' shows, or %s",
+                         in->text,
+                         in->place->file != NULL ? "remove the check" : "unset the variable");
+    return 0;
+}
+
+/* The user and the query of a URL may be secrets. */
+static int fail_url(const struct conf_place *place, const char *text)
+{
+    const char *at = strrchr(text, '@');
+    const char *shown = at != NULL ? at : text;
+    const size_t length = strcspn(shown, "?");
+    return conf_fail(place,
+                     "\"%s%.*s\" is not a valid URL; expected http:// or https://, such as "
+                     "http://127.0.0.1:8080/health",
+                     at != NULL ? "..." : "", length < 64 ? (int)length : 64, shown);
+}
+
+static int parse_url(struct conf_input *in)
+{
+    static const char *const schemes[] = {"http://", "https://"};
+    bool known = false;
+    for (size_t i = 0; i < sizeof(schemes) / sizeof(schemes[0]); i++)
+        known |= strncmp(in->text, schemes[i], strlen(schemes[i])) == 0 &&
+                 in->text[strlen(schemes[i])] != '\0';
+    if (!known || strchr(in->text, ' ') != NULL || has_control_characters(in->text))
+        return fail_url(in->place, in->text);
+    const char *host = strchr(in->text, '/') + 2;
+    const char *end = host + strcspn(host, "/?#");
+    if (conf_slip_is_other_port(in->text, end) && memchr(host, ':', (size_t)(end - host)) == NULL)
+        return conf_fail(in->place, "a URL has its port after a colon, not after #");
+    return check_host(in->place, host);
+}
+
+/* "200" or "200-399". */
+static int parse_status(struct conf_input *in)
+{
+    struct conf_check *check = in->record;
+    const char *dash = strchr(in->text, '-');
+    char first[8] = "";
+    uint64_t min, max;
+    size_t length = dash != NULL ? (size_t)(dash - in->text) : strlen(in->text);
+    if (length < sizeof(first))
+        memcpy(first, in->text, length);
+    if (conf_value_number(in->place, first, in->key->range, &min) < 0 ||
+        conf_value_number(in->place, dash != NULL ? dash + 1 : first, in->key->range, &max) < 0)
+        return -1;
+    if (min > max)
+        return conf_fail(in->place,
+                         "\"%.64s\" is not a valid range; expected a status such as 200, or a "
+                         "range such as \"200-399\"",
+                         in->text);
+    check->status_min = (uint16_t)min;
+    check->status_max = (uint16_t)max;
+    return 0;
+}
+
+static int parse_contains(struct conf_input *in)
+{
+    if (in->text[0] == '\0')
+        return conf_fail(
+            in->place,
+            "empty, so every response would match; give the expected text, or remove the key");
+    return 0;
+}
+
+static int parse_header(struct conf_input *in)
+{
+    const char *colon = strchr(in->text, ':');
+    if (colon == NULL || colon == in->text || has_control_characters(in->text))
+        return conf_fail(in->place, "not a valid header; expected \"Name: value\"");
+    return 0;
+}
+
+static bool is_dns_name(const char *text)
+{
+    const char *label = text;
+    do {
+        const size_t length = strspn(label, CONF_ALPHANUMERIC "_-");
+        if (length == 0 || length > CONF_LABEL_MAX)
+            return false;
+        label += length;
+    } while (*label == '.' && *++label != '\0');
+    return *label == '\0' && strlen(text) <= CONF_HOST_MAX;
+}
+
+static int parse_dns_name(struct conf_input *in)
+{
+    if (!is_dns_name(in->text))
+        return conf_fail(in->place, "\"%.64s\" is not a DNS name; expected a name such as pi.hole",
+                         in->text);
+    return 0;
+}
+
+/* Takes "ADDRESS#PORT" apart, as Pi-hole and dnsmasq write it. */
+static bool split_at_hash(const char *text, char host[static CONF_HOST_MAX + 1], uint16_t *port)
+{
+    char whole[CONF_HOST_MAX + 16];
+    const size_t length = strcspn(text, "#");
+    if (text[length] != '#' || strlen(text) > CONF_HOST_MAX)
+        return false;
+    (void)snprintf(whole, sizeof(whole), "[%.*s]:%s", (int)length, text, text + length + 1);
+    return conf_split_host_port(whole, host, port);
+}
+
+static int parse_dns_server(struct conf_input *in)
+{
+    char host[CONF_HOST_MAX + 1];
+    struct in6_addr unused;
+    uint16_t port = 53;
+    if (!split_at_hash(in->text, host, &port) && !conf_split_host_port(in->text, host, &port))
+        (void)snprintf(host, sizeof(host), "%s", in->text);
+    if (inet_pton(AF_INET, host, &unused) == 1)
+        (void)snprintf(in->buffer, sizeof(in->buffer), "%s:%u", host, port);
+    else if (inet_pton(AF_INET6, host, &unused) == 1)
+        (void)snprintf(in->buffer, sizeof(in->buffer), "[%s]:%u", host, port);
+    else
+        return conf_fail(in->place,
+                         "\"%.64s\" is not a DNS server address; expected an address such as "
+                         "127.0.0.1, 127.0.0.1:5335 or [::1]:53",
+                         in->text);
+    in->text = in->buffer;
+    return 0;
+}
+
+static int parse_host_port(struct conf_input *in)
+{
+    char host[CONF_HOST_MAX + 1];
+    uint16_t port;
+    if (!conf_split_host_port(in->text, host, &port))
+        return conf_fail(
+            in->place,
+            "\"%.64s\" is not HOST:PORT, such as 127.0.0.1:80, web.example:443 or [2001:db8::1]:80",
+            in->text);
+    return check_host(in->place, in->text);
+}
+
+static int parse_process(struct conf_input *in)
+{
+    bool is_name = strchr(in->text, '/') == NULL;
+    if (in->text[0] == '\0' || strlen(in->text) > CONF_PATH_MAX ||
+        (!is_name && in->text[0] != '/') || has_control_characters(in->text) ||
+        secret_has_key(in->text))
+        return conf_fail(in->place,
+                         "\"%.64s\" is not a process name or the absolute path of a PID file",
+                         in->text);
+    return 0;
+}
+
+static int parse_gateway(struct conf_input *in)
+{
+    struct conf_address address;
+    if (conf_value_node_address(in->place, in->text, &address) < 0)
+        return -1;
+    in->text = conf_address_text(&address, false, in->buffer);
+    return 0;
+}
+
+static int parse_weight(struct conf_input *in)
+{
+    bool negative = in->text[0] == '-';
+    struct conf_error unused;
+    struct conf_place quiet = {NULL, 0, NULL, &unused};
+    uint64_t number;
+    if (conf_value_number(&quiet, in->text + (negative ? 1 : 0), in->key->range, &number) < 0)
+        return conf_fail(in->place,
+                         "\"%.64s\" is not a valid weight; expected -%d to -1 or 1 to %d", in->text,
+                         (int)in->key->range.max, (int)in->key->range.max);
+    *(int16_t *)in->field = (int16_t)(negative ? -(int)number : (int)number);
+    return 0;
+}
+
+static int parse_vip_name(struct conf_input *in)
+{
+    struct conf_check *check = in->record;
+    for (int i = 0; i < in->conf->vip_count; i++) {
+        if (strcmp(in->conf->vips[i].name, in->text) == 0) {
+            check->vips |= UINT32_C(1) << i;
+            return 0;
         }
     }
-    return 0;
+    char names[256] = "";
+    for (int i = 0; i < in->conf->vip_count; i++)
+        conf_append(names, sizeof(names), "%s%s", i == 0 ? "" : ", ", in->conf->vips[i].name);
+    return conf_fail(in->place, "\"%.64s\" is not a configured VIP; the VIPs are: %s", in->text,
+                     names);
 }
 
-/* They can be on one node only if each of them can be where the others can. */
-static int check_group_pair(const struct conf_draft *draft, int vip, int earlier)
+conf_parser *conf_check_parser(enum conf_type type)
 {
-    const struct conf_vip *a = &draft->conf.vips[earlier];
-    const struct conf_vip *b = &draft->conf.vips[vip];
-    struct conf_place place = place_of(draft, draft->vip_group_line[vip], "group", "group");
-    if (b->group[0] == '\0' || strcmp(a->group, b->group) != 0)
-        return 0;
-    if (conf_slip_is_off(b->group))
-        return conf_fail(&place,
-                         "\"%s\" would be the name of a group, and keep \"%s\" and \"%s\" on one "
-                         "node; remove the key, or choose another name",
-                         b->group, a->name, b->name);
-    if (a->mode != b->mode || a->candidates != b->candidates ||
-        (draft->conf.is_open && a->is_restricted != b->is_restricted))
-        return conf_fail(&place, "\"%s\" and \"%s\" are in the same group; give them the same %s",
-                         a->name, b->name, a->mode != b->mode ? "mode" : "nodes");
-    return 0;
-}
-
-static int check_groups(const struct conf_draft *draft)
-{
-    for (int i = 0; i < draft->conf.vip_count; i++) {
-        for (int j = 0; j < i; j++) {
-            if (check_group_pair(draft, i, j) < 0)
-                return -1;
-        }
-    }
-    return 0;
-}
-
-static struct conf_place place_of(const struct conf_draft *draft, int line, const char *key,
-                                  const char *variable)
-{
-    return (struct conf_place){draft->file, line, draft->file != NULL ? key : variable,
-                               draft->error};
+    static conf_parser *const parsers[CONF_TYPE_COUNT] = {
+        [CONF_TYPE_DOCKER_SOCKET] = parse_docker_socket,
+        [CONF_TYPE_CONTAINER] = parse_container,
+        [CONF_TYPE_URL] = parse_url,
+        [CONF_TYPE_UNIX_SOCKET] = parse_unix_socket,
+        [CONF_TYPE_STATUS] = parse_status,
+        [CONF_TYPE_CONTAINS] = parse_contains,
+        [CONF_TYPE_HEADER] = parse_header,
+        [CONF_TYPE_DNS_NAME] = parse_dns_name,
+        [CONF_TYPE_DNS_SERVER] = parse_dns_server,
+        [CONF_TYPE_HOST_PORT] = parse_host_port,
+        [CONF_TYPE_PROCESS] = parse_process,
+        [CONF_TYPE_GATEWAY] = parse_gateway,
+        [CONF_TYPE_WEIGHT] = parse_weight,
+        [CONF_TYPE_VIP_NAME] = parse_vip_name,
+    };
+    return parsers[type];
 }

@@ -1,19 +1,21 @@
 // SPDX-License-Identifier: MIT
 /*
- * VIPGOSSIP_* as the whole configuration, for containers. Every virtual address belongs to one VIP,
- * a node's name is its address; all else is as in a file, by the same functions. What is not set
- * may be in KEEPALIVED_*, see conf_keepalived.c.
+ * Reads the whole configuration from VIPGOSSIP_* variables, for containers. All virtual addresses
+ * form one VIP, and a node is named after its address; values are parsed as in a file. A
+ * KEEPALIVED_* variable may stand in for one that is not set (conf_keepalived.c).
  */
-#include "conf_keepalived.h"
+#include "conf_variable.h"
 
 #include "text/secret.h"
 
 #include <ctype.h>
+#include <fcntl.h>
 #include <regex.h>
 #include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #define PREFIX         "VIPGOSSIP_"
@@ -24,58 +26,302 @@
     "^[^=]*_(SERVICE_HOST=|SERVICE_PORT(_[^=]+)?=|PORT=(tcp|udp|sctp)://|" \
     "PORT_[0-9]+_(TCP|UDP|SCTP)(_(PROTO|PORT|ADDR))?=)"
 
-static conf_setter take_port, take_peers, take_virtual_ips, take_key, take_key_file, take_config;
-static int list_each(conf_setter *set, struct conf_target *target, const struct conf_place *place,
-                     const char *text);
-static conf_setter take_peer, take_virtual_ip, take_join, take_priorities;
-static int variable_take(size_t index, struct conf_target *target, const struct conf_place *place);
-static int names_check(struct conf_draft *draft);
-static int name_check(struct conf_draft *draft, const char *name);
-static bool name_next(char *const **entry, char ret[static NAME_MAX_SHOWN + 1]);
-static const char *name_meant(const char *name);
-static bool is_of_kubernetes(const char *entry);
-static bool kubernetes_ignored(char *text, size_t size);
+#define OFFER_FILE "offered.key"
 
-/*
- * Every variable, in the order in which they are taken: the VIP's defaults follow from interval and
- * nodes. Those with keys are keys of a file under another name; NODE is for conf_self_find().
- */
-static const struct {
+static int take_peer(struct conf_target *target, const struct conf_place *place, const char *text)
+{
+    char host[CONF_ITEM_MAX + 1];
+    struct conf_address address;
+    const size_t length = strcspn(text, "="); /* ADDRESS, ADDRESS=PRIORITY or ADDRESS=witness */
+    (void)snprintf(host, sizeof(host), "%.*s", (int)length, text);
+    if (conf_value_node_address(place, host, &address) < 0) {
+        if (isalpha((unsigned char)host[0]) != 0 && strchr(host, ':') == NULL)
+            conf_append(place->error->text, sizeof(place->error->text),
+                        "; an open cluster needs no list, and takes host names in " PREFIX "JOIN");
+        return -1;
+    }
+    if (conf_peer_add(target, place, &address) < 0)
+        return -1;
+    if (text[length] == '\0')
+        return 0;
+    if (strcasecmp(text + length, "=witness") == 0)
+        return conf_set(target, place, conf_keyword(CONF_SECTION_NODE, "witness"), "true");
+    const int result =
+        conf_set(target, place, conf_keyword(CONF_SECTION_NODE, "priority"), text + length + 1);
+    if (result < 0)
+        conf_append(place->error->text, sizeof(place->error->text), ", or witness");
+    return result;
+}
+
+static int take_seed(struct conf_target *target, const struct conf_place *place, const char *text)
+{
+    return conf_set(target, place, conf_keyword(CONF_SECTION_TOP, "join"), text);
+}
+
+static int take_named_priority(struct conf_target *target, const struct conf_place *place,
+                               const char *text)
+{
+    char name[CONF_ITEM_MAX + 1];
+    const size_t length = strcspn(text, "=");
+    if (text[length] == '\0')
+        return conf_fail(place, "\"%.64s\" is not NAME=PRIORITY, such as swarm-1=200", text);
+    memcpy(name, text, length);
+    name[length] = '\0';
+    target->node = conf_node_named(target->draft, place, name);
+    if (target->node < 0)
+        return -1;
+    if (target->draft->conf.settings[target->node].priority != 0)
+        return conf_fail(place, "\"%.64s\" already has a priority", name);
+    return conf_set(target, place, conf_keyword(CONF_SECTION_NODE, "priority"), text + length + 1);
+}
+
+struct variable {
     const char *name;
-    conf_setter *set;
-    const struct conf_keyword *keys;
-    const char *key;
-    const char *example;   /* what is missing, if it is required */
-    enum conf_role theirs; /* what KEEPALIVED_* say about it, where it is not set */
-} variables[] = {
-    {PREFIX "CONFIG", take_config, NULL, NULL, NULL, CONF_ROLE_NONE},
-    {PREFIX "CLUSTER", NULL, conf_keywords_top, "cluster", NULL, CONF_ROLE_NONE},
-    {PREFIX "KEY", take_key, NULL, NULL, NULL, CONF_ROLE_KEY},
-    {PREFIX "KEY_FILE", take_key_file, NULL, NULL, NULL, CONF_ROLE_NONE},
-    {PREFIX "PORT", take_port, NULL, NULL, NULL, CONF_ROLE_PORT},
-    {PREFIX "INTERVAL", NULL, conf_keywords_top, "interval", NULL, CONF_ROLE_NONE},
-    {PREFIX "LOG_LEVEL", NULL, conf_keywords_top, "log_level", NULL, CONF_ROLE_NONE},
-    {PREFIX "MIN_NODES", NULL, conf_keywords_top, "min_nodes", NULL, CONF_ROLE_NONE},
-    {PREFIX "PEERS", take_peers, NULL, NULL, NULL, CONF_ROLE_PEERS},
-    {PREFIX "JOIN", take_join, NULL, NULL, NULL, CONF_ROLE_NONE},
-    {PREFIX "PRIORITY", conf_environment_priority, NULL, NULL, NULL, CONF_ROLE_PRIORITY},
-    {PREFIX "PRIORITIES", take_priorities, NULL, NULL, NULL, CONF_ROLE_NONE},
-    {PREFIX "VIRTUAL_IPS", take_virtual_ips, NULL, NULL, "192.168.4.3", CONF_ROLE_VIRTUAL_IPS},
-    {PREFIX "INTERFACE", NULL, conf_keywords_vip, "interface", NULL, CONF_ROLE_INTERFACE},
-    {PREFIX "MODE", NULL, conf_keywords_vip, "mode", NULL, CONF_ROLE_NONE},
-    {PREFIX "KEEP_CONNECTIONS", NULL, conf_keywords_vip, "keep_connections", NULL, CONF_ROLE_NONE},
-    {PREFIX "TICKLE", NULL, conf_keywords_vip, "tickle", NULL, CONF_ROLE_NONE},
-    {PREFIX "PREEMPT", NULL, conf_keywords_vip, "preempt", NULL, CONF_ROLE_NONE},
-    {PREFIX "PREEMPT_DELAY", NULL, conf_keywords_vip, "preempt_delay", NULL, CONF_ROLE_NONE},
-    {PREFIX "DOCKER", conf_environment_docker, NULL, NULL, NULL, CONF_ROLE_NONE},
-    {PREFIX "FOLLOW", conf_environment_follow, NULL, NULL, NULL, CONF_ROLE_NONE},
-    {PREFIX "CHECK_TCP", conf_environment_tcp, NULL, NULL, NULL, CONF_ROLE_NONE},
-    {PREFIX "CHECK_HTTP", conf_environment_http, NULL, NULL, NULL, CONF_ROLE_NONE},
-    {PREFIX "CHECK_DNS", conf_environment_dns, NULL, NULL, NULL, CONF_ROLE_NONE},
-    {PREFIX "NODE", NULL, NULL, NULL, NULL, CONF_ROLE_NONE},
+    conf_setter *set;        /* NULL: the variable of a row in conf_keywords, if any has it */
+    enum conf_role fallback; /* the KEEPALIVED_* variables that apply if this one is not set */
+    const char *required;    /* an example of the value, if the variable must be set */
 };
 
-#define VARIABLE_COUNT (sizeof(variables) / sizeof(variables[0]))
+/* The other variables apply on top of the text, but for those on which its sections depend. */
+static int take_config(struct conf_target *target, const struct conf_place *place, const char *text)
+{
+    static const char *const inside[] = {PREFIX "INTERVAL", PREFIX "PEERS", PREFIX "JOIN",
+                                         PREFIX "PRIORITIES", PREFIX "VIRTUAL_IPS"};
+    if (strpbrk(text, "={") == NULL)
+        return conf_fail(place,
+                         "takes the text of a configuration, not a path; to read a file, unset "
+                         "the variable, and pass -c FILE or mount it at " CONF_FILE_DEFAULT);
+    for (size_t i = 0; i < sizeof(inside) / sizeof(inside[0]); i++) {
+        if (getenv(inside[i]) != NULL)
+            return conf_fail(place,
+                             "contains the whole configuration; move the setting of %s into it",
+                             inside[i]);
+    }
+    conf_draft_init(target->draft, place->key, place->error);
+    return conf_file_parse(target->draft, text, strlen(text));
+}
+
+static int take_key(struct conf_target *target, const struct conf_place *place, const char *text)
+{
+    struct conf *conf = &target->draft->conf;
+    if (getenv(PREFIX "KEY_FILE") != NULL)
+        return conf_fail(place, "set either " PREFIX "KEY or " PREFIX "KEY_FILE, not both");
+    if ((text[0] == '/' || text[0] == '.') && !secret_is_in(text))
+        return conf_fail(place,
+                         "takes the key itself; for the path of a file, set " PREFIX "KEY_FILE");
+    if (strlen(text) >= sizeof(conf->key_text))
+        return conf_fail(place, "too long; expected one or two keys of 44 characters");
+    conf->key_file[0] = '\0';
+    (void)snprintf(conf->key_text, sizeof(conf->key_text), "%s", text);
+    struct conf_keys keys;
+    int result = conf_keys_read_text(place, conf->key_text, &keys);
+    sodium_memzero(&keys, sizeof(keys));
+    return result;
+}
+
+static int take_key_file(struct conf_target *target, const struct conf_place *place,
+                         const char *text)
+{
+    if (secret_has_key(text))
+        return conf_fail(place, "takes the path of a file; for the key itself, set " PREFIX "KEY");
+    return conf_set(target, place, conf_keyword(CONF_SECTION_TOP, "key_file"), text);
+}
+
+static bool is_from_kubernetes(const char *entry)
+{
+    regex_t pattern;
+    if (regcomp(&pattern, KUBERNETES, REG_EXTENDED | REG_NOSUB) != 0)
+        return false;
+    const bool matches = regexec(&pattern, entry, 0, NULL, 0) == 0;
+    regfree(&pattern);
+    return matches;
+}
+
+static int take_port(struct conf_target *target, const struct conf_place *place, const char *text)
+{
+    char entry[NAME_MAX_SHOWN + 1];
+    (void)snprintf(entry, sizeof(entry), "%s=%s", place->key, text);
+    return is_from_kubernetes(entry)
+               ? 0
+               : conf_set(target, place, conf_keyword(CONF_SECTION_TOP, "port"), text);
+}
+
+/* Calls `set` for each item of a list; an empty list is refused. */
+static int list_each(conf_setter *set, struct conf_target *target, const struct conf_place *place,
+                     const char *text)
+{
+    char item[CONF_ITEM_MAX + 1];
+    size_t count = 0;
+    for (size_t length; (length = conf_list_next(&text, item)) > 0; count++) {
+        if (length > CONF_ITEM_MAX)
+            return conf_fail(place, "\"%.64s\" is too long for an address", item);
+        if (set(target, place, item) < 0)
+            return -1;
+    }
+    return count > 0 ? 0 : conf_fail(place, "contains no address");
+}
+
+static int take_peers(struct conf_target *target, const struct conf_place *place, const char *text)
+{
+    return list_each(take_peer, target, place, text);
+}
+
+static int take_join(struct conf_target *target, const struct conf_place *place, const char *text)
+{
+    return list_each(take_seed, target, place, text);
+}
+
+static int take_priorities(struct conf_target *target, const struct conf_place *place,
+                           const char *text)
+{
+    return list_each(take_named_priority, target, place, text);
+}
+
+static int take_virtual_ip(struct conf_target *target, const struct conf_place *place,
+                           const char *text)
+{
+    return conf_set(target, place, conf_keyword(CONF_SECTION_VIP, "address"), text);
+}
+
+static int take_virtual_ips(struct conf_target *target, const struct conf_place *place,
+                            const char *text)
+{
+    if (conf_section_begin(target, place, CONF_SECTION_VIP, "vip") < 0)
+        return -1;
+    return list_each(take_virtual_ip, target, place, text);
+}
+
+/* In the order in which they are applied and listed: the defaults of a VIP depend on the interval
+ * and the nodes. Any other variable of conf_keywords follows them. conf.c reads NODE. */
+static const struct variable variables[] = {
+    {PREFIX "CONFIG", .set = take_config},
+    {.name = PREFIX "CLUSTER"},
+    {PREFIX "KEY", .set = take_key, .fallback = CONF_ROLE_KEY},
+    {PREFIX "KEY_FILE", .set = take_key_file},
+    {PREFIX "PORT", .set = take_port, .fallback = CONF_ROLE_PORT},
+    {.name = PREFIX "INTERVAL"},
+    {.name = PREFIX "LOG_LEVEL"},
+    {.name = PREFIX "MIN_NODES"},
+    {PREFIX "PEERS", .set = take_peers, .fallback = CONF_ROLE_PEERS},
+    {PREFIX "JOIN", .set = take_join},
+    {PREFIX "PRIORITY", .set = conf_environment_priority, .fallback = CONF_ROLE_PRIORITY},
+    {PREFIX "PRIORITIES", .set = take_priorities},
+    {PREFIX "VIRTUAL_IPS", .set = take_virtual_ips, .fallback = CONF_ROLE_VIRTUAL_IPS,
+     .required = "192.168.4.3"},
+    {PREFIX "INTERFACE", .fallback = CONF_ROLE_INTERFACE},
+    {.name = PREFIX "MODE"},
+    {.name = PREFIX "KEEP_CONNECTIONS"},
+    {.name = PREFIX "TICKLE"},
+    {.name = PREFIX "PREEMPT"},
+    {.name = PREFIX "PREEMPT_DELAY"},
+    {PREFIX "DOCKER", .set = conf_environment_docker},
+    {PREFIX "FOLLOW", .set = conf_environment_follow},
+    {PREFIX "CHECK_TCP", .set = conf_environment_tcp},
+    {PREFIX "CHECK_HTTP", .set = conf_environment_http},
+    {PREFIX "CHECK_DNS", .set = conf_environment_dns},
+    {.name = PREFIX "NODE"},
+};
+
+/* Returns the variable at `index`, or one without a name past the end. */
+static struct variable variable_at(size_t index)
+{
+    const size_t listed = sizeof(variables) / sizeof(variables[0]);
+    if (index < listed)
+        return variables[index];
+    for (const struct conf_keyword *key = conf_keywords; key->name != NULL; key++) {
+        bool is_unlisted = key->variable != NULL;
+        for (size_t i = 0; i < listed && is_unlisted; i++)
+            is_unlisted = strcmp(variables[i].name, key->variable) != 0;
+        if (is_unlisted && index-- == listed)
+            return (struct variable){.name = key->variable};
+    }
+    return (struct variable){.name = NULL};
+}
+
+/* Sets the key whose variable is place->key; the key of a VIP is set in all VIPs. */
+static int take_keyword(struct conf_target *target, const struct conf_place *place,
+                        const char *text)
+{
+    for (const struct conf_keyword *key = conf_keywords; key->name != NULL; key++) {
+        if (key->variable != NULL && strcmp(key->variable, place->key) == 0)
+            return key->section == CONF_SECTION_VIP ? conf_set_all_vips(target, place, key, text)
+                                                    : conf_set(target, place, key, text);
+    }
+    return 0;
+}
+
+static int variable_take(const struct variable *variable, struct conf_target *target)
+{
+    const struct conf_place place = {NULL, 0, variable->name, target->draft->error};
+    if (getenv(variable->name) == NULL) {
+        if (variable->fallback != CONF_ROLE_NONE && conf_keepalived_is_set())
+            return conf_keepalived_take(variable->fallback, target);
+        if (variable->required != NULL && getenv(PREFIX "CONFIG") == NULL)
+            return conf_fail(&place, "not set; example: %s", variable->required);
+        return 0;
+    }
+    conf_setter *set = variable->set != NULL ? variable->set : take_keyword;
+    char *text = conf_environment_value(variable->name);
+    if (text == NULL)
+        return conf_fail(&place, "out of memory");
+    const int result = text[0] != '\0' ? set(target, &place, text)
+                                       : conf_fail(&place, "empty; give it a value or unset it");
+    if (result < 0)
+        conf_fail_hide(place.error, text);
+    explicit_bzero(text, strlen(text)); /* may be the cluster key */
+    free(text);
+    return result;
+}
+
+/* The next variable of ours from `*entry` on, which is moved there. */
+static bool name_next(char *const **entry, char ret[static NAME_MAX_SHOWN + 1])
+{
+    while (*entry != NULL && **entry != NULL && strncmp(**entry, PREFIX, strlen(PREFIX)) != 0)
+        (*entry)++;
+    if (*entry == NULL || **entry == NULL)
+        return false;
+    const size_t length = strcspn(**entry, "=");
+    (void)snprintf(ret, NAME_MAX_SHOWN + 1, "%.*s",
+                   (int)(length < NAME_MAX_SHOWN ? length : NAME_MAX_SHOWN), **entry);
+    return true;
+}
+
+static const char *name_suggest(const char *name)
+{
+    struct conf_nearest nearest = {0};
+    for (size_t i = 0; variable_at(i).name != NULL; i++)
+        conf_nearest_try(&nearest, name + strlen(PREFIX), variable_at(i).name + strlen(PREFIX));
+    return nearest.word != NULL ? nearest.word - strlen(PREFIX) : NULL;
+}
+
+static int name_check(struct conf_draft *draft, const char *name)
+{
+    struct conf_place place = {NULL, 0, name, draft->error};
+    char names[400] = "";
+    for (size_t i = 0; variable_at(i).name != NULL; i++) {
+        if (strcmp(name, variable_at(i).name) == 0)
+            return 0;
+        conf_append(names, sizeof(names), "%s%s", i == 0 ? "" : ", ",
+                    variable_at(i).name + strlen(PREFIX));
+    }
+    const char *suggestion = name_suggest(name);
+    if (suggestion != NULL)
+        return conf_fail(&place,
+                         "unknown variable; did you mean %s? Valid names after " PREFIX ": %s",
+                         suggestion, names);
+    return conf_fail(&place, "unknown variable; valid names after " PREFIX ": %s", names);
+}
+
+/* A misspelt variable must not be ignored. */
+static int names_check(struct conf_draft *draft)
+{
+    char name[NAME_MAX_SHOWN + 1];
+    for (char *const *entry = environ; name_next(&entry, name); entry++) {
+        if (!is_from_kubernetes(*entry) && name_check(draft, name) < 0)
+            return -1;
+    }
+    return 0;
+}
 
 int conf_environment_read(struct conf_draft *draft)
 {
@@ -84,9 +330,9 @@ int conf_environment_read(struct conf_draft *draft)
     if (names_check(draft) < 0)
         return -1;
     struct conf_target target = {.draft = draft};
-    for (size_t i = 0; i < VARIABLE_COUNT; i++) {
-        struct conf_place place = {NULL, 0, variables[i].name, draft->error};
-        if (variable_take(i, &target, &place) < 0)
+    for (size_t i = 0; variable_at(i).name != NULL; i++) {
+        const struct variable variable = variable_at(i);
+        if (variable_take(&variable, &target) < 0)
             return -1;
     }
     if (conf_keepalived_is_set() && conf_keepalived_finish(&target) < 0)
@@ -137,237 +383,18 @@ void conf_environment_wipe_key(void)
     }
 }
 
-static int variable_take(size_t index, struct conf_target *target, const struct conf_place *place)
+static bool kubernetes_ignored(char *text, size_t size)
 {
-    const enum conf_role theirs = variables[index].theirs;
-    int result = 0;
-    if (getenv(place->key) == NULL) {
-        if (theirs != CONF_ROLE_NONE && conf_keepalived_is_set())
-            result = conf_keepalived_take(theirs, target);
-        else if (variables[index].example != NULL && getenv(PREFIX "CONFIG") == NULL)
-            result = conf_fail(place, "not set; example: %s", variables[index].example);
-        return result;
-    }
-    char *text = conf_environment_value(place->key);
-    if (text == NULL)
-        return conf_fail(place, "out of memory");
-    if (text[0] == '\0')
-        result = conf_fail(place, "empty; give it a value or unset it");
-    else if (variables[index].set != NULL)
-        result = variables[index].set(target, place, text);
-    else if (variables[index].keys == conf_keywords_vip)
-        result = conf_key_set_vips(variables[index].key, target, place, text);
-    else if (variables[index].keys != NULL)
-        result = conf_key_set(variables[index].keys, variables[index].key, target, place, text);
-    if (result < 0)
-        conf_fail_hide(place->error, text);
-    explicit_bzero(text, strlen(text)); /* VIPGOSSIP_KEY */
-    free(text);
-    return result;
-}
-
-/* The other variables apply on top of the text, but for those on which its sections depend. */
-static int take_config(struct conf_target *target, const struct conf_place *place, const char *text)
-{
-    static const char *const inside[] = {PREFIX "INTERVAL", PREFIX "PEERS", PREFIX "JOIN",
-                                         PREFIX "PRIORITIES", PREFIX "VIRTUAL_IPS"};
-    if (strpbrk(text, "={") == NULL)
-        return conf_fail(place,
-                         "takes the text of a configuration, not a path; to read a file, unset "
-                         "the variable, and pass -c FILE or mount it at " CONF_FILE_DEFAULT);
-    for (size_t i = 0; i < sizeof(inside) / sizeof(inside[0]); i++) {
-        if (getenv(inside[i]) != NULL)
-            return conf_fail(place,
-                             "contains the whole configuration; move the setting of %s into it",
-                             inside[i]);
-    }
-    conf_draft_init(target->draft, place->key, place->error);
-    return conf_file_parse(target->draft, text, strlen(text));
-}
-
-static int take_port(struct conf_target *target, const struct conf_place *place, const char *text)
-{
-    char entry[NAME_MAX_SHOWN + 1];
-    (void)snprintf(entry, sizeof(entry), "%s=%s", place->key, text);
-    return is_of_kubernetes(entry) ? 0
-                                   : conf_key_set(conf_keywords_top, "port", target, place, text);
-}
-
-static int take_peers(struct conf_target *target, const struct conf_place *place, const char *text)
-{
-    return list_each(take_peer, target, place, text);
-}
-
-/* ADDRESS, ADDRESS=PRIORITY or ADDRESS=witness. */
-static int take_peer(struct conf_target *target, const struct conf_place *place, const char *text)
-{
-    char host[CONF_ITEM_MAX + 1];
-    char name[CONF_ADDRESS_TEXT];
-    size_t length = strcspn(text, "=");
-    memcpy(host, text, length);
-    host[length] = '\0';
-    struct conf_address address;
-    if (conf_value_node_address(place, host, &address) < 0) {
-        if (isalpha((unsigned char)host[0]) != 0 && strchr(host, ':') == NULL)
-            conf_append(place->error->text, sizeof(place->error->text),
-                        "; an open cluster needs no list, and takes host names in " PREFIX "JOIN");
-        return -1;
-    }
-    /* The name goes into the keys of the nodes: every spelling of the address must give one. */
-    target->node = conf_node_add(target->draft, place, conf_address_text(&address, false, name));
-    if (target->node < 0 || conf_key_set(conf_keywords_node, "address", target, place, host) < 0)
-        return -1;
-    if (text[length] == '\0')
-        return 0;
-    if (strcasecmp(text + length, "=witness") == 0)
-        return conf_key_set(conf_keywords_node, "witness", target, place, "true");
-    const int result =
-        conf_key_set(conf_keywords_node, "priority", target, place, text + length + 1);
-    if (result < 0)
-        conf_append(place->error->text, sizeof(place->error->text), ", or witness");
-    return result;
-}
-
-static int take_join(struct conf_target *target, const struct conf_place *place, const char *text)
-{
-    return list_each(conf_set_join, target, place, text);
-}
-
-static int take_named_priority(struct conf_target *target, const struct conf_place *place,
-                               const char *text)
-{
-    char name[CONF_ITEM_MAX + 1];
-    const size_t length = strcspn(text, "=");
-    if (text[length] == '\0')
-        return conf_fail(place, "\"%.64s\" is not NAME=PRIORITY, such as swarm-1=200", text);
-    memcpy(name, text, length);
-    name[length] = '\0';
-    target->node = conf_node_named(target->draft, place, name);
-    if (target->node < 0)
-        return -1;
-    if (target->draft->conf.settings[target->node].priority != 0)
-        return conf_fail(place, "\"%.64s\" already has a priority", name);
-    return conf_key_set(conf_keywords_node, "priority", target, place, text + length + 1);
-}
-
-static int take_priorities(struct conf_target *target, const struct conf_place *place,
-                           const char *text)
-{
-    return list_each(take_named_priority, target, place, text);
-}
-
-static int take_virtual_ips(struct conf_target *target, const struct conf_place *place,
-                            const char *text)
-{
-    target->vip = conf_vip_add(target->draft, place, "vip");
-    return target->vip < 0 ? -1 : list_each(take_virtual_ip, target, place, text);
-}
-
-static int take_virtual_ip(struct conf_target *target, const struct conf_place *place,
-                           const char *text)
-{
-    return conf_key_set(conf_keywords_vip, "address", target, place, text);
-}
-
-static int take_key(struct conf_target *target, const struct conf_place *place, const char *text)
-{
-    struct conf *conf = &target->draft->conf;
-    if (getenv(PREFIX "KEY_FILE") != NULL)
-        return conf_fail(place, "set either " PREFIX "KEY or " PREFIX "KEY_FILE, not both");
-    if ((text[0] == '/' || text[0] == '.') && !secret_is_in(text))
-        return conf_fail(place,
-                         "takes the key itself; for the path of a file, set " PREFIX "KEY_FILE");
-    if (strlen(text) >= sizeof(conf->key_text))
-        return conf_fail(place, "too long; expected one or two keys of 44 characters");
-    conf->key_file[0] = '\0';
-    (void)snprintf(conf->key_text, sizeof(conf->key_text), "%s", text);
-    struct conf_keys keys;
-    int result = conf_keys_read_text(place, conf->key_text, &keys);
-    sodium_memzero(&keys, sizeof(keys));
-    return result;
-}
-
-static int take_key_file(struct conf_target *target, const struct conf_place *place,
-                         const char *text)
-{
-    if (secret_has_key(text))
-        return conf_fail(place, "takes the path of a file; for the key itself, set " PREFIX "KEY");
-    return conf_key_set(conf_keywords_top, "key_file", target, place, text);
-}
-
-/* Calls `set` for each item of a list; an empty list is refused. */
-static int list_each(conf_setter *set, struct conf_target *target, const struct conf_place *place,
-                     const char *text)
-{
-    char item[CONF_ITEM_MAX + 1];
-    size_t count = 0;
-    for (size_t length; (length = conf_list_next(&text, item)) > 0; count++) {
-        if (length > CONF_ITEM_MAX)
-            return conf_fail(place, "\"%.64s\" is too long for an address", item);
-        if (set(target, place, item) < 0)
-            return -1;
-    }
-    return count > 0 ? 0 : conf_fail(place, "contains no address");
-}
-
-/* A misspelt variable must not be ignored. */
-static int names_check(struct conf_draft *draft)
-{
+    const char *before = "ignoring the service variables set by Kubernetes: ";
     char name[NAME_MAX_SHOWN + 1];
+    text[0] = '\0';
     for (char *const *entry = environ; name_next(&entry, name); entry++) {
-        if (!is_of_kubernetes(*entry) && name_check(draft, name) < 0)
-            return -1;
+        if (!is_from_kubernetes(*entry))
+            continue;
+        conf_append(text, size, "%s%s", before, name);
+        before = ", ";
     }
-    return 0;
-}
-
-static int name_check(struct conf_draft *draft, const char *name)
-{
-    struct conf_place place = {NULL, 0, name, draft->error};
-    char names[400] = "";
-    for (size_t i = 0; i < VARIABLE_COUNT; i++) {
-        if (strcmp(name, variables[i].name) == 0)
-            return 0;
-        conf_append(names, sizeof(names), "%s%s", i == 0 ? "" : ", ",
-                    variables[i].name + strlen(PREFIX));
-    }
-    const char *meant = name_meant(name);
-    if (meant != NULL)
-        return conf_fail(&place,
-                         "unknown variable; did you mean %s? Valid names after " PREFIX ": %s",
-                         meant, names);
-    return conf_fail(&place, "unknown variable; valid names after " PREFIX ": %s", names);
-}
-
-/* The next variable of ours from `*entry` on, which is moved there. */
-static bool name_next(char *const **entry, char ret[static NAME_MAX_SHOWN + 1])
-{
-    while (*entry != NULL && **entry != NULL && strncmp(**entry, PREFIX, strlen(PREFIX)) != 0)
-        (*entry)++;
-    if (*entry == NULL || **entry == NULL)
-        return false;
-    const size_t length = strcspn(**entry, "=");
-    (void)snprintf(ret, NAME_MAX_SHOWN + 1, "%.*s",
-                   (int)(length < NAME_MAX_SHOWN ? length : NAME_MAX_SHOWN), **entry);
-    return true;
-}
-
-static const char *name_meant(const char *name)
-{
-    struct conf_nearest nearest = {0};
-    for (size_t i = 0; i < VARIABLE_COUNT; i++)
-        conf_nearest_try(&nearest, name + strlen(PREFIX), variables[i].name + strlen(PREFIX));
-    return nearest.word != NULL ? nearest.word - strlen(PREFIX) : NULL;
-}
-
-static bool is_of_kubernetes(const char *entry)
-{
-    regex_t pattern;
-    if (regcomp(&pattern, KUBERNETES, REG_EXTENDED | REG_NOSUB) != 0)
-        return false;
-    const bool matches = regexec(&pattern, entry, 0, NULL, 0) == 0;
-    regfree(&pattern);
-    return matches;
+    return text[0] != '\0';
 }
 
 bool conf_environment_ignored(const char *file, char *text, size_t size)
@@ -378,12 +405,12 @@ bool conf_environment_ignored(const char *file, char *text, size_t size)
     unsigned count = 0;
     text[0] = '\0';
     for (char *const *entry = environ; name_next(&entry, name); entry++) {
-        const char *meant = name_meant(name);
-        if (strcmp(name, PREFIX "NODE") == 0 || is_of_kubernetes(*entry))
+        const char *suggestion = name_suggest(name);
+        if (strcmp(name, PREFIX "NODE") == 0 || is_from_kubernetes(*entry))
             continue;
         conf_append(text, size, "%s%s", count++ > 0 ? ", " : "", name);
-        if (meant != NULL && strcmp(meant, name) != 0)
-            conf_append(text, size, " (did you mean %s?)", meant);
+        if (suggestion != NULL && strcmp(suggestion, name) != 0)
+            conf_append(text, size, " (did you mean %s?)", suggestion);
     }
     if (count == 0)
         return false;
@@ -395,16 +422,49 @@ bool conf_environment_ignored(const char *file, char *text, size_t size)
     return true;
 }
 
-static bool kubernetes_ignored(char *text, size_t size)
+static bool offer_load(const char *path, uint8_t ret[static CONF_KEY_BYTES])
 {
-    const char *before = "ignoring the service variables set by Kubernetes: ";
-    char name[NAME_MAX_SHOWN + 1];
-    text[0] = '\0';
-    for (char *const *entry = environ; name_next(&entry, name); entry++) {
-        if (!is_of_kubernetes(*entry))
-            continue;
-        conf_append(text, size, "%s%s", before, name);
-        before = ", ";
-    }
-    return text[0] != '\0';
+    char text[CONF_KEY_TEXT];
+    const int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
+    if (fd < 0)
+        return false;
+    const ssize_t length = read(fd, text, sizeof(text));
+    (void)close(fd);
+    return length > 0 && conf_key_parse(text, (size_t)length, ret) == 0;
+}
+
+/* A failure only means another key at the next start. */
+static void offer_save(const char *directory, const char *path, const char *text)
+{
+    (void)mkdir(directory, 0700);
+    (void)unlink(path);
+    const int fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+    if (fd < 0)
+        return;
+    (void)dprintf(fd, "%s\n", text);
+    (void)close(fd);
+}
+
+bool conf_environment_offer_key(const char *directory, char *text, size_t size)
+{
+    uint8_t key[CONF_KEY_BYTES];
+    char base64[CONF_KEY_TEXT];
+    char path[CONF_PATH_MAX + sizeof("/" OFFER_FILE)] = "";
+    if (!conf_environment_is_source() || getenv("VIPGOSSIP_KEY") != NULL ||
+        getenv("VIPGOSSIP_KEY_FILE") != NULL || getenv("VIPGOSSIP_CONFIG") != NULL ||
+        conf_keepalived_has_password() || sodium_init() < 0)
+        return false;
+    if (directory != NULL)
+        (void)snprintf(path, sizeof(path), "%s/" OFFER_FILE, directory);
+    const bool is_new = directory == NULL || !offer_load(path, key);
+    if (is_new)
+        randombytes_buf(key, sizeof(key));
+    conf_key_text(key, base64);
+    if (is_new && directory != NULL)
+        offer_save(directory, path, base64);
+    (void)snprintf(text, size,
+                   "generated a new key; add this same line to the environment of every node: "
+                   "VIPGOSSIP_KEY=%s",
+                   base64);
+    return true;
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* The text of an error. */
+/* Builds error messages, and finds suggestions for misspelt words. */
 #include "conf_internal.h"
 
 #include "text/secret.h"
@@ -12,7 +12,32 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-static void make_plain(char *text, size_t size);
+#define LENGTH_MAX 31 /* every key and variable is shorter */
+
+/*
+ * One line of UTF-8 that steers no terminal. A character that cannot be seen is often what is wrong
+ * with a value: it is named.
+ */
+static void make_plain(char *text, size_t size)
+{
+    char plain[sizeof(((struct conf_error *)NULL)->text)] = "";
+    size_t used = 0;
+    for (const char *at = text; *at != '\0';) {
+        char shown[16] = "?";
+        uint32_t code;
+        const size_t length = utf8_decode(at, &code);
+        if (length > 1 && (conf_is_blank(code) || conf_is_invisible(code)))
+            (void)snprintf(shown, sizeof(shown), "<U+%04X>", (unsigned)code);
+        else if (length > 0 && code >= 0x20 && code != 0x7f)
+            (void)snprintf(shown, sizeof(shown), "%.*s", (int)length, at);
+        if (used + strlen(shown) >= size)
+            break;
+        memcpy(plain + used, shown, strlen(shown));
+        used += strlen(shown);
+        at += length > 0 ? length : 1;
+    }
+    memcpy(text, plain, used + 1);
+}
 
 int conf_fail(const struct conf_place *place, const char *format, ...)
 {
@@ -59,31 +84,6 @@ int conf_fail_open(const struct conf_place *place, int reason)
     return conf_fail(place, "cannot be opened: %s", strerror(reason));
 }
 
-/*
- * One line of UTF-8 that steers no terminal. A character that cannot be seen is often what is wrong
- * with a value: it is named.
- */
-static void make_plain(char *text, size_t size)
-{
-    char plain[sizeof(((struct conf_error *)NULL)->text)] = "";
-    size_t used = 0;
-    for (const char *at = text; *at != '\0';) {
-        char shown[16] = "?";
-        uint32_t code;
-        const size_t length = utf8_decode(at, &code);
-        if (length > 1 && (conf_is_blank(code) || conf_is_invisible(code)))
-            (void)snprintf(shown, sizeof(shown), "<U+%04X>", (unsigned)code);
-        else if (length > 0 && code >= 0x20 && code != 0x7f)
-            (void)snprintf(shown, sizeof(shown), "%.*s", (int)length, at);
-        if (used + strlen(shown) >= size)
-            break;
-        memcpy(plain + used, shown, strlen(shown));
-        used += strlen(shown);
-        at += length > 0 ? length : 1;
-    }
-    memcpy(text, plain, used + 1);
-}
-
 void conf_append(char *text, size_t size, const char *format, ...)
 {
     size_t length = strlen(text);
@@ -93,4 +93,52 @@ void conf_append(char *text, size_t size, const char *format, ...)
     va_end(arguments);
     if (added >= 0 && (size_t)added >= size - length)
         memcpy(text + size - 4, "...", 4);
+}
+
+int conf_fail_node(const struct conf_place *place, const struct conf *conf, const char *name)
+{
+    char names[256] = "";
+    for (int i = 0; i < conf->node_count; i++)
+        conf_append(names, sizeof(names), "%s%s", i == 0 ? "" : ", ", conf->nodes[i].name);
+    return conf_fail(place, "\"%.64s\" is not a configured node; the nodes are: %s", name, names);
+}
+
+static unsigned least(unsigned a, unsigned b, unsigned c)
+{
+    const unsigned ab = a < b ? a : b;
+    return ab < c ? ab : c;
+}
+
+/* Letters that were left out, added, or are others (the distance of Levenshtein). */
+static unsigned distance(const char *a, const char *b)
+{
+    unsigned row[LENGTH_MAX + 1];
+    const size_t length = strlen(b);
+    for (unsigned j = 0; j <= length; j++)
+        row[j] = j;
+    for (unsigned i = 0; a[i] != '\0'; i++) {
+        unsigned diagonal = row[0];
+        row[0] = i + 1;
+        for (size_t j = 0; j < length; j++) {
+            const unsigned changed = diagonal + (a[i] == b[j] ? 0 : 1);
+            diagonal = row[j + 1];
+            row[j + 1] = least(row[j] + 1, diagonal + 1, changed);
+        }
+    }
+    return row[length];
+}
+
+void conf_nearest_try(struct conf_nearest *nearest, const char *word, const char *candidate)
+{
+    const size_t length = strlen(word);
+    if (length > LENGTH_MAX || strlen(candidate) > LENGTH_MAX)
+        return;
+    /* "prio" is short for priority. */
+    const bool is_short = length > 1 && strncmp(word, candidate, length) == 0;
+    const unsigned errors = is_short ? 1 : distance(word, candidate);
+    /* With more errors than that any short word leads to any other. */
+    if (errors > (length + 2) / 4 + 1 || errors >= length)
+        return;
+    if (nearest->word == NULL || errors < nearest->errors)
+        *nearest = (struct conf_nearest){candidate, errors};
 }

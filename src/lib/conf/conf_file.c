@@ -1,217 +1,206 @@
 // SPDX-License-Identifier: MIT
 /*
- * The grammar of a file, by recursive descent. The text is parsed once for each kind of section,
- * and only the values of that kind are taken: a vip names nodes and a check names VIPs, wherever
- * they stand. conf_section.c says what a value means, conf_unknown.c what was probably meant.
+ * The grammar of a file, by recursive descent, with hints for syntax errors. The text is parsed
+ * once per kind of section, and each pass stores only that kind. So a vip can refer to nodes, and a
+ * check to VIPs, regardless of their order in the file.
  */
-#include "conf_grammar.h"
+#include "conf_internal.h"
 
-#include <assert.h>
 #include <ctype.h>
-#include <stdlib.h>
+#include <stdio.h>
 #include <string.h>
 
-#define KEYS_MAX 32 /* of one section */
+#define WORD_MAX 64 /* bytes of a token that an error message shows */
 
 struct parser {
     struct conf_scanner scanner;
-    struct conf_token token; /* the next one */
-    struct conf_behind behind;
-    const struct conf_section *section; /* that it is in */
-    const struct conf_section *taken;
-    int vip_count; /* sections vip that have begun */
+    struct conf_token token;             /* the next token */
+    const struct conf_keyword *last_key; /* the key of the last value in this section, or NULL */
+    int last_line;                       /* the line on which that value or its list ended */
+    enum conf_section section;           /* the section being parsed */
+    enum conf_section pass;              /* the kind of section that this pass stores */
+    int vip_count;                       /* vip sections seen so far */
     struct conf_target target;
     struct conf_string string;
 };
 
-/* What is kept of a section until its end. */
+/* The state of one section. */
 struct body {
-    struct conf_token title; /* none at the top level */
-    int line[KEYS_MAX];      /* where each key stands; 0: not yet */
+    struct conf_token title;     /* unused at the top level */
+    int line[CONF_KEYWORDS_MAX]; /* where each key is set, by row of conf_keywords; 0: not yet */
 };
 
-static int file_parse(struct parser *parser);
-static int items_parse(struct parser *parser, struct body *body);
-static int item_fail(struct parser *parser);
-static int body_end(struct parser *parser, const struct body *body);
-static int section_parse(struct parser *parser, const struct conf_section *section);
-static int section_enter(struct parser *parser, const struct conf_token *title);
-static int setting_parse(struct parser *parser, struct body *body, const struct conf_keyword *key);
-static bool is_missing(const struct parser *parser, int line);
-static int fail_missing(const struct conf_place *place, const char *behind);
-static int list_parse(struct parser *parser, const struct conf_keyword *key);
-static int value_parse(struct parser *parser, const struct conf_keyword *key);
-static void hash_sign_take(struct parser *parser, const struct conf_keyword *key,
-                           struct conf_token *value);
-static int value_fail(const struct parser *parser, const struct conf_place *place,
-                      const struct conf_token *value);
-static int value_take(struct parser *parser, const struct conf_place *place,
-                      const struct conf_token *value);
-static bool is_text(const struct conf_token *token);
-static bool is_known(const struct parser *parser, const struct conf_token *token);
-static int advance(struct parser *parser);
-static struct conf_place place_of(const struct parser *parser, int line, const char *key);
+static int section_parse(struct parser *parser, enum conf_section section);
 
-int conf_file_parse(struct conf_draft *draft, const char *text, size_t length)
+static bool is_word(const struct conf_token *token, const char *word)
 {
-    const struct conf_place place = {draft->file, 0, NULL, draft->error};
-    int result = 0;
-    for (size_t i = 0; conf_sections[i] != NULL && result == 0; i++) {
-        struct parser parser = {
-            .section = &conf_section_top, .taken = conf_sections[i], .target = {.draft = draft}};
-        conf_scanner_init(&parser.scanner, &place, text, length);
-        result = file_parse(&parser);
+    return strlen(word) == token->length && memcmp(word, token->begin, token->length) == 0;
+}
+
+static int shown_length(const struct conf_token *token)
+{
+    return (int)(token->length < WORD_MAX ? token->length : WORD_MAX);
+}
+
+static const struct conf_keyword *find_key(enum conf_section section, const struct conf_token *name)
+{
+    for (const struct conf_keyword *key = conf_keywords; key->name != NULL; key++) {
+        if (key->section == section && is_word(name, key->name))
+            return key;
     }
-    if (result < 0)
-        conf_fail_hide(draft->error, text);
-    return result;
+    return NULL;
 }
 
-static int file_parse(struct parser *parser)
+/* Returns the section of that name that `parent` may contain, or CONF_SECTION_TOP if none. */
+static enum conf_section find_section(enum conf_section parent, const struct conf_token *name)
 {
-    struct body body = {0};
-    if (advance(parser) < 0 || items_parse(parser, &body) < 0)
-        return -1;
-    if (parser->token.kind != CONF_TOKEN_END)
-        return item_fail(parser);
-    parser->token.line = 1; /* where a key that is missing belongs */
-    return body_end(parser, &body);
-}
-
-/* Keys with their values, and sections. */
-static int items_parse(struct parser *parser, struct body *body)
-{
-    while (is_known(parser, &parser->token)) {
-        const struct conf_keyword *key = conf_keyword_find(parser->section, &parser->token);
-        const struct conf_section *inner = conf_section_find(parser->section, &parser->token);
-        if ((key != NULL ? setting_parse(parser, body, key) : section_parse(parser, inner)) < 0)
-            return -1;
+    for (unsigned i = CONF_SECTION_TOP + 1; i < CONF_SECTION_COUNT; i++) {
+        if (conf_sections[i].parent == parent && is_word(name, conf_sections[i].name))
+            return (enum conf_section)i;
     }
-    return 0;
+    return CONF_SECTION_TOP;
 }
 
-/* The next token is neither a key, nor a section, nor the end of what they stand in. */
-static int item_fail(struct parser *parser)
+static bool is_section(enum conf_section parent, const struct conf_token *name)
 {
-    const struct conf_token token = parser->token;
-    const struct conf_place place = place_of(parser, token.line, NULL);
-    if ((token.kind == CONF_TOKEN_COMMA || is_text(&token)) && parser->behind.key != NULL &&
-        parser->behind.line == token.line) {
-        if (advance(parser) < 0)
-            return -1;
-        if (parser->token.kind != CONF_TOKEN_EQUALS)
-            return conf_fail_behind(&place, parser->behind.key, &token);
+    return find_section(parent, name) != CONF_SECTION_TOP;
+}
+
+/* Returns the name at `index` among the keys and then the subsections of `section`, or NULL. */
+static const char *name_at(enum conf_section section, size_t index)
+{
+    for (const struct conf_keyword *key = conf_keywords; key->name != NULL; key++) {
+        if (key->section == section && index-- == 0)
+            return key->name;
     }
-    switch (token.kind) {
-    case CONF_TOKEN_WORD:
-        return conf_fail_unknown(&place, parser->section, &token);
-    case CONF_TOKEN_STRING:
-        return conf_fail(&place, "%.*s: remove the quotes around the key name",
-                         (int)(token.length < 64 ? token.length : 64), token.begin);
-    case CONF_TOKEN_CLOSE:
-        return conf_fail(&place, "unexpected } without a matching {");
-    case CONF_TOKEN_OPEN:
-        return conf_fail(&place,
-                         "expected a section type and name before {, such as node \"NAME\" {");
-    case CONF_TOKEN_EQUALS:
-        return conf_fail(&place, "expected a key name before =");
-    case CONF_TOKEN_COMMA:
-    case CONF_TOKEN_END:
-    default:
-        return conf_fail(&place,
-                         "unexpected comma; commas only separate the values of a list in { }");
+    for (unsigned i = CONF_SECTION_TOP + 1; i < CONF_SECTION_COUNT; i++) {
+        if (conf_sections[i].parent == section && index-- == 0)
+            return conf_sections[i].name;
     }
+    return NULL;
 }
 
-/* At the end of a section, and of the file: what is missing. */
-static int body_end(struct parser *parser, const struct body *body)
+/* What people look for, and what there is instead. */
+static const struct {
+    const char *word;
+    const char *instead;
+} unsupported[] = {
+    {"include", "includes are not supported: use the same file on every node, with ${NAME} for "
+                "values that differ; valid"},
+    {"key", "save the key in a file, and set key_file to the path of that file; valid"},
+    {"label",
+     "address labels are not supported: 'vipgossip status' shows where the addresses are; valid"},
+    {"virtual_routes", "use route instead; valid"},
+    {"table", "configure a separate routing table permanently on the host; valid"},
+};
+
+static const char *find_unsupported(const char *word)
 {
-    const struct conf_section *section = parser->section;
-    const struct conf_place place = place_of(parser, parser->token.line, section->name);
-    if (section != parser->taken)
-        return 0;
-    for (size_t i = 0; section->required != NULL && section->keys[i].name != NULL; i++) {
-        if (strcmp(section->keys[i].name, section->required) != 0 || body->line[i] > 0)
-            continue;
-        if (section->name == NULL)
-            return conf_fail(&place, "%s = %s is missing", section->required, section->example);
-        if (conf_token_text(&place, &body->title, &parser->string) < 0)
-            return -1;
-        return conf_fail(&place, "section \"%.64s\" ends here without %s = %s", parser->string.text,
-                         section->required, section->example);
-    }
-    return section->end != NULL ? section->end(&parser->target, &place) : 0;
+    for (size_t i = 0; i < sizeof(unsupported) / sizeof(unsupported[0]); i++)
+        if (strcmp(word, unsupported[i].word) == 0)
+            return unsupported[i].instead;
+    return NULL;
 }
 
-static int section_parse(struct parser *parser, const struct conf_section *section)
+static void hint_append(enum conf_section section, const char *word, char *text, size_t size)
 {
-    const struct conf_place place = place_of(parser, parser->token.line, section->name);
-    const struct conf_section *outer = parser->section;
-    struct body body = {0};
-    if (advance(parser) < 0)
-        return -1;
-    body.title = parser->token;
-    if (!is_text(&body.title))
-        return conf_fail(&place, "the section name is missing; write %s \"NAME\" {", section->name);
-    if (advance(parser) < 0)
-        return -1;
-    if (parser->token.kind != CONF_TOKEN_OPEN)
-        return conf_fail(&place, "expected { after the section name; write %s \"NAME\" {",
-                         section->name);
-    const struct conf_place open = place_of(parser, parser->token.line, NULL);
-    parser->section = section;
-    if (section_enter(parser, &body.title) < 0 || advance(parser) < 0 ||
-        items_parse(parser, &body) < 0)
-        return -1;
-    if (parser->token.kind == CONF_TOKEN_END)
-        return conf_fail(&open, "the { on this line has no matching }");
-    if (parser->token.kind != CONF_TOKEN_CLOSE)
-        return item_fail(parser);
-    if (body_end(parser, &body) < 0)
-        return -1;
-    parser->section = outer;
-    parser->behind.key = NULL;
-    return advance(parser);
+    struct conf_nearest nearest = {0};
+    const struct conf_keyword *home = conf_keywords;
+    while (home->name != NULL && strcmp(home->name, word) != 0)
+        home++;
+    for (size_t i = 0; name_at(section, i) != NULL; i++)
+        conf_nearest_try(&nearest, word, name_at(section, i));
+    if (find_unsupported(word) != NULL)
+        conf_append(text, size, "%s", find_unsupported(word));
+    else if (strncmp(word, "vrrp_", 5) == 0 || strcmp(word, "global_defs") == 0)
+        conf_append(
+            text, size,
+            "this is a keepalived keyword: see vipgossip.conf(5) for its equivalent; valid");
+    else if (home->name != NULL && home->section == CONF_SECTION_TOP)
+        conf_append(text, size, "it belongs at the top level; valid");
+    else if (home->name != NULL)
+        conf_append(text, size, "it belongs in a %s section; valid",
+                    conf_sections[home->section].name);
+    else if (nearest.word != NULL)
+        conf_append(text, size, "did you mean %s? Valid", nearest.word);
+    else
+        conf_append(text, size, "valid");
 }
 
-/* Takes the name of a section; for the sections within a vip, also which vip it is. */
-static int section_enter(struct parser *parser, const struct conf_token *title)
+/* The list of what is allowed, and before it what is most likely. */
+static int fail_with_names(const struct conf_place *place, enum conf_section section,
+                           const char *word)
 {
-    const struct conf_place place = place_of(parser, title->line, parser->section->name);
-    if (parser->section == &conf_section_vip && parser->taken != &conf_section_vip)
-        parser->target =
-            (struct conf_target){.draft = parser->target.draft, .vip = parser->vip_count++};
-    if (parser->section != parser->taken)
-        return 0;
-    if (conf_token_text(&place, title, &parser->string) < 0)
-        return -1;
-    return parser->section->begin(&parser->target, &place, parser->string.text);
+    const bool is_top = section == CONF_SECTION_TOP;
+    char hint[160] = "";
+    char names[320] = "";
+    hint_append(section, word, hint, sizeof(hint));
+    for (size_t i = 0; name_at(section, i) != NULL; i++)
+        conf_append(names, sizeof(names), "%s%s", i == 0 ? "" : ", ", name_at(section, i));
+    return conf_fail(place, "%s: unknown key%s%s; %s keys: %s", word, is_top ? "" : " in section ",
+                     is_top ? "" : conf_sections[section].name, hint, names);
 }
 
-/* KEY = VALUE, or KEY = { VALUE, VALUE }. */
-static int setting_parse(struct parser *parser, struct body *body, const struct conf_keyword *key)
+static int fail_unknown(const struct conf_place *place, enum conf_section section,
+                        const struct conf_token *token)
 {
-    const struct conf_place place = place_of(parser, parser->token.line, key->name);
-    assert(key - parser->section->keys < KEYS_MAX);
-    int *line = &body->line[key - parser->section->keys];
-    if (*line > 0)
-        return conf_fail(&place, "already set on line %d; remove one of the two", *line);
-    *line = place.line;
-    if (advance(parser) < 0)
-        return -1;
-    if (parser->token.kind != CONF_TOKEN_EQUALS)
-        return conf_fail(&place, "expected = after the key; write %s = VALUE", key->name);
-    const char *behind = parser->scanner.at;
-    const int equals_line = parser->token.line;
-    if (advance(parser) < 0)
-        return -1;
-    if (is_missing(parser, equals_line))
-        return fail_missing(&place, behind);
-    if (parser->token.kind != CONF_TOKEN_OPEN)
-        return value_parse(parser, key);
-    if (!key->is_list)
-        return conf_fail(&place, "takes a single value; remove the { }");
-    return list_parse(parser, key);
+    char word[WORD_MAX + 1];
+    struct conf_token key = *token;
+    (void)snprintf(word, sizeof(word), "%.*s", shown_length(token), token->begin);
+    key.length -= token->begin[token->length - 1] == ':' ? 1 : 0;
+    if (key.length < token->length && find_key(section, &key) != NULL)
+        return conf_fail(place, "\"%s\" ends with a colon; write %.*s = VALUE", word,
+                         (int)key.length, word);
+    if (key.length < token->length && is_section(section, &key))
+        return conf_fail(place, "\"%s\" ends with a colon; write %.*s \"NAME\" {", word,
+                         (int)key.length, word);
+    if (section != CONF_SECTION_TOP && is_section(CONF_SECTION_TOP, token))
+        return conf_fail(
+            place, "a %s section cannot be inside a %s section; is a } missing before this line?",
+            word, conf_sections[section].name);
+    return fail_with_names(place, section, word);
+}
+
+static int fail_after_value(const struct conf_place *place, const struct conf_keyword *key,
+                            const struct conf_token *token)
+{
+    const int length = shown_length(token);
+    if ((key->flags & CONF_LIST) != 0)
+        return conf_fail(
+            place,
+            "%s: unexpected %.*s; put multiple values in braces, such as %s = {\"A\", \"B\"}",
+            key->name, length, token->begin, key->name);
+    if (token->kind == CONF_TOKEN_COMMA)
+        return conf_fail(place, "%s: unexpected comma after the value; remove it", key->name);
+    return conf_fail(place,
+                     "%s: unexpected %.*s after the value; quote a value that contains spaces, and "
+                     "put no space between a number and its unit",
+                     key->name, length, token->begin);
+}
+
+static int advance(struct parser *parser)
+{
+    return conf_scan(&parser->scanner, &parser->token);
+}
+
+/* A key or a section that may stand here. */
+static bool is_known(const struct parser *parser, const struct conf_token *token)
+{
+    return token->kind == CONF_TOKEN_WORD &&
+           (find_key(parser->section, token) != NULL || is_section(parser->section, token));
+}
+
+static struct conf_place place_of(const struct parser *parser, int line, const char *key)
+{
+    struct conf_place place = parser->scanner.place;
+    place.line = line;
+    place.key = key;
+    return place;
+}
+
+static bool is_text(const struct conf_token *token)
+{
+    return token->kind == CONF_TOKEN_WORD || token->kind == CONF_TOKEN_STRING;
 }
 
 /* Is the next token not the value, but what follows a key that has none? */
@@ -226,61 +215,18 @@ static bool is_missing(const struct parser *parser, int line)
     ahead.place.error = &unused;
     if (conf_scan(&ahead, &next) < 0)
         return false;
-    return next.kind == CONF_TOKEN_EQUALS || (is_text(&next) && next.line == token->line &&
-                                              conf_section_find(parser->section, token) != NULL);
+    return next.kind == CONF_TOKEN_EQUALS ||
+           (is_text(&next) && next.line == token->line && is_section(parser->section, token));
 }
 
-/* `behind`: what follows the =. */
-static int fail_missing(const struct conf_place *place, const char *behind)
+/* `rest`: what follows the =. */
+static int fail_missing(const struct conf_place *place, const char *rest)
 {
-    behind += strspn(behind, " \t");
-    if (behind[0] == '#' || strncmp(behind, "//", 2) == 0)
+    rest += strspn(rest, " \t");
+    if (rest[0] == '#' || strncmp(rest, "//", 2) == 0)
         return conf_fail(place,
                          "missing value; # and // start a comment unless the value is quoted");
     return conf_fail(place, "missing value; add one after the =, or remove the key");
-}
-
-static int list_parse(struct parser *parser, const struct conf_keyword *key)
-{
-    const struct conf_place open = place_of(parser, parser->token.line, key->name);
-    if (advance(parser) < 0)
-        return -1;
-    if (parser->token.kind == CONF_TOKEN_CLOSE)
-        return conf_fail(&open, "empty list; add at least one value, or remove the key");
-    while (parser->token.kind != CONF_TOKEN_CLOSE) {
-        if (parser->token.kind == CONF_TOKEN_END)
-            return conf_fail(&open, "the { on this line has no matching }");
-        if (value_parse(parser, key) < 0)
-            return -1;
-        if (is_text(&parser->token))
-            return conf_fail(&open, "expected a comma or } before %.*s",
-                             (int)(parser->token.length < 64 ? parser->token.length : 64),
-                             parser->token.begin);
-        if (parser->token.kind == CONF_TOKEN_COMMA && advance(parser) < 0)
-            return -1;
-    }
-    parser->behind.line = parser->token.line;
-    return advance(parser);
-}
-
-/* One value; of a list, if that is what it stands in. */
-static int value_parse(struct parser *parser, const struct conf_keyword *key)
-{
-    struct conf_token value = parser->token;
-    const struct conf_place place = place_of(parser, value.line, key->name);
-    if (!is_text(&value))
-        return conf_fail(&place, "expected a value, found %c", (int)value.kind);
-    hash_sign_take(parser, key, &value);
-    if (advance(parser) < 0)
-        return -1;
-    if (parser->token.kind == CONF_TOKEN_EQUALS)
-        return value_fail(parser, &place, &value);
-    parser->behind = (struct conf_behind){key, value.line};
-    /* "1 s": better than that 1 has no unit. */
-    if (!key->is_list && parser->token.kind == CONF_TOKEN_WORD &&
-        parser->token.line == value.line && !is_known(parser, &parser->token))
-        return item_fail(parser);
-    return parser->section == parser->taken ? value_take(parser, &place, &value) : 0;
 }
 
 /* A # that touches a value starts a port or a comment. */
@@ -300,47 +246,231 @@ static void hash_sign_take(struct parser *parser, const struct conf_keyword *key
 static int value_fail(const struct parser *parser, const struct conf_place *place,
                       const struct conf_token *value)
 {
-    const int length = (int)(value->length < 64 ? value->length : 64);
+    const int length = shown_length(value);
     if (is_known(parser, value))
         return conf_fail(place, "expected a value or } before %.*s =", length, value->begin);
     return conf_fail(place, "unexpected = after %.*s; quote a value that contains =", length,
                      value->begin);
 }
 
+/* The next token is neither a key, nor a section, nor the end of what they stand in. */
+static int item_fail(struct parser *parser)
+{
+    const struct conf_token token = parser->token;
+    const struct conf_place place = place_of(parser, token.line, NULL);
+    if ((token.kind == CONF_TOKEN_COMMA || is_text(&token)) && parser->last_key != NULL &&
+        parser->last_line == token.line) {
+        if (advance(parser) < 0)
+            return -1;
+        if (parser->token.kind != CONF_TOKEN_EQUALS)
+            return fail_after_value(&place, parser->last_key, &token);
+    }
+    switch (token.kind) {
+    case CONF_TOKEN_WORD:
+        return fail_unknown(&place, parser->section, &token);
+    case CONF_TOKEN_STRING:
+        return conf_fail(&place, "%.*s: remove the quotes around the key name",
+                         shown_length(&token), token.begin);
+    case CONF_TOKEN_CLOSE:
+        return conf_fail(&place, "unexpected } without a matching {");
+    case CONF_TOKEN_OPEN:
+        return conf_fail(&place,
+                         "expected a section type and name before {, such as node \"NAME\" {");
+    case CONF_TOKEN_EQUALS:
+        return conf_fail(&place, "expected a key name before =");
+    case CONF_TOKEN_COMMA:
+    case CONF_TOKEN_END:
+    default:
+        return conf_fail(&place,
+                         "unexpected comma; commas only separate the values of a list in { }");
+    }
+}
+
 static int value_take(struct parser *parser, const struct conf_place *place,
                       const struct conf_token *value)
 {
-    const struct conf_keyword *key = parser->behind.key;
+    const struct conf_keyword *key = parser->last_key;
     if (conf_token_text(place, value, &parser->string) < 0)
         return -1;
     parser->target.is_last = parser->token.kind != CONF_TOKEN_COMMA;
-    if (key->set(&parser->target, place, parser->string.text) == 0)
+    if (conf_set(&parser->target, place, key, parser->string.text) == 0)
         return 0;
     conf_fail_hide(place->error, parser->string.text); /* it may come from ${NAME} */
     return -1;
 }
 
-static bool is_text(const struct conf_token *token)
+/* One value; of a list, if that is what it stands in. */
+static int value_parse(struct parser *parser, const struct conf_keyword *key)
 {
-    return token->kind == CONF_TOKEN_WORD || token->kind == CONF_TOKEN_STRING;
+    struct conf_token value = parser->token;
+    const struct conf_place place = place_of(parser, value.line, key->name);
+    if (!is_text(&value))
+        return conf_fail(&place, "expected a value, found %c", (int)value.kind);
+    hash_sign_take(parser, key, &value);
+    if (advance(parser) < 0)
+        return -1;
+    if (parser->token.kind == CONF_TOKEN_EQUALS)
+        return value_fail(parser, &place, &value);
+    parser->last_key = key;
+    parser->last_line = value.line;
+    /* "1 s": better than that 1 has no unit. */
+    if ((key->flags & CONF_LIST) == 0 && parser->token.kind == CONF_TOKEN_WORD &&
+        parser->token.line == value.line && !is_known(parser, &parser->token))
+        return item_fail(parser);
+    return parser->section == parser->pass ? value_take(parser, &place, &value) : 0;
 }
 
-/* A key or a section that may stand here. */
-static bool is_known(const struct parser *parser, const struct conf_token *token)
+static int list_parse(struct parser *parser, const struct conf_keyword *key)
 {
-    return token->kind == CONF_TOKEN_WORD && (conf_keyword_find(parser->section, token) != NULL ||
-                                              conf_section_find(parser->section, token) != NULL);
+    const struct conf_place open = place_of(parser, parser->token.line, key->name);
+    if (advance(parser) < 0)
+        return -1;
+    if (parser->token.kind == CONF_TOKEN_CLOSE)
+        return conf_fail(&open, "empty list; add at least one value, or remove the key");
+    while (parser->token.kind != CONF_TOKEN_CLOSE) {
+        if (parser->token.kind == CONF_TOKEN_END)
+            return conf_fail(&open, "the { on this line has no matching }");
+        if (value_parse(parser, key) < 0)
+            return -1;
+        if (is_text(&parser->token))
+            return conf_fail(&open, "expected a comma or } before %.*s",
+                             shown_length(&parser->token), parser->token.begin);
+        if (parser->token.kind == CONF_TOKEN_COMMA && advance(parser) < 0)
+            return -1;
+    }
+    parser->last_line = parser->token.line;
+    return advance(parser);
 }
 
-static int advance(struct parser *parser)
+/* KEY = VALUE, or KEY = { VALUE, VALUE }. */
+static int setting_parse(struct parser *parser, struct body *body, const struct conf_keyword *key)
 {
-    return conf_scan(&parser->scanner, &parser->token);
+    const struct conf_place place = place_of(parser, parser->token.line, key->name);
+    int *line = &body->line[key - conf_keywords];
+    if (*line > 0)
+        return conf_fail(&place, "already set on line %d; remove one of the two", *line);
+    *line = place.line;
+    if (advance(parser) < 0)
+        return -1;
+    if (parser->token.kind != CONF_TOKEN_EQUALS)
+        return conf_fail(&place, "expected = after the key; write %s = VALUE", key->name);
+    const char *rest = parser->scanner.at;
+    const int equals_line = parser->token.line;
+    if (advance(parser) < 0)
+        return -1;
+    if (is_missing(parser, equals_line))
+        return fail_missing(&place, rest);
+    if (parser->token.kind != CONF_TOKEN_OPEN)
+        return value_parse(parser, key);
+    if ((key->flags & CONF_LIST) == 0)
+        return conf_fail(&place, "takes a single value; remove the { }");
+    return list_parse(parser, key);
 }
 
-static struct conf_place place_of(const struct parser *parser, int line, const char *key)
+/* Keys with their values, and sections. */
+static int items_parse(struct parser *parser, struct body *body)
 {
-    struct conf_place place = parser->scanner.place;
-    place.line = line;
-    place.key = key;
-    return place;
+    while (is_known(parser, &parser->token)) {
+        const struct conf_keyword *key = find_key(parser->section, &parser->token);
+        const enum conf_section inner = find_section(parser->section, &parser->token);
+        if ((key != NULL ? setting_parse(parser, body, key) : section_parse(parser, inner)) < 0)
+            return -1;
+    }
+    return 0;
+}
+
+/* Checks for required keys at the end of a section or of the file. */
+static int body_end(struct parser *parser, const struct body *body)
+{
+    const char *name = conf_sections[parser->section].name;
+    const struct conf_place place = place_of(parser, parser->token.line, name);
+    if (parser->section != parser->pass)
+        return 0;
+    for (const struct conf_keyword *key = conf_keywords; key->name != NULL; key++) {
+        if (key->section != parser->section || key->required == NULL ||
+            body->line[key - conf_keywords] > 0)
+            continue;
+        if (name == NULL)
+            return conf_fail(&place, "%s = %s is missing", key->name, key->required);
+        if (conf_token_text(&place, &body->title, &parser->string) < 0)
+            return -1;
+        return conf_fail(&place, "section \"%.64s\" ends here without %s = %s", parser->string.text,
+                         key->name, key->required);
+    }
+    return conf_section_end(&parser->target, &place, parser->section);
+}
+
+static int file_parse(struct parser *parser)
+{
+    struct body body = {0};
+    if (advance(parser) < 0 || items_parse(parser, &body) < 0)
+        return -1;
+    if (parser->token.kind != CONF_TOKEN_END)
+        return item_fail(parser);
+    parser->token.line = 1; /* where a key that is missing belongs */
+    return body_end(parser, &body);
+}
+
+/* Takes the name of a section; for the sections within a vip, also which vip it is. */
+static int section_enter(struct parser *parser, const struct conf_token *title)
+{
+    const struct conf_place place =
+        place_of(parser, title->line, conf_sections[parser->section].name);
+    if (parser->section == CONF_SECTION_VIP && parser->pass != CONF_SECTION_VIP)
+        parser->target =
+            (struct conf_target){.draft = parser->target.draft, .vip = parser->vip_count++};
+    if (parser->section != parser->pass)
+        return 0;
+    if (conf_token_text(&place, title, &parser->string) < 0)
+        return -1;
+    return conf_section_begin(&parser->target, &place, parser->section, parser->string.text);
+}
+
+static int section_parse(struct parser *parser, enum conf_section section)
+{
+    const struct conf_place place =
+        place_of(parser, parser->token.line, conf_sections[section].name);
+    const enum conf_section outer = parser->section;
+    struct body body = {0};
+    if (advance(parser) < 0)
+        return -1;
+    body.title = parser->token;
+    if (!is_text(&body.title))
+        return conf_fail(&place, "the section name is missing; write %s \"NAME\" {",
+                         conf_sections[section].name);
+    if (advance(parser) < 0)
+        return -1;
+    if (parser->token.kind != CONF_TOKEN_OPEN)
+        return conf_fail(&place, "expected { after the section name; write %s \"NAME\" {",
+                         conf_sections[section].name);
+    const struct conf_place open = place_of(parser, parser->token.line, NULL);
+    parser->section = section;
+    if (section_enter(parser, &body.title) < 0 || advance(parser) < 0 ||
+        items_parse(parser, &body) < 0)
+        return -1;
+    if (parser->token.kind == CONF_TOKEN_END)
+        return conf_fail(&open, "the { on this line has no matching }");
+    if (parser->token.kind != CONF_TOKEN_CLOSE)
+        return item_fail(parser);
+    if (body_end(parser, &body) < 0)
+        return -1;
+    parser->section = outer;
+    parser->last_key = NULL;
+    return advance(parser);
+}
+
+int conf_file_parse(struct conf_draft *draft, const char *text, size_t length)
+{
+    for (unsigned pass = 0; pass < CONF_SECTION_COUNT; pass++) {
+        struct parser parser = {
+            .scanner = {{draft->file, 1, NULL, draft->error}, text, text + length},
+            .pass = (enum conf_section)pass,
+            .target = {.draft = draft},
+        };
+        if (file_parse(&parser) < 0) {
+            conf_fail_hide(draft->error, text);
+            return -1;
+        }
+    }
+    return 0;
 }

@@ -1,51 +1,200 @@
 // SPDX-License-Identifier: MIT
 /*
- * Names and configurations as numbers that every node computes alike, whatever its byte order and
- * the order in its file: each part is hashed by itself, and the parts of a set are added by xor.
+ * The settings that must match on all nodes, as a hash and as text. The hash does not depend on
+ * byte order or on the order in the file: each part (a section, address or name) is hashed on its
+ * own, and the parts of a set are combined by XOR.
  */
-#include "conf_internal.h"
+#include "conf/alike.h"
+#include "conf/keywords.h"
 
+#include <assert.h>
+#include <inttypes.h>
 #include <sodium.h>
+#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 
 #define DIGEST_BYTES 32
-#define PART_MAX     256 /* bytes of one part before it is hashed */
 
 struct digest {
     uint8_t bytes[DIGEST_BYTES];
 };
 
-/* A part of the configuration as bytes; fields of fixed size, names with their NUL. */
-struct part {
-    uint8_t bytes[PART_MAX];
-    size_t length;
-};
+static void part_begin(crypto_generichash_state *part)
+{
+    (void)crypto_generichash_init(part, NULL, 0, DIGEST_BYTES);
+}
 
-static void part_bytes(struct part *part, const void *bytes, size_t length);
-static void part_number(struct part *part, uint64_t number);
-static struct digest part_digest(const struct part *part);
-static void set_add(struct digest *set, struct digest element);
-static struct digest addresses_digest(const struct conf_address *addresses, size_t count);
-static struct digest node_digest(const struct conf_node *node);
-static struct digest vip_digest(const struct conf *conf, const struct conf_vip *vip);
-static uint32_t digest_number(struct digest digest);
+static void part_bytes(crypto_generichash_state *part, const void *bytes, size_t length)
+{
+    (void)crypto_generichash_update(part, bytes, length);
+}
+
+static void part_string(crypto_generichash_state *part, const char *text)
+{
+    part_bytes(part, text, strlen(text) + 1);
+}
+
+static void part_number(crypto_generichash_state *part, uint64_t number)
+{
+    uint8_t bytes[8];
+    for (int i = 0; i < 8; i++)
+        bytes[i] = (uint8_t)(number >> (8 * (7 - i)));
+    part_bytes(part, bytes, sizeof(bytes));
+}
+
+static void part_set(crypto_generichash_state *part, struct digest set)
+{
+    part_bytes(part, set.bytes, sizeof(set.bytes));
+}
+
+/* Finishes a part and adds its digest to a set. */
+static void set_add(struct digest *set, crypto_generichash_state *part)
+{
+    uint8_t element[DIGEST_BYTES];
+    (void)crypto_generichash_final(part, element, sizeof(element));
+    for (size_t i = 0; i < DIGEST_BYTES; i++)
+        set->bytes[i] ^= element[i];
+}
+
+static uint32_t digest_number(struct digest digest)
+{
+    return ((uint32_t)digest.bytes[0] << 24) | ((uint32_t)digest.bytes[1] << 16) |
+           ((uint32_t)digest.bytes[2] << 8) | digest.bytes[3];
+}
+
+static struct digest addresses_digest(const struct conf_address *addresses, size_t count)
+{
+    struct digest set = {{0}};
+    crypto_generichash_state part;
+    for (size_t i = 0; i < count; i++) {
+        part_begin(&part);
+        part_number(&part, addresses[i].prefix);
+        part_number(&part, addresses[i].family == AF_INET ? 4 : 6); /* AF_* is not portable */
+        part_bytes(&part, addresses[i].bytes, sizeof(addresses[i].bytes));
+        set_add(&set, &part);
+    }
+    return set;
+}
+
+/* Returns the name of candidate `index`, or NULL. In an open cluster, only `nodes` counts. */
+static const char *candidate_name(const struct conf *conf, const struct conf_vip *vip,
+                                  unsigned index)
+{
+    if (!conf->is_open)
+        return (vip->candidates >> index & 1) != 0 ? conf->nodes[index].name : NULL;
+    return vip->is_restricted && (vip->named_candidates >> index & 1) != 0
+               ? conf->settings[index].name
+               : NULL;
+}
+
+static struct digest candidates_digest(const struct conf *conf, const struct conf_vip *vip)
+{
+    struct digest set = {{0}};
+    crypto_generichash_state part;
+    for (unsigned i = 0; i < CONF_NODES_MAX; i++) {
+        const char *name = candidate_name(conf, vip, i);
+        if (name == NULL)
+            continue;
+        part_begin(&part);
+        part_string(&part, name);
+        set_add(&set, &part);
+    }
+    return set;
+}
+
+static uint64_t number_of(const struct conf_keyword *key, const void *record)
+{
+    const void *field = conf_field(key, record);
+    if (key->size == sizeof(uint8_t))
+        return *(const uint8_t *)field;
+    if (key->size == sizeof(uint16_t))
+        return *(const uint16_t *)field;
+    return key->size == sizeof(uint32_t) ? *(const uint32_t *)field : *(const uint64_t *)field;
+}
+
+/* Returns true if the key has CONF_HASH_IF_SET, and its value is not zero or empty. */
+static bool is_set_option(const struct conf_keyword *key, const void *record)
+{
+    const size_t size = key->storage == CONF_STORED_STRING ? 1 : key->size;
+    return (key->flags & CONF_HASH_IF_SET) != 0 &&
+           sodium_is_zero(conf_field(key, record), size) == 0;
+}
+
+static void part_value(crypto_generichash_state *part, const struct conf *conf,
+                       const struct conf_keyword *key, const void *record)
+{
+    const struct conf_node *node = record;
+    const struct conf_vip *vip = record;
+
+    assert(key->storage != CONF_STORED_WORDS);
+    if (key->storage == CONF_STORED_STRING) {
+        part_string(part, conf_field(key, record));
+    } else if (key->type == CONF_TYPE_NODE_ADDRESS) {
+        part_set(part, addresses_digest(node->addresses, node->address_count));
+    } else if (key->type == CONF_TYPE_PUBLIC_KEY) {
+        part_number(part, node->has_public_key);
+        part_bytes(part, node->public_key, node->has_public_key ? key->size : 0);
+    } else if (key->type == CONF_TYPE_VIP_ADDRESS) {
+        part_set(part, addresses_digest(&conf->addresses[vip->address_first], vip->address_count));
+    } else if (key->type == CONF_TYPE_CANDIDATE) {
+        part_set(part, candidates_digest(conf, vip));
+    } else if (key->type == CONF_TYPE_PREEMPT) {
+        part_number(part, vip->preempt ? (vip->preempt_equal ? 1 : 2) : 0);
+    } else if (key->type == CONF_TYPE_MAC) {
+        part_bytes(part, vip->mac, key->size);
+    } else {
+        if ((key->flags & CONF_HASH_IF_SET) != 0)
+            part_string(part, key->name); /* tells two optional numbers apart */
+        part_number(part, number_of(key, record));
+    }
+}
+
+/* Returns the first key at a position of the hash, or NULL. preempt and preempt_equal share one. */
+static const struct conf_keyword *key_at(enum conf_section section, unsigned position)
+{
+    for (const struct conf_keyword *key = conf_keywords; key->name != NULL; key++) {
+        if (key->section == section && key->hash == position)
+            return key;
+    }
+    return NULL;
+}
+
+static void part_section(crypto_generichash_state *part, const struct conf *conf,
+                         enum conf_section section, const void *record)
+{
+    const struct conf_keyword *key;
+    for (unsigned position = 1; (key = key_at(section, position)) != NULL; position++) {
+        if ((key->flags & CONF_HASH_IF_SET) == 0 || is_set_option(key, record))
+            part_value(part, conf, key, record);
+    }
+}
 
 uint32_t conf_hash(const struct conf *conf)
 {
-    struct digest nodes = {{0}};
-    struct digest vips = {{0}};
-    for (int i = 0; i < conf->node_count && !conf->is_open; i++)
-        if ((conf_nodes(conf) >> i & 1) != 0)
-            set_add(&nodes, node_digest(&conf->nodes[i]));
-    for (int i = 0; i < conf->vip_count; i++)
-        if ((conf_vips(conf) >> i & 1) != 0)
-            set_add(&vips, vip_digest(conf, &conf->vips[i]));
-    struct part part = {.length = 0};
-    part_bytes(&part, conf->cluster, strlen(conf->cluster) + 1);
-    part_bytes(&part, nodes.bytes, sizeof(nodes.bytes));
-    part_bytes(&part, vips.bytes, sizeof(vips.bytes));
-    return digest_number(part_digest(&part));
+    struct digest nodes = {{0}}, vips = {{0}}, whole = {{0}};
+    crypto_generichash_state part;
+    for (uint64_t left = conf->is_open ? 0 : conf_nodes(conf); left != 0; left &= left - 1) {
+        const struct conf_node *node = &conf->nodes[__builtin_ctzll(left)];
+        part_begin(&part);
+        part_string(&part, node->name);
+        part_section(&part, conf, CONF_SECTION_NODE, node);
+        set_add(&nodes, &part);
+    }
+    for (uint32_t left = conf_vips(conf); left != 0; left &= left - 1) {
+        const struct conf_vip *vip = &conf->vips[__builtin_ctz(left)];
+        part_begin(&part);
+        part_string(&part, vip->name);
+        part_section(&part, conf, CONF_SECTION_VIP, vip);
+        set_add(&vips, &part);
+    }
+    part_begin(&part);
+    part_section(&part, conf, CONF_SECTION_TOP, conf);
+    part_set(&part, nodes);
+    part_set(&part, vips);
+    set_add(&whole, &part);
+    return digest_number(whole);
 }
 
 uint32_t conf_vip_addresses_hash(const struct conf *conf, int vip)
@@ -55,101 +204,114 @@ uint32_t conf_vip_addresses_hash(const struct conf *conf, int vip)
         addresses_digest(&conf->addresses[section->address_first], section->address_count));
 }
 
-static struct digest node_digest(const struct conf_node *node)
+/* Prints the keys with CONF_HASH_IF_SET that are set. `title` is NULL for the top level. */
+static void print_options(enum conf_section section, const char *title, const void *record,
+                          FILE *out)
 {
-    struct digest addresses = addresses_digest(node->addresses, node->address_count);
-    struct part part = {.length = 0};
-    part_bytes(&part, node->name, strlen(node->name) + 1);
-    part_bytes(&part, addresses.bytes, sizeof(addresses.bytes));
-    part_number(&part, node->witness);
-    part_number(&part, node->has_public_key);
+    char text[CONF_MAC_TEXT];
+
+    for (const struct conf_keyword *key = conf_keywords; key->name != NULL; key++) {
+        if (key->section != section || !is_set_option(key, record))
+            continue;
+        if (title != NULL)
+            (void)fprintf(out, "%s %s: ", conf_sections[section].name, title);
+        if (key->storage == CONF_STORED_STRING)
+            (void)fprintf(out, "%s %s\n", key->name, (const char *)conf_field(key, record));
+        else if (key->type == CONF_TYPE_MAC)
+            (void)fprintf(out, "%s %s\n", key->name, conf_mac_text(conf_field(key, record), text));
+        else if (key->type == CONF_TYPE_BOOLEAN)
+            (void)fprintf(out, "%s yes\n", key->name);
+        else
+            (void)fprintf(out, "%s %" PRIu64 "%s\n", key->name, number_of(key, record),
+                          key->type == CONF_TYPE_DURATION ? "ns" : "");
+    }
+}
+
+static void print_node(const struct conf_node *node, FILE *out)
+{
+    char text[CONF_ADDRESS_TEXT];
+    char key[sodium_base64_ENCODED_LEN(CONF_KEY_BYTES, sodium_base64_VARIANT_ORIGINAL)];
+
+    (void)fprintf(out, "node %s%s\n", node->name, node->witness ? ", witness" : "");
+    for (unsigned i = 0; i < node->address_count; i++)
+        (void)fprintf(out, "node %s: address %s\n", node->name,
+                      conf_address_text(&node->addresses[i], false, text));
     if (node->has_public_key)
-        part_bytes(&part, node->public_key, sizeof(node->public_key));
-    return part_digest(&part);
+        (void)fprintf(out, "node %s: public_key %s\n", node->name,
+                      sodium_bin2base64(key, sizeof(key), node->public_key,
+                                        sizeof(node->public_key), sodium_base64_VARIANT_ORIGINAL));
+    print_options(CONF_SECTION_NODE, node->name, node, out);
 }
 
-static struct digest name_digest(const char *name)
+static void print_vip(const struct conf *conf, const struct conf_vip *vip, FILE *out)
 {
-    struct part part = {.length = 0};
-    part_bytes(&part, name, strlen(name) + 1);
-    return part_digest(&part);
-}
+    char text[CONF_ADDRESS_TEXT];
 
-static struct digest candidates_digest(const struct conf *conf, const struct conf_vip *vip)
-{
-    struct digest set = {{0}};
-    for (int i = 0; i < CONF_NODES_MAX; i++) {
-        if (!conf->is_open && (vip->candidates >> i & 1) != 0)
-            set_add(&set, name_digest(conf->nodes[i].name));
-        if (conf->is_open && vip->is_restricted && (vip->named_candidates >> i & 1) != 0)
-            set_add(&set, name_digest(conf->settings[i].name));
+    (void)fprintf(out, "vip %s: mode %s, lease %" PRIu64 "ms, preempt %s\n", vip->name,
+                  vip->mode == CONF_QUORUM ? "quorum" : "available", vip->lease_ns / 1000000,
+                  vip->preempt ? (vip->preempt_equal ? "yes" : "by a higher priority") : "no");
+    for (unsigned i = 0; i < vip->address_count; i++)
+        (void)fprintf(out, "vip %s: address %s\n", vip->name,
+                      conf_address_text(&conf->addresses[vip->address_first + i], true, text));
+    for (unsigned i = 0; i < CONF_NODES_MAX; i++) {
+        const char *name = candidate_name(conf, vip, i);
+        if (name != NULL)
+            (void)fprintf(out, "vip %s: may be on node %s\n", vip->name, name);
     }
-    return set;
+    print_options(CONF_SECTION_VIP, vip->name, vip, out);
 }
 
-static struct digest vip_digest(const struct conf *conf, const struct conf_vip *vip)
+static void print_all(const struct conf *conf, FILE *out)
 {
-    struct digest addresses =
-        addresses_digest(&conf->addresses[vip->address_first], vip->address_count);
-    struct digest candidates = candidates_digest(conf, vip);
-    struct part part = {.length = 0};
-    part_bytes(&part, vip->name, strlen(vip->name) + 1);
-    part_bytes(&part, addresses.bytes, sizeof(addresses.bytes));
-    part_number(&part, (uint64_t)vip->mode);
-    part_number(&part, vip->lease_ns);
-    part_bytes(&part, candidates.bytes, sizeof(candidates.bytes));
-    part_number(&part, vip->preempt ? (vip->preempt_equal ? 1 : 2) : 0);
-    if (vip->group[0] != '\0') /* a neighbouring release may not know the key [SPEC D9] */
-        part_bytes(&part, vip->group, strlen(vip->group) + 1);
-    if (vip->has_mac)
-        part_bytes(&part, vip->mac, sizeof(vip->mac));
-    return part_digest(&part);
+    (void)fprintf(out, "cluster %s\n", conf->cluster);
+    print_options(CONF_SECTION_TOP, NULL, conf, out);
+    if (conf->is_open)
+        (void)fprintf(out, "cluster is open: any host that has the key may join\n");
+    for (unsigned i = 0; i < conf->node_count && !conf->is_open; i++)
+        if ((conf_nodes(conf) >> i & 1) != 0)
+            print_node(&conf->nodes[i], out);
+    for (unsigned i = 0; i < conf->vip_count; i++)
+        if ((conf_vips(conf) >> i & 1) != 0)
+            print_vip(conf, &conf->vips[i], out);
 }
 
-static struct digest addresses_digest(const struct conf_address *addresses, size_t count)
+static int compare(const void *a, const void *b)
 {
-    struct digest set = {{0}};
-    for (size_t i = 0; i < count; i++) {
-        struct part part = {.length = 0};
-        /* The size of the address says its family, whose number differs between systems. */
-        part_number(&part, addresses[i].prefix);
-        part_number(&part, addresses[i].family == AF_INET ? 4 : 6);
-        part_bytes(&part, addresses[i].bytes, sizeof(addresses[i].bytes));
-        set_add(&set, part_digest(&part));
+    return strcmp(*(char *const *)a, *(char *const *)b);
+}
+
+static void print_sorted(char *text, size_t count, FILE *out)
+{
+    char **lines = calloc(count, sizeof(*lines));
+
+    if (lines == NULL)
+        return;
+    for (size_t i = 0; i < count; i++)
+        lines[i] = strsep(&text, "\n");
+    qsort(lines, count, sizeof(*lines), compare);
+    for (size_t i = 0; i < count; i++)
+        (void)fprintf(out, "%s\n", lines[i]);
+    free((void *)lines);
+}
+
+void conf_alike_print(const struct conf *conf, FILE *out)
+{
+    char *text = NULL;
+    size_t size = 0;
+    size_t count = 0;
+    FILE *all = open_memstream(&text, &size);
+
+    if (all == NULL)
+        return;
+    print_all(conf, all);
+    if (fclose(all) == 0) {
+        for (const char *end = text; (end = strchr(end, '\n')) != NULL; end++)
+            count++;
+        print_sorted(text, count, out);
     }
-    return set;
-}
-
-static void part_bytes(struct part *part, const void *bytes, size_t length)
-{
-    memcpy(part->bytes + part->length, bytes, length);
-    part->length += length;
-}
-
-static void part_number(struct part *part, uint64_t number)
-{
-    uint8_t bytes[8];
-    for (int i = 0; i < 8; i++)
-        bytes[i] = (uint8_t)(number >> (8 * (7 - i)));
-    part_bytes(part, bytes, sizeof(bytes));
-}
-
-static struct digest part_digest(const struct part *part)
-{
-    struct digest digest;
-    (void)crypto_generichash(digest.bytes, sizeof(digest.bytes), part->bytes, part->length, NULL,
-                             0);
-    return digest;
-}
-
-static void set_add(struct digest *set, struct digest element)
-{
-    for (size_t i = 0; i < DIGEST_BYTES; i++)
-        set->bytes[i] ^= element.bytes[i];
-}
-
-static uint32_t digest_number(struct digest digest)
-{
-    return ((uint32_t)digest.bytes[0] << 24) | ((uint32_t)digest.bytes[1] << 16) |
-           ((uint32_t)digest.bytes[2] << 8) | digest.bytes[3];
+    free(text);
+    if (conf->join.count > 0)
+        (void)fprintf(out, "What may differ between nodes:\n");
+    for (unsigned i = 0; i < conf->join.count; i++)
+        (void)fprintf(out, "join %s\n", conf_word(conf, &conf->join, i));
 }

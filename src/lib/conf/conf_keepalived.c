@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: MIT
 /*
- * KEEPALIVED_*, the variables of the usual images of keepalived, as people have them in a compose
- * file or behind docker run. They stand for the VIPGOSSIP_* that are not set. Several images write
- * a list as one of Python or JSON behind "#PYTHON2BASH:" or "#JSON2BASH:".
+ * Reads KEEPALIVED_*, the variables of the common keepalived images, in place of the VIPGOSSIP_*
+ * variables that are not set. Several images take lists in Python or JSON syntax, after the prefix
+ * "#PYTHON2BASH:" or "#JSON2BASH:".
  */
-#include "conf_keepalived.h"
+#include "conf_variable.h"
 
 #include <sodium.h>
 #include <stdio.h>
@@ -91,7 +91,91 @@ static const char notify[] =
     "case $VIPGOSSIP_EVENT in holding) state=MASTER ;; standby) state=BACKUP ;; "
     "fault) state=FAULT ;; *) exit 0 ;; esac; exec \"$0\" INSTANCE VI_1 \"$state\" \"$1\"";
 
-static conf_setter take_peers, take_interface, take_password, take_notify;
+/* Some lists name this node and others do not, and one may stand there twice. */
+static int take_peers(struct conf_target *target, const struct conf_place *place, const char *text)
+{
+    struct conf_address address;
+    char item[CONF_ITEM_MAX + 1];
+    char name[CONF_ADDRESS_TEXT];
+    while (conf_keepalived_next(&text, item)) {
+        if (conf_value_node_address(place, item, &address) < 0)
+            return -1;
+        if (conf_node_index(&target->draft->conf, conf_address_text(&address, false, name)) < 0 &&
+            conf_peer_add(target, place, &address) < 0)
+            return -1;
+    }
+    return 0;
+}
+
+/* For the addresses without a dev of their own. */
+static int take_interface(struct conf_target *target, const struct conf_place *place,
+                          const char *text)
+{
+    struct conf *conf = &target->draft->conf;
+    for (int i = 0; i < conf->vip_count; i++) {
+        char *interface = conf->vips[i].interface;
+        if (interface[0] == '\0' && conf_value_interface(place, text, interface) < 0)
+            return -1;
+    }
+    return 0;
+}
+
+/* The defaults of the images stand in their public sources. */
+static bool is_public(const char *password)
+{
+    return strcmp(password, "d0cker") == 0 || strcmp(password, "d0ck3r") == 0;
+}
+
+/* The same on every node: the salt has nothing in it but the name of the cluster. */
+static int take_password(struct conf_target *target, const struct conf_place *place,
+                         const char *text)
+{
+    struct conf *conf = &target->draft->conf;
+    unsigned char salt[crypto_pwhash_SALTBYTES];
+    uint8_t key[CONF_KEY_BYTES];
+    char label[CONF_NAME_MAX + 32];
+    if (is_public(text))
+        return conf_fail(place, "this is the publicly known default of a keepalived image; set "
+                                "VIPGOSSIP_KEY to your own key, the same on every node");
+    (void)snprintf(label, sizeof(label), "vipgossip password %s", conf->cluster);
+    (void)crypto_generichash(salt, sizeof(salt), (const uint8_t *)label, strlen(label), NULL, 0);
+    if (sodium_init() < 0 ||
+        crypto_pwhash(key, sizeof(key), text, strlen(text), salt, PASSWORD_ROUNDS, PASSWORD_MEMORY,
+                      crypto_pwhash_ALG_ARGON2ID13) != 0)
+        return conf_fail(place,
+                         "cannot derive a key from the password; this needs 16 MB of memory");
+    conf_key_text(key, conf->key_text);
+    sodium_memzero(key, sizeof(key));
+    return 0;
+}
+
+/* From the first / on: an image wants the whole line, 'notify "/script"'. */
+static size_t script_of(const char *text, const char **ret)
+{
+    *ret = text + strcspn(text, "/");
+    return strcspn(*ret, " \"'");
+}
+
+static int take_notify(struct conf_target *target, const struct conf_place *place, const char *text)
+{
+    char script[CONF_PATH_MAX + 1];
+    char priority[8];
+    const char *path;
+    const size_t length = script_of(text, &path);
+    if (length == 0 || length >= sizeof(script))
+        return 0; /* the notes say so */
+    memcpy(script, path, length);
+    script[length] = '\0';
+    if (access(script, X_OK) != 0)
+        return 0;
+    (void)snprintf(priority, sizeof(priority), "%u", target->draft->conf.self_priority);
+    const char *const words[] = {"/bin/sh", "-c", notify, script, priority};
+    for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++) {
+        if (conf_set(target, place, conf_keyword(CONF_SECTION_TOP, "hook"), words[i]) < 0)
+            return -1;
+    }
+    return 0;
+}
 
 static conf_setter *const setters[] = {
     [CONF_ROLE_PEERS] = take_peers,         [CONF_ROLE_PRIORITY] = conf_environment_priority,
@@ -203,7 +287,7 @@ static unsigned router_id(void)
     const struct conf_place quiet = {NULL, 0, NULL, &unused};
     uint64_t id = 0;
     for (size_t i = 0; id == 0 && i < sizeof(names) / sizeof(names[0]); i++) {
-        char *text = getenv(names[i]) != NULL ? conf_environment_value(names[i]) : NULL;
+        char *text = conf_environment_value(names[i]);
         if (text != NULL && conf_value_number(&quiet, text, (struct conf_range){1, 255}, &id) < 0)
             id = 0;
         free(text);
@@ -225,12 +309,11 @@ static uint16_t router_port(void)
 }
 
 /* Several groups on one link may have one password; their router ids tell them apart. */
-static int name_cluster(struct conf_target *target)
+static void name_cluster(struct conf_target *target)
 {
     struct conf *conf = &target->draft->conf;
     if (router_id() != 0 && getenv("VIPGOSSIP_CLUSTER") == NULL)
         (void)snprintf(conf->cluster, sizeof(conf->cluster), "vrid-%u", router_id());
-    return 0;
 }
 
 /* Without peers keepalived uses multicast, and vipgossip is an open cluster. */
@@ -239,9 +322,10 @@ static int find_nodes(struct conf_target *target)
     if (take_all(CONF_ROLE_PEERS, target) < 0)
         return -1;
     if (target->draft->conf.node_count == 0)
-        return name_cluster(target);
-    return getenv("VIPGOSSIP_NODE") == NULL ? 0
-                                            : take_value(CONF_ROLE_PEERS, target, "VIPGOSSIP_NODE");
+        name_cluster(target);
+    else if (getenv("VIPGOSSIP_NODE") != NULL)
+        return take_value(CONF_ROLE_PEERS, target, "VIPGOSSIP_NODE");
+    return 0;
 }
 
 static int find_virtual_ips(struct conf_target *target)
@@ -312,45 +396,6 @@ int conf_keepalived_finish(struct conf_target *target)
     return 0;
 }
 
-/* Some lists name this node and others do not, and one may stand there twice. */
-static int take_peers(struct conf_target *target, const struct conf_place *place, const char *text)
-{
-    struct conf_address address;
-    char item[CONF_ITEM_MAX + 1];
-    char name[CONF_ADDRESS_TEXT];
-    while (conf_keepalived_next(&text, item)) {
-        if (conf_value_node_address(place, item, &address) < 0)
-            return -1;
-        (void)conf_address_text(&address, false, name);
-        if (conf_node_index(&target->draft->conf, name) >= 0)
-            continue;
-        target->node = conf_node_add(target->draft, place, name);
-        if (target->node < 0 ||
-            conf_key_set(conf_keywords_node, "address", target, place, name) < 0)
-            return -1;
-    }
-    return 0;
-}
-
-/* For the addresses without a dev of their own. */
-static int take_interface(struct conf_target *target, const struct conf_place *place,
-                          const char *text)
-{
-    struct conf *conf = &target->draft->conf;
-    for (int i = 0; i < conf->vip_count; i++) {
-        char *interface = conf->vips[i].interface;
-        if (interface[0] == '\0' && conf_value_interface(place, text, interface) < 0)
-            return -1;
-    }
-    return 0;
-}
-
-/* The defaults of the images stand in their public sources. */
-static bool is_public(const char *password)
-{
-    return strcmp(password, "d0cker") == 0 || strcmp(password, "d0ck3r") == 0;
-}
-
 bool conf_keepalived_has_password(void)
 {
     char name[NAME_BYTES];
@@ -362,57 +407,6 @@ bool conf_keepalived_has_password(void)
     const bool result = text != NULL && !is_public(text);
     free(text);
     return result;
-}
-
-/* The same on every node: the salt has nothing in it but the name of the cluster. */
-static int take_password(struct conf_target *target, const struct conf_place *place,
-                         const char *text)
-{
-    struct conf *conf = &target->draft->conf;
-    unsigned char salt[crypto_pwhash_SALTBYTES];
-    uint8_t key[CONF_KEY_BYTES];
-    char label[CONF_NAME_MAX + 32];
-    if (is_public(text))
-        return conf_fail(place, "this is the publicly known default of a keepalived image; set "
-                                "VIPGOSSIP_KEY to your own key, the same on every node");
-    (void)snprintf(label, sizeof(label), "vipgossip password %s", conf->cluster);
-    (void)crypto_generichash(salt, sizeof(salt), (const uint8_t *)label, strlen(label), NULL, 0);
-    if (sodium_init() < 0 ||
-        crypto_pwhash(key, sizeof(key), text, strlen(text), salt, PASSWORD_ROUNDS, PASSWORD_MEMORY,
-                      crypto_pwhash_ALG_ARGON2ID13) != 0)
-        return conf_fail(place,
-                         "cannot derive a key from the password; this needs 16 MB of memory");
-    conf_key_text(key, conf->key_text);
-    sodium_memzero(key, sizeof(key));
-    return 0;
-}
-
-/* From the first / on: an image wants the whole line, 'notify "/script"'. */
-static size_t script_of(const char *text, const char **ret)
-{
-    *ret = text + strcspn(text, "/");
-    return strcspn(*ret, " \"'");
-}
-
-static int take_notify(struct conf_target *target, const struct conf_place *place, const char *text)
-{
-    char script[CONF_PATH_MAX + 1];
-    char priority[8];
-    const char *path;
-    const size_t length = script_of(text, &path);
-    if (length == 0 || length >= sizeof(script))
-        return 0; /* the notes say so */
-    memcpy(script, path, length);
-    script[length] = '\0';
-    if (access(script, X_OK) != 0)
-        return 0;
-    (void)snprintf(priority, sizeof(priority), "%u", target->draft->conf.self_priority);
-    const char *const words[] = {"/bin/sh", "-c", notify, script, priority};
-    for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++) {
-        if (conf_set_hook(target, place, words[i]) < 0)
-            return -1;
-    }
-    return 0;
 }
 
 /* The images' own script, which only prints a line, is not there. */

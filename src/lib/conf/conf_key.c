@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
+/* Reads and validates the cluster keys and the node key. */
 #include "conf/key.h"
-
 #include "conf_internal.h"
 
 #include <errno.h>
@@ -27,78 +27,75 @@ static const struct advice node_advice = {
     "node",
 };
 
-static int cluster_keys_read(const struct conf *conf, struct conf_keys *keys,
-                             struct conf_error *error);
-static int node_key_read(const struct conf *conf, struct conf_keys *keys, struct conf_error *error);
-static int own_key_check(const struct conf *conf, const struct conf_keys *keys,
-                         struct conf_error *error);
+static int file_check(const struct conf_place *place, const struct advice *advice, int fd)
+{
+    struct stat status;
+    if (fstat(fd, &status) < 0)
+        return conf_fail(place, "cannot stat the file: %s", strerror(errno));
+    if (S_ISDIR(status.st_mode))
+        return conf_fail(place,
+                         "is a directory, which Docker creates when the source of a bind mount is "
+                         "missing; remove it, and %s",
+                         advice->missing);
+    if (!S_ISREG(status.st_mode))
+        return conf_fail(place, "not a regular file");
+    if (conf_key_is_exposed(place->file, status.st_mode))
+        return conf_fail(place, "permissions %04o are too open; run: chmod 600 %s",
+                         (unsigned)(status.st_mode & 07777), place->file);
+    return 0;
+}
+
 static int file_read(const struct conf_place *place, const struct advice *advice,
-                     char text[static KEY_FILE_MAX + 1]);
-static int file_check(const struct conf_place *place, const struct advice *advice, int fd);
+                     char text[static KEY_FILE_MAX + 1])
+{
+    int fd = open(place->file, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
+    if (fd < 0 && errno == ENOENT)
+        return conf_fail(place, "no such file; %s %s", advice->missing, place->file);
+    if (fd < 0)
+        return conf_fail_open(place, errno);
+    int result = file_check(place, advice, fd);
+    size_t length = 0;
+    ssize_t added = result == 0 ? 1 : 0;
+    while (added > 0 && length < KEY_FILE_MAX) {
+        added = read(fd, text + length, KEY_FILE_MAX - length);
+        length += added > 0 ? (size_t)added : 0;
+    }
+    if (added < 0)
+        result = conf_fail(place, "cannot be read: %s", strerror(errno));
+    text[length] = '\0';
+    (void)close(fd);
+    if (result == 0 && length == KEY_FILE_MAX)
+        result = conf_fail(place, "too large for a key file; %s", advice->damaged);
+    else if (result == 0 && conf_is_utf16(text, length))
+        result = conf_fail(place, CONF_UTF16);
+    else if (result == 0 && strlen(text) != length)
+        result = conf_fail(place, "contains NUL bytes; %s", advice->damaged);
+    return result;
+}
+
 static int keys_take(const struct conf_place *place, const struct advice *advice, const char *text,
-                     struct conf_keys *ret);
-
-int conf_keys_read(const struct conf *conf, struct conf_keys *ret, struct conf_error *error)
+                     struct conf_keys *ret)
 {
-    struct conf_keys keys = {0};
-    error->text[0] = '\0';
-    int result = cluster_keys_read(conf, &keys, error);
-    if (result == 0)
-        result = node_key_read(conf, &keys, error);
-    if (result == 0)
-        result = own_key_check(conf, &keys, error);
-    if (result == 0)
-        *ret = keys;
-    sodium_memzero(&keys, sizeof(keys));
-    return result;
-}
-
-int conf_key_parse(const char *text, size_t length, uint8_t ret_key[static CONF_KEY_BYTES])
-{
-    while (length > 0 && strchr(" \t\r\n", text[0]) != NULL && text[0] != '\0') {
-        text++;
-        length--;
+    struct conf_place here = *place;
+    size_t length;
+    int line = 1;
+    ret->cluster_count = 0;
+    while (*(text = conf_key_next(text, &length, &line)) != '\0') {
+        here.line = place->file != NULL ? line : 0;
+        if (ret->cluster_count == 2)
+            return conf_fail(&here, "too many keys; the limit is two");
+        uint8_t *key = ret->cluster[ret->cluster_count];
+        if (conf_key_parse(text, length, key) < 0)
+            return conf_fail(&here,
+                             "not a valid key (expected 44 base64 characters, as printed by "
+                             "'vipgossip keygen'); %s",
+                             advice->damaged);
+        if (ret->cluster_count == 1 && sodium_memcmp(ret->cluster[0], key, CONF_KEY_BYTES) == 0)
+            return conf_fail(&here, "the two keys are identical; remove one of them");
+        ret->cluster_count++;
+        text += length;
     }
-    while (length > 0 && strchr(" \t\r\n", text[length - 1]) != NULL && text[length - 1] != '\0')
-        length--;
-    uint8_t key[CONF_KEY_BYTES];
-    size_t key_length = 0;
-    int result = -1;
-    if (length == CONF_KEY_TEXT - 1 &&
-        sodium_base642bin(key, sizeof(key), text, length, NULL, &key_length, NULL,
-                          sodium_base64_VARIANT_ORIGINAL) == 0 &&
-        key_length == sizeof(key)) {
-        memcpy(ret_key, key, sizeof(key));
-        result = 0;
-    }
-    sodium_memzero(key, sizeof(key));
-    return result;
-}
-
-void conf_key_text(const uint8_t key[static CONF_KEY_BYTES], char text[static CONF_KEY_TEXT])
-{
-    (void)sodium_bin2base64(text, CONF_KEY_TEXT, key, CONF_KEY_BYTES,
-                            sodium_base64_VARIANT_ORIGINAL);
-}
-
-bool conf_key_path_is_secret(const char *path)
-{
-    static const char prefix[] = "/run/secrets/";
-    return strncmp(path, prefix, sizeof(prefix) - 1) == 0 && strstr(path, "/../") == NULL;
-}
-
-/* A group that may read it is the administrator's choice; one that may change it is not. */
-bool conf_key_is_exposed(const char *path, mode_t mode)
-{
-    return (mode & (S_IRWXO | S_IWGRP)) != 0 && !conf_key_path_is_secret(path);
-}
-
-int conf_keys_read_text(const struct conf_place *place, const char *text, struct conf_keys *ret)
-{
-    /* A shell that put a file into the variable has left out the zeros, and not the mark. */
-    if (conf_is_utf16(text, strlen(text)))
-        return conf_fail(place, CONF_UTF16);
-    return keys_take(place, &cluster_advice, text, ret);
+    return ret->cluster_count > 0 ? 0 : conf_fail(place, "contains no key; %s", advice->damaged);
 }
 
 static int cluster_keys_read(const struct conf *conf, struct conf_keys *keys,
@@ -176,75 +173,67 @@ static int own_key_check(const struct conf *conf, const struct conf_keys *keys,
     return -1;
 }
 
-static int file_read(const struct conf_place *place, const struct advice *advice,
-                     char text[static KEY_FILE_MAX + 1])
+int conf_keys_read(const struct conf *conf, struct conf_keys *ret, struct conf_error *error)
 {
-    int fd = open(place->file, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
-    if (fd < 0 && errno == ENOENT)
-        return conf_fail(place, "no such file; %s %s", advice->missing, place->file);
-    if (fd < 0)
-        return conf_fail_open(place, errno);
-    int result = file_check(place, advice, fd);
-    size_t length = 0;
-    ssize_t added = result == 0 ? 1 : 0;
-    while (added > 0 && length < KEY_FILE_MAX) {
-        added = read(fd, text + length, KEY_FILE_MAX - length);
-        length += added > 0 ? (size_t)added : 0;
-    }
-    if (added < 0)
-        result = conf_fail(place, "cannot be read: %s", strerror(errno));
-    text[length] = '\0';
-    (void)close(fd);
-    if (result == 0 && length == KEY_FILE_MAX)
-        result = conf_fail(place, "too large for a key file; %s", advice->damaged);
-    else if (result == 0 && conf_is_utf16(text, length))
-        result = conf_fail(place, CONF_UTF16);
-    else if (result == 0 && strlen(text) != length)
-        result = conf_fail(place, "contains NUL bytes; %s", advice->damaged);
+    struct conf_keys keys = {0};
+    error->text[0] = '\0';
+    int result = cluster_keys_read(conf, &keys, error);
+    if (result == 0)
+        result = node_key_read(conf, &keys, error);
+    if (result == 0)
+        result = own_key_check(conf, &keys, error);
+    if (result == 0)
+        *ret = keys;
+    sodium_memzero(&keys, sizeof(keys));
     return result;
 }
 
-static int file_check(const struct conf_place *place, const struct advice *advice, int fd)
+int conf_key_parse(const char *text, size_t length, uint8_t ret_key[static CONF_KEY_BYTES])
 {
-    struct stat status;
-    if (fstat(fd, &status) < 0)
-        return conf_fail(place, "cannot stat the file: %s", strerror(errno));
-    if (S_ISDIR(status.st_mode))
-        return conf_fail(place,
-                         "is a directory, which Docker creates when the source of a bind mount is "
-                         "missing; remove it, and %s",
-                         advice->missing);
-    if (!S_ISREG(status.st_mode))
-        return conf_fail(place, "not a regular file");
-    if (conf_key_is_exposed(place->file, status.st_mode))
-        return conf_fail(place, "permissions %04o are too open; run: chmod 600 %s",
-                         (unsigned)(status.st_mode & 07777), place->file);
-    return 0;
+    while (length > 0 && strchr(" \t\r\n", text[0]) != NULL && text[0] != '\0') {
+        text++;
+        length--;
+    }
+    while (length > 0 && strchr(" \t\r\n", text[length - 1]) != NULL && text[length - 1] != '\0')
+        length--;
+    uint8_t key[CONF_KEY_BYTES];
+    size_t key_length = 0;
+    int result = -1;
+    if (length == CONF_KEY_TEXT - 1 &&
+        sodium_base642bin(key, sizeof(key), text, length, NULL, &key_length, NULL,
+                          sodium_base64_VARIANT_ORIGINAL) == 0 &&
+        key_length == sizeof(key)) {
+        memcpy(ret_key, key, sizeof(key));
+        result = 0;
+    }
+    sodium_memzero(key, sizeof(key));
+    return result;
 }
 
-static int keys_take(const struct conf_place *place, const struct advice *advice, const char *text,
-                     struct conf_keys *ret)
+void conf_key_text(const uint8_t key[static CONF_KEY_BYTES], char text[static CONF_KEY_TEXT])
 {
-    struct conf_place here = *place;
-    size_t length;
-    int line = 1;
-    ret->cluster_count = 0;
-    while (*(text = conf_key_next(text, &length, &line)) != '\0') {
-        here.line = place->file != NULL ? line : 0;
-        if (ret->cluster_count == 2)
-            return conf_fail(&here, "too many keys; the limit is two");
-        uint8_t *key = ret->cluster[ret->cluster_count];
-        if (conf_key_parse(text, length, key) < 0)
-            return conf_fail(&here,
-                             "not a valid key (expected 44 base64 characters, as printed by "
-                             "'vipgossip keygen'); %s",
-                             advice->damaged);
-        if (ret->cluster_count == 1 && sodium_memcmp(ret->cluster[0], key, CONF_KEY_BYTES) == 0)
-            return conf_fail(&here, "the two keys are identical; remove one of them");
-        ret->cluster_count++;
-        text += length;
-    }
-    return ret->cluster_count > 0 ? 0 : conf_fail(place, "contains no key; %s", advice->damaged);
+    (void)sodium_bin2base64(text, CONF_KEY_TEXT, key, CONF_KEY_BYTES,
+                            sodium_base64_VARIANT_ORIGINAL);
+}
+
+bool conf_key_path_is_secret(const char *path)
+{
+    static const char prefix[] = "/run/secrets/";
+    return strncmp(path, prefix, sizeof(prefix) - 1) == 0 && strstr(path, "/../") == NULL;
+}
+
+/* A group that may read it is the administrator's choice; one that may change it is not. */
+bool conf_key_is_exposed(const char *path, mode_t mode)
+{
+    return (mode & (S_IRWXO | S_IWGRP)) != 0 && !conf_key_path_is_secret(path);
+}
+
+int conf_keys_read_text(const struct conf_place *place, const char *text, struct conf_keys *ret)
+{
+    /* A shell that put a file into the variable has left out the zeros, and not the mark. */
+    if (conf_is_utf16(text, strlen(text)))
+        return conf_fail(place, CONF_UTF16);
+    return keys_take(place, &cluster_advice, text, ret);
 }
 
 const char *conf_key_next(const char *text, size_t *ret_length, int *line)

@@ -1,13 +1,271 @@
 // SPDX-License-Identifier: MIT
+/* The members of an open cluster, and the settings that a name selects for a node. */
+#include "conf/environment.h"
 #include "conf/members.h"
 
-#include "conf_internal.h"
-
 #include "common/name.h"
-#include "conf/environment.h"
 
 #include <stdio.h>
 #include <string.h>
+
+#define BIT(index) (UINT64_C(1) << (index))
+
+uint64_t conf_nodes_called(const struct conf *conf, const char *name)
+{
+    enum name_match best = NAME_SHORT;
+    uint64_t nodes = 0;
+
+    for (unsigned i = 0; i < conf->node_count; i++) {
+        const enum name_match match = name_match(conf->nodes[i].name, name);
+
+        if (match >= best) {
+            nodes = (match > best ? 0 : nodes) | BIT(i);
+            best = match;
+        }
+    }
+    return nodes;
+}
+
+int conf_node_called(const struct conf *conf, const char *name)
+{
+    const uint64_t nodes = conf_nodes_called(conf, name);
+
+    return __builtin_popcountll(nodes) == 1 ? __builtin_ctzll(nodes) : -1;
+}
+
+int conf_settings_index(const struct conf *conf, const char *name)
+{
+    for (int i = 0; i < conf->settings_count; i++) {
+        if (strcmp(conf->settings[i].name, name) == 0)
+            return i;
+    }
+    return -1;
+}
+
+/* The settings that concern one node, bit each. */
+struct naming {
+    const char *name;
+    uint64_t possible; /* their name fits no other node better */
+    uint64_t certain;  /* nor as well */
+};
+
+/* "b.one.org" and "b.two.org" both fit the host b, and at most one of them means it. */
+static bool has_competitor(const struct conf *conf, const struct naming *naming, unsigned named)
+{
+    for (uint64_t left = naming->possible; left != 0; left &= left - 1) {
+        if (name_match(conf->settings[__builtin_ctzll(left)].name, conf->settings[named].name) ==
+            NAME_OTHER)
+            return true;
+    }
+    return false;
+}
+
+/* A listed node has the name of its section. */
+static struct naming find_naming(const struct conf *conf, unsigned slot)
+{
+    const char *name = conf->nodes[slot].name;
+    const enum name_match least = conf->nodes[slot].joined ? NAME_SHORT : NAME_EXACT;
+    struct naming ret = {.name = name};
+
+    for (unsigned i = 0; i < conf->settings_count; i++) {
+        if (name_match(conf->settings[i].name, name) < least)
+            continue;
+        const uint64_t nodes = conf_nodes_called(conf, conf->settings[i].name);
+        ret.possible |= (nodes & BIT(slot)) != 0 ? BIT(i) : 0;
+        ret.certain |= nodes == BIT(slot) ? BIT(i) : 0;
+    }
+    for (uint64_t left = ret.certain; left != 0; left &= left - 1) {
+        const unsigned i = (unsigned)__builtin_ctzll(left);
+
+        if (name_match(conf->settings[i].name, name) == NAME_SHORT && has_competitor(conf, &ret, i))
+            ret.certain &= ~BIT(i);
+    }
+    return ret;
+}
+
+bool conf_name_is_ambiguous(const struct conf *conf, unsigned named)
+{
+    const int slot = conf_node_called(conf, conf->settings[named].name);
+
+    if (slot < 0)
+        return conf_nodes_called(conf, conf->settings[named].name) != 0;
+    const struct naming naming = find_naming(conf, (unsigned)slot);
+    return (naming.possible & ~naming.certain & BIT(named)) != 0;
+}
+
+/* From the best name that has one; `vip` NULL: for all VIPs. 0: none. */
+static uint8_t named_priority(const struct conf *conf, const struct naming *naming,
+                              const struct conf_vip *vip)
+{
+    enum name_match best = NAME_OTHER;
+    uint8_t ret = 0;
+
+    for (uint64_t left = naming->certain; left != 0; left &= left - 1) {
+        const int i = __builtin_ctzll(left);
+        const uint8_t priority = vip != NULL ? vip->named_priority[i] : conf->settings[i].priority;
+        const enum name_match match = name_match(conf->settings[i].name, naming->name);
+
+        if (priority != 0 && match > best) {
+            ret = priority;
+            best = match;
+        }
+    }
+    return ret;
+}
+
+static bool is_witness(const struct conf *conf, const struct naming *naming)
+{
+    enum name_match best = NAME_OTHER;
+    bool ret = false;
+
+    for (uint64_t left = naming->possible; left != 0; left &= left - 1) {
+        const int i = __builtin_ctzll(left);
+        const enum name_match match = name_match(conf->settings[i].name, naming->name);
+
+        if (match > best) {
+            ret = conf->settings[i].witness;
+            best = match;
+        }
+    }
+    return ret;
+}
+
+bool conf_stays_witness(const struct conf *conf, unsigned slot)
+{
+    const struct conf_node *node = &conf->nodes[slot];
+
+    return node->witness && (!node->joined || conf_settings_index(conf, node->name) >= 0);
+}
+
+/* The settings for the host name behind an alias. A peer's alias is known only by its form, which a
+ * host name may have too; that peer's record then says that it is not ready. */
+static uint64_t settings_for_alias(const struct conf *conf, unsigned slot)
+{
+    const char *name = conf->nodes[slot].name;
+    const bool is_peer = conf->self_name[0] != '\0' && strcmp(name, conf->self_name) != 0;
+    uint64_t ret = 0;
+
+    if (!conf->nodes[slot].joined || (!is_peer && conf->identity.standing != CONF_NAME_ALIAS))
+        return 0;
+    for (unsigned i = 0; i < conf->settings_count; i++)
+        ret |= name_is_alias_of(name, conf->settings[i].name) ? BIT(i) : 0;
+    return ret;
+}
+
+static uint64_t settings_for(const struct conf *conf, const char *name)
+{
+    uint64_t ret = 0;
+
+    for (unsigned i = 0; i < conf->settings_count; i++)
+        ret |= name_match(conf->settings[i].name, name) != NAME_OTHER ? BIT(i) : 0;
+    return ret;
+}
+
+bool conf_name_loses(const struct conf *conf, unsigned self, const char *name,
+                     enum conf_activity activity)
+{
+    const uint64_t after = settings_for(conf, name);
+
+    for (unsigned i = 0; i < conf->vip_count; i++) {
+        const struct conf_vip *vip = &conf->vips[i];
+
+        if (vip->is_restricted && (vip->candidates & BIT(self)) != 0 &&
+            (vip->named_candidates & after) == 0)
+            return true;
+    }
+    /* The priorities of a name that is refused are another host's. */
+    return activity != CONF_REFUSED && (settings_for(conf, conf->nodes[self].name) & ~after) != 0;
+}
+
+bool conf_name_is_better(const struct conf *conf, unsigned self, const char *name,
+                         enum conf_activity activity)
+{
+    const uint64_t gained = settings_for(conf, name) & ~settings_for(conf, conf->nodes[self].name);
+
+    if (name_is_placeholder(name) || conf_name_loses(conf, self, name, activity))
+        return false;
+    return name_is_placeholder(conf->identity.name) || activity == CONF_REFUSED ||
+           (activity == CONF_IDLE && (gained != 0 || conf->identity.standing == CONF_NAME_ALIAS));
+}
+
+/* The first of the two that is given. */
+static uint8_t either(uint8_t priority, uint8_t other)
+{
+    return priority != 0 ? priority : other;
+}
+
+/* Applies the settings that match the name of the node in `slot`. */
+static void apply_settings(struct conf *conf, unsigned slot)
+{
+    struct conf_node *node = &conf->nodes[slot];
+    const struct naming naming = find_naming(conf, slot);
+    const uint8_t general = either(named_priority(conf, &naming, NULL), node->priority);
+    const uint64_t names = naming.possible | settings_for_alias(conf, slot);
+
+    node->witness = is_witness(conf, &naming);
+    for (unsigned i = 0; i < conf->vip_count; i++) {
+        struct conf_vip *vip = &conf->vips[i];
+        /* An ambiguous name in `nodes` admits each host, or a join would leave the VIP vacant. */
+        const bool is_candidate =
+            !node->witness && (!vip->is_restricted || (vip->named_candidates & names) != 0);
+
+        if (vip->name[0] == '\0')
+            continue;
+        vip->candidates = (vip->candidates & ~BIT(slot)) | (is_candidate ? BIT(slot) : 0);
+        vip->priority[slot] = either(named_priority(conf, &naming, vip), general);
+    }
+}
+
+static uint8_t general_priority(const struct conf *conf, const struct naming *naming)
+{
+    return either(named_priority(conf, naming, NULL), conf->own_priority);
+}
+
+/* With its owner's name, would this node have its priority too? Then nobody chose a priority for
+ * this host, which may be a restored backup. */
+static bool has_copied_priority(const struct conf *conf, unsigned self)
+{
+    const int owner = conf_node_index(conf, conf->identity.name);
+
+    if (conf->identity.standing != CONF_NAME_ALIAS || owner < 0)
+        return false;
+    const struct naming own = find_naming(conf, self);
+    const struct naming naming = find_naming(conf, (unsigned)owner);
+    const uint8_t priority = either(conf->self_priority, general_priority(conf, &naming));
+    return own.certain == 0 &&
+           either(priority, CONF_PRIORITY_DEFAULT) == conf->nodes[owner].priority;
+}
+
+/* Just below the others, so that the weight of a failed check still moves the VIP [SPEC J21]. */
+static void rank_last(struct conf_vip *vip, unsigned self)
+{
+    for (uint64_t left = vip->candidates & ~BIT(self); left != 0; left &= left - 1) {
+        const uint8_t other = vip->priority[__builtin_ctzll(left)];
+
+        if (other <= vip->priority[self])
+            vip->priority[self] = other > 1 ? other - 1 : 1;
+    }
+}
+
+void conf_set_self(struct conf *conf, int index)
+{
+    struct conf_node *self = &conf->nodes[index];
+    const struct naming naming = find_naming(conf, (unsigned)index);
+    const uint8_t general = general_priority(conf, &naming);
+    const bool ranks_last = has_copied_priority(conf, (unsigned)index);
+
+    memcpy(conf->self_name, self->name, sizeof(conf->self_name));
+    self->priority = either(conf->self_priority, either(general, self->priority));
+    for (int i = 0; i < conf->vip_count; i++) {
+        struct conf_vip *vip = &conf->vips[i];
+        const uint8_t specific = either(named_priority(conf, &naming, vip), vip->own_priority);
+
+        vip->priority[index] =
+            either(either(conf->self_priority, specific), either(general, vip->priority[index]));
+        if (ranks_last)
+            rank_last(vip, (unsigned)index);
+    }
+}
 
 static int put_node(struct conf *conf, const struct conf_node *node)
 {
@@ -27,7 +285,7 @@ int conf_members_add(struct conf *conf, const struct conf_node *node)
     const int slot = put_node(conf, node);
 
     if (slot >= 0)
-        conf_names_apply(conf, (unsigned)slot);
+        apply_settings(conf, (unsigned)slot);
     return slot;
 }
 
@@ -112,7 +370,7 @@ static void apply_names(struct conf *conf, unsigned self)
         conf->nodes[self].priority = CONF_PRIORITY_DEFAULT;
     for (unsigned i = 0; i < conf->node_count; i++) {
         if (conf->nodes[i].joined)
-            conf_names_apply(conf, i);
+            apply_settings(conf, i);
     }
     if (is_set)
         conf_set_self(conf, (int)self);

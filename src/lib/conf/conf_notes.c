@@ -1,15 +1,11 @@
 // SPDX-License-Identifier: MIT
-/*
- * What `-t` says of a configuration that is allowed: what it could not check without the host, and
- * what is rarely meant.
- */
+/* The notes of `vipgossipd -t`: settings that are valid but rarely intended. */
 #include "conf_internal.h"
 
-#include "conf/members.h"
 #include "conf/routed.h"
-#include "conf/unit.h"
 #include "text/utf8.h"
 
+#include <ctype.h>
 #include <inttypes.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -30,39 +26,16 @@ struct notes {
     void *arg;
 };
 
-static void say(const struct notes *notes, const char *format, ...)
-    __attribute__((format(printf, 2, 3)));
-static void note_unchecked(const struct notes *notes);
-static void note_keys(const struct conf *conf, const struct notes *notes);
-static void note_slips(const struct conf *conf, const struct notes *notes);
-static void note_checks(const struct conf *conf, const struct notes *notes);
-static void note_vip(const struct conf *conf, const struct conf_vip *vip,
-                     const struct notes *notes);
-static void note_quorum(const struct conf *conf, const struct conf_vip *vip,
-                        const struct notes *notes);
-static void note_unit(const struct conf *conf, const struct notes *notes);
-
-void conf_notes(const struct conf *conf, void (*note)(void *arg, const char *text), void *arg)
+__attribute__((format(printf, 2, 3))) static void say(const struct notes *notes, const char *format,
+                                                      ...)
 {
-    struct notes notes = {note, arg};
-    note_unchecked(&notes);
-    note_keys(conf, &notes);
-    note_slips(conf, &notes);
-    note_checks(conf, &notes);
-    for (int i = 0; i < conf->vip_count; i++)
-        note_vip(conf, &conf->vips[i], &notes);
-    for (int i = 0; i < conf->vip_count; i++) {
-        if (conf->vips[i].mode == CONF_QUORUM)
-            note_quorum(conf, &conf->vips[i], &notes);
-    }
-    note_unit(conf, &notes);
-}
-
-/* One note for all that needs this host: a note for each part would read like a fault. */
-static void note_unchecked(const struct notes *notes)
-{
-    say(notes, "this host's key, addresses, interfaces and checks were not verified; run "
-               "'vipgossip doctor' to verify them");
+    char text[512];
+    va_list arguments;
+    va_start(arguments, format);
+    (void)vsnprintf(text, sizeof(text), format, arguments);
+    va_end(arguments);
+    utf8_clean(text);
+    notes->note(notes->arg, text);
 }
 
 static void note_keys(const struct conf *conf, const struct notes *notes)
@@ -78,21 +51,6 @@ static void note_keys(const struct conf *conf, const struct notes *notes)
     if (with_key == 0 && conf->node_key_file[0] != '\0')
         say(notes,
             "node_key_file is set, but no node has a public_key; the daemon will refuse to start");
-}
-
-static void note_operator(const struct conf *conf, const struct conf_words *command,
-                          const struct notes *notes)
-{
-    for (unsigned i = 1; i < command->count; i++) {
-        const char *word = conf_word(conf, command, i);
-        if (strcmp(word, "|") == 0 || strcmp(word, "||") == 0 || strcmp(word, "&&") == 0) {
-            say(notes,
-                "%s gets %s as an argument, because no shell runs it; for a shell, write "
-                "{\"/bin/sh\", \"-c\", \"COMMAND\"}",
-                conf_word(conf, command, 0), word);
-            return;
-        }
-    }
 }
 
 static void note_join(const struct conf *conf, const struct notes *notes)
@@ -114,6 +72,21 @@ static void note_join(const struct conf *conf, const struct notes *notes)
     }
 }
 
+static void note_operator(const struct conf *conf, const struct conf_words *command,
+                          const struct notes *notes)
+{
+    for (unsigned i = 1; i < command->count; i++) {
+        const char *word = conf_word(conf, command, i);
+        if (strcmp(word, "|") == 0 || strcmp(word, "||") == 0 || strcmp(word, "&&") == 0) {
+            say(notes,
+                "%s gets %s as an argument, because no shell runs it; for a shell, write "
+                "{\"/bin/sh\", \"-c\", \"COMMAND\"}",
+                conf_word(conf, command, 0), word);
+            return;
+        }
+    }
+}
+
 /* What is probably misread, but may be meant. */
 static void note_slips(const struct conf *conf, const struct notes *notes)
 {
@@ -130,10 +103,26 @@ static void note_slips(const struct conf *conf, const struct notes *notes)
     note_operator(conf, &conf->hook, notes);
 }
 
-static bool asks_for(const struct conf *conf, const struct conf_check *check, const char *unit)
+/* Guesses by the name alone whether a process name or command tests that `unit` is running. */
+static bool mentions_unit(const char *text, const char *unit)
+{
+    const size_t length = strcspn(unit, "@.");
+    if (length == 0 || strstr(text, "is-failed") != NULL)
+        return false;
+    for (const char *at = text; *at != '\0'; at++) {
+        if (strncmp(at, unit, length) != 0 || (at > text && isalpha((unsigned char)at[-1])))
+            continue;
+        const char *end = at + length + (at[length] == 'd'); /* mysqld is of mysql.service */
+        if (!isalpha((unsigned char)*end))
+            return true;
+    }
+    return false;
+}
+
+static bool tests_unit(const struct conf *conf, const struct conf_check *check, const char *unit)
 {
     for (unsigned i = 0; i < check->target.count; i++) {
-        if (conf_unit_is_asked(conf_word(conf, &check->target, i), unit))
+        if (mentions_unit(conf_word(conf, &check->target, i), unit))
             return true;
     }
     return false;
@@ -148,8 +137,13 @@ static void note_services(const struct conf *conf, const struct conf_check *chec
             continue;
         for (unsigned i = 0; i < units->count; i++) {
             const char *unit = conf_word(conf, units, i);
-            if (asks_for(conf, check, unit)) {
-                say(notes, "check \"%s\" " CONF_UNIT_ADVICE, check->name, unit, unit);
+            if (tests_unit(conf, check, unit)) {
+                say(notes,
+                    "check \"%s\" appears to test %s, which the service key stops on every "
+                    "standby, so the check fails there too and the VIP cannot move; remove service "
+                    "and run the unit on every node, or write exec = {\"/bin/sh\", \"-c\", \"! "
+                    "systemctl -q is-failed %s\"}",
+                    check->name, unit, unit);
                 return;
             }
         }
@@ -294,13 +288,20 @@ static void note_unit(const struct conf *conf, const struct notes *notes)
             lease_s, lease_s + 1, 2 * (lease_s + 1));
 }
 
-static void say(const struct notes *notes, const char *format, ...)
+void conf_notes(const struct conf *conf, void (*note)(void *arg, const char *text), void *arg)
 {
-    char text[512];
-    va_list arguments;
-    va_start(arguments, format);
-    (void)vsnprintf(text, sizeof(text), format, arguments);
-    va_end(arguments);
-    utf8_clean(text);
-    notes->note(notes->arg, text);
+    struct notes notes = {note, arg};
+    /* A single note, because one per item would read like a list of faults. */
+    say(&notes, "this host's key, addresses, interfaces and checks were not verified; run "
+                "'vipgossip doctor' to verify them");
+    note_keys(conf, &notes);
+    note_slips(conf, &notes);
+    note_checks(conf, &notes);
+    for (int i = 0; i < conf->vip_count; i++)
+        note_vip(conf, &conf->vips[i], &notes);
+    for (int i = 0; i < conf->vip_count; i++) {
+        if (conf->vips[i].mode == CONF_QUORUM)
+            note_quorum(conf, &conf->vips[i], &notes);
+    }
+    note_unit(conf, &notes);
 }

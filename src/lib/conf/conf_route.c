@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * A route that follows a VIP, in the words of `ip route` and of keepalived's virtual_routes:
- * "10.20.0.0/16 via 192.168.4.9 dev eth1 src 192.168.4.3 metric 50". What the words of one route
- * say together, and with the addresses of its VIP, is checked once the whole file is known.
+ * Parses a route in the syntax of `ip route` and keepalived's virtual_routes, such as
+ * "10.20.0.0/16 via 192.168.4.9 dev eth1 src 192.168.4.3 metric 50". Its parts are validated
+ * against each other and against the VIP's addresses after the whole file has been read.
  */
 #include "conf_internal.h"
 
@@ -13,18 +13,12 @@
 
 #define ROUTE_BYTES_MAX 255
 
-static const struct conf_range metric_range = {0, 999999999};
-
 /* What follows a word. `text` is the value. */
 typedef int word_setter(const struct conf_place *place, const char *text, struct conf_route *route);
 
 static int parse_address(const struct conf_place *place, const char *text, struct conf_address *ret)
 {
-    *ret = (struct conf_address){.family = AF_INET, .prefix = 32};
-    if (inet_pton(AF_INET, text, ret->bytes) == 1)
-        return 0;
-    *ret = (struct conf_address){.family = AF_INET6, .prefix = 128};
-    if (inet_pton(AF_INET6, text, ret->bytes) == 1)
+    if (conf_address_parse(text, ret))
         return 0;
     return conf_fail(place, "\"%.64s\" is not a host address, such as 192.168.4.9", text);
 }
@@ -74,15 +68,17 @@ static int set_gateway(const struct conf_place *place, const char *text, struct 
     return parse_address(place, text, &route->gateway);
 }
 
+static int set_interface(const struct conf_place *place, const char *text, struct conf_route *route)
+{
+    return conf_value_interface(place, text, route->interface);
+}
+
 static int set_source(const struct conf_place *place, const char *text, struct conf_route *route)
 {
     return parse_address(place, text, &route->source);
 }
 
-static int set_interface(const struct conf_place *place, const char *text, struct conf_route *route)
-{
-    return conf_value_interface(place, text, route->interface);
-}
+static const struct conf_range metric_range = {0, 999999999};
 
 static int set_metric(const struct conf_place *place, const char *text, struct conf_route *route)
 {
@@ -163,8 +159,6 @@ int conf_value_route(const struct conf_place *place, const char *text, struct co
     *ret = route;
     return 0;
 }
-
-/* --- with its VIP --- */
 
 /* "default" alone: as the first address of the VIP. */
 static uint8_t family_of(const struct conf_route *route, const struct conf_address *first)

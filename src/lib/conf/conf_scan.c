@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * From characters to tokens: words, strings and { } = , without blanks and comments. A character
- * that cannot stand where it does is refused with what to write in its place.
+ * The tokenizer: words, strings and the characters { } = and comma. An unexpected character is
+ * reported with advice on what to write instead.
  */
 #include "conf_internal.h"
 
@@ -12,51 +12,41 @@
 #include <stdlib.h>
 #include <string.h>
 
-static int skip_blanks(struct conf_scanner *scanner);
-static size_t blank_length(const struct conf_scanner *scanner);
-static void skip_line(struct conf_scanner *scanner);
-static int skip_comment(struct conf_scanner *scanner);
-static bool is_pair(const char *at, const char pair[static 2]);
-static bool begins_comment(const char *at);
-static void scan_word(struct conf_scanner *scanner, struct conf_token *ret);
-static int scan_string(struct conf_scanner *scanner, struct conf_token *ret);
-static int fail_string(const struct conf_scanner *scanner, char quote);
-static int fail_character(const struct conf_scanner *scanner);
-static const char *expand(const struct conf_place *place, const char *at, const char *end,
-                          struct conf_string *ret);
-static void string_append(struct conf_string *string, const char *text, size_t length);
-static bool is_word_byte(char byte);
-
-void conf_scanner_init(struct conf_scanner *scanner, const struct conf_place *place,
-                       const char *text, size_t length)
+static size_t blank_length(const struct conf_scanner *scanner)
 {
-    *scanner = (struct conf_scanner){*place, text, text + length};
-    scanner->place.line = 1;
+    uint32_t code;
+    const size_t length = utf8_decode(scanner->at, &code);
+    return length > 0 && conf_is_blank(code) ? length : 0;
 }
 
-int conf_scan(struct conf_scanner *scanner, struct conf_token *ret)
+/* Asked of every character of a file. */
+static bool is_pair(const char *at, const char pair[static 2])
 {
-    if (skip_blanks(scanner) < 0)
-        return -1;
-    *ret = (struct conf_token){CONF_TOKEN_END, scanner->place.line, scanner->at, 0};
-    if (scanner->at == scanner->end)
-        return 0;
-    if (*scanner->at == '"' || *scanner->at == '\'')
-        return scan_string(scanner, ret);
-    /* A + would split the key into words that no longer look like one. */
-    if (secret_starts_with_key(scanner->at))
-        return conf_fail(&scanner->place,
-                         "unexpected key; a public_key needs quotes, and the cluster key belongs "
-                         "in the file that key_file names");
-    if (is_word_byte(*scanner->at)) {
-        scan_word(scanner, ret);
-        return 0;
+    return at[0] == pair[0] && at[1] == pair[1];
+}
+
+static int skip_comment(struct conf_scanner *scanner)
+{
+    const struct conf_place begin = scanner->place;
+    for (scanner->at += 2; scanner->at < scanner->end; scanner->at++) {
+        if (is_pair(scanner->at, "*/")) {
+            scanner->at += 2;
+            return 0;
+        }
+        scanner->place.line += *scanner->at == '\n' ? 1 : 0;
     }
-    if (*scanner->at == '\0' || strchr("{}=,", *scanner->at) == NULL)
-        return fail_character(scanner);
-    ret->kind = (enum conf_token_kind) * scanner->at++;
-    ret->length = 1;
-    return 0;
+    return conf_fail(&begin, "unterminated comment; close it with */");
+}
+
+static bool begins_comment(const char *at)
+{
+    return at[0] == '#' || is_pair(at, "//");
+}
+
+static void skip_line(struct conf_scanner *scanner)
+{
+    while (scanner->at < scanner->end && *scanner->at != '\n')
+        scanner->at++;
 }
 
 static int skip_blanks(struct conf_scanner *scanner)
@@ -76,86 +66,6 @@ static int skip_blanks(struct conf_scanner *scanner)
             break;
         }
     }
-    return 0;
-}
-
-static size_t blank_length(const struct conf_scanner *scanner)
-{
-    uint32_t code;
-    const size_t length = utf8_decode(scanner->at, &code);
-    return length > 0 && conf_is_blank(code) ? length : 0;
-}
-
-/* Asked of every character of a file. */
-static bool is_pair(const char *at, const char pair[static 2])
-{
-    return at[0] == pair[0] && at[1] == pair[1];
-}
-
-static bool begins_comment(const char *at)
-{
-    return at[0] == '#' || is_pair(at, "//");
-}
-
-static void skip_line(struct conf_scanner *scanner)
-{
-    while (scanner->at < scanner->end && *scanner->at != '\n')
-        scanner->at++;
-}
-
-static int skip_comment(struct conf_scanner *scanner)
-{
-    const struct conf_place begin = scanner->place;
-    for (scanner->at += 2; scanner->at < scanner->end; scanner->at++) {
-        if (is_pair(scanner->at, "*/")) {
-            scanner->at += 2;
-            return 0;
-        }
-        scanner->place.line += *scanner->at == '\n' ? 1 : 0;
-    }
-    return conf_fail(&begin, "unterminated comment; close it with */");
-}
-
-/* A comment right behind a word ends in its line; what does not is a path with a star in it. */
-static bool begins_short_comment(const char *at)
-{
-    if (!is_pair(at, "/*"))
-        return false;
-    const char *end = strstr(at + 2, "*/");
-    const char *line_end = strchr(at, '\n');
-    return end != NULL && (line_end == NULL || end < line_end);
-}
-
-/* A // within a word is part of it: a URL, or a path. */
-static void scan_word(struct conf_scanner *scanner, struct conf_token *ret)
-{
-    while (is_word_byte(*scanner->at) && !begins_short_comment(scanner->at))
-        scanner->at++;
-    ret->kind = CONF_TOKEN_WORD;
-    ret->length = (size_t)(scanner->at - ret->begin);
-}
-
-/* A string ends in its line. Nothing in a configuration needs an escape but quote and backslash. */
-static int scan_string(struct conf_scanner *scanner, struct conf_token *ret)
-{
-    const char quote = *scanner->at++;
-    while (scanner->at < scanner->end && *scanner->at != quote) {
-        if (*scanner->at == '\n')
-            return fail_string(scanner, quote);
-        if (*scanner->at == '\0')
-            return fail_character(scanner);
-        if (*scanner->at == '\\' && scanner->at[1] != '\\' && scanner->at[1] != quote)
-            return conf_fail(
-                &scanner->place,
-                "invalid escape: \\ may only precede %c or \\; write \\\\ for one backslash",
-                quote);
-        scanner->at += *scanner->at == '\\' ? 2 : 1;
-    }
-    if (scanner->at >= scanner->end)
-        return fail_string(scanner, quote);
-    scanner->at++;
-    ret->kind = CONF_TOKEN_STRING;
-    ret->length = (size_t)(scanner->at - ret->begin);
     return 0;
 }
 
@@ -209,27 +119,86 @@ static int fail_character(const struct conf_scanner *scanner)
                      character);
 }
 
-int conf_token_text(const struct conf_place *place, const struct conf_token *token,
-                    struct conf_string *ret)
+/* A string ends in its line. Nothing in a configuration needs an escape but quote and backslash. */
+static int scan_string(struct conf_scanner *scanner, struct conf_token *ret)
 {
-    const bool is_string = token->kind == CONF_TOKEN_STRING;
-    const char *at = token->begin + (is_string ? 1 : 0);
-    const char *end = token->begin + token->length - (is_string ? 1 : 0);
-    ret->length = 0;
-    while (at != NULL && at < end && ret->length < CONF_STRING_MAX) {
-        if (is_string && token->begin[0] == '"' && is_pair(at, "${")) {
-            at = expand(place, at, end, ret);
-        } else {
-            at += is_string && *at == '\\' ? 1 : 0;
-            string_append(ret, at++, 1);
-        }
+    const char quote = *scanner->at++;
+    while (scanner->at < scanner->end && *scanner->at != quote) {
+        if (*scanner->at == '\n')
+            return fail_string(scanner, quote);
+        if (*scanner->at == '\0')
+            return fail_character(scanner);
+        if (*scanner->at == '\\' && scanner->at[1] != '\\' && scanner->at[1] != quote)
+            return conf_fail(
+                &scanner->place,
+                "invalid escape: \\ may only precede %c or \\; write \\\\ for one backslash",
+                quote);
+        scanner->at += *scanner->at == '\\' ? 2 : 1;
     }
-    ret->text[ret->length] = '\0';
-    if (at == NULL)
+    if (scanner->at >= scanner->end)
+        return fail_string(scanner, quote);
+    scanner->at++;
+    ret->kind = CONF_TOKEN_STRING;
+    ret->length = (size_t)(scanner->at - ret->begin);
+    return 0;
+}
+
+/* What may stand outside of quotes: keys, numbers, durations, addresses, names, paths. */
+static bool is_word_byte(char byte)
+{
+    return isalnum((unsigned char)byte) != 0 || (byte != '\0' && strchr("_.:/-", byte) != NULL);
+}
+
+/* A comment right behind a word ends in its line; what does not is a path with a star in it. */
+static bool begins_short_comment(const char *at)
+{
+    if (!is_pair(at, "/*"))
+        return false;
+    const char *end = strstr(at + 2, "*/");
+    const char *line_end = strchr(at, '\n');
+    return end != NULL && (line_end == NULL || end < line_end);
+}
+
+/* A // within a word is part of it: a URL, or a path. */
+static void scan_word(struct conf_scanner *scanner, struct conf_token *ret)
+{
+    while (is_word_byte(*scanner->at) && !begins_short_comment(scanner->at))
+        scanner->at++;
+    ret->kind = CONF_TOKEN_WORD;
+    ret->length = (size_t)(scanner->at - ret->begin);
+}
+
+int conf_scan(struct conf_scanner *scanner, struct conf_token *ret)
+{
+    if (skip_blanks(scanner) < 0)
         return -1;
-    if (ret->length < CONF_STRING_MAX)
+    *ret = (struct conf_token){CONF_TOKEN_END, scanner->place.line, scanner->at, 0};
+    if (scanner->at == scanner->end)
         return 0;
-    return conf_fail(place, "the value is too long; the limit is %d bytes", CONF_STRING_MAX - 1);
+    if (*scanner->at == '"' || *scanner->at == '\'')
+        return scan_string(scanner, ret);
+    /* A + would split the key into words that no longer look like one. */
+    if (secret_starts_with_key(scanner->at))
+        return conf_fail(&scanner->place,
+                         "unexpected key; a public_key needs quotes, and the cluster key belongs "
+                         "in the file that key_file names");
+    if (is_word_byte(*scanner->at)) {
+        scan_word(scanner, ret);
+        return 0;
+    }
+    if (*scanner->at == '\0' || strchr("{}=,", *scanner->at) == NULL)
+        return fail_character(scanner);
+    ret->kind = (enum conf_token_kind) * scanner->at++;
+    ret->length = 1;
+    return 0;
+}
+
+/* A string that does not fit is cut: it is too long then, and refused. */
+static void string_append(struct conf_string *string, const char *text, size_t length)
+{
+    const size_t room = CONF_STRING_MAX - string->length;
+    memcpy(string->text + string->length, text, length < room ? length : room);
+    string->length += length < room ? length : room;
 }
 
 /* ${NAME} or ${NAME:-DEFAULT}. Returns what follows it, or NULL after conf_fail(). */
@@ -263,16 +232,25 @@ static const char *expand(const struct conf_place *place, const char *at, const 
     return close + 1;
 }
 
-/* A string that does not fit is cut: it is too long then, and refused. */
-static void string_append(struct conf_string *string, const char *text, size_t length)
+int conf_token_text(const struct conf_place *place, const struct conf_token *token,
+                    struct conf_string *ret)
 {
-    const size_t room = CONF_STRING_MAX - string->length;
-    memcpy(string->text + string->length, text, length < room ? length : room);
-    string->length += length < room ? length : room;
-}
-
-/* What may stand outside of quotes: keys, numbers, durations, addresses, names, paths. */
-static bool is_word_byte(char byte)
-{
-    return isalnum((unsigned char)byte) != 0 || (byte != '\0' && strchr("_.:/-", byte) != NULL);
+    const bool is_string = token->kind == CONF_TOKEN_STRING;
+    const char *at = token->begin + (is_string ? 1 : 0);
+    const char *end = token->begin + token->length - (is_string ? 1 : 0);
+    ret->length = 0;
+    while (at != NULL && at < end && ret->length < CONF_STRING_MAX) {
+        if (is_string && token->begin[0] == '"' && is_pair(at, "${")) {
+            at = expand(place, at, end, ret);
+        } else {
+            at += is_string && *at == '\\' ? 1 : 0;
+            string_append(ret, at++, 1);
+        }
+    }
+    ret->text[ret->length] = '\0';
+    if (at == NULL)
+        return -1;
+    if (ret->length < CONF_STRING_MAX)
+        return 0;
+    return conf_fail(place, "the value is too long; the limit is %d bytes", CONF_STRING_MAX - 1);
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Recognizes values that would be misread silently. A configuration that worked must keep loading,
- * so each test is narrow; what may have been meant gets a note instead (conf_notes.c).
+ * Recognizes values that would be silently misread. A configuration that worked must keep loading,
+ * so each test is narrow; a value that may be intended gets a note instead (conf_notes.c).
  */
 #include "conf_internal.h"
 

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: MIT
-/*
- * One function per kind of value. What is wrong and what is allowed stands in one sentence.
- */
+/* Parsers for the basic kinds of value. Each error says what is wrong and what is allowed. */
 #include "conf_internal.h"
 
 #include "common/name.h"
@@ -15,16 +13,6 @@
 #include <unistd.h>
 
 #define DIGITS_MAX 9 /* of a number: more are out of every range, and cannot overflow */
-
-static size_t digits_parse(const char *text, uint64_t *ret);
-static void duration_text(uint64_t ns, char *text, size_t size);
-static int address_parse(const struct conf_place *place, const char *text,
-                         struct conf_address *ret);
-static int address_parse_prefix(const struct conf_place *place, const char *text,
-                                const char *digits, struct conf_address *ret);
-static int address_check_host(const struct conf_place *place, const char *text,
-                              const struct conf_address *address);
-static bool address_is_edge_of_prefix(const struct conf_address *address);
 
 int conf_value_name(const struct conf_place *place, const char *text,
                     char ret[static CONF_NAME_MAX + 1])
@@ -44,7 +32,7 @@ static bool is_misplaced_secret(const char *text)
     return (text[0] == '/' ? secret_has_key(text) : secret_is_in(text)) && access(text, F_OK) < 0;
 }
 
-int conf_value_path(const struct conf_place *place, const char *text, size_t length_max, char *ret)
+int conf_value_path(const struct conf_place *place, const char *text, size_t length_max)
 {
     size_t length = strlen(text);
     if (is_misplaced_secret(text))
@@ -59,7 +47,6 @@ int conf_value_path(const struct conf_place *place, const char *text, size_t len
     if (length == 0 || length > length_max)
         return conf_fail(place, "\"%.64s\" is not a valid path; expected 1 to %zu bytes", text,
                          length_max);
-    memcpy(ret, text, length + 1);
     return 0;
 }
 
@@ -79,6 +66,22 @@ int conf_value_interface(const struct conf_place *place, const char *text, char 
     return 0;
 }
 
+/*
+ * The number at the beginning of `text` and how many digits it has; 0 digits if there is none or it
+ * begins with a 0 that is not all of it (people may take such a number as octal).
+ */
+static size_t digits_parse(const char *text, uint64_t *ret)
+{
+    size_t length = strspn(text, "0123456789");
+    if (length > 1 && text[0] == '0')
+        return 0;
+    uint64_t number = 0;
+    for (size_t i = 0; i < length && i < DIGITS_MAX; i++)
+        number = number * 10 + (uint64_t)(text[i] - '0');
+    *ret = number;
+    return length;
+}
+
 int conf_value_number(const struct conf_place *place, const char *text, struct conf_range range,
                       uint64_t *ret)
 {
@@ -94,6 +97,16 @@ int conf_value_number(const struct conf_place *place, const char *text, struct c
                          range.min, range.max);
     *ret = number;
     return 0;
+}
+
+static void duration_text(uint64_t ns, char *text, size_t size)
+{
+    if (ns != 0 && ns % NS_PER_M == 0)
+        (void)snprintf(text, size, "%" PRIu64 "m", ns / NS_PER_M);
+    else if (ns != 0 && ns % NS_PER_S == 0)
+        (void)snprintf(text, size, "%" PRIu64 "s", ns / NS_PER_S);
+    else
+        (void)snprintf(text, size, "%" PRIu64 "ms", ns / NS_PER_MS);
 }
 
 int conf_value_duration(const struct conf_place *place, const char *text, struct conf_range range,
@@ -137,111 +150,11 @@ int conf_value_boolean(const struct conf_place *place, const char *text, bool *r
                      text);
 }
 
-int conf_value_node_address(const struct conf_place *place, const char *text,
-                            struct conf_address *ret)
-{
-    if (strchr(text, '/') != NULL)
-        return conf_fail(place,
-                         "\"%.64s\" has a prefix length; expected only the host's address, such as "
-                         "\"192.168.4.1\"",
-                         text);
-    struct conf_address address;
-    if (address_parse(place, text, &address) < 0)
-        return -1;
-    if (conf_address_is_link_local_v6(&address))
-        return conf_fail(
-            place,
-            "%.64s is link-local and ambiguous without an interface; use another unicast address",
-            text);
-    *ret = address;
-    return 0;
-}
-
-int conf_value_vip_address(const struct conf_place *place, const char *text,
-                           struct conf_address *ret)
-{
-    static const uint8_t loopback_v6[16] = {[15] = 1};
-    struct conf_address address;
-    if (address_parse(place, text, &address) < 0)
-        return -1;
-    bool is_loopback = address.family == AF_INET ? address.bytes[0] == 127
-                                                 : memcmp(address.bytes, loopback_v6, 16) == 0;
-    if (is_loopback)
-        return conf_fail(place, "%.64s is a loopback address; use another unicast address", text);
-    if (address_is_edge_of_prefix(&address))
-        return conf_fail(
-            place, "%.64s is the network or broadcast address of its subnet; use a host address",
-            text);
-    *ret = address;
-    return 0;
-}
-
-/*
- * The number at the beginning of `text` and how many digits it has; 0 digits if there is none or it
- * begins with a 0 that is not all of it (people may take such a number as octal).
- */
-static size_t digits_parse(const char *text, uint64_t *ret)
-{
-    size_t length = strspn(text, "0123456789");
-    if (length > 1 && text[0] == '0')
-        return 0;
-    uint64_t number = 0;
-    for (size_t i = 0; i < length && i < DIGITS_MAX; i++)
-        number = number * 10 + (uint64_t)(text[i] - '0');
-    *ret = number;
-    return length;
-}
-
-static void duration_text(uint64_t ns, char *text, size_t size)
-{
-    if (ns != 0 && ns % NS_PER_M == 0)
-        (void)snprintf(text, size, "%" PRIu64 "m", ns / NS_PER_M);
-    else if (ns != 0 && ns % NS_PER_S == 0)
-        (void)snprintf(text, size, "%" PRIu64 "s", ns / NS_PER_S);
-    else
-        (void)snprintf(text, size, "%" PRIu64 "ms", ns / NS_PER_MS);
-}
-
 /* As keepalived has it ("192.168.4.3/24 dev eth0"), or several in one string. */
 static bool is_more_than_address(const char *text)
 {
     const size_t length = strcspn(text, " ,");
     return length > 0 && text[length] != '\0' && text[length + 1] != '\0';
-}
-
-/* An address of one host, with or without prefix; what no host can have is refused. */
-static int address_parse(const struct conf_place *place, const char *text, struct conf_address *ret)
-{
-    char host[INET6_ADDRSTRLEN] = "";
-    size_t length = strcspn(text, "/");
-    struct conf_address address = {0};
-    if (is_more_than_address(text))
-        return conf_fail(place,
-                         "\"%.64s\" is not a single address; write a list as {\"A\", \"B\"}, and "
-                         "set the interface of a VIP with the interface key",
-                         text);
-    if (length < sizeof(host)) {
-        memcpy(host, text, length);
-        host[length] = '\0';
-    }
-    if (inet_pton(AF_INET, host, address.bytes) == 1) {
-        address.family = AF_INET;
-        address.prefix = 32;
-    } else if (inet_pton(AF_INET6, host, address.bytes) == 1) {
-        address.family = AF_INET6;
-        address.prefix = 128;
-    } else {
-        return conf_fail(place,
-                         "\"%.64s\" is not an IP address; expected IPv4 such as 192.168.4.3 or "
-                         "IPv6 such as 2001:db8::3",
-                         text);
-    }
-    if (text[length] == '/' && address_parse_prefix(place, text, text + length + 1, &address) < 0)
-        return -1;
-    if (address_check_host(place, text, &address) < 0)
-        return -1;
-    *ret = address;
-    return 0;
 }
 
 static int address_parse_prefix(const struct conf_place *place, const char *text,
@@ -284,6 +197,54 @@ static int address_check_host(const struct conf_place *place, const char *text,
     return conf_fail(place, "%.64s is %s; expected a unicast address", text, what);
 }
 
+/* An address of one host, with or without prefix; what no host can have is refused. */
+static int address_parse(const struct conf_place *place, const char *text, struct conf_address *ret)
+{
+    char host[INET6_ADDRSTRLEN] = "";
+    size_t length = strcspn(text, "/");
+    struct conf_address address = {0};
+    if (is_more_than_address(text))
+        return conf_fail(place,
+                         "\"%.64s\" is not a single address; write a list as {\"A\", \"B\"}, and "
+                         "set the interface of a VIP with the interface key",
+                         text);
+    if (length < sizeof(host)) {
+        memcpy(host, text, length);
+        host[length] = '\0';
+    }
+    if (!conf_address_parse(host, &address))
+        return conf_fail(place,
+                         "\"%.64s\" is not an IP address; expected IPv4 such as 192.168.4.3 or "
+                         "IPv6 such as 2001:db8::3",
+                         text);
+    if (text[length] == '/' && address_parse_prefix(place, text, text + length + 1, &address) < 0)
+        return -1;
+    if (address_check_host(place, text, &address) < 0)
+        return -1;
+    *ret = address;
+    return 0;
+}
+
+int conf_value_node_address(const struct conf_place *place, const char *text,
+                            struct conf_address *ret)
+{
+    if (strchr(text, '/') != NULL)
+        return conf_fail(place,
+                         "\"%.64s\" has a prefix length; expected only the host's address, such as "
+                         "\"192.168.4.1\"",
+                         text);
+    struct conf_address address;
+    if (address_parse(place, text, &address) < 0)
+        return -1;
+    if (conf_address_is_link_local_v6(&address))
+        return conf_fail(
+            place,
+            "%.64s is link-local and ambiguous without an interface; use another unicast address",
+            text);
+    *ret = address;
+    return 0;
+}
+
 /* IPv4 only: all bits behind the prefix 0 or all 1; /31 and /32 have no such addresses. */
 static bool address_is_edge_of_prefix(const struct conf_address *address)
 {
@@ -293,4 +254,49 @@ static bool address_is_edge_of_prefix(const struct conf_address *address)
                     ((uint32_t)address->bytes[2] << 8) | address->bytes[3];
     uint32_t mask = UINT32_MAX >> address->prefix;
     return (host & mask) == 0 || (host & mask) == mask;
+}
+
+int conf_value_vip_address(const struct conf_place *place, const char *text,
+                           struct conf_address *ret)
+{
+    static const uint8_t loopback_v6[16] = {[15] = 1};
+    struct conf_address address;
+    if (address_parse(place, text, &address) < 0)
+        return -1;
+    bool is_loopback = address.family == AF_INET ? address.bytes[0] == 127
+                                                 : memcmp(address.bytes, loopback_v6, 16) == 0;
+    if (is_loopback)
+        return conf_fail(place, "%.64s is a loopback address; use another unicast address", text);
+    if (address_is_edge_of_prefix(&address))
+        return conf_fail(
+            place, "%.64s is the network or broadcast address of its subnet; use a host address",
+            text);
+    *ret = address;
+    return 0;
+}
+
+static bool is_valid_address(const struct conf_place *place, const struct conf_address *address)
+{
+    struct conf_address read;
+    char text[CONF_ADDRESS_TEXT];
+    return (address->family == AF_INET || address->family == AF_INET6) &&
+           conf_value_node_address(place, conf_address_text(address, false, text), &read) == 0 &&
+           memcmp(&read, address, sizeof(read)) == 0;
+}
+
+bool conf_members_are_valid(const struct conf_members *members)
+{
+    struct conf_error unused;
+    const struct conf_place place = {.error = &unused};
+    bool is_valid = members->count < CONF_NODES_MAX;
+    for (unsigned i = 0; is_valid && i < members->count; i++) {
+        const struct conf_member *member = &members->items[i];
+        char name[sizeof(member->name)];
+        is_valid = memchr(member->name, '\0', sizeof(member->name)) != NULL &&
+                   conf_value_name(&place, member->name, name) == 0 && member->priority != 0 &&
+                   member->address_count >= 1 && member->address_count <= CONF_PATHS_MAX;
+        for (unsigned path = 0; is_valid && path < member->address_count; path++)
+            is_valid = is_valid_address(&place, &member->addresses[path]);
+    }
+    return is_valid;
 }

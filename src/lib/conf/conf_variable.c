@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: MIT
-/* One variable of the environment: its value, the items of a list, and the key that it sets. */
-#include "conf_keepalived.h"
+/* Values and lists in environment variables, and the checks that variables define. */
+#include "conf_variable.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #define SEPARATORS ", \t\r\n\"'[]" /* quotes too, which docker --env-file keeps, and JSON */
+
+#define TEXT_MAX (CONF_HOST_MAX + 16)
 
 const char *conf_environment_cause(void)
 {
@@ -21,6 +24,8 @@ char *conf_environment_value(const char *name)
 {
     static const char blanks[] = " \t\r\n";
     const char *text = getenv(name);
+    if (text == NULL)
+        return NULL;
     text += strspn(text, blanks);
     size_t length = strlen(text);
     while (length > 0 && strchr(blanks, text[length - 1]) != NULL)
@@ -32,13 +37,18 @@ char *conf_environment_value(const char *name)
     return strndup(text, length);
 }
 
+static int begin(const char *name, struct conf_target *target, const struct conf_place *place)
+{
+    return conf_section_begin(target, place, CONF_SECTION_CHECK, name);
+}
+
 size_t conf_list_next(const char **text, char ret[static CONF_ITEM_MAX + 1])
 {
     const char *begin = *text + strspn(*text, SEPARATORS);
     const size_t length = strcspn(begin, SEPARATORS);
-    const size_t kept = length < CONF_ITEM_MAX ? length : CONF_ITEM_MAX;
-    memcpy(ret, begin, kept);
-    ret[kept] = '\0';
+    const size_t copied = length < CONF_ITEM_MAX ? length : CONF_ITEM_MAX;
+    memcpy(ret, begin, copied);
+    ret[copied] = '\0';
     *text = begin + length;
     return length;
 }
@@ -55,28 +65,194 @@ bool conf_keepalived_next(const char **text, char ret[static CONF_ITEM_MAX + 1])
     return false;
 }
 
-int conf_key_set(const struct conf_keyword *keys, const char *name, struct conf_target *target,
-                 const struct conf_place *place, const char *text)
+int conf_set_all_vips(struct conf_target *target, const struct conf_place *place,
+                      const struct conf_keyword *key, const char *text)
 {
-    while (strcmp(keys->name, name) != 0)
-        keys++;
-    return keys->set(target, place, text);
-}
-
-int conf_key_set_vips(const char *name, struct conf_target *target, const struct conf_place *place,
-                      const char *text)
-{
-    for (int i = 0; i < target->draft->conf.vip_count; i++) {
-        target->vip = i;
-        if (conf_key_set(conf_keywords_vip, name, target, place, text) < 0)
+    for (target->vip = 0; target->vip < target->draft->conf.vip_count; target->vip++) {
+        if (conf_set(target, place, key, text) < 0)
             return -1;
     }
     return 0;
 }
 
-/* Kept until conf_set_self(): which node this is may still be unknown. */
+int conf_peer_add(struct conf_target *target, const struct conf_place *place,
+                  const struct conf_address *address)
+{
+    /* The node's keys are derived from its name, so every node must spell the address alike. */
+    char name[CONF_ADDRESS_TEXT];
+    if (conf_section_begin(target, place, CONF_SECTION_NODE,
+                           conf_address_text(address, false, name)) < 0)
+        return -1;
+    return conf_set(target, place, conf_keyword(CONF_SECTION_NODE, "address"), name);
+}
+
+/* conf_set_self() applies this priority, once it is known which node this is. */
 int conf_environment_priority(struct conf_target *target, const struct conf_place *place,
                               const char *text)
 {
-    return conf_value_priority(place, text, &target->draft->conf.self_priority);
+    uint64_t priority;
+    if (conf_value_number(place, text, conf_keyword(CONF_SECTION_TOP, "priority")->range,
+                          &priority) < 0)
+        return -1;
+    target->draft->conf.self_priority = (uint8_t)priority;
+    return 0;
+}
+
+static int set(const char *key, struct conf_target *target, const struct conf_place *place,
+               const char *text)
+{
+    return conf_set(target, place, conf_keyword(CONF_SECTION_CHECK, key), text);
+}
+
+/* Adds a check that is named after its only key. */
+static int add(const char *key, struct conf_target *target, const struct conf_place *place,
+               const char *text)
+{
+    if (begin(key, target, place) < 0 || set(key, target, place, text) < 0)
+        return -1;
+    return conf_section_end(target, place, CONF_SECTION_CHECK);
+}
+
+/* Passes the value of another variable to `take`, unless it is unset or empty. */
+static int with_variable(const char *name, conf_setter *take, struct conf_target *target)
+{
+    const struct conf_place place = {NULL, 0, name, target->draft->error};
+    if (getenv(name) == NULL)
+        return 0;
+    char *text = conf_environment_value(name);
+    if (text == NULL)
+        return conf_fail(&place, "out of memory");
+    const int result = text[0] != '\0' ? take(target, &place, text) : 0;
+    free(text);
+    return result;
+}
+
+int conf_environment_docker(struct conf_target *target, const struct conf_place *place,
+                            const char *text)
+{
+    return add("docker", target, place, text);
+}
+
+static int take_socket(struct conf_target *target, const struct conf_place *place, const char *text)
+{
+    return set("docker_socket", target, place, text);
+}
+
+int conf_environment_follow(struct conf_target *target, const struct conf_place *place,
+                            const char *text)
+{
+    if (begin("follow", target, place) < 0 || set("container", target, place, text) < 0 ||
+        set("role", target, place, "yes") < 0 ||
+        with_variable("VIPGOSSIP_DOCKER", take_socket, target) < 0)
+        return -1;
+    return conf_section_end(target, place, CONF_SECTION_CHECK);
+}
+
+/* HOST:PORT, or a port of this host. */
+int conf_environment_tcp(struct conf_target *target, const struct conf_place *place,
+                         const char *text)
+{
+    char local[TEXT_MAX];
+    (void)snprintf(local, sizeof(local), "127.0.0.1:%s", text);
+    return add("tcp", target, place, text[strspn(text, "0123456789")] == '\0' ? local : text);
+}
+
+int conf_environment_http(struct conf_target *target, const struct conf_place *place,
+                          const char *text)
+{
+    return add("http", target, place, text);
+}
+
+/* NAME or NAME@SERVER. */
+int conf_environment_dns(struct conf_target *target, const struct conf_place *place,
+                         const char *text)
+{
+    char name[TEXT_MAX];
+    const char *at = strchr(text, '@');
+    (void)snprintf(name, sizeof(name), "%s", text);
+    name[strcspn(name, "@")] = '\0';
+    if (begin("dns", target, place) < 0 || set("dns", target, place, name) < 0 ||
+        (at != NULL && set("server", target, place, at + 1) < 0))
+        return -1;
+    return conf_section_end(target, place, CONF_SECTION_CHECK);
+}
+
+/* keepalived counts in seconds, and gives a script as long as its interval. */
+static int take_timeout(struct conf_target *target, const struct conf_place *place,
+                        const char *text)
+{
+    char duration[TEXT_MAX];
+    (void)snprintf(duration, sizeof(duration), "%ss", text);
+    return set("timeout", target, place, duration);
+}
+
+static int take_interval(struct conf_target *target, const struct conf_place *place,
+                         const char *text)
+{
+    struct conf_check *check = &target->draft->conf.checks[target->check];
+    char duration[TEXT_MAX];
+    (void)snprintf(duration, sizeof(duration), "%ss", text);
+    if (set("interval", target, place, duration) < 0)
+        return -1;
+    check->timeout_ns = check->interval_ns < NS_PER_M ? check->interval_ns : NS_PER_M;
+    return 0;
+}
+
+static int take_rise(struct conf_target *target, const struct conf_place *place, const char *text)
+{
+    return set("rise", target, place, text);
+}
+
+static int take_fall(struct conf_target *target, const struct conf_place *place, const char *text)
+{
+    return set("fall", target, place, text);
+}
+
+/* A bonus while the check passes orders the nodes as a penalty while it fails does. */
+static int take_weight(struct conf_target *target, const struct conf_place *place, const char *text)
+{
+    char penalty[TEXT_MAX];
+    (void)snprintf(penalty, sizeof(penalty), "%s%s", text[0] == '-' ? "" : "-", text);
+    return strcmp(text, "0") == 0 ? 0 : set("weight", target, place, penalty);
+}
+
+static int end_keepalived_check(struct conf_target *target, const struct conf_place *place)
+{
+    if (take_interval(target, place, "1") < 0 ||
+        with_variable("KEEPALIVED_CHECK_INTERVAL", take_interval, target) < 0 ||
+        with_variable("KEEPALIVED_CHECK_TIMEOUT", take_timeout, target) < 0 ||
+        with_variable("KEEPALIVED_CHECK_RISE", take_rise, target) < 0 ||
+        with_variable("KEEPALIVED_CHECK_FALL", take_fall, target) < 0 ||
+        with_variable("KEEPALIVED_CHECK_WEIGHT", take_weight, target) < 0)
+        return -1;
+    return conf_section_end(target, place, CONF_SECTION_CHECK);
+}
+
+static int take_script(struct conf_target *target, const struct conf_place *place, const char *text)
+{
+    if (begin("script", target, place) < 0 || set("exec", target, place, "/bin/sh") < 0 ||
+        set("exec", target, place, "-c") < 0 || set("exec", target, place, text) < 0)
+        return -1;
+    return end_keepalived_check(target, place);
+}
+
+static int take_port(struct conf_target *target, const struct conf_place *place, const char *text)
+{
+    char *given = conf_environment_value("KEEPALIVED_CHECK_IP");
+    const bool is_any = given == NULL || given[0] == '\0' || strcasecmp(given, "any") == 0;
+    const bool is_v6 = !is_any && strchr(given, ':') != NULL;
+    char address[TEXT_MAX];
+    (void)snprintf(address, sizeof(address), "%s%s%s:%s", is_v6 ? "[" : "",
+                   is_any ? "127.0.0.1" : given, is_v6 ? "]" : "", text);
+    free(given);
+    if (begin("port", target, place) < 0 || set("tcp", target, place, address) < 0)
+        return -1;
+    return end_keepalived_check(target, place);
+}
+
+int conf_keepalived_checks(struct conf_target *target)
+{
+    if (with_variable("KEEPALIVED_CHECK_SCRIPT", take_script, target) < 0)
+        return -1;
+    return with_variable("KEEPALIVED_CHECK_PORT", take_port, target);
 }

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: MIT
 /*
- * The addresses of KEEPALIVED_VIRTUAL_IPS and its like, such as "203.0.113.5/29 dev eth1". A VIP
- * has one interface, so those on several become a group of VIPs. Each node has a line of its own,
- * and all must arrive at the same VIPs, whatever they call their interfaces.
+ * Converts the addresses in KEEPALIVED_VIRTUAL_IPS and similar variables, such as "203.0.113.5/29
+ * dev eth1", to VIPs. A VIP has one interface, so addresses on several become a group of VIPs.
+ * Each node has its own variables and interface names, and all must derive the same VIPs.
  */
-#include "conf_keepalived.h"
+#include "conf_variable.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -29,10 +29,10 @@ static unsigned option_words(const char *text)
 }
 
 /* Does a variable for all addresses name that interface, or overrule it? */
-static bool is_said_for_all(const char *device)
+static bool is_common_device(const char *device)
 {
-    static const char theirs[] = "KEEPALIVED_INTERFACE";
-    char *common = getenv(theirs) != NULL ? conf_environment_value(theirs) : NULL;
+    static const char variable[] = "KEEPALIVED_INTERFACE";
+    char *common = conf_environment_value(variable);
     const bool is_common = common != NULL && strcmp(common, device) == 0;
     free(common);
     return is_common || getenv("VIPGOSSIP_INTERFACE") != NULL;
@@ -46,15 +46,15 @@ static int read_device(struct conf_virtuals *list, const struct conf_place *plac
         return conf_fail(
             place,
             "dev must be between an address and its interface, such as 192.168.4.3/24 dev eth0");
-    return is_said_for_all(device)
+    return is_common_device(device)
                ? 0
                : conf_value_interface(place, device, list->all[list->count - 1].device);
 }
 
 static int read_address(struct conf_virtuals *list, const struct conf_place *place, char *item)
 {
-    struct conf_error unheard;
-    const struct conf_place trial = {NULL, 0, place->key, &unheard};
+    struct conf_error unused;
+    const struct conf_place trial = {NULL, 0, place->key, &unused};
     if (list->count == CONF_ADDRESSES_MAX)
         return conf_fail(place, "too many addresses at %.64s; the limit is %d", item,
                          CONF_ADDRESSES_MAX);
@@ -122,8 +122,7 @@ static int take_device(struct conf_virtuals *list, struct conf_target *target,
     char text[CONF_ADDRESS_TEXT];
     if (conf->vip_count > 0)
         (void)snprintf(name, sizeof(name), "vip-%d", conf->vip_count + 1);
-    target->vip = conf_vip_add(target->draft, place, name);
-    if (target->vip < 0)
+    if (conf_section_begin(target, place, CONF_SECTION_VIP, name) < 0)
         return -1;
     for (unsigned i = 0; i < list->count; i++) {
         struct conf_virtual *one = &list->all[i];
@@ -131,11 +130,12 @@ static int take_device(struct conf_virtuals *list, struct conf_target *target,
             continue;
         one->has_vip = true;
         (void)conf_address_text(&one->address, needs_prefix(conf, &one->address), text);
-        if (conf_key_set(conf_keywords_vip, "address", target, place, text) < 0)
+        if (conf_set(target, place, conf_keyword(CONF_SECTION_VIP, "address"), text) < 0)
             return -1;
     }
-    return device[0] == '\0' ? 0
-                             : conf_key_set(conf_keywords_vip, "interface", target, place, device);
+    return device[0] == '\0'
+               ? 0
+               : conf_set(target, place, conf_keyword(CONF_SECTION_VIP, "interface"), device);
 }
 
 /* An address without an interface is on that of the instance, which another node may name. Whether
@@ -158,5 +158,7 @@ int conf_virtual_take(struct conf_virtuals *list, struct conf_target *target,
         if (take_device(list, target, place, device) < 0)
             return -1;
     }
-    return target->draft->conf.vip_count > 1 ? conf_key_set_vips("group", target, place, "vip") : 0;
+    if (target->draft->conf.vip_count == 1)
+        return 0;
+    return conf_set_all_vips(target, place, conf_keyword(CONF_SECTION_VIP, "group"), "vip");
 }

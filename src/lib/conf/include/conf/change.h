@@ -24,10 +24,6 @@ struct conf_reload {
     const char (*interfaces_after)[16];
 };
 
-/* Are these two one VIP? It may move to another interface only by being released and claimed again.
- */
-bool conf_change_is_same_vip(const struct conf_reload *reload, unsigned before, unsigned after);
-
 /* The changes, once every entry is in its slot. */
 void conf_change_find(const struct conf_reload *reload, struct conf_change *ret);
 

@@ -1,0 +1,254 @@
+// SPDX-License-Identifier: MIT
+/* Lookups in a parsed configuration, values derived from it, and its integrity check. */
+#include "common/span.h"
+#include "conf/change.h"
+#include "conf/keywords.h"
+#include "conf/routed.h"
+
+#include <arpa/inet.h>
+#include <assert.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/socket.h>
+
+/* Linux removes expired addresses when they are due, but no sooner than a second after the last
+ * change of any address of the host (ADDRCONF_TIMER_FUZZ_MAX). */
+#define LATE_NS NS_PER_S
+
+/* A shorter lease has no room for that second: 0.89 of it, a lifetime of 1 s, and a round trip.
+ * Then the kernel counts with what it rounds up to (ADDRCONF_TIMER_FUZZ) when nobody changes
+ * anything. */
+#define LATE_MIN_NS (250 * NS_PER_MS)
+
+static bool is_terminated(const char *text, size_t size)
+{
+    return memchr(text, '\0', size) != NULL;
+}
+
+#define IS_TERMINATED(field) is_terminated(field, sizeof(field))
+
+uint64_t conf_nodes(const struct conf *conf)
+{
+    uint64_t nodes = 0;
+
+    for (unsigned i = 0; i < conf->node_count; i++)
+        nodes |= (uint64_t)(conf->nodes[i].name[0] != '\0') << i;
+    return nodes;
+}
+
+uint32_t conf_vips(const struct conf *conf)
+{
+    uint32_t vips = 0;
+
+    for (unsigned i = 0; i < conf->vip_count; i++)
+        vips |= (uint32_t)(conf->vips[i].name[0] != '\0') << i;
+    return vips;
+}
+
+uint32_t conf_checks(const struct conf *conf)
+{
+    uint32_t checks = 0;
+
+    for (unsigned i = 0; i < conf->check_count; i++)
+        checks |= (uint32_t)(conf->checks[i].name[0] != '\0') << i;
+    return checks;
+}
+
+int conf_node_index(const struct conf *conf, const char *name)
+{
+    for (int i = 0; i < conf->node_count; i++) {
+        if (strcmp(conf->nodes[i].name, name) == 0)
+            return i;
+    }
+    return -1;
+}
+
+static const char *const kind_names[] = {
+    [CONF_CHECK_NONE] = "none",           [CONF_CHECK_DOCKER] = "docker",
+    [CONF_CHECK_HTTP] = "http",           [CONF_CHECK_TCP] = "tcp",
+    [CONF_CHECK_EXEC] = "exec",           [CONF_CHECK_PROCESS] = "process",
+    [CONF_CHECK_INTERFACE] = "interface", [CONF_CHECK_GATEWAY] = "gateway",
+    [CONF_CHECK_CONTAINER] = "container", [CONF_CHECK_DNS] = "dns",
+};
+_Static_assert(sizeof(kind_names) / sizeof(kind_names[0]) == CONF_CHECK_KIND_COUNT, "a name each");
+
+const char *conf_word(const struct conf *conf, const struct conf_words *words, unsigned index)
+{
+    unsigned at = words->first;
+    if (index >= words->count)
+        return "";
+    for (; index > 0; index--)
+        at += (unsigned)strnlen(conf->words + at, CONF_WORDS_BYTES - at) + 1;
+    return conf->words + at;
+}
+
+/* 1 to 65535 without a leading 0; 0 if it is none. */
+static uint16_t port_of(const char *text)
+{
+    size_t length = strspn(text, "0123456789");
+    if (length == 0 || length > 5 || text[length] != '\0' || text[0] == '0')
+        return 0;
+    unsigned long port = strtoul(text, NULL, 10);
+    return port > 65535 ? 0 : (uint16_t)port;
+}
+
+bool conf_split_host_port(const char *text, char ret_host[static CONF_HOST_MAX + 1],
+                          uint16_t *ret_port)
+{
+    bool bracketed = text[0] == '[';
+    const char *host = bracketed ? text + 1 : text;
+    size_t length = strcspn(host, bracketed ? "]" : ":");
+    const char *rest = host + length;
+    if (length == 0 || length > CONF_HOST_MAX || (bracketed && *rest++ != ']') || *rest != ':')
+        return false;
+    if (strcspn(host, " /@\t\n") < length || port_of(rest + 1) == 0)
+        return false;
+    memcpy(ret_host, host, length);
+    ret_host[length] = '\0';
+    *ret_port = port_of(rest + 1);
+    return true;
+}
+
+const char *conf_check_socket(const struct conf *conf, unsigned check)
+{
+    const struct conf_check *one = &conf->checks[check];
+    const char *text =
+        conf_word(conf, one->kind == CONF_CHECK_DOCKER ? &one->target : &one->socket, 0);
+
+    return strncmp(text, CONF_DOCKER_TCP, strlen(CONF_DOCKER_TCP)) == 0 ? "" : text;
+}
+
+bool conf_check_gateway(const struct conf *conf, unsigned check, struct conf_address *ret)
+{
+    const char *text = conf_word(conf, &conf->checks[check].target, 0);
+
+    *ret = (struct conf_address){.family = strchr(text, ':') != NULL ? AF_INET6 : AF_INET};
+    return conf->checks[check].kind == CONF_CHECK_GATEWAY &&
+           inet_pton(ret->family, text, ret->bytes) == 1;
+}
+
+const char *conf_check_kind_name(enum conf_check_kind kind)
+{
+    return kind_names[kind];
+}
+
+const char *conf_notify_state_name(enum conf_notify_when state)
+{
+    static const char *const names[] = {"", "MASTER", "BACKUP", "FAULT", "STOP"};
+
+    return names[state];
+}
+
+bool conf_notify_is_for(const struct conf_notify *notify, enum conf_notify_when state)
+{
+    return notify->when == state || notify->when > CONF_NOTIFY_STOP;
+}
+
+bool conf_needs_checker(const struct conf *conf)
+{
+    bool follows = false;
+
+    for (unsigned i = 0; i < conf->vip_count; i++)
+        follows = follows || conf->vips[i].services.count > 0;
+    return conf->check_count > 0 || conf->notify_count > 0 || conf->hook.count > 0 || follows;
+}
+
+bool conf_is_in_cloud(const struct conf *conf, const struct conf_vip *vip)
+{
+    bool names_vips = false;
+
+    for (unsigned i = 1; conf->hook_is_cloud && i < conf->hook.count; i++) {
+        const char *word = conf_word(conf, &conf->hook, i);
+        const char *equals = strchr(word, '=');
+        const char *next = i + 1 < conf->hook.count ? conf_word(conf, &conf->hook, i + 1) : "";
+
+        if (strncmp(word, "--v", 3) != 0) /* getopt_long() accepts abbreviations */
+            continue;
+        if (strcmp(equals != NULL ? equals + 1 : next, vip->name) == 0)
+            return true;
+        names_vips = true;
+    }
+    return conf->hook_is_cloud && !names_vips;
+}
+
+uint64_t conf_vip_lateness_ns(const struct conf_vip *vip)
+{
+    uint64_t least_ns = (vip->kernel_lease_s + UINT64_C(1)) * NS_PER_S;
+    if (vip->mode != CONF_QUORUM || vip->kernel_lease_s == 0 || vip->lease_ns < least_ns)
+        return 0;
+    return vip->lease_ns < CONF_LEASE_FROZEN_NS ? LATE_MIN_NS : LATE_NS;
+}
+
+uint64_t conf_vip_stop_wait_ns(const struct conf_vip *vip)
+{
+    return vip->mode == CONF_QUORUM && vip->services.count > 0 ? vip->service_stop_timeout_ns : 0;
+}
+
+/* So many strings begin and end there. */
+static bool words_are_sound(const struct conf *conf, const struct conf_words *words)
+{
+    unsigned ends = 0;
+
+    if (words->first > conf->words_length)
+        return false;
+    for (unsigned i = words->first; i < conf->words_length && ends < words->count; i++)
+        ends += conf->words[i] == '\0' ? 1 : 0;
+    return ends == words->count;
+}
+
+static bool counts_are_sound(const struct conf *conf)
+{
+    return conf->node_count > 0 && conf->node_count <= CONF_NODES_MAX &&
+           conf->vip_count <= CONF_VIPS_MAX && conf->address_count <= CONF_ADDRESSES_MAX &&
+           conf->route_count <= CONF_ROUTES_MAX && conf->check_count <= CONF_CHECKS_MAX &&
+           conf->notify_count <= CONF_NOTIFIES_MAX && conf->words_length <= CONF_WORDS_BYTES &&
+           conf->settings_count <= CONF_NODES_MAX;
+}
+
+/* Checks the strings and words of all keys in one record of a section. */
+static bool keys_are_sound(const struct conf *conf, enum conf_section section, const void *record)
+{
+    for (const struct conf_keyword *key = conf_keywords; key->name != NULL; key++) {
+        if (key->section != section)
+            continue;
+        const void *field = conf_field(key, record);
+        if ((key->storage == CONF_STORED_STRING && !is_terminated(field, key->size)) ||
+            (key->storage == CONF_STORED_WORDS && !words_are_sound(conf, field)))
+            return false;
+    }
+    return true;
+}
+
+static bool vip_is_sound(const struct conf *conf, const struct conf_vip *vip)
+{
+    return IS_TERMINATED(vip->name) && keys_are_sound(conf, CONF_SECTION_VIP, vip) &&
+           (vip->address_count > 0 || vip->name[0] == '\0') &&
+           (unsigned)vip->address_first + vip->address_count <= conf->address_count &&
+           vip->route_first + vip->route_count <= conf->route_count &&
+           vip->notify_first + vip->notify_count <= conf->notify_count;
+}
+
+bool conf_is_sound(const struct conf *conf)
+{
+    bool is_sound = counts_are_sound(conf) && keys_are_sound(conf, CONF_SECTION_TOP, conf) &&
+                    IS_TERMINATED(conf->file) && IS_TERMINATED(conf->self_name) &&
+                    IS_TERMINATED(conf->identity.name);
+
+    for (unsigned i = 0; is_sound && i < conf->settings_count; i++)
+        is_sound = IS_TERMINATED(conf->settings[i].name);
+    for (unsigned i = 0; is_sound && i < conf->node_count; i++)
+        is_sound = IS_TERMINATED(conf->nodes[i].name) &&
+                   conf->nodes[i].address_count <= CONF_PATHS_MAX &&
+                   keys_are_sound(conf, CONF_SECTION_NODE, &conf->nodes[i]);
+    for (unsigned i = 0; is_sound && i < conf->vip_count; i++)
+        is_sound = vip_is_sound(conf, &conf->vips[i]);
+    for (unsigned i = 0; is_sound && i < conf->notify_count; i++)
+        is_sound = keys_are_sound(conf, CONF_SECTION_NOTIFY, &conf->notifies[i]);
+    for (unsigned i = 0; is_sound && i < conf->route_count; i++)
+        is_sound = IS_TERMINATED(conf->routes[i].interface);
+    for (unsigned i = 0; is_sound && i < conf->check_count; i++)
+        is_sound = IS_TERMINATED(conf->checks[i].name) &&
+                   conf->checks[i].kind < CONF_CHECK_KIND_COUNT &&
+                   keys_are_sound(conf, CONF_SECTION_CHECK, &conf->checks[i]);
+    return is_sound;
+}

@@ -1,0 +1,398 @@
+// SPDX-License-Identifier: MIT
+/* Rules that involve several keys or sections. They apply to a file and to the environment. */
+#include "conf_internal.h"
+
+#include "common/name.h"
+#include "conf/routed.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#define NEEDS_CLOSED \
+    "requires a closed cluster; give every node a section with its address, and remove join"
+
+/* Returns the line on which a VIP's key is set, or else the line of its section. */
+static int key_line(const struct conf_draft *draft, int vip, const char *name)
+{
+    return draft->vip_key_line[vip][conf_keyword(CONF_SECTION_VIP, name) - conf_keywords];
+}
+
+static struct conf_place place_of(const struct conf_draft *draft, int line, const char *key,
+                                  const char *variable)
+{
+    return (struct conf_place){draft->file, line, draft->file != NULL ? key : variable,
+                               draft->error};
+}
+
+/* 1.0.0 took the word for a host name, and so opened the cluster. Neither reading is safe now. */
+static int fail_join_off(const struct conf_draft *draft)
+{
+    const bool is_file = draft->file != NULL;
+    const struct conf_place place = {draft->file, draft->join_off_line,
+                                     is_file ? "join" : "VIPGOSSIP_JOIN", draft->error};
+    return conf_fail(&place,
+                     "cannot be turned off, because any entry opens the cluster; for a closed "
+                     "cluster, remove this setting and %s",
+                     is_file ? "give every node a section with its address"
+                             : "list every node in VIPGOSSIP_PEERS");
+}
+
+static int check_closed(const struct conf_draft *draft)
+{
+    for (int i = 0; i < draft->conf.node_count; i++) {
+        const struct conf_place place = {draft->file, draft->node_end_line[i], "node",
+                                         draft->error};
+        if (draft->conf.nodes[i].address_count == 0)
+            return conf_fail(&place,
+                             "section \"%s\" ends here without address = \"192.168.4.1\"; give an "
+                             "address to every node or to none, or set join",
+                             draft->conf.nodes[i].name);
+    }
+    if (draft->conf.heartbeat_interfaces.count > 0)
+        return conf_fail(&(struct conf_place){draft->file, draft->heartbeat_interface_line,
+                                              "heartbeat_interface", draft->error},
+                         "a closed cluster uses the addresses of its nodes; remove this key, and "
+                         "give each node its address on that interface");
+    return 0;
+}
+
+static int check_open(const struct conf_draft *draft)
+{
+    const struct conf *conf = &draft->conf;
+    const struct conf_place environment = {NULL, 0, "VIPGOSSIP_MODE", draft->error};
+    for (int i = 0; i < conf->vip_count; i++) {
+        const struct conf_place place = {draft->file, draft->vip_line[i], "vip", draft->error};
+        if (conf->vips[i].mode != CONF_QUORUM)
+            continue;
+        if (draft->file == NULL)
+            return conf_fail(&environment, "mode quorum requires a closed cluster; list every node "
+                                           "in VIPGOSSIP_PEERS, and unset VIPGOSSIP_JOIN");
+        return conf_fail(&place, "\"%s\": mode quorum " NEEDS_CLOSED, conf->vips[i].name);
+    }
+    for (int i = 0; i < conf->node_count; i++) {
+        const struct conf_place place = {draft->file, draft->node_line[i], "node", draft->error};
+        if (conf->nodes[i].has_public_key)
+            return conf_fail(&place, "\"%s\": public_key " NEEDS_CLOSED, conf->nodes[i].name);
+    }
+    if (conf->node_key_file[0] != '\0')
+        return conf_fail(&(struct conf_place){draft->file, 1, "node_key_file", draft->error},
+                         "applies only with public_key, which " NEEDS_CLOSED);
+    return 0;
+}
+
+/* Sets is_open, and refuses the keys that need the other kind of cluster. */
+static int check_membership(struct conf_draft *draft)
+{
+    draft->conf.is_open = conf_draft_is_open(draft);
+    if (draft->conf.has_join_off && !draft->conf.is_open)
+        return fail_join_off(draft);
+    return draft->conf.is_open ? check_open(draft) : check_closed(draft);
+}
+
+static int check_is_complete(const struct conf_draft *draft)
+{
+    struct conf_place place = {draft->file, 1, NULL, draft->error};
+    if (draft->conf.vip_count == 0)
+        return conf_fail(&place, "no VIP is defined; add a section vip \"NAME\" { address = ... }");
+    return 0;
+}
+
+/* Datagrams name nodes and VIPs by their name_id(): two names with one id would be one node or one
+ * VIP. */
+static int check_name_pair(const struct conf_place *place, const char *name, const char *earlier)
+{
+    if (strcmp(name, earlier) == 0)
+        return conf_fail(place, "\"%s\" is defined twice; names must be unique", name);
+    if (name_id(name) == name_id(earlier))
+        return conf_fail(place, "\"%s\" and \"%s\" have the same hash; rename one of them", name,
+                         earlier);
+    return 0;
+}
+
+static int check_node_names(const struct conf_draft *draft)
+{
+    const struct conf_node *nodes = draft->conf.nodes;
+    for (int i = 0; i < draft->conf.node_count; i++) {
+        struct conf_place place = place_of(draft, draft->node_line[i], "node", "VIPGOSSIP_PEERS");
+        for (int j = 0; j < i; j++) {
+            if (check_name_pair(&place, nodes[i].name, nodes[j].name) < 0)
+                return -1;
+        }
+    }
+    return 0;
+}
+
+static int check_vip_names(const struct conf_draft *draft)
+{
+    const struct conf_vip *vips = draft->conf.vips;
+    for (int i = 0; i < draft->conf.vip_count; i++) {
+        struct conf_place place =
+            place_of(draft, draft->vip_line[i], "vip", "VIPGOSSIP_VIRTUAL_IPS");
+        for (int j = 0; j < i; j++) {
+            if (check_name_pair(&place, vips[i].name, vips[j].name) < 0)
+                return -1;
+        }
+    }
+    return 0;
+}
+
+/* Against all addresses of nodes that stand before it. */
+static int check_node_address(const struct conf_draft *draft, int node, int path)
+{
+    const struct conf_node *nodes = draft->conf.nodes;
+    const struct conf_address *address = &nodes[node].addresses[path];
+    struct conf_place place =
+        place_of(draft, draft->node_address_line[node][path], "address", "VIPGOSSIP_PEERS");
+    char text[CONF_ADDRESS_TEXT];
+    for (int i = 0; i <= node; i++) {
+        int path_end = i == node ? path : nodes[i].address_count;
+        for (int j = 0; j < path_end; j++) {
+            if (conf_address_equal(address, &nodes[i].addresses[j]))
+                return conf_fail(&place, "%s is already an address of node \"%s\"",
+                                 conf_address_text(address, false, text), nodes[i].name);
+        }
+    }
+    return 0;
+}
+
+static int check_node_addresses(const struct conf_draft *draft)
+{
+    for (int node = 0; node < draft->conf.node_count; node++) {
+        for (int path = 0; path < draft->conf.nodes[node].address_count; path++) {
+            if (check_node_address(draft, node, path) < 0)
+                return -1;
+        }
+    }
+    return 0;
+}
+
+/* A link-local address is a different address on each interface. */
+static bool is_listed_before(const struct conf *conf, const struct conf_vip *vip, int address)
+{
+    const struct conf_address *wanted = &conf->addresses[address];
+    for (const struct conf_vip *other = conf->vips; other <= vip; other++) {
+        if (conf_address_is_link_local_v6(wanted) && strcmp(other->interface, vip->interface) != 0)
+            continue;
+        const int end = other == vip ? address : other->address_first + other->address_count;
+        for (int i = other->address_first; i < end; i++) {
+            if (conf_address_equal(wanted, &conf->addresses[i]))
+                return true;
+        }
+    }
+    return false;
+}
+
+/* Against all addresses of nodes, and those of VIPs that stand before it. */
+static int check_vip_address(const struct conf_draft *draft, const struct conf_vip *vip,
+                             int address)
+{
+    const struct conf *conf = &draft->conf;
+    const struct conf_address *wanted = &conf->addresses[address];
+    struct conf_place place =
+        place_of(draft, draft->vip_address_line[address], "address", "VIPGOSSIP_VIRTUAL_IPS");
+    char text[CONF_ADDRESS_TEXT];
+    for (int node = 0; node < conf->node_count; node++) {
+        for (int path = 0; path < conf->nodes[node].address_count; path++) {
+            if (conf_address_equal(wanted, &conf->nodes[node].addresses[path]))
+                return conf_fail(
+                    &place,
+                    "%s is an address of node \"%s\"; a VIP must not be a host's own address",
+                    conf_address_text(wanted, false, text), conf->nodes[node].name);
+        }
+    }
+    if (!is_listed_before(conf, vip, address))
+        return 0;
+    return conf_fail(&place, "%s is listed twice; an address may appear only once%s",
+                     conf_address_text(wanted, false, text),
+                     conf_address_is_link_local_v6(wanted) ? " on each interface" : ", in one VIP");
+}
+
+static int check_vip_addresses(const struct conf_draft *draft)
+{
+    for (int i = 0; i < draft->conf.vip_count; i++) {
+        const struct conf_vip *vip = &draft->conf.vips[i];
+        for (int j = 0; j < vip->address_count; j++) {
+            if (check_vip_address(draft, vip, vip->address_first + j) < 0)
+                return -1;
+        }
+    }
+    return 0;
+}
+
+/* Every interface has the route fe80::/64, so that no route can name the interface. */
+static int check_link_local(const struct conf_draft *draft)
+{
+    const struct conf *conf = &draft->conf;
+    for (int i = 0; i < conf->vip_count; i++) {
+        const struct conf_vip *vip = &conf->vips[i];
+        for (int j = 0; j < vip->address_count && vip->interface[0] == '\0'; j++) {
+            int address = vip->address_first + j;
+            struct conf_place place = place_of(draft, draft->vip_address_line[address], "address",
+                                               "VIPGOSSIP_VIRTUAL_IPS");
+            char text[CONF_ADDRESS_TEXT];
+            if (conf_address_is_link_local_v6(&conf->addresses[address]))
+                return conf_fail(&place, "%s is link-local; set the interface too",
+                                 conf_address_text(&conf->addresses[address], false, text));
+        }
+    }
+    return 0;
+}
+
+static int check_candidates(const struct conf_draft *draft)
+{
+    for (int i = 0; i < draft->conf.vip_count; i++) {
+        struct conf_place place =
+            place_of(draft, draft->vip_line[i], "vip", "VIPGOSSIP_VIRTUAL_IPS");
+        if (draft->conf.vips[i].candidates == 0 && !draft->conf.is_open)
+            return conf_fail(&place,
+                             "\"%s\" has no candidate; at least one node must not be a "
+                             "witness",
+                             draft->conf.vips[i].name);
+    }
+    return 0;
+}
+
+/* Three heartbeats at least, so that a lease outlives a lost one; by default it is four. */
+static int check_leases(const struct conf_draft *draft)
+{
+    const struct conf *conf = &draft->conf;
+    for (int i = 0; i < conf->vip_count; i++) {
+        const struct conf_vip *vip = &conf->vips[i];
+        struct conf_place place =
+            place_of(draft, key_line(draft, i, "lease"), "lease", "VIPGOSSIP_MODE");
+        if (vip->mode == CONF_QUORUM &&
+            (vip->lease_ns < 3 * conf->interval_ns || vip->lease_ns > CONF_LEASE_MAX_NS))
+            return conf_fail(
+                &place,
+                "%" PRIu64
+                "ms is out of range for \"%s\"; mode quorum requires 3 x interval (%" PRIu64
+                "ms) to 10s, and the default is 4 x interval",
+                vip->lease_ns / NS_PER_MS, vip->name, 3 * conf->interval_ns / NS_PER_MS);
+    }
+    return 0;
+}
+
+/* In mode quorum nobody may serve beside the holder, unless somebody has said that it may be so. */
+static int check_connections(struct conf_draft *draft)
+{
+    for (int i = 0; i < draft->conf.vip_count; i++) {
+        struct conf_vip *vip = &draft->conf.vips[i];
+        const int line = key_line(draft, i, "keep_connections");
+        struct conf_place place =
+            place_of(draft, line, "keep_connections", "VIPGOSSIP_KEEP_CONNECTIONS");
+        if (vip->mode != CONF_QUORUM || vip->allow_two_servers)
+            continue;
+        if (!vip->keep_only_on_drain && vip->keep_connections_ns != 0)
+            return conf_fail(
+                &place,
+                "the former holder of \"%s\" would keep serving its connections alongside the new "
+                "holder, which mode quorum must prevent; remove this setting, or add "
+                "allow_two_servers = true%s if the service tolerates two servers",
+                vip->name, draft->file != NULL ? "" : " (in a configuration file)");
+        vip->keep_connections_ns = 0;
+        vip->keep_only_on_drain = false;
+    }
+    return 0;
+}
+
+static int check_route(struct conf_draft *draft, const struct conf_vip *vip, int index)
+{
+    struct conf *conf = &draft->conf;
+    struct conf_route *route = &conf->routes[index];
+    struct conf_place place = place_of(draft, draft->route_line[index], "route", "route");
+    char text[CONF_ADDRESS_TEXT];
+    if (conf_route_check(&place, conf, vip, route) < 0)
+        return -1;
+    for (int i = 0; i < index; i++) {
+        if (conf_route_is_same(&conf->routes[i], route))
+            return conf_fail(
+                &place,
+                "there are two routes to %s with the same metric; give this one a different metric",
+                conf_address_text(&route->network, true, text));
+    }
+    return 0;
+}
+
+static int check_routes(struct conf_draft *draft)
+{
+    for (int i = 0; i < draft->conf.vip_count; i++) {
+        const struct conf_vip *vip = &draft->conf.vips[i];
+        for (int j = 0; j < vip->route_count; j++) {
+            if (check_route(draft, vip, vip->route_first + j) < 0)
+                return -1;
+        }
+    }
+    return 0;
+}
+
+/* They can be on one node only if each of them can be where the others can. */
+static int check_group_pair(const struct conf_draft *draft, int vip, int earlier)
+{
+    const struct conf_vip *a = &draft->conf.vips[earlier];
+    const struct conf_vip *b = &draft->conf.vips[vip];
+    struct conf_place place = place_of(draft, key_line(draft, vip, "group"), "group", "group");
+    if (b->group[0] == '\0' || strcmp(a->group, b->group) != 0)
+        return 0;
+    if (conf_slip_is_off(b->group))
+        return conf_fail(&place,
+                         "\"%s\" would be the name of a group, and keep \"%s\" and \"%s\" on one "
+                         "node; remove the key, or choose another name",
+                         b->group, a->name, b->name);
+    if (a->mode != b->mode || a->candidates != b->candidates ||
+        (draft->conf.is_open && a->is_restricted != b->is_restricted))
+        return conf_fail(&place, "\"%s\" and \"%s\" are in the same group; give them the same %s",
+                         a->name, b->name, a->mode != b->mode ? "mode" : "nodes");
+    return 0;
+}
+
+static int check_groups(const struct conf_draft *draft)
+{
+    for (int i = 0; i < draft->conf.vip_count; i++) {
+        for (int j = 0; j < i; j++) {
+            if (check_group_pair(draft, i, j) < 0)
+                return -1;
+        }
+    }
+    return 0;
+}
+
+/* A switch has one port for a MAC address, so VIPs that share one on a link must move together. */
+static bool macs_collide(const struct conf_vip *a, const struct conf_vip *b)
+{
+    return a->has_mac && b->has_mac && memcmp(a->mac, b->mac, sizeof(a->mac)) == 0 &&
+           strcmp(a->interface, b->interface) == 0 &&
+           (a->group[0] == '\0' || strcmp(a->group, b->group) != 0);
+}
+
+static int check_macs(const struct conf_draft *draft)
+{
+    const struct conf_vip *vips = draft->conf.vips;
+
+    for (int i = 0; i < draft->conf.vip_count; i++) {
+        const struct conf_place place = {draft->file, key_line(draft, i, "mac"), "mac",
+                                         draft->error};
+
+        if (vips[i].has_mac && conf_is_routed(vips[i].interface))
+            return conf_fail(&place, "\"%s\" is on lo, which uses no MAC address; remove this key",
+                             vips[i].name);
+        for (int j = 0; j < i; j++)
+            if (macs_collide(&vips[j], &vips[i]))
+                return conf_fail(&place,
+                                 "\"%s\" and \"%s\" have the same MAC address; give each its own, "
+                                 "put them in one group, or set different interfaces",
+                                 vips[j].name, vips[i].name);
+    }
+    return 0;
+}
+
+int conf_validate(struct conf_draft *draft)
+{
+    if (check_membership(draft) < 0 || check_is_complete(draft) < 0 ||
+        check_node_names(draft) < 0 || check_vip_names(draft) < 0 ||
+        check_node_addresses(draft) < 0 || check_link_local(draft) < 0 ||
+        check_vip_addresses(draft) < 0)
+        return -1;
+    if (check_candidates(draft) < 0 || check_leases(draft) < 0 || check_connections(draft) < 0)
+        return -1;
+    return check_routes(draft) < 0 || check_macs(draft) < 0 ? -1 : check_groups(draft);
+}

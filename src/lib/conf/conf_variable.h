@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: MIT
+/* Declarations shared by the files that read environment variables. */
+#ifndef CONF_VARIABLE_H
+#define CONF_VARIABLE_H
+
+#include "conf/environment.h"
+#include "conf_internal.h"
+
+#define CONF_ITEM_MAX 127 /* bytes in one item of a list */
+
+/* Applies the value of a variable, or one item of its list. */
+typedef int conf_setter(struct conf_target *target, const struct conf_place *place,
+                        const char *text);
+
+/* conf_keepalived.c */
+
+/* The setting that a KEEPALIVED_* variable provides. */
+enum conf_role {
+    CONF_ROLE_NONE,
+    CONF_ROLE_PEERS,
+    CONF_ROLE_VIRTUAL_IPS,
+    CONF_ROLE_PRIORITY,
+    CONF_ROLE_INTERFACE,
+    CONF_ROLE_KEY,
+    CONF_ROLE_HOOK,
+    CONF_ROLE_PORT,
+    CONF_ROLE_CHECK,
+};
+
+/* Returns true if KEEPALIVED_* variables name peers or addresses, and so are in use. */
+bool conf_keepalived_is_set(void);
+/* Applies the variables of a role, if there are any. */
+int conf_keepalived_take(enum conf_role role, struct conf_target *target);
+/* Adds the hook and the checks. Call it after all other variables have been applied. */
+int conf_keepalived_finish(struct conf_target *target);
+/* Returns true if the cluster key is derived from a keepalived password. */
+bool conf_keepalived_has_password(void);
+/* Returns the path of an existing keepalived.conf or its template, or NULL. */
+const char *conf_keepalived_file(void);
+void conf_keepalived_notes(conf_noter *note, void *arg);
+
+/* conf_virtual.c */
+
+struct conf_virtual {
+    struct conf_address address;
+    char device[16]; /* empty: KEEPALIVED_INTERFACE, or found by route */
+    bool has_vip;
+};
+
+struct conf_virtuals {
+    unsigned count;
+    struct conf_virtual all[CONF_ADDRESSES_MAX];
+};
+
+/* Appends the addresses in one variable to `list`. */
+int conf_virtual_read(struct conf_virtuals *list, const struct conf_place *place, const char *text);
+/* Creates the VIPs for `list`. The nodes must be known. */
+int conf_virtual_take(struct conf_virtuals *list, struct conf_target *target,
+                      const struct conf_place *place);
+
+/* conf_variable.c */
+
+/* Returns a copy of a variable's value without surrounding white space and quotes, which
+ * docker --env-file leaves in place. The caller frees it. NULL: not set, or out of memory. */
+char *conf_environment_value(const char *name);
+/* Copies the next item of a list separated by commas or spaces, truncated to CONF_ITEM_MAX, and
+ * advances `*text`. Returns the item's full length, or 0 at the end. */
+size_t conf_list_next(const char **text, char ret[static CONF_ITEM_MAX + 1]);
+/* Like conf_list_next(), but skips a "#PYTHON2BASH:" prefix, the u of a Python 2 string, and
+ * dashes. Returns false at the end. */
+bool conf_keepalived_next(const char **text, char ret[static CONF_ITEM_MAX + 1]);
+int conf_set_all_vips(struct conf_target *target, const struct conf_place *place,
+                      const struct conf_keyword *key, const char *text);
+/* Adds a node that is named after its only address. */
+int conf_peer_add(struct conf_target *target, const struct conf_place *place,
+                  const struct conf_address *address);
+
+conf_setter conf_environment_priority, conf_environment_docker, conf_environment_follow,
+    conf_environment_tcp, conf_environment_http, conf_environment_dns;
+/* Adds the checks of KEEPALIVED_CHECK_*. */
+int conf_keepalived_checks(struct conf_target *target);
+
+#endif

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: MIT
 /* Numbers by which nodes compare their configurations. */
-#include "conf/alike.h"
 #include "conf_support.h"
 
 #include <stdio.h>
@@ -31,7 +30,7 @@ static char *lines_of(const char *text)
 
     read_good(text, &conf);
     assert_non_null(out);
-    conf_alike_print(&conf, out);
+    conf_print_hashed(&conf, out);
     assert_int_equal(fclose(out), 0);
     return lines;
 }

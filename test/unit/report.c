@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* What a report shows, and what it must never show. */
-#include "configuration.h"
-#include "secrets.h"
+#include "redact.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -18,7 +17,7 @@ static char *printed(const char *text, json_t *secrets)
     FILE *out = open_memstream(&ret, &size);
 
     assert_non_null(out);
-    configuration_print(text, secrets, out);
+    redact_configuration(text, secrets, out);
     assert_int_equal(fclose(out), 0);
     return ret;
 }
@@ -64,8 +63,8 @@ static void test_what_is_hidden_once_is_hidden_everywhere(void **state)
     json_t *secrets = json_array();
     char *shown = printed(
         "exec = {\"/bin/check\", \"--user=root\", \"hunter2\", \"10.0.0.1\", \"eth0\"}", secrets);
-    char *text = secrets_hide(secrets, "check db: login hunter2 refused by 10.0.0.1 on eth0; key "
-                                       "dmlwZ29zc2lwIHRlc3Qga2V5LCBub3QgYSBzZWNyZXQ= x");
+    char *text = redact_secrets(secrets, "check db: login hunter2 refused by 10.0.0.1 on eth0; key "
+                                         "dmlwZ29zc2lwIHRlc3Qga2V5LCBub3QgYSBzZWNyZXQ= x");
 
     (void)state;
     assert_string_equal(text, "check db: login " SECRET_SHOWN
@@ -83,8 +82,8 @@ static void test_secrets_of_the_environment_are_known(void **state)
     (void)state;
     assert_int_equal(setenv("VIPGOSSIP_KEY", "swordfish", 1), 0);
     assert_int_equal(setenv("VIPGOSSIP_KEY_FILE", "/run/secrets/key", 1), 0);
-    secrets_add_environment(secrets);
-    text = secrets_hide(secrets, "swordfish in /run/secrets/key");
+    redact_add_environment(secrets);
+    text = redact_secrets(secrets, "swordfish in /run/secrets/key");
     assert_string_equal(text, SECRET_SHOWN " in /run/secrets/key");
     free(text);
     json_decref(secrets);
@@ -145,11 +144,11 @@ static void test_no_password_and_no_typo_shows_a_secret(void **state)
 
 static void test_an_error_keeps_its_place_and_quotes_nothing(void **state)
 {
-    char *text = configuration_hide_errors("fail /etc/vg:3: exec: unexpected -pXX: several\n"
-                                           "\"error\": \"old.conf:4: exec: \\\"XX\\\" is no\",\n"
-                                           "vg:5: XX: unknown key, did you mean hook?\n"
-                                           "10.0.0.1:80: refused",
-                                           "/etc/vg");
+    char *text = redact_errors("fail /etc/vg:3: exec: unexpected -pXX: several\n"
+                               "\"error\": \"old.conf:4: exec: \\\"XX\\\" is no\",\n"
+                               "vg:5: XX: unknown key, did you mean hook?\n"
+                               "10.0.0.1:80: refused",
+                               "/etc/vg");
 
     (void)state;
     assert_string_equal(text, "fail /etc/vg:3: (hidden)\n"

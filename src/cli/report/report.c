@@ -1,20 +1,20 @@
 // SPDX-License-Identifier: MIT
 /*
- * `vipgossip report`: status, doctor, events, versions and configuration of this node, and what the
- * others have told it, in one text. Everything is written into memory first, and what is secret is
- * taken out of the whole.
+ * `vipgossip report`: this node's status, doctor results, events, versions and configuration, and
+ * what the other nodes last reported. The text is built in memory, and then redacted as a whole.
  */
 #include "conf/conf.h"
-#include "configuration.h"
 #include "doctor/command.h"
 #include "events/command.h"
-#include "heard.h"
+#include "redact.h"
 #include "report/command.h"
-#include "secrets.h"
+#include "shared/duration.h"
 #include "status/command.h"
+#include "status/peer.h"
 
 #include <errno.h>
 #include <fcntl.h>
+#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/utsname.h>
@@ -28,7 +28,6 @@ static void print_title(FILE *out, const char *title)
     (void)fprintf(out, "\n=== %s\n\n", title);
 }
 
-/* "PRETTY_NAME=..." of /etc/os-release. */
 static void print_system(FILE *out)
 {
     FILE *file = fopen("/etc/os-release", "re");
@@ -61,6 +60,103 @@ static void print_head(FILE *out)
     print_system(out);
 }
 
+/* Prints "; drained for web, mail", or nothing for an empty list. */
+static void print_list(const char *label, const struct snapshot_list *names, FILE *out)
+{
+    if (names->count == 0)
+        return;
+    (void)fprintf(out, "; %s ", label);
+    for (size_t i = 0; i < names->count; i++)
+        (void)fprintf(out, "%s%s", i > 0 ? ", " : "", names->items[i]);
+}
+
+static void print_age(const struct snapshot_node *node, FILE *out)
+{
+    const char *state = snapshot_or(snapshot_node_states[node->state], "unknown");
+    const struct duration_text age = duration_from_ms(node->last_heard_ms);
+
+    (void)fprintf(out, "%s (%s), ", node->name, state);
+    if (node->last_heard_ms < 0)
+        (void)fprintf(out, "never heard by this node\n");
+    else if (node->state == NODE_IS_ALIVE)
+        (void)fprintf(out, "last heard %s ago, %s:\n", age.text, snapshot_or(node->path, "-"));
+    else
+        (void)fprintf(out, "last heard %s ago, so this may be out of date:\n", age.text);
+}
+
+static void print_node(const struct snapshot_node *node, FILE *out)
+{
+    const struct snapshot_list *unheard = &node->unheard;
+
+    (void)fprintf(out, "  %s; %s", node->healthy == TRUTH_NO ? "unhealthy" : "healthy",
+                  node->drained == TRUTH_YES ? "drained" : "not drained");
+    print_list("unhealthy for", &node->unhealthy_vips, out);
+    print_list("drained for", &node->drained_vips, out);
+    if (unheard->count == 0)
+        (void)fprintf(out, "; hears every live node");
+    print_list("does not hear", unheard, out);
+    (void)fprintf(out, "\n  configuration %s, %s", snapshot_or(node->config_hash, "-"),
+                  node->config == CONFIG_IS_DIFFERS ? "differs from this node's"
+                                                    : "same as on this node");
+    print_list("differs in VIP", &node->config_vips, out);
+    (void)fputc('\n', out);
+}
+
+static const char *role_of(const struct snapshot_vip *vip, const char *name)
+{
+    if (snapshot_has(&vip->faults, name))
+        return "in fault";
+    if (snapshot_has(&vip->holders, name))
+        return "holder";
+    if (snapshot_has(&vip->verified_by, name))
+        return "not the holder, reaches the VIP";
+    if (snapshot_has(&vip->unverified_by, name))
+        return "not the holder, cannot reach the VIP";
+    return "not the holder";
+}
+
+static void print_vip(const struct snapshot_node *node, const struct snapshot_vip *vip, FILE *out)
+{
+    const char *name = vip->name;
+    const int64_t priority = snapshot_entry(&node->effective_priority, name).number;
+    const char *elects = snapshot_entry(&node->elects, name).text;
+
+    (void)fprintf(out, "  VIP %s: %s; ", name, role_of(vip, node->name));
+    if (priority >= 0)
+        (void)fprintf(out, "priority %" PRId64 "; ", priority);
+    (void)fprintf(out, "elects %s\n", elects != NULL ? elects : "nobody");
+}
+
+static void print_facts(const struct snapshot *facts, FILE *out)
+{
+    EACH_NODE (node, facts) {
+        if (node->self)
+            continue;
+        print_age(node, out);
+        if (node->config_hash == NULL)
+            continue;
+        print_node(node, out);
+        EACH_VIP (vip, facts) {
+            if (peer_is_live(node))
+                print_vip(node, vip, out);
+        }
+    }
+}
+
+static void print_peers(const char *control_socket, FILE *out)
+{
+    struct client_error error = {CLIENT_CLOSED};
+    struct snapshot *facts = snapshot_fetch(control_socket, &error);
+
+    if (facts != NULL)
+        print_facts(facts, out);
+    else
+        (void)fprintf(out, "%s\n", error.text);
+    snapshot_free(facts);
+    (void)fprintf(out, "\nFor another node's checks, doctor results and events, run "
+                       "'vipgossip report' on that node.\n");
+}
+
 static void print_configuration(const struct invocation *invocation, json_t *secrets, FILE *out)
 {
     char path[DOCTOR_FILE_BYTES];
@@ -82,14 +178,14 @@ static void print_configuration(const struct invocation *invocation, json_t *sec
         (void)fprintf(out, "Cannot read the file: %s\n", strerror(errno));
     } else {
         (void)!fread(text, 1, CONFIGURATION_MAX - 1, file);
-        configuration_print(text, secrets, out);
+        redact_configuration(text, secrets, out);
     }
     if (file != NULL)
         (void)fclose(file);
     free(text);
 }
 
-/* The output of another command, and what it says on standard error. */
+/* Runs another command, with both its output and its errors going to `out`. */
 static void run(const struct invocation *invocation, int (*command)(const struct invocation *),
                 unsigned flags, FILE *out)
 {
@@ -105,12 +201,12 @@ static void print_all(const struct invocation *invocation, json_t *secrets, FILE
 {
     struct invocation recent = *invocation;
 
-    recent.since = "2d"; /* a node may remember two thousand events */
+    recent.since = "2d"; /* the history may hold two thousand events */
     print_head(out);
     print_title(out, "status: the cluster as this node sees it");
     run(invocation, status_command, 0, out);
     print_title(out, "nodes: what each node last reported about itself");
-    heard_print(invocation->socket, out);
+    print_peers(invocation->socket, out);
     print_title(out, "doctor");
     run(invocation, doctor_command, FLAG_VERBOSE, out);
     print_title(out, "events");
@@ -121,7 +217,7 @@ static void print_all(const struct invocation *invocation, json_t *secrets, FILE
     run(invocation, status_command, FLAG_JSON, out);
 }
 
-/* A new string, or NULL without memory. */
+/* Returns the redacted report as a new string, or NULL if out of memory. */
 static char *make(const struct invocation *invocation)
 {
     json_t *secrets = json_array();
@@ -133,21 +229,21 @@ static char *make(const struct invocation *invocation)
     FILE *out = open_memstream(&whole, &size);
 
     (void)doctor_find_configuration(invocation, path);
-    secrets_add_environment(secrets);
+    redact_add_environment(secrets);
     if (out != NULL) {
         print_all(invocation, secrets, out);
         if (fclose(out) == 0)
-            cut = configuration_hide_errors(whole, path);
+            cut = redact_errors(whole, path);
     }
     if (cut != NULL)
-        ret = secrets_hide(secrets, cut);
+        ret = redact_secrets(secrets, cut);
     free(cut);
     free(whole);
     json_decref(secrets);
     return ret;
 }
 
-/* A new file: one that is there may be anybody's. */
+/* Refuses an existing file, which another user might own or be able to read. */
 static int write_file(const char *path, const char *text, FILE *err)
 {
     const int fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0600);

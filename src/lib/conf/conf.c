@@ -46,7 +46,7 @@
 
 #define FILE_BYTES_MAX (1024 * 1024)
 
-/* There is no file if the environment was meant to be the configuration and is misspelt. */
+/* A missing file may mean that the user intended to configure by variables, and misspelt one. */
 static int fail_open(const struct conf_place *place, int reason)
 {
     char ignored[400];
@@ -75,7 +75,7 @@ static int source_check(const struct conf_place *place, int fd)
         return conf_fail(place, "is a directory, not a file");
     if (!S_ISREG(status.st_mode) && !S_ISFIFO(status.st_mode))
         return conf_fail(place, "not a regular file");
-    /* The writer of a pipe may take a while. */
+    /* Clear O_NONBLOCK to wait for a slow writer. */
     if (S_ISFIFO(status.st_mode) && fcntl(fd, F_SETFL, O_RDONLY) < 0)
         return conf_fail(place, "cannot read the pipe: %s", strerror(errno));
     return 0;
@@ -122,7 +122,7 @@ static int read_descriptor(struct conf_draft *draft, const struct conf_place *pl
     return result;
 }
 
-/* Lets `vipgossip status` name the file, and tell that it has changed since. */
+/* Records the path and mtime, so that `vipgossip status` can name the file and detect edits. */
 static void note_file(const char *path, struct conf *ret)
 {
     char directory[CONF_PATH_MAX + 1] = "";
@@ -153,7 +153,7 @@ static int read_file(struct conf_draft *draft)
 static int self_set(struct conf_draft *draft, const struct conf_place *place, const char *name)
 {
     struct conf *conf = &draft->conf;
-    /* In the environment a node is its address, which has more than one spelling in IPv6. */
+    /* A node from the environment is named after its address, and IPv6 has several spellings. */
     char canonical[INET6_ADDRSTRLEN];
     uint8_t bytes[16];
     int index = conf->is_open ? conf_node_index(conf, name) : conf_node_called(conf, name);
@@ -210,6 +210,6 @@ int conf_read_environment(const char *self_name, struct conf *ret, struct conf_e
     struct conf_draft draft;
     conf_draft_init(&draft, NULL, error);
     int result = read_with(conf_environment_read, &draft, self_name, ret);
-    explicit_bzero(&draft, sizeof(draft)); /* VIPGOSSIP_KEY is in it */
+    explicit_bzero(&draft, sizeof(draft)); /* contains VIPGOSSIP_KEY */
     return result;
 }

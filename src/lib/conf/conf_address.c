@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* Compares, formats and converts addresses and routes, and pairs the addresses of two nodes. */
-#include "conf/conf.h"
 #include "conf/endpoint.h"
+#include "conf_internal.h"
 
 #include <arpa/inet.h>
 #include <stdio.h>
@@ -59,12 +59,18 @@ bool conf_address_parse(const char *text, struct conf_address *ret)
     return inet_pton(AF_INET6, text, ret->bytes) == 1;
 }
 
+static unsigned count_listed(const struct conf *conf, const struct conf_address *address)
+{
+    unsigned count = 0;
+
+    for (unsigned i = 0; i < conf->address_count; i++)
+        count += conf_address_equal(&conf->addresses[i], address) ? 1 : 0;
+    return count;
+}
+
 bool conf_has_vip_address(const struct conf *conf, const struct conf_address *address)
 {
-    for (unsigned i = 0; i < conf->address_count; i++)
-        if (conf_address_equal(&conf->addresses[i], address))
-            return true;
-    return false;
+    return count_listed(conf, address) > 0;
 }
 
 bool conf_address_is_link_local_v6(const struct conf_address *address)
@@ -88,13 +94,7 @@ const struct conf_vip *conf_find_vip(const struct conf *conf, const struct conf_
 
 bool conf_address_is_ambiguous(const struct conf *conf, const struct conf_address *address)
 {
-    unsigned count = 0;
-
-    if (!conf_address_is_link_local_v6(address))
-        return false;
-    for (unsigned i = 0; i < conf->address_count; i++)
-        count += conf_address_equal(&conf->addresses[i], address) ? 1 : 0;
-    return count > 1;
+    return conf_address_is_link_local_v6(address) && count_listed(conf, address) > 1;
 }
 
 const char *conf_vip_zone(const struct conf *conf, const struct conf_vip *vip)
@@ -112,7 +112,7 @@ bool conf_vip_has_family(const struct conf *conf, const struct conf_vip *vip, ui
     return false;
 }
 
-/* Addresses of the family among the first `count`. */
+/* Counts the addresses of a family among the node's first `count`. */
 static unsigned count_family(const struct conf_node *node, uint8_t family, unsigned count)
 {
     unsigned found = 0;
@@ -122,8 +122,7 @@ static unsigned count_family(const struct conf_node *node, uint8_t family, unsig
     return found;
 }
 
-/* The length of the prefix that two addresses of one family have in common. */
-static unsigned common_bits(const struct conf_address *a, const struct conf_address *b)
+unsigned conf_common_bits(const struct conf_address *a, const struct conf_address *b)
 {
     const unsigned bits = a->family == AF_INET ? 32 : 128;
     unsigned count = 0;
@@ -134,15 +133,16 @@ static unsigned common_bits(const struct conf_address *a, const struct conf_addr
     return count;
 }
 
-/* Has address `index` of the node a longer prefix in common with `target` than its others? */
+/* Returns true if address `index` shares a longer prefix with `target` than the node's others
+ * do. */
 static bool is_nearest(const struct conf_node *node, unsigned index,
                        const struct conf_address *target)
 {
-    const unsigned bits = common_bits(&node->addresses[index], target);
+    const unsigned bits = conf_common_bits(&node->addresses[index], target);
 
     for (unsigned i = 0; i < node->address_count; i++) {
         if (i != index && node->addresses[i].family == target->family &&
-            common_bits(&node->addresses[i], target) >= bits)
+            conf_common_bits(&node->addresses[i], target) >= bits)
             return false;
     }
     return true;
@@ -160,8 +160,8 @@ bool conf_is_path(const struct conf_node *own, unsigned from, const struct conf_
         return true;
     if (count_family(own, family, from) == count_family(peer, family, to))
         return true;
-    /* Nobody has lined up the addresses of a discovered node with ours. Two addresses in one subnet
-     * are nearest to each other, so this gives every shared network a path. */
+    /* A discovered node's addresses may be in a different order from ours. Two addresses in one
+     * subnet are nearest to each other, so this gives every shared network a path. */
     return peer->joined && is_nearest(own, from, &peer->addresses[to]) &&
            is_nearest(peer, to, &own->addresses[from]);
 }

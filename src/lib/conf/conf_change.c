@@ -12,7 +12,7 @@
 
 #define NEEDS_RESTART "; this change requires a restart"
 
-/* Index in reload->before of what has that index in reload->after, or -1: it is new. */
+/* Maps an index in reload->after to that in reload->before. Returns -1 for a new entry. */
 typedef int find_before(const struct conf_reload *reload, unsigned after);
 
 /* A VIP that moves to another interface counts as new: it must be released and claimed again. */
@@ -21,6 +21,13 @@ static bool is_same_vip(const struct conf_reload *reload, unsigned before, unsig
     return strcmp(reload->before->vips[before].name, reload->after->vips[after].name) == 0 &&
            strncmp(reload->interfaces_before[before], reload->interfaces_after[after],
                    sizeof(reload->interfaces_after[0])) == 0;
+}
+
+static int find_vip(const struct conf_reload *reload, unsigned after)
+{
+    const int was = conf_vip_index(reload->before, reload->after->vips[after].name);
+
+    return was >= 0 && is_same_vip(reload, (unsigned)was, after) ? was : -1;
 }
 
 static bool words_equal(const struct conf_reload *reload, const struct conf_words *before,
@@ -43,8 +50,9 @@ static bool is_same_value(const struct conf_reload *reload, const struct conf_ke
 
     if (key->storage == CONF_STORED_WORDS)
         return words_equal(reload, was, now);
-    return (key->storage == CONF_STORED_STRING ? strcmp(was, now) : memcmp(was, now, key->size)) ==
-           0;
+    if (key->storage == CONF_STORED_STRING)
+        return strcmp(was, now) == 0;
+    return memcmp(was, now, key->size) == 0;
 }
 
 bool conf_change_is_same_check(const struct conf_reload *reload, unsigned before, unsigned after)
@@ -72,7 +80,7 @@ void conf_change_find(const struct conf_reload *reload, struct conf_change *ret)
     for (unsigned i = 0; i < before->node_count && i < after->node_count; i++)
         if (strcmp(before->nodes[i].name, after->nodes[i].name) == 0)
             ret->nodes &= ~(UINT64_C(1) << i);
-    /* Under another name this node keeps its slot, and meets all others anew. */
+    /* When the local node is renamed, it keeps its slot and treats all other nodes as new. */
     if ((ret->nodes >> reload->self & 1) != 0 && before->nodes[reload->self].joined)
         ret->nodes = (conf_nodes(before) | conf_nodes(after)) & ~(UINT64_C(1) << reload->self);
     for (unsigned i = 0; i < before->vip_count && i < after->vip_count; i++)
@@ -94,19 +102,9 @@ __attribute__((format(printf, 2, 3))) static int refuse(struct conf_error *error
     return -1;
 }
 
-static bool address_is_equal(const struct conf_address *a, const struct conf_address *b)
+static bool needs_restart(const struct conf_keyword *key, enum conf_section section)
 {
-    return a->prefix == b->prefix && conf_address_equal(a, b);
-}
-
-static bool paths_are_equal(const struct conf_node *a, const struct conf_node *b)
-{
-    if (a->address_count != b->address_count)
-        return false;
-    for (unsigned i = 0; i < a->address_count; i++)
-        if (!address_is_equal(&a->addresses[i], &b->addresses[i]))
-            return false;
-    return true;
+    return key->section == section && (key->flags & CONF_RESTART) != 0;
 }
 
 static int self_is_allowed(const struct conf_reload *reload, unsigned self,
@@ -115,15 +113,28 @@ static int self_is_allowed(const struct conf_reload *reload, unsigned self,
     const struct conf_node *before = &reload->before->nodes[reload->self];
     const struct conf_node *after = &reload->after->nodes[self];
 
-    if (conf_stays_witness(reload->before, reload->self) != conf_stays_witness(reload->after, self))
-        return refuse(error, "\"witness\" of this node has changed" NEEDS_RESTART);
-    if (before->has_public_key != after->has_public_key ||
-        memcmp(before->public_key, after->public_key, sizeof(before->public_key)) != 0)
-        return refuse(error, "\"public_key\" of this node has changed" NEEDS_RESTART);
+    for (const struct conf_keyword *key = conf_keywords; key->name != NULL; key++) {
+        if (!needs_restart(key, CONF_SECTION_NODE))
+            continue;
+        bool is_same = is_same_value(reload, key, before, after);
+
+        if (key->type == CONF_TYPE_NODE_ADDRESS) {
+            if (is_same || reload->before->is_open || reload->after->is_open)
+                continue;
+            return refuse(error, "the addresses of this node have changed" NEEDS_RESTART);
+        }
+        if (key->offset == offsetof(struct conf_node, witness))
+            is_same = conf_stays_witness(reload->before, reload->self) ==
+                      conf_stays_witness(reload->after, self);
+        if (key->type == CONF_TYPE_PUBLIC_KEY && before->has_public_key != after->has_public_key)
+            is_same = false;
+        if (!is_same)
+            return refuse(error, "\"%s\" of this node has changed" NEEDS_RESTART, key->name);
+    }
     return 0;
 }
 
-/* The first VIP in mode quorum, or NULL. */
+/* Returns the name of the first VIP in mode quorum, or NULL. */
 static const char *quorum_name(const struct conf *conf)
 {
     for (unsigned i = 0; i < conf->vip_count; i++)
@@ -132,7 +143,7 @@ static const char *quorum_name(const struct conf *conf)
     return NULL;
 }
 
-/* How many nodes added, and how many removed. */
+/* Counts the nodes of `after` that are not in `before`. */
 static unsigned count_new(const struct conf *before, const struct conf *after)
 {
     unsigned count = 0;
@@ -143,18 +154,16 @@ static unsigned count_new(const struct conf *before, const struct conf *after)
     return count;
 }
 
-/* Was the VIP there with a lease at least as long? Only then the promise that is kept over a
- * restart covers it. */
+/* Returns true if the VIP already existed with at least this lease. Only then do the votes that are
+ * saved across a restart cover it. */
 static bool lease_is_covered(const struct conf_reload *reload, unsigned vip)
 {
-    for (unsigned was = 0; was < reload->before->vip_count; was++)
-        if (is_same_vip(reload, was, vip))
-            return reload->before->vips[was].lease_ns >= reload->after->vips[vip].lease_ns;
-    return false;
+    const int was = find_vip(reload, vip);
+
+    return was >= 0 && reload->before->vips[was].lease_ns >= reload->after->vips[vip].lease_ns;
 }
 
-/* Every node votes, and no two sets of voters that are in use may differ by more than one [SPEC
- * R103]. */
+/* Every node votes, and two voter sets in use may differ by at most one node [SPEC R103]. */
 static int voter_count_is_allowed(const struct conf_reload *reload, struct conf_error *error)
 {
     const unsigned added = count_new(reload->before, reload->after);
@@ -196,23 +205,23 @@ static int voters_are_allowed(const struct conf_reload *reload, struct conf_erro
     return 0;
 }
 
-static int modes_are_allowed(const struct conf *before, const struct conf *after,
-                             struct conf_error *error)
+static int vip_is_allowed(const struct conf_reload *reload, const struct conf_vip *vip,
+                          struct conf_error *error)
 {
-    for (unsigned i = 0; i < after->vip_count; i++)
-        for (unsigned was = 0; was < before->vip_count; was++)
-            if (strcmp(after->vips[i].name, before->vips[was].name) == 0 &&
-                after->vips[i].mode != before->vips[was].mode)
-                return refuse(
-                    error,
-                    "\"mode\" of vip \"%.63s\" has changed, and nodes in different modes could "
-                    "both hold the VIP; stop all nodes, then start them again",
-                    after->vips[i].name);
+    static const char new_mode[] = ", and nodes in different modes could both hold the VIP; stop "
+                                   "all nodes, then start them again";
+    const int was = conf_vip_index(reload->before, vip->name);
+
+    for (const struct conf_keyword *key = conf_keywords; was >= 0 && key->name != NULL; key++)
+        if (needs_restart(key, CONF_SECTION_VIP) &&
+            !is_same_value(reload, key, &reload->before->vips[was], vip))
+            return refuse(error, "\"%s\" of vip \"%.63s\" has changed%s", key->name, vip->name,
+                          key->type == CONF_TYPE_MODE ? new_mode : NEEDS_RESTART);
     return 0;
 }
 
-/* Votes name a VIP. A node with the former file may hold the address under its former name while
- * another node gets the votes for the new name. */
+/* Votes are cast per VIP name. A node with the old file could hold the address under the old name
+ * while another node wins the votes for the new one. */
 static int move_is_allowed(const struct conf *before, const struct conf_vip *now,
                            const struct conf_address *address, struct conf_error *error)
 {
@@ -250,19 +259,15 @@ int conf_change_is_allowed(const struct conf_reload *reload, struct conf_error *
     if (self < 0 && strcmp(before->cluster, after->cluster) == 0)
         return refuse(error, "this node is no longer in the configuration" NEEDS_RESTART);
     for (const struct conf_keyword *key = conf_keywords; key->name != NULL; key++)
-        if (key->section == CONF_SECTION_TOP && (key->flags & CONF_RESTART) != 0 &&
-            !is_same_value(reload, key, before, after))
+        if (needs_restart(key, CONF_SECTION_TOP) && !is_same_value(reload, key, before, after))
             return refuse(error, "\"%s\" has changed" NEEDS_RESTART, key->name);
     assert(self >= 0);
-    /* The keys of nodes and VIPs that need a restart each have a rule of their own. */
-    if (!before->is_open && !after->is_open &&
-        !paths_are_equal(&before->nodes[reload->self], &after->nodes[self]))
-        return refuse(error, "the addresses of this node have changed" NEEDS_RESTART);
     if (self_is_allowed(reload, (unsigned)self, error) < 0)
         return -1;
-    if (modes_are_allowed(before, after, error) < 0 || voters_are_allowed(reload, error) < 0)
-        return -1;
-    return addresses_are_allowed(before, after, error);
+    for (unsigned i = 0; i < after->vip_count; i++)
+        if (vip_is_allowed(reload, &after->vips[i], error) < 0)
+            return -1;
+    return voters_are_allowed(reload, error) < 0 ? -1 : addresses_are_allowed(before, after, error);
 }
 
 struct summary {
@@ -271,19 +276,19 @@ struct summary {
     size_t length;
 };
 
-static void add_count(struct summary *summary, unsigned count, const char *thing, const char *what)
+static void add_count(struct summary *summary, unsigned count, const char *noun, const char *what)
 {
     if (count == 0 || summary->length >= summary->size)
         return;
     summary->length += (size_t)snprintf(
         summary->text + summary->length, summary->size - summary->length, "%s%u %s%s %s",
-        summary->length > 0 ? ", " : "", count, thing, count == 1 ? "" : "s", what);
+        summary->length > 0 ? ", " : "", count, noun, count == 1 ? "" : "s", what);
 }
 
-static void add_things(struct summary *summary, uint64_t added, uint64_t removed, const char *thing)
+static void add_changes(struct summary *summary, uint64_t added, uint64_t removed, const char *noun)
 {
-    add_count(summary, (unsigned)__builtin_popcountll(added), thing, "added");
-    add_count(summary, (unsigned)__builtin_popcountll(removed), thing, "removed");
+    add_count(summary, (unsigned)__builtin_popcountll(added), noun, "added");
+    add_count(summary, (unsigned)__builtin_popcountll(removed), noun, "removed");
 }
 
 void conf_change_text(const struct conf_reload *reload, const struct conf_change *change,
@@ -295,54 +300,46 @@ void conf_change_text(const struct conf_reload *reload, const struct conf_change
     unsigned moved = 0;
 
     text[0] = '\0';
-    add_things(&summary, change->nodes & conf_nodes(after), change->nodes & conf_nodes(before),
-               "node");
-    add_things(&summary, change->vips & conf_vips(after), change->vips & conf_vips(before), "VIP");
+    add_changes(&summary, change->nodes & conf_nodes(after), change->nodes & conf_nodes(before),
+                "node");
+    add_changes(&summary, change->vips & conf_vips(after), change->vips & conf_vips(before), "VIP");
     for (int i = 0; i < after->vip_count; i++)
         if ((change->vips >> i & 1) == 0 &&
             conf_vip_addresses_hash(after, i) != conf_vip_addresses_hash(before, i))
             moved++;
     add_count(&summary, moved, "VIP", "with changed addresses");
-    add_things(&summary, change->checks & conf_checks(after), change->checks & conf_checks(before),
-               "check");
+    add_changes(&summary, change->checks & conf_checks(after), change->checks & conf_checks(before),
+                "check");
     if (summary.length == 0)
         (void)snprintf(text, size, "same nodes, VIPs and checks");
 }
 
-/* Slots of what stands in a file, by its index there. */
-struct choice {
+/* The slot of each entry, indexed by its position in the file. */
+struct slot_map {
     uint8_t slots[CONF_NODES_MAX];
-    uint8_t count; /* of slots, the empty ones among them */
+    uint8_t count; /* of slots, including empty ones */
 };
 
 _Static_assert(CONF_VIPS_MAX <= CONF_NODES_MAX && CONF_CHECKS_MAX <= CONF_NODES_MAX,
-               "a choice has room for VIPs and checks");
+               "a map has room for VIPs and checks");
 
 static int find_node(const struct conf_reload *reload, unsigned after)
 {
     return conf_node_index(reload->before, reload->after->nodes[after].name);
 }
 
-static int find_vip(const struct conf_reload *reload, unsigned after)
-{
-    for (unsigned was = 0; was < reload->before->vip_count; was++)
-        if (is_same_vip(reload, was, after))
-            return (int)was;
-    return -1;
-}
-
 static int find_check(const struct conf_reload *reload, unsigned after)
 {
-    for (unsigned was = 0; was < reload->before->check_count; was++)
-        if (conf_change_is_same_check(reload, was, after))
-            return (int)was;
-    return -1;
+    const int was = conf_check_index(reload->before, reload->after->checks[after].name);
+
+    return was >= 0 && conf_change_is_same_check(reload, (unsigned)was, after) ? was : -1;
 }
 
-/* New entries take the first free slots, once those that stay have theirs. */
-static struct choice choose(const struct conf_reload *reload, unsigned count, find_before *find)
+/* Assigns slots: existing entries keep theirs, and new ones take the first free slots. */
+static struct slot_map assign_slots(const struct conf_reload *reload, unsigned count,
+                                    find_before *find)
 {
-    struct choice choice = {.count = 0};
+    struct slot_map map = {.count = 0};
     uint64_t taken = 0;
 
     for (unsigned i = 0; i < count; i++)
@@ -352,22 +349,22 @@ static struct choice choose(const struct conf_reload *reload, unsigned count, fi
         const int slot = was < 0 ? __builtin_ctzll(~taken) : was;
 
         taken |= UINT64_C(1) << slot;
-        choice.slots[i] = (uint8_t)slot;
-        choice.count = slot < choice.count ? choice.count : (uint8_t)(slot + 1);
+        map.slots[i] = (uint8_t)slot;
+        map.count = slot < map.count ? map.count : (uint8_t)(slot + 1);
     }
-    return choice;
+    return map;
 }
 
-static uint64_t move_set(const struct choice *choice, unsigned count, uint64_t set)
+static uint64_t move_set(const struct slot_map *map, unsigned count, uint64_t set)
 {
     uint64_t ret = 0;
 
     for (unsigned i = 0; i < count; i++)
-        ret |= (set >> i & 1) << choice->slots[i];
+        ret |= (set >> i & 1) << map->slots[i];
     return ret;
 }
 
-static void move_nodes(const struct conf *read, const struct choice *nodes, struct conf *ret)
+static void move_nodes(const struct conf *read, const struct slot_map *nodes, struct conf *ret)
 {
     memset(ret->nodes, 0, sizeof(ret->nodes));
     for (unsigned i = 0; i < read->node_count; i++) {
@@ -377,8 +374,8 @@ static void move_nodes(const struct conf *read, const struct choice *nodes, stru
     ret->node_count = nodes->count;
 }
 
-static void move_vips(const struct conf *read, const struct choice *nodes,
-                      const struct choice *vips, struct conf *ret)
+static void move_vips(const struct conf *read, const struct slot_map *nodes,
+                      const struct slot_map *vips, struct conf *ret)
 {
     memset(ret->vips, 0, sizeof(ret->vips));
     for (unsigned i = 0; i < read->vip_count; i++) {
@@ -394,8 +391,8 @@ static void move_vips(const struct conf *read, const struct choice *nodes,
     ret->vip_count = vips->count;
 }
 
-static void move_checks(const struct conf *read, const struct choice *vips,
-                        const struct choice *checks, struct conf *ret)
+static void move_checks(const struct conf *read, const struct slot_map *vips,
+                        const struct slot_map *checks, struct conf *ret)
 {
     memset(ret->checks, 0, sizeof(ret->checks));
     for (unsigned i = 0; i < read->check_count; i++) {
@@ -411,9 +408,9 @@ static void move_checks(const struct conf *read, const struct choice *vips,
 void conf_slots_preserve(const struct conf_reload *reload, struct conf *conf,
                          char (*interfaces)[16])
 {
-    const struct choice nodes = choose(reload, conf->node_count, find_node);
-    const struct choice vips = choose(reload, conf->vip_count, find_vip);
-    const struct choice checks = choose(reload, conf->check_count, find_check);
+    const struct slot_map nodes = assign_slots(reload, conf->node_count, find_node);
+    const struct slot_map vips = assign_slots(reload, conf->vip_count, find_vip);
+    const struct slot_map checks = assign_slots(reload, conf->check_count, find_check);
     const struct conf read = *conf;
     char names[CONF_VIPS_MAX][16];
 
@@ -428,7 +425,7 @@ void conf_slots_preserve(const struct conf_reload *reload, struct conf *conf,
         memcpy(interfaces[vips.slots[i]], names[i], sizeof(names[i]));
 }
 
-/* Puts the slot behind those that do not come after it in the file. */
+/* Inserts `slot` into a list that is sorted by rank, after any slots of equal rank. */
 static void insert(uint8_t *slots, unsigned count, const uint8_t *ranks, uint8_t slot)
 {
     unsigned at = count;
@@ -438,18 +435,18 @@ static void insert(uint8_t *slots, unsigned count, const uint8_t *ranks, uint8_t
     slots[at] = slot;
 }
 
-#define DEFINE_SLOTS_OF(things, counter, most)                                          \
-    unsigned conf_slots_of_##things(const struct conf *conf, uint8_t ret[static(most)]) \
-    {                                                                                   \
-        uint8_t ranks[most];                                                            \
-        unsigned count = 0;                                                             \
-                                                                                        \
-        for (uint8_t slot = 0; slot < conf->counter; slot++) {                          \
-            ranks[slot] = conf->things[slot].rank;                                      \
-            if (conf->things[slot].name[0] != '\0')                                     \
-                insert(ret, count++, ranks, slot);                                      \
-        }                                                                               \
-        return count;                                                                   \
+#define DEFINE_SLOTS_OF(entries, counter, limit)                                          \
+    unsigned conf_slots_of_##entries(const struct conf *conf, uint8_t ret[static(limit)]) \
+    {                                                                                     \
+        uint8_t ranks[limit];                                                             \
+        unsigned count = 0;                                                               \
+                                                                                          \
+        for (uint8_t slot = 0; slot < conf->counter; slot++) {                            \
+            ranks[slot] = conf->entries[slot].rank;                                       \
+            if (conf->entries[slot].name[0] != '\0')                                      \
+                insert(ret, count++, ranks, slot);                                        \
+        }                                                                                 \
+        return count;                                                                     \
     }
 
 DEFINE_SLOTS_OF(nodes, node_count, CONF_NODES_MAX)

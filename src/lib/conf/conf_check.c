@@ -46,7 +46,7 @@ static int check_host(const struct conf_place *place, const char *host)
                      (int)length, host);
 }
 
-/* Takes "HOST" or "HOST:PORT", perhaps with a slash behind it. */
+/* Splits "HOST" or "HOST:PORT", with an optional trailing slash. */
 static bool split_engine(const char *text, char host[static CONF_HOST_MAX + 1], uint16_t *port)
 {
     char whole[CONF_HOST_MAX + 16];
@@ -96,7 +96,7 @@ static int parse_container(struct conf_input *in)
     return 0;
 }
 
-/* The user and the query of a URL may be secrets. */
+/* Reports an invalid URL without its credentials and query, which may be secret. */
 static int fail_url(const struct conf_place *place, const char *text)
 {
     const char *at = strrchr(text, '@');
@@ -110,21 +110,18 @@ static int fail_url(const struct conf_place *place, const char *text)
 
 static int parse_url(struct conf_input *in)
 {
-    static const char *const schemes[] = {"http://", "https://"};
-    bool known = false;
-    for (size_t i = 0; i < sizeof(schemes) / sizeof(schemes[0]); i++)
-        known |= strncmp(in->text, schemes[i], strlen(schemes[i])) == 0 &&
-                 in->text[strlen(schemes[i])] != '\0';
-    if (!known || strchr(in->text, ' ') != NULL || has_control_characters(in->text))
+    const bool is_http =
+        strncmp(in->text, "http://", 7) == 0 || strncmp(in->text, "https://", 8) == 0;
+    const char *host = is_http ? strchr(in->text, '/') + 2 : "";
+    if (host[0] == '\0' || strchr(in->text, ' ') != NULL || has_control_characters(in->text))
         return fail_url(in->place, in->text);
-    const char *host = strchr(in->text, '/') + 2;
     const char *end = host + strcspn(host, "/?#");
     if (conf_slip_is_other_port(in->text, end) && memchr(host, ':', (size_t)(end - host)) == NULL)
         return conf_fail(in->place, "a URL has its port after a colon, not after #");
     return check_host(in->place, host);
 }
 
-/* "200" or "200-399". */
+/* Accepts "200" or "200-399". */
 static int parse_status(struct conf_input *in)
 {
     struct conf_check *check = in->record;
@@ -184,7 +181,7 @@ static int parse_dns_name(struct conf_input *in)
     return 0;
 }
 
-/* Takes "ADDRESS#PORT" apart, as Pi-hole and dnsmasq write it. */
+/* Splits "ADDRESS#PORT", the notation of Pi-hole and dnsmasq. */
 static bool split_at_hash(const char *text, char host[static CONF_HOST_MAX + 1], uint16_t *port)
 {
     char whole[CONF_HOST_MAX + 16];
@@ -265,11 +262,10 @@ static int parse_weight(struct conf_input *in)
 static int parse_vip_name(struct conf_input *in)
 {
     struct conf_check *check = in->record;
-    for (int i = 0; i < in->conf->vip_count; i++) {
-        if (strcmp(in->conf->vips[i].name, in->text) == 0) {
-            check->vips |= UINT32_C(1) << i;
-            return 0;
-        }
+    const int vip = conf_vip_index(in->conf, in->text);
+    if (vip >= 0) {
+        check->vips |= UINT32_C(1) << vip;
+        return 0;
     }
     char names[256] = "";
     for (int i = 0; i < in->conf->vip_count; i++)

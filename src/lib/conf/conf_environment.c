@@ -53,11 +53,6 @@ static int take_peer(struct conf_target *target, const struct conf_place *place,
     return result;
 }
 
-static int take_seed(struct conf_target *target, const struct conf_place *place, const char *text)
-{
-    return conf_set(target, place, conf_keyword(CONF_SECTION_TOP, "join"), text);
-}
-
 static int take_named_priority(struct conf_target *target, const struct conf_place *place,
                                const char *text)
 {
@@ -77,12 +72,14 @@ static int take_named_priority(struct conf_target *target, const struct conf_pla
 
 struct variable {
     const char *name;
-    conf_setter *set;        /* NULL: the variable of a row in conf_keywords, if any has it */
+    conf_setter *set;        /* NULL: set the key that names this variable in conf_keywords */
     enum conf_role fallback; /* the KEEPALIVED_* variables that apply if this one is not set */
+    bool is_list;            /* `set` is called for each item */
     const char *required;    /* an example of the value, if the variable must be set */
 };
 
-/* The other variables apply on top of the text, but for those on which its sections depend. */
+/* Parses VIPGOSSIP_CONFIG. Other variables override it, except those that its sections depend
+ * on. */
 static int take_config(struct conf_target *target, const struct conf_place *place, const char *text)
 {
     static const char *const inside[] = {PREFIX "INTERVAL", PREFIX "PEERS", PREFIX "JOIN",
@@ -161,34 +158,14 @@ static int list_each(conf_setter *set, struct conf_target *target, const struct 
     return count > 0 ? 0 : conf_fail(place, "contains no address");
 }
 
-static int take_peers(struct conf_target *target, const struct conf_place *place, const char *text)
-{
-    return list_each(take_peer, target, place, text);
-}
-
-static int take_join(struct conf_target *target, const struct conf_place *place, const char *text)
-{
-    return list_each(take_seed, target, place, text);
-}
-
-static int take_priorities(struct conf_target *target, const struct conf_place *place,
-                           const char *text)
-{
-    return list_each(take_named_priority, target, place, text);
-}
-
+/* The first address begins the only VIP. */
 static int take_virtual_ip(struct conf_target *target, const struct conf_place *place,
                            const char *text)
 {
-    return conf_set(target, place, conf_keyword(CONF_SECTION_VIP, "address"), text);
-}
-
-static int take_virtual_ips(struct conf_target *target, const struct conf_place *place,
-                            const char *text)
-{
-    if (conf_section_begin(target, place, CONF_SECTION_VIP, "vip") < 0)
+    if (target->draft->conf.vip_count == 0 &&
+        conf_section_begin(target, place, CONF_SECTION_VIP, "vip") < 0)
         return -1;
-    return list_each(take_virtual_ip, target, place, text);
+    return conf_set(target, place, conf_keyword(CONF_SECTION_VIP, "address"), text);
 }
 
 /* In the order in which they are applied and listed: the defaults of a VIP depend on the interval
@@ -202,12 +179,12 @@ static const struct variable variables[] = {
     {.name = PREFIX "INTERVAL"},
     {.name = PREFIX "LOG_LEVEL"},
     {.name = PREFIX "MIN_NODES"},
-    {PREFIX "PEERS", .set = take_peers, .fallback = CONF_ROLE_PEERS},
-    {PREFIX "JOIN", .set = take_join},
+    {PREFIX "PEERS", .set = take_peer, .is_list = true, .fallback = CONF_ROLE_PEERS},
+    {PREFIX "JOIN", .is_list = true},
     {PREFIX "PRIORITY", .set = conf_environment_priority, .fallback = CONF_ROLE_PRIORITY},
-    {PREFIX "PRIORITIES", .set = take_priorities},
-    {PREFIX "VIRTUAL_IPS", .set = take_virtual_ips, .fallback = CONF_ROLE_VIRTUAL_IPS,
-     .required = "192.168.4.3"},
+    {PREFIX "PRIORITIES", .set = take_named_priority, .is_list = true},
+    {PREFIX "VIRTUAL_IPS", .set = take_virtual_ip, .is_list = true,
+     .fallback = CONF_ROLE_VIRTUAL_IPS, .required = "192.168.4.3"},
     {PREFIX "INTERFACE", .fallback = CONF_ROLE_INTERFACE},
     {.name = PREFIX "MODE"},
     {.name = PREFIX "KEEP_CONNECTIONS"},
@@ -264,8 +241,12 @@ static int variable_take(const struct variable *variable, struct conf_target *ta
     char *text = conf_environment_value(variable->name);
     if (text == NULL)
         return conf_fail(&place, "out of memory");
-    const int result = text[0] != '\0' ? set(target, &place, text)
-                                       : conf_fail(&place, "empty; give it a value or unset it");
+    int result;
+    if (text[0] == '\0')
+        result = conf_fail(&place, "empty; give it a value or unset it");
+    else
+        result =
+            variable->is_list ? list_each(set, target, &place, text) : set(target, &place, text);
     if (result < 0)
         conf_fail_hide(place.error, text);
     explicit_bzero(text, strlen(text)); /* may be the cluster key */
@@ -273,7 +254,8 @@ static int variable_take(const struct variable *variable, struct conf_target *ta
     return result;
 }
 
-/* The next variable of ours from `*entry` on, which is moved there. */
+/* Advances `*entry` to the next VIPGOSSIP_* variable, and copies its name. Returns false at the
+ * end. */
 static bool name_next(char *const **entry, char ret[static NAME_MAX_SHOWN + 1])
 {
     while (*entry != NULL && **entry != NULL && strncmp(**entry, PREFIX, strlen(PREFIX)) != 0)
@@ -312,7 +294,7 @@ static int name_check(struct conf_draft *draft, const char *name)
     return conf_fail(&place, "unknown variable; valid names after " PREFIX ": %s", names);
 }
 
-/* A misspelt variable must not be ignored. */
+/* Refuses unknown variables, so that a misspelt one is not silently ignored. */
 static int names_check(struct conf_draft *draft)
 {
     char name[NAME_MAX_SHOWN + 1];
@@ -433,7 +415,7 @@ static bool offer_load(const char *path, uint8_t ret[static CONF_KEY_BYTES])
     return length > 0 && conf_key_parse(text, (size_t)length, ret) == 0;
 }
 
-/* A failure only means another key at the next start. */
+/* Errors are ignored: the next start then offers a different key. */
 static void offer_save(const char *directory, const char *path, const char *text)
 {
     (void)mkdir(directory, 0700);

@@ -14,10 +14,8 @@
 
 #define LENGTH_MAX 31 /* every key and variable is shorter */
 
-/*
- * One line of UTF-8 that steers no terminal. A character that cannot be seen is often what is wrong
- * with a value: it is named.
- */
+/* Reduces the text to one line of UTF-8 without control characters. An invisible character is often
+ * what is wrong with a value, so it is spelt out as <U+XXXX>. */
 static void make_plain(char *text, size_t size)
 {
     char plain[sizeof(((struct conf_error *)NULL)->text)] = "";
@@ -103,13 +101,13 @@ int conf_fail_node(const struct conf_place *place, const struct conf *conf, cons
     return conf_fail(place, "\"%.64s\" is not a configured node; the nodes are: %s", name, names);
 }
 
-static unsigned least(unsigned a, unsigned b, unsigned c)
+static unsigned min3(unsigned a, unsigned b, unsigned c)
 {
     const unsigned ab = a < b ? a : b;
     return ab < c ? ab : c;
 }
 
-/* Letters that were left out, added, or are others (the distance of Levenshtein). */
+/* Returns the Levenshtein distance. */
 static unsigned distance(const char *a, const char *b)
 {
     unsigned row[LENGTH_MAX + 1];
@@ -122,7 +120,7 @@ static unsigned distance(const char *a, const char *b)
         for (size_t j = 0; j < length; j++) {
             const unsigned changed = diagonal + (a[i] == b[j] ? 0 : 1);
             diagonal = row[j + 1];
-            row[j + 1] = least(row[j] + 1, diagonal + 1, changed);
+            row[j + 1] = min3(row[j] + 1, diagonal + 1, changed);
         }
     }
     return row[length];
@@ -133,10 +131,10 @@ void conf_nearest_try(struct conf_nearest *nearest, const char *word, const char
     const size_t length = strlen(word);
     if (length > LENGTH_MAX || strlen(candidate) > LENGTH_MAX)
         return;
-    /* "prio" is short for priority. */
+    /* An abbreviation, such as "prio" for priority, counts as one error. */
     const bool is_short = length > 1 && strncmp(word, candidate, length) == 0;
     const unsigned errors = is_short ? 1 : distance(word, candidate);
-    /* With more errors than that any short word leads to any other. */
+    /* With a higher limit, any short word would match any other. */
     if (errors > (length + 2) / 4 + 1 || errors >= length)
         return;
     if (nearest->word == NULL || errors < nearest->errors)

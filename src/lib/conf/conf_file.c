@@ -80,7 +80,7 @@ static const char *name_at(enum conf_section section, size_t index)
     return NULL;
 }
 
-/* What people look for, and what there is instead. */
+/* Keys that users expect but that do not exist, with the alternative. */
 static const struct {
     const char *word;
     const char *instead;
@@ -127,7 +127,7 @@ static void hint_append(enum conf_section section, const char *word, char *text,
         conf_append(text, size, "valid");
 }
 
-/* The list of what is allowed, and before it what is most likely. */
+/* Reports an unknown key, with the most likely fix and the list of valid keys. */
 static int fail_with_names(const struct conf_place *place, enum conf_section section,
                            const char *word)
 {
@@ -183,7 +183,7 @@ static int advance(struct parser *parser)
     return conf_scan(&parser->scanner, &parser->token);
 }
 
-/* A key or a section that may stand here. */
+/* Returns true for a key or section that is valid in the current section. */
 static bool is_known(const struct parser *parser, const struct conf_token *token)
 {
     return token->kind == CONF_TOKEN_WORD &&
@@ -203,7 +203,8 @@ static bool is_text(const struct conf_token *token)
     return token->kind == CONF_TOKEN_WORD || token->kind == CONF_TOKEN_STRING;
 }
 
-/* Is the next token not the value, but what follows a key that has none? */
+/* Returns true if the value after the = on `line` is missing, and the next token starts something
+ * else. */
 static bool is_missing(const struct parser *parser, int line)
 {
     const struct conf_token *token = &parser->token;
@@ -219,7 +220,7 @@ static bool is_missing(const struct parser *parser, int line)
            (is_text(&next) && next.line == token->line && is_section(parser->section, token));
 }
 
-/* `rest`: what follows the =. */
+/* `rest` is the text after the =. */
 static int fail_missing(const struct conf_place *place, const char *rest)
 {
     rest += strspn(rest, " \t");
@@ -229,8 +230,8 @@ static int fail_missing(const struct conf_place *place, const char *rest)
     return conf_fail(place, "missing value; add one after the =, or remove the key");
 }
 
-/* A # that touches a value starts a port or a comment. */
-static void hash_sign_take(struct parser *parser, const struct conf_keyword *key,
+/* Handles a # directly after a value, which starts either a port number or a comment. */
+static void take_hash_sign(struct parser *parser, const struct conf_keyword *key,
                            struct conf_token *value)
 {
     struct conf *conf = &parser->target.draft->conf;
@@ -238,11 +239,12 @@ static void hash_sign_take(struct parser *parser, const struct conf_keyword *key
         value->length += conf_slip_port_length(key->name, value);
     const char *after = value->begin + value->length;
     parser->scanner.at = after;
-    if (after[0] == '#' && isgraph((unsigned char)after[1]) != 0 && conf->glued_line == 0)
-        conf->glued_line = (uint32_t)value->line;
+    if (after[0] == '#' && isgraph((unsigned char)after[1]) != 0 &&
+        conf->touching_comment_line == 0)
+        conf->touching_comment_line = (uint32_t)value->line;
 }
 
-/* A = follows what looked like a value. */
+/* Reports a = after what looked like a value. */
 static int value_fail(const struct parser *parser, const struct conf_place *place,
                       const struct conf_token *value)
 {
@@ -253,7 +255,7 @@ static int value_fail(const struct parser *parser, const struct conf_place *plac
                      value->begin);
 }
 
-/* The next token is neither a key, nor a section, nor the end of what they stand in. */
+/* Reports a token that is not a key, a section, or the end of the enclosing section. */
 static int item_fail(struct parser *parser)
 {
     const struct conf_token token = parser->token;
@@ -295,25 +297,25 @@ static int value_take(struct parser *parser, const struct conf_place *place,
     parser->target.is_last = parser->token.kind != CONF_TOKEN_COMMA;
     if (conf_set(&parser->target, place, key, parser->string.text) == 0)
         return 0;
-    conf_fail_hide(place->error, parser->string.text); /* it may come from ${NAME} */
+    conf_fail_hide(place->error, parser->string.text); /* the value may come from ${NAME} */
     return -1;
 }
 
-/* One value; of a list, if that is what it stands in. */
+/* Parses a single value, or one item of a list. */
 static int value_parse(struct parser *parser, const struct conf_keyword *key)
 {
     struct conf_token value = parser->token;
     const struct conf_place place = place_of(parser, value.line, key->name);
     if (!is_text(&value))
         return conf_fail(&place, "expected a value, found %c", (int)value.kind);
-    hash_sign_take(parser, key, &value);
+    take_hash_sign(parser, key, &value);
     if (advance(parser) < 0)
         return -1;
     if (parser->token.kind == CONF_TOKEN_EQUALS)
         return value_fail(parser, &place, &value);
     parser->last_key = key;
     parser->last_line = value.line;
-    /* "1 s": better than that 1 has no unit. */
+    /* For "1 s", report the stray "s" rather than a missing unit. */
     if ((key->flags & CONF_LIST) == 0 && parser->token.kind == CONF_TOKEN_WORD &&
         parser->token.line == value.line && !is_known(parser, &parser->token))
         return item_fail(parser);
@@ -342,7 +344,7 @@ static int list_parse(struct parser *parser, const struct conf_keyword *key)
     return advance(parser);
 }
 
-/* KEY = VALUE, or KEY = { VALUE, VALUE }. */
+/* Parses KEY = VALUE or KEY = { VALUE, VALUE }. */
 static int setting_parse(struct parser *parser, struct body *body, const struct conf_keyword *key)
 {
     const struct conf_place place = place_of(parser, parser->token.line, key->name);
@@ -367,7 +369,7 @@ static int setting_parse(struct parser *parser, struct body *body, const struct 
     return list_parse(parser, key);
 }
 
-/* Keys with their values, and sections. */
+/* Parses settings and sections up to the first token that starts neither. */
 static int items_parse(struct parser *parser, struct body *body)
 {
     while (is_known(parser, &parser->token)) {
@@ -407,11 +409,12 @@ static int file_parse(struct parser *parser)
         return -1;
     if (parser->token.kind != CONF_TOKEN_END)
         return item_fail(parser);
-    parser->token.line = 1; /* where a key that is missing belongs */
+    parser->token.line = 1; /* a missing top-level key is reported on line 1 */
     return body_end(parser, &body);
 }
 
-/* Takes the name of a section; for the sections within a vip, also which vip it is. */
+/* Begins a section if this pass stores it. Later passes track the vip that encloses a
+ * subsection. */
 static int section_enter(struct parser *parser, const struct conf_token *title)
 {
     const struct conf_place place =

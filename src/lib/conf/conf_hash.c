@@ -4,7 +4,6 @@
  * byte order or on the order in the file: each part (a section, address or name) is hashed on its
  * own, and the parts of a set are combined by XOR.
  */
-#include "conf/alike.h"
 #include "conf/keywords.h"
 
 #include <assert.h>
@@ -294,7 +293,7 @@ static void print_sorted(char *text, size_t count, FILE *out)
     free((void *)lines);
 }
 
-void conf_alike_print(const struct conf *conf, FILE *out)
+void conf_print_hashed(const struct conf *conf, FILE *out)
 {
     char *text = NULL;
     size_t size = 0;

@@ -53,7 +53,11 @@ struct conf_target {
     const char *https_key;                          /* the last key that needs an https URL */
 };
 
-/* One value on its way into the field of a key. */
+/* Applies a text: the name of a section, the value of a variable, or one item of a list. */
+typedef int conf_setter(struct conf_target *target, const struct conf_place *place,
+                        const char *text);
+
+/* A value being parsed, and its destination. */
 struct conf_input {
     struct conf_target *target;
     struct conf *conf;
@@ -210,6 +214,11 @@ int conf_value_route(const struct conf_place *place, const char *text, struct co
 /* Validates a route against the addresses of its VIP, and fills in its family and source. */
 int conf_route_check(const struct conf_place *place, const struct conf *conf,
                      const struct conf_vip *vip, struct conf_route *route);
+
+/* conf_address.c */
+
+/* Returns the length of the prefix that two addresses of one family have in common. */
+unsigned conf_common_bits(const struct conf_address *a, const struct conf_address *b);
 
 /* conf_key.c */
 

@@ -15,31 +15,31 @@
 #define PREFIX     "KEEPALIVED_"
 #define NAME_BYTES 64
 
-/* What these images take where nothing is said. */
+/* The default priority of the keepalived images. */
 #define PRIORITY_DEFAULT 150
 
-/* The router id of osixia's image, which keeps the default port. */
+/* The default router id of the osixia image. It maps to the default port. */
 #define ROUTER_ID_DEFAULT 51
 #define ROUTER_PORT_BASE  7200
 
-/* These images have nopreempt. Without a check, nothing says when the containers beside this one
- * serve again after a restart of Docker; a swarm takes 5 to 10 s. */
+/* The keepalived images use nopreempt. Without a check, vipgossip cannot tell when the other
+ * containers serve again after a restart of Docker; a swarm takes 5 to 10 s. */
 #define PREEMPT_DELAY_NS (15 * NS_PER_S)
 
-/* A container may have no more memory than 50 MB; a small board takes a second for it. */
+/* Argon2 parameters. A container may be limited to 50 MB; a small board takes about a second. */
 #define PASSWORD_MEMORY (16 * 1024 * 1024)
 #define PASSWORD_ROUNDS 8
 
 struct known {
-    const char *name; /* after the prefix; a # at its end is any number */
+    const char *name; /* without the prefix; a trailing # matches any number */
     enum conf_role role;
-    const char *why; /* it is not needed, or what to do instead */
+    const char *why; /* why the variable is not needed; NULL if it is used */
 };
 
 static const struct known known[] = {
     {"UNICAST_PEERS", CONF_ROLE_PEERS, NULL},
     {"UNICAST_PEER_#", CONF_ROLE_PEERS, NULL},
-    {"UNICAST_SRC_IP", CONF_ROLE_PEERS, NULL}, /* of this node */
+    {"UNICAST_SRC_IP", CONF_ROLE_PEERS, NULL}, /* the local node */
     {"VIRTUAL_IPS", CONF_ROLE_VIRTUAL_IPS, NULL},
     {"VIRTUAL_IP", CONF_ROLE_VIRTUAL_IPS, NULL},
     {"VIRTUAL_IPADDRESS_#", CONF_ROLE_VIRTUAL_IPS, NULL},
@@ -76,7 +76,7 @@ static const struct known known[] = {
 };
 #define KNOWN_COUNT (sizeof(known) / sizeof(known[0]))
 
-/* Where a keepalived.conf or its template is mounted into these images, and where a host has it. */
+/* Where the keepalived images, and hosts, have keepalived.conf or its template. */
 static const char *const files[] = {
     "/usr/local/etc/keepalived/keepalived.conf",
     "/container/service/keepalived/assets/keepalived.conf",
@@ -84,14 +84,14 @@ static const char *const files[] = {
     "/etc/keepalived/keepalived.conf",
 };
 
-/* Calls a script as keepalived does, whose arguments are a type, a name, a state and a priority.
- * The VIPs are one instance to it, so the first one speaks for all. */
+/* Calls a script with keepalived's arguments: type, name, state and priority. The script sees all
+ * VIPs as one instance, so it is called only for the first. */
 static const char notify[] =
     "case $VIPGOSSIP_VIP in vip-*) exit 0 ;; esac; "
     "case $VIPGOSSIP_EVENT in holding) state=MASTER ;; standby) state=BACKUP ;; "
     "fault) state=FAULT ;; *) exit 0 ;; esac; exec \"$0\" INSTANCE VI_1 \"$state\" \"$1\"";
 
-/* Some lists name this node and others do not, and one may stand there twice. */
+/* The list may or may not include the local node, and may contain duplicates. */
 static int take_peers(struct conf_target *target, const struct conf_place *place, const char *text)
 {
     struct conf_address address;
@@ -107,7 +107,7 @@ static int take_peers(struct conf_target *target, const struct conf_place *place
     return 0;
 }
 
-/* For the addresses without a dev of their own. */
+/* Sets the interface of the VIPs whose addresses have no "dev". */
 static int take_interface(struct conf_target *target, const struct conf_place *place,
                           const char *text)
 {
@@ -120,13 +120,14 @@ static int take_interface(struct conf_target *target, const struct conf_place *p
     return 0;
 }
 
-/* The defaults of the images stand in their public sources. */
+/* Returns true for the default passwords of the images, which are in their public sources. */
 static bool is_public(const char *password)
 {
     return strcmp(password, "d0cker") == 0 || strcmp(password, "d0ck3r") == 0;
 }
 
-/* The same on every node: the salt has nothing in it but the name of the cluster. */
+/* Derives the cluster key. The salt depends only on the cluster name, so all nodes get the same
+ * key. */
 static int take_password(struct conf_target *target, const struct conf_place *place,
                          const char *text)
 {
@@ -149,25 +150,22 @@ static int take_password(struct conf_target *target, const struct conf_place *pl
     return 0;
 }
 
-/* From the first / on: an image wants the whole line, 'notify "/script"'. */
-static size_t script_of(const char *text, const char **ret)
+/* Extracts the path from a value such as 'notify "/script"', truncated to CONF_PATH_MAX. Returns
+ * its full length. */
+static size_t script_of(const char *text, char ret[static CONF_PATH_MAX + 1])
 {
-    *ret = text + strcspn(text, "/");
-    return strcspn(*ret, " \"'");
+    const char *path = text + strcspn(text, "/");
+    const size_t length = strcspn(path, " \"'");
+    (void)snprintf(ret, CONF_PATH_MAX + 1, "%.*s", (int)length, path);
+    return length;
 }
 
 static int take_notify(struct conf_target *target, const struct conf_place *place, const char *text)
 {
     char script[CONF_PATH_MAX + 1];
     char priority[8];
-    const char *path;
-    const size_t length = script_of(text, &path);
-    if (length == 0 || length >= sizeof(script))
-        return 0; /* the notes say so */
-    memcpy(script, path, length);
-    script[length] = '\0';
-    if (access(script, X_OK) != 0)
-        return 0;
+    if (script_of(text, script) > CONF_PATH_MAX || access(script, X_OK) != 0)
+        return 0; /* note_notify() reports this */
     (void)snprintf(priority, sizeof(priority), "%u", target->draft->conf.self_priority);
     const char *const words[] = {"/bin/sh", "-c", notify, script, priority};
     for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++) {
@@ -177,13 +175,7 @@ static int take_notify(struct conf_target *target, const struct conf_place *plac
     return 0;
 }
 
-static conf_setter *const setters[] = {
-    [CONF_ROLE_PEERS] = take_peers,         [CONF_ROLE_PRIORITY] = conf_environment_priority,
-    [CONF_ROLE_INTERFACE] = take_interface, [CONF_ROLE_KEY] = take_password,
-    [CONF_ROLE_HOOK] = take_notify,
-};
-
-/* Is it `name`, or the same with a number in place of its #? `text` ends at "=". */
+/* Matches `text`, which is NAME=VALUE, against `name`, in which # stands for any number. */
 static bool is_named(const char *text, const char *name)
 {
     const size_t length = strcspn(name, "#");
@@ -194,7 +186,6 @@ static bool is_named(const char *text, const char *name)
                                : *text == '=';
 }
 
-/* NULL: no image that we know takes it. */
 static const struct known *find_known(const char *entry)
 {
     for (size_t i = 0; i < KNOWN_COUNT; i++) {
@@ -204,7 +195,7 @@ static const struct known *find_known(const char *entry)
     return NULL;
 }
 
-/* The next variable of theirs that says something, from `*entry` on, which is moved there. */
+/* Advances `*entry` to the next non-empty KEEPALIVED_* variable, and copies its name. */
 static bool next_set(char *const **entry, char name[static NAME_BYTES])
 {
     for (; *entry != NULL && **entry != NULL; (*entry)++) {
@@ -219,7 +210,7 @@ static bool next_set(char *const **entry, char name[static NAME_BYTES])
     return false;
 }
 
-/* The next one of that role. */
+/* Like next_set(), but only for variables with the given role. */
 static bool next_of(char *const **entry, enum conf_role role, char name[static NAME_BYTES])
 {
     while (next_set(entry, name)) {
@@ -256,23 +247,11 @@ const char *conf_keepalived_file(void)
     return NULL;
 }
 
-static int take_value(enum conf_role role, struct conf_target *target, const char *name)
-{
-    const struct conf_place place = {NULL, 0, name, target->draft->error};
-    char *text = conf_environment_value(name);
-    if (text == NULL)
-        return conf_fail(&place, "out of memory");
-    const int result = setters[role](target, &place, text);
-    explicit_bzero(text, strlen(text)); /* KEEPALIVED_PASSWORD */
-    free(text);
-    return result;
-}
-
-static int take_all(enum conf_role role, struct conf_target *target)
+static int take_all(enum conf_role role, conf_setter *set, struct conf_target *target)
 {
     char name[NAME_BYTES];
     for (char *const *entry = environ; next_of(&entry, role, name); entry++) {
-        if (take_value(role, target, name) < 0)
+        if (conf_variable_apply(name, set, target) < 0)
             return -1;
     }
     return 0;
@@ -300,31 +279,26 @@ static bool lists_peers(void)
     return has(CONF_ROLE_PEERS) || getenv("VIPGOSSIP_PEERS") != NULL;
 }
 
-/* Two containers on a host need two ports. Returns 0 where the default stays. It stays with a list
- * of peers: earlier releases run such clusters on it, and an upgraded node must still hear them. */
+/* Derives a port from the router id, as two containers on a host need two ports. Returns 0 for the
+ * default port. Clusters with a peer list keep the default, because earlier releases use it and an
+ * upgraded node must still reach them. */
 static uint16_t router_port(void)
 {
     const unsigned id = lists_peers() ? 0 : router_id();
     return id == 0 || id == ROUTER_ID_DEFAULT ? 0 : (uint16_t)(ROUTER_PORT_BASE + id);
 }
 
-/* Several groups on one link may have one password; their router ids tell them apart. */
-static void name_cluster(struct conf_target *target)
-{
-    struct conf *conf = &target->draft->conf;
-    if (router_id() != 0 && getenv("VIPGOSSIP_CLUSTER") == NULL)
-        (void)snprintf(conf->cluster, sizeof(conf->cluster), "vrid-%u", router_id());
-}
-
-/* Without peers keepalived uses multicast, and vipgossip is an open cluster. */
+/* Without peers, keepalived uses multicast; the equivalent is an open cluster. */
 static int find_nodes(struct conf_target *target)
 {
-    if (take_all(CONF_ROLE_PEERS, target) < 0)
+    struct conf *conf = &target->draft->conf;
+    if (take_all(CONF_ROLE_PEERS, take_peers, target) < 0)
         return -1;
-    if (target->draft->conf.node_count == 0)
-        name_cluster(target);
-    else if (getenv("VIPGOSSIP_NODE") != NULL)
-        return take_value(CONF_ROLE_PEERS, target, "VIPGOSSIP_NODE");
+    if (conf->node_count > 0)
+        return conf_variable_apply("VIPGOSSIP_NODE", take_peers, target);
+    /* Several groups on one link may share a password; their router ids tell them apart. */
+    if (router_id() != 0 && getenv("VIPGOSSIP_CLUSTER") == NULL)
+        (void)snprintf(conf->cluster, sizeof(conf->cluster), "vrid-%u", router_id());
     return 0;
 }
 
@@ -346,7 +320,7 @@ static int find_virtual_ips(struct conf_target *target)
                           : conf_fail(&place, "not set; example: 192.168.4.3");
 }
 
-/* The list of VIPGOSSIP_PEERS has the priorities, unless it is one of addresses alone. */
+/* Returns true if VIPGOSSIP_PEERS sets priorities, as in ADDRESS=PRIORITY. */
 static bool is_priority_listed(void)
 {
     const char *peers = getenv("VIPGOSSIP_PEERS");
@@ -363,18 +337,17 @@ int conf_keepalived_take(enum conf_role role, struct conf_target *target)
     case CONF_ROLE_PRIORITY:
         if (getenv("VIPGOSSIP_PEERS") == NULL)
             target->draft->conf.self_priority = PRIORITY_DEFAULT;
-        return is_priority_listed() ? 0 : take_all(role, target);
+        return is_priority_listed() ? 0 : take_all(role, conf_environment_priority, target);
     case CONF_ROLE_KEY:
-        return getenv("VIPGOSSIP_KEY_FILE") != NULL ? 0 : take_all(role, target);
+        return getenv("VIPGOSSIP_KEY_FILE") != NULL ? 0 : take_all(role, take_password, target);
     case CONF_ROLE_INTERFACE:
-    case CONF_ROLE_HOOK:
-        return take_all(role, target);
+        return take_all(role, take_interface, target);
     case CONF_ROLE_PORT:
         if (router_port() != 0)
             target->draft->conf.port = router_port();
         break;
+    case CONF_ROLE_HOOK: /* see conf_keepalived_finish() */
     case CONF_ROLE_CHECK:
-        return conf_keepalived_checks(target);
     case CONF_ROLE_NONE:
         break;
     }
@@ -384,10 +357,9 @@ int conf_keepalived_take(enum conf_role role, struct conf_target *target)
 int conf_keepalived_finish(struct conf_target *target)
 {
     struct conf *conf = &target->draft->conf;
-    if (conf_keepalived_take(CONF_ROLE_HOOK, target) < 0 ||
-        conf_keepalived_take(CONF_ROLE_CHECK, target) < 0)
+    if (take_all(CONF_ROLE_HOOK, take_notify, target) < 0 || conf_keepalived_checks(target) < 0)
         return -1;
-    /* The engine's own check passes before its containers run. */
+    /* The docker check does not count: it passes before the containers are running. */
     const bool sees_service = conf->check_count > (getenv("VIPGOSSIP_DOCKER") != NULL ? 1 : 0);
     if (sees_service || getenv("VIPGOSSIP_PREEMPT_DELAY") != NULL)
         return 0;
@@ -409,16 +381,13 @@ bool conf_keepalived_has_password(void)
     return result;
 }
 
-/* The images' own script, which only prints a line, is not there. */
+/* The script may be missing: the images' own default, which only prints a line, is not shipped. */
 static void note_notify(const char *name, conf_noter *note, void *arg)
 {
     char text[CONF_PATH_MAX + 160];
     char *value = conf_environment_value(name);
-    const char *path = "";
-    const size_t length = value != NULL ? script_of(value, &path) : 0;
     char script[CONF_PATH_MAX + 1];
-    (void)snprintf(script, sizeof(script), "%.*s",
-                   (int)(length < CONF_PATH_MAX ? length : CONF_PATH_MAX), path);
+    (void)script_of(value != NULL ? value : "", script);
     if (access(script, X_OK) == 0)
         (void)snprintf(text, sizeof(text), "%s: %s runs as user vipgossip, without root privileges",
                        name, script);

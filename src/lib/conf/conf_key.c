@@ -135,8 +135,8 @@ static int node_key_read(const struct conf *conf, struct conf_keys *keys, struct
     return result;
 }
 
-/* The node's own key and the public_key of its section belong together; others would not hear it.
- */
+/* Verifies that the node key matches the local node's public_key; peers would drop its packets
+ * otherwise. */
 static int own_key_check(const struct conf *conf, const struct conf_keys *keys,
                          struct conf_error *error)
 {
@@ -162,7 +162,8 @@ static int own_key_check(const struct conf *conf, const struct conf_keys *keys,
     if (node->has_public_key &&
         sodium_memcmp(public_key, node->public_key, sizeof(public_key)) == 0)
         return 0;
-    (void)conf_fail(&place, "%s", ""); /* it would hide the public key */
+    /* only the location: conf_fail() would hide the public key */
+    (void)conf_fail(&place, "%s", "");
     if (!node->has_public_key)
         conf_append(error->text, sizeof(error->text),
                     "node \"%s\" needs public_key = \"%s\" to match this key", node->name, text);
@@ -222,7 +223,7 @@ bool conf_key_path_is_secret(const char *path)
     return strncmp(path, prefix, sizeof(prefix) - 1) == 0 && strstr(path, "/../") == NULL;
 }
 
-/* A group that may read it is the administrator's choice; one that may change it is not. */
+/* Read access for the group is the administrator's choice; write access is refused. */
 bool conf_key_is_exposed(const char *path, mode_t mode)
 {
     return (mode & (S_IRWXO | S_IWGRP)) != 0 && !conf_key_path_is_secret(path);
@@ -230,7 +231,8 @@ bool conf_key_is_exposed(const char *path, mode_t mode)
 
 int conf_keys_read_text(const struct conf_place *place, const char *text, struct conf_keys *ret)
 {
-    /* A shell that put a file into the variable has left out the zeros, and not the mark. */
+    /* A shell that reads a UTF-16 file into a variable drops the NULs but keeps the byte order
+     * mark. */
     if (conf_is_utf16(text, strlen(text)))
         return conf_fail(place, CONF_UTF16);
     return keys_take(place, &cluster_advice, text, ret);
@@ -253,7 +255,7 @@ const char *conf_key_next(const char *text, size_t *ret_length, int *line)
     return text;
 }
 
-/* Every other byte of Latin text is 0 in UTF-16. */
+/* In UTF-16, every other byte of Latin text is 0. */
 bool conf_is_utf16(const char *text, size_t length)
 {
     return length >= 2 && (memcmp(text, "\xff\xfe", 2) == 0 || memcmp(text, "\xfe\xff", 2) == 0 ||

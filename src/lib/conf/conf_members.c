@@ -42,14 +42,15 @@ int conf_settings_index(const struct conf *conf, const char *name)
     return -1;
 }
 
-/* The settings that concern one node, bit each. */
+/* The entries of conf.settings that match one node, as bit sets. */
 struct naming {
     const char *name;
-    uint64_t possible; /* their name fits no other node better */
-    uint64_t certain;  /* nor as well */
+    uint64_t possible; /* no other node matches the entry better */
+    uint64_t certain;  /* no other node matches it equally well */
 };
 
-/* "b.one.org" and "b.two.org" both fit the host b, and at most one of them means it. */
+/* Detects conflicting names: "b.one.org" and "b.two.org" both match host b, but at most one means
+ * it. */
 static bool has_competitor(const struct conf *conf, const struct naming *naming, unsigned named)
 {
     for (uint64_t left = naming->possible; left != 0; left &= left - 1) {
@@ -60,7 +61,7 @@ static bool has_competitor(const struct conf *conf, const struct naming *naming,
     return false;
 }
 
-/* A listed node has the name of its section. */
+/* A listed node matches only its exact name; a joined node also matches by its short name. */
 static struct naming find_naming(const struct conf *conf, unsigned slot)
 {
     const char *name = conf->nodes[slot].name;
@@ -93,7 +94,8 @@ bool conf_name_is_ambiguous(const struct conf *conf, unsigned named)
     return (naming.possible & ~naming.certain & BIT(named)) != 0;
 }
 
-/* From the best name that has one; `vip` NULL: for all VIPs. 0: none. */
+/* Returns the priority from the best-matching name that sets one, or 0. If `vip` is NULL, returns
+ * the node's general priority. */
 static uint8_t named_priority(const struct conf *conf, const struct naming *naming,
                               const struct conf_vip *vip)
 {
@@ -137,8 +139,8 @@ bool conf_stays_witness(const struct conf *conf, unsigned slot)
     return node->witness && (!node->joined || conf_settings_index(conf, node->name) >= 0);
 }
 
-/* The settings for the host name behind an alias. A peer's alias is known only by its form, which a
- * host name may have too; that peer's record then says that it is not ready. */
+/* Returns the settings for the host name behind an alias. A peer's alias is recognized only by its
+ * form, which a real host name may have too; such a peer then reports that it is not ready. */
 static uint64_t settings_for_alias(const struct conf *conf, unsigned slot)
 {
     const char *name = conf->nodes[slot].name;
@@ -173,7 +175,7 @@ bool conf_name_loses(const struct conf *conf, unsigned self, const char *name,
             (vip->named_candidates & after) == 0)
             return true;
     }
-    /* The priorities of a name that is refused are another host's. */
+    /* The priorities of a refused name belong to another host. */
     return activity != CONF_REFUSED && (settings_for(conf, conf->nodes[self].name) & ~after) != 0;
 }
 
@@ -188,8 +190,7 @@ bool conf_name_is_better(const struct conf *conf, unsigned self, const char *nam
            (activity == CONF_IDLE && (gained != 0 || conf->identity.standing == CONF_NAME_ALIAS));
 }
 
-/* The first of the two that is given. */
-static uint8_t either(uint8_t priority, uint8_t other)
+static uint8_t first_set(uint8_t priority, uint8_t other)
 {
     return priority != 0 ? priority : other;
 }
@@ -199,7 +200,7 @@ static void apply_settings(struct conf *conf, unsigned slot)
 {
     struct conf_node *node = &conf->nodes[slot];
     const struct naming naming = find_naming(conf, slot);
-    const uint8_t general = either(named_priority(conf, &naming, NULL), node->priority);
+    const uint8_t general = first_set(named_priority(conf, &naming, NULL), node->priority);
     const uint64_t names = naming.possible | settings_for_alias(conf, slot);
 
     node->witness = is_witness(conf, &naming);
@@ -212,17 +213,17 @@ static void apply_settings(struct conf *conf, unsigned slot)
         if (vip->name[0] == '\0')
             continue;
         vip->candidates = (vip->candidates & ~BIT(slot)) | (is_candidate ? BIT(slot) : 0);
-        vip->priority[slot] = either(named_priority(conf, &naming, vip), general);
+        vip->priority[slot] = first_set(named_priority(conf, &naming, vip), general);
     }
 }
 
 static uint8_t general_priority(const struct conf *conf, const struct naming *naming)
 {
-    return either(named_priority(conf, naming, NULL), conf->own_priority);
+    return first_set(named_priority(conf, naming, NULL), conf->own_priority);
 }
 
-/* With its owner's name, would this node have its priority too? Then nobody chose a priority for
- * this host, which may be a restored backup. */
+/* Returns true if the local node runs under an alias and has the same priority as the owner of its
+ * name. No priority was then chosen for this host, which may be a restored backup. */
 static bool has_copied_priority(const struct conf *conf, unsigned self)
 {
     const int owner = conf_node_index(conf, conf->identity.name);
@@ -231,12 +232,13 @@ static bool has_copied_priority(const struct conf *conf, unsigned self)
         return false;
     const struct naming own = find_naming(conf, self);
     const struct naming naming = find_naming(conf, (unsigned)owner);
-    const uint8_t priority = either(conf->self_priority, general_priority(conf, &naming));
+    const uint8_t priority = first_set(conf->self_priority, general_priority(conf, &naming));
     return own.certain == 0 &&
-           either(priority, CONF_PRIORITY_DEFAULT) == conf->nodes[owner].priority;
+           first_set(priority, CONF_PRIORITY_DEFAULT) == conf->nodes[owner].priority;
 }
 
-/* Just below the others, so that the weight of a failed check still moves the VIP [SPEC J21]. */
+/* Ranks the local node just below the others, so that the weight of a failed check can still move
+ * the VIP [SPEC J21]. */
 static void rank_last(struct conf_vip *vip, unsigned self)
 {
     for (uint64_t left = vip->candidates & ~BIT(self); left != 0; left &= left - 1) {
@@ -255,13 +257,13 @@ void conf_set_self(struct conf *conf, int index)
     const bool ranks_last = has_copied_priority(conf, (unsigned)index);
 
     memcpy(conf->self_name, self->name, sizeof(conf->self_name));
-    self->priority = either(conf->self_priority, either(general, self->priority));
+    self->priority = first_set(conf->self_priority, first_set(general, self->priority));
     for (int i = 0; i < conf->vip_count; i++) {
         struct conf_vip *vip = &conf->vips[i];
-        const uint8_t specific = either(named_priority(conf, &naming, vip), vip->own_priority);
+        const uint8_t specific = first_set(named_priority(conf, &naming, vip), vip->own_priority);
 
-        vip->priority[index] =
-            either(either(conf->self_priority, specific), either(general, vip->priority[index]));
+        vip->priority[index] = first_set(first_set(conf->self_priority, specific),
+                                         first_set(general, vip->priority[index]));
         if (ranks_last)
             rank_last(vip, (unsigned)index);
     }
@@ -326,7 +328,7 @@ static void remove_node(struct conf *conf, unsigned slot)
 {
     memset(&conf->nodes[slot], 0, sizeof(conf->nodes[slot]));
     for (unsigned i = 0; i < conf->vip_count; i++) {
-        conf->vips[i].candidates &= ~(UINT64_C(1) << slot);
+        conf->vips[i].candidates &= ~BIT(slot);
         conf->vips[i].priority[slot] = 0;
     }
     while (conf->nodes[conf->node_count - 1].name[0] == '\0')
@@ -361,7 +363,7 @@ static void describe(const struct conf_member *member, struct conf_node *ret)
     memcpy(ret->addresses, member->addresses, member->address_count * sizeof(ret->addresses[0]));
 }
 
-/* Which node a name stands for depends on all members. */
+/* Reapplies all settings, because the node that a name matches depends on all members. */
 static void apply_names(struct conf *conf, unsigned self)
 {
     const bool is_set = conf->self_name[0] != '\0' && conf->nodes[self].joined;

@@ -11,14 +11,14 @@
 #include <stdio.h>
 #include <string.h>
 
-/* A shorter lease keeps less than 20 ms back [SPEC R95]. */
+/* A shorter lease leaves a safety margin of less than 20 ms [SPEC R95]. */
 #define LEASE_SHORT_MS 160
 #define LEASE_MAX_S    10
 #define REMEDY_SIZE    96
 
-/* The systemd unit waits that long for an engine whose keeper was killed, with the second that the
- * kernel may be late (TimeoutStopSec = 15s), and for a frozen keeper before it ends both (at least
- * half of WatchdogSec = 30s). */
+/* The longest kernel_lease that the systemd unit covers. It waits 15 s for an engine whose keeper
+ * was killed (TimeoutStopSec), and at least 15 s for a frozen keeper (half of WatchdogSec); the
+ * kernel may expire an address 1 s late. */
 #define UNIT_LEASE_MAX_S 14
 
 struct notes {
@@ -26,8 +26,8 @@ struct notes {
     void *arg;
 };
 
-__attribute__((format(printf, 2, 3))) static void say(const struct notes *notes, const char *format,
-                                                      ...)
+__attribute__((format(printf, 2, 3))) static void add_note(const struct notes *notes,
+                                                           const char *format, ...)
 {
     char text[512];
     va_list arguments;
@@ -44,31 +44,35 @@ static void note_keys(const struct conf *conf, const struct notes *notes)
     for (int i = 0; i < conf->node_count; i++)
         with_key += conf->nodes[i].has_public_key ? 1 : 0;
     if (with_key > 0 && with_key < conf->node_count)
-        say(notes,
+        add_note(
+            notes,
             "only %d of %d nodes have a public_key; anyone with the cluster key can impersonate "
             "the others",
             with_key, conf->node_count);
     if (with_key == 0 && conf->node_key_file[0] != '\0')
-        say(notes,
+        add_note(
+            notes,
             "node_key_file is set, but no node has a public_key; the daemon will refuse to start");
 }
 
 static void note_join(const struct conf *conf, const struct notes *notes)
 {
     if (conf->has_join_off)
-        say(notes, "join: a word such as \"no\" is ignored; the cluster is open to any host with "
-                   "the key");
+        add_note(notes,
+                 "join: a word such as \"no\" is ignored; the cluster is open to any host with "
+                 "the key");
     for (unsigned i = 0; i < conf->join.count; i++) {
         const char *name = conf_word(conf, &conf->join, i);
         if (conf->node_count > 0 && strpbrk(name, ".:") == NULL &&
             conf_settings_index(conf, name) < 0)
-            say(notes,
+            add_note(
+                notes,
                 "join: \"%s\" is looked up as a host name, and opens the cluster to any host with "
                 "the key; for a closed cluster, remove join",
                 name);
         else if (conf_slip_is_on(name))
-            say(notes, "join: \"%s\" is looked up as a host name; give the address of a node",
-                name);
+            add_note(notes, "join: \"%s\" is looked up as a host name; give the address of a node",
+                     name);
     }
 }
 
@@ -78,23 +82,24 @@ static void note_operator(const struct conf *conf, const struct conf_words *comm
     for (unsigned i = 1; i < command->count; i++) {
         const char *word = conf_word(conf, command, i);
         if (strcmp(word, "|") == 0 || strcmp(word, "||") == 0 || strcmp(word, "&&") == 0) {
-            say(notes,
-                "%s gets %s as an argument, because no shell runs it; for a shell, write "
-                "{\"/bin/sh\", \"-c\", \"COMMAND\"}",
-                conf_word(conf, command, 0), word);
+            add_note(notes,
+                     "%s gets %s as an argument, because no shell runs it; for a shell, write "
+                     "{\"/bin/sh\", \"-c\", \"COMMAND\"}",
+                     conf_word(conf, command, 0), word);
             return;
         }
     }
 }
 
-/* What is probably misread, but may be meant. */
+/* Warns of values that are probably mistakes, but may be intended. */
 static void note_slips(const struct conf *conf, const struct notes *notes)
 {
-    if (conf->glued_line != 0)
-        say(notes,
-            "line %" PRIu32 ": the # directly after the value starts a comment; put a space before "
-            "it, or quote the value with it",
-            conf->glued_line);
+    if (conf->touching_comment_line != 0)
+        add_note(notes,
+                 "line %" PRIu32
+                 ": the # directly after the value starts a comment; put a space before "
+                 "it, or quote the value with it",
+                 conf->touching_comment_line);
     note_join(conf, notes);
     for (int i = 0; i < conf->check_count; i++)
         note_operator(conf, &conf->checks[i].target, notes);
@@ -112,7 +117,7 @@ static bool mentions_unit(const char *text, const char *unit)
     for (const char *at = text; *at != '\0'; at++) {
         if (strncmp(at, unit, length) != 0 || (at > text && isalpha((unsigned char)at[-1])))
             continue;
-        const char *end = at + length + (at[length] == 'd'); /* mysqld is of mysql.service */
+        const char *end = at + length + (at[length] == 'd'); /* mysqld belongs to mysql.service */
         if (!isalpha((unsigned char)*end))
             return true;
     }
@@ -138,7 +143,8 @@ static void note_services(const struct conf *conf, const struct conf_check *chec
         for (unsigned i = 0; i < units->count; i++) {
             const char *unit = conf_word(conf, units, i);
             if (tests_unit(conf, check, unit)) {
-                say(notes,
+                add_note(
+                    notes,
                     "check \"%s\" appears to test %s, which the service key stops on every "
                     "standby, so the check fails there too and the VIP cannot move; remove service "
                     "and run the unit on every node, or write exec = {\"/bin/sh\", \"-c\", \"! "
@@ -165,12 +171,14 @@ static void note_checks(const struct conf *conf, const struct notes *notes)
         const struct conf_check *check = &conf->checks[i];
         note_services(conf, check, notes);
         if (check->kind == CONF_CHECK_DOCKER && has_witness(conf))
-            say(notes,
+            add_note(
+                notes,
                 "check \"%s\": the swarm report of a witness does not count; a drain or pause in "
                 "Docker moves VIPs only if another node is a manager",
                 check->name);
         if (check->weight > 0)
-            say(notes,
+            add_note(
+                notes,
                 "check \"%s\": the positive weight %d raises the node's priority while the check "
                 "fails",
                 check->name, check->weight);
@@ -181,25 +189,27 @@ static void note_vip(const struct conf *conf, const struct conf_vip *vip, const 
 {
     const uint64_t candidates = conf->is_open ? vip->named_candidates : vip->candidates;
     if ((candidates & (candidates - 1)) == 0 && (!conf->is_open || vip->is_restricted))
-        say(notes, "vip \"%s\" has only one candidate, so it cannot fail over", vip->name);
+        add_note(notes, "vip \"%s\" has only one candidate, so it cannot fail over", vip->name);
     if (conf_needs_join(conf, vip))
-        say(notes,
+        add_note(
+            notes,
             "vip \"%s\" is routed, but the nodes can find each other only by broadcast, which "
             "clouds and routers drop; each node would then hold the VIP; set join to the nodes' "
             "addresses, or list the nodes",
             vip->name);
     if (!vip->preempt && vip->preempt_delay_ns != 0)
-        say(notes, "vip \"%s\": preempt_delay has no effect with preempt = false", vip->name);
+        add_note(notes, "vip \"%s\": preempt_delay has no effect with preempt = false", vip->name);
     if (vip->allow_two_servers && vip->mode != CONF_QUORUM)
-        say(notes, "vip \"%s\": allow_two_servers has no effect in mode available", vip->name);
+        add_note(notes, "vip \"%s\": allow_two_servers has no effect in mode available", vip->name);
     if (vip->kernel_lease_s == 0)
-        say(notes,
+        add_note(
+            notes,
             "vip \"%s\": with kernel_lease = \"off\", its addresses stay on the interface if all "
             "processes of the daemon are killed",
             vip->name);
 }
 
-/* What to change to rule that out. */
+/* Returns the setting that prevents two holders when the daemon is frozen. */
 static const char *frozen_remedy(const struct conf_vip *vip, char remedy[static REMEDY_SIZE])
 {
     uint32_t least_s = vip->kernel_lease_s + 1;
@@ -221,12 +231,14 @@ static void note_service_overlap(const struct conf_vip *vip, const struct notes 
     if (vip->services.count == 0)
         return;
     if (vip->service_stop_timeout_ns == 0)
-        say(notes,
+        add_note(
+            notes,
             "vip \"%s\": with service_stop_timeout = \"0s\", mode quorum does not keep its service "
             "from running on two nodes, even in a planned move",
             vip->name);
     else
-        say(notes,
+        add_note(
+            notes,
             "vip \"%s\": mode quorum waits up to %" PRIu64
             "ms (service_stop_timeout) for its service "
             "to stop in a planned move; the service may still run on two nodes if the holder's "
@@ -234,32 +246,35 @@ static void note_service_overlap(const struct conf_vip *vip, const struct notes 
             vip->name, vip->service_stop_timeout_ns / NS_PER_MS);
 }
 
-/* What weakens the promise of mode quorum. */
+/* Warns of settings that weaken the guarantee of mode quorum. */
 static void note_quorum(const struct conf *conf, const struct conf_vip *vip,
                         const struct notes *notes)
 {
     uint64_t lease_ms = vip->lease_ns / NS_PER_MS;
     char remedy[REMEDY_SIZE];
     if (conf->node_count == 2)
-        say(notes,
+        add_note(
+            notes,
             "vip \"%s\": in mode quorum with two voters, the VIP is down if either node fails; add "
             "a third node with witness = true",
             vip->name);
     else if (conf->node_count % 2 == 0)
-        say(notes, "vip \"%s\": in mode quorum, %d voters tolerate no more failures than %d",
-            vip->name, conf->node_count, conf->node_count - 1);
+        add_note(notes, "vip \"%s\": in mode quorum, %d voters tolerate no more failures than %d",
+                 vip->name, conf->node_count, conf->node_count - 1);
     if (vip->kernel_lease_s == 0)
-        say(notes,
+        add_note(
+            notes,
             "vip \"%s\": with kernel_lease = \"off\", two nodes may hold the VIP if the holder's "
             "keeper and engine are both killed or frozen",
             vip->name);
     else if (conf_vip_lateness_ns(vip) == 0)
-        say(notes,
-            "vip \"%s\": two nodes may hold the VIP for up to %" PRIu32
-            "s if the holder's keeper and engine are both killed or frozen; %s",
-            vip->name, vip->kernel_lease_s + 1, frozen_remedy(vip, remedy));
+        add_note(notes,
+                 "vip \"%s\": two nodes may hold the VIP for up to %" PRIu32
+                 "s if the holder's keeper and engine are both killed or frozen; %s",
+                 vip->name, vip->kernel_lease_s + 1, frozen_remedy(vip, remedy));
     else if (vip->lease_ns < CONF_LEASE_FROZEN_NS)
-        say(notes,
+        add_note(
+            notes,
             "vip \"%s\": a lease of %" PRIu64
             "ms gives the kernel a margin of 250ms to expire the addresses if keeper and engine "
             "are both frozen; 2500ms or more gives it 1s, which it may need if another program "
@@ -267,7 +282,8 @@ static void note_quorum(const struct conf *conf, const struct conf_vip *vip,
             vip->name, lease_ms);
     note_service_overlap(vip, notes);
     if (lease_ms < LEASE_SHORT_MS)
-        say(notes,
+        add_note(
+            notes,
             "vip \"%s\": a lease of %" PRIu64 "ms gives the keeper only %" PRIu64
             "ms to remove the addresses; %dms or more gives it 20ms, which a busy host may need",
             vip->name, lease_ms, lease_ms / 8, LEASE_SHORT_MS);
@@ -280,7 +296,8 @@ static void note_unit(const struct conf *conf, const struct notes *notes)
         if (conf->vips[i].kernel_lease_s > lease_s)
             lease_s = conf->vips[i].kernel_lease_s;
     if (lease_s > UNIT_LEASE_MAX_S)
-        say(notes,
+        add_note(
+            notes,
             "kernel_lease = \"%" PRIu32
             "s\" exceeds the timeouts of vipgossipd.service: if the keeper is killed or hangs, "
             "systemd stops the engine before the address expires, and two nodes hold it; set "
@@ -292,8 +309,8 @@ void conf_notes(const struct conf *conf, void (*note)(void *arg, const char *tex
 {
     struct notes notes = {note, arg};
     /* A single note, because one per item would read like a list of faults. */
-    say(&notes, "this host's key, addresses, interfaces and checks were not verified; run "
-                "'vipgossip doctor' to verify them");
+    add_note(&notes, "this host's key, addresses, interfaces and checks were not verified; run "
+                     "'vipgossip doctor' to verify them");
     note_keys(conf, &notes);
     note_slips(conf, &notes);
     note_checks(conf, &notes);

@@ -6,18 +6,17 @@
 #include "conf/routed.h"
 
 #include <arpa/inet.h>
-#include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 
-/* Linux removes expired addresses when they are due, but no sooner than a second after the last
- * change of any address of the host (ADDRCONF_TIMER_FUZZ_MAX). */
+/* Linux removes an expired address on time, but no sooner than a second after the last address
+ * change on the host (ADDRCONF_TIMER_FUZZ_MAX). */
 #define LATE_NS NS_PER_S
 
-/* A shorter lease has no room for that second: 0.89 of it, a lifetime of 1 s, and a round trip.
- * Then the kernel counts with what it rounds up to (ADDRCONF_TIMER_FUZZ) when nobody changes
- * anything. */
+/* A lease below CONF_LEASE_FROZEN_NS has no room for that second: 0.89 of the lease must cover a
+ * lifetime of 1 s and a round trip. The margin is then only the kernel's timer rounding
+ * (ADDRCONF_TIMER_FUZZ), which suffices while no other address changes. */
 #define LATE_MIN_NS (250 * NS_PER_MS)
 
 static bool is_terminated(const char *text, size_t size)
@@ -63,14 +62,23 @@ int conf_node_index(const struct conf *conf, const char *name)
     return -1;
 }
 
-static const char *const kind_names[] = {
-    [CONF_CHECK_NONE] = "none",           [CONF_CHECK_DOCKER] = "docker",
-    [CONF_CHECK_HTTP] = "http",           [CONF_CHECK_TCP] = "tcp",
-    [CONF_CHECK_EXEC] = "exec",           [CONF_CHECK_PROCESS] = "process",
-    [CONF_CHECK_INTERFACE] = "interface", [CONF_CHECK_GATEWAY] = "gateway",
-    [CONF_CHECK_CONTAINER] = "container", [CONF_CHECK_DNS] = "dns",
-};
-_Static_assert(sizeof(kind_names) / sizeof(kind_names[0]) == CONF_CHECK_KIND_COUNT, "a name each");
+int conf_vip_index(const struct conf *conf, const char *name)
+{
+    for (int i = 0; i < conf->vip_count; i++) {
+        if (strcmp(conf->vips[i].name, name) == 0)
+            return i;
+    }
+    return -1;
+}
+
+int conf_check_index(const struct conf *conf, const char *name)
+{
+    for (int i = 0; i < conf->check_count; i++) {
+        if (strcmp(conf->checks[i].name, name) == 0)
+            return i;
+    }
+    return -1;
+}
 
 const char *conf_word(const struct conf *conf, const struct conf_words *words, unsigned index)
 {
@@ -82,7 +90,7 @@ const char *conf_word(const struct conf *conf, const struct conf_words *words, u
     return conf->words + at;
 }
 
-/* 1 to 65535 without a leading 0; 0 if it is none. */
+/* Parses a port from 1 to 65535 without leading zeros. Returns 0 if it is invalid. */
 static uint16_t port_of(const char *text)
 {
     size_t length = strspn(text, "0123456789");
@@ -129,7 +137,11 @@ bool conf_check_gateway(const struct conf *conf, unsigned check, struct conf_add
 
 const char *conf_check_kind_name(enum conf_check_kind kind)
 {
-    return kind_names[kind];
+    for (const struct conf_keyword *key = conf_keywords; key->name != NULL; key++) {
+        if (key->kind == kind && (key->flags & CONF_SELECTS_KIND) != 0)
+            return key->name;
+    }
+    return "none";
 }
 
 const char *conf_notify_state_name(enum conf_notify_when state)
@@ -184,7 +196,7 @@ uint64_t conf_vip_stop_wait_ns(const struct conf_vip *vip)
     return vip->mode == CONF_QUORUM && vip->services.count > 0 ? vip->service_stop_timeout_ns : 0;
 }
 
-/* So many strings begin and end there. */
+/* Returns true if all strings of `words` lie within the used part of conf->words. */
 static bool words_are_sound(const struct conf *conf, const struct conf_words *words)
 {
     unsigned ends = 0;

@@ -13,8 +13,16 @@
 
 #define ROUTE_BYTES_MAX 255
 
-/* What follows a word. `text` is the value. */
-typedef int word_setter(const struct conf_place *place, const char *text, struct conf_route *route);
+enum part {
+    PART_TO,
+    PART_VIA,
+    PART_DEV,
+    PART_SRC,
+    PART_METRIC,
+    PART_COUNT
+};
+
+static const char *const part_names[PART_COUNT] = {"to", "via", "dev", "src", "metric"};
 
 static int parse_address(const struct conf_place *place, const char *text, struct conf_address *ret)
 {
@@ -23,8 +31,8 @@ static int parse_address(const struct conf_place *place, const char *text, struc
     return conf_fail(place, "\"%.64s\" is not a host address, such as 192.168.4.9", text);
 }
 
-/* Clears what is behind the prefix. True: something was there. */
-static bool cut_host(struct conf_address *network)
+/* Clears the host bits. Returns true if any were set. */
+static bool clear_host_bits(struct conf_address *network)
 {
     bool found = false;
 
@@ -46,7 +54,7 @@ static int set_network(const struct conf_place *place, const char *text, struct 
     char correct[CONF_ADDRESS_TEXT];
 
     if (strcmp(text, "default") == 0)
-        return 0; /* its family follows from the rest */
+        return 0; /* conf_route_check() derives the family */
     (void)snprintf(host, sizeof(host), "%.*s", length < sizeof(host) ? (int)length : 0, text);
     if (parse_address(place, host, &route->network) < 0)
         return -1;
@@ -57,50 +65,28 @@ static int set_network(const struct conf_place *place, const char *text, struct 
                           &prefix) < 0)
         return -1;
     route->network.prefix = (uint8_t)prefix;
-    if (!cut_host(&route->network))
+    if (!clear_host_bits(&route->network))
         return 0;
     return conf_fail(place, "%.64s has host bits set; the network is %s", text,
                      conf_address_text(&route->network, true, correct));
 }
 
-static int set_gateway(const struct conf_place *place, const char *text, struct conf_route *route)
-{
-    return parse_address(place, text, &route->gateway);
-}
-
-static int set_interface(const struct conf_place *place, const char *text, struct conf_route *route)
-{
-    return conf_value_interface(place, text, route->interface);
-}
-
-static int set_source(const struct conf_place *place, const char *text, struct conf_route *route)
-{
-    return parse_address(place, text, &route->source);
-}
-
-static const struct conf_range metric_range = {0, 999999999};
-
-static int set_metric(const struct conf_place *place, const char *text, struct conf_route *route)
+static int set_part(const struct conf_place *place, enum part part, const char *text,
+                    struct conf_route *route)
 {
     uint64_t metric;
 
-    if (conf_value_number(place, text, metric_range, &metric) < 0)
+    if (part == PART_TO)
+        return set_network(place, text, route);
+    if (part == PART_DEV)
+        return conf_value_interface(place, text, route->interface);
+    if (part != PART_METRIC)
+        return parse_address(place, text, part == PART_VIA ? &route->gateway : &route->source);
+    if (conf_value_number(place, text, (struct conf_range){0, 999999999}, &metric) < 0)
         return -1;
     route->metric = (uint32_t)metric;
     return 0;
 }
-
-static const struct {
-    const char *name;
-    word_setter *set;
-} words[] = {{"to", set_network},
-             {"via", set_gateway},
-             {"dev", set_interface},
-             {"src", set_source},
-             {"metric", set_metric}};
-
-#define WORD_COUNT (sizeof(words) / sizeof(words[0]))
-#define WORD_TO    0
 
 static const char allowed[] =
     "expected NETWORK|default [via GATEWAY] [dev INTERFACE] [src ADDRESS] [metric NUMBER] [onlink]";
@@ -118,26 +104,26 @@ static int take_word(const struct conf_place *place, char **rest, const char *wo
                      struct conf_route *route)
 {
     const char *value = word;
-    size_t which = 0;
+    enum part part = PART_TO;
 
     if (strcmp(word, "onlink") == 0) {
         route->onlink = true;
         return 0;
     }
-    while (which < WORD_COUNT && strcmp(word, words[which].name) != 0)
-        which++;
-    if (which < WORD_COUNT)
+    while (part < PART_COUNT && strcmp(word, part_names[part]) != 0)
+        part++;
+    if (part < PART_COUNT)
         value = strtok_r(NULL, " \t", rest);
     else if (*seen == 0)
-        which = WORD_TO; /* the network comes first, without a word before it */
+        part = PART_TO; /* "to" may be omitted before the first word */
     else
         return fail_word(place, word);
     if (value == NULL)
         return conf_fail(place, "missing value after \"%s\"; %s", word, allowed);
-    if ((*seen >> which & 1) != 0)
-        return conf_fail(place, "\"%s\" appears twice in the route", words[which].name);
-    *seen |= 1U << which;
-    return words[which].set(place, value, route);
+    if ((*seen >> part & 1) != 0)
+        return conf_fail(place, "\"%s\" appears twice in the route", part_names[part]);
+    *seen |= 1U << part;
+    return set_part(place, part, value, route);
 }
 
 int conf_value_route(const struct conf_place *place, const char *text, struct conf_route *ret)
@@ -154,13 +140,13 @@ int conf_value_route(const struct conf_place *place, const char *text, struct co
          word = strtok_r(NULL, " \t", &rest))
         if (take_word(place, &rest, word, &seen, &route) < 0)
             return -1;
-    if ((seen >> WORD_TO & 1) == 0)
+    if ((seen >> PART_TO & 1) == 0)
         return conf_fail(place, "\"%.64s\" has no destination network; %s", text, allowed);
     *ret = route;
     return 0;
 }
 
-/* "default" alone: as the first address of the VIP. */
+/* Returns the family of a route. A bare "default" takes that of the VIP's first address. */
 static uint8_t family_of(const struct conf_route *route, const struct conf_address *first)
 {
     const uint8_t families[] = {route->network.family, route->gateway.family, route->source.family};
@@ -176,7 +162,8 @@ static bool is_of_other_family(const struct conf_address *address, uint8_t famil
     return address->family != 0 && address->family != family;
 }
 
-/* The first address of the VIP of that family, or the one that is `wanted`; or NULL. */
+/* Returns the VIP's address that equals `wanted`, or, if that is NULL, its first of the family.
+ * Returns NULL if there is none. */
 static const struct conf_address *own_address(const struct conf *conf, const struct conf_vip *vip,
                                               uint8_t family, const struct conf_address *wanted)
 {

@@ -19,7 +19,7 @@ static size_t blank_length(const struct conf_scanner *scanner)
     return length > 0 && conf_is_blank(code) ? length : 0;
 }
 
-/* Asked of every character of a file. */
+/* Avoids strncmp(), as this runs for every character of a file. */
 static bool is_pair(const char *at, const char pair[static 2])
 {
     return at[0] == pair[0] && at[1] == pair[1];
@@ -86,7 +86,7 @@ static int fail_string(const struct conf_scanner *scanner, char quote)
                      quote);
 }
 
-/* Characters that people write outside of quotes, and what to write instead. */
+/* Reports a character that is not allowed outside quotes, with what to write instead. */
 static int fail_character(const struct conf_scanner *scanner)
 {
     static const struct {
@@ -119,7 +119,7 @@ static int fail_character(const struct conf_scanner *scanner)
                      character);
 }
 
-/* A string ends in its line. Nothing in a configuration needs an escape but quote and backslash. */
+/* A string must end on the same line. Only the quote and the backslash can be escaped. */
 static int scan_string(struct conf_scanner *scanner, struct conf_token *ret)
 {
     const char quote = *scanner->at++;
@@ -143,13 +143,15 @@ static int scan_string(struct conf_scanner *scanner, struct conf_token *ret)
     return 0;
 }
 
-/* What may stand outside of quotes: keys, numbers, durations, addresses, names, paths. */
+/* Returns true for the characters of unquoted keys, numbers, durations, addresses, names and
+ * paths. */
 static bool is_word_byte(char byte)
 {
     return isalnum((unsigned char)byte) != 0 || (byte != '\0' && strchr("_.:/-", byte) != NULL);
 }
 
-/* A comment right behind a word ends in its line; what does not is a path with a star in it. */
+/* Directly after a word, a block comment must end on the same line. Otherwise the text is taken as
+ * a path with a star in it. */
 static bool begins_short_comment(const char *at)
 {
     if (!is_pair(at, "/*"))
@@ -159,7 +161,7 @@ static bool begins_short_comment(const char *at)
     return end != NULL && (line_end == NULL || end < line_end);
 }
 
-/* A // within a word is part of it: a URL, or a path. */
+/* A // inside a word starts no comment, as it may be part of a URL or path. */
 static void scan_word(struct conf_scanner *scanner, struct conf_token *ret)
 {
     while (is_word_byte(*scanner->at) && !begins_short_comment(scanner->at))
@@ -177,7 +179,8 @@ int conf_scan(struct conf_scanner *scanner, struct conf_token *ret)
         return 0;
     if (*scanner->at == '"' || *scanner->at == '\'')
         return scan_string(scanner, ret);
-    /* A + would split the key into words that no longer look like one. */
+    /* Catch an unquoted key here: a + would split it into words that errors no longer recognize as
+     * secret. */
     if (secret_starts_with_key(scanner->at))
         return conf_fail(&scanner->place,
                          "unexpected key; a public_key needs quotes, and the cluster key belongs "
@@ -193,7 +196,7 @@ int conf_scan(struct conf_scanner *scanner, struct conf_token *ret)
     return 0;
 }
 
-/* A string that does not fit is cut: it is too long then, and refused. */
+/* Truncates on overflow; conf_token_text() then refuses the value as too long. */
 static void string_append(struct conf_string *string, const char *text, size_t length)
 {
     const size_t room = CONF_STRING_MAX - string->length;
@@ -201,7 +204,7 @@ static void string_append(struct conf_string *string, const char *text, size_t l
     string->length += length < room ? length : room;
 }
 
-/* ${NAME} or ${NAME:-DEFAULT}. Returns what follows it, or NULL after conf_fail(). */
+/* Expands ${NAME} or ${NAME:-DEFAULT}. Returns the text after it, or NULL after conf_fail(). */
 static const char *expand(const struct conf_place *place, const char *at, const char *end,
                           struct conf_string *ret)
 {

@@ -42,12 +42,6 @@ static int begin_node(struct conf_target *target, const struct conf_place *place
     return target->node < 0 ? -1 : 0;
 }
 
-static int end_node(struct conf_target *target, const struct conf_place *place)
-{
-    target->draft->node_end_line[target->node] = place->line;
-    return 0;
-}
-
 static int begin_vip(struct conf_target *target, const struct conf_place *place, const char *name)
 {
     struct conf_draft *draft = target->draft;
@@ -123,10 +117,8 @@ static int begin_check(struct conf_target *target, const struct conf_place *plac
         return conf_fail(place, "too many checks; the limit is %d", CONF_CHECKS_MAX);
     if (conf_value_name(place, name, check->name) < 0)
         return -1;
-    for (int i = 0; i < conf->check_count; i++) {
-        if (strcmp(conf->checks[i].name, check->name) == 0)
-            return conf_fail(place, "\"%s\" is defined twice; names must be unique", check->name);
-    }
+    if (conf_check_index(conf, name) >= 0)
+        return conf_fail(place, "\"%s\" is defined twice; names must be unique", name);
     *target = (struct conf_target){.draft = target->draft, .check = conf->check_count++};
     conf_set_defaults(target, CONF_SECTION_CHECK);
     return 0;
@@ -185,23 +177,21 @@ static int end_check(struct conf_target *target, const struct conf_place *place)
     return check_tls(target, place) < 0 ? -1 : set_kind_defaults(target, place);
 }
 
-static const struct {
-    int (*begin)(struct conf_target *target, const struct conf_place *place, const char *name);
-    int (*end)(struct conf_target *target, const struct conf_place *place);
-} handlers[CONF_SECTION_COUNT] = {
-    [CONF_SECTION_NODE] = {begin_node, end_node},     [CONF_SECTION_VIP] = {begin_vip, NULL},
-    [CONF_SECTION_VIP_NODE] = {begin_vip_node, NULL}, [CONF_SECTION_NOTIFY] = {begin_notify, NULL},
-    [CONF_SECTION_CHECK] = {begin_check, end_check},
-};
-
 int conf_section_begin(struct conf_target *target, const struct conf_place *place,
                        enum conf_section section, const char *name)
 {
-    return handlers[section].begin(target, place, name);
+    static conf_setter *const begin[CONF_SECTION_COUNT] = {
+        [CONF_SECTION_NODE] = begin_node,         [CONF_SECTION_VIP] = begin_vip,
+        [CONF_SECTION_VIP_NODE] = begin_vip_node, [CONF_SECTION_NOTIFY] = begin_notify,
+        [CONF_SECTION_CHECK] = begin_check,
+    };
+    return begin[section](target, place, name);
 }
 
 int conf_section_end(struct conf_target *target, const struct conf_place *place,
                      enum conf_section section)
 {
-    return handlers[section].end != NULL ? handlers[section].end(target, place) : 0;
+    if (section == CONF_SECTION_NODE)
+        target->draft->node_end_line[target->node] = place->line;
+    return section == CONF_SECTION_CHECK ? end_check(target, place) : 0;
 }

@@ -106,7 +106,7 @@ static int parse_interface(struct conf_input *in)
     return conf_value_interface(in->place, in->text, in->buffer);
 }
 
-/* A program is a path: there is no shell and no PATH. */
+/* Parses one word of a command. The first must be an absolute path, as no shell or PATH is used. */
 static int parse_program(struct conf_input *in)
 {
     const struct conf_words *words = in->field;
@@ -130,7 +130,7 @@ static int parse_program(struct conf_input *in)
     return 0;
 }
 
-/* No name has one, but the join token of a Docker Swarm has. */
+/* A label this long is not a host name, but may be the join token of a Docker Swarm. */
 static bool has_long_label(const char *text)
 {
     for (; *text != '\0'; text += strspn(text, ".")) {
@@ -141,7 +141,8 @@ static bool has_long_label(const char *text)
     return false;
 }
 
-/* The last label of a host name is no number (RFC 1123 2.1): such a text is a mistyped address. */
+/* The last label of a host name is not numeric (RFC 1123 2.1); such a text is a mistyped
+ * address. */
 static bool is_host_name(const char *text)
 {
     const size_t length = strlen(text);
@@ -281,7 +282,7 @@ static int parse_preempt_delay(struct conf_input *in)
     return 0;
 }
 
-/* Whole seconds: the kernel counts the lifetime of an address in them. */
+/* Accepts only whole seconds, the unit of address lifetimes in the kernel. */
 static int parse_kernel_lease(struct conf_input *in)
 {
     struct conf_vip *vip = in->record;
@@ -352,7 +353,8 @@ static int parse_route(struct conf_input *in)
     return 0;
 }
 
-/* What systemd allows in a name, and a type, without which systemctl assumes one. */
+/* Accepts the characters that systemd allows. The type suffix is required, or systemctl would
+ * guess. */
 static bool is_unit(const char *text)
 {
     static const char allowed[] = CONF_ALPHANUMERIC ":_.\\@-";

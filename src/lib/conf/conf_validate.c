@@ -8,6 +8,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#define VIRTUAL_IPS "VIPGOSSIP_VIRTUAL_IPS"
 #define NEEDS_CLOSED \
     "requires a closed cluster; give every node a section with its address, and remove join"
 
@@ -24,7 +25,8 @@ static struct conf_place place_of(const struct conf_draft *draft, int line, cons
                                draft->error};
 }
 
-/* 1.0.0 took the word for a host name, and so opened the cluster. Neither reading is safe now. */
+/* Release 1.0.0 read `join = no` as a host name, which opened the cluster. Neither reading is safe
+ * now. */
 static int fail_join_off(const struct conf_draft *draft)
 {
     const bool is_file = draft->file != NULL;
@@ -89,16 +91,7 @@ static int check_membership(struct conf_draft *draft)
     return draft->conf.is_open ? check_open(draft) : check_closed(draft);
 }
 
-static int check_is_complete(const struct conf_draft *draft)
-{
-    struct conf_place place = {draft->file, 1, NULL, draft->error};
-    if (draft->conf.vip_count == 0)
-        return conf_fail(&place, "no VIP is defined; add a section vip \"NAME\" { address = ... }");
-    return 0;
-}
-
-/* Datagrams name nodes and VIPs by their name_id(): two names with one id would be one node or one
- * VIP. */
+/* Datagrams identify nodes and VIPs by name_id(), so two names must not have the same id. */
 static int check_name_pair(const struct conf_place *place, const char *name, const char *earlier)
 {
     if (strcmp(name, earlier) == 0)
@@ -109,34 +102,27 @@ static int check_name_pair(const struct conf_place *place, const char *name, con
     return 0;
 }
 
-static int check_node_names(const struct conf_draft *draft)
+static int check_names(const struct conf_draft *draft)
 {
-    const struct conf_node *nodes = draft->conf.nodes;
-    for (int i = 0; i < draft->conf.node_count; i++) {
+    const struct conf *conf = &draft->conf;
+    for (int i = 0; i < conf->node_count; i++) {
         struct conf_place place = place_of(draft, draft->node_line[i], "node", "VIPGOSSIP_PEERS");
         for (int j = 0; j < i; j++) {
-            if (check_name_pair(&place, nodes[i].name, nodes[j].name) < 0)
+            if (check_name_pair(&place, conf->nodes[i].name, conf->nodes[j].name) < 0)
                 return -1;
         }
     }
-    return 0;
-}
-
-static int check_vip_names(const struct conf_draft *draft)
-{
-    const struct conf_vip *vips = draft->conf.vips;
-    for (int i = 0; i < draft->conf.vip_count; i++) {
-        struct conf_place place =
-            place_of(draft, draft->vip_line[i], "vip", "VIPGOSSIP_VIRTUAL_IPS");
+    for (int i = 0; i < conf->vip_count; i++) {
+        struct conf_place place = place_of(draft, draft->vip_line[i], "vip", VIRTUAL_IPS);
         for (int j = 0; j < i; j++) {
-            if (check_name_pair(&place, vips[i].name, vips[j].name) < 0)
+            if (check_name_pair(&place, conf->vips[i].name, conf->vips[j].name) < 0)
                 return -1;
         }
     }
     return 0;
 }
 
-/* Against all addresses of nodes that stand before it. */
+/* Refuses an address that duplicates an earlier address of any node. */
 static int check_node_address(const struct conf_draft *draft, int node, int path)
 {
     const struct conf_node *nodes = draft->conf.nodes;
@@ -182,14 +168,14 @@ static bool is_listed_before(const struct conf *conf, const struct conf_vip *vip
     return false;
 }
 
-/* Against all addresses of nodes, and those of VIPs that stand before it. */
+/* Refuses an address that belongs to a node, or duplicates an earlier address of any VIP. */
 static int check_vip_address(const struct conf_draft *draft, const struct conf_vip *vip,
                              int address)
 {
     const struct conf *conf = &draft->conf;
     const struct conf_address *wanted = &conf->addresses[address];
     struct conf_place place =
-        place_of(draft, draft->vip_address_line[address], "address", "VIPGOSSIP_VIRTUAL_IPS");
+        place_of(draft, draft->vip_address_line[address], "address", VIRTUAL_IPS);
     char text[CONF_ADDRESS_TEXT];
     for (int node = 0; node < conf->node_count; node++) {
         for (int path = 0; path < conf->nodes[node].address_count; path++) {
@@ -207,91 +193,79 @@ static int check_vip_address(const struct conf_draft *draft, const struct conf_v
                      conf_address_is_link_local_v6(wanted) ? " on each interface" : ", in one VIP");
 }
 
-static int check_vip_addresses(const struct conf_draft *draft)
+static int check_vip_addresses(struct conf_draft *draft, int index)
 {
-    for (int i = 0; i < draft->conf.vip_count; i++) {
-        const struct conf_vip *vip = &draft->conf.vips[i];
-        for (int j = 0; j < vip->address_count; j++) {
-            if (check_vip_address(draft, vip, vip->address_first + j) < 0)
-                return -1;
-        }
+    const struct conf_vip *vip = &draft->conf.vips[index];
+    for (int j = 0; j < vip->address_count; j++) {
+        if (check_vip_address(draft, vip, vip->address_first + j) < 0)
+            return -1;
     }
     return 0;
 }
 
-/* Every interface has the route fe80::/64, so that no route can name the interface. */
-static int check_link_local(const struct conf_draft *draft)
+/* Every interface has a route to fe80::/64, so the routing table cannot select the interface. */
+static int check_link_local(struct conf_draft *draft, int index)
 {
     const struct conf *conf = &draft->conf;
-    for (int i = 0; i < conf->vip_count; i++) {
-        const struct conf_vip *vip = &conf->vips[i];
-        for (int j = 0; j < vip->address_count && vip->interface[0] == '\0'; j++) {
-            int address = vip->address_first + j;
-            struct conf_place place = place_of(draft, draft->vip_address_line[address], "address",
-                                               "VIPGOSSIP_VIRTUAL_IPS");
-            char text[CONF_ADDRESS_TEXT];
-            if (conf_address_is_link_local_v6(&conf->addresses[address]))
-                return conf_fail(&place, "%s is link-local; set the interface too",
-                                 conf_address_text(&conf->addresses[address], false, text));
-        }
-    }
-    return 0;
-}
-
-static int check_candidates(const struct conf_draft *draft)
-{
-    for (int i = 0; i < draft->conf.vip_count; i++) {
+    const struct conf_vip *vip = &conf->vips[index];
+    for (int j = 0; j < vip->address_count && vip->interface[0] == '\0'; j++) {
+        int address = vip->address_first + j;
         struct conf_place place =
-            place_of(draft, draft->vip_line[i], "vip", "VIPGOSSIP_VIRTUAL_IPS");
-        if (draft->conf.vips[i].candidates == 0 && !draft->conf.is_open)
-            return conf_fail(&place,
-                             "\"%s\" has no candidate; at least one node must not be a "
-                             "witness",
-                             draft->conf.vips[i].name);
+            place_of(draft, draft->vip_address_line[address], "address", VIRTUAL_IPS);
+        char text[CONF_ADDRESS_TEXT];
+        if (conf_address_is_link_local_v6(&conf->addresses[address]))
+            return conf_fail(&place, "%s is link-local; set the interface too",
+                             conf_address_text(&conf->addresses[address], false, text));
     }
     return 0;
 }
 
-/* Three heartbeats at least, so that a lease outlives a lost one; by default it is four. */
-static int check_leases(const struct conf_draft *draft)
+static int check_candidates(struct conf_draft *draft, int index)
+{
+    struct conf_place place = place_of(draft, draft->vip_line[index], "vip", VIRTUAL_IPS);
+    if (draft->conf.vips[index].candidates == 0 && !draft->conf.is_open)
+        return conf_fail(&place,
+                         "\"%s\" has no candidate; at least one node must not be a "
+                         "witness",
+                         draft->conf.vips[index].name);
+    return 0;
+}
+
+/* A lease must span at least three heartbeats, so that it survives a lost one. */
+static int check_lease(struct conf_draft *draft, int index)
 {
     const struct conf *conf = &draft->conf;
-    for (int i = 0; i < conf->vip_count; i++) {
-        const struct conf_vip *vip = &conf->vips[i];
-        struct conf_place place =
-            place_of(draft, key_line(draft, i, "lease"), "lease", "VIPGOSSIP_MODE");
-        if (vip->mode == CONF_QUORUM &&
-            (vip->lease_ns < 3 * conf->interval_ns || vip->lease_ns > CONF_LEASE_MAX_NS))
-            return conf_fail(
-                &place,
-                "%" PRIu64
-                "ms is out of range for \"%s\"; mode quorum requires 3 x interval (%" PRIu64
-                "ms) to 10s, and the default is 4 x interval",
-                vip->lease_ns / NS_PER_MS, vip->name, 3 * conf->interval_ns / NS_PER_MS);
-    }
+    const struct conf_vip *vip = &conf->vips[index];
+    struct conf_place place =
+        place_of(draft, key_line(draft, index, "lease"), "lease", "VIPGOSSIP_MODE");
+    if (vip->mode == CONF_QUORUM &&
+        (vip->lease_ns < 3 * conf->interval_ns || vip->lease_ns > CONF_LEASE_MAX_NS))
+        return conf_fail(
+            &place,
+            "%" PRIu64 "ms is out of range for \"%s\"; mode quorum requires 3 x interval (%" PRIu64
+            "ms) to 10s, and the default is 4 x interval",
+            vip->lease_ns / NS_PER_MS, vip->name, 3 * conf->interval_ns / NS_PER_MS);
     return 0;
 }
 
-/* In mode quorum nobody may serve beside the holder, unless somebody has said that it may be so. */
-static int check_connections(struct conf_draft *draft)
+/* In mode quorum, only the holder may serve, unless allow_two_servers is set. */
+static int check_connections(struct conf_draft *draft, int index)
 {
-    for (int i = 0; i < draft->conf.vip_count; i++) {
-        struct conf_vip *vip = &draft->conf.vips[i];
-        const int line = key_line(draft, i, "keep_connections");
-        struct conf_place place =
-            place_of(draft, line, "keep_connections", "VIPGOSSIP_KEEP_CONNECTIONS");
-        if (vip->mode != CONF_QUORUM || vip->allow_two_servers)
-            continue;
-        if (!vip->keep_only_on_drain && vip->keep_connections_ns != 0)
-            return conf_fail(
-                &place,
-                "the former holder of \"%s\" would keep serving its connections alongside the new "
-                "holder, which mode quorum must prevent; remove this setting, or add "
-                "allow_two_servers = true%s if the service tolerates two servers",
-                vip->name, draft->file != NULL ? "" : " (in a configuration file)");
-        vip->keep_connections_ns = 0;
-        vip->keep_only_on_drain = false;
-    }
+    struct conf_vip *vip = &draft->conf.vips[index];
+    const int line = key_line(draft, index, "keep_connections");
+    struct conf_place place =
+        place_of(draft, line, "keep_connections", "VIPGOSSIP_KEEP_CONNECTIONS");
+    if (vip->mode != CONF_QUORUM || vip->allow_two_servers)
+        return 0;
+    if (!vip->keep_only_on_drain && vip->keep_connections_ns != 0)
+        return conf_fail(
+            &place,
+            "the former holder of \"%s\" would keep serving its connections alongside the new "
+            "holder, which mode quorum must prevent; remove this setting, or add "
+            "allow_two_servers = true%s if the service tolerates two servers",
+            vip->name, draft->file != NULL ? "" : " (in a configuration file)");
+    vip->keep_connections_ns = 0;
+    vip->keep_only_on_drain = false;
     return 0;
 }
 
@@ -313,19 +287,17 @@ static int check_route(struct conf_draft *draft, const struct conf_vip *vip, int
     return 0;
 }
 
-static int check_routes(struct conf_draft *draft)
+static int check_routes(struct conf_draft *draft, int index)
 {
-    for (int i = 0; i < draft->conf.vip_count; i++) {
-        const struct conf_vip *vip = &draft->conf.vips[i];
-        for (int j = 0; j < vip->route_count; j++) {
-            if (check_route(draft, vip, vip->route_first + j) < 0)
-                return -1;
-        }
+    const struct conf_vip *vip = &draft->conf.vips[index];
+    for (int j = 0; j < vip->route_count; j++) {
+        if (check_route(draft, vip, vip->route_first + j) < 0)
+            return -1;
     }
     return 0;
 }
 
-/* They can be on one node only if each of them can be where the others can. */
+/* The VIPs of a group can stay together only if they have the same mode and candidates. */
 static int check_group_pair(const struct conf_draft *draft, int vip, int earlier)
 {
     const struct conf_vip *a = &draft->conf.vips[earlier];
@@ -345,13 +317,11 @@ static int check_group_pair(const struct conf_draft *draft, int vip, int earlier
     return 0;
 }
 
-static int check_groups(const struct conf_draft *draft)
+static int check_group(struct conf_draft *draft, int index)
 {
-    for (int i = 0; i < draft->conf.vip_count; i++) {
-        for (int j = 0; j < i; j++) {
-            if (check_group_pair(draft, i, j) < 0)
-                return -1;
-        }
+    for (int j = 0; j < index; j++) {
+        if (check_group_pair(draft, index, j) < 0)
+            return -1;
     }
     return 0;
 }
@@ -364,35 +334,44 @@ static bool macs_collide(const struct conf_vip *a, const struct conf_vip *b)
            (a->group[0] == '\0' || strcmp(a->group, b->group) != 0);
 }
 
-static int check_macs(const struct conf_draft *draft)
+static int check_mac(struct conf_draft *draft, int index)
 {
     const struct conf_vip *vips = draft->conf.vips;
+    const struct conf_place place = {draft->file, key_line(draft, index, "mac"), "mac",
+                                     draft->error};
 
-    for (int i = 0; i < draft->conf.vip_count; i++) {
-        const struct conf_place place = {draft->file, key_line(draft, i, "mac"), "mac",
-                                         draft->error};
-
-        if (vips[i].has_mac && conf_is_routed(vips[i].interface))
-            return conf_fail(&place, "\"%s\" is on lo, which uses no MAC address; remove this key",
-                             vips[i].name);
-        for (int j = 0; j < i; j++)
-            if (macs_collide(&vips[j], &vips[i]))
-                return conf_fail(&place,
-                                 "\"%s\" and \"%s\" have the same MAC address; give each its own, "
-                                 "put them in one group, or set different interfaces",
-                                 vips[j].name, vips[i].name);
-    }
+    if (vips[index].has_mac && conf_is_routed(vips[index].interface))
+        return conf_fail(&place, "\"%s\" is on lo, which uses no MAC address; remove this key",
+                         vips[index].name);
+    for (int j = 0; j < index; j++)
+        if (macs_collide(&vips[j], &vips[index]))
+            return conf_fail(&place,
+                             "\"%s\" and \"%s\" have the same MAC address; give each its own, "
+                             "put them in one group, or set different interfaces",
+                             vips[j].name, vips[index].name);
     return 0;
 }
 
+/* Rules for each VIP, in the order in which their errors are reported. */
+static int (*const vip_rules[])(struct conf_draft *draft, int index) = {
+    check_link_local,  check_vip_addresses, check_candidates, check_lease,
+    check_connections, check_routes,        check_mac,        check_group,
+};
+
 int conf_validate(struct conf_draft *draft)
 {
-    if (check_membership(draft) < 0 || check_is_complete(draft) < 0 ||
-        check_node_names(draft) < 0 || check_vip_names(draft) < 0 ||
-        check_node_addresses(draft) < 0 || check_link_local(draft) < 0 ||
-        check_vip_addresses(draft) < 0)
+    const struct conf_place place = {draft->file, 1, NULL, draft->error};
+    if (check_membership(draft) < 0)
         return -1;
-    if (check_candidates(draft) < 0 || check_leases(draft) < 0 || check_connections(draft) < 0)
+    if (draft->conf.vip_count == 0)
+        return conf_fail(&place, "no VIP is defined; add a section vip \"NAME\" { address = ... }");
+    if (check_names(draft) < 0 || check_node_addresses(draft) < 0)
         return -1;
-    return check_routes(draft) < 0 || check_macs(draft) < 0 ? -1 : check_groups(draft);
+    for (size_t rule = 0; rule < sizeof(vip_rules) / sizeof(vip_rules[0]); rule++) {
+        for (int i = 0; i < draft->conf.vip_count; i++) {
+            if (vip_rules[rule](draft, i) < 0)
+                return -1;
+        }
+    }
+    return 0;
 }

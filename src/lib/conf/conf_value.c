@@ -12,7 +12,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#define DIGITS_MAX 9 /* of a number: more are out of every range, and cannot overflow */
+#define DIGITS_MAX 9 /* longer numbers are outside every range; this limit prevents overflow */
 
 int conf_value_name(const struct conf_place *place, const char *text,
                     char ret[static CONF_NAME_MAX + 1])
@@ -26,7 +26,8 @@ int conf_value_name(const struct conf_place *place, const char *text,
     return 0;
 }
 
-/* A key may begin with a slash. A file may have a random name, but then it exists. */
+/* Detects a key given as a path. Base64 may start with a slash; a file with a random name
+ * exists. */
 static bool is_misplaced_secret(const char *text)
 {
     return (text[0] == '/' ? secret_has_key(text) : secret_is_in(text)) && access(text, F_OK) < 0;
@@ -66,10 +67,8 @@ int conf_value_interface(const struct conf_place *place, const char *text, char 
     return 0;
 }
 
-/*
- * The number at the beginning of `text` and how many digits it has; 0 digits if there is none or it
- * begins with a 0 that is not all of it (people may take such a number as octal).
- */
+/* Parses the number at the start of `text`, and returns its digit count. Returns 0 if there is no
+ * number, or if it has a leading zero, which could be meant as octal. */
 static size_t digits_parse(const char *text, uint64_t *ret)
 {
     size_t length = strspn(text, "0123456789");
@@ -150,7 +149,7 @@ int conf_value_boolean(const struct conf_place *place, const char *text, bool *r
                      text);
 }
 
-/* As keepalived has it ("192.168.4.3/24 dev eth0"), or several in one string. */
+/* Detects keepalived's syntax ("192.168.4.3/24 dev eth0"), or several addresses in one string. */
 static bool is_more_than_address(const char *text)
 {
     const size_t length = strcspn(text, " ,");
@@ -197,7 +196,7 @@ static int address_check_host(const struct conf_place *place, const char *text,
     return conf_fail(place, "%.64s is %s; expected a unicast address", text, what);
 }
 
-/* An address of one host, with or without prefix; what no host can have is refused. */
+/* Parses a unicast address with an optional prefix length. */
 static int address_parse(const struct conf_place *place, const char *text, struct conf_address *ret)
 {
     char host[INET6_ADDRSTRLEN] = "";
@@ -245,7 +244,7 @@ int conf_value_node_address(const struct conf_place *place, const char *text,
     return 0;
 }
 
-/* IPv4 only: all bits behind the prefix 0 or all 1; /31 and /32 have no such addresses. */
+/* Detects the network and broadcast addresses of an IPv4 subnet. A /31 or /32 has neither. */
 static bool address_is_edge_of_prefix(const struct conf_address *address)
 {
     if (address->family != AF_INET || address->prefix > 30)

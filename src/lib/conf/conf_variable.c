@@ -37,6 +37,18 @@ char *conf_environment_value(const char *name)
     return strndup(text, length);
 }
 
+int conf_variable_apply(const char *name, conf_setter *set, struct conf_target *target)
+{
+    const struct conf_place place = {NULL, 0, name, target->draft->error};
+    char *text = conf_environment_value(name);
+    if (text == NULL)
+        return getenv(name) != NULL ? conf_fail(&place, "out of memory") : 0;
+    const int result = set(target, &place, text);
+    explicit_bzero(text, strlen(text)); /* may be a password */
+    free(text);
+    return result;
+}
+
 static int begin(const char *name, struct conf_target *target, const struct conf_place *place)
 {
     return conf_section_begin(target, place, CONF_SECTION_CHECK, name);
@@ -113,18 +125,13 @@ static int add(const char *key, struct conf_target *target, const struct conf_pl
     return conf_section_end(target, place, CONF_SECTION_CHECK);
 }
 
-/* Passes the value of another variable to `take`, unless it is unset or empty. */
+/* Like conf_variable_apply(), but skips an empty variable. */
 static int with_variable(const char *name, conf_setter *take, struct conf_target *target)
 {
-    const struct conf_place place = {NULL, 0, name, target->draft->error};
-    if (getenv(name) == NULL)
-        return 0;
     char *text = conf_environment_value(name);
-    if (text == NULL)
-        return conf_fail(&place, "out of memory");
-    const int result = text[0] != '\0' ? take(target, &place, text) : 0;
+    const bool is_empty = text != NULL && text[0] == '\0';
     free(text);
-    return result;
+    return is_empty ? 0 : conf_variable_apply(name, take, target);
 }
 
 int conf_environment_docker(struct conf_target *target, const struct conf_place *place,
@@ -148,7 +155,7 @@ int conf_environment_follow(struct conf_target *target, const struct conf_place 
     return conf_section_end(target, place, CONF_SECTION_CHECK);
 }
 
-/* HOST:PORT, or a port of this host. */
+/* Accepts HOST:PORT, or a port on this host. */
 int conf_environment_tcp(struct conf_target *target, const struct conf_place *place,
                          const char *text)
 {
@@ -163,7 +170,7 @@ int conf_environment_http(struct conf_target *target, const struct conf_place *p
     return add("http", target, place, text);
 }
 
-/* NAME or NAME@SERVER. */
+/* Accepts NAME or NAME@SERVER. */
 int conf_environment_dns(struct conf_target *target, const struct conf_place *place,
                          const char *text)
 {
@@ -177,7 +184,7 @@ int conf_environment_dns(struct conf_target *target, const struct conf_place *pl
     return conf_section_end(target, place, CONF_SECTION_CHECK);
 }
 
-/* keepalived counts in seconds, and gives a script as long as its interval. */
+/* keepalived counts in seconds. */
 static int take_timeout(struct conf_target *target, const struct conf_place *place,
                         const char *text)
 {
@@ -208,7 +215,7 @@ static int take_fall(struct conf_target *target, const struct conf_place *place,
     return set("fall", target, place, text);
 }
 
-/* A bonus while the check passes orders the nodes as a penalty while it fails does. */
+/* keepalived's bonus while a check passes ranks the nodes like an equal penalty while it fails. */
 static int take_weight(struct conf_target *target, const struct conf_place *place, const char *text)
 {
     char penalty[TEXT_MAX];

@@ -8,10 +8,6 @@
 
 #define CONF_ITEM_MAX 127 /* bytes in one item of a list */
 
-/* Applies the value of a variable, or one item of its list. */
-typedef int conf_setter(struct conf_target *target, const struct conf_place *place,
-                        const char *text);
-
 /* conf_keepalived.c */
 
 /* The setting that a KEEPALIVED_* variable provides. */
@@ -63,6 +59,8 @@ int conf_virtual_take(struct conf_virtuals *list, struct conf_target *target,
 /* Returns a copy of a variable's value without surrounding white space and quotes, which
  * docker --env-file leaves in place. The caller frees it. NULL: not set, or out of memory. */
 char *conf_environment_value(const char *name);
+/* Passes the value of a variable, if it is set, to `set`, and then wipes the copy of the value. */
+int conf_variable_apply(const char *name, conf_setter *set, struct conf_target *target);
 /* Copies the next item of a list separated by commas or spaces, truncated to CONF_ITEM_MAX, and
  * advances `*text`. Returns the item's full length, or 0 at the end. */
 size_t conf_list_next(const char **text, char ret[static CONF_ITEM_MAX + 1]);

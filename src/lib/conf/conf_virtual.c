@@ -11,8 +11,8 @@
 #include <string.h>
 #include <sys/socket.h>
 
-/* How many words it takes with it: after an address may stand what ip-address(8) knows, such as
- * "label eth0:vip". 0: it is none of them. */
+/* Returns the number of words in an ip-address(8) option, such as 2 for "label eth0:vip", or 0 if
+ * `text` is not an option. */
 static unsigned option_words(const char *text)
 {
     static const char *const valued[] = {"label", "brd", "broadcast", "scope", "peer"};
@@ -28,11 +28,11 @@ static unsigned option_words(const char *text)
     return 0;
 }
 
-/* Does a variable for all addresses name that interface, or overrule it? */
+/* Returns true if KEEPALIVED_INTERFACE names this interface, or VIPGOSSIP_INTERFACE overrides
+ * it. */
 static bool is_common_device(const char *device)
 {
-    static const char variable[] = "KEEPALIVED_INTERFACE";
-    char *common = conf_environment_value(variable);
+    char *common = conf_environment_value("KEEPALIVED_INTERFACE");
     const bool is_common = common != NULL && strcmp(common, device) == 0;
     free(common);
     return is_common || getenv("VIPGOSSIP_INTERFACE") != NULL;
@@ -61,7 +61,7 @@ static int read_address(struct conf_virtuals *list, const struct conf_place *pla
     struct conf_address *address = &list->all[list->count++].address;
     if (conf_value_vip_address(&trial, item, address) == 0)
         return 0;
-    item[strcspn(item, "/")] = '\0'; /* keepalived takes the first address of a network, too */
+    item[strcspn(item, "/")] = '\0'; /* keepalived also accepts the network address */
     return conf_value_vip_address(place, item, address);
 }
 
@@ -80,28 +80,20 @@ int conf_virtual_read(struct conf_virtuals *list, const struct conf_place *place
     return result;
 }
 
-static bool contains(const struct conf_address *network, const struct conf_address *address)
-{
-    for (unsigned bit = 0; bit < network->prefix; bit++) {
-        if (((network->bytes[bit / 8] ^ address->bytes[bit / 8]) & 0x80U >> bit % 8) != 0)
-            return false;
-    }
-    return network->family == address->family;
-}
-
-/* The prefix gives the holder a route to an IPv4 network that the nodes are not in. Elsewhere it
- * says nothing, and the line of one node may have it while that of another has not. */
+/* The prefix matters only for an IPv4 network that the nodes are not in, where it gives the holder
+ * a route. Otherwise it is dropped, because the nodes' variables may disagree on it. */
 static bool needs_prefix(const struct conf *conf, const struct conf_address *address)
 {
     for (int i = 0; i < conf->node_count; i++) {
-        if (contains(address, &conf->nodes[i].addresses[0]))
+        const struct conf_address *node = &conf->nodes[i].addresses[0];
+        if (node->family == address->family && conf_common_bits(node, address) >= address->prefix)
             return false;
     }
     return address->family == AF_INET;
 }
 
-/* The interface of the lowest address without a VIP, or NULL: the order of the variables is not the
- * same on every node. */
+/* Returns the interface of the lowest address that has no VIP yet, or NULL. The order of the
+ * variables may differ between nodes, so it must not matter. */
 static const char *next_device(const struct conf_virtuals *list)
 {
     const struct conf_virtual *lowest = NULL;
@@ -138,8 +130,8 @@ static int take_device(struct conf_virtuals *list, struct conf_target *target,
                : conf_set(target, place, conf_keyword(CONF_SECTION_VIP, "interface"), device);
 }
 
-/* An address without an interface is on that of the instance, which another node may name. Whether
- * that is the one of another address decides which VIPs there are. */
+/* An address without "dev" is on the instance's interface. If that is unknown, so is whether it
+ * equals another address's interface, and nodes could derive different VIPs. */
 static bool is_ambiguous(const struct conf_virtuals *list)
 {
     unsigned named = 0;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* endpoint: a configured address with a port, as the calls of a socket take it. */
+/* Converts between configured addresses and socket addresses. */
 #ifndef CONF_ENDPOINT_H
 #define CONF_ENDPOINT_H
 
@@ -13,10 +13,10 @@ union endpoint {
     struct sockaddr_in6 v6;
 };
 
-/* Returns how long it is. */
+/* Returns the length of the socket address. */
 socklen_t endpoint_fill(const struct conf_address *address, uint16_t port, union endpoint *ret);
 
-/* The other way. False: it is neither IPv4 nor IPv6. */
+/* Returns false if `name` is neither IPv4 nor IPv6. */
 bool endpoint_read(const struct sockaddr *name, struct conf_address *ret);
 
 #endif

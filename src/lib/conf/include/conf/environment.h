@@ -1,44 +1,42 @@
 // SPDX-License-Identifier: MIT
 /*
- * environment: the configuration of a container, VIPGOSSIP_* alone. KEEPALIVED_*, the variables of
- * the usual images of keepalived, stand for those that are not set.
+ * Configuration by VIPGOSSIP_* variables, for containers. KEEPALIVED_*, the variables of the common
+ * keepalived images, stand in for those that are not set.
  */
 #ifndef CONF_ENVIRONMENT_H
 #define CONF_ENVIRONMENT_H
 
 #include "conf/conf.h"
 
-/*
- * Is the environment the configuration, where no file is named? It is with VIPGOSSIP_PEERS
- * (conf_environment_is_used(), which refuses a file), and with VIPGOSSIP_VIRTUAL_IPS or
- * KEEPALIVED_* where there is no CONF_FILE_DEFAULT.
- */
+/* Returns true if the configuration comes from the environment when no file is named: either
+ * conf_environment_is_used(), or variables define VIPs or peers and CONF_FILE_DEFAULT is
+ * missing. */
 bool conf_environment_is_source(void);
 
-/* May this host be missing among the nodes, because KEEPALIVED_* name only the others? */
+/* Returns true if the node list may lack this host, as KEEPALIVED_* may name only its peers. */
 bool conf_environment_may_lack_self(void);
-/* Is the interface that of KEEPALIVED_INTERFACE, which may be the default of an image? */
+/* Returns true if the interface comes from KEEPALIVED_INTERFACE, which may be an image's
+ * default. */
 bool conf_environment_guesses_interface(void);
 
-/* Takes a sentence without a newline at its end. */
+/* Receives a message without a trailing newline. */
 typedef void conf_noter(void *arg, const char *text);
 
-/* What is to be said about variables: those that do not count or are not needed, and why. `file` is
- * the configuration; NULL: the environment is. */
+/* Reports the variables that are ignored or not needed, and why. `file` is the configuration file,
+ * or NULL if the environment is the configuration. */
 void conf_environment_notes(const char *file, conf_noter *note, void *arg);
 
-/* Where the environment is the configuration and has no key: a sentence that offers one. It is the
- * same at each call with that `directory`, where it is kept; NULL: a fresh one. False: there is a
- * key. */
+/* If the environment is the configuration but has no key, writes a message that offers one, and
+ * returns true. The key is saved in `directory`, unless that is NULL, and is offered again
+ * later. */
 bool conf_environment_offer_key(const char *directory, char *text, size_t size);
 
-/* Overwrites what a key was read from; /proc shows the environment as it was. */
+/* Overwrites the variables that hold a key or password; /proc would show them even after
+ * unsetenv. */
 void conf_environment_wipe_key(void);
 
-/*
- * Appends a node with this one address, which is its name too: KEEPALIVED_UNICAST_PEERS may name
- * the others only. Its index, or -1: there is no room.
- */
+/* Adds the local node, named after its only address, to a list that has only its peers. Returns its
+ * slot, or -1 if there is no room. */
 int conf_add_self(struct conf *conf, const struct conf_address *address);
 
 #endif

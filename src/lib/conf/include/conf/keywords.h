@@ -28,7 +28,8 @@ struct conf_section_syntax {
     enum conf_section parent;
 };
 
-/* Selects the parser of a value. The table names no functions, so using it links no parser. */
+/* Selects the parser of a value. The table holds no function pointers, so that a program can use it
+ * without linking the parser. */
 enum conf_type {
     /* General types, for a field of any section. */
     CONF_TYPE_BOOLEAN,
@@ -83,14 +84,14 @@ enum conf_storage {
 
 enum conf_keyword_flag {
     CONF_LIST = 1 << 0,
-    CONF_RESTART = 1 << 1,      /* a reload refuses a change; in a node section, of this node */
+    CONF_RESTART = 1 << 1,      /* a reload refuses a change (node keys: on the local node) */
     CONF_HASH_IF_SET = 1 << 2,  /* not hashed while zero, as older releases lack it [SPEC D9] */
     CONF_SELECTS_KIND = 1 << 3, /* gives the check its kind */
     CONF_HTTPS_ONLY = 1 << 4,
     CONF_KEEPS_RESULT = 1 << 5, /* a check keeps its result when a reload changes this key */
     CONF_SHOW = 1 << 6,         /* a report shows the value */
-    CONF_SHOW_URL = 1 << 7,     /* the same, without credentials and query */
-    CONF_SHOW_PROGRAM = 1 << 8, /* the same, without arguments */
+    CONF_SHOW_URL = 1 << 7,     /* ...but without credentials and query */
+    CONF_SHOW_PROGRAM = 1 << 8, /* ...but without arguments */
 };
 
 struct conf_range {

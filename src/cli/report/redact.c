@@ -1,27 +1,20 @@
 // SPDX-License-Identifier: MIT
-#include "configuration.h"
-
-#include "secrets.h"
+#include "redact.h"
 
 #include "conf/character.h"
+#include "conf/keywords.h"
 #include "text/utf8.h"
 
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
+#define SECRET_MIN 5
 #define DIGITS     "0123456789"
 #define KEY_BYTES  "abcdefghijklmnopqrstuvwxyz_"
 #define PATH_BYTES KEY_BYTES DIGITS "ABCDEFGHIJKLMNOPQRSTUVWXYZ/.+-"
 
-enum shown {
-    SHOWN_NOT,
-    SHOWN_WHOLE,
-    SHOWN_URL,
-    SHOWN_PROGRAM, /* without its arguments */
-};
-
-/* What the grammar allows next. Anything else is hidden: behind a typo nobody knows what it is. */
+/* What the grammar allows next. Anything else is hidden: after a typo, it could be any value. */
 enum expected {
     EXPECTED_KEY,
     EXPECTED_EQUALS,
@@ -36,25 +29,83 @@ struct printer {
     FILE *out;
     json_t *secrets;
     enum expected expected;
-    enum shown shown; /* of the next value */
-    bool is_lost;     /* this line has had something unexpected */
+    unsigned flags; /* of the key whose value is next; 0 hides the value */
+    bool is_lost;   /* this line had a syntax error */
 };
 
-/* Each list has a blank behind each word. The value of a key that is in none of them is hidden. */
-static const char sections[] = "check node notify vip ";
-static const char secret_keys[] = "contains header ";
-static const char url_keys[] = "docker docker_socket http tcp ";
-static const char program_keys[] = "exec hook process ";
-static const char harmless_keys[] =
-    "address allow_two_servers announce_refresh ca_file cert_file cert_key_file cluster container "
-    "control_socket dns fail_open fall forget_after gateway grace group heartbeat_interface "
-    "hook_timeout insecure interface interval join keep_connections kernel_lease key_file lease "
-    "log_level mac min_nodes mode node_key_file nodes port preempt preempt_delay preempt_equal "
-    "priority public_key realtime rise rise_at_start role route server service "
-    "service_stop_timeout source state_dir status tickle timeout unix_socket user vip weight "
-    "witness ";
+void redact_add(json_t *secrets, const char *text, size_t length)
+{
+    json_t *item = length >= SECRET_MIN ? json_stringn_nocheck(text, length) : NULL;
+    struct conf_address address;
 
-/* Bytes of what the daemon takes for a blank, too; 0: it is none. */
+    if (item == NULL)
+        return;
+    if (conf_address_parse(json_string_value(item), &address))
+        json_decref(item);
+    else
+        (void)json_array_append_new(secrets, item);
+}
+
+void redact_add_environment(json_t *secrets)
+{
+    static const char *const words[] = {"KEY", "PASS", "TOKEN", "SECRET"};
+
+    for (char **entry = environ; *entry != NULL; entry++) {
+        const char *value = strchr(*entry, '=');
+
+        for (size_t i = 0; value != NULL && i < sizeof(words) / sizeof(words[0]); i++) {
+            const char *found = strstr(*entry, words[i]);
+
+            /* A path is not a secret. */
+            if (found != NULL && found < value && value[1] != '/')
+                redact_add(secrets, value + 1, strlen(value + 1));
+        }
+    }
+}
+
+/* Returns the length of the longest secret that starts at `text`, or 0. */
+static size_t secret_at(const json_t *secrets, const char *text)
+{
+    size_t longest = 0;
+    const json_t *item;
+    size_t i;
+
+    json_array_foreach(secrets, i, item)
+    {
+        const size_t length = json_string_length(item);
+
+        if (length > longest && strncmp(text, json_string_value(item), length) == 0)
+            longest = length;
+    }
+    return longest;
+}
+
+char *redact_secrets(const json_t *secrets, const char *text)
+{
+    char *ret = NULL;
+    size_t size = 0;
+    FILE *out = open_memstream(&ret, &size);
+
+    if (out == NULL)
+        return NULL;
+    while (*text != '\0') {
+        const size_t length = secret_at(secrets, text);
+
+        if (length > 0)
+            (void)fputs(SECRET_SHOWN, out);
+        else
+            (void)fputc(*text, out);
+        text += length > 0 ? length : 1;
+    }
+    if (fclose(out) != 0) {
+        free(ret);
+        return NULL;
+    }
+    secret_hide(ret);
+    return ret;
+}
+
+/* Returns the length of a blank or invisible character at `text`, or 0. */
 static size_t blank_length(const char *text)
 {
     uint32_t code = 0;
@@ -74,21 +125,26 @@ static bool is_followed_by(const struct printer *printer, char sign)
     return *at == sign;
 }
 
-static bool is_in(const char *list, const char *word, size_t length)
+static bool is_name(const char *name, const char *word, size_t length)
 {
-    for (; *list != '\0'; list += strcspn(list, " ") + 1)
-        if (strcspn(list, " ") == length && memcmp(list, word, length) == 0)
+    return strlen(name) == length && memcmp(name, word, length) == 0;
+}
+
+static bool is_section(const char *word, size_t length)
+{
+    for (unsigned i = CONF_SECTION_TOP + 1; i < CONF_SECTION_COUNT; i++)
+        if (is_name(conf_sections[i].name, word, length))
             return true;
     return false;
 }
 
-static enum shown shown_of(const char *key, size_t length)
+/* Finds a key in any section. Keys of the same name are redacted alike; a test ensures that. */
+static const struct conf_keyword *find_key(const char *word, size_t length)
 {
-    if (is_in(harmless_keys, key, length))
-        return SHOWN_WHOLE;
-    if (is_in(url_keys, key, length))
-        return SHOWN_URL;
-    return is_in(program_keys, key, length) ? SHOWN_PROGRAM : SHOWN_NOT;
+    for (const struct conf_keyword *key = conf_keywords; key->name != NULL; key++)
+        if (is_name(key->name, word, length))
+            return key;
+    return NULL;
 }
 
 static void show(const struct printer *printer, const char *text, size_t length)
@@ -96,7 +152,7 @@ static void show(const struct printer *printer, const char *text, size_t length)
     (void)fwrite(text, 1, length, printer->out);
 }
 
-/* Hides `length` bytes. Of "Name: value" and "--name=value" the value alone is secret too. */
+/* Hides `length` bytes. In "Name: value" and "--name=value", the value alone is a secret too. */
 static void hide(struct printer *printer, const char *text, size_t length)
 {
     const char *colon = memchr(text, ':', length);
@@ -105,18 +161,18 @@ static void hide(struct printer *printer, const char *text, size_t length)
 
     if (length == 0)
         return;
-    secrets_add(printer->secrets, text, length);
+    redact_add(printer->secrets, text, length);
     if (value != NULL) {
         value += 1 + strspn(value + 1, " ");
         if (value < text + length)
-            secrets_add(printer->secrets, value, (size_t)(text + length - value));
+            redact_add(printer->secrets, value, (size_t)(text + length - value));
     }
     (void)fputs(SECRET_SHOWN, printer->out);
 }
 
-/* Without "user:password@" and without what is behind ? or #. A password may have any byte in it,
- * so it ends at the last @ of the line; where that may as well be part of something else, only the
- * scheme is shown. */
+/* Prints a URL without "user:password@", query and fragment. A password may contain any byte, so it
+ * extends to the last @ of the line; if that @ could belong to something else, only the scheme is
+ * shown. */
 static void print_url(struct printer *printer, const char *text, size_t length)
 {
     const char *end = text + length;
@@ -137,7 +193,8 @@ static void print_url(struct printer *printer, const char *text, size_t length)
     hide(printer, query, (size_t)(end - query));
 }
 
-/* A line for a shell may begin with NAME=value in the place of a program. */
+/* Prints a program without its arguments. A shell command may start with NAME=value, which is
+ * hidden. */
 static void print_program(struct printer *printer, const char *text, size_t length)
 {
     size_t shown = strspn(text, PATH_BYTES);
@@ -146,10 +203,11 @@ static void print_program(struct printer *printer, const char *text, size_t leng
         shown = text[shown] == ' ' ? shown + 1 : 0;
     show(printer, text, shown);
     hide(printer, text + shown, length - shown);
-    printer->shown = SHOWN_NOT;
+    printer->flags = 0;
 }
 
-/* With = or a quote in it, a value has swallowed the next key. */
+/* A value that contains = or a quote may have swallowed the next key, and a URL may hold a
+ * password. */
 static bool is_plain(const char *text, size_t length)
 {
     return strcspn(text, "=\"'") >= length && memmem(text, length, "://", 3) == NULL;
@@ -157,41 +215,42 @@ static bool is_plain(const char *text, size_t length)
 
 static void print_value(struct printer *printer, const char *text, size_t length)
 {
-    const enum shown shown = printer->is_lost ? SHOWN_NOT : printer->shown;
+    const unsigned flags = printer->is_lost ? 0 : printer->flags;
 
-    if (shown == SHOWN_WHOLE && is_plain(text, length))
+    if ((flags & CONF_SHOW) != 0 && is_plain(text, length))
         show(printer, text, length);
-    else if (shown == SHOWN_URL)
+    else if ((flags & CONF_SHOW_URL) != 0)
         print_url(printer, text, length);
-    else if (shown == SHOWN_PROGRAM)
+    else if ((flags & CONF_SHOW_PROGRAM) != 0)
         print_program(printer, text, length);
     else
         hide(printer, text, length);
     printer->expected = printer->expected == EXPECTED_ITEM ? EXPECTED_COMMA : EXPECTED_KEY;
 }
 
-static void lose(struct printer *printer)
+static void lose_track(struct printer *printer)
 {
     printer->is_lost = true;
     printer->expected = EXPECTED_KEY;
 }
 
-/* A misspelt key is shown too, because it may be what the report is about. */
+/* A misspelt key is shown too, because it may be the reason for the report. */
 static void print_key(struct printer *printer, const char *text, size_t length)
 {
     const bool has_value = is_followed_by(printer, '=');
+    const struct conf_keyword *key = find_key(text, length);
 
-    printer->shown = shown_of(text, length);
-    if (!has_value && is_in(sections, text, length)) {
+    printer->flags = key != NULL ? key->flags : 0;
+    if (!has_value && is_section(text, length)) {
         show(printer, text, length);
         printer->expected = EXPECTED_NAME;
-    } else if (printer->shown != SHOWN_NOT || is_in(secret_keys, text, length) ||
+    } else if (key != NULL ||
                (has_value && !printer->is_lost && strspn(text, KEY_BYTES) == length)) {
         show(printer, text, length);
         printer->expected = EXPECTED_EQUALS;
     } else {
         hide(printer, text, length);
-        lose(printer);
+        lose_track(printer);
     }
 }
 
@@ -200,7 +259,7 @@ static bool expects_value(const struct printer *printer)
     return printer->expected == EXPECTED_VALUE || printer->expected == EXPECTED_ITEM;
 }
 
-/* A word or the inside of a string, behind which the printer stands. */
+/* Prints a word or the contents of a string. printer->at is already past it. */
 static void print_text(struct printer *printer, const char *text, size_t length)
 {
     if (expects_value(printer)) {
@@ -223,13 +282,13 @@ static void take_string(struct printer *printer)
         end += *end == '\\' && end[1] != '\0' && end[1] != '\n' ? 2 : 1;
     printer->at = *end == quote ? end + 1 : end;
     if (*end != quote)
-        lose(printer);
+        lose_track(printer);
     (void)fputc(quote, printer->out);
     print_text(printer, begin, (size_t)(end - begin));
     show(printer, end, (size_t)(printer->at - end));
 }
 
-/* The = of a URL belongs to it. */
+/* In a value, = does not end the word, as it may be part of a URL. */
 static void take_word(struct printer *printer)
 {
     const char *begin = printer->at;
@@ -254,10 +313,10 @@ static void take_sign(struct printer *printer)
     else if (sign == '}' || (sign == '{' && expected == EXPECTED_KEY))
         printer->expected = EXPECTED_KEY;
     else
-        lose(printer);
+        lose_track(printer);
 }
 
-/* Its lines stay, because errors name lines by their numbers. True if there was one. */
+/* Skips a comment, if any, but prints its newlines, because errors refer to line numbers. */
 static bool skip_comment(struct printer *printer)
 {
     const char *end;
@@ -276,7 +335,7 @@ static bool skip_comment(struct printer *printer)
     return true;
 }
 
-void configuration_print(const char *text, json_t *secrets, FILE *out)
+void redact_configuration(const char *text, json_t *secrets, FILE *out)
 {
     struct printer printer = {.at = text, .out = out, .secrets = secrets};
 
@@ -299,7 +358,7 @@ void configuration_print(const char *text, json_t *secrets, FILE *out)
     }
 }
 
-/* Length of "NAME:12: " if `text` begins so, else 0. */
+/* Returns the length of a leading "NAME:12: ", or 0. */
 static size_t place_length(const char *text, const char *name)
 {
     size_t length = strlen(name);
@@ -312,7 +371,7 @@ static size_t place_length(const char *text, const char *name)
     return digits > 0 && strncmp(text + length, ": ", 2) == 0 ? length + 2 : 0;
 }
 
-/* How many bytes at the beginning of an error may quote a secret. */
+/* Returns how many leading bytes of an error may quote a secret. */
 static size_t quoting_length(const char *error)
 {
     static const char unknown[] = ": unknown key";
@@ -321,13 +380,13 @@ static size_t quoting_length(const char *error)
 
     if (strncmp(error + key, unknown, sizeof(unknown) - 1) == 0)
         return key;
-    /* In JSON the end of the string has to stay. */
+    /* Keep the closing quote of a JSON string. */
     if (line >= 2 && strncmp(error + line - 2, "\",", 2) == 0)
         return line - 2;
     return line >= 1 && error[line - 1] == '"' ? line - 1 : line;
 }
 
-char *configuration_hide_errors(const char *text, const char *path)
+char *redact_errors(const char *text, const char *path)
 {
     const char *slash = strrchr(path, '/');
     const char *name = slash != NULL ? slash + 1 : path;

@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: MIT
+/*
+ * Keeps secrets out of a report. Each value hidden in the configuration is added to a list,
+ * `secrets`, and hidden elsewhere too: the output of a check may repeat a password argument.
+ */
+#ifndef REPORT_REDACT_H
+#define REPORT_REDACT_H
+
+#include "text/secret.h"
+
+#include <jansson.h>
+#include <stdio.h>
+
+/* Prints a configuration, valid or not, without comments. Whatever is not known to be harmless is
+ * replaced by SECRET_SHOWN and added to `secrets`. */
+void redact_configuration(const char *text, json_t *secrets, FILE *out);
+
+/* Cuts the errors about lines of the file `path` down to their locations. They may quote a fragment
+ * or an earlier version of a line, which `secrets` lacks. Returns a new string, or NULL. */
+char *redact_errors(const char *text, const char *path);
+
+/* Adds `text` to the list, unless it is an address or too short to be a secret. */
+void redact_add(json_t *secrets, const char *text, size_t length);
+/* Adds the values of the environment variables whose names suggest a secret. */
+void redact_add_environment(json_t *secrets);
+/* Hides the secrets, and whatever looks like a key or token. Returns a new string, or NULL. */
+char *redact_secrets(const json_t *secrets, const char *text);
+
+#endif

@@ -5,7 +5,6 @@
 #include "options.h"
 #include "parent.h"
 
-#include "conf/alike.h"
 #include "conf/environment.h"
 #include "conns/connections.h"
 #include "host/place.h"
@@ -52,7 +51,7 @@ static int test_configuration(const struct conf *conf, const char *file, bool ve
     conf_notes(conf, print_note, NULL);
     if (verbose) {
         printf("Settings that must match on every node (hash %08x):\n", (unsigned)conf_hash(conf));
-        conf_alike_print(conf, stdout);
+        conf_print_hashed(conf, stdout);
     }
     printf("%s: the configuration is valid\n", file != NULL ? file : "environment");
     return fflush(stdout) == 0 ? START_EXIT_OK : START_EXIT_FAILED;

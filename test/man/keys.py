@@ -1,62 +1,141 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
-"""vipgossip.conf(5) against the tables of src/lib/conf: the same keys in the same sections,
-the same environment variables.
+"""Compares the manual with the table in conf_keywords.c: the keys of each section, their defaults
+and ranges, which are required, need a restart or are hashed, and the environment variables.
 
-Usage: keys.py ROOT. One line per difference; exit 1 if there is one.
+Usage: keys.py ROOT. Prints one line per difference, and exits with 1 if there is any.
 """
+import math
 import pathlib
 import re
 import sys
 
-# Table of conf_section.c or conf_health.c, and the heading of its keys in the manual.
-SECTIONS = {
-    "conf_keywords_top": "Top level",
-    "conf_keywords_node": "Section node",
-    "conf_keywords_vip": "Section vip",
-    "conf_keywords_vip_node": "Section node within a vip",
-    "conf_keywords_notify": "Section notify within a vip",
-    "conf_keywords_check": "Section check",
+HEADINGS = {
+    "TOP": "Top level",
+    "NODE": "Section node",
+    "VIP": "Section vip",
+    "VIP_NODE": "Section node within a vip",
+    "NOTIFY": "Section notify within a vip",
+    "CHECK": "Section check",
 }
+UNITS = {"": 1, "ms": 10**6, "s": 10**9, "m": 60 * 10**9, "h": 3600 * 10**9}
+# The manual shows the default of the node's priority, which applies while this key is not set.
+INHERITED = {("TOP", "priority"): ("NODE", "priority")}
 
 
-def keys_of_code(text):
-    tables = re.findall(r"^const struct conf_keyword (\w+)\[\] = \{(.*?)^\};", text, re.M | re.S)
-    return {name: set(re.findall(r'^    \{"(\w+)"', body, re.M)) for name, body in tables}
+def rows_of(text):
+    """Returns the text of each row, by section and name."""
+    table = re.search(r"conf_keywords\[\] = \{\n(.*?)^\};", text, re.M | re.S)[1]
+    rows = [re.match(r'"(\w+)", (?:\.section = CONF_SECTION_)?(\w+)(.*)', row, re.S)
+            for row in re.split(r'^    \{(?=")', table, flags=re.M)[1:]]
+    return {(row[2], row[1]): row[3] for row in rows}
 
 
-def keys_of_manual(text):
-    parts = re.split(r"^\.S[hs] (.*)\n", text, flags=re.M)
-    bodies = zip(parts[1::2], parts[2::2])
-    return {heading: set(re.findall(r"^\.It Ic (\w+)", body, re.M)) for heading, body in bodies}
+def sections_of(page):
+    parts = re.split(r"^\.S[hs] (.*)\n", page, flags=re.M)
+    return dict(zip(parts[1::2], parts[2::2]))
 
 
-def differences(what, code, manual):
+def entries_of(sections):
+    """Returns the default and the description of each key, by section and name."""
+    entries = {}
+    for section, heading in HEADINGS.items():
+        for item in sections[heading].split("\n.It Ic ")[1:]:
+            head, _, body = item.partition("\n")
+            entries[section, head.split()[0]] = head.partition(" Bq ")[2], " ".join(body.split())
+    return entries
+
+
+def constants_of(headers):
+    found = re.findall(r"^#define (\w+) +(?:UINT64_C\()?(\d+|\".*?\")", headers, re.M)
+    return dict(found) | {"NS_PER_" + unit.upper(): str(ns) for unit, ns in UNITS.items()}
+
+
+def preset_of(row, constants):
+    match = re.search(r'\.preset = ("[^"]*"|\w+)', row)
+    return constants.get(match[1], match[1]).strip('"') if match else None
+
+
+def range_of(row, constants):
+    match = re.search(r"\.range = \{(.*?), (.*?)\}", row)
+    return match and tuple(math.prod(int(constants.get(factor, factor))
+                                     for factor in bound.split(" * ")) for bound in match.groups())
+
+
+def documents_range(body, row, bounds, constants):
+    if "CONF_TYPE_PATH" in row:
+        return bounds[1] == int(constants["CONF_PATH_MAX"]) or f"at most {bounds[1]} bytes" in body
+    return any((int(low) * UNITS[low_unit], int(high) * UNITS[high_unit]) == bounds
+               for low, low_unit, high, high_unit
+               in re.findall(r"\b(\d+)(ms|s|m|h|) to (\d+)(ms|s|m|h|)\b", body))
+
+
+def key_differences(row, preset, entry, constants):
+    default, body = entry
+    if preset is not None:
+        if default != preset:
+            yield f"the default is {preset}, but the manual says [{default}]"
+    # Several words describe a computed default.
+    elif default not in ("", "none", "false", "0s") and " " not in default:
+        yield f"there is no default, but the manual says [{default}]"
+    bounds = range_of(row, constants)
+    if bounds and not documents_range(body, row, bounds, constants):
+        yield f"the manual does not give the range {bounds[0]} to {bounds[1]}"
+    for mark, phrase in ((".required", "Required."), ("CONF_RESTART", "requires a restart")):
+        if (mark in row) != (phrase in body):
+            yield f'{mark} in the table and "{phrase}" in the manual disagree'
+
+
+def set_differences(what, code, manual):
     for name in sorted(code - manual):
         yield f"{what}: {name} is not in the manual"
     for name in sorted(manual - code):
         yield f"{what}: {name} is in the manual, but not in the code"
 
 
+def listed(text):
+    """Returns the keys that each item of the first list in `text` names."""
+    return [{name for line in re.findall(r"^\.Ic (.*)", item, re.M)
+             for name in re.findall(r"\w+", line)}
+            for item in text.split("\n.El\n")[0].split("\n.It\n")[1:]]
+
+
+def list_differences(what, rows, mark, text, in_prose):
+    """Compares the keys that have `mark` with a list of three items: top level, node and vip."""
+    manual = {(section, name) for section, names in zip(HEADINGS, listed(text)) for name in names}
+    return set_differences(what, {key for key in rows if mark in rows[key]}, manual | {in_prose})
+
+
+def differences(read):
+    rows = rows_of(read("lib/conf/conf_keywords.c"))
+    constants = constants_of(read("lib/conf/include/conf/conf.h")
+                             + read("lib/conf/include/conf/keywords.h"))
+    page = read("man/vipgossip.conf.5")
+    sections = sections_of(page)
+    entries = entries_of(sections)
+    yield from set_differences("keys", rows.keys(), entries.keys())
+    for key in sorted(rows.keys() & entries.keys()):
+        preset = preset_of(rows[INHERITED.get(key, key)], constants)
+        for text in key_differences(rows[key], preset, entries[key], constants):
+            yield f"{HEADINGS[key[0]]}: {key[1]}: {text}"
+    yield from list_differences("hashed keys", rows, ".hash",
+                                sections["Settings that must match on all nodes"],
+                                ("TOP", "cluster"))
+    yield from list_differences("RELOAD in vipgossipd(8)", rows, "CONF_RESTART",
+                                sections_of(read("man/vipgossipd.8"))["RELOAD"],
+                                ("NODE", "address"))
+    names = re.findall(r'\{(?:\.name = )?PREFIX "(\w+)"[,}]', read("lib/conf/conf_environment.c"))
+    names += re.findall(r'\.variable = "VIPGOSSIP_(\w+)"', "".join(rows.values()))
+    yield from set_differences("environment", {"VIPGOSSIP_" + name for name in names},
+                               set(re.findall(r"^\.It Ev (\w+)", page, re.M)))
+
+
 def main():
-    root = pathlib.Path(sys.argv[1])
-    manual = (root / "src/man/vipgossip.conf.5").read_text(encoding="utf-8")
-    environment = (root / "src/lib/conf/conf_environment.c").read_text(encoding="utf-8")
-    code = {}
-    for source in ("conf_section.c", "conf_health.c", "conf_notify.c"):
-        code |= keys_of_code((root / "src/lib/conf" / source).read_text(encoding="utf-8"))
-    documented = keys_of_manual(manual)
-    found = []
-    if code.keys() != SECTIONS.keys() or not all(code.values()):
-        found.append(f"the tables of src/lib/conf are {sorted(code)}, not {sorted(SECTIONS)}")
-    for table, heading in SECTIONS.items():
-        found += differences(heading, code.get(table, set()), documented.get(heading, set()))
-    variables = {"VIPGOSSIP_" + name for name in re.findall(r'\{PREFIX "(\w+)"', environment)}
-    found += differences("environment", variables,
-                         set(re.findall(r"^\.It Ev (\w+)", manual, re.M)))
+    source = pathlib.Path(sys.argv[1]) / "src"
+    found = list(differences(lambda path: (source / path).read_text(encoding="utf-8")))
     for line in found:
         print(line)
-    return 1 if found or not variables else 0
+    return 1 if found else 0
 
 
 if __name__ == "__main__":

@@ -88,7 +88,7 @@ const char *drain_set(void *arg, const struct drain_request *request, int64_t ui
     struct engine *engine = arg;
     const bool drained = request->drained;
     const char *name = request->vip;
-    int vip = name[0] != '\0' ? mapping_vip_index(&engine->conf, name) : -1;
+    int vip = name[0] != '\0' ? conf_vip_index(&engine->conf, name) : -1;
     const char *refusal = refuse(engine, drained, name, vip);
 
     if (refusal != NULL) {

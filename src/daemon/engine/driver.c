@@ -125,13 +125,10 @@ void driver_on_unreachable(void *arg, uint8_t peer, enum udp_refusal why)
 static bool find_check(const struct engine *engine, const char *name, uint32_t generation,
                        uint8_t *ret)
 {
-    uint8_t check = 0;
+    const int check = conf_check_index(&engine->conf, name);
 
-    while (check < engine->conf.check_count && strcmp(engine->conf.checks[check].name, name) != 0) {
-        check++;
-    }
-    *ret = check;
-    return check < engine->conf.check_count && generation >= engine->checks[check].since;
+    *ret = (uint8_t)check;
+    return check >= 0 && generation >= engine->checks[check].since;
 }
 
 void driver_on_result(void *arg, const struct ipc_result *result)
@@ -202,7 +199,7 @@ void driver_on_service(void *arg, const struct ipc_service *service)
 {
     struct engine *engine = arg;
     const uint32_t id = name_id(service->vip);
-    const int vip = mapping_vip_index(&engine->conf, service->vip);
+    const int vip = conf_vip_index(&engine->conf, service->vip);
     struct service_note *note;
     bool failed;
 

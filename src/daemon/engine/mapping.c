@@ -224,13 +224,3 @@ const char *contacts_text(const struct ip_address *ip, char text[static CONF_ADD
 
     return conf_address_text(&address, false, text);
 }
-
-int mapping_vip_index(const struct conf *conf, const char *name)
-{
-    for (int vip = 0; vip < conf->vip_count; vip++) {
-        if (strcmp(conf->vips[vip].name, name) == 0) {
-            return vip;
-        }
-    }
-    return -1;
-}

@@ -34,7 +34,4 @@ void contacts_members(const struct discovery *discovery, struct conf_members *re
  * NULL. */
 const struct record_vip *mapping_find_vip(const struct record *record, uint32_t id);
 
-/* Returns the slot of the VIP with that name, or -1. */
-int mapping_vip_index(const struct conf *conf, const char *name);
-
 #endif

@@ -187,7 +187,7 @@ struct conf_check {
     uint32_t vips;        /* one bit per VIP that the check applies to; 0: all */
     uint64_t interval_ns; /* from start to start */
     uint64_t timeout_ns;
-    uint64_t grace_ns;           /* http: no response is needed this long after a success */
+    uint64_t grace_ns;           /* http: silence passes for this long after a success */
     struct conf_words target;    /* the value of the key that selects the kind */
     struct conf_words user;      /* exec: the user that vipgossip-scripts runs it as */
     struct conf_words socket;    /* http: a Unix socket; container: the Docker socket */
@@ -219,10 +219,9 @@ struct conf {
     bool is_open;          /* any host that has the key may join; see conf/members.h */
     struct conf_words join;
     struct conf_words heartbeat_interfaces; /* in addition to those of the VIPs */
-    /* `join` contained a word such as "no", which was dropped */
-    bool has_join_off;
-    uint32_t
-        touching_comment_line; /* first line where a comment directly follows a value; 0: none */
+    bool has_join_off;                      /* `join` had a word such as "no", now dropped */
+    /* The first line on which a comment directly follows a value, or 0. */
+    uint32_t touching_comment_line;
     uint64_t forget_after_ns;
     uint8_t min_nodes;
     uint32_t own_links[CONF_PATHS_MAX]; /* ifindex of each address of this node; 0: unknown */

@@ -160,20 +160,17 @@ static void print_peers(const char *control_socket, FILE *out)
 static void print_configuration(const struct invocation *invocation, json_t *secrets, FILE *out)
 {
     char path[DOCTOR_FILE_BYTES];
-    char *text = calloc(1, CONFIGURATION_MAX);
-    FILE *file = NULL;
 
     if (!doctor_find_configuration(invocation, path)) {
         (void)fputs("The daemon is configured by environment variables, which are not shown.\n",
                     out);
-        free(text);
         return;
     }
     (void)fprintf(out, "%s, without comments:\n\n", path);
+    char *text = calloc(1, CONFIGURATION_MAX);
     /* O_NONBLOCK: a named pipe without a writer must not hang the report. */
     const int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
-    if (fd >= 0)
-        file = fdopen(fd, "r");
+    FILE *file = fd >= 0 ? fdopen(fd, "r") : NULL;
     if (file == NULL || text == NULL) {
         (void)fprintf(out, "Cannot read the file: %s\n", strerror(errno));
     } else {

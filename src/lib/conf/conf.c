@@ -34,13 +34,11 @@
 #include "conf/conf.h"
 #include "conf_variable.h"
 
-#include <arpa/inet.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/socket.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -150,16 +148,15 @@ static int read_file(struct conf_draft *draft)
     return result;
 }
 
-static int self_set(struct conf_draft *draft, const struct conf_place *place, const char *name)
+static int self_set(struct conf_target *target, const struct conf_place *place, const char *name)
 {
-    struct conf *conf = &draft->conf;
+    struct conf *conf = &target->draft->conf;
     /* A node from the environment is named after its address, and IPv6 has several spellings. */
-    char canonical[INET6_ADDRSTRLEN];
-    uint8_t bytes[16];
+    char canonical[CONF_ADDRESS_TEXT];
+    struct conf_address address;
     int index = conf->is_open ? conf_node_index(conf, name) : conf_node_called(conf, name);
-    if (index < 0 && inet_pton(AF_INET6, name, bytes) == 1 &&
-        inet_ntop(AF_INET6, bytes, canonical, sizeof(canonical)) != NULL)
-        index = conf_node_index(conf, canonical);
+    if (index < 0 && conf_address_parse(name, &address))
+        index = conf_node_index(conf, conf_address_text(&address, false, canonical));
     if (index >= 0) {
         memcpy(conf->self_name, conf->nodes[index].name, sizeof(conf->self_name));
         return 0;
@@ -171,19 +168,10 @@ static int self_set(struct conf_draft *draft, const struct conf_place *place, co
 /* Sets self_name from -n (`name`, may be NULL) or VIPGOSSIP_NODE. */
 static int self_find(struct conf_draft *draft, const char *name)
 {
-    static const char variable[] = "VIPGOSSIP_NODE";
-    struct conf_place place = {NULL, 0, variable, draft->error};
-    if (name != NULL) {
-        place = (struct conf_place){draft->file, 0, "-n", draft->error};
-        return self_set(draft, &place, name);
-    }
-    if (getenv(variable) == NULL)
-        return 0;
-    char *value = conf_environment_value(variable);
-    int result =
-        value != NULL ? self_set(draft, &place, value) : conf_fail(&place, "out of memory");
-    free(value);
-    return result;
+    const struct conf_place place = {draft->file, 0, "-n", draft->error};
+    struct conf_target target = {.draft = draft};
+    return name != NULL ? self_set(&target, &place, name)
+                        : conf_variable_apply("VIPGOSSIP_NODE", self_set, &target);
 }
 
 static int read_with(int (*reader)(struct conf_draft *draft), struct conf_draft *draft,

@@ -365,37 +365,22 @@ void conf_environment_wipe_key(void)
     }
 }
 
-static bool kubernetes_ignored(char *text, size_t size)
-{
-    const char *before = "ignoring the service variables set by Kubernetes: ";
-    char name[NAME_MAX_SHOWN + 1];
-    text[0] = '\0';
-    for (char *const *entry = environ; name_next(&entry, name); entry++) {
-        if (!is_from_kubernetes(*entry))
-            continue;
-        conf_append(text, size, "%s%s", before, name);
-        before = ", ";
-    }
-    return text[0] != '\0';
-}
-
 bool conf_environment_ignored(const char *file, char *text, size_t size)
 {
-    if (file == NULL)
-        return kubernetes_ignored(text, size);
+    const char *prefix = file != NULL ? "" : "ignoring the service variables set by Kubernetes: ";
     char name[NAME_MAX_SHOWN + 1];
     unsigned count = 0;
     text[0] = '\0';
     for (char *const *entry = environ; name_next(&entry, name); entry++) {
-        const char *suggestion = name_suggest(name);
-        if (strcmp(name, PREFIX "NODE") == 0 || is_from_kubernetes(*entry))
+        const char *suggestion = file != NULL ? name_suggest(name) : NULL;
+        if (strcmp(name, PREFIX "NODE") == 0 || is_from_kubernetes(*entry) != (file == NULL))
             continue;
-        conf_append(text, size, "%s%s", count++ > 0 ? ", " : "", name);
+        conf_append(text, size, "%s%s", count++ > 0 ? ", " : prefix, name);
         if (suggestion != NULL && strcmp(suggestion, name) != 0)
             conf_append(text, size, " (did you mean %s?)", suggestion);
     }
-    if (count == 0)
-        return false;
+    if (count == 0 || file == NULL)
+        return count > 0;
     conf_append(text, size, " %s ignored: ", count == 1 ? "is" : "are");
     if (strcmp(file, CONF_FILE_DEFAULT) == 0 && access(file, F_OK) < 0)
         conf_append(text, size, PREFIX "VIRTUAL_IPS is not set, so a configuration file is needed");

@@ -94,25 +94,21 @@ static const struct {
     {"table", "configure a separate routing table permanently on the host; valid"},
 };
 
-static const char *find_unsupported(const char *word)
-{
-    for (size_t i = 0; i < sizeof(unsupported) / sizeof(unsupported[0]); i++)
-        if (strcmp(word, unsupported[i].word) == 0)
-            return unsupported[i].instead;
-    return NULL;
-}
-
 static void hint_append(enum conf_section section, const char *word, char *text, size_t size)
 {
     struct conf_nearest nearest = {0};
     const struct conf_keyword *home = conf_keywords;
+    for (size_t i = 0; i < sizeof(unsupported) / sizeof(unsupported[0]); i++) {
+        if (strcmp(word, unsupported[i].word) == 0) {
+            conf_append(text, size, "%s", unsupported[i].instead);
+            return;
+        }
+    }
     while (home->name != NULL && strcmp(home->name, word) != 0)
         home++;
     for (size_t i = 0; name_at(section, i) != NULL; i++)
         conf_nearest_try(&nearest, word, name_at(section, i));
-    if (find_unsupported(word) != NULL)
-        conf_append(text, size, "%s", find_unsupported(word));
-    else if (strncmp(word, "vrrp_", 5) == 0 || strcmp(word, "global_defs") == 0)
+    if (strncmp(word, "vrrp_", 5) == 0 || strcmp(word, "global_defs") == 0)
         conf_append(
             text, size,
             "this is a keepalived keyword: see vipgossip.conf(5) for its equivalent; valid");

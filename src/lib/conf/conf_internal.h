@@ -185,7 +185,6 @@ int conf_value_number(const struct conf_place *place, const char *text, struct c
 /* `range` and `ret` are in nanoseconds. */
 int conf_value_duration(const struct conf_place *place, const char *text, struct conf_range range,
                         uint64_t *ret);
-int conf_value_boolean(const struct conf_place *place, const char *text, bool *ret);
 int conf_value_node_address(const struct conf_place *place, const char *text,
                             struct conf_address *ret);
 int conf_value_vip_address(const struct conf_place *place, const char *text,
@@ -193,6 +192,8 @@ int conf_value_vip_address(const struct conf_place *place, const char *text,
 
 /* conf_slip.c */
 
+/* Looks for `text` in a NULL-terminated list, ignoring case. */
+bool conf_is_one_of(const char *text, const char *const *words);
 /* Returns true for "no", "false", "none" and similar attempts to turn a setting off. */
 bool conf_slip_is_off(const char *text);
 /* Returns true for "yes", "true" and "on". */

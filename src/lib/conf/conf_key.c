@@ -98,18 +98,12 @@ static int keys_take(const struct conf_place *place, const struct advice *advice
     return ret->cluster_count > 0 ? 0 : conf_fail(place, "contains no key; %s", advice->damaged);
 }
 
-static int cluster_keys_read(const struct conf *conf, struct conf_keys *keys,
-                             struct conf_error *error)
+static int file_keys_read(const struct conf_place *place, const struct advice *advice,
+                          struct conf_keys *ret)
 {
-    if (conf->key_text[0] != '\0') {
-        struct conf_place place = {NULL, 0, "VIPGOSSIP_KEY", error};
-        return conf_keys_read_text(&place, conf->key_text, keys);
-    }
-    struct conf_place place = {conf->key_file, 0, NULL, error};
     char text[KEY_FILE_MAX + 1];
-    int result = file_read(&place, &cluster_advice, text);
-    if (result == 0)
-        result = keys_take(&place, &cluster_advice, text, keys);
+    const int result =
+        file_read(place, advice, text) < 0 ? -1 : keys_take(place, advice, text, ret);
     sodium_memzero(text, sizeof(text));
     return result;
 }
@@ -120,17 +114,13 @@ static int node_key_read(const struct conf *conf, struct conf_keys *keys, struct
         return 0;
     struct conf_place place = {conf->node_key_file, 0, NULL, error};
     struct conf_keys found = {0};
-    char text[KEY_FILE_MAX + 1];
-    int result = file_read(&place, &node_advice, text);
-    if (result == 0)
-        result = keys_take(&place, &node_advice, text, &found);
+    int result = file_keys_read(&place, &node_advice, &found);
     if (result == 0 && found.cluster_count != 1)
         result = conf_fail(&place, "contains two keys; a node key file must contain exactly one");
     if (result == 0) {
         memcpy(keys->node_key, found.cluster[0], sizeof(keys->node_key));
         keys->has_node_key = true;
     }
-    sodium_memzero(text, sizeof(text));
     sodium_memzero(&found, sizeof(found));
     return result;
 }
@@ -176,9 +166,12 @@ static int own_key_check(const struct conf *conf, const struct conf_keys *keys,
 
 int conf_keys_read(const struct conf *conf, struct conf_keys *ret, struct conf_error *error)
 {
+    const struct conf_place variable = {NULL, 0, "VIPGOSSIP_KEY", error};
+    const struct conf_place file = {conf->key_file, 0, NULL, error};
     struct conf_keys keys = {0};
     error->text[0] = '\0';
-    int result = cluster_keys_read(conf, &keys, error);
+    int result = conf->key_text[0] != '\0' ? conf_keys_read_text(&variable, conf->key_text, &keys)
+                                           : file_keys_read(&file, &cluster_advice, &keys);
     if (result == 0)
         result = node_key_read(conf, &keys, error);
     if (result == 0)

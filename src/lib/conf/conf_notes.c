@@ -212,17 +212,13 @@ static void note_vip(const struct conf *conf, const struct conf_vip *vip, const 
 /* Returns the setting that prevents two holders when the daemon is frozen. */
 static const char *frozen_remedy(const struct conf_vip *vip, char remedy[static REMEDY_SIZE])
 {
-    uint32_t least_s = vip->kernel_lease_s + 1;
+    const uint32_t least_s = vip->kernel_lease_s + 1;
     if (vip->kernel_lease_s == 1)
-        (void)snprintf(remedy, REMEDY_SIZE, "to prevent this, set lease = \"2500ms\"");
-    else if (least_s > LEASE_MAX_S)
-        (void)snprintf(remedy, REMEDY_SIZE,
-                       "to prevent this, set lease to kernel_lease + 1s (kernel_lease = \"2s\" and "
-                       "lease = \"3s\")");
-    else
-        (void)snprintf(remedy, REMEDY_SIZE,
-                       "to prevent this, set lease to kernel_lease + 1s (lease = \"%" PRIu32 "s\")",
-                       least_s);
+        return "lease = \"2500ms\"";
+    if (least_s > LEASE_MAX_S)
+        return "lease to kernel_lease + 1s (kernel_lease = \"2s\" and lease = \"3s\")";
+    (void)snprintf(remedy, REMEDY_SIZE, "lease to kernel_lease + 1s (lease = \"%" PRIu32 "s\")",
+                   least_s);
     return remedy;
 }
 
@@ -270,7 +266,8 @@ static void note_quorum(const struct conf *conf, const struct conf_vip *vip,
     else if (conf_vip_lateness_ns(vip) == 0)
         add_note(notes,
                  "vip \"%s\": two nodes may hold the VIP for up to %" PRIu32
-                 "s if the holder's keeper and engine are both killed or frozen; %s",
+                 "s if the holder's keeper and engine are both killed or frozen; to prevent this, "
+                 "set %s",
                  vip->name, vip->kernel_lease_s + 1, frozen_remedy(vip, remedy));
     else if (vip->lease_ns < CONF_LEASE_FROZEN_NS)
         add_note(

@@ -15,18 +15,13 @@
 #include <stdlib.h>
 #include <string.h>
 
-static bool lists_addresses(const struct conf *conf)
-{
-    for (int i = 0; i < conf->node_count; i++) {
-        if (conf->nodes[i].address_count > 0)
-            return true;
-    }
-    return false;
-}
-
 bool conf_draft_is_open(const struct conf_draft *draft)
 {
-    return !lists_addresses(&draft->conf) || draft->conf.join.count > 0;
+    for (int i = 0; i < draft->conf.node_count; i++) {
+        if (draft->conf.nodes[i].address_count > 0)
+            return draft->conf.join.count > 0;
+    }
+    return true;
 }
 
 int conf_node_add(struct conf_draft *draft, const struct conf_place *place, const char *name)
@@ -67,7 +62,15 @@ int conf_node_named(struct conf_draft *draft, const struct conf_place *place, co
 
 static int parse_boolean(struct conf_input *in)
 {
-    return conf_value_boolean(in->place, in->text, in->field);
+    const bool is_true =
+        conf_is_one_of(in->text, (const char *const[]){"true", "yes", "on", "y", "1", NULL});
+    if (!is_true &&
+        !conf_is_one_of(in->text, (const char *const[]){"false", "no", "off", "n", "0", NULL}))
+        return conf_fail(in->place,
+                         "\"%.64s\" is not a boolean; expected true, yes, on, false, no or off",
+                         in->text);
+    *(bool *)in->field = is_true;
+    return 0;
 }
 
 static int parse_number(struct conf_input *in)
@@ -254,11 +257,10 @@ static int parse_vip_address(struct conf_input *in)
         return conf_fail(in->place,
                          "too many addresses at %.64s; the limit is %d for all VIPs together",
                          in->text, CONF_ADDRESSES_MAX);
-    if (conf_value_vip_address(in->place, in->text, &in->conf->addresses[in->conf->address_count]) <
-        0)
+    struct conf_address *address = &in->conf->addresses[in->conf->address_count];
+    if (conf_value_vip_address(in->place, in->text, address) < 0)
         return -1;
-    in->target->draft->vip_address_line[in->conf->address_count] = in->place->line;
-    in->conf->address_count++;
+    in->target->draft->vip_address_line[in->conf->address_count++] = in->place->line;
     in->conf->vips[in->target->vip].address_count++;
     return 0;
 }

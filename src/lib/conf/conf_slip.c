@@ -11,7 +11,7 @@
 
 #define DIGITS "0123456789"
 
-static bool is_one_of(const char *text, const char *const *words)
+bool conf_is_one_of(const char *text, const char *const *words)
 {
     while (*words != NULL && strcasecmp(text, *words) != 0)
         words++;
@@ -20,13 +20,13 @@ static bool is_one_of(const char *text, const char *const *words)
 
 bool conf_slip_is_off(const char *text)
 {
-    return is_one_of(
+    return conf_is_one_of(
         text, (const char *const[]){"no", "false", "off", "none", "never", "disabled", NULL});
 }
 
 bool conf_slip_is_on(const char *text)
 {
-    return is_one_of(text, (const char *const[]){"yes", "true", "on", NULL});
+    return conf_is_one_of(text, (const char *const[]){"yes", "true", "on", NULL});
 }
 
 bool conf_slip_is_mistyped_address(const char *host)

@@ -132,23 +132,6 @@ int conf_value_duration(const struct conf_place *place, const char *text, struct
     return 0;
 }
 
-int conf_value_boolean(const struct conf_place *place, const char *text, bool *ret)
-{
-    static const struct {
-        const char *word;
-        bool value;
-    } words[] = {{"true", true},   {"yes", true}, {"on", true},   {"y", true},  {"1", true},
-                 {"false", false}, {"no", false}, {"off", false}, {"n", false}, {"0", false}};
-    for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++) {
-        if (strcasecmp(text, words[i].word) == 0) {
-            *ret = words[i].value;
-            return 0;
-        }
-    }
-    return conf_fail(place, "\"%.64s\" is not a boolean; expected true, yes, on, false, no or off",
-                     text);
-}
-
 /* Detects keepalived's syntax ("192.168.4.3/24 dev eth0"), or several addresses in one string. */
 static bool is_more_than_address(const char *text)
 {

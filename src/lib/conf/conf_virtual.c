@@ -11,23 +11,6 @@
 #include <string.h>
 #include <sys/socket.h>
 
-/* Returns the number of words in an ip-address(8) option, such as 2 for "label eth0:vip", or 0 if
- * `text` is not an option. */
-static unsigned option_words(const char *text)
-{
-    static const char *const valued[] = {"label", "brd", "broadcast", "scope", "peer"};
-    static const char *const plain[] = {"home", "nodad", "noprefixroute", "no_track"};
-    for (size_t i = 0; i < sizeof(valued) / sizeof(valued[0]); i++) {
-        if (strcmp(text, valued[i]) == 0)
-            return 2;
-    }
-    for (size_t i = 0; i < sizeof(plain) / sizeof(plain[0]); i++) {
-        if (strcmp(text, plain[i]) == 0)
-            return 1;
-    }
-    return 0;
-}
-
 /* Returns true if KEEPALIVED_INTERFACE names this interface, or VIPGOSSIP_INTERFACE overrides
  * it. */
 static bool is_common_device(const char *device)
@@ -65,17 +48,27 @@ static int read_address(struct conf_virtuals *list, const struct conf_place *pla
     return conf_value_vip_address(place, item, address);
 }
 
+static bool is_listed(const char *text, const char *const *words)
+{
+    while (*words != NULL && strcmp(text, *words) != 0)
+        words++;
+    return *words != NULL;
+}
+
 int conf_virtual_read(struct conf_virtuals *list, const struct conf_place *place, const char *text)
 {
+    /* Options of ip-address(8) that may follow an address, and are skipped. */
+    static const char *const with_value[] = {"label", "brd", "broadcast", "scope", "peer", NULL};
+    static const char *const flags[] = {"home", "nodad", "noprefixroute", "no_track", NULL};
     char item[CONF_ITEM_MAX + 1];
     int result = 0;
     while (result == 0 && conf_keepalived_next(&text, item)) {
         if (strcmp(item, "dev") == 0)
             result = read_device(list, place, &text);
-        else if (option_words(item) == 0)
-            result = read_address(list, place, item);
-        else if (option_words(item) == 2)
+        else if (is_listed(item, with_value))
             (void)conf_keepalived_next(&text, item);
+        else if (!is_listed(item, flags))
+            result = read_address(list, place, item);
     }
     return result;
 }

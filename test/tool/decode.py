@@ -250,6 +250,11 @@ class Decode(unittest.TestCase):
                 expected = expected or said
                 self.assertEqual(said, expected)
 
+    def test_beacons_on_consecutive_lines_are_separate_datagrams(self):
+        lines = (ROOT / "proto/vectors/beacons.txt").read_text(encoding="ascii").splitlines()
+        digits = "\n".join(line.split()[2] for line in lines[:3])
+        self.assertEqual(len(shown(decode([], digits.encode()))), 3)
+
     def test_a_file_says_the_same_as_standard_input(self):
         files, datagrams = self.messages(3)
         path = self.directory / "capture"

@@ -10,6 +10,12 @@
 #include <stdlib.h>
 #include <string.h>
 
+/* True if the two bytes are the magic of a datagram, a parcel or a beacon [SPEC D1, C1, J1]. */
+static bool is_magic(const uint8_t *bytes)
+{
+    return bytes[0] == 'v' && (bytes[1] == 'g' || bytes[1] == 'c' || bytes[1] == 'd');
+}
+
 #define LINES_MAX       1000 /* unrecognized lines tolerated before the data */
 #define ROW_BYTES_MAX   64
 #define OFFSET_MIN      4 /* hex digits in a row's offset */
@@ -132,9 +138,7 @@ static bool extract_datagram(struct capture *capture, struct captured *ret)
     const size_t length = capture->filled;
 
     capture->filled = 0;
-    /* The magic of a datagram, and of a parcel [SPEC D1, C1]. */
-    if (length >= 2 &&
-        (memcmp(capture->packet, "vg", 2) == 0 || memcmp(capture->packet, "vc", 2) == 0)) {
+    if (length >= 2 && is_magic(capture->packet)) {
         *ret = (struct captured){.bytes = capture->packet, .length = length};
         return true;
     }
@@ -174,9 +178,6 @@ int capture_dump_next(struct capture *capture, struct captured *ret)
 #define DATAGRAM_BYTES_MAX 65535
 
 static const char separators[] = {' ', '\t', '\r', ':', '-'};
-/* Magic and version of a datagram, and of a parcel [SPEC D1, C1]. */
-static const uint8_t beginning[] = {0x76, 0x67, 0x01};
-static const uint8_t parcel_beginning[] = {0x76, 0x63, 0x01};
 
 /* The reader's position in a line. */
 struct place {
@@ -230,9 +231,11 @@ static int return_hex(struct capture *capture, size_t length, struct captured *r
 
 static bool starts_datagram(const struct capture *capture, const struct place *place)
 {
-    return place->first > 0 && capture->filled == place->first + sizeof(beginning) &&
-           (memcmp(capture->packet + place->first, beginning, sizeof(beginning)) == 0 ||
-            memcmp(capture->packet + place->first, parcel_beginning, sizeof(beginning)) == 0);
+    const uint8_t *line = capture->packet + place->first;
+
+    /* The magic is followed by the version, 1. */
+    return place->first > 0 && capture->filled == place->first + 3 && is_magic(line) &&
+           line[2] == 1;
 }
 
 int capture_hex_next(struct capture *capture, struct captured *ret)

@@ -7,7 +7,7 @@ vg_library(core
           suspicion.c swarm.c tally.c timing.c verify.c view.c vip.c voter.c
   LINK vg_common)
 
-# The core sees no header of the system: only the compiler's own (stdint, stdbool, stddef).
+# The core may include only the compiler's own headers (stdint, stdbool, stddef).
 if(CMAKE_C_COMPILER_ID STREQUAL "GNU")
   execute_process(COMMAND ${CMAKE_C_COMPILER} -print-file-name=include
     OUTPUT_VARIABLE COMPILER_INCLUDE OUTPUT_STRIP_TRAILING_WHITESPACE)

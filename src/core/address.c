@@ -28,7 +28,7 @@ static void added(struct core *core, uint8_t vip)
     struct arbiter *arbiter = &core->arbiters[vip];
     bool first = arbiter->state == VIP_CLAIMING;
     if (!arbiter->adding) {
-        return; /* released meanwhile: the removal is pending */
+        return; /* the VIP was released meanwhile, and its removal is pending */
     }
     arbiter->adding = false;
     arbiter->in_kernel = true;
@@ -105,13 +105,13 @@ static void give_up(struct core *core, uint8_t vip, enum reason reason, int32_t 
 }
 
 /* Reports at most one removal per second, because a program may remove the address in a loop. */
-static void tell_removal(struct core *core, uint8_t vip)
+static void report_removal(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
-    if (!mono_reached(core->now, arbiter->removal_told)) {
+    if (!mono_reached(core->now, arbiter->removal_reported)) {
         return;
     }
-    arbiter->removal_told = mono_add(core->now, NS_PER_S);
+    arbiter->removal_reported = mono_add(core->now, NS_PER_S);
     outbox_change(core, &(struct change){.type = CHANGE_VIP,
                                          .vip = vip,
                                          .node = NODE_NONE,
@@ -135,7 +135,7 @@ static void lost_to_another(struct core *core, uint8_t vip)
     struct arbiter *arbiter = &core->arbiters[vip];
     if (arbiter->state == VIP_HOLDING && core->config.vips[vip].least_ns != 0 &&
         !tally_is_sure(core, vip)) {
-        tell_removal(core, vip);
+        report_removal(core, vip);
         vip_release(core, vip, NODE_NONE, REASON_FOREIGN_REMOVAL);
         return;
     }
@@ -143,7 +143,7 @@ static void lost_to_another(struct core *core, uint8_t vip)
     arbiter->adding = true;
     arbiter->requested_at = core->now;
     arbiter->reason = REASON_FOREIGN_REMOVAL;
-    tell_removal(core, vip);
+    report_removal(core, vip);
 }
 
 /* Handles a lost address. The VIP counts as released only when a later removal is confirmed,
@@ -154,30 +154,15 @@ static void lost(struct core *core, uint8_t vip, enum address_change change)
     if (arbiter->state != VIP_HOLDING && !arbiter->adding) {
         return;
     }
-    switch (change) {
-    case ADDRESS_LOST_DEADLINE:
-        if (is_lost_for_votes(core, vip)) {
-            vip_release(core, vip, NODE_NONE, REASON_MAJORITY_LOST);
-        } else {
-            overdue(core, vip);
-        }
-        break;
-    case ADDRESS_LOST_FOREIGN:
+    if (change == ADDRESS_LOST_FOREIGN) {
         arbiter->foreign_removals++;
         lost_to_another(core, vip);
-        break;
-    case ADDRESS_LOST_LINK:
-        give_up(core, vip, REASON_LINK, 0);
-        break;
-    case ADDRESS_LOST_CONFLICT:
-        give_up(core, vip, REASON_FOREIGN_OWNER, 0);
-        break;
-    case ADDRESS_ADDED:
-    case ADDRESS_REMOVED:
-    case ADDRESS_ADD_FAILED:
-    case ADDRESS_REMOVE_FAILED:
-    case ADDRESS_SHORTENED:
-        break;
+    } else if (change != ADDRESS_LOST_DEADLINE) {
+        give_up(core, vip, change == ADDRESS_LOST_LINK ? REASON_LINK : REASON_FOREIGN_OWNER, 0);
+    } else if (is_lost_for_votes(core, vip)) {
+        vip_release(core, vip, NODE_NONE, REASON_MAJORITY_LOST);
+    } else {
+        overdue(core, vip);
     }
 }
 

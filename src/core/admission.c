@@ -9,12 +9,12 @@
 #include "random.h"
 
 /*
- * Duplicate nodes: of two hosts with one name, one keeps it. The other yields until the cluster has
- * forgotten the first, so that a reboot of the first changes nothing. A yielding host serves only
- * while it hears no other host, and the caller may rename it [SPEC J7, J20].
+ * Duplicate nodes: when two hosts have the same name, one keeps it. The other yields until the
+ * cluster has forgotten the owner, so that rebooting the owner changes nothing. A yielding host
+ * serves only while it hears no other host, and the caller may rename it [SPEC J7, J20].
  *
- * Only a beacon of the other host makes a node yield. A third node also refuses a host that has
- * moved to another address, until it misses the host at the old one.
+ * Only a beacon from the owner itself makes a node yield, because third nodes also refuse a host
+ * that has merely changed its address, until they time out the old one.
  */
 
 /* Two hosts may briefly refuse each other while their beacons cross. */
@@ -75,7 +75,7 @@ static void stop_yielding(struct discovery *discovery)
     discovery->refusal.why = REFUSAL_NONE;
 }
 
-/* Gives the name up, or takes it back, after a fresh beacon whose refusal has been noted. */
+/* Yields or reclaims this node's name after a fresh beacon. Call after note_refusal(). */
 static void update_yielding(struct discovery *discovery, const struct beacon *beacon)
 {
     discovery->accompanied = discovery->now;
@@ -83,14 +83,6 @@ static void update_yielding(struct discovery *discovery, const struct beacon *be
         discovery->yields = discovery->may_yield && has_lost(discovery, beacon);
     } else if (frees_name(discovery, beacon)) {
         stop_yielding(discovery);
-    }
-}
-
-/* Handles a beacon from a yielding host while this node yields too. */
-static void note_yielding_peer(struct discovery *discovery, const struct beacon *beacon)
-{
-    if (beacon->incarnation > discovery->core->config.incarnation) {
-        discovery->accompanied = discovery->now;
     }
 }
 
@@ -123,8 +115,8 @@ bool admission_configure(struct discovery *discovery, const struct discovery_con
 
 /* A nonce is sent for this long, and accepted for as long again. */
 #define NONCE_NS NS_PER_S
-/* Rate limit for replies to beacons that are not fresh: 500 a second, in bursts of 250 [SPEC
- * J6]. */
+/* Rate limit for replies to beacons that are not fresh: 500 a second, in bursts of 250
+ * [SPEC J6]. */
 #define REPLY_COST_NS  (2 * NS_PER_MS)
 #define REPLY_BURST_NS (500 * NS_PER_MS)
 /* How long a refusal is remembered. A refused node retries every 2 s. */
@@ -223,7 +215,7 @@ static void note(struct discovery *discovery, struct discovery_refusal *slot,
     slot->since = since;
     slot->last = discovery->now;
     if (is_news) {
-        roster_tell(discovery, kind, &refusal->other)->refusal = refusal->why;
+        roster_report(discovery, kind, &refusal->other)->refusal = refusal->why;
     }
 }
 
@@ -285,7 +277,7 @@ void admission_age(struct discovery *discovery)
     if (!discovery->yields) {
         age(discovery, &discovery->refusal);
     } else if (mono_elapsed(discovery->now, discovery->refusal.last) > REFUSAL_LIFE_NS) {
-        discovery->refusal.name_user = (struct ip_address){0}; /* that host no longer replies */
+        discovery->refusal.name_user = (struct ip_address){0}; /* the name's owner is silent */
     }
     for (unsigned i = 0; i < DISCOVERY_REFUSED_MAX; i++) {
         age(discovery, &discovery->refused[i]);
@@ -359,8 +351,10 @@ void admission_take(struct discovery *discovery, const struct beacon *beacon)
         return;
     }
     if (discovery->yields && (beacon->flags & BEACON_YIELDS) != 0) {
-        note_yielding_peer(discovery, beacon);
-        return; /* neither side would ever send a fresh reply */
+        if (beacon->incarnation > discovery->core->config.incarnation) {
+            discovery->accompanied = discovery->now;
+        }
+        return; /* two yielding hosts would reply to each other forever */
     }
     const struct discovery_refusal verdict = judge(discovery, beacon);
     bool fresh = is_fresh(discovery, beacon);

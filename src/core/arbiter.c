@@ -39,7 +39,7 @@ static enum reason holder_reason(const struct core *core, uint8_t vip)
 static void observe_holder(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
-    /* While a failover waits, the silent holder may well be serving [SPEC R76]. */
+    /* While a failover is delayed, the silent holder may still be serving [SPEC R76]. */
     if (!election_is_vacant(core, vip, 0) || arbiter->linkprobe.waits != REASON_NONE) {
         arbiter->vacant_since = MONO_NEVER;
     } else if (arbiter->vacant_since.ns == MONO_NEVER.ns) {
@@ -121,7 +121,7 @@ static void hold(struct core *core, uint8_t vip)
     if (entry->state != VIP_CLAIMING) {
         return;
     }
-    /* A holder without the role always releases, however poor the claimant. */
+    /* A holder that has lost its role releases to any claimant. */
     if (group_fitness(core, vip).lacks_role) {
         vip_release(core, vip, elected, REASON_ROLE_LOST);
     } else if (!is_better_kept(core, vip, elected)) {
@@ -248,10 +248,10 @@ struct mono arbiter_deadline(const struct core *core, uint8_t vip)
             struct mono enough = claim_contest_deadline(core, vip);
             deadline = mono_reached(core->now, enough) ? deadline : mono_min(deadline, enough);
         } else if (claim_reads_first(core, vip)) {
-            /* the timer fires once the sockets are empty */
+            /* The timer fires once the sockets are drained. */
             deadline = mono_min(deadline, core->now);
         } else if (mono_before(core->now, arbiter->probe_next) ||
-                   mono_before(core->judged, core->now)) { /* the sockets must be read first */
+                   mono_before(core->judged, core->now)) { /* drain the sockets first */
             deadline = mono_min(deadline, arbiter->probe_next);
         }
         return deadline;

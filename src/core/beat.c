@@ -26,7 +26,7 @@
 
 #define NEAR      7U
 #define FAR_BEATS 4U
-/* Heartbeats that go to all peers after a change, in case one is lost. */
+/* The number of heartbeats that go to all peers after a change, in case one is lost. */
 #define NEWS_BEATS 3U
 
 /* Might some node depend on relays for this node's heartbeats? */
@@ -35,18 +35,16 @@ static bool is_needed_by_relays(const struct core *core)
     return members_not_hearing(core, core->nodes) != 0 || split_brain_exists(core);
 }
 
-/* Returns the highest-ranked standbys, plus any failed successor, which peers may still elect. */
+/* Returns this node, the highest-ranked standbys, and any failed successor, which peers may still
+ * elect. */
 static uint64_t near(const struct core *core)
 {
     uint64_t ret = 0;
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
-        uint64_t excluded = BIT(core->config.self);
-        for (uint8_t rank = 0; rank < NEAR && core->config.vips[vip].id != ID_NONE; rank++) {
-            uint8_t best = election_best(core, vip, excluded);
-            excluded |= best != NODE_NONE ? BIT(best) : 0;
-        }
+        uint64_t self = BIT(core->config.self);
         uint8_t refused = core->arbiters[vip].refused;
-        ret |= excluded | (refused != NODE_NONE ? BIT(refused) : 0);
+        ret |=
+            self | election_top(core, vip, self, NEAR) | (refused != NODE_NONE ? BIT(refused) : 0);
     }
     return ret;
 }
@@ -71,32 +69,32 @@ static uint64_t far(const struct core *core)
     return ret;
 }
 
-/* Chooses the peers that get fewer heartbeats. `is_news`: peers must act on this heartbeat. */
+/* Chooses the peers that get fewer heartbeats. `is_news` means that this heartbeat is urgent. */
 static void pace_choose(struct core *core, bool is_news)
 {
-    bool is_fast = core->draft.next_ms == core->record.interval_ms; /* a slow beat goes to all */
+    bool is_fast = core->draft.next_ms == core->record.interval_ms; /* slow beats go to all peers */
     core->steady_beats =
         is_news ? 0 : (uint8_t)(core->steady_beats + (core->steady_beats < NEWS_BEATS ? 1 : 0));
     core->far_next_ms = FAR_BEATS * core->record.interval_ms;
     core->far_turn = (uint8_t)((core->far_turn + 1) % FAR_BEATS);
     if (core->size <= NEAR + 1 || !is_fast || core->steady_beats < NEWS_BEATS ||
         lease_is_used(core) || is_needed_by_relays(core)) {
-        core->far = core->far_told = 0;
+        core->far = core->far_notified = 0;
         return;
     }
-    core->far_told = core->far;
+    core->far_notified = core->far;
     if (core->far == 0 || core->far_turn == 0) {
         core->far = far(core);
-        core->far_told &= core->far;
+        core->far_notified &= core->far;
     }
 }
 
 static bool pace_is_due(const struct core *core, uint8_t peer)
 {
-    return (core->far_told & BIT(peer)) == 0 || core->far_turn == 0;
+    return (core->far_notified & BIT(peer)) == 0 || core->far_turn == 0;
 }
 
-static void list_unheard_node(struct core *core, uint8_t node)
+static void list_missing_node(struct core *core, uint8_t node)
 {
     struct record *draft = &core->draft;
     struct record_unheard *unheard = &draft->unheard[draft->unheard_count++];
@@ -109,31 +107,31 @@ static void list_unheard_node(struct core *core, uint8_t node)
 
 /* Adds missing nodes, either live or dead ones, until the record lists `most`. Resumes where the
  * last heartbeat stopped. */
-static void name_some(struct core *core, bool live, uint8_t most)
+static void list_missing(struct core *core, bool live, uint8_t most)
 {
     uint8_t count = core->config.node_count;
-    uint8_t first = core->unheard_first[live];
-    core->unheard_next[live] = first;
+    uint8_t first = core->missing_first[live];
+    core->missing_next[live] = first;
     for (uint8_t i = 0; i < count && core->draft.unheard_count < most; i++) {
         uint8_t node = (uint8_t)((first + i) % count);
-        if (members_is_live(core, node) == live && members_is_unheard(core, node, core->judged)) {
-            list_unheard_node(core, node);
-            core->unheard_next[live] = (uint8_t)((node + 1) % count);
+        if (members_is_live(core, node) == live && members_is_missing(core, node, core->judged)) {
+            list_missing_node(core, node);
+            core->missing_next[live] = (uint8_t)((node + 1) % count);
         }
     }
 }
 
 /* Lists the nodes that are not heard directly. Live nodes go first, but UNHEARD_REST entries are
  * reserved for the others, so that every node is listed eventually [SPEC R14]. */
-static void compose_unheard(struct core *core)
+static void compose_missing(struct core *core)
 {
     core->draft.unheard_count = 0;
     unsigned rest = 0;
     for (uint8_t node = 0; node < core->config.node_count; node++) {
-        rest += !members_is_live(core, node) && members_is_unheard(core, node, core->judged);
+        rest += !members_is_live(core, node) && members_is_missing(core, node, core->judged);
     }
-    name_some(core, true, (uint8_t)(UNHEARD_MAX - (rest < UNHEARD_REST ? rest : UNHEARD_REST)));
-    name_some(core, false, UNHEARD_MAX);
+    list_missing(core, true, (uint8_t)(UNHEARD_MAX - (rest < UNHEARD_REST ? rest : UNHEARD_REST)));
+    list_missing(core, false, UNHEARD_MAX);
 }
 
 /* Composes the parts of the record that the election does not read. */
@@ -142,14 +140,14 @@ void beat_compose(struct core *core)
     core->draft.understands = 0;
     core->draft.epoch = 0;
     core->draft.failed_check = ID_NONE;
-    compose_unheard(core);
+    compose_missing(core);
     own_trim_vips(&core->draft);
     conflict_compose(core, &core->draft);
     own_add_optional(core);
     if (core->deaf && core->draft.understands != 0) {
         core->draft.understands |= RECORD_DEAF;
     }
-    if (sole_is_told(core) && core->draft.understands != 0) {
+    if (sole_is_published(core) && core->draft.understands != 0) {
         core->draft.understands |= RECORD_SOLE;
     }
     swarm_compose(core, &core->draft);
@@ -207,7 +205,7 @@ static void draw_new_relays(struct core *core)
 {
     if (mono_elapsed(core->now, core->relays_drawn) <
         timing_slow(core->config.interval_ns, core->size)) {
-        return; /* an unchanged record can be renewed */
+        return; /* keeping the relays lets the record be renewed */
     }
     core->relays_drawn = core->now;
     for (uint8_t node = 0; node < core->config.node_count; node++) {
@@ -253,8 +251,8 @@ static void beat(struct core *core)
         sole_order(core, vip);
     }
     if (draft->unheard_count == UNHEARD_MAX) {
-        core->unheard_first[false] = core->unheard_next[false];
-        core->unheard_first[true] = core->unheard_next[true];
+        core->missing_first[false] = core->missing_next[false];
+        core->missing_first[true] = core->missing_next[true];
     }
 }
 
@@ -306,7 +304,7 @@ void beat_finish(struct core *core, bool beats)
     beat_compose(core);
     struct record *published = &core->record;
     struct record *draft = &core->draft;
-    /* Only a sent heartbeat ends the mute state, so a mute node makes every message a heartbeat. */
+    /* Only a successful heartbeat ends the mute state, so a mute node sends one at every chance. */
     bool due = (beats && mono_reached(core->now, beat_deadline(core))) ||
                (core->mute && core->actions->send != 0);
     bool urgent = is_urgent(published, draft) || core->swarm.is_urgent ||

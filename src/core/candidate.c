@@ -14,7 +14,7 @@
 #include "timing.h"
 #include "vip.h"
 
-/* How often a release is forwarded to one voter, in case of loss. */
+/* The number of times that a release is forwarded to one voter, in case of loss. */
 #define SHOWN_MAX 3U
 
 static bool is_claimed(const struct core *core, uint8_t vip)
@@ -52,12 +52,12 @@ static uint64_t spacing_ns(const struct core *core)
         trips_ns[at] = trip_ns;
     }
     uint64_t near_ns = others > 0 && others <= count ? 2 * trips_ns[others - 1] : 0;
-    uint64_t least_ns = timing_ask_spacing(core->config.interval_ns);
+    uint64_t least_ns = timing_vote_spacing(core->config.interval_ns);
     return near_ns > least_ns ? near_ns : least_ns;
 }
 
 /* Is the voter alive and free to vote at that time? */
-static bool may_answer(const struct core *core, uint8_t vip, uint8_t node, struct mono at)
+static bool may_vote(const struct core *core, uint8_t vip, uint8_t node, struct mono at)
 {
     return members_is_live(core, node) && mono_reached(at, core->leases[vip].refused[node]);
 }
@@ -71,7 +71,7 @@ static struct mono able_at(const struct core *core, uint8_t vip)
         struct mono at = core->leases[vip].refused[i];
         uint8_t free = 0;
         for (uint8_t j = 0; j < core->config.node_count; j++) {
-            if (may_answer(core, vip, j, at)) {
+            if (may_vote(core, vip, j, at)) {
                 free++;
             }
         }
@@ -81,7 +81,7 @@ static struct mono able_at(const struct core *core, uint8_t vip)
 }
 
 /* Probes each voter that has not granted the last heartbeat, with a new seq [SPEC R97]. */
-static void ask(struct core *core, uint8_t vip)
+static void request_votes(struct core *core, uint8_t vip)
 {
     struct lease *lease = &core->leases[vip];
     for (uint8_t node = 0; node < core->config.node_count; node++) {
@@ -96,13 +96,13 @@ static void ask(struct core *core, uint8_t vip)
             outbox_probe(core, node, NODE_NONE);
         }
     }
-    lease->ask_next = mono_max(mono_add(core->now, spacing_ns(core)), able_at(core, vip));
+    lease->request_next = mono_max(mono_add(core->now, spacing_ns(core)), able_at(core, vip));
 }
 
 void candidate_begin(struct core *core, uint8_t vip)
 {
     lease_begin(&core->leases[vip], core->record.seq + 1);
-    core->leases[vip].ask_next = core->now;
+    core->leases[vip].request_next = core->now;
 }
 
 /* Withdraws the claim, and lets other nodes try for two leases. */
@@ -144,7 +144,7 @@ void candidate_seek(struct core *core, uint8_t vip)
         withdraw(core, vip, REASON_LEASE_REFUSED);
         return;
     }
-    if (!mono_reached(core->now, lease->ask_next)) {
+    if (!mono_reached(core->now, lease->request_next)) {
         return;
     }
     if (lease->rounds == ROUNDS) {
@@ -152,14 +152,14 @@ void candidate_seek(struct core *core, uint8_t vip)
         return;
     }
     lease->rounds++;
-    ask(core, vip);
+    request_votes(core, vip);
 }
 
 /* Repeats a holder's request until a majority has granted its last heartbeat [SPEC R97]. */
 void candidate_renew(struct core *core, uint8_t vip)
 {
-    if (!tally_is_answered(core, vip) && mono_reached(core->now, core->leases[vip].ask_next)) {
-        ask(core, vip);
+    if (!tally_is_renewed(core, vip) && mono_reached(core->now, core->leases[vip].request_next)) {
+        request_votes(core, vip);
     }
 }
 
@@ -177,12 +177,12 @@ struct mono candidate_deadline(const struct core *core, uint8_t vip)
     if (arbiter->state == VIP_HOLDING) {
         deadline = mono_min(deadline, mono_sub(arbiter->until, tally_early_ns(core, vip)));
     }
-    bool keeps = arbiter->state == VIP_HOLDING && !tally_is_answered(core, vip);
+    bool keeps = arbiter->state == VIP_HOLDING && !tally_is_renewed(core, vip);
     /* Votes are not requested again until the address probes have ended [SPEC R66]. */
     bool seeks = arbiter->state == VIP_CLAIMING && !arbiter->adding && !arbiter->removing &&
                  election_holder(core, vip) == NODE_NONE &&
                  mono_reached(core->now, arbiter->probe_next);
-    return keeps || seeks ? mono_min(deadline, lease->ask_next) : deadline;
+    return keeps || seeks ? mono_min(deadline, lease->request_next) : deadline;
 }
 
 /* Forwards a release to a voter that seems to have missed it. Tries only a few times, because the
@@ -226,7 +226,7 @@ static void take_vote(struct core *core, const struct ballot *ballot, const stru
     lease->rejected &= ~BIT(voter);
     lease->rejected |= vote->verdict == VERDICT_REFUSED ? BIT(voter) : 0;
     lease->refused[voter] = mono_add(core->now, vote->rest_ms * NS_PER_MS);
-    lease->ask_next = mono_max(lease->ask_next, able_at(core, vip));
+    lease->request_next = mono_max(lease->request_next, able_at(core, vip));
 }
 
 /*
@@ -271,7 +271,7 @@ void candidate_published(struct core *core, bool beat)
         voter_grant_own(core, vip);
         if (beat) {
             struct mono next = mono_add(core->now, spacing_ns(core));
-            lease->ask_next = mono_max(next, able_at(core, vip));
+            lease->request_next = mono_max(next, able_at(core, vip));
         }
     }
 }

@@ -32,7 +32,7 @@ static void add(struct core *core, uint8_t vip)
     arbiter->adding = true;
     arbiter->requested_at = core->now;
     arbiter->released_to = NODE_NONE;
-    arbiter->told_to = ID_NONE;
+    arbiter->successor_id = ID_NONE;
     vip_epoch_begin(core, vip);
     vip_order(core, vip, ACTION_ADDRESS_ADD);
 }
@@ -43,16 +43,11 @@ enum probe {
     PROBE_ANSWERED,
 };
 
-/* Might this node alone be unaware of a holder? It may have the wrong key if it has heard no peer,
- * or have lost its address if it cannot send. */
+/* Might there be a holder that only this node cannot see? A node that has heard no peer may have
+ * the wrong key, and one that cannot send may have lost its own address. */
 static bool is_cut_off(const struct core *core)
 {
     return (!core->peer_heard && core->size > 1) || core->mute;
-}
-
-static bool is_taken(const struct core *core, uint8_t vip)
-{
-    return core_view_taken(core, vip) != 0;
 }
 
 /* Must the address be probed before it is added? If the VIP was never held, the delay affects no
@@ -60,7 +55,8 @@ static bool is_taken(const struct core *core, uint8_t vip)
 static bool must_probe(const struct core *core, uint8_t vip)
 {
     return is_cut_off(core) || !core->arbiters[vip].ever_held || vip_is_being_freed(core, vip) ||
-           is_taken(core, vip) || sole_may_linger(core, vip) || conflict_vet_needs_probe(core, vip);
+           core_view_taken(core, vip) != 0 || sole_may_linger(core, vip) ||
+           conflict_vet_needs_probe(core, vip);
 }
 
 static uint64_t probe_spacing(const struct core *core, uint8_t vip)
@@ -77,7 +73,7 @@ static enum probe probe(struct core *core, uint8_t vip)
     if (arbiter->answered && !vip_is_being_freed(core, vip)) {
         return PROBE_ANSWERED;
     }
-    if (arbiter->answered) { /* the host still has it: start over */
+    if (arbiter->answered) { /* the foreign host still has the address: start over */
         arbiter->answered = false;
         arbiter->probe_rounds = 0;
         arbiter->probe_next = mono_add(core->now, PROBE_QUICKLY_NS);
@@ -86,7 +82,7 @@ static enum probe probe(struct core *core, uint8_t vip)
         return PROBE_RUNS;
     }
     if (arbiter->probe_rounds == PROBE_ROUNDS) {
-        /* A queued datagram may name a holder [SPEC R31]. */
+        /* A queued datagram may reveal a holder, so drain the sockets first [SPEC R31]. */
         return mono_before(core->judged, core->now) ? PROBE_RUNS : PROBE_CLEAN;
     }
     arbiter->probe_rounds++;
@@ -240,8 +236,8 @@ void claim_step(struct core *core, uint8_t vip)
     if (arbiter->adding || arbiter->removing) {
         return; /* wait for the kernel's reply */
     }
-    if (start_in_hello(core, vip)) { /* a holder may be unknown yet [SPEC R40] */
-        vip_set_state(core, vip, VIP_STANDBY, REASON_ASKS_AGAIN);
+    if (start_in_hello(core, vip)) { /* a holder may still be unknown [SPEC R40] */
+        vip_set_state(core, vip, VIP_STANDBY, REASON_RESYNCHRONISING);
         return;
     }
     if (arbiter->elected != core->config.self) {
@@ -329,7 +325,7 @@ static uint64_t checks_to_confirm(const struct core *core, uint8_t vip)
         election_tier(core, vip, holder) == TIER_DRAINED) {
         return 0;
     }
-    /* Falling checks already have a result that is newer than any shared cause. */
+    /* Falling checks need no rerun: they already have a failed result. */
     const struct health_trend trend = group_fitness(core, vip).checks;
     uint64_t checks = trend.passing | trend.failing | trend.rising;
     for (uint8_t check = 0; check < core->config.check_count; check++) {
@@ -350,7 +346,7 @@ static bool is_health_confirmed(struct core *core, uint8_t vip)
     for (uint64_t left = checks_to_confirm(core, vip); left != 0; left &= left - 1) {
         uint8_t check = (uint8_t)__builtin_ctzll(left);
         struct health *health = &core->health[check];
-        if (begins && health->rechecked.ns != core->now.ns) { /* once for all VIPs */
+        if (begins && health->rechecked.ns != core->now.ns) { /* rerun it only once per step */
             health->rechecked = core->now;
             outbox_action(core, ACTION_RECHECK)->recheck.check = check;
         }

@@ -25,7 +25,7 @@
 #define GONE_AFTER_NS (60 * NS_PER_S)
 
 /* How long after its last frame a foreign host is reported to peers: several slow beats. */
-#define TELL_NS (20 * NS_PER_S)
+#define REPORT_NS (20 * NS_PER_S)
 
 /* Shorter than RFC 5227's 10 s, because misled neighbours cannot reach the holder meanwhile. */
 #define DEFEND_EVERY_NS NS_PER_S
@@ -51,20 +51,6 @@ static bool is_of_node(const struct core *core, uint8_t node, uint64_t mac)
             mono_elapsed(core->now, core->members[node].heard) < PATIENCE_NS);
 }
 
-/* Returns the peer that has reported this MAC, or NODE_NONE. */
-static uint8_t owner_of(const struct core *core, uint64_t mac)
-{
-    if (mac == MAC_NONE) {
-        return NODE_NONE;
-    }
-    for (uint8_t node = 0; node < core->config.node_count; node++) {
-        if (node != core->config.self && members_has_mac(core, node, mac)) {
-            return node;
-        }
-    }
-    return NODE_NONE;
-}
-
 static bool is_own(const struct core *core, uint64_t mac)
 {
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
@@ -88,52 +74,41 @@ static bool is_known(const struct core *core, uint64_t mac)
     return false;
 }
 
-/* Has every live candidate reported its MAC for the VIP? */
-static bool all_have_told(const struct core *core, uint8_t vip)
+/* Is there a live peer in `nodes` that has not reported its MAC for the VIP? */
+static bool lacks_report(const struct core *core, uint8_t vip, uint64_t nodes)
 {
-    uint64_t candidates = core->config.vips[vip].candidates & ~BIT(core->config.self);
-    for (uint8_t node = 0; node < core->config.node_count; node++) {
-        if ((candidates & BIT(node)) != 0 && members_is_live(core, node) &&
-            (core->members[node].links_told & BIT(vip)) == 0) {
-            return false;
+    for (uint64_t left = nodes & ~BIT(core->config.self); left != 0; left &= left - 1) {
+        uint8_t node = (uint8_t)__builtin_ctzll(left);
+        if (members_is_live(core, node) && (core->members[node].links_reported & BIT(vip)) == 0) {
+            return true;
         }
     }
-    return true;
+    return false;
 }
 
-static bool untold_has(const struct core *core, uint8_t vip)
-{
-    unsigned states = IN_STATE(VIP_CLAIMING) | IN_STATE(VIP_HOLDING) | IN_STATE(VIP_RELEASING);
-    uint64_t left = members_in(core, vip, states) & ~BIT(core->config.self);
-    while (left != 0 && (core->members[__builtin_ctzll(left)].links_told & BIT(vip)) != 0) {
-        left &= left - 1;
-    }
-    return left != 0;
-}
-
-/* Does a node without a reported MAC have the VIP, or did it just now? An unknown MAC may then be
- * that node's [SPEC R82, D9]. */
-static bool may_be_untold(struct core *core, uint8_t vip)
+/* Does a node that has not reported its MAC have the VIP, or did it a moment ago? An unknown MAC
+ * may then belong to that node [SPEC R82, D9]. */
+static bool may_be_unreported(struct core *core, uint8_t vip)
 {
     struct conflict *conflict = &core->conflicts[vip];
-    bool was_untold =
-        conflict->untold.ns != 0 && mono_elapsed(core->now, conflict->untold) < JUDGE_AFTER_NS;
-    if (untold_has(core, vip)) {
-        conflict->untold = core->now;
-        conflict->untold_since = was_untold ? conflict->untold_since : core->now;
+    bool was_unreported = conflict->unreported.ns != 0 &&
+                          mono_elapsed(core->now, conflict->unreported) < JUDGE_AFTER_NS;
+    if (lacks_report(core, vip, members_in(core, vip, HAS_VIP))) {
+        conflict->unreported = core->now;
+        conflict->unreported_since = was_unreported ? conflict->unreported_since : core->now;
         return true;
     }
-    return was_untold;
+    return was_unreported;
 }
 
-/* Like may_be_untold(), but true only once a node of this version would have reported its MAC. */
-static bool is_untold(struct core *core, uint8_t vip)
+/* Has may_be_unreported() been true for longer than this version takes to report a MAC? */
+static bool is_unreported(struct core *core, uint8_t vip)
 {
-    return may_be_untold(core, vip) &&
-           mono_elapsed(core->now, core->conflicts[vip].untold_since) >= PATIENCE_NS;
+    return may_be_unreported(core, vip) &&
+           mono_elapsed(core->now, core->conflicts[vip].unreported_since) >= PATIENCE_NS;
 }
 
-static void tell(struct core *core, uint8_t vip, bool is_there)
+static void report_conflict(struct core *core, uint8_t vip, bool is_there)
 {
     const uint64_t mac = core->conflicts[vip].mac;
     const uint8_t node = core->conflicts[vip].node;
@@ -184,7 +159,7 @@ static void defend(struct core *core, uint8_t vip, bool begins)
     conflict->is_disputed = false;
 }
 
-/* Records a sign of a foreign host: `count` frames, or 0 for a peer's report. */
+/* Records a sighting of a foreign host: `count` frames, or 0 for a peer's report. */
 static void note(struct core *core, uint8_t vip, uint64_t mac, uint32_t count)
 {
     struct conflict *conflict = &core->conflicts[vip];
@@ -195,8 +170,8 @@ static void note(struct core *core, uint8_t vip, uint64_t mac, uint32_t count)
     if (is_new) {
         core->link_urgent |= BIT(vip);
         core->counters.conflicts++;
-        conflict->node = owner_of(core, mac);
-        tell(core, vip, true);
+        conflict->node = members_by_mac(core, mac);
+        report_conflict(core, vip, true);
         conflict_probe_start(core, vip);
     }
     /* A peer's repeated report needs no new defence. */
@@ -218,7 +193,7 @@ static void judge_unknown_mac(struct core *core, uint8_t vip)
 {
     struct conflict *conflict = &core->conflicts[vip];
     uint64_t waited_ns = mono_elapsed(core->now, conflict->unknown_since);
-    if (may_be_untold(core, vip)) {
+    if (may_be_unreported(core, vip)) {
         conflict->unknown = MAC_NONE;
         return;
     }
@@ -226,7 +201,8 @@ static void judge_unknown_mac(struct core *core, uint8_t vip)
         return;
     }
     bool known = is_known(core, conflict->unknown);
-    if (!known && waited_ns < PATIENCE_NS && !all_have_told(core, vip)) {
+    if (!known && waited_ns < PATIENCE_NS &&
+        lacks_report(core, vip, core->config.vips[vip].candidates)) {
         return;
     }
     if (!known && has_place(core, vip, conflict->unknown)) {
@@ -308,7 +284,7 @@ void conflict_frame(struct core *core, const struct event *event)
         note(core, vip, number, 1);
         return;
     }
-    if (may_be_untold(core, vip)) {
+    if (may_be_unreported(core, vip)) {
         return;
     }
     /* Stay with the first MAC, or two alternating hosts would never be reported. */
@@ -328,7 +304,7 @@ void conflict_frame(struct core *core, const struct event *event)
 static void forget(struct core *core, uint8_t vip)
 {
     struct conflict *conflict = &core->conflicts[vip];
-    tell(core, vip, false);
+    report_conflict(core, vip, false);
     conflict->mac = MAC_NONE;
     conflict->count = 0;
     conflict->seen = (struct mono){0};
@@ -351,7 +327,7 @@ static bool was_given_up(const struct core *core, uint8_t vip, uint64_t mac)
     struct mono freed = mono_max(core->arbiters[vip].freed, core->conflicts[vip].fell_silent);
     return vip_is_being_freed(core, vip) ||
            (mac == core->conflicts[vip].given_up && freed.ns != 0 &&
-            mono_elapsed(core->now, freed) < TELL_NS);
+            mono_elapsed(core->now, freed) < REPORT_NS);
 }
 
 void conflict_own(struct core *core, uint8_t vip, const uint8_t mac[static 6])
@@ -377,7 +353,7 @@ void conflict_other(struct core *core, const uint8_t mac[static 6])
     core->other_turn = 0;
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
         if (core->conflicts[vip].own != MAC_NONE) {
-            core->link_urgent |= BIT(vip); /* this VIP's link report carries it */
+            core->link_urgent |= BIT(vip); /* the link report includes the new MAC */
             return;
         }
     }
@@ -399,7 +375,7 @@ void conflict_heard(struct core *core, uint8_t node)
     struct member *member = &core->members[node];
     const struct record_link *link = &member->record.link;
     if (member->hears_me && !member->knows_taken) {
-        /* Records report one VIP each, so waiting for their turn would take seconds. */
+        /* A record reports one VIP, so waiting for the rotation would take seconds. */
         core->link_urgent |= core->members[core->config.self].taken;
     }
     member->knows_taken = member->hears_me;
@@ -411,10 +387,10 @@ void conflict_heard(struct core *core, uint8_t node)
         return;
     }
     member->macs[vip] = link->own;
-    member->links_told |= BIT(vip);
+    member->links_reported |= BIT(vip);
     verify_heard(core, node, vip);
     if (!hear_taken(core, node, vip) && link->seen != MAC_NONE && !is_known(core, link->seen) &&
-        !may_be_untold(core, vip) && has_place(core, vip, link->seen) &&
+        !may_be_unreported(core, vip) && has_place(core, vip, link->seen) &&
         !was_given_up(core, vip, link->seen)) {
         note(core, vip, link->seen, 0);
     }
@@ -428,7 +404,7 @@ static uint64_t seen(const struct core *core, uint8_t vip)
     if ((core->members[core->config.self].taken & BIT(vip)) != 0) {
         return conflict->own;
     }
-    bool lately = conflict->seen.ns != 0 && mono_elapsed(core->now, conflict->seen) < TELL_NS;
+    bool lately = conflict->seen.ns != 0 && mono_elapsed(core->now, conflict->seen) < REPORT_NS;
     return lately ? conflict->mac : MAC_NONE;
 }
 
@@ -466,14 +442,14 @@ bool conflict_is_urgent(const struct core *core)
     return core->link_urgent != 0 && core->draft.link.vip != ID_NONE;
 }
 
-/* Each VIP is reported for one slow beat, so that the record can be renewed meanwhile [SPEC
- * R85]. */
+/* Each VIP is reported for one slow beat, so that the record can be renewed meanwhile
+ * [SPEC R85]. */
 void conflict_published(struct core *core)
 {
     if (core->config.vip_count == 0) {
         return;
     }
-    uint64_t told = BIT(next_vip(core));
+    uint64_t reported = BIT(next_vip(core));
     uint64_t slow_ns = timing_slow(core->config.interval_ns, core->size);
     bool is_news = core->link_urgent != 0 || core->link_first != 0;
     if (is_news || mono_elapsed(core->now, core->link_since) >= slow_ns) {
@@ -481,8 +457,8 @@ void conflict_published(struct core *core)
         core->link_turn = (uint8_t)(core->link_turn + (is_news ? 0 : 1));
         core->link_since = core->now;
     }
-    core->link_urgent &= ~told;
-    core->link_first &= ~told;
+    core->link_urgent &= ~reported;
+    core->link_first &= ~reported;
 }
 
 void conflict_step(struct core *core)
@@ -495,7 +471,7 @@ void conflict_step(struct core *core)
             defend(core, vip, false);
         }
         if (conflict->mac != MAC_NONE &&
-            (is_known(core, conflict->mac) || is_untold(core, vip) ||
+            (is_known(core, conflict->mac) || is_unreported(core, vip) ||
              mono_elapsed(core->now, conflict->last) >= GONE_AFTER_NS)) {
             forget(core, vip);
         } else if (conflict_probe_step(core, vip)) {
@@ -508,7 +484,7 @@ void conflict_step(struct core *core)
 
 struct mono conflict_deadline(const struct core *core)
 {
-    /* A record reports only one VIP, so each further taken VIP needs another step. */
+    /* A record reports only one VIP, so each further VIP in `taken` needs another step. */
     bool has_more = conflict_is_urgent(core) &&
                     (core->link_urgent & core->members[core->config.self].taken) != 0;
     struct mono deadline = has_more ? mono_add(core->now, NS_PER_MS) : MONO_NEVER;
@@ -536,7 +512,7 @@ static void forget_vip(struct core *core, uint8_t vip)
     core->conflicts[vip] = (struct conflict){.own = MAC_NONE};
     for (uint8_t node = 0; node < NODES_MAX; node++) {
         core->members[node].macs[vip] = MAC_NONE;
-        core->members[node].links_told &= ~BIT(vip);
+        core->members[node].links_reported &= ~BIT(vip);
         core->members[node].taken &= ~BIT(vip);
     }
 }
@@ -554,7 +530,7 @@ void conflict_reload(struct core *core, const struct core_reload *reload)
         struct conflict *conflict = &core->conflicts[vip];
         conflict->disputed = ALL_ADDRESSES; /* the addresses may have changed */
         conflict->unknown_address = ALL_ADDRESSES;
-        conflict->node = owner_of(core, conflict->mac);
+        conflict->node = members_by_mac(core, conflict->mac);
         conflict_probe_start(core, vip);
     }
 }

@@ -15,8 +15,8 @@
 #define MISSES_MAX          3U
 #define MISSES_UNPROVEN_MAX 8U
 
-/* Peers that still see the host report it more often than this. */
-#define TOLD_NS (10 * NS_PER_S)
+/* A peer that still sees the foreign host reports it at least this often. */
+#define REPORTED_NS (10 * NS_PER_S)
 
 #define RETRY_NS NS_PER_S
 
@@ -31,7 +31,7 @@ static uint64_t spacing(const struct core *core)
     return all_ns > 2 * NS_PER_S ? all_ns : 2 * NS_PER_S;
 }
 
-/* A node that claims the VIP, or waits to do so, sends probes of its own [SPEC R66]. */
+/* A claimant, or a node in fault, already sends the probes of a claim [SPEC R66]. */
 static bool can_probe(const struct core *core, uint8_t vip)
 {
     const struct arbiter *arbiter = &core->arbiters[vip];
@@ -45,7 +45,7 @@ void conflict_probe_start(struct core *core, uint8_t vip)
     const struct core_vip *config = &core->config.vips[vip];
     const bool is_seen = conflict->unknown == conflict->mac;
     conflict->probe = (struct conflict_probe){.address = is_seen ? conflict->unknown_address : 0};
-    /* Link probes cover unreachable nodes. */
+    /* An unreachable node needs no probes here, because link probes cover it. */
     if (conflict->node == NODE_NONE && conflict->own != MAC_NONE && !config->routed &&
         own_is_candidate(core, vip)) {
         conflict->probe.next = mono_add(core->now, RETRY_NS);
@@ -68,17 +68,17 @@ void conflict_probe_frame(struct core *core, const struct event *event)
     }
 }
 
-/* Judges a host whose probes have all gone unanswered. */
+/* Decides whether a host is gone, after all probes went unanswered. */
 static bool is_gone(const struct core *core, struct conflict *conflict)
 {
     if (conflict->probe.replies) {
         return true;
     }
-    if (conflict->given_up == conflict->mac) { /* it came back once, so it may ignore probes */
+    if (conflict->given_up == conflict->mac) { /* it may just ignore probes */
         conflict->probe.next = (struct mono){0};
         return false;
     }
-    return conflict->seen.ns != 0 || mono_elapsed(core->now, conflict->last) >= TOLD_NS;
+    return conflict->seen.ns != 0 || mono_elapsed(core->now, conflict->last) >= REPORTED_NS;
 }
 
 bool conflict_probe_step(struct core *core, uint8_t vip)

@@ -139,8 +139,8 @@ static void read_clocks(struct core *core, const struct event *event)
 /* Detects a stall, and then announces the VIPs again in case a peer did meanwhile [SPEC R37]. */
 static void measure_lateness(struct core *core)
 {
-    uint64_t late_ns = mono_elapsed(core->now, mono_max(core->due, core->late_told));
-    core->late_told = core->now;
+    uint64_t late_ns = mono_elapsed(core->now, mono_max(core->due, core->late_measured));
+    core->late_measured = core->now;
     if (late_ns > core->counters.lateness_max_ns) {
         core->counters.lateness_max_ns = late_ns;
     }
@@ -157,7 +157,7 @@ static void take_link(struct core *core, uint8_t vip, bool up)
     ASSERT(vip < core->config.vip_count);
     core->arbiters[vip].link_down = !up;
     if (up) {
-        start_ask(core, vip); /* a peer may have taken over while the link was down */
+        start_vip_hello(core, vip); /* a peer may have taken over while the link was down */
     } else {
         start_lose_link(core, vip);
     }
@@ -222,7 +222,7 @@ static void take(struct core *core, const struct event *event)
         address_take(core, event);
         break;
     case EVENT_KEPT:
-        kept_answer(core, event);
+        kept_take_report(core, event);
         break;
     case EVENT_FREED:
         claim_freed(core, event->frame.vip);
@@ -378,7 +378,7 @@ void core_step(struct core *core, const struct event *event, struct actions *ret
     ret->beats = false;
     core->actions = ret;
     read_clocks(core, event);
-    /* Until a deadline passes, this node cannot tell a stall from a time without news. */
+    /* A long gap between steps may be a stall, even if no deadline has passed. */
     bool paused = mono_elapsed(event->now, core->now) > core->config.interval_ns / 2;
     core->behind = !timer && (core->behind || paused);
     core->now = event->now;

@@ -8,7 +8,7 @@
 /* The interval between rounds doubles from ROUND_FIRST_NS up to ROUND_LAST_NS [SPEC J5]. */
 #define ROUND_FIRST_NS    (25 * NS_PER_MS)
 #define ROUND_CHANGE_NS   (250 * NS_PER_MS)
-#define ROUND_PER_PEER_NS (16 * NS_PER_MS) /* a longer list takes more beacons */
+#define ROUND_PER_PEER_NS (16 * NS_PER_MS) /* a longer member list takes more beacons */
 #define ROUND_LAST_NS     (2 * NS_PER_S)
 /* A round that is due within this time goes out with the current timer. */
 #define ROUND_EARLY_NS (100 * NS_PER_MS)
@@ -121,7 +121,8 @@ static void send_round(struct discovery *discovery)
                    (discovery->is_open && roster_is_alone(discovery));
     bool calls_all = is_wide || discovery->span_ns < ROUND_LAST_NS;
     if (discovery->is_open) {
-        /* Two groups that should merge each have a holder, so standbys can be quiet. */
+        /* Each of two clusters that should merge has a holder, so only holders need to
+         * broadcast. */
         if (is_wide || mono_before(discovery->now, discovery->searches_until) ||
             own_holdings(discovery->core) != 0) {
             (void)admission_send(discovery, NULL);
@@ -247,7 +248,7 @@ static bool is_barred(const struct discovery *discovery)
            (why == REFUSAL_NAME || (why != REFUSAL_NONE && roster_is_alone(discovery)));
 }
 
-/* A peer that this node has admitted may not have applied its own batch yet [SPEC J10]. */
+/* A newly admitted peer may not have reloaded to admit this node yet [SPEC J10]. */
 static bool awaits_peer(const struct discovery *discovery)
 {
     for (int i = 0; i < discovery->peer_count; i++) {
@@ -259,11 +260,11 @@ static bool awaits_peer(const struct discovery *discovery)
     return false;
 }
 
-static void tell_core(struct discovery *discovery, bool is_configured)
+static void update_core(struct discovery *discovery, bool is_configured)
 {
     bool barred = is_barred(discovery);
     if (discovery->barred && !barred) {
-        search(discovery); /* other nodes may refuse it too */
+        search(discovery); /* other nodes may still refuse this node */
     }
     bool waits = mono_before(discovery->now, discovery->waits_until) ||
                  (discovery->waits &&
@@ -277,7 +278,7 @@ static void tell_core(struct discovery *discovery, bool is_configured)
     discovery->barred = barred;
 }
 
-static void ask_for_members(struct discovery *discovery, bool is_configured)
+static void request_members(struct discovery *discovery, bool is_configured)
 {
     const struct mono due = mono_max(discovery->wants_next, discovery->batch_until);
     const bool asks = !is_configured && mono_reached(discovery->now, due);
@@ -308,11 +309,11 @@ void discovery_step(struct discovery *discovery, const struct discovery_event *e
         hurry(discovery, span_ns, span_ns);
     }
     discovery->digest = digest;
-    tell_core(discovery, is_configured);
+    update_core(discovery, is_configured);
     if (event->type == DISCOVERY_TIMER && is_round_due(discovery)) {
         send_round(discovery);
     }
-    ask_for_members(discovery, is_configured);
+    request_members(discovery, is_configured);
     discovery->actions = NULL;
 }
 

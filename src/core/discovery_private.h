@@ -17,8 +17,8 @@ uint64_t contact_place_hash(const struct contact *contact);
 uint64_t contact_hash(const struct contact *contact);
 #define TOMBSTONE_LIFE_S 86400U
 
-struct discovery_news *roster_tell(struct discovery *discovery, enum discovery_news_kind kind,
-                                   const struct contact *contact);
+struct discovery_news *roster_report(struct discovery *discovery, enum discovery_news_kind kind,
+                                     const struct contact *contact);
 
 /* Returns the index of the peer with this id, or -1. */
 int roster_find(const struct discovery *discovery, uint32_t id);

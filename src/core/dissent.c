@@ -24,7 +24,7 @@ static void note_node(struct core *core, uint8_t vip, uint8_t node, const struct
     uint8_t priority = entry->priority == PRIORITY_DISSENT ? 0 : entry->priority;
     if (node == core->config.self) {
         priority = group_fitness(core, vip).priority;
-        priority = priority == PRIORITY_DISSENT ? priority + 1 : priority; /* as peers see it */
+        priority = priority == PRIORITY_DISSENT ? priority + 1 : priority; /* as published */
     }
     if ((dissent->known & BIT(node)) == 0 || dissent->addresses[node] != entry->addresses ||
         priority > dissent->priorities[node]) {
@@ -75,7 +75,7 @@ static struct camp find_camp(const struct dissent *dissent, uint32_t addresses)
     return ret;
 }
 
-/* Boot order is random, so the camp with the preferred node wins unless it is smaller. */
+/* Boot order is random, so the camp with the highest priority wins unless it is smaller. */
 static bool is_preferred(struct camp a, struct camp b)
 {
     return a.count > 1 && a.count >= b.count && a.priority > b.priority;
@@ -98,7 +98,7 @@ static uint64_t outranking(const struct core *core, uint8_t vip)
     const struct dissent *dissent = &core->arbiters[vip].dissent;
     const struct camp own = find_camp(dissent, core->config.vips[vip].addresses);
     uint64_t ret = 0;
-    /* A rollout that has reached all other nodes does not take the VIP from its holder. */
+    /* A holder keeps the VIP even when a rollout has reached all other nodes. */
     if (dissent->was_backed && core->arbiters[vip].state == VIP_HOLDING) {
         return 0;
     }
@@ -147,7 +147,7 @@ static bool awaits_mate(struct core *core, uint8_t vip, uint64_t mates)
 {
     struct dissent *dissent = &core->arbiters[vip].dissent;
     bool mate_dissents = dissent->differing != 0 && dissenting(core, vip, mates) != 0;
-    if (mate_dissents && !dissent->mate_dissents && !dissent->is_so) {
+    if (mate_dissents && !dissent->mate_dissents && !dissent->dissents) {
         dissent->awaits_mate = mono_add(core->now, core->config.interval_ns);
     }
     dissent->mate_dissents = mate_dissents;
@@ -167,9 +167,9 @@ static void judge(struct core *core, uint8_t vip)
     uint64_t others = outranking(core, vip);
     uint64_t mates = dissent->known & ~dissent->differing & ~BIT(core->config.self);
     bool awaits = awaits_mate(core, vip, mates);
-    dissent->is_so = others != 0;
-    dissent->stands_back = can_serve(core, vip, others) || (awaits && !dissent->is_so);
-    dissent->was_backed = !dissent->is_so && (dissent->was_backed || mates != 0);
+    dissent->dissents = others != 0;
+    dissent->stands_back = can_serve(core, vip, others) || (awaits && !dissent->dissents);
+    dissent->was_backed = !dissent->dissents && (dissent->was_backed || mates != 0);
 }
 
 /* A group stays on one node, so dissent for one VIP applies to the whole group [SPEC R54]. */
@@ -179,7 +179,7 @@ static void share_with_group(struct core *core, uint8_t vip)
     uint32_t group = core->config.vips[vip].group;
     for (uint8_t other = 0; group != ID_NONE && other < core->config.vip_count; other++) {
         if (core->config.vips[other].group == group) {
-            core->arbiters[other].dissent.is_so |= dissent->is_so;
+            core->arbiters[other].dissent.dissents |= dissent->dissents;
             core->arbiters[other].dissent.stands_back |= dissent->stands_back;
         }
     }
@@ -191,25 +191,20 @@ void dissent_step(struct core *core)
         if (core->config.is_open && core->config.vips[vip].id != ID_NONE) {
             judge(core, vip);
         } else {
-            core->arbiters[vip].dissent = (struct dissent){.is_so = false};
+            core->arbiters[vip].dissent = (struct dissent){.dissents = false};
         }
     }
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
-        if (core->arbiters[vip].dissent.is_so || core->arbiters[vip].dissent.stands_back) {
+        if (core->arbiters[vip].dissent.dissents || core->arbiters[vip].dissent.stands_back) {
             share_with_group(core, vip);
         }
     }
 }
 
-bool dissent_stands_back(const struct core *core, uint8_t vip)
-{
-    return core->arbiters[vip].dissent.stands_back;
-}
-
 uint8_t dissent_priority(const struct core *core, uint8_t vip, uint8_t priority)
 {
     const struct dissent *dissent = &core->arbiters[vip].dissent;
-    if (dissent->is_so) {
+    if (dissent->dissents) {
         return PRIORITY_DISSENT;
     }
     return priority == PRIORITY_DISSENT && dissent->differing != 0 ? priority + 1 : priority;
@@ -224,5 +219,5 @@ uint64_t core_view_dissenters(const struct core *core, uint8_t vip)
     uint8_t holder = election_holder(core, vip);
     uint64_t ret = holder != NODE_NONE ? dissent->differing & BIT(holder) : 0;
     return ret |
-           (dissent->is_so ? BIT(core->config.self) : dissenting(core, vip, dissent->differing));
+           (dissent->dissents ? BIT(core->config.self) : dissenting(core, vip, dissent->differing));
 }

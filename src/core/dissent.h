@@ -6,8 +6,6 @@
 
 /* Decides for each VIP whether this node has the cluster's addresses. Runs before the election. */
 void dissent_step(struct core *core);
-/* Must this node leave the VIP to a node that has the cluster's addresses? */
-bool dissent_stands_back(const struct core *core, uint8_t vip);
 /* Returns the priority to publish in place of `priority`. */
 uint8_t dissent_priority(const struct core *core, uint8_t vip, uint8_t priority);
 

@@ -26,8 +26,7 @@ uint8_t election_tier(const struct core *core, uint8_t vip, uint8_t node)
 /* Returns true if no live node outside `excluded` claims, holds or is releasing the VIP. */
 bool election_is_vacant(const struct core *core, uint8_t vip, uint64_t excluded)
 {
-    unsigned states = IN_STATE(VIP_CLAIMING) | IN_STATE(VIP_HOLDING) | IN_STATE(VIP_RELEASING);
-    return members_receiving(core, members_in(core, vip, states) & ~excluded) == 0;
+    return members_receiving(core, members_in(core, vip, HAS_VIP) & ~excluded) == 0;
 }
 
 /* Rule 1: the node must be a live, ready candidate in the same mode. In quorum mode it must also
@@ -124,6 +123,20 @@ uint8_t election_best(const struct core *core, uint8_t vip, uint64_t excluded)
         }
     }
     return best;
+}
+
+/* Returns the bitmask of the first `count` nodes in the election, ignoring those in `excluded`. */
+uint64_t election_top(const struct core *core, uint8_t vip, uint64_t excluded, uint8_t count)
+{
+    uint64_t ret = 0;
+    for (uint8_t rank = 0; rank < count; rank++) {
+        uint8_t best = election_best(core, vip, excluded | ret);
+        if (best == NODE_NONE) {
+            break;
+        }
+        ret |= BIT(best);
+    }
+    return ret;
 }
 
 /* Returns the best-ranked live node that holds the VIP. Deaf peers serve no client, and are ignored

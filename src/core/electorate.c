@@ -83,7 +83,7 @@ static void begin_change(struct core *core, const struct core_config *next, uint
         keep_grants(&core->leases[vip], voters->changing);
     }
     for (uint8_t node = 0; node < core->config.node_count; node++) {
-        core->members[node].votes_in = 0; /* a node behind a relay would never update it */
+        core->members[node].votes_in = 0; /* it would stay stale for a node behind a relay */
     }
     voters->back = voters->changing && !voters->back;
     voters->changing = true;
@@ -210,7 +210,7 @@ static bool adopts(const struct core *core, uint8_t node)
             !mono_before(member->answered, core->voters.began));
 }
 
-/* Probes a node that reports the same configuration, because its datagram may be old. */
+/* Probes a node that reports the new configuration, to confirm that its record is fresh. */
 void electorate_heard(struct core *core, uint8_t node)
 {
     const struct member *member = &core->members[node];
@@ -254,7 +254,7 @@ struct mono electorate_deadline(const struct core *core)
                : mono_add(core->now, mono_elapsed(voters->settles, core->vote_now));
 }
 
-uint32_t electorate_told(const struct core *core, uint8_t peer)
+uint32_t electorate_set_for(const struct core *core, uint8_t peer)
 {
     const struct voters *voters = &core->voters;
     if (voters->changing) {
@@ -296,7 +296,7 @@ struct mono electorate_sent(const struct core *core, const struct lease *lease)
 }
 
 /* Returns the longest lease in the voter's record. The voter may grant more after a reload. */
-static uint64_t longest_told_ns(const struct core *core, uint8_t voter)
+static uint64_t longest_reported_ns(const struct core *core, uint8_t voter)
 {
     const struct record *record = &core->members[voter].record;
     uint64_t longest_ms = 0;
@@ -323,7 +323,7 @@ bool electorate_would_refuse(const struct core *core, uint8_t vip, uint8_t node)
     uint64_t live = members_live(core);
     for (uint64_t left = live; left != 0; left &= left - 1) {
         uint8_t voter = (uint8_t)__builtin_ctzll(left);
-        willing |= longest_told_ns(core, voter) >= lease_ns ? BIT(voter) : 0;
+        willing |= longest_reported_ns(core, voter) >= lease_ns ? BIT(voter) : 0;
     }
     return willing != live && !electorate_is_majority(core, willing);
 }
@@ -342,13 +342,12 @@ static uint32_t votes_in(const struct core *core, uint8_t node)
 bool electorate_is_divided(const struct core *core, uint8_t claimant)
 {
     uint32_t set = votes_in(core, claimant);
-    uint64_t live = 0;
+    uint64_t live = members_live(core);
     uint64_t agreeing = 0;
     for (uint8_t voter = 0; voter < core->config.node_count; voter++) {
         if (members_is_live(core, voter)) {
             bool is_self = voter == core->config.self;
-            uint32_t own = is_self ? electorate_told(core, claimant) : votes_in(core, voter);
-            live |= BIT(voter);
+            uint32_t own = is_self ? electorate_set_for(core, claimant) : votes_in(core, voter);
             agreeing |= own == set && own != 0 ? BIT(voter) : 0;
         }
     }

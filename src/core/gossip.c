@@ -30,8 +30,8 @@ void gossip_relay(struct core *core, uint8_t peer, uint8_t node)
     }
 }
 
-/* Sends a node its own confirmed record, so that a duplicate node notices the original [SPEC
- * R24]. */
+/* Sends a node its own confirmed record, so that a duplicate node notices the original
+ * [SPEC R24]. */
 void gossip_show(struct core *core, uint8_t node)
 {
     ASSERT(members_is_live(core, node));
@@ -96,11 +96,11 @@ static bool is_news_that_it_left(const struct core *core, const struct member *m
 
 /* Replies to a probe with the newest record of each node that it names. A stale record is requested
  * from its node, and forwarded on arrival [SPEC R12]. */
-void gossip_answer(struct core *core, uint8_t peer, const struct question *question)
+void gossip_reply(struct core *core, uint8_t peer, const struct question *probe)
 {
-    outbox_to(core, peer)->answer = question->id;
-    for (uint8_t i = 0; i < question->about_count; i++) {
-        uint8_t node = core_node_index(core, question->about[i]);
+    outbox_to(core, peer)->answer = probe->id;
+    for (uint8_t i = 0; i < probe->about_count; i++) {
+        uint8_t node = core_node_index(core, probe->about[i]);
         if (node == core->config.self) {
             outbox_to(core, peer)->whole = true; /* the peer missed the renewed record [SPEC R16] */
         }

@@ -9,18 +9,18 @@ void gossip_relay(struct core *core, uint8_t peer, uint8_t node);
 void gossip_show(struct core *core, uint8_t node);
 void gossip_pass_on(struct core *core, uint8_t node, uint8_t from);
 void gossip_named(struct core *core, uint8_t peer, const struct record *before);
-void gossip_answer(struct core *core, uint8_t peer, const struct question *question);
+void gossip_reply(struct core *core, uint8_t peer, const struct question *probe);
 
 void suspicion_hint(struct core *core, uint8_t node);
 void suspicion_heard(struct core *core, uint8_t node);
 void suspicion_clear(struct core *core, uint8_t node);
-void suspicion_ask_others(struct core *core, uint8_t node);
+void suspicion_probe_relays(struct core *core, uint8_t node);
 void suspicion_timer(struct core *core);
 struct mono suspicion_deadline(const struct core *core);
 
-void incarnation_ask(struct core *core, uint8_t node, uint8_t peer);
-void incarnation_take_ask(struct core *core, const struct ask *asked,
-                          const struct message_in *message);
+void incarnation_challenge(struct core *core, uint8_t node, uint8_t peer);
+void incarnation_take_challenge(struct core *core, const struct ask *challenge,
+                                const struct message_in *message);
 void incarnation_take_echo(struct core *core, const struct echo *proof, uint8_t peer);
 void incarnation_meet_ended(struct core *core, const struct message_in *message);
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * group: VIPs that must be on one node, such as the inside and outside addresses of a router [SPEC
- * R54]. A node that is unfit for one of them is unfit for all, so they leave together. They arrive
- * together because only the node elected for the leading VIP is ready for the others.
+ * group: VIPs that must be on one node, such as the inside and outside addresses of a router
+ * [SPEC R54]. A node that is unfit for one of them is unfit for all, so they leave together. They
+ * arrive together because only the node elected for the leading VIP is ready for the others.
  *
  * Groups affect only a node's own record, not the election, so nodes with different group settings
  * still agree on every holder.
@@ -16,7 +16,7 @@
 static bool is_possible(const struct core *core, uint8_t vip)
 {
     const struct arbiter *arbiter = &core->arbiters[vip];
-    return !arbiter->link_down && arbiter->state != VIP_FAULT && !arbiter->asking.runs;
+    return !arbiter->link_down && arbiter->state != VIP_FAULT && !arbiter->vip_hello.runs;
 }
 
 uint64_t group_vips(const struct core *core, uint8_t vip)

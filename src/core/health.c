@@ -115,7 +115,7 @@ bool health_of_vip(const struct core *core, uint8_t vip)
     return true;
 }
 
-/* A new, trusted check lets a node keep a VIP, but not take one. */
+/* A role check that a reload has just added lets a node keep a VIP, but not take one. */
 bool health_lacks_role(const struct core *core, uint8_t vip)
 {
     for (uint8_t check = 0; check < core->config.check_count; check++) {
@@ -187,10 +187,10 @@ void health_result(struct core *core, uint8_t check, bool passed, bool is_final)
     ASSERT(check < core->config.check_count);
     const struct core_check *config = &core->config.checks[check];
     struct health *health = &core->health[check];
-    enum check_state said = passed ? CHECK_OK : CHECK_FAILED;
+    enum check_state result = passed ? CHECK_OK : CHECK_FAILED;
     health->has_result = true;
     health->heard = core->now;
-    if (said == effective_state(health)) {
+    if (result == effective_state(health)) {
         health->streak = 0;
         if (is_trusted(health)) {
             set_state(core, check, CHECK_OK, REASON_CHECK_OK);
@@ -200,7 +200,7 @@ void health_result(struct core *core, uint8_t check, bool passed, bool is_final)
     health->streak++;
     if (passed ? health->streak >= rise_of(core, check)
                : is_final || health->streak >= fall_of(config, health)) {
-        set_state(core, check, said, passed ? REASON_CHECK_OK : REASON_CHECK_FAILED);
+        set_state(core, check, result, passed ? REASON_CHECK_OK : REASON_CHECK_FAILED);
     }
 }
 

@@ -26,7 +26,7 @@ static uint8_t next_hop(const struct core *core, uint8_t node)
 {
     const struct member *member = &core->members[node];
     if (member->via != NODE_NONE && members_is_live(core, member->via) &&
-        members_is_unheard(core, node, core->judged)) {
+        members_is_missing(core, node, core->judged)) {
         return member->via;
     }
     return node;
@@ -50,12 +50,12 @@ static uint64_t draw_challenge(struct core *core, uint8_t node)
 
 /* Challenges `node` through `peer`, with a rate limit. The challenge stays the same until it is
  * echoed, so that replaying old incarnations cannot invalidate the real echo [SPEC R21]. */
-void incarnation_ask(struct core *core, uint8_t node, uint8_t peer)
+void incarnation_challenge(struct core *core, uint8_t node, uint8_t peer)
 {
     struct member *member = &core->members[node];
     uint64_t spacing_ns = timing_spacing(core->config.interval_ns);
-    struct mono *asked = &member->asked[peer == node ? 0 : 1];
-    if (asked->ns != 0 && mono_elapsed(core->now, *asked) < spacing_ns / 2) {
+    struct mono *last = &member->challenged[peer == node ? 0 : 1];
+    if (last->ns != 0 && mono_elapsed(core->now, *last) < spacing_ns / 2) {
         return;
     }
     struct message_out *out = outbox_to(core, peer);
@@ -65,14 +65,14 @@ void incarnation_ask(struct core *core, uint8_t node, uint8_t peer)
     if (member->challenge == 0) {
         member->challenge = draw_challenge(core, node);
     }
-    *asked = core->now;
+    *last = core->now;
     out->asks[out->ask_count++] = (struct ask){.target = core->config.nodes[node].id,
                                                .asker = core->config.nodes[core->config.self].id,
                                                .challenge = member->challenge};
 }
 
 /* Proves that this incarnation is running, by the path that the challenge took [SPEC R22]. */
-static void echo(struct core *core, const struct ask *asked, uint8_t peer, bool confirmed)
+static void echo(struct core *core, const struct ask *challenge, uint8_t peer, bool confirmed)
 {
     struct member *member = &core->members[peer];
     uint64_t spacing_ns = timing_spacing(core->config.interval_ns);
@@ -84,7 +84,7 @@ static void echo(struct core *core, const struct ask *asked, uint8_t peer, bool 
     if (out->echo_count == MESSAGE_ECHOES_MAX) {
         return;
     }
-    if (asked->asker == core->record.node) {
+    if (challenge->asker == core->record.node) {
         core->members[core->config.self].echoed = core->now;
     }
     member->echoed = core->now;
@@ -92,19 +92,19 @@ static void echo(struct core *core, const struct ask *asked, uint8_t peer, bool 
     *proof = (struct echo){.node = core->record.node,
                            .incarnation = core->record.incarnation,
                            .seq = core->record.seq,
-                           .asker = asked->asker,
-                           .challenge = asked->challenge};
+                           .asker = challenge->asker,
+                           .challenge = challenge->challenge};
 }
 
 /* Returns the next hop for another node's challenge, or NODE_NONE. A challenge goes back to its
  * sender only if the sender challenges its own name, to find a duplicate node [SPEC R24]. */
-static uint8_t ask_hop(const struct core *core, const struct ask *asked,
-                       const struct message_in *message)
+static uint8_t challenge_hop(const struct core *core, const struct ask *challenge,
+                             const struct message_in *message)
 {
     uint8_t peer = message->peer;
-    uint8_t target = core_node_index(core, asked->target);
+    uint8_t target = core_node_index(core, challenge->target);
     if (target == peer) {
-        return asked->asker == asked->target ? peer : NODE_NONE;
+        return challenge->asker == challenge->target ? peer : NODE_NONE;
     }
     if (target == NODE_NONE || core->members[peer].incarnation != message->incarnation) {
         return NODE_NONE;
@@ -113,19 +113,19 @@ static uint8_t ask_hop(const struct core *core, const struct ask *asked,
     return hop == peer ? NODE_NONE : hop;
 }
 
-void incarnation_take_ask(struct core *core, const struct ask *asked,
-                          const struct message_in *message)
+void incarnation_take_challenge(struct core *core, const struct ask *challenge,
+                                const struct message_in *message)
 {
-    uint8_t target = core_node_index(core, asked->target);
+    uint8_t target = core_node_index(core, challenge->target);
     if (target == core->config.self) {
-        if (asked->asker == asked->target && asked->challenge >> 32 == own_mark(core)) {
+        if (challenge->asker == challenge->target && challenge->challenge >> 32 == own_mark(core)) {
             return;
         }
         bool confirmed = core->members[message->peer].incarnation == message->incarnation;
-        echo(core, asked, message->peer, confirmed);
+        echo(core, challenge, message->peer, confirmed);
         return;
     }
-    uint8_t hop = ask_hop(core, asked, message);
+    uint8_t hop = challenge_hop(core, challenge, message);
     if (hop == NODE_NONE) {
         return;
     }
@@ -136,8 +136,8 @@ void incarnation_take_ask(struct core *core, const struct ask *asked,
     }
     struct message_out *out = outbox_to(core, hop);
     if (out->ask_count < MESSAGE_ASKS_MAX) {
-        uint8_t asker = core_node_index(core, asked->asker);
-        out->asks[out->ask_count++] = *asked;
+        uint8_t asker = core_node_index(core, challenge->asker);
+        out->asks[out->ask_count++] = *challenge;
         member->passed_at = core->now;
         member->passed |= asker == NODE_NONE ? 0 : BIT(asker);
     }
@@ -155,13 +155,13 @@ static void show(struct core *core, uint8_t node)
     }
 }
 
-/* Handles a duplicate node. If both have proved themselves, the greater incarnation stays [SPEC
- * R24]. */
+/* Handles a duplicate node. If each has confirmed the other, the one with the greater incarnation
+ * keeps running [SPEC R24]. */
 static void meet_own_name(struct core *core, uint64_t incarnation)
 {
-    struct mono told = core->members[core->config.self].echoed;
-    bool knows =
-        told.ns != 0 && mono_elapsed(core->now, told) < timing_detection(core->config.interval_ns);
+    struct mono echoed = core->members[core->config.self].echoed;
+    bool knows = echoed.ns != 0 &&
+                 mono_elapsed(core->now, echoed) < timing_detection(core->config.interval_ns);
     if (!knows || incarnation > core->config.incarnation) {
         (void)outbox_action(core, ACTION_CLONED);
     }
@@ -230,8 +230,8 @@ void incarnation_take_echo(struct core *core, const struct echo *proof, uint8_t 
         }
         return;
     }
-    /* Forward only one echo per forwarded challenge, so that replays are not amplified [SPEC
-     * R22]. */
+    /* Forward only one echo per forwarded challenge, so that replays are not amplified
+     * [SPEC R22]. */
     struct member *member = &core->members[node];
     uint8_t hop = next_hop(core, asker);
     if ((member->passed & BIT(asker)) == 0 || (hop == peer && hop != asker)) {
@@ -249,7 +249,7 @@ void incarnation_take_echo(struct core *core, const struct echo *proof, uint8_t 
 void incarnation_meet_ended(struct core *core, const struct message_in *message)
 {
     for (uint8_t i = 0; i < message->ask_count; i++) {
-        incarnation_take_ask(core, &message->asks[i], message);
+        incarnation_take_challenge(core, &message->asks[i], message);
     }
     if (message->ask_count == 0 && members_is_live(core, message->peer)) {
         show(core, message->peer);

@@ -81,7 +81,7 @@ void join_call_seeds(struct discovery *discovery)
             const struct contact to = {.address_count = 1, .addresses = {seed->address}};
             struct discovery_send *send = admission_send(discovery, &to);
             send->tag = seed->tag;
-            send->asks = seed->state != SEED_ANSWERED; /* a live peer would not reply otherwise */
+            send->asks = seed->state != SEED_ANSWERED; /* a live peer replies only on request */
         }
     }
 }

@@ -73,7 +73,7 @@ static struct keep_order order_of(const struct core *core, uint8_t vip)
     ret.move = kept->move;
     if (!is_enabled(core, vip)) {
         /* A reload may have disabled the feature; forwarded clients must still be reset. */
-        ret.holds = kept->told.holds && core->arbiters[vip].in_kernel;
+        ret.holds = kept->last_order.holds && core->arbiters[vip].in_kernel;
         return ret;
     }
     ret.holds = core->arbiters[vip].in_kernel;
@@ -98,7 +98,7 @@ static bool is_same(const struct keep_order *a, const struct keep_order *b)
 
 static void give_order(struct core *core, const struct keep_order *order)
 {
-    core->kept[order->vip].told = *order;
+    core->kept[order->vip].last_order = *order;
     core->kept[order->vip].is_due = false;
     outbox_action(core, ACTION_KEEP)->keep = *order;
 }
@@ -113,7 +113,7 @@ void kept_init(struct core *core, uint8_t vip)
                                     .count = adopts ? KEPT_UNKNOWN : 0,
                                     .until = mono_add(core->now, span_ns(core, vip)),
                                     .successor = NODE_NONE,
-                                    .told = no_order};
+                                    .last_order = no_order};
 }
 
 void kept_drain(struct core *core, uint64_t ordered, uint64_t keep_ns)
@@ -121,11 +121,11 @@ void kept_drain(struct core *core, uint64_t ordered, uint64_t keep_ns)
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
         struct kept *kept = &core->kept[vip];
         if (!core->drained && (group_vips(core, vip) & core->drained_vips) == 0) {
-            kept->asked = (struct mono){0};
+            kept->drain_until = (struct mono){0};
         } else if (needs_drain(core, vip) && (group_vips(core, vip) & ordered) != 0) {
             uint64_t limit_ns = keep_ns < span_ns(core, vip) ? keep_ns : span_ns(core, vip);
-            kept->asked = mono_max(kept->asked, mono_add(core->now, limit_ns));
-            kept->until = mono_max(kept->until, kept->asked);
+            kept->drain_until = mono_max(kept->drain_until, mono_add(core->now, limit_ns));
+            kept->until = mono_max(kept->until, kept->drain_until);
         }
     }
 }
@@ -162,7 +162,7 @@ static struct mono keep_until(const struct core *core, uint8_t vip)
     if (!needs_drain(core, vip)) {
         return limit;
     }
-    return core->phase >= PHASE_STOPPING ? core->now : mono_min(limit, core->kept[vip].asked);
+    return core->phase >= PHASE_STOPPING ? core->now : mono_min(limit, core->kept[vip].drain_until);
 }
 
 /* Should the successor get the connection list? A plain move leaves idle connections alone, because
@@ -202,7 +202,7 @@ void kept_release(struct core *core, uint8_t vip, enum reason reason)
 
 /* Sends the connection list once a holder appears. A primary is demoted before the next is
  * promoted, so there was no successor at the release [SPEC R70]. */
-static void pay_list(struct core *core, uint8_t vip)
+static void send_late_list(struct core *core, uint8_t vip)
 {
     struct kept *kept = &core->kept[vip];
     if (!kept->owes_list || core->arbiters[vip].state == VIP_RELEASING) {
@@ -240,7 +240,7 @@ static enum reason why_none_is_left(const struct event *event)
     return event->kept.obstacle != OBSTACLE_NONE ? REASON_KEPT_UNREACHED : REASON_KEPT_ENDED;
 }
 
-void kept_answer(struct core *core, const struct event *event)
+void kept_take_report(struct core *core, const struct event *event)
 {
     uint8_t vip = event->kept.vip;
     ASSERT(vip < core->config.vip_count);
@@ -272,8 +272,8 @@ void kept_reload(struct core *core, uint8_t vip, uint64_t nodes)
 {
     struct kept *kept = &core->kept[vip];
     kept->until = mono_min(kept->until, mono_add(core->now, span_ns(core, vip)));
-    kept->asked = mono_min(kept->asked, mono_add(core->now, span_ns(core, vip)));
-    kept->is_due = is_enabled(core, vip) || !is_same(&kept->told, &no_order);
+    kept->drain_until = mono_min(kept->drain_until, mono_add(core->now, span_ns(core, vip)));
+    kept->is_due = is_enabled(core, vip) || !is_same(&kept->last_order, &no_order);
     if (kept->successor != NODE_NONE && (nodes & BIT(kept->successor)) != 0) {
         kept->successor = NODE_NONE;
     }
@@ -295,7 +295,7 @@ static enum reason why_serving_ends(const struct core *core, uint8_t vip)
     if (needs_drain(core, vip) && core->phase >= PHASE_STOPPING) {
         return REASON_STOPPING;
     }
-    /* An earlier release would forward by guesswork to any node whose record has a count. */
+    /* An earlier release would forward blindly to any node that reports kept connections. */
     uint8_t holder = election_holder(core, vip);
     bool is_old = holder != NODE_NONE && holder != core->config.self && !takes_part(core, holder);
     return is_old && kept->count > 0 ? REASON_KEPT_UNREACHED : REASON_NONE;
@@ -327,7 +327,7 @@ static enum reason why_forwarding_ends(const struct core *core, uint8_t vip)
     return span_ns(core, vip) == 0 ? REASON_KEPT_EXPIRED : REASON_KEPT_NOWHERE;
 }
 
-static void tell_role(struct core *core, uint8_t vip)
+static void report_role(struct core *core, uint8_t vip)
 {
     struct kept *kept = &core->kept[vip];
     enum kept_role role = role_of(core, vip);
@@ -356,16 +356,16 @@ void kept_step(struct core *core, bool changed)
         if (!changed && !kept->is_due) {
             continue;
         }
-        pay_list(core, vip);
+        send_late_list(core, vip);
         enum reason end = kept->serves ? why_serving_ends(core, vip) : REASON_NONE;
         if (end != REASON_NONE) {
             stop_serving(core, vip, end);
         }
         struct keep_order order = order_of(core, vip);
-        if (kept->is_due || !is_same(&order, &kept->told)) {
+        if (kept->is_due || !is_same(&order, &kept->last_order)) {
             give_order(core, &order);
         }
-        tell_role(core, vip);
+        report_role(core, vip);
     }
 }
 

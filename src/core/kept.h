@@ -4,7 +4,7 @@
 
 #include "state.h"
 
-/* Starts with the connections that an earlier run of this node may have left [SPEC R73]. */
+/* Initialises the state, adopting any connections that a previous run has left [SPEC R73]. */
 void kept_init(struct core *core, uint8_t vip);
 /* Lets the `ordered` VIPs and their groups keep connections for `keep_ns` from now, and cancels
  * that for VIPs that are no longer drained. A repeated drain never shortens the time. */
@@ -14,7 +14,7 @@ void kept_release(struct core *core, uint8_t vip, enum reason reason);
 /* Applies a new configuration. `nodes` has a bit for each slot that was emptied or filled. */
 void kept_reload(struct core *core, uint8_t vip, uint64_t nodes);
 /* Handles a report from the connections process. */
-void kept_answer(struct core *core, const struct event *event);
+void kept_take_report(struct core *core, const struct event *event);
 /* Sends new orders at the end of a step. `changed` is true if the arbiters have run. */
 void kept_step(struct core *core, bool changed);
 struct mono kept_deadline(const struct core *core);

@@ -125,8 +125,7 @@ struct mono lease_end(struct mono sent, uint64_t lease_ns)
     return sent.ns == 0 ? sent : mono_add(sent, lease_usable(lease_ns));
 }
 
-/* Starts a new claim. Grants for older records no longer count, even if they arrive later [SPEC
- * R95]. */
+/* Starts a new claim. Grants for older records no longer count [SPEC R95]. */
 void lease_begin(struct lease *lease, uint64_t first_seq)
 {
     __builtin_memset(lease->granted, 0, sizeof lease->granted);

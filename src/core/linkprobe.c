@@ -28,7 +28,7 @@
  * keepalived's failover at its default interval. */
 #define PATIENCE_NS (2500 * NS_PER_MS)
 
-/* Without a neighbour to probe, real failovers wait too, so the wait is shorter. */
+/* Without a neighbour to probe, real failovers are delayed too, so this wait is shorter. */
 #define PATIENCE_ALONE_NS        NS_PER_S
 #define PATIENCE_ALONE_INTERVALS 5U
 
@@ -77,9 +77,9 @@ static bool has_successor(const struct core *core, uint8_t vip, uint8_t node)
     return election_best(core, vip, BIT(core->config.self) | BIT(node)) != NODE_NONE;
 }
 
-static void send_probe(struct core *core, uint8_t vip, bool asks_neighbours)
+static void send_probe(struct core *core, uint8_t vip, bool probes_neighbours)
 {
-    if (asks_neighbours) {
+    if (probes_neighbours) {
         outbox_action(core, ACTION_PROBE_NEIGHBOURS)->link.vip = vip;
     }
     struct action *action = outbox_action(core, ACTION_LINK_PROBE);
@@ -159,7 +159,7 @@ static bool may_counter(const struct core *core, struct counters *counters)
 void linkprobe_frame(struct core *core, uint8_t vip, const uint8_t mac[static 6])
 {
     const struct linkprobe *probe = &core->arbiters[vip].linkprobe;
-    uint8_t node = members_by_mac(core, mac);
+    uint8_t node = members_by_mac(core, members_mac_number(mac));
     if (node == NODE_NONE || !can_probe(core, vip) || core->arbiters[vip].state != VIP_HOLDING) {
         return;
     }
@@ -189,7 +189,7 @@ static void take_reply(struct core *core, uint8_t vip, uint8_t node)
     }
     if (arbiter->state == VIP_HOLDING) {
         if (is_seen_holding(core, vip, node)) {
-            return; /* the records decide [SPEC R67] */
+            return; /* the two holders' records decide [SPEC R67] */
         }
         if (has_successor(core, vip, node)) {
             /* The other holder yields unless it has a successor too. In that case the two must stop
@@ -221,7 +221,7 @@ void linkprobe_take(struct core *core, const struct event *event)
         return;
     }
     linkprobe_received(core, core->now);
-    uint8_t node = members_by_mac(core, event->probe.mac);
+    uint8_t node = members_by_mac(core, members_mac_number(event->probe.mac));
     if (node == NODE_NONE || !can_probe(core, vip)) {
         return;
     }

@@ -63,10 +63,10 @@ bool core_incarnation_is_dead(const struct core *core, uint8_t node, uint64_t in
     const struct member *member = &core->members[node];
     uint8_t at = find_dead(member, incarnation);
     return incarnation != 0 && at < DEAD_INCARNATIONS_MAX &&
-           ((member->dead_said & BIT(at)) != 0 || members_is_live(core, node));
+           ((member->dead_announced & BIT(at)) != 0 || members_is_live(core, node));
 }
 
-static void bury(struct member *member, bool said)
+static void note_ended(struct member *member, bool announced)
 {
     uint8_t at = find_dead(member, member->incarnation);
     if (member->incarnation == 0) {
@@ -75,20 +75,20 @@ static void bury(struct member *member, bool said)
     if (at == DEAD_INCARNATIONS_MAX) {
         at = member->dead_count++ % DEAD_INCARNATIONS_MAX;
         member->dead[at] = member->incarnation;
-        member->dead_said &= ~BIT(at);
+        member->dead_announced &= ~BIT(at);
     }
-    member->dead_said |= said ? BIT(at) : 0;
+    member->dead_announced |= announced ? BIT(at) : 0;
 }
 
-void members_bury(struct core *core, uint8_t node)
+void members_end_incarnation(struct core *core, uint8_t node)
 {
-    bury(&core->members[node], true);
+    note_ended(&core->members[node], true);
 }
 
 void members_replace(struct core *core, uint8_t node, uint64_t incarnation)
 {
     struct member *member = &core->members[node];
-    bury(member, false);
+    note_ended(member, false);
     uint8_t at = find_dead(member, incarnation);
     if (at < DEAD_INCARNATIONS_MAX) {
         member->dead[at] = 0;
@@ -128,12 +128,10 @@ bool members_has_mac(const struct core *core, uint8_t node, uint64_t mac)
     return false;
 }
 
-uint8_t members_by_mac(const struct core *core, const uint8_t mac[static 6])
+uint8_t members_by_mac(const struct core *core, uint64_t mac)
 {
-    uint64_t number = members_mac_number(mac);
-
-    for (uint8_t node = 0; number != MAC_NONE && node < core->config.node_count; node++) {
-        if (members_is_peer(core, node) && members_has_mac(core, node, number)) {
+    for (uint8_t node = 0; mac != MAC_NONE && node < core->config.node_count; node++) {
+        if (members_is_peer(core, node) && members_has_mac(core, node, mac)) {
             return node;
         }
     }
@@ -222,7 +220,7 @@ uint64_t members_interval(const struct member *member)
 }
 
 /* Returns the time between direct heartbeats, which pacing may lengthen. */
-static uint64_t next_straight(const struct member *member)
+static uint64_t next_direct(const struct member *member)
 {
     uint64_t next_ns = member->record.next_ms * NS_PER_MS;
     ASSERT(member->has_record);
@@ -231,10 +229,10 @@ static uint64_t next_straight(const struct member *member)
 
 uint64_t members_next(const struct member *member)
 {
-    return member->via == NODE_NONE ? next_straight(member) : member->record.next_ms * NS_PER_MS;
+    return member->via == NODE_NONE ? next_direct(member) : member->record.next_ms * NS_PER_MS;
 }
 
-bool members_is_unheard(const struct core *core, uint8_t node, struct mono now)
+bool members_is_missing(const struct core *core, uint8_t node, struct mono now)
 {
     const struct member *member = &core->members[node];
     if (!members_is_peer(core, node)) {
@@ -243,7 +241,7 @@ bool members_is_unheard(const struct core *core, uint8_t node, struct mono now)
     if (!members_is_live(core, node)) {
         return true; /* a node that left may be back, heard only by others */
     }
-    uint64_t patience_ns = next_straight(member) + timing_grace(members_interval(member), member);
+    uint64_t patience_ns = next_direct(member) + timing_grace(members_interval(member), member);
     return mono_elapsed(now, member->direct) > patience_ns;
 }
 
@@ -270,6 +268,15 @@ uint64_t members_in(const struct core *core, uint8_t vip, unsigned states)
         }
     }
     return ret;
+}
+
+uint32_t members_busy(const struct core *core, uint8_t node)
+{
+    uint32_t busy = 0;
+    for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
+        busy |= entry_has_vip(members_entry(core, node, vip)) ? 1U << vip : 0;
+    }
+    return busy;
 }
 
 void members_set_state(struct core *core, uint8_t node, enum member_state state, enum reason reason)
@@ -300,7 +307,7 @@ void members_draw_relays(struct core *core, uint8_t node, uint8_t relays[static 
     uint8_t count = 0;
     for (uint8_t other = 0; other < core->config.node_count; other++) {
         if (other != node && other != core->config.self && members_is_live(core, other) &&
-            !members_is_unheard(core, other, core->judged)) {
+            !members_is_missing(core, other, core->judged)) {
             pool[count++] = other;
         }
     }

@@ -10,10 +10,13 @@ void members_count(struct core *core);
 bool members_is_peer(const struct core *core, uint8_t node);
 void members_init_node(struct core *core, uint8_t node);
 void members_draw_relays(struct core *core, uint8_t node, uint8_t relays[static RELAYS_MAX]);
-/* Makes a bit mask of VIP states. */
+/* Bitmasks of VIP states, for members_in(). */
 #define IN_STATE(state) (1U << (state))
+#define HAS_VIP         (IN_STATE(VIP_CLAIMING) | IN_STATE(VIP_HOLDING) | IN_STATE(VIP_RELEASING))
 /* Returns the live nodes, including this one, that have the VIP in one of `states`. */
 uint64_t members_in(const struct core *core, uint8_t vip, unsigned states);
+/* Returns the bitmask of VIPs that the node claims, holds or is releasing. */
+uint32_t members_busy(const struct core *core, uint8_t node);
 /* Maps each local VIP to its entry in the member's record. */
 void members_index_entries(struct core *core, struct member *member);
 /* Returns the live nodes, including this one. */
@@ -23,7 +26,7 @@ enum reason members_why_holder_is_gone(const struct core *core, uint8_t node);
 bool members_has_willed(const struct core *core, uint8_t node);
 bool members_is_live(const struct core *core, uint8_t node);
 /* Is the node's direct heartbeat overdue? Also true for unknown and dead nodes [SPEC R14]. */
-bool members_is_unheard(const struct core *core, uint8_t node, struct mono now);
+bool members_is_missing(const struct core *core, uint8_t node, struct mono now);
 uint64_t members_interval(const struct member *member);
 uint64_t members_next(const struct member *member);
 void members_set_state(struct core *core, uint8_t node, enum member_state state,
@@ -31,7 +34,7 @@ void members_set_state(struct core *core, uint8_t node, enum member_state state,
 /* Returns the node's entry for the VIP, or NULL. For this node it is the draft's. */
 const struct record_vip *members_entry(const struct core *core, uint8_t node, uint8_t vip);
 /* Records that the confirmed incarnation has announced its end. */
-void members_bury(struct core *core, uint8_t node);
+void members_end_incarnation(struct core *core, uint8_t node);
 /* Replaces the node's confirmed incarnation [SPEC R23]. */
 void members_replace(struct core *core, uint8_t node, uint64_t incarnation);
 uint64_t members_mac_number(const uint8_t mac[static 6]);
@@ -39,7 +42,7 @@ void members_mac_bytes(uint64_t number, uint8_t ret[static 6]);
 /* Has the node reported this MAC for any of its interfaces? */
 bool members_has_mac(const struct core *core, uint8_t node, uint64_t mac);
 /* Returns the peer that has reported this MAC, or NODE_NONE. */
-uint8_t members_by_mac(const struct core *core, const uint8_t mac[static 6]);
+uint8_t members_by_mac(const struct core *core, uint64_t mac);
 /* Returns `nodes` without the peers that report being deaf [SPEC R78]. */
 uint64_t members_receiving(const struct core *core, uint64_t nodes);
 /* Returns the live peers in `nodes` that do not hear this node directly. */

@@ -17,11 +17,6 @@ void outbox_change(struct core *core, const struct change *change)
     outbox_action(core, ACTION_CHANGE)->change = *change;
 }
 
-static bool is_live(const struct member *member)
-{
-    return member->state == MEMBER_ALIVE || member->state == MEMBER_SUSPECT;
-}
-
 uint32_t outbox_next_ms(const struct core *core, uint8_t peer)
 {
     return (core->far & BIT(peer)) != 0 ? core->far_next_ms : 0;
@@ -37,7 +32,8 @@ struct message_out *outbox_to(struct core *core, uint8_t peer)
         out->ask_count = 0;
         out->echo_count = 0;
         out->answer = 0;
-        out->whole = !is_live(&core->members[peer]);
+        enum member_state state = core->members[peer].state;
+        out->whole = state != MEMBER_ALIVE && state != MEMBER_SUSPECT;
         out->next_ms = outbox_next_ms(core, peer);
         out->question.id = 0;
         out->question.about_count = 0;
@@ -50,16 +46,16 @@ struct message_out *outbox_to(struct core *core, uint8_t peer)
  * the peer, it sends its full record. */
 void outbox_probe(struct core *core, uint8_t peer, uint8_t about)
 {
-    struct question *question = &outbox_to(core, peer)->question;
-    question->id = core->now.ns;
+    struct question *probe = &outbox_to(core, peer)->question;
+    probe->id = core->now.ns;
     if (about == NODE_NONE) {
         return;
     }
     uint32_t id = core->config.nodes[about].id;
-    for (uint8_t i = 0; i < question->about_count; i++) {
-        if (question->about[i] == id) {
+    for (uint8_t i = 0; i < probe->about_count; i++) {
+        if (probe->about[i] == id) {
             return;
         }
     }
-    question->about[question->about_count++] = id;
+    probe->about[probe->about_count++] = id;
 }

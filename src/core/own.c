@@ -34,7 +34,7 @@ uint64_t own_holdings(const struct core *core)
 bool own_is_missed(const struct core *core)
 {
     for (uint8_t vip = 0; core->mute && vip < core->config.vip_count; vip++) {
-        if (!core->arbiters[vip].sole.is_so) {
+        if (!core->arbiters[vip].sole.is_sole) {
             return (members_live(core) & ~BIT(core->config.self)) != 0;
         }
     }
@@ -76,7 +76,7 @@ static enum vip_ready ready(const struct core *core, uint8_t vip, const struct g
         (core->retired & BIT(vip)) != 0) {
         return VIP_READY_NO;
     }
-    if (arbiter->linkprobe.waits != REASON_NONE || dissent_stands_back(core, vip) ||
+    if (arbiter->linkprobe.waits != REASON_NONE || arbiter->dissent.stands_back ||
         is_overruled(core, vip)) {
         return VIP_READY_NO;
     }
@@ -91,12 +91,6 @@ static enum vip_ready ready(const struct core *core, uint8_t vip, const struct g
         return VIP_READY_VACANT;
     }
     return VIP_READY_YES;
-}
-
-enum vip_ready own_ready(const struct core *core, uint8_t vip)
-{
-    const struct group_fitness group = group_fitness(core, vip);
-    return ready(core, vip, &group);
 }
 
 /* Returns the state to publish. Until the kernel confirms the removal, a fault still shows as
@@ -115,7 +109,7 @@ enum vip_state own_state(const struct core *core, uint8_t vip)
 static uint32_t successor(const struct core *core, uint8_t vip)
 {
     const struct arbiter *arbiter = &core->arbiters[vip];
-    return mono_reached(core->now, arbiter->told_until) ? ID_NONE : arbiter->told_to;
+    return mono_reached(core->now, arbiter->successor_until) ? ID_NONE : arbiter->successor_id;
 }
 
 static bool holds_any(const struct core *core)
@@ -138,7 +132,7 @@ bool own_sees_majority(const struct core *core)
     }
     for (uint8_t node = 0; node < core->config.node_count; node++) {
         if (node != core->config.self && members_is_live(core, node) &&
-            !members_is_unheard(core, node, then) && core->members[node].hears_me) {
+            !members_is_missing(core, node, then) && core->members[node].hears_me) {
             seen |= BIT(node);
         }
     }
@@ -151,7 +145,7 @@ struct mono own_sent_at(const struct core *core, uint64_t seq)
     return known ? core->sent[seq % SENT_MAX].at : (struct mono){0};
 }
 
-void own_tell_link(struct core *core, uint8_t vip)
+void own_report_link(struct core *core, uint8_t vip)
 {
     core->link_first |= BIT(vip);
 }
@@ -216,7 +210,7 @@ void own_compose(struct core *core)
 #define BYTES_VIP       28U
 #define BYTES_KEPT      3U
 #define BYTES_ASSIGNED  2U /* includes a preceding kept count of 0 */
-#define BYTES_UNHEARD   16U
+#define BYTES_MISSING   16U
 #define BYTES_SWARM     7U /* array, availability and coverage, index */
 #define BYTES_EXCEPTION 9U
 #define BYTES_LINK      39U /* array, VIP, three MACs, one holder id [SPEC F8] */
@@ -246,7 +240,7 @@ static uint32_t taken_by_understands(const struct record *draft)
 static uint32_t taken_by(const struct record *draft)
 {
     return taken_by_vips(draft) + BYTES_FIXED + 2 * BYTES_LIST +
-           BYTES_UNHEARD * draft->unheard_count + BYTES_SWARM +
+           BYTES_MISSING * draft->unheard_count + BYTES_SWARM +
            (draft->link.vip != ID_NONE ? BYTES_LINK : 0) +
            (draft->understands != 0 ? taken_by_understands(draft) : 0) +
            (draft->epoch != 0 ? BYTES_EPOCH : 0) +

@@ -7,8 +7,6 @@
 /* Composes core->draft, the record that this node would send now. core_step() and vip_set_state()
  * keep it up to date. */
 void own_compose(struct core *core);
-/* Returns the readiness, ignoring where the VIP's group is [SPEC R54]. */
-enum vip_ready own_ready(const struct core *core, uint8_t vip);
 /* May the addresses be in the kernel? [SPEC R64] */
 bool own_may_hold(const struct core *core, uint8_t vip);
 /* Returns the bitmask of VIPs whose addresses may be in the kernel. */
@@ -19,7 +17,7 @@ bool own_is_candidate(const struct core *core, uint8_t vip);
 enum vip_state own_state(const struct core *core, uint8_t vip);
 bool own_sees_majority(const struct core *core);
 /* Puts the VIP's link report into the next record. */
-void own_tell_link(struct core *core, uint8_t vip);
+void own_report_link(struct core *core, uint8_t vip);
 /* Returns when this node published record `seq`, by the claimant's clock; 0 if unknown. */
 struct mono own_sent_at(const struct core *core, uint64_t seq);
 

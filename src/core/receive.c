@@ -14,8 +14,8 @@
 #include "vip.h"
 #include "voting.h"
 
-/* Does the record's author hear this node directly? A full list is inconclusive, so `before` stands
- * [SPEC R14]. */
+/* Does the record's author hear this node directly? If its list of missing nodes is full, the
+ * previous value `before` is kept [SPEC R14]. */
 static bool hears_me(const struct core *core, const struct record *record, bool before)
 {
     for (uint8_t i = 0; i < record->unheard_count; i++) {
@@ -50,7 +50,7 @@ static bool means_the_same(const struct record *a, const struct record *b)
 static void leave(struct core *core, uint8_t node)
 {
     suspicion_clear(core, node);
-    members_bury(core, node);
+    members_end_incarnation(core, node);
     if (core->members[node].state != MEMBER_LEFT) {
         verify_lost(core, node);
     }
@@ -93,8 +93,8 @@ static void rise(struct core *core, uint8_t node, const struct message_in *messa
     bool vouched = node != message->peer && members_is_live(core, message->peer);
     if (proved || vouched || keeps_beating(core, member)) {
         members_set_state(core, node, MEMBER_ALIVE, REASON_HEARD);
-        split_brain_answer(core, node);
-        if (!members_is_unheard(core, node, core->judged)) {
+        split_brain_reply(core, node);
+        if (!members_is_missing(core, node, core->judged)) {
             (void)outbox_to(core, node); /* announce that it is heard again [SPEC R14] */
         }
     } else if (node == message->peer && mono_elapsed(core->now, member->tested) >=
@@ -109,7 +109,7 @@ struct news {
     uint8_t node;
     uint32_t busy;               /* bitmask of VIPs that the node had before [SPEC R94] */
     const struct record *before; /* the previous record; NULL for a renewal */
-    struct mono said;
+    struct mono sent;
 };
 
 /* Applies a newer record, and notifies the other modules. */
@@ -120,11 +120,11 @@ static void take_news(struct core *core, const struct message_in *message, const
     struct member *member = &core->members[node];
     bool is_new = news->before != NULL && !means_the_same(news->before, &member->record);
     if (!mono_before(member->died, member->beats_since) ||
-        mono_elapsed(news->said, member->heard) > MISSED_BEATS * members_next(member)) {
-        member->beats_since = news->said;
+        mono_elapsed(news->sent, member->heard) > MISSED_BEATS * members_next(member)) {
+        member->beats_since = news->sent;
     }
     member->seq = member->record.seq;
-    member->heard = mono_max(member->heard, news->said);
+    member->heard = mono_max(member->heard, news->sent);
     member->weighed = core->now;
     member->next_ns = peer == node ? message->next_ms * NS_PER_MS : member->next_ns;
     member->via = peer == node ? NODE_NONE : peer;
@@ -141,7 +141,7 @@ static void take_news(struct core *core, const struct message_in *message, const
     if (member->state != MEMBER_SUSPECT && member->state != MEMBER_DEAD) {
         members_set_state(core, node, MEMBER_ALIVE, REASON_HEARD);
     }
-    if (peer != node && members_is_unheard(core, node, core->judged) && member->relays[0] != peer &&
+    if (peer != node && members_is_missing(core, node, core->judged) && member->relays[0] != peer &&
         member->relays[1] != peer) {
         member->relays[1] = member->relays[0]; /* prefer the relay that works [SPEC R14] */
         member->relays[0] = peer;
@@ -151,7 +151,7 @@ static void take_news(struct core *core, const struct message_in *message, const
     if (news->before != NULL) {
         gossip_named(core, node, news->before);
     }
-    split_brain_answer(core, node);
+    split_brain_reply(core, node);
     split_brain_introduce(core, node, peer == node, is_new);
     vip_epoch_heard(core, node);
     conflict_heard(core, node);
@@ -163,7 +163,7 @@ static void take_news(struct core *core, const struct message_in *message, const
 static void doubt(struct core *core, uint8_t node, uint8_t peer)
 {
     core->members[node].doubted = peer == node && members_is_live(core, node);
-    incarnation_ask(core, node, peer);
+    incarnation_challenge(core, node, peer);
 }
 
 static void take_record(struct core *core, const struct message_in *message,
@@ -178,7 +178,7 @@ static void take_record(struct core *core, const struct message_in *message,
     struct member *member = &core->members[node];
     if (node == core->config.self) {
         if (record->incarnation != core->config.incarnation) {
-            incarnation_ask(core, node, peer); /* a possible duplicate node [SPEC R24] */
+            incarnation_challenge(core, node, peer); /* a possible duplicate node [SPEC R24] */
         }
         return;
     }
@@ -191,14 +191,14 @@ static void take_record(struct core *core, const struct message_in *message,
     }
     split_brain_skip(core, node, record->seq - member->seq - 1);
     struct record before = member->record;
-    uint32_t busy = voter_busy(core, node);
+    uint32_t busy = members_busy(core, node);
     member->record = *record;
     members_index_entries(core, member);
     take_news(core, message,
               &(struct news){.node = node,
                              .busy = busy,
                              .before = &before,
-                             .said = mono_sub(core->now, carried->age_ns)});
+                             .sent = mono_sub(core->now, carried->age_ns)});
 }
 
 /* Handles a renewal. If the renewed record was lost, requests it in full [SPEC R16]. */
@@ -210,14 +210,15 @@ static void take_renewal(struct core *core, const struct message_in *message)
     bool is_known = message->renewed != RENEWED_UNKNOWN && member->record.seq == member->seq;
     if (is_known && message->renewed > member->seq) {
         member->record.seq = message->renewed;
-        take_news(core, message,
-                  &(struct news){.node = node, .busy = voter_busy(core, node), .said = core->now});
+        take_news(
+            core, message,
+            &(struct news){.node = node, .busy = members_busy(core, node), .sent = core->now});
     } else if (!is_known && mono_elapsed(core->now, member->tested) >=
                                 timing_spacing(core->config.interval_ns) / 2) {
         member->tested = core->now;
         outbox_probe(core, node, node);
         if (!member->hears_me) {
-            suspicion_ask_others(core, node); /* a direct probe would not arrive */
+            suspicion_probe_relays(core, node); /* a direct probe would not arrive */
         }
     }
 }
@@ -238,7 +239,7 @@ void receive_message(struct core *core, const struct message_in *message)
     }
     bool confirmed = member->incarnation == message->incarnation;
     if (confirmed) {
-        if (members_is_unheard(core, peer, core->judged)) {
+        if (members_is_missing(core, peer, core->judged)) {
             (void)outbox_to(core, peer); /* announce that it is heard again */
         }
         member->direct = core->now;
@@ -255,7 +256,7 @@ void receive_message(struct core *core, const struct message_in *message)
         }
     }
     for (uint8_t i = 0; i < message->ask_count; i++) {
-        incarnation_take_ask(core, &message->asks[i], message);
+        incarnation_take_challenge(core, &message->asks[i], message);
     }
     if (!confirmed) {
         return;
@@ -272,8 +273,8 @@ void receive_message(struct core *core, const struct message_in *message)
         candidate_take(core, message);
     }
     if (message->question.id != 0) {
-        gossip_answer(core, peer, &message->question);
-        voter_answer(core, peer);
+        gossip_reply(core, peer, &message->question);
+        voter_reply(core, peer);
     }
 }
 
@@ -320,7 +321,7 @@ bool receive_bare_renewal(struct core *core, const struct message_in *message)
     if (!is_alone(message) || message->renewed == RENEWED_UNKNOWN ||
         message->renewed <= member->seq || member->record.seq != member->seq ||
         member->incarnation != message->incarnation || member->state != MEMBER_ALIVE ||
-        member->suspicion.kind != SUSPICION_NONE || members_is_unheard(core, node, core->judged) ||
+        member->suspicion.kind != SUSPICION_NONE || members_is_missing(core, node, core->judged) ||
         lease_is_used(core) ||
         /* The record is evaluated in full once per slow beat. */
         mono_elapsed(core->now, member->weighed) >=

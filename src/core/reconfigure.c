@@ -195,8 +195,9 @@ static void check_reload(const struct core *core, const struct core_config *conf
     ASSERT(config->vip_count <= VIPS_MAX && config->check_count <= CHECKS_MAX);
     ASSERT(config->self == former->self && (reload->nodes & BIT(config->self)) == 0);
     for (uint8_t node = 0; node < NODES_MAX; node++) {
-        bool is_replaced = node == config->self ? own_holdings(core) == 0 /* it may be renamed */
-                                                : (reload->nodes & BIT(node)) != 0;
+        /* an idle node may be renamed */
+        bool is_replaced =
+            node == config->self ? own_holdings(core) == 0 : (reload->nodes & BIT(node)) != 0;
         ASSERT(is_replaced || node_at(config, node) == node_at(former, node));
     }
     for (uint8_t vip = 0; vip < VIPS_MAX; vip++) {

@@ -84,8 +84,8 @@ uint64_t contact_hash(const struct contact *contact)
 #define JOINING_NS       (2 * NS_PER_S)
 #define TOMBSTONE_FIRM_S 10U
 
-struct discovery_news *roster_tell(struct discovery *discovery, enum discovery_news_kind kind,
-                                   const struct contact *contact)
+struct discovery_news *roster_report(struct discovery *discovery, enum discovery_news_kind kind,
+                                     const struct contact *contact)
 {
     struct discovery_actions *actions = discovery->actions;
     ASSERT(actions->news_count < DISCOVERY_NEWS_MAX);
@@ -169,7 +169,7 @@ bool roster_is_configured(const struct discovery *discovery)
     return sum == discovery->configured;
 }
 
-static struct discovery_grave *find_grave(struct discovery *discovery, uint32_t id)
+static struct discovery_grave *find_tombstone(struct discovery *discovery, uint32_t id)
 {
     for (unsigned i = 0; i < TOMBSTONES_MAX; i++) {
         if (discovery->graves[i].id == id) {
@@ -179,9 +179,9 @@ static struct discovery_grave *find_grave(struct discovery *discovery, uint32_t 
     return NULL;
 }
 
-static void clear_grave(struct discovery *discovery, uint32_t id)
+static void clear_tombstone(struct discovery *discovery, uint32_t id)
 {
-    struct discovery_grave *grave = find_grave(discovery, id);
+    struct discovery_grave *grave = find_tombstone(discovery, id);
     if (grave != NULL) {
         *grave = (struct discovery_grave){.id = ID_NONE};
     }
@@ -189,10 +189,10 @@ static void clear_grave(struct discovery *discovery, uint32_t id)
 
 /* Adds a tombstone, evicting the oldest. Ages are sent in whole seconds, rounded up, so that a
  * tombstone never gets younger. */
-static void add_grave(struct discovery *discovery, uint32_t id, uint32_t age_s)
+static void add_tombstone(struct discovery *discovery, uint32_t id, uint32_t age_s)
 {
     struct mono expires = mono_add(discovery->now, (TOMBSTONE_LIFE_S - age_s) * NS_PER_S);
-    struct discovery_grave *grave = find_grave(discovery, id);
+    struct discovery_grave *grave = find_tombstone(discovery, id);
     if (grave == NULL) {
         grave = &discovery->graves[0];
         for (unsigned i = 1; i < TOMBSTONES_MAX; i++) {
@@ -237,7 +237,7 @@ void roster_configure(struct discovery *discovery, const struct discovery_config
             *peer = (struct discovery_peer){.contact = config->peers[at], .seen = discovery->now};
         }
     }
-    clear_grave(discovery, config->self.id); /* this node may have been renamed */
+    clear_tombstone(discovery, config->self.id); /* this node may have been renamed */
     discovery->configured = 0;
     for (int at = 0; at < config->peer_count; at++) {
         bool is_listed = (config->listed & BIT(at)) != 0;
@@ -250,7 +250,7 @@ void roster_configure(struct discovery *discovery, const struct discovery_config
                 remove_peer(discovery, i);
             }
         }
-        clear_grave(discovery, config->peers[at].id);
+        clear_tombstone(discovery, config->peers[at].id);
         discovery->peers[discovery->peer_count++] = (struct discovery_peer){
             .contact = config->peers[at], .is_listed = is_listed, .seen = discovery->now};
     }
@@ -263,20 +263,20 @@ void roster_admit(struct discovery *discovery, const struct contact *contact, ui
         ASSERT(!roster_is_full(discovery));
         at = discovery->peer_count++;
         discovery->peers[at] = (struct discovery_peer){.contact = *contact};
-        roster_tell(discovery, NEWS_JOINED, contact);
+        roster_report(discovery, NEWS_JOINED, contact);
     }
     struct discovery_peer *peer = &discovery->peers[at];
     if (peer->is_listed) {
         return;
     }
     if (!contact_has_same_addresses(&peer->contact, contact)) {
-        roster_tell(discovery, NEWS_MOVED, contact);
+        roster_report(discovery, NEWS_MOVED, contact);
     }
     peer->contact = *contact;
     peer->incarnation = incarnation;
     peer->is_joining = !roster_runs(discovery, contact->id, incarnation);
     peer->seen = discovery->now;
-    clear_grave(discovery, contact->id);
+    clear_tombstone(discovery, contact->id);
 }
 
 static bool may_live(const struct discovery *discovery, const struct discovery_peer *peer)
@@ -287,7 +287,7 @@ static bool may_live(const struct discovery *discovery, const struct discovery_p
 /* Peers may consider a node alive for a little while after it was forgotten here [SPEC J11]. */
 static bool was_just_forgotten(struct discovery *discovery, uint32_t id)
 {
-    const struct discovery_grave *grave = find_grave(discovery, id);
+    const struct discovery_grave *grave = find_tombstone(discovery, id);
     return grave != NULL && mono_elapsed(grave->expires, discovery->now) >
                                 (TOMBSTONE_LIFE_S - TOMBSTONE_FIRM_S) * NS_PER_S;
 }
@@ -320,8 +320,8 @@ static bool is_forgettable(const struct discovery *discovery, int peer)
 
 void roster_forget(struct discovery *discovery, int peer, enum discovery_news_kind why)
 {
-    roster_tell(discovery, why, &discovery->peers[peer].contact);
-    add_grave(discovery, discovery->peers[peer].contact.id, 0);
+    roster_report(discovery, why, &discovery->peers[peer].contact);
+    add_tombstone(discovery, discovery->peers[peer].contact.id, 0);
     remove_peer(discovery, peer);
 }
 
@@ -333,10 +333,10 @@ void roster_take_tombstone(struct discovery *discovery, const struct tombstone *
         return;
     }
     if (at >= 0) {
-        roster_tell(discovery, NEWS_FORGOT_TOLD, &discovery->peers[at].contact);
+        roster_report(discovery, NEWS_FORGOT_TOLD, &discovery->peers[at].contact);
         remove_peer(discovery, at);
     }
-    add_grave(discovery, tombstone->id, tombstone->age_s);
+    add_tombstone(discovery, tombstone->id, tombstone->age_s);
 }
 
 void roster_take_swarm(struct discovery *discovery, const uint64_t *keys, unsigned count)

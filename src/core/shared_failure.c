@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * shared_failure: a check that depends on something shared fails and recovers on all nodes, but not
- * at the same moment. The VIP should stay where it is meanwhile [SPEC R79].
+ * shared_failure: a check that depends on a shared resource fails and recovers on all nodes, but
+ * not at the same moment. The VIP should not move meanwhile [SPEC R79].
  *
- * Waiting for a check can take a long interval, so a node waits only if the check could explain the
+ * The next result can be a long interval away, so a node waits only if the check could explain the
  * holder's failure and its next results could change the election.
  */
 #include "health.h"

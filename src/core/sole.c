@@ -46,7 +46,7 @@ static bool would_not_wait(const struct core *core, uint8_t vip, uint8_t node)
             group_follows_role(core, vip));
 }
 
-static bool is_sole(const struct core *core, uint8_t vip)
+static bool is_irreplaceable(const struct core *core, uint8_t vip)
 {
     if (lease_is_needed(core, vip) ||
         mono_before(core->now, core->arbiters[vip].sole.probed_until)) {
@@ -65,9 +65,9 @@ void sole_step(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
     struct sole *sole = &arbiter->sole;
-    bool is_so = is_sole(core, vip);
-    core->dirty |= core->mute && is_so != sole->is_so; /* see own_is_missed() */
-    sole->is_so = is_so;
+    bool is_sole = is_irreplaceable(core, vip);
+    core->dirty |= core->mute && is_sole != sole->is_sole; /* see own_is_missed() */
+    sole->is_sole = is_sole;
     /* Waiting for link probes is part of any failover, so readiness is unchanged [SPEC R75]. */
     if (arbiter->linkprobe.waits != REASON_NONE) {
         return;
@@ -92,11 +92,11 @@ void sole_probed(struct core *core, uint8_t vip, uint8_t node)
 static bool is_wanted(const struct core *core, uint8_t vip)
 {
     const struct arbiter *arbiter = &core->arbiters[vip];
-    return arbiter->sole.is_so && (arbiter->state == VIP_HOLDING || arbiter->adding) &&
+    return arbiter->sole.is_sole && (arbiter->state == VIP_HOLDING || arbiter->adding) &&
            !own_is_missed(core);
 }
 
-/* Must the keeper's extension be switched? An expired deadline is never extended [SPEC R37]. */
+/* Must the sole extension be turned on or off? An expired deadline is never extended [SPEC R37]. */
 static bool needs_order(const struct core *core, uint8_t vip)
 {
     const struct arbiter *arbiter = &core->arbiters[vip];
@@ -127,7 +127,7 @@ void sole_order(struct core *core, uint8_t vip)
     action->address.is_sole = sole->is_ordered;
 }
 
-bool sole_is_told(const struct core *core)
+bool sole_is_published(const struct core *core)
 {
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
         if (core->arbiters[vip].sole.lingers || needs_order(core, vip)) {

@@ -55,11 +55,11 @@ void split_brain_judge_deafness(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
     if (lease_is_needed(core, vip)) {
-        return; /* leases alone decide */
+        return; /* in quorum mode, only leases decide */
     }
     uint64_t contenders = serving(core, vip);
-    bool unheard = members_not_hearing(core, contenders) != 0;
-    if (!unheard && arbiter->deaf) {
+    bool is_unaware = members_not_hearing(core, contenders) != 0;
+    if (!is_unaware && arbiter->deaf) {
         arbiter->deaf = false;
         core->dirty = true;
     }
@@ -69,15 +69,15 @@ void split_brain_judge_deafness(struct core *core, uint8_t vip)
     }
     arbiter->deaf_since = mono_min(arbiter->deaf_since, core->now);
     if (mono_reached(core->now, mono_add(arbiter->deaf_since, 4 * core->config.interval_ns))) {
-        arbiter->deaf = unheard;
+        arbiter->deaf = is_unaware;
         vip_release(core, vip, NODE_NONE, REASON_NOT_HEARD);
     }
 }
 
-static void tell(struct core *core, uint8_t vip, uint8_t contender, enum reason reason)
+static void report_contender(struct core *core, uint8_t vip, uint8_t contender, enum reason reason)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
-    bool is_there = reason == REASON_RIVAL;
+    bool is_there = reason == REASON_SPLIT_BRAIN;
     outbox_change(core, &(struct change){.type = CHANGE_SPLIT_BRAIN,
                                          .vip = vip,
                                          .node = NODE_NONE,
@@ -93,11 +93,11 @@ static void report_split_brain(struct core *core, uint8_t vip, uint64_t holds, u
 {
     struct arbiter *arbiter = &core->arbiters[vip];
     if (holds != 0 && arbiter->contender == NODE_NONE) {
-        tell(core, vip, (uint8_t)__builtin_ctzll(holds), REASON_RIVAL);
+        report_contender(core, vip, (uint8_t)__builtin_ctzll(holds), REASON_SPLIT_BRAIN);
     } else if (holds == 0 && arbiter->contender != NODE_NONE) {
-        tell(core, vip, arbiter->contender, REASON_RIVAL_GONE);
+        report_contender(core, vip, arbiter->contender, REASON_SPLIT_BRAIN_ENDED);
     } else if (holds == 0 && yielded != 0 && arbiter->has_looked) {
-        tell(core, vip, (uint8_t)__builtin_ctzll(yielded), REASON_RIVAL_YIELDED);
+        report_contender(core, vip, (uint8_t)__builtin_ctzll(yielded), REASON_SPLIT_BRAIN_WON);
     }
     arbiter->has_looked = true;
 }
@@ -188,7 +188,7 @@ uint8_t split_brain_better(const struct core *core, uint8_t vip)
 }
 
 /* Sends this node's record at once to a lower-ranked holder of the same VIP [SPEC R67]. */
-void split_brain_answer(struct core *core, uint8_t node)
+void split_brain_reply(struct core *core, uint8_t node)
 {
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
         const struct record_vip *entry = members_entry(core, node, vip);
@@ -226,13 +226,13 @@ uint64_t split_brain_of(const struct core *core, uint8_t node)
  * missed a heartbeat. Each gets the other's record at once, and again with every heartbeat in case
  * of loss, but not with every probe of a claimant [SPEC R13].
  */
-void split_brain_introduce(struct core *core, uint8_t node, bool straight, bool is_new)
+void split_brain_introduce(struct core *core, uint8_t node, bool is_direct, bool is_new)
 {
     struct member *member = &core->members[node];
     if (is_new) {
         introduce_again(core, node);
     }
-    uint64_t contenders = straight ? split_brain_of(core, node) : 0;
+    uint64_t contenders = is_direct ? split_brain_of(core, node) : 0;
     if (contenders == 0) {
         return;
     }

@@ -14,7 +14,7 @@ void split_brain_skip(struct core *core, uint8_t node, uint64_t missed);
 void split_brain_judge_deafness(struct core *core, uint8_t vip);
 /* Returns the other live peers that claim or hold a VIP that `node` claims or holds. */
 uint64_t split_brain_of(const struct core *core, uint8_t node);
-void split_brain_answer(struct core *core, uint8_t node);
+void split_brain_reply(struct core *core, uint8_t node);
 void split_brain_introduce(struct core *core, uint8_t node, bool straight, bool is_new);
 
 #endif

@@ -17,7 +17,8 @@
  * prove that a VIP is vacant, and a peer that is heard may still be about to take it [SPEC R40].
  */
 
-/* The next ARP request may be a second away, the switch may drop it, and the timer is coarse. */
+/* The time to resolve a neighbour: the next ARP request may be a second away, the switch may drop
+ * it, and the kernel's timer is coarse. */
 #define RESOLVE_NS (2200 * NS_PER_MS)
 
 /* A driver may poll the carrier once per second, and the kernel may report it a second later. */
@@ -43,17 +44,13 @@ static void rejoin_begin(struct core *core, uint8_t vip)
     start_lose_link(core, vip);
     uint64_t down_ns = mono_elapsed(core->now, rejoin->down);
     rejoin->down = (struct mono){0};
-    if (core->arbiters[vip].asking.runs && down_ns < timing_detection(core->config.interval_ns)) {
+    if (core->arbiters[vip].vip_hello.runs &&
+        down_ns < timing_detection(core->config.interval_ns)) {
         return; /* a flapping link must not extend the wait forever */
     }
     /* In quorum mode, votes prevent a second holder without waiting. */
     bool waits = core->size > 1 && !lease_is_needed(core, vip);
     rejoin->resolved = mono_add(core->now, waits ? RESOLVE_NS : 0);
-}
-
-static void rejoin_end(struct core *core, uint8_t vip)
-{
-    core->arbiters[vip].rejoin.is_lost &= core->arbiters[vip].link_down || core->mute;
 }
 
 /* May the kernel still be resolving its neighbours? */
@@ -63,10 +60,10 @@ static bool rejoin_is_recent(const struct core *core, uint8_t vip)
 }
 
 /* Has the node sent a record or a reply since the VIP's hello began? */
-static bool has_spoken(const struct member *member, const struct arbiter *arbiter)
+static bool has_replied(const struct member *member, const struct arbiter *arbiter)
 {
     return member->has_record &&
-           !mono_before(mono_max(member->heard, member->answered), arbiter->asking.since);
+           !mono_before(mono_max(member->heard, member->answered), arbiter->vip_hello.since);
 }
 
 /* Has the node, or a possible relay to it, replied since the VIP's hello began? */
@@ -75,7 +72,7 @@ static bool is_reached(const struct core *core, uint8_t node, const struct arbit
     const struct record *record = &core->members[node].record;
     for (uint8_t other = 0; other < core->config.node_count; other++) {
         if (members_is_peer(core, other) &&
-            mono_reached(core->members[other].answered, arbiter->asking.since) &&
+            mono_reached(core->members[other].answered, arbiter->vip_hello.since) &&
             (other == node || !members_may_miss(core, record, other))) {
             return true;
         }
@@ -84,20 +81,20 @@ static bool is_reached(const struct core *core, uint8_t node, const struct arbit
 }
 
 /* Might the node hold the VIP, or be about to, without this node knowing? */
-static bool is_missed(const struct core *core, uint8_t vip, uint8_t node)
+static bool may_hold_unseen(const struct core *core, uint8_t vip, uint8_t node)
 {
     const struct arbiter *arbiter = &core->arbiters[vip];
     const struct member *member = &core->members[node];
     if (members_is_live(core, node)) {
         /* A path that was broken before the link was lost is not worth waiting for. */
         uint64_t contenders = core->config.vips[vip].candidates & ~arbiter->rejoin.unreached;
-        return !has_spoken(member, arbiter) ||
+        return !has_replied(member, arbiter) ||
                ((contenders & BIT(node)) != 0 && !is_reached(core, node, arbiter));
     }
     if (member->state != MEMBER_DEAD) {
         return false;
     }
-    if (has_spoken(member, arbiter)) {
+    if (has_replied(member, arbiter)) {
         /* The node sends heartbeats, but stays dead until a probe reaches it [SPEC R38]. */
         return mono_elapsed(core->now, member->heard) < timing_detection(members_interval(member));
     }
@@ -112,12 +109,12 @@ static bool rejoin_waits(const struct core *core, uint8_t vip)
     bool hears = false;
     for (uint8_t node = 0; node < core->config.node_count; node++) {
         if (members_is_peer(core, node)) {
-            misses |= is_missed(core, vip, node);
-            hears |= has_spoken(&core->members[node], arbiter);
+            misses |= may_hold_unseen(core, vip, node);
+            hears |= has_replied(&core->members[node], arbiter);
         }
     }
     /* During a long outage any node may have started. */
-    bool was_long = mono_elapsed(arbiter->asking.since, arbiter->rejoin.lost) > RESOLVE_NS;
+    bool was_long = mono_elapsed(arbiter->vip_hello.since, arbiter->rejoin.lost) > RESOLVE_NS;
     return rejoin_is_recent(core, vip) && (misses || (was_long && !hears));
 }
 
@@ -151,14 +148,14 @@ void start_hello(struct core *core)
     core->dirty = true;
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
         /* The full hello replaces a VIP's own, unless that one is waiting for the kernel. */
-        core->arbiters[vip].asking.runs &= rejoin_is_recent(core, vip);
+        core->arbiters[vip].vip_hello.runs &= rejoin_is_recent(core, vip);
     }
 }
 
-static bool asks_alone(const struct core *core)
+static bool has_vip_hello(const struct core *core)
 {
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
-        if (core->arbiters[vip].asking.runs) {
+        if (core->arbiters[vip].vip_hello.runs) {
             return true;
         }
     }
@@ -167,7 +164,7 @@ static bool asks_alone(const struct core *core)
 
 /* Starts a hello for one VIP whose interface came back. An unstable interface thus does not affect
  * VIPs on other interfaces [SPEC R40]. */
-void start_ask(struct core *core, uint8_t vip)
+void start_vip_hello(struct core *core, uint8_t vip)
 {
     bool starts = core->phase == PHASE_HELLO && core->phase_rounds == 0 && !core->peer_heard;
     if (core->phase > PHASE_SERVING || starts) {
@@ -175,8 +172,8 @@ void start_ask(struct core *core, uint8_t vip)
     }
     rejoin_begin(core, vip);
     struct mono soon = mono_add(core->now, timing_spacing(core->config.interval_ns));
-    core->ask_next = asks_alone(core) ? mono_min(core->ask_next, soon) : core->now;
-    core->arbiters[vip].asking = (struct asking){
+    core->hello_next = has_vip_hello(core) ? mono_min(core->hello_next, soon) : core->now;
+    core->arbiters[vip].vip_hello = (struct vip_hello){
         .runs = true,
         .since = core->now,
         .until = mono_add(core->now, timing_detection(core->config.interval_ns)),
@@ -193,7 +190,7 @@ void start_unmuted(struct core *core)
 {
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
         if (core->arbiters[vip].state != VIP_HOLDING && !core->arbiters[vip].adding) {
-            start_ask(core, vip);
+            start_vip_hello(core, vip);
         }
     }
     start_hello(core);
@@ -201,7 +198,7 @@ void start_unmuted(struct core *core)
 
 bool start_in_hello(const struct core *core, uint8_t vip)
 {
-    return core->phase == PHASE_HELLO || core->searching || core->arbiters[vip].asking.runs;
+    return core->phase == PHASE_HELLO || core->searching || core->arbiters[vip].vip_hello.runs;
 }
 
 /* Has the node echoed or replied since the hello began? Queued datagrams do not count, nor does a
@@ -248,10 +245,10 @@ static void probe_all(struct core *core, struct mono since, bool again)
         }
         outbox_probe(core, node, NODE_NONE);
         if (again) {
-            suspicion_ask_others(core, node);
+            suspicion_probe_relays(core, node);
         }
         if (core->members[node].incarnation == 0) {
-            incarnation_ask(core, node, node);
+            incarnation_challenge(core, node, node);
         }
     }
 }
@@ -259,8 +256,8 @@ static void probe_all(struct core *core, struct mono since, bool again)
 static void serve_vip(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
-    arbiter->asking.runs = false;
-    rejoin_end(core, vip);
+    arbiter->vip_hello.runs = false;
+    arbiter->rejoin.is_lost &= arbiter->link_down || core->mute;
     arbiter->ready_at = mono_add(core->now, core->config.vips[vip].preempt_delay_ns);
     core->dirty = true;
 }
@@ -270,7 +267,7 @@ static void serve(struct core *core)
     core->phase = PHASE_SERVING;
     core->dirty = true;
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
-        if (!core->arbiters[vip].asking.runs) { /* the VIP's own hello began later */
+        if (!core->arbiters[vip].vip_hello.runs) { /* the VIP's own hello began later */
             serve_vip(core, vip);
         }
     }
@@ -280,47 +277,47 @@ static void serve(struct core *core)
  * probes, rounds are slow and count as the first. */
 static struct mono count_round(struct core *core, uint8_t vip)
 {
-    struct asking *asking = &core->arbiters[vip].asking;
-    if (asking->rounds > 0 && rejoin_waits(core, vip)) {
+    struct vip_hello *vip_hello = &core->arbiters[vip].vip_hello;
+    if (vip_hello->rounds > 0 && rejoin_waits(core, vip)) {
         struct mono next = mono_add(core->now, core->config.interval_ns);
-        asking->rounds = 1;
-        asking->until = mono_add(next, timing_detection(core->config.interval_ns));
+        vip_hello->rounds = 1;
+        vip_hello->until = mono_add(next, timing_detection(core->config.interval_ns));
         return next;
     }
-    asking->rounds++;
-    return asking->rounds == ROUNDS ? asking->until : mono_add(core->now, spacing_ns(core));
+    vip_hello->rounds++;
+    return vip_hello->rounds == ROUNDS ? vip_hello->until : mono_add(core->now, spacing_ns(core));
 }
 
 /* Runs the per-VIP hellos, which share their probe rounds. */
-static void ask(struct core *core, bool timer)
+static void step_vip_hellos(struct core *core, bool timer)
 {
-    bool due = timer && mono_reached(core->now, core->ask_next);
+    bool due = timer && mono_reached(core->now, core->hello_next);
     bool again = false;
     struct mono newest = {0};
     struct mono next = MONO_NEVER;
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
-        struct asking *asking = &core->arbiters[vip].asking;
-        bool over = due && asking->rounds == ROUNDS && mono_reached(core->now, asking->until);
-        if (!asking->runs) {
+        struct vip_hello *vip_hello = &core->arbiters[vip].vip_hello;
+        bool over = due && vip_hello->rounds == ROUNDS && mono_reached(core->now, vip_hello->until);
+        if (!vip_hello->runs) {
             continue;
         }
-        if (over || (all_were_heard(core, asking->since) && !rejoin_waits(core, vip))) {
+        if (over || (all_were_heard(core, vip_hello->since) && !rejoin_waits(core, vip))) {
             serve_vip(core, vip);
-        } else if (due && asking->rounds < ROUNDS) {
-            newest = mono_max(newest, asking->since);
-            again |= asking->rounds > 0;
+        } else if (due && vip_hello->rounds < ROUNDS) {
+            newest = mono_max(newest, vip_hello->since);
+            again |= vip_hello->rounds > 0;
             next = mono_min(next, count_round(core, vip));
         } else {
-            next = mono_min(next, asking->until);
+            next = mono_min(next, vip_hello->until);
         }
     }
     if (newest.ns != 0) {
         probe_all(core, newest, again);
     }
-    core->ask_next = due ? next : core->ask_next;
+    core->hello_next = due ? next : core->hello_next;
 }
 
-static void hello(struct core *core, bool timer)
+static void step_hello(struct core *core, bool timer)
 {
     if (all_were_heard(core, core->phase_started)) {
         serve(core);
@@ -352,7 +349,7 @@ static void greet(struct core *core, bool timer)
             greeting->nodes &= ~BIT(node);
         } else if ((greeting->nodes & BIT(node)) != 0) {
             outbox_probe(core, node, NODE_NONE);
-            incarnation_ask(core, node, node);
+            incarnation_challenge(core, node, node);
         }
     }
     greeting->next = mono_add(core->now, spacing_ns(core) << greeting->rounds);
@@ -365,15 +362,15 @@ void start_step(struct core *core, bool timer)
 {
     switch (core->phase) {
     case PHASE_HELLO:
-        hello(core, timer);
-        ask(core, timer);
+        step_hello(core, timer);
+        step_vip_hellos(core, timer);
         break;
     case PHASE_STOPPING:
     case PHASE_LEAVING:
         stop_step(core, timer);
         break;
     case PHASE_SERVING:
-        ask(core, timer);
+        step_vip_hellos(core, timer);
         greet(core, timer);
         break;
     case PHASE_STOPPED:
@@ -384,7 +381,7 @@ void start_step(struct core *core, bool timer)
 struct mono start_deadline(const struct core *core)
 {
     bool waits = core->phase == PHASE_HELLO || core->phase == PHASE_LEAVING;
-    bool asks = core->phase <= PHASE_SERVING && asks_alone(core);
+    bool has_hello = core->phase <= PHASE_SERVING && has_vip_hello(core);
     struct mono deadline = waits ? core->phase_next : MONO_NEVER;
     if (core->phase == PHASE_HELLO && core->phase_rounds == ROUNDS) {
         deadline = mono_max(core->phase_next, core->phase_until);
@@ -392,5 +389,5 @@ struct mono start_deadline(const struct core *core)
     if (core->phase == PHASE_SERVING && core->greeting.nodes != 0) {
         deadline = core->greeting.next;
     }
-    return asks ? mono_min(deadline, core->ask_next) : deadline;
+    return has_hello ? mono_min(deadline, core->hello_next) : deadline;
 }

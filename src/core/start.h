@@ -6,7 +6,7 @@
 #include "state.h"
 
 void start_hello(struct core *core);
-void start_ask(struct core *core, uint8_t vip);
+void start_vip_hello(struct core *core, uint8_t vip);
 /* Probes only the given new nodes, until they reply. */
 void start_greet(struct core *core, uint64_t nodes);
 /* Starts a hello when this node can send again. */

@@ -30,42 +30,42 @@ struct suspicion {
     uint8_t parts_left; /* probes left in this round */
     uint8_t holder;     /* the suspected holder that it is linked to, or NODE_NONE */
     struct mono started;
-    struct mono next; /* time of the next round, or of the death after the last */
+    struct mono next; /* time of the next round or, after the last one, of the verdict */
 };
 
 struct member {
     enum member_state state;
     bool has_record;            /* `record` belongs to `incarnation` */
     bool hears_me;              /* its records do not list this node as missing */
-    bool doubted;               /* another incarnation triggered the pending challenge */
+    bool doubted;               /* the pending challenge is due to a different incarnation */
     uint8_t samples;            /* round-trip samples, capped at TIMING_SAMPLES_FEW */
-    uint8_t via;                /* relay of the newest record, NODE_NONE: direct */
-    uint8_t relays[RELAYS_MAX]; /* requested relays for its records */
+    uint8_t via;                /* the relay of its newest record; NODE_NONE if direct */
+    uint8_t relays[RELAYS_MAX]; /* the relays chosen for its records */
     uint8_t dead_count;
     uint8_t entry[VIPS_MAX]; /* index in record.vips per local VIP, or ENTRY_NONE */
-    uint64_t incarnation;    /* last confirmed, possibly ended (see `dead`); 0: none */
+    uint64_t incarnation;    /* last confirmed incarnation, possibly ended; 0: none */
     uint64_t seq;
     uint64_t dead[DEAD_INCARNATIONS_MAX];
-    uint64_t dead_said;      /* bitmask of entries in `dead` that announced their end */
-    struct mono weighed;     /* when its record was last evaluated in full */
-    struct mono heard;       /* earliest possible send time of the newest record */
-    uint64_t next_ns;        /* its paced heartbeat interval; 0: as in its record */
-    struct mono direct;      /* time of its last direct datagram */
-    struct mono ask_after;   /* lower-ranked nodes delay their suspicion until then */
-    struct mono died;        /* when it was last declared dead */
-    struct mono beats_since; /* start of its unbroken run of records [SPEC R38] */
-    struct mono hinted;      /* last time a closed port started a suspicion */
-    uint64_t challenge;      /* the outstanding challenge; 0: none */
-    struct mono asked[2];    /* last challenge sent to it: directly, and through a relay */
-    uint64_t passed;         /* nodes whose forwarded challenge it has not echoed yet */
-    struct mono echoed;      /* last echo sent to it (in the own slot: to a duplicate node) */
-    uint64_t interest;       /* nodes that wait for its next record */
+    uint64_t dead_announced;   /* bitmask of entries in `dead` that announced their end */
+    struct mono weighed;       /* when its record was last evaluated in full */
+    struct mono heard;         /* earliest possible send time of the newest record */
+    uint64_t next_ns;          /* its paced heartbeat interval; 0: as in its record */
+    struct mono direct;        /* time of its last direct datagram */
+    struct mono suspect_after; /* lower-ranked nodes delay their suspicion until then */
+    struct mono died;          /* when it was last declared dead */
+    struct mono beats_since;   /* start of its unbroken run of records [SPEC R38] */
+    struct mono hinted;        /* last time a closed port started a suspicion */
+    uint64_t challenge;        /* the outstanding challenge; 0: none */
+    struct mono challenged[2]; /* when it was last challenged: directly, and by relay */
+    uint64_t passed;           /* nodes whose forwarded challenge it has not echoed yet */
+    struct mono echoed;        /* last echo sent to it (in the own slot: to a duplicate node) */
+    uint64_t interest;         /* bitmask of peers waiting for its next record */
     struct mono interest_until;
     struct mono passed_at; /* when a challenge was last forwarded to it */
     uint64_t introduced;   /* other holders that it was introduced to since `introduced_at` */
     struct mono introduced_at;
-    struct mono queried;  /* last probe on behalf of other nodes */
-    struct mono tested;   /* last probe to revive it, or to fetch a missed record */
+    struct mono queried;  /* when it was last probed on behalf of a peer */
+    struct mono tested;   /* when it was last probed to revive it or fetch a record */
     struct mono shown;    /* when its record was last sent to a duplicate node */
     struct mono answered; /* send time of the newest probe that it replied to */
     uint32_t votes_in;    /* hash of the voter set in its last vote; 0: none yet */
@@ -74,9 +74,9 @@ struct member {
     uint64_t rttvar_ns;
     struct suspicion suspicion;
     struct record record;
-    uint64_t links_told;         /* bitmask of VIPs whose MAC it has reported */
+    uint64_t links_reported;     /* bitmask of VIPs whose MAC it has reported */
     uint64_t taken;              /* bitmask of VIPs that another program on its host has */
-    bool knows_taken;            /* it has been sent this node's `taken` */
+    bool knows_taken;            /* this node has sent it the `taken` VIPs */
     uint64_t macs[VIPS_MAX];     /* reported MAC per VIP */
     uint64_t others[OTHER_MACS]; /* MACs of its other interfaces, newest first */
     uint32_t verifies[VIPS_MAX]; /* per VIP, id of the holder that it has verified */
@@ -98,7 +98,7 @@ static inline bool entry_has_vip(const struct record_vip *entry)
 }
 
 /* A hello for one VIP, whose interface came back [SPEC R40]. */
-struct asking {
+struct vip_hello {
     bool runs;
     uint8_t rounds;
     struct mono since;
@@ -127,10 +127,10 @@ struct linkprobe {
     bool has_neighbours; /* the keeper had a neighbour to probe */
     uint8_t holder;
     uint8_t unanswered;   /* probes since the start, or since the holder's last reply */
-    enum reason waits;    /* why this node does not take over; REASON_NONE: it may */
+    enum reason waits;    /* why the takeover is delayed, or REASON_NONE */
     struct mono since;    /* time of the first probe */
-    struct mono received; /* first reception since then; 0: none */
-    struct mono replied;  /* the holder's last reply; 0: there was none */
+    struct mono received; /* first packet received after `since`; 0: none */
+    struct mono replied;  /* time of the holder's last reply; 0: none */
     struct mono sent;     /* time of the last probe, also when sent as a holder */
     struct mono next;
 };
@@ -144,17 +144,17 @@ struct counters {
 
 /* State of a VIP that no other node could take over [SPEC R48, R49]. */
 struct sole {
-    bool is_so;
-    bool is_ordered;          /* the keeper has been told to extend the deadlines */
-    bool lingers;             /* the kernel may have the extended lifetime */
+    bool is_sole;
+    bool is_ordered;          /* the keeper is extending the deadlines */
+    bool lingers;             /* the addresses may still have the extended lifetime */
     uint32_t retries;         /* consecutive early retries */
-    struct mono probed_until; /* a link probe counts as a standby until then */
+    struct mono probed_until; /* a link probe proves that a standby exists, until then */
     struct mono ready_since;  /* when this node became ready, or MONO_NEVER */
 };
 
 /* Whether this node has the cluster's addresses for a VIP [SPEC R39]. Addresses are hashes. */
 struct dissent {
-    bool is_so;                    /* this node's addresses differ, for the VIP or its group */
+    bool dissents;                 /* this node's addresses differ, for the VIP or its group */
     bool stands_back;              /* it dissents, and a node that does not can serve */
     bool was_backed;               /* a peer has had the same addresses since the last dissent */
     bool was_held;                 /* `held` is valid */
@@ -163,7 +163,7 @@ struct dissent {
     struct mono awaits_mate;       /* that peer may claim first until then */
     uint64_t known;                /* bitmask of nodes with an entry in `addresses` */
     uint64_t differing;            /* known nodes whose addresses differ from this node's */
-    uint32_t addresses[NODES_MAX]; /* as last reported by each node */
+    uint32_t addresses[NODES_MAX]; /* the addresses last reported by each node */
     uint8_t priorities[NODES_MAX]; /* highest priority seen per node; 0: unknown */
 };
 
@@ -177,19 +177,19 @@ struct arbiter {
     bool adding;            /* ACTION_ADDRESS_ADD is pending */
     bool removing;          /* ACTION_ADDRESS_REMOVE is pending */
     bool link_down;
-    struct asking asking;
+    struct vip_hello vip_hello;
     struct rejoin rejoin;
     struct linkprobe linkprobe;
     struct counters counters;
     struct sole sole;
     struct dissent dissent;
-    bool deaf;           /* yields to a lower holder that does not hear this node */
+    bool deaf;           /* yielded to a lower-ranked holder that does not hear this node */
     uint8_t elected;     /* result of the last election */
     uint8_t holder;      /* the holder last reported with CHANGE_HOLDER */
     uint8_t released_to; /* the successor, until it holds the VIP */
     struct mono released_at;
-    uint32_t told_to; /* successor's id (own id if none), published for two slow beats */
-    struct mono told_until;
+    uint32_t successor_id; /* successor's id (own id if none), published for two slow beats */
+    struct mono successor_until;
     struct mono requested_at;
     struct mono until;        /* the last deadline given to the keeper */
     struct mono until_before; /* the previous deadline */
@@ -216,7 +216,7 @@ struct arbiter {
     struct mono retry_at;
     uint64_t contenders;    /* other live nodes that hold or release the VIP */
     bool may_yield;         /* may yield to a holder that does not hear this node */
-    struct mono listens;    /* after being deaf, announce nothing until then */
+    struct mono listens;    /* after being deaf, delay announcements until then */
     struct mono stalemate;  /* ignore a holder seen on the link until then [SPEC R77] */
     bool has_looked;        /* has searched for other holders since the takeover */
     uint8_t contender;      /* the second holder last reported, or NODE_NONE */
@@ -228,27 +228,27 @@ struct arbiter {
     uint32_t refused_count;
     struct mono refused_until;
     uint32_t foreign_removals;
-    struct mono removal_told; /* no removal is reported before then */
+    struct mono removal_reported; /* rate limit: no removal is logged before then */
 };
 
 /* Connections of a VIP that outlive a switchover. */
 struct kept {
-    bool serves;       /* this host accepts packets for the VIP without holding it */
-    bool relays;       /* the last release was a switchover with a known successor */
-    bool adopts;       /* an earlier run may have left connections; no report has come yet */
-    bool is_due;       /* send the next order even if it is unchanged */
-    bool owes_list;    /* released without a successor, so no node has reset the clients */
-    uint8_t move;      /* number of releases */
-    uint8_t successor; /* the node that gets the connection list, or NODE_NONE */
-    uint16_t count;    /* number of connections served, or KEPT_UNKNOWN */
-    struct mono until; /* when serving ends */
-    struct mono asked; /* a drain has requested keeping connections until then */
-    enum reason ended; /* why `count` fell to 0 */
-    int32_t error;     /* errno; this and the next three fields are from EVENT_KEPT */
+    bool serves;             /* this host accepts packets for the VIP without holding it */
+    bool relays;             /* the last release was a switchover with a known successor */
+    bool adopts;             /* an earlier run may have left connections; no report has come yet */
+    bool is_due;             /* send the next order even if it is unchanged */
+    bool owes_list;          /* released without a successor, so no node has reset the clients */
+    uint8_t move;            /* number of releases */
+    uint8_t successor;       /* the node that gets the connection list, or NODE_NONE */
+    uint16_t count;          /* number of connections served, or KEPT_UNKNOWN */
+    struct mono until;       /* when serving ends */
+    struct mono drain_until; /* a drain has requested keeping connections until then */
+    enum reason ended;       /* why `count` fell to 0 */
+    int32_t error;           /* errno; this and the next three fields are from EVENT_KEPT */
     enum kept_obstacle obstacle;
     uint8_t obstacle_node;
     uint16_t forwarded[NODES_MAX];
-    struct keep_order told;
+    struct keep_order last_order;
     enum kept_role role; /* the role last reported with CHANGE_KEPT */
 };
 
@@ -266,7 +266,7 @@ struct vetting {
     uint8_t probes_left;
     bool has_failed; /* the default gateway has one of the addresses */
     struct mono next;
-    struct mono until; /* replies count until then */
+    struct mono until; /* replies are accepted until then */
 };
 
 /* An address conflict with a foreign host. `mac` is MAC_NONE if there is none. */
@@ -276,15 +276,15 @@ struct conflict {
     uint64_t router;  /* MAC of the default gateway, if that was seen to have the address */
     uint8_t node;     /* the dead node that reported this MAC, or NODE_NONE */
     uint32_t count;   /* frames seen from the host, at least 1 */
-    struct mono last; /* last sign of the host, seen by any node */
-    struct mono seen; /* last frame seen by this node; 0: never */
-    struct mono defended_until; /* earliest time of the next defence */
-    bool is_disputed;           /* a frame has arrived since the last defence */
-    uint16_t disputed;          /* index of the address to defend, or ALL_ADDRESSES */
-    struct mono untold_since;   /* start of the current unbroken run of `untold` */
-    struct mono untold;         /* when a node without a reported MAC last had the VIP */
-    uint64_t unknown;           /* a MAC not yet confirmed as foreign */
-    uint16_t unknown_address;   /* the address that it used, or ALL_ADDRESSES */
+    struct mono last; /* when any node last saw the host */
+    struct mono seen; /* when this node last saw the host; 0: never */
+    struct mono defended_until;   /* earliest time of the next defending announcement */
+    bool is_disputed;             /* a frame has arrived since the last such announcement */
+    uint16_t disputed;            /* index of the address to defend, or ALL_ADDRESSES */
+    struct mono unreported_since; /* start of the current unbroken run of `unreported` */
+    struct mono unreported;       /* when a node without a reported MAC last had the VIP */
+    uint64_t unknown;             /* a MAC not yet confirmed as foreign */
+    uint16_t unknown_address;     /* the address that it used, or ALL_ADDRESSES */
     uint32_t unknown_count;
     struct mono unknown_since;
     uint64_t given_up;       /* MAC of the host that last released the VIP */
@@ -298,13 +298,13 @@ struct verify {
     uint32_t holder; /* id of the holder being verified, or ID_NONE */
     enum verified result;
     bool waits;      /* waiting for a reply until `next` */
-    bool is_proxied; /* a possible proxy has replied */
+    bool is_proxied; /* the reply came from what may be an ARP proxy */
     uint8_t pings;   /* routed VIP: bitmask of enum ping_news since the last probe */
     uint8_t misses;  /* consecutive probes without a reply */
     uint16_t turn;   /* index of the address being probed */
     struct mono next;
     uint64_t pingable;    /* routed VIP: addresses (modulo 64) that a ping has ever reached */
-    uint32_t lost_holder; /* the holder last verified, until `lost`; or ID_NONE */
+    uint32_t lost_holder; /* the holder that was verified until `lost`, or ID_NONE */
     struct mono lost;
 };
 
@@ -324,9 +324,9 @@ struct swarm {
     uint8_t check;                  /* the Docker check; CHECK_NONE until it reports */
     struct swarm_report report;     /* from the local Docker engine */
     enum availability availability; /* last known availability of this node */
-    uint8_t said_by;                /* the manager that reported it, or NODE_NONE */
-    uint16_t first;                 /* first exception in this node's record */
-    uint16_t next;                  /* where the next part begins */
+    uint8_t reported_by;            /* the manager that reported it, or NODE_NONE */
+    uint16_t first;                 /* index of the first exception to publish */
+    uint16_t next;                  /* value of `first` for the next heartbeat */
     bool is_urgent;                 /* the report must be sent at once */
     uint8_t split[2];               /* managers whose reports differ, or NODE_NONE */
     uint32_t split_index[2];        /* the indexes of the two reports */
@@ -360,8 +360,8 @@ struct lease {
     struct mono refused[NODES_MAX];   /* when each voter will be free again */
     uint64_t rejected;                /* bitmask of voters that reject the lease itself */
     struct mono until;                /* last deadline given, by the claimant's clock */
-    struct mono ask_next;
-    struct mono out_until;     /* after a failed claim, not ready until then */
+    struct mono request_next;
+    struct mono out_until;     /* after a failed claim, the node is not ready until then */
     uint64_t first_seq;        /* first record of the claim; older grants are ignored */
     uint8_t rounds;            /* rounds of vote requests sent */
     uint64_t shown[NODES_MAX]; /* seq of the release last forwarded to each voter */
@@ -378,7 +378,7 @@ struct voters {
     uint32_t former_config; /* configuration hash under the former set */
     uint64_t former;        /* bitmask of former voters that are still configured */
     uint64_t adopted;       /* bitmask of nodes known to have the new set */
-    struct mono began;      /* only replies to later probes count */
+    struct mono began;      /* start of the change; only replies to later probes count */
     struct mono settles;    /* end of the change, by the voter's clock; 0: unknown */
     uint64_t longest_lease_ns;
 };
@@ -416,26 +416,26 @@ struct core {
     uint64_t link_urgent;   /* bitmask of VIPs whose link report is urgent */
     uint64_t link_first;    /* bitmask of VIPs whose link report goes next */
     uint8_t link_turn;      /* position in the rotation of link reports */
-    struct mono link_since; /* start of that turn */
+    struct mono link_since; /* when `link_turn` last advanced */
     uint8_t other_turn;     /* position in the rotation of the other interfaces' MACs */
     struct record record;   /* this node's record, as last published */
     struct record draft;    /* this node's record, as it would be published now */
     struct mono started_at;
     struct mono signed_at;
-    uint64_t far;         /* peers that get only some heartbeats [SPEC R17] */
-    uint64_t far_told;    /* peers in `far` that have been notified */
-    uint32_t far_next_ms; /* heartbeat interval for the peers in `far` */
+    uint64_t far;          /* peers that get only some heartbeats [SPEC R17] */
+    uint64_t far_notified; /* peers in `far` that have been notified */
+    uint32_t far_next_ms;  /* heartbeat interval for the peers in `far` */
     uint8_t far_turn;
     uint8_t steady_beats;     /* heartbeats since the last change, capped */
     struct mono relays_drawn; /* when relays for dead nodes were last chosen */
     struct mono beat_next;
-    struct mono beat_early;  /* earliest time to send the next heartbeat */
-    struct mono measured_at; /* last heartbeat that measured round trips */
-    struct mono due;         /* core_deadline() after the last step */
-    struct mono due_silence; /* next deadline of failure detection */
-    struct mono due_rest;    /* next of all other deadlines, except heartbeats */
-    struct mono decided;     /* when the arbiters ran last */
-    struct mono late_told;   /* lateness has been measured up to here */
+    struct mono beat_early;    /* earliest time to send the next heartbeat */
+    struct mono measured_at;   /* when round trips were last measured */
+    struct mono due;           /* core_deadline() after the last step */
+    struct mono due_silence;   /* next deadline of failure detection */
+    struct mono due_rest;      /* next of all other deadlines, except heartbeats */
+    struct mono decided;       /* when the arbiters ran last */
+    struct mono late_measured; /* lateness has been measured up to here */
     enum phase phase;
     bool drained;
     uint64_t drained_vips; /* bitmask of VIPs drained individually */
@@ -453,14 +453,14 @@ struct core {
     struct mono phase_started;
     struct mono phase_next;
     struct mono phase_until;
-    struct mono ask_next; /* time of the next round of per-VIP hellos */
+    struct mono hello_next; /* time of the next round of per-VIP hellos */
     struct greeting greeting;
     bool has_joins;     /* discovery has added members since the start */
-    uint8_t crowd_turn; /* next new member for a hello to probe again */
+    uint8_t crowd_turn; /* position in the rotation of hellos to new members */
     uint64_t stop_vips; /* bitmask of VIPs that the shutdown released */
     /* Start and end of the rotation of missing nodes: [0] for dead nodes, [1] for live ones. */
-    uint8_t unheard_first[2];
-    uint8_t unheard_next[2];
+    uint8_t missing_first[2];
+    uint8_t missing_next[2];
     struct voters voters;
     uint64_t promisable_ns;    /* the longest lease of any configuration since the start */
     struct mono raw;           /* event.raw of the last step */

@@ -17,35 +17,15 @@
  * is still time before the failover. */
 #define ROUND_OF_BEAT 8U
 
-static bool holds_something(const struct core *core, uint8_t node)
-{
-    for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
-        if (entry_has_vip(members_entry(core, node, vip))) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* Is `node` among the best candidates for a VIP of `suspect`, or for any VIP if the suspect has
  * none? */
 static bool is_among_first(const struct core *core, uint8_t node, uint8_t suspect)
 {
-    bool any = !holds_something(core, suspect);
+    bool any = members_busy(core, suspect) == 0;
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
-        if (!any && !entry_has_vip(members_entry(core, suspect, vip))) {
-            continue;
-        }
-        uint64_t excluded = BIT(suspect);
-        for (uint8_t rank = 0; rank < RANK_ASKS_AT_ONCE; rank++) {
-            uint8_t best = election_best(core, vip, excluded);
-            if (best == node) {
-                return true;
-            }
-            if (best == NODE_NONE) {
-                break;
-            }
-            excluded |= BIT(best);
+        if ((any || entry_has_vip(members_entry(core, suspect, vip))) &&
+            (election_top(core, vip, BIT(suspect), RANKS_WITHOUT_DELAY) & BIT(node)) != 0) {
+            return true;
         }
     }
     return false;
@@ -61,8 +41,8 @@ static struct mono vacancy_due(const struct core *core, uint8_t node, struct mon
         if (arbiter->elected != node || arbiter->vacant_since.ns == MONO_NEVER.ns) {
             continue;
         }
-        bool spoke_since = !mono_before(member->heard, arbiter->vacant_since);
-        struct mono owed = spoke_since
+        bool was_heard_since = !mono_before(member->heard, arbiter->vacant_since);
+        struct mono owed = was_heard_since
                                ? mono_add(member->heard, members_interval(member) + grace_ns)
                                : mono_add(arbiter->vacant_since, grace_ns);
         due = mono_min(due, owed);
@@ -75,7 +55,7 @@ static bool has_relay(const struct core *core, uint8_t node)
 {
     for (uint8_t other = 0; other < core->config.node_count; other++) {
         if (other != node && members_is_peer(core, other) && core->members[other].hears_me &&
-            !members_is_unheard(core, other, core->judged) &&
+            !members_is_missing(core, other, core->judged) &&
             !members_may_miss(core, &core->members[node].record, other)) {
             return true;
         }
@@ -90,7 +70,7 @@ static struct mono member_due(const struct core *core, uint8_t node)
     uint64_t grace_ns = timing_grace(members_interval(member), member);
     uint64_t silence_ns = members_next(member) + grace_ns;
     if (member->via == NODE_NONE && !member->hears_me && !has_relay(core, node)) {
-        /* A node that no probe reaches cannot reply: missed heartbeats decide instead. */
+        /* A node that no probe reaches cannot reply, so count missed heartbeats instead. */
         silence_ns = MISSED_BEATS * members_next(member);
     }
     return vacancy_due(core, node, mono_add(member->heard, silence_ns));
@@ -119,18 +99,14 @@ static void link_standbys(struct core *core, uint8_t holder)
         if (!entry_has_vip(members_entry(core, holder, vip))) {
             continue;
         }
-        uint64_t excluded = BIT(holder) | BIT(core->config.self);
-        for (uint8_t i = 0; i < 2; i++) {
-            uint8_t standby = election_best(core, vip, excluded);
-            if (standby == NODE_NONE) {
-                break;
-            }
-            excluded |= BIT(standby);
+        uint64_t standbys = election_top(core, vip, BIT(holder) | BIT(core->config.self), 2);
+        for (; standbys != 0; standbys &= standbys - 1) {
+            uint8_t standby = (uint8_t)__builtin_ctzll(standbys);
             struct suspicion *suspicion = &core->members[standby].suspicion;
             if (suspicion->kind == SUSPICION_NONE) {
                 begin(core, standby, SUSPICION_LINKED, holder);
             } else if (suspicion->holder == NODE_NONE) {
-                suspicion->holder = holder; /* already suspected in its own right */
+                suspicion->holder = holder; /* the standby is already suspected itself */
             }
         }
     }
@@ -205,13 +181,13 @@ void suspicion_hint(struct core *core, uint8_t node)
 
 /* Probes `node` through peers that are not heard directly, since a path to them may have recovered
  * unnoticed. */
-static void ask_unheard(struct core *core, uint8_t node, uint8_t most)
+static void probe_via_missing(struct core *core, uint8_t node, uint8_t most)
 {
     uint8_t pool[NODES_MAX];
     uint8_t count = 0;
     for (uint8_t other = 0; other < core->config.node_count; other++) {
         if (other != node && is_watched(core, other) &&
-            members_is_unheard(core, other, core->judged)) {
+            members_is_missing(core, other, core->judged)) {
             pool[count++] = other;
         }
     }
@@ -227,25 +203,25 @@ static void ask_unheard(struct core *core, uint8_t node, uint8_t most)
  * its relays if it is missing [SPEC R14]. One missing peer is probed too, and one more for each of
  * the two that does not exist [SPEC R32].
  */
-void suspicion_ask_others(struct core *core, uint8_t node)
+void suspicion_probe_relays(struct core *core, uint8_t node)
 {
     struct member *member = &core->members[node];
     uint8_t relays[RELAYS_MAX];
-    uint8_t unheard = 1;
+    uint8_t missing = 1;
     members_draw_relays(core, node, relays);
     for (uint8_t i = 0; i < RELAYS_MAX; i++) {
         bool works = i == 0 && member->via != NODE_NONE && member->via == member->relays[0] &&
                      members_is_live(core, member->via);
-        if (!works && members_is_unheard(core, node, core->judged)) {
+        if (!works && members_is_missing(core, node, core->judged)) {
             member->relays[i] = relays[i];
         }
         if (relays[i] != NODE_NONE) {
             outbox_probe(core, relays[i], node);
         } else {
-            unheard++;
+            missing++;
         }
     }
-    ask_unheard(core, node, unheard);
+    probe_via_missing(core, node, missing);
 }
 
 /* Probes every peer in rotation, because any one may be the only path to the suspect. Twelve rounds
@@ -274,7 +250,7 @@ static void probe_round(struct core *core, uint8_t node)
     if (member->suspicion.rounds == 1) {
         return;
     }
-    suspicion_ask_others(core, node);
+    suspicion_probe_relays(core, node);
     probe_in_turn(core, node);
     bool is_first = true;
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
@@ -284,14 +260,9 @@ static void probe_round(struct core *core, uint8_t node)
             continue;
         }
         is_first = false;
-        uint64_t excluded = BIT(node) | BIT(core->config.self);
-        for (uint8_t i = 0; i < 2; i++) {
-            uint8_t candidate = election_best(core, vip, excluded);
-            if (candidate == NODE_NONE) {
-                break;
-            }
-            excluded |= BIT(candidate);
-            outbox_probe(core, candidate, node);
+        uint64_t candidates = election_top(core, vip, BIT(node) | BIT(core->config.self), 2);
+        for (; candidates != 0; candidates &= candidates - 1) {
+            outbox_probe(core, (uint8_t)__builtin_ctzll(candidates), node);
         }
     }
 }
@@ -303,29 +274,18 @@ static struct mono earliest_death(const struct core *core, uint8_t node)
 {
     const struct member *member = &core->members[node];
     uint64_t interval_ns = members_interval(member);
-    if (!holds_something(core, node)) {
+    if (members_busy(core, node) == 0) {
         return member->suspicion.next;
     }
     return mono_add(member->heard, members_next(member) + timing_grace(interval_ns, member) +
                                        timing_rounds(interval_ns, member));
 }
 
-/* Is there another live peer that could relay for the node? */
-static bool has_witness(const struct core *core, uint8_t node)
-{
-    for (uint8_t other = 0; other < core->config.node_count; other++) {
-        if (other != node && is_watched(core, other)) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* Returns the number of probes per round. Under heavy loss twelve are too few, so the suspect gets
  * one more, or two if only it can reply [SPEC R32]. */
 static uint8_t parts_of_round(const struct core *core, uint8_t node)
 {
-    return has_witness(core, node) ? 2 : 3;
+    return (members_live(core) & ~BIT(core->config.self) & ~BIT(node)) != 0 ? 2 : 3;
 }
 
 static void wait_for_next(struct core *core, uint8_t node)
@@ -358,7 +318,7 @@ static void advance(struct core *core, uint8_t node)
         return;
     }
     probe_round(core, node);
-    if (suspicion->rounds == ROUND_OF_BEAT && holds_something(core, node)) {
+    if (suspicion->rounds == ROUND_OF_BEAT && members_busy(core, node) != 0) {
         /* This node may be the one that is cut off. Only a heartbeat that fails to send reveals
          * that, and the next slow one would come after the takeover [SPEC R66]. */
         core->beat_next = core->now;
@@ -391,7 +351,7 @@ static void watch(struct core *core, uint8_t node)
         allowed = mono_add(due, members_interval(member));
     }
     if (!mono_reached(core->now, allowed)) {
-        member->ask_after = allowed;
+        member->suspect_after = allowed;
         return;
     }
     if (member->suspicion.kind == SUSPICION_LINKED) {
@@ -432,7 +392,7 @@ struct mono suspicion_deadline(const struct core *core)
         if (member->suspicion.kind != SUSPICION_DUE && member->suspicion.kind != SUSPICION_HINT) {
             struct mono due = member_due(core, node);
             if (mono_reached(core->now, due)) {
-                due = mono_max(due, member->ask_after);
+                due = mono_max(due, member->suspect_after);
             }
             deadline = mono_min(deadline, due);
         }

@@ -22,7 +22,7 @@ static uint64_t key_of(uint64_t exception)
 void swarm_init(struct core *core)
 {
     core->swarm.check = CHECK_NONE;
-    core->swarm.said_by = NODE_NONE;
+    core->swarm.reported_by = NODE_NONE;
     core->swarm.split[0] = core->swarm.split[1] = NODE_NONE;
 }
 
@@ -51,17 +51,17 @@ void swarm_take(struct core *core, uint8_t check, const struct swarm_report *rep
  * with a vote, not with draining the candidates. */
 static bool has_report(const struct core *core, uint8_t node, uint32_t *ret)
 {
-    const struct record_swarm *said = &core->members[node].record.swarm;
+    const struct record_swarm *published = &core->members[node].record.swarm;
     bool is_own = node == core->config.self;
-    *ret = is_own ? core->swarm.report.index : said->index;
+    *ret = is_own ? core->swarm.report.index : published->index;
     if (core->config.nodes[node].witness) {
         return false;
     }
     return is_own ? core->swarm.report.knows
-                  : members_is_live(core, node) && said->word != SWARM_REPORT_NONE;
+                  : members_is_live(core, node) && published->word != SWARM_REPORT_NONE;
 }
 
-uint8_t swarm_speaker(const struct core *core)
+uint8_t swarm_reporter(const struct core *core)
 {
     uint32_t highest;
     uint8_t best = has_report(core, core->config.self, &highest) ? core->config.self : NODE_NONE;
@@ -86,16 +86,16 @@ static enum availability named(const uint64_t *exceptions, uint16_t count, uint6
 }
 
 /* Does the report's range of keys, which may wrap around, include `key`? */
-static bool covers(const struct record_swarm *said, uint64_t key)
+static bool covers(const struct record_swarm *published, uint64_t key)
 {
-    if (said->word == SWARM_REPORT_WHOLE) {
+    if (published->word == SWARM_REPORT_WHOLE) {
         return true;
     }
-    if (said->exception_count == 0) {
+    if (published->exception_count == 0) {
         return false;
     }
-    uint64_t first = key_of(said->exceptions[0]);
-    uint64_t last = key_of(said->exceptions[said->exception_count - 1]);
+    uint64_t first = key_of(published->exceptions[0]);
+    uint64_t last = key_of(published->exceptions[published->exception_count - 1]);
     return first <= last ? key >= first && key <= last : key >= first || key <= last;
 }
 
@@ -103,38 +103,29 @@ static bool covers(const struct record_swarm *said, uint64_t key)
 static enum availability heard_from(const struct core *core, uint8_t node)
 {
     const struct swarm_report *own = &core->swarm.report;
-    const struct record_swarm *said = &core->members[node].record.swarm;
+    const struct record_swarm *published = &core->members[node].record.swarm;
     bool is_own = node == core->config.self;
-    enum availability availability = is_own
-                                         ? named(own->exceptions, own->count, own->own)
-                                         : named(said->exceptions, said->exception_count, own->own);
-    if (availability == AVAILABILITY_UNKNOWN && (is_own || covers(said, own->own))) {
+    enum availability availability =
+        is_own ? named(own->exceptions, own->count, own->own)
+               : named(published->exceptions, published->exception_count, own->own);
+    if (availability == AVAILABILITY_UNKNOWN && (is_own || covers(published, own->own))) {
         return AVAILABILITY_ACTIVE;
     }
     return availability;
 }
 
-static enum reason reason_of(enum availability availability)
-{
-    switch (availability) {
-    case AVAILABILITY_DRAINED:
-        return REASON_SWARM_DRAINED;
-    case AVAILABILITY_PAUSED:
-        return REASON_SWARM_PAUSED;
-    case AVAILABILITY_ACTIVE:
-        return REASON_SWARM_ACTIVE;
-    case AVAILABILITY_UNKNOWN:
-    case AVAILABILITY_COUNT:
-        break;
-    }
-    return REASON_SWARM_LEFT;
-}
+static const enum reason reasons[AVAILABILITY_COUNT] = {
+    [AVAILABILITY_UNKNOWN] = REASON_SWARM_LEFT,
+    [AVAILABILITY_ACTIVE] = REASON_SWARM_ACTIVE,
+    [AVAILABILITY_PAUSED] = REASON_SWARM_PAUSED,
+    [AVAILABILITY_DRAINED] = REASON_SWARM_DRAINED,
+};
 
-static void become(struct core *core, enum availability availability, uint8_t said_by)
+static void become(struct core *core, enum availability availability, uint8_t reported_by)
 {
     struct swarm *swarm = &core->swarm;
     enum availability before = swarm->availability;
-    swarm->said_by = said_by;
+    swarm->reported_by = reported_by;
     if (availability == before) {
         return;
     }
@@ -142,10 +133,10 @@ static void become(struct core *core, enum availability availability, uint8_t sa
     if (availability > AVAILABILITY_ACTIVE || before > AVAILABILITY_ACTIVE) {
         outbox_change(core, &(struct change){.type = CHANGE_AVAILABILITY,
                                              .vip = VIP_NONE,
-                                             .node = said_by,
+                                             .node = reported_by,
                                              .from = (uint8_t)before,
                                              .to = (uint8_t)availability,
-                                             .reason = reason_of(availability)});
+                                             .reason = reasons[availability]});
     }
     core->dirty = true;
 }
@@ -191,13 +182,13 @@ void swarm_step(struct core *core)
         return;
     }
     compare_reports(core);
-    uint8_t speaker = swarm_speaker(core);
-    if (speaker == NODE_NONE) {
+    uint8_t manager = swarm_reporter(core);
+    if (manager == NODE_NONE) {
         return;
     }
-    enum availability availability = heard_from(core, speaker);
+    enum availability availability = heard_from(core, manager);
     if (availability != AVAILABILITY_UNKNOWN) {
-        become(core, availability, speaker);
+        become(core, availability, manager);
     }
 }
 
@@ -205,22 +196,23 @@ void swarm_compose(struct core *core, struct record *draft)
 {
     struct swarm *swarm = &core->swarm;
     const struct swarm_report *report = &swarm->report;
-    struct record_swarm *said = &draft->swarm;
+    struct record_swarm *published = &draft->swarm;
     uint16_t most = own_room_for_exceptions(draft);
     bool is_whole = report->count <= most;
     uint16_t count = is_whole ? report->count : most;
-    said->availability = (uint8_t)swarm->availability;
-    said->word = SWARM_REPORT_NONE;
-    said->index = 0;
-    said->exception_count = 0;
+    published->availability = (uint8_t)swarm->availability;
+    published->word = SWARM_REPORT_NONE;
+    published->index = 0;
+    published->exception_count = 0;
     if (!report->knows || core->config.nodes[core->config.self].witness) {
         return;
     }
     uint16_t first = is_whole ? 0 : swarm->first;
-    said->word = is_whole ? SWARM_REPORT_WHOLE : SWARM_REPORT_PART;
-    said->index = report->index;
+    published->word = is_whole ? SWARM_REPORT_WHOLE : SWARM_REPORT_PART;
+    published->index = report->index;
     for (uint16_t i = 0; i < count; i++) {
-        said->exceptions[said->exception_count++] = report->exceptions[(first + i) % report->count];
+        published->exceptions[published->exception_count++] =
+            report->exceptions[(first + i) % report->count];
     }
     /* Parts overlap by one exception, so that they cover every key. */
     swarm->next = is_whole ? 0 : (uint16_t)((first + (count > 1 ? count - 1 : 1)) % report->count);
@@ -235,12 +227,12 @@ void swarm_published(struct core *core)
 void swarm_reload(struct core *core, const struct core_reload *reload)
 {
     struct swarm *swarm = &core->swarm;
-    bool is_asked = swarm->check == CHECK_NONE || (reload->checks & BIT(swarm->check)) == 0;
+    bool has_check = swarm->check == CHECK_NONE || (reload->checks & BIT(swarm->check)) == 0;
     swarm->split[0] = swarm->split[1] = NODE_NONE;
-    if (swarm->said_by != NODE_NONE && (reload->nodes & BIT(swarm->said_by)) != 0) {
-        swarm->said_by = NODE_NONE;
+    if (swarm->reported_by != NODE_NONE && (reload->nodes & BIT(swarm->reported_by)) != 0) {
+        swarm->reported_by = NODE_NONE;
     }
-    if (!is_asked) { /* the Docker check was removed */
+    if (!has_check) { /* the Docker check was removed */
         *swarm = (struct swarm){.is_urgent = true};
         swarm_init(core);
     }

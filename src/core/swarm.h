@@ -13,7 +13,7 @@ void swarm_compose(struct core *core, struct record *draft);
 /* Advances to the next part of the report after a heartbeat. */
 void swarm_published(struct core *core);
 /* Returns the manager whose report has the highest log index, or NODE_NONE. */
-uint8_t swarm_speaker(const struct core *core);
+uint8_t swarm_reporter(const struct core *core);
 /* Forgets a check or a manager that the reload removed. */
 void swarm_reload(struct core *core, const struct core_reload *reload);
 

@@ -65,7 +65,7 @@ bool tally_is_ending(const struct core *core, uint8_t vip)
     return mono_reached(mono_add(core->now, tally_early_ns(core, vip)), core->arbiters[vip].until);
 }
 
-bool tally_is_answered(const struct core *core, uint8_t vip)
+bool tally_is_renewed(const struct core *core, uint8_t vip)
 {
     const struct lease *lease = &core->leases[vip];
     return mono_reached(electorate_sent(core, lease), core->beat_sent);

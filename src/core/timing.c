@@ -38,23 +38,23 @@ uint64_t timing_spacing(uint64_t interval_ns)
     return longest(interval_ns / 16, ROUND_MIN_NS);
 }
 
-struct haste {
+struct pace {
     uint8_t rounds_per_interval;
     uint8_t percent; /* the minimum duration of all rounds, in percent of T */
 };
 
 /* Returns the timing of probe rounds for a node (NULL: this one). The rounds must outlast its
  * addresses, whose lifetime depends on its release [SPEC D9]. */
-static struct haste haste_with(const struct member *member)
+static struct pace pace_of(const struct member *member)
 {
-    unsigned says = member == NULL ? RECORD_UNDERSTANDS_ALL : member->record.understands;
-    return (says & RECORD_FAST) != 0 ? (struct haste){29, 45} : (struct haste){16, 75};
+    unsigned understands = member == NULL ? RECORD_UNDERSTANDS_ALL : member->record.understands;
+    return (understands & RECORD_FAST) != 0 ? (struct pace){29, 45} : (struct pace){16, 75};
 }
 
 /* Returns the time between two probe rounds. */
 uint64_t timing_round(uint64_t interval_ns, const struct member *member)
 {
-    return longest(interval_ns / haste_with(member).rounds_per_interval, ROUND_MIN_NS);
+    return longest(interval_ns / pace_of(member).rounds_per_interval, ROUND_MIN_NS);
 }
 
 /* Returns the wait for replies after the last round. */
@@ -67,7 +67,7 @@ uint64_t timing_last_wait(uint64_t interval_ns, const struct member *member)
 /* Returns the duration of all twelve rounds, with slack for late timers. */
 uint64_t timing_rounds(uint64_t interval_ns, const struct member *member)
 {
-    uint64_t least_ns = interval_ns * haste_with(member).percent / 100;
+    uint64_t least_ns = interval_ns * pace_of(member).percent / 100;
     uint64_t rounds_ns = (ROUNDS - 1) * timing_round(interval_ns, member);
     return longest(least_ns, rounds_ns + timing_last_wait(interval_ns, member));
 }
@@ -98,7 +98,7 @@ uint64_t timing_claim_spacing(uint64_t interval_ns)
 }
 
 /* Returns the time between requests to a silent voter. */
-uint64_t timing_ask_spacing(uint64_t interval_ns)
+uint64_t timing_vote_spacing(uint64_t interval_ns)
 {
     return longest(interval_ns / 8, 2 * NS_PER_MS);
 }

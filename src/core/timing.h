@@ -7,8 +7,8 @@
 /* Consecutive missed heartbeats before suspecting a node that no probe can reach [SPEC R30]. */
 #define MISSED_BEATS 3U
 
-#define ROUNDS            12U
-#define RANK_ASKS_AT_ONCE 3U
+#define ROUNDS              12U
+#define RANKS_WITHOUT_DELAY 3U
 uint64_t timing_grace(uint64_t interval_ns, const struct member *member);
 uint64_t timing_spacing(uint64_t interval_ns);
 uint64_t timing_round(uint64_t interval_ns, const struct member *member);
@@ -18,7 +18,7 @@ uint64_t timing_lifetime(uint64_t interval_ns);
 uint64_t timing_detection(uint64_t interval_ns);
 uint64_t timing_slow(uint64_t interval_ns, uint8_t node_count);
 uint64_t timing_claim_spacing(uint64_t interval_ns);
-uint64_t timing_ask_spacing(uint64_t interval_ns);
+uint64_t timing_vote_spacing(uint64_t interval_ns);
 uint64_t timing_backoff(uint32_t count);
 #define TIMING_SAMPLES_FEW 3U
 void timing_sample(struct member *member, uint64_t rtt_ns, uint64_t interval_ns);

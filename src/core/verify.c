@@ -17,7 +17,7 @@
 #define FIRST_NS NS_PER_S
 
 /* The timeout for a reply on the link, which allows for busy machines. */
-#define ANSWER_NS NS_PER_S
+#define REPLY_NS NS_PER_S
 
 /* Consecutive unanswered probes until a holder is unverified. */
 #define MISSES_MAX 3U
@@ -34,8 +34,8 @@ static uint64_t spread(const struct core *core, uint8_t vip, uint64_t span_ns)
     return random_siphash(core->random_key, core->now.ns ^ (uint64_t)vip << 56) % span_ns;
 }
 
-/* Is `drain --wait` waiting? If the holder reports no assignment, only a probe ends it [SPEC
- * E3]. */
+/* Is `drain --wait` waiting? If the holder reports no assignment, only a probe ends it
+ * [SPEC E3]. */
 static bool is_awaited(const struct core *core, uint8_t vip)
 {
     return core->config.vips[vip].routed &&
@@ -47,7 +47,7 @@ static bool is_awaited(const struct core *core, uint8_t vip)
 static uint64_t spacing(const struct core *core, uint8_t vip)
 {
     if (is_awaited(core, vip)) {
-        return ANSWER_NS / 2;
+        return REPLY_NS / 2;
     }
     uint64_t all_ns = core->size * NS_PER_S;
     uint64_t span_ns = all_ns > SPACING_NS ? all_ns : SPACING_NS;
@@ -61,9 +61,9 @@ static uint32_t holder_to_verify(const struct core *core, uint8_t vip)
     uint8_t holder = arbiter->holder;
     bool is_standby = core->phase == PHASE_SERVING && arbiter->state == VIP_STANDBY &&
                       own_is_candidate(core, vip);
-    bool can_ask = !arbiter->link_down &&
-                   (core->config.vips[vip].routed || core->conflicts[vip].own != MAC_NONE);
-    if (!is_standby || !can_ask || holder == NODE_NONE || holder == core->config.self) {
+    bool can_probe = !arbiter->link_down &&
+                     (core->config.vips[vip].routed || core->conflicts[vip].own != MAC_NONE);
+    if (!is_standby || !can_probe || holder == NODE_NONE || holder == core->config.self) {
         return ID_NONE;
     }
     /* The last reported holder may have released the VIP already. While a reload rolls out, a
@@ -104,7 +104,7 @@ static void set_result(struct core *core, uint8_t vip, enum verified result)
         note_lost(core, vip, verify->holder);
     }
     verify->result = result;
-    own_tell_link(core, vip);
+    own_report_link(core, vip);
     if (result == VERIFIED_NO || before == VERIFIED_NO) {
         outbox_change(core, &(struct change){.type = CHANGE_VERIFIED,
                                              .vip = vip,
@@ -120,7 +120,7 @@ static void begin(struct core *core, uint8_t vip, uint32_t holder)
 {
     struct verify *verify = &core->verifies[vip];
     if (verify->result != VERIFIED_UNKNOWN) {
-        own_tell_link(core, vip);
+        own_report_link(core, vip);
     }
     verify->holder = holder;
     verify->result = VERIFIED_UNKNOWN;
@@ -129,7 +129,7 @@ static void begin(struct core *core, uint8_t vip, uint32_t holder)
     verify->next = mono_add(core->now, FIRST_NS + spread(core, vip, FIRST_NS));
 }
 
-/* Records a result, and schedules the probe of the next address. */
+/* Records a result, and schedules the probe of the VIP's next address. */
 static void rest(struct core *core, uint8_t vip, enum verified result)
 {
     struct verify *verify = &core->verifies[vip];
@@ -186,7 +186,7 @@ static void step_vip(struct core *core, uint8_t vip)
         verify->pings = 0;
         verify->waits = true;
         verify->is_proxied = false;
-        verify->next = mono_add(core->now, ANSWER_NS);
+        verify->next = mono_add(core->now, REPLY_NS);
     }
 }
 
@@ -207,7 +207,7 @@ void verify_frame(struct core *core, const struct event *event, uint64_t mac)
     }
     if (members_has_mac(core, holder, mac)) {
         rest(core, vip, VERIFIED_YES);
-    } else if (event->frame.is_gateway || (core->members[holder].links_told & BIT(vip)) == 0) {
+    } else if (event->frame.is_gateway || (core->members[holder].links_reported & BIT(vip)) == 0) {
         verify->is_proxied = true;
     } /* any other MAC is left to conflict.c [SPEC R82] */
 }
@@ -273,18 +273,20 @@ void verify_compose(const struct core *core, uint8_t vip, struct record_link *li
 enum verified verify_result(const struct core *core, uint8_t vip, uint8_t node)
 {
     uint8_t holder = election_holder(core, vip);
-    struct record_link said = {.vip = ID_NONE};
+    struct record_link reported = {.vip = ID_NONE};
     if (holder == NODE_NONE || holder == node || !members_is_live(core, node)) {
         return VERIFIED_UNKNOWN;
     }
     if (node == core->config.self) {
-        verify_compose(core, vip, &said);
+        verify_compose(core, vip, &reported);
     } else {
-        said.verifies = core->members[node].verifies[vip];
-        said.misses = core->members[node].misses[vip];
+        reported.verifies = core->members[node].verifies[vip];
+        reported.misses = core->members[node].misses[vip];
     }
     uint32_t id = core->config.nodes[holder].id;
-    return said.misses == id ? VERIFIED_NO : said.verifies == id ? VERIFIED_YES : VERIFIED_UNKNOWN;
+    return reported.misses == id     ? VERIFIED_NO
+           : reported.verifies == id ? VERIFIED_YES
+                                     : VERIFIED_UNKNOWN;
 }
 
 uint64_t verify_lost_ns(const struct core *core, uint8_t vip, struct mono now)

@@ -96,7 +96,7 @@ void core_view_node(const struct core *core, uint8_t node, struct mono now, stru
                                   .via = NODE_NONE,
                                   .hears_me = true,
                                   .config_same = true,
-                                  .swarm_by = swarm_speaker(core),
+                                  .swarm_by = swarm_reporter(core),
                                   .record = &core->record};
         return;
     }
@@ -106,12 +106,12 @@ void core_view_node(const struct core *core, uint8_t node, struct mono now, stru
         .incarnation = member->incarnation,
         .last_heard_ns = known ? mono_elapsed(now, member->heard) : VIEW_UNKNOWN_NS,
         .rtt_ns = member->samples > 0 ? member->far_ns : VIEW_UNKNOWN_NS,
-        .direct = !members_is_unheard(core, node, now),
+        .direct = !members_is_missing(core, node, now),
         .via = member->via,
         .hears_me = known && member->hears_me,
         .crashed = known && members_has_willed(core, node),
         .config_same = known && member->record.config == core->config.config,
-        .swarm_by = swarm_speaker(core),
+        .swarm_by = swarm_reporter(core),
         .record = known ? &member->record : NULL,
     };
 }

@@ -19,7 +19,7 @@ void vip_init(struct core *core, uint8_t vip)
     arbiter->elected = NODE_NONE;
     arbiter->holder = NODE_NONE;
     arbiter->released_to = NODE_NONE;
-    arbiter->told_to = ID_NONE;
+    arbiter->successor_id = ID_NONE;
     arbiter->refused = NODE_NONE;
     arbiter->contender = NODE_NONE;
     arbiter->vacant_since = MONO_NEVER;
@@ -77,7 +77,7 @@ void vip_set_state(struct core *core, uint8_t vip, enum vip_state state, enum re
     arbiter->state = state;
     arbiter->listens = (struct mono){0};
     if (state == VIP_CLAIMING || state == VIP_HOLDING) {
-        own_tell_link(core, vip);
+        own_report_link(core, vip);
     }
     arbiter->contender = NODE_NONE;
     arbiter->has_looked = false;
@@ -171,8 +171,8 @@ void vip_release(struct core *core, uint8_t vip, uint8_t to, enum reason reason)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
     arbiter->released_to = to;
-    arbiter->told_to = core->config.nodes[to == NODE_NONE ? core->config.self : to].id;
-    arbiter->told_until =
+    arbiter->successor_id = core->config.nodes[to == NODE_NONE ? core->config.self : to].id;
+    arbiter->successor_until =
         mono_add(core->now, 2 * timing_slow(core->config.interval_ns, core->size));
     kept_release(core, vip, reason);
     vip_take_away(core, vip);
@@ -220,9 +220,9 @@ void vip_announce_again(struct core *core, uint8_t vip)
 
 void vip_epoch_heard(struct core *core, uint8_t node)
 {
-    uint32_t told = core->members[node].record.epoch;
-    if (told > core->epoch) {
-        core->epoch = told;
+    uint32_t heard = core->members[node].record.epoch;
+    if (heard > core->epoch) {
+        core->epoch = heard;
     }
 }
 

@@ -26,9 +26,6 @@ void voter_init(struct core *core)
 {
     voter_configure(core);
     core->abstain_until = mono_add(core->vote_now, core->config.abstain_ns);
-    for (uint8_t vip = 0; vip < VIPS_MAX; vip++) {
-        core->leases[vip].promise.holder = ID_NONE;
-    }
 }
 
 static struct claim claim_of(const struct core *core, uint8_t vip, uint8_t node)
@@ -85,12 +82,12 @@ static struct vote vote_for(struct core *core, uint8_t vip, uint8_t node)
     return vote;
 }
 
-static void say(struct core *core, uint8_t peer, const struct vote *vote)
+static void add_vote(struct core *core, uint8_t peer, const struct vote *vote)
 {
     struct grant *grant = &outbox_to(core, peer)->grant;
     grant->incarnation = core->members[peer].incarnation;
     grant->seq = core->members[peer].seq;
-    grant->voters = electorate_told(core, peer);
+    grant->voters = electorate_set_for(core, peer);
     for (uint8_t i = 0; i < grant->vote_count; i++) {
         if (grant->votes[i].vip == vote->vip) {
             grant->votes[i] = *vote;
@@ -101,7 +98,7 @@ static void say(struct core *core, uint8_t peer, const struct vote *vote)
 }
 
 /* Replies to a peer's probe with this node's votes on its claims [SPEC R91]. */
-void voter_answer(struct core *core, uint8_t peer)
+void voter_reply(struct core *core, uint8_t peer)
 {
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
         const struct record_vip *entry = members_entry(core, peer, vip);
@@ -109,7 +106,7 @@ void voter_answer(struct core *core, uint8_t peer)
         bool releases = entry != NULL && entry->state == VIP_RELEASING;
         if (lease_is_needed(core, vip) && (releases || is_claimed_by(core, vip, peer))) {
             struct vote vote = vote_for(core, vip, peer);
-            say(core, peer, &vote);
+            add_vote(core, peer, &vote);
         }
     }
 }
@@ -126,7 +123,7 @@ void voter_grant_own(struct core *core, uint8_t vip)
     struct vote vote = vote_for(core, vip, self);
     if (vote.verdict == VERDICT_GRANTED) {
         const struct ballot own = {.voter = self,
-                                   .voters = electorate_told(core, self),
+                                   .voters = electorate_set_for(core, self),
                                    .sent = own_sent_at(core, core->record.seq)};
         electorate_grant(core, lease, &own);
     } else {
@@ -141,7 +138,7 @@ static void retry_request(struct core *core, uint8_t vip)
     if (core->arbiters[vip].state == VIP_CLAIMING) {
         __builtin_memset(lease->refused, 0, sizeof lease->refused);
         voter_grant_own(core, vip);
-        lease->ask_next = core->now;
+        lease->request_next = core->now;
         core->dirty = true;
     }
 }
@@ -157,18 +154,8 @@ static void pass_on(struct core *core, uint8_t vip)
     }
     struct vote vote = vote_for(core, vip, next);
     if (vote.verdict == VERDICT_GRANTED) {
-        say(core, next, &vote);
+        add_vote(core, next, &vote);
     }
-}
-
-/* Returns the bitmask of VIPs that the node's record claims, holds or is releasing. */
-uint32_t voter_busy(const struct core *core, uint8_t node)
-{
-    uint32_t busy = 0;
-    for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
-        busy |= entry_has_vip(members_entry(core, node, vip)) ? 1U << vip : 0;
-    }
-    return busy;
 }
 
 /* Frees promises to a node whose newer record says standby or fault. Promises to its earlier

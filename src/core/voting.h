@@ -31,14 +31,14 @@ bool lease_is_used(const struct core *core);
 bool lease_is_needed(const struct core *core, uint8_t vip);
 
 void electorate_init(struct core *core);
-/* Prepares for `next`, before it replaces core->config. */
+/* Prepares for the configuration `next`. Call before it replaces core->config. */
 void electorate_reload(struct core *core, const struct core_config *next,
                        const struct core_reload *reload);
 void electorate_heard(struct core *core, uint8_t node);
 void electorate_step(struct core *core);
 struct mono electorate_deadline(const struct core *core);
 /* Returns the hash of the voter set in which this node votes for `peer` [SPEC R102]. */
-uint32_t electorate_told(const struct core *core, uint8_t peer);
+uint32_t electorate_set_for(const struct core *core, uint8_t peer);
 bool electorate_is_known(const struct core *core, uint32_t hash);
 void electorate_grant(const struct core *core, struct lease *lease, const struct ballot *ballot);
 /* Returns the send time of the newest claim with enough votes, or 0 [SPEC R101]. */
@@ -62,7 +62,7 @@ uint64_t tally_early_ns(const struct core *core, uint8_t vip);
 /* Returns the end of the lease, by the claimant's clock. */
 struct mono tally_end(const struct core *core, uint8_t vip);
 /* Has a majority granted the last heartbeat? */
-bool tally_is_answered(const struct core *core, uint8_t vip);
+bool tally_is_renewed(const struct core *core, uint8_t vip);
 uint8_t tally_needed(const struct core *core, uint8_t vip);
 uint8_t tally_granted(const struct core *core, uint8_t vip);
 bool tally_is_sure(const struct core *core, uint8_t vip);
@@ -71,8 +71,7 @@ bool tally_is_ending(const struct core *core, uint8_t vip);
 
 void voter_init(struct core *core);
 void voter_configure(struct core *core);
-void voter_answer(struct core *core, uint8_t peer);
-uint32_t voter_busy(const struct core *core, uint8_t node);
+void voter_reply(struct core *core, uint8_t peer);
 void voter_heard(struct core *core, uint8_t node, uint32_t busy_before);
 /* Ends any promise to the current incarnation of `node`, whose kernel no longer has the VIP. If
  * `node` is this node, the freed vote goes out with the release [SPEC R94]. */

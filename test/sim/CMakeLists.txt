@@ -22,7 +22,7 @@ add_test(NAME sim_usage
   COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/usage.py $<TARGET_FILE:vipgossip-sim>)
 set_tests_properties(sim_campaign sim_campaign_quorum sim_open sim_usage PROPERTIES TIMEOUT 300)
 
-# What mutants.py needs to link a broken file with the rest.
+# The settings that mutants.py needs to link a mutated file.
 set(LIBRARIES "")
 foreach(LIBRARY cluster engine conf ipc log text wire core common)
   list(APPEND LIBRARIES $<TARGET_FILE:vg_${LIBRARY}>)
@@ -46,14 +46,14 @@ add_test(NAME sim_mutants
   COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/mutants.py ${CMAKE_CURRENT_BINARY_DIR}/mutants.json
           --runs 60 --only "one round is enough,seq is not compared,the deadline is never moved")
 set_tests_properties(sim_mutants PROPERTIES TIMEOUT 300)
-# Each is a unit test that has to fail: this looks at the tests, as lint does, and once is enough.
+# Each of these mutants must fail a unit test. Like lint, this needs only one build.
 if(CMAKE_GENERATOR STREQUAL "Ninja" AND NOT VG_ASAN AND NOT VG_COVERAGE)
   add_test(NAME unit_mutants
     COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/mutants.py ${CMAKE_CURRENT_BINARY_DIR}/mutants.json
             --mode units)
   set_tests_properties(unit_mutants PROPERTIES TIMEOUT 1800 PROCESSORS 2 LABELS lint)
 endif()
-# A mutant whose text has moved shows nothing any more.
+# Checks that the text of every mutant still occurs in its source file.
 add_test(NAME sim_mutants_are_current
   COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/mutants.py ${CMAKE_CURRENT_BINARY_DIR}/mutants.json
           --check)

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: MIT
 /*
- * clones: a machine is copied with its name, its key, its file and its address, as a disk image
- * that is started twice is, or a snapshot in the place of a host that was only cut off. The others
- * make the two meet, and one of them stops; then somebody switches off the copy.
+ * clones: runs a duplicate node with the same name, key, configuration and address, as happens when
+ * a disk image is started twice. The peers must make the two meet so that one stops. The duplicate
+ * is then switched off.
  */
 #include "swarm_private.h"
 
-#define APART_MS 15000U /* longer than a voter abstains that has started */
+#define APART_MS 15000U /* longer than a restarted voter abstains */
 
 static void cut_both_ways(struct swarm *swarm, uint8_t a, uint8_t b)
 {
@@ -14,7 +14,7 @@ static void cut_both_ways(struct swarm *swarm, uint8_t a, uint8_t b)
     swarm_cut(swarm, b, a);
 }
 
-/* Each half of the network has one of the two, for so long that the copy votes. */
+/* Puts one of the two in each half of a partition, for long enough that the duplicate votes. */
 static void split(struct swarm *swarm, uint8_t node, uint8_t copy)
 {
     uint8_t count = cluster_node_count(swarm->cluster);
@@ -34,7 +34,7 @@ static void split(struct swarm *swarm, uint8_t node, uint8_t copy)
     cluster_run(swarm->cluster, MS(APART_MS));
 }
 
-/* Some hear the original, some its copy, and some both. */
+/* Lets each peer hear the original, the duplicate, or both. */
 static void part(struct swarm *swarm, uint8_t node, uint8_t copy)
 {
     for (uint8_t other = 0; other < cluster_node_count(swarm->cluster); other++) {
@@ -55,7 +55,7 @@ static void join(struct swarm *swarm, uint8_t copy)
     }
 }
 
-/* Where nobody can make them meet, somebody sees it after a while. */
+/* Waits until one of the two stops. If they cannot meet, an operator eventually notices. */
 static void wait_until_one_stops(struct swarm *swarm, uint8_t node, uint8_t copy)
 {
     const struct cluster *cluster = swarm->cluster;
@@ -67,7 +67,7 @@ static void wait_until_one_stops(struct swarm *swarm, uint8_t node, uint8_t copy
     }
 }
 
-/* Does anybody still believe a former copy, or a former life? */
+/* Does any peer still accept an earlier duplicate or incarnation of the node? */
 static bool is_believed(const struct cluster *cluster, uint8_t node)
 {
     uint64_t own = cluster_core_config(cluster, node)->incarnation;
@@ -82,8 +82,8 @@ static bool is_believed(const struct cluster *cluster, uint8_t node)
     return true;
 }
 
-/* One name at a time is used twice, and not three times: the others remember one incarnation before
- * the present one [SPEC R24], and who is not believed can confirm nobody. */
+/* Only one duplicate exists at a time, because peers remember just one earlier incarnation
+ * [SPEC R24], and a node that is not confirmed cannot relay a confirmation. */
 static bool can_be_copied(const struct cluster *cluster, uint8_t node)
 {
     bool can = cluster_node_count(cluster) < NODES_MAX && cluster_is_alive(cluster, node) &&

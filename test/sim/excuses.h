@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * excuses: all that the judge allows a cluster beyond the letter of a rule, each with the reason.
- * Nothing else is excused. An episode is the time from one fault to the next. Each excuse counts
- * the episodes in which it kept a judgement from a violation, alone or with others. A campaign
- * prints these shares, and campaign.py fails when one grows or has no baseline.
+ * excuses: the complete list of exceptions that the judge makes to its rules, each with a reason.
+ * An episode is the time from one fault to the next. Each excuse counts the episodes in which it
+ * prevented a violation. A campaign prints these shares, and campaign.py fails if one grows or has
+ * no baseline.
  */
 #ifndef SIM_EXCUSES_H
 #define SIM_EXCUSES_H
@@ -13,11 +13,11 @@
 
 #include "journal.h"
 
-/* At every judgement: what the cluster rounds, and what the simulated kernel takes beside it. */
+/* The tolerance of every check, for rounding and for the simulated kernel's delays. */
 #define SLACK_NS UINT64_C(2000000)
 
 #define EXCUSES(X)                                                                                 \
-    /* two that have a VIP */                                                                      \
+    /* Two holders: */                                                                             \
     X(ASLEEP, "S1", "a suspended host is unreachable")                                             \
     X(BOTH_STAND, "S1", "neither engine nor keeper is scheduled, and the lease is short")          \
     X(UNHEARD, "S1", "nothing removes the address, and its node may have lost the votes")          \
@@ -32,7 +32,7 @@
     X(INTERVALS, "R40", "a starting node does not know the interval of a stalled node")            \
     X(UNCONFIRMED, "R20", "a node that restarted behind a one-way cut cannot prove it is alive")   \
     X(UNNAMED, "R47", "two live nodes are not in each other's configuration: a partition")         \
-    /* a VIP that nobody has: what comes on top of a detection and T/2 */                          \
+    /* No holder for longer than the detection time plus T/2: */                                   \
     X(MANY_DEAD, "S3", "more than three nodes died together")                                      \
     X(HELLO, "S3", "a node is starting at the same time")                                          \
     X(REJOIN, "R40", "a node whose link is back waits for a peer that it lost")                    \
@@ -47,9 +47,9 @@
     X(ABSTENTION, "R99", "a voter abstains just after it starts")                                  \
     X(GROUP, "R54", "a group is not split, even if its holder cannot hold one VIP")                \
     X(FEW_RETRIES, "R97", "under heavy loss, a lease below the default may lose all its retries")  \
-    /* a client that is not served */                                                              \
+    /* An unserved client: */                                                                      \
     X(UNSEEN, "S7", "a second holder came and went behind a partition; keepalived does no better") \
-    /* who did not do its duty, or did what nobody needed */                                       \
+    /* Missed duties and needless actions: */                                                      \
     X(BACK_OFF, "R65", "a node backs off after a kernel error or a missed switchover")             \
     X(LEFT_BEHIND, "S6", "the kernel removes what a dead daemon left: no VIP moves")               \
     X(WITNESS, "S2", "a node that just started or was frozen cannot testify against others")       \
@@ -62,10 +62,10 @@
     X(RENEWED, "R16", "the first release reads a renewal as the record that it renews")            \
     X(HELD_BACK, "S5", "datagrams that are held back look newer than they are")
 
-/* Three things are no excuses, but what the judge takes the world for: a path that keeps back what
- * it carries is cut, and what it hands over late ends the good conditions; they are not good
- * while two machines run under one name; and in mode quorum a candidate is who hears a majority of
- * voters that have the VIP, and is heard by it, straight and both ways [SPEC R91, R98]. */
+/* Three things are part of the judge's model, not excuses. A path that delays datagrams counts as
+ * cut, and their late delivery ends good conditions. Conditions are not good while a duplicate node
+ * runs. In quorum mode, a candidate must have direct two-way contact with a majority of the VIP's
+ * voters [SPEC R91, R98]. */
 
 enum excuse {
 #define X(name, rule, reason) EXCUSE_##name,
@@ -73,9 +73,9 @@ enum excuse {
 #undef X
 };
 
-/* Is it so? Then it is counted. Asked last, when everything else speaks for a violation. */
+/* Returns `is_so`, and counts the excuse if true. Call it last, once a violation is certain. */
 bool excused(struct journal *journal, enum excuse excuse, bool is_so);
-/* The span that it allows, if it is so. */
+/* Like excused(), but returns `span_ns` or 0. */
 uint64_t excused_ns(struct journal *journal, enum excuse excuse, bool is_so, uint64_t span_ns);
 void excuses_next_episode(struct journal *journal);
 /* Prints the share of all episodes so far in which each excuse was used. */

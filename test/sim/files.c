@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: MIT
 /*
- * files: hosts whose configuration files differ, and change. Somebody writes a file, and takes it
- * to the hosts one after the other, some late, some never while faults go on: who runs reads it,
- * who is dead starts with it. In mode quorum he does as docs/QUORUM.md says, "Changing the voters".
+ * files: configurations that differ between hosts and change over time. A new one is rolled out
+ * host by host; some hosts get it late, or not until the faults end. In quorum mode the rollout
+ * follows "Changing the voters" in docs/QUORUM.md.
  */
 #include "swarm_private.h"
 
 #define NODES_LEAST  2U
-#define TRIES_MAX    45U /* once a second: the longest that a change of voters takes, and more */
-#define STARTS_MAX   1U  /* of voters, before all have the same file [SPEC R104] */
+#define TRIES_MAX    45U /* one per second; outlasts any change of voters */
+#define STARTS_MAX   1U  /* voter starts allowed during a rollout [SPEC R104] */
 #define INTERVAL_MIN MS(10)
 
 static bool is_quorum(const struct swarm *swarm)
@@ -59,7 +59,7 @@ static void say_file(struct swarm *swarm, const char *what, uint8_t node)
                 (double)file->lease_ns / 1e6);
 }
 
-/* What is wanted, as it is written on that host: in an order of its own, and at a pace. */
+/* Writes the wanted configuration to a host, with that host's own order and interval. */
 static void write_to(struct swarm *swarm, uint8_t node)
 {
     struct cluster_file file = swarm->files.wanted;
@@ -83,7 +83,7 @@ static uint64_t set_of(const uint8_t *numbers, uint8_t count)
     return set;
 }
 
-/* Does it say what is wanted, but for the order and the pace? */
+/* Is this the wanted configuration, ignoring order and interval? */
 static bool is_current(const struct swarm *swarm, const struct cluster_file *file)
 {
     const struct cluster_file *wanted = &swarm->files.wanted;
@@ -110,7 +110,7 @@ static bool all_have_file(const struct swarm *swarm)
     return true;
 }
 
-/* What the running daemon refuses is taken back, so that no start takes it. */
+/* Deploys the configuration to a host. A refused one is reverted, so that no restart uses it. */
 static void take_to(struct swarm *swarm, uint8_t node)
 {
     struct cluster *cluster = swarm->cluster;
@@ -136,8 +136,6 @@ static void take_to(struct swarm *swarm, uint8_t node)
     judge_fault(&swarm->judge);
 }
 
-/* --- what is written --- */
-
 static void cut_off(struct swarm *swarm, uint8_t node)
 {
     for (uint8_t other = 0; other < cluster_node_count(swarm->cluster); other++) {
@@ -159,7 +157,7 @@ static void take_out(uint8_t *numbers, uint8_t *count, uint8_t number)
     *count = left;
 }
 
-/* It is stopped first; but who is cut off cannot be. */
+/* Removes a node, stopping it first unless it is cut off. */
 static void remove_node(struct swarm *swarm, uint8_t node)
 {
     struct cluster_file *wanted = &swarm->files.wanted;
@@ -202,7 +200,7 @@ static void change_vips(struct swarm *swarm)
     }
 }
 
-/* Somebody writes another file, perhaps before everybody has the former one. */
+/* Changes the wanted configuration, possibly before the last rollout has finished. */
 static void edit(struct swarm *swarm)
 {
     uint64_t changes = is_quorum(swarm) ? 1 : 1 + draw(swarm, 3);
@@ -218,8 +216,6 @@ static void edit(struct swarm *swarm)
     }
 }
 
-/* --- how it gets to the hosts --- */
-
 static void take_to_all(struct swarm *swarm, uint64_t pause_ns)
 {
     uint8_t count = cluster_node_count(swarm->cluster);
@@ -233,8 +229,7 @@ static void take_to_all(struct swarm *swarm, uint64_t pause_ns)
     }
 }
 
-/* The holder is cut off, and the others go on without it: they have another file within its lease.
- */
+/* Cuts off the holder, and reconfigures the other nodes within its lease. */
 static void replace_holder(struct swarm *swarm)
 {
     uint64_t holders = cluster_holders(swarm->cluster, swarm->files.wanted.vips[0]);
@@ -268,8 +263,6 @@ void swarm_file(struct swarm *swarm)
     }
 }
 
-/* --- who may start --- */
-
 bool swarm_may_start(struct swarm *swarm, uint8_t node)
 {
     struct files *files = &swarm->files;
@@ -286,8 +279,6 @@ bool swarm_may_start(struct swarm *swarm, uint8_t node)
     }
     return files->starts++ < STARTS_MAX;
 }
-
-/* --- the beginning and the end --- */
 
 void swarm_draw_files(struct swarm *swarm, struct cluster_config *config)
 {
@@ -320,7 +311,7 @@ void swarm_first_files(struct swarm *swarm)
     }
 }
 
-/* All daemons are stopped, and started with the file: after that everything may have changed. */
+/* Restarts all daemons with the new configuration, which permits any change. */
 static void start_all_anew(struct swarm *swarm)
 {
     uint8_t count = cluster_node_count(swarm->cluster);
@@ -339,7 +330,7 @@ static void start_all_anew(struct swarm *swarm)
     }
 }
 
-/* Without a majority of the former voters a change of them is never done. */
+/* A change of voters cannot complete without a majority of the former voters. */
 static bool can_be_done(const struct swarm *swarm)
 {
     uint8_t count = cluster_node_count(swarm->cluster);

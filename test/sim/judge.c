@@ -21,8 +21,6 @@ const char *rule_text(enum rule rule)
     return rules[rule].text;
 }
 
-/* --- breaking --- */
-
 void judge_break(struct judge *judge, enum rule rule, uint8_t node, uint8_t vip)
 {
     if (judge->broken != RULE_NONE) {
@@ -35,8 +33,6 @@ void judge_break(struct judge *judge, enum rule rule, uint8_t node, uint8_t vip)
     journal_say(judge->journal, now_of(judge), "VIOLATION of %s: %s (node %s, vip%u)",
                 rule_number(rule), rule_text(rule), cluster_node_name(judge->cluster, node), vip);
 }
-
-/* --- who holds it --- */
 
 uint64_t judge_awake_holders(const struct judge *judge, uint8_t vip)
 {
@@ -54,7 +50,7 @@ void judge_count_holders(struct judge *judge, uint8_t vip)
 {
     struct judge_vip *state = &judge->vips[vip];
     uint64_t now_ns = now_of(judge);
-    if (__builtin_popcountll(judge_rivals(judge, vip)) < 2) {
+    if (__builtin_popcountll(judge_contenders(judge, vip)) < 2) {
         state->dual_since_ns = NEVER;
     } else if (state->dual_since_ns == NEVER) {
         state->dual_since_ns = now_ns;
@@ -67,11 +63,8 @@ void judge_count_holders(struct judge *judge, uint8_t vip)
     }
 }
 
-/*
- * A node got an address that another one has. Only two that claimed in the same moment may meet so:
- * neither had heard the other's claim when its own kernel was asked; or two that a partition has
- * separated, and neither of them had to notice yet [SPEC S2].
- */
+/* Checks a node that adds an address that another node has. That is allowed only if both claimed at
+ * the same moment, or if a partition is too recent to be detected [SPEC S2]. */
 static void judge_install(struct judge *judge, uint8_t node, uint8_t vip)
 {
     const struct judge_vip *state = &judge->vips[vip];
@@ -84,10 +77,10 @@ static void judge_install(struct judge *judge, uint8_t node, uint8_t vip)
         return;
     }
     for (uint8_t other = 0; other < cluster_node_count(judge->cluster); other++) {
-        bool meet = other != node && (judge_rivals(judge, vip) & BIT(other)) != 0 &&
+        bool meet = other != node && (judge_contenders(judge, vip) & BIT(other)) != 0 &&
                     judge_is_steady(judge, other, settle_ns);
         bool at_once = since(judge, state->installed_ns[other]) <= moment_ns;
-        /* For separated nodes: others introduce them, see judge_introduced(). */
+        /* judge_introduced() checks partitioned nodes. */
         if (meet && !excused(judge->journal, EXCUSE_AT_ONCE, at_once) &&
             !excused(judge->journal, EXCUSE_PARTED, judge_parted_lately(judge, node, other)) &&
             !excused(judge->journal, EXCUSE_PUT_BACK, state->foreign_ns[node] != 0)) {
@@ -96,7 +89,7 @@ static void judge_install(struct judge *judge, uint8_t node, uint8_t vip)
     }
 }
 
-/* Without a fault nothing moves. */
+/* Checks that no VIP moves without a fault. */
 static void judge_stillness(struct judge *judge, uint8_t node, uint8_t vip)
 {
     uint64_t span_ns = judge_convergence_ns(judge);
@@ -133,11 +126,11 @@ static void installed(struct judge *judge, uint8_t node, uint8_t vip)
 
 static void removed(struct judge *judge, uint8_t node, uint8_t vip)
 {
-    judge_deadline(judge, vip); /* nothing else may have happened since the second holder came */
+    judge_deadline(judge, vip); /* this may be the first event since the split brain began */
     /* A node in fault may be waiting for what a killed daemon has left [SPEC R49, R66]. */
     bool is_awaited = !cluster_is_alive(judge->cluster, node) && judge_has_fault(judge, vip);
     if ((judge->vips[vip].kept & BIT(node)) != 0 || is_awaited) {
-        judge_fault(judge); /* at last: only now others may take it */
+        judge_fault(judge); /* other nodes can only take over from now on */
     }
     judge->vips[vip].holders &= ~BIT(node);
     judge->vips[vip].kept &= ~BIT(node);
@@ -147,8 +140,6 @@ static void removed(struct judge *judge, uint8_t node, uint8_t vip)
     judge_stillness(judge, node, vip);
     judge_count_holders(judge, vip);
 }
-
-/* --- what the cores say --- */
 
 static void judge_member(struct judge *judge, uint8_t node, const struct change *change)
 {
@@ -170,7 +161,7 @@ static void judge_member(struct judge *judge, uint8_t node, const struct change 
     const struct judge_node *own = &judge->nodes[node];
     bool lives = judge_is_steady(judge, other, 2 * judge->interval_ns);
     bool has_left = state->in_order && (state->told & BIT(node)) != 0;
-    /* A stall of its own is no excuse: it makes the rounds later, never fewer [SPEC R32]. */
+    /* The node's own stall is no excuse: it delays the rounds, but skips none [SPEC R32]. */
     bool is_new = since(judge, own->started_ns) < judge_convergence_ns(judge) ||
                   since(judge, own->frozen_until_ns) < judge_convergence_ns(judge);
     if (newest && (lives || has_left) && !excused(judge->journal, EXCUSE_WITNESS, is_new) &&
@@ -179,7 +170,7 @@ static void judge_member(struct judge *judge, uint8_t node, const struct change 
     }
 }
 
-/* Back-offs begin: of a fault of the kernel, and of a successor that does not take it. */
+/* Tracks back-offs after kernel errors and failed switchovers. */
 static void follow_vip(struct judge *judge, uint8_t node, const struct change *change)
 {
     struct judge_vip *vip = &judge->vips[change->vip];
@@ -210,7 +201,7 @@ static void follow_vip(struct judge *judge, uint8_t node, const struct change *c
     }
 }
 
-/* Whoever died lately may still count as a holder with the one that claims. */
+/* A node that died recently may still count as a holder for the claimant. */
 static bool died_anybody_lately(const struct judge *judge)
 {
     bool lately = false;
@@ -222,22 +213,22 @@ static bool died_anybody_lately(const struct judge *judge)
     return lately;
 }
 
-/* A better one is back since the holder heard the claim, and is waited for [SPEC R42]. */
+/* A better node may have returned since the holder heard the claim [SPEC R42]. */
 static bool elects_another(const struct judge *judge, uint8_t node, uint8_t vip)
 {
     const struct record_vip *told = cluster_told(judge->cluster, node, vip);
     return told != NULL && told->elects != cluster_node_id(judge->cluster, node);
 }
 
-/* Its kernel refuses, or did; or its interface is down, or was. */
+/* Has the node's kernel refused addresses, or its interface been down recently? */
 static bool is_unfit(const struct judge *judge, uint8_t node, uint8_t vip)
 {
     return judge->nodes[node].refuses ||
            since(judge, judge->vips[vip].linked_ns[node]) <= judge_convergence_ns(judge);
 }
 
-/* Who claims asks again and again; it has the address half a round trip after the release. What
- * happened while a kernel refused that may have made another one the better. */
+/* Checks that the successor has the address soon after the release. It probes the holder
+ * continuously, so half a round trip should be enough. */
 static void judge_handover(struct judge *judge, uint8_t node, uint8_t v)
 {
     const struct judge_vip *vip = &judge->vips[v];
@@ -269,13 +260,13 @@ static void follow_successors(struct judge *judge, uint8_t node)
         judge_handover(judge, node, v);
         struct vip_view view;
         cluster_view_vip(judge->cluster, node, v, &view);
-        if (view.holders != 0) { /* somebody holds it, and this node has heard that */
+        if (view.holders != 0) { /* the node has heard of a new holder */
             bool is_taken = (view.holders & BIT(vip->successor[node])) != 0;
             vip->refused_count[node] = is_taken ? 0 : vip->refused_count[node];
             vip->successor[node] = NODE_NONE;
             continue;
         }
-        /* The two may have a shorter interval than others, and so less patience. */
+        /* These two nodes may have a shorter interval than the others, and so a shorter timeout. */
         uint64_t patience_ns =
             judge_detection_ns(judge) / (judge->interval_ns / judge->interval_least_ns);
         if (since(judge, vip->released_ns[node]) < patience_ns * 49 / 50) {
@@ -289,7 +280,7 @@ static void follow_successors(struct judge *judge, uint8_t node)
     }
 }
 
-/* A claim against a fit holder by a node that has only just started. */
+/* Checks that a node does not preempt a healthy holder before preempt_delay has expired. */
 static void judge_preempt_delay(struct judge *judge, uint8_t node, const struct change *change)
 {
     if (change->to == VIP_CLAIMING && change->reason == REASON_PREFERRED &&
@@ -322,7 +313,7 @@ static void changed(struct judge *judge, uint8_t node, const struct change *chan
     }
 }
 
-/* What a node says of itself is so [SPEC R64]. */
+/* Checks that a node whose record says "holding" has the address [SPEC R64]. */
 static void judge_truth(struct judge *judge, uint8_t node)
 {
     const struct record *record = core_record(cluster_core(judge->cluster, node));
@@ -404,7 +395,7 @@ void judge_init(struct judge *judge, struct journal *journal, const struct clust
     memset(judge->apart_since_ns, 0xFF, sizeof judge->apart_since_ns);
     memset(judge->apart_until_ns, 0xFF, sizeof judge->apart_until_ns);
     for (uint8_t node = 0; node < NODES_MAX; node++) {
-        judge->nodes[node].down_since_ns = 0; /* nobody has been started */
+        judge->nodes[node].down_since_ns = 0; /* no node has started yet */
         judge->nodes[node].stalled_until_ns = 0;
     }
     for (uint8_t vip = 0; vip < VIPS_MAX; vip++) {
@@ -420,7 +411,7 @@ void judge_watch(void *arg, const struct cluster_news *news)
 {
     struct judge *judge = arg;
     if (now_of(judge) >= judge->stalled_until_ns) {
-        judge_fault(judge); /* somebody is scheduled again */
+        judge_fault(judge); /* a stall has ended */
     }
     if (judge->held_until_ns != 0 && now_of(judge) > judge->held_until_ns) {
         judge->held_until_ns = 0;
@@ -429,7 +420,7 @@ void judge_watch(void *arg, const struct cluster_news *news)
     judge_two(judge);
     judge_clients(judge);
     if (news->node >= cluster_node_count(judge->cluster)) {
-        return; /* a copy */
+        return; /* a duplicate node */
     }
     switch (news->type) {
     case NEWS_CHANGE:
@@ -452,7 +443,7 @@ void judge_watch(void *arg, const struct cluster_news *news)
         judge->vips[news->vip].announced_ns[news->node] = now_of(judge);
         return;
     case NEWS_SENT:
-        judge_questions(judge, news->node);
+        judge_probes(judge, news->node);
         judge_truth(judge, news->node);
         judge_own_deadline(judge, news->node);
         judge_put_back(judge);

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * judge: watches a simulated cluster and says when it breaks a rule of proto/SPEC.md. It looks at
- * what the kernels have, not at what the cores believe, and knows what the cores cannot know: who
- * lives, which paths are whole, who was not scheduled. It is told of each fault by whoever makes
- * it.
+ * judge: watches a simulated cluster and reports violations of proto/SPEC.md. It checks the
+ * kernels' addresses, not the cores' beliefs, and knows what the cores cannot: which nodes are
+ * alive or stalled, and which paths work. The code that injects a fault must notify it.
  */
 #ifndef SIM_JUDGE_H
 #define SIM_JUDGE_H
@@ -11,7 +10,7 @@
 #include "cluster_files.h"
 #include "journal.h"
 
-/* What can be broken: the rule as SPEC.md numbers it, and in words. */
+/* The rules, each with its number in SPEC.md and the text of a violation. */
 #define RULES(X)                                                                           \
     X(NONE, "", "")                                                                        \
     X(TWO, "S1", "two nodes hold the VIP in mode quorum")                                  \
@@ -64,212 +63,209 @@ enum rule {
 const char *rule_number(enum rule rule);
 const char *rule_text(enum rule rule);
 
-#define MISSED_BEATS  3U /* of a node that no probe reaches [SPEC R30] */
+#define MISSED_BEATS  3U /* for a node that no probe reaches [SPEC R30] */
 #define LIVES_MAX     64U
 #define PUBLISHED_MAX 64U
 
 struct judge_node {
-    uint64_t down_since_ns; /* not scheduled, dead or without link; UINT64_MAX: none of these */
-    uint64_t up_since_ns;   /* run, alive and with a link since then */
-    uint64_t links_down;    /* bit per VIP, and above them one for the heartbeats */
-    uint64_t relinked_ns[VIPS_MAX]; /* when its link or theirs came back; 0: never */
+    uint64_t down_since_ns;         /* stalled, dead or without a link; UINT64_MAX: it is up */
+    uint64_t up_since_ns;           /* running, and with a link, since then */
+    uint64_t links_down;            /* bitmask of VIP links, plus bit VIPS_MAX for the heartbeats */
+    uint64_t relinked_ns[VIPS_MAX]; /* when the VIP's or heartbeat link returned; 0: never */
     uint64_t started_ns;
     uint64_t stalled_until_ns;
-    uint64_t frozen_until_ns; /* the keeper, alone or with the engine; UINT64_MAX: it has ended */
-    uint64_t nodes;           /* that its file names, and VIPs */
+    uint64_t frozen_until_ns; /* end of the keeper's stall; UINT64_MAX: it has exited */
+    uint64_t nodes;           /* bitmasks of the nodes and VIPs in its configuration */
     uint64_t vips;
-    uint64_t told; /* bit per node that must have heard that it shuts down */
-    bool in_order; /* the last life ended, or ends, with a clean shutdown */
+    uint64_t told; /* bitmask of nodes that must have heard of its shutdown */
+    bool in_order; /* the last incarnation is shutting down, or did so, cleanly */
     bool healthy;
     bool drained;
     bool check_fails;
-    bool refuses; /* the kernel does, or did of late */
-    /* Its claims may not have come to a majority, now, and when that was last. */
+    bool refuses; /* its kernel refuses addresses, or did so recently */
+    /* Whether its claims may be failing to reach a majority, and when that was last so. */
     bool unheard;
     uint64_t unheard_ns;
     bool is_deaf;      /* by its newest record [SPEC R78] */
-    uint64_t heard_ns; /* when its records last stopped saying so; 0: never */
-    /* When it published its newest records. */
+    uint64_t heard_ns; /* when it last stopped being deaf; 0: never */
+    /* The publication times of its newest records. */
     struct {
         uint64_t seq;
         uint64_t at_ns;
-        bool may_renew; /* it took all other nodes to understand renewals */
+        bool may_renew; /* it believed that all peers support renewals */
     } published[PUBLISHED_MAX];
     unsigned life_count;
     struct {
         uint64_t incarnation;
-        uint64_t ended_ns; /* UINT64_MAX: runs */
+        uint64_t ended_ns; /* UINT64_MAX: still running */
     } lives[LIVES_MAX];
-    uint64_t copy; /* incarnation of the last machine that ran beside this one; 0: none */
-    /* What this node knows of each other. */
+    uint64_t copy; /* incarnation of its last duplicate; 0: none */
+    /* What this node knows about each peer. */
     struct {
         uint64_t incarnation;
-        uint64_t former;    /* incarnation */
-        uint64_t window_ns; /* the window of the incarnation remembers since then [SPEC D5] */
-        uint64_t other;     /* the last other incarnation that a datagram was taken of */
-        uint64_t other_ns;  /* its window remembers since then */
+        uint64_t former;    /* the previous incarnation */
+        uint64_t window_ns; /* start of the incarnation's replay window [SPEC D5] */
+        uint64_t other;     /* the last unconfirmed incarnation that was accepted */
+        uint64_t other_ns;  /* start of that incarnation's replay window */
         uint64_t alive_ns;
         uint64_t seq;
-        uint64_t questions; /* that it had for it in all its lives, at the last look */
-        uint64_t asked_ns;  /* the last of these that counts; 0: none */
-        unsigned asked;     /* how many count since the newest record came straight from it */
-        uint32_t rival;     /* bit per VIP: its record claims to have it, or to be releasing it */
-        uint32_t released;  /* bit per VIP: its record says that it released it to somebody */
-        bool live;          /* by the last look, for these two */
+        uint64_t questions; /* total probes sent to the peer, as of the last check */
+        uint64_t asked_ns;  /* time of the last counted probe; 0: none */
+        unsigned asked;     /* probes counted since the peer's last direct record */
+        uint32_t contends;  /* bitmask of VIPs that the peer holds or is releasing */
+        uint32_t released;  /* bitmask of VIPs for which the peer reports a release */
+        bool live;          /* the peer was alive when those two were set */
     } known[NODES_MAX];
 };
 
 /* What a scene promises for a VIP, whatever it does to the network. */
 enum shield {
     SHIELD_NONE,
-    SHIELD_CLIENT, /* the client goes on being served */
-    SHIELD_HOLDER, /* and no other node gets the address */
+    SHIELD_CLIENT, /* the client is served throughout */
+    SHIELD_HOLDER, /* in addition, no other node gets the address */
     SHIELD_SOLE,   /* the same, although the holder stalls [SPEC R48, R49] */
 };
 
 struct judge_vip {
     enum shield shield;
-    uint64_t shielded;          /* the holders when it began */
-    uint64_t unserved_since_ns; /* of the client; UINT64_MAX: it is served */
-    uint64_t holders;           /* bit per node whose kernel has it */
-    uint64_t kept;              /* of those: the kernel has refused to remove it */
-    uint64_t excused;           /* of those: nobody could know [SPEC S1] */
+    uint64_t shielded;          /* the holders when the promise began */
+    uint64_t unserved_since_ns; /* UINT64_MAX: the client is being served */
+    uint64_t holders;           /* bitmask of nodes whose kernel has the address */
+    uint64_t kept;              /* holders whose kernel refused to remove it */
+    uint64_t excused;           /* holders that cannot remove it and may lack votes [SPEC S1] */
     uint64_t claimed_ns[NODES_MAX];
     uint64_t installed_ns[NODES_MAX];
-    uint64_t linked_ns[NODES_MAX]; /* its interface is up since then; UINT64_MAX: it is down */
+    uint64_t linked_ns[NODES_MAX]; /* when the interface came up; UINT64_MAX: it is down */
     uint64_t announced_ns[NODES_MAX];
-    uint64_t dual_since_ns;      /* UINT64_MAX: less than two that are scheduled */
-    uint64_t vacant_since_ns;    /* UINT64_MAX: a node that is scheduled has it */
-    uint64_t candidate_since_ns; /* while vacant: somebody could take it; UINT64_MAX: nobody */
-    /* Faults of the kernel, and successors that did not take it, per node: back-offs [SPEC R3]. */
+    uint64_t dual_since_ns;      /* UINT64_MAX: fewer than two running holders */
+    uint64_t vacant_since_ns;    /* UINT64_MAX: a running node has the address */
+    uint64_t candidate_since_ns; /* since when a node could fill the vacancy, or UINT64_MAX */
+    /* Back-offs per node, after kernel errors and failed switchovers [SPEC R3]. */
     unsigned fault_count[NODES_MAX];
-    uint64_t faulted_ns[NODES_MAX]; /* by the kernel; 0: the last fault had another cause */
+    uint64_t faulted_ns[NODES_MAX]; /* time of the last kernel fault; 0: other cause */
     unsigned refused_count[NODES_MAX];
-    uint8_t successor[NODES_MAX]; /* NODE_NONE: none waited for */
+    uint8_t successor[NODES_MAX]; /* NODE_NONE: no switchover is pending */
     uint64_t released_ns[NODES_MAX];
-    bool taken[NODES_MAX];            /* the successor has got it */
-    uint64_t releasing_ns[NODES_MAX]; /* since when the last release was under way */
-    uint64_t foreign_ns[NODES_MAX];   /* another program removed it then; 0: it is back */
+    bool taken[NODES_MAX];            /* the successor has taken the VIP */
+    uint64_t releasing_ns[NODES_MAX]; /* start of the last release */
+    uint64_t foreign_ns[NODES_MAX];   /* when another program removed it; 0: restored */
 };
 
 struct judge {
     struct cluster *cluster;
     struct journal *journal;
-    enum rule broken; /* the first one */
+    enum rule broken; /* the first violation */
     uint8_t broken_vip;
     uint8_t broken_node;
-    uint64_t interval_ns; /* the longest that any node has had, and the shortest */
+    uint64_t interval_ns; /* the longest interval of any node so far */
     uint64_t interval_least_ns;
-    uint64_t news_ns; /* a reload named a node or a VIP that was new to its host, last */
+    uint64_t news_ns; /* when a reload last added a node or a VIP */
     uint64_t preempt_delay_ns;
     enum cluster_release neighbour;
     enum vip_mode mode;
-    uint32_t available; /* bit per VIP: in mode available all the same */
+    uint32_t available; /* bitmask of VIPs in available mode despite `mode` */
     uint64_t lease_ns;
     bool slewed; /* some clocks are wrong by more than 1 % */
     bool preempt;
     bool fail_open;
-    bool patient;        /* at the last fault somebody was, see judge_is_patient() */
-    uint64_t patient_ns; /* the last time when somebody was, while nobody had a VIP */
+    bool patient;        /* judge_is_patient() at the last fault */
+    uint64_t patient_ns; /* when that was last true during a vacancy */
     bool spreads;        /* a node's priorities differ from VIP to VIP */
-    uint8_t grouped;     /* so many VIPs, from the first, are in one group */
+    uint8_t grouped;     /* the first `grouped` VIPs form one group */
     bool has_check;
     bool check_is_role;
-    bool first_vip_differs;               /* its fail_open is not that of the others */
+    bool first_vip_differs;               /* the first VIP has the opposite fail_open */
     int16_t weight_of_check;              /* 0: it makes the node unhealthy for the first VIP */
-    uint64_t keeper_late_ns;              /* that the timers of keepers run late, at most */
-    uint64_t kernel_ns;                   /* that a kernel takes longer for all VIPs, at most */
-    uint64_t held_until_ns;               /* a path keeps back what it carries; 0: none does */
-    uint64_t copied_ns;                   /* since then two machines had one name; 0: never */
-    uint64_t copy_ended_ns;               /* until then; UINT64_MAX: they have it */
-    uint64_t copy_missed_ns;              /* and then everybody has noticed */
-    bool attacker;                        /* somebody on the wire holds datagrams back */
-    struct cluster_conditions conditions; /* the worst of any path: loss, and delay_ns in all */
-    /* The network conditions in which S2 is promised; UINT64_MAX: it is not now. */
+    uint64_t keeper_late_ns;              /* maximum lateness of a keeper's timer */
+    uint64_t kernel_ns;                   /* maximum extra kernel delay for all VIPs */
+    uint64_t held_until_ns;               /* a path delays datagrams until then; 0: none */
+    uint64_t copied_ns;                   /* when a duplicate node started; 0: never */
+    uint64_t copy_ended_ns;               /* when it ended; UINT64_MAX: still running */
+    uint64_t copy_missed_ns;              /* when all peers will have noticed its end */
+    bool attacker;                        /* an attacker delays datagrams */
+    struct cluster_conditions conditions; /* the worst loss and total delay of any path */
+    /* Since when the network meets the conditions of S2; UINT64_MAX: it does not. */
     uint64_t good_since_ns;
-    bool direct;               /* for some time every two live nodes heard each other themselves */
-    uint64_t indirect_ns;      /* the last time when they did not */
-    uint64_t delay_peak_ns;    /* of the slowest conditions so far */
-    uint64_t fault_ns;         /* the last one */
-    uint64_t stalled_until_ns; /* the next node that is scheduled again; UINT64_MAX: all are */
+    bool direct;               /* all live nodes have heard each other directly for a while */
+    uint64_t indirect_ns;      /* when that was last not so */
+    uint64_t delay_peak_ns;    /* the longest delay so far */
+    uint64_t fault_ns;         /* time of the last fault */
+    uint64_t stalled_until_ns; /* when the next stall ends; UINT64_MAX: there is none */
     uint64_t paths_ns;         /* last change of the paths */
-    /* Per pair, the greater index first: since when they do not hear each other straight and both
-     * ways; UINT64_MAX: they do. */
+    /* Per pair, higher index first: since when the two lack direct two-way contact, or
+     * UINT64_MAX. */
     uint64_t apart_since_ns[NODES_MAX][NODES_MAX];
-    uint8_t apart_ways[NODES_MAX][NODES_MAX];      /* so many of the two ways are cut */
-    uint64_t apart_until_ns[NODES_MAX][NODES_MAX]; /* NEVER: they still are, or have never been */
+    uint8_t apart_ways[NODES_MAX][NODES_MAX];      /* number of directions that are cut */
+    uint64_t apart_until_ns[NODES_MAX][NODES_MAX]; /* NEVER: still apart, or never were */
     uint64_t backoff_until_ns;
     struct judge_node nodes[NODES_MAX];
     struct judge_vip vips[VIPS_MAX];
-    struct vip_view before[VIPS_MAX]; /* of the node that reads a datagram of an attacker */
+    struct vip_view before[VIPS_MAX]; /* a node's view before a hostile datagram */
 };
 
 void judge_init(struct judge *judge, struct journal *journal, const struct cluster_config *config);
-/* To be called by the cluster: cluster_config.watch. */
+/* The callback for cluster_config.watch. */
 void judge_watch(void *judge, const struct cluster_news *news);
 
-/* A node starts; before it does. */
+/* Call before a node starts. */
 void judge_starts(struct judge *judge, uint8_t node);
-/* Something was done to the cluster: the network is judged again, and the clock of every bound
- * begins again. */
+/* Notes a fault: reassesses the network, and restarts the clock for every time limit. */
 void judge_fault(struct judge *judge);
-/* The same; and paths were cut, or healed. */
+/* Like judge_fault(), after paths were cut or healed. */
 void judge_paths(struct judge *judge);
-/* A node is told to stop; before it is. */
+/* Call before a node is told to stop. */
 void judge_stops(struct judge *judge, uint8_t node);
-/* The conditions have changed, of all paths or of one. */
+/* Call after the loss or delay of any path has changed. */
 void judge_conditions_are(struct judge *judge);
-/* The node is not scheduled until then. */
+/* Notes that the node stalls until `until_ns`. */
 void judge_stalls(struct judge *judge, uint8_t node, uint64_t until_ns, bool frozen);
-/* The keeper alone is not scheduled until then; UINT64_MAX: it has ended. */
+/* Notes that only the keeper stalls until `until_ns`; UINT64_MAX: it has exited. */
 void judge_misses_keeper(struct judge *judge, uint8_t node, uint64_t until_ns);
-/* Another program removed an address; after it did. */
+/* Call after another program has removed an address. */
 void judge_foreign(struct judge *judge, uint8_t node, uint8_t vip);
-/* A path keeps back what it carries for that long. */
+/* Notes that a path delays its datagrams for `span_ns`. */
 void judge_holds_back(struct judge *judge, uint64_t span_ns);
-/* The check of the node has a result. */
 void judge_check(struct judge *judge, uint8_t node, bool passed);
 void judge_refuses(struct judge *judge, uint8_t node);
 void judge_condition(struct judge *judge, uint8_t node, bool healthy, bool drained);
 
-/* Begins or ends a scene's promise. False: the cluster is not calm enough for one. */
+/* Begins or ends a scene's promise. Returns false if the cluster is not calm enough. */
 bool judge_shield(struct judge *judge, uint8_t vip, enum shield shield);
 
-/* Turns the promise of a scene that has begun into another one, or suspends it. */
+/* Changes or suspends the promise of a running scene. */
 void judge_promise(struct judge *judge, uint8_t vip, enum shield shield);
 
-/* A copy of the node has started; and is gone, or was the one that went on, and is gone now. */
+/* These note the start of a duplicate node, and the end of one of the two. */
 void judge_copied(struct judge *judge, uint8_t node, uint8_t copy);
 void judge_copy_ended(struct judge *judge, uint8_t node);
-/* Should one of the two have stopped? */
+/* Checks that the original or its duplicate has stopped in time. */
 void judge_meeting(struct judge *judge, uint8_t node);
 
 /* Are there enough nodes alive to elect and hold anything? */
 bool judge_has_majority(const struct judge *judge);
-/* Is the VIP in mode quorum? */
+/* Is the VIP in quorum mode? */
 bool judge_is_voted(const struct judge *judge, uint8_t vip);
-/* Does somebody give three slow beats to a node that is dead or not scheduled, because its last
- * record said that it did not hear him [SPEC R30]? */
+/* Is some node waiting three slow beats for a dead or stalled peer, because that peer had reported
+ * not hearing it? [SPEC R30] */
 bool judge_is_patient(const struct judge *judge);
 bool judge_rejoins_unanswered(const struct judge *judge, uint8_t vip);
 void judge_break(struct judge *judge, enum rule rule, uint8_t node, uint8_t vip);
 
-/* --- spans, independent of the core's [SPEC R3] --- */
+/* Durations, computed independently of the core [SPEC R3]. */
 uint64_t judge_detection_ns(const struct judge *judge);
 uint64_t judge_slow_ns(const struct judge *judge);
-/* In which every standby has asked the wire, if all is well [SPEC R86]. */
-uint64_t judge_asking_ns(const struct judge *judge);
-/* Has it had the time to ask that holder, and be answered? */
+/* Returns the time within which every standby verifies a working holder [SPEC R86]. */
+uint64_t judge_verify_ns(const struct judge *judge);
+/* Has the node had enough time to verify that holder? */
 bool judge_is_verifiable(const struct judge *judge, uint8_t node, uint8_t holder, uint8_t vip);
 uint64_t judge_backoff_ns(unsigned count);
-/* In which the others make two under one name meet [SPEC R24]. */
+/* Returns the time within which a duplicate node must be detected [SPEC R24]. */
 uint64_t judge_meeting_ns(const struct judge *judge);
 uint64_t judge_delay_ns(const struct judge *judge);
-/* From the end of all faults until everything is in order [SPEC S3]. */
+/* Returns the time from the last fault until the cluster must have converged [SPEC S3]. */
 uint64_t judge_convergence_ns(const struct judge *judge);
 
-/* --- oracle.c: what has to come out in the end --- */
-/* Everybody is joined, and the bound of S3 has passed: is everything in order? */
+/* Checks the final state, once all paths are healed and the bound of S3 has passed. */
 void oracle_check(struct judge *judge);
 bool oracle_fails_open(const struct judge *judge, uint8_t vip);
 bool oracle_lacks_role(const struct judge *judge, uint8_t node, uint8_t vip);

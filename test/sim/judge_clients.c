@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * The judge at the client: does its ARP cache lead to a host that serves the VIP? An address in
- * some kernel is not enough [SPEC S7].
+ * Judges from the client's side: its ARP cache must lead to a host that serves the VIP. An address
+ * in some kernel is not enough [SPEC S7].
  */
 #include "judge_private.h"
 
@@ -22,14 +22,15 @@ static bool has_steady_server(const struct judge *judge, uint8_t vip, uint64_t s
     return false;
 }
 
-/* Did the client follow a second holder while the network was bad, and has that one gone without
- * coming back? No holder can know of it, and the next periodic announcement corrects it. */
+/* Did the client follow a second holder that came and went during a partition? No holder can know
+ * of that, and the next periodic announcement corrects it. */
 static bool followed_unseen(const struct judge *judge, uint8_t vip)
 {
     const struct judge_vip *state = &judge->vips[vip];
     uint8_t cached = cluster_announcer(judge->cluster, vip);
     uint64_t span_ns = judge_convergence_ns(judge);
-    bool is_node = cached < cluster_node_count(judge->cluster); /* else a copy of one */
+    /* otherwise it is a duplicate node */
+    bool is_node = cached < cluster_node_count(judge->cluster);
     uint64_t followed_ns = is_node ? state->announced_ns[cached] : state->unserved_since_ns;
     return cached != NODE_NONE && followed_ns < judge->good_since_ns + span_ns &&
            (!is_node || !judge_is_steady(judge, cached, span_ns)) &&
@@ -111,7 +112,7 @@ bool judge_shield(struct judge *judge, uint8_t vip, enum shield shield)
 void judge_promise(struct judge *judge, uint8_t vip, enum shield shield)
 {
     if (judge->vips[vip].shield == SHIELD_SOLE) {
-        judge_client(judge, vip); /* a stalled node may have caused no news since */
+        judge_client(judge, vip); /* a stalled node may have caused no events since */
     }
     judge->vips[vip].shield = shield;
     judge->vips[vip].shielded = judge->vips[vip].holders;

@@ -1,18 +1,17 @@
 // SPDX-License-Identifier: MIT
 /*
- * What it means for the judge that two machines run under one name: the operator has broken what
- * the promises rest on, until one of the two has stopped. It looks at what the others make of it,
- * and not at the copy.
+ * Judges duplicate nodes. The guarantees are suspended until one of the two has stopped. Only the
+ * peers' behaviour is checked, not the duplicate's.
  */
 #include "judge_private.h"
 
-/* With one peer some slow beats have to come, and the doubt of each is asked about. */
+/* With a single peer, detection takes several slow beats, each followed by a challenge. */
 uint64_t judge_meeting_ns(const struct judge *judge)
 {
     return by_any_clock(judge, 4 * judge_slow_ns(judge) + 2 * judge_detection_ns(judge));
 }
 
-/* The life of the copy is one of the node's, and comes before the one that goes on. */
+/* The duplicate counts as an incarnation of the node, before the one that survives. */
 void judge_copied(struct judge *judge, uint8_t node, uint8_t copy)
 {
     struct judge_node *state = &judge->nodes[node];
@@ -41,8 +40,7 @@ void judge_copy_ended(struct judge *judge, uint8_t node)
     judge_fault(judge);
 }
 
-/* Two machines had the vote of one node, until one has stopped; what they promised ends a lease
- * later. */
+/* Two machines share one vote until one stops, and their promises last one more lease. */
 bool judge_votes_twice(const struct judge *judge)
 {
     return judge->copied_ns != 0 &&
@@ -50,7 +48,7 @@ bool judge_votes_twice(const struct judge *judge)
             since(judge, judge->copy_ended_ns) <= by_any_clock(judge, judge->lease_ns));
 }
 
-/* Somebody who hears both for long enough makes them meet [SPEC R24]. */
+/* A peer that hears both for long enough must make them meet [SPEC R24]. */
 void judge_meeting(struct judge *judge, uint8_t node)
 {
     uint64_t allowed_ns = judge_meeting_ns(judge);

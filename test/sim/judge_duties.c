@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: MIT
 #include "judge_private.h"
 
-/*
- * A question counts if it comes at least one spacing after the last one that did: rounds are never
- * closer [SPEC R32]. The most that fit are counted so, whatever else was asked in between.
- */
-void judge_questions(struct judge *judge, uint8_t node)
+/* Counts probe rounds. Rounds are at least one spacing apart, so closer probes count once
+ * [SPEC R32]. */
+void judge_probes(struct judge *judge, uint8_t node)
 {
     uint64_t spacing_ns =
         judge_round_ns(judge->interval_least_ns) * (judge->slewed ? 85 : 97) / 100;
@@ -23,7 +21,7 @@ void judge_questions(struct judge *judge, uint8_t node)
     }
 }
 
-/* Who is not known after the hello has been asked twelve times [SPEC R40]. */
+/* Checks that each peer still unknown after the hello was probed twelve times [SPEC R40]. */
 static void judge_hello(struct judge *judge, uint8_t node, uint8_t vip)
 {
     for (uint8_t other = 0; other < cluster_node_count(judge->cluster); other++) {
@@ -38,7 +36,7 @@ static void judge_hello(struct judge *judge, uint8_t node, uint8_t vip)
     }
 }
 
-/* A reload has put a VIP into the group that this node got first: the rest follows [SPEC R54]. */
+/* Does the node hold another VIP of the group? The rest may then follow it [SPEC R54]. */
 static bool unites_group(const struct judge *judge, uint8_t node, uint8_t vip)
 {
     uint8_t count = cluster_vip_count(judge->cluster);
@@ -50,7 +48,7 @@ static bool unites_group(const struct judge *judge, uint8_t node, uint8_t vip)
     return false;
 }
 
-/* A claim against a holder that is as fit as the claimant, though it must not move without need. */
+/* Checks that a healthy holder is not preempted while preempt is off. */
 static void judge_preempt(struct judge *judge, uint8_t node, uint8_t vip)
 {
     struct vip_view view;
@@ -79,7 +77,7 @@ void judge_claim(struct judge *judge, uint8_t node, const struct change *change)
     }
 }
 
-/* Whatever was just told: after its own deadline a node does not say holding [SPEC R37]. */
+/* Checks that a node never reports "holding" after its own deadline [SPEC R37]. */
 void judge_own_deadline(struct judge *judge, uint8_t node)
 {
     for (uint8_t vip = 0; vip < cluster_vip_count(judge->cluster); vip++) {
@@ -98,7 +96,7 @@ void judge_foreign(struct judge *judge, uint8_t node, uint8_t vip)
     judge->vips[vip].foreign_ns[node] = is_back ? 0 : now_of(judge);
 }
 
-/* One that is scheduled and does not release puts back what was removed, at once [SPEC R69]. */
+/* Checks that a running holder restores a removed address at once [SPEC R69]. */
 static void judge_one_put_back(struct judge *judge, uint8_t node, uint8_t vip)
 {
     struct judge_vip *state = &judge->vips[vip];
@@ -127,7 +125,7 @@ void judge_put_back(struct judge *judge)
     }
 }
 
-/* What the record says of the VIP with that id, NULL if it does not list it. */
+/* Returns the record's entry for the VIP with that id, or NULL. */
 static const struct record_vip *entry_of(const struct record *record, uint32_t id)
 {
     for (uint8_t i = 0; i < record->vip_count; i++) {
@@ -138,7 +136,7 @@ static const struct record_vip *entry_of(const struct record *record, uint32_t i
     return NULL;
 }
 
-/* Held it before, holds it still, and could tell the neighbours so. */
+/* Has the node held the VIP since before this step, and can it announce it? */
 static bool holds_on(const struct judge *judge, uint8_t node, uint8_t vip)
 {
     struct vip_view view;
@@ -175,31 +173,32 @@ static bool listens(const struct judge *judge, uint8_t node)
     return heard_ns != 0 && since(judge, heard_ns) <= by_any_clock(judge, detection_ns);
 }
 
-void judge_rival(struct judge *judge, uint8_t node, uint8_t other)
+void judge_contender(struct judge *judge, uint8_t node, uint8_t other)
 {
     struct judge_node *state = &judge->nodes[node];
     struct node_view view;
     cluster_view_node(judge->cluster, node, other, &view);
     if (!view.hears_me && judge_is_silent(judge, other) &&
         (view.state == MEMBER_ALIVE || view.state == MEMBER_SUSPECT)) {
-        judge->patient_ns = now_of(judge); /* what it said before it fell silent is only read now */
+        judge->patient_ns = now_of(judge); /* its last record is only being read now */
     }
     bool live = view.record != NULL && (view.state == MEMBER_ALIVE || view.state == MEMBER_SUSPECT);
-    uint32_t rival = 0;
+    uint32_t contends = 0;
     uint32_t released = 0;
-    uint32_t listed = 0; /* of a VIP that its file does not name it says nothing */
+    uint32_t listed = 0; /* the VIPs in the peer's configuration */
     for (uint8_t vip = 0; live && vip < cluster_vip_count(judge->cluster); vip++) {
         const struct record_vip *entry = entry_of(view.record, cluster_vip_id(judge->cluster, vip));
         bool has_it =
             entry != NULL && (entry->state == VIP_HOLDING || entry->state == VIP_RELEASING);
         listed |= entry != NULL ? (uint32_t)BIT(vip) : 0;
-        rival |= has_it ? (uint32_t)BIT(vip) : 0;
+        contends |= has_it ? (uint32_t)BIT(vip) : 0;
         released |= entry != NULL && entry->released_to != ID_NONE ? (uint32_t)BIT(vip) : 0;
     }
-    uint32_t news = (rival ^ state->known[other].rival) | (released ^ state->known[other].released);
+    uint32_t news =
+        (contends ^ state->known[other].contends) | (released ^ state->known[other].released);
     news = live && state->known[other].live ? news & listed : 0;
-    news &= listens(judge, node) ? rival : news;
-    state->known[other].rival = rival;
+    news &= listens(judge, node) ? contends : news;
+    state->known[other].contends = contends;
     state->known[other].released = released;
     state->known[other].live = live;
     for (uint8_t vip = 0; vip < cluster_vip_count(judge->cluster); vip++) {
@@ -211,8 +210,8 @@ void judge_rival(struct judge *judge, uint8_t node, uint8_t other)
     }
 }
 
-/* Three questions, and the longest pause before them. */
-uint64_t judge_asking_ns(const struct judge *judge)
+/* Allows for three probes, and the longest pause before them. */
+uint64_t judge_verify_ns(const struct judge *judge)
 {
     uint64_t all_ns = cluster_node_count(judge->cluster) * NS_PER_S;
     uint64_t span_ns = all_ns > 10 * NS_PER_S ? all_ns : 10 * NS_PER_S;
@@ -221,10 +220,10 @@ uint64_t judge_asking_ns(const struct judge *judge)
 
 bool judge_is_verifiable(const struct judge *judge, uint8_t node, uint8_t holder, uint8_t vip)
 {
-    uint64_t span_ns = judge_asking_ns(judge);
+    uint64_t span_ns = judge_verify_ns(judge);
     return judge->good_since_ns != NEVER && since(judge, judge->good_since_ns) > span_ns &&
            since(judge, judge->paths_ns) > span_ns &&
-           since(judge, judge->backoff_until_ns) > span_ns && /* in fault nobody asks */
+           since(judge, judge->backoff_until_ns) > span_ns && /* a node in fault does not verify */
            since(judge, judge->vips[vip].installed_ns[holder]) > span_ns &&
            cluster_has_address(judge->cluster, holder, vip) &&
            cluster_has_link(judge->cluster, node, vip) && judge_is_steady(judge, node, span_ns) &&

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: MIT
 /*
- * What it means for the judge that hosts have files of their own: other spans, and nodes that do
+ * Adapts the judge to hosts with differing configurations: different intervals, and nodes that do
  * not know each other.
  */
 #include "judge_private.h"
 
-/* True if the file names something that the former one did not. */
+/* Returns true if the node's configuration has gained a node or a VIP. */
 static bool follow_names(struct judge *judge, uint8_t node)
 {
     const struct cluster_file *file = cluster_file_in_use(judge->cluster, node);
@@ -24,7 +24,7 @@ static bool follow_names(struct judge *judge, uint8_t node)
     return news;
 }
 
-/* Others go by an interval that a node had, until they hear of the new one. */
+/* Peers keep using a node's old interval until they hear the new one. */
 void judge_follow_file(struct judge *judge, uint8_t node)
 {
     uint64_t interval_ns = cluster_file_in_use(judge->cluster, node)->interval_ns;
@@ -67,7 +67,7 @@ bool judge_voters_differ(const struct judge *judge)
     return false;
 }
 
-/* Who was taken out of the file is forgotten; who comes has a new window of counters [SPEC D5]. */
+/* A removed node is forgotten, and an added one gets a new replay window [SPEC D5]. */
 void judge_reloaded(struct judge *judge, uint8_t node)
 {
     struct judge_node *state = &judge->nodes[node];

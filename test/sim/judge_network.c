@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: MIT
 #include "judge_private.h"
 
-/* --- spans --- */
-
 uint64_t judge_round_ns(uint64_t interval_ns)
 {
     return longest(interval_ns / 29, 1250000);
@@ -28,13 +26,12 @@ uint64_t judge_backoff_ns(unsigned count)
     return count == 0 ? 0 : shortest(backoff_ns, 300 * NS_PER_S);
 }
 
-/* The longest that a datagram takes. */
+/* Returns the longest delay of a datagram. */
 uint64_t judge_delay_ns(const struct judge *judge)
 {
     return judge->conditions.delay_ns;
 }
 
-/* [SPEC S3] */
 uint64_t judge_convergence_ns(const struct judge *judge)
 {
     return by_any_clock(judge, judge_slow_ns(judge) + 4 * judge_detection_ns(judge) +
@@ -42,9 +39,7 @@ uint64_t judge_convergence_ns(const struct judge *judge)
            8 * judge_delay_ns(judge) + 4 * judge->kernel_ns;
 }
 
-/* --- the network --- */
-
-/* Do two nodes hear each other through one other at most? Who stops passes nothing on. */
+/* Do two nodes hear each other through at most one relay? A stopping node does not relay. */
 static bool are_joined(const struct judge *judge, uint8_t a, uint8_t b)
 {
     const struct cluster *cluster = judge->cluster;
@@ -62,7 +57,7 @@ static bool are_joined(const struct judge *judge, uint8_t a, uint8_t b)
     return there && back;
 }
 
-/* [SPEC S2]: which of the live nodes are joined, and how well. */
+/* Does the network meet the conditions of S2? Also updates `direct`. */
 static bool is_good(struct judge *judge)
 {
     const struct cluster *cluster = judge->cluster;
@@ -83,7 +78,7 @@ static bool is_good(struct judge *judge)
     if (!direct) {
         judge->indirect_ns = now_of(judge);
     }
-    /* Who is dead now may have been hard to hear when it died. */
+    /* A node that is dead now may have been hard to reach when it died. */
     judge->direct = direct && since(judge, judge->indirect_ns) > judge_convergence_ns(judge);
     unsigned loss_good = direct ? LOSS_GOOD : 0;
     return good && judge->conditions.loss_permille <= loss_good &&
@@ -94,7 +89,7 @@ static bool is_good(struct judge *judge)
 void judge_paths(struct judge *judge)
 {
     for (uint8_t node = 0; node < cluster_node_count(judge->cluster); node++) {
-        judge->nodes[node].told = 0; /* what it says in the end may be lost now */
+        judge->nodes[node].told = 0; /* its shutdown message may now be lost */
     }
     judge_fault(judge);
 }
@@ -104,7 +99,7 @@ static void look_at_network(struct judge *judge)
     if (!is_good(judge)) {
         judge->good_since_ns = NEVER;
     } else if (judge->good_since_ns == NEVER) {
-        /* Who believed a copy that was switched off has to miss it first. */
+        /* Peers that accepted a duplicate must first notice that it is gone. */
         judge->good_since_ns = longest(now_of(judge), judge->copy_missed_ns);
     }
 }
@@ -147,7 +142,7 @@ void judge_has_left(struct judge *judge, uint8_t node)
     state->lives[(state->life_count - 1) % LIVES_MAX].ended_ns = now_of(judge);
 }
 
-/* Somebody whose life has ended since the last look; it has not said so. */
+/* Notes an incarnation that has ended without a clean shutdown. */
 static void follow_deaths(struct judge *judge, uint8_t node)
 {
     struct judge_node *state = &judge->nodes[node];
@@ -170,7 +165,7 @@ static void follow_links(struct judge *judge, uint8_t node)
         *linked_ns = !up ? NEVER : *linked_ns == NEVER ? now_of(judge) : *linked_ns;
         down |= up ? 0 : BIT(vip);
     }
-    /* A node that is not scheduled learns of it when it wakes. */
+    /* A stalled node learns of the change when it resumes. */
     uint64_t thaws_ns = state->frozen_until_ns == NEVER ? 0 : state->frozen_until_ns;
     uint64_t told_ns = longest(now_of(judge), longest(state->stalled_until_ns, thaws_ns));
     for (uint8_t vip = 0; vip < cluster_vip_count(judge->cluster); vip++) {
@@ -196,7 +191,7 @@ static bool relinked_lately(const struct judge *judge, const struct judge_node *
     return false;
 }
 
-/* Has a link of the VIP come back lately, while not all nodes can answer? [SPEC R40] */
+/* Has a link of the VIP returned recently, while some node cannot reply? [SPEC R40] */
 bool judge_rejoins_unanswered(const struct judge *judge, uint8_t vip)
 {
     bool all_answer = judge->direct;
@@ -209,7 +204,7 @@ bool judge_rejoins_unanswered(const struct judge *judge, uint8_t vip)
     return lately && !all_answer;
 }
 
-/* A holder is heard again no later than that after a path has healed. */
+/* Returns the longest time until a holder is heard again after a path has healed. */
 static uint64_t next_beat_ns(const struct judge *judge)
 {
     return by_any_clock(judge, judge->interval_ns) + judge_delay_ns(judge) + SLACK_NS;
@@ -221,7 +216,7 @@ static void follow_pairs(struct judge *judge)
         for (uint8_t b = 0; b < a; b++) {
             uint8_t ways = (uint8_t)((cluster_is_joined(judge->cluster, a, b) ? 0 : 1) +
                                      (cluster_is_joined(judge->cluster, b, a) ? 0 : 1));
-            /* Who still heard the other one has to notice only now. */
+            /* The node that still heard the other only starts to notice now. */
             bool is_worse = ways > judge->apart_ways[a][b];
             uint64_t *since_ns = &judge->apart_since_ns[a][b];
             uint64_t *until_ns = &judge->apart_until_ns[a][b];
@@ -237,8 +232,8 @@ static void follow_pairs(struct judge *judge)
     }
 }
 
-/* Their last records to each other may have promised a slow beat; they ask others for each other
- * when that has not come [SPEC R14, R30, R32]. */
+/* The two may have promised each other a slow beat, and look for relays only once it is overdue
+ * [SPEC R14, R30, R32]. */
 bool judge_parted_lately(const struct judge *judge, uint8_t a, uint8_t b)
 {
     uint64_t since_ns = judge->apart_since_ns[a > b ? a : b][a > b ? b : a];
@@ -294,7 +289,7 @@ void judge_fault(struct judge *judge)
     judge_follow_kept(judge);
     for (uint8_t vip = 0; vip < cluster_vip_count(judge->cluster); vip++) {
         judge_count_holders(judge, vip);
-        if (judge_has_fault(judge, vip)) { /* it probes again within a second [SPEC R66] */
+        if (judge_has_fault(judge, vip)) { /* the node probes again within a second [SPEC R66] */
             uint64_t until_ns = now_ns + by_any_clock(judge, NS_PER_S + 7 * PROBE_NS);
             judge->backoff_until_ns = longest(judge->backoff_until_ns, until_ns);
         }
@@ -306,7 +301,7 @@ void judge_fault(struct judge *judge)
 void judge_stalls(struct judge *judge, uint8_t node, uint64_t until_ns, bool frozen)
 {
     judge->nodes[node].stalled_until_ns = until_ns;
-    judge->nodes[node].told = 0; /* what a stop that takes its time would still say */
+    judge->nodes[node].told = 0; /* the stall may delay its shutdown message */
     if (frozen) {
         judge->nodes[node].frozen_until_ns = until_ns;
     }
@@ -352,14 +347,13 @@ void judge_condition(struct judge *judge, uint8_t node, bool healthy, bool drain
     judge_fault(judge);
 }
 
-/* Good for so long that what was before has ended. */
+/* Have conditions been good for long enough that earlier faults have no effect? */
 bool judge_is_settled(const struct judge *judge)
 {
     return judge->good_since_ns != NEVER &&
            since(judge, judge->good_since_ns) > judge_convergence_ns(judge);
 }
 
-/* Run, alive and with a link for a while, and known to be. */
 bool judge_is_steady(const struct judge *judge, uint8_t node, uint64_t span_ns)
 {
     const struct judge_node *state = &judge->nodes[node];

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * The inside of the judge: judge.c follows what happens, judge_network.c the paths and the spans,
- * judge_spans.c looks for what lasts too long, judge_received.c at what comes through the door,
- * judge_duties.c for what a node owes whatever the others do.
+ * The judge's internals. judge.c follows events, judge_network.c tracks paths and durations,
+ * judge_spans.c checks time limits, judge_received.c checks received datagrams, and judge_duties.c
+ * checks what each node must do regardless of its peers.
  */
 #ifndef SIM_JUDGE_PRIVATE_H
 #define SIM_JUDGE_PRIVATE_H
@@ -14,9 +14,10 @@
 
 #define NEVER      UINT64_MAX
 #define BIT(index) (UINT64_C(1) << (index))
-#define LOSS_GOOD  50U                /* permille up to which S2 is promised on direct paths */
-#define PROBE_NS   (50 * NS_PER_MS)   /* between two looks at the wire [SPEC R66] */
-#define RESOLVE_NS (2200 * NS_PER_MS) /* [SPEC R40] */
+/* the highest loss (permille) on direct paths that S2 allows */
+#define LOSS_GOOD  50U
+#define PROBE_NS   (50 * NS_PER_MS)   /* between two address probes [SPEC R66] */
+#define RESOLVE_NS (2200 * NS_PER_MS) /* neighbour resolution after a link returns [SPEC R40] */
 
 static inline uint64_t longest(uint64_t a, uint64_t b)
 {
@@ -28,8 +29,7 @@ static inline uint64_t shortest(uint64_t a, uint64_t b)
     return a < b ? a : b;
 }
 
-/* What a slow clock makes of a span of the fastest one: wrong by 1 %, or slewed by 8.33 % as well.
- */
+/* Stretches a duration for the slowest clock: 1 % of drift, plus 8.33 % if clocks are slewed. */
 static inline uint64_t by_any_clock(const struct judge *judge, uint64_t span_ns)
 {
     return span_ns + span_ns / (judge->slewed ? 9 : 49);
@@ -46,68 +46,68 @@ static inline uint64_t since(const struct judge *judge, uint64_t then_ns)
     return then_ns < now_ns ? now_ns - then_ns : 0;
 }
 
-/* Good for so long that what was before has ended. */
+/* Have conditions been good for long enough that earlier faults have no effect? */
 bool judge_is_settled(const struct judge *judge);
-/* Run, alive and with a link for that long, and known to be. */
+/* Has the node been running, with a link, for `span_ns`? */
 bool judge_is_steady(const struct judge *judge, uint8_t node, uint64_t span_ns);
-/* Between two rounds of questions to a node with that interval. */
+/* Returns the time between two probe rounds for a node with that interval. */
 uint64_t judge_round_ns(uint64_t interval_ns);
-/* Do two nodes not hear each other straight, and have not had to notice yet? */
+/* Have two nodes lost direct contact too recently to have noticed? */
 bool judge_parted_lately(const struct judge *judge, uint8_t a, uint8_t b);
-/* Nodes that are not frozen and have the VIP. */
+/* Returns the nodes that have the address and are not frozen. */
 uint64_t judge_awake_holders(const struct judge *judge, uint8_t vip);
 /* Is a live node in fault for the VIP? */
 bool judge_has_fault(const struct judge *judge, uint8_t vip);
-/* It has shut down cleanly, and said so. */
+/* Notes a clean shutdown. */
 void judge_has_left(struct judge *judge, uint8_t node);
-/* A datagram came that somebody had held back: the network is good again from now on at most. */
+/* Notes that a delayed datagram arrived, which restarts the period of good conditions. */
 void judge_late(struct judge *judge);
-/* Somebody got or lost it, or is frozen, or is scheduled again. */
+/* Call when a node gains or loses the VIP, freezes or resumes. */
 void judge_count_holders(struct judge *judge, uint8_t vip);
-/* An address that its kernel does not remove is one that a claim is kept for: as long as the claim
- * comes to a majority. Looks whether it does, and did. */
+/* A node keeps claiming an address that its kernel will not remove. Tracks whether that claim has
+ * been reaching a majority. */
 void judge_follow_kept(struct judge *judge);
-/* The kernel has refused to remove it. */
+/* Notes that the kernel has refused to remove the address. */
 void judge_keeps(struct judge *judge, uint8_t node, uint8_t vip);
-/* Nodes that must not have the VIP beside each other. */
-uint64_t judge_rivals(const struct judge *judge, uint8_t vip);
-/* Mode quorum: somebody lost its votes. A fifth of all datagrams may be lost, for a short lease. */
+/* Returns the holders that have no excuse for holding the VIP alongside another. */
+uint64_t judge_contenders(const struct judge *judge, uint8_t vip);
+/* Quorum mode: checks a holder that lost its votes. A short lease must survive 20 % loss. */
 void judge_votes(struct judge *judge, uint8_t node, const struct change *change);
-/* Mode quorum: may two machines have voted under one name, and their promises hold? */
+/* Quorum mode: may promises of both a node and its duplicate still be valid? */
 bool judge_votes_twice(const struct judge *judge);
-/* Mode quorum: two that have it, for any time at all [SPEC S1]. */
+/* Quorum mode: checks that there are never two holders [SPEC S1]. */
 void judge_two(struct judge *judge);
-/* May the node have the votes of a majority? They travel straight and both ways [SPEC R91]. */
+/* Could the node get a majority? Votes need direct two-way contact [SPEC R91]. */
 bool judge_hears_majority(const struct judge *judge, uint8_t node, uint8_t vip);
-/* What mode quorum adds to the bounds of S3: a voter that has started says nothing at first. */
+/* Returns what quorum mode adds to the bounds of S3, since a restarted voter abstains. */
 uint64_t judge_voting_ns(const struct judge *judge);
-/* A standby says that a holder does not answer. */
+/* Checks a standby's report that the holder does not reply. */
 void judge_unverified(struct judge *judge, uint8_t node, const struct change *change);
-/* Dead, or not scheduled: who is not answers as little. */
+/* Is the node dead or stalled? */
 bool judge_is_silent(const struct judge *judge, uint8_t node);
-/* Has the address of a stalled engine stayed too long beside another one? */
+/* Checks that a stalled engine's address does not outlive a takeover for too long. */
 void judge_deadline(struct judge *judge, uint8_t vip);
-/* judge_clients.c: do the clients reach the VIPs? */
+/* Checks that the clients reach the VIPs. */
 void judge_clients(struct judge *judge);
-/* Does anything last too long? */
+/* Checks all time limits. */
 void judge_look(struct judge *judge);
-/* judge_files.c: a node starts, or runs with another file. */
+/* Call when a node starts or reloads. */
 void judge_follow_file(struct judge *judge, uint8_t node);
 void judge_reloaded(struct judge *judge, uint8_t node);
 /* Are all live nodes in each other's configuration? No relay introduces two that are not. */
 bool judge_all_are_named(const struct judge *judge);
-/* Mode quorum: do the live nodes count different sets of voters? [SPEC R101] */
+/* Quorum mode: do the live nodes use different voter sets? [SPEC R101] */
 bool judge_voters_differ(const struct judge *judge);
-/* judge_duties.c: a node claims; a node has published its record; and whatever happens. */
+/* The checks in judge_duties.c. */
 void judge_claim(struct judge *judge, uint8_t node, const struct change *change);
 void judge_own_deadline(struct judge *judge, uint8_t node);
 void judge_put_back(struct judge *judge);
-void judge_questions(struct judge *judge, uint8_t node);
-/* A newer record of the other one has come. Who comes or goes beside a holder, or begins or ends to
- * say that it released the VIP, may have left its MAC with the neighbours: the holder announces
- * itself in the same moment [SPEC R67, R80]. */
-void judge_rival(struct judge *judge, uint8_t node, uint8_t other);
-/* Before and after a node looks at a datagram. */
+void judge_probes(struct judge *judge, uint8_t node);
+/* Call when a newer record of `other` arrives. If it starts or stops contending or reporting a
+ * release, neighbours may have cached its MAC, so the holder must announce at once [SPEC R67,
+ * R80]. */
+void judge_contender(struct judge *judge, uint8_t node, uint8_t other);
+/* Call these before and after a node handles a datagram. */
 void judge_receiving(struct judge *judge, uint8_t node);
 void judge_received(struct judge *judge, const struct cluster_news *news);
 

@@ -1,23 +1,22 @@
 // SPDX-License-Identifier: MIT
 #include "judge_private.h"
 
-#define ABSTAINS_NS (10 * NS_PER_S) /* a voter whose host was booted */
+#define ABSTAINS_NS (10 * NS_PER_S) /* how long a voter abstains after a reboot */
 
 bool judge_is_voted(const struct judge *judge, uint8_t vip)
 {
     return judge->mode == VIP_QUORUM && (judge->available >> vip & 1) == 0;
 }
 
-/* A long lease holds although keeper and engine are frozen, and although the kernel obeys nobody
- * [SPEC S1]. */
+/* A long lease is safe even if keeper and engine are frozen or the kernel refuses [SPEC S1]. */
 static bool is_long(const struct judge *judge, uint8_t node, uint8_t vip)
 {
     uint64_t lease_ns = cluster_file_in_use(judge->cluster, node)->lease_ns;
     return judge_is_voted(judge, vip) && lease_ns >= CLUSTER_KERNEL_LEASE_NS + NS_PER_S;
 }
 
-/* Can it be that the address is there beside that of another node? */
-static bool is_no_rival(const struct judge *judge, uint8_t node, uint8_t vip)
+/* Is there an excuse for the node having the address alongside another node? */
+static bool may_coexist(const struct judge *judge, uint8_t node, uint8_t vip)
 {
     const struct judge_vip *state = &judge->vips[vip];
     struct journal *journal = judge->journal;
@@ -33,17 +32,17 @@ static bool is_no_rival(const struct judge *judge, uint8_t node, uint8_t vip)
              excused(journal, EXCUSE_NOT_REMOVED, available && !removed)));
 }
 
-uint64_t judge_rivals(const struct judge *judge, uint8_t vip)
+uint64_t judge_contenders(const struct judge *judge, uint8_t vip)
 {
     uint64_t holders = judge->vips[vip].holders;
-    uint64_t rivals = holders;
+    uint64_t contenders = holders;
     bool two = (holders & (holders - 1)) != 0;
     for (uint8_t node = 0; two && node < cluster_node_count(judge->cluster); node++) {
-        if ((holders & BIT(node)) != 0 && is_no_rival(judge, node, vip)) {
-            rivals &= ~BIT(node);
+        if ((holders & BIT(node)) != 0 && may_coexist(judge, node, vip)) {
+            contenders &= ~BIT(node);
         }
     }
-    return rivals;
+    return contenders;
 }
 
 static bool is_up(const struct judge *judge, uint8_t node)
@@ -51,8 +50,7 @@ static bool is_up(const struct judge *judge, uint8_t node)
     return judge->nodes[node].down_since_ns == NEVER && !judge->nodes[node].in_order;
 }
 
-/* While a node changes from some voters to others, it claims and grants with a majority of the
- * former ones alone [SPEC R101]: without them it is no voter. */
+/* During a change of voters, a node votes only with a majority of the former set [SPEC R101]. */
 static bool is_voter(const struct judge *judge, uint8_t node)
 {
     struct vip_view view = {0};
@@ -69,9 +67,7 @@ static bool is_voter(const struct judge *judge, uint8_t node)
     return former >= view.former_needed;
 }
 
-/* Nobody passes on a claim or a grant: a partition between two nodes can cost both of them the
- * majority.
- */
+/* Claims and grants are not relayed, so one cut path can cost both ends their majority. */
 static bool hears_majority(const struct judge *judge, uint8_t node, uint64_t voters)
 {
     const struct cluster_file *file = cluster_file_in_use(judge->cluster, node);
@@ -98,7 +94,7 @@ bool judge_hears_majority(const struct judge *judge, uint8_t node, uint8_t vip)
     return hears_majority(judge, node, voters);
 }
 
-/* Scheduled, and heard by a majority that is scheduled, over a network that loses nothing. */
+/* Is the node running, and heard by a running majority over a lossless network? */
 static bool is_heard(const struct judge *judge, uint8_t node)
 {
     return judge->nodes[node].down_since_ns == NEVER && judge->conditions.loss_permille == 0 &&
@@ -146,8 +142,8 @@ void judge_two(struct judge *judge)
     }
 }
 
-#define LOSS_ASKED 200U /* permille: asking again makes up for that [SPEC R97] */
-#define LOSS_HEAVY 100U /* permille: up to here it does so even with the shortest lease */
+#define LOSS_ASKED 200U /* loss in permille that retries must make up for [SPEC R97] */
+#define LOSS_HEAVY 100U /* likewise, with the shortest lease */
 
 void judge_votes(struct judge *judge, uint8_t node, const struct change *change)
 {
@@ -181,7 +177,7 @@ uint64_t judge_voting_ns(const struct judge *judge)
     return ABSTAINS_NS + 4 * judge->lease_ns;
 }
 
-/* Of the largest set that is in use: files differ while they change. */
+/* Uses the largest voter set in use, since configurations differ during a change. */
 bool judge_has_majority(const struct judge *judge)
 {
     unsigned count = 0;

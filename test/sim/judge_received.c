@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: MIT
 #include "judge_private.h"
 
-/* --- what was received --- */
-
 void judge_receiving(struct judge *judge, uint8_t node)
 {
     for (uint8_t vip = 0; vip < cluster_vip_count(judge->cluster); vip++) {
@@ -24,7 +22,7 @@ static bool views_differ(const struct judge *judge, uint8_t node)
     return false;
 }
 
-/* Number of a life of a node, from 1 on; 0: not one of it, or too long ago. */
+/* Returns the ordinal of the node's incarnation, from 1; 0 if it is unknown or too old. */
 static unsigned find_life(const struct judge_node *node, uint64_t incarnation)
 {
     for (unsigned back = 1; back <= node->life_count && back <= LIVES_MAX; back++) {
@@ -35,10 +33,8 @@ static unsigned find_life(const struct judge_node *node, uint64_t incarnation)
     return 0;
 }
 
-/*
- * The incarnation is that of a node which ran while the challenge was under way. Who held an echo
- * back can make that long, but not longer than the asker has run.
- */
+/* Checks that a confirmed incarnation was running while the challenge was pending. A delayed echo
+ * can stretch that time, but not beyond the challenger's own start. */
 static void judge_confirmed(struct judge *judge, uint8_t node, uint8_t other,
                             enum cluster_origin origin)
 {
@@ -82,10 +78,8 @@ static bool is_renewal_misread(const struct judge *judge, uint8_t author, uint64
            state->published[next].may_renew;
 }
 
-/*
- * A record that came in another way than straight is as old as its author's clock says, but for the
- * time on the wire. What lay in the socket of a stalled relay is not counted [SPEC S3].
- */
+/* Checks the age of a relayed record against its author's clock, allowing for transit time. Time in
+ * a stalled relay's socket is excused [SPEC S3]. */
 static void judge_age(struct judge *judge, uint8_t node, uint8_t other, uint64_t seq)
 {
     struct judge_node *author = &judge->nodes[other];
@@ -96,7 +90,7 @@ static void judge_age(struct judge *judge, uint8_t node, uint8_t other, uint64_t
     struct node_view view;
     cluster_view_node(judge->cluster, node, other, &view);
     uint64_t age_ns = since(judge, author->published[at].at_ns);
-    /* Sent within T/32 of its signature it counts as new [SPEC R11]. */
+    /* A record sent within T/32 of being signed counts as new [SPEC R11]. */
     uint64_t allowed_ns =
         age_ns / 40 + judge->interval_ns / 16 + 4 * judge->delay_peak_ns + SLACK_NS;
     if (known && view.last_heard_ns != VIEW_UNKNOWN_NS &&
@@ -109,8 +103,8 @@ static void judge_age(struct judge *judge, uint8_t node, uint8_t other, uint64_t
     }
 }
 
-/* Of each sender two incarnations have a window of counters; that of the other one goes along when
- * it is confirmed [SPEC D5]. */
+/* Each sender has replay windows for two incarnations. The second one's window carries over when it
+ * is confirmed [SPEC D5]. */
 static void follow_window(struct judge *judge, uint8_t node, uint8_t other)
 {
     struct judge_node *state = &judge->nodes[node];
@@ -124,7 +118,7 @@ static void follow_other_window(struct judge *judge, const struct cluster_news *
     struct judge_node *state = &judge->nodes[news->node];
     uint64_t incarnation = news->incarnation;
     if (cluster_has_ended(judge->cluster, news->node, news->peer, incarnation)) {
-        return; /* its window is that of the former one: it may ask about itself [SPEC R24] */
+        return; /* it uses the former incarnation's window [SPEC R24] */
     }
     if (news->drop == DROP_NONE && incarnation != state->known[news->peer].incarnation &&
         incarnation != state->known[news->peer].other) {
@@ -133,10 +127,8 @@ static void follow_other_window(struct judge *judge, const struct cluster_news *
     }
 }
 
-/* Twelve questions have to follow what came straight from a node and ended any suspicion [SPEC
- * R32].
- */
-static void forget_questions(struct judge *judge, uint8_t node, uint8_t other)
+/* Restarts the probe count after a direct record has ended any suspicion [SPEC R32]. */
+static void forget_probes(struct judge *judge, uint8_t node, uint8_t other)
 {
     struct node_view view;
     cluster_view_node(judge->cluster, node, other, &view);
@@ -166,9 +158,9 @@ static void follow_members(struct judge *judge, uint8_t node, enum cluster_origi
         judge->nodes[node].known[other].former = judge->nodes[node].known[other].incarnation;
         judge->nodes[node].known[other].incarnation = incarnation;
         judge->nodes[node].known[other].seq = seq;
-        forget_questions(judge, node, other);
+        forget_probes(judge, node, other);
         if (!same || seq != former_seq) {
-            judge_rival(judge, node, other);
+            judge_contender(judge, node, other);
         }
         if (same && seq != former_seq) {
             judge_age(judge, node, other, seq);
@@ -180,9 +172,8 @@ static void follow_members(struct judge *judge, uint8_t node, enum cluster_origi
     }
 }
 
-/* A datagram that was taken since the window of its incarnation began is not taken again. One of
- * before is as good as one that comes late: what it passes on may be new. Returns what it counts
- * as. */
+/* Checks that a datagram within its incarnation's replay window is not accepted twice. An older one
+ * counts as late, since what it relays may be new. Returns the effective origin. */
 static enum cluster_origin judge_replay(struct judge *judge, const struct cluster_news *news)
 {
     const struct judge_node *state = &judge->nodes[news->node];
@@ -215,8 +206,8 @@ void judge_received(struct judge *judge, const struct cluster_news *news)
     enum cluster_origin origin = judge_replay(judge, news);
     follow_other_window(judge, news);
     follow_members(judge, news->node, origin);
-    /* One of a life that never was confirmed is a reason for a step, in which time may do its own.
-     */
+    /* A datagram of an unconfirmed incarnation causes a step, in which timers may change the
+     * view. */
     if (hostile && news->drop != DROP_NONE && views_differ(judge, news->node)) {
         judge_break(judge, RULE_REPLAYED, news->node, 0);
     }

@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "judge_private.h"
 
-/* --- spans that are too long --- */
-
-/* Two that can hear each other: how long may both have it? */
+/* Limits how long two nodes that hear each other may both hold the VIP. */
 static void judge_dual(struct judge *judge, uint8_t vip)
 {
     const struct judge_vip *state = &judge->vips[vip];
@@ -29,8 +27,8 @@ static void judge_dual(struct judge *judge, uint8_t vip)
     }
 }
 
-/* In the conditions of S2 a node that hears both tells each of the other one: two holders last no
- * longer than that takes, whatever paths are cut [SPEC R13, S2]. */
+/* Under the conditions of S2, a node that hears both holders introduces them. A split brain must
+ * not last longer than that takes, whichever paths are cut [SPEC R13, S2]. */
 static void judge_introduced(struct judge *judge, uint8_t vip)
 {
     const struct judge_vip *state = &judge->vips[vip];
@@ -59,8 +57,7 @@ static unsigned count_live(const struct judge *judge)
     return count;
 }
 
-/* Does the node get what the other one sends? Nobody sends to a node that its file does not name.
- */
+/* Does the node receive what `other` sends? Nodes send only to configured peers. */
 static bool hears(const struct judge *judge, uint8_t node, uint8_t other)
 {
     return cluster_is_joined(judge->cluster, other, node) &&
@@ -74,7 +71,7 @@ static bool has_confirmed(const struct judge *judge, uint8_t node, uint8_t other
            cluster_core_config(judge->cluster, other)->incarnation;
 }
 
-/* Two holders, of which the lower does not hear the higher, and nobody relays: the higher yields
+/* If the lower of two holders cannot hear the higher, even by relay, the higher yields
  * [SPEC R68]. */
 static void judge_deaf(struct judge *judge, uint8_t vip)
 {
@@ -90,7 +87,7 @@ static void judge_deaf(struct judge *judge, uint8_t vip)
     uint8_t a = (uint8_t)__builtin_ctzll(holders);
     uint8_t b = (uint8_t)__builtin_ctzll(holders & (holders - 1));
     if (!cluster_serves(judge->cluster, a, vip) || !cluster_serves(judge->cluster, b, vip)) {
-        return; /* the one that receives has to stay [SPEC R78] */
+        return; /* the node that can receive must keep the VIP [SPEC R78] */
     }
     bool is_known = (hears(judge, a, b) && has_confirmed(judge, a, b)) ||
                     (hears(judge, b, a) && has_confirmed(judge, b, a));
@@ -120,7 +117,7 @@ static bool stays_with_group(const struct judge *judge, uint8_t vip)
     return false;
 }
 
-/* Somebody who could have it, and has been there for long enough to know that. */
+/* Is there a node that could hold the VIP, and has run for long enough to know it? */
 static bool has_candidate(const struct judge *judge, uint8_t vip, uint64_t steady_ns)
 {
     for (uint8_t node = 0; node < cluster_node_count(judge->cluster); node++) {
@@ -134,7 +131,7 @@ static bool has_candidate(const struct judge *judge, uint8_t vip, uint64_t stead
         if (entry == NULL || oracle_lacks_role(judge, node, vip)) {
             continue;
         }
-        /* Who was refused by the voters stands back, and has to come again [SPEC R98]. */
+        /* A node that the voters refused withdraws, and must claim again later [SPEC R98]. */
         bool stands_back = entry->ready == VIP_READY_NO;
         bool ready = !stands_back || (judge_is_voted(judge, vip) && is_named);
         bool healthy = (record->flags & (RECORD_HEALTHY | RECORD_DRAINED)) == RECORD_HEALTHY &&
@@ -171,7 +168,7 @@ bool judge_is_patient(const struct judge *judge)
     return false;
 }
 
-/* Patience ends with a verdict, and what follows from that takes its time. */
+/* Returns the wait for missed heartbeats, plus the time to act on the result. */
 static uint64_t patience_ns(struct judge *judge)
 {
     if (judge_is_patient(judge)) {
@@ -182,8 +179,7 @@ static uint64_t patience_ns(struct judge *judge)
     return lately ? (MISSED_BEATS - 1) * judge->interval_ns : 0;
 }
 
-/* What slow paths of before left in the measures of those that wait for a node: grace and last wait
- * go by them [SPEC R3]. */
+/* Allows for round-trip estimates left by slower paths, which lengthen the waits [SPEC R3]. */
 static uint64_t round_trips_ns(const struct judge *judge)
 {
     const struct cluster *cluster = judge->cluster;
@@ -201,9 +197,8 @@ static uint64_t round_trips_ns(const struct judge *judge)
     return shortest(most_ns, 8 * judge->delay_peak_ns);
 }
 
-/* Who knows of no holder since it started, or since it has the VIP, asks the wire, as who hears
- * nobody does [SPEC R66]. */
-static bool asks_wire(const struct judge *judge, uint8_t vip)
+/* A node probes the address first if it has never seen a holder, or hears no peer [SPEC R66]. */
+static bool probes_address(const struct judge *judge, uint8_t vip)
 {
     bool asks = count_live(judge) == 1;
     for (uint8_t node = 0; node < cluster_node_count(judge->cluster); node++) {
@@ -216,8 +211,7 @@ static bool asks_wire(const struct judge *judge, uint8_t vip)
     return asks;
 }
 
-/* Of one death, or of several in one moment: how much later than that may somebody have taken over?
- * [SPEC S3] */
+/* Returns the extra time allowed for a takeover after one or several deaths [SPEC S3]. */
 static uint64_t excused_gap_ns(struct judge *judge, uint8_t vip, uint64_t patience_ns)
 {
     struct journal *journal = judge->journal;
@@ -225,7 +219,7 @@ static uint64_t excused_gap_ns(struct judge *judge, uint8_t vip, uint64_t patien
     uint64_t memory_ns =
         by_any_clock(judge, judge_slow_ns(judge) + 2 * judge_detection_ns(judge) +
                                 4 * judge->interval_ns + 2 * judge_voting_ns(judge));
-    /* What is new to a node makes it say hello, as a start does [SPEC R47]. */
+    /* A reload that adds something triggers a hello, as a start does [SPEC R47]. */
     bool starts = judge->news_ns != 0 && since(judge, judge->news_ns) < memory_ns;
     bool stalled = false;
     for (uint8_t node = 0; node < cluster_node_count(judge->cluster); node++) {
@@ -245,7 +239,7 @@ static uint64_t excused_gap_ns(struct judge *judge, uint8_t vip, uint64_t patien
     span_ns += excused_ns(journal, EXCUSE_REJOIN, judge_rejoins_unanswered(judge, vip), RESOLVE_NS);
     span_ns +=
         excused_ns(journal, EXCUSE_LOSS, judge->conditions.loss_permille > 0, 2 * interval_ns);
-    span_ns += excused_ns(journal, EXCUSE_WIRE, starts || asks_wire(judge, vip), 4 * PROBE_NS);
+    span_ns += excused_ns(journal, EXCUSE_WIRE, starts || probes_address(judge, vip), 4 * PROBE_NS);
     span_ns += excused_ns(journal, EXCUSE_INDIRECT, !judge->direct, detection_ns + 5 * interval_ns);
     span_ns += excused_ns(journal, EXCUSE_OLD_NEWS, stalled, 2 * detection_ns);
     span_ns += excused_ns(journal, EXCUSE_PATIENCE, true, patience_ns);
@@ -298,8 +292,8 @@ static void judge_retry(struct judge *judge, uint8_t vip)
     }
 }
 
-/* Did all holders add the address before any could hear of another one's claim? Where a claim may
- * be lost or has to be relayed, only the additions are compared. */
+/* Did all holders add the address before any could hear another's claim? If claims may be lost or
+ * relayed, only the times of the additions are compared. */
 static bool came_at_once(const struct judge *judge, uint8_t vip)
 {
     const struct judge_vip *state = &judge->vips[vip];
@@ -314,7 +308,7 @@ static bool came_at_once(const struct judge *judge, uint8_t vip)
     return last_ns - first_ns <= judge_delay_ns(judge) + CLUSTER_ADD_NS + judge->kernel_ns;
 }
 
-/* A holder that has just started may have no record of the other one, and so not its interval. */
+/* A holder that has just started may not know the other holder's interval yet. */
 static bool guesses_interval(const struct judge *judge, uint8_t vip)
 {
     bool is_new = false;
@@ -325,8 +319,8 @@ static bool guesses_interval(const struct judge *judge, uint8_t vip)
     return is_new && judge->interval_least_ns < judge->interval_ns;
 }
 
-/* An engine that is stalled has a keeper: the address goes at the deadline, which comes no later
- * than the others' verdict, but for the difference of two clocks. */
+/* A stalled engine's keeper removes the address at the deadline. Apart from clock drift, that is no
+ * later than the peers declare the node dead. */
 void judge_deadline(struct judge *judge, uint8_t vip)
 {
     const struct judge_vip *state = &judge->vips[vip];
@@ -346,15 +340,14 @@ void judge_deadline(struct judge *judge, uint8_t vip)
         return;
     }
     for (uint8_t node = 0; node < cluster_node_count(judge->cluster); node++) {
-        if ((judge_rivals(judge, vip) & BIT(node)) != 0 &&
+        if ((judge_contenders(judge, vip) & BIT(node)) != 0 &&
             cluster_is_stalled(judge->cluster, node)) {
             judge_break(judge, RULE_DUAL, node, vip);
         }
     }
 }
 
-/* A holder knows who serves connections of the VIP, and lets go of hosts that are gone [SPEC R71,
- * R72]. */
+/* Checks that a holder knows which nodes serve connections, and drops dead ones [SPEC R71, R72]. */
 static void judge_kept(struct judge *judge, uint8_t vip)
 {
     const struct cluster *cluster = judge->cluster;

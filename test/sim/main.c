@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * vipgossip-sim: runs of simulated clusters, each from its seed; or the rehearsal of a failure.
+ * vipgossip-sim: simulates clusters, one per seed, or rehearses a failure scenario.
  */
 #include <errno.h>
 #include <getopt.h>
@@ -26,12 +26,12 @@ struct options {
     bool trace;
     bool cheap;
     bool open;
-    bool drawn; /* an option that says how a cluster is drawn was given */
+    bool drawn; /* an option for random clusters was given */
     const char *config;
     const char *scenario;
 };
 
-/* What the process that runs the clusters leaves behind, also when the core stops it. */
+/* The progress of the simulating process; it survives an assertion failure. */
 struct progress {
     uint64_t seed;
     uint64_t runs;
@@ -85,7 +85,7 @@ static bool parse_hours(const char *text, double *ret)
     return end != text && *end == '\0' && hours > 0 && hours <= 100000;
 }
 
-/* One option; 0, or the exit code. */
+/* Handles one option. Returns 0, or the exit code. */
 static int take_option(struct options *options, int option)
 {
     uint64_t nodes = 0;
@@ -223,7 +223,7 @@ static void print_violation(const struct options *options, const struct progress
     printf("\n");
 }
 
-/* Any other signal comes from outside, such as a limit of processor time, and is no violation. */
+/* Other signals come from outside, such as from a CPU time limit, and are not violations. */
 static bool is_crash(int signal)
 {
     return signal == SIGILL || signal == SIGTRAP || signal == SIGABRT || signal == SIGSEGV ||
@@ -241,11 +241,11 @@ static int campaign(const struct options *options)
     fflush(stdout);
     pid_t child = fork();
     if (child == 0) {
-        (void)prctl(PR_SET_PDEATHSIG, SIGKILL); /* nobody waits for it any more */
+        (void)prctl(PR_SET_PDEATHSIG, SIGKILL); /* exit with the parent */
         run_all(options, progress);
         fflush(stdout);
 #ifdef VG_COVERAGE
-        exit(0); /* writes the counters */
+        exit(0); /* writes the coverage counters */
 #else
         _exit(0);
 #endif

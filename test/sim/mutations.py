@@ -1,14 +1,14 @@
 # SPDX-License-Identifier: MIT
-"""The mutants: name -> file below src/ -> what is replaced there by what. Each text has to be there
-exactly once."""
+"""The mutants: name -> file below src/ -> (text, replacement) pairs. Each text must occur exactly
+once in its file."""
 
 MUTANTS = {
     "a sole holder's deadlines are not extended": {"core/sole.c": [(
-        "    sole->is_so = is_so;", "    sole->is_so = false;")]},
+        "    sole->is_sole = is_sole;", "    sole->is_sole = false;")]},
     "every holder takes itself for a sole one": {"core/sole.c": [(
         "if (node != core->config.self && counts) {", "if (counts && false) {")]},
     "nobody probes for a stalled sole holder": {"core/claim.c": [(
-        "is_taken(core, vip) || sole_may_linger(core, vip) ||", "is_taken(core, vip) ||")]},
+        " || sole_may_linger(core, vip) ||", " ||")]},
     "a node backs off while nobody serves": {"core/sole.c": [(
         "        !is_unserved(core, vip)) {", "        !is_unserved(core, vip) || true) {")]},
     "a holder forwards to nobody": {"core/kept.c": [(
@@ -35,7 +35,7 @@ MUTANTS = {
     "only the suspect itself is asked": {"core/suspicion.c": [(
         "    if (member->suspicion.rounds == 1) {", "    if (member->suspicion.rounds >= 1) {")]},
     "the wire is asked once for a holder": {"core/verify.c": [(
-        "        verify->next = mono_add(core->now, ANSWER_NS);",
+        "        verify->next = mono_add(core->now, REPLY_NS);",
         "        verify->next = MONO_NEVER;")]},
     "a node without the role holds": {"core/own.c": [("group->lacks_role || ", "")]},
     "VIPs of a group are elected one by one": {"core/own.c": [(
@@ -46,15 +46,13 @@ MUTANTS = {
         "        if (arbiter->elected != node || arbiter->vacant_since.ns == MONO_NEVER.ns) {",
         "        if (node != NODE_NONE) {")]},
     "standbys are not linked": {"core/suspicion.c": [(
-        "        for (uint8_t i = 0; i < 2; i++) {\n"
-        "            uint8_t standby = election_best(core, vip, excluded);",
-        "        for (uint8_t i = 2; i < 2; i++) {\n"
-        "            uint8_t standby = election_best(core, vip, excluded);")]},
+        "BIT(holder) | BIT(core->config.self), 2);",
+        "BIT(holder) | BIT(core->config.self), 0);")]},
     "a relayed record without its age": {"core/receive.c": [(
-        ".said = mono_sub(core->now, carried->age_ns)", ".said = core->now")]},
+        ".sent = mono_sub(core->now, carried->age_ns)", ".sent = core->now")]},
     "an incarnation without an echo": {"core/receive.c": [(
         "        doubt(core, node, peer);\n        return;",
-        "        incarnation_ask(core, node, peer);\n"
+        "        incarnation_challenge(core, node, peer);\n"
         "        incarnation_take_echo(core, &(struct echo){.node = record->node,\n"
         "            .incarnation = record->incarnation, .seq = record->seq,\n"
         "            .asker = core->config.nodes[core->config.self].id,\n"
@@ -66,9 +64,9 @@ MUTANTS = {
         "           core->members[node].challenge == echo->challenge &&\n", "")]},
     "seq is not compared": {
         "core/receive.c": [("    if (record->seq <= member->seq) {",
-                               "    if (record->seq == member->seq) {")],
+                            "    if (record->seq == member->seq) {")],
         "lib/wire/ingress.c": [("record->seq <= core_member_seq(arrival->core, node)",
-                            "record->seq == core_member_seq(arrival->core, node)")]},
+                                "record->seq == core_member_seq(arrival->core, node)")]},
     "leaving is ignored": {"core/receive.c": [(
         "    if ((member->record.flags & RECORD_LEAVING) != 0) {",
         "    if ((member->record.flags & RECORD_LEAVING) > 255) {")]},
@@ -77,7 +75,7 @@ MUTANTS = {
         "    if (node == NODE_NONE && members_is_live(core, node)) {")]},
     "nobody is named as not heard": {"core/beat.c": [(
         "        if (members_is_live(core, node) == live && "
-        "members_is_unheard(core, node, core->judged)) {",
+        "members_is_missing(core, node, core->judged)) {",
         "        if (node == NODE_NONE && live) {")]},
     "the deadline is never moved": {"core/beat.c": [(
         "        if (wanted && !lease_is_needed(core, vip) && !own_is_missed(core)) {",
@@ -89,7 +87,7 @@ MUTANTS = {
         ": mono_add(core->now, timing_lifetime(core->config.interval_ns));",
         ": mono_add(core->now, timing_detection(core->config.interval_ns));")]},
     "a node of an earlier release is hurried": {"core/timing.c": [(
-        "(struct haste){16, 75}", "(struct haste){29, 45}")]},
+        "(struct pace){16, 75}", "(struct pace){29, 45}")]},
     "a node of an earlier release is sent renewals": {"core/receive.c": [(
         "(record->understands & RECORD_RENEWAL) == 0", "false")]},
     "a change is told with the next beat only": {"core/beat.c": [(
@@ -151,8 +149,8 @@ MUTANTS = {
         "    if (is_new && !may_yield) {\n        vip_announce_again",
         "    if (is_new && arbiter->state == VIP_STANDBY) {\n        vip_announce_again")]},
     "a deaf rival is endured": {"core/split_brain.c": [(
-        "        arbiter->deaf = unheard;\n        vip_release(core, vip, NODE_NONE, "
-        "REASON_NOT_HEARD);", "        arbiter->deaf = unheard;")]},
+        "        arbiter->deaf = is_unaware;\n        vip_release(core, vip, NODE_NONE, "
+        "REASON_NOT_HEARD);", "        arbiter->deaf = is_unaware;")]},
     "the own deadline is not looked at": {"core/address.c": [(
         "    if (arbiter->state == VIP_HOLDING && vip_is_overdue(core, vip)) {",
         "    if (arbiter->state == VIP_FAULT && vip_is_overdue(core, vip)) {")]},
@@ -199,15 +197,15 @@ MUTANTS = {
         "            if (member->record.vips[i].vip == core->config.vips[vip].id) {",
         "            if (i == vip) {")]},
     "a node is given the time of one's own interval": {"core/suspicion.c": [(
-        "    uint64_t interval_ns = members_interval(member);\n    if (!holds_something",
-        "    uint64_t interval_ns = core->config.interval_ns;\n    if (!holds_something"),
+        "    uint64_t interval_ns = members_interval(member);\n    if (members_busy",
+        "    uint64_t interval_ns = core->config.interval_ns;\n    if (members_busy"),
         ("    uint64_t round_ns = timing_round(members_interval(member), member);",
          "    uint64_t round_ns = timing_round(core->config.interval_ns, member);")]},
     "a claimant is waited for by one's own interval": {"core/claim.c": [(
         "            members_interval(member) > interval_ns) {", "            false) {")]},
 }
 
-# Of mode quorum: M1 to M5, M7 and M10 are those of a prototype; caught with --mode quorum.
+# Mutants of quorum mode, caught with --mode quorum.
 QUORUM = {
     "M1: a grant counts from its receipt": {"core/candidate.c": [(
         "        electorate_grant(core, lease, ballot);",
@@ -224,9 +222,9 @@ QUORUM = {
             ("        promise->seq > release->seq) {", "        promise->seq == 0) {"),
             ("(!same || claim->seq < promise->seq)", "!same")],
         "core/receive.c": [("    if (record->seq <= member->seq) {",
-                               "    if (record->seq == member->seq) {")],
+                            "    if (record->seq == member->seq) {")],
         "lib/wire/ingress.c": [("record->seq <= core_member_seq(arrival->core, node)",
-                            "record->seq == core_member_seq(arrival->core, node)")]},
+                                "record->seq == core_member_seq(arrival->core, node)")]},
     "M5: grants count though it was released since": {"core/lease.c": [
         ("    __builtin_memset(lease->granted, 0, sizeof lease->granted);\n", ""),
         ("    lease->first_seq = first_seq;", "    lease->first_seq = first_seq > 1 ? 1 : 0;")]},
@@ -235,8 +233,8 @@ QUORUM = {
             "    return lease_ns / DRIFT_DENOMINATOR * DRIFT_NUMERATOR - lease_removal(lease_ns);",
             "    return lease_ns;")],
         "core/tally.c": [("#define SLEW_NUMERATOR   89U", "#define SLEW_NUMERATOR   100U"),
-                            ("    return lease_removal(core->config.vips[vip].lease_ns) / 2;",
-                             "    return core->now.ns == vip ? 1 : 0;")]},
+                         ("    return lease_removal(core->config.vips[vip].lease_ns) / 2;",
+                          "    return core->now.ns == vip ? 1 : 0;")]},
     "M10: the keeper is given too much time": {"core/tally.c": [(
         "    return mono_add(core->now, left_ns / SLEW_DENOMINATOR * SLEW_NUMERATOR);",
         "    return mono_add(core->now, left_ns * 2);")]},
@@ -256,7 +254,7 @@ QUORUM = {
         ("span_ns > raw_ns ? span_ns : raw_ns", "span_ns"),
         ("span_ns < raw_ns ? span_ns : raw_ns", "span_ns")]},
     "nobody asks again": {"core/candidate.c": [(
-        "    if (!tally_is_answered(core, vip) && mono_reached(",
+        "    if (!tally_is_renewed(core, vip) && mono_reached(",
         "    if (false && mono_reached(")]},
     "a promise ends when its node leaves the file": {"core/reconfigure.c": [(
         "            forget_in_lease(&core->leases[vip], reload);\n",
@@ -265,7 +263,7 @@ QUORUM = {
         "                core->leases[vip].promise.holder = ID_NONE;\n            }\n")]},
 }
 
-# Of the change of voters; caught by test/unit/core_voters.c.
+# Mutants of voter changes, caught by test/unit/core_voters.c.
 VOTERS = {
     "a change is done as soon as it is begun": {"core/electorate.c": [(
         "    if (!voters->changing || !electorate_is_majority(core, voters->adopted)) {",
@@ -276,7 +274,7 @@ VOTERS = {
         ("    ASSERT(!voters->changing || hash_of(next) == voters->former_hash);\n", "")]},
 }
 
-# Each with the test of test/unit that catches it.
+# Mutants by the unit test that catches them.
 UNITS = {
     "core_dissent": {
         "a copy is ready beside the cluster's nodes": {"core/dissent.c": [(
@@ -362,7 +360,7 @@ UNITS = {
         "both of one name stop": {"core/incarnation.c": [(
             "    if (!knows || ", "    if (knows || !knows || ")]},
         "who was replaced is dead for ever": {"core/members.c": [(
-            "(member->dead_said & BIT(at)) != 0", "incarnation != 0")]},
+            "(member->dead_announced & BIT(at)) != 0", "incarnation != 0")]},
     },
     "core_asking": {
         "who has granted after all stays refused": {"core/lease.c": [(
@@ -394,7 +392,7 @@ UNITS = {
         "who is not heard claims": {"core/own.c": [(
             " && core->members[node].hears_me", "")]},
         "who hears through others alone claims": {"core/own.c": [(
-            "            !members_is_unheard(core, node, then) && core->",
+            "            !members_is_missing(core, node, then) && core->",
             "            core->")]},
         "a holder needs more than votes": {"core/own.c": [(
             "electorate_is_majority(core, seen) || holds_any(core)",
@@ -452,7 +450,7 @@ UNITS = {
         "a lease ends by everybody's clock at once": {"core/lease.c": [(
             "(lease_ns / DRIFT_NUMERATOR + 1) * DRIFT_DENOMINATOR", "lease_ns")]},
         "a grant names the set of the file": {"core/voter.c": [(
-            "    grant->voters = electorate_told(core, peer);",
+            "    grant->voters = electorate_set_for(core, peer);",
             "    grant->voters = core->voters.hash;")]},
         "what a set before the former one granted counts on": {"core/electorate.c": [(
             "        keep_grants(&core->leases[vip], voters->changing);\n", "")]},
@@ -493,17 +491,17 @@ UNITS = {
             "    if (!is_watched(core, node) || member->suspicion.kind != SUSPICION_NONE ||",
             "    if (node != NODE_NONE ||")]},
         "only who is heard is asked about others": {"core/suspicion.c": [(
-            "    ask_unheard(core, node, unheard);\n",
-            "    (void)ask_unheard;\n    (void)unheard;\n")]},
+            "    probe_via_missing(core, node, missing);\n",
+            "    (void)probe_via_missing;\n    (void)missing;\n")]},
         "one that is not heard is enough to ask": {"core/suspicion.c": [(
-            "            unheard++;\n", "")]},
+            "            missing++;\n", "")]},
         "everybody asks at once": {"core/suspicion.c": [(
             "    if (!is_among_first(core, core->config.self, node)) {",
             "    if (!is_among_first(core, core->config.self, node) && node == NODE_NONE) {")]},
     },
     "core_gossip": {
         "a node that a relay vouches for is told nothing": {"core/receive.c": [(
-            "(void)outbox_to(core, node); /* the last record", "; /* the last record")]},
+            "(void)outbox_to(core, node); /* announce that", "; /* announce that")]},
         "who is unknown waits for those that live": {"core/beat.c": [(
             "(uint8_t)(UNHEARD_MAX - (rest < UNHEARD_REST ? rest : UNHEARD_REST))",
             "UNHEARD_MAX")]},
@@ -580,7 +578,7 @@ UNITS = {
     },
     "core_timing": {
         "a node of the first release gets fast rounds": {"core/timing.c": [(
-            "(says & RECORD_FAST) != 0", "(says | RECORD_FAST) != 0")]},
+            "(understands & RECORD_FAST) != 0", "(understands | RECORD_FAST) != 0")]},
     },
     "core_renewal": {
         "a heartbeat alone overlooks the own deadline": {"core/beat.c": [(
@@ -604,8 +602,8 @@ UNITS = {
         "who is next may get one of four": {"core/beat.c": [(
             "#define NEAR      7U", "#define NEAR      6U")]},
         "who did not take a VIP is far": {"core/beat.c": [(
-            "ret |= excluded | (refused != NODE_NONE ? BIT(refused) : 0);",
-            "ret |= excluded | (refused != NODE_NONE ? 0 : 0);")]},
+            "(refused != NODE_NONE ? BIT(refused) : 0);",
+            "(refused != NODE_NONE ? 0 : 0);")]},
         "a change is told once": {"core/beat.c": [(
             "core->steady_beats < NEWS_BEATS ||", "false ||")]},
     },
@@ -628,7 +626,7 @@ UNITS = {
         "a node that was deaf announces at once": {"core/vip.c": [(
             "if (mono_before(core->now, arbiter->listens)) {", "if (false) {")]},
         "a node that receives again claims without a probe": {"core/linkprobe.c": [(
-            "probe->next = core->now; /* the holder's", "(void)0; /* the holder's")]},
+            "probe->next = core->now; /* earlier replies", "(void)0; /* earlier replies")]},
         "an unhealthy holder replies": {"core/linkprobe.c": [(
             "self) == TIER_HEALTHY;", "self) <= TIER_UNHEALTHY;")]},
         "a node that cannot reply stays dead": {"core/receive.c": [(

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* The episodes of an open cluster, and what has to hold during and after each. */
+/* The episodes of an open cluster, and the checks during and after each. */
 #include "open.h"
 
 #include <stdlib.h>
@@ -9,23 +9,21 @@
 #include "open_world.h"
 
 #define JOIN_NS     (3 * NS_PER_S)
-#define SETTLE_NS   (8 * NS_PER_S) /* longer than a standby of 64 nodes takes to be missed */
+#define SETTLE_NS   (8 * NS_PER_S) /* enough to detect a dead standby among 64 nodes */
 #define FAILOVER_NS (500 * NS_PER_MS)
 #define REPLAY_NS   (50 * NS_PER_MS)
-/* Two nodes that claim at once meet within that [SPEC S2]. */
+/* Two nodes that claim at once must resolve that within this time [SPEC S2]. */
 #define DUAL_NS (2 * NS_PER_MS * WORLD_VIPS)
 
 struct run {
     struct world *world;
-    unsigned nodes;            /* hosts but the intruder */
-    uint64_t forgotten;        /* bit per host that no running node may list */
-    uint64_t knows[NODES_MAX]; /* of each host: the forgotten ones that its disk has to name */
-    uint32_t addresses;        /* given out so far */
+    unsigned nodes;            /* number of hosts, without the intruder */
+    uint64_t forgotten;        /* bitmask of hosts that no running node may list */
+    uint64_t knows[NODES_MAX]; /* per host: tombstones that its saved state must have */
+    uint32_t addresses;        /* addresses assigned so far */
     bool replays;
     enum rule broken;
 };
-
-/* --- the judge --- */
 
 static void require(struct run *run, bool holds, enum rule rule, const char *about)
 {
@@ -91,8 +89,6 @@ static void judge_holders(struct run *run)
     }
 }
 
-/* --- what happens --- */
-
 static void pass(struct run *run, uint64_t span_ns)
 {
     for (; span_ns > REPLAY_NS && run->replays; span_ns -= REPLAY_NS) {
@@ -111,7 +107,7 @@ static unsigned count_running(const struct run *run)
     return count;
 }
 
-/* A host that runs, or one that does not, or NULL. Never the seed, which newcomers need. */
+/* Picks a running or a stopped host, or NULL. Never picks the seed, which new hosts need. */
 static struct world_host *pick(struct run *run, bool runs)
 {
     const uint64_t first = world_draw(run->world, run->nodes);
@@ -142,7 +138,7 @@ static void start(struct run *run, struct world_host *host)
         host->address = ++run->addresses;
     }
     if (count_running(run) == 0) {
-        run->forgotten = 0; /* only the disks know now */
+        run->forgotten = 0; /* only the saved state remembers them now */
     }
     run->forgotten = (run->forgotten | run->knows[index]) & ~(UINT64_C(1) << index);
     for (unsigned i = 0; i < run->nodes; i++) {
@@ -245,7 +241,7 @@ static bool wait_long(struct run *run)
     return true;
 }
 
-/* Groups form apart, may forget each other, and merge. */
+/* Partitions form separate clusters, may forget each other, and merge again. */
 static bool split(struct run *run)
 {
     struct world *world = run->world;
@@ -297,7 +293,7 @@ static void reboot_beside(struct run *run, struct world_host *original,
     judge_members(run);
 }
 
-/* A clone of a running host, or a 65th node, with the best priority. */
+/* Adds a clone of a running host, or a 65th node, with the best priority. */
 static bool intrude(struct run *run)
 {
     struct world_host *intruder = &run->world->hosts[run->nodes];

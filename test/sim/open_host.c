@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* One host of an open cluster: what engine, parent and keeper do around the pure parts. */
+/* One host of an open cluster: stand-ins for the engine, parent and keeper around the real core. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -9,7 +9,7 @@
 #include "open_world.h"
 #include "wire/beacon.h"
 
-/* From the engine's request until the reload. */
+/* The longest time from the engine's request until the reload. */
 #define RELOAD_MAX_NS (20 * NS_PER_MS)
 
 static struct ip_address ip_of(uint32_t address)
@@ -52,9 +52,7 @@ static void want_reload(struct world *world, struct world_daemon *daemon)
     }
 }
 
-/* --- the core --- */
-
-/* What the keeper has to answer, and whether the daemon ends. */
+/* The keeper's pending replies, and whether the daemon exits. */
 struct aftermath {
     struct event events[2 * WORLD_VIPS + 1];
     unsigned count;
@@ -127,8 +125,6 @@ static void step_core(struct world *world, struct world_host *host, struct event
     }
 }
 
-/* --- discovery --- */
-
 static void send_beacons(struct world *world, struct world_host *host,
                          const struct discovery_send *send)
 {
@@ -178,9 +174,7 @@ static void step_discovery(struct world *world, struct world_host *host,
     }
 }
 
-/* --- the parent --- */
-
-/* Only its keyring counts in a reload. */
+/* A reload uses only the keyring of the result. */
 static void make_wire(const struct world *world, const struct conf *conf, uint64_t incarnation,
                       struct wire *ret)
 {
@@ -258,8 +252,6 @@ static void write_conf(const struct world *world, struct world_host *host)
     set_address(host);
     conf_members_set(conf, 0, &host->stored);
 }
-
-/* --- the life of the daemon --- */
 
 static uint64_t earlier(uint64_t a, uint64_t b)
 {

@@ -60,7 +60,7 @@ bool world_send(struct world *world, const struct world_host *from, uint32_t add
     if (world_address_of(&from->daemon->conf.nodes[0]) != from->address) {
         return false;
     }
-    /* Beacons are rare, and what the attacker is after. */
+    /* Record beacons more often: they are rare, and the attacker's main target. */
     if (world_draw(world, datagram->bytes[1] == 'd' ? 8 : 256) == 0) {
         world->recorded[world->recorded_count++ % WORLD_RECORDED] = *datagram;
     }

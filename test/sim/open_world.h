@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * The world of an open cluster. A host has the real core, discovery, wire and list of members; the
- * rest stands in for sockets, parent, keeper and kernel. Datagrams go to addresses, not to nodes.
- * No host answers ARP, so that discovery alone has to keep a second holder away.
+ * The simulated world of an open cluster. Each host runs the real core, discovery, wire format and
+ * member list, with stand-ins for sockets, parent, keeper and kernel. Datagrams go to addresses,
+ * not to nodes. No host answers ARP, so discovery alone must prevent a second holder.
  */
 #ifndef SIM_OPEN_WORLD_H
 #define SIM_OPEN_WORLD_H
@@ -11,7 +11,7 @@
 #include "journal.h"
 #include "wire/wire.h"
 
-#define WORLD_HOSTS    (NODES_MAX + 1) /* the last one of a run is the intruder */
+#define WORLD_HOSTS    (NODES_MAX + 1) /* the last host of a run is the intruder */
 #define WORLD_VIPS     2
 #define WORLD_RECORDED 256
 #define NEVER_NS       UINT64_MAX
@@ -19,7 +19,7 @@
 struct world_packet {
     uint64_t at_ns;
     uint8_t host;
-    uint32_t address; /* that the host must still have then; 0: a broadcast */
+    uint32_t address; /* the destination; 0: a broadcast */
     struct datagram datagram;
 };
 
@@ -39,14 +39,14 @@ struct world_host {
     char name[CONF_NAME_MAX + 1];
     uint8_t priority;
     uint32_t address;
-    uint8_t side; /* of a partition */
+    uint8_t side; /* which side of a partition the host is on */
     bool has_vip[WORLD_VIPS];
-    struct conf_members stored; /* state_dir */
-    uint8_t tombstone_count;    /* likewise */
+    struct conf_members stored; /* saved in state_dir */
+    uint8_t tombstone_count;    /* also saved in state_dir */
     struct tombstone tombstones[TOMBSTONES_MAX];
-    uint64_t down_ns;            /* when they had these ages */
-    struct world_daemon *daemon; /* NULL: it does not run */
-    uint64_t next_ns;            /* of the daemon's earliest timer */
+    uint64_t down_ns;            /* when the tombstones were saved */
+    struct world_daemon *daemon; /* NULL: not running */
+    uint64_t next_ns;            /* the daemon's earliest timer */
 };
 
 struct world {
@@ -56,31 +56,30 @@ struct world {
     uint64_t hash;
     bool real_signatures;
     uint64_t forget_after_ns;
-    uint32_t seed_address; /* 0: none, and broadcasts pass */
+    uint32_t seed_address; /* 0: no seed, and broadcasts work */
     unsigned loss_permille;
     unsigned host_count;
     struct world_host hosts[WORLD_HOSTS];
-    uint64_t dual_ns;   /* summed over the VIPs, as is the next one */
-    uint64_t vacant_ns; /* the judge resets these three */
+    uint64_t dual_ns;   /* time with two holders, summed over the VIPs */
+    uint64_t vacant_ns; /* time with no holder, likewise; the judge resets the totals */
     unsigned moves;
-    struct world_packet **packets; /* a heap by time */
+    struct world_packet **packets; /* a heap, ordered by time */
     size_t packet_count;
     size_t packet_room;
     struct datagram recorded[WORLD_RECORDED];
     uint64_t recorded_count;
 };
 
-/* open_network.c */
 uint64_t world_draw(struct world *world, uint64_t bound);
-/* To every host with that address, 0: to all. False: the sender has lost its own address. */
+/* Sends to every host with that address, or to all if it is 0. Returns false if the sender has lost
+ * its own address. */
 bool world_send(struct world *world, const struct world_host *from, uint32_t address,
                 const struct datagram *datagram);
-/* Sends a datagram of the past to some host. */
+/* Replays an earlier datagram to a random host. */
 void world_replay(struct world *world);
 void world_run(struct world *world, uint64_t span_ns);
 void world_free(struct world *world);
 
-/* open_host.c */
 uint32_t world_address_of(const struct conf_node *node);
 void world_start(struct world *world, struct world_host *host);
 void world_stop(struct world *world, struct world_host *host);

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: MIT
 /*
- * oracle: what SPEC.md says has to come out when the faults are over, written a second time and
- * without a look at the core's election: from the truth about the nodes, not from records.
+ * oracle: computes the final state that SPEC.md requires once the faults have ended. It is
+ * independent of the core's election, and uses the true state of the nodes instead of records.
  */
 #include "excuses.h"
 #include "judge.h"
 
-/* [SPEC R52], 4 */
+/* The rendezvous hash that breaks ties [SPEC R52]. */
 static uint64_t rendezvous(uint32_t vip, uint32_t node)
 {
     uint64_t z = (uint64_t)vip << 32 | node;
@@ -15,7 +15,7 @@ static uint64_t rendezvous(uint32_t vip, uint32_t node)
     return z ^ z >> 31;
 }
 
-/* Is `other` what the node says the same of as of `vip`? [SPEC R54] */
+/* Does the node treat `other` and `vip` as one group? [SPEC R54] */
 static bool is_together(const struct judge *judge, uint8_t node, uint8_t vip, uint8_t other)
 {
     return vip == other || (vip < judge->grouped && other < judge->grouped &&
@@ -33,7 +33,7 @@ bool oracle_lacks_role(const struct judge *judge, uint8_t node, uint8_t vip)
            is_together(judge, node, vip, 0);
 }
 
-/* A check without a weight is for the first VIP alone, and for its group. */
+/* A check without a weight applies only to the first VIP and its group. */
 static unsigned tier(const struct judge *judge, uint8_t node, uint8_t vip)
 {
     const struct judge_node *state = &judge->nodes[node];
@@ -45,7 +45,7 @@ static unsigned tier(const struct judge *judge, uint8_t node, uint8_t vip)
     return state->healthy && !fails ? 0 : 1;
 }
 
-/* The lowest of its group [SPEC R54, R57]. */
+/* Returns the lowest priority in the VIP's group [SPEC R54, R57]. */
 static int priority(const struct judge *judge, uint8_t node, uint8_t vip)
 {
     int lowest = 255;
@@ -59,7 +59,7 @@ static int priority(const struct judge *judge, uint8_t node, uint8_t vip)
     return lowest < 1 ? 1 : lowest;
 }
 
-/* The VIP whose id decides between equals: the first one of the group. */
+/* Returns the id that breaks ties: that of the group's leading VIP. */
 static uint32_t deciding_id(const struct judge *judge, uint8_t node, uint8_t vip)
 {
     uint32_t first = cluster_vip_id(judge->cluster, vip);
@@ -92,8 +92,7 @@ static bool is_better(const struct judge *judge, uint8_t vip, uint8_t a, uint8_t
            rendezvous(id, cluster_node_id(judge->cluster, b));
 }
 
-/* Who may hold it in the end: one node, or, where it must not move without need, any of the best
- * tier. */
+/* Returns the acceptable final holders: one node, or the whole best tier if the VIP is sticky. */
 static uint64_t expected(const struct judge *judge, uint8_t vip)
 {
     uint8_t best = NODE_NONE;
@@ -136,7 +135,7 @@ static void check_members(struct judge *judge, uint8_t node)
     }
 }
 
-/* Every candidate that could ask has, and says so to everybody. */
+/* Checks that every candidate that can has verified the holder, and that all nodes know it. */
 static void check_verified(struct judge *judge, uint8_t vip, uint8_t holder)
 {
     for (uint8_t node = 0; node < cluster_node_count(judge->cluster); node++) {
@@ -175,7 +174,7 @@ static void check_views(struct judge *judge, uint8_t vip, uint8_t holder)
     }
 }
 
-/* Those that somebody has: a VIP that the files do not name any more belongs to none. */
+/* Checks that a group's held VIPs are on one node. Unconfigured VIPs belong to no group. */
 static void check_group(struct judge *judge)
 {
     uint64_t first = 0;
@@ -204,7 +203,8 @@ void oracle_check(struct judge *judge)
         if (holder != NODE_NONE) {
             check_verified(judge, vip, holder);
         }
-        /* Of somebody who has died unheard the holder cannot know; the refresh is for that. */
+        /* The holder cannot know of a node that died unseen; the periodic announcement covers
+         * that. */
         uint8_t announcer = cluster_announcer(judge->cluster, vip);
         if (holder != NODE_NONE && announcer != holder &&
             cluster_is_alive(judge->cluster, announcer)) {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * parts: faults that strike one part alone, while all the rest goes on: a path in one direction,
- * the interface of one VIP or that of the heartbeats, the keeper without its engine; and those that
- * leave an address to the kernel: both processes are killed in one moment, or the host sleeps.
+ * parts: faults of a single component: one direction of a path, the interface of one VIP or of the
+ * heartbeats, or the keeper alone. Also faults that leave an address to the kernel: both processes
+ * are killed at once, or the host is suspended.
  */
 #include "swarm_private.h"
 
@@ -23,7 +23,7 @@ static void say(struct swarm *swarm, const char *what, uint8_t node)
                 cluster_node_name(swarm->cluster, node), what);
 }
 
-/* Half of them within what S2 promises anything for, or just beyond it. */
+/* Degrades one path. Half of the time it stays within, or just beyond, the conditions of S2. */
 static void one_path(struct swarm *swarm, uint8_t from, uint8_t to)
 {
     struct cluster_conditions conditions = {.delay_ns = 50000, .delay_spread_ns = 299999};
@@ -72,7 +72,7 @@ static void link_of_beats(struct swarm *swarm, uint8_t node)
     judge_paths(&swarm->judge);
 }
 
-/* Some are back before the engine misses them. */
+/* Some outages end before the engine notices them. */
 static uint64_t draw_span(struct swarm *swarm)
 {
     return chance(swarm, 50) ? draw(swarm, MS(8000)) : draw(swarm, 4 * swarm->judge.interval_ns);

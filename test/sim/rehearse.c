@@ -13,13 +13,13 @@
 
 #define STEPS_MAX 256U
 #define WORDS_MAX 8U
-#define AFTER_NS  (10 * NS_PER_S) /* how long it goes on behind the last step */
+#define AFTER_NS  (10 * NS_PER_S) /* how long to run after the last step */
 
 struct step {
     uint64_t at_ns;
     const struct verb *verb;
     uint8_t count;
-    const char *words[WORDS_MAX]; /* behind the verb */
+    const char *words[WORDS_MAX]; /* the arguments after the verb */
 };
 
 struct rehearsal {
@@ -28,13 +28,13 @@ struct rehearsal {
     struct cluster_config config;
     uint64_t healthy;
     uint64_t drained;
-    bool trace; /* who is heard of and who is not, too */
+    bool trace; /* also print membership changes */
     unsigned step_count;
     struct step steps[STEPS_MAX];
     uint64_t vacant_since_ns[VIPS_MAX];
 };
 
-/* What can be done; `check` looks at the words before anything runs. */
+/* A scenario command. `check` validates the arguments before anything runs. */
 struct verb {
     const char *name;
     const char *form;
@@ -65,7 +65,7 @@ static const char *node_name(const struct rehearsal *rehearsal, uint8_t node)
     return rehearsal->conf.nodes[node].name;
 }
 
-/* "5s", "200ms", "1m": nanoseconds, or false. */
+/* Parses "5s", "200ms" or "1m" into nanoseconds. Returns false on error. */
 static bool parse_span(const char *text, uint64_t *ret_ns)
 {
     static const struct {
@@ -85,8 +85,6 @@ static bool parse_span(const char *text, uint64_t *ret_ns)
     }
     return false;
 }
-
-/* --- the words of each verb --- */
 
 static bool check_nodes(const struct rehearsal *rehearsal, const struct step *step)
 {
@@ -139,8 +137,6 @@ static bool check_link(const struct rehearsal *rehearsal, const struct step *ste
            (strcmp(step->words[1], "up") == 0 || strcmp(step->words[1], "down") == 0);
 }
 
-/* --- what they do --- */
-
 static uint8_t word_node(const struct rehearsal *rehearsal, const struct step *step, uint8_t word)
 {
     return (uint8_t)node_of(rehearsal, step->words[word]);
@@ -171,7 +167,7 @@ static void start(struct rehearsal *rehearsal, uint8_t node)
     if (!cluster_is_alive(rehearsal->cluster, node)) {
         rehearsal->healthy |= UINT64_C(1) << node;
         cluster_start(rehearsal->cluster, node);
-        bool drained = (rehearsal->drained >> node & 1) != 0; /* kept across restarts */
+        bool drained = (rehearsal->drained >> node & 1) != 0; /* survives restarts */
         cluster_condition(rehearsal->cluster, node, true, drained);
     }
 }
@@ -294,8 +290,6 @@ static const struct verb verbs[] = {
 };
 #define VERBS (sizeof verbs / sizeof verbs[0])
 
-/* --- reading the scenario --- */
-
 static int refuse(const char *step, const char *why)
 {
     fprintf(stderr,
@@ -330,7 +324,7 @@ static const struct verb *find_verb(const char *word)
     return NULL;
 }
 
-/* Takes one step apart; the words stay in `text`. 0 or 2. */
+/* Parses one step; its words point into `text`. Returns 0, or the exit code 2. */
 static int read_step(struct rehearsal *rehearsal, char *text, const char *whole)
 {
     char *rest = NULL;
@@ -379,13 +373,11 @@ static int read_scenario(struct rehearsal *rehearsal, char *text)
     return rehearsal->step_count > 0 ? 0 : refuse("", "the scenario is empty");
 }
 
-/* --- the cluster --- */
-
 static void configure(void *arg, uint8_t self, struct core_config *ret)
 {
     struct rehearsal *rehearsal = arg;
     mapping_core(&rehearsal->conf, self, ret);
-    ret->check_count = 0; /* cluster_condition() stands for them all */
+    ret->check_count = 0; /* cluster_condition() replaces all checks */
 }
 
 static const char *name_for_cluster(void *arg, uint8_t node)
@@ -431,7 +423,7 @@ static void run_until(struct rehearsal *rehearsal, uint64_t at_ns)
     cluster_run(rehearsal->cluster, at_ns - cluster_now(rehearsal->cluster));
 }
 
-/* Everybody starts in one moment, before the time of the scenario begins to count. */
+/* All nodes start at once, before the scenario's clock begins. */
 static void play(struct rehearsal *rehearsal)
 {
     for (uint8_t node = 0; node < rehearsal->conf.node_count; node++) {
@@ -451,7 +443,7 @@ static void play(struct rehearsal *rehearsal)
     run_until(rehearsal, rehearsal->steps[rehearsal->step_count - 1].at_ns + AFTER_NS);
 }
 
-/* Who holds what in the end. */
+/* Prints the final holder of each VIP. */
 static void conclude(const struct rehearsal *rehearsal)
 {
     for (uint8_t vip = 0; vip < rehearsal->conf.vip_count; vip++) {

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * scenes: faults that belong together. Drawn one by one they would meet too seldom: two nodes that
- * matter to one VIP fail within one detection time, a holder stalls just after something, a rival
- * lives for a moment only.
+ * scenes: combinations of faults that would rarely coincide at random, such as two candidates
+ * failing within one detection time, a stall at a critical moment, or a very brief split brain.
  */
 #include "swarm_private.h"
 
@@ -11,7 +10,7 @@ enum scene {
     SCENE_STALLED_AFTER_REMOVAL,
     SCENE_LATE_KEEPER,
     SCENE_ONE_WAY,
-    SCENE_RIVAL_OF_A_MOMENT,
+    SCENE_BRIEF_SPLIT_BRAIN,
     SCENE_RESTART,
     SCENE_HEALED_AND_CUT,
     SCENE_COUNT_OF_BOTH_MODES,
@@ -25,8 +24,7 @@ enum scene {
     SCENE_COUNT,
 };
 
-/* Per VIP another order of the nodes, the same on each of them; a group; a check with a weight or a
- * role. */
+/* Configures per-VIP priorities, a group, and a check with a weight or a role. */
 void swarm_configure(void *arg, uint8_t self, struct core_config *ret)
 {
     const struct judge *judge = arg;
@@ -57,7 +55,7 @@ static void run(struct swarm *swarm, uint64_t span_ns)
     cluster_run(swarm->cluster, span_ns);
 }
 
-/* Everybody lives, hears everybody, and has done so for a while. */
+/* Runs until all nodes have been alive and connected for a while. */
 static void settle(struct swarm *swarm)
 {
     swarm_clear_up(swarm);
@@ -125,7 +123,7 @@ static void stalled_after_removal(struct swarm *swarm, uint8_t holder, uint8_t v
     swarm_stall(swarm, holder, draw(swarm, 8 * swarm->judge.interval_ns), false);
 }
 
-/* Both were frozen, and the engine is scheduled again a moment before its keeper is. */
+/* Freezes engine and keeper, and resumes the engine slightly earlier. */
 static void late_keeper(struct swarm *swarm, uint8_t holder)
 {
     uint64_t detection_ns = judge_detection_ns(&swarm->judge);
@@ -138,7 +136,7 @@ static void late_keeper(struct swarm *swarm, uint8_t holder)
     }
 }
 
-/* One direction only, for so long that everything follows from it that will. */
+/* Cuts one direction for long enough that all consequences play out. */
 static void one_way(struct swarm *swarm, uint8_t holder)
 {
     uint8_t other = other_than(swarm, holder);
@@ -149,8 +147,8 @@ static void one_way(struct swarm *swarm, uint8_t holder)
     }
 }
 
-/* A node that does not hear the holder takes over, and hears it again at about that time. */
-static void rival_of_a_moment(struct swarm *swarm, uint8_t holder)
+/* A node that does not hear the holder takes over, just as the path heals. */
+static void brief_split_brain(struct swarm *swarm, uint8_t holder)
 {
     uint64_t detection_ns = judge_detection_ns(&swarm->judge);
     for (uint8_t other = 0; other < cluster_node_count(swarm->cluster); other++) {
@@ -174,8 +172,8 @@ static void restart(struct swarm *swarm, uint8_t node)
     }
 }
 
-/* A node hears all others through one of them alone; then every path heals, and that one is cut. It
- * learns only from the next heartbeats that it hears the others again [SPEC R32]. */
+/* A node hears its peers through one relay only. Then all paths heal and the relay is cut off. The
+ * node learns only from the next heartbeats that it hears its peers again [SPEC R32]. */
 static void healed_and_cut(struct swarm *swarm, uint8_t relay)
 {
     uint64_t slow_ns = judge_slow_ns(&swarm->judge);
@@ -195,7 +193,7 @@ static void healed_and_cut(struct swarm *swarm, uint8_t relay)
     run(swarm, slow_ns);
 }
 
-/* Until the node has just said something: if it does at all, as a holder within T. */
+/* Runs until just after the node's next heartbeat, which a holder sends within T. */
 static void run_to_beat(struct swarm *swarm, uint8_t node)
 {
     if (!cluster_is_alive(swarm->cluster, node)) {
@@ -212,8 +210,7 @@ static void run_to_beat(struct swarm *swarm, uint8_t node)
     }
 }
 
-/* The holder and who comes after it die in one moment, just after a beat: so late that is noticed
- * [SPEC R34]. */
+/* The holder and its successor die just after a heartbeat, the worst time [SPEC R34]. */
 static void both_best_die(struct swarm *swarm, uint8_t holder, uint8_t vip)
 {
     struct vip_view view;
@@ -228,8 +225,8 @@ static void both_best_die(struct swarm *swarm, uint8_t holder, uint8_t vip)
     }
 }
 
-/* A holder dies; one of another VIP is stalled just after a beat, before it is asked beside the
- * first one: its own beats promise more than those of the one that died [SPEC R32]. */
+/* A holder dies, and the holder of another VIP stalls just after a heartbeat. The second is probed
+ * along with the first, although its own heartbeat is not overdue yet [SPEC R32]. */
 static void stalls_beside_another(struct swarm *swarm, uint8_t holder, uint8_t vip)
 {
     uint64_t interval_ns = swarm->judge.interval_ns;
@@ -244,8 +241,7 @@ static void stalls_beside_another(struct swarm *swarm, uint8_t holder, uint8_t v
     swarm_stall(swarm, second, 2 * interval_ns + draw(swarm, 2 * interval_ns), false);
 }
 
-/* Who takes over is not scheduled from the moment on when it has asked its kernel for the address,
- * and until its own deadline for it has passed [SPEC R37]. */
+/* The successor stalls from its request to add the address until after its deadline [SPEC R37]. */
 static void stalled_claimant(struct swarm *swarm, uint8_t holder, uint8_t vip)
 {
     const uint64_t glance_ns = CLUSTER_ADD_NS / 2;
@@ -268,8 +264,8 @@ static void stalled_claimant(struct swarm *swarm, uint8_t holder, uint8_t vip)
     }
 }
 
-/* Two nodes are separated, and do not know it before a slow beat is over. Meanwhile the VIP goes to
- * one of them, and then the other one becomes fit for it [SPEC R13]. */
+/* Two nodes are partitioned, and do not notice for one slow beat. Meanwhile the VIP moves to one of
+ * them, and then the other becomes fit to hold it [SPEC R13]. */
 static void moves_behind_a_cut(struct swarm *swarm, uint8_t holder)
 {
     uint64_t slow_ns = judge_slow_ns(&swarm->judge);
@@ -290,8 +286,8 @@ static void moves_behind_a_cut(struct swarm *swarm, uint8_t holder)
     swarm_condition(swarm, holder, true, false);
 }
 
-/* Who takes over is not scheduled from the moment on when it has asked its kernel for the address,
- * and the former holder is the best again: it sees a claim, and nobody who holds [SPEC R61]. */
+/* The successor stalls after its request to add the address, and the former holder ranks first
+ * again. The former holder sees a claim but no holder [SPEC R61]. */
 static void turned_back(struct swarm *swarm, uint8_t holder, uint8_t vip)
 {
     const uint64_t glance_ns = CLUSTER_ADD_NS / 2;
@@ -319,7 +315,7 @@ static void turned_back(struct swarm *swarm, uint8_t holder, uint8_t vip)
     run(swarm, 2 * judge_detection_ns(&swarm->judge));
 }
 
-/* Mode quorum: nobody may renew its lease, and nobody is there to end it [SPEC S1]. */
+/* Quorum mode: a frozen holder is cut off, so it can neither renew nor end its lease [SPEC S1]. */
 static void frozen_when_cut(struct swarm *swarm, uint8_t holder)
 {
     uint64_t lease_ns = swarm->judge.lease_ns;
@@ -337,8 +333,8 @@ static void frozen_when_cut(struct swarm *swarm, uint8_t holder)
     run(swarm, draw(swarm, 2 * lease_ns + 3 * NS_PER_S));
 }
 
-/* The holder's kernel does not remove what has to go, whatever makes it; or that of a claimant
- * neither adds all of the VIP nor removes what it has added [SPEC R62, R69]. */
+/* The holder's kernel refuses to remove the address, or a claimant's kernel adds only part of the
+ * VIP and then refuses to remove that [SPEC R62, R69]. */
 static void kept(struct swarm *swarm, uint8_t holder)
 {
     bool claims = chance(swarm, 40);
@@ -379,8 +375,8 @@ static void cut_off_outwards(struct swarm *swarm, uint8_t holder)
     }
 }
 
-/* What was granted to the holder comes late, and it is not heard any more since: the votes are as
- * old as its questions were [SPEC R95]. */
+/* Grants arrive late at a holder that has since been cut off. They must count from when they were
+ * requested [SPEC R95]. */
 static void answers_come_late(struct swarm *swarm, uint8_t holder)
 {
     uint64_t lease_ns = swarm->judge.lease_ns;
@@ -397,8 +393,7 @@ static void answers_come_late(struct swarm *swarm, uint8_t holder)
     swarm_clear_up(swarm);
 }
 
-/* The holder's clock is slowed down and those of the others are sped up, as far as NTP may, and the
- * holder is cut off [SPEC R90]. */
+/* NTP slows the holder's clock and speeds up the others, and the holder is cut off [SPEC R90]. */
 static void clocks_drift_apart(struct swarm *swarm, uint8_t holder)
 {
     for (uint8_t node = 0; node < cluster_node_count(swarm->cluster); node++) {
@@ -412,7 +407,7 @@ static void clocks_drift_apart(struct swarm *swarm, uint8_t holder)
     swarm_clear_up(swarm);
 }
 
-/* A fifth of all datagrams is lost, for a long time: that costs nobody the majority [SPEC R97]. */
+/* A long period of 20 % loss, which must not cost any holder its majority [SPEC R97]. */
 static void many_are_lost(struct swarm *swarm)
 {
     struct cluster_conditions conditions = {.loss_permille = 150 + (unsigned)draw(swarm, 51),
@@ -424,8 +419,7 @@ static void many_are_lost(struct swarm *swarm)
     swarm_clear_up(swarm);
 }
 
-/* Just as the holder is cut off all the others restart, with their hosts or without: nobody
- * knows what was promised to it [SPEC R99]. */
+/* All voters restart just as the holder is cut off, and so forget their promises [SPEC R99]. */
 static void voters_restart(struct swarm *swarm, uint8_t holder)
 {
     cut_off_outwards(swarm, holder);
@@ -457,7 +451,7 @@ static void late_votes(struct swarm *swarm, uint8_t holder)
     }
 }
 
-/* Scenes that only some runs have. False: none was played. */
+/* Plays one of the scenes that only some runs enable. Returns false if none was played. */
 static bool play_special(struct swarm *swarm, uint8_t holder, uint8_t vip)
 {
     bool available = swarm->judge.mode == VIP_AVAILABLE;
@@ -499,8 +493,8 @@ void swarm_scene(struct swarm *swarm)
     case SCENE_ONE_WAY:
         one_way(swarm, holder);
         break;
-    case SCENE_RIVAL_OF_A_MOMENT:
-        rival_of_a_moment(swarm, holder);
+    case SCENE_BRIEF_SPLIT_BRAIN:
+        brief_split_brain(swarm, holder);
         break;
     case SCENE_RESTART:
         restart(swarm, holder);

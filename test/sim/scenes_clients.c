@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: MIT
 /*
- * Scenes in which the holder is healthy, and only others have a fault or none could replace it.
- * They begin in a calm cluster, and the client must not notice them [SPEC S7].
+ * Scenes in which the holder is healthy, and either only other nodes have a fault or none could
+ * replace it. They start in a calm cluster, and the client must not notice them [SPEC S7].
  */
 #include "swarm_private.h"
 
-/* From a short pause to several series of announcements. */
+/* Draws a duration between a short pause and several series of announcements. */
 static uint64_t draw_span(struct swarm *swarm)
 {
     uint64_t most_ns = chance(swarm, 50) ? 4 * swarm->judge.interval_ns : MS(12000);
@@ -112,13 +112,13 @@ void swarm_sole_holder(struct swarm *swarm, uint8_t vip)
     }
     cluster_run(cluster, 2 * judge_convergence_ns(judge));
     if (cluster_holders(cluster, vip) != UINT64_C(1) << holder) {
-        return; /* its own kernel or check has failed it meanwhile */
+        return; /* its own kernel or check has failed meanwhile */
     }
     judge_promise(judge, vip, SHIELD_SOLE);
     for (uint64_t left = draw(swarm, 3); left > 0; left--) {
         cluster_run(cluster, stall(swarm, holder) + 1 + draw(swarm, 3 * judge->interval_ns));
     }
-    /* A node that can take the VIP appears during the last stall. It has to wait for its end. */
+    /* A possible successor appears during the last stall, and must wait until the stall ends. */
     uint64_t span_ns = stall(swarm, holder);
     uint64_t before_ns = draw(swarm, span_ns);
     cluster_run(cluster, before_ns);

@@ -18,7 +18,7 @@ void swarm_start(struct swarm *swarm, uint8_t node)
         return;
     }
     say(swarm, "starts", node);
-    judge_fault(&swarm->judge); /* it sends before cluster_start() returns */
+    judge_fault(&swarm->judge); /* the node sends before cluster_start() returns */
     cluster_start(swarm->cluster, node);
     judge_starts(&swarm->judge, node);
     if (swarm->has_check) {
@@ -30,7 +30,7 @@ void swarm_crash(struct swarm *swarm, uint8_t node)
 {
     if (cluster_is_alive(swarm->cluster, node)) {
         bool whole = chance(swarm, 70);
-        /* In mode quorum a host that was not booted remembers for how long it may have voted. */
+        /* In quorum mode, a host that was not rebooted remembers how long its votes may last. */
         bool booted = !whole || swarm->judge.mode == VIP_AVAILABLE || chance(swarm, 50);
         say(swarm, whole ? "dies" : "has lost its engine, and its keeper reports that", node);
         judge_fault(&swarm->judge);
@@ -103,7 +103,7 @@ static void hold_back(struct swarm *swarm, uint8_t from, uint8_t to)
     judge_holds_back(&swarm->judge, span_ns);
 }
 
-/* Another priority, at once [SPEC R57]. */
+/* Changes a check's result, which changes the priority at once [SPEC R57]. */
 static void check(struct swarm *swarm, uint8_t node, bool passes)
 {
     if (swarm->has_check && cluster_is_alive(swarm->cluster, node)) {
@@ -251,7 +251,7 @@ void swarm_keep(struct swarm *swarm, uint8_t node, int error)
     judge_refuses(&swarm->judge, node);
 }
 
-/* What happens to a node: it is dead, it is to die, or to live again. */
+/* Starts, crashes or stops a node. */
 static void fault_of_life(struct swarm *swarm, enum fault fault, uint8_t node)
 {
     if (!cluster_is_alive(swarm->cluster, node)) {
@@ -263,7 +263,7 @@ static void fault_of_life(struct swarm *swarm, enum fault fault, uint8_t node)
     }
 }
 
-/* Its configuration has another priority: it reads that while it runs, or when it starts. */
+/* Changes the configured priority, which takes effect at a reload or at the next start. */
 static void new_priority(struct swarm *swarm, uint8_t node)
 {
     bool is_run =
@@ -322,9 +322,9 @@ static void fault_of_node(struct swarm *swarm, enum fault fault, uint8_t node)
     }
 }
 
-/* A host outside the cluster speaks for the VIP: it is named, and moves nothing. Before the first
- * claim of all it would be left alone [SPEC R66]. */
-static void show_stranger(struct swarm *swarm, uint8_t node)
+/* A foreign host announces the VIP. It must be reported, and the VIP must not move. Before the very
+ * first claim it would keep the address [SPEC R66]. */
+static void show_foreign_host(struct swarm *swarm, uint8_t node)
 {
     struct vip_view view;
     cluster_view_vip(swarm->cluster, node, 0, &view);
@@ -377,7 +377,7 @@ static void one_fault(struct swarm *swarm)
         if (cluster_is_alive(swarm->cluster, a)) {
             say(swarm, "receives ICMP port unreachable", a);
             cluster_unreachable(swarm->cluster, a, b);
-            show_stranger(swarm, a);
+            show_foreign_host(swarm, a);
         }
         break;
     case FAULT_FILE:
@@ -403,8 +403,6 @@ static void one_fault(struct swarm *swarm)
         break;
     }
 }
-
-/* --- the end of all faults --- */
 
 void swarm_clear_up(struct swarm *swarm)
 {
@@ -437,7 +435,7 @@ static void heal(struct swarm *swarm)
     struct cluster *cluster = swarm->cluster;
     journal_say(swarm->judge.journal, cluster_now(cluster), "everything heals");
     swarm_clear_up(swarm);
-    /* Who is not scheduled, or is stopping, comes to an end. */
+    /* Let stalls and shutdowns finish. */
     cluster_run(cluster, 9 * NS_PER_S + 4 * judge_detection_ns(&swarm->judge));
     swarm_finish_files(swarm);
     for (uint8_t node = 0; node < cluster_node_count(cluster); node++) {
@@ -446,7 +444,7 @@ static void heal(struct swarm *swarm)
         }
     }
     judge_fault(&swarm->judge);
-    /* What a killed sole holder has left expires [SPEC S3]. */
+    /* Wait for a killed sole holder's addresses to expire [SPEC S3]. */
     for (unsigned waited_s = 0; waited_s <= SOLE_S && has_leftovers(cluster); waited_s++) {
         cluster_run(cluster, NS_PER_S);
     }
@@ -469,25 +467,23 @@ static void converge(struct swarm *swarm)
         }
     }
     while (judge->broken == RULE_NONE && cluster_now(swarm->cluster) < judge->backoff_until_ns) {
-        /* A back-off is over, and what follows from it may begin another one. */
+        /* The end of one back-off may start another. */
         uint64_t rest_ns = judge->backoff_until_ns - cluster_now(swarm->cluster);
         cluster_run(swarm->cluster, rest_ns + judge_convergence_ns(judge));
     }
     oracle_check(judge);
     if (swarm->waits && judge->broken == RULE_NONE) {
-        /* Until every standby has asked the wire; with another judgement, because time went on. */
-        cluster_run(swarm->cluster, judge_asking_ns(judge) + judge_slow_ns(judge));
+        /* Wait until every standby has verified the holder, and then check again. */
+        cluster_run(swarm->cluster, judge_verify_ns(judge) + judge_slow_ns(judge));
         oracle_check(judge);
     }
     cluster_run(swarm->cluster, draw(swarm, 2 * judge_convergence_ns(judge)));
 }
 
-/* --- the draw of a run --- */
-
 static void draw_weights(struct swarm *swarm)
 {
     for (unsigned fault = 0; fault < FAULT_COUNT; fault++) {
-        /* swarm_run() has drawn these. */
+        /* swarm_run() draws the weights of the excluded faults. */
         if (fault != FAULT_KEEP && fault != FAULT_FILE && fault != FAULT_PART &&
             fault != FAULT_CLONE) {
             swarm->weight[fault] = chance(swarm, 45) ? 1 + (unsigned)draw(swarm, 8) : 0;
@@ -517,13 +513,13 @@ static void draw_lease(struct swarm *swarm, struct cluster_config *ret)
     } else if (chance(swarm, 30)) {
         ret->lease_ns = MS(least_ms + draw(swarm, 10000 - least_ms + 1));
     } else if (least_ms < LEASE_LONG_MS && chance(swarm, 20)) {
-        /* The longest ones by which the core alone goes: with longer ones the keeper gives up
-         * whole seconds, because the kernel counts in those [SPEC R96]. */
+        /* The longest leases that the core enforces alone. With longer ones the keeper rounds down
+         * to whole seconds, the kernel's unit [SPEC R96]. */
         ret->lease_ns = MS(LEASE_LONG_MS);
     }
 }
 
-#define MANY_LEAST 8U /* nodes: one more than other runs have at most */
+#define MANY_LEAST 8U /* one node more than the maximum of other runs */
 
 static void draw_cluster(struct swarm *swarm, const struct swarm_config *config,
                          struct cluster_config *ret)
@@ -540,7 +536,7 @@ static void draw_cluster(struct swarm *swarm, const struct swarm_config *config,
     ret->preempt = chance(swarm, 75);
     ret->fail_open = chance(swarm, 75);
     ret->preempt_delay_ns = chance(swarm, 80) ? 0 : draw(swarm, MS(5000));
-    unsigned kinds = chance(swarm, 30) ? 3 : 255; /* equal priorities are common in few kinds */
+    unsigned kinds = chance(swarm, 30) ? 3 : 255; /* few distinct values make ties common */
     for (uint8_t node = 0; node < ret->node_count; node++) {
         ret->priority[node] = (uint8_t)(1 + draw(swarm, kinds));
         bool witness = node > 0 && chance(swarm, 10);
@@ -581,7 +577,7 @@ static void begin(struct swarm *swarm, const struct cluster_config *config)
     /* All VIPs of a group are in one mode. */
     swarm->judge.grouped = swarm->files.mixed ? 0 : swarm->grouped;
     swarm->judge.has_check = swarm->has_check;
-    /* The weight decides these too, so that a seed keeps its other draws. */
+    /* These derive from the weight, so that a seed's other draws stay the same. */
     swarm->judge.check_is_role = swarm->has_check && swarm->weight_of_check % 4 == 0;
     swarm->judge.first_vip_differs = swarm->judge.grouped == 0 && swarm->weight_of_check % 3 == 1;
     swarm->judge.weight_of_check = swarm->judge.check_is_role ? 0 : swarm->weight_of_check;
@@ -610,7 +606,7 @@ static void faults(struct swarm *swarm)
     }
 }
 
-/* What many nodes cost rises with their square: they get that much less time. */
+/* The cost grows with the square of the cluster size, so large clusters run for less time. */
 static uint64_t span_of(const struct swarm *swarm, const struct swarm_config *config)
 {
     unsigned most = MANY_LEAST - 1;
@@ -624,7 +620,7 @@ void swarm_run(const struct swarm_config *config, struct journal *journal, struc
     if (swarm == NULL) {
         abort();
     }
-    /* Of a stream of its own: in all other runs nothing else is drawn for it. */
+    /* Use a separate random stream, so that other runs keep their draws. */
     swarm->random = config->seed ^ UINT64_C(0x6B656570696E6721);
     swarm->weight[FAULT_KEEP] = chance(swarm, 30) ? 1 + (unsigned)draw(swarm, 8) : 0;
     swarm->turns_back = chance(swarm, 30);
@@ -632,7 +628,7 @@ void swarm_run(const struct swarm_config *config, struct journal *journal, struc
     swarm->waits = chance(swarm, 20);
     swarm->files.differ = chance(swarm, 50);
     swarm->files.paces = swarm->files.differ && chance(swarm, 40);
-    swarm->turns_back |= swarm->files.paces; /* where a claimant has to be given its own time */
+    swarm->turns_back |= swarm->files.paces; /* a claimant's own interval matters there */
     swarm->files.changes = swarm->files.differ && chance(swarm, 50);
     swarm->weight[FAULT_FILE] = swarm->files.changes ? 1 + (unsigned)draw(swarm, 8) : 0;
     if (draw(swarm, 1000) < 5) {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * swarm: one run. A cluster is drawn from the seed, and a mix of faults of its own: some kinds not
- * at all, some often, some strong. Then, until the time is over: faults under the eyes of the
- * judge, everything heals, and what has to come out in the end is looked at.
+ * swarm: one run. The seed determines a cluster and a mix of faults, some absent, some frequent,
+ * some severe. The run then repeats: inject faults while the judge watches, heal everything, and
+ * check the final state.
  */
 #ifndef SIM_SWARM_H
 #define SIM_SWARM_H
@@ -11,7 +11,7 @@
 
 struct swarm_config {
     uint64_t seed;
-    uint8_t nodes; /* 0: drawn */
+    uint8_t nodes; /* 0: random */
     enum vip_mode mode;
     uint64_t span_ns;
     bool real_signatures;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * trace: runs one story and compares what happened with what the story says. A story is commands,
- * a line of four dashes, and the trace that they give, to the microsecond. `trace --write FILE...`
- * writes the trace again: read the difference before you commit it.
+ * trace: runs one story and compares the result with the expected trace. A story consists of
+ * commands, a line of four dashes, and the trace, to the microsecond. `trace --write FILE...`
+ * regenerates the trace; review the difference before committing it.
  */
 #include <assert.h>
 #include <stdio.h>
@@ -48,8 +48,6 @@ static bool is_word(const char *word, const char *expected)
 {
     return word != NULL && strcmp(word, expected) == 0;
 }
-
-/* --- before the first start: the cluster --- */
 
 static void do_nodes(struct story *story, char **words)
 {
@@ -99,14 +97,14 @@ static void do_seed(struct story *story, char **words)
     story->config.seed = parse_number(story, words[1]);
 }
 
-/* One check each, for all VIPs, of which `condition` speaks. */
+/* Gives each node one general check, which `condition` controls. */
 static void do_checked(struct story *story, char **words)
 {
     (void)words;
     story->config.is_checked = true;
 }
 
-/* One check each, of a Docker engine; cluster_swarm() tells what that says. */
+/* Gives each node a Docker check, which cluster_swarm() controls. */
 static void configure_docker(void *arg, uint8_t self, struct core_config *ret)
 {
     (void)arg;
@@ -126,8 +124,6 @@ static void do_members(struct story *story, char **words)
 {
     story->config.trace_members = is_word(words[1], "on");
 }
-
-/* --- what happens --- */
 
 static void do_start(struct story *story, char **words)
 {
@@ -235,7 +231,7 @@ static void do_condition(struct story *story, char **words)
                       is_word(words[2], "drained"));
 }
 
-/* It counts from the next start or reload of the node on. */
+/* Sets a priority, which takes effect at the node's next start or reload. */
 static void do_priority(struct story *story, char **words)
 {
     cluster_set_priority(story->cluster, parse_node(story, words[1]),
@@ -252,10 +248,8 @@ static uint64_t key_of_node(uint8_t node)
     return (node + UINT64_C(1)) << 2;
 }
 
-/*
- * swarm A worker: it is a worker, or a manager that knows nothing now; swarm A none: in no swarm;
- * swarm A 100 B=drain C=pause: a manager whose log is at 100. Nodes in the order of their letters.
- */
+/* swarm A worker: A is a worker, or a manager without data. swarm A none: A is in no swarm. swarm A
+ * 100 B=drain C=pause: A is a manager at log index 100. List nodes alphabetically. */
 static void do_swarm(struct story *story, char **words)
 {
     uint8_t node = parse_node(story, words[1]);
@@ -279,7 +273,7 @@ static void do_foreign(struct story *story, char **words)
     cluster_foreign_answer(story->cluster, is_word(words[1], "answers"));
 }
 
-/* swallow on|off: what speaks for a VIP. */
+/* swallow on|off: the network drops frames that announce or answer for a VIP. */
 static void do_swallow(struct story *story, char **words)
 {
     cluster_swallow(story->cluster, is_word(words[1], "on"));
@@ -294,7 +288,7 @@ static void print_nodes(struct story *story, uint64_t nodes)
     }
 }
 
-/* verified NODE: who reaches the holder of the first VIP, as that node sees it. */
+/* verified NODE: prints which nodes have verified the first VIP's holder, as NODE sees it. */
 static void do_verified(struct story *story, char **words)
 {
     struct vip_view view;
@@ -306,9 +300,9 @@ static void do_verified(struct story *story, char **words)
     fprintf(story->config.trace, "\n");
 }
 
-/* stranger HOST [NODE]: a host with that last byte of its MAC speaks for the first VIP; that node
- * sees it, or every one does. */
-static void do_stranger(struct story *story, char **words)
+/* stranger HOST [NODE]: a foreign host whose MAC ends in HOST announces the first VIP, to NODE or
+ * to all nodes. */
+static void do_foreign_host(struct story *story, char **words)
 {
     uint8_t host = (uint8_t)parse_number(story, words[1]);
     for (uint8_t node = 0; node < story->config.node_count; node++) {
@@ -333,8 +327,6 @@ static void do_mark(struct story *story, char **words)
     (void)words;
     cluster_mark(story->cluster);
 }
-
-/* --- what is asked --- */
 
 static void do_say(struct story *story, char **words)
 {
@@ -414,7 +406,7 @@ static const struct {
     {"foreign", do_foreign, false},
     {"swallow", do_swallow, false},
     {"verified", do_verified, false},
-    {"stranger", do_stranger, false},
+    {"stranger", do_foreign_host, false},
     {"replay", do_replay, false},
     {"unreachable", do_unreachable, false},
     {"mark", do_mark, false},
@@ -471,7 +463,7 @@ static char *read_file(const char *path)
     return text;
 }
 
-/* Runs the commands of a story; its trace, to be freed. */
+/* Runs a story's commands, and returns its trace. The caller frees it. */
 static char *run_story(const char *path, const char *commands_text)
 {
     char *trace = NULL;

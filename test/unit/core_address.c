@@ -102,7 +102,8 @@ static void test_who_owns_the_address_already_is_told_from_a_kernel_that_refuses
         assert_int_equal(core->arbiters[0].state, VIP_FAULT);
         assert_int_equal(core->arbiters[0].reason, cases[i].reason);
         assert_int_equal(core->arbiters[0].error, cases[i].error);
-        assert_int_equal(own_ready(core, 0), VIP_READY_NO);
+        own_compose(core);
+        assert_int_equal(core->draft.vips[0].ready, VIP_READY_NO);
         free(core);
     }
 }

@@ -171,7 +171,7 @@ static void test_next_change_waits_and_may_only_be_taken_back(void **unused)
     assert_int_equal(may_have(core, 3, FORMER), VOTERS_ALLOWED);
     reload(core, 3, FORMER);
     assert_true(core->voters.changing);
-    assert_int_equal(electorate_told(core, 1), core->voters.hash);
+    assert_int_equal(electorate_set_for(core, 1), core->voters.hash);
     answer(core, 1, 2, FORMER);
     answer(core, 2, 2, FORMER); /* three of four */
     wait_lease(core);
@@ -213,13 +213,14 @@ static void test_a_vote_says_for_which_set_it_counts(void **unused)
     assert_int_not_equal(own, former);
     answer(core, 1, 2, OWN);
     answer(core, 3, 1, OWN);
-    assert_int_equal(electorate_told(core, 1), former); /* it has not been settled on the new one */
+    assert_int_equal(electorate_set_for(core, 1),
+                     former); /* it has not been settled on the new one */
     (void)vote_for(core, 1, 3);
     assert_int_equal(actions.out[1].grant.voters, former);
-    assert_int_equal(electorate_told(core, 2), former);
+    assert_int_equal(electorate_set_for(core, 2), former);
     wait_lease(core);
-    assert_int_equal(electorate_told(core, 1), own);
-    assert_int_equal(electorate_told(core, 2), former); /* who still has the former file */
+    assert_int_equal(electorate_set_for(core, 1), own);
+    assert_int_equal(electorate_set_for(core, 2), former); /* who still has the former file */
     free(core);
 }
 

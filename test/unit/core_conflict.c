@@ -607,7 +607,7 @@ static void test_a_reload_keeps_what_is_known(void **unused)
     assert_int_equal(core->conflicts[0].mac, STRANGER);
     assert_int_equal(core->conflicts[1].mac, MAC_NONE);
     assert_int_equal(core->members[1].macs[0], 101);
-    assert_int_equal(core->members[1].links_told, 1);
+    assert_int_equal(core->members[1].links_reported, 1);
     assert_true(members_has_mac(core, 0, CABLE));
     assert_true(members_has_mac(core, 1, WIRELESS));
     free(core);

@@ -251,11 +251,14 @@ static void test_without_fail_open_an_unhealthy_node_is_not_ready(void **unused)
     config.checks[0] = (struct core_check){.is_general = true};
     struct core *core = new_core(&config);
     core->health[0].state = CHECK_OK;
-    assert_int_equal(own_ready(core, VIP), VIP_READY_YES);
+    own_compose(core);
+    assert_int_equal(core->draft.vips[VIP].ready, VIP_READY_YES);
     core->health[0].state = CHECK_FAILED;
-    assert_int_equal(own_ready(core, VIP), VIP_READY_NO);
+    own_compose(core);
+    assert_int_equal(core->draft.vips[VIP].ready, VIP_READY_NO);
     core->config.fail_open = true;
-    assert_int_equal(own_ready(core, VIP), VIP_READY_YES);
+    own_compose(core);
+    assert_int_equal(core->draft.vips[VIP].ready, VIP_READY_YES);
 }
 
 static void test_a_node_of_another_mode_or_without_the_vip_is_no_candidate(void **unused)

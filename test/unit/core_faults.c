@@ -24,7 +24,8 @@ static void test_who_cannot_be_heard_lets_the_deadline_pass_if_somebody_lives(vo
 {
     (void)unused;
     struct core *core = mute_holder();
-    assert_int_equal(own_ready(core, 0), VIP_READY_NO);
+    own_compose(core);
+    assert_int_equal(core->draft.vips[0].ready, VIP_READY_NO);
     assert_int_equal(core->arbiters[0].elected, 1); /* in that very step */
     for (unsigned i = 0; i < 3; i++) {
         step(core, T_NS, (struct event){.type = EVENT_TIMER});
@@ -250,8 +251,8 @@ static void test_live_nodes_that_are_not_heard_are_always_named(void **unused)
     core->members[NODES - 1].heard = core->now;
     core->members[NODES - 1].record.next_ms = 100;
     for (uint8_t turn = 0; turn < NODES; turn++) {
-        core->unheard_first[false] = turn;
-        core->unheard_first[true] = turn;
+        core->missing_first[false] = turn;
+        core->missing_first[true] = turn;
         beat_compose(core);
         assert_int_equal(core->draft.unheard_count, UNHEARD_MAX);
         assert_int_equal(core->draft.unheard[0].node, 1000 + NODES - 1);

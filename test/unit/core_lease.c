@@ -406,10 +406,12 @@ static void test_who_asks_in_vain_makes_room(void **unused)
     run(core, 3 * T_NS);
     assert_int_equal(core->arbiters[0].state, VIP_STANDBY);
     assert_int_equal(core->arbiters[0].reason, REASON_NO_MAJORITY);
-    assert_int_equal(own_ready(core, 0), VIP_READY_NO);
+    own_compose(core);
+    assert_int_equal(core->draft.vips[0].ready, VIP_READY_NO);
     assert_int_equal(core->leases[0].promise.holder, ID_NONE);
     core->now = mono_add(core->now, 2 * LEASE_NS);
-    assert_int_equal(own_ready(core, 0), VIP_READY_YES);
+    own_compose(core);
+    assert_int_equal(core->draft.vips[0].ready, VIP_READY_YES);
     free(core);
 }
 
@@ -450,7 +452,7 @@ static void test_a_refused_claimant_asks_again_when_the_promise_has_ended(void *
         deliver(core);
     }
     uint64_t refused_ns = core->now.ns - 1000;
-    assert_int_equal(core->leases[0].ask_next.ns, refused_ns + 78 * NS_PER_MS);
+    assert_int_equal(core->leases[0].request_next.ns, refused_ns + 78 * NS_PER_MS);
     free(core);
 }
 
@@ -490,7 +492,7 @@ static void test_a_dead_voter_is_not_waited_for(void **unused)
         (struct vote){.vip = VIP_ID, .verdict = VERDICT_PROMISED, .holder = 1002, .rest_ms = 150};
     deliver(core);
     /* Its twelve questions are not used up before the only one that can answer is free. */
-    assert_int_equal(core->leases[0].ask_next.ns, core->now.ns + 150 * NS_PER_MS);
+    assert_int_equal(core->leases[0].request_next.ns, core->now.ns + 150 * NS_PER_MS);
     free(core);
 }
 

@@ -240,7 +240,7 @@ static void test_what_is_said_of_no_vip_is_not_said_of_an_empty_slot(void **unus
     struct core *core = serve_core(&config);
     struct record record = record_of(1, 1, VIP_STANDBY);
     hear(core, 1, &record);
-    assert_int_equal(core->members[1].links_told, 0);
+    assert_int_equal(core->members[1].links_reported, 0);
     assert_null(members_entry(core, 1, 0));
     assert_non_null(members_entry(core, 1, 1));
     free(core);

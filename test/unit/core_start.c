@@ -136,24 +136,24 @@ static void test_a_vip_says_hello_anew_when_its_interface_comes_back_in_the_midd
     config.vips[1] = config.vips[0];
     config.vips[1].id = VIP_ID + 1;
     struct core *core = start_core(&config);
-    const struct asking *asking = &core->arbiters[0].asking;
+    const struct vip_hello *vip_hello = &core->arbiters[0].vip_hello;
     struct event link = {.type = EVENT_LINK, .link = {.vip = 0, .up = true}};
     step(core, 0, link);
-    assert_false(asking->runs); /* the hello for all had not begun */
+    assert_false(vip_hello->runs); /* the hello for all had not begun */
     while (core->phase_rounds < 5) {
         tick(core, mono_elapsed(core_deadline(core), core->now));
     }
     step(core, 1000, link);
-    assert_true(asking->runs);
+    assert_true(vip_hello->runs);
     uint8_t rounds = 0;
-    while (asking->runs) {
+    while (vip_hello->runs) {
         tick(core, mono_elapsed(core_deadline(core), core->now));
-        rounds = asking->rounds > rounds ? asking->rounds : rounds;
+        rounds = vip_hello->rounds > rounds ? vip_hello->rounds : rounds;
         /* The other VIP waits for the hello for all, and no longer. */
         assert_int_equal(core_is_in_hello(core, 1), core->phase == PHASE_HELLO);
     }
     assert_int_equal(rounds, ROUNDS);
-    assert_true(mono_elapsed(core->now, asking->since) >= timing_detection(T_NS));
+    assert_true(mono_elapsed(core->now, vip_hello->since) >= timing_detection(T_NS));
     assert_int_equal(core->phase, PHASE_SERVING);
     free(core);
 }
@@ -297,8 +297,8 @@ static void test_vips_that_say_hello_together_share_their_rounds(void **unused)
     step(core, 1000, (struct event){.type = EVENT_LINK, .link = {.vip = 1, .up = true}});
     for (unsigned round = 1; round <= 3; round++) {
         tick(core, mono_elapsed(core_deadline(core), core->now));
-        assert_int_equal(arbiters[0].asking.rounds, round);
-        assert_int_equal(arbiters[1].asking.rounds, round);
+        assert_int_equal(arbiters[0].vip_hello.rounds, round);
+        assert_int_equal(arbiters[1].vip_hello.rounds, round);
     }
     run(core, 4 * T_NS);
     assert_false(core_is_in_hello(core, 0) || core_is_in_hello(core, 1));
@@ -350,7 +350,7 @@ static void test_a_vip_that_asked_twelve_times_waits_while_another_one_asks(void
     config.vips[1] = config.vips[0];
     config.vips[1].id = VIP_ID + 1;
     struct core *core = serve_core(&config);
-    const struct asking *first = &core->arbiters[0].asking;
+    const struct vip_hello *first = &core->arbiters[0].vip_hello;
     step(core, 1000, (struct event){.type = EVENT_LINK, .link = {.vip = 0, .up = true}});
     while (first->rounds < ROUNDS) {
         tick(core, mono_elapsed(core_deadline(core), core->now));
@@ -359,7 +359,7 @@ static void test_a_vip_that_asked_twelve_times_waits_while_another_one_asks(void
     tick(core, timing_spacing(T_NS));
     assert_int_equal(first->rounds, ROUNDS);
     assert_true(first->runs);
-    assert_int_equal(core->arbiters[1].asking.rounds, 1);
+    assert_int_equal(core->arbiters[1].vip_hello.rounds, 1);
     struct mono until = first->until;
     while (first->runs) {
         tick(core, mono_elapsed(core_deadline(core), core->now));

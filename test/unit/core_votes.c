@@ -188,11 +188,12 @@ static void test_a_grant_names_the_former_set_for_whom_has_the_former_file(void 
     core->voters.former_count = 2;
     core->voters.former_hash = 99;
     core->voters.former_config = core->config.config;
-    assert_int_equal(electorate_told(core, 1), core->voters.hash); /* the same file: the same set */
+    assert_int_equal(electorate_set_for(core, 1),
+                     core->voters.hash); /* the same file: the same set */
     core->config.config++;
-    assert_int_equal(electorate_told(core, 1), 99);
+    assert_int_equal(electorate_set_for(core, 1), 99);
     core->members[1].record.config = core->config.config;
-    assert_int_equal(electorate_told(core, 1), core->voters.hash);
+    assert_int_equal(electorate_set_for(core, 1), core->voters.hash);
     free(core);
 }
 

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define DIGITS_MAX 9 /* so that even weeks do not overflow */
+#define DIGITS_MAX 9 /* small enough that even a number of weeks cannot overflow */
 
 int64_t span_parse_ms(const char *text)
 {

@@ -58,7 +58,7 @@ enum action_type {
     X(BETTER_HOLDS, "split_brain_lost", "a higher-ranked node holds the VIP too")                  \
     X(NOT_HEARD, "unheard_by_holder", "another holder does not hear this node")                    \
     X(NOT_ELECTED, "not_elected", "another node is elected")                                       \
-    X(ASKS_AGAIN, "resynchronising", "this node may be out of date and probes its peers")          \
+    X(RESYNCHRONISING, "resynchronising", "this node may be out of date and probes its peers")     \
     X(TAKEN_BACK, "taken_back", "the successor did not take the VIP")                              \
     X(ADDED, "address_added", "the kernel added the address")                                      \
     X(REMOVED, "address_removed", "the kernel removed the address")                                \
@@ -85,9 +85,9 @@ enum action_type {
     X(HOLDER_NOT_READY, "holder_not_ready", "the holder can no longer hold the VIP")               \
     X(HOLDER_UNHEALTHY, "holder_unhealthy", "the holder is unhealthy")                             \
     X(HOLDER_DRAINED, "holder_drained", "the holder is drained")                                   \
-    X(RIVAL, "split_brain", "split brain: another node holds the VIP too")                         \
-    X(RIVAL_GONE, "split_brain_ended", "the split brain has ended")                                \
-    X(RIVAL_YIELDED, "split_brain_won", "a second holder released the VIP to this node")           \
+    X(SPLIT_BRAIN, "split_brain", "split brain: another node holds the VIP too")                   \
+    X(SPLIT_BRAIN_ENDED, "split_brain_ended", "the split brain has ended")                         \
+    X(SPLIT_BRAIN_WON, "split_brain_won", "a second holder released the VIP to this node")         \
     X(RETIRED, "unconfigured", "the VIP is no longer configured on this node")                     \
     X(CHECK_OK, "check_passed", "the check passed")                                                \
     X(CHECK_FAILED, "check_failed", "the check failed")                                            \
@@ -131,7 +131,7 @@ const char *reason_code(enum reason reason);
 bool reason_has_mac(enum reason reason);
 
 enum member_state {
-    MEMBER_UNKNOWN, /* never heard since this node started */
+    MEMBER_UNKNOWN, /* not heard since this node started */
     MEMBER_ALIVE,
     MEMBER_SUSPECT,
     MEMBER_DEAD,
@@ -139,7 +139,7 @@ enum member_state {
     MEMBER_STATE_COUNT,
 };
 
-/* "unknown", "alive", "suspect", "dead", "left". */
+/* Returns "unknown", "alive", "suspect", "dead" or "left". */
 const char *member_state_name(enum member_state state);
 
 enum check_state {
@@ -149,10 +149,10 @@ enum check_state {
     CHECK_STATE_COUNT,
 };
 
-/* "unknown", "ok", "failed". */
+/* Returns "unknown", "ok" or "failed". */
 const char *check_state_name(enum check_state state);
 
-/* Does the holder of a VIP answer by ARP or neighbour discovery [SPEC R86]? */
+/* Whether a VIP's holder replies to ARP or neighbour discovery [SPEC R86]. */
 enum verified {
     VERIFIED_UNKNOWN,
     VERIFIED_YES,
@@ -160,18 +160,18 @@ enum verified {
     VERIFIED_COUNT,
 };
 
-/* "unknown", "verified", "unverified". */
+/* Returns "unknown", "verified" or "unverified". */
 const char *verified_name(enum verified verified);
 
-/* What this node does for connections that outlive a planned move [SPEC R70, R71]. */
+/* This node's role for connections that outlive a switchover [SPEC R70, R71]. */
 enum kept_role {
     KEPT_NONE,
-    KEPT_SERVING, /* serves them as the former holder */
-    KEPT_PASSING, /* forwards them to former holders */
+    KEPT_SERVING, /* serving connections as the former holder */
+    KEPT_PASSING, /* forwarding packets to former holders */
     KEPT_ROLE_COUNT,
 };
 
-/* "none", "serving", "passing". */
+/* Returns "none", "serving" or "passing". */
 const char *kept_role_name(enum kept_role role);
 
 enum change_type {
@@ -197,7 +197,7 @@ struct change {
     uint8_t from;  /* enum vip_state, node index, enum member_state or enum check_state */
     uint8_t to;
     enum reason reason;
-    int32_t error;  /* errno behind KERNEL_REFUSED and KEPT_REFUSED, else 0 */
+    int32_t error;  /* errno for KERNEL_REFUSED and KEPT_REFUSED, otherwise 0 */
     uint8_t mac[6]; /* valid if reason_has_mac() */
 };
 
@@ -231,7 +231,7 @@ struct actions {
     uint32_t count;
     struct action items[ACTIONS_MAX];
     uint64_t send; /* bitmask of nodes */
-    bool beats;    /* includes a heartbeat: if nothing can be sent, the node is mute */
+    bool beats;    /* the step sends a heartbeat; if that fails, report EVENT_MUTE */
     struct message_out out[NODES_MAX];
 };
 

@@ -46,7 +46,7 @@ enum refusal {
     REFUSAL_COUNT,
 };
 
-/* "none", "unlisted", "full", "name". */
+/* Returns "none", "unlisted", "full" or "name". */
 const char *refusal_name(enum refusal refusal);
 
 enum beacon_flag {

@@ -34,7 +34,7 @@ struct core_vip {
     bool routed;          /* reached by a route; the newest epoch wins [SPEC E1] */
     uint64_t preempt_delay_ns;
     uint64_t lease_ns;
-    uint64_t least_ns; /* lease that must remain to add an address; 0: any */
+    uint64_t least_ns; /* minimum remaining lease for adding an address; 0: none */
     uint64_t announce_refresh_ns;
     uint64_t keep_connections_ns; /* how long connections outlive a switchover; 0: off */
     bool keep_only_on_drain;      /* keep connections only when a drain requests it */
@@ -48,7 +48,7 @@ struct core_vip {
 struct core_check {
     uint8_t rise;    /* consecutive successes that make the check ok; at least 1 */
     uint8_t fall;    /* consecutive failures that make it fail; at least 1 */
-    int16_t weight;  /* added to the priority while it fails; 0: it makes the node unhealthy */
+    int16_t weight;  /* added to the priority on failure; 0: failure means unhealthy */
     bool is_general; /* applies to the node and to all VIPs */
     uint32_t vips;   /* otherwise, the bitmask of VIPs that it applies to */
     uint32_t id;     /* name_id() of the check, used to report a failure to peers */

@@ -51,10 +51,10 @@ enum discovery_news_kind {
     NEWS_JOINED,
     NEWS_MOVED,           /* the node's addresses changed */
     NEWS_FORGOT_GONE,     /* the node was down for longer than forget_after */
-    NEWS_FORGOT_ORDER,    /* `vipgossip forget` on this node */
+    NEWS_FORGOT_ORDER,    /* an operator ran `vipgossip forget` on this node */
     NEWS_FORGOT_TOLD,     /* a peer sent a tombstone for the node */
-    NEWS_FORGOT_SWARM,    /* removed from the swarm */
-    NEWS_FORGOT_REPLACED, /* a live node has its address */
+    NEWS_FORGOT_SWARM,    /* the node was removed from the swarm */
+    NEWS_FORGOT_REPLACED, /* a live node now has the node's address */
     NEWS_REFUSED_OTHER,   /* this node refused `contact` */
     NEWS_REFUSED_SELF,    /* `contact` refused this node */
 };
@@ -89,7 +89,7 @@ struct discovery_refusal {
 struct discovery_peer {
     struct contact contact;
     bool is_listed;
-    bool is_joining; /* admitted at `seen`, and not alive since */
+    bool is_joining; /* admitted at `seen`, and not yet confirmed alive */
     bool has_digest; /* `digest` holds the digest of its newest beacon */
     uint32_t digest;
     uint64_t incarnation; /* at admission; 0 if learnt from a third node */
@@ -117,7 +117,7 @@ struct discovery_overheard {
 
 enum seed_state {
     SEED_SILENT,
-    SEED_SELF, /* an address of this host */
+    SEED_SELF, /* the seed is an address of this host */
     SEED_ANSWERED,
 };
 
@@ -170,7 +170,7 @@ struct discovery {
     struct mono round_next;
     struct mono slow_next;
     struct mono searches_until; /* every round is broadcast until then */
-    uint8_t turn;               /* the peer with which the next sample of peers begins */
+    uint8_t turn;               /* index of the first peer of the next sample */
     struct mono batch_until;    /* membership changes are batched until then */
     uint64_t configured;        /* hash of the members in the running configuration */
     struct mono wants_next;     /* earliest time to request a reload */
@@ -183,10 +183,10 @@ struct discovery {
 };
 
 enum discovery_event_type {
-    DISCOVERY_TIMER,     /* at discovery_deadline(), and at least once a second */
+    DISCOVERY_TIMER,     /* due at discovery_deadline(), and at least once a second */
     DISCOVERY_BEACON,    /* an authenticated, well-formed beacon arrived */
     DISCOVERY_OVERHEARD, /* a valid beacon was captured ahead of the firewall */
-    DISCOVERY_CONFIGURE, /* after core_reconfigure() */
+    DISCOVERY_CONFIGURE, /* apply a reload, after core_reconfigure() */
     DISCOVERY_LINK,      /* a link came back up */
     DISCOVERY_SEEDS,     /* replaces the list of seeds */
     DISCOVERY_SWARM,     /* a report from the local Docker engine */

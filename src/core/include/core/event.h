@@ -33,7 +33,7 @@ enum event_type {
     EVENT_STOP,        /* shut down cleanly */
 };
 
-/* Who uses the address [EVENT_FRAME]. */
+/* Where the address of an EVENT_FRAME is in use. */
 enum frame_here {
     FRAME_ELSEWHERE, /* another host, which sent the frame */
     FRAME_HERE,      /* another program on this host added the address */
@@ -135,7 +135,7 @@ struct event {
             bool all;         /* drained for all VIPs */
             uint64_t vips;    /* bitmask of VIPs drained individually */
             uint64_t ordered; /* bitmask of VIPs that an operator has just drained */
-            uint64_t keep_ns; /* how long their connections may be kept [SPEC R70] */
+            uint64_t keep_ns; /* how long to keep the drained VIPs' connections [SPEC R70] */
         } drain;
         struct {
             uint8_t check; /* index into core_config.checks */

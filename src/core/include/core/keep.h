@@ -18,7 +18,7 @@ struct keep_order {
     bool adopts;       /* serve only connections left by a previous run */
     bool relays;       /* with a new `move`: forward late packets to the next holder */
     bool is_last;      /* the daemon is stopping; served connections must outlive it */
-    uint8_t move;      /* changes with each release */
+    uint8_t move;      /* incremented with each release */
     uint8_t successor; /* the node that forwards or resets the connections, or NODE_NONE */
     uint8_t standby;   /* the node that resets the clients if this one dies, or NODE_NONE */
     uint64_t others;   /* bitmask of nodes to which the holder may keep forwarding */

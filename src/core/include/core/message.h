@@ -43,7 +43,7 @@ struct echo {
     uint8_t signature[SIGNATURE_BYTES]; /* set by egress; opaque to the core */
 };
 
-/* A voter's reply to a claim in mode quorum. The values are part of the protocol. */
+/* A voter's reply to a claim in quorum mode. The values are part of the protocol. */
 enum verdict {
     VERDICT_GRANTED,
     VERDICT_PROMISED,  /* the vote is promised to `holder` for `rest_ms` */
@@ -79,7 +79,7 @@ struct renewal {
 struct message_record {
     struct record record; /* `seq` includes the renewal, if any */
     struct renewal renewal;
-    uint64_t age_ns; /* time it spent at relays */
+    uint64_t age_ns; /* time that the record spent at relays */
 };
 
 /* Marks the renewal of a record that this node does not have. */
@@ -87,12 +87,12 @@ struct message_record {
 
 struct message_in {
     uint8_t peer;         /* index of the node whose key made the datagram's MAC */
-    uint64_t incarnation; /* of the sender, from the datagram's header */
+    uint64_t incarnation; /* the sender's incarnation, from the header */
     bool ended;           /* the incarnation has ended; only challenges count [SPEC R24] */
     uint8_t record_count;
     uint8_t ask_count;
     uint8_t echo_count;
-    uint64_t answer;        /* 0: none */
+    uint64_t answer;
     struct renewal renewal; /* sent in place of the sender's record */
     uint64_t renewed;       /* the renewed seq; 0: none; or RENEWED_UNKNOWN */
     uint32_t next_ms;       /* time to the sender's next heartbeat; 0: as in its record */

@@ -27,7 +27,7 @@ enum record_flag {
 
 /* Capabilities of a node. The bits are part of the protocol, and are never reused. */
 enum record_understands {
-    RECORD_RENEWAL = 1U << 0, /* renewals without a new signature [SPEC R16] */
+    RECORD_RENEWAL = 1U << 0, /* accepts renewals without a new signature [SPEC R16] */
     RECORD_RETIRED = 1U << 1, /* ignored; an earlier release sends it with RECORD_FAST */
     RECORD_PACE = 1U << 2,    /* a reduced heartbeat rate for some peers [SPEC R17] */
     RECORD_FAST = 1U << 3,    /* addresses expire after 1.7 T instead of 2 T [SPEC R3] */
@@ -48,7 +48,7 @@ enum vip_mode {
     VIP_MODE_COUNT,
 };
 
-/* May the node take the VIP? */
+/* Whether a node is willing to take a VIP. */
 enum vip_ready {
     VIP_READY_NO,     /* not a candidate, in fault, starting or leaving */
     VIP_READY_VACANT, /* only if vacant: during preempt_delay, or if the holder is deaf */
@@ -65,7 +65,7 @@ enum vip_state {
     VIP_STATE_COUNT,
 };
 
-/* "standby", "claiming", "holding", "releasing", "fault". */
+/* Returns "standby", "claiming", "holding", "releasing" or "fault". */
 const char *vip_state_name(enum vip_state state);
 
 /* Progress of the holder's hook in assigning the addresses at the provider [SPEC E3]. The values
@@ -78,7 +78,7 @@ enum assigned {
     ASSIGNED_COUNT,
 };
 
-/* "unknown", "pending", "done", "failed". */
+/* Returns "unknown", "pending", "done" or "failed". */
 const char *assigned_name(enum assigned assigned);
 
 #define KEPT_UNKNOWN UINT16_MAX /* there are connections, but they are not counted yet */
@@ -120,8 +120,8 @@ const char *availability_name(enum availability availability);
 /* How much of the swarm a manager's report covers. */
 enum swarm_word {
     SWARM_REPORT_NONE,  /* not a manager, or no current data */
-    SWARM_REPORT_PART,  /* the keys from the first to the last exception */
-    SWARM_REPORT_WHOLE, /* all nodes; those not listed are active */
+    SWARM_REPORT_PART,  /* covers the keys from the first to the last exception */
+    SWARM_REPORT_WHOLE, /* covers all nodes; unlisted ones are active */
     SWARM_REPORT_COUNT,
 };
 
@@ -135,7 +135,7 @@ struct record_swarm {
     uint8_t word;         /* enum swarm_word */
     uint8_t exception_count;
     uint32_t index;                      /* position in the swarm's Raft log; higher is newer */
-    uint64_t exceptions[EXCEPTIONS_MAX]; /* ascending, wrapping around */
+    uint64_t exceptions[EXCEPTIONS_MAX]; /* in ascending order, possibly wrapping around */
 };
 
 /* MAC addresses are stored as 48-bit big-endian numbers. */

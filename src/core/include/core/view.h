@@ -17,7 +17,7 @@ struct vip_view {
     uint8_t next;         /* the node that would take over, or NODE_NONE */
     uint64_t since_ns;    /* time since the holder last changed */
     enum reason reason;   /* reason for the last change of state or holder */
-    int32_t error;        /* errno behind a fault */
+    int32_t error;        /* errno that caused the fault */
     bool in_kernel;       /* the kernel has confirmed the addresses on this node */
     bool may_be_there;    /* `in_kernel`, or an addition or removal is pending */
     bool lingers;         /* the addresses may outlive their deadline by SOLE_NS [SPEC R48] */
@@ -56,14 +56,14 @@ struct vip_view {
  * voters would have no majority without the holder. */
 struct standby_view {
     uint64_t ready;   /* healthy, not drained, and able to take the VIP now */
-    uint64_t excused; /* not ready for a known reason: unhealthy, drained, in fault, or a role */
+    uint64_t excused; /* unready for a known reason: health, drain, fault or role */
 };
 
 struct node_view {
     enum member_state state;
-    uint64_t incarnation;   /* 0: none */
+    uint64_t incarnation;
     uint64_t last_heard_ns; /* age of the newest record; VIEW_UNKNOWN_NS: never */
-    uint64_t rtt_ns;        /* smoothed; VIEW_UNKNOWN_NS: not measured */
+    uint64_t rtt_ns;        /* smoothed round trip; VIEW_UNKNOWN_NS: not measured */
     bool direct;            /* heard directly within the last few heartbeats */
     uint8_t via;            /* the relay of its newest record; NODE_NONE if direct */
     bool hears_me;          /* its record does not list this node as missing */
@@ -82,7 +82,7 @@ struct check_view {
 };
 
 struct core_counters {
-    uint64_t takeovers; /* times this node came to hold a VIP */
+    uint64_t takeovers; /* times that this node became the holder of a VIP */
     uint64_t handovers; /* takeovers in which a live holder handed the VIP over */
     uint64_t suspicions;
     uint64_t deaths;
@@ -105,7 +105,7 @@ uint64_t core_view_taken(const struct core *core, uint8_t vip);
  * addresses differ from the cluster's [SPEC R39]. A node that dissents itself reports no others.
  * The holder is included if its addresses differ from this node's. */
 uint64_t core_view_dissenters(const struct core *core, uint8_t vip);
-/* Does this node neither hold nor claim any VIP? */
+/* Returns true if no VIP can be in this node's kernel. */
 bool core_is_idle(const struct core *core);
 bool core_is_stopping(const struct core *core);
 /* Returns true during the initial hello, when the node makes no claims. */

@@ -484,7 +484,8 @@ UNITS = {
     },
     "keeper_vip": {
         "a failed renewal is for all addresses alike": {"daemon/keeper/vip.c": [(
-            "    vip->too_long = true; /* some of them may have been renewed for less */\n", "")]},
+            "    vip->too_long = true; /* some addresses may have got a shorter lifetime */\n",
+            "")]},
     },
     "core_suspicion": {
         "a closed port is nothing to ask about": {"core/suspicion.c": [(

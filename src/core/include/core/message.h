@@ -6,7 +6,7 @@
  *   probe      requests a fresh record at once, and the records of the nodes in `about`
  *   reply      returns the id of a probe, which gives the round-trip time
  *   challenge  requests proof that an incarnation of `target` is running
- *   echo       that proof, signed by `node`
+ *   echo       the response: that proof, signed by `node`
  *   renewal    extends the sender's unchanged record to a higher seq
  *   next       the time to the next heartbeat, if longer than the record says
  *

@@ -18,7 +18,7 @@
 
 /* Saving the drain writes one small file. If that takes longer than this, the disk is hung. */
 #define SAVE_WAIT_MS 5000
-#define SLOW_POLL_MS 500 /* while waiting for connections to end */
+#define SLOW_POLL_MS 500 /* poll interval while waiting for connections to end */
 
 /* How long to wait for a ping to confirm a move that the new holder does not report. */
 #define PROOF_WAIT_MS 30000

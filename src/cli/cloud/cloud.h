@@ -27,14 +27,13 @@ enum outcome {
     OUTCOME_REFUSED, /* needs an operator, so this call does not try again */
 };
 
-/* One call of the hook. */
 struct call {
     const struct provider *provider;
     const char *api;        /* base URL; NULL: AWS derives it from the region */
     const char *metadata;   /* base URL */
-    const char *token_file; /* or NULL */
-    const char *instance;   /* from the arguments; NULL: the metadata service knows it */
-    const char *region;     /* from the arguments, or NULL; AWS only */
+    const char *token_file; /* may be NULL */
+    const char *instance;   /* --instance; NULL: ask the metadata service */
+    const char *region;     /* --region, or NULL; AWS only */
     const char *vip;
     const char *socket; /* the daemon's control socket */
     bool is_repeat;     /* the event is `reassert`, so the addresses may be here already */
@@ -46,7 +45,7 @@ struct call {
     int64_t throttled_ms; /* rate limit: send no request before this time */
     char token[CLOUD_SECRET_MAX];
     struct {
-        char session[CLOUD_SECRET_MAX]; /* for the metadata service */
+        char session[CLOUD_SECRET_MAX]; /* session token for the metadata service */
         char key_id[256];
         char secret_key[256];
         char region[CLOUD_ID_MAX];
@@ -62,7 +61,6 @@ enum place {
     PLACE_HERE,
 };
 
-/* The move of one address. */
 struct move {
     char address[INET6_ADDRSTRLEN];
     int family;

@@ -12,7 +12,8 @@
 
 #define PATH_BYTES 128
 
-/* The burst limit sends Retry-After. The hourly limit sends a reset time by the API's clock. */
+/* Returns the seconds to wait. The burst limit sends Retry-After; the hourly limit sends a reset
+ * time on the API's clock. */
 static int64_t rate_limit_s(const struct http_reply *reply)
 {
     if (reply->retry_after_s > 0)

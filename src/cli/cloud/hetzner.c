@@ -10,7 +10,7 @@
 #include <string.h>
 
 #define PAGES_MAX    100
-#define IPV6_NETWORK 8 /* bytes: a floating IPv6 is a /64 */
+#define IPV6_NETWORK 8 /* prefix length in bytes: a floating IPv6 is a /64 */
 
 static enum outcome request(struct call *call, const char *path, const char *body,
                             struct rest_reply *ret)

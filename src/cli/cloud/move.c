@@ -23,7 +23,7 @@
 #define ROUND_MS       500 /* minimum time left for starting a round */
 #define PUT_BACK_S     30
 #define REPLY_MS       250  /* a running daemon replies within this time */
-#define SHOWN_MS       3000 /* lookups may lag; after this, another node has taken the address */
+#define SHOWN_MS       3000 /* maximum lag of a lookup; after that, another node has the address */
 
 enum hold {
     HOLD_YES,

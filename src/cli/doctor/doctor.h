@@ -194,7 +194,8 @@ const char *doctor_find_other_daemon(const struct doctor *doctor, long *ret_pid)
 
 #define DOCTOR_UNIT_USER "vipgossip"
 
-/* Returns false if the unit or its user does not exist, or if the user is root. */
+/* Looks up the user that the unit runs as. Returns false if the unit or the user does not exist, or
+ * if the user is root. */
 bool doctor_unit_user(const struct doctor *doctor, struct passwd *ret);
 /* Returns whether the file's mode grants the user `bit`: 4 to read, 2 to write, 1 to execute. */
 bool doctor_may(const struct stat *status, const struct passwd *user, unsigned bit);

@@ -301,7 +301,7 @@ void doctor_state_dir(const struct doctor *doctor, struct doctor_line *line)
                    "%s is not a directory, so a drain would not survive a restart", path);
         doctor_remedy(line,
                       "Set state_dir to a directory, or move that file away if nothing needs it");
-    } else if (strcmp(path, CONF_STATE_DIR) != 0 && /* systemd sets the default's owner */
+    } else if (strcmp(path, CONF_STATE_DIR) != 0 && /* systemd chowns the default directory */
                doctor_unit_user(doctor, &user) && !doctor_may(&status, &user, 2)) {
         doctor_say(line, DOCTOR_WARN,
                    "%s is not writable by the user of vipgossipd.service, so a drain would not "

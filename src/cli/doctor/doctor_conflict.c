@@ -306,7 +306,7 @@ static bool is_here(const struct doctor *doctor, const struct conf_address *addr
     return false;
 }
 
-/* 00:00:5e:00:01:ID is the MAC of a virtual router of VRRP, and of CARP. */
+/* Returns whether this is the virtual MAC address of a VRRP or CARP router, 00:00:5e:00:01:ID. */
 static bool is_virtual_mac(const uint8_t *mac)
 {
     static const uint8_t prefix[] = {0x00, 0x00, 0x5e, 0x00, 0x01};

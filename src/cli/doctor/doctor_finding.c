@@ -10,7 +10,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Appends `text` to `whole`, separated by "; " and truncated with "...". Returns where it went. */
+/* Appends `text` to `whole`, separated by "; " and truncated with "...". Returns the span of the
+ * appended text. */
 static struct doctor_span append(char *whole, size_t size, const char *text)
 {
     const size_t used = strlen(whole);

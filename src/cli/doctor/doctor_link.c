@@ -73,7 +73,8 @@ static void find_default_route(const struct doctor *doctor, const struct kernel_
     }
 }
 
-/* Among IPv6 addresses, only the node's own must move; the bridge autoconfigures the others. */
+/* Returns whether the address must move to the bridge. Of the IPv6 addresses, only the node's own
+ * must; the bridge autoconfigures the others. */
 static bool must_move(const struct doctor *doctor, const struct conf_address *address)
 {
     if (address->family == AF_INET)

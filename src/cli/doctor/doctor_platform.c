@@ -173,7 +173,8 @@ static void check_interface(const struct doctor *doctor, const struct conf_vip *
     }
 }
 
-/* A holder whose kernel refuses the rules replies with the MAC address of its interface. */
+/* Reports ARP replies from another MAC address. A holder whose kernel refuses the rules replies
+ * with the MAC address of its interface. */
 static void check_replies(const struct doctor *doctor, const struct conf_vip *vip,
                           struct doctor_line *line)
 {

@@ -47,7 +47,8 @@ static void look_at_program(const struct doctor *doctor, const char *subject, co
     doctor_remedy(line, "Install %s, or run 'chmod 755 %s'", program, program);
 }
 
-/* Before each start, the unit adds its user to a socket's group, unless that is root's. */
+/* Returns whether the socket's group grants access. Before each start, the unit adds its user to
+ * that group, unless it is root's. */
 static bool is_for_a_group(const struct stat *status)
 {
     return (status->st_mode & S_IWGRP) != 0 && status->st_gid != 0;

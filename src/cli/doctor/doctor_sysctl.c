@@ -240,8 +240,8 @@ void doctor_arp_announce(const struct doctor *doctor, struct doctor_line *line)
     finish(doctor, line);
 }
 
-/* The filter checks the route back to the sender, not the destination, so it matters only if
- * replies leave by another interface. */
+/* rp_filter checks the route back to the sender, so it matters only if replies leave by another
+ * interface. */
 static void visit_rp_filter(const struct doctor *doctor, const char *interface,
                             struct doctor_line *line)
 {

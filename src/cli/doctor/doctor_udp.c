@@ -133,7 +133,8 @@ static bool is_service_port(const struct doctor *doctor, unsigned port)
     return port != doctor->conf.port && !is_ephemeral(doctor, port);
 }
 
-/* These programs only reserve a port that NAT serves, or talk to the other nodes' own addresses. */
+/* Returns true for programs that only reserve a port for NAT, or that talk only to the other nodes'
+ * own addresses. */
 static bool is_exempt(const char *name)
 {
     static const char *const names[] = {"docker-proxy", "dockerd", "kube-proxy", "conmon",

@@ -60,7 +60,6 @@ static bool is_installed(const struct doctor *doctor, const char *unit)
     return false;
 }
 
-/* A unit that starts at boot runs on every node. */
 static bool starts_at_boot(const struct doctor *doctor, const char *unit)
 {
     char path[DOCTOR_PATH_MAX];

@@ -158,7 +158,7 @@ static enum need need_of_check(const struct conf *conf, unsigned index, const st
     if (check->kind == CONF_CHECK_EXEC)
         return need_of_command(conf, &check->target, group);
     if (check->kind == CONF_CHECK_PROCESS && conf_word(conf, &check->target, 0)[0] == '/')
-        return doubt(group); /* for the directory of the PID file */
+        return doubt(group); /* the PID file's directory may need the group */
     for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++)
         need = greater(need, need_of_file(conf_word(conf, files[i], 0), group));
     return need;

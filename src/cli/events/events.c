@@ -54,18 +54,12 @@ static struct local_time to_local_time(const char *rfc3339)
     return ret;
 }
 
-/* Returns the label that precedes "from -> to". */
-static const char *label(const json_t *event)
-{
-    if (facts_is(event, "kind", "state"))
-        return "here";
-    return facts_text_or(event, "kind", "-");
-}
-
 /* Prints a line such as "2026-11-22 14:03:11.123 ingress holder swarm-1 -> swarm-2 REASON". */
 static void print_event(const json_t *event, FILE *out)
 {
     const char *nothing = facts_is(event, "kind", "holder") ? "nobody" : "-";
+    const char *label =
+        facts_is(event, "kind", "state") ? "here" : facts_text_or(event, "kind", "-");
     const char *subject = facts_text(event, "vip");
     const char *about = subject != NULL ? facts_text(event, "node") : NULL;
     const char *error = facts_text(event, "error");
@@ -80,9 +74,9 @@ static void print_event(const json_t *event, FILE *out)
     if (subject == NULL)
         subject = facts_text_or(event, "check", facts_text_or(event, "node", "-"));
     (void)fprintf(line, "%s  %-12s  %-8s ", to_local_time(facts_text_or(event, "time", "-")).text,
-                  subject, label(event));
+                  subject, label);
     if (!facts_is(event, "kind", "daemon") &&
-        !facts_is(event, "kind", "drain")) /* no former state */
+        !facts_is(event, "kind", "drain")) /* these have no "from" */
         (void)fprintf(line, "%s -> ", facts_text_or(event, "from", nothing));
     (void)fprintf(line, "%s  %s", facts_text_or(event, "to", nothing),
                   facts_text_or(event, "reason", ""));

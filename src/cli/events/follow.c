@@ -21,7 +21,7 @@
 #include <unistd.h>
 
 #define TIMEOUT_S 60 /* limit for one run of the program */
-#define RETRY_S   1  /* before reconnecting or polling */
+#define RETRY_S   1  /* delay before reconnecting or polling */
 #define DEFER_S   10 /* time allowed for a claim after another program releases the VIP */
 
 /* The state of a VIP that the program was last run with. */

@@ -26,7 +26,7 @@ struct reference {
     size_t name_length;
     const char *parameters;
     size_t parameters_length;
-    size_t length; /* of the whole reference, including $ */
+    size_t length; /* length of the whole reference, including $ */
 };
 
 static bool is_name_byte(char byte)

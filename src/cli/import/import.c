@@ -104,16 +104,6 @@ static const char *read_text(struct pool *pool, const struct import_file *file,
     return NULL;
 }
 
-/* Returns true if file `number` already occurred on the command line. */
-static bool is_named_twice(const struct reading *reading, size_t number)
-{
-    for (size_t i = 0; i < number; i++) {
-        if (strcmp(reading->names[i], reading->names[number]) == 0)
-            return true;
-    }
-    return false;
-}
-
 /* Skips scripts and compose files, which users often pass along with the configuration. */
 static bool is_something_else(struct plan *plan, const char *file, const char *text)
 {
@@ -137,7 +127,7 @@ static bool hosts_read(struct plan *plan, const struct import_file *files, size_
         reading.names[reading.count++] = files[i].name;
     for (size_t i = 0; i < reading.count; i++) {
         const char *error = NULL;
-        if (is_named_twice(&reading, i))
+        if (value_is_among(reading.names, (unsigned)i, reading.names[i]))
             continue;
         const char *text = read_text(plan->pool, &files[i], &error);
         if (text == NULL) {

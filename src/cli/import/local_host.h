@@ -24,7 +24,7 @@ bool local_has_interface(const char *name);
 /* Returns this host's addresses with their prefixes, without link-local ones. */
 const struct local_address *local_addresses(struct pool *pool);
 
-/* Returns the executable that has that path, or that name in the daemon's PATH; or NULL. */
+/* Looks up an executable by path, or by name in the daemon's PATH. Returns its path, or NULL. */
 const char *local_find_program(struct pool *pool, const char *path);
 
 /* Returns true for a script without #!. */

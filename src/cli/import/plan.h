@@ -50,7 +50,7 @@ struct plan_vip {
     bool source;   /* the host may use the VIP as a source address */
     bool is_mixed; /* made of several instances, on several interfaces */
     bool preempt;
-    int64_t preempt_delay_ms; /* or DELAY_NEVER */
+    int64_t preempt_delay_ms; /* may be DELAY_NEVER */
     int64_t refresh_s;        /* 0: default */
 };
 
@@ -94,7 +94,7 @@ struct plan {
     const struct local_address *local_addresses; /* NULL unless this host's own file was given */
     struct plan_vip vips[CONF_VIPS_MAX];
     unsigned vip_count;
-    unsigned address_count; /* of all VIPs */
+    unsigned address_count; /* total for all VIPs */
     unsigned route_count;
     struct plan_check checks[CONF_CHECKS_MAX];
     unsigned check_count;

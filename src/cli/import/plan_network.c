@@ -170,7 +170,7 @@ static void note_floating(struct plan *plan, const struct plan_vip *vip, unsigne
              address->text, device);
 }
 
-/* On lo, an IPv4 prefix makes every address of its network local. */
+/* Notes IPv4 prefixes on lo, where keepalived makes every address of the network local. */
 static void note_local_networks(struct plan *plan, const struct plan_vip *vip)
 {
     for (unsigned i = 0; i < vip->address_count; i++) {

@@ -33,7 +33,8 @@ static const char *name_of_file(struct plan *plan, const char *file)
 {
     const char *ret = "";
 
-    if (strncmp(file, "/dev/", strlen("/dev/")) == 0) /* process substitution */
+    /* a process substitution has no useful name */
+    if (strncmp(file, "/dev/", strlen("/dev/")) == 0)
         return ret;
     for (size_t end = strlen(file); end > 0 && ret[0] == '\0';) {
         size_t begin = end;

@@ -38,7 +38,8 @@ static void write_string(FILE *out, const char *text)
     write_quoted(out, text, has_variables_only(text) ? '"' : '\'');
 }
 
-/* Writes `key = VALUE` or a list, all literal. A path with a blank needs a list with a comma. */
+/* Writes `key = VALUE` or a list, without variable expansion. A single path that contains a space
+ * is written as a list with a trailing comma, so that it is not split. */
 static void write_values(FILE *out, const char *key, const char *const *values)
 {
     const bool is_list = values[1] != NULL || strpbrk(values[0], " \t") != NULL;
@@ -65,7 +66,6 @@ static void write_list(FILE *out, const char *key, const char *const *texts, uns
     (void)fprintf(out, "%s", count > 0 ? "}\n" : "");
 }
 
-/* Writes a word-wrapped comment. */
 static void write_comment(FILE *out, const char *indent, const char *text)
 {
     static const char blanks[] = " \t\n\r\v\f";

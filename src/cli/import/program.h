@@ -33,7 +33,7 @@ struct program_site {
 };
 
 struct program {
-    struct words words; /* as keepalived splits the command */
+    struct words words; /* the command, split as keepalived does */
     const char **exec;  /* the command for vipgossip.conf, with an absolute path */
     const char *user;   /* NULL: the program needs no privileges */
 };

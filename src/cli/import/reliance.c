@@ -136,7 +136,8 @@ static bool add_variable(struct search *search, const char *name)
     return true;
 }
 
-/* Returns true if the word mentions keepalived, or may run a message that does. */
+/* Processes one word. Returns true if it mentions keepalived, or is a program that may execute a
+ * piped message that does. */
 static bool take_word(struct search *search, struct command *command, const char *word, char next)
 {
     const bool is_named = is_mention(search, word);
@@ -227,7 +228,7 @@ static size_t take_separator(struct command *command, const char *at)
         begin_substitution(command);
         return 2;
     }
-    if (*at == '\n') /* also ends a quote, so that a stray one hides nothing */
+    if (*at == '\n') /* a newline also closes a stray quote */
         *command = (struct command){.role = ROLE_PROGRAM};
     else if (*at == '`' && !command->in_backticks)
         begin_substitution(command);

@@ -8,9 +8,8 @@
 
 #include "pool.h"
 
-#define LINE_BYTES_MAX 16384 /* after expansion; keepalived accepts 1024 */
+#define LINE_BYTES_MAX 16384 /* limit after expansion; keepalived accepts 1024 */
 
-/* A position in the input. */
 struct place {
     const char *file;
     int line;
@@ -18,13 +17,13 @@ struct place {
 
 struct statement {
     struct place place;
-    const char *text;         /* as written, without a comment */
+    const char *text;         /* the source text, without any comment */
     const char *const *words; /* unquoted; the first is the keyword and always exists */
     unsigned word_count;
     struct statement *parent;
     struct statement *child; /* the first statement of the block */
     struct statement *last_child;
-    struct statement *next; /* in the same block */
+    struct statement *next; /* the next statement in the same block */
 };
 
 struct tree {

@@ -25,7 +25,7 @@ bool value_is_template(const char *text);
 struct value_variable {
     const char *word; /* the default */
     size_t word_length;
-    size_t length; /* from $ to } */
+    size_t length; /* length of the whole variable, from $ to } */
 };
 
 /* Parses the variable that begins at `at`. Returns false if there is none. */

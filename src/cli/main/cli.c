@@ -33,8 +33,8 @@ struct request {
     char error[160];                        /* empty if there is none */
 };
 
-/* A stream for messages that hides tokens among the arguments. Such an argument cannot be refused,
- * because a file or a node may have a name that looks random. */
+/* The state of an error stream that masks arguments that look like tokens. Such arguments cannot
+ * simply be refused, because a file or node may have a random-looking name. */
 struct redactor {
     FILE *target;
     int argc;

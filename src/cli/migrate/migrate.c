@@ -37,7 +37,7 @@
 #include <unistd.h>
 
 #define WATCHER      "vipgossip-migrate.service"
-#define DRAIN_FILE   "%s/drained" /* in state_dir */
+#define DRAIN_FILE   "%s/drained" /* %s is state_dir */
 #define LOOK_MS      20
 #define IDLE_LOOK_MS 200
 #define READY_MS     90000 /* exceeds the maximum timeout of a check */

@@ -196,7 +196,7 @@ static int fill(int fd, int original, const char *text)
 
 int keyfile_replace(const struct keyfile *file, const char *text)
 {
-    (void)unlinkat(file->directory, TEMPORARY, 0); /* left by a run that was killed */
+    (void)unlinkat(file->directory, TEMPORARY, 0); /* may be left over from a killed run */
     const int fd =
         openat(file->directory, TEMPORARY, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
     if (fd < 0)

@@ -334,7 +334,8 @@ static int read_keys(struct rotation *self)
 {
     struct conf_keys keys;
     struct conf_error error;
-    const int result = conf_keys_read(&self->conf, &keys, &error); /* only for its error messages */
+    /* called only for its error messages */
+    const int result = conf_keys_read(&self->conf, &keys, &error);
 
     sodium_memzero(&keys, sizeof(keys));
     if (result < 0)

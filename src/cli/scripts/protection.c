@@ -19,7 +19,7 @@
 #include <linux/posix_acl.h>
 #include <linux/posix_acl_xattr.h>
 
-#define LINKS_MAX       40 /* as in the kernel */
+#define LINKS_MAX       40 /* the kernel's limit */
 #define ACL_ENTRIES_MAX 512
 
 struct walk {
@@ -151,8 +151,8 @@ bool protection_covers_path(const char *path, const struct passwd *user, char re
 }
 
 #define DEPTH_MAX      16  /* nesting of wrappers and interpreters */
-#define FIRST_LINE_MAX 256 /* as in the kernel */
-#define WORDS_MAX      32  /* examined per command */
+#define FIRST_LINE_MAX 256 /* the kernel's limit */
+#define WORDS_MAX      32  /* words examined per command */
 #define BLANKS         " \t"
 #define SEPARATORS     ";&|()\n" /* between shell commands */
 
@@ -327,7 +327,7 @@ static bool check_wrapped(struct search search, bool takes_file, const char *con
             return check_command(search, program, arguments + 1);
         if (is_missing(word))
             return protection_covers_path(word, search.user, search.exposed);
-        if (strpbrk(word, BLANKS) != NULL) /* env -S, flock -c */
+        if (strpbrk(word, BLANKS) != NULL) /* a whole command, as after env -S or flock -c */
             return check_inline(search, word, (const char *const[]){NULL});
         if (before[0] != '-')
             break;

@@ -26,12 +26,12 @@
 
 #define REQUESTS_MAX    64 /* concurrent requests: every check, plus those being killed */
 #define REQUEST_WAIT_MS 5000
-#define EXIT_SIGNALED   128 /* plus the signal, as in a shell */
+#define EXIT_SIGNALED   128 /* the signal number is added, as in a shell */
 
 struct server {
     const char *path; /* the configuration file */
     FILE *log;
-    struct conf conf; /* as it was when the service started */
+    struct conf conf; /* loaded when the service started */
 };
 
 /* Loads the configuration. Write access to it would allow running anything as root. */
@@ -112,7 +112,7 @@ static uint8_t run(const struct script_request *request, int client, FILE *log)
         return SCRIPT_NOT_RUN;
     struct pollfd ends[] = {{.fd = program.pidfd, .events = POLLIN}, {.fd = client}};
     if (poll(ends, 2, -1) < 0 || ends[0].revents == 0) {
-        launch_kill(&program); /* it may not have its own process group yet */
+        launch_kill(&program); /* the child may not have its own process group yet */
         (void)kill(-program.pid, SIGKILL);
     }
     if (!launch_collect(&program, -1, &end))

@@ -33,7 +33,7 @@ void table_add(struct table *table, enum colour colour, const char *format, ...)
         const size_t capacity = table->capacity + 16 * table->columns;
         struct table_cell *cells = realloc(table->cells, capacity * sizeof(*cells));
         if (cells == NULL)
-            abort(); /* out of memory */
+            abort();
         table->cells = cells;
         table->capacity = capacity;
     }

@@ -129,7 +129,8 @@ static void print_command(const struct snapshot *facts, const char *command, con
     const char *last = strrchr(command, '&') != NULL ? strrchr(command, '&') + 1 : command;
     const char *ours = last + strspn(last, " ");
 
-    const bool is_sudo = begins(ours, "sudo "); /* such a remedy repeats the user's own command */
+    /* sudo is for the user's own command, which needs no docker exec */
+    const bool is_sudo = begins(ours, "sudo ");
 
     ours += is_sudo ? strlen("sudo ") : 0;
     const bool is_tool = begins(ours, "vipgossip ") && !begins(ours, "vipgossip keygen");

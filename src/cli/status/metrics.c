@@ -19,9 +19,9 @@
 
 enum unit {
     UNIT_PLAIN,
-    UNIT_MS,      /* to seconds */
-    UNIT_US,      /* to seconds */
-    UNIT_PERCENT, /* to a ratio */
+    UNIT_MS,      /* converted to seconds */
+    UNIT_US,      /* converted to seconds */
+    UNIT_PERCENT, /* converted to a ratio */
     UNIT_DIFFERS, /* "differs" to 1, "same" to 0 */
 };
 
@@ -391,14 +391,9 @@ void metrics_print(const json_t *json, enum metrics_format format, FILE *out)
 /* Returns the enum metrics_format with this name, or -1. */
 static int parse_format(const char *text)
 {
-    static const char *const names[] = {
-        [METRICS_OPENMETRICS] = "openmetrics", [METRICS_PROMETHEUS] = "prometheus"};
-
-    for (size_t i = 0; i < COUNT(names); i++) {
-        if (strcmp(text, names[i]) == 0)
-            return (int)i;
-    }
-    return -1;
+    if (strcmp(text, "openmetrics") == 0)
+        return METRICS_OPENMETRICS;
+    return strcmp(text, "prometheus") == 0 ? METRICS_PROMETHEUS : -1;
 }
 
 int metrics_command(const struct invocation *invocation)

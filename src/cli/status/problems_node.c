@@ -270,8 +270,8 @@ static bool affects_a_vip(const struct view *view)
     return false;
 }
 
-/* Returns whether a VIP's interface is unusable. That has its own report and explains the
- * silence. */
+/* Returns whether a VIP's interface is unusable. That problem is reported separately, and explains
+ * why no peer is heard. */
 static bool has_bad_link(const struct view *view)
 {
     EACH_VIP (vip, view->facts) {

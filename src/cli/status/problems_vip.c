@@ -36,13 +36,12 @@ bool problems_is_idle_role(const struct snapshot_check *check)
     return check->role && check->ok == TRUTH_NO && check->detail != NULL && !check->error;
 }
 
-/* A check without a list of VIPs applies to all of them. */
 static bool applies_to(const struct snapshot_check *check, const char *vip)
 {
     return check->vips.count == 0 || snapshot_has(&check->vips, vip);
 }
 
-/* A check for one VIP of a group applies to the whole group. */
+/* Returns whether the check applies to the VIP, or to another VIP of its group. */
 static bool concerns(const struct view *view, const struct snapshot_check *check,
                      const struct snapshot_vip *vip)
 {
@@ -183,7 +182,7 @@ static bool judge_faults(const struct view *view, const struct snapshot_vip *vip
     return found && status == STATUS_CRITICAL;
 }
 
-/* A node with a new set of voters also needs a majority of the former ones. */
+/* Reports a lost quorum while the voters change: a majority of the former voters is needed too. */
 static void report_former_voters(const struct view *view, const struct snapshot_vip *vip,
                                  int64_t needed)
 {

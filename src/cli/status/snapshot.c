@@ -30,7 +30,7 @@ struct field {
     size_t offset;
     size_t count;               /* length of `words`, or capacity of an array */
     const char *const *words;   /* indexed by the member's enum */
-    const struct field *fields; /* of an object, or of each element */
+    const struct field *fields; /* fields of an object, or of each array element */
     size_t element_size;
     size_t count_offset;
 };

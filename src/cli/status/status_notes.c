@@ -106,8 +106,8 @@ static void print_drained(const struct snapshot_node *node, FILE *out)
     }
 }
 
-/* A clean shutdown is not a problem, but gets a note: an unintended one looks the same from here,
- * as does a node that restarted on another port. */
+/* Notes a node that was shut down cleanly. That is not a problem, but an unintended shutdown looks
+ * the same from here, as does a restart on another port. */
 static void print_left(const struct snapshot *facts, const struct snapshot_node *node, FILE *out)
 {
     const bool is_host_down = node->refusal == BOUNCE_IS_NO_HOST;

@@ -10,7 +10,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#define FACTS_UNKNOWN (-1) /* valid numbers are never negative */
+#define FACTS_UNKNOWN (-1)
 
 /* Returns the string, which `map` owns, or NULL. */
 const char *facts_text(const json_t *map, const char *key);

@@ -51,9 +51,9 @@ struct invocation {
     const char *vip;           /* NULL: all */
     int64_t wait_ms;           /* -1: do not wait */
     const char *config;        /* NULL: the daemon's default */
-    const char *format;        /* for metrics; NULL: openmetrics */
-    const char *listen;        /* for serve; NULL: the default address */
-    const char *allowed_hosts; /* for serve, separated by commas; may be NULL */
+    const char *format;        /* --format; NULL: openmetrics */
+    const char *listen;        /* --listen; NULL: the default address */
+    const char *allowed_hosts; /* --allow-host, separated by commas; may be NULL */
     const char *since;         /* NULL: all */
     struct cli_streams streams;
 };

@@ -368,8 +368,8 @@ extern const char *const snapshot_node_states[NODE_STATES];
 
 /* Parses a copy of `json`; NULL yields an empty snapshot. Returns NULL if out of memory. */
 struct snapshot *snapshot_parse(const json_t *json);
-/* Fetches the status from the daemon at `socket`. Returns NULL on failure, with `error` as after
- * client_query(). */
+/* Fetches the status from the daemon at `socket`. On failure returns NULL, and sets `error` as
+ * client_query() does. */
 struct snapshot *snapshot_fetch(const char *socket, struct client_error *error);
 /* Fetches the status. Returns CLI_DONE, or prints an error, sets `ret` to NULL and returns an exit
  * code. */

@@ -9,9 +9,9 @@
  * other hosts, so that every VIP stays on its host and its connections survive.
  *
  * Only the master's host can see that keepalived has a routed VIP. A backup therefore stays drained
- * for that VIP until a node of the cluster holds it. If a hook moves the VIP, even the master's
- * daemon ignores keepalived's copy of the address on the uplink, so the master too is drained until
- * keepalived stops.
+ * for that VIP until a node of the cluster holds it. If vipgossip-cloud moves the VIP, even the
+ * master's daemon ignores keepalived's copy of the address on the uplink, so the master too is
+ * drained until keepalived stops.
  */
 #include "migrate/command.h"
 
@@ -182,7 +182,7 @@ static bool survey(struct migration *self)
         const unsigned ifindex = host_link_of(&host, &self->conf.addresses[vip->address_first]);
         if (ifindex == 0)
             self->absent |= UINT32_C(1) << i;
-        else if (ifindex != KERNEL_LOOPBACK && self->conf.hook.count > 0)
+        else if (ifindex != KERNEL_LOOPBACK && conf_is_in_cloud(&self->conf, vip))
             self->copies |= UINT32_C(1) << i;
     }
     host_deinit(&host);

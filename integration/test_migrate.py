@@ -215,7 +215,9 @@ def test_backups_cannot_finish_before_the_master_of_a_routed_vip_is_prepared(mak
 
 
 @pytest.mark.long
-def test_masters_are_recognised_when_their_vips_move_from_the_uplink_to_lo(make_hosts):
+@pytest.mark.parametrize("hook", ("other-hook", "vipgossip-cloud"))
+def test_masters_are_recognised_when_their_vips_move_from_the_uplink_to_lo(make_hosts, hook):
+    """Only with a hook named vipgossip-cloud does the daemon ignore a copy on the uplink."""
     cluster, hosts = make_hosts(instance(VIP, 150) + instance(SECOND, 100),
                                 instance(VIP, 100) + instance(SECOND, 150))
 
@@ -225,8 +227,9 @@ def test_masters_are_recognised_when_their_vips_move_from_the_uplink_to_lo(make_
 
     cluster.wait_until(lambda: is_on("eth0"), "each host is a master")
     for host in hosts:
+        host.shell(f"cp /bin/true /etc/vipgossip/{hook}")
         host.shell("vipgossip import | sed 's/eth0/lo/; 1i heartbeat_interface = eth0\\n"
-                   "hook = /bin/true' >/etc/vipgossip/vipgossip.conf")
+                   f"hook = /etc/vipgossip/{hook}' >/etc/vipgossip/vipgossip.conf")
         assert "still serves" in host.shell("vipgossip migrate prepare </root/cluster.key")
     cluster.quiet(1, lambda: is_on("eth0"))
     for host in hosts:

@@ -96,7 +96,7 @@ struct doctor_wire {
     struct doctor_answer answers[DOCTOR_ANSWERS_MAX];
     enum doctor_reach reach[CONF_NODES_MAX][CONF_PATHS_MAX];
     bool has_twin; /* another host has the address of this node */
-    uint8_t twin[KERNEL_MAC_BYTES];
+    uint8_t duplicate_mac[KERNEL_MAC_BYTES];
     unsigned stray_count;
     struct doctor_stray strays[DOCTOR_STRAYS_MAX];
     unsigned spare_count; /* 0 unless a foreign host uses a VIP */

@@ -357,7 +357,7 @@ static void note_arp(struct doctor *doctor, const struct conf_address *sender,
     if (doctor->self >= 0 && local_has_node(&doctor->conf.nodes[doctor->self], sender, 1) &&
         !is_own_mac(doctor, mac)) {
         wire->has_twin = true;
-        memcpy(wire->twin, mac, KERNEL_MAC_BYTES);
+        memcpy(wire->duplicate_mac, mac, KERNEL_MAC_BYTES);
     }
     for (uint16_t i = 0; i < doctor->conf.address_count; i++) {
         if (!conf_address_equal(&doctor->conf.addresses[i], sender))

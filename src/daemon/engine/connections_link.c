@@ -6,7 +6,6 @@
 #include <string.h>
 
 #include "core/action.h"
-#include "ipc/checker.h"
 
 /* Messages in one turn of the loop, so that lists delay no heartbeat. */
 #define MESSAGES_MAX 16U
@@ -20,33 +19,14 @@ _Static_assert(IPC_NODE_NONE == NODE_NONE && IPC_COUNT_UNKNOWN == KEPT_UNKNOWN &
                    (int)IPC_OBSTACLE_COUNT == (int)OBSTACLE_OLD_RELEASE,
                "the core and the messages agree");
 
-static void on_poll(uv_poll_t *poll, int status, int events);
-
-/* Every VIP that ever had an order gets an error. */
-static void lose(struct connections_link *link)
+static void flush(void *arg)
 {
-    link->gone = true;
-    (void)uv_poll_stop(&link->poll);
-    for (uint8_t vip = 0; vip < VIPS_MAX; vip++) {
-        link->unsent |= link->orders[vip].type != 0 ? VIP_BIT(vip) : 0;
-    }
-}
+    struct connections_link *link = arg;
 
-static void flush(struct connections_link *link)
-{
-    if (link->gone) {
-        return;
-    }
-    while (link->unsent != 0) {
-        const struct ipc_keep_order *order = &link->orders[__builtin_ctz(link->unsent)];
-
-        if (ipc_packet_send(link->fd, order, sizeof *order) != 0) {
-            break; /* any error but a full socket shows as an end of file */
-        }
+    while (link->unsent != 0 &&
+           channel_send(&link->channel, &link->orders[__builtin_ctz(link->unsent)]) == 0) {
         link->unsent &= link->unsent - 1;
     }
-    (void)uv_poll_start(&link->poll, link->unsent != 0 ? UV_READABLE | UV_WRITABLE : UV_READABLE,
-                        on_poll);
 }
 
 static void take_report(struct connections_link *link, const struct ipc_keep_report *report)
@@ -75,53 +55,42 @@ static void take_report(struct connections_link *link, const struct ipc_keep_rep
     link->handlers.report(link->handlers.arg, &event);
 }
 
-static void on_poll(uv_poll_t *poll, int status, int events)
+static bool on_message(void *arg)
 {
-    struct connections_link *link = poll->data;
+    struct connections_link *link = arg;
 
-    if (status == 0 && (events & UV_WRITABLE) != 0) {
-        flush(link);
+    if (link->inbox.type == IPC_KEEP_REPORT) {
+        take_report(link, &link->inbox.report);
+    } else {
+        link->handlers.parcel(link->handlers.arg, &link->inbox.parcel);
     }
-    for (unsigned n = 0; n < MESSAGES_MAX && !link->gone; n++) {
-        union ipc_keep_message message;
-        const long length = ipc_packet_receive(link->fd, &message, sizeof message);
+    return true;
+}
 
-        if (length == -EAGAIN) {
-            return;
-        }
-        if (length <= 0 || !ipc_keep_is_valid(&message, (size_t)length) ||
-            message.type == IPC_KEEP_ORDER) {
-            lose(link);
-            if (length > 0) {
-                link->handlers.invalid(link->handlers.arg);
-            }
-        } else if (message.type == IPC_KEEP_REPORT) {
-            take_report(link, &message.report);
-        } else {
-            link->handlers.parcel(link->handlers.arg, &message.parcel);
-        }
+/* Marks every order as unsent, so that connections_link_due() reports an error for its VIP. */
+static void on_end(void *arg, int error)
+{
+    struct connections_link *link = arg;
+
+    for (uint8_t vip = 0; vip < VIPS_MAX; vip++) {
+        link->unsent |= link->orders[vip].type != 0 ? VIP_BIT(vip) : 0;
+    }
+    if (error == -EBADMSG) {
+        link->handlers.invalid(link->handlers.arg);
     }
 }
 
 int connections_link_open(struct connections_link *link, uv_loop_t *loop, int fd,
                           const struct connections_link_handlers *handlers)
 {
-    int error;
-
-    *link = (struct connections_link){.fd = fd, .gone = fd < 0, .handlers = *handlers};
-    if (fd < 0) {
-        return 0;
-    }
-    error = uv_poll_init(loop, &link->poll, fd);
-    link->poll.data = link;
-    return error != 0 ? error : uv_poll_start(&link->poll, UV_READABLE, on_poll);
+    *link = (struct connections_link){.handlers = *handlers};
+    link->channel = (struct channel){.fd = fd, .direction = IPC_CONNS_TO_ENGINE, .batch = MESSAGES_MAX, .inbox = {&link->inbox, sizeof link->inbox}, .on_message = on_message, .on_writable = flush, .on_end = on_end, .arg = link};
+    return channel_open(&link->channel, loop);
 }
 
 void connections_link_close(struct connections_link *link)
 {
-    if (link->fd >= 0) {
-        uv_close((uv_handle_t *)&link->poll, NULL);
-    }
+    channel_close(&link->channel);
 }
 
 static void queue(struct connections_link *link, uint8_t vip, const char *interface)
@@ -171,14 +140,14 @@ void connections_link_relocate(struct connections_link *link, uint8_t vip, const
 
 void connections_link_parcel(struct connections_link *link, const struct ipc_keep_parcel *parcel)
 {
-    if (!link->gone && link->unsent == 0) {
-        (void)ipc_packet_send(link->fd, parcel, ipc_keep_parcel_size(parcel));
+    if (link->unsent == 0) {
+        (void)channel_send(&link->channel, parcel);
     }
 }
 
 bool connections_link_defers(struct connections_link *link, uint8_t vip)
 {
-    if (link->gone || link->release_by[vip].ns == 0) {
+    if (link->channel.gone || link->release_by[vip].ns == 0) {
         return false;
     }
     link->deferred |= VIP_BIT(vip);
@@ -195,7 +164,7 @@ uint32_t connections_link_due(struct connections_link *link, struct mono now)
 {
     uint32_t due = 0;
 
-    while (link->gone && link->unsent != 0) {
+    while (link->channel.gone && link->unsent != 0) {
         const uint8_t vip = (uint8_t)__builtin_ctz(link->unsent);
 
         link->unsent &= ~VIP_BIT(vip);

@@ -2,7 +2,6 @@
 #include "engine/keeper_link.h"
 
 #include "ipc/alive.h"
-#include "ipc/checker.h"
 
 #include <errno.h>
 #include <string.h>
@@ -11,199 +10,114 @@
 /* More than a keeper can have to say at once: a few words per address. */
 #define DRAIN_MAX 4096U
 
-static void on_poll(uv_poll_t *poll, int status, int events);
-
-int keeper_link_open(struct keeper_link *link, uv_loop_t *loop, int fd,
-                     const struct keeper_link_handlers *handlers)
-{
-    int error;
-
-    link->fd = fd;
-    link->handlers = *handlers;
-    error = uv_poll_init(loop, &link->poll, fd);
-    if (error != 0) {
-        return error;
-    }
-    link->poll.data = link;
-    return uv_poll_start(&link->poll, UV_READABLE, on_poll);
-}
-
-void keeper_link_close(struct keeper_link *link)
-{
-    uv_close((uv_handle_t *)&link->poll, NULL);
-}
-
 static void lose(struct keeper_link *link, const char *why)
 {
-    if (!link->gone) {
-        link->gone = true;
-        (void)uv_poll_stop(&link->poll);
-        link->handlers.gone(link->handlers.arg, why);
-    }
+    channel_abandon(&link->channel);
+    link->handlers.gone(link->handlers.arg, why);
 }
 
-/* What ipc_send() has said. False if the message has to wait. */
-static bool was_sent(struct keeper_link *link, int error)
+static bool can_send(const struct keeper_link *link)
 {
-    if (error == 0) {
-        return true;
-    }
-    if (error == -EAGAIN) {
-        link->blocked = true;
-        (void)uv_poll_start(&link->poll, UV_READABLE | UV_WRITABLE, on_poll);
-    } else {
+    return !link->channel.blocked && !link->channel.gone;
+}
+
+/* Returns false if the message was not sent. */
+static bool try_send(struct keeper_link *link, const void *message)
+{
+    const int error = can_send(link) ? channel_send(&link->channel, message) : -EAGAIN;
+
+    if (error != 0 && error != -EAGAIN) {
         link->ended = error == -EPIPE;
         lose(link, "it no longer accepts messages");
     }
-    return false;
+    return error == 0;
 }
 
-/* False if it has to wait. */
-static bool send_message(struct keeper_link *link, uint16_t type, uint8_t vip, uint64_t deadline_ns)
-{
-    struct ipc_message message = {.type = type, .vip = vip, .deadline_ns = deadline_ns};
-
-    if (type == IPC_ADD) {
-        message.epoch = link->epochs[vip];
-    }
-    if (type == IPC_ADD || type == IPC_REMOVE) {
-        message.sequence = link->latest[vip];
-    }
-    if (type == IPC_SOLE_END) {
-        message.sequence = link->latest_sole[vip];
-    }
-    return was_sent(link, ipc_send(link->fd, &message));
-}
-
-/* No address is asked for before the peers can be told of its end. */
 static void flush_wills(struct keeper_link *link)
 {
-    while (link->wills != 0 && !link->blocked && !link->gone) {
-        uint8_t node = (uint8_t)__builtin_ctzll(link->wills);
+    while (link->wills != 0 && can_send(link)) {
+        const uint8_t node = (uint8_t)__builtin_ctzll(link->wills);
         struct ipc_will will = {.type = IPC_WILL, .node = node};
 
         link->handlers.will(link->handlers.arg, node, &will);
-        if (was_sent(link, ipc_send_will(link->fd, &will))) {
+        if (try_send(link, &will)) {
             link->wills &= link->wills - 1;
         }
     }
 }
 
-static bool flush_vip(struct keeper_link *link, uint8_t vip)
+/* The switch goes first, because it defines the indexes in all other messages. The wills follow, so
+ * that no address is added before the keeper could tell the peers that it is gone. */
+static void flush(void *arg)
 {
-    struct keeper_link_waiting *waiting = &link->waiting[vip];
+    struct keeper_link *link = arg;
 
-    if (waiting->request != 0) {
-        if (!send_message(link, waiting->request, vip,
-                          waiting->request == IPC_ADD ? waiting->deadline_ns : 0)) {
-            return false;
-        }
-        waiting->request = 0;
-    }
-    if (waiting->has_deadline) {
-        if (!send_message(link, IPC_DEADLINE, vip, waiting->deadline_ns)) {
-            return false;
-        }
-        waiting->has_deadline = false;
-    }
-    if (waiting->sole != 0) {
-        if (!send_message(link, waiting->sole, vip, 0)) {
-            return false;
-        }
-        waiting->sole = 0;
-    }
-    if (waiting->announce) {
-        struct ipc_message message = {
-            .type = IPC_ANNOUNCE, .vip = vip, .address = waiting->announce_index};
-
-        if (!was_sent(link, ipc_send(link->fd, &message))) {
-            return false;
-        }
-        waiting->announce = false;
-    }
-    if (waiting->probe) {
-        if (!send_message(link, IPC_PROBE, vip, 0)) {
-            return false;
-        }
-        waiting->probe = false;
-    }
-    if (waiting->verify) {
-        struct ipc_message message = {
-            .type = IPC_VERIFY, .vip = vip, .address = waiting->verify_index};
-
-        if (!was_sent(link, ipc_send(link->fd, &message))) {
-            return false;
-        }
-        waiting->verify = false;
-    }
-    return true;
-}
-
-/* The keeper must know first what the indexes of all the others mean. */
-static void flush_switch(struct keeper_link *link)
-{
-    struct ipc_message message = {.type = IPC_SWITCH, .error = link->change.error};
-
-    if (link->change.waits && !link->blocked && !link->gone &&
-        was_sent(link, ipc_send(link->fd, &message))) {
+    if (link->change.waits &&
+        try_send(link, &(struct ipc_message){.type = IPC_SWITCH, .error = link->change.error})) {
         link->change.waits = false;
     }
-}
-
-static void flush(struct keeper_link *link)
-{
-    flush_switch(link);
     flush_wills(link);
-    if (link->awake && !link->blocked && !link->gone && send_message(link, IPC_AWAKE, 0, 0)) {
+    if (link->awake && try_send(link, &(struct ipc_message){.type = IPC_AWAKE})) {
         link->awake = false;
     }
-    for (uint8_t vip = 0; vip < link->vip_count && !link->blocked && !link->gone; vip++) {
-        (void)flush_vip(link, vip);
+    for (uint8_t vip = 0; vip < link->vip_count; vip++) {
+        for (unsigned slot = 0; slot < KEEPER_SLOT_COUNT; slot++) {
+            struct ipc_message *message = &link->waiting[vip][slot];
+
+            if (message->type != 0 && try_send(link, message)) {
+                message->type = 0;
+            }
+        }
     }
-    if (link->stopped && !link->blocked && !link->gone && send_message(link, IPC_STOPPED, 0, 0)) {
+    if (link->stopped && try_send(link, &(struct ipc_message){.type = IPC_STOPPED})) {
         link->stopped = false;
     }
 }
 
-static void request(struct keeper_link *link, uint8_t vip, uint16_t type, uint64_t deadline_ns)
+/* Sends a message, or lets it wait in place of an older one. */
+static void post(struct keeper_link *link, enum keeper_link_slot slot, struct ipc_message message)
 {
-    /* A removal ends IPC_SOLE; an address that is put back keeps it. */
-    const uint16_t sole = type == IPC_ADD ? link->waiting[vip].sole : 0;
-
-    link->latest[vip] = ++link->sequence;
-    link->waiting[vip] =
-        (struct keeper_link_waiting){.request = type, .sole = sole, .deadline_ns = deadline_ns};
+    link->waiting[message.vip][slot] = message;
     flush(link);
+}
+
+/* A request cancels all that waits for its VIP, except that a restored address stays sole. */
+static void request(struct keeper_link *link, struct ipc_message message)
+{
+    for (unsigned slot = 0; slot < KEEPER_SLOT_COUNT; slot++) {
+        if (slot != KEEPER_SLOT_SOLE || message.type != IPC_ADD) {
+            link->waiting[message.vip][slot].type = 0;
+        }
+    }
+    message.sequence = link->latest[message.vip] = ++link->sequence;
+    post(link, KEEPER_SLOT_REQUEST, message);
 }
 
 void keeper_link_add(struct keeper_link *link, uint8_t vip, struct mono until)
 {
-    request(link, vip, IPC_ADD, until.ns);
+    request(link, (struct ipc_message){.type = IPC_ADD, .vip = vip, .epoch = link->epochs[vip], .deadline_ns = until.ns});
 }
 
 void keeper_link_remove(struct keeper_link *link, uint8_t vip)
 {
-    request(link, vip, IPC_REMOVE, 0);
+    request(link, (struct ipc_message){.type = IPC_REMOVE, .vip = vip});
 }
 
 void keeper_link_deadline(struct keeper_link *link, uint8_t vip, struct mono until)
 {
-    struct keeper_link_waiting *waiting = &link->waiting[vip];
+    struct ipc_message *waiting = &link->waiting[vip][KEEPER_SLOT_REQUEST];
 
-    if (waiting->request == IPC_REMOVE) {
-        return; /* nothing to keep */
+    if (waiting->type == IPC_ADD) {
+        waiting->deadline_ns = until.ns;
+    } else if (waiting->type != IPC_REMOVE) {
+        post(link, KEEPER_SLOT_DEADLINE, (struct ipc_message){.type = IPC_DEADLINE, .vip = vip, .deadline_ns = until.ns});
     }
-    waiting->deadline_ns = until.ns;
-    /* An addition that still waits takes the newer deadline with it. */
-    waiting->has_deadline = waiting->request != IPC_ADD;
-    flush(link);
 }
 
 void keeper_link_sole(struct keeper_link *link, uint8_t vip, bool is_sole)
 {
     link->latest_sole[vip] = ++link->sequence;
-    link->waiting[vip].sole = is_sole ? IPC_SOLE : IPC_SOLE_END;
-    flush(link);
+    post(link, KEEPER_SLOT_SOLE, (struct ipc_message){.type = is_sole ? IPC_SOLE : IPC_SOLE_END, .vip = vip, .sequence = is_sole ? 0 : link->sequence});
 }
 
 bool keeper_link_renew(struct keeper_link *link, struct mono until)
@@ -223,33 +137,28 @@ bool keeper_link_renew(struct keeper_link *link, struct mono until)
 
 void keeper_link_announce(struct keeper_link *link, uint8_t vip, uint16_t index)
 {
-    struct keeper_link_waiting *waiting = &link->waiting[vip];
+    const struct ipc_message *waiting = &link->waiting[vip][KEEPER_SLOT_ANNOUNCE];
 
-    waiting->announce_index =
-        waiting->announce && waiting->announce_index != index ? ALL_ADDRESSES : index;
-    waiting->announce = true;
-    flush(link);
+    if (waiting->type != 0 && waiting->address != index) {
+        index = ALL_ADDRESSES;
+    }
+    post(link, KEEPER_SLOT_ANNOUNCE, (struct ipc_message){.type = IPC_ANNOUNCE, .vip = vip, .address = index});
 }
 
 void keeper_link_probe(struct keeper_link *link, uint8_t vip)
 {
-    link->waiting[vip].probe = true;
-    flush(link);
+    post(link, KEEPER_SLOT_PROBE, (struct ipc_message){.type = IPC_PROBE, .vip = vip});
 }
 
 void keeper_link_verify(struct keeper_link *link, uint8_t vip, uint16_t index)
 {
-    link->waiting[vip].verify = true;
-    link->waiting[vip].verify_index = index;
-    flush(link);
+    post(link, KEEPER_SLOT_VERIFY, (struct ipc_message){.type = IPC_VERIFY, .vip = vip, .address = index});
 }
 
 void keeper_link_try(struct keeper_link *link, const struct ipc_message *message)
 {
     flush(link);
-    if (!link->blocked && !link->gone) {
-        (void)was_sent(link, ipc_send(link->fd, message));
-    }
+    (void)try_send(link, message);
 }
 
 void keeper_link_awake(struct keeper_link *link)
@@ -272,7 +181,7 @@ static void forget(struct keeper_link *link, const struct conf_change *change)
     for (uint8_t vip = 0; vip < VIPS_MAX; vip++) {
         if ((change->vips >> vip & 1) != 0) {
             link->latest[vip] = 0;
-            link->waiting[vip] = (struct keeper_link_waiting){.request = 0};
+            memset(link->waiting[vip], 0, sizeof link->waiting[vip]);
         }
     }
 }
@@ -306,84 +215,74 @@ void keeper_link_stopped(struct keeper_link *link)
 
 bool keeper_link_is_flushed(const struct keeper_link *link)
 {
-    return !link->blocked && !link->stopped;
+    return !link->channel.blocked && !link->stopped;
 }
 
-/* A message of before the keeper has switched is about the former VIP of a slot, and names an
- * address by its former index. False: that VIP is gone, or it is not valid, which `ret_valid` says.
- */
-static bool take_former(const struct keeper_link *link, struct ipc_message *message, size_t length,
-                        bool *ret_valid)
+/* Until the keeper has switched too, its messages use the indexes of the former configuration.
+ * Returns false if such a message is obsolete. */
+static bool translate_former(const struct keeper_link *link, struct ipc_message *message)
 {
-    *ret_valid = ipc_valid_from_keeper(message, length, link->change.former_count,
-                                       link->change.former_address_count);
-    if (!*ret_valid || !ipc_names_vip(message->type)) {
-        return *ret_valid;
+    if (!ipc_names_vip(message->type)) {
+        return true;
     }
     if (message->type == IPC_ROUTE || message->type == IPC_VIRTUAL_MAC ||
         message->type == IPC_PINGED) {
-        return false; /* what is missing is told anew; a ping is repeated */
+        return false; /* faults are reported again after the switch, and pings are repeated */
     }
     message->address = 0;
     return (link->change.vips >> message->vip & 1) == 0;
 }
 
-/* False: it is none of this version. */
-static bool take_message(struct keeper_link *link, struct ipc_message *message, size_t length)
+static bool on_message(void *arg)
 {
-    bool valid;
+    struct keeper_link *link = arg;
+    const struct ipc_overheard *overheard = &link->inbox.overheard;
+    struct ipc_message message = link->inbox.message;
+    const bool is_former = link->change.pending;
 
-    if (!link->change.pending) {
-        valid = ipc_valid_from_keeper(message, length, link->vip_count, link->address_count);
-        if (!valid) {
-            return false;
+    link->silence = 0;
+    if (message.type == IPC_OVERHEARD) {
+        if (link->handlers.overheard != NULL) {
+            link->handlers.overheard(link->handlers.arg, overheard->bytes, overheard->length);
         }
-    } else if (!take_former(link, message, length, &valid)) {
-        return valid;
+        return true;
     }
-    if (message->type == IPC_SWITCHED) {
+    if (!ipc_valid_from_keeper(&message, sizeof message, is_former ? link->change.former_count : link->vip_count, is_former ? link->change.former_address_count : link->address_count)) {
+        return false;
+    }
+    if (message.type == IPC_SWITCHED) {
         link->change.pending = false;
     }
-    link->handlers.message(link->handlers.arg, message);
+    if (!is_former || translate_former(link, &message)) {
+        link->handlers.message(link->handlers.arg, &message);
+    }
     return true;
 }
 
-static bool take_report(struct keeper_link *link, union ipc_report *report, size_t length)
+static void on_end(void *arg, int error)
 {
-    const size_t head = offsetof(struct ipc_overheard, bytes);
+    struct keeper_link *link = arg;
 
-    if (length <= head || report->type != IPC_OVERHEARD) {
-        return take_message(link, &report->message, length);
-    }
-    if (length > sizeof report->overheard) {
-        return false;
-    }
-    if (link->handlers.overheard != NULL) {
-        link->handlers.overheard(link->handlers.arg, report->overheard.bytes, length - head);
-    }
-    return true;
+    link->ended = error == -EPIPE;
+    lose(link, error == -EBADMSG ? "it sent an invalid message" : "it has exited");
+}
+
+int keeper_link_open(struct keeper_link *link, uv_loop_t *loop, int fd,
+                     const struct keeper_link_handlers *handlers)
+{
+    link->handlers = *handlers;
+    link->channel = (struct channel){.fd = fd, .direction = IPC_KEEPER_TO_ENGINE, .batch = DRAIN_MAX, .inbox = {&link->inbox, sizeof link->inbox}, .on_message = on_message, .on_writable = flush, .on_end = on_end, .arg = link};
+    return channel_open(&link->channel, loop);
+}
+
+void keeper_link_close(struct keeper_link *link)
+{
+    channel_close(&link->channel);
 }
 
 void keeper_link_read_all(struct keeper_link *link)
 {
-    for (unsigned n = 0; n < DRAIN_MAX && !link->gone; n++) {
-        union ipc_report report;
-        long length = ipc_packet_receive(link->fd, &report, sizeof report);
-
-        if (length == -EAGAIN) {
-            return;
-        }
-        if (length <= 0) {
-            link->ended = length == 0;
-            lose(link, "it has exited");
-            return;
-        }
-        if (!take_report(link, &report, (size_t)length)) {
-            lose(link, "it sent an invalid message");
-            return;
-        }
-        link->silence = 0;
-    }
+    channel_read(&link->channel);
 }
 
 void keeper_link_watch(struct keeper_link *link, unsigned patience)
@@ -393,25 +292,10 @@ void keeper_link_watch(struct keeper_link *link, unsigned patience)
     } else {
         keeper_link_read_all(link); /* a message is a sign of life too */
     }
-    if (!link->gone && ++link->silence > patience) {
+    if (!link->channel.gone && ++link->silence > patience) {
         link->ended = true;
         link->silent = true;
         lose(link, "it has stalled");
-    }
-}
-
-static void on_poll(uv_poll_t *poll, int status, int events)
-{
-    struct keeper_link *link = poll->data;
-
-    if (status == 0 && (events & UV_WRITABLE) != 0) {
-        link->blocked = false;
-        (void)uv_poll_start(&link->poll, UV_READABLE, on_poll);
-        flush(link);
-    }
-    keeper_link_read_all(link);
-    if (status < 0) {
-        lose(link, "the connection broke");
     }
 }
 

@@ -4,8 +4,6 @@
 #include <errno.h>
 #include <string.h>
 
-#include "ipc/archive.h"
-#include "ipc/checker.h"
 #include "log/log.h"
 
 /* In one turn of the loop, which has heartbeats to send. */
@@ -14,33 +12,24 @@
 /* With the disk. The command waits a little longer. */
 #define PATIENCE_MS 3000
 
-static void lose(uv_poll_t *poll, int *fd)
+static bool on_event(void *arg)
 {
-    (void)uv_poll_stop(poll);
-    *fd = -1;
+    struct state_link *link = arg;
+
+    events_recall(link->events, link->event.bytes, link->event.length);
+    return true;
 }
 
-static void on_events(uv_poll_t *poll, int status, int events)
+/* Returns false if the event has to be sent again later. One that is too long is dropped. */
+static bool send_event(struct state_link *link, const char *bytes, size_t length)
 {
-    struct state_link *link = poll->data;
-    char event[ARCHIVE_EVENT_MAX];
+    struct ipc_event event = {.type = IPC_STATE_EVENT, .length = (uint16_t)length};
 
-    (void)events;
-    for (unsigned n = 0; n < READS_MAX && status == 0; n++) {
-        const long length = ipc_packet_receive(link->events_fd, event, sizeof event);
-
-        if (length == -EAGAIN) {
-            return;
-        }
-        if (length <= 0) {
-            status = UV_EOF;
-        } else if (archive_is_event(event, (size_t)length)) {
-            events_recall(link->events, event, (size_t)length);
-        }
+    if (length > sizeof event.bytes) {
+        return true;
     }
-    if (status != 0) {
-        lose(poll, &link->events_fd);
-    }
+    memcpy(event.bytes, bytes, length);
+    return channel_send(&link->events_channel, &event) == 0;
 }
 
 void state_link_send_events(struct state_link *link)
@@ -48,10 +37,7 @@ void state_link_send_events(struct state_link *link)
     size_t length;
     const char *event;
 
-    while (link->events_fd >= 0 && (event = events_untold(link->events, &length)) != NULL) {
-        if (length <= ARCHIVE_EVENT_MAX && ipc_packet_send(link->events_fd, event, length) < 0) {
-            return;
-        }
+    while ((event = events_untold(link->events, &length)) != NULL && send_event(link, event, length)) {
         events_tell(link->events);
     }
 }
@@ -78,7 +64,7 @@ static void on_patience(uv_timer_t *timer)
 /* One order is under way at a time; those that a newer one replaces meanwhile are skipped. */
 static void send_order(struct state_link *link)
 {
-    const int error = ipc_packet_send(link->drained_fd, &link->order, sizeof link->order);
+    const int error = channel_send(&link->files_channel, &link->order);
 
     link->sent = error == 0 ? link->order.sequence : 0;
     if (error != 0) {
@@ -88,10 +74,9 @@ static void send_order(struct state_link *link)
 
 static void send_epoch(struct state_link *link)
 {
-    const struct ipc_epoch order = {.epoch = link->epoch};
+    const struct ipc_epoch order = {.type = IPC_STATE_EPOCH, .epoch = link->epoch};
 
-    if (link->epoch != link->epoch_sent && link->drained_fd >= 0 &&
-        ipc_packet_send(link->drained_fd, &order, sizeof order) == 0) {
+    if (link->epoch != link->epoch_sent && channel_send(&link->files_channel, &order) == 0) {
         link->epoch_sent = link->epoch;
         link->writes_epoch = true;
     }
@@ -108,8 +93,7 @@ void state_link_store_epoch(struct state_link *link, uint32_t epoch)
 
 static void send_members(struct state_link *link)
 {
-    if (link->has_members && link->drained_fd >= 0 &&
-        ipc_packet_send(link->drained_fd, &link->members, sizeof link->members) == 0) {
+    if (link->has_members && channel_send(&link->files_channel, &link->members) == 0) {
         link->has_members = false;
         link->writes_members = true;
     }
@@ -119,6 +103,7 @@ static void send_members(struct state_link *link)
 void state_link_store_members(struct state_link *link, const struct ipc_remembered *members)
 {
     link->members = *members;
+    link->members.type = IPC_STATE_MEMBERS;
     link->has_members = true;
     if (!link->writes_members) {
         send_members(link);
@@ -127,47 +112,44 @@ void state_link_store_members(struct state_link *link, const struct ipc_remember
 
 void state_link_store_identity(struct state_link *link, const struct conf_identity *identity)
 {
+    const struct ipc_identity request = {.type = IPC_STATE_IDENTITY, .identity = *identity};
     const bool is_stored = identity->standing == link->identity.standing &&
                            strcmp(identity->name, link->identity.name) == 0;
 
-    if (!is_stored && link->drained_fd >= 0 &&
-        ipc_packet_send(link->drained_fd, identity, sizeof *identity) == 0) {
+    if (!is_stored && channel_send(&link->files_channel, &request) == 0) {
         link->identity = *identity;
     }
 }
 
-static void on_stored(uv_poll_t *poll, int status, int events)
+static bool on_reply(void *arg)
 {
-    struct state_link *link = poll->data;
-    struct ipc_stored answer;
-    const long length = ipc_packet_receive(link->drained_fd, &answer, sizeof answer);
+    struct state_link *link = arg;
+    const struct ipc_saved *reply = &link->reply;
 
-    (void)events;
-    if (status != 0 || (length <= 0 && length != -EAGAIN)) {
-        lose(poll, &link->drained_fd);
-        link->sent = 0;
-        return;
-    }
-    if (length == (long)sizeof answer && answer.sequence == IPC_EPOCH_SEQUENCE) {
+    if (reply->request == IPC_STATE_EPOCH) {
         link->writes_epoch = false;
         send_epoch(link);
-        return;
-    }
-    if (length == (long)sizeof answer && answer.sequence == IPC_MEMBERS_SEQUENCE) {
+    } else if (reply->request == IPC_STATE_MEMBERS) {
         link->writes_members = false;
         send_members(link);
-        return;
+    } else if (link->sent != 0 && reply->sequence == link->sent) {
+        /* Only the first reply counts: a killed process and its successor may both send one. */
+        link->sent = 0;
+        if (reply->sequence != link->order.sequence) {
+            send_order(link);
+        } else {
+            conclude(link, reply->error <= 0 && reply->error >= -EHWPOISON ? -reply->error : EIO);
+        }
     }
-    /* A process that was killed, and the next one, may both answer an order. */
-    if (length != (long)sizeof answer || link->sent == 0 || answer.sequence != link->sent) {
-        return;
-    }
+    return true;
+}
+
+static void on_end(void *arg, int error)
+{
+    struct state_link *link = arg;
+
+    (void)error;
     link->sent = 0;
-    if (answer.sequence != link->order.sequence) {
-        send_order(link);
-    } else {
-        conclude(link, answer.error <= 0 && answer.error >= -EHWPOISON ? -answer.error : EIO);
-    }
 }
 
 void state_link_store_drained(struct state_link *link, const struct conf *conf, bool node,
@@ -182,25 +164,16 @@ void state_link_store_drained(struct state_link *link, const struct conf *conf, 
     }
 }
 
-static int watch(struct state_link *link, uv_poll_t *poll, int fd, uv_poll_cb on_readable)
-{
-    int error = fd < 0 ? 0 : uv_poll_init(link->patience.loop, poll, fd);
-
-    if (fd >= 0 && error == 0) {
-        poll->data = link;
-        error = uv_poll_start(poll, UV_READABLE, on_readable);
-    }
-    return error;
-}
-
 int state_link_open(struct state_link *link, uv_loop_t *loop)
 {
     int error;
 
     (void)uv_timer_init(loop, &link->patience);
     link->patience.data = link;
-    error = watch(link, &link->events_poll, link->events_fd, on_events);
-    return error != 0 ? error : watch(link, &link->drained_poll, link->drained_fd, on_stored);
+    link->events_channel = (struct channel){.fd = link->events_fd, .direction = IPC_EVENTS, .batch = READS_MAX, .skips_invalid = true, .inbox = {&link->event, sizeof link->event}, .on_message = on_event, .arg = link};
+    link->files_channel = (struct channel){.fd = link->drained_fd, .direction = IPC_STATE_TO_ENGINE, .batch = 1, .skips_invalid = true, .inbox = {&link->reply, sizeof link->reply}, .on_message = on_reply, .on_end = on_end, .arg = link};
+    error = channel_open(&link->events_channel, loop);
+    return error != 0 ? error : channel_open(&link->files_channel, loop);
 }
 
 void state_link_close(struct state_link *link)
@@ -211,10 +184,6 @@ void state_link_close(struct state_link *link)
     send_epoch(link);
     send_members(link);
     uv_close((uv_handle_t *)&link->patience, NULL);
-    if (link->events_poll.data != NULL) {
-        uv_close((uv_handle_t *)&link->events_poll, NULL);
-    }
-    if (link->drained_poll.data != NULL) {
-        uv_close((uv_handle_t *)&link->drained_poll, NULL);
-    }
+    channel_close(&link->events_channel);
+    channel_close(&link->files_channel);
 }

@@ -3,7 +3,6 @@
 
 #include "host/clock.h"
 #include "ipc/alive.h"
-#include "ipc/checker.h"
 #include "log/log.h"
 
 #include <errno.h>
@@ -19,12 +18,6 @@
 #define PAUSE_FIRST_NS NS_PER_S
 #define PAUSE_MAX_NS   (30 * NS_PER_S)
 #define RAN_WELL_NS    (60 * NS_PER_S) /* after such a run the pause is the first one again */
-
-enum source {
-    SOURCE_SOCKET,
-    SOURCE_END,
-    SOURCE_ALIVE,
-};
 
 int child_init(struct child *child, const char *name)
 {
@@ -74,38 +67,40 @@ int child_fork(struct child *child, const struct child_fds *inherited)
     return -1;
 }
 
-long child_await(struct child *child, void *ret, size_t size)
+bool child_await(struct child *child, enum ipc_direction direction, void *ret, size_t size)
 {
-    long length = -EAGAIN;
-
-    while (length == -EAGAIN) {
-        (void)poll(&(struct pollfd){.fd = child->fd, .events = POLLIN}, 1, -1);
-        length = ipc_packet_receive(child->fd, ret, size);
-    }
-    if (length > 0)
-        return length;
+    ipc_await(child->fd);
+    if (ipc_receive(child->fd, direction, ret, size) > 0)
+        return true;
     child_stop(child, NS_PER_S);
-    return 0;
+    return false;
 }
 
-static bool is_looked_at(const struct child *child)
+/* An expired timer stays readable, so an overdue child is checked once a second instead. */
+static bool is_polled(const struct child *child)
 {
-    return child_runs(child) && (child->overdue > 0 || child->is_killed);
+    return child->overdue > 0 || child->is_killed;
 }
 
-void child_sources(const struct child *child, struct pollfd ret[static CHILD_SOURCES])
+void child_watch(const struct child *child, struct loop *loop)
 {
-    const bool runs = child_runs(child);
-
-    ret[SOURCE_SOCKET] = (struct pollfd){.fd = child->fd, .events = POLLIN};
-    ret[SOURCE_END] = (struct pollfd){.fd = runs ? child->process.pidfd : -1, .events = POLLIN};
-    ret[SOURCE_ALIVE] = (struct pollfd){.fd = runs && !is_looked_at(child) ? child->alive_fd : -1,
-                                        .events = POLLIN};
+    loop_watch(loop, child->fd, POLLIN);
+    if (!child_runs(child))
+        return;
+    loop_watch(loop, child->process.pidfd, POLLIN);
+    if (is_polled(child))
+        loop_wake_at(loop, child->look_ns);
+    else
+        loop_watch(loop, child->alive_fd, POLLIN);
 }
 
-uint64_t child_next_ns(const struct child *child)
+void child_watch_reader(const struct reader *reader, struct loop *loop)
 {
-    return is_looked_at(child) ? child->look_ns : CLOCK_NEVER_NS;
+    const int wait_ms = reader_wait_ms(reader);
+
+    loop_watch(loop, reader_source(reader).fd, POLLIN);
+    if (wait_ms >= 0)
+        loop_wake_at(loop, loop->now_ns + (uint64_t)wait_ms * NS_PER_MS);
 }
 
 /* Stops waiting for a process that does not end although it was killed. There is room for one, so
@@ -123,18 +118,19 @@ static bool leave_behind(struct child *child)
     return true;
 }
 
-bool child_update(struct child *child, const struct pollfd sources[static CHILD_SOURCES])
+bool child_update(struct child *child, const struct loop *loop)
 {
     const uint64_t now_ns = clock_now_ns();
+    const bool expired = loop_events(loop, child->alive_fd) != 0;
     bool has_ended;
 
     if (!child_runs(child))
         return false;
-    has_ended = sources[SOURCE_END].revents != 0 && launch_collect(&child->process, 0, &child->end);
-    if (!has_ended && (sources[SOURCE_ALIVE].revents != 0 || now_ns >= child_next_ns(child))) {
+    has_ended = loop_events(loop, child->process.pidfd) != 0 && launch_collect(&child->process, 0, &child->end);
+    if (!has_ended && (expired || (is_polled(child) && now_ns >= child->look_ns))) {
         child->look_ns = now_ns + LOOK_NS;
         child->overdue = ipc_alive_look(child->alive_fd) ? 0 : child->overdue + 1;
-        has_ended = child->is_killed && sources[SOURCE_ALIVE].revents == 0 && leave_behind(child);
+        has_ended = child->is_killed && !expired && leave_behind(child);
     }
     if (has_ended)
         child_close_socket(child);

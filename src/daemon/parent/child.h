@@ -6,10 +6,9 @@
 #ifndef PARENT_CHILD_H
 #define PARENT_CHILD_H
 
-#include "launch/launch.h"
-
-#include <poll.h>
-#include <stdint.h>
+#include "ipc/channel.h"
+#include "ipc/loop.h"
+#include "launch/reader.h"
 
 struct child {
     const char *name; /* as in ps(1) and in the log */
@@ -41,16 +40,15 @@ bool child_runs(const struct child *child);
  * the reason in the log. With `inherited` NULL the child closes nothing: it executes a program. */
 int child_fork(struct child *child, const struct child_fds *inherited);
 
-/* Waits for the child's first message. Returns its length; 0: the child has ended without one. */
-long child_await(struct child *child, void *ret, size_t size);
+/* Waits for the child's first message. Returns false, with the child stopped, if no valid one
+ * arrives. */
+bool child_await(struct child *child, enum ipc_direction direction, void *ret, size_t size);
 
-#define CHILD_SOURCES 3
-/* Fills in what to poll; the first source is the socket. */
-void child_sources(const struct child *child, struct pollfd ret[static CHILD_SOURCES]);
-uint64_t child_next_ns(const struct child *child);
+void child_watch(const struct child *child, struct loop *loop);
+void child_watch_reader(const struct reader *reader, struct loop *loop);
 
-/* Looks at the child after poll(). True: it has ended in this moment, as `child->end` says. */
-bool child_update(struct child *child, const struct pollfd sources[static CHILD_SOURCES]);
+/* Checks the child after loop_wait(). Returns true if it has just exited; see `child->end`. */
+bool child_update(struct child *child, const struct loop *loop);
 
 void child_close_socket(struct child *child);
 void child_kill(struct child *child);

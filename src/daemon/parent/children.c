@@ -11,7 +11,6 @@
 #include "ipc/ipc.h"
 #include "keeper/process.h"
 #include "log/log.h"
-#include "sandbox/sandbox.h"
 #include "state/state.h"
 
 #include <errno.h>
@@ -90,7 +89,6 @@ static int start_keeper(struct parent *parent)
     const struct child_fds inherited = {
         {setup.engine_fd, setup.checker_fd, setup.due_fd, parent->control_fd}, 4};
     const int result = fork_named(parent, child, &inherited);
-    long length;
 
     if (result == 0) {
         setup.parent_fd = child->fd;
@@ -98,8 +96,9 @@ static int start_keeper(struct parent *parent)
     }
     close_fd(&parent->channels[CHANNEL_ENGINE_KEEPER][1]);
     close_fd(&parent->channels[CHANNEL_KEEPER_CHECKER][0]);
-    length = result < 0 ? 0 : child_await(child, &parent->places, sizeof(parent->places));
-    return ipc_valid_places(&parent->places, (size_t)length) ? 0 : -1;
+    if (result < 0)
+        return -1;
+    return child_await(child, IPC_KEEPER_TO_PARENT, &parent->places, sizeof(parent->places)) ? 0 : -1;
 }
 
 /* On a kernel that cannot keep connections it says so and exits with 0; VIPs move without them. */
@@ -108,6 +107,7 @@ static int start_conns(struct parent *parent)
     struct child *child = &parent->children[CHILD_CONNS];
     const int engine_fd = parent->channels[CHANNEL_ENGINE_CONNS][1];
     const int result = fork_named(parent, child, &(struct child_fds){{engine_fd}, 1});
+    struct ipc_order ready;
     char text[128];
 
     if (result == 0)
@@ -115,7 +115,7 @@ static int start_conns(struct parent *parent)
                                                            child->alive_fd, parent->user}));
     if (result < 0)
         return -1;
-    if (child_await(child, &(char){0}, 1) > 0 || (!child_runs(child) && child->end.code == 0))
+    if (child_await(child, IPC_AT_STARTUP, &ready, sizeof(ready)) || (!child_runs(child) && child->end.code == 0))
         return 0;
     log_error("%s %s", child->name, child_describe_end(child, text, sizeof(text)));
     return -1;
@@ -199,7 +199,7 @@ int children_start_engine(struct parent *parent)
 /* A message that cannot be sent means that its receiver has ended, which the loop sees. */
 static int start_engine_with_keys(struct parent *parent)
 {
-    const struct child *engine = &parent->children[CHILD_ENGINE];
+    struct child *engine = &parent->children[CHILD_ENGINE];
     struct keys *keys = parent->keys;
     int result = keys_derive(keys, &keys->current, &parent->setup->conf, parent->setup->self);
 
@@ -208,36 +208,17 @@ static int start_engine_with_keys(struct parent *parent)
     else
         result = children_start_engine(parent);
     if (result == 0) {
-        (void)ipc_packet_send_fd(parent->children[CHILD_KEEPER].fd, engine->process.pidfd);
-        (void)ipc_packet_send(engine->fd, &keys->keyring, sizeof(keys->keyring));
+        (void)ipc_send_with(parent->children[CHILD_KEEPER].fd, &(struct ipc_order){.type = IPC_PARENT_PIDFD}, (struct ipc_attachment){.fd = &engine->process.pidfd});
+        (void)ipc_send_with(engine->fd, &(struct ipc_order){.type = IPC_PARENT_KEYS}, keys_attachment(keys));
     }
     keys_wipe_keyring(keys);
     return result;
 }
 
-/* Returns a memfd with the checker's part of the running configuration, or -errno. */
-static int write_checker_setup(const struct parent *parent)
-{
-    struct ipc_checker_setup *setup = sandbox_map_private(sizeof(*setup));
-    int fd;
-
-    if (setup == NULL)
-        return -ENOMEM;
-    setup->magic = IPC_CHECKER_MAGIC;
-    setup->build = ipc_build();
-    setup->self = parent->setup->self;
-    setup->verbose = parent->setup->verbose;
-    setup->generation = parent->generation;
-    setup->conf = parent->setup->conf;
-    fd = ipc_checker_setup_write(setup);
-    sandbox_unmap_private(setup, sizeof(*setup));
-    return fd;
-}
-
 static _Noreturn void become_checker(const struct parent *parent)
 {
     const struct child *child = &parent->children[CHILD_CHECKER];
-    const int setup = write_checker_setup(parent);
+    const int setup = ipc_setup_write(parent->setup);
     const int fds[] = {
         AT(IPC_CHECKER_FD_ENGINE) = parent->channels[CHANNEL_ENGINE_CHECKER][1],
         AT(IPC_CHECKER_FD_CONF) = setup,
@@ -380,6 +361,7 @@ static void check_sent(struct child *child, int error)
 static void reconfigure_checker(struct parent *parent, bool fits)
 {
     struct child *child = &parent->children[CHILD_CHECKER];
+    const struct ipc_order order = {.type = IPC_PARENT_SETUP_FD};
     int setup;
 
     child->restart_ns = 0; /* another configuration is a reason to try again */
@@ -387,11 +369,11 @@ static void reconfigure_checker(struct parent *parent, bool fits)
         return; /* the next one begins with it */
     if (!fits) {
         parent->checker_retires = true;
-        check_sent(child, ipc_packet_send(child->fd, "", 1));
+        check_sent(child, ipc_send(child->fd, &(struct ipc_order){.type = IPC_PARENT_RETIRE}));
         return;
     }
-    setup = write_checker_setup(parent);
-    check_sent(child, setup < 0 ? setup : ipc_packet_send_fd(child->fd, setup));
+    setup = ipc_setup_write(parent->setup);
+    check_sent(child, setup < 0 ? setup : ipc_send_with(child->fd, &order, (struct ipc_attachment){.fd = &setup}));
     if (setup >= 0)
         (void)close(setup);
 }
@@ -406,6 +388,6 @@ void children_reconfigure(struct parent *parent, bool checker_fits)
     for (size_t i = 0; i < sizeof(forks) / sizeof(forks[0]); i++)
         if (forks[i]->fd >= 0)
             check_sent(forks[i],
-                       ipc_packet_send(forks[i]->fd, parent->setup, sizeof(*parent->setup)));
+                       ipc_send(forks[i]->fd, parent->setup));
     reconfigure_checker(parent, checker_fits);
 }

@@ -104,6 +104,11 @@ int keys_derive(struct keys *keys, const struct conf_keys *source, const struct 
     return result;
 }
 
+struct ipc_attachment keys_attachment(struct keys *keys)
+{
+    return (struct ipc_attachment){.keys = {&keys->keyring, sizeof(keys->keyring)}};
+}
+
 void keys_wipe_keyring(struct keys *keys)
 {
     keyring_wipe(&keys->keyring);

@@ -8,6 +8,7 @@
 #define PARENT_KEYS_H
 
 #include "conf/key.h"
+#include "ipc/channel.h"
 #include "wire/keyring.h"
 
 #define KEYS_MISMATCH                                                                       \
@@ -37,6 +38,8 @@ void keys_describe(const struct conf *conf, const struct conf_keys *source, uint
 /* Derives `keys->keyring` for node `self` from `source`. 0, or -1: KEYS_MISMATCH. */
 int keys_derive(struct keys *keys, const struct conf_keys *source, const struct conf *conf,
                 uint8_t self);
+/* Returns the keyring as an attachment for ipc_send_with(). */
+struct ipc_attachment keys_attachment(struct keys *keys);
 void keys_wipe_keyring(struct keys *keys);
 
 #endif

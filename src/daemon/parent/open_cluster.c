@@ -55,15 +55,12 @@ static bool needs_path(const struct ipc_setup *setup, const struct conf_member *
     return false;
 }
 
-bool members_take(struct parent *parent, const struct ipc_members *message, size_t length)
+void members_take(struct parent *parent, const struct ipc_members *message)
 {
-    if (length != sizeof(*message) || !conf_members_are_valid(&message->members))
-        return false;
     parent->members.wanted = message->members;
     parent->members.is_wanted = true;
     for (unsigned i = 0; i < message->members.count && !parent->members.looks_around; i++)
         parent->members.looks_around = needs_path(parent->setup, &message->members.items[i]);
-    return true;
 }
 
 static void plan_look(struct members *members, bool is_needed)
@@ -279,7 +276,7 @@ static bool may_rename(const struct ipc_setup *setup)
            !conf_stays_witness(&setup->conf, setup->self);
 }
 
-uint64_t naming_next_ns(const struct parent *parent)
+static uint64_t naming_next_ns(const struct parent *parent)
 {
     const struct naming *naming = &parent->naming;
     const bool follows = naming->yields || naming->activity == CONF_REFUSED ||
@@ -287,6 +284,12 @@ uint64_t naming_next_ns(const struct parent *parent)
                          name_is_placeholder(parent->setup->conf.identity.name);
 
     return follows && may_rename(parent->setup) ? naming->look_ns : CLOCK_NEVER_NS;
+}
+
+void open_cluster_watch(const struct parent *parent, struct loop *loop)
+{
+    loop_wake_at(loop, parent->members.look_ns);
+    loop_wake_at(loop, naming_next_ns(parent));
 }
 
 void naming_step(struct parent *parent)

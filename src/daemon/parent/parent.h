@@ -36,7 +36,7 @@ enum child_id {
 /* Socketpairs between children; end 0 is that of the first one named. The parent retains the ends
  * of the children that it can replace, so that the other side notices nothing, and never reads
  * them. */
-enum channel {
+enum socket_pair {
     CHANNEL_ENGINE_KEEPER,
     CHANNEL_ENGINE_CONNS,
     CHANNEL_ENGINE_EVENTS,  /* to the state process */
@@ -100,7 +100,6 @@ struct parent {
     struct launch_title title;
     struct privilege_user user;
     struct ipc_setup *setup;  /* the running configuration */
-    uint32_t generation;      /* how many reloads were applied */
     struct ipc_places places; /* the keeper's newest report */
     struct keys *keys;
     struct reload reload;
@@ -138,8 +137,8 @@ void supervise_finish(struct parent *parent);
 
 /* Adds the members saved by the previous run to the initial configuration. */
 void members_recall(struct ipc_setup *setup);
-/* Stores the engine's list of members for members_apply(). Returns false if it is invalid. */
-bool members_take(struct parent *parent, const struct ipc_members *message, size_t length);
+/* Stores the engine's list of members for members_apply(). */
+void members_take(struct parent *parent, const struct ipc_members *message);
 /* Applies new members and new own addresses, unless a reload is in progress. */
 void members_apply(struct parent *parent);
 
@@ -148,7 +147,7 @@ void members_apply(struct parent *parent);
 void naming_start(struct parent *parent);
 /* Renames the running node if the host name has changed, or if the node has yielded its name. */
 void naming_step(struct parent *parent);
-uint64_t naming_next_ns(const struct parent *parent);
+void open_cluster_watch(const struct parent *parent, struct loop *loop);
 
 /* Rereads the configuration and the keys, after any reload in progress. */
 void reload_begin(struct parent *parent);
@@ -161,8 +160,7 @@ void reload_close(struct parent *parent);
 
 /* Restarts the lookups with the running configuration. */
 void seeds_begin(struct parent *parent);
-struct pollfd seeds_source(const struct parent *parent);
-uint64_t seeds_next_ns(const struct parent *parent);
+void seeds_watch(const struct parent *parent, struct loop *loop);
 void seeds_step(struct parent *parent);
 void seeds_end(struct parent *parent);
 /* Confines the child that parses DNS replies to what getaddrinfo() needs. Above all, it can no

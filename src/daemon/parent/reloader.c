@@ -11,7 +11,6 @@
 #include "host/clock.h"
 #include "host/identity.h"
 #include "host/place.h"
-#include "ipc/checker.h"
 #include "log/log.h"
 #include "sandbox/sandbox.h"
 
@@ -68,7 +67,7 @@ static void fail(struct parent *parent, const char *text)
 
     log_refusal(text);
     (void)snprintf(failure.text, sizeof(failure.text), "%s", text);
-    (void)ipc_packet_send(parent->children[CHILD_ENGINE].fd, &failure, sizeof(failure));
+    (void)ipc_send(parent->children[CHILD_ENGINE].fd, &failure);
     finish(parent);
 }
 
@@ -102,6 +101,7 @@ static int complete(const struct parent *parent, struct ipc_setup *setup, struct
     conf_set_self(&setup->conf, self);
     if (setup->conf.is_open)
         carry_members(parent->setup, &setup->conf, (unsigned)self);
+    setup->type = IPC_PARENT_SETUP;
     setup->magic = IPC_SETUP_MAGIC;
     setup->build = ipc_build();
     setup->verbose = parent->setup->verbose;
@@ -255,20 +255,19 @@ static int send_offer(struct parent *parent, const struct conf_reload *change)
     struct child *keeper = &parent->children[CHILD_KEEPER];
     struct child *engine = &parent->children[CHILD_ENGINE];
     struct ipc_reload *offer = parent->reload.offer;
-    struct keyring *keyring = &parent->keys->keyring;
     char words[sizeof(offer->setup.conf.words)];
     int result;
 
     offer->type = IPC_PARENT_RELOAD;
-    offer->generation = parent->generation + 1;
+    offer->generation = offer->setup.generation = parent->setup->generation + 1;
     offer->sequence = parent->reload.covers;
     conf_change_find(change, &offer->change);
     describe(parent, change, offer);
     memcpy(words, offer->setup.conf.words, sizeof(words));
     memset(offer->setup.conf.words, 0, sizeof(words));
-    result = ipc_reload_send(keeper->fd, offer, NULL, 0);
+    result = ipc_send(keeper->fd, offer);
     parent->reload.offered += result == 0 ? 1 : 0;
-    if (result == 0 && ipc_reload_send(engine->fd, offer, keyring, sizeof(*keyring)) < 0) {
+    if (result == 0 && ipc_send_with(engine->fd, offer, keys_attachment(parent->keys)) < 0) {
         log_error("cannot send the new configuration to the engine; killing it");
         child_kill(engine);
     }
@@ -373,7 +372,6 @@ static void commit(struct parent *parent)
     const bool checker_fits = children_checker_fits(&parent->user, &parent->setup->conf, conf);
 
     *parent->setup = offer->setup;
-    parent->generation = offer->generation;
     parent->keys->current = parent->keys->next;
     children_reconfigure(parent, checker_fits);
     log_set_level(offer->setup.verbose ? LOG_LEVEL_DEBUG : (enum log_level)conf->log_level);

@@ -5,7 +5,6 @@
 
 #include "conf/endpoint.h"
 #include "host/clock.h"
-#include "ipc/checker.h"
 #include "log/log.h"
 #include "sandbox/sandbox.h"
 
@@ -137,7 +136,7 @@ static void send_seeds(struct parent *parent)
         for (unsigned k = 0; k < answer->count && message->count < IPC_SEEDS_MAX; k++)
             message->addresses[message->count++] = answer->addresses[k];
     }
-    (void)ipc_packet_send(parent->children[CHILD_ENGINE].fd, message, sizeof(*message));
+    (void)ipc_send(parent->children[CHILD_ENGINE].fd, message);
 }
 
 void seeds_end(struct parent *parent)
@@ -187,22 +186,21 @@ static void take_answer(struct parent *parent, int error)
     seeds->at++;
 }
 
-struct pollfd seeds_source(const struct parent *parent)
-{
-    return reader_source(&parent->seeds.reader);
-}
-
-uint64_t seeds_next_ns(const struct parent *parent)
+static uint64_t next_lookup_ns(const struct parent *parent)
 {
     const struct seeds *seeds = &parent->seeds;
 
-    if (seeds->is_asking)
-        return clock_now_ns() + (uint64_t)reader_wait_ms(&seeds->reader) * NS_PER_MS;
-    if (seeds->names == 0)
+    if (seeds->is_asking || seeds->names == 0)
         return CLOCK_NEVER_NS;
     if (seeds->round_ns == 0)
         return 0;
     return seeds->round_ns + (parent->setup->conf.node_count == 1 ? ALONE_NS : JOINED_NS);
+}
+
+void seeds_watch(const struct parent *parent, struct loop *loop)
+{
+    child_watch_reader(&parent->seeds.reader, loop);
+    loop_wake_at(loop, next_lookup_ns(parent));
 }
 
 void seeds_step(struct parent *parent)
@@ -220,7 +218,7 @@ void seeds_step(struct parent *parent)
 
     if (state != READER_WAITS)
         take_answer(parent, state == READER_DONE ? seeds->answer.error : EAI_AGAIN);
-    if (seeds->is_asking || clock_now_ns() < seeds_next_ns(parent))
+    if (clock_now_ns() < next_lookup_ns(parent))
         return;
     while (seeds->at < CONF_JOIN_MAX && (seeds->names >> seeds->at & 1) == 0)
         seeds->at++;

@@ -341,6 +341,7 @@ int start_daemon(struct ipc_setup *setup, const char *file, struct launch_title 
         log_error("cannot allocate memory for the keys: %s", strerror(errno));
         return START_EXIT_FAILED;
     }
+    setup->type = IPC_PARENT_SETUP;
     setup->magic = IPC_SETUP_MAGIC;
     setup->build = ipc_build();
     setup->deployment = find_deployment(parent.file);

@@ -10,7 +10,6 @@
 #include "parent.h"
 
 #include "host/clock.h"
-#include "ipc/checker.h"
 #include "ipc/ipc.h"
 #include "keeper/process.h"
 #include "log/log.h"
@@ -44,13 +43,6 @@
 /* Messages of one child in one turn: a flood holds nothing up. */
 #define READS_MAX 64
 
-enum source {
-    SOURCE_SIGNAL = CHILD_COUNT * CHILD_SOURCES, /* after those of the children */
-    SOURCE_READER,
-    SOURCE_SEEDS,
-    SOURCE_COUNT,
-};
-
 static bool is_stopping(const struct parent *parent)
 {
     return parent->stop_end_ns != CLOCK_NEVER_NS;
@@ -67,7 +59,7 @@ static void order_keeper(const struct parent *parent, enum ipc_parent_type type)
 {
     const struct ipc_order order = {.type = (uint16_t)type};
 
-    (void)ipc_packet_send(parent->children[CHILD_KEEPER].fd, &order, sizeof(order));
+    (void)ipc_send(parent->children[CHILD_KEEPER].fd, &order);
 }
 
 /* A wait for a service may have begun before a reload has shortened its timeout. */
@@ -130,55 +122,55 @@ union child_message {
     struct ipc_places places;
 };
 
-/* False: it is not valid. */
-static bool take_from_engine(struct parent *parent, const union child_message *message,
-                             size_t length)
+static void handle_message(struct parent *parent, const union child_message *message)
 {
-    const struct ipc_order *order = &message->order;
-
-    if (length > sizeof(*order) && order->type == IPC_PARENT_MEMBERS)
-        return members_take(parent, &message->members, length);
-    if (length != sizeof(*order))
-        return false;
-    switch (order->type) {
+    switch (message->order.type) {
+    case IPC_PARENT_PLACES:
+        parent->places = message->places;
+        break;
+    case IPC_PARENT_MEMBERS:
+        members_take(parent, &message->members);
+        break;
     case IPC_PARENT_READ:
-        parent->reload.asked = order->sequence;
+        parent->reload.asked = message->order.sequence;
         reload_begin(parent);
-        return true;
+        break;
     case IPC_PARENT_RESTART:
         stop_for_restart(parent);
-        return true;
+        break;
     case IPC_PARENT_LOOK_AROUND:
         parent->members.looks_around = true;
-        return true;
+        break;
     case IPC_PARENT_YIELD:
         parent->naming.yields = true;
-        return true;
+        break;
     case IPC_PARENT_ACTIVITY:
-        parent->naming.activity = (uint32_t)order->sequence;
-        return order->sequence <= CONF_REFUSED;
+        parent->naming.activity = (uint32_t)message->order.sequence;
+        break;
     default:
-        return false;
+        break;
     }
 }
 
 static void read_child(struct parent *parent, enum child_id id)
 {
+    /* Any message from another child is invalid. */
+    static const enum ipc_direction directions[CHILD_COUNT] = {
+        [CHILD_KEEPER] = IPC_KEEPER_TO_PARENT, [CHILD_ENGINE] = IPC_ENGINE_TO_PARENT};
     struct child *child = &parent->children[id];
 
     for (unsigned n = 0; n < READS_MAX && child->fd >= 0; n++) {
         union child_message message;
-        const long length = ipc_packet_receive(child->fd, &message, sizeof(message));
+        const int result = ipc_receive(child->fd, directions[id], &message, sizeof(message));
 
-        if (length == -EAGAIN)
+        if (result == -EAGAIN)
             return;
-        if (length <= 0) {
-            child_close_socket(child); /* its end, or its silence, follows */
-        } else if (id == CHILD_KEEPER && ipc_valid_places(&message.places, (size_t)length)) {
-            parent->places = message.places;
-        } else if (id != CHILD_ENGINE || !take_from_engine(parent, &message, (size_t)length)) {
+        if (result > 0)
+            handle_message(parent, &message);
+        else
+            child_close_socket(child); /* the child's exit or its watchdog timer follows */
+        if (result == -EBADMSG) {
             log_error("%s sent an invalid message; killing it", child->name);
-            child_close_socket(child);
             child_kill(child);
         }
     }
@@ -264,52 +256,38 @@ static void feed_watchdog(struct parent *parent)
     }
 }
 
-static uint64_t min_ns(uint64_t a, uint64_t b)
+static void watch_all(const struct parent *parent, struct loop *loop)
 {
-    return a < b ? a : b;
-}
+    const struct child *keeper = &parent->children[CHILD_KEEPER];
 
-static int wait_ms(const struct parent *parent)
-{
-    const uint64_t now_ns = clock_now_ns();
-    const int reader_ms = reader_wait_ms(&parent->reload.reader);
-    uint64_t next_ns = min_ns(parent->watchdog_ns, seeds_next_ns(parent));
-
+    loop_begin(loop, clock_now_ns());
+    loop_watch(loop, parent->signal_fd, POLLIN);
+    loop_wake_at(loop, parent->watchdog_ns);
+    child_watch_reader(&parent->reload.reader, loop);
+    seeds_watch(parent, loop);
     if (is_whole(parent) && !is_stopping(parent))
-        next_ns = min_ns(next_ns, min_ns(parent->members.look_ns, naming_next_ns(parent)));
-    if (reader_ms >= 0)
-        next_ns = min_ns(next_ns, now_ns + (uint64_t)reader_ms * NS_PER_MS);
+        open_cluster_watch(parent, loop);
+    if (child_runs(keeper) && !keeper->is_killed)
+        loop_wake_at(loop, parent->stop_end_ns);
     for (unsigned id = 0; id < CHILD_COUNT; id++) {
-        const struct child *child = &parent->children[id];
-
-        next_ns = min_ns(next_ns, min_ns(child_next_ns(child), restart_ns(parent, id)));
-        if (id == CHILD_KEEPER && child_runs(child) && !child->is_killed)
-            next_ns = min_ns(next_ns, parent->stop_end_ns);
+        child_watch(&parent->children[id], loop);
+        loop_wake_at(loop, restart_ns(parent, id));
     }
-    if (next_ns == CLOCK_NEVER_NS)
-        return -1;
-    return next_ns <= now_ns ? 0 : (int)(min_ns(next_ns - now_ns, NS_PER_M) / NS_PER_MS) + 1;
 }
 
 static void turn(struct parent *parent)
 {
-    struct pollfd sources[SOURCE_COUNT];
+    struct loop loop;
 
-    for (size_t id = 0; id < CHILD_COUNT; id++)
-        child_sources(&parent->children[id], &sources[id * CHILD_SOURCES]);
-    sources[SOURCE_SIGNAL] = (struct pollfd){.fd = parent->signal_fd, .events = POLLIN};
-    sources[SOURCE_READER] = reader_source(&parent->reload.reader);
-    sources[SOURCE_SEEDS] = seeds_source(parent);
-    if (poll(sources, SOURCE_COUNT, wait_ms(parent)) < 0)
+    watch_all(parent, &loop);
+    if (loop_wait(&loop) < 0)
         return;
-    if (sources[SOURCE_SIGNAL].revents != 0)
+    if (loop_events(&loop, parent->signal_fd) != 0)
         read_signals(parent);
     for (unsigned id = 0; id < CHILD_COUNT; id++) {
-        const struct pollfd *own = &sources[(size_t)id * CHILD_SOURCES];
-
-        if (own->revents != 0)
+        if (loop_events(&loop, parent->children[id].fd) != 0)
             read_child(parent, id);
-        if (child_update(&parent->children[id], own))
+        if (child_update(&parent->children[id], &loop))
             on_end(parent, id);
         kill_if_frozen(parent, id);
     }

@@ -2,9 +2,9 @@
 /* writer: the event loop of vipgossip-state. */
 #include "state/state.h"
 
+#include "host/clock.h"
 #include "ipc/alive.h"
-#include "ipc/archive.h"
-#include "ipc/checker.h"
+#include "ipc/loop.h"
 #include "log/log.h"
 #include "sandbox/sandbox.h"
 
@@ -118,12 +118,13 @@ static void store_identity(const struct state_setup *setup, const struct conf_id
 static void carry_out_order(struct state *state)
 {
     union {
+        uint16_t type;
         struct ipc_drained drained;
         struct ipc_epoch epoch;
         struct ipc_remembered members;
-        struct conf_identity identity;
+        struct ipc_identity identity;
     } order;
-    struct ipc_stored answer = {.error = -EINVAL};
+    struct ipc_saved reply = {.type = IPC_STATE_SAVED};
     const ssize_t length =
         recv(state->drained_fd, &order, sizeof(order), MSG_DONTWAIT | MSG_PEEK | MSG_TRUNC);
 
@@ -131,36 +132,37 @@ static void carry_out_order(struct state *state)
         state->drained_fd = -1;
     if (length <= 0)
         return;
-    if (length == (ssize_t)sizeof(order.drained) && order.drained.length <= IPC_DRAINED_TEXT_MAX) {
-        answer.sequence = order.drained.sequence;
-        answer.error =
-            drained_write(state->setup->directory, order.drained.text, order.drained.length);
-    } else if (length == (ssize_t)sizeof(order.epoch)) {
+    if ((size_t)length <= sizeof(order) && ipc_is_valid(IPC_ENGINE_TO_STATE, &order, (size_t)length))
+        reply.request = order.type;
+    if (reply.request == IPC_STATE_DRAINED) {
+        reply.sequence = order.drained.sequence;
+        reply.error = drained_write(state->setup->directory, order.drained.text, order.drained.length);
+    } else if (reply.request == IPC_STATE_EPOCH) {
         epoch_file_write(state->setup->directory, state->setup->path, order.epoch.epoch);
-        answer = (struct ipc_stored){.sequence = IPC_EPOCH_SEQUENCE};
-    } else if (length == (ssize_t)sizeof(order.members)) {
+    } else if (reply.request == IPC_STATE_MEMBERS) {
         store_members(state, &order.members);
-        answer = (struct ipc_stored){.sequence = IPC_MEMBERS_SEQUENCE};
-    } else if (length == (ssize_t)sizeof(order.identity)) {
-        store_identity(state->setup, &order.identity);
-        answer = (struct ipc_stored){.sequence = IPC_IDENTITY_SEQUENCE};
+    } else if (reply.request == IPC_STATE_IDENTITY) {
+        store_identity(state->setup, &order.identity.identity);
     }
-    (void)ipc_packet_send(state->drained_fd, &answer, sizeof(answer));
-    (void)ipc_packet_receive(state->drained_fd, &order, sizeof(order));
+    (void)ipc_send(state->drained_fd, &reply);
+    (void)ipc_receive_raw(state->drained_fd, &order, sizeof(order));
 }
 
 /* Waits at most `wait_ms` for `events` on the socket of the events, or for its end, and carries out
  * an order to drain meanwhile. Returns what poll() says of that socket. */
-static int await(struct state *state, short events, int wait_ms)
+static int await(struct state *state, short events, unsigned wait_ms)
 {
-    struct pollfd sources[] = {{.fd = state->setup->events_fd, .events = events},
-                               {.fd = state->drained_fd, .events = POLLIN}};
+    struct loop loop;
 
-    ipc_alive_give(state->setup->alive_fd, IPC_ALIVE_SLEEP_S);
-    (void)poll(sources, 2, wait_ms);
-    if (sources[1].revents != 0)
+    loop_begin(&loop, clock_now_ns());
+    loop_watch(&loop, state->setup->events_fd, events);
+    loop_watch(&loop, state->drained_fd, POLLIN);
+    loop_wake_at(&loop, loop.now_ns + wait_ms * NS_PER_MS);
+    loop_show_alive(&loop, state->setup->alive_fd);
+    (void)loop_wait(&loop);
+    if (loop_events(&loop, state->drained_fd) != 0)
         carry_out_order(state);
-    return sources[0].revents;
+    return loop_events(&loop, state->setup->events_fd);
 }
 
 /* Takes the file, which the process of a daemon that has just crashed may still be writing: two
@@ -178,31 +180,37 @@ static void recall(struct state *state, uint64_t newest)
     struct archive_slot slot;
 
     for (uint64_t n = archive_oldest(newest); n <= newest; n++) {
-        int result = archive_read(state->file, n, &slot) ? -EAGAIN : 0;
+        struct ipc_event event = {.type = IPC_STATE_EVENT};
+        int result = -EAGAIN;
 
+        if (!archive_read(state->file, n, &slot))
+            continue;
+        event.length = (uint16_t)slot.length;
+        memcpy(event.bytes, slot.event, slot.length);
         while (result == -EAGAIN) {
             (void)await(state, POLLOUT, IPC_ALIVE_SLEEP_MS);
-            result = ipc_packet_send(state->setup->events_fd, slot.event, slot.length);
+            result = ipc_send(state->setup->events_fd, &event);
         }
         if (result < 0)
             return; /* the engine has ended */
     }
 }
 
-/* Takes the events that have come. False: the engine has ended. */
+/* Reads a batch of events and skips invalid ones. Returns false once the engine has exited and its
+ * last events have been handled. */
 static bool take_events(int fd, struct batch *batch)
 {
-    char event[ARCHIVE_EVENT_MAX];
-    long length = ipc_packet_receive(fd, event, sizeof(event));
-    const bool goes_on = length > 0 || length == -EAGAIN;
-
     batch->count = 0;
-    while (length > 0) {
-        if (archive_is_event(event, (size_t)length)) /* else the engine is not what it should be */
-            archive_fill(&batch->slots[batch->count++], ++batch->newest, event, (size_t)length);
-        length = batch->count < BATCH_MAX ? ipc_packet_receive(fd, event, sizeof(event)) : 0;
+    while (batch->count < BATCH_MAX) {
+        struct ipc_event event;
+        const int result = ipc_receive(fd, IPC_EVENTS, &event, sizeof(event));
+
+        if (result > 0)
+            archive_fill(&batch->slots[batch->count++], ++batch->newest, event.bytes, event.length);
+        else if (result != -EBADMSG)
+            return result == -EAGAIN || batch->count > 0;
     }
-    return goes_on;
+    return true;
 }
 
 /* Tries until the events are on the disk, or the engine has ended. */

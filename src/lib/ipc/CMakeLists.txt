@@ -1,9 +1,10 @@
 # SPDX-License-Identifier: MIT
-vg_library(ipc SOURCES alive.c archive.c checker.c connections.c ipc.c parent.c setup.c state.c
+vg_library(ipc SOURCES alive.c archive.c channel.c keeper_messages.c loop.c messages.c setup.c
   LINK vg_conf)
+vg_library(ipc_uv SOURCES channel_uv.c LINK vg_ipc PkgConfig::UV)
 
-# The programs of one installation share these headers. A program of another version, or built with
-# other headers, may lay the same structs out differently.
+# IPC_BUILD is a digest of the version and of the headers that the programs share. Programs with
+# different digests may disagree about the layout of the messages.
 file(GLOB contracts CONFIGURE_DEPENDS include/ipc/*.h ../conf/include/conf/*.h
      ../wire/include/wire/keyring.h)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${contracts})

@@ -2,7 +2,6 @@
 #include "ipc/setup.h"
 
 #include "conf/change.h"
-#include "ipc/checker.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -29,14 +28,14 @@ static int write_all(int fd, const void *bytes, size_t length)
     return 0;
 }
 
-static int write_sealed(const void *bytes, size_t size)
+int ipc_setup_write(const struct ipc_setup *setup)
 {
     const int fd = memfd_create("vipgossip-setup", MFD_CLOEXEC | MFD_ALLOW_SEALING);
     int result;
 
     if (fd < 0)
         return -errno;
-    result = write_all(fd, bytes, size);
+    result = write_all(fd, setup, sizeof(*setup));
     if (result == 0 && fcntl(fd, F_ADD_SEALS, SEALS) < 0)
         result = -errno;
     if (result < 0) {
@@ -72,11 +71,6 @@ uint32_t ipc_build(void)
     return IPC_BUILD;
 }
 
-int ipc_setup_write(const struct ipc_setup *setup)
-{
-    return write_sealed(setup, sizeof(*setup));
-}
-
 int ipc_setup_read(int fd, struct ipc_setup *ret)
 {
     const int result = read_sealed(fd, ret, sizeof(*ret));
@@ -85,25 +79,7 @@ int ipc_setup_read(int fd, struct ipc_setup *ret)
         return result;
     if (ret->magic != IPC_SETUP_MAGIC || ret->build != IPC_BUILD)
         return -EBADMSG;
-    if (ret->conf.vip_count > CONF_VIPS_MAX || ret->self >= ret->conf.node_count)
-        return -EBADMSG;
-    return 0;
-}
-
-int ipc_checker_setup_write(const struct ipc_checker_setup *setup)
-{
-    return write_sealed(setup, sizeof(*setup));
-}
-
-int ipc_checker_setup_read(int fd, struct ipc_checker_setup *ret)
-{
-    const int result = read_sealed(fd, ret, sizeof(*ret));
-
-    if (result < 0)
-        return result;
-    if (ret->magic != IPC_CHECKER_MAGIC || ret->build != IPC_BUILD)
-        return -EBADMSG;
-    if (ret->conf.check_count > CONF_CHECKS_MAX || ret->self >= ret->conf.node_count)
+    if (ret->conf.vip_count > CONF_VIPS_MAX || ret->conf.check_count > CONF_CHECKS_MAX || ret->self >= ret->conf.node_count)
         return -EBADMSG;
     return 0;
 }

@@ -6,9 +6,8 @@
 #ifndef ENGINE_CHECKER_LINK_H
 #define ENGINE_CHECKER_LINK_H
 
-#include <uv.h>
-
 #include "core/mono.h"
+#include "ipc/channel_uv.h"
 #include "ipc/checker.h"
 
 struct checker_link_handlers {
@@ -25,12 +24,9 @@ struct checker_link_handlers {
 #define CHECKER_NEWS_MAX 256
 
 struct checker_link {
-    uv_poll_t poll;
-    int fd; /* -1: there is no checker */
-    bool gone;
-    uint16_t first; /* of the news that wait */
-    uint16_t count;
-    struct ipc_news *news[CHECKER_NEWS_MAX];
+    struct channel channel;
+    union ipc_checker_report inbox;
+    struct ipc_queue news;
     struct checker_link_handlers handlers;
 };
 

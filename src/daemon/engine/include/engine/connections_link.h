@@ -9,10 +9,9 @@
 #ifndef ENGINE_CONNECTIONS_LINK_H
 #define ENGINE_CONNECTIONS_LINK_H
 
-#include <uv.h>
-
 #include "core/event.h"
 #include "core/limits.h"
+#include "ipc/channel_uv.h"
 #include "ipc/connections.h"
 
 struct connections_link_handlers {
@@ -23,9 +22,8 @@ struct connections_link_handlers {
 };
 
 struct connections_link {
-    uv_poll_t poll;
-    int fd;                                 /* -1: there is none */
-    bool gone;                              /* the process has ended, or never ran */
+    struct channel channel;
+    union ipc_keep_message inbox;
     struct ipc_keep_order orders[VIPS_MAX]; /* the newest of each VIP */
     struct mono release_by[VIPS_MAX];       /* 0: a removal need not wait */
     uint32_t unsent;                        /* bit per VIP, as the next two */

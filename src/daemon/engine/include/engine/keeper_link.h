@@ -9,12 +9,11 @@
 #ifndef ENGINE_KEEPER_LINK_H
 #define ENGINE_KEEPER_LINK_H
 
-#include <uv.h>
-
 #include "conf/change.h"
 #include "core/action.h"
 #include "core/event.h"
 #include "core/limits.h"
+#include "ipc/channel_uv.h"
 #include "ipc/ipc.h"
 
 struct keeper_link_handlers {
@@ -28,32 +27,28 @@ struct keeper_link_handlers {
     void *arg;
 };
 
-/* What waits for the keeper to read, of one VIP, in the order in which it is sent. */
-struct keeper_link_waiting {
-    uint16_t request; /* IPC_ADD, IPC_REMOVE, 0: none */
-    bool has_deadline;
-    uint16_t sole; /* IPC_SOLE, IPC_SOLE_END, 0: none */
-    bool announce;
-    uint16_t announce_index; /* of the VIP's addresses, or ALL_ADDRESSES */
-    bool probe;
-    bool verify;
-    uint16_t verify_index; /* of the VIP's addresses */
-    uint64_t deadline_ns;  /* of IPC_ADD too */
+/* The messages that can wait for each VIP, in the order in which they are sent. */
+enum keeper_link_slot {
+    KEEPER_SLOT_REQUEST, /* IPC_ADD or IPC_REMOVE */
+    KEEPER_SLOT_DEADLINE,
+    KEEPER_SLOT_SOLE, /* IPC_SOLE or IPC_SOLE_END */
+    KEEPER_SLOT_ANNOUNCE,
+    KEEPER_SLOT_PROBE,
+    KEEPER_SLOT_VERIFY,
+    KEEPER_SLOT_COUNT,
 };
 
 struct keeper_link {
     int due_fd;      /* -1: none */
     int alive_fd;    /* likewise */
     uint64_t due_ns; /* it is set to */
-    uv_poll_t poll;
-    int fd;
+    struct channel channel;
+    union ipc_report inbox;
     uint8_t vip_count;
     uint16_t address_count;
-    bool gone;
     bool ended;       /* it is gone because its process has ended, or stands still */
     bool silent;      /* it stands still */
     unsigned silence; /* calls of keeper_link_watch() since it said something */
-    bool blocked;     /* the keeper does not read: wait until it does */
     bool awake;       /* IPC_AWAKE waits to be sent */
     bool stopped;     /* IPC_STOPPED waits to be sent, after everything else */
     uint64_t wills;   /* bit per node: its last will waits to be sent, before everything else */
@@ -61,7 +56,7 @@ struct keeper_link {
     uint64_t latest[VIPS_MAX];      /* sequence of the newest request of each VIP */
     uint64_t latest_sole[VIPS_MAX]; /* the same of keeper_link_sole() */
     uint32_t epochs[VIPS_MAX];      /* for IPC_ADD; set before keeper_link_add() */
-    struct keeper_link_waiting waiting[VIPS_MAX];
+    struct ipc_message waiting[VIPS_MAX][KEEPER_SLOT_COUNT]; /* type 0 if empty */
     struct {
         bool waits;   /* IPC_SWITCH waits to be sent, before everything else */
         int error;    /* that it carries */

@@ -7,17 +7,18 @@
 #ifndef ENGINE_STATE_LINK_H
 #define ENGINE_STATE_LINK_H
 
-#include <uv.h>
-
 #include "engine/events.h"
+#include "ipc/channel_uv.h"
 #include "ipc/state.h"
 
 struct state_link {
-    uv_poll_t events_poll;
-    uv_poll_t drained_poll;
+    struct channel events_channel;
+    struct channel files_channel;
+    struct ipc_event event; /* the inbox of `events_channel` */
+    struct ipc_saved reply; /* the inbox of `files_channel` */
     uv_timer_t patience;
-    int events_fd;  /* -1: there is none, or it has ended */
-    int drained_fd; /* likewise */
+    int events_fd; /* -1 if there is no state process */
+    int drained_fd;
     struct events *events;
     const char *path;         /* of state_dir, for the log */
     struct ipc_drained order; /* the newest */

@@ -1,27 +1,22 @@
 // SPDX-License-Identifier: MIT
 /*
- * checker: the messages between the checker and the engine, over a SOCK_SEQPACKET socketpair of
- * their own: results of checks and what a Docker engine says of its swarm one way, news for the
- * hook the other way. Each kind has a size of its own and no pointer, and is checked before anybody
- * looks at it. The engine links nothing that a check needs, and never waits for one.
+ * checker: the checker's messages to and from the engine, the keeper and the gateway process. The
+ * engine links nothing that a check needs, and never waits for one. Text fields hold printable
+ * characters, padded with NULs.
  *
- * The checker is started by the parent (execve of libexec/vipgossip-checker) with these
- * descriptors, whenever conf_needs_checker(): IPC_CHECKER_FD_ENGINE  the socketpair
- *   IPC_CHECKER_FD_CONF    a sealed memfd that holds one struct ipc_checker_setup
- *   IPC_CHECKER_FD_PARENT  a socketpair. A byte with another memfd is the setup after a reload; a
- *                          byte alone says that another checker takes this one's place
- *   IPC_CHECKER_FD_KEEPER  a socketpair, see ipc/held.h
- *   IPC_CHECKER_FD_GATEWAY a socketpair with the gateway process, for struct ipc_neighbour
- *   IPC_CHECKER_FD_ALIVE   a timer that shows that the checker's loop runs, see ipc/alive.h
+ * If conf_needs_checker(), the parent executes libexec/vipgossip-checker with these descriptors:
+ *   IPC_CHECKER_FD_ENGINE   socket to the engine
+ *   IPC_CHECKER_FD_CONF     sealed memfd with a struct ipc_setup
+ *   IPC_CHECKER_FD_PARENT   socket to the parent, see ipc/parent.h
+ *   IPC_CHECKER_FD_KEEPER   socket to the keeper
+ *   IPC_CHECKER_FD_GATEWAY  socket to the gateway process
+ *   IPC_CHECKER_FD_ALIVE    the checker's watchdog timer, see ipc/alive.h
  */
 #ifndef IPC_CHECKER_H
 #define IPC_CHECKER_H
 
 #include "conf/conf.h"
-
-#include <stdbool.h>
-#include <stddef.h>
-#include <stdint.h>
+#include "ipc/setup.h"
 
 #define IPC_CHECKER_FD_ENGINE  3
 #define IPC_CHECKER_FD_CONF    4
@@ -30,7 +25,16 @@
 #define IPC_CHECKER_FD_GATEWAY 7
 #define IPC_CHECKER_FD_ALIVE   8
 
-#define IPC_CHECKER_MAGIC 0x76695043U
+enum ipc_checker_type {
+    IPC_CHECKER_RESULT = IPC_TYPES_CHECKER,
+    IPC_CHECKER_SERVICE,
+    IPC_CHECKER_HOOK,
+    IPC_CHECKER_SWARM,
+    IPC_CHECKER_NEWS,
+    IPC_CHECKER_HELD,
+    IPC_CHECKER_STOPS,
+    IPC_CHECKER_NEIGHBOUR,
+};
 
 #define IPC_DETAIL_MAX 96 /* bytes of a result's text, the NUL included */
 
@@ -45,13 +49,15 @@ enum ipc_outcome {
 /* Checker to engine: a check has run. Its name says which: a reload may give it another index while
  * this is on its way. All texts are printable, the rest NUL. */
 struct ipc_result {
+    uint16_t type; /* IPC_CHECKER_RESULT */
+    uint16_t unused;
     char check[CONF_NAME_MAX + 1];
     uint32_t outcome;            /* enum ipc_outcome */
     uint32_t took_us;            /* how long it ran */
     uint32_t generation;         /* of the setup that the checker works with */
     char detail[IPC_DETAIL_MAX]; /* what it found, for people */
 };
-_Static_assert(sizeof(struct ipc_result) == CONF_NAME_MAX + 1 + 12 + IPC_DETAIL_MAX, "no padding");
+_Static_assert(sizeof(struct ipc_result) == CONF_NAME_MAX + 1 + 16 + IPC_DETAIL_MAX, "no padding");
 
 enum ipc_service_state {
     IPC_SERVICE_UNKNOWN, /* before the first message */
@@ -64,15 +70,13 @@ enum ipc_service_state {
 
 /* Checker to engine: the systemd units of a VIP. All texts are printable, the rest NUL. */
 struct ipc_service {
+    uint16_t type; /* IPC_CHECKER_SERVICE */
+    uint16_t unused;
     char vip[CONF_NAME_MAX + 1];
     uint32_t state; /* enum ipc_service_state */
     char detail[IPC_DETAIL_MAX];
 };
-_Static_assert(sizeof(struct ipc_service) == CONF_NAME_MAX + 1 + 4 + IPC_DETAIL_MAX, "no padding");
-_Static_assert(sizeof(struct ipc_service) != sizeof(struct ipc_result), "told by their size");
-
-/* Is this what a checker may send? */
-bool ipc_service_is_valid(const void *bytes, size_t length);
+_Static_assert(sizeof(struct ipc_service) == CONF_NAME_MAX + 1 + 8 + IPC_DETAIL_MAX, "no padding");
 
 /* Exit codes of a hook that moves addresses, for `holding` and `reassert`; see vipgossip.conf(5).
  * With the first, its line may begin with "wait=SECONDS ". Then may follow what its lookup found.
@@ -102,20 +106,16 @@ enum ipc_hook_end {
 /* Checker to engine: a call of the hook for `holding` or `reassert` has ended. All texts are
  * printable, the rest NUL. */
 struct ipc_hook_result {
+    uint16_t type; /* IPC_CHECKER_HOOK */
+    uint16_t unused;
     char vip[CONF_NAME_MAX + 1];
     uint16_t end;    /* enum ipc_hook_end */
     uint16_t found;  /* enum ipc_hook_found */
     uint32_t wait_s; /* before the next call, at least */
     char detail[IPC_DETAIL_MAX];
 };
-_Static_assert(sizeof(struct ipc_hook_result) == CONF_NAME_MAX + 1 + 8 + IPC_DETAIL_MAX,
+_Static_assert(sizeof(struct ipc_hook_result) == CONF_NAME_MAX + 1 + 12 + IPC_DETAIL_MAX,
                "no padding");
-_Static_assert(sizeof(struct ipc_hook_result) != sizeof(struct ipc_result) &&
-                   sizeof(struct ipc_hook_result) != sizeof(struct ipc_service),
-               "told by their size");
-
-/* Is this what a checker may send? */
-bool ipc_hook_result_is_valid(const void *bytes, size_t length);
 
 #define IPC_EXCEPTIONS_MAX 256
 
@@ -134,6 +134,8 @@ struct ipc_stack {
 /* Checker to engine: what the Docker engine of a check says of its swarm. A key is the hash of a
  * NodeID, the last two bits of it 0. */
 struct ipc_swarm {
+    uint16_t type; /* IPC_CHECKER_SWARM */
+    uint16_t unused[3];
     char check[CONF_NAME_MAX + 1]; /* as in struct ipc_result */
     uint32_t knows;      /* 1: a manager, and what follows is what the swarm says now; else 0 */
     uint32_t generation; /* of the setup that the checker works with */
@@ -148,13 +150,18 @@ struct ipc_swarm {
     struct conf_address managers[IPC_MANAGERS_MAX]; /* workers know them too */
     struct ipc_stack stack;
 };
-_Static_assert(sizeof(struct ipc_swarm) == CONF_NAME_MAX + 1 + 32 + 16 * IPC_EXCEPTIONS_MAX +
+_Static_assert(sizeof(struct ipc_swarm) == CONF_NAME_MAX + 1 + 40 + 16 * IPC_EXCEPTIONS_MAX +
                                                IPC_MANAGERS_MAX * sizeof(struct conf_address) + 8 +
                                                CONF_NODES_MAX * (8 + CONF_NAME_MAX + 1),
                "no padding");
 
-/* Is this what a checker may send? */
-bool ipc_swarm_is_valid(const void *bytes, size_t length);
+union ipc_checker_report {
+    uint16_t type;
+    struct ipc_result result;
+    struct ipc_service service;
+    struct ipc_hook_result hook;
+    struct ipc_swarm swarm;
+};
 
 /* What the hook is told of. The names are those of VIPGOSSIP_EVENT. */
 enum ipc_news_event {
@@ -185,6 +192,7 @@ struct ipc_notify {
  * printable, the rest NUL; an empty one is nobody, nothing.
  */
 struct ipc_news {
+    uint16_t type; /* IPC_CHECKER_NEWS */
     uint16_t event;                   /* enum ipc_news_event */
     uint16_t address_count;           /* of the VIP */
     struct ipc_notify notify;         /* IPC_NEWS_NOTIFY */
@@ -196,7 +204,7 @@ struct ipc_news {
     char peer[CONF_NAME_MAX + 1];     /* IPC_NEWS_NODE_LOST, IPC_NEWS_NODE_BACK */
     struct conf_address addresses[];
 };
-_Static_assert(sizeof(struct ipc_news) == 4 + sizeof(struct ipc_notify) + IPC_NEWS_STATE_MAX +
+_Static_assert(sizeof(struct ipc_news) == 6 + sizeof(struct ipc_notify) + IPC_NEWS_STATE_MAX +
                                               IPC_NEWS_REASON_MAX + 4 * (CONF_NAME_MAX + 1),
                "no padding");
 _Static_assert(sizeof(struct conf_address) == 18, "no padding");
@@ -206,51 +214,44 @@ _Static_assert(sizeof(struct conf_address) == 18, "no padding");
 
 /* Bytes of news with so many addresses. */
 size_t ipc_news_size(unsigned address_count);
-/* Are these news that an engine may send? `bytes` is aligned for a struct ipc_news. */
-bool ipc_news_are_valid(const void *bytes, size_t length);
 /* "holding", "standby"... */
 const char *ipc_news_event_name(enum ipc_news_event event);
 
 /* Checker to gateway process: probe the gateway of a check. Back: it has replied, from `mac`; or
  * it could not be probed. */
 struct ipc_neighbour {
+    uint16_t type; /* IPC_CHECKER_NEIGHBOUR */
     struct conf_address address;
     uint8_t mac[6];
     int16_t error; /* errno, or 0 */
 };
-_Static_assert(sizeof(struct ipc_neighbour) == 26, "no padding");
-
-/* Is this a result that a checker may send? */
-bool ipc_result_is_valid(const void *bytes, size_t length);
+_Static_assert(sizeof(struct ipc_neighbour) == 28, "no padding");
 
 /* Copies `text` into `ret`, shortened to what fits in `size` bytes with a NUL, and cleaned by
  * utf8_clean(); the rest is NUL. */
 void ipc_text_set(char *ret, size_t size, const char *text);
 
-/* Sends one message. 0, -EAGAIN if the peer does not read, -EPIPE if it is gone, or another -errno.
- */
-int ipc_packet_send(int fd, const void *bytes, size_t size);
-/* Sends one byte with a descriptor, which stays the caller's. Returns likewise. */
-int ipc_packet_send_fd(int fd, int passed);
-/* Receives one. Its real length, which may be more than `size`, 0 at end of file, or -errno
- * (-EAGAIN: none). */
-long ipc_packet_receive(int fd, void *ret, size_t size);
-/* The same; a descriptor that came with it is in `ret_fd` (close-on-exec), else -1. */
-long ipc_packet_receive_with(int fd, void *ret, size_t size, int *ret_fd);
+#define IPC_AWAY(id) (~(id))
 
-/* What the checker gets of the configuration: all but the keys. */
-struct ipc_checker_setup {
-    uint32_t magic;
-    uint32_t build; /* ipc_build() of the parent, see ipc/setup.h */
-    uint8_t self;   /* index of conf.nodes */
-    uint8_t verbose;
-    uint32_t generation; /* one more with each reload */
-    struct conf conf;
+/* Keeper to checker. */
+struct ipc_held {
+    uint16_t type; /* IPC_CHECKER_HELD */
+    uint16_t unused;
+    uint32_t generation; /* of the keeper's configuration */
+    uint32_t serial;     /* one more with each message, from 1 */
+    uint32_t is_settled; /* 0: the VIPs that are away may come back in a moment */
+    /* By slot: the id of a VIP that is here or about to be, IPC_AWAY() of one that is not. With 0
+     * its units are left as they are. */
+    uint32_t vips[CONF_VIPS_MAX];
 };
 
-/* Writes `setup` into a new sealed memfd. The descriptor (close-on-exec), or -errno. */
-int ipc_checker_setup_write(const struct ipc_checker_setup *setup);
-/* Reads it back from `fd`. 0, or -errno (-EBADMSG: not of this build). */
-int ipc_checker_setup_read(int fd, struct ipc_checker_setup *ret);
+/* Checker to keeper: which units are not known to have stopped. It can only shorten the keeper's
+ * wait, or make it last until service_stop_timeout. */
+struct ipc_stops {
+    uint16_t type; /* IPC_CHECKER_STOPS */
+    uint16_t unused;
+    uint32_t serial;  /* of the newest struct ipc_held; 0: a new checker asks for one */
+    uint32_t pending; /* bit per VIP that is away: one of its units may still run */
+};
 
 #endif

@@ -11,10 +11,7 @@
 #define IPC_CONNECTIONS_H
 
 #include "conf/conf.h"
-
-#include <stdbool.h>
-#include <stddef.h>
-#include <stdint.h>
+#include "ipc/channel.h"
 
 #define IPC_NODE_NONE     UINT8_MAX
 #define IPC_COUNT_UNKNOWN UINT16_MAX
@@ -22,7 +19,7 @@
 #define IPC_PARCEL_MAX    1280
 
 enum ipc_connections_type {
-    IPC_KEEP_ORDER = 1,
+    IPC_KEEP_ORDER = IPC_TYPES_CONNS,
     IPC_KEEP_REPORT,
     IPC_KEEP_PARCEL,
 };
@@ -39,7 +36,7 @@ enum ipc_obstacle {
 
 /* The wanted state of one VIP; struct keep_order in core/keep.h explains the fields. */
 struct ipc_keep_order {
-    uint8_t type;
+    uint16_t type;
     uint8_t vip; /* index of conf.vips */
     uint8_t holds;
     uint8_t serves;
@@ -49,7 +46,7 @@ struct ipc_keep_order {
     uint8_t move;
     uint8_t successor; /* index of conf.nodes, or IPC_NODE_NONE */
     uint8_t standby;   /* likewise */
-    uint8_t unused[6];
+    uint8_t unused[5];
     uint32_t vip_id; /* of its name: a reload reaches the two processes at different times */
     uint32_t sequence;
     uint64_t others;
@@ -59,7 +56,7 @@ struct ipc_keep_order {
 
 /* The state of one VIP. It is sent after each order, and whenever it changes. */
 struct ipc_keep_report {
-    uint8_t type;
+    uint16_t type;
     uint8_t vip;
     uint8_t serves;
     uint8_t is_preparing; /* the addresses should stay a moment longer */
@@ -67,7 +64,7 @@ struct ipc_keep_report {
     uint8_t obstacle;     /* enum ipc_obstacle */
     uint8_t obstacle_node;
     uint8_t needs_vip; /* serving ended because a service opened a new socket on the VIP */
-    uint8_t unused[6];
+    uint8_t unused[5];
     uint16_t count;    /* connections that this host serves, or IPC_COUNT_UNKNOWN */
     uint32_t sequence; /* of the newest order */
     int32_t error;     /* 0 or -errno: this host cannot keep connections */
@@ -77,8 +74,9 @@ struct ipc_keep_report {
 
 /* Only `length` of the bytes are sent. */
 struct ipc_keep_parcel {
-    uint8_t type;
+    uint16_t type;
     uint8_t node; /* index of conf.nodes: the receiver, or the sender */
+    uint8_t unused;
     uint16_t length;
     uint8_t bytes[IPC_PARCEL_MAX];
 };
@@ -88,16 +86,10 @@ _Static_assert(sizeof(struct ipc_keep_order) == 56 &&
                "no padding is left to the compiler");
 
 union ipc_keep_message {
-    uint8_t type; /* enum ipc_connections_type */
+    uint16_t type; /* enum ipc_connections_type */
     struct ipc_keep_order order;
     struct ipc_keep_report report;
     struct ipc_keep_parcel parcel;
 };
-
-/* Returns how many bytes of the parcel cross the socketpair. */
-size_t ipc_keep_parcel_size(const struct ipc_keep_parcel *parcel);
-
-/* Checks type, length and the range of every field. An index may still name an empty slot. */
-bool ipc_keep_is_valid(const union ipc_keep_message *message, size_t length);
 
 #endif

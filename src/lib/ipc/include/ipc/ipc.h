@@ -25,9 +25,7 @@
 #ifndef IPC_IPC_H
 #define IPC_IPC_H
 
-#include <stdbool.h>
-#include <stddef.h>
-#include <stdint.h>
+#include "ipc/channel.h"
 
 #define IPC_FD_KEEPER      3
 #define IPC_FD_CONF        4
@@ -207,6 +205,7 @@ _Static_assert(sizeof(struct ipc_will) == 256, "no padding is left to the compil
  * datagram. Limited in number. */
 struct ipc_overheard {
     uint16_t type; /* IPC_OVERHEARD */
+    uint16_t length;
     uint8_t bytes[1400];
 };
 
@@ -238,15 +237,5 @@ const char *ipc_route_error(int32_t error);
 
 /* Does a message of that type, from the keeper, name a VIP? */
 bool ipc_names_vip(uint16_t type);
-
-/* Sends one message. 0, -EAGAIN if the peer does not read, -EPIPE if it is gone, or another -errno.
- */
-int ipc_send(int fd, const struct ipc_message *message);
-int ipc_send_will(int fd, const struct ipc_will *will);
-/* Receives one datagram of at most sizeof *ret bytes. Its length, 0 at end of file, or -errno
- * (-EAGAIN: none). */
-long ipc_receive(int fd, struct ipc_message *ret);
-/* The same for what an engine may send. */
-long ipc_receive_request(int fd, union ipc_request *ret);
 
 #endif

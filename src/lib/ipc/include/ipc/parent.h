@@ -1,21 +1,10 @@
 // SPDX-License-Identifier: MIT
 /*
- * parent: the messages between vipgossipd and its children, each over a SOCK_SEQPACKET socketpair
- * of its own. What waits there is the kernel's memory, which is never swapped out, so keys may take
- * this way. The checker has its own messages, see ipc/checker.h.
+ * parent: the messages between vipgossipd and its children. Keys may travel this way, because a
+ * queued message is kernel memory, which is never swapped out.
  *
- *   to the engine      its keyring, first of all; struct ipc_reload followed by the new keyring, in
- *                      one datagram; struct ipc_failure; struct ipc_seeds
- *   from the engine    struct ipc_order: IPC_PARENT_READ, IPC_PARENT_RESTART,
- *                      IPC_PARENT_LOOK_AROUND, IPC_PARENT_YIELD, IPC_PARENT_ACTIVITY;
- *                      struct ipc_members
- *   to the keeper      the engine's pidfd, first of all; struct ipc_reload; struct ipc_order:
- *                      IPC_PARENT_STOP, IPC_PARENT_ABORT
- *   from the keeper    struct ipc_places
- *   to conns, gateway  struct ipc_setup, after each reload
- *
- * A reload goes to the keeper and then to the engine. These two switch to it between themselves
- * [IPC_SWITCH], so a parent that dies meanwhile cannot leave them with different configurations.
+ * A reload goes to the keeper and then to the engine. The two agree on when to switch [IPC_SWITCH],
+ * so they cannot end up with different configurations if the parent dies in between.
  */
 #ifndef IPC_PARENT_H
 #define IPC_PARENT_H
@@ -27,18 +16,33 @@
 #define IPC_SENTENCE_MAX 512
 #define IPC_SEEDS_MAX    112
 
+/* A message is a struct ipc_order unless noted otherwise. */
 enum ipc_parent_type {
-    IPC_PARENT_RELOAD = 1,  /* struct ipc_reload */
-    IPC_PARENT_FAILURE,     /* struct ipc_failure */
-    IPC_PARENT_READ,        /* read the configuration. Answer: one of the two above */
-    IPC_PARENT_RESTART,     /* the engine does not listen to another process any more */
-    IPC_PARENT_STOP,        /* shut down cleanly */
-    IPC_PARENT_ABORT,       /* remove the addresses and end, without waiting for the engine */
-    IPC_PARENT_SEEDS,       /* struct ipc_seeds */
-    IPC_PARENT_MEMBERS,     /* struct ipc_members. Answer: a reload */
-    IPC_PARENT_LOOK_AROUND, /* this host may have other addresses. Answer: a reload, if so */
-    IPC_PARENT_YIELD,    /* this node has yielded its name. Answer: a reload, if it gets another */
-    IPC_PARENT_ACTIVITY, /* `sequence` is an enum conf_activity; sent with each change */
+    /* To the engine. */
+    IPC_PARENT_KEYS = IPC_TYPES_PARENT, /* at startup, with the keyring */
+    IPC_PARENT_RELOAD,  /* struct ipc_reload, with the keyring; to the keeper without it */
+    IPC_PARENT_FAILURE, /* struct ipc_failure */
+    IPC_PARENT_SEEDS,   /* struct ipc_seeds */
+
+    /* From the engine. */
+    IPC_PARENT_READ,        /* reread the configuration; answered by a reload or a failure */
+    IPC_PARENT_RESTART,     /* the engine has given up on another process: exit with an error */
+    IPC_PARENT_MEMBERS,     /* struct ipc_members; answered by a reload */
+    IPC_PARENT_LOOK_AROUND, /* choose the node's addresses again; a change causes a reload */
+    IPC_PARENT_YIELD,       /* the node has yielded its name; a new name causes a reload */
+    IPC_PARENT_ACTIVITY,    /* `sequence` is the new enum conf_activity */
+
+    /* To and from the keeper. */
+    IPC_PARENT_PIDFD,  /* at startup, with the engine's pidfd */
+    IPC_PARENT_STOP,   /* shut down cleanly */
+    IPC_PARENT_ABORT,  /* remove the addresses and exit without waiting for the engine */
+    IPC_PARENT_PLACES, /* struct ipc_places */
+
+    /* To and from the other children. */
+    IPC_PARENT_READY,    /* conns has started */
+    IPC_PARENT_SETUP,    /* struct ipc_setup, to conns and gateway after a reload */
+    IPC_PARENT_SETUP_FD, /* to the checker after a reload, with the setup in a sealed memfd */
+    IPC_PARENT_RETIRE,   /* the checker must exit, so that a new one can start */
 };
 
 struct ipc_order {
@@ -92,23 +96,15 @@ union ipc_parent_message {
 
 /* The keeper's state. It is sent when the keeper is ready, and then with each change. */
 struct ipc_places {
+    uint16_t type; /* IPC_PARENT_PLACES */
+    uint16_t unused;
     uint32_t generation;      /* of the configuration in use */
     uint32_t answered;        /* how many struct ipc_reload the engine has taken or refused */
     uint32_t address_changes; /* counts those of the host's own addresses */
     char interfaces[CONF_VIPS_MAX][16]; /* where each VIP is now */
 };
 
-/* Sends `reload` and `keys_size` bytes of keys as one datagram. 0 or -errno. */
-int ipc_reload_send(int fd, struct ipc_reload *reload, void *keys, size_t keys_size);
-
-/* Receives one message. Keys go straight to `ret_keys` and do not count for the length. Returns as
- * ipc_packet_receive(); -EBADMSG: a reload without exactly `keys_size` bytes of keys. */
-long ipc_parent_receive(int fd, union ipc_parent_message *ret, void *ret_keys, size_t keys_size);
-
-/* Are length and type right, the configuration sound, and all texts ended? */
-bool ipc_valid_reload(const struct ipc_reload *reload, size_t length);
-bool ipc_valid_failure(const struct ipc_failure *failure, size_t length);
-bool ipc_valid_seeds(const struct ipc_seeds *seeds, size_t length);
-bool ipc_valid_places(const struct ipc_places *places, size_t length);
+_Static_assert(sizeof(union ipc_parent_message) == sizeof(struct ipc_reload),
+               "the keys begin where the union ends");
 
 #endif

@@ -18,7 +18,9 @@ enum ipc_deployment {
 };
 
 struct ipc_setup {
+    uint16_t type; /* IPC_PARENT_SETUP */
     uint32_t magic;
+    uint32_t generation; /* counts the reloads that have been applied */
     uint32_t build;  /* ipc_build() of the parent */
     uint8_t self;    /* index of conf.nodes */
     uint8_t waits;   /* 1: the engine only says what it waits for: an address of a node, so that

@@ -1,56 +1,76 @@
 // SPDX-License-Identifier: MIT
 /*
- * state: how the engine has the files "drained", "epoch", "members" and "identity" written by the
- * state process, over a SOCK_SEQPACKET socketpair. Events take another socketpair, so that an order
- * never queues behind them; see ipc/archive.h.
+ * state: the messages between the engine and the state process. Events use a socketpair of their
+ * own, so that a request to save a file never queues behind them.
  */
 #ifndef IPC_STATE_H
 #define IPC_STATE_H
 
 #include "conf/members.h"
+#include "ipc/archive.h"
+#include "ipc/channel.h"
 
-/* The file has one line each: the name of a VIP, or this for the whole node. */
+enum ipc_state_type {
+    IPC_STATE_DRAINED = IPC_TYPES_STATE,
+    IPC_STATE_EPOCH,
+    IPC_STATE_MEMBERS,
+    IPC_STATE_IDENTITY,
+    IPC_STATE_SAVED, /* the reply to each of the above */
+    IPC_STATE_EVENT,
+};
+
+/* The file "drained" has one line per VIP, or this line for the whole node. */
 #define IPC_DRAINED_NODE     "*"
 #define IPC_DRAINED_TEXT_MAX (CONF_VIPS_MAX * (CONF_NAME_MAX + 1) + 2)
 
 struct ipc_drained {
-    uint64_t sequence;
+    uint16_t type;   /* IPC_STATE_DRAINED */
     uint32_t length; /* of `text`, at most IPC_DRAINED_TEXT_MAX */
+    uint64_t sequence;
     char text[IPC_DRAINED_TEXT_MAX + 2];
 };
 
-/* Told from an order to drain by its size. The answer has IPC_EPOCH_SEQUENCE. */
 struct ipc_epoch {
+    uint16_t type; /* IPC_STATE_EPOCH */
     uint32_t epoch;
 };
-#define IPC_EPOCH_SEQUENCE UINT64_MAX
 
 #define IPC_FORGOTTEN_MAX 16
 
-/* The nodes that an open cluster has forgotten lately [SPEC J11]. */
+/* The nodes that an open cluster has recently forgotten [SPEC J11]. */
 struct ipc_forgotten {
     uint32_t count;
     uint32_t ids[IPC_FORGOTTEN_MAX];
-    uint32_t since_s[IPC_FORGOTTEN_MAX]; /* in seconds since 1970 */
+    uint32_t since_s[IPC_FORGOTTEN_MAX]; /* seconds since 1970 */
 };
 
-/* Told from the other orders by its size. The answer has IPC_MEMBERS_SEQUENCE. */
 struct ipc_remembered {
+    uint16_t type; /* IPC_STATE_MEMBERS */
     struct conf_members members;
     struct ipc_forgotten forgotten;
 };
-#define IPC_MEMBERS_SEQUENCE (UINT64_MAX - 1)
 
-/* A struct conf_identity is an order too, told by its size. The answer has this sequence. */
-#define IPC_IDENTITY_SEQUENCE (UINT64_MAX - 2)
-
-struct ipc_stored {
-    uint64_t sequence; /* of the order */
-    int32_t error;     /* 0: the text is on the disk; or -errno */
-    uint32_t unused;
+struct ipc_identity {
+    uint16_t type; /* IPC_STATE_IDENTITY */
+    struct conf_identity identity;
 };
 
-/* Fills in text and length for the whole `node`, and for `vips` (bit each). */
+struct ipc_saved {
+    uint16_t type;     /* IPC_STATE_SAVED */
+    uint16_t request;  /* the request's type */
+    int32_t error;     /* for IPC_STATE_DRAINED: 0 if the text is on disk, or -errno */
+    uint64_t sequence; /* for IPC_STATE_DRAINED: that of the request */
+};
+
+/* A new event from the engine, or an event of an earlier run from the state process. */
+struct ipc_event {
+    uint16_t type; /* IPC_STATE_EVENT */
+    uint16_t length;
+    char bytes[ARCHIVE_EVENT_MAX];
+};
+
+/* Fills in the request to save that the whole `node`, or `vips` (a bit each), is drained. Leaves
+ * the sequence number as it is. */
 void ipc_drained_fill(const struct conf *conf, bool node, uint32_t vips, struct ipc_drained *ret);
 
 #endif

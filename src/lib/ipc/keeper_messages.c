@@ -1,11 +1,8 @@
 // SPDX-License-Identifier: MIT
 #include "ipc/ipc.h"
 
-#include "ipc/checker.h"
-
 #include <errno.h>
 #include <string.h>
-#include <sys/socket.h>
 
 /* The fields that a type of message may set. Whatever is not named here has to be zero. */
 enum field {
@@ -32,7 +29,7 @@ struct shape {
     unsigned fields;
 };
 
-static const struct shape from_engine[] = {
+static const struct shape shapes[] = {
     {IPC_ADD, FIELD_VIP | FIELD_DEADLINE | FIELD_SEQUENCE | FIELD_NUMBER},
     {IPC_REMOVE, FIELD_VIP | FIELD_SEQUENCE},
     {IPC_DEADLINE, FIELD_VIP | FIELD_DEADLINE},
@@ -48,9 +45,7 @@ static const struct shape from_engine[] = {
     {IPC_PING, FIELD_VIP | FIELD_ADDRESS_OF_VIP | FIELD_NUMBER},
     {IPC_SOLE, FIELD_VIP},
     {IPC_SOLE_END, FIELD_VIP | FIELD_SEQUENCE},
-};
 
-static const struct shape from_keeper[] = {
     {IPC_ADDED, FIELD_VIP | FIELD_ERROR | FIELD_SEQUENCE},
     {IPC_REMOVED, FIELD_VIP | FIELD_ERROR | FIELD_SEQUENCE},
     {IPC_LOST, FIELD_VIP | FIELD_ADDRESS | FIELD_LOST},
@@ -147,33 +142,38 @@ static bool value_is_valid(const struct ipc_message *message, unsigned fields)
     return memcmp(message->unused, zero, sizeof(message->unused)) == 0;
 }
 
-static bool message_is_valid(const struct ipc_message *message, unsigned fields,
-                             struct limits limits)
+static const struct shape *find_shape(uint16_t type)
 {
-    return index_is_valid(message, fields, limits) && reason_is_valid(message, fields) &&
-           value_is_valid(message, fields);
+    for (size_t i = 0; i < sizeof(shapes) / sizeof(shapes[0]); i++)
+        if (shapes[i].type == type)
+            return &shapes[i];
+    return NULL;
 }
 
-/* The bytes may lie anywhere, so they are copied before they are looked at. */
-static bool copy_message(const void *bytes, size_t length, struct ipc_message *ret)
+/* Works on a copy, because `bytes` need not be aligned. */
+static bool message_is_valid(enum ipc_direction direction, const void *bytes, size_t length,
+                             struct limits limits)
 {
-    if (length != sizeof(*ret))
+    struct ipc_message message;
+    const struct shape *shape;
+
+    if (length > sizeof(message))
         return false;
-    memcpy(ret, bytes, sizeof(*ret));
-    return true;
+    memcpy(&message, bytes, length);
+    shape = ipc_is_valid(direction, &message, length) ? find_shape(message.type) : NULL;
+    return shape != NULL && index_is_valid(&message, shape->fields, limits) &&
+           reason_is_valid(&message, shape->fields) && value_is_valid(&message, shape->fields);
 }
 
 bool ipc_valid_from_engine(const void *bytes, size_t length, unsigned vip_count)
 {
-    const struct limits limits = {vip_count, 0};
-    struct ipc_message message;
+    return message_is_valid(IPC_ENGINE_TO_KEEPER, bytes, length, (struct limits){vip_count, 0});
+}
 
-    if (!copy_message(bytes, length, &message))
-        return false;
-    for (size_t i = 0; i < sizeof(from_engine) / sizeof(from_engine[0]); i++)
-        if (message.type == from_engine[i].type)
-            return message_is_valid(&message, from_engine[i].fields, limits);
-    return false;
+bool ipc_valid_from_keeper(const void *bytes, size_t length, unsigned vip_count,
+                           unsigned address_count)
+{
+    return message_is_valid(IPC_KEEPER_TO_ENGINE, bytes, length, (struct limits){vip_count, address_count});
 }
 
 bool ipc_valid_will(const void *bytes, size_t length, unsigned node_count, unsigned self)
@@ -217,49 +217,7 @@ const char *ipc_route_error(int32_t error)
 
 bool ipc_names_vip(uint16_t type)
 {
-    for (size_t i = 0; i < sizeof(from_keeper) / sizeof(from_keeper[0]); i++)
-        if (type == from_keeper[i].type)
-            return (from_keeper[i].fields & FIELD_VIP) != 0;
-    return false;
-}
+    const struct shape *shape = find_shape(type);
 
-bool ipc_valid_from_keeper(const void *bytes, size_t length, unsigned vip_count,
-                           unsigned address_count)
-{
-    const struct limits limits = {vip_count, address_count};
-    struct ipc_message message;
-
-    if (!copy_message(bytes, length, &message))
-        return false;
-    for (size_t i = 0; i < sizeof(from_keeper) / sizeof(from_keeper[0]); i++)
-        if (message.type == from_keeper[i].type)
-            return message_is_valid(&message, from_keeper[i].fields, limits);
-    return false;
-}
-
-static int send_bytes(int fd, const void *bytes, size_t length)
-{
-    if (send(fd, bytes, length, MSG_NOSIGNAL | MSG_DONTWAIT) >= 0)
-        return 0;
-    return errno == ECONNRESET || errno == ENOTCONN ? -EPIPE : -errno;
-}
-
-int ipc_send(int fd, const struct ipc_message *message)
-{
-    return send_bytes(fd, message, sizeof(*message));
-}
-
-int ipc_send_will(int fd, const struct ipc_will *will)
-{
-    return send_bytes(fd, will, sizeof(*will));
-}
-
-long ipc_receive(int fd, struct ipc_message *ret)
-{
-    return ipc_packet_receive(fd, ret, sizeof(*ret));
-}
-
-long ipc_receive_request(int fd, union ipc_request *ret)
-{
-    return ipc_packet_receive(fd, ret, sizeof(*ret));
+    return shape != NULL && (shape->fields & FIELD_VIP) != 0;
 }

@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: MIT
+/*
+ * channel: typed messages between the daemon's processes, over SOCK_SEQPACKET socketpairs.
+ *
+ * A message is one datagram holding a struct without pointers, whose first field is a uint16_t
+ * type. The table in messages.c gives each type its direction, its exact length and a validator,
+ * and a receiver sees only messages that match it. All processes come from the same build, so the
+ * layout may change between releases. Only ipc_await() blocks.
+ *
+ * To add a message, declare its type and struct in the header of its link, and add a table row.
+ */
+#ifndef IPC_CHANNEL_H
+#define IPC_CHANNEL_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <sys/uio.h>
+
+/* Where each header's message types begin. Those of ipc/ipc.h begin at 1. */
+enum {
+    IPC_TYPES_PARENT = 64,
+    IPC_TYPES_CONNS = 96,
+    IPC_TYPES_CHECKER = 104,
+    IPC_TYPES_STATE = 120,
+};
+
+enum ipc_direction {
+    IPC_ENGINE_TO_KEEPER = 1U << 0,
+    IPC_KEEPER_TO_ENGINE = 1U << 1,
+    IPC_ENGINE_TO_CONNS = 1U << 2,
+    IPC_CONNS_TO_ENGINE = 1U << 3,
+    IPC_ENGINE_TO_CHECKER = 1U << 4,
+    IPC_CHECKER_TO_ENGINE = 1U << 5,
+    IPC_ENGINE_TO_STATE = 1U << 6,
+    IPC_STATE_TO_ENGINE = 1U << 7,
+    IPC_KEEPER_TO_CHECKER = 1U << 8,
+    IPC_CHECKER_TO_KEEPER = 1U << 9,
+    IPC_PARENT_TO_ENGINE = 1U << 10,
+    IPC_ENGINE_TO_PARENT = 1U << 11,
+    IPC_PARENT_TO_KEEPER = 1U << 12,
+    IPC_KEEPER_TO_PARENT = 1U << 13,
+    IPC_PARENT_TO_CHECKER = 1U << 14,
+    IPC_PARENT_TO_HELPER = 1U << 15, /* conns or gateway */
+    IPC_AT_STARTUP = 1U << 16,       /* once, between the parent and a new child */
+    IPC_EVENTS = 1U << 17,           /* engine and state process, both ways */
+    IPC_GATEWAY = 1U << 18,          /* checker and gateway process, both ways */
+};
+
+/* Returns the length of a message that this process has built, or 0 if its type is unknown. */
+size_t ipc_length(const void *message);
+
+/* Checks the type, direction, length and fields of a received message. Limits that depend on the
+ * configuration are left to the receiver. `message` must be aligned for its struct. */
+bool ipc_is_valid(enum ipc_direction direction, const void *message, size_t length);
+
+/* Sends a message. Returns 0, -EAGAIN if the socket is full, -EPIPE if the peer is gone, or another
+ * -errno. */
+int ipc_send(int fd, const void *message);
+
+/* Receives and validates a message. Returns its type, -EAGAIN if there is none, -EPIPE if the peer
+ * is gone, -EBADMSG if the message is invalid or exceeds `size`, or another -errno. */
+int ipc_receive(int fd, enum ipc_direction direction, void *ret, size_t size);
+
+/* Receives a datagram without validating it. Returns its real length, which may exceed `size`, 0 at
+ * end of file, or -errno. */
+long ipc_receive_raw(int fd, void *ret, size_t size);
+
+/* Blocks until `fd` has a message, or its peer is gone. */
+void ipc_await(int fd);
+
+/* What the parent may send along with a message. */
+struct ipc_attachment {
+    /* Keys follow the message in the same datagram, so they pass straight from one locked buffer to
+     * another. Only a message that fills the receiver's buffer has keys, and it must have them. */
+    struct iovec keys;
+    int *fd; /* NULL if no descriptor is passed. A received one is close-on-exec, or -1 */
+};
+
+/* Like ipc_send() and ipc_receive(), with an attachment. */
+int ipc_send_with(int fd, const void *message, struct ipc_attachment attachment);
+int ipc_receive_with(int fd, enum ipc_direction direction, struct iovec ret,
+                     struct ipc_attachment attachment);
+
+/* Messages that wait for room in a socket, oldest first. The owner limits `count`. */
+struct ipc_queue {
+    struct ipc_queued *first;
+    struct ipc_queued *last;
+    unsigned count;
+};
+
+/* Sends a message after those in the queue, and queues a copy if the socket is full. Returns 0,
+ * -ENOMEM or -EPIPE. */
+int ipc_queue_send(struct ipc_queue *queue, int fd, const void *message);
+/* Sends as much as the socket accepts. Returns 0, or -EPIPE if an error has dropped a message. */
+int ipc_queue_flush(struct ipc_queue *queue, int fd);
+/* Drops the oldest messages until at most `count` remain. */
+void ipc_queue_trim(struct ipc_queue *queue, unsigned count);
+
+#endif

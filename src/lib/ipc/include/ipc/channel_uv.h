@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: MIT
+/* channel_uv: one end of a socketpair of ipc/channel.h, driven by a libuv loop. */
+#ifndef IPC_CHANNEL_UV_H
+#define IPC_CHANNEL_UV_H
+
+#include "ipc/channel.h"
+
+#include <uv.h>
+
+struct channel {
+    /* Set before channel_open(). Only on_message is a required callback. */
+    int fd;                       /* not owned; -1 if there is no peer */
+    enum ipc_direction direction; /* of incoming messages */
+    unsigned batch;               /* the most messages to read in one loop iteration */
+    bool skips_invalid;           /* otherwise an invalid message ends the channel */
+    struct iovec inbox;           /* holds a message until the next one is read */
+    struct ipc_attachment attachment;
+    bool (*on_message)(void *arg); /* returns false if the message in the inbox is invalid */
+    void (*on_batch)(void *arg);   /* after each round of reads that the loop has triggered */
+    void (*on_writable)(void *arg);
+    void (*on_end)(void *arg, int error); /* `error` is that of ipc_receive() */
+    void *arg;
+
+    uv_poll_t poll;
+    int events;   /* what `poll` is watching */
+    bool blocked; /* the socket is full; on_writable follows */
+    bool paused;
+    bool gone; /* nothing is read or sent any more */
+};
+
+/* Starts reading. Returns 0 or -errno. The channel must stay allocated until the loop has run after
+ * channel_close(). */
+int channel_open(struct channel *channel, uv_loop_t *loop);
+void channel_close(struct channel *channel);
+
+/* Sends like ipc_send(). A message that does not fit is not queued, and blocks the channel. */
+int channel_send(struct channel *channel, const void *message);
+/* Has on_writable called, if there is one, when the socket has room. */
+void channel_block(struct channel *channel);
+
+/* Reads one batch without waiting for the loop. */
+void channel_read(struct channel *channel);
+/* Leaves incoming messages in the socket while `paused`. */
+void channel_pause(struct channel *channel, bool paused);
+/* Gives the channel up without calling on_end. */
+void channel_abandon(struct channel *channel);
+
+#endif

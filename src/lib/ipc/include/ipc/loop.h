@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: MIT
+/*
+ * loop: the event loop of the processes that do not use libuv. In each iteration the modules add
+ * their descriptors and deadlines to a fresh `struct loop`, and the process waits once. It then
+ * calls the modules itself, because their order matters. Times are those of clock_now_ns().
+ */
+#ifndef IPC_LOOP_H
+#define IPC_LOOP_H
+
+#include "conf/conf.h"
+
+#include <poll.h>
+
+/* The keeper needs the most: two packet sockets per VIP, and its fixed descriptors. */
+#define LOOP_SOURCES_MAX (2 * CONF_VIPS_MAX + 24)
+
+struct loop {
+    uint64_t now_ns; /* at loop_begin() */
+    uint64_t wake_ns;
+    unsigned count;
+    struct pollfd sources[LOOP_SOURCES_MAX];
+};
+
+void loop_begin(struct loop *loop, uint64_t now_ns);
+
+/* Watches `fd` for the poll(2) `events`. A negative `fd` is ignored. */
+void loop_watch(struct loop *loop, int fd, short events);
+
+/* Ends the wait at `at_ns` at the latest. UINT64_MAX means never. */
+void loop_wake_at(struct loop *loop, uint64_t at_ns);
+
+/* Resets the watchdog timer of a mostly idle process, and wakes up in time to do so again. */
+void loop_show_alive(struct loop *loop, int alive_fd);
+
+/* Waits, rounding the deadline up to a millisecond. Returns 0 or -errno. */
+int loop_wait(struct loop *loop);
+
+/* Waits until the exact deadline, using a CLOCK_BOOTTIME timerfd. Returns 0 or -errno. */
+int loop_wait_exactly(struct loop *loop, int timer_fd);
+
+/* Returns the events that the wait reported for `fd`, or 0. */
+int loop_events(const struct loop *loop, int fd);
+
+#endif

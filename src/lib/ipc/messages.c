@@ -1,0 +1,356 @@
+// SPDX-License-Identifier: MIT
+/* messages: the table of all message types, with their validators and helpers. keeper_messages.c
+ * validates the fields of the messages between keeper and engine. */
+#include "ipc/channel.h"
+
+#include "ipc/checker.h"
+#include "ipc/connections.h"
+#include "ipc/ipc.h"
+#include "ipc/parent.h"
+#include "ipc/state.h"
+#include "text/utf8.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <sys/socket.h>
+
+#define ERRNO_MAX 4095
+#define KEY_MASK  (~UINT64_C(3))
+
+static bool is_terminated(const char *text, size_t size)
+{
+    return memchr(text, '\0', size) != NULL;
+}
+
+/* Accepts printable text that is padded with at least one NUL. */
+static bool text_is_valid(const char *text, size_t size)
+{
+    if (text[size - 1] != '\0')
+        return false;
+    for (size_t i = utf8_printable(text); i < size; i++)
+        if (text[i] != '\0')
+            return false;
+    return true;
+}
+
+static bool name_is_valid(const char name[static CONF_NAME_MAX + 1])
+{
+    return name[0] != '\0' && text_is_valid(name, CONF_NAME_MAX + 1);
+}
+
+static bool result_is_valid(const void *message)
+{
+    const struct ipc_result *result = message;
+
+    return name_is_valid(result->check) && result->outcome >= IPC_OUTCOME_OK &&
+           result->outcome <= IPC_OUTCOME_UNKNOWN &&
+           text_is_valid(result->detail, sizeof(result->detail));
+}
+
+static bool service_is_valid(const void *message)
+{
+    const struct ipc_service *service = message;
+
+    return name_is_valid(service->vip) && service->state > IPC_SERVICE_UNKNOWN &&
+           service->state < IPC_SERVICE_STATE_COUNT &&
+           text_is_valid(service->detail, sizeof(service->detail));
+}
+
+static bool hook_result_is_valid(const void *message)
+{
+    const struct ipc_hook_result *result = message;
+
+    return name_is_valid(result->vip) && result->end >= IPC_HOOK_END_DONE &&
+           result->end <= IPC_HOOK_END_FAILED && result->found <= IPC_HOOK_FOUND_ELSEWHERE &&
+           result->wait_s <= IPC_HOOK_WAIT_MAX_S &&
+           text_is_valid(result->detail, sizeof(result->detail));
+}
+
+static bool stack_is_valid(const struct ipc_stack *stack)
+{
+    if (stack->count > CONF_NODES_MAX || stack->is_assumed > 1)
+        return false;
+    for (unsigned i = 0; i < stack->count; i++)
+        if (!name_is_valid(stack->nodes[i].name))
+            return false;
+    return true;
+}
+
+static bool swarm_is_valid(const void *message)
+{
+    const struct ipc_swarm *swarm = message;
+    uint64_t last = 0;
+
+    if (!name_is_valid(swarm->check) || swarm->knows > 1 || (swarm->own & ~KEY_MASK) != 0 ||
+        swarm->count > IPC_EXCEPTIONS_MAX || swarm->key_count > IPC_EXCEPTIONS_MAX ||
+        swarm->manager_count > IPC_MANAGERS_MAX || !stack_is_valid(&swarm->stack))
+        return false;
+    if (swarm->knows == 0 && (swarm->count != 0 || swarm->index != 0))
+        return false;
+    for (unsigned i = 0; i < IPC_EXCEPTIONS_MAX; i++) {
+        const uint64_t key = swarm->exceptions[i] & KEY_MASK;
+
+        if (i >= swarm->count ? swarm->exceptions[i] != 0
+                             : key <= last || (swarm->exceptions[i] & ~KEY_MASK) < 2)
+            return false;
+        last = key;
+    }
+    return true;
+}
+
+static bool news_is_valid(const void *message)
+{
+    const struct ipc_news *news = message;
+    const bool is_health = news->event >= IPC_NEWS_HEALTH;
+
+    if (news->event < IPC_NEWS_HOLDING || news->event > IPC_NEWS_RECHECK ||
+        news->address_count > CONF_ADDRESSES_MAX)
+        return false;
+    for (unsigned i = 0; i < news->address_count; i++)
+        if (news->addresses[i].family != AF_INET && news->addresses[i].family != AF_INET6)
+            return false;
+    if (news->event == IPC_NEWS_NOTIFY &&
+        (news->notify.state < CONF_NOTIFY_MASTER || news->notify.state > CONF_NOTIFY_STOP))
+        return false;
+    return text_is_valid(news->state, sizeof(news->state)) &&
+           text_is_valid(news->reason, sizeof(news->reason)) &&
+           text_is_valid(news->vip, sizeof(news->vip)) && (news->vip[0] == '\0') == is_health &&
+           text_is_valid(news->holder, sizeof(news->holder)) &&
+           text_is_valid(news->peer, sizeof(news->peer)) &&
+           text_is_valid(news->check, sizeof(news->check)) &&
+           (news->check[0] != '\0') == is_health;
+}
+
+static bool is_node_or_none(uint8_t node)
+{
+    return node < CONF_NODES_MAX || node == IPC_NODE_NONE;
+}
+
+static bool keep_order_is_valid(const void *message)
+{
+    const struct ipc_keep_order *order = message;
+
+    return order->vip < CONF_VIPS_MAX &&
+           (order->holds | order->serves | order->relays | order->is_last) <= 1 &&
+           order->adopts <= order->serves && is_node_or_none(order->successor) &&
+           is_node_or_none(order->standby) &&
+           is_terminated(order->interface, sizeof(order->interface));
+}
+
+static bool keep_report_is_valid(const void *message)
+{
+    const struct ipc_keep_report *report = message;
+
+    return report->vip < CONF_VIPS_MAX &&
+           (report->serves | report->is_preparing | report->is_busy | report->needs_vip) <= 1 &&
+           report->obstacle < IPC_OBSTACLE_COUNT && report->obstacle_node < CONF_NODES_MAX &&
+           report->error <= 0 && report->error >= -ERRNO_MAX;
+}
+
+static bool parcel_is_valid(const void *message)
+{
+    const struct ipc_keep_parcel *parcel = message;
+
+    return parcel->node < CONF_NODES_MAX && parcel->length <= IPC_PARCEL_MAX;
+}
+
+static bool overheard_is_valid(const void *message)
+{
+    const struct ipc_overheard *overheard = message;
+
+    return overheard->length > 0 && overheard->length <= sizeof(overheard->bytes);
+}
+
+static bool reload_is_valid(const void *message)
+{
+    const struct ipc_reload *reload = message;
+
+    return reload->of_members <= 1 && is_terminated(reload->text, sizeof(reload->text)) &&
+           ipc_setup_is_sound(&reload->setup) &&
+           (reload->change.nodes >> reload->setup.self & 1) == 0;
+}
+
+static bool setup_is_valid(const void *message)
+{
+    return ipc_setup_is_sound(message);
+}
+
+static bool failure_is_valid(const void *message)
+{
+    return is_terminated(((const struct ipc_failure *)message)->text, IPC_SENTENCE_MAX);
+}
+
+static bool seeds_are_valid(const void *message)
+{
+    return ((const struct ipc_seeds *)message)->count <= IPC_SEEDS_MAX;
+}
+
+static bool members_are_valid(const void *message)
+{
+    return conf_members_are_valid(&((const struct ipc_members *)message)->members);
+}
+
+static bool activity_is_valid(const void *message)
+{
+    return ((const struct ipc_order *)message)->sequence <= CONF_REFUSED;
+}
+
+static bool places_are_valid(const void *message)
+{
+    const struct ipc_places *places = message;
+
+    for (unsigned vip = 0; vip < CONF_VIPS_MAX; vip++)
+        if (!is_terminated(places->interfaces[vip], sizeof(places->interfaces[vip])))
+            return false;
+    return true;
+}
+
+static bool drained_is_valid(const void *message)
+{
+    return ((const struct ipc_drained *)message)->length <= IPC_DRAINED_TEXT_MAX;
+}
+
+static bool event_is_valid(const void *message)
+{
+    const struct ipc_event *event = message;
+
+    return archive_is_event(event->bytes, event->length);
+}
+
+struct rule {
+    unsigned directions;
+    size_t size;                           /* of the message, or of its fixed part */
+    bool (*is_valid)(const void *message); /* may be NULL; the length has been checked */
+    size_t item_size;                      /* of the array that ends the message, if any */
+    size_t count_offset;                   /* of the uint16_t that counts the array's items */
+};
+
+#define FIXED(to, name, check) {.directions = (to), .size = sizeof(struct name), .is_valid = (check)}
+#define WITH_BYTES(to, name, check) {(to), offsetof(struct name, bytes), (check), 1, offsetof(struct name, length)}
+
+/* Every other type of ipc/ipc.h is a struct ipc_message. */
+static const struct rule keeper_request = FIXED(IPC_ENGINE_TO_KEEPER, ipc_message, NULL);
+static const struct rule keeper_report = FIXED(IPC_KEEPER_TO_ENGINE, ipc_message, NULL);
+
+static const struct rule rules[] = {
+    [IPC_WILL] = FIXED(IPC_ENGINE_TO_KEEPER, ipc_will, NULL),
+    [IPC_OVERHEARD] = WITH_BYTES(IPC_KEEPER_TO_ENGINE, ipc_overheard, overheard_is_valid),
+
+    [IPC_PARENT_KEYS] = FIXED(IPC_AT_STARTUP, ipc_order, NULL),
+    [IPC_PARENT_PIDFD] = FIXED(IPC_AT_STARTUP, ipc_order, NULL),
+    [IPC_PARENT_READY] = FIXED(IPC_AT_STARTUP, ipc_order, NULL),
+    [IPC_PARENT_RELOAD] = FIXED(IPC_PARENT_TO_ENGINE | IPC_PARENT_TO_KEEPER, ipc_reload, reload_is_valid),
+    [IPC_PARENT_FAILURE] = FIXED(IPC_PARENT_TO_ENGINE, ipc_failure, failure_is_valid),
+    [IPC_PARENT_SEEDS] = FIXED(IPC_PARENT_TO_ENGINE, ipc_seeds, seeds_are_valid),
+    [IPC_PARENT_READ] = FIXED(IPC_ENGINE_TO_PARENT, ipc_order, NULL),
+    [IPC_PARENT_RESTART] = FIXED(IPC_ENGINE_TO_PARENT, ipc_order, NULL),
+    [IPC_PARENT_MEMBERS] = FIXED(IPC_ENGINE_TO_PARENT, ipc_members, members_are_valid),
+    [IPC_PARENT_LOOK_AROUND] = FIXED(IPC_ENGINE_TO_PARENT, ipc_order, NULL),
+    [IPC_PARENT_YIELD] = FIXED(IPC_ENGINE_TO_PARENT, ipc_order, NULL),
+    [IPC_PARENT_ACTIVITY] = FIXED(IPC_ENGINE_TO_PARENT, ipc_order, activity_is_valid),
+    [IPC_PARENT_STOP] = FIXED(IPC_PARENT_TO_KEEPER, ipc_order, NULL),
+    [IPC_PARENT_ABORT] = FIXED(IPC_PARENT_TO_KEEPER, ipc_order, NULL),
+    [IPC_PARENT_PLACES] = FIXED(IPC_KEEPER_TO_PARENT, ipc_places, places_are_valid),
+    [IPC_PARENT_SETUP] = FIXED(IPC_PARENT_TO_HELPER, ipc_setup, setup_is_valid),
+    [IPC_PARENT_SETUP_FD] = FIXED(IPC_PARENT_TO_CHECKER, ipc_order, NULL),
+    [IPC_PARENT_RETIRE] = FIXED(IPC_PARENT_TO_CHECKER, ipc_order, NULL),
+
+    [IPC_KEEP_ORDER] = FIXED(IPC_ENGINE_TO_CONNS, ipc_keep_order, keep_order_is_valid),
+    [IPC_KEEP_REPORT] = FIXED(IPC_CONNS_TO_ENGINE, ipc_keep_report, keep_report_is_valid),
+    [IPC_KEEP_PARCEL] = WITH_BYTES(IPC_ENGINE_TO_CONNS | IPC_CONNS_TO_ENGINE, ipc_keep_parcel, parcel_is_valid),
+
+    [IPC_CHECKER_RESULT] = FIXED(IPC_CHECKER_TO_ENGINE, ipc_result, result_is_valid),
+    [IPC_CHECKER_SERVICE] = FIXED(IPC_CHECKER_TO_ENGINE, ipc_service, service_is_valid),
+    [IPC_CHECKER_HOOK] = FIXED(IPC_CHECKER_TO_ENGINE, ipc_hook_result, hook_result_is_valid),
+    [IPC_CHECKER_SWARM] = FIXED(IPC_CHECKER_TO_ENGINE, ipc_swarm, swarm_is_valid),
+    [IPC_CHECKER_NEWS] = {IPC_ENGINE_TO_CHECKER, sizeof(struct ipc_news), news_is_valid, sizeof(struct conf_address), offsetof(struct ipc_news, address_count)},
+    [IPC_CHECKER_HELD] = FIXED(IPC_KEEPER_TO_CHECKER, ipc_held, NULL),
+    [IPC_CHECKER_STOPS] = FIXED(IPC_CHECKER_TO_KEEPER, ipc_stops, NULL),
+    [IPC_CHECKER_NEIGHBOUR] = FIXED(IPC_GATEWAY, ipc_neighbour, NULL),
+
+    [IPC_STATE_DRAINED] = FIXED(IPC_ENGINE_TO_STATE, ipc_drained, drained_is_valid),
+    [IPC_STATE_EPOCH] = FIXED(IPC_ENGINE_TO_STATE, ipc_epoch, NULL),
+    [IPC_STATE_MEMBERS] = FIXED(IPC_ENGINE_TO_STATE, ipc_remembered, NULL),
+    [IPC_STATE_IDENTITY] = FIXED(IPC_ENGINE_TO_STATE, ipc_identity, NULL),
+    [IPC_STATE_SAVED] = FIXED(IPC_STATE_TO_ENGINE, ipc_saved, NULL),
+    [IPC_STATE_EVENT] = WITH_BYTES(IPC_EVENTS, ipc_event, event_is_valid),
+};
+
+static uint16_t uint16_at(const void *message, size_t offset)
+{
+    uint16_t ret;
+
+    memcpy(&ret, (const char *)message + offset, sizeof(ret));
+    return ret;
+}
+
+static const struct rule *find_rule(const void *message)
+{
+    const uint16_t type = uint16_at(message, 0);
+
+    if (type < sizeof(rules) / sizeof(rules[0]) && rules[type].size != 0)
+        return &rules[type];
+    if (type < IPC_TYPES_PARENT)
+        return type < IPC_ADDED ? &keeper_request : &keeper_report;
+    return NULL;
+}
+
+size_t ipc_length(const void *message)
+{
+    const struct rule *rule = find_rule(message);
+
+    return rule == NULL ? 0 : rule->size + rule->item_size * uint16_at(message, rule->count_offset);
+}
+
+bool ipc_is_valid(enum ipc_direction direction, const void *message, size_t length)
+{
+    const struct rule *rule = length < sizeof(uint16_t) ? NULL : find_rule(message);
+
+    return rule != NULL && (rule->directions & direction) != 0 && length >= rule->size &&
+           length == ipc_length(message) && (rule->is_valid == NULL || rule->is_valid(message));
+}
+
+void ipc_text_set(char *ret, size_t size, const char *text)
+{
+    size_t length = strnlen(text, size - 1);
+
+    memmove(ret, text, length);
+    ret[length] = '\0';
+    utf8_clean(ret);
+    length = strlen(ret);
+    memset(ret + length, 0, size - length);
+}
+
+static const char *const event_names[] = {
+    [IPC_NEWS_HOLDING] = "holding",     [IPC_NEWS_STANDBY] = "standby",
+    [IPC_NEWS_FAULT] = "fault",         [IPC_NEWS_CONFLICT] = "conflict",
+    [IPC_NEWS_REASSERT] = "reassert",   [IPC_NEWS_HEALTH] = "health",
+    [IPC_NEWS_NODE_LOST] = "node_lost", [IPC_NEWS_NODE_BACK] = "node_back",
+    [IPC_NEWS_NOTIFY] = "notify",
+};
+
+const char *ipc_news_event_name(enum ipc_news_event event)
+{
+    return event_names[event];
+}
+
+size_t ipc_news_size(unsigned address_count)
+{
+    return sizeof(struct ipc_news) + address_count * sizeof(struct conf_address);
+}
+
+static void add_line(struct ipc_drained *order, const char *line)
+{
+    order->length += (uint32_t)snprintf(order->text + order->length,
+                                        sizeof(order->text) - order->length, "%s\n", line);
+}
+
+void ipc_drained_fill(const struct conf *conf, bool node, uint32_t vips, struct ipc_drained *ret)
+{
+    *ret = (struct ipc_drained){.type = IPC_STATE_DRAINED, .sequence = ret->sequence};
+    if (node)
+        add_line(ret, IPC_DRAINED_NODE);
+    for (unsigned vip = 0; vip < conf->vip_count; vip++)
+        if ((vips >> vip & 1) != 0)
+            add_line(ret, conf->vips[vip].name);
+}

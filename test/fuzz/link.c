@@ -149,7 +149,7 @@ static void on_result(void *arg, const struct ipc_result *result)
 {
     struct lab *lab = arg;
     struct event event = {.type = EVENT_CHECK};
-    MUST(ipc_result_is_valid(result, sizeof(*result)));
+    MUST(ipc_is_valid(IPC_CHECKER_TO_ENGINE, result, sizeof(*result)));
     MUST(memchr(result->detail, '\0', sizeof(result->detail)) != NULL);
     if (!find_check(lab, result->check, &event.check.check))
         return;
@@ -162,7 +162,7 @@ static void on_swarm(void *arg, const struct ipc_swarm *swarm)
 {
     struct lab *lab = arg;
     struct event event = {.type = EVENT_SWARM, .swarm = {.report = &lab->swarm}};
-    MUST(ipc_swarm_is_valid(swarm, sizeof(*swarm)));
+    MUST(ipc_is_valid(IPC_CHECKER_TO_ENGINE, swarm, sizeof(*swarm)));
     if (!find_check(lab, swarm->check, &event.swarm.check))
         return;
     lab->swarm = (struct swarm_report){.own = swarm->own,
@@ -194,17 +194,19 @@ static void on_checker_gone(void *arg, const char *why)
 
 static void checker_send(struct lab *lab, const void *bytes, size_t length)
 {
+    union ipc_checker_report aligned;
     if (!lab->checker_closed && length > 0 &&
         send(lab->checker, bytes, length, MSG_NOSIGNAL | MSG_DONTWAIT) == (ssize_t)length)
         lab->checker_nonsense |=
-            !ipc_result_is_valid(bytes, length) && !ipc_swarm_is_valid(bytes, length);
+            !ipc_is_valid(IPC_CHECKER_TO_ENGINE, memcpy(&aligned, bytes, length), length);
 }
 
 /* A result, a text that is as long as it may be, any bytes, or nothing more. */
 static void checker_act(struct lab *lab)
 {
     const uint8_t bits = input_u8(&lab->input);
-    struct ipc_result result = {.check = {(char)('a' + (bits & 1U))},
+    struct ipc_result result = {.type = IPC_CHECKER_RESULT,
+                                .check = {(char)('a' + (bits & 1U))},
                                 .outcome = IPC_OUTCOME_OK + (uint32_t)(bits >> 1) % 3};
     struct ipc_swarm swarm;
     struct input part;
@@ -219,8 +221,10 @@ static void checker_act(struct lab *lab)
         checker_send(lab, part.bytes, part.left);
         break;
     case 4:
-        swarm = (struct ipc_swarm){
-            .check = {(char)('a' + (bits & 1U))}, .own = 4, .knows = bits >> 1 & 1U};
+        swarm = (struct ipc_swarm){.type = IPC_CHECKER_SWARM,
+                                   .check = {(char)('a' + (bits & 1U))},
+                                   .own = 4,
+                                   .knows = bits >> 1 & 1U};
         swarm.count = input_u8(&lab->input) % 4U * swarm.knows;
         for (unsigned i = 0; i < swarm.count; i++)
             swarm.exceptions[i] = (uint64_t)input_u8(&lab->input) << (8 * i);
@@ -261,7 +265,7 @@ static void keeper_read(struct lab *lab)
 {
     union ipc_request request;
     long length;
-    while (!lab->closed && (length = ipc_receive_request(lab->keeper, &request)) > 0) {
+    while (!lab->closed && (length = ipc_receive_raw(lab->keeper, &request, sizeof(request))) > 0) {
         if (request.type == IPC_WILL) {
             MUST(
                 ipc_valid_will(&request, (size_t)length, lab->config.node_count, lab->config.self));
@@ -277,8 +281,8 @@ static void checker_read(struct lab *lab)
     static _Alignas(struct ipc_news) char inbox[IPC_NEWS_BYTES_MAX];
     long length;
     while (!lab->checker_closed &&
-           (length = ipc_packet_receive(lab->checker, inbox, sizeof(inbox))) > 0)
-        MUST(ipc_news_are_valid(inbox, (size_t)length));
+           (length = ipc_receive_raw(lab->checker, inbox, sizeof(inbox))) > 0)
+        MUST(ipc_is_valid(IPC_ENGINE_TO_CHECKER, inbox, (size_t)length));
 }
 
 static void keeper_send(struct lab *lab, const void *bytes, size_t length)
@@ -462,8 +466,8 @@ static void settle(struct lab *lab)
 
 static void close_lab(struct lab *lab)
 {
-    const int fd = lab->link.fd;
-    const int checker_fd = lab->checker_link.fd;
+    const int fd = lab->link.channel.fd;
+    const int checker_fd = lab->checker_link.channel.fd;
     keeper_link_close(&lab->link);
     checker_link_close(&lab->checker_link);
     (void)uv_run(&lab->loop, UV_RUN_NOWAIT);

@@ -72,7 +72,7 @@ static int tear_down(void **state)
     connections_link_close(&pair->link);
     (void)uv_run(&pair->loop, UV_RUN_DEFAULT);
     assert_int_equal(uv_loop_close(&pair->loop), 0);
-    (void)close(pair->link.fd);
+    (void)close(pair->link.channel.fd);
     (void)close(pair->process);
     free(pair);
     return 0;
@@ -99,8 +99,8 @@ static struct ipc_keep_order newest_order(const struct pair *pair)
     struct ipc_keep_order ret = {0};
     long length;
 
-    while ((length = ipc_packet_receive(pair->process, &message, sizeof message)) > 0) {
-        assert_true(ipc_keep_is_valid(&message, (size_t)length));
+    while ((length = ipc_receive_raw(pair->process, &message, sizeof message)) > 0) {
+        assert_true(ipc_is_valid(IPC_ENGINE_TO_CONNS, &message, (size_t)length));
         ret = message.order;
     }
     return ret;
@@ -108,7 +108,7 @@ static struct ipc_keep_order newest_order(const struct pair *pair)
 
 static void say(struct pair *pair, const void *bytes, size_t length)
 {
-    assert_int_equal(ipc_packet_send(pair->process, bytes, length), 0);
+    assert_int_equal(send(pair->process, bytes, length, MSG_NOSIGNAL), length);
     (void)uv_run(&pair->loop, UV_RUN_NOWAIT);
 }
 
@@ -250,8 +250,8 @@ static void test_parcels_travel_both_ways(void **state)
     struct ipc_keep_parcel got;
 
     connections_link_parcel(&pair->link, &parcel);
-    const long length = ipc_packet_receive(pair->process, &got, sizeof got);
-    assert_int_equal(length, ipc_keep_parcel_size(&parcel));
+    const long length = ipc_receive_raw(pair->process, &got, sizeof got);
+    assert_int_equal(length, ipc_length(&parcel));
     say(pair, &got, (size_t)length);
     assert_int_equal(pair->parcels, 1);
 }

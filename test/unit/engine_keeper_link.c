@@ -85,7 +85,7 @@ static void close_pair(struct pair *pair)
 static struct ipc_message read_message(struct pair *pair)
 {
     struct ipc_message message;
-    long length = ipc_receive(pair->keeper, &message);
+    long length = ipc_receive_raw(pair->keeper, &message, sizeof(message));
 
     assert_int_equal(length, sizeof message);
     assert_true(ipc_valid_from_engine(&message, (size_t)length, VIPS));
@@ -96,7 +96,7 @@ static void assert_nothing_to_read(struct pair *pair)
 {
     struct ipc_message message;
 
-    assert_int_equal(ipc_receive(pair->keeper, &message), -EAGAIN);
+    assert_int_equal(ipc_receive_raw(pair->keeper, &message, sizeof(message)), -EAGAIN);
 }
 
 /* The keeper does not read: fills the socket until nothing more goes in. Returns how many. */
@@ -104,7 +104,7 @@ static unsigned fill(struct pair *pair)
 {
     unsigned count = 0;
 
-    while (!pair->link.blocked) {
+    while (!pair->link.channel.blocked) {
         keeper_link_announce(&pair->link, 0, ALL_ADDRESSES);
         count++;
         assert_true(count < 100000);
@@ -346,13 +346,13 @@ static void test_what_waits_of_a_vip_that_goes_is_forgotten_and_the_rest_comes_a
     open_pair(&pair);
     keeper_link_add(&pair.link, 1, (struct mono){500});
     answer.sequence = read_message(&pair).sequence;
-    pair.link.blocked = true; /* the keeper does not read for a moment */
+    pair.link.channel.blocked = true; /* the keeper does not read for a moment */
     keeper_link_announce(&pair.link, 0, ALL_ADDRESSES);
     keeper_link_deadline(&pair.link, 1, (struct mono){900});
     keeper_link_announce(&pair.link, 2, ALL_ADDRESSES);
     switch_pair(&pair);
-    assert_int_equal(ipc_receive(pair.keeper, &message), -EAGAIN);
-    pair.link.blocked = false;
+    assert_int_equal(ipc_receive_raw(pair.keeper, &message, sizeof(message)), -EAGAIN);
+    pair.link.channel.blocked = false;
     keeper_link_probe(&pair.link, 0);
     message = read_message(&pair);
     assert_int_equal(message.type, IPC_SWITCH);
@@ -382,12 +382,12 @@ static void test_what_waits_names_no_node_and_no_vip_that_went(void **state)
 
     (void)state;
     open_pair(&pair);
-    pair.link.blocked = true; /* the keeper does not read for a moment */
+    pair.link.channel.blocked = true; /* the keeper does not read for a moment */
     keeper_link_probe(&pair.link, 0);
     keeper_link_probe(&pair.link, 1);
     keeper_link_deposit(&pair.link, 1U << 2);
     keeper_link_switch(&pair.link, &after, &change);
-    pair.link.blocked = false;
+    pair.link.channel.blocked = false;
     keeper_link_awake(&pair.link);
     assert_int_equal(read_message(&pair).type, IPC_SWITCH);
     assert_int_equal(read_message(&pair).type, IPC_AWAKE);
@@ -536,7 +536,7 @@ static void test_nonsense_from_the_keeper_ends_the_link(void **state)
         struct pair pair;
 
         open_pair(&pair);
-        assert_int_equal(ipc_send(pair.keeper, &cases[i]), 0);
+        assert_int_equal(send(pair.keeper, &cases[i], sizeof cases[i], 0), sizeof cases[i]);
         keeper_link_read_all(&pair.link);
         assert_int_equal(pair.messages, 0);
         assert_int_equal(pair.losses, 1);
@@ -561,7 +561,8 @@ static void test_last_wills_go_before_everything_else_and_none_is_lost(void **st
     }
     (void)uv_run(&pair.loop, UV_RUN_NOWAIT);
     for (uint16_t node = 1; node <= 2; node++) {
-        assert_int_equal(ipc_receive_request(pair.keeper, &request), sizeof request.will);
+        assert_int_equal(ipc_receive_raw(pair.keeper, &request, sizeof(request)),
+                         sizeof request.will);
         assert_true(ipc_valid_will(&request, sizeof request.will, 3, 0));
         assert_int_equal(request.will.node, node);
         assert_int_equal(request.will.bytes[0], node);

@@ -10,7 +10,6 @@
 #include <cmocka.h>
 
 #include "engine/state_link.h"
-#include "ipc/checker.h"
 #include "log/log.h"
 
 static const struct conf conf = {.vip_count = 2, .vips = {{.name = "web"}, {.name = "db"}}};
@@ -49,17 +48,20 @@ static uint64_t expect_order(const struct pair *pair, const char *text)
 {
     struct ipc_drained order;
 
-    assert_int_equal(ipc_packet_receive(pair->fds[1], &order, sizeof order), sizeof order);
+    assert_int_equal(ipc_receive_raw(pair->fds[1], &order, sizeof order), sizeof order);
     assert_string_equal(order.text, text);
-    assert_int_equal(ipc_packet_receive(pair->fds[1], &(char){0}, 1), -EAGAIN);
+    assert_int_equal(ipc_receive_raw(pair->fds[1], &(char){0}, 1), -EAGAIN);
     return order.sequence;
 }
 
 static void answer(struct pair *pair, uint64_t sequence, int error)
 {
-    const struct ipc_stored stored = {.sequence = sequence, .error = error};
+    const struct ipc_saved stored = {.type = IPC_STATE_SAVED,
+                                     .request = IPC_STATE_DRAINED,
+                                     .sequence = sequence,
+                                     .error = error};
 
-    assert_int_equal(ipc_packet_send(pair->fds[1], &stored, sizeof stored), 0);
+    assert_int_equal(ipc_send(pair->fds[1], &stored), 0);
     (void)uv_run(&pair->loop, UV_RUN_NOWAIT);
 }
 

@@ -216,9 +216,9 @@ static void test_a_message_arrives_as_it_was_sent(void **state)
 
     (void)state;
     pair_open(ends);
-    assert_int_equal(ipc_receive(ends[1], &received), -EAGAIN);
+    assert_int_equal(ipc_receive_raw(ends[1], &received, sizeof(received)), -EAGAIN);
     assert_int_equal(ipc_send(ends[0], &sent), 0);
-    assert_int_equal(ipc_receive(ends[1], &received), sizeof(sent));
+    assert_int_equal(ipc_receive_raw(ends[1], &received, sizeof(received)), sizeof(sent));
     assert_memory_equal(&received, &sent, sizeof(sent));
     (void)close(ends[0]);
     (void)close(ends[1]);
@@ -233,7 +233,7 @@ static void test_a_datagram_that_is_too_long_shows_its_length(void **state)
     (void)state;
     pair_open(ends);
     assert_int_equal(send(ends[0], bytes, sizeof(bytes), 0), sizeof(bytes));
-    assert_int_equal(ipc_receive(ends[1], &received), sizeof(bytes));
+    assert_int_equal(ipc_receive_raw(ends[1], &received, sizeof(received)), sizeof(bytes));
     (void)close(ends[0]);
     (void)close(ends[1]);
 }
@@ -248,7 +248,7 @@ static void test_a_dead_peer_is_end_of_file_and_broken_pipe(void **state)
     pair_open(ends);
     assert_int_equal(ipc_send(ends[1], &message), 0);
     (void)close(ends[0]); /* with the message unread */
-    assert_int_equal(ipc_receive(ends[1], &received), 0);
+    assert_int_equal(ipc_receive_raw(ends[1], &received, sizeof(received)), 0);
     assert_int_equal(ipc_send(ends[1], &message), -EPIPE);
     (void)close(ends[1]);
 }
@@ -265,27 +265,28 @@ static void test_the_last_words_of_a_dead_peer_are_heard_though_it_read_nothing(
     assert_int_equal(ipc_send(ends[1], &unread), 0);
     assert_int_equal(ipc_send(ends[0], &last), 0);
     (void)close(ends[0]);
-    assert_int_equal(ipc_receive(ends[1], &received), sizeof(received));
+    assert_int_equal(ipc_receive_raw(ends[1], &received, sizeof(received)), sizeof(received));
     assert_int_equal(received.type, IPC_STOPPED);
-    assert_int_equal(ipc_receive(ends[1], &received), 0);
+    assert_int_equal(ipc_receive_raw(ends[1], &received, sizeof(received)), 0);
     (void)close(ends[1]);
 }
 
 static void test_the_last_results_of_a_dead_checker_are_heard_though_it_read_nothing(void **state)
 {
-    const struct ipc_news unread = {.event = IPC_NEWS_HEALTH};
-    const struct ipc_result last = {.check = "up", .outcome = IPC_OUTCOME_FAILED};
+    const struct ipc_news unread = {.type = IPC_CHECKER_NEWS, .event = IPC_NEWS_HEALTH};
+    const struct ipc_result last = {
+        .type = IPC_CHECKER_RESULT, .check = "up", .outcome = IPC_OUTCOME_FAILED};
     struct ipc_result received;
     int ends[2];
 
     (void)state;
     pair_open(ends);
-    assert_int_equal(ipc_packet_send(ends[1], &unread, sizeof(unread)), 0);
-    assert_int_equal(ipc_packet_send(ends[0], &last, sizeof(last)), 0);
+    assert_int_equal(ipc_send(ends[1], &unread), 0);
+    assert_int_equal(ipc_send(ends[0], &last), 0);
     (void)close(ends[0]);
-    assert_int_equal(ipc_packet_receive(ends[1], &received, sizeof(received)), sizeof(received));
+    assert_int_equal(ipc_receive_raw(ends[1], &received, sizeof(received)), sizeof(received));
     assert_string_equal(received.check, "up");
-    assert_int_equal(ipc_packet_receive(ends[1], &received, sizeof(received)), 0);
+    assert_int_equal(ipc_receive_raw(ends[1], &received, sizeof(received)), 0);
     (void)close(ends[1]);
 }
 

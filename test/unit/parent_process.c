@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: MIT
 /* What the keeper does with processes and sockets that need no privilege. */
-#include "keeper/outbox.h"
 #include "launch/reader.h"
 #include "run_dir.h"
 #include "systemd.h"
@@ -201,36 +200,6 @@ static void test_nobody_is_told_when_nobody_asked(void **state)
     (void)close(fd);
 }
 
-static void test_messages_wait_for_an_engine_that_does_not_read_and_keep_their_order(void **state)
-{
-    static struct outbox outbox;
-    struct ipc_message message = {.type = IPC_REMOVED};
-    uint64_t sent = 0;
-    uint64_t received = 0;
-    int result = 0;
-    int ends[2];
-
-    (void)state;
-    outbox = (struct outbox){.count = 0};
-    assert_int_equal(socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends), 0);
-    while (sent < 100000 && result == 0) {
-        message.sequence = sent + 1;
-        result = outbox_send(&outbox, ends[0], &message);
-        sent += result == 0 ? 1 : 0;
-    }
-    assert_int_equal(result, -ENOBUFS);
-    assert_int_equal(outbox.count, OUTBOX_MESSAGES_MAX);
-    while (ipc_receive(ends[1], &message) > 0) {
-        assert_int_equal(message.sequence, ++received);
-        assert_int_equal(outbox_flush(&outbox, ends[0]), 0);
-    }
-    assert_int_equal(received, sent);
-    assert_int_equal(outbox.count, 0);
-    (void)close(ends[1]);
-    assert_int_equal(outbox_send(&outbox, ends[0], &message), -EPIPE);
-    (void)close(ends[0]);
-}
-
 static void test_a_configuration_comes_back_from_the_child(void **state)
 {
     const struct fixture *fixture = *state;
@@ -279,7 +248,6 @@ int main(void)
         WITH_DIRECTORY(test_systemd_is_told_by_path_and_by_abstract_name),
         cmocka_unit_test(test_nobody_is_told_when_nobody_asked),
         cmocka_unit_test(test_the_watchdog_is_told_twice_as_often_as_asked),
-        cmocka_unit_test(test_messages_wait_for_an_engine_that_does_not_read_and_keep_their_order),
         WITH_DIRECTORY(test_a_configuration_comes_back_from_the_child),
         WITH_DIRECTORY(test_what_is_wrong_with_a_file_comes_back_with_its_line),
     };

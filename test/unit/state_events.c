@@ -96,18 +96,19 @@ static void stop(struct run *run)
 /* {"n": "000"}, the smallest event with a number. */
 static void tell(const struct run *run, unsigned number)
 {
-    char event[8];
+    struct ipc_event event = {.type = IPC_STATE_EVENT, .length = 7};
 
-    (void)snprintf(event, sizeof event, "\x81\xa1n\xa3%03u", number);
-    assert_int_equal(send(run->fd, event, 7, 0), 7);
+    (void)snprintf(event.bytes, sizeof event.bytes, "\x81\xa1n\xa3%03u", number);
+    assert_int_equal(send(run->fd, &event, ipc_length(&event), 0), ipc_length(&event));
 }
 
 /* The number of the next event of an earlier run, -1: the process has ended. */
 static int hear(const struct run *run)
 {
-    char event[ARCHIVE_EVENT_MAX + 1] = "";
+    struct ipc_event event = {0};
 
-    return recv(run->fd, event, ARCHIVE_EVENT_MAX, 0) <= 0 ? -1 : (int)strtol(event + 4, NULL, 10);
+    return recv(run->fd, &event, sizeof event, 0) <= 0 ? -1
+                                                       : (int)strtol(event.bytes + 4, NULL, 10);
 }
 
 static void write_run(const struct place *place, unsigned first, unsigned last)
@@ -234,7 +235,8 @@ static void test_what_is_no_event_is_not_kept(void **state)
     static const int one[] = {8};
     struct run run = start(place);
 
-    assert_int_equal(send(run.fd, "\xdd\xff\xff\xff\xff", 5, 0), 5);
+    assert_int_equal(
+        ipc_send(run.fd, &(struct ipc_event){IPC_STATE_EVENT, 5, "\xdd\xff\xff\xff\xff"}), 0);
     tell(&run, 8);
     stop(&run);
     assert_recalled(place, one, 1);

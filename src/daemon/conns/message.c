@@ -8,6 +8,7 @@
 void message_encode(const struct message *message, struct ipc_keep_parcel *ret)
 {
     ret->type = IPC_KEEP_PARCEL;
+    ret->unused = 0;
     ret->length = (uint16_t)(MESSAGE_HEADER + message->length);
     ret->bytes[0] = message->type;
     bytes_put32(ret->bytes + 1, message->vip);

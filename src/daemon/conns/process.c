@@ -11,14 +11,13 @@
 
 #include "keep.h"
 
-#include "ipc/alive.h"
-#include "ipc/checker.h"
+#include "ipc/loop.h"
+#include "ipc/parent.h"
 #include "log/log.h"
 #include "sandbox/sandbox.h"
 
 #include <errno.h>
 #include <netinet/in.h>
-#include <poll.h>
 #include <seccomp.h>
 #include <stdlib.h>
 #include <string.h>
@@ -29,13 +28,6 @@
 
 /* Messages of the engine in one turn. */
 #define MESSAGES_MAX 32
-
-enum source {
-    SOURCE_PARENT,
-    SOURCE_ENGINE,
-    SOURCE_PROBES, /* one for each VIP */
-    SOURCE_COUNT = SOURCE_PROBES + CONF_VIPS_MAX,
-};
 
 /* The only new sockets are those for probes and tickles. */
 static const struct sandbox_call calls[] = {
@@ -71,19 +63,19 @@ static int confine(const struct privilege_user *user)
 static bool read_parent(struct process *process)
 {
     struct ipc_setup *setup = malloc(sizeof(*setup));
-    const long length =
-        setup == NULL ? -ENOMEM : ipc_packet_receive(process->parent_fd, setup, sizeof(*setup));
-    const bool is_valid = length == (long)sizeof(*setup) && ipc_setup_is_sound(setup);
+    const int type = setup == NULL ? -ENOMEM
+                                   : ipc_receive(process->parent_fd, IPC_PARENT_TO_HELPER, setup,
+                                                 sizeof(*setup));
 
-    if (is_valid) {
+    if (type == IPC_PARENT_SETUP) {
         keep_reconfigure(process, &setup->conf);
         process->conf = setup->conf;
         process->self = setup->self;
-    } else if (length == 0) {
+    } else if (type == -EPIPE) {
         process->parent_fd = -1;
     }
     free(setup);
-    return is_valid || length == 0 || length == -EAGAIN;
+    return type == IPC_PARENT_SETUP || type == -EPIPE || type == -EAGAIN;
 }
 
 /* Without its engine the process cleans up. False: the engine sent an invalid message. */
@@ -91,21 +83,21 @@ static bool read_engine(struct process *process)
 {
     for (unsigned i = 0; i < MESSAGES_MAX; i++) {
         union ipc_keep_message message;
-        const long length = ipc_packet_receive(process->engine_fd, &message, sizeof(message));
+        const int type =
+            ipc_receive(process->engine_fd, IPC_ENGINE_TO_CONNS, &message, sizeof(message));
 
-        if (length == -EAGAIN)
+        if (type == -EAGAIN)
             return true;
-        if (length <= 0 || !ipc_keep_is_valid(&message, (size_t)length) ||
-            message.type == IPC_KEEP_REPORT) {
-            if (length > 0)
+        if (type < 0) {
+            if (type == -EBADMSG)
                 log_error("the conns process received an invalid message from the engine");
             keep_end_all(process);
             (void)close(process->engine_fd);
             process->engine_fd = -1;
-            return length <= 0;
+            return type != -EBADMSG;
         }
         process->now_ns = clock_now_ns();
-        if (message.type == IPC_KEEP_ORDER)
+        if (type == IPC_KEEP_ORDER)
             keep_order(process, &message.order);
         else
             keep_parcel(process, &message.parcel);
@@ -113,10 +105,9 @@ static bool read_engine(struct process *process)
     return true;
 }
 
-/* Returns the timeout for poll(). */
-static int step(struct process *process)
+static void step(struct process *process)
 {
-    uint64_t now_ns = clock_now_ns();
+    const uint64_t now_ns = clock_now_ns();
 
     if (now_ns >= process->sweep_ns)
         process->sweep_ns =
@@ -124,10 +115,6 @@ static int step(struct process *process)
     process->now_ns = clock_now_ns();
     process->wake_ns = process->sweep_ns;
     keep_step_all(process);
-    now_ns = clock_now_ns();
-    if (process->wake_ns >= now_ns + IPC_ALIVE_SLEEP_MS * NS_PER_MS)
-        return IPC_ALIVE_SLEEP_MS;
-    return process->wake_ns > now_ns ? (int)((process->wake_ns - now_ns) / NS_PER_MS) + 1 : 0;
 }
 
 /* The parent comes first, because an order may be about its new configuration. False: one of
@@ -135,28 +122,26 @@ static int step(struct process *process)
 static bool run(struct process *process, int alive_fd)
 {
     while (process->parent_fd >= 0 || process->engine_fd >= 0) {
-        const int timeout_ms = step(process);
-        struct pollfd sources[SOURCE_COUNT] = {{.fd = process->parent_fd, .events = POLLIN},
-                                               {.fd = process->engine_fd, .events = POLLIN}};
-        nfds_t count = SOURCE_PROBES;
-        struct keep *probed[SOURCE_COUNT];
+        struct loop loop;
 
-        for (unsigned vip = 0; vip < CONF_VIPS_MAX; vip++) {
-            if (process->keeps[vip] == NULL || process->keeps[vip]->probe_fd < 0)
-                continue;
-            probed[count] = process->keeps[vip];
-            sources[count++] = (struct pollfd){process->keeps[vip]->probe_fd, POLLIN, 0};
-        }
-        ipc_alive_give(alive_fd, IPC_ALIVE_SLEEP_S);
-        if (poll(sources, count, timeout_ms) <= 0)
-            continue;
+        step(process);
+        loop_begin(&loop, clock_now_ns());
+        loop_watch(&loop, process->parent_fd, POLLIN);
+        loop_watch(&loop, process->engine_fd, POLLIN);
+        for (unsigned vip = 0; vip < CONF_VIPS_MAX; vip++)
+            if (process->keeps[vip] != NULL)
+                loop_watch(&loop, process->keeps[vip]->probe_fd, POLLIN);
+        loop_wake_at(&loop, process->wake_ns);
+        loop_show_alive(&loop, alive_fd);
+        (void)loop_wait(&loop);
         process->now_ns = clock_now_ns();
-        for (nfds_t i = SOURCE_PROBES; i < count; i++)
-            if (sources[i].revents != 0)
-                keep_read_probes(probed[i]);
-        if (sources[SOURCE_PARENT].revents != 0 && !read_parent(process))
+        for (unsigned vip = 0; vip < CONF_VIPS_MAX; vip++)
+            if (process->keeps[vip] != NULL &&
+                loop_events(&loop, process->keeps[vip]->probe_fd) != 0)
+                keep_read_probes(process->keeps[vip]);
+        if (loop_events(&loop, process->parent_fd) != 0 && !read_parent(process))
             return false;
-        if (sources[SOURCE_ENGINE].revents != 0 && !read_engine(process))
+        if (loop_events(&loop, process->engine_fd) != 0 && !read_engine(process))
             return false;
     }
     return true;
@@ -212,7 +197,7 @@ int connections_main(const struct connections_setup *setup)
         result = confine(&setup->user);
     }
     if (result == 0) {
-        (void)ipc_packet_send(setup->parent_fd, "", 1);
+        (void)ipc_send(setup->parent_fd, &(struct ipc_order){.type = IPC_PARENT_READY});
         result = run(process, setup->alive_fd) ? 0 : -EBADMSG;
     } else {
         log_error("cannot start the conns process: %s", strerror(-result));

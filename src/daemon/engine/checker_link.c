@@ -9,29 +9,37 @@
 /* In one turn of the loop: the results of all checks, and some more. */
 #define RESULTS_MAX (2U * CONF_CHECKS_MAX)
 
+static void drop_oldest(struct checker_link *link)
+{
+    free(link->news[link->first]);
+    link->first = (link->first + 1) % CHECKER_NEWS_MAX;
+    link->count--;
+}
+
 static void flush(void *arg)
 {
     struct checker_link *link = arg;
 
-    (void)ipc_queue_flush(&link->news, link->channel.fd); /* reading will find the end of file */
-    if (link->news.count > 0) {
-        channel_block(&link->channel);
+    while (link->count > 0) {
+        const int error = channel_send(&link->channel, link->news[link->first]);
+
+        if (error == -EAGAIN || error == -ENOBUFS) {
+            return;
+        }
+        drop_oldest(link); /* if the checker is gone, reading will find the end of file */
     }
 }
 
 void checker_link_tell(struct checker_link *link, struct ipc_news *news)
 {
-    news->type = IPC_CHECKER_NEWS;
-    if (!link->channel.gone && ipc_queue_send(&link->news, link->channel.fd, news) == 0 &&
-        link->news.count > 0) {
-        channel_block(&link->channel);
-    }
-    if (link->news.count > CHECKER_NEWS_MAX) {
-        ipc_queue_trim(&link->news, CHECKER_NEWS_MAX);
+    if (link->count == CHECKER_NEWS_MAX) {
+        drop_oldest(link);
         log_warning("the hook is too slow: %d calls are queued; dropping the oldest",
                     CHECKER_NEWS_MAX);
     }
-    free(news);
+    news->type = IPC_CHECKER_NEWS;
+    link->news[(link->first + link->count++) % CHECKER_NEWS_MAX] = news;
+    flush(link);
 }
 
 static bool on_message(void *arg)
@@ -55,19 +63,29 @@ static void on_end(void *arg, int error)
 {
     const struct checker_link *link = arg;
 
-    link->handlers.gone(link->handlers.arg, error == -EBADMSG ? "it sent an invalid message" : "it has exited");
+    link->handlers.gone(link->handlers.arg,
+                        error == -EBADMSG ? "it sent an invalid message" : "it has exited");
 }
 
 int checker_link_open(struct checker_link *link, uv_loop_t *loop, int fd,
                       const struct checker_link_handlers *handlers)
 {
     link->handlers = *handlers;
-    link->channel = (struct channel){.fd = fd, .direction = IPC_CHECKER_TO_ENGINE, .batch = RESULTS_MAX, .inbox = {&link->inbox, sizeof link->inbox}, .on_message = on_message, .on_writable = flush, .on_end = on_end, .arg = link};
+    link->channel = (struct channel){.fd = fd,
+                                     .direction = IPC_CHECKER_TO_ENGINE,
+                                     .batch = RESULTS_MAX,
+                                     .inbox = {&link->inbox, sizeof link->inbox},
+                                     .on_message = on_message,
+                                     .on_writable = flush,
+                                     .on_end = on_end,
+                                     .arg = link};
     return channel_open(&link->channel, loop);
 }
 
 void checker_link_close(struct checker_link *link)
 {
-    ipc_queue_trim(&link->news, 0);
+    while (link->count > 0) {
+        drop_oldest(link);
+    }
     channel_close(&link->channel);
 }

@@ -84,7 +84,14 @@ int connections_link_open(struct connections_link *link, uv_loop_t *loop, int fd
                           const struct connections_link_handlers *handlers)
 {
     *link = (struct connections_link){.handlers = *handlers};
-    link->channel = (struct channel){.fd = fd, .direction = IPC_CONNS_TO_ENGINE, .batch = MESSAGES_MAX, .inbox = {&link->inbox, sizeof link->inbox}, .on_message = on_message, .on_writable = flush, .on_end = on_end, .arg = link};
+    link->channel = (struct channel){.fd = fd,
+                                     .direction = IPC_CONNS_TO_ENGINE,
+                                     .batch = MESSAGES_MAX,
+                                     .inbox = {&link->inbox, sizeof link->inbox},
+                                     .on_message = on_message,
+                                     .on_writable = flush,
+                                     .on_end = on_end,
+                                     .arg = link};
     return channel_open(&link->channel, loop);
 }
 

@@ -95,7 +95,9 @@ static void request(struct keeper_link *link, struct ipc_message message)
 
 void keeper_link_add(struct keeper_link *link, uint8_t vip, struct mono until)
 {
-    request(link, (struct ipc_message){.type = IPC_ADD, .vip = vip, .epoch = link->epochs[vip], .deadline_ns = until.ns});
+    request(link,
+            (struct ipc_message){
+                .type = IPC_ADD, .vip = vip, .epoch = link->epochs[vip], .deadline_ns = until.ns});
 }
 
 void keeper_link_remove(struct keeper_link *link, uint8_t vip)
@@ -110,14 +112,18 @@ void keeper_link_deadline(struct keeper_link *link, uint8_t vip, struct mono unt
     if (waiting->type == IPC_ADD) {
         waiting->deadline_ns = until.ns;
     } else if (waiting->type != IPC_REMOVE) {
-        post(link, KEEPER_SLOT_DEADLINE, (struct ipc_message){.type = IPC_DEADLINE, .vip = vip, .deadline_ns = until.ns});
+        post(link, KEEPER_SLOT_DEADLINE,
+             (struct ipc_message){.type = IPC_DEADLINE, .vip = vip, .deadline_ns = until.ns});
     }
 }
 
 void keeper_link_sole(struct keeper_link *link, uint8_t vip, bool is_sole)
 {
     link->latest_sole[vip] = ++link->sequence;
-    post(link, KEEPER_SLOT_SOLE, (struct ipc_message){.type = is_sole ? IPC_SOLE : IPC_SOLE_END, .vip = vip, .sequence = is_sole ? 0 : link->sequence});
+    post(link, KEEPER_SLOT_SOLE,
+         (struct ipc_message){.type = is_sole ? IPC_SOLE : IPC_SOLE_END,
+                              .vip = vip,
+                              .sequence = is_sole ? 0 : link->sequence});
 }
 
 bool keeper_link_renew(struct keeper_link *link, struct mono until)
@@ -142,7 +148,8 @@ void keeper_link_announce(struct keeper_link *link, uint8_t vip, uint16_t index)
     if (waiting->type != 0 && waiting->address != index) {
         index = ALL_ADDRESSES;
     }
-    post(link, KEEPER_SLOT_ANNOUNCE, (struct ipc_message){.type = IPC_ANNOUNCE, .vip = vip, .address = index});
+    post(link, KEEPER_SLOT_ANNOUNCE,
+         (struct ipc_message){.type = IPC_ANNOUNCE, .vip = vip, .address = index});
 }
 
 void keeper_link_probe(struct keeper_link *link, uint8_t vip)
@@ -152,7 +159,8 @@ void keeper_link_probe(struct keeper_link *link, uint8_t vip)
 
 void keeper_link_verify(struct keeper_link *link, uint8_t vip, uint16_t index)
 {
-    post(link, KEEPER_SLOT_VERIFY, (struct ipc_message){.type = IPC_VERIFY, .vip = vip, .address = index});
+    post(link, KEEPER_SLOT_VERIFY,
+         (struct ipc_message){.type = IPC_VERIFY, .vip = vip, .address = index});
 }
 
 void keeper_link_try(struct keeper_link *link, const struct ipc_message *message)
@@ -236,18 +244,21 @@ static bool translate_former(const struct keeper_link *link, struct ipc_message 
 static bool on_message(void *arg)
 {
     struct keeper_link *link = arg;
-    const struct ipc_overheard *overheard = &link->inbox.overheard;
-    struct ipc_message message = link->inbox.message;
+    struct ipc_message message = link->inbox.message; /* a handler may reuse the inbox */
     const bool is_former = link->change.pending;
 
     link->silence = 0;
     if (message.type == IPC_OVERHEARD) {
+        const struct ipc_overheard overheard = link->inbox.overheard;
+
         if (link->handlers.overheard != NULL) {
-            link->handlers.overheard(link->handlers.arg, overheard->bytes, overheard->length);
+            link->handlers.overheard(link->handlers.arg, overheard.bytes, overheard.length);
         }
         return true;
     }
-    if (!ipc_valid_from_keeper(&message, sizeof message, is_former ? link->change.former_count : link->vip_count, is_former ? link->change.former_address_count : link->address_count)) {
+    if (!ipc_valid_from_keeper(
+            &message, sizeof message, is_former ? link->change.former_count : link->vip_count,
+            is_former ? link->change.former_address_count : link->address_count)) {
         return false;
     }
     if (message.type == IPC_SWITCHED) {
@@ -271,7 +282,14 @@ int keeper_link_open(struct keeper_link *link, uv_loop_t *loop, int fd,
                      const struct keeper_link_handlers *handlers)
 {
     link->handlers = *handlers;
-    link->channel = (struct channel){.fd = fd, .direction = IPC_KEEPER_TO_ENGINE, .batch = DRAIN_MAX, .inbox = {&link->inbox, sizeof link->inbox}, .on_message = on_message, .on_writable = flush, .on_end = on_end, .arg = link};
+    link->channel = (struct channel){.fd = fd,
+                                     .direction = IPC_KEEPER_TO_ENGINE,
+                                     .batch = DRAIN_MAX,
+                                     .inbox = {&link->inbox, sizeof link->inbox},
+                                     .on_message = on_message,
+                                     .on_writable = flush,
+                                     .on_end = on_end,
+                                     .arg = link};
     return channel_open(&link->channel, loop);
 }
 

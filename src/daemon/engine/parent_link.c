@@ -16,20 +16,22 @@ int parent_link_await_keyring(struct parent_link *link, int fd)
     int type;
 
     ipc_await(fd);
-    type = ipc_receive_with(fd, IPC_AT_STARTUP, (struct iovec){&order, sizeof order}, keyring_of(link));
+    type = ipc_receive_with(fd, IPC_AT_STARTUP, (struct iovec){&order, sizeof order},
+                            keyring_of(link));
     return type == IPC_PARENT_KEYS ? 0 : type < 0 ? type : -EBADMSG;
 }
 
-static int send_order(struct parent_link *link, uint16_t type, uint64_t sequence)
+static int send_order(const struct parent_link *link, uint16_t type, uint64_t sequence)
 {
-    return channel_send(&link->channel, &(struct ipc_order){.type = type, .sequence = sequence});
+    return ipc_send(link->channel.fd, &(struct ipc_order){.type = type, .sequence = sequence});
 }
 
 static void flush(void *arg)
 {
     struct parent_link *link = arg;
+    const struct ipc_order order = {.type = IPC_PARENT_READ, .sequence = link->reads};
 
-    if (link->reads != 0 && send_order(link, IPC_PARENT_READ, link->reads) != -EAGAIN) {
+    if (link->reads != 0 && channel_send(&link->channel, &order) != -EAGAIN) {
         link->reads = 0;
     }
 }
@@ -55,7 +57,7 @@ static void on_end(void *arg, int error)
     if (error != -EPIPE) {
         log_error("invalid message from the parent process; exiting so that the daemon can be "
                   "restarted");
-        (void)ipc_send(link->channel.fd, &(struct ipc_order){.type = IPC_PARENT_RESTART});
+        parent_link_ask_for_restart(link);
     }
 }
 
@@ -63,7 +65,15 @@ int parent_link_open(struct parent_link *link, uv_loop_t *loop, int fd,
                      const struct parent_link_handlers *handlers)
 {
     link->handlers = *handlers;
-    link->channel = (struct channel){.fd = fd, .direction = IPC_PARENT_TO_ENGINE, .batch = 1, .inbox = {&link->message, sizeof link->message}, .attachment = keyring_of(link), .on_message = on_message, .on_writable = flush, .on_end = on_end, .arg = link};
+    link->channel = (struct channel){.fd = fd,
+                                     .direction = IPC_PARENT_TO_ENGINE,
+                                     .batch = 1,
+                                     .inbox = {&link->message, sizeof link->message},
+                                     .attachment = keyring_of(link),
+                                     .on_message = on_message,
+                                     .on_writable = flush,
+                                     .on_end = on_end,
+                                     .arg = link};
     return channel_open(&link->channel, loop);
 }
 
@@ -78,27 +88,27 @@ void parent_link_read(struct parent_link *link, uint64_t sequence)
     flush(link);
 }
 
-void parent_link_ask_for_restart(struct parent_link *link)
+void parent_link_ask_for_restart(const struct parent_link *link)
 {
     (void)send_order(link, IPC_PARENT_RESTART, 0);
 }
 
-void parent_link_send_members(struct parent_link *link, const struct ipc_members *members)
+void parent_link_send_members(const struct parent_link *link, const struct ipc_members *members)
 {
-    (void)channel_send(&link->channel, members);
+    (void)ipc_send(link->channel.fd, members);
 }
 
-void parent_link_look_around(struct parent_link *link)
+void parent_link_look_around(const struct parent_link *link)
 {
     (void)send_order(link, IPC_PARENT_LOOK_AROUND, 0);
 }
 
-void parent_link_yield(struct parent_link *link)
+void parent_link_yield(const struct parent_link *link)
 {
     (void)send_order(link, IPC_PARENT_YIELD, 0);
 }
 
-bool parent_link_activity(struct parent_link *link, uint32_t activity)
+bool parent_link_activity(const struct parent_link *link, uint32_t activity)
 {
     return send_order(link, IPC_PARENT_ACTIVITY, activity) == 0;
 }

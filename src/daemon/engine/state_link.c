@@ -37,7 +37,8 @@ void state_link_send_events(struct state_link *link)
     size_t length;
     const char *event;
 
-    while ((event = events_untold(link->events, &length)) != NULL && send_event(link, event, length)) {
+    while ((event = events_untold(link->events, &length)) != NULL &&
+           send_event(link, event, length)) {
         events_tell(link->events);
     }
 }
@@ -170,8 +171,21 @@ int state_link_open(struct state_link *link, uv_loop_t *loop)
 
     (void)uv_timer_init(loop, &link->patience);
     link->patience.data = link;
-    link->events_channel = (struct channel){.fd = link->events_fd, .direction = IPC_EVENTS, .batch = READS_MAX, .skips_invalid = true, .inbox = {&link->event, sizeof link->event}, .on_message = on_event, .arg = link};
-    link->files_channel = (struct channel){.fd = link->drained_fd, .direction = IPC_STATE_TO_ENGINE, .batch = 1, .skips_invalid = true, .inbox = {&link->reply, sizeof link->reply}, .on_message = on_reply, .on_end = on_end, .arg = link};
+    link->events_channel = (struct channel){.fd = link->events_fd,
+                                            .direction = IPC_EVENTS,
+                                            .batch = READS_MAX,
+                                            .skips_invalid = true,
+                                            .inbox = {&link->event, sizeof link->event},
+                                            .on_message = on_event,
+                                            .arg = link};
+    link->files_channel = (struct channel){.fd = link->drained_fd,
+                                           .direction = IPC_STATE_TO_ENGINE,
+                                           .batch = 1,
+                                           .skips_invalid = true,
+                                           .inbox = {&link->reply, sizeof link->reply},
+                                           .on_message = on_reply,
+                                           .on_end = on_end,
+                                           .arg = link};
     error = channel_open(&link->events_channel, loop);
     return error != 0 ? error : channel_open(&link->files_channel, loop);
 }

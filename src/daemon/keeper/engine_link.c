@@ -20,21 +20,36 @@ void engine_link_lose(struct keeper *keeper)
     keeper->ended = true;
 }
 
+void engine_link_flush(struct keeper *keeper)
+{
+    struct engine_link *link = &keeper->engine;
+    int error = 0;
+
+    while (link->unsent > 0 && (error = ipc_send(link->fd, &link->backlog[link->first])) == 0) {
+        link->first = (link->first + 1) % ENGINE_BACKLOG_MAX;
+        link->unsent--;
+    }
+    if (error < 0 && error != -EAGAIN)
+        engine_link_lose(keeper);
+}
+
 void engine_link_send(struct keeper *keeper, const struct ipc_message *message)
 {
-    const int result = outbox_send(&keeper->engine.outbox, keeper->engine.fd, message);
+    struct engine_link *link = &keeper->engine;
 
-    if (result == -ENOBUFS) {
+    engine_link_flush(keeper);
+    if (link->unsent < ENGINE_BACKLOG_MAX) {
+        link->backlog[(link->first + link->unsent++) % ENGINE_BACKLOG_MAX] = *message;
+        engine_link_flush(keeper);
+    } else if (!link->is_gone) {
         log_error("the engine has stopped reading the keeper's messages");
         engine_link_fail(keeper);
-    } else if (result < 0) {
-        engine_link_lose(keeper);
     }
 }
 
 void engine_link_offer(struct keeper *keeper, const struct ipc_message *message)
 {
-    if (keeper->engine.outbox.count < OUTBOX_MESSAGES_MAX / 2)
+    if (keeper->engine.unsent < ENGINE_BACKLOG_MAX / 2)
         engine_link_send(keeper, message);
 }
 

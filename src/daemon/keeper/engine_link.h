@@ -5,14 +5,20 @@
 #ifndef KEEPER_ENGINE_LINK_H
 #define KEEPER_ENGINE_LINK_H
 
-#include "keeper/outbox.h"
+#include "ipc/ipc.h"
+
+/* The socket itself holds a few hundred messages. An engine that falls behind by this many more has
+ * failed. */
+#define ENGINE_BACKLOG_MAX 256
 
 struct keeper;
 
 struct engine_link {
     int fd;
     int pidfd;
-    struct outbox outbox;
+    struct ipc_message backlog[ENGINE_BACKLOG_MAX]; /* a ring, so that sending never allocates */
+    unsigned first;
+    unsigned unsent;
     int alive_fd;           /* that of IPC_FD_ALIVE */
     uint64_t alive_ns;      /* when the next sign of life is due */
     uint64_t silent_end_ns; /* an engine that lost addresses for being late has to speak by then, or
@@ -25,6 +31,8 @@ struct engine_link {
 void engine_link_send(struct keeper *keeper, const struct ipc_message *message);
 /* Sends a message about a received frame, unless the engine is far behind. */
 void engine_link_offer(struct keeper *keeper, const struct ipc_message *message);
+/* Sends as much of the backlog as the socket accepts. Ends the loop on an error. */
+void engine_link_flush(struct keeper *keeper);
 
 /* Shows that the keeper runs. Without that, an engine whose keeper is frozen would go on claiming
  * addresses that have expired. */

@@ -13,8 +13,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/pidfd.h>
-#include <sys/timerfd.h>
-#include <unistd.h>
 
 /* An engine that closed its socket is about to end; it is killed after this. */
 #define END_WAIT_MS 200
@@ -31,23 +29,6 @@
 /* Deadlines wait for a dump, so one that is interrupted more often is left to a later turn. */
 #define DUMP_TRIES 4
 
-enum source {
-    SOURCE_ENGINE,
-    SOURCE_ENGINE_END,
-    SOURCE_TIMER,
-    SOURCE_DUE,
-    SOURCE_PARENT,
-    SOURCE_MONITOR,
-    SOURCE_CHECKER,
-    SOURCE_SIBLINGS,
-    SOURCE_OVERHEAR,
-    SOURCE_PINGER = SOURCE_OVERHEAR + OVERHEAR_SOURCES,
-    SOURCE_VRRP_WATCH = SOURCE_PINGER + PINGER_SOURCES,
-    SOURCE_FRAMES = SOURCE_VRRP_WATCH + VRRP_WATCH_FAMILIES, /* and the rest */
-};
-
-#define SOURCES_MAX (SOURCE_FRAMES + KEEPER_FAMILIES * CONF_VIPS_MAX)
-
 static void stop(struct keeper *keeper)
 {
     const struct ipc_message message = {.type = IPC_STOP};
@@ -55,50 +36,6 @@ static void stop(struct keeper *keeper)
     keeper->stopping = true;
     keeper->stop_end_ns = clock_now_ns() + KEEPER_STOP_PATIENCE_NS + services_stop_wait_ns(keeper);
     engine_link_send(keeper, &message);
-}
-
-static uint64_t min_ns(uint64_t a, uint64_t b)
-{
-    return a < b ? a : b;
-}
-
-/* When the next thing is due by time. */
-static uint64_t next_ns(const struct keeper *keeper)
-{
-    const uint64_t now_ns = clock_now_ns();
-    uint64_t next = min_ns(listen_next_ns(keeper), keeper->stop_end_ns);
-
-    next = min_ns(next, min_ns(keeper->engine.silent_end_ns, keeper->engine.alive_ns));
-    next = min_ns(next, placement_next_ns(keeper));
-    next = min_ns(next, min_ns(followers_next_ns(keeper), services_next_ns(keeper)));
-    next = min_ns(next, min_ns(copies_next_ns(&keeper->copies), handover_next_ns(keeper)));
-    next = min_ns(next, min_ns(sibling_next_ns(&keeper->siblings.socket), pinger_next_ns(keeper)));
-    next = min_ns(next, overhear_next_ns(&keeper->overhear));
-    for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++) {
-        const struct vip *state = &keeper->vips[vip];
-
-        next = min_ns(next, holding_next_ns(keeper, vip, now_ns));
-        next = min_ns(next, sweep_next_ns(&state->renew));
-        next = min_ns(next, sweep_next_ns(&state->announce));
-        next = min_ns(next, sweep_next_ns(&state->probe));
-    }
-    return next;
-}
-
-/* Arms the timer, which clears its expiry. Returns how long poll() may wait, in milliseconds. */
-static int arm_timer(struct keeper *keeper)
-{
-    const uint64_t next = next_ns(keeper);
-    struct itimerspec at = {0};
-
-    if (next <= clock_now_ns())
-        return 0;
-    if (next != CLOCK_NEVER_NS) {
-        at.it_value.tv_sec = (time_t)(next / NS_PER_S);
-        at.it_value.tv_nsec = (long)(next % NS_PER_S);
-    }
-    (void)timerfd_settime(keeper->timer_fd, TFD_TIMER_ABSTIME, &at, NULL);
-    return settle_is_pending(keeper) ? PENDING_WAIT_MS : -1;
 }
 
 static void run_sweeps(struct keeper *keeper)
@@ -139,68 +76,86 @@ static void run_timers(struct keeper *keeper)
     }
 }
 
-static unsigned fill_sources(const struct keeper *keeper, struct pollfd *sources)
+static short read_and_maybe_write(bool writes)
 {
-    const bool writes = keeper->engine.outbox.count > 0;
-
-    sources[SOURCE_ENGINE] = (struct pollfd){.fd = keeper->engine.fd,
-                                             .events = (short)(POLLIN | (writes ? POLLOUT : 0))};
-    sources[SOURCE_ENGINE_END] = (struct pollfd){.fd = keeper->engine.pidfd, .events = POLLIN};
-    sources[SOURCE_TIMER] = (struct pollfd){.fd = keeper->timer_fd, .events = POLLIN};
-    sources[SOURCE_DUE] = (struct pollfd){.fd = keeper->deadline.fd, .events = POLLIN};
-    sources[SOURCE_PARENT] = parent_link_source(&keeper->parent);
-    sources[SOURCE_MONITOR] =
-        (struct pollfd){.fd = monitor_fd(&keeper->updates.monitor), .events = POLLIN};
-    sources[SOURCE_CHECKER] =
-        (struct pollfd){.fd = keeper->services.checker_fd,
-                        .events = (short)(POLLIN | (keeper->services.is_unsent ? POLLOUT : 0))};
-    sources[SOURCE_SIBLINGS] = sibling_source(&keeper->siblings.socket);
-    overhear_sources(&keeper->overhear, &sources[SOURCE_OVERHEAR]);
-    pinger_sources(&keeper->pinger, &sources[SOURCE_PINGER]);
-    vrrp_watch_sources(&keeper->vrrp_watch, &sources[SOURCE_VRRP_WATCH]);
-    return SOURCE_FRAMES + listen_sources(keeper, sources + SOURCE_FRAMES);
+    return writes ? POLLIN | POLLOUT : POLLIN;
 }
 
-/* One turn of the loop. */
+static void watch_all(const struct keeper *keeper, struct loop *loop)
+{
+    loop_begin(loop, clock_now_ns());
+    loop_watch(loop, keeper->engine.fd, read_and_maybe_write(keeper->engine.unsent > 0));
+    loop_watch(loop, keeper->engine.pidfd, POLLIN);
+    loop_watch(loop, keeper->deadline.fd, POLLIN);
+    loop_watch(loop, keeper->parent.fd, read_and_maybe_write(keeper->parent.is_blocked));
+    loop_watch(loop, monitor_fd(&keeper->updates.monitor), POLLIN);
+    loop_watch(loop, keeper->services.checker_fd, read_and_maybe_write(keeper->services.is_unsent));
+    for (unsigned i = 0; i < VRRP_WATCH_FAMILIES; i++)
+        loop_watch(loop, keeper->vrrp_watch.fds[i], POLLIN);
+    if (keeper->siblings.socket.is_open)
+        loop_watch_from(loop, keeper->siblings.socket.fd, keeper->siblings.socket.quiet_ns);
+    overhear_watch(&keeper->overhear, loop);
+    pinger_watch(&keeper->pinger, loop);
+    listen_watch(keeper, loop);
+
+    loop_wake_at(loop, keeper->stop_end_ns);
+    loop_wake_at(loop, keeper->engine.silent_end_ns);
+    loop_wake_at(loop, keeper->engine.alive_ns);
+    loop_wake_at(loop, placement_next_ns(keeper));
+    loop_wake_at(loop, followers_next_ns(keeper));
+    loop_wake_at(loop, services_next_ns(keeper));
+    loop_wake_at(loop, copies_next_ns(&keeper->copies));
+    loop_wake_at(loop, handover_next_ns(keeper));
+    if (settle_is_pending(keeper))
+        loop_wake_at(loop, loop->now_ns + PENDING_WAIT_MS * NS_PER_MS);
+    for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++) {
+        loop_wake_at(loop, holding_next_ns(keeper, vip, loop->now_ns));
+        loop_wake_at(loop, sweep_next_ns(&keeper->vips[vip].renew));
+        loop_wake_at(loop, sweep_next_ns(&keeper->vips[vip].announce));
+        loop_wake_at(loop, sweep_next_ns(&keeper->vips[vip].probe));
+    }
+}
+
 static void turn(struct keeper *keeper)
 {
-    struct pollfd sources[SOURCES_MAX];
-    unsigned count;
+    struct loop loop;
+    int error;
 
     listen_open(keeper);
     overhear_update(keeper);
     parent_link_report(keeper);
-    count = fill_sources(keeper, sources);
-    if (poll(sources, count, arm_timer(keeper)) < 0) {
-        if (errno != EINTR) {
-            log_error("the keeper's poll() failed: %s", strerror(errno));
+    watch_all(keeper, &loop);
+    error = loop_wait_exactly(&loop, keeper->timer_fd);
+    if (error < 0) {
+        if (error != -EINTR) {
+            log_error("the keeper's poll() failed: %s", strerror(-error));
             engine_link_fail(keeper);
         }
         return;
     }
-    /* Requests of a dead engine do not matter any more. */
-    if ((sources[SOURCE_ENGINE].revents & (POLLHUP | POLLERR)) ||
-        sources[SOURCE_ENGINE_END].revents != 0) {
+    /* The pending requests of a dead engine no longer matter. */
+    if ((loop_events(&loop, keeper->engine.fd) & (POLLHUP | POLLERR)) ||
+        loop_events(&loop, keeper->engine.pidfd) != 0) {
         engine_link_lose(keeper);
         return;
     }
-    if (outbox_flush(&keeper->engine.outbox, keeper->engine.fd) < 0)
-        engine_link_lose(keeper);
-    if (sources[SOURCE_PARENT].revents != 0)
+    engine_link_flush(keeper);
+    if (loop_events(&loop, keeper->parent.fd) != 0)
         parent_link_read(keeper);
-    if (sources[SOURCE_ENGINE].revents & POLLIN)
+    if (loop_events(&loop, keeper->engine.fd) & POLLIN)
         request_read(keeper);
-    if (sources[SOURCE_CHECKER].revents != 0)
+    if (loop_events(&loop, keeper->services.checker_fd) != 0)
         services_read(keeper);
-    if (sources[SOURCE_VRRP_WATCH].revents != 0 || sources[SOURCE_VRRP_WATCH + 1].revents != 0)
+    if (loop_events(&loop, keeper->vrrp_watch.fds[0]) != 0 ||
+        loop_events(&loop, keeper->vrrp_watch.fds[1]) != 0)
         vrrp_watch_read(keeper);
     if (keeper->stop_wanted && !keeper->stopping)
         stop(keeper);
-    if (sources[SOURCE_MONITOR].revents != 0)
+    if (loop_events(&loop, monitor_fd(&keeper->updates.monitor)) != 0)
         updates_read(keeper);
-    if (sources[SOURCE_SIBLINGS].revents != 0)
+    if (keeper->siblings.socket.is_open && loop_events(&loop, keeper->siblings.socket.fd) != 0)
         sibling_read(keeper);
-    if (sources[SOURCE_DUE].revents & POLLIN)
+    if (loop_events(&loop, keeper->deadline.fd) & POLLIN)
         holding_clear_timer(keeper);
     if (keeper->ended)
         return;
@@ -211,11 +166,9 @@ static void turn(struct keeper *keeper)
         return;
     settle_all(keeper);
     run_timers(keeper);
-    if (!keeper->reload.renamed)
-        listen_read(keeper, sources + SOURCE_FRAMES, count - SOURCE_FRAMES);
-    keeper->reload.renamed = false;
-    pinger_read(keeper, &sources[SOURCE_PINGER]);
-    overhear_read(keeper, &sources[SOURCE_OVERHEAR]);
+    listen_read(keeper, &loop);
+    pinger_read(keeper, &loop);
+    overhear_read(keeper, &loop);
     if (!keeper->ended)
         run_sweeps(keeper);
 }

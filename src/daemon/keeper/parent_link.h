@@ -8,8 +8,6 @@
 
 #include "ipc/parent.h"
 
-#include <poll.h>
-
 struct keeper;
 
 struct parent_link {
@@ -21,8 +19,6 @@ struct parent_link {
 /* Sends the first report and waits for the engine's pidfd. Returns it, or -1: the start has failed.
  */
 int parent_link_begin(struct keeper *keeper);
-
-struct pollfd parent_link_source(const struct parent_link *link);
 
 /* Takes the parent's messages: an offer becomes `keeper->reload.offer`, and an order to stop sets
  * `keeper->stop_wanted` or ends the loop. */

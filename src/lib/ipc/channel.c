@@ -3,17 +3,11 @@
 
 #include <errno.h>
 #include <poll.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 
 #define SEND_FLAGS    (MSG_DONTWAIT | MSG_NOSIGNAL)
 #define RECEIVE_FLAGS (MSG_DONTWAIT | MSG_TRUNC) /* return the real length of a long datagram */
-
-struct ipc_queued {
-    struct ipc_queued *next;
-    _Alignas(uint64_t) char message[];
-};
 
 /* Ancillary data with one descriptor. */
 union rights {
@@ -23,9 +17,7 @@ union rights {
 
 static int send_error(void)
 {
-    if (errno == ECONNRESET || errno == ENOTCONN)
-        return -EPIPE;
-    return errno == ENOBUFS ? -EAGAIN : -errno;
+    return errno == ECONNRESET || errno == ENOTCONN ? -EPIPE : -errno;
 }
 
 int ipc_send(int fd, const void *message)
@@ -110,52 +102,4 @@ void ipc_await(int fd)
 {
     while (poll(&(struct pollfd){.fd = fd, .events = POLLIN}, 1, -1) < 0) {
     }
-}
-
-void ipc_queue_trim(struct ipc_queue *queue, unsigned count)
-{
-    for (; queue->count > count; queue->count--) {
-        struct ipc_queued *oldest = queue->first;
-
-        queue->first = oldest->next;
-        free(oldest);
-    }
-}
-
-int ipc_queue_flush(struct ipc_queue *queue, int fd)
-{
-    int result = 0;
-
-    while (queue->count > 0) {
-        const int error = ipc_send(fd, queue->first->message);
-
-        if (error == -EAGAIN)
-            break;
-        if (error < 0)
-            result = -EPIPE;
-        ipc_queue_trim(queue, queue->count - 1);
-    }
-    return result;
-}
-
-int ipc_queue_send(struct ipc_queue *queue, int fd, const void *message)
-{
-    const size_t length = ipc_length(message);
-    int error = ipc_queue_flush(queue, fd);
-    struct ipc_queued *copy;
-
-    if (error == 0)
-        error = queue->count == 0 ? ipc_send(fd, message) : -EAGAIN;
-    if (error != -EAGAIN)
-        return error < 0 ? -EPIPE : 0;
-    copy = calloc(1, sizeof(*copy) + length);
-    if (copy == NULL)
-        return -ENOMEM;
-    memcpy(copy->message, message, length);
-    if (queue->count++ == 0)
-        queue->first = copy;
-    else
-        queue->last->next = copy;
-    queue->last = copy;
-    return 0;
 }

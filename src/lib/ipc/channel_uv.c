@@ -17,12 +17,6 @@ static int update_poll(struct channel *channel)
     return uv_poll_start(&channel->poll, events, on_poll); /* stops it if `events` is 0 */
 }
 
-void channel_block(struct channel *channel)
-{
-    channel->blocked = channel->on_writable != NULL;
-    (void)update_poll(channel);
-}
-
 void channel_pause(struct channel *channel, bool paused)
 {
     channel->paused = paused;
@@ -39,8 +33,10 @@ int channel_send(struct channel *channel, const void *message)
 {
     const int error = channel->gone ? -EPIPE : ipc_send(channel->fd, message);
 
-    if (error == -EAGAIN)
-        channel_block(channel);
+    if (error < 0 && error != -EPIPE && channel->on_writable != NULL) {
+        channel->blocked = true;
+        (void)update_poll(channel);
+    }
     return error;
 }
 
@@ -95,13 +91,15 @@ int channel_open(struct channel *channel, uv_loop_t *loop)
     if (channel->gone)
         return 0;
     error = uv_poll_init(loop, &channel->poll, channel->fd);
+    if (error != 0)
+        return error;
     channel->poll.data = channel;
-    return error != 0 ? error : update_poll(channel);
+    return update_poll(channel);
 }
 
 void channel_close(struct channel *channel)
 {
     channel_abandon(channel);
-    if (channel->fd >= 0)
+    if (channel->poll.data != NULL)
         uv_close((uv_handle_t *)&channel->poll, NULL);
 }

@@ -173,7 +173,8 @@ bool ipc_valid_from_engine(const void *bytes, size_t length, unsigned vip_count)
 bool ipc_valid_from_keeper(const void *bytes, size_t length, unsigned vip_count,
                            unsigned address_count)
 {
-    return message_is_valid(IPC_KEEPER_TO_ENGINE, bytes, length, (struct limits){vip_count, address_count});
+    return message_is_valid(IPC_KEEPER_TO_ENGINE, bytes, length,
+                            (struct limits){vip_count, address_count});
 }
 
 bool ipc_valid_will(const void *bytes, size_t length, unsigned node_count, unsigned self)

@@ -28,6 +28,14 @@ void loop_wake_at(struct loop *loop, uint64_t at_ns)
         loop->wake_ns = at_ns;
 }
 
+void loop_watch_from(struct loop *loop, int fd, uint64_t from_ns)
+{
+    if (from_ns > loop->now_ns)
+        loop_wake_at(loop, from_ns);
+    else
+        loop_watch(loop, fd, POLLIN);
+}
+
 void loop_show_alive(struct loop *loop, int alive_fd)
 {
     ipc_alive_give(alive_fd, IPC_ALIVE_SLEEP_S);

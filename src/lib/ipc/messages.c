@@ -91,7 +91,7 @@ static bool swarm_is_valid(const void *message)
         const uint64_t key = swarm->exceptions[i] & KEY_MASK;
 
         if (i >= swarm->count ? swarm->exceptions[i] != 0
-                             : key <= last || (swarm->exceptions[i] & ~KEY_MASK) < 2)
+                              : key <= last || (swarm->exceptions[i] & ~KEY_MASK) < 2)
             return false;
         last = key;
     }
@@ -117,8 +117,7 @@ static bool news_is_valid(const void *message)
            text_is_valid(news->vip, sizeof(news->vip)) && (news->vip[0] == '\0') == is_health &&
            text_is_valid(news->holder, sizeof(news->holder)) &&
            text_is_valid(news->peer, sizeof(news->peer)) &&
-           text_is_valid(news->check, sizeof(news->check)) &&
-           (news->check[0] != '\0') == is_health;
+           text_is_valid(news->check, sizeof(news->check)) && (news->check[0] != '\0') == is_health;
 }
 
 static bool is_node_or_none(uint8_t node)
@@ -225,8 +224,14 @@ struct rule {
     size_t count_offset;                   /* of the uint16_t that counts the array's items */
 };
 
-#define FIXED(to, name, check) {.directions = (to), .size = sizeof(struct name), .is_valid = (check)}
-#define WITH_BYTES(to, name, check) {(to), offsetof(struct name, bytes), (check), 1, offsetof(struct name, length)}
+#define FIXED(to, name, check)                                               \
+    {                                                                        \
+        .directions = (to), .size = sizeof(struct name), .is_valid = (check) \
+    }
+#define WITH_BYTES(to, name, check)                                                   \
+    {                                                                                 \
+        (to), offsetof(struct name, bytes), (check), 1, offsetof(struct name, length) \
+    }
 
 /* Every other type of ipc/ipc.h is a struct ipc_message. */
 static const struct rule keeper_request = FIXED(IPC_ENGINE_TO_KEEPER, ipc_message, NULL);
@@ -239,7 +244,8 @@ static const struct rule rules[] = {
     [IPC_PARENT_KEYS] = FIXED(IPC_AT_STARTUP, ipc_order, NULL),
     [IPC_PARENT_PIDFD] = FIXED(IPC_AT_STARTUP, ipc_order, NULL),
     [IPC_PARENT_READY] = FIXED(IPC_AT_STARTUP, ipc_order, NULL),
-    [IPC_PARENT_RELOAD] = FIXED(IPC_PARENT_TO_ENGINE | IPC_PARENT_TO_KEEPER, ipc_reload, reload_is_valid),
+    [IPC_PARENT_RELOAD] =
+        FIXED(IPC_PARENT_TO_ENGINE | IPC_PARENT_TO_KEEPER, ipc_reload, reload_is_valid),
     [IPC_PARENT_FAILURE] = FIXED(IPC_PARENT_TO_ENGINE, ipc_failure, failure_is_valid),
     [IPC_PARENT_SEEDS] = FIXED(IPC_PARENT_TO_ENGINE, ipc_seeds, seeds_are_valid),
     [IPC_PARENT_READ] = FIXED(IPC_ENGINE_TO_PARENT, ipc_order, NULL),
@@ -257,13 +263,15 @@ static const struct rule rules[] = {
 
     [IPC_KEEP_ORDER] = FIXED(IPC_ENGINE_TO_CONNS, ipc_keep_order, keep_order_is_valid),
     [IPC_KEEP_REPORT] = FIXED(IPC_CONNS_TO_ENGINE, ipc_keep_report, keep_report_is_valid),
-    [IPC_KEEP_PARCEL] = WITH_BYTES(IPC_ENGINE_TO_CONNS | IPC_CONNS_TO_ENGINE, ipc_keep_parcel, parcel_is_valid),
+    [IPC_KEEP_PARCEL] =
+        WITH_BYTES(IPC_ENGINE_TO_CONNS | IPC_CONNS_TO_ENGINE, ipc_keep_parcel, parcel_is_valid),
 
     [IPC_CHECKER_RESULT] = FIXED(IPC_CHECKER_TO_ENGINE, ipc_result, result_is_valid),
     [IPC_CHECKER_SERVICE] = FIXED(IPC_CHECKER_TO_ENGINE, ipc_service, service_is_valid),
     [IPC_CHECKER_HOOK] = FIXED(IPC_CHECKER_TO_ENGINE, ipc_hook_result, hook_result_is_valid),
     [IPC_CHECKER_SWARM] = FIXED(IPC_CHECKER_TO_ENGINE, ipc_swarm, swarm_is_valid),
-    [IPC_CHECKER_NEWS] = {IPC_ENGINE_TO_CHECKER, sizeof(struct ipc_news), news_is_valid, sizeof(struct conf_address), offsetof(struct ipc_news, address_count)},
+    [IPC_CHECKER_NEWS] = {IPC_ENGINE_TO_CHECKER, sizeof(struct ipc_news), news_is_valid,
+                          sizeof(struct conf_address), offsetof(struct ipc_news, address_count)},
     [IPC_CHECKER_HELD] = FIXED(IPC_KEEPER_TO_CHECKER, ipc_held, NULL),
     [IPC_CHECKER_STOPS] = FIXED(IPC_CHECKER_TO_KEEPER, ipc_stops, NULL),
     [IPC_CHECKER_NEIGHBOUR] = FIXED(IPC_GATEWAY, ipc_neighbour, NULL),
@@ -290,7 +298,7 @@ static const struct rule *find_rule(const void *message)
 
     if (type < sizeof(rules) / sizeof(rules[0]) && rules[type].size != 0)
         return &rules[type];
-    if (type < IPC_TYPES_PARENT)
+    if (type >= IPC_ADD && type < IPC_TYPES_PARENT)
         return type < IPC_ADDED ? &keeper_request : &keeper_report;
     return NULL;
 }

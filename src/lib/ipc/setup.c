@@ -12,58 +12,21 @@
 /* No process with the descriptor can change or resize the file, or remove these seals. */
 #define SEALS (F_SEAL_SEAL | F_SEAL_SHRINK | F_SEAL_GROW | F_SEAL_WRITE)
 
-static int write_all(int fd, const void *bytes, size_t length)
-{
-    const char *next = bytes;
-
-    while (length > 0) {
-        const ssize_t written = write(fd, next, length);
-        if (written < 0 && errno != EINTR)
-            return -errno;
-        if (written > 0) {
-            next += written;
-            length -= (size_t)written;
-        }
-    }
-    return 0;
-}
-
+/* A memfd transfers everything in one call, unless memory runs out. */
 int ipc_setup_write(const struct ipc_setup *setup)
 {
     const int fd = memfd_create("vipgossip-setup", MFD_CLOEXEC | MFD_ALLOW_SEALING);
-    int result;
+    int error;
 
     if (fd < 0)
         return -errno;
-    result = write_all(fd, setup, sizeof(*setup));
-    if (result == 0 && fcntl(fd, F_ADD_SEALS, SEALS) < 0)
-        result = -errno;
-    if (result < 0) {
-        (void)close(fd);
-        return result;
-    }
-    return fd;
-}
-
-static int read_sealed(int fd, void *ret, size_t size)
-{
-    const int seals = fcntl(fd, F_GET_SEALS);
-    char *next = ret;
-    size_t length = 0;
-
-    if (seals < 0 || (seals & SEALS) != SEALS)
-        return -EBADMSG;
-    if (lseek(fd, 0, SEEK_END) != (off_t)size)
-        return -EBADMSG;
-    while (length < size) {
-        const ssize_t count = pread(fd, next + length, size - length, (off_t)length);
-        if (count < 0 && errno == EINTR)
-            continue;
-        if (count <= 0)
-            return count < 0 ? -errno : -EBADMSG;
-        length += (size_t)count;
-    }
-    return 0;
+    errno = ENOSPC; /* for a short write */
+    if (write(fd, setup, sizeof(*setup)) == (ssize_t)sizeof(*setup) &&
+        fcntl(fd, F_ADD_SEALS, SEALS) == 0)
+        return fd;
+    error = -errno;
+    (void)close(fd);
+    return error;
 }
 
 uint32_t ipc_build(void)
@@ -73,13 +36,18 @@ uint32_t ipc_build(void)
 
 int ipc_setup_read(int fd, struct ipc_setup *ret)
 {
-    const int result = read_sealed(fd, ret, sizeof(*ret));
+    const int seals = fcntl(fd, F_GET_SEALS);
+    ssize_t length;
 
-    if (result < 0)
-        return result;
-    if (ret->magic != IPC_SETUP_MAGIC || ret->build != IPC_BUILD)
+    if (seals < 0 || (seals & SEALS) != SEALS || lseek(fd, 0, SEEK_END) != (off_t)sizeof(*ret))
         return -EBADMSG;
-    if (ret->conf.vip_count > CONF_VIPS_MAX || ret->conf.check_count > CONF_CHECKS_MAX || ret->self >= ret->conf.node_count)
+    length = pread(fd, ret, sizeof(*ret), 0);
+    if (length < 0)
+        return -errno;
+    if (length != (ssize_t)sizeof(*ret) || ret->magic != IPC_SETUP_MAGIC || ret->build != IPC_BUILD)
+        return -EBADMSG;
+    if (ret->conf.vip_count > CONF_VIPS_MAX || ret->conf.check_count > CONF_CHECKS_MAX ||
+        ret->self >= ret->conf.node_count)
         return -EBADMSG;
     return 0;
 }

@@ -26,7 +26,9 @@ struct checker_link_handlers {
 struct checker_link {
     struct channel channel;
     union ipc_checker_report inbox;
-    struct ipc_queue news;
+    struct ipc_news *news[CHECKER_NEWS_MAX]; /* a ring of unsent events */
+    unsigned first;
+    unsigned count;
     struct checker_link_handlers handlers;
 };
 

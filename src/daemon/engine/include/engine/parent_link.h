@@ -38,15 +38,15 @@ void parent_link_close(struct parent_link *link);
 void parent_link_read(struct parent_link *link, uint64_t sequence);
 
 /* Asks it to end the daemon, because another process is not understood or the checker is lost. */
-void parent_link_ask_for_restart(struct parent_link *link);
+void parent_link_ask_for_restart(const struct parent_link *link);
 
 /* Ask it for other members, and to choose this node's addresses again. A request that its socket
  * does not take is dropped: the caller repeats it. */
-void parent_link_send_members(struct parent_link *link, const struct ipc_members *members);
-void parent_link_look_around(struct parent_link *link);
+void parent_link_send_members(const struct parent_link *link, const struct ipc_members *members);
+void parent_link_look_around(const struct parent_link *link);
 /* Says that this node has yielded its name. The answer is a reload, if it gets another one. */
-void parent_link_yield(struct parent_link *link);
+void parent_link_yield(const struct parent_link *link);
 /* Reports an enum conf_activity. False: it was not sent. */
-bool parent_link_activity(struct parent_link *link, uint32_t activity);
+bool parent_link_activity(const struct parent_link *link, uint32_t activity);
 
 #endif

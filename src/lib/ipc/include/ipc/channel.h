@@ -82,19 +82,4 @@ int ipc_send_with(int fd, const void *message, struct ipc_attachment attachment)
 int ipc_receive_with(int fd, enum ipc_direction direction, struct iovec ret,
                      struct ipc_attachment attachment);
 
-/* Messages that wait for room in a socket, oldest first. The owner limits `count`. */
-struct ipc_queue {
-    struct ipc_queued *first;
-    struct ipc_queued *last;
-    unsigned count;
-};
-
-/* Sends a message after those in the queue, and queues a copy if the socket is full. Returns 0,
- * -ENOMEM or -EPIPE. */
-int ipc_queue_send(struct ipc_queue *queue, int fd, const void *message);
-/* Sends as much as the socket accepts. Returns 0, or -EPIPE if an error has dropped a message. */
-int ipc_queue_flush(struct ipc_queue *queue, int fd);
-/* Drops the oldest messages until at most `count` remain. */
-void ipc_queue_trim(struct ipc_queue *queue, unsigned count);
-
 #endif

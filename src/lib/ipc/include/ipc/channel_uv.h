@@ -33,10 +33,9 @@ struct channel {
 int channel_open(struct channel *channel, uv_loop_t *loop);
 void channel_close(struct channel *channel);
 
-/* Sends like ipc_send(). A message that does not fit is not queued, and blocks the channel. */
+/* Sends like ipc_send(), and queues nothing. If the peer is there but the message was not sent,
+ * on_writable is called once the socket has room. */
 int channel_send(struct channel *channel, const void *message);
-/* Has on_writable called, if there is one, when the socket has room. */
-void channel_block(struct channel *channel);
 
 /* Reads one batch without waiting for the loop. */
 void channel_read(struct channel *channel);

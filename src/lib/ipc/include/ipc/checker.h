@@ -192,7 +192,7 @@ struct ipc_notify {
  * printable, the rest NUL; an empty one is nobody, nothing.
  */
 struct ipc_news {
-    uint16_t type; /* IPC_CHECKER_NEWS */
+    uint16_t type;                    /* IPC_CHECKER_NEWS */
     uint16_t event;                   /* enum ipc_news_event */
     uint16_t address_count;           /* of the VIP */
     struct ipc_notify notify;         /* IPC_NEWS_NOTIFY */

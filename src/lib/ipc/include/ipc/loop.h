@@ -26,6 +26,9 @@ void loop_begin(struct loop *loop, uint64_t now_ns);
 /* Watches `fd` for the poll(2) `events`. A negative `fd` is ignored. */
 void loop_watch(struct loop *loop, int fd, short events);
 
+/* Watches `fd` for input, but not before `from_ns`. This pauses a flooded socket. */
+void loop_watch_from(struct loop *loop, int fd, uint64_t from_ns);
+
 /* Ends the wait at `at_ns` at the latest. UINT64_MAX means never. */
 void loop_wake_at(struct loop *loop, uint64_t at_ns);
 

@@ -21,11 +21,11 @@ struct ipc_setup {
     uint16_t type; /* IPC_PARENT_SETUP */
     uint32_t magic;
     uint32_t generation; /* counts the reloads that have been applied */
-    uint32_t build;  /* ipc_build() of the parent */
-    uint8_t self;    /* index of conf.nodes */
-    uint8_t waits;   /* 1: the engine only says what it waits for: an address of a node, so that
-                        `self` means nothing yet, or `retry_ns` */
-    uint8_t has_vip; /* 1: it `waits` on a host whose own address is a VIP */
+    uint32_t build;      /* ipc_build() of the parent */
+    uint8_t self;        /* index of conf.nodes */
+    uint8_t waits;       /* 1: the engine only says what it waits for: an address of a node, so that
+                            `self` means nothing yet, or `retry_ns` */
+    uint8_t has_vip;     /* 1: it `waits` on a host whose own address is a VIP */
     uint8_t verbose;
     uint8_t deployment;       /* enum ipc_deployment */
     uint8_t drained;          /* 1: this node is drained, as an earlier run was told */

@@ -223,7 +223,7 @@ void monitor_close(struct monitor *monitor)
 int monitor_fd(const struct monitor *monitor)
 {
     (void)monitor;
-    return -2; /* poll() is the harness's */
+    return FAKE_MONITOR_FD; /* poll() is the harness's */
 }
 
 int monitor_read(struct monitor *monitor, netlink_visit *visit, void *arg)

@@ -11,6 +11,7 @@
 #include "conf/conf.h"
 #include "input.h"
 
+#define FAKE_MONITOR_FD    1000000 /* no real descriptor */
 #define FAKE_LINKS         2U
 #define FAKE_ADDRESSES_MAX 16U
 #define FAKE_NEWS_MAX      64U

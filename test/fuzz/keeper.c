@@ -215,9 +215,14 @@ static void send_nearly(struct lab *lab)
 static void act_as_checker(struct lab *lab)
 {
     const struct input part = input_take(&lab->input, 1 + input_u8(&lab->input) % 12U);
+    struct ipc_stops stops = {.type = IPC_CHECKER_STOPS};
 
-    if (part.left > 0)
-        (void)ipc_packet_send(lab->checker, part.bytes, part.left);
+    if (part.left == sizeof(stops) - offsetof(struct ipc_stops, serial)) {
+        memcpy((char *)&stops + offsetof(struct ipc_stops, serial), part.bytes, part.left);
+        (void)ipc_send(lab->checker, &stops);
+    } else if (part.left > 0) {
+        (void)send(lab->checker, part.bytes, part.left, MSG_DONTWAIT | MSG_NOSIGNAL);
+    }
 }
 
 /* The parent orders a stop or the end, or ends itself. */
@@ -227,7 +232,7 @@ static void act_as_parent(struct lab *lab)
     const struct ipc_order order = {.type = types[input_below(&lab->input, 3)]};
 
     if (order.type != 0) {
-        (void)ipc_packet_send(lab->parent, &order, sizeof(order));
+        (void)ipc_send(lab->parent, &order);
     } else if (lab->parent >= 0) {
         (void)close(lab->parent);
         lab->parent = -1;
@@ -307,7 +312,7 @@ static void read_answers(struct lab *lab)
 {
     struct ipc_message message;
     long length;
-    while ((length = ipc_receive(lab->engine, &message)) > 0) {
+    while ((length = ipc_receive_raw(lab->engine, &message, sizeof(message))) > 0) {
         MUST(ipc_valid_from_keeper(&message, (size_t)length, VIPS, lab->keeper.conf.address_count));
         if (message.type != IPC_ADDED && message.type != IPC_REMOVED)
             continue;
@@ -338,7 +343,7 @@ static void fill(struct lab *lab, struct pollfd *sources, nfds_t count)
                                          (lab->engine_ended ? POLLHUP : 0));
         else if (fd == lab->own[0] || fd == lab->own[1])
             sources[i].revents = POLLIN;
-        else if (fd == -2)
+        else if (fd == FAKE_MONITOR_FD)
             sources[i].revents = lab->kernel.news_count > 0 || lab->kernel.news_lost ? POLLIN : 0;
         else if (fd >= 0 && fd != lab->keeper.timer_fd && fd != lab->keeper.engine.pidfd)
             sources[i].revents = lab->kernel.frame_length > 0 ? POLLIN : 0;

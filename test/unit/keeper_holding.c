@@ -401,6 +401,34 @@ static void test_an_ipv6_address_becomes_local_soon_after_it_is_added(void **sta
     assert_false(rtnetlink_is_local(&keeper->netlink, address, KERNEL_LOOPBACK));
 }
 
+static void test_messages_wait_for_an_engine_that_does_not_read_and_keep_their_order(void **state)
+{
+    struct fixture *fixture = fixture_of(state);
+    struct keeper *keeper = fixture->keeper;
+    struct ipc_message message = {.type = IPC_REMOVED};
+    uint64_t received = 0;
+    uint64_t sent;
+
+    forget_told(fixture);
+    while (message.sequence < 100000 && !keeper->ended) {
+        message.sequence++;
+        engine_link_send(keeper, &message);
+    }
+    sent = message.sequence - 1;
+    assert_true(keeper->ended && !keeper->engine.is_gone);
+    assert_int_equal(keeper->engine.unsent, ENGINE_BACKLOG_MAX);
+    while (ipc_receive(fixture->engine, IPC_KEEPER_TO_ENGINE, &message, sizeof(message)) > 0) {
+        assert_int_equal(message.sequence, ++received);
+        engine_link_flush(keeper);
+    }
+    assert_int_equal(received, sent);
+    assert_int_equal(keeper->engine.unsent, 0);
+    assert_false(keeper->engine.is_gone);
+    assert_int_equal(shutdown(fixture->engine, SHUT_RDWR), 0);
+    engine_link_send(keeper, &message);
+    assert_true(keeper->engine.is_gone);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -425,6 +453,7 @@ int main(void)
         IN_NAMESPACE(test_an_interface_that_is_not_there_is_no_place_for_a_vip),
         IN_NAMESPACE(test_the_kernel_says_whether_an_interface_forwards),
         IN_NAMESPACE(test_an_ipv6_address_becomes_local_soon_after_it_is_added),
+        IN_NAMESPACE(test_messages_wait_for_an_engine_that_does_not_read_and_keep_their_order),
     };
 
     log_open("test", LOG_LEVEL_ERROR);

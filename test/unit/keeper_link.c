@@ -60,7 +60,7 @@ static void expect_link(const struct fixture *fixture, enum ipc_link state, cons
 {
     struct ipc_message message = {0};
 
-    assert_int_equal(ipc_receive(fixture->engine, &message), sizeof(message));
+    assert_int_equal(ipc_receive_raw(fixture->engine, &message, sizeof(message)), sizeof(message));
     assert_int_equal(message.type, IPC_LINK);
     assert_int_equal(message.reason, state);
     assert_string_equal(message.interface, interface);

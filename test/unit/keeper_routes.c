@@ -48,7 +48,8 @@ static int32_t expect_error(const struct fixture *fixture, unsigned route)
     struct ipc_message message = {0};
 
     while (message.type != IPC_ROUTE)
-        assert_int_equal(ipc_receive(fixture->engine, &message), sizeof(message));
+        assert_int_equal(ipc_receive_raw(fixture->engine, &message, sizeof(message)),
+                         sizeof(message));
     assert_int_equal(message.address, route);
     return message.error;
 }

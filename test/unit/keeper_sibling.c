@@ -44,7 +44,7 @@ static unsigned told_of(const struct fixture *fixture)
     struct ipc_message message;
     unsigned told = 0;
 
-    while (ipc_receive(fixture->engine, &message) > 0)
+    while (ipc_receive_raw(fixture->engine, &message, sizeof(message)) > 0)
         if (message.type == IPC_OTHER_MAC) {
             assert_true(ipc_valid_from_keeper(&message, sizeof(message), 2, 4));
             told = told << 8 | message.mac[5];

@@ -64,7 +64,7 @@ void forget_told(const struct fixture *fixture)
 {
     struct ipc_message message;
 
-    while (ipc_receive(fixture->engine, &message) > 0)
+    while (ipc_receive_raw(fixture->engine, &message, sizeof(message)) > 0)
         continue;
 }
 
@@ -179,7 +179,7 @@ unsigned expect_told(const struct fixture *fixture, enum ipc_type type, unsigned
 {
     struct ipc_message message = {0};
 
-    assert_int_equal(ipc_receive(fixture->engine, &message), sizeof(message));
+    assert_int_equal(ipc_receive_raw(fixture->engine, &message, sizeof(message)), sizeof(message));
     assert_int_equal(message.type, type);
     assert_int_equal(message.address, address);
     return message.reason;
@@ -189,7 +189,7 @@ void expect_silence(const struct fixture *fixture)
 {
     struct ipc_message message;
 
-    assert_int_equal(ipc_receive(fixture->engine, &message), -EAGAIN);
+    assert_int_equal(ipc_receive_raw(fixture->engine, &message, sizeof(message)), -EAGAIN);
 }
 
 uint64_t later(void)

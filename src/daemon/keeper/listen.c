@@ -243,42 +243,20 @@ static void read_one(struct keeper *keeper, struct interface *interface, unsigne
     interface->quiet_ns[family] = clock_now_ns() + QUIET_NS;
 }
 
-unsigned listen_sources(const struct keeper *keeper, struct pollfd *ret)
+void listen_watch(const struct keeper *keeper, struct loop *loop)
 {
-    const uint64_t now_ns = clock_now_ns();
-    unsigned count = 0;
-
     for (unsigned i = 0; i < keeper->interface_count; i++)
-        for (unsigned family = 0; family < KEEPER_FAMILIES; family++) {
-            const struct interface *interface = &keeper->interfaces[i];
-            const bool quiet = now_ns < interface->quiet_ns[family];
-
-            ret[count++] =
-                (struct pollfd){.fd = quiet ? -1 : interface->listen_fds[family], .events = POLLIN};
-        }
-    return count;
+        for (unsigned family = 0; family < KEEPER_FAMILIES; family++)
+            loop_watch_from(loop, keeper->interfaces[i].listen_fds[family],
+                            keeper->interfaces[i].quiet_ns[family]);
 }
 
-uint64_t listen_next_ns(const struct keeper *keeper)
+void listen_read(struct keeper *keeper, const struct loop *loop)
 {
-    const uint64_t now_ns = clock_now_ns();
-    uint64_t next = CLOCK_NEVER_NS;
-
     for (unsigned i = 0; i < keeper->interface_count; i++)
-        for (unsigned family = 0; family < KEEPER_FAMILIES; family++) {
-            const uint64_t quiet_ns = keeper->interfaces[i].quiet_ns[family];
-
-            if (quiet_ns > now_ns && quiet_ns < next)
-                next = quiet_ns;
-        }
-    return next;
-}
-
-void listen_read(struct keeper *keeper, const struct pollfd *sources, unsigned count)
-{
-    for (unsigned i = 0; i < count && i < KEEPER_FAMILIES * keeper->interface_count; i++)
-        if (sources[i].revents != 0)
-            read_one(keeper, &keeper->interfaces[i / KEEPER_FAMILIES], i % KEEPER_FAMILIES);
+        for (unsigned family = 0; family < KEEPER_FAMILIES; family++)
+            if (loop_events(loop, keeper->interfaces[i].listen_fds[family]) != 0)
+                read_one(keeper, &keeper->interfaces[i], family);
 }
 
 void listen_tell_macs(struct keeper *keeper)

@@ -7,9 +7,8 @@
 
 #include "host/frame.h"
 #include "host/kernel.h"
+#include "ipc/loop.h"
 #include "keeper/lookup.h"
-
-#include <poll.h>
 
 /* --- announce.c --- */
 
@@ -40,12 +39,9 @@ void listen_close(struct keeper *keeper);
 void listen_close_interface(struct interface *interface);
 /* Closes the sockets whose filter a reload has outdated, and resets the report history. */
 void listen_reconfigure(struct keeper *keeper);
-/* Fills KEEPER_FAMILIES poll entries per interface. Returns the number of entries. */
-unsigned listen_sources(const struct keeper *keeper, struct pollfd *ret);
-/* Returns when a paused socket is read again. */
-uint64_t listen_next_ns(const struct keeper *keeper);
+void listen_watch(const struct keeper *keeper, struct loop *loop);
 /* Reads received frames, and tells the engine which other hosts use a VIP. */
-void listen_read(struct keeper *keeper, const struct pollfd *sources, unsigned count);
+void listen_read(struct keeper *keeper, const struct loop *loop);
 /* Reports changed MAC addresses of the VIPs' interfaces to the engine. */
 void listen_tell_macs(struct keeper *keeper);
 
@@ -114,9 +110,6 @@ struct siblings {
 /* Opens the socket for the configured IPv4 addresses, at start and after a reload. If that fails,
  * siblings are found by their addresses only. */
 void sibling_open(struct keeper *keeper);
-
-struct pollfd sibling_source(const struct sibling_socket *socket);
-uint64_t sibling_next_ns(const struct sibling_socket *socket);
 
 /* Notes the interfaces that have received an ARP broadcast about a VIP. */
 void sibling_read(struct keeper *keeper);

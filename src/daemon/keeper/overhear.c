@@ -8,7 +8,6 @@
 #include "common/name.h"
 #include "host/clock.h"
 #include "host/packet.h"
-#include "ipc/checker.h"
 #include "log/log.h"
 
 #include <stddef.h>
@@ -63,20 +62,12 @@ void overhear_close(struct overhear *overhear)
         close_one(overhear, i);
 }
 
-uint64_t overhear_next_ns(const struct overhear *overhear)
+void overhear_watch(const struct overhear *overhear, struct loop *loop)
 {
-    const bool is_paused = overhear->reads == READS_MAX && clock_now_ns() < overhear->window_end_ns;
-
-    return is_paused ? overhear->window_end_ns : CLOCK_NEVER_NS;
-}
-
-void overhear_sources(const struct overhear *overhear, struct pollfd ret[static OVERHEAR_SOURCES])
-{
-    const bool is_paused = overhear_next_ns(overhear) != CLOCK_NEVER_NS;
-
     for (unsigned i = 0; i < OVERHEAR_SOURCES; i++)
-        ret[i] = (struct pollfd){.fd = overhear->is_wanted[i] && !is_paused ? overhear->fds[i] : -1,
-                                 .events = POLLIN};
+        if (overhear->is_wanted[i])
+            loop_watch_from(loop, overhear->fds[i],
+                            overhear->reads == READS_MAX ? overhear->window_end_ns : 0);
 }
 
 /* Returns false if there was nothing to read. */
@@ -86,19 +77,19 @@ static bool forward(struct keeper *keeper, unsigned index)
     const long length = packet_receive_beacon(keeper->overhear.fds[index], KEEPER_FAMILY(index),
                                               message.bytes, sizeof(message.bytes));
 
+    message.length = (uint16_t)length;
     /* Queued messages have priority over beacons. A dead engine is detected elsewhere. */
-    if (length > 0 && keeper->engine.outbox.count == 0)
-        (void)ipc_packet_send(keeper->engine.fd, &message,
-                              offsetof(struct ipc_overheard, bytes) + (size_t)length);
+    if (length > 0 && keeper->engine.unsent == 0)
+        (void)ipc_send(keeper->engine.fd, &message);
     return length >= 0;
 }
 
-void overhear_read(struct keeper *keeper, const struct pollfd sources[static OVERHEAR_SOURCES])
+void overhear_read(struct keeper *keeper, const struct loop *loop)
 {
     struct overhear *overhear = &keeper->overhear;
 
     for (unsigned i = 0; i < OVERHEAR_SOURCES; i++) {
-        if (sources[i].revents == 0)
+        if (!overhear->is_wanted[i] || loop_events(loop, overhear->fds[i]) == 0)
             continue;
         if (clock_now_ns() >= overhear->window_end_ns) {
             overhear->window_end_ns = clock_now_ns() + WINDOW_NS;

@@ -137,31 +137,22 @@ static void take(struct keeper *keeper, const struct ping *ping, uint8_t family)
         engine_link_offer(keeper, &message);
 }
 
-void pinger_sources(const struct pinger *pinger, struct pollfd *ret)
+void pinger_watch(const struct pinger *pinger, struct loop *loop)
 {
-    const bool reads = pinger->is_open && pinger->quiet_ns == 0;
-
-    for (unsigned i = 0; i < PINGER_SOURCES; i++)
-        ret[i] = (struct pollfd){.fd = reads ? pinger->fds[i] : -1, .events = POLLIN};
+    for (unsigned i = 0; pinger->is_open && i < PINGER_SOURCES; i++)
+        loop_watch_from(loop, pinger->fds[i], pinger->quiet_ns);
 }
 
-uint64_t pinger_next_ns(const struct keeper *keeper)
+void pinger_read(struct keeper *keeper, const struct loop *loop)
 {
-    return keeper->pinger.quiet_ns != 0 ? keeper->pinger.quiet_ns : CLOCK_NEVER_NS;
-}
-
-void pinger_read(struct keeper *keeper, const struct pollfd *sources)
-{
-    if (keeper->pinger.quiet_ns != 0 && clock_now_ns() >= keeper->pinger.quiet_ns)
-        keeper->pinger.quiet_ns = 0;
-    for (unsigned i = 0; i < PINGER_SOURCES; i++) {
+    for (unsigned i = 0; keeper->pinger.is_open && i < PINGER_SOURCES; i++) {
         uint8_t bytes[128]; /* more than the longest IPv4 header and PING_BYTES */
         struct ping ping;
 
-        if (sources[i].revents == 0)
+        if (loop_events(loop, keeper->pinger.fds[i]) == 0)
             continue;
         for (int reads = 0; reads < READS_MAX; reads++) {
-            const ssize_t length = recv(sources[i].fd, bytes, sizeof(bytes), 0);
+            const ssize_t length = recv(keeper->pinger.fds[i], bytes, sizeof(bytes), 0);
 
             if (length < 0)
                 break;

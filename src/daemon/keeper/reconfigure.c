@@ -260,7 +260,6 @@ static void take_offer(struct keeper *keeper)
     }
     switch_conf(keeper, tables);
     free(tables);
-    keeper->reload.renamed = true;
     services_tell(keeper);
     log_set_level(verbose ? LOG_LEVEL_DEBUG : (enum log_level)keeper->conf.log_level);
 }

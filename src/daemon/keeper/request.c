@@ -97,7 +97,7 @@ void request_read(struct keeper *keeper)
 {
     for (int i = 0; i < MESSAGES_MAX && !keeper->ended; i++) {
         union ipc_request request = {0};
-        const long length = ipc_receive_request(keeper->engine.fd, &request);
+        const long length = ipc_receive_raw(keeper->engine.fd, &request, sizeof(request));
 
         if (length == -EAGAIN || length == -EINTR)
             return;
@@ -124,7 +124,7 @@ bool request_was_stopped(struct keeper *keeper)
 {
     for (int i = 0; i < MESSAGES_MAX && !keeper->engine.has_stopped; i++) {
         union ipc_request request = {0};
-        const long length = ipc_receive_request(keeper->engine.fd, &request);
+        const long length = ipc_receive_raw(keeper->engine.fd, &request, sizeof(request));
 
         if (length <= 0 || !is_valid(keeper, &request, (size_t)length))
             break;

@@ -20,7 +20,6 @@ bool request_was_stopped(struct keeper *keeper);
 
 struct reload {
     struct ipc_reload *offer; /* awaits the engine's decision; NULL: none */
-    bool renamed;             /* interface indexes changed in this iteration */
     uint32_t generation;      /* number of reloads applied */
     uint32_t answered;        /* offers that the engine accepted or refused */
 };

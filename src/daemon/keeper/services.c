@@ -54,16 +54,16 @@ void services_read(struct keeper *keeper)
 {
     for (int i = 0; i < READS_MAX && keeper->services.checker_fd >= 0; i++) {
         struct ipc_stops report;
-        const long length =
-            ipc_packet_receive(keeper->services.checker_fd, &report, sizeof(report));
+        const int type = ipc_receive(keeper->services.checker_fd, IPC_CHECKER_TO_KEEPER, &report,
+                                     sizeof(report));
 
-        if (length == -EAGAIN || length == -EINTR)
+        if (type == -EAGAIN)
             return;
-        if (length <= 0)
+        if (type < 0 && type != -EBADMSG)
             keeper->services.checker_fd = -1; /* the checker and the parent have exited */
-        else if (length == sizeof(report) && report.serial == 0)
+        else if (type > 0 && report.serial == 0)
             keeper->services.is_unsent = true; /* a restarted checker needs the list */
-        else if (length == sizeof(report))
+        else if (type > 0)
             keeper->handover.report = report;
     }
 }
@@ -175,13 +175,13 @@ static uint32_t entry_of(const struct keeper *keeper, unsigned vip)
 /* If the socket is full, the loop retries when it becomes writable. */
 static void send_list(struct keeper *keeper)
 {
-    struct ipc_held held = {.generation = keeper->reload.generation,
+    struct ipc_held held = {.type = IPC_CHECKER_HELD,
+                            .generation = keeper->reload.generation,
                             .serial = ++keeper->handover.serial,
                             .is_settled = keeper->services.is_settled};
 
     memcpy(held.vips, keeper->services.reported, sizeof(held.vips));
-    keeper->services.is_unsent =
-        ipc_packet_send(keeper->services.checker_fd, &held, sizeof(held)) == -EAGAIN;
+    keeper->services.is_unsent = ipc_send(keeper->services.checker_fd, &held) == -EAGAIN;
 }
 
 void services_tell(struct keeper *keeper)

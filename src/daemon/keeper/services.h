@@ -4,7 +4,7 @@
 #define KEEPER_SERVICES_H
 
 #include "conf/conf.h"
-#include "ipc/held.h"
+#include "ipc/checker.h"
 #include "ipc/ipc.h"
 
 struct keeper;

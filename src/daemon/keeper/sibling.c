@@ -94,18 +94,6 @@ void sibling_open(struct keeper *keeper)
                     strerror(-socket->fd));
 }
 
-struct pollfd sibling_source(const struct sibling_socket *socket)
-{
-    const bool listens = socket->is_open && clock_now_ns() >= socket->quiet_ns;
-
-    return (struct pollfd){.fd = listens ? socket->fd : -1, .events = POLLIN};
-}
-
-uint64_t sibling_next_ns(const struct sibling_socket *socket)
-{
-    return socket->quiet_ns > clock_now_ns() ? socket->quiet_ns : CLOCK_NEVER_NS;
-}
-
 void sibling_read(struct keeper *keeper)
 {
     for (int reads = 0; reads < READS_MAX; reads++) {

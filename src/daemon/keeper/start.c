@@ -31,7 +31,6 @@
  *   monitor      the socket for netlink notifications
  *   vip          the deadlines and lifetimes of one VIP; pure
  *   lookup       finds the VIP of an address
- *   outbox       the queue of messages to the engine
  *   will         the engine's last will
  *   confine      the sandbox
  */

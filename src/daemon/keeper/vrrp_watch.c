@@ -68,13 +68,6 @@ void vrrp_watch_join(const struct vrrp_watch *watch, unsigned ifindex)
         (void)setsockopt(watch->fds[1], IPPROTO_IPV6, IPV6_ADD_MEMBERSHIP, &ipv6, sizeof(ipv6));
 }
 
-void vrrp_watch_sources(const struct vrrp_watch *watch,
-                        struct pollfd ret[static VRRP_WATCH_FAMILIES])
-{
-    for (unsigned i = 0; i < VRRP_WATCH_FAMILIES; i++)
-        ret[i] = (struct pollfd){.fd = watch->fds[i], .events = POLLIN};
-}
-
 /* Returns a bit mask of the VIPs that own any of the addresses. */
 static uint32_t find_vips(const struct keeper *keeper, const struct vrrp_advert *advert)
 {

@@ -4,8 +4,7 @@
 #define KEEPER_WATCH_H
 
 #include "ipc/ipc.h"
-
-#include <poll.h>
+#include "ipc/loop.h"
 
 struct keeper;
 
@@ -24,10 +23,8 @@ struct overhear {
 void overhear_update(struct keeper *keeper);
 void overhear_close(struct overhear *overhear);
 
-void overhear_sources(const struct overhear *overhear, struct pollfd ret[static OVERHEAR_SOURCES]);
-/* Returns when polling resumes after a flood, or CLOCK_NEVER_NS if it is not paused. */
-uint64_t overhear_next_ns(const struct overhear *overhear);
-void overhear_read(struct keeper *keeper, const struct pollfd sources[static OVERHEAR_SOURCES]);
+void overhear_watch(const struct overhear *overhear, struct loop *loop);
+void overhear_read(struct keeper *keeper, const struct loop *loop);
 
 /* --- pinger.c --- */
 
@@ -47,11 +44,8 @@ void pinger_open(struct pinger *pinger);
 /* Handles IPC_PING. */
 void pinger_send(struct keeper *keeper, const struct ipc_message *request);
 
-/* Fills PINGER_SOURCES entries for poll(). */
-void pinger_sources(const struct pinger *pinger, struct pollfd *ret);
-/* Returns when the paused sockets are polled again. */
-uint64_t pinger_next_ns(const struct keeper *keeper);
-void pinger_read(struct keeper *keeper, const struct pollfd *sources);
+void pinger_watch(const struct pinger *pinger, struct loop *loop);
+void pinger_read(struct keeper *keeper, const struct loop *loop);
 
 void pinger_close(struct pinger *pinger);
 
@@ -70,8 +64,6 @@ void vrrp_watch_close(struct vrrp_watch *watch);
 /* Joins the VRRP multicast groups on the interface. */
 void vrrp_watch_join(const struct vrrp_watch *watch, unsigned ifindex);
 
-void vrrp_watch_sources(const struct vrrp_watch *watch,
-                        struct pollfd ret[static VRRP_WATCH_FAMILIES]);
 /* Reads pending advertisements, and reports the released VIPs to the engine. */
 void vrrp_watch_read(struct keeper *keeper);
 

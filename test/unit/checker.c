@@ -2,7 +2,9 @@
 /* The checker in this process, with a child as its engine's other end: what it reports of checks.
  */
 #include "checker_support.h"
+
 #include "ipc/alive.h"
+#include "ipc/parent.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -172,7 +174,7 @@ static void test_a_program_runs_on_when_its_check_is_in_the_next_setup_too(void 
     char path[] = "/tmp/vipgossip-checker-XXXXXX";
     const int fd = mkstemp(path);
     struct run *run = new_run();
-    struct ipc_checker_setup *setup = &run->setup;
+    struct ipc_setup *setup = &run->setup;
     struct ipc_result result;
     char script[128];
     int next;
@@ -190,8 +192,10 @@ static void test_a_program_runs_on_when_its_check_is_in_the_next_setup_too(void 
     setup->conf.checks[0] = setup->conf.checks[1];
     setup->conf.checks[1] = setup->conf.checks[2];
     setup->generation = 1;
-    next = ipc_checker_setup_write(setup);
-    assert_int_equal(ipc_packet_send_fd(run->parent, next), 0);
+    next = ipc_setup_write(setup);
+    assert_int_equal(ipc_send_with(run->parent, &(struct ipc_order){.type = IPC_PARENT_SETUP_FD},
+                                   (struct ipc_attachment){.fd = &next}),
+                     0);
     do {
         result = next_result(run);
         assert_string_equal(result.detail, check_of(&result) == 0 ? "done" : "new");
@@ -206,25 +210,26 @@ static void test_a_program_runs_on_when_its_check_is_in_the_next_setup_too(void 
 
 static void test_results_of_another_shape_are_not_valid(void **state)
 {
-    struct ipc_result result = {.check = "up", .outcome = IPC_OUTCOME_OK};
+    struct ipc_result result = {
+        .type = IPC_CHECKER_RESULT, .check = "up", .outcome = IPC_OUTCOME_OK};
 
     (void)state;
     ipc_text_set(result.detail, sizeof(result.detail), "fine\x01\xff");
     assert_string_equal(result.detail, "fine??");
-    assert_true(ipc_result_is_valid(&result, sizeof(result)));
-    assert_false(ipc_result_is_valid(&result, sizeof(result) - 1));
+    assert_true(ipc_is_valid(IPC_CHECKER_TO_ENGINE, &result, sizeof(result)));
+    assert_false(ipc_is_valid(IPC_CHECKER_TO_ENGINE, &result, sizeof(result) - 1));
     result.check[0] = '\0'; /* of none */
-    assert_false(ipc_result_is_valid(&result, sizeof(result)));
+    assert_false(ipc_is_valid(IPC_CHECKER_TO_ENGINE, &result, sizeof(result)));
     result.check[0] = 'u';
     result.detail[IPC_DETAIL_MAX - 1] = 'x'; /* after the end of the text */
-    assert_false(ipc_result_is_valid(&result, sizeof(result)));
+    assert_false(ipc_is_valid(IPC_CHECKER_TO_ENGINE, &result, sizeof(result)));
     memset(result.detail, 'x', sizeof(result.detail));
-    assert_false(ipc_result_is_valid(&result, sizeof(result)));
+    assert_false(ipc_is_valid(IPC_CHECKER_TO_ENGINE, &result, sizeof(result)));
     ipc_text_set(result.detail, sizeof(result.detail), "");
     result.outcome = IPC_OUTCOME_UNKNOWN + 1;
-    assert_false(ipc_result_is_valid(&result, sizeof(result)));
+    assert_false(ipc_is_valid(IPC_CHECKER_TO_ENGINE, &result, sizeof(result)));
     result.outcome = 0;
-    assert_false(ipc_result_is_valid(&result, sizeof(result)));
+    assert_false(ipc_is_valid(IPC_CHECKER_TO_ENGINE, &result, sizeof(result)));
 }
 
 int main(void)

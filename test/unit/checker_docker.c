@@ -443,13 +443,18 @@ static void test_a_node_that_is_in_no_swarm_says_so(void **state)
 
 static void test_what_no_checker_says_of_a_swarm_is_not_valid(void **state)
 {
-    struct ipc_swarm good = {
-        .check = "c1", .own = 8, .knows = 1, .index = 1, .count = 2, .exceptions = {6, 11}};
+    struct ipc_swarm good = {.type = IPC_CHECKER_SWARM,
+                             .check = "c1",
+                             .own = 8,
+                             .knows = 1,
+                             .index = 1,
+                             .count = 2,
+                             .exceptions = {6, 11}};
     struct ipc_swarm bad[9];
 
     (void)state;
-    assert_true(ipc_swarm_is_valid(&good, sizeof(good)));
-    assert_false(ipc_swarm_is_valid(&good, sizeof(good) - 1));
+    assert_true(ipc_is_valid(IPC_CHECKER_TO_ENGINE, &good, sizeof(good)));
+    assert_false(ipc_is_valid(IPC_CHECKER_TO_ENGINE, &good, sizeof(good) - 1));
     for (size_t i = 0; i < sizeof(bad) / sizeof(bad[0]); i++)
         bad[i] = good;
     bad[0].own = 9;
@@ -462,7 +467,7 @@ static void test_what_no_checker_says_of_a_swarm_is_not_valid(void **state)
     bad[7].exceptions[2] = 1;
     bad[8].check[0] = '\0';
     for (size_t i = 0; i < sizeof(bad) / sizeof(bad[0]); i++)
-        assert_false(ipc_swarm_is_valid(&bad[i], sizeof(bad[i])));
+        assert_false(ipc_is_valid(IPC_CHECKER_TO_ENGINE, &bad[i], sizeof(bad[i])));
 }
 
 int main(void)

@@ -27,7 +27,7 @@ struct run *new_run(void)
     struct run *run = calloc(1, sizeof(*run));
 
     assert_non_null(run);
-    run->setup.magic = IPC_CHECKER_MAGIC;
+    run->setup.magic = IPC_SETUP_MAGIC;
     run->setup.build = ipc_build();
     run->setup.conf.node_count = 1;
     (void)snprintf(run->setup.conf.nodes[0].name, sizeof(run->setup.conf.nodes[0].name), "n1");
@@ -69,7 +69,7 @@ void start(struct run *run)
     assert_int_equal(socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, held), 0);
     assert_int_equal(socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, probes), 0);
     run->alive = ipc_alive_open();
-    conf = ipc_checker_setup_write(&run->setup);
+    conf = ipc_setup_write(&run->setup);
     assert_true(conf >= 0);
     run->pid = fork();
     assert_true(run->pid >= 0);
@@ -107,14 +107,14 @@ struct ipc_swarm next_swarm(const struct run *run, struct ipc_result *ret)
 
     for (;;) {
         assert_int_equal(poll(&source, 1, PATIENCE_MS), 1);
-        length = ipc_packet_receive(run->engine, &packet, sizeof(packet));
+        length = ipc_receive_raw(run->engine, &packet, sizeof(packet));
         if (length != (long)sizeof(packet.swarm))
             break;
-        assert_true(ipc_swarm_is_valid(&packet, sizeof(packet.swarm)));
+        assert_true(ipc_is_valid(IPC_CHECKER_TO_ENGINE, &packet, sizeof(packet.swarm)));
         swarm = packet.swarm;
     }
     assert_int_equal(length, sizeof(packet.result));
-    assert_true(ipc_result_is_valid(&packet, sizeof(packet.result)));
+    assert_true(ipc_is_valid(IPC_CHECKER_TO_ENGINE, &packet, sizeof(packet.result)));
     *ret = packet.result;
     return swarm;
 }

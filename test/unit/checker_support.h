@@ -9,7 +9,7 @@
 #include <sys/types.h>
 
 struct run {
-    struct ipc_checker_setup setup;
+    struct ipc_setup setup;
     int engine; /* this end */
     int parent; /* likewise */
     int keeper; /* likewise */

@@ -32,8 +32,9 @@ void gateway_answer(struct task *task, const struct ipc_neighbour *answer)
 
 static void start(struct task *task)
 {
-    const struct ipc_neighbour question = {.address = address_of(task)};
-    const int error = ipc_packet_send(task->gateway, &question, sizeof(question));
+    const struct ipc_neighbour question = {.type = IPC_CHECKER_NEIGHBOUR,
+                                           .address = address_of(task)};
+    const int error = ipc_send(task->gateway, &question);
 
     if (error < 0)
         task_done(task, IPC_OUTCOME_FAILED, "cannot send the probe: %s", strerror(-error));

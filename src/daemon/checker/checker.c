@@ -7,22 +7,25 @@
 #include "task.h"
 
 #include "ipc/alive.h"
+#include "ipc/channel_uv.h"
+#include "ipc/parent.h"
 #include "log/log.h"
 
 #include <errno.h>
+#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
 struct checker {
     uv_loop_t loop;
-    uv_poll_t engine;
-    uv_poll_t parent;
-    uv_poll_t keeper;
-    uv_poll_t gateway;
+    struct channel engine;
+    struct channel parent;
+    struct channel keeper;
+    struct channel gateway;
     uv_timer_t alive;
     struct checker_descriptors descriptors;
-    struct ipc_checker_setup *setup;
+    struct ipc_setup *setup;
     struct fetcher *fetcher;
     struct tasks tasks;
     struct hook hook;
@@ -31,7 +34,11 @@ struct checker {
     bool engine_done;      /* the engine has exited, and all its events have been handled */
     bool settled;          /* the keeper has exited, so no VIP will come or go any more */
     bool retired;          /* a new checker will make the next hook call */
-    _Alignas(struct ipc_news) char inbox[IPC_NEWS_BYTES_MAX];
+    _Alignas(struct ipc_news) char news[IPC_NEWS_BYTES_MAX]; /* the inboxes of the channels */
+    struct ipc_held held;
+    struct ipc_order order;
+    int order_fd;
+    struct ipc_neighbour neighbour;
     int exit_code;
 };
 
@@ -42,7 +49,7 @@ static void on_result(void *arg, const struct ipc_result *result)
     struct ipc_result sent = *result;
 
     sent.generation = checker->setup->generation;
-    (void)ipc_packet_send(checker->descriptors.engine, &sent, sizeof(sent));
+    (void)ipc_send(checker->descriptors.engine, &sent);
 }
 
 static void on_swarm(void *arg, const struct ipc_swarm *swarm)
@@ -50,22 +57,23 @@ static void on_swarm(void *arg, const struct ipc_swarm *swarm)
     const struct checker *checker = arg;
     struct ipc_swarm sent = *swarm;
 
+    sent.type = IPC_CHECKER_SWARM;
     sent.generation = checker->setup->generation;
-    (void)ipc_packet_send(checker->descriptors.engine, &sent, sizeof(sent));
+    (void)ipc_send(checker->descriptors.engine, &sent);
 }
 
 static void on_service(void *arg, const struct ipc_service *service)
 {
     const struct checker *checker = arg;
 
-    (void)ipc_packet_send(checker->descriptors.engine, service, sizeof(*service));
+    (void)ipc_send(checker->descriptors.engine, service);
 }
 
 static void on_hook_result(void *arg, const struct ipc_hook_result *result)
 {
     const struct checker *checker = arg;
 
-    (void)ipc_packet_send(checker->descriptors.engine, result, sizeof(*result));
+    (void)ipc_send(checker->descriptors.engine, result);
 }
 
 /* Stops the loop once the engine has exited and the services of the released VIPs are stopped. */
@@ -81,10 +89,11 @@ static void end_when_done(void *arg)
  * replies to the first report with the VIPs that this node holds. */
 static void report_stops(const struct checker *checker)
 {
-    const struct ipc_stops stops = {.serial = checker->services.held.serial,
+    const struct ipc_stops stops = {.type = IPC_CHECKER_STOPS,
+                                    .serial = checker->services.held.serial,
                                     .pending = services_pending(&checker->services)};
 
-    (void)ipc_packet_send(checker->descriptors.keeper, &stops, sizeof(stops));
+    (void)ipc_send(checker->descriptors.keeper, &stops);
 }
 
 static void on_service_idle(void *arg)
@@ -99,31 +108,29 @@ static void fail(struct checker *checker)
     uv_stop(&checker->loop);
 }
 
-/* Handles the engine's next event. Returns false if there is none or the checker is exiting. */
-static bool handle_event(struct checker *checker)
+static bool on_news(void *arg)
 {
-    const struct ipc_news *news = (const void *)checker->inbox;
-    const long length =
-        ipc_packet_receive(checker->descriptors.engine, checker->inbox, sizeof(checker->inbox));
+    struct checker *checker = arg;
+    const struct ipc_news *news = (const void *)checker->news;
 
-    if (length == -EAGAIN || length == -EINTR)
-        return false;
-    if (length > 0 && ipc_news_are_valid(news, (size_t)length)) {
-        if (news->event == IPC_NEWS_RECHECK)
-            tasks_run_now(&checker->tasks, news->check);
-        else
-            hook_call(&checker->hook, news);
-        return true;
-    }
-    if (length > 0) {
+    if (news->event == IPC_NEWS_RECHECK)
+        tasks_run_now(&checker->tasks, news->check);
+    else
+        hook_call(&checker->hook, news);
+    channel_pause(&checker->engine, hook_state(&checker->hook) != HOOK_FREE);
+    return true;
+}
+
+static void on_engine_end(void *arg, int error)
+{
+    struct checker *checker = arg;
+
+    if (error == -EBADMSG) {
         log_error("the checker received an invalid message from the engine");
         fail(checker);
     }
     checker->engine_done = true;
-    return false;
 }
-
-static void on_engine(uv_poll_t *poll, int status, int events);
 
 /* Reads events one at a time, and only while the hook is idle. The rest stay queued in the socket,
  * where the next checker finds them if this one exits. */
@@ -132,34 +139,20 @@ static void await_next(void *arg)
     struct checker *checker = arg;
     const enum hook_state state = hook_state(&checker->hook);
 
-    if (checker->engine_done) {
-        (void)uv_poll_stop(&checker->engine);
+    if (checker->engine_done)
         end_when_done(checker);
-    } else if (checker->retired && state != HOOK_RUNS)
+    else if (checker->retired && state != HOOK_RUNS)
         uv_stop(&checker->loop);
-    else if (state == HOOK_FREE)
-        (void)uv_poll_start(&checker->engine, UV_READABLE, on_engine);
     else
-        (void)uv_poll_stop(&checker->engine);
-}
-
-static void on_engine(uv_poll_t *poll, int status, int events)
-{
-    struct checker *checker = poll->data;
-
-    (void)status;
-    (void)events;
-    while (hook_state(&checker->hook) == HOOK_FREE && handle_event(checker)) {
-    }
-    await_next(checker);
+        channel_pause(&checker->engine, state != HOOK_FREE);
 }
 
 /* Applies the setup in the memfd `fd`, and closes it. */
 static void take_setup(struct checker *checker, int fd)
 {
-    struct ipc_checker_setup *former = checker->setup;
-    struct ipc_checker_setup *setup = calloc(1, sizeof(*setup));
-    int error = setup == NULL ? -ENOMEM : ipc_checker_setup_read(fd, setup);
+    struct ipc_setup *former = checker->setup;
+    struct ipc_setup *setup = calloc(1, sizeof(*setup));
+    int error = setup == NULL ? -ENOMEM : ipc_setup_read(fd, setup);
 
     (void)close(fd);
     if (error == 0) {
@@ -182,70 +175,54 @@ static void take_setup(struct checker *checker, int fd)
     fail(checker);
 }
 
-/* Reads the keeper's messages about which VIPs this node holds. */
-static void read_keeper(struct checker *checker)
+static bool on_held(void *arg)
 {
-    struct ipc_held held;
-    long length;
+    struct checker *checker = arg;
 
-    while ((length = ipc_packet_receive(checker->descriptors.keeper, &held, sizeof(held))) ==
-           (long)sizeof(held))
-        services_note(&checker->services, &held);
-    if (length == -EAGAIN)
-        return;
-    (void)uv_poll_stop(&checker->keeper);
-    checker->settled = true;
-    if (checker->services.held.serial == 0)
-        services_note(&checker->services, &checker->stale); /* the keeper never replied */
+    services_note(&checker->services, &checker->held);
+    return true;
 }
 
-static void on_keeper(uv_poll_t *poll, int status, int events)
+static void on_keeper_end(void *arg, int error)
 {
-    struct checker *checker = poll->data;
+    struct checker *checker = arg;
 
-    (void)status;
-    (void)events;
-    if (checker->setup == NULL)
-        return; /* the checker is exiting */
-    read_keeper(checker);
+    (void)error;
+    checker->settled = true;
+    if (checker->services.held.serial == 0) /* the keeper has exited without replying */
+        services_note(&checker->services, &checker->stale);
+}
+
+static void follow_keeper(void *arg)
+{
+    struct checker *checker = arg;
+
     services_take(&checker->services, checker->setup);
     on_service_idle(checker);
 }
 
-/* If the parent dies, the checker keeps running until the engine has handed over the VIPs. */
-static void on_parent(uv_poll_t *poll, int status, int events)
+/* If the parent exits, the checker keeps running until the engine has handed the VIPs over. */
+static bool on_order(void *arg)
 {
-    struct checker *checker = poll->data;
-    int setup = -1;
-    const long length = ipc_packet_receive_with(checker->descriptors.parent, &(char){0}, 1, &setup);
+    struct checker *checker = arg;
 
-    (void)status;
-    (void)events;
-    if (setup >= 0) {
-        if (checker->setup != NULL)
-            read_keeper(checker); /* the keeper's message for the new setup is already queued */
-        take_setup(checker, setup);
+    if (checker->order_fd >= 0) {
+        channel_read(&checker->keeper); /* the keeper's message for this setup is already queued */
+        take_setup(checker, checker->order_fd);
         end_when_done(checker);
-    } else if (length == 1) {
+    } else {
         checker->retired = true;
         await_next(checker);
-    } else if (length != -EAGAIN) {
-        (void)uv_poll_stop(poll);
     }
+    return true;
 }
 
-static void on_gateway(uv_poll_t *poll, int status, int events)
+static bool on_neighbour(void *arg)
 {
-    struct checker *checker = poll->data;
-    struct ipc_neighbour answer;
-    const long length = ipc_packet_receive(checker->descriptors.gateway, &answer, sizeof(answer));
+    struct checker *checker = arg;
 
-    (void)status;
-    (void)events;
-    if (length == (long)sizeof(answer))
-        tasks_pass_reply(&checker->tasks, &answer);
-    else if (length == 0)
-        (void)uv_poll_stop(poll);
+    tasks_pass_reply(&checker->tasks, &checker->neighbour);
+    return true;
 }
 
 static void on_alive(uv_timer_t *timer)
@@ -255,19 +232,53 @@ static void on_alive(uv_timer_t *timer)
     ipc_alive_give(checker->descriptors.alive, 2 * IPC_ALIVE_S);
 }
 
+static int open_channels(struct checker *checker)
+{
+    const struct checker_descriptors *fds = &checker->descriptors;
+    struct channel *const channels[] = {&checker->parent, &checker->keeper, &checker->gateway,
+                                        &checker->engine};
+    int error = 0;
+
+    checker->parent = (struct channel){.fd = fds->parent,
+                                       .direction = IPC_PARENT_TO_CHECKER,
+                                       .inbox = {&checker->order, sizeof(checker->order)},
+                                       .on_message = on_order,
+                                       .batch = 1,
+                                       .attachment.fd = &checker->order_fd};
+    checker->keeper = (struct channel){.fd = fds->keeper,
+                                       .direction = IPC_KEEPER_TO_CHECKER,
+                                       .inbox = {&checker->held, sizeof(checker->held)},
+                                       .on_message = on_held,
+                                       .batch = UINT_MAX,
+                                       .on_batch = follow_keeper,
+                                       .on_end = on_keeper_end};
+    checker->gateway = (struct channel){.fd = fds->gateway,
+                                        .direction = IPC_GATEWAY,
+                                        .inbox = {&checker->neighbour, sizeof(checker->neighbour)},
+                                        .on_message = on_neighbour,
+                                        .batch = 1,
+                                        .skips_invalid = true};
+    checker->engine = (struct channel){.fd = fds->engine,
+                                       .direction = IPC_ENGINE_TO_CHECKER,
+                                       .inbox = {&checker->news, sizeof(checker->news)},
+                                       .on_message = on_news,
+                                       .batch = UINT_MAX,
+                                       .on_batch = await_next,
+                                       .on_end = on_engine_end};
+    for (size_t i = 0; error == 0 && i < sizeof(channels) / sizeof(channels[0]); i++) {
+        channels[i]->arg = checker;
+        error = channel_open(channels[i], &checker->loop);
+    }
+    return error;
+}
+
 static int open_all(struct checker *checker)
 {
     uv_loop_t *loop = &checker->loop;
     int error = uv_loop_init(loop);
 
     if (error == 0)
-        error = uv_poll_init(loop, &checker->engine, checker->descriptors.engine);
-    if (error == 0)
-        error = uv_poll_init(loop, &checker->parent, checker->descriptors.parent);
-    if (error == 0)
-        error = uv_poll_init(loop, &checker->keeper, checker->descriptors.keeper);
-    if (error == 0)
-        error = uv_poll_init(loop, &checker->gateway, checker->descriptors.gateway);
+        error = open_channels(checker);
     if (error != 0)
         return error;
     checker->fetcher = fetcher_new(loop);
@@ -286,13 +297,8 @@ static int open_all(struct checker *checker)
         .loop = loop, .report = on_service, .idle = on_service_idle, .arg = checker};
     services_open(&checker->services);
     (void)uv_timer_init(loop, &checker->alive);
-    checker->engine.data = checker->parent.data = checker->keeper.data = checker;
-    checker->gateway.data = checker->alive.data = checker;
-    (void)uv_timer_start(&checker->alive, on_alive, 0, (uint64_t)IPC_ALIVE_S * 1000);
-    (void)uv_poll_start(&checker->parent, UV_READABLE, on_parent);
-    (void)uv_poll_start(&checker->keeper, UV_READABLE, on_keeper);
-    (void)uv_poll_start(&checker->gateway, UV_READABLE, on_gateway);
-    return uv_poll_start(&checker->engine, UV_READABLE, on_engine);
+    checker->alive.data = checker;
+    return uv_timer_start(&checker->alive, on_alive, 0, (uint64_t)IPC_ALIVE_S * 1000);
 }
 
 static void close_all(struct checker *checker)
@@ -301,10 +307,10 @@ static void close_all(struct checker *checker)
     hook_close(&checker->hook);
     services_close(&checker->services);
     fetcher_close(checker->fetcher);
-    uv_close((uv_handle_t *)&checker->engine, NULL);
-    uv_close((uv_handle_t *)&checker->parent, NULL);
-    uv_close((uv_handle_t *)&checker->keeper, NULL);
-    uv_close((uv_handle_t *)&checker->gateway, NULL);
+    channel_close(&checker->engine);
+    channel_close(&checker->parent);
+    channel_close(&checker->keeper);
+    channel_close(&checker->gateway);
     uv_close((uv_handle_t *)&checker->alive, NULL);
     /* Wait for the killed programs to exit. If that takes too long, the parent kills the
      * checker. */
@@ -329,8 +335,8 @@ int checker_run(const struct checker_descriptors *descriptors)
     if (error != 0) {
         log_error("cannot start the checker: %s", uv_strerror(error));
     } else {
-        while (ipc_packet_receive(descriptors->keeper, &checker->stale, sizeof(checker->stale)) >
-               0) {
+        while (ipc_receive(descriptors->keeper, IPC_KEEPER_TO_CHECKER, &checker->stale,
+                           sizeof(checker->stale)) > 0) {
         }
         take_setup(checker, descriptors->conf);
         (void)uv_run(&checker->loop, UV_RUN_DEFAULT);

@@ -169,7 +169,7 @@ static enum ipc_hook_found take_found(const char **line)
 /* Reports the result to the engine if the call may have had to move addresses. */
 static void report(const struct hook *hook, enum ipc_hook_end end, const char *line)
 {
-    struct ipc_hook_result result = {.end = (uint16_t)end};
+    struct ipc_hook_result result = {.type = IPC_CHECKER_HOOK, .end = (uint16_t)end};
 
     if (hook->vip[0] == '\0')
         return;

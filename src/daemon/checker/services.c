@@ -37,7 +37,7 @@ static const char *const environment[] = {"PATH=" SCRIPT_PATH, "LC_ALL=C", NULL}
 
 static void report(struct service *service, enum ipc_service_state state, const char *detail)
 {
-    struct ipc_service message = {.state = state};
+    struct ipc_service message = {.type = IPC_CHECKER_SERVICE, .state = state};
 
     ipc_text_set(message.vip, sizeof(message.vip), service->vip);
     ipc_text_set(message.detail, sizeof(message.detail), detail);
@@ -74,7 +74,7 @@ static bool is_away(const struct services *services, const char *vip)
 /* A unit that several VIPs share is needed until all of them are away. */
 static bool is_needed(const struct services *services, const char *unit)
 {
-    const struct ipc_checker_setup *setup = services->setup;
+    const struct ipc_setup *setup = services->setup;
 
     for (unsigned vip = 0; vip < setup->conf.vip_count; vip++) {
         const struct conf_vip *section = &setup->conf.vips[vip];
@@ -270,7 +270,7 @@ static bool is_pending(const struct services *services, const struct conf_vip *s
 
 uint32_t services_pending(const struct services *services)
 {
-    const struct ipc_checker_setup *setup = services->setup;
+    const struct ipc_setup *setup = services->setup;
     uint32_t pending = 0;
 
     for (unsigned vip = 0; vip < setup->conf.vip_count; vip++) {
@@ -338,7 +338,7 @@ static void stop_former(struct services *services, const struct conf *former,
 /* Drops the entry of a VIP whose units have changed, or that another program now holds. */
 static void review(struct services *services, const struct conf *former, struct service *service)
 {
-    const struct ipc_checker_setup *setup = services->setup;
+    const struct ipc_setup *setup = services->setup;
     const struct conf_vip *before = find_vip(former, service->vip);
     const struct conf_vip *now = find_vip(&setup->conf, service->vip);
     const bool is_same = now != NULL && units_of(&setup->conf, now) == service->units;
@@ -354,7 +354,7 @@ static void review(struct services *services, const struct conf *former, struct 
 
 static void follow(struct services *services, const struct conf_vip *section)
 {
-    const struct ipc_checker_setup *setup = services->setup;
+    const struct ipc_setup *setup = services->setup;
     struct service *service = entry_of(services, section->name);
     const bool wanted = is_here(services, section->name);
     const bool is_decided =
@@ -373,7 +373,7 @@ static void follow(struct services *services, const struct conf_vip *section)
  * would be forgotten before they are stopped. */
 void services_note(struct services *services, const struct ipc_held *held)
 {
-    const struct ipc_checker_setup *setup = services->setup;
+    const struct ipc_setup *setup = services->setup;
 
     services->newest = *held;
     services->held.serial = held->serial;
@@ -387,9 +387,9 @@ void services_note(struct services *services, const struct ipc_held *held)
     }
 }
 
-void services_take(struct services *services, const struct ipc_checker_setup *setup)
+void services_take(struct services *services, const struct ipc_setup *setup)
 {
-    const struct ipc_checker_setup *former = services->setup;
+    const struct ipc_setup *former = services->setup;
     const struct ipc_held newest = services->newest;
 
     services->setup = setup;

@@ -11,7 +11,6 @@
 #define CHECKER_SERVICES_H
 
 #include "ipc/checker.h"
-#include "ipc/held.h"
 
 #include <uv.h>
 
@@ -34,9 +33,9 @@ struct services {
     void (*report)(void *arg, const struct ipc_service *service);
     void (*idle)(void *arg); /* called when a systemctl has exited */
     void *arg;
-    const struct ipc_checker_setup *setup; /* NULL until services_take() */
-    struct ipc_held held;                  /* the part of `newest` that applies to `setup` */
-    struct ipc_held newest;                /* the keeper's last message */
+    const struct ipc_setup *setup; /* NULL until services_take() */
+    struct ipc_held held;          /* the part of `newest` that applies to `setup` */
+    struct ipc_held newest;        /* the keeper's last message */
     uv_timer_t retry;
     unsigned lingering; /* killed programs that have not exited yet */
     struct service all[CONF_VIPS_MAX];
@@ -52,7 +51,7 @@ void services_note(struct services *services, const struct ipc_held *held);
 
 /* Starts and stops units according to the VIPs that this node holds, and stops units that a reload
  * has removed. `setup` must stay valid until the next call has returned. */
-void services_take(struct services *services, const struct ipc_checker_setup *setup);
+void services_take(struct services *services, const struct ipc_setup *setup);
 
 /* Returns a bit for each released VIP whose next holder must still wait, because one of its units
  * is stopping or could not be stopped. */

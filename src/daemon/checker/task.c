@@ -66,7 +66,7 @@ static void wait_for_next(struct task *task)
 static struct ipc_result result_of(const struct task *task, enum ipc_outcome outcome,
                                    const char *detail)
 {
-    struct ipc_result result = {.outcome = outcome};
+    struct ipc_result result = {.type = IPC_CHECKER_RESULT, .outcome = outcome};
 
     ipc_text_set(result.check, sizeof(result.check), task->check->name);
     ipc_text_set(result.detail, sizeof(result.detail), detail);
@@ -231,8 +231,8 @@ void tasks_end(struct tasks *tasks)
     }
 }
 
-static void configure(const struct tasks *tasks, struct task *task,
-                      const struct ipc_checker_setup *setup, unsigned check)
+static void configure(const struct tasks *tasks, struct task *task, const struct ipc_setup *setup,
+                      unsigned check)
 {
     task->conf = &setup->conf;
     task->check = &setup->conf.checks[check];
@@ -245,7 +245,7 @@ static void configure(const struct tasks *tasks, struct task *task,
         task->kind->configure(task);
 }
 
-int tasks_take(struct tasks *tasks, const struct ipc_checker_setup *setup)
+int tasks_take(struct tasks *tasks, const struct ipc_setup *setup)
 {
     struct task *unchanged[CONF_CHECKS_MAX] = {NULL};
     bool has_docker = false;

@@ -2,7 +2,6 @@
 /* Operations on a VIP that both roles need. */
 #include "keep.h"
 
-#include "ipc/checker.h"
 #include "log/log.h"
 
 #include <errno.h>
@@ -26,7 +25,7 @@ void keep_send(const struct keep *keep, uint8_t node, struct message message)
     message.vip = keep->id;
     message_encode(&message, &parcel);
     parcel.node = node;
-    (void)ipc_packet_send(keep->process->engine_fd, &parcel, ipc_keep_parcel_size(&parcel));
+    (void)ipc_send(keep->process->engine_fd, &parcel);
 }
 
 bool keep_send_list(struct keep *keep, uint8_t node, const struct list *list)

@@ -6,7 +6,6 @@
 #include "listing.h"
 
 #include "common/name.h"
-#include "ipc/checker.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -72,7 +71,7 @@ void keep_order(struct process *process, const struct ipc_keep_order *order)
         const struct ipc_keep_report none = {
             .type = IPC_KEEP_REPORT, .vip = order->vip, .sequence = order->sequence};
 
-        (void)ipc_packet_send(process->engine_fd, &none, sizeof(none));
+        (void)ipc_send(process->engine_fd, &none);
         return;
     }
     keep->order = *order;
@@ -216,7 +215,7 @@ static void report(struct keep *keep)
     }
     if (keep->order.type == 0 || memcmp(&now, &keep->reported, sizeof(now)) == 0)
         return;
-    if (ipc_packet_send(keep->process->engine_fd, &now, sizeof(now)) == 0)
+    if (ipc_send(keep->process->engine_fd, &now) == 0)
         keep->reported = now;
     else
         (void)keep_is_due(keep, keep->process->now_ns + REPORT_AGAIN_NS);

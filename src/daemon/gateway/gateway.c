@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: MIT
 #include "gateway/process.h"
 
+#include "host/clock.h"
 #include "host/host.h"
 #include "host/packet.h"
 
-#include "ipc/alive.h"
 #include "ipc/checker.h"
+#include "ipc/loop.h"
 #include "log/log.h"
 #include "sandbox/sandbox.h"
 
 #include <arpa/inet.h>
 #include <errno.h>
-#include <poll.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -74,12 +74,12 @@ static void take_requests(const struct prober *prober)
         struct ipc_neighbour request;
         int result;
 
-        if (ipc_packet_receive(prober->checker_fd, &request, sizeof(request)) != sizeof(request))
+        if (ipc_receive(prober->checker_fd, IPC_GATEWAY, &request, sizeof(request)) < 0)
             return;
         result = is_gateway(prober, &request.address) ? probe(prober, &request.address) : -EINVAL;
         request.error = (int16_t)-result;
         if (result < 0)
-            (void)ipc_packet_send(prober->checker_fd, &request, sizeof(request));
+            (void)ipc_send(prober->checker_fd, &request);
     }
 }
 
@@ -89,7 +89,7 @@ static void take_frames(const struct prober *prober, int frames)
 
     for (int n = 0; n < READS_MAX; n++) {
         const long length = packet_receive(frames, 0, bytes, sizeof(bytes));
-        struct ipc_neighbour answer = {.error = 0};
+        struct ipc_neighbour answer = {.type = IPC_CHECKER_NEIGHBOUR};
         struct frame_binding binding;
 
         if (length == -EAGAIN || (length < 0 && length != -EINTR && length != -ENETDOWN))
@@ -99,28 +99,30 @@ static void take_frames(const struct prober *prober, int frames)
             continue;
         answer.address = binding.address;
         memcpy(answer.mac, binding.mac, sizeof(answer.mac));
-        (void)ipc_packet_send(prober->checker_fd, &answer, sizeof(answer));
+        (void)ipc_send(prober->checker_fd, &answer);
     }
 }
 
 /* Runs one loop iteration. Returns false once the parent has closed its socket. */
 static bool turn(const struct prober *prober, const struct gateway_setup *setup)
 {
-    struct pollfd sources[] = {{.fd = setup->parent_fd, .events = POLLIN},
-                               {.fd = prober->checker_fd, .events = POLLIN},
-                               {.fd = prober->listen_fds[0], .events = POLLIN},
-                               {.fd = prober->listen_fds[1], .events = POLLIN}};
+    struct loop loop;
 
-    ipc_alive_give(setup->alive_fd, IPC_ALIVE_SLEEP_S);
-    (void)poll(sources, sizeof(sources) / sizeof(sources[0]), IPC_ALIVE_SLEEP_MS);
-    if (sources[0].revents != 0 &&
-        ipc_packet_receive(setup->parent_fd, setup->setup, sizeof(*setup->setup)) !=
-            sizeof(*setup->setup))
+    loop_begin(&loop, clock_now_ns());
+    loop_watch(&loop, setup->parent_fd, POLLIN);
+    loop_watch(&loop, prober->checker_fd, POLLIN);
+    loop_watch(&loop, prober->listen_fds[0], POLLIN);
+    loop_watch(&loop, prober->listen_fds[1], POLLIN);
+    loop_show_alive(&loop, setup->alive_fd);
+    (void)loop_wait(&loop);
+    if (loop_events(&loop, setup->parent_fd) != 0 &&
+        ipc_receive(setup->parent_fd, IPC_PARENT_TO_HELPER, setup->setup, sizeof(*setup->setup)) <
+            0)
         return false;
-    if (sources[1].revents != 0)
+    if (loop_events(&loop, prober->checker_fd) != 0)
         take_requests(prober);
     for (unsigned i = 0; i < 2; i++)
-        if (sources[2 + i].revents != 0)
+        if (loop_events(&loop, prober->listen_fds[i]) != 0)
             take_frames(prober, prober->listen_fds[i]);
     return true;
 }

@@ -64,7 +64,9 @@ static void test_each_change_is_the_event_that_is_documented(void **state)
             assert_string_equal(news->holder, is_check ? "" : "two");
             assert_string_equal(news->check, is_check ? "up" : "");
             assert_int_equal(news->address_count, is_check ? 0 : 1);
-            assert_true(ipc_news_are_valid(news, ipc_news_size(news->address_count)));
+            news->type = IPC_CHECKER_NEWS;
+            assert_true(
+                ipc_is_valid(IPC_ENGINE_TO_CHECKER, news, ipc_news_size(news->address_count)));
         }
         free(news);
     }
@@ -93,8 +95,9 @@ static bool is_valid_but_for(void (*spoil)(struct ipc_news *news), size_t more)
     bool valid;
 
     assert_non_null(news);
+    news->type = IPC_CHECKER_NEWS;
     spoil(news);
-    valid = ipc_news_are_valid(news, ipc_news_size(1) + more);
+    valid = ipc_is_valid(IPC_ENGINE_TO_CHECKER, news, ipc_news_size(1) + more);
     free(news);
     return valid;
 }

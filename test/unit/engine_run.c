@@ -19,6 +19,7 @@
 #include "engine/clock.h"
 #include "engine/engine.h"
 #include "ipc/ipc.h"
+#include "ipc/parent.h"
 #include "keys.h"
 #include "log/log.h"
 
@@ -98,7 +99,9 @@ static int send_keyring(const struct run *run)
 
     assert_int_equal(keys_derive(&keys, &keys.current, &run->setup.conf, 0), 0);
     assert_int_equal(socketpair(AF_UNIX, SOCK_SEQPACKET, 0, fds), 0);
-    assert_int_equal(send(fds[0], &keys.keyring, sizeof keys.keyring, 0), sizeof keys.keyring);
+    assert_int_equal(
+        ipc_send_with(fds[0], &(struct ipc_order){.type = IPC_PARENT_KEYS}, keys_attachment(&keys)),
+        0);
     (void)close(fds[0]);
     return fds[1];
 }
@@ -149,7 +152,7 @@ static bool keep_until(struct run *run, unsigned type, int patience_ms)
     union ipc_request request;
 
     while (!mono_reached(clock_now(), end) && poll(&poll_fd, 1, patience_ms) == 1) {
-        long length = ipc_receive_request(run->keeper, &request);
+        long length = ipc_receive_raw(run->keeper, &request, sizeof(request));
         const struct ipc_message message = request.message;
         struct ipc_message answer = {.vip = message.vip, .sequence = message.sequence};
 

@@ -4,7 +4,7 @@ vg_library(engine
           events.c evidence.c facts.c facts_nodes.c facts_vips.c hook_event.c mapping.c notifier.c
           orphan.c pack.c peering.c reconcile.c report.c sideband.c step.c text.c udp.c udp_beacon.c
           checker_link.c connections_link.c keeper_link.c parent_link.c state_link.c
-  LINK vg_core vg_wire vg_conf vg_ipc vg_log vg_sandbox PkgConfig::UV vg_msgpack
+  LINK vg_core vg_wire vg_conf vg_ipc_uv vg_log vg_sandbox PkgConfig::UV vg_msgpack
        PkgConfig::SODIUM)
 target_compile_definitions(vg_engine PRIVATE VG_VERSION="${PROJECT_VERSION}")
 

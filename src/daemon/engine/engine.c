@@ -149,7 +149,7 @@ static void on_status(void *arg, struct pack *pack)
         .deployment = engine->deployment,
         .discovery = engine->running ? &engine->members.discovery : NULL,
         .beacons_dropped = engine->members.dropped,
-        .checker_lost = engine->checker.gone,
+        .checker_lost = engine->checker.channel.gone && engine->checker.channel.fd >= 0,
         .mute = engine->mute,
         .status_only = engine->status_only,
         .has_vip = engine->has_vip,
@@ -209,10 +209,7 @@ static int open_sources(struct engine *engine, const struct engine_descriptors *
     if (error != 0) {
         return error;
     }
-    engine->checker.fd = -1;
-    if (descriptors->checker >= 0) {
-        error = checker_link_open(&engine->checker, &engine->loop, descriptors->checker, &checker);
-    }
+    error = checker_link_open(&engine->checker, &engine->loop, descriptors->checker, &checker);
     if (error != 0) {
         return error;
     }
@@ -316,7 +313,8 @@ static void on_prepare(uv_prepare_t *prepare)
     next = mono_min(next, driver_deadline(engine));
     next = mono_min(next, connections_link_deadline(&engine->connections));
     clock_timer_set(&engine->timer, mono_min(next, mono_add(engine->second_due, SECOND_SLACK_NS)));
-    if (engine->ending && (engine->keeper.gone || keeper_link_is_flushed(&engine->keeper)) &&
+    if (engine->ending &&
+        (engine->keeper.channel.gone || keeper_link_is_flushed(&engine->keeper)) &&
         !connections_link_is_busy(&engine->connections, clock_now())) {
         uv_stop(&engine->loop);
     }
@@ -376,16 +374,14 @@ static void close_all(struct engine *engine)
     uv_close((uv_handle_t *)&engine->bind, NULL);
     clock_timer_close(&engine->timer);
     keeper_link_close(&engine->keeper);
-    if (engine->checker.fd >= 0) {
-        checker_link_close(&engine->checker);
-    }
+    checker_link_close(&engine->checker);
     connections_link_close(&engine->connections);
     peering_store_tombstones(engine);
     state_link_close(&engine->state);
     parent_link_close(&engine->parent);
     udp_close(&engine->udp);
     /* Notify the keeper now: a slow client must not delay the removal of addresses. */
-    (void)shutdown(engine->keeper.fd, SHUT_RDWR);
+    (void)shutdown(engine->keeper.channel.fd, SHUT_RDWR);
     control_finish(&engine->control);
     control_close(&engine->control);
     /* Runs the close callbacks, which free the clients. */

@@ -126,7 +126,8 @@ bool child_update(struct child *child, const struct loop *loop)
 
     if (!child_runs(child))
         return false;
-    has_ended = loop_events(loop, child->process.pidfd) != 0 && launch_collect(&child->process, 0, &child->end);
+    has_ended = loop_events(loop, child->process.pidfd) != 0 &&
+                launch_collect(&child->process, 0, &child->end);
     if (!has_ended && (expired || (is_polled(child) && now_ns >= child->look_ns))) {
         child->look_ns = now_ns + LOOK_NS;
         child->overdue = ipc_alive_look(child->alive_fd) ? 0 : child->overdue + 1;

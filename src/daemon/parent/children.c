@@ -98,7 +98,8 @@ static int start_keeper(struct parent *parent)
     close_fd(&parent->channels[CHANNEL_KEEPER_CHECKER][0]);
     if (result < 0)
         return -1;
-    return child_await(child, IPC_KEEPER_TO_PARENT, &parent->places, sizeof(parent->places)) ? 0 : -1;
+    return child_await(child, IPC_KEEPER_TO_PARENT, &parent->places, sizeof(parent->places)) ? 0
+                                                                                             : -1;
 }
 
 /* On a kernel that cannot keep connections it says so and exits with 0; VIPs move without them. */
@@ -115,7 +116,8 @@ static int start_conns(struct parent *parent)
                                                            child->alive_fd, parent->user}));
     if (result < 0)
         return -1;
-    if (child_await(child, IPC_AT_STARTUP, &ready, sizeof(ready)) || (!child_runs(child) && child->end.code == 0))
+    if (child_await(child, IPC_AT_STARTUP, &ready, sizeof(ready)) ||
+        (!child_runs(child) && child->end.code == 0))
         return 0;
     log_error("%s %s", child->name, child_describe_end(child, text, sizeof(text)));
     return -1;
@@ -208,8 +210,11 @@ static int start_engine_with_keys(struct parent *parent)
     else
         result = children_start_engine(parent);
     if (result == 0) {
-        (void)ipc_send_with(parent->children[CHILD_KEEPER].fd, &(struct ipc_order){.type = IPC_PARENT_PIDFD}, (struct ipc_attachment){.fd = &engine->process.pidfd});
-        (void)ipc_send_with(engine->fd, &(struct ipc_order){.type = IPC_PARENT_KEYS}, keys_attachment(keys));
+        (void)ipc_send_with(parent->children[CHILD_KEEPER].fd,
+                            &(struct ipc_order){.type = IPC_PARENT_PIDFD},
+                            (struct ipc_attachment){.fd = &engine->process.pidfd});
+        (void)ipc_send_with(engine->fd, &(struct ipc_order){.type = IPC_PARENT_KEYS},
+                            keys_attachment(keys));
     }
     keys_wipe_keyring(keys);
     return result;
@@ -373,7 +378,9 @@ static void reconfigure_checker(struct parent *parent, bool fits)
         return;
     }
     setup = ipc_setup_write(parent->setup);
-    check_sent(child, setup < 0 ? setup : ipc_send_with(child->fd, &order, (struct ipc_attachment){.fd = &setup}));
+    check_sent(child,
+               setup < 0 ? setup
+                         : ipc_send_with(child->fd, &order, (struct ipc_attachment){.fd = &setup}));
     if (setup >= 0)
         (void)close(setup);
 }
@@ -387,7 +394,6 @@ void children_reconfigure(struct parent *parent, bool checker_fits)
         child_close_socket(&parent->children[CHILD_GATEWAY]);
     for (size_t i = 0; i < sizeof(forks) / sizeof(forks[0]); i++)
         if (forks[i]->fd >= 0)
-            check_sent(forks[i],
-                       ipc_send(forks[i]->fd, parent->setup));
+            check_sent(forks[i], ipc_send(forks[i]->fd, parent->setup));
     reconfigure_checker(parent, checker_fits);
 }

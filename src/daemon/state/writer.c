@@ -132,11 +132,13 @@ static void carry_out_order(struct state *state)
         state->drained_fd = -1;
     if (length <= 0)
         return;
-    if ((size_t)length <= sizeof(order) && ipc_is_valid(IPC_ENGINE_TO_STATE, &order, (size_t)length))
+    if ((size_t)length <= sizeof(order) &&
+        ipc_is_valid(IPC_ENGINE_TO_STATE, &order, (size_t)length))
         reply.request = order.type;
     if (reply.request == IPC_STATE_DRAINED) {
         reply.sequence = order.drained.sequence;
-        reply.error = drained_write(state->setup->directory, order.drained.text, order.drained.length);
+        reply.error =
+            drained_write(state->setup->directory, order.drained.text, order.drained.length);
     } else if (reply.request == IPC_STATE_EPOCH) {
         epoch_file_write(state->setup->directory, state->setup->path, order.epoch.epoch);
     } else if (reply.request == IPC_STATE_MEMBERS) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* channel: the netlink sockets of this process. */
+/* channel: the netlink sockets of the conns process. */
 #ifndef CONNECTIONS_CHANNEL_H
 #define CONNECTIONS_CHANNEL_H
 
@@ -9,10 +9,10 @@ struct channels {
     struct netlink netfilter;
     struct netlink route;
     struct netlink diag;
-    struct netlink_batch batch; /* room for one at a time */
+    struct netlink_batch batch; /* shared by all sockets */
 };
 
-/* Opens all of them. 0 or -errno; channels_close() is due in both cases. */
+/* Opens the sockets. Returns 0 or -errno; call channels_close() in either case. */
 int channels_open(struct channels *channels);
 void channels_close(struct channels *channels);
 

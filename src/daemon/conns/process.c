@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* The life of the connections process. Each file calls only those below it:
+/* The conns process. Each file calls only those below it:
  *
  *   process                    start, confinement, the loop
  *   keep_dispatch              one VIP: orders, parcels, reports
@@ -23,10 +23,10 @@
 #include <string.h>
 #include <unistd.h>
 
-/* How often expired leftovers of earlier runs are looked for, while there are any. */
+/* How often to look for expired leftovers of earlier runs, while any remain. */
 #define SWEEP_NS (10 * NS_PER_S)
 
-/* Messages of the engine in one turn. */
+/* The most messages to read from the engine in one loop iteration. */
 #define MESSAGES_MAX 32
 
 /* The only new sockets are those for probes and tickles. */
@@ -52,14 +52,14 @@ static int confine(const struct privilege_user *user)
 
     if (result < 0)
         return result;
-    sandbox_hide(); /* a change of user may have undone it */
+    sandbox_hide(); /* a change of user may have made the process dumpable */
     sandbox_shut_files(NULL, "conns process");
     result = sandbox_filter_calls(&list);
     return result == -ENOSYS ? 0 : result;
 }
 
-/* Without its parent the process goes on: the engine is about to hand the VIPs over. False: a
- * configuration was lost, so the indexes may name other nodes and VIPs. */
+/* If the parent exits, this process continues, because the engine is about to hand the VIPs over.
+ * Returns false if a configuration was lost, so that indexes can no longer be trusted. */
 static bool read_parent(struct process *process)
 {
     struct ipc_setup *setup = malloc(sizeof(*setup));
@@ -78,7 +78,7 @@ static bool read_parent(struct process *process)
     return type == IPC_PARENT_SETUP || type == -EPIPE || type == -EAGAIN;
 }
 
-/* Without its engine the process cleans up. False: the engine sent an invalid message. */
+/* Cleans up if the engine has exited. Returns false if the engine sent an invalid message. */
 static bool read_engine(struct process *process)
 {
     for (unsigned i = 0; i < MESSAGES_MAX; i++) {
@@ -117,8 +117,8 @@ static void step(struct process *process)
     keep_step_all(process);
 }
 
-/* The parent comes first, because an order may be about its new configuration. False: one of
- * the two was not understood. */
+/* Reads from the parent first, because an order may refer to a new configuration. Returns false
+ * after an invalid message. */
 static bool run(struct process *process, int alive_fd)
 {
     while (process->parent_fd >= 0 || process->engine_fd >= 0) {
@@ -147,8 +147,8 @@ static bool run(struct process *process, int alive_fd)
     return true;
 }
 
-/* No order will come for what an earlier run parked of a VIP that keeps nothing now, or
- * nothing beyond a drain. */
+/* Removes what an earlier run parked for VIPs that now keep no connections, or only during a drain.
+ * No order would ever remove it. */
 static void remove_leftovers(struct process *process)
 {
     legacy_remove(&process->kernel, &process->conf);
@@ -162,8 +162,8 @@ static void remove_leftovers(struct process *process)
     }
 }
 
-/* Does the kernel lack a kind of netlink socket, or does a policy of the host forbid it? Then a
- * restart would not help. */
+/* Returns true if the kernel lacks a netlink family or a host policy forbids it, so that a restart
+ * would not help. */
 static bool is_unsupported(int error)
 {
     return error == -EPROTONOSUPPORT || error == -EAFNOSUPPORT || error == -EPERM ||
@@ -181,7 +181,8 @@ int connections_main(const struct connections_setup *setup)
         process->conf = setup->setup->conf;
         process->self = setup->setup->self;
         process->kernel_error = 1;
-        process->serial = (uint32_t)(clock_now_ns() / 1000); /* not those of an earlier run */
+        /* differs from the serials of an earlier run */
+        process->serial = (uint32_t)(clock_now_ns() / 1000);
         result = channels_open(&process->kernel);
     }
     if (is_unsupported(result)) {

@@ -6,7 +6,7 @@
 
 #include "log/log.h"
 
-/* In one turn of the loop: the results of all checks, and some more. */
+/* The most messages to read in one loop iteration: a result for every check, and as many others. */
 #define RESULTS_MAX (2U * CONF_CHECKS_MAX)
 
 static void drop_oldest(struct checker_link *link)

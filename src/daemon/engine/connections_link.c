@@ -7,10 +7,10 @@
 
 #include "core/action.h"
 
-/* Messages in one turn of the loop, so that lists delay no heartbeat. */
+/* The most messages to read in one loop iteration, so that lists never delay a heartbeat. */
 #define MESSAGES_MAX 16U
 
-/* The longest that a stop waits for a handover. */
+/* How long a shutdown may wait for a handover. */
 #define BUSY_MAX_NS (4 * NS_PER_S)
 
 #define VIP_BIT(vip) (UINT32_C(1) << (vip))
@@ -44,7 +44,7 @@ static void take_report(struct connections_link *link, const struct ipc_keep_rep
                                    .needs_vip = report->needs_vip != 0}};
 
     if (link->orders[vip].type == 0 || report->sequence != link->orders[vip].sequence) {
-        return; /* the report on the newest order follows */
+        return; /* a report on the newest order will follow */
     }
     if (report->is_preparing == 0) {
         link->release_by[vip] = (struct mono){0};

@@ -7,7 +7,7 @@
 #include <string.h>
 #include <sys/timerfd.h>
 
-/* More than a keeper can have to say at once: a few words per address. */
+/* More messages than the keeper can have pending, which is a few per address. */
 #define DRAIN_MAX 4096U
 
 static void lose(struct keeper_link *link, const char *why)
@@ -21,7 +21,6 @@ static bool can_send(const struct keeper_link *link)
     return !link->channel.blocked && !link->channel.gone;
 }
 
-/* Returns false if the message was not sent. */
 static bool try_send(struct keeper_link *link, const void *message)
 {
     const int error = can_send(link) ? channel_send(&link->channel, message) : -EAGAIN;
@@ -182,7 +181,7 @@ void keeper_link_refuse(struct keeper_link *link, int error)
     flush(link);
 }
 
-/* What waits is sent after the switch, and names nothing that went. */
+/* Discards unsent messages about removed nodes and VIPs. The rest are sent after the switch. */
 static void forget(struct keeper_link *link, const struct conf_change *change)
 {
     link->wills &= ~change->nodes;

@@ -6,11 +6,11 @@
 
 #include "log/log.h"
 
-/* In one turn of the loop, which has heartbeats to send. */
+/* The most events to read in one loop iteration, so that heartbeats are not delayed. */
 #define READS_MAX 64
 
-/* With the disk. The command waits a little longer. */
-#define PATIENCE_MS 3000
+/* How long to wait for the disk. The drain command waits a little longer. */
+#define SAVE_TIMEOUT_MS 3000
 
 static bool on_event(void *arg)
 {
@@ -57,12 +57,12 @@ static void conclude(struct state_link *link, int error)
     link->error = error;
 }
 
-static void on_patience(uv_timer_t *timer)
+static void on_timeout(uv_timer_t *timer)
 {
     conclude(timer->data, ETIMEDOUT);
 }
 
-/* One order is under way at a time; those that a newer one replaces meanwhile are skipped. */
+/* Only one order is in flight at a time. Orders that are superseded meanwhile are skipped. */
 static void send_order(struct state_link *link)
 {
     const int error = channel_send(&link->files_channel, &link->order);
@@ -83,7 +83,7 @@ static void send_epoch(struct state_link *link)
     }
 }
 
-/* One is under way at a time, so that a disk that hangs leaves room for an order to drain. */
+/* Only one request is in flight at a time, so that a hung disk leaves room for a drain request. */
 void state_link_store_epoch(struct state_link *link, uint32_t epoch)
 {
     link->epoch = epoch;
@@ -100,7 +100,7 @@ static void send_members(struct state_link *link)
     }
 }
 
-/* One list is under way at a time, as with the epoch. */
+/* Only one list is in flight at a time, as with the epoch. */
 void state_link_store_members(struct state_link *link, const struct ipc_remembered *members)
 {
     link->members = *members;
@@ -159,7 +159,7 @@ void state_link_store_drained(struct state_link *link, const struct conf *conf, 
     link->order.sequence++;
     ipc_drained_fill(conf, node, vips, &link->order);
     link->is_pending = true;
-    (void)uv_timer_start(&link->patience, on_patience, PATIENCE_MS, 0);
+    (void)uv_timer_start(&link->patience, on_timeout, SAVE_TIMEOUT_MS, 0);
     if (link->sent == 0) {
         send_order(link);
     }

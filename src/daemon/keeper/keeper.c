@@ -14,19 +14,19 @@
 #include <string.h>
 #include <sys/pidfd.h>
 
-/* An engine that closed its socket is about to end; it is killed after this. */
+/* How long an engine that has closed its socket may take to exit before it is killed. */
 #define END_WAIT_MS 200
 
-/* An engine that was killed may have to be swapped in before it can end. */
+/* A killed engine may have to be swapped in before it can exit. */
 #define KILLED_END_MS 5000
 
-/* At the end: what the kernel refuses to remove that often it keeps until its lifetime is over. */
+/* Attempts to remove the addresses on exit. Any that remain expire with their kernel lifetime. */
 #define REMOVE_TRIES_MAX 10
 
-/* Netlink messages that could not be settled in one turn are looked at again after this. */
+/* The delay before netlink changes that could not be settled are retried. */
 #define PENDING_WAIT_MS 10
 
-/* Deadlines wait for a dump, so one that is interrupted more often is left to a later turn. */
+/* A dump delays deadlines, so one that is interrupted this often is left to a later iteration. */
 #define DUMP_TRIES 4
 
 static void stop(struct keeper *keeper)
@@ -57,7 +57,7 @@ static void run_timers(struct keeper *keeper)
 {
     const uint64_t now_ns = clock_now_ns();
 
-    engine_link_show_alive(keeper, now_ns); /* with whatever woke this process */
+    engine_link_show_alive(keeper, now_ns); /* on every wakeup, which saves a separate one */
     if (placement_due(keeper))
         request_meet_deadlines(keeper);
     followers_due(keeper);
@@ -159,8 +159,8 @@ static void turn(struct keeper *keeper)
         holding_clear_timer(keeper);
     if (keeper->ended)
         return;
-    /* Deadlines come before netlink messages: an address that is gone by its deadline was not
-     * removed by another program. */
+    /* Deadlines come before netlink messages, so that an expired address is not mistaken for one
+     * that another program removed. */
     request_meet_deadlines(keeper);
     if (keeper->ended)
         return;
@@ -173,10 +173,8 @@ static void turn(struct keeper *keeper)
         run_sweeps(keeper);
 }
 
-/*
- * Sends the engine's last will, if no address of ours is left and the engine has certainly ended.
- * Otherwise another node would take over while this one still holds [SPEC R44].
- */
+/* Sends the engine's last will, but only if all addresses are gone and the engine has certainly
+ * exited. Otherwise another node would take over while this one still holds a VIP [SPEC R44]. */
 static void send_will(struct keeper *keeper, bool removed, bool ended)
 {
     unsigned told;
@@ -191,8 +189,8 @@ static void send_will(struct keeper *keeper, bool removed, bool ended)
     log_notice("removed all addresses and notified %u node%s", told, told == 1 ? "" : "s");
 }
 
-/* Kills the engine unless it ends by itself. True: it has certainly ended. The pidfd says so even
- * while the parent, which collects the engine, is stopped or dead. */
+/* Kills the engine unless it exits by itself. Returns true if it has certainly exited. The pidfd
+ * shows that even if the parent, which reaps the engine, is stopped or dead. */
 static bool end_engine(const struct keeper *keeper)
 {
     struct pollfd end = {.fd = keeper->engine.pidfd, .events = POLLIN};
@@ -206,7 +204,8 @@ static bool end_engine(const struct keeper *keeper)
     return poll(&end, 1, KILLED_END_MS) == 1;
 }
 
-/* The addresses are gone already, if `removed`; now the engine. Returns the exit code. */
+/* Ends the engine and cleans up; `removed` says whether all addresses are gone. Returns the exit
+ * code. */
 static int finish(struct keeper *keeper, bool removed)
 {
     const bool stopped = request_was_stopped(keeper);

@@ -27,8 +27,8 @@ int parent_link_begin(struct keeper *keeper)
     struct ipc_order order;
     int pidfd = -1;
 
-    fill_places(keeper, &link->told);
-    if (ipc_send(link->fd, &link->told) < 0)
+    fill_places(keeper, &link->reported);
+    if (ipc_send(link->fd, &link->reported) < 0)
         return -1;
     ipc_await(link->fd);
     (void)ipc_receive_with(link->fd, IPC_AT_STARTUP, (struct iovec){&order, sizeof(order)},
@@ -74,13 +74,13 @@ void parent_link_report(struct keeper *keeper)
     struct ipc_places places;
 
     link->is_blocked = false;
-    /* The engine has to hear of a switch before the parent can offer it the next one. */
+    /* The engine must learn of a switch before the parent can offer it the next one. */
     if (link->fd < 0 || keeper->engine.unsent > 0)
         return;
     fill_places(keeper, &places);
-    if (memcmp(&places, &link->told, sizeof(places)) == 0)
+    if (memcmp(&places, &link->reported, sizeof(places)) == 0)
         return;
     link->is_blocked = ipc_send(link->fd, &places) == -EAGAIN;
     if (!link->is_blocked)
-        link->told = places;
+        link->reported = places;
 }

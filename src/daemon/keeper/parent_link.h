@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * parent_link: the keeper's socket to the parent (ipc/parent.h). The keeper never waits for the
- * parent, and shuts down cleanly without it.
+ * parent, and shuts down cleanly if the parent exits.
  */
 #ifndef KEEPER_PARENT_LINK_H
 #define KEEPER_PARENT_LINK_H
@@ -11,16 +11,16 @@
 struct keeper;
 
 struct parent_link {
-    int fd;                 /* -1: the parent has ended */
-    struct ipc_places told; /* the last report */
-    bool is_blocked;        /* a newer one waits for room in the socket */
+    int fd;                     /* -1 once the parent has exited */
+    struct ipc_places reported; /* the last report that was sent */
+    bool is_blocked;            /* a newer report is waiting for room in the socket */
 };
 
-/* Sends the first report and waits for the engine's pidfd. Returns it, or -1: the start has failed.
- */
+/* Sends the first report, then waits for the engine's pidfd. Returns the pidfd, or -1 on
+ * failure. */
 int parent_link_begin(struct keeper *keeper);
 
-/* Takes the parent's messages: an offer becomes `keeper->reload.offer`, and an order to stop sets
+/* Reads the parent's messages. A reload becomes `keeper->reload.offer`; a request to stop sets
  * `keeper->stop_wanted` or ends the loop. */
 void parent_link_read(struct keeper *keeper);
 

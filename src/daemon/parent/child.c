@@ -12,12 +12,12 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-/* Looks are counted, not seconds: while the whole host was paused, no child was late. */
-#define LOOK_NS NS_PER_S
+/* Overdue checks are counted instead of seconds, so that pausing the host makes no child late. */
+#define CHECK_NS NS_PER_S
 
 #define PAUSE_FIRST_NS NS_PER_S
 #define PAUSE_MAX_NS   (30 * NS_PER_S)
-#define RAN_WELL_NS    (60 * NS_PER_S) /* after such a run the pause is the first one again */
+#define STABLE_RUN_NS  (60 * NS_PER_S) /* a run this long resets the back-off */
 
 int child_init(struct child *child, const char *name)
 {
@@ -89,7 +89,7 @@ void child_watch(const struct child *child, struct loop *loop)
         return;
     loop_watch(loop, child->process.pidfd, POLLIN);
     if (is_polled(child))
-        loop_wake_at(loop, child->look_ns);
+        loop_wake_at(loop, child->check_ns);
     else
         loop_watch(loop, child->alive_fd, POLLIN);
 }
@@ -103,8 +103,8 @@ void child_watch_reader(const struct reader *reader, struct loop *loop)
         loop_wake_at(loop, loop->now_ns + (uint64_t)wait_ms * NS_PER_MS);
 }
 
-/* Stops waiting for a process that does not end although it was killed. There is room for one, so
- * that a disk that hangs collects no more of them. */
+/* Stops waiting for a killed process that does not exit. Only one is left behind per child, so that
+ * they cannot pile up on a hung disk. */
 static bool leave_behind(struct child *child)
 {
     struct launch_end end;
@@ -128,8 +128,8 @@ bool child_update(struct child *child, const struct loop *loop)
         return false;
     has_ended = loop_events(loop, child->process.pidfd) != 0 &&
                 launch_collect(&child->process, 0, &child->end);
-    if (!has_ended && (expired || (is_polled(child) && now_ns >= child->look_ns))) {
-        child->look_ns = now_ns + LOOK_NS;
+    if (!has_ended && (expired || (is_polled(child) && now_ns >= child->check_ns))) {
+        child->check_ns = now_ns + CHECK_NS;
         child->overdue = ipc_alive_look(child->alive_fd) ? 0 : child->overdue + 1;
         has_ended = child->is_killed && !expired && leave_behind(child);
     }
@@ -149,13 +149,13 @@ void child_kill(struct child *child)
 {
     launch_kill(&child->process);
     child->is_killed = true;
-    child->look_ns = clock_now_ns() + LOOK_NS;
+    child->check_ns = clock_now_ns() + CHECK_NS;
 }
 
-void child_stop(struct child *child, uint64_t patience_ns)
+void child_stop(struct child *child, uint64_t timeout_ns)
 {
     if (child_runs(child) &&
-        !launch_stop(&child->process, (int)(patience_ns / NS_PER_MS), &child->end))
+        !launch_stop(&child->process, (int)(timeout_ns / NS_PER_MS), &child->end))
         (void)leave_behind(child);
     child_close_socket(child);
 }
@@ -164,7 +164,7 @@ uint64_t child_back_off(struct child *child)
 {
     const uint64_t now_ns = clock_now_ns();
 
-    if (child->pause_ns == 0 || now_ns - child->started_ns >= RAN_WELL_NS)
+    if (child->pause_ns == 0 || now_ns - child->started_ns >= STABLE_RUN_NS)
         child->pause_ns = PAUSE_FIRST_NS;
     else
         child->pause_ns = 2 * child->pause_ns < PAUSE_MAX_NS ? 2 * child->pause_ns : PAUSE_MAX_NS;

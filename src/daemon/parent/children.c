@@ -26,7 +26,7 @@
 #define KEEPER_PRIORITY 3
 #define ENGINE_PRIORITY 2
 
-/* The place of a descriptor in the list of a program. */
+/* Designates the entry of a program's descriptor list that becomes `fd`. */
 #define AT(fd) [(fd)-LAUNCH_FD_FIRST]
 
 static const char *const names[CHILD_COUNT] = {
@@ -53,7 +53,7 @@ static void close_fd(int *fd)
     *fd = -1;
 }
 
-/* Forks a child that executes no program. Returns as child_fork(). */
+/* Forks a child that does not execute a program. Returns like child_fork(). */
 static int fork_named(struct parent *parent, struct child *child, const struct child_fds *inherited)
 {
     const int result = child_fork(child, inherited);
@@ -67,7 +67,7 @@ static int fork_named(struct parent *parent, struct child *child, const struct c
     return result;
 }
 
-/* In the child; `error` is that of dropping its rights. */
+/* Executes the program in the child, unless its preparation has failed with `error`. */
 static _Noreturn void execute(const struct launch_program *program, int error)
 {
     if (error == 0)
@@ -85,7 +85,7 @@ static int start_keeper(struct parent *parent)
                                  .due_fd = parent->due_fd,
                                  .alive_fd = child->alive_fd,
                                  .may_kill = parent->user.change};
-    /* With the control socket: no other daemon may start while this keeper can touch an address. */
+    /* The keeper holds the control socket open, so that no other daemon can start while it runs. */
     const struct child_fds inherited = {
         {setup.engine_fd, setup.checker_fd, setup.due_fd, parent->control_fd}, 4};
     const int result = fork_named(parent, child, &inherited);
@@ -96,13 +96,13 @@ static int start_keeper(struct parent *parent)
     }
     close_fd(&parent->channels[CHANNEL_ENGINE_KEEPER][1]);
     close_fd(&parent->channels[CHANNEL_KEEPER_CHECKER][0]);
-    if (result < 0)
+    if (result < 0 ||
+        !child_await(child, IPC_KEEPER_TO_PARENT, &parent->places, sizeof(parent->places)))
         return -1;
-    return child_await(child, IPC_KEEPER_TO_PARENT, &parent->places, sizeof(parent->places)) ? 0
-                                                                                             : -1;
+    return 0;
 }
 
-/* On a kernel that cannot keep connections it says so and exits with 0; VIPs move without them. */
+/* If the kernel cannot keep connections, the child logs that and exits with 0. VIPs still move. */
 static int start_conns(struct parent *parent)
 {
     struct child *child = &parent->children[CHILD_CONNS];
@@ -173,7 +173,7 @@ static _Noreturn void become_engine(struct parent *parent, const char *path)
     const size_t count = waits ? IPC_FD_EVENTS - LAUNCH_FD_FIRST : sizeof(fds) / sizeof(fds[0]);
     int setup;
 
-    /* The engine does not get the arguments of checks and hook. */
+    /* The engine must not see the arguments of checks and hooks. */
     explicit_bzero(parent->setup->conf.words, sizeof(parent->setup->conf.words));
     setup = ipc_setup_write(parent->setup);
     fds[IPC_FD_CONF - LAUNCH_FD_FIRST] = setup;
@@ -198,7 +198,7 @@ int children_start_engine(struct parent *parent)
     return result < 0 ? -1 : 0;
 }
 
-/* A message that cannot be sent means that its receiver has ended, which the loop sees. */
+/* Send errors are ignored: they mean that the receiver has exited, which the loop will notice. */
 static int start_engine_with_keys(struct parent *parent)
 {
     struct child *engine = &parent->children[CHILD_ENGINE];
@@ -257,8 +257,8 @@ static int start_checker(struct parent *parent)
     return result < 0 ? -1 : 0;
 }
 
-/* A checker that has retired is replaced even if nothing is configured for it any more: the engine
- * may have news for the former hook under way. */
+/* A retired checker is replaced even if the configuration no longer needs one, because events for
+ * the former hook may still be in flight. */
 bool children_is_wanted(const struct parent *parent, enum child_id id)
 {
     const struct conf *conf = &parent->setup->conf;
@@ -275,7 +275,7 @@ int children_replace(struct parent *parent, enum child_id id)
     return id == CHILD_GATEWAY ? start_gateway(parent) : start_checker(parent);
 }
 
-/* What the parent retained of keeper and engine would hide their end from the others. */
+/* Closes the parent's copies of the engine's sockets, which would hide an exit from their peers. */
 static void close_fixed_ends(struct parent *parent)
 {
     for (unsigned i = CHANNEL_ENGINE_KEEPER; i <= CHANNEL_ENGINE_CHECKER; i++)
@@ -310,7 +310,7 @@ int children_start(struct parent *parent)
 {
     const struct ipc_setup *setup = parent->setup;
     char path[PATH_MAX];
-    int result = start_keeper(parent); /* first: it removes what an earlier run has left */
+    int result = start_keeper(parent); /* first, to remove an earlier run's addresses */
 
     parent->checker_file = launch_open(names[CHILD_CHECKER], path, sizeof(path));
     if (result == 0 && !conf_stays_witness(&setup->conf, setup->self))
@@ -332,16 +332,21 @@ int children_start(struct parent *parent)
     return result < 0 ? -1 : 0;
 }
 
-/* Is each Unix socket that `other` has checks for in `conf` too? */
+bool children_use_socket(const struct conf *conf, const char *path)
+{
+    for (unsigned i = 0; i < conf->check_count; i++)
+        if (strcmp(conf_check_socket(conf, i), path) == 0)
+            return true;
+    return false;
+}
+
+/* Returns true if `conf` uses every Unix socket that the checks of `other` use. */
 static bool has_sockets_of(const struct conf *conf, const struct conf *other)
 {
     for (unsigned i = 0; i < other->check_count; i++) {
         const char *path = conf_check_socket(other, i);
-        bool found = path[0] == '\0';
 
-        for (unsigned j = 0; j < conf->check_count; j++)
-            found |= strcmp(conf_check_socket(conf, j), path) == 0;
-        if (!found)
+        if (path[0] != '\0' && !children_use_socket(conf, path))
             return false;
     }
     return true;
@@ -353,7 +358,7 @@ bool children_checker_fits(const struct privilege_user *user, const struct conf 
     return !user->change || (has_sockets_of(conf, other) && has_sockets_of(other, conf));
 }
 
-/* A child that does not take a configuration cannot go on: its indexes would name other things. */
+/* Kills a child that has missed a configuration, because its indexes would be wrong. */
 static void check_sent(struct child *child, int error)
 {
     if (error == 0)
@@ -369,9 +374,9 @@ static void reconfigure_checker(struct parent *parent, bool fits)
     const struct ipc_order order = {.type = IPC_PARENT_SETUP_FD};
     int setup;
 
-    child->restart_ns = 0; /* another configuration is a reason to try again */
+    child->restart_ns = 0; /* a new configuration is worth an immediate retry */
     if (child->fd < 0 || parent->checker_retires)
-        return; /* the next one begins with it */
+        return; /* the next checker starts with the new configuration */
     if (!fits) {
         parent->checker_retires = true;
         check_sent(child, ipc_send(child->fd, &(struct ipc_order){.type = IPC_PARENT_RETIRE}));

@@ -9,7 +9,7 @@
 #include <sodium.h>
 #include <string.h>
 
-/* More than a derivation uses. */
+/* More stack than a key derivation uses. */
 #define STACK_BYTES 16384
 
 _Static_assert(CONF_KEY_BYTES == KEY_BYTES, "conf and wire have the same size of keys");
@@ -20,7 +20,7 @@ struct report {
     struct conf_error error;
 };
 
-/* Where locking fails it fails in the engine too, which says so. */
+/* A failure to lock is not logged here, because the engine will meet and log it too. */
 static void *map_locked(size_t size)
 {
     void *bytes = sandbox_map_private(size);
@@ -100,7 +100,7 @@ int keys_derive(struct keys *keys, const struct conf_keys *source, const struct 
     keys->inherits = 0;
     result = keyring_init(&keys->keyring, &keys->config);
     sodium_memzero(&keys->config, sizeof(keys->config));
-    sodium_stackzero(STACK_BYTES); /* a later fork inherits the stack */
+    sodium_stackzero(STACK_BYTES); /* later forks inherit the stack */
     return result;
 }
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * keys: the cluster key, which no other lasting process has. It lies in memory that is locked, in
- * no core file, and zeroed in every fork. The engine gets only a keyring: this node's signing keys,
- * the public keys of its peers, and a MAC key for each of them.
+ * keys: the cluster key, which no other long-lived process has. Its memory is locked, excluded from
+ * core dumps, and zeroed in every fork. The engine gets only a keyring: this node's signing keys,
+ * and a public key and a MAC key for each peer.
  */
 #ifndef PARENT_KEYS_H
 #define PARENT_KEYS_H
@@ -17,25 +17,25 @@
 
 struct keys {
     struct conf_keys current;
-    struct conf_keys next;        /* of the reload that is under way */
-    uint64_t inherits;            /* for the next keys_derive(): peers that the engine has */
-    struct keyring_config config; /* during a derivation */
-    struct keyring keyring;       /* from keys_derive() until keys_wipe_keyring() */
+    struct conf_keys next;        /* for the reload in progress */
+    uint64_t inherits;            /* peers that the next keys_derive() may skip */
+    struct keyring_config config; /* scratch space for keys_derive() */
+    struct keyring keyring;       /* valid from keys_derive() until keys_wipe_keyring() */
 };
 
-/* NULL: out of memory. */
+/* Returns NULL if out of memory. */
 struct keys *keys_new(void);
 void keys_free(struct keys *keys);
 
-/* Reads the current keys, in a child, and wipes their text from `conf` and from the environment.
- * 0, or -1 with the reason in the log. */
+/* Reads the keys in a child process, and wipes their text from `conf` and from the environment.
+ * Returns 0, or logs the reason and returns -1. */
 int keys_read(struct keys *keys, struct conf *conf);
 
 /* Fills `ret`, which points into `conf` and `source`: both must outlive it. */
 void keys_describe(const struct conf *conf, const struct conf_keys *source, uint8_t self,
                    struct keyring_config *ret);
 
-/* Derives `keys->keyring` for node `self` from `source`. 0, or -1: KEYS_MISMATCH. */
+/* Derives `keys->keyring` for node `self` from `source`. Returns 0, or -1 for KEYS_MISMATCH. */
 int keys_derive(struct keys *keys, const struct conf_keys *source, const struct conf *conf,
                 uint8_t self);
 /* Returns the keyring as an attachment for ipc_send_with(). */

@@ -24,7 +24,7 @@ static void print_note(void *arg, const char *text)
     printf("note: %s\n", text);
 }
 
-/* The file that is read; NULL: the environment. -1 if both are asked for. */
+/* Sets `ret` to the file to read, or to NULL for the environment. Returns -1 if both are given. */
 static int choose_source(const struct options *options, const char **ret)
 {
     const bool is_used =

@@ -18,16 +18,17 @@
 #include <string.h>
 #include <sys/ioctl.h>
 
-/* While a VIP's link lacks its address: DHCP may be quick, and a look reads all routes. */
-#define LOOK_EAGER_NS (2 * NS_PER_M)
-#define LOOK_FAST_NS  NS_PER_S
-#define LOOK_SLOW_NS  (30 * NS_PER_S)
-/* After a change of an address, until its routes are there. */
+/* While a VIP's link has no address, rescan often at first, as DHCP may be quick. Then slow down,
+ * because a scan reads all routes. */
+#define RESCAN_EAGER_NS (2 * NS_PER_M)
+#define RESCAN_FAST_NS  NS_PER_S
+#define RESCAN_SLOW_NS  (30 * NS_PER_S)
+/* How long the routes of a new address may take to appear. */
 #define SETTLE_NS NS_PER_S
-/* Looks for such changes take at most one part in so many of the time. */
+/* Rescans caused by address changes take at most 1/REST_FACTOR of the time. */
 #define REST_FACTOR 20
 
-void members_recall(struct ipc_setup *setup)
+void members_load(struct ipc_setup *setup)
 {
     struct ipc_remembered remembered;
 
@@ -38,7 +39,8 @@ void members_recall(struct ipc_setup *setup)
     setup->forgotten = remembered.forgotten;
 }
 
-/* Does an interface without an address of this node lead to a new address of that member? */
+/* Returns true if a new address of the member is reached from an address that this node does not
+ * use yet. */
 static bool needs_path(const struct ipc_setup *setup, const struct conf_member *member)
 {
     const struct conf *conf = &setup->conf;
@@ -55,37 +57,39 @@ static bool needs_path(const struct ipc_setup *setup, const struct conf_member *
     return false;
 }
 
-void members_take(struct parent *parent, const struct ipc_members *message)
+void members_store(struct parent *parent, const struct ipc_members *message)
 {
     parent->members.wanted = message->members;
     parent->members.is_wanted = true;
-    for (unsigned i = 0; i < message->members.count && !parent->members.looks_around; i++)
-        parent->members.looks_around = needs_path(parent->setup, &message->members.items[i]);
+    for (unsigned i = 0; i < message->members.count && !parent->members.wants_rescan; i++)
+        parent->members.wants_rescan = needs_path(parent->setup, &message->members.items[i]);
 }
 
-static void plan_look(struct members *members, bool is_needed)
+static void plan_rescan(struct members *members, bool is_needed)
 {
     const uint64_t now_ns = clock_now_ns();
 
     if (!is_needed) {
-        members->look_ns = CLOCK_NEVER_NS;
+        members->rescan_ns = CLOCK_NEVER_NS;
         members->eager_until_ns = 0;
         return;
     }
     if (members->eager_until_ns == 0)
-        members->eager_until_ns = now_ns + LOOK_EAGER_NS;
-    members->look_ns = now_ns + (now_ns < members->eager_until_ns ? LOOK_FAST_NS : LOOK_SLOW_NS);
+        members->eager_until_ns = now_ns + RESCAN_EAGER_NS;
+    members->rescan_ns =
+        now_ns + (now_ns < members->eager_until_ns ? RESCAN_FAST_NS : RESCAN_SLOW_NS);
 }
 
-static void look_by(struct members *members, uint64_t at_ns)
+static void rescan_by(struct members *members, uint64_t at_ns)
 {
     if (at_ns < members->rested_ns)
         at_ns = members->rested_ns;
-    if (at_ns < members->look_ns)
-        members->look_ns = at_ns;
+    if (at_ns < members->rescan_ns)
+        members->rescan_ns = at_ns;
 }
 
-/* A new address of the host may be better than one in use, and one in use may be gone. */
+/* Schedules a rescan when the host's addresses change: a better one may have appeared, or one in
+ * use may be gone. */
 static void follow_addresses(struct parent *parent)
 {
     struct members *members = &parent->members;
@@ -95,12 +99,12 @@ static void follow_addresses(struct parent *parent)
     members->address_changes = parent->places.address_changes;
     if (parent->setup->conf.nodes[parent->setup->self].joined) {
         members->settled_ns = clock_now_ns() + SETTLE_NS;
-        look_by(members, 0);
+        rescan_by(members, 0);
     }
 }
 
 /* Chooses this node's addresses again. Returns whether they have changed. */
-static bool look_around(struct parent *parent, struct conf *conf)
+static bool rescan_addresses(struct parent *parent, struct conf *conf)
 {
     const struct conf *running = &parent->setup->conf;
     const unsigned self = parent->setup->self;
@@ -116,9 +120,9 @@ static bool look_around(struct parent *parent, struct conf *conf)
     if (result < 0)
         log_warning("%s", error.text);
     members->rested_ns = began_ns + REST_FACTOR * (clock_now_ns() - began_ns);
-    plan_look(members, result != 0);
+    plan_rescan(members, result != 0);
     if (began_ns < members->settled_ns)
-        look_by(members, members->settled_ns);
+        rescan_by(members, members->settled_ns);
     if (memcmp(node->addresses, running->nodes[self].addresses, sizeof(node->addresses)) == 0)
         return node->further_count != running->nodes[self].further_count ||
                memcmp(conf->own_links, running->own_links, sizeof(conf->own_links)) != 0;
@@ -127,8 +131,8 @@ static bool look_around(struct parent *parent, struct conf *conf)
     return true;
 }
 
-/* A child whose socket is full of configurations is killed, and nodes join faster than people
- * reload. So joins wait for a busy child, and leave room for a reload. */
+/* A child whose socket fills up with configurations is killed, and nodes can join in quick
+ * succession. Joins therefore wait for a busy child, leaving room for a reload. */
 static bool lags(const struct child *child)
 {
     int bytes = 0;
@@ -145,30 +149,30 @@ void members_apply(struct parent *parent)
     struct conf *conf;
 
     follow_addresses(parent);
-    if (clock_now_ns() >= members->look_ns) {
-        members->looks_around = true;
-        plan_look(members, setup->conf.is_open);
+    if (clock_now_ns() >= members->rescan_ns) {
+        members->wants_rescan = true;
+        plan_rescan(members, setup->conf.is_open);
     }
-    if ((!members->is_wanted && !members->looks_around) || reload_is_under_way(parent) ||
+    if ((!members->is_wanted && !members->wants_rescan) || reload_is_under_way(parent) ||
         lags(&parent->children[CHILD_CONNS]) || lags(&parent->children[CHILD_GATEWAY]))
         return;
-    /* The engine asks again if nothing comes of it. */
+    /* If this fails, the engine repeats its request. */
     conf = setup->conf.is_open ? malloc(sizeof(*conf)) : NULL;
     if (conf != NULL) {
         *conf = setup->conf;
         if (members->is_wanted)
             conf_members_set(conf, setup->self, &members->wanted);
-        if (members->looks_around && look_around(parent, conf))
+        if (members->wants_rescan && rescan_addresses(parent, conf))
             has_changed = true;
         if (has_changed)
             reload_members(parent, conf);
     }
-    members->is_wanted = members->looks_around = false;
+    members->is_wanted = members->wants_rescan = false;
     free(conf);
 }
 
-/* DHCP or cloud-init may name the host this long after the start. A later change waits for a
- * restart, unless the node has no usable name. */
+/* DHCP or cloud-init may set the host name this long after startup. A later change takes effect
+ * only on restart, unless the node has no usable name. */
 #define NAME_FOLLOW_NS (2 * NS_PER_M)
 #define NAME_POLL_NS   NS_PER_S
 
@@ -181,8 +185,8 @@ static uint64_t mac_number(const struct kernel_link *link)
     return ret;
 }
 
-/* Hosts from one image share /etc/machine-id, but no MAC address. Returns `stored` while any
- * interface has it. */
+/* Identifies the machine by a MAC address, because hosts cloned from one image share
+ * /etc/machine-id. Returns `stored` as long as any interface has it. */
 static uint64_t find_machine(const struct conf *conf, unsigned self, uint64_t stored)
 {
     char text[CONF_ADDRESS_TEXT];
@@ -207,7 +211,7 @@ static bool has_new_host_name(const struct conf *conf, char ret[static CONF_NAME
            strcmp(ret, conf->identity.name) != 0;
 }
 
-/* False: a listed node has that name. */
+/* Returns false if a configured node already has that name. */
 static bool take_host_name(struct conf *conf, unsigned self,
                            const char name[static CONF_NAME_MAX + 1])
 {
@@ -269,7 +273,7 @@ void naming_start(struct parent *parent)
     }
 }
 
-/* A witness has not started the processes that it might need under another name. */
+/* A witness cannot be renamed: it has not started the processes that another node would need. */
 static bool may_rename(const struct ipc_setup *setup)
 {
     return setup->conf.identity.is_host_name && setup->conf.nodes[setup->self].joined &&
@@ -280,15 +284,15 @@ static uint64_t naming_next_ns(const struct parent *parent)
 {
     const struct naming *naming = &parent->naming;
     const bool follows = naming->yields || naming->activity == CONF_REFUSED ||
-                         naming->look_ns < naming->follows_until_ns ||
+                         naming->check_ns < naming->follows_until_ns ||
                          name_is_placeholder(parent->setup->conf.identity.name);
 
-    return follows && may_rename(parent->setup) ? naming->look_ns : CLOCK_NEVER_NS;
+    return follows && may_rename(parent->setup) ? naming->check_ns : CLOCK_NEVER_NS;
 }
 
 void open_cluster_watch(const struct parent *parent, struct loop *loop)
 {
-    loop_wake_at(loop, parent->members.look_ns);
+    loop_wake_at(loop, parent->members.rescan_ns);
     loop_wake_at(loop, naming_next_ns(parent));
 }
 
@@ -302,8 +306,8 @@ void naming_step(struct parent *parent)
 
     if (!may_rename(setup) || (!yields && clock_now_ns() < naming_next_ns(parent)))
         return;
-    naming->yields = false; /* the engine says it again */
-    naming->look_ns = clock_now_ns() + NAME_POLL_NS;
+    naming->yields = false; /* the engine will repeat it if necessary */
+    naming->check_ns = clock_now_ns() + NAME_POLL_NS;
     conf = reload_is_under_way(parent) ? NULL : malloc(sizeof(*conf));
     if (conf == NULL)
         return;

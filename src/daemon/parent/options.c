@@ -21,7 +21,7 @@ static const struct option long_options[] = {
     {NULL, 0, NULL, 0},
 };
 
-/* optopt is the letter of an option that is known, or the unknown letter, or 0 for a long word. */
+/* optopt is the option's letter, whether known or not, or 0 for an unknown long option. */
 static int refuse(int option, char *argv[], char *error, size_t size)
 {
     if (option == ':')
@@ -72,7 +72,7 @@ int options_parse(int argc, char *argv[], struct options *ret, char *error, size
     struct options options = {.action = OPTIONS_RUN};
     int option;
 
-    optind = 0; /* getopt keeps its place between calls; this starts it over */
+    optind = 0; /* resets getopt's state from any earlier call */
     opterr = 0;
     while ((option = getopt_long(argc, argv, "+:" LETTERS, long_options, NULL)) != -1)
         if (apply(option, &options) < 0)

@@ -19,15 +19,14 @@ enum options_action {
 
 struct options {
     enum options_action action;
-    const char *file; /* -c; NULL: not given */
-    const char *node; /* -n; NULL: not given */
+    const char *file; /* -c, or NULL */
+    const char *node; /* -n, or NULL */
     bool verbose;     /* -v */
 };
 
-/* The strings belong to `argv`. 0, or -1 and the reason, one line, in `error`. */
+/* The strings in `ret` point into `argv`. Returns 0, or -1 with a one-line reason in `error`. */
 int options_parse(int argc, char *argv[], struct options *ret, char *error, size_t error_size);
 
-/* What --help prints. */
 const char *options_help(void);
 
 #endif

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * parent: vipgossipd itself. It reads configuration and keys, starts the other processes and
- * supervises them, and talks to systemd. It relays nothing: its children have sockets to each
- * other, so VIPs and their services move even while it is stopped. Once they run it has no
- * CAP_NET_ADMIN, reads no packet and waits for no disk. docs/ARCHITECTURE.md has the tree.
+ * parent: vipgossipd itself. It reads the configuration and keys, starts and supervises the other
+ * processes, and talks to systemd. Its children have direct sockets to each other, so VIPs and
+ * services move even while the parent is stopped. After startup it has no CAP_NET_ADMIN, reads no
+ * packets and never waits for a disk. See docs/ARCHITECTURE.md.
  */
 #ifndef PARENT_PARENT_H
 #define PARENT_PARENT_H
@@ -22,25 +22,25 @@
 #define START_EXIT_CONF   2 /* usage or configuration error */
 
 enum child_id {
-    /* If one of these ends, the daemon ends. */
+    /* If one of these exits, the daemon exits. */
     CHILD_KEEPER,
     CHILD_ENGINE,
     CHILD_CONNS,
-    /* These are replaced. */
+    /* These are restarted. */
     CHILD_STATE,
     CHILD_GATEWAY,
     CHILD_CHECKER,
     CHILD_COUNT,
 };
 
-/* Socketpairs between children; end 0 is that of the first one named. The parent retains the ends
- * of the children that it can replace, so that the other side notices nothing, and never reads
- * them. */
+/* The socketpairs between children; end 0 belongs to the child named first. The parent keeps the
+ * ends of restartable children open, without reading them, so that their peers notice no
+ * restart. */
 enum socket_pair {
     CHANNEL_ENGINE_KEEPER,
     CHANNEL_ENGINE_CONNS,
     CHANNEL_ENGINE_EVENTS,  /* to the state process */
-    CHANNEL_ENGINE_DRAINED, /* likewise */
+    CHANNEL_ENGINE_DRAINED, /* to the state process */
     CHANNEL_ENGINE_CHECKER,
     CHANNEL_KEEPER_CHECKER,
     CHANNEL_CHECKER_GATEWAY,
@@ -49,54 +49,54 @@ enum socket_pair {
 
 struct reload {
     struct reader reader;
-    struct reload_report *report; /* while the reader reads; else NULL */
-    struct ipc_reload *offer;     /* until keeper and engine have answered it; else NULL */
-    bool is_wanted;               /* a read was asked for while one was under way */
-    bool was_announced;           /* systemd has heard RELOADING=1 */
-    uint64_t asked;               /* sequence of the engine's newest request */
-    uint64_t covers;              /* of the newest one before the file was read */
-    uint32_t offered;             /* how many were sent */
+    struct reload_report *report; /* NULL unless the reader is running */
+    struct ipc_reload *offer;     /* NULL unless an answer is pending */
+    bool is_wanted;               /* another reload was requested during this one */
+    bool was_announced;           /* RELOADING=1 was sent to systemd */
+    uint64_t requested;           /* the sequence number of the engine's last request */
+    uint64_t covers;              /* the last request before the file was read */
+    uint32_t offered;             /* counts the offers sent */
 };
 
 struct members {
     bool is_wanted;
-    bool looks_around;
-    uint64_t look_ns; /* when the parent looks around unasked; first at its start */
+    bool wants_rescan;
+    uint64_t rescan_ns; /* the next periodic rescan; the first is at startup */
     uint64_t eager_until_ns;
-    uint32_t address_changes; /* of the keeper's report, at the last look */
-    uint64_t settled_ns;      /* the routes of the last such change are there by then */
-    uint64_t rested_ns;       /* no look for such a change before */
+    uint32_t address_changes; /* the last value seen in the keeper's report */
+    uint64_t settled_ns;      /* when the routes of the last address change should exist */
+    uint64_t rested_ns;       /* the earliest rescan after an address change */
     struct conf_members wanted;
 };
 
 struct naming {
-    bool yields;       /* the engine has said so since the last look */
-    uint32_t activity; /* enum conf_activity, as the engine said last */
-    uint64_t look_ns;  /* when the host name is read next */
+    bool yields;       /* the engine has yielded the name since the last step */
+    uint32_t activity; /* the engine's last enum conf_activity */
+    uint64_t check_ns; /* when to read the host name again */
     uint64_t follows_until_ns;
 };
 
 #define SEEDS_PER_NAME 8
 
 struct seeds_answer {
-    int error; /* of getaddrinfo() */
+    int error; /* from getaddrinfo() */
     uint32_t count;
     struct conf_address addresses[SEEDS_PER_NAME];
 };
 
 struct seeds {
     struct reader reader;
-    bool is_asking;
-    unsigned at;       /* the entry of `join` that is looked up */
-    uint64_t names;    /* bit per entry that is a DNS name */
-    uint64_t round_ns; /* when all were last looked up; 0: never */
+    bool is_resolving;
+    unsigned at;       /* the entry of `join` that is being resolved */
+    uint64_t names;    /* one bit per entry that is a DNS name */
+    uint64_t round_ns; /* when the last round of lookups ended, or 0 */
     struct seeds_answer answer;
     struct seeds_answer known[CONF_JOIN_MAX];
     struct ipc_seeds all; /* as last sent to the engine */
 };
 
 struct parent {
-    const char *file; /* NULL: the configuration is the environment */
+    const char *file; /* NULL if configured by the environment */
     struct launch_title title;
     struct privilege_user user;
     struct ipc_setup *setup;  /* the running configuration */
@@ -109,19 +109,19 @@ struct parent {
     struct duplicate duplicate;
 
     struct child children[CHILD_COUNT];
-    int channels[CHANNEL_COUNT][2]; /* -1: closed here */
+    int channels[CHANNEL_COUNT][2]; /* -1 if closed in the parent */
     int signal_fd;
     int control_fd;
     int due_fd;           /* see IPC_FD_DUE */
-    int state_directory;  /* or -errno */
-    int checker_file;     /* its program, opened at start; or -errno */
-    bool checker_retires; /* the next one needs other groups */
+    int state_directory;  /* a descriptor, or -errno */
+    int checker_file;     /* the checker's executable, opened at startup, or -errno */
+    bool checker_retires; /* the checker is being replaced by one with other groups */
 
     uint64_t watchdog_every_ns;
-    uint64_t watchdog_ns;  /* when systemd is told next; CLOCK_NEVER_NS: it does not watch */
-    uint64_t stop_wait_ns; /* the longest service_stop_timeout that was configured in this run */
-    uint64_t stop_end_ns;  /* the keeper is killed then; CLOCK_NEVER_NS: no stop */
-    uint64_t signalled_ns; /* of the first signal to stop; 0: there was none */
+    uint64_t watchdog_ns;  /* the next WATCHDOG=1, or CLOCK_NEVER_NS */
+    uint64_t stop_wait_ns; /* the longest service_stop_timeout seen in this run */
+    uint64_t stop_end_ns;  /* when to kill the keeper; CLOCK_NEVER_NS unless stopping */
+    uint64_t signalled_ns; /* the time of the first stop signal, or 0 */
     bool has_failed;
 };
 
@@ -136,14 +136,14 @@ bool supervise_run(struct parent *parent);
 void supervise_finish(struct parent *parent);
 
 /* Adds the members saved by the previous run to the initial configuration. */
-void members_recall(struct ipc_setup *setup);
+void members_load(struct ipc_setup *setup);
 /* Stores the engine's list of members for members_apply(). */
-void members_take(struct parent *parent, const struct ipc_members *message);
+void members_store(struct parent *parent, const struct ipc_members *message);
 /* Applies new members and new own addresses, unless a reload is in progress. */
 void members_apply(struct parent *parent);
 
 /* Chooses the node's name. Call it once the node has an address and conf.identity.is_host_name is
- * set, and before members_recall(). */
+ * set, and before members_load(). */
 void naming_start(struct parent *parent);
 /* Renames the running node if the host name has changed, or if the node has yielded its name. */
 void naming_step(struct parent *parent);
@@ -181,6 +181,8 @@ bool children_is_wanted(const struct parent *parent, enum child_id id);
 /* Sends the running configuration to all children but the keeper and the engine. The checker is
  * restarted unless `checker_fits`. */
 void children_reconfigure(struct parent *parent, bool checker_fits);
+/* Returns true if a check of `conf` uses the Unix socket `path`. */
+bool children_use_socket(const struct conf *conf, const char *path);
 /* Returns true if a checker started for `conf` has exactly the groups that `other` needs. */
 bool children_checker_fits(const struct privilege_user *user, const struct conf *conf,
                            const struct conf *other);

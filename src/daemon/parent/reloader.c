@@ -23,10 +23,10 @@
 #define ENVIRONMENT_TEXT \
     "environment variables cannot be reloaded: recreate the container or restart vipgossipd"
 
-/* What the reader sends. */
+/* The result that the reader sends back. */
 struct reload_report {
     struct conf_keys keys;
-    int result; /* 0, or -1 and `error` says why */
+    int result; /* 0, or -1 with the reason in `error` */
     struct conf_error error;
     struct ipc_setup setup;
 };
@@ -60,7 +60,7 @@ static void log_refusal(const char *text)
     log_error("reload: %s; keeping the running configuration", text);
 }
 
-/* Ends a read without a new configuration. The engine passes the reason on to its client. */
+/* Abandons the reload. The engine passes the reason on to its client. */
 static void fail(struct parent *parent, const char *text)
 {
     struct ipc_failure failure = {.type = IPC_PARENT_FAILURE, .sequence = parent->reload.covers};
@@ -71,7 +71,7 @@ static void fail(struct parent *parent, const char *text)
     finish(parent);
 }
 
-/* An open cluster keeps all nodes that it has, also those that were listed until now. */
+/* An open cluster keeps all its nodes, including those that the configuration no longer lists. */
 static void carry_members(const struct ipc_setup *running, struct conf *conf, unsigned self)
 {
     struct conf_members members;
@@ -81,8 +81,8 @@ static void carry_members(const struct ipc_setup *running, struct conf *conf, un
     conf_members_set(conf, self, &members);
 }
 
-/* Completes a setup that has only its configuration: which node this is, and where the VIPs belong.
- * 0, or -1 and the reason in `error`. */
+/* Adds this node's index and the VIPs' interfaces to a setup that has only its configuration.
+ * Returns 0, or -1 with the reason in `error`. */
 static int complete(const struct parent *parent, struct ipc_setup *setup, struct conf_error *error)
 {
     struct place_interfaces interfaces;
@@ -111,25 +111,17 @@ static int complete(const struct parent *parent, struct ipc_setup *setup, struct
     return 0;
 }
 
-static bool uses_socket(const struct conf *conf, const char *path)
-{
-    for (unsigned i = 0; i < conf->check_count; i++)
-        if (strcmp(conf_check_socket(conf, i), path) == 0)
-            return true;
-    return false;
-}
-
-/* A daemon that was not started as root cannot join the group of a new check's socket; its unit
- * does that before each start. The check would fail, and the node lose its VIPs. 0, or -1 and
- * `error`. */
+/* Refuses a new check whose socket is inaccessible, because it would fail and cost the node its
+ * VIPs. A daemon that was not started as root can join the socket's group only by a restart.
+ * Returns 0, or -1 with the reason in `error`. */
 static int check_sockets(const struct parent *parent, const struct conf *conf,
                          struct conf_error *error)
 {
     for (unsigned i = 0; !parent->user.change && i < conf->check_count; i++) {
         const char *path = conf_check_socket(conf, i);
 
-        if (path[0] == '\0' || uses_socket(&parent->setup->conf, path) || access(path, W_OK) == 0 ||
-            errno != EACCES)
+        if (path[0] == '\0' || children_use_socket(&parent->setup->conf, path) ||
+            access(path, W_OK) == 0 || errno != EACCES)
             continue;
         (void)snprintf(
             error->text, sizeof(error->text),
@@ -187,15 +179,15 @@ void reload_begin(struct parent *parent)
                    clock_monotonic_us());
     notify_send(text);
     reload->was_announced = true;
-    reload->covers = reload->asked;
+    reload->covers = reload->requested;
     if (parent->file == NULL)
         fail(parent, ENVIRONMENT_TEXT);
     else
         start_reader(parent);
 }
 
-/* Where the configuration says the same as before, the keeper knows best where a VIP is: the reader
- * may have found its interface, or its network, gone for a moment or just come. */
+/* Keeps the keeper's choice of interface for VIPs whose placement is configured as before. The
+ * reader may have run while an interface or network was briefly missing or had just appeared. */
 static void retain_places(const struct parent *parent, struct ipc_setup *setup)
 {
     const struct conf *conf = &parent->setup->conf;
@@ -216,7 +208,7 @@ static void retain_places(const struct parent *parent, struct ipc_setup *setup)
     }
 }
 
-/* Returns what a reload changes of the keys, or NULL. */
+/* Describes how a reload changes the keys, or returns NULL. */
 static const char *key_change(const struct conf_keys *before, const struct conf_keys *after)
 {
     const bool first_stays = memcmp(before->cluster[0], after->cluster[0], CONF_KEY_BYTES) == 0;
@@ -246,9 +238,9 @@ static void describe(const struct parent *parent, const struct conf_reload *chan
     conf_change_text(change, &offer->change, offer->text + used, sizeof(offer->text) - used);
 }
 
-/* The keeper first, so that it has the offer when the engine tells it to switch. Neither gets the
- * arguments of checks and hook. Returns 0, or -errno if the keeper does not take it. The engine
- * must live on then: if the keeper has died, it claims the addresses until the kernel has dropped
+/* Sends the offer to the keeper first, so that it is there when the engine asks for the switch.
+ * Neither process gets the arguments of checks and hooks. Returns 0, or -errno if the keeper is
+ * unreachable. The engine must then keep running, to claim the addresses until the kernel drops
  * them. */
 static int send_offer(struct parent *parent, const struct conf_reload *change)
 {
@@ -276,7 +268,7 @@ static int send_offer(struct parent *parent, const struct conf_reload *change)
     return result;
 }
 
-/* Sends `reload.offer` with a keyring from the next keys. 0, or -1 and the reason in `error`. */
+/* Sends `reload.offer` with a keyring from the next keys. Returns 0, or -1 and sets `error`. */
 static int derive_and_send(struct parent *parent, const struct conf_reload *change,
                            struct conf_error *error)
 {
@@ -293,7 +285,7 @@ static int derive_and_send(struct parent *parent, const struct conf_reload *chan
     return result < 0 ? -1 : 0;
 }
 
-/* Checks `reload.offer`, which has its setup, and sends it. 0, or -1 and the reason in `error`. */
+/* Validates the setup in `reload.offer` and sends it. Returns 0, or -1 and sets `error`. */
 static int make_offer(struct parent *parent, struct conf_error *error)
 {
     struct ipc_reload *offer = parent->reload.offer;
@@ -332,7 +324,8 @@ void reload_members(struct parent *parent, const struct conf *conf)
         offer->setup.conf = *conf;
         memcpy(offer->setup.interfaces, parent->places.interfaces, sizeof(offer->setup.interfaces));
         parent->keys->next = parent->keys->current;
-        /* A derivation takes three operations on the curve, so only new members get one. */
+        /* A derivation costs three elliptic-curve operations, so derive keys only for new
+         * members. */
         conf_change_find(&change, &offer->change);
         parent->keys->inherits =
             conf_nodes(conf) & ~offer->change.nodes & ~(UINT64_C(1) << parent->setup->self);
@@ -364,7 +357,7 @@ static void take_report(struct parent *parent)
         fail(parent, error.text);
 }
 
-/* Keeper and engine have switched. */
+/* Completes a reload after the keeper and the engine have switched. */
 static void commit(struct parent *parent)
 {
     const struct ipc_reload *offer = parent->reload.offer;
@@ -376,7 +369,7 @@ static void commit(struct parent *parent)
     children_reconfigure(parent, checker_fits);
     log_set_level(offer->setup.verbose ? LOG_LEVEL_DEBUG : (enum log_level)conf->log_level);
     if (offer->of_members != 0)
-        return; /* the engine has logged who came and went */
+        return; /* the engine has logged the membership changes */
     seeds_begin(parent);
     log_notice("reload: applied: %s", offer->text);
 }
@@ -393,7 +386,7 @@ void reload_step(struct parent *parent)
         take_report(parent);
     if (reload->offer != NULL && parent->places.answered == reload->offered) {
         if (parent->places.generation == reload->offer->generation)
-            commit(parent); /* else the engine has said why not */
+            commit(parent); /* otherwise the engine has logged why it refused */
         finish(parent);
     }
     if (reload->is_wanted)

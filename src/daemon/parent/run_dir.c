@@ -22,12 +22,12 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-/* After a daemon was killed, its engine may still be ending with the socket open: wait for that
- * before reporting that another daemon runs. */
+/* The engine of a killed daemon may hold the socket open for a moment. Wait for that before
+ * reporting that another daemon is running. */
 #define IN_USE_CHECKS  20
 #define IN_USE_WAIT_US 50000
 
-/* Opens the directory of `path`, which is made if it is missing. The descriptor or -errno. */
+/* Opens the directory of `path`, creating it if necessary. Returns the descriptor or -errno. */
 static int open_directory(const char *path)
 {
     char copy[sizeof(((struct sockaddr_un *)0)->sun_path)];
@@ -54,7 +54,8 @@ static bool is_listened_on(const struct sockaddr_un *address)
     return !refused;
 }
 
-/* Removes a socket without a listener. 0, or -errno: -EADDRINUSE if there is one. */
+/* Removes a socket that has no listener. Returns 0, -EADDRINUSE if it has one, or another
+ * -errno. */
 static int remove_stale(const struct sockaddr_un *address)
 {
     struct stat status;
@@ -72,7 +73,7 @@ static int remove_stale(const struct sockaddr_un *address)
     return unlink(address->sun_path) < 0 ? -errno : 0;
 }
 
-/* True where the parent has the group itself, as under systemd: then nothing is to be done. */
+/* Under systemd the parent already runs with the group, so the socket needs no chown. */
 static bool has_group(const char *path, gid_t group)
 {
     struct stat status;
@@ -80,8 +81,8 @@ static bool has_group(const char *path, gid_t group)
     return lstat(path, &status) == 0 && status.st_gid == group;
 }
 
-/* The socket never has more rights than in the end: it is created with mode 0660, and belongs to
- * root's group until it gets its own. */
+/* Creates the socket with mode 0660 before changing its group, so that it is never too
+ * accessible. */
 static int bind_with_mode(int fd, const struct sockaddr_un *address)
 {
     const struct group *group = getgrnam(PRIVILEGE_GROUP);
@@ -99,7 +100,7 @@ static int bind_with_mode(int fd, const struct sockaddr_un *address)
     return listen(fd, CONTROL_PLACES_MAX) < 0 ? -errno : 0;
 }
 
-/* Two daemons that start at once take turns: the directory is locked meanwhile. */
+/* The caller has locked the directory, so two daemons that start at once take turns. */
 static int open_locked(const struct sockaddr_un *address, int *ret_fd)
 {
     const int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
@@ -158,7 +159,7 @@ uint64_t abstain_duration_ms(const struct abstain_note *note, const char *boot_i
     return abstain_ms < LEASE_MAX_MS ? abstain_ms : LEASE_MAX_MS;
 }
 
-/* The first line of a file, without its end. */
+/* Reads the first line of a file, without the newline. */
 static int read_line(const char *path, char *text, size_t size)
 {
     const int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
@@ -175,16 +176,14 @@ static int read_line(const char *path, char *text, size_t size)
     return 0;
 }
 
-/* A number in decimal digits and nothing else. */
-static bool parse_ms(const char *word, uint64_t *ret)
+/* Parses a decimal number that must be followed by `end`, and skips both. */
+static bool take_number(char **text, char end, uint64_t *ret)
 {
-    char *end = NULL;
-
-    if (word == NULL || word[0] < '0' || word[0] > '9')
+    if (**text < '0' || **text > '9')
         return false;
     errno = 0;
-    *ret = strtoull(word, &end, 10);
-    return errno == 0 && *end == '\0';
+    *ret = strtoull(*text, text, 10);
+    return errno == 0 && *(*text)++ == end;
 }
 
 static bool read_voted_note(const char *path, struct abstain_note *ret)
@@ -200,12 +199,10 @@ static bool read_voted_note(const char *path, struct abstain_note *ret)
     if (boot_id == NULL || strlen(boot_id) >= sizeof(ret->boot_id))
         return false;
     (void)snprintf(ret->boot_id, sizeof(ret->boot_id), "%s", boot_id);
-    return parse_ms(strtok_r(NULL, " ", &rest), &ret->lease_ms) &&
-           parse_ms(strtok_r(NULL, " ", &rest), &ret->former_ms) &&
-           strtok_r(NULL, " ", &rest) == NULL;
+    return take_number(&rest, ' ', &ret->lease_ms) && take_number(&rest, '\0', &ret->former_ms);
 }
 
-/* As a whole or not at all. */
+/* Replaces the note atomically. */
 static int write_voted_note(const char *path, const struct abstain_note *note)
 {
     char temporary[CONF_PATH_MAX + 32];
@@ -229,8 +226,8 @@ static int write_voted_note(const char *path, const struct abstain_note *note)
     return result;
 }
 
-/* Without a note the next run abstains for the longest lease that has_note is, which is safe as
- * well. `reason` says why has_note is none. */
+/* Removes the note when it cannot be updated. That is safe: without a note, the next run abstains
+ * for the longest possible lease. */
 static int drop_voted_note(const char *path, const char *reason, int error)
 {
     log_warning("%s: %s; after a restart this node will not vote for %u s", reason,
@@ -253,7 +250,7 @@ uint64_t abstain_begin(const char *control_socket, uint64_t lease_ns, int *ret_e
     result = read_line(BOOT_ID, boot_id, sizeof(boot_id));
     has_note = result == 0 && boot_id[0] != '\0' && read_voted_note(path, &note);
     abstain_ms = abstain_duration_ms(has_note ? &note : NULL, boot_id, now_ms);
-    /* CLOCK_BOOTTIME may be slewed: an eighth more than it says. */
+    /* Add an eighth, because CLOCK_BOOTTIME may be slewed. */
     note = (struct abstain_note){.lease_ms = lease_ns / NS_PER_MS,
                                  .former_ms = now_ms + abstain_ms + abstain_ms / 8};
     (void)snprintf(note.boot_id, sizeof(note.boot_id), "%s", boot_id);
@@ -271,15 +268,15 @@ uint64_t abstain_begin(const char *control_socket, uint64_t lease_ns, int *ret_e
 #define DUPLICATE_SUFFIX ".twin"
 #define DUPLICATE_HEAD   "vipgossip-twin 1 "
 
-/* The pause is the longest one long before. */
+/* The pause reaches its maximum long before this count. */
 #define TIMES_MAX 100
 
 #define PAUSE_MIN_NS (10 * NS_PER_S)
 #define PAUSE_MAX_NS (300 * NS_PER_S)
 
-/* Whatever starts a daemon again by itself does so within this time; after it, a person did. */
+/* An automatic restart happens within this time. A later start is assumed to be manual. */
 #define RESTARTED_MS 120000
-/* A run that has lasted for so long had the name for itself. */
+/* A run that lasts this long is assumed to have had no duplicate. */
 #define ALONE_MS 900000
 
 uint64_t duplicate_pause_ns(const struct duplicate_note *note, uint64_t now_ms)
@@ -292,16 +289,6 @@ uint64_t duplicate_pause_ns(const struct duplicate_note *note, uint64_t now_ms)
     for (uint32_t i = 1; i < note->times && pause_ns < PAUSE_MAX_NS; i++)
         pause_ns *= 2;
     return pause_ns < PAUSE_MAX_NS ? pause_ns : PAUSE_MAX_NS;
-}
-
-/* Digits and the character behind them, which is skipped. */
-static bool take_number(char **text, char end, uint64_t *ret)
-{
-    if (**text < '0' || **text > '9')
-        return false;
-    errno = 0;
-    *ret = strtoull(*text, text, 10);
-    return errno == 0 && *(*text)++ == end;
 }
 
 static bool read_duplicate_note(int fd, struct duplicate_note *ret)
@@ -325,8 +312,8 @@ static bool read_duplicate_note(int fd, struct duplicate_note *ret)
 uint64_t duplicate_begin(struct duplicate *duplicate, const char *control_socket)
 {
     const char *path = duplicate->path;
-    struct duplicate_note note;
-    bool has_note;
+    struct duplicate_note note = {0};
+    uint64_t pause_ns = 0;
 
     *duplicate = (struct duplicate){.begun_ms = clock_now_ns() / NS_PER_MS};
     (void)snprintf(duplicate->path, sizeof(duplicate->path), "%s" DUPLICATE_SUFFIX, control_socket);
@@ -337,12 +324,12 @@ uint64_t duplicate_begin(struct duplicate *duplicate, const char *control_socket
                     path, strerror(errno));
         return 0;
     }
-    has_note = read_duplicate_note(duplicate->fd, &note);
+    if (read_duplicate_note(duplicate->fd, &note))
+        pause_ns = duplicate_pause_ns(&note, duplicate->begun_ms);
     if (ftruncate(duplicate->fd, 0) < 0 || lseek(duplicate->fd, 0, SEEK_SET) < 0)
         log_warning("cannot truncate %s: %s", path, strerror(errno));
-    duplicate->times =
-        has_note && duplicate_pause_ns(&note, duplicate->begun_ms) > 0 ? note.times : 0;
-    return has_note ? duplicate_pause_ns(&note, duplicate->begun_ms) : 0;
+    duplicate->times = pause_ns > 0 ? note.times : 0;
+    return pause_ns;
 }
 
 void duplicate_record(struct duplicate *duplicate)

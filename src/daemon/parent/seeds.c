@@ -17,7 +17,7 @@
 #include <sys/ioctl.h>
 #include <sys/socket.h>
 
-/* What the C library and the usual modules of nsswitch.conf read. */
+/* The files that the C library and the usual NSS modules read. */
 static const char *const readable[] = {
     "/etc/gai.conf",
     "/etc/host.conf",
@@ -38,7 +38,7 @@ static const char *const readable[] = {
 #define WRITES (O_ACCMODE | O_CREAT | O_TRUNC)
 
 static const struct sandbox_call calls[] = {
-    /* those files, and the code of the modules */
+    /* Reading those files, and loading the modules. */
     {SCMP_SYS(open), {{1, WRITES, O_RDONLY}}},
     {SCMP_SYS(openat), {{2, WRITES, O_RDONLY}}},
     {SCMP_SYS(access), {{0}}},
@@ -58,7 +58,7 @@ static const struct sandbox_call calls[] = {
     {SCMP_SYS(getuid32), {{0}}},
     {SCMP_SYS(geteuid), {{0}}},
     {SCMP_SYS(geteuid32), {{0}}},
-    /* name servers; nscd, systemd-resolved and Avahi; the host's addresses, to sort the answers */
+    /* Reaching name servers, nscd, systemd-resolved and Avahi, and listing the host's addresses. */
     {SCMP_SYS(socket), {{0, SANDBOX_WHOLE, AF_INET}}},
     {SCMP_SYS(socket), {{0, SANDBOX_WHOLE, AF_INET6}}},
     {SCMP_SYS(socket), {{0, SANDBOX_WHOLE, AF_UNIX}}},
@@ -78,7 +78,7 @@ static const struct sandbox_call calls[] = {
     {SCMP_SYS(ioctl), {{1, SANDBOX_WHOLE, FIONREAD}}},
 };
 
-/* Without Landlock it goes on in silence: the other processes have logged that once. */
+/* Missing Landlock support is not logged here, because other processes have already done so. */
 int resolver_confine(const struct privilege_user *user)
 {
     const struct sandbox_list list = {calls, sizeof(calls) / sizeof(calls[0])};
@@ -91,11 +91,11 @@ int resolver_confine(const struct privilege_user *user)
     return result == -ENOSYS ? 0 : result;
 }
 
-/* Between two rounds of lookups. A node that knows no other depends on them. */
+/* The interval between rounds of lookups. It is shorter while this node knows no other node. */
 #define ALONE_NS  (2 * NS_PER_S)
 #define JOINED_NS NS_PER_M
 
-#define LOOKUP_PATIENCE_MS 20000
+#define LOOKUP_TIMEOUT_MS 20000
 
 static void look_up(void *arg, void *ret)
 {
@@ -124,9 +124,9 @@ static void send_seeds(struct parent *parent)
     const struct conf *conf = &parent->setup->conf;
     struct ipc_seeds *message = &parent->seeds.all;
 
-    /* Another interface may lead to the new seeds. */
+    /* The new seeds may be reached through another interface. */
     if (conf->join.count > 0 || message->count > 0)
-        parent->members.look_ns = 0;
+        parent->members.rescan_ns = 0;
     *message = (struct ipc_seeds){.type = IPC_PARENT_SEEDS};
     for (unsigned i = 0; i < conf->join.count; i++) {
         const struct seeds_answer *answer = &parent->seeds.known[i];
@@ -142,7 +142,7 @@ static void send_seeds(struct parent *parent)
 void seeds_end(struct parent *parent)
 {
     reader_cancel(&parent->seeds.reader);
-    parent->seeds.is_asking = false;
+    parent->seeds.is_resolving = false;
 }
 
 void seeds_begin(struct parent *parent)
@@ -166,7 +166,7 @@ void seeds_begin(struct parent *parent)
         send_seeds(parent);
 }
 
-/* A name that does not resolve keeps the addresses that it had. The answer is a stranger's. */
+/* A name that fails to resolve keeps its previous addresses. The answer is untrusted input. */
 static void take_answer(struct parent *parent, int error)
 {
     const struct conf *conf = &parent->setup->conf;
@@ -182,7 +182,7 @@ static void take_answer(struct parent *parent, int error)
         *known = seeds->answer;
         send_seeds(parent);
     }
-    seeds->is_asking = false;
+    seeds->is_resolving = false;
     seeds->at++;
 }
 
@@ -190,7 +190,7 @@ static uint64_t next_lookup_ns(const struct parent *parent)
 {
     const struct seeds *seeds = &parent->seeds;
 
-    if (seeds->is_asking || seeds->names == 0)
+    if (seeds->is_resolving || seeds->names == 0)
         return CLOCK_NEVER_NS;
     if (seeds->round_ns == 0)
         return 0;
@@ -211,7 +211,7 @@ void seeds_step(struct parent *parent)
                                    .report = &seeds->answer,
                                    .size = sizeof(seeds->answer),
                                    .what = "join",
-                                   .patience_ms = LOOKUP_PATIENCE_MS,
+                                   .patience_ms = LOOKUP_TIMEOUT_MS,
                                    .closes_others = true};
     struct conf_error error;
     const enum reader_state state = reader_step(&seeds->reader, &error);
@@ -226,7 +226,7 @@ void seeds_step(struct parent *parent)
         seeds->at = 0;
         seeds->round_ns = clock_now_ns();
     } else if (reader_begin(&seeds->reader, &job, &error) == 0) {
-        seeds->is_asking = true;
+        seeds->is_resolving = true;
     } else {
         take_answer(parent, EAI_AGAIN);
     }

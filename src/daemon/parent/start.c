@@ -36,11 +36,11 @@
 #include <sys/timerfd.h>
 #include <unistd.h>
 
-/* How long an engine that has nothing to do may take to end. */
-#define STOP_PATIENCE_NS NS_PER_S
+/* How long an idle engine may take to exit. */
+#define IDLE_STOP_NS NS_PER_S
 
-/* Returned by a step of the startup in place of an exit code. */
-#define GO_ON (-1)
+/* Returned by a startup step, instead of an exit code, to continue. */
+#define CONTINUE (-1)
 
 /* Starts an engine that only answers `vipgossip status` while the daemon waits. */
 static int start_idle_engine(struct parent *parent)
@@ -49,7 +49,6 @@ static int start_idle_engine(struct parent *parent)
     return children_start_engine(parent);
 }
 
-/* Was the daemon asked to stop? */
 static bool stop_was_signalled(int signal_fd)
 {
     struct signalfd_siginfo info;
@@ -64,7 +63,7 @@ static bool stop_was_signalled(int signal_fd)
     return stops;
 }
 
-/* Waits for a second, in the keeper's place. */
+/* Waits for a second, resetting the watchdog timer on behalf of the absent keeper. */
 static int wait_a_second(const struct parent *parent)
 {
     struct pollfd sources[] = {
@@ -77,7 +76,7 @@ static int wait_a_second(const struct parent *parent)
         log_error("the engine exited unexpectedly");
         return START_EXIT_FAILED;
     }
-    return stop_was_signalled(parent->signal_fd) ? START_EXIT_OK : GO_ON;
+    return stop_was_signalled(parent->signal_fd) ? START_EXIT_OK : CONTINUE;
 }
 
 static int stop_idle_engine(struct parent *parent, int end)
@@ -86,13 +85,14 @@ static int stop_idle_engine(struct parent *parent, int end)
     struct child *engine = &parent->children[CHILD_ENGINE];
 
     (void)ipc_send(engine->fd, &stop);
-    child_stop(engine, STOP_PATIENCE_NS);
+    child_stop(engine, IDLE_STOP_NS);
     parent->setup->waits = 0;
     parent->setup->has_vip = 0;
     parent->setup->retry_ns = 0;
     if (end == START_EXIT_OK)
         log_notice("stopped");
-    return engine->lingering.pid != 0 ? START_EXIT_FAILED : end; /* it has the control socket */
+    /* a stuck engine holds the control socket */
+    return engine->lingering.pid != 0 ? START_EXIT_FAILED : end;
 }
 
 /* Waits until this host has a node's address: DHCP, a switch after a power cut or a tunnel may be
@@ -112,32 +112,33 @@ static int wait_for_self(struct parent *parent, int *ret_self)
             adapt_to_host(conf);
         if (conf->is_open)
             (void)identity_find(conf, NULL, &(struct conf_error){""});
-        *ret_self = end == GO_ON ? place_find_self(conf) : LOCAL_SELF_NONE;
-    } while (end == GO_ON && *ret_self == LOCAL_SELF_NONE);
+        *ret_self = end == CONTINUE ? place_find_self(conf) : LOCAL_SELF_NONE;
+    } while (end == CONTINUE && *ret_self == LOCAL_SELF_NONE);
     return stop_idle_engine(parent, end);
 }
 
 /* Stays inactive until `retry_ns`, because another host uses this node's name. */
 static int wait_for_name(struct parent *parent, uint64_t retry_ns)
 {
-    int end = GO_ON;
+    int end = CONTINUE;
 
     parent->setup->retry_ns = retry_ns;
     if (start_idle_engine(parent) < 0)
         return START_EXIT_FAILED;
     notify_send("READY=1\nSTATUS=inactive: another host uses this node's name");
-    while (end == GO_ON && clock_now_ns() < retry_ns)
+    while (end == CONTINUE && clock_now_ns() < retry_ns)
         end = wait_a_second(parent);
     return stop_idle_engine(parent, end);
 }
 
-/* The signals wait for the loop from here on; a log line to a closed pipe is no reason to die. */
+/* Defers signals to the loop, and ignores SIGPIPE so that a closed log pipe cannot kill the
+ * daemon. */
 static int open_descriptors(struct parent *parent)
 {
     sigset_t set;
 
     (void)signal(SIGPIPE, SIG_IGN);
-    (void)signal(SIGCHLD, SIG_DFL); /* if it is ignored, no child has an exit code */
+    (void)signal(SIGCHLD, SIG_DFL); /* ignoring it would discard exit codes */
     (void)sigemptyset(&set);
     (void)sigaddset(&set, SIGTERM);
     (void)sigaddset(&set, SIGINT);
@@ -149,7 +150,7 @@ static int open_descriptors(struct parent *parent)
     return parent->signal_fd < 0 || parent->due_fd < 0 ? -errno : children_init(parent);
 }
 
-/* The socket is also the lock that keeps a second daemon out. 0 or -1. */
+/* The socket is also the lock that keeps a second daemon out. Returns 0 or -1. */
 static int open_control(struct parent *parent)
 {
     if (parent->control_fd < 0)
@@ -185,28 +186,28 @@ static int find_self(struct parent *parent)
             return START_EXIT_FAILED;
         place_log_none(conf);
         result = wait_for_self(parent, &self);
-        if (result != GO_ON)
+        if (result != CONTINUE)
             return result;
     }
     if (self < 0)
         return self == PLACE_FAILED ? START_EXIT_FAILED : START_EXIT_CONF;
     parent->setup->self = (uint8_t)self;
     naming_start(parent);
-    return GO_ON;
+    return CONTINUE;
 }
 
-/* The last run has met another daemon of this node's name. An attempt to take it back each second
- * would take the VIPs from that one again and again. */
+/* Waits if the last run found a duplicate node. Retrying every second would keep taking the VIPs
+ * away from the other host. */
 static int wait_for_duplicate(struct parent *parent)
 {
     const struct conf *conf = &parent->setup->conf;
     uint64_t pause_ns;
 
-    if (open_control(parent) < 0) /* first: the note may be that of a daemon that runs */
+    if (open_control(parent) < 0) /* first, as the note may belong to a running daemon */
         return START_EXIT_FAILED;
     pause_ns = duplicate_begin(&parent->duplicate, conf->control_socket);
     if (pause_ns == 0)
-        return GO_ON;
+        return CONTINUE;
     log_warning("duplicate node: another host is also running as %s; this host stays inactive for "
                 "%u s, then retries (see 'vipgossip status')",
                 conf->nodes[parent->setup->self].name, (unsigned)(pause_ns / NS_PER_S));
@@ -215,7 +216,7 @@ static int wait_for_duplicate(struct parent *parent)
     return wait_for_name(parent, clock_now_ns() + pause_ns);
 }
 
-/* A witness touches no address: it needs none. */
+/* A witness holds no addresses, so it needs no capabilities. */
 static int check_capabilities(const struct ipc_setup *setup)
 {
     const char *missing = privilege_missing();
@@ -229,8 +230,8 @@ static int check_capabilities(const struct ipc_setup *setup)
     return -1;
 }
 
-/* Before any vote is given: how long was it promised by an earlier run? [SPEC R99] */
-static int recall_votes(struct ipc_setup *setup)
+/* Finds out how long the votes of an earlier run may remain valid [SPEC R99]. */
+static int load_votes(struct ipc_setup *setup)
 {
     const struct conf *conf = &setup->conf;
     uint64_t lease_ns = 0;
@@ -251,7 +252,7 @@ static int recall_votes(struct ipc_setup *setup)
     return error;
 }
 
-/* Fills in what follows from the node that this is, and from its earlier runs. 0 or -1. */
+/* Adds the VIPs' interfaces and the state saved by earlier runs. Returns 0 or -1. */
 static int complete_setup(struct parent *parent)
 {
     struct ipc_setup *setup = parent->setup;
@@ -261,9 +262,9 @@ static int complete_setup(struct parent *parent)
     if (place_find_interfaces(&setup->conf, setup->self, &interfaces) < 0)
         return -1;
     conf_set_self(&setup->conf, setup->self);
-    if (!setup->conf.is_open && identify(&setup->conf) < 0) /* for own_links */
+    if (!setup->conf.is_open && identify(&setup->conf) < 0) /* sets own_links */
         return -1;
-    members_recall(setup);
+    members_load(setup);
     memcpy(setup->interfaces, interfaces.names, sizeof(setup->interfaces));
     if (check_capabilities(setup) < 0 || drained_open(&drained, &setup->conf) < 0)
         return -1;
@@ -272,7 +273,7 @@ static int complete_setup(struct parent *parent)
     setup->drained_vips = drained.vips;
     setup->drained_since_ms = drained.since_ms;
     setup->epoch = epoch_file_read(drained.directory, setup->conf.state_dir);
-    return recall_votes(setup);
+    return load_votes(setup);
 }
 
 static int run_children(struct parent *parent)
@@ -308,9 +309,9 @@ static int run(struct parent *parent)
         return START_EXIT_FAILED;
     }
     result = find_self(parent);
-    if (result == GO_ON)
+    if (result == CONTINUE)
         result = wait_for_duplicate(parent);
-    if (result != GO_ON)
+    if (result != CONTINUE)
         return result;
     return complete_setup(parent) < 0 ? START_EXIT_FAILED : run_children(parent);
 }

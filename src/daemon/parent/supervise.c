@@ -21,26 +21,26 @@
 #include <sys/signalfd.h>
 #include <unistd.h>
 
-/* A child is frozen when its sign of life is overdue at so many looks, a second apart. */
-#define FROZEN_LOOKS 8
+/* A child is frozen if its watchdog timer is found expired this many times, a second apart. */
+#define FROZEN_CHECKS 8
 
 /* TimeoutStopSec of vipgossipd.service. */
 #define UNIT_STOP_NS (15 * NS_PER_S)
 
-/* Beyond the keeper's own patience with the engine. */
+/* Added to the time that the keeper itself allows the engine to stop. */
 #define STOP_SLACK_NS (4 * NS_PER_S)
 
-/* timeout(1) and some service managers signal a process and then its group: two signals within a
- * moment count as one. */
+/* timeout(1) and some service managers signal a process and then its group, so two signals within
+ * this time count as one. */
 #define REPEAT_NS NS_PER_S
 
-/* For the other children to end. After a failure the restart must not wait long. */
-#define HURRY_NS       (200 * NS_PER_MS)
+/* How long the other children may take to exit. After a failure the restart must not be delayed. */
+#define QUICK_END_NS   (200 * NS_PER_MS)
 #define CONNS_END_NS   (3 * NS_PER_S)
-#define CHECKER_END_NS (2 * NS_PER_S) /* beside the hook */
+#define CHECKER_END_NS (2 * NS_PER_S) /* in addition to the hook's timeout */
 #define STATE_END_MS   1000
 
-/* Messages of one child in one turn: a flood holds nothing up. */
+/* The most messages to read from one child per iteration, so that a flood delays nothing. */
 #define READS_MAX 64
 
 static bool is_stopping(const struct parent *parent)
@@ -48,8 +48,8 @@ static bool is_stopping(const struct parent *parent)
     return parent->stop_end_ns != CLOCK_NEVER_NS;
 }
 
-/* Do both keeper and engine run? Without one of them the daemon is about to end. */
-static bool is_whole(const struct parent *parent)
+/* Without the keeper or the engine, the daemon is about to exit. */
+static bool keeper_and_engine_run(const struct parent *parent)
 {
     return child_runs(&parent->children[CHILD_KEEPER]) &&
            child_runs(&parent->children[CHILD_ENGINE]);
@@ -62,7 +62,7 @@ static void order_keeper(const struct parent *parent, enum ipc_parent_type type)
     (void)ipc_send(parent->children[CHILD_KEEPER].fd, &order);
 }
 
-/* A wait for a service may have begun before a reload has shortened its timeout. */
+/* Tracks the longest timeout, because a wait may have begun before a reload shortened it. */
 static void note_stop_wait(struct parent *parent)
 {
     const struct conf *conf = &parent->setup->conf;
@@ -92,7 +92,7 @@ static void stop(struct parent *parent)
 static void stop_for_restart(struct parent *parent)
 {
     parent->has_failed |= parent->signalled_ns == 0;
-    if (is_whole(parent))
+    if (keeper_and_engine_run(parent))
         stop(parent);
 }
 
@@ -102,7 +102,7 @@ static void read_signals(struct parent *parent)
 
     while (read(parent->signal_fd, &info, sizeof(info)) == sizeof(info)) {
         if (info.ssi_signo == SIGHUP) {
-            if (!is_stopping(parent) && is_whole(parent))
+            if (!is_stopping(parent) && keeper_and_engine_run(parent))
                 reload_begin(parent);
         } else if (parent->signalled_ns == 0) {
             parent->signalled_ns = clock_now_ns();
@@ -129,17 +129,17 @@ static void handle_message(struct parent *parent, const union child_message *mes
         parent->places = message->places;
         break;
     case IPC_PARENT_MEMBERS:
-        members_take(parent, &message->members);
+        members_store(parent, &message->members);
         break;
     case IPC_PARENT_READ:
-        parent->reload.asked = message->order.sequence;
+        parent->reload.requested = message->order.sequence;
         reload_begin(parent);
         break;
     case IPC_PARENT_RESTART:
         stop_for_restart(parent);
         break;
     case IPC_PARENT_LOOK_AROUND:
-        parent->members.looks_around = true;
+        parent->members.wants_rescan = true;
         break;
     case IPC_PARENT_YIELD:
         parent->naming.yields = true;
@@ -154,7 +154,7 @@ static void handle_message(struct parent *parent, const union child_message *mes
 
 static void read_child(struct parent *parent, enum child_id id)
 {
-    /* Any message from another child is invalid. */
+    /* Any message from the other children is invalid. */
     static const enum ipc_direction directions[CHILD_COUNT] = {
         [CHILD_KEEPER] = IPC_KEEPER_TO_PARENT, [CHILD_ENGINE] = IPC_ENGINE_TO_PARENT};
     struct child *child = &parent->children[id];
@@ -168,7 +168,7 @@ static void read_child(struct parent *parent, enum child_id id)
         if (result > 0)
             handle_message(parent, &message);
         else
-            child_close_socket(child); /* the child's exit or its watchdog timer follows */
+            child_close_socket(child); /* the child will now exit or be found frozen */
         if (result == -EBADMSG) {
             log_error("%s sent an invalid message; killing it", child->name);
             child_kill(child);
@@ -176,20 +176,20 @@ static void read_child(struct parent *parent, enum child_id id)
     }
 }
 
-static void put_off(struct child *child, const char *why)
+static void schedule_restart(struct child *child, const char *why)
 {
     log_warning("%s %s; restarting it in %u s", child->name, why,
                 (unsigned)(child_back_off(child) / NS_PER_S));
 }
 
-/* A child exits with 0 only when it was told to, or when the engine has ended. */
+/* A child exits with 0 only on request, or because the engine has exited. */
 static void on_end(struct parent *parent, enum child_id id)
 {
     struct child *child = &parent->children[id];
     char text[128];
 
     if (id == CHILD_KEEPER && child_runs(&parent->children[CHILD_ENGINE]) && child->end.code < 0) {
-        /* The engine has stopped answering, and the next daemon need not wait for its end. */
+        /* The engine no longer serves requests, so the next daemon need not wait for it to exit. */
         control_socket_close(parent->control_fd, parent->setup->conf.control_socket);
         parent->control_fd = -1;
     }
@@ -197,13 +197,13 @@ static void on_end(struct parent *parent, enum child_id id)
         duplicate_record(&parent->duplicate);
     (void)child_describe_end(child, text, sizeof(text));
     if (id >= CHILD_STATE && child->end.code != 0) {
-        put_off(child, text);
+        schedule_restart(child, text);
     } else if (id >= CHILD_STATE) {
-        const bool was_told =
+        const bool was_requested =
             id == CHILD_GATEWAY || (id == CHILD_CHECKER && parent->checker_retires);
 
-        if (!was_told)
-            (void)child_back_off(child); /* the engine's end is seen before that is over */
+        if (!was_requested)
+            (void)child_back_off(child); /* long enough to notice the engine's exit */
     } else if (child->end.code != 0) {
         log_error("%s %s%s", child->name, text,
                   id == CHILD_CONNS ? "; exiting so that the daemon can be restarted" : "");
@@ -213,8 +213,8 @@ static void on_end(struct parent *parent, enum child_id id)
 }
 
 /* A frozen keeper is left to the engine, which knows when the kernel has dropped the addresses, and
- * to systemd's watchdog. An engine that runs is never killed for being late: without its keeper it
- * must claim the addresses until the kernel has dropped them, or two nodes would hold them. */
+ * to systemd's watchdog. A running engine is never killed for stopping late: without a keeper it
+ * must claim the addresses until the kernel drops them, or two nodes would hold them. */
 static void kill_if_frozen(struct parent *parent, enum child_id id)
 {
     struct child *child = &parent->children[id];
@@ -224,7 +224,7 @@ static void kill_if_frozen(struct parent *parent, enum child_id id)
     if (id == CHILD_KEEPER && clock_now_ns() >= parent->stop_end_ns) {
         log_error("%s did not stop in time; killing it", child->name);
         child_kill(child);
-    } else if (child->overdue >= FROZEN_LOOKS &&
+    } else if (child->overdue >= FROZEN_CHECKS &&
                (id != CHILD_KEEPER || !child_runs(&parent->children[CHILD_ENGINE]))) {
         log_error("%s is frozen; killing it", child->name);
         child_kill(child);
@@ -235,12 +235,12 @@ static uint64_t restart_ns(const struct parent *parent, enum child_id id)
 {
     const struct child *child = &parent->children[id];
 
-    return is_whole(parent) && !child_runs(child) && children_is_wanted(parent, id)
+    return keeper_and_engine_run(parent) && !child_runs(child) && children_is_wanted(parent, id)
                ? child->restart_ns
                : CLOCK_NEVER_NS;
 }
 
-/* The watchdog hears nothing while the keeper's loop does not run. */
+/* Feeds systemd's watchdog only while the keeper's loop is running. */
 static void feed_watchdog(struct parent *parent)
 {
     const struct child *keeper = &parent->children[CHILD_KEEPER];
@@ -265,7 +265,7 @@ static void watch_all(const struct parent *parent, struct loop *loop)
     loop_wake_at(loop, parent->watchdog_ns);
     child_watch_reader(&parent->reload.reader, loop);
     seeds_watch(parent, loop);
-    if (is_whole(parent) && !is_stopping(parent))
+    if (keeper_and_engine_run(parent) && !is_stopping(parent))
         open_cluster_watch(parent, loop);
     if (child_runs(keeper) && !keeper->is_killed)
         loop_wake_at(loop, parent->stop_end_ns);
@@ -292,7 +292,7 @@ static void turn(struct parent *parent)
         kill_if_frozen(parent, id);
     }
     reload_step(parent);
-    if (is_whole(parent) && !is_stopping(parent)) {
+    if (keeper_and_engine_run(parent) && !is_stopping(parent)) {
         naming_step(parent);
         members_apply(parent);
     }
@@ -300,11 +300,11 @@ static void turn(struct parent *parent)
     note_stop_wait(parent);
     for (unsigned id = 0; id < CHILD_COUNT; id++)
         if (clock_now_ns() >= restart_ns(parent, id) && children_replace(parent, id) < 0)
-            put_off(&parent->children[id], "failed to start");
+            schedule_restart(&parent->children[id], "failed to start");
     feed_watchdog(parent);
 }
 
-/* Has the keeper removed everything after a clean shutdown of the engine? */
+/* Returns true if the keeper has removed everything after a clean shutdown of the engine. */
 static bool has_stopped(const struct parent *parent)
 {
     const struct child *keeper = &parent->children[CHILD_KEEPER];
@@ -325,18 +325,18 @@ bool supervise_run(struct parent *parent)
            !parent->has_failed;
 }
 
-/* The checker stops the units and makes the last calls of the hook. One that retires, or has died,
- * leaves that to one more. */
+/* Lets the checker stop the units and make the last hook calls. If it is retiring or has died, a
+ * new checker is started for that. */
 static void finish_checker(struct parent *parent)
 {
     struct child *checker = &parent->children[CHILD_CHECKER];
-    const uint64_t patience_ns = parent->setup->conf.hook_timeout_ns + CHECKER_END_NS;
+    const uint64_t timeout_ns = parent->setup->conf.hook_timeout_ns + CHECKER_END_NS;
     const bool has_died = !child_runs(checker) && checker->end.code != 0;
 
-    child_stop(checker, has_stopped(parent) ? patience_ns : HURRY_NS);
+    child_stop(checker, has_stopped(parent) ? timeout_ns : QUICK_END_NS);
     if (has_stopped(parent) && (has_died || parent->checker_retires) &&
         children_is_wanted(parent, CHILD_CHECKER) && children_replace(parent, CHILD_CHECKER) == 0)
-        child_stop(checker, patience_ns);
+        child_stop(checker, timeout_ns);
 }
 
 void supervise_finish(struct parent *parent)
@@ -344,16 +344,17 @@ void supervise_finish(struct parent *parent)
     struct child *state = &parent->children[CHILD_STATE];
 
     seeds_end(parent);
-    /* These two still run only after a start that has failed. */
+    /* These two are still running only after a failed start. */
     child_stop(&parent->children[CHILD_ENGINE], 0);
     child_close_socket(&parent->children[CHILD_KEEPER]);
     child_stop(&parent->children[CHILD_KEEPER], KEEPER_STOP_PATIENCE_NS);
 
     child_close_socket(&parent->children[CHILD_CONNS]);
-    child_stop(&parent->children[CHILD_CONNS], is_stopping(parent) ? CONNS_END_NS : HURRY_NS);
+    child_stop(&parent->children[CHILD_CONNS], is_stopping(parent) ? CONNS_END_NS : QUICK_END_NS);
     finish_checker(parent);
     child_stop(&parent->children[CHILD_GATEWAY], 0);
-    /* It is not killed: if it waits for a disk, it writes the last events when it can. */
+    /* The state process is not killed, so that it can save the last events once a slow disk
+     * responds. */
     if (child_runs(state))
         (void)launch_collect(&state->process, STATE_END_MS, &state->end);
     reload_close(parent);

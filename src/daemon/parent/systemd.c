@@ -32,7 +32,7 @@ void notify_send(const char *text)
         return;
     memcpy(to.sun_path, path, length);
     if (path[0] == '@')
-        to.sun_path[0] = '\0'; /* a name in the abstract space; its length counts, not a NUL */
+        to.sun_path[0] = '\0'; /* an abstract name, which is not NUL-terminated */
     fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
     if (fd < 0)
         return;
@@ -41,7 +41,7 @@ void notify_send(const char *text)
     (void)close(fd);
 }
 
-/* A positive number, or 0. */
+/* Returns the variable's value, or 0 unless it is a valid number. */
 static uint64_t environment_number(const char *name)
 {
     const char *text = getenv(name);
@@ -59,7 +59,7 @@ uint64_t notify_watchdog_ns(void)
     const uint64_t pid = environment_number("WATCHDOG_PID");
 
     if (getenv("WATCHDOG_PID") != NULL && pid != (uint64_t)getpid())
-        return 0; /* of somebody else, who handed its environment down */
+        return 0; /* the variables were inherited from another service */
     return environment_number("WATCHDOG_USEC") * NS_PER_US / 2;
 }
 
@@ -71,7 +71,7 @@ static bool is_member(const struct passwd *user, gid_t group)
     int count = GROUPS_MAX;
 
     if (getgrouplist(user->pw_name, user->pw_gid, groups, &count) < 0)
-        count = GROUPS_MAX; /* there are more; it gave so many */
+        count = GROUPS_MAX; /* the list was truncated */
     for (int i = 0; i < count; i++)
         if (groups[i] == group)
             return true;
@@ -109,7 +109,7 @@ int groups_join(const struct conf *conf)
     }
     count = privilege_socket_groups(conf, user->pw_gid, groups);
     for (size_t i = 0; i < count; i++) {
-        /* A socket of root's group is not meant for a daemon. */
+        /* Never add the daemon to root's group. */
         const struct group *group =
             groups[i] != 0 && !is_member(user, groups[i]) ? getgrgid(groups[i]) : NULL;
 

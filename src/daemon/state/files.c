@@ -74,14 +74,14 @@ static void cluster_file_read(const struct conf *conf, const struct cluster_file
     }
 }
 
-/* 0 once the text is on the disk under a name of its own, or -errno. */
+/* Writes and syncs a new file. Returns 0 or -errno. */
 static int write_new(int directory, const char *name, const char *text, size_t length)
 {
     int error = 0;
     ssize_t written;
     int fd;
 
-    (void)unlinkat(directory, name, 0); /* of a write that a crash has ended */
+    (void)unlinkat(directory, name, 0); /* a crash may have left it behind */
     fd = openat(directory, name, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0644);
     if (fd < 0)
         return -errno;
@@ -149,7 +149,7 @@ static void take_line(struct drained *drain, const struct conf *conf, const char
                    CONF_NAME_MAX, line);
 }
 
-/* Made where it is not there yet: later no process has the right to. */
+/* Creates the directory now if it is missing, because later no process has the right to. */
 static int open_directory(const char *path)
 {
     const int made = mkdir(path, 0755);

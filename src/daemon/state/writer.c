@@ -19,11 +19,11 @@
 #include <unistd.h>
 
 #define BATCH_MAX 32
-/* After each batch: a node that flaps, or an engine gone mad, wears no disk out. The socket and
- * then the engine keep what comes meanwhile. */
-#define REST_MS 50
-/* While the disk is full. */
-#define SLOW_MS 1000
+/* The pause after each batch, so that a flapping node or a faulty engine cannot wear out the disk.
+ * Meanwhile events queue in the socket and in the engine. */
+#define PAUSE_MS 50
+/* The retry interval while writes fail. */
+#define RETRY_MS 1000
 
 static const struct sandbox_call calls[] = {
     {SCMP_SYS(recv), {{0}}},      {SCMP_SYS(recvfrom), {{0}}}, {SCMP_SYS(send), {{0}}},
@@ -33,21 +33,21 @@ static const struct sandbox_call calls[] = {
     {SCMP_SYS(renameat2), {{0}}},
 };
 
-/* Events that came together go to the disk together. */
+/* Events that arrive together are written together. */
 struct batch {
-    uint64_t newest; /* number of the last event */
+    uint64_t newest; /* the number of the last event */
     size_t count;
     struct archive_slot slots[BATCH_MAX];
 };
 
 struct state {
     const struct state_setup *setup;
-    int file;          /* of the events; or -errno, and they are dropped */
-    int drained_fd;    /* -1: the engine has closed it */
-    int members_error; /* of the last attempt */
+    int file;          /* the event archive; with -errno, events are dropped */
+    int drained_fd;    /* -1 once the engine has closed it */
+    int members_error; /* the result of the last attempt to save the members */
 };
 
-/* Returns the file of the events, or -errno. */
+/* Returns the descriptor of the event archive, or -errno. */
 static int open_events(int directory)
 {
     const int flags = O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK;
@@ -63,12 +63,13 @@ static int open_events(int directory)
         (void)close(file);
         return -EINVAL;
     }
-    /* A disk that is full later does not matter then. Where it is full now, writing says so. */
+    /* Reserve the space in case the disk fills up later. If it is full now, writing will report
+     * that. */
     (void)posix_fallocate(file, 0, (off_t)ARCHIVE_SLOTS * ARCHIVE_SLOT_BYTES);
     return file;
 }
 
-/* Becomes the engine's user only if state_dir is that user's: files have to be created there. */
+/* Changes to the engine's user only if that user owns state_dir, where files must be created. */
 static int confine(struct state *state)
 {
     const struct sandbox_list list = {calls, sizeof(calls) / sizeof(calls[0])};
@@ -83,8 +84,8 @@ static int confine(struct state *state)
     result = privilege_drop_engine(&user);
     if (result < 0)
         return result;
-    sandbox_hide();             /* a change of user may have undone it */
-    if (state->file == -EACCES) /* root without CAP_DAC_OVERRIDE may not, but the owner may */
+    sandbox_hide();             /* a change of user may have made the process dumpable */
+    if (state->file == -EACCES) /* root may lack CAP_DAC_OVERRIDE, so retry as the owner */
         state->file = open_events(setup->directory);
     sandbox_shut_files(setup->directory >= 0 ? setup->path : NULL, "state process");
     result = sandbox_filter_calls(&list);
@@ -113,9 +114,9 @@ static void store_identity(const struct state_setup *setup, const struct conf_id
                     setup->path, strerror(-error));
 }
 
-/* Carries out one order to store something. The order stays in the socket until it is answered, so
- * that the next process finds it if this one is killed. */
-static void carry_out_order(struct state *state)
+/* Handles one request to save a file. The request stays in the socket until it is answered, so that
+ * a successor finds it if this process is killed. */
+static void handle_request(struct state *state)
 {
     union {
         uint16_t type;
@@ -150,8 +151,8 @@ static void carry_out_order(struct state *state)
     (void)ipc_receive_raw(state->drained_fd, &order, sizeof(order));
 }
 
-/* Waits at most `wait_ms` for `events` on the socket of the events, or for its end, and carries out
- * an order to drain meanwhile. Returns what poll() says of that socket. */
+/* Waits up to `wait_ms` for the poll(2) `events` or a hangup on the event socket, and handles a
+ * request to save a file if one arrives. Returns the event socket's revents. */
 static int await(struct state *state, short events, unsigned wait_ms)
 {
     struct loop loop;
@@ -163,21 +164,21 @@ static int await(struct state *state, short events, unsigned wait_ms)
     loop_show_alive(&loop, state->setup->alive_fd);
     (void)loop_wait(&loop);
     if (loop_events(&loop, state->drained_fd) != 0)
-        carry_out_order(state);
+        handle_request(state);
     return loop_events(&loop, state->setup->events_fd);
 }
 
-/* Takes the file, which the process of a daemon that has just crashed may still be writing: two
- * would give their events the same numbers. */
+/* Locks the archive. The state process of a daemon that has just crashed may still be writing it,
+ * and two writers would give their events the same numbers. */
 static void lock_events(struct state *state)
 {
     while (flock(state->file, LOCK_EX | LOCK_NB) < 0 && errno == EWOULDBLOCK)
-        if (await(state, 0, REST_MS) != 0)
-            (void)poll(NULL, 0, REST_MS); /* the engine has ended, and its events still wait */
+        if (await(state, 0, PAUSE_MS) != 0)
+            (void)poll(NULL, 0, PAUSE_MS); /* the engine has exited, but its events are unsaved */
 }
 
-/* Sends the engine what the file has, the oldest first. */
-static void recall(struct state *state, uint64_t newest)
+/* Sends the saved events to the engine, oldest first. */
+static void send_saved_events(struct state *state, uint64_t newest)
 {
     struct archive_slot slot;
 
@@ -194,7 +195,7 @@ static void recall(struct state *state, uint64_t newest)
             result = ipc_send(state->setup->events_fd, &event);
         }
         if (result < 0)
-            return; /* the engine has ended */
+            return; /* the engine has exited */
     }
 }
 
@@ -215,7 +216,7 @@ static bool take_events(int fd, struct batch *batch)
     return true;
 }
 
-/* Tries until the events are on the disk, or the engine has ended. */
+/* Retries until the events are on disk or the engine has exited. */
 static void store_events(struct state *state, const struct batch *batch)
 {
     const char *path = state->setup->path;
@@ -224,7 +225,7 @@ static void store_events(struct state *state, const struct batch *batch)
     if (error == 0)
         return;
     log_warning("%s/" ARCHIVE_FILE ": cannot save events: %s; retrying", path, strerror(-error));
-    while (error != 0 && await(state, 0, SLOW_MS) == 0)
+    while (error != 0 && await(state, 0, RETRY_MS) == 0)
         error = archive_write(state->file, batch->slots, batch->count);
     if (error == 0)
         log_notice("%s/" ARCHIVE_FILE ": saving events again", path);
@@ -232,25 +233,25 @@ static void store_events(struct state *state, const struct batch *batch)
 
 static void run(struct state *state)
 {
-    struct batch batch; /* not cleared: most of it is never touched */
+    struct batch batch; /* not cleared, because most of its pages are never touched */
 
     batch.newest = 0;
     if (state->file >= 0) {
         lock_events(state);
         batch.newest = archive_newest(state->file);
         if (state->setup->recalls)
-            recall(state, batch.newest);
+            send_saved_events(state, batch.newest);
     }
     while (take_events(state->setup->events_fd, &batch)) {
         if (batch.count > 0 && state->file >= 0) {
             store_events(state, &batch);
-            (void)await(state, 0, REST_MS);
+            (void)await(state, 0, PAUSE_MS);
         }
         (void)await(state, POLLIN, IPC_ALIVE_SLEEP_MS);
     }
-    /* The engine's last orders. */
+    /* Handle the engine's last requests. */
     while (poll(&(struct pollfd){state->drained_fd, POLLIN, 0}, 1, 0) > 0)
-        carry_out_order(state);
+        handle_request(state);
 }
 
 int state_main(const struct state_setup *setup)

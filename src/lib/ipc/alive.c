@@ -4,7 +4,7 @@
 #include <errno.h>
 #include <sys/timerfd.h>
 
-/* The next sign comes before the timer expires, which would cost an interrupt. */
+/* Slack, so that the timer is reset before it expires. An expiry would cost an interrupt. */
 #define LATE_NS 50000000
 
 int ipc_alive_open(void)

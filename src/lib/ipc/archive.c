@@ -34,7 +34,7 @@ bool archive_is_event(const char *bytes, size_t length)
     return cursor_is_done(&cursor);
 }
 
-/* FNV-1a: it has to tell a damaged slot, not a forged one. */
+/* FNV-1a, which is enough to detect damage. Forgery is not a concern. */
 static uint64_t sum_of(const struct archive_slot *slot)
 {
     struct archive_slot copy = *slot;

@@ -56,7 +56,7 @@ long ipc_receive_raw(int fd, void *ret, size_t size)
     return length < 0 ? -errno : length;
 }
 
-/* Turns a result like that of ipc_receive_raw() into one of ipc_receive(). */
+/* Converts a result of ipc_receive_raw() to one of ipc_receive(). */
 static int classify(enum ipc_direction direction, const void *message, size_t size, long length)
 {
     if (length <= 0)

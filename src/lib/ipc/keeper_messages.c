@@ -4,12 +4,12 @@
 #include <errno.h>
 #include <string.h>
 
-/* The fields that a type of message may set. Whatever is not named here has to be zero. */
+/* The fields that a message type may set. All other fields must be zero. */
 enum field {
     FIELD_VIP = 1U << 0,
     FIELD_ADDRESS = 1U << 1,
     FIELD_LOST = 1U << 2, /* `reason`, of enum ipc_lost */
-    FIELD_LINK = 1U << 3, /* `reason`, of enum ipc_link, and names in place of what follows */
+    FIELD_LINK = 1U << 3, /* `reason`, of enum ipc_link, and the interface names */
     FIELD_ERROR = 1U << 4,
     FIELD_MAC = 1U << 5,
     FIELD_DEADLINE = 1U << 6,
@@ -17,10 +17,10 @@ enum field {
     FIELD_MAC_FAULT = 1U << 8, /* `reason`, of enum ipc_mac_fault */
     FIELD_MAC_OR_NONE = 1U << 9,
     FIELD_FRAME = 1U << 11,          /* `reason`, of enum ipc_frame */
-    FIELD_ADDRESS_OF_VIP = 1U << 10, /* the receiver knows its limit */
+    FIELD_ADDRESS_OF_VIP = 1U << 10, /* `address`; the receiver checks the range */
     FIELD_TAKEN = 1U << 13,          /* `reason`, of enum ipc_taken */
     FIELD_RANK = 1U << 14,           /* `address`, a priority or 0 */
-    FIELD_NUMBER = 1U << 15,         /* `epoch`, or `node`, whose limit the receiver knows */
+    FIELD_NUMBER = 1U << 15,         /* `epoch` or `node`; the receiver checks the range */
     FIELD_PINGED = 1U << 16,         /* `reason`, of enum ipc_pinged */
 };
 
@@ -101,7 +101,7 @@ static bool reason_is_valid(const struct ipc_message *message, unsigned fields)
     return message->reason == 0;
 }
 
-/* A group has no host that could answer. */
+/* A multicast MAC address cannot belong to a host. */
 static bool mac_is_valid(const struct ipc_message *message, unsigned fields)
 {
     static const uint8_t zero[sizeof(message->mac)];
@@ -112,7 +112,7 @@ static bool mac_is_valid(const struct ipc_message *message, unsigned fields)
     return (fields & (FIELD_MAC | FIELD_MAC_OR_NONE)) != 0 && (message->mac[0] & 1) == 0;
 }
 
-/* A witness has no interface. */
+/* The interface may be empty, because a witness has none. */
 static bool names_are_valid(const struct ipc_message *message)
 {
     return memchr(message->interface, '\0', sizeof(message->interface)) != NULL &&
@@ -127,12 +127,11 @@ static bool value_is_valid(const struct ipc_message *message, unsigned fields)
     if (fields & FIELD_LINK)
         return names_are_valid(message);
 
-    /* An errno is a small number. */
     if ((fields & FIELD_ERROR) ? message->error > 0 || message->error < -4095 : message->error != 0)
         return false;
     if (!mac_is_valid(message, fields))
         return false;
-    /* A deadline of zero has always passed: no engine sends it. */
+    /* A deadline of zero would always have passed, so no engine sends one. */
     if ((fields & FIELD_DEADLINE) ? message->deadline_ns == 0 : message->deadline_ns != 0)
         return false;
     if (!(fields & FIELD_SEQUENCE) && message->sequence != 0)

@@ -53,7 +53,8 @@ int loop_wait(struct loop *loop)
         return wait_ms(loop, -1);
     if (loop->wake_ns <= loop->now_ns)
         return wait_ms(loop, 0);
-    loop_wake_at(loop, loop->now_ns + NS_PER_M); /* poll() does not count time in suspend */
+    /* limits the error, as poll() does not count suspend */
+    loop_wake_at(loop, loop->now_ns + NS_PER_M);
     return wait_ms(loop, (int)((loop->wake_ns - loop->now_ns + NS_PER_MS - 1) / NS_PER_MS));
 }
 

@@ -12,7 +12,7 @@
 /* No process with the descriptor can change or resize the file, or remove these seals. */
 #define SEALS (F_SEAL_SEAL | F_SEAL_SHRINK | F_SEAL_GROW | F_SEAL_WRITE)
 
-/* A memfd transfers everything in one call, unless memory runs out. */
+/* Writes to a memfd are never short unless memory runs out. */
 int ipc_setup_write(const struct ipc_setup *setup)
 {
     const int fd = memfd_create("vipgossip-setup", MFD_CLOEXEC | MFD_ALLOW_SEALING);

@@ -17,20 +17,21 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-/* Descriptors are moved up here first, so that none is in the way of its own place. */
+/* Descriptors are first moved up here, so that none occupies the final number of another. */
 #define FD_ASIDE (LAUNCH_FD_FIRST + LAUNCH_FDS_MAX)
 
-/* Without close_range(), before Linux 5.9, descriptors are closed one by one up to here. */
+/* Before Linux 5.9 there is no close_range(), so descriptors up to this one are closed singly. */
 #define FDS_OPEN_MAX 1024
 
-/* The part of our environment that a program gets: not a key in VIPGOSSIP_KEY. */
+/* The only variables that a program inherits. In particular, VIPGOSSIP_KEY is not passed on. */
 static const char *const passed_names[] = {"JOURNAL_STREAM", "TZ", "ASAN_OPTIONS", "UBSAN_OPTIONS",
                                            "LSAN_OPTIONS"};
 #define PASSED_COUNT (sizeof(passed_names) / sizeof(passed_names[0]))
 
 void launch_find(const char *name, char *path, size_t size)
 {
-    static const char *const places[] = {"libexec", VG_LIBEXEC_RELATIVE}; /* built, installed */
+    /* build tree, installed */
+    static const char *const places[] = {"libexec", VG_LIBEXEC_RELATIVE};
     char self[4096];
     const ssize_t length = readlink("/proc/self/exe", self, sizeof(self) - 1);
     const char *slash;
@@ -120,7 +121,7 @@ void launch_ignore_signals(void)
     (void)sigprocmask(SIG_SETMASK, &none, NULL);
 }
 
-/* Moves the descriptors to where the program looks for them, and `*file` out of their way. */
+/* Moves the descriptors to the numbers that the program expects, and `*file` out of their way. */
 static int place_fds(const struct launch_program *program, int *file)
 {
     int aside[LAUNCH_FDS_MAX + 1];
@@ -216,8 +217,8 @@ struct launch_title launch_find_title(int argc, char *argv[])
     return (struct launch_title){argv[0], (size_t)(end - argv[0])};
 }
 
-/* A name that is longer than the command line runs on into the environment, where the kernel
- * follows it; see /proc/pid/cmdline in proc(5). */
+/* A name longer than the command line overflows into the environment, which the kernel supports;
+ * see /proc/pid/cmdline in proc(5). */
 void launch_set_title(struct launch_title title, const char *name)
 {
     (void)prctl(PR_SET_NAME, name);

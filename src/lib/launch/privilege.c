@@ -14,7 +14,7 @@
 const char *privilege_missing(void)
 {
     if (capng_get_caps_process() < 0)
-        return NULL; /* without /proc: the kernel will say no later */
+        return NULL; /* /proc is missing; the kernel will refuse later */
     if (!capng_have_capability(CAPNG_EFFECTIVE, CAP_NET_ADMIN))
         return "CAP_NET_ADMIN";
     return capng_have_capability(CAPNG_EFFECTIVE, CAP_NET_RAW) ? NULL : "CAP_NET_RAW";
@@ -33,9 +33,9 @@ struct privilege_user privilege_find_user(void)
 }
 
 /*
- * Applies the sets that were chosen with libcap-ng. The bounding set comes first, while that is
- * still allowed, and only if it is (libcap-ng complains to syslog otherwise). It is a second
- * safeguard: no_new_privs rules out new capabilities already.
+ * Applies the sets chosen with libcap-ng. The bounding set goes first, while changing it is still
+ * allowed, and only if `bounds` (otherwise libcap-ng complains to syslog). It is merely a second
+ * safeguard, because no_new_privs already rules out new capabilities.
  */
 static int apply_sets(bool bounds)
 {
@@ -44,7 +44,7 @@ static int apply_sets(bool bounds)
     if (capng_apply(CAPNG_SELECT_CAPS) < 0)
         return -EPERM;
 #ifdef CAPNG_SUPPORTS_AMBIENT
-    (void)!capng_apply(CAPNG_SELECT_AMBIENT); /* the kernel emptied it with the permitted set */
+    (void)!capng_apply(CAPNG_SELECT_AMBIENT); /* already emptied with the permitted set */
 #endif
     return prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) < 0 ? -errno : 0;
 }
@@ -74,7 +74,7 @@ int privilege_drop_engine(const struct privilege_user *user)
     return apply_sets(bounds);
 }
 
-/* Sockets of that name elsewhere, of a proxy or a rootless Docker, do not belong to that group. */
+/* A docker.sock elsewhere, of a proxy or a rootless Docker, does not belong to the docker group. */
 bool privilege_is_for_docker(const struct conf *conf, unsigned check)
 {
     const char *path = conf_check_socket(conf, check);
@@ -82,8 +82,8 @@ bool privilege_is_for_docker(const struct conf *conf, unsigned check)
     return strcmp(path, "/run/docker.sock") == 0 || strcmp(path, "/var/run/docker.sock") == 0;
 }
 
-/* Returns the group that the check needs to write to its socket, or `none`. Docker's socket has its
- * group even while no engine runs; that of any other missing socket is unknown. */
+/* Returns the group that the check needs to write to its socket, or `none`. If the socket is
+ * missing, its group is known only for Docker. */
 static gid_t group_of(const struct conf *conf, unsigned check, gid_t none)
 {
     const struct group *docker;

@@ -14,7 +14,7 @@
 #include <time.h>
 #include <unistd.h>
 
-/* What crosses the pipe. Both ends are the same program. */
+/* The result that the child sends through the pipe. */
 struct report {
     int result;
     struct conf conf;
@@ -38,7 +38,7 @@ static void write_report(int fd, const struct reader_job *job)
     }
 }
 
-/* Without its parent, the child would wait for ever at a full pipe, or for a file that is one. */
+/* The child dies with its parent, because it could otherwise block on a pipe forever. */
 static _Noreturn void child_main(int fd, const struct reader_job *job, pid_t parent)
 {
     if (prctl(PR_SET_PDEATHSIG, SIGKILL, 0, 0, 0) < 0 || getppid() != parent)
@@ -58,15 +58,15 @@ static uint64_t now_ms(void)
     return (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_nsec / 1000000;
 }
 
-/* The child's part is over; whether it has ended shows later. */
-static void let_go(struct reader *reader)
+/* Closes the pipe. The child may still have to be reaped. */
+static void close_pipe(struct reader *reader)
 {
     if (reader->fd >= 0)
         (void)close(reader->fd);
     reader->fd = -1;
 }
 
-/* What the child's end without an answer means. */
+/* Explains why the child exited without a report. */
 static void explain(const struct launch_end *end, const struct reader_job *job,
                     struct conf_error *error)
 {
@@ -84,13 +84,13 @@ static void explain(const struct launch_end *end, const struct reader_job *job,
             job->what, exited ? "exit code" : "signal", exited ? end->code : end->signal);
 }
 
-/* It has ended already, or hangs. */
+/* Ends a child that has exited early or timed out. */
 static enum reader_state give_up(struct reader *reader, bool is_late, struct conf_error *error)
 {
     struct launch_end end;
     const bool ended = launch_stop(&reader->child, is_late ? 0 : KILLED_WAIT_MS, &end);
 
-    let_go(reader);
+    close_pipe(reader);
     if (ended)
         explain(&end, &reader->job, error);
     else
@@ -140,7 +140,7 @@ enum reader_state reader_step(struct reader *reader, struct conf_error *error)
     if (reader->length < job->size)
         return READER_WAITS;
     (void)launch_collect(&reader->child, KILLED_WAIT_MS, &end);
-    let_go(reader);
+    close_pipe(reader);
     return READER_DONE;
 }
 
@@ -151,7 +151,7 @@ void reader_cancel(struct reader *reader)
     if (reader->child.pid == 0)
         return;
     (void)launch_stop(&reader->child, 0, &end);
-    let_go(reader);
+    close_pipe(reader);
 }
 
 int reader_begin(struct reader *reader, const struct reader_job *job, struct conf_error *error)
@@ -184,7 +184,7 @@ int reader_begin(struct reader *reader, const struct reader_job *job, struct con
     else
         (void)snprintf(error->text, sizeof(error->text),
                        "%s: cannot start a process to read it: %s", job->what, strerror(-result));
-    let_go(reader);
+    close_pipe(reader);
     return -1;
 }
 
@@ -205,7 +205,7 @@ int reader_run(const struct reader_job *job, struct conf_error *error)
 }
 
 struct source {
-    const char *file; /* NULL: the environment */
+    const char *file; /* NULL for the environment */
     const char *node;
 };
 
@@ -243,7 +243,7 @@ int reader_read(const char *file, const char *node, struct conf *ret, struct con
         else
             *error = report->error;
     }
-    explicit_bzero(report, sizeof(*report)); /* VIPGOSSIP_KEY may be in it */
+    explicit_bzero(report, sizeof(*report)); /* it may contain VIPGOSSIP_KEY */
     free(report);
     return result;
 }

@@ -54,7 +54,8 @@ bool script_decode(const char *bytes, size_t length, struct script_request *ret)
     return count > 0 && consists_of(ret->node, NAME_BYTES, CONF_NAME_MAX);
 }
 
-/* Returns the arguments that follow the listed command, or NULL if the request is for another. */
+/* Returns the arguments that follow the listed command, or NULL if the request does not match
+ * it. */
 static const char *const *match(const struct conf *conf, const struct conf_words *user,
                                 const struct conf_words *command,
                                 const struct script_request *request)

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: MIT
 /*
- * message: what the connections processes of two nodes send each other, one in each parcel
+ * message: the messages between the conns processes of two nodes, one per parcel
  * [SPEC C2]. Numbers are big endian.
  *
  *    0  type     1
- *    1  vip      4   id of its name
+ *    1  vip      4   the id of the VIP's name
  *    5  serial   4   of the offer or the list
  *    9  number   4   see enum message_type
  *   13  total    4   MESSAGE_CHUNK: bytes of the whole list; MESSAGE_OFFER: the sender's MTU, or 0
@@ -18,16 +18,16 @@
 #define MESSAGE_HEADER   17
 #define MESSAGE_BODY_MAX (IPC_PARCEL_MAX - MESSAGE_HEADER)
 
-/* The sender's MAC address, and its own IPv4 address on the link or zero. */
+/* The body of an offer: the sender's MAC address, and its IPv4 address on the link or zero. */
 #define MESSAGE_OFFER_BYTES 10
 
 enum message_type {
     MESSAGE_OFFER = 1,  /* the holder is about to release the VIP to the receiver */
-    MESSAGE_READY,      /* the reply; `number` 0: the successor will forward, 1: it cannot */
-    MESSAGE_CHUNK,      /* the bytes of a list from offset `number` on */
+    MESSAGE_READY,      /* the reply; `number` is 0 if the successor will forward, else 1 */
+    MESSAGE_CHUNK,      /* part of a list, starting at offset `number` */
     MESSAGE_ACK,        /* the reply: `number` bytes of the list have arrived */
     MESSAGE_FORWARDING, /* the holder still forwards to the receiver */
-    MESSAGE_DONE,       /* the last connection of the sender has ended */
+    MESSAGE_DONE,       /* the sender's last connection has ended */
 };
 
 struct message {
@@ -40,10 +40,10 @@ struct message {
     size_t length; /* of the body; at most MESSAGE_BODY_MAX */
 };
 
-/* Fills everything of the parcel but its node. */
+/* Fills in every field of the parcel except `node`. */
 void message_encode(const struct message *message, struct ipc_keep_parcel *ret);
 
-/* `ret` points into the parcel. False: malformed, or of an unknown type. */
+/* `ret` points into the parcel. Returns false for a malformed message or an unknown type. */
 bool message_decode(const struct ipc_keep_parcel *parcel, struct message *ret);
 
 #endif

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * checker_link: the connection to the checker. The engine does not depend on it: without a checker
- * the last results stay valid.
+ * checker_link: the engine's socket to the checker. Without a checker, the last results stay valid.
  */
 #ifndef ENGINE_CHECKER_LINK_H
 #define ENGINE_CHECKER_LINK_H
@@ -15,12 +14,12 @@ struct checker_link_handlers {
     void (*swarm)(void *arg, const struct ipc_swarm *swarm);
     void (*service)(void *arg, const struct ipc_service *service);
     void (*hook)(void *arg, const struct ipc_hook_result *result);
-    /* There is no checker any more, and there will be none. `why` is a phrase. */
+    /* Called when the link is lost for good. `why` is a phrase for the log. */
     void (*gone)(void *arg, const char *why);
     void *arg;
 };
 
-/* Events for the hook that may wait here while it is busy, beside those in the socket. */
+/* How many events may queue here while the hook is busy, in addition to those in the socket. */
 #define CHECKER_NEWS_MAX 256
 
 struct checker_link {
@@ -32,30 +31,30 @@ struct checker_link {
     struct checker_link_handlers handlers;
 };
 
-/* What is known of a check beside its state, which is the core's. */
+/* Details of a check for the status. The core holds the check's state. */
 struct checker_note {
-    uint32_t since; /* generation of the first configuration that has this very check */
+    uint32_t since; /* the first configuration generation with this exact check */
     bool heard;
-    bool is_error;        /* its newest result is IPC_OUTCOME_ERROR */
-    struct mono heard_at; /* its newest result */
+    bool is_error;        /* the last result was IPC_OUTCOME_ERROR */
+    struct mono heard_at; /* the time of the last result */
     char detail[IPC_DETAIL_MAX];
 };
 
-/* What is known of the services of a VIP. */
+/* The last reported state of a VIP's services. */
 struct service_note {
-    uint32_t vip;   /* id of its name; else nothing of this counts */
+    uint32_t vip;   /* the VIP's id; the note is stale if it differs */
     uint32_t state; /* enum ipc_service_state */
     char detail[IPC_DETAIL_MAX];
 };
 
-/* Starts to listen on `fd`, which stays the caller's. Returns 0 or -errno. `link` must live until
- * the loop has run after checker_link_close(). */
+/* Starts reading `fd`, which the caller still owns and which may be -1. Returns 0 or -errno. `link`
+ * must stay allocated until the loop has run after checker_link_close(). */
 int checker_link_open(struct checker_link *link, uv_loop_t *loop, int fd,
                       const struct checker_link_handlers *handlers);
 void checker_link_close(struct checker_link *link);
 
-/* Tells the hook, in order, and frees `news` then. Never waits: of more than CHECKER_NEWS_MAX that
- * wait here, the oldest are left out, and the log says so. */
+/* Queues an event for the hook, and takes ownership of `news`. Never blocks: beyond
+ * CHECKER_NEWS_MAX the oldest event is dropped with a warning. */
 void checker_link_tell(struct checker_link *link, struct ipc_news *news);
 
 #endif

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * parent_link: the engine's socket to the parent (ipc/parent.h), over which keys and configurations
- * come. The engine goes on without a parent: the keeper sees its end, and orders the shutdown.
+ * parent_link: the engine's socket to the parent (ipc/parent.h), which delivers keys and
+ * configurations. If the parent exits, the engine keeps running until the keeper orders a shutdown.
  */
 #ifndef ENGINE_PARENT_LINK_H
 #define ENGINE_PARENT_LINK_H
@@ -11,7 +11,7 @@
 #include "wire/keyring.h"
 
 struct parent_link_handlers {
-    /* A new configuration; its keys are in the link's `keyring`. */
+    /* Receives a new configuration, whose keys are in the link's `keyring`. */
     void (*reload)(void *arg, const struct ipc_reload *reload);
     void (*failure)(void *arg, const struct ipc_failure *failure);
     void (*seeds)(void *arg, const struct ipc_seeds *seeds);
@@ -20,16 +20,16 @@ struct parent_link_handlers {
 
 struct parent_link {
     struct channel channel;
-    uint64_t reads; /* sequence of a request that waits to be sent; 0: none */
+    uint64_t reads; /* the sequence number of an unsent IPC_PARENT_READ, or 0 */
     struct parent_link_handlers handlers;
-    struct keyring keyring; /* as it came last; locked and wiped by its user */
+    struct keyring keyring; /* the last one received; the caller locks and wipes it */
     union ipc_parent_message message;
 };
 
-/* Waits for the first keyring, before the link is opened. 0 or -errno. */
+/* Waits for the first keyring, before the link is opened. Returns 0 or -errno. */
 int parent_link_await_keyring(struct parent_link *link, int fd);
 
-/* Starts to listen on `fd`, which stays the caller's and may be -1. Returns 0 or -errno. */
+/* Starts reading `fd`, which the caller still owns and which may be -1. Returns 0 or -errno. */
 int parent_link_open(struct parent_link *link, uv_loop_t *loop, int fd,
                      const struct parent_link_handlers *handlers);
 void parent_link_close(struct parent_link *link);
@@ -37,16 +37,16 @@ void parent_link_close(struct parent_link *link);
 /* Asks the parent to read the configuration again. */
 void parent_link_read(struct parent_link *link, uint64_t sequence);
 
-/* Asks it to end the daemon, because another process is not understood or the checker is lost. */
+/* Asks the parent to restart the daemon, after an invalid message or the loss of the checker. */
 void parent_link_ask_for_restart(const struct parent_link *link);
 
-/* Ask it for other members, and to choose this node's addresses again. A request that its socket
- * does not take is dropped: the caller repeats it. */
+/* Ask the parent to apply new members, or to choose this node's addresses again. A request is
+ * dropped if the socket is full, so the caller must repeat it. */
 void parent_link_send_members(const struct parent_link *link, const struct ipc_members *members);
 void parent_link_look_around(const struct parent_link *link);
-/* Says that this node has yielded its name. The answer is a reload, if it gets another one. */
+/* Reports that this node has yielded its name. A reload follows if the node gets a new one. */
 void parent_link_yield(const struct parent_link *link);
-/* Reports an enum conf_activity. False: it was not sent. */
+/* Reports an enum conf_activity. Returns false if the message was not sent. */
 bool parent_link_activity(const struct parent_link *link, uint32_t activity);
 
 #endif

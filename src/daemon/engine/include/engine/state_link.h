@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * state_link: the engine's sockets to the state process, one for events and one for the files
- * "drained", "epoch" and "members". That process may hang in a disk, and is replaced if it dies, so
- * the engine never waits for it: what it does not take is sent later.
+ * state_link: the engine's sockets to the state process, one for events and one for the other
+ * files. That process may hang on a disk or be restarted, so the engine never waits for it, and
+ * resends later.
  */
 #ifndef ENGINE_STATE_LINK_H
 #define ENGINE_STATE_LINK_H
@@ -21,39 +21,41 @@ struct state_link {
     int drained_fd;
     struct events *events;
     const char *path;         /* of state_dir, for the log */
-    struct ipc_drained order; /* the newest */
-    uint64_t sent;            /* sequence of the order that is being written; 0: none */
-    bool is_pending;          /* the newest order is not answered, and its time is not over */
-    int error;                /* errno: why the newest order is not on the disk; or 0 */
-    uint32_t epoch;           /* the newest */
+    struct ipc_drained order; /* the newest value to save */
+    uint64_t sent;            /* the sequence number of the order being written, or 0 */
+    bool is_pending;          /* `order` is unanswered and has not timed out */
+    int error;                /* the errno of saving `order`, or 0 */
+    uint32_t epoch;           /* the newest value to save */
     uint32_t epoch_sent;
-    bool writes_epoch;             /* `epoch_sent` is not answered yet */
-    struct ipc_remembered members; /* the newest */
-    bool has_members;              /* `members` is not sent yet */
-    bool writes_members;           /* the list that was sent is not answered yet */
-    struct conf_identity identity; /* as it was sent last */
+    bool writes_epoch;             /* `epoch_sent` is unanswered */
+    struct ipc_remembered members; /* the newest value to save */
+    bool has_members;              /* `members` is unsent */
+    bool writes_members;           /* the list that was sent is unanswered */
+    struct conf_identity identity; /* the last one sent */
 };
 
-/* Takes the events of earlier runs as they come. The descriptors, `events` and `path` are set; the
- * descriptors stay the caller's. Returns 0 or -errno. */
+/* Starts receiving the events of earlier runs. First set `events`, `path` and the descriptors,
+ * which the caller still owns. Returns 0 or -errno. */
 int state_link_open(struct state_link *link, uv_loop_t *loop);
-/* Also sends the orders that still wait. */
+/* Sends any unsent requests before closing. */
 void state_link_close(struct state_link *link);
 
-/* Sends the events that the process does not have yet, as far as it takes them now. */
+/* Sends as many new events as the socket accepts. */
 void state_link_send_events(struct state_link *link);
 
-/* Has stored that the whole `node` is drained, and `vips`. `is_pending` ends in bounded time. */
+/* Saves whether the whole `node` is drained, and which `vips`. `is_pending` clears within a
+ * timeout. */
 void state_link_store_drained(struct state_link *link, const struct conf *conf, bool node,
                               uint32_t vips);
 
-/* Has the epoch stored, if it has changed [SPEC E1]. */
+/* Saves the epoch if it has changed [SPEC E1]. */
 void state_link_store_epoch(struct state_link *link, uint32_t epoch);
 
-/* Has the identity stored, if it has changed. Call again: a full socket is not waited for. */
+/* Saves the identity if it has changed. Call it repeatedly, because a full socket drops the
+ * request. */
 void state_link_store_identity(struct state_link *link, const struct conf_identity *identity);
 
-/* Has the members stored. A newer list replaces one that still waits. */
+/* Saves the members. A newer list replaces an unsent one. */
 void state_link_store_members(struct state_link *link, const struct ipc_remembered *members);
 
 #endif

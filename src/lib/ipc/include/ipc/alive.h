@@ -1,29 +1,29 @@
 // SPDX-License-Identifier: MIT
 /*
- * alive: how a process shows that its loop runs, without waking anybody: it pushes a timer ahead.
- * The parent has the timer of each child, and the engine that of the keeper. Neither side can make
- * the other one wait, as it could with anything that is written and read.
+ * alive: watchdog timers. A process shows that its loop is running by pushing a timerfd ahead,
+ * which wakes nobody and cannot block. The parent watches the timer of each child, and the engine
+ * watches the keeper's.
  */
 #ifndef IPC_ALIVE_H
 #define IPC_ALIVE_H
 
 #include <stdbool.h>
 
-/* Between two signs of a keeper that has addresses, and of one that has none. */
+/* The keeper's watchdog interval while it holds addresses, and while it holds none. */
 #define IPC_ALIVE_S      1U
 #define IPC_ALIVE_IDLE_S 4U
 
-/* A process that has nothing else to wake for sleeps this long between two signs. */
+/* The watchdog interval of a mostly idle process, and its longest sleep. */
 #define IPC_ALIVE_SLEEP_S  8U
 #define IPC_ALIVE_SLEEP_MS 7500
 
-/* The timer, or -errno. */
+/* Returns a new timer, or -errno. */
 int ipc_alive_open(void);
 
-/* Says that this process runs, and gives its next sign within so many seconds. */
+/* Resets the timer, and promises to do so again within `next_s` seconds. */
 void ipc_alive_give(int fd, unsigned next_s);
 
-/* Looks at another process. False: the next sign is overdue. */
+/* Returns false if the timer has expired. */
 bool ipc_alive_look(int fd);
 
 #endif

@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * archive: the file "events" in state_dir, which keeps the events over a restart. It is a ring of
- * slots of one size, and each slot stands for itself: a write that a loss of power has cut short,
- * or bytes that are none of ours, cost no other slot. An event is a msgpack map with the keys that
- * docs/STATUS.md lists.
- *
- * Every later release reads what this one has written: `magic` names the version of a slot.
+ * archive: the file "events" in state_dir, which preserves events across restarts. It is a ring of
+ * independent fixed-size slots, so a torn write damages only one. An event is a msgpack map with
+ * the keys listed in docs/STATUS.md. Later releases must still read this format; `magic` is its
+ * version.
  */
 #ifndef IPC_ARCHIVE_H
 #define IPC_ARCHIVE_H
@@ -21,35 +19,34 @@
 
 struct archive_slot {
     char magic[8];
-    uint64_t number; /* of the event, from 1; it lies in slot `number` % ARCHIVE_SLOTS */
-    uint64_t sum;    /* of everything else */
-    uint32_t length; /* of the event, from 1 */
-    uint32_t unused; /* zero */
+    uint64_t number;               /* from 1; stored in slot `number` % ARCHIVE_SLOTS */
+    uint64_t sum;                  /* checksum of the other fields */
+    uint32_t length;               /* of the event; never 0 */
+    uint32_t unused;               /* zero */
     char event[ARCHIVE_EVENT_MAX]; /* zero beyond `length` */
 };
 
 _Static_assert(sizeof(struct archive_slot) == ARCHIVE_SLOT_BYTES, "no padding");
 
-/* Is it an event, whoever has written it: one map whose keys are strings, and whose values are
- * strings, whole numbers, booleans or nil? */
+/* Returns true for a single map with string keys and string, integer, boolean or nil values. */
 bool archive_is_event(const char *bytes, size_t length);
 
 /* Fills a slot; `length` is at most ARCHIVE_EVENT_MAX. */
 void archive_fill(struct archive_slot *slot, uint64_t number, const char *event, size_t length);
 
-/* Is it a whole slot with an event, at its place in the file? */
+/* Returns true if the slot is intact, holds an event, and belongs at index `place`. */
 bool archive_is_whole(const struct archive_slot *slot, unsigned place);
 
-/* The number of the newest event in the file, 0: there is none. */
+/* Returns the number of the newest event in the file, or 0 if there is none. */
 uint64_t archive_newest(int file);
 
-/* The first one that may still be there beside it. */
+/* Returns the number of the oldest event that the ring can still hold. */
 uint64_t archive_oldest(uint64_t newest);
 
-/* Reads event `number`. False: it is not there any more, or not whole. */
+/* Reads event `number`. Returns false if it was overwritten or is damaged. */
 bool archive_read(int file, uint64_t number, struct archive_slot *ret);
 
-/* Writes slots to their places. 0 once all are on the disk, or -errno. */
+/* Writes the slots and syncs the file. Returns 0 or -errno. */
 int archive_write(int file, const struct archive_slot *slots, size_t count);
 
 #endif

@@ -17,7 +17,7 @@
 #include <stdint.h>
 #include <sys/uio.h>
 
-/* Where each header's message types begin. Those of ipc/ipc.h begin at 1. */
+/* The first message type of each header. The types in ipc/ipc.h begin at 1. */
 enum {
     IPC_TYPES_PARENT = 64,
     IPC_TYPES_CONNS = 96,
@@ -41,7 +41,7 @@ enum ipc_direction {
     IPC_PARENT_TO_KEEPER = 1U << 12,
     IPC_KEEPER_TO_PARENT = 1U << 13,
     IPC_PARENT_TO_CHECKER = 1U << 14,
-    IPC_PARENT_TO_HELPER = 1U << 15, /* conns or gateway */
+    IPC_PARENT_TO_HELPER = 1U << 15, /* the conns or the gateway process */
     IPC_AT_STARTUP = 1U << 16,       /* once, between the parent and a new child */
     IPC_EVENTS = 1U << 17,           /* engine and state process, both ways */
     IPC_GATEWAY = 1U << 18,          /* checker and gateway process, both ways */
@@ -69,7 +69,7 @@ long ipc_receive_raw(int fd, void *ret, size_t size);
 /* Blocks until `fd` has a message, or its peer is gone. */
 void ipc_await(int fd);
 
-/* What the parent may send along with a message. */
+/* Keys or a descriptor that the parent sends along with a message. */
 struct ipc_attachment {
     /* Keys follow the message in the same datagram, so they pass straight from one locked buffer to
      * another. Only a message that fills the receiver's buffer has keys, and it must have them. */

@@ -22,8 +22,8 @@ struct channel {
     void *arg;
 
     uv_poll_t poll;
-    int events;   /* what `poll` is watching */
-    bool blocked; /* the socket is full; on_writable follows */
+    int events;   /* the events that `poll` is watching */
+    bool blocked; /* the socket is full; on_writable will be called */
     bool paused;
     bool gone; /* nothing is read or sent any more */
 };
@@ -41,7 +41,7 @@ int channel_send(struct channel *channel, const void *message);
 void channel_read(struct channel *channel);
 /* Leaves incoming messages in the socket while `paused`. */
 void channel_pause(struct channel *channel, bool paused);
-/* Gives the channel up without calling on_end. */
+/* Stops using the channel, without calling on_end. */
 void channel_abandon(struct channel *channel);
 
 #endif

@@ -1,11 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * connections: the messages between the engine and the connections process, on a SOCK_SEQPACKET
- * socketpair of their own (IPC_FD_CONNECTIONS). The engine gives orders and gets reports. It also
- * carries parcels between the connections processes of two nodes, and authenticates them.
- *
- * Each side validates what it receives. An order names no address: the connections process takes
- * those from the configuration that the keeper gave it.
+ * connections: the messages between the engine and the conns process. The engine sends orders,
+ * receives reports, and carries authenticated parcels between the conns processes of two nodes.
+ * Orders contain no addresses: the conns process takes those from its own configuration.
  */
 #ifndef IPC_CONNECTIONS_H
 #define IPC_CONNECTIONS_H
@@ -24,7 +21,7 @@ enum ipc_connections_type {
     IPC_KEEP_PARCEL,
 };
 
-/* The values of enum kept_obstacle that the connections process can find. */
+/* The values of enum kept_obstacle that the conns process can detect. */
 enum ipc_obstacle {
     IPC_OBSTACLE_NONE,
     IPC_OBSTACLE_NO_REPLY,
@@ -45,9 +42,9 @@ struct ipc_keep_order {
     uint8_t is_last;
     uint8_t move;
     uint8_t successor; /* index of conf.nodes, or IPC_NODE_NONE */
-    uint8_t standby;   /* likewise */
+    uint8_t standby;   /* index of conf.nodes, or IPC_NODE_NONE */
     uint8_t unused[5];
-    uint32_t vip_id; /* of its name: a reload reaches the two processes at different times */
+    uint32_t vip_id; /* guards `vip`: the two processes reload at different times */
     uint32_t sequence;
     uint64_t others;
     uint64_t until_ns; /* CLOCK_BOOTTIME */
@@ -68,11 +65,11 @@ struct ipc_keep_report {
     uint16_t count;    /* connections that this host serves, or IPC_COUNT_UNKNOWN */
     uint32_t sequence; /* of the newest order */
     int32_t error;     /* 0 or -errno: this host cannot keep connections */
-    uint64_t until_ns; /* the end of `serves` */
-    uint16_t forwarded[CONF_NODES_MAX]; /* connections that go to each node */
+    uint64_t until_ns; /* when `serves` ends */
+    uint16_t forwarded[CONF_NODES_MAX]; /* connections forwarded to each node */
 };
 
-/* Only `length` of the bytes are sent. */
+/* Only the first `length` bytes are sent. */
 struct ipc_keep_parcel {
     uint16_t type;
     uint8_t node; /* index of conf.nodes: the receiver, or the sender */

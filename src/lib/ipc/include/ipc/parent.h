@@ -48,26 +48,26 @@ enum ipc_parent_type {
 struct ipc_order {
     uint16_t type;
     uint16_t unused[3]; /* zero */
-    uint64_t sequence;  /* IPC_PARENT_READ: one more each time */
+    uint64_t sequence;  /* numbers the IPC_PARENT_READ requests */
 };
 
 /* A new configuration. The engine releases the VIPs that are gone, and sends IPC_SWITCH. */
 struct ipc_reload {
-    uint16_t type;             /* IPC_PARENT_RELOAD */
-    uint16_t of_members;       /* 1: only members or own addresses change; nobody asked for it */
-    uint32_t generation;       /* of the configuration: one more each time */
-    uint64_t sequence;         /* of the newest IPC_PARENT_READ before it was read */
-    struct conf_change change; /* which slots have another owner */
-    char text[IPC_SENTENCE_MAX / 2]; /* what changes, for people */
+    uint16_t type;                   /* IPC_PARENT_RELOAD */
+    uint16_t of_members;             /* 1: an automatic update of members or own addresses */
+    uint32_t generation;             /* of the new configuration */
+    uint64_t sequence;               /* of the last IPC_PARENT_READ that this reload covers */
+    struct conf_change change;       /* the slots that have a new owner */
+    char text[IPC_SENTENCE_MAX / 2]; /* a human-readable list of the changes */
     struct ipc_setup setup;
 };
 
-/* There is no new configuration; the former one stays. */
+/* A reload has failed, and the running configuration stays. */
 struct ipc_failure {
     uint16_t type;               /* IPC_PARENT_FAILURE */
     uint16_t unused[3];          /* zero */
-    uint64_t sequence;           /* as above */
-    char text[IPC_SENTENCE_MAX]; /* why, a sentence that begins with the place in the file */
+    uint64_t sequence;           /* as in struct ipc_reload */
+    char text[IPC_SENTENCE_MAX]; /* the reason, beginning with the position in the file */
 };
 
 /* The addresses of `join`. */
@@ -78,14 +78,14 @@ struct ipc_seeds {
     struct conf_address addresses[IPC_SEEDS_MAX];
 };
 
-/* The nodes that an open cluster is to have beside the listed ones. */
+/* The nodes that an open cluster should have in addition to the configured ones. */
 struct ipc_members {
     uint16_t type;      /* IPC_PARENT_MEMBERS */
     uint16_t unused[3]; /* zero */
     struct conf_members members;
 };
 
-/* Room for any of them. */
+/* Any message to the engine or the keeper. */
 union ipc_parent_message {
     uint16_t type;
     struct ipc_order order;
@@ -94,14 +94,14 @@ union ipc_parent_message {
     struct ipc_reload reload;
 };
 
-/* The keeper's state. It is sent when the keeper is ready, and then with each change. */
+/* The keeper's state, sent when the keeper is ready and after each change. */
 struct ipc_places {
     uint16_t type; /* IPC_PARENT_PLACES */
     uint16_t unused;
-    uint32_t generation;      /* of the configuration in use */
-    uint32_t answered;        /* how many struct ipc_reload the engine has taken or refused */
-    uint32_t address_changes; /* counts those of the host's own addresses */
-    char interfaces[CONF_VIPS_MAX][16]; /* where each VIP is now */
+    uint32_t generation;                /* of the configuration in use */
+    uint32_t answered;                  /* reloads that the engine has accepted or refused */
+    uint32_t address_changes;           /* counts changes of the host's own addresses */
+    char interfaces[CONF_VIPS_MAX][16]; /* the current interface of each VIP */
 };
 
 _Static_assert(sizeof(union ipc_parent_message) == sizeof(struct ipc_reload),

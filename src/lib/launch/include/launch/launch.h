@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * launch: starts, kills and collects processes. No other module calls fork() or
- * posix_spawn().
+ * launch: starts, kills and reaps processes. No other module calls fork() or posix_spawn().
  */
 #ifndef LAUNCH_LAUNCH_H
 #define LAUNCH_LAUNCH_H
@@ -10,78 +9,79 @@
 #include <stddef.h>
 #include <sys/types.h>
 
-#define LAUNCH_FD_FIRST 3 /* where a program finds the first of its descriptors */
+#define LAUNCH_FD_FIRST 3 /* the first descriptor that a program is given */
 #define LAUNCH_FDS_MAX  12
 
 struct launch_process {
-    pid_t pid; /* 0: there is none, and `pidfd` means nothing */
+    pid_t pid; /* 0 if there is no process; then `pidfd` is not valid */
     int pidfd;
 };
 
-/* Finds a program: libexec/NAME beside this one, or else where it is installed. */
+/* Finds a program in libexec beside the running one, or else at its installed path. */
 void launch_find(const char *name, char *path, size_t size);
 
-/* Finds and opens it, so that a later start runs this very file even if an upgrade has replaced it.
- * Returns the descriptor (close-on-exec), or -errno. */
+/* Finds and opens a program, so that later starts run the same file even after an upgrade. Returns
+ * the descriptor (close-on-exec) or -errno. */
 int launch_open(const char *name, char *path, size_t size);
 
-/* Returns a sentence if this host cannot supervise processes, or else NULL. */
+/* Returns the reason why this host cannot supervise processes, or NULL if it can. */
 const char *launch_obstacle(void);
 
-/* Forks. Returns 0 in the child; 1 in the parent, and fills `ret`; or -errno. */
+/* Forks. Returns 0 in the child, 1 in the parent after filling in `ret`, or -errno. */
 int launch_fork(struct launch_process *ret);
 
-/* Closes every descriptor from LAUNCH_FD_FIRST on that is not in `fds`. */
+/* Closes every descriptor from LAUNCH_FD_FIRST upwards that is not in `fds`. */
 void launch_close_others(const int *fds, size_t count);
 
-/* Ignores the signals that a terminal or systemd sends to all processes of the daemon: the parent
- * alone decides what follows from them. */
+/* Ignores the signals that a terminal or systemd sends to all of the daemon's processes. Only the
+ * parent acts on them. */
 void launch_ignore_signals(void);
 
 struct launch_program {
     const char *name;
     const char *path;
-    int file;       /* of launch_open(); -1: `path` is executed */
-    const int *fds; /* become LAUNCH_FD_FIRST and the following; a negative one leaves a gap */
+    int file;       /* from launch_open(), or -1 to execute `path` */
+    const int *fds; /* renumbered from LAUNCH_FD_FIRST; a negative one leaves a gap */
     size_t fd_count;
 };
 
-/* Executes the program, with almost no environment. Returns only with an error: -errno. */
+/* Executes the program with a minimal environment. Returns only on failure, with -errno. */
 int launch_exec(const struct launch_program *program);
 
-/* Starts a helper program, found by PATH, with this process's environment. `stdio` has its standard
- * input, output and error, -1 for this process's own. The caller waits for it. Its pid, or -errno.
- */
+/* Starts a program from PATH with this process's environment. An entry of -1 in `stdio` inherits
+ * that stream. Returns the pid, which the caller must wait for, or -errno. */
 pid_t launch_spawn(const char *const *arguments, const int stdio[static 3]);
 
-/* Runs such a program to its end. 0: it has succeeded; 1: it has failed; -errno: it did not start.
- */
+/* Runs a program from PATH. Returns 0 if it succeeded, 1 if it failed, or -errno if it did not
+ * start. */
 int launch_run(const char *const *arguments);
 
-/* The memory of the command line and the environment, which ps(1) shows. */
+/* The memory that holds the command line and the environment, which ps(1) shows. */
 struct launch_title {
     char *bytes;
     size_t size;
 };
 
-/* Finds that memory. To be called before the environment is changed. */
+/* Must be called before the environment is changed. */
 struct launch_title launch_find_title(int argc, char *argv[]);
 
-/* Names a fork in ps(1). It has no arguments and no environment afterwards. */
+/* Sets the name of a fork in ps(1), which erases its arguments and environment. */
 void launch_set_title(struct launch_title title, const char *name);
 
 /* Sends SIGKILL. */
 void launch_kill(const struct launch_process *process);
 
 struct launch_end {
-    int code;   /* the exit code; -1: killed by `signal` */
-    int signal; /* else 0 */
+    int code; /* the exit code, or -1 if killed by `signal` */
+    int signal;
 };
 
-/* Waits at most `wait_ms` for the end of the process, and collects it. False: it still runs. */
+/* Waits up to `wait_ms` for the process to exit, and reaps it. Returns false if it is still
+ * running. */
 bool launch_collect(struct launch_process *process, int wait_ms, struct launch_end *ret);
 
-/* The same, but kills it after `patience_ms`. False: it hangs in the kernel, a disk perhaps. */
+/* Like launch_collect(), but kills the process after `patience_ms`. Returns false if it is stuck in
+ * the kernel, for example on a hung disk. */
 bool launch_stop(struct launch_process *process, int patience_ms, struct launch_end *ret);
 
 #endif

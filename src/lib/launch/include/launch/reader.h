@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * reader: reads the configuration in a child process, because a pipe that is never closed or a disk
- * that does not answer may block it for ever. A child that hangs in a disk cannot even be killed:
- * it is left behind, and collected when it has ended.
+ * reader: reads the configuration in a child process, because an open pipe or a hung disk may block
+ * forever. A child that is stuck on a disk cannot even be killed, so it is left behind and reaped
+ * later.
  */
 #ifndef LAUNCH_READER_H
 #define LAUNCH_READER_H
@@ -14,52 +14,51 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* No writer of a configuration takes that long; a named pipe may have no writer at all. */
+/* Long enough for any program that writes a configuration. A named pipe may have no writer at
+ * all. */
 #define READER_PATIENCE_MS 10000
 
-/*
- * Reads `file`, or the environment if `file` is NULL. `node` is -n and may be NULL. 0, or -1 and
- * the reason in `error`.
- */
+/* Reads `file`, or the environment if `file` is NULL. `node` is the -n option or NULL. Returns 0,
+ * or -1 with the reason in `error`. */
 int reader_read(const char *file, const char *node, struct conf *ret, struct conf_error *error);
 
 struct reader_job {
     void (*work)(void *arg, void *report); /* runs in the child and fills the report */
     void *arg;                             /* need not outlive reader_begin() */
-    void *report; /* `size` bytes without a pointer; both processes are the same program */
+    void *report;                          /* `size` bytes, copied from the child; no pointers */
     size_t size;
-    const char *what; /* is read: a name for people */
+    const char *what; /* names the input in error messages */
     int patience_ms;
-    bool closes_others; /* the child inherits no descriptor: if it hangs, it holds none open */
+    bool closes_others; /* close inherited descriptors, in case the child hangs */
 };
 
-/* A job under way; all 0 before the first one. */
+/* A job in progress. Zero it before the first use. */
 struct reader {
     struct reader_job job;
     struct launch_process child;
-    int fd; /* where its report comes from, -1: it was killed, and has not ended */
+    int fd; /* the pipe from the child; -1 if the child only remains to be reaped */
     size_t length;
     uint64_t end_ms;
 };
 
 enum reader_state {
-    READER_FAILED = -1, /* there is no report, and `error` says why */
+    READER_FAILED = -1, /* the reason is in `error` */
     READER_WAITS,
     READER_DONE, /* the report is complete */
 };
 
-/* Runs a job to its end. 0, or -1 and the reason in `error`. */
+/* Runs a job to completion. Returns 0, or -1 with the reason in `error`. */
 int reader_run(const struct reader_job *job, struct conf_error *error);
 
-/* Begins a job. 0, or -1 and why not in `error`: also while a child of before has not ended. */
+/* Starts a job. Returns 0, or -1 with the reason in `error`; fails while an earlier child is
+ * stuck. */
 int reader_begin(struct reader *reader, const struct reader_job *job, struct conf_error *error);
 /* Kills the child of a job, if there is one. */
 void reader_cancel(struct reader *reader);
-/* What to wait for, and for how long at most; -1: for ever. */
+/* Return the descriptor and the timeout (-1 for none) to poll with. */
 struct pollfd reader_source(const struct reader *reader);
 int reader_wait_ms(const struct reader *reader);
-/* Goes on with it, after that wait. A child whose time is over is killed; that takes 500 ms at
- * most, whether it ends or not. */
+/* Continues the job after polling. Kills a child that has timed out, which takes at most 500 ms. */
 enum reader_state reader_step(struct reader *reader, struct conf_error *error);
 
 #endif

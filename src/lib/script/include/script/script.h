@@ -17,7 +17,7 @@
 #define SCRIPT_REQUEST_BYTES (CONF_WORDS_BYTES + 256)
 #define SCRIPT_NOT_RUN       126 /* the exit code of a program that was refused or did not start */
 
-/* The PATH of every program that the daemon runs, or has run as another user. */
+/* The PATH of every program that the daemon runs, directly or as another user. */
 #define SCRIPT_PATH "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
 struct script_request {

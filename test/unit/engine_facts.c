@@ -325,7 +325,7 @@ static void test_the_facts_are_those_that_the_documentation_lists(void **state)
         if (strncmp(line, "| `.", 4) == 0) {
             assert_non_null(inner);
             nested += check_row(line, inner);
-        } else if (strncmp(line, "| `", 3) == 0 && strstr(line, "(added by the tool)") == NULL) {
+        } else if (strncmp(line, "| `", 3) == 0 && strstr(line, "(added by `vipgossip`)") == NULL) {
             if (inner != NULL) {
                 assert_int_equal(nested, inner->via.map.size);
             }

@@ -50,7 +50,7 @@ static struct name node_name(const struct decode_text *text, uint32_t id)
     const int node = decode_text_node(text->conf, id);
     struct name name = number_name(id);
 
-    if (node >= 0)
+    if (text->conf != NULL && node >= 0)
         (void)strcpy(name.text, text->conf->nodes[node].name);
     return name;
 }

@@ -190,6 +190,43 @@ static void test_another_program_that_takes_a_held_address_over_is_a_conflict(vo
     assert_int_equal(in_kernel(fixture, NULL), 1);
 }
 
+/* keepalived adds 10.9.0.2/16 next to our 10.9.0.2/32, and the kernel keeps both. */
+static void expect_removal_beside_another_prefix(struct fixture *fixture, bool by_dump)
+{
+    struct keeper *keeper = fixture->keeper;
+    struct kernel_address last;
+
+    assert_int_equal(holding_add(keeper, 0, later()), 0);
+    assert_int_equal(system("ip address add 10.9.0.2/16 dev lo"), 0);
+    updates_read(keeper);
+    if (by_dump)
+        assert_int_equal(updates_compare(keeper), 0);
+    settle_all(keeper);
+    assert_int_equal(expect_told(fixture, IPC_LOST, 1), IPC_LOST_CONFLICT);
+    assert_false(settle_is_pending(keeper));
+    assert_int_equal(addresses_remove_vip(keeper, 0), 0);
+    assert_int_equal(in_kernel(fixture, &last), 1);
+    assert_int_equal(last.address.prefix, 16);
+    assert_int_equal(updates_compare(keeper), 0);
+    assert_false(settle_is_pending(keeper));
+    assert_int_equal(holding_add(keeper, 0, later()), -EEXIST);
+    assert_int_equal(system("ip address del 10.9.0.2/16 dev lo"), 0);
+    updates_read(keeper);
+    settle_all(keeper);
+    assert_null(interfaces_foreign_address(keeper, 0));
+    forget_told(fixture);
+}
+
+static void test_our_address_is_removed_even_beside_one_with_another_prefix(void **state)
+{
+    struct fixture *fixture = fixture_of(state);
+
+    for (unsigned i = 0; i < 4; i++) {
+        fixture->keeper->kernel_has_mark = i < 2;
+        expect_removal_beside_another_prefix(fixture, i % 2 == 1);
+    }
+}
+
 static void test_a_foreign_removal_is_told_once_and_never_undone_by_a_renewal(void **state)
 {
     struct fixture *fixture = fixture_of(state);
@@ -442,6 +479,7 @@ int main(void)
         IN_NAMESPACE(test_a_failure_halfway_leaves_nothing),
         IN_NAMESPACE(test_an_address_of_another_program_is_neither_adopted_nor_removed),
         IN_NAMESPACE(test_another_program_that_takes_a_held_address_over_is_a_conflict),
+        IN_NAMESPACE(test_our_address_is_removed_even_beside_one_with_another_prefix),
         IN_NAMESPACE(test_a_foreign_removal_is_told_once_and_never_undone_by_a_renewal),
         IN_NAMESPACE(test_lost_news_are_made_up_for_by_a_dump),
         IN_NAMESPACE(test_a_link_that_goes_down_takes_the_whole_vip_with_it),

@@ -40,7 +40,7 @@ static bool choose_verb(const struct address *address, unsigned ifindex, enum jo
         return address->ours;
     case JOB_REMOVE:
         *ret = RTNETLINK_REMOVE;
-        return ifindex != 0 && address->foreign_ifindex != ifindex;
+        return ifindex != 0 && (address->ours || address->foreign_ifindex != ifindex);
     }
     return false;
 }
@@ -77,10 +77,12 @@ int addresses_run(struct keeper *keeper, struct address_batch *batch)
         const struct rtnetlink_item *item = &batch->items[i];
         struct address *address = &keeper->addresses[batch->index[i]];
 
-        if (item->error == 0)
+        if (item->error == 0) {
             address->ours = item->verb != RTNETLINK_REMOVE;
-        else if (item->error == -EEXIST)
+        } else if (item->error == -EEXIST) {
             address->foreign_ifindex = item->ifindex; /* unless a dump shows that it is ours */
+            address->foreign_is_beside = false;
+        }
     }
     return result;
 }

@@ -15,6 +15,7 @@ struct keeper;
 struct address {
     bool ours;                /* added by the keeper, and on the right interface */
     unsigned foreign_ifindex; /* interface on which another program has it; 0: none */
+    bool foreign_is_beside;   /* that one has another prefix, so it can coexist with ours */
     bool seen;                /* during a dump: seen on the VIP's interface */
     bool foreign_seen;        /* during a dump: seen without our mark */
     bool has_copy;            /* has a silent copy on another interface */

@@ -316,33 +316,47 @@ static void note_address_gone(struct keeper *keeper, const struct lookup_entry *
         note_loss(keeper, entry->vip, entry->index,
                   interface->up ? IPC_LOST_FOREIGN : IPC_LOST_LINK);
     }
-    forget_foreign(keeper, address, ifindex);
+    if (!address->foreign_is_beside)
+        forget_foreign(keeper, address, ifindex);
+}
+
+/* True for another program's IPv4 address with a shorter prefix on the VIP's interface. The kernel
+ * keeps it apart from our /32, so it says nothing about whether ours exists. */
+static bool is_beside_ours(const struct keeper *keeper, const struct kernel_address *found,
+                           const struct interface *interface)
+{
+    return found->ifindex == interface->ifindex && found->address.family == AF_INET &&
+           found->address.prefix != 32 && !kernel_address_is_ours(found, keeper->kernel_has_mark);
 }
 
 static void note_vip_address(struct keeper *keeper, const struct lookup_entry *entry,
                              const struct kernel_address *found, bool gone)
 {
     const struct interface *interface = interfaces_of_address(keeper, entry->vip, entry->index);
+    const bool is_beside = is_beside_ours(keeper, found, interface);
     struct address *address = &keeper->addresses[entry->index];
 
     if (address->ours && found->ifindex == interface->ifindex && keeper->updates.remover != 0 &&
         keeper->updates.remover == keeper->netlink.port)
         return; /* the keeper's own reordering; see settle.c */
     if (gone) {
-        note_address_gone(keeper, entry, found->ifindex);
+        if (is_beside)
+            forget_foreign(keeper, address, found->ifindex);
+        else
+            note_address_gone(keeper, entry, found->ifindex);
         copies_note_change(keeper, found->ifindex);
         return;
     }
-    if (found->ifindex == interface->ifindex) {
+    if (found->ifindex == interface->ifindex && !is_beside) {
         /* Without marks, only our own record identifies an address that has no lifetime. */
         address->ours =
             kernel_address_is_ours(found, keeper->kernel_has_mark) ||
             (!keeper->kernel_has_mark && address->ours && kernel_address_looks_ours(found));
         address->seen = true;
-        if (address->ours) {
+        if (address->ours && !address->foreign_is_beside)
             forget_foreign(keeper, address, found->ifindex);
+        if (address->ours)
             return;
-        }
     }
     if (kernel_address_is_parked(found))
         return; /* serves kept connections; see conns/parking.h */
@@ -352,6 +366,7 @@ static void note_vip_address(struct keeper *keeper, const struct lookup_entry *e
         return;
     }
     address->foreign_ifindex = found->ifindex;
+    address->foreign_is_beside = is_beside;
     address->foreign_seen = true;
     note_loss(keeper, entry->vip, entry->index, IPC_LOST_CONFLICT);
 }

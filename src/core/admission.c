@@ -366,7 +366,8 @@ void admission_take(struct discovery *discovery, const struct beacon *beacon)
         return;
     }
     bool asks = !is_known(discovery, beacon) && !fresh;
-    if ((!asks && (beacon->flags & BEACON_ASKS) == 0) || (!fresh && !pay_for_reply(discovery))) {
+    if ((!asks && (beacon->flags & BEACON_WANTS_REPLY) == 0) ||
+        (!fresh && !pay_for_reply(discovery))) {
         return;
     }
     /* Reply to the authenticated addresses, never to the datagram's source. */

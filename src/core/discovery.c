@@ -362,7 +362,7 @@ uint8_t discovery_tombstones(const struct discovery *discovery,
 {
     uint8_t count = 0;
     for (unsigned i = 0; i < TOMBSTONES_MAX; i++) {
-        const struct discovery_grave *grave = &discovery->graves[i];
+        const struct discovery_tombstone *grave = &discovery->graves[i];
         uint64_t left_s = mono_elapsed(grave->expires, discovery->now) / NS_PER_S;
         if (grave->id != ID_NONE) {
             ret[count++] = (struct tombstone){grave->id, (uint32_t)(TOMBSTONE_LIFE_S - left_s)};
@@ -402,7 +402,7 @@ bool discovery_beacon(struct discovery *discovery, const struct discovery_send *
     ret->nonce = admission_nonce(discovery) | send->tag;
     ret->echo = send->echo;
     ret->digest = discovery->digest;
-    ret->flags = (uint8_t)((is_first && send->asks ? BEACON_ASKS : 0) |
+    ret->flags = (uint8_t)((is_first && send->asks ? BEACON_WANTS_REPLY : 0) |
                            (discovery->yields ? BEACON_YIELDS : 0) |
                            (admission_is_established(discovery) ? BEACON_ESTABLISHED : 0));
     ret->refusal = send->refusal;

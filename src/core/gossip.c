@@ -96,9 +96,9 @@ static bool is_news_that_it_left(const struct core *core, const struct member *m
 
 /* Replies to a probe with the newest record of each node that it names. A stale record is requested
  * from its node, and forwarded on arrival [SPEC R12]. */
-void gossip_reply(struct core *core, uint8_t peer, const struct question *probe)
+void gossip_reply(struct core *core, uint8_t peer, const struct message_probe *probe)
 {
-    outbox_to(core, peer)->answer = probe->id;
+    outbox_to(core, peer)->reply = probe->id;
     for (uint8_t i = 0; i < probe->about_count; i++) {
         uint8_t node = core_node_index(core, probe->about[i]);
         if (node == core->config.self) {

@@ -9,7 +9,7 @@ void gossip_relay(struct core *core, uint8_t peer, uint8_t node);
 void gossip_show(struct core *core, uint8_t node);
 void gossip_pass_on(struct core *core, uint8_t node, uint8_t from);
 void gossip_named(struct core *core, uint8_t peer, const struct record *before);
-void gossip_reply(struct core *core, uint8_t peer, const struct question *probe);
+void gossip_reply(struct core *core, uint8_t peer, const struct message_probe *probe);
 
 void suspicion_hint(struct core *core, uint8_t node);
 void suspicion_heard(struct core *core, uint8_t node);
@@ -19,7 +19,7 @@ void suspicion_timer(struct core *core);
 struct mono suspicion_deadline(const struct core *core);
 
 void incarnation_challenge(struct core *core, uint8_t node, uint8_t peer);
-void incarnation_take_challenge(struct core *core, const struct ask *challenge,
+void incarnation_take_challenge(struct core *core, const struct challenge *challenge,
                                 const struct message_in *message);
 void incarnation_take_echo(struct core *core, const struct echo *proof, uint8_t peer);
 void incarnation_meet_ended(struct core *core, const struct message_in *message);

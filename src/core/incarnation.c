@@ -59,20 +59,21 @@ void incarnation_challenge(struct core *core, uint8_t node, uint8_t peer)
         return;
     }
     struct message_out *out = outbox_to(core, peer);
-    if (out->ask_count == MESSAGE_ASKS_MAX) {
+    if (out->challenge_count == MESSAGE_CHALLENGES_MAX) {
         return;
     }
     if (member->challenge == 0) {
         member->challenge = draw_challenge(core, node);
     }
     *last = core->now;
-    out->asks[out->ask_count++] = (struct ask){.target = core->config.nodes[node].id,
-                                               .asker = core->config.nodes[core->config.self].id,
-                                               .challenge = member->challenge};
+    out->challenges[out->challenge_count++] =
+        (struct challenge){.target = core->config.nodes[node].id,
+                           .challenger = core->config.nodes[core->config.self].id,
+                           .challenge = member->challenge};
 }
 
 /* Proves that this incarnation is running, by the path that the challenge took [SPEC R22]. */
-static void echo(struct core *core, const struct ask *challenge, uint8_t peer, bool confirmed)
+static void echo(struct core *core, const struct challenge *challenge, uint8_t peer, bool confirmed)
 {
     struct member *member = &core->members[peer];
     uint64_t spacing_ns = timing_spacing(core->config.interval_ns);
@@ -84,7 +85,7 @@ static void echo(struct core *core, const struct ask *challenge, uint8_t peer, b
     if (out->echo_count == MESSAGE_ECHOES_MAX) {
         return;
     }
-    if (challenge->asker == core->record.node) {
+    if (challenge->challenger == core->record.node) {
         core->members[core->config.self].echoed = core->now;
     }
     member->echoed = core->now;
@@ -92,19 +93,19 @@ static void echo(struct core *core, const struct ask *challenge, uint8_t peer, b
     *proof = (struct echo){.node = core->record.node,
                            .incarnation = core->record.incarnation,
                            .seq = core->record.seq,
-                           .asker = challenge->asker,
+                           .challenger = challenge->challenger,
                            .challenge = challenge->challenge};
 }
 
 /* Returns the next hop for another node's challenge, or NODE_NONE. A challenge goes back to its
  * sender only if the sender challenges its own name, to find a duplicate node [SPEC R24]. */
-static uint8_t challenge_hop(const struct core *core, const struct ask *challenge,
+static uint8_t challenge_hop(const struct core *core, const struct challenge *challenge,
                              const struct message_in *message)
 {
     uint8_t peer = message->peer;
     uint8_t target = core_node_index(core, challenge->target);
     if (target == peer) {
-        return challenge->asker == challenge->target ? peer : NODE_NONE;
+        return challenge->challenger == challenge->target ? peer : NODE_NONE;
     }
     if (target == NODE_NONE || core->members[peer].incarnation != message->incarnation) {
         return NODE_NONE;
@@ -113,12 +114,13 @@ static uint8_t challenge_hop(const struct core *core, const struct ask *challeng
     return hop == peer ? NODE_NONE : hop;
 }
 
-void incarnation_take_challenge(struct core *core, const struct ask *challenge,
+void incarnation_take_challenge(struct core *core, const struct challenge *challenge,
                                 const struct message_in *message)
 {
     uint8_t target = core_node_index(core, challenge->target);
     if (target == core->config.self) {
-        if (challenge->asker == challenge->target && challenge->challenge >> 32 == own_mark(core)) {
+        if (challenge->challenger == challenge->target &&
+            challenge->challenge >> 32 == own_mark(core)) {
             return;
         }
         bool confirmed = core->members[message->peer].incarnation == message->incarnation;
@@ -135,11 +137,11 @@ void incarnation_take_challenge(struct core *core, const struct ask *challenge,
         return;
     }
     struct message_out *out = outbox_to(core, hop);
-    if (out->ask_count < MESSAGE_ASKS_MAX) {
-        uint8_t asker = core_node_index(core, challenge->asker);
-        out->asks[out->ask_count++] = *challenge;
+    if (out->challenge_count < MESSAGE_CHALLENGES_MAX) {
+        uint8_t challenger = core_node_index(core, challenge->challenger);
+        out->challenges[out->challenge_count++] = *challenge;
         member->passed_at = core->now;
-        member->passed |= asker == NODE_NONE ? 0 : BIT(asker);
+        member->passed |= challenger == NODE_NONE ? 0 : BIT(challenger);
     }
 }
 
@@ -220,11 +222,11 @@ static void confirm(struct core *core, uint8_t node, const struct echo *proof, u
 void incarnation_take_echo(struct core *core, const struct echo *proof, uint8_t peer)
 {
     uint8_t node = core_node_index(core, proof->node);
-    uint8_t asker = core_node_index(core, proof->asker);
-    if (node == NODE_NONE || asker == NODE_NONE) {
+    uint8_t challenger = core_node_index(core, proof->challenger);
+    if (node == NODE_NONE || challenger == NODE_NONE) {
         return;
     }
-    if (asker == core->config.self) {
+    if (challenger == core->config.self) {
         if (core_expects_echo(core, proof)) {
             confirm(core, node, proof, peer);
         }
@@ -233,11 +235,11 @@ void incarnation_take_echo(struct core *core, const struct echo *proof, uint8_t 
     /* Forward only one echo per forwarded challenge, so that replays are not amplified
      * [SPEC R22]. */
     struct member *member = &core->members[node];
-    uint8_t hop = next_hop(core, asker);
-    if ((member->passed & BIT(asker)) == 0 || (hop == peer && hop != asker)) {
+    uint8_t hop = next_hop(core, challenger);
+    if ((member->passed & BIT(challenger)) == 0 || (hop == peer && hop != challenger)) {
         return;
     }
-    member->passed &= ~BIT(asker);
+    member->passed &= ~BIT(challenger);
     struct message_out *out = outbox_to(core, hop);
     /* Echoes are handled first, and an incoming message has at most this many. */
     ASSERT(out->echo_count < MESSAGE_ECHOES_MAX);
@@ -248,10 +250,10 @@ void incarnation_take_echo(struct core *core, const struct echo *proof, uint8_t 
 /* Handles a datagram from an incarnation that was replaced but still runs [SPEC R24]. */
 void incarnation_meet_ended(struct core *core, const struct message_in *message)
 {
-    for (uint8_t i = 0; i < message->ask_count; i++) {
-        incarnation_take_challenge(core, &message->asks[i], message);
+    for (uint8_t i = 0; i < message->challenge_count; i++) {
+        incarnation_take_challenge(core, &message->challenges[i], message);
     }
-    if (message->ask_count == 0 && members_is_live(core, message->peer)) {
+    if (message->challenge_count == 0 && members_is_live(core, message->peer)) {
         show(core, message->peer);
     }
 }

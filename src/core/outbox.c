@@ -29,14 +29,14 @@ struct message_out *outbox_to(struct core *core, uint8_t peer)
     if ((core->actions->send & BIT(peer)) == 0) {
         core->actions->send |= BIT(peer);
         out->relay_count = 0;
-        out->ask_count = 0;
+        out->challenge_count = 0;
         out->echo_count = 0;
-        out->answer = 0;
+        out->reply = 0;
         enum member_state state = core->members[peer].state;
         out->whole = state != MEMBER_ALIVE && state != MEMBER_SUSPECT;
         out->next_ms = outbox_next_ms(core, peer);
-        out->question.id = 0;
-        out->question.about_count = 0;
+        out->probe.id = 0;
+        out->probe.about_count = 0;
         out->grant.vote_count = 0;
     }
     return out;
@@ -46,7 +46,7 @@ struct message_out *outbox_to(struct core *core, uint8_t peer)
  * the peer, it sends its full record. */
 void outbox_probe(struct core *core, uint8_t peer, uint8_t about)
 {
-    struct question *probe = &outbox_to(core, peer)->question;
+    struct message_probe *probe = &outbox_to(core, peer)->probe;
     probe->id = core->now.ns;
     if (about == NODE_NONE) {
         return;

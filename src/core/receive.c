@@ -89,7 +89,7 @@ static void rise(struct core *core, uint8_t node, const struct message_in *messa
     if (member->state != MEMBER_DEAD || is_overdue(core, member)) {
         return;
     }
-    bool proved = message->answer > member->died.ns && message->answer <= core->now.ns;
+    bool proved = message->reply > member->died.ns && message->reply <= core->now.ns;
     bool vouched = node != message->peer && members_is_live(core, message->peer);
     if (proved || vouched || keeps_beating(core, member)) {
         members_set_state(core, node, MEMBER_ALIVE, REASON_HEARD);
@@ -255,25 +255,25 @@ void receive_message(struct core *core, const struct message_in *message)
             take_record(core, message, &message->records[i]);
         }
     }
-    for (uint8_t i = 0; i < message->ask_count; i++) {
-        incarnation_take_challenge(core, &message->asks[i], message);
+    for (uint8_t i = 0; i < message->challenge_count; i++) {
+        incarnation_take_challenge(core, &message->challenges[i], message);
     }
     if (!confirmed) {
         return;
     }
     rise(core, peer, message);
-    if (message->answer <= core->now.ns && message->answer > member->answered.ns) {
-        member->answered.ns = message->answer;
+    if (message->reply <= core->now.ns && message->reply > member->answered.ns) {
+        member->answered.ns = message->reply;
         /* A node that was dead may only now have read older probes, so skip those samples. */
-        if (message->answer > member->died.ns) {
-            timing_sample(member, core->now.ns - message->answer, core->config.interval_ns);
+        if (message->reply > member->died.ns) {
+            timing_sample(member, core->now.ns - message->reply, core->config.interval_ns);
         }
     }
     if (message->grant.vote_count > 0) {
         candidate_take(core, message);
     }
-    if (message->question.id != 0) {
-        gossip_reply(core, peer, &message->question);
+    if (message->probe.id != 0) {
+        gossip_reply(core, peer, &message->probe);
         voter_reply(core, peer);
     }
 }
@@ -296,8 +296,8 @@ bool core_renews(const struct core *core)
 static bool is_alone(const struct message_in *message)
 {
     return message->renewed != 0 && !message->ended && message->record_count == 0 &&
-           message->ask_count == 0 && message->echo_count == 0 && message->answer == 0 &&
-           message->question.id == 0 && message->grant.vote_count == 0;
+           message->challenge_count == 0 && message->echo_count == 0 && message->reply == 0 &&
+           message->probe.id == 0 && message->grant.vote_count == 0;
 }
 
 /* May any peer need this node to relay the node's records? [SPEC R13] */

@@ -169,7 +169,7 @@ bool roster_is_configured(const struct discovery *discovery)
     return sum == discovery->configured;
 }
 
-static struct discovery_grave *find_tombstone(struct discovery *discovery, uint32_t id)
+static struct discovery_tombstone *find_tombstone(struct discovery *discovery, uint32_t id)
 {
     for (unsigned i = 0; i < TOMBSTONES_MAX; i++) {
         if (discovery->graves[i].id == id) {
@@ -181,9 +181,9 @@ static struct discovery_grave *find_tombstone(struct discovery *discovery, uint3
 
 static void clear_tombstone(struct discovery *discovery, uint32_t id)
 {
-    struct discovery_grave *grave = find_tombstone(discovery, id);
+    struct discovery_tombstone *grave = find_tombstone(discovery, id);
     if (grave != NULL) {
-        *grave = (struct discovery_grave){.id = ID_NONE};
+        *grave = (struct discovery_tombstone){.id = ID_NONE};
     }
 }
 
@@ -192,7 +192,7 @@ static void clear_tombstone(struct discovery *discovery, uint32_t id)
 static void add_tombstone(struct discovery *discovery, uint32_t id, uint32_t age_s)
 {
     struct mono expires = mono_add(discovery->now, (TOMBSTONE_LIFE_S - age_s) * NS_PER_S);
-    struct discovery_grave *grave = find_tombstone(discovery, id);
+    struct discovery_tombstone *grave = find_tombstone(discovery, id);
     if (grave == NULL) {
         grave = &discovery->graves[0];
         for (unsigned i = 1; i < TOMBSTONES_MAX; i++) {
@@ -202,7 +202,7 @@ static void add_tombstone(struct discovery *discovery, uint32_t id, uint32_t age
         }
     }
     if (mono_before(grave->expires, expires)) {
-        *grave = (struct discovery_grave){id, expires};
+        *grave = (struct discovery_tombstone){id, expires};
     }
 }
 
@@ -287,7 +287,7 @@ static bool may_live(const struct discovery *discovery, const struct discovery_p
 /* Peers may consider a node alive for a little while after it was forgotten here [SPEC J11]. */
 static bool was_just_forgotten(struct discovery *discovery, uint32_t id)
 {
-    const struct discovery_grave *grave = find_tombstone(discovery, id);
+    const struct discovery_tombstone *grave = find_tombstone(discovery, id);
     return grave != NULL && mono_elapsed(grave->expires, discovery->now) >
                                 (TOMBSTONE_LIFE_S - TOMBSTONE_FIRM_S) * NS_PER_S;
 }
@@ -333,7 +333,7 @@ void roster_take_tombstone(struct discovery *discovery, const struct tombstone *
         return;
     }
     if (at >= 0) {
-        roster_report(discovery, NEWS_FORGOT_TOLD, &discovery->peers[at].contact);
+        roster_report(discovery, NEWS_FORGOT_TOMBSTONE, &discovery->peers[at].contact);
         remove_peer(discovery, at);
     }
     add_tombstone(discovery, tombstone->id, tombstone->age_s);
@@ -382,7 +382,7 @@ void roster_age(struct discovery *discovery)
     }
     for (unsigned i = 0; i < TOMBSTONES_MAX; i++) {
         if (mono_reached(discovery->now, discovery->graves[i].expires)) {
-            discovery->graves[i] = (struct discovery_grave){.id = ID_NONE};
+            discovery->graves[i] = (struct discovery_tombstone){.id = ID_NONE};
         }
     }
 }

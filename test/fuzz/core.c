@@ -35,7 +35,7 @@ struct world {
     struct mono now;
     struct mono raw; /* by the other clock */
     struct peer peers[NODES];
-    uint64_t question; /* newest that the core has asked */
+    uint64_t probe; /* newest that the core has asked */
     struct message_in message;
     struct swarm_report swarm;
 };
@@ -79,12 +79,13 @@ static void overhear(struct world *world)
         if ((actions->send >> peer & 1) == 0)
             continue;
         const struct message_out *out = &actions->out[peer];
-        if (out->question.id != 0)
-            world->question = out->question.id;
-        for (uint8_t i = 0; i < out->ask_count; i++) {
-            const uint8_t target = core_node_index(world->guard.core, out->asks[i].target);
-            if (target < NODES && out->asks[i].asker == node_id(world, world->config.self))
-                world->peers[target].challenge = out->asks[i].challenge;
+        if (out->probe.id != 0)
+            world->probe = out->probe.id;
+        for (uint8_t i = 0; i < out->challenge_count; i++) {
+            const uint8_t target = core_node_index(world->guard.core, out->challenges[i].target);
+            if (target < NODES &&
+                out->challenges[i].challenger == node_id(world, world->config.self))
+                world->peers[target].challenge = out->challenges[i].challenge;
         }
     }
 }
@@ -273,11 +274,11 @@ static void add_records(struct world *world, bool confirmed)
 static void add_asks(struct world *world)
 {
     struct message_in *message = &world->message;
-    message->ask_count = input_below(&world->input, 3);
-    for (uint8_t i = 0; i < message->ask_count; i++)
-        message->asks[i] = (struct ask){.target = some_id(world),
-                                        .asker = some_id(world),
-                                        .challenge = input_u8(&world->input)};
+    message->challenge_count = input_below(&world->input, 3);
+    for (uint8_t i = 0; i < message->challenge_count; i++)
+        message->challenges[i] = (struct challenge){.target = some_id(world),
+                                                    .challenger = some_id(world),
+                                                    .challenge = input_u8(&world->input)};
 }
 
 /* Proofs: those that the core waits for, and those that it is to pass on. */
@@ -292,13 +293,13 @@ static bool add_echoes(struct world *world)
         struct echo echo = {.node = node_id(world, node),
                             .incarnation = message->incarnation,
                             .seq = world->peers[node].seq,
-                            .asker = node_id(world, world->config.self),
+                            .challenger = node_id(world, world->config.self),
                             .challenge = world->peers[node].challenge};
         if ((bits & 8U) != 0)
             echo.incarnation = 1 + (bits >> 4) % INCARNATIONS;
         if ((bits & 128U) != 0)
-            echo.asker = some_id(world);
-        if (echo.asker == node_id(world, world->config.self)) {
+            echo.challenger = some_id(world);
+        if (echo.challenger == node_id(world, world->config.self)) {
             if (!core_expects_echo(world->guard.core, &echo))
                 continue;
             proved = proved || (node == message->peer && echo.incarnation == message->incarnation);
@@ -313,13 +314,13 @@ static void add_questions(struct world *world)
     struct message_in *message = &world->message;
     const uint8_t bits = input_u8(&world->input);
     if ((bits & 1U) != 0)
-        message->answer = (bits & 2U) != 0 ? input_number(&world->input, 8) : world->question;
+        message->reply = (bits & 2U) != 0 ? input_number(&world->input, 8) : world->probe;
     if ((bits & 4U) == 0)
         return;
-    message->question.id = 1 + input_number(&world->input, 2);
-    message->question.about_count = (uint8_t)((bits >> 3) % (MESSAGE_ABOUT_MAX + 1));
-    for (uint8_t i = 0; i < message->question.about_count; i++)
-        message->question.about[i] = some_id(world);
+    message->probe.id = 1 + input_number(&world->input, 2);
+    message->probe.about_count = (uint8_t)((bits >> 3) % (MESSAGE_ABOUT_MAX + 1));
+    for (uint8_t i = 0; i < message->probe.about_count; i++)
+        message->probe.about[i] = some_id(world);
 }
 
 /* What a voter says to the record that the core has sent last, or to another one. */
@@ -349,8 +350,8 @@ static void ask_for_itself(struct world *world)
 {
     struct message_in *message = &world->message;
     const uint32_t id = node_id(world, message->peer);
-    message->ask_count = input_below(&world->input, 2);
-    message->asks[0] = (struct ask){id, id, 5};
+    message->challenge_count = input_below(&world->input, 2);
+    message->challenges[0] = (struct challenge){id, id, 5};
     if (message->incarnation == core_member_incarnation(world->guard.core, message->peer))
         return;
     struct event event = {.type = EVENT_MESSAGE, .message = message};
@@ -360,11 +361,11 @@ static void ask_for_itself(struct world *world)
 static void clear_message(struct message_in *message)
 {
     message->record_count = 0;
-    message->ask_count = 0;
+    message->challenge_count = 0;
     message->echo_count = 0;
-    message->answer = 0;
-    message->question.id = 0;
-    message->question.about_count = 0;
+    message->reply = 0;
+    message->probe.id = 0;
+    message->probe.about_count = 0;
     message->grant.vote_count = 0;
 }
 
@@ -414,7 +415,7 @@ static void converse(struct world *world, uint8_t node)
     struct echo echo = {.node = node_id(world, message->peer),
                         .incarnation = peer->incarnation,
                         .seq = peer->seq + 1,
-                        .asker = node_id(world, world->config.self),
+                        .challenger = node_id(world, world->config.self),
                         .challenge = peer->challenge};
     const bool proves = core_expects_echo(world->guard.core, &echo);
     if (proves)
@@ -426,8 +427,8 @@ static void converse(struct world *world, uint8_t node)
         proves || core_member_incarnation(world->guard.core, message->peer) == peer->incarnation;
     message->record_count = record_comes_in(world, &message->records[0].record, confirmed) ? 1 : 0;
     if (confirmed) {
-        message->answer = world->question;
-        message->question.id = world->now.ns;
+        message->reply = world->probe;
+        message->probe.id = world->now.ns;
         add_grant(world);
     }
     struct event event = {.type = EVENT_MESSAGE, .message = message};
@@ -625,7 +626,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
     }
     world->input = (struct input){bytes, length};
     world->now.ns = world->raw.ns = NS_PER_S;
-    world->question = 0;
+    world->probe = 0;
     world->reloads = false;
     draw_config(&world->input, &world->config);
     for (uint8_t node = 0; node < NODES; node++)

@@ -240,9 +240,9 @@ static void check_message(const struct core_guard *guard, uint8_t peer)
     const struct message_out *out = &guard->actions.out[peer];
     uint64_t relayed = 0;
     MUST(guard->config->nodes[peer].id != ID_NONE);
-    MUST(out->question.about_count <= guard->config->node_count);
-    MUST(out->question.id != 0 || out->question.about_count == 0);
-    MUST(out->ask_count <= MESSAGE_ASKS_MAX && out->echo_count <= MESSAGE_ECHOES_MAX);
+    MUST(out->probe.about_count <= guard->config->node_count);
+    MUST(out->probe.id != 0 || out->probe.about_count == 0);
+    MUST(out->challenge_count <= MESSAGE_CHALLENGES_MAX && out->echo_count <= MESSAGE_ECHOES_MAX);
     MUST(out->relay_count < guard->config->node_count);
     for (uint8_t i = 0; i < out->relay_count; i++) {
         const uint8_t node = out->relays[i].node;
@@ -251,8 +251,8 @@ static void check_message(const struct core_guard *guard, uint8_t peer)
         MUST((relayed >> node & 1) == 0);
         relayed |= UINT64_C(1) << node;
     }
-    for (uint8_t i = 0; i < out->ask_count; i++)
-        MUST(core_node_index(guard->core, out->asks[i].target) != NODE_NONE);
+    for (uint8_t i = 0; i < out->challenge_count; i++)
+        MUST(core_node_index(guard->core, out->challenges[i].target) != NODE_NONE);
 }
 
 /* Everybody hears of a drain, by a command or by the swarm, and of no VIP that this node does not

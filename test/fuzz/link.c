@@ -56,7 +56,7 @@ static void tell_checker(struct lab *lab, const struct change *change)
         core_view_vip(lab->guard.core, change->vip, lab->now, &view);
     news = hook_event_of_change(change, &lab->conf, view.holder, reason_text(change->reason));
     if (news != NULL)
-        checker_link_tell(&lab->checker_link, news);
+        checker_link_send(&lab->checker_link, news);
 }
 
 static void carry_out(struct lab *lab, const struct action *action)

@@ -93,11 +93,11 @@ static void check_records(const struct message_in *message)
         MUST(record_encode(&again, &twice));
         MUST(once.length == twice.length && memcmp(first, second, once.length) == 0);
     }
-    MUST(message->ask_count <= MESSAGE_ASKS_MAX);
+    MUST(message->challenge_count <= MESSAGE_CHALLENGES_MAX);
     MUST(message->echo_count <= MESSAGE_ECHOES_MAX);
-    MUST(message->question.about_count <= MESSAGE_ABOUT_MAX);
-    for (uint8_t i = 0; i < message->question.about_count; i++)
-        MUST(message->question.about[i] != ID_NONE);
+    MUST(message->probe.about_count <= MESSAGE_ABOUT_MAX);
+    for (uint8_t i = 0; i < message->probe.about_count; i++)
+        MUST(message->probe.about[i] != ID_NONE);
 }
 
 /* msgpack-c, asked only now that its allocations are bounded, reads the same items to the same end.
@@ -143,10 +143,11 @@ static void check_datagram(const struct lab *lab, const struct datagram *datagra
 static void overhear(struct lab *lab, uint8_t to)
 {
     const struct message_out *out = &lab->guard.actions.out[to];
-    for (uint8_t i = 0; i < out->ask_count; i++) {
-        const uint8_t target = core_node_index(lab->guard.core, out->asks[i].target);
-        if (target < SEALED_NODES && out->asks[i].asker == lab->config.nodes[SEALED_SELF].id)
-            lab->peers[target].challenge = out->asks[i].challenge;
+    for (uint8_t i = 0; i < out->challenge_count; i++) {
+        const uint8_t target = core_node_index(lab->guard.core, out->challenges[i].target);
+        if (target < SEALED_NODES &&
+            out->challenges[i].challenger == lab->config.nodes[SEALED_SELF].id)
+            lab->peers[target].challenge = out->challenges[i].challenge;
     }
 }
 
@@ -214,7 +215,7 @@ static void put_echo(const struct lab *lab, uint8_t node, struct buffer *items)
     struct echo echo = {.node = lab->config.nodes[node].id,
                         .incarnation = lab->peers[node].incarnation,
                         .seq = 1,
-                        .asker = lab->config.nodes[SEALED_SELF].id,
+                        .challenger = lab->config.nodes[SEALED_SELF].id,
                         .challenge = lab->peers[node].challenge};
     uint8_t bytes[ITEM_ECHO_SIGNED];
     struct keyring_signature signature;

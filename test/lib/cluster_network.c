@@ -209,7 +209,7 @@ bool cluster_send(struct cluster *cluster, uint8_t from, uint8_t to,
     uint8_t peer = cluster_node_of(host, to);
     unsigned count = wire_egress(host->wire, host->core, to, message, cluster->made);
     cluster->datagrams += count;
-    cluster->questions[from][peer] += message->question.id != 0 ? 1U : 0U;
+    cluster->questions[from][peer] += message->probe.id != 0 ? 1U : 0U;
     if (host->link_down) {
         return false;
     }

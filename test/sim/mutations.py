@@ -55,7 +55,7 @@ MUTANTS = {
         "        incarnation_challenge(core, node, peer);\n"
         "        incarnation_take_echo(core, &(struct echo){.node = record->node,\n"
         "            .incarnation = record->incarnation, .seq = record->seq,\n"
-        "            .asker = core->config.nodes[core->config.self].id,\n"
+        "            .challenger = core->config.nodes[core->config.self].id,\n"
         "            .challenge = member->challenge}, peer);")]},
     "two under one name never meet": {"core/incarnation.c": [(
         "mono_elapsed(core->now, member->shown) >= spacing_ns",
@@ -612,11 +612,11 @@ UNITS = {
         "any token will do": {"lib/wire/chain.c": [(
             "return memcmp(walk.token, known->token, TOKEN_BYTES) == 0;", "return true;")]},
         "what is sent once is known": {"lib/wire/egress.c": [(
-            "#define TOLD_TIMES 2", "#define TOLD_TIMES 1")]},
+            "#define FULL_SENDS 2", "#define FULL_SENDS 1")]},
         "a changed record is renewed": {"lib/wire/egress.c": [(
             "           memcmp(bytes, own->bytes, own->length) == 0;", "           true;")]},
         "who restarts knows what it was told": {"lib/wire/ingress.c": [(
-            "wire->peers[arrival.sender].told_times = 0;", "(void)0;")]},
+            "wire->peers[arrival.sender].sent_times = 0;", "(void)0;")]},
     },
     "core_clients": {
         "a holder yields to a deaf node": {"core/split_brain.c": [(

@@ -156,7 +156,7 @@ static void test_it_runs_each_check_again_and_says_that_it_lives(void **state)
     start(run);
     for (int n = 0; n < 5; n++)
         assert_int_equal(next_result(run).outcome, IPC_OUTCOME_OK);
-    assert_true(ipc_alive_look(run->alive));
+    assert_true(ipc_alive_check(run->alive));
     finish(run);
 }
 

@@ -8,7 +8,7 @@
 
 static bool is_asked(uint8_t node)
 {
-    return sends_to(node) && actions.out[node].question.id != 0;
+    return sends_to(node) && actions.out[node].probe.id != 0;
 }
 
 /* It has promised its vote to that node, for so long. */
@@ -61,7 +61,7 @@ static void test_a_heartbeat_that_a_majority_has_answered_is_not_sent_again(void
     uint64_t seq = core->record.seq;
     vote_at(core, 1, seq, VERDICT_GRANTED);
     step(core, T_NS / 8, (struct event){.type = EVENT_FRAME});
-    say(2)->question.id = 7;
+    say(2)->probe.id = 7;
     deliver(core);
     assert_true(core->record.seq > seq);
     while (mono_before(core_deadline(core), core->beat_next)) {

@@ -38,7 +38,7 @@ static void answer(struct core *core, uint8_t node, uint64_t seq, uint32_t hash)
 {
     struct record record = record_with(node, seq, hash);
     hear(core, node, &record);
-    say(node)->answer = core->now.ns;
+    say(node)->reply = core->now.ns;
     deliver(core);
 }
 
@@ -144,10 +144,10 @@ static void test_what_lay_under_way_is_no_word_of_the_new_set(void **unused)
     reload(core, 4, OWN);
     hear(core, 1, &record);
     assert_true(sends_to(1)); /* it is asked */
-    assert_int_not_equal(actions.out[1].question.id, 0);
+    assert_int_not_equal(actions.out[1].probe.id, 0);
     record = record_with(2, 2, OWN);
     hear(core, 2, &record);
-    say(2)->answer = core->voters.began.ns - 1; /* to an older question */
+    say(2)->reply = core->voters.began.ns - 1; /* to an older question */
     deliver(core);
     wait_lease(core);
     wait_lease(core);
@@ -197,7 +197,7 @@ static struct vote vote_for(struct core *core, uint8_t node, uint64_t seq)
     struct record record = record_with(node, seq, OWN);
     record.vips[0].state = VIP_CLAIMING;
     hear(core, node, &record);
-    say(node)->question.id = 7;
+    say(node)->probe.id = 7;
     deliver(core);
     assert_int_equal(actions.out[node].grant.vote_count, 1);
     return actions.out[node].grant.votes[0];
@@ -462,7 +462,7 @@ static void test_an_answer_just_after_the_change_may_tell_of_before(void **unuse
     for (uint8_t node = 1; node < 4; node++) {
         struct record record = record_with(node, 2, OWN);
         hear(core, node, &record);
-        say(node)->answer = changed_ns + T_NS / 32 - 1;
+        say(node)->reply = changed_ns + T_NS / 32 - 1;
         deliver(core);
     }
     wait_lease(core);

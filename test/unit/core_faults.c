@@ -43,7 +43,7 @@ static void test_a_mute_holder_replies_with_a_heartbeat(void **unused)
     (void)unused;
     struct core *core = mute_holder();
     struct record other = record_of(1, 2, VIP_STANDBY);
-    say_own(core, 1, &other)->question.id = 1;
+    say_own(core, 1, &other)->probe.id = 1;
     deliver(core);
     assert_true(sends_to(1) && actions.beats);
     assert_int_equal(count(ACTION_DEADLINE), 0);
@@ -264,17 +264,17 @@ static void test_an_echo_is_passed_on_once_and_only_if_the_ask_was(void **unused
 {
     (void)unused;
     struct core *core = new_core();
-    struct record asker = record_of(1, 1, VIP_STANDBY);
+    struct record challenger = record_of(1, 1, VIP_STANDBY);
     struct record target = record_of(2, 1, VIP_STANDBY);
-    hear(core, 1, &asker);
+    hear(core, 1, &challenger);
     hear(core, 2, &target);
     struct message_in *message = calloc(1, sizeof *message);
     assert_non_null(message);
     message->peer = 2;
     message->incarnation = 502;
     message->echo_count = 1;
-    message->echoes[0] =
-        (struct echo){.node = 1002, .incarnation = 502, .seq = 1, .asker = 1001, .challenge = 42};
+    message->echoes[0] = (struct echo){
+        .node = 1002, .incarnation = 502, .seq = 1, .challenger = 1001, .challenge = 42};
     struct event echo = {.type = EVENT_MESSAGE, .message = message};
     step(core, 1000, echo);
     assert_false((actions.send & BIT(1)) != 0);
@@ -283,10 +283,10 @@ static void test_an_echo_is_passed_on_once_and_only_if_the_ask_was(void **unused
     assert_non_null(ask);
     ask->peer = 1;
     ask->incarnation = 501;
-    ask->ask_count = 1;
-    ask->asks[0] = (struct ask){.target = 1002, .asker = 1001, .challenge = 42};
+    ask->challenge_count = 1;
+    ask->challenges[0] = (struct challenge){.target = 1002, .challenger = 1001, .challenge = 42};
     step(core, T_NS / 2, (struct event){.type = EVENT_MESSAGE, .message = ask});
-    assert_int_equal(actions.out[2].ask_count, 1);
+    assert_int_equal(actions.out[2].challenge_count, 1);
     step(core, 1000, echo);
     assert_true((actions.send & BIT(1)) != 0);
     assert_int_equal(actions.out[1].echo_count, 1);
@@ -313,8 +313,8 @@ static void test_a_dead_node_rises_with_an_answer_not_with_a_datagram_held_back(
     assert_non_null(answer);
     answer->peer = 1;
     answer->incarnation = 501;
-    answer->answer = actions.out[1].question.id;
-    assert_true(answer->answer != 0);
+    answer->reply = actions.out[1].probe.id;
+    assert_true(answer->reply != 0);
     step(core, 1000, (struct event){.type = EVENT_MESSAGE, .message = answer});
     assert_int_equal(core->members[1].state, MEMBER_ALIVE);
     free(answer);

@@ -95,12 +95,12 @@ static void test_a_question_about_nobody_in_particular_gets_an_answer_and_no_rel
     (void)unused;
     struct core *core = core_that_hears(2);
     struct message_in *message = say(1);
-    message->question.id = 5;
+    message->probe.id = 5;
     const uint32_t about[] = {4242, 1001, 1000, 1009}; /* unknown, asker, this node, not alive */
-    message->question.about_count = 4;
-    memcpy(message->question.about, about, sizeof about);
+    message->probe.about_count = 4;
+    memcpy(message->probe.about, about, sizeof about);
     deliver(core);
-    assert_int_equal(actions.out[1].answer, 5);
+    assert_int_equal(actions.out[1].reply, 5);
     assert_int_equal(relays_to(1), 0);
     free(core);
 }
@@ -115,16 +115,16 @@ static void test_a_question_about_who_has_left_is_answered_with_the_farewell(voi
     leaving.flags |= RECORD_LEAVING;
     hear(core, 1, &leaving);
     struct message_in *message = say(2);
-    message->question.id = 5;
-    message->question.about[message->question.about_count++] = 1001;
+    message->probe.id = 5;
+    message->probe.about[message->probe.about_count++] = 1001;
     deliver(core);
     assert_int_equal(relays_to(2), 1);
     assert_int_equal(actions.out[2].relays[0].node, 1);
     assert_false(sends_to(1)); /* it is asked nothing more */
     tick(core, 3 * timing_detection(T_NS));
     message = say(2);
-    message->question.id = 6;
-    message->question.about[message->question.about_count++] = 1001;
+    message->probe.id = 6;
+    message->probe.about[message->probe.about_count++] = 1001;
     deliver(core);
     assert_int_equal(relays_to(2), 0); /* nobody can suspect it any more */
     free(core);
@@ -136,14 +136,14 @@ static void test_a_question_is_answered_with_the_newest_of_each(void **unused)
     (void)unused;
     struct core *core = core_that_hears(3);
     struct message_in *message = say(1);
-    message->question.id = 5;
+    message->probe.id = 5;
     const uint32_t about[] = {1002, 1003, 1002};
-    message->question.about_count = 3;
-    memcpy(message->question.about, about, sizeof about);
+    message->probe.about_count = 3;
+    memcpy(message->probe.about, about, sizeof about);
     deliver(core);
     assert_int_equal(relays_to(1), 2);
     assert_true(actions.out[1].relays[0].age_ns >= T_NS);
-    assert_true(actions.out[2].question.id != 0); /* not fresh: asked for */
+    assert_true(actions.out[2].probe.id != 0); /* not fresh: asked for */
     free(core);
 }
 
@@ -154,15 +154,15 @@ static void test_the_echo_of_a_clone_goes_back_to_who_asked(void **unused)
     (void)unused;
     struct core *core = core_that_hears(1);
     struct message_in *message = say(1);
-    message->ask_count = 1;
-    message->asks[0] = (struct ask){.target = 1001, .asker = 1001, .challenge = 9};
+    message->challenge_count = 1;
+    message->challenges[0] = (struct challenge){.target = 1001, .challenger = 1001, .challenge = 9};
     deliver(core);
-    assert_int_equal(actions.out[1].ask_count, 1);
+    assert_int_equal(actions.out[1].challenge_count, 1);
     message = say(1);
     message->incarnation = 4711;
     message->echo_count = 1;
-    message->echoes[0] =
-        (struct echo){.node = 1001, .incarnation = 4711, .seq = 1, .asker = 1001, .challenge = 9};
+    message->echoes[0] = (struct echo){
+        .node = 1001, .incarnation = 4711, .seq = 1, .challenger = 1001, .challenge = 9};
     deliver(core);
     assert_int_equal(actions.out[1].echo_count, 1);
     assert_int_equal(relays_to(1), 0);
@@ -301,7 +301,7 @@ static void test_nobody_is_named_as_not_heard_before_what_waits_is_read(void **u
     struct message_in *message = say(1);
     message->record_count = 1;
     message->records[0].record = other;
-    message->question.id = 7;
+    message->probe.id = 7;
     deliver(core); /* the first of those that wait, which is answered */
     assert_true(sends_to(1));
     assert_int_equal(core->record.unheard_count, 0);

@@ -391,7 +391,7 @@ static void test_a_heartbeat_that_no_majority_answers_is_sent_again_with_a_new_s
     assert_true(sends_to(1));
     tick(core, T_NS / 8);
     assert_true(sends_to(1));
-    assert_true(actions.out[1].question.id != 0);
+    assert_true(actions.out[1].probe.id != 0);
     assert_int_equal(core->record.seq, seq + 1);
     vote_at(core, 1, seq + 1, VERDICT_GRANTED);
     tick(core, T_NS / 8);

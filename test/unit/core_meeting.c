@@ -234,7 +234,7 @@ static void a_seed_at_any_address_of_a_node_counts_as_answered(void **unused)
     admit(HOST_NEW); /* by a broadcast */
     assert_true(discovery.join.is_silent);
     struct beacon reply = reply_of(HOST_NEW + 1, &call);
-    reply.flags = BEACON_ASKS;
+    reply.flags = BEACON_WANTS_REPLY;
     receive(reply);
     assert_int_equal(call_to(HOST_NEW + 1)->echo, reply.nonce);
     assert_int_equal(call_to(HOST_SEED)->echo, reply.nonce);
@@ -340,7 +340,7 @@ static void a_hello_asks_a_crowd_of_new_members_in_turn(void **unused)
         tick(core, mono_elapsed(core_deadline(core), core->now));
         uint64_t asked = 0;
         for (uint8_t node = 1; node <= NODES; node++) {
-            asked |= sends_to(node) && actions.out[node].ask_count > 0 ? BIT(node) : 0;
+            asked |= sends_to(node) && actions.out[node].challenge_count > 0 ? BIT(node) : 0;
         }
         assert_in_range(__builtin_popcountll(asked), 0, 4);
         asked_again |= asked;
@@ -357,7 +357,7 @@ static void a_join_does_not_put_off_a_failover(void **unused)
     add_member();
     tick(core, 0);
     assert_true(sends_to(NODES));
-    assert_int_not_equal(actions.out[NODES].question.id, 0);
+    assert_int_not_equal(actions.out[NODES].probe.id, 0);
     holder = record_of(1, 2, VIP_STANDBY);
     holder.flags |= RECORD_LEAVING;
     hear(core, 1, &holder);

@@ -25,7 +25,7 @@ static void test_an_echo_is_expected_only_of_the_challenge_that_was_sent(void **
 {
     (void)unused;
     struct core *core = core_that_hears(1);
-    struct echo echo = {.node = 1001, .incarnation = 501, .seq = 1, .asker = 1000};
+    struct echo echo = {.node = 1001, .incarnation = 501, .seq = 1, .challenger = 1000};
     assert_false(core_expects_echo(core, &echo)); /* nothing was asked */
     core->members[1].challenge = 42;
     assert_false(core_expects_echo(core, &echo));
@@ -45,8 +45,8 @@ static void test_an_unexpected_echo_confirms_nothing(void **unused)
     struct core *core = core_that_hears(1);
     struct message_in *message = say(1);
     message->echo_count = 1;
-    message->echoes[0] =
-        (struct echo){.node = 1002, .incarnation = 502, .seq = 1, .asker = 1000, .challenge = 7};
+    message->echoes[0] = (struct echo){
+        .node = 1002, .incarnation = 502, .seq = 1, .challenger = 1000, .challenge = 7};
     deliver(core);
     assert_int_equal(core->members[2].state, MEMBER_UNKNOWN);
     assert_int_equal(core_member_incarnation(core, 2), 0);
@@ -72,11 +72,11 @@ static void test_an_echo_of_what_is_confirmed_changes_nothing(void **unused)
     message->record_count = 1;
     message->records[0].record = former;
     deliver(core);
-    uint64_t challenge = actions.out[1].asks[0].challenge;
+    uint64_t challenge = actions.out[1].challenges[0].challenge;
     message = say(1);
     message->echo_count = 1;
     message->echoes[0] = (struct echo){
-        .node = 1001, .incarnation = 501, .seq = 1, .asker = 1000, .challenge = challenge};
+        .node = 1001, .incarnation = 501, .seq = 1, .challenger = 1000, .challenge = challenge};
     deliver(core);
     assert_int_equal(core_member_incarnation(core, 1), 501);
     assert_int_equal(core->members[1].challenge, 0);
@@ -104,7 +104,7 @@ static void settle_doubt(struct core *core)
     message->echoes[0] = (struct echo){.node = 1001,
                                        .incarnation = 501,
                                        .seq = 1,
-                                       .asker = 1000,
+                                       .challenger = 1000,
                                        .challenge = core->members[1].challenge};
     deliver(core);
 }
@@ -157,8 +157,9 @@ static bool answers_who_asks_about_this_node(struct core *core, uint64_t challen
 {
     core->now = mono_add(core->now, T_NS);
     struct message_in *message = say(1);
-    message->ask_count = 1;
-    message->asks[0] = (struct ask){.target = 1000, .asker = 1000, .challenge = challenge};
+    message->challenge_count = 1;
+    message->challenges[0] =
+        (struct challenge){.target = 1000, .challenger = 1000, .challenge = challenge};
     deliver(core);
     return sends_to(1) && actions.out[1].echo_count == 1;
 }
@@ -174,8 +175,8 @@ static void test_an_own_ask_that_comes_back_is_not_that_of_another_one(void **un
     message->records[0].record = record_of(0, 1, VIP_STANDBY);
     message->records[0].record.incarnation = 4711;
     deliver(core);
-    assert_int_equal(actions.out[1].ask_count, 1);
-    uint64_t challenge = actions.out[1].asks[0].challenge;
+    assert_int_equal(actions.out[1].challenge_count, 1);
+    uint64_t challenge = actions.out[1].challenges[0].challenge;
     core->members[0].challenge = 0;
     assert_false(answers_who_asks_about_this_node(core, challenge));
     assert_true(answers_who_asks_about_this_node(core, 9));
@@ -191,7 +192,7 @@ static uint64_t seq_after_echo(uint64_t fresh, uint64_t seq)
     struct message_in *message = say(1);
     message->echo_count = 1;
     message->echoes[0] = (struct echo){
-        .node = 1001, .incarnation = 501, .seq = fresh, .asker = 1000, .challenge = 42};
+        .node = 1001, .incarnation = 501, .seq = fresh, .challenger = 1000, .challenge = 42};
     message->record_count = 1;
     message->records[0].record = record_of(1, seq, VIP_STANDBY);
     deliver(core);
@@ -216,8 +217,8 @@ static void test_echoes_that_concern_unknown_nodes_are_not_passed_on(void **unus
     (void)unused;
     struct core *core = core_that_hears(2);
     const struct echo echoes[] = {
-        {.node = 4242, .incarnation = 1, .seq = 1, .asker = 1002, .challenge = 1},
-        {.node = 1001, .incarnation = 501, .seq = 1, .asker = 4242, .challenge = 1}};
+        {.node = 4242, .incarnation = 1, .seq = 1, .challenger = 1002, .challenge = 1},
+        {.node = 1001, .incarnation = 501, .seq = 1, .challenger = 4242, .challenge = 1}};
     core->members[1].passed = UINT64_MAX;
     struct message_in *message = say(1);
     message->echo_count = 2;
@@ -237,8 +238,8 @@ static void test_an_echo_is_not_sent_back_to_its_relay(void **unused)
     core->members[1].passed = BIT(3);
     struct message_in *message = say(2);
     message->echo_count = 1;
-    message->echoes[0] =
-        (struct echo){.node = 1001, .incarnation = 501, .seq = 1, .asker = 1003, .challenge = 1};
+    message->echoes[0] = (struct echo){
+        .node = 1001, .incarnation = 501, .seq = 1, .challenger = 1003, .challenge = 1};
     deliver(core);
     assert_true(!sends_to(2) || actions.out[2].echo_count == 0);
     assert_true((core->members[1].passed & BIT(3)) != 0);
@@ -253,11 +254,14 @@ static void test_what_has_no_room_is_left_out(void **unused)
     struct message_in *message = say(1);
     for (uint8_t i = 0; i < MESSAGE_ECHOES_MAX; i++) {
         core->members[2 + i].passed = BIT(1);
-        message->echoes[message->echo_count++] = (struct echo){
-            .node = 1002U + i, .incarnation = 502U + i, .seq = 1, .asker = 1001, .challenge = 1};
+        message->echoes[message->echo_count++] = (struct echo){.node = 1002U + i,
+                                                               .incarnation = 502U + i,
+                                                               .seq = 1,
+                                                               .challenger = 1001,
+                                                               .challenge = 1};
     }
-    message->ask_count = 1;
-    message->asks[0] = (struct ask){.target = 1000, .asker = 1001, .challenge = 9};
+    message->challenge_count = 1;
+    message->challenges[0] = (struct challenge){.target = 1000, .challenger = 1001, .challenge = 9};
     deliver(core);
     assert_int_equal(actions.out[1].echo_count, MESSAGE_ECHOES_MAX);
     for (uint8_t i = 0; i < MESSAGE_ECHOES_MAX; i++) {
@@ -274,7 +278,7 @@ static void test_an_ask_goes_to_its_target_and_nowhere_else(void **unused)
     const struct {
         const char *what;
         uint32_t target;
-        uint32_t asker;
+        uint32_t challenger;
         uint8_t reaches; /* or NODE_NONE */
     } cases[] = {
         {"for another node", 1002, 1001, 2},
@@ -289,12 +293,12 @@ static void test_an_ask_goes_to_its_target_and_nowhere_else(void **unused)
         core->members[3].via = 1;
         core->members[3].direct = (struct mono){0};
         struct message_in *message = say(1);
-        message->ask_count = 1;
-        message->asks[0] =
-            (struct ask){.target = cases[i].target, .asker = cases[i].asker, .challenge = 9};
+        message->challenge_count = 1;
+        message->challenges[0] = (struct challenge){
+            .target = cases[i].target, .challenger = cases[i].challenger, .challenge = 9};
         deliver(core);
         for (uint8_t node = 1; node < NODES; node++) {
-            bool reached = sends_to(node) && actions.out[node].ask_count > 0;
+            bool reached = sends_to(node) && actions.out[node].challenge_count > 0;
             if (reached != (node == cases[i].reaches)) {
                 fail_msg("an ask %s: node %u", cases[i].what, node);
             }
@@ -308,10 +312,10 @@ static void test_who_has_not_proved_to_run_has_no_ask_passed_on(void **unused)
     (void)unused;
     struct core *core = core_that_hears(2);
     struct message_in *message = say(3);
-    message->ask_count = 1;
-    message->asks[0] = (struct ask){.target = 1002, .asker = 1003, .challenge = 9};
+    message->challenge_count = 1;
+    message->challenges[0] = (struct challenge){.target = 1002, .challenger = 1003, .challenge = 9};
     deliver(core);
-    assert_true(!sends_to(2) || actions.out[2].ask_count == 0);
+    assert_true(!sends_to(2) || actions.out[2].challenge_count == 0);
     free(core);
 }
 
@@ -321,10 +325,11 @@ static void test_an_ask_is_passed_on_once_per_half_a_spacing(void **unused)
     struct core *core = core_that_hears(2);
     for (unsigned i = 0; i < 2; i++) {
         struct message_in *message = say(1);
-        message->ask_count = 1;
-        message->asks[0] = (struct ask){.target = 1002, .asker = 1001, .challenge = 9};
+        message->challenge_count = 1;
+        message->challenges[0] =
+            (struct challenge){.target = 1002, .challenger = 1001, .challenge = 9};
         deliver(core);
-        assert_int_equal(sends_to(2) && actions.out[2].ask_count > 0, i == 0);
+        assert_int_equal(sends_to(2) && actions.out[2].challenge_count > 0, i == 0);
     }
     free(core);
 }
@@ -339,7 +344,7 @@ static void test_asks_beyond_what_a_datagram_carries_wait(void **unused)
         message->records[message->record_count++].record = record_of(node, 1, VIP_STANDBY);
     }
     deliver(core);
-    assert_int_equal(actions.out[1].ask_count, MESSAGE_ASKS_MAX);
+    assert_int_equal(actions.out[1].challenge_count, MESSAGE_CHALLENGES_MAX);
     assert_int_equal(core->members[7].challenge, 0);
     free(core);
 }
@@ -349,14 +354,14 @@ static void test_asks_for_many_nodes_behind_one_relay_go_there_together(void **u
     (void)unused;
     struct core *core = core_that_hears(7);
     struct message_in *message = say(1);
-    for (uint8_t i = 0; i < MESSAGE_ASKS_MAX; i++) {
+    for (uint8_t i = 0; i < MESSAGE_CHALLENGES_MAX; i++) {
         core->members[3 + i].via = 2;
         core->members[3 + i].direct = (struct mono){0};
-        message->asks[message->ask_count++] =
-            (struct ask){.target = 1003U + i, .asker = 1001, .challenge = 9};
+        message->challenges[message->challenge_count++] =
+            (struct challenge){.target = 1003U + i, .challenger = 1001, .challenge = 9};
     }
     deliver(core);
-    assert_int_equal(actions.out[2].ask_count, MESSAGE_ASKS_MAX);
+    assert_int_equal(actions.out[2].challenge_count, MESSAGE_CHALLENGES_MAX);
     free(core);
 }
 
@@ -368,12 +373,12 @@ static void test_no_ask_goes_through_a_relay_that_is_dead(void **unused)
     core->members[3].direct = (struct mono){0};
     core->members[2].state = MEMBER_DEAD;
     struct message_in *message = say(1);
-    message->ask_count = 1;
-    message->asks[0] = (struct ask){.target = 1003, .asker = 1001, .challenge = 9};
+    message->challenge_count = 1;
+    message->challenges[0] = (struct challenge){.target = 1003, .challenger = 1001, .challenge = 9};
     deliver(core);
-    assert_true(!sends_to(2) || actions.out[2].ask_count == 0);
+    assert_true(!sends_to(2) || actions.out[2].challenge_count == 0);
     assert_true(sends_to(3));
-    assert_int_equal(actions.out[3].ask_count, 1); /* straight: it may be heard again */
+    assert_int_equal(actions.out[3].challenge_count, 1); /* straight: it may be heard again */
     free(core);
 }
 
@@ -383,18 +388,18 @@ static void test_an_ask_that_has_no_room_is_left_out_and_may_come_again(void **u
     (void)unused;
     struct core *core = core_that_hears(1);
     struct message_in *message = say(1);
-    for (uint8_t node = 2; node < 2 + MESSAGE_ASKS_MAX; node++) {
+    for (uint8_t node = 2; node < 2 + MESSAGE_CHALLENGES_MAX; node++) {
         message->records[message->record_count++].record = record_of(node, 1, VIP_STANDBY);
     }
-    message->ask_count = 1;
-    message->asks[0] = (struct ask){.target = 1001, .asker = 1001, .challenge = 9};
+    message->challenge_count = 1;
+    message->challenges[0] = (struct challenge){.target = 1001, .challenger = 1001, .challenge = 9};
     deliver(core);
-    assert_int_equal(actions.out[1].ask_count, MESSAGE_ASKS_MAX);
-    assert_true(actions.out[1].asks[MESSAGE_ASKS_MAX - 1].target != 1001);
+    assert_int_equal(actions.out[1].challenge_count, MESSAGE_CHALLENGES_MAX);
+    assert_true(actions.out[1].challenges[MESSAGE_CHALLENGES_MAX - 1].target != 1001);
     message->record_count = 0;
     deliver(core);
-    assert_int_equal(actions.out[1].ask_count, 1);
-    assert_int_equal(actions.out[1].asks[0].target, 1001);
+    assert_int_equal(actions.out[1].challenge_count, 1);
+    assert_int_equal(actions.out[1].challenges[0].target, 1001);
     free(core);
 }
 
@@ -414,17 +419,17 @@ static void test_another_daemon_of_this_name_is_asked_and_its_proof_stops_this_o
     (void)unused;
     struct core *core = core_that_hears(1);
     say_own_name(core, 1); /* its own record, come round */
-    assert_true(!sends_to(1) || actions.out[1].ask_count == 0);
+    assert_true(!sends_to(1) || actions.out[1].challenge_count == 0);
     say_own_name(core, 4711);
-    assert_int_equal(actions.out[1].ask_count, 1);
-    assert_int_equal(actions.out[1].asks[0].target, 1000);
-    uint64_t challenge = actions.out[1].asks[0].challenge;
+    assert_int_equal(actions.out[1].challenge_count, 1);
+    assert_int_equal(actions.out[1].challenges[0].target, 1000);
+    uint64_t challenge = actions.out[1].challenges[0].challenge;
 
     /* Its own echo, had it answered its own ask, proves nothing. */
     struct message_in *message = say(1);
     message->echo_count = 1;
     message->echoes[0] = (struct echo){
-        .node = 1000, .incarnation = 1, .seq = 1, .asker = 1000, .challenge = challenge};
+        .node = 1000, .incarnation = 1, .seq = 1, .challenger = 1000, .challenge = challenge};
     deliver(core);
     assert_int_equal(count(ACTION_CLONED), 0);
 
@@ -435,8 +440,8 @@ static void test_another_daemon_of_this_name_is_asked_and_its_proof_stops_this_o
     message->echoes[0] = (struct echo){.node = 1000,
                                        .incarnation = 4711,
                                        .seq = 1,
-                                       .asker = 1000,
-                                       .challenge = actions.out[1].asks[0].challenge};
+                                       .challenger = 1000,
+                                       .challenge = actions.out[1].challenges[0].challenge};
     deliver(core);
     assert_int_equal(count(ACTION_CLONED), 1);
     free(core);
@@ -572,7 +577,7 @@ static void test_a_node_that_is_back_is_asked_whatever_others_ask_it(void **unus
     hear(core, 1, &record);
     assert_int_equal(core->members[1].state, MEMBER_DEAD);
     assert_true(sends_to(1));
-    assert_int_not_equal(actions.out[1].question.id, 0);
+    assert_int_not_equal(actions.out[1].probe.id, 0);
     free(core);
 }
 
@@ -585,7 +590,7 @@ static void test_an_answer_from_the_future_is_none(void **unused)
     struct message_in *message = say(1);
     message->record_count = 1;
     message->records[0].record = record_of(1, 2, VIP_STANDBY);
-    message->answer = core->now.ns + NS_PER_S;
+    message->reply = core->now.ns + NS_PER_S;
     deliver(core);
     assert_int_equal(core->members[1].state, MEMBER_DEAD);
     assert_int_equal(core->members[1].samples, samples);
@@ -600,11 +605,11 @@ static void test_an_answer_to_a_question_of_before_the_death_measures_nothing(vo
     struct core *core = core_with_a_dead_node();
     uint8_t samples = core->members[1].samples;
     struct message_in *message = say(1);
-    message->answer = core->members[1].died.ns;
+    message->reply = core->members[1].died.ns;
     deliver(core);
     assert_int_equal(core->members[1].samples, samples);
     message = say(1);
-    message->answer = core->now.ns;
+    message->reply = core->now.ns;
     deliver(core);
     assert_int_equal(core->members[1].samples, samples + 1);
     free(core);

@@ -87,9 +87,9 @@ static void test_an_answer_names_the_pace_too(void **unused)
     (void)unused;
     struct core *core = holder_of(PEERS);
     beats(core, 8);
-    say(FAR)->question.id = 5;
+    say(FAR)->probe.id = 5;
     deliver(core);
-    assert_int_equal(actions.out[FAR].answer, 5);
+    assert_int_equal(actions.out[FAR].reply, 5);
     assert_int_equal(actions.out[FAR].next_ms, 4 * T_NS / NS_PER_MS);
     free(core);
 }
@@ -136,7 +136,7 @@ static void test_a_heartbeat_to_some_is_one_too(void **unused)
         beat(core);
         assert_true(actions.beats);
     }
-    say(FAR)->question.id = 5;
+    say(FAR)->probe.id = 5;
     deliver(core);
     assert_false(actions.beats);
     for (uint8_t node = 1; node <= PEERS; node++) { /* nobody else is a candidate */

@@ -117,14 +117,14 @@ static void test_another_incarnation_frees_no_vote(void **unused)
     message->records[0].record = quorum_record(1, 1, VIP_STANDBY);
     message->records[0].record.incarnation = 4711;
     deliver(core);
-    assert_int_equal(actions.out[1].ask_count, 1);
+    assert_int_equal(actions.out[1].challenge_count, 1);
     message = say(1);
     message->incarnation = 4711;
     message->echo_count = 1;
     message->echoes[0] = (struct echo){.node = 1001,
                                        .incarnation = 4711,
                                        .seq = 1,
-                                       .asker = 1000,
+                                       .challenger = 1000,
                                        .challenge = core->members[1].challenge};
     deliver(core);
     assert_int_equal(core->members[1].incarnation, 4711);

@@ -47,7 +47,7 @@ void meet(struct core *core)
 const struct vote *asked(struct core *core, const struct record *record)
 {
     uint8_t node = (uint8_t)(record->node - 1000U);
-    say_own(core, node, record)->question.id = 7;
+    say_own(core, node, record)->probe.id = 7;
     deliver(core);
     const struct grant *grant = &actions.out[node].grant;
     if (!sends_to(node) || grant->vote_count == 0) {

@@ -38,13 +38,13 @@ static void test_the_first_record_after_it_has_a_seq_of_its_own(void **unused)
     struct record peer = record_of(1, 1, VIP_STANDBY);
     hold(core);
     hear(core, 1, &peer);
-    say(1)->question.id = 5;
+    say(1)->probe.id = 5;
     deliver(core);
     assert_true(sends_to(1));
     uint64_t seq = core_record(core)->seq;
     config.config = 77;
     core_reconfigure(core, &config, &reload);
-    say(1)->question.id = 6;
+    say(1)->probe.id = 6;
     deliver(core);
     assert_true(sends_to(1));
     assert_int_equal(core_record(core)->config, 77);

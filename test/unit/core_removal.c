@@ -65,7 +65,7 @@ static void test_no_vote_is_free_while_the_kernel_keeps_what_came_too_late(void 
         assert_verdict(asked(core, &rival), VERDICT_PROMISED);
         tick(core, mono_elapsed(core->beat_next, core->now));
         assert_true(sends_to(2));
-        assert_int_not_equal(actions.out[2].question.id, 0);
+        assert_int_not_equal(actions.out[2].probe.id, 0);
         step(core, 1000, (struct event){.type = EVENT_LINK, .link = {.vip = 0, .up = false}});
         kernel_says(core, ADDRESS_REMOVED, 0);
         rival = quorum_record(1, 3, VIP_CLAIMING);

@@ -91,9 +91,9 @@ static void test_who_missed_the_record_asks_for_the_whole_of_it(void **unused)
     struct core *core = holder();
     const struct mono heard = core->members[1].heard;
     renew(core, 1, RENEWED_UNKNOWN);
-    assert_true(sends_to(1) && actions.out[1].question.id != 0);
-    assert_int_equal(actions.out[1].question.about_count, 1);
-    assert_int_equal(actions.out[1].question.about[0], 1001);
+    assert_true(sends_to(1) && actions.out[1].probe.id != 0);
+    assert_int_equal(actions.out[1].probe.about_count, 1);
+    assert_int_equal(actions.out[1].probe.about[0], 1001);
     assert_true(core->members[1].heard.ns == heard.ns);
     renew(core, 1, RENEWED_UNKNOWN);
     assert_false(sends_to(1));
@@ -112,7 +112,7 @@ static void test_a_seq_without_its_record_is_no_record(void **unused)
     core->members[1].hears_me = false;
     renew(core, 1, 21);
     assert_true(core->members[1].record.seq == 10);
-    assert_int_equal(actions.out[1].question.about[0], 1001);
+    assert_int_equal(actions.out[1].probe.about[0], 1001);
     assert_true((actions.send & ~BIT(1)) !=
                 0); /* it may not hear this node: others are asked too */
     free(core);
@@ -123,14 +123,14 @@ static void test_who_asks_for_the_whole_record_gets_it(void **unused)
     (void)unused;
     struct core *core = holder();
     struct message_in *message = say(1);
-    message->question.id = 5;
+    message->probe.id = 5;
     deliver(core);
     assert_false(actions.out[1].whole);
-    message->question.id = 6;
-    message->question.about_count = 1;
-    message->question.about[0] = 1000;
+    message->probe.id = 6;
+    message->probe.about_count = 1;
+    message->probe.about[0] = 1000;
     deliver(core);
-    assert_true(actions.out[1].whole && actions.out[1].answer == 6);
+    assert_true(actions.out[1].whole && actions.out[1].reply == 6);
     free(core);
 }
 
@@ -155,11 +155,11 @@ static void test_a_renewal_alone_brings_no_dead_node_back(void **unused)
     run(core, 10 * NS_PER_S);
     renew(core, 1, 11);
     assert_int_equal(core->members[1].state, MEMBER_DEAD);
-    const uint64_t asked = actions.out[1].question.id;
+    const uint64_t asked = actions.out[1].probe.id;
     assert_true(sends_to(1) && asked != 0);
     struct message_in *message = say(1);
     message->renewed = 12;
-    message->answer = asked;
+    message->reply = asked;
     deliver(core);
     assert_int_equal(core->members[1].state, MEMBER_ALIVE);
     free(core);
@@ -221,7 +221,7 @@ static void test_a_renewal_of_another_incarnation_causes_an_ask(void **unused)
     say(1)->incarnation++; /* ingress has left its renewal out */
     deliver(core);
     assert_int_equal(actions.send, BIT(1));
-    assert_int_equal(actions.out[1].ask_count, 1);
+    assert_int_equal(actions.out[1].challenge_count, 1);
     free(core);
 }
 

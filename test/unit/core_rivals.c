@@ -90,8 +90,8 @@ static void test_a_holder_announces_itself_when_a_node_has_started_anew(void **u
     struct message_in *message = say(1);
     message->incarnation = 99;
     message->echo_count = 1;
-    message->echoes[0] =
-        (struct echo){.node = 1001, .incarnation = 99, .seq = 1, .asker = 1000, .challenge = 5};
+    message->echoes[0] = (struct echo){
+        .node = 1001, .incarnation = 99, .seq = 1, .challenger = 1000, .challenge = 5};
     message->record_count = 1;
     message->records[0].record = record_of(1, 1, VIP_STANDBY);
     message->records[0].record.incarnation = 99;

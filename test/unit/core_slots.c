@@ -124,7 +124,7 @@ static void test_a_hello_does_not_wait_for_an_empty_slot(void **unused)
     assert_int_equal(core->phase, PHASE_HELLO);
     struct record record = record_of(3, 1, VIP_STANDBY);
     hear(core, 3, &record);
-    say(3)->answer = core->now.ns;
+    say(3)->reply = core->now.ns;
     deliver(core);
     assert_int_equal(core->phase, PHASE_SERVING);
     free(core);
@@ -276,7 +276,7 @@ static void test_a_node_that_is_new_may_hold_something_and_is_asked(void **unuse
     tick(core, 0);
     assert_int_equal(count(ACTION_ADDRESS_ADD), 0);
     assert_true(sends_to(FOUR));
-    assert_int_not_equal(actions.out[FOUR].question.id, 0);
+    assert_int_not_equal(actions.out[FOUR].probe.id, 0);
     free(core);
 }
 

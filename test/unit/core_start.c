@@ -98,7 +98,7 @@ static void test_a_hello_asks_until_its_end(void **unused)
     unsigned rounds = 0;
     while (core_is_starting(core)) {
         tick(core, mono_elapsed(core_deadline(core), core->now));
-        if (sends_to(1) && actions.out[1].question.id != 0) {
+        if (sends_to(1) && actions.out[1].probe.id != 0) {
             asked = core->now;
             rounds++;
         }
@@ -122,8 +122,8 @@ static void test_who_has_left_is_not_asked_in_a_hello(void **unused)
     step(core, T_NS, (struct event){.type = EVENT_LINK, .link = {.vip = 0, .up = true}});
     tick(core, 1000);
     assert_true(core_is_in_hello(core, 0));
-    assert_true(actions.out[2].question.id != 0 && sends_to(2));
-    assert_true(!sends_to(1) || actions.out[1].question.id == 0);
+    assert_true(actions.out[2].probe.id != 0 && sends_to(2));
+    assert_true(!sends_to(1) || actions.out[1].probe.id == 0);
     free(core);
 }
 
@@ -214,10 +214,10 @@ static void test_an_answer_that_leaves_the_holder_dead_ends_no_hello(void **unus
     struct record holder = record_of(1, 1, VIP_HOLDING);
     struct mono back = come_back_and_lose_the_holder(core, &holder);
     holder.seq++;
-    say_own(core, 1, &holder)->answer = back.ns;
+    say_own(core, 1, &holder)->reply = back.ns;
     deliver(core);
     assert_true(core_is_in_hello(core, 0));
-    say_own(core, 1, &holder)->answer = core->now.ns;
+    say_own(core, 1, &holder)->reply = core->now.ns;
     deliver(core);
     assert_false(core_is_in_hello(core, 0));
     assert_false(core->arbiters[0].adding);
@@ -240,7 +240,7 @@ static void test_such_an_answer_ends_no_hello_after_a_stall_either(void **unused
     run(core, T_NS);
     assert_int_equal(core->members[1].state, MEMBER_DEAD);
     holder.seq++;
-    say_own(core, 1, &holder)->answer = asked.ns;
+    say_own(core, 1, &holder)->reply = asked.ns;
     deliver(core);
     assert_true(core_is_in_hello(core, 0));
     free(core);
@@ -258,7 +258,7 @@ static void test_a_hello_waits_for_a_node_that_is_heard_and_does_not_answer(void
         holder.seq++;
         third.seq++;
         hear(core, 1, &holder);
-        say_own(core, 2, &third)->answer = core->now.ns;
+        say_own(core, 2, &third)->reply = core->now.ns;
         deliver(core);
         run(core, T_NS);
         assert_true(core_is_in_hello(core, 0) || beat > 20);
@@ -276,7 +276,7 @@ static void test_a_hello_does_not_wait_for_a_node_that_has_fallen_silent(void **
     (void)come_back_and_lose_the_holder(core, &holder);
     holder.seq++;
     hear(core, 1, &holder);
-    say_own(core, 2, &third)->answer = core->now.ns;
+    say_own(core, 2, &third)->reply = core->now.ns;
     deliver(core);
     run(core, 2 * DETECTION_NS + T_NS);
     assert_false(core_is_in_hello(core, 0));

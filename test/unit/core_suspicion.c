@@ -24,7 +24,7 @@ static unsigned questions_until_death(struct core *core)
     unsigned questions = 0;
     while (core->members[1].state != MEMBER_DEAD) {
         tick(core, mono_elapsed(core_deadline(core), core->now));
-        questions += sends_to(1) && actions.out[1].question.id != 0 &&
+        questions += sends_to(1) && actions.out[1].probe.id != 0 &&
                              core->members[1].suspicion.kind != SUSPICION_NONE
                          ? 1
                          : 0;
@@ -261,8 +261,8 @@ static void test_a_standby_that_is_not_due_is_left_alone_when_its_holder_is_dead
 
 static unsigned count_asked_about_1(uint8_t node)
 {
-    const struct question *question = &actions.out[node].question;
-    return sends_to(node) && question->about_count > 0 && question->about[0] == 1001 ? 1 : 0;
+    const struct message_probe *probe = &actions.out[node].probe;
+    return sends_to(node) && probe->about_count > 0 && probe->about[0] == 1001 ? 1 : 0;
 }
 
 /* Nodes 2 and 4 were cut off from this one, and may be back: nobody knows before their next

@@ -52,7 +52,7 @@ static void be_manager(struct core *core, uint16_t count)
 }
 
 /* Node 1 is a manager, and names those. */
-static void manager_says(struct core *core, enum swarm_word word, const uint64_t *keys,
+static void manager_says(struct core *core, enum swarm_coverage word, const uint64_t *keys,
                          uint8_t count)
 {
     static uint64_t seq;

@@ -126,7 +126,7 @@ static void test_a_node_is_shown_as_far_as_it_is_known(void **unused)
     struct record other = record_of(1, 1, VIP_STANDBY);
     hear(core, 1, &other);
     struct message_in *message = say(1);
-    message->answer = core->now.ns;
+    message->reply = core->now.ns;
     deliver(core);
     step(core, 5 * NS_PER_MS, (struct event){.type = EVENT_TIMER});
     view = view_of_node(core, 1);
@@ -166,8 +166,8 @@ static void test_a_node_that_has_only_proved_to_run_is_alive_and_no_more_is_know
     message->echoes[0] = (struct echo){.node = 1001,
                                        .incarnation = restarted,
                                        .seq = 1,
-                                       .asker = 1000,
-                                       .challenge = actions.out[1].asks[0].challenge};
+                                       .challenger = 1000,
+                                       .challenge = actions.out[1].challenges[0].challenge};
     deliver(core);
     struct node_view view = view_of_node(core, 1);
     assert_int_equal(view.state, MEMBER_ALIVE);

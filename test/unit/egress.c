@@ -35,7 +35,7 @@ static void random_echo(struct prng *prng, struct echo *ret)
         .node = (uint32_t)prng_between(prng, 1, UINT32_MAX),
         .incarnation = prng_between(prng, 1, UINT64_MAX),
         .seq = prng_between(prng, 1, UINT64_MAX),
-        .asker = (uint32_t)prng_between(prng, 1, UINT32_MAX),
+        .challenger = (uint32_t)prng_between(prng, 1, UINT32_MAX),
         .challenge = prng_next(prng),
         .key_id = (uint8_t)prng_next(prng),
     };
@@ -46,17 +46,17 @@ static void random_echo(struct prng *prng, struct echo *ret)
 static void random_message(struct prng *prng, struct message_out *ret)
 {
     memset(ret, 0, sizeof(*ret));
-    ret->answer = prng_between(prng, 0, 1) * prng_next(prng);
-    ret->question.id = prng_between(prng, 0, 1) * prng_next(prng);
-    if (ret->question.id != 0)
-        ret->question.about_count = (uint8_t)prng_between(prng, 0, MESSAGE_ABOUT_MAX);
-    for (uint8_t i = 0; i < ret->question.about_count; i++)
-        ret->question.about[i] = (uint32_t)prng_between(prng, 1, UINT32_MAX);
-    ret->ask_count = (uint8_t)prng_between(prng, 0, MESSAGE_ASKS_MAX);
-    for (uint8_t i = 0; i < ret->ask_count; i++)
-        ret->asks[i] = (struct ask){
+    ret->reply = prng_between(prng, 0, 1) * prng_next(prng);
+    ret->probe.id = prng_between(prng, 0, 1) * prng_next(prng);
+    if (ret->probe.id != 0)
+        ret->probe.about_count = (uint8_t)prng_between(prng, 0, MESSAGE_ABOUT_MAX);
+    for (uint8_t i = 0; i < ret->probe.about_count; i++)
+        ret->probe.about[i] = (uint32_t)prng_between(prng, 1, UINT32_MAX);
+    ret->challenge_count = (uint8_t)prng_between(prng, 0, MESSAGE_CHALLENGES_MAX);
+    for (uint8_t i = 0; i < ret->challenge_count; i++)
+        ret->challenges[i] = (struct challenge){
             .target = (uint32_t)prng_between(prng, 1, UINT32_MAX),
-            .asker = (uint32_t)prng_between(prng, 1, UINT32_MAX),
+            .challenger = (uint32_t)prng_between(prng, 1, UINT32_MAX),
             .challenge = prng_next(prng),
         };
     ret->echo_count = (uint8_t)prng_between(prng, 0, MESSAGE_ECHOES_MAX);
@@ -75,19 +75,20 @@ static void receive_all(struct fixture *fixture, const struct datagram *datagram
         assert_int_equal(fixture_receive(fixture, BETA, &datagrams[i], part), DROP_NONE);
         fixture_learn(fixture, BETA, part);
         if (i == 0) {
-            ret->answer = part->answer;
-            ret->question = part->question;
+            ret->reply = part->reply;
+            ret->probe = part->probe;
         } else {
-            assert_true(part->answer == 0);
-            assert_true(part->question.id == 0);
+            assert_true(part->reply == 0);
+            assert_true(part->probe.id == 0);
         }
         assert_true(ret->record_count + part->record_count <= MESSAGE_RECORDS_MAX);
         memcpy(&ret->records[ret->record_count], part->records,
                part->record_count * sizeof(part->records[0]));
         ret->record_count = (uint8_t)(ret->record_count + part->record_count);
-        assert_true(ret->ask_count + part->ask_count <= MESSAGE_ASKS_MAX);
-        memcpy(&ret->asks[ret->ask_count], part->asks, part->ask_count * sizeof(part->asks[0]));
-        ret->ask_count = (uint8_t)(ret->ask_count + part->ask_count);
+        assert_true(ret->challenge_count + part->challenge_count <= MESSAGE_CHALLENGES_MAX);
+        memcpy(&ret->challenges[ret->challenge_count], part->challenges,
+               part->challenge_count * sizeof(part->challenges[0]));
+        ret->challenge_count = (uint8_t)(ret->challenge_count + part->challenge_count);
         assert_true(ret->echo_count + part->echo_count <= MESSAGE_ECHOES_MAX);
         memcpy(&ret->echoes[ret->echo_count], part->echoes,
                part->echo_count * sizeof(part->echoes[0]));
@@ -101,7 +102,7 @@ static void assert_same_echo(const struct echo *a, const struct echo *b)
     assert_int_equal(a->node, b->node);
     assert_true(a->incarnation == b->incarnation);
     assert_true(a->seq == b->seq);
-    assert_int_equal(a->asker, b->asker);
+    assert_int_equal(a->challenger, b->challenger);
     assert_true(a->challenge == b->challenge);
     assert_int_equal(a->key_id, b->key_id);
     assert_memory_equal(a->signature, b->signature, SIGNATURE_BYTES);
@@ -124,19 +125,19 @@ static void test_what_goes_out_comes_in(void **state)
         own->incarnation = 1000 + ALPHA;
         own->seq = 2 + round;
         receive_all(fixture, datagrams, transmit(fixture, &out, datagrams), in);
-        assert_true(in->answer == out.answer);
-        assert_true(in->question.id == out.question.id);
-        assert_int_equal(in->question.about_count, out.question.about_count);
-        assert_memory_equal(in->question.about, out.question.about,
-                            out.question.about_count * sizeof(out.question.about[0]));
+        assert_true(in->reply == out.reply);
+        assert_true(in->probe.id == out.probe.id);
+        assert_int_equal(in->probe.about_count, out.probe.about_count);
+        assert_memory_equal(in->probe.about, out.probe.about,
+                            out.probe.about_count * sizeof(out.probe.about[0]));
         assert_int_equal(in->record_count, 1);
         assert_true(in->records[0].record.seq == own->seq);
         assert_int_equal(in->records[0].record.vip_count, own->vip_count);
-        assert_int_equal(in->ask_count, out.ask_count);
-        for (uint8_t i = 0; i < out.ask_count; i++) {
-            assert_int_equal(in->asks[i].target, out.asks[i].target);
-            assert_int_equal(in->asks[i].asker, out.asks[i].asker);
-            assert_true(in->asks[i].challenge == out.asks[i].challenge);
+        assert_int_equal(in->challenge_count, out.challenge_count);
+        for (uint8_t i = 0; i < out.challenge_count; i++) {
+            assert_int_equal(in->challenges[i].target, out.challenges[i].target);
+            assert_int_equal(in->challenges[i].challenger, out.challenges[i].challenger);
+            assert_true(in->challenges[i].challenge == out.challenges[i].challenge);
         }
         assert_int_equal(in->echo_count, out.echo_count);
         for (uint8_t i = 0; i < out.echo_count; i++)
@@ -148,11 +149,11 @@ static void test_what_goes_out_comes_in(void **state)
 static void largest_message(struct fixture *fixture, struct message_out *ret)
 {
     memset(ret, 0, sizeof(*ret));
-    ret->answer = UINT64_MAX;
-    ret->question.id = UINT64_MAX;
-    ret->question.about_count = MESSAGE_ABOUT_MAX;
+    ret->reply = UINT64_MAX;
+    ret->probe.id = UINT64_MAX;
+    ret->probe.about_count = MESSAGE_ABOUT_MAX;
     for (unsigned i = 0; i < MESSAGE_ABOUT_MAX; i++)
-        ret->question.about[i] = UINT32_MAX;
+        ret->probe.about[i] = UINT32_MAX;
     struct record *own = &fixture->hosts[ALPHA].core.record;
     fixture_largest_record(own);
     own->node = fixture->hosts[ALPHA].core.id[ALPHA];
@@ -193,17 +194,17 @@ static void test_the_largest_message_needs_no_more_datagrams_than_there_are(void
     struct message_out out;
     struct datagram datagrams[EGRESS_DATAGRAMS_MAX];
     largest_message(fixture, &out);
-    out.ask_count = MESSAGE_ASKS_MAX;
-    for (unsigned i = 0; i < MESSAGE_ASKS_MAX; i++)
-        out.asks[i] = (struct ask){UINT32_MAX, UINT32_MAX, UINT64_MAX};
+    out.challenge_count = MESSAGE_CHALLENGES_MAX;
+    for (unsigned i = 0; i < MESSAGE_CHALLENGES_MAX; i++)
+        out.challenges[i] = (struct challenge){UINT32_MAX, UINT32_MAX, UINT64_MAX};
     out.echo_count = MESSAGE_ECHOES_MAX;
     for (unsigned i = 0; i < MESSAGE_ECHOES_MAX; i++)
         random_echo(&prng, &out.echoes[i]);
     out.next_ms = 100000; /* the question has no room beside the record then */
     alpha->core.record.incarnation = UINT64_MAX;
-    out.question.about_count = NODES_MAX;
+    out.probe.about_count = NODES_MAX;
     for (unsigned i = 0; i < NODES_MAX; i++)
-        out.question.about[i] = UINT32_MAX;
+        out.probe.about[i] = UINT32_MAX;
     out.relay_count = NODES_MAX;
     alpha->wire.records[GAMMA] =
         (struct signed_record){.incarnation = 1000 + GAMMA, .seq = 5, .length = RECORD_MAX};

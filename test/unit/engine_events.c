@@ -291,15 +291,15 @@ static void test_the_state_process_is_told_each_event_of_this_run_once(void **st
     size_t length;
 
     (void)state;
-    assert_null(events_untold(&events, &length));
+    assert_null(events_unsent(&events, &length));
     recall(&events, 1);
-    assert_null(events_untold(&events, &length));
+    assert_null(events_unsent(&events, &length));
     add(&events, 500);
     recall(&events, 2);
-    assert_non_null(events_untold(&events, &length));
-    assert_true(archive_is_event(events_untold(&events, &length), length));
-    events_tell(&events);
-    assert_null(events_untold(&events, &length));
+    assert_non_null(events_unsent(&events, &length));
+    assert_true(archive_is_event(events_unsent(&events, &length), length));
+    events_mark_sent(&events);
+    assert_null(events_unsent(&events, &length));
 }
 
 /* The longest names that a configuration may have, and what a check said. */

@@ -503,11 +503,11 @@ static void test_a_keeper_that_says_nothing_counts_as_ended(void **state)
     open_pair(&pair);
     pair.link.alive_fd = ipc_alive_open();
     assert_true(pair.link.alive_fd >= 0);
-    ipc_alive_give(pair.link.alive_fd, 1000);
+    ipc_alive_reset(pair.link.alive_fd, 1000);
     for (int i = 0; i < 19; i++) {
         keeper_link_watch(&pair.link, 2);
     }
-    ipc_alive_give(pair.link.alive_fd, 0);
+    ipc_alive_reset(pair.link.alive_fd, 0);
     assert_int_equal(poll(&(struct pollfd){.fd = pair.link.alive_fd, .events = POLLIN}, 1, 10000),
                      1);
     assert_int_equal(pair.losses, 0);

@@ -53,7 +53,7 @@ static struct datagram relay_gamma(struct fixture *fixture, uint64_t age_ns)
     return fixture_send(fixture, ALPHA, BETA, &out);
 }
 
-static struct datagram echo_of_gamma(struct fixture *fixture, enum fixture_node asker)
+static struct datagram echo_of_gamma(struct fixture *fixture, enum fixture_node challenger)
 {
     struct message_out out;
     memset(&out, 0, sizeof(out));
@@ -62,7 +62,7 @@ static struct datagram echo_of_gamma(struct fixture *fixture, enum fixture_node 
         .node = fixture->hosts[GAMMA].core.id[GAMMA],
         .incarnation = 1000 + GAMMA,
         .seq = 1,
-        .asker = fixture->hosts[GAMMA].core.id[asker],
+        .challenger = fixture->hosts[GAMMA].core.id[challenger],
         .challenge = 4711,
     };
     return fixture_send(fixture, GAMMA, BETA, &out);
@@ -79,10 +79,10 @@ static void test_a_beat_arrives_with_its_sender_and_its_record(void **state)
     assert_int_equal(message.record_count, 1);
     assert_int_equal(message.records[0].record.node, fixture->hosts[ALPHA].core.id[ALPHA]);
     assert_true(message.records[0].age_ns == 0);
-    assert_int_equal(message.ask_count, 0);
+    assert_int_equal(message.challenge_count, 0);
     assert_int_equal(message.echo_count, 0);
-    assert_true(message.answer == 0);
-    assert_true(message.question.id == 0);
+    assert_true(message.reply == 0);
+    assert_true(message.probe.id == 0);
     assert_true(fixture->hosts[BETA].wire.received == 1);
     assert_true(drops_of(fixture, BETA) == 0);
 }
@@ -137,22 +137,22 @@ static void test_a_sender_whose_incarnation_is_not_confirmed_may_only_introduce_
 
     struct message_out out;
     memset(&out, 0, sizeof(out));
-    out.answer = 5;
-    out.question = (struct question){.id = 6, .about_count = 1, .about = {1}};
+    out.reply = 5;
+    out.probe = (struct message_probe){.id = 6, .about_count = 1, .about = {1}};
     out.relay_count = 1;
     out.relays[0].node = GAMMA;
-    out.ask_count = 1;
-    out.asks[0] = (struct ask){.target = 1, .asker = 2, .challenge = 3};
+    out.challenge_count = 1;
+    out.challenges[0] = (struct challenge){.target = 1, .challenger = 2, .challenge = 3};
     datagram = fixture_send(fixture, ALPHA, BETA, &out);
     assert_accepted(fixture, BETA, &datagram, &message);
     assert_true(message.incarnation == 77);
     assert_int_equal(message.record_count, 1);
     assert_int_equal(message.records[0].record.node, fixture->hosts[ALPHA].core.id[ALPHA]);
-    assert_true(message.answer == 0);
-    assert_true(message.question.id == 0);
-    assert_int_equal(message.question.about_count, 0);
-    assert_int_equal(message.ask_count, 1);
-    assert_true(message.asks[0].challenge == 3);
+    assert_true(message.reply == 0);
+    assert_true(message.probe.id == 0);
+    assert_int_equal(message.probe.about_count, 0);
+    assert_int_equal(message.challenge_count, 1);
+    assert_true(message.challenges[0].challenge == 3);
     assert_true(fixture->hosts[BETA].wire.drops[DROP_RECORD_UNCONFIRMED] == 1);
 }
 
@@ -295,7 +295,7 @@ static void test_an_echo_that_was_asked_for_passes(void **state)
     struct datagram datagram = echo_of_gamma(fixture, BETA);
     struct core *beta = &fixture->hosts[BETA].core;
     beta->expected =
-        (struct echo){.node = beta->id[GAMMA], .asker = beta->id[BETA], .challenge = 4711};
+        (struct echo){.node = beta->id[GAMMA], .challenger = beta->id[BETA], .challenge = 4711};
     assert_accepted(fixture, BETA, &datagram, &message);
     assert_int_equal(message.echo_count, 1);
     assert_true(message.echoes[0].incarnation == 1000 + GAMMA);
@@ -310,22 +310,22 @@ static void test_an_echo_proves_the_datagram_that_carries_it(void **state)
     fixture_restart(fixture, ALPHA, 77);
     struct message_out out;
     memset(&out, 0, sizeof(out));
-    out.question.id = 6;
+    out.probe.id = 6;
     out.echo_count = 1;
     out.echoes[0] = (struct echo){.node = beta->id[ALPHA],
                                   .incarnation = 77,
                                   .seq = 1,
-                                  .asker = beta->id[BETA],
+                                  .challenger = beta->id[BETA],
                                   .challenge = 4711};
     struct datagram datagram = fixture_send(fixture, ALPHA, BETA, &out);
     assert_accepted(fixture, BETA, &datagram, &message);
-    assert_true(message.question.id == 0);
+    assert_true(message.probe.id == 0);
     assert_true(fixture->hosts[BETA].wire.records[ALPHA].incarnation == 0);
 
     beta->expected = out.echoes[0];
     datagram = fixture_send(fixture, ALPHA, BETA, &out);
     assert_accepted(fixture, BETA, &datagram, &message);
-    assert_true(message.question.id == 6);
+    assert_true(message.probe.id == 6);
     assert_int_equal(message.echo_count, 1);
     assert_int_equal(message.record_count, 1);
     assert_true(fixture->hosts[BETA].wire.records[ALPHA].incarnation == 77);
@@ -339,17 +339,17 @@ static void test_an_echo_of_another_incarnation_proves_nothing(void **state)
     fixture_restart(fixture, ALPHA, 77);
     struct message_out out;
     memset(&out, 0, sizeof(out));
-    out.question.id = 6;
+    out.probe.id = 6;
     out.echo_count = 1;
     out.echoes[0] = (struct echo){.node = beta->id[ALPHA],
                                   .incarnation = 78,
                                   .seq = 1,
-                                  .asker = beta->id[BETA],
+                                  .challenger = beta->id[BETA],
                                   .challenge = 4711};
     beta->expected = out.echoes[0];
     struct datagram datagram = fixture_send(fixture, ALPHA, BETA, &out);
     assert_accepted(fixture, BETA, &datagram, &message);
-    assert_true(message.question.id == 0);
+    assert_true(message.probe.id == 0);
     assert_true(fixture->hosts[BETA].wire.records[ALPHA].incarnation == 0);
 }
 
@@ -371,7 +371,7 @@ static void test_an_echo_of_somebody_else_with_a_bad_signature_is_dropped(void *
     struct echo echo = {.node = beta->id[GAMMA],
                         .incarnation = 9,
                         .seq = 1,
-                        .asker = beta->id[BETA],
+                        .challenger = beta->id[BETA],
                         .challenge = 4711};
     struct message_out out;
     memset(&out, 0, sizeof(out));

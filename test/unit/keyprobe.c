@@ -34,7 +34,7 @@ static bool is_accepted(struct fixture *fixture, enum fixture_node peer, bool wi
 
     wire_seal_key_probe(&fixture->hosts[ALPHA].wire, &probe, &datagram);
     const enum drop drop = fixture_receive(fixture, peer, &datagram, &message);
-    assert_true(drop == DROP_MAC || (drop == DROP_NONE && message.question.id == ID));
+    assert_true(drop == DROP_MAC || (drop == DROP_NONE && message.probe.id == ID));
     return drop == DROP_NONE;
 }
 

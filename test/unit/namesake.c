@@ -83,7 +83,7 @@ static struct beacon reply_of(const char *name, uint8_t host, enum refusal refus
                            .counter = own.counter,
                            .nonce = 7,
                            .echo = own.nonce,
-                           .flags = BEACON_ASKS | BEACON_ESTABLISHED,
+                           .flags = BEACON_WANTS_REPLY | BEACON_ESTABLISHED,
                            .refusal = (uint8_t)refusal,
                            .name_user = {4, {10, 0, 0, 9}}};
 }
@@ -175,7 +175,7 @@ static void a_host_that_has_yielded_is_not_admitted_and_wins_no_name(void **stat
     receive(beacon);
     assert_int_equal(discovery.peer_count, 0);
     beacon = reply_of("a", 99, REFUSAL_NONE);
-    beacon.flags = BEACON_YIELDS | BEACON_ASKS;
+    beacon.flags = BEACON_YIELDS | BEACON_WANTS_REPLY;
     receive(beacon);
     assert_int_equal(actions.sends[0].refusal, REFUSAL_NAME);
     begin(*state, true);

@@ -148,7 +148,7 @@ void vector_json_read_record(const json_t *json, struct record *ret)
                                          .other = vector_json_number(link, "other")};
 }
 
-static void read_question(const json_t *json, struct question *ret)
+static void read_question(const json_t *json, struct message_probe *ret)
 {
     const json_t *about = json_object_get(json, "about");
     ret->id = vector_json_number(json, "id");
@@ -162,7 +162,7 @@ static void read_echo(const json_t *json, struct echo *ret)
     ret->node = id_of(json, "node");
     ret->incarnation = vector_json_number(json, "incarnation");
     ret->seq = vector_json_number(json, "seq");
-    ret->asker = id_of(json, "asker");
+    ret->challenger = id_of(json, "asker");
     ret->challenge = vector_json_number(json, "challenge");
     ret->key_id = byte_of(json, "key_id");
     vector_json_bytes(json_object_get(json, "signature"), ret->signature, SIGNATURE_BYTES);
@@ -188,23 +188,23 @@ static void read_grant(const json_t *json, struct grant *ret)
 
 void vector_json_read_message(const json_t *json, struct message_out *ret)
 {
-    const json_t *question = json_object_get(json, "question");
-    const json_t *asks = json_object_get(json, "asks");
+    const json_t *probe = json_object_get(json, "question");
+    const json_t *challenges = json_object_get(json, "asks");
     const json_t *echoes = json_object_get(json, "echoes");
     const json_t *grant = json_object_get(json, "grant");
     memset(ret, 0, sizeof(*ret));
-    ret->answer = vector_json_number(json, "answer");
+    ret->reply = vector_json_number(json, "answer");
     ret->whole = json_is_true(json_object_get(json, "whole"));
     ret->next_ms = vector_json_small(json, "next_ms");
-    if (question != NULL)
-        read_question(question, &ret->question);
+    if (probe != NULL)
+        read_question(probe, &ret->probe);
     if (grant != NULL)
         read_grant(grant, &ret->grant);
-    ret->ask_count = count_of(asks, MESSAGE_ASKS_MAX);
-    for (size_t i = 0; i < ret->ask_count; i++) {
-        const json_t *ask = json_array_get(asks, i);
-        ret->asks[i] = (struct ask){id_of(ask, "target"), id_of(ask, "asker"),
-                                    vector_json_number(ask, "challenge")};
+    ret->challenge_count = count_of(challenges, MESSAGE_CHALLENGES_MAX);
+    for (size_t i = 0; i < ret->challenge_count; i++) {
+        const json_t *ask = json_array_get(challenges, i);
+        ret->challenges[i] = (struct challenge){id_of(ask, "target"), id_of(ask, "asker"),
+                                                vector_json_number(ask, "challenge")};
     }
     ret->echo_count = count_of(echoes, MESSAGE_ECHOES_MAX);
     for (size_t i = 0; i < ret->echo_count; i++)
@@ -286,22 +286,22 @@ static json_t *write_record(const struct record *record)
         record->failed_check == ID_NONE ? NULL : json_integer(record->failed_check));
 }
 
-static json_t *write_question(const struct question *question)
+static json_t *write_question(const struct message_probe *probe)
 {
-    if (question->id == 0)
+    if (probe->id == 0)
         return json_null();
     json_t *about = json_array();
-    for (uint8_t i = 0; i < question->about_count; i++)
-        (void)json_array_append_new(about, id(question->about[i]));
-    return json_pack("{s:o, s:o}", "id", number(question->id), "about", about);
+    for (uint8_t i = 0; i < probe->about_count; i++)
+        (void)json_array_append_new(about, id(probe->about[i]));
+    return json_pack("{s:o, s:o}", "id", number(probe->id), "about", about);
 }
 
 static json_t *write_echo(const struct echo *echo)
 {
     return json_pack("{s:o, s:o, s:o, s:o, s:o, s:i, s:o}", "node", id(echo->node), "incarnation",
-                     number(echo->incarnation), "seq", number(echo->seq), "asker", id(echo->asker),
-                     "challenge", number(echo->challenge), "key_id", echo->key_id, "signature",
-                     vector_json_hex(echo->signature, SIGNATURE_BYTES));
+                     number(echo->incarnation), "seq", number(echo->seq), "asker",
+                     id(echo->challenger), "challenge", number(echo->challenge), "key_id",
+                     echo->key_id, "signature", vector_json_hex(echo->signature, SIGNATURE_BYTES));
 }
 
 static json_t *write_grant(const struct grant *grant)
@@ -320,7 +320,7 @@ static json_t *write_grant(const struct grant *grant)
 json_t *vector_json_write_message(const struct message_in *message)
 {
     json_t *records = json_array();
-    json_t *asks = json_array();
+    json_t *challenges = json_array();
     json_t *echoes = json_array();
     for (uint8_t i = 0; i < message->record_count; i++) {
         const struct message_record *record = &message->records[i];
@@ -329,18 +329,18 @@ json_t *vector_json_write_message(const struct message_in *message)
                                                        (json_int_t)(record->age_ns / NS_PER_US),
                                                        "record", write_record(&record->record)));
     }
-    for (uint8_t i = 0; i < message->ask_count; i++) {
-        const struct ask *ask = &message->asks[i];
-        (void)json_array_append_new(asks,
-                                    json_pack("{s:o, s:o, s:o}", "target", id(ask->target), "asker",
-                                              id(ask->asker), "challenge", number(ask->challenge)));
+    for (uint8_t i = 0; i < message->challenge_count; i++) {
+        const struct challenge *ask = &message->challenges[i];
+        (void)json_array_append_new(
+            challenges, json_pack("{s:o, s:o, s:o}", "target", id(ask->target), "asker",
+                                  id(ask->challenger), "challenge", number(ask->challenge)));
     }
     for (uint8_t i = 0; i < message->echo_count; i++)
         (void)json_array_append_new(echoes, write_echo(&message->echoes[i]));
     json_t *said =
         json_pack("{s:o, s:o, s:o, s:o, s:o, s:o}", "incarnation", number(message->incarnation),
-                  "records", records, "question", write_question(&message->question), "answer",
-                  number(message->answer), "asks", asks, "echoes", echoes);
+                  "records", records, "question", write_question(&message->probe), "answer",
+                  number(message->reply), "asks", challenges, "echoes", echoes);
     if (message->ended)
         (void)json_object_set_new(said, "ended", json_true());
     if (message->grant.vote_count > 0)

@@ -84,7 +84,7 @@ static void learn(struct vector_judge *judge, const char *name, const json_t *fa
     if (json_object_get(facts, "challenge") != NULL)
         core->expected = (struct echo){
             .node = core->id[node],
-            .asker = core->id[judge->wire.keyring.self],
+            .challenger = core->id[judge->wire.keyring.self],
             .challenge = vector_json_number(facts, "challenge"),
         };
 }

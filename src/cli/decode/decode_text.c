@@ -263,13 +263,13 @@ static const char *signature_text(const struct decode_text *text, const struct k
                                                                      : "signature WRONG";
 }
 
-static void print_question(const struct decode_text *text, const struct question *question)
+static void print_question(const struct decode_text *text, const struct message_probe *probe)
 {
-    (void)fprintf(text->out, "  %-9s %" PRIu64 "%s", "question", question->id,
-                  question->about_count > 0 ? ", about" : "");
-    for (unsigned i = 0; i < question->about_count; i++)
+    (void)fprintf(text->out, "  %-9s %" PRIu64 "%s", "question", probe->id,
+                  probe->about_count > 0 ? ", about" : "");
+    for (unsigned i = 0; i < probe->about_count; i++)
         (void)fprintf(text->out, "%s%s", i == 0 ? " " : ", ",
-                      node_name(text, question->about[i]).text);
+                      node_name(text, probe->about[i]).text);
     (void)fputc('\n', text->out);
 }
 
@@ -286,7 +286,7 @@ static void print_echo(const struct decode_text *text, const struct echo *echo,
                      "of %s, incarnation %016" PRIx64 ", seq %" PRIu64
                      ", asked by %s, challenge %016" PRIx64 ", %s",
                      node_name(text, echo->node).text, echo->incarnation, echo->seq,
-                     node_name(text, echo->asker).text, echo->challenge, signature);
+                     node_name(text, echo->challenger).text, echo->challenge, signature);
 }
 
 static void print_grant(const struct decode_text *text, const struct grant *grant)
@@ -318,14 +318,15 @@ void decode_text_items(const struct decode_text *text, uint32_t sender,
         print_record(text, &message->records[i],
                      signature_text(text, keyring, node, &items->records[i]), node == sender);
     }
-    if (message->answer != 0)
-        decode_text_line(text, "answer", "to question %" PRIu64, message->answer);
-    if (message->question.id != 0)
-        print_question(text, &message->question);
-    for (unsigned i = 0; i < message->ask_count; i++)
+    if (message->reply != 0)
+        decode_text_line(text, "answer", "to question %" PRIu64, message->reply);
+    if (message->probe.id != 0)
+        print_question(text, &message->probe);
+    for (unsigned i = 0; i < message->challenge_count; i++)
         decode_text_line(text, "ask", "by %s to %s, challenge %016" PRIx64,
-                         node_name(text, message->asks[i].asker).text,
-                         node_name(text, message->asks[i].target).text, message->asks[i].challenge);
+                         node_name(text, message->challenges[i].challenger).text,
+                         node_name(text, message->challenges[i].target).text,
+                         message->challenges[i].challenge);
     for (unsigned i = 0; i < message->echo_count; i++)
         print_echo(text, &message->echoes[i], keyring);
     if (message->grant.vote_count != 0)

@@ -172,7 +172,7 @@ static void read_configuration(struct doctor *doctor, const char *given)
     }
     doctor->has_conf = reader_read(doctor->file, NULL, &doctor->conf, &doctor->conf_error) == 0;
     if (doctor->has_conf && environment)
-        adapt_to_host(&doctor->conf);
+        place_adapt_conf(&doctor->conf);
 }
 
 bool doctor_find_configuration(const struct invocation *invocation,
@@ -244,7 +244,7 @@ static void gather(struct doctor *doctor, const struct invocation *invocation)
         conf_set_self(&doctor->conf, doctor->self);
     if (doctor->has_host) {
         doctor_try_keeping(doctor);
-        doctor_wire_ask(doctor);
+        doctor_wire_probe(doctor);
     }
     /* The daemon has seen the probes too, and now knows which hosts replied. */
     if (doctor->status->is_known)

@@ -55,7 +55,7 @@ struct doctor_line {
 
 #define DOCTOR_SPEAKERS_MAX 16
 #define DOCTOR_ANSWERS_MAX  32
-#define DOCTOR_ASKED_MAX    16 /* maximum number of addresses probed with ARP */
+#define DOCTOR_PROBED_MAX   16 /* maximum number of addresses probed with ARP */
 
 enum doctor_reach {
     REACH_UNKNOWN,   /* not tried */
@@ -95,7 +95,7 @@ struct doctor_wire {
     struct vrrp_advert speakers[DOCTOR_SPEAKERS_MAX];
     struct doctor_answer answers[DOCTOR_ANSWERS_MAX];
     enum doctor_reach reach[CONF_NODES_MAX][CONF_PATHS_MAX];
-    bool has_twin; /* another host has the address of this node */
+    bool has_duplicate; /* another host has the address of this node */
     uint8_t duplicate_mac[KERNEL_MAC_BYTES];
     unsigned stray_count;
     struct doctor_stray strays[DOCTOR_STRAYS_MAX];
@@ -252,7 +252,7 @@ bool doctor_read_unit(const struct doctor *doctor, char *text, size_t size);
 const char *doctor_plural(unsigned count);
 
 /* Probes the network and listens to it for about two seconds. */
-void doctor_wire_ask(struct doctor *doctor);
+void doctor_wire_probe(struct doctor *doctor);
 /* Tests whether the kernel accepts the rules that keep connections. */
 void doctor_try_keeping(struct doctor *doctor);
 /* Returns whether /proc/net/ip_vs has a virtual service on an address of the VIP. */

@@ -41,7 +41,7 @@ bool doctor_is_silent(const struct doctor *doctor, const struct kernel_address *
     doctor_address_interface(doctor, vip, index, name);
     here = name[0] == '\0' ? NULL : host_find_link_named(&doctor->host, name);
     return here != there &&
-           silent_is(&(struct silent_facts){
+           kernel_copy_is_silent(&(struct kernel_copy){
                .family = address->address.family,
                .scope = address->scope,
                .interface = there->name,

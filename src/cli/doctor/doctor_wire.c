@@ -326,7 +326,7 @@ static void probe_vips(struct session *session)
         char name[16];
 
         doctor_vip_interface(session->doctor, vip, name);
-        for (unsigned j = 0; j < vip->address_count && count < DOCTOR_ASKED_MAX; j++) {
+        for (unsigned j = 0; j < vip->address_count && count < DOCTOR_PROBED_MAX; j++) {
             const struct conf_address *address = &conf->addresses[vip->address_first + j];
 
             if (address->family != AF_INET)
@@ -356,7 +356,7 @@ static void note_arp(struct doctor *doctor, const struct conf_address *sender,
     doctor_proxy_note(wire, sender, mac);
     if (doctor->self >= 0 && local_has_node(&doctor->conf.nodes[doctor->self], sender, 1) &&
         !is_own_mac(doctor, mac)) {
-        wire->has_twin = true;
+        wire->has_duplicate = true;
         memcpy(wire->duplicate_mac, mac, KERNEL_MAC_BYTES);
     }
     for (uint16_t i = 0; i < doctor->conf.address_count; i++) {
@@ -484,7 +484,7 @@ static void detect_proxy(struct session *session)
     wait_until(session, now_ms() + PROXY_MS);
 }
 
-void doctor_wire_ask(struct doctor *doctor)
+void doctor_wire_probe(struct doctor *doctor)
 {
     struct session session = {.doctor = doctor};
     const int64_t start_ms = now_ms();

@@ -229,7 +229,7 @@ static void on_alive(uv_timer_t *timer)
 {
     const struct checker *checker = timer->data;
 
-    ipc_alive_give(checker->descriptors.alive, 2 * IPC_ALIVE_S);
+    ipc_alive_reset(checker->descriptors.alive, 2 * IPC_ALIVE_S);
 }
 
 static int open_channels(struct checker *checker)

@@ -163,7 +163,7 @@ static enum ipc_hook_found take_found(const char **line)
             return (enum ipc_hook_found)i;
         }
     }
-    return IPC_HOOK_FOUND_UNSAID;
+    return IPC_HOOK_FOUND_UNSPECIFIED;
 }
 
 /* Reports the result to the engine if the call may have had to move addresses. */

@@ -165,7 +165,7 @@ static bool is_misplaced(const struct assignment *assignment, const struct ipc_h
 {
     return assignment->state != ASSIGNED_YES || !assignment->hook_moves ||
            !assignment->hook_looks || result->found == IPC_HOOK_FOUND_ELSEWHERE ||
-           (result->found == IPC_HOOK_FOUND_UNSAID && mono_before(now, assignment->settled));
+           (result->found == IPC_HOOK_FOUND_UNSPECIFIED && mono_before(now, assignment->settled));
 }
 
 static void set_pace(struct assignment *assignment, const struct ipc_hook_result *result,
@@ -200,7 +200,7 @@ void assignment_note(struct assignment *assignment, const struct ipc_hook_result
         }
         return;
     }
-    assignment->hook_looks |= result->found != IPC_HOOK_FOUND_UNSAID;
+    assignment->hook_looks |= result->found != IPC_HOOK_FOUND_UNSPECIFIED;
     if (!assignment->is_held) {
         assignment->hook_moves = true;
         return;

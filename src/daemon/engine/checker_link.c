@@ -30,7 +30,7 @@ static void flush(void *arg)
     }
 }
 
-void checker_link_tell(struct checker_link *link, struct ipc_news *news)
+void checker_link_send(struct checker_link *link, struct ipc_news *news)
 {
     if (link->count == CHECKER_NEWS_MAX) {
         drop_oldest(link);

@@ -125,7 +125,7 @@ static void on_checker_gone(void *arg, const char *why)
 
     driver_lose_swarm(engine);
     log_error("lost the checker: %s; exiting so that the daemon can be restarted", why);
-    parent_link_ask_for_restart(&engine->parent);
+    parent_link_request_restart(&engine->parent);
 }
 
 static void on_status(void *arg, struct pack *pack)

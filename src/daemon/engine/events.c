@@ -138,7 +138,7 @@ void events_recall(struct events *events, const char *event, size_t length)
     events->sent += taken;
 }
 
-const char *events_untold(const struct events *events, size_t *ret_length)
+const char *events_unsent(const struct events *events, size_t *ret_length)
 {
     if (events->sent == events->length) {
         return NULL;
@@ -147,7 +147,7 @@ const char *events_untold(const struct events *events, size_t *ret_length)
     return events->bytes + events->sent + HEAD_BYTES;
 }
 
-void events_tell(struct events *events)
+void events_mark_sent(struct events *events)
 {
     events->sent += HEAD_BYTES + length_at(events, events->sent);
 }

@@ -304,7 +304,7 @@ void keeper_link_read_all(struct keeper_link *link)
 
 void keeper_link_watch(struct keeper_link *link, unsigned patience)
 {
-    if (link->alive_fd >= 0 && ipc_alive_look(link->alive_fd)) {
+    if (link->alive_fd >= 0 && ipc_alive_check(link->alive_fd)) {
         link->silence = 0;
     } else {
         keeper_link_read_all(link); /* a message is a sign of life too */
@@ -409,7 +409,7 @@ bool keeper_link_event(const struct keeper_link *link, const struct ipc_message 
         return probe_event(message, LINK_REPLY, ret);
     case IPC_RECEIVED:
         return probe_event(message, LINK_RECEIVED, ret);
-    case IPC_NEIGHBOURS_ASKED:
+    case IPC_NEIGHBOURS_PROBED:
         return probe_event(message, LINK_NEIGHBOURS_PROBED, ret);
     case IPC_PINGED:
         return ping_event(message, ret);

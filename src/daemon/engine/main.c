@@ -91,7 +91,7 @@ int main(void)
         descriptors.events = IPC_FD_EVENTS;
         descriptors.connections = IPC_FD_CONNECTIONS;
         descriptors.checker = IPC_FD_CHECKER;
-        descriptors.drained = IPC_FD_DRAINED;
+        descriptors.drained = IPC_FD_STATE;
         descriptors.parent = IPC_FD_PARENT;
         descriptors.own_alive = IPC_FD_OWN_ALIVE;
     }

@@ -87,7 +87,7 @@ static void run_scripts(struct engine *engine, uint8_t vip, enum conf_notify_whe
         news->notify = (struct ipc_notify){
             .section = i, .state = (uint8_t)state, .priority = priority_of(engine, vip)};
         ipc_text_set(news->vip, sizeof news->vip, section->name);
-        checker_link_tell(&engine->checker, news);
+        checker_link_send(&engine->checker, news);
     }
 }
 

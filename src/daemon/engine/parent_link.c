@@ -57,7 +57,7 @@ static void on_end(void *arg, int error)
     if (error != -EPIPE) {
         log_error("invalid message from the parent process; exiting so that the daemon can be "
                   "restarted");
-        parent_link_ask_for_restart(link);
+        parent_link_request_restart(link);
     }
 }
 
@@ -88,7 +88,7 @@ void parent_link_read(struct parent_link *link, uint64_t sequence)
     flush(link);
 }
 
-void parent_link_ask_for_restart(const struct parent_link *link)
+void parent_link_request_restart(const struct parent_link *link)
 {
     (void)send_order(link, IPC_PARENT_RESTART, 0);
 }
@@ -98,9 +98,9 @@ void parent_link_send_members(const struct parent_link *link, const struct ipc_m
     (void)ipc_send(link->channel.fd, members);
 }
 
-void parent_link_look_around(const struct parent_link *link)
+void parent_link_rescan(const struct parent_link *link)
 {
-    (void)send_order(link, IPC_PARENT_LOOK_AROUND, 0);
+    (void)send_order(link, IPC_PARENT_RESCAN, 0);
 }
 
 void parent_link_yield(const struct parent_link *link)

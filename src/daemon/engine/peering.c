@@ -78,7 +78,7 @@ static void log_discovery(struct engine *engine, const struct discovery_news *no
     static const char *const reasons[] = {
         [NEWS_FORGOT_GONE] = "it was down for longer than forget_after",
         [NEWS_FORGOT_ORDER] = "requested with 'vipgossip forget'",
-        [NEWS_FORGOT_TOLD] = "another node forgot it",
+        [NEWS_FORGOT_TOMBSTONE] = "another node forgot it",
         [NEWS_FORGOT_SWARM] = "it was removed from the swarm",
         [NEWS_FORGOT_REPLACED] = "another node now has its address",
     };
@@ -217,8 +217,8 @@ static void store(struct engine *engine)
 {
     const struct conf *conf = &engine->conf;
     /* Discovery loads the saved tombstones only when the core starts. */
-    struct ipc_remembered saved = {.forgotten = engine->running ? list_forgotten(engine)
-                                                                : engine->members.forgotten};
+    struct ipc_saved_members saved = {.forgotten = engine->running ? list_forgotten(engine)
+                                                                   : engine->members.forgotten};
 
     conf_members_get(conf, conf_members_joined(conf, engine->core_config.self), &saved.members);
     engine->members.forgotten = saved.forgotten;
@@ -315,7 +315,7 @@ struct mono peering_step(struct engine *engine)
         return MONO_NEVER;
     }
     if (engine->mute && !members->was_mute && finds_own_addresses(engine)) {
-        parent_link_look_around(&engine->parent);
+        parent_link_rescan(&engine->parent);
     }
     members->was_mute = engine->mute;
     if (mono_reached(clock_now(), discovery_deadline(&members->discovery))) {
@@ -332,7 +332,7 @@ void peering_second(struct engine *engine)
     const bool is_due = engine->mute || uptime_s % ADDRESSES_EVERY_S == 0;
 
     if (is_due && finds_own_addresses(engine) && udp_has_lost_address(&engine->udp)) {
-        parent_link_look_around(&engine->parent);
+        parent_link_rescan(&engine->parent);
     }
     peering_store_tombstones(engine);
     feed(engine, (struct discovery_event){.type = DISCOVERY_TIMER});
@@ -341,7 +341,7 @@ void peering_second(struct engine *engine)
 void peering_on_link(struct engine *engine)
 {
     if (finds_own_addresses(engine)) {
-        parent_link_look_around(&engine->parent);
+        parent_link_rescan(&engine->parent);
     }
     feed(engine, (struct discovery_event){.type = DISCOVERY_LINK});
 }

@@ -87,7 +87,7 @@ static void call_next(struct engine *engine, struct mono now)
     news = hook_event_of_change(&reassert, &engine->conf, engine->core_config.self,
                                 assignment_call(&engine->assignments[reassert.vip], now));
     if (news != NULL) {
-        checker_link_tell(&engine->checker, news);
+        checker_link_send(&engine->checker, news);
     }
 }
 

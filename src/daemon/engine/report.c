@@ -46,7 +46,7 @@ static void call_hook(struct engine *engine, const struct change *change, const 
     } else if (news->event == IPC_NEWS_REASSERT) {
         assignment_contest(&engine->assignments[change->vip], engine->now);
     }
-    checker_link_tell(&engine->checker, news);
+    checker_link_send(&engine->checker, news);
 }
 
 /* Returns the VIP to name in a hook call about another node, or VIP_NONE if the call is another
@@ -98,7 +98,7 @@ static void call_hook_for_node(struct engine *engine, enum ipc_news_event event,
     }
     ipc_text_set(news->peer, sizeof news->peer, node);
     ipc_text_set(news->reason, sizeof news->reason, reason);
-    checker_link_tell(&engine->checker, news);
+    checker_link_send(&engine->checker, news);
 }
 
 /* Tracks a node's absence. Its return is reported at once, because the node may then become the

@@ -37,7 +37,7 @@ static void on_invalid(void *arg)
 
     log_error(
         "invalid message from the conns process; exiting so that the daemon can be restarted");
-    parent_link_ask_for_restart(&engine->parent);
+    parent_link_request_restart(&engine->parent);
 }
 
 int parcels_open(struct engine *engine, int fd)
@@ -142,7 +142,7 @@ void keyprobe_receive(struct engine *engine, const uint8_t *bytes, size_t length
     struct keyprobe *keyprobe = &engine->keyprobe;
     const uint8_t peer = engine->message.peer;
 
-    if (engine->message.answer != probe_id(keyprobe)) {
+    if (engine->message.reply != probe_id(keyprobe)) {
         return;
     }
     keyprobe->replied |= UINT64_C(1) << peer;

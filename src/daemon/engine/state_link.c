@@ -37,9 +37,9 @@ void state_link_send_events(struct state_link *link)
     size_t length;
     const char *event;
 
-    while ((event = events_untold(link->events, &length)) != NULL &&
+    while ((event = events_unsent(link->events, &length)) != NULL &&
            send_event(link, event, length)) {
-        events_tell(link->events);
+        events_mark_sent(link->events);
     }
 }
 
@@ -101,7 +101,7 @@ static void send_members(struct state_link *link)
 }
 
 /* Only one list is in flight at a time, as with the epoch. */
-void state_link_store_members(struct state_link *link, const struct ipc_remembered *members)
+void state_link_store_members(struct state_link *link, const struct ipc_saved_members *members)
 {
     link->members = *members;
     link->members.type = IPC_STATE_MEMBERS;

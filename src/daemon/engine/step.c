@@ -32,7 +32,7 @@ static bool lingers(const struct engine *engine)
 void step_show_alive(const struct engine *engine)
 {
     if (engine->alive_fd >= 0) {
-        ipc_alive_give(engine->alive_fd, lingers(engine) ? SOLE_S : 2 * IPC_ALIVE_S);
+        ipc_alive_reset(engine->alive_fd, lingers(engine) ? SOLE_S : 2 * IPC_ALIVE_S);
     }
 }
 
@@ -129,7 +129,7 @@ static void order_recheck(struct engine *engine, uint8_t check)
     if (news != NULL) {
         news->event = IPC_NEWS_RECHECK;
         ipc_text_set(news->check, sizeof news->check, engine->conf.checks[check].name);
-        checker_link_tell(&engine->checker, news);
+        checker_link_send(&engine->checker, news);
     }
 }
 
@@ -139,7 +139,7 @@ static void end_as_duplicate(struct engine *engine)
               "machine, or a name used twice); give this host its own address and node name "
               "(-n NODE or VIPGOSSIP_NODE), then restart vipgossipd",
               engine->conf.nodes[engine->core_config.self].name, engine->conf.cluster);
-    step_end(engine, IPC_EXIT_TWIN);
+    step_end(engine, IPC_EXIT_DUPLICATE);
 }
 
 /* Executes one action. `sent` tells whether the step's datagrams have left this host. */
@@ -169,7 +169,7 @@ static void carry_out_one(struct engine *engine, const struct action *action, bo
         keeper_link_probe(keeper, vip);
         break;
     case ACTION_PROBE_NEIGHBOURS:
-        order_on_link(keeper, IPC_ASK_NEIGHBOURS, action);
+        order_on_link(keeper, IPC_PROBE_NEIGHBOURS, action);
         break;
     case ACTION_LINK_PROBE:
         order_on_link(keeper, IPC_LINK_PROBE, action);

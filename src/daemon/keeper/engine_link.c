@@ -61,5 +61,5 @@ void engine_link_show_alive(struct keeper *keeper, uint64_t now_ns)
         if (keeper->vips[vip].phase != VIP_ABSENT)
             next_s = IPC_ALIVE_S;
     keeper->engine.alive_ns = now_ns + next_s * NS_PER_S;
-    ipc_alive_give(keeper->engine.alive_fd, next_s);
+    ipc_alive_reset(keeper->engine.alive_fd, next_s);
 }

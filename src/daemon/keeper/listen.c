@@ -259,7 +259,7 @@ void listen_read(struct keeper *keeper, const struct loop *loop)
                 read_one(keeper, &keeper->interfaces[i], family);
 }
 
-void listen_tell_macs(struct keeper *keeper)
+void listen_report_macs(struct keeper *keeper)
 {
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++) {
         const struct interface *interface = interfaces_of_vip(keeper, vip);

@@ -231,7 +231,7 @@ bool neighbours_exist(struct keeper *keeper, struct interface *interface)
     return fill(keeper, interface, frames) > 0;
 }
 
-void neighbours_ask(struct keeper *keeper, unsigned vip)
+void neighbours_probe(struct keeper *keeper, unsigned vip)
 {
     struct interface *interface = interfaces_of_vip(keeper, vip);
     struct neighbours *neighbours = &interface->neighbours;
@@ -247,7 +247,7 @@ void neighbours_ask(struct keeper *keeper, unsigned vip)
     if (count == 0)
         return;
     engine_link_send(keeper,
-                     &(struct ipc_message){.type = IPC_NEIGHBOURS_ASKED, .vip = (uint16_t)vip});
+                     &(struct ipc_message){.type = IPC_NEIGHBOURS_PROBED, .vip = (uint16_t)vip});
     if (neighbours->read_ns - neighbours->probed_ns < PROBE_EVERY_NS)
         return;
     neighbours->probed_ns = neighbours->read_ns;

@@ -45,7 +45,7 @@ void neighbours_check(struct keeper *keeper, struct interface *interface);
 /* True if there is a gateway or another host to probe. */
 bool neighbours_exist(struct keeper *keeper, struct interface *interface);
 /* Tells the engine whether anything was received, and probes the neighbours [SPEC R75]. */
-void neighbours_ask(struct keeper *keeper, unsigned vip);
+void neighbours_probe(struct keeper *keeper, unsigned vip);
 
 #define GATEWAY_SAMPLES_MAX 4
 

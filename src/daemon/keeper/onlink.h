@@ -43,7 +43,7 @@ void listen_watch(const struct keeper *keeper, struct loop *loop);
 /* Reads received frames, and tells the engine which other hosts use a VIP. */
 void listen_read(struct keeper *keeper, const struct loop *loop);
 /* Reports changed MAC addresses of the VIPs' interfaces to the engine. */
-void listen_tell_macs(struct keeper *keeper);
+void listen_report_macs(struct keeper *keeper);
 
 /* --- probe.c --- */
 
@@ -119,6 +119,6 @@ void sibling_note_address(struct keeper *keeper, const struct kernel_address *ad
 void sibling_note_link(struct keeper *keeper, const struct kernel_link *link, bool gone);
 bool sibling_has_mac(const struct keeper *keeper, const uint8_t *mac);
 /* Reports new MAC addresses of siblings, and virtual ones, to the engine. */
-void sibling_tell(struct keeper *keeper);
+void sibling_report_macs(struct keeper *keeper);
 
 #endif

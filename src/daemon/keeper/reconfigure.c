@@ -243,7 +243,7 @@ static void switch_conf(struct keeper *keeper, struct new_tables *tables)
     engine_link_send(keeper, &switched);
     read_new_links(keeper, tables);
     settle_report_links(keeper);
-    listen_tell_macs(keeper);
+    listen_report_macs(keeper);
     followers_after_reload(keeper);
     settle(keeper, tables);
 }
@@ -260,7 +260,7 @@ static void take_offer(struct keeper *keeper)
     }
     switch_conf(keeper, tables);
     free(tables);
-    services_tell(keeper);
+    services_report(keeper);
     log_set_level(verbose ? LOG_LEVEL_DEBUG : (enum log_level)keeper->conf.log_level);
 }
 

@@ -70,8 +70,8 @@ static void handle(struct keeper *keeper, const struct ipc_message *message)
     case IPC_LINK_REPLY:
         probe_reply(keeper, message->vip, message->mac);
         break;
-    case IPC_ASK_NEIGHBOURS:
-        neighbours_ask(keeper, message->vip);
+    case IPC_PROBE_NEIGHBOURS:
+        neighbours_probe(keeper, message->vip);
         break;
     case IPC_SWITCH:
         reconfigure_finish(keeper, message->error);

@@ -184,7 +184,7 @@ static void send_list(struct keeper *keeper)
     keeper->services.is_unsent = ipc_send(keeper->services.checker_fd, &held) == -EAGAIN;
 }
 
-void services_tell(struct keeper *keeper)
+void services_report(struct keeper *keeper)
 {
     uint32_t held[CONF_VIPS_MAX] = {0};
 
@@ -207,7 +207,7 @@ void services_note(struct keeper *keeper, unsigned vip, bool is_here)
     keeper->services.held ^= UINT32_C(1) << vip;
     keeper->handover.vips[vip].until_ns = is_here || wait_ns == 0 ? 0 : clock_now_ns() + wait_ns;
     keeper->handover.vips[vip].is_owed = false;
-    services_tell(keeper);
+    services_report(keeper);
 }
 
 uint64_t services_next_ns(const struct keeper *keeper)
@@ -222,7 +222,7 @@ uint64_t services_next_ns(const struct keeper *keeper)
 
 void services_due(struct keeper *keeper)
 {
-    services_tell(keeper);
+    services_report(keeper);
     if (keeper->services.settle_ns == 0)
         keeper->services.settle_ns = clock_now_ns() + GRACE_NS;
     if (keeper->services.is_settled || clock_now_ns() < keeper->services.settle_ns)

@@ -22,7 +22,7 @@ struct services {
 /* Records that the VIP is about to be added, or has been removed. */
 void services_note(struct keeper *keeper, unsigned vip, bool is_here);
 /* Tells the checker which VIPs are held, if that has changed. */
-void services_tell(struct keeper *keeper);
+void services_report(struct keeper *keeper);
 
 uint64_t services_next_ns(const struct keeper *keeper);
 void services_due(struct keeper *keeper);

@@ -297,8 +297,8 @@ void settle_all(struct keeper *keeper)
     }
     restore_order(keeper);
     report_changed_links(keeper);
-    listen_tell_macs(keeper);
-    sibling_tell(keeper);
+    listen_report_macs(keeper);
+    sibling_report_macs(keeper);
     settle_log_owners(keeper);
     report_owners(keeper);
 }

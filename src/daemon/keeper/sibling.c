@@ -168,7 +168,7 @@ static void report_virtual_macs(struct keeper *keeper)
                        keeper->siblings.virtual_reported[count++]);
 }
 
-void sibling_tell(struct keeper *keeper)
+void sibling_report_macs(struct keeper *keeper)
 {
     report_virtual_macs(keeper);
     for (unsigned i = 0; i < SIBLINGS_MAX; i++) {

@@ -154,7 +154,7 @@ static int run(struct keeper *keeper, const struct keeper_setup *from)
     if (keeper->engine.pidfd < 0)
         return 1;
     settle_report_links(keeper);
-    listen_tell_macs(keeper);
+    listen_report_macs(keeper);
     return keeper_run(keeper);
 }
 

@@ -217,7 +217,7 @@ static bool classify(struct keeper *keeper, const struct copy *copy)
         result = rtnetlink_get_link(&keeper->netlink, place->ifindex, &here);
     if (result < 0)
         return copy->is_silent;
-    return silent_is(&(struct silent_facts){
+    return kernel_copy_is_silent(&(struct kernel_copy){
         .family = copy->family,
         .scope = copy->scope,
         .interface = there.name,

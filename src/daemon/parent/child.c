@@ -49,7 +49,7 @@ int child_fork(struct child *child, const struct child_fds *inherited)
     child->started_ns = clock_now_ns();
     child->overdue = 0;
     child->is_killed = false;
-    ipc_alive_give(child->alive_fd, IPC_ALIVE_IDLE_S);
+    ipc_alive_reset(child->alive_fd, IPC_ALIVE_IDLE_S);
     result = socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) < 0
                  ? -errno
                  : launch_fork(&child->process);
@@ -130,7 +130,7 @@ bool child_update(struct child *child, const struct loop *loop)
                 launch_collect(&child->process, 0, &child->end);
     if (!has_ended && (expired || (is_polled(child) && now_ns >= child->check_ns))) {
         child->check_ns = now_ns + CHECK_NS;
-        child->overdue = ipc_alive_look(child->alive_fd) ? 0 : child->overdue + 1;
+        child->overdue = ipc_alive_check(child->alive_fd) ? 0 : child->overdue + 1;
         has_ended = child->is_killed && !expired && leave_behind(child);
     }
     if (has_ended)

@@ -166,7 +166,7 @@ static _Noreturn void become_engine(struct parent *parent, const char *path)
         AT(IPC_FD_EVENTS) = parent->channels[CHANNEL_ENGINE_EVENTS][0],
         AT(IPC_FD_CONNECTIONS) = parent->channels[CHANNEL_ENGINE_CONNS][0],
         AT(IPC_FD_CHECKER) = parent->channels[CHANNEL_ENGINE_CHECKER][0],
-        AT(IPC_FD_DRAINED) = parent->channels[CHANNEL_ENGINE_DRAINED][0],
+        AT(IPC_FD_STATE) = parent->channels[CHANNEL_ENGINE_DRAINED][0],
         AT(IPC_FD_PARENT) = child->fd,
         AT(IPC_FD_OWN_ALIVE) = child->alive_fd,
     };

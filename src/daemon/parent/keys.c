@@ -55,7 +55,7 @@ int keys_read(struct keys *keys, struct conf *conf)
                                    .report = report,
                                    .size = sizeof(*report),
                                    .what = conf->key_file,
-                                   .patience_ms = READER_PATIENCE_MS};
+                                   .patience_ms = READER_TIMEOUT_MS};
     struct conf_error error = {"out of memory"};
     int result = report == NULL ? -1 : reader_run(&job, &error);
 

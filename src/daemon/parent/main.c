@@ -101,7 +101,7 @@ static int run(const struct options *options, struct ipc_setup *setup, struct la
         return groups_join(conf) == 0 ? START_EXIT_OK : START_EXIT_FAILED;
     conf_environment_notes(file, log_note, NULL);
     if (file == NULL)
-        adapt_to_host(conf);
+        place_adapt_conf(conf);
     log_set_level(options->verbose ? LOG_LEVEL_DEBUG : (enum log_level)conf->log_level);
     setup->verbose = options->verbose;
     return start_daemon(setup, file, title);

@@ -30,7 +30,7 @@
 
 void members_load(struct ipc_setup *setup)
 {
-    struct ipc_remembered remembered;
+    struct ipc_saved_members remembered;
 
     if (!setup->conf.is_open)
         return;
@@ -50,7 +50,7 @@ static bool needs_path(const struct ipc_setup *setup, const struct conf_member *
         struct conf_address source;
 
         if ((slot < 0 || !local_has_node(&conf->nodes[slot], &member->addresses[i], 1)) &&
-            source_find(&member->addresses[i], &source) &&
+            host_find_source(&member->addresses[i], &source) &&
             !local_has_node(&conf->nodes[setup->self], &source, 1))
             return true;
     }
@@ -235,7 +235,7 @@ static bool take_alias(struct conf *conf, unsigned self)
 
 static bool has_saved_member_of_own_name(const struct conf *conf)
 {
-    struct ipc_remembered remembered;
+    struct ipc_saved_members remembered;
 
     members_file_read(conf, &remembered);
     for (unsigned i = 0; i < remembered.members.count; i++)

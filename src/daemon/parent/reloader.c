@@ -155,7 +155,7 @@ static void start_reader(struct parent *parent)
                                    .report = report,
                                    .size = sizeof(*report),
                                    .what = parent->file,
-                                   .patience_ms = READER_PATIENCE_MS,
+                                   .patience_ms = READER_TIMEOUT_MS,
                                    .closes_others = true};
     struct conf_error error = {"out of memory"};
 

@@ -71,7 +71,7 @@ static int wait_a_second(const struct parent *parent)
         {.fd = parent->children[CHILD_ENGINE].process.pidfd, .events = POLLIN}};
 
     notify_send("WATCHDOG=1");
-    ipc_alive_give(parent->children[CHILD_KEEPER].alive_fd, IPC_ALIVE_S);
+    ipc_alive_reset(parent->children[CHILD_KEEPER].alive_fd, IPC_ALIVE_S);
     if (poll(sources, 2, IPC_ALIVE_S * 1000) > 0 && sources[1].revents != 0) {
         log_error("the engine exited unexpectedly");
         return START_EXIT_FAILED;
@@ -109,7 +109,7 @@ static int wait_for_self(struct parent *parent, int *ret_self)
     do {
         end = wait_a_second(parent);
         if (parent->file == NULL)
-            adapt_to_host(conf);
+            place_adapt_conf(conf);
         if (conf->is_open)
             (void)identity_find(conf, NULL, &(struct conf_error){""});
         *ret_self = end == CONTINUE ? place_find_self(conf) : LOCAL_SELF_NONE;

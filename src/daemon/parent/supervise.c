@@ -138,7 +138,7 @@ static void handle_message(struct parent *parent, const union child_message *mes
     case IPC_PARENT_RESTART:
         stop_for_restart(parent);
         break;
-    case IPC_PARENT_LOOK_AROUND:
+    case IPC_PARENT_RESCAN:
         parent->members.wants_rescan = true;
         break;
     case IPC_PARENT_YIELD:
@@ -193,7 +193,7 @@ static void on_end(struct parent *parent, enum child_id id)
         control_socket_close(parent->control_fd, parent->setup->conf.control_socket);
         parent->control_fd = -1;
     }
-    if (id == CHILD_ENGINE && child->end.code == IPC_EXIT_TWIN)
+    if (id == CHILD_ENGINE && child->end.code == IPC_EXIT_DUPLICATE)
         duplicate_record(&parent->duplicate);
     (void)child_describe_end(child, text, sizeof(text));
     if (id >= CHILD_STATE && child->end.code != 0) {

@@ -320,7 +320,7 @@ static bool parse_forgotten(char *line, struct ipc_forgotten *forgotten)
     return true;
 }
 
-static bool parse_line(char *line, struct ipc_remembered *remembered)
+static bool parse_line(char *line, struct ipc_saved_members *remembered)
 {
     struct conf_members *members = &remembered->members;
 
@@ -332,7 +332,7 @@ static bool parse_line(char *line, struct ipc_remembered *remembered)
 
 static bool parse_members(char *text, void *arg)
 {
-    struct ipc_remembered *ret = arg;
+    struct ipc_saved_members *ret = arg;
 
     while (text != NULL && text[0] != '\0')
         if (!parse_line(strsep(&text, "\n"), ret))
@@ -340,7 +340,7 @@ static bool parse_members(char *text, void *arg)
     return conf_members_are_valid(&ret->members);
 }
 
-void members_file_read(const struct conf *conf, struct ipc_remembered *ret)
+void members_file_read(const struct conf *conf, struct ipc_saved_members *ret)
 {
     const struct cluster_file file = {MEMBERS_FILE, "\n", "; the nodes will be discovered again",
                                       parse_members, sizeof(*ret)};
@@ -349,7 +349,8 @@ void members_file_read(const struct conf *conf, struct ipc_remembered *ret)
     cluster_file_read(conf, &file, (struct file_text){text, MEMBERS_TEXT_MAX}, ret);
 }
 
-int members_file_write(int directory, const char *cluster, const struct ipc_remembered *remembered)
+int members_file_write(int directory, const char *cluster,
+                       const struct ipc_saved_members *remembered)
 {
     const struct conf_members *members = &remembered->members;
     const struct ipc_forgotten *forgotten = &remembered->forgotten;

@@ -92,7 +92,7 @@ static int confine(struct state *state)
     return result == -ENOSYS ? 0 : result;
 }
 
-static void store_members(struct state *state, const struct ipc_remembered *members)
+static void store_members(struct state *state, const struct ipc_saved_members *members)
 {
     const struct state_setup *setup = state->setup;
     const int error = members_file_write(setup->directory, setup->cluster, members);
@@ -122,7 +122,7 @@ static void handle_request(struct state *state)
         uint16_t type;
         struct ipc_drained drained;
         struct ipc_epoch epoch;
-        struct ipc_remembered members;
+        struct ipc_saved_members members;
         struct ipc_identity identity;
     } order;
     struct ipc_saved reply = {.type = IPC_STATE_SAVED};

@@ -202,7 +202,7 @@ bool host_find_neighbour(const struct conf_address *address, uint8_t ret_mac[KER
     return found.has_mac;
 }
 
-bool source_find(const struct conf_address *peer, struct conf_address *ret)
+bool host_find_source(const struct conf_address *peer, struct conf_address *ret)
 {
     union endpoint name;
     socklen_t length = endpoint_fill(peer, ANY_PORT, &name);

@@ -87,7 +87,7 @@ static int find(struct conf *conf, const struct conf_node *former, struct own_se
                 struct conf_error *error)
 {
     struct host host;
-    const struct own_view view = {conf, &host, seeds, source_find};
+    const struct own_view view = {conf, &host, seeds, host_find_source};
     int result = host_read(&host);
 
     if (result < 0) {

@@ -280,7 +280,7 @@ static bool is_ignored(long arp_ignore, uint8_t scope)
            (arp_ignore == 3 && scope >= RT_SCOPE_HOST);
 }
 
-bool silent_is(const struct silent_facts *facts)
+bool kernel_copy_is_silent(const struct kernel_copy *facts)
 {
     if (!facts->up &&
         strncmp(facts->interface, KERNEL_PARKING_PREFIX, strlen(KERNEL_PARKING_PREFIX)) == 0)

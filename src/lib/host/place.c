@@ -225,7 +225,7 @@ static void add_self(struct conf *conf)
 
     for (unsigned node = 0; node < conf->node_count; node++) {
         /* Skip a VIP as the source address; keepalived may still hold one here. */
-        if (!source_find(&conf->nodes[node].addresses[0], &source) ||
+        if (!host_find_source(&conf->nodes[node].addresses[0], &source) ||
             conf_has_vip_address(conf, &source))
             continue;
         if (conf_add_self(conf, &source) >= 0)
@@ -265,7 +265,7 @@ static void check_interface(const struct conf *conf, struct conf_vip *vip, const
     memset(vip->interface, 0, sizeof(vip->interface));
 }
 
-void adapt_to_host(struct conf *conf)
+void place_adapt_conf(struct conf *conf)
 {
     struct host host;
 

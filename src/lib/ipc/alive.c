@@ -14,14 +14,14 @@ int ipc_alive_open(void)
     return fd < 0 ? -errno : fd;
 }
 
-void ipc_alive_give(int fd, unsigned next_s)
+void ipc_alive_reset(int fd, unsigned next_s)
 {
     const struct itimerspec value = {.it_value = {.tv_sec = (time_t)next_s, .tv_nsec = LATE_NS}};
 
     (void)timerfd_settime(fd, 0, &value, NULL);
 }
 
-bool ipc_alive_look(int fd)
+bool ipc_alive_check(int fd)
 {
     struct itimerspec left = {0};
 

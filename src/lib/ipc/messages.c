@@ -251,7 +251,7 @@ static const struct rule rules[] = {
     [IPC_PARENT_READ] = FIXED(IPC_ENGINE_TO_PARENT, ipc_order, NULL),
     [IPC_PARENT_RESTART] = FIXED(IPC_ENGINE_TO_PARENT, ipc_order, NULL),
     [IPC_PARENT_MEMBERS] = FIXED(IPC_ENGINE_TO_PARENT, ipc_members, members_are_valid),
-    [IPC_PARENT_LOOK_AROUND] = FIXED(IPC_ENGINE_TO_PARENT, ipc_order, NULL),
+    [IPC_PARENT_RESCAN] = FIXED(IPC_ENGINE_TO_PARENT, ipc_order, NULL),
     [IPC_PARENT_YIELD] = FIXED(IPC_ENGINE_TO_PARENT, ipc_order, NULL),
     [IPC_PARENT_ACTIVITY] = FIXED(IPC_ENGINE_TO_PARENT, ipc_order, activity_is_valid),
     [IPC_PARENT_STOP] = FIXED(IPC_PARENT_TO_KEEPER, ipc_order, NULL),
@@ -278,7 +278,7 @@ static const struct rule rules[] = {
 
     [IPC_STATE_DRAINED] = FIXED(IPC_ENGINE_TO_STATE, ipc_drained, drained_is_valid),
     [IPC_STATE_EPOCH] = FIXED(IPC_ENGINE_TO_STATE, ipc_epoch, NULL),
-    [IPC_STATE_MEMBERS] = FIXED(IPC_ENGINE_TO_STATE, ipc_remembered, NULL),
+    [IPC_STATE_MEMBERS] = FIXED(IPC_ENGINE_TO_STATE, ipc_saved_members, NULL),
     [IPC_STATE_IDENTITY] = FIXED(IPC_ENGINE_TO_STATE, ipc_identity, NULL),
     [IPC_STATE_SAVED] = FIXED(IPC_STATE_TO_ENGINE, ipc_saved, NULL),
     [IPC_STATE_EVENT] = WITH_BYTES(IPC_EVENTS, ipc_event, event_is_valid),

@@ -228,7 +228,7 @@ int reader_read(const char *file, const char *node, struct conf *ret, struct con
                                    .report = report,
                                    .size = sizeof(*report),
                                    .what = file != NULL ? file : "the environment",
-                                   .patience_ms = READER_PATIENCE_MS};
+                                   .patience_ms = READER_TIMEOUT_MS};
     int result;
 
     if (report == NULL) {

@@ -12,7 +12,7 @@
 #include "wire/wire.h"
 
 /* How often a record is sent in full before renewals replace it, in case a datagram is lost. */
-#define TOLD_TIMES 2
+#define FULL_SENDS 2
 
 struct packing {
     struct wire *wire;
@@ -130,15 +130,15 @@ static void pack_own_record(struct packing *packing, const struct core *core,
     uint64_t signed_seq = own->seq - own->renewal.steps;
     uint64_t incarnation = core_member_incarnation(core, packing->peer);
     bool was_sent = peer->sent_seq == signed_seq && peer->sent_incarnation == incarnation;
-    uint8_t times = was_sent ? peer->told_times : 0;
-    if (own->renewal.steps > 0 && !message->whole && times >= TOLD_TIMES) {
+    uint8_t times = was_sent ? peer->sent_times : 0;
+    if (own->renewal.steps > 0 && !message->whole && times >= FULL_SENDS) {
         CHECK(item_put_renewal(&packing->buffer, &own->renewal));
         return;
     }
     CHECK(put_record(packing, own, 0));
     peer->sent_seq = signed_seq;
     peer->sent_incarnation = incarnation;
-    peer->told_times = (uint8_t)(times + (times < TOLD_TIMES ? 1 : 0));
+    peer->sent_times = (uint8_t)(times + (times < FULL_SENDS ? 1 : 0));
 }
 
 static void close_datagram(struct packing *packing)
@@ -159,18 +159,18 @@ static void next_datagram(struct packing *packing)
 }
 
 /* Starts a new datagram for a probe, because each datagram may carry only one [SPEC I7]. */
-static void pack_question(struct packing *packing, const struct question *question, uint8_t first)
+static void pack_question(struct packing *packing, const struct message_probe *probe, uint8_t first)
 {
     next_datagram(packing);
-    CHECK(item_put_question(&packing->buffer, question, first));
+    CHECK(item_put_probe(&packing->buffer, probe, first));
 }
 
-static void pack_ask(struct packing *packing, const struct ask *ask)
+static void pack_ask(struct packing *packing, const struct challenge *ask)
 {
-    if (item_put_ask(&packing->buffer, ask))
+    if (item_put_challenge(&packing->buffer, ask))
         return;
     next_datagram(packing);
-    CHECK(item_put_ask(&packing->buffer, ask));
+    CHECK(item_put_challenge(&packing->buffer, ask));
 }
 
 static void sign_own_echo(const struct wire *wire, struct echo *echo)
@@ -223,15 +223,15 @@ unsigned wire_egress(struct wire *wire, const struct core *core, uint8_t peer,
     pack_own_record(&packing, core, message);
     if (message->next_ms != 0)
         CHECK(item_put_pace(&packing.buffer, message->next_ms));
-    if (message->answer != 0)
-        CHECK(item_put_answer(&packing.buffer, message->answer));
-    if (message->question.id != 0 && !item_put_question(&packing.buffer, &message->question, 0))
-        pack_question(&packing, &message->question, 0);
-    for (unsigned first = MESSAGE_ABOUT_MAX; first < message->question.about_count;
+    if (message->reply != 0)
+        CHECK(item_put_answer(&packing.buffer, message->reply));
+    if (message->probe.id != 0 && !item_put_probe(&packing.buffer, &message->probe, 0))
+        pack_question(&packing, &message->probe, 0);
+    for (unsigned first = MESSAGE_ABOUT_MAX; first < message->probe.about_count;
          first += MESSAGE_ABOUT_MAX)
-        pack_question(&packing, &message->question, (uint8_t)first);
-    for (uint8_t i = 0; i < message->ask_count; i++)
-        pack_ask(&packing, &message->asks[i]);
+        pack_question(&packing, &message->probe, (uint8_t)first);
+    for (uint8_t i = 0; i < message->challenge_count; i++)
+        pack_ask(&packing, &message->challenges[i]);
     for (uint8_t i = 0; i < message->echo_count; i++)
         pack_echo(&packing, &message->echoes[i]);
     if (message->grant.vote_count > 0)
@@ -272,10 +272,10 @@ void wire_seal_key_probe(struct wire *wire, const struct wire_key_probe *probe,
     CHECK(probe->peer < keyring->node_count && probe->peer != keyring->self);
 
     struct buffer buffer = {ret->bytes + DATAGRAM_HEADER, 0, DATAGRAM_ITEMS_MAX};
-    const struct question question = {.id = probe->id};
+    const struct message_probe item = {.id = probe->id};
     const struct header header =
         datagram_header(wire, probe->peer, wire->peers[probe->peer].counter++);
-    CHECK(item_put_question(&buffer, &question, 0));
+    CHECK(item_put_probe(&buffer, &item, 0));
     ret->length = (uint16_t)(DATAGRAM_HEADER + buffer.length);
     if (probe->with_second)
         keyring_swap(keyring);

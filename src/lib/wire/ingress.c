@@ -137,11 +137,11 @@ static enum drop admit(struct arrival *arrival, struct keyring_span datagram)
 /* Discards the items that only a confirmed incarnation may send. */
 static void discard_restricted(struct message_in *message)
 {
-    message->answer = 0;
+    message->reply = 0;
     message->renewal.steps = 0;
     message->next_ms = 0;
-    message->question.id = 0;
-    message->question.about_count = 0;
+    message->probe.id = 0;
+    message->probe.about_count = 0;
     message->grant.vote_count = 0;
 }
 
@@ -152,12 +152,13 @@ static void keep_own_asks(const struct arrival *arrival)
     struct message_in *message = arrival->message;
     uint32_t sender = arrival->header.sender;
     uint8_t count = 0;
-    for (uint8_t i = 0; i < message->ask_count; i++) {
-        const struct ask ask = message->asks[i];
-        if (ask.asker == sender && (ask.target == sender || ask.target == arrival->header.receiver))
-            message->asks[count++] = ask;
+    for (uint8_t i = 0; i < message->challenge_count; i++) {
+        const struct challenge ask = message->challenges[i];
+        if (ask.challenger == sender &&
+            (ask.target == sender || ask.target == arrival->header.receiver))
+            message->challenges[count++] = ask;
     }
-    message->ask_count = count;
+    message->challenge_count = count;
     message->record_count = 0;
     message->echo_count = 0;
     discard_restricted(message);
@@ -170,7 +171,7 @@ static void keep_own_asks(const struct arrival *arrival)
 static enum drop judge_echo(struct arrival *arrival, const struct echo *echo)
 {
     const struct keyring *keyring = &arrival->wire->keyring;
-    if (echo->asker != keyring->node_id[keyring->self])
+    if (echo->challenger != keyring->node_id[keyring->self])
         return DROP_NONE;
     uint8_t node = core_node_index(arrival->core, echo->node);
     if (node == NODE_NONE || !core_expects_echo(arrival->core, echo))
@@ -198,7 +199,7 @@ static bool is_confirmed_by_echo(const struct arrival *arrival, uint8_t node, ui
     const struct keyring *keyring = &arrival->wire->keyring;
     const struct message_in *message = arrival->message;
     for (uint8_t i = 0; i < message->echo_count; i++)
-        if (message->echoes[i].asker == keyring->node_id[keyring->self] &&
+        if (message->echoes[i].challenger == keyring->node_id[keyring->self] &&
             message->echoes[i].node == keyring->node_id[node] &&
             message->echoes[i].incarnation == incarnation)
             return true;
@@ -383,7 +384,7 @@ enum drop wire_ingress(struct wire *wire, const struct core *core, const uint8_t
         /* An unconfirmed incarnation may send only what is needed to confirm it [SPEC D6]. */
         discard_restricted(ret);
         /* The peer may have restarted and lost this node's record. */
-        wire->peers[arrival.sender].told_times = 0;
+        wire->peers[arrival.sender].sent_times = 0;
     }
     take_renewal(&arrival);
     filter_records(&arrival);

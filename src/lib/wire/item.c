@@ -65,18 +65,18 @@ bool item_put_record(struct buffer *buffer, const struct signed_record *record, 
     return ended(buffer, before, failed);
 }
 
-bool item_put_question(struct buffer *buffer, const struct question *question, uint8_t first)
+bool item_put_probe(struct buffer *buffer, const struct message_probe *probe, uint8_t first)
 {
     size_t before = buffer->length;
-    unsigned rest = question->about_count - (unsigned)first;
+    unsigned rest = probe->about_count - (unsigned)first;
     unsigned count = rest < MESSAGE_ABOUT_MAX ? rest : MESSAGE_ABOUT_MAX;
     msgpack_packer packer = buffer_packer(buffer);
     int failed = msgpack_pack_array(&packer, QUESTION_ELEMENTS);
     failed |= msgpack_pack_uint8(&packer, ITEM_QUESTION);
-    failed |= msgpack_pack_uint64(&packer, question->id);
+    failed |= msgpack_pack_uint64(&packer, probe->id);
     failed |= msgpack_pack_array(&packer, count);
     for (unsigned i = 0; i < count; i++)
-        failed |= msgpack_pack_uint32(&packer, question->about[first + i]);
+        failed |= msgpack_pack_uint32(&packer, probe->about[first + i]);
     return ended(buffer, before, failed);
 }
 
@@ -90,14 +90,14 @@ bool item_put_answer(struct buffer *buffer, uint64_t id)
     return ended(buffer, before, failed);
 }
 
-bool item_put_ask(struct buffer *buffer, const struct ask *ask)
+bool item_put_challenge(struct buffer *buffer, const struct challenge *ask)
 {
     size_t before = buffer->length;
     msgpack_packer packer = buffer_packer(buffer);
     int failed = msgpack_pack_array(&packer, ASK_ELEMENTS);
     failed |= msgpack_pack_uint8(&packer, ITEM_ASK);
     failed |= msgpack_pack_uint32(&packer, ask->target);
-    failed |= msgpack_pack_uint32(&packer, ask->asker);
+    failed |= msgpack_pack_uint32(&packer, ask->challenger);
     failed |= msgpack_pack_uint64(&packer, ask->challenge);
     return ended(buffer, before, failed);
 }
@@ -111,7 +111,7 @@ bool item_put_echo(struct buffer *buffer, const struct echo *echo)
     failed |= msgpack_pack_uint32(&packer, echo->node);
     failed |= msgpack_pack_uint64(&packer, echo->incarnation);
     failed |= msgpack_pack_uint64(&packer, echo->seq);
-    failed |= msgpack_pack_uint32(&packer, echo->asker);
+    failed |= msgpack_pack_uint32(&packer, echo->challenger);
     failed |= msgpack_pack_uint64(&packer, echo->challenge);
     failed |= msgpack_pack_uint8(&packer, echo->key_id);
     failed |= msgpack_pack_bin_with_body(&packer, echo->signature, SIGNATURE_BYTES);
@@ -164,7 +164,7 @@ void item_echo_signed(const struct echo *echo, uint8_t ret[static ITEM_ECHO_SIGN
     datagram_put(ret, 4, echo->node);
     datagram_put(ret + 4, 8, echo->incarnation);
     datagram_put(ret + 12, 8, echo->seq);
-    datagram_put(ret + 20, 4, echo->asker);
+    datagram_put(ret + 20, 4, echo->challenger);
     datagram_put(ret + 24, 8, echo->challenge);
 }
 
@@ -216,21 +216,20 @@ static void decode_record(struct decoding *decoding)
 static void decode_question(struct decoding *decoding)
 {
     struct cursor *cursor = &decoding->cursor;
-    struct question *question = &decoding->message->question;
-    if (question->id != 0)
+    struct message_probe *probe = &decoding->message->probe;
+    if (probe->id != 0)
         cursor->failed = true; /* at most one per datagram */
-    question->id = cursor_uint(cursor, some_u64);
-    question->about_count =
-        (uint8_t)cursor_array(cursor, (struct cursor_range){0, MESSAGE_ABOUT_MAX});
-    for (uint8_t i = 0; i < question->about_count; i++)
-        question->about[i] = (uint32_t)cursor_uint(cursor, some_id);
+    probe->id = cursor_uint(cursor, some_u64);
+    probe->about_count = (uint8_t)cursor_array(cursor, (struct cursor_range){0, MESSAGE_ABOUT_MAX});
+    for (uint8_t i = 0; i < probe->about_count; i++)
+        probe->about[i] = (uint32_t)cursor_uint(cursor, some_id);
 }
 
 static void decode_answer(struct decoding *decoding)
 {
-    if (decoding->message->answer != 0)
+    if (decoding->message->reply != 0)
         decoding->cursor.failed = true; /* at most one per datagram */
-    decoding->message->answer = cursor_uint(&decoding->cursor, some_u64);
+    decoding->message->reply = cursor_uint(&decoding->cursor, some_u64);
 }
 
 static void decode_renewal(struct decoding *decoding)
@@ -254,13 +253,13 @@ static void decode_ask(struct decoding *decoding)
 {
     struct cursor *cursor = &decoding->cursor;
     struct message_in *message = decoding->message;
-    if (message->ask_count == MESSAGE_ASKS_MAX) {
+    if (message->challenge_count == MESSAGE_CHALLENGES_MAX) {
         cursor->failed = true;
         return;
     }
-    struct ask *ask = &message->asks[message->ask_count++];
+    struct challenge *ask = &message->challenges[message->challenge_count++];
     ask->target = (uint32_t)cursor_uint(cursor, some_id);
-    ask->asker = (uint32_t)cursor_uint(cursor, some_id);
+    ask->challenger = (uint32_t)cursor_uint(cursor, some_id);
     ask->challenge = cursor_uint(cursor, any_u64);
 }
 
@@ -276,7 +275,7 @@ static void decode_echo(struct decoding *decoding)
     echo->node = (uint32_t)cursor_uint(cursor, some_id);
     echo->incarnation = cursor_uint(cursor, some_u64);
     echo->seq = cursor_uint(cursor, some_u64);
-    echo->asker = (uint32_t)cursor_uint(cursor, some_id);
+    echo->challenger = (uint32_t)cursor_uint(cursor, some_id);
     echo->challenge = cursor_uint(cursor, any_u64);
     echo->key_id = (uint8_t)cursor_uint(cursor, any_key_id);
     datagram_read_fixed(cursor, echo->signature, SIGNATURE_BYTES);
@@ -350,14 +349,14 @@ bool item_decode_all(struct keyring_span span, struct message_in *ret,
 {
     struct decoding decoding = {cursor_of(span.bytes, span.length), 0, ret, raw};
     ret->record_count = 0;
-    ret->ask_count = 0;
+    ret->challenge_count = 0;
     ret->echo_count = 0;
-    ret->answer = 0;
+    ret->reply = 0;
     ret->renewal.steps = 0;
     ret->renewed = 0;
     ret->next_ms = 0;
-    ret->question.id = 0;
-    ret->question.about_count = 0;
+    ret->probe.id = 0;
+    ret->probe.about_count = 0;
     ret->grant.vote_count = 0;
     while (!decoding.cursor.failed && !cursor_is_done(&decoding.cursor))
         decode_item(&decoding);

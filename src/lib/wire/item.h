@@ -27,9 +27,9 @@ enum item_type {
 /* Each of these appends one item. If it does not fit, they append nothing and return false. */
 bool item_put_record(struct buffer *buffer, const struct signed_record *record, uint64_t age_ns);
 /* Appends a probe about at most MESSAGE_ABOUT_MAX nodes, starting at `first`. */
-bool item_put_question(struct buffer *buffer, const struct question *question, uint8_t first);
+bool item_put_probe(struct buffer *buffer, const struct message_probe *probe, uint8_t first);
 bool item_put_answer(struct buffer *buffer, uint64_t id);
-bool item_put_ask(struct buffer *buffer, const struct ask *ask);
+bool item_put_challenge(struct buffer *buffer, const struct challenge *ask);
 bool item_put_echo(struct buffer *buffer, const struct echo *echo);
 bool item_put_grant(struct buffer *buffer, const struct grant *grant);
 bool item_put_renewal(struct buffer *buffer, const struct renewal *renewal);

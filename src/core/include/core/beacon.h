@@ -50,7 +50,7 @@ enum refusal {
 const char *refusal_name(enum refusal refusal);
 
 enum beacon_flag {
-    BEACON_ASKS = 1U << 0,        /* the sender wants a reply */
+    BEACON_WANTS_REPLY = 1U << 0, /* the sender wants a reply */
     BEACON_ESTABLISHED = 1U << 1, /* the sender holds a VIP or has a live peer */
     BEACON_YIELDS = 1U << 2,      /* the sender has yielded its name, and is not to be admitted */
 };

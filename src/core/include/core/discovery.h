@@ -49,14 +49,14 @@ struct discovery_send {
 
 enum discovery_news_kind {
     NEWS_JOINED,
-    NEWS_MOVED,           /* the node's addresses changed */
-    NEWS_FORGOT_GONE,     /* the node was down for longer than forget_after */
-    NEWS_FORGOT_ORDER,    /* an operator ran `vipgossip forget` on this node */
-    NEWS_FORGOT_TOLD,     /* a peer sent a tombstone for the node */
-    NEWS_FORGOT_SWARM,    /* the node was removed from the swarm */
-    NEWS_FORGOT_REPLACED, /* a live node now has the node's address */
-    NEWS_REFUSED_OTHER,   /* this node refused `contact` */
-    NEWS_REFUSED_SELF,    /* `contact` refused this node */
+    NEWS_MOVED,            /* the node's addresses changed */
+    NEWS_FORGOT_GONE,      /* the node was down for longer than forget_after */
+    NEWS_FORGOT_ORDER,     /* an operator ran `vipgossip forget` on this node */
+    NEWS_FORGOT_TOMBSTONE, /* a peer sent a tombstone for the node */
+    NEWS_FORGOT_SWARM,     /* the node was removed from the swarm */
+    NEWS_FORGOT_REPLACED,  /* a live node now has the node's address */
+    NEWS_REFUSED_OTHER,    /* this node refused `contact` */
+    NEWS_REFUSED_SELF,     /* `contact` refused this node */
 };
 
 struct discovery_news {
@@ -96,7 +96,7 @@ struct discovery_peer {
     struct mono seen;     /* when it was last alive */
 };
 
-struct discovery_grave {
+struct discovery_tombstone {
     uint32_t id; /* ID_NONE: the slot is free */
     struct mono expires;
 };
@@ -155,7 +155,7 @@ struct discovery {
     struct contact self;
     uint8_t peer_count;
     struct discovery_peer peers[NODES_MAX - 1];
-    struct discovery_grave graves[TOMBSTONES_MAX];
+    struct discovery_tombstone graves[TOMBSTONES_MAX];
     uint8_t seed_count;
     struct discovery_seed seeds[DISCOVERY_SEEDS_MAX];
     struct discovery_join join;

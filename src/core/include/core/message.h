@@ -20,16 +20,16 @@
 
 #include "core/record.h"
 
-struct question {
+struct message_probe {
     uint64_t id; /* the sender's clock in ns, so the reply gives the round trip; 0: no probe */
     uint8_t about_count;
     /* ids of the nodes whose records are wanted; split at MESSAGE_ABOUT_MAX */
     uint32_t about[NODES_MAX];
 };
 
-struct ask {
+struct challenge {
     uint32_t target;
-    uint32_t asker;
+    uint32_t challenger;
     uint64_t challenge;
 };
 
@@ -37,7 +37,7 @@ struct echo {
     uint32_t node;
     uint64_t incarnation;
     uint64_t seq; /* records of `node` are fresh from this sequence number on */
-    uint32_t asker;
+    uint32_t challenger;
     uint64_t challenge;
     uint8_t key_id;                     /* the key that made the signature */
     uint8_t signature[SIGNATURE_BYTES]; /* set by egress; opaque to the core */
@@ -90,33 +90,33 @@ struct message_in {
     uint64_t incarnation; /* the sender's incarnation, from the header */
     bool ended;           /* the incarnation has ended; only challenges count [SPEC R24] */
     uint8_t record_count;
-    uint8_t ask_count;
+    uint8_t challenge_count;
     uint8_t echo_count;
-    uint64_t answer;
+    uint64_t reply;
     struct renewal renewal; /* sent in place of the sender's record */
     uint64_t renewed;       /* the renewed seq; 0: none; or RENEWED_UNKNOWN */
     uint32_t next_ms;       /* time to the sender's next heartbeat; 0: as in its record */
-    struct question question;
+    struct message_probe probe;
     struct grant grant;
     struct message_record records[MESSAGE_RECORDS_MAX];
-    struct ask asks[MESSAGE_ASKS_MAX];
+    struct challenge challenges[MESSAGE_CHALLENGES_MAX];
     struct echo echoes[MESSAGE_ECHOES_MAX];
 };
 
 struct message_out {
     uint8_t relay_count;
-    uint8_t ask_count;
+    uint8_t challenge_count;
     uint8_t echo_count;
     bool whole; /* send the full record, not a renewal */
     uint32_t next_ms;
-    uint64_t answer;
-    struct question question;
+    uint64_t reply;
+    struct message_probe probe;
     struct grant grant;
     struct {
         uint8_t node;    /* slot of the node whose newest signed record is relayed */
         uint64_t age_ns; /* the record's age, including time at earlier relays */
     } relays[NODES_MAX];
-    struct ask asks[MESSAGE_ASKS_MAX];
+    struct challenge challenges[MESSAGE_CHALLENGES_MAX];
     struct echo echoes[MESSAGE_ECHOES_MAX];
 };
 

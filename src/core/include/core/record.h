@@ -118,7 +118,7 @@ enum availability {
 const char *availability_name(enum availability availability);
 
 /* How much of the swarm a manager's report covers. */
-enum swarm_word {
+enum swarm_coverage {
     SWARM_REPORT_NONE,  /* not a manager, or no current data */
     SWARM_REPORT_PART,  /* covers the keys from the first to the last exception */
     SWARM_REPORT_WHOLE, /* covers all nodes; unlisted ones are active */
@@ -132,7 +132,7 @@ enum swarm_word {
 /* The author's view of its swarm [SPEC F7]. */
 struct record_swarm {
     uint8_t availability; /* the author's own enum availability */
-    uint8_t word;         /* enum swarm_word */
+    uint8_t word;         /* enum swarm_coverage */
     uint8_t exception_count;
     uint32_t index;                      /* position in the swarm's Raft log; higher is newer */
     uint64_t exceptions[EXCEPTIONS_MAX]; /* in ascending order, possibly wrapping around */

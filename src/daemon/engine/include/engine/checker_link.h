@@ -55,6 +55,6 @@ void checker_link_close(struct checker_link *link);
 
 /* Queues an event for the hook, and takes ownership of `news`. Never blocks: beyond
  * CHECKER_NEWS_MAX the oldest event is dropped with a warning. */
-void checker_link_tell(struct checker_link *link, struct ipc_news *news);
+void checker_link_send(struct checker_link *link, struct ipc_news *news);
 
 #endif

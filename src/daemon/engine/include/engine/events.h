@@ -58,8 +58,8 @@ void events_add(struct events *events, const struct pack *event);
 void events_recall(struct events *events, const char *event, size_t length);
 
 /* Returns the oldest event that has not been sent to the state process, or NULL. */
-const char *events_untold(const struct events *events, size_t *ret_length);
-void events_tell(struct events *events);
+const char *events_unsent(const struct events *events, size_t *ret_length);
+void events_mark_sent(struct events *events);
 
 /* Packs all events, oldest first. */
 void events_pack(const struct events *events, struct pack *pack);

@@ -38,12 +38,12 @@ void parent_link_close(struct parent_link *link);
 void parent_link_read(struct parent_link *link, uint64_t sequence);
 
 /* Asks the parent to restart the daemon, after an invalid message or the loss of the checker. */
-void parent_link_ask_for_restart(const struct parent_link *link);
+void parent_link_request_restart(const struct parent_link *link);
 
 /* Ask the parent to apply new members, or to choose this node's addresses again. A request is
  * dropped if the socket is full, so the caller must repeat it. */
 void parent_link_send_members(const struct parent_link *link, const struct ipc_members *members);
-void parent_link_look_around(const struct parent_link *link);
+void parent_link_rescan(const struct parent_link *link);
 /* Reports that this node has yielded its name. A reload follows if the node gets a new one. */
 void parent_link_yield(const struct parent_link *link);
 /* Reports an enum conf_activity. Returns false if the message was not sent. */

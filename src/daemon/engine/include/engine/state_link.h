@@ -27,11 +27,11 @@ struct state_link {
     int error;                /* the errno of saving `order`, or 0 */
     uint32_t epoch;           /* the newest value to save */
     uint32_t epoch_sent;
-    bool writes_epoch;             /* `epoch_sent` is unanswered */
-    struct ipc_remembered members; /* the newest value to save */
-    bool has_members;              /* `members` is unsent */
-    bool writes_members;           /* the list that was sent is unanswered */
-    struct conf_identity identity; /* the last one sent */
+    bool writes_epoch;                /* `epoch_sent` is unanswered */
+    struct ipc_saved_members members; /* the newest value to save */
+    bool has_members;                 /* `members` is unsent */
+    bool writes_members;              /* the list that was sent is unanswered */
+    struct conf_identity identity;    /* the last one sent */
 };
 
 /* Starts receiving the events of earlier runs. First set `events`, `path` and the descriptors,
@@ -56,6 +56,6 @@ void state_link_store_epoch(struct state_link *link, uint32_t epoch);
 void state_link_store_identity(struct state_link *link, const struct conf_identity *identity);
 
 /* Saves the members. A newer list replaces an unsent one. */
-void state_link_store_members(struct state_link *link, const struct ipc_remembered *members);
+void state_link_store_members(struct state_link *link, const struct ipc_saved_members *members);
 
 #endif

@@ -59,7 +59,8 @@ void identity_file_read(const struct conf *conf, struct conf_identity *ret);
 int identity_file_write(int directory, const char *cluster, const struct conf_identity *identity);
 
 /* An unusable file is logged and treated as empty, because discovery finds the nodes again. */
-void members_file_read(const struct conf *conf, struct ipc_remembered *ret);
-int members_file_write(int directory, const char *cluster, const struct ipc_remembered *remembered);
+void members_file_read(const struct conf *conf, struct ipc_saved_members *ret);
+int members_file_write(int directory, const char *cluster,
+                       const struct ipc_saved_members *remembered);
 
 #endif

@@ -40,6 +40,6 @@ bool host_find_neighbour(const struct conf_address *address, uint8_t ret_mac[KER
 
 /* Finds the source address for packets to `peer`, without sending any. Returns false if there is no
  * route. */
-bool source_find(const struct conf_address *peer, struct conf_address *ret);
+bool host_find_source(const struct conf_address *peer, struct conf_address *ret);
 
 #endif

@@ -122,7 +122,7 @@ bool kernel_release_has_mark(const char *release);
  * real servers on lo. They attract no traffic and so are not a conflict. Neither is the copy that a
  * cloud image makes of an address that the provider has assigned to the host.
  */
-struct silent_facts {
+struct kernel_copy {
     /* The copy, and the interface that has it. */
     uint8_t family;
     uint8_t scope; /* RT_SCOPE_... */
@@ -137,6 +137,6 @@ struct silent_facts {
 };
 
 /* True if this copy attracts no traffic. */
-bool silent_is(const struct silent_facts *facts);
+bool kernel_copy_is_silent(const struct kernel_copy *facts);
 
 #endif

@@ -19,7 +19,7 @@ struct own_view {
     const struct conf *conf;
     const struct host *host;
     struct own_seeds seeds;
-    /* source_find(), or a substitute in tests. */
+    /* host_find_source(), or a substitute in tests. */
     bool (*find_source)(const struct conf_address *peer, struct conf_address *ret);
 };
 

@@ -36,6 +36,6 @@ int place_find_interfaces(const struct conf *conf, int self, struct place_interf
  * towards the first routable peer. Drops, with a warning, an interface that does not exist or is
  * not in the VIP's network.
  */
-void adapt_to_host(struct conf *conf);
+void place_adapt_conf(struct conf *conf);
 
 #endif

@@ -21,9 +21,9 @@
 int ipc_alive_open(void);
 
 /* Resets the timer, and promises to do so again within `next_s` seconds. */
-void ipc_alive_give(int fd, unsigned next_s);
+void ipc_alive_reset(int fd, unsigned next_s);
 
 /* Returns false if the timer has expired. */
-bool ipc_alive_look(int fd);
+bool ipc_alive_check(int fd);
 
 #endif

@@ -82,7 +82,7 @@ _Static_assert(sizeof(struct ipc_service) == CONF_NAME_MAX + 1 + 8 + IPC_DETAIL_
 #define IPC_HOOK_UNKNOWN    "found=unknown "
 
 enum ipc_hook_found {
-    IPC_HOOK_FOUND_UNSAID,
+    IPC_HOOK_FOUND_UNSPECIFIED,
     IPC_HOOK_FOUND_UNKNOWN,   /* the lookup failed, so the addresses may well be here */
     IPC_HOOK_FOUND_HERE,      /* every address was here already */
     IPC_HOOK_FOUND_ELSEWHERE, /* an address was not here when the call began */

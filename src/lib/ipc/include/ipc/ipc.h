@@ -19,7 +19,7 @@
 #define IPC_FD_EVENTS      8  /* socket for events, see ipc/state.h */
 #define IPC_FD_CONNECTIONS 9  /* see ipc/connections.h */
 #define IPC_FD_CHECKER     10 /* see ipc/checker.h */
-#define IPC_FD_DRAINED     11 /* socket for the other files, see ipc/state.h */
+#define IPC_FD_STATE       11 /* socket for the other files, see ipc/state.h */
 #define IPC_FD_PARENT      12 /* see ipc/parent.h */
 #define IPC_FD_OWN_ALIVE   13 /* the engine's watchdog timer */
 
@@ -27,7 +27,7 @@
  * engine pushes it ahead with each heartbeat, which unlike a message does not wake the keeper. */
 
 /* The engine's exit code when another running daemon has proved to be this node. */
-#define IPC_EXIT_TWIN 3
+#define IPC_EXIT_DUPLICATE 3
 
 enum ipc_type {
     /* Engine to keeper. */
@@ -42,11 +42,12 @@ enum ipc_type {
     /* Accepts an ipc_reload (reply: IPC_SWITCHED), or refuses it with `error`. Later messages use
      * the accepted configuration. */
     IPC_SWITCH,
-    IPC_AWAKE,          /* the engine has seen IPC_LOST_DEADLINE */
-    IPC_LINK_PROBE,     /* send a link probe with the rank in `address` [SPEC R74] */
-    IPC_LINK_REPLY,     /* reply to the link probe from `mac`, if the VIP is here */
-    IPC_ASK_NEIGHBOURS, /* probe the VIP's link; may cause IPC_RECEIVED and IPC_NEIGHBOURS_ASKED */
-    IPC_PING,           /* verify a routed VIP that `node` holds; replies: IPC_PINGED */
+    IPC_AWAKE,            /* the engine has seen IPC_LOST_DEADLINE */
+    IPC_LINK_PROBE,       /* send a link probe with the rank in `address` [SPEC R74] */
+    IPC_LINK_REPLY,       /* reply to the link probe from `mac`, if the VIP is here */
+    IPC_PROBE_NEIGHBOURS, /* probe the VIP's link; may cause IPC_RECEIVED and IPC_NEIGHBOURS_PROBED
+                           */
+    IPC_PING,             /* verify a routed VIP that `node` holds; replies: IPC_PINGED */
     /* No other node could take the VIP (mode available), so extend its deadline and kernel_lease by
      * SOLE_NS until it is removed [SPEC R48]. */
     IPC_SOLE,
@@ -69,11 +70,11 @@ enum ipc_type {
     /* The VIP's route with index `address` is missing because of `error`, or no longer is. Missing
      * routes are reported again after IPC_SWITCHED. */
     IPC_ROUTE,
-    IPC_LINK_PROBED,      /* `mac` sent a link probe with the rank in `address`; rate-limited */
-    IPC_LINK_REPLIED,     /* `mac` replied to a link probe; rate-limited */
-    IPC_RECEIVED,         /* a frame arrived on the VIP's link at `deadline_ns` or later */
-    IPC_NEIGHBOURS_ASKED, /* there was a neighbour to probe */
-    IPC_PINGED,           /* a result of the IPC_PING with the same fields */
+    IPC_LINK_PROBED,       /* `mac` sent a link probe with the rank in `address`; rate-limited */
+    IPC_LINK_REPLIED,      /* `mac` replied to a link probe; rate-limited */
+    IPC_RECEIVED,          /* a frame arrived on the VIP's link at `deadline_ns` or later */
+    IPC_NEIGHBOURS_PROBED, /* there was a neighbour to probe */
+    IPC_PINGED,            /* a result of the IPC_PING with the same fields */
     IPC_VIRTUAL_MAC, /* a fault of the VIP's `mac`, with its `error`; repeated like IPC_ROUTE */
     IPC_SHORTENED,   /* the VIP's addresses have their normal kernel lifetime again */
     IPC_OVERHEARD,   /* struct ipc_overheard */

@@ -25,12 +25,12 @@ enum ipc_parent_type {
     IPC_PARENT_SEEDS,   /* struct ipc_seeds */
 
     /* From the engine. */
-    IPC_PARENT_READ,        /* reread the configuration; answered by a reload or a failure */
-    IPC_PARENT_RESTART,     /* the engine has given up on another process: exit with an error */
-    IPC_PARENT_MEMBERS,     /* struct ipc_members; answered by a reload */
-    IPC_PARENT_LOOK_AROUND, /* choose the node's addresses again; a change causes a reload */
-    IPC_PARENT_YIELD,       /* the node has yielded its name; a new name causes a reload */
-    IPC_PARENT_ACTIVITY,    /* `sequence` is the new enum conf_activity */
+    IPC_PARENT_READ,     /* reread the configuration; answered by a reload or a failure */
+    IPC_PARENT_RESTART,  /* the engine has given up on another process: exit with an error */
+    IPC_PARENT_MEMBERS,  /* struct ipc_members; answered by a reload */
+    IPC_PARENT_RESCAN,   /* choose the node's addresses again; a change causes a reload */
+    IPC_PARENT_YIELD,    /* the node has yielded its name; a new name causes a reload */
+    IPC_PARENT_ACTIVITY, /* `sequence` is the new enum conf_activity */
 
     /* To and from the keeper. */
     IPC_PARENT_PIDFD,  /* at startup, with the engine's pidfd */

@@ -44,7 +44,7 @@ struct ipc_forgotten {
     uint32_t since_s[IPC_FORGOTTEN_MAX]; /* seconds since 1970 */
 };
 
-struct ipc_remembered {
+struct ipc_saved_members {
     uint16_t type; /* IPC_STATE_MEMBERS */
     struct conf_members members;
     struct ipc_forgotten forgotten;

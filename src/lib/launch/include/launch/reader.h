@@ -16,7 +16,7 @@
 
 /* Long enough for any program that writes a configuration. A named pipe may have no writer at
  * all. */
-#define READER_PATIENCE_MS 10000
+#define READER_TIMEOUT_MS 10000
 
 /* Reads `file`, or the environment if `file` is NULL. `node` is the -n option or NULL. Returns 0,
  * or -1 with the reason in `error`. */

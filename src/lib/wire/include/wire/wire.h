@@ -98,7 +98,7 @@ struct wire_peer {
     uint64_t cluster_failures; /* datagrams in this peer's name for another cluster */
     uint64_t sent_seq;         /* seq of the last record sent to this peer in full */
     uint64_t sent_incarnation; /* the peer's incarnation at that time */
-    uint8_t told_times;        /* how often that record was sent; saturates */
+    uint8_t sent_times;        /* how often that record was sent; saturates */
     uint64_t ended;            /* fresh datagrams from an ended incarnation (a duplicate node) */
 };
 

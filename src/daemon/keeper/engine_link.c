@@ -1,6 +1,4 @@
 // SPDX-License-Identifier: MIT
-#include "engine_link.h"
-
 #include "state.h"
 
 #include "host/clock.h"

@@ -1,6 +1,4 @@
 // SPDX-License-Identifier: MIT
-#include "parent_link.h"
-
 #include "state.h"
 
 #include "log/log.h"

@@ -4,12 +4,11 @@
 #define KEEPER_STATE_H
 
 #include "addresses.h"
-#include "engine_link.h"
 #include "followers.h"
 #include "interfaces.h"
+#include "keeper.h"
 #include "neighbours.h"
 #include "onlink.h"
-#include "parent_link.h"
 #include "request.h"
 #include "services.h"
 #include "updates.h"

@@ -257,7 +257,7 @@ static void note_refusal(struct discovery *discovery, const struct beacon *beaco
     }
 }
 
-/* Has a reload admitted the node? No beacon reports that. */
+/* Has a reload admitted the refused node since? No beacon reports that. */
 static bool is_settled(const struct discovery *discovery, const struct discovery_refusal *refusal)
 {
     return refusal->why != REFUSAL_NAME && roster_is_live(discovery, refusal->other.id);
@@ -277,7 +277,7 @@ void admission_age(struct discovery *discovery)
     if (!discovery->yields) {
         age(discovery, &discovery->refusal);
     } else if (mono_elapsed(discovery->now, discovery->refusal.last) > REFUSAL_LIFE_NS) {
-        discovery->refusal.name_user = (struct ip_address){0}; /* the name's owner is silent */
+        discovery->refusal.name_user = (struct ip_address){0}; /* the name's owner is down */
     }
     for (unsigned i = 0; i < DISCOVERY_REFUSED_MAX; i++) {
         age(discovery, &discovery->refused[i]);
@@ -354,7 +354,7 @@ void admission_take(struct discovery *discovery, const struct beacon *beacon)
         if (beacon->incarnation > discovery->core->config.incarnation) {
             discovery->accompanied = discovery->now;
         }
-        return; /* two yielding hosts would reply to each other forever */
+        return; /* two hosts that both gave up the name would reply to each other forever */
     }
     const struct discovery_refusal verdict = judge(discovery, beacon);
     bool fresh = is_fresh(discovery, beacon);

@@ -71,7 +71,7 @@ static void observe_holder(struct core *core, uint8_t vip)
     arbiter->holder_since = holder == NODE_NONE ? arbiter->vacant_since : core->now;
 }
 
-/* Would a switchover to this claimant harm the clients? [SPEC R68, R79, R93, R105] */
+/* Would a switchover to this claimant disrupt the clients? [SPEC R68, R79, R93, R105] */
 static bool is_better_kept(const struct core *core, uint8_t vip, uint8_t claimant)
 {
     uint8_t tier = election_tier(core, vip, core->config.self);

@@ -72,7 +72,7 @@ static uint64_t far(const struct core *core)
 /* Chooses the peers that get fewer heartbeats. `is_news` means that this heartbeat is urgent. */
 static void pace_choose(struct core *core, bool is_news)
 {
-    bool is_fast = core->draft.next_ms == core->record.interval_ms; /* slow beats go to all peers */
+    bool is_fast = core->draft.next_ms == core->record.interval_ms; /* else send to all peers */
     core->steady_beats =
         is_news ? 0 : (uint8_t)(core->steady_beats + (core->steady_beats < NEWS_BEATS ? 1 : 0));
     core->far_next_ms = FAR_BEATS * core->record.interval_ms;
@@ -200,12 +200,13 @@ static bool hears_others(const struct record *before, const struct record *now)
     return false;
 }
 
-/* Picks new relays for unknown and dead nodes once per slow beat, until one of them works. */
+/* Picks new relays for unknown and dead nodes once per idle heartbeat interval, until one of them
+ * works. */
 static void draw_new_relays(struct core *core)
 {
     if (mono_elapsed(core->now, core->relays_drawn) <
         timing_slow(core->config.interval_ns, core->size)) {
-        return; /* keeping the relays lets the record be renewed */
+        return; /* an unchanged record can be renewed without signing */
     }
     core->relays_drawn = core->now;
     for (uint8_t node = 0; node < core->config.node_count; node++) {
@@ -239,7 +240,7 @@ static void beat(struct core *core)
     }
     core->actions->beats = core->actions->send != 0;
     core->beat_next = mono_add(core->now, next_ns);
-    /* A slow heartbeat may go out early, to save a wake-up. */
+    /* An idle node's heartbeat may be sent early, to save a wake-up. */
     uint64_t early_ns = next_ns > core->config.interval_ns ? core->config.interval_ns : 0;
     core->beat_early = mono_sub(core->beat_next, early_ns);
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
@@ -304,7 +305,8 @@ void beat_finish(struct core *core, bool beats)
     beat_compose(core);
     struct record *published = &core->record;
     struct record *draft = &core->draft;
-    /* Only a successful heartbeat ends the mute state, so a mute node sends one at every chance. */
+    /* A node that could not send (`mute`) recovers only through a successful heartbeat, so it tries
+     * at every opportunity. */
     bool due = (beats && mono_reached(core->now, beat_deadline(core))) ||
                (core->mute && core->actions->send != 0);
     bool urgent = is_urgent(published, draft) || core->swarm.is_urgent ||

@@ -107,7 +107,7 @@ void claim_freed(struct core *core, uint8_t vip)
 void claim_probe_again(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
-    /* Once the holder is known, its announcements are no reason to stay in fault. */
+    /* Once the holder is known, its announcements are not a reason to stay in the fault state. */
     if (arbiter->answered && must_probe(core, vip)) {
         arbiter->answered = false;
         arbiter->probe_rounds = 0;
@@ -236,7 +236,7 @@ void claim_step(struct core *core, uint8_t vip)
     if (arbiter->adding || arbiter->removing) {
         return; /* wait for the kernel's reply */
     }
-    if (start_in_hello(core, vip)) { /* a holder may still be unknown [SPEC R40] */
+    if (start_in_hello(core, vip)) { /* there may be a holder not heard yet [SPEC R40] */
         vip_set_state(core, vip, VIP_STANDBY, REASON_RESYNCHRONISING);
         return;
     }
@@ -270,7 +270,8 @@ void claim_step(struct core *core, uint8_t vip)
     add(core, vip);
 }
 
-/* Ends the back-off of a failed successor once it holds the VIP [SPEC R65]. */
+/* Ends the back-off for a successor that had failed to take the VIP, once it holds the VIP [SPEC
+ * R65]. */
 void claim_forgive(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
@@ -294,7 +295,8 @@ struct mono claim_successor_deadline(const struct core *core, uint8_t vip)
     return mono_add(arbiter->released_at, patience_ns);
 }
 
-/* Backs off from a successor that has not taken the VIP within its detection time [SPEC R65]. */
+/* Starts a back-off for a successor that has not taken the VIP within its detection time [SPEC
+ * R65]. */
 static void judge_successor(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
@@ -317,7 +319,8 @@ static void judge_successor(struct core *core, uint8_t vip)
     }
 }
 
-/* Returns the checks whose stale results may be all that ranks this node above the holder. */
+/* Returns the checks whose results may be stale, and may be the only reason that this node outranks
+ * the holder. */
 static uint64_t checks_to_confirm(const struct core *core, uint8_t vip)
 {
     uint8_t holder = election_holder(core, vip);
@@ -325,7 +328,7 @@ static uint64_t checks_to_confirm(const struct core *core, uint8_t vip)
         election_tier(core, vip, holder) == TIER_DRAINED) {
         return 0;
     }
-    /* Falling checks need no rerun: they already have a failed result. */
+    /* A check whose latest result has already failed needs no rerun. */
     const struct health_trend trend = group_fitness(core, vip).checks;
     uint64_t checks = trend.passing | trend.failing | trend.rising;
     for (uint8_t check = 0; check < core->config.check_count; check++) {

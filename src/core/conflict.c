@@ -24,10 +24,12 @@
 /* A host that is silent for this long is gone. */
 #define GONE_AFTER_NS (60 * NS_PER_S)
 
-/* How long after its last frame a foreign host is reported to peers: several slow beats. */
+/* How long after its last frame a foreign host is reported to peers: several idle heartbeat
+ * intervals. */
 #define REPORT_NS (20 * NS_PER_S)
 
-/* Shorter than RFC 5227's 10 s, because misled neighbours cannot reach the holder meanwhile. */
+/* Shorter than RFC 5227's 10 s, because neighbours that learnt the wrong MAC cannot reach the
+ * holder meanwhile. */
 #define DEFEND_EVERY_NS NS_PER_S
 
 /* Moves the MAC to the front of the node's list, evicting the oldest. */
@@ -174,7 +176,7 @@ static void note(struct core *core, uint8_t vip, uint64_t mac, uint32_t count)
         report_conflict(core, vip, true);
         conflict_probe_start(core, vip);
     }
-    /* A peer's repeated report needs no new defence. */
+    /* A repeated report from a peer needs no new announcement. */
     if (is_new || count > 0) {
         defend(core, vip, is_new);
     }
@@ -210,7 +212,7 @@ static void judge_unknown_mac(struct core *core, uint8_t vip)
         note(core, vip, conflict->unknown, conflict->unknown_count);
     } else if (!known) {
         dispute(conflict, conflict->unknown_address);
-        defend(core, vip, false); /* even an untracked host misleads the neighbours */
+        defend(core, vip, false); /* an untracked host also pollutes ARP caches */
     }
     conflict->unknown = MAC_NONE;
 }
@@ -442,7 +444,7 @@ bool conflict_is_urgent(const struct core *core)
     return core->link_urgent != 0 && core->draft.link.vip != ID_NONE;
 }
 
-/* Each VIP is reported for one slow beat, so that the record can be renewed meanwhile
+/* Each VIP is reported for one idle heartbeat interval, so that the record can be renewed meanwhile
  * [SPEC R85]. */
 void conflict_published(struct core *core)
 {

@@ -113,12 +113,13 @@ struct mono conflict_probe_deadline(const struct core *core, uint8_t vip)
 }
 
 /*
- * Vetting: a reload can give a held VIP new addresses, which no claim has probed. They are probed
- * after being added, and announced late. If the default gateway has one of them, the holder
- * releases the VIP, because defending that address would cut off the network [SPEC R88].
+ * Probing after a reload ("vetting"): a reload can give a held VIP new addresses, which no claim
+ * has probed. They are probed after being added, and their announcement is delayed. If the default
+ * gateway has one of them, the holder releases the VIP, because defending that address would cut
+ * off the network [SPEC R88].
  */
 
-/* Vetting probes for much longer than a claim does: after a reload the keeper first reopens its
+/* These probes last much longer than those of a claim: after a reload the keeper first reopens its
  * sockets, which takes hundreds of milliseconds on a busy host. */
 #define PROBES           6U
 #define FIRST_SPACING_NS (50 * NS_PER_MS) /* doubles after each probe */
@@ -152,7 +153,7 @@ void conflict_vet_router(struct core *core, uint8_t vip)
     }
 }
 
-/* Is this a takeover from a working holder? Its clients must not wait for the probes. */
+/* Is this node taking over from a working holder? The clients must then not wait for the probes. */
 static bool follows_holder(const struct core *core, uint8_t vip)
 {
     uint8_t holder = core->arbiters[vip].holder;

@@ -317,7 +317,7 @@ static void set_deadline(struct core *core, bool timer)
     }
 }
 
-/* Is no decision pending, and the deadline still ahead? */
+/* Returns true if no decision is pending and the deadline has not been reached. */
 static bool rests_before(const struct core *core, struct mono deadline)
 {
     return !core->dirty && core->phase == PHASE_SERVING &&
@@ -337,7 +337,7 @@ static bool take_alone(struct core *core, const struct event *event)
 }
 
 /* Fast path for a heartbeat that is due before any other deadline. The arbiters still run once per
- * slow beat. */
+ * idle heartbeat interval. */
 static bool beat_alone(struct core *core, const struct event *event)
 {
     struct mono other = mono_min(core->due_rest, core->due_silence);

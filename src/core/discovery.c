@@ -121,8 +121,7 @@ static void send_round(struct discovery *discovery)
                    (discovery->is_open && roster_is_alone(discovery));
     bool calls_all = is_wide || discovery->span_ns < ROUND_LAST_NS;
     if (discovery->is_open) {
-        /* Each of two clusters that should merge has a holder, so only holders need to
-         * broadcast. */
+        /* If two clusters should merge, each has a holder, so only holders need to broadcast. */
         if (is_wide || mono_before(discovery->now, discovery->searches_until) ||
             own_holdings(discovery->core) != 0) {
             (void)admission_send(discovery, NULL);
@@ -301,8 +300,8 @@ void discovery_step(struct discovery *discovery, const struct discovery_event *e
 
     uint32_t digest = roster_digest(discovery);
     bool is_configured = roster_is_configured(discovery);
-    /* A stand-in must find the name's owner during that host's first wait, even without
-     * broadcasts. */
+    /* A host that serves under a name it has given up must find the name's owner before the owner's
+     * first claim, even without broadcasts. */
     if (digest != discovery->digest || !is_configured || admission_stands_in(discovery)) {
         const uint64_t by_size_ns = discovery->peer_count * ROUND_PER_PEER_NS;
         const uint64_t span_ns = by_size_ns > ROUND_CHANGE_NS ? by_size_ns : ROUND_CHANGE_NS;
@@ -332,7 +331,7 @@ void discovery_init(struct discovery *discovery, const struct core *core,
     discovery->self = config->self;
     __builtin_memcpy(discovery->vips, config->vips, sizeof discovery->vips);
     discovery->turn = (uint8_t)discovery->key[0]; /* so that nodes sample different peers */
-    /* A closed cluster sends beacons only to nodes that have not replied to the hello. */
+    /* A closed cluster sends beacons only to nodes that have not replied to the startup probes. */
     discovery->round_next = mono_add(now, NS_PER_S);
     discovery->span_ns = ROUND_LAST_NS / 2;
     roster_configure(discovery, config, true);

@@ -59,7 +59,7 @@ void admission_age(struct discovery *discovery);
 /* Does this node hold a VIP or have a live peer, under a name that no third node disputes? */
 bool admission_is_established(const struct discovery *discovery);
 
-/* Has this node yielded its name, but hears no other host? It then serves alone. */
+/* Has this node given up its name, but hears no other host? It then serves on its own. */
 bool admission_stands_in(const struct discovery *discovery);
 
 void admission_init(struct discovery *discovery, const struct discovery_config *config);

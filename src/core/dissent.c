@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: MIT
 /*
  * dissent: handles a node of an open cluster whose addresses for a VIP differ from the cluster's,
- * such as a staging copy or the first node of a rollout. Records carry only a hash, so the two sets
- * may overlap and cannot both be held. The node holds the VIP only as a last resort [SPEC R39].
+ * such as a staging host or the first node of a rollout. Such a node is said to dissent. Records
+ * carry only a hash, so the two sets may overlap and cannot both be held. The node holds the VIP
+ * only as a last resort [SPEC R39].
  *
- * As with groups, this changes only the node's own record, not the election. Nodes that judge
+ * As with groups, this changes only the node's own record, not the election. Nodes that decide
  * differently or run an earlier release therefore still agree on the holder.
  */
 #include "dissent.h"
@@ -13,7 +14,7 @@
 #include "health.h"
 #include "members.h"
 
-/* The priority by which a record signals dissent. */
+/* The priority that a node publishes to signal that its addresses differ from the cluster's. */
 #define PRIORITY_DISSENT 1U
 
 /* Records a node's addresses and its highest priority so far, so that dissent and check weights do
@@ -75,7 +76,7 @@ static struct camp find_camp(const struct dissent *dissent, uint32_t addresses)
     return ret;
 }
 
-/* Boot order is random, so the camp with the highest priority wins unless it is smaller. */
+/* Boot order is random, so the set of nodes with the highest priority wins unless it is smaller. */
 static bool is_preferred(struct camp a, struct camp b)
 {
     return a.count > 1 && a.count >= b.count && a.priority > b.priority;

@@ -139,8 +139,8 @@ uint64_t election_top(const struct core *core, uint8_t vip, uint64_t excluded, u
     return ret;
 }
 
-/* Returns the best-ranked live node that holds the VIP. Deaf peers serve no client, and are ignored
- * [SPEC R78]. */
+/* Returns the best-ranked live node that holds the VIP. Peers that receive no traffic serve no
+ * client, and are ignored [SPEC R78]. */
 uint8_t election_holder(const struct core *core, uint8_t vip)
 {
     uint8_t holder = NODE_NONE;

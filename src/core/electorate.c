@@ -83,7 +83,7 @@ static void begin_change(struct core *core, const struct core_config *next, uint
         keep_grants(&core->leases[vip], voters->changing);
     }
     for (uint8_t node = 0; node < core->config.node_count; node++) {
-        core->members[node].votes_in = 0; /* it would stay stale for a node behind a relay */
+        core->members[node].votes_in = 0; /* would stay stale for a node heard only by relay */
     }
     voters->back = voters->changing && !voters->back;
     voters->changing = true;
@@ -141,8 +141,8 @@ static bool are_majority_of(const struct core *core, uint64_t nodes, const struc
     return count >= LEASE_MAJORITY(size);
 }
 
-/* Would a third set of voters cost this holder its majority? It could no longer count voters that
- * have not settled [SPEC R104]. */
+/* Would a third set of voters cost this holder its majority? The votes of nodes that have not
+ * completed the current change would no longer count [SPEC R104]. */
 static bool needs_former_votes(const struct core *core, const struct core_config *next)
 {
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
@@ -236,7 +236,7 @@ void electorate_step(struct core *core)
     }
     if (mono_reached(core->vote_now, voters->settles)) {
         voters->changing = false;
-        if (voters->back) { /* the reverted set was never used on its own */
+        if (voters->back) { /* an unfinished change was undone: drop its voter set */
             voters->back = false;
             voters->former_count = 0;
             voters->former = 0;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * incarnation: determines which incarnation of a node is running. A datagram from an unconfirmed
- * incarnation only triggers a challenge. Only a signed echo of a fresh challenge confirms an
- * incarnation [SPEC R20..R24].
+ * incarnation: determines which incarnation (one run of the daemon) of a node is running. A
+ * datagram from an unconfirmed incarnation only triggers a challenge. Only a signed response
+ * ("echo") to a fresh challenge confirms an incarnation [SPEC R20..R24].
  */
 #include "gossip.h"
 

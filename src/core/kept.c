@@ -130,8 +130,8 @@ void kept_drain(struct core *core, uint64_t ordered, uint64_t keep_ns)
     }
 }
 
-/* Has any check failed even once? `fall` prevents needless moves, but a needless reset costs the
- * clients no more than a plain move. */
+/* Has any check failed even once? `fall` is ignored here: it prevents needless moves, but resetting
+ * connections needlessly costs the clients no more than a move without kept connections. */
 static bool is_suspect(const struct core *core, uint8_t vip)
 {
     const struct group_fitness fitness = group_fitness(core, vip);
@@ -165,9 +165,9 @@ static struct mono keep_until(const struct core *core, uint8_t vip)
     return core->phase >= PHASE_STOPPING ? core->now : mono_min(limit, core->kept[vip].drain_until);
 }
 
-/* Should the successor get the connection list? A plain move leaves idle connections alone, because
- * the VIP may return or the successor may route them too. A role allows only one node to serve, so
- * its loss always sends the list. */
+/* Should the successor get the connection list? A move without kept connections leaves idle ones
+ * alone, because the VIP may return or the successor may route them too. With a role check only one
+ * node may serve, so losing the role always sends the list. */
 static bool sends_list(const struct core *core, uint8_t vip, enum reason reason)
 {
     return !needs_drain(core, vip) || core->kept[vip].serves || core->config.vips[vip].tickle ||
@@ -188,7 +188,7 @@ void kept_release(struct core *core, uint8_t vip, enum reason reason)
     bool planned = is_planned(core, vip, reason);
     kept->move++;
     kept->until = keep_until(core, vip);
-    /* If the successor cannot forward, serving covers only the packets in flight. */
+    /* If the successor cannot forward, this node serves only the packets already in flight. */
     kept->serves = planned && !mono_reached(core->now, kept->until);
     kept->relays = planned && !kept->serves;
     kept->adopts = false;

@@ -24,20 +24,20 @@
 /* Unanswered link probes before a failover. They are counted, so a local stall skips none. */
 #define UNANSWERED_MIN 7U
 
-/* The longest wait for reception after the holder was last heard. This is still faster than
- * keepalived's failover at its default interval. */
+/* How long after the holder was last heard a standby waits to receive any traffic. This is still
+ * faster than keepalived's failover at its default interval. */
 #define PATIENCE_NS (2500 * NS_PER_MS)
 
 /* Without a neighbour to probe, real failovers are delayed too, so this wait is shorter. */
 #define PATIENCE_ALONE_NS        NS_PER_S
 #define PATIENCE_ALONE_INTERVALS 5U
 
-/* The probe intervals while waiting for reception, and while holding the VIP. */
+/* The probe intervals while waiting to receive any traffic, and while holding the VIP. */
 #define WAITING_SPACING_NS (50 * NS_PER_MS)
 #define HOLDING_SPACING_NS NS_PER_S
 
-/* Rate limit for countering another node's announcements. It allows for a whole series, but
- * prevents a storm if two holders counter each other. */
+/* Rate limit for announcements that override another node's. It allows for a whole series, but
+ * prevents a storm if two holders override each other. */
 #define COUNTER_SPACING_NS (20 * NS_PER_MS)
 #define COUNTERS_MAX       8U
 #define COUNTER_WINDOW_NS  (10 * NS_PER_S)
@@ -154,8 +154,8 @@ static bool may_counter(const struct core *core, struct counters *counters)
     return true;
 }
 
-/* Counters a deaf node's announcements, so that clients return at once. If two holders do not hear
- * each other, a link probe decides which one stays [SPEC R77, R78]. */
+/* Overrides the announcements of a node that receives no traffic, so that clients return at once.
+ * If two holders do not hear each other, a link probe decides which one stays [SPEC R77, R78]. */
 void linkprobe_frame(struct core *core, uint8_t vip, const uint8_t mac[static 6])
 {
     const struct linkprobe *probe = &core->arbiters[vip].linkprobe;
@@ -193,7 +193,7 @@ static void take_reply(struct core *core, uint8_t vip, uint8_t node)
         }
         if (has_successor(core, vip, node)) {
             /* The other holder yields unless it has a successor too. In that case the two must stop
-             * countering each other. */
+             * overriding each other's announcements. */
             arbiter->stalemate = mono_add(core->now, COUNTER_WINDOW_NS);
             return;
         }
@@ -242,8 +242,8 @@ static struct mono reply_expires(const struct core *core, const struct linkprobe
                                         timing_rounds(interval_ns, member));
 }
 
-/* Returns when to stop waiting for reception. Once packets arrive again, delayed heartbeats follow
- * closely, and the holder needs one round trip to count as alive. */
+/* Returns when to stop waiting for incoming traffic. Once packets arrive again, delayed heartbeats
+ * follow closely, and the holder needs one round trip to count as alive. */
 static struct mono wait_ends(const struct core *core, const struct linkprobe *probe)
 {
     const struct member *member = &core->members[probe->holder];

@@ -239,7 +239,7 @@ bool members_is_missing(const struct core *core, uint8_t node, struct mono now)
         return false;
     }
     if (!members_is_live(core, node)) {
-        return true; /* a node that left may be back, heard only by others */
+        return true; /* a node that left may be back, but not heard here */
     }
     uint64_t patience_ns = next_direct(member) + timing_grace(members_interval(member), member);
     return mono_elapsed(now, member->direct) > patience_ns;

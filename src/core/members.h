@@ -43,7 +43,7 @@ void members_mac_bytes(uint64_t number, uint8_t ret[static 6]);
 bool members_has_mac(const struct core *core, uint8_t node, uint64_t mac);
 /* Returns the peer that has reported this MAC, or NODE_NONE. */
 uint8_t members_by_mac(const struct core *core, uint64_t mac);
-/* Returns `nodes` without the peers that report being deaf [SPEC R78]. */
+/* Returns `nodes` without the peers that report receiving no traffic [SPEC R78]. */
 uint64_t members_receiving(const struct core *core, uint64_t nodes);
 /* Returns the live peers in `nodes` that do not hear this node directly. */
 uint64_t members_not_hearing(const struct core *core, uint64_t nodes);

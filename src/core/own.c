@@ -64,8 +64,8 @@ static bool is_overruled(const struct core *core, uint8_t vip)
     return false;
 }
 
-/* Returns the readiness, ignoring where the group is. A node counts as ready during its hello,
- * which avoids a brief claim by another node. */
+/* Returns the readiness, ignoring where the group is. A node counts as ready during its startup
+ * probes, which avoids a brief claim by another node. */
 static enum vip_ready ready(const struct core *core, uint8_t vip, const struct group_fitness *group)
 {
     const struct arbiter *arbiter = &core->arbiters[vip];
@@ -85,7 +85,8 @@ static enum vip_ready ready(const struct core *core, uint8_t vip, const struct g
     if (group->lacks_role || (!is_fit && !fails_open(config, vip))) {
         return VIP_READY_NO;
     }
-    /* Do not preempt if this node is about to fail or to be refused [SPEC R79, R93]. */
+    /* Do not preempt if a check is about to fail, or if the voters would refuse the lease [SPEC
+     * R79, R93]. */
     if (arbiter->deaf || group->is_delayed || shared_failure_defers_claim(core, vip, group) ||
         electorate_would_refuse(core, vip, config->self)) {
         return VIP_READY_VACANT;
@@ -104,8 +105,8 @@ enum vip_state own_state(const struct core *core, uint8_t vip)
     return arbiter->in_kernel ? VIP_RELEASING : VIP_CLAIMING;
 }
 
-/* The successor is reported for two slow beats, because a short split brain may have gone unseen
- * [SPEC R65, R67]. */
+/* The successor is reported for two idle heartbeat intervals, because peers may have missed a short
+ * split brain [SPEC R65, R67]. */
 static uint32_t successor(const struct core *core, uint8_t vip)
 {
     const struct arbiter *arbiter = &core->arbiters[vip];
@@ -249,7 +250,8 @@ static uint32_t taken_by(const struct record *draft)
 
 void own_trim_vips(struct record *draft)
 {
-    /* Assignments are only informational, so they give way to all fields added later. */
+    /* The `assigned` fields are only informational, so they are dropped to make room for all later
+     * fields. */
     const uint32_t later =
         1 + BYTES_LINK + BYTES_BITS + BYTES_EPOCH + BYTES_CHECK + BYTES_EXCEPTION;
     for (uint8_t vip = draft->vip_count; vip > 0 && taken_by(draft) + later > BYTES_RECORD; vip--) {

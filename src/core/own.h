@@ -16,12 +16,12 @@ bool own_is_missed(const struct core *core);
 bool own_is_candidate(const struct core *core, uint8_t vip);
 enum vip_state own_state(const struct core *core, uint8_t vip);
 bool own_sees_majority(const struct core *core);
-/* Puts the VIP's link report into the next record. */
+/* Makes the next record carry this VIP's link report (its MAC addresses and probe results). */
 void own_report_link(struct core *core, uint8_t vip);
 /* Returns when this node published record `seq`, by the claimant's clock; 0 if unknown. */
 struct mono own_sent_at(const struct core *core, uint64_t seq);
 
-/* Drops assignments, then counts of kept connections, until the record fits. */
+/* Drops the `assigned` fields, then the counts of kept connections, until the record fits. */
 void own_trim_vips(struct record *draft);
 bool own_has_room_for_link(const struct record *draft);
 /* Adds capabilities, epoch and failed check to a draft without them, as far as they fit. */

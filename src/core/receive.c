@@ -206,7 +206,7 @@ static void take_renewal(struct core *core, const struct message_in *message)
 {
     uint8_t node = message->peer;
     struct member *member = &core->members[node];
-    /* An echo may have advanced `seq` to a record that never arrived. */
+    /* The response to a challenge may have advanced `seq` to a record that never arrived. */
     bool is_known = message->renewed != RENEWED_UNKNOWN && member->record.seq == member->seq;
     if (is_known && message->renewed > member->seq) {
         member->record.seq = message->renewed;
@@ -223,7 +223,7 @@ static void take_renewal(struct core *core, const struct message_in *message)
     }
 }
 
-/* Handles echoes first, because they decide which records count. */
+/* Handles the responses to challenges first, because they decide which records count. */
 void receive_message(struct core *core, const struct message_in *message)
 {
     uint8_t peer = message->peer;
@@ -323,7 +323,7 @@ bool receive_bare_renewal(struct core *core, const struct message_in *message)
         member->incarnation != message->incarnation || member->state != MEMBER_ALIVE ||
         member->suspicion.kind != SUSPICION_NONE || members_is_missing(core, node, core->judged) ||
         lease_is_used(core) ||
-        /* The record is evaluated in full once per slow beat. */
+        /* The record is evaluated in full once per idle heartbeat interval. */
         mono_elapsed(core->now, member->weighed) >=
             timing_slow(core->config.interval_ns, core->size) ||
         is_awaited(core, node) || split_brain_exists(core)) {

@@ -129,8 +129,8 @@ static void change_checks(struct core *core, const struct core_reload *reload)
     swarm_reload(core, reload);
 }
 
-/* Announces new addresses once they are probed [SPEC R88], and announces again after a node has
- * gone: that node may have misled the neighbours, and will not correct it [SPEC R67]. */
+/* Announces new addresses once they are probed [SPEC R88]. Also announces again after a node has
+ * been removed: neighbours may have cached its MAC, and it will not correct that [SPEC R67]. */
 static void announce_changed(struct core *core, const struct core_config *former, bool is_gone)
 {
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
@@ -165,8 +165,9 @@ static bool all_vips_are_held(const struct core *core)
     return true;
 }
 
-/* A full hello per join would cost N^2 probes, and a burst of joins would delay failovers. The
- * hello only protects claims, so it is skipped while every VIP has a holder [SPEC J16]. */
+/* Probing all peers on every join would cost N^2 probes, and a burst of joins would delay
+ * failovers. These probes only protect claims, so they are skipped while every VIP has a holder
+ * [SPEC J16]. */
 static void meet_new_nodes(struct core *core, const struct core_reload *reload)
 {
     core->has_joins |= reload->of_members;

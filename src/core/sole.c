@@ -76,8 +76,8 @@ void sole_step(struct core *core, uint8_t vip)
     sole->ready_since = stands_by ? mono_min(sole->ready_since, core->now) : MONO_NEVER;
 }
 
-/* A standby that gets no heartbeats probes the link once per interval. It is not ready only because
- * this node replies, so it still counts as a successor [SPEC R76]. */
+/* A standby that gets no heartbeats probes the link once per interval. Only this node's replies
+ * keep it from being ready, so it still counts as a successor [SPEC R76]. */
 void sole_probed(struct core *core, uint8_t vip, uint8_t node)
 {
     const struct record_vip *entry = members_entry(core, node, vip);
@@ -96,7 +96,8 @@ static bool is_wanted(const struct core *core, uint8_t vip)
            !own_is_missed(core);
 }
 
-/* Must the sole extension be turned on or off? An expired deadline is never extended [SPEC R37]. */
+/* Must the deadline extension for a sole holder be turned on or off? An expired deadline is never
+ * extended [SPEC R37]. */
 static bool needs_order(const struct core *core, uint8_t vip)
 {
     const struct arbiter *arbiter = &core->arbiters[vip];
@@ -137,8 +138,9 @@ bool sole_is_published(const struct core *core)
     return false;
 }
 
-/* Might the node have been the sole holder of this VIP? RECORD_SOLE names no VIP, but it does not
- * apply if the node had known for two slow beats that this node is ready. */
+/* Might the node have been the sole holder of this VIP? RECORD_SOLE does not say which VIP it is
+ * for. It cannot be this one if the node had known for two idle heartbeat intervals that this node
+ * is ready. */
 static bool was_sole(const struct core *core, uint8_t vip, uint8_t node)
 {
     const struct member *member = &core->members[node];

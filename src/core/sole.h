@@ -14,7 +14,7 @@ bool sole_is_urgent(const struct core *core);
 void sole_order(struct core *core, uint8_t vip);
 /* Must this node's record have RECORD_SOLE set? */
 bool sole_is_published(const struct core *core);
-/* May a silent sole holder still have the addresses? [SPEC R49] */
+/* Might a silent holder that had no successor still have the addresses? [SPEC R49] */
 bool sole_may_linger(const struct core *core, uint8_t vip);
 /* Returns when a fault ends: sooner than its back-off if no node can serve the VIP [SPEC R69]. */
 struct mono sole_retry_at(const struct core *core, uint8_t vip);

@@ -35,7 +35,7 @@ bool split_brain_is_deaf(const struct core *core, uint8_t node)
     return members_receiving(core, BIT(node)) == 0 || is_outvoted(core, node);
 }
 
-/* Returns the other live holders that are not deaf. */
+/* Returns the other live holders, except those that receive no traffic. */
 static uint64_t serving(const struct core *core, uint8_t vip)
 {
     uint64_t ret = members_in(core, vip, IN_STATE(VIP_HOLDING)) & ~BIT(core->config.self);
@@ -140,7 +140,8 @@ void split_brain_look(struct core *core, uint8_t vip)
      * holder would not announce again, so the clients must stay with it [SPEC R68]. */
     bool may_yield =
         !lease_is_needed(core, vip) && members_not_hearing(core, serving(core, vip)) != 0;
-    /* A holder that was deaf stays quiet until it has heard the other holder [SPEC R78]. */
+    /* A holder that was receiving no traffic sends no announcements until it has heard the other
+     * holder [SPEC R78]. */
     if ((contenders | yielded) != 0 && split_brain_better(core, vip) == NODE_NONE) {
         arbiter->listens = (struct mono){0};
     }
@@ -200,7 +201,7 @@ void split_brain_reply(struct core *core, uint8_t node)
     }
 }
 
-/* Forgets that the node's record was relayed, because it has changed. */
+/* Forgets that the node's record was relayed, because the record has changed. */
 static void introduce_again(struct core *core, uint8_t node)
 {
     core->members[node].introduced = 0;

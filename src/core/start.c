@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * start: the hello. A node claims nothing until it has probed all peers, after startup and after a
- * stall [SPEC R40..R42].
+ * start: the startup probes, called the hello. A node claims nothing until it has probed all peers,
+ * after startup and after a stall [SPEC R40..R42].
  */
 #include "start.h"
 
@@ -201,8 +201,8 @@ bool start_in_hello(const struct core *core, uint8_t vip)
     return core->phase == PHASE_HELLO || core->searching || core->arbiters[vip].vip_hello.runs;
 }
 
-/* Has the node echoed or replied since the hello began? Queued datagrams do not count, nor does a
- * late reply that leaves the node dead [SPEC R38]. */
+/* Has the node replied to a challenge or a probe since the hello began? Queued datagrams do not
+ * count, nor does a late reply that leaves the node dead [SPEC R38]. */
 static bool was_heard(const struct core *core, uint8_t node, struct mono since)
 {
     const struct member *member = &core->members[node];

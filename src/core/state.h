@@ -57,12 +57,12 @@ struct member {
     struct mono hinted;        /* last time a closed port started a suspicion */
     uint64_t challenge;        /* the outstanding challenge; 0: none */
     struct mono challenged[2]; /* when it was last challenged: directly, and by relay */
-    uint64_t passed;           /* nodes whose forwarded challenge it has not echoed yet */
-    struct mono echoed;        /* last echo sent to it (in the own slot: to a duplicate node) */
+    uint64_t passed;           /* nodes whose forwarded challenges it has yet to answer */
+    struct mono echoed;        /* last challenge response to it (own slot: to a duplicate node) */
     uint64_t interest;         /* bitmask of peers waiting for its next record */
     struct mono interest_until;
     struct mono passed_at; /* when a challenge was last forwarded to it */
-    uint64_t introduced;   /* other holders that it was introduced to since `introduced_at` */
+    uint64_t introduced;   /* other holders that were sent its record since `introduced_at` */
     struct mono introduced_at;
     struct mono queried;  /* when it was last probed on behalf of a peer */
     struct mono tested;   /* when it was last probed to revive it or fetch a record */
@@ -97,7 +97,7 @@ static inline bool entry_has_vip(const struct record_vip *entry)
     return entry != NULL && entry->state != VIP_STANDBY && entry->state != VIP_FAULT;
 }
 
-/* A hello for one VIP, whose interface came back [SPEC R40]. */
+/* The probes of all peers for one VIP, after its interface has come back [SPEC R40]. */
 struct vip_hello {
     bool runs;
     uint8_t rounds;
@@ -105,14 +105,14 @@ struct vip_hello {
     struct mono until;
 };
 
-/* Hello rounds that go only to new members, and delay no claim [SPEC J16]. */
+/* Probe rounds that go only to new members, and delay no claim [SPEC J16]. */
 struct greeting {
     uint64_t nodes; /* new members that have not replied yet */
     uint8_t rounds;
     struct mono next;
 };
 
-/* State from the loss of a link until the end of the hello after its return [SPEC R40]. */
+/* State from the loss of a link until the peers have been probed after its return [SPEC R40]. */
 struct rejoin {
     bool is_lost;
     struct mono lost;     /* when the link was first lost */
@@ -135,7 +135,7 @@ struct linkprobe {
     struct mono next;
 };
 
-/* Rate limit for announcements that counter another node's [SPEC R78]. */
+/* Rate limit for announcements that override those of another node [SPEC R78]. */
 struct counters {
     uint8_t count; /* announcements sent since `since` */
     struct mono since;
@@ -155,11 +155,11 @@ struct sole {
 /* Whether this node has the cluster's addresses for a VIP [SPEC R39]. Addresses are hashes. */
 struct dissent {
     bool dissents;                 /* this node's addresses differ, for the VIP or its group */
-    bool stands_back;              /* it dissents, and a node that does not can serve */
-    bool was_backed;               /* a peer has had the same addresses since the last dissent */
+    bool stands_back;              /* `dissents`, and a matching node can serve */
+    bool was_backed;               /* a peer has had these addresses since they last differed */
     bool was_held;                 /* `held` is valid */
-    uint32_t held;                 /* addresses of the last holder that did not dissent */
-    bool mate_dissents;            /* a live peer with the same addresses reports dissent */
+    uint32_t held;                 /* addresses of the last holder that matched the cluster */
+    bool mate_dissents;            /* a live peer with these addresses reports PRIORITY_DISSENT */
     struct mono awaits_mate;       /* that peer may claim first until then */
     uint64_t known;                /* bitmask of nodes with an entry in `addresses` */
     uint64_t differing;            /* known nodes whose addresses differ from this node's */
@@ -188,7 +188,7 @@ struct arbiter {
     uint8_t holder;      /* the holder last reported with CHANGE_HOLDER */
     uint8_t released_to; /* the successor, until it holds the VIP */
     struct mono released_at;
-    uint32_t successor_id; /* successor's id (own id if none), published for two slow beats */
+    uint32_t successor_id; /* successor's id (own id if none), until `successor_until` */
     struct mono successor_until;
     struct mono requested_at;
     struct mono until;        /* the last deadline given to the keeper */
@@ -216,7 +216,7 @@ struct arbiter {
     struct mono retry_at;
     uint64_t contenders;    /* other live nodes that hold or release the VIP */
     bool may_yield;         /* may yield to a holder that does not hear this node */
-    struct mono listens;    /* after being deaf, delay announcements until then */
+    struct mono listens;    /* after reception returns, no announcements until then */
     struct mono stalemate;  /* ignore a holder seen on the link until then [SPEC R77] */
     bool has_looked;        /* has searched for other holders since the takeover */
     uint8_t contender;      /* the second holder last reported, or NODE_NONE */
@@ -372,7 +372,7 @@ struct lease {
 struct voters {
     uint32_t hash;        /* hash of the configured nodes */
     bool changing;        /* majorities of both sets are needed */
-    bool back;            /* reverting a change that never completed on this node */
+    bool back;            /* undoing a change that never completed on this node */
     uint8_t former_count; /* size of the former set; 0: there was none */
     uint32_t former_hash;
     uint32_t former_config; /* configuration hash under the former set */

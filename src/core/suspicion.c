@@ -320,7 +320,7 @@ static void advance(struct core *core, uint8_t node)
     probe_round(core, node);
     if (suspicion->rounds == ROUND_OF_BEAT && members_busy(core, node) != 0) {
         /* This node may be the one that is cut off. Only a heartbeat that fails to send reveals
-         * that, and the next slow one would come after the takeover [SPEC R66]. */
+         * that, and the next scheduled one would come after the failover [SPEC R66]. */
         core->beat_next = core->now;
     }
     if (suspicion->rounds < ROUNDS) {

@@ -8,7 +8,7 @@ void swarm_init(struct core *core);
 void swarm_take(struct core *core, uint8_t check, const struct swarm_report *report);
 /* Updates this node's availability from the newest report of a live manager. */
 void swarm_step(struct core *core);
-/* Adds the link report to the draft. Call after the VIPs and the missing nodes are filled in. */
+/* Adds the swarm report to the draft. Call after the VIPs and the missing nodes are filled in. */
 void swarm_compose(struct core *core, struct record *draft);
 /* Advances to the next part of the report after a heartbeat. */
 void swarm_published(struct core *core);

@@ -84,7 +84,7 @@ uint64_t timing_detection(uint64_t interval_ns)
     return interval_ns + timing_grace(interval_ns, NULL) + ROUNDS * timing_spacing(interval_ns);
 }
 
-/* Returns the slow beat: the heartbeat interval of a node that holds nothing. */
+/* Returns the idle heartbeat interval ("slow beat"), used by a node that holds no VIP. */
 uint64_t timing_slow(uint64_t interval_ns, uint8_t node_count)
 {
     uint64_t factor = longest(10, 2 * (uint64_t)node_count);

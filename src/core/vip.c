@@ -187,8 +187,8 @@ static const uint64_t announce_ns[] = {0, 50 * NS_PER_MS, 200 * NS_PER_MS, NS_PE
 void vip_announce(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
-    /* A node that was deaf would take the clients from a holder that it has not heard yet, and
-     * reset their connections [SPEC R78]. */
+    /* A node that was receiving no traffic would take the clients from a holder that it has not
+     * heard yet, and reset their connections [SPEC R78]. */
     if (mono_before(core->now, arbiter->listens)) {
         arbiter->announce_next = arbiter->listens;
         return;

@@ -87,7 +87,7 @@ static bool has_moved(const struct snapshot *facts, const struct snapshot_vip *v
 }
 
 /* Earlier releases do not report the provider's move, and a ping may never confirm it: ICMP may be
- * filtered, or this host may have a copy of the address. Missing proof is therefore not a
+ * filtered, or this host may also have the address. A missing confirmation is therefore not a
  * failure. */
 static bool may_have_moved(const struct snapshot *facts, const struct snapshot_vip *vip)
 {

@@ -32,7 +32,7 @@ struct call {
     const char *api;        /* base URL; NULL: AWS derives it from the region */
     const char *metadata;   /* base URL */
     const char *token_file; /* may be NULL */
-    const char *instance;   /* --instance; NULL: ask the metadata service */
+    const char *instance;   /* --instance; NULL: query the metadata service */
     const char *region;     /* --region, or NULL; AWS only */
     const char *vip;
     const char *socket; /* the daemon's control socket */
@@ -72,7 +72,7 @@ struct move {
     bool must_unassign; /* the API requires unassigning the address from its server first */
     int64_t owner;      /* id of the server that has the address, at PLACE_ELSEWHERE */
     int64_t taken_from; /* id of the server from which this call has unassigned it; 0: none */
-    int64_t shown_ms;   /* when the API should show an accepted assignment */
+    int64_t shown_ms;   /* deadline for the API to list the assignment */
     bool is_rejected;   /* the last request to assign it has failed */
     bool is_completed;  /* DigitalOcean: the last action has completed */
     bool is_located;    /* the last lookup has succeeded */

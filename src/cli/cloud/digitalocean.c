@@ -30,7 +30,8 @@ static enum outcome request(struct call *call, const char *path, const char *bod
         return outcome;
     if (ret->http.status == 429)
         http_throttle(call, rate_limit_s(&ret->http));
-    /* The id of a 422 is uninformative, and `vipgossip status` has little room for the message. */
+    /* Omit the error id of a 422: it says nothing useful, and `vipgossip status` has little
+     * room. */
     return http_reject(call, ret->http.status,
                        ret->http.status == 422 ? "" : facts_text_or(ret->json, "id", ""),
                        facts_text_or(ret->json, "message", ""));

@@ -28,8 +28,8 @@ enum needs {
     NEEDS_SELF = 1U << 2,
     NEEDS_DAEMON = 1U << 3,
     NEEDS_HOLDER = 1U << 4, /* skipped on a witness */
-    /* The check finds causes of problems that `status` reports. While a daemon runs, its status
-     * limits the severity. */
+    /* The check finds causes of problems that `status` reports. While a daemon runs, the result is
+     * never more severe than the daemon's status. */
     EXPLAINS = 1U << 5,
 };
 #define NEEDS_LINK (NEEDS_CONF | NEEDS_HOST | NEEDS_HOLDER)
@@ -246,7 +246,7 @@ static void gather(struct doctor *doctor, const struct invocation *invocation)
         doctor_try_keeping(doctor);
         doctor_wire_probe(doctor);
     }
-    /* The daemon has seen the probes too, and now knows which hosts replied. */
+    /* The daemon has seen the replies to these probes too, so fetch its status again. */
     if (doctor->status->is_known)
         fetch_status(doctor);
 }

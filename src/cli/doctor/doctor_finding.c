@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* Collects the findings of a check, and words the remedies that depend on the deployment. */
+/* Collects the findings of a check, and formats the remedies that depend on the deployment. */
 #include "doctor.h"
 
 #include "text/utf8.h"

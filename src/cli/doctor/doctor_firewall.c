@@ -30,7 +30,7 @@ struct firewall {
     const struct family *family;
     struct conf_address own;
     json_t *rules;
-    const char *unread; /* a program whose rules could not be read */
+    const char *unread; /* a firewall tool whose rules could not be read */
     bool has_xt;        /* nft shows some rules of iptables only as opaque statements */
     bool is_unsure;
 };
@@ -142,8 +142,8 @@ static const char *interface_of(const struct doctor *doctor, const struct conf_a
     return NULL;
 }
 
-/* Returns the worst outcome for heartbeats between this node and the others. Until a peer is known,
- * this node's own address stands in for its network. */
+/* Returns the worst outcome for heartbeats between this node and the others. If no peer is known
+ * yet, this node's own address is used as a sample of its network. */
 static enum ruleset_fate follow(const struct firewall *firewall, const json_t *chain,
                                 const char *state, const json_t **ret_rule)
 {

@@ -117,7 +117,7 @@ static bool is_ephemeral(const struct doctor *doctor, unsigned port)
         return false;
     const unsigned long first = strtoul(text, &end, 10);
 
-    /* Tuning guides widen the range down to 1024, across the ports of many services. */
+    /* Tuning guides extend the range down to 1024, where it includes many service ports. */
     return port >= (first > 32768 ? first : 32768) && port <= strtoul(end, NULL, 10);
 }
 
@@ -154,8 +154,8 @@ static bool has_option(int fd, int level, int option)
     return getsockopt(fd, level, option, &value, &length) == 0 && value != 0;
 }
 
-/* Returns whether the socket receives requests to this address without learning their
- * destination. */
+/* Returns whether the socket receives requests for this address, but cannot tell which address they
+ * were sent to. */
 static bool misses_destination(int fd, const struct udp_socket *listener,
                                const struct conf_address *address, const char *interface)
 {

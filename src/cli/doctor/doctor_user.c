@@ -111,8 +111,8 @@ static bool is_docker(const struct group *group)
     return strcmp(group->gr_name, PRIVILEGE_DOCKER_GROUP) == 0;
 }
 
-/* Returns the need to assume when it cannot be determined. The group docker is equivalent to root,
- * so it never gets the benefit of the doubt. */
+/* Returns the value to assume if it is unclear whether the group is needed. The docker group is
+ * equivalent to root, so it never gets the benefit of the doubt. */
 static enum need doubt(const struct group *group)
 {
     return is_docker(group) ? NEED_NONE : NEED_UNKNOWN;
@@ -171,7 +171,7 @@ static enum need need_of(const struct doctor *doctor, const struct group *group)
                                  conf->node_key_file, conf->state_dir};
     enum need need = need_of_command(conf, &conf->hook, group);
 
-    /* Most files belong to root's group, so that group proves no need. */
+    /* Most files belong to root's group, so that does not show that the group is needed. */
     for (size_t i = 0; group->gr_gid != 0 && i < sizeof(files) / sizeof(files[0]); i++)
         need = greater(need, need_of_file(files[i], group));
     for (unsigned i = 0; i < conf->check_count; i++)

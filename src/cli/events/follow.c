@@ -166,7 +166,7 @@ static bool is_deferred(const struct follower *follower, struct notified *notifi
     (void)clock_gettime(CLOCK_MONOTONIC, &now);
     if (snapshot_has(&vip->taken_on, follower->facts->node) && vip->state != VIP_IS_HOLDING) {
         notified->deferred_until_s = now.tv_sec + DEFER_S;
-        notified->state[0] = '\0'; /* the other program may undo the last run */
+        notified->state[0] = '\0'; /* run again: the other program may have undone it */
     } else if (vip->holder != NULL) {
         notified->deferred_until_s = 0;
     }

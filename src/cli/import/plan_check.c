@@ -57,8 +57,9 @@ static void find_weight(struct plan *plan, struct track *track)
     }
     const bool is_file = track->kind == TRACK_FILE;
     int weight = value_number(plan->pool, text, is_file ? 1 : 0);
-    /* A file's weight, whatever its sign, applies while the value in the file is not 0. For a
-     * script, that corresponds to a negative weight, which `reverse` turns into an increase. */
+    /* A file's weight, positive or negative, applies while the value in the file is not 0. This is
+     * equivalent to a script with a negative weight; `reverse` turns the decrease into an
+     * increase. */
     if (is_file && weight > 0) {
         weight = -weight;
         track->is_reverse = !track->is_reverse;
@@ -350,7 +351,7 @@ static bool apply_weight_rules(struct plan *plan, struct track *track, const str
                            track->kind != TRACK_PROCESS;
     const bool is_plain_file =
         track->kind == TRACK_FILE && track->weight == -1 && track->is_reverse;
-    /* In these cases keepalived drops the weight but keeps tracking the object. */
+    /* In these cases keepalived ignores the weight, but still tracks the object. */
     const bool stays = section != &instance->unit || is_plain_file ||
                        (is_synced && track->kind == TRACK_INTERFACE);
 

@@ -179,7 +179,7 @@ static void take_preemption(struct plan *plan, struct plan_vip *vip)
     bool has_checks = false;
 
     if (plan_is_per_host(plan)) {
-        vip->preempt = true; /* must match on all nodes, and other hosts may lack nopreempt */
+        vip->preempt = true; /* all nodes must match; others may lack nopreempt */
         vip->preempt_delay_ms = delay_of(plan, vip, 0);
     } else {
         agree_on_delay(plan, vip);

@@ -15,7 +15,7 @@ struct route {
     const char *metric;
     const char *unused; /* receives the values of ignored options */
     bool is_onlink;
-    bool is_on_vmac; /* the device is keepalived's own, so it has only the VIP */
+    bool is_on_vmac; /* keepalived creates the device, so it has only the VIP */
 };
 
 /* Returns the field for the value of option `word`, or NULL if there is no such option. */

@@ -323,8 +323,8 @@ static bool is_elsewhere(const struct plan *plan, const struct plan_vip *vip)
     return false;
 }
 
-/* Returns true if the address needs its prefix. Only the files of all nodes can show that it does
- * not, and hosts that convert their own files must agree. */
+/* Returns true if the address needs its prefix length. The prefix can be dropped only if the files
+ * of all nodes are given, because hosts that are converted separately must get the same result. */
 static bool keeps_prefix(struct plan *plan, const struct value_address *address)
 {
     return value_has_network(address) && !value_is_edge(address) &&

@@ -49,11 +49,11 @@ enum role {
 /* One pipeline, as far as it has been read. */
 struct command {
     enum role role;
-    enum role outer; /* the role around a command substitution */
+    enum role outer; /* the role outside the command substitution */
     unsigned depth;  /* nesting of command substitutions */
     bool in_backticks;
     char quote;       /* the open quote, or 0 */
-    bool is_text;     /* the quote is in a message or value, so it hides separators */
+    bool is_text;     /* inside a quoted message or value: ignore separators */
     bool has_mention; /* a message mentions keepalived; a later stage might run it */
     bool is_grep;
     char previous[WORD_BYTES];

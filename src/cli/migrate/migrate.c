@@ -227,7 +227,8 @@ static bool save_drain(const struct migration *self, const char *vip)
     return ret;
 }
 
-/* Before the daemon starts, drains the VIPs for which it cannot detect keepalived. */
+/* Before the daemon starts, drains each VIP for which the daemon could not tell whether keepalived
+ * has it. */
 static bool hold_back(struct migration *self)
 {
     if (!survey(self))

@@ -206,7 +206,7 @@ static void print_program(struct printer *printer, const char *text, size_t leng
     printer->flags = 0;
 }
 
-/* A value that contains = or a quote may have swallowed the next key, and a URL may hold a
+/* A value that contains = or a quote may include the next key by mistake, and a URL may contain a
  * password. */
 static bool is_plain(const char *text, size_t length)
 {

@@ -198,7 +198,7 @@ static void print_all(const struct invocation *invocation, json_t *secrets, FILE
 {
     struct invocation recent = *invocation;
 
-    recent.since = "2d"; /* the history may hold two thousand events */
+    recent.since = "2d"; /* the history may have two thousand events */
     print_head(out);
     print_title(out, "status: the cluster as this node sees it");
     run(invocation, status_command, 0, out);

@@ -89,7 +89,7 @@ static ssize_t read_events(void *arg, uint64_t position, char *buffer, size_t si
 static struct MHD_Response *stream_events(struct http_client *client)
 {
     client->follows = true;
-    client->written_ms = uv_now(client->server->loop) - KEEPALIVE_MS; /* send one at once */
+    client->written_ms = uv_now(client->server->loop) - KEEPALIVE_MS; /* keepalive is due now */
     client->event = upstream_first_event(&client->server->upstream);
     return MHD_create_response_from_callback(MHD_SIZE_UNKNOWN, BLOCK_BYTES, read_events, client,
                                              NULL);

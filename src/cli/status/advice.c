@@ -129,7 +129,7 @@ static void print_command(const struct snapshot *facts, const char *command, con
     const char *last = strrchr(command, '&') != NULL ? strrchr(command, '&') + 1 : command;
     const char *ours = last + strspn(last, " ");
 
-    /* sudo is for the user's own command, which needs no docker exec */
+    /* a command with sudo runs on the host, so it needs no docker exec */
     const bool is_sudo = begins(ours, "sudo ");
 
     ours += is_sudo ? strlen("sudo ") : 0;

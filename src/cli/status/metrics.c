@@ -41,7 +41,7 @@ static const struct family daemon_families[] = {
      UNIT_PLAIN, false},
     {"mute", "1 if the last heartbeat could not be sent to any node.", NULL, "mute", UNIT_PLAIN,
      false},
-    {NULL},
+    {0},
 };
 
 static const struct family vip_families[] = {
@@ -81,7 +81,7 @@ static const struct family vip_families[] = {
      false},
     {"vip_foreign_removals", "Times that an address was restored after another program removed it.",
      NULL, "foreign_removals", UNIT_PLAIN, true},
-    {NULL},
+    {0},
 };
 
 static const struct family node_families[] = {
@@ -100,14 +100,14 @@ static const struct family node_families[] = {
      "config", UNIT_DIFFERS, false},
     {"node_wrong_macs", "Packets in the node's name that failed authentication.", NULL,
      "mac_failures", UNIT_PLAIN, true},
-    {NULL},
+    {0},
 };
 
 static const struct family check_families[] = {
     {"check_ok", "1 if the check passes, after rise and fall.", NULL, "ok", UNIT_PLAIN, false},
     {"check_heard_seconds", "Time since the last result of the check.", NULL, "heard_ms", UNIT_MS,
      false},
-    {NULL},
+    {0},
 };
 
 static const struct family counter_families[] = {
@@ -131,7 +131,7 @@ static const struct family counter_families[] = {
      "lateness_max_us", UNIT_US, false},
     {"conflicts", "Times that a host outside the cluster began to use a VIP.", "counters",
      "conflicts", UNIT_PLAIN, true},
-    {NULL},
+    {0},
 };
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))

@@ -243,7 +243,7 @@ void problems_judge(const struct snapshot *facts, struct problems *ret)
         .warnings = json_array(),
     };
     if (judge_waiting(&view))
-        return; /* a waiting node knows nothing about its peers */
+        return; /* a node that has not joined knows no peers */
     problems_find_cause(&view);
     judge_mute(&view);
     problems_report_cause(&view);

@@ -181,9 +181,9 @@ bool problems_find_conflict(const struct view *view, const struct snapshot_vip *
 
 /* This many moves count as flapping; a rolling restart causes fewer. */
 #define MOVES_MANY 12
-/* A node that falls silent this often is blamed for the moves. */
+/* A node that has stopped responding this many times is reported as the cause of the moves. */
 #define LAPSES_MANY 3
-/* A VIP also counts as flapping once it has left a silent holder this many times. */
+/* A VIP also counts as flapping after this many failovers from a holder that went silent. */
 #define LOSSES_MANY 3
 
 #define OWN_ADDRESS "if %s needs that address for itself, give the VIP an unused address; "
@@ -252,7 +252,7 @@ void problems_find_duplicate(const struct view *view)
                     advice_disable(view->facts, host).text);
 }
 
-/* Returns the node that falls silent most often, or NULL if none does so repeatedly. */
+/* Returns the node that stops responding most often, or NULL if none does so repeatedly. */
 static const char *find_unstable_node(const struct view *view)
 {
     const char *found = NULL;
@@ -277,7 +277,7 @@ void problems_find_moves(const struct view *view, const struct snapshot_vip *vip
 
     if (vip->moves < MOVES_MANY && !is_known)
         return;
-    /* Moves and losses are counted in separate episodes, and `moves` may have been reset
+    /* Moves and losses are counted over separate periods, so `moves` may have been reset
      * already. */
     if (vip->moves < LOSSES_MANY)
         (void)snprintf(text, sizeof(text), "VIP %s has left %s %" PRId64 " times", vip->name,

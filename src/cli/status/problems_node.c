@@ -198,8 +198,8 @@ static void note(struct silence *silence, const struct snapshot_node *node)
         snapshot_append(&silence->refuse, name);
 }
 
-/* Blames this node only if a majority differs from it; otherwise its key and name may be the
- * correct ones. */
+/* Reports this node as misconfigured only if a majority differs from it; otherwise its key and
+ * cluster name may be the correct ones. */
 static void blame_key_or_name(struct view *view, const struct silence *silence)
 {
     const bool is_key = silence->wrong_key.count > silence->other_cluster.count;
@@ -216,7 +216,7 @@ static void blame_key_or_name(struct view *view, const struct silence *silence)
     advise_mismatch(view, mismatch, ret);
 }
 
-/* Blames this host, because all other nodes are silent at once. */
+/* Reports this host as the cause, because all other nodes are silent at once. */
 static void blame_host(struct view *view, const struct silence *silence)
 {
     const struct names all = problems_join(&silence->names);

@@ -82,7 +82,7 @@ static bool judge_held_on_link(const struct view *view, const struct snapshot_vi
 {
     const struct snapshot_node *holder = snapshot_node(view->facts, vip->holder);
 
-    /* The reason outlasts the outage: it stays when the holder is heard again. */
+    /* The reason code does not change when the holder is heard again, so check its state too. */
     if (!snapshot_is(vip->reason_code, "holder_replies_on_link") || holder->state == NODE_IS_ALIVE)
         return false;
     problems_add(view, WARNING("holder_unheard"),
@@ -324,7 +324,8 @@ static bool judge_switchover(const struct view *view, const struct snapshot_vip 
     return true;
 }
 
-/* Returns whether the next node in line ranks in a better tier than the holder. */
+/* Returns whether the next candidate is in a better tier (healthy, unhealthy, drained) than the
+ * holder. */
 static bool has_better_successor(const struct view *view, const struct snapshot_vip *vip,
                                  int64_t tier)
 {

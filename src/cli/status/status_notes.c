@@ -174,7 +174,8 @@ static void print_stalls(const struct snapshot *facts, FILE *out)
     }
 }
 
-/* Returns whether the node sent mismatched packets until its silence ended, or later. */
+/* Returns whether the node was still sending packets with the wrong key or cluster name when it
+ * stopped being silent, or later. */
 static bool explains_silence(int64_t age_ms, int64_t silence_ms)
 {
     return age_ms >= 0 && age_ms <= silence_ms + SILENCE_LAG_MS;

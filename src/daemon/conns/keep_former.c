@@ -101,8 +101,8 @@ static void add_forwarded(struct keep *keep, const struct flows *own, struct lis
 }
 
 /* With `keep_only_on_drain`, another drain may extend the time after the list has been sent, so the
- * maximum is promised. Such connections never outlive the daemon, and the holder learns of their
- * end from this node's record. */
+ * list states the maximum. Such connections never outlive the daemon, and the holder learns from
+ * this node's record when they have ended. */
 static uint64_t promised_until_ns(const struct keep *keep)
 {
     const struct conf_vip *vip = vip_ref_section(keep->vip);
@@ -148,7 +148,7 @@ static bool handover_needs_vip(const struct keep *keep, const struct flows *foun
 
 #define OFFER_AGAIN_NS (20 * NS_PER_MS)
 #define OFFER_MAX_NS   NS_PER_S
-#define REPLIES_MAX    3 /* each reply follows a foreign probe */
+#define REPLIES_MAX    3 /* each reply follows a PROBE_FOREIGN_* probe */
 
 /* Handshakes in flight at the release complete within this time. */
 #define LIST_AFTER_NS  (50 * NS_PER_MS)
@@ -195,7 +195,8 @@ static void stop_keeping(struct former *former)
     flows_clear(&former->openings);
 }
 
-/* A list that is still due is sent anyway, so that the successor resets the clients. */
+/* A connection list that has not been sent yet still goes out, so that the successor resets the
+ * clients. */
 static void unpark(struct keep *keep)
 {
     struct former *former = &keep->former;
@@ -231,7 +232,7 @@ void former_end(struct keep *keep)
     keep->former.phase = FORMER_IDLE;
 }
 
-/* Stops keeping connections, but stays parked briefly for the packets in flight. */
+/* Stops keeping connections, but leaves the addresses parked briefly for the packets in flight. */
 static void settle(struct keep *keep)
 {
     stop_keeping(&keep->former);
@@ -348,8 +349,8 @@ void former_order(struct keep *keep)
     } else if (order->serves == 0 && order->holds == 0) {
         unpark(keep);
     } else if (order->serves == 0 && former->is_parked && former->unpark_ns == 0) {
-        /* The VIP is back, or a check failed during the release. In that case the list is still
-         * due. */
+        /* The VIP is back, or a check failed during the release. In the latter case the connection
+         * list must still be sent. */
         settle(keep);
         if (former->released_ns != 0)
             former->phase = FORMER_IDLE;
@@ -378,7 +379,8 @@ static void end_offer(struct keep *keep, enum ipc_obstacle obstacle)
     enter(keep, FORMER_LISTING, REMOVAL_MAX_NS);
 }
 
-/* Returns true if a foreign probe has arrived for each address family of the VIP. */
+/* Returns true if a probe with a foreign source address has arrived for each address family of the
+ * VIP. */
 static bool is_path_proven(const struct keep *keep)
 {
     const struct conf_vip *section = vip_ref_section(keep->vip);
@@ -465,8 +467,8 @@ void former_sent(struct keep *keep, bool has_arrived)
     keep_list_later(keep, COUNT_EVERY_NS, COUNT_SHARE);
 }
 
-/* A dump can skip entries while the kernel's table changes, so an empty listing is believed only
- * after a second one. */
+/* A dump can skip entries while the kernel's table changes, so an empty listing counts only if a
+ * second one confirms it. */
 static bool needs_confirming(struct keep *keep, size_t count)
 {
     const bool is_first = count == 0 && !keep->former.found_none;
@@ -521,8 +523,9 @@ static void recount(struct keep *keep, const struct flows *found)
     settle(keep);
 }
 
-/* Sends routed connections back to the successor, which until it has the list forwards every
- * connection that it did not see opened. NAT breaks if the two directions pass different hosts. */
+/* Sends routed connections back to the successor. Until it has the list, the successor forwards
+ * every connection whose SYN it did not see. NAT breaks if the two directions pass different
+ * hosts. */
 static void return_routed(struct keep *keep, const struct flows *found)
 {
     struct flows routed = {0};

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
  * The role of the node that takes over a VIP [SPEC C4, C5, C6]. It forwards the listed connections
- * to their owners as long as these reply to probes, and resets all other connections. In the
- * "window" between offer and list, it forwards every connection that it did not see opened.
+ * to their owners as long as the owners reply to probes, and resets all other connections. In the
+ * "window" between offer and list, it forwards every connection whose SYN it did not see.
  */
 #include "keep.h"
 

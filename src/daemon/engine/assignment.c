@@ -18,8 +18,8 @@
 /* Limits calls while peers flap: a burst of this many, then two per routine interval. */
 #define BURST 16U
 
-/* A holder that keeps losing its addresses doubles its routine interval up to YIELD_DOUBLINGS
- * times. The holder with the better claim first takes them back STUBBORN_LOSSES times. */
+/* A holder whose addresses keep being reassigned doubles its routine interval up to YIELD_DOUBLINGS
+ * times. The preferred holder first takes them back STUBBORN_LOSSES times. */
 #define STUBBORN_LOSSES 3U
 #define YIELD_DOUBLINGS 3U
 
@@ -41,7 +41,7 @@ static bool is_about(const struct assignment *assignment, struct assignment_subj
     return assignment->subject.vip == subject.vip && assignment->subject.hook == subject.hook;
 }
 
-/* Clears the state of the current tenure. */
+/* Clears the state of the current holding period. */
 static void reset(struct assignment *assignment, struct assignment_subject subject)
 {
     const bool is_same = is_about(assignment, subject);
@@ -51,7 +51,7 @@ static void reset(struct assignment *assignment, struct assignment_subject subje
                                       .hook_looks = is_same && assignment->hook_looks};
 }
 
-/* Begins a tenure whose first call is due at once. */
+/* Begins a holding period whose first call is due at once. */
 static void restart(struct assignment *assignment, struct assignment_subject subject)
 {
     reset(assignment, subject);
@@ -141,8 +141,9 @@ static struct mono note_success(struct assignment *assignment, const struct ipc_
     }
     assignment->state = ASSIGNED_YES;
     assignment->failures = 0;
-    /* A hook that does not report its lookups cannot back off. Its confirmations must end, or the
-     * holders in a partition would take the addresses from each other forever. */
+    /* With a hook that does not report its lookups, the holder cannot tell when to back off. The
+     * confirmation calls must therefore end, or the holders in a partition would take the addresses
+     * from each other forever. */
     if (!assignment->hook_looks) {
         return assignment->confirmations <= DOUBLINGS
                    ? mono_add(now, NS_PER_S << assignment->confirmations++)

@@ -7,7 +7,7 @@
 #include "core/view.h"
 #include "ipc/connections.h"
 
-/* How long status reports that a holder lost a VIP by falling silent. */
+/* How long status reports that a holder lost a VIP because it stopped responding. */
 #define DROPOUT_NS (3600 * NS_PER_S)
 
 /* Packs the names of a set of nodes, in configuration order. */
@@ -212,7 +212,7 @@ static void pack_by_slot(const struct facts *facts, const char *key, uint64_t le
     pack_end(pack);
 }
 
-/* Packs the last holder that lost the VIP by falling silent while it was running. */
+/* Packs the last holder that lost the VIP because it stopped responding while still running. */
 static void pack_dropout(const struct facts *facts, uint8_t vip, struct pack *pack)
 {
     const struct dropout *dropout = &facts->evidence->dropouts[vip];

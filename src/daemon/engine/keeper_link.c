@@ -80,7 +80,8 @@ static void post(struct keeper_link *link, enum keeper_link_slot slot, struct ip
     flush(link);
 }
 
-/* A request cancels all that waits for its VIP, except that a restored address stays sole. */
+/* A request cancels all unsent messages for its VIP. Only IPC_ADD leaves IPC_SOLE in place, so that
+ * a restored address keeps its extended lifetime. */
 static void request(struct keeper_link *link, struct ipc_message message)
 {
     for (unsigned slot = 0; slot < KEEPER_SLOT_COUNT; slot++) {

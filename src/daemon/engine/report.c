@@ -49,9 +49,9 @@ static void call_hook(struct engine *engine, const struct change *change, const 
     checker_link_send(&engine->checker, news);
 }
 
-/* Returns the VIP to name in a hook call about another node, or VIP_NONE if the call is another
- * node's job. It is the job of the node that holds the held VIP with the lowest id. If no VIP is
- * held, the next holder makes the call or, if there is none, every node. */
+/* Returns the VIP to name in a hook call about another node, or VIP_NONE if some other node makes
+ * the call. Of all VIPs that have a holder, the one with the lowest id decides: its holder makes
+ * the call. If no VIP is held, the next holder makes it or, if there is none, every node. */
 static uint8_t vip_for_node_event(const struct engine *engine, struct vip_view *ret)
 {
     const uint8_t self = engine->core_config.self;

@@ -181,7 +181,7 @@ static void carry_out_one(struct engine *engine, const struct action *action, bo
         order_verify(engine, action);
         break;
     case ACTION_DEADLINE:
-        if (sent || engine->mute) { /* when mute, the core's deadline already allows for that */
+        if (sent || engine->mute) { /* if sending was failing already, the deadline allows for it */
             order_deadline(engine, action);
         }
         break;

@@ -275,7 +275,7 @@ void holding_set_sole(struct keeper *keeper, const struct ipc_message *request)
     state->is_lease_fixed = keeper->conf.vips[request->vip].has_kernel_lease;
     vip_set_sole(state, request->type == IPC_SOLE);
     state->sole_end = request->sequence;
-    followers_add(keeper, request->vip); /* update their lifetimes to match */
+    followers_add(keeper, request->vip); /* gives routes and MAC the new lifetime */
 }
 
 static void confirm_sole_end(struct keeper *keeper, unsigned vip)

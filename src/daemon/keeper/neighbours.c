@@ -69,7 +69,7 @@ static void note_sample_reply(struct gateway *gateway, const struct frame_bindin
         proxy->is_proven |= conf_address_equal(&binding->address, &proxy->samples[i]);
 }
 
-/* --- proof of reception --- */
+/* --- proof that this host can receive --- */
 
 /* Holds a few dozen frames; READS_MAX is enough to drain it. */
 #define BUFFER_BYTES 16384

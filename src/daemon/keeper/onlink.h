@@ -58,7 +58,8 @@ struct link_budget {
 
 struct probes {
     struct link_budget budgets[CONF_VIPS_MAX];
-    /* The address that the engine wants verified, if the VIP's first was probed instead; else 0. */
+    /* The address that the engine wants verified, if the VIP's first address was probed instead;
+     * else 0. */
     uint16_t verified_address[CONF_VIPS_MAX];
     uint64_t began_ns[CONF_VIPS_MAX];      /* time of the oldest outstanding probe */
     uint64_t verify_end_ns[CONF_VIPS_MAX]; /* when the pending verification times out */

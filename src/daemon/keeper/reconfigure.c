@@ -268,7 +268,7 @@ void reconfigure_finish(struct keeper *keeper, int error)
 {
     struct reload *reload = &keeper->reload;
 
-    parent_link_read(keeper); /* the parent sent the offer here before it reached the engine */
+    parent_link_read(keeper); /* the parent sent the offer here before the engine got it */
     if (reload->offer == NULL)
         return;
     if (error == 0)

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * vrrp_watch: detects that keepalived or another VRRP router releases a VIP's address, by its final
- * advertisement with priority 0 [RFC 5798 5.2.4]. The engine is told at once, so that a migration
+ * vrrp_watch: detects when keepalived or another VRRP router releases a VIP's address: its final
+ * advertisement has priority 0 [RFC 5798 5.2.4]. The engine is told at once, so that a migration
  * from keepalived need not wait for probes.
  */
 #include "state.h"

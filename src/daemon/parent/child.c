@@ -12,7 +12,8 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-/* Overdue checks are counted instead of seconds, so that pausing the host makes no child late. */
+/* Count the checks that find a child overdue, not the seconds, so that pausing the host does not
+ * make a child look frozen. */
 #define CHECK_NS NS_PER_S
 
 #define PAUSE_FIRST_NS NS_PER_S

@@ -374,7 +374,7 @@ static void reconfigure_checker(struct parent *parent, bool fits)
     const struct ipc_order order = {.type = IPC_PARENT_SETUP_FD};
     int setup;
 
-    child->restart_ns = 0; /* a new configuration is worth an immediate retry */
+    child->restart_ns = 0; /* retry at once with the new configuration */
     if (child->fd < 0 || parent->checker_retires)
         return; /* the next checker starts with the new configuration */
     if (!fits) {

@@ -276,7 +276,7 @@ uint64_t abstain_begin(const char *control_socket, uint64_t lease_ns, int *ret_e
 
 /* An automatic restart happens within this time. A later start is assumed to be manual. */
 #define RESTARTED_MS 120000
-/* A run that lasts this long is assumed to have had no duplicate. */
+/* After a run this long, assume that there was no duplicate node. */
 #define ALONE_MS 900000
 
 uint64_t duplicate_pause_ns(const struct duplicate_note *note, uint64_t now_ms)

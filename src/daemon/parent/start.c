@@ -203,7 +203,7 @@ static int wait_for_duplicate(struct parent *parent)
     const struct conf *conf = &parent->setup->conf;
     uint64_t pause_ns;
 
-    if (open_control(parent) < 0) /* first, as the note may belong to a running daemon */
+    if (open_control(parent) < 0) /* first: the note may be a running daemon's */
         return START_EXIT_FAILED;
     pause_ns = duplicate_begin(&parent->duplicate, conf->control_socket);
     if (pause_ns == 0)

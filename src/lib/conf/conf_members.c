@@ -175,7 +175,8 @@ bool conf_name_loses(const struct conf *conf, unsigned self, const char *name,
             (vip->named_candidates & after) == 0)
             return true;
     }
-    /* The priorities of a refused name belong to another host. */
+    /* If this node was refused under its name, the priorities for that name belong to another
+     * host. */
     return activity != CONF_REFUSED && (settings_for(conf, conf->nodes[self].name) & ~after) != 0;
 }
 
@@ -206,7 +207,8 @@ static void apply_settings(struct conf *conf, unsigned slot)
     node->witness = is_witness(conf, &naming);
     for (unsigned i = 0; i < conf->vip_count; i++) {
         struct conf_vip *vip = &conf->vips[i];
-        /* An ambiguous name in `nodes` admits each host, or a join would leave the VIP vacant. */
+        /* An ambiguous name in `nodes` applies to every matching host; otherwise a join could leave
+         * the VIP vacant. */
         const bool is_candidate =
             !node->witness && (!vip->is_restricted || (vip->named_candidates & names) != 0);
 

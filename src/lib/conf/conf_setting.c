@@ -499,7 +499,7 @@ static int apply(struct conf_input *in)
     in->conf = &in->target->draft->conf;
     in->record = record_of(in->target, in->key->section);
     in->field = (char *)in->record + in->key->offset;
-    /* For exec and docker, a second kind is reported ahead of an invalid value. */
+    /* For exec and docker, report a conflicting kind of check before an invalid value. */
     if ((type == CONF_TYPE_PROGRAM || type == CONF_TYPE_DOCKER_SOCKET) && select_kind(in) < 0)
         return -1;
     if (parse(in) < 0 || select_kind(in) < 0)

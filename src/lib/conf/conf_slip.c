@@ -94,7 +94,7 @@ size_t conf_slip_port_length(const char *key, const struct conf_token *value)
 {
     static const struct {
         const char *key;
-        unsigned long harmless; /* the default port, which is right even as a comment */
+        unsigned long harmless; /* the default port: harmless if read as a comment */
     } keys[] = {
         {"server", 53}, {"dns", 53}, {"join", 7112}, {"docker", 2375}, {"docker_socket", 2375},
     };

@@ -26,8 +26,8 @@ int conf_value_name(const struct conf_place *place, const char *text,
     return 0;
 }
 
-/* Detects a key given as a path. Base64 may start with a slash; a file with a random name
- * exists. */
+/* Detects a key given in place of a path. A base64 key may start with a slash; a path with a
+ * random-looking name is accepted if the file exists. */
 static bool is_misplaced_secret(const char *text)
 {
     return (text[0] == '/' ? secret_has_key(text) : secret_is_in(text)) && access(text, F_OK) < 0;

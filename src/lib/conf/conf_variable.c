@@ -215,7 +215,8 @@ static int take_fall(struct conf_target *target, const struct conf_place *place,
     return set("fall", target, place, text);
 }
 
-/* keepalived's bonus while a check passes ranks the nodes like an equal penalty while it fails. */
+/* keepalived adds a weight while a check passes. Subtracting it while the check fails ranks the
+ * nodes the same way. */
 static int take_weight(struct conf_target *target, const struct conf_place *place, const char *text)
 {
     char penalty[TEXT_MAX];

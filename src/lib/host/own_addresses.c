@@ -206,7 +206,7 @@ static void add_paths_to_seeds(struct choice *choice)
         add_path_to(choice, &view->seeds.addresses[i], true);
 }
 
-/* Gives a node without `join` the same paths as the members that have one. Skips the first of
+/* Gives a node without `join` the same paths as the members that have `join`. Skips the first of
  * several addresses, so that both sides order their paths alike. */
 static void add_paths_to_members(struct choice *choice)
 {

@@ -145,8 +145,8 @@ static void discard_restricted(struct message_in *message)
     message->grant.vote_count = 0;
 }
 
-/* Discards everything from an ended incarnation except its ask items about itself and this node.
- * The replies tell it that it has been replaced [SPEC R24]. */
+/* Discards everything from an ended incarnation except its challenges (ask items) about itself and
+ * this node. The replies tell it that it has been replaced [SPEC R24]. */
 static void keep_own_asks(const struct arrival *arrival)
 {
     struct message_in *message = arrival->message;
@@ -166,8 +166,8 @@ static void keep_own_asks(const struct arrival *arrival)
     arrival->wire->peers[arrival->sender].ended++;
 }
 
-/* Checks an echo item. One for another node is relayed unchecked: only the requester can judge
- * it. */
+/* Checks an echo item, the response to a challenge. A response for another node is relayed
+ * unchecked: only the challenger can verify it. */
 static enum drop judge_echo(struct arrival *arrival, const struct echo *echo)
 {
     const struct keyring *keyring = &arrival->wire->keyring;

@@ -86,8 +86,8 @@ struct core; /* opaque; defined in state.h */
 /* Returns sizeof(struct core), so that the caller can allocate one. */
 unsigned long core_size(void);
 
-/* Initialises `core`, which starts its hello at `now`. The keeper must already have removed any
- * addresses left by a previous run [SPEC R40]. */
+/* Initialises `core`, which starts probing its peers at `now`. The keeper must already have removed
+ * any addresses left by a previous run [SPEC R40]. */
 void core_init(struct core *core, const struct core_config *config, struct mono now);
 
 /* Bitmasks of the slots that a reload empties or reuses. All other entries keep their slot. */
@@ -111,7 +111,7 @@ void core_reconfigure(struct core *core, const struct core_config *config,
 enum voters_answer {
     VOTERS_ALLOWED,
     VOTERS_CHANGING, /* the previous change is still in progress */
-    VOTERS_LAG,      /* voters that this holder needs have not completed it yet */
+    VOTERS_LAG,      /* some voters that the holder needs are still changing over */
     VOTERS_DIFFER,   /* a live node has neither the current nor the new configuration */
 };
 enum voters_answer core_may_change_voters(const struct core *core, const struct core_config *next);
@@ -150,7 +150,8 @@ uint64_t core_member_incarnation(const struct core *core, uint8_t node);
 uint64_t core_member_seq(const struct core *core, uint8_t node);
 /* Returns true if the incarnation has ended. Its datagrams are then dropped [SPEC D4]. */
 bool core_incarnation_is_dead(const struct core *core, uint8_t node, uint64_t incarnation);
-/* Returns true if the echo is expected. Other echoes are dropped before the signature check. */
+/* Returns true if this response to a challenge is expected. Others are dropped before the signature
+ * check. */
 bool core_expects_echo(const struct core *core, const struct echo *echo);
 /* Returns the slot of the node with this id, or NODE_NONE. */
 uint8_t core_node_index(const struct core *core, uint32_t id);

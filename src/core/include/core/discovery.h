@@ -148,7 +148,7 @@ struct discovery {
     bool yields; /* this node has given up its name to another host [SPEC J20] */
     bool may_yield;
     bool is_copy;
-    struct mono accompanied; /* while yielding: when a preferred host was last heard */
+    struct mono accompanied; /* while `yields`: when a higher-ranked host was last heard */
     const struct core *core;
     bool is_open;
     uint64_t forget_after_ns;

@@ -32,7 +32,7 @@ enum record_understands {
     RECORD_PACE = 1U << 2,    /* a reduced heartbeat rate for some peers [SPEC R17] */
     RECORD_FAST = 1U << 3,    /* addresses expire after 1.7 T instead of 2 T [SPEC R3] */
     RECORD_DEAF = 1U << 4,    /* a state: the node receives no traffic at all [SPEC R78] */
-    RECORD_WAITS = 1U << 5,   /* waits for a silent sole holder's addresses [SPEC R49] */
+    RECORD_WAITS = 1U << 5,   /* waits for a silent sole holder's addresses to expire [SPEC R49] */
     RECORD_LISTS = 1U << 6,   /* exchanges lists of connections [SPEC C1] */
     RECORD_SOLE = 1U << 7,    /* a state: an address may outlive its deadlines [SPEC R48] */
 };
@@ -51,7 +51,7 @@ enum vip_mode {
 /* Whether a node is willing to take a VIP. */
 enum vip_ready {
     VIP_READY_NO,     /* not a candidate, in fault, starting or leaving */
-    VIP_READY_VACANT, /* only if vacant: during preempt_delay, or if the holder is deaf */
+    VIP_READY_VACANT, /* only if vacant: in preempt_delay, or the holder receives nothing */
     VIP_READY_YES,
     VIP_READY_COUNT,
 };

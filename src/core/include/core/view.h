@@ -102,18 +102,19 @@ bool core_swarm_is_split(const struct core *core, struct mono now, uint8_t ret[s
 /* Returns the bitmask of live nodes on whose host another program has the VIP. */
 uint64_t core_view_taken(const struct core *core, uint8_t vip);
 /* Returns the bitmask of live nodes that hold the VIP only as a last resort, because their
- * addresses differ from the cluster's [SPEC R39]. A node that dissents itself reports no others.
- * The holder is included if its addresses differ from this node's. */
+ * addresses differ from the cluster's [SPEC R39]. If this node's own addresses differ, no other
+ * node is reported. The holder is included if its addresses differ from this node's. */
 uint64_t core_view_dissenters(const struct core *core, uint8_t vip);
 /* Returns true if no VIP can be in this node's kernel. */
 bool core_is_idle(const struct core *core);
 bool core_is_stopping(const struct core *core);
-/* Returns true during the initial hello, when the node makes no claims. */
+/* Returns true while the node probes its peers at startup, and makes no claims. */
 bool core_is_starting(const struct core *core);
 /* Returns how much longer this node abstains from voting after a restart [SPEC R99], or 0 if it
  * votes or no VIP is in quorum mode. */
 uint64_t core_abstains_ns(const struct core *core);
-/* Like core_is_starting(), but also true during the VIP's own hello [SPEC R40]. */
+/* Like core_is_starting(), but also true while it probes them after the VIP's link has returned
+ * [SPEC R40]. */
 bool core_is_in_hello(const struct core *core, uint8_t vip);
 
 #endif

@@ -26,12 +26,12 @@ struct assignment_cluster {
     uint8_t silent;         /* silent nodes that may still be running */
 };
 
-/* The state of one VIP, zero-initialized. A tenure is a period in which this node holds the VIP. */
+/* The state of one VIP, zero-initialized. A holding period lasts while this node holds the VIP. */
 struct assignment {
     struct assignment_subject subject;
-    bool hook_moves; /* the hook assigns this VIP; remembered across tenures */
-    bool hook_looks; /* the hook reports its lookups; remembered across tenures */
-    bool is_held;    /* the fields below describe the current tenure */
+    bool hook_moves; /* the hook assigns this VIP; kept after a release */
+    bool hook_looks; /* the hook reports its lookups; kept after a release */
+    bool is_held;    /* the fields below describe the current holding period */
     enum assigned state;
     bool is_called;        /* a call is in progress; it times out at `due` */
     bool is_incumbent;     /* a peer has died since the addresses were assigned */
@@ -48,14 +48,14 @@ struct assignment {
 struct assignment_subject assignment_subject(const struct conf *conf,
                                              const struct core_config *config, uint8_t vip);
 
-/* Records a hook call for the `holding` event, which starts a tenure. */
+/* Records a hook call for the `holding` event, which starts a holding period. */
 void assignment_begin(struct assignment *assignment, struct assignment_subject subject,
                       struct mono now);
 
 /* Records a hook call for `reassert`, made because another host has had the addresses. */
 void assignment_contest(struct assignment *assignment, struct mono now);
 
-/* Handles a reload, the end of a tenure, and a call that timed out. */
+/* Handles a reload, the end of a holding period, and a call that timed out. */
 void assignment_update(struct assignment *assignment, struct assignment_subject subject, bool holds,
                        struct mono now);
 

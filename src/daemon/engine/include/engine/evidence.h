@@ -38,7 +38,7 @@ struct evidence_node {
     struct mono other_cluster; /* last datagram for another cluster */
     enum udp_refusal refusal;  /* the last ICMP error */
     struct mono refused;
-    struct episode lapses;    /* times that the peer fell silent */
+    struct episode lapses;    /* times that the peer stopped responding */
     bool dead;                /* declared dead after unanswered probes */
     uint64_t ended;           /* wire_peer.ended at the last sample */
     struct episode duplicate; /* seconds in which a duplicate node was heard */

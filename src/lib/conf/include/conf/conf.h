@@ -72,7 +72,7 @@ struct conf_node {
     char name[CONF_NAME_MAX + 1]; /* as in the file, or the address in canonical form */
     struct conf_address addresses[CONF_PATHS_MAX];
     uint8_t address_count;
-    uint8_t further_count; /* this node: trailing addresses that serve only seeds or members */
+    uint8_t further_count; /* this node: last addresses, used only for seeds or members */
     uint8_t rank;          /* position in the file after a reload (conf/slots.h); else 0 */
     uint8_t priority;      /* 1..255 */
     bool witness;
@@ -187,7 +187,7 @@ struct conf_check {
     uint32_t vips;        /* one bit per VIP that the check applies to; 0: all */
     uint64_t interval_ns; /* from start to start */
     uint64_t timeout_ns;
-    uint64_t grace_ns;           /* http: silence passes for this long after a success */
+    uint64_t grace_ns;           /* http: no response still passes this long after a success */
     struct conf_words target;    /* the value of the key that selects the kind */
     struct conf_words user;      /* exec: the user that vipgossip-scripts runs it as */
     struct conf_words socket;    /* http: a Unix socket; container: the Docker socket */
@@ -219,7 +219,7 @@ struct conf {
     bool is_open;          /* any host that has the key may join; see conf/members.h */
     struct conf_words join;
     struct conf_words heartbeat_interfaces; /* in addition to those of the VIPs */
-    bool has_join_off;                      /* `join` had a word such as "no", now dropped */
+    bool has_join_off;                      /* `join` had a word such as "no", which was dropped */
     /* The first line on which a comment directly follows a value, or 0. */
     uint32_t touching_comment_line;
     uint64_t forget_after_ns;

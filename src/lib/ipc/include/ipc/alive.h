@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * alive: watchdog timers. A process shows that its loop is running by pushing a timerfd ahead,
- * which wakes nobody and cannot block. The parent watches the timer of each child, and the engine
- * watches the keeper's.
+ * alive: watchdog timers. A process shows that its loop is running by rearming a timerfd, which
+ * wakes no other process and cannot block. The parent watches the timer of each child, and the
+ * engine watches the keeper's.
  */
 #ifndef IPC_ALIVE_H
 #define IPC_ALIVE_H
@@ -20,7 +20,7 @@
 /* Returns a new timer, or -errno. */
 int ipc_alive_open(void);
 
-/* Resets the timer, and promises to do so again within `next_s` seconds. */
+/* Resets the timer. The caller must do so again within `next_s` seconds. */
 void ipc_alive_reset(int fd, unsigned next_s);
 
 /* Returns false if the timer has expired. */

@@ -44,7 +44,7 @@ struct ipc_keep_order {
     uint8_t successor; /* index of conf.nodes, or IPC_NODE_NONE */
     uint8_t standby;   /* index of conf.nodes, or IPC_NODE_NONE */
     uint8_t unused[5];
-    uint32_t vip_id; /* guards `vip`: the two processes reload at different times */
+    uint32_t vip_id; /* verifies `vip`: the two processes reload at different times */
     uint32_t sequence;
     uint64_t others;
     uint64_t until_ns; /* CLOCK_BOOTTIME */

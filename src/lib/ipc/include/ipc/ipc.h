@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * ipc: the messages between the keeper and the engine. The keeper validates every message, and
- * trusts the engine with nothing but a deadline.
+ * relies on the engine only for deadlines.
  *
  * The parent executes libexec/vipgossip-engine with the descriptors below. An engine that only
  * serves the status while the daemon waits gets the first five, with the parent as its keeper.
@@ -24,9 +24,10 @@
 #define IPC_FD_OWN_ALIVE   13 /* the engine's watchdog timer */
 
 /* IPC_FD_DUE is a CLOCK_BOOTTIME timer that holds the deadline of the VIPs in mode available. The
- * engine pushes it ahead with each heartbeat, which unlike a message does not wake the keeper. */
+ * engine rearms it with each heartbeat, which unlike a message does not wake the keeper. */
 
-/* The engine's exit code when another running daemon has proved to be this node. */
+/* The engine's exit code when it finds a duplicate node: another running daemon with this node's
+ * name. */
 #define IPC_EXIT_DUPLICATE 3
 
 enum ipc_type {
@@ -51,7 +52,7 @@ enum ipc_type {
     /* No other node could take the VIP (mode available), so extend its deadline and kernel_lease by
      * SOLE_NS until it is removed [SPEC R48]. */
     IPC_SOLE,
-    IPC_SOLE_END, /* end IPC_SOLE; reply: IPC_SHORTENED, unless the VIP goes first */
+    IPC_SOLE_END, /* end IPC_SOLE; reply: IPC_SHORTENED, if the VIP is still here */
 
     /* Keeper to engine. */
     IPC_ADDED = 32, /* after an `error`, the keeper cleans up and sends IPC_REMOVED */
@@ -111,7 +112,7 @@ enum ipc_frame {
 
 enum ipc_pinged {
     IPC_PINGED_VIP = 1,   /* the VIP has replied */
-    IPC_PINGED_CONFIRMED, /* the holder has received the request to the VIP */
+    IPC_PINGED_CONFIRMED, /* the holder has received the ping sent to the VIP */
     IPC_PINGED_NODE,      /* the holder's own address has replied */
 };
 

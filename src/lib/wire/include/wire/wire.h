@@ -141,7 +141,7 @@ struct datagram {
 };
 
 /* The worst case: one datagram for this node's record and the reply, one for every eight probed
- * nodes (the last also takes the ask and echo items), and one per relayed record. */
+ * nodes (the last also takes the challenges and their responses), and one per relayed record. */
 #define EGRESS_DATAGRAMS_MAX (1 + NODES_MAX / MESSAGE_ABOUT_MAX + NODES_MAX)
 
 /*
@@ -165,7 +165,7 @@ void wire_will(const struct wire *wire, const struct record *record, uint8_t pee
 int wire_loss_permille(const struct wire *wire, uint8_t peer);
 
 /* A key probe finds out which cluster key a peer accepts and which it uses [SPEC K10]. It is an
- * ordinary question item, so every release replies to it. */
+ * ordinary probe, so every release replies to it. */
 struct wire_key_probe {
     uint8_t peer;
     bool with_second; /* use the second key, which must exist */

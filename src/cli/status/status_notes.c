@@ -17,9 +17,8 @@
 
 #define LOSS_PERCENT 10.0
 #define STALLS_MANY  3
-#define SILENCE_LAG_MS                                                         \
-    5000 /* allowed delay between a mismatched packet and the end of a silence \
-          */
+/* The allowed delay between a mismatched packet and the end of a silence. */
+#define SILENCE_LAG_MS 5000
 
 void status_print_remedy(FILE *out, const char *format, ...)
 {

@@ -61,8 +61,9 @@ static bool on_message(void *arg)
 
 static void on_end(void *arg, int error)
 {
-    const struct checker_link *link = arg;
+    struct checker_link *link = arg;
 
+    link->is_lost = true;
     link->handlers.gone(link->handlers.arg,
                         error == -EBADMSG ? "it sent an invalid message" : "it has exited");
 }

@@ -149,7 +149,7 @@ static void on_status(void *arg, struct pack *pack)
         .deployment = engine->deployment,
         .discovery = engine->running ? &engine->members.discovery : NULL,
         .beacons_dropped = engine->members.dropped,
-        .checker_lost = engine->checker.channel.gone && engine->checker.channel.fd >= 0,
+        .checker_lost = engine->checker.is_lost,
         .mute = engine->mute,
         .status_only = engine->status_only,
         .has_vip = engine->has_vip,

@@ -61,6 +61,7 @@ bool parcels_receive(struct engine *engine, const uint8_t *bytes, size_t length)
         opened.contents.length <= sizeof parcel.bytes) {
         parcel.type = IPC_KEEP_PARCEL;
         parcel.node = opened.peer;
+        parcel.unused = 0;
         parcel.length = (uint16_t)opened.contents.length;
         memcpy(parcel.bytes, opened.contents.bytes, opened.contents.length);
         connections_link_parcel(&engine->connections, &parcel);

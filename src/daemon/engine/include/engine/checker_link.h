@@ -28,6 +28,7 @@ struct checker_link {
     struct ipc_news *news[CHECKER_NEWS_MAX]; /* a ring of unsent events */
     unsigned first;
     unsigned count;
+    bool is_lost; /* the checker has exited, or sent an invalid message */
     struct checker_link_handlers handlers;
 };
 

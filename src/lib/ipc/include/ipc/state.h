@@ -24,7 +24,8 @@ enum ipc_state_type {
 #define IPC_DRAINED_TEXT_MAX (CONF_VIPS_MAX * (CONF_NAME_MAX + 1) + 2)
 
 struct ipc_drained {
-    uint16_t type;   /* IPC_STATE_DRAINED */
+    uint16_t type; /* IPC_STATE_DRAINED */
+    uint16_t unused;
     uint32_t length; /* of `text`, at most IPC_DRAINED_TEXT_MAX */
     uint64_t sequence;
     char text[IPC_DRAINED_TEXT_MAX + 2];
@@ -32,6 +33,7 @@ struct ipc_drained {
 
 struct ipc_epoch {
     uint16_t type; /* IPC_STATE_EPOCH */
+    uint16_t unused;
     uint32_t epoch;
 };
 
@@ -46,12 +48,14 @@ struct ipc_forgotten {
 
 struct ipc_saved_members {
     uint16_t type; /* IPC_STATE_MEMBERS */
+    uint16_t unused[3];
     struct conf_members members;
     struct ipc_forgotten forgotten;
 };
 
 struct ipc_identity {
     uint16_t type; /* IPC_STATE_IDENTITY */
+    uint16_t unused[3];
     struct conf_identity identity;
 };
 

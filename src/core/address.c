@@ -15,8 +15,8 @@
 #define ERRNO_EXISTS 17 /* EEXIST; the core includes no system headers */
 #define ERRNO_TIME   62 /* ETIME: the deadline passed before the address was added */
 
-/* Handles a stall beyond the deadline. The peers consider this node dead, and the keeper is
- * removing the address [SPEC R37]. */
+/* Handles a stall of this node that outlasted the address's deadline. The peers consider this node
+ * dead, and the keeper is removing the address [SPEC R37]. */
 static void overdue(struct core *core, uint8_t vip)
 {
     vip_release(core, vip, NODE_NONE, core->mute ? REASON_MUTE : REASON_STALLED);
@@ -79,8 +79,8 @@ static void remove_failed(struct core *core, uint8_t vip, int32_t error)
     }
 }
 
-/* Handles a failed addition. Some addresses may be in the kernel, so the votes are returned and the
- * fault is published only after their removal [SPEC R69]. */
+/* Handles a failure to add the addresses. Some may already be in the kernel, so the node gives up
+ * its votes and publishes the fault only after they are removed [SPEC R69]. */
 static void add_failed(struct core *core, uint8_t vip, int32_t error)
 {
     if (!core->arbiters[vip].adding) {
@@ -121,7 +121,7 @@ static void report_removal(struct core *core, uint8_t vip)
     vip_announce_again(core, vip);
 }
 
-/* Was the address lost because too little of the lease was left to renew the kernel's lifetime? */
+/* Did the address expire because the lease was too near its end to renew the address's lifetime? */
 static bool is_lost_for_votes(const struct core *core, uint8_t vip)
 {
     return lease_is_needed(core, vip) && core->config.vips[vip].least_ns != 0 &&

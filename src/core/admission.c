@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * admission: handles beacons. Only a beacon that echoes a recent nonce of this node changes the
- * roster, which rules out replays.
+ * admission: handles beacons, the packets by which nodes discover each other. To rule out replays,
+ * only a beacon that returns a recent nonce of this node can change the roster (the member list).
  */
 #include "discovery_private.h"
 
@@ -9,12 +9,13 @@
 #include "random.h"
 
 /*
- * Duplicate nodes: when two hosts have the same name, one keeps it. The other yields until the
- * cluster has forgotten the owner, so that rebooting the owner changes nothing. A yielding host
- * serves only while it hears no other host, and the caller may rename it [SPEC J7, J20].
+ * Duplicate nodes: when two hosts have the same name, one keeps it. The other gives it up
+ * ("yields") until the cluster has forgotten the owner, so that rebooting the owner changes
+ * nothing. A host that has yielded holds VIPs only while it hears no other host, and the caller may
+ * rename it [SPEC J7, J20].
  *
- * Only a beacon from the owner itself makes a node yield, because third nodes also refuse a host
- * that has merely changed its address, until they time out the old one.
+ * Only a beacon from the owner itself makes a node yield, because other nodes also refuse a host
+ * that has merely changed its address, until the old address times out.
  */
 
 /* Two hosts may briefly refuse each other while their beacons cross. */
@@ -75,7 +76,7 @@ static void stop_yielding(struct discovery *discovery)
     discovery->refusal.why = REFUSAL_NONE;
 }
 
-/* Yields or reclaims this node's name after a fresh beacon. Call after note_refusal(). */
+/* Gives up or reclaims this node's name after a fresh beacon. Call after note_refusal(). */
 static void update_yielding(struct discovery *discovery, const struct beacon *beacon)
 {
     discovery->accompanied = discovery->now;
@@ -115,8 +116,8 @@ bool admission_configure(struct discovery *discovery, const struct discovery_con
 
 /* A nonce is sent for this long, and accepted for as long again. */
 #define NONCE_NS NS_PER_S
-/* Rate limit for replies to beacons that are not fresh: 500 a second, in bursts of 250
- * [SPEC J6]. */
+/* Rate limit for replies to beacons that lack a recent nonce of this node: 500 per second, in
+ * bursts of 250 [SPEC J6]. */
 #define REPLY_COST_NS  (2 * NS_PER_MS)
 #define REPLY_BURST_NS (500 * NS_PER_MS)
 /* How long a refusal is remembered. A refused node retries every 2 s. */
@@ -257,7 +258,7 @@ static void note_refusal(struct discovery *discovery, const struct beacon *beaco
     }
 }
 
-/* Has a reload admitted the refused node since? No beacon reports that. */
+/* Has a reload admitted the other node since the refusal? No beacon would report that. */
 static bool is_settled(const struct discovery *discovery, const struct discovery_refusal *refusal)
 {
     return refusal->why != REFUSAL_NAME && roster_is_live(discovery, refusal->other.id);
@@ -284,7 +285,7 @@ void admission_age(struct discovery *discovery)
     }
 }
 
-/* Contacts the host that reportedly has this node's name, to learn whether it runs [SPEC J20]. */
+/* Contacts the host that reportedly has this node's name, to see if it is up [SPEC J20]. */
 static void call_name_user(struct discovery *discovery, const struct ip_address *address)
 {
     if (discovery->may_yield && !discovery->yields && address->length != 0) {
@@ -318,7 +319,7 @@ static void take_fresh(struct discovery *discovery, const struct beacon *beacon,
     }
 }
 
-/* Notes the sender's digest. Returns true if it is a live peer with the same roster. */
+/* Stores the sender's roster hash. Returns true for a live peer with the same roster. */
 static bool is_known(struct discovery *discovery, const struct beacon *beacon)
 {
     int at = roster_find(discovery, beacon->sender.id);
@@ -361,7 +362,8 @@ void admission_take(struct discovery *discovery, const struct beacon *beacon)
     if (fresh) {
         take_fresh(discovery, beacon, &verdict);
     }
-    /* 1.0.0 ignores BEACON_YIELDS, and would admit this node while the name's owner is down. */
+    /* Version 1.0.0 ignores BEACON_YIELDS, and would admit this node while the name's owner is
+     * down. */
     if (discovery->yields && fresh && beacon->refusal != REFUSAL_NAME) {
         return;
     }
@@ -380,9 +382,10 @@ void admission_take(struct discovery *discovery, const struct beacon *beacon)
 }
 
 /*
- * Overheard beacons reached the host, but its firewall may have dropped them [SPEC J14]. A stateful
- * firewall admits a peer once this node has sent to it, which listed nodes do anyway. An overheard
- * beacon only tells an open node where to send; the firewall still decides whether the two meet.
+ * An "overheard" beacon reached this host, but the host's firewall may have dropped it [SPEC J14].
+ * A stateful firewall lets a peer in once this node has sent to it, which happens anyway for nodes
+ * listed in the configuration. In an open cluster, an overheard beacon only tells this node where
+ * to send; the firewall still decides whether the two nodes can communicate.
  */
 
 /* The pause between beacons to one host. Without it, two hosts that drop each other's beacons would

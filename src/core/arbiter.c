@@ -35,7 +35,7 @@ static enum reason holder_reason(const struct core *core, uint8_t vip)
     return gone != REASON_NONE ? gone : REASON_HANDED_OVER;
 }
 
-/* Reports a new holder, and tracks vacancies [SPEC R35]. */
+/* Reports a change of holder, and tracks how long the VIP has had none [SPEC R35]. */
 static void observe_holder(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
@@ -111,7 +111,7 @@ static void hold(struct core *core, uint8_t vip)
     }
     if (elected == NODE_NONE) {
         enum reason reason = why_nobody_is_elected(core, vip);
-        /* A node that cannot send keeps the VIP until its deadline passes [SPEC R64]. */
+        /* A node that cannot send keeps the VIP until the address's deadline [SPEC R64]. */
         if (reason == REASON_ROLE_LOST || !own_is_missed(core)) {
             vip_release(core, vip, NODE_NONE, reason);
         }
@@ -121,7 +121,7 @@ static void hold(struct core *core, uint8_t vip)
     if (entry->state != VIP_CLAIMING) {
         return;
     }
-    /* A holder that has lost its role releases to any claimant. */
+    /* A holder whose role check has failed releases the VIP to any claimant. */
     if (group_fitness(core, vip).lacks_role) {
         vip_release(core, vip, elected, REASON_ROLE_LOST);
     } else if (!is_better_kept(core, vip, elected)) {
@@ -157,7 +157,7 @@ static void retry(struct core *core, uint8_t vip)
         claim_probe_again(core, vip);
         return;
     }
-    /* A fault that ends early does not make the next back-off longer [SPEC R69]. */
+    /* A retry before the back-off has ended does not lengthen the next back-off [SPEC R69]. */
     if (mono_before(core->now, arbiter->retry_at) && arbiter->fault_count > 0) {
         arbiter->fault_count--;
         arbiter->sole.retries++;
@@ -248,10 +248,10 @@ struct mono arbiter_deadline(const struct core *core, uint8_t vip)
             struct mono enough = claim_contest_deadline(core, vip);
             deadline = mono_reached(core->now, enough) ? deadline : mono_min(deadline, enough);
         } else if (claim_reads_first(core, vip)) {
-            /* The timer fires once the sockets are drained. */
+            /* The timer fires once all queued datagrams have been read. */
             deadline = mono_min(deadline, core->now);
         } else if (mono_before(core->now, arbiter->probe_next) ||
-                   mono_before(core->judged, core->now)) { /* drain the sockets first */
+                   mono_before(core->judged, core->now)) { /* read the sockets first */
             deadline = mono_min(deadline, arbiter->probe_next);
         }
         return deadline;

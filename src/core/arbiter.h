@@ -16,7 +16,7 @@ void claim_forgive(struct core *core, uint8_t vip);
 void claim_begin(struct core *core, uint8_t vip);
 void claim_step(struct core *core, uint8_t vip);
 uint8_t claim_waits_for(const struct core *core, uint8_t vip);
-/* Must the sockets be drained before this node adds the address? */
+/* Must this node read all queued datagrams before it adds the address? */
 bool claim_reads_first(const struct core *core, uint8_t vip);
 struct mono claim_contest_deadline(const struct core *core, uint8_t vip);
 /* Returns the time by which the successor must have taken the VIP. */

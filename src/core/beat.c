@@ -35,8 +35,8 @@ static bool is_needed_by_relays(const struct core *core)
     return members_not_hearing(core, core->nodes) != 0 || split_brain_exists(core);
 }
 
-/* Returns this node, the highest-ranked standbys, and any failed successor, which peers may still
- * elect. */
+/* Returns the nodes that get every heartbeat: this node, the highest-ranked standbys, and any node
+ * that failed to take over, because peers may still elect it. */
 static uint64_t near(const struct core *core)
 {
     uint64_t ret = 0;
@@ -105,8 +105,8 @@ static void list_missing_node(struct core *core, uint8_t node)
     }
 }
 
-/* Adds missing nodes, either live or dead ones, until the record lists `most`. Resumes where the
- * last heartbeat stopped. */
+/* Adds nodes that are not heard directly (live or dead ones, according to `live`) until the record
+ * lists `most`. Resumes where the last heartbeat stopped. */
 static void list_missing(struct core *core, bool live, uint8_t most)
 {
     uint8_t count = core->config.node_count;
@@ -200,13 +200,13 @@ static bool hears_others(const struct record *before, const struct record *now)
     return false;
 }
 
-/* Picks new relays for unknown and dead nodes once per idle heartbeat interval, until one of them
- * works. */
+/* Picks new relays for unknown and dead nodes once per idle heartbeat interval, until a relay
+ * reaches the node. */
 static void draw_new_relays(struct core *core)
 {
     if (mono_elapsed(core->now, core->relays_drawn) <
         timing_slow(core->config.interval_ns, core->size)) {
-        return; /* an unchanged record can be renewed without signing */
+        return; /* keeping the relays avoids signing a new record */
     }
     core->relays_drawn = core->now;
     for (uint8_t node = 0; node < core->config.node_count; node++) {
@@ -283,8 +283,8 @@ bool beat_is_steady(const struct core *core)
     return true;
 }
 
-/* Does this step start to add an address? Its deadline counts from the request, while peers count
- * from the last heartbeat, so a heartbeat must go out now [SPEC R64]. */
+/* Does this step request that an address be added? The address's deadline counts from the request,
+ * while peers count from the last heartbeat, so a heartbeat must go out now [SPEC R64]. */
 static bool begins_to_add(const struct core *core)
 {
     for (uint32_t i = 0; i < core->actions->count; i++) {
@@ -318,7 +318,7 @@ void beat_finish(struct core *core, bool beats)
         pace_choose(core, urgent);
         beat(core);
     } else if (changed) {
-        /* Only status shows this change, so send it after a random delay. */
+        /* This change matters only for status output, so send it after a random delay. */
         uint64_t interval_ns = core->config.interval_ns;
         struct mono soon = mono_add(core->now, interval_ns / 2 + random_draw(core) % interval_ns);
         core->beat_next = mono_min(core->beat_next, soon);

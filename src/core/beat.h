@@ -4,7 +4,7 @@
 
 #include "state.h"
 
-/* Idle heartbeat intervals between two measurements of the round-trip times. */
+/* How many idle heartbeat intervals pass between two measurements of the round-trip times. */
 #define BEAT_SPANS_PER_MEASURE 8U
 
 void beat_compose(struct core *core);

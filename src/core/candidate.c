@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * candidate: collects the votes for a VIP in quorum mode. A vote counts from when the claim was
- * sent, however late the reply. The keeper removes the address when the oldest vote of the newest
- * majority expires [SPEC R95..R98].
+ * candidate: collects the votes for a VIP in quorum mode. A vote's validity starts when the claim
+ * was sent, however late the reply arrives. The keeper removes the address as soon as the unexpired
+ * votes no longer form a majority [SPEC R95..R98].
  */
 #include "voting.h"
 
@@ -80,7 +80,8 @@ static struct mono able_at(const struct core *core, uint8_t vip)
     return able.ns == MONO_NEVER.ns ? core->now : able;
 }
 
-/* Probes each voter that has not granted the last heartbeat, with a new seq [SPEC R97]. */
+/* Requests a vote again, with a new seq, from each voter that has not granted one since the last
+ * heartbeat [SPEC R97]. */
 static void request_votes(struct core *core, uint8_t vip)
 {
     struct lease *lease = &core->leases[vip];
@@ -105,7 +106,7 @@ void candidate_begin(struct core *core, uint8_t vip)
     core->leases[vip].request_next = core->now;
 }
 
-/* Withdraws the claim, and lets other nodes try for two leases. */
+/* Withdraws the claim, and lets other nodes try for two lease periods. */
 static void withdraw(struct core *core, uint8_t vip, enum reason reason)
 {
     uint64_t out_ns = 2 * core->config.vips[vip].lease_ns;
@@ -113,9 +114,9 @@ static void withdraw(struct core *core, uint8_t vip, enum reason reason)
     vip_set_state(core, vip, own_may_hold(core, vip) ? VIP_RELEASING : VIP_STANDBY, reason);
 }
 
-/* Handles an addition that the keeper got when too little of the lease was left, as can happen on a
- * busy host. Later votes extend the lease. The votes are kept until the kernel confirms that any
- * added address is removed. */
+/* Handles a request to add the addresses that reached the keeper too near the end of the lease, as
+ * can happen on a busy host. Later votes extend the lease. The votes are kept until the kernel
+ * confirms that any added address is removed. */
 void candidate_is_late(struct core *core, uint8_t vip)
 {
     struct lease *lease = &core->leases[vip];
@@ -128,7 +129,7 @@ void candidate_is_late(struct core *core, uint8_t vip)
     }
 }
 
-/* Have so many voters refused the lease itself that the live ones cannot form a majority? */
+/* Have so many voters rejected the lease settings that the other live ones are not a majority? */
 static bool is_hopeless(const struct core *core, uint8_t vip)
 {
     uint64_t rejected = core->leases[vip].rejected;
@@ -155,7 +156,7 @@ void candidate_seek(struct core *core, uint8_t vip)
     request_votes(core, vip);
 }
 
-/* Repeats a holder's request until a majority has granted its last heartbeat [SPEC R97]. */
+/* Repeats a holder's vote request until a majority has voted on its last heartbeat [SPEC R97]. */
 void candidate_renew(struct core *core, uint8_t vip)
 {
     if (!tally_is_renewed(core, vip) && mono_reached(core->now, core->leases[vip].request_next)) {
@@ -185,8 +186,8 @@ struct mono candidate_deadline(const struct core *core, uint8_t vip)
     return keeps || seeks ? mono_min(deadline, lease->request_next) : deadline;
 }
 
-/* Forwards a release to a voter that seems to have missed it. Tries only a few times, because the
- * voter may know of a newer claim [SPEC R97]. */
+/* Forwards the record in which `holder` released the VIP to a voter that seems to have missed it.
+ * Tries only a few times, because the voter may know of a newer claim [SPEC R97]. */
 static bool show_release(struct core *core, uint8_t vip, uint8_t voter, uint32_t holder)
 {
     uint8_t node = core_node_index(core, holder);
@@ -230,9 +231,9 @@ static void take_vote(struct core *core, const struct ballot *ballot, const stru
 }
 
 /*
- * Handles a voter's reply. A vote counts only for a record of this incarnation that is no older
- * than the claim and whose send time is known. It counts only in the voter set that it names, so
- * that any two majorities share a voter [SPEC R95, R101].
+ * Handles a voter's reply. A vote counts only if it refers to a record from this run of the daemon
+ * that is no older than the claim and whose send time is known. The vote counts only in the voter
+ * set that it names, so that any two majorities share a voter [SPEC R95, R101].
  */
 void candidate_take(struct core *core, const struct message_in *message)
 {
@@ -276,7 +277,7 @@ void candidate_published(struct core *core, bool beat)
     }
 }
 
-/* Extends the addresses' deadlines by the grants received in this step. */
+/* Extends the addresses' deadlines according to the votes received in this step. */
 void candidate_finish(struct core *core)
 {
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
@@ -287,7 +288,7 @@ void candidate_finish(struct core *core)
             continue;
         }
         struct mono end = tally_end(core, vip);
-        /* Late grants do not extend the deadline. */
+        /* Votes that have already expired do not extend the deadline. */
         if (mono_before(lease->until, end) && mono_before(core->claim_now, end)) {
             lease->until = end;
             vip_extend_deadline(core, vip);

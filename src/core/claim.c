@@ -82,7 +82,7 @@ static enum probe probe(struct core *core, uint8_t vip)
         return PROBE_RUNS;
     }
     if (arbiter->probe_rounds == PROBE_ROUNDS) {
-        /* A queued datagram may reveal a holder, so drain the sockets first [SPEC R31]. */
+        /* A queued datagram may reveal a holder, so read the sockets first [SPEC R31]. */
         return mono_before(core->judged, core->now) ? PROBE_RUNS : PROBE_CLEAN;
     }
     arbiter->probe_rounds++;
@@ -91,7 +91,7 @@ static enum probe probe(struct core *core, uint8_t vip)
     return PROBE_RUNS;
 }
 
-/* Notes that a foreign host has released the VIP. A node in fault because of it retries now. */
+/* Notes that a foreign host has released the VIP. If that host caused a fault, retries at once. */
 void claim_freed(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
@@ -107,7 +107,7 @@ void claim_freed(struct core *core, uint8_t vip)
 void claim_probe_again(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
-    /* Once the holder is known, its announcements are not a reason to stay in the fault state. */
+    /* Ignore the reply once probing is no longer required, as when the holder is known. */
     if (arbiter->answered && must_probe(core, vip)) {
         arbiter->answered = false;
         arbiter->probe_rounds = 0;
@@ -153,7 +153,7 @@ static uint64_t claim_patience(const struct core *core, uint64_t nodes)
     return timing_detection(interval_ns);
 }
 
-/* Returns the other live claimants, except a failed successor, which has had its chance. */
+/* Returns the other live claimants, except one that has recently failed to take over the VIP. */
 static uint64_t other_claimants(const struct core *core, uint8_t vip)
 {
     const struct arbiter *arbiter = &core->arbiters[vip];
@@ -184,8 +184,8 @@ struct mono claim_contest_deadline(const struct core *core, uint8_t vip)
 
 /*
  * Returns a node that may have the address, or NODE_NONE: the holder, or another claimant that may
- * have added it. A claimant reports that or yields as soon as it runs. If it has stalled, its
- * keeper removes the address within one detection time, so the wait ends then [SPEC R61].
+ * have added it. A running claimant soon reports that it holds the VIP, or withdraws. A stalled one
+ * loses the address within one detection time, so the wait ends then [SPEC R61].
  */
 uint8_t claim_waits_for(const struct core *core, uint8_t vip)
 {
@@ -198,7 +198,8 @@ uint8_t claim_waits_for(const struct core *core, uint8_t vip)
     return claimants == 0 ? NODE_NONE : (uint8_t)__builtin_ctzll(claimants);
 }
 
-/* A queued datagram may name a holder. In quorum mode, votes prevent a second holder [SPEC R31]. */
+/* Must queued datagrams be read before the address is added? One of them may reveal a holder. In
+ * quorum mode, votes prevent a second holder anyway [SPEC R31]. */
 bool claim_reads_first(const struct core *core, uint8_t vip)
 {
     return core->behind && !lease_is_needed(core, vip);
@@ -236,7 +237,7 @@ void claim_step(struct core *core, uint8_t vip)
     if (arbiter->adding || arbiter->removing) {
         return; /* wait for the kernel's reply */
     }
-    if (start_in_hello(core, vip)) { /* there may be a holder not heard yet [SPEC R40] */
+    if (start_in_hello(core, vip)) { /* an unknown holder may exist [SPEC R40] */
         vip_set_state(core, vip, VIP_STANDBY, REASON_RESYNCHRONISING);
         return;
     }

@@ -18,7 +18,7 @@
  * that reports its MAC. */
 #define JUDGE_AFTER_NS (200 * NS_PER_MS)
 
-/* How long to wait for a node to report its MAC, and to trust the MAC of a silent node. */
+/* How long to wait for a node to report its MAC, and how long a silent node's MAC stays trusted. */
 #define PATIENCE_NS (10 * NS_PER_S)
 
 /* A host that is silent for this long is gone. */
@@ -28,8 +28,8 @@
  * intervals. */
 #define REPORT_NS (20 * NS_PER_S)
 
-/* Shorter than RFC 5227's 10 s, because neighbours that learnt the wrong MAC cannot reach the
- * holder meanwhile. */
+/* The minimum time between announcements that defend an address. RFC 5227's 10 s is too long,
+ * because neighbours that learnt the wrong MAC cannot reach the holder meanwhile. */
 #define DEFEND_EVERY_NS NS_PER_S
 
 /* Moves the MAC to the front of the node's list, evicting the oldest. */
@@ -103,7 +103,7 @@ static bool may_be_unreported(struct core *core, uint8_t vip)
     return was_unreported;
 }
 
-/* Has may_be_unreported() been true for longer than this version takes to report a MAC? */
+/* Has may_be_unreported() been true for so long that the node will evidently not report its MAC? */
 static bool is_unreported(struct core *core, uint8_t vip)
 {
     return may_be_unreported(core, vip) &&
@@ -138,8 +138,8 @@ static void dispute(struct conflict *conflict, uint16_t address)
     conflict->is_disputed = true;
 }
 
-/* Announces the address again: the whole series for all addresses when a conflict begins, then at
- * most one round a second for those in dispute [SPEC R84]. */
+/* Defends the VIP by announcing it again: the full series for all addresses when a conflict begins,
+ * then at most once per second for the addresses that the foreign host uses [SPEC R84]. */
 static void defend(struct core *core, uint8_t vip, bool begins)
 {
     struct conflict *conflict = &core->conflicts[vip];
@@ -182,7 +182,7 @@ static void note(struct core *core, uint8_t vip, uint64_t mac, uint32_t count)
     }
 }
 
-/* Only one foreign host is tracked per VIP. Another replaces it once it has gone silent. */
+/* Can this MAC be tracked? Only one foreign host is tracked per VIP, until it goes silent. */
 static bool has_place(const struct core *core, uint8_t vip, uint64_t mac)
 {
     const struct conflict *conflict = &core->conflicts[vip];
@@ -355,7 +355,7 @@ void conflict_other(struct core *core, const uint8_t mac[static 6])
     core->other_turn = 0;
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
         if (core->conflicts[vip].own != MAC_NONE) {
-            core->link_urgent |= BIT(vip); /* the link report includes the new MAC */
+            core->link_urgent |= BIT(vip); /* peers must learn the new MAC at once */
             return;
         }
     }
@@ -377,7 +377,7 @@ void conflict_heard(struct core *core, uint8_t node)
     struct member *member = &core->members[node];
     const struct record_link *link = &member->record.link;
     if (member->hears_me && !member->knows_taken) {
-        /* A record reports one VIP, so waiting for the rotation would take seconds. */
+        /* A record describes only one VIP's link, so waiting for each VIP's turn takes seconds. */
         core->link_urgent |= core->members[core->config.self].taken;
     }
     member->knows_taken = member->hears_me;
@@ -398,8 +398,8 @@ void conflict_heard(struct core *core, uint8_t node)
     }
 }
 
-/* Returns the foreign host that this node itself saw recently. Repeating peers' reports would keep
- * them alive forever. */
+/* Returns the MAC of a foreign host that this node itself saw recently. Peers' reports are not
+ * repeated, or they would circulate forever. */
 static uint64_t seen(const struct core *core, uint8_t vip)
 {
     const struct conflict *conflict = &core->conflicts[vip];
@@ -410,7 +410,7 @@ static uint64_t seen(const struct core *core, uint8_t vip)
     return lately ? conflict->mac : MAC_NONE;
 }
 
-/* Returns the VIP whose link is reported next: changed ones first, then in rotation. */
+/* Returns the VIP whose MACs go into the next record: changed VIPs first, then each in turn. */
 static uint8_t next_vip(const struct core *core)
 {
     uint64_t first = core->link_urgent != 0 ? core->link_urgent : core->link_first;
@@ -444,8 +444,8 @@ bool conflict_is_urgent(const struct core *core)
     return core->link_urgent != 0 && core->draft.link.vip != ID_NONE;
 }
 
-/* Each VIP is reported for one idle heartbeat interval, so that the record can be renewed meanwhile
- * [SPEC R85]. */
+/* Moves on to the next VIP whose MACs are reported. Each stays in the record for one idle heartbeat
+ * interval, so that the record does not have to be signed again meanwhile [SPEC R85]. */
 void conflict_published(struct core *core)
 {
     if (core->config.vip_count == 0) {

@@ -12,7 +12,7 @@ void conflict_probe_frame(struct core *core, const struct event *event);
 /* Sends the probe that is due. Returns whether the host has given up the address. */
 bool conflict_probe_step(struct core *core, uint8_t vip);
 struct mono conflict_probe_deadline(const struct core *core, uint8_t vip);
-/* Starts to probe a VIP whose addresses a reload has changed. Returns when to announce them. */
+/* Checks whether a VIP's reloaded addresses are already in use. Returns when to announce them. */
 struct mono conflict_vet_start(struct core *core, uint8_t vip);
 /* Notes that the default gateway has one of the VIP's addresses. */
 void conflict_vet_router(struct core *core, uint8_t vip);
@@ -27,15 +27,16 @@ void conflict_frame(struct core *core, const struct event *event);
 void conflict_freed(struct core *core, uint8_t vip);
 /* Sets the MAC of the VIP's interface; all zero if it has none. */
 void conflict_own(struct core *core, uint8_t vip, const uint8_t mac[static 6]);
-/* Notes the MAC of another local interface in a VIP's network. */
+/* Notes the MAC of another interface of this host that is in a VIP's network. */
 void conflict_other(struct core *core, const uint8_t mac[static 6]);
-/* Handles a newer record of the node. */
+/* Checks a new record from `node` for MAC addresses and address conflicts. */
 void conflict_heard(struct core *core, uint8_t node);
-/* Adds the link report to the draft. Call after the VIPs and the missing nodes are filled in. */
+/* Adds one VIP's link report (its MAC addresses and probe results) to the next record. Call after
+ * the VIPs and the missing nodes are filled in. */
 void conflict_compose(const struct core *core, struct record *draft);
-/* Must the link report be sent at once? */
+/* Is there news about a VIP's MAC addresses or probe results that must be sent at once? */
 bool conflict_is_urgent(const struct core *core);
-/* Advances to the next VIP after a heartbeat. */
+/* Selects the VIP whose MAC addresses are reported next. Call after a heartbeat. */
 void conflict_published(struct core *core);
 void conflict_step(struct core *core);
 struct mono conflict_deadline(const struct core *core);

@@ -11,7 +11,8 @@
 #include "own.h"
 #include "vip.h"
 
-/* Unanswered probes until a host counts as gone: if it has replied before, and if it never has. */
+/* The number of unanswered probes after which a host counts as gone. The second limit applies to a
+ * host that has never replied. */
 #define MISSES_MAX          3U
 #define MISSES_UNPROVEN_MAX 8U
 
@@ -31,7 +32,7 @@ static uint64_t spacing(const struct core *core)
     return all_ns > 2 * NS_PER_S ? all_ns : 2 * NS_PER_S;
 }
 
-/* A claimant, or a node in fault, already sends the probes of a claim [SPEC R66]. */
+/* Can this node probe? While claiming or in the fault state, it already sends probes [SPEC R66]. */
 static bool can_probe(const struct core *core, uint8_t vip)
 {
     const struct arbiter *arbiter = &core->arbiters[vip];
@@ -45,7 +46,7 @@ void conflict_probe_start(struct core *core, uint8_t vip)
     const struct core_vip *config = &core->config.vips[vip];
     const bool is_seen = conflict->unknown == conflict->mac;
     conflict->probe = (struct conflict_probe){.address = is_seen ? conflict->unknown_address : 0};
-    /* An unreachable node needs no probes here, because link probes cover it. */
+    /* If the MAC belongs to an unreachable cluster node, linkprobe.c probes it instead. */
     if (conflict->node == NODE_NONE && conflict->own != MAC_NONE && !config->routed &&
         own_is_candidate(core, vip)) {
         conflict->probe.next = mono_add(core->now, RETRY_NS);
@@ -153,7 +154,7 @@ void conflict_vet_router(struct core *core, uint8_t vip)
     }
 }
 
-/* Is this node taking over from a working holder? The clients must then not wait for the probes. */
+/* Is this node taking over from a working holder? If so, probes must not delay the clients. */
 static bool follows_holder(const struct core *core, uint8_t vip)
 {
     uint8_t holder = core->arbiters[vip].holder;

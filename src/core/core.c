@@ -124,8 +124,9 @@ void core_init(struct core *core, const struct core_config *config, struct mono 
 }
 
 /*
- * Neither clock is trusted alone: NTP slews one, and the other stops while the host is suspended.
- * Leases of this node run by the faster of the two, its promises by the slower one [SPEC R90].
+ * Advances the two clocks used for leases. Neither system clock is trusted alone: NTP slews one,
+ * and the other stops while the host is suspended. This node times its own leases by the faster
+ * clock, and the votes that it grants by the slower one [SPEC R90].
  */
 static void read_clocks(struct core *core, const struct event *event)
 {
@@ -136,7 +137,8 @@ static void read_clocks(struct core *core, const struct event *event)
     core->raw = event->raw;
 }
 
-/* Detects a stall, and then announces the VIPs again in case a peer did meanwhile [SPEC R37]. */
+/* Detects a stall, and then announces the VIPs again, in case a peer announced them during the
+ * stall [SPEC R37]. */
 static void measure_lateness(struct core *core)
 {
     uint64_t late_ns = mono_elapsed(core->now, mono_max(core->due, core->late_measured));

@@ -5,26 +5,28 @@
 #include "discovery_private.h"
 #include "own.h"
 
-/* The interval between rounds doubles from ROUND_FIRST_NS up to ROUND_LAST_NS [SPEC J5]. */
+/* The time between rounds of beacons doubles from ROUND_FIRST_NS up to ROUND_LAST_NS [SPEC J5]. */
 #define ROUND_FIRST_NS    (25 * NS_PER_MS)
 #define ROUND_CHANGE_NS   (250 * NS_PER_MS)
 #define ROUND_PER_PEER_NS (16 * NS_PER_MS) /* a longer member list takes more beacons */
 #define ROUND_LAST_NS     (2 * NS_PER_S)
-/* A round that is due within this time goes out with the current timer. */
+/* A round of beacons may be sent this much early, to save a wake-up. */
 #define ROUND_EARLY_NS (100 * NS_PER_MS)
 #define SLOW_OPEN_NS   (30 * NS_PER_S)
 #define SLOW_CLOSED_NS (10 * NS_PER_S)
-/* The wait before the first claim: for replies, then for seeds and the reload [SPEC J10]. */
+/* How long the first claim waits: first for replies, then for the seed addresses and for the reload
+ * that adds the new members [SPEC J10]. */
 #define WAIT_NS      (500 * NS_PER_MS)
 #define WAIT_MORE_NS (3 * NS_PER_S)
 /* The polling interval during the longer wait. */
 #define WAIT_POLL_NS (25 * NS_PER_MS)
 /* The delay before the request for a reload is repeated. */
 #define RETRY_NS (200 * NS_PER_MS)
-/* The minimum time between membership reloads. It is well within a new node's wait [SPEC J16]. */
+/* The minimum time between reloads that change the member list. It is much shorter than a new
+ * node's wait before its first claim [SPEC J16]. */
 #define BATCH_PER_PEER_NS (24 * NS_PER_MS)
 #define BATCH_MAX_NS      (1000 * NS_PER_MS)
-/* The most peers that one round contacts speculatively [SPEC J5]. */
+/* The maximum number of peers that one round contacts without a definite need [SPEC J5]. */
 #define SAMPLE_MAX 4
 
 static void hurry(struct discovery *discovery, uint64_t delay_ns, uint64_t span_ns)
@@ -78,7 +80,7 @@ static enum need need_of(const struct discovery *discovery, const struct discove
     if (calls_all && !peer->has_digest) {
         return NEED_CALL;
     }
-    /* A join changes every digest, so contacting all peers would cost N^2 beacons. */
+    /* A join changes every node's roster hash, so contacting all peers would cost N^2 beacons. */
     return calls_all && peer->digest != discovery->digest ? NEED_SAMPLE : NEED_NONE;
 }
 
@@ -100,7 +102,8 @@ static void call_peers(struct discovery *discovery, bool calls_all)
     }
 }
 
-/* The host that answers for a VIP may be a holder that broadcasts do not reach [SPEC J14]. */
+/* Sends a beacon to each VIP that another host answers for, because that host may be a holder that
+ * broadcasts do not reach [SPEC J14]. */
 static void call_vips(struct discovery *discovery)
 {
     const struct core *core = discovery->core;
@@ -192,7 +195,8 @@ static void take_seeds(struct discovery *discovery, const struct discovery_seeds
 
 static void take_swarm(struct discovery *discovery, const struct discovery_event *event)
 {
-    /* A node that leaves its swarm keeps its key, which managers need to forget it [SPEC J11]. */
+    /* A node that leaves its Docker Swarm keeps its swarm key, because the managers identify the
+     * node to forget by that key [SPEC J11]. */
     if (event->swarm.own != 0) {
         struct contact self = discovery->self;
         self.swarm_key = event->swarm.own;
@@ -247,7 +251,7 @@ static bool is_barred(const struct discovery *discovery)
            (why == REFUSAL_NAME || (why != REFUSAL_NONE && roster_is_alone(discovery)));
 }
 
-/* A newly admitted peer may not have reloaded to admit this node yet [SPEC J10]. */
+/* Is a new peer not live yet? It may still have to reload to admit this node [SPEC J10]. */
 static bool awaits_peer(const struct discovery *discovery)
 {
     for (int i = 0; i < discovery->peer_count; i++) {
@@ -300,8 +304,8 @@ void discovery_step(struct discovery *discovery, const struct discovery_event *e
 
     uint32_t digest = roster_digest(discovery);
     bool is_configured = roster_is_configured(discovery);
-    /* A host that serves under a name it has given up must find the name's owner before the owner's
-     * first claim, even without broadcasts. */
+    /* A host that has lost its name to a duplicate node but holds VIPs in its absence must find
+     * that node before it claims them, even without broadcasts. */
     if (digest != discovery->digest || !is_configured || admission_stands_in(discovery)) {
         const uint64_t by_size_ns = discovery->peer_count * ROUND_PER_PEER_NS;
         const uint64_t span_ns = by_size_ns > ROUND_CHANGE_NS ? by_size_ns : ROUND_CHANGE_NS;

@@ -25,26 +25,26 @@ int roster_find(const struct discovery *discovery, uint32_t id);
 /* Returns the node's state in the core; MEMBER_UNKNOWN until the node is configured. */
 enum member_state roster_state(const struct discovery *discovery, uint32_t id);
 bool roster_is_live(const struct discovery *discovery, uint32_t id);
-/* Is the node alive with this incarnation? */
+/* Is the node alive, and still in the run that `incarnation` identifies? */
 bool roster_runs(const struct discovery *discovery, uint32_t id, uint64_t incarnation);
 /* Was the peer admitted too recently for the core to know whether it is alive? */
 bool roster_is_joining(const struct discovery *discovery, const struct discovery_peer *peer);
 bool roster_is_alone(const struct discovery *discovery);
 bool roster_is_full(const struct discovery *discovery);
 uint32_t roster_digest(const struct discovery *discovery);
-/* Does the running configuration match the roster? */
+/* Does the running configuration list the same members that discovery knows? */
 bool roster_is_configured(const struct discovery *discovery);
 
 void roster_configure(struct discovery *discovery, const struct discovery_config *config,
                       bool is_first);
 /* Adds or updates a peer. There must be room. */
 void roster_admit(struct discovery *discovery, const struct contact *contact, uint64_t incarnation);
-/* Applies a peer's report about a third node. Returns false if it contradicts the roster; only the
- * third node can settle that [SPEC J8]. */
+/* Applies a peer's report about a third node. Returns false if the report contradicts the member
+ * list; only the third node can resolve that [SPEC J8]. */
 bool roster_take_contact(struct discovery *discovery, const struct contact *contact);
 void roster_take_tombstone(struct discovery *discovery, const struct tombstone *tombstone);
 void roster_forget(struct discovery *discovery, int peer, enum discovery_news_kind why);
-/* Forgets members that are not among the swarm's `count` keys. */
+/* Forgets the members whose Docker Swarm key is not among the `count` entries of `keys`. */
 void roster_take_swarm(struct discovery *discovery, const uint64_t *keys, unsigned count);
 /* Notes which members are alive, and forgets those that have been gone long enough. */
 void roster_age(struct discovery *discovery);
@@ -54,12 +54,12 @@ uint64_t admission_nonce(const struct discovery *discovery);
 /* Queues a beacon to the addresses of `to`, or a broadcast if `to` is NULL. */
 struct discovery_send *admission_send(struct discovery *discovery, const struct contact *to);
 void admission_take(struct discovery *discovery, const struct beacon *beacon);
-/* Expires refusals that have not been repeated. */
+/* Forgets each refusal to admit a node that has not been repeated recently. */
 void admission_age(struct discovery *discovery);
-/* Does this node hold a VIP or have a live peer, under a name that no third node disputes? */
+/* Does this node hold a VIP or have a live peer, with no third node disputing its name? */
 bool admission_is_established(const struct discovery *discovery);
 
-/* Has this node given up its name, but hears no other host? It then serves on its own. */
+/* Is this node alone after giving up its name to another host? If so, it runs on its own. */
 bool admission_stands_in(const struct discovery *discovery);
 
 void admission_init(struct discovery *discovery, const struct discovery_config *config);
@@ -68,13 +68,13 @@ bool admission_configure(struct discovery *discovery, const struct discovery_con
 /* Sends a beacon to a host whose own beacon the local firewall may have dropped. */
 void admission_take_overheard(struct discovery *discovery, const struct beacon *beacon);
 
-/* Replaces the seeds. Returns true if a new seed is not the address of a live node. */
+/* Replaces the seeds (addresses to contact). Returns true if a new one is not a live node's. */
 bool join_take_seeds(struct discovery *discovery, const struct discovery_seeds *seeds);
 /* Queues a beacon to each seed that is not the address of a live node. */
 void join_call_seeds(struct discovery *discovery);
 /* Notes which seed a beacon came from or replies to. Call after admission_take(). */
 void join_take_beacon(struct discovery *discovery, const struct beacon *beacon);
-/* Notes which seeds belong to known nodes, and how long `join` has had no reply. */
+/* Notes which seeds belong to known nodes, and for how long no host in `join` has replied. */
 void join_age(struct discovery *discovery);
 
 #endif

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: MIT
 /*
- * dissent: handles a node of an open cluster whose addresses for a VIP differ from the cluster's,
- * such as a staging host or the first node of a rollout. Such a node is said to dissent. Records
- * carry only a hash, so the two sets may overlap and cannot both be held. The node holds the VIP
- * only as a last resort [SPEC R39].
+ * dissent: handles a node of an open cluster that is configured with different addresses for a VIP
+ * than the rest, such as a staging host or the first node of a rollout. Records carry only a hash
+ * of the addresses, so the two sets may overlap and must not be held at the same time. Such a node
+ * therefore holds the VIP only as a last resort [SPEC R39].
  *
  * As with groups, this changes only the node's own record, not the election. Nodes that decide
- * differently or run an earlier release therefore still agree on the holder.
+ * differently or run an older version therefore still agree on the holder.
  */
 #include "dissent.h"
 
@@ -17,8 +17,8 @@
 /* The priority that a node publishes to signal that its addresses differ from the cluster's. */
 #define PRIORITY_DISSENT 1U
 
-/* Records a node's addresses and its highest priority so far, so that dissent and check weights do
- * not change the ranking. */
+/* Records a node's addresses and its highest priority so far. Using the highest keeps the ranking
+ * stable when a failed check or an address mismatch lowers the priority. */
 static void note_node(struct core *core, uint8_t vip, uint8_t node, const struct record_vip *entry)
 {
     struct dissent *dissent = &core->arbiters[vip].dissent;
@@ -46,7 +46,7 @@ static void note_addresses(struct core *core, uint8_t vip)
         if (entry != NULL) {
             note_node(core, vip, node, entry);
         } else if (!member->has_record || member->record.vip_count > 0) {
-            /* an empty record, such as a last will, changes nothing */
+            /* keep the addresses if the record lists no VIPs, as in a last will */
             dissent->known &= ~BIT(node);
         }
         if (dissent->addresses[node] != core->config.vips[vip].addresses) {
@@ -76,7 +76,8 @@ static struct camp find_camp(const struct dissent *dissent, uint32_t addresses)
     return ret;
 }
 
-/* Boot order is random, so the set of nodes with the highest priority wins unless it is smaller. */
+/* Does `a` win on priority? Boot order is random and must not decide, so the set with the higher
+ * priority wins unless it has fewer nodes. */
 static bool is_preferred(struct camp a, struct camp b)
 {
     return a.count > 1 && a.count >= b.count && a.priority > b.priority;
@@ -93,7 +94,7 @@ static bool outranks(struct camp a, struct camp b)
     return a.is_in_use != b.is_in_use ? a.is_in_use : a.count > b.count;
 }
 
-/* Returns the nodes that have the cluster's addresses, or 0 if this node has them too. */
+/* Returns the nodes whose addresses take precedence over this node's, or 0 if there are none. */
 static uint64_t outranking(const struct core *core, uint8_t vip)
 {
     const struct dissent *dissent = &core->arbiters[vip].dissent;
@@ -110,8 +111,9 @@ static uint64_t outranking(const struct core *core, uint8_t vip)
     return ret;
 }
 
-/* Is one of `nodes` ready, and at least as fit as this one? A failed check and a drain must move
- * the VIP during a rollout too. Two nodes that both dissent must not wait for each other. */
+/* Is one of `nodes` ready, and in at least as good a state as this node? A failed check or a drain
+ * must move the VIP during a rollout too. Nodes that report an address mismatch do not count, or
+ * two of them would wait for each other. */
 static bool can_serve(const struct core *core, uint8_t vip, uint64_t nodes)
 {
     uint8_t self = core->config.self;
@@ -128,7 +130,7 @@ static bool can_serve(const struct core *core, uint8_t vip, uint64_t nodes)
     return false;
 }
 
-/* Returns those of `nodes` that are alive and report dissent. */
+/* Returns those of `nodes` that are alive and report that their addresses are not the cluster's. */
 static uint64_t dissenting(const struct core *core, uint8_t vip, uint64_t nodes)
 {
     uint64_t ret = 0;
@@ -142,8 +144,8 @@ static uint64_t dissenting(const struct core *core, uint8_t vip, uint64_t nodes)
     return ret;
 }
 
-/* Waits one interval for a dissenting peer with the same addresses. This node's arrival may end its
- * dissent, and both would then claim at once. */
+/* Waits one interval for a peer that has this node's addresses but reports a mismatch with the
+ * cluster. This node's arrival may resolve that mismatch, and both would then claim at once. */
 static bool awaits_mate(struct core *core, uint8_t vip, uint64_t mates)
 {
     struct dissent *dissent = &core->arbiters[vip].dissent;
@@ -173,7 +175,7 @@ static void judge(struct core *core, uint8_t vip)
     dissent->was_backed = !dissent->dissents && (dissent->was_backed || mates != 0);
 }
 
-/* A group stays on one node, so dissent for one VIP applies to the whole group [SPEC R54]. */
+/* A group stays on one node, so an address mismatch in one VIP affects all of them [SPEC R54]. */
 static void share_with_group(struct core *core, uint8_t vip)
 {
     const struct dissent *dissent = &core->arbiters[vip].dissent;

@@ -77,7 +77,7 @@ bool election_prefers(const struct core *core, uint8_t vip, uint8_t a, uint8_t b
     if (tier_a != tier_b) {
         return tier_a < tier_b;
     }
-    /* Rule 3: the holder wins if preempt is off, or if both nodes are unfit. */
+    /* Rule 3: the holder wins if preempt is off, or if both nodes are unhealthy or drained. */
     bool has_a = entry_claims_or_holds(entry_a);
     bool has_b = entry_claims_or_holds(entry_b);
     if ((!config->preempt || tier_a != TIER_HEALTHY) && has_a != has_b) {

@@ -11,7 +11,7 @@
 #include "members.h"
 #include "outbox.h"
 
-/* A record in a reply may be up to T/32 old [SPEC R12]. */
+/* A record in a reply may be up to 1/32 of the heartbeat interval old [SPEC R12]. */
 #define RECORD_AGE_PART 32U
 
 static uint32_t hash_of(const struct core_config *config)
@@ -64,8 +64,8 @@ static uint8_t count_changes(const struct core *core, const struct core_config *
     return changes;
 }
 
-/* Turns the current grants into votes of the former set. Reverting a change involves the same two
- * sets, so `both` merges the two lists [SPEC R101]. */
+/* Moves the current votes to the list for the former voter set. When a change is reverted, the two
+ * sets swap places, so `both` keeps the votes already in that list too [SPEC R101]. */
 static void keep_grants(struct lease *lease, bool both)
 {
     for (uint8_t node = 0; node < NODES_MAX; node++) {
@@ -116,7 +116,7 @@ void electorate_reload(struct core *core, const struct core_config *next,
     begin_change(core, next, core->nodes & ~reload->nodes);
 }
 
-/* Returns the voters whose grant in `sent` is younger than one lease. */
+/* Returns the voters whose vote, according to the times in `sent`, is less than one lease old. */
 static uint64_t granting(const struct core *core, uint8_t vip, const struct mono *sent)
 {
     uint64_t ret = 0;
@@ -141,8 +141,8 @@ static bool are_majority_of(const struct core *core, uint64_t nodes, const struc
     return count >= LEASE_MAJORITY(size);
 }
 
-/* Would a third set of voters cost this holder its majority? The votes of nodes that have not
- * completed the current change would no longer count [SPEC R104]. */
+/* Would changing the voters again cost this holder its majority? The votes of nodes that have not
+ * completed the previous change would no longer count [SPEC R104]. */
 static bool needs_former_votes(const struct core *core, const struct core_config *next)
 {
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
@@ -231,7 +231,7 @@ void electorate_step(struct core *core)
         return;
     }
     if (voters->settles.ns == 0) {
-        /* Wait for promises that count only in the former set to expire. */
+        /* Wait until the votes that count only in the former set have expired. */
         voters->settles = mono_add(core->vote_now, lease_real(voters->longest_lease_ns));
     }
     if (mono_reached(core->vote_now, voters->settles)) {
@@ -295,7 +295,7 @@ struct mono electorate_sent(const struct core *core, const struct lease *lease)
     return voters->changing ? both : mono_max(own, both);
 }
 
-/* Returns the longest lease in the voter's record. The voter may grant more after a reload. */
+/* Returns the longest lease in the voter's record. After a reload, it may grant longer ones too. */
 static uint64_t longest_reported_ns(const struct core *core, uint8_t voter)
 {
     const struct record *record = &core->members[voter].record;

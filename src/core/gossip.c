@@ -86,23 +86,23 @@ void gossip_named(struct core *core, uint8_t peer, const struct record *before)
     }
 }
 
-/* Should the node's departure still be relayed? A partitioned peer may have missed it, but later it
- * would only delay joining nodes. */
+/* Should the node's shutdown still be relayed? A partitioned peer may have missed it, but relaying
+ * it for longer would only delay nodes that join. */
 static bool is_news_that_it_left(const struct core *core, const struct member *member)
 {
     return member->state == MEMBER_LEFT &&
            mono_elapsed(core->now, member->heard) <= 2 * timing_detection(members_interval(member));
 }
 
-/* Replies to a probe with the newest record of each node that it names. A stale record is requested
- * from its node, and forwarded on arrival [SPEC R12]. */
+/* Replies to a probe with the newest record of each node that the probe asks about. If a record is
+ * stale, also requests a new one from its node, to be forwarded on arrival [SPEC R12]. */
 void gossip_reply(struct core *core, uint8_t peer, const struct message_probe *probe)
 {
     outbox_to(core, peer)->reply = probe->id;
     for (uint8_t i = 0; i < probe->about_count; i++) {
         uint8_t node = core_node_index(core, probe->about[i]);
         if (node == core->config.self) {
-            outbox_to(core, peer)->whole = true; /* the peer missed the renewed record [SPEC R16] */
+            outbox_to(core, peer)->whole = true; /* the peer lacks the full record [SPEC R16] */
         }
         if (node == NODE_NONE || node == peer || node == core->config.self) {
             continue;

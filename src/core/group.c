@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * group: VIPs that must be on one node, such as the inside and outside addresses of a router
- * [SPEC R54]. A node that is unfit for one of them is unfit for all, so they leave together. They
- * arrive together because only the node elected for the leading VIP is ready for the others.
+ * group: VIPs that must be on one node, such as the inside and outside addresses of a router [SPEC
+ * R54]. A node that cannot hold one of them holds none, so they leave a node together. They arrive
+ * together because only the node elected for the group's first ("leading") VIP reports that it is
+ * ready for the others.
  *
  * Groups affect only a node's own record, not the election, so nodes with different group settings
  * still agree on every holder.
@@ -100,7 +101,7 @@ static uint8_t next_of(const struct core *core, uint8_t group, uint8_t vip)
     return next;
 }
 
-/* Returns the group's first VIP that some node can hold, or VIP_NONE if `vip` itself leads. */
+/* Returns the group's first VIP that some node can hold, or VIP_NONE if that is `vip` itself. */
 static uint8_t leader(const struct core *core, uint8_t vip, uint64_t excluded)
 {
     bool is_alone = core->config.vips[vip].group == ID_NONE;
@@ -119,7 +120,7 @@ bool group_is_elsewhere(const struct core *core, uint8_t vip)
     }
     uint8_t node = election_best(core, first, 0);
     bool has_it = members_entry(core, node, first)->state == VIP_HOLDING;
-    /* A holder stays until the other node holds the leading VIP. */
+    /* A holder keeps this VIP until the other node holds the group's first VIP. */
     return node != core->config.self && (has_it || core->arbiters[vip].state != VIP_HOLDING);
 }
 

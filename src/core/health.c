@@ -204,7 +204,7 @@ void health_result(struct core *core, uint8_t check, bool passed, bool is_final)
     }
 }
 
-/* Returns when an unknown check fails for lack of results. */
+/* Returns the time at which a check in the unknown state fails for lack of results. */
 static struct mono patience_end(const struct core *core, uint8_t check)
 {
     const struct health *health = &core->health[check];

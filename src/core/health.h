@@ -15,16 +15,16 @@ struct mono health_deadline(const struct core *core);
 uint32_t health_failed_check(const struct core *core);
 /* Is any check of the VIP still unknown? The node is not ready for the VIP until then. */
 bool health_is_pending(const struct core *core, uint8_t vip);
-/* These return true if the general checks, or the VIP's own checks, all pass. */
+/* These return true if all node-wide checks, or all of the VIP's own checks, pass. */
 bool health_of_node(const struct core *core);
 bool health_of_vip(const struct core *core, uint8_t vip);
-/* Does a role check forbid the VIP on this node? */
+/* Does a role check (such as "is the database primary") bar this node from holding the VIP? */
 bool health_lacks_role(const struct core *core, uint8_t vip);
 /* Returns the priority that results when the checks in the bitmask `failed` fail. */
 uint8_t health_priority(const struct core *core, uint8_t vip, uint64_t failed);
-/* Does this node have that swarm availability, and does the Docker check cover the VIP? */
+/* Does this node have `availability` in its swarm, and does the Docker check apply to the VIP? */
 bool health_swarm_is(const struct core *core, uint8_t vip, enum availability availability);
-/* Does the swarm drain this node for every VIP? */
+/* Is this node drained in its Docker Swarm, with effect on every VIP? */
 bool health_swarm_drains(const struct core *core);
 /* Returns the bitmask of checks that apply to the VIP. */
 uint64_t health_checks(const struct core *core, uint8_t vip);
@@ -38,11 +38,11 @@ struct health_trend {
 };
 struct health_trend health_trend(const struct core *core, uint64_t checks);
 
-/* This node's fitness for a group, or for a VIP without one. */
+/* This node's fitness to hold a group of VIPs, or a single VIP that is in no group. */
 struct group_fitness {
     bool is_pending;  /* a check has no result yet */
     bool is_falling;  /* a check is ok, but its newest result is a failure */
-    bool is_complete; /* links and faults allow holding the other VIPs too */
+    bool is_complete; /* no link failure or fault blocks the group's other VIPs */
     bool is_healthy;  /* the VIPs' own checks pass, and `is_complete` */
     bool lacks_role;  /* a role check does not pass */
     bool has_failed;  /* some check has failed, even a weighted or role check */
@@ -59,18 +59,18 @@ bool group_follows_role(const struct core *core, uint8_t vip);
 struct group_fitness group_fitness(const struct core *core, uint8_t vip);
 /* Like health_priority(), but returns the lowest priority in the VIP's group. */
 uint8_t group_priority(const struct core *core, uint8_t vip, uint64_t failed);
-/* Is the VIP's group on another node, or about to be? Needs the draft's VIP entries. */
+/* Is the VIP's group on another node, or about to be? Fill in core->draft.vips first. */
 bool group_is_elsewhere(const struct core *core, uint8_t vip);
 /* Returns the node elected for the VIP's group, ignoring `excluded`, or NODE_NONE. */
 uint8_t group_best(const struct core *core, uint8_t vip, uint64_t excluded);
 
-/* Must this node leave the VIP to its holder, because one of its own checks may be about to fail?
- * `group` is the fitness of the VIP. */
+/* Must this node leave the VIP with its holder because a local check may be about to fail too?
+ * `group` is this node's fitness for the VIP. */
 bool shared_failure_defers_claim(const struct core *core, uint8_t vip,
                                  const struct group_fitness *group);
-/* Should this node, the holder, keep the VIP from `claimant` until its checks have risen? */
+/* Should the holder (this node) withhold the VIP from `claimant` while its own checks recover? */
 bool shared_failure_defers_release(const struct core *core, uint8_t vip, uint8_t claimant);
-/* Reruns the checks whose single, old failure delays a failover. */
+/* Reruns each check that delays a failover because of one unconfirmed failure. */
 void shared_failure_step(struct core *core);
 struct mono shared_failure_deadline(const struct core *core);
 

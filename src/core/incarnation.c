@@ -49,7 +49,7 @@ static uint64_t draw_challenge(struct core *core, uint8_t node)
 }
 
 /* Challenges `node` through `peer`, with a rate limit. The challenge stays the same until it is
- * echoed, so that replaying old incarnations cannot invalidate the real echo [SPEC R21]. */
+ * answered, so that replayed old datagrams cannot invalidate the real response [SPEC R21]. */
 void incarnation_challenge(struct core *core, uint8_t node, uint8_t peer)
 {
     struct member *member = &core->members[node];
@@ -72,7 +72,7 @@ void incarnation_challenge(struct core *core, uint8_t node, uint8_t peer)
                            .challenge = member->challenge};
 }
 
-/* Proves that this incarnation is running, by the path that the challenge took [SPEC R22]. */
+/* Answers a challenge along the path that it took, to prove that this daemon runs [SPEC R22]. */
 static void echo(struct core *core, const struct challenge *challenge, uint8_t peer, bool confirmed)
 {
     struct member *member = &core->members[peer];
@@ -145,8 +145,8 @@ void incarnation_take_challenge(struct core *core, const struct challenge *chall
     }
 }
 
-/* Sends a duplicate node the confirmed incarnation's record, so that it can challenge the original
- * through this node [SPEC R24]. */
+/* Sends a duplicate node the record of the original node with that name, so that the duplicate can
+ * challenge the original through this node [SPEC R24]. */
 static void show(struct core *core, uint8_t node)
 {
     struct member *member = &core->members[node];
@@ -157,8 +157,8 @@ static void show(struct core *core, uint8_t node)
     }
 }
 
-/* Handles a duplicate node. If each has confirmed the other, the one with the greater incarnation
- * keeps running [SPEC R24]. */
+/* Handles another daemon with this node's name. If each has confirmed the other, the one with the
+ * higher incarnation number keeps running [SPEC R24]. */
 static void meet_own_name(struct core *core, uint64_t incarnation)
 {
     struct mono echoed = core->members[core->config.self].echoed;
@@ -169,7 +169,7 @@ static void meet_own_name(struct core *core, uint64_t incarnation)
     }
 }
 
-/* Confirms an incarnation after a valid echo, replacing the previous one [SPEC R23]. */
+/* Confirms a node's incarnation after a valid response, replacing the previous one [SPEC R23]. */
 static void confirm(struct core *core, uint8_t node, const struct echo *proof, uint8_t peer)
 {
     struct member *member = &core->members[node];
@@ -192,7 +192,7 @@ static void confirm(struct core *core, uint8_t node, const struct echo *proof, u
     members_replace(core, node, proof->incarnation);
     suspicion_clear(core, node);
     member->seq = proof->seq == 0 ? 0 : proof->seq - 1;
-    /* The node is alive but not a candidate until its record arrives, usually with the echo. */
+    /* The node is alive, but not a candidate until its record arrives, usually in this packet. */
     member->record = (struct record){.node = proof->node,
                                      .incarnation = proof->incarnation,
                                      .interval_ms = core->record.interval_ms,
@@ -232,8 +232,8 @@ void incarnation_take_echo(struct core *core, const struct echo *proof, uint8_t 
         }
         return;
     }
-    /* Forward only one echo per forwarded challenge, so that replays are not amplified
-     * [SPEC R22]. */
+    /* Forward only one response per forwarded challenge, so that replays are not amplified [SPEC
+     * R22]. */
     struct member *member = &core->members[node];
     uint8_t hop = next_hop(core, challenger);
     if ((member->passed & BIT(challenger)) == 0 || (hop == peer && hop != challenger)) {
@@ -241,7 +241,7 @@ void incarnation_take_echo(struct core *core, const struct echo *proof, uint8_t 
     }
     member->passed &= ~BIT(challenger);
     struct message_out *out = outbox_to(core, hop);
-    /* Echoes are handled first, and an incoming message has at most this many. */
+    /* Responses are handled first, and an incoming message has at most this many. */
     ASSERT(out->echo_count < MESSAGE_ECHOES_MAX);
     out->echoes[out->echo_count++] = *proof;
     gossip_relay(core, hop, node);

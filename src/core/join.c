@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * join: tracks the seeds, and which of them have replied [SPEC J15]. A seed may be any address of a
- * host, so a reply is matched to its seed by a tag in the nonce, not by the sender's addresses.
+ * join: tracks the seeds (addresses to contact in order to join), and which have replied [SPEC
+ * J15]. A seed may be any address of a host, so a reply is matched to its seed by a tag in the
+ * nonce, not by the sender's addresses.
  */
 #include "discovery_private.h"
 
@@ -86,8 +87,8 @@ void join_call_seeds(struct discovery *discovery)
     }
 }
 
-/* Copies a reply to the seed's address, because the seed's own addresses may be unreachable until
- * it has admitted this node [SPEC J6]. */
+/* Sends the reply to the seed address too, because the addresses that the host advertises may be
+ * unreachable until it has admitted this node [SPEC J6]. */
 static void copy_reply(struct discovery *discovery, const struct beacon *beacon,
                        const struct discovery_seed *seed)
 {

@@ -32,7 +32,7 @@ static bool is_enabled(const struct core *core, uint8_t vip)
     return span_ns(core, vip) != 0 || core->config.vips[vip].tickle;
 }
 
-/* Can the node exchange connection lists? Earlier releases cannot. */
+/* Can the node exchange connection lists? Older versions cannot. */
 static bool takes_part(const struct core *core, uint8_t node)
 {
     return node != NODE_NONE && core->members[node].has_record &&
@@ -72,7 +72,7 @@ static struct keep_order order_of(const struct core *core, uint8_t vip)
     ret.vip = vip;
     ret.move = kept->move;
     if (!is_enabled(core, vip)) {
-        /* A reload may have disabled the feature; forwarded clients must still be reset. */
+        /* A reload may have disabled the feature; forwarded connections must still be reset. */
         ret.holds = kept->last_order.holds && core->arbiters[vip].in_kernel;
         return ret;
     }
@@ -130,16 +130,17 @@ void kept_drain(struct core *core, uint64_t ordered, uint64_t keep_ns)
     }
 }
 
-/* Has any check failed even once? `fall` is ignored here: it prevents needless moves, but resetting
- * connections needlessly costs the clients no more than a move without kept connections. */
+/* Has any check failed even once? `fall` is ignored here: it exists to prevent needless moves,
+ * whereas a false alarm here only resets the connections, as any ordinary move does. */
 static bool is_suspect(const struct core *core, uint8_t vip)
 {
     const struct group_fitness fitness = group_fitness(core, vip);
     return fitness.has_failed || fitness.is_falling;
 }
 
-/* Is this a switchover that can keep connections? A split brain is not: nothing may delay that
- * release. Nor can an interface without a MAC address, such as lo, forward packets. */
+/* Is this a switchover that can keep connections? The end of a split brain is not, because nothing
+ * may delay that release. An interface without a MAC address, such as lo, cannot forward
+ * packets. */
 static bool is_planned(const struct core *core, uint8_t vip, enum reason reason)
 {
     return span_ns(core, vip) != 0 &&
@@ -155,7 +156,7 @@ static struct mono release_deadline(const struct core *core, uint8_t vip)
     return mono_add(core->now, wait_ns < PREPARE_MAX_NS ? wait_ns : PREPARE_MAX_NS);
 }
 
-/* Returns the time until which a release now would keep connections. */
+/* Returns until when connections would be kept if the VIP were released now. */
 static struct mono keep_until(const struct core *core, uint8_t vip)
 {
     struct mono limit = mono_add(core->now, span_ns(core, vip));
@@ -165,9 +166,9 @@ static struct mono keep_until(const struct core *core, uint8_t vip)
     return core->phase >= PHASE_STOPPING ? core->now : mono_min(limit, core->kept[vip].drain_until);
 }
 
-/* Should the successor get the connection list? A move without kept connections leaves idle ones
- * alone, because the VIP may return or the successor may route them too. With a role check only one
- * node may serve, so losing the role always sends the list. */
+/* Should the successor get the connection list, to reset the clients? A move that keeps no
+ * connections leaves idle ones alone, because the VIP may return or the successor may route them
+ * too. With a role check only one node may serve, so losing the role always sends the list. */
 static bool sends_list(const struct core *core, uint8_t vip, enum reason reason)
 {
     return !needs_drain(core, vip) || core->kept[vip].serves || core->config.vips[vip].tickle ||
@@ -200,8 +201,8 @@ void kept_release(struct core *core, uint8_t vip, enum reason reason)
     give_order(core, &order);
 }
 
-/* Sends the connection list once a holder appears. A primary is demoted before the next is
- * promoted, so there was no successor at the release [SPEC R70]. */
+/* Sends the connection list once a new holder appears. With a role check, the old primary is
+ * demoted before the new one is promoted, so there was no successor at the release [SPEC R70]. */
 static void send_late_list(struct core *core, uint8_t vip)
 {
     struct kept *kept = &core->kept[vip];
@@ -279,7 +280,7 @@ void kept_reload(struct core *core, uint8_t vip, uint64_t nodes)
     }
 }
 
-/* Returns REASON_NONE while this node may go on serving. */
+/* Returns why this node must stop serving its kept connections, or REASON_NONE. */
 static enum reason why_serving_ends(const struct core *core, uint8_t vip)
 {
     const struct kept *kept = &core->kept[vip];
@@ -295,13 +296,14 @@ static enum reason why_serving_ends(const struct core *core, uint8_t vip)
     if (needs_drain(core, vip) && core->phase >= PHASE_STOPPING) {
         return REASON_STOPPING;
     }
-    /* An earlier release would forward blindly to any node that reports kept connections. */
+    /* An older version would forward blindly to any node that reports kept connections. */
     uint8_t holder = election_holder(core, vip);
     bool is_old = holder != NODE_NONE && holder != core->config.self && !takes_part(core, holder);
     return is_old && kept->count > 0 ? REASON_KEPT_UNREACHED : REASON_NONE;
 }
 
-/* The role starts only once connections are counted, so a move without any logs no event. */
+/* Returns whether this node serves or forwards kept connections. They must have been counted first,
+ * so that a move without any connections logs no event. */
 static enum kept_role role_of(const struct core *core, uint8_t vip)
 {
     const struct kept *kept = &core->kept[vip];
@@ -378,7 +380,8 @@ struct mono kept_deadline(const struct core *core)
     return ret;
 }
 
-/* Only the holder knows whether it still forwards to a node whose daemon is stopped. */
+/* Returns how many kept connections the node serves. If that node's daemon has stopped, only the
+ * holder knows whether any are still forwarded to it. */
 static uint16_t served_by(const struct core *core, uint8_t vip, uint8_t node)
 {
     const struct record_vip *entry = members_entry(core, node, vip);

@@ -6,8 +6,8 @@
 
 /* Initialises the state, adopting any connections that a previous run has left [SPEC R73]. */
 void kept_init(struct core *core, uint8_t vip);
-/* Lets the `ordered` VIPs and their groups keep connections for `keep_ns` from now, and cancels
- * that for VIPs that are no longer drained. A repeated drain never shortens the time. */
+/* Keeps the connections of the just-drained VIPs (`ordered`) and their groups for `keep_ns` from
+ * now, and cancels this for VIPs that are no longer drained. A repeated drain never shortens it. */
 void kept_drain(struct core *core, uint64_t ordered, uint64_t keep_ns);
 /* Decides what happens to the connections of a VIP that is about to be released [SPEC R70]. */
 void kept_release(struct core *core, uint8_t vip, enum reason reason);
@@ -15,7 +15,8 @@ void kept_release(struct core *core, uint8_t vip, enum reason reason);
 void kept_reload(struct core *core, uint8_t vip, uint64_t nodes);
 /* Handles a report from the connections process. */
 void kept_take_report(struct core *core, const struct event *event);
-/* Sends new orders at the end of a step. `changed` is true if the arbiters have run. */
+/* Tells the connections process what has changed. Call at the end of a step; `changed` is true if
+ * the VIP state machines have run. */
 void kept_step(struct core *core, bool changed);
 struct mono kept_deadline(const struct core *core);
 void kept_view(const struct core *core, uint8_t vip, struct mono now, struct vip_view *ret);

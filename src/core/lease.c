@@ -7,7 +7,7 @@
  */
 #include "voting.h"
 
-/* The worst ratio of two clocks that each drift by 1 %: 0.99 / 1.01. */
+/* The worst-case ratio between the rates of two clocks that each drift by 1 %: 0.99 / 1.01. */
 #define DRIFT_NUMERATOR   99U
 #define DRIFT_DENOMINATOR 101U
 
@@ -21,8 +21,8 @@ uint64_t lease_rest(const struct promise *promise, struct mono vote_now)
     return lease_is_promised(promise, vote_now) ? mono_elapsed(promise->until, vote_now) : 0;
 }
 
-/* Each incarnation is a separate claimant, so that a cloned machine cannot get the original's vote
- * [SPEC R92]. */
+/* Promises the vote to a claim, if possible. Each run of a daemon is a separate claimant, so that a
+ * cloned machine cannot get the original's vote [SPEC R92]. */
 bool lease_promise(struct promise *promise, const struct claim *claim, struct mono vote_now)
 {
     bool same = promise->holder == claim->node && promise->incarnation == claim->incarnation;
@@ -47,8 +47,8 @@ bool lease_free(struct promise *promise, const struct claim *release)
     return true;
 }
 
-/* Timers on busy machines were measured up to 15 ms late. `vipgossipd -t` warns if a lease is too
- * short for this margin. */
+/* The time reserved for removing the address: timers on busy machines were measured up to 15 ms
+ * late. `vipgossipd -t` warns if a lease is too short for this margin. */
 #define REMOVAL_NS (20 * NS_PER_MS)
 
 uint64_t lease_removal(uint64_t lease_ns)

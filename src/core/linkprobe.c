@@ -18,17 +18,18 @@
 #include "vip.h"
 #include "voting.h"
 
-/* Link probes start in this round; the first round resolves a single lost heartbeat. */
+/* The round of a suspicion in which link probes start. One lost heartbeat needs only the first. */
 #define FIRST_ROUND 2U
 
-/* Unanswered link probes before a failover. They are counted, so a local stall skips none. */
+/* The number of unanswered link probes before a failover. A count is used instead of a timeout, so
+ * that a stall of this node skips no probe. */
 #define UNANSWERED_MIN 7U
 
-/* How long after the holder was last heard a standby waits to receive any traffic. This is still
- * faster than keepalived's failover at its default interval. */
+/* How long a standby that receives no traffic at all delays a failover, counted from when it last
+ * heard the holder. This is still faster than keepalived's failover at its default interval. */
 #define PATIENCE_NS (2500 * NS_PER_MS)
 
-/* Without a neighbour to probe, real failovers are delayed too, so this wait is shorter. */
+/* The same wait with no neighbour to probe. It is shorter, as it delays real failovers too. */
 #define PATIENCE_ALONE_NS        NS_PER_S
 #define PATIENCE_ALONE_INTERVALS 5U
 
@@ -36,8 +37,8 @@
 #define WAITING_SPACING_NS (50 * NS_PER_MS)
 #define HOLDING_SPACING_NS NS_PER_S
 
-/* Rate limit for announcements that override another node's. It allows for a whole series, but
- * prevents a storm if two holders override each other. */
+/* Rate limit for announcements that override another node's. The limit allows a reply to each one
+ * in a series, but prevents a storm if two holders override each other. */
 #define COUNTER_SPACING_NS (20 * NS_PER_MS)
 #define COUNTERS_MAX       8U
 #define COUNTER_WINDOW_NS  (10 * NS_PER_S)
@@ -70,8 +71,8 @@ static bool holds_deaf(const struct core *core, uint8_t vip)
     return core->deaf && core->arbiters[vip].state == VIP_HOLDING && can_probe(core, vip);
 }
 
-/* Would a third node take the VIP if this one left it to `node`? The third node has not seen the
- * link reply, so there would be two holders again [SPEC R77]. */
+/* Would a third node take the VIP if this node left it to `node`? The third node has not seen the
+ * reply to the link probe, so there would be two holders again [SPEC R77]. */
 static bool has_successor(const struct core *core, uint8_t vip, uint8_t node)
 {
     return election_best(core, vip, BIT(core->config.self) | BIT(node)) != NODE_NONE;
@@ -112,7 +113,7 @@ void linkprobe_received(struct core *core, struct mono at)
     }
 }
 
-/* Should the node that sent a probe with that rank leave the VIP to this one? [SPEC R77] */
+/* Should `node`, whose link probe had priority `rank`, leave the VIP to this node? [SPEC R77] */
 static bool outranks(const struct core *core, uint8_t vip, uint8_t node, uint8_t rank)
 {
     uint8_t own = own_rank(core, vip);
@@ -192,8 +193,8 @@ static void take_reply(struct core *core, uint8_t vip, uint8_t node)
             return; /* the two holders' records decide [SPEC R67] */
         }
         if (has_successor(core, vip, node)) {
-            /* The other holder yields unless it has a successor too. In that case the two must stop
-             * overriding each other's announcements. */
+            /* The other holder yields, unless a third node would replace it too. In that case both
+             * holders stay, and must stop overriding each other's announcements. */
             arbiter->stalemate = mono_add(core->now, COUNTER_WINDOW_NS);
             return;
         }
@@ -317,7 +318,7 @@ static void probe_if_due(struct core *core, uint8_t vip)
     probe->next = mono_add(core->now, spacing_ns);
 }
 
-/* Marks this node as deaf if it has received nothing; peers then ignore its claims. In a cluster of
+/* Notes that this node receives no traffic at all, so that peers ignore its claims. In a cluster of
  * two with no neighbour to probe, silence proves nothing [SPEC R78]. */
 static void judge_reception(struct core *core, const struct linkprobe *probe)
 {
@@ -398,7 +399,7 @@ struct mono linkprobe_deadline(const struct core *core)
         if (mono_before(core->now, core->arbiters[vip].listens)) {
             deadline = mono_min(deadline, core->arbiters[vip].listens);
         }
-        /* Otherwise the suspicion's timer is enough. */
+        /* In all other cases, the failure detector's timer also triggers the probes. */
         if (probe->waits != REASON_NONE || probe->replied.ns != 0) {
             deadline = mono_min(deadline, probe->next);
         }

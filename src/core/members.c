@@ -56,8 +56,8 @@ static uint8_t find_dead(const struct member *member, uint64_t incarnation)
     return at;
 }
 
-/* An incarnation that was replaced without announcing its end may still be running. It may prove
- * that once its replacement is gone [SPEC R24]. */
+/* Has this run of the node's daemon ended? One that was replaced without announcing its end may
+ * still be running, and can be confirmed again once its replacement is gone [SPEC R24]. */
 bool core_incarnation_is_dead(const struct core *core, uint8_t node, uint64_t incarnation)
 {
     const struct member *member = &core->members[node];
@@ -219,7 +219,7 @@ uint64_t members_interval(const struct member *member)
     return member->record.interval_ms * NS_PER_MS;
 }
 
-/* Returns the time between direct heartbeats, which pacing may lengthen. */
+/* Returns the time between the member's heartbeats to this node, which may not get them all. */
 static uint64_t next_direct(const struct member *member)
 {
     uint64_t next_ns = member->record.next_ms * NS_PER_MS;

@@ -25,17 +25,18 @@ uint64_t members_live(const struct core *core);
 enum reason members_why_holder_is_gone(const struct core *core, uint8_t node);
 bool members_has_willed(const struct core *core, uint8_t node);
 bool members_is_live(const struct core *core, uint8_t node);
-/* Is the node's direct heartbeat overdue? Also true for unknown and dead nodes [SPEC R14]. */
+/* Is a heartbeat from the node itself, not relayed, overdue? Also true for unknown and dead nodes
+ * [SPEC R14]. */
 bool members_is_missing(const struct core *core, uint8_t node, struct mono now);
 uint64_t members_interval(const struct member *member);
 uint64_t members_next(const struct member *member);
 void members_set_state(struct core *core, uint8_t node, enum member_state state,
                        enum reason reason);
-/* Returns the node's entry for the VIP, or NULL. For this node it is the draft's. */
+/* Returns the VIP's entry in the node's record (core->draft for this node), or NULL. */
 const struct record_vip *members_entry(const struct core *core, uint8_t node, uint8_t vip);
-/* Records that the confirmed incarnation has announced its end. */
+/* Notes that the node's current run (incarnation) has announced that it is ending. */
 void members_end_incarnation(struct core *core, uint8_t node);
-/* Replaces the node's confirmed incarnation [SPEC R23]. */
+/* Makes `incarnation` the node's current run, in place of the previous one [SPEC R23]. */
 void members_replace(struct core *core, uint8_t node, uint64_t incarnation);
 uint64_t members_mac_number(const uint8_t mac[static 6]);
 void members_mac_bytes(uint64_t number, uint8_t ret[static 6]);

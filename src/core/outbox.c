@@ -42,8 +42,8 @@ struct message_out *outbox_to(struct core *core, uint8_t peer)
     return out;
 }
 
-/* Probes `peer`, and requests its newest record of `about`, unless that is NODE_NONE. If `about` is
- * the peer, it sends its full record. */
+/* Probes `peer`, and requests its newest record of the node `about`, unless that is NODE_NONE. A
+ * peer that is asked about itself replies with its full record. */
 void outbox_probe(struct core *core, uint8_t peer, uint8_t about)
 {
     struct message_probe *probe = &outbox_to(core, peer)->probe;

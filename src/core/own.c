@@ -47,7 +47,7 @@ static bool fails_open(const struct core_config *config, uint8_t vip)
     return own == FAIL_OPEN_DEFAULT ? config->fail_open : own == FAIL_OPEN_YES;
 }
 
-/* Does a live 1.0.0 node not count this one as a candidate? Both would then claim [SPEC R51]. */
+/* Does a live 1.0.0 node ignore this node as a candidate? Both would then claim [SPEC R51]. */
 static bool is_overruled(const struct core *core, uint8_t vip)
 {
     if (!core->config.vips[vip].is_disputed) {
@@ -64,8 +64,8 @@ static bool is_overruled(const struct core *core, uint8_t vip)
     return false;
 }
 
-/* Returns the readiness, ignoring where the group is. A node counts as ready during its startup
- * probes, which avoids a brief claim by another node. */
+/* Returns whether this node is ready for the VIP, regardless of which node has its group. A node
+ * counts as ready during its startup probes, which avoids a brief claim by another node. */
 static enum vip_ready ready(const struct core *core, uint8_t vip, const struct group_fitness *group)
 {
     const struct arbiter *arbiter = &core->arbiters[vip];
@@ -105,8 +105,8 @@ enum vip_state own_state(const struct core *core, uint8_t vip)
     return arbiter->in_kernel ? VIP_RELEASING : VIP_CLAIMING;
 }
 
-/* The successor is reported for two idle heartbeat intervals, because peers may have missed a short
- * split brain [SPEC R65, R67]. */
+/* Returns the id of the node that the VIP was released to. It is published for two idle heartbeat
+ * intervals, because peers may have missed a short split brain [SPEC R65, R67]. */
 static uint32_t successor(const struct core *core, uint8_t vip)
 {
     const struct arbiter *arbiter = &core->arbiters[vip];
@@ -206,7 +206,7 @@ void own_compose(struct core *core)
 
 /* Encoded sizes of a record and its parts, in bytes [SPEC F6]. */
 #define BYTES_RECORD    1214U
-#define BYTES_FIXED     38U /* array, node, incarnation, seq, T, X, configuration, flags */
+#define BYTES_FIXED     38U /* array, node, incarnation, seq, two intervals, config, flags */
 #define BYTES_LIST      3U
 #define BYTES_VIP       28U
 #define BYTES_KEPT      3U
@@ -216,7 +216,7 @@ void own_compose(struct core *core)
 #define BYTES_EXCEPTION 9U
 #define BYTES_LINK      39U /* array, VIP, three MACs, one holder id [SPEC F8] */
 #define BYTES_NO_LINK   4U  /* placeholder when later fields follow */
-#define BYTES_BITS      (2U + 2U + TOKEN_BYTES) /* capabilities and anchor */
+#define BYTES_BITS      (2U + 2U + TOKEN_BYTES) /* capabilities, hash chain anchor */
 #define BYTES_EPOCH     5U
 #define BYTES_CHECK     6U  /* includes a preceding epoch of 0 */
 #define SHORT_LIST      15U /* the longest array with a one-byte header */
@@ -237,7 +237,7 @@ static uint32_t taken_by_understands(const struct record *draft)
     return BYTES_BITS + (draft->link.vip == ID_NONE ? BYTES_NO_LINK : 0);
 }
 
-/* Returns the size of the record without the exceptions and their count. */
+/* Returns the size of the record without the list of paused or drained swarm nodes. */
 static uint32_t taken_by(const struct record *draft)
 {
     return taken_by_vips(draft) + BYTES_FIXED + 2 * BYTES_LIST +
@@ -267,7 +267,7 @@ bool own_has_room_for_link(const struct record *draft)
     return taken_by(draft) + 1 + BYTES_LINK <= BYTES_RECORD;
 }
 
-/* Do another `bytes` fit, leaving room for one swarm exception? */
+/* Do another `bytes` fit, leaving room to report one paused or drained swarm node? */
 static bool fits(const struct record *draft, uint32_t bytes)
 {
     return taken_by(draft) + 1 + BYTES_EXCEPTION + bytes <= BYTES_RECORD;
@@ -284,7 +284,7 @@ void own_add_optional(struct core *core)
     }
 }
 
-/* Returns how many swarm exceptions still fit into the record. */
+/* Returns how many paused or drained swarm nodes ("exceptions") still fit into the record. */
 uint16_t own_room_for_exceptions(const struct record *draft)
 {
     uint32_t taken = taken_by(draft);

@@ -7,7 +7,7 @@
 /* Composes core->draft, the record that this node would send now. core_step() and vip_set_state()
  * keep it up to date. */
 void own_compose(struct core *core);
-/* May the addresses be in the kernel? [SPEC R64] */
+/* Could the VIP's addresses be in this node's kernel? [SPEC R64] */
 bool own_may_hold(const struct core *core, uint8_t vip);
 /* Returns the bitmask of VIPs whose addresses may be in the kernel. */
 uint64_t own_holdings(const struct core *core);
@@ -18,13 +18,14 @@ enum vip_state own_state(const struct core *core, uint8_t vip);
 bool own_sees_majority(const struct core *core);
 /* Makes the next record carry this VIP's link report (its MAC addresses and probe results). */
 void own_report_link(struct core *core, uint8_t vip);
-/* Returns when this node published record `seq`, by the claimant's clock; 0 if unknown. */
+/* Returns when this node published record `seq`, on the clock of core->claim_now; 0 if unknown. */
 struct mono own_sent_at(const struct core *core, uint64_t seq);
 
 /* Drops the `assigned` fields, then the counts of kept connections, until the record fits. */
 void own_trim_vips(struct record *draft);
 bool own_has_room_for_link(const struct record *draft);
-/* Adds capabilities, epoch and failed check to a draft without them, as far as they fit. */
+/* Adds the optional fields (capabilities, epoch, failed check) to core->draft, as far as they
+ * fit. */
 void own_add_optional(struct core *core);
 uint16_t own_room_for_exceptions(const struct record *draft);
 

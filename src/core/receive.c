@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * receive: handles one datagram. Only the newest record of a node's confirmed incarnation counts
- * [SPEC R20].
+ * receive: handles one datagram. Only the newest record from the confirmed run ("incarnation") of a
+ * node's daemon counts [SPEC R20].
  */
 #include "gossip.h"
 
@@ -14,8 +14,8 @@
 #include "vip.h"
 #include "voting.h"
 
-/* Does the record's author hear this node directly? If its list of missing nodes is full, the
- * previous value `before` is kept [SPEC R14]. */
+/* Does the record's author hear this node directly? If its list of unheard nodes is full and may
+ * omit this node, returns the previous value `before` [SPEC R14]. */
 static bool hears_me(const struct core *core, const struct record *record, bool before)
 {
     for (uint8_t i = 0; i < record->unheard_count; i++) {
@@ -67,8 +67,9 @@ static bool is_overdue(const struct core *core, const struct member *member)
            members_next(member) + timing_grace(members_interval(member), member);
 }
 
-/* Has a dead node that cannot hear this one sent heartbeats for a whole detection time? Such a node
- * never replies to a probe. A burst of delayed packets does not qualify [SPEC R38]. */
+/* Has a node that was declared dead, and cannot hear this node, sent heartbeats for a whole
+ * detection time? It can never reply to a probe. A burst of delayed packets does not count [SPEC
+ * R38]. */
 static bool keeps_beating(const struct core *core, const struct member *member)
 {
     return !member->hears_me && member->via == NODE_NONE &&
@@ -201,7 +202,8 @@ static void take_record(struct core *core, const struct message_in *message,
                              .sent = mono_sub(core->now, carried->age_ns)});
 }
 
-/* Handles a renewal. If the renewed record was lost, requests it in full [SPEC R16]. */
+/* Handles a renewal, a short heartbeat which says that the last record still applies. If that
+ * record was lost, requests it in full [SPEC R16]. */
 static void take_renewal(struct core *core, const struct message_in *message)
 {
     uint8_t node = message->peer;
@@ -248,7 +250,7 @@ void receive_message(struct core *core, const struct message_in *message)
         take_renewal(core, message);
     }
     if (!confirmed && message->record_count == 0) {
-        doubt(core, peer, peer); /* the peer may send only renewals for minutes */
+        doubt(core, peer, peer); /* the peer may send no full record for minutes */
     }
     for (uint8_t i = 0; i < message->record_count; i++) {
         if (confirmed || message->records[i].record.node == core->config.nodes[peer].id) {
@@ -278,9 +280,9 @@ void receive_message(struct core *core, const struct message_in *message)
     }
 }
 
-/* Renewals need support on every node, even an unreachable one: an earlier release would see only
- * the old record and declare this node dead. The configurations must match too, or peers may know
- * further nodes. */
+/* May heartbeats omit an unchanged record? Every node must support that, even an unreachable one:
+ * an older version would see only the old record and declare this node dead. The configurations
+ * must match too, or peers may know of additional nodes. */
 bool core_renews(const struct core *core)
 {
     for (uint8_t node = 0; node < core->config.node_count; node++) {
@@ -300,7 +302,7 @@ static bool is_alone(const struct message_in *message)
            message->probe.id == 0 && message->grant.vote_count == 0;
 }
 
-/* May any peer need this node to relay the node's records? [SPEC R13] */
+/* Might any peer need this node to relay the records of `node`? [SPEC R13] */
 static bool is_awaited(const struct core *core, uint8_t node)
 {
     if (core->members[node].interest != 0 || split_brain_of(core, node) != 0) {

@@ -61,7 +61,7 @@ static void forget_in_arbiter(struct arbiter *arbiter, const struct core_reload 
     arbiter->rejoin.unreached &= ~reload->nodes;
 }
 
-/* Drops the votes of removed nodes. This node's promises to them stay valid [SPEC R102]. */
+/* Drops the votes of removed nodes. Votes that this node gave to them stay valid [SPEC R102]. */
 static void forget_in_lease(struct lease *lease, const struct core_reload *reload)
 {
     lease->until = (struct mono){0}; /* the lease may have changed: resend its end */
@@ -87,7 +87,7 @@ static void change_members(struct core *core, const struct core_reload *reload)
     }
 }
 
-/* Resets the VIPs whose slots changed. The published entries of the others stay, for comparison. */
+/* Resets the VIPs whose slots changed. Others keep their published entries, to detect changes. */
 static void change_vips(struct core *core, const struct core_reload *reload)
 {
     for (uint8_t vip = 0; vip < VIPS_MAX; vip++) {
@@ -129,8 +129,9 @@ static void change_checks(struct core *core, const struct core_reload *reload)
     swarm_reload(core, reload);
 }
 
-/* Announces new addresses once they are probed [SPEC R88]. Also announces again after a node has
- * been removed: neighbours may have cached its MAC, and it will not correct that [SPEC R67]. */
+/* Announces new addresses once they are probed [SPEC R88]. Also announces after a node has been
+ * removed: neighbours may have cached that node's MAC, and nothing else would correct it [SPEC
+ * R67]. */
 static void announce_changed(struct core *core, const struct core_config *former, bool is_gone)
 {
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
@@ -196,7 +197,7 @@ static void check_reload(const struct core *core, const struct core_config *conf
     ASSERT(config->vip_count <= VIPS_MAX && config->check_count <= CHECKS_MAX);
     ASSERT(config->self == former->self && (reload->nodes & BIT(config->self)) == 0);
     for (uint8_t node = 0; node < NODES_MAX; node++) {
-        /* an idle node may be renamed */
+        /* this node may be renamed while it holds no VIP */
         bool is_replaced =
             node == config->self ? own_holdings(core) == 0 : (reload->nodes & BIT(node)) != 0;
         ASSERT(is_replaced || node_at(config, node) == node_at(former, node));

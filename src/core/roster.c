@@ -187,8 +187,8 @@ static void clear_tombstone(struct discovery *discovery, uint32_t id)
     }
 }
 
-/* Adds a tombstone, evicting the oldest. Ages are sent in whole seconds, rounded up, so that a
- * tombstone never gets younger. */
+/* Adds a tombstone (the marker of a forgotten node), evicting the oldest. Ages are sent in whole
+ * seconds, rounded up, so that a tombstone never gets younger. */
 static void add_tombstone(struct discovery *discovery, uint32_t id, uint32_t age_s)
 {
     struct mono expires = mono_add(discovery->now, (TOMBSTONE_LIFE_S - age_s) * NS_PER_S);
@@ -221,8 +221,8 @@ static void remove_peer(struct discovery *discovery, int peer)
     discovery->peers[peer] = discovery->peers[--discovery->peer_count];
 }
 
-/* The configuration lags behind joins and removals. The roster therefore decides about discovered
- * members, and the configuration about listed nodes. */
+/* Merges a configuration into the roster. The configuration lags behind joins and removals, so it
+ * is authoritative only for the nodes that it lists explicitly, not for discovered ones. */
 void roster_configure(struct discovery *discovery, const struct discovery_config *config,
                       bool is_first)
 {

@@ -12,17 +12,17 @@
 #include "members.h"
 #include "outbox.h"
 
-/* A more recent failure is not rerun, or one short glitch would count twice towards `fall`. */
+/* A failed check is rerun only after this long, or one glitch would count twice towards `fall`. */
 #define STALE_NS NS_PER_S
 
-/* Does the holder's record show a failed check? A full record may omit `failed_check`. */
+/* Does the holder's record show a failed check? `failed_check` is omitted if there is no room. */
 static bool has_failed_check(const struct record *holder)
 {
     return holder->failed_check != ID_NONE || (holder->flags & RECORD_HEALTHY) == 0;
 }
 
-/* Is the failure local to the holder? Checks are matched by name. An unknown check may still be a
- * shared failure, because the same check can have another name here. */
+/* Is the failure local to the holder? Checks are matched by name. A check that this node does not
+ * know may still have failed everywhere, because it can have another name here. */
 static bool fails_alone(const struct core *core, uint8_t vip, uint8_t holder)
 {
     const struct record *record = &core->members[holder].record;
@@ -46,7 +46,7 @@ static bool have_weights(const struct core *core, uint64_t checks)
     return checks == 0;
 }
 
-/* Would this node rank before the holder even after its falling checks have failed? */
+/* Would this node outrank the holder even if the checks that have begun to fail did fail? */
 static bool wins_anyway(const struct core *core, uint8_t vip, uint8_t holder,
                         const struct health_trend *checks)
 {
@@ -62,8 +62,8 @@ static bool wins_anyway(const struct core *core, uint8_t vip, uint8_t holder,
     return tier == TIER_UNHEALTHY || priority > members_entry(core, holder, vip)->priority;
 }
 
-/* Does another healthy node take the VIP if this one waits? Only a lower-ranked one counts, or two
- * nodes with a falling check would keep yielding to each other. */
+/* Will another healthy node take the VIP if this one waits? Only a lower-ranked node counts, or two
+ * nodes whose checks have begun to fail would keep yielding to each other. */
 static bool has_substitute(const struct core *core, uint8_t vip, uint8_t holder)
 {
     uint8_t self = core->config.self;
@@ -92,13 +92,14 @@ bool shared_failure_defers_release(const struct core *core, uint8_t vip, uint8_t
     if (group.checks.rising == 0 || group.checks.failing != 0 || group.checks.falling != 0) {
         return false;
     }
-    /* A rising check does not undo a drain, a link failure or a lower priority. */
+    /* A recovering check does not make up for a drain, a link failure or a lower priority. */
     return election_tier(core, vip, core->config.self) != TIER_DRAINED && group.is_complete &&
            (!core->config.vips[vip].preempt ||
             group_priority(core, vip, 0) >= members_entry(core, claimant, vip)->priority);
 }
 
-/* Returns the falling checks that stop this node from replacing a holder with a failed check. */
+/* Returns the checks that have begun to fail here, and so stop this node from replacing a holder
+ * with a failed check. */
 static uint64_t find_obstacles(const struct core *core, uint8_t vip)
 {
     uint8_t self = core->config.self;
@@ -114,8 +115,8 @@ static uint64_t find_obstacles(const struct core *core, uint8_t vip)
     return group_fitness(core, vip).checks.falling;
 }
 
-/* Returns the blocking checks that have failed once and have not been rerun. After a second failure
- * a check runs at its normal interval. */
+/* Returns the checks that block a takeover, have failed once, and have not been rerun. After a
+ * second failure a check runs at its normal interval. */
 static uint64_t find_unconfirmed(const struct core *core)
 {
     uint64_t obstacles = 0;

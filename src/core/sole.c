@@ -2,11 +2,12 @@
 /*
  * sole: handles a node that no other node can replace, in available mode. Deadlines and back-offs
  * exist to make way for a successor; without one they would only cut off the clients. A sole
- * holder's addresses therefore outlive their deadlines by SOLE_NS, and a sole candidate retries a
- * fault quickly.
+ * holder's addresses therefore outlive their deadlines by SOLE_NS, and a sole candidate retries
+ * quickly after a fault.
  *
- * A successor may appear while the sole holder is stalled or killed. The holder's last record tells
- * it that the addresses may still exist, so it probes before it claims [SPEC R48, R49].
+ * A successor may appear while the sole holder is stalled or killed. The holder's last record shows
+ * that the addresses may still exist, so the successor probes them before adding them [SPEC R48,
+ * R49].
  */
 #include "sole.h"
 
@@ -23,8 +24,8 @@
 #define RETRY_FIRST_NS (125 * NS_PER_MS)
 #define RETRY_MAX_NS   (2 * NS_PER_S)
 
-/* Does the node's record show it ready for the VIP's group? A standby is ready only for the leading
- * VIP, but takes the others too [SPEC R54]. */
+/* Does the node's record show that it is ready for any VIP of the group? A standby reports that
+ * only for the group's first VIP, but takes the others too [SPEC R54]. */
 static bool is_ready(const struct core *core, uint8_t vip, uint8_t node)
 {
     for (uint64_t left = group_vips(core, vip); left != 0; left &= left - 1) {
@@ -36,8 +37,8 @@ static bool is_ready(const struct core *core, uint8_t vip, uint8_t node)
     return false;
 }
 
-/* Would the node take over at once if it became ready during a stall? It would if it runs an
- * earlier release [SPEC D9], cannot probe because the VIP is routed, or must follow a role. */
+/* Would the node take over without probing if it became ready while this node is stalled? It would
+ * if it runs an older version [SPEC D9], or if the VIP is routed or follows a role check. */
 static bool would_not_wait(const struct core *core, uint8_t vip, uint8_t node)
 {
     const struct core_vip *config = &core->config.vips[vip];
@@ -76,8 +77,9 @@ void sole_step(struct core *core, uint8_t vip)
     sole->ready_since = stands_by ? mono_min(sole->ready_since, core->now) : MONO_NEVER;
 }
 
-/* A standby that gets no heartbeats probes the link once per interval. Only this node's replies
- * keep it from being ready, so it still counts as a successor [SPEC R76]. */
+/* Notes a link probe from a standby that gets no heartbeats; it sends one per interval. Only this
+ * node's replies keep that standby from being ready, so it still counts as a successor [SPEC
+ * R76]. */
 void sole_probed(struct core *core, uint8_t vip, uint8_t node)
 {
     const struct record_vip *entry = members_entry(core, node, vip);
@@ -138,9 +140,9 @@ bool sole_is_published(const struct core *core)
     return false;
 }
 
-/* Might the node have been the sole holder of this VIP? RECORD_SOLE does not say which VIP it is
- * for. It cannot be this one if the node had known for two idle heartbeat intervals that this node
- * is ready. */
+/* Might `node` have been the sole holder of this VIP? RECORD_SOLE does not say which VIP it is for.
+ * It cannot be for this VIP if `node` had known for two idle heartbeat intervals that this node was
+ * ready. */
 static bool was_sole(const struct core *core, uint8_t vip, uint8_t node)
 {
     const struct member *member = &core->members[node];

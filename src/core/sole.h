@@ -8,15 +8,17 @@
 void sole_step(struct core *core, uint8_t vip);
 /* Notes that `node` has probed the link for a VIP that this node holds [SPEC R74]. */
 void sole_probed(struct core *core, uint8_t vip, uint8_t node);
-/* Is ACTION_SOLE due for any VIP? A heartbeat must accompany it. */
+/* Is ACTION_SOLE due for any VIP? That action must be issued together with a heartbeat. */
 bool sole_is_urgent(const struct core *core);
 /* Emits ACTION_SOLE for the VIP if due. Call after the heartbeat's ACTION_DEADLINE. */
 void sole_order(struct core *core, uint8_t vip);
 /* Must this node's record have RECORD_SOLE set? */
 bool sole_is_published(const struct core *core);
-/* Might a silent holder that had no successor still have the addresses? [SPEC R49] */
+/* Might a silent holder still have the addresses? It extends their lifetime while no other node can
+ * take over [SPEC R49]. */
 bool sole_may_linger(const struct core *core, uint8_t vip);
-/* Returns when a fault ends: sooner than its back-off if no node can serve the VIP [SPEC R69]. */
+/* Returns when to retry after a fault: before the back-off ends if no node can serve the VIP [SPEC
+ * R69]. */
 struct mono sole_retry_at(const struct core *core, uint8_t vip);
 
 #endif

@@ -12,7 +12,7 @@
 #include "vip.h"
 #include "voting.h"
 
-/* Does the node hear none of the live nodes, while one of them hears this node? */
+/* Does `node` hear no live node at all, while some third node hears this node? */
 static bool is_outvoted(const struct core *core, uint8_t node)
 {
     bool is_heard = false;
@@ -28,8 +28,8 @@ static bool is_outvoted(const struct core *core, uint8_t node)
     return is_heard && !core->members[node].hears_me;
 }
 
-/* Does the node receive nothing, and so serve no client? Earlier releases do not report that, but
- * their list of missing nodes shows it [SPEC R68, R78]. */
+/* Does the node receive nothing, and so serve no client? Older versions do not report that, but
+ * their list of unheard nodes shows it [SPEC R68, R78]. */
 bool split_brain_is_deaf(const struct core *core, uint8_t node)
 {
     return members_receiving(core, BIT(node)) == 0 || is_outvoted(core, node);
@@ -47,9 +47,9 @@ static uint64_t serving(const struct core *core, uint8_t vip)
 }
 
 /*
- * Releases the VIP if a lower-ranked holder has not yielded within 4 T, because that holder
- * evidently does not hear this node. This node then does not preempt while that holder lists it as
- * missing [SPEC R68].
+ * Releases the VIP if a lower-ranked holder has not yielded within four intervals, because that
+ * holder evidently does not hear this node. This node then does not preempt until that holder
+ * reports that it hears this node [SPEC R68].
  */
 void split_brain_judge_deafness(struct core *core, uint8_t vip)
 {
@@ -103,9 +103,9 @@ static void report_split_brain(struct core *core, uint8_t vip, uint64_t holds, u
 }
 
 /*
- * Tracks the contenders for a VIP. Whenever one appears, disappears, releases the VIP or returns,
+ * Tracks the other holders of a VIP. Whenever one appears, disappears, releases the VIP or returns,
  * neighbours may have cached its MAC, so this node announces the VIP again. It also does so when a
- * record stops reporting a release, because a second one may have gone unseen [SPEC R67].
+ * record stops reporting a release, because a second release may have gone unseen [SPEC R67].
  */
 void split_brain_look(struct core *core, uint8_t vip)
 {
@@ -140,8 +140,8 @@ void split_brain_look(struct core *core, uint8_t vip)
      * holder would not announce again, so the clients must stay with it [SPEC R68]. */
     bool may_yield =
         !lease_is_needed(core, vip) && members_not_hearing(core, serving(core, vip)) != 0;
-    /* A holder that was receiving no traffic sends no announcements until it has heard the other
-     * holder [SPEC R78]. */
+    /* A holder that was receiving no traffic delays its announcements. End the delay once it has
+     * heard the other holder and does not have to yield [SPEC R78]. */
     if ((contenders | yielded) != 0 && split_brain_better(core, vip) == NODE_NONE) {
         arbiter->listens = (struct mono){0};
     }
@@ -153,7 +153,7 @@ void split_brain_look(struct core *core, uint8_t vip)
     }
 }
 
-/* Forgets a restarted node, whose actions before its first record are unknown. */
+/* Treats a restarted node as newly seen, because it may have held a VIP before its first record. */
 void split_brain_forget(struct core *core, uint8_t node)
 {
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
@@ -161,8 +161,9 @@ void split_brain_forget(struct core *core, uint8_t node)
     }
 }
 
-/* Handles `missed` lost records. Three are enough to claim, hold and release a VIP. If the node had
- * already reported a release, its record looks unchanged, so assume a new one [SPEC R67]. */
+/* Handles the loss of `missed` records from the node. Three are enough to claim, hold and release a
+ * VIP. If the node had already reported a release, a second one would not show, so assume that
+ * there was one [SPEC R67]. */
 void split_brain_skip(struct core *core, uint8_t node, uint64_t missed)
 {
     for (uint8_t vip = 0; missed >= 3 && vip < core->config.vip_count; vip++) {
@@ -223,9 +224,9 @@ uint64_t split_brain_of(const struct core *core, uint8_t node)
 }
 
 /*
- * Introduces two contenders to each other, because they may have lost contact too recently to have
- * missed a heartbeat. Each gets the other's record at once, and again with every heartbeat in case
- * of loss, but not with every probe of a claimant [SPEC R13].
+ * Relays records between nodes that claim or hold the same VIP, because they may have lost contact
+ * too recently to have missed a heartbeat. Each gets the other's record at once, and again with
+ * every heartbeat in case of loss, but not with every probe from a claimant [SPEC R13].
  */
 void split_brain_introduce(struct core *core, uint8_t node, bool is_direct, bool is_new)
 {

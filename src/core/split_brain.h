@@ -4,7 +4,7 @@
 
 #include "state.h"
 
-/* Does another node hold or release a VIP that this node holds? */
+/* Is another node holding or releasing a VIP that this node holds? */
 bool split_brain_exists(const struct core *core);
 void split_brain_look(struct core *core, uint8_t vip);
 uint8_t split_brain_better(const struct core *core, uint8_t vip);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * start: the startup probes, called the hello. A node claims nothing until it has probed all peers,
- * after startup and after a stall [SPEC R40..R42].
+ * start: the startup probes ("hello" in identifiers). After startup and after a stall, a node
+ * claims nothing until it has probed all peers [SPEC R40..R42].
  */
 #include "start.h"
 
@@ -37,7 +37,7 @@ void start_lose_link(struct core *core, uint8_t vip)
     }
 }
 
-/* Notes that the link is back, before the VIP's hello begins. */
+/* Notes that the VIP's link is back. Call before the peers are probed for this VIP. */
 static void rejoin_begin(struct core *core, uint8_t vip)
 {
     struct rejoin *rejoin = &core->arbiters[vip].rejoin;
@@ -53,20 +53,20 @@ static void rejoin_begin(struct core *core, uint8_t vip)
     rejoin->resolved = mono_add(core->now, waits ? RESOLVE_NS : 0);
 }
 
-/* May the kernel still be resolving its neighbours? */
+/* Might the kernel still be resolving its neighbours' MAC addresses? */
 static bool rejoin_is_recent(const struct core *core, uint8_t vip)
 {
     return mono_before(core->now, core->arbiters[vip].rejoin.resolved);
 }
 
-/* Has the node sent a record or a reply since the VIP's hello began? */
+/* Has the node sent a record or a reply since the VIP's link came back? */
 static bool has_replied(const struct member *member, const struct arbiter *arbiter)
 {
     return member->has_record &&
            !mono_before(mono_max(member->heard, member->answered), arbiter->vip_hello.since);
 }
 
-/* Has the node, or a possible relay to it, replied since the VIP's hello began? */
+/* Has the node, or a possible relay to it, replied since the VIP's link came back? */
 static bool is_reached(const struct core *core, uint8_t node, const struct arbiter *arbiter)
 {
     const struct record *record = &core->members[node].record;
@@ -101,7 +101,7 @@ static bool may_hold_unseen(const struct core *core, uint8_t vip, uint8_t node)
     return mono_elapsed(arbiter->rejoin.lost, member->died) < NOTICE_NS;
 }
 
-/* Might unresolved neighbours still hide a holder? */
+/* Might there be a holder that is unreachable only because the kernel has not resolved its MAC? */
 static bool rejoin_waits(const struct core *core, uint8_t vip)
 {
     const struct arbiter *arbiter = &core->arbiters[vip];
@@ -118,27 +118,28 @@ static bool rejoin_waits(const struct core *core, uint8_t vip)
     return rejoin_is_recent(core, vip) && (misses || (was_long && !hears));
 }
 
-/* The pause doubles each round, so six rounds outlast a hello at half the cost. */
+/* Rounds of probes to new members. The pause doubles each round, so six rounds last longer than the
+ * twelve at startup, at half the cost. */
 #define GREETING_ROUNDS 6
 
-/* With more than CROWD unknown nodes, repeat rounds probe only CROWD_TURNS of them [SPEC J16]. */
+/* With more than CROWD unknown nodes, later rounds probe only CROWD_TURNS each [SPEC J16]. */
 #define CROWD       16U
 #define CROWD_TURNS 4U
 
-/* Rounds are spread over the whole hello, so that a path that recovers is used [SPEC R40]. */
+/* Rounds are spread over a whole detection time, in case a path recovers meanwhile [SPEC R40]. */
 static uint64_t spacing_ns(const struct core *core)
 {
     return timing_detection(core->config.interval_ns) / ROUNDS;
 }
 
-/* Starts a hello: up to twelve rounds of probes and challenges, until all peers have replied. */
+/* Begins the startup probes: up to twelve rounds, with challenges, until all peers have replied. */
 void start_hello(struct core *core)
 {
     if (core->phase == PHASE_HELLO && core->phase_rounds == 0) {
         return;
     }
     if (core->phase > PHASE_SERVING) {
-        return; /* a stopping node needs no hello */
+        return; /* a stopping node claims nothing, so it need not probe */
     }
     core->phase = PHASE_HELLO;
     core->phase_rounds = 0;
@@ -147,7 +148,7 @@ void start_hello(struct core *core)
     core->phase_until = mono_add(core->now, timing_detection(core->config.interval_ns));
     core->dirty = true;
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
-        /* The full hello replaces a VIP's own, unless that one is waiting for the kernel. */
+        /* These probes replace those for one VIP, unless its neighbours are still unresolved. */
         core->arbiters[vip].vip_hello.runs &= rejoin_is_recent(core, vip);
     }
 }
@@ -162,8 +163,8 @@ static bool has_vip_hello(const struct core *core)
     return false;
 }
 
-/* Starts a hello for one VIP whose interface came back. An unstable interface thus does not affect
- * VIPs on other interfaces [SPEC R40]. */
+/* Probes all peers for one VIP whose interface came back. Only that VIP waits, so an unstable
+ * interface does not affect VIPs on other interfaces [SPEC R40]. */
 void start_vip_hello(struct core *core, uint8_t vip)
 {
     bool starts = core->phase == PHASE_HELLO && core->phase_rounds == 0 && !core->peer_heard;
@@ -201,8 +202,8 @@ bool start_in_hello(const struct core *core, uint8_t vip)
     return core->phase == PHASE_HELLO || core->searching || core->arbiters[vip].vip_hello.runs;
 }
 
-/* Has the node replied to a challenge or a probe since the hello began? Queued datagrams do not
- * count, nor does a late reply that leaves the node dead [SPEC R38]. */
+/* Has the node replied to a challenge or a probe sent after `since`? Queued datagrams do not count,
+ * nor does a reply that was too late to revive a dead node [SPEC R38]. */
 static bool was_heard(const struct core *core, uint8_t node, struct mono since)
 {
     const struct member *member = &core->members[node];
@@ -267,14 +268,14 @@ static void serve(struct core *core)
     core->phase = PHASE_SERVING;
     core->dirty = true;
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
-        if (!core->arbiters[vip].vip_hello.runs) { /* the VIP's own hello began later */
+        if (!core->arbiters[vip].vip_hello.runs) { /* else it waits for its own probes */
             serve_vip(core, vip);
         }
     }
 }
 
-/* Counts a round, and returns when the next one is due. While the kernel may be queueing the
- * probes, rounds are slow and count as the first. */
+/* Counts a round of probes, and returns when the next is due. While the kernel may be queueing the
+ * probes, rounds are one interval apart and the count stays at 1. */
 static struct mono count_round(struct core *core, uint8_t vip)
 {
     struct vip_hello *vip_hello = &core->arbiters[vip].vip_hello;
@@ -288,7 +289,7 @@ static struct mono count_round(struct core *core, uint8_t vip)
     return vip_hello->rounds == ROUNDS ? vip_hello->until : mono_add(core->now, spacing_ns(core));
 }
 
-/* Runs the per-VIP hellos, which share their probe rounds. */
+/* Probes the peers for all VIPs whose interface has come back. These VIPs share their rounds. */
 static void step_vip_hellos(struct core *core, bool timer)
 {
     bool due = timer && mono_reached(core->now, core->hello_next);

@@ -9,9 +9,9 @@ void start_hello(struct core *core);
 void start_vip_hello(struct core *core, uint8_t vip);
 /* Probes only the given new nodes, until they reply. */
 void start_greet(struct core *core, uint64_t nodes);
-/* Starts a hello when this node can send again. */
+/* Probes all peers, as at startup, once this node can send again. */
 void start_unmuted(struct core *core);
-/* Is a hello or discovery still delaying claims for the VIP? */
+/* Must claims for the VIP still wait for the initial probes of the peers, or for discovery? */
 bool start_in_hello(const struct core *core, uint8_t vip);
 void start_step(struct core *core, bool timer);
 struct mono start_deadline(const struct core *core);

@@ -18,9 +18,9 @@
 
 enum suspicion_kind {
     SUSPICION_NONE,
-    SUSPICION_DUE,    /* its heartbeat is overdue */
-    SUSPICION_HINT,   /* ICMP reported its port closed */
-    SUSPICION_LINKED, /* the node is a top standby of a suspected holder */
+    SUSPICION_DUE,    /* the node's heartbeat is overdue */
+    SUSPICION_HINT,   /* ICMP reported the node's port closed */
+    SUSPICION_LINKED, /* the node is next in line to a suspected holder */
 };
 
 struct suspicion {
@@ -28,7 +28,7 @@ struct suspicion {
     uint8_t rounds;     /* probe rounds sent so far */
     uint8_t parts;      /* probes of the suspect per round */
     uint8_t parts_left; /* probes left in this round */
-    uint8_t holder;     /* the suspected holder that it is linked to, or NODE_NONE */
+    uint8_t holder;     /* SUSPICION_LINKED: the suspected holder; otherwise NODE_NONE */
     struct mono started;
     struct mono next; /* time of the next round or, after the last one, of the verdict */
 };
@@ -37,10 +37,10 @@ struct member {
     enum member_state state;
     bool has_record;            /* `record` belongs to `incarnation` */
     bool hears_me;              /* its records do not list this node as missing */
-    bool doubted;               /* the pending challenge is due to a different incarnation */
+    bool doubted;               /* being challenged because another incarnation appeared */
     uint8_t samples;            /* round-trip samples, capped at TIMING_SAMPLES_FEW */
-    uint8_t via;                /* the relay of its newest record; NODE_NONE if direct */
-    uint8_t relays[RELAYS_MAX]; /* the relays chosen for its records */
+    uint8_t via;                /* node that relayed its newest record, or NODE_NONE */
+    uint8_t relays[RELAYS_MAX]; /* nodes chosen to relay its records */
     uint8_t dead_count;
     uint8_t entry[VIPS_MAX]; /* index in record.vips per local VIP, or ENTRY_NONE */
     uint64_t incarnation;    /* last confirmed incarnation, possibly ended; 0: none */
@@ -49,16 +49,16 @@ struct member {
     uint64_t dead_announced;   /* bitmask of entries in `dead` that announced their end */
     struct mono weighed;       /* when its record was last evaluated in full */
     struct mono heard;         /* earliest possible send time of the newest record */
-    uint64_t next_ns;          /* its paced heartbeat interval; 0: as in its record */
+    uint64_t next_ns;          /* its longer interval towards this node; 0: as in its record */
     struct mono direct;        /* time of its last direct datagram */
-    struct mono suspect_after; /* lower-ranked nodes delay their suspicion until then */
+    struct mono suspect_after; /* a lower-ranked node does not suspect it before then */
     struct mono died;          /* when it was last declared dead */
-    struct mono beats_since;   /* start of its unbroken run of records [SPEC R38] */
+    struct mono beats_since;   /* start of its gapless run of records [SPEC R38] */
     struct mono hinted;        /* last time a closed port started a suspicion */
     uint64_t challenge;        /* the outstanding challenge; 0: none */
     struct mono challenged[2]; /* when it was last challenged: directly, and by relay */
-    uint64_t passed;           /* nodes whose forwarded challenges it has yet to answer */
-    struct mono echoed;        /* last challenge response to it (own slot: to a duplicate node) */
+    uint64_t passed;           /* challengers for which this node relays its response */
+    struct mono echoed;        /* when its challenge (own slot: a duplicate's) was answered */
     uint64_t interest;         /* bitmask of peers waiting for its next record */
     struct mono interest_until;
     struct mono passed_at; /* when a challenge was last forwarded to it */
@@ -67,7 +67,7 @@ struct member {
     struct mono queried;  /* when it was last probed on behalf of a peer */
     struct mono tested;   /* when it was last probed to revive it or fetch a record */
     struct mono shown;    /* when its record was last sent to a duplicate node */
-    struct mono answered; /* send time of the newest probe that it replied to */
+    struct mono answered; /* when the newest probe that it replied to was sent */
     uint32_t votes_in;    /* hash of the voter set in its last vote; 0: none yet */
     uint64_t far_ns;      /* smoothed round trip, uncapped, for status only */
     uint64_t srtt_ns;
@@ -75,12 +75,12 @@ struct member {
     struct suspicion suspicion;
     struct record record;
     uint64_t links_reported;     /* bitmask of VIPs whose MAC it has reported */
-    uint64_t taken;              /* bitmask of VIPs that another program on its host has */
+    uint64_t taken;              /* bitmask of VIPs used by another program on its host */
     bool knows_taken;            /* this node has sent it the `taken` VIPs */
     uint64_t macs[VIPS_MAX];     /* reported MAC per VIP */
     uint64_t others[OTHER_MACS]; /* MACs of its other interfaces, newest first */
-    uint32_t verifies[VIPS_MAX]; /* per VIP, id of the holder that it has verified */
-    uint32_t misses[VIPS_MAX];   /* per VIP, id of the holder that fails its probes */
+    uint32_t verifies[VIPS_MAX]; /* per VIP, id of the holder that replies to its probes */
+    uint32_t misses[VIPS_MAX];   /* per VIP, id of the holder that does not reply to it */
 };
 #define ENTRY_NONE ((uint8_t)255)
 
@@ -97,7 +97,7 @@ static inline bool entry_has_vip(const struct record_vip *entry)
     return entry != NULL && entry->state != VIP_STANDBY && entry->state != VIP_FAULT;
 }
 
-/* The probes of all peers for one VIP, after its interface has come back [SPEC R40]. */
+/* State for probing all peers after a VIP's interface has come back up [SPEC R40]. */
 struct vip_hello {
     bool runs;
     uint8_t rounds;
@@ -105,14 +105,14 @@ struct vip_hello {
     struct mono until;
 };
 
-/* Probe rounds that go only to new members, and delay no claim [SPEC J16]. */
+/* State for probing new members only, which does not delay any claim [SPEC J16]. */
 struct greeting {
     uint64_t nodes; /* new members that have not replied yet */
     uint8_t rounds;
     struct mono next;
 };
 
-/* State from the loss of a link until the peers have been probed after its return [SPEC R40]. */
+/* Tracks a link outage, from the loss until the peers have been probed again [SPEC R40]. */
 struct rejoin {
     bool is_lost;
     struct mono lost;     /* when the link was first lost */
@@ -121,7 +121,7 @@ struct rejoin {
     uint64_t unreached;   /* live peers that did not hear this node before the loss */
 };
 
-/* The link probes of a standby whose holder is silent [SPEC R74..R76]. */
+/* State of a standby that probes the VIP's link because the holder is silent [SPEC R74..R76]. */
 struct linkprobe {
     bool runs;
     bool has_neighbours; /* the keeper had a neighbour to probe */
@@ -131,11 +131,11 @@ struct linkprobe {
     struct mono since;    /* time of the first probe */
     struct mono received; /* first packet received after `since`; 0: none */
     struct mono replied;  /* time of the holder's last reply; 0: none */
-    struct mono sent;     /* time of the last probe, also when sent as a holder */
+    struct mono sent;     /* time of the last probe, even one sent as the holder */
     struct mono next;
 };
 
-/* Rate limit for announcements that override those of another node [SPEC R78]. */
+/* Rate limit for the ARP or NA announcements that override another node's [SPEC R78]. */
 struct counters {
     uint8_t count; /* announcements sent since `since` */
     struct mono since;
@@ -148,19 +148,20 @@ struct sole {
     bool is_ordered;          /* the keeper is extending the deadlines */
     bool lingers;             /* the addresses may still have the extended lifetime */
     uint32_t retries;         /* consecutive early retries */
-    struct mono probed_until; /* a link probe proves that a standby exists, until then */
+    struct mono probed_until; /* until then, a link probe counts as proof of a standby */
     struct mono ready_since;  /* when this node became ready, or MONO_NEVER */
 };
 
-/* Whether this node has the cluster's addresses for a VIP [SPEC R39]. Addresses are hashes. */
+/* Tracks whether this node is configured with the same addresses for a VIP as the rest of the
+ * cluster [SPEC R39]. Each set of addresses is stored as a hash. */
 struct dissent {
     bool dissents;                 /* this node's addresses differ, for the VIP or its group */
-    bool stands_back;              /* `dissents`, and a matching node can serve */
-    bool was_backed;               /* a peer has had these addresses since they last differed */
+    bool stands_back;              /* `dissents`, and a correctly configured node can serve */
+    bool was_backed;               /* a peer had the same addresses since the last mismatch */
     bool was_held;                 /* `held` is valid */
-    uint32_t held;                 /* addresses of the last holder that matched the cluster */
-    bool mate_dissents;            /* a live peer with these addresses reports PRIORITY_DISSENT */
-    struct mono awaits_mate;       /* that peer may claim first until then */
+    uint32_t held;                 /* addresses of the last holder that had the cluster's */
+    bool mate_dissents;            /* a live peer with the same addresses has the lowest priority */
+    struct mono awaits_mate;       /* until then, that peer may claim first */
     uint64_t known;                /* bitmask of nodes with an entry in `addresses` */
     uint64_t differing;            /* known nodes whose addresses differ from this node's */
     uint32_t addresses[NODES_MAX]; /* the addresses last reported by each node */
@@ -172,7 +173,7 @@ struct arbiter {
     enum reason reason;
     int32_t error;
     uint32_t epoch;         /* epoch under which a routed VIP is held [SPEC E1] */
-    enum assigned assigned; /* the hook's progress since the takeover [SPEC E3] */
+    enum assigned assigned; /* progress of the hook that assigns the addresses [SPEC E3] */
     bool in_kernel;         /* the kernel has confirmed the addresses */
     bool adding;            /* ACTION_ADDRESS_ADD is pending */
     bool removing;          /* ACTION_ADDRESS_REMOVE is pending */
@@ -183,12 +184,12 @@ struct arbiter {
     struct counters counters;
     struct sole sole;
     struct dissent dissent;
-    bool deaf;           /* yielded to a lower-ranked holder that does not hear this node */
+    bool deaf;           /* gave the VIP up to a lower-ranked holder that cannot hear this node */
     uint8_t elected;     /* result of the last election */
     uint8_t holder;      /* the holder last reported with CHANGE_HOLDER */
     uint8_t released_to; /* the successor, until it holds the VIP */
     struct mono released_at;
-    uint32_t successor_id; /* successor's id (own id if none), until `successor_until` */
+    uint32_t successor_id; /* id of the successor (or this node) until `successor_until` */
     struct mono successor_until;
     struct mono requested_at;
     struct mono until;        /* the last deadline given to the keeper */
@@ -197,7 +198,7 @@ struct arbiter {
     struct mono holder_since;
     struct mono vacant_since; /* MONO_NEVER while held or claimed */
     struct mono ready_at;     /* when preempt_delay ends */
-    struct mono rechecked;    /* when checks were rerun for a claim; 0: not yet */
+    struct mono rechecked;    /* when the checks were rerun before a claim; 0: not yet */
     uint8_t claim_rounds;
     struct mono claim_next;
     struct mono waits_since; /* start of the wait for the other `claimants` */
@@ -214,21 +215,21 @@ struct arbiter {
     uint32_t fault_count;
     struct mono faulted;
     struct mono retry_at;
-    uint64_t contenders;    /* other live nodes that hold or release the VIP */
-    bool may_yield;         /* may yield to a holder that does not hear this node */
-    struct mono listens;    /* after reception returns, no announcements until then */
-    struct mono stalemate;  /* ignore a holder seen on the link until then [SPEC R77] */
+    uint64_t contenders;    /* other live nodes that are holding or releasing the VIP */
+    bool may_yield;         /* may give the VIP up to a holder that cannot hear this node */
+    struct mono listens;    /* reception has resumed; announce nothing until then */
+    struct mono stalemate;  /* until then, ignore the other holder's frames [SPEC R77] */
     bool has_looked;        /* has searched for other holders since the takeover */
     uint8_t contender;      /* the second holder last reported, or NODE_NONE */
     uint64_t yielded;       /* live nodes that report a release to this node */
     uint64_t released;      /* live nodes that report any release */
-    uint64_t seen;          /* live nodes at the previous check */
+    uint64_t seen;          /* live nodes at the last check for a split brain */
     struct mono deaf_since; /* when the split brain began */
     uint8_t refused;        /* a successor that failed to take the VIP */
     uint32_t refused_count;
     struct mono refused_until;
     uint32_t foreign_removals;
-    struct mono removal_reported; /* rate limit: no removal is logged before then */
+    struct mono removal_reported; /* rate limit: log no further removal until then */
 };
 
 /* Connections of a VIP that outlive a switchover. */
@@ -237,12 +238,12 @@ struct kept {
     bool relays;             /* the last release was a switchover with a known successor */
     bool adopts;             /* an earlier run may have left connections; no report has come yet */
     bool is_due;             /* send the next order even if it is unchanged */
-    bool owes_list;          /* released without a successor, so no node has reset the clients */
+    bool owes_list;          /* no successor at release: send the connection list later */
     uint8_t move;            /* number of releases */
     uint8_t successor;       /* the node that gets the connection list, or NODE_NONE */
     uint16_t count;          /* number of connections served, or KEPT_UNKNOWN */
     struct mono until;       /* when serving ends */
-    struct mono drain_until; /* a drain has requested keeping connections until then */
+    struct mono drain_until; /* a drain asked to keep connections until then */
     enum reason ended;       /* why `count` fell to 0 */
     int32_t error;           /* errno; this and the next three fields are from EVENT_KEPT */
     enum kept_obstacle obstacle;
@@ -261,7 +262,7 @@ struct conflict_probe {
     bool replies;     /* the host has replied to a probe */
 };
 
-/* Probes for the addresses that a reload has given to a VIP. */
+/* Probes that check whether a VIP's new addresses are already in use after a reload. */
 struct vetting {
     uint8_t probes_left;
     bool has_failed; /* the default gateway has one of the addresses */
@@ -273,16 +274,16 @@ struct vetting {
 struct conflict {
     uint64_t own; /* MAC of this node's interface for the VIP */
     uint64_t mac;
-    uint64_t router;  /* MAC of the default gateway, if that was seen to have the address */
-    uint8_t node;     /* the dead node that reported this MAC, or NODE_NONE */
-    uint32_t count;   /* frames seen from the host, at least 1 */
-    struct mono last; /* when any node last saw the host */
-    struct mono seen; /* when this node last saw the host; 0: never */
-    struct mono defended_until;   /* earliest time of the next defending announcement */
-    bool is_disputed;             /* a frame has arrived since the last such announcement */
+    uint64_t router;              /* MAC of the default gateway, if it was seen using the address */
+    uint8_t node;                 /* the dead node that reported this MAC, or NODE_NONE */
+    uint32_t count;               /* frames seen from the host, at least 1 */
+    struct mono last;             /* when any node last saw the host */
+    struct mono seen;             /* when this node last saw the host; 0: never */
+    struct mono defended_until;   /* do not defend the address again before then */
+    bool is_disputed;             /* the host has used the address since the last defence */
     uint16_t disputed;            /* index of the address to defend, or ALL_ADDRESSES */
-    struct mono unreported_since; /* start of the current unbroken run of `unreported` */
-    struct mono unreported;       /* when a node without a reported MAC last had the VIP */
+    struct mono unreported_since; /* since when `unreported` has recurred without a gap */
+    struct mono unreported;       /* when a node with an unknown MAC last had the VIP */
     uint64_t unknown;             /* a MAC not yet confirmed as foreign */
     uint16_t unknown_address;     /* the address that it used, or ALL_ADDRESSES */
     uint32_t unknown_count;
@@ -293,7 +294,7 @@ struct conflict {
     struct conflict_probe probe;
 };
 
-/* What a standby knows from its probes of a held VIP. */
+/* The results of a standby's probes of a VIP that another node holds. */
 struct verify {
     uint32_t holder; /* id of the holder being verified, or ID_NONE */
     enum verified result;
@@ -304,7 +305,7 @@ struct verify {
     uint16_t turn;   /* index of the address being probed */
     struct mono next;
     uint64_t pingable;    /* routed VIP: addresses (modulo 64) that a ping has ever reached */
-    uint32_t lost_holder; /* the holder that was verified until `lost`, or ID_NONE */
+    uint32_t lost_holder; /* id of the holder that replied until `lost`, or ID_NONE */
     struct mono lost;
 };
 
@@ -325,12 +326,12 @@ struct swarm {
     struct swarm_report report;     /* from the local Docker engine */
     enum availability availability; /* last known availability of this node */
     uint8_t reported_by;            /* the manager that reported it, or NODE_NONE */
-    uint16_t first;                 /* index of the first exception to publish */
+    uint16_t first;                 /* index of the first inactive node to publish */
     uint16_t next;                  /* value of `first` for the next heartbeat */
     bool is_urgent;                 /* the report must be sent at once */
     uint8_t split[2];               /* managers whose reports differ, or NODE_NONE */
-    uint32_t split_index[2];        /* the indexes of the two reports */
-    struct mono split_since;        /* both indexes are unchanged since then */
+    uint32_t split_index[2];        /* the Raft log indexes of the two reports */
+    struct mono split_since;        /* since when neither index has changed */
 };
 #define CHECK_NONE ((uint8_t)255)
 
@@ -340,7 +341,7 @@ struct promise {
     uint32_t holder; /* the claimant's id, or ID_NONE */
     uint64_t incarnation;
     uint64_t seq;      /* seq of the newest granted claim */
-    struct mono until; /* expiry, by the voter's clock */
+    struct mono until; /* expiry, on the clock of core->vote_now */
 };
 
 /* A claim as a voter sees it. */
@@ -354,15 +355,15 @@ struct claim {
 struct lease {
     struct promise promise;
     /* The remaining fields apply while this node claims or holds the VIP. */
-    /* Per voter: when its newest granted claim was sent, by the claimant's clock; 0: none. */
+    /* Per voter: send time of the newest claim that it granted (see core->claim_now); 0: none. */
     struct mono granted[NODES_MAX];
-    struct mono of_former[NODES_MAX]; /* likewise, for votes in the former set only */
-    struct mono refused[NODES_MAX];   /* when each voter will be free again */
-    uint64_t rejected;                /* bitmask of voters that reject the lease itself */
-    struct mono until;                /* last deadline given, by the claimant's clock */
+    struct mono of_former[NODES_MAX]; /* likewise, for votes in the old voter set only */
+    struct mono refused[NODES_MAX];   /* when each voter's vote will be free again */
+    uint64_t rejected;                /* bitmask of voters that refuse this lease or mode */
+    struct mono until;                /* the keeper's last deadline (see core->claim_now) */
     struct mono request_next;
     struct mono out_until;     /* after a failed claim, the node is not ready until then */
-    uint64_t first_seq;        /* first record of the claim; older grants are ignored */
+    uint64_t first_seq;        /* seq at which the claim began; older votes are ignored */
     uint8_t rounds;            /* rounds of vote requests sent */
     uint64_t shown[NODES_MAX]; /* seq of the release last forwarded to each voter */
     uint8_t shown_count[NODES_MAX];
@@ -371,15 +372,15 @@ struct lease {
 /* The nodes whose votes count [SPEC R100]. */
 struct voters {
     uint32_t hash;        /* hash of the configured nodes */
-    bool changing;        /* majorities of both sets are needed */
-    bool back;            /* undoing a change that never completed on this node */
+    bool changing;        /* the old and the new set must each give a majority */
+    bool back;            /* reverting a change that this node never completed */
     uint8_t former_count; /* size of the former set; 0: there was none */
     uint32_t former_hash;
     uint32_t former_config; /* configuration hash under the former set */
     uint64_t former;        /* bitmask of former voters that are still configured */
     uint64_t adopted;       /* bitmask of nodes known to have the new set */
     struct mono began;      /* start of the change; only replies to later probes count */
-    struct mono settles;    /* end of the change, by the voter's clock; 0: unknown */
+    struct mono settles;    /* end of the change (see core->vote_now); 0: unknown */
     uint64_t longest_lease_ns;
 };
 
@@ -387,10 +388,10 @@ struct voters {
 struct ballot {
     uint8_t voter;
     uint32_t voters;  /* hash of the voter set that the vote counts in */
-    struct mono sent; /* when the claim was sent, by the claimant's clock */
+    struct mono sent; /* when the claim was sent, on the clock of core->claim_now */
 };
 
-#define SENT_MAX 128U /* own records whose send time is remembered; covers over 4 T */
+#define SENT_MAX 128U /* send times kept for this node's records; covers over 4 intervals */
 
 enum phase {
     PHASE_HELLO, /* probing all peers; no claims yet */
@@ -413,17 +414,17 @@ struct core {
     struct conflict conflicts[VIPS_MAX];
     struct verify verifies[VIPS_MAX];
     struct kept kept[VIPS_MAX];
-    uint64_t link_urgent;   /* bitmask of VIPs whose link report is urgent */
-    uint64_t link_first;    /* bitmask of VIPs whose link report goes next */
-    uint8_t link_turn;      /* position in the rotation of link reports */
+    uint64_t link_urgent;   /* bitmask of VIPs whose struct record_link must go out now */
+    uint64_t link_first;    /* bitmask of VIPs whose struct record_link goes out next */
+    uint8_t link_turn;      /* the VIP whose turn it is to be reported */
     struct mono link_since; /* when `link_turn` last advanced */
-    uint8_t other_turn;     /* position in the rotation of the other interfaces' MACs */
+    uint8_t other_turn;     /* which other interface's MAC is reported next */
     struct record record;   /* this node's record, as last published */
     struct record draft;    /* this node's record, as it would be published now */
     struct mono started_at;
     struct mono signed_at;
     uint64_t far;          /* peers that get only some heartbeats [SPEC R17] */
-    uint64_t far_notified; /* peers in `far` that have been notified */
+    uint64_t far_notified; /* peers in `far` that know of their longer interval */
     uint32_t far_next_ms;  /* heartbeat interval for the peers in `far` */
     uint8_t far_turn;
     uint8_t steady_beats;     /* heartbeats since the last change, capped */
@@ -433,9 +434,9 @@ struct core {
     struct mono measured_at;   /* when round trips were last measured */
     struct mono due;           /* core_deadline() after the last step */
     struct mono due_silence;   /* next deadline of failure detection */
-    struct mono due_rest;      /* next of all other deadlines, except heartbeats */
-    struct mono decided;       /* when the arbiters ran last */
-    struct mono late_measured; /* lateness has been measured up to here */
+    struct mono due_rest;      /* earliest other deadline, not counting heartbeats */
+    struct mono decided;       /* when the VIP state machines last ran */
+    struct mono late_measured; /* timer delays have been measured up to this time */
     enum phase phase;
     bool drained;
     uint64_t drained_vips; /* bitmask of VIPs drained individually */
@@ -447,18 +448,19 @@ struct core {
     bool mute;             /* no datagram of the last heartbeat could be sent */
     bool deaf;             /* nothing at all was received since `deaf_since` [SPEC R78] */
     struct mono deaf_since;
-    bool behind;          /* the sockets were not drained since a possible stall [SPEC R31] */
+    bool behind;          /* datagrams may be queued after a possible stall [SPEC R31] */
     bool dirty;           /* an input of the election has changed */
-    uint8_t phase_rounds; /* hello or leaving rounds sent */
+    uint8_t phase_rounds; /* rounds sent in PHASE_HELLO or PHASE_LEAVING */
     struct mono phase_started;
     struct mono phase_next;
     struct mono phase_until;
-    struct mono hello_next; /* time of the next round of per-VIP hellos */
+    struct mono hello_next; /* time of the next probes after a VIP's link came back */
     struct greeting greeting;
     bool has_joins;     /* discovery has added members since the start */
-    uint8_t crowd_turn; /* position in the rotation of hellos to new members */
+    uint8_t crowd_turn; /* the slot at which the next probes of new members start */
     uint64_t stop_vips; /* bitmask of VIPs that the shutdown released */
-    /* Start and end of the rotation of missing nodes: [0] for dead nodes, [1] for live ones. */
+    /* If a record cannot list all missing nodes, they take turns. These are the first slot of this
+     * turn and of the next: [0] for dead nodes, [1] for live ones. */
     uint8_t missing_first[2];
     uint8_t missing_next[2];
     struct voters voters;
@@ -466,17 +468,17 @@ struct core {
     struct mono raw;           /* event.raw of the last step */
     struct mono claim_now;     /* the claimant's clock: the faster of the two system clocks */
     struct mono vote_now;      /* the voter's clock: the slower of the two */
-    struct mono abstain_until; /* by the voter's clock */
-    struct mono beat_sent;     /* time of the last heartbeat, by the claimant's clock */
+    struct mono abstain_until; /* no votes until then, on the clock of `vote_now` */
+    struct mono beat_sent;     /* time of the last heartbeat, on the clock of `claim_now` */
     struct {
         uint64_t seq;
-        struct mono at; /* by the claimant's clock */
+        struct mono at; /* on the clock of `claim_now` */
     } sent[SENT_MAX];
     uint64_t random_key[2];
     uint64_t random_count;
     struct mono now; /* time of the current step */
-    /* The time up to which silence counts: now, or the last deadline if the sockets have not been
-     * drained since [SPEC R31]. */
+    /* A peer's silence is measured up to this time: now, or the last deadline if datagrams may have
+     * been queued since then [SPEC R31]. */
     struct mono judged;
     struct actions *actions; /* output of the current step; NULL between steps */
 };

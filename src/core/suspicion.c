@@ -13,8 +13,8 @@
 #include "timing.h"
 #include "verify.h"
 
-/* The round that triggers a heartbeat. A live suspect has almost always replied by then, and there
- * is still time before the failover. */
+/* The probe round in which this node also sends a heartbeat, to test that it can send. A live
+ * suspect has almost always replied by then, and there is still time before the failover. */
 #define ROUND_OF_BEAT 8U
 
 /* Is `node` among the best candidates for a VIP of `suspect`, or for any VIP if the suspect has
@@ -76,7 +76,7 @@ static struct mono member_due(const struct core *core, uint8_t node)
     return vacancy_due(core, node, mono_add(member->heard, silence_ns));
 }
 
-/* Is the node monitored? A leaving node gets no replies, so it monitors no peer [SPEC R43]. */
+/* Is `node` monitored? None is during a shutdown, when this node gets no replies [SPEC R43]. */
 static bool is_watched(const struct core *core, uint8_t node)
 {
     return core->phase < PHASE_LEAVING && node != core->config.self && members_is_live(core, node);
@@ -112,7 +112,7 @@ static void link_standbys(struct core *core, uint8_t holder)
     }
 }
 
-/* Ends a suspicion without a death, along with those of the standbys linked to it. */
+/* Stops suspecting a node, and stops probing any standbys that were probed only because of it. */
 void suspicion_clear(struct core *core, uint8_t node)
 {
     struct suspicion *suspicion = &core->members[node].suspicion;
@@ -129,8 +129,8 @@ void suspicion_clear(struct core *core, uint8_t node)
     }
 }
 
-/* Ends the suspicion of a node that is no longer overdue. A standby linked to a suspected holder is
- * still probed, because it may have died with the holder [SPEC R34]. */
+/* Stops suspecting a node that is no longer overdue. If it is a top standby of a suspected holder,
+ * it is still probed, because it may have died with the holder [SPEC R34]. */
 static void end_due(struct core *core, uint8_t node)
 {
     struct suspicion *suspicion = &core->members[node].suspicion;
@@ -142,7 +142,7 @@ static void end_due(struct core *core, uint8_t node)
     }
 }
 
-/* Ends the suspicion if the node's newer record allows it. */
+/* Stops suspecting the node if its new record was sent after probing began, or is not overdue. */
 void suspicion_heard(struct core *core, uint8_t node)
 {
     struct member *member = &core->members[node];
@@ -164,8 +164,8 @@ void suspicion_heard(struct core *core, uint8_t node)
     }
 }
 
-/* Starts probing early, at most once per T, after ICMP reported the node's port closed. The rounds
- * are not shortened [SPEC R36]. */
+/* Starts probing early, at most once per interval, after ICMP reported the node's port closed. The
+ * rounds are not shortened [SPEC R36]. */
 void suspicion_hint(struct core *core, uint8_t node)
 {
     struct member *member = &core->members[node];
@@ -200,8 +200,8 @@ static void probe_via_missing(struct core *core, uint8_t node, uint8_t most)
 
 /*
  * Requests the newest record of `node` from two random peers that are heard directly. They become
- * its relays if it is missing [SPEC R14]. One missing peer is probed too, and one more for each of
- * the two that does not exist [SPEC R32].
+ * its relays if it is not heard directly itself [SPEC R14]. Also asks one peer that is not heard
+ * directly, or more of those if fewer than two direct peers exist [SPEC R32].
  */
 void suspicion_probe_relays(struct core *core, uint8_t node)
 {
@@ -267,9 +267,9 @@ static void probe_round(struct core *core, uint8_t node)
     }
 }
 
-/* Returns the earliest time to declare the node dead. A holder's address lasts one lifetime after
- * its last heartbeat, even if probing began early because of a linked suspicion or an ICMP message,
- * which may be forged [SPEC R32, R36]. */
+/* Returns the earliest time to declare the node dead. A holder's address lasts a full lifetime
+ * after its last heartbeat, even if probing began early because another holder was suspected or
+ * because of an ICMP message, which may be forged [SPEC R32, R36]. */
 static struct mono earliest_death(const struct core *core, uint8_t node)
 {
     const struct member *member = &core->members[node];
@@ -281,8 +281,8 @@ static struct mono earliest_death(const struct core *core, uint8_t node)
                                        timing_rounds(interval_ns, member));
 }
 
-/* Returns the number of probes per round. Under heavy loss twelve are too few, so the suspect gets
- * one more, or two if only it can reply [SPEC R32]. */
+/* Returns the number of direct probes per round. One is too few under heavy loss, so the suspect
+ * gets two, or three if no other node could relay its record [SPEC R32]. */
 static uint8_t parts_of_round(const struct core *core, uint8_t node)
 {
     return (members_live(core) & ~BIT(core->config.self) & ~BIT(node)) != 0 ? 2 : 3;

@@ -47,8 +47,8 @@ void swarm_take(struct core *core, uint8_t check, const struct swarm_report *rep
     swarm->report = *report;
 }
 
-/* Returns true if the node has a report that counts, and its index in `ret`. A witness is trusted
- * with a vote, not with draining the candidates. */
+/* Returns true if the node has a usable swarm report, and stores its log index in `ret`. Reports
+ * from witnesses are ignored: a witness is trusted to vote, but not to drain the candidates. */
 static bool has_report(const struct core *core, uint8_t node, uint32_t *ret)
 {
     const struct record_swarm *published = &core->members[node].record.swarm;
@@ -214,7 +214,7 @@ void swarm_compose(struct core *core, struct record *draft)
         published->exceptions[published->exception_count++] =
             report->exceptions[(first + i) % report->count];
     }
-    /* Parts overlap by one exception, so that they cover every key. */
+    /* Consecutive parts overlap by one entry, so that their ranges cover every key. */
     swarm->next = is_whole ? 0 : (uint16_t)((first + (count > 1 ? count - 1 : 1)) % report->count);
 }
 

@@ -10,7 +10,7 @@ void swarm_take(struct core *core, uint8_t check, const struct swarm_report *rep
 void swarm_step(struct core *core);
 /* Adds the swarm report to the draft. Call after the VIPs and the missing nodes are filled in. */
 void swarm_compose(struct core *core, struct record *draft);
-/* Advances to the next part of the report after a heartbeat. */
+/* Selects the part of the swarm report that the next record carries. Call after a heartbeat. */
 void swarm_published(struct core *core);
 /* Returns the manager whose report has the highest log index, or NODE_NONE. */
 uint8_t swarm_reporter(const struct core *core);

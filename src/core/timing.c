@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * timing: the durations of the protocol, as functions of T, the interval of the node concerned.
- * Lower bounds keep them longer than the stalls of an ordinary machine [SPEC R3].
+ * timing: the durations of the protocol, as functions of T, the heartbeat interval of the node
+ * concerned. Lower bounds keep them longer than the stalls of an ordinary machine [SPEC R3].
  */
 #include "timing.h"
 
@@ -43,8 +43,8 @@ struct pace {
     uint8_t percent; /* the minimum duration of all rounds, in percent of T */
 };
 
-/* Returns the timing of probe rounds for a node (NULL: this one). The rounds must outlast its
- * addresses, whose lifetime depends on its release [SPEC D9]. */
+/* Returns the timing of probe rounds for a node (NULL: this one). The rounds must outlast that
+ * node's addresses, whose lifetime depends on its software version [SPEC D9]. */
 static struct pace pace_of(const struct member *member)
 {
     unsigned understands = member == NULL ? RECORD_UNDERSTANDS_ALL : member->record.understands;
@@ -78,13 +78,13 @@ uint64_t timing_lifetime(uint64_t interval_ns)
     return interval_ns + timing_grace(interval_ns, NULL) + timing_rounds(interval_ns, NULL);
 }
 
-/* Like timing_lifetime(), but valid for earlier releases too: 2 T. */
+/* Returns the detection time, 2 T: like timing_lifetime(), but valid for older versions too. */
 uint64_t timing_detection(uint64_t interval_ns)
 {
     return interval_ns + timing_grace(interval_ns, NULL) + ROUNDS * timing_spacing(interval_ns);
 }
 
-/* Returns the idle heartbeat interval ("slow beat"), used by a node that holds no VIP. */
+/* Returns the idle heartbeat interval, used by a node that neither holds nor claims a VIP. */
 uint64_t timing_slow(uint64_t interval_ns, uint8_t node_count)
 {
     uint64_t factor = longest(10, 2 * (uint64_t)node_count);

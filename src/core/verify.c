@@ -19,7 +19,7 @@
 /* The timeout for a reply on the link, which allows for busy machines. */
 #define REPLY_NS NS_PER_S
 
-/* Consecutive unanswered probes until a holder is unverified. */
+/* The number of consecutive unanswered probes after which the VIP is reported as unverified. */
 #define MISSES_MAX 3U
 
 /* The pause after a reply. Large clusters extend it, to about one probe a second per VIP. */
@@ -34,8 +34,8 @@ static uint64_t spread(const struct core *core, uint8_t vip, uint64_t span_ns)
     return random_siphash(core->random_key, core->now.ns ^ (uint64_t)vip << 56) % span_ns;
 }
 
-/* Is `drain --wait` waiting? If the holder reports no assignment, only a probe ends it
- * [SPEC E3]. */
+/* Might `drain --wait` be waiting for this VIP? Unless the new holder reports that its hook has
+ * assigned the address, only a successful probe ends the wait [SPEC E3]. */
 static bool is_awaited(const struct core *core, uint8_t vip)
 {
     return core->config.vips[vip].routed &&
@@ -54,7 +54,7 @@ static uint64_t spacing(const struct core *core, uint8_t vip)
     return span_ns / 2 + spread(core, vip, span_ns);
 }
 
-/* Returns the id of the holder to verify, or ID_NONE if this node is no standby or cannot probe. */
+/* Returns the id of the holder to verify, or ID_NONE unless this is a standby that can probe. */
 static uint32_t holder_to_verify(const struct core *core, uint8_t vip)
 {
     const struct arbiter *arbiter = &core->arbiters[vip];
@@ -71,14 +71,14 @@ static uint32_t holder_to_verify(const struct core *core, uint8_t vip)
     const struct record_vip *entry = members_entry(core, holder, vip);
     bool holds = entry != NULL && entry->state == VIP_HOLDING && members_is_live(core, holder) &&
                  entry->addresses == core->config.vips[vip].addresses;
-    /* A cloud's API takes seconds, so probes are expected to fail until it is done [SPEC E3]. */
+    /* A cloud's API takes seconds to assign the address, and probes fail until then [SPEC E3]. */
     if (holds && core->config.vips[vip].routed && entry->assigned == ASSIGNED_PENDING) {
         return ID_NONE;
     }
     return holds ? core->config.nodes[holder].id : ID_NONE;
 }
 
-/* Notes when a standby stopped verifying the current holder. */
+/* Notes the time at which a standby stopped reporting the current holder as verified. */
 static void note_lost(struct core *core, uint8_t vip, uint32_t holder)
 {
     uint8_t present = core->arbiters[vip].holder;
@@ -223,7 +223,7 @@ void verify_ping(struct core *core, const struct event *event)
         event->ping.address != verify->turn) {
         return;
     }
-    /* Earlier releases do not confirm pings, nor does a holder that has the VIP on a link. */
+    /* Older versions do not acknowledge pings, nor does a holder that has the VIP on a link. */
     bool confirms = member->record.epoch != 0 && member->macs[vip] == MAC_NONE;
     uint64_t needed = BIT(PING_VIP_REPLIED) | (confirms ? BIT(PING_CONFIRMED) : 0);
     verify->pings |= (uint8_t)BIT(event->ping.news);

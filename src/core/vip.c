@@ -88,8 +88,8 @@ void vip_set_state(struct core *core, uint8_t vip, enum vip_state state, enum re
     }
 }
 
-/* Sends the keeper a request. Its deadline is the end of the lease, or the time at which peers may
- * declare this node dead. */
+/* Sends the keeper a request. The deadline in it is the end of the lease, or else the time at which
+ * peers may declare this node dead. */
 void vip_order(struct core *core, uint8_t vip, enum action_type type)
 {
     struct action *action = outbox_action(core, type);
@@ -111,8 +111,8 @@ bool vip_is_overdue(const struct core *core, uint8_t vip)
     return mono_reached(core->now, mono_add(arbiter->until, longer_ns));
 }
 
-/* Never extends an expired deadline: the keeper is removing the address, and a claimant must not
- * believe that it has it [SPEC R37]. */
+/* Extends the addresses' deadline unless it has expired. In that case the keeper is already
+ * removing them, and this node must not believe that it still has them [SPEC R37]. */
 void vip_extend_deadline(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
@@ -187,8 +187,8 @@ static const uint64_t announce_ns[] = {0, 50 * NS_PER_MS, 200 * NS_PER_MS, NS_PE
 void vip_announce(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
-    /* A node that was receiving no traffic would take the clients from a holder that it has not
-     * heard yet, and reset their connections [SPEC R78]. */
+    /* A node that was receiving no traffic must wait. Its announcement would take the clients from
+     * a holder that it has not heard yet, and reset their connections [SPEC R78]. */
     if (mono_before(core->now, arbiter->listens)) {
         arbiter->announce_next = arbiter->listens;
         return;

@@ -9,12 +9,13 @@ uint8_t vip_by_id(const struct core *core, uint32_t id);
 bool vip_is_being_freed(const struct core *core, uint8_t vip);
 void vip_init(struct core *core, uint8_t vip);
 void vip_set_state(struct core *core, uint8_t vip, enum vip_state state, enum reason reason);
-/* Has the deadline passed, with the extension of a sole holder? [SPEC R37, R48] */
+/* Has the deadline passed, including any extension because no other node can take over? [SPEC R37,
+ * R48] */
 bool vip_is_overdue(const struct core *core, uint8_t vip);
 void vip_extend_deadline(struct core *core, uint8_t vip);
 void vip_retain_former_deadlines(struct core *core);
-/* Restores addresses that another program removed. The deadline stays, because no heartbeat goes
- * out with this request [SPEC R69]. */
+/* Restores addresses that another program removed. The deadline is not extended, because no
+ * heartbeat goes out with this request [SPEC R69]. */
 void vip_put_back(struct core *core, uint8_t vip);
 void vip_order(struct core *core, uint8_t vip, enum action_type type);
 void vip_take_away(struct core *core, uint8_t vip);
@@ -24,7 +25,7 @@ void vip_announce(struct core *core, uint8_t vip);
 void vip_announce_again(struct core *core, uint8_t vip);
 /* Advances the epoch to that of the node's record, if higher. */
 void vip_epoch_heard(struct core *core, uint8_t node);
-/* Assigns a new epoch when this node takes a routed VIP. */
+/* Assigns a new epoch (takeover number) when this node takes a routed VIP. */
 void vip_epoch_begin(struct core *core, uint8_t vip);
 
 #endif

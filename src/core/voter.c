@@ -12,8 +12,9 @@
 
 #define REFUSED_REST_NS NS_PER_S
 
-/* Raises the limit on promised leases. A reload never lowers it, because the holder may not have
- * reloaded yet, and the saved state still covers the longer lease [SPEC R92, R99]. */
+/* Raises the limit on the leases that this node votes for. A reload never lowers it, because the
+ * holder may not have reloaded yet, and the saved state still covers the longer lease [SPEC R92,
+ * R99]. */
 void voter_configure(struct core *core)
 {
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
@@ -111,8 +112,8 @@ void voter_reply(struct core *core, uint8_t peer)
     }
 }
 
-/* Grants this node's own vote to its last published record, if that belongs to the current claim
- * [SPEC R95]. */
+/* Votes for this node itself, as of its last published record, if that record belongs to the
+ * current claim [SPEC R95]. */
 void voter_grant_own(struct core *core, uint8_t vip)
 {
     struct lease *lease = &core->leases[vip];
@@ -143,7 +144,7 @@ static void retry_request(struct core *core, uint8_t vip)
     }
 }
 
-/* Grants a freed vote to the elected claimant, which saves it a retry [SPEC R94]. */
+/* Gives a freed vote to the elected claimant without waiting for its next request [SPEC R94]. */
 static void pass_on(struct core *core, uint8_t vip)
 {
     uint8_t next = election_best(core, vip, 0);
@@ -158,8 +159,8 @@ static void pass_on(struct core *core, uint8_t vip)
     }
 }
 
-/* Frees promises to a node whose newer record says standby or fault. Promises to its earlier
- * incarnations only expire, because those may still have the address [SPEC R94]. */
+/* Frees the votes promised to a node whose newer record says standby or fault. Votes promised to an
+ * earlier run of its daemon must expire instead, because the address may still exist [SPEC R94]. */
 void voter_heard(struct core *core, uint8_t node, uint32_t busy_before)
 {
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {

@@ -8,7 +8,7 @@
 #define LEASE_MAJORITY(voters) ((uint8_t)((voters) / 2 + 1))
 bool lease_is_promised(const struct promise *promise, struct mono vote_now);
 uint64_t lease_rest(const struct promise *promise, struct mono vote_now);
-/* Promises the vote to the claim, if it is free or already this claimant's. */
+/* Promises the vote to the claimant, unless it is already promised to another. */
 bool lease_promise(struct promise *promise, const struct claim *claim, struct mono vote_now);
 /* Handles a release. Returns true if it ends the promise. */
 bool lease_free(struct promise *promise, const struct claim *release);
@@ -19,11 +19,13 @@ void lease_begin(struct lease *lease, uint64_t first_seq);
 void lease_grant(struct lease *lease, uint8_t voter, struct mono sent);
 /* Returns the send time of the newest claim granted by a majority of `voters`; 0 if none. */
 struct mono lease_sent(const struct lease *lease, uint8_t voters);
-/* Like lease_sent(), for `needed` voters of `set`, and counting grants in the former set too. */
+/* Like lease_sent(), but requires `needed` voters of `set`, and also counts votes that were cast in
+ * the previous voter set. */
 struct mono lease_sent_of(const struct lease *lease, uint64_t set, uint8_t needed);
-/* Returns the send time of the newest claim that the voter granted in either set; 0 if none. */
+/* Returns the send time of the newest claim that the voter granted, in the old or the new voter
+ * set; 0 if none. */
 struct mono lease_granted(const struct lease *lease, uint8_t voter);
-/* Returns how long a clock that is 1 % fast must wait for a lease on a clock that is 1 % slow. */
+/* Returns how long to wait for a lease to end if this clock is 1 % fast and the other 1 % slow. */
 uint64_t lease_real(uint64_t lease_ns);
 /* Returns the end of the lease for a claim sent at `sent`, by the claimant's clock; 0 if none. */
 struct mono lease_end(struct mono sent, uint64_t lease_ns);
@@ -43,25 +45,25 @@ bool electorate_is_known(const struct core *core, uint32_t hash);
 void electorate_grant(const struct core *core, struct lease *lease, const struct ballot *ballot);
 /* Returns the send time of the newest claim with enough votes, or 0 [SPEC R101]. */
 struct mono electorate_sent(const struct core *core, const struct lease *lease);
-/* During a change these return the former voters and the size of their majority; otherwise 0. */
+/* While the voters change, these return the old voters and their majority's size; otherwise 0. */
 uint64_t electorate_former(const struct core *core);
 uint8_t electorate_former_needed(const struct core *core);
-/* Returns the number of votes needed; during a change, for the larger set. */
+/* Returns the number of votes needed. While the voters change, the larger set decides. */
 uint8_t electorate_needed(const struct core *core);
 /* Would the votes of these nodes be enough? */
 bool electorate_is_majority(const struct core *core, uint64_t nodes);
 /* Would a majority refuse the lease that `node` claims for the VIP? Judged by the leases in the
  * records of the live voters [SPEC R93]. */
 bool electorate_would_refuse(const struct core *core, uint8_t vip, uint8_t node);
-/* Might `claimant` miss a majority because the others vote in a different voter set? Judged by the
- * votes for this node as the holder [SPEC R105]. */
+/* Might `claimant` fail to get a majority because the other nodes use a different voter set? Judged
+ * by the votes that this node receives as the holder [SPEC R105]. */
 bool electorate_is_divided(const struct core *core, uint8_t claimant);
 
-/* Returns how long before the keeper's deadline a holder releases. */
+/* Returns how long before the keeper's deadline a holder gives the VIP up. */
 uint64_t tally_early_ns(const struct core *core, uint8_t vip);
 /* Returns the end of the lease, by the claimant's clock. */
 struct mono tally_end(const struct core *core, uint8_t vip);
-/* Has a majority granted the last heartbeat? */
+/* Has a majority renewed the lease in reply to the last heartbeat? */
 bool tally_is_renewed(const struct core *core, uint8_t vip);
 uint8_t tally_needed(const struct core *core, uint8_t vip);
 uint8_t tally_granted(const struct core *core, uint8_t vip);

@@ -20,7 +20,8 @@
 #define SAVE_WAIT_MS 5000
 #define SLOW_POLL_MS 500 /* poll interval while waiting for connections to end */
 
-/* How long to wait for a ping to confirm a move that the new holder does not report. */
+/* If the new holder does not report the cloud provider's move, a ping may confirm it. This is how
+ * long to wait for that. */
 #define PROOF_WAIT_MS 30000
 
 /* Connections are kept this much longer than --wait, so that the final report can count them. */
@@ -86,9 +87,9 @@ static bool has_moved(const struct snapshot *facts, const struct snapshot_vip *v
            (vip->assignment == NULL || snapshot_is(vip->assignment, "done"));
 }
 
-/* Earlier releases do not report the provider's move, and a ping may never confirm it: ICMP may be
- * filtered, or this host may also have the address. A missing confirmation is therefore not a
- * failure. */
+/* Returns true if the VIP has moved, or nothing suggests otherwise. Older versions do not report
+ * the cloud provider's move, and a ping may never confirm it: ICMP may be filtered, or this host
+ * may also have the address. */
 static bool may_have_moved(const struct snapshot *facts, const struct snapshot_vip *vip)
 {
     return has_moved(facts, vip) ||

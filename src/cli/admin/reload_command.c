@@ -8,7 +8,7 @@
 
 #include <stdbool.h>
 
-/* Longer than the daemon's own limits: 30 s for reading the file, 5 s for the kernel. */
+/* Exceeds the daemon's own timeouts: 30 s to read the file, and 5 s for the kernel to reply. */
 #define PATIENCE_MS 40000
 
 static int conclude(const struct invocation *invocation, const struct snapshot_reload *reload)

@@ -92,8 +92,8 @@ static bool is_id(const char *text)
     return text[0] != '\0' && text[strspn(text, ID_LETTERS)] == '\0' && strlen(text) < CLOUD_ID_MAX;
 }
 
-/* Gets credentials and region. The region is validated because it becomes part of a host name, and
- * is stored last to mark success. */
+/* Gets the credentials and the region. The region is validated because it becomes part of a host
+ * name. It is stored last, so a stored region means that sign-in has succeeded. */
 static enum outcome sign_in(struct call *call)
 {
     char found[CLOUD_ID_MAX] = "";
@@ -185,8 +185,8 @@ static enum outcome prepare(struct call *call, struct move *move)
     return outcome == OUTCOME_DONE ? find_interface(call, move) : outcome;
 }
 
-/* Terminates and returns the text of the element whose `tag` begins at `at`. The replies are too
- * simple to justify an XML library. */
+/* Returns the text of the XML element whose opening `tag` is at `at`, NUL-terminated in place. The
+ * replies are too simple to justify an XML library. */
 static const char *cut_element(char *at, const char *tag)
 {
     if (at == NULL)
@@ -250,7 +250,8 @@ static enum outcome confirm(struct call *call, struct move *move)
     return OUTCOME_DONE;
 }
 
-/* Queries the API first, because the metadata service still lists an address that has just left. */
+/* Finds where the address is assigned. The API is queried first, because the metadata service keeps
+ * listing an address for a while after it has moved away. */
 static enum outcome locate(struct call *call, struct move *move)
 {
     char form[CLOUD_ID_MAX + 128];

@@ -36,7 +36,7 @@ struct call {
     const char *region;     /* --region, or NULL; AWS only */
     const char *vip;
     const char *socket; /* the daemon's control socket */
-    bool is_repeat;     /* the event is `reassert`, so the addresses may be here already */
+    bool is_repeat;     /* `reassert` event: the addresses may already be assigned here */
     bool is_routed;     /* the VIP was on lo when the call began */
 
     CURL *curl;
@@ -70,13 +70,13 @@ struct move {
     enum place place;
     int64_t action;     /* id of the running asynchronous action; 0: none */
     bool must_unassign; /* the API requires unassigning the address from its server first */
-    int64_t owner;      /* id of the server that has the address, at PLACE_ELSEWHERE */
-    int64_t taken_from; /* id of the server from which this call has unassigned it; 0: none */
+    int64_t owner;      /* with PLACE_ELSEWHERE: id of the server that has the address */
+    int64_t taken_from; /* id of the server that this call took the address from; 0: none */
     int64_t shown_ms;   /* deadline for the API to list the assignment */
-    bool is_rejected;   /* the last request to assign it has failed */
+    bool is_rejected;   /* the last request to assign the address failed */
     bool is_completed;  /* DigitalOcean: the last action has completed */
     bool is_located;    /* the last lookup has succeeded */
-    bool was_elsewhere; /* a lookup in this call did not find it here */
+    bool was_elsewhere; /* an earlier lookup in this call did not find the address here */
     enum outcome outcome;
 };
 
@@ -89,7 +89,7 @@ struct provider {
     const char *metadata;
     provider_step *prepare; /* gets the credentials and sets `target` */
     provider_step *locate;  /* sets `place` */
-    provider_step *assign;  /* unassigns if `must_unassign`; may set that flag or `action` */
+    provider_step *assign;  /* assigns, or unassigns if `must_unassign`; may set it or `action` */
     provider_step *await;   /* polls `action` once; NULL if the API has no actions */
 };
 

@@ -58,17 +58,17 @@ static enum outcome locate(struct call *call, struct move *move)
     outcome = request(call, path, NULL, &reply);
     ip = json_object_get(reply.json, move->family == AF_INET ? "reserved_ip" : "reserved_ipv6");
     rest_set_place(move, json_object_get(json_object_get(ip, "droplet"), "id"));
-    /* Once this node's action has completed, a lock belongs to another node; the daemon handles
-     * that. */
+    /* A locked address is being moved. If this node's action has completed, the lock is due to
+     * another node's request, which the daemon deals with. */
     if (facts_is_true(ip, "locked") && !(move->is_completed && move->place == PLACE_HERE))
         move->place = PLACE_IN_TRANSIT;
     json_decref(reply.json);
     return outcome;
 }
 
-/* Status 422 has no documented codes, so only its message tells the cases apart. "Already assigned"
- * is about the droplet, which can have only one address of a family; unassigning would not help.
- * That one address may be this one, if an earlier request has just completed. */
+/* Interprets a 422 reply by its message, as it has no documented error codes. "Already assigned"
+ * means that the droplet already has its one address of that family, so unassigning would not help.
+ * That may be the wanted address, if an earlier request has just completed. */
 static enum outcome judge_unprocessable(struct call *call, struct move *move, const char *message)
 {
     if (strcasestr(message, "pending") != NULL)
@@ -114,7 +114,7 @@ static enum outcome await(struct call *call, struct move *move)
     action = json_object_get(reply.json, "action");
     move->is_completed = facts_is(action, "status", "completed");
     if (reply.http.status == 404)
-        outcome = OUTCOME_DONE; /* normal for a customer's own prefix; the next lookup decides */
+        outcome = OUTCOME_DONE; /* normal for a customer-owned prefix; the next lookup decides */
     else if (facts_is(action, "status", "errored"))
         outcome = http_fail(call, OUTCOME_REFUSED, "action %" PRId64 " failed", move->action);
     else if (outcome == OUTCOME_DONE && !move->is_completed)

@@ -198,7 +198,7 @@ enum outcome http_send(struct call *call, const struct http_request *request,
     (void)curl_easy_setopt(curl, CURLOPT_HEADERDATA, ret);
     code = curl_easy_perform(curl);
     (void)curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &ret->status);
-    curl_easy_reset(curl); /* keeps the connection */
+    curl_easy_reset(curl); /* keeps the connection open for reuse */
     curl_slist_free_all(headers);
     if (code != CURLE_OK)
         return http_fail(call, OUTCOME_AGAIN, "%s",

@@ -34,7 +34,7 @@ struct http_reply {
     int64_t date_s;
 };
 
-/* Returns the time by CLOCK_MONOTONIC. */
+/* Returns the CLOCK_MONOTONIC time in milliseconds. */
 int64_t http_now_ms(void);
 
 /* Sends the request. Returns OUTCOME_DONE if there is a reply, whatever its status. */

@@ -68,7 +68,7 @@ static bool take_options(int argc, char **argv, struct call *call, struct argume
         {"vip", required_argument, NULL, 'v'},      {NULL, 0, NULL, 0},
     };
 
-    opterr = 0; /* getopt would print what follows "--token=" */
+    opterr = 0; /* getopt's error message could reveal a token given as "--token=..." */
     for (;;) {
         switch (getopt_long(argc, argv, "", options, NULL)) {
         case -1:
@@ -174,8 +174,8 @@ static void on_alarm_in_repeat(int number)
     time_out(IPC_HOOK_UNKNOWN TIMED_OUT);
 }
 
-/* A hook that is killed at hook_timeout tells the daemon nothing, so finish earlier. The alarm
- * covers calls that ignore the deadline, such as a hung resolver or file system. */
+/* Sets a deadline shortly before hook_timeout, because a killed hook cannot report its error. The
+ * alarm interrupts operations that ignore the deadline, such as a hung DNS lookup or file read. */
 static void set_deadline(struct call *call, long timeout_ms)
 {
     const long alarm_ms = timeout_ms - timeout_ms / 10;

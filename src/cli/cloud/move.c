@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * None of these APIs has conditional requests, so two measures stop a former holder from moving an
- * address back. The hook queries its daemon just before each change. And the new holder's daemon
- * repeats the call (IPC_HOOK_MOVED), which detects and undoes a request that was already in flight.
+ * None of the cloud APIs has conditional requests, so two measures keep a former holder from taking
+ * an address back. First, just before each change, the hook checks with its daemon that this node
+ * still holds the VIP. Second, after exit code IPC_HOOK_MOVED the new holder's daemon runs the hook
+ * again, which undoes a former holder's request that was already in flight.
  */
 #include "http.h"
 
@@ -20,10 +21,10 @@
 
 #define PAUSE_FIRST_MS 125
 #define PAUSE_MAX_MS   1000
-#define ROUND_MS       500 /* minimum time left for starting a round */
+#define ROUND_MS       500 /* no new attempt starts with less time left than this */
 #define PUT_BACK_S     30
 #define REPLY_MS       250  /* a running daemon replies within this time */
-#define SHOWN_MS       3000 /* maximum lag of a lookup; after that, another node has the address */
+#define SHOWN_MS       3000 /* the API shows an assignment within this time, unless it was undone */
 
 enum hold {
     HOLD_YES,
@@ -53,8 +54,9 @@ static bool is_local(const struct move *move, unsigned flags)
     return ret;
 }
 
-/* Detects a daemon that is shutting down and waiting for this hook: its socket is open but silent,
- * and it has removed the address. A cloud image's own copy of a routed VIP is ignored. */
+/* Detects a daemon that is shutting down and waiting for this hook: it does not reply, and has
+ * removed the address. For a VIP on lo, only lo is searched, because a cloud image may add the same
+ * address to another interface. */
 static bool has_stopped(const struct call *call, const struct client *client,
                         const struct move *move)
 {
@@ -134,15 +136,17 @@ static enum outcome advance(struct call *call, struct move *move)
         return http_fail(call, OUTCOME_AGAIN,
                          "assigned, but the API does not show it on this node yet");
     outcome = change(call, move);
-    /* Retry at once only after the first request. After a later one, "already assigned" may refer
-     * to this node, which only a lookup can tell. */
+    /* The API requires unassigning the address first. Do that at once only if this was the first
+     * request; later, "already assigned" may mean assigned to this node, which only a lookup can
+     * tell. */
     if (is_first && move->must_unassign && move->place == PLACE_ELSEWHERE)
         return change(call, move);
     return outcome;
 }
 
-/* Gives an address back to its former server if this call unassigned it and then failed. If the
- * call merely ran out of time, the retry continues instead: restoring would undo every attempt. */
+/* Returns an address to its former server if this call unassigned it and then failed. After a mere
+ * timeout it stays unassigned, so that the daemon's retry can finish the move instead of starting
+ * over. */
 static void put_back(struct call *call, const struct move *move, bool is_retried)
 {
     struct move back = *move;
@@ -159,8 +163,8 @@ static void put_back(struct call *call, const struct move *move, bool is_retried
         http_throttle(call, PUT_BACK_S); /* each retry would interrupt the clients again */
 }
 
-/* The message of a failed call. A refusal is more informative than a delay, and is not
- * overwritten. */
+/* The error that a failed call reports. A permanent error is more informative than a transient one,
+ * so it is never overwritten. */
 struct verdict {
     enum outcome outcome;
     char text[INET6_ADDRSTRLEN + sizeof(((struct call *)NULL)->error) + 2];
@@ -195,8 +199,8 @@ static bool was_elsewhere(const struct move *moves, size_t count)
     return false;
 }
 
-/* Returns true if a repeated call has only failed lookups. The daemon retries those, since waiting
- * here would delay the calls for other VIPs. */
+/* Returns true if this is a `reassert` call in which only lookups have failed. The hook then exits
+ * and lets the daemon retry, since waiting here would delay the calls for other VIPs. */
 static bool has_only_failed_lookups(const struct call *call, const struct move *moves, size_t count)
 {
     for (size_t i = 0; i < count; i++) {
@@ -242,7 +246,7 @@ int move_all(struct call *call, struct move *moves, size_t count)
 
     call->is_routed = is_local(moves, IFF_LOOPBACK);
     code = run_rounds(call, moves, count, &verdict);
-    call->deadline_ms += call->timeout_ms / 12; /* still before the alarm */
+    call->deadline_ms += call->timeout_ms / 12; /* extra time for put_back(), before the alarm */
     for (size_t i = 0; i < count; i++)
         put_back(call, &moves[i], code == IPC_HOOK_NOT_MOVED);
     if (code == 0) {

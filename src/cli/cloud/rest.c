@@ -51,7 +51,7 @@ static enum outcome parse_token(struct call *call, const char *text, size_t size
     if (strlen(text) == size && more == 0 && http_is_word(call->token) &&
         !is_assignment(call->token))
         return OUTCOME_DONE;
-    call->token[0] = '\0'; /* otherwise messages with this word would be hidden */
+    call->token[0] = '\0'; /* or http_fail() would suppress messages containing this word */
     return http_fail(call, OUTCOME_REFUSED, "%s must contain the API token and nothing else",
                      call->token_file);
 }

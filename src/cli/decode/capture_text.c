@@ -10,7 +10,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* True if the two bytes are the magic of a datagram, a parcel or a beacon [SPEC D1, C1, J1]. */
+/* Returns true if the two bytes are the magic number of a vipgossip packet: a regular datagram, a
+ * parcel (connection handover) or a beacon (discovery) [SPEC D1, C1, J1]. */
 static bool is_magic(const uint8_t *bytes)
 {
     return bytes[0] == 'v' && (bytes[1] == 'g' || bytes[1] == 'c' || bytes[1] == 'd');

@@ -60,8 +60,9 @@ static enum drop open_beacon(const struct conf *conf, const struct conf_keys *ke
 }
 
 /*
- * Verifies a beacon with `keys` (may be NULL), and prints it. In an open cluster, adds the nodes
- * that it names to `conf`, so that their datagrams can be verified. Returns false for a bad beacon.
+ * Verifies a beacon (discovery packet) with `keys`, which may be NULL, and prints it. In an open
+ * cluster, adds the nodes that the beacon lists to `conf`, so that their datagrams can be verified.
+ * Returns false if the beacon is invalid.
  */
 static bool decode_beacon(const struct decode_text *text, struct conf *conf,
                           const struct conf_keys *keys, struct keyring_span datagram)
@@ -111,7 +112,8 @@ struct decoder {
     bool any_bad; /* a datagram was found that its receiver would drop */
 };
 
-/* Returns false only if an explicitly named file is unusable: headers need no configuration. */
+/* Reads the configuration and keys. Returns false only if a file named with --config is unusable,
+ * because headers can be decoded without a configuration. */
 static bool read_configuration(struct decoder *decoder, const char *path)
 {
     struct conf_error error;
@@ -174,7 +176,8 @@ static bool show_header(struct decoder *decoder, const struct captured *captured
     return false;
 }
 
-/* Picks an endpoint whose secret key is available, from the cluster key or from node_key_file. */
+/* Returns the sender or receiver whose secret key is available here, derived from the cluster key
+ * or read from node_key_file. Returns NO_SELF if there is none. */
 static int choose_self(const struct decoder *decoder, int sender, int receiver)
 {
     const int pair[] = {receiver, sender};
@@ -257,7 +260,7 @@ static bool verify_mac(struct decoder *decoder, const struct captured *captured,
     return false;
 }
 
-/* Returns true if a receiver would accept the items [SPEC D4, D7]. */
+/* Returns true if a receiver would accept the datagram's contents [SPEC D4, D7]. */
 static bool is_well_formed(struct decoder *decoder, const struct captured *captured,
                            const struct inspect_header *header)
 {

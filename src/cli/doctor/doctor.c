@@ -4,7 +4,7 @@
  * prints a remedy for each problem. It changes nothing.
  *
  * It first gathers the configuration, the host's state, the daemon's status and the results of its
- * probes. Then it runs each check of the table.
+ * network probes. Then it runs each check in the table below.
  */
 #include "doctor.h"
 #include "conf/environment.h"
@@ -409,7 +409,7 @@ int doctor_command(const struct invocation *invocation)
     problems_deinit(&doctor->problems);
     snapshot_free(doctor->status);
     host_deinit(&doctor->host);
-    sodium_memzero(doctor, sizeof(*doctor)); /* VIPGOSSIP_KEY may be in it */
+    sodium_memzero(doctor, sizeof(*doctor)); /* it may contain VIPGOSSIP_KEY */
     free(doctor);
     free(lines);
     return (int)worst - (int)DOCTOR_OK;

@@ -33,7 +33,7 @@ enum doctor_result {
 
 #define DOCTOR_FINDINGS_MAX 32
 
-/* The positions of a finding and its remedy in the texts of a line. */
+/* The offsets of one finding in doctor_line.detail, and of its remedy in doctor_line.remedy. */
 struct doctor_finding {
     struct doctor_span {
         size_t start;
@@ -115,10 +115,10 @@ struct doctor {
     bool has_host;
     struct host host;
     int self;                /* index of conf.nodes, -1: not known */
-    struct snapshot *status; /* without a daemon, only the guessed deployment */
+    struct snapshot *status; /* the daemon's status; if none runs, only the guessed deployment */
     int socket_error;        /* errno of connecting to the daemon, or 0 */
     struct doctor_wire wire;
-    int keep_rules_error;     /* errno of trying the rules that keep connections, or 0 */
+    int keep_rules_error;     /* errno from testing the keep_connections rules, or 0 */
     struct problems problems; /* the problems found in `status` */
 };
 
@@ -143,7 +143,8 @@ struct doctor_setting {
     const char *value;
 };
 
-/* Guesses what a daemon here would report about its deployment. */
+/* Guesses how the daemon would run on this host: in a container or not, and configured by a file or
+ * by the environment. */
 void doctor_guess_deployment(struct doctor *doctor);
 /* Remedies for this host, such as "run 'systemctl start vipgossipd' on this host". */
 struct advice_text doctor_advise_start(const struct doctor *doctor);
@@ -155,7 +156,7 @@ struct advice_text doctor_advise_disable(const struct doctor *doctor, const char
 struct advice_text doctor_advise_setting(const struct doctor *doctor,
                                          struct doctor_setting setting);
 
-/* --- reading below the root, doctor_host.c --- */
+/* --- reading files under doctor->root, doctor_host.c --- */
 
 #define DOCTOR_FILE_MAX 16384 /* bytes read per file */
 #define DOCTOR_PATH_MAX 512
@@ -178,8 +179,8 @@ bool doctor_file_mentions(const struct doctor *doctor, const char *path, const c
 
 /* --- processes in this network namespace, doctor_process.c --- */
 
-/* Finds the absolute path of the configuration on the command line of a vipgossipd. For an engine,
- * its parent's command line is used. */
+/* Finds the absolute path of the configuration file on the command line of the vipgossipd process
+ * `pid`, or else on that of its parent. */
 bool doctor_find_file(const struct doctor *doctor, long pid, char *path, size_t size);
 /* Returns the pid of a process with that name, or 0. */
 long doctor_find_process(const struct doctor *doctor, const char *name);
@@ -199,8 +200,8 @@ const char *doctor_find_other_daemon(const struct doctor *doctor, long *ret_pid)
 bool doctor_unit_user(const struct doctor *doctor, struct passwd *ret);
 /* Returns whether the file's mode grants the user `bit`: 4 to read, 2 to write, 1 to execute. */
 bool doctor_may(const struct stat *status, const struct passwd *user, unsigned bit);
-/* Returns, in `why`, the directory or unit setting that hides `path` from the daemon; NULL if the
- * path is visible. */
+/* Describes in `why` the directory or unit setting that hides `path` from the daemon, and returns
+ * `why`. Returns NULL if the path is visible. */
 #define DOCTOR_WHY_MAX 160
 const char *doctor_why_hidden(const struct doctor *doctor, const char *path,
                               char why[static DOCTOR_WHY_MAX]);
@@ -218,9 +219,9 @@ void doctor_proxy_note(struct doctor_wire *wire, const struct conf_address *addr
 bool doctor_is_witness(const struct doctor *doctor);
 /* Returns whether this node may hold the VIP. If not, the VIP's interface is not checked. */
 bool doctor_is_candidate(const struct doctor *doctor, const struct conf_vip *vip);
-/* These copy the name of the interface for a VIP's address at `index`, or for its first address.
- * The interface is the configured one, or is found by route. The name is "" if no route matches or
- * this node is not a candidate. */
+/* These two functions copy into `name` the interface for a VIP's address at `index`, or for its
+ * first address. The interface is the configured one, or is found by route. The name is "" if no
+ * route matches or this node cannot hold the VIP. */
 void doctor_address_interface(const struct doctor *doctor, const struct conf_vip *vip,
                               unsigned index, char name[static 16]);
 void doctor_vip_interface(const struct doctor *doctor, const struct conf_vip *vip,
@@ -240,10 +241,10 @@ bool doctor_is_own_address(const struct doctor *doctor, const struct kernel_addr
 /* Returns the VIP that has the address, or NULL. */
 const struct conf_vip *doctor_find_vip(const struct doctor *doctor,
                                        const struct conf_address *address);
-/* Returns whether this VIP address is on another interface, where the host does not answer ARP for
- * it (host/kernel.h). */
+/* Returns whether this VIP address is on an interface other than the VIP's, such that the host does
+ * not answer ARP requests for it (host/kernel.h). */
 bool doctor_is_silent(const struct doctor *doctor, const struct kernel_address *address);
-/* Returns whether the daemon hears that node directly, so that its port need not be probed. */
+/* Returns whether the daemon receives that node's heartbeats directly, so no probe is needed. */
 bool doctor_is_heard(const struct doctor *doctor, const char *name);
 /* Converts an interface name for sysctl(8): eth0.10 becomes eth0/10. */
 void doctor_sysctl_name(const char *interface, char name[static 16]);
@@ -253,7 +254,7 @@ const char *doctor_plural(unsigned count);
 
 /* Probes the network and listens to it for about two seconds. */
 void doctor_wire_probe(struct doctor *doctor);
-/* Tests whether the kernel accepts the rules that keep connections. */
+/* Tests whether the kernel accepts the rules that keep connections open across a switchover. */
 void doctor_try_keeping(struct doctor *doctor);
 /* Returns whether /proc/net/ip_vs has a virtual service on an address of the VIP. */
 bool doctor_has_ipvs_service(const struct doctor *doctor, const struct conf_vip *vip);
@@ -276,7 +277,8 @@ doctor_check doctor_udp_source, doctor_mac, doctor_cloud, doctor_clock;
 /* Adds the problems of the daemon's status that belong to the check of that name. */
 void doctor_say_problems(const struct doctor *doctor, const char *check, struct doctor_line *line);
 
-/* Completes an open cluster's configuration with the daemon's nodes, or else with this host. */
+/* Adds the nodes that the daemon knows to an open cluster's configuration. Without a daemon, adds
+ * only this host. */
 void doctor_add_members(struct doctor *doctor);
 doctor_check doctor_members;
 

@@ -273,7 +273,7 @@ void doctor_node(const struct doctor *doctor, struct doctor_line *line)
                       node->name);
 }
 
-/* Some file systems do not count inodes. */
+/* Returns whether the inodes are used up. A file system without an inode limit has f_files 0. */
 static bool is_without_inodes(const struct statvfs *space)
 {
     return space->f_files > 0 && space->f_favail == 0;

@@ -174,7 +174,8 @@ void doctor_other_daemons(const struct doctor *doctor, struct doctor_line *line)
     }
 }
 
-/* Replies needed to conclude proxy ARP. One is not enough, as the address may be the host's own. */
+/* A host does proxy ARP if it replies for this many unused addresses. One reply is not enough, as
+ * that address may be the host's own. */
 #define ANSWERED_MIN 2
 
 static bool is_known(const struct doctor *doctor, const struct conf_address *address)
@@ -364,7 +365,7 @@ static void find_answers(const struct doctor_wire *wire, uint16_t address,
             ret[count++] = &wire->answers[i];
 }
 
-/* The doctor cannot tell which of the two hosts should have the address. */
+/* The remedy for an address conflict. The doctor cannot tell which host should have the address. */
 #define COMPARE_MAC                                                                               \
     "Compare the MAC address with 'ip link' on the nodes. If the host is a node, make sure that " \
     "it hears the others; if it needs the address, give the VIP an unused address; only a "       \

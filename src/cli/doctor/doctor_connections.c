@@ -63,8 +63,8 @@ static void judge_ipvs(const struct doctor *doctor, const struct conf_vip *vip,
             .text);
 }
 
-/* Reports why connections were not kept. "old_release" is skipped: it is not this host's fault, and
- * ends with the upgrade. */
+/* Reports why connections were not kept. The reason "old_release" (the other node runs an older
+ * version) is not reported: it is not this host's fault, and an upgrade resolves it. */
 static void judge_obstacle(const char *vip, const char *node, const char *obstacle,
                            struct doctor_line *line)
 {
@@ -89,7 +89,7 @@ static void judge_obstacle(const char *vip, const char *node, const char *obstac
     }
 }
 
-/* Reports what the daemon found during earlier moves. */
+/* Reports the problems that the daemon had with keeping connections in earlier switchovers. */
 static void judge_daemon(const struct doctor *doctor, struct doctor_line *line)
 {
     EACH_VIP (vip, doctor->status) {

@@ -134,7 +134,8 @@ void doctor_say_problems(const struct doctor *doctor, const char *check, struct 
     say_list(doctor, check, STATUS_WARNING, line);
 }
 
-/* The result is at least as severe as the status, whichever check shows the problems. */
+/* Reports the daemon's overall status. The result is at least as severe as that status, even if its
+ * problems are listed under other checks. */
 void doctor_daemon(const struct doctor *doctor, struct doctor_line *line)
 {
     const enum status status = doctor->problems.status;
@@ -165,7 +166,8 @@ static bool daemon_has_vip(const struct doctor *doctor, const struct conf_vip *v
     return same;
 }
 
-/* Compares names and addresses, in case the daemon read another file or does not report which. */
+/* Returns whether the configuration has the same nodes, VIPs and VIP addresses as the running
+ * daemon, which may have read another file or may not report which one. */
 static bool file_is_what_runs(const struct doctor *doctor)
 {
     const struct conf *conf = &doctor->conf;

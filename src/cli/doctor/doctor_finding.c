@@ -23,7 +23,7 @@ static struct doctor_span append(char *whole, size_t size, const char *text)
     return (struct doctor_span){.start = start < size ? start : size - 1, .end = strlen(whole)};
 }
 
-/* Once the table is full, further findings extend the last one. */
+/* Records a finding's position. Once the table is full, new findings are merged into the last. */
 static void note_finding(struct doctor_line *line, struct doctor_span detail)
 {
     if (line->finding_count < DOCTOR_FINDINGS_MAX && detail.start < detail.end)

@@ -215,8 +215,8 @@ bool doctor_has_own_ipv4(const struct doctor *doctor, const char *interface)
     return false;
 }
 
-/* An address that a program added either comes after the host's primary address, or is a /32 or
- * /128. */
+/* Heuristic: an address that a program added is either listed after the host's primary address, or
+ * is a /32 or /128. */
 bool doctor_is_own_address(const struct doctor *doctor, const struct kernel_address *address)
 {
     const struct kernel_link *link = host_find_link(&doctor->host, address->ifindex);

@@ -98,7 +98,7 @@ static void advise_limit(const struct doctor *doctor, struct limit limit, struct
                       doctor_advise_restart(doctor).text);
 }
 
-/* Counts a socket for each path to another node, plus a margin for control clients and files. */
+/* Counts one socket per node address, plus a margin for control clients and files. */
 static unsigned long needed_files(const struct conf *conf)
 {
     unsigned long count = 64;
@@ -108,12 +108,12 @@ static unsigned long needed_files(const struct conf *conf)
     return count;
 }
 
-/* Parses the line "Max open files 1024 524288 files" of the engine's limits. */
+/* Checks the engine's limit on open files, from its line "Max open files 1024 524288 files". */
 static void look_at_files(const struct doctor *doctor, struct doctor_line *line)
 {
     static const char key[] = "Max open files";
     const unsigned long needed = needed_files(&doctor->conf);
-    const long pid = doctor_find_process(doctor, "vipgossip-engin"); /* comm has 15 bytes */
+    const long pid = doctor_find_process(doctor, "vipgossip-engin"); /* comm is cut to 15 bytes */
     char path[DOCTOR_PATH_MAX];
     char text[DOCTOR_FILE_MAX];
     const char *found;

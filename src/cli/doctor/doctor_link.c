@@ -224,7 +224,7 @@ void doctor_route(const struct doctor *doctor, struct doctor_line *line)
             if (link == NULL && brings_network(vip, address))
                 continue;
             if (link != NULL && (vip->interface[0] == '\0' || strcmp(link->name, name) == 0))
-                continue; /* without `interface`, the route of each address decides */
+                continue; /* without `interface`, each address goes where its route is */
             doctor_say(line, DOCTOR_WARN, "%s of VIP %s is placed on %s, but %s%s",
                        conf_address_text(address, false, text), vip->name, name,
                        link != NULL ? "its network is on " : "no connected network contains it",

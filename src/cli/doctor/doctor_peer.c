@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Checks the other nodes: which are members, which the daemon hears, and whose port a probe
- * reaches.
+ * Checks the other nodes: which are members, whose heartbeats the daemon receives, and whose port a
+ * probe reaches.
  */
 #include "doctor.h"
 

@@ -22,9 +22,9 @@ struct cloud {
     const char *how; /* the command, with %s for a VIP's address; or vipgossip-cloud's arguments */
 };
 
-/* Commands that move an address. Some clouds refuse an address that another machine has, even a
- * dead one, so it is removed from OLD first. If OLD lacks it or was deleted, the first command
- * fails and the second must still run. */
+/* Commands that move an address from machine OLD to NEW. Some clouds refuse an address that another
+ * machine has, even a dead one, so it is removed from OLD first. If OLD lacks it or was deleted,
+ * the first command fails and the second must still run. */
 #define OPENSTACK_ALLOW "openstack port set --allowed-address ip-address=%s PORT"
 
 #define GOOGLE_UPDATE "gcloud compute instances network-interfaces update "
@@ -173,8 +173,8 @@ static void check_interface(const struct doctor *doctor, const struct conf_vip *
     }
 }
 
-/* Reports ARP replies from another MAC address. A holder whose kernel refuses the rules replies
- * with the MAC address of its interface. */
+/* Reports ARP replies that do not come from the VIP's virtual MAC address. A holder replies with
+ * its interface's MAC address if its kernel rejects the rules for the virtual one. */
 static void check_replies(const struct doctor *doctor, const struct conf_vip *vip,
                           struct doctor_line *line)
 {

@@ -113,7 +113,7 @@ struct search {
     const struct doctor *doctor;
     const char *const *names; /* NULL-terminated */
     unsigned long inode;
-    long pid; /* the lowest match: a daemon is older than its children */
+    long pid; /* the lowest matching pid, as a daemon starts before its children */
     const char *found;
 };
 

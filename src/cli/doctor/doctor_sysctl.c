@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * Checks the sysctls that guides for virtual addresses often change, and their effect on a /32
- * address.
+ * Checks the sysctls that VIP how-to guides often change, and their effect on a /32 address.
  */
 #include "conf/routed.h"
 #include "doctor.h"
@@ -87,8 +86,8 @@ static bool all_local(const struct doctor *doctor, const char *interface)
     return true;
 }
 
-/* Returns whether a VIP has or would get scope host there. Earlier releases always use that
- * scope. */
+/* Returns whether a VIP on this interface has, or would get, scope host. Older versions of
+ * vipgossip always use that scope. */
 static bool has_scope_host(const struct doctor *doctor, const char *interface)
 {
     const struct kernel_link *link = host_find_link_named(&doctor->host, interface);
@@ -103,8 +102,8 @@ static bool has_scope_host(const struct doctor *doctor, const char *interface)
     return !doctor_has_own_ipv4(doctor, interface);
 }
 
-/* Returns true, after adding a finding, for lo. No client packets arrive there, so its settings do
- * not matter. */
+/* If the interface is lo, adds an "ok" finding and returns true. No client packets arrive on lo, so
+ * its settings do not matter. */
 static bool say_routed(const char *interface, struct doctor_line *line)
 {
     if (!conf_is_routed(interface))
@@ -151,7 +150,8 @@ static void visit_arp_ignore(const struct doctor *doctor, const char *interface,
     }
 }
 
-/* Returns a VIP on `interface` whose network is also on another interface, or NULL. */
+/* Returns a VIP on `interface` that lies in the network of `route`, if that route uses another
+ * interface. Otherwise returns NULL. */
 static const struct conf_vip *find_shared(const struct doctor *doctor, const char *interface,
                                           const struct local_route *route)
 {
@@ -200,8 +200,8 @@ void doctor_arp_ignore(const struct doctor *doctor, struct doctor_line *line)
     finish(doctor, line);
 }
 
-/* Returns whether an IPv4 VIP is permanently on an interface that does not answer for it.
- * vipgossip's own such addresses have a lifetime. */
+/* Returns whether an IPv4 VIP is permanently configured on an interface where the host does not
+ * answer ARP for it. Addresses that vipgossip adds there have a lifetime, so they do not count. */
 static bool has_permanent_silent_address(const struct doctor *doctor)
 {
     for (size_t i = 0; i < doctor->host.address_count; i++) {

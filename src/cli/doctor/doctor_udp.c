@@ -177,8 +177,9 @@ static bool misses_destination(int fd, const struct udp_socket *listener,
            !has_option(fd, IPPROTO_IPV6, IPV6_RECVORIGDSTADDR);
 }
 
-/* Returns whether another socket gets the requests to this address. Servers such as ntpd bind to
- * each address as it appears; on a standby, their socket on the node's address shows that. */
+/* Returns whether another socket on this port receives the requests to this address. Servers such
+ * as ntpd bind to each address as it appears. A standby lacks the VIP, so there a socket bound to
+ * the node's own address counts as evidence. */
 static bool has_own_socket(const struct doctor *doctor, const struct listeners *listeners,
                            unsigned port, const struct conf_address *address)
 {
@@ -284,7 +285,8 @@ static void examine(const struct doctor *doctor, const struct listeners *listene
     doctor_remedy(line, "%s", advice(name));
 }
 
-/* Servers with several threads have one socket each on the same port (SO_REUSEPORT). */
+/* Returns whether an earlier socket has the same address and port. Multithreaded servers open one
+ * socket per thread (SO_REUSEPORT). */
 static bool is_repeated(const struct listeners *listeners, const struct udp_socket *listener)
 {
     for (const struct udp_socket *other = listeners->all; other < listener; other++)

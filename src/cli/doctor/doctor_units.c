@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Checks the systemd units that follow a VIP. The daemon may start them only if a polkit rule
- * allows it.
+ * Checks the systemd units that are started and stopped with a VIP. The daemon may start them only
+ * if a polkit rule allows it.
  */
 #include "doctor.h"
 
@@ -85,7 +85,7 @@ static bool has_polkit_without_rules(const struct doctor *doctor)
             doctor_exists(doctor, "/usr/lib/policykit-1/polkitd"));
 }
 
-/* Returns whether the daemon has started the VIP's units, which proves that it may. */
+/* Returns whether the daemon has started the VIP's units, which proves that it has permission. */
 static bool has_started(const struct doctor *doctor, const char *vip)
 {
     return snapshot_is(snapshot_vip(doctor->status, vip)->service.state, "started");

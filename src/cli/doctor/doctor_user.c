@@ -97,7 +97,7 @@ const char *doctor_why_hidden(const struct doctor *doctor, const char *path,
 /* Whether the daemon's user needs a group, in increasing order of certainty. */
 enum need {
     NEED_NONE,
-    NEED_UNKNOWN, /* a program may need it, or a socket that is missing now */
+    NEED_UNKNOWN, /* a program, or a socket that does not exist now, may need it */
     NEED_CERTAIN,
 };
 

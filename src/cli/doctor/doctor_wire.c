@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * The doctor's network tests, which take about two seconds: an empty UDP packet to each peer's
- * port, to detect ICMP errors; an ARP probe for each VIP; an ARP request for each silent peer; and
- * listening for VRRP and CARP. None of this affects other hosts: a peer drops the packet as too
- * short, and a probe has no sender address.
+ * The doctor's network tests, which take about two seconds. They send an empty UDP packet to each
+ * peer's port to detect ICMP errors, an ARP probe for each VIP, and an ARP request for each silent
+ * peer, and they listen for VRRP and CARP. None of this affects other hosts: a peer drops the empty
+ * packet as too short, and an ARP probe has no sender address.
  */
 #include "doctor.h"
 
@@ -25,10 +25,10 @@
 #define LISTEN_MS       2200 /* VRRP and CARP advertise every second by default */
 #define UNPRIVILEGED_MS 800  /* enough for ICMP errors */
 #define REPEAT_MS       400  /* the first packet may be lost or wait for ARP */
-/* A host sends "port unreachable" at most once a second per peer, and the daemon's heartbeats
- * compete for that, so the doctor sends more often than the daemon. */
+/* A host sends "port unreachable" at most once a second per peer, and the daemon's heartbeats may
+ * use up that quota. The doctor therefore sends more often than the daemon. */
 #define REPEAT_BESIDE_DAEMON_MS 5
-#define PROBES_OFTEN_MAX        4 /* the rate drops with more peers than this */
+#define PROBES_OFTEN_MAX        4 /* from this many peer addresses on, probe less often */
 #define PACKET_BYTES            2048
 
 enum listener {
@@ -182,8 +182,8 @@ static void read_icmp_error(struct session *session, unsigned index)
     }
 }
 
-/* Reports peers that have not replied to ARP by now as absent. The kernel would give up a second
- * later. */
+/* Marks peers that have not replied to ARP by now as absent. The kernel would take another second
+ * to report that. */
 static void mark_absent_peers(struct session *session)
 {
     uint8_t mac[KERNEL_MAC_BYTES];
@@ -226,7 +226,7 @@ static int open_vrrp(uint16_t ethertype, uint32_t offset, const uint8_t group[st
     return fd;
 }
 
-/* Opens a socket for UDP packets that start like a heartbeat [SPEC D1], on any port. */
+/* Opens a socket for UDP packets on any port that begin with a heartbeat's magic [SPEC D1]. */
 static int open_heartbeats(void)
 {
     struct sock_filter code[] = {

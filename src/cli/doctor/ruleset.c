@@ -19,7 +19,7 @@ enum verdict {
     VERDICT_DROP,
 };
 
-/* Ordered, so that the result of several conditions is their minimum. */
+/* Whether a condition matches. The order makes the AND of several conditions their minimum. */
 enum match {
     MATCH_NO,
     MATCH_MAYBE,
@@ -72,7 +72,7 @@ static const json_t *elements_of(const struct walk *walk, const json_t *set, con
 
 static struct value header_value(const struct ruleset_packet *packet, const json_t *payload)
 {
-    /* absent for raw payload matches */
+    /* A match on raw payload bytes has no "protocol". */
     const char *protocol = facts_text_or(payload, "protocol", "ether");
     const bool is_udp = strcmp(protocol, "udp") == 0 || strcmp(protocol, "th") == 0;
     const bool is_ip = strcmp(protocol, packet->source.family == AF_INET ? "ip" : "ip6") == 0;
@@ -210,7 +210,8 @@ static enum verdict run_statement(struct walk *walk, const json_t *rule, const j
         walk->dropper = rule;
         return VERDICT_DROP;
     }
-    /* A queue, or a map whose key is not known, may give any verdict. */
+    /* The verdict of a queue, or of a verdict map on a field that is unknown here, cannot be
+     * predicted. */
     if (json_object_get(statement, "queue") != NULL || json_object_get(statement, "key") != NULL)
         return walk->is_optimistic ? VERDICT_ACCEPT : VERDICT_DROP;
     if ((jump == NULL && go_to == NULL) || depth == DEPTH_MAX)
@@ -327,7 +328,7 @@ static char *lower(char *text)
     return text;
 }
 
-/* Converts "10.0.0.0/8", "7000:7200", "7112", "eth+" or a word. */
+/* Converts an iptables value to nft's JSON: "10.0.0.0/8", "7000:7200", "7112", "eth+" or a word. */
 static json_t *convert_value(char *text)
 {
     char *slash = strchr(text, '/');
@@ -362,7 +363,7 @@ static json_t *convert_match(const struct option *option, char *values, bool is_
                      "right", right);
 }
 
-/* A target such as LOG is treated as an empty chain. */
+/* Converts the target of -j or -g. One such as LOG is treated as a jump to an empty chain. */
 static json_t *convert_target(char *target, bool is_goto)
 {
     if (strcmp(target, "NFQUEUE") == 0)

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * ruleset: follows a heartbeat through firewall rules in the JSON of nft(8), which
- * libnftables-json(5) describes. Rules of iptables are converted to that form.
+ * ruleset: determines what firewall rules would do with a heartbeat. The rules are in the JSON
+ * format of nft(8), which libnftables-json(5) describes; iptables rules are converted to that
+ * format.
  */
 #ifndef DOCTOR_RULESET_H
 #define DOCTOR_RULESET_H
@@ -19,15 +20,15 @@ struct ruleset_packet {
     unsigned port;         /* both source and destination port */
 };
 
-/* Ordered, so that the worst of several is their maximum. */
+/* What happens to a packet. The order makes the worst of several outcomes their maximum. */
 enum ruleset_fate {
     RULESET_PASSES,
     RULESET_UNSURE, /* depends on something that is not evaluated here, such as a rate limit */
     RULESET_DROPPED,
 };
 
-/* Follows the packet from a base chain. Sets `ret_rule` to the rule that drops it, or to NULL if no
- * rule does. */
+/* Evaluates the rules for the packet, starting at a base chain. Sets `ret_rule` to the rule that
+ * drops the packet, or to NULL if no rule does. */
 enum ruleset_fate ruleset_follow(const json_t *rules, const json_t *chain,
                                  const struct ruleset_packet *packet, const json_t **ret_rule);
 

@@ -184,7 +184,7 @@ static int show_all(const struct invocation *invocation, struct view *view)
     return CLI_NO_DAEMON;
 }
 
-/* Returns how many events precede the newest ones; 0 without a daemon. */
+/* Returns how many events to skip so that NEWEST_COUNT remain; 0 if no daemon replies. */
 static size_t newest_skip(const struct invocation *invocation)
 {
     size_t count = 0;

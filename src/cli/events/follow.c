@@ -22,7 +22,7 @@
 
 #define TIMEOUT_S 60 /* limit for one run of the program */
 #define RETRY_S   1  /* delay before reconnecting or polling */
-#define DEFER_S   10 /* time allowed for a claim after another program releases the VIP */
+#define DEFER_S   10 /* how long to wait for a new holder after keepalived releases a VIP */
 
 /* The state of a VIP that the program was last run with. */
 struct notified {
@@ -35,7 +35,7 @@ struct follower {
     const struct invocation *invocation;
     struct notified notified[CONF_VIPS_MAX];
     struct snapshot *facts; /* the latest status, or NULL */
-    bool has_deferred;      /* a run is deferred, so poll: no event may come */
+    bool has_deferred;      /* a run is deferred; poll, as no event may arrive */
     sigset_t signals;       /* blocked, so that pending runs finish before exiting */
     int signal_fd;
 };
@@ -48,8 +48,8 @@ static void set(const char *name, const char *value)
     (void)setenv(variable, value, 1);
 }
 
-/* Sets the addresses without prefixes, separated by spaces, as for the hook. They come from the
- * JSON, because a VIP may have more than a snapshot_list holds. */
+/* Sets VIPGOSSIP_ADDRESSES as for the hook: space-separated, without prefix lengths. The addresses
+ * are read from the JSON, because a VIP may have more than a snapshot_list holds. */
 static void set_addresses(const struct snapshot *facts, const struct snapshot_vip *vip)
 {
     const json_t *vips = json_object_get(facts->json, "vips");
@@ -72,7 +72,8 @@ static void set_addresses(const struct snapshot *facts, const struct snapshot_vi
     free(text);
 }
 
-/* Runs in the child. With `is_lost`, no daemon replies and the status is the last one received. */
+/* Sets the environment and executes the program, in the child process. `is_lost` means that the
+ * daemon no longer replies, so the status is the last one received. */
 static _Noreturn void exec_program(const struct follower *follower, const struct notified *notified,
                                    const struct snapshot_vip *vip, bool is_lost)
 {
@@ -154,9 +155,10 @@ static const char *event_of(const struct snapshot_vip *vip)
 }
 
 /*
- * Returns whether to defer the run. While another program, such as keepalived, has the address on
- * this host, the host serves clients, and "fault" or "standby" would stop that. The same holds
- * until a node has taken over, and while the daemon starts and may not know of that program yet.
+ * Returns whether to postpone running the program. While keepalived or similar software has the
+ * address on this host, the host is serving clients, and a run with "fault" or "standby" would stop
+ * the service. The run also waits until a node has taken over, and while the daemon is starting and
+ * may not have noticed keepalived yet.
  */
 static bool is_deferred(const struct follower *follower, struct notified *notified,
                         const struct snapshot_vip *vip)
@@ -166,7 +168,7 @@ static bool is_deferred(const struct follower *follower, struct notified *notifi
     (void)clock_gettime(CLOCK_MONOTONIC, &now);
     if (snapshot_has(&vip->taken_on, follower->facts->node) && vip->state != VIP_IS_HOLDING) {
         notified->deferred_until_s = now.tv_sec + DEFER_S;
-        notified->state[0] = '\0'; /* run again: the other program may have undone it */
+        notified->state[0] = '\0'; /* rerun later, as keepalived may stop the service */
     } else if (vip->holder != NULL) {
         notified->deferred_until_s = 0;
     }
@@ -206,7 +208,8 @@ static bool refresh(struct follower *follower, struct client_error *error)
     return true;
 }
 
-/* Reports "standby" for held VIPs: without the daemon, their addresses expire. */
+/* Runs the program with "standby" for each VIP that this node held, because the addresses expire
+ * once the daemon is gone. */
 static void notify_lost(struct follower *follower)
 {
     if (follower->facts == NULL)
@@ -251,7 +254,8 @@ static bool await_change(const struct follower *follower, struct client *client,
     return true;
 }
 
-/* Returns true after SIGTERM, once the program is up to date; false if the daemon is gone. */
+/* Tracks the daemon's state. Returns true after SIGTERM, once the program has been run for the
+ * latest state; false if the daemon is gone. */
 static bool follow_daemon(struct follower *follower, struct client_error *error)
 {
     struct client client;

@@ -10,7 +10,7 @@
 #include <string.h>
 #include <time.h>
 
-/* Leading zeros are allowed here, as in the times and dates: "05m". */
+/* Parses a duration. Leading zeros, as in "05m", are allowed, as they are in times and dates. */
 static int64_t parse_span_ms(const char *text)
 {
     while (text[0] == '0' && isdigit((unsigned char)text[1]))

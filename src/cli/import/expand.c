@@ -150,14 +150,14 @@ static const char *define_replace(const struct definitions *definitions, struct 
             continue;
         }
         replaced++;
-        /* Skip the ${NAME} that ${_ENV NAME} became: it refers to the environment. */
+        /* ${_ENV NAME} was replaced by ${NAME}, an environment variable; do not expand it again. */
         at += reference.parameters_length > 0 ? strlen(value) : 0;
     }
     return replaced > 0 ? pool_text(pool, text, strlen(text)) : line;
 }
 
 #define NUMBERS_MAX 3
-#define NUMBER_MAX  1000000000L /* the sum of two fits in a 32-bit long */
+#define NUMBER_MAX  1000000000L /* so that the sum of two fits in a 32-bit long */
 
 static const char *skip(const char *at)
 {
@@ -355,8 +355,8 @@ static void append_separator(struct logical *line, char separator)
     line->text[line->length] = '\0';
 }
 
-/* Returns true if the open string ends on one of the next lines. A quote with more text after it
- * does not count: it begins another string, and the open quote is a typo. */
+/* Returns true if the open string ends on one of the next lines. A quote followed by more text
+ * starts another string instead, so the open quote is then treated as a typo. */
 static bool quote_ends(const struct text *text)
 {
     const char *end = strchr(text->at, '"');
@@ -468,7 +468,7 @@ static void read_include(struct expand *expand, const struct place *place, const
         if (is_part || !include_is_same(files.paths[i], expand->given, expand->given_count))
             read_file(expand, files.paths[i]);
     }
-    /* On the file's own host, a wildcard without a match just means an empty directory. */
+    /* In this host's own file, a wildcard without matches just means an empty directory. */
     if (files.count > 0 || (expand->is_local && strchr(pattern, '*') != NULL))
         return;
     if (is_part)

@@ -27,7 +27,7 @@ struct definitions {
 struct expand {
     struct notes *notes;
     struct tree tree;
-    const char *id;           /* the host that the file is read for; "" if no @ID names it */
+    const char *id;           /* host name to match @ID lines against; "" matches none */
     const char *const *given; /* the files on the command line */
     size_t given_count;
     const char *directory; /* where includes are searched; NULL for a pipe */

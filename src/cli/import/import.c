@@ -57,7 +57,7 @@ static void host_add(const struct reading *reading, const char *file, const char
     model_read(plan->pool, &plan->hosts[plan->host_count - 1]);
 }
 
-/* Reads this host's own file once, and any other file once for each host that @ID names. */
+/* Reads this host's own file once, and any other file once per host named in its @ID lines. */
 static void read_configuration(const struct reading *reading, const char *file, const char *text)
 {
     struct notes unused = {.pool = reading->plan->pool};
@@ -73,7 +73,7 @@ static void read_configuration(const struct reading *reading, const char *file, 
     expand_read(&expand, file, text);
     for (unsigned i = 0; i < expand.id_count; i++)
         host_add(reading, file, text, expand.ids[i], false);
-    /* A file with a single ID also describes the hosts that it does not name. */
+    /* With at most one @ID, also read the file for a host that matches no ID. */
     if (expand.id_count <= 1)
         host_add(reading, file, text, "", false);
 }
@@ -159,7 +159,7 @@ static void note_shared(struct plan *plan, const struct host *a, const struct ho
     }
 }
 
-/* Notes each included file that was read for two different nodes. Call it after plan_nodes(). */
+/* Warns of each included file that was read for two different nodes. Call it after plan_nodes(). */
 static void hosts_note_shared_files(struct plan *plan)
 {
     for (const struct host *b = plan->hosts; b < plan->hosts + plan->host_count; b++) {
@@ -229,7 +229,7 @@ static const char *after_path(const char *text, const char *path)
     return strncmp(text, path, length) == 0 && text[length] == ':' ? text + length + 1 : text;
 }
 
-/* Loads the result as the daemon would. Returns NULL, or the reason why it is refused. */
+/* Loads the generated configuration as the daemon would. Returns the error, or NULL if it loads. */
 static const char *refusal_of(struct pool *pool, const char *text, size_t length)
 {
     struct conf *conf = malloc(sizeof(*conf));

@@ -42,7 +42,7 @@ static char plain_character(uint32_t code)
     }
 }
 
-/* Appends the cleaned character at `at`, and returns the number of bytes consumed. */
+/* Appends the normalised form of the character at `at`, and returns the bytes consumed. */
 static size_t clean_character(const char *at, char **ret)
 {
     uint32_t code;
@@ -195,7 +195,8 @@ static void add_matches(struct pool *pool, const char *pattern, struct include_f
     globfree(&found);
 }
 
-/* Finds parts/a.conf, or parts-a.conf in case the files were copied into one flat directory. */
+/* Looks for a path such as parts/a.conf under `directory`, and then for parts-a.conf, in case the
+ * files were copied into one flat directory. */
 static void find_copy(struct pool *pool, const char *directory, const char *below,
                       struct include_files *ret)
 {
@@ -294,7 +295,7 @@ static const char *skip_number(const char *at)
     return digits > 0 ? at + 1 + digits : at;
 }
 
-/* Returns the index of the variable whose name, without prefix, is at `at`; or VARIABLE_COUNT. */
+/* Looks up the name at `at`, which follows KEEPALIVED_. Returns its index, or VARIABLE_COUNT. */
 static size_t find_variable(const char *at)
 {
     for (size_t i = 0; i < VARIABLE_COUNT; i++) {
@@ -314,7 +315,7 @@ static bool is_argument(const char *text, const char *name)
     return name - text >= 2 && (memcmp(name - 2, "-e", 2) == 0 || memcmp(name - 2, "nv", 2) == 0);
 }
 
-/* Measures a value, which is quoted, is a list in brackets, or ends with the line or argument. */
+/* Returns the length of a quoted string, a [list], or the rest of the line or argument. */
 static size_t value_length(const char *value, bool is_argument)
 {
     const char *ends = is_argument ? " \t\n\"'" : "\n\"'";

@@ -11,7 +11,7 @@ enum handling {
     REVIEW, /* gets a NOTE_REVIEW */
 };
 
-#define UNKNOWN_SHOWN_MAX 3 /* limits the noise from an unrelated file */
+#define UNKNOWN_SHOWN_MAX 3 /* avoids a flood of notes if the wrong file is passed */
 
 struct keyword {
     const char *name;
@@ -71,7 +71,7 @@ static const struct keyword sections[] = {
     {NULL, TAKEN, NULL},
 };
 
-/* Keywords of global_defs that are not listed concern mail, logs, IPVS or the process itself. */
+/* Unlisted global_defs keywords are ignored: they concern mail, logs, IPVS or the process. */
 static const struct keyword globals[] = {
     {"script_user", TAKEN, NULL},
     {"default_interface", TAKEN, NULL},
@@ -292,7 +292,7 @@ void keyword_note_sections(struct notes *notes, const struct statement *root)
             say(notes, one, known, NULL);
         else
             last = one;
-        /* The keywords of other sections are noted when the section is converted. */
+        /* Other sections have their keywords reported when they are converted. */
         if (table_of(one->words[0]) == group || table_of(one->words[0]) == globals)
             keyword_note(notes, one, NULL);
     }

@@ -84,8 +84,8 @@ const struct local_address *local_addresses(struct pool *pool)
     return ret;
 }
 
-/* Returns true if `path` is not an executable. EACCES proves nothing, as import may not run as
- * root. */
+/* Returns true if `path` is not an executable. EACCES is inconclusive, because import may be
+ * running without root privileges. */
 static bool is_missing(const char *path)
 {
     struct stat status;

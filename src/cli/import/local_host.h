@@ -21,13 +21,13 @@ const char *local_name(struct pool *pool);
 bool local_has_user(const char *name);
 bool local_has_interface(const char *name);
 
-/* Returns this host's addresses with their prefixes, without link-local ones. */
+/* Returns this host's addresses with their prefix lengths, except IPv6 link-local ones. */
 const struct local_address *local_addresses(struct pool *pool);
 
 /* Looks up an executable by path, or by name in the daemon's PATH. Returns its path, or NULL. */
 const char *local_find_program(struct pool *pool, const char *path);
 
-/* Returns true for a script without #!. */
+/* Returns true for an executable script that has no #! line. */
 bool local_lacks_interpreter(const char *path);
 
 #endif

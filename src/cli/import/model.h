@@ -87,7 +87,7 @@ struct tracked {
     const struct statement *weight;
     const struct statement *script;
     const struct statement *user;
-    const char *path; /* path of the process or file */
+    const char *path; /* process name or file path */
     const char *interval;
     int64_t timeout_ms;
     int rise;

@@ -9,7 +9,7 @@
 #include "tree.h"
 
 enum note_weight {
-    NOTE_INFO,   /* no effect on which node holds a VIP, or on script calls */
+    NOTE_INFO,   /* does not affect which node holds a VIP, or which scripts run */
     NOTE_REVIEW, /* the result differs from keepalived, or needs an action: exit code 1 */
 };
 

@@ -19,12 +19,12 @@
 #define HOSTS_MAX   64
 #define DELAY_NEVER (-1)
 
-/* A host whose file was given. */
+/* A cluster node: a host whose keepalived configuration was passed to import. */
 struct plan_node {
     const char *name;
     const char *addresses[CONF_PATHS_MAX];
     unsigned address_count;
-    int priority; /* if the same for every VIP; otherwise 0 */
+    int priority; /* the priority if it is the same for every VIP; otherwise 0 */
 };
 
 struct plan_address {
@@ -36,7 +36,7 @@ struct plan_vip {
     const char *name;
     struct plan_address *addresses; /* room for CONF_ADDRESSES_MAX */
     unsigned address_count;
-    const struct instance *instances[CONF_NODES_MAX]; /* per node; NULL: its file has none */
+    const struct instance *instances[CONF_NODES_MAX]; /* per node; NULL: the node lacks this VIP */
     const char *devices[CONF_NODES_MAX];
     const char *macs[CONF_NODES_MAX]; /* "": the device's own MAC address */
     uint64_t candidates;              /* bit per node that may hold it */
@@ -48,7 +48,7 @@ struct plan_vip {
     const char *routes[CONF_ROUTES_MAX];
     unsigned route_count;
     bool source;   /* the host may use the VIP as a source address */
-    bool is_mixed; /* made of several instances, on several interfaces */
+    bool is_mixed; /* merged from several instances because of the limit on VIPs */
     bool preempt;
     int64_t preempt_delay_ms; /* may be DELAY_NEVER */
     int64_t refresh_s;        /* 0: default */
@@ -58,7 +58,7 @@ struct plan_check {
     const char *name;
     const char *key;      /* the kind of check: "exec", "process"... */
     const char **values;  /* the values of `key`; ends with NULL */
-    const char **exec;    /* an equivalent command, used if the check must be wrapped */
+    const char **exec;    /* an equivalent command, for when a shell wrapper is needed */
     const char *user;     /* NULL: needs no privileges */
     const char *interval; /* a template variable, in seconds; may be NULL */
     int64_t interval_ms;
@@ -118,14 +118,15 @@ void plan_write(const struct plan *plan, FILE *out);
 
 /* --- helpers shared by the steps, plan.c --- */
 
-/* Returns true if the result is for one host only. It must then agree with the results of the other
- * hosts, so no value that nodes compare may depend on a name in this host's file. */
+/* Returns true if only one host's configuration is being converted. The other hosts are then
+ * converted separately, so settings that must match on all nodes must not depend on names in this
+ * host's file. */
 bool plan_is_per_host(const struct plan *plan);
 
 /* Returns true if the node is the host that import runs on. */
 bool plan_is_local(const struct plan *plan, unsigned node);
 
-/* Returns true if import runs on that node, and finds the interface there. */
+/* Returns true if import is running on that node, and the interface exists there. */
 bool plan_sees(const struct plan *plan, unsigned node, const char *interface);
 
 /* Returns true if this host has an address other than a VIP on the interface. `family` may be

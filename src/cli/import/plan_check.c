@@ -57,9 +57,9 @@ static void find_weight(struct plan *plan, struct track *track)
     }
     const bool is_file = track->kind == TRACK_FILE;
     int weight = value_number(plan->pool, text, is_file ? 1 : 0);
-    /* A file's weight, positive or negative, applies while the value in the file is not 0. This is
-     * equivalent to a script with a negative weight; `reverse` turns the decrease into an
-     * increase. */
+    /* The weight of a track_file, positive or negative, applies while the file's value is not 0.
+     * That is equivalent to a script with a negative weight; `reverse` raises the priority instead
+     * of lowering it. */
     if (is_file && weight > 0) {
         weight = -weight;
         track->is_reverse = !track->is_reverse;
@@ -182,8 +182,8 @@ static void convert_interface(struct plan *plan, const struct track *track, stru
     const char *name = value_plain(plan->pool, track->member.text);
 
     ret->key = "interface";
-    /* A node must notice the loss of its heartbeat link before it declares its peers dead. When the
-     * link returns, the node first listens for them, as keepalived does. */
+    /* A node must notice that its heartbeat link is down before it declares its peers dead. When
+     * the link returns, `rise` gives the node time to hear its peers, as in keepalived. */
     if (track->is_primary) {
         const int64_t listen_ms =
             LISTEN_ADVERTS * value_within(plan->interval_ms, ADVERT_DEFAULT_MS, INTERVAL_MAX_MS);
@@ -333,8 +333,8 @@ static void collect(struct collection *all, const struct track *track,
     all->checks[i].nodes |= node;
 }
 
-/* Returns true if the track needs no check, because a node already holds a VIP only while the VIP's
- * interface has a carrier. */
+/* Returns true if the tracked interface is the VIP's own. That needs no check, because a node holds
+ * a VIP only while the VIP's interface has a carrier. */
 static bool is_own_interface(const struct plan *plan, const struct track *track)
 {
     return track->kind == TRACK_INTERFACE && track->weight == 0 && !track->is_reverse &&
@@ -426,7 +426,8 @@ static void take_primary(struct collection *all, struct track track,
         take_track(all, track, &instance->unit);
 }
 
-/* Makes the check pass on the nodes that do not have it. Node names are safe to use in a shell. */
+/* Wraps the check so that it always passes on nodes whose files lack it. Node names contain no
+ * shell metacharacters. */
 static bool restrict_to_nodes(struct plan *plan, struct plan_check *check)
 {
     const char *pattern = "";

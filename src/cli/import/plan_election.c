@@ -58,7 +58,7 @@ void plan_groups(struct plan *plan)
 
 #define DELAY_MAX_MS 3600000
 
-/* The priorities that a node can have, as its checks pass and fail. */
+/* The lowest and highest priority that a node can have, depending on its check results. */
 struct range {
     int low;
     int high;
@@ -138,7 +138,7 @@ static int64_t delay_of(struct plan *plan, const struct plan_vip *vip, unsigned 
     return ret;
 }
 
-/* Returns true if the node can outrank another one. Otherwise its preemption has no effect. */
+/* Returns true if the node's priority can exceed another node's; if not, it never preempts. */
 static bool can_outrank(const struct plan *plan, const struct plan_vip *vip, unsigned node)
 {
     for (unsigned i = 0; i < plan->node_count; i++) {
@@ -149,7 +149,7 @@ static bool can_outrank(const struct plan *plan, const struct plan_vip *vip, uns
     return false;
 }
 
-/* Chooses one preemption setting for all nodes. If they differ, the shortest delay wins. */
+/* Chooses one preemption setting for all nodes. If their files differ, the shortest delay wins. */
 static void agree_on_delay(struct plan *plan, struct plan_vip *vip)
 {
     int64_t agreed = DELAY_NEVER;
@@ -179,7 +179,7 @@ static void take_preemption(struct plan *plan, struct plan_vip *vip)
     bool has_checks = false;
 
     if (plan_is_per_host(plan)) {
-        vip->preempt = true; /* all nodes must match; others may lack nopreempt */
+        vip->preempt = true; /* must match on all nodes; others may lack nopreempt */
         vip->preempt_delay_ms = delay_of(plan, vip, 0);
     } else {
         agree_on_delay(plan, vip);

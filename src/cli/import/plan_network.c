@@ -15,7 +15,7 @@ struct links {
     unsigned count;
 };
 
-/* Returns true if the instance has a peer that `join` can name. */
+/* Returns true if the instance has a unicast_peer address that can be used in `join`. */
 static bool is_unicast(const struct instance *instance)
 {
     for (const struct member *member = instance->peers; member != NULL; member = member->next) {
@@ -119,7 +119,7 @@ static void keep_vrrp_links(struct plan *plan, unsigned node)
     for (const struct plan_vip *vip = plan->vips; vip < plan->vips + plan->vip_count; vip++) {
         const struct instance *instance = vip->instances[node];
 
-        /* Unicast without `join` is a closed cluster, which lists its addresses. */
+        /* Skip unicast instances of a closed cluster: it uses the nodes' listed addresses. */
         if (instance != NULL && (plan->join_count > 0 || !is_unicast(instance)))
             add_link(plan, &vrrp, plan_interface(plan, node, instance));
     }
@@ -138,7 +138,7 @@ static void keep_vrrp_links(struct plan *plan, unsigned node)
         add_heartbeat_interface(plan, vrrp.names[i]);
 }
 
-/* Returns true if VRRP shows that the other hosts are on the link of the VIP. */
+/* Returns true if the VRRP settings imply that the other hosts are on the VIP's link. */
 static bool is_link_shared(struct plan *plan, const struct plan_vip *vip, unsigned node)
 {
     const struct instance *instance = vip->instances[node];
@@ -151,8 +151,8 @@ static bool is_link_shared(struct plan *plan, const struct plan_vip *vip, unsign
            strcmp(vip->devices[node], plan_interface(plan, node, instance)) == 0;
 }
 
-/* Notes a VIP that may be a provider's floating address. Standbys verify a VIP by ARP, and would
- * report such an address as unreachable. */
+/* Warns of a VIP that may be a hosting provider's floating IP. Standbys verify a VIP by ARP, and
+ * would report such an address as unreachable. */
 static void note_floating(struct plan *plan, const struct plan_vip *vip, unsigned node)
 {
     const struct value_address *address = &vip->addresses[0].value;
@@ -170,7 +170,7 @@ static void note_floating(struct plan *plan, const struct plan_vip *vip, unsigne
              address->text, device);
 }
 
-/* Notes IPv4 prefixes on lo, where keepalived makes every address of the network local. */
+/* Warns of an IPv4 prefix on lo: under keepalived, the holder answers for the whole subnet. */
 static void note_local_networks(struct plan *plan, const struct plan_vip *vip)
 {
     for (unsigned i = 0; i < vip->address_count; i++) {

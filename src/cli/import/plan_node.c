@@ -33,7 +33,7 @@ static const char *name_of_file(struct plan *plan, const char *file)
 {
     const char *ret = "";
 
-    /* a process substitution has no useful name */
+    /* A path such as /dev/fd/63, from process substitution, contains no useful name. */
     if (strncmp(file, "/dev/", strlen("/dev/")) == 0)
         return ret;
     for (size_t end = strlen(file); end > 0 && ret[0] == '\0';) {
@@ -53,7 +53,7 @@ static const char *router_id_of(struct plan *plan, const struct host *host)
 
     for (unsigned i = 0; i < plan->host_count; i++) {
         const struct host *one = &plan->hosts[i];
-        /* The instances may be in a file of their own. */
+        /* global_defs and the instances may be in separate files. */
         const bool is_ours = one == host || (one->node < 0 && plan->node_count == 1);
         if (is_ours && one->globals.router_id != NULL)
             id = one->globals.router_id;
@@ -74,8 +74,8 @@ static bool is_alone_in_file(const struct plan *plan, const struct host *host)
     return true;
 }
 
-/* Returns candidate number `index` for the host's name, best first. Returns "" if that candidate is
- * unavailable, and NULL after the last one. */
+/* Returns possible name number `index` for the host, in order of preference. Returns "" if that
+ * name is unavailable, and NULL after the last one. */
 static const char *candidate_name(struct plan *plan, const struct host *host, unsigned index)
 {
     switch (index) {
@@ -116,7 +116,8 @@ static int node_add(struct plan *plan)
     return plan->node_count < CONF_NODES_MAX ? (int)plan->node_count++ : -1;
 }
 
-/* Returns true if an instance of the host before `end` (NULL: any instance) has that peer. */
+/* Returns true if one of the host's instances before `end` lists `address` as a peer. If `end` is
+ * NULL, searches all instances. */
 static bool host_has_peer(const struct host *host, const struct instance *end, const char *address)
 {
     for (const struct instance *instance = host->instances; instance != end;
@@ -181,8 +182,8 @@ static bool host_has_instance(const struct host *host, const char *name)
     return false;
 }
 
-/* Returns true if both files have an instance name or a VIP in common. The files of two hosts do;
- * two parts of one configuration do not. */
+/* Returns true if the two files share an instance name or a VIP. That indicates two hosts, rather
+ * than two parts of one host's configuration. */
 static bool shares_vip(const struct host *a, const struct host *b)
 {
     for (const struct instance *instance = a->instances; instance != NULL;
@@ -208,7 +209,8 @@ static bool host_has_source(struct plan *plan, const struct host *host)
     return false;
 }
 
-/* Returns the node of an earlier file if this file is another part of its configuration, or -1. */
+/* If this file and an earlier one are parts of one host's configuration, returns that host's node.
+ * Otherwise returns -1. */
 static int node_of_parts(struct plan *plan, const struct host *host)
 {
     int ret = -1;
@@ -287,7 +289,8 @@ static bool is_peer_of(struct plan *plan, int node, const char *address)
     return false;
 }
 
-/* Infers a node's address, if there is exactly one unassigned peer that only other nodes list. */
+/* Infers a node's address from the other nodes' peer lists. Succeeds if exactly one peer belongs to
+ * no node yet and is missing from this node's own list. */
 static void find_source(struct plan *plan, int node)
 {
     const char *found = NULL;
@@ -319,7 +322,7 @@ static void join_add(struct plan *plan, const char *address)
         plan->join[plan->join_count++] = pool_text(plan->pool, address, strlen(address));
 }
 
-/* Adds an instance's peers to `join`. Returns true if there are peers, and each has a file. */
+/* Adds an instance's peers to `join`. Returns true if it has peers, and all are known nodes. */
 static bool take_peers(struct plan *plan, const struct instance *instance)
 {
     unsigned known = 0, count = 0;
@@ -357,8 +360,8 @@ static void complete_name(struct plan *plan, unsigned index)
         node_add_address(plan, (int)index, address.text);
 }
 
-/* Notes nodes that may not be recognised. A node without an address is matched by host name, which
- * only @ID lines give reliably. */
+/* Warns of nodes whose settings may not be applied. A node without an address is matched by host
+ * name, and only @ID lines are a reliable source of host names. */
 static void note_unknown_hosts(struct plan *plan)
 {
     unsigned known = 0;

@@ -29,7 +29,7 @@ static const struct unit *section_of(const struct plan *plan, const struct slot 
     return group != NULL ? &group->unit : NULL;
 }
 
-/* Returns the node's script for the slot; `exec` is NULL if there is none. */
+/* Returns the node's script for this notify keyword; `exec` is NULL if there is none. */
 static struct plan_notify read_slot(struct plan *plan, const struct slot *slot, unsigned node)
 {
     const struct unit *section = section_of(plan, slot, slot->vip, node);

@@ -15,7 +15,7 @@ struct route {
     const char *metric;
     const char *unused; /* receives the values of ignored options */
     bool is_onlink;
-    bool is_on_vmac; /* keepalived creates the device, so it has only the VIP */
+    bool is_on_vmac; /* the device is created by keepalived and has only the VIP */
 };
 
 /* Returns the field for the value of option `word`, or NULL if there is no such option. */
@@ -93,7 +93,8 @@ static bool read_route(struct plan *plan, unsigned node, const struct statement 
     return ret->network[0] != '\0' && (!ret->is_onlink || ret->gateway != NULL);
 }
 
-/* Returns the instance's VIP that has the route's source, or else the one on its interface. */
+/* Chooses the instance's VIP for a route: the one with the route's source address, or else the one
+ * on its interface, or else the first. */
 static struct plan_vip *vip_for(struct plan *plan, unsigned node, const struct instance *instance,
                                 const struct route *route)
 {
@@ -195,7 +196,7 @@ static bool guess_is_alone(struct plan *plan, const struct plan_vip *vip,
     if (value_has_network(address) &&
         (plan_has_node_in(plan, address, address->prefix) || has_peer_in(plan, address)))
         return false;
-    /* VRRP is sent from an address of its interface, which unicast_src_ip names. */
+    /* VRRP needs a source address on its interface; unicast_src_ip, if set, is that address. */
     if (has_vrrp && (!has_gateway || vip->instances[node]->unicast_source != NULL))
         return has_gateway;
     note_add(plan->notes, &(struct note){.weight = NOTE_REVIEW, .subject = vip},
@@ -252,8 +253,8 @@ static bool is_only_address(struct plan *plan, const struct plan_vip *vip)
            find_first(vip, AF_INET) != NULL && !plan_has_own(plan, device, AF_INET);
 }
 
-/* Sets `source` if every route should use the VIP's first address. Otherwise gives each route that
- * needs one its own `src`. */
+/* Sets vip->source if every route should use the VIP's first address. Otherwise sets `src` on each
+ * route that needs it. */
 static void choose_sources(struct plan *plan, struct plan_vip *vip, struct routes *routes)
 {
     const struct value_address *sources[CONF_ROUTES_MAX] = {NULL};
@@ -370,8 +371,8 @@ static void note_differences(struct plan *plan, const struct plan_vip *vip, unsi
     }
 }
 
-/* An IPv4 prefix creates its route implicitly, but an IPv6 prefix needs `route`. The default metric
- * is higher than that of a connected route, so this is harmless if the host has the network. */
+/* Adds a route for each IPv6 prefix; only an IPv4 prefix gets one implicitly. The default metric is
+ * higher than a connected route's, so this is harmless if the host is already in that network. */
 static void add_ipv6_networks(struct plan *plan, struct plan_vip *vip)
 {
     for (unsigned i = 0; i < vip->address_count && plan->route_count < CONF_ROUTES_MAX; i++) {

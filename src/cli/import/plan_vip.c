@@ -18,7 +18,7 @@ struct source {
     const struct instance *instance;
     unsigned node;
     const char *interface; /* the interface that VRRP runs on */
-    int family;            /* VRRP's family: that of the first address */
+    int family;            /* address family of VRRP, taken from the first address */
     const char *device;
     const char *mac; /* "": the device's own MAC address */
 };
@@ -88,8 +88,8 @@ static int vip_add(struct plan *plan, const struct source *source)
     return vip->addresses != NULL ? (int)plan->vip_count++ : -1;
 }
 
-/* When no more VIPs fit, merges the instance into a VIP with the same priority, and returns that
- * VIP or -1. Each address of such a VIP goes on the interface of its own network. */
+/* At the limit on VIPs, merges the instance into a VIP with the same priority. Returns that VIP, or
+ * -1. Each address of a merged VIP goes on the interface that has its subnet. */
 static int merge_into_vip(struct plan *plan, const struct source *source)
 {
     const int priority = value_number(plan->pool, source->instance->priority_text, 100);
@@ -166,7 +166,7 @@ static const char *text_of(struct plan *plan, const char *text, const struct val
                                       : pool_text(plan->pool, value->text, strlen(value->text));
 }
 
-/* Notes an address that another node's file lacks. keepalived would reject that node's packets. */
+/* Warns of an address that another node's file lacks; keepalived would drop that node's packets. */
 static void note_difference(struct plan *plan, const struct source *source,
                             const struct plan_vip *vip, const struct note *what,
                             const struct value_address *value)
@@ -240,7 +240,7 @@ static bool is_of_a_host(const struct plan *plan, const struct value_address *ad
     return ret;
 }
 
-/* Returns the MAC address that keepalived answers with for the address [RFC 5798 7.3], or "". */
+/* Returns the virtual MAC address that keepalived uses for the address [RFC 5798 7.3], or "". */
 static const char *mac_of(struct plan *plan, const struct source *source,
                           const struct member *member, int family)
 {
@@ -339,7 +339,7 @@ static bool has_route_to(struct plan *plan, const struct plan_vip *vip)
     const bool knows_family = plan_has_node_in(plan, &network, 0);
 
     if (!value_has_network(&network))
-        network.prefix = whole / 2; /* assume a generously large link */
+        network.prefix = whole / 2; /* no prefix given: assume a large subnet */
     return !is_elsewhere(plan, vip) &&
            (plan_has_node_in(plan, &network, network.prefix) || !knows_family);
 }
@@ -439,8 +439,8 @@ static const char *lowest_address(const struct plan_vip *vip)
 
 /*
  * Names a VIP after its lowest address. VIPs on different links may share a link-local address; all
- * but one then get a suffix, regardless of their order in the file. A host with only one of them
- * uses the plain address, as 1.0.0 did, and import cannot detect such a host.
+ * but one then get a suffix, regardless of their order in the file. A host with only one of these
+ * VIPs uses no suffix, as in release 1.0.0, so its name may differ; import cannot detect that.
  */
 static const char *name_of_vip(struct plan *plan, const struct plan_vip *vip)
 {
@@ -471,7 +471,7 @@ static const char *name_of_vip(struct plan *plan, const struct plan_vip *vip)
     return ret;
 }
 
-/* Names the VIPs of one host after their addresses, on which the files of all hosts agree. */
+/* Names each VIP after its address, so that separately converted hosts get the same names. */
 static void name_vips(struct plan *plan)
 {
     for (struct plan_vip *vip = plan->vips; vip < plan->vips + plan->vip_count; vip++)

@@ -254,8 +254,8 @@ static void write_top(const struct plan *plan, FILE *out)
                plan->heartbeat_interface_count);
     if (is_per_host && plan->nodes[0].priority > 0)
         (void)fprintf(out, "priority = %d\n", plan->nodes[0].priority);
-    /* Most files just repeat keepalived's default, and vipgossip's default detects a failure
-     * sooner. */
+    /* Omit keepalived's default interval. Most files merely repeat it, and vipgossip's default
+     * detects a failure sooner. */
     if (plan->interval_ms != ADVERT_DEFAULT_MS)
         write_duration(out, "", "interval", plan->interval_ms);
     (void)fprintf(

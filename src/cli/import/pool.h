@@ -25,7 +25,7 @@ void pool_clear(struct pool *pool);
 /* Returns zeroed memory, aligned for any type. On failure returns NULL and sets pool->is_full. */
 void *pool_take(struct pool *pool, size_t size);
 
-/* Returns a terminated copy of `length` bytes. On failure returns "" and sets pool->is_full. */
+/* Returns a NUL-terminated copy of the text. On failure returns "" and sets pool->is_full. */
 const char *pool_text(struct pool *pool, const char *text, size_t length);
 
 const char *pool_format(struct pool *pool, const char *format, ...)

@@ -253,7 +253,7 @@ void program_note_user(struct plan *plan, const struct program *program, const s
 static const struct finder {
     const char *program;
     const char *options;  /* options that do not change the test */
-    const char *required; /* options without which it sends a signal or matches partial names */
+    const char *required; /* options needed to match exact names and send no signal */
 } finders[] = {
     {"killall", "0qe", "0"},
     {"pidof", "sxq", ""},

@@ -10,7 +10,7 @@
 
 #include <stdint.h>
 
-#define WORDS_MAX 54 /* vipgossip.conf allows 64, and import may add some */
+#define WORDS_MAX 54 /* vipgossip.conf allows 64; the rest is for words that import adds */
 
 struct words {
     const char *all[WORDS_MAX + 1]; /* ends with NULL */
@@ -42,7 +42,7 @@ struct program {
  * cannot be converted. */
 bool program_read(struct plan *plan, const struct program_site *site, struct program *ret);
 
-/* Notes that the program needs vipgossip-scripts, if it has a user. */
+/* If the program has a user, adds a note that it needs vipgossip-scripts to run as that user. */
 void program_note_user(struct plan *plan, const struct program *program, const struct place *place);
 
 struct native {
@@ -59,11 +59,12 @@ bool native_find(struct pool *pool, const struct words *words, struct native *re
 struct reliance {
     bool is_found;
     struct place place; /* position in a script; file NULL: in the command itself */
-    bool is_read;       /* a script that the command names could be read */
+    bool is_read;       /* at least one script was read */
 };
 
-/* Searches the command, the scripts that it names, and the scripts that those call. A script is
- * also looked for next to the file that names it, which for the command is `configuration`. */
+/* Searches for uses of keepalived itself in the command, the scripts that it names, and the scripts
+ * that those call. Each script is also looked for next to the file that names it; for the command,
+ * that file is `configuration`. */
 struct reliance reliance_find(struct pool *pool, const struct words *command,
                               const char *configuration);
 

@@ -3,9 +3,9 @@
  * reliance: finds scripts that control or look for keepalived itself. Many check scripts cause a
  * failover with `systemctl stop keepalived`, which does nothing after the migration.
  *
- * The search looks at words and does not parse any language, so it errs towards reporting. Every
- * mention of keepalived counts, except in a comment, in a message, after `grep -v`, and in the path
- * of a script or a log. A variable that was assigned a mention counts too.
+ * The search only looks at words, so it may report false positives. Every mention of keepalived
+ * counts, except in a comment, in a message, after `grep -v`, or in the path of a script or log. So
+ * does any use of a variable whose value mentions keepalived.
  */
 #include "program.h"
 
@@ -26,15 +26,15 @@
 #define PREFIXES "if then elif else do while until sudo export local readonly declare typeset "
 /* Programs whose arguments are only messages. */
 #define PRINTERS "echo printf print logger log mail mailx sendmail wall curl wget tee "
-/* A "keepalived" below one of these directories holds data, and is not the program or service. */
+/* A path named "keepalived" in one of these directories is data, not the program or service. */
 #define DATA_DIRECTORIES "etc log lib libexec share opt tmp "
 
 struct search {
     struct pool *pool;
     const char *scripts[SCRIPTS_MAX]; /* queue of scripts to read */
     unsigned script_count;
-    unsigned named_count;                      /* how many of them the command itself names */
-    char variables[VARIABLES_MAX][WORD_BYTES]; /* assigned a mention of keepalived */
+    unsigned named_count;                      /* how many the command names directly */
+    char variables[VARIABLES_MAX][WORD_BYTES]; /* variables whose values mention keepalived */
     unsigned variable_count;
 };
 
@@ -46,7 +46,7 @@ enum role {
     ROLE_VALUE,   /* the value of an assignment */
 };
 
-/* One pipeline, as far as it has been read. */
+/* The state of the shell pipeline being scanned. */
 struct command {
     enum role role;
     enum role outer; /* the role outside the command substitution */
@@ -54,7 +54,7 @@ struct command {
     bool in_backticks;
     char quote;       /* the open quote, or 0 */
     bool is_text;     /* inside a quoted message or value: ignore separators */
-    bool has_mention; /* a message mentions keepalived; a later stage might run it */
+    bool has_mention; /* a message mentions keepalived, and may be piped to a shell */
     bool is_grep;
     char previous[WORD_BYTES];
     char variable[WORD_BYTES]; /* the variable being assigned */
@@ -71,14 +71,14 @@ static void add_path(struct search *search, const char *path)
 
     if (value_is_among(search->scripts, search->script_count, path))
         return;
-    /* The files of /proc have no size, and reading some of them blocks. */
+    /* Skip files of size 0: files in /proc report that size, and reading some of them blocks. */
     if (search->script_count < SCRIPTS_MAX && stat(path, &status) == 0 && S_ISREG(status.st_mode) &&
         status.st_size > 0 && (size_t)status.st_size <= SCRIPT_BYTES_MAX)
         search->scripts[search->script_count++] = pool_text(search->pool, path, strlen(path));
 }
 
-/* Queues a script. Its directory may be a variable or on another host, so also look next to the
- * file that names it. */
+/* Queues a script. Its path may contain a variable or exist only on another host, so also look next
+ * to the file that names it. */
 static void add_script(struct search *search, const char *word, const char *named_in)
 {
     char beside[2 * WORD_BYTES];
@@ -136,8 +136,8 @@ static bool add_variable(struct search *search, const char *name)
     return true;
 }
 
-/* Processes one word. Returns true if it mentions keepalived, or is a program that may execute a
- * piped message that does. */
+/* Processes one word. Returns true if the word mentions keepalived, or is a program whose piped
+ * input mentions keepalived and might be executed. */
 static bool take_word(struct search *search, struct command *command, const char *word, char next)
 {
     const bool is_named = is_mention(search, word);

@@ -41,7 +41,7 @@ void tree_init(struct tree *tree, struct pool *pool);
 /* Parses one line, which must be free of comments. A block may begin and end within the line. */
 void tree_add_line(struct tree *tree, const struct place *place, const char *line);
 
-/* Returns true if the section of `statement` comes after that of `other`, in the same tree. */
+/* Returns true if the section that contains `statement` follows the one that contains `other`. */
 bool tree_is_below(const struct statement *statement, const struct statement *other);
 
 /* Returns word number `index`, or "" if there is none. */

@@ -166,7 +166,7 @@ bool value_is_interface(struct pool *pool, const char *name)
 
     for (size_t i = 0; i < length; i++) {
         if (iscntrl((unsigned char)plain[i]) != 0)
-            return false; /* the output would replace it with a space */
+            return false; /* plan_write() would replace it with a space */
     }
     return length > 0 && length <= 15 && strcspn(plain, "/: ") == length &&
            !value_is_template(plain) && strcmp(plain, ".") != 0 && strcmp(plain, "..") != 0;

@@ -34,8 +34,8 @@ bool value_variable(const char *at, struct value_variable *ret);
 /* Returns `text` with each ${NAME:-DEFAULT} replaced by its default. */
 const char *value_plain(struct pool *pool, const char *text);
 
-/* These parse an integer, and fractional seconds into milliseconds. Both return `otherwise` if
- * `text` is NULL or not a number. */
+/* value_number() parses an integer, and value_ms() parses fractional seconds into milliseconds.
+ * Both return `otherwise` if `text` is NULL or not a number. */
 int value_number(struct pool *pool, const char *text, int otherwise);
 int64_t value_ms(struct pool *pool, const char *text, int64_t otherwise);
 

@@ -21,14 +21,14 @@
 #define OPTIONS_MAX 32
 
 enum {
-    OPTION_WORD = 1, /* getopt's code for a non-option, given a leading '-' */
-    OPTION_ROW = 256 /* the code of the table's first row */
+    OPTION_WORD = 1, /* getopt's code for an operand, if optstring begins with '-' */
+    OPTION_ROW = 256 /* getopt's code for options_at(0); the others follow */
 };
 
 struct request {
     const char *command_name;
     struct invocation invocation;
-    const char *operands[OPERANDS_MAX + 1]; /* one extra, so that the error can name it */
+    const char *operands[OPERANDS_MAX + 1]; /* one extra, to quote a surplus operand in the error */
     char allowed_hosts[1024];               /* all --allow-host values */
     char error[160];                        /* empty if there is none */
 };
@@ -74,7 +74,8 @@ static FILE *open_redactor(struct redactor *redactor)
     return stream;
 }
 
-/* A key is never a valid argument, except for the program that `follow` runs. */
+/* Records an error if an argument looks like a key. `follow` is exempt, because its arguments
+ * belong to the program that it runs. */
 static void refuse_keys(int argc, char *argv[], struct request *request)
 {
     if (request->command_name != NULL && strcmp(request->command_name, "follow") == 0)

@@ -34,8 +34,8 @@ struct option_row {
     const char *name;
     char letter;       /* the short form, or 0 */
     const char *value; /* the value's name, or NULL if there is none */
-    /* Completions, separated by spaces. If NULL, PATH and FILE complete files, and NAME completes
-     * VIPs. */
+    /* The values that shell completion offers, separated by spaces. If NULL, it offers file names
+     * for PATH and FILE, and VIP names for NAME. */
     const char *choices;
     const char *help;
 };

@@ -19,7 +19,7 @@ struct line {
     const struct command *command;
     bool has_command; /* true for an unknown command too */
     const char *socket;
-    const struct option_row *row; /* the option that takes the word, or NULL */
+    const struct option_row *row; /* the option that `word` is the value of, or NULL */
     const char *word;             /* typed so far */
     const char *before;           /* a prefix such as "--vip=" */
     int before_length;

@@ -3,14 +3,15 @@
  * `vipgossip migrate`: switches from keepalived to vipgossip and back, with the same commands on
  * each host.
  *
- * Both programs would claim an address that a keepalived releases. So `prepare` stops keepalived on
- * a backup, and leaves a watcher that stops keepalived on a master as soon as any other keepalived
- * releases a VIP, well within VRRP's skew time. Until then each node is drained for the VIPs of
- * other hosts, so that every VIP stays on its host and its connections survive.
+ * If keepalived released an address, both another keepalived and vipgossip would claim it. So
+ * `prepare` stops keepalived on a backup host. On a master it starts a watcher, which stops
+ * keepalived as soon as any other keepalived releases a VIP, well within VRRP's skew time. Until
+ * then each node is drained for the VIPs of other hosts, so that every VIP stays on its host and
+ * its connections survive.
  *
  * Only the master's host can see that keepalived has a routed VIP. A backup therefore stays drained
  * for that VIP until a node of the cluster holds it. If vipgossip-cloud moves the VIP, even the
- * master's daemon ignores keepalived's copy of the address on the uplink, so the master too is
+ * master's daemon ignores the address that keepalived has put on the uplink, so the master too is
  * drained until keepalived stops.
  */
 #include "migrate/command.h"
@@ -55,7 +56,7 @@ struct migration {
     struct snapshot *facts; /* the latest status; empty if the daemon did not reply */
     struct conf conf;
     uint32_t absent; /* bit per routed VIP that this host lacks while keepalived runs */
-    uint32_t copies; /* bit per routed VIP that keepalived has on the uplink */
+    uint32_t copies; /* bit per routed cloud VIP that keepalived has on the uplink */
 };
 
 static bool run(const struct migration *self, const char *const *words)
@@ -227,8 +228,8 @@ static bool save_drain(const struct migration *self, const char *vip)
     return ret;
 }
 
-/* Before the daemon starts, drains each VIP for which the daemon could not tell whether keepalived
- * has it. */
+/* If the daemon is not running yet, drains each routed VIP in advance for which the daemon would be
+ * unable to tell whether keepalived has it. */
 static bool hold_back(struct migration *self)
 {
     if (!survey(self))
@@ -269,7 +270,7 @@ static bool prepare(struct migration *self)
                       "See 'vipgossip doctor'.\n");
         return false;
     }
-    (void)await(self, is_placed, TAKEOVER_MS); /* the first probe reveals a foreign holder */
+    (void)await(self, is_placed, TAKEOVER_MS); /* lets the first probe find another holder */
     if (!survey(self) || !RUN(self, "systemctl", "--quiet", "disable", "keepalived") ||
         (!is_master(self) && !stop_keepalived(self)))
         return false;
@@ -298,8 +299,8 @@ static bool watch(struct migration *self)
                     (void)survey(self); /* keepalived may have moved a VIP meanwhile */
                 (void)stop_keepalived(self);
             }
-            /* A node in state fault retries periodically, and reports no conflict during a
-             * retry. */
+            /* Check twice that keepalived has no VIP left: a node in state fault retries
+             * periodically, and reports no conflict during a retry. */
             if (!progress_has_unseen(self->facts) && !progress_is_taken(self->facts) &&
                 !(await(self, is_placed, TAKEOVER_MS) && progress_is_taken(self->facts)))
                 break;
@@ -328,8 +329,8 @@ static bool finish(struct migration *self)
     }
     if (!progress_allows_finish(self->facts, self->err) || !survey(self))
         return false;
-    /* Hosts that have a routed VIP on their uplink cannot see each other's VIPs, so they must not
-     * wait for each other. */
+    /* A host on which keepalived has a routed VIP on the uplink skips this wait. Such hosts cannot
+     * see each other's VIPs, and would wait for each other. */
     if (self->copies == 0 && !await(self, progress_has_masters, TAKEOVER_MS)) {
         (void)fprintf(self->err,
                       "vipgossip: every node is drained for a VIP that keepalived may still have.\n"

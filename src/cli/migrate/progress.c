@@ -130,8 +130,8 @@ static bool nodes_allow_finish(const struct snapshot *facts, FILE *err)
     return false;
 }
 
-/* Returns a failed check of the VIP, or NULL. keepalived is master here, so its own script passes;
- * the check must have been converted incorrectly. */
+/* Returns a failed check of the VIP, or NULL. keepalived is master here, so its own script passes,
+ * and a failure means that the check was converted incorrectly. */
 static const struct snapshot_check *failed_check(const struct snapshot *facts,
                                                  const struct snapshot_vip *vip)
 {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* progress: how far a migration has come, read from the daemon's status (docs/STATUS.md). */
+/* progress: determines the stage of a migration from the daemon's status (docs/STATUS.md). */
 #ifndef MIGRATE_PROGRESS_H
 #define MIGRATE_PROGRESS_H
 
@@ -14,7 +14,7 @@ bool progress_is_ready(const struct snapshot *facts);
 /* Returns true if keepalived on this host has that VIP, or any VIP if `vip` is NULL. */
 bool progress_is_taken_here(const struct snapshot *facts, const struct snapshot_vip *vip);
 
-/* Returns true if keepalived has a VIP on any host, prepared or not. */
+/* Returns true if keepalived has a VIP on any host, even one that does not run vipgossipd yet. */
 bool progress_is_taken(const struct snapshot *facts);
 
 /* Returns true if every VIP is held by a node of the cluster. */
@@ -23,8 +23,8 @@ bool progress_has_holders(const struct snapshot *facts);
 /* Returns true if this node is drained for a routed VIP that keepalived may have elsewhere. */
 bool progress_has_unseen(const struct snapshot *facts);
 
-/* Returns true if each VIP that progress_has_unseen() counts has a live node that is not drained
- * for it. That node is keepalived's master. */
+/* Returns true if every routed VIP that keepalived may have elsewhere has a live node that is not
+ * drained for it. That node is keepalived's master. */
 bool progress_has_masters(const struct snapshot *facts);
 
 bool progress_has_peer(const struct snapshot *facts);

@@ -14,13 +14,14 @@
 #define KEY_BYTES  "abcdefghijklmnopqrstuvwxyz_"
 #define PATH_BYTES KEY_BYTES DIGITS "ABCDEFGHIJKLMNOPQRSTUVWXYZ/.+-"
 
-/* What the grammar allows next. Anything else is hidden: after a typo, it could be any value. */
+/* The token that the grammar expects next. Any other text is hidden, because after a typo it could
+ * be a secret value. */
 enum expected {
     EXPECTED_KEY,
     EXPECTED_EQUALS,
     EXPECTED_NAME, /* of a section */
     EXPECTED_VALUE,
-    EXPECTED_ITEM, /* of a list */
+    EXPECTED_ITEM, /* an item of a list */
     EXPECTED_COMMA,
 };
 
@@ -29,7 +30,7 @@ struct printer {
     FILE *out;
     json_t *secrets;
     enum expected expected;
-    unsigned flags; /* of the key whose value is next; 0 hides the value */
+    unsigned flags; /* flags of the current key; 0 hides its value */
     bool is_lost;   /* this line had a syntax error */
 };
 
@@ -138,7 +139,7 @@ static bool is_section(const char *word, size_t length)
     return false;
 }
 
-/* Finds a key in any section. Keys of the same name are redacted alike; a test ensures that. */
+/* Finds a key in any section. A test ensures that keys of one name are redacted the same way. */
 static const struct conf_keyword *find_key(const char *word, size_t length)
 {
     for (const struct conf_keyword *key = conf_keywords; key->name != NULL; key++)
@@ -152,7 +153,8 @@ static void show(const struct printer *printer, const char *text, size_t length)
     (void)fwrite(text, 1, length, printer->out);
 }
 
-/* Hides `length` bytes. In "Name: value" and "--name=value", the value alone is a secret too. */
+/* Hides `length` bytes, and records them as a secret. For "Name: value" and "--name=value", also
+ * records the value on its own. */
 static void hide(struct printer *printer, const char *text, size_t length)
 {
     const char *colon = memchr(text, ':', length);
@@ -170,9 +172,9 @@ static void hide(struct printer *printer, const char *text, size_t length)
     (void)fputs(SECRET_SHOWN, printer->out);
 }
 
-/* Prints a URL without "user:password@", query and fragment. A password may contain any byte, so it
- * extends to the last @ of the line; if that @ could belong to something else, only the scheme is
- * shown. */
+/* Prints a URL without "user:password@", query and fragment. A password may contain any byte, so
+ * everything up to the line's last @ is hidden. If that @ is in the query or after the URL, only
+ * the scheme is shown. */
 static void print_url(struct printer *printer, const char *text, size_t length)
 {
     const char *end = text + length;
@@ -206,8 +208,8 @@ static void print_program(struct printer *printer, const char *text, size_t leng
     printer->flags = 0;
 }
 
-/* A value that contains = or a quote may include the next key by mistake, and a URL may contain a
- * password. */
+/* Returns true if a value is safe to show. One with = or a quote may include the next setting by
+ * mistake, and a URL may contain a password. */
 static bool is_plain(const char *text, size_t length)
 {
     return strcspn(text, "=\"'") >= length && memmem(text, length, "://", 3) == NULL;
@@ -234,7 +236,7 @@ static void lose_track(struct printer *printer)
     printer->expected = EXPECTED_KEY;
 }
 
-/* A misspelt key is shown too, because it may be the reason for the report. */
+/* Prints a key. A misspelt key is shown too, because it may be the reason for the report. */
 static void print_key(struct printer *printer, const char *text, size_t length)
 {
     const bool has_value = is_followed_by(printer, '=');

@@ -15,9 +15,9 @@
  * replaced by SECRET_SHOWN and added to `secrets`. */
 void redact_configuration(const char *text, json_t *secrets, FILE *out);
 
-/* Reduces each error about a line of the file `path` to its location. Such an error may quote a
- * fragment or an earlier version of the line, which is not in `secrets`. Returns a new string, or
- * NULL. */
+/* Replaces the text of each error about a line of the file `path`, keeping its location. Such an
+ * error may quote a fragment or an earlier version of the line, which is not in `secrets`. Returns
+ * a new string, or NULL. */
 char *redact_errors(const char *text, const char *path);
 
 /* Adds `text` to the list, unless it is an address or too short to be a secret. */

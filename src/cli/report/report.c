@@ -198,7 +198,7 @@ static void print_all(const struct invocation *invocation, json_t *secrets, FILE
 {
     struct invocation recent = *invocation;
 
-    recent.since = "2d"; /* the history may have two thousand events */
+    recent.since = "2d"; /* the full history may have 2000 events */
     print_head(out);
     print_title(out, "status: the cluster as this node sees it");
     run(invocation, status_command, 0, out);
@@ -240,7 +240,7 @@ static char *make(const struct invocation *invocation)
     return ret;
 }
 
-/* Refuses an existing file, which another user might own or be able to read. */
+/* Writes a new file. Refuses an existing one, which another user might own or be able to read. */
 static int write_file(const char *path, const char *text, FILE *err)
 {
     const int fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0600);

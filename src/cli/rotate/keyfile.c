@@ -71,7 +71,7 @@ static void cut_key(struct keytext *keytext, int index)
         cut(line, *end == '\n' ? end + 1 : end);
 }
 
-/* Leaves only the old key, without a mark. */
+/* Removes the new key and KEYTEXT_MARK, leaving only the old key. */
 static void keep_old_key(struct keytext *keytext, const uint8_t new_key[static CONF_KEY_BYTES])
 {
     if (keytext->count == 2) {
@@ -110,7 +110,7 @@ bool keytext_place(const struct keytext *before, const uint8_t key[static CONF_K
 
 #define TEMPORARY      ".vipgossip-rotate.tmp"
 #define ACL            "system.posix_acl_access"
-#define ATTRIBUTES_MAX 4096 /* bytes of all names, and of one value */
+#define ATTRIBUTES_MAX 4096 /* buffer size for the list of xattr names, and for one value */
 
 int keyfile_open(const char *path, struct keyfile *ret)
 {

@@ -14,7 +14,7 @@
 #include <limits.h>
 #include <stddef.h>
 
-#define KEYTEXT_MAX  4096 /* the daemon refuses a file of this size */
+#define KEYTEXT_MAX  4096 /* the daemon refuses a file of this size or larger */
 #define KEYTEXT_MARK " # new key, added by vipgossip rotate"
 #define KEYTEXT_NONE (-1)
 

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * `vipgossip rotate`: one phase of a key rotation on this node [SPEC K5]. A phase plans the next
- * text of the key file, checks that the peers are ready for it, replaces the file and reloads.
+ * `vipgossip rotate`: runs one phase of a key rotation on this node [SPEC K5]. Each phase prepares
+ * the new contents of the key file, checks that the peers are ready, replaces the file and reloads
+ * the daemon.
  */
 #include "rotate/command.h"
 
@@ -25,8 +26,8 @@
 #include <unistd.h>
 
 enum peers_need {
-    PEERS_ACCEPT_SECOND, /* before the second key is used */
-    PEERS_USE_FIRST,     /* before the second key is removed */
+    PEERS_ACCEPT_SECOND, /* required before this node sends with the second key */
+    PEERS_USE_FIRST,     /* required before this node removes the second key */
 };
 
 struct peers_check {
@@ -36,7 +37,7 @@ struct peers_check {
     enum peers_need need;
 };
 
-/* A probe or its reply may be lost, and a path may be slow: each round waits twice as long. */
+/* Probes are repeated with a doubling timeout, as packets may be lost and a path may be slow. */
 #define FIRST_ROUND_MS 125
 #define LAST_ROUND_MS  1000
 
@@ -334,7 +335,7 @@ static int read_keys(struct rotation *self)
 {
     struct conf_keys keys;
     struct conf_error error;
-    /* called only for its error messages */
+    /* Read the keys as the daemon would, only to get the same error messages. */
     const int result = conf_keys_read(&self->conf, &keys, &error);
 
     sodium_memzero(&keys, sizeof(keys));

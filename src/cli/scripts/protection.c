@@ -24,7 +24,7 @@
 
 struct walk {
     const struct passwd *user;
-    char *done;          /* PATH_MAX bytes, without links; empty: the root directory */
+    char *done;          /* resolved so far, PATH_MAX bytes; empty: the root directory */
     char rest[PATH_MAX]; /* yet to be resolved */
     unsigned links;
 };
@@ -34,7 +34,8 @@ static bool is_trusted(uid_t uid, const struct passwd *user)
     return uid == 0 || uid == geteuid() || (user != NULL && uid == user->pw_uid);
 }
 
-/* An unreadable ACL is assumed to let others write. */
+/* Returns whether the ACL lets an untrusted user or group write. An unreadable ACL counts as
+ * yes. */
 static bool acl_lets_others_write(const char *path, const struct passwd *user)
 {
     struct {
@@ -65,8 +66,8 @@ static bool others_may_write(const char *path, const struct stat *status, const 
            (user == NULL || status->st_gid != 0 || acl_lets_others_write(path, user));
 }
 
-/* A sticky directory may be writable: only the owner can replace an entry, and the entry is checked
- * next. */
+/* Returns whether an untrusted user could modify this path component. A sticky directory may be
+ * writable by others: only an entry's owner can replace it, and the entry is checked next. */
 static bool is_exposed(const char *path, const struct stat *status, const struct passwd *user)
 {
     const bool is_sticky = S_ISDIR(status->st_mode) && (status->st_mode & S_ISVTX) != 0;
@@ -106,7 +107,8 @@ static bool follow(struct walk *walk, uid_t owner)
     return true;
 }
 
-/* Moves one component from `rest` to `done`. Returns false if it is missing or exposed. */
+/* Moves one component from `rest` to `done`. Returns false if it is missing, or if an untrusted
+ * user could modify it. */
 static bool step(struct walk *walk)
 {
     const char *name = walk->rest + strspn(walk->rest, "/");

@@ -34,7 +34,8 @@ struct server {
     struct conf conf; /* loaded when the service started */
 };
 
-/* Loads the configuration. Write access to it would allow running anything as root. */
+/* Loads the configuration, provided that only root can change it: anyone with write access could
+ * run any command as root. */
 static bool load(struct server *server)
 {
     struct conf_error error;
@@ -120,8 +121,8 @@ static uint8_t run(const struct script_request *request, int client, FILE *log)
     return (uint8_t)(end.code >= 0 ? end.code : EXIT_SIGNALED + end.signal);
 }
 
-/* Handles one request in a child process. After an edit the daemon may have the old or the new
- * configuration, so the commands of both are allowed. */
+/* Handles one request in a child process. If the file has been edited, the daemon may be running
+ * the old or the new version, so the commands of both are allowed. */
 static void serve(struct server *server, int client)
 {
     char bytes[SCRIPT_REQUEST_BYTES];
@@ -188,7 +189,7 @@ int scripts_command(const struct invocation *invocation)
         return CLI_REFUSED;
     server->path = invocation->config != NULL ? invocation->config : CONF_FILE_DEFAULT;
     server->log = invocation->streams.err;
-    (void)load(server); /* after a failure the list is empty, and each request tries again */
+    (void)load(server); /* on failure no command is allowed; each request retries the load */
     (void)fcntl(STDIN_FILENO, F_SETFL, 0); /* systemd passes a non-blocking socket */
     const int code = accept_all(server);
     free(server);

@@ -39,8 +39,9 @@ static void hash_between(const char *open, const char *close, char text[static H
 
 #define BLOCK_BYTES     16384
 #define EVENT_BYTES_MAX (UPSTREAM_EVENT_BYTES + 16)
-/* An SSE comment. Browsers report a stream as open only once data arrives, and a dead connection is
- * noticed only on a write. "retry" makes a browser reconnect after one second. */
+/* A server-sent events comment, used as a keepalive. Browsers report a stream as open only once
+ * data arrives, and a dead connection is noticed only on a write. "retry" makes a browser reconnect
+ * after one second. */
 #define KEEPALIVE "retry: 1000\n:\n\n"
 
 /* Copies as much of the client's next event as fits. */
@@ -69,7 +70,7 @@ static ssize_t read_events(void *arg, uint64_t position, char *buffer, size_t si
     size_t used = 0;
 
     (void)position;
-    /* A client that has fallen behind the ring buffer must reconnect. */
+    /* A client whose next event has been overwritten in the ring buffer must reconnect. */
     if (client->is_closing || client->event < upstream_first_event(upstream))
         return MHD_CONTENT_READER_END_OF_STREAM;
     if (client->offset == 0 && now_ms - client->written_ms >= KEEPALIVE_MS) {
@@ -176,7 +177,8 @@ static enum MHD_Result defer_or_refuse(struct http_client *client, enum upstream
                   why->remedy);
 }
 
-/* The policy allows only the page's own script and style, and requests to this server. */
+/* Sends the status page. Its Content-Security-Policy allows only the page's own script and style,
+ * and requests to this server. */
 static enum MHD_Result answer_page(struct http_client *client)
 {
     char script[HASH_TEXT];
@@ -308,7 +310,7 @@ enum MHD_Result answer_request(void *server, struct MHD_Connection *connection, 
     (void)upload_size;
     if (client == NULL)
         return MHD_NO;
-    if (*context == NULL) { /* first call, with only the headers; the next has the whole request */
+    if (*context == NULL) { /* first call for this request: only the headers have arrived */
         *context = client;
         client->requested_ms = uv_now(client->server->loop);
         return refuse_if_invalid(client, method);

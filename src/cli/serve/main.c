@@ -55,7 +55,8 @@ static const struct sandbox_call calls[] = {
     {SCMP_SYS(ioctl), {{1, SANDBOX_WHOLE, FIONREAD}}},
 };
 
-/* Switches the real IDs temporarily, as access() uses those. A missing socket may appear later. */
+/* Returns true if `user` may connect to `socket`, or if the socket does not exist yet. Switches the
+ * real IDs temporarily, because access() checks those. */
 static bool may_connect(const struct privilege_user *user, const char *socket)
 {
     bool may = false;
@@ -143,7 +144,7 @@ static int run(uv_loop_t *loop, int fd, const char *socket, const struct request
 static int serve(int fd, const char *socket, const struct request_names *names)
 {
     uv_loop_t loop;
-    int error = sandbox_refuse_rings(); /* libuv would set up io_uring with the loop */
+    int error = sandbox_refuse_rings(); /* or uv_loop_init() would set up io_uring */
     int code;
 
     if (error == 0 || error == -ENOSYS)

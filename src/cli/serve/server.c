@@ -117,7 +117,7 @@ static void on_upstream_changed(void *arg)
     run_http(server);
 }
 
-/* If no slot is free, evicts the client that has been sending its request for the longest. */
+/* If no slot is free, evicts the client that has spent the longest time sending its request. */
 static bool make_room(struct server *server)
 {
     struct http_client *slow = NULL;

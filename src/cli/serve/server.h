@@ -19,8 +19,8 @@
 
 #define CLIENTS_MAX    64
 #define FOLLOWERS_MAX  32    /* event streams; the other slots stay free for requests */
-#define READ_MS_MAX    10000 /* time to send a request, however steadily it trickles in */
-#define ANSWER_MS_MAX  60000 /* time to read the response */
+#define READ_MS_MAX    10000 /* total time that a client has to send its request */
+#define ANSWER_MS_MAX  60000 /* time that a client has to read the response */
 #define EVICT_AFTER_MS 1000  /* a slower request may lose its slot to a new client */
 #define KEEPALIVE_MS   15000
 

@@ -15,12 +15,13 @@
 
 #define BUFFER_FIRST (64U * 1024U)
 
-/* Remedies. Only the daemon knows whether it runs in a container, so they cover both cases. */
+/* Advice for the user. Only the daemon knows whether it runs in a container, so each text covers
+ * both cases. */
 #define START    "run 'systemctl start vipgossipd' or start the vipgossip container"
 #define RESTART  "run 'systemctl restart vipgossipd' or restart the vipgossip container"
 #define READ_LOG "read 'journalctl -u vipgossipd' or the container's log"
 
-/* Callbacks of an exchange. None is called before exchange_start() has returned. */
+/* Callbacks for a request to the daemon. None is called before exchange_start() has returned. */
 struct exchange_listener {
     void (*opened)(struct upstream *upstream);               /* the request is sent; optional */
     void (*value)(struct upstream *upstream, json_t *value); /* takes ownership of `value` */
@@ -201,7 +202,7 @@ static struct exchange *exchange_start(struct upstream *upstream, const char *re
 
 /* --- status and events --- */
 
-#define FRESH_MS 200  /* a status of this age is served from the cache */
+#define FRESH_MS 200  /* a status up to this age is served from the cache */
 #define WAIT_MS  3000 /* timeout for the daemon's reply */
 #define RETRY_MS 1000 /* delay before subscribing to events again */
 
@@ -213,8 +214,8 @@ static const struct upstream_failure out_of_memory = {
 void upstream_init(struct upstream *upstream, uv_loop_t *loop, const char *socket)
 {
     memset(upstream, 0, sizeof(*upstream));
-    /* libuv opens a file for its first stream, and jansson for its first object. Trigger both now,
-     * before the sandbox forbids it. */
+    /* libuv opens a file when it creates its first stream, and jansson when it creates its first
+     * object. Trigger both now, before the sandbox forbids opening files. */
     json_object_seed(0);
     (void)uv_pipe_init(loop, &upstream->first, 0);
     uv_close((uv_handle_t *)&upstream->first, NULL);
@@ -277,7 +278,8 @@ const char *upstream_event(const struct upstream *upstream, uint64_t number)
                : NULL;
 }
 
-/* The daemon replays its stored events to each new subscription. */
+/* Returns true if the event is already buffered. The daemon replays its stored events to each new
+ * subscriber. */
 static bool is_known(const struct upstream *upstream, const char *line)
 {
     for (uint64_t n = upstream_first_event(upstream); n < upstream->event_count; n++) {

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Caches the daemon's status and events for all HTTP clients. However many there are, the daemon
- * sees one status request at a time, at most a few per second, and one event subscription.
+ * Caches the daemon's status and events for all HTTP clients. Regardless of the number of clients,
+ * the daemon sees one status request at a time, at most a few per second, and one event
+ * subscription.
  */
 #ifndef SERVE_UPSTREAM_H
 #define SERVE_UPSTREAM_H

@@ -79,7 +79,7 @@ static int connect_to(const char *path, bool follow, struct client_error *error)
     fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
     if (fd < 0)
         return fail(error, "cannot create a socket (%s): see 'ulimit -n'", strerror(errno));
-    /* A frozen daemon does not accept; the send timeout also limits connect(). */
+    /* A hung daemon never accepts the connection. The send timeout also applies to connect(). */
     (void)setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &wait, sizeof(wait));
     if (!follow)
         (void)setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &wait, sizeof(wait));
@@ -170,7 +170,8 @@ int client_next(struct client *client, json_t **ret, struct client_error *error)
     }
 }
 
-/* Takes ownership of `value`, which is NULL if the bytes were invalid. */
+/* Checks a decoded reply, and returns as client_next() does. Takes ownership of `value`, which is
+ * NULL if the bytes were invalid. */
 static int take_value(json_t *value, json_t **ret, struct client_error *error)
 {
     const char *refusal;

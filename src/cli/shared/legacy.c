@@ -4,7 +4,7 @@
 
 #include <stddef.h>
 
-/* The reasons as 0.1.0 words them. They are lookup keys, and must never be reworded. */
+/* The reason texts of release 0.1.0. They are lookup keys, and must never be reworded. */
 static const struct {
     const char *code;
     const char *sentence;

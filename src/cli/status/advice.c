@@ -67,7 +67,7 @@ struct advice_text advice_apply(const struct snapshot *facts, const char *node)
     const struct wording restart = {"run 'systemctl restart vipgossipd'",
                                     "recreate the vipgossip container"};
 
-    if (facts->waits_for != NULL && !facts->environment) /* a waiting daemon cannot reload */
+    if (facts->waits_for != NULL && !facts->environment) /* cannot reload during startup */
         return advice_restart(facts, node);
     return phrase(facts, facts->environment ? restart : reload, node);
 }
@@ -100,8 +100,9 @@ bool advice_names_node(const char *text, const char *node)
     return !isalnum((unsigned char)text[strspn(text, ".-_")]);
 }
 
-/* Returns whether a command needs `path` as an option; `after` is the text that follows the
- * command. Peers are assumed to use the same path, unless it contains this node's name. */
+/* Returns whether a suggested command needs an option for `path`, because that is not the `usual`
+ * one. `after`, the text after the command, tells on which node it is to run. Peers are assumed to
+ * use the same path, unless it contains this node's name. */
 static bool is_needed(const struct snapshot *facts, const char *path, const char *usual,
                       const char *after)
 {
@@ -129,7 +130,7 @@ static void print_command(const struct snapshot *facts, const char *command, con
     const char *last = strrchr(command, '&') != NULL ? strrchr(command, '&') + 1 : command;
     const char *ours = last + strspn(last, " ");
 
-    /* a command with sudo runs on the host, so it needs no docker exec */
+    /* A command with sudo runs on the host, so it needs no `docker exec`. */
     const bool is_sudo = begins(ours, "sudo ");
 
     ours += is_sudo ? strlen("sudo ") : 0;

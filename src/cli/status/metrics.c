@@ -3,8 +3,8 @@
  * The status as numbers: `vipgossip metrics`, and the performance data of `status --perfdata`.
  *
  * A metric family is a table row that names a JSON key and its unit; an unknown value has no
- * sample. Names and units follow OpenMetrics: base units, and `_total` for counters. The two
- * formats differ only in how they announce a family.
+ * sample. Names and units follow OpenMetrics: base units, and `_total` for counters. The
+ * OpenMetrics and Prometheus formats differ only in a family's TYPE and HELP lines.
  */
 #include "status/metrics.h"
 
@@ -144,8 +144,8 @@ enum type {
     TYPE_COUNT,
 };
 
-/* OpenMetrics announces the family's name, and the older format the samples' name. A parser of the
- * older format rejects the whole text if it meets an unknown type. */
+/* In TYPE and HELP lines, OpenMetrics uses the family's name, while the older Prometheus format
+ * includes the suffix. A Prometheus parser rejects the whole text if it meets an unknown type. */
 static const struct {
     const char *name;
     const char *prometheus_name;
@@ -232,8 +232,8 @@ static void print_sample(FILE *out, const struct family *family, const char *lab
     (void)fprintf(out, " %.15g\n", value);
 }
 
-/* Prints families with one sample for each element of `list`, whose name is the value of `label`.
- * Without a label, `list` is the only object. */
+/* Prints each family with one sample per element of `list`; `label` is set to the element's name.
+ * If `label` is NULL, `list` is a single object instead. */
 static void print_families(const struct text *text, const struct family *families,
                            const char *label, const json_t *list)
 {
@@ -265,7 +265,7 @@ static void print_states(FILE *out, struct labelled current, const char *const *
     }
 }
 
-/* Prints a sample of a VIP that has a second label. */
+/* Prints a sample with the label "vip" and one other label. */
 static void print_vip_sample(FILE *out, const char *family, const struct snapshot_vip *vip,
                              struct labelled sample)
 {

@@ -38,7 +38,7 @@ enum peer_state peer_state(const struct snapshot_node *node)
     return node->state == NODE_IS_LEFT ? PEER_LEFT : PEER_ALIVE;
 }
 
-/* Even a relayed record reports whether the peer hears this node. */
+/* Whether the peer hears this node is known even if its heartbeats arrive only through a relay. */
 enum peer_path peer_path(const struct snapshot_node *node)
 {
     if (node->path == NULL || snapshot_is(node->path, "direct"))

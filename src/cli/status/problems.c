@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Runs the rules in order. Also has their shared helpers, and the rules about this node itself. */
+/* Runs the rules that find problems. Also contains the helpers that they share, and the rules about
+ * this node itself. */
 #include "status/problems.h"
 
 #include "problems_view.h"
@@ -67,8 +68,8 @@ bool problems_is_unserved(const struct view *view, const struct snapshot_vip *vi
            (vip->next == NULL || problems_is_vacant_too_long(view, vip->since_ms));
 }
 
-/* A check is stale once its result is this much overdue. A checker that died is back after a second
- * or two, which is not worth a warning. */
+/* A check is stale once its result is this much overdue. If the process that runs the checks dies,
+ * it restarts within a second or two, which is not worth a warning. */
 #define STALE_MS 5000
 
 static const char *const status_names[] = {
@@ -133,8 +134,8 @@ static void judge_mute(const struct view *view)
     }
 }
 
-/* Reports that this host stays idle as a duplicate node. This is only a warning, because the other
- * host keeps serving. */
+/* Reports that this host stays idle because another host runs as the same node. This is only a
+ * warning, because the other host keeps serving. */
 static void report_idle_duplicate(const struct view *view)
 {
     problems_add(view, WARNING("duplicate_of_this_node"),
@@ -212,8 +213,8 @@ static void judge_check(const struct view *view, const struct snapshot_check *ch
     }
 }
 
-/* Reports managers of different swarms. The newest view of the swarm is chosen by log index, and
- * the indexes of two swarms are not comparable. */
+/* Reports nodes that are managers of different Docker Swarms. The newest report on the swarm is
+ * chosen by its Raft log index, and the indexes of two swarms are not comparable. */
 static void judge_swarm(const struct view *view, const struct snapshot_list *split)
 {
     const char *one = split->items[0];

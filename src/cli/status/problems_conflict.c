@@ -3,8 +3,8 @@
  * Conflicts over an address or a name: another host that answers for a VIP, another program that
  * has added it, duplicate nodes, and a VIP that flaps.
  *
- * The other host may be a node that is not heard, or may own the address. No remedy here therefore
- * removes an address unconditionally.
+ * The other host may be a node whose heartbeats are lost, or the rightful owner of the address. So
+ * no remedy here advises removing an address unconditionally.
  */
 #include "problems_view.h"
 
@@ -17,7 +17,7 @@
 
 /* A standby probes an address about every ten seconds, and a host that has it replies. */
 #define PROBED_WITHIN_MS 15000
-/* Extra delay for each other VIP, because a record reports on one VIP at a time. */
+/* Extra delay for each other VIP, because a node reports its probe results one VIP at a time. */
 #define GOSSIPED_WITHIN_MS 2000
 
 bool problems_conflict_is_over(const struct snapshot *facts, const struct snapshot_vip *vip)
@@ -78,8 +78,9 @@ static void report_unreachable_node(const struct view *view, const struct snapsh
                         node);
 }
 
-/* Reports a conflict that is probably caused by one of `nodes`. The host cannot be identified: a
- * node that restarted with a new key has not learnt its peers' MAC addresses. */
+/* Reports a conflict that is probably caused by one of `nodes`, which have a different key or
+ * cluster name. Which one is unknown: a node that restarted with a new key has not learnt its
+ * peers' MAC addresses. */
 static void report_mismatched(const struct view *view, const struct snapshot_vip *vip,
                               const struct snapshot_list *nodes)
 {
@@ -277,8 +278,8 @@ void problems_find_moves(const struct view *view, const struct snapshot_vip *vip
 
     if (vip->moves < MOVES_MANY && !is_known)
         return;
-    /* Moves and losses are counted over separate periods, so `moves` may have been reset
-     * already. */
+    /* All moves and failovers from a silent holder are counted over separate periods, so `moves`
+     * may have been reset already. */
     if (vip->moves < LOSSES_MANY)
         (void)snprintf(text, sizeof(text), "VIP %s has left %s %" PRId64 " times", vip->name,
                        snapshot_or(silence->node, "?"), silence->count);

@@ -50,7 +50,7 @@ static struct snapshot_list largest_group(const struct view *view, const char *e
     return best;
 }
 
-/* Returns " (VIP mail)": the VIPs that differ, as far as the records show. */
+/* Returns text such as " (VIP mail)" that names the VIPs known to differ on that node, or "". */
 static struct names difference(const struct snapshot_node *node)
 {
     const struct snapshot_list *vips = &node->config_vips;
@@ -62,8 +62,8 @@ static struct names difference(const struct snapshot_node *node)
 }
 
 /* Reports that the configuration of `outlier` differs from that of `others`. The remedy never
- * overwrites a configuration, which may be the first of a rollout, contain host-specific settings,
- * or not have been loaded yet. */
+ * advises overwriting a configuration: it may be the first updated one in a rollout, contain
+ * host-specific settings, or not have been loaded yet. */
 static void report_mismatch(const struct view *view, const char *outlier,
                             const struct snapshot_list *others, const char *where)
 {
@@ -171,7 +171,7 @@ static void advise_mismatch(const struct view *view, struct mismatch mismatch,
 
 /* The other nodes, grouped by why they are not heard. */
 struct silence {
-    unsigned count; /* nodes that should be heard */
+    unsigned count; /* peers that were not shut down cleanly */
     unsigned silent;
     struct snapshot_list names; /* the nodes counted in `count` */
     struct snapshot_list wrong_key;
@@ -324,9 +324,9 @@ static void judge_mismatch(const struct view *view, const struct snapshot_node *
     problems_remedy(view, "%s", text.remedy);
 }
 
-/* Reports a dead node, using any ICMP error to name the cause. A host without the daemon reports
- * its closed port at once, but a powered-off host causes an error only after its ARP entry expires.
- * Silence alone must therefore not be blamed on the daemon. */
+/* Reports a dead node, using any ICMP error to name the cause. A running host without the daemon
+ * sends "port unreachable" at once, while a powered-off host causes an error only after its ARP
+ * entry expires. So without an ICMP error, the daemon must not be blamed. */
 static void judge_dead(const struct view *view, const struct snapshot_node *node)
 {
     const char *name = node->name;
@@ -397,7 +397,7 @@ static bool is_grouped(const struct view *view, const struct snapshot_list *name
     return false;
 }
 
-/* Reports an unhealthy peer. This node's own checks are judged one by one. */
+/* Reports an unhealthy peer. This node's own checks are reported individually, by judge_check(). */
 static void judge_health(const struct view *view, const struct snapshot_node *node)
 {
     const struct snapshot_list *vips = &node->unhealthy_vips;
@@ -417,7 +417,8 @@ static void judge_health(const struct view *view, const struct snapshot_node *no
                     node->name, is_grouped(view, vips) ? " or interface" : "");
 }
 
-/* Returns whether a live peer hears none of the other live nodes, which points at its own host. */
+/* Returns whether a live peer hears none of the other live nodes, which suggests a fault on that
+ * peer's host. */
 static bool is_isolated(const struct view *view, const struct snapshot_node *node)
 {
     const size_t others = count_live(view) - 1;

@@ -44,7 +44,8 @@ static bool find_unanswered(const struct view *view)
     return true;
 }
 
-/* Reports a routed VIP without `join`. Once broadcasts have found a peer, this is only a note. */
+/* Reports a routed VIP in a configuration without `join`. Once broadcasts have found a peer,
+ * `status` prints only a note instead. */
 static bool find_missing(const struct view *view)
 {
     const struct snapshot *facts = view->facts;
@@ -175,7 +176,7 @@ void problems_find_redundancy(const struct view *view)
     const bool is_new =
         facts->starting || (facts->uptime_ms < GRACE_MS && facts->counters.deaths <= 0);
     int live = 0;
-    int missed = 0; /* nodes that another rule reports, or that are restarting */
+    int missed = 0; /* nodes that are down, but restarting or reported by another rule */
 
     EACH_NODE (node, facts) {
         if (peer_is_live(node))

@@ -56,7 +56,8 @@ bool problems_is_unserved(const struct view *view, const struct snapshot_vip *vi
 /* Sets the remedy for a node that hears no peer while some host answers for a VIP. */
 void problems_advise_unreachable_peer(const struct view *view);
 
-/* Sets view->cut_off if this node is cut off. Its other symptoms are then not reported. */
+/* Sets view->cut_off if this node is cut off from its peers. Problems that follow from that are
+ * then not reported. */
 void problems_find_cause(struct view *view);
 /* Reports view->cut_off, as critical if a VIP is affected. */
 void problems_report_cause(const struct view *view);
@@ -67,19 +68,20 @@ bool problems_find_conflict(const struct view *view, const struct snapshot_vip *
 bool problems_has_mismatch(const struct view *view);
 /* Reports a VIP that another program has added. Returns true if that leaves it without a holder. */
 bool problems_find_taken(const struct view *view, const struct snapshot_vip *vip);
-/* Returns a node whose name two daemons use, or NULL. A duplicate explains conflicts and moves. */
+/* Returns a node that two hosts claim to be, or NULL. That would explain VIP conflicts and
+ * moves. */
 const struct snapshot_node *problems_duplicate_node(const struct view *view);
 void problems_find_duplicate(const struct view *view);
 void problems_find_moves(const struct view *view, const struct snapshot_vip *vip);
 /* Reports nodes whose configuration differs from that of the others. */
 void problems_find_config(const struct view *view);
-/* Reports ambiguous names, and nodes that have other addresses for a VIP. */
+/* Reports ambiguous node names, and nodes on which a VIP is configured with different addresses. */
 void problems_find_identity(const struct view *view);
 /* Reports too few nodes or standbys. Runs last, because most other problems explain a shortage. */
 void problems_find_redundancy(const struct view *view);
 bool problems_is_vacant_too_long(const struct view *view, int64_t vacant_ms);
-/* Returns the status of a node that waits for an address: CRITICAL once startup is over, because it
- * serves nothing and hears no holder. */
+/* Returns the status of a node that is still waiting for its own address. It is CRITICAL once the
+ * startup grace period is over, because the node serves no VIP and knows of no other holder. */
 enum status problems_status_of_waiting(const struct view *view);
 void problems_find_node(const struct view *view, const struct snapshot_node *node);
 

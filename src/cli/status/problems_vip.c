@@ -122,8 +122,8 @@ static void report_link(const struct view *view, const struct snapshot_vip *vip,
         problems_remedy(view, "create the interface, or correct its name in %s and %s",
                         configuration, apply.text);
     } else if (vip->link == LINK_IS_PORT) {
-        /* Both the host's address and the VIP must move off the port; doctor finds out which has
-         * not. */
+        /* Both the host's address and the VIP must move from the port to its bridge or bond.
+         * `vipgossip doctor` finds out which is still on the port. */
         problems_add(view, PROBLEM(status, "interface_is_port"), "%s: interface %s is a port of %s",
                      head, interface, port_of);
         problems_remedy(view,
@@ -301,8 +301,9 @@ static void judge_routes(const struct view *view, const struct snapshot_vip *vip
     }
 }
 
-/* Returns whether a switchover is in progress. A releasing node is `holder`, but is not in
- * `holders`. In mode quorum that lasts until the service has stopped. */
+/* Returns whether a switchover is in progress, and warns if it is slow or the holder is unfit. A
+ * node that is releasing the VIP is still `holder`, but no longer in `holders`. In mode quorum that
+ * lasts until the VIP's service has stopped. */
 static bool judge_switchover(const struct view *view, const struct snapshot_vip *vip,
                              const char *holder)
 {
@@ -324,8 +325,8 @@ static bool judge_switchover(const struct view *view, const struct snapshot_vip 
     return true;
 }
 
-/* Returns whether the next candidate is in a better tier (healthy, unhealthy, drained) than the
- * holder. */
+/* Returns whether the next candidate ranks above the holder in the order healthy, unhealthy,
+ * drained. */
 static bool has_better_successor(const struct view *view, const struct snapshot_vip *vip,
                                  int64_t tier)
 {
@@ -337,8 +338,8 @@ static bool has_better_successor(const struct view *view, const struct snapshot_
                                     !snapshot_has(&next->unhealthy_vips, vip->name));
 }
 
-/* Reports that a better node is up but has not taken over. It waits for its preempt_delay, or for
- * the results of checks that may be failing on all nodes. */
+/* Reports that a better node is up but has not taken over. That node is waiting for its
+ * preempt_delay, or for check results that show whether the checks fail on all nodes. */
 static void report_successor_waits(const struct view *view, const struct snapshot_vip *vip,
                                    int64_t tier)
 {
@@ -452,10 +453,11 @@ void problems_find_vip(const struct view *view, const struct snapshot_vip *vip)
     explained = judge_link(view, vip) || explained;
     explained = judge_held_on_link(view, vip) || explained;
     if (is_consequence(view, vip)) {
-        /* A split brain is worse than its cause, so report it anyway. */
+        /* A split brain is more serious than the isolation that caused it, so report it anyway. */
         if (vip->holder != NULL && problems_duplicate_node(view) == NULL)
             (void)problems_find_conflict(view, vip);
-        /* Local failures have their own causes, and this may be the last live node. */
+        /* Still report local failures: they have other causes, and this may be the last live
+         * node. */
         if (!explained && vip->state == VIP_IS_FAULT && !yields_to_other_host(vip))
             (void)judge_faults(view, vip);
         judge_service(view, vip);

@@ -377,8 +377,8 @@ static void complete(const json_t *json, struct snapshot *ret)
         ret->environment = snapshot_is(ret->nodes[0].name, ret->nodes[0].addresses.items[0]);
     if (json_object_get(json, "container") == NULL)
         ret->container = ret->environment;
-    /* An old daemon only counts authentication failures. The count proves a wrong key only if the
-     * node was never heard. */
+    /* An old daemon reports only a count of authentication failures. That proves a wrong key only
+     * if no valid packet from the node has ever arrived. */
     for (size_t i = 0; i < ret->nodes_count; i++) {
         const json_t *node = json_array_get(json_object_get(json, "nodes"), i);
 

@@ -120,7 +120,8 @@ static enum colour vip_state_colour(const struct snapshot_vip *vip)
     return vip->state == VIP_IS_HOLDING ? COLOUR_GREEN : COLOUR_NONE;
 }
 
-/* Adds how many standbys reach the VIP: "by 2", "by 1, not by 1", or "-" before the first probe. */
+/* Adds a cell with the number of standbys whose probes reach the VIP: "by 2", "by 1, not by 1", or
+ * "-" before the first probe. */
 static void add_reach(struct table *table, const struct snapshot_vip *vip)
 {
     const size_t reached = vip->verified_by.count;

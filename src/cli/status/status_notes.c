@@ -173,14 +173,15 @@ static void print_stalls(const struct snapshot *facts, FILE *out)
     }
 }
 
-/* Returns whether the node was still sending packets with the wrong key or cluster name when it
- * stopped being silent, or later. */
+/* Returns whether a wrong key or cluster name explains why a node seemed silent: its last such
+ * packet arrived around the end of the silence, or later. Both arguments are ages. */
 static bool explains_silence(int64_t age_ms, int64_t silence_ms)
 {
     return age_ms >= 0 && age_ms <= silence_ms + SILENCE_LAG_MS;
 }
 
-/* Notes a move caused by a holder that was briefly silent. Repeated moves are a problem instead. */
+/* Notes a failover caused by a holder that was briefly silent. Repeated ones are reported as a
+ * problem instead. */
 static void print_brief_silence(const struct snapshot *facts, const struct snapshot_vip *vip,
                                 FILE *out)
 {

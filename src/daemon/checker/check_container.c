@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: MIT
 /*
- * The container check passes if a container of the service runs on this host, and is healthy if it
- * has a health check.
+ * The container check passes if a container of the service runs on this host and, if the container
+ * has a health check, is healthy.
  *
- * The check follows the engine's events, because only they reveal that a container has been told to
- * stop. A normal run sends just a /_ping, since a hung stream looks like a quiet one. Containers
- * are listed after an event, periodically, and on every run while there is no stream. A listing
- * outlives a run that times out and is used by the next one, so a slow engine still gets to reply.
- * While the stream keeps the last list current, no run waits for the periodic listing. With Podman,
- * each run also inspects the containers that have a health check.
+ * The check subscribes to Docker's event stream, because only an event reveals that a container has
+ * been told to stop. A normal run just sends /_ping, since a hung stream looks like a quiet one.
+ * Containers are listed after an event, periodically, and on every run while there is no stream. If
+ * a run times out, its listing continues and the next run uses it, so that a slow Docker still gets
+ * to reply. While the stream keeps the last list current, no run waits for the periodic listing.
+ * With Podman, each run also inspects the containers that have a health check.
  */
 #include "docker.h"
 #include "docker_containers.h"
@@ -21,9 +21,9 @@
 #include <string.h>
 #include <time.h>
 
-/* Periodic listings are needed because the engine drops events if a reader is slow. */
+/* Periodic listings are needed because Docker drops events if a reader is slow. */
 #define LIST_EVERY_NS    (30 * NS_PER_S)
-#define LIST_PATIENCE_NS (10 * NS_PER_S) /* then a later run restarts the listing */
+#define LIST_PATIENCE_NS (10 * NS_PER_S) /* a listing that takes longer is restarted */
 #define LIST_MAX         (32 * 1024 * 1024)
 
 /* The filter is {"type":["container"],"event":["start",...]}. Without it, each run of a health
@@ -41,15 +41,15 @@ struct watch {
     struct docker docker;
     struct containers containers;
     struct fetch *stream; /* /events, or NULL */
-    bool is_refused;      /* the engine has rejected the request for /events */
+    bool is_refused;      /* Docker has rejected the request for /events */
     bool is_stale;        /* the list may have changed since it was requested */
     uint64_t listed_ns;   /* time of the last list; 0 if there is no valid one */
     struct query queries[CONTAINERS_QUERIES]; /* the parallel requests of one listing */
-    struct containers next;                   /* their replies so far */
+    struct containers next;                   /* the containers from the replies so far */
     uint64_t requested_ns;                    /* when the listing started */
     bool is_awaited;                          /* the current run is waiting for the listing */
     bool is_unused;                           /* the listing finished between two runs */
-    uint64_t similar_ns;                      /* last search for a similar name, or 0 */
+    uint64_t similar_ns;                      /* time of the last search for a similar name, or 0 */
 };
 
 static void request_list(struct task *task);
@@ -92,7 +92,8 @@ static void on_event(void *arg, const char *line, size_t length)
     task_run_now(task);
 }
 
-/* Forgets the stops seen so far, because without the stream a restart would go unnoticed. */
+/* Clears the containers' "stopping" marks, because without the event stream a restart would go
+ * unnoticed. */
 static void on_stream_ended(void *arg, const struct fetch_reply *reply)
 {
     const struct task *task = arg;
@@ -104,7 +105,8 @@ static void on_stream_ended(void *arg, const struct fetch_reply *reply)
         watch->containers.all[i].stops_until_ns = watch->next.all[i].stops_until_ns = 0;
 }
 
-/* `since` ensures that no event is lost between the listing and the start of the subscription. */
+/* Subscribes to /events. `since` ensures that no event is lost between the listing and the start of
+ * the subscription. */
 static void open_stream(struct task *task)
 {
     struct watch *watch = task->state;
@@ -130,7 +132,7 @@ static void conclude(struct task *task)
         task_run_within(task, verdict.wait_ns);
 }
 
-/* Ends the run and returns true if the request for `path` has failed. */
+/* If the request for `path` has failed, ends the run and returns true. */
 static bool has_failed(struct task *task, const struct fetch_reply *reply, const char *path)
 {
     const struct watch *watch = task->state;
@@ -143,7 +145,8 @@ static bool has_failed(struct task *task, const struct fetch_reply *reply, const
     return reply->error != NULL || reply->status != 200;
 }
 
-/* Inspects the next container. The list lacks its stop signal and, with Podman, its health. */
+/* Inspects the next container, because the list omits its stop signal and, with Podman, its
+ * health. */
 static void inspect_next(struct task *task)
 {
     struct watch *watch = task->state;
@@ -155,7 +158,8 @@ static void inspect_next(struct task *task)
         conclude(task);
         return;
     }
-    /* Inspection blocks while the engine works on a container. On a timeout, the list decides. */
+    /* Inspection blocks while Docker works on a container. If it times out, report the state from
+     * the container list. */
     task_expect(task, verdict.serves ? IPC_OUTCOME_OK : IPC_OUTCOME_GONE, "%s", verdict.detail);
     (void)snprintf(path, sizeof(path), "/containers/%s/json", container->id);
     request(task, path, on_details);
@@ -182,8 +186,8 @@ static void on_similar(void *arg, const struct fetch_reply *reply)
     conclude(task);
 }
 
-/* Continues a run with a current list. If nothing matches, looks for a similar name to suggest,
- * since the configured one may just lack the stack's prefix. */
+/* Continues a run once the container list is current. If nothing matches, looks for a similar name
+ * to suggest, since the configured name may just lack the Swarm stack's prefix. */
 static void use_list(struct task *task)
 {
     struct watch *watch = task->state;

@@ -7,7 +7,7 @@
 
 #include "common/span.h"
 
-/* The c-ares in Debian 12 lacks the replacements for the deprecated calls. */
+/* Allow deprecated calls, because the c-ares in Debian 12 lacks their replacements. */
 #define CARES_NO_DEPRECATED
 #include <ares.h>
 #include <arpa/nameser.h>
@@ -139,7 +139,8 @@ static void on_socket(void *arg, ares_socket_t socket, int reads, int writes)
     uv_close((uv_handle_t *)&watched->poll, on_closed);
 }
 
-/* Allows a single try, limited by the check's timeout. Lost packets are tolerated by `fall`. */
+/* Opens a c-ares channel that sends each query only once, and leaves the timeout to the check. The
+ * check's `fall` setting tolerates lost packets. */
 static int open_channel(struct run *run)
 {
     struct ares_options options = {.flags = ARES_FLAG_NOCHECKRESP,

@@ -1,18 +1,19 @@
 // SPDX-License-Identifier: MIT
 /*
  * The docker check passes if the Docker engine replies and its swarm is active. Since API 1.42,
- * /_ping reports both cheaply (in the Swarm header). Only /info has all the details, but the engine
- * starts two programs for each such request, so it is sent only periodically and after a change. On
- * any engine, /nodes reveals a change: a manager replies with a list, other nodes with an error
- * message that depends on their state.
+ * /_ping reports both cheaply (in the Swarm header). Only /info has all the details, but Docker
+ * starts two programs for each such request, so /info is requested only periodically and after a
+ * change. With any API version, /nodes reveals a change: a manager replies with a list, other nodes
+ * with an error message that depends on their state.
  *
  * A manager whose swarm has lost quorum is healthy, because its tasks keep running. /info may then
  * be slow, as it contacts the other managers, but that says nothing about this node.
  *
  * A manager's node list shows which nodes are drained or paused. It is polled rather than followed
  * through /events: the list would still be needed after each reconnect, a hung stream goes
- * unnoticed, and once per interval is fast enough for manual changes. Without quorum the list is
- * stale for a while, which its index makes harmless. Then /nodes hangs, and /info tells why.
+ * unnoticed, and once per interval is fast enough for manual changes. After quorum is lost, the
+ * list is stale for a while, which is harmless because it carries a version index. Later /nodes
+ * hangs, and /info gives the reason.
  */
 #include "docker_swarm.h"
 #include "task.h"
@@ -23,8 +24,8 @@
 #include <stdio.h>
 #include <string.h>
 
-/* Runs between two /info requests when nothing seems to change, so that a move to another swarm is
- * noticed. The second value applies while the swarm reports an error. */
+/* The number of runs between two /info requests when nothing seems to change, so that a move to
+ * another swarm is noticed. The second value applies while the swarm reports an error. */
 #define INFO_EVERY          30
 #define INFO_EVERY_ON_ERROR 5
 
@@ -38,17 +39,18 @@ struct engine {
     bool requested_info; /* the current run has requested /info */
 
     /* From the last /info. */
-    bool is_known; /* whether this node is in a swarm has been determined */
+    bool is_known; /* we know whether this node is in a swarm */
     bool is_manager;
     bool has_error;   /* the swarm reports an error, such as a lost quorum */
-    uint64_t own;     /* key of this node's NodeID; 0: not in a swarm */
+    uint64_t own;     /* nodes_key() of this node's NodeID; 0 if not in a swarm */
     char address[64]; /* the address that this node advertises to the swarm */
     enum ipc_outcome outcome;
     char detail[IPC_DETAIL_MAX];
     uint32_t manager_count;
     struct conf_address managers[IPC_MANAGERS_MAX];
 
-    /* From /nodes. A fingerprint of 0 means that the run has not requested it. */
+    /* From /nodes. A fingerprint summarizes the reply, to detect changes; it is 0 if the run has
+     * not requested /nodes. */
     uint64_t last_fingerprint; /* in the previous run */
     uint64_t fingerprint;      /* in the current run */
     char nodes_error[64];      /* why there is no node list; empty if there is one */
@@ -60,7 +62,7 @@ struct engine {
 static const struct {
     const char *state;
     const char *sentence;
-    const char *remedy; /* shown unless the engine gives a reason */
+    const char *remedy; /* shown unless Docker gives a reason */
     bool is_transient;  /* ends soon by itself, so the result is never cached */
 } states[] = {
     {"inactive", "this node is not in a swarm", "run 'docker swarm join'", false},
@@ -125,8 +127,9 @@ static void conclude(struct task *task)
               lacks_nodes ? engine->nodes_error : "");
 }
 
-/* Requests /nodes if this run still needs it, else ends the run. If /_ping reports the state, only
- * a manager needs /nodes. A manager without quorum would not reply. */
+/* Requests /nodes if this run still needs it, and otherwise ends the run. If /_ping reports the
+ * swarm state, only a manager needs /nodes. A manager without quorum is skipped, as it would not
+ * reply. */
 static void request_nodes_if_due(struct task *task)
 {
     const struct engine *engine = task->state;
@@ -146,7 +149,7 @@ static void request_nodes_if_due(struct task *task)
     request(task, "/nodes", on_nodes);
 }
 
-/* Handles a swarm state other than "active". `why` is the engine's explanation, or empty. */
+/* Handles a swarm state other than "active". `why` is Docker's explanation, or empty. */
 static void fail_state(struct task *task, const char *state, const char *why)
 {
     struct engine *engine = task->state;
@@ -222,7 +225,7 @@ static void on_nodes(void *arg, const struct fetch_reply *reply)
     take_nodes(engine, reply);
     if (engine->swarm.knows != 0 && task->report_swarm != NULL && task->conf->is_open)
         stack_refresh(&engine->stack, engine->swarm.index, engine->requested_info);
-    /* The low two bits of a key are 0, so 1 and 2 cannot collide with one. */
+    /* nodes_key() clears the low two bits, so its result is never 1 or 2. */
     engine->fingerprint = reply->error != NULL   ? 2
                           : reply->status == 200 ? 1
                                                  : nodes_key(reply->body);
@@ -232,7 +235,8 @@ static void on_nodes(void *arg, const struct fetch_reply *reply)
         request_info(task, false);
 }
 
-/* Records the managers' addresses as seeds for an open cluster. Workers know them too. */
+/* Records the addresses of the swarm's managers, where an open cluster (one that any host with the
+ * key may join) looks for peers. Docker reports them on workers too. */
 static void take_managers(struct engine *engine, const json_t *document)
 {
     const json_t *list = json_object_get(json_object_get(document, "Swarm"), "RemoteManagers");
@@ -284,7 +288,7 @@ static void judge_info(struct task *task, json_t *info)
     request_nodes_if_due(task);
 }
 
-/* Ends a run whose /info has failed, with the outcome that a timeout would have had. */
+/* Ends a run whose /info request has failed, with the same outcome as if it had timed out. */
 static void end_without_info(struct task *task, const char *why)
 {
     struct engine *engine = task->state;
@@ -319,8 +323,8 @@ static void on_info(void *arg, const struct fetch_reply *reply)
     }
 }
 
-/* Requests /info. Its failure does not fail the check if /_ping has reported an active swarm
- * (`is_active`), or on a manager, which may just be waiting for the other managers. */
+/* Requests /info. A failed request does not fail the check if /_ping has reported an active swarm
+ * (`is_active`), or if this node is a manager, which may just be waiting for the other managers. */
 static void request_info(struct task *task, bool is_active)
 {
     struct engine *engine = task->state;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The exec check passes if a program exits with 0. Its first line of output becomes the detail. */
+/* The exec check passes if a program exits with 0. Its first line of output is shown with the
+ * result. */
 #include "spawn.h"
 #include "task.h"
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* The http check passes if the status is in the expected range and the body contains the expected
- * text. For `grace` after a good response, no response also passes, so the server can restart. */
+ * text. For `grace` after a good response, it also passes if the server does not respond, to allow
+ * for a restart. */
 #include "fetch.h"
 #include "task.h"
 
@@ -12,7 +13,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#define PATH_SHOWN   50 /* characters of a path; the rest of the detail is for key and reason */
+#define PATH_SHOWN   50 /* characters of a path to show, leaving room for the error */
 #define GRACE_DETAIL "no response for %" PRIu64 " ms, within the grace period"
 
 struct http {
@@ -26,7 +27,7 @@ static bool has_grace(const struct task *task, uint64_t at_ns)
     return http->good_ns != 0 && at_ns - http->good_ns < task->check->grace_ns;
 }
 
-/* Ends the run and returns true if the response is not a good one. */
+/* If the response fails the check, ends the run and returns true. */
 static bool report_failure(struct task *task, const struct fetch_reply *reply)
 {
     const struct conf_check *check = task->check;
@@ -71,7 +72,7 @@ static const char *word_or_null(const struct task *task, const struct conf_words
     return words->count > 0 ? conf_word(task->conf, words, 0) : NULL;
 }
 
-/* Ends the run and returns true if the file is unreadable. libcurl would not give the reason. */
+/* If the file is unreadable, ends the run and returns true. libcurl would not report the cause. */
 static bool lacks_file(struct task *task, const char *key, const char *path)
 {
     if (path == NULL || access(path, R_OK) == 0)

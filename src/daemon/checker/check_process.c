@@ -131,7 +131,8 @@ static enum verdict find_by_name(const char *wanted)
     return search.verdict == RUNNING ? RUNNING : RESULT(NOT_RUNNING, "no process named ", wanted);
 }
 
-/* Cuts `text` after its leading number and returns that number; empty if it is missing or 0. */
+/* Truncates `text` after its leading number and returns the digits, or "" if the number is missing
+ * or 0. */
 static const char *find_number(char *text)
 {
     char *begin = text + strspn(text, " \t\n0");

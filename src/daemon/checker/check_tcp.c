@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
  * The tcp check passes if a connection is accepted. The addresses of a name are tried in turn.
- * Names are resolved on libuv's threads, which cannot be interrupted, so a hung lookup holds on to
- * its memory while the task moves on. A numeric address needs no lookup.
+ * Names are resolved on libuv's threads, which cannot be interrupted, so the memory of a hung
+ * lookup stays allocated while later runs proceed. A numeric address needs no lookup.
  */
 #include "task.h"
 
@@ -23,7 +23,7 @@ struct run {
 
 static void try_next(struct run *run);
 
-/* Frees the run. A task that still waits for it fails. */
+/* Frees the run, and reports a failure if its task is still waiting for a result. */
 static void finish(struct run *run)
 {
     if (run->task != NULL)

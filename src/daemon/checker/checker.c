@@ -32,9 +32,9 @@ struct checker {
     struct services services;
     struct ipc_held stale; /* the keeper's last message to the previous checker */
     bool engine_done;      /* the engine has exited, and all its events have been handled */
-    bool settled;          /* the keeper has exited, so no VIP will come or go any more */
-    bool retired;          /* a new checker will make the next hook call */
-    _Alignas(struct ipc_news) char news[IPC_NEWS_BYTES_MAX]; /* the inboxes of the channels */
+    bool settled;          /* the keeper has exited, so no more VIPs are added or removed */
+    bool retired;          /* being replaced; the new checker makes the next hook call */
+    _Alignas(struct ipc_news) char news[IPC_NEWS_BYTES_MAX]; /* the channels receive into these */
     struct ipc_held held;
     struct ipc_order order;
     int order_fd;
@@ -85,8 +85,8 @@ static void end_when_done(void *arg)
         uv_stop(&checker->loop);
 }
 
-/* Reports the units that are still stopping, as the keeper may be waiting for them. The keeper
- * replies to the first report with the VIPs that this node holds. */
+/* Tells the keeper which VIPs have systemd units that are still stopping, as it may be waiting for
+ * them. The keeper replies to the first report with the VIPs that this node holds. */
 static void report_stops(const struct checker *checker)
 {
     const struct ipc_stops stops = {.type = IPC_CHECKER_STOPS,
@@ -147,7 +147,7 @@ static void await_next(void *arg)
         channel_pause(&checker->engine, state != HOOK_FREE);
 }
 
-/* Applies the setup in the memfd `fd`, and closes it. */
+/* Applies the configuration in the memfd `fd`, and closes `fd`. */
 static void take_setup(struct checker *checker, int fd)
 {
     struct ipc_setup *former = checker->setup;
@@ -201,13 +201,15 @@ static void follow_keeper(void *arg)
     on_service_idle(checker);
 }
 
-/* If the parent exits, the checker keeps running until the engine has handed the VIPs over. */
+/* Handles a message from the parent: a new configuration, or the order to make way for a new
+ * checker. If the parent exits, the checker keeps running until the engine has handed over the
+ * VIPs. */
 static bool on_order(void *arg)
 {
     struct checker *checker = arg;
 
     if (checker->order_fd >= 0) {
-        channel_read(&checker->keeper); /* the keeper's message for this setup is already queued */
+        channel_read(&checker->keeper); /* the keeper's matching message is already queued */
         take_setup(checker, checker->order_fd);
         end_when_done(checker);
     } else {

@@ -7,7 +7,7 @@
 
 #include <jansson.h>
 
-/* The detail for a /_ping that timed out. The argument is the timeout in milliseconds. */
+/* The message for a /_ping that timed out. The argument is the timeout in milliseconds. */
 #define DOCKER_HANGS "the Docker engine hangs: no reply within %" PRIu64 " ms"
 
 struct docker {

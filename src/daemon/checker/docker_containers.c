@@ -17,7 +17,8 @@
 #define SETTLE_NS          NS_PER_S
 #define STOP_TIMEOUT_NS    (10 * NS_PER_S) /* Docker's default */
 #define STOP_TIMEOUT_MAX_S 86400
-/* A container that outlives its stop timeout by this much was merely signalled, not stopped. */
+/* A container that still runs this long after its stop timeout was only sent a signal, and is not
+ * stopping. */
 #define STOP_MARGIN_NS  (10 * NS_PER_S)
 #define DOCKER_SIGRTMIN 34
 
@@ -135,8 +136,8 @@ void containers_path(enum containers_query query, const char *name,
                    queries[query].filter, queries[query].before, name, queries[query].after);
 }
 
-/* Matches names again, because the filters are inexact: a dot is a wildcard, and a proxy may drop
- * them. */
+/* Checks the names again, because Docker's filters are inexact: a dot is a wildcard, and a proxy
+ * may drop the filters. */
 bool containers_add_list(struct containers *next, struct containers *before,
                          const struct containers_input *input)
 {
@@ -176,7 +177,8 @@ void containers_take_similar(struct containers *containers, const struct contain
     json_decref(list);
 }
 
-/* Returns true for a signal that stops the container. Others request a reload or log rotation. */
+/* Returns true for a signal that stops the container, as opposed to one that requests a reload or
+ * log rotation. */
 static bool stops(const struct container *container, const char *signal)
 {
     const long number = strtol(signal, NULL, 10);
@@ -235,7 +237,7 @@ struct container *containers_uninspected(struct containers *containers)
 void containers_expire_health(struct containers *containers)
 {
     if (containers_uninspected(containers) != NULL)
-        return; /* finish the round first, or a slow engine would never reach the last ones */
+        return; /* inspect all first, or with a slow Docker the last ones never get a turn */
     for (unsigned i = 0; i < containers->count; i++) {
         struct container *container = &containers->all[i];
 

@@ -32,7 +32,7 @@ struct container {
     bool is_inspected;
     int stop_signal;          /* custom stop signal, or 0 */
     uint64_t stop_timeout_ns; /* from the stop signal to SIGKILL */
-    uint64_t serves_at_ns;    /* without a health check, when its ports are assumed open */
+    uint64_t serves_at_ns;    /* when it is assumed ready, if it has no health check */
     uint64_t stops_until_ns;  /* counts as stopping until then, even if listed as running */
 };
 
@@ -50,7 +50,7 @@ struct containers_input {
     uint64_t now_ns;
 };
 
-/* The engine ANDs the filters of one request, so each way to match a name needs its own. */
+/* Docker ANDs the filters of a request, so each way of matching a name needs a separate request. */
 enum containers_query {
     CONTAINERS_OF_SWARM,
     CONTAINERS_OF_COMPOSE,
@@ -88,7 +88,7 @@ void containers_take_details(struct container *container, const char *json, size
 
 struct containers_verdict {
     bool serves;
-    uint64_t wait_ns; /* until a new container counts as serving; 0 if there is none */
+    uint64_t wait_ns; /* time until a new container counts as ready; 0 if there is none */
     char detail[2 * IPC_DETAIL_MAX];
 };
 struct containers_verdict containers_judge(const struct containers *containers, const char *name,

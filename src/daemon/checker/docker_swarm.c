@@ -6,7 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* The low two bits of an exception hold the protocol's enum availability [SPEC F7]. */
+/* Each entry of `exceptions` (the drained or paused nodes) holds the node's key, with the
+ * protocol's enum availability in the low two bits [SPEC F7]. */
 #define PAUSED  2U
 #define DRAINED 3U
 #define KEY     (~UINT64_C(3))
@@ -93,7 +94,8 @@ static int by_key(const void *a, const void *b)
     return *left < *right ? -1 : *left > *right;
 }
 
-/* Two NodeIDs are very unlikely to share a key, but the list must be valid even then. */
+/* Removes entries with the same key. Two NodeIDs are very unlikely to hash to the same key, but the
+ * list must be valid even then. */
 static void remove_duplicates(struct ipc_swarm *swarm)
 {
     uint32_t unique = 0;
@@ -146,7 +148,8 @@ static bool is_wanted(const json_t *task)
     return strcmp(state, "running") == 0 || strcmp(state, "ready") == 0;
 }
 
-/* The image also runs `vipgossip serve` and other commands. */
+/* Returns true if the Swarm task runs the daemon. The same image is also used for `vipgossip serve`
+ * and other commands. */
 static bool runs_daemon(const json_t *task)
 {
     const json_t *container = json_object_get(json_object_get(task, "Spec"), "ContainerSpec");

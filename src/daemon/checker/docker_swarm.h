@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * Reads a swarm's node list, and finds the nodes on which the swarm wants vipgossip to run. A
- * manager finds the service among its own tasks and then lists that service's tasks, which respects
- * placement constraints. These requests run alongside the check and do not affect its result.
+ * Reads a swarm's node list, and finds the nodes on which the swarm schedules vipgossip. On a
+ * manager, it looks up the vipgossip service among the local tasks and then lists all tasks of that
+ * service, so placement constraints are respected. These requests run alongside the docker check
+ * and do not affect its result.
  */
 #ifndef CHECKER_DOCKER_SWARM_H
 #define CHECKER_DOCKER_SWARM_H
@@ -17,7 +18,7 @@
 
 #define STACK_ID_SIZE 65
 
-/* Zero-initialized, this means that vipgossip is not known to run as a service. */
+/* Where vipgossip runs as a Swarm service. All zeros means that no such service is known. */
 struct stack {
     const struct docker *docker;
     struct fetch *request; /* in progress, or NULL */

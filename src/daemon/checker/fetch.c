@@ -10,11 +10,11 @@
 #include <strings.h>
 #include <sys/socket.h>
 
-/* Tests can select the behaviour of an older version. */
+/* Tests can override this to get the code for an older libcurl. */
 #ifndef FETCH_CURL_VERSION
 #define FETCH_CURL_VERSION LIBCURL_VERSION_NUM
 #endif
-/* Before 7.87, freeing a request blocks until its name lookup has finished. */
+/* Before libcurl 7.87, freeing a request blocks until its name lookup has finished. */
 #define WAITS_FOR_NAMES (FETCH_CURL_VERSION < 0x075700)
 
 #define HEAD_MAX (16 * 1024)
@@ -23,7 +23,7 @@ struct fetcher {
     uv_loop_t *loop;
     uv_timer_t timer;
     CURLM *multi;
-    unsigned abandoned; /* stopped requests that still wait for their name lookup */
+    unsigned abandoned; /* cancelled requests that are still waiting for a name lookup */
 };
 
 struct fetch {
@@ -177,7 +177,7 @@ static int on_socket_wanted(CURL *easy, curl_socket_t socket, int what, void *ar
     return uv_poll_start(&watched->poll, events, on_poll) == 0 ? 0 : -1;
 }
 
-/* Passes on the complete lines, and leaves the rest in the buffer. */
+/* Passes each complete line to the `line` callback, and leaves the rest in the buffer. */
 static void pass_lines(struct fetch *fetch)
 {
     const char *line = fetch->body;
@@ -223,7 +223,7 @@ static size_t on_body(char *bytes, size_t unit, size_t count, void *arg)
     return size;
 }
 
-/* Stores a header line. A new status line, as after "100 Continue", discards the earlier ones. */
+/* Stores a header line. A new status line, as after "100 Continue", discards the headers so far. */
 static size_t on_header(char *bytes, size_t unit, size_t count, void *arg)
 {
     struct fetch *fetch = arg;
@@ -279,7 +279,7 @@ void fetcher_close(struct fetcher *fetcher)
 void fetcher_free(struct fetcher *fetcher)
 {
     if (fetcher->abandoned > 0)
-        return; /* libcurl would block on their lookups, and the process is exiting anyway */
+        return; /* cleanup would block on name lookups, and the process is exiting anyway */
     (void)curl_multi_cleanup(fetcher->multi);
     curl_global_cleanup();
     free(fetcher);

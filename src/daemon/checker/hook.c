@@ -150,7 +150,8 @@ static void poll_lingering(uv_timer_t *timer)
         hook->changed(hook->arg);
 }
 
-/* Consumes the mark with which a hook reports where it found the addresses, and returns it. */
+/* Parses and skips the prefix of a hook's output line that says where the hook found the
+ * addresses. */
 static enum ipc_hook_found take_found(const char **line)
 {
     static const char *const marks[] = {[IPC_HOOK_FOUND_UNKNOWN] = IPC_HOOK_UNKNOWN,
@@ -166,7 +167,7 @@ static enum ipc_hook_found take_found(const char **line)
     return IPC_HOOK_FOUND_UNSPECIFIED;
 }
 
-/* Reports the result to the engine if the call may have had to move addresses. */
+/* Reports the result to the engine if the event is one on which a hook may move addresses. */
 static void report(const struct hook *hook, enum ipc_hook_end end, const char *line)
 {
     struct ipc_hook_result result = {.type = IPC_CHECKER_HOOK, .end = (uint16_t)end};
@@ -220,7 +221,7 @@ static void on_limit(uv_timer_t *timer)
     end_call(hook, IPC_HOOK_END_FAILED, "timed out (hook_timeout)");
 }
 
-/* Returns true for a `reassert` call that had nothing to fix. These come twice a minute. */
+/* Returns true for a `reassert` call that had nothing to fix. Such calls occur twice a minute. */
 static bool is_routine(const struct hook *hook, enum ipc_hook_end end, const char *line)
 {
     return end == IPC_HOOK_END_MOVED && take_found(&line) != IPC_HOOK_FOUND_ELSEWHERE &&

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
  * Runs the hook and the notify scripts, one call at a time and with a timeout. Every result is
- * logged. It is also reported to the engine if the call may have had to move addresses.
+ * logged, and is also reported to the engine if the event is one on which a hook may move
+ * addresses.
  */
 #ifndef CHECKER_HOOK_H
 #define CHECKER_HOOK_H
@@ -22,16 +23,16 @@ enum hook_state {
 
 struct hook {
     uv_loop_t *loop;
-    const struct conf *conf; /* applies from the next call */
+    const struct conf *conf; /* a change takes effect with the next call */
     const char *node;        /* this node's name */
     uv_timer_t limit;
     struct spawn *spawn;         /* the current call */
-    const char *event;           /* name of the event that it handles */
+    const char *event;           /* name of the current call's event */
     char program[PATH_MAX];      /* copied, because a reload may replace `conf` */
     char vip[CONF_NAME_MAX + 1]; /* the VIP whose addresses the call may move, or empty */
     uint64_t timeout_ms;
     unsigned lingering;         /* killed programs that have not exited yet */
-    void (*changed)(void *arg); /* hook_state() has changed, other than in hook_call() */
+    void (*changed)(void *arg); /* called when hook_state() changes outside hook_call() */
     void (*ended)(void *arg, const struct ipc_hook_result *result);
     void *arg;
 };
@@ -42,7 +43,8 @@ void hook_open(struct hook *hook);
 void hook_close(struct hook *hook);
 
 enum hook_state hook_state(const struct hook *hook);
-/* Starts the call for an event. The state must be HOOK_FREE, and stays so if nothing is started. */
+/* Runs the hook or notify script for an event. The state must be HOOK_FREE, and remains HOOK_FREE
+ * if no program is started. */
 void hook_call(struct hook *hook, const struct ipc_news *news);
 
 #endif

@@ -27,7 +27,7 @@ int main(void)
                                                     IPC_CHECKER_FD_GATEWAY, IPC_CHECKER_FD_ALIVE};
 
     log_open("vipgossip-checker", LOG_LEVEL_INFO);
-    (void)prctl(PR_SET_NAME, "vipgossip-checker"); /* lost in exec by descriptor */
+    (void)prctl(PR_SET_NAME, "vipgossip-checker"); /* execveat() does not set this name */
     if (!was_started_by_parent()) {
         log_error("vipgossip-checker is an internal program; run vipgossipd instead");
         return EXIT_USAGE;

@@ -14,7 +14,8 @@
 
 #define RETRY_MS 15000
 
-/* The first retries of a failed stop come sooner: the next holder may be waiting for it. */
+/* A failed stop is retried quickly at first, because the next holder may be waiting for the unit to
+ * stop. */
 #define QUICK_RETRY_MS    250
 #define QUICK_RETRIES_MAX 4
 
@@ -65,13 +66,14 @@ static bool is_here(const struct services *services, const char *vip)
     return is_listed(services, name_id(vip));
 }
 
-/* A VIP that another program holds on this host counts as neither here nor away. */
+/* Returns true if the VIP is not on this host. If another program holds the VIP on this host, both
+ * this function and is_here() return false. */
 static bool is_away(const struct services *services, const char *vip)
 {
     return is_listed(services, IPC_AWAY(name_id(vip)));
 }
 
-/* A unit that several VIPs share is needed until all of them are away. */
+/* A unit that several VIPs share is needed until all of them have left this host. */
 static bool is_needed(const struct services *services, const char *unit)
 {
     const struct ipc_setup *setup = services->setup;
@@ -124,7 +126,8 @@ static void on_ended(void *arg, enum spawn_end end, int number, const char *line
     service->services->idle(service->services->arg);
 }
 
-/* Runs systemctl, unless all units to be stopped are still needed. Returns 0 or -errno. */
+/* Runs systemctl. A stop skips the units that are still needed, and does nothing if all of them
+ * are. Returns 0 or -errno. */
 static int run_systemctl(struct services *services, const struct job *job, struct spawn **ret)
 {
     const char *words[WORDS_MAX] = {SYSTEMCTL, "--no-ask-password"};
@@ -232,7 +235,8 @@ static bool share_a_unit(const struct conf *conf, const struct conf_vip *one,
     return false;
 }
 
-/* The VIPs of a group leave together, but the keeper reports them one by one. */
+/* Returns true if a VIP of the same group that shares a unit is still on this host. The VIPs of a
+ * group are released together, but the keeper reports them one by one. */
 static bool waits_for_group(const struct services *services, const struct conf_vip *section)
 {
     const struct conf *conf = &services->setup->conf;
@@ -247,8 +251,8 @@ static bool waits_for_group(const struct services *services, const struct conf_v
     return false;
 }
 
-/* Returns true if a unit of the VIP has yet to stop. A shared unit is stopped on behalf of the last
- * VIP to leave, and a restarted checker may not have requested the stop yet. */
+/* Returns true if a unit of the VIP has yet to stop. This includes a shared unit that is being
+ * stopped for another VIP, and a stop that a restarted checker has not requested yet. */
 static bool is_pending(const struct services *services, const struct conf_vip *section)
 {
     const struct conf *conf = &services->setup->conf;
@@ -322,8 +326,8 @@ static void on_former_ended(void *arg, enum spawn_end end, int number, const cha
         warn_of_former(line);
 }
 
-/* Stops the units that the VIP had before a reload, unless they are still needed. The process is
- * deliberately not tracked, so that no later job kills it. */
+/* Stops the units that the VIP had before a reload, unless they are still needed. This systemctl
+ * process is deliberately not tracked, so that no later start or stop kills it. */
 static void stop_former(struct services *services, const struct conf *former,
                         const struct conf_vip *section)
 {
@@ -368,9 +372,9 @@ static void follow(struct services *services, const struct conf_vip *section)
     run(service);
 }
 
-/* The keeper switches to a new configuration before the checker does. Until both agree, only the
- * entries for VIPs of the current configuration are taken. Otherwise a VIP that has lost its units
- * would be forgotten before they are stopped. */
+/* The keeper switches to a new configuration before the checker does. Until the checker catches up,
+ * it accepts only the entries for VIPs in its own configuration. Otherwise it would forget a VIP
+ * whose units a reload has removed before it has stopped them. */
 void services_note(struct services *services, const struct ipc_held *held)
 {
     const struct ipc_setup *setup = services->setup;

@@ -2,7 +2,8 @@
 /*
  * Runs systemd units on the node that holds a VIP. They are started just before the address is
  * added and stopped after it is removed. systemctl runs as the daemon's user, so polkit must allow
- * it. A VIP never waits for a start, but in mode quorum the next holder waits for the stop.
+ * it. Adding a VIP never waits for its units to start, but in quorum mode the next holder waits for
+ * them to stop.
  *
  * A failed start is retried while this node holds the VIP. A unit that exits on its own is left to
  * systemd (Restart=).
@@ -58,7 +59,7 @@ void services_take(struct services *services, const struct ipc_setup *setup);
 uint32_t services_pending(const struct services *services);
 
 /* Returns true if a shutdown need not wait for any unit. `settled` means that no more VIPs will be
- * released. A start in progress is left to systemd. */
+ * released. A unit that is still starting is not waited for. */
 bool services_are_done(const struct services *services, bool settled);
 
 #endif

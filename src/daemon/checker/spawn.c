@@ -95,7 +95,7 @@ static void kill_children(int children)
 struct family {
     pid_t program;
     bool is_reaped;
-    int wait_status; /* the program's, from waitpid() */
+    int wait_status; /* the program's status from waitpid() */
     int children;    /* descriptor of the /proc `children` file, or -1 */
 };
 
@@ -113,9 +113,9 @@ static bool reap(struct family *family, int flags)
 }
 
 /*
- * Kills and reaps until no child is left. Killing the process group gets most of them. Those that
- * left the group become our children as their parents die, and are killed in later rounds. They
- * cannot be found on a kernel without the `children` file.
+ * Kills and reaps until no child is left. Killing the process group gets most descendants. Those
+ * that left the group become our children as their parents die, and are killed in later rounds,
+ * unless the kernel lacks the /proc `children` file.
  */
 static void kill_all(struct family *family)
 {
@@ -202,7 +202,7 @@ struct spawn {
     size_t printed;
     size_t length;
     bool line_is_whole;
-    char line[2 * IPC_DETAIL_MAX]; /* oversized, so that a secret at the cut is still hidden */
+    char line[2 * IPC_DETAIL_MAX]; /* extra room to detect a secret before truncating */
     spawn_ended *ended;
     void *arg;
 };
@@ -402,7 +402,7 @@ unsigned spawn_arguments(const struct conf *conf, const struct conf_words *words
     return count;
 }
 
-/* --- programs of other users --- */
+/* --- running programs as another user --- */
 
 static int fail(const char *why)
 {
@@ -413,8 +413,9 @@ static int fail(const char *why)
     return SCRIPT_NOT_RUN;
 }
 
-/* Stands in for a program that vipgossip-scripts runs: it exits like the program, and killing
- * it kills the program. As a fork of the checker, it may call only async-signal-safe functions. */
+/* Acts as a local proxy for a program that vipgossip-scripts runs: it exits with the program's
+ * code, and killing it kills the program. As a fork of the checker, it may call only
+ * async-signal-safe functions. */
 static int stand_in(const void *request)
 {
     static const struct sockaddr_un address = {.sun_family = AF_UNIX, .sun_path = SCRIPT_SOCKET};

@@ -33,7 +33,7 @@ struct spawn_plan {
     int (*work)(const void *arg);   /* if set, runs in the child in place of a program */
     const void *work_arg;
     const char *input;   /* text for stdin; NULL for /dev/null */
-    bool keep_others;    /* do not kill what the program leaves running when it exits */
+    bool keep_others;    /* do not kill descendants when the program exits */
     unsigned *lingering; /* counts killed programs that have not exited yet */
     spawn_ended *ended;  /* called once, from the event loop */
     void *arg;

@@ -11,11 +11,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* libuv runs timers before it polls, so after a stall a timeout would beat a reply that arrived in
- * time. A run therefore gets one more poll before it times out. */
+/* libuv runs timers before it polls, so after a stall the timeout would fire before a reply that
+ * arrived in time is read. A run therefore gets one more poll before it times out. */
 #define LAST_POLL_MS 1
 
-/* The longest interval of a check that passes, but has not yet reached `rise` since startup. */
+/* The maximum interval for a check that is passing, but has not yet passed `rise` times in a row
+ * since startup. */
 #define RISING_NS (1000 * NS_PER_MS)
 
 static const struct task_kind *const kinds[CONF_CHECK_KIND_COUNT] = {
@@ -43,8 +44,8 @@ static void start_in(struct task *task, uint64_t wait_ms)
     (void)uv_timer_start(&task->due, on_due, wait_ms, 0);
 }
 
-/* Returns the time between two runs. The node claims no VIP until its checks have first risen, so a
- * rising check runs at least once a second [SPEC R55]. */
+/* Returns the time between two runs. After startup, the node claims no VIP until its checks have
+ * passed `rise` times, so a passing check runs at least once a second until then [SPEC R55]. */
 static uint64_t interval_ns(const struct task *task)
 {
     const uint64_t interval_ns = task->check->interval_ns;

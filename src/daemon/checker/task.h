@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Runs each check periodically. For every run, the check's kind calls task_done() exactly once,
- * unless the run is stopped first. A run that exceeds its timeout is stopped and counts as failed,
- * unless the kind has set another result with task_expect().
+ * Runs each check periodically. For every run, the check's implementation (struct task_kind) calls
+ * task_done() exactly once, unless the run is stopped first. A run that exceeds its timeout is
+ * stopped and counts as failed, unless task_expect() has set another result.
  */
 #ifndef CHECKER_TASK_H
 #define CHECKER_TASK_H
@@ -44,8 +44,8 @@ struct task {
     bool has_risen;                   /* the check has passed `rise` times in a row since startup */
     unsigned passed;                  /* consecutive passes, counted until `has_risen` */
     uint64_t started_ns;              /* start of the last run, by uv_hrtime() */
-    void *run;                        /* the kind's data for the current run */
-    void *state;                      /* the kind's data that persists between runs */
+    void *run;                        /* type-specific data for the current run */
+    void *state;                      /* type-specific data that persists between runs */
     unsigned lingering;               /* killed programs that have not exited yet */
     enum ipc_outcome timeout_outcome; /* see task_expect() */
     char timeout_detail[IPC_DETAIL_MAX];
@@ -61,7 +61,7 @@ uint64_t task_timeout_ms(const struct task *task);
 
 /* Starts a run now, unless one is in progress. */
 void task_run_now(struct task *task);
-/* After task_done(): starts the next run in `wait_ns`, unless it is due sooner. */
+/* Starts the next run in `wait_ns`, unless it is due sooner. Call it after task_done(). */
 void task_run_within(struct task *task, uint64_t wait_ns);
 
 /* Ends the current run and reports its result. `detail` is shown to the operator. */
@@ -75,7 +75,7 @@ void task_report(struct task *task, enum ipc_outcome outcome, const char *detail
 void task_expect(struct task *task, enum ipc_outcome outcome, const char *detail, ...)
     __attribute__((format(printf, 3, 4)));
 
-/* The detail for EACCES on a Unix socket. `vipgossip doctor` looks for this text. */
+/* The message for EACCES on a Unix socket. `vipgossip doctor` looks for this text. */
 #define TASK_DENIED "permission denied on %s: run 'vipgossip doctor'"
 
 extern const struct task_kind check_container, check_dns, check_docker, check_exec, check_gateway,
@@ -95,7 +95,7 @@ struct tasks {
     struct task *ended;                    /* list of tasks that are waiting to be freed */
 };
 
-/* Ends the tasks of removed checks and starts those of new ones; unchanged checks run on with their
+/* Ends the tasks of removed checks and starts those of new ones; unchanged checks keep their
  * schedule and state. `setup` must stay valid until the next call returns. Returns 0 or -ENOMEM. */
 int tasks_take(struct tasks *tasks, const struct ipc_setup *setup);
 

@@ -13,13 +13,13 @@
 /* Connections beyond this many are not kept. */
 #define FLOWS_MAX ((size_t)256 * 1024)
 
-/* The owner of a connection that no node serves any more, and that must be reset. */
+/* The `owner` value for a connection that no node serves any more, and that must be reset. */
 #define FLOW_RESET UINT8_MAX
 
 enum flow_kind {
     FLOW_SOCKET,
     FLOW_TRANSLATED, /* DNAT to a target that only this host can reach, such as a container */
-    FLOW_ROUTED,     /* NAT to or from another host whose traffic follows a VIP */
+    FLOW_ROUTED,     /* NAT to or from another host that routes through a VIP */
     FLOW_OPENING,    /* a socket that listens on the VIP, or is still connecting from it */
 };
 
@@ -65,8 +65,8 @@ static inline size_t flow_bytes(uint8_t family)
     return family == AF_INET ? 4 : 16;
 }
 
-/* Returns true if the connection depends on this host. A routed one survives any move, because the
- * next holder translates it the same way, so it is neither kept nor reset. */
+/* Returns true if the connection depends on this host. A FLOW_ROUTED connection survives any move,
+ * because the next holder applies the same NAT, so it is neither forwarded nor reset. */
 static inline bool flow_is_served(const struct flow *flow)
 {
     return flow->kind == FLOW_SOCKET || flow->kind == FLOW_TRANSLATED;

@@ -16,7 +16,7 @@
 
 enum former_phase {
     FORMER_IDLE,
-    FORMER_OFFERING, /* waiting for the successor's reply */
+    FORMER_OFFERING, /* waiting for the next holder to agree to forward */
     FORMER_LISTING,  /* waiting for the addresses to be removed, then listing connections */
     FORMER_SENDING,
     FORMER_SERVING,
@@ -28,17 +28,17 @@ struct former {
     enum former_phase phase;
     bool is_parked;
     bool keeps;            /* the holder forwards to this node, or is about to */
-    bool is_adopted;       /* taken over from an earlier daemon, and not listed yet */
+    bool is_adopted;       /* inherited from an earlier daemon, and not listed yet */
     bool found_none;       /* the last listing was empty, which a second one must confirm */
-    bool needs_vip;        /* serving ended because a service opened a new socket on the VIP */
-    uint8_t move;          /* move number of the last order */
-    uint8_t peer;          /* the successor; later, the node that confirms forwarding */
+    bool needs_vip;        /* stopped serving: a service opened a new socket on the VIP */
+    uint8_t move;          /* `move` counter in the engine's last order */
+    uint8_t peer;          /* the next holder; later, the node that confirms forwarding */
     uint8_t replies;       /* number of replies to the offer */
     unsigned arrived;      /* probes received, a bit per enum probe_kind */
     uint32_t serial;       /* identifies the offer */
     size_t count;          /* connections still served, or FORMER_UNCOUNTED */
     struct flows flows;    /* the connections that this host serves, sorted */
-    struct flows openings; /* FLOW_OPENING sockets when `flows` was selected, sorted */
+    struct flows openings; /* listening and connecting sockets at the handover, sorted */
     struct parking parking;
     uint32_t tag;
     uint64_t offer_ns; /* when to repeat the offer */
@@ -47,8 +47,8 @@ struct former {
     uint64_t released_ns; /* when the addresses were removed; 0 until then */
     uint64_t confirmed_ns;
     uint64_t until_ns;
-    uint64_t unpark_ns; /* 0 if not scheduled */
-    uint64_t relay_ns;  /* when relaying ends in a move without kept connections; 0 if off */
+    uint64_t unpark_ns; /* when to remove the parked addresses; 0 if not scheduled */
+    uint64_t relay_ns;  /* when to stop relaying late packets to the next holder; 0 if off */
 };
 
 /* The holder's view of a former holder that still serves connections. */
@@ -61,7 +61,7 @@ struct owner {
 };
 
 struct holder {
-    uint64_t active; /* a bit for each node that is an owner */
+    uint64_t active; /* a bit for each former holder that this node forwards to */
     struct owner owners[CONF_NODES_MAX];
     struct list_host hosts[CONF_NODES_MAX];
     struct flows flows; /* the forwarded connections */
@@ -69,12 +69,12 @@ struct holder {
     uint8_t offer_node;
     uint32_t offer_serial;
     int offer_result;
-    uint64_t offer_ns; /* deadline for the list; 0 if none is expected */
+    uint64_t offer_ns; /* deadline for the connection list; 0 if none is expected */
     uint64_t probe_ns;
     unsigned round;
     uint64_t idle_ns; /* when forwarding ends if this node does not hold the VIP */
     struct tickle tickle;
-    uint64_t tickle_ns;  /* when the tickles are dropped if this node does not hold the VIP */
+    uint64_t tickle_ns;  /* when to discard `tickle` if this node does not hold the VIP */
     uint32_t sent_hash;  /* hash of the list last sent to the standby */
     uint64_t refresh_ns; /* when to send the list again even if it is unchanged */
 };
@@ -86,7 +86,7 @@ struct keep {
     struct ipc_keep_order order;
     struct ipc_keep_report reported;
     int error;
-    uint8_t obstacle; /* enum ipc_obstacle */
+    uint8_t obstacle; /* why connections are not kept (enum ipc_obstacle) */
     uint8_t obstacle_node;
     struct place place;
     struct table table;
@@ -107,10 +107,10 @@ struct process {
     uint64_t now_ns;
     uint64_t wake_ns;
     uint64_t sweep_ns;
-    uint64_t list_cost_ns; /* CPU time of the last listing */
+    uint64_t list_cost_ns; /* CPU time that it last took to list the connections */
     uint32_t serial;
     int kernel_error;                  /* result of ruleset_try(); 1 before the first try */
-    struct keep *keeps[CONF_VIPS_MAX]; /* NULL until the first order */
+    struct keep *keeps[CONF_VIPS_MAX]; /* NULL until the VIP's first order or message */
 };
 
 /* Returns true if `at_ns` has passed. Otherwise makes sure that the loop wakes up by then. */
@@ -118,37 +118,40 @@ bool keep_is_due(struct keep *keep, uint64_t at_ns);
 
 /* Sends a node a message about this VIP. Delivery is not guaranteed. */
 void keep_send(const struct keep *keep, uint8_t node, struct message message);
-/* Starts sending a list, cancelling any transfer in progress. Returns false if out of memory. */
+/* Starts sending a connection list, cancelling any transfer in progress. Returns false if out of
+ * memory. */
 bool keep_send_list(struct keep *keep, uint8_t node, const struct list *list);
 
-/* Schedules the next listing after at least `min_ns`, and late enough that listings use no more
- * than 1/`cpu_share` of a CPU. */
+/* Schedules the next listing of connections at least `min_ns` from now, and late enough that
+ * listings use no more than 1/`cpu_share` of a CPU. */
 void keep_list_later(struct keep *keep, uint64_t min_ns, unsigned cpu_share);
 
-/* Refreshes `keep->place`. Returns 0 or -errno. */
+/* Rereads the VIP's interface and this host's addresses into `keep->place`. Returns 0 or -errno. */
 int keep_find_place(struct keep *keep);
 /* Opens the probe socket unless it is open. Returns 0 or -errno. */
 int keep_open_probes(struct keep *keep);
-/* Creates, updates or removes the nftables table to match both roles. Returns 0 or -errno. */
+/* Creates, updates or removes the nftables table to match `keep->former` and `keep->holder`.
+ * Returns 0 or -errno. */
 int keep_write_table(struct keep *keep);
 
 /* Records that this host cannot keep connections, and logs that once. */
 void keep_fail(struct keep *keep, int error);
 void keep_note_obstacle(struct keep *keep, uint8_t node, enum ipc_obstacle obstacle);
 
-/* Acts on a new `keep->order`. */
+/* Acts on a new command from the engine, in `keep->order`. */
 void former_order(struct keep *keep);
 /* Handles MESSAGE_READY and MESSAGE_FORWARDING. */
 void former_message(struct keep *keep, uint8_t node, const struct message *message);
-/* Handles a sorted listing of this host's connections. During the offer it is only a preview. */
+/* Handles a sorted list of this host's connections. In FORMER_OFFERING, the list has only the NAT
+ * connections. */
 void former_listed(struct keep *keep, const struct flows *found);
-/* Handles the outcome of sending the list. */
+/* Handles the outcome of sending the connection list to the next holder. */
 void former_sent(struct keep *keep, bool has_arrived);
 void former_step(struct keep *keep);
 
-/* Stops serving and unparks the addresses. */
+/* Stops serving the remaining connections, and removes the parked addresses (parking.h). */
 void former_end(struct keep *keep);
-/* Returns true if the parked addresses must outlive the daemon. */
+/* Returns true if the parked addresses (parking.h) must remain after the daemon exits. */
 bool former_outlives(const struct keep *keep);
 /* Returns true while a shutdown must wait for this VIP. */
 bool former_is_busy(struct keep *keep);
@@ -164,7 +167,7 @@ void holder_step(struct keep *keep);
 /* Stops forwarding to the nodes in the bit mask, and resets their clients. */
 void holder_drop(struct keep *keep, uint64_t nodes);
 
-/* Handles a validated order. The first order for a VIP allocates its state. */
+/* Handles a validated command from the engine. The first one for a VIP allocates its state. */
 void keep_order(struct process *process, const struct ipc_keep_order *order);
 void keep_parcel(struct process *process, const struct ipc_keep_parcel *parcel);
 void keep_read_probes(struct keep *keep);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* Operations on a VIP that both roles need. */
+/* Operations on a VIP that both the holder and the former holder need. */
 #include "keep.h"
 
 #include "log/log.h"

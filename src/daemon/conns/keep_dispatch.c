@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Dispatches orders, parcels and timeouts to the two roles, and reports the result to the
- * engine. */
+/* Dispatches the engine's commands, the peers' messages and timeouts to keep_former.c and
+ * keep_holder.c, and reports the result to the engine. */
 #include "keep.h"
 
 #include "listing.h"
@@ -48,8 +48,8 @@ static struct keep *open_keep(struct process *process, unsigned vip)
     return keep;
 }
 
-/* Tries the rules in advance. This also loads the kernel modules, which is too slow during a
- * move. */
+/* Tests the nftables rules in advance. This also loads the kernel modules, which would take too
+ * long during a switchover. */
 static void try_kernel(struct keep *keep)
 {
     struct process *process = keep->process;

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * The role of the node that releases a VIP [SPEC C4, C7]. It parks the addresses, offers the VIP to
- * the successor, sends its list of connections once the addresses are removed, and serves until the
+ * The role of the node that releases a VIP [SPEC C4, C7]. It keeps the addresses usable for
+ * existing connections ("parking", see parking.h), asks the next holder to forward those
+ * connections (the "offer"), sends their list once the VIP is removed, and serves them until the
  * last one ends. If no connections are kept, it only relays the packets in flight [SPEC C8].
  */
 #include "keep.h"
@@ -17,10 +18,12 @@
 
 /* --- which connections are kept --- */
 
-/* Time budget for route lookups. All VIPs of a listing share it, as `now_ns` does not advance. */
+/* Time budget for route lookups. VIPs that are listed together share it, because `now_ns` does not
+ * advance between them. */
 #define ROUTING_MAX_NS (50 * NS_PER_MS)
 
-/* A client on the successor cannot be kept, because its packets never leave that host. */
+/* Returns true if the client runs on the next holder. Its connection cannot be kept, because its
+ * packets would never leave that host. */
 static bool is_on_successor(const struct keep *keep, const struct flow *flow)
 {
     const struct conf_node *node = &keep->process->conf.nodes[keep->former.peer];
@@ -78,7 +81,8 @@ static uint8_t add_owner(struct keep *keep, struct list *list, unsigned node, ui
     return list->owner_count++;
 }
 
-/* Adds the connections of earlier holders, except for tuples that this host has since reused. */
+/* Adds the connections that this host forwards to earlier holders, except those whose addresses and
+ * ports it has since reused. */
 static void add_forwarded(struct keep *keep, const struct flows *own, struct list *list)
 {
     const struct holder *holder = &keep->holder;
@@ -100,9 +104,9 @@ static void add_forwarded(struct keep *keep, const struct flows *own, struct lis
     }
 }
 
-/* With `keep_only_on_drain`, another drain may extend the time after the list has been sent, so the
- * list states the maximum. Such connections never outlive the daemon, and the holder learns from
- * this node's record when they have ended. */
+/* Returns the time until which the next holder should forward. With `keep_only_on_drain`, another
+ * drain may extend that time after the list has been sent, so the maximum is used. Such connections
+ * never outlive the daemon, and this node's heartbeats tell the holder when they have ended. */
 static uint64_t promised_until_ns(const struct keep *keep)
 {
     const struct conf_vip *vip = vip_ref_section(keep->vip);
@@ -111,8 +115,8 @@ static uint64_t promised_until_ns(const struct keep *keep)
                                    : keep->former.until_ns;
 }
 
-/* Builds the list from the selected connections, those to reset, and those of earlier holders.
- * Aborts connections between two local programs. */
+/* Builds the list for the next holder: the connections to forward to this host, those to reset, and
+ * those of earlier holders. Aborts connections between two local programs. */
 static void handover_list(struct keep *keep, const struct flows *found, struct list *ret)
 {
     if (keep->former.keeps)
@@ -122,7 +126,8 @@ static void handover_list(struct keep *keep, const struct flows *found, struct l
 
         if (!flow_is_served(&flow))
             continue;
-        /* Local traffic never reaches the successor, so it could not reset this connection. */
+        /* Local traffic never reaches the next holder, which therefore cannot reset this
+         * connection. */
         if (place_is_local(&keep->place, keep->vip, &flow)) {
             listing_abort(&keep->process->kernel.diag, &flow);
             continue;
@@ -133,8 +138,9 @@ static void handover_list(struct keep *keep, const struct flows *found, struct l
     add_forwarded(keep, found, ret);
 }
 
-/* Returns true if a service has started to listen on the VIP or connect from it since the
- * selection. That no longer works on this host, so the service's clients would only get errors. */
+/* Returns true if a service has started to listen on the VIP or connect from it since
+ * handover_select(). Such a socket cannot work without the VIP, so the service's clients would only
+ * get errors. */
 static bool handover_needs_vip(const struct keep *keep, const struct flows *found)
 {
     for (size_t i = 0; i < found->count; i++)
@@ -148,13 +154,14 @@ static bool handover_needs_vip(const struct keep *keep, const struct flows *foun
 
 #define OFFER_AGAIN_NS (20 * NS_PER_MS)
 #define OFFER_MAX_NS   NS_PER_S
-#define REPLIES_MAX    3 /* each reply follows a PROBE_FOREIGN_* probe */
+#define REPLIES_MAX    3 /* replies to an offer; a PROBE_FOREIGN_* probe precedes each */
 
-/* Handshakes in flight at the release complete within this time. */
+/* TCP handshakes that are in progress when the VIP is released complete within this time. */
 #define LIST_AFTER_NS  (50 * NS_PER_MS)
 #define REMOVAL_MAX_NS (2 * NS_PER_S)
 
-/* Packets keep arriving until all neighbours have learned of the move. A shutdown waits less. */
+/* How long to handle late packets, which keep arriving until all neighbours have learned of the
+ * move. The wait is shorter during a shutdown. */
 #define SETTLE_NS      (2 * NS_PER_S)
 #define SETTLE_STOP_NS (100 * NS_PER_MS)
 #define RELAY_NS       (500 * NS_PER_MS)
@@ -195,8 +202,8 @@ static void stop_keeping(struct former *former)
     flows_clear(&former->openings);
 }
 
-/* A connection list that has not been sent yet still goes out, so that the successor resets the
- * clients. */
+/* Stops serving and removes the parked addresses. A connection list that has not been sent yet
+ * still goes out, so that the next holder resets the connections. */
 static void unpark(struct keep *keep)
 {
     struct former *former = &keep->former;
@@ -278,7 +285,7 @@ static void begin_move(struct keep *keep)
     struct former *former = &keep->former;
     const bool has_successor = keep->order.successor != IPC_NODE_NONE;
     int result = keep_find_place(keep);
-    /* If the addresses are already gone, the order came too late. */
+    /* If the addresses are already gone, the engine's command came too late. */
     const bool is_able = result == 0 && keep->place.has[0] && keep->process->kernel_error >= 0;
 
     stop_keeping(former);
@@ -299,8 +306,8 @@ static void begin_move(struct keep *keep)
         return;
     }
     memcpy(former->parking.has, keep->place.has, sizeof(former->parking.has));
-    /* A duplicate address keeps the VIP local here, so the rules would treat this host as
-     * holder. */
+    /* If the address is also on another interface, it stays local after the release, and the
+     * nftables rules would treat this host as the holder. */
     result = keep->place.has_duplicate ? -EEXIST : 0;
     if (result == 0 && has_successor)
         result = keep_open_probes(keep);
@@ -349,8 +356,8 @@ void former_order(struct keep *keep)
     } else if (order->serves == 0 && order->holds == 0) {
         unpark(keep);
     } else if (order->serves == 0 && former->is_parked && former->unpark_ns == 0) {
-        /* The VIP is back, or a check failed during the release. In the latter case the connection
-         * list must still be sent. */
+        /* Either this node holds the VIP again, or a check failed during the release. In the latter
+         * case the connection list must still be sent. */
         settle(keep);
         if (former->released_ns != 0)
             former->phase = FORMER_IDLE;
@@ -379,8 +386,8 @@ static void end_offer(struct keep *keep, enum ipc_obstacle obstacle)
     enter(keep, FORMER_LISTING, REMOVAL_MAX_NS);
 }
 
-/* Returns true if a probe with a foreign source address has arrived for each address family of the
- * VIP. */
+/* Returns true if the network delivers forwarded packets: for each address family of the VIP, a
+ * probe whose source address is not its sender's has arrived. */
 static bool is_path_proven(const struct keep *keep)
 {
     const struct conf_vip *section = vip_ref_section(keep->vip);
@@ -467,8 +474,8 @@ void former_sent(struct keep *keep, bool has_arrived)
     keep_list_later(keep, COUNT_EVERY_NS, COUNT_SHARE);
 }
 
-/* A dump can skip entries while the kernel's table changes, so an empty listing counts only if a
- * second one confirms it. */
+/* A netlink dump can skip entries while the kernel's table changes, so an empty listing counts only
+ * if a second one confirms it. */
 static bool needs_confirming(struct keep *keep, size_t count)
 {
     const bool is_first = count == 0 && !keep->former.found_none;
@@ -523,9 +530,9 @@ static void recount(struct keep *keep, const struct flows *found)
     settle(keep);
 }
 
-/* Sends routed connections back to the successor. Until it has the list, the successor forwards
- * every connection whose SYN it did not see. NAT breaks if the two directions pass different
- * hosts. */
+/* Makes this host relay FLOW_ROUTED connections back to the next holder. Until that node has the
+ * connection list, it forwards every connection whose SYN it did not see, but NAT breaks if the two
+ * directions pass through different hosts. */
 static void return_routed(struct keep *keep, const struct flows *found)
 {
     struct flows routed = {0};
@@ -548,7 +555,8 @@ void former_listed(struct keep *keep, const struct flows *found)
         send_list(keep, found);
 }
 
-/* Waits for the release, and for any list from an earlier holder, which ours has to include. */
+/* Waits until the VIP is released and any connection list from an earlier holder has arrived,
+ * because our list has to include those connections. */
 static void step_listing(struct keep *keep)
 {
     struct former *former = &keep->former;
@@ -573,7 +581,7 @@ void former_step(struct keep *keep)
         step_listing(keep);
     if (former->phase == FORMER_SERVING && keep_is_due(keep, former->confirmed_ns + CONFIRMED_NS)) {
         keep_note_obstacle(keep, former->peer, IPC_OBSTACLE_NO_REPLY);
-        /* No holder has the list, so only this host can reset the waiting clients. */
+        /* No holder has the connection list, so only this host can reset the connections. */
         for (size_t i = 0; i < former->flows.count; i++)
             listing_abort(&keep->process->kernel.diag, &former->flows.items[i]);
         unpark(keep);

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * The role of the node that takes over a VIP [SPEC C4, C5, C6]. It forwards the listed connections
- * to their owners as long as the owners reply to probes, and resets all other connections. In the
- * "window" between offer and list, it forwards every connection whose SYN it did not see.
+ * The role of the node that takes over a VIP [SPEC C4, C5, C6]. It forwards each listed connection
+ * to the former holder that serves it (its "owner") as long as that node replies to probes, and
+ * resets all other connections. In the "window" between the former holder's offer and the arrival
+ * of its connection list, it forwards every connection whose SYN it did not see.
  */
 #include "keep.h"
 
@@ -14,7 +15,7 @@
 
 #define NODE_BIT(node) (UINT64_C(1) << (node))
 
-/* The window closes if no chunk of the list arrives for this long. */
+/* How long to wait for the next chunk of the connection list before forwarding stops. */
 #define WINDOW_NS (2 * NS_PER_S)
 
 /* Every round sends an ARP probe. Pings are less frequent, because firewalls often rate-limit
@@ -24,16 +25,17 @@
 #define CONFIRM_ROUNDS 10
 #define MISSES_MAX     6
 
-/* A new owner's record may arrive after its offer. */
+/* The heartbeat in which a former holder says that it still serves connections may arrive this long
+ * after its offer. */
 #define RECORD_GRACE_NS (500 * NS_PER_MS)
 
-/* How long a node that does not hold the VIP remembers a handover, and the holder's standby
- * list. */
+/* How long a node that does not hold the VIP keeps the state of a handover (IDLE_NS), and the list
+ * of connections to reset after a failover (STANDBY_NS). */
 #define IDLE_NS    (4 * NS_PER_S)
 #define STANDBY_NS (30 * NS_PER_S)
 #define REFRESH_NS (10 * NS_PER_S)
 
-/* Listings for the standby use at most 1/LIST_SHARE of a CPU. */
+/* Listing the connections for the standby uses at most 1/LIST_SHARE of a CPU. */
 #define LIST_EVERY_NS NS_PER_S
 #define LIST_SHARE    50
 
@@ -105,8 +107,8 @@ static void add_owner(struct keep *keep, uint8_t node, const struct list_host *h
     holder->idle_ns = keep->process->now_ns + IDLE_NS;
 }
 
-/* Sets up forwarding for an offer. No window is opened if this node already has the VIP, because it
- * would catch the node's own connections. */
+/* Sets up forwarding to the node that is about to release the VIP. Unknown connections are not
+ * forwarded if this node already has the VIP, because they would include its own. */
 static int prepare(struct keep *keep, uint8_t node, const struct list_host *host)
 {
     struct holder *holder = &keep->holder;
@@ -152,8 +154,8 @@ static void take_offer(struct keep *keep, uint8_t node, const struct message *of
         holder->offer_node = node;
         holder->offer_serial = offer->serial;
     }
-    /* The first ping reaches the sender while it still has the VIP. A reply proves that no firewall
-     * blocks pings, so later ones must be answered too. */
+    /* The first ping reaches the former holder while it still has the VIP. A reply proves that no
+     * firewall blocks pings, so unanswered pings count as a failure from then on. */
     if (holder->offer_result == 0 && keep->probe_fd >= 0) {
         probe_send_foreign(keep->probe_fd, &keep->place, keep->vip,
                            (struct probe_path){&host, offer->total});
@@ -166,7 +168,8 @@ static void take_offer(struct keep *keep, uint8_t node, const struct message *of
                                .number = holder->offer_result != 0});
 }
 
-/* Registers an owner from a list. Returns its node index, or FLOW_RESET if it is not a peer. */
+/* Registers a former holder named in a connection list. Returns its node index, or FLOW_RESET if it
+ * is not a peer. */
 static uint8_t take_owner(struct keep *keep, const struct list_owner *owner)
 {
     const struct conf *conf = keep->vip.conf;
@@ -221,7 +224,8 @@ static void take_handover(struct keep *keep, uint8_t node, struct list *list)
         keep->error = 0;
 }
 
-/* Stops a peer from making this host send packets for any address other than this VIP's. */
+/* Drops the connections that are not to this VIP, so that a peer cannot make this host send packets
+ * for other addresses. */
 static void drop_foreign_flows(const struct keep *keep, struct flows *flows)
 {
     size_t count = 0;

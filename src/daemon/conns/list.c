@@ -104,10 +104,12 @@ bool list_decode(const uint8_t *bytes, size_t length, struct list *ret)
     return true;
 }
 
-/* A small window, so that a list never fills a queue that heartbeats need. */
+/* The limit on unacknowledged data. It is small, so that a transfer never fills a queue that
+ * heartbeats also use. */
 #define IN_FLIGHT_BYTES ((size_t)4 * MESSAGE_BODY_MAX)
 #define RESEND_NS       (50 * NS_PER_MS)
-/* Timeout without progress. The last ACK is sent only after the list is loaded into the kernel. */
+/* How long a transfer may make no progress. This includes loading the list into the kernel, which
+ * the receiver does before it sends the last ACK. */
 #define GIVE_UP_NS (3 * NS_PER_S)
 
 void transfer_out_touch(struct transfer_out *out, uint64_t now_ns)

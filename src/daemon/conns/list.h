@@ -37,7 +37,7 @@ struct list_owner {
 
 struct list {
     uint8_t kind;     /* enum list_kind */
-    uint8_t obstacle; /* enum ipc_obstacle: why the sender keeps nothing */
+    uint8_t obstacle; /* why the sender keeps no connections (enum ipc_obstacle) */
     uint8_t owner_count;
     struct list_owner owners[CONF_NODES_MAX];
     struct flows flows; /* each `owner` is an index into `owners`, or FLOW_RESET */
@@ -49,7 +49,7 @@ uint8_t *list_encode(const struct list *list, size_t *ret_length);
 /* Returns false if the list is malformed or too large. `ret` then holds nothing to free. */
 bool list_decode(const uint8_t *bytes, size_t length, struct list *ret);
 
-/* A list is sent in chunks, over parcels that may be lost (go-back-N). */
+/* An outgoing list. It is sent in chunks, and lost chunks are retransmitted (go-back-N). */
 struct transfer_out {
     uint8_t *bytes; /* NULL if nothing is being sent */
     size_t length;

@@ -14,8 +14,8 @@
 #include <netinet/tcp.h>
 #include <string.h>
 
-/* Returns the list for the connection's VIP, or NULL if that VIP was not requested. Flows have no
- * interface, so a link-local address that several VIPs share matches none of them. */
+/* Returns the list for the connection's VIP, or NULL if that VIP was not requested. struct flow
+ * records no interface, so a link-local address that several VIPs share matches none of them. */
 static struct flows *listing_find(struct listing *listing, const struct flow *flow)
 {
     for (uint32_t left = listing->vips; left != 0; left &= left - 1) {
@@ -53,7 +53,7 @@ _Static_assert(sizeof(struct condition) == 32 &&
                        sizeof(struct inet_diag_bc_op) + sizeof(struct inet_diag_hostcond),
                "as the kernel reads it");
 
-/* The number that fits into one netlink attribute. */
+/* The number of conditions that fit into one netlink attribute. */
 #define CONDITIONS_MAX 1000
 _Static_assert(CONDITIONS_MAX >= CONF_ADDRESSES_MAX, "the VIPs have no more addresses");
 
@@ -83,7 +83,7 @@ static bool is_mapped(const uint32_t *address)
 static void visit_socket(void *arg, struct nlmsghdr *answer)
 {
     const struct inet_diag_msg *socket = nlmsg_data(answer);
-    /* A dual-stack listener has its IPv4 connections in IPv6 sockets. */
+    /* IPv4 connections accepted by a dual-stack listener appear as IPv6 sockets. */
     const bool mapped = socket->idiag_family == AF_INET6 && is_mapped(socket->id.idiag_src);
     const bool opens = socket->idiag_state == TCP_LISTEN || socket->idiag_state == TCP_SYN_SENT;
     struct flow flow = {.family = mapped ? AF_INET : socket->idiag_family,
@@ -166,7 +166,8 @@ void listing_abort(struct netlink *diag, const struct flow *flow)
  * filter is not used, because many kernels invert it for IPv6. */
 #define ATTRIBUTE_STATUS_MASK 26
 
-/* The preview delays the release, so it is skipped for larger tables. */
+/* Listing the NAT connections before a release delays that release, so it is skipped if the
+ * conntrack table has more entries than this. */
 #define PREVIEW_ENTRIES_MAX 20000
 
 static bool is_open(struct nlattr *info)
@@ -175,7 +176,7 @@ static bool is_open(struct nlattr *info)
     const struct netlink_attributes tcp = netlink_parse_nested(protocol.of[CTA_PROTOINFO_TCP]);
     const struct nlattr *state = tcp.of[CTA_PROTOINFO_TCP_STATE];
 
-    /* The range also holds SYN_RECV, ESTABLISHED, FIN_WAIT and CLOSE_WAIT. */
+    /* The range also includes SYN_RECV, ESTABLISHED, FIN_WAIT and CLOSE_WAIT. */
     return state != NULL && nla_get_u8(state) >= TCP_CONNTRACK_SYN_SENT &&
            nla_get_u8(state) <= TCP_CONNTRACK_LAST_ACK;
 }
@@ -226,7 +227,7 @@ static enum flow_kind kind_of(struct search *search, const struct tuple *request
                                                                                   : FLOW_ROUTED;
 }
 
-/* Converts a tuple whose destination is the VIP. */
+/* Converts a conntrack tuple whose destination is the VIP to a struct flow. */
 static struct flow flow_of(const struct tuple *tuple)
 {
     struct flow ret = {.family = tuple->source.family,

@@ -9,7 +9,7 @@
 #include "channel.h"
 #include "flows.h"
 
-/* One pass over the kernel's tables serves several VIPs. */
+/* A request for the connections of several VIPs, which share one pass over the kernel's tables. */
 struct listing {
     const struct conf *conf;
     uint32_t vips;   /* a bit for each VIP to list */

@@ -137,7 +137,7 @@ static const uint8_t foreign_ipv6[16] = {0x01, 0x00, [15] = 1};
 #define LOAD(size, at)             BPF_STMT(BPF_LD | (size) | BPF_ABS, at)
 #define EQUAL(value, then, differ) BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, value, then, differ)
 
-/* Accepts ARP replies, frames from the foreign addresses, and ICMP with our identifier. */
+/* Accepts ARP replies, packets from foreign_ipv4 or foreign_ipv6, and ICMP with PROBE_ECHO_ID. */
 static const struct sock_filter filter[] = {
     LOAD(BPF_H, TYPE_AT),
     EQUAL(ETH_P_ARP, 0, 2),
@@ -174,7 +174,8 @@ int probe_open(uint32_t ifindex)
     return fd;
 }
 
-/* The kernel refuses a packet larger than this host's MTU, which rightly fails the probe. */
+/* Sends a probe. The kernel refuses one that exceeds this host's MTU, which is intended: forwarded
+ * packets of that size would be lost too. */
 static void send_packet(int fd, const struct place *place, const struct list_host *to,
                         const struct segment_ends *ends)
 {
@@ -184,7 +185,7 @@ static void send_packet(int fd, const struct place *place, const struct list_hos
 
     if (frame == NULL)
         return;
-    /* No host replies to a TCP reset. */
+    /* The TCP probe is a reset, because no host replies to one. */
     length = ends->destination_port == 0 ? segment_echo(ends, frame + ETH_HLEN)
                                          : segment_tcp(ends, TH_RST, frame + ETH_HLEN);
     memcpy(frame, to->mac, ETH_ALEN);
@@ -270,16 +271,16 @@ int probe_receive(int fd, struct vip_ref vip, uint8_t ret_mac[static KERNEL_MAC_
                              : classify(frame, vip, type == ETH_P_IP ? AF_INET : AF_INET6);
 }
 
-/* --- tickles --- */
+/* --- tickles: TCP segments that make a client notice a dead connection --- */
 
-/* Clients per step, limited so that probes and parcels are not delayed. */
+/* Connections per call of tickle_step(), limited so that probes and messages are not delayed. */
 #define STEP_FLOWS 1024
 
-/* Linux replies to at most one such segment per socket every 500 ms. */
+/* Linux replies to at most one out-of-window segment per socket every 500 ms. */
 #define ROUNDS   3
 #define PAUSE_NS (700 * NS_PER_MS)
 
-/* Segments wait in the send buffer while the kernel resolves their neighbours. */
+/* Segments wait in the send buffer while the kernel resolves the next hop's MAC address. */
 #define SEND_BUFFER_BYTES (4 * 1024 * 1024)
 
 void tickle_restart(struct tickle *tickle)
@@ -289,9 +290,9 @@ void tickle_restart(struct tickle *tickle)
     tickle->due_ns = 0;
 }
 
-/* Announces the IPv4 addresses. The keeper does so too, but the reply to a tickle that overtook its
- * announcement would go to the former holder. An IPv6 advertisement needs the router flag, which is
- * not known here, so IPv6 relies on the later rounds. */
+/* Sends gratuitous ARP for the IPv4 addresses. The keeper does so too, but if our segment reached a
+ * client first, the client's reply would go to the former holder. An IPv6 advertisement needs the
+ * router flag, which is not known here, so IPv6 relies on the later rounds. */
 static void announce(int fd, const struct place *place, struct vip_ref vip)
 {
     for (unsigned i = 0; i < vip_ref_count(vip); i++) {

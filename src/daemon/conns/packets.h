@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: MIT
 /*
- * The packets that conns builds itself.
+ * The packets that the conns process builds itself.
  *
  * Probes test the path from a holder to a former holder [SPEC C5]. The former holder's kernel
  * replies to them, so they work even while its daemon is stopped.
  *
- * Tickles make clients notice that their connection is gone [SPEC C6]. A segment with wrong
- * sequence numbers draws an ACK with the right ones (RFC 5961), which this host's stack resets.
- * Many NAT gateways drop a bare ACK and strict firewalls drop a SYN+ACK, so each client gets both.
+ * Tickles are TCP segments that make clients notice that their connection is gone [SPEC C6]. A
+ * client answers a segment with wrong sequence numbers with an ACK that has the right ones (RFC
+ * 5961), and this host's stack replies to that with a reset. Many NAT gateways drop a bare ACK and
+ * strict firewalls drop a SYN+ACK, so each client gets both.
  */
 #ifndef CONNECTIONS_PACKETS_H
 #define CONNECTIONS_PACKETS_H
@@ -18,7 +19,7 @@
 
 enum probe_kind {
     PROBE_ARP,  /* tests that the host is up */
-    PROBE_ECHO, /* tests that it serves the VIP; a firewall may block this */
+    PROBE_ECHO, /* a ping; tests that the host serves the VIP, unless a firewall blocks it */
     /* These test that the network passes a full-size frame with a client's source address. They get
      * no reply; the former holder's daemon watches for them. */
     PROBE_FOREIGN_IPV4,
@@ -32,7 +33,7 @@ int probe_open(uint32_t ifindex);
 
 struct probe_path {
     const struct list_host *to;
-    uint32_t mtu; /* that host's MTU, which its clients may fill; 0 if unknown */
+    uint32_t mtu; /* the MTU of `to`, and thus the size of the probe; 0 if unknown */
 };
 
 void probe_send_foreign(int fd, const struct place *place, struct vip_ref vip,

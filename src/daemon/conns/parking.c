@@ -37,8 +37,9 @@ static const char *device_name(uint32_t tag, char ret[static IFNAMSIZ])
     return ret;
 }
 
-/* Creates the device, or sets it down. It is a bridge because other modules create extra devices
- * when they are loaded, and network managers configure Ethernet devices. */
+/* Creates the device for the parked addresses, or sets it down. It is a bridge, because the kernel
+ * modules of other device types create extra devices when loaded, and network managers configure
+ * Ethernet devices. */
 static int make_device(struct netlink *route, uint32_t tag, uint32_t *ret_ifindex)
 {
     const struct ifinfomsg header = {.ifi_change = IFF_UP};
@@ -120,8 +121,9 @@ static struct nl_msg *route_request(const struct job *job, int type,
     return message;
 }
 
-/* The address is marked so that earlier releases remove it at startup. Its route in table local is
- * deleted in the same system call, so a kill cannot leave that route behind. */
+/* Parks an IPv4 address. It carries our mark, so that older versions remove it at startup. Its
+ * route in the local table is deleted in the same system call, so that killing this process cannot
+ * leave that route behind. */
 static void put_ipv4(const struct job *job, const struct conf_address *address)
 {
     const struct rtnetlink_item item = {.verb = RTNETLINK_RENEW,
@@ -205,7 +207,7 @@ int parking_set(struct channels *kernel, struct vip_ref vip, const struct parkin
     return result < 0 ? result : set_family(&job, AF_INET6);
 }
 
-/* Collects what is parked under one tag. */
+/* Collects the parked addresses of the VIP that `tag` identifies (see parking_tag()). */
 struct survey {
     uint32_t tag;
     uint32_t ifindex; /* the parking device */

@@ -22,7 +22,8 @@ struct parking {
     uint32_t ifindex;
 };
 
-/* Returns the number from which a VIP's parking device and routing table are named. */
+/* Returns the hash that determines the name of a VIP's parking device and the number of its routing
+ * table. */
 uint32_t parking_tag(struct vip_ref vip);
 
 /* Parks the addresses for `life_s`, or renews and repairs them. Returns 0 or -errno. */
@@ -38,7 +39,8 @@ void parking_remove(struct channels *kernel, uint32_t tag);
  * expired, or of all VIPs if `all` is set. Returns how many remain, or -errno. */
 int parking_sweep(struct channels *kernel, bool all);
 
-/* Removes the tables of 0.1.0, and its addresses on lo that they or `conf` (may be NULL) list. */
+/* Removes the nftables tables of version 0.1.0, and the addresses that it left on lo if those
+ * tables or `conf` (may be NULL) list them. */
 void legacy_remove(struct channels *kernel, const struct conf *conf);
 
 #endif

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Cleans up after kept connections, including those of 0.1.0. That release put the VIP on lo and
- * suppressed ARP for it with nftables. Both outlive its daemon, so an upgraded host may still have
- * them, and would then hold the VIP without answering ARP.
+ * Removes what was set up to keep connections alive, including the leftovers of version 0.1.0. That
+ * version put the VIP on lo and suppressed ARP for it with nftables. Both outlive its daemon, so an
+ * upgraded host may still have them, and would then hold the VIP without answering ARP.
  */
 #include "parking.h"
 

@@ -29,7 +29,8 @@
 /* The most messages to read from the engine in one loop iteration. */
 #define MESSAGES_MAX 32
 
-/* The only new sockets are those for probes and tickles. */
+/* The system calls allowed in the sandbox. Only packet and raw IP sockets (packets.h) may be
+ * opened. */
 static const struct sandbox_call calls[] = {
     {SCMP_SYS(socket), {{0, SANDBOX_WHOLE, AF_PACKET}}},
     {SCMP_SYS(socket), {{0, SANDBOX_WHOLE, AF_INET}, {2, SANDBOX_WHOLE, IPPROTO_RAW}}},
@@ -58,8 +59,9 @@ static int confine(const struct privilege_user *user)
     return result == -ENOSYS ? 0 : result;
 }
 
-/* If the parent exits, this process continues, because the engine is about to hand the VIPs over.
- * Returns false if a configuration was lost, so that indexes can no longer be trusted. */
+/* Reads a message from the parent. If the parent exits, this process continues, because the engine
+ * is about to hand over the VIPs. Returns false if a new configuration was lost, because VIP and
+ * node indexes may then be wrong. */
 static bool read_parent(struct process *process)
 {
     struct ipc_setup *setup = malloc(sizeof(*setup));
@@ -117,8 +119,8 @@ static void step(struct process *process)
     keep_step_all(process);
 }
 
-/* Reads from the parent first, because an order may refer to a new configuration. Returns false
- * after an invalid message. */
+/* The main loop. Reads from the parent first, because a command from the engine may refer to a new
+ * configuration. Returns false after an invalid message. */
 static bool run(struct process *process, int alive_fd)
 {
     while (process->parent_fd >= 0 || process->engine_fd >= 0) {
@@ -147,8 +149,8 @@ static bool run(struct process *process, int alive_fd)
     return true;
 }
 
-/* Removes what an earlier run parked for VIPs that now keep no connections, or only during a drain.
- * No order would ever remove it. */
+/* Removes the addresses that an earlier daemon parked for VIPs that now keep no connections, or
+ * keep them only during a drain. The engine would never request their removal. */
 static void remove_leftovers(struct process *process)
 {
     legacy_remove(&process->kernel, &process->conf);
@@ -181,7 +183,7 @@ int connections_main(const struct connections_setup *setup)
         process->conf = setup->setup->conf;
         process->self = setup->setup->self;
         process->kernel_error = 1;
-        /* differs from the serials of an earlier run */
+        /* Start from the clock, to avoid the serial numbers that an earlier daemon used. */
         process->serial = (uint32_t)(clock_now_ns() / 1000);
         result = channels_open(&process->kernel);
     }

@@ -19,9 +19,10 @@
 #define TCP_SEQ_AT      4
 #define TCP_HEADERS_MAX 100 /* size of an IPv6 TCP packet without data */
 
-/* Transmissions of one segment before its connection is reset. Replies bypass this host, so loss on
- * the client's own path looks the same as a silent former holder. Linux sends a segment for the
- * seventh time after 6 to 13 s, so six are enough to survive 3 s of such loss. */
+/* How often a client may send the same segment before its connection is reset. Replies bypass this
+ * host, so packet loss on the client's own path looks the same as a silent former holder. Linux
+ * sends a segment for the seventh time after 6 to 13 s, so six are enough to survive 3 s of such
+ * loss. */
 #define SENDS_MAX     6
 #define SAMPLES_PER_S 8
 #define SAMPLES_BURST 10
@@ -139,8 +140,8 @@ static void match_short(struct nftnl_rule *rule, uint32_t bytes_max)
     expression_compare(rule, NFT_CMP_LTE, &limit, sizeof(limit));
 }
 
-/* Loads the connection's tuple. The matches are redundant, but nft needs them to name the
- * fields. */
+/* Loads the connection's addresses and ports. The protocol matches are redundant, but nft needs
+ * them to display the field names. */
 static void load_tuple(struct nftnl_rule *rule, const struct rules_family *family)
 {
     const uint32_t bytes = (uint32_t)flow_bytes(family->af);
@@ -154,8 +155,8 @@ static void load_tuple(struct nftnl_rule *rule, const struct rules_family *famil
     expression_load(rule, FIELD_TRANSPORT(2, 2), NFT_REG32_00 + 2 * words + 1);
 }
 
-/* Sets the destination MAC address to the owner's, or ends the rule if the connection is not
- * kept. */
+/* Sets the destination MAC address to that of the former holder that serves the connection. If
+ * there is none, the rule does not match. */
 static void address_to_owner(struct nftnl_rule *rule, const struct rules_family *family)
 {
     load_tuple(rule, family);
@@ -198,8 +199,8 @@ struct limit {
     uint32_t flags; /* NFT_LIMIT_F_INV: matches once the limit is exceeded */
 };
 
-/* Applies a separate rate limit to each value of the loaded key. Ends the rule if the set is
- * full. */
+/* Applies a separate rate limit to each value of the loaded key. The rule does not match if the set
+ * is full. */
 static void match_limit(struct nftnl_rule *rule, const char *set, struct limit limit)
 {
     struct nftnl_expr *one = nftnl_expr_alloc("limit");
@@ -236,7 +237,8 @@ static void write_forward(const struct rules *rules)
     (void)expression_set(next(rules, RULES_CHAIN_FORWARD), FIELD_MAC_DESTINATION, rules->own);
 }
 
-/* Copies "packet too big" to every owner, since it may concern any of their connections. */
+/* Copies ICMP "packet too big" to every former holder, since it may concern any of their
+ * connections. */
 static void write_icmp(const struct rules *rules)
 {
     struct nftnl_rule *rule = next(rules, RULES_CHAIN_ICMP);
@@ -323,7 +325,7 @@ static void write_open(const struct rules *rules, const struct rules_family *fam
 {
     struct nftnl_rule *rule;
 
-    /* A neighbour that missed the announcement still sends new connections here. */
+    /* A neighbour with a stale ARP or ND entry for the VIP still sends new connections here. */
     if (rules->is_parked) {
         rule = next(rules, family->chain_open);
         match_flags(rule, TH_SYN | TH_ACK, TH_SYN);
@@ -383,11 +385,13 @@ static void write_watch(const struct rules *rules, const struct rules_family *fa
 /* Elements per message and per batch. The largest element takes 68 bytes. */
 #define ELEMENTS_MAX 900U
 
-/* The longest gap between two copies of a segment; enough for an initial RTO of 500 ms. */
+/* The longest expected gap between retransmissions of a segment; enough for an initial RTO of 500
+ * ms. */
 #define WATCHED_MS  17000
 #define WATCHED_MAX (256U * 1024U)
 
-/* The type that nft displays a sequence number as. It has no plain integer type for such a key. */
+/* The nft data type used to display a TCP sequence number, because nft has no plain integer type
+ * for set keys. */
 #define TYPE_MARK 19U
 
 /* Creates a set or map of connections. */

@@ -43,10 +43,10 @@
 /* The sets of connections in each family. */
 enum rules_set {
     RULES_MINE,    /* delivered to this host's stack */
-    RULES_KEPT,    /* maps to the MAC address of the former holder that serves them */
+    RULES_KEPT,    /* forwarded; a map to the MAC address of their former holder */
     RULES_RELAYED, /* sent on to the holder by a former holder */
-    RULES_SAMPLED, /* limits how many segments of each connection are watched */
-    RULES_SEEN,    /* counts the watched segments, by connection and sequence number */
+    RULES_SAMPLED, /* limits how many segments are checked for retransmission */
+    RULES_SEEN,    /* counts those segments, by connection and sequence number */
     RULES_SETS,
 };
 

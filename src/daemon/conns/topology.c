@@ -122,8 +122,8 @@ static bool is_vip_link(const struct routing_targets *targets, uint32_t ifindex)
     return false;
 }
 
-/* Finds the links of all VIPs. RTM_F_FIB_MATCH yields the link whether or not this host holds
- * one. */
+/* Finds the interfaces of all VIPs. RTM_F_FIB_MATCH yields the interface whether or not this host
+ * holds the VIP. */
 static void find_links(struct routing_targets *targets)
 {
     const struct conf *conf = targets->conf;
@@ -190,7 +190,8 @@ static bool depends_on_any_vip(const struct conf *conf, const struct flow *flow)
     return false;
 }
 
-/* Once a route has moved with its VIP, a less specific one may match and lead elsewhere. */
+/* Returns true if replies still reach the client. Once a route has moved away with its VIP, a less
+ * specific route may match and send them the wrong way. */
 static bool can_reply(const struct routing_check *check, const struct flow *flow)
 {
     const struct route found =
@@ -204,7 +205,8 @@ static bool can_reply(const struct routing_check *check, const struct flow *flow
     return is_on_link || !depends_on_any_vip(check->vip.conf, flow);
 }
 
-/* Fails if an earlier routing rule hides the parked address. */
+/* Returns true if the client's packets are delivered locally. A routing rule that precedes ours may
+ * divert them. */
 static bool can_receive(const struct routing_check *check, const struct flow *flow)
 {
     struct nl_msg *request = route_request(flow->family, flow->client, flow->vip, 0);
@@ -214,8 +216,9 @@ static bool can_receive(const struct routing_check *check, const struct flow *fl
     return look_up(check->route, request).type == RTN_LOCAL;
 }
 
-/* A translated connection does not need the parked address. Its replies are routed by the server's
- * address or by a mark, so a lookup from the VIP matters only if a route is known to have moved. */
+/* A DNAT connection does not need the parked address. Its replies are routed by the server's
+ * address or by a firewall mark, so the route from the VIP is checked only if the route to the
+ * client moves with a VIP. */
 static bool has_path(const struct routing_check *check, const struct flow *flow)
 {
     if (flow->kind == FLOW_TRANSLATED)

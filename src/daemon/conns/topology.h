@@ -14,9 +14,9 @@
 struct place {
     struct kernel_link link;
     struct list_host host;
-    struct conf_address source;   /* own address on the link, in the VIP's first family; or zero */
+    struct conf_address source;   /* source address for pings, or zero */
     bool has[CONF_ADDRESSES_MAX]; /* which of the VIP's addresses are on the link */
-    bool has_duplicate;           /* another program has put one on another interface */
+    bool has_duplicate;           /* one of them is also on another interface */
     unsigned own_count;
     struct conf_address own[PLACE_OWN_MAX]; /* all host addresses except this VIP's */
 };
@@ -36,7 +36,7 @@ enum routing_target {
     ROUTING_UNREACHABLE,
 };
 
-/* Caches the lookups of one listing. Set `route` and `conf`, and zero the rest. */
+/* Caches route lookups while connections are listed. Set `route` and `conf`, and zero the rest. */
 struct routing_targets {
     struct netlink *route;
     const struct conf *conf;
@@ -49,7 +49,7 @@ struct routing_targets {
     } known[ROUTING_TARGETS_MAX];
 };
 
-/* Locates the target address of a DNAT connection. */
+/* Determines where the target address of a DNAT connection is. */
 enum routing_target routing_find_target(struct routing_targets *targets,
                                         const struct conf_address *address);
 
@@ -58,13 +58,14 @@ struct routing_check {
     struct netlink *route;
     const struct place *place;
     struct vip_ref vip;
-    uint64_t end_ns; /* deadline for lookups; the holder detects what was missed (ruleset.h) */
+    uint64_t end_ns; /* deadline for lookups; the holder resets broken connections later */
     struct flow last;
     bool last_works;
 };
 
-/* Returns whether this host, with the VIP parked, still receives the packets of the connection and
- * can reply. Call it in the order of a sorted list, so that each client is looked up once. */
+/* Returns whether this host, after releasing the VIP, still receives the packets of the connection
+ * and can reply. Pass the connections in sorted order, so that each client is looked up only
+ * once. */
 bool routing_works(struct routing_check *check, const struct flow *flow);
 
 /* Deletes the neighbour entries that this host learned for the VIP before it became the holder. */

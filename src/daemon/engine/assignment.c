@@ -18,8 +18,9 @@
 /* Limits calls while peers flap: a burst of this many, then two per routine interval. */
 #define BURST 16U
 
-/* A holder whose addresses keep being reassigned doubles its routine interval up to YIELD_DOUBLINGS
- * times. The preferred holder first takes them back STUBBORN_LOSSES times. */
+/* If another node keeps taking the addresses, a holder doubles the interval of its routine calls up
+ * to YIELD_DOUBLINGS times. A holder for which yields() is false first takes them back
+ * STUBBORN_LOSSES times without backing off. */
 #define STUBBORN_LOSSES 3U
 #define YIELD_DOUBLINGS 3U
 
@@ -41,7 +42,7 @@ static bool is_about(const struct assignment *assignment, struct assignment_subj
     return assignment->subject.vip == subject.vip && assignment->subject.hook == subject.hook;
 }
 
-/* Clears the state of the current holding period. */
+/* Clears the state that applies only while this node holds the VIP. */
 static void reset(struct assignment *assignment, struct assignment_subject subject)
 {
     const bool is_same = is_about(assignment, subject);
@@ -51,7 +52,7 @@ static void reset(struct assignment *assignment, struct assignment_subject subje
                                       .hook_looks = is_same && assignment->hook_looks};
 }
 
-/* Begins a holding period whose first call is due at once. */
+/* Starts tracking a VIP that this node holds. The first hook call is due at once. */
 static void restart(struct assignment *assignment, struct assignment_subject subject)
 {
     reset(assignment, subject);
@@ -117,9 +118,9 @@ static uint64_t double_pause(uint8_t *count, uint64_t last_ns)
     return *count < DOUBLINGS ? NS_PER_S << (*count)++ : last_ns;
 }
 
-/* Returns true if this holder should back off in a partition, where each move interrupts the
- * clients. The side with more nodes wins; on a tie, the side that held the VIP before. The loser
- * cannot stop calling altogether, because it would not notice the winner's death. */
+/* Returns true if this holder should call the hook less often during a partition, where each move
+ * interrupts the clients. The side with more nodes wins; on a tie, the side that held the VIP
+ * before. The loser must keep calling, or it would not notice that the winner has died. */
 static bool yields(const struct assignment *assignment, const struct assignment_cluster *cluster)
 {
     return cluster->live < cluster->silent ||
@@ -141,9 +142,9 @@ static struct mono note_success(struct assignment *assignment, const struct ipc_
     }
     assignment->state = ASSIGNED_YES;
     assignment->failures = 0;
-    /* With a hook that does not report its lookups, the holder cannot tell when to back off. The
-     * confirmation calls must therefore end, or the holders in a partition would take the addresses
-     * from each other forever. */
+    /* If the hook does not report where it found the addresses, the holder cannot tell when to back
+     * off. The calls that confirm the move must then stop, or the holders on both sides of a
+     * partition would take the addresses from each other forever. */
     if (!assignment->hook_looks) {
         return assignment->confirmations <= DOUBLINGS
                    ? mono_add(now, NS_PER_S << assignment->confirmations++)
@@ -159,8 +160,8 @@ static struct mono note_success(struct assignment *assignment, const struct ipc_
     return mono_add(now, double_pause(&assignment->confirmations, routine_ns(cluster)));
 }
 
-/* Returns true if a failed call means that clients are not served. That is assumed for a failure
- * without a lookup result until the move has settled. */
+/* Returns true if a failed call means that the addresses are not assigned to this node. That is
+ * assumed within SETTLING_NS of a move, if the hook did not say where the addresses are. */
 static bool is_misplaced(const struct assignment *assignment, const struct ipc_hook_result *result,
                          struct mono now)
 {
@@ -278,6 +279,6 @@ const char *assignment_status(const struct assignment *assignment, const struct 
     if (view->holder == NODE_NONE || !is_needed) {
         return NULL;
     }
-    /* Earlier releases report no assignment, but a ping that reaches the holder proves the move. */
+    /* Older releases do not report the assignment, but a reply to a ping proves the move. */
     return assigned_name(state == ASSIGNED_UNKNOWN && view->verified != 0 ? ASSIGNED_YES : state);
 }

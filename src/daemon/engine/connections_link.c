@@ -7,10 +7,10 @@
 
 #include "core/action.h"
 
-/* The most messages to read in one loop iteration, so that lists never delay a heartbeat. */
+/* Limits the messages read per loop iteration, so that connection lists cannot delay heartbeats. */
 #define MESSAGES_MAX 16U
 
-/* How long a shutdown may wait for a handover. */
+/* How long a shutdown may wait for connections to be handed over to the next holder. */
 #define BUSY_MAX_NS (4 * NS_PER_S)
 
 #define VIP_BIT(vip) (UINT32_C(1) << (vip))
@@ -44,7 +44,7 @@ static void take_report(struct connections_link *link, const struct ipc_keep_rep
                                    .needs_vip = report->needs_vip != 0}};
 
     if (link->orders[vip].type == 0 || report->sequence != link->orders[vip].sequence) {
-        return; /* a report on the newest order will follow */
+        return; /* outdated: a report on the newest request will follow */
     }
     if (report->is_preparing == 0) {
         link->release_by[vip] = (struct mono){0};
@@ -67,7 +67,7 @@ static bool on_message(void *arg)
     return true;
 }
 
-/* Marks every order as unsent, so that connections_link_due() reports an error for its VIP. */
+/* Marks every request as unsent, so that connections_link_due() reports an error for its VIP. */
 static void on_end(void *arg, int error)
 {
     struct connections_link *link = arg;

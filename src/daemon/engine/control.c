@@ -197,8 +197,8 @@ static bool is_follower(const struct control_client *client)
     return client->state == CLIENT_FOLLOWING;
 }
 
-/* Returns true if the client may be evicted: it is slow with its request, or it is a follower with
- * a backlog of events. */
+/* Returns true if the client may be evicted: it is slow to send its request, or it follows the
+ * events and has fallen behind. */
 static bool is_idle(const struct control_client *client)
 {
     const uint64_t age_ms = uv_now(client->pipe.loop) - client->since_ms;
@@ -209,7 +209,8 @@ static bool is_idle(const struct control_client *client)
     return age_ms >= CONTROL_EVICT_MS;
 }
 
-/* Returns true if a slot of the given kind is free, evicting an idle client if necessary. */
+/* Returns true if there is room for another client that `follows` the events, or for another that
+ * does not. Evicts an idle client if necessary. */
 static bool make_room(struct control *control, bool follows)
 {
     struct control_client *idle = NULL;

@@ -51,8 +51,7 @@ static void announce(struct engine *engine, bool drained, const char *vip, int64
     report_drain(engine, drained, vip, user);
 }
 
-/* Returns why the request is refused, or NULL. `vip` is -1 for the whole node or an unknown
- * name. */
+/* Returns why the request is refused, or NULL. `vip` is -1 if `name` is empty or unknown. */
 static const char *refuse(const struct engine *engine, bool drained, const char *name, int vip)
 {
     if (engine->status_only && engine->retry.ns != 0) {

@@ -71,8 +71,8 @@ static void beat_in_time(struct engine *engine)
     }
 }
 
-/* Empties the sockets before any peer can time out, and processes only the deadlines that had
- * passed before the read [SPEC R31]. This node's heartbeat does not wait for the read. */
+/* Reads all queued datagrams before any peer can time out, and processes only the deadlines that
+ * had passed before reading [SPEC R31]. A heartbeat that is due is sent first. */
 void driver_on_timer(void *arg)
 {
     struct engine *engine = arg;
@@ -273,7 +273,7 @@ void driver_on_keeper(void *arg, const struct ipc_message *message)
         engine->links[event.link.vip] = *message;
         connections_link_relocate(&engine->connections, event.link.vip, message->interface);
         if (was_up == event.link.up) {
-            return; /* only the name or the reason has changed */
+            return; /* the interface has gone neither up nor down */
         }
         if (event.link.up) {
             peering_on_link(engine);

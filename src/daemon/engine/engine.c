@@ -52,7 +52,7 @@
 #define SECOND_SLACK_NS (NS_PER_S / 4)
 /* Retry interval for bind(): the engine of a killed keeper may still own the port. */
 #define BIND_MS 100U
-/* Uptime after which hint_at_keys() warns about peers that were never heard. */
+/* Uptime after which hint_at_keys() warns about peers that this node has never heard from. */
 #define HINT_AFTER_NS (3 * NS_PER_S)
 
 /* Keeps the keys out of swap and core dumps, where the system allows it. */
@@ -70,7 +70,7 @@ static void lock_keys(struct engine *engine)
     }
 }
 
-/* Applies the setup, and receives the keyring from the parent. */
+/* Applies the startup configuration, and receives the keyring from the parent. */
 static int take_setup(struct engine *engine, const struct ipc_setup *setup, int parent_fd)
 {
     uint64_t incarnation = 0;
@@ -115,7 +115,7 @@ static void on_keeper_gone(void *arg, const char *why)
         log_error("lost the keeper: %s; the engine is exiting", why);
         step_end(engine, 1);
     }
-    /* Otherwise on_prepare() starts the shutdown, because a core step may be in progress here. */
+    /* Otherwise on_prepare() starts the shutdown, because the core may be handling an event now. */
 }
 
 /* The last check results stay in force until the daemon exits; status shows `checker_lost`. */
@@ -244,7 +244,7 @@ static void bind_addresses(struct engine *engine)
     }
 }
 
-/* Warns once about a peer that has never been heard because of a wrong key or cluster name. Such
+/* Warns once if a peer's datagrams are all rejected because of a wrong key or cluster name. Such
  * datagrams are not logged individually. */
 static void hint_at_keys(struct engine *engine)
 {
@@ -346,7 +346,7 @@ static int open_all(struct engine *engine, const struct engine_descriptors *desc
     if (error != 0) {
         return error;
     }
-    /* Status needs a core before an address is bound. driver_start() reinitializes it. */
+    /* A status request needs the core even before an address is bound. driver_start() resets it. */
     engine->now = engine->started;
     core_init(engine->core, &engine->core_config, engine->now);
     udp_init(&engine->udp, &engine->loop, &engine->conf, engine->core_config.self, &udp);

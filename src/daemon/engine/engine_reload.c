@@ -74,7 +74,7 @@ static void feed_retire(struct engine *engine, uint64_t vips)
     step_feed(engine, &event);
 }
 
-/* Returns why the voters may not change yet [SPEC R103], or NULL. */
+/* Returns why this reload may not change the set of voters yet [SPEC R103], or NULL. */
 static const char *find_obstacle(const struct engine *engine, const struct ipc_setup *setup)
 {
     struct core_config next;
@@ -117,12 +117,12 @@ void reload_on_configuration(void *arg, const struct ipc_reload *from)
     reload->next = *from;
     reload->retired = from->change.vips & conf_vips(&engine->conf);
     if (strcmp(from->setup.conf.self_name, engine->conf.self_name) != 0) {
-        reload->retired = conf_vips(&engine->conf); /* the peers know a holder by its name */
+        reload->retired = conf_vips(&engine->conf); /* a renamed node must release its VIPs */
     }
     reload->phase = RELOAD_RELEASING;
     reload->until = mono_add(clock_now(), RELEASE_TIMEOUT_NS);
-    /* Needed even if no VIP is removed: the core must see the time, or it mistakes the reload for a
-     * stall. */
+    /* Needed even if no VIP is removed: the event updates the core's clock. Otherwise the core
+     * would mistake the reload for a stall. */
     feed_retire(engine, reload->retired);
     reload_step(engine);
 }

@@ -5,16 +5,16 @@
 
 #include "common/name.h"
 
-/* An episode ends after a gap of GAP_FACTOR times its mean interval, or of FEW_NS while it has too
- * few occurrences for a mean. */
+/* An episode ends after a gap of GAP_FACTOR times the mean interval between its events. With fewer
+ * than FEW events, it ends after a gap of FEW_NS. */
 #define GAP_FACTOR 6U
 #define FEW        3U
 #define FEW_NS     (120 * NS_PER_S)
 #define GAP_MIN_NS (10 * NS_PER_S)
 #define GAP_MAX_NS (600 * NS_PER_S)
 
-/* This many episodes of moves, each within FLAPPING_NS of the last, are reported as one problem.
- * Isolated episodes expire sooner, so that status recovers soon after a fix. */
+/* A VIP is flapping after this many episodes of moves, each within FLAPPING_NS of the previous one.
+ * A single episode expires sooner, so that the warning clears soon after a fix. */
 #define FLAPPING_EPISODES 3U
 #define FLAPPING_NS       (900 * NS_PER_S)
 
@@ -54,7 +54,7 @@ void evidence_refused(struct evidence *evidence, uint8_t node, enum udp_refusal 
     evidence->nodes[node].refused = now;
 }
 
-/* Sets `ret` to now if the counter has risen. */
+/* Sets `*ret` to `now` if the counter has increased since the last sample. */
 static void note(uint64_t *before, uint64_t count, struct mono *ret, struct mono now)
 {
     if (count > *before) {
@@ -128,7 +128,7 @@ static void close_dropout(struct dropout *dropout, bool is_confirmed, struct mon
     }
 }
 
-/* A node that returns without a restart was running while it was silent. */
+/* Tracks dead nodes. One that returns without having restarted was only stalled or unreachable. */
 static void note_member(struct evidence *evidence, const struct change *change, struct mono now)
 {
     struct evidence_node *node = &evidence->nodes[change->node];
@@ -169,9 +169,9 @@ static void add_flap(struct flapping *flapping, bool begins_episode, struct mono
     flapping->episodes += begins_episode ? 1 : 0;
 }
 
-/* Counts a move as flapping, unless it returns the VIP after a planned move. Planned moves are not
- * recorded, so such a return goes to the last recorded holder. A return after a crash does
- * count. */
+/* Counts a move as flapping, unless it undoes a planned move. Planned moves are not recorded, so
+ * the VIP then appears to move to the node that already holds it. A move back to a node that had
+ * crashed does count. */
 static void note_flapping(struct evidence *evidence, const struct change *change, struct mono now)
 {
     if (change->type == CHANGE_HOLDER) {
@@ -250,9 +250,9 @@ static bool lacks_standby(const struct conf *conf, const struct core *core, uint
     return conf->min_nodes > 1 && has_several && (view.ready | view.excused) == 0;
 }
 
-/* Returns true if a swarm node is a cluster member. Dead members count, since status reports them
- * separately. A member whose Docker check has not passed yet has no NodeID, and is matched by
- * name. */
+/* Returns true if a Docker Swarm node is a member of this cluster. Dead members count, because
+ * status reports them separately. A member whose Docker check has not passed yet has no NodeID, and
+ * is matched by name. */
 static bool has_daemon(const struct discovery *discovery, const struct ipc_stack_node *node,
                        struct mono now)
 {

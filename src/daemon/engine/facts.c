@@ -273,7 +273,7 @@ static void pack_join(const struct discovery *discovery, const struct conf *conf
     pack_end(pack);
 }
 
-/* Returns min_nodes, capped at the size of a closed cluster. */
+/* Returns min_nodes, capped at the number of configured nodes unless other nodes may join. */
 static unsigned min_nodes(const struct conf *conf)
 {
     const unsigned listed = (unsigned)__builtin_popcountll(conf_nodes(conf));

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* facts_nodes: the array "nodes" of the status. */
+/* facts_nodes: packs the "nodes" array of the status reply. */
 #include "engine/facts.h"
 
 #include <stdio.h>
@@ -9,8 +9,8 @@
 #include "core/view.h"
 #include "engine/mapping.h"
 
-/* A node is a duplicate once its ended incarnation has been heard in this many different seconds.
- * Fewer may just be delayed datagrams. */
+/* A node is reported as a duplicate once datagrams from a supposedly ended run of its daemon have
+ * arrived in this many different seconds. Fewer may just have been delayed. */
 #define DUPLICATE_SECONDS 4
 /* A duplicate node that has been silent for this long has stopped. */
 #define DUPLICATE_NS (10 * NS_PER_S)
@@ -18,9 +18,9 @@
 /* How long an ICMP error stays valid. An idle node sends a heartbeat only every few seconds. */
 #define REFUSED_NS (15 * NS_PER_S)
 
-/* How a peer's VIPs relate to this node's. VRRP has instances but no cluster, so all hosts that
- * `vipgossip import` converts get the same cluster name, each with its own set of VIPs. In any
- * other cluster, different sets would be a mistake. */
+/* How a peer's VIPs relate to this node's. VRRP has no notion of a cluster, so all hosts that
+ * `vipgossip import` converts get the same cluster name, although their sets of VIPs may differ. In
+ * any other cluster, different sets are a configuration error. */
 enum overlap {
     OVERLAP_SAME,    /* the configurations are compatible */
     OVERLAP_DIFFERS, /* the configurations conflict */
@@ -80,7 +80,7 @@ void facts_pack_vip_names(const struct facts *facts, struct pack *pack, const ch
     pack_end(pack);
 }
 
-/* A node's entries for the configured VIPs. The sets have a bit per VIP slot. */
+/* What a node's record says about each configured VIP. The bit masks have one bit per VIP. */
 struct entries {
     unsigned count;
     struct {
@@ -197,7 +197,7 @@ static void pack_availability(const struct facts *facts, const struct node_view 
                   is_known ? text_node(facts->conf, view->swarm_by) : NULL);
 }
 
-/* Returns the ICMP error for a peer, unless it is old or the peer has been heard since. */
+/* Returns a peer's last ICMP error; NULL if it is old or the peer has been heard from since. */
 static const char *refusal_text(const struct facts *facts, uint8_t index)
 {
     static const char *const names[] = {
@@ -213,8 +213,7 @@ static const char *refusal_text(const struct facts *facts, uint8_t index)
     return age_ns < REFUSED_NS && age_ns < view.last_heard_ns ? names[node->refusal] : NULL;
 }
 
-/* Packs the nodes that a peer does not hear directly, omitting those that this node does not
- * know. */
+/* Packs the nodes from which a peer receives nothing directly. Omits those unknown to this node. */
 static void pack_unheard(const struct facts *facts, const struct record *record, struct pack *pack)
 {
     pack_key_array(pack, "unheard");

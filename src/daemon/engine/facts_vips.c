@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* facts_vips: the array "vips" of the status. */
+/* facts_vips: packs the "vips" array of the status reply. */
 #include "engine/facts.h"
 
 #include "common/name.h"
@@ -71,7 +71,7 @@ static void pack_interface(const struct facts *facts, uint8_t index, struct pack
     pack_key_text(pack, "port_of", is_candidate ? text_or_nil(link->port_of) : NULL);
 }
 
-/* Packs the nodes with which connections cannot be kept, and why. */
+/* Packs the nodes with which open connections cannot be preserved in a switchover, and why. */
 static void pack_obstacles(const struct facts *facts, const struct vip_view *view,
                            struct pack *pack)
 {

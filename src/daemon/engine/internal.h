@@ -50,7 +50,7 @@ struct members {
     struct ipc_seeds seeds;
     uint32_t manager_count;
     struct conf_address managers[IPC_MANAGERS_MAX];
-    struct ipc_forgotten forgotten; /* tombstones, as last loaded or saved */
+    struct ipc_forgotten forgotten; /* forgotten nodes, as last loaded or saved */
     bool was_mute;
     struct mono paused_until; /* beacons are ignored until this time */
     uint64_t dropped;         /* invalid beacons */
@@ -115,7 +115,7 @@ struct engine {
     bool has_vip;    /* `status_only` because the host's own address is a VIP */
     /* The node cannot run: it has no node address, or another host uses its name. */
     bool status_only;
-    struct mono retry;        /* next attempt to claim the name; 0: waiting for an address */
+    struct mono retry;        /* when to retry the node name; 0: waiting for an address */
     bool running;             /* a node address is bound and the core runs */
     bool ending;              /* shutting down: the core gets no more events */
     bool orphaned;            /* the keeper is lost; see orphan.c */
@@ -175,11 +175,11 @@ void driver_on_keeper(void *arg, const struct ipc_message *message);
 /* Implements control_source.reload. */
 uint64_t reload_request(void *arg);
 bool reload_is_pending(const struct engine *engine);
-/* Handles a new configuration from the parent. Must not be called during a core step. */
+/* Handles a new configuration from the parent. Must not be called from within step_feed(). */
 void reload_on_configuration(void *arg, const struct ipc_reload *from);
 void reload_on_failure(void *arg, const struct ipc_failure *failure);
 void reload_on_switched(struct engine *engine);
-/* Applies the new configuration once the removed VIPs are released. Call outside a core step. */
+/* Applies the new configuration once the removed VIPs are released. Call outside step_feed(). */
 void reload_step(struct engine *engine);
 
 /* --- peering.c --- */
@@ -190,7 +190,7 @@ void peering_start(struct engine *engine);
 /* Passes a reloaded configuration to discovery, and saves the members. */
 void peering_reconfigure(struct engine *engine);
 
-/* Processes a beacon. Returns false if the datagram is not a beacon. */
+/* Processes a discovery beacon. Returns false if the datagram is not a beacon. */
 bool peering_receive(struct engine *engine, const uint8_t *bytes, size_t length);
 
 /* Processes a beacon that the keeper captured ahead of the firewall. */
@@ -200,7 +200,7 @@ void peering_on_overheard(void *arg, const uint8_t *bytes, size_t length);
 struct mono peering_step(struct engine *engine);
 void peering_second(struct engine *engine);
 
-/* Saves the tombstones if they have changed. Call every second, and at shutdown. */
+/* Saves the list of forgotten nodes if it has changed. Call every second, and at shutdown. */
 void peering_store_tombstones(struct engine *engine);
 
 /* Looks for new addresses and neighbours after the interface of a VIP has come up. */
@@ -218,8 +218,8 @@ void peering_step_name(struct engine *engine);
 
 /* --- orphan.c --- */
 
-/* Starts the shutdown after the keeper is lost. The node goes on claiming its VIPs until the kernel
- * has removed them [SPEC R46]. Must not be called during a core step. */
+/* Starts the shutdown after the keeper is lost. The node keeps reporting itself as the holder until
+ * the kernel has removed its addresses [SPEC R46]. Must not be called from within step_feed(). */
 void orphan_begin(struct engine *engine);
 /* Checks that the keeper is alive. Call every second. */
 void orphan_watch(struct engine *engine);
@@ -232,7 +232,8 @@ void orphan_step(struct engine *engine, struct mono now);
 /* Opens the link to the conns process on `fd`. Returns 0 or -errno. */
 int parcels_open(struct engine *engine, int fd);
 
-/* Forwards a parcel to the conns process. Returns false if the datagram is not a parcel. */
+/* Forwards a parcel, a message from a peer's conns process, to the local one. Returns false if the
+ * datagram is not a parcel. */
 bool parcels_receive(struct engine *engine, const uint8_t *bytes, size_t length);
 
 /* Requests the deferred address removals that are due. Call before the loop waits. */
@@ -254,12 +255,12 @@ void will_compose(void *arg, uint8_t node, struct ipc_will *ret);
 /* Loads the saved drain state. drain_start() passes it to the core. */
 void drain_begin(struct engine *engine, const struct ipc_setup *setup);
 void drain_start(struct engine *engine);
-/* Implements control_source.drain. Must not be called during a core step. */
+/* Implements control_source.drain. Must not be called from within step_feed(). */
 const char *drain_set(void *arg, const struct drain_request *order, int64_t uid);
 
 /* --- reconcile.c --- */
 
-/* Calls the hook when a cloud assignment is due. Call every second, outside a core step. */
+/* Calls the hook when a cloud assignment is due. Call every second, outside step_feed(). */
 void reconcile_step(struct engine *engine);
 
 /* Processes the result of a hook call. */
@@ -267,14 +268,15 @@ void reconcile_on_hook(void *arg, const struct ipc_hook_result *result);
 
 /* --- step.c --- */
 
-/* Runs one core step, and executes its actions in the order of core/action.h. Not reentrant. */
+/* Passes one event to the core, and executes the resulting actions in the order that core/action.h
+ * specifies. Not reentrant. */
 void step_feed(struct engine *engine, struct event *event);
 
-/* Stops feeding the core, and sets the exit code. Only the first call counts. */
+/* Stops passing events to the core, and sets the exit code. Only the first call has an effect. */
 void step_end(struct engine *engine, int exit_code);
 
-/* Resets the parent's watchdog. A sole holder gets a longer timeout, so that it survives a
- * stall. */
+/* Resets the parent's watchdog. The timeout is longer if no other node could take over this node's
+ * VIPs, so that it keeps them through a stall. */
 void step_show_alive(const struct engine *engine);
 
 /* --- notifier.c --- */

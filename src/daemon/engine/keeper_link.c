@@ -45,8 +45,9 @@ static void flush_wills(struct keeper_link *link)
     }
 }
 
-/* The switch goes first, because it defines the indexes in all other messages. The wills follow, so
- * that no address is added before the keeper could tell the peers that it is gone. */
+/* Sends the queued messages. IPC_SWITCH goes first, because it defines the indexes in all others.
+ * The last wills follow, so that no address is added before the keeper is able to report its
+ * removal to the peers. */
 static void flush(void *arg)
 {
     struct keeper_link *link = arg;
@@ -73,15 +74,15 @@ static void flush(void *arg)
     }
 }
 
-/* Sends a message, or lets it wait in place of an older one. */
+/* Sends a message, or queues it in place of an older one of the same kind. */
 static void post(struct keeper_link *link, enum keeper_link_slot slot, struct ipc_message message)
 {
     link->waiting[message.vip][slot] = message;
     flush(link);
 }
 
-/* A request cancels all unsent messages for its VIP. Only IPC_ADD leaves IPC_SOLE in place, so that
- * a restored address keeps its extended lifetime. */
+/* Sends IPC_ADD or IPC_REMOVE, and cancels the VIP's unsent messages. IPC_ADD keeps an unsent
+ * IPC_SOLE, so that an address that is added again still gets its extended lifetime. */
 static void request(struct keeper_link *link, struct ipc_message message)
 {
     for (unsigned slot = 0; slot < KEEPER_SLOT_COUNT; slot++) {
@@ -226,8 +227,8 @@ bool keeper_link_is_flushed(const struct keeper_link *link)
     return !link->channel.blocked && !link->stopped;
 }
 
-/* Until the keeper has switched too, its messages use the indexes of the former configuration.
- * Returns false if such a message is obsolete. */
+/* Adapts a message that the keeper sent before it applied the reload, and that still uses the old
+ * indexes. Returns false if the message is obsolete. */
 static bool translate_former(const struct keeper_link *link, struct ipc_message *message)
 {
     if (!ipc_names_vip(message->type)) {

@@ -8,15 +8,15 @@
 #include "conf/routed.h"
 
 /* Time allowed for the checker's first result: enough for one restart on a slow machine, and longer
- * than the gap between results while a check is rising. */
+ * than the gap between results while a check counts up to `rise`. */
 #define CHECKER_START_NS (5 * NS_PER_S)
 
 _Static_assert(CONF_NODES_MAX == NODES_MAX, "conf and core agree on the number of nodes");
 _Static_assert(CONF_VIPS_MAX == VIPS_MAX, "conf and core agree on the number of VIPs");
 _Static_assert(CONF_CHECKS_MAX == CHECKS_MAX, "conf and core agree on the number of checks");
 
-/* Release 1.0.0 matches node names only exactly. A peer that it treats as a candidate must be one
- * here too; the peer's record then says whether it is ready. */
+/* Release 1.0.0 matches only exact node names. A peer that 1.0.0 would treat as a candidate must be
+ * a candidate here too; the peer's record then says whether it can take the VIP. */
 static void map_candidates(const struct conf *conf, uint8_t self, const struct conf_vip *vip,
                            struct core_vip *ret)
 {

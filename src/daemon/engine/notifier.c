@@ -4,8 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Returns true while the scripts must not run: keepalived still has the address, or its last script
- * may still be running. */
+/* Returns true while the notify scripts must not run: keepalived still has the address, or its
+ * notify_stop script may still be running. */
 static bool is_quiet(struct vrrp_state *state, const struct vrrp_facts *facts, struct mono now)
 {
     if (facts->is_foreign && !facts->holds && state->reported != CONF_NOTIFY_MASTER) {

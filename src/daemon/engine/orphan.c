@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: MIT
 /*
  * orphan: shuts down after the keeper has died or stalled. The keeper's addresses stay in the
- * kernel until their lifetime ends, and no other process can remove them. Going silent now would
- * cause two holders, so the engine shuts down cleanly, but waits for the lifetimes to end instead
- * of for the keeper's confirmation [SPEC R46].
+ * kernel until their lifetime ends, and no other process can remove them. Stopping the heartbeats
+ * now would cause a split brain, so the engine shuts down cleanly, but waits for the addresses to
+ * expire instead of for the keeper's confirmation [SPEC R46].
  *
  * A daemon that starts meanwhile takes over the control socket and removes the addresses. Its
  * engine starts once this one has released the port.
  *
  * With kernel_lease = "off" an address stays until vipgossipd is restarted, so the node exits
- * without announcing a release. So does a sole holder, whose addresses have a long lifetime: its
- * last record has warned the peers, and exiting early lets the daemon restart early [SPEC R48].
+ * without announcing a release. So does a holder that has no standby, whose addresses have a long
+ * lifetime: its last record has warned the peers, and the daemon can restart sooner [SPEC R48].
  */
 #include "internal.h"
 
@@ -38,8 +38,8 @@ static bool may_be_there(const struct engine *engine, uint8_t vip)
            view.state == VIP_RELEASING;
 }
 
-/* Counts the VIPs that may be on this host: those with a sole holder's extended lifetime if
- * `is_extended`, otherwise the rest. */
+/* Counts the VIPs that may be on this host. If `is_extended`, counts those whose lifetime was
+ * extended because they have no standby; otherwise counts the rest. */
 static unsigned count_there(const struct engine *engine, bool is_extended)
 {
     unsigned count = 0;
@@ -74,7 +74,7 @@ void orphan_watch(struct engine *engine)
     keeper_link_watch(&engine->keeper, timeout_s + 1);
 }
 
-/* Stops the next holder from forwarding connections, which expire without the keeper [SPEC R72]. */
+/* Tells the next holder not to forward connections here: that needs the keeper [SPEC R72]. */
 static void keep_no_connections(struct engine *engine)
 {
     for (uint8_t vip = 0; vip < engine->conf.vip_count; vip++) {
@@ -114,9 +114,9 @@ void orphan_begin(struct engine *engine)
     if (!engine->keeper.silent) {
         control_retire(&engine->control); /* lets the next daemon start at once */
     }
-    keep_no_connections(engine); /* connections of earlier moves; a standby exits on EVENT_STOP */
+    keep_no_connections(engine); /* for earlier moves; a standby exits on EVENT_STOP */
     step_feed(engine, &stop);
-    keep_no_connections(engine); /* connections of the VIPs that were just released */
+    keep_no_connections(engine); /* for the VIPs that were just released */
 }
 
 struct mono orphan_deadline(const struct engine *engine)

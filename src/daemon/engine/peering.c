@@ -15,7 +15,8 @@
 _Static_assert(IPC_SEEDS_MAX + IPC_MANAGERS_MAX <= DISCOVERY_SEEDS_MAX, "all seeds have room");
 _Static_assert(IPC_FORGOTTEN_MAX == TOMBSTONES_MAX, "all tombstones are stored");
 
-/* Describes how to add a node to a closed cluster. Environment variables cannot be reloaded. */
+/* Describes how to add a node to a cluster that has a fixed list of nodes. A configuration from
+ * environment variables cannot be reloaded, so it needs a restart. */
 static const char *how_to_list(const struct engine *engine, const struct contact *node,
                                char text[static TEXT_MAX / 2])
 {
@@ -173,8 +174,8 @@ static void feed_seeds(struct engine *engine)
                                                     (uint8_t)members->seeds.unresolved}});
 }
 
-/* Loads the saved tombstones. Their ages use the wall clock, the only one that survives a reboot;
- * if it has gone backwards, a tombstone counts as new. */
+/* Loads the saved list of forgotten nodes. Their ages use the wall clock, the only one that
+ * survives a reboot; if it has gone backwards, a node counts as just forgotten. */
 static void recall_forgotten(struct engine *engine)
 {
     const struct ipc_forgotten forgotten = engine->members.forgotten;
@@ -212,11 +213,11 @@ void peering_start(struct engine *engine)
     feed_seeds(engine);
 }
 
-/* Saves the members and the tombstones. */
+/* Saves the lists of members and of forgotten nodes. */
 static void store(struct engine *engine)
 {
     const struct conf *conf = &engine->conf;
-    /* Discovery loads the saved tombstones only when the core starts. */
+    /* Until the core runs, discovery has not loaded the forgotten nodes, so keep the saved list. */
     struct ipc_saved_members saved = {.forgotten = engine->running ? list_forgotten(engine)
                                                                    : engine->members.forgotten};
 
@@ -225,7 +226,7 @@ static void store(struct engine *engine)
     state_link_store_members(&engine->state, &saved);
 }
 
-/* A reload is not enough to save tombstones: those of non-members change without one. */
+/* Saving at each reload is not enough: forgetting a node that is not a member causes no reload. */
 void peering_store_tombstones(struct engine *engine)
 {
     if (!engine->members.discovery.is_open) {
@@ -280,7 +281,7 @@ bool peering_receive(struct engine *engine, const uint8_t *bytes, size_t length)
     if (is_paused(engine)) {
         return true;
     }
-    /* Invalid beacons have their own counter, because other clusters on the link are normal. */
+    /* Invalid beacons are counted separately, because other clusters may well share the link. */
     if (wire_open_beacon(&engine->wire.keyring, (struct keyring_span){bytes, length}, &beacon) ==
         DROP_NONE) {
         feed(engine, (struct discovery_event){.type = DISCOVERY_BEACON, .beacon = &beacon});
@@ -326,8 +327,8 @@ struct mono peering_step(struct engine *engine)
 
 void peering_second(struct engine *engine)
 {
-    /* The loss of an IPv4 address makes sends fail. That of an IPv6 address does not, so poll
-     * too. */
+    /* Sends fail when this node loses an IPv4 address, but not when it loses an IPv6 address, so
+     * also check periodically. */
     const uint64_t uptime_s = mono_elapsed(clock_now(), engine->started) / NS_PER_S;
     const bool is_due = engine->mute || uptime_s % ADDRESSES_EVERY_S == 0;
 

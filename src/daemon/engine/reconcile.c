@@ -62,8 +62,8 @@ static void update(struct engine *engine, uint8_t vip, struct mono now)
     }
 }
 
-/* Makes the next due hook call. Only one runs at a time, so that lookups cannot queue up ahead of
- * the call for a failover. */
+/* Makes the next hook call that is due. Only one runs at a time, so that routine calls cannot queue
+ * up ahead of the call for a failover. */
 static void call_next(struct engine *engine, struct mono now)
 {
     struct change reassert = {.type = CHANGE_SPLIT_BRAIN, .to = NODE_NONE};
@@ -113,7 +113,7 @@ void reconcile_on_hook(void *arg, const struct ipc_hook_result *result)
     if (!engine->running) {
         return;
     }
-    watch_peers(engine); /* record the death that caused a failover before the hook's result */
+    watch_peers(engine); /* first, or the death that caused this move would seem to follow it */
     (void)survey(engine, &cluster);
     for (uint8_t vip = 0; vip < engine->conf.vip_count; vip++) {
         if (strcmp(engine->conf.vips[vip].name, result->vip) == 0) {

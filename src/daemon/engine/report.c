@@ -25,7 +25,7 @@ static void call_hook(struct engine *engine, const struct change *change, const 
         change->type == CHANGE_CONFLICT) {
         core_view_vip(engine->core, change->vip, engine->now, &view);
     }
-    /* Every node reports a foreign host, but only the holder calls the hook. */
+    /* Every node logs an address conflict, but only the holder calls the hook. */
     if (change->type == CHANGE_CONFLICT && view.state != VIP_HOLDING) {
         return;
     }
@@ -49,9 +49,9 @@ static void call_hook(struct engine *engine, const struct change *change, const 
     checker_link_send(&engine->checker, news);
 }
 
-/* Returns the VIP to name in a hook call about another node, or VIP_NONE if some other node makes
- * the call. Of all VIPs that have a holder, the one with the lowest id decides: its holder makes
- * the call. If no VIP is held, the next holder makes it or, if there is none, every node. */
+/* Chooses which node calls the hook about a lost or returned node: the holder of the held VIP with
+ * the lowest id. If no VIP is held, the next holder calls it or, if there is none, every node.
+ * Returns the VIP to name in the call, or VIP_NONE if another node makes the call. */
 static uint8_t vip_for_node_event(const struct engine *engine, struct vip_view *ret)
 {
     const uint8_t self = engine->core_config.self;
@@ -101,8 +101,8 @@ static void call_hook_for_node(struct engine *engine, enum ipc_news_event event,
     checker_link_send(&engine->checker, news);
 }
 
-/* Tracks a node's absence. Its return is reported at once, because the node may then become the
- * holder, and does not know that it was reported lost. */
+/* Tracks a node's absence. Its return is reported at once: the node may soon become the holder, and
+ * cannot report its own return because it does not know that it was reported lost. */
 static void note_member(struct engine *engine, uint8_t node)
 {
     const char *name = engine->conf.nodes[node].name;
@@ -126,7 +126,7 @@ void report_absences(struct engine *engine)
         if (lost->state == MEMBER_LEFT) {
             call_hook_for_node(engine, IPC_NEWS_NODE_LOST, lost->name, "its daemon has stopped");
         } else if (lost->state == MEMBER_DEAD || core_counters(engine->core)->handovers == 0) {
-            /* Skip a node that was never heard if a former holder has already reported it. */
+            /* Skip a node that was never heard from if a former holder has already reported it. */
             call_hook_for_node(engine, IPC_NEWS_NODE_LOST, lost->name, "it does not reply");
         }
     }
@@ -189,7 +189,7 @@ static const char *at_least(uint16_t count)
     return count == IPC_COUNT_CAPPED ? "at least " : "";
 }
 
-/* Describes the kept connections, such as "3 on swarm-1, 1 on swarm-3", truncated to fit. */
+/* Describes where connections are kept open, such as "3 on swarm-1, 1 on swarm-3", cut to fit. */
 static void describe_kept(const struct engine *engine, const struct change *change,
                           char text[static TEXT_MAX / 2])
 {
@@ -210,7 +210,7 @@ static void describe_kept(const struct engine *engine, const struct change *chan
     }
 }
 
-/* Finds the cause, and remembers it for the status if it explains the VIP's current reason. */
+/* Finds the cause of a change, and stores it for the status if it explains the VIP's state. */
 static struct cause find_cause(struct engine *engine, const struct change *change)
 {
     struct cause_move move = cause_move_of(change, engine->core_config.self);

@@ -81,8 +81,8 @@ void parcels_step(struct engine *engine)
     }
 }
 
-/* Returns the probe id of this round. The core's ids are timestamps, so it ignores these huge
- * ones. */
+/* Returns the id for this round of key probes. The core uses timestamps as ids for its own probes,
+ * so it ignores replies with these huge values. */
 static uint64_t probe_id(const struct keyprobe *keyprobe)
 {
     return UINT64_MAX - keyprobe->round;

@@ -20,7 +20,7 @@ static bool on_event(void *arg)
     return true;
 }
 
-/* Returns false if the event has to be sent again later. One that is too long is dropped. */
+/* Returns false if the event must be sent again later. An event that is too long is dropped. */
 static bool send_event(struct state_link *link, const char *bytes, size_t length)
 {
     struct ipc_event event = {.type = IPC_STATE_EVENT, .length = (uint16_t)length};
@@ -62,7 +62,8 @@ static void on_timeout(uv_timer_t *timer)
     conclude(timer->data, ETIMEDOUT);
 }
 
-/* Only one order is in flight at a time. Orders that are superseded meanwhile are skipped. */
+/* Sends the drain state. Only one request is in flight at a time; states that are superseded
+ * meanwhile are never sent. */
 static void send_order(struct state_link *link)
 {
     const int error = channel_send(&link->files_channel, &link->order);
@@ -83,7 +84,8 @@ static void send_epoch(struct state_link *link)
     }
 }
 
-/* Only one request is in flight at a time, so that a hung disk leaves room for a drain request. */
+/* Only one epoch is in flight at a time, so that the socket still has room for a drain request if
+ * the disk hangs. */
 void state_link_store_epoch(struct state_link *link, uint32_t epoch)
 {
     link->epoch = epoch;
@@ -134,7 +136,7 @@ static bool on_reply(void *arg)
         link->writes_members = false;
         send_members(link);
     } else if (link->sent != 0 && reply->sequence == link->sent) {
-        /* Only the first reply counts: a killed process and its successor may both send one. */
+        /* Only the first reply counts: a killed process and its replacement may both reply. */
         link->sent = 0;
         if (reply->sequence != link->order.sequence) {
             send_order(link);

@@ -75,8 +75,9 @@ static void order_deadline(struct engine *engine, const struct action *action)
     }
 }
 
-/* Returns true if the step's datagrams left this host. If any peer is alive, only live peers count,
- * because the kernel queues a datagram for an absent host even if the network is down. */
+/* Returns true if the datagrams just sent have left this host. If any peer is alive, only live
+ * peers count, because the kernel queues a datagram for an absent host even if the network is
+ * down. */
 static bool can_send(const struct engine *engine, uint64_t sent, uint64_t refused)
 {
     uint64_t wanted = engine->actions.send;
@@ -94,7 +95,7 @@ static bool can_send(const struct engine *engine, uint64_t sent, uint64_t refuse
     return live != 0 ? (sent & live) != 0 : refused != wanted;
 }
 
-/* Sends the datagrams of the step. Returns false if none could be sent. */
+/* Sends the datagrams that the core has requested. Returns false if none could be sent. */
 static bool carry_out_sends(struct engine *engine)
 {
     const struct actions *actions = &engine->actions;
@@ -142,7 +143,7 @@ static void end_as_duplicate(struct engine *engine)
     step_end(engine, IPC_EXIT_DUPLICATE);
 }
 
-/* Executes one action. `sent` tells whether the step's datagrams have left this host. */
+/* Executes one action. `sent` is true if the datagrams for the same event have left this host. */
 static void carry_out_one(struct engine *engine, const struct action *action, bool sent)
 {
     struct keeper_link *keeper = &engine->keeper;
@@ -181,7 +182,7 @@ static void carry_out_one(struct engine *engine, const struct action *action, bo
         order_verify(engine, action);
         break;
     case ACTION_DEADLINE:
-        if (sent || engine->mute) { /* if sending was failing already, the deadline allows for it */
+        if (sent || engine->mute) { /* if `mute`, the core already knows that sends fail */
             order_deadline(engine, action);
         }
         break;
@@ -207,7 +208,7 @@ static void carry_out_one(struct engine *engine, const struct action *action, bo
     }
 }
 
-/* Carries out the actions of a step. Returns false if no datagram could be sent. */
+/* Executes the actions for one event. Returns false if no datagram could be sent. */
 static bool carry_out(struct engine *engine)
 {
     const struct actions *actions = &engine->actions;

@@ -140,7 +140,7 @@ static const char *what_of(enum change_type type)
                                         : "";
 }
 
-/* Returns the opening of the parenthesis that names the other node of a change. */
+/* Returns the text that precedes the other node's name in a log line, such as " (next holder: ". */
 static const char *role_of_other(const struct change *change)
 {
     const bool gives_away = change->type == CHANGE_VIP &&
@@ -235,8 +235,8 @@ __attribute__((format(printf, 3, 4))) static void say(struct cause *cause, enum 
     va_end(arguments);
 }
 
-/* Explains a move away from a live node, using its record. Leaves `cause` unchanged if it
- * cannot. */
+/* Explains why a VIP moved away from a live node, using that node's record. Leaves `cause`
+ * unchanged if the record gives no reason. */
 static void explain_switchover(const struct conf *conf, uint8_t vip, const struct cause_move *move,
                                struct cause *cause)
 {

@@ -60,7 +60,7 @@ int paths_peer(const struct paths *paths, const union endpoint *address)
     return -1;
 }
 
-/* Holds two seconds of traffic from 64 nodes. net.core.rmem_max may cap the size. */
+/* Enough for two seconds of traffic from 64 nodes. net.core.rmem_max may cap the size. */
 #define RECEIVE_BUFFER_BYTES (1024 * 1024)
 /* Datagrams read from one socket per loop iteration. */
 #define TURN_MAX 256U
@@ -323,7 +323,8 @@ static int bind_sender(int fd, const struct sockaddr *local, socklen_t length)
     return set_option(fd, SO_REUSEPORT, 0);
 }
 
-/* Opens missing senders for paths from this address. A path without one uses the reading socket. */
+/* Opens the missing send-only sockets for this local address, one per peer address. Where that
+ * fails, the reading socket is used for sending. */
 static void open_senders(struct udp *udp, unsigned index)
 {
     struct udp_socket *self = &udp->sockets[index];
@@ -380,7 +381,7 @@ static int bind_reader(int fd, const struct sockaddr *local, socklen_t length)
     return bind(fd, local, length);
 }
 
-/* Binds a reading socket while an open cluster's listener already has the wildcard address. */
+/* Binds a reading socket when the discovery listener is already bound to the wildcard address. */
 static int bind_reader_late(int fd, const struct sockaddr *local, socklen_t length)
 {
     if (set_option(fd, SO_REUSEADDR, 1) != 0 || bind_reader(fd, local, length) != 0) {
@@ -437,7 +438,8 @@ static void share_port(const struct udp *udp, int shares)
     }
 }
 
-/* Opens the beacon listener. A closed cluster works without one, and therefore tries only once. */
+/* Opens the socket that receives discovery beacons. A cluster with a fixed list of nodes works
+ * without it, so a failure is not retried there. */
 static void bind_listener(struct udp *udp, unsigned index)
 {
     const uint8_t family = udp->sockets[index].address.family;
@@ -525,7 +527,8 @@ enum udp_sent udp_send(struct udp *udp, uint8_t peer, const struct datagram *dat
     return best;
 }
 
-/* Tests with connect() too, because bind() succeeds for any address under ip_nonlocal_bind. */
+/* Returns true if the host no longer has the address. Tests with connect() too, because bind()
+ * succeeds for any address under ip_nonlocal_bind. */
 static bool is_address_lost(const struct conf_address *address)
 {
     const int fd = socket(address->family, SOCK_DGRAM | SOCK_CLOEXEC, 0);

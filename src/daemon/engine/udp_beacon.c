@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * udp_beacon: sends beacons, and opens the listener, which receives those that are not addressed to
- * a node address. In an open cluster the listener binds the wildcard address, because a seed may be
- * any address of the host. In a closed cluster it receives only broadcasts, which leaves the other
- * addresses to other daemons.
+ * udp_beacon: sends discovery beacons, and opens the listener, which receives the beacons that are
+ * not sent to a node address. If nodes may join by discovery, the listener binds the wildcard
+ * address, because a peer's `join` setting may name any address of this host. Otherwise it receives
+ * only broadcasts, which leaves the other addresses to other daemons.
  */
 #include "engine/udp.h"
 
@@ -21,7 +21,7 @@ struct udp_socket *udp_listener(struct udp *udp, uint8_t family)
  * net.core.wmem_max may cap the size. */
 #define SEND_BUFFER_BYTES (1024 * 1024)
 
-/* Fills in the address of all hosts on the link of `ifindex`, and returns its length. */
+/* Fills in the broadcast or all-nodes multicast address for `ifindex`, and returns its length. */
 static socklen_t broadcast_endpoint(const struct conf *conf, uint8_t family, uint32_t ifindex,
                                     union endpoint *ret)
 {
@@ -113,8 +113,8 @@ static void send_once(int fd, const union endpoint *to, socklen_t length,
     }
 }
 
-/* Counts the node addresses that broadcast. The remaining ones only reach seeds or members,
- * possibly over a public network. */
+/* Counts the node addresses from which beacons are broadcast. The others serve only to reach `join`
+ * addresses or members, possibly over a public network. */
 static unsigned count_broadcasting(const struct udp *udp)
 {
     return (unsigned)(udp->socket_count - udp->conf->nodes[udp->self].further_count);
@@ -135,9 +135,9 @@ static unsigned find_source(const struct udp *udp, const struct conf_address *to
     return CONF_PATHS_MAX;
 }
 
-/* Sends from the listener, so the kernel picks the source address. If that is not a node address,
- * such as a temporary IPv6 address, copies go from the node addresses too: peers send to those, and
- * stateful firewalls match both ends [SPEC J14]. */
+/* Sends from the listener, so the kernel picks the source address. If that is not a node address (a
+ * temporary IPv6 address, say), the beacon is also sent from each node address: peers send to
+ * those, and stateful firewalls match on both addresses [SPEC J14]. */
 void udp_send_beacon(struct udp *udp, const struct conf_address *to,
                      const struct datagram *datagram)
 {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * addresses: sends address changes to the kernel in batches, and removes VIPs and leftovers.
+ * addresses: sends address changes to the kernel in batches. Also removes VIPs, and addresses left
+ * by an earlier run.
  */
 #include "state.h"
 
@@ -80,7 +81,7 @@ int addresses_run(struct keeper *keeper, struct address_batch *batch)
         if (item->error == 0) {
             address->ours = item->verb != RTNETLINK_REMOVE;
         } else if (item->error == -EEXIST) {
-            address->foreign_ifindex = item->ifindex; /* unless a dump shows that it is ours */
+            address->foreign_ifindex = item->ifindex; /* until a dump shows otherwise */
             address->foreign_is_beside = false;
         }
     }
@@ -178,7 +179,7 @@ static void collect_leftover(void *arg, struct nlmsghdr *message)
         return;
     ours = kernel_address_is_ours(&address, keeper->kernel_has_mark);
     if (leftovers->strays_only) {
-        /* Without kernel marks, only its flags identify an address added with no lifetime. */
+        /* If the kernel cannot mark addresses, ours that never expire are recognized by flags. */
         ours = ours || (!keeper->kernel_has_mark && kernel_address_looks_ours(&address));
         ours = ours && interfaces_find_address(keeper, address.ifindex, &address.address) == NULL;
     }

@@ -26,17 +26,17 @@ enum job {
     JOB_REMOVE, /* skips other programs' addresses, and those whose interface is gone */
 };
 
-/* Returns the request for conf.addresses[index], without a verb or lifetime. */
+/* Returns the request for conf.addresses[index]; the caller sets `verb` and `valid_s`. */
 struct rtnetlink_item addresses_item(struct keeper *keeper, unsigned vip, unsigned index);
 
-/* Fills a batch with addresses of one family, starting at the VIP's address `next`. Returns the
- * start of the following batch. */
+/* Fills a batch with addresses of one family, starting at index `next` within the VIP. Returns the
+ * index at which the following batch starts. */
 unsigned addresses_fill(struct keeper *keeper, unsigned vip, unsigned next, enum job job,
                         struct address_batch *batch);
 /* Sends the batch and records what the kernel confirmed. Returns 0 or the first error. */
 int addresses_run(struct keeper *keeper, struct address_batch *batch);
 
-/* Removes a VIP's followers and addresses. A failure is retried later. */
+/* Removes a VIP's routes, virtual MAC and addresses. A failure is retried later. */
 int addresses_remove_vip(struct keeper *keeper, unsigned vip);
 /* Tells the engine that the whole VIP is lost. */
 void addresses_report_loss(struct keeper *keeper, unsigned vip, enum ipc_lost reason);
@@ -59,7 +59,8 @@ int holding_add(struct keeper *keeper, unsigned vip, uint64_t deadline_ns);
  * check the deadlines. */
 bool holding_renew(struct keeper *keeper, unsigned vip);
 
-/* Handles IPC_SOLE and IPC_SOLE_END. The reply follows the renewal that sets the new lifetime. */
+/* Handles IPC_SOLE and IPC_SOLE_END, which say whether this is the only node that can hold the VIP.
+ * IPC_SOLE_END is answered once the addresses have their normal lifetime again. */
 void holding_set_sole(struct keeper *keeper, const struct ipc_message *request);
 
 /* How long an engine may stay silent after a missed deadline; it may just be swapped out. */
@@ -73,7 +74,7 @@ struct deadline {
 /* Resets the timer after it has expired. */
 void holding_clear_timer(struct keeper *keeper);
 
-/* Reads the deadline of mode available, which the engine moves without waking the keeper. */
+/* Reads the deadline for VIPs in mode available from the timer that the engine rearms. */
 void holding_refresh_deadlines(struct keeper *keeper);
 
 /* Returns when the VIP next needs attention. */

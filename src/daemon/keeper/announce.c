@@ -21,7 +21,7 @@ _Static_assert(2 * BATCH_ADDRESSES <= PACKET_FRAMES_MAX, "a batch is sent at onc
 /* Delay after a full transmit queue; enough for a few hundred frames to leave. */
 #define QUEUE_WAIT_NS NS_PER_MS
 
-/* Maximum wait for the kernel to accept packets for a new address. */
+/* How long an announcement waits at most for the local route of a new IPv6 address. */
 #define LOCAL_WAIT_MAX_NS (100 * NS_PER_MS)
 
 struct batch {
@@ -83,7 +83,7 @@ static void fill(struct keeper *keeper, unsigned vip, unsigned end, struct batch
             if (!gateway->known)
                 continue;
         }
-        /* Without the router flag, neighbours would drop this default router [RFC 4861 7.2.5]. */
+        /* Without the router flag, neighbours stop using this host as a router [RFC 4861 7.2.5]. */
         if (address->family == AF_INET6 && !is_router_known) {
             router = rtnetlink_forwards_ipv6(&keeper->netlink, interface->ifindex);
             is_router_known = true;

@@ -23,7 +23,7 @@
 
 static const struct sandbox_call calls[] = {
     SOCKET(AF_PACKET, SOCK_RAW),   /* detects address conflicts */
-    SOCKET(AF_PACKET, SOCK_DGRAM), /* receives beacons */
+    SOCKET(AF_PACKET, SOCK_DGRAM), /* receives discovery beacons */
     SOCKET(AF_UNIX, SOCK_DGRAM),   /* looks up interface names */
     SOCKET(AF_INET, SOCK_DGRAM),
     SOCKET(AF_INET6, SOCK_DGRAM),

@@ -13,7 +13,8 @@ struct confine {
     bool may_kill;   /* see privilege_drop_keeper() */
 };
 
-/* Logs any restriction that the kernel lacks. Returns 0, or -1 if a required one failed. */
+/* Applies the restrictions and logs any that the kernel does not support. Returns 0, or -1 if a
+ * required one failed. */
 int confine_keeper(const struct confine *confine);
 
 #endif

@@ -10,22 +10,22 @@
 
 /* --- followers.c --- */
 
-/* Opens the descriptors that the sandbox would forbid. */
+/* Opens the descriptors that can no longer be opened once the sandbox is active. */
 void followers_open(struct keeper *keeper);
 /* Removes objects that would outlive the process. Call it after all addresses are gone. */
 void followers_close(struct keeper *keeper);
 /* Removes what an earlier run left behind. Does not need followers_open(). */
 void followers_remove_leftovers(struct keeper *keeper);
 
-/* Runs just before the VIP's addresses are added. followers_remove() follows if that fails. */
+/* Runs just before the VIP's addresses are added. If adding them fails, followers_remove() runs. */
 void followers_prepare(struct keeper *keeper, unsigned vip);
 
 /* Adds the followers of a held VIP. Called again after a reload. */
 void followers_add(struct keeper *keeper, unsigned vip);
 void followers_remove(struct keeper *keeper, unsigned vip);
 
-/* Removes objects that `after` no longer has. `replaced` has a bit for each VIP slot that the
- * reload reassigns. */
+/* Removes objects that the new configuration `after` no longer has. `replaced` has a bit for each
+ * VIP slot that the reload reassigns. */
 void followers_before_reload(struct keeper *keeper, const struct conf *after, uint32_t replaced);
 void followers_after_reload(struct keeper *keeper);
 
@@ -85,14 +85,14 @@ struct virtual_mac_fault {
     int error; /* -errno */
 };
 
-/* One VIP's tables in the kernel. Has its own copies of the settings, which a reload may
- * replace. */
+/* The nftables tables of one VIP (see mac_rules.h). The settings are copied here because a reload
+ * may replace the configuration. */
 struct virtual_mac {
-    uint32_t fingerprint;             /* hash of the last attempt's inputs; 0: no tables wanted */
+    uint32_t fingerprint;             /* hash of the settings last tried; 0: none wanted */
     char table[MAC_RULES_NAME_BYTES]; /* empty: there is no link table */
     char guard[MAC_RULES_NAME_BYTES]; /* empty: there is no guard table */
     bool has_bridge_table;
-    bool guard_is_exposed; /* before Linux 6.9, `nft flush ruleset` deletes it */
+    bool guard_is_exposed; /* `nft flush ruleset` can delete it (before Linux 6.9) */
     struct virtual_mac_fault fault;
     uint32_t id; /* name_id() of the VIP */
     uint8_t mac[CONF_MAC_BYTES];
@@ -104,13 +104,13 @@ struct virtual_mac {
     enum virtual_mac_phase phase;
     enum mac_order order; /* last command sent to the tables */
     bool was_held_long;   /* MAC_HOLD_LONG was sent to these tables */
-    uint64_t due_ns;      /* time of the next "hold" frame, or the end of lingering */
+    uint64_t due_ns;      /* next "hold" frame, or the end of VIRTUAL_MAC_LINGERS */
 };
 
 struct virtual_macs {
     struct netlink netfilter;
     int error;         /* -errno if `netfilter` could not be opened */
-    uint64_t check_ns; /* next check of the exposed guards */
+    uint64_t check_ns; /* next check for guard tables that were deleted */
     struct virtual_mac vips[CONF_VIPS_MAX];
     struct virtual_mac_fault reported[CONF_VIPS_MAX]; /* as last reported to the engine */
 };
@@ -125,7 +125,8 @@ void virtual_mac_after_reload(struct keeper *keeper);
 uint64_t virtual_mac_next_ns(const struct keeper *keeper);
 void virtual_mac_due(struct keeper *keeper);
 
-/* Schedules an early "hold" frame after a link change, in case a bridge has gained a port. */
+/* Sends the next "hold" frame (see mac_rules.h) early, because a link change may have added a port
+ * to a bridge. */
 void virtual_mac_note_link(struct keeper *keeper);
 
 /* Returns the virtual MAC address if it is active for the VIP, otherwise NULL. */

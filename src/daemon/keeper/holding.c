@@ -30,7 +30,7 @@ void holding_clear_timer(struct keeper *keeper)
     struct itimerspec left = never;
 
     (void)timerfd_settime(keeper->deadline.fd, 0, &never, &left);
-    /* the engine has just rearmed it */
+    /* If the engine has just rearmed the timer, restore its setting. */
     if (left.it_value.tv_sec != 0 || left.it_value.tv_nsec != 0)
         (void)timerfd_settime(keeper->deadline.fd, 0, &left, NULL);
 }
@@ -93,8 +93,8 @@ static void deadline_passed(struct keeper *keeper, unsigned vip)
     if (held)
         log_warning("vip %s: %s; %s", keeper->conf.vips[vip].name, reason,
                     result == 0 ? "removed the addresses" : "could not remove the addresses");
-    /* A late engine must now prove that it is alive, unless killing it would also remove VIPs that
-     * no other node could take [SPEC R48]. */
+    /* The engine is killed unless it responds soon. It is spared if killing it would also remove
+     * VIPs that no other node could take [SPEC R48]. */
     if (held && !holds_as_sole(keeper) && keeper->engine.silent_end_ns == CLOCK_NEVER_NS)
         keeper->engine.silent_end_ns = clock_now_ns() + DEADLINE_SILENCE_NS;
     state->loss_unreported = unreported && result < 0;
@@ -108,13 +108,13 @@ static void renew(struct vip *vip)
     const uint32_t lifetime_s = vip_lifetime_s(vip, vip->deadline_ns, now_ns);
 
     if (lifetime_s == 0)
-        return; /* less than a second is left by now */
+        return; /* less than a second remains */
     vip_renewed(vip, now_ns, lifetime_s);
     sweep_start(&vip->renew);
 }
 
-/* A stalled engine cannot detect a second holder, for example after a partition heals. The keeper
- * probes instead, and listen.c receives the reply [SPEC R48]. */
+/* A stalled engine cannot detect a second holder, for example after a partition heals. So while the
+ * VIP is kept past its deadline, the keeper probes; listen.c receives the reply [SPEC R48]. */
 static void probe_if_due(struct keeper *keeper, unsigned vip)
 {
     const uint64_t now_ns = clock_now_ns();
@@ -275,7 +275,7 @@ void holding_set_sole(struct keeper *keeper, const struct ipc_message *request)
     state->is_lease_fixed = keeper->conf.vips[request->vip].has_kernel_lease;
     vip_set_sole(state, request->type == IPC_SOLE);
     state->sole_end = request->sequence;
-    followers_add(keeper, request->vip); /* gives routes and MAC the new lifetime */
+    followers_add(keeper, request->vip); /* applies the new lifetime to routes and MAC */
 }
 
 static void confirm_sole_end(struct keeper *keeper, unsigned vip)
@@ -310,7 +310,8 @@ bool holding_renew(struct keeper *keeper, unsigned vip)
     result = addresses_run(keeper, &batch);
     if (clock_now_ns() >= batch.before_ns) {
         /* The keeper stalled, so the renewal may have recreated an expired address. The caller
-         * removes it at once if it is overdue; otherwise it gets a shorter lifetime. */
+         * removes the address at once if its deadline has passed; otherwise the next renewal
+         * shortens its lifetime. */
         vip_not_renewed(&keeper->vips[vip]);
         sweep_stop(sweep);
         return false;

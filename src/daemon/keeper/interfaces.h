@@ -15,10 +15,10 @@ struct keeper;
 struct address {
     bool ours;                /* added by the keeper, and on the right interface */
     unsigned foreign_ifindex; /* interface on which another program has it; 0: none */
-    bool foreign_is_beside;   /* that one has another prefix, so it can coexist with ours */
+    bool foreign_is_beside;   /* the other program uses another prefix, so both can exist */
     bool seen;                /* during a dump: seen on the VIP's interface */
     bool foreign_seen;        /* during a dump: seen without our mark */
-    bool has_copy;            /* has a silent copy on another interface */
+    bool has_copy;            /* also on another local interface that sends no ARP for it */
     uint8_t place;            /* 0: on the VIP's interface; otherwise on interfaces[place - 1] */
 };
 
@@ -59,13 +59,14 @@ struct interface *interfaces_weakest(struct keeper *keeper, unsigned vip);
 /* Returns the entry of that name, or NULL. */
 struct interface *interfaces_find(struct keeper *keeper, const char *name);
 
-/* True if the routes choose the VIP's interface, because the configuration names none. */
+/* True if the configuration names no interface for the VIP, so the routing table determines it. */
 bool interfaces_is_by_route(const struct keeper *keeper, unsigned vip);
 /* True if this node may hold the VIP, but has found no interface for it yet. */
 bool interfaces_is_waiting(const struct keeper *keeper, unsigned vip);
 
 bool interfaces_has_vip(struct keeper *keeper, unsigned vip, const struct interface *interface);
-/* Counts the VIPs on an interface. Sets `ret_by_route` if none of them names it explicitly. */
+/* Counts the VIPs on an interface. Sets `ret_by_route` if none of them has `interface`
+ * configured. */
 unsigned interfaces_count_vips(struct keeper *keeper, const struct interface *interface,
                                bool *ret_by_route);
 

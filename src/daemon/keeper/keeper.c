@@ -20,13 +20,14 @@
 /* A killed engine may have to be swapped in before it can exit. */
 #define KILLED_END_MS 5000
 
-/* Attempts to remove the addresses on exit. Any that remain expire with their kernel lifetime. */
+/* Number of retries for removing the addresses on exit. Any that remain expire in the kernel. */
 #define REMOVE_TRIES_MAX 10
 
-/* The delay before netlink changes that could not be settled are retried. */
+/* Delay before retrying link and address changes that could not be handled yet. */
 #define PENDING_WAIT_MS 10
 
-/* A dump delays deadlines, so one that is interrupted this often is left to a later iteration. */
+/* Attempts for an interrupted netlink dump. More would delay deadlines, so the dump then waits for
+ * a later loop iteration. */
 #define DUMP_TRIES 4
 
 static void stop(struct keeper *keeper)
@@ -57,7 +58,7 @@ static void run_timers(struct keeper *keeper)
 {
     const uint64_t now_ns = clock_now_ns();
 
-    engine_link_show_alive(keeper, now_ns); /* on every wakeup, which saves a separate one */
+    engine_link_show_alive(keeper, now_ns); /* on every wakeup, to avoid extra wakeups */
     if (placement_due(keeper))
         request_meet_deadlines(keeper);
     followers_due(keeper);
@@ -211,7 +212,7 @@ static int finish(struct keeper *keeper, bool removed)
     const bool stopped = request_was_stopped(keeper);
     const bool ended = end_engine(keeper);
 
-    /* The will goes first: the kernel takes milliseconds to close a packet socket. */
+    /* Send the last will first: the kernel takes milliseconds to close a packet socket. */
     if (!stopped)
         send_will(keeper, removed, ended);
     if (removed)

@@ -31,8 +31,8 @@ struct engine_link {
     unsigned unsent;
     int alive_fd;      /* see IPC_FD_ALIVE */
     uint64_t alive_ns; /* when the watchdog timer must be reset */
-    /* an engine that missed a deadline is killed if it is still silent at this time; otherwise
-     * CLOCK_NEVER_NS */
+    /* When to kill an engine that missed a deadline and has sent nothing since; CLOCK_NEVER_NS if
+     * it has missed none. */
     uint64_t silent_end_ns;
     bool has_stopped; /* the engine has reported a clean shutdown */
     bool is_gone;     /* the engine exited by itself and need not be killed */
@@ -58,18 +58,18 @@ void engine_link_lose(struct keeper *keeper);
 struct parent_link {
     int fd;                     /* -1 once the parent has exited */
     struct ipc_places reported; /* the last report that was sent */
-    bool is_blocked;            /* a newer report is waiting for room in the socket */
+    bool is_blocked;            /* a newer report waits for the socket to become writable */
 };
 
-/* Sends the first report, then waits for the engine's pidfd. Returns the pidfd, or -1 on
- * failure. */
+/* Sends the parent the first report (struct ipc_places), then waits for the engine's pidfd. Returns
+ * the pidfd, or -1 on failure. */
 int parent_link_begin(struct keeper *keeper);
 
 /* Reads the parent's messages. A reload becomes `keeper->reload.offer`; a request to stop sets
  * `keeper->stop_wanted` or ends the loop. */
 void parent_link_read(struct keeper *keeper);
 
-/* Sends a report if anything in it has changed. */
+/* Sends the parent the VIPs' interfaces and the reload counters, if they have changed. */
 void parent_link_report(struct keeper *keeper);
 
 #endif

@@ -2,8 +2,8 @@
 /*
  * listen: detects other hosts that use a VIP's address. Each interface has a socket per family,
  * filtered for ARP packets and neighbour advertisements about its VIPs. The engine gets
- * rate-limited reports of the sender, never the frame itself. The ARP socket also receives link
- * probes, for VIPs of either family (probe.c).
+ * rate-limited reports of the sender, never the frame itself. The ARP socket also receives the
+ * probes that daemons send each other (probe.c), for both IPv4 and IPv6 VIPs.
  */
 #include "state.h"
 
@@ -22,7 +22,7 @@
 #define QUIET_NS  (5 * NS_PER_MS)
 
 /* Minimum interval between reports of one MAC address. Announcements are at least 50 ms apart, and
- * a holder may have to counter each one [SPEC R78]. */
+ * a holder may have to answer each one with its own [SPEC R78]. */
 #define REPORT_EVERY_NS (30 * NS_PER_MS)
 
 /* Delay after a socket could not be opened. */
@@ -50,7 +50,7 @@ static void collect(const struct keeper *keeper, const struct interface *interfa
             ret->words[ret->count++] = packet_word(&entry->address);
     }
     if (family == AF_INET && ret->count < CONF_ADDRESSES_MAX && carries_vip(keeper, interface))
-        ret->words[ret->count++] = 0; /* the sender address of a probe */
+        ret->words[ret->count++] = 0; /* ARP probes have the sender address 0.0.0.0 */
 }
 
 /* Hashes the filters of both families. */
@@ -86,7 +86,7 @@ static void open_one(struct keeper *keeper, struct interface *interface, unsigne
     fd = packet_listen(interface->ifindex, KEEPER_FAMILY(family), &wanted);
     interface->listen_fds[family] = fd < 0 ? -1 : fd;
     interface->listen_ifindex = interface->ifindex;
-    /* earlier replies were lost */
+    /* Replies to earlier probes were missed while the socket was closed. */
     memset(keeper->probes.began_ns, 0, sizeof(keeper->probes.began_ns));
     interface->listen_fingerprint = fingerprint_of(keeper, interface);
     if (fd < 0) {
@@ -144,8 +144,8 @@ static bool is_ignored_mac(const struct keeper *keeper, const uint8_t *mac)
     return sibling_has_mac(keeper, mac);
 }
 
-/* Rate-limits reports per MAC address. A second address from the same MAC is reported at once, or
- * the engine would defend only the first. */
+/* Rate-limits reports per MAC address. A second IP address from the same MAC is reported at once;
+ * otherwise the engine would defend only the first. */
 static bool is_due(struct conflict_report slots[static LISTEN_SLOTS], const uint8_t *mac,
                    uint16_t index)
 {

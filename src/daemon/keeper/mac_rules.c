@@ -21,12 +21,12 @@
 
 #define HOLD_MS (UINT64_C(3) * MAC_RULES_HOLD_EVERY_MS)
 #define LONG_MS (SOLE_NS / NS_PER_MS + HOLD_MS)
-#define YEAR_MS (UINT64_C(365) * 24 * 3600 * 1000) /* an update cannot clear a timeout */
+#define YEAR_MS (UINT64_C(365) * 24 * 3600 * 1000) /* stands in for "no timeout" */
 
 #define HOOK_EGRESS        1      /* NF_NETDEV_EGRESS, since Linux 5.16 */
 #define HOOK_BRIDGE_INPUT  0      /* NF_BR_PRE_ROUTING; its header conflicts with libc's */
 #define HOOK_BRIDGE_OUTPUT 3      /* NF_BR_LOCAL_OUT */
-#define PRIORITY           (-510) /* before br_netfilter and the rules for kept connections */
+#define PRIORITY           (-510) /* before br_netfilter and connection forwarding */
 #define PRIORITY_GUARD     (PRIORITY + 1)
 #define COLLECT_MS         60000 /* expired elements are harmless, so collect them rarely */
 
@@ -91,7 +91,7 @@ static void match_held(struct nftnl_rule *rule, uint32_t key)
     (void)expression_look_up(rule, SET_HELD);
 }
 
-/* Allocates a dynamic set with expiring elements. */
+/* Allocates a set whose elements are added by rules and expire. */
 static struct nftnl_set *expiring_set(const struct transaction *work, const char *name,
                                       uint32_t key_type, uint32_t key_bytes)
 {
@@ -104,7 +104,7 @@ static struct nftnl_set *expiring_set(const struct transaction *work, const char
     return set;
 }
 
-/* Keeps the loaded key in the set for `time_ms`; 0 removes it. */
+/* Makes the rule add the loaded key to the set for `time_ms`, or delete it if that is 0. */
 static struct nftnl_expr *keep_for(struct nftnl_rule *rule, const char *set, uint64_t time_ms)
 {
     struct nftnl_expr *change =
@@ -115,7 +115,7 @@ static struct nftnl_expr *keep_for(struct nftnl_rule *rule, const char *set, uin
     return change;
 }
 
-/* Begins a rule that matches the RARP frames carrying `order`. */
+/* Begins a rule that matches the keeper's RARP frames with the command `order`. */
 static struct nftnl_rule *add_order_rule(struct transaction *work, const struct mac_plan *plan,
                                          enum mac_order order)
 {
@@ -147,7 +147,7 @@ static struct nftnl_rule *add_arp_rule(struct transaction *work, const uint8_t *
     return rule;
 }
 
-/* Begins a rule for advertisements about the VIP, or for solicitations from it. */
+/* Begins a rule for neighbour advertisements about the VIP, or neighbour solicitations from it. */
 static struct nftnl_rule *add_nd_rule(struct transaction *work, uint8_t type)
 {
     struct nftnl_rule *rule = transaction_add_rule(work, CHAIN_ND);
@@ -288,8 +288,9 @@ static void mute_nd(struct transaction *work, uint8_t type, uint8_t option, cons
     expression_decide(rule, NFT_GOTO, CHAIN_MUTE);
 }
 
-/* Drops the kernel's frames. A frame with a socket owner comes from a program, such as keepalived
- * or an older release, that now manages the VIP; it passes and switches the guard off. */
+/* Drops frames that the kernel generates. A frame sent from a socket comes from a program that now
+ * manages the VIP, such as keepalived or an older vipgossip; it passes and disables the guard
+ * table. */
 static void put_mute(struct transaction *work)
 {
     struct nftnl_rule *rule;
@@ -304,8 +305,8 @@ static void put_mute(struct transaction *work)
     expression_decide(transaction_add_rule(work, CHAIN_MUTE), NF_DROP, NULL);
 }
 
-/* The guard outlasts the lifetime by HOLD_MS: the addresses may be renewed a second after the last
- * "hold", and the kernel expires them about a second late. */
+/* The guard stays active HOLD_MS longer than the address lifetime: the addresses may be renewed a
+ * second after the last "hold" frame, and the kernel expires them about a second late. */
 void mac_rules_put_guard(struct transaction *work, const struct mac_plan *plan)
 {
     const uint64_t lease_ms = section_of(plan)->kernel_lease_s * UINT64_C(1000);
@@ -449,7 +450,7 @@ struct leftovers {
     _Alignas(struct nlmsghdr) char buffer[NETLINK_SEND_BYTES];
 };
 
-/* Finds a guard without a link table; a running keeper has both. */
+/* Finds a guard table without a matching link table; a running keeper has both. */
 static void note_table(void *arg, struct nlmsghdr *message)
 {
     const size_t prefix = strlen(MAC_RULES_GUARD_PREFIX);
@@ -483,7 +484,7 @@ static void remove_if_guarded(void *arg, struct nlmsghdr *message)
                                      1, CLOCK_NEVER_NS);
 }
 
-/* Removes the addresses first: without the guard, the host would answer ARP for them. */
+/* Removes the addresses before the guard table; otherwise the host would answer ARP for them. */
 static int remove_guard(struct leftovers *found)
 {
     struct transaction work = transaction_begin(found->buffer, found->guard);

@@ -34,13 +34,13 @@
 #define MAC_RULES_HOLD_EVERY_MS 1000U
 
 /* How long a former holder still accepts frames. Until the switches learn the next holder's port,
- * they deliver packets of kept connections and routed traffic here, which must not be lost. */
+ * they deliver packets of preserved connections and routed traffic here, which must not be lost. */
 #define MAC_RULES_LINGER_MS 300U
 
 /* The commands that a RARP frame can give the tables. */
 enum mac_order {
     MAC_HOLD,      /* hold for three seconds */
-    MAC_HOLD_LONG, /* hold for the extended address lifetime of a sole holder */
+    MAC_HOLD_LONG, /* hold for longer, while no other node could take the VIP */
     MAC_RELEASE,
 };
 
@@ -51,8 +51,8 @@ struct mac_plan {
     uint32_t used; /* a bit per entry of `interfaces` */
 };
 
-/* Returns the tag for a RARP frame. `id` is the VIP's name_id(), as VIPs may share a MAC
- * address. */
+/* Returns the value that encodes `order` in a RARP frame. It includes `id`, the VIP's name_id(),
+ * because VIPs may share a MAC address. */
 uint32_t mac_rules_tag(uint32_t id, enum mac_order order);
 
 /* These functions fill a table that the transaction has just created. */

@@ -44,7 +44,7 @@ static void ignore_own_renewals(int fd)
         BPF_STMT(BPF_LD | BPF_W | BPF_ABS, (uint32_t)(SKF_AD_OFF + SKF_AD_NLATTR)),
         /* X = offset of the mark, or 0 if absent */
         BPF_STMT(BPF_MISC | BPF_TAX, 0),
-        BPF_STMT(BPF_LD | BPF_B | BPF_IND, VALUE_OFFSET), /* X = 0 loads the type, never a mark */
+        BPF_STMT(BPF_LD | BPF_B | BPF_IND, VALUE_OFFSET), /* if X = 0, this never equals the mark */
         BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, KERNEL_MARK, 1, 0),
         BPF_STMT(BPF_RET | BPF_K, UINT32_MAX),
         BPF_STMT(BPF_RET | BPF_K, 0),
@@ -97,7 +97,7 @@ int monitor_read(struct monitor *monitor, netlink_visit *visit, void *arg)
         int left = (int)received;
 
         if (received < 0 && errno == ENOBUFS)
-            lost = true; /* reported once; later messages are readable */
+            lost = true; /* overrun; later messages are still readable */
         else if (received <= 0 && errno != EINTR)
             break;
         if (received <= 0 || sender.nl_pid != 0)

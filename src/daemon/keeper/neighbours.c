@@ -2,9 +2,9 @@
 /*
  * neighbours: the gateway and the other hosts on a VIP's link.
  *
- * They prove that this host can receive [SPEC R75]: the keeper probes a few of them, and any ARP
- * packet or neighbour advertisement that arrives counts. These frames queue in small sockets that
- * are read only on demand, so a busy link never wakes the keeper.
+ * Their traffic proves that this host can receive [SPEC R75]: the keeper probes a few of them, and
+ * any ARP packet or neighbour advertisement that arrives counts. These frames queue in small
+ * sockets that are read only on demand, so a busy link never wakes the keeper.
  *
  * The default gateway forwards most traffic to a VIP, so it gets unicast announcements. It may also
  * reply for the VIP by proxy ARP, which is not a conflict. A proxy is recognized by its replies for
@@ -58,7 +58,7 @@ void neighbours_refresh_gateway(struct gateway *gateway, struct netlink *netlink
     memcpy(gateway->mac, neighbour.mac, FRAME_MAC_BYTES);
 }
 
-/* Notes whether a received frame is the gateway's reply for a sample. */
+/* Records that the gateway does proxy ARP if the frame is its reply for a sample address. */
 static void note_sample_reply(struct gateway *gateway, const struct frame_binding *binding)
 {
     struct gateway_proxy *proxy = &gateway->proxy;
@@ -71,11 +71,11 @@ static void note_sample_reply(struct gateway *gateway, const struct frame_bindin
 
 /* --- proof that this host can receive --- */
 
-/* Holds a few dozen frames; READS_MAX is enough to drain it. */
+/* The socket buffer holds a few dozen frames; READS_MAX reads are enough to drain it. */
 #define BUFFER_BYTES 16384
 #define READS_MAX    256
 
-/* Minimum interval between probes. VIPs on one interface request them together and share them. */
+/* Minimum interval between probes, so that all VIPs on an interface share one round. */
 #define PROBE_EVERY_NS (2 * NS_PER_MS)
 
 #define SILENT_NS  (30 * NS_PER_S)
@@ -112,8 +112,8 @@ void neighbours_close(struct interface *interface)
     neighbours->is_open = false;
 }
 
-/* True for the address of a node or VIP. These make poor neighbours, as they may have just
- * failed. */
+/* True for the address of a node or VIP. These are not probed, because their host may be the one
+ * that has just failed. */
 static bool is_cluster_address(const struct keeper *keeper, const struct conf_address *address)
 {
     for (unsigned node = 0; node < keeper->conf.node_count; node++)
@@ -256,11 +256,11 @@ void neighbours_probe(struct keeper *keeper, unsigned vip)
 
 /* --- detecting proxy ARP --- */
 
-/* Time for a proxy to reply for the samples, plus twice its reply time for the VIP. The result is
- * needed before the last probe of a claim; those are 50 ms apart [SPEC R66]. */
+/* How long a proxy may take to reply for the sample addresses; twice its reply time for the VIP is
+ * added. The result is needed before a claim's last probe; those are 50 ms apart [SPEC R66]. */
 #define PROXY_WAIT_NS (25 * NS_PER_MS)
 
-/* Interval for probing the samples again, in case frames were lost. */
+/* Interval for probing the sample addresses again, in case frames were lost. */
 #define REPEAT_NS (3 * NS_PER_S)
 
 struct network_search {
@@ -285,7 +285,7 @@ static void visit_connected_route(void *arg, struct nlmsghdr *message)
         search->network = found;
 }
 
-/* Returns the connected network of a host address, or else its 256 nearest addresses. */
+/* Returns the connected network that contains `address`, or else the /24 (IPv6: /120) around it. */
 static struct local_route find_network(struct keeper *keeper, const struct interface *interface,
                                        const struct conf_address *address)
 {
@@ -300,7 +300,8 @@ static struct local_route find_network(struct keeper *keeper, const struct inter
     return search.network;
 }
 
-/* Skips this host's own addresses, because its DHCP client would treat a reply as a conflict. */
+/* Adds an address to probe. This host's own are skipped, because its DHCP client would treat a
+ * reply as a conflict. */
 static void add_sample(const struct keeper *keeper, struct gateway *gateway,
                        const struct local_route *network, const struct conf_address *address)
 {
@@ -314,9 +315,9 @@ static void add_sample(const struct keeper *keeper, struct gateway *gateway,
         proxy->samples[proxy->sample_count++] = *address;
 }
 
-/* Samples one peer's address, because some proxies reply only for hosts that exist. The other
- * samples are as far from the VIP as the network allows, since a router's own addresses tend to be
- * adjacent. */
+/* Chooses the addresses that test for proxy ARP. One is a peer's, because some proxies reply only
+ * for hosts that exist. The others are as far from the VIP as the network allows, since a router's
+ * own addresses tend to be adjacent. */
 static void choose_samples(const struct keeper *keeper, struct gateway *gateway,
                            const struct local_route *network, const struct conf_address *vip)
 {
@@ -359,7 +360,7 @@ static void probe_samples(struct keeper *keeper, unsigned vip, struct gateway *g
                         2 * (took_ns < PROBE_REPLY_NS ? took_ns : PROBE_REPLY_NS);
 }
 
-/* True unless the gateway has ignored the samples. */
+/* True unless the gateway has left the probes for the sample addresses unanswered. */
 static bool may_be_proxy(struct keeper *keeper, unsigned vip, const struct frame_binding *binding)
 {
     const unsigned family = binding->address.family == AF_INET ? 0 : 1;
@@ -368,7 +369,7 @@ static bool may_be_proxy(struct keeper *keeper, unsigned vip, const struct frame
     struct gateway_proxy *proxy = &gateway->proxy;
     const uint64_t now_ns = clock_now_ns();
 
-    /* Linux proxy ARP ignores probes, so the samples only help to classify a reply to a probe. */
+    /* Linux proxy ARP ignores probes, so sample addresses only help with a reply to a probe. */
     if (binding->is_by_proxy || !binding->may_answer_probe || !interface->neighbours.is_open ||
         interface->neighbours.fds[family] < 0)
         return true;

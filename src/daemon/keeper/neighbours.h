@@ -31,7 +31,7 @@ struct neighbours {
     struct neighbour hosts[NEIGHBOURS_MAX]; /* newest first */
 };
 
-/* Opens the collecting sockets, for each family that listen.c has a socket for. */
+/* Opens the sockets in `fds`, for each address family that listen.c has a socket for. */
 void neighbours_open(struct interface *interface);
 void neighbours_close(struct interface *interface);
 /* Reads the collected frames and remembers their senders. */
@@ -52,7 +52,7 @@ void neighbours_probe(struct keeper *keeper, unsigned vip);
 /* The state of proxy ARP detection for one MAC address. */
 struct gateway_proxy {
     uint8_t mac[FRAME_MAC_BYTES];
-    bool is_proven;     /* it replied to a probe for a sample */
+    bool is_proven;     /* it replied for one of the addresses in `samples` */
     uint64_t probed_ns; /* when the samples were last probed; 0: never */
     uint64_t due_ns;    /* a proxy would have replied by this time */
     unsigned sample_count;

@@ -20,7 +20,7 @@ void announce_step(struct keeper *keeper, unsigned vip);
 /* The last conflict reported to the engine for one MAC address. */
 struct conflict_report {
     uint8_t mac[FRAME_MAC_BYTES];
-    bool has_second; /* a second address was reported since */
+    bool has_second; /* a second IP address has been reported since then */
     uint16_t index;
     uint64_t reported_ns; /* 0: never */
 };
@@ -37,7 +37,7 @@ void listen_open(struct keeper *keeper);
 /* Closes all sockets. Each close() of a packet socket blocks for 10 ms or more. */
 void listen_close(struct keeper *keeper);
 void listen_close_interface(struct interface *interface);
-/* Closes the sockets whose filter a reload has outdated, and resets the report history. */
+/* After a reload, closes the sockets whose filter is out of date and resets the rate limits. */
 void listen_reconfigure(struct keeper *keeper);
 void listen_watch(const struct keeper *keeper, struct loop *loop);
 /* Reads received frames, and tells the engine which other hosts use a VIP. */
@@ -50,7 +50,7 @@ void listen_report_macs(struct keeper *keeper);
 /* How long after a probe a frame can still be its reply. */
 #define PROBE_REPLY_NS (500 * NS_PER_MS)
 
-/* Counts the link probes and replies passed to the engine since `since_ns`. */
+/* Rate limit: counts the frames from other daemons that were accepted since `since_ns`. */
 struct link_budget {
     uint64_t since_ns;
     unsigned used;
@@ -58,8 +58,8 @@ struct link_budget {
 
 struct probes {
     struct link_budget budgets[CONF_VIPS_MAX];
-    /* The address that the engine wants verified, if the VIP's first address was probed instead;
-     * else 0. */
+    /* Index of the address that the engine asked to verify, if the VIP's first address was probed
+     * in its place; otherwise 0. */
     uint16_t verified_address[CONF_VIPS_MAX];
     uint64_t began_ns[CONF_VIPS_MAX];      /* time of the oldest outstanding probe */
     uint64_t verify_end_ns[CONF_VIPS_MAX]; /* when the pending verification times out */
@@ -67,20 +67,21 @@ struct probes {
 
 /* Starts probing all addresses of the VIP. */
 void probe_start(struct keeper *keeper, unsigned vip);
-/* Starts a verification, which is a single probe for the VIP's address number `index`. */
+/* Verifies that the VIP's address `index` is reachable, by sending a single probe for it. */
 void probe_start_of(struct keeper *keeper, unsigned vip, uint16_t index);
 /* Sends the next batch of probes. */
 void probe_step(struct keeper *keeper, unsigned vip);
 
-/* Repeats a verification by unicast to the virtual MAC address that replied, because a network may
- * pass the reply yet drop frames to that address. Returns false if no verification was pending. */
+/* Repeats a verification probe by unicast to the virtual MAC address that replied, because a
+ * network may pass the reply yet drop frames to that address. Returns false if no verification was
+ * pending. */
 bool probe_virtual_mac(struct keeper *keeper, const struct lookup_entry *entry);
 
-/* Sends a link probe for the VIP [SPEC R74]. */
+/* Broadcasts a link probe, an ARP frame that the daemon of the VIP's holder answers [SPEC R74]. */
 void probe_link(struct keeper *keeper, unsigned vip, uint8_t rank);
 /* Replies to the link probe of `mac`, if this node may hold the VIP. */
 void probe_reply(struct keeper *keeper, unsigned vip, const uint8_t *mac);
-/* Handles a link frame from another node's daemon. */
+/* Handles an ARP frame that another node's daemon has sent to this one. */
 void probe_take(struct keeper *keeper, struct interface *interface, const struct frame_link *link);
 
 /* --- sibling.c --- */
@@ -108,18 +109,18 @@ struct siblings {
     uint8_t virtual_reported[SIBLINGS_VIRTUAL_MAX][FRAME_MAC_BYTES];
 };
 
-/* Opens the socket for the configured IPv4 addresses, at start and after a reload. If that fails,
- * siblings are found by their addresses only. */
+/* Opens the socket for ARP requests about the IPv4 VIPs, at startup and after a reload. If that
+ * fails, sibling interfaces are found only by their IP addresses. */
 void sibling_open(struct keeper *keeper);
 
 /* Notes the interfaces that have received an ARP broadcast about a VIP. */
 void sibling_read(struct keeper *keeper);
 
-/* Adds the interface of a non-VIP address, if its network contains a VIP. */
+/* Records the interface of a host address as a sibling, if the address's network contains a VIP. */
 void sibling_note_address(struct keeper *keeper, const struct kernel_address *address);
 void sibling_note_link(struct keeper *keeper, const struct kernel_link *link, bool gone);
 bool sibling_has_mac(const struct keeper *keeper, const uint8_t *mac);
-/* Reports new MAC addresses of siblings, and virtual ones, to the engine. */
+/* Reports new MAC addresses of sibling interfaces, and virtual MAC addresses, to the engine. */
 void sibling_report_macs(struct keeper *keeper);
 
 #endif

@@ -21,12 +21,13 @@
 /* The scopes seen during a dump. Smaller values are wider; RT_SCOPE_NOWHERE means no address. */
 struct survey {
     struct keeper *keeper;
-    uint8_t widest[CONF_VIPS_MAX];      /* per interface: widest host address so far */
+    uint8_t widest[CONF_VIPS_MAX];      /* per interface: widest scope of its own addresses */
     uint8_t before[CONF_ADDRESSES_MAX]; /* `widest` when the dump reached the address */
     uint8_t found[CONF_ADDRESSES_MAX];  /* the address's actual scope */
 };
 
-/* Excludes the VIPs of another vipgossipd, or two daemons would keep reordering theirs. */
+/* True for one of the host's own IPv4 addresses. The VIPs of another vipgossipd do not count;
+ * otherwise the two daemons would keep reordering their addresses. */
 static bool is_own(const struct keeper *keeper, const struct kernel_address *address)
 {
     if (address->address.family != AF_INET)

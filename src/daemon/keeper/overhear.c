@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * overhear: copies an open cluster's beacons to the engine before the host's firewall can drop them
- * [SPEC J14]. The keeper only strips the IP and UDP headers; the engine validates the rest.
+ * overhear: copies the beacons (discovery packets) of an open cluster to the engine before the
+ * host's firewall can drop them [SPEC J14]. The keeper only strips the IP and UDP headers; the
+ * engine validates the rest.
  */
 #include "state.h"
 

@@ -72,7 +72,7 @@ void parent_link_report(struct keeper *keeper)
     struct ipc_places places;
 
     link->is_blocked = false;
-    /* The engine must learn of a switch before the parent can offer it the next one. */
+    /* The engine must learn that a reload is complete before the parent sends it the next one. */
     if (link->fd < 0 || keeper->engine.unsent > 0)
         return;
     fill_places(keeper, &places);

@@ -146,7 +146,7 @@ void pinger_watch(const struct pinger *pinger, struct loop *loop)
 void pinger_read(struct keeper *keeper, const struct loop *loop)
 {
     for (unsigned i = 0; keeper->pinger.is_open && i < PINGER_SOURCES; i++) {
-        uint8_t bytes[128]; /* more than the longest IPv4 header and PING_BYTES */
+        uint8_t bytes[128]; /* fits the longest IPv4 header plus PING_BYTES */
         struct ping ping;
 
         if (loop_events(loop, keeper->pinger.fds[i]) == 0)

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * A VIP may have addresses in several networks, such as an internal and an external one. Without a
- * configured interface, each address goes on the interface of its own network, or else stays with
+ * configured interface, each address goes on the interface of its own network, or else on that of
  * the first address. They still move together: if one interface is down, the VIP cannot be held.
  *
  * Peers know one MAC address per VIP, so conflicts are detected only on the first interface.
@@ -142,8 +142,8 @@ void placement_update(struct keeper *keeper)
 
 /* --- finding a VIP's interface from the routes --- */
 
-/* Minimum interval between searches. A search blocks the loop, so the pause also grows by
- * SEEK_PAUSE_FACTOR times its duration. */
+/* Minimum interval between searches. A search blocks the loop, so SEEK_PAUSE_FACTOR times the
+ * duration of the last search is added. */
 #define SEEK_EVERY_NS     NS_PER_S
 #define SEEK_PAUSE_FACTOR 20
 
@@ -152,7 +152,7 @@ static const struct conf_address *address_of(const struct keeper *keeper, unsign
     return &keeper->conf.addresses[keeper->conf.vips[vip].address_first];
 }
 
-/* True if the routes choose the VIP's interface and the current one is unusable. */
+/* True if the VIP has no configured interface, and the one found by its route is unusable. */
 static bool is_lost(const struct keeper *keeper, unsigned vip)
 {
     const struct interface *interface = &keeper->interfaces[keeper->interface_of[vip]];
@@ -166,7 +166,7 @@ static bool is_lost(const struct keeper *keeper, unsigned vip)
 
 struct lost_search {
     const struct keeper *keeper;
-    struct local_route best[CONF_VIPS_MAX]; /* per lost VIP; zeroed until found */
+    struct local_route best[CONF_VIPS_MAX]; /* for VIPs where is_lost(); zeroed until found */
 };
 
 static void visit_lost_route(void *arg, struct nlmsghdr *message)
@@ -188,7 +188,7 @@ static void visit_lost_route(void *arg, struct nlmsghdr *message)
     }
 }
 
-/* Returns the entry for that interface name, reusing one that no other VIP needs. */
+/* Returns the entry for that interface name. A new name reuses an entry that no other VIP needs. */
 static struct interface *place_for(struct keeper *keeper, unsigned vip, const char *name)
 {
     struct interface *place = interfaces_find(keeper, name);

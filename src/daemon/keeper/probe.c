@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * probe: finds out which host has a VIP's addresses; listen.c reads the replies. A link probe also
- * reaches the holder's daemon, which replies only while its engine runs [SPEC R74].
+ * probe: finds out which host has a VIP's addresses; listen.c reads the replies. A link probe is an
+ * ARP probe that the holder's daemon answers too, but only while its engine runs [SPEC R74].
  */
 #include "state.h"
 
@@ -103,8 +103,8 @@ static void report_link_frame(struct keeper *keeper, unsigned vip, const struct 
     engine_link_offer(keeper, &message);
 }
 
-/* Sends a standby one known neighbour. The holder has seen the VIP's clients, while a recently
- * started standby may know no hosts. */
+/* Tells a standby about one host on the link that it can probe. The holder has seen the VIP's
+ * clients, while a recently started standby may know no hosts. */
 static void share_neighbour(struct keeper *keeper, unsigned vip, const uint8_t *to)
 {
     struct interface *interface = interfaces_of_vip(keeper, vip);
@@ -153,8 +153,8 @@ void probe_take(struct keeper *keeper, struct interface *interface, const struct
         report_link_frame(keeper, vip, link);
 }
 
-/* For an address in another network the first address is probed instead, because peers do not know
- * the MAC address of that other interface. */
+/* If the address is on another interface than the VIP's first address, the first is probed instead,
+ * because peers do not know the MAC address of that other interface. */
 void probe_start_of(struct keeper *keeper, unsigned vip, uint16_t index)
 {
     const struct conf_vip *section = &keeper->conf.vips[vip];

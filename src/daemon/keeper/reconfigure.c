@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Applies a new configuration while addresses are held. The parent offers it to keeper and engine.
- * The engine releases the removed VIPs and reports its switch. The keeper then switches too, and
- * touches only addresses that were added or removed.
+ * Applies a new configuration while addresses are held. The parent sends it to the keeper and the
+ * engine. The engine releases the removed VIPs and reports that it has switched. The keeper then
+ * switches too, and touches only addresses that were added or removed.
  */
 #include "state.h"
 
@@ -49,8 +49,8 @@ static uint8_t renumber_interface(const struct keeper *keeper, struct new_tables
     return (uint8_t)i;
 }
 
-/* Renumbers the interfaces of addresses in other networks (placement.c). Runs after every VIP has
- * its interface. */
+/* Renumbers the interfaces of addresses that are not on their VIP's first interface (placement.c).
+ * Call it after all VIPs have been renumbered. */
 static void renumber_places(const struct keeper *keeper, struct new_tables *tables)
 {
     for (unsigned i = 0; i < CONF_ADDRESSES_MAX; i++) {
@@ -98,7 +98,7 @@ static void renumber_vip(const struct keeper *keeper, struct new_tables *tables,
     }
 }
 
-/* Reports an address that could not be removed and is untracked after the reload. */
+/* Logs an address that could not be removed and that the keeper forgets after the reload. */
 static void warn_of_stray(const struct keeper *keeper, unsigned vip, unsigned index)
 {
     char text[CONF_ADDRESS_TEXT];
@@ -144,7 +144,8 @@ static void init_replaced_vips(struct keeper *keeper)
     }
 }
 
-/* In an open cluster this node's addresses may change, and the will needs a socket for each. */
+/* Installs the new configuration. In an open cluster this node's addresses may change, and sending
+ * the last will needs a socket for each. */
 static void take_conf(struct keeper *keeper, const struct conf *after)
 {
     const struct conf_node *own = &keeper->conf.nodes[keeper->self];
@@ -196,7 +197,7 @@ static void extend(struct keeper *keeper, unsigned vip)
     log_error("vip %s: cannot add the new addresses after the reload: %s; releasing the VIP",
               keeper->conf.vips[vip].name, strerror(-result));
     keeper->vips[vip].loss_unreported = keeper->vips[vip].phase == VIP_LEAVING;
-    /* After -ETIME, too little of the lease is left; the engine claims again with a new one. */
+    /* -ETIME means that too little of the lease is left; the engine then claims the VIP again. */
     if (!keeper->vips[vip].loss_unreported)
         addresses_report_loss(keeper, vip,
                               result == -ETIME ? IPC_LOST_DEADLINE : IPC_LOST_CONFLICT);
@@ -224,7 +225,7 @@ static void switch_conf(struct keeper *keeper, struct new_tables *tables)
     const struct ipc_message switched = {.type = IPC_SWITCHED};
 
     updates_read(keeper);
-    if (keeper->strays) /* while the old configuration still identifies them */
+    if (keeper->strays) /* remove them while the old configuration lists them */
         (void)addresses_remove_strays(keeper);
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++)
         if (keeper->vips[vip].phase != VIP_ABSENT && is_replaced(keeper, vip))
@@ -268,7 +269,7 @@ void reconfigure_finish(struct keeper *keeper, int error)
 {
     struct reload *reload = &keeper->reload;
 
-    parent_link_read(keeper); /* the parent sent the offer here before the engine got it */
+    parent_link_read(keeper); /* the parent writes to the keeper before the engine */
     if (reload->offer == NULL)
         return;
     if (error == 0)

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * routes: three followers that add routes: the configured ones, one to the VIP's network, and those
- * that carry a routed VIP's metric.
+ * routes: adds three kinds of routes with a VIP: the configured ones, one to the VIP's network, and
+ * those that carry a routed VIP's metric.
  *
  * Only routes with vipgossip's mark are ever removed. Another program's route to the same network
  * stays and is logged as a conflict; the VIP is then held without its route.
@@ -37,7 +37,8 @@ static bool is_link_local(const struct conf_address *address)
            (address->bytes[1] & 0xc0) == 0x80;
 }
 
-/* Returns 0 if the gateway determines the interface, or the named one does not exist. */
+/* Returns the route's ifindex, or 0 if the gateway determines it or the interface does not
+ * exist. */
 static unsigned interface_of(struct keeper *keeper, unsigned vip, const struct conf_route *route)
 {
     if (route->interface[0] != '\0')
@@ -322,12 +323,13 @@ void routes_add_network(struct keeper *keeper, unsigned vip)
 }
 
 /*
- * Metric routes: the metric tells a routing daemon which holder of a routed VIP is the newest
- * [SPEC E1]. FRR reads it from the address. BIRD cannot, so each address also gets a route.
+ * Metric routes: the metric tells a routing daemon which holder of a routed VIP is the newest [SPEC
+ * E1]. FRR reads it from the address. BIRD cannot, so each address also gets a route.
  *
- * The route's source is the address, which shows after a kill whether the address still exists. The
- * kernel removes an IPv4 route together with its source, but only in the main table. An IPv6 route
- * merely loses its source and cannot expire on lo, so it goes into a table that no rule uses.
+ * The route has the address as its source, so that it shows whether the address still exists after
+ * the daemon was killed. The kernel removes an IPv4 route together with its source, but only in the
+ * main table. An IPv6 route merely loses its source and cannot expire on lo, so it goes into a
+ * table that no rule uses.
  */
 
 /* FRR reads the highest byte of a route's metric as its administrative distance. */

@@ -115,7 +115,8 @@ static void finish(struct keeper *keeper, unsigned vip)
 void handover_due(struct keeper *keeper)
 {
     const struct handover *handover = &keeper->handover;
-    /* A stale report may predate the removal of this VIP, or of one that shares a unit. */
+    /* A report about an older list may predate the removal of this VIP, or of one that shares a
+     * unit with it, so all units then count as running. */
     const uint32_t pending =
         handover->report.serial == handover->serial ? handover->report.pending : UINT32_MAX;
 
@@ -172,7 +173,7 @@ static uint32_t entry_of(const struct keeper *keeper, unsigned vip)
     return is_held(keeper, vip) ? name_id(section->name) : IPC_AWAY(name_id(section->name));
 }
 
-/* If the socket is full, the loop retries when it becomes writable. */
+/* Sends the checker the list of held VIPs. If the socket is full, the loop retries later. */
 static void send_list(struct keeper *keeper)
 {
     struct ipc_held held = {.type = IPC_CHECKER_HELD,

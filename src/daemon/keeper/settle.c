@@ -30,7 +30,7 @@ static void report_link(struct keeper *keeper, unsigned vip, const struct interf
     engine_link_send(keeper, &message);
 }
 
-/* Reports the state of every VIP's interface to the engine. */
+/* Reports the state of each VIP's interface to the engine, if it has changed. */
 static void report_changed_links(struct keeper *keeper)
 {
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++) {
@@ -136,8 +136,8 @@ void settle_log_waiting(const struct keeper *keeper)
 /*
  * Removes an address and adds it again in one system call, because the kernel cannot change its
  * scope or position in place. A temporary /31 copy bridges the gap; without it packets would be
- * lost and dependent routes deleted. The final renewal tells netlink listeners that ignore prefixes
- * that the address still exists.
+ * lost and dependent routes deleted. The final renewal is for netlink listeners that ignore the
+ * prefix, which would otherwise consider the address removed.
  *
  * Returns 0, -ETIME if `before_ns` has passed, or another -errno.
  */
@@ -162,7 +162,7 @@ static int move(struct keeper *keeper, const struct rtnetlink_item *wanted, uint
     return items[MOVE_STEPS - 1].error;
 }
 
-/* Moves an address of a held VIP, with the lifetime that a renewal would set. Returns as move(). */
+/* Calls move() for an address of a held VIP, with the lifetime that a renewal would set. */
 static int move_held(struct keeper *keeper, const struct lookup_entry *entry)
 {
     struct vip *state = &keeper->vips[entry->vip];
@@ -178,7 +178,7 @@ static int move_held(struct keeper *keeper, const struct lookup_entry *entry)
     vip_shortened(state, item.valid_s);
     result = move(keeper, &item, before_ns);
     if (clock_now_ns() >= before_ns)
-        vip_not_renewed(state); /* after a stall the lifetime may end too late */
+        vip_not_renewed(state); /* after a stall it may outlive the deadline */
     return result;
 }
 
@@ -200,7 +200,7 @@ static void settle_address(struct keeper *keeper, const struct lookup_entry *ent
     holding_enforce_deadlines(keeper); /* moving hundreds of addresses takes a while */
 }
 
-/* Moves the misplaced addresses, if a change was noted. */
+/* Restores the order of the IPv4 addresses (see order.c) after the host's own have changed. */
 static void restore_order(struct keeper *keeper)
 {
     struct order order;
@@ -227,7 +227,8 @@ static void restore_order(struct keeper *keeper)
 
 /* --- lost addresses and conflicts --- */
 
-/* Each round may cause more notifications; any that remain wait for the next iteration. */
+/* Limit on rounds in settle_all(), each of which may cause more netlink notifications. Any that
+ * remain wait for the next loop iteration. */
 #define SETTLE_ROUNDS_MAX 4
 
 bool settle_is_pending(const struct keeper *keeper)
@@ -265,8 +266,8 @@ static void settle_loss(struct keeper *keeper, unsigned vip)
     engine_link_send(keeper, &message);
 }
 
-/* Reports addresses that another program owns. The engine warns the peers of a possible
- * conflict. */
+/* Tells the engine which VIP addresses another program has added on this host. The engine warns the
+ * peers of a possible conflict. */
 static void report_owners(struct keeper *keeper)
 {
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++) {

@@ -156,8 +156,9 @@ static void report_mac(struct keeper *keeper, const uint8_t *mac, uint8_t *repor
     engine_link_send(keeper, &message);
 }
 
-/* Reports virtual MAC addresses as this host's, so that even releases without `mac` recognize them
- * as the cluster's. Half of the record's slots stay free for siblings. */
+/* Reports virtual MAC addresses as this host's, so that even versions without the `mac` setting
+ * recognize them as the cluster's. Half of the MAC slots in the node's record stay free for sibling
+ * interfaces. */
 static void report_virtual_macs(struct keeper *keeper)
 {
     unsigned count = 0;

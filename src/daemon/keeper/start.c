@@ -130,7 +130,7 @@ static int read_kernel_state(struct keeper *keeper)
     settle_log_waiting(keeper);
     keeper->strays = false; /* the leftovers were just removed */
     settle_log_owners(keeper);
-    followers_due(keeper); /* loads kernel modules before any deadline runs */
+    followers_due(keeper); /* loads kernel modules now, while no deadline is pending */
     return 0;
 }
 

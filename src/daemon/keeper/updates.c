@@ -3,12 +3,12 @@
  * updates: records netlink notifications about links and addresses; settle.c acts on the result. A
  * thousand messages about one VIP thus cause one removal and one report.
  *
- * The keeper's own changes are notified too, except renewals (monitor.c), but were already recorded
- * when the kernel confirmed them. holding_add() drains the notifications first, so that an earlier
- * removal is not mistaken for a later one.
+ * The keeper also gets notifications of its own changes, except renewals (monitor.c), but has
+ * already recorded those from the kernel's reply. holding_add() drains the notifications first, so
+ * that an earlier removal is not mistaken for a later one.
  *
- * Interfaces are identified by name, so one that is deleted and recreated is the same. An interface
- * that the routes chose is also followed through a rename.
+ * Interfaces are identified by name, so one that is deleted and recreated counts as the same. An
+ * interface that was found by its route, rather than configured, is also tracked across a rename.
  */
 #include "state.h"
 
@@ -69,7 +69,7 @@ static void update_entry(struct keeper *keeper, struct interface *interface,
     interface->port_of = link->port_of;
 }
 
-/* Finds an entry that is waiting for one of the link's alternative names. */
+/* Finds an unresolved interface entry whose name is one of the link's alternative names. */
 static struct interface *find_by_altname(struct keeper *keeper, const struct kernel_link *link)
 {
     char present[IF_NAMESIZE];
@@ -121,8 +121,8 @@ static void note_rename(struct keeper *keeper, struct interface *interface, stru
     update_entry(keeper, interface, link);
 }
 
-/* Returns the link's entry, resolving alternative names. `there` matches its primary name, or is
- * NULL. */
+/* Returns the link's entry, resolving alternative names. `there` is the entry for its primary name,
+ * or NULL. */
 static struct interface *resolve_altname(struct keeper *keeper, struct interface *there,
                                          const struct kernel_link *link)
 {
@@ -180,8 +180,8 @@ struct interface *updates_watch_interface(struct keeper *keeper, const char *nam
 
 /*
  * A copy is a VIP's address that another program has put on another local interface. It is a
- * conflict unless it is silent (host/kernel.h). That depends on arp_ignore, whose changes the
- * kernel does not notify, so existing copies are classified again every second.
+ * conflict unless it is silent, which means that it attracts no traffic (host/kernel.h). That
+ * depends on arp_ignore, whose changes cause no notification, so copies are checked every second.
  */
 
 #define CHECK_EVERY_NS NS_PER_S
@@ -202,7 +202,7 @@ static long read_sysctl(const struct copies *copies)
     return strtol(text, NULL, 10);
 }
 
-/* True if the copy is silent. Returns the previous result if the kernel query fails. */
+/* True if the copy attracts no traffic. Returns the previous result if the kernel query fails. */
 static bool classify(struct keeper *keeper, const struct copy *copy)
 {
     const struct interface *place = &keeper->interfaces[copy->place];
@@ -230,7 +230,8 @@ static bool classify(struct keeper *keeper, const struct copy *copy)
         .arp_ignore = here.arp_ignore > all ? here.arp_ignore : all});
 }
 
-/* True if an address of `vip` that belongs on `place` is a silent copy. Caches the result. */
+/* True if `found`, an address of `vip` that belongs on `place` but is on another interface,
+ * attracts no traffic. Caches the result. */
 static bool copies_is_silent(struct keeper *keeper, const struct kernel_address *found, uint8_t vip,
                              const struct interface *place)
 {
@@ -257,7 +258,7 @@ static bool copies_is_silent(struct keeper *keeper, const struct kernel_address 
     return copy.is_silent;
 }
 
-/* Requests a resync if an interface with a copy has changed or lost an address. */
+/* Requests a resync if this interface, which changed or lost an address, has a copy of a VIP. */
 static void copies_note_change(struct keeper *keeper, unsigned ifindex)
 {
     for (unsigned i = 0; i < keeper->copies.count; i++)
@@ -295,8 +296,8 @@ static void note_loss(struct keeper *keeper, unsigned vip, unsigned address, enu
                               .remover = keeper->updates.remover};
 }
 
-/* Clears a foreign address that has left `ifindex`. Resyncs, as another interface may have it
- * too. */
+/* Records that another program's address is gone from `ifindex`. Requests a resync, because another
+ * interface may have it too. */
 static void forget_foreign(struct keeper *keeper, struct address *address, unsigned ifindex)
 {
     if (ifindex == 0 || ifindex != address->foreign_ifindex)
@@ -348,7 +349,8 @@ static void note_vip_address(struct keeper *keeper, const struct lookup_entry *e
         return;
     }
     if (found->ifindex == interface->ifindex && !is_beside) {
-        /* Without marks, only our own record identifies an address that has no lifetime. */
+        /* If the kernel cannot mark addresses, one that never expires is recognized only by our
+         * record of having added it. */
         address->ours =
             kernel_address_is_ours(found, keeper->kernel_has_mark) ||
             (!keeper->kernel_has_mark && address->ours && kernel_address_looks_ours(found));
@@ -359,7 +361,7 @@ static void note_vip_address(struct keeper *keeper, const struct lookup_entry *e
             return;
     }
     if (kernel_address_is_parked(found))
-        return; /* serves kept connections; see conns/parking.h */
+        return; /* a former holder's, for its open connections; see conns/parking.h */
     if (found->ifindex != interface->ifindex &&
         copies_is_silent(keeper, found, entry->vip, interface)) {
         address->has_copy = true;

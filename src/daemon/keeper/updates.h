@@ -38,7 +38,7 @@ struct updates {
     struct monitor monitor;
     struct loss losses[CONF_VIPS_MAX];
     bool resync;              /* the state may be stale: compare it with a dump */
-    uint32_t address_changes; /* counts notifications, but not dumps */
+    uint32_t address_changes; /* host address changes seen in notifications, not dumps */
     bool networks_changed;    /* a non-VIP address was added or removed */
     uint32_t remover;         /* netlink port that caused the current message */
 };
@@ -52,14 +52,15 @@ int updates_compare(struct keeper *keeper);
 /* Finds or creates the entry for the named interface. Returns NULL if the table is full. */
 struct interface *updates_watch_interface(struct keeper *keeper, const char *name);
 
-/* Size of the cache of copies. A copy that does not fit counts as a conflict. */
+/* Size of the cache in struct copies. An address that does not fit counts as a conflict. */
 #define COPIES_MAX (4 * CONF_VIPS_MAX)
 
-/* The cached classification of all copies that share these values. */
+/* Caches whether a copy of a VIP's address on another interface is silent (see host/kernel.h). All
+ * copies with these values share the entry. */
 struct copy {
     unsigned ifindex;
     uint8_t place; /* index of the VIP's interface in keeper.interfaces */
-    uint8_t vip;   /* index of a routed VIP, as only some may be in a cloud; otherwise 0 */
+    uint8_t vip;   /* a routed VIP's index (it may be a cloud VIP); otherwise 0 */
     uint8_t family;
     uint8_t scope;
     bool is_silent;
@@ -78,7 +79,7 @@ struct copies {
 void updates_open_sysctl(struct copies *copies);
 
 uint64_t copies_next_ns(const struct copies *copies);
-/* Classifies the copies again when due, and requests a resync if a result has changed. */
+/* Checks again whether the copies attract traffic, and requests a resync if that has changed. */
 void copies_due(struct keeper *keeper);
 
 /* --- order.c --- */
@@ -91,8 +92,8 @@ struct order {
 /* Dumps the IPv4 addresses and records each interface's widest scope. Returns 0, or -errno if the
  * dump was incomplete; the recorded scopes are then still safe to use. */
 int order_survey(struct keeper *keeper, struct order *ret);
-/* True if the recorded scopes may be stale. The loop refreshes them, so that a failover need
- * not. */
+/* True if the recorded scopes may be stale. The event loop refreshes them in advance, so that a
+ * failover does not wait for a dump. */
 bool order_is_stale(const struct keeper *keeper);
 
 /* Makes order_scope() valid before a VIP is added. */
@@ -111,13 +112,13 @@ void order_note_all(struct keeper *keeper);
 struct settle {
     struct ipc_message links[CONF_VIPS_MAX]; /* the last IPC_LINK of each VIP */
     bool owner_logged[CONF_VIPS_MAX];        /* another program's address was logged */
-    bool owner_reported[CONF_VIPS_MAX];      /* the engine was told of that address */
+    bool owner_reported[CONF_VIPS_MAX];      /* that address was reported to the engine */
 };
 
 bool settle_is_pending(const struct keeper *keeper);
 void settle_all(struct keeper *keeper);
 
-/* Logs when another program starts or stops owning an address of a VIP. */
+/* Logs when an address of a VIP that another program added appears or disappears. */
 void settle_log_owners(struct keeper *keeper);
 
 /* Starts watching an interface after a start or reload, and warns if it is down. */
@@ -144,7 +145,8 @@ struct placement {
 void placement_update(struct keeper *keeper);
 
 uint64_t placement_next_ns(const struct keeper *keeper);
-/* Runs a scan or search that is due. Returns true if so, since dumping the routes can be slow. */
+/* Reads the routes if that is due. Returns true if it did, because that can be slow and the caller
+ * must then check the deadlines. */
 bool placement_due(struct keeper *keeper);
 
 #endif

@@ -151,8 +151,8 @@ static uint64_t end_ns(const struct vip *vip)
     return lease_end_ns < deadline_ns ? lease_end_ns : deadline_ns;
 }
 
-/* Returns the first time from `from_ns` on at which a renewal would extend the addresses' life. The
- * lifetime shrinks as the deadline approaches. */
+/* Returns the earliest time, from `from_ns` on, at which a renewal would make the addresses expire
+ * later. The lifetime that may be set shrinks as the deadline approaches. */
 static uint64_t longer_ns(const struct vip *vip, uint64_t from_ns)
 {
     const uint64_t end = vip->renewed_ns + vip->lifetime_ns;

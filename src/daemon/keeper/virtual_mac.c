@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: MIT
 /*
- * virtual_mac: the MAC address that moves with a VIP (the key `mac`). The addresses stay on their
- * interface, and nftables tables rewrite the frames (mac_rules.h) [SPEC R89].
+ * virtual_mac: the MAC address that moves with a VIP (the `mac` setting). The addresses stay on
+ * their interface, and nftables tables rewrite the frames (mac_rules.h) [SPEC R89].
  *
- * Every candidate has the tables at all times, and RARP frames switch them on and off. A failover
- * therefore never waits for the nftables lock, which another program may hold for seconds, and the
- * MAC address expires if the keeper stalls. The "hold" frame also updates the switches.
+ * Every candidate has the tables at all times, and RARP frames ("hold" and "release") switch them
+ * on and off. A failover therefore never waits for the nftables lock, which another program may
+ * hold for seconds, and the MAC address expires if the keeper stalls. The "hold" frame also updates
+ * the MAC tables of network switches.
  */
 #include "state.h"
 
@@ -228,7 +229,8 @@ static void delete_guard(struct keeper *keeper, const struct virtual_mac *state,
 
 /* --- switching the tables on and off --- */
 
-/* "Release" is sent from the interface's own MAC address, so no switch relearns the virtual one. */
+/* Sends a command to the tables in a RARP frame. "Release" has the interface's own MAC address as
+ * its source, so that no switch relearns the virtual one on this port. */
 static void send_order(const struct keeper *keeper, struct virtual_mac *state, enum mac_order order)
 {
     for (unsigned i = 0; i < state->interface_count; i++) {
@@ -255,13 +257,14 @@ static void set_phase(const struct keeper *keeper, struct virtual_mac *state,
     state->phase = phase;
 }
 
-/* A sole holder's addresses outlast a stall, so the MAC address must too [SPEC R48]. */
+/* While no other node could take the VIP, its addresses survive a stall, so the MAC address must
+ * too [SPEC R48]. */
 static enum mac_order order_for(const struct vip *vip)
 {
     return vip->is_sole && !vip->is_lease_fixed ? MAC_HOLD_LONG : MAC_HOLD;
 }
 
-/* Sends "hold", but only while the VIP is valid: a late frame would divert the next holder's
+/* Sends the "hold" frame, unless the VIP has expired: a late frame would divert the next holder's
  * traffic. */
 static void hold(struct keeper *keeper, unsigned vip)
 {
@@ -276,8 +279,8 @@ static void hold(struct keeper *keeper, unsigned vip)
         send_order(keeper, state, state->order);
 }
 
-/* An interface or port that was down has missed "release", and a long hold would persist there.
- * Recreating the tables clears it. */
+/* Stops accepting frames. An interface or port that was down has missed the "release" frame, so
+ * MAC_HOLD_LONG would stay in effect there; recreating the tables clears it. */
 static void stop_lingering(const struct keeper *keeper, struct virtual_mac *state)
 {
     set_phase(keeper, state, VIRTUAL_MAC_OFF);
@@ -344,7 +347,8 @@ static void restore_guard(struct keeper *keeper, unsigned vip)
         hold(keeper, vip);
 }
 
-/* Restores flushed guard tables. Needs no timer, since a holder's keeper wakes regularly anyway. */
+/* Restores guard tables that `nft flush ruleset` deleted. Needs no timer, since a holder's keeper
+ * wakes regularly anyway. */
 static void check_guards(struct keeper *keeper)
 {
     struct virtual_macs *macs = &keeper->virtual_macs;
@@ -358,9 +362,9 @@ static void check_guards(struct keeper *keeper)
             restore_guard(keeper, vip);
 }
 
-/* An earlier run may have left a guard for any VIP, even one without `mac` now. Marking it stale
- * deletes it in the first loop iteration, after the leftover addresses that it silences are
- * gone. */
+/* An earlier run may have left a guard table for any VIP, even one without `mac` now. Marked as
+ * stale, the table is deleted in the first loop iteration, by which time the leftover addresses
+ * whose ARP replies it blocks are gone. */
 void virtual_mac_open(struct keeper *keeper)
 {
     struct virtual_macs *macs = &keeper->virtual_macs;
@@ -383,7 +387,7 @@ void virtual_mac_close(struct keeper *keeper)
     free(buffer);
 }
 
-/* Sends "hold" first, because the kernel answers ARP as soon as it has the address. */
+/* Sends the "hold" frame early, because the kernel answers ARP as soon as it has the address. */
 void virtual_mac_prepare(struct keeper *keeper, unsigned vip)
 {
     struct virtual_mac *state = &keeper->virtual_macs.vips[vip];
@@ -428,7 +432,7 @@ void virtual_mac_note_link(struct keeper *keeper)
     }
 }
 
-/* A "hold" is due at once if the address lifetime has switched between normal and extended. */
+/* A "hold" frame is due at once if the address lifetime has changed between normal and extended. */
 static uint64_t due_ns(const struct keeper *keeper, unsigned vip)
 {
     const struct virtual_mac *state = &keeper->virtual_macs.vips[vip];

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * vrrp_watch: detects when keepalived or another VRRP router releases a VIP's address: its final
- * advertisement has priority 0 [RFC 5798 5.2.4]. The engine is told at once, so that a migration
- * from keepalived need not wait for probes.
+ * vrrp_watch: detects when keepalived or another VRRP router gives up a VIP's address, which it
+ * signals with an advertisement of priority 0 [RFC 5798 5.2.4]. The engine is told at once, so that
+ * a migration from keepalived need not wait for probes.
  */
 #include "state.h"
 
@@ -21,8 +21,8 @@
 /* Limit per loop iteration, so that a flood cannot starve other work. */
 #define READS_MAX 16
 
-/* Receives only priority 0, so that regular advertisements do not wake the keeper. IPv4 raw sockets
- * include the IP header; IPv6 ones do not. */
+/* Opens a socket for priority 0 only, so that regular advertisements do not wake the keeper. IPv4
+ * raw sockets include the IP header; IPv6 ones do not. */
 static int open_one(uint8_t family)
 {
     struct sock_filter code[] = {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* Sockets for traffic other than ARP and neighbour discovery: beacons, pings and VRRP. */
+/* Sockets for traffic other than ARP and neighbour discovery: cluster discovery, pings and VRRP. */
 #ifndef KEEPER_WATCH_H
 #define KEEPER_WATCH_H
 
@@ -15,7 +15,7 @@ struct keeper;
 struct overhear {
     bool is_wanted[OVERHEAR_SOURCES];
     int fds[OVERHEAR_SOURCES]; /* valid if wanted; negative: open failed */
-    unsigned reads;            /* count in the window that ends at `window_end_ns` */
+    unsigned reads;            /* packets read in the current rate-limit window */
     uint64_t window_end_ns;
 };
 
@@ -30,10 +30,10 @@ void overhear_read(struct keeper *keeper, const struct loop *loop);
 
 #define PINGER_SOURCES 2 /* index 0: IPv4, 1: IPv6 */
 
-/* A zeroed struct is closed. */
+/* The ICMP sockets. A zeroed struct means that they are closed. */
 struct pinger {
     bool is_open;
-    int fds[PINGER_SOURCES]; /* negative: this host lacks the family */
+    int fds[PINGER_SOURCES]; /* negative: the socket could not be opened */
     uint64_t quiet_ns;       /* reading pauses until then */
 };
 
@@ -57,7 +57,7 @@ struct vrrp_watch {
     int fds[VRRP_WATCH_FAMILIES]; /* -1: not listening */
 };
 
-/* Opens the sockets. A failure is not fatal, since probes detect a release later. */
+/* Opens the sockets. A failure is not fatal: probes also detect a freed address, only later. */
 void vrrp_watch_open(struct vrrp_watch *watch);
 void vrrp_watch_close(struct vrrp_watch *watch);
 

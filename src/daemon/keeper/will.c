@@ -11,11 +11,12 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-/* A lost will delays the failover by the detection time. Three losses suggest a network outage. */
+/* How often the last will is sent. If it is lost, the failover waits for normal failure detection.
+ * Three losses in a row suggest a network outage. */
 #define ROUNDS 3
 
-/* Rounds are an eighth of the heartbeat interval apart, but at most this, so that the keeper can
- * exit and restart soon. */
+/* Upper limit on the pause between rounds, so that the keeper can exit and restart soon. The pause
+ * is otherwise an eighth of the heartbeat interval. */
 #define SPACING_NS_MAX UINT64_C(100000000)
 
 /* Upper bound of the kernel's memory per datagram. Datagrams to an unreachable host stay in the

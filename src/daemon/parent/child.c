@@ -12,13 +12,13 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-/* Count the checks that find a child overdue, not the seconds, so that pausing the host does not
- * make a child look frozen. */
+/* Interval between checks of an unresponsive child. Checks are counted instead of seconds, so that
+ * suspending the host does not make a child look frozen. */
 #define CHECK_NS NS_PER_S
 
 #define PAUSE_FIRST_NS NS_PER_S
 #define PAUSE_MAX_NS   (30 * NS_PER_S)
-#define STABLE_RUN_NS  (60 * NS_PER_S) /* a run this long resets the back-off */
+#define STABLE_RUN_NS  (60 * NS_PER_S) /* running this long resets the restart delay */
 
 int child_init(struct child *child, const char *name)
 {
@@ -104,8 +104,8 @@ void child_watch_reader(const struct reader *reader, struct loop *loop)
         loop_wake_at(loop, loop->now_ns + (uint64_t)wait_ms * NS_PER_MS);
 }
 
-/* Stops waiting for a killed process that does not exit. Only one is left behind per child, so that
- * they cannot pile up on a hung disk. */
+/* Stops waiting for a killed process that does not exit. At most one such process is abandoned per
+ * child, so that they cannot pile up while a disk hangs. */
 static bool leave_behind(struct child *child)
 {
     struct launch_end end;

@@ -16,8 +16,8 @@ struct child {
     struct launch_process lingering; /* a killed predecessor that is stuck in the kernel */
     int fd;                          /* this end of the socketpair; -1 if closed */
     int alive_fd;
-    unsigned overdue;  /* consecutive checks that found the timer expired */
-    uint64_t check_ns; /* the next check, while the child is overdue or killed */
+    unsigned overdue;  /* consecutive checks that found the watchdog timer expired */
+    uint64_t check_ns; /* time of the next check, if the child is overdue or killed */
     bool is_killed;
     struct launch_end end; /* how the last process exited */
     uint64_t started_ns;

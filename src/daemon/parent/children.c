@@ -22,11 +22,11 @@
 
 #define EXIT_NOT_EXECUTED 127
 
-/* SCHED_RR priorities, with `realtime`. */
+/* SCHED_RR priorities, used if the `realtime` setting is on. */
 #define KEEPER_PRIORITY 3
 #define ENGINE_PRIORITY 2
 
-/* Designates the entry of a program's descriptor list that becomes `fd`. */
+/* Array designator for the entry that becomes descriptor `fd` in the executed program. */
 #define AT(fd) [(fd)-LAUNCH_FD_FIRST]
 
 static const char *const names[CHILD_COUNT] = {
@@ -53,7 +53,7 @@ static void close_fd(int *fd)
     *fd = -1;
 }
 
-/* Forks a child that does not execute a program. Returns like child_fork(). */
+/* Forks a child that does not execute a program. The return value is that of child_fork(). */
 static int fork_named(struct parent *parent, struct child *child, const struct child_fds *inherited)
 {
     const int result = child_fork(child, inherited);
@@ -67,7 +67,7 @@ static int fork_named(struct parent *parent, struct child *child, const struct c
     return result;
 }
 
-/* Executes the program in the child, unless its preparation has failed with `error`. */
+/* Executes the program in the child. If `error` is set or the exec fails, logs that and exits. */
 static _Noreturn void execute(const struct launch_program *program, int error)
 {
     if (error == 0)
@@ -102,7 +102,8 @@ static int start_keeper(struct parent *parent)
     return 0;
 }
 
-/* If the kernel cannot keep connections, the child logs that and exits with 0. VIPs still move. */
+/* If the kernel lacks support for preserving connections, the child logs that and exits with 0.
+ * VIPs still move. */
 static int start_conns(struct parent *parent)
 {
     struct child *child = &parent->children[CHILD_CONNS];
@@ -257,8 +258,8 @@ static int start_checker(struct parent *parent)
     return result < 0 ? -1 : 0;
 }
 
-/* A retired checker is replaced even if the configuration no longer needs one, because events for
- * the former hook may still be in flight. */
+/* A checker that a reload has told to exit is replaced even if the configuration no longer needs
+ * one, because events for the former hook may still be in flight. */
 bool children_is_wanted(const struct parent *parent, enum child_id id)
 {
     const struct conf *conf = &parent->setup->conf;
@@ -275,7 +276,8 @@ int children_replace(struct parent *parent, enum child_id id)
     return id == CHILD_GATEWAY ? start_gateway(parent) : start_checker(parent);
 }
 
-/* Closes the parent's copies of the engine's sockets, which would hide an exit from their peers. */
+/* Closes the parent's copies of the engine's sockets. Otherwise the process at the other end would
+ * not see end-of-file when the engine exits. */
 static void close_fixed_ends(struct parent *parent)
 {
     for (unsigned i = CHANNEL_ENGINE_KEEPER; i <= CHANNEL_ENGINE_CHECKER; i++)
@@ -291,8 +293,8 @@ static int set_priority(pid_t pid, int priority)
     return sched_setscheduler(pid, SCHED_RR | SCHED_RESET_ON_FORK, &param) < 0 ? -errno : 0;
 }
 
-/* The keeper outranks the engine, so that it can remove the addresses of an engine that spins, even
- * on a single CPU. */
+/* The keeper gets a higher priority than the engine, so that it can remove the addresses if the
+ * engine is stuck in a busy loop, even on a single CPU. */
 static void enable_realtime(pid_t keeper, pid_t engine)
 {
     int error = set_priority(keeper, KEEPER_PRIORITY);
@@ -358,7 +360,8 @@ bool children_checker_fits(const struct privilege_user *user, const struct conf 
     return !user->change || (has_sockets_of(conf, other) && has_sockets_of(other, conf));
 }
 
-/* Kills a child that has missed a configuration, because its indexes would be wrong. */
+/* Kills a child that could not be sent the new configuration, because its node and VIP indexes
+ * would be wrong. */
 static void check_sent(struct child *child, int error)
 {
     if (error == 0)

@@ -20,7 +20,7 @@ struct report {
     struct conf_error error;
 };
 
-/* A failure to lock is not logged here, because the engine will meet and log it too. */
+/* A failure to lock the memory is not logged here, because the engine will fail too and log it. */
 static void *map_locked(size_t size)
 {
     void *bytes = sandbox_map_private(size);

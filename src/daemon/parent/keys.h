@@ -18,7 +18,7 @@
 struct keys {
     struct conf_keys current;
     struct conf_keys next;        /* for the reload in progress */
-    uint64_t inherits;            /* peers that the next keys_derive() may skip */
+    uint64_t inherits;            /* bit per peer whose keys need not be derived again */
     struct keyring_config config; /* scratch space for keys_derive() */
     struct keyring keyring;       /* valid from keys_derive() until keys_wipe_keyring() */
 };

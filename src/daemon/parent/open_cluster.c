@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * open_cluster: the parent's part in an open cluster. The engine discovers nodes and sends their
- * list; the parent validates it, derives their keys and applies it as a reload. The parent also
- * chooses this node's addresses and its name [SPEC J21].
+ * open_cluster: the parent's part in an open cluster, one that nodes join by discovery. The engine
+ * finds nodes and sends a list of them; the parent validates the list, derives the nodes' keys and
+ * applies it as a reload. The parent also chooses this node's addresses and name [SPEC J21].
  */
 #include "parent.h"
 
@@ -18,8 +18,8 @@
 #include <string.h>
 #include <sys/ioctl.h>
 
-/* While a VIP's link has no address, rescan often at first, as DHCP may be quick. Then slow down,
- * because a scan reads all routes. */
+/* While this host has no address on a VIP's link, rescan often at first, as DHCP may be quick. Then
+ * slow down, because a scan reads all routes. */
 #define RESCAN_EAGER_NS (2 * NS_PER_M)
 #define RESCAN_FAST_NS  NS_PER_S
 #define RESCAN_SLOW_NS  (30 * NS_PER_S)
@@ -39,8 +39,8 @@ void members_load(struct ipc_setup *setup)
     setup->forgotten = remembered.forgotten;
 }
 
-/* Returns true if a new address of the member is reached from an address that this node does not
- * use yet. */
+/* Returns true if reaching a new address of the member needs a local address that is not yet one of
+ * this node's addresses. */
 static bool needs_path(const struct ipc_setup *setup, const struct conf_member *member)
 {
     const struct conf *conf = &setup->conf;
@@ -131,8 +131,9 @@ static bool rescan_addresses(struct parent *parent, struct conf *conf)
     return true;
 }
 
-/* A child whose socket fills up with configurations is killed, and nodes can join in quick
- * succession. Joins therefore wait for a busy child, leaving room for a reload. */
+/* Returns true if the child has several unread configurations. Joins wait for such a child, leaving
+ * room for a reload: nodes can join in quick succession, and a child is killed if its socket fills
+ * up. */
 static bool lags(const struct child *child)
 {
     int bytes = 0;
@@ -171,8 +172,8 @@ void members_apply(struct parent *parent)
     free(conf);
 }
 
-/* DHCP or cloud-init may set the host name this long after startup. A later change takes effect
- * only on restart, unless the node has no usable name. */
+/* DHCP or cloud-init may set the host name up to this long after startup. A later change takes
+ * effect only on restart, unless the node has no usable name. */
 #define NAME_FOLLOW_NS (2 * NS_PER_M)
 #define NAME_POLL_NS   NS_PER_S
 
@@ -211,7 +212,7 @@ static bool has_new_host_name(const struct conf *conf, char ret[static CONF_NAME
            strcmp(ret, conf->identity.name) != 0;
 }
 
-/* Returns false if a configured node already has that name. */
+/* Renames this node to `name`. Returns false if a configured node already has that name. */
 static bool take_host_name(struct conf *conf, unsigned self,
                            const char name[static CONF_NAME_MAX + 1])
 {
@@ -273,7 +274,7 @@ void naming_start(struct parent *parent)
     }
 }
 
-/* A witness cannot be renamed: it has not started the processes that another node would need. */
+/* A witness cannot be renamed: under another name it might need processes that were not started. */
 static bool may_rename(const struct ipc_setup *setup)
 {
     return setup->conf.identity.is_host_name && setup->conf.nodes[setup->self].joined &&
@@ -306,7 +307,7 @@ void naming_step(struct parent *parent)
 
     if (!may_rename(setup) || (!yields && clock_now_ns() < naming_next_ns(parent)))
         return;
-    naming->yields = false; /* the engine will repeat it if necessary */
+    naming->yields = false; /* the engine repeats its request if necessary */
     naming->check_ns = clock_now_ns() + NAME_POLL_NS;
     conf = reload_is_under_way(parent) ? NULL : malloc(sizeof(*conf));
     if (conf == NULL)

@@ -34,7 +34,7 @@ enum child_id {
 };
 
 /* The socketpairs between children; end 0 belongs to the child named first. The parent keeps the
- * ends of restartable children open, without reading them, so that their peers notice no
+ * ends of restartable children open, without reading them, so that the other end does not notice a
  * restart. */
 enum socket_pair {
     CHANNEL_ENGINE_KEEPER,
@@ -50,12 +50,12 @@ enum socket_pair {
 struct reload {
     struct reader reader;
     struct reload_report *report; /* NULL unless the reader is running */
-    struct ipc_reload *offer;     /* NULL unless an answer is pending */
+    struct ipc_reload *offer;     /* the new configuration, until it is applied or refused */
     bool is_wanted;               /* another reload was requested during this one */
     bool was_announced;           /* RELOADING=1 was sent to systemd */
     uint64_t requested;           /* the sequence number of the engine's last request */
-    uint64_t covers;              /* the last request before the file was read */
-    uint32_t offered;             /* counts the offers sent */
+    uint64_t covers;              /* the last request that this reload will answer */
+    uint32_t offered;             /* number of configurations sent to the keeper */
 };
 
 struct members {
@@ -64,14 +64,14 @@ struct members {
     uint64_t rescan_ns; /* the next periodic rescan; the first is at startup */
     uint64_t eager_until_ns;
     uint32_t address_changes; /* the last value seen in the keeper's report */
-    uint64_t settled_ns;      /* when the routes of the last address change should exist */
-    uint64_t rested_ns;       /* the earliest rescan after an address change */
+    uint64_t settled_ns;      /* when the routes for a new address should have appeared */
+    uint64_t rested_ns;       /* rate limit: no rescan for an address change before this */
     struct conf_members wanted;
 };
 
 struct naming {
-    bool yields;       /* the engine has yielded the name since the last step */
-    uint32_t activity; /* the engine's last enum conf_activity */
+    bool yields;       /* the engine asks to give up the name; see naming_step() */
+    uint32_t activity; /* the enum conf_activity value that the engine last reported */
     uint64_t check_ns; /* when to read the host name again */
     uint64_t follows_until_ns;
 };
@@ -92,7 +92,7 @@ struct seeds {
     uint64_t round_ns; /* when the last round of lookups ended, or 0 */
     struct seeds_answer answer;
     struct seeds_answer known[CONF_JOIN_MAX];
-    struct ipc_seeds all; /* as last sent to the engine */
+    struct ipc_seeds all; /* the addresses last sent to the engine */
 };
 
 struct parent {
@@ -115,7 +115,7 @@ struct parent {
     int due_fd;           /* see IPC_FD_DUE */
     int state_directory;  /* a descriptor, or -errno */
     int checker_file;     /* the checker's executable, opened at startup, or -errno */
-    bool checker_retires; /* the checker is being replaced by one with other groups */
+    bool checker_retires; /* the checker is being restarted to change its groups */
 
     uint64_t watchdog_every_ns;
     uint64_t watchdog_ns;  /* the next WATCHDOG=1, or CLOCK_NEVER_NS */
@@ -125,8 +125,8 @@ struct parent {
     bool has_failed;
 };
 
-/* Runs the daemon and returns its exit code. Only `conf` and `verbose` are set in `setup`. `file`
- * is read again on reload; NULL means that the configuration came from the environment. */
+/* Runs the daemon and returns its exit code. The caller sets only `conf` and `verbose` in `setup`.
+ * `file` is read again on reload; NULL means that the configuration came from the environment. */
 int start_daemon(struct ipc_setup *setup, const char *file, struct launch_title title);
 
 /* Runs until the keeper and the engine have exited. Returns true after a clean shutdown that was
@@ -139,26 +139,26 @@ void supervise_finish(struct parent *parent);
 void members_load(struct ipc_setup *setup);
 /* Stores the engine's list of members for members_apply(). */
 void members_store(struct parent *parent, const struct ipc_members *message);
-/* Applies new members and new own addresses, unless a reload is in progress. */
+/* Applies changes to the members and to this node's addresses, unless a reload is in progress. */
 void members_apply(struct parent *parent);
 
 /* Chooses the node's name. Call it once the node has an address and conf.identity.is_host_name is
  * set, and before members_load(). */
 void naming_start(struct parent *parent);
-/* Renames the running node if the host name has changed, or if the node has yielded its name. */
+/* Renames the running node if the host name has changed, or if another host has the same name. */
 void naming_step(struct parent *parent);
 void open_cluster_watch(const struct parent *parent, struct loop *loop);
 
 /* Rereads the configuration and the keys, after any reload in progress. */
 void reload_begin(struct parent *parent);
-/* Applies `conf`, the running configuration with other members or own addresses, using the keys in
- * memory. No reload may be in progress. */
+/* Applies `conf`, which differs from the running configuration only in the members or in this
+ * node's name or addresses. Uses the keys in memory. No reload may be in progress. */
 void reload_members(struct parent *parent, const struct conf *conf);
 bool reload_is_under_way(const struct parent *parent);
 void reload_step(struct parent *parent);
 void reload_close(struct parent *parent);
 
-/* Restarts the lookups with the running configuration. */
+/* Restarts the DNS lookups of the `join` entries, using the running configuration. */
 void seeds_begin(struct parent *parent);
 void seeds_watch(const struct parent *parent, struct loop *loop);
 void seeds_step(struct parent *parent);
@@ -172,7 +172,7 @@ int children_init(struct parent *parent);
 /* Starts the children that the configuration needs, then drops the parent's privileges. Like the
  * next two functions, it returns 0, or logs the reason and returns -1. */
 int children_start(struct parent *parent);
-/* Starts only the engine, without keys, for a setup with `waits`. */
+/* Starts only the engine, without keys, to answer status requests while the daemon waits. */
 int children_start_engine(struct parent *parent);
 /* Starts a restartable child. */
 int children_replace(struct parent *parent, enum child_id id);

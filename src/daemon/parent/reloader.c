@@ -23,7 +23,7 @@
 #define ENVIRONMENT_TEXT \
     "environment variables cannot be reloaded: recreate the container or restart vipgossipd"
 
-/* The result that the reader sends back. */
+/* The result sent back by the child that reads the configuration. */
 struct reload_report {
     struct conf_keys keys;
     int result; /* 0, or -1 with the reason in `error` */
@@ -60,7 +60,7 @@ static void log_refusal(const char *text)
     log_error("reload: %s; keeping the running configuration", text);
 }
 
-/* Abandons the reload. The engine passes the reason on to its client. */
+/* Abandons the reload. The engine passes the reason on to `vipgossip reload`. */
 static void fail(struct parent *parent, const char *text)
 {
     struct ipc_failure failure = {.type = IPC_PARENT_FAILURE, .sequence = parent->reload.covers};
@@ -71,7 +71,8 @@ static void fail(struct parent *parent, const char *text)
     finish(parent);
 }
 
-/* An open cluster keeps all its nodes, including those that the configuration no longer lists. */
+/* If nodes may join by discovery, a reload keeps all members, even those that the configuration no
+ * longer lists. */
 static void carry_members(const struct ipc_setup *running, struct conf *conf, unsigned self)
 {
     struct conf_members members;
@@ -81,7 +82,7 @@ static void carry_members(const struct ipc_setup *running, struct conf *conf, un
     conf_members_set(conf, self, &members);
 }
 
-/* Adds this node's index and the VIPs' interfaces to a setup that has only its configuration.
+/* Fills in this node's index and the VIPs' interfaces in `setup`, of which only `conf` is set.
  * Returns 0, or -1 with the reason in `error`. */
 static int complete(const struct parent *parent, struct ipc_setup *setup, struct conf_error *error)
 {
@@ -186,8 +187,9 @@ void reload_begin(struct parent *parent)
         start_reader(parent);
 }
 
-/* Keeps the keeper's choice of interface for VIPs whose placement is configured as before. The
- * reader may have run while an interface or network was briefly missing or had just appeared. */
+/* Keeps the interface that the keeper chose for each VIP whose interface setting and first address
+ * are unchanged. The new configuration may have been read while an interface or network was briefly
+ * missing or had just appeared. */
 static void retain_places(const struct parent *parent, struct ipc_setup *setup)
 {
     const struct conf *conf = &parent->setup->conf;
@@ -238,10 +240,10 @@ static void describe(const struct parent *parent, const struct conf_reload *chan
     conf_change_text(change, &offer->change, offer->text + used, sizeof(offer->text) - used);
 }
 
-/* Sends the offer to the keeper first, so that it is there when the engine asks for the switch.
- * Neither process gets the arguments of checks and hooks. Returns 0, or -errno if the keeper is
- * unreachable. The engine must then keep running, to claim the addresses until the kernel drops
- * them. */
+/* Sends the new configuration to the keeper first, so that the keeper has it when the engine asks
+ * to switch. Neither process gets the arguments of checks and hooks. Returns 0, or -errno if the
+ * keeper is unreachable. The engine must then keep running, so that no other node takes over before
+ * the addresses expire. */
 static int send_offer(struct parent *parent, const struct conf_reload *change)
 {
     struct child *keeper = &parent->children[CHILD_KEEPER];
@@ -268,7 +270,8 @@ static int send_offer(struct parent *parent, const struct conf_reload *change)
     return result;
 }
 
-/* Sends `reload.offer` with a keyring from the next keys. Returns 0, or -1 and sets `error`. */
+/* Sends `reload.offer` with a keyring derived from the new keys. On failure, returns -1 and sets
+ * `error`. */
 static int derive_and_send(struct parent *parent, const struct conf_reload *change,
                            struct conf_error *error)
 {

@@ -81,8 +81,8 @@ static bool has_group(const char *path, gid_t group)
     return lstat(path, &status) == 0 && status.st_gid == group;
 }
 
-/* Creates the socket with mode 0660 before changing its group, so that it is never too
- * accessible. */
+/* Creates the socket with mode 0660 before changing its group, so that its permissions are never
+ * too wide. */
 static int bind_with_mode(int fd, const struct sockaddr_un *address)
 {
     const struct group *group = getgrnam(PRIVILEGE_GROUP);
@@ -202,7 +202,7 @@ static bool read_voted_note(const char *path, struct abstain_note *ret)
     return take_number(&rest, ' ', &ret->lease_ms) && take_number(&rest, '\0', &ret->former_ms);
 }
 
-/* Replaces the note atomically. */
+/* Atomically replaces the file that records how long this node's votes stay valid. */
 static int write_voted_note(const char *path, const struct abstain_note *note)
 {
     char temporary[CONF_PATH_MAX + 32];
@@ -226,8 +226,8 @@ static int write_voted_note(const char *path, const struct abstain_note *note)
     return result;
 }
 
-/* Removes the note when it cannot be updated. That is safe: without a note, the next run abstains
- * for the longest possible lease. */
+/* Removes the vote file when it cannot be updated. That is safe: without it, the next run does not
+ * vote until the longest possible lease has passed. */
 static int drop_voted_note(const char *path, const char *reason, int error)
 {
     log_warning("%s: %s; after a restart this node will not vote for %u s", reason,
@@ -268,7 +268,7 @@ uint64_t abstain_begin(const char *control_socket, uint64_t lease_ns, int *ret_e
 #define DUPLICATE_SUFFIX ".twin"
 #define DUPLICATE_HEAD   "vipgossip-twin 1 "
 
-/* The pause reaches its maximum long before this count. */
+/* Caps the count of duplicate-node exits. The restart delay reaches its maximum long before. */
 #define TIMES_MAX 100
 
 #define PAUSE_MIN_NS (10 * NS_PER_S)
@@ -276,7 +276,7 @@ uint64_t abstain_begin(const char *control_socket, uint64_t lease_ns, int *ret_e
 
 /* An automatic restart happens within this time. A later start is assumed to be manual. */
 #define RESTARTED_MS 120000
-/* After a run this long, assume that there was no duplicate node. */
+/* After the daemon has run this long, earlier exits because of a duplicate node no longer count. */
 #define ALONE_MS 900000
 
 uint64_t duplicate_pause_ns(const struct duplicate_note *note, uint64_t now_ms)

@@ -78,7 +78,7 @@ static const struct sandbox_call calls[] = {
     {SCMP_SYS(ioctl), {{1, SANDBOX_WHOLE, FIONREAD}}},
 };
 
-/* Missing Landlock support is not logged here, because other processes have already done so. */
+/* Missing Landlock support is not logged here, because other processes have already logged it. */
 int resolver_confine(const struct privilege_user *user)
 {
     const struct sandbox_list list = {calls, sizeof(calls) / sizeof(calls[0])};
@@ -124,7 +124,7 @@ static void send_seeds(struct parent *parent)
     const struct conf *conf = &parent->setup->conf;
     struct ipc_seeds *message = &parent->seeds.all;
 
-    /* The new seeds may be reached through another interface. */
+    /* The new `join` addresses may be reached through another interface. */
     if (conf->join.count > 0 || message->count > 0)
         parent->members.rescan_ns = 0;
     *message = (struct ipc_seeds){.type = IPC_PARENT_SEEDS};

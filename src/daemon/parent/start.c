@@ -36,7 +36,7 @@
 #include <sys/timerfd.h>
 #include <unistd.h>
 
-/* How long an idle engine may take to exit. */
+/* How long an engine that only answers status requests may take to exit. */
 #define IDLE_STOP_NS NS_PER_S
 
 /* Returned by a startup step, instead of an exit code, to continue. */
@@ -63,7 +63,7 @@ static bool stop_was_signalled(int signal_fd)
     return stops;
 }
 
-/* Waits for a second, resetting the watchdog timer on behalf of the absent keeper. */
+/* Waits one second. No keeper runs yet, so the parent resets the keeper's watchdog timer. */
 static int wait_a_second(const struct parent *parent)
 {
     struct pollfd sources[] = {
@@ -95,8 +95,8 @@ static int stop_idle_engine(struct parent *parent, int end)
     return engine->lingering.pid != 0 ? START_EXIT_FAILED : end;
 }
 
-/* Waits until this host has a node's address: DHCP, a switch after a power cut or a tunnel may be
- * slower than the daemon. `ret_self` is the result of place_find_self(). */
+/* Waits until this host has a node's address. That can take a while with DHCP, a tunnel, or a
+ * switch that is still booting after a power cut. `ret_self` is the result of place_find_self(). */
 static int wait_for_self(struct parent *parent, int *ret_self)
 {
     struct conf *conf = &parent->setup->conf;
@@ -168,8 +168,8 @@ static int identify(struct conf *conf)
     return result;
 }
 
-/* Finds which node this is, waiting for its address if necessary. Before any wait the addresses of
- * an earlier run are removed, because another node may hold them. */
+/* Finds which node this is, waiting for its address if necessary. Before waiting, removes the VIP
+ * addresses left by an earlier run, because another node may hold them by now. */
 static int find_self(struct parent *parent)
 {
     struct conf *conf = &parent->setup->conf;
@@ -203,7 +203,7 @@ static int wait_for_duplicate(struct parent *parent)
     const struct conf *conf = &parent->setup->conf;
     uint64_t pause_ns;
 
-    if (open_control(parent) < 0) /* first: the note may be a running daemon's */
+    if (open_control(parent) < 0) /* first, to rule out a running daemon */
         return START_EXIT_FAILED;
     pause_ns = duplicate_begin(&parent->duplicate, conf->control_socket);
     if (pause_ns == 0)
@@ -262,7 +262,7 @@ static int complete_setup(struct parent *parent)
     if (place_find_interfaces(&setup->conf, setup->self, &interfaces) < 0)
         return -1;
     conf_set_self(&setup->conf, setup->self);
-    if (!setup->conf.is_open && identify(&setup->conf) < 0) /* sets own_links */
+    if (!setup->conf.is_open && identify(&setup->conf) < 0) /* sets conf.own_links */
         return -1;
     members_load(setup);
     memcpy(setup->interfaces, interfaces.names, sizeof(setup->interfaces));
@@ -316,8 +316,9 @@ static int run(struct parent *parent)
     return complete_setup(parent) < 0 ? START_EXIT_FAILED : run_children(parent);
 }
 
-/* The image's entrypoint and Podman set `container`, and systemd sets INVOCATION_ID. /.dockerenv
- * would not do: it is also there in a container that runs systemd. */
+/* Detects how the daemon is deployed. The image's entrypoint and Podman set `container`, and
+ * systemd sets INVOCATION_ID. /.dockerenv is no use: it also exists in a container that runs
+ * systemd. */
 static uint8_t find_deployment(const char *file)
 {
     const bool is_container = getenv("INVOCATION_ID") == NULL &&

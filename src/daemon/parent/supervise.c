@@ -27,7 +27,7 @@
 /* TimeoutStopSec of vipgossipd.service. */
 #define UNIT_STOP_NS (15 * NS_PER_S)
 
-/* Added to the time that the keeper itself allows the engine to stop. */
+/* How much longer than the keeper's own shutdown timeout the parent waits before killing it. */
 #define STOP_SLACK_NS (4 * NS_PER_S)
 
 /* timeout(1) and some service managers signal a process and then its group, so two signals within
@@ -62,7 +62,8 @@ static void order_keeper(const struct parent *parent, enum ipc_parent_type type)
     (void)ipc_send(parent->children[CHILD_KEEPER].fd, &order);
 }
 
-/* Tracks the longest timeout, because a wait may have begun before a reload shortened it. */
+/* Tracks the longest service stop timeout seen so far, because a service may have begun to stop
+ * before a reload shortened the timeout. */
 static void note_stop_wait(struct parent *parent)
 {
     const struct conf *conf = &parent->setup->conf;
@@ -203,7 +204,7 @@ static void on_end(struct parent *parent, enum child_id id)
             id == CHILD_GATEWAY || (id == CHILD_CHECKER && parent->checker_retires);
 
         if (!was_requested)
-            (void)child_back_off(child); /* long enough to notice the engine's exit */
+            (void)child_back_off(child); /* gives the parent time to see the engine exit */
     } else if (child->end.code != 0) {
         log_error("%s %s%s", child->name, text,
                   id == CHILD_CONNS ? "; exiting so that the daemon can be restarted" : "");
@@ -212,9 +213,10 @@ static void on_end(struct parent *parent, enum child_id id)
     }
 }
 
-/* A frozen keeper is left to the engine, which knows when the kernel has dropped the addresses, and
- * to systemd's watchdog. A running engine is never killed for stopping late: without a keeper it
- * must claim the addresses until the kernel drops them, or two nodes would hold them. */
+/* Kills a frozen child. A frozen keeper is left to systemd's watchdog and to the engine, which
+ * knows when the addresses have expired. A running engine is never killed for stopping late:
+ * without a keeper it must keep sending heartbeats until the addresses expire, or two nodes would
+ * hold them. */
 static void kill_if_frozen(struct parent *parent, enum child_id id)
 {
     struct child *child = &parent->children[id];
@@ -325,8 +327,8 @@ bool supervise_run(struct parent *parent)
            !parent->has_failed;
 }
 
-/* Lets the checker stop the units and make the last hook calls. If it is retiring or has died, a
- * new checker is started for that. */
+/* Lets the checker stop the VIPs' services and make the last hook calls. If it has died or is
+ * exiting because of a reload, a new checker is started for that. */
 static void finish_checker(struct parent *parent)
 {
     struct child *checker = &parent->children[CHILD_CHECKER];

@@ -19,8 +19,8 @@ uint64_t notify_watchdog_ns(void);
  * Returns 0, or logs the reason and returns -1. */
 int groups_join(const struct conf *conf);
 
-/* Lets that user's group read a configuration that only root can read, for example because of a
- * strict umask. A file that belongs to another group is left alone. */
+/* Lets the group of the unit's user read a configuration file that only root can read, for example
+ * because of a strict umask. A file that belongs to another group is left alone. */
 void groups_let_read(const char *path);
 
 #endif

@@ -21,8 +21,8 @@ struct file_text {
     size_t max;
 };
 
-/* Reads a file and terminates its text. Returns the length, 0 if the file is missing, or -errno.
- * `ret_written` may be NULL. */
+/* Reads a file and NUL-terminates its text. Returns the length, 0 if the file is missing, or
+ * -errno. `ret_written` receives the modification time, and may be NULL. */
 static long file_read(const char *directory, const char *name, struct file_text ret,
                       struct timespec *ret_written)
 {
@@ -51,9 +51,9 @@ static long file_read(const char *directory, const char *name, struct file_text 
 struct cluster_file {
     const char *name;
     const char *separator;   /* follows the cluster's name */
-    const char *consequence; /* of ignoring the file, for the log */
+    const char *consequence; /* what ignoring the file leads to, for the log */
     bool (*parse)(char *text, void *ret);
-    size_t size; /* of what `parse` fills in */
+    size_t size; /* size of the structure that `parse` fills in */
 };
 
 /* Parses the file into `ret`, which is zeroed if the file is missing, invalid or from another
@@ -149,7 +149,7 @@ static void take_line(struct drained *drain, const struct conf *conf, const char
                    CONF_NAME_MAX, line);
 }
 
-/* Creates the directory now if it is missing, because later no process has the right to. */
+/* Creates the directory now if it is missing, because no process is allowed to do so later. */
 static int open_directory(const char *path)
 {
     const int made = mkdir(path, 0755);

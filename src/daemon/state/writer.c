@@ -42,7 +42,7 @@ struct batch {
 
 struct state {
     const struct state_setup *setup;
-    int file;          /* the event archive; with -errno, events are dropped */
+    int file;          /* the event archive, or -errno: events are then dropped */
     int drained_fd;    /* -1 once the engine has closed it */
     int members_error; /* the result of the last attempt to save the members */
 };
@@ -69,7 +69,8 @@ static int open_events(int directory)
     return file;
 }
 
-/* Changes to the engine's user only if that user owns state_dir, where files must be created. */
+/* Drops privileges. Switches to the engine's user only if that user owns state_dir, because this
+ * process must create files there. */
 static int confine(struct state *state)
 {
     const struct sandbox_list list = {calls, sizeof(calls) / sizeof(calls[0])};
@@ -115,7 +116,7 @@ static void store_identity(const struct state_setup *setup, const struct conf_id
 }
 
 /* Handles one request to save a file. The request stays in the socket until it is answered, so that
- * a successor finds it if this process is killed. */
+ * the next state process finds it if this one is killed. */
 static void handle_request(struct state *state)
 {
     union {

@@ -4,7 +4,8 @@
 #define FORMS_FIRST 0xC0
 #define OFF_WIRE    UINT64_MAX
 
-/* The types 0xC0 to 0xDF. `least` is the smallest number that the protocol allows in this form. */
+/* The msgpack type bytes 0xC0 to 0xDF. `least` is the smallest number that the protocol allows in
+ * each encoding. */
 static const struct form {
     enum cursor_kind kind;
     uint8_t width;

@@ -79,7 +79,7 @@ static int source_check(const struct conf_place *place, int fd)
     return 0;
 }
 
-/* Parses the `length` bytes of a file. The buffer must have room for one more. */
+/* Parses the `length` bytes of a file. The buffer needs one extra byte for a NUL. */
 static int parse_bytes(struct conf_draft *draft, const struct conf_place *place, char *bytes,
                        size_t length)
 {

@@ -112,7 +112,7 @@ bool conf_vip_has_family(const struct conf *conf, const struct conf_vip *vip, ui
     return false;
 }
 
-/* Counts the addresses of a family among the node's first `count`. */
+/* Counts how many of the node's first `count` addresses belong to `family`. */
 static unsigned count_family(const struct conf_node *node, uint8_t family, unsigned count)
 {
     unsigned found = 0;
@@ -133,8 +133,8 @@ unsigned conf_common_bits(const struct conf_address *a, const struct conf_addres
     return count;
 }
 
-/* Returns true if address `index` shares a longer prefix with `target` than the node's others
- * do. */
+/* Returns true if address `index` shares a longer prefix with `target` than any other address of
+ * the node does. */
 static bool is_nearest(const struct conf_node *node, unsigned index,
                        const struct conf_address *target)
 {
@@ -160,8 +160,8 @@ bool conf_is_path(const struct conf_node *own, unsigned from, const struct conf_
         return true;
     if (count_family(own, family, from) == count_family(peer, family, to))
         return true;
-    /* A discovered node's addresses may be in a different order from ours. Two addresses in one
-     * subnet are nearest to each other, so this gives every shared network a path. */
+    /* A discovered node may list its addresses in another order. So also pair the addresses with
+     * the longest common prefix, which gives every shared subnet a path. */
     return peer->joined && is_nearest(own, from, &peer->addresses[to]) &&
            is_nearest(peer, to, &own->addresses[from]);
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* Reloads: what changes, which changes are refused, and the slot of each node, VIP and check. */
+/* Reloads: finds what changes, refuses unsafe changes, and keeps array indexes (slots) stable. */
 #include "conf/change.h"
 #include "conf/keywords.h"
 #include "conf/members.h"
@@ -41,7 +41,7 @@ static bool words_equal(const struct conf_reload *reload, const struct conf_word
     return true;
 }
 
-/* Compares a key in two records of its section, one of reload->before and one of reload->after. */
+/* Returns true if `key` has the same value in the old and the new struct of its section. */
 static bool is_same_value(const struct conf_reload *reload, const struct conf_keyword *key,
                           const void *before, const void *after)
 {
@@ -163,7 +163,8 @@ static bool lease_is_covered(const struct conf_reload *reload, unsigned vip)
     return was >= 0 && reload->before->vips[was].lease_ns >= reload->after->vips[vip].lease_ns;
 }
 
-/* Every node votes, and two voter sets in use may differ by at most one node [SPEC R103]. */
+/* Every node is a voter. To keep majorities overlapping, a reload may add or remove only one node
+ * [SPEC R103]. */
 static int voter_count_is_allowed(const struct conf_reload *reload, struct conf_error *error)
 {
     const unsigned added = count_new(reload->before, reload->after);
@@ -317,7 +318,7 @@ void conf_change_text(const struct conf_reload *reload, const struct conf_change
 /* The slot of each entry, indexed by its position in the file. */
 struct slot_map {
     uint8_t slots[CONF_NODES_MAX];
-    uint8_t count; /* of slots, including empty ones */
+    uint8_t count; /* number of slots, including empty ones */
 };
 
 _Static_assert(CONF_VIPS_MAX <= CONF_NODES_MAX && CONF_CHECKS_MAX <= CONF_NODES_MAX,

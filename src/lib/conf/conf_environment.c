@@ -78,8 +78,8 @@ struct variable {
     const char *required;    /* an example of the value, if the variable must be set */
 };
 
-/* Parses VIPGOSSIP_CONFIG. Other variables override it, except those that its sections depend
- * on. */
+/* Parses VIPGOSSIP_CONFIG. Other variables override its settings, but those that would affect its
+ * node and vip sections are refused. */
 static int take_config(struct conf_target *target, const struct conf_place *place, const char *text)
 {
     static const char *const inside[] = {PREFIX "INTERVAL", PREFIX "PEERS", PREFIX "JOIN",
@@ -158,7 +158,7 @@ static int list_each(conf_setter *set, struct conf_target *target, const struct 
     return count > 0 ? 0 : conf_fail(place, "contains no address");
 }
 
-/* The first address begins the only VIP. */
+/* Adds an address to the only VIP, which the first call creates. */
 static int take_virtual_ip(struct conf_target *target, const struct conf_place *place,
                            const char *text)
 {
@@ -168,8 +168,8 @@ static int take_virtual_ip(struct conf_target *target, const struct conf_place *
     return conf_set(target, place, conf_keyword(CONF_SECTION_VIP, "address"), text);
 }
 
-/* In the order in which they are applied and listed: the defaults of a VIP depend on the interval
- * and the nodes. Any other variable of conf_keywords follows them. conf.c reads NODE. */
+/* The variables are applied and listed in this order, because a VIP's defaults depend on the
+ * interval and the nodes. Other variables in conf_keywords come last. conf.c reads NODE. */
 static const struct variable variables[] = {
     {PREFIX "CONFIG", .set = take_config},
     {.name = PREFIX "CLUSTER"},
@@ -199,7 +199,7 @@ static const struct variable variables[] = {
     {.name = PREFIX "NODE"},
 };
 
-/* Returns the variable at `index`, or one without a name past the end. */
+/* Returns the variable at `index`. Past the last variable, the result's name is NULL. */
 static struct variable variable_at(size_t index)
 {
     const size_t listed = sizeof(variables) / sizeof(variables[0]);
@@ -215,7 +215,7 @@ static struct variable variable_at(size_t index)
     return (struct variable){.name = NULL};
 }
 
-/* Sets the key whose variable is place->key; the key of a VIP is set in all VIPs. */
+/* Sets the key that belongs to the variable place->key. A VIP key is set in every VIP. */
 static int take_keyword(struct conf_target *target, const struct conf_place *place,
                         const char *text)
 {
@@ -400,7 +400,7 @@ static bool offer_load(const char *path, uint8_t ret[static CONF_KEY_BYTES])
     return length > 0 && conf_key_parse(text, (size_t)length, ret) == 0;
 }
 
-/* Errors are ignored: the next start then offers a different key. */
+/* Saves the generated key. Errors are ignored: the next start then suggests a different key. */
 static void offer_save(const char *directory, const char *path, const char *text)
 {
     (void)mkdir(directory, 0700);

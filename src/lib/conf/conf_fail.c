@@ -134,7 +134,7 @@ void conf_nearest_try(struct conf_nearest *nearest, const char *word, const char
     /* An abbreviation, such as "prio" for priority, counts as one error. */
     const bool is_short = length > 1 && strncmp(word, candidate, length) == 0;
     const unsigned errors = is_short ? 1 : distance(word, candidate);
-    /* With a higher limit, any short word would match any other. */
+    /* With a higher limit on typos, any short word would match any other. */
     if (errors > (length + 2) / 4 + 1 || errors >= length)
         return;
     if (nearest->word == NULL || errors < nearest->errors)

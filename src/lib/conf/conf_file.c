@@ -66,7 +66,7 @@ static bool is_section(enum conf_section parent, const struct conf_token *name)
     return find_section(parent, name) != CONF_SECTION_TOP;
 }
 
-/* Returns the name at `index` among the keys and then the subsections of `section`, or NULL. */
+/* Returns name number `index` in a section, counting keys and then subsections, or NULL. */
 static const char *name_at(enum conf_section section, size_t index)
 {
     for (const struct conf_keyword *key = conf_keywords; key->name != NULL; key++) {
@@ -80,7 +80,7 @@ static const char *name_at(enum conf_section section, size_t index)
     return NULL;
 }
 
-/* Keys that users expect but that do not exist, with the alternative. */
+/* Keys that users may expect but that do not exist, and what to use instead. */
 static const struct {
     const char *word;
     const char *instead;
@@ -216,7 +216,7 @@ static bool is_missing(const struct parser *parser, int line)
            (is_text(&next) && next.line == token->line && is_section(parser->section, token));
 }
 
-/* `rest` is the text after the =. */
+/* Reports a missing value. `rest` is the text after the =. */
 static int fail_missing(const struct conf_place *place, const char *rest)
 {
     rest += strspn(rest, " \t");
@@ -240,7 +240,7 @@ static void take_hash_sign(struct parser *parser, const struct conf_keyword *key
         conf->touching_comment_line = (uint32_t)value->line;
 }
 
-/* Reports a = after what looked like a value. */
+/* Reports an unexpected "=" after a value. */
 static int value_fail(const struct parser *parser, const struct conf_place *place,
                       const struct conf_token *value)
 {
@@ -409,8 +409,8 @@ static int file_parse(struct parser *parser)
     return body_end(parser, &body);
 }
 
-/* Begins a section if this pass stores it. Later passes track the vip that encloses a
- * subsection. */
+/* Begins a section if this pass stores its kind. Other passes count the vip sections, to know which
+ * VIP a subsection belongs to. */
 static int section_enter(struct parser *parser, const struct conf_token *title)
 {
     const struct conf_place place =

@@ -77,7 +77,8 @@ static struct digest addresses_digest(const struct conf_address *addresses, size
     return set;
 }
 
-/* Returns the name of candidate `index`, or NULL. In an open cluster, only `nodes` counts. */
+/* Returns the name of candidate `index`, or NULL. In an open cluster, returns only the names listed
+ * in the VIP's `nodes` key. */
 static const char *candidate_name(const struct conf *conf, const struct conf_vip *vip,
                                   unsigned index)
 {
@@ -145,12 +146,12 @@ static void part_value(crypto_generichash_state *part, const struct conf *conf,
         part_bytes(part, vip->mac, key->size);
     } else {
         if ((key->flags & CONF_HASH_IF_SET) != 0)
-            part_string(part, key->name); /* tells two optional numbers apart */
+            part_string(part, key->name); /* distinguishes optional keys of equal value */
         part_number(part, number_of(key, record));
     }
 }
 
-/* Returns the first key at a position of the hash, or NULL. preempt and preempt_equal share one. */
+/* Returns the first key whose `hash` is `position`, or NULL. The two preempt keys share one. */
 static const struct conf_keyword *key_at(enum conf_section section, unsigned position)
 {
     for (const struct conf_keyword *key = conf_keywords; key->name != NULL; key++) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Declarations shared by the files of the parser; conf.c has a map of them. Unless noted otherwise,
- * a function that returns int returns 0, or -1 after conf_fail() has written the message.
+ * Declarations shared by the parser's files, which conf.c lists. Unless noted otherwise, a function
+ * that returns int returns 0, or -1 after conf_fail() has written the message.
  */
 #ifndef CONF_INTERNAL_H
 #define CONF_INTERNAL_H
@@ -33,11 +33,11 @@ struct conf_draft {
     int node_end_line[CONF_NODES_MAX];
     int node_address_line[CONF_NODES_MAX][CONF_PATHS_MAX];
     int vip_line[CONF_VIPS_MAX];
-    int vip_key_line[CONF_VIPS_MAX][CONF_KEYWORDS_MAX]; /* by row of conf_keywords */
+    int vip_key_line[CONF_VIPS_MAX][CONF_KEYWORDS_MAX]; /* indexed like conf_keywords */
     int vip_address_line[CONF_ADDRESSES_MAX];
     int route_line[CONF_ROUTES_MAX];
     int heartbeat_interface_line;
-    int join_off_line; /* of `join = no` and the like */
+    int join_off_line; /* line of `join = no` or a similar value */
 };
 
 /* The section being read. */
@@ -47,13 +47,13 @@ struct conf_target {
     int vip;
     int check;
     bool is_last;                   /* no further value of the current key follows */
-    bool is_set[CONF_KEYWORDS_MAX]; /* by row of conf_keywords */
+    bool is_set[CONF_KEYWORDS_MAX]; /* indexed like conf_keywords */
     uint64_t node_sections;         /* one bit per node that has a section in this vip */
-    const char *key_of_kind[CONF_CHECK_KIND_COUNT]; /* the last key that needs that kind of check */
+    const char *key_of_kind[CONF_CHECK_KIND_COUNT]; /* last key set that is specific to each kind */
     const char *https_key;                          /* the last key that needs an https URL */
 };
 
-/* Applies a text: the name of a section, the value of a variable, or one item of a list. */
+/* Callback that applies a section name, the value of a variable, or one item of a list. */
 typedef int conf_setter(struct conf_target *target, const struct conf_place *place,
                         const char *text);
 
@@ -70,8 +70,8 @@ struct conf_input {
     char buffer[CONF_HOST_MAX + 16]; /* for a normalized `text` */
 };
 
-/* Validates in->text and fills a plain field. Strings and words are stored by the caller, from
- * in->text, which the parser may replace, or set to NULL to store nothing. */
+/* Validates in->text, and stores the value if the field is CONF_STORED_PLAIN. For other fields, the
+ * caller stores in->text, which the parser may replace, or set to NULL to store nothing. */
 typedef int conf_parser(struct conf_input *in);
 
 /* conf_fail.c */
@@ -79,7 +79,7 @@ typedef int conf_parser(struct conf_input *in);
 /* Writes "FILE:LINE: KEY: message" without control characters and secrets. Returns -1. */
 int conf_fail(const struct conf_place *place, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
-/* Hides the secrets of `source` that the message quotes in truncated form. */
+/* Redacts any secret from `source` that the error message quotes only in part. */
 void conf_fail_hide(struct conf_error *error, const char *source);
 /* Reports the errno of a failed open(), with a remedy for missing permissions. Returns -1. */
 int conf_fail_open(const struct conf_place *place, int reason);
@@ -117,12 +117,12 @@ struct conf_token {
 };
 
 struct conf_scanner {
-    struct conf_place place; /* has the current line */
+    struct conf_place place; /* place.line is the current line */
     const char *at;
     const char *end;
 };
 
-/* Longer than any valid value, so that the error names the limit of the key. */
+/* Longer than any valid value, so that an overlong value is reported with its key's own limit. */
 #define CONF_STRING_MAX (CONF_WORDS_BYTES + 2)
 
 struct conf_string {
@@ -160,9 +160,10 @@ int conf_set(struct conf_target *target, const struct conf_place *place,
              const struct conf_keyword *key, const char *text);
 int conf_set_default(struct conf_target *target, const struct conf_place *place,
                      const struct conf_keyword *key);
-/* Applies the defaults of a new section, except those of words, which cannot be overwritten. */
+/* Applies the defaults of a new section, except to conf_words, which cannot be overwritten. */
 void conf_set_defaults(struct conf_target *target, enum conf_section section);
-/* The result is final once the top level and the nodes have been read. */
+/* Returns true if the cluster is open to unlisted nodes. The result is final once the top level and
+ * the nodes have been read. */
 bool conf_draft_is_open(const struct conf_draft *draft);
 /* Appends a node with its defaults. Returns its index, or -1. */
 int conf_node_add(struct conf_draft *draft, const struct conf_place *place, const char *name);
@@ -182,7 +183,7 @@ int conf_value_path(const struct conf_place *place, const char *text, size_t len
 int conf_value_interface(const struct conf_place *place, const char *text, char ret[static 16]);
 int conf_value_number(const struct conf_place *place, const char *text, struct conf_range range,
                       uint64_t *ret);
-/* `range` and `ret` are in nanoseconds. */
+/* Parses a duration. `range` and `ret` are in nanoseconds. */
 int conf_value_duration(const struct conf_place *place, const char *text, struct conf_range range,
                         uint64_t *ret);
 int conf_value_node_address(const struct conf_place *place, const char *text,
@@ -200,7 +201,7 @@ bool conf_slip_is_off(const char *text);
 bool conf_slip_is_on(const char *text);
 /* Returns true for a host name that is really a mistyped IPv4 address, such as "10.5.0.1O". */
 bool conf_slip_is_mistyped_address(const char *host);
-/* Returns true for an IPv4 address whose leading zeros change its value for a resolver. */
+/* Returns true for an IPv4 address that a resolver would misread as octal, such as 10.0.0.010. */
 bool conf_slip_is_octal(const char *host, size_t length);
 /* Returns true if `text` is "#PORT", and PORT is not the default for the scheme of `url`. */
 bool conf_slip_is_other_port(const char *url, const char *text);

@@ -23,10 +23,10 @@
 #define ROUTER_PORT_BASE  7200
 
 /* The keepalived images use nopreempt. Without a check, vipgossip cannot tell when the other
- * containers serve again after a restart of Docker; a swarm takes 5 to 10 s. */
+ * containers are ready after Docker restarts, so it delays preemption. A swarm needs 5 to 10 s. */
 #define PREEMPT_DELAY_NS (15 * NS_PER_S)
 
-/* Argon2 parameters. A container may be limited to 50 MB; a small board takes about a second. */
+/* Argon2 parameters that fit a 50 MB container, and take about 1 s on a single-board computer. */
 #define PASSWORD_MEMORY (16 * 1024 * 1024)
 #define PASSWORD_ROUNDS 8
 
@@ -76,7 +76,7 @@ static const struct known known[] = {
 };
 #define KNOWN_COUNT (sizeof(known) / sizeof(known[0]))
 
-/* Where the keepalived images, and hosts, have keepalived.conf or its template. */
+/* The usual paths of keepalived.conf or its template, in container images and on hosts. */
 static const char *const files[] = {
     "/usr/local/etc/keepalived/keepalived.conf",
     "/container/service/keepalived/assets/keepalived.conf",
@@ -91,7 +91,7 @@ static const char notify[] =
     "case $VIPGOSSIP_EVENT in holding) state=MASTER ;; standby) state=BACKUP ;; "
     "fault) state=FAULT ;; *) exit 0 ;; esac; exec \"$0\" INSTANCE VI_1 \"$state\" \"$1\"";
 
-/* The list may or may not include the local node, and may contain duplicates. */
+/* Adds the peers. The list may include the local node, and may contain duplicates. */
 static int take_peers(struct conf_target *target, const struct conf_place *place, const char *text)
 {
     struct conf_address address;
@@ -279,9 +279,9 @@ static bool lists_peers(void)
     return has(CONF_ROLE_PEERS) || getenv("VIPGOSSIP_PEERS") != NULL;
 }
 
-/* Derives a port from the router id, as two containers on a host need two ports. Returns 0 for the
- * default port. Clusters with a peer list keep the default, because earlier releases use it and an
- * upgraded node must still reach them. */
+/* Derives a port from the router id, as two containers on one host need different ports. Returns 0
+ * for the default port. A cluster with a peer list keeps the default, so that an upgraded node
+ * still reaches nodes that run an earlier release. */
 static uint16_t router_port(void)
 {
     const unsigned id = lists_peers() ? 0 : router_id();
@@ -359,7 +359,7 @@ int conf_keepalived_finish(struct conf_target *target)
     struct conf *conf = &target->draft->conf;
     if (take_all(CONF_ROLE_HOOK, take_notify, target) < 0 || conf_keepalived_checks(target) < 0)
         return -1;
-    /* The docker check does not count: it passes before the containers are running. */
+    /* Ignore the docker check here: it passes before the containers are running. */
     const bool sees_service = conf->check_count > (getenv("VIPGOSSIP_DOCKER") != NULL ? 1 : 0);
     if (sees_service || getenv("VIPGOSSIP_PREEMPT_DELAY") != NULL)
         return 0;
@@ -381,7 +381,8 @@ bool conf_keepalived_has_password(void)
     return result;
 }
 
-/* The script may be missing: the images' own default, which only prints a line, is not shipped. */
+/* Reports whether the notify script will run. It may be missing, because the keepalived images'
+ * default script, which only prints a line, is not shipped with vipgossip. */
 static void note_notify(const char *name, conf_noter *note, void *arg)
 {
     char text[CONF_PATH_MAX + 160];

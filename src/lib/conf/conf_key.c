@@ -152,7 +152,7 @@ static int own_key_check(const struct conf *conf, const struct conf_keys *keys,
     if (node->has_public_key &&
         sodium_memcmp(public_key, node->public_key, sizeof(public_key)) == 0)
         return 0;
-    /* only the location: conf_fail() would hide the public key */
+    /* Let conf_fail() write only the location, as it would redact the public key. */
     (void)conf_fail(&place, "%s", "");
     if (!node->has_public_key)
         conf_append(error->text, sizeof(error->text),
@@ -216,7 +216,7 @@ bool conf_key_path_is_secret(const char *path)
     return strncmp(path, prefix, sizeof(prefix) - 1) == 0 && strstr(path, "/../") == NULL;
 }
 
-/* Read access for the group is the administrator's choice; write access is refused. */
+/* The group may have read access, but not write access. */
 bool conf_key_is_exposed(const char *path, mode_t mode)
 {
     return (mode & (S_IRWXO | S_IWGRP)) != 0 && !conf_key_path_is_secret(path);

@@ -26,8 +26,8 @@ const struct conf_section_syntax conf_sections[CONF_SECTION_COUNT] = {
     [CONF_SECTION_CHECK] = {"check", CONF_SECTION_TOP},
 };
 
-/* Nodes of different releases compare their hashes, so never change a released `hash`. A new
- * hashed key takes the next position in its section, with CONF_HASH_IF_SET. */
+/* Nodes of different releases compare their configuration hashes, so never change a `hash` that has
+ * been released. Give a new hashed key the next position in its section, and CONF_HASH_IF_SET. */
 // clang-format off
 const struct conf_keyword conf_keywords[] = {
     {"cluster", TOP(cluster), .type = CONF_TYPE_NAME, .flags = CONF_SHOW | CONF_RESTART, .hash = 1,
@@ -126,7 +126,7 @@ const struct conf_keyword conf_keywords[] = {
     {"unix_socket", CHECK(socket), .type = CONF_TYPE_UNIX_SOCKET, .kind = CONF_CHECK_HTTP,
      .flags = CONF_SHOW},
     {"status", .section = CONF_SECTION_CHECK, .offset = offsetof(struct conf_check, status_min),
-     .size = 2 * sizeof(uint16_t) /* with status_max */, .type = CONF_TYPE_STATUS,
+     .size = 2 * sizeof(uint16_t) /* includes status_max */, .type = CONF_TYPE_STATUS,
      .kind = CONF_CHECK_HTTP, .flags = CONF_SHOW, .range = {100, 599}, .preset = "200-399"},
     {"contains", CHECK(contains), .type = CONF_TYPE_CONTAINS, .kind = CONF_CHECK_HTTP},
     {"header", CHECK(headers), .type = CONF_TYPE_HEADER, .kind = CONF_CHECK_HTTP,

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* The members of an open cluster, and the settings that a name selects for a node. */
+/* Manages the members of an open cluster, and matches configured settings to nodes by name. */
 #include "conf/environment.h"
 #include "conf/members.h"
 
@@ -49,8 +49,8 @@ struct naming {
     uint64_t certain;  /* no other node matches it equally well */
 };
 
-/* Detects conflicting names: "b.one.org" and "b.two.org" both match host b, but at most one means
- * it. */
+/* Detects conflicting names: "b.one.org" and "b.two.org" both match host b, but at most one can
+ * refer to that host. */
 static bool has_competitor(const struct conf *conf, const struct naming *naming, unsigned named)
 {
     for (uint64_t left = naming->possible; left != 0; left &= left - 1) {
@@ -61,7 +61,8 @@ static bool has_competitor(const struct conf *conf, const struct naming *naming,
     return false;
 }
 
-/* A listed node matches only its exact name; a joined node also matches by its short name. */
+/* Finds the settings that match a node. A listed node matches only by its exact name; a node that
+ * joined at run time also matches by its short name. */
 static struct naming find_naming(const struct conf *conf, unsigned slot)
 {
     const char *name = conf->nodes[slot].name;
@@ -139,8 +140,8 @@ bool conf_stays_witness(const struct conf *conf, unsigned slot)
     return node->witness && (!node->joined || conf_settings_index(conf, node->name) >= 0);
 }
 
-/* Returns the settings for the host name behind an alias. A peer's alias is recognized only by its
- * form, which a real host name may have too; such a peer then reports that it is not ready. */
+/* Returns the settings for the original host name of a node that runs under an alias. A peer whose
+ * real name only looks like an alias matches too, but then reports that it is not ready. */
 static uint64_t settings_for_alias(const struct conf *conf, unsigned slot)
 {
     const char *name = conf->nodes[slot].name;
@@ -175,8 +176,8 @@ bool conf_name_loses(const struct conf *conf, unsigned self, const char *name,
             (vip->named_candidates & after) == 0)
             return true;
     }
-    /* If this node was refused under its name, the priorities for that name belong to another
-     * host. */
+    /* If the cluster refused this node because its name is taken, the priorities for that name
+     * belong to the other host. */
     return activity != CONF_REFUSED && (settings_for(conf, conf->nodes[self].name) & ~after) != 0;
 }
 
@@ -207,8 +208,8 @@ static void apply_settings(struct conf *conf, unsigned slot)
     node->witness = is_witness(conf, &naming);
     for (unsigned i = 0; i < conf->vip_count; i++) {
         struct conf_vip *vip = &conf->vips[i];
-        /* An ambiguous name in `nodes` applies to every matching host; otherwise a join could leave
-         * the VIP vacant. */
+        /* An ambiguous name in `nodes` applies to every matching host; otherwise a joining node
+         * could leave the VIP without a holder. */
         const bool is_candidate =
             !node->witness && (!vip->is_restricted || (vip->named_candidates & names) != 0);
 
@@ -224,8 +225,8 @@ static uint8_t general_priority(const struct conf *conf, const struct naming *na
     return first_set(named_priority(conf, naming, NULL), conf->own_priority);
 }
 
-/* Returns true if the local node runs under an alias and has the same priority as the owner of its
- * name. No priority was then chosen for this host, which may be a restored backup. */
+/* Returns true if the local node runs under an alias and has the same priority as the node that has
+ * its host name. The priority was then probably copied, for example by restoring a backup. */
 static bool has_copied_priority(const struct conf *conf, unsigned self)
 {
     const int owner = conf_node_index(conf, conf->identity.name);
@@ -365,7 +366,7 @@ static void describe(const struct conf_member *member, struct conf_node *ret)
     memcpy(ret->addresses, member->addresses, member->address_count * sizeof(ret->addresses[0]));
 }
 
-/* Reapplies all settings, because the node that a name matches depends on all members. */
+/* Reapplies all settings, because any change of membership can alter which node a name matches. */
 static void apply_names(struct conf *conf, unsigned self)
 {
     const bool is_set = conf->self_name[0] != '\0' && conf->nodes[self].joined;

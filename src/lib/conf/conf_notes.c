@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* The notes of `vipgossipd -t`: settings that are valid but rarely intended. */
+/* The warnings that `vipgossipd -t` prints for settings that are valid but rarely intended. */
 #include "conf_internal.h"
 
 #include "conf/routed.h"
@@ -16,9 +16,9 @@
 #define LEASE_MAX_S    10
 #define REMEDY_SIZE    96
 
-/* The longest kernel_lease that the systemd unit covers. It waits 15 s for an engine whose keeper
- * was killed (TimeoutStopSec), and at least 15 s for a frozen keeper (half of WatchdogSec); the
- * kernel may expire an address 1 s late. */
+/* The longest kernel_lease that the systemd unit's timeouts allow. systemd waits 15 s for an engine
+ * whose keeper was killed (TimeoutStopSec), and at least 15 s for a frozen keeper (half of
+ * WatchdogSec); the kernel may expire an address 1 s late. */
 #define UNIT_LEASE_MAX_S 14
 
 struct notes {

@@ -14,9 +14,9 @@
  * change on the host (ADDRCONF_TIMER_FUZZ_MAX). */
 #define LATE_NS NS_PER_S
 
-/* A lease below CONF_LEASE_FROZEN_NS has no room for that second: 0.89 of the lease must cover a
- * lifetime of 1 s and a round trip. The margin is then only the kernel's timer rounding
- * (ADDRCONF_TIMER_FUZZ), which suffices while no other address changes. */
+/* A lease below CONF_LEASE_FROZEN_NS is too short to allow for LATE_NS: 89% of the lease must cover
+ * an address lifetime of 1 s and a round trip. The margin then covers only the kernel's timer
+ * rounding (ADDRCONF_TIMER_FUZZ), which suffices while no other address changes. */
 #define LATE_MIN_NS (250 * NS_PER_MS)
 
 static bool is_terminated(const char *text, size_t size)
@@ -217,7 +217,7 @@ static bool counts_are_sound(const struct conf *conf)
            conf->settings_count <= CONF_NODES_MAX;
 }
 
-/* Checks the strings and words of all keys in one record of a section. */
+/* Verifies that all strings in one section's struct are terminated and within bounds. */
 static bool keys_are_sound(const struct conf *conf, enum conf_section section, const void *record)
 {
     for (const struct conf_keyword *key = conf_keywords; key->name != NULL; key++) {

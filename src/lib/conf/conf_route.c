@@ -115,7 +115,7 @@ static int take_word(const struct conf_place *place, char **rest, const char *wo
     if (part < PART_COUNT)
         value = strtok_r(NULL, " \t", rest);
     else if (*seen == 0)
-        part = PART_TO; /* "to" may be omitted before the first word */
+        part = PART_TO; /* the destination may come first, without "to" */
     else
         return fail_word(place, word);
     if (value == NULL)
@@ -162,8 +162,8 @@ static bool is_of_other_family(const struct conf_address *address, uint8_t famil
     return address->family != 0 && address->family != family;
 }
 
-/* Returns the VIP's address that equals `wanted`, or, if that is NULL, its first of the family.
- * Returns NULL if there is none. */
+/* Returns the VIP's address that equals `wanted`, or the VIP's first address of `family` if
+ * `wanted` is NULL. Returns NULL if there is none. */
 static const struct conf_address *own_address(const struct conf *conf, const struct conf_vip *vip,
                                               uint8_t family, const struct conf_address *wanted)
 {

@@ -179,8 +179,8 @@ int conf_scan(struct conf_scanner *scanner, struct conf_token *ret)
         return 0;
     if (*scanner->at == '"' || *scanner->at == '\'')
         return scan_string(scanner, ret);
-    /* Catch an unquoted key here: a + would split it into words that errors no longer recognize as
-     * secret. */
+    /* Refuse an unquoted base64 key here: a + would split it into pieces that error messages would
+     * not recognize as secret. */
     if (secret_starts_with_key(scanner->at))
         return conf_fail(&scanner->place,
                          "unexpected key; a public_key needs quotes, and the cluster key belongs "

@@ -143,7 +143,7 @@ static int check_tls(const struct conf_target *target, const struct conf_place *
 static int set_kind_defaults(struct conf_target *target, const struct conf_place *place)
 {
     struct conf_check *check = &target->draft->conf.checks[target->check];
-    /* Docker reports a started or healthy container once, so a second result adds nothing. */
+    /* Docker reports only once that a container is started or healthy, so one success is enough. */
     if (check->kind == CONF_CHECK_CONTAINER &&
         !target->is_set[conf_keyword(CONF_SECTION_CHECK, "rise") - conf_keywords])
         check->rise = 1;

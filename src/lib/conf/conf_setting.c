@@ -133,7 +133,7 @@ static int parse_program(struct conf_input *in)
     return 0;
 }
 
-/* A label this long is not a host name, but may be the join token of a Docker Swarm. */
+/* Detects a label that is too long for DNS. Such a text may be a Docker Swarm join token. */
 static bool has_long_label(const char *text)
 {
     for (; *text != '\0'; text += strspn(text, ".")) {
@@ -461,7 +461,7 @@ static void *record_of(const struct conf_target *target, enum conf_section secti
     return conf;
 }
 
-/* Gives a check the kind that the key selects, if any. A check has only one kind. */
+/* Sets the check's kind if the key selects one, as `tcp` does. A check has only one kind. */
 static int select_kind(const struct conf_input *in)
 {
     struct conf_check *check = in->record;
@@ -474,7 +474,7 @@ static int select_kind(const struct conf_input *in)
     return 0;
 }
 
-/* Appends the text to the field's words, which must be the last ones in conf.words. */
+/* Appends the text to the field's string list, which must be the last list in conf.words. */
 static int store_word(const struct conf_input *in)
 {
     struct conf_words *words = in->field;
@@ -537,6 +537,6 @@ void conf_set_defaults(struct conf_target *target, enum conf_section section)
     const struct conf_place place = {.error = target->draft->error};
     for (const struct conf_keyword *key = conf_keywords; key->name != NULL; key++) {
         if (key->section == section && key->storage != CONF_STORED_WORDS)
-            (void)conf_set_default(target, &place, key); /* only storing words can fail */
+            (void)conf_set_default(target, &place, key); /* only conf_words fields can fail */
     }
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * Recognizes values that would be silently misread. A configuration that worked must keep loading,
- * so each test is narrow; a value that may be intended gets a note instead (conf_notes.c).
+ * so each test is narrow; a value that may be intended only causes a warning (conf_notes.c).
  */
 #include "conf_internal.h"
 
@@ -44,7 +44,7 @@ bool conf_slip_is_mistyped_address(const char *host)
     }
     if (isalpha((unsigned char)*last) != 0 &&
         (numbers >= 4 || last[1 + strspn(last + 1, DIGITS)] != '\0'))
-        return false; /* numbers in a domain: 10.0.1.lan, but not 10.0.1.l2 */
+        return false; /* a domain name, such as 10.0.1.lan (but not 10.0.1.l2) */
     return numbers >= 3 && others == 1;
 }
 
@@ -72,7 +72,8 @@ static bool ends_with_host(const char *word, size_t length)
     return memchr(host, '/', left) == NULL && (colon == NULL || colon != memrchr(host, ':', left));
 }
 
-/* Returns true if `text` cannot be the rest of a comment such as "#2 on the list". */
+/* Returns true if `text`, which follows "#NUMBER", ends the value rather than continuing a comment
+ * such as "#2 on the list". */
 static bool is_end_of_value(const char *text)
 {
     const char *next = text + strspn(text, " \t\r");

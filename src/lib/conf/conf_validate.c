@@ -25,8 +25,8 @@ static struct conf_place place_of(const struct conf_draft *draft, int line, cons
                                draft->error};
 }
 
-/* Release 1.0.0 read `join = no` as a host name, which opened the cluster. Neither reading is safe
- * now. */
+/* Refuses `join = no`. Release 1.0.0 read "no" as a host name, which opened the cluster, so it is
+ * not safe to assume either an open or a closed cluster. */
 static int fail_join_off(const struct conf_draft *draft)
 {
     const bool is_file = draft->file != NULL;
@@ -82,7 +82,7 @@ static int check_open(const struct conf_draft *draft)
     return 0;
 }
 
-/* Sets is_open, and refuses the keys that need the other kind of cluster. */
+/* Sets is_open, and refuses keys that do not apply to this kind of cluster (open or closed). */
 static int check_membership(struct conf_draft *draft)
 {
     draft->conf.is_open = conf_draft_is_open(draft);
@@ -152,7 +152,7 @@ static int check_node_addresses(const struct conf_draft *draft)
     return 0;
 }
 
-/* A link-local address is a different address on each interface. */
+/* Returns true for a duplicate address. A link-local address may appear once per interface. */
 static bool is_listed_before(const struct conf *conf, const struct conf_vip *vip, int address)
 {
     const struct conf_address *wanted = &conf->addresses[address];
@@ -326,7 +326,7 @@ static int check_group(struct conf_draft *draft, int index)
     return 0;
 }
 
-/* A switch has one port for a MAC address, so VIPs that share one on a link must move together. */
+/* A switch maps a MAC address to one port, so VIPs on a link that share one must move together. */
 static bool macs_collide(const struct conf_vip *a, const struct conf_vip *b)
 {
     return a->has_mac && b->has_mac && memcmp(a->mac, b->mac, sizeof(a->mac)) == 0 &&

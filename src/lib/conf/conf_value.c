@@ -51,7 +51,7 @@ int conf_value_path(const struct conf_place *place, const char *text, size_t len
     return 0;
 }
 
-/* The rules of the kernel's dev_valid_name(). */
+/* Validates an interface name by the rules of the kernel's dev_valid_name(). */
 int conf_value_interface(const struct conf_place *place, const char *text, char ret[static 16])
 {
     size_t length = strlen(text);

@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define SEPARATORS ", \t\r\n\"'[]" /* quotes too, which docker --env-file keeps, and JSON */
+#define SEPARATORS ", \t\r\n\"'[]" /* also quotes (docker --env-file) and JSON brackets */
 
 #define TEXT_MAX (CONF_HOST_MAX + 16)
 
@@ -90,7 +90,7 @@ int conf_set_all_vips(struct conf_target *target, const struct conf_place *place
 int conf_peer_add(struct conf_target *target, const struct conf_place *place,
                   const struct conf_address *address)
 {
-    /* The node's keys are derived from its name, so every node must spell the address alike. */
+    /* A node's keys are derived from its name, so all nodes must format the address identically. */
     char name[CONF_ADDRESS_TEXT];
     if (conf_section_begin(target, place, CONF_SECTION_NODE,
                            conf_address_text(address, false, name)) < 0)
@@ -98,7 +98,7 @@ int conf_peer_add(struct conf_target *target, const struct conf_place *place,
     return conf_set(target, place, conf_keyword(CONF_SECTION_NODE, "address"), name);
 }
 
-/* conf_set_self() applies this priority, once it is known which node this is. */
+/* Stores the priority. conf_set_self() applies it once the local node is identified. */
 int conf_environment_priority(struct conf_target *target, const struct conf_place *place,
                               const char *text)
 {
@@ -184,7 +184,7 @@ int conf_environment_dns(struct conf_target *target, const struct conf_place *pl
     return conf_section_end(target, place, CONF_SECTION_CHECK);
 }
 
-/* keepalived counts in seconds. */
+/* keepalived's timeout is in seconds. */
 static int take_timeout(struct conf_target *target, const struct conf_place *place,
                         const char *text)
 {

@@ -23,9 +23,9 @@ enum conf_role {
     CONF_ROLE_CHECK,
 };
 
-/* Returns true if KEEPALIVED_* variables name peers or addresses, and so are in use. */
+/* Returns true if KEEPALIVED_* variables are in use, that is, if they list peers or addresses. */
 bool conf_keepalived_is_set(void);
-/* Applies the variables of a role, if there are any. */
+/* Applies the KEEPALIVED_* variables, if any, that provide the setting `role`. */
 int conf_keepalived_take(enum conf_role role, struct conf_target *target);
 /* Adds the hook and the checks. Call it after all other variables have been applied. */
 int conf_keepalived_finish(struct conf_target *target);
@@ -39,7 +39,7 @@ void conf_keepalived_notes(conf_noter *note, void *arg);
 
 struct conf_virtual {
     struct conf_address address;
-    char device[16]; /* empty: KEEPALIVED_INTERFACE, or found by route */
+    char device[16]; /* empty: use KEEPALIVED_INTERFACE, or else the routing table */
     bool has_vip;
 };
 
@@ -50,7 +50,7 @@ struct conf_virtuals {
 
 /* Appends the addresses in one variable to `list`. */
 int conf_virtual_read(struct conf_virtuals *list, const struct conf_place *place, const char *text);
-/* Creates the VIPs for `list`. The nodes must be known. */
+/* Creates the VIPs for `list`. Call it after the nodes have been added. */
 int conf_virtual_take(struct conf_virtuals *list, struct conf_target *target,
                       const struct conf_place *place);
 

@@ -11,8 +11,7 @@
 #include <string.h>
 #include <sys/socket.h>
 
-/* Returns true if KEEPALIVED_INTERFACE names this interface, or VIPGOSSIP_INTERFACE overrides
- * it. */
+/* Returns true if `device` is the one in KEEPALIVED_INTERFACE, or if VIPGOSSIP_INTERFACE is set. */
 static bool is_common_device(const char *device)
 {
     char *common = conf_environment_value("KEEPALIVED_INTERFACE");
@@ -73,8 +72,8 @@ int conf_virtual_read(struct conf_virtuals *list, const struct conf_place *place
     return result;
 }
 
-/* The prefix matters only for an IPv4 network that the nodes are not in, where it gives the holder
- * a route. Otherwise it is dropped, because the nodes' variables may disagree on it. */
+/* The prefix length matters only for an IPv4 subnet that contains no node, as it gives the holder a
+ * route there. Otherwise it is dropped, because it may differ between the nodes' variables. */
 static bool needs_prefix(const struct conf *conf, const struct conf_address *address)
 {
     for (int i = 0; i < conf->node_count; i++) {
@@ -123,8 +122,8 @@ static int take_device(struct conf_virtuals *list, struct conf_target *target,
                : conf_set(target, place, conf_keyword(CONF_SECTION_VIP, "interface"), device);
 }
 
-/* An address without "dev" is on the instance's interface. If that is unknown, so is whether it
- * equals another address's interface, and nodes could derive different VIPs. */
+/* An address without "dev" uses KEEPALIVED_INTERFACE. If that is not set, it is unclear whether the
+ * address shares an interface with one that has "dev", and nodes could derive different VIPs. */
 static bool is_ambiguous(const struct conf_virtuals *list)
 {
     unsigned named = 0;

@@ -52,7 +52,7 @@ const struct kernel_link *host_find_link_named(const struct host *host, const ch
     return host_find_link(host, if_nametoindex(name)); /* resolves alternative names */
 }
 
-/* Makes room for one more item, doubling at powers of two. Returns the list, or NULL. */
+/* Makes room for one more item by doubling the list when it is full. Returns the list, or NULL. */
 static void *grow(void *list, size_t count, size_t size)
 {
     if (count != 0 && (count & (count - 1)) != 0)
@@ -155,7 +155,8 @@ static void take_route(void *arg, struct nlmsghdr *message)
     routes[host->route_count++] = found;
 }
 
-/* Accepts a dump that was interrupted on every attempt: any snapshot would soon be stale. */
+/* True also for a dump that was interrupted on every attempt: on a host that changes so often, any
+ * snapshot would soon be stale. */
 static bool is_usable(int result)
 {
     return result == 0 || result == -EINTR;

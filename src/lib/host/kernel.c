@@ -77,7 +77,8 @@ bool kernel_is_switch(const char *kind)
     return false;
 }
 
-/* Takes IFF_* flags and an IF_OPER_* state, which is unknown for a bridge without ports. */
+/* True if the link has no neighbours. `flags` are IFF_* bits; `state` is an IF_OPER_* value, which
+ * is IF_OPER_UNKNOWN for a bridge without ports. */
 static bool is_isolated(unsigned flags, const char *kind, uint8_t state)
 {
     return (flags & IFF_LOWER_UP) == 0 || (flags & (IFF_LOOPBACK | IFF_NOARP)) != 0 ||
@@ -229,7 +230,7 @@ bool kernel_address_looks_ours(const struct kernel_address *address)
 
     if (!(address->flags & IFA_F_NOPREFIXROUTE) && !is_routed)
         return false;
-    if (!(address->flags & IFA_F_DEPRECATED)) /* a VIP with `source` */
+    if (!(address->flags & IFA_F_DEPRECATED)) /* a VIP with the `source` setting */
         return address->address.prefix == alone && address->scope == RT_SCOPE_UNIVERSE;
     return address->address.family == AF_INET6 || address->scope == RT_SCOPE_HOST ||
            address->address.prefix == alone;
@@ -289,7 +290,7 @@ bool kernel_copy_is_silent(const struct kernel_copy *facts)
     if (facts->family == AF_INET6 && facts->scope == RT_SCOPE_LINK &&
         strcmp(facts->kind, "macvlan") != 0 && strcmp(facts->kind, "ipvlan") != 0)
         return true;
-    /* Cloud images put their copy on the uplink; a copy on a dummy is for a routing daemon. */
+    /* Cloud images copy the address to the uplink; on a dummy, it is for a routing daemon. */
     if (facts->is_assigned)
         return !facts->isolated;
     /* An interface with neighbours may share the VIP's link, as with keepalived's use_vmac. */

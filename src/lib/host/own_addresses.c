@@ -10,7 +10,7 @@
 /* Criteria for ranking the addresses of one interface. A higher bit outweighs all lower ones. */
 enum merit {
     MERIT_USABLE = 1U << 0,
-    MERIT_IN_USE = 1U << 1,  /* already a node address, so a tie changes nothing */
+    MERIT_IN_USE = 1U << 1,  /* already a node address, so it wins a tie */
     MERIT_NETWORK = 1U << 2, /* its network contains the target */
     MERIT_LASTING = 1U << 3, /* not secondary, temporary or deprecated */
     MERIT_PREFIX = 1U << 4,  /* a /32 or /128 may be the VIP of another program */
@@ -147,8 +147,8 @@ static bool may_be_elsewhere(const struct choice *choice)
     return conf->join.count > 0 || choice->former->witness;
 }
 
-/* Adds the address that reaches the first literal address in `join`, or that of the default route.
- */
+/* Adds the source address for the first reachable IP address in `join`, or else an address on the
+ * default route's interface. */
 static void add_elsewhere(struct choice *choice)
 {
     const struct conf *conf = choice->view->conf;
@@ -170,7 +170,7 @@ static void add_elsewhere(struct choice *choice)
                        &(struct conf_address){.family = AF_INET6});
 }
 
-/* --- further paths --- */
+/* --- additional paths, to the hosts in `join` and to other nodes --- */
 
 /* Adds the source address for `peer`, unless `peer` is this host or that interface already has a
  * node address of the family. The default route is used only with `by_default`. */
@@ -206,8 +206,8 @@ static void add_paths_to_seeds(struct choice *choice)
         add_path_to(choice, &view->seeds.addresses[i], true);
 }
 
-/* Gives a node without `join` the same paths as the members that have `join`. Skips the first of
- * several addresses, so that both sides order their paths alike. */
+/* Adds paths to the other nodes, so that a node without `join` uses the same networks as those with
+ * it. Skips the first of a node's several addresses, so that both sides order their paths alike. */
 static void add_paths_to_members(struct choice *choice)
 {
     const struct conf *conf = choice->view->conf;
@@ -222,8 +222,8 @@ static void add_paths_to_members(struct choice *choice)
     }
 }
 
-/* Retains the former addresses in this range that the host still has, unless their interface has a
- * better one. */
+/* Retains the previously chosen addresses `first` to `end` that the host still has, unless their
+ * interface has a better one. */
 static void add_former(struct choice *choice, unsigned first, unsigned end)
 {
     struct conf_node *node = &choice->found;
@@ -244,10 +244,10 @@ static int compare_addresses(const void *a, const void *b)
     return memcmp(a, b, sizeof(struct conf_address));
 }
 
-/* Sorts the addresses. Paths pair addresses by position, so all nodes must order their networks
- * alike. The further paths, `first` to `end`, go last, because one host's public address may sort
- * before its private one and another's after. heartbeat_interface does not affect the order, since
- * it may be set on only some nodes. */
+/* Sorts the addresses. Two nodes' addresses are paired by position, so all nodes must order their
+ * networks alike. The additional addresses, `first` to `end`, go last, because one host's public
+ * address may sort before its private one and another's after. heartbeat_interface does not affect
+ * the order, since it may be set on only some nodes. */
 static void arrange(const struct choice *choice, unsigned first, unsigned end,
                     struct conf_node *ret)
 {

@@ -122,7 +122,7 @@ static const struct sock_filter advertisement_code[] = {
     REQUIRE(BPF_B, 54, ND_NEIGHBOR_ADVERT),
     BPF_STMT(BPF_LD | BPF_W | BPF_ABS, 74), /* last word of the target address */
 };
-/* Follows arp_code: accepts only broadcasts, and loads the target address instead of the
+/* Appended to arp_code: accepts only broadcasts, and loads the target address instead of the
  * sender's. */
 static const struct sock_filter target_code[] = {
     REQUIRE(BPF_W, (uint32_t)(SKF_AD_OFF + SKF_AD_PKTTYPE), PACKET_BROADCAST),
@@ -209,7 +209,8 @@ long packet_receive(int fd, unsigned ifindex, uint8_t *bytes, size_t size)
 #define UDP_BYTES  8U
 /* A beacon starts with this magic number, and has the cluster ID at offset 4 [SPEC J1]. */
 #define BEACON_MAGIC 0x7664
-/* Holds only a few dozen beacons, so that those read after a flood are recent. */
+/* The receive buffer holds only a few dozen beacons, so that those read after a flood are
+ * recent. */
 #define BEACON_BUFFER_BYTES 32768
 
 static unsigned ip_header_bytes(uint8_t family)

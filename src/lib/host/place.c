@@ -207,7 +207,7 @@ int place_find_interfaces(const struct conf *conf, int self, struct place_interf
     return 0;
 }
 
-/* --- variables of keepalived's container images --- */
+/* --- environment variables of keepalived's container images --- */
 
 static bool is_here(const struct conf *conf, const struct host *host)
 {
@@ -235,7 +235,7 @@ static void add_self(struct conf *conf)
     }
 }
 
-/* True unless only other interfaces have a connected network that contains the address. */
+/* False if the address is in a connected network of another interface, but in none of `ifindex`. */
 static bool fits(const struct conf_address *address, const struct host *host, unsigned ifindex)
 {
     bool is_elsewhere = false;

@@ -104,7 +104,7 @@ int rtnetlink_change_addresses(struct netlink *netlink, struct rtnetlink_item *i
         netlink_batch_add(&batch, rtnetlink_address_request(&items[i]));
         failure = batch.error;
     }
-    /* Remove the prefix routes in the same system call, so that a kill cannot leave one behind. */
+    /* Remove the prefix routes in the same system call, so that none remains if we are killed. */
     for (size_t i = 0; i < count && failure == 0; i++) {
         if (items[i].address->family == AF_INET6 && is_routed_vip(&items[i]))
             netlink_batch_add(&batch, prefix_route_removal(&items[i]));

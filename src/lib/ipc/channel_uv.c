@@ -5,7 +5,7 @@
 
 static void on_poll(uv_poll_t *poll, int status, int events);
 
-/* Calls libuv only for a change, because uv_poll_start() costs system calls. */
+/* Calls libuv only if the events have changed, because uv_poll_start() costs system calls. */
 static int update_poll(struct channel *channel)
 {
     const int wanted = (channel->paused ? 0 : UV_READABLE) | (channel->blocked ? UV_WRITABLE : 0);
@@ -14,7 +14,7 @@ static int update_poll(struct channel *channel)
     if (events == channel->events)
         return 0;
     channel->events = events;
-    return uv_poll_start(&channel->poll, events, on_poll); /* stops it if `events` is 0 */
+    return uv_poll_start(&channel->poll, events, on_poll); /* stops polling if `events` is 0 */
 }
 
 void channel_pause(struct channel *channel, bool paused)

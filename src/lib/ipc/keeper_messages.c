@@ -8,20 +8,20 @@
 enum field {
     FIELD_VIP = 1U << 0,
     FIELD_ADDRESS = 1U << 1,
-    FIELD_LOST = 1U << 2, /* `reason`, of enum ipc_lost */
-    FIELD_LINK = 1U << 3, /* `reason`, of enum ipc_link, and the interface names */
+    FIELD_LOST = 1U << 2, /* `reason` holds an enum ipc_lost */
+    FIELD_LINK = 1U << 3, /* `reason` holds an enum ipc_link; interface names are set */
     FIELD_ERROR = 1U << 4,
     FIELD_MAC = 1U << 5,
     FIELD_DEADLINE = 1U << 6,
     FIELD_SEQUENCE = 1U << 7,
-    FIELD_MAC_FAULT = 1U << 8, /* `reason`, of enum ipc_mac_fault */
+    FIELD_MAC_FAULT = 1U << 8, /* `reason` holds an enum ipc_mac_fault */
     FIELD_MAC_OR_NONE = 1U << 9,
-    FIELD_FRAME = 1U << 11,          /* `reason`, of enum ipc_frame */
+    FIELD_FRAME = 1U << 11,          /* `reason` holds an enum ipc_frame */
     FIELD_ADDRESS_OF_VIP = 1U << 10, /* `address`; the receiver checks the range */
-    FIELD_TAKEN = 1U << 13,          /* `reason`, of enum ipc_taken */
-    FIELD_RANK = 1U << 14,           /* `address`, a priority or 0 */
+    FIELD_TAKEN = 1U << 13,          /* `reason` holds an enum ipc_taken */
+    FIELD_RANK = 1U << 14,           /* `address` holds a priority, or 0 */
     FIELD_NUMBER = 1U << 15,         /* `epoch` or `node`; the receiver checks the range */
-    FIELD_PINGED = 1U << 16,         /* `reason`, of enum ipc_pinged */
+    FIELD_PINGED = 1U << 16,         /* `reason` holds an enum ipc_pinged */
 };
 
 struct shape {
@@ -131,7 +131,7 @@ static bool value_is_valid(const struct ipc_message *message, unsigned fields)
         return false;
     if (!mac_is_valid(message, fields))
         return false;
-    /* A deadline of zero would always have passed, so no engine sends one. */
+    /* A deadline of zero is always in the past, so the engine never sends one. */
     if ((fields & FIELD_DEADLINE) ? message->deadline_ns == 0 : message->deadline_ns != 0)
         return false;
     if (!(fields & FIELD_SEQUENCE) && message->sequence != 0)

@@ -53,7 +53,7 @@ int loop_wait(struct loop *loop)
         return wait_ms(loop, -1);
     if (loop->wake_ns <= loop->now_ns)
         return wait_ms(loop, 0);
-    /* limits the error, as poll() does not count suspend */
+    /* Wait a minute at most, because poll() does not count time spent in suspend. */
     loop_wake_at(loop, loop->now_ns + NS_PER_M);
     return wait_ms(loop, (int)((loop->wake_ns - loop->now_ns + NS_PER_MS - 1) / NS_PER_MS));
 }
@@ -68,7 +68,7 @@ int loop_wait_exactly(struct loop *loop, int timer_fd)
         at.it_value.tv_sec = (time_t)(loop->wake_ns / NS_PER_S);
         at.it_value.tv_nsec = (long)(loop->wake_ns % NS_PER_S);
     }
-    (void)timerfd_settime(timer_fd, TFD_TIMER_ABSTIME, &at, NULL); /* also clears an expiry */
+    (void)timerfd_settime(timer_fd, TFD_TIMER_ABSTIME, &at, NULL); /* also clears an old expiry */
     loop_watch(loop, timer_fd, POLLIN);
     return wait_ms(loop, -1);
 }

@@ -218,10 +218,10 @@ static bool event_is_valid(const void *message)
 
 struct rule {
     unsigned directions;
-    size_t size;                           /* of the message, or of its fixed part */
-    bool (*is_valid)(const void *message); /* may be NULL; the length has been checked */
-    size_t item_size;                      /* of the array that ends the message, if any */
-    size_t count_offset;                   /* of the uint16_t that counts the array's items */
+    size_t size;                           /* size of the message, or of its fixed part */
+    bool (*is_valid)(const void *message); /* optional; called after the length check */
+    size_t item_size;                      /* element size of the trailing array, if any */
+    size_t count_offset;                   /* offset of the uint16_t that counts the elements */
 };
 
 #define FIXED(to, name, check)                                               \

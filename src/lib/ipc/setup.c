@@ -20,7 +20,7 @@ int ipc_setup_write(const struct ipc_setup *setup)
 
     if (fd < 0)
         return -errno;
-    errno = ENOSPC; /* for a short write */
+    errno = ENOSPC; /* reported if the write is short */
     if (write(fd, setup, sizeof(*setup)) == (ssize_t)sizeof(*setup) &&
         fcntl(fd, F_ADD_SEALS, SEALS) == 0)
         return fd;

@@ -17,10 +17,12 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-/* Descriptors are first moved up here, so that none occupies the final number of another. */
+/* Descriptors are first duplicated to this number or above, so that none occupies the final number
+ * of another. */
 #define FD_ASIDE (LAUNCH_FD_FIRST + LAUNCH_FDS_MAX)
 
-/* Before Linux 5.9 there is no close_range(), so descriptors up to this one are closed singly. */
+/* Before Linux 5.9 there is no close_range(), so descriptors up to this number are closed one by
+ * one. */
 #define FDS_OPEN_MAX 1024
 
 /* The only variables that a program inherits. In particular, VIPGOSSIP_KEY is not passed on. */
@@ -30,7 +32,7 @@ static const char *const passed_names[] = {"JOURNAL_STREAM", "TZ", "ASAN_OPTIONS
 
 void launch_find(const char *name, char *path, size_t size)
 {
-    /* build tree, installed */
+    /* Relative to the executable: in the build tree, and when installed. */
     static const char *const places[] = {"libexec", VG_LIBEXEC_RELATIVE};
     char self[4096];
     const ssize_t length = readlink("/proc/self/exe", self, sizeof(self) - 1);

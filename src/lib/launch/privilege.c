@@ -14,7 +14,7 @@
 const char *privilege_missing(void)
 {
     if (capng_get_caps_process() < 0)
-        return NULL; /* /proc is missing; the kernel will refuse later */
+        return NULL; /* no /proc; a missing capability causes an error later */
     if (!capng_have_capability(CAPNG_EFFECTIVE, CAP_NET_ADMIN))
         return "CAP_NET_ADMIN";
     return capng_have_capability(CAPNG_EFFECTIVE, CAP_NET_RAW) ? NULL : "CAP_NET_RAW";
@@ -33,9 +33,10 @@ struct privilege_user privilege_find_user(void)
 }
 
 /*
- * Applies the sets chosen with libcap-ng. The bounding set goes first, while changing it is still
- * allowed, and only if `bounds` (otherwise libcap-ng complains to syslog). It is merely a second
- * safeguard, because no_new_privs already rules out new capabilities.
+ * Applies the capability sets chosen with libcap-ng. The bounding set is applied first, while
+ * changing it is still allowed, and only if `bounds` is set (libcap-ng logs to syslog if the change
+ * is not permitted). It is merely a second safeguard, because no_new_privs already rules out new
+ * capabilities.
  */
 static int apply_sets(bool bounds)
 {
@@ -74,7 +75,8 @@ int privilege_drop_engine(const struct privilege_user *user)
     return apply_sets(bounds);
 }
 
-/* A docker.sock elsewhere, of a proxy or a rootless Docker, does not belong to the docker group. */
+/* Only the standard paths count: the socket of a proxy or of rootless Docker does not belong to the
+ * docker group. */
 bool privilege_is_for_docker(const struct conf *conf, unsigned check)
 {
     const char *path = conf_check_socket(conf, check);

@@ -84,7 +84,7 @@ static void explain(const struct launch_end *end, const struct reader_job *job,
             job->what, exited ? "exit code" : "signal", exited ? end->code : end->signal);
 }
 
-/* Ends a child that has exited early or timed out. */
+/* Kills and reaps a child that has timed out, or reaps one that has exited without a report. */
 static enum reader_state give_up(struct reader *reader, bool is_late, struct conf_error *error)
 {
     struct launch_end end;

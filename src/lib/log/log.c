@@ -117,7 +117,7 @@ void log_open(const char *program, enum log_level level)
 {
     log_state.program = program;
     log_state.level = level;
-    /* Shells in a desktop session inherit the variable, so ignore it on a terminal. */
+    /* Shells in a desktop session inherit JOURNAL_STREAM, so ignore it on a terminal. */
     log_state.journal = getenv("JOURNAL_STREAM") != NULL && !isatty(STDERR_FILENO);
     /* Makes the C library load the time zone now, before the sandbox blocks file access. */
     tzset();
@@ -191,8 +191,8 @@ static void write_line(enum log_level level, const char *text)
     (void)written; /* there is nowhere to report a failure */
 }
 
-/* A stuck reader must not block a process that may hold an address, so lines are dropped and
- * counted while the pipe is full. */
+/* Drops and counts lines while the pipe is full, because a stuck log reader must not block a
+ * process that may hold a VIP. */
 static void write_or_drop(enum log_level level, const char *text)
 {
     char warning[80];

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Restricts file access with landlock(7), available since Linux 5.13. The C library has no
- * wrappers.
+ * Restricts file access with landlock(7), available since Linux 5.13. The C library has no wrappers
+ * for its system calls.
  */
 #include "sandbox/sandbox.h"
 

@@ -33,7 +33,7 @@ static const struct sandbox_call common[] = {
     {SCMP_SYS(mlock), {{0}}},
     {SCMP_SYS(mlock2), {{0}}},
     {SCMP_SYS(munlock), {{0}}},
-    /* open descriptors; not F_SETOWN and the like, which can send signals */
+    /* I/O on open descriptors; not F_SETOWN and the like, which can send signals */
     {SCMP_SYS(read), {{0}}},
     {SCMP_SYS(readv), {{0}}},
     {SCMP_SYS(write), {{0}}},
@@ -88,7 +88,8 @@ static const struct sandbox_call common[] = {
     {SCMP_SYS(exit_group), {{0}}},
 };
 
-/* libuv tries io_uring for each new loop, and falls back on ENOSYS. */
+/* The io_uring calls. libuv tries them for each new loop, and does without if they fail with
+ * ENOSYS. */
 static const int rings[] = {SCMP_SYS(io_uring_setup), SCMP_SYS(io_uring_enter),
                             SCMP_SYS(io_uring_register)};
 

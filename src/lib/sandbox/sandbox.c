@@ -11,8 +11,8 @@
 
 #include "log/log.h"
 
-/* Generated from the build host's headers. libseccomp knows the names too, but allocates memory,
- * which a signal handler must not do. */
+/* System call names, generated from the build host's headers. libseccomp knows them too, but
+ * allocates memory, which a signal handler must not do. */
 static const struct {
     int number;
     const char *name;
@@ -32,8 +32,8 @@ void sandbox_hide(void)
 {
     const struct rlimit none = {0, 0};
 
-    /* Both are needed: a core_pattern with a pipe ignores the limit, and execve() makes the process
-     * dumpable again. */
+    /* Both calls are needed: the limit is ignored if core_pattern is a pipe, and execve() resets
+     * the dumpable flag. */
     (void)setrlimit(RLIMIT_CORE, &none);
     (void)prctl(PR_SET_DUMPABLE, 0, 0, 0, 0);
 }

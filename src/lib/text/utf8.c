@@ -20,7 +20,7 @@ static bool is_continuation(char byte)
 
 size_t utf8_decode(const char *text, uint32_t *ret)
 {
-    /* smallest code point per length */
+    /* The smallest code point for each length, to reject overlong encodings. */
     static const uint32_t least[] = {0, 0, 0x80, 0x800, 0x10000};
     const size_t length = announced_length((unsigned char)text[0]);
     uint32_t code = (unsigned char)text[0];

@@ -9,7 +9,7 @@
 
 #include "wire/wire.h"
 
-/* Binds the tokens to one incarnation of one node. */
+/* Ties the tokens to one run (incarnation) of one node. */
 struct chain_author {
     uint32_t node; /* node id */
     uint64_t incarnation;

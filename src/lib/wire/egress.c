@@ -11,7 +11,7 @@
 #include "record.h"
 #include "wire/wire.h"
 
-/* How often a record is sent in full before renewals replace it, in case a datagram is lost. */
+/* How many times a record is sent in full, to tolerate loss, before renewals replace it. */
 #define FULL_SENDS 2
 
 struct packing {
@@ -119,8 +119,8 @@ static bool put_record(struct packing *packing, const struct signed_record *reco
     return fits;
 }
 
-/* Packs this node's record. A peer that has been sent it twice gets only the renewal, a third of
- * the size; if it missed both copies, it requests the record [SPEC R16]. */
+/* Packs this node's record. Once a peer has been sent it twice, the peer gets only a renewal, a
+ * third of the size. A peer that missed both copies requests the record [SPEC R16]. */
 static void pack_own_record(struct packing *packing, const struct core *core,
                             const struct message_out *message)
 {

@@ -42,7 +42,7 @@ static enum drop check_addressing(struct arrival *arrival)
     return arrival->header.receiver == self ? DROP_NONE : DROP_RECEIVER;
 }
 
-/* The MAC must match an accepted pair key [SPEC D3]. */
+/* Checks the MAC against each accepted key that this node shares with the sender [SPEC D3]. */
 static enum drop check_mac(struct arrival *arrival, struct keyring_span datagram)
 {
     struct keyring_span parts[2];
@@ -54,9 +54,9 @@ static enum drop check_mac(struct arrival *arrival, struct keyring_span datagram
 }
 
 /*
- * Returns the sender's windows, updated for the incarnation that the core has confirmed, possibly
- * through a relay. No other incarnation, even a replayed one, can evict the confirmed window. The
- * previous one is retained for R24 [SPEC D5].
+ * Returns the sender's replay windows, updated for the incarnation that the core has confirmed,
+ * possibly through a relay. No other incarnation, even a replayed one, can evict the confirmed
+ * window. The previous window is retained to recognise a duplicate node [SPEC R24] [SPEC D5].
  */
 static struct replay_windows follow_core(const struct arrival *arrival)
 {
@@ -75,8 +75,8 @@ static struct replay_windows follow_core(const struct arrival *arrival)
     return windows;
 }
 
-/* Selects the window for the sender's incarnation. A replaced incarnation continues to use its old
- * window, even if the core no longer considers it ended because its successor has died. */
+/* Selects the replay window for the sender's incarnation. A replaced incarnation keeps its old
+ * window, even if its successor has died and the core therefore no longer treats it as ended. */
 static struct replay_window *find_window(const struct arrival *arrival,
                                          struct replay_windows *windows)
 {
@@ -145,8 +145,8 @@ static void discard_restricted(struct message_in *message)
     message->grant.vote_count = 0;
 }
 
-/* Discards everything from an ended incarnation except its challenges (ask items) about itself and
- * this node. The replies tell it that it has been replaced [SPEC R24]. */
+/* Discards everything from an ended incarnation except its own challenges to itself and to this
+ * node. The responses tell the sender that it has been replaced [SPEC R24]. */
 static void keep_own_asks(const struct arrival *arrival)
 {
     struct message_in *message = arrival->message;
@@ -166,8 +166,8 @@ static void keep_own_asks(const struct arrival *arrival)
     arrival->wire->peers[arrival->sender].ended++;
 }
 
-/* Checks an echo item, the response to a challenge. A response for another node is relayed
- * unchecked: only the challenger can verify it. */
+/* Checks the response to a challenge. A response for another node is relayed unchecked, because
+ * only the challenger can verify it. */
 static enum drop judge_echo(struct arrival *arrival, const struct echo *echo)
 {
     const struct keyring *keyring = &arrival->wire->keyring;
@@ -193,7 +193,7 @@ static void filter_echoes(struct arrival *arrival)
     message->echo_count = count;
 }
 
-/* Returns true if a verified echo in this datagram will confirm the incarnation. */
+/* Returns true if this datagram has a verified challenge response that confirms the incarnation. */
 static bool is_confirmed_by_echo(const struct arrival *arrival, uint8_t node, uint64_t incarnation)
 {
     const struct keyring *keyring = &arrival->wire->keyring;
@@ -265,8 +265,8 @@ static bool is_renewed(const struct arrival *arrival, uint8_t node, uint8_t at)
     return chain_follows(&author, &known, &carried->renewal);
 }
 
-/* Returns true if `node` is the author. The MAC proves that for a direct record, but its renewal is
- * still checked because it may be relayed [SPEC D6]. */
+/* Returns true if `node` is the record's author. The MAC proves this for the sender's own record,
+ * but the renewal is still checked because this node may relay it [SPEC D6]. */
 static bool is_authentic(struct arrival *arrival, uint8_t node, uint8_t at)
 {
     return (node == arrival->sender || signature_is_good(arrival, node, at)) &&
@@ -288,8 +288,8 @@ static void store(struct arrival *arrival, uint8_t node, uint8_t at)
     memcpy(stored->bytes, raw->span.bytes, raw->span.length);
 }
 
-/* Handles a record that the core already has. Its bytes are needed for relaying, and are missing
- * here if it first arrived before its incarnation was confirmed. */
+/* Handles a record that the core already has. Stores its signed bytes for relaying if they are
+ * missing, as happens when the record first arrived before its incarnation was confirmed. */
 static enum drop judge_known(struct arrival *arrival, uint8_t node, uint8_t at)
 {
     const struct record *record = &arrival->message->records[at].record;
@@ -376,7 +376,7 @@ enum drop wire_ingress(struct wire *wire, const struct core *core, const uint8_t
         keep_own_asks(&arrival);
         return DROP_NONE;
     }
-    /* Echo items go first, because they may confirm the incarnation of a record. */
+    /* Handle challenge responses first, because they may confirm the incarnation of a record. */
     filter_echoes(&arrival);
     arrival.confirmed =
         arrival.confirmed || is_confirmed_by_echo(&arrival, arrival.sender, ret->incarnation);

@@ -5,7 +5,7 @@
 
 #include "record.h"
 
-/* Elements of each item, including its type. Later versions may append more. */
+/* The number of elements in each item, including its type. Later versions may append more. */
 #define RECORD_ELEMENTS   5
 #define QUESTION_ELEMENTS 3
 #define ANSWER_ELEMENTS   2

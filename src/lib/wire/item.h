@@ -26,7 +26,7 @@ enum item_type {
 
 /* Each of these appends one item. If it does not fit, they append nothing and return false. */
 bool item_put_record(struct buffer *buffer, const struct signed_record *record, uint64_t age_ns);
-/* Appends a probe about at most MESSAGE_ABOUT_MAX nodes, starting at `first`. */
+/* Appends a probe that requests up to MESSAGE_ABOUT_MAX records, starting at about[first]. */
 bool item_put_probe(struct buffer *buffer, const struct message_probe *probe, uint8_t first);
 bool item_put_answer(struct buffer *buffer, uint64_t id);
 bool item_put_challenge(struct buffer *buffer, const struct challenge *ask);
@@ -41,7 +41,7 @@ bool item_decode_all(struct keyring_span span, struct message_in *ret,
                      struct item_record raw[static MESSAGE_RECORDS_MAX]);
 
 #define ITEM_ECHO_SIGNED 32
-/* Writes the bytes that the signature of an echo item covers [SPEC I6]. */
+/* Writes the bytes that are signed in a response to a challenge [SPEC I6]. */
 void item_echo_signed(const struct echo *echo, uint8_t ret[static ITEM_ECHO_SIGNED]);
 
 #endif

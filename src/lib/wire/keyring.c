@@ -116,8 +116,9 @@ static void derive_pair(const uint8_t shared[static KEY_BYTES], const uint8_t a[
     sodium_memzero(&state, sizeof(state));
 }
 
-/* Derives the pair keys [SPEC K4]. libsodium rejects invalid and non-canonical points, points of
- * small order and points outside the main subgroup, any of which would expose the pair key. */
+/* Derives the key shared with each peer [SPEC K4]. libsodium rejects invalid and non-canonical
+ * points, points of small order and points outside the main subgroup, which would expose that
+ * key. */
 static int derive_pairs(struct keyring *keyring, uint8_t generation)
 {
     uint8_t secret[crypto_scalarmult_SCALARBYTES];
@@ -243,7 +244,7 @@ bool keyring_verify(const struct keyring *keyring, uint8_t node,
     uint8_t bytes[DOMAIN_MAX + 4 + KEYRING_MESSAGE_MAX];
     size_t length = signed_bytes(keyring, message, bytes);
     bool own = has_own_key(keyring, node);
-    /* Two generations may have the same key id, in which case both are tried [SPEC K5]. */
+    /* The two cluster keys may have the same key id, in which case both are tried [SPEC K5]. */
     for (uint8_t g = 0; g < (own ? 1 : keyring->generations); g++) {
         if (signature->key_id != (own ? KEY_ID_OWN : keyring->key_id[g]))
             continue;
@@ -254,7 +255,7 @@ bool keyring_verify(const struct keyring *keyring, uint8_t node,
     return false;
 }
 
-/* Returns true if the pair key does not depend on the cluster key. */
+/* Returns true if the key shared with `peer` does not depend on the cluster key. */
 static bool pair_is_own(const struct keyring *keyring, uint8_t peer)
 {
     return has_own_key(keyring, keyring->self) && has_own_key(keyring, peer);

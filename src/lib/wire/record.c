@@ -13,8 +13,7 @@
 #define LINK_APPENDED    3
 #define APPENDED         6 /* optional: swarm, link, understands, anchor, epoch, failed_check */
 
-/* A VIP's state, readiness, mode, health and drain share one byte, so that 32 VIPs fit [SPEC
- * F4]. */
+/* One byte holds a VIP's state, readiness, mode, health and drain, so 32 VIPs fit [SPEC F4]. */
 #define READY_SHIFT  3U
 #define MODE_SHIFT   5U
 #define HEALTH_SHIFT 6U
@@ -66,7 +65,8 @@ static unsigned appended(const struct record *record)
     return has_swarm(record) ? 1 : 0;
 }
 
-/* Counts the VIPs. This node's record has an empty slot wherever its configuration has one. */
+/* Counts the VIPs, skipping the empty slots that this node's record shares with its
+ * configuration. */
 static unsigned count_vips(const struct record *record)
 {
     unsigned count = 0;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MIT
 #include "replay.h"
 
-/* A counter is lost once it leaves the window unseen; until then it may still arrive on a slower
- * path. The loss statistics are halved at LOSS_SPAN, so they cover the last few hundred
- * datagrams. */
+/* A datagram counts as lost once its counter leaves the window unseen; until then it may still
+ * arrive on a slower path. The loss statistics are halved at LOSS_SPAN, so they cover the last few
+ * hundred datagrams. */
 #define LOSS_SPAN      200U
 #define LOSS_COUNT_MIN 20U /* minimum number of samples */
 /* This many losses in a row are an outage, after which counting restarts. */
@@ -77,7 +77,7 @@ void replay_accept(struct replay_window *window, uint64_t counter)
 
 int replay_loss_permille(const struct replay_window *window)
 {
-    /* A last will's counter has pushed all earlier ones out of the window. */
+    /* A last will has the maximum counter, which pushes all others out of the window. */
     if (window->newest == 0 || window->newest == WIRE_COUNTER_WILL)
         return -1;
     unsigned span = window_span(window);

@@ -24,13 +24,13 @@ enum action_type {
     ACTION_KEEP,             /* `keep`: set which connections are served or forwarded */
     ACTION_PROBE,            /* `address`: send one round of ARP probes */
     ACTION_PROBE_NEIGHBOURS, /* `link`: probe the gateway and other neighbours [SPEC R75] */
-    ACTION_LINK_PROBE,       /* `link`: probe the holder's daemon on the link [SPEC R74] */
+    ACTION_LINK_PROBE,       /* `link`: ask on the link whether the holder runs [SPEC R74] */
     ACTION_LINK_REPLY,       /* `link`: reply to the link probe of `mac` */
     ACTION_VERIFY,           /* `address`: send one ARP probe for address `index` */
     /* Executed after the datagrams are sent: */
     ACTION_DEADLINE, /* `address`: the addresses expire at `until` */
-    /* `address`: start (`is_sole`) or stop adding SOLE_NS to the deadlines. ADDRESS_SHORTENED
-     * confirms the stop [SPEC R48]. */
+    /* `address`: start (`is_sole`) or stop extending the deadlines by SOLE_NS, which applies while
+     * no other node can take over. ADDRESS_SHORTENED confirms the stop [SPEC R48]. */
     ACTION_SOLE,
     ACTION_RECHECK, /* `recheck`: run that check now [SPEC R79] */
     ACTION_CHANGE,  /* `change`: report to the log, the event list and hooks */
@@ -181,7 +181,7 @@ enum change_type {
     CHANGE_CHECK,        /* the state of a local check changed */
     CHANGE_SPLIT_BRAIN,  /* a second holder appeared or left; `from` and `to` as above */
     CHANGE_CONFLICT,     /* a foreign host (`mac`) or an unreachable `node` uses the VIP */
-    CHANGE_VERIFIED,     /* verification of holder `node` changed (enum verified) */
+    CHANGE_VERIFIED,     /* holder `node` began or ceased to reply (enum verified) */
     CHANGE_AVAILABILITY, /* swarm availability changed, as reported by manager `node` */
     CHANGE_KEPT,         /* the role for kept connections changed (enum kept_role) */
 };

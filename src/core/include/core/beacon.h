@@ -23,7 +23,7 @@ struct ip_address {
 
 /* A node's identity and addresses. Unused bytes are zero. */
 struct contact {
-    uint64_t swarm_key; /* its key in its last Docker Swarm [SPEC F7]; 0: none */
+    uint64_t swarm_key; /* hash of its last Docker Swarm NodeID [SPEC F7]; 0: none */
     uint32_t id;        /* name_id() of `name`, or ID_NONE */
     char name[CONTACT_NAME_MAX + 1];
     uint8_t priority;
@@ -52,14 +52,14 @@ const char *refusal_name(enum refusal refusal);
 enum beacon_flag {
     BEACON_WANTS_REPLY = 1U << 0, /* the sender wants a reply */
     BEACON_ESTABLISHED = 1U << 1, /* the sender holds a VIP or has a live peer */
-    BEACON_YIELDS = 1U << 2,      /* the sender has yielded its name, and is not to be admitted */
+    BEACON_YIELDS = 1U << 2,      /* the sender has given up its name; do not admit it */
 };
 
 struct beacon {
     struct contact sender;
     uint64_t incarnation;
     uint64_t counter; /* incremented for each beacon of this incarnation */
-    uint64_t nonce;   /* to be echoed in the reply */
+    uint64_t nonce;   /* random value that the reply must repeat */
     uint64_t echo;    /* the nonce of the beacon that this one replies to; 0: none */
     uint32_t digest;  /* hash of the sender's live nodes, their addresses, and tombstones */
     uint8_t flags;    /* enum beacon_flag */

@@ -29,16 +29,16 @@ struct core_vip {
     enum vip_mode mode;
     enum fail_open fail_open;
     bool preempt;
-    bool is_disputed;     /* 1.0.0 would not count this node as a candidate [SPEC R51] */
-    bool holder_wins_tie; /* the holder keeps the VIP against an equal priority */
-    bool routed;          /* reached by a route; the newest epoch wins [SPEC E1] */
+    bool is_disputed;     /* version 1.0.0 sees this node as no candidate [SPEC R51] */
+    bool holder_wins_tie; /* the holder keeps the VIP if priorities are equal */
+    bool routed;          /* reached by a route; the newest holder wins [SPEC E1] */
     uint64_t preempt_delay_ns;
     uint64_t lease_ns;
-    uint64_t least_ns; /* minimum remaining lease for adding an address; 0: none */
+    uint64_t least_ns; /* add an address only with this much lease left; 0: no limit */
     uint64_t announce_refresh_ns;
     uint64_t keep_connections_ns; /* how long connections outlive a switchover; 0: off */
     bool keep_only_on_drain;      /* keep connections only when a drain requests it */
-    bool tickle;                  /* reset the clients of a dead holder */
+    bool tickle;                  /* reset the clients' connections to a dead holder */
     uint8_t priority;             /* this node's priority, 1..255 */
     uint64_t candidates;          /* bitmask of nodes */
     uint32_t group;               /* id of the VIP's group, or ID_NONE; a group stays on one node */
@@ -66,7 +66,7 @@ struct core_config {
     bool is_open;          /* any host that has the key may join */
     uint64_t interval_ns;  /* the heartbeat interval, T */
     uint32_t config;       /* hash of the settings that must match on all nodes */
-    uint64_t incarnation;  /* random, not 0 */
+    uint64_t incarnation;  /* identifies this run; random, never 0 */
     uint64_t seed;         /* seeds the generator for challenges and relay choices */
     uint32_t epoch;        /* highest epoch known to the previous run [SPEC E1] */
     uint64_t abstain_ns;   /* how long a previous run's votes may still be valid [SPEC R99] */
@@ -111,7 +111,7 @@ void core_reconfigure(struct core *core, const struct core_config *config,
 enum voters_answer {
     VOTERS_ALLOWED,
     VOTERS_CHANGING, /* the previous change is still in progress */
-    VOTERS_LAG,      /* some voters that the holder needs are still changing over */
+    VOTERS_LAG,      /* some voters that the holder needs are still in that change */
     VOTERS_DIFFER,   /* a live node has neither the current nor the new configuration */
 };
 enum voters_answer core_may_change_voters(const struct core *core, const struct core_config *next);
@@ -129,15 +129,15 @@ void core_step(struct core *core, const struct event *event, struct actions *ret
 /* Returns when to deliver the next EVENT_TIMER, or MONO_NEVER. */
 struct mono core_deadline(const struct core *core);
 
-/* Returns the earliest time for the next heartbeat. If datagrams are queued then, the caller
- * delivers EVENT_BEAT first; EVENT_TIMER requires empty sockets. */
+/* Returns the earliest time for the next heartbeat. If datagrams are queued at that time, the
+ * caller delivers EVENT_BEAT first, because EVENT_TIMER requires that all have been read. */
 struct mono core_beat_deadline(const struct core *core);
 
 /* Returns this node's current record, to be signed. Valid until the next step. */
 const struct record *core_record(const struct core *core);
 /* Returns the highest known epoch, to be saved for the next run [SPEC E1]. */
 uint32_t core_epoch(const struct core *core);
-/* Returns true if all peers support renewals [SPEC R16]. */
+/* Returns true if all peers accept a short renewal in place of an unchanged record [SPEC R16]. */
 bool core_renews(const struct core *core);
 
 /* Builds the last will, the record that ends this incarnation. The keeper stores it, and sends it
@@ -150,8 +150,8 @@ uint64_t core_member_incarnation(const struct core *core, uint8_t node);
 uint64_t core_member_seq(const struct core *core, uint8_t node);
 /* Returns true if the incarnation has ended. Its datagrams are then dropped [SPEC D4]. */
 bool core_incarnation_is_dead(const struct core *core, uint8_t node, uint64_t incarnation);
-/* Returns true if this response to a challenge is expected. Others are dropped before the signature
- * check. */
+/* Returns true if the core is waiting for this response to a challenge. Unexpected responses are
+ * dropped before their signature is checked. */
 bool core_expects_echo(const struct core *core, const struct echo *echo);
 /* Returns the slot of the node with this id, or NODE_NONE. */
 uint8_t core_node_index(const struct core *core, uint32_t id);

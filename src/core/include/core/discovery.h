@@ -16,14 +16,14 @@
 #define DISCOVERY_SENDS_MAX    (2 + DISCOVERY_SEEDS_MAX + NODES_MAX + VIPS_MAX)
 #define DISCOVERY_NEWS_MAX     (2 * NODES_MAX)
 
-/* The bits of a nonce that identify the seed it was sent to [SPEC J15]. */
+/* The bits of a nonce that identify the seed address to which it was sent [SPEC J15]. */
 #define NONCE_TAG_BITS UINT64_C(0xfffe)
 
 /* The running configuration. */
 struct discovery_config {
     bool is_open;
     bool awaits_seeds; /* seed names are still being resolved; only read at startup */
-    bool may_yield;    /* this node is unlisted, and may lose its name [SPEC J20] */
+    bool may_yield;    /* this node is not in the node list, so may lose its name [SPEC J20] */
     bool has_yielded;  /* a previous run gave up the name; only read at startup */
     bool is_copy;      /* the saved state was copied from another machine */
     uint64_t forget_after_ns;
@@ -76,7 +76,7 @@ struct discovery_actions {
     struct discovery_news news[DISCOVERY_NEWS_MAX];
 };
 
-/* A refusal, given or received. */
+/* A refusal to admit a node, sent or received by this node. */
 struct discovery_refusal {
     enum refusal why;     /* REFUSAL_NONE: the entry is unused */
     struct contact other; /* the host that refused, or was refused */
@@ -92,7 +92,7 @@ struct discovery_peer {
     bool is_joining; /* admitted at `seen`, and not yet confirmed alive */
     bool has_digest; /* `digest` holds the digest of its newest beacon */
     uint32_t digest;
-    uint64_t incarnation; /* at admission; 0 if learnt from a third node */
+    uint64_t incarnation; /* its incarnation when admitted; 0 if learnt indirectly */
     struct mono seen;     /* when it was last alive */
 };
 
@@ -107,7 +107,7 @@ struct discovery_counter {
     struct mono used;
 };
 
-/* The last beacon sent in response to an overheard one. */
+/* The last reply to a beacon that was captured ahead of the firewall. */
 struct discovery_overheard {
     uint64_t place; /* hash of the host's id and addresses */
     uint64_t incarnation;
@@ -165,7 +165,7 @@ struct discovery {
     uint64_t counter;         /* counter of this node's last beacon */
     uint64_t key[2];          /* secret from which nonces are derived */
     struct mono replies_paid; /* token bucket for the rate of replies */
-    uint32_t digest;          /* roster digest after the last step */
+    uint32_t digest;          /* hash of the member list after the last step */
     uint64_t span_ns;         /* interval between the next two rounds */
     struct mono round_next;
     struct mono slow_next;
@@ -175,7 +175,7 @@ struct discovery {
     uint64_t configured;        /* hash of the members in the running configuration */
     struct mono wants_next;     /* earliest time to request a reload */
     bool awaits_seeds;
-    bool waits; /* `waits` and `barred` are as last sent to the core */
+    bool waits; /* this and `barred` are the values last sent to the core */
     bool barred;
     struct mono waits_until;
     struct mono now; /* time of the current step */

@@ -10,7 +10,7 @@
 #include "core/mono.h"
 
 enum event_type {
-    EVENT_TIMER,       /* core_deadline() has passed and all sockets are drained [SPEC R31] */
+    EVENT_TIMER,       /* core_deadline() has passed, and no datagram is queued [SPEC R31] */
     EVENT_BEAT,        /* core_beat_deadline() has passed, with datagrams queued [SPEC R10] */
     EVENT_MESSAGE,     /* an authenticated datagram */
     EVENT_ADDRESS,     /* the kernel added, removed or lost a VIP's addresses */
@@ -27,7 +27,7 @@ enum event_type {
     EVENT_DRAIN,       /* the set of drained VIPs has changed */
     EVENT_CHECK,       /* a check of this node has a result */
     EVENT_SWARM,       /* a swarm report from the local Docker engine */
-    EVENT_DISCOVERY,   /* discovery changed whether this node may claim */
+    EVENT_DISCOVERY,   /* discovery now allows or forbids claims */
     EVENT_RETIRE,      /* release VIPs that a reload is about to remove [SPEC R47] */
     EVENT_ASSIGNED,    /* the result of the hook that assigns a held VIP [SPEC E3] */
     EVENT_STOP,        /* shut down cleanly */
@@ -44,8 +44,8 @@ enum frame_here {
 enum link_news {
     LINK_REQUEST,           /* `mac` has sent a link probe with `rank` */
     LINK_REPLY,             /* the daemon at `mac` holds the VIP and will keep it */
-    LINK_RECEIVED,          /* some frame arrived at `since` or later */
-    LINK_NEIGHBOURS_PROBED, /* there was a neighbour to probe */
+    LINK_RECEIVED,          /* the link received a frame at `since` or later */
+    LINK_NEIGHBOURS_PROBED, /* a neighbour was found and probed */
 };
 
 /* The kinds of EVENT_PING. */
@@ -70,7 +70,7 @@ enum address_change {
 /* The state of the swarm, as reported by the local Docker engine [SPEC R59]. */
 struct swarm_report {
     uint64_t own;   /* this node's key in the swarm; 0: not in a swarm */
-    bool knows;     /* the engine is a manager, and the fields below are current */
+    bool knows;     /* Docker runs as a manager here; the fields below are current */
     uint32_t index; /* position in the swarm's Raft log */
     uint16_t count;
     uint64_t exceptions[SWARM_EXCEPTIONS_MAX]; /* all inactive nodes, ascending */
@@ -106,7 +106,7 @@ struct event {
             bool is_router;   /* EVENT_FRAME: the default gateway has the address itself */
             uint8_t here;     /* EVENT_FRAME: enum frame_here */
             uint8_t mac[6];   /* EVENT_MAC: all zero if the interface has no MAC */
-            /* also for EVENT_MAC, EVENT_OTHER_MAC (`mac`) and EVENT_FREED (`vip`) */
+            /* EVENT_MAC, EVENT_OTHER_MAC (`mac`) and EVENT_FREED (`vip`) use this too */
         } frame;
         struct {
             uint8_t vip;

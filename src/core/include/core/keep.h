@@ -10,20 +10,21 @@
 
 #include "core/mono.h"
 
-/* The desired state of one VIP [ACTION_KEEP]. Each order replaces the previous one. */
+/* The desired handling of one VIP's connections [ACTION_KEEP]. Replaces the previous order. */
 struct keep_order {
     uint8_t vip;
     bool holds;        /* the addresses are in the kernel */
     bool serves;       /* keep serving the connections accepted as the holder */
     bool adopts;       /* serve only connections left by a previous run */
-    bool relays;       /* with a new `move`: forward late packets to the next holder */
+    bool relays;       /* if `move` has changed: forward late packets to the next holder */
     bool is_last;      /* the daemon is stopping; served connections must outlive it */
     uint8_t move;      /* incremented with each release */
     uint8_t successor; /* the node that forwards or resets the connections, or NODE_NONE */
     uint8_t standby;   /* the node that resets the clients if this one dies, or NODE_NONE */
     uint64_t others;   /* bitmask of nodes to which the holder may keep forwarding */
     struct mono until; /* when serving ends */
-    /* With a new `move`: how long the removal of the addresses may wait for the preparations. */
+    /* If `move` has changed: the addresses stay until then at most, while the handover is
+     * prepared. */
     struct mono release_by;
 };
 

@@ -36,7 +36,7 @@ struct challenge {
 struct echo {
     uint32_t node;
     uint64_t incarnation;
-    uint64_t seq; /* records of `node` are fresh from this sequence number on */
+    uint64_t seq; /* records of `node` with at least this seq are not replays */
     uint32_t challenger;
     uint64_t challenge;
     uint8_t key_id;                     /* the key that made the signature */
@@ -47,7 +47,7 @@ struct echo {
 enum verdict {
     VERDICT_GRANTED,
     VERDICT_PROMISED,  /* the vote is promised to `holder` for `rest_ms` */
-    VERDICT_DEFERRED,  /* sent by other versions: `holder` is a preferred claimant */
+    VERDICT_DEFERRED,  /* only from other versions: the voter prefers `holder` */
     VERDICT_ABSTAINED, /* the voter has restarted, and may have promised its vote */
     VERDICT_REFUSED,   /* the lease is too long, or the voter has another mode */
     VERDICT_COUNT,
@@ -60,7 +60,7 @@ struct vote {
     uint8_t verdict; /* enum verdict */
 };
 
-/* A voter's reply to the claims in one record. */
+/* A voter's reply to all claims in one record. */
 struct grant {
     uint64_t incarnation; /* `incarnation` and `seq` identify the record */
     uint64_t seq;
@@ -86,7 +86,7 @@ struct message_record {
 #define RENEWED_UNKNOWN UINT64_MAX
 
 struct message_in {
-    uint8_t peer;         /* index of the node whose key made the datagram's MAC */
+    uint8_t peer;         /* index of the node whose key authenticated the datagram */
     uint64_t incarnation; /* the sender's incarnation, from the header */
     bool ended;           /* the incarnation has ended; only challenges count [SPEC R24] */
     uint8_t record_count;
@@ -94,7 +94,7 @@ struct message_in {
     uint8_t echo_count;
     uint64_t reply;
     struct renewal renewal; /* sent in place of the sender's record */
-    uint64_t renewed;       /* the renewed seq; 0: none; or RENEWED_UNKNOWN */
+    uint64_t renewed;       /* seq after the renewal; 0: none; or RENEWED_UNKNOWN */
     uint32_t next_ms;       /* time to the sender's next heartbeat; 0: as in its record */
     struct message_probe probe;
     struct grant grant;

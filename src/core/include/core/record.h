@@ -28,13 +28,13 @@ enum record_flag {
 /* Capabilities of a node. The bits are part of the protocol, and are never reused. */
 enum record_understands {
     RECORD_RENEWAL = 1U << 0, /* accepts renewals without a new signature [SPEC R16] */
-    RECORD_RETIRED = 1U << 1, /* ignored; an earlier release sends it with RECORD_FAST */
-    RECORD_PACE = 1U << 2,    /* a reduced heartbeat rate for some peers [SPEC R17] */
+    RECORD_RETIRED = 1U << 1, /* ignored; an earlier version sets it with RECORD_FAST */
+    RECORD_PACE = 1U << 2,    /* supports fewer heartbeats to some peers [SPEC R17] */
     RECORD_FAST = 1U << 3,    /* addresses expire after 1.7 T instead of 2 T [SPEC R3] */
-    RECORD_DEAF = 1U << 4,    /* a state: the node receives no traffic at all [SPEC R78] */
-    RECORD_WAITS = 1U << 5,   /* waits for a silent sole holder's addresses to expire [SPEC R49] */
+    RECORD_DEAF = 1U << 4,    /* a status flag: the node receives nothing [SPEC R78] */
+    RECORD_WAITS = 1U << 5,   /* waits for extended address lifetimes to end [SPEC R49] */
     RECORD_LISTS = 1U << 6,   /* exchanges lists of connections [SPEC C1] */
-    RECORD_SOLE = 1U << 7,    /* a state: an address may outlive its deadlines [SPEC R48] */
+    RECORD_SOLE = 1U << 7,    /* a status flag: address lifetimes may be extended [SPEC R48] */
 };
 #define RECORD_UNDERSTANDS_ALL \
     (RECORD_RENEWAL | RECORD_PACE | RECORD_FAST | RECORD_WAITS | RECORD_LISTS)
@@ -51,7 +51,7 @@ enum vip_mode {
 /* Whether a node is willing to take a VIP. */
 enum vip_ready {
     VIP_READY_NO,     /* not a candidate, in fault, starting or leaving */
-    VIP_READY_VACANT, /* only if vacant: in preempt_delay, or the holder receives nothing */
+    VIP_READY_VACANT, /* only if unheld: preempt_delay runs, or the holder receives nothing */
     VIP_READY_YES,
     VIP_READY_COUNT,
 };
@@ -68,10 +68,10 @@ enum vip_state {
 /* Returns "standby", "claiming", "holding", "releasing" or "fault". */
 const char *vip_state_name(enum vip_state state);
 
-/* Progress of the holder's hook in assigning the addresses at the provider [SPEC E3]. The values
- * are part of the protocol. */
+/* Progress of the holder's hook that assigns the addresses at the cloud provider [SPEC E3]. The
+ * values are part of the protocol. */
 enum assigned {
-    ASSIGNED_UNKNOWN, /* no holder, no hook, or an earlier release */
+    ASSIGNED_UNKNOWN, /* no holder, no hook, or an older version */
     ASSIGNED_PENDING,
     ASSIGNED_YES,
     ASSIGNED_NO,
@@ -88,7 +88,7 @@ struct record_vip {
     uint32_t addresses; /* hash of the addresses, to detect differing configurations */
     uint32_t lease_ms;
     uint32_t elects;      /* id of the node that the author elects, or ID_NONE */
-    uint32_t released_to; /* id of the last successor (the author's if none), or ID_NONE */
+    uint32_t released_to; /* id of the last successor (own id if none), or ID_NONE */
     uint8_t mode;         /* enum vip_mode */
     uint8_t ready;        /* enum vip_ready */
     uint8_t state;        /* enum vip_state */
@@ -120,13 +120,13 @@ const char *availability_name(enum availability availability);
 /* How much of the swarm a manager's report covers. */
 enum swarm_coverage {
     SWARM_REPORT_NONE,  /* not a manager, or no current data */
-    SWARM_REPORT_PART,  /* covers the keys from the first to the last exception */
+    SWARM_REPORT_PART,  /* covers only the keys from the first to the last listed */
     SWARM_REPORT_WHOLE, /* covers all nodes; unlisted ones are active */
     SWARM_REPORT_COUNT,
 };
 
-/* An exception describes an inactive swarm node. Its low two bits are an enum availability, and the
- * rest is the node's key, a hash of its NodeID. */
+/* An "exception" is a paused or drained swarm node. Its low two bits are an enum availability, and
+ * the rest is the node's key, a hash of its NodeID. */
 #define EXCEPTION_AVAILABILITY UINT64_C(3)
 
 /* The author's view of its swarm [SPEC F7]. */
@@ -143,10 +143,10 @@ struct record_swarm {
 #define MAC_MAX   UINT64_C(0xFFFFFFFFFFFF)
 #define MAC_GROUP (UINT64_C(1) << 40) /* the multicast bit */
 
-/* How many other interfaces of a node its peers remember [SPEC R82]. */
+/* How many MAC addresses of a node's other interfaces its peers remember [SPEC R82]. */
 #define OTHER_MACS 4
 
-/* The author's view of one VIP's link. Records rotate through the VIPs [SPEC F8]. */
+/* What the author sees on one VIP's link. Each record reports on one VIP, in turn [SPEC F8]. */
 struct record_link {
     uint32_t vip;      /* name_id() of the VIP; ID_NONE: no report */
     uint64_t own;      /* MAC of the author's interface, or MAC_NONE */
@@ -161,7 +161,7 @@ struct record {
     uint64_t incarnation; /* random at each start */
     uint64_t seq;         /* incremented for each published record */
     uint32_t interval_ms; /* the author's heartbeat interval, T */
-    uint32_t next_ms;     /* X: the longest time until the author's next heartbeat */
+    uint32_t next_ms;     /* the longest time until the next heartbeat (X in the SPEC) */
     uint32_t config;      /* hash of the settings that must match on all nodes */
     uint8_t flags;        /* enum record_flag */
     uint8_t unheard_count;

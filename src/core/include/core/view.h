@@ -23,7 +23,7 @@ struct vip_view {
     bool lingers;         /* the addresses may outlive their deadline by SOLE_NS [SPEC R48] */
     uint8_t votes_needed;
     uint8_t votes_granted;
-    /* while the voters change, the previous set; its majority is needed too */
+    /* while the voters change: the previous set, whose majority is also needed */
     uint64_t former_voters;
     uint8_t former_needed; /* size of that majority; 0: no change in progress */
     uint64_t lease_ns;     /* remaining lease; 0 in available mode */
@@ -38,7 +38,7 @@ struct vip_view {
     uint32_t conflict_count;   /* frames seen from the foreign host, at least 1 */
     uint64_t conflict_last_ns; /* time since any node last saw the foreign host */
     uint64_t verified;         /* bitmask of live standbys whose probes the holder replies to */
-    /* time since the holder was last verified; 0: now; VIEW_UNKNOWN_NS: never */
+    /* time since the holder last replied to a standby; 0: it does now; VIEW_UNKNOWN_NS: never */
     uint64_t verified_ns;
     uint64_t unverified;               /* bitmask of live standbys whose probes get no reply */
     enum assigned assigned;            /* as reported by the holder */
@@ -56,7 +56,7 @@ struct vip_view {
  * voters would have no majority without the holder. */
 struct standby_view {
     uint64_t ready;   /* healthy, not drained, and able to take the VIP now */
-    uint64_t excused; /* unready for a known reason: health, drain, fault or role */
+    uint64_t excused; /* not ready, for a known reason: health, drain, fault or role */
 };
 
 struct node_view {
@@ -65,7 +65,7 @@ struct node_view {
     uint64_t last_heard_ns; /* age of the newest record; VIEW_UNKNOWN_NS: never */
     uint64_t rtt_ns;        /* smoothed round trip; VIEW_UNKNOWN_NS: not measured */
     bool direct;            /* heard directly within the last few heartbeats */
-    uint8_t via;            /* the relay of its newest record; NODE_NONE if direct */
+    uint8_t via;            /* node that relayed its newest record, or NODE_NONE */
     bool hears_me;          /* its record does not list this node as missing */
     bool config_same;
     bool crashed;                /* its last record is a last will: it did not shut down cleanly */
@@ -76,8 +76,8 @@ struct node_view {
 struct check_view {
     enum check_state state;
     uint64_t since_ns; /* time in the current state */
-    bool has_result;   /* if false, a failed state means a timeout */
-    /* consecutive results that contradict the state; successes while it is unknown */
+    bool has_result;   /* if false, CHECK_FAILED means that the check timed out */
+    /* consecutive results that contradict the state; for CHECK_UNKNOWN, consecutive successes */
     uint8_t streak;
 };
 
@@ -99,7 +99,7 @@ void core_view_check(const struct core *core, uint8_t check, struct mono now,
 const struct core_counters *core_counters(const struct core *core);
 /* Have two managers reported different swarms for a minute? Returns them in `ret` [SPEC R59]. */
 bool core_swarm_is_split(const struct core *core, struct mono now, uint8_t ret[static 2]);
-/* Returns the bitmask of live nodes on whose host another program has the VIP. */
+/* Returns the bitmask of live nodes on whose host another program uses the VIP's address. */
 uint64_t core_view_taken(const struct core *core, uint8_t vip);
 /* Returns the bitmask of live nodes that hold the VIP only as a last resort, because their
  * addresses differ from the cluster's [SPEC R39]. If this node's own addresses differ, no other
@@ -113,8 +113,8 @@ bool core_is_starting(const struct core *core);
 /* Returns how much longer this node abstains from voting after a restart [SPEC R99], or 0 if it
  * votes or no VIP is in quorum mode. */
 uint64_t core_abstains_ns(const struct core *core);
-/* Like core_is_starting(), but also true while it probes them after the VIP's link has returned
- * [SPEC R40]. */
+/* Like core_is_starting(), but also true while the node probes its peers after the VIP's link has
+ * come back [SPEC R40]. */
 bool core_is_in_hello(const struct core *core, uint8_t vip);
 
 #endif

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * `vipgossip report`: everything that a colleague or a bug report needs, without secrets.
+ * `vipgossip report`: collects diagnostics for a support request or bug report, without secrets.
  */
 #ifndef REPORT_COMMAND_H
 #define REPORT_COMMAND_H

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * client: one request on the control socket (ipc/control.h), and its replies. Input is bounded in
- * size, depth and, except while following, time: the engine at the other end is unprivileged, and
- * the reader may be root.
+ * client: sends one request on the control socket (ipc/control.h), and reads the replies. Replies
+ * are limited in size and nesting depth, and have a timeout unless events are being followed,
+ * because the reader may be root while the sender, the daemon's engine, is unprivileged.
  */
 #ifndef SHARED_CLIENT_H
 #define SHARED_CLIENT_H

@@ -11,7 +11,7 @@ struct duration_text {
     char text[64];
 };
 
-/* A negative duration is unknown, and is shown as "-". */
+/* Formats a duration. A negative one means unknown, and is shown as "-". */
 struct duration_text duration_from_ms(int64_t ms);
 struct duration_text duration_from_us(int64_t us);
 

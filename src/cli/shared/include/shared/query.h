@@ -18,7 +18,7 @@ int query_daemon_or(const struct invocation *invocation, const char *request, co
 /* The pause between two polls of the status. */
 #define QUERY_POLL_MS 20
 
-/* Returns the time by CLOCK_BOOTTIME. */
+/* Returns the CLOCK_BOOTTIME time in milliseconds. */
 int64_t query_now_ms(void);
 void query_pause_ms(long ms);
 

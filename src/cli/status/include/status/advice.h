@@ -42,10 +42,10 @@ struct diagnosis {
     char remedy[1600];
 };
 
-/* Explains why this node is refused. `refused_by` must be known. */
+/* Explains why another node refuses to let this one join. facts->refused_by must be known. */
 struct diagnosis refusal_of_self(const struct snapshot *facts);
 
-/* Explains why this node refuses a host in `refuses`. */
+/* Explains why this node refuses to let a host join. `refusal` is an entry of facts->refuses. */
 struct diagnosis refusal_of_other(const struct snapshot *facts,
                                   const struct snapshot_refusal *refusal);
 

@@ -25,8 +25,8 @@ enum peer_state {
 /* The directions in which datagrams pass directly between a live peer and this node. */
 enum peer_path {
     PEER_PATH_BOTH,
-    PEER_PATH_INBOUND,  /* the peer does not hear this node */
-    PEER_PATH_OUTBOUND, /* this node does not hear the peer */
+    PEER_PATH_INBOUND,  /* only from the peer to this node */
+    PEER_PATH_OUTBOUND, /* only from this node to the peer */
     PEER_PATH_NEITHER,
 };
 

@@ -46,10 +46,11 @@ void problems_write(const struct problems *problems, json_t *facts);
 
 void problems_deinit(struct problems *problems);
 
-/* Returns whether a role check fails only because this node lacks the role, which is normal. */
+/* Returns whether a role check fails only because this node lacks the role (it is not the
+ * database's primary, for example), which is normal. */
 bool problems_is_idle_role(const struct snapshot_check *check);
 
-/* Returns whether the conflicting host of this VIP has stopped replying to probes. */
+/* Returns whether the other host that was using this VIP has stopped replying to probes. */
 bool problems_conflict_is_over(const struct snapshot *facts, const struct snapshot_vip *vip);
 
 #endif

@@ -266,7 +266,7 @@ struct snapshot_refusal {
     const char *name_used_at;
 };
 
-/* A swarm node on which vipgossip should run. */
+/* A Docker Swarm node on which vipgossip should run, but from which no heartbeats arrive. */
 struct snapshot_missing {
     bool is_known;
     bool has_task;

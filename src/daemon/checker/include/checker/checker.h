@@ -19,7 +19,7 @@ struct checker_descriptors {
 };
 
 /* Runs until the engine has closed its socket and all events are handled, or until the parent has
- * retired this checker and the current hook call has ended. Returns 0, or 1 after a logged
+ * told this checker to exit and the current hook call has ended. Returns 0, or 1 after logging an
  * error. */
 int checker_run(const struct checker_descriptors *descriptors);
 

@@ -23,9 +23,9 @@
 
 enum message_type {
     MESSAGE_OFFER = 1,  /* the holder is about to release the VIP to the receiver */
-    MESSAGE_READY,      /* the reply; `number` is 0 if the successor will forward, else 1 */
-    MESSAGE_CHUNK,      /* part of a list, starting at offset `number` */
-    MESSAGE_ACK,        /* the reply: `number` bytes of the list have arrived */
+    MESSAGE_READY,      /* reply to an offer; `number` is 0 if the sender will forward, else 1 */
+    MESSAGE_CHUNK,      /* part of a connection list, starting at offset `number` */
+    MESSAGE_ACK,        /* reply to a chunk: `number` bytes of the list have arrived */
     MESSAGE_FORWARDING, /* the holder still forwards to the receiver */
     MESSAGE_DONE,       /* the sender's last connection has ended */
 };
@@ -43,7 +43,8 @@ struct message {
 /* Fills in every field of the parcel except `node`. */
 void message_encode(const struct message *message, struct ipc_keep_parcel *ret);
 
-/* `ret` points into the parcel. Returns false for a malformed message or an unknown type. */
+/* Decodes a message; `ret->body` points into `parcel`. Returns false for a malformed message or an
+ * unknown type. */
 bool message_decode(const struct ipc_keep_parcel *parcel, struct message *ret);
 
 #endif

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Tests whether the kernel accepts the rules for kept connections, without installing them. */
+/* Tests whether the kernel accepts the nftables rules that keep connections alive across a
+ * switchover, without installing them. */
 #ifndef CONNECTIONS_TRIAL_H
 #define CONNECTIONS_TRIAL_H
 

@@ -3,7 +3,7 @@
  * assignment: in a cloud, a VIP gets traffic only after the hook has assigned its addresses to this
  * node. This module tracks the hook's results for one VIP and schedules the next call. Calls are
  * repeated only for vipgossip-cloud and for a hook that has exited with IPC_HOOK_MOVED or
- * IPC_HOOK_NOT_MOVED. They continue indefinitely only if the hook reports the result of its lookup.
+ * IPC_HOOK_NOT_MOVED. They continue indefinitely only if the hook reports where the addresses were.
  */
 #ifndef ENGINE_ASSIGNMENT_H
 #define ENGINE_ASSIGNMENT_H
@@ -26,12 +26,12 @@ struct assignment_cluster {
     uint8_t silent;         /* silent nodes that may still be running */
 };
 
-/* The state of one VIP, zero-initialized. A holding period lasts while this node holds the VIP. */
+/* The assignment state of one VIP. Must be zero-initialized. */
 struct assignment {
     struct assignment_subject subject;
-    bool hook_moves; /* the hook assigns this VIP; kept after a release */
-    bool hook_looks; /* the hook reports its lookups; kept after a release */
-    bool is_held;    /* the fields below describe the current holding period */
+    bool hook_moves; /* the hook moves this VIP's addresses; survives a release */
+    bool hook_looks; /* the hook reports where it found the addresses; survives a release */
+    bool is_held;    /* this node holds the VIP; the fields below are valid only then */
     enum assigned state;
     bool is_called;        /* a call is in progress; it times out at `due` */
     bool is_incumbent;     /* a peer has died since the addresses were assigned */
@@ -41,21 +41,21 @@ struct assignment {
     struct mono due;       /* time of the next call, or MONO_NEVER */
     struct mono earliest;  /* the rate limit allows no call before this */
     struct mono spent;     /* token bucket: the call budget is spent up to this time */
-    struct mono settled;   /* when the confirmation period ends */
+    struct mono settled;   /* a former holder may undo the move until this time */
     char detail[IPC_DETAIL_MAX];
 };
 
 struct assignment_subject assignment_subject(const struct conf *conf,
                                              const struct core_config *config, uint8_t vip);
 
-/* Records a hook call for the `holding` event, which starts a holding period. */
+/* Records that this node has become the holder, and that the hook was called with `holding`. */
 void assignment_begin(struct assignment *assignment, struct assignment_subject subject,
                       struct mono now);
 
 /* Records a hook call for `reassert`, made because another host has had the addresses. */
 void assignment_contest(struct assignment *assignment, struct mono now);
 
-/* Handles a reload, the end of a holding period, and a call that timed out. */
+/* Updates the state after a reload, a release of the VIP, or the timeout of a hook call. */
 void assignment_update(struct assignment *assignment, struct assignment_subject subject, bool holds,
                        struct mono now);
 
@@ -63,11 +63,11 @@ void assignment_update(struct assignment *assignment, struct assignment_subject 
 void assignment_note(struct assignment *assignment, const struct ipc_hook_result *result,
                      const struct assignment_cluster *cluster, struct mono now);
 
-/* Restarts the confirmation calls after a peer has died, left or returned, because the peer may
- * have taken the addresses while it was unreachable. */
+/* Verifies the assignment again after a peer has died, left or returned, because the peer may have
+ * taken the addresses while it was unreachable. */
 void assignment_doubt(struct assignment *assignment, bool has_died);
 
-/* Returns true if the VIP is known to need no lookups. */
+/* Returns true if the hook has succeeded without reporting a move, so no lookups are needed. */
 bool assignment_is_needless(const struct assignment *assignment);
 
 /* Returns the time of the next hook call, or MONO_NEVER. */

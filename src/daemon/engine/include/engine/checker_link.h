@@ -34,7 +34,7 @@ struct checker_link {
 
 /* Details of a check for the status. The core holds the check's state. */
 struct checker_note {
-    uint32_t since; /* the first configuration generation with this exact check */
+    uint32_t since; /* the configuration generation in which the check last changed */
     bool heard;
     bool is_error;        /* the last result was IPC_OUTCOME_ERROR */
     struct mono heard_at; /* the time of the last result */
@@ -43,7 +43,7 @@ struct checker_note {
 
 /* The last reported state of a VIP's services. */
 struct service_note {
-    uint32_t vip;   /* the VIP's id; the note is stale if it differs */
+    uint32_t vip;   /* id of the VIP; detects a slot that a reload has reused */
     uint32_t state; /* enum ipc_service_state */
     char detail[IPC_DETAIL_MAX];
 };

@@ -53,9 +53,9 @@ struct control_source {
     void (*events)(void *arg, struct pack *pack);
     /* Drains or undrains for user `uid` (-1: unknown). Returns NULL or an error message. */
     const char *(*drain)(void *arg, const struct drain_request *order, int64_t uid);
-    /* Starts a reload. Returns the value that reload.number in the status will reach when done. */
+    /* Starts a reload. Returns its number, which the status shows as reload.number when done. */
     uint64_t (*reload)(void *arg);
-    /* Removes a node from an open cluster. Returns NULL or an error message. */
+    /* Removes a node that has joined by discovery. Returns NULL or an error message. */
     const char *(*forget)(void *arg, const char *name);
     /* Reports which keys the peers use, and probes them if `which` names a key. */
     void (*keys)(void *arg, const char *which, struct pack *pack);
@@ -64,7 +64,7 @@ struct control_source {
 
 struct control_client;
 
-#define CONTROL_CLIENTS_MAX (2 * CONTROL_PLACES_MAX) /* one-shot clients and followers */
+#define CONTROL_CLIENTS_MAX (2 * CONTROL_PLACES_MAX) /* for requests and for event streams */
 
 struct control {
     uv_pipe_t listener;

@@ -17,7 +17,7 @@ struct engine_descriptors {
     int connections; /* IPC_FD_CONNECTIONS, or -1 */
     int checker;     /* IPC_FD_CHECKER, or -1 */
     int drained;     /* IPC_FD_STATE, or -1 */
-    int parent;      /* IPC_FD_PARENT; -1 only if the setup `waits` */
+    int parent;      /* IPC_FD_PARENT; may be -1 only if `setup->waits` is set */
     int own_alive;   /* IPC_FD_OWN_ALIVE, or -1 */
 };
 

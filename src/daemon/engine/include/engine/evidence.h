@@ -32,22 +32,22 @@ uint32_t episode_count(const struct episode *episode, struct mono now);
 
 /* Observations about one peer. A time of 0 means never. */
 struct evidence_node {
-    uint64_t mac_failures; /* the wire's counters at the last sample */
+    uint64_t mac_failures; /* this and the next: values of the counters at the last sample */
     uint64_t cluster_failures;
-    struct mono wrong_key;     /* last datagram with a bad MAC */
-    struct mono other_cluster; /* last datagram for another cluster */
+    struct mono wrong_key;     /* when a datagram last failed authentication */
+    struct mono other_cluster; /* when a datagram for another cluster last arrived */
     enum udp_refusal refusal;  /* the last ICMP error */
     struct mono refused;
     struct episode lapses;    /* times that the peer stopped responding */
     bool dead;                /* declared dead after unanswered probes */
     uint64_t ended;           /* wire_peer.ended at the last sample */
-    struct episode duplicate; /* seconds in which a duplicate node was heard */
+    struct episode duplicate; /* one count per second with datagrams from a duplicate node */
     struct mono drained;      /* when the peer was first seen drained */
 };
 
 /* A holder that lost the VIP while it was running, because its host stalled or was unreachable. */
 struct dropout {
-    struct episode episode; /* dropouts confirmed by a return without a restart */
+    struct episode episode; /* counted when the node returns without having restarted */
     uint8_t node;           /* NODE_NONE: this node */
     bool is_open;           /* the node has not returned yet */
 };
@@ -91,10 +91,10 @@ struct redundancy {
         struct mono since;
     } no_standby[CONF_VIPS_MAX];
     struct ipc_stack stack;
-    struct mono missing_since[CONF_NODES_MAX]; /* per node of the stack */
+    struct mono missing_since[CONF_NODES_MAX]; /* indexed like `stack.nodes` */
 };
 
-/* Stores a swarm manager's report on the stack. */
+/* Stores a swarm manager's list of the nodes that should run this daemon. */
 void redundancy_take_stack(struct redundancy *redundancy, const struct ipc_stack *stack);
 
 /* Updates the timestamps. Call every second while the core runs. */

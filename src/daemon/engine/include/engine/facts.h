@@ -46,7 +46,7 @@ struct facts {
     bool mute;             /* the last heartbeat could not be sent to any node */
     bool status_only;      /* this host has no node address, or another host uses its name */
     bool has_vip;          /* `status_only` because the host's own address is a VIP */
-    struct mono retry;     /* next attempt to claim the name; 0: waiting for an address */
+    struct mono retry;     /* when to retry the node name; 0: waiting for an address */
     bool running;          /* a node address is bound */
     bool drained;          /* an operator has drained the whole node */
     uint32_t drained_vips; /* bit per drained VIP */

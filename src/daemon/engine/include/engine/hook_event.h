@@ -15,8 +15,9 @@
 struct ipc_news *hook_event_of_change(const struct change *change, const struct conf *conf,
                                       uint8_t holder, const char *reason);
 
-/* Returns a node event for the hook, or NULL. The caller fills in `peer` and `reason`. The event
- * also describes a VIP, because a hook may act on the state without looking at the event type. */
+/* Returns a hook event about a lost or returned node, or NULL. The caller fills in `peer` and
+ * `reason`. The event also describes a VIP, because a hook may act on the VIP's state without
+ * checking the event type. */
 struct ipc_news *hook_event_of_node(enum ipc_news_event event, const struct conf *conf, uint8_t vip,
                                     const struct vip_view *view);
 
@@ -43,8 +44,8 @@ bool absences_note(struct absences *absences, const char *name, enum member_stat
 /* Records that the host of an absent node is alive under another name. */
 void absences_note_renamed(struct absences *absences, const char *name);
 
-/* Returns a node that has newly become lost, or NULL. A node that was shut down and is no longer in
- * `conf` was removed on purpose, and does not count. */
+/* Returns the next absent node to report as lost, or NULL. A node that was shut down and is no
+ * longer in `conf` was removed on purpose, and is not reported. */
 const struct absence *absences_take_lost(struct absences *absences, const struct conf *conf,
                                          struct mono now);
 

@@ -23,7 +23,7 @@ struct keeper_link_handlers {
     void (*gone)(void *arg, const char *why);
     /* Builds the last will for one node, at the moment when it can be sent. */
     void (*will)(void *arg, uint8_t node, struct ipc_will *ret);
-    /* Receives the datagram of an IPC_OVERHEARD. May be NULL. */
+    /* Receives a datagram that the keeper captured ahead of the firewall. May be NULL. */
     void (*overheard)(void *arg, const uint8_t *bytes, size_t length);
     void *arg;
 };
@@ -49,21 +49,21 @@ struct keeper_link {
     uint16_t address_count;
     bool ended;       /* the link was lost because the keeper exited or stalled */
     bool silent;      /* the keeper has stalled */
-    unsigned silence; /* calls of keeper_link_watch() since its last sign of life */
+    unsigned silence; /* keeper_link_watch() calls since the keeper's last sign of life */
     bool awake;       /* IPC_AWAKE is unsent */
     bool stopped;     /* IPC_STOPPED is unsent; it goes last */
     uint64_t wills;   /* one bit per node whose last will is unsent */
     uint64_t sequence;
     uint64_t latest[VIPS_MAX];      /* the sequence number of each VIP's last request */
     uint64_t latest_sole[VIPS_MAX]; /* the same for keeper_link_sole() */
-    uint32_t epochs[VIPS_MAX];      /* for IPC_ADD; set before keeper_link_add() */
+    uint32_t epochs[VIPS_MAX];      /* sent with IPC_ADD; set before keeper_link_add() */
     struct ipc_message waiting[VIPS_MAX][KEEPER_SLOT_COUNT]; /* type 0 if empty */
     struct {
         bool waits;           /* IPC_SWITCH is unsent */
-        int error;            /* for IPC_SWITCH */
+        int error;            /* sent with IPC_SWITCH: 0, or -errno to refuse the reload */
         bool pending;         /* the keeper's messages still use the former configuration */
-        uint32_t vips;        /* slots with a removed or new VIP, ignored while `pending` */
-        uint8_t former_count; /* of VIPs */
+        uint32_t vips;        /* added or removed VIPs; ignored while `pending` */
+        uint8_t former_count; /* number of VIPs in the former configuration */
         uint16_t former_address_count;
     } change;
     struct keeper_link_handlers handlers;
@@ -75,24 +75,25 @@ int keeper_link_open(struct keeper_link *link, uv_loop_t *loop, int fd,
                      const struct keeper_link_handlers *handlers);
 void keeper_link_close(struct keeper_link *link);
 
-/* Send the requests of ipc/ipc.h. They never fail: what cannot be sent now is sent later. */
+/* These send the requests of ipc/ipc.h. They never fail: what cannot be sent now is sent later. */
 void keeper_link_add(struct keeper_link *link, uint8_t vip, struct mono until);
 void keeper_link_remove(struct keeper_link *link, uint8_t vip);
 void keeper_link_deadline(struct keeper_link *link, uint8_t vip, struct mono until);
 void keeper_link_sole(struct keeper_link *link, uint8_t vip, bool is_sole);
-/* Announces one address of the VIP, or ALL_ADDRESSES. Two unsent requests merge into the latter. */
+/* Announces one address of the VIP, or ALL_ADDRESSES. Unsent requests for two different addresses
+ * are merged into ALL_ADDRESSES. */
 void keeper_link_announce(struct keeper_link *link, uint8_t vip, uint16_t index);
-/* Sets the deadline of all VIPs held in mode available through the shared timer IPC_FD_DUE. Returns
- * false if there is no such timer. */
+/* Extends the deadline of all VIPs that this node holds with mode = "available", by setting the
+ * timer shared with the keeper (IPC_FD_DUE). Returns false if there is no such timer. */
 bool keeper_link_renew(struct keeper_link *link, struct mono until);
 void keeper_link_probe(struct keeper_link *link, uint8_t vip);
 void keeper_link_verify(struct keeper_link *link, uint8_t vip, uint16_t index);
-/* Sends a message that is useless when late, such as a link probe, or drops it if the socket is
- * full. */
+/* Sends a message now, or drops it if the socket is full. For messages that are useless when late,
+ * such as link probes. */
 void keeper_link_try(struct keeper_link *link, const struct ipc_message *message);
 void keeper_link_awake(struct keeper_link *link);
 void keeper_link_stopped(struct keeper_link *link);
-/* Deposits a last will for each node in the bit mask [SPEC R44]. */
+/* Gives the keeper a last will for each node in the bit mask [SPEC R44]. */
 void keeper_link_deposit(struct keeper_link *link, uint64_t nodes);
 
 /* Refuses the configuration that the parent has offered. `error` is -errno. */

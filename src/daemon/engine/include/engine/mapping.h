@@ -13,12 +13,12 @@
 #include "ipc/ipc.h"
 #include "ipc/setup.h"
 
-/* Fills `ret` for node `self`, except for the random incarnation and seed. */
+/* Fills `ret` for node `self`, except for the random fields `incarnation` and `seed`. */
 void mapping_core(const struct conf *conf, uint8_t self, struct core_config *ret);
 
 void mapping_reload(const struct conf_change *change, struct core_reload *ret);
 
-/* Initializes each VIP's IPC_LINK with only the interface name. */
+/* Initializes the IPC_LINK message stored for each VIP. Only the interface name is set. */
 void mapping_links(const struct ipc_setup *setup, struct ipc_message ret[static CONF_VIPS_MAX]);
 
 struct ip_address contacts_ip(const struct conf_address *address);
@@ -27,7 +27,7 @@ const char *contacts_text(const struct ip_address *ip, char text[static CONF_ADD
 
 void contacts_configure(const struct conf *conf, uint8_t self, struct discovery_config *ret);
 
-/* Lists the members that discovery wants in the configuration. */
+/* Lists the members that discovery has accepted, for adding to the configuration. */
 void contacts_members(const struct discovery *discovery, struct conf_members *ret);
 
 /* Returns the record's entry for the VIP with that id; NULL if there is none or `record` is

@@ -8,7 +8,8 @@
 #include "conf/conf.h"
 #include "core/core.h"
 
-/* Delay after keepalived releases a VIP. It kills its notify_stop script after one second. */
+/* Delay before notify scripts run after keepalived has released a VIP. keepalived kills its
+ * notify_stop script after one second. */
 #define VRRP_STATE_QUIET_NS (1500 * NS_PER_MS)
 
 struct vrrp_facts {
@@ -16,7 +17,7 @@ struct vrrp_facts {
     bool is_undecided; /* the daemon is starting or stopping, or a check has no result yet */
     bool is_faulty;    /* a check without a weight has failed, or an interface is down */
     bool is_foreign;   /* another program has the address, on this host or another */
-    bool has_stop;     /* a notify section handles STOP, so keepalived had such a script too */
+    bool has_stop;     /* a STOP script is configured, so keepalived probably had one too */
 };
 
 struct vrrp_state {

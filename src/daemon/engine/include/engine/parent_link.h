@@ -22,7 +22,7 @@ struct parent_link {
     struct channel channel;
     uint64_t reads; /* the sequence number of an unsent IPC_PARENT_READ, or 0 */
     struct parent_link_handlers handlers;
-    struct keyring keyring; /* the last one received; the caller locks and wipes it */
+    struct keyring keyring; /* the last keyring received; the caller locks and wipes it */
     union ipc_parent_message message;
 };
 
@@ -40,13 +40,14 @@ void parent_link_read(struct parent_link *link, uint64_t sequence);
 /* Asks the parent to restart the daemon, after an invalid message or the loss of the checker. */
 void parent_link_request_restart(const struct parent_link *link);
 
-/* Ask the parent to apply new members, or to choose this node's addresses again. A request is
- * dropped if the socket is full, so the caller must repeat it. */
+/* These ask the parent to apply a new member list, or to choose this node's addresses again. A
+ * request is dropped if the socket is full, so the caller must repeat it. */
 void parent_link_send_members(const struct parent_link *link, const struct ipc_members *members);
 void parent_link_rescan(const struct parent_link *link);
-/* Reports that this node has yielded its name. A reload follows if the node gets a new one. */
+/* Reports that this node has given up its name to another host. A reload follows if the node gets a
+ * new name. */
 void parent_link_yield(const struct parent_link *link);
-/* Reports an enum conf_activity. Returns false if the message was not sent. */
+/* Sends `activity`, an enum conf_activity value. Returns false if the message was not sent. */
 bool parent_link_activity(const struct parent_link *link, uint32_t activity);
 
 #endif

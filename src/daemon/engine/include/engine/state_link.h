@@ -14,24 +14,24 @@
 struct state_link {
     struct channel events_channel;
     struct channel files_channel;
-    struct ipc_event event; /* the inbox of `events_channel` */
-    struct ipc_saved reply; /* the inbox of `files_channel` */
+    struct ipc_event event; /* receive buffer of `events_channel` */
+    struct ipc_saved reply; /* receive buffer of `files_channel` */
     uv_timer_t patience;
     int events_fd; /* -1 if there is no state process */
     int drained_fd;
     struct events *events;
-    const char *path;         /* of state_dir, for the log */
+    const char *path;         /* the state directory, for log messages */
     struct ipc_drained order; /* the newest value to save */
-    uint64_t sent;            /* the sequence number of the order being written, or 0 */
-    bool is_pending;          /* `order` is unanswered and has not timed out */
+    uint64_t sent;            /* sequence number of the drain state being saved, or 0 */
+    bool is_pending;          /* saving `order` has neither finished nor timed out */
     int error;                /* the errno of saving `order`, or 0 */
     uint32_t epoch;           /* the newest value to save */
     uint32_t epoch_sent;
-    bool writes_epoch;                /* `epoch_sent` is unanswered */
+    bool writes_epoch;                /* `epoch_sent` is still being saved */
     struct ipc_saved_members members; /* the newest value to save */
     bool has_members;                 /* `members` is unsent */
-    bool writes_members;              /* the list that was sent is unanswered */
-    struct conf_identity identity;    /* the last one sent */
+    bool writes_members;              /* the member list last sent is still being saved */
+    struct conf_identity identity;    /* the identity last sent */
 };
 
 /* Starts receiving the events of earlier runs. First set `events`, `path` and the descriptors,
@@ -43,16 +43,16 @@ void state_link_close(struct state_link *link);
 /* Sends as many new events as the socket accepts. */
 void state_link_send_events(struct state_link *link);
 
-/* Saves whether the whole `node` is drained, and which `vips`. `is_pending` clears within a
- * timeout. */
+/* Saves whether the whole node is drained, and which VIPs are. `is_pending` stays set until the
+ * state process replies or the request times out. */
 void state_link_store_drained(struct state_link *link, const struct conf *conf, bool node,
                               uint32_t vips);
 
-/* Saves the epoch if it has changed [SPEC E1]. */
+/* Saves the epoch, the counter behind the metric of routed VIPs, if it has changed [SPEC E1]. */
 void state_link_store_epoch(struct state_link *link, uint32_t epoch);
 
-/* Saves the identity if it has changed. Call it repeatedly, because a full socket drops the
- * request. */
+/* Saves the node's identity if it has changed. Call this function repeatedly, because the request
+ * is dropped if the socket is full. */
 void state_link_store_identity(struct state_link *link, const struct conf_identity *identity);
 
 /* Saves the members. A newer list replaces an unsent one. */

@@ -97,7 +97,7 @@ struct udp {
     uint8_t socket_count;
     struct udp_socket sockets[CONF_PATHS_MAX];
     struct udp_socket listeners[2]; /* IPv4 and IPv6; see udp_beacon.c */
-    /* the cluster was open when the listeners were bound */
+    /* whether nodes could join by discovery when the listeners were bound */
     bool is_open;
     uint8_t buffers[UDP_BATCH][DATAGRAM_MAX + 1]; /* an extra byte reveals an overlong datagram */
 };
@@ -121,7 +121,7 @@ void udp_read_all(struct udp *udp, unsigned max);
 /* Sends to the peer on every path. */
 enum udp_sent udp_send(struct udp *udp, uint8_t peer, const struct datagram *datagram);
 
-/* Sends a beacon to one host. Errors are ignored, because beacons are repeated. */
+/* Sends a discovery beacon to one host. Errors are ignored, because beacons are repeated. */
 void udp_send_beacon(struct udp *udp, const struct conf_address *to,
                      const struct datagram *datagram);
 void udp_broadcast(struct udp *udp, const struct datagram *datagram);

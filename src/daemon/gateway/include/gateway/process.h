@@ -16,15 +16,15 @@
 struct gateway_setup {
     struct ipc_setup *setup; /* overwritten by each reload */
     int parent_fd;           /* see ipc/parent.h */
-    int checker_fd;          /* struct ipc_neighbour, both ways */
+    int checker_fd;          /* carries struct ipc_neighbour in both directions */
     int alive_fd;            /* see ipc/alive.h */
     struct privilege_user user;
 };
 
 bool gateway_is_needed(const struct conf *conf);
 
-/* Runs the process, in a fork that has CAP_NET_RAW. Returns its exit code: 0 once the parent has
- * closed its socket. */
+/* Runs the gateway prober, in a child process that has CAP_NET_RAW. Returns its exit code: 0 once
+ * the parent has closed its socket. */
 int gateway_main(const struct gateway_setup *setup);
 
 #endif

@@ -22,17 +22,18 @@ struct keeper_setup {
 };
 
 /*
- * Runs the keeper in a fork that has CAP_NET_ADMIN and CAP_NET_RAW. Removes leftovers of an earlier
- * run, then reports to the parent, which starts the engine. Returns the exit code: 0 after a clean
- * shutdown, which the parent's death also triggers.
+ * Runs the keeper in a child process that has CAP_NET_ADMIN and CAP_NET_RAW. Cleans up after an
+ * earlier run, then reports to the parent, which starts the engine. Returns the exit code: 0 after
+ * a clean shutdown. The keeper also shuts down cleanly if the parent dies.
  */
 int keeper_main(const struct keeper_setup *setup);
 
 /* Removes leftovers of an earlier run, and nothing else. Returns 0, or -errno after logging it. */
 int keeper_clean_up(const struct conf *conf);
 
-/* Removes the guard tables that killed keepers left for `mac`, and the addresses that they cover.
- * Needs no configuration, and spares the tables of a running keeper. Returns 0 or -errno. */
+/* Removes the nftables guard tables (see mac_rules.h) left by killed keepers, and the addresses
+ * listed in them. Needs no configuration and skips a running keeper's tables. Returns 0 or
+ * -errno. */
 int keeper_remove_guards(void);
 
 #endif

@@ -19,8 +19,8 @@
 #include <stdint.h>
 
 enum vip_phase {
-    VIP_ABSENT,  /* the keeper has none of its addresses in the kernel */
-    VIP_HELD,    /* its addresses were added at the engine's request */
+    VIP_ABSENT,  /* none of the VIP's addresses is in the kernel */
+    VIP_HELD,    /* the addresses were added at the engine's request */
     VIP_LEAVING, /* removal failed and will be retried */
 };
 
@@ -48,12 +48,12 @@ struct vip {
     uint64_t kernel_lease_ns; /* 0: the addresses never expire */
     uint64_t lateness_ns;     /* how late the kernel may expire an address; 0: ignored */
     uint64_t sole_end;        /* sequence of an unanswered IPC_SOLE_END; 0: none */
-    uint64_t contested_ns;    /* the deadline when a conflict was last seen */
+    uint64_t contested_ns;    /* value of deadline_ns at the last address conflict */
     uint64_t probed_ns;       /* last conflict probe after the deadline */
     bool is_sole;             /* no other node could take the VIP [SPEC R48] */
-    bool is_lease_fixed;      /* kernel_lease is set: extend only the deadline */
+    bool is_lease_fixed;      /* kernel_lease is configured, so is_sole does not extend it */
     bool too_long;            /* the lifetime is outdated: renew at once */
-    bool loss_unreported;     /* VIP_LEAVING: report the loss once removed */
+    bool loss_unreported;     /* VIP_LEAVING: send IPC_LOST once the removal succeeds */
     bool check_order;         /* the host's addresses may have changed */
     struct {
         uint64_t renewed_ns;
@@ -79,8 +79,8 @@ void vip_set_kernel_lease(struct vip *vip, uint32_t kernel_lease_s, uint64_t lat
  * left, VIP_FOR_EVER if unlimited. */
 uint32_t vip_lifetime_s(const struct vip *vip, uint64_t deadline_ns, uint64_t now_ns);
 
-/* Returns the time before which the kernel must receive `lifetime_s`. Set any later, the lifetime
- * would outlast the deadline. */
+/* Returns the time by which the request that sets `lifetime_s` must reach the kernel. If it arrived
+ * later, the address would outlive the deadline. */
 uint64_t vip_send_before_ns(const struct vip *vip, uint64_t deadline_ns, uint32_t lifetime_s);
 
 /* Records that all addresses were added at `now_ns`. */
@@ -89,15 +89,17 @@ void vip_held(struct vip *vip, uint64_t now_ns, uint64_t deadline_ns);
 /* Moves the deadline. Has no effect unless the VIP is held. */
 void vip_set_deadline(struct vip *vip, uint64_t deadline_ns);
 
-/* Starts or ends the extension of a held VIP's timers, and makes a renewal due at once. */
+/* Records whether this is the only node that can hold the VIP, in which case the deadline and the
+ * address lifetime are extended. Makes a renewal due at once. */
 void vip_set_sole(struct vip *vip, bool is_sole);
 
-/* Records an address conflict, which cancels the extension of the current deadline. */
+/* Records an address conflict. The VIP is then not kept past its current deadline, even if no other
+ * node could take it. */
 void vip_contest(struct vip *vip);
 bool vip_is_contested(const struct vip *vip);
 
-/* Returns the time of the next conflict probe, or UINT64_MAX. Probes are `spacing_ns` apart while
- * the deadline is being extended. */
+/* Returns the time of the next probe for address conflicts, or UINT64_MAX. Probes are sent every
+ * `spacing_ns` while the VIP is kept past its deadline. */
 uint64_t vip_probe_ns(const struct vip *vip, uint64_t spacing_ns);
 
 /* Records that all addresses are gone, and stops renewals and announcements. */
@@ -109,7 +111,7 @@ void vip_leaving(struct vip *vip, uint64_t now_ns);
 /* Records the start of a renewal. vip_shortened() records a batch with a shorter lifetime. */
 void vip_renewed(struct vip *vip, uint64_t now_ns, uint32_t lifetime_s);
 void vip_shortened(struct vip *vip, uint32_t lifetime_s);
-/* Reverts to the previous renewal after an incomplete one. */
+/* Restores the previous renewal time and lifetime, because a renewal did not complete. */
 void vip_not_renewed(struct vip *vip);
 
 /* Returns the action due at `now_ns`; removal takes precedence over renewal. */
@@ -118,7 +120,8 @@ enum vip_due vip_due(const struct vip *vip, uint64_t now_ns);
 /* Returns when vip_due() next has an action, or UINT64_MAX. */
 uint64_t vip_next_ns(const struct vip *vip, uint64_t now_ns);
 
-/* True if the VIP is held and neither timer has expired, so it may be announced. */
+/* True if the VIP may be announced: it is held, and neither its deadline nor its address lifetime
+ * has expired. */
 bool vip_may_claim(const struct vip *vip, uint64_t now_ns);
 
 /* Starts or restarts a sweep of all addresses. */
@@ -126,7 +129,7 @@ void sweep_start(struct sweep *sweep);
 /* Starts a sweep of one address. A running full sweep continues; sweeps of two different addresses
  * become a full one. */
 void sweep_start_of(struct sweep *sweep, uint16_t index);
-/* Starts the second pass of an announcement sweep. */
+/* Starts the second pass of an announcement, which is sent by unicast to the gateway. */
 void sweep_start_to_gateway(struct sweep *sweep);
 /* Returns the index after the sweep's last address. */
 uint16_t sweep_end(const struct sweep *sweep, uint16_t address_count);

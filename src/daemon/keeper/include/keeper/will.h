@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * will: the engine's last will is one datagram per peer that says "this incarnation has ended"
+ * will: the engine's last will is one datagram per peer that says "this engine process has ended"
  * [SPEC R44]. The engine prepares the datagrams; the keeper stores them, and sends them to the
  * configured addresses if the engine exits unexpectedly.
  *

@@ -22,7 +22,7 @@
 #include "launch/privilege.h"
 
 struct state_setup {
-    const char *path; /* of state_dir */
+    const char *path; /* the state directory */
     const char *cluster;
     int directory;
     int events_fd;  /* see ipc/state.h */
@@ -32,8 +32,9 @@ struct state_setup {
     struct privilege_user user;
 };
 
-/* Runs vipgossip-state in a fork, and returns its exit code once the engine has exited and all is
- * written. The process outlives a killed parent, so that the events of a crash are saved. */
+/* Runs vipgossip-state in a forked child, and returns its exit code once the engine has exited and
+ * everything is written. The process outlives a killed parent, so that the events of a crash are
+ * saved. */
 int state_main(const struct state_setup *setup);
 
 struct drained {
@@ -44,17 +45,18 @@ struct drained {
 };
 
 /* Opens state_dir, creating its last component if necessary, and reads "drained". Failing to create
- * the directory matters only once the node is drained. An unreadable file is logged and returns -1,
- * because the node would otherwise start undrained. */
+ * the directory matters only once the node is drained. If the file is unreadable, logs that and
+ * returns -1, because the node would otherwise start undrained. */
 int drained_open(struct drained *drain, const struct conf *conf);
 int drained_write(int directory, const char *text, size_t length);
 
-/* Failures are only logged: the peers also report the epoch, and losing it slows down just one
- * failover. A missing epoch reads as 0. `path` names state_dir in the log. */
+/* These read and write the epoch, from which the metric of routed VIPs is derived. Failures are
+ * only logged: the peers also report the epoch, and losing it slows down just one failover. A
+ * missing epoch reads as 0. `path` names state_dir in the log. */
 uint32_t epoch_file_read(int directory, const char *path);
 void epoch_file_write(int directory, const char *path, uint32_t epoch);
 
-/* Fills in name, machine and standing, or zeroes them if this cluster has no valid file. */
+/* Reads the node's saved identity. Zeroes `ret` if there is no valid file for this cluster. */
 void identity_file_read(const struct conf *conf, struct conf_identity *ret);
 int identity_file_write(int directory, const char *cluster, const struct conf_identity *identity);
 

@@ -22,7 +22,7 @@ struct cursor {
 };
 
 enum cursor_kind {
-    CURSOR_INVALID, /* also extensions */
+    CURSOR_INVALID, /* includes msgpack's extension types */
     CURSOR_NIL,
     CURSOR_BOOL,
     CURSOR_UINT,
@@ -35,8 +35,8 @@ enum cursor_kind {
 };
 
 struct cursor_head {
-    /* The value, as two's complement or IEEE 754 bits where that applies; or the number of bytes,
-     * elements or pairs that follow. */
+    /* The value itself (two's complement for integers, IEEE 754 bits for floats), or the number of
+     * bytes, elements or pairs that follow. */
     uint64_t number;
     enum cursor_kind kind;
     uint8_t width;   /* bytes that encoded `number` after the type byte */
@@ -54,7 +54,8 @@ static inline bool cursor_is_done(const struct cursor *cursor)
     return !cursor->failed && cursor->at == cursor->end;
 }
 
-/* Reads the head of the next value, in any form. Returns CURSOR_INVALID on failure. */
+/* Reads the type and the number of the next value, in any encoding. Returns CURSOR_INVALID on
+ * failure. */
 struct cursor_head cursor_next(struct cursor *cursor);
 /* Consumes and returns `length` bytes, such as the body of a string. Returns NULL on failure. */
 const uint8_t *cursor_take(struct cursor *cursor, uint64_t length);

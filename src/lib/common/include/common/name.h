@@ -18,15 +18,15 @@ uint32_t name_id(const char *name);
 /* How closely two names match; greater is closer. */
 enum name_match {
     NAME_OTHER,
-    NAME_SHORT, /* one is the other without its domain, in any case */
+    NAME_SHORT, /* one is the other without its domain, ignoring case */
     NAME_CASE,  /* they differ only in case */
     NAME_EXACT,
 };
 
 enum name_match name_match(const char *a, const char *b);
 
-/* Writes the name of a second host called `name`: "pi.example.org" becomes "pi-1a2b3c.example.org",
- * with the last three bytes of `machine`. A long name is shortened to fit `size`, at least 16. */
+/* Derives a name for a second host called `name` from the last three bytes of `machine`:
+ * "pi.example.org" becomes "pi-1a2b3c.example.org". Shortens it to fit `size` (at least 16). */
 void name_alias(const char *name, uint64_t machine, char *ret, size_t size);
 
 /* Returns true if name_alias() could have derived `alias` from a name that matches `name`. */

@@ -17,10 +17,8 @@
 
 #define SPAN_TOO_LONG INT64_MAX
 
-/*
- * Parses a duration: a whole number without a leading 0, and then ms, s, sec, m, min, h, d or w.
- * Returns milliseconds, SPAN_TOO_LONG for more than nine digits, or -1 if `text` is no duration.
- */
+/* Parses a duration: a whole number without a leading 0, followed by ms, s, sec, m, min, h, d or w.
+ * Returns milliseconds, SPAN_TOO_LONG for more than nine digits, or -1 if `text` is invalid. */
 int64_t span_parse_ms(const char *text);
 
 #endif

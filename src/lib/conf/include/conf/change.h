@@ -12,7 +12,7 @@
 struct conf_change {
     uint64_t nodes;
     uint32_t vips;   /* a VIP on another interface counts as replaced */
-    uint32_t checks; /* likewise a check that tests something else */
+    uint32_t checks; /* a check that tests something else counts as replaced */
 };
 
 struct conf_reload {

@@ -16,7 +16,7 @@
 
 #define CONF_NODES_MAX     64
 #define CONF_VIPS_MAX      32
-#define CONF_ADDRESSES_MAX 1000 /* of all VIPs together */
+#define CONF_ADDRESSES_MAX 1000 /* total for all VIPs */
 #define CONF_PATHS_MAX     4    /* addresses of one node */
 #define CONF_JOIN_MAX      64   /* entries of `join` */
 #define CONF_NAME_MAX      63   /* bytes of a name, without the NUL */
@@ -29,9 +29,9 @@
 #define CONF_KEY_BYTES        32
 #define CONF_MAC_BYTES        6
 #define CONF_CHECKS_MAX       32
-#define CONF_ROUTES_MAX       64   /* of all VIPs together */
-#define CONF_NOTIFIES_MAX     160  /* of all VIPs together */
-#define CONF_ARGUMENTS_MAX    64   /* of a check or the hook, including the program */
+#define CONF_ROUTES_MAX       64   /* total for all VIPs */
+#define CONF_NOTIFIES_MAX     160  /* total for all VIPs */
+#define CONF_ARGUMENTS_MAX    64   /* per check or hook, including the program */
 #define CONF_WORDS_BYTES      8192 /* text of all checks and the hook */
 /* preempt_delay = never: a hundred years. */
 #define CONF_DELAY_NEVER_NS   UINT64_C(3155760000000000000)
@@ -42,7 +42,7 @@
 /* An IPv4 or IPv6 address in network byte order. IPv4 uses the first four bytes; the rest are 0. */
 struct conf_address {
     uint8_t family; /* AF_INET or AF_INET6 */
-    uint8_t prefix; /* 32 or 128 unless configured; always so for the address of a node */
+    uint8_t prefix; /* 32 or 128, unless configured; a node's address never has another prefix */
     uint8_t bytes[16];
 };
 
@@ -72,17 +72,17 @@ struct conf_node {
     char name[CONF_NAME_MAX + 1]; /* as in the file, or the address in canonical form */
     struct conf_address addresses[CONF_PATHS_MAX];
     uint8_t address_count;
-    uint8_t further_count; /* this node: last addresses, used only for seeds or members */
+    uint8_t further_count; /* local node: how many trailing addresses send no broadcasts */
     uint8_t rank;          /* position in the file after a reload (conf/slots.h); else 0 */
     uint8_t priority;      /* 1..255 */
     bool witness;
     bool has_public_key;
     uint8_t public_key[CONF_KEY_BYTES];
     bool joined;        /* discovered at run time; its addresses are not configured */
-    uint64_t swarm_key; /* of a joined node: its key in a Docker Swarm [SPEC F7]; 0: none */
+    uint64_t swarm_key; /* identifies a joined node in a Docker Swarm [SPEC F7]; 0: none */
 };
 
-/* The settings for a node name, whether or not such a node has joined. */
+/* The settings configured for a node name, even if no node of that name has joined. */
 struct conf_settings {
     char name[CONF_NAME_MAX + 1];
     uint8_t priority; /* 0: not set */
@@ -98,7 +98,7 @@ enum conf_name_standing {
     CONF_NAME_STANDING_COUNT,
 };
 
-/* This host's identity if it joins an open cluster unlisted [SPEC J21]; otherwise all zero. */
+/* This host's identity in an open cluster that does not list it [SPEC J21]; otherwise all zero. */
 struct conf_identity {
     uint64_t machine;             /* one of its MAC addresses, or the hash of an address */
     char name[CONF_NAME_MAX + 1]; /* the name that this host wants */
@@ -126,28 +126,28 @@ struct conf_notify {
 
 struct conf_vip {
     char name[CONF_NAME_MAX + 1];
-    char interface[16];            /* empty: that of the connected route to the first address */
+    char interface[16];            /* empty: the interface whose subnet has the first address */
     char group[CONF_NAME_MAX + 1]; /* VIPs of a group stay on one node; empty: no group */
-    uint16_t address_first;        /* into conf.addresses */
+    uint16_t address_first;        /* index into conf.addresses */
     uint16_t address_count;
-    uint8_t route_first; /* into conf.routes */
+    uint8_t route_first; /* index into conf.routes */
     uint8_t route_count;
     uint8_t rank; /* see conf_node.rank */
     enum conf_mode mode;
     bool preempt;
     bool preempt_equal;   /* a candidate of equal priority may preempt the holder */
-    uint8_t notify_first; /* into conf.notifies */
+    uint8_t notify_first; /* index into conf.notifies */
     uint8_t notify_count;
     bool fail_open; /* defaults to the top-level value */
     uint64_t preempt_delay_ns;
     uint64_t lease_ns;
     uint32_t kernel_lease_s; /* whole seconds; 0: off, the address has no lifetime */
-    bool has_kernel_lease;   /* the key is set, so a sole holder does not extend the lifetime */
+    bool has_kernel_lease;   /* set explicitly, so a sole holder does not extend the lifetime */
     uint64_t announce_refresh_ns;
     uint64_t keep_connections_ns; /* how long a former holder serves after a switchover */
-    bool keep_only_on_drain;      /* keep_connections is not set; a drain sets the duration */
+    bool keep_only_on_drain;      /* keep_connections is not set; a drain gives the duration */
     bool allow_two_servers;       /* permits keep_connections in mode quorum */
-    bool tickle;                  /* a new holder resets the connections of a dead one */
+    bool tickle;                  /* after a failover, reset the old holder's connections */
     bool source;                  /* the VIP may be the source address of outgoing traffic */
     bool has_mac;
     uint8_t mac[CONF_MAC_BYTES];      /* moves with the VIP; all 0 without has_mac */
@@ -158,7 +158,7 @@ struct conf_vip {
     bool is_restricted;               /* `nodes` is set */
     uint8_t own_priority;             /* `priority`, which applies to the local node; 0: not set */
     uint64_t named_candidates;        /* like `candidates`, but indexed like conf.settings */
-    uint8_t named_priority[CONF_NODES_MAX]; /* from node sections, indexed likewise; 0: not set */
+    uint8_t named_priority[CONF_NODES_MAX]; /* from node sections, by conf.settings; 0: unset */
 };
 
 enum conf_check_kind {
@@ -179,15 +179,15 @@ struct conf_check {
     char name[CONF_NAME_MAX + 1];
     uint8_t rank; /* see conf_node.rank */
     uint8_t kind; /* enum conf_check_kind */
-    uint8_t rise; /* consecutive results */
+    uint8_t rise; /* consecutive results needed to change state */
     uint8_t fall;
     bool rise_at_start;   /* false: the first success after startup is enough */
-    bool role;            /* decides where its VIPs belong, not whether the node is healthy */
+    bool role;            /* selects the node for its VIPs; does not affect node health */
     int16_t weight;       /* added to the priority on failure; 0: the node turns unhealthy */
     uint32_t vips;        /* one bit per VIP that the check applies to; 0: all */
-    uint64_t interval_ns; /* from start to start */
+    uint64_t interval_ns; /* from the start of one run to the start of the next */
     uint64_t timeout_ns;
-    uint64_t grace_ns;           /* http: no response still passes this long after a success */
+    uint64_t grace_ns;           /* http: tolerate no response for this long after a success */
     struct conf_words target;    /* the value of the key that selects the kind */
     struct conf_words user;      /* exec: the user that vipgossip-scripts runs it as */
     struct conf_words socket;    /* http: a Unix socket; container: the Docker socket */
@@ -204,7 +204,7 @@ struct conf_check {
 
 struct conf {
     char file[CONF_PATH_MAX + 1]; /* absolute path of the regular file that was read, or empty */
-    int64_t file_mtime_ms;        /* of that file, taken before reading */
+    int64_t file_mtime_ms;        /* that file's mtime, taken before reading */
     char cluster[CONF_NAME_MAX + 1];
     char key_file[CONF_PATH_MAX + 1];
     char node_key_file[CONF_PATH_MAX + 1];  /* empty: derived from the cluster key */
@@ -215,7 +215,7 @@ struct conf {
     char key_text[256]; /* VIPGOSSIP_KEY, in place of key_file; wiped once the keys are read */
     uint16_t port;
     uint8_t self_priority; /* VIPGOSSIP_PRIORITY, or 0; applied by conf_set_self() */
-    uint8_t own_priority;  /* the top-level `priority`, or 0; applied likewise */
+    uint8_t own_priority;  /* the top-level `priority`, or 0; applied by conf_set_self() */
     bool is_open;          /* any host that has the key may join; see conf/members.h */
     struct conf_words join;
     struct conf_words heartbeat_interfaces; /* in addition to those of the VIPs */
@@ -241,7 +241,7 @@ struct conf {
     struct conf_address addresses[CONF_ADDRESSES_MAX];
     struct conf_route routes[CONF_ROUTES_MAX];
     struct conf_words hook; /* program and arguments; count 0: none */
-    uint32_t hook_id;       /* name_id() of the hook's program; the engine is not sent `words` */
+    uint32_t hook_id;       /* name_id() of the hook's path, as the engine gets no `words` */
     bool hook_is_cloud;     /* the hook is vipgossip-cloud */
     uint64_t hook_timeout_ns;
     uint8_t notify_count;
@@ -267,11 +267,11 @@ int conf_read_file(const char *path, const char *self_name, struct conf *ret,
 
 /* Returns true if VIPGOSSIP_PEERS or VIPGOSSIP_CONFIG is set, which rules out a file. */
 bool conf_environment_is_used(void);
-/* Returns the name of whichever of those two variables is set. */
+/* Returns "VIPGOSSIP_CONFIG" if that variable is set, and otherwise "VIPGOSSIP_PEERS". */
 const char *conf_environment_cause(void);
 
-/* Writes a note that lists the ignored variables, or returns false if there are none. With a
- * `file`, these are all but VIPGOSSIP_NODE; with NULL, those that Kubernetes sets for a service. */
+/* Writes a note that lists the ignored variables, or returns false if there are none. If `file` is
+ * given, all but VIPGOSSIP_NODE are ignored; otherwise, only Kubernetes service variables. */
 bool conf_environment_ignored(const char *file, char *text, size_t size);
 
 /* Like conf_read_file(), but reads environment variables. */
@@ -311,14 +311,14 @@ bool conf_has_vip_address(const struct conf *conf, const struct conf_address *ad
 /* Returns true for fe80::/10, where the same address may be a different host on each link. */
 bool conf_address_is_link_local_v6(const struct conf_address *address);
 
-/* Returns the VIP that has the address, or NULL; of several, the one on `interface` if any. */
+/* Returns the VIP that has the address, or NULL. If several do, prefers the one on `interface`. */
 const struct conf_vip *conf_find_vip(const struct conf *conf, const struct conf_address *address,
                                      const char *interface);
 
 /* Returns true if VIPs on several interfaces have this address. */
 bool conf_address_is_ambiguous(const struct conf *conf, const struct conf_address *address);
 
-/* Returns the VIP's interface if its first address alone does not identify it, or else "". */
+/* Returns the VIP's interface if another VIP has the same link-local first address, or else "". */
 const char *conf_vip_zone(const struct conf *conf, const struct conf_vip *vip);
 
 bool conf_vip_has_family(const struct conf *conf, const struct conf_vip *vip, uint8_t family);
@@ -344,7 +344,7 @@ const char *conf_check_kind_name(enum conf_check_kind kind);
 
 /* Returns "MASTER", "BACKUP", "FAULT" or "STOP". */
 const char *conf_notify_state_name(enum conf_notify_when state);
-/* Returns true if the section is called in that state. */
+/* Returns true if the notify section's program runs in that state. */
 bool conf_notify_is_for(const struct conf_notify *notify, enum conf_notify_when state);
 
 /* Returns true if there is a check, a hook, a notify section or a service. */
@@ -367,21 +367,21 @@ int conf_node_called(const struct conf *conf, const char *name);
 
 /*
  * Returns true if datagrams are sent from the local address `from` to the peer's address `to` (both
- * indexes). If the nodes have equally many addresses of the family, these are paired in order, one
- * pair per network. Otherwise all combinations are used, so that a missing address does not silence
- * the rest. For a discovered peer, two addresses that are nearest to each other by prefix are
- * always a path.
+ * indexes). If both nodes have the same number of addresses in the family, they are paired in
+ * order, one pair per network. Otherwise all combinations are used, so that a missing address does
+ * not break the other paths. For a discovered peer, the two addresses with the longest common
+ * prefix are always paired.
  */
 bool conf_is_path(const struct conf_node *own, unsigned from, const struct conf_node *peer,
                   unsigned to);
 
 /*
  * Hashes the settings that must match on all nodes: the names of nodes and VIPs, and the keys with
- * a `hash` in conf_keywords. The order in the file does not matter. In an open cluster, nodes count
- * only as names in a VIP's `nodes`.
+ * a `hash` in conf_keywords. The order in the file does not matter. In an open cluster, a node's
+ * name is hashed only if a VIP lists it in `nodes`.
  */
 uint32_t conf_hash(const struct conf *conf);
-/* Prints those settings in sorted lines, for comparing nodes with diff, and then `join`. */
+/* Prints the hashed settings as sorted lines, for comparing nodes with diff, followed by `join`. */
 void conf_print_hashed(const struct conf *conf, FILE *out);
 
 /*
@@ -392,7 +392,8 @@ void conf_print_hashed(const struct conf *conf, FILE *out);
  */
 uint64_t conf_vip_lateness_ns(const struct conf_vip *vip);
 
-/* The shortest lease for which that guarantee holds even while other programs change addresses. */
+/* The shortest lease with which the kernel removes an address in time even while other programs
+ * change addresses. */
 #define CONF_LEASE_FROZEN_NS UINT64_C(2500000000)
 
 /* Returns how long a release of the VIP may wait for its units to stop; 0 in mode available. */

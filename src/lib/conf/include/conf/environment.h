@@ -26,9 +26,9 @@ typedef void conf_noter(void *arg, const char *text);
  * or NULL if the environment is the configuration. */
 void conf_environment_notes(const char *file, conf_noter *note, void *arg);
 
-/* If the environment is the configuration but has no key, writes a message that offers one, and
- * returns true. The key is saved in `directory`, unless that is NULL, and is offered again
- * later. */
+/* If the configuration comes from the environment but has no key, writes a message that suggests a
+ * generated key, and returns true. Unless `directory` is NULL, the key is saved there, so that the
+ * next start suggests the same one. */
 bool conf_environment_offer_key(const char *directory, char *text, size_t size);
 
 /* Overwrites the variables that hold a key or password; /proc would show them even after

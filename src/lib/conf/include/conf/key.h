@@ -32,13 +32,13 @@ int conf_key_parse(const char *text, size_t length, uint8_t ret_key[static CONF_
  * order marks and # comments, and adds the skipped lines to `*line`. */
 const char *conf_key_next(const char *text, size_t *ret_length, int *line);
 
-/* Returns true below /run/secrets, where Docker creates files with the fixed mode 0444. */
+/* Returns true for a path in /run/secrets, where Docker creates files with the fixed mode 0444. */
 bool conf_key_path_is_secret(const char *path);
 
-/* Returns true if others have access to a file with a secret, or if its group may change it. */
+/* Returns true if a key file's mode gives any access to others, or write access to the group. */
 bool conf_key_is_exposed(const char *path, mode_t mode);
 
-/* Detects UTF-16, with or without a byte order mark, which Notepad may save a file as. */
+/* Detects UTF-16, with or without a byte order mark. Notepad may save files in this encoding. */
 bool conf_is_utf16(const char *text, size_t length);
 
 #define CONF_KEY_TEXT 45

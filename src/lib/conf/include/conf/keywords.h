@@ -12,7 +12,7 @@
 #define CONF_KEYWORDS_MAX    128 /* rows in the table */
 #define CONF_SOCKET_PATH_MAX 107 /* sun_path of sockaddr_un, without the NUL */
 
-/* In parsing order: a section may refer to those before it, wherever they are in the file. */
+/* In parsing order. A section may refer to earlier kinds, wherever they are in the file. */
 enum conf_section {
     CONF_SECTION_TOP,
     CONF_SECTION_NODE,
@@ -39,7 +39,7 @@ enum conf_type {
     CONF_TYPE_PATH,
     CONF_TYPE_INTERFACE,
     CONF_TYPE_PROGRAM,
-    /* Types of a single key (conf_setting.c). */
+    /* Types that are specific to one key (conf_setting.c). */
     CONF_TYPE_JOIN,
     CONF_TYPE_HEARTBEAT_INTERFACE,
     CONF_TYPE_HOOK,
@@ -84,14 +84,14 @@ enum conf_storage {
 
 enum conf_keyword_flag {
     CONF_LIST = 1 << 0,
-    CONF_RESTART = 1 << 1,      /* a reload refuses a change (node keys: on the local node) */
+    CONF_RESTART = 1 << 1,      /* a change needs a restart (node keys: only the local node's) */
     CONF_HASH_IF_SET = 1 << 2,  /* not hashed while zero, as older releases lack it [SPEC D9] */
-    CONF_SELECTS_KIND = 1 << 3, /* gives the check its kind */
+    CONF_SELECTS_KIND = 1 << 3, /* the key determines the kind of check */
     CONF_HTTPS_ONLY = 1 << 4,
     CONF_KEEPS_RESULT = 1 << 5, /* a check keeps its result when a reload changes this key */
     CONF_SHOW = 1 << 6,         /* a report shows the value */
-    CONF_SHOW_URL = 1 << 7,     /* ...but without credentials and query */
-    CONF_SHOW_PROGRAM = 1 << 8, /* ...but without arguments */
+    CONF_SHOW_URL = 1 << 7,     /* a report shows it without credentials and query */
+    CONF_SHOW_PROGRAM = 1 << 8, /* a report shows it without arguments */
 };
 
 struct conf_range {
@@ -102,11 +102,11 @@ struct conf_keyword {
     const char *name;
     enum conf_section section;
     enum conf_storage storage;
-    size_t offset; /* of the field, in the struct of the section */
+    size_t offset; /* offset of the field in the section's struct */
     size_t size;
     enum conf_type type;
     unsigned flags;
-    struct conf_range range;   /* of a number, a duration in ns, or the length of a path */
+    struct conf_range range;   /* limits of a number, a duration in ns, or a path's length */
     const char *preset;        /* the default, as it would be written; NULL: zero, or computed */
     const char *required;      /* an example of the value, if the key must be set */
     const char *variable;      /* the environment variable that takes the same value */
@@ -115,7 +115,7 @@ struct conf_keyword {
 };
 
 extern const struct conf_section_syntax conf_sections[CONF_SECTION_COUNT];
-/* Ends with a row without a name. */
+/* The last row has a NULL name. */
 extern const struct conf_keyword conf_keywords[];
 
 /* Returns the row of a key, which must exist. */

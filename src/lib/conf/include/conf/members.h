@@ -59,16 +59,17 @@ enum conf_activity {
     CONF_REFUSED
 };
 
-/* Returns true if renaming the local node to `name` would cost it a configured priority or VIP. */
+/* Returns true if the local node, renamed to `name`, would lose a configured priority or no longer
+ * be a candidate for a VIP. */
 bool conf_name_loses(const struct conf *conf, unsigned self, const char *name,
                      enum conf_activity activity);
 
-/* Returns true if the running node should adopt the new host name, which releases its VIPs. */
+/* Returns true if the running node should adopt the new host name. Renaming releases its VIPs. */
 bool conf_name_is_better(const struct conf *conf, unsigned self, const char *name,
                          enum conf_activity activity);
 
-/* Returns true if the node stays a witness whichever nodes join. Only then can it run without the
- * privileges and processes of a holder. */
+/* Returns true if the node remains a witness no matter which nodes join. Only then can it run
+ * without the privileges and processes that a holder needs. */
 bool conf_stays_witness(const struct conf *conf, unsigned slot);
 
 /* Ranks the nodes by name, so that all nodes of an open cluster list them in the same order. */

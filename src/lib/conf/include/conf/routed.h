@@ -28,7 +28,7 @@ static inline bool conf_needs_join(const struct conf *conf, const struct conf_vi
     for (unsigned i = 0; i < conf->node_count; i++)
         has_peers |= !conf->nodes[i].joined && conf->nodes[i].address_count > 0;
     for (unsigned i = 0; i < conf->check_count; i++)
-        has_peers |= conf->checks[i].kind == CONF_CHECK_DOCKER; /* swarm managers serve as seeds */
+        has_peers |= conf->checks[i].kind == CONF_CHECK_DOCKER; /* swarm managers are known peers */
     return !has_peers && conf_is_routed(vip->interface);
 }
 

@@ -25,7 +25,7 @@ bool identity_host_name(char ret[static CONF_NAME_MAX + 1]);
  */
 int identity_find(struct conf *conf, const struct conf_node *former, struct conf_error *error);
 
-/* Like identity_find(), for a running node that has resolved its seeds. */
+/* Like identity_find(), for a running node that has resolved the host names in `join`. */
 int identity_update(struct conf *conf, struct own_seeds seeds, struct conf_error *error);
 
 #endif

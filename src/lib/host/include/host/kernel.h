@@ -20,7 +20,8 @@
 
 #define KERNEL_MAC_BYTES 6
 
-/* A former holder parks a VIP on a device named with this prefix and six hexadecimal digits. */
+/* Prefix of a parking device's name, followed by six hexadecimal digits. A former holder keeps the
+ * VIP's address on that device to serve its open connections. */
 #define KERNEL_PARKING_PREFIX "vipgossip"
 
 /* The loopback interface's index, in every network namespace. */
@@ -34,7 +35,7 @@ struct kernel_address {
     uint32_t flags;
     uint32_t metric;  /* 0: none */
     uint32_t valid_s; /* lifetime; UINT32_MAX: unlimited */
-    bool is_parked;   /* on a parking device */
+    bool is_parked;   /* on a device named KERNEL_PARKING_PREFIX... */
 };
 
 struct kernel_link {
@@ -86,8 +87,8 @@ bool kernel_address_parse(struct nlmsghdr *message, struct kernel_address *ret);
  * message. */
 bool kernel_link_parse(struct nlmsghdr *message, struct kernel_link *ret);
 
-/* True for a kind of master that consumes its ports' frames, so that IP does not work on the ports.
- * A VRF is not one. */
+/* True for a kind of master device, such as a bridge or bond but not a VRF, that consumes its
+ * ports' frames, so that IP does not work on the ports. */
 bool kernel_is_switch(const char *kind);
 
 /* Parses RTM_NEWNETCONF. Returns true if the interface forwards packets. */
@@ -106,8 +107,9 @@ bool kernel_address_looks_ours(const struct kernel_address *address);
 
 bool kernel_name_is_parking(const char *name);
 
-/* True for an address that only serves kept connections: a parked one, or one that an earlier
- * release left on lo. No other program puts a deprecated address with a lifetime there. */
+/* True for an address that a former holder keeps only for its open connections: on a parking
+ * device, or on lo if an older vipgossip put it there. No other program puts a deprecated address
+ * with a lifetime on lo. */
 bool kernel_address_is_parked(const struct kernel_address *address);
 
 /* True if `release` ("5.10.0-28-amd64") is at least major.minor, or cannot be parsed. */
@@ -132,8 +134,8 @@ struct kernel_copy {
     bool isolated; /* see struct kernel_link */
     /* The VIP's interface. */
     bool is_routed;   /* not Ethernet, so ARP does not attract the traffic */
-    bool is_assigned; /* lo, with vipgossip-cloud directing the traffic */
-    long arp_ignore;  /* the maximum of its own sysctl and that of `all` */
+    bool is_assigned; /* lo, and vipgossip-cloud directs the traffic */
+    long arp_ignore;  /* the greater of its own sysctl and that of `all` */
 };
 
 /* True if this copy attracts no traffic. */

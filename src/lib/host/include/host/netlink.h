@@ -24,7 +24,7 @@ struct netlink {
     int protocol;
     uint32_t sequence;
     uint32_t port;       /* port ID of `requests`, which appears in the notifications it causes */
-    unsigned dump_tries; /* attempts at an interrupted dump; each takes about 1 ms */
+    unsigned dump_tries; /* limit for repeating an interrupted dump; each takes about 1 ms */
 };
 
 /* Opens the sockets. Returns 0 or -errno; netlink_close() is safe in either case. */

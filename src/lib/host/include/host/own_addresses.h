@@ -24,9 +24,9 @@ struct own_view {
 };
 
 /*
- * Gives `self` an address on each VIP's link, then one on each other interface that reaches a seed
- * or a member. Leaves `self` unchanged if there is no usable address. Returns false if a better
- * address may still appear.
+ * Gives `self` an address on each VIP's link, then one on each other interface that reaches a host
+ * in `join` or another node. Leaves `self` unchanged if there is no usable address. Returns false
+ * if a better address may still appear.
  */
 bool own_addresses_choose(const struct own_view *view, struct conf_node *self);
 

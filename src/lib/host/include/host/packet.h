@@ -69,8 +69,8 @@ int packet_listen_for_requests(const struct packet_wanted *wanted);
 /* Receives one ARP broadcast. Returns its interface index, or -errno (-EAGAIN: none left). */
 int packet_receive_request(int fd);
 
-/* Opens a socket that receives a cluster's beacons on all interfaces, before netfilter sees them.
- * Returns the descriptor or -errno. */
+/* Opens a socket that receives a cluster's beacons (discovery packets) on all interfaces, before
+ * netfilter sees them. Returns the descriptor or -errno. */
 int packet_listen_for_beacons(uint8_t family, uint16_t port, uint32_t cluster);
 
 /* Receives a beacon's payload. Returns its length, 0 if it is malformed or exceeds `size`, or

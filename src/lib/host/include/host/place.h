@@ -9,7 +9,7 @@
 #include "conf/conf.h"
 #include "host/local.h"
 
-#define PLACE_FAILED (-3) /* extends LOCAL_SELF_* */
+#define PLACE_FAILED (-3) /* an error, distinct from the LOCAL_SELF_* values */
 
 struct place_interfaces {
     char names[CONF_VIPS_MAX][16];
@@ -31,10 +31,10 @@ bool place_has_vip_address(const struct conf *conf);
 int place_find_interfaces(const struct conf *conf, int self, struct place_interfaces *ret);
 
 /*
- * Completes a configuration that came from the variables of keepalived's container images, and
- * leaves any other unchanged. Adds this host to the nodes if it is missing, with its source address
- * towards the first routable peer. Drops, with a warning, an interface that does not exist or is
- * not in the VIP's network.
+ * Completes a configuration that came from the environment variables of keepalived's container
+ * images; others are left unchanged. If this host is not among the nodes, adds it with the source
+ * address that it uses for the first routable peer. Drops, with a warning, an interface that does
+ * not exist or is not in the VIP's network.
  */
 void place_adapt_conf(struct conf *conf);
 

@@ -81,7 +81,7 @@ struct rtnetlink_route {
 };
 /* Adds a route. Returns -EEXIST if any route has the same network and metric. */
 int rtnetlink_add_route(struct netlink *netlink, const struct rtnetlink_route *route);
-/* Removes a marked route with this network and metric. Returns -ESRCH if there is none. */
+/* Removes vipgossip's route with this network and metric. Returns -ESRCH if there is none. */
 int rtnetlink_remove_route(struct netlink *netlink, const struct conf_route *route);
 
 #endif

@@ -19,9 +19,9 @@
 
 struct archive_slot {
     char magic[8];
-    uint64_t number;               /* from 1; stored in slot `number` % ARCHIVE_SLOTS */
+    uint64_t number;               /* starts at 1; the slot is `number` % ARCHIVE_SLOTS */
     uint64_t sum;                  /* checksum of the other fields */
-    uint32_t length;               /* of the event; never 0 */
+    uint32_t length;               /* length of the event; never 0 */
     uint32_t unused;               /* zero */
     char event[ARCHIVE_EVENT_MAX]; /* zero beyond `length` */
 };

@@ -41,10 +41,10 @@ enum ipc_direction {
     IPC_PARENT_TO_KEEPER = 1U << 12,
     IPC_KEEPER_TO_PARENT = 1U << 13,
     IPC_PARENT_TO_CHECKER = 1U << 14,
-    IPC_PARENT_TO_HELPER = 1U << 15, /* the conns or the gateway process */
+    IPC_PARENT_TO_HELPER = 1U << 15, /* to the conns or the gateway process */
     IPC_AT_STARTUP = 1U << 16,       /* once, between the parent and a new child */
-    IPC_EVENTS = 1U << 17,           /* engine and state process, both ways */
-    IPC_GATEWAY = 1U << 18,          /* checker and gateway process, both ways */
+    IPC_EVENTS = 1U << 17,           /* between engine and state process, both ways */
+    IPC_GATEWAY = 1U << 18,          /* between checker and gateway process, both ways */
 };
 
 /* Returns the length of a message that this process has built, or 0 if its type is unknown. */
@@ -72,9 +72,9 @@ void ipc_await(int fd);
 /* Keys or a descriptor that the parent sends along with a message. */
 struct ipc_attachment {
     /* Keys follow the message in the same datagram, so they pass straight from one locked buffer to
-     * another. Only a message that fills the receiver's buffer has keys, and it must have them. */
+     * another. A message has keys if and only if it fills the receiver's buffer. */
     struct iovec keys;
-    int *fd; /* NULL if no descriptor is passed. A received one is close-on-exec, or -1 */
+    int *fd; /* NULL: pass no descriptor. Receives a close-on-exec descriptor, or -1 */
 };
 
 /* Like ipc_send() and ipc_receive(), with an attachment. */

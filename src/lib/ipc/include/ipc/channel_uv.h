@@ -8,17 +8,17 @@
 #include <uv.h>
 
 struct channel {
-    /* Set before channel_open(). Only on_message is a required callback. */
+    /* Set these before channel_open(). All callbacks except on_message are optional. */
     int fd;                       /* not owned; -1 if there is no peer */
-    enum ipc_direction direction; /* of incoming messages */
+    enum ipc_direction direction; /* direction of incoming messages */
     unsigned batch;               /* the most messages to read in one loop iteration */
-    bool skips_invalid;           /* otherwise an invalid message ends the channel */
+    bool skips_invalid;           /* if false, an invalid message ends the channel */
     struct iovec inbox;           /* holds a message until the next one is read */
     struct ipc_attachment attachment;
     bool (*on_message)(void *arg); /* returns false if the message in the inbox is invalid */
-    void (*on_batch)(void *arg);   /* after each round of reads that the loop has triggered */
+    void (*on_batch)(void *arg);   /* called after each batch of reads by the loop */
     void (*on_writable)(void *arg);
-    void (*on_end)(void *arg, int error); /* `error` is that of ipc_receive() */
+    void (*on_end)(void *arg, int error); /* `error` comes from ipc_receive() */
     void *arg;
 
     uv_poll_t poll;

@@ -10,7 +10,7 @@
 #include "conf/conf.h"
 #include "ipc/setup.h"
 
-/* The descriptors with which the parent executes libexec/vipgossip-checker. */
+/* The descriptors that the parent passes to libexec/vipgossip-checker. */
 #define IPC_CHECKER_FD_ENGINE  3
 #define IPC_CHECKER_FD_CONF    4 /* sealed memfd with a struct ipc_setup */
 #define IPC_CHECKER_FD_PARENT  5
@@ -35,7 +35,7 @@ enum ipc_outcome {
     IPC_OUTCOME_OK = 1,
     IPC_OUTCOME_FAILED,
     IPC_OUTCOME_GONE,    /* a failure that counts at once, regardless of `fall` */
-    IPC_OUTCOME_ERROR,   /* the check itself is broken; a problem even for a role check */
+    IPC_OUTCOME_ERROR,   /* the check itself is broken; reported even for a role check */
     IPC_OUTCOME_UNKNOWN, /* no verdict; the previous state stays */
 };
 
@@ -47,7 +47,7 @@ struct ipc_result {
     char check[CONF_NAME_MAX + 1];
     uint32_t outcome; /* enum ipc_outcome */
     uint32_t took_us;
-    uint32_t generation;         /* of the checker's configuration */
+    uint32_t generation;         /* generation of the checker's configuration */
     char detail[IPC_DETAIL_MAX]; /* human-readable */
 };
 _Static_assert(sizeof(struct ipc_result) == CONF_NAME_MAX + 1 + 16 + IPC_DETAIL_MAX, "no padding");
@@ -129,17 +129,16 @@ struct ipc_swarm {
     uint16_t unused[3];
     char check[CONF_NAME_MAX + 1];
     uint32_t knows;      /* 1 if this is a manager and the data is current */
-    uint32_t generation; /* of the checker's configuration */
+    uint32_t generation; /* generation of the checker's configuration */
     uint64_t own;        /* this node's key; 0 if it is not in a swarm */
     uint32_t index;      /* position in the swarm's log */
-    uint32_t count;      /* of `exceptions` */
-    /* Inactive nodes in ascending order, padded with 0: the key, + 2 if paused or + 3 if drained.
-     */
+    uint32_t count;      /* number of `exceptions` */
+    /* The key of each inactive node, + 2 if paused or + 3 if drained. Ascending, padded with 0. */
     uint64_t exceptions[IPC_EXCEPTIONS_MAX];
     uint32_t key_count; /* 0 if unknown or too many */
     uint32_t manager_count;
-    uint64_t keys[IPC_EXCEPTIONS_MAX];              /* of all nodes */
-    struct conf_address managers[IPC_MANAGERS_MAX]; /* also known to workers */
+    uint64_t keys[IPC_EXCEPTIONS_MAX];              /* the keys of all nodes */
+    struct conf_address managers[IPC_MANAGERS_MAX]; /* their addresses; workers know them too */
     struct ipc_stack stack;
 };
 _Static_assert(sizeof(struct ipc_swarm) == CONF_NAME_MAX + 1 + 40 + 16 * IPC_EXCEPTIONS_MAX +
@@ -183,12 +182,12 @@ struct ipc_notify {
 struct ipc_news {
     uint16_t type;                    /* IPC_CHECKER_NEWS */
     uint16_t event;                   /* enum ipc_news_event */
-    uint16_t address_count;           /* of the VIP */
+    uint16_t address_count;           /* number of the VIP's addresses */
     struct ipc_notify notify;         /* for IPC_NEWS_NOTIFY */
-    char state[IPC_NEWS_STATE_MAX];   /* of the VIP on this node, or of the check */
+    char state[IPC_NEWS_STATE_MAX];   /* state of the VIP on this node, or of the check */
     char reason[IPC_NEWS_REASON_MAX]; /* human-readable */
     char vip[CONF_NAME_MAX + 1];      /* empty for the events of a check */
-    char holder[CONF_NAME_MAX + 1];   /* as this node sees it */
+    char holder[CONF_NAME_MAX + 1];   /* the holder, as this node sees it */
     char check[CONF_NAME_MAX + 1];    /* for IPC_NEWS_HEALTH and IPC_NEWS_RECHECK */
     char peer[CONF_NAME_MAX + 1];     /* for IPC_NEWS_NODE_LOST and IPC_NEWS_NODE_BACK */
     struct conf_address addresses[];
@@ -227,9 +226,9 @@ void ipc_text_set(char *ret, size_t size, const char *text);
 struct ipc_held {
     uint16_t type; /* IPC_CHECKER_HELD */
     uint16_t unused;
-    uint32_t generation; /* of the keeper's configuration */
+    uint32_t generation; /* generation of the keeper's configuration */
     uint32_t serial;     /* counts these messages, from 1 */
-    uint32_t is_settled; /* 0: absent VIPs may return in a moment */
+    uint32_t is_settled; /* 0 just after startup, when absent VIPs may soon return */
     /* For each slot: the id of a VIP that is here or about to be, IPC_AWAY(id) for an absent VIP,
      * or 0 to leave its units alone. */
     uint32_t vips[CONF_VIPS_MAX];
@@ -240,7 +239,7 @@ struct ipc_held {
 struct ipc_stops {
     uint16_t type; /* IPC_CHECKER_STOPS */
     uint16_t unused;
-    uint32_t serial;  /* of the newest ipc_held; 0 requests one for a new checker */
+    uint32_t serial;  /* serial of the newest ipc_held; a new checker sends 0 to get one */
     uint32_t pending; /* one bit per absent VIP whose units may still be running */
 };
 

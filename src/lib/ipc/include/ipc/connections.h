@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
  * connections: the messages between the engine and the conns process. The engine sends orders,
- * receives reports, and carries authenticated parcels between the conns processes of two nodes.
- * Orders contain no addresses: the conns process takes those from its own configuration.
+ * receives reports, and carries authenticated data (parcels) between the conns processes of two
+ * nodes. Orders contain no addresses: the conns process takes those from its own configuration.
  */
 #ifndef IPC_CONNECTIONS_H
 #define IPC_CONNECTIONS_H
@@ -34,17 +34,17 @@ enum ipc_obstacle {
 /* The wanted state of one VIP; struct keep_order in core/keep.h explains the fields. */
 struct ipc_keep_order {
     uint16_t type;
-    uint8_t vip; /* index of conf.vips */
+    uint8_t vip; /* index into conf.vips */
     uint8_t holds;
     uint8_t serves;
     uint8_t relays;
     uint8_t adopts;
     uint8_t is_last;
     uint8_t move;
-    uint8_t successor; /* index of conf.nodes, or IPC_NODE_NONE */
-    uint8_t standby;   /* index of conf.nodes, or IPC_NODE_NONE */
+    uint8_t successor; /* index into conf.nodes, or IPC_NODE_NONE */
+    uint8_t standby;   /* index into conf.nodes, or IPC_NODE_NONE */
     uint8_t unused[5];
-    uint32_t vip_id; /* verifies `vip`: the two processes reload at different times */
+    uint32_t vip_id; /* cross-checks `vip`, as the two processes reload at different times */
     uint32_t sequence;
     uint64_t others;
     uint64_t until_ns; /* CLOCK_BOOTTIME */
@@ -56,23 +56,23 @@ struct ipc_keep_report {
     uint16_t type;
     uint8_t vip;
     uint8_t serves;
-    uint8_t is_preparing; /* the addresses should stay a moment longer */
+    uint8_t is_preparing; /* delay removing the addresses: the handover is not ready */
     uint8_t is_busy;      /* a handover is in progress, and needs the engine */
-    uint8_t obstacle;     /* enum ipc_obstacle */
+    uint8_t obstacle;     /* why connections are not kept (enum ipc_obstacle) */
     uint8_t obstacle_node;
-    uint8_t needs_vip; /* serving ended because a service opened a new socket on the VIP */
+    uint8_t needs_vip; /* stopped serving: a service opened a new socket on the VIP */
     uint8_t unused[5];
     uint16_t count;    /* connections that this host serves, or IPC_COUNT_UNKNOWN */
-    uint32_t sequence; /* of the newest order */
-    int32_t error;     /* 0 or -errno: this host cannot keep connections */
+    uint32_t sequence; /* sequence number of the newest order */
+    int32_t error;     /* -errno if this host cannot keep connections, else 0 */
     uint64_t until_ns; /* when `serves` ends */
     uint16_t forwarded[CONF_NODES_MAX]; /* connections forwarded to each node */
 };
 
-/* Only the first `length` bytes are sent. */
+/* Data for the conns process of another node. Only the first `length` bytes are sent. */
 struct ipc_keep_parcel {
     uint16_t type;
-    uint8_t node; /* index of conf.nodes: the receiver, or the sender */
+    uint8_t node; /* index into conf.nodes: the receiver, or the sender */
     uint8_t unused;
     uint16_t length;
     uint8_t bytes[IPC_PARCEL_MAX];

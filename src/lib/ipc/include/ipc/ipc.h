@@ -3,8 +3,8 @@
  * ipc: the messages between the keeper and the engine. The keeper validates every message, and
  * relies on the engine only for deadlines.
  *
- * The parent executes libexec/vipgossip-engine with the descriptors below. An engine that only
- * serves the status while the daemon waits gets the first five, with the parent as its keeper.
+ * The parent executes libexec/vipgossip-engine with the descriptors below. While the daemon waits
+ * to start, a status-only engine gets the first five, and the parent acts as its keeper.
  */
 #ifndef IPC_IPC_H
 #define IPC_IPC_H
@@ -14,7 +14,7 @@
 #define IPC_FD_KEEPER      3  /* socket to the keeper */
 #define IPC_FD_CONF        4  /* sealed memfd with a struct ipc_setup */
 #define IPC_FD_CONTROL     5  /* the listening control socket */
-#define IPC_FD_DUE         6  /* see below */
+#define IPC_FD_DUE         6  /* deadline timer, see below */
 #define IPC_FD_ALIVE       7  /* the keeper's watchdog timer, see ipc/alive.h */
 #define IPC_FD_EVENTS      8  /* socket for events, see ipc/state.h */
 #define IPC_FD_CONNECTIONS 9  /* see ipc/connections.h */
@@ -23,8 +23,8 @@
 #define IPC_FD_PARENT      12 /* see ipc/parent.h */
 #define IPC_FD_OWN_ALIVE   13 /* the engine's watchdog timer */
 
-/* IPC_FD_DUE is a CLOCK_BOOTTIME timer that holds the deadline of the VIPs in mode available. The
- * engine rearms it with each heartbeat, which unlike a message does not wake the keeper. */
+/* IPC_FD_DUE is a CLOCK_BOOTTIME timer that holds the deadline of the VIPs in available mode. The
+ * engine rearms it with each heartbeat; unlike a message, this does not wake the keeper. */
 
 /* The engine's exit code when it finds a duplicate node: another running daemon with this node's
  * name. */
@@ -44,12 +44,11 @@ enum ipc_type {
      * the accepted configuration. */
     IPC_SWITCH,
     IPC_AWAKE,            /* the engine has seen IPC_LOST_DEADLINE */
-    IPC_LINK_PROBE,       /* send a link probe with the rank in `address` [SPEC R74] */
+    IPC_LINK_PROBE,       /* send a link probe; `address` carries the rank [SPEC R74] */
     IPC_LINK_REPLY,       /* reply to the link probe from `mac`, if the VIP is here */
-    IPC_PROBE_NEIGHBOURS, /* probe the VIP's link; may cause IPC_RECEIVED and IPC_NEIGHBOURS_PROBED
-                           */
+    IPC_PROBE_NEIGHBOURS, /* probe neighbours; replies: IPC_RECEIVED, IPC_NEIGHBOURS_PROBED */
     IPC_PING,             /* verify a routed VIP that `node` holds; replies: IPC_PINGED */
-    /* No other node could take the VIP (mode available), so extend its deadline and kernel_lease by
+    /* No other node could take the VIP (available mode), so extend its deadline and kernel_lease by
      * SOLE_NS until it is removed [SPEC R48]. */
     IPC_SOLE,
     IPC_SOLE_END, /* end IPC_SOLE; reply: IPC_SHORTENED, if the VIP is still here */
@@ -68,17 +67,17 @@ enum ipc_type {
     IPC_OTHER_MAC, /* `mac` belongs to another interface of this host in a VIP's network */
     IPC_TAKEN,     /* another local program has added or removed an address of the VIP */
     IPC_FREED,     /* a VRRP router, such as keepalived, has released the VIP */
-    /* The VIP's route with index `address` is missing because of `error`, or no longer is. Missing
-     * routes are reported again after IPC_SWITCHED. */
+    /* The VIP's route with index `address` is missing because of `error`, or is back if `error` is
+     * 0. Missing routes are reported again after IPC_SWITCHED. */
     IPC_ROUTE,
-    IPC_LINK_PROBED,       /* `mac` sent a link probe with the rank in `address`; rate-limited */
+    IPC_LINK_PROBED,       /* `mac` sent a link probe; `address` is its rank; rate-limited */
     IPC_LINK_REPLIED,      /* `mac` replied to a link probe; rate-limited */
     IPC_RECEIVED,          /* a frame arrived on the VIP's link at `deadline_ns` or later */
-    IPC_NEIGHBOURS_PROBED, /* there was a neighbour to probe */
-    IPC_PINGED,            /* a result of the IPC_PING with the same fields */
-    IPC_VIRTUAL_MAC, /* a fault of the VIP's `mac`, with its `error`; repeated like IPC_ROUTE */
-    IPC_SHORTENED,   /* the VIP's addresses have their normal kernel lifetime again */
-    IPC_OVERHEARD,   /* struct ipc_overheard */
+    IPC_NEIGHBOURS_PROBED, /* a neighbour was found and probed */
+    IPC_PINGED,            /* a result of IPC_PING; repeats the request's fields */
+    IPC_VIRTUAL_MAC,       /* a fault (`error`) of the VIP's virtual MAC; resent like IPC_ROUTE */
+    IPC_SHORTENED,         /* the VIP's addresses have their normal kernel lifetime again */
+    IPC_OVERHEARD,         /* struct ipc_overheard */
 };
 
 #define IPC_ALL_ADDRESSES UINT16_MAX
@@ -86,12 +85,12 @@ enum ipc_type {
 /* The `reason` of IPC_LOST. */
 enum ipc_lost {
     IPC_LOST_DEADLINE = 1, /* the engine renewed too late, and the whole VIP is confirmed gone */
-    IPC_LOST_FOREIGN,      /* another program removed it; the engine may restore it with IPC_ADD */
-    IPC_LOST_LINK,         /* the kernel dropped it when the interface disappeared or went down */
-    IPC_LOST_CONFLICT,     /* another program added it: the address lacks our mark */
+    IPC_LOST_FOREIGN,      /* another program removed the address; IPC_ADD may restore it */
+    IPC_LOST_LINK,         /* the kernel dropped the address with its interface or link */
+    IPC_LOST_CONFLICT,     /* another program added the address: it lacks the keeper's mark */
 };
 
-/* The `reason` of IPC_LINK. Only IPC_LINK_UP can carry addresses. */
+/* The `reason` of IPC_LINK. The interface can hold addresses only in IPC_LINK_UP. */
 enum ipc_link {
     IPC_LINK_DOWN = 1, /* administratively down, perhaps only briefly */
     IPC_LINK_UP,
@@ -118,10 +117,10 @@ enum ipc_pinged {
 
 enum ipc_mac_fault {
     IPC_MAC_WORKS,
-    IPC_MAC_REFUSED,   /* the kernel refuses the rules, so the interface's MAC is used */
-    IPC_MAC_INTERFACE, /* the interface cannot use it, so its own MAC is used */
-    IPC_MAC_FLOODED,   /* in use, but without the rules for a bridge */
-    IPC_MAC_UNGUARDED, /* in use, but without the rules that outlive the keeper */
+    IPC_MAC_REFUSED,   /* the kernel refuses the rules; the interface's own MAC is used */
+    IPC_MAC_INTERFACE, /* the interface cannot use a virtual MAC; its own is used */
+    IPC_MAC_FLOODED,   /* the virtual MAC is in use, but its bridge rules are missing */
+    IPC_MAC_UNGUARDED, /* the virtual MAC is in use, but not enforced if the keeper dies */
     IPC_MAC_FAULT_COUNT,
 };
 
@@ -132,9 +131,9 @@ enum ipc_taken {
 
 struct ipc_message {
     uint16_t type; /* enum ipc_type */
-    uint16_t vip;  /* index of conf.vips */
-    /* An index of conf.addresses for IPC_FRAME and IPC_LOST; otherwise an index within the VIP, or
-     * IPC_ALL_ADDRESSES. */
+    uint16_t vip;  /* index into conf.vips */
+    /* An index into conf.addresses for IPC_FRAME and IPC_LOST; otherwise an index within the VIP,
+     * or IPC_ALL_ADDRESSES. */
     uint16_t address;
     uint16_t reason; /* one of the enums above, depending on `type` */
     union {
@@ -144,10 +143,10 @@ struct ipc_message {
             uint8_t unused[2]; /* zero */
             union {
                 uint32_t epoch; /* IPC_ADD [SPEC E1] */
-                uint32_t node;  /* IPC_PING, IPC_PINGED: index of conf.nodes */
+                uint32_t node;  /* IPC_PING, IPC_PINGED: index into conf.nodes */
             };
             uint64_t deadline_ns; /* CLOCK_BOOTTIME */
-            uint64_t sequence;    /* echoed in the reply, to recognise stale replies */
+            uint64_t sequence;    /* repeated in the reply, to recognise stale replies */
         };
         struct {                                 /* IPC_LINK; both are NUL-terminated */
             char interface[IPC_INTERFACE_BYTES]; /* empty on a witness */
@@ -167,8 +166,8 @@ _Static_assert(sizeof(struct ipc_message) == 40, "ipc messages have one size");
 
 struct ipc_will {
     uint16_t type;                     /* IPC_WILL */
-    uint16_t node;                     /* index of conf.nodes; never this node */
-    uint16_t length;                   /* of the datagram; never 0 */
+    uint16_t node;                     /* index into conf.nodes; never this node */
+    uint16_t length;                   /* length of the datagram; never 0 */
     uint8_t bytes[IPC_WILL_BYTES_MAX]; /* zero beyond `length` */
 };
 
@@ -195,7 +194,7 @@ union ipc_request {
     struct ipc_will will;
 };
 
-/* Validate a message's length, type and indexes, and check that its unused fields are zero. */
+/* These validate a message's length, type and indexes, and check that unused fields are zero. */
 bool ipc_valid_from_engine(const void *bytes, size_t length, unsigned vip_count);
 bool ipc_valid_will(const void *bytes, size_t length, unsigned node_count, unsigned self);
 bool ipc_valid_from_keeper(const void *bytes, size_t length, unsigned vip_count,

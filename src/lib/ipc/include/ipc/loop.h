@@ -15,7 +15,7 @@
 #define LOOP_SOURCES_MAX (2 * CONF_VIPS_MAX + 24)
 
 struct loop {
-    uint64_t now_ns; /* at loop_begin() */
+    uint64_t now_ns; /* the time passed to loop_begin() */
     uint64_t wake_ns;
     unsigned count;
     struct pollfd sources[LOOP_SOURCES_MAX];

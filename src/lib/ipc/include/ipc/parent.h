@@ -20,7 +20,7 @@
 enum ipc_parent_type {
     /* To the engine. */
     IPC_PARENT_KEYS = IPC_TYPES_PARENT, /* at startup, with the keyring */
-    IPC_PARENT_RELOAD,  /* struct ipc_reload, with the keyring; to the keeper without it */
+    IPC_PARENT_RELOAD,  /* struct ipc_reload; only the engine gets the keyring too */
     IPC_PARENT_FAILURE, /* struct ipc_failure */
     IPC_PARENT_SEEDS,   /* struct ipc_seeds */
 
@@ -29,7 +29,7 @@ enum ipc_parent_type {
     IPC_PARENT_RESTART,  /* the engine has given up on another process: exit with an error */
     IPC_PARENT_MEMBERS,  /* struct ipc_members; answered by a reload */
     IPC_PARENT_RESCAN,   /* choose the node's addresses again; a change causes a reload */
-    IPC_PARENT_YIELD,    /* the node has yielded its name; a new name causes a reload */
+    IPC_PARENT_YIELD,    /* the node gave up its name; a new name causes a reload */
     IPC_PARENT_ACTIVITY, /* `sequence` is the new enum conf_activity */
 
     /* To and from the keeper. */
@@ -39,7 +39,7 @@ enum ipc_parent_type {
     IPC_PARENT_PLACES, /* struct ipc_places */
 
     /* To and from the other children. */
-    IPC_PARENT_READY,    /* conns has started */
+    IPC_PARENT_READY,    /* the conns process has started */
     IPC_PARENT_SETUP,    /* struct ipc_setup, to conns and gateway after a reload */
     IPC_PARENT_SETUP_FD, /* to the checker after a reload, with the setup in a sealed memfd */
     IPC_PARENT_RETIRE,   /* the checker must exit, so that a new one can start */
@@ -48,21 +48,21 @@ enum ipc_parent_type {
 struct ipc_order {
     uint16_t type;
     uint16_t unused[3]; /* zero */
-    uint64_t sequence;  /* numbers the IPC_PARENT_READ requests */
+    uint64_t sequence;  /* serial number of an IPC_PARENT_READ request */
 };
 
 /* A new configuration. The engine releases the VIPs that are gone, and sends IPC_SWITCH. */
 struct ipc_reload {
     uint16_t type;                   /* IPC_PARENT_RELOAD */
     uint16_t of_members;             /* 1: an automatic update of members or own addresses */
-    uint32_t generation;             /* of the new configuration */
-    uint64_t sequence;               /* of the last IPC_PARENT_READ that this reload covers */
-    struct conf_change change;       /* the slots that have a new owner */
+    uint32_t generation;             /* generation of the new configuration */
+    uint64_t sequence;               /* the last IPC_PARENT_READ that this reload covers */
+    struct conf_change change;       /* the slots that are emptied or reused */
     char text[IPC_SENTENCE_MAX / 2]; /* a human-readable list of the changes */
     struct ipc_setup setup;
 };
 
-/* A reload has failed, and the running configuration stays. */
+/* A reload has failed; the running configuration remains in effect. */
 struct ipc_failure {
     uint16_t type;               /* IPC_PARENT_FAILURE */
     uint16_t unused[3];          /* zero */
@@ -70,7 +70,7 @@ struct ipc_failure {
     char text[IPC_SENTENCE_MAX]; /* the reason, beginning with the position in the file */
 };
 
-/* The addresses of `join`. */
+/* The resolved addresses of the `join` setting. */
 struct ipc_seeds {
     uint16_t type; /* IPC_PARENT_SEEDS */
     uint16_t count;
@@ -98,7 +98,7 @@ union ipc_parent_message {
 struct ipc_places {
     uint16_t type; /* IPC_PARENT_PLACES */
     uint16_t unused;
-    uint32_t generation;                /* of the configuration in use */
+    uint32_t generation;                /* generation of the configuration in use */
     uint32_t answered;                  /* reloads that the engine has accepted or refused */
     uint32_t address_changes;           /* counts changes of the host's own addresses */
     char interfaces[CONF_VIPS_MAX][16]; /* the current interface of each VIP */

@@ -11,7 +11,7 @@
 
 #define IPC_SETUP_MAGIC 0x76695047U
 
-/* How the daemon is deployed, which decides the wording of remedies. */
+/* How the daemon is deployed, which determines the wording of suggested fixes. */
 enum ipc_deployment {
     IPC_FROM_ENVIRONMENT = 1U << 0,
     IPC_IN_CONTAINER = 1U << 1,
@@ -22,11 +22,11 @@ struct ipc_setup {
     uint32_t magic;
     uint32_t generation; /* counts the reloads that have been applied */
     uint32_t build;      /* ipc_build() of the parent */
-    uint8_t self;        /* index of conf.nodes */
-    /* 1: the engine only serves the status, while the parent waits for `retry_ns` or for a node
-     * address (then `self` is not valid) */
+    uint8_t self;        /* this node's index in conf.nodes */
+    /* 1: the engine only answers status requests, while the parent waits until `retry_ns` or for
+     * the node to get an address (in which case `self` is not valid) */
     uint8_t waits;
-    uint8_t has_vip; /* 1: waiting, on a host whose own address is a VIP */
+    uint8_t has_vip; /* 1: waiting, and this host already has a VIP's address */
     uint8_t verbose;
     uint8_t deployment;       /* enum ipc_deployment */
     uint8_t drained;          /* 1: an earlier run saved this node as drained */
@@ -35,9 +35,9 @@ struct ipc_setup {
     uint64_t retry_ns;        /* when the wait for a duplicate node ends (CLOCK_BOOTTIME), or 0 */
     uint64_t abstain_ns;      /* how long a vote of an earlier run may remain valid */
     uint32_t epoch;           /* the highest epoch saved by an earlier run [SPEC E1] */
-    struct ipc_forgotten forgotten; /* saved by earlier runs */
+    struct ipc_forgotten forgotten; /* removed nodes, saved by earlier runs */
     struct conf conf;
-    char interfaces[CONF_VIPS_MAX][16]; /* of each VIP; empty if not found yet */
+    char interfaces[CONF_VIPS_MAX][16]; /* each VIP's interface; empty if not found yet */
 };
 
 /* Returns a digest of the version and of the ipc and conf headers. Another build may lay these

@@ -26,7 +26,7 @@ enum ipc_state_type {
 struct ipc_drained {
     uint16_t type; /* IPC_STATE_DRAINED */
     uint16_t unused;
-    uint32_t length; /* of `text`, at most IPC_DRAINED_TEXT_MAX */
+    uint32_t length; /* length of `text`, at most IPC_DRAINED_TEXT_MAX */
     uint64_t sequence;
     char text[IPC_DRAINED_TEXT_MAX + 2];
 };
@@ -63,7 +63,7 @@ struct ipc_saved {
     uint16_t type;     /* IPC_STATE_SAVED */
     uint16_t request;  /* the request's type */
     int32_t error;     /* for IPC_STATE_DRAINED: 0 if the text is on disk, or -errno */
-    uint64_t sequence; /* for IPC_STATE_DRAINED: that of the request */
+    uint64_t sequence; /* for IPC_STATE_DRAINED: copied from the request */
 };
 
 /* A new event from the engine, or an event of an earlier run from the state process. */
@@ -73,8 +73,8 @@ struct ipc_event {
     char bytes[ARCHIVE_EVENT_MAX];
 };
 
-/* Fills in the request to save that the whole `node`, or `vips` (a bit each), is drained. Leaves
- * the sequence number as it is. */
+/* Fills in a request to save the drain state: the whole node if `node` is set, and the VIPs in the
+ * bitmask `vips`. Leaves the sequence number unchanged. */
 void ipc_drained_fill(const struct conf *conf, bool node, uint32_t vips, struct ipc_drained *ret);
 
 #endif

@@ -17,7 +17,8 @@ struct launch_process {
     int pidfd;
 };
 
-/* Finds a program in libexec beside the running one, or else at its installed path. */
+/* Finds a helper program in the libexec directory relative to the running executable, or else at
+ * its installed path. */
 void launch_find(const char *name, char *path, size_t size);
 
 /* Finds and opens a program, so that later starts run the same file even after an upgrade. Returns
@@ -65,7 +66,8 @@ struct launch_title {
 /* Must be called before the environment is changed. */
 struct launch_title launch_find_title(int argc, char *argv[]);
 
-/* Sets the name of a fork in ps(1), which erases its arguments and environment. */
+/* Sets the name that ps(1) shows for a forked child. This erases the child's arguments and
+ * environment. */
 void launch_set_title(struct launch_title title, const char *name);
 
 /* Sends SIGKILL. */

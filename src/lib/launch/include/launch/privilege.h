@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * privilege: the rights of each process. The keeper and the conns process have CAP_NET_ADMIN and
- * CAP_NET_RAW. The engine and the checker have no capabilities, and run as a separate user if the
- * host has one and the parent may change to it. Functions that drop rights return 0 or -errno.
+ * privilege: the privileges of each process. The keeper and the conns process have CAP_NET_ADMIN
+ * and CAP_NET_RAW. The engine and the checker have no capabilities, and run as a separate user if
+ * that user exists and the parent may switch to it. Functions that drop privileges return 0 or
+ * -errno.
  */
 #ifndef LAUNCH_PRIVILEGE_H
 #define LAUNCH_PRIVILEGE_H
@@ -47,15 +48,16 @@ size_t privilege_socket_groups(const struct conf *conf, gid_t none,
  * Note that access to Docker's socket is equivalent to root. */
 int privilege_drop_checker(const struct privilege_user *user, const struct conf *conf);
 
-/* Drops the parent's rights after startup. It keeps only what it needs to reread its files, to open
- * the gateway process's sockets, and to start and kill children of another user. */
+/* Drops the parent's privileges after startup. It keeps only what it needs to reread its files, to
+ * open the gateway process's sockets, and to start and kill children that run as another user. */
 int privilege_drop_parent(const struct privilege_user *user);
 
 /* Keeps only CAP_NET_ADMIN and CAP_NET_RAW, and changes to `user`. For the conns process. */
 int privilege_retain_network(const struct privilege_user *user);
 
-/* Drops the keeper's rights. `holds` keeps the network capabilities, which a witness does not need.
- * `may_kill` keeps CAP_KILL, for an engine that runs as another user. */
+/* Drops the keeper's privileges. With `holds`, it retains the network capabilities, which a witness
+ * does not need. With `may_kill`, it retains CAP_KILL, to kill an engine that runs as another
+ * user. */
 int privilege_drop_keeper(bool holds, bool may_kill);
 
 #endif

@@ -14,8 +14,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* Long enough for any program that writes a configuration. A named pipe may have no writer at
- * all. */
+/* Long enough for any program that generates the configuration. A limit is needed because a named
+ * pipe may never get a writer. */
 #define READER_TIMEOUT_MS 10000
 
 /* Reads `file`, or the environment if `file` is NULL. `node` is the -n option or NULL. Returns 0,
@@ -36,7 +36,7 @@ struct reader_job {
 struct reader {
     struct reader_job job;
     struct launch_process child;
-    int fd; /* the pipe from the child; -1 if the child only remains to be reaped */
+    int fd; /* the pipe from the child; -1 once closed, even if the child is not reaped yet */
     size_t length;
     uint64_t end_ms;
 };
@@ -55,7 +55,7 @@ int reader_run(const struct reader_job *job, struct conf_error *error);
 int reader_begin(struct reader *reader, const struct reader_job *job, struct conf_error *error);
 /* Kills the child of a job, if there is one. */
 void reader_cancel(struct reader *reader);
-/* Return the descriptor and the timeout (-1 for none) to poll with. */
+/* These two return the descriptor and the timeout (-1 for none) to pass to poll(). */
 struct pollfd reader_source(const struct reader *reader);
 int reader_wait_ms(const struct reader *reader);
 /* Continues the job after polling. Kills a child that has timed out, which takes at most 500 ms. */

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
  * log: writes lines to standard error. Under systemd (JOURNAL_STREAM) a line starts with its syslog
- * level, "<N>", or goes to the journal's socket if it has fields. Elsewhere it starts with the time
- * and the program's name. Logging never blocks: lines are dropped while nobody reads, and the next
- * line says how many.
+ * level, "<N>", or goes to the journal's socket if it has journal fields. Elsewhere it starts with
+ * the time and the program's name. Logging never blocks: lines are dropped while nothing reads the
+ * log, and a later warning says how many.
  */
 #ifndef LOG_LOG_H
 #define LOG_LOG_H
@@ -47,8 +47,8 @@ void log_open_journal(const char *path);
 void log_fields(enum log_level level, const struct log_field *fields, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 
-/* Redirects log_error() to `text`, each message replacing the last, for a child whose parent
- * reports the error. NULL restores standard error. */
+/* Redirects log_error() into the buffer `text`, where each message replaces the last. This lets a
+ * child pass its error to the parent. NULL restores standard error. */
 void log_capture_errors(char *text, size_t size);
 
 /* Logs an error without a timestamp. Async-signal-safe. */

@@ -41,7 +41,7 @@ void expression_mask(struct nftnl_rule *rule, uint32_t of, uint32_t mask);
 void expression_compare(struct nftnl_rule *rule, uint32_t operation, const void *value,
                         uint32_t bytes);
 struct nftnl_expr *expression_look_up(struct nftnl_rule *rule, const char *set);
-/* Changes a set from the packet path, using an NFT_DYNSET_OP_* operation. */
+/* Makes the rule update a set for each matching packet, using an NFT_DYNSET_OP_* operation. */
 struct nftnl_expr *expression_insert(struct nftnl_rule *rule, uint32_t operation, const char *set);
 /* Appends a verdict. `chain` is the target of NFT_GOTO, otherwise NULL. */
 void expression_decide(struct nftnl_rule *rule, int verdict, const char *chain);

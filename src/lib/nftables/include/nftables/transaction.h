@@ -43,8 +43,8 @@ struct transaction transaction_begin(char *buffer, const char *table);
 /* Creates the table, owned by the netlink socket: `nft flush ruleset` skips it, and the kernel
  * deletes it when the process exits. Needs Linux 5.12. */
 void transaction_add_table(struct transaction *work);
-/* Creates a table that outlives the process. With `is_owned`, the socket owns it until then;
- * kernels before 6.9 refuse that with -EOPNOTSUPP. */
+/* Creates a table that outlives the process. With `is_owned`, only this socket can change it while
+ * the process runs; kernels before 6.9 refuse that with -EOPNOTSUPP. */
 void transaction_add_lasting_table(struct transaction *work, bool is_owned);
 /* Deletes the table in the given NFPROTO_* family. */
 void transaction_delete_table(struct transaction *work, uint8_t family);
@@ -59,7 +59,7 @@ struct transaction_hook {
 void transaction_add_chain(struct transaction *work, const char *name,
                            const struct transaction_hook *hook);
 
-/* Appends an empty rule to a chain, to be filled before the next call with this transaction. */
+/* Appends an empty rule to a chain. Fill it in before the next call on this transaction. */
 struct nftnl_rule *transaction_add_rule(struct transaction *work, const char *chain);
 
 /* Allocates a set object. Pass it to one of the next three functions, which free it. */

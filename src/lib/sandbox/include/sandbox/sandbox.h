@@ -58,12 +58,12 @@ void sandbox_unmap_private(void *bytes, size_t size);
  * NULL). Requires no_new_privs. Returns 0 or -errno; -ENOSYS or -EOPNOTSUPP without Landlock. */
 int sandbox_close_files(const char *directory);
 
-/* Calls sandbox_close_files() and tolerates failure, with a warning that names `process` unless the
- * kernel just lacks Landlock. */
+/* Calls sandbox_close_files() and tolerates failure. Logs a warning that names `process`, unless
+ * the kernel simply lacks Landlock. */
 void sandbox_shut_files(const char *directory, const char *process);
 
 /* Makes io_uring fail with ENOSYS. Call it before a library can create a ring, because operations
- * on a ring bypass seccomp. Returns as sandbox_filter_calls(). */
+ * on a ring bypass seccomp. Returns the same values as sandbox_filter_calls(). */
 int sandbox_refuse_rings(void);
 
 /*
@@ -74,7 +74,7 @@ int sandbox_refuse_rings(void);
 int sandbox_filter_calls(const struct sandbox_list *list);
 
 /* Like sandbox_filter_calls(), but other calls fail with EPERM. Meant for a process that loads the
- * host's modules, whose system calls cannot be known in advance. */
+ * host's NSS modules, whose system calls cannot be known in advance. */
 int sandbox_limit_calls(const struct sandbox_list *list);
 
 /* Like sandbox_close_files(), but allows reading `paths` and everything below them. The list ends

@@ -13,7 +13,7 @@
 
 #define SCRIPT_SOCKET        "/run/vipgossip-scripts.sock"
 #define SCRIPT_ENABLE        "systemctl enable --now vipgossip-scripts.socket"
-#define SCRIPT_ARGUMENTS_MAX (CONF_ARGUMENTS_MAX + 2) /* a state and a priority may follow */
+#define SCRIPT_ARGUMENTS_MAX (CONF_ARGUMENTS_MAX + 2) /* notify appends state and priority */
 #define SCRIPT_REQUEST_BYTES (CONF_WORDS_BYTES + 256)
 #define SCRIPT_NOT_RUN       126 /* the exit code of a program that was refused or did not start */
 

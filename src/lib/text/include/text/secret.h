@@ -24,7 +24,8 @@ bool secret_is_in(const char *text);
 /* Replaces each secret in `text` with SECRET_SHOWN, which is shorter. */
 void secret_hide(char *text);
 
-/* Hides the secrets of `source` in `text`, even where `text` quotes only their beginning. */
+/* Finds the secrets in `source` and hides them in `text`, even where `text` quotes only the
+ * beginning of one. */
 void secret_hide_quoted(char *text, const char *source);
 
 #endif

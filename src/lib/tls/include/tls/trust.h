@@ -8,7 +8,7 @@
 #include <curl/curl.h>
 
 /* Points `easy` to the system's certificates if libcurl's default path is missing. The portable
- * packages ship Debian's libcurl to systems with other paths. */
+ * packages bundle Debian's libcurl, and other distributions use other paths. */
 void trust_system_certificates(CURL *easy);
 
 #endif

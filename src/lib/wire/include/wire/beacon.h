@@ -9,13 +9,14 @@
 #include "core/beacon.h"
 #include "wire/wire.h"
 
-/* Returns true if the datagram has a beacon's magic. Nothing else is checked. */
+/* Returns true if the datagram starts with a beacon's magic bytes. Nothing else is checked. */
 bool wire_is_beacon(const uint8_t *bytes, size_t length);
 
 void wire_seal_beacon(const struct keyring *keyring, const struct beacon *beacon,
                       struct datagram *ret);
 
-/* Authenticates and decodes a beacon. A drop is not counted, and leaves `ret` undefined. */
+/* Authenticates and decodes a beacon. If it is dropped, no counter changes and `ret` is
+ * undefined. */
 enum drop wire_open_beacon(const struct keyring *keyring, struct keyring_span datagram,
                            struct beacon *ret);
 

@@ -35,7 +35,7 @@ enum drop inspect_header(const uint8_t *bytes, size_t length, struct inspect_hea
 
 /* The following functions require a valid header. */
 
-/* Checks the MAC with the pair key of `peer` and the keyring's node [SPEC D3]. */
+/* Checks the MAC with the key that `peer` shares with the keyring's own node [SPEC D3]. */
 bool inspect_mac_is_good(const struct keyring *keyring, uint8_t peer, const uint8_t *bytes,
                          size_t length);
 

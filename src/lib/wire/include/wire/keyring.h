@@ -33,7 +33,7 @@ struct keyring_config {
     bool has_node_key;
     uint8_t node_key[KEY_BYTES]; /* Ed25519 seed of this node's own key */
     struct keyring_node nodes[NODES_MAX];
-    uint64_t inherits; /* bit per peer whose keys keyring_inherit() will supply */
+    uint64_t inherits; /* bitmask of peers whose keys keyring_inherit() will copy */
 };
 
 struct keyring {
@@ -89,7 +89,7 @@ int keyring_init(struct keyring *keyring, const struct keyring_config *config);
 /* Copies the keys marked in `inherits` from `former`, which must have the same cluster keys. */
 void keyring_inherit(struct keyring *keyring, const struct keyring *former);
 void keyring_wipe(struct keyring *keyring);
-/* Swaps the two generations. The second one must exist. */
+/* Swaps the first and the second cluster key, with all derived keys. The second must exist. */
 void keyring_swap(struct keyring *keyring);
 
 /* Returns the id of a cluster key [SPEC K5]. The id is public: every datagram carries it. */

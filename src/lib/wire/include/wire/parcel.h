@@ -8,7 +8,7 @@
 
 #include "wire/wire.h"
 
-/* The receiver's incarnation takes 8 bytes before the contents. */
+/* The maximum size of the contents, which follow the receiver's 8-byte incarnation. */
 #define WIRE_PARCEL_MAX (DATAGRAM_MAX - DATAGRAM_HEADER - 8)
 
 struct wire_parcel {
@@ -16,10 +16,10 @@ struct wire_parcel {
     struct keyring_span contents; /* at most WIRE_PARCEL_MAX bytes */
 };
 
-/* Returns true if the datagram has a parcel's magic. Nothing else is checked. */
+/* Returns true if the datagram starts with a parcel's magic bytes. Nothing else is checked. */
 bool wire_is_parcel(const uint8_t *bytes, size_t length);
 
-/* Builds the datagram. Returns false if the receiver has no confirmed incarnation. */
+/* Builds the datagram. Returns false if the receiver's current incarnation is not known. */
 bool wire_seal_parcel(struct wire *wire, const struct core *core, const struct wire_parcel *parcel,
                       struct datagram *ret);
 

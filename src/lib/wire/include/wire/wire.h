@@ -94,8 +94,8 @@ struct wire_peer {
     struct replay_windows windows;
     struct replay_window parcels;
     uint64_t counter;          /* counter of the next datagram to this peer */
-    uint64_t mac_failures;     /* datagrams in this peer's name with a bad MAC */
-    uint64_t cluster_failures; /* datagrams in this peer's name for another cluster */
+    uint64_t mac_failures;     /* datagrams with this peer as sender and a bad MAC */
+    uint64_t cluster_failures; /* datagrams with this peer as sender and a wrong cluster */
     uint64_t sent_seq;         /* seq of the last record sent to this peer in full */
     uint64_t sent_incarnation; /* the peer's incarnation at that time */
     uint8_t sent_times;        /* how often that record was sent; saturates */
@@ -105,7 +105,7 @@ struct wire_peer {
 struct wire {
     struct keyring keyring;
     uint64_t incarnation;
-    /* Initial counter for a new peer, which may remember counters from an earlier membership. */
+    /* The first counter for a new peer, which may remember counters if it was a member before. */
     uint64_t first_counter;
     uint64_t parcel_counter; /* counter of the last parcel; shared by all peers */
     struct wire_peer peers[NODES_MAX];
@@ -146,8 +146,8 @@ struct datagram {
 
 /*
  * Builds the datagrams that carry `message` to `peer`, and returns their number. The first one has
- * this node's record or its renewal. Signs the record if it has changed, and this node's echo
- * items. Omits a relayed record unless the stored copy is the one that the core knows.
+ * this node's record or its renewal. Signs the record if it has changed, and this node's responses
+ * to challenges. Omits a relayed record unless the stored copy is the one that the core knows.
  */
 unsigned wire_egress(struct wire *wire, const struct core *core, uint8_t peer,
                      const struct message_out *message,
@@ -179,7 +179,7 @@ void wire_seal_key_probe(struct wire *wire, const struct wire_key_probe *probe,
 /* Returns true if a datagram that wire_ingress() has accepted from `peer` used the first key. */
 bool wire_is_of_first_key(const struct wire *wire, uint8_t peer, struct keyring_span datagram);
 
-/* Returns true if `node` has signed the echo [SPEC K6]. */
+/* Returns true if `node` has signed this response to a challenge [SPEC K6]. */
 bool wire_echo_is_signed(const struct keyring *keyring, uint8_t node, const struct echo *echo);
 
 #endif

@@ -14,7 +14,8 @@
 static void expect(const union ipc_keep_message *message, size_t size, bool is_valid)
 {
     for (size_t length = 0; length <= sizeof(*message) + 1; length++)
-        assert_int_equal(ipc_is_valid(IPC_ENGINE_TO_CONNS | IPC_CONNS_TO_ENGINE, message, length),
+        assert_int_equal(ipc_is_valid(IPC_ENGINE_TO_CONNS, message, length) ||
+                             ipc_is_valid(IPC_CONNS_TO_ENGINE, message, length),
                          is_valid && length == size);
 }
 

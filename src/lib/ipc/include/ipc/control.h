@@ -8,13 +8,15 @@
  *   status               one map with the keys listed in docs/STATUS.md
  *   events               one map per stored event, oldest first
  *   events follow        the same, then each new event until the client closes
- *   drain [VIP]          an empty map; "drain" in the status shows the state and whether it is
- * saved undrain [VIP]        likewise drain-for MS [VIP]   like drain, but keeps connections for MS
- * milliseconds instead of 30 s, where keep_connections is not set reload               {"number":
- * N}; "reload" in the status has the result once it reaches N forget NODE          removes the node
- * from an open cluster; an empty map keys first|second    probes each peer once with that cluster
- * key; replies like "keys" keys                 "ids" of the "first" and "second" key, and
- * "replies": the nodes that replied to the last probe, each with the key that it used
+ *   drain [VIP]          an empty map; "drain" in the status shows whether it is saved
+ *   undrain [VIP]        likewise
+ *   drain-for MS [VIP]   like drain, but keeps connections for MS milliseconds instead of 30 s,
+ *                        where keep_connections is not set
+ *   reload               {"number": N}; "reload" in the status has the result once it reaches N
+ *   forget NODE          removes the node from an open cluster; an empty map
+ *   keys first|second    probes each peer once with that cluster key; replies like "keys"
+ *   keys                 "ids" of the "first" and "second" key, and "replies": the nodes that
+ *                        replied to the last probe, each with the key that it used
  */
 #ifndef IPC_CONTROL_H
 #define IPC_CONTROL_H

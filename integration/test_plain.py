@@ -127,9 +127,7 @@ def one_cpu():
 
 
 @pytest.mark.parametrize("address", lab.VIPS)
-def test_a_plain_move_loses_and_duplicates_no_packet(one_cpu, make_cluster, address):
-    # The default interval: the longer it is, the longer a release can wait for the relay rule.
-    moves = lab.Moves(functools.partial(make_cluster, interval="200ms"), nodes=2)
+def test_a_plain_move_loses_and_duplicates_no_packet(one_cpu, moves, address):
     for name in moves.names:  # a host that forwards would save the packets by itself
         moves.ns(name).sysctl(net__ipv4__ip_forward=0)
     stream = Stream(moves, address)

@@ -29,6 +29,7 @@
 #define CONF_KEY_BYTES        32
 #define CONF_MAC_BYTES        6
 #define CONF_CHECKS_MAX       32
+#define CONF_POOLS_MAX        8
 #define CONF_ROUTES_MAX       64   /* total for all VIPs */
 #define CONF_NOTIFIES_MAX     160  /* total for all VIPs */
 #define CONF_ARGUMENTS_MAX    64   /* per check or hook, including the program */
@@ -133,6 +134,7 @@ struct conf_vip {
     uint8_t route_first; /* index into conf.routes */
     uint8_t route_count;
     uint8_t rank; /* see conf_node.rank */
+    uint8_t pool; /* 1 + its index into conf.pools; 0: not a pool's VIP */
     enum conf_mode mode;
     bool preempt;
     bool preempt_equal;   /* a candidate of equal priority may preempt the holder */
@@ -159,6 +161,12 @@ struct conf_vip {
     uint8_t own_priority;             /* `priority`, which applies to the local node; 0: not set */
     uint64_t named_candidates;        /* like `candidates`, but indexed like conf.settings */
     uint8_t named_priority[CONF_NODES_MAX]; /* from node sections, by conf.settings; 0: unset */
+};
+
+/* Each address of a pool is a VIP that a node may hold only while a container there requests it. */
+struct conf_pool {
+    char name[CONF_NAME_MAX + 1];
+    struct conf_words socket; /* the Docker socket */
 };
 
 enum conf_check_kind {
@@ -230,6 +238,7 @@ struct conf {
     struct conf_settings settings[CONF_NODES_MAX];
     uint64_t interval_ns;
     bool fail_open;
+    bool spread; /* share the VIPs evenly among nodes of equal priority */
     bool realtime;
     uint8_t log_level;  /* enum log_level of log/log.h */
     uint8_t node_count; /* includes slots emptied by a reload, as do vip_count and check_count */
@@ -238,6 +247,8 @@ struct conf {
     uint16_t address_count;
     struct conf_node nodes[CONF_NODES_MAX];
     struct conf_vip vips[CONF_VIPS_MAX];
+    uint8_t pool_count;
+    struct conf_pool pools[CONF_POOLS_MAX];
     struct conf_address addresses[CONF_ADDRESSES_MAX];
     struct conf_route routes[CONF_ROUTES_MAX];
     struct conf_words hook; /* program and arguments; count 0: none */

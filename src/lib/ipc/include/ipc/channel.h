@@ -23,6 +23,8 @@ enum {
     IPC_TYPES_CONNS = 96,
     IPC_TYPES_CHECKER = 104,
     IPC_TYPES_STATE = 120,
+    IPC_TYPES_POOL = 136,
+    IPC_TYPES_PORTS = 144,
 };
 
 enum ipc_direction {

@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: MIT
+/*
+ * pool: the checker's messages to the engine about the containers that request pool addresses by
+ * label. Text fields hold printable characters, padded with NULs.
+ */
+#ifndef IPC_POOL_H
+#define IPC_POOL_H
+
+#include "conf/conf.h"
+#include "ipc/channel.h"
+
+#define IPC_PORTS_MAX    32 /* mapped ports per address */
+#define IPC_TENANTS_MAX  4  /* services per address and node; all but one are mistakes */
+#define IPC_MISTAKES_MAX 16
+#define IPC_SUBJECT_MAX  96 /* bytes of a mistake's subject, including the NUL */
+
+enum ipc_pool_type {
+    IPC_POOL_TENANTS = IPC_TYPES_POOL,
+    IPC_POOL_MISTAKES,
+};
+
+/* One entry of the label vipgossip.ports. */
+struct ipc_port {
+    uint16_t port;     /* on the pool address */
+    uint16_t target;   /* in the container */
+    uint16_t protocol; /* IPPROTO_TCP or IPPROTO_UDP */
+};
+
+/* A service whose containers on this node request an address. */
+struct ipc_tenant {
+    char service[CONF_NAME_MAX + 1];
+    uint32_t id;         /* identifies the service on every node; never 0 */
+    uint32_t created_s;  /* Unix time at which its oldest container here was created */
+    uint16_t is_ready;   /* 1: a container is healthy, and its ports are mapped */
+    uint16_t port_count; /* 0: nothing is mapped, and the address is a plain VIP */
+    struct ipc_port ports[IPC_PORTS_MAX];
+};
+
+/* Checker to engine: who requests one address on this node. Sent on every change, and replaces the
+ * previous message. Only the first tenant can be ready. */
+struct ipc_tenants {
+    uint16_t type;  /* IPC_POOL_TENANTS */
+    uint16_t count; /* 0: no container requests the address */
+    char vip[CONF_NAME_MAX + 1];
+    struct ipc_tenant tenants[IPC_TENANTS_MAX];
+};
+
+/* The comments say what the subject is. The values travel between nodes, so only append. */
+enum ipc_mistake_kind {
+    IPC_MISTAKE_DOCKER = 1,    /* Docker cannot be read, and there is no service: the reason */
+    IPC_MISTAKE_OUTSIDE,       /* the address that is in no pool */
+    IPC_MISTAKE_BAD_ADDRESS,   /* the value of vipgossip.address that cannot be parsed */
+    IPC_MISTAKE_BAD_PORTS,     /* the entry of vipgossip.ports that cannot be parsed */
+    IPC_MISTAKE_UNPUBLISHED,   /* the container's port that is not published, as "53/udp" */
+    IPC_MISTAKE_MISSPELT,      /* the label's key */
+    IPC_MISTAKE_DEPLOY_LABELS, /* the key of a label that only the Swarm service has */
+    IPC_MISTAKE_INHERITED,     /* the key of a label that comes from the image */
+    IPC_MISTAKE_NO_ADDRESS,    /* vipgossip.ports is set without vipgossip.address: empty */
+    IPC_MISTAKE_NOT_MAPPED,    /* the ports cannot be mapped on this host: the reason */
+    IPC_MISTAKE_PROXIED,       /* served through docker-proxy, which hides clients: the address */
+    IPC_MISTAKE_KIND_COUNT,
+};
+
+struct ipc_mistake {
+    uint32_t kind; /* enum ipc_mistake_kind */
+    char service[CONF_NAME_MAX + 1];
+    char subject[IPC_SUBJECT_MAX];
+};
+
+/* Checker to engine: all label mistakes that this node can see. Sent on every change. */
+struct ipc_mistakes {
+    uint16_t type; /* IPC_POOL_MISTAKES */
+    uint16_t count;
+    struct ipc_mistake mistakes[IPC_MISTAKES_MAX];
+};
+
+#endif

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 # Instruments of the integration tests and of scripts/bench. Built with the tests, never installed.
-foreach(TOOL ping echo watch stalls flood)
+foreach(TOOL ping echo answer watch stalls flood)
   add_executable(vg-${TOOL} ${TOOL}.c)
   target_compile_definitions(vg-${TOOL} PRIVATE _GNU_SOURCE)
 endforeach()

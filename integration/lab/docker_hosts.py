@@ -18,6 +18,8 @@ CLIENT_ADDRESS = "192.168.4.200"
 ADDRESSES = ("192.168.4.1", "192.168.4.2", "192.168.4.5", "192.168.4.6")
 PACKAGES = ["systemd", "systemd-sysv", "dbus", "iproute2", "iptables", "nftables", "procps",
             "docker.io", "busybox-static"]
+# Debian 12 has Docker 20.10. Debian testing has 28 or later, with the client in its own package.
+NEWER_SUITE, NEWER_PACKAGES = "testing", ["docker-cli"]
 PATIENCE_SECONDS = 180
 # cgroup2 has to be the only hierarchy, as on Debian, also where this machine has others.
 BOOT = """
@@ -58,6 +60,12 @@ def missing() -> Optional[str]:
     return "no cgroup2" if cgroups() is None else roots.missing()
 
 
+def debian(packages: Sequence[str], suite: str) -> pathlib.Path:
+    """The root directory of a host. Raises RuntimeError if debootstrap cannot make it."""
+    newer = NEWER_PACKAGES if suite == NEWER_SUITE else []
+    return pathlib.Path(roots.debian([*PACKAGES, *newer, *packages], suite))
+
+
 def until(predicate: Callable[[], Result], what: str) -> Result:
     deadline = time.monotonic() + PATIENCE_SECONDS
     while not (result := predicate()):
@@ -68,9 +76,8 @@ def until(predicate: Callable[[], Result], what: str) -> Result:
 
 class Host:
     def __init__(self, host: network.Host, name: str, address: str, at: pathlib.Path,
-                 packages: Sequence[str] = ()) -> None:
-        self.host, self.name, self.address, self.at = host, name, address, at
-        self.packages = [*PACKAGES, *packages]
+                 lower: pathlib.Path) -> None:
+        self.host, self.name, self.address, self.at, self.lower = host, name, address, at, lower
         self.group = (cgroups() or at) / host.ns.name
         self.process: Optional[subprocess.Popen[bytes]] = None
         host.ns.ip("address flush dev eth0 scope global", f"address add {address}/24 dev eth0")
@@ -78,11 +85,10 @@ class Host:
             (at / part).mkdir(parents=True)
 
     def boot(self) -> None:
-        root = roots.debian(self.packages)
         self.group.mkdir()
         with (self.at / "log").open("ab") as log:
             self.process = subprocess.Popen(
-                ["unshare", "--mount", "sh", "-ec", BOOT, "sh", self.at, root, self.group,
+                ["unshare", "--mount", "sh", "-ec", BOOT, "sh", self.at, self.lower, self.group,
                  self.host.ns.name, self.name], stdin=subprocess.DEVNULL, stdout=log, stderr=log,
                 start_new_session=True,
                 env={**os.environ, "SYSTEMD_NSPAWN_API_VFS_WRITABLE": "network"})
@@ -134,13 +140,14 @@ class Host:
 class Hosts:
     """Some hosts, which may have more Debian packages, and a client."""
 
-    def __init__(self, count: int, packages: Sequence[str] = ()) -> None:
+    def __init__(self, count: int, packages: Sequence[str] = (), suite: str = roots.SUITE) -> None:
+        lower = debian(packages, suite)
         self.directory = pathlib.Path(tempfile.mkdtemp(prefix="vg-hosts-", dir="/var/tmp"))
         self.net = network.Network(count)
         self.client = self.net.hosts[network.CLIENT]
         self.client.add_address(f"{CLIENT_ADDRESS}/24")
         self.all = [Host(self.net.hosts[f"n{number}"], f"node-{number}", address,
-                         self.directory / str(number), packages)
+                         self.directory / str(number), lower)
                     for number, address in enumerate(ADDRESSES[:count], 1)]
 
     def boot(self) -> None:

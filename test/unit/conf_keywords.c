@@ -38,6 +38,7 @@ static const char *const samples[CONF_TYPE_COUNT][2] = {
     [CONF_TYPE_UNIT] = {"one.service", "two.service"},
     [CONF_TYPE_CANDIDATE] = {"b", "{a, b}"},
     [CONF_TYPE_VIP_NODE_PRIORITY] = {"1", "2"},
+    [CONF_TYPE_POOL_ADDRESS] = {"10.0.1.8", "10.0.1.8-10.0.1.9"},
     [CONF_TYPE_DOCKER_SOCKET] = {"/one", "tcp://two"},
     [CONF_TYPE_CONTAINER] = {"one", "two"},
     [CONF_TYPE_URL] = {"https://one", "https://two"},
@@ -66,6 +67,7 @@ static const struct {
     {CONF_SECTION_VIP, CONF_CHECK_NONE, "address", "10.0.0.3"},
     {CONF_SECTION_VIP_NODE, CONF_CHECK_NONE, "priority", "9"},
     {CONF_SECTION_NOTIFY, CONF_CHECK_NONE, "exec", "/bin/true"},
+    {CONF_SECTION_POOL, CONF_CHECK_NONE, "address", "10.0.1.1"},
     {CONF_SECTION_CHECK, CONF_CHECK_NONE, "process", "p"},
     {CONF_SECTION_CHECK, CONF_CHECK_CONTAINER, "container", "c"},
     {CONF_SECTION_CHECK, CONF_CHECK_HTTP, "http", "https://h"},
@@ -107,7 +109,8 @@ static void read_sample(const struct conf_keyword *key, unsigned sample, struct 
         [CONF_SECTION_NODE] = "} node b { address = 10.0.0.2 } vip v {\n",
         [CONF_SECTION_VIP] = "node b {\n",
         [CONF_SECTION_VIP_NODE] = "} notify master {\n",
-        [CONF_SECTION_NOTIFY] = "} } vip w { address = 10.0.0.4 } check k {\n",
+        [CONF_SECTION_NOTIFY] = "} } vip w { address = 10.0.0.4 } pool p {\n",
+        [CONF_SECTION_POOL] = "} check k {\n",
         [CONF_SECTION_CHECK] = "}\n",
     };
     char text[TEXT_BYTES];

@@ -163,6 +163,13 @@ void doctor_programs(const struct doctor *doctor, struct doctor_line *line)
         look_at_certificate(doctor, subject, conf_word(conf, &check->cert_file, 0), line);
         look_at_certificate(doctor, subject, conf_word(conf, &check->cert_key_file, 0), line);
     }
+    for (unsigned i = conf->check_count; i < conf_client_count(conf); i++) {
+        char subject[CONF_CLIENT_TEXT];
+
+        if (conf_client_socket(conf, i)[0] != '\0')
+            look_at_socket(doctor, conf_client_text(conf, i, subject), conf_client_socket(conf, i),
+                           line);
+    }
     if (conf->hook.count > 0)
         look_at_program(doctor, "hook", conf_word(conf, &conf->hook, 0), line);
     look_at_token(conf, line);

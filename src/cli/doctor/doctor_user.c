@@ -125,16 +125,16 @@ static enum need need_of_file(const char *path, const struct group *group)
     return stat(path, &status) == 0 && status.st_gid == group->gr_gid ? NEED_CERTAIN : NEED_NONE;
 }
 
-static enum need need_of_socket(const struct conf *conf, unsigned check, const struct group *group)
+static enum need need_of_socket(const struct conf *conf, unsigned client, const struct group *group)
 {
-    const char *path = conf_check_socket(conf, check);
+    const char *path = conf_client_socket(conf, client);
     struct stat status;
 
     if (path[0] == '\0')
         return NEED_NONE;
     if (stat(path, &status) == 0)
         return privilege_needs_group(&status) ? need_of_file(path, group) : NEED_NONE;
-    if (privilege_is_for_docker(conf, check))
+    if (privilege_is_for_docker(conf, client))
         return is_docker(group) ? NEED_CERTAIN : NEED_NONE;
     return doubt(group);
 }
@@ -176,6 +176,8 @@ static enum need need_of(const struct doctor *doctor, const struct group *group)
         need = greater(need, need_of_file(files[i], group));
     for (unsigned i = 0; i < conf->check_count; i++)
         need = greater(need, need_of_check(conf, i, group));
+    for (unsigned i = conf->check_count; i < conf_client_count(conf); i++)
+        need = greater(need, need_of_socket(conf, i, group));
     for (unsigned i = 0; i < conf->notify_count; i++)
         need = greater(need, need_of_command(conf, &conf->notifies[i].exec, group));
     return need;

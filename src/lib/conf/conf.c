@@ -13,6 +13,7 @@
  *   conf_scan         the tokenizer
  *   conf_section      the start and end of a section, and computed defaults
  *   conf_setting      sets a key as its row in the table prescribes
+ *   conf_pool         the ranges of a pool, and its expansion to VIPs
  *   conf_check        parsers for the values of check keys
  *   conf_route        the parser for routes
  *   conf_value        parsers for names, paths, numbers, durations and addresses

@@ -15,10 +15,12 @@
 /* Maps an index in reload->after to that in reload->before. Returns -1 for a new entry. */
 typedef int find_before(const struct conf_reload *reload, unsigned after);
 
-/* A VIP that moves to another interface counts as new: it must be released and claimed again. */
+/* A VIP that moves to another interface, or into or out of a pool, counts as new: it must be
+ * released and claimed again. */
 static bool is_same_vip(const struct conf_reload *reload, unsigned before, unsigned after)
 {
     return strcmp(reload->before->vips[before].name, reload->after->vips[after].name) == 0 &&
+           (reload->before->vips[before].pool != 0) == (reload->after->vips[after].pool != 0) &&
            strncmp(reload->interfaces_before[before], reload->interfaces_after[after],
                    sizeof(reload->interfaces_after[0])) == 0;
 }

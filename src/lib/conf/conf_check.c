@@ -268,8 +268,18 @@ static int parse_vip_name(struct conf_input *in)
         return 0;
     }
     char names[256] = "";
-    for (int i = 0; i < in->conf->vip_count; i++)
-        conf_append(names, sizeof(names), "%s%s", i == 0 ? "" : ", ", in->conf->vips[i].name);
+    bool is_pool = false;
+    for (int i = 0; i < in->conf->vip_count; i++) {
+        const char *name = conf_vip_title(in->conf, &in->conf->vips[i]);
+        if (strcmp(name, in->text) == 0) {
+            check->vips |= UINT32_C(1) << i;
+            is_pool = true;
+        }
+        if (!conf_vip_repeats_pool(in->conf, i))
+            conf_append(names, sizeof(names), "%s%s", i == 0 ? "" : ", ", name);
+    }
+    if (is_pool)
+        return 0;
     return conf_fail(in->place, "\"%.64s\" is not a configured VIP; the VIPs are: %s", in->text,
                      names);
 }

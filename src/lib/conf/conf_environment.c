@@ -75,15 +75,15 @@ struct variable {
     conf_setter *set;        /* NULL: set the key that names this variable in conf_keywords */
     enum conf_role fallback; /* the KEEPALIVED_* variables that apply if this one is not set */
     bool is_list;            /* `set` is called for each item */
-    const char *required;    /* an example of the value, if the variable must be set */
+    const char *required;    /* an example of the value, if it is needed without CONFIG and POOL */
 };
 
 /* Parses VIPGOSSIP_CONFIG. Other variables override its settings, but those that would affect its
  * node and vip sections are refused. */
 static int take_config(struct conf_target *target, const struct conf_place *place, const char *text)
 {
-    static const char *const inside[] = {PREFIX "INTERVAL", PREFIX "PEERS", PREFIX "JOIN",
-                                         PREFIX "PRIORITIES", PREFIX "VIRTUAL_IPS"};
+    static const char *const inside[] = {PREFIX "INTERVAL",   PREFIX "PEERS",       PREFIX "JOIN",
+                                         PREFIX "PRIORITIES", PREFIX "VIRTUAL_IPS", PREFIX "POOL"};
     if (strpbrk(text, "={") == NULL)
         return conf_fail(place,
                          "takes the text of a configuration, not a path; to read a file, unset "
@@ -185,6 +185,7 @@ static const struct variable variables[] = {
     {PREFIX "PRIORITIES", .set = take_named_priority, .is_list = true},
     {PREFIX "VIRTUAL_IPS", .set = take_virtual_ip, .is_list = true,
      .fallback = CONF_ROLE_VIRTUAL_IPS, .required = "192.168.4.3"},
+    {PREFIX "POOL", .set = conf_environment_pool},
     {PREFIX "INTERFACE", .fallback = CONF_ROLE_INTERFACE},
     {.name = PREFIX "MODE"},
     {.name = PREFIX "KEEP_CONNECTIONS"},
@@ -233,7 +234,8 @@ static int variable_take(const struct variable *variable, struct conf_target *ta
     if (getenv(variable->name) == NULL) {
         if (variable->fallback != CONF_ROLE_NONE && conf_keepalived_is_set())
             return conf_keepalived_take(variable->fallback, target);
-        if (variable->required != NULL && getenv(PREFIX "CONFIG") == NULL)
+        if (variable->required != NULL && getenv(PREFIX "CONFIG") == NULL &&
+            getenv(PREFIX "POOL") == NULL)
             return conf_fail(&place, "not set; example: %s", variable->required);
         return 0;
     }
@@ -329,7 +331,8 @@ int conf_environment_read(struct conf_draft *draft)
 
 bool conf_environment_is_source(void)
 {
-    const bool has_vip = getenv(PREFIX "VIRTUAL_IPS") != NULL || conf_keepalived_is_set();
+    const bool has_vip = getenv(PREFIX "VIRTUAL_IPS") != NULL || getenv(PREFIX "POOL") != NULL ||
+                         conf_keepalived_is_set();
     return conf_environment_is_used() || (has_vip && access(CONF_FILE_DEFAULT, F_OK) != 0);
 }
 

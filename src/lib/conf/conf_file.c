@@ -19,6 +19,7 @@ struct parser {
     int last_line;                       /* the line on which that value or its list ended */
     enum conf_section section;           /* the section being parsed */
     enum conf_section pass;              /* the kind of section that this pass stores */
+    bool is_in_pool;                     /* in a pool, or in one of its subsections */
     int vip_count;                       /* vip sections seen so far */
     struct conf_target target;
     struct conf_string string;
@@ -42,10 +43,23 @@ static int shown_length(const struct conf_token *token)
     return (int)(token->length < WORD_MAX ? token->length : WORD_MAX);
 }
 
+/* A pool takes most keys and subsections of a vip. It has its own address key. */
+static bool belongs_in(enum conf_section section, enum conf_section home, const char *name)
+{
+    return home == section || (section == CONF_SECTION_POOL && home == CONF_SECTION_VIP &&
+                               strcmp(name, "address") != 0 && conf_pool_refusal(name) == NULL);
+}
+
+/* Returns true if this pass stores the current section. A pool is stored with its subsections. */
+static bool is_stored(const struct parser *parser)
+{
+    return parser->pass == (parser->is_in_pool ? CONF_SECTION_POOL : parser->section);
+}
+
 static const struct conf_keyword *find_key(enum conf_section section, const struct conf_token *name)
 {
     for (const struct conf_keyword *key = conf_keywords; key->name != NULL; key++) {
-        if (key->section == section && is_word(name, key->name))
+        if (belongs_in(section, key->section, key->name) && is_word(name, key->name))
             return key;
     }
     return NULL;
@@ -55,7 +69,8 @@ static const struct conf_keyword *find_key(enum conf_section section, const stru
 static enum conf_section find_section(enum conf_section parent, const struct conf_token *name)
 {
     for (unsigned i = CONF_SECTION_TOP + 1; i < CONF_SECTION_COUNT; i++) {
-        if (conf_sections[i].parent == parent && is_word(name, conf_sections[i].name))
+        if (belongs_in(parent, conf_sections[i].parent, conf_sections[i].name) &&
+            is_word(name, conf_sections[i].name))
             return (enum conf_section)i;
     }
     return CONF_SECTION_TOP;
@@ -70,11 +85,11 @@ static bool is_section(enum conf_section parent, const struct conf_token *name)
 static const char *name_at(enum conf_section section, size_t index)
 {
     for (const struct conf_keyword *key = conf_keywords; key->name != NULL; key++) {
-        if (key->section == section && index-- == 0)
+        if (belongs_in(section, key->section, key->name) && index-- == 0)
             return key->name;
     }
     for (unsigned i = CONF_SECTION_TOP + 1; i < CONF_SECTION_COUNT; i++) {
-        if (conf_sections[i].parent == section && index-- == 0)
+        if (belongs_in(section, conf_sections[i].parent, conf_sections[i].name) && index-- == 0)
             return conf_sections[i].name;
     }
     return NULL;
@@ -154,6 +169,9 @@ static int fail_unknown(const struct conf_place *place, enum conf_section sectio
         return conf_fail(
             place, "a %s section cannot be inside a %s section; is a } missing before this line?",
             word, conf_sections[section].name);
+    if (section == CONF_SECTION_POOL && conf_pool_refusal(word) != NULL)
+        return conf_fail(place, "%s: not allowed in a pool, because %s", word,
+                         conf_pool_refusal(word));
     return fail_with_names(place, section, word);
 }
 
@@ -315,7 +333,7 @@ static int value_parse(struct parser *parser, const struct conf_keyword *key)
     if ((key->flags & CONF_LIST) == 0 && parser->token.kind == CONF_TOKEN_WORD &&
         parser->token.line == value.line && !is_known(parser, &parser->token))
         return item_fail(parser);
-    return parser->section == parser->pass ? value_take(parser, &place, &value) : 0;
+    return is_stored(parser) ? value_take(parser, &place, &value) : 0;
 }
 
 static int list_parse(struct parser *parser, const struct conf_keyword *key)
@@ -382,7 +400,7 @@ static int body_end(struct parser *parser, const struct body *body)
 {
     const char *name = conf_sections[parser->section].name;
     const struct conf_place place = place_of(parser, parser->token.line, name);
-    if (parser->section != parser->pass)
+    if (!is_stored(parser))
         return 0;
     for (const struct conf_keyword *key = conf_keywords; key->name != NULL; key++) {
         if (key->section != parser->section || key->required == NULL ||
@@ -418,7 +436,7 @@ static int section_enter(struct parser *parser, const struct conf_token *title)
     if (parser->section == CONF_SECTION_VIP && parser->pass != CONF_SECTION_VIP)
         parser->target =
             (struct conf_target){.draft = parser->target.draft, .vip = parser->vip_count++};
-    if (parser->section != parser->pass)
+    if (!is_stored(parser))
         return 0;
     if (conf_token_text(&place, title, &parser->string) < 0)
         return -1;
@@ -444,6 +462,7 @@ static int section_parse(struct parser *parser, enum conf_section section)
                          conf_sections[section].name);
     const struct conf_place open = place_of(parser, parser->token.line, NULL);
     parser->section = section;
+    parser->is_in_pool = section == CONF_SECTION_POOL || outer == CONF_SECTION_POOL;
     if (section_enter(parser, &body.title) < 0 || advance(parser) < 0 ||
         items_parse(parser, &body) < 0)
         return -1;
@@ -454,6 +473,7 @@ static int section_parse(struct parser *parser, enum conf_section section)
     if (body_end(parser, &body) < 0)
         return -1;
     parser->section = outer;
+    parser->is_in_pool = outer == CONF_SECTION_POOL;
     parser->last_key = NULL;
     return advance(parser);
 }

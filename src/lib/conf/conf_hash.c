@@ -187,6 +187,8 @@ uint32_t conf_hash(const struct conf *conf)
         part_begin(&part);
         part_string(&part, vip->name);
         part_section(&part, conf, CONF_SECTION_VIP, vip);
+        if (vip->pool != 0)
+            part_string(&part, "pool"); /* its name may differ between nodes */
         set_add(&vips, &part);
     }
     part_begin(&part);
@@ -258,6 +260,8 @@ static void print_vip(const struct conf *conf, const struct conf_vip *vip, FILE 
         if (name != NULL)
             (void)fprintf(out, "vip %s: may be on node %s\n", vip->name, name);
     }
+    if (vip->pool != 0)
+        (void)fprintf(out, "vip %s: in a pool\n", vip->name);
     print_options(CONF_SECTION_VIP, vip->name, vip, out);
 }
 

@@ -153,6 +153,18 @@ int conf_section_begin(struct conf_target *target, const struct conf_place *plac
 int conf_section_end(struct conf_target *target, const struct conf_place *place,
                      enum conf_section section);
 
+/* conf_pool.c */
+
+/* Returns why a key or section of a vip is not allowed in a pool, or NULL if it is. */
+const char *conf_pool_refusal(const char *key);
+/* Adds a list of addresses and ranges to the pool being read. */
+conf_parser conf_pool_parse_addresses;
+/* Replaces conf.vips[first], which has all addresses of a pool, with one VIP per address. */
+void conf_pool_split(struct conf_draft *draft, int first);
+/* Exempts pools from the checks that test a service and name no VIP. If there are only pools, such
+ * a check can only be meant for them, and applies. */
+void conf_pool_scope_checks(struct conf *conf);
+
 /* conf_setting.c */
 
 /* Sets a key, or appends to a list, in the section that `target` points at. */
@@ -190,6 +202,8 @@ int conf_value_node_address(const struct conf_place *place, const char *text,
                             struct conf_address *ret);
 int conf_value_vip_address(const struct conf_place *place, const char *text,
                            struct conf_address *ret);
+/* Parses an address, and appends it to the VIP being read. */
+int conf_value_add_vip_address(const struct conf_input *in, const char *text);
 
 /* conf_slip.c */
 
@@ -216,6 +230,13 @@ int conf_value_route(const struct conf_place *place, const char *text, struct co
 /* Validates a route against the addresses of its VIP, and fills in its family and source. */
 int conf_route_check(const struct conf_place *place, const struct conf *conf,
                      const struct conf_vip *vip, struct conf_route *route);
+
+/* conf_query.c */
+
+/* Returns the name of the section that defines the VIP: its own, or its pool's. */
+const char *conf_vip_title(const struct conf *conf, const struct conf_vip *vip);
+/* Returns true if an earlier VIP belongs to the same pool. */
+bool conf_vip_repeats_pool(const struct conf *conf, int vip);
 
 /* conf_address.c */
 

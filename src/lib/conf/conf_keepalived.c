@@ -316,6 +316,8 @@ static int find_virtual_ips(struct conf_target *target)
         if (result < 0)
             return -1;
     }
+    if (list.count == 0 && getenv("VIPGOSSIP_POOL") != NULL)
+        return 0;
     return list.count > 0 ? conf_virtual_take(&list, target, &place)
                           : conf_fail(&place, "not set; example: 192.168.4.3");
 }
@@ -364,7 +366,8 @@ int conf_keepalived_finish(struct conf_target *target)
     if (sees_service || getenv("VIPGOSSIP_PREEMPT_DELAY") != NULL)
         return 0;
     for (int i = 0; i < conf->vip_count; i++)
-        conf->vips[i].preempt_delay_ns = conf->vips[i].preempt ? PREEMPT_DELAY_NS : 0;
+        if (conf->vips[i].preempt && conf->vips[i].pool == 0)
+            conf->vips[i].preempt_delay_ns = PREEMPT_DELAY_NS;
     return 0;
 }
 

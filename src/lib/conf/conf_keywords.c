@@ -16,6 +16,7 @@
 #define VIP(member)      FIELD(CONF_SECTION_VIP, struct conf_vip, member)
 #define VIP_NODE(member) FIELD(CONF_SECTION_VIP_NODE, struct conf_vip, member)
 #define NOTIFY(member)   FIELD(CONF_SECTION_NOTIFY, struct conf_notify, member)
+#define POOL(member)     FIELD(CONF_SECTION_POOL, struct conf_pool, member)
 #define CHECK(member)    FIELD(CONF_SECTION_CHECK, struct conf_check, member)
 
 const struct conf_section_syntax conf_sections[CONF_SECTION_COUNT] = {
@@ -23,6 +24,7 @@ const struct conf_section_syntax conf_sections[CONF_SECTION_COUNT] = {
     [CONF_SECTION_VIP] = {"vip", CONF_SECTION_TOP},
     [CONF_SECTION_VIP_NODE] = {"node", CONF_SECTION_VIP},
     [CONF_SECTION_NOTIFY] = {"notify", CONF_SECTION_VIP},
+    [CONF_SECTION_POOL] = {"pool", CONF_SECTION_TOP},
     [CONF_SECTION_CHECK] = {"check", CONF_SECTION_TOP},
 };
 
@@ -56,6 +58,8 @@ const struct conf_keyword conf_keywords[] = {
     {"state_dir", TOP(state_dir), .type = CONF_TYPE_PATH, .flags = CONF_SHOW | CONF_RESTART,
      .range = {1, CONF_PATH_MAX}, .preset = CONF_STATE_DIR},
     {"fail_open", TOP(fail_open), .type = CONF_TYPE_BOOLEAN, .flags = CONF_SHOW, .preset = "true"},
+    {"spread", TOP(spread), .type = CONF_TYPE_BOOLEAN, .flags = CONF_SHOW | CONF_HASH_IF_SET,
+     .hash = 2, .variable = "VIPGOSSIP_SPREAD"},
     {"hook", TOP(hook), .type = CONF_TYPE_HOOK, .flags = CONF_SHOW_PROGRAM | CONF_LIST},
     {"hook_timeout", TOP(hook_timeout_ns), .type = CONF_TYPE_DURATION, .flags = CONF_SHOW,
      .range = {100 * NS_PER_MS, 10 * NS_PER_M}, .preset = "10s"},
@@ -114,6 +118,11 @@ const struct conf_keyword conf_keywords[] = {
     {"exec", NOTIFY(exec), .type = CONF_TYPE_PROGRAM, .flags = CONF_SHOW_PROGRAM | CONF_LIST,
      .required = "{\"/PATH\", \"ARGUMENT\"}"},
     {"user", NOTIFY(user), .type = CONF_TYPE_NAME, .flags = CONF_SHOW},
+
+    {"address", .section = CONF_SECTION_POOL, .type = CONF_TYPE_POOL_ADDRESS,
+     .flags = CONF_SHOW | CONF_LIST, .hash = 1, .required = "\"192.168.4.100-192.168.4.115\""},
+    {"docker_socket", POOL(socket), .type = CONF_TYPE_DOCKER_SOCKET, .flags = CONF_SHOW_URL,
+     .preset = "/var/run/docker.sock"},
 
     {"docker", CHECK(target), .type = CONF_TYPE_DOCKER_SOCKET, .kind = CONF_CHECK_DOCKER,
      .flags = CONF_SHOW_URL | CONF_SELECTS_KIND},

@@ -24,6 +24,7 @@
 struct notes {
     void (*note)(void *arg, const char *text);
     void *arg;
+    char section[CONF_NAME_MAX + 8]; /* such as: vip "web" */
 };
 
 __attribute__((format(printf, 2, 3))) static void add_note(const struct notes *notes,
@@ -189,24 +190,23 @@ static void note_vip(const struct conf *conf, const struct conf_vip *vip, const 
 {
     const uint64_t candidates = conf->is_open ? vip->named_candidates : vip->candidates;
     if ((candidates & (candidates - 1)) == 0 && (!conf->is_open || vip->is_restricted))
-        add_note(notes, "vip \"%s\" has only one candidate, so it cannot fail over", vip->name);
+        add_note(notes, "%s has only one candidate, so it cannot fail over", notes->section);
     if (conf_needs_join(conf, vip))
         add_note(
             notes,
-            "vip \"%s\" is routed, but the nodes can find each other only by broadcast, which "
+            "%s is routed, but the nodes can find each other only by broadcast, which "
             "clouds and routers drop; each node would then hold the VIP; set join to the nodes' "
             "addresses, or list the nodes",
-            vip->name);
+            notes->section);
     if (!vip->preempt && vip->preempt_delay_ns != 0)
-        add_note(notes, "vip \"%s\": preempt_delay has no effect with preempt = false", vip->name);
+        add_note(notes, "%s: preempt_delay has no effect with preempt = false", notes->section);
     if (vip->allow_two_servers && vip->mode != CONF_QUORUM)
-        add_note(notes, "vip \"%s\": allow_two_servers has no effect in mode available", vip->name);
+        add_note(notes, "%s: allow_two_servers has no effect in mode available", notes->section);
     if (vip->kernel_lease_s == 0)
-        add_note(
-            notes,
-            "vip \"%s\": with kernel_lease = \"off\", its addresses stay on the interface if all "
-            "processes of the daemon are killed",
-            vip->name);
+        add_note(notes,
+                 "%s: with kernel_lease = \"off\", its addresses stay on the interface if all "
+                 "processes of the daemon are killed",
+                 notes->section);
 }
 
 /* Returns the setting that prevents two holders when the daemon is frozen. */
@@ -227,19 +227,17 @@ static void note_service_overlap(const struct conf_vip *vip, const struct notes 
     if (vip->services.count == 0)
         return;
     if (vip->service_stop_timeout_ns == 0)
-        add_note(
-            notes,
-            "vip \"%s\": with service_stop_timeout = \"0s\", mode quorum does not keep its service "
-            "from running on two nodes, even in a planned move",
-            vip->name);
+        add_note(notes,
+                 "%s: with service_stop_timeout = \"0s\", mode quorum does not keep its service "
+                 "from running on two nodes, even in a planned move",
+                 notes->section);
     else
         add_note(
             notes,
-            "vip \"%s\": mode quorum waits up to %" PRIu64
-            "ms (service_stop_timeout) for its service "
+            "%s: mode quorum waits up to %" PRIu64 "ms (service_stop_timeout) for its service "
             "to stop in a planned move; the service may still run on two nodes if the holder's "
             "daemon is killed or frozen, or the holder is cut off",
-            vip->name, vip->service_stop_timeout_ns / NS_PER_MS);
+            notes->section, vip->service_stop_timeout_ns / NS_PER_MS);
 }
 
 /* Warns of settings that weaken the guarantee of mode quorum. */
@@ -249,41 +247,39 @@ static void note_quorum(const struct conf *conf, const struct conf_vip *vip,
     uint64_t lease_ms = vip->lease_ns / NS_PER_MS;
     char remedy[REMEDY_SIZE];
     if (conf->node_count == 2)
-        add_note(
-            notes,
-            "vip \"%s\": in mode quorum with two voters, the VIP is down if either node fails; add "
-            "a third node with witness = true",
-            vip->name);
+        add_note(notes,
+                 "%s: in mode quorum with two voters, the VIP is down if either node fails; add "
+                 "a third node with witness = true",
+                 notes->section);
     else if (conf->node_count % 2 == 0)
-        add_note(notes, "vip \"%s\": in mode quorum, %d voters tolerate no more failures than %d",
-                 vip->name, conf->node_count, conf->node_count - 1);
+        add_note(notes, "%s: in mode quorum, %d voters tolerate no more failures than %d",
+                 notes->section, conf->node_count, conf->node_count - 1);
     if (vip->kernel_lease_s == 0)
-        add_note(
-            notes,
-            "vip \"%s\": with kernel_lease = \"off\", two nodes may hold the VIP if the holder's "
-            "keeper and engine are both killed or frozen",
-            vip->name);
+        add_note(notes,
+                 "%s: with kernel_lease = \"off\", two nodes may hold the VIP if the holder's "
+                 "keeper and engine are both killed or frozen",
+                 notes->section);
     else if (conf_vip_lateness_ns(vip) == 0)
         add_note(notes,
-                 "vip \"%s\": two nodes may hold the VIP for up to %" PRIu32
+                 "%s: two nodes may hold the VIP for up to %" PRIu32
                  "s if the holder's keeper and engine are both killed or frozen; to prevent this, "
                  "set %s",
-                 vip->name, vip->kernel_lease_s + 1, frozen_remedy(vip, remedy));
+                 notes->section, vip->kernel_lease_s + 1, frozen_remedy(vip, remedy));
     else if (vip->lease_ns < CONF_LEASE_FROZEN_NS)
         add_note(
             notes,
-            "vip \"%s\": a lease of %" PRIu64
+            "%s: a lease of %" PRIu64
             "ms gives the kernel a margin of 250ms to expire the addresses if keeper and engine "
             "are both frozen; 2500ms or more gives it 1s, which it may need if another program "
             "changes an address on the host in the same second",
-            vip->name, lease_ms);
+            notes->section, lease_ms);
     note_service_overlap(vip, notes);
     if (lease_ms < LEASE_SHORT_MS)
         add_note(
             notes,
-            "vip \"%s\": a lease of %" PRIu64 "ms gives the keeper only %" PRIu64
+            "%s: a lease of %" PRIu64 "ms gives the keeper only %" PRIu64
             "ms to remove the addresses; %dms or more gives it 20ms, which a busy host may need",
-            vip->name, lease_ms, lease_ms / 8, LEASE_SHORT_MS);
+            notes->section, lease_ms, lease_ms / 8, LEASE_SHORT_MS);
 }
 
 static void note_unit(const struct conf *conf, const struct notes *notes)
@@ -302,19 +298,30 @@ static void note_unit(const struct conf *conf, const struct notes *notes)
             lease_s, lease_s + 1, 2 * (lease_s + 1));
 }
 
+/* Names the section of a VIP for the next notes. Returns false if its pool has had its notes. */
+static bool enter_section(const struct conf *conf, int index, struct notes *notes)
+{
+    const struct conf_vip *vip = &conf->vips[index];
+    (void)snprintf(notes->section, sizeof(notes->section), "%s \"%s\"",
+                   vip->pool != 0 ? "pool" : "vip", conf_vip_title(conf, vip));
+    return !conf_vip_repeats_pool(conf, index);
+}
+
 void conf_notes(const struct conf *conf, void (*note)(void *arg, const char *text), void *arg)
 {
-    struct notes notes = {note, arg};
+    struct notes notes = {.note = note, .arg = arg};
     /* A single note, because one per item would read like a list of faults. */
     add_note(&notes, "this host's key, addresses, interfaces and checks were not verified; run "
                      "'vipgossip doctor' to verify them");
     note_keys(conf, &notes);
     note_slips(conf, &notes);
     note_checks(conf, &notes);
-    for (int i = 0; i < conf->vip_count; i++)
-        note_vip(conf, &conf->vips[i], &notes);
     for (int i = 0; i < conf->vip_count; i++) {
-        if (conf->vips[i].mode == CONF_QUORUM)
+        if (enter_section(conf, i, &notes))
+            note_vip(conf, &conf->vips[i], &notes);
+    }
+    for (int i = 0; i < conf->vip_count; i++) {
+        if (conf->vips[i].mode == CONF_QUORUM && enter_section(conf, i, &notes))
             note_quorum(conf, &conf->vips[i], &notes);
     }
     note_unit(conf, &notes);

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: MIT
 /* Lookups in a parsed configuration, values derived from it, and its integrity check. */
-#include "common/span.h"
+#include "conf_internal.h"
+
 #include "conf/change.h"
-#include "conf/keywords.h"
 #include "conf/routed.h"
 
 #include <arpa/inet.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -53,6 +54,34 @@ uint32_t conf_checks(const struct conf *conf)
     return checks;
 }
 
+uint32_t conf_pool_vips(const struct conf *conf)
+{
+    uint32_t vips = 0;
+
+    for (unsigned i = 0; i < conf->vip_count; i++)
+        vips |= (uint32_t)(conf->vips[i].pool != 0) << i;
+    return vips;
+}
+
+const struct conf_pool *conf_vip_pool(const struct conf *conf, const struct conf_vip *vip)
+{
+    return vip->pool != 0 ? &conf->pools[vip->pool - 1] : NULL;
+}
+
+const char *conf_vip_title(const struct conf *conf, const struct conf_vip *vip)
+{
+    return vip->pool != 0 ? conf_vip_pool(conf, vip)->name : vip->name;
+}
+
+bool conf_vip_repeats_pool(const struct conf *conf, int vip)
+{
+    for (int i = 0; i < vip; i++) {
+        if (conf->vips[i].pool != 0 && conf->vips[i].pool == conf->vips[vip].pool)
+            return true;
+    }
+    return false;
+}
+
 int conf_node_index(const struct conf *conf, const char *name)
 {
     for (int i = 0; i < conf->node_count; i++) {
@@ -68,7 +97,10 @@ int conf_vip_index(const struct conf *conf, const char *name)
         if (strcmp(conf->vips[i].name, name) == 0)
             return i;
     }
-    return -1;
+    struct conf_address address;
+    const struct conf_vip *vip =
+        conf_address_parse(name, &address) ? conf_find_vip(conf, &address, "") : NULL;
+    return vip != NULL && vip->pool != 0 ? (int)(vip - conf->vips) : -1;
 }
 
 int conf_check_index(const struct conf *conf, const char *name)
@@ -117,13 +149,41 @@ bool conf_split_host_port(const char *text, char ret_host[static CONF_HOST_MAX +
     return true;
 }
 
+static const char *unix_socket(const struct conf *conf, const struct conf_words *socket)
+{
+    const char *text = conf_word(conf, socket, 0);
+
+    return strncmp(text, CONF_DOCKER_TCP, strlen(CONF_DOCKER_TCP)) == 0 ? "" : text;
+}
+
 const char *conf_check_socket(const struct conf *conf, unsigned check)
 {
     const struct conf_check *one = &conf->checks[check];
-    const char *text =
-        conf_word(conf, one->kind == CONF_CHECK_DOCKER ? &one->target : &one->socket, 0);
 
-    return strncmp(text, CONF_DOCKER_TCP, strlen(CONF_DOCKER_TCP)) == 0 ? "" : text;
+    return unix_socket(conf, one->kind == CONF_CHECK_DOCKER ? &one->target : &one->socket);
+}
+
+unsigned conf_client_count(const struct conf *conf)
+{
+    return (unsigned)conf->check_count + conf->pool_count;
+}
+
+const char *conf_client_socket(const struct conf *conf, unsigned client)
+{
+    if (client < conf->check_count)
+        return conf_check_socket(conf, client);
+    return unix_socket(conf, &conf->pools[client - conf->check_count].socket);
+}
+
+const char *conf_client_text(const struct conf *conf, unsigned client,
+                             char text[static CONF_CLIENT_TEXT])
+{
+    if (client < conf->check_count)
+        (void)snprintf(text, CONF_CLIENT_TEXT, "check %s", conf->checks[client].name);
+    else
+        (void)snprintf(text, CONF_CLIENT_TEXT, "pool %s",
+                       conf->pools[client - conf->check_count].name);
+    return text;
 }
 
 bool conf_check_gateway(const struct conf *conf, unsigned check, struct conf_address *ret)
@@ -162,7 +222,7 @@ bool conf_needs_checker(const struct conf *conf)
 
     for (unsigned i = 0; i < conf->vip_count; i++)
         follows = follows || conf->vips[i].services.count > 0;
-    return conf->check_count > 0 || conf->notify_count > 0 || conf->hook.count > 0 || follows;
+    return conf_client_count(conf) > 0 || conf->notify_count > 0 || conf->hook.count > 0 || follows;
 }
 
 bool conf_is_in_cloud(const struct conf *conf, const struct conf_vip *vip)
@@ -214,7 +274,7 @@ static bool counts_are_sound(const struct conf *conf)
            conf->vip_count <= CONF_VIPS_MAX && conf->address_count <= CONF_ADDRESSES_MAX &&
            conf->route_count <= CONF_ROUTES_MAX && conf->check_count <= CONF_CHECKS_MAX &&
            conf->notify_count <= CONF_NOTIFIES_MAX && conf->words_length <= CONF_WORDS_BYTES &&
-           conf->settings_count <= CONF_NODES_MAX;
+           conf->settings_count <= CONF_NODES_MAX && conf->pool_count <= CONF_POOLS_MAX;
 }
 
 /* Verifies that all strings in one section's struct are terminated and within bounds. */
@@ -234,7 +294,7 @@ static bool keys_are_sound(const struct conf *conf, enum conf_section section, c
 static bool vip_is_sound(const struct conf *conf, const struct conf_vip *vip)
 {
     return IS_TERMINATED(vip->name) && keys_are_sound(conf, CONF_SECTION_VIP, vip) &&
-           (vip->address_count > 0 || vip->name[0] == '\0') &&
+           (vip->address_count > 0 || vip->name[0] == '\0') && vip->pool <= conf->pool_count &&
            (unsigned)vip->address_first + vip->address_count <= conf->address_count &&
            vip->route_first + vip->route_count <= conf->route_count &&
            vip->notify_first + vip->notify_count <= conf->notify_count;
@@ -256,6 +316,9 @@ bool conf_is_sound(const struct conf *conf)
         is_sound = vip_is_sound(conf, &conf->vips[i]);
     for (unsigned i = 0; is_sound && i < conf->notify_count; i++)
         is_sound = keys_are_sound(conf, CONF_SECTION_NOTIFY, &conf->notifies[i]);
+    for (unsigned i = 0; is_sound && i < conf->pool_count; i++)
+        is_sound = IS_TERMINATED(conf->pools[i].name) &&
+                   keys_are_sound(conf, CONF_SECTION_POOL, &conf->pools[i]);
     for (unsigned i = 0; is_sound && i < conf->route_count; i++)
         is_sound = IS_TERMINATED(conf->routes[i].interface);
     for (unsigned i = 0; is_sound && i < conf->check_count; i++)

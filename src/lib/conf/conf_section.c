@@ -21,6 +21,7 @@ void conf_draft_finish(struct conf_draft *draft)
         conf->settings[i].witness = conf->nodes[i].witness;
     }
     conf->settings_count = (uint8_t)count;
+    conf_pool_scope_checks(conf);
     for (unsigned i = 0; i < conf->vip_count; i++) {
         conf->vips[i].named_candidates = conf->vips[i].candidates;
         conf->vips[i].candidates = 0;
@@ -109,6 +110,32 @@ static int begin_notify(struct conf_target *target, const struct conf_place *pla
     return 0;
 }
 
+static int begin_pool(struct conf_target *target, const struct conf_place *place, const char *name)
+{
+    struct conf *conf = &target->draft->conf;
+    if (conf->pool_count == CONF_POOLS_MAX)
+        return conf_fail(place, "too many pools; the limit is %d", CONF_POOLS_MAX);
+    bool is_taken = conf_vip_index(conf, name) >= 0;
+    for (unsigned i = 0; i < conf->pool_count; i++)
+        is_taken = is_taken || strcmp(conf->pools[i].name, name) == 0;
+    if (is_taken)
+        return conf_fail(place, "\"%s\" is defined twice; names of pools and VIPs must be unique",
+                         name);
+    if (begin_vip(target, place, name) < 0)
+        return -1;
+    struct conf_vip *vip = &conf->vips[target->vip];
+    memcpy(conf->pools[conf->pool_count++].name, vip->name, sizeof(vip->name));
+    vip->pool = conf->pool_count;
+    return 0;
+}
+
+static int end_pool(struct conf_target *target, const struct conf_place *place)
+{
+    const struct conf_keyword *socket = conf_keyword(CONF_SECTION_POOL, "docker_socket");
+    conf_pool_split(target->draft, target->vip);
+    return target->is_set[socket - conf_keywords] ? 0 : conf_set_default(target, place, socket);
+}
+
 static int begin_check(struct conf_target *target, const struct conf_place *place, const char *name)
 {
     struct conf *conf = &target->draft->conf;
@@ -183,7 +210,7 @@ int conf_section_begin(struct conf_target *target, const struct conf_place *plac
     static conf_setter *const begin[CONF_SECTION_COUNT] = {
         [CONF_SECTION_NODE] = begin_node,         [CONF_SECTION_VIP] = begin_vip,
         [CONF_SECTION_VIP_NODE] = begin_vip_node, [CONF_SECTION_NOTIFY] = begin_notify,
-        [CONF_SECTION_CHECK] = begin_check,
+        [CONF_SECTION_POOL] = begin_pool,         [CONF_SECTION_CHECK] = begin_check,
     };
     return begin[section](target, place, name);
 }
@@ -193,5 +220,7 @@ int conf_section_end(struct conf_target *target, const struct conf_place *place,
 {
     if (section == CONF_SECTION_NODE)
         target->draft->node_end_line[target->node] = place->line;
+    if (section == CONF_SECTION_POOL)
+        return end_pool(target, place);
     return section == CONF_SECTION_CHECK ? end_check(target, place) : 0;
 }

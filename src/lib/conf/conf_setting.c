@@ -253,16 +253,7 @@ static int parse_public_key(struct conf_input *in)
 
 static int parse_vip_address(struct conf_input *in)
 {
-    if (in->conf->address_count == CONF_ADDRESSES_MAX)
-        return conf_fail(in->place,
-                         "too many addresses at %.64s; the limit is %d for all VIPs together",
-                         in->text, CONF_ADDRESSES_MAX);
-    struct conf_address *address = &in->conf->addresses[in->conf->address_count];
-    if (conf_value_vip_address(in->place, in->text, address) < 0)
-        return -1;
-    in->target->draft->vip_address_line[in->conf->address_count++] = in->place->line;
-    in->conf->vips[in->target->vip].address_count++;
-    return 0;
+    return conf_value_add_vip_address(in, in->text);
 }
 
 static int parse_mode(struct conf_input *in)
@@ -439,6 +430,7 @@ static conf_parser *const parsers[CONF_TYPE_COUNT] = {
     [CONF_TYPE_UNIT] = parse_unit,
     [CONF_TYPE_CANDIDATE] = parse_candidate,
     [CONF_TYPE_VIP_NODE_PRIORITY] = parse_vip_node_priority,
+    [CONF_TYPE_POOL_ADDRESS] = conf_pool_parse_addresses,
 };
 
 static void *record_of(const struct conf_target *target, enum conf_section section)
@@ -452,6 +444,8 @@ static void *record_of(const struct conf_target *target, enum conf_section secti
         return &conf->vips[target->vip];
     case CONF_SECTION_NOTIFY:
         return &conf->notifies[conf->notify_count - 1];
+    case CONF_SECTION_POOL:
+        return &conf->pools[conf->pool_count - 1];
     case CONF_SECTION_CHECK:
         return &conf->checks[target->check];
     case CONF_SECTION_TOP:

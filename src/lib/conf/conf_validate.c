@@ -8,7 +8,6 @@
 #include <inttypes.h>
 #include <string.h>
 
-#define VIRTUAL_IPS "VIPGOSSIP_VIRTUAL_IPS"
 #define NEEDS_CLOSED \
     "requires a closed cluster; give every node a section with its address, and remove join"
 
@@ -23,6 +22,18 @@ static struct conf_place place_of(const struct conf_draft *draft, int line, cons
 {
     return (struct conf_place){draft->file, line, draft->file != NULL ? key : variable,
                                draft->error};
+}
+
+static const char *variable_of(const struct conf_vip *vip)
+{
+    return vip->pool != 0 ? "VIPGOSSIP_POOL" : "VIPGOSSIP_VIRTUAL_IPS";
+}
+
+static struct conf_place place_of_vip(const struct conf_draft *draft, int index)
+{
+    const struct conf_vip *vip = &draft->conf.vips[index];
+    return place_of(draft, draft->vip_line[index], vip->pool != 0 ? "pool" : "vip",
+                    variable_of(vip));
 }
 
 /* Refuses `join = no`. Release 1.0.0 read "no" as a host name, which opened the cluster, so it is
@@ -63,13 +74,14 @@ static int check_open(const struct conf_draft *draft)
     const struct conf *conf = &draft->conf;
     const struct conf_place environment = {NULL, 0, "VIPGOSSIP_MODE", draft->error};
     for (int i = 0; i < conf->vip_count; i++) {
-        const struct conf_place place = {draft->file, draft->vip_line[i], "vip", draft->error};
+        const struct conf_place place = place_of_vip(draft, i);
         if (conf->vips[i].mode != CONF_QUORUM)
             continue;
         if (draft->file == NULL)
             return conf_fail(&environment, "mode quorum requires a closed cluster; list every node "
                                            "in VIPGOSSIP_PEERS, and unset VIPGOSSIP_JOIN");
-        return conf_fail(&place, "\"%s\": mode quorum " NEEDS_CLOSED, conf->vips[i].name);
+        return conf_fail(&place, "\"%s\": mode quorum " NEEDS_CLOSED,
+                         conf_vip_title(conf, &conf->vips[i]));
     }
     for (int i = 0; i < conf->node_count; i++) {
         const struct conf_place place = {draft->file, draft->node_line[i], "node", draft->error};
@@ -113,7 +125,7 @@ static int check_names(const struct conf_draft *draft)
         }
     }
     for (int i = 0; i < conf->vip_count; i++) {
-        struct conf_place place = place_of(draft, draft->vip_line[i], "vip", VIRTUAL_IPS);
+        struct conf_place place = place_of_vip(draft, i);
         for (int j = 0; j < i; j++) {
             if (check_name_pair(&place, conf->vips[i].name, conf->vips[j].name) < 0)
                 return -1;
@@ -175,7 +187,7 @@ static int check_vip_address(const struct conf_draft *draft, const struct conf_v
     const struct conf *conf = &draft->conf;
     const struct conf_address *wanted = &conf->addresses[address];
     struct conf_place place =
-        place_of(draft, draft->vip_address_line[address], "address", VIRTUAL_IPS);
+        place_of(draft, draft->vip_address_line[address], "address", variable_of(vip));
     char text[CONF_ADDRESS_TEXT];
     for (int node = 0; node < conf->node_count; node++) {
         for (int path = 0; path < conf->nodes[node].address_count; path++) {
@@ -211,7 +223,7 @@ static int check_link_local(struct conf_draft *draft, int index)
     for (int j = 0; j < vip->address_count && vip->interface[0] == '\0'; j++) {
         int address = vip->address_first + j;
         struct conf_place place =
-            place_of(draft, draft->vip_address_line[address], "address", VIRTUAL_IPS);
+            place_of(draft, draft->vip_address_line[address], "address", variable_of(vip));
         char text[CONF_ADDRESS_TEXT];
         if (conf_address_is_link_local_v6(&conf->addresses[address]))
             return conf_fail(&place, "%s is link-local; set the interface too",
@@ -222,12 +234,12 @@ static int check_link_local(struct conf_draft *draft, int index)
 
 static int check_candidates(struct conf_draft *draft, int index)
 {
-    struct conf_place place = place_of(draft, draft->vip_line[index], "vip", VIRTUAL_IPS);
+    struct conf_place place = place_of_vip(draft, index);
     if (draft->conf.vips[index].candidates == 0 && !draft->conf.is_open)
         return conf_fail(&place,
                          "\"%s\" has no candidate; at least one node must not be a "
                          "witness",
-                         draft->conf.vips[index].name);
+                         conf_vip_title(&draft->conf, &draft->conf.vips[index]));
     return 0;
 }
 
@@ -244,7 +256,8 @@ static int check_lease(struct conf_draft *draft, int index)
             &place,
             "%" PRIu64 "ms is out of range for \"%s\"; mode quorum requires 3 x interval (%" PRIu64
             "ms) to 10s, and the default is 4 x interval",
-            vip->lease_ns / NS_PER_MS, vip->name, 3 * conf->interval_ns / NS_PER_MS);
+            vip->lease_ns / NS_PER_MS, conf_vip_title(conf, vip),
+            3 * conf->interval_ns / NS_PER_MS);
     return 0;
 }
 
@@ -263,7 +276,8 @@ static int check_connections(struct conf_draft *draft, int index)
             "the former holder of \"%s\" would keep serving its connections alongside the new "
             "holder, which mode quorum must prevent; remove this setting, or add "
             "allow_two_servers = true%s if the service tolerates two servers",
-            vip->name, draft->file != NULL ? "" : " (in a configuration file)");
+            conf_vip_title(&draft->conf, vip),
+            draft->file != NULL ? "" : " (in a configuration file)");
     vip->keep_connections_ns = 0;
     vip->keep_only_on_drain = false;
     return 0;

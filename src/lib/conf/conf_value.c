@@ -257,6 +257,20 @@ int conf_value_vip_address(const struct conf_place *place, const char *text,
     return 0;
 }
 
+int conf_value_add_vip_address(const struct conf_input *in, const char *text)
+{
+    if (in->conf->address_count == CONF_ADDRESSES_MAX)
+        return conf_fail(in->place,
+                         "too many addresses at %.64s; the limit is %d for all VIPs together", text,
+                         CONF_ADDRESSES_MAX);
+    struct conf_address *address = &in->conf->addresses[in->conf->address_count];
+    if (conf_value_vip_address(in->place, text, address) < 0)
+        return -1;
+    in->target->draft->vip_address_line[in->conf->address_count++] = in->place->line;
+    in->conf->vips[in->target->vip].address_count++;
+    return 0;
+}
+
 static bool is_valid_address(const struct conf_place *place, const struct conf_address *address)
 {
     struct conf_address read;

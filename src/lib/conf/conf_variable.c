@@ -155,6 +155,22 @@ int conf_environment_follow(struct conf_target *target, const struct conf_place 
     return conf_section_end(target, place, CONF_SECTION_CHECK);
 }
 
+static int take_pool_socket(struct conf_target *target, const struct conf_place *place,
+                            const char *text)
+{
+    return conf_set(target, place, conf_keyword(CONF_SECTION_POOL, "docker_socket"), text);
+}
+
+int conf_environment_pool(struct conf_target *target, const struct conf_place *place,
+                          const char *text)
+{
+    if (conf_section_begin(target, place, CONF_SECTION_POOL, "pool") < 0 ||
+        conf_set(target, place, conf_keyword(CONF_SECTION_POOL, "address"), text) < 0 ||
+        with_variable("VIPGOSSIP_DOCKER", take_pool_socket, target) < 0)
+        return -1;
+    return conf_section_end(target, place, CONF_SECTION_POOL);
+}
+
 /* Accepts HOST:PORT, or a port on this host. */
 int conf_environment_tcp(struct conf_target *target, const struct conf_place *place,
                          const char *text)

@@ -347,6 +347,17 @@ bool conf_split_host_port(const char *text, char ret_host[static CONF_HOST_MAX +
 
 /* Returns the Unix socket that a check connects to, or "". */
 const char *conf_check_socket(const struct conf *conf, unsigned check);
+
+/* Checks and pools connect to sockets. These functions number the checks first, then the pools. */
+#define CONF_CLIENTS_MAX (CONF_CHECKS_MAX + CONF_POOLS_MAX)
+#define CONF_CLIENT_TEXT (CONF_NAME_MAX + 8)
+unsigned conf_client_count(const struct conf *conf);
+/* Returns the Unix socket that a check or pool connects to, or "". */
+const char *conf_client_socket(const struct conf *conf, unsigned client);
+/* Writes "check NAME" or "pool NAME" into `text`, and returns `text`. */
+const char *conf_client_text(const struct conf *conf, unsigned client,
+                             char text[static CONF_CLIENT_TEXT]);
+
 /* Gets the address that a gateway check probes. Returns false for other kinds of check. */
 bool conf_check_gateway(const struct conf *conf, unsigned check, struct conf_address *ret);
 
@@ -358,15 +369,20 @@ const char *conf_notify_state_name(enum conf_notify_when state);
 /* Returns true if the notify section's program runs in that state. */
 bool conf_notify_is_for(const struct conf_notify *notify, enum conf_notify_when state);
 
-/* Returns true if there is a check, a hook, a notify section or a service. */
+/* Returns true if there is a check, a pool, a hook, a notify section or a service. */
 bool conf_needs_checker(const struct conf *conf);
 
 /* These return one bit per slot in use. */
 uint64_t conf_nodes(const struct conf *conf);
 uint32_t conf_vips(const struct conf *conf);
 uint32_t conf_checks(const struct conf *conf);
+uint32_t conf_pool_vips(const struct conf *conf); /* the VIPs of all pools */
 
-/* These return the slot of the node, VIP or check with that name, or -1. */
+/* Returns the pool that the VIP belongs to, or NULL. */
+const struct conf_pool *conf_vip_pool(const struct conf *conf, const struct conf_vip *vip);
+
+/* These return the slot of the node, VIP or check with that name, or -1. A pool's VIP is also
+ * found by any other spelling of its address. */
 int conf_node_index(const struct conf *conf, const char *name);
 int conf_vip_index(const struct conf *conf, const char *name);
 int conf_check_index(const struct conf *conf, const char *name);

@@ -19,6 +19,7 @@ enum conf_section {
     CONF_SECTION_VIP,
     CONF_SECTION_VIP_NODE,
     CONF_SECTION_NOTIFY,
+    CONF_SECTION_POOL, /* also takes keys of a vip; see conf_pool.c */
     CONF_SECTION_CHECK,
     CONF_SECTION_COUNT,
 };
@@ -58,6 +59,7 @@ enum conf_type {
     CONF_TYPE_UNIT,
     CONF_TYPE_CANDIDATE,
     CONF_TYPE_VIP_NODE_PRIORITY,
+    CONF_TYPE_POOL_ADDRESS,
     /* Types of check keys (conf_check.c). */
     CONF_TYPE_DOCKER_SOCKET,
     CONF_TYPE_CONTAINER,

@@ -54,7 +54,7 @@ static void test_only_dockers_own_socket_implies_its_group(void **state)
 static void test_a_missing_socket_and_a_plain_file_grant_no_group(void **state)
 {
     struct patient *patient = *state;
-    gid_t groups[CONF_CHECKS_MAX];
+    gid_t groups[CONF_CLIENTS_MAX];
     char path[128];
 
     (void)snprintf(path, sizeof(path), "%s/app.sock", patient->root);

@@ -336,17 +336,17 @@ int children_start(struct parent *parent)
 
 bool children_use_socket(const struct conf *conf, const char *path)
 {
-    for (unsigned i = 0; i < conf->check_count; i++)
-        if (strcmp(conf_check_socket(conf, i), path) == 0)
+    for (unsigned i = 0; i < conf_client_count(conf); i++)
+        if (strcmp(conf_client_socket(conf, i), path) == 0)
             return true;
     return false;
 }
 
-/* Returns true if `conf` uses every Unix socket that the checks of `other` use. */
+/* Returns true if `conf` uses every Unix socket that `other` uses. */
 static bool has_sockets_of(const struct conf *conf, const struct conf *other)
 {
-    for (unsigned i = 0; i < other->check_count; i++) {
-        const char *path = conf_check_socket(other, i);
+    for (unsigned i = 0; i < conf_client_count(other); i++) {
+        const char *path = conf_client_socket(other, i);
 
         if (path[0] != '\0' && !children_use_socket(conf, path))
             return false;

@@ -112,23 +112,24 @@ static int complete(const struct parent *parent, struct ipc_setup *setup, struct
     return 0;
 }
 
-/* Refuses a new check whose socket is inaccessible, because it would fail and cost the node its
- * VIPs. A daemon that was not started as root can join the socket's group only by a restart.
+/* Refuses a new check or pool whose socket is inaccessible, because it would fail and cost the node
+ * its VIPs. A daemon that was not started as root can join the socket's group only by a restart.
  * Returns 0, or -1 with the reason in `error`. */
 static int check_sockets(const struct parent *parent, const struct conf *conf,
                          struct conf_error *error)
 {
-    for (unsigned i = 0; !parent->user.change && i < conf->check_count; i++) {
-        const char *path = conf_check_socket(conf, i);
+    for (unsigned i = 0; !parent->user.change && i < conf_client_count(conf); i++) {
+        const char *path = conf_client_socket(conf, i);
+        char client[CONF_CLIENT_TEXT];
 
         if (path[0] == '\0' || children_use_socket(&parent->setup->conf, path) ||
             access(path, W_OK) == 0 || errno != EACCES)
             continue;
         (void)snprintf(
             error->text, sizeof(error->text),
-            "check %s needs a restart: the running daemon has no access to %.120s; restart "
+            "%s needs a restart: the running daemon has no access to %.120s; restart "
             "vipgossipd in the socket's group, which its systemd unit joins at each start",
-            conf->checks[i].name, path);
+            conf_client_text(conf, i, client), path);
         return -1;
     }
     return 0;

@@ -99,7 +99,7 @@ static int join(const char *user, const char *group)
 int groups_join(const struct conf *conf)
 {
     const struct passwd *user = getpwnam(PRIVILEGE_USER);
-    gid_t groups[CONF_CHECKS_MAX];
+    gid_t groups[CONF_CLIENTS_MAX];
     size_t count;
     int result = 0;
 

@@ -77,23 +77,23 @@ int privilege_drop_engine(const struct privilege_user *user)
 
 /* Only the standard paths count: the socket of a proxy or of rootless Docker does not belong to the
  * docker group. */
-bool privilege_is_for_docker(const struct conf *conf, unsigned check)
+bool privilege_is_for_docker(const struct conf *conf, unsigned client)
 {
-    const char *path = conf_check_socket(conf, check);
+    const char *path = conf_client_socket(conf, client);
 
     return strcmp(path, "/run/docker.sock") == 0 || strcmp(path, "/var/run/docker.sock") == 0;
 }
 
-/* Returns the group that the check needs to write to its socket, or `none`. If the socket is
+/* Returns the group that a check or pool needs to write to its socket, or `none`. If the socket is
  * missing, its group is known only for Docker. */
-static gid_t group_of(const struct conf *conf, unsigned check, gid_t none)
+static gid_t group_of(const struct conf *conf, unsigned client, gid_t none)
 {
     const struct group *docker;
     struct stat status;
 
-    if (stat(conf_check_socket(conf, check), &status) == 0)
+    if (stat(conf_client_socket(conf, client), &status) == 0)
         return privilege_needs_group(&status) ? status.st_gid : none;
-    docker = privilege_is_for_docker(conf, check) ? getgrnam(PRIVILEGE_DOCKER_GROUP) : NULL;
+    docker = privilege_is_for_docker(conf, client) ? getgrnam(PRIVILEGE_DOCKER_GROUP) : NULL;
     return docker != NULL ? docker->gr_gid : none;
 }
 
@@ -103,19 +103,19 @@ bool privilege_needs_group(const struct stat *status)
 }
 
 size_t privilege_socket_groups(const struct conf *conf, gid_t none,
-                               gid_t ret_groups[static CONF_CHECKS_MAX])
+                               gid_t ret_groups[static CONF_CLIENTS_MAX])
 {
     size_t count = 0;
 
-    for (unsigned i = 0; i < conf->check_count; i++)
-        if (conf_check_socket(conf, i)[0] != '\0')
+    for (unsigned i = 0; i < conf_client_count(conf); i++)
+        if (conf_client_socket(conf, i)[0] != '\0')
             ret_groups[count++] = group_of(conf, i, none);
     return count;
 }
 
 int privilege_drop_checker(const struct privilege_user *user, const struct conf *conf)
 {
-    gid_t groups[CONF_CHECKS_MAX + 1];
+    gid_t groups[CONF_CLIENTS_MAX + 1];
     size_t count;
 
     if (!user->change)

@@ -36,16 +36,16 @@ int privilege_drop_engine(const struct privilege_user *user);
 /* Returns true for a socket that its group may write to, but not every user. */
 bool privilege_needs_group(const struct stat *status);
 
-/* Returns true if the check uses Docker's standard socket, whether or not it exists. */
-bool privilege_is_for_docker(const struct conf *conf, unsigned check);
+/* Returns true if a check or pool uses Docker's standard socket, whether or not it exists. */
+bool privilege_is_for_docker(const struct conf *conf, unsigned client);
 
-/* Lists the group needed to write to each check's Unix socket, or `none` if no group is needed.
- * Returns the number of entries. */
+/* Lists the group needed to write to the Unix socket of each check and pool, or `none` if no group
+ * is needed. Returns the number of entries. */
 size_t privilege_socket_groups(const struct conf *conf, gid_t none,
-                               gid_t ret_groups[static CONF_CHECKS_MAX]);
+                               gid_t ret_groups[static CONF_CLIENTS_MAX]);
 
-/* Like privilege_drop_engine(), but joins the groups that may write to the checks' Unix sockets.
- * Note that access to Docker's socket is equivalent to root. */
+/* Like privilege_drop_engine(), but joins the groups that may write to the Unix sockets of checks
+ * and pools. Note that access to Docker's socket is equivalent to root. */
 int privilege_drop_checker(const struct privilege_user *user, const struct conf *conf);
 
 /* Drops the parent's privileges after startup. It keeps only what it needs to reread its files, to

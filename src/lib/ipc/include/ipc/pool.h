@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * pool: the checker's messages to the engine about the containers that request pool addresses by
- * label. Text fields hold printable characters, padded with NULs.
+ * pool: the messages between checker and engine about the containers that request pool addresses
+ * by label. Text fields hold printable characters, padded with NULs.
  */
 #ifndef IPC_POOL_H
 #define IPC_POOL_H
@@ -17,6 +17,7 @@
 enum ipc_pool_type {
     IPC_POOL_TENANTS = IPC_TYPES_POOL,
     IPC_POOL_MISTAKES,
+    IPC_POOL_INCUMBENT,
 };
 
 /* One entry of the label vipgossip.ports. */
@@ -67,11 +68,21 @@ struct ipc_mistake {
     char subject[IPC_SUBJECT_MAX];
 };
 
-/* Checker to engine: all label mistakes that this node can see. Sent on every change. */
+/* Checker to engine: all label mistakes that this node can see. Sent on every change, and once a
+ * second to show that the containers are being watched. Only `count` mistakes are transmitted. */
 struct ipc_mistakes {
     uint16_t type; /* IPC_POOL_MISTAKES */
     uint16_t count;
     struct ipc_mistake mistakes[IPC_MISTAKES_MAX];
+};
+
+/* Engine to checker: the service that has the address in the cluster, and so must come first among
+ * the tenants. */
+struct ipc_incumbent {
+    uint16_t type; /* IPC_POOL_INCUMBENT */
+    uint16_t unused;
+    char vip[CONF_NAME_MAX + 1];
+    uint32_t id;
 };
 
 #endif

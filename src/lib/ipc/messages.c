@@ -10,6 +10,7 @@
 #include "ipc/state.h"
 #include "text/utf8.h"
 
+#include <netinet/in.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -98,6 +99,55 @@ static bool swarm_is_valid(const void *message)
     return true;
 }
 
+static bool tenant_is_valid(const struct ipc_tenant *tenant, bool is_first)
+{
+    if (!name_is_valid(tenant->service) || tenant->id == 0 || tenant->is_ready > is_first ||
+        tenant->port_count > IPC_PORTS_MAX)
+        return false;
+    for (unsigned i = 0; i < tenant->port_count; i++) {
+        const struct ipc_port *port = &tenant->ports[i];
+
+        if (port->port == 0 || port->target == 0 ||
+            (port->protocol != IPPROTO_TCP && port->protocol != IPPROTO_UDP))
+            return false;
+    }
+    return true;
+}
+
+static bool tenants_are_valid(const void *message)
+{
+    const struct ipc_tenants *tenants = message;
+
+    if (!name_is_valid(tenants->vip) || tenants->count > IPC_TENANTS_MAX)
+        return false;
+    for (unsigned i = 0; i < tenants->count; i++)
+        if (!tenant_is_valid(&tenants->tenants[i], i == 0))
+            return false;
+    return true;
+}
+
+static bool mistakes_are_valid(const void *message)
+{
+    const struct ipc_mistakes *mistakes = message;
+
+    if (mistakes->count > IPC_MISTAKES_MAX)
+        return false;
+    for (unsigned i = 0; i < mistakes->count; i++) {
+        const struct ipc_mistake *mistake = &mistakes->mistakes[i];
+
+        if (mistake->kind == 0 || mistake->kind >= IPC_MISTAKE_KIND_COUNT ||
+            !text_is_valid(mistake->service, sizeof(mistake->service)) ||
+            !text_is_valid(mistake->subject, sizeof(mistake->subject)))
+            return false;
+    }
+    return true;
+}
+
+static bool incumbent_is_valid(const void *message)
+{
+    return name_is_valid(((const struct ipc_incumbent *)message)->vip);
+}
+
 static bool news_is_valid(const void *message)
 {
     const struct ipc_news *news = message;
@@ -117,6 +167,7 @@ static bool news_is_valid(const void *message)
            text_is_valid(news->vip, sizeof(news->vip)) && (news->vip[0] == '\0') == is_health &&
            text_is_valid(news->holder, sizeof(news->holder)) &&
            text_is_valid(news->peer, sizeof(news->peer)) &&
+           text_is_valid(news->service, sizeof(news->service)) &&
            text_is_valid(news->check, sizeof(news->check)) && (news->check[0] != '\0') == is_health;
 }
 
@@ -275,6 +326,12 @@ static const struct rule rules[] = {
     [IPC_CHECKER_HELD] = FIXED(IPC_KEEPER_TO_CHECKER, ipc_held, NULL),
     [IPC_CHECKER_STOPS] = FIXED(IPC_CHECKER_TO_KEEPER, ipc_stops, NULL),
     [IPC_CHECKER_NEIGHBOUR] = FIXED(IPC_GATEWAY, ipc_neighbour, NULL),
+
+    [IPC_POOL_TENANTS] = FIXED(IPC_CHECKER_TO_ENGINE, ipc_tenants, tenants_are_valid),
+    [IPC_POOL_MISTAKES] = {IPC_CHECKER_TO_ENGINE, offsetof(struct ipc_mistakes, mistakes),
+                           mistakes_are_valid, sizeof(struct ipc_mistake),
+                           offsetof(struct ipc_mistakes, count)},
+    [IPC_POOL_INCUMBENT] = FIXED(IPC_ENGINE_TO_CHECKER, ipc_incumbent, incumbent_is_valid),
 
     [IPC_STATE_DRAINED] = FIXED(IPC_ENGINE_TO_STATE, ipc_drained, drained_is_valid),
     [IPC_STATE_EPOCH] = FIXED(IPC_ENGINE_TO_STATE, ipc_epoch, NULL),

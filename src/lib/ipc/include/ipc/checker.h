@@ -8,6 +8,7 @@
 #define IPC_CHECKER_H
 
 #include "conf/conf.h"
+#include "ipc/pool.h"
 #include "ipc/setup.h"
 
 /* The descriptors that the parent passes to libexec/vipgossip-checker. */
@@ -152,6 +153,8 @@ union ipc_checker_report {
     struct ipc_service service;
     struct ipc_hook_result hook;
     struct ipc_swarm swarm;
+    struct ipc_tenants tenants;
+    struct ipc_mistakes mistakes;
 };
 
 /* Events for the hook, named as in VIPGOSSIP_EVENT. */
@@ -190,10 +193,11 @@ struct ipc_news {
     char holder[CONF_NAME_MAX + 1];   /* the holder, as this node sees it */
     char check[CONF_NAME_MAX + 1];    /* for IPC_NEWS_HEALTH and IPC_NEWS_RECHECK */
     char peer[CONF_NAME_MAX + 1];     /* for IPC_NEWS_NODE_LOST and IPC_NEWS_NODE_BACK */
+    char service[CONF_NAME_MAX + 1];  /* the service that has a pool address */
     struct conf_address addresses[];
 };
 _Static_assert(sizeof(struct ipc_news) == 6 + sizeof(struct ipc_notify) + IPC_NEWS_STATE_MAX +
-                                              IPC_NEWS_REASON_MAX + 4 * (CONF_NAME_MAX + 1),
+                                              IPC_NEWS_REASON_MAX + 5 * (CONF_NAME_MAX + 1),
                "no padding");
 _Static_assert(sizeof(struct conf_address) == 18, "no padding");
 

@@ -1,8 +1,10 @@
 # SPDX-License-Identifier: MIT
-"""The part of Docker's Engine API that a `container` check uses: /_ping, /containers/json,
-/containers/ID/json and /events. test_docker_stack.py compares it with a real engine."""
+"""The part of Docker's Engine API that a `container` check and a pool use: /_ping, /events,
+/containers, /images, /networks and /services. test_docker_stack.py compares it with a real
+engine."""
 import collections
 import http.server
+import itertools
 import json
 import os
 import pathlib
@@ -13,7 +15,7 @@ import socketserver
 import threading
 import time
 import urllib.parse
-from typing import Any, Optional
+from typing import Any, Iterable, Optional
 
 SWARM_SERVICE = "com.docker.swarm.service.name"
 COMPOSE_SERVICE = "com.docker.compose.service"
@@ -32,6 +34,29 @@ class Container:
         self.state = "created"
         self.health: Optional[str] = None
         self.config: dict[str, Any] = {}
+        self.created = int(time.time())
+        self.image = "sha256:" + "0" * 64
+        self.ports: list[dict[str, Any]] = []
+        self.networks: dict[str, dict[str, str]] = {}
+        self.gateway_address = ""  # on docker_gwbridge
+        self.inspect_seconds = 0.0
+
+    def publish(self, port: str, host_port: int = 0,
+                hosts: Iterable[str] = ("0.0.0.0", "::")) -> None:
+        """Publishes "443" or "53/udp", by default on a dynamic host port."""
+        number, _, protocol = port.partition("/")
+        public = host_port or next(self.engine.host_ports)
+        self.ports += [{"IP": host, "PrivatePort": int(number), "PublicPort": public,
+                        "Type": protocol or "tcp"} for host in hosts]
+
+    def attach(self, network: str, v4: str, v6: str = "") -> None:
+        """The network "overlay" has no gateway: `v4` is then the address on docker_gwbridge."""
+        if network == "overlay":
+            self.gateway_address = v4
+            self.networks[network] = {"IPAddress": "10.0.1.5", "Gateway": ""}
+        else:
+            self.networks[network] = {"IPAddress": v4, "Gateway": v4.rpartition(".")[0] + ".1",
+                                      "GlobalIPv6Address": v6}
 
     def event(self, action: str, **attributes: str) -> dict[str, Any]:
         return {"Type": "container", "Action": action, "Actor": {
@@ -67,6 +92,8 @@ class Container:
     def matches(self, filters: dict[str, list[str]]) -> bool:
         """Every label has to match, and one of the regular expressions for the name."""
         labels = {f"{key}={value}" for key, value in self.labels.items()}
+        if self.id not in filters.get("id", [self.id]):
+            return False
         return labels >= set(filters.get("label", [])) and any(
             re.search(pattern, f"/{self.name}") for pattern in filters.get("name", [""]))
 
@@ -74,7 +101,9 @@ class Container:
         more = " (Paused)" if self.state == "paused" else \
             HEALTH[None if self.engine.is_podman else self.health]
         return {"Id": self.id, "Names": [f"/{self.name}"], "Labels": self.labels,
-                "State": self.state, "Status": f"Up 2 minutes{more}"}
+                "State": self.state, "Status": f"Up 2 minutes{more}", "Created": self.created,
+                "ImageID": self.image, "Ports": self.ports,
+                "NetworkSettings": {"Networks": self.networks}}
 
     def details(self) -> dict[str, Any]:
         return {"Config": self.config,
@@ -130,7 +159,10 @@ class Handler(http.server.BaseHTTPRequestHandler):
             time.sleep(engine.list_seconds)
             self.reply(200, json.dumps(chosen).encode())
         elif path in details:
+            time.sleep(details[path].inspect_seconds)
             self.reply(200, json.dumps(details[path].details()).encode())
+        elif (document := engine.document(path)) is not None:
+            self.reply(200, json.dumps(document).encode())
         else:
             self.reply(404, b'{"message":"page not found"}')
 
@@ -150,6 +182,10 @@ class Engine(socketserver.ThreadingUnixStreamServer):
         self.requests: collections.Counter[str] = collections.Counter()
         self.overrides: dict[str, tuple[int, bytes]] = {}
         self.listed: set[str] = set()  # the names that any list had
+        self.images: dict[str, dict[str, str]] = {}  # the labels, by image ID
+        self.services: Optional[list[dict[str, Any]]] = None  # a list on a manager
+        self.host_ports = itertools.count(32768)
+        self.hosts = itertools.count(2)
         self.list_seconds = 0.0
         self.is_podman = False
         self.awake = threading.Event()
@@ -170,6 +206,45 @@ class Engine(socketserver.ThreadingUnixStreamServer):
     def task(self, service: str, health: Optional[str] = "healthy", **config: Any) -> Container:
         return self.run(f"{service}.1.{secrets.token_hex(12)}", {SWARM_SERVICE: service}, health,
                         **config)
+
+    def create(self, service: str, address: str, ports: Optional[str] = None,
+               health: Optional[str] = "healthy") -> Container:
+        """A task on `bridge` that requests a pool address, and publishes what `ports` maps."""
+        labels = {SWARM_SERVICE: service, "vipgossip.address": address}
+        container = Container(self, f"{service}.1.{secrets.token_hex(12)}", labels)
+        container.health = health
+        container.attach("bridge", f"172.17.0.{next(self.hosts) % 253 + 1}")
+        if ports is not None:
+            labels["vipgossip.ports"] = ports
+            for port in re.findall(r"(\d+(?:/\w+)?) *(?:,|$)", ports):
+                container.publish(port)
+        self.containers.append(container)
+        return container
+
+    def tenant(self, service: str, address: str, ports: Optional[str] = None,
+               health: Optional[str] = "healthy") -> Container:
+        """Like create(), and starts the task."""
+        container = self.create(service, address, ports, health)
+        container.start()
+        return container
+
+    def deploy(self, service: str, labels: dict[str, str]) -> None:
+        """Makes the engine a manager, and creates a service with these `deploy.labels`."""
+        self.services = [*(self.services or []), {"Spec": {
+            "Name": service, "Labels": labels, "TaskTemplate": {"ContainerSpec": {}}}}]
+        self.emit({"Type": "service", "Action": "create",
+                   "Actor": {"ID": "s" * 25, "Attributes": {"name": service}}})
+
+    def document(self, path: str) -> Any:
+        """The reply about images, networks or services, or None."""
+        if path == "/networks/docker_gwbridge":
+            return {"Containers": {
+                one.id: {"IPv4Address": f"{one.gateway_address}/16", "IPv6Address": ""}
+                for one in self.containers if one.gateway_address and one.state != "exited"}}
+        if path == "/services":
+            return self.services
+        images = {f"/images/{image}/json": labels for image, labels in self.images.items()}
+        return {"Config": {"Labels": images[path]}} if path in images else None
 
     def emit(self, event: Optional[dict[str, Any]]) -> None:
         """None ends every stream."""

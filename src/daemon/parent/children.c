@@ -108,13 +108,14 @@ static int start_conns(struct parent *parent)
 {
     struct child *child = &parent->children[CHILD_CONNS];
     const int engine_fd = parent->channels[CHANNEL_ENGINE_CONNS][1];
-    const int result = fork_named(parent, child, &(struct child_fds){{engine_fd}, 1});
+    const int checker_fd = parent->channels[CHANNEL_CHECKER_CONNS][1];
+    const int result = fork_named(parent, child, &(struct child_fds){{engine_fd, checker_fd}, 2});
     struct ipc_order ready;
     char text[128];
 
     if (result == 0)
-        _exit(connections_main(&(struct connections_setup){parent->setup, child->fd, engine_fd,
-                                                           child->alive_fd, parent->user}));
+        _exit(connections_main(&(struct connections_setup){
+            parent->setup, child->fd, engine_fd, checker_fd, child->alive_fd, parent->user}));
     if (result < 0)
         return -1;
     if (child_await(child, IPC_AT_STARTUP, &ready, sizeof(ready)) ||
@@ -232,6 +233,7 @@ static _Noreturn void become_checker(const struct parent *parent)
         AT(IPC_CHECKER_FD_KEEPER) = parent->channels[CHANNEL_KEEPER_CHECKER][1],
         AT(IPC_CHECKER_FD_GATEWAY) = parent->channels[CHANNEL_CHECKER_GATEWAY][0],
         AT(IPC_CHECKER_FD_ALIVE) = child->alive_fd,
+        AT(IPC_CHECKER_FD_CONNS) = parent->channels[CHANNEL_CHECKER_CONNS][0],
     };
 
     execute(&(struct launch_program){child->name, child->name, parent->checker_file, fds,
@@ -276,13 +278,14 @@ int children_replace(struct parent *parent, enum child_id id)
     return id == CHILD_GATEWAY ? start_gateway(parent) : start_checker(parent);
 }
 
-/* Closes the parent's copies of the engine's sockets. Otherwise the process at the other end would
- * not see end-of-file when the engine exits. */
+/* Closes the parent's copies of the sockets of engine and conns. Otherwise the process at the other
+ * end would not see end-of-file when one of them exits. */
 static void close_fixed_ends(struct parent *parent)
 {
     for (unsigned i = CHANNEL_ENGINE_KEEPER; i <= CHANNEL_ENGINE_CHECKER; i++)
         close_fd(&parent->channels[i][0]);
     close_fd(&parent->channels[CHANNEL_ENGINE_CONNS][1]);
+    close_fd(&parent->channels[CHANNEL_CHECKER_CONNS][1]);
     close_fd(&parent->due_fd);
 }
 

@@ -7,6 +7,7 @@
 #include "ipc/connections.h"
 #include "ipc/ipc.h"
 #include "ipc/parent.h"
+#include "ipc/ports.h"
 #include "ipc/state.h"
 #include "text/utf8.h"
 
@@ -204,6 +205,38 @@ static bool parcel_is_valid(const void *message)
     return parcel->node < CONF_NODES_MAX && parcel->length <= IPC_PARCEL_MAX;
 }
 
+static bool has_family(const struct conf_address *address)
+{
+    return address->family == AF_INET || address->family == AF_INET6;
+}
+
+static bool mapping_is_valid(const void *message)
+{
+    const struct ipc_mapping *mapping = message;
+    const bool has_ports = mapping->kind == IPC_MAPPING_PORTS;
+
+    if (mapping->kind > IPC_MAPPING_PORTS || !has_family(&mapping->address) ||
+        mapping->port_count > (has_ports ? IPC_PORTS_MAX : 0) ||
+        mapping->replica_count > (has_ports ? IPC_REPLICAS_MAX : 0))
+        return false;
+    for (unsigned i = 0; i < mapping->port_count; i++) {
+        const struct ipc_port *port = &mapping->ports[i];
+
+        if (port->port == 0 || port->target == 0 ||
+            (port->protocol != IPPROTO_TCP && port->protocol != IPPROTO_UDP))
+            return false;
+    }
+    for (unsigned i = 0; i < mapping->replica_count; i++)
+        if (!has_family(&mapping->replicas[i].address) || mapping->replicas[i].is_stopping > 1)
+            return false;
+    return true;
+}
+
+static bool mapping_result_is_valid(const void *message)
+{
+    return text_is_valid(((const struct ipc_mapping_result *)message)->refusal, IPC_SUBJECT_MAX);
+}
+
 static bool overheard_is_valid(const void *message)
 {
     const struct ipc_overheard *overheard = message;
@@ -316,6 +349,9 @@ static const struct rule rules[] = {
     [IPC_KEEP_REPORT] = FIXED(IPC_CONNS_TO_ENGINE, ipc_keep_report, keep_report_is_valid),
     [IPC_KEEP_PARCEL] =
         WITH_BYTES(IPC_ENGINE_TO_CONNS | IPC_CONNS_TO_ENGINE, ipc_keep_parcel, parcel_is_valid),
+
+    [IPC_PORTS_MAPPING] = FIXED(IPC_CHECKER_TO_CONNS, ipc_mapping, mapping_is_valid),
+    [IPC_PORTS_RESULT] = FIXED(IPC_CONNS_TO_CHECKER, ipc_mapping_result, mapping_result_is_valid),
 
     [IPC_CHECKER_RESULT] = FIXED(IPC_CHECKER_TO_ENGINE, ipc_result, result_is_valid),
     [IPC_CHECKER_SERVICE] = FIXED(IPC_CHECKER_TO_ENGINE, ipc_service, service_is_valid),

@@ -15,7 +15,8 @@ struct connections_setup {
     const struct ipc_setup *setup;
     int parent_fd; /* see ipc/parent.h */
     int engine_fd;
-    int alive_fd; /* see ipc/alive.h */
+    int checker_fd; /* see ipc/ports.h */
+    int alive_fd;   /* see ipc/alive.h */
     struct privilege_user user;
 };
 

@@ -47,6 +47,8 @@ enum ipc_direction {
     IPC_AT_STARTUP = 1U << 16,       /* once, between the parent and a new child */
     IPC_EVENTS = 1U << 17,           /* between engine and state process, both ways */
     IPC_GATEWAY = 1U << 18,          /* between checker and gateway process, both ways */
+    IPC_CHECKER_TO_CONNS = 1U << 19,
+    IPC_CONNS_TO_CHECKER = 1U << 20,
 };
 
 /* Returns the length of a message that this process has built, or 0 if its type is unknown. */

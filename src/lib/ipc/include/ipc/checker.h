@@ -18,6 +18,7 @@
 #define IPC_CHECKER_FD_KEEPER  6
 #define IPC_CHECKER_FD_GATEWAY 7
 #define IPC_CHECKER_FD_ALIVE   8 /* watchdog timer, see ipc/alive.h */
+#define IPC_CHECKER_FD_CONNS   9 /* see ipc/ports.h */
 
 enum ipc_checker_type {
     IPC_CHECKER_RESULT = IPC_TYPES_CHECKER,

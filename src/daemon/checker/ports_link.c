@@ -1,0 +1,171 @@
+// SPDX-License-Identifier: MIT
+#include "ports_link.h"
+
+#include "ipc/checker.h"
+
+#include <string.h>
+
+/* A refusal may be transient: a container was just going away, or the conns process had not yet
+ * seen a reload. */
+#define RETRY_FIRST_MS 100
+#define RETRY_LAST_MS  30000
+
+/* Without a conns process nothing is mapped, so only a mapping with ports fails. */
+static void settle_alone(struct ports_entry *entry)
+{
+    entry->state = entry->wanted.kind == IPC_MAPPING_PORTS ? PORTS_REFUSED : PORTS_MAPPED;
+    ipc_text_set(entry->refusal, sizeof(entry->refusal), "nftables is not available");
+}
+
+static void send_unsent(void *arg)
+{
+    struct ports_link *link = arg;
+
+    for (unsigned vip = 0; vip < CONF_VIPS_MAX; vip++) {
+        struct ports_entry *entry = &link->entries[vip];
+
+        if (entry->wanted.type == 0 || entry->is_sent)
+            continue;
+        if (channel_send(&link->channel, &entry->wanted) < 0)
+            return; /* on_writable or on_end follows */
+        entry->is_sent = true;
+    }
+}
+
+static void on_retry(uv_timer_t *timer)
+{
+    struct ports_link *link = timer->data;
+
+    for (unsigned vip = 0; vip < CONF_VIPS_MAX; vip++)
+        if (link->entries[vip].state == PORTS_REFUSED)
+            link->entries[vip].is_sent = false;
+    link->retry_ms = 2 * link->retry_ms < RETRY_LAST_MS ? 2 * link->retry_ms : RETRY_LAST_MS;
+    send_unsent(link);
+}
+
+static bool on_result(void *arg)
+{
+    struct ports_link *link = arg;
+    const struct ipc_mapping_result *result = &link->inbox;
+    const enum ports_state state = result->refusal[0] == '\0' ? PORTS_MAPPED : PORTS_REFUSED;
+
+    for (unsigned vip = 0; vip < CONF_VIPS_MAX; vip++) {
+        struct ports_entry *entry = &link->entries[vip];
+
+        if (entry->wanted.type == 0 || entry->wanted.serial != result->serial)
+            continue;
+        if (state == PORTS_REFUSED)
+            (void)uv_timer_start(&link->retry, on_retry, link->retry_ms, 0);
+        if (entry->state == state && strcmp(entry->refusal, result->refusal) == 0)
+            break;
+        entry->state = state;
+        memcpy(entry->refusal, result->refusal, sizeof(entry->refusal));
+        link->changed(link->arg, vip);
+    }
+    return true;
+}
+
+static void on_end(void *arg, int error)
+{
+    struct ports_link *link = arg;
+
+    (void)error;
+    for (unsigned vip = 0; vip < CONF_VIPS_MAX; vip++) {
+        if (link->entries[vip].wanted.type == 0)
+            continue;
+        settle_alone(&link->entries[vip]);
+        link->changed(link->arg, vip);
+    }
+}
+
+int ports_link_open(struct ports_link *link, uv_loop_t *loop, int fd)
+{
+    link->channel = (struct channel){.fd = fd,
+                                     .direction = IPC_CONNS_TO_CHECKER,
+                                     .batch = CONF_VIPS_MAX,
+                                     .inbox = {&link->inbox, sizeof(link->inbox)},
+                                     .on_message = on_result,
+                                     .on_writable = send_unsent,
+                                     .on_end = on_end,
+                                     .arg = link};
+    link->serial = uv_hrtime(); /* results for an earlier checker may still be in the socket */
+    (void)uv_timer_init(loop, &link->retry);
+    link->retry.data = link;
+    return channel_open(&link->channel, loop);
+}
+
+void ports_link_close(struct ports_link *link)
+{
+    channel_close(&link->channel);
+    uv_close((uv_handle_t *)&link->retry, NULL);
+}
+
+static bool has_same_ports(const struct ipc_mapping *a, const struct ipc_mapping *b)
+{
+    return a->kind == b->kind && conf_address_equal(&a->address, &b->address) &&
+           a->port_count == b->port_count &&
+           memcmp(a->ports, b->ports, a->port_count * sizeof(*a->ports)) == 0;
+}
+
+static bool has_same_replicas(const struct ipc_mapping *a, const struct ipc_mapping *b)
+{
+    if (a->replica_count != b->replica_count)
+        return false;
+    for (unsigned i = 0; i < a->replica_count; i++) {
+        const struct ipc_replica *one = &a->replicas[i];
+        const struct ipc_replica *other = &b->replicas[i];
+
+        if (one->id != other->id || one->is_stopping != other->is_stopping ||
+            !conf_address_equal(&one->address, &other->address) ||
+            memcmp(one->host_ports, other->host_ports, sizeof(one->host_ports)) != 0)
+            return false;
+    }
+    return true;
+}
+
+static bool takes_connections(const struct ipc_mapping *mapping)
+{
+    for (unsigned i = 0; i < mapping->replica_count; i++)
+        if (mapping->replicas[i].is_stopping == 0)
+            return true;
+    return false;
+}
+
+void ports_link_set(struct ports_link *link, unsigned vip, const struct ipc_mapping *mapping)
+{
+    struct ports_entry *entry = &link->entries[vip];
+    const bool is_similar = entry->wanted.type != 0 && has_same_ports(&entry->wanted, mapping);
+
+    if (is_similar && has_same_replicas(&entry->wanted, mapping))
+        return;
+    if (!is_similar || !takes_connections(&entry->wanted))
+        entry->state = PORTS_PENDING;
+    entry->wanted = *mapping;
+    entry->wanted.type = IPC_PORTS_MAPPING;
+    entry->wanted.serial = ++link->serial;
+    entry->is_sent = false;
+    link->retry_ms = RETRY_FIRST_MS;
+    if (link->channel.gone)
+        settle_alone(entry);
+    else
+        send_unsent(link);
+}
+
+void ports_link_reconfigure(struct ports_link *link, const struct conf *conf)
+{
+    for (unsigned vip = 0; vip < CONF_VIPS_MAX; vip++) {
+        const struct conf_vip *section = &conf->vips[vip];
+        struct ports_entry *entry = &link->entries[vip];
+
+        if (vip >= conf->vip_count || section->pool == 0 || section->address_count == 0 ||
+            !conf_address_equal(&conf->addresses[section->address_first], &entry->wanted.address))
+            memset(entry, 0, sizeof(*entry));
+    }
+}
+
+enum ports_state ports_link_state(const struct ports_link *link, unsigned vip,
+                                  const char **ret_reason)
+{
+    *ret_reason = link->entries[vip].refusal;
+    return link->entries[vip].state;
+}

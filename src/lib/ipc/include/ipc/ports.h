@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: MIT
+/*
+ * ports: the messages between the checker and the conns process, which maps the ports of pool
+ * addresses to containers. They bypass the engine, which faces the network.
+ */
+#ifndef IPC_PORTS_H
+#define IPC_PORTS_H
+
+#include "ipc/pool.h"
+
+#define IPC_REPLICAS_MAX 16 /* containers per address and node */
+
+enum ipc_ports_type {
+    IPC_PORTS_MAPPING = IPC_TYPES_PORTS,
+    IPC_PORTS_RESULT,
+};
+
+/* A container that serves an address. */
+struct ipc_replica {
+    uint64_t id; /* differs between containers, and between two runs of one container */
+    /* The container's address on the bridge that its ports are published through; the prefix is
+     * ignored. If its family is not that of the pool address, all clients go through host_ports. */
+    struct conf_address address;
+    uint16_t is_stopping; /* 1: keeps its open connections, but gets no new ones */
+    /* For each port of the mapping: where Docker publishes it on the wildcard address of the pool
+     * address's family, or 0. */
+    uint16_t host_ports[IPC_PORTS_MAX];
+};
+
+enum ipc_mapping_kind {
+    /* No container is ready. An address that had ports refuses all connections from now on, because
+     * it may still be on this host. */
+    IPC_MAPPING_NONE,
+    IPC_MAPPING_PLAIN, /* a service without ports: the host answers, as on any VIP */
+    IPC_MAPPING_PORTS, /* these ports lead to the replicas, and all others are closed */
+};
+
+/* Checker to conns: replaces the mapping of one address. */
+struct ipc_mapping {
+    uint16_t type; /* IPC_PORTS_MAPPING */
+    uint16_t kind; /* enum ipc_mapping_kind; the counts are 0 unless it is IPC_MAPPING_PORTS */
+    uint16_t port_count;
+    uint16_t replica_count;
+    uint64_t serial;             /* repeated in the result */
+    struct conf_address address; /* the pool address; the prefix is ignored */
+    struct ipc_port ports[IPC_PORTS_MAX];
+    struct ipc_replica replicas[IPC_REPLICAS_MAX];
+};
+
+/* Conns to checker: the reply to a mapping. */
+struct ipc_mapping_result {
+    uint16_t type; /* IPC_PORTS_RESULT */
+    uint64_t serial;
+    char refusal[IPC_SUBJECT_MAX]; /* why nothing is mapped; empty if the mapping is in effect */
+};
+
+#endif

@@ -1,0 +1,346 @@
+# SPDX-License-Identifier: MIT
+"""A pool on one host with a real Docker engine, as its clients see it: `docker run` and Compose.
+The daemon runs beside Docker, as from a package. A proxy publishes 443, 53 and 8080 on 0.0.0.0,
+and the host itself serves port 22. Run by `scripts/test --long docker`."""
+import collections
+import contextlib
+import json
+import re
+import socket
+import subprocess
+import time
+
+import pytest
+
+from lab import cluster, daemon, paths, pool
+from lab.pool import IMAGE, until
+
+pytestmark = pytest.mark.docker
+WEB, DNS, OTHER = "192.168.4.101", "192.168.4.102", "192.168.4.103"
+WEB6 = "fd00:4::101"
+PORTS = ("443", "53/udp")
+PUBLISHED = "-p 443 -p 53/udp"
+# The daemon does not see the host's /run, but it sees this directory.
+SECOND_SOCKET = "[Socket]\nListenStream=/var/lib/docker/lab.sock\n"
+COMPOSE = f"""version: "3.8"
+services:
+  web:
+    image: {IMAGE}
+    command: [web, "443", "53"]
+    labels:
+      vipgossip.address: {WEB}
+      vipgossip.ports: "443,53/udp"
+    ports: ["443", "53/udp"]
+"""
+
+
+class Single:
+    def __init__(self, site):
+        self.site, [self.host] = site, site.all
+        self.sh, self.ask, self.wait_served = self.host.sh, site.ask, site.wait_served
+        self.node = daemon.Vipgossip(self.host.host, self.host.at / "node")
+        self.node.write_key(cluster.keygen())
+        self.node.write_config({"cluster": "home", "min_nodes": 1, "pool": {"lan": {
+            "address": [pool.POOL, pool.POOL6],
+            "docker_socket": str(self.host.at / "docker/lab.sock")}}})
+
+    def run(self, name, address, options=PUBLISHED, ports="443,53/udp"):
+        labels = f"-l vipgossip.address={address} " + (f"-l vipgossip.ports={ports}" * bool(ports))
+        return self.sh(f"docker run -d -l test --name {name} {labels} {options} {IMAGE} "
+                       f"{name} 443 53 8443")
+
+    def serve(self, name, address, options=PUBLISHED):
+        container = self.run(name, address, options)
+        self.wait_served(address.split(",")[0], name)
+        return container
+
+    def ip(self, name):
+        [found] = json.loads(self.sh(f"docker inspect {name}"))
+        return [one["IPAddress"] for one in found["NetworkSettings"]["Networks"].values()]
+
+    def problems(self):
+        return pool.problems(self.node.tool("status", "--json").stdout)
+
+    def wait_ok(self):
+        until(lambda: self.node.tool("status").returncode == 0, "status is OK")
+
+
+@pytest.fixture(scope="module", params=pool.SUITES)
+def booted(request):
+    with pool.site(1, request.param) as site, contextlib.ExitStack() as stack:
+        one = Single(site)
+        stack.callback(one.node.close)
+        unit = one.host.at / "upper/etc/systemd/system/docker.socket.d/lab.conf"
+        unit.parent.mkdir(parents=True)
+        unit.write_text(SECOND_SOCKET)
+        site.boot()
+        one.sh("docker network create --ipv6 --subnet fd00:6::/64 six; docker run -d --name proxy "
+               f"--restart=always -p 443:443 -p 53:53/udp -p 8080:443 {IMAGE} proxy 443 53")
+        own = stack.enter_context(subprocess.Popen(
+            one.host.host.ns.command(paths.tool("vg-answer"), "host", "22")))
+        stack.callback(own.terminate)
+        yield one
+
+
+@pytest.fixture
+def one(booted, request):
+    """The daemon runs, and all addresses are free."""
+    if not booted.node.pids():
+        booted.node.start()
+    booted.wait_ok()
+    logged = len(booted.node.log_text())
+    yield booted
+    if getattr(request.node, "has_failed", False):
+        print(booted.node.log_text()[logged:], booted.node.tool("status").stdout,
+              booted.sh(pool.REPORT), sep="\n")
+    booted.sh("{ docker ps -aqf label=test; docker ps -aqf label=com.docker.compose.project; } |"
+              " xargs -r docker rm -f")
+    for address in (WEB, DNS, OTHER, WEB6):
+        booted.site.wait_free(address)
+
+
+def test_unused_addresses_cause_no_warning_and_no_traffic(one):
+    with one.site.client.inside():
+        wire = socket.socket(socket.AF_PACKET, socket.SOCK_RAW, socket.htons(3))  # ETH_P_ALL
+    frames = []
+    with wire, contextlib.suppress(BlockingIOError):
+        time.sleep(2)
+        while True:
+            frames.append(wire.recv(2000, socket.MSG_DONTWAIT))
+    addresses = [socket.inet_aton(f"192.168.4.{number}") for number in range(100, 116)] + \
+        [socket.inet_pton(socket.AF_INET6, f"fd00:4::10{number}") for number in range(4)]
+    assert [frame for frame in frames if any(address in frame for address in addresses)] == []
+    assert one.problems() == [] and "warning" not in one.node.log_text()
+    assert len(re.findall(r"^.*192\.168\.4\.1\d\d", one.node.tool("status").stdout, re.M)) == 1
+
+
+def test_the_address_comes_and_goes_with_the_container(one, capsys):
+    container = one.serve("web", WEB, f"-e LINGER=1 {PUBLISHED}")
+    came_ms = one.site.changed_ms(WEB, pool.event_ns(one.host, container, "start"), added=True)
+    one.sh("docker stop web")
+    one.site.wait_free(WEB)
+    went_ms = one.site.changed_ms(WEB, pool.event_ns(one.host, container, "kill"), added=False)
+    with capsys.disabled():
+        print(f"\nthe address came {came_ms:.0f} ms after the start, "
+              f"and went {went_ms:.0f} ms after the stop signal")
+    one.wait_ok()
+    assert came_ms <= 500 and went_ms <= 100
+
+
+def test_the_proxy_never_replies_in_place_of_a_service_that_starts_or_stops(one):
+    with pool.Load(one.site.client, WEB) as tcp, pool.Load(one.site.client, WEB, "53/udp") as udp:
+        for end in ("stop", "kill"):
+            one.serve("web", WEB)
+            time.sleep(0.3)
+            one.sh(f"docker {end} web; docker rm web")
+    assert tcp.services() == udp.services() == {"web"}
+
+
+def test_only_a_healthy_container_that_is_not_paused_has_the_address(one):
+    one.sh("docker-compose -p sick -f - up -d", (COMPOSE + """\
+    container_name: web
+    healthcheck: {test: [CMD, busybox, ls, /well], interval: 200ms, retries: 1}
+""").encode())
+    time.sleep(1)
+    assert not one.site.holders(WEB)
+    for good, bad in (("exec web busybox touch /well", "pause web"),
+                      ("unpause web", "exec web busybox rm /well")):
+        one.sh(f"docker {good}")
+        one.wait_served(WEB, "web")
+        one.sh(f"docker {bad}")
+        one.site.wait_free(WEB)
+
+
+def test_two_services_and_a_proxy_share_ports_and_see_the_client(one):
+    one.serve("web", WEB)
+    one.run("dns", DNS, "-p 8443 -p 53/udp", "443:8443,53/udp")
+    assert one.wait_served(DNS, "dns").port == "8443"
+    for address, service in ((WEB, "web"), (DNS, "dns"), (one.host.address, "proxy")):
+        for port in PORTS:
+            reply = one.ask(address, port)
+            assert (reply.service, reply.client) == (service, pool.CLIENT), (address, port)
+
+
+def test_the_host_and_its_containers_reach_the_right_service(one):
+    one.serve("web", f"{WEB},{WEB6}", f"--network six {PUBLISHED}")
+    one.serve("dns", DNS)
+    one.sh(f"docker run -d -l test --name near --network six {IMAGE} near 1")
+    clients = {"host": one.host.host.ns,
+               **{name: pool.inside(one.host, name) for name in ("proxy", "near", "web", "dns")}}
+    wanted = {(name, address, port): service for name in clients for port in PORTS
+              for address, service in ((WEB, "web"), (DNS, "dns"), (WEB6, "web"))
+              if address != WEB6 or name in ("host", "near", "web")}
+    assert {key: pool.ask(clients[key[0]], *key[1:]).service for key in wanted} == wanted
+
+
+def test_no_other_port_replies_on_the_address_but_ping_does(one):
+    one.serve("web", f"{WEB},{WEB6}", f"--network six {PUBLISHED}")
+    one.serve("dns", DNS)
+    one.wait_served(WEB6, "web")
+    others = ["22", "22/udp", "8080", one.sh("docker port dns 443").rpartition(":")[2]]
+    for port in others:
+        assert one.ask(one.host.address, port).service, port
+    for address in (WEB, WEB6):
+        assert [port for port in others if one.ask(address, port).service] == []
+        one.site.client.run("ping", "-c1", "-W5", address)
+
+
+def test_without_ports_the_address_is_a_plain_vip(one):
+    one.run("web", WEB, "", ports="")
+    one.wait_served(WEB, "host", "22")
+
+
+def test_a_service_has_an_address_of_each_family(one):
+    one.serve("web", f"{WEB},{WEB6}", f"--network six {PUBLISHED}")
+    for port in PORTS:
+        assert one.wait_served(WEB6, "web", port).client == pool.CLIENT6
+    one.wait_ok()
+
+
+def test_a_container_without_ipv6_is_reached_by_ipv6_and_status_says_what_that_costs(one):
+    one.serve("web", f"{WEB},{WEB6}")
+    for port in PORTS:
+        assert one.wait_served(WEB6, "web", port).client != pool.CLIENT6
+    until(lambda: "docker-proxy" in one.node.tool("status").stdout, "status names docker-proxy")
+
+
+def test_replicas_of_a_compose_service_share_the_connections(one):
+    def shares(port):
+        return collections.Counter(one.ask(WEB, port).hostname for _ in range(60))
+
+    one.sh("docker-compose -p shop -f - up -d --scale web=3", COMPOSE.encode())
+    names = set(one.sh("docker ps -qf name=shop").split())
+    one.wait_served(WEB, "web")
+    until(lambda: shares("443").keys() == names, "all three replicas reply")
+    for port in PORTS:
+        assert shares(port).keys() == names
+    one.wait_ok()
+    changes = one.site.watch.changes(WEB)
+    one.sh(f"docker stop {names.pop()}")
+    assert shares("443").keys() == names and one.site.watch.changes(WEB) == changes
+
+
+def test_a_udp_flow_follows_its_service_and_not_the_containers_ip_address(one):
+    """A client such as a forwarding resolver or WireGuard keeps its source port."""
+    def service():
+        with contextlib.suppress(OSError):
+            return pool.request(flow).service
+        return ""
+
+    one.sh("docker-compose -p shop -f - up -d --scale web=2", COMPOSE.encode())
+    one.wait_served(WEB, "web")
+    with pool.connect(one.site.client, WEB, "53/udp") as flow:
+        first = pool.request(flow).hostname
+        ip = one.ip(first)
+        one.sh(f"docker rm -f {first}")
+        one.serve("other", OTHER, f"--network shop_default {PUBLISHED}")
+        assert one.ip("other") == ip
+        assert until(service, "the flow is served again") == "web"
+
+
+@pytest.mark.parametrize("victim", ["all", "conns", "checker", "engine"])
+def test_after_kill_9_no_client_reaches_the_next_owner_of_the_ip_address(one, victim):
+    one.serve("web", WEB)
+    ip = one.ip("web")
+    with pool.Load(one.site.client, WEB) as tcp, pool.Load(one.site.client, WEB, "53/udp") as udp:
+        if victim == "all":
+            one.node.kill()
+        else:
+            subprocess.run(["kill", "-9", str(one.node.pid_of(victim))], check=True)
+        one.sh("docker rm -f web")
+        one.run("other", OTHER)
+        assert one.ip("other") == ip
+        time.sleep(1)
+        if not one.node.pids():
+            one.node.start()
+        one.wait_served(OTHER, "other")
+    assert tcp.services() == udp.services() == {"web"}
+
+
+def test_a_restart_of_docker_is_survived(one):
+    one.run("early", OTHER)  # does not come back, so the others get new IP addresses
+    for name, address in (("web", WEB), ("dns", DNS)):
+        one.serve(name, address, f"--restart=always {PUBLISHED}")
+    with pool.Load(one.site.client, WEB) as web, pool.Load(one.site.client, DNS, "53/udp") as dns:
+        one.sh("systemctl restart docker")
+        one.wait_served(WEB, "web")
+        one.wait_served(DNS, "dns", "53/udp")
+    assert (web.services(), dns.services()) == ({"web"}, {"dns"})
+    one.site.wait_free(OTHER)
+    one.wait_ok()
+
+
+def test_nft_flush_ruleset_is_survived(one, capsys):
+    """Docker's own rules stay away until it restarts."""
+    one.serve("web", WEB)
+    try:
+        with pool.Load(one.site.client, WEB) as load:
+            one.sh("nft flush ruleset")
+            one.wait_served(WEB, "web")
+        with capsys.disabled():
+            print(f"\nnft flush ruleset: {load}")
+        assert load.services() == {"web"} and load.outage_ms() <= 1000
+        assert [one.ask(WEB, port)[::2] for port in PORTS] == [("web", pool.CLIENT)] * 2
+        assert not one.ask(WEB, "22").service
+    finally:
+        one.sh("systemctl restart docker")
+
+
+def test_a_label_of_the_image_does_not_count(one):
+    one.sh(f"docker commit -p=false -c 'LABEL vipgossip.address={WEB}' proxy labelled")
+    changes = one.site.watch.changes(WEB)
+    one.sh(f"docker run -d -l test --name heir {PUBLISHED} labelled heir 443")
+    until(lambda: re.search("heir.*image", one.node.tool("status").stdout), "status explains it")
+    one.sh(f"docker run -d -l test --name own -l vipgossip.address={DNS} -l vipgossip.ports=443 "
+           f"{PUBLISHED} labelled own 443")
+    one.wait_served(DNS, "own")
+    assert one.site.watch.changes(WEB) == changes
+
+
+@pytest.mark.parametrize("labels, named", [
+    ("-l vipgossip.address=192.168.4.50 -l vipgossip.ports=443", "192.168.4.50"),
+    ("-l vipgossip.address=192.168.4.1 -l vipgossip.ports=22:443", "192.168.4.1"),
+    (f"-l vipgossip.address={WEB} -l vipgossip.ports=443", WEB),
+    (f"-l vipgossip.address={DNS} -l vipgossip.ports=443:22", "22"),
+    (f"-l vipgossip.address={DNS} -l vipgossip.ports=443:8443 -p 127.0.0.1::8443", "8443"),
+    (f"-l vipgossip.address={DNS} -l vipgossip.ports=https", "https"),
+    (f"-l vipgossip.adress={DNS} -l vipgossip.ports=443", "vipgossip.adress"),
+], ids=["outside", "the_hosts", "taken", "unpublished", "loopback", "no_port", "misspelt"])
+def test_a_mistake_is_named_and_affects_no_other_service(one, labels, named):
+    one.serve("web", WEB)
+    with pool.Load(one.site.client, WEB) as load:
+        one.sh(f"docker run -d -l test --name wrong {labels} -p 443 {IMAGE} wrong 443 8443 22")
+        [(problem, remedy)] = until(one.problems, "status has a problem")
+        assert "wrong" in problem and named in problem and remedy
+        assert one.ask(one.host.address, "22").service == "host"
+        assert not one.ask(DNS).service and not one.site.holders("192.168.4.50")
+        one.sh("docker rm -f wrong")
+        one.serve("wrong", DNS)
+        one.wait_ok()
+    assert (load.services(), load.failed()) == ({"web"}, 0)
+
+
+def test_status_events_and_metrics_name_the_service(one):
+    one.serve("shop", WEB)
+    [line] = [line for line in one.node.tool("status").stdout.splitlines()
+              if line.startswith(WEB) and "shop" in line]
+    assert "443" in line and "53/udp" in line
+    assert "shop" in json.dumps(one.node.vip(WEB)["service"])
+    for command in ("events", "metrics"):
+        assert [line for line in one.node.tool(command).stdout.splitlines()
+                if WEB in line and "shop" in line and "53/udp" in line], command
+
+
+def test_the_compose_file_needs_only_a_pool(one):
+    one.node.stop()
+    shipped = re.sub(r"VIPGOSSIP_VIRTUAL_IPS: .*", f"VIPGOSSIP_POOL: {pool.POOL}",
+                     (paths.ROOT / "scripts/container/compose.yml").read_text())
+    one.sh("cat >compose.yml", re.sub(r" *VIPGOSSIP_FOLLOW: .*\n", "", shipped).encode())
+    one.sh('docker run --rm -v "$PWD:/key" vipgossip vipgossip keygen /key/vipgossip.key; '
+           "docker-compose -f compose.yml up -d --no-build")
+    try:
+        one.serve("web", WEB)
+        assert one.ask(WEB, "53/udp")[::2] == ("web", pool.CLIENT)
+    finally:
+        print(one.sh("docker-compose -f compose.yml logs; docker-compose -f compose.yml down -v"))
+    assert not one.site.holders(WEB) and "vipgossip" not in one.sh("nft list tables")

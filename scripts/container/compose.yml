@@ -22,12 +22,15 @@ services:
       - run:/run/vipgossip
       # Keeps the drain state when the container is replaced.
       - vipgossip:/var/lib/vipgossip
-      # For VIPGOSSIP_FOLLOW. Access to this socket is equivalent to root.
+      # For VIPGOSSIP_FOLLOW and VIPGOSSIP_POOL. Access to this socket is equivalent to root.
       - /var/run/docker.sock:/var/run/docker.sock
     environment:
       VIPGOSSIP_VIRTUAL_IPS: 192.168.4.3
       # The VIP follows a node that runs this Compose service or container.
       VIPGOSSIP_FOLLOW: traefik
+      # Addresses that containers request with the label vipgossip.address. With a pool, the two
+      # variables above are optional (docs/howto/address-per-service.md).
+      # VIPGOSSIP_POOL: 192.168.4.101-192.168.4.115
       VIPGOSSIP_KEY_FILE: /run/secrets/vipgossip.key
     secrets: [vipgossip.key]
   # http://127.0.0.1:9712/ on each node: the status page, /status, /metrics and /events.

@@ -54,8 +54,8 @@ struct doctor_line {
 /* --- results of probing and listening, doctor_wire.c --- */
 
 #define DOCTOR_SPEAKERS_MAX 16
-#define DOCTOR_ANSWERS_MAX  32
-#define DOCTOR_PROBED_MAX   16 /* maximum number of addresses probed with ARP */
+#define DOCTOR_ANSWERS_MAX  (2 * DOCTOR_PROBED_MAX)
+#define DOCTOR_PROBED_MAX   CONF_VIPS_MAX /* maximum number of addresses probed with ARP */
 
 enum doctor_reach {
     REACH_UNKNOWN,   /* not tried */

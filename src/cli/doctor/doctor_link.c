@@ -26,8 +26,8 @@ static void say_no_interface(const struct doctor *doctor, const struct conf_vip 
 {
     char text[CONF_ADDRESS_TEXT];
 
-    doctor_say(line, DOCTOR_FAIL, "VIP %s: no connected network on this host contains %s",
-               vip->name,
+    doctor_say(line, DOCTOR_FAIL, "%s %s: no connected network on this host contains %s",
+               vip->pool != 0 ? "pool" : "VIP", conf_vip_title(&doctor->conf, vip),
                conf_address_text(&doctor->conf.addresses[vip->address_first], false, text));
     doctor_remedy(line, "Give this host an address in that network, or set %s%s",
                   advise_interface(doctor, "eth0").text,
@@ -168,11 +168,17 @@ static void look_at_link(const struct doctor *doctor, const char *name, struct d
 void doctor_interface(const struct doctor *doctor, struct doctor_line *line)
 {
     char name[16];
+    uint8_t reported_pool = 0;
 
     for (unsigned i = 0; i < doctor->conf.vip_count; i++) {
-        doctor_vip_interface(doctor, &doctor->conf.vips[i], name);
-        if (name[0] == '\0' && doctor_is_candidate(doctor, &doctor->conf.vips[i]))
-            say_no_interface(doctor, &doctor->conf.vips[i], line);
+        const struct conf_vip *vip = &doctor->conf.vips[i];
+
+        doctor_vip_interface(doctor, vip, name);
+        if (name[0] != '\0' || !doctor_is_candidate(doctor, vip) ||
+            (vip->pool != 0 && vip->pool == reported_pool))
+            continue;
+        say_no_interface(doctor, vip, line);
+        reported_pool = vip->pool;
     }
     doctor_each_interface(doctor, 0, line, look_at_link);
 }

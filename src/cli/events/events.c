@@ -57,7 +57,9 @@ static struct local_time to_local_time(const char *rfc3339)
 /* Prints a line such as "2026-11-22 14:03:11.123 ingress holder swarm-1 -> swarm-2 REASON". */
 static void print_event(const json_t *event, FILE *out)
 {
-    const char *nothing = facts_is(event, "kind", "holder") ? "nobody" : "-";
+    const char *nothing = facts_is(event, "kind", "holder")    ? "nobody"
+                          : facts_is(event, "kind", "service") ? "free"
+                                                               : "-";
     const char *label =
         facts_is(event, "kind", "state") ? "here" : facts_text_or(event, "kind", "-");
     const char *subject = facts_text(event, "vip");
@@ -82,7 +84,7 @@ static void print_event(const json_t *event, FILE *out)
                   facts_text_or(event, "reason", ""));
     if (about != NULL && strstr(facts_text_or(event, "reason", ""), about) == NULL)
         (void)fprintf(line, " (%s)", about);
-    if (detail != NULL)
+    if (detail != NULL && !facts_is(event, "kind", "service")) /* its reason lists the ports */
         (void)fprintf(line, " (%s)", detail);
     if (error != NULL)
         (void)fprintf(line, " (%s)", error);

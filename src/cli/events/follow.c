@@ -90,6 +90,7 @@ static _Noreturn void exec_program(const struct follower *follower, const struct
     set("REASON", is_lost ? "no daemon answers" : snapshot_or(vip->reason, ""));
     set("NODE", snapshot_or(facts->node, ""));
     set("CLUSTER", snapshot_or(facts->cluster, ""));
+    set("SERVICE", snapshot_or(vip->pool_service, ""));
     set_addresses(facts, vip);
     (void)sigprocmask(SIG_UNBLOCK, &follower->signals, NULL);
     (void)setpgid(0, 0);
@@ -181,7 +182,7 @@ static void update_vip(struct follower *follower, const struct snapshot_vip *vip
     const char *wanted = follower->invocation->vip;
     const char *event = event_of(vip);
     struct notified *notified =
-        wanted == NULL || strcmp(wanted, vip->name) == 0 ? entry_of(follower, vip->name) : NULL;
+        wanted == NULL || snapshot_vip_is(vip, wanted) ? entry_of(follower, vip->name) : NULL;
 
     if (notified != NULL && is_deferred(follower, notified, vip)) {
         follower->has_deferred = true;
@@ -203,7 +204,7 @@ static bool refresh(struct follower *follower, struct client_error *error)
     snapshot_free(follower->facts);
     follower->has_deferred = false;
     follower->facts = facts;
-    EACH_VIP (vip, facts)
+    EACH_CONFIGURED_VIP (vip, facts)
         update_vip(follower, vip);
     return true;
 }
@@ -214,7 +215,7 @@ static void notify_lost(struct follower *follower)
 {
     if (follower->facts == NULL)
         return;
-    EACH_VIP (vip, follower->facts) {
+    EACH_CONFIGURED_VIP (vip, follower->facts) {
         struct notified *notified = entry_of(follower, vip->name);
 
         if (notified == NULL || strcmp(notified->state, "holding") != 0)

@@ -106,11 +106,11 @@ static bool await(struct migration *self, bool (*is_so)(const struct snapshot *f
     return false;
 }
 
-/* Sends `order` for each VIP that keepalived does not have on this host. */
+/* Sends `order` for each VIP that keepalived does not have on this host. Pools are left alone. */
 static void order_for_others(const struct migration *self, const char *order)
 {
     EACH_VIP (vip, self->facts) {
-        if (!progress_is_taken_here(self->facts, vip) &&
+        if (vip->pool == NULL && !progress_is_taken_here(self->facts, vip) &&
             (strcmp(order, CONTROL_UNDRAIN) == 0 || vip->holder == NULL))
             send_order(self, order, vip->name);
     }
@@ -178,7 +178,7 @@ static bool survey(struct migration *self)
     for (unsigned i = 0; i < self->conf.vip_count; i++) {
         const struct conf_vip *vip = &self->conf.vips[i];
 
-        if (!conf_is_routed(vip->interface) || vip->address_count == 0)
+        if (vip->pool != 0 || !conf_is_routed(vip->interface) || vip->address_count == 0)
             continue;
         const unsigned ifindex = host_link_of(&host, &self->conf.addresses[vip->address_first]);
         if (ifindex == 0)

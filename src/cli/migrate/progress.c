@@ -2,6 +2,7 @@
 #include "progress.h"
 
 #include "conf/routed.h"
+#include "status/pool.h"
 
 bool progress_is_ready(const struct snapshot *facts)
 {
@@ -42,7 +43,7 @@ bool progress_is_taken(const struct snapshot *facts)
 bool progress_has_holders(const struct snapshot *facts)
 {
     EACH_VIP (vip, facts) {
-        if (vip->holder == NULL)
+        if (vip->holder == NULL && !pool_lacks_container(vip))
             return false;
     }
     return true;

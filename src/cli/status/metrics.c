@@ -10,6 +10,7 @@
 
 #include "shared/facts.h"
 #include "status/command.h"
+#include "status/pool.h"
 #include "status/problems.h"
 
 #include <inttypes.h>
@@ -310,6 +311,61 @@ static void print_foreign_hosts(const struct text *text, const struct snapshot *
                              (struct labelled){"mac", vip->conflict.mac, vip->conflict.count});
 }
 
+static void print_vip_families(const struct text *text, const struct snapshot *facts)
+{
+    const json_t *all = json_object_get(facts->json, "vips");
+    json_t *used = json_array();
+
+    EACH_VIP (vip, facts)
+        (void)json_array_append(used, json_array_get(all, (size_t)(vip - facts->vips)));
+    print_families(text, vip_families, "vip", used);
+    json_decref(used);
+}
+
+static void print_services(const struct text *text, const struct snapshot *facts)
+{
+    print_head(text, "vip_service", TYPE_INFO, "Service and mapped ports of a pool's address.");
+    EACH_VIP (vip, facts) {
+        if (vip->pool == NULL || vip->pool_service == NULL)
+            continue;
+        (void)fputs("vipgossip_vip_service_info", text->out);
+        print_label(text->out, "vip", vip->name, "{");
+        print_label(text->out, "pool", vip->pool, ",");
+        print_label(text->out, "service", vip->pool_service, ",");
+        print_label(text->out, "ports", pool_ports(vip).text, ",");
+        (void)fputs("} 1\n", text->out);
+    }
+}
+
+/* Prints the number of addresses in each pool: all, or only the free ones. */
+static void print_pool_sizes(FILE *out, const struct snapshot *facts, bool only_free)
+{
+    struct snapshot_list pools = {0};
+
+    EACH_CONFIGURED_VIP (first, facts) {
+        size_t count = 0;
+
+        if (first->pool == NULL || snapshot_has(&pools, first->pool))
+            continue;
+        snapshot_append(&pools, first->pool);
+        EACH_CONFIGURED_VIP (vip, facts)
+            count += snapshot_is(vip->pool, first->pool) && (!only_free || snapshot_is_free(vip));
+        (void)fprintf(out, "vipgossip_pool_%saddresses", only_free ? "free_" : "");
+        print_label(out, "pool", first->pool, "{");
+        (void)fprintf(out, "} %zu\n", count);
+    }
+}
+
+static void print_pools(const struct text *text, const struct snapshot *facts)
+{
+    print_services(text, facts);
+    print_head(text, "pool_addresses", TYPE_GAUGE, "Number of addresses in the pool.");
+    print_pool_sizes(text->out, facts, false);
+    print_head(text, "pool_free_addresses", TYPE_GAUGE,
+               "Number of addresses in the pool that no container requests.");
+    print_pool_sizes(text->out, facts, true);
+}
+
 static void print_drops(const struct text *text, const struct snapshot *facts)
 {
     print_head(text, "drops", TYPE_COUNTER, "Dropped packets and records, by reason.");
@@ -354,9 +410,10 @@ static void print_all(const struct text *text, const struct snapshot *facts)
         print_states(text->out, (struct labelled){"vip", vip->name, vip->state},
                      snapshot_vip_states, VIP_STATES);
     print_holders(text, facts);
-    print_families(text, vip_families, "vip", json_object_get(facts->json, "vips"));
+    print_vip_families(text, facts);
     print_passed(text, facts);
     print_foreign_hosts(text, facts);
+    print_pools(text, facts);
     print_head(text, "node_state", TYPE_STATESET, state_help);
     EACH_NODE (node, facts)
         print_states(text->out, (struct labelled){"node", node->name, node->state},
@@ -461,7 +518,7 @@ void perfdata_print(const struct snapshot *facts, FILE *out)
     EACH_NODE (node, facts)
         alive += node->state == NODE_IS_ALIVE;
     (void)fputc('|', out);
-    print_perf_count(out, "VIPs held", held, facts->vips_count);
+    print_perf_count(out, "VIPs held", held, snapshot_count_vips(facts));
     print_perf_count(out, "nodes alive", alive, facts->nodes_count);
     if (takeovers != FACTS_UNKNOWN) {
         print_perf_label(out, "", "takeovers");

@@ -5,6 +5,7 @@
 
 #include "problems_view.h"
 #include "shared/duration.h"
+#include "status/pool.h"
 
 #include <assert.h>
 #include <stdarg.h>
@@ -64,7 +65,7 @@ bool problems_is_majority(const struct view *view, size_t count)
 
 bool problems_is_unserved(const struct view *view, const struct snapshot_vip *vip)
 {
-    return vip->holder == NULL &&
+    return vip->holder == NULL && !pool_is_starting(vip) &&
            (vip->next == NULL || problems_is_vacant_too_long(view, vip->since_ms));
 }
 
@@ -250,6 +251,7 @@ void problems_judge(const struct snapshot *facts, struct problems *ret)
     problems_report_cause(&view);
     EACH_VIP (vip, facts)
         problems_find_vip(&view, vip);
+    problems_find_mistakes(&view);
     problems_find_duplicate(&view);
     EACH_NODE (node, facts)
         problems_find_node(&view, node);

@@ -24,7 +24,7 @@ bool problems_conflict_is_over(const struct snapshot *facts, const struct snapsh
 {
     const int64_t last_ms = vip->conflict.last_ms;
     const int64_t addresses = (int64_t)vip->addresses.count;
-    const int64_t other_vips = (int64_t)facts->vips_count - 1;
+    const int64_t other_vips = (int64_t)snapshot_count_vips(facts) - 1;
 
     if (last_ms < 0 || vip->holder == NULL)
         return false;

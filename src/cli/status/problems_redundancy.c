@@ -189,8 +189,10 @@ void problems_find_redundancy(const struct view *view)
         report_too_few(view, live);
         return;
     }
+    /* A service in a pool may have one replica by design, because Docker Swarm reschedules it. */
     EACH_VIP (vip, facts) {
-        if (!has_other_problem && vip->holder != NULL && vip->no_standby_ms >= GRACE_MS)
+        if (!has_other_problem && vip->pool == NULL && vip->holder != NULL &&
+            vip->no_standby_ms >= GRACE_MS)
             report_no_standby(view, vip);
     }
 }

@@ -62,6 +62,11 @@ void problems_find_cause(struct view *view);
 /* Reports view->cut_off, as critical if a VIP is affected. */
 void problems_report_cause(const struct view *view);
 void problems_find_vip(const struct view *view, const struct snapshot_vip *vip);
+/* Reports the services that request a pool's address and do not get it. Returns true if the address
+ * has no holder for lack of a ready container. */
+bool problems_find_tenants(const struct view *view, const struct snapshot_vip *vip);
+/* Reports the mistakes in labels, and the nodes that cannot read Docker or map ports. */
+void problems_find_mistakes(const struct view *view);
 /* Reports another host that answers for the VIP. Returns true if the VIP has no holder as a
  * result. */
 bool problems_find_conflict(const struct view *view, const struct snapshot_vip *vip);

@@ -362,6 +362,8 @@ static void judge_tier(const struct view *view, const struct snapshot_vip *vip)
 {
     const char *holder = vip->holder;
     const int64_t tier = vip->tier;
+    const char *start =
+        vip->pool != NULL ? "run its service on another node" : "start another candidate";
 
     if (holder == NULL || judge_switchover(view, vip, holder))
         return;
@@ -373,8 +375,7 @@ static void judge_tier(const struct view *view, const struct snapshot_vip *vip)
         problems_add(view, WARNING("holder_unhealthy"),
                      "VIP %s is held by %s, which is unhealthy: no healthy candidate is up",
                      vip->name, holder);
-        problems_remedy(view, "repair the checked services on %s, or start another candidate",
-                        holder);
+        problems_remedy(view, "repair the checked services on %s, or %s", holder, start);
     }
     if (tier == TIER_DRAINED &&
         snapshot_node(view->facts, holder)->availability == SWARM_IS_DRAIN) {
@@ -382,14 +383,13 @@ static void judge_tier(const struct view *view, const struct snapshot_vip *vip)
             view, WARNING("holder_drained"),
             "VIP %s is held by %s, which is drained in the swarm: no other candidate is up",
             vip->name, holder);
-        problems_remedy(
-            view, "start another candidate, or run 'docker node update --availability active %s'",
-            holder);
+        problems_remedy(view, "%s, or run 'docker node update --availability active %s'", start,
+                        holder);
     } else if (tier == TIER_DRAINED) {
         problems_add(view, WARNING("holder_drained"),
                      "VIP %s is held by %s, which is drained: no other candidate is up", vip->name,
                      holder);
-        problems_remedy(view, "start another candidate, or run 'vipgossip undrain' on %s", holder);
+        problems_remedy(view, "%s, or run 'vipgossip undrain' on %s", start, holder);
     }
 }
 
@@ -447,6 +447,7 @@ static bool yields_to_other_host(const struct snapshot_vip *vip)
 void problems_find_vip(const struct view *view, const struct snapshot_vip *vip)
 {
     const struct snapshot_list *holders = &vip->holders;
+    const bool lacks_container = problems_find_tenants(view, vip);
     bool explained = problems_find_taken(view, vip);
 
     judge_cloud(view, vip);
@@ -486,7 +487,7 @@ void problems_find_vip(const struct view *view, const struct snapshot_vip *vip)
         explained = problems_find_conflict(view, vip);
     explained = (!explained && judge_faults(view, vip)) || explained;
     explained = judge_majority(view, vip) || explained;
-    if (!explained && vip->answered_by == NULL && !judge_role(view, vip))
+    if (!explained && !lacks_container && vip->answered_by == NULL && !judge_role(view, vip))
         judge_vacancy(view, vip);
     judge_tier(view, vip);
     judge_service(view, vip);

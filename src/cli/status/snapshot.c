@@ -82,6 +82,17 @@ static const char *const availabilities[] = {
     [SWARM_IS_PAUSE] = "pause", [SWARM_IS_DRAIN] = "drain"};
 static const char *const configs[] = {[CONFIG_IS_SAME] = "same", [CONFIG_IS_DIFFERS] = "differs"};
 static const char *const whys[] = {[REFUSED_IS_UNLISTED] = "unlisted", [REFUSED_IS_FULL] = "full"};
+static const char *const mistake_kinds[] = {[MISTAKE_IS_DOCKER] = "docker",
+                                            [MISTAKE_IS_OUTSIDE] = "outside",
+                                            [MISTAKE_IS_BAD_ADDRESS] = "bad_address",
+                                            [MISTAKE_IS_BAD_PORTS] = "bad_ports",
+                                            [MISTAKE_IS_UNPUBLISHED] = "unpublished",
+                                            [MISTAKE_IS_MISSPELT] = "misspelt",
+                                            [MISTAKE_IS_DEPLOY_LABELS] = "deploy_labels",
+                                            [MISTAKE_IS_INHERITED] = "inherited",
+                                            [MISTAKE_IS_NO_ADDRESS] = "no_address",
+                                            [MISTAKE_IS_NOT_MAPPED] = "not_mapped",
+                                            [MISTAKE_IS_PROXIED] = "proxied"};
 
 #define OWNER struct snapshot_service
 static const struct field service_fields[] = {FIELD(state), FIELD(detail), END};
@@ -109,6 +120,16 @@ static const struct field kept_fields[] = {
 
 #define OWNER struct snapshot_silence
 static const struct field silence_fields[] = {FIELD(node), FIELD(count), FIELD(last_ms), END};
+#undef OWNER
+
+#define OWNER struct snapshot_tenant
+static const struct field tenant_fields[] = {FIELD(ready), FIELD(starting), FIELD(competes),
+                                             NAME(node),   NAME(service),   END};
+#undef OWNER
+
+#define OWNER struct snapshot_mistake
+static const struct field mistake_fields[] = {ENUM(kind, mistake_kinds), FIELD(service),
+                                              FIELD(subject), FIELD(nodes), END};
 #undef OWNER
 
 #define OWNER struct snapshot_vip
@@ -153,6 +174,11 @@ static const struct field vip_fields[] = {NAME(name),
                                           OBJECT(kept_connections, kept_fields),
                                           OBJECT(fell_silent, silence_fields),
                                           ARRAY(routes, route_fields),
+                                          FIELD(pool),
+                                          ALIAS(pool_service, "service"),
+                                          FIELD(service_ms),
+                                          FIELD(ports),
+                                          ARRAY(tenants, tenant_fields),
                                           END};
 #undef OWNER
 
@@ -266,6 +292,7 @@ static const struct field top_fields[] = {FIELD(version),
                                           ARRAY(vips, vip_fields),
                                           ARRAY(nodes, node_fields),
                                           ARRAY(checks, check_fields),
+                                          ARRAY(label_mistakes, mistake_fields),
                                           END};
 #undef OWNER
 
@@ -388,6 +415,14 @@ static void complete(const json_t *json, struct snapshot *ret)
     }
 }
 
+/* A pool's address lacks a holder only from the moment at which a service needs one. */
+static void shorten_vacancies(struct snapshot *ret)
+{
+    for (struct snapshot_vip *vip = ret->vips; vip < ret->vips + ret->vips_count; vip++)
+        if (vip->holder == NULL && vip->service_ms >= 0 && vip->service_ms < vip->since_ms)
+            vip->since_ms = vip->service_ms;
+}
+
 struct snapshot *snapshot_parse(const json_t *json)
 {
     struct snapshot *ret = calloc(1, sizeof(*ret));
@@ -403,6 +438,7 @@ struct snapshot *snapshot_parse(const json_t *json)
     read_object(NULL, vip_fields, &ret->no_vip);
     read_object(NULL, node_fields, &ret->no_node);
     complete(json, ret);
+    shorten_vacancies(ret);
     return ret;
 }
 
@@ -461,10 +497,43 @@ void snapshot_check_file(struct snapshot *snapshot)
             snapshot->config_mtime_ms;
 }
 
+bool snapshot_vip_is(const struct snapshot_vip *vip, const char *name)
+{
+    struct conf_address address;
+    char text[CONF_ADDRESS_TEXT];
+
+    if (vip->pool != NULL && name != NULL && conf_address_parse(name, &address))
+        name = conf_address_text(&address, false, text);
+    return snapshot_is(vip->name, name);
+}
+
+bool snapshot_is_free(const struct snapshot_vip *vip)
+{
+    return vip->pool != NULL && vip->pool_service == NULL && vip->holder == NULL;
+}
+
+const struct snapshot_vip *snapshot_skip_free(const struct snapshot *snapshot,
+                                              const struct snapshot_vip *from)
+{
+    for (; from < snapshot->vips + snapshot->vips_count; from++)
+        if (!snapshot_is_free(from))
+            return from;
+    return NULL;
+}
+
+size_t snapshot_count_vips(const struct snapshot *snapshot)
+{
+    size_t count = 0;
+
+    EACH_VIP (vip, snapshot)
+        count++;
+    return count;
+}
+
 const struct snapshot_vip *snapshot_vip(const struct snapshot *snapshot, const char *name)
 {
-    EACH_VIP (vip, snapshot)
-        if (snapshot_is(vip->name, name))
+    EACH_CONFIGURED_VIP (vip, snapshot)
+        if (snapshot_vip_is(vip, name))
             return vip;
     return &snapshot->no_vip;
 }

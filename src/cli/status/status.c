@@ -5,6 +5,7 @@
 #include "shared/table.h"
 #include "status/command.h"
 #include "status/metrics.h"
+#include "status/pool.h"
 #include "status/problems.h"
 #include "status_notes.h"
 #include "text/secret.h"
@@ -62,28 +63,51 @@ static void print_headline(const struct style *style, enum status status, const 
     free(clean);
 }
 
+/* Prints "ingress held by swarm-1 for 2 h 3 m", or "192.168.4.101 (web) held by ...". */
+static void print_holder(const struct snapshot_vip *vip, FILE *line)
+{
+    (void)fputs(vip->name, line);
+    if (vip->pool_service != NULL)
+        (void)fprintf(line, " (%s)", vip->pool_service);
+    if (vip->holder != NULL)
+        (void)fprintf(line, " held by %s", vip->holder);
+    else if (pool_lacks_container(vip))
+        (void)fputs(" has been waiting for a healthy container", line);
+    else
+        (void)fputs(" is moving, held by nobody", line);
+    (void)fprintf(line, " for %s", duration_from_ms(vip->since_ms).text);
+}
+
+static void print_holders(const struct snapshot *facts, FILE *line)
+{
+    const size_t count = snapshot_count_vips(facts);
+    const char *separator = "";
+    size_t held = 0;
+
+    EACH_VIP (vip, facts) {
+        held += vip->holder != NULL;
+        if (count > VIPS_NAMED_MAX)
+            continue;
+        (void)fputs(separator, line);
+        print_holder(vip, line);
+        separator = ", ";
+    }
+    if (count > VIPS_NAMED_MAX)
+        (void)fprintf(line, "%zu of %zu VIPs held", held, count);
+    else if (count == 0 && facts->vips_count > 0)
+        (void)fputs("no container requests an address", line);
+}
+
 /* Prints a line such as "OK: ingress held by swarm-1 for 2 h 3 m; swarm-3 left". */
 static void print_ok(const struct snapshot *facts, const struct style *style)
 {
     char *text = NULL;
     size_t size = 0;
     FILE *line = open_memstream(&text, &size);
-    size_t held = 0;
 
     if (line == NULL)
         return;
-    EACH_VIP (item, facts) {
-        const char *holder = item->holder;
-        held += holder != NULL;
-        if (facts->vips_count > VIPS_NAMED_MAX)
-            continue;
-        (void)fprintf(line, "%s%s ", item == facts->vips ? "" : ", ", item->name);
-        (void)fprintf(line, holder != NULL ? "held by %s" : "is moving, held by %s",
-                      holder != NULL ? holder : "nobody");
-        (void)fprintf(line, " for %s", duration_from_ms(item->since_ms).text);
-    }
-    if (facts->vips_count > VIPS_NAMED_MAX)
-        (void)fprintf(line, "%zu of %zu VIPs held", held, facts->vips_count);
+    print_holders(facts, line);
     EACH_NODE (item, facts) {
         if (item->state == NODE_IS_LEFT)
             (void)fprintf(line, "; %s left", item->name);
@@ -137,33 +161,76 @@ static void add_reach(struct table *table, const struct snapshot_vip *vip)
         table_add(table, COLOUR_NONE, "-");
 }
 
+#define PLACEMENT_HEADINGS "HOLDER", "SINCE", "STATE HERE", "NEXT", "STANDBYS", "VERIFIED", "WHY"
+
+/* Adds the cells of PLACEMENT_HEADINGS. */
+static void add_placement(struct table *table, const struct snapshot_vip *vip)
+{
+    const char *reason =
+        pool_is_starting(vip) ? "its container is starting" : snapshot_or(vip->reason, "");
+
+    table_add(table, vip->holder != NULL || pool_is_starting(vip) ? COLOUR_NONE : COLOUR_RED, "%s",
+              snapshot_or(vip->holder, "nobody"));
+    table_add(table, COLOUR_NONE, "%s", duration_from_ms(vip->since_ms).text);
+    table_add(table, vip_state_colour(vip), "%s",
+              snapshot_or(snapshot_vip_states[vip->state], "-"));
+    table_add(table, COLOUR_NONE, "%s", snapshot_or(vip->next, "nobody"));
+    if (vip->standbys >= 0)
+        table_add(table, vip->standbys > 0 || vip->pool != NULL ? COLOUR_NONE : COLOUR_YELLOW, "%d",
+                  (int)vip->standbys);
+    else
+        table_add(table, COLOUR_NONE, "-");
+    add_reach(table, vip);
+    table_add(table, COLOUR_NONE, "%s", reason[0] != '\0' ? reason : "-");
+}
+
 static void print_vips(const struct snapshot *facts, const struct style *style)
 {
-    static const char *const headings[] = {"VIP",  "ADDRESSES", "HOLDER",   "SINCE", "STATE HERE",
-                                           "NEXT", "STANDBYS",  "VERIFIED", "WHY"};
+    static const char *const headings[] = {"VIP", "ADDRESSES", PLACEMENT_HEADINGS};
     struct table table;
+    size_t rows = 0;
 
     table_init(&table, headings, sizeof(headings) / sizeof(headings[0]));
     EACH_VIP (vip, facts) {
-        const char *reason = snapshot_or(vip->reason, "");
+        if (vip->pool != NULL)
+            continue;
         table_add(&table, COLOUR_NONE, "%s", vip->name);
         add_addresses(&table, &vip->addresses);
-        table_add(&table, vip->holder != NULL ? COLOUR_NONE : COLOUR_RED, "%s",
-                  vip->holder != NULL ? vip->holder : "nobody");
-        table_add(&table, COLOUR_NONE, "%s", duration_from_ms(vip->since_ms).text);
-        table_add(&table, vip_state_colour(vip), "%s",
-                  snapshot_or(snapshot_vip_states[vip->state], "-"));
-        table_add(&table, COLOUR_NONE, "%s", snapshot_or(vip->next, "nobody"));
-        if (vip->standbys >= 0)
-            table_add(&table, vip->standbys > 0 ? COLOUR_NONE : COLOUR_YELLOW, "%d",
-                      (int)vip->standbys);
-        else
-            table_add(&table, COLOUR_NONE, "-");
-        add_reach(&table, vip);
-        table_add(&table, COLOUR_NONE, "%s", reason[0] != '\0' ? reason : "-");
+        add_placement(&table, vip);
+        rows++;
     }
-    table_print(&table, style->coloured, style->out);
+    if (rows > 0) {
+        table_print(&table, style->coloured, style->out);
+        (void)fputc('\n', style->out);
+    }
     table_deinit(&table);
+}
+
+/* Prints a row for each pool address that is in use, and one line for all that are free. */
+static void print_pools(const struct snapshot *facts, const struct style *style)
+{
+    static const char *const headings[] = {"ADDRESS", "SERVICE", "PORTS", PLACEMENT_HEADINGS};
+    struct pool_text ranges = pool_free_ranges(facts);
+    struct table table;
+    size_t rows = 0;
+
+    table_init(&table, headings, sizeof(headings) / sizeof(headings[0]));
+    EACH_VIP (vip, facts) {
+        if (vip->pool == NULL)
+            continue;
+        table_add(&table, COLOUR_NONE, "%s", vip->name);
+        table_add(&table, COLOUR_NONE, "%s", snapshot_or(vip->pool_service, "-"));
+        table_add(&table, COLOUR_NONE, "%s", vip->ports.count > 0 ? pool_ports(vip).text : "-");
+        add_placement(&table, vip);
+        rows++;
+    }
+    if (rows > 0)
+        table_print(&table, style->coloured, style->out);
+    table_deinit(&table);
+    utf8_clean(ranges.text);
+    if (rows > 0 || ranges.text[0] != '\0')
+        (void)fprintf(style->out, "Free addresses: %s\n\n",
+                      ranges.text[0] != '\0' ? ranges.text : "none");
 }
 
 static const char *drained_text(const struct snapshot_node *node)
@@ -339,7 +406,7 @@ static void print_text(const struct snapshot *facts, const struct problems *prob
                   snapshot_or(facts->version, "-"), duration_from_ms(facts->uptime_ms).text);
     (void)fputc('\n', style->out);
     print_vips(facts, style);
-    (void)fputc('\n', style->out);
+    print_pools(facts, style);
     print_nodes(facts, style);
     print_checks(facts, style);
 }

@@ -273,6 +273,16 @@ static void print_kept(const struct snapshot *facts, const struct snapshot_vip *
             print_obstacle(facts, vip, node->name, node->text, out);
 }
 
+/* Notes the nodes that cannot stand by, because the service's containers there are unhealthy. */
+static void print_unhealthy_tenants(const struct snapshot_vip *vip, FILE *out)
+{
+    EACH_TENANT (tenant, vip) {
+        if (vip->holder != NULL && !tenant->ready && !tenant->starting && !tenant->competes)
+            (void)fprintf(out, "Note: %s cannot take %s, because service %s is not ready there.\n",
+                          tenant->node, vip->name, tenant->service);
+    }
+}
+
 static void print_names(const struct snapshot *facts, FILE *out)
 {
     if (facts->alias_of != NULL)
@@ -312,6 +322,7 @@ static void print_notes(const struct snapshot *facts, FILE *out)
         print_brief_silence(facts, vip, out);
         print_past_conflict(facts, vip, out);
         print_kept(facts, vip, out);
+        print_unhealthy_tenants(vip, out);
         if (vip->foreign_removals <= 0)
             continue;
         (void)fprintf(out,

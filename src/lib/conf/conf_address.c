@@ -59,6 +59,14 @@ bool conf_address_parse(const char *text, struct conf_address *ret)
     return inet_pton(AF_INET6, text, ret->bytes) == 1;
 }
 
+void conf_address_increment(struct conf_address *address)
+{
+    unsigned i = address->family == AF_INET ? 4 : 16;
+
+    while (i > 0 && ++address->bytes[i - 1] == 0)
+        i--;
+}
+
 static unsigned count_listed(const struct conf *conf, const struct conf_address *address)
 {
     unsigned count = 0;

@@ -233,8 +233,6 @@ int conf_route_check(const struct conf_place *place, const struct conf *conf,
 
 /* conf_query.c */
 
-/* Returns the name of the section that defines the VIP: its own, or its pool's. */
-const char *conf_vip_title(const struct conf *conf, const struct conf_vip *vip);
 /* Returns true if an earlier VIP belongs to the same pool. */
 bool conf_vip_repeats_pool(const struct conf *conf, int vip);
 

@@ -38,12 +38,6 @@ static unsigned bits_of(const struct conf_address *address)
     return address->family == AF_INET ? 32 : 128;
 }
 
-static void increment(struct conf_address *address)
-{
-    for (unsigned i = bits_of(address) / 8; i > 0 && ++address->bytes[i - 1] == 0; i--)
-        continue;
-}
-
 /* Detects 192.168.4.96/28, which other tools read as a block of addresses. */
 static bool is_network(const char *word)
 {
@@ -152,7 +146,7 @@ static int add_range(const struct conf_input *in, const char **text)
         if (read_address(in->place, text, &last) < 0 || check_range(in->place, &address, &last) < 0)
             return -1;
     }
-    for (; add_address(in, &address) == 0; increment(&address)) {
+    for (; add_address(in, &address) == 0; conf_address_increment(&address)) {
         if (conf_address_equal(&address, &last))
             return 0;
     }

@@ -20,6 +20,8 @@
 
 #define SNAPSHOT_LIST_MAX     CONF_NODES_MAX
 #define SNAPSHOT_REFUSALS_MAX 8
+#define SNAPSHOT_TENANTS_MAX  (2 * (size_t)CONF_NODES_MAX)
+#define SNAPSHOT_MISTAKES_MAX 128
 
 /* A boolean for which "not known" differs from false. */
 enum truth {
@@ -110,6 +112,21 @@ enum snapshot_why {
     REFUSED_IS_FULL,
 };
 
+enum snapshot_mistake_kind {
+    MISTAKE_IS_UNKNOWN, /* reported by a later release */
+    MISTAKE_IS_DOCKER,
+    MISTAKE_IS_OUTSIDE,
+    MISTAKE_IS_BAD_ADDRESS,
+    MISTAKE_IS_BAD_PORTS,
+    MISTAKE_IS_UNPUBLISHED,
+    MISTAKE_IS_MISSPELT,
+    MISTAKE_IS_DEPLOY_LABELS,
+    MISTAKE_IS_INHERITED,
+    MISTAKE_IS_NO_ADDRESS,
+    MISTAKE_IS_NOT_MAPPED,
+    MISTAKE_IS_PROXIED,
+};
+
 /* Each struct below begins with `is_known`: whether the status has that object. */
 
 struct snapshot_service {
@@ -157,6 +174,24 @@ struct snapshot_silence {
     int64_t last_ms;
 };
 
+/* A service whose containers on one node request a pool's address. */
+struct snapshot_tenant {
+    bool is_known;
+    bool ready;
+    bool starting;
+    bool competes;
+    const char *node;
+    const char *service;
+};
+
+struct snapshot_mistake {
+    bool is_known;
+    enum snapshot_mistake_kind kind;
+    const char *service;
+    const char *subject;
+    struct snapshot_list nodes;
+};
+
 struct snapshot_vip {
     bool is_known;
     const char *name;
@@ -174,7 +209,7 @@ struct snapshot_vip {
     struct snapshot_list faults;
     struct snapshot_list taken_on;
     struct snapshot_list other_addresses_on;
-    int64_t since_ms;
+    int64_t since_ms; /* of a pool's address without a holder: at most service_ms */
     int64_t tier;
     int64_t standbys;
     int64_t no_standby_ms;
@@ -201,6 +236,12 @@ struct snapshot_vip {
     struct snapshot_silence fell_silent;
     size_t routes_count;
     struct snapshot_route routes[CONF_ROUTES_MAX];
+    const char *pool;
+    const char *pool_service; /* key "service", which is a string for a pool's address */
+    int64_t service_ms;
+    struct snapshot_list ports;
+    size_t tenants_count;
+    struct snapshot_tenant tenants[SNAPSHOT_TENANTS_MAX];
 };
 
 struct snapshot_node {
@@ -348,13 +389,25 @@ struct snapshot {
     struct snapshot_node nodes[CONF_NODES_MAX];
     size_t checks_count;
     struct snapshot_check checks[CONF_CHECKS_MAX];
+    size_t label_mistakes_count;
+    struct snapshot_mistake label_mistakes[SNAPSHOT_MISTAKES_MAX];
     struct snapshot_vip no_vip; /* returned by failed lookups */
     struct snapshot_node no_node;
 };
 
 #define SNAPSHOT_EACH(type, item, array, count) \
     for (const type *(item) = (array); (item) < (array) + (count); (item)++)
-#define EACH_VIP(vip, of) SNAPSHOT_EACH (struct snapshot_vip, vip, (of)->vips, (of)->vips_count)
+/* Skips the free addresses of pools: they have no holder by design, and nothing waits for one. */
+#define EACH_VIP(vip, of)                                                                      \
+    for (const struct snapshot_vip *(vip) = snapshot_skip_free(of, (of)->vips); (vip) != NULL; \
+         (vip) = snapshot_skip_free(of, (vip) + 1))
+#define EACH_CONFIGURED_VIP(vip, of) \
+    SNAPSHOT_EACH (struct snapshot_vip, vip, (of)->vips, (of)->vips_count)
+#define EACH_TENANT(tenant, vip) \
+    SNAPSHOT_EACH (struct snapshot_tenant, tenant, (vip)->tenants, (vip)->tenants_count)
+#define EACH_MISTAKE(mistake, of)                                          \
+    SNAPSHOT_EACH (struct snapshot_mistake, mistake, (of)->label_mistakes, \
+                   (of)->label_mistakes_count)
 #define EACH_NODE(node, of) \
     SNAPSHOT_EACH (struct snapshot_node, node, (of)->nodes, (of)->nodes_count)
 #define EACH_CHECK(check, of) \
@@ -384,6 +437,16 @@ const struct snapshot_vip *snapshot_vip(const struct snapshot *snapshot, const c
 const struct snapshot_node *snapshot_node(const struct snapshot *snapshot, const char *name);
 const struct snapshot_node *snapshot_self(const struct snapshot *snapshot);
 struct snapshot_entry snapshot_entry(const struct snapshot_map *map, const char *name);
+
+/* Returns true if `name` is the VIP's name, or another spelling of a pool's address. */
+bool snapshot_vip_is(const struct snapshot_vip *vip, const char *name);
+/* Returns true for a pool's address that no container requests and no node holds. */
+bool snapshot_is_free(const struct snapshot_vip *vip);
+/* Returns the first VIP at or after `from` that is not free, or NULL. */
+const struct snapshot_vip *snapshot_skip_free(const struct snapshot *snapshot,
+                                              const struct snapshot_vip *from);
+/* Counts the VIPs that are not free. */
+size_t snapshot_count_vips(const struct snapshot *snapshot);
 
 /* Returns whether both strings are known and equal. */
 bool snapshot_is(const char *text, const char *other);

@@ -317,6 +317,9 @@ bool conf_address_equal(const struct conf_address *a, const struct conf_address 
 /* Parses an IPv4 or IPv6 address without a prefix length. Returns false if it is invalid. */
 bool conf_address_parse(const char *text, struct conf_address *ret);
 
+/* Advances to the next address of the family. The highest is followed by the lowest. */
+void conf_address_increment(struct conf_address *address);
+
 bool conf_has_vip_address(const struct conf *conf, const struct conf_address *address);
 
 /* Returns true for fe80::/10, where the same address may be a different host on each link. */
@@ -380,6 +383,8 @@ uint32_t conf_pool_vips(const struct conf *conf); /* the VIPs of all pools */
 
 /* Returns the pool that the VIP belongs to, or NULL. */
 const struct conf_pool *conf_vip_pool(const struct conf *conf, const struct conf_vip *vip);
+/* Returns the name of the section that defines the VIP: its own, or its pool's. */
+const char *conf_vip_title(const struct conf *conf, const struct conf_vip *vip);
 
 /* These return the slot of the node, VIP or check with that name, or -1. A pool's VIP is also
  * found by any other spelling of its address. */

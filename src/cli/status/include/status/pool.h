@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: MIT
+/* pool: what the status says about the addresses of pools, for text, metrics and problems. */
+#ifndef STATUS_POOL_H
+#define STATUS_POOL_H
+
+#include "status/snapshot.h"
+
+/* Has room for every address of a pool, and for every port of an address. */
+struct pool_text {
+    char text[CONF_VIPS_MAX * CONF_ADDRESS_TEXT];
+};
+
+/* Returns true if a service requests the address, but none of its containers is ready, so that no
+ * node can hold it. */
+bool pool_lacks_container(const struct snapshot_vip *vip);
+/* Returns true if the address lacks a container only because one is still starting. */
+bool pool_is_starting(const struct snapshot_vip *vip);
+
+/* Returns the free addresses of all pools: "192.168.4.100, 192.168.4.102-192.168.4.115", or "". */
+struct pool_text pool_free_ranges(const struct snapshot *facts);
+/* Returns the first free address in the family of `like`, which may be any text, or NULL. */
+const char *pool_suggest(const struct snapshot *facts, const char *like);
+/* Returns the mapped ports as the label has them: "443,53/udp", or "". */
+struct pool_text pool_ports(const struct snapshot_vip *vip);
+
+#endif

@@ -9,6 +9,7 @@
 #include "shared/duration.h"
 #include "shared/facts.h"
 #include "shared/query.h"
+#include "status/pool.h"
 #include "status/snapshot.h"
 
 #include <inttypes.h>
@@ -68,9 +69,11 @@ static int send_order(const struct order *order)
     return code;
 }
 
+/* A pool's address without a ready container is on no node, and cannot come to this one. */
 static bool concerns(const struct order *order, const struct snapshot_vip *vip)
 {
-    return order->invocation->vip == NULL || snapshot_is(vip->name, order->invocation->vip);
+    return (order->invocation->vip == NULL || snapshot_vip_is(vip, order->invocation->vip)) &&
+           !pool_lacks_container(vip);
 }
 
 /* Returns true if another node holds the VIP, and this node has removed its addresses. */

@@ -39,6 +39,7 @@ static void test_every_key_left_out_has_its_default(void **state)
     assert_true(vip->preempt);
     assert_int_equal(vip->preempt_delay_ns, 0);
     assert_int_equal(vip->lease_ns, 800000000);
+    assert_false(vip->has_lease);
     assert_int_equal(vip->kernel_lease_s, 2);
     assert_int_equal(vip->announce_refresh_ns, 60000000000);
     assert_int_equal(vip->keep_connections_ns, 86400000000000);
@@ -93,6 +94,7 @@ static void test_every_key_is_read(void **state)
     assert_false(vip->preempt);
     assert_int_equal(vip->preempt_delay_ns, 3000000000);
     assert_int_equal(vip->lease_ns, 4000000000);
+    assert_true(vip->has_lease);
     assert_int_equal(vip->kernel_lease_s, 60);
     assert_int_equal(vip->announce_refresh_ns, 90000000000);
     assert_int_equal(vip->keep_connections_ns, 3600000000000);

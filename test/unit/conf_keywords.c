@@ -31,6 +31,7 @@ static const char *const samples[CONF_TYPE_COUNT][2] = {
     [CONF_TYPE_MODE] = {"available", "quorum"},
     [CONF_TYPE_PREEMPT] = {"false", "true"},
     [CONF_TYPE_PREEMPT_DELAY] = {"1s", "never"},
+    [CONF_TYPE_LEASE] = {"1s", "2s"},
     [CONF_TYPE_KERNEL_LEASE] = {"1s", "off"},
     [CONF_TYPE_KEEP_CONNECTIONS] = {"1s", "2s"},
     [CONF_TYPE_MAC] = {"02:00:00:00:00:01", "02:00:00:00:00:02"},

@@ -88,7 +88,7 @@ const struct conf_keyword conf_keywords[] = {
      .range = {0, 60 * NS_PER_M}, .variable = "VIPGOSSIP_PREEMPT_DELAY"},
     {"fail_open", VIP(fail_open), .type = CONF_TYPE_BOOLEAN, .flags = CONF_SHOW},
     {"preempt_equal", VIP(preempt_equal), .type = CONF_TYPE_PREEMPT, .flags = CONF_SHOW, .hash = 5},
-    {"lease", VIP(lease_ns), .type = CONF_TYPE_DURATION, .flags = CONF_SHOW, .hash = 3,
+    {"lease", VIP(lease_ns), .type = CONF_TYPE_LEASE, .flags = CONF_SHOW, .hash = 3,
      .range = {30 * NS_PER_MS, CONF_LEASE_MAX_NS}},
     {"kernel_lease", VIP(kernel_lease_s), .type = CONF_TYPE_KERNEL_LEASE, .flags = CONF_SHOW,
      .range = {NS_PER_S, 60 * NS_PER_M}, .preset = "2s"},

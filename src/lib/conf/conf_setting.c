@@ -275,6 +275,13 @@ static int parse_preempt_delay(struct conf_input *in)
     return 0;
 }
 
+static int parse_lease(struct conf_input *in)
+{
+    struct conf_vip *vip = in->record;
+    vip->has_lease = true;
+    return parse_duration(in);
+}
+
 /* Accepts only whole seconds, the unit of address lifetimes in the kernel. */
 static int parse_kernel_lease(struct conf_input *in)
 {
@@ -423,6 +430,7 @@ static conf_parser *const parsers[CONF_TYPE_COUNT] = {
     [CONF_TYPE_MODE] = parse_mode,
     [CONF_TYPE_PREEMPT] = parse_boolean,
     [CONF_TYPE_PREEMPT_DELAY] = parse_preempt_delay,
+    [CONF_TYPE_LEASE] = parse_lease,
     [CONF_TYPE_KERNEL_LEASE] = parse_kernel_lease,
     [CONF_TYPE_KEEP_CONNECTIONS] = parse_keep_connections,
     [CONF_TYPE_MAC] = parse_mac,

@@ -144,6 +144,7 @@ struct conf_vip {
     uint64_t preempt_delay_ns;
     uint64_t lease_ns;
     uint32_t kernel_lease_s; /* whole seconds; 0: off, the address has no lifetime */
+    bool has_lease;          /* set explicitly, so a holder never requests a shorter one */
     bool has_kernel_lease;   /* set explicitly, so a sole holder does not extend the lifetime */
     uint64_t announce_refresh_ns;
     uint64_t keep_connections_ns; /* how long a former holder serves after a switchover */

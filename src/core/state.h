@@ -362,6 +362,11 @@ struct lease {
     uint64_t rejected;                /* bitmask of voters that refuse this lease or mode */
     struct mono until;                /* the keeper's last deadline (see core->claim_now) */
     struct mono request_next;
+    uint64_t short_ns;         /* the lease that the holder requests; 0: the configured one */
+    uint64_t requested_ns;     /* the lease in the newest record */
+    struct mono requested_at;  /* send time of that record */
+    uint64_t shortest_ns;      /* the shortest lease in any record of this claim */
+    struct mono shorter_sent;  /* send time of the last record before the lease grew */
     struct mono out_until;     /* after a failed claim, the node is not ready until then */
     uint64_t first_seq;        /* seq at which the claim began; older votes are ignored */
     uint8_t rounds;            /* rounds of vote requests sent */

@@ -32,6 +32,7 @@ struct core_vip {
     bool is_disputed;     /* version 1.0.0 sees this node as no candidate [SPEC R51] */
     bool holder_wins_tie; /* the holder keeps the VIP if priorities are equal */
     bool routed;          /* reached by a route; the newest holder wins [SPEC E1] */
+    bool shortens_lease;  /* the holder may request less than lease_ns [SPEC R140] */
     uint64_t preempt_delay_ns;
     uint64_t lease_ns;
     uint64_t least_ns; /* add an address only with this much lease left; 0: no limit */

@@ -2,7 +2,7 @@
 /*
  * candidate: collects the votes for a VIP in quorum mode. A vote's validity starts when the claim
  * was sent, however late the reply arrives. The keeper removes the address as soon as the unexpired
- * votes no longer form a majority [SPEC R95..R98].
+ * votes no longer form a majority [SPEC R95..R98, R140..R142].
  */
 #include "voting.h"
 
@@ -16,6 +16,10 @@
 
 /* The number of times that a release is forwarded to one voter, in case of loss. */
 #define SHOWN_MAX 3U
+
+/* The stall that a holder must survive with a shortened lease. Busy hosts stall for tens of
+ * milliseconds, whatever the interval. */
+#define STALL_MIN_NS (50 * NS_PER_MS)
 
 static bool is_claimed(const struct core *core, uint8_t vip)
 {
@@ -80,11 +84,68 @@ static struct mono able_at(const struct core *core, uint8_t vip)
     return able.ns == MONO_NEVER.ns ? core->now : able;
 }
 
+/* Returns the peers that can renew the lease now: claims and votes are not relayed. */
+static uint64_t direct_voters(const struct core *core, uint8_t vip)
+{
+    uint64_t ret = 0;
+    for (uint8_t node = 0; node < core->config.node_count; node++) {
+        if (members_is_peer(core, node) && may_vote(core, vip, node, core->now) &&
+            core->members[node].hears_me && !members_is_missing(core, node, core->judged)) {
+            ret |= BIT(node);
+        }
+    }
+    return ret;
+}
+
+/* Does the peer expect a shortened lease? A peer with another configuration, or of version 1.0.0,
+ * takes the lease in a record for the configured one [SPEC R93]. */
+static bool expects_short(const struct core *core, const struct member *member)
+{
+    return member->record.config == core->config.config &&
+           (member->record.understands & RECORD_WAITS) != 0;
+}
+
+/* Does every live peer expect a shortened lease, and is it near enough to reply to the last of
+ * twelve fast retries within `margin_ns`? A distant voter is needed as soon as a nearer one fails,
+ * which this node learns too late to lengthen the lease. */
+static bool suits_all_peers(const struct core *core, uint64_t margin_ns)
+{
+    uint64_t retries_ns = spacing_ns(core) + ROUNDS * timing_round(core->config.interval_ns, NULL);
+    uint64_t peers = members_live(core) & ~BIT(core->config.self);
+    for (; peers != 0; peers &= peers - 1) {
+        const struct member *member = &core->members[__builtin_ctzll(peers)];
+        if (!expects_short(core, member) || member->samples < TIMING_SAMPLES_FEW ||
+            retries_ns + member->srtt_ns > margin_ns) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Returns the shortened lease of 2.5 T for a holder, or 0 if it needs the configured one [SPEC
+ * R140]. */
+static uint64_t short_lease_ns(const struct core *core, uint8_t vip)
+{
+    const struct core_vip *config = &core->config.vips[vip];
+    uint64_t lease_ns = core->config.interval_ns / NS_PER_MS * 5 / 2 * NS_PER_MS;
+    uint64_t margin_ns = tally_margin_ns(core, lease_ns);
+    /* With least_ns, the lease must also cover the addresses' lifetime in the kernel [SPEC R96]. */
+    if (!config->shortens_lease || config->least_ns != 0 || margin_ns < STALL_MIN_NS) {
+        return 0;
+    }
+    /* A shorter lease gains nothing unless the others could take over without this node. */
+    uint64_t voters = direct_voters(core, vip);
+    bool is_useful = (voters & config->candidates) != 0 && electorate_is_majority(core, voters);
+    return is_useful && suits_all_peers(core, margin_ns) ? lease_ns : 0;
+}
+
 /* Requests a vote again, with a new seq, from each voter that has not granted one since the last
- * heartbeat [SPEC R97]. */
+ * heartbeat. With a shortened lease the retries are faster, and only for live voters [SPEC R97,
+ * R142]. */
 static void request_votes(struct core *core, uint8_t vip)
 {
     struct lease *lease = &core->leases[vip];
+    bool hurries = tally_is_short(core, vip);
     for (uint8_t node = 0; node < core->config.node_count; node++) {
         if (!mono_before(lease_granted(lease, node), core->beat_sent) ||
             !mono_reached(core->now, lease->refused[node])) {
@@ -93,11 +154,12 @@ static void request_votes(struct core *core, uint8_t vip)
         if (node == core->config.self) {
             voter_grant_own(core, vip);
             core->dirty = true;
-        } else if (members_is_peer(core, node)) {
+        } else if (members_is_peer(core, node) && (!hurries || members_is_live(core, node))) {
             outbox_probe(core, node, NODE_NONE);
         }
     }
-    lease->request_next = mono_max(mono_add(core->now, spacing_ns(core)), able_at(core, vip));
+    uint64_t wait_ns = hurries ? timing_round(core->config.interval_ns, NULL) : spacing_ns(core);
+    lease->request_next = mono_max(mono_add(core->now, wait_ns), able_at(core, vip));
 }
 
 void candidate_begin(struct core *core, uint8_t vip)
@@ -156,9 +218,11 @@ void candidate_seek(struct core *core, uint8_t vip)
     request_votes(core, vip);
 }
 
-/* Repeats a holder's vote request until a majority has voted on its last heartbeat [SPEC R97]. */
+/* Chooses a holder's lease, and repeats its vote request until a majority has voted on its last
+ * heartbeat [SPEC R97]. */
 void candidate_renew(struct core *core, uint8_t vip)
 {
+    core->leases[vip].short_ns = short_lease_ns(core, vip);
     if (!tally_is_renewed(core, vip) && mono_reached(core->now, core->leases[vip].request_next)) {
         request_votes(core, vip);
     }
@@ -257,7 +321,7 @@ void candidate_take(struct core *core, const struct message_in *message)
     }
 }
 
-/* Records the send time of a published record, and casts this node's own vote. */
+/* Records the send time and the leases of a published record, and casts this node's own vote. */
 void candidate_published(struct core *core, bool beat)
 {
     uint64_t seq = core->record.seq;
@@ -269,6 +333,7 @@ void candidate_published(struct core *core, bool beat)
         if (!is_claimed(core, vip)) {
             continue;
         }
+        lease_request(lease, core->record.vips[vip].lease_ms * NS_PER_MS, core->claim_now);
         voter_grant_own(core, vip);
         if (beat) {
             struct mono next = mono_add(core->now, spacing_ns(core));

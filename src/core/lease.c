@@ -125,6 +125,25 @@ struct mono lease_end(struct mono sent, uint64_t lease_ns)
     return sent.ns == 0 ? sent : mono_add(sent, lease_usable(lease_ns));
 }
 
+uint64_t lease_wanted(const struct core *core, uint8_t vip)
+{
+    uint64_t short_ns = core->leases[vip].short_ns;
+    bool holds = core->arbiters[vip].state == VIP_HOLDING;
+    return holds && short_ns != 0 ? short_ns : core->config.vips[vip].lease_ns;
+}
+
+void lease_request(struct lease *lease, uint64_t lease_ns, struct mono sent)
+{
+    if (lease_ns > lease->requested_ns) {
+        lease->shorter_sent = lease->requested_at;
+    }
+    if (lease_ns < lease->shortest_ns) {
+        lease->shortest_ns = lease_ns;
+    }
+    lease->requested_ns = lease_ns;
+    lease->requested_at = sent;
+}
+
 /* Starts a new claim. Grants for older records no longer count [SPEC R95]. */
 void lease_begin(struct lease *lease, uint64_t first_seq)
 {
@@ -134,6 +153,9 @@ void lease_begin(struct lease *lease, uint64_t first_seq)
     __builtin_memset(lease->shown, 0, sizeof lease->shown);
     lease->first_seq = first_seq;
     lease->until = (struct mono){0};
+    lease->short_ns = 0;
+    lease->requested_ns = lease->shortest_ns = UINT64_MAX;
+    lease->shorter_sent = (struct mono){0};
     lease->rounds = 0;
     lease->rejected = 0;
 }

@@ -17,6 +17,32 @@ uint64_t tally_early_ns(const struct core *core, uint8_t vip)
     return lease_removal(core->config.vips[vip].lease_ns) / 2;
 }
 
+uint64_t tally_margin_ns(const struct core *core, uint64_t lease_ns)
+{
+    uint64_t held_ns = lease_usable(lease_ns) / SLEW_DENOMINATOR * SLEW_NUMERATOR;
+    uint64_t spent_ns = core->config.interval_ns + lease_removal(lease_ns) / 2;
+    return held_ns > spent_ns ? held_ns - spent_ns : 0;
+}
+
+/*
+ * Returns a lease that every record since `sent` has requested at least. A voter promises only what
+ * the record names, so a vote on a record from before the lease grew must not count for the longer
+ * lease [SPEC R141].
+ */
+static uint64_t promised_ns(const struct core *core, uint8_t vip, struct mono sent)
+{
+    const struct lease *lease = &core->leases[vip];
+    uint64_t configured_ns = core->config.vips[vip].lease_ns;
+    uint64_t ns = mono_before(lease->shorter_sent, sent) ? lease->requested_ns : lease->shortest_ns;
+    return ns < configured_ns ? ns : configured_ns;
+}
+
+bool tally_is_short(const struct core *core, uint8_t vip)
+{
+    struct mono sent = electorate_sent(core, &core->leases[vip]);
+    return promised_ns(core, vip, sent) < core->config.vips[vip].lease_ns;
+}
+
 uint8_t tally_needed(const struct core *core, uint8_t vip)
 {
     return lease_is_needed(core, vip) ? electorate_needed(core) : 1;
@@ -25,11 +51,10 @@ uint8_t tally_needed(const struct core *core, uint8_t vip)
 uint8_t tally_granted(const struct core *core, uint8_t vip)
 {
     const struct lease *lease = &core->leases[vip];
-    uint64_t usable_ns = lease_usable(core->config.vips[vip].lease_ns);
     uint8_t count = 0;
     for (uint8_t node = 0; node < core->config.node_count; node++) {
         struct mono granted = lease_granted(lease, node);
-        if (granted.ns != 0 && mono_before(core->claim_now, mono_add(granted, usable_ns))) {
+        if (mono_before(core->claim_now, lease_end(granted, promised_ns(core, vip, granted)))) {
             count++;
         }
     }
@@ -39,7 +64,7 @@ uint8_t tally_granted(const struct core *core, uint8_t vip)
 struct mono tally_end(const struct core *core, uint8_t vip)
 {
     struct mono sent = electorate_sent(core, &core->leases[vip]);
-    return lease_end(sent, core->config.vips[vip].lease_ns);
+    return lease_end(sent, promised_ns(core, vip, sent));
 }
 
 /* Returns the lease's end by the keeper's clock. */

@@ -15,6 +15,10 @@ bool lease_free(struct promise *promise, const struct claim *release);
 /* Returns the part of a lease that is reserved for a late keeper and a slow kernel. */
 uint64_t lease_removal(uint64_t lease_ns);
 uint64_t lease_usable(uint64_t lease_ns);
+/* Returns the lease that this node's next record requests for the VIP. */
+uint64_t lease_wanted(const struct core *core, uint8_t vip);
+/* Notes the lease that a newly published record requests [SPEC R141]. */
+void lease_request(struct lease *lease, uint64_t lease_ns, struct mono sent);
 void lease_begin(struct lease *lease, uint64_t first_seq);
 void lease_grant(struct lease *lease, uint8_t voter, struct mono sent);
 /* Returns the send time of the newest claim granted by a majority of `voters`; 0 if none. */
@@ -61,6 +65,10 @@ bool electorate_is_divided(const struct core *core, uint8_t claimant);
 
 /* Returns how long before the keeper's deadline a holder gives the VIP up. */
 uint64_t tally_early_ns(const struct core *core, uint8_t vip);
+/* Returns how late a renewal may be before a holder with that lease gives the VIP up. */
+uint64_t tally_margin_ns(const struct core *core, uint64_t lease_ns);
+/* Do the newest votes of a majority count for less than the configured lease? */
+bool tally_is_short(const struct core *core, uint8_t vip);
 /* Returns the end of the lease, by the claimant's clock. */
 struct mono tally_end(const struct core *core, uint8_t vip);
 /* Has a majority renewed the lease in reply to the last heartbeat? */

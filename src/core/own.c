@@ -164,7 +164,7 @@ static void compose_vip(struct core *core, uint8_t vip)
     core->draft.vips[vip] =
         (struct record_vip){.vip = config->id,
                             .addresses = config->addresses,
-                            .lease_ms = (uint32_t)(config->lease_ns / NS_PER_MS),
+                            .lease_ms = (uint32_t)(lease_wanted(core, vip) / NS_PER_MS),
                             .mode = (uint8_t)config->mode,
                             .priority = dissent_priority(core, vip, group.priority),
                             .unhealthy = group.is_healthy ? 0 : 1,

@@ -40,7 +40,8 @@ static bool means_the_same(const struct record *a, const struct record *b)
         if (x->vip != y->vip || x->addresses != y->addresses || x->mode != y->mode ||
             x->ready != y->ready || x->state != y->state || x->priority != y->priority ||
             x->unhealthy != y->unhealthy || x->drained != y->drained ||
-            x->released_to != y->released_to || (x->kept > 0) != (y->kept > 0)) {
+            x->lease_ms != y->lease_ms || x->released_to != y->released_to ||
+            (x->kept > 0) != (y->kept > 0)) {
             return false;
         }
     }

@@ -102,7 +102,10 @@ static struct entries list_entries(const struct facts *facts, const struct recor
         const struct core_vip *own = &facts->core_config->vips[slots[i]];
         const struct record_vip *vip = mapping_find_vip(record, own->id);
 
-        ret.differing |= (uint32_t)!overlap_has_vip(own, record) << slots[i];
+        /* A holder with the same configuration may request a shorter lease [SPEC R140]. */
+        if (record->config != facts->core_config->config && !overlap_has_vip(own, record)) {
+            ret.differing |= UINT32_C(1) << slots[i];
+        }
         if (vip != NULL) {
             ret.items[ret.count].name = facts->conf->vips[slots[i]].name;
             ret.items[ret.count++].vip = vip;

@@ -28,11 +28,13 @@ static void print_row(const char *name, double *values, size_t count)
            values[count * 95 / 100], values[count - 1]);
 }
 
-static struct cluster *new_cluster(uint8_t nodes, uint64_t seed)
+static struct cluster *new_cluster_in(enum vip_mode mode, uint8_t nodes, uint64_t seed)
 {
     struct cluster_config config = {.node_count = nodes,
                                     .vip_count = 1,
                                     .interval_ns = T_NS,
+                                    .mode = mode,
+                                    .hosts_remember = true,
                                     .preempt = true,
                                     .fail_open = true,
                                     .seed = seed};
@@ -47,13 +49,18 @@ static struct cluster *new_cluster(uint8_t nodes, uint64_t seed)
     return cluster;
 }
 
+static struct cluster *new_cluster(uint8_t nodes, uint64_t seed)
+{
+    return new_cluster_in(VIP_AVAILABLE, nodes, seed);
+}
+
 #define RUNS 400
 
-static void takeover(uint8_t nodes, unsigned loss_percent)
+static void takeover(enum vip_mode mode, uint8_t nodes, unsigned loss_percent)
 {
     static double spans[RUNS];
     for (uint64_t seed = 0; seed < RUNS; seed++) {
-        struct cluster *cluster = new_cluster(nodes, seed + 1);
+        struct cluster *cluster = new_cluster_in(mode, nodes, seed + 1);
         cluster_loss(cluster, loss_percent);
         cluster_run(cluster, NS_PER_S);
         cluster_mark(cluster);
@@ -63,7 +70,8 @@ static void takeover(uint8_t nodes, unsigned loss_percent)
         cluster_free(cluster);
     }
     char name[64];
-    snprintf(name, sizeof name, "%u nodes, %u %% loss", nodes, loss_percent);
+    snprintf(name, sizeof name, "%u nodes, %u %% loss%s", nodes, loss_percent,
+             mode == VIP_QUORUM ? ", mode quorum" : "");
     print_row(name, spans, RUNS);
 }
 
@@ -104,14 +112,30 @@ static void false_takeovers(uint8_t nodes, unsigned loss_percent, double hours)
     cluster_free(cluster);
 }
 
+/* Counts how often a holder in mode quorum loses the VIP, while `live` of three nodes run. */
+static void lost_leases(uint8_t live, unsigned loss_percent)
+{
+    struct cluster *cluster = new_cluster_in(VIP_QUORUM, 3, 99);
+    if (live < 3) {
+        cluster_crash(cluster, 2);
+    }
+    cluster_loss(cluster, loss_percent);
+    cluster_mark(cluster);
+    cluster_run(cluster, 3600 * NS_PER_S);
+    printf("| %u of 3 | %u %% | %.0f |\n", live, loss_percent, (double)cluster_takeovers(cluster));
+    cluster_free(cluster);
+}
+
 int main(void)
 {
     printf("Takeover after the death of the holder, in T (mean, median, p95, worst):\n\n");
     printf("| cluster | mean | median | p95 | worst |\n|---|---|---|---|---|\n");
-    takeover(3, 0);
-    takeover(3, 20);
-    takeover(5, 20);
-    takeover(16, 0);
+    takeover(VIP_AVAILABLE, 3, 0);
+    takeover(VIP_AVAILABLE, 3, 20);
+    takeover(VIP_AVAILABLE, 5, 20);
+    takeover(VIP_AVAILABLE, 16, 0);
+    takeover(VIP_QUORUM, 3, 0);
+    takeover(VIP_QUORUM, 3, 20);
     printf("\nHandover to the preferred node that returns, gap in ms:\n\n");
     printf("| network | mean | median | p95 | worst |\n|---|---|---|---|---|\n");
     handover(0);
@@ -130,5 +154,11 @@ int main(void)
     false_takeovers(5, 40, 0.5);
     false_takeovers(16, 20, 0.1);
     false_takeovers(64, 0, 0.02);
+    printf("\nLeases lost without a death in mode quorum, in one hour:\n\n");
+    printf("| live nodes | loss | takeovers |\n|---|---|---|\n");
+    lost_leases(3, 30);
+    lost_leases(2, 30);
+    lost_leases(3, 40);
+    lost_leases(2, 40);
     return 0;
 }

@@ -82,7 +82,7 @@ struct cluster_config {
     bool tickle;
     enum vip_mode mode;
     uint32_t available;  /* bit per VIP: whatever `mode` says, it is in mode available */
-    uint64_t lease_ns;   /* 0: four intervals */
+    uint64_t lease_ns;   /* 0: the default, four intervals that a holder may shorten */
     bool hosts_remember; /* at their first start too, for how long they may have voted */
     uint64_t witnesses;  /* bit per node */
     uint8_t priority[NODES_MAX];

@@ -153,6 +153,7 @@ static void configure_vips(const struct cluster *cluster, const struct host *hos
                                            .address_count = 1,
                                            .mode = mode,
                                            .lease_ns = lease_ns,
+                                           .shortens_lease = file->lease_ns == 0,
                                            .least_ns = bounded ? KERNEL_LATE_NS + NS_PER_S : 0,
                                            .preempt = config->preempt,
                                            .preempt_delay_ns = config->preempt_delay_ns,

@@ -16,7 +16,7 @@ struct cluster_file {
     uint8_t nodes[NODES_MAX]; /* in the order of the file; the host itself is one of them */
     uint8_t vips[VIPS_MAX];
     uint64_t interval_ns;
-    uint64_t lease_ns; /* of the VIPs in mode quorum; 0: four intervals */
+    uint64_t lease_ns; /* of the VIPs in mode quorum; 0: the default */
 };
 
 /* What every file says at first: everybody and everything, as cluster_config has it. */

@@ -386,7 +386,7 @@ void judge_init(struct judge *judge, struct journal *journal, const struct clust
     judge->neighbour = config->neighbour;
     judge->mode = config->mode;
     judge->available = config->available;
-    judge->lease_ns = config->lease_ns;
+    judge->lease_ns = config->lease_ns != 0 ? config->lease_ns : 4 * config->interval_ns;
     judge->preempt = config->preempt;
     judge->fail_open = config->fail_open;
     judge->preempt_delay_ns = config->preempt_delay_ns;
@@ -446,6 +446,7 @@ void judge_watch(void *arg, const struct cluster_news *news)
         judge_probes(judge, news->node);
         judge_truth(judge, news->node);
         judge_own_deadline(judge, news->node);
+        judge_lease(judge, news->node);
         judge_put_back(judge);
         follow_successors(judge, news->node);
         break;

@@ -42,6 +42,7 @@
     X(KEPT, "R71", "a holder forwards connections to a dead host or to the wrong server")  \
     X(CLONES, "R24", "two machines run under one name, and neither stops")                 \
     X(VOTES, "R97", "a holder lost the majority although the majority hears it")           \
+    X(LEASE, "R140", "a node requests the wrong lease")                                    \
     X(GROUP, "R54", "after the faults the VIPs of a group are on two nodes")               \
     X(CLIENT, "S7", "a client does not reach the node that serves the VIP")                \
     X(HELD, "R76", "a VIP moved although its holder replies on the link")                  \
@@ -140,6 +141,7 @@ struct judge_vip {
     uint64_t dual_since_ns;      /* UINT64_MAX: fewer than two running holders */
     uint64_t vacant_since_ns;    /* UINT64_MAX: a running node has the address */
     uint64_t candidate_since_ns; /* since when a node could fill the vacancy, or UINT64_MAX */
+    uint64_t shortened_ns;       /* when a holder in a calm cluster last requested 2.5 T */
     /* Back-offs per node, after kernel errors and failed switchovers [SPEC R3]. */
     unsigned fault_count[NODES_MAX];
     uint64_t faulted_ns[NODES_MAX]; /* time of the last kernel fault; 0: other cause */

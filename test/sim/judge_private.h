@@ -73,6 +73,10 @@ void judge_keeps(struct judge *judge, uint8_t node, uint8_t vip);
 uint64_t judge_contenders(const struct judge *judge, uint8_t vip);
 /* Quorum mode: checks a holder that lost its votes. A short lease must survive 20 % loss. */
 void judge_votes(struct judge *judge, uint8_t node, const struct change *change);
+/* Quorum mode: checks the leases that the node requests [SPEC R140]. */
+void judge_lease(struct judge *judge, uint8_t node);
+/* Quorum mode: returns how much longer than failure detection the votes may delay a takeover. */
+uint64_t judge_votes_ns(const struct judge *judge, uint8_t vip);
 /* Quorum mode: may promises of both a node and its duplicate still be valid? */
 bool judge_votes_twice(const struct judge *judge);
 /* Quorum mode: checks that there are never two holders [SPEC S1]. */

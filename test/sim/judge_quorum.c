@@ -8,10 +8,16 @@ bool judge_is_voted(const struct judge *judge, uint8_t vip)
     return judge->mode == VIP_QUORUM && (judge->available >> vip & 1) == 0;
 }
 
+static uint64_t configured_ns(const struct judge *judge, uint8_t node)
+{
+    const struct cluster_file *file = cluster_file_in_use(judge->cluster, node);
+    return file->lease_ns != 0 ? file->lease_ns : 4 * file->interval_ns;
+}
+
 /* A long lease is safe even if keeper and engine are frozen or the kernel refuses [SPEC S1]. */
 static bool is_long(const struct judge *judge, uint8_t node, uint8_t vip)
 {
-    uint64_t lease_ns = cluster_file_in_use(judge->cluster, node)->lease_ns;
+    uint64_t lease_ns = configured_ns(judge, node);
     return judge_is_voted(judge, vip) && lease_ns >= CLUSTER_KERNEL_LEASE_NS + NS_PER_S;
 }
 
@@ -143,7 +149,7 @@ void judge_two(struct judge *judge)
 }
 
 #define LOSS_ASKED 200U /* loss in permille that retries must make up for [SPEC R97] */
-#define LOSS_HEAVY 100U /* likewise, with the shortest lease */
+#define LOSS_HEAVY 100U /* likewise, with the shortest lease that can be set */
 
 void judge_votes(struct judge *judge, uint8_t node, const struct change *change)
 {
@@ -161,12 +167,82 @@ void judge_votes(struct judge *judge, uint8_t node, const struct change *change)
             return;
         }
     }
-    const struct cluster_file *file = cluster_file_in_use(judge->cluster, node);
-    bool few_retries =
-        judge->conditions.loss_permille > LOSS_HEAVY && file->lease_ns < 4 * file->interval_ns;
+    uint64_t interval_ns = cluster_file_in_use(judge->cluster, node)->interval_ns;
+    bool few_retries = judge->conditions.loss_permille > LOSS_HEAVY &&
+                       configured_ns(judge, node) < 4 * interval_ns;
     if (!excused(judge->journal, EXCUSE_FEW_RETRIES, few_retries)) {
         judge_break(judge, RULE_VOTES, node, change->vip);
     }
+}
+
+#define SHORTENS_FROM_NS (66 * NS_PER_MS) /* the shortest interval with a shortened lease */
+
+/* Have all voters been running this release with one configuration on a quiet LAN, and could the
+ * others replace the holder? */
+static bool is_calm_for(const struct judge *judge, uint8_t holder, uint8_t vip)
+{
+    const struct cluster *cluster = judge->cluster;
+    const struct cluster_file *file = cluster_file_in_use(cluster, holder);
+    uint64_t span_ns = judge_convergence_ns(judge);
+    bool has_successor = false;
+    if (since(judge, judge->fault_ns) <= span_ns || !judge_is_settled(judge) || !judge->direct ||
+        judge->conditions.loss_permille > 0 || judge_delay_ns(judge) > file->interval_ns / 20) {
+        return false;
+    }
+    for (uint8_t i = 0; i < file->node_count; i++) {
+        uint8_t node = file->nodes[i];
+        if (!judge_is_steady(judge, node, span_ns) || !cluster_knows_link_probes(cluster, node) ||
+            cluster_core_config(cluster, node)->config !=
+                cluster_core_config(cluster, holder)->config) {
+            return false;
+        }
+        has_successor |= node != holder && cluster_is_candidate(cluster, node, vip);
+    }
+    return has_successor && file->node_count > 2;
+}
+
+void judge_lease(struct judge *judge, uint8_t node)
+{
+    const struct cluster_file *file = cluster_file_in_use(judge->cluster, node);
+    for (uint8_t vip = 0; vip < cluster_vip_count(judge->cluster); vip++) {
+        const struct record_vip *told = cluster_told(judge->cluster, node, vip);
+        if (told == NULL || !judge_is_voted(judge, vip)) {
+            continue;
+        }
+        bool may_shorten = told->state == VIP_HOLDING && file->lease_ns == 0 &&
+                           file->interval_ns >= SHORTENS_FROM_NS && !is_long(judge, node, vip);
+        bool is_short = told->lease_ms * NS_PER_MS == file->interval_ns / 2 * 5;
+        bool is_configured = told->lease_ms * NS_PER_MS == configured_ns(judge, node);
+        bool must_shorten = may_shorten && is_calm_for(judge, node, vip);
+        if (!(may_shorten && is_short) && (must_shorten || !is_configured)) {
+            judge_break(judge, RULE_LEASE, node, vip);
+        }
+        if (must_shorten) {
+            judge->vips[vip].shortened_ns = now_of(judge);
+        }
+    }
+}
+
+/* Is the death of a holder with a shortened lease the only fault? */
+static bool has_died_alone(const struct judge *judge, uint8_t vip)
+{
+    const struct judge_vip *state = &judge->vips[vip];
+    unsigned unsteady = 0;
+    for (uint8_t node = 0; node < cluster_node_count(judge->cluster); node++) {
+        if (!judge_is_steady(judge, node, judge_convergence_ns(judge))) {
+            unsteady += cluster_is_alive(judge->cluster, node) ? 2U : 1U;
+        }
+    }
+    return unsteady == 1 && state->shortened_ns != 0 && judge->fault_ns == state->vacant_since_ns &&
+           state->vacant_since_ns - state->shortened_ns <= judge->interval_ns;
+}
+
+uint64_t judge_votes_ns(const struct judge *judge, uint8_t vip)
+{
+    /* Failure detection is allowed 2.2 T, so this is 2.5 T in all. Otherwise a claimant may have
+     * withdrawn for two leases [SPEC R98]. */
+    return has_died_alone(judge, vip) ? judge->interval_ns / 10 * 3
+                                      : 4 * judge->lease_ns + 2 * judge->interval_ns;
 }
 
 uint64_t judge_voting_ns(const struct judge *judge)

@@ -244,7 +244,7 @@ static uint64_t excused_gap_ns(struct judge *judge, uint8_t vip, uint64_t patien
     span_ns += excused_ns(journal, EXCUSE_OLD_NEWS, stalled, 2 * detection_ns);
     span_ns += excused_ns(journal, EXCUSE_PATIENCE, true, patience_ns);
     span_ns += excused_ns(journal, EXCUSE_SLOW_BEFORE, true, round_trips_ns(judge));
-    span_ns += excused_ns(journal, EXCUSE_VOTES, votes, 4 * judge->lease_ns + 2 * interval_ns);
+    span_ns += excused_ns(journal, EXCUSE_VOTES, votes, judge_votes_ns(judge, vip));
     span_ns += excused_ns(journal, EXCUSE_ABSTENTION, votes && starts, judge_voting_ns(judge));
     return by_any_clock(judge, span_ns);
 }

@@ -256,6 +256,14 @@ QUORUM = {
     "nobody asks again": {"core/candidate.c": [(
         "    if (!tally_is_renewed(core, vip) && mono_reached(",
         "    if (false && mono_reached(")]},
+    "the default lease is never shortened": {"core/candidate.c": [(
+        "    return is_useful && ", "    return false && ")]},
+    "a voter promises the configured lease": {"core/voter.c": [(
+        "    if (lease_promise(promise, &claim, core->vote_now)) {",
+        "    claim.lease_ns = core->promisable_ns;\n"
+        "    if (lease_promise(promise, &claim, core->vote_now)) {")]},
+    "a short lease counts as the configured one": {"core/tally.c": [(
+        "    return ns < configured_ns ? ns : configured_ns;", "    return configured_ns;")]},
     "a promise ends when its node leaves the file": {"core/reconfigure.c": [(
         "            forget_in_lease(&core->leases[vip], reload);\n",
         "            forget_in_lease(&core->leases[vip], reload);\n"
@@ -644,6 +652,18 @@ UNITS = {
             "    return agreeing != live && ", "    return false && agreeing != live && ")]},
         "a refused claimant goes on": {"core/candidate.c": [(
             "    return rejected != 0 && !electorate", "    return false && !electorate")]},
+    },
+    "core_short_lease": {
+        "old votes count for a lease that has grown": {"core/lease.c": [(
+            "        lease->shorter_sent = lease->requested_at;\n", "")]},
+        "a short request shortens a promise": {"core/lease.c": [(
+            "same ? mono_max(until, promise->until) : until", "until")]},
+        "a distant voter is ignored": {"core/candidate.c": [(
+            "retries_ns + member->srtt_ns > margin_ns", "retries_ns > margin_ns")]},
+        "a voter that is not measured is near": {"core/candidate.c": [(
+            " || member->samples < TIMING_SAMPLES_FEW", "")]},
+        "a short lease is retried slowly": {"core/candidate.c": [(
+            "hurries = tally_is_short(core, vip);", "hurries = false;")]},
     },
     "core_stall": {
         "only a missed deadline shows a stall": {"core/core.c": [(

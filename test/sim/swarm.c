@@ -507,7 +507,8 @@ static void draw_lease(struct swarm *swarm, struct cluster_config *ret)
 {
     uint64_t least_ms = ret->interval_ns / NS_PER_MS * 3;
     ret->mode = VIP_QUORUM;
-    ret->lease_ns = 4 * ret->interval_ns;
+    /* With the default, nodes whose intervals differ would refuse each other's leases for good. */
+    ret->lease_ns = swarm->files.paces ? 4 * ret->interval_ns : 0;
     if (chance(swarm, 20)) {
         ret->lease_ns = MS(least_ms);
     } else if (chance(swarm, 30)) {

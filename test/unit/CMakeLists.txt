@@ -125,6 +125,7 @@ vg_test(core_rejoin SOURCES core_rejoin.c LINK vg_cluster)
 vg_test(core_clients SOURCES core_clients.c LINK vg_cluster)
 vg_test(core_sole SOURCES core_sole.c LINK vg_cluster)
 vg_test(core_needless SOURCES core_needless.c LINK vg_cluster)
+vg_test(core_short_lease SOURCES core_short_lease.c LINK vg_cluster)
 vg_test(core_stall SOURCES core_stall.c LINK vg_cluster)
 if(NOT VG_ASAN AND NOT VG_COVERAGE)
   add_test(NAME core_purity

@@ -21,9 +21,9 @@ gap
 [10000.966] B vip0 holder - -> A: heartbeat received
 [10001.214] C vip0 holder - -> A: heartbeat received
 [12071.043] B vip0 standby -> claiming (A): the holder stopped responding
-[12302.818] B vip0 claiming -> holding (A): the holder stopped responding
-[12302.818] B vip0 holder A -> B: the holder stopped responding
-[12303.104] C vip0 holder A -> B: the holder stopped responding
+[12152.130] B vip0 claiming -> holding (A): the holder stopped responding
+[12152.130] B vip0 holder A -> B: the holder stopped responding
+[12152.406] C vip0 holder A -> B: the holder stopped responding
 [13500.000] A vip0 holding -> releasing: this node stalled and missed its own deadline
 [13500.051] B vip0 holder B -> A: the holder stopped responding
 [13500.060] A vip0 releasing -> standby: this node stalled and missed its own deadline
@@ -38,4 +38,4 @@ gap
 [13501.482] C vip0 holder B -> A: the holder handed the VIP over
 = vip0: A
 = two holders for 0.000 ms
-= no holder for 70.720 ms at most
+= no holder for 50.888 ms at most

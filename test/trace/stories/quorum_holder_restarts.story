@@ -23,9 +23,9 @@ gap
 [10001.214] C vip0 holder - -> A: heartbeat received
 [12000.487] A vip0 standby -> claiming: the VIP had no holder
 [12100.744] B vip0 holder A -> -: the holder handed the VIP over
-[12313.349] A vip0 claiming -> holding: the VIP had no holder
-[12313.349] A vip0 holder - -> A: the VIP had no holder
-[12313.415] B vip0 holder - -> A: the VIP had no holder
+[12152.596] A vip0 claiming -> holding: the VIP had no holder
+[12152.596] A vip0 holder - -> A: the VIP had no holder
+[12152.750] B vip0 holder - -> A: the VIP had no holder
 = vip0: A
 = two holders for 0.000 ms
-= no holder for 313.349 ms at most
+= no holder for 152.596 ms at most

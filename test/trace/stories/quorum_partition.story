@@ -45,42 +45,33 @@ gap
 [10001.632] C vip0 holder - -> A: heartbeat received
 # A and B are cut off from C, D and E
 [12071.467] C vip0 standby -> claiming (A): the holder stopped responding
-[12222.532] A vip0 holding -> releasing: the quorum was lost
-[12222.592] A vip0 releasing -> standby: the quorum was lost
-[12222.592] A vip0 standby -> claiming: the VIP had no holder
-[12302.753] C vip0 claiming -> holding (A): the holder stopped responding
-[12302.753] C vip0 holder A -> C: the holder stopped responding
-[12302.925] D vip0 holder A -> C: the holder stopped responding
-[12303.059] E vip0 holder A -> C: the holder stopped responding
-[12372.592] A vip0 claiming -> standby: no majority voted for this node
-[12372.832] B vip0 standby -> claiming (A): the VIP had no holder
-[12522.832] B vip0 claiming -> standby: no majority voted for this node
-[12622.832] B vip0 holder A -> -: the holder handed the VIP over
-[12623.018] A vip0 holder A -> -: no majority voted for this node
+[12091.675] A vip0 holding -> releasing: the quorum was lost
+[12091.735] A vip0 releasing -> standby: the quorum was lost
+[12091.735] A vip0 standby -> claiming: the VIP had no holder
+[12152.586] C vip0 claiming -> holding (A): the holder stopped responding
+[12152.586] C vip0 holder A -> C: the holder stopped responding
+[12152.852] D vip0 holder A -> C: the holder stopped responding
+[12167.793] E vip0 holder A -> C: the holder stopped responding
+[12241.735] A vip0 claiming -> standby: no majority voted for this node
+[12242.068] B vip0 standby -> claiming (A): the VIP had no holder
+[12392.068] B vip0 claiming -> standby: no majority voted for this node
+[12492.068] B vip0 holder A -> -: the holder handed the VIP over
+[12492.407] A vip0 holder A -> -: no majority voted for this node
 = vip0: C
 = two holders for 0.000 ms
-= no holder for 80.161 ms at most
+= no holder for 60.851 ms at most
 # the partition has healed
-[15003.215] B vip0 standby -> claiming: this node outranks the holder
-[15003.215] B vip0 holder - -> C: the VIP had no holder
-[15003.265] C vip0 holding -> releasing (B): a higher-ranked node claims the VIP
-[15003.296] A vip0 holder - -> C: the VIP had no holder
-[15003.325] C vip0 releasing -> standby (B): a higher-ranked node claims the VIP
-[15003.620] B vip0 claiming -> holding (C): this node outranks the holder
-[15003.620] B vip0 holder C -> B: the holder handed the VIP over
-[15003.688] E vip0 holder C -> B: the holder handed the VIP over
-[15003.742] A vip0 standby -> claiming (C): the VIP had no holder
-[15003.774] C vip0 holder C -> B: a higher-ranked node claims the VIP
-[15003.839] B vip0 holding -> releasing (A): a higher-ranked node claims the VIP
-[15003.899] B vip0 releasing -> standby (A): a higher-ranked node claims the VIP
-[15003.958] D vip0 holder C -> B: the holder handed the VIP over
-[15003.962] A vip0 holder C -> B: the holder handed the VIP over
-[15004.277] A vip0 claiming -> holding (B): the VIP had no holder
-[15004.277] A vip0 holder B -> A: the holder handed the VIP over
-[15004.350] B vip0 holder B -> A: a higher-ranked node claims the VIP
-[15004.452] C vip0 holder B -> A: the holder handed the VIP over
-[15004.535] D vip0 holder B -> A: the holder handed the VIP over
-[15004.591] E vip0 holder B -> A: the holder handed the VIP over
+[15042.340] A vip0 standby -> claiming: this node outranks the holder
+[15042.340] A vip0 holder - -> C: the VIP had no holder
+[15042.578] B vip0 holder - -> C: the VIP had no holder
+[15042.585] C vip0 holding -> releasing (A): a higher-ranked node claims the VIP
+[15042.645] C vip0 releasing -> standby (A): a higher-ranked node claims the VIP
+[15042.974] A vip0 claiming -> holding (C): this node outranks the holder
+[15042.974] A vip0 holder C -> A: the holder handed the VIP over
+[15043.131] C vip0 holder C -> A: a higher-ranked node claims the VIP
+[15043.155] B vip0 holder C -> A: the holder handed the VIP over
+[15043.213] D vip0 holder C -> A: the holder handed the VIP over
+[15043.308] E vip0 holder C -> A: the holder handed the VIP over
 = vip0: A
 = two holders for 0.000 ms
-= no holder for 80.161 ms at most
+= no holder for 60.851 ms at most

@@ -63,7 +63,7 @@ vg_fuzzer(environment LENGTH 2048 SOURCES environment.c conf_guard.c LINK vg_con
 vg_fuzzer(keeper LENGTH 1024 SOURCES keeper.c fake_kernel.c quiet_log.c LINK vg_keeper
           PRIVATE daemon/keeper OPTIONS LINKER:--wrap=poll LINKER:--wrap=__poll_chk
           LINKER:--wrap=clock_gettime LINKER:--wrap=if_nametoindex
-          LINKER:--wrap=if_indextoname LINKER:--wrap=will_send)
+          LINKER:--wrap=if_indextoname LINKER:--wrap=will_send LINKER:--wrap=timerfd_gettime)
 # The linker's names for what it wraps begin with two underscores.
 set_source_files_properties(keeper.c fake_kernel.c sealed.c PROPERTIES
   COMPILE_OPTIONS "$<$<C_COMPILER_ID:Clang>:-Wno-reserved-identifier>")

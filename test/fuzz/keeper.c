@@ -17,6 +17,7 @@
 #include <sys/eventfd.h>
 #include <sys/mman.h>
 #include <sys/socket.h>
+#include <sys/timerfd.h>
 #include <unistd.h>
 
 #include "fake_kernel.h"
@@ -41,6 +42,7 @@ struct lab {
     bool sent; /* something waits for the keeper */
     unsigned turns;
     uint64_t last_ns[VIPS]; /* the latest deadline that was ever given */
+    uint64_t due_ns;        /* the expiry of the timer that the engine sets */
     uint64_t sequence;
     uint64_t asked[ANSWERS]; /* sequences of requests, in order */
     unsigned asked_count;
@@ -55,6 +57,7 @@ static struct lab *running;
 int __real_poll(struct pollfd *sources, nfds_t count, int timeout_ms);
 int __wrap_poll(struct pollfd *sources, nfds_t count, int timeout_ms);
 int __wrap___poll_chk(struct pollfd *sources, nfds_t count, int timeout_ms, size_t bytes);
+int __wrap_timerfd_gettime(int fd, struct itimerspec *left);
 unsigned __wrap_will_send(const struct will *will);
 
 static void add_address(struct conf *conf, unsigned vip, const uint8_t *bytes, uint8_t family)
@@ -170,6 +173,26 @@ static void send_valid(struct lab *lab)
         lab->asked[lab->asked_count++] = message.sequence;
     }
     send_raw(lab, &message, sizeof(message));
+}
+
+/* The timer extends every VIP that the keeper holds, or adds while the timer runs. */
+static void set_timer(struct lab *lab)
+{
+    lab->due_ns = some_deadline(lab);
+    for (unsigned vip = 0; vip < VIPS; vip++)
+        if (lab->due_ns > lab->last_ns[vip])
+            lab->last_ns[vip] = lab->due_ns;
+}
+
+int __wrap_timerfd_gettime(int fd, struct itimerspec *left)
+{
+    const uint64_t now_ns = running->kernel.now_ns;
+    const uint64_t left_ns = running->due_ns > now_ns ? running->due_ns - now_ns : 0;
+
+    MUST(fd == running->keeper.deadline.fd);
+    *left = (struct itimerspec){.it_value = {.tv_sec = (time_t)(left_ns / NS_PER_S),
+                                             .tv_nsec = (long)(left_ns % NS_PER_S)}};
+    return 0;
 }
 
 static void send_will(struct lab *lab)
@@ -301,6 +324,9 @@ static void act(struct lab *lab)
     case 10:
         lab->kernel.now_ns += (uint64_t)(1 + (op >> 4)) * 10 * NS_PER_MS;
         break;
+    case 15:
+        set_timer(lab);
+        break;
     default:
         send_valid(lab);
         break;
@@ -343,6 +369,8 @@ static void fill(struct lab *lab, struct pollfd *sources, nfds_t count)
                                          (lab->engine_ended ? POLLHUP : 0));
         else if (fd == lab->own[0] || fd == lab->own[1])
             sources[i].revents = POLLIN;
+        else if (fd == lab->keeper.deadline.fd)
+            sources[i].revents = lab->kernel.now_ns >= lab->due_ns ? POLLIN : 0;
         else if (fd == FAKE_MONITOR_FD)
             sources[i].revents = lab->kernel.news_count > 0 || lab->kernel.news_lost ? POLLIN : 0;
         else if (fd >= 0 && fd != lab->keeper.timer_fd && fd != lab->keeper.engine.pidfd)
@@ -413,6 +441,8 @@ static void open_keeper(struct lab *lab)
     keeper->engine.fd = ends[0];
     keeper->engine.pidfd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
     keeper->timer_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
+    keeper->deadline.fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
+    lab->due_ns = 0;
     lab->engine = ends[1];
     lookup_build(&keeper->conf, &keeper->lookup);
     keeper->interface_count = FAKE_LINKS;
@@ -432,6 +462,7 @@ static void close_keeper(struct lab *lab)
     (void)close(lab->keeper.engine.fd);
     (void)close(lab->keeper.engine.pidfd);
     (void)close(lab->keeper.timer_fd);
+    (void)close(lab->keeper.deadline.fd);
     (void)close(lab->keeper.packet_fd);
     listen_close(&lab->keeper);
     (void)close(lab->engine);

@@ -86,7 +86,7 @@ static void carry_out(struct lab *lab, const struct action *action)
         keeper_link_verify(&lab->link, vip, action->address.index);
         break;
     case ACTION_DEADLINE:
-        keeper_link_deadline(&lab->link, vip, action->address.until);
+        keeper_link_deadline(&lab->link, vip, action->address.until, false);
         break;
     case ACTION_SOLE:
         keeper_link_sole(&lab->link, vip, action->address.is_sole);
@@ -439,6 +439,7 @@ static void open_lab(struct lab *lab)
     MUST(setsockopt(ends[0], SOL_SOCKET, SO_SNDBUF, &bytes, sizeof(bytes)) == 0);
     memset(&lab->link, 0, sizeof(lab->link));
     lab->keeper = ends[1];
+    lab->link.due_fd = -1;
     lab->link.vip_count = VIPS;
     lab->link.address_count = ADDRESSES;
     MUST(uv_loop_init(&lab->loop) == 0);

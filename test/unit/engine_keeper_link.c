@@ -9,8 +9,10 @@
 #include <errno.h>
 #include <poll.h>
 #include <sys/socket.h>
+#include <sys/timerfd.h>
 #include <unistd.h>
 
+#include "engine/clock.h"
 #include "engine/keeper_link.h"
 #include "ipc/alive.h"
 
@@ -65,6 +67,7 @@ static void open_pair(struct pair *pair)
     pair->engine = fds[0];
     pair->keeper = fds[1];
     assert_int_equal(uv_loop_init(&pair->loop), 0);
+    pair->link.due_fd = -1;
     pair->link.vip_count = VIPS;
     pair->link.address_count = ADDRESSES;
     assert_int_equal(keeper_link_open(&pair->link, &pair->loop, pair->engine, &handlers), 0);
@@ -128,7 +131,7 @@ static void test_each_request_is_one_message(void **state)
     (void)state;
     open_pair(&pair);
     keeper_link_add(&pair.link, 1, (struct mono){500});
-    keeper_link_deadline(&pair.link, 1, (struct mono){600});
+    keeper_link_deadline(&pair.link, 1, (struct mono){600}, false);
     keeper_link_announce(&pair.link, 1, ALL_ADDRESSES);
     keeper_link_probe(&pair.link, 2);
     keeper_link_remove(&pair.link, 1);
@@ -153,6 +156,114 @@ static void test_each_request_is_one_message(void **state)
     close_pair(&pair);
 }
 
+/* Deadlines in whole hours from `start`, so that the time which a test takes is rounded away. */
+#define HOUR_NS (3600 * NS_PER_S)
+
+static struct mono hours(struct mono start, unsigned count)
+{
+    return mono_add(start, count * HOUR_NS);
+}
+
+static unsigned timer_hours(const struct pair *pair)
+{
+    struct itimerspec left;
+
+    assert_int_equal(timerfd_gettime(pair->link.due_fd, &left), 0);
+    return (unsigned)((left.it_value.tv_sec + 1800) / 3600);
+}
+
+static void expect_deadline(struct pair *pair, uint8_t vip, struct mono until)
+{
+    const struct ipc_message message = read_message(pair);
+
+    assert_int_equal(message.type, IPC_DEADLINE);
+    assert_int_equal(message.vip, vip);
+    assert_int_equal(message.deadline_ns, until.ns);
+}
+
+static void renew(struct pair *pair, uint8_t vip, struct mono until)
+{
+    keeper_link_deadline(&pair->link, vip, until, false);
+    keeper_link_share_deadlines(&pair->link);
+}
+
+/* Holds VIPs 0 and 1, and renews both until hour 3 through the timer. */
+static struct mono open_holding(struct pair *pair)
+{
+    const struct mono start = clock_now();
+
+    open_pair(pair);
+    pair->link.due_fd = timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC);
+    for (uint8_t vip = 0; vip < 2; vip++) {
+        keeper_link_add(&pair->link, vip, hours(start, 1));
+        assert_int_equal(read_message(pair).type, IPC_ADD);
+    }
+    keeper_link_deadline(&pair->link, 0, hours(start, 3), false);
+    renew(pair, 1, hours(start, 3));
+    assert_nothing_to_read(pair);
+    assert_int_equal(timer_hours(pair), 3);
+    return start;
+}
+
+static void close_holding(struct pair *pair)
+{
+    assert_nothing_to_read(pair);
+    (void)close(pair->link.due_fd);
+    close_pair(pair);
+}
+
+static void test_the_timer_has_the_earliest_deadline_and_later_ones_are_sent(void **state)
+{
+    struct pair pair;
+    const struct mono start = open_holding(&pair);
+
+    (void)state;
+    renew(&pair, 1, hours(start, 5));
+    expect_deadline(&pair, 1, hours(start, 5));
+    assert_int_equal(timer_hours(&pair), 3);
+    renew(&pair, 0, hours(start, 4));
+    assert_nothing_to_read(&pair);
+    assert_int_equal(timer_hours(&pair), 4);
+
+    /* A shorter lease lowers the timer, and must not take time from the others. */
+    keeper_link_add(&pair.link, 2, hours(start, 2));
+    assert_int_equal(timer_hours(&pair), 2);
+    expect_deadline(&pair, 0, hours(start, 4));
+    assert_int_equal(read_message(&pair).type, IPC_ADD);
+
+    /* The keeper may have read the later deadline already. */
+    renew(&pair, 2, hours(start, 1));
+    assert_int_equal(timer_hours(&pair), 1);
+    expect_deadline(&pair, 2, hours(start, 1));
+
+    keeper_link_deadline(&pair.link, 2, hours(start, 2), true);
+    expect_deadline(&pair, 2, hours(start, 2));
+    close_holding(&pair);
+}
+
+static void test_a_vip_holds_the_timer_back_until_its_removal_is_confirmed(void **state)
+{
+    struct pair pair;
+    const struct mono start = open_holding(&pair);
+    struct ipc_message reply = {.type = IPC_REMOVED, .vip = 1};
+
+    (void)state;
+    keeper_link_remove(&pair.link, 1);
+    reply.sequence = read_message(&pair).sequence - 1; /* a reply to an older request */
+    assert_int_equal(ipc_send(pair.keeper, &reply), 0);
+    keeper_link_read_all(&pair.link);
+    renew(&pair, 0, hours(start, 4));
+    expect_deadline(&pair, 0, hours(start, 4));
+    assert_int_equal(timer_hours(&pair), 3);
+
+    reply.sequence++;
+    assert_int_equal(ipc_send(pair.keeper, &reply), 0);
+    keeper_link_read_all(&pair.link);
+    renew(&pair, 0, hours(start, 5));
+    assert_int_equal(timer_hours(&pair), 5);
+    close_holding(&pair);
+}
+
 static void test_what_waits_is_sent_when_the_keeper_reads_again(void **state)
 {
     struct pair pair;
@@ -162,10 +273,10 @@ static void test_what_waits_is_sent_when_the_keeper_reads_again(void **state)
     (void)state;
     open_pair(&pair);
     count = fill(&pair);
-    keeper_link_deadline(&pair.link, 1, (struct mono){100});
-    keeper_link_deadline(&pair.link, 1, (struct mono){200});
+    keeper_link_deadline(&pair.link, 1, (struct mono){100}, false);
+    keeper_link_deadline(&pair.link, 1, (struct mono){200}, false);
     keeper_link_add(&pair.link, 2, (struct mono){300});
-    keeper_link_deadline(&pair.link, 2, (struct mono){400});
+    keeper_link_deadline(&pair.link, 2, (struct mono){400}, false);
     keeper_link_stopped(&pair.link);
     assert_false(keeper_link_is_flushed(&pair.link));
     read_announcements(&pair, count - 1);
@@ -221,7 +332,7 @@ static void test_a_removal_that_waits_outlives_what_was_asked_before(void **stat
     keeper_link_add(&pair.link, 1, (struct mono){300});
     keeper_link_announce(&pair.link, 1, ALL_ADDRESSES);
     keeper_link_remove(&pair.link, 1);
-    keeper_link_deadline(&pair.link, 1, (struct mono){900});
+    keeper_link_deadline(&pair.link, 1, (struct mono){900}, false);
     read_announcements(&pair, count - 1);
     (void)uv_run(&pair.loop, UV_RUN_NOWAIT);
     assert_int_equal(read_message(&pair).type, IPC_ANNOUNCE); /* the one of fill() */
@@ -348,7 +459,7 @@ static void test_what_waits_of_a_vip_that_goes_is_forgotten_and_the_rest_comes_a
     answer.sequence = read_message(&pair).sequence;
     pair.link.channel.blocked = true; /* the keeper does not read for a moment */
     keeper_link_announce(&pair.link, 0, ALL_ADDRESSES);
-    keeper_link_deadline(&pair.link, 1, (struct mono){900});
+    keeper_link_deadline(&pair.link, 1, (struct mono){900}, false);
     keeper_link_announce(&pair.link, 2, ALL_ADDRESSES);
     switch_pair(&pair);
     assert_int_equal(ipc_receive_raw(pair.keeper, &message, sizeof(message)), -EAGAIN);
@@ -576,6 +687,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_last_wills_go_before_everything_else_and_none_is_lost),
         cmocka_unit_test(test_each_request_is_one_message),
+        cmocka_unit_test(test_the_timer_has_the_earliest_deadline_and_later_ones_are_sent),
+        cmocka_unit_test(test_a_vip_holds_the_timer_back_until_its_removal_is_confirmed),
         cmocka_unit_test(test_what_waits_is_sent_when_the_keeper_reads_again),
         cmocka_unit_test(test_one_address_is_announced_alone_and_two_that_wait_are_all),
         cmocka_unit_test(test_a_removal_that_waits_outlives_what_was_asked_before),

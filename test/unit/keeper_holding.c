@@ -23,6 +23,7 @@
 #include <string.h>
 #include <sys/ioctl.h>
 #include <sys/socket.h>
+#include <sys/timerfd.h>
 #include <unistd.h>
 
 #include <cmocka.h>
@@ -342,6 +343,33 @@ static void test_a_deadline_that_was_moved_meanwhile_costs_no_address(void **sta
     addresses_remove_all(keeper);
 }
 
+static void test_the_shared_timer_extends_deadlines_and_never_shortens_one(void **state)
+{
+    struct keeper *keeper = fixture_of(state)->keeper;
+    const uint64_t now_ns = clock_now_ns();
+    const time_t due_s = (time_t)(now_ns / NS_PER_S) + 8;
+    const uint64_t due_ns = (uint64_t)due_s * NS_PER_S;
+
+    keeper->conf.vips[0].mode = CONF_QUORUM;
+    vip_init(&keeper->vips[0], 9, NS_PER_S);
+    assert_int_equal(holding_add(keeper, 0, now_ns + 3500 * NS_PER_MS), 0);
+    assert_int_equal(holding_add(keeper, 1, due_ns + NS_PER_S), 0);
+    keeper->deadline.fd = timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC);
+    assert_int_equal(timerfd_settime(keeper->deadline.fd, TFD_TIMER_ABSTIME,
+                                     &(struct itimerspec){.it_value.tv_sec = due_s}, NULL),
+                     0);
+    /* A lifetime that follows the lease is renewed when that is possible, not in a busy loop. */
+    keeper->deadline.due_ns = keeper->vips[0].deadline_ns;
+    assert_true(holding_next_ns(keeper, 0, now_ns + 1600 * NS_PER_MS) > now_ns + 1600 * NS_PER_MS);
+
+    holding_refresh_deadlines(keeper);
+    assert_in_range(keeper->vips[0].deadline_ns, due_ns - 2 * NS_PER_S, due_ns);
+    assert_int_equal(keeper->vips[1].deadline_ns, due_ns + NS_PER_S);
+    (void)close(keeper->deadline.fd);
+    keeper->deadline = (struct deadline){.fd = -1};
+    addresses_remove_all(keeper);
+}
+
 /* The kernel would make it again, for as long as it is told. */
 static void test_an_address_that_has_ended_is_not_brought_back_by_a_late_renewal(void **state)
 {
@@ -486,6 +514,7 @@ int main(void)
         IN_NAMESPACE(test_leftovers_of_an_earlier_run_go_before_anything_starts),
         IN_NAMESPACE(test_the_deadline_of_one_vip_leaves_the_other_alone),
         IN_NAMESPACE(test_a_deadline_that_was_moved_meanwhile_costs_no_address),
+        IN_NAMESPACE(test_the_shared_timer_extends_deadlines_and_never_shortens_one),
         IN_NAMESPACE(test_an_address_that_has_ended_is_not_brought_back_by_a_late_renewal),
         IN_NAMESPACE(test_no_address_is_said_to_be_lost_while_the_kernel_keeps_it),
         IN_NAMESPACE(test_an_interface_that_is_not_there_is_no_place_for_a_vip),

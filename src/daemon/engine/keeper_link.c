@@ -10,6 +10,11 @@
 /* More messages than the keeper can have pending, which is a few per address. */
 #define DRAIN_MAX 4096U
 
+static uint32_t bit(unsigned vip)
+{
+    return UINT32_C(1) << vip;
+}
+
 static void lose(struct keeper_link *link, const char *why)
 {
     channel_abandon(&link->channel);
@@ -94,8 +99,59 @@ static void request(struct keeper_link *link, struct ipc_message message)
     post(link, KEEPER_SLOT_REQUEST, message);
 }
 
+static void post_deadline(struct keeper_link *link, uint8_t vip)
+{
+    struct ipc_message *waiting = &link->waiting[vip][KEEPER_SLOT_REQUEST];
+    const uint64_t until_ns = link->due.until_ns[vip];
+
+    link->due.untold &= ~bit(vip);
+    if (waiting->type == IPC_ADD) {
+        waiting->deadline_ns = until_ns;
+    } else if (waiting->type != IPC_REMOVE) {
+        post(link, KEEPER_SLOT_DEADLINE,
+             (struct ipc_message){.type = IPC_DEADLINE, .vip = vip, .deadline_ns = until_ns});
+    }
+}
+
+static uint64_t earliest_ns(const struct keeper_link *link)
+{
+    uint64_t ret = UINT64_MAX;
+
+    for (uint32_t left = link->due.vips; left != 0; left &= left - 1) {
+        const uint64_t until_ns = link->due.until_ns[__builtin_ctz(left)];
+
+        ret = until_ns < ret ? until_ns : ret;
+    }
+    return ret;
+}
+
+/* The keeper extends every VIP that it holds to the timer's expiry, so the timer gets the earliest
+ * deadline. Later ones are sent first: the timer may have been all that the keeper knew of them. */
+void keeper_link_share_deadlines(struct keeper_link *link)
+{
+    const uint64_t due_ns = earliest_ns(link);
+    const struct itimerspec at = {
+        .it_value = {.tv_sec = (time_t)(due_ns / NS_PER_S), .tv_nsec = (long)(due_ns % NS_PER_S)}};
+
+    for (uint32_t left = link->due.untold; left != 0; left &= left - 1) {
+        const uint8_t vip = (uint8_t)__builtin_ctz(left);
+
+        if (link->due.until_ns[vip] > due_ns) {
+            post_deadline(link, vip);
+        }
+    }
+    if (link->due.vips != 0 && due_ns != link->due.timer_ns && link->due_fd >= 0) {
+        link->due.timer_ns = due_ns;
+        (void)timerfd_settime(link->due_fd, TFD_TIMER_ABSTIME, &at, NULL);
+    }
+}
+
 void keeper_link_add(struct keeper_link *link, uint8_t vip, struct mono until)
 {
+    link->due.until_ns[vip] = until.ns;
+    link->due.vips |= bit(vip);
+    link->due.untold &= ~bit(vip);
+    keeper_link_share_deadlines(link); /* the timer must not outlast the new deadline */
     request(link,
             (struct ipc_message){
                 .type = IPC_ADD, .vip = vip, .epoch = link->epochs[vip], .deadline_ns = until.ns});
@@ -103,18 +159,35 @@ void keeper_link_add(struct keeper_link *link, uint8_t vip, struct mono until)
 
 void keeper_link_remove(struct keeper_link *link, uint8_t vip)
 {
+    link->due.untold &= ~bit(vip);
     request(link, (struct ipc_message){.type = IPC_REMOVE, .vip = vip});
 }
 
-void keeper_link_deadline(struct keeper_link *link, uint8_t vip, struct mono until)
+void keeper_link_deadline(struct keeper_link *link, uint8_t vip, struct mono until, bool wakes)
 {
-    struct ipc_message *waiting = &link->waiting[vip][KEEPER_SLOT_REQUEST];
+    const bool is_earlier = until.ns < link->due.until_ns[vip];
 
-    if (waiting->type == IPC_ADD) {
-        waiting->deadline_ns = until.ns;
-    } else if (waiting->type != IPC_REMOVE) {
-        post(link, KEEPER_SLOT_DEADLINE,
-             (struct ipc_message){.type = IPC_DEADLINE, .vip = vip, .deadline_ns = until.ns});
+    link->due.until_ns[vip] = until.ns;
+    link->due.vips |= bit(vip);
+    link->due.untold |= bit(vip);
+    if (is_earlier) {
+        keeper_link_share_deadlines(link); /* or the timer would undo the message */
+    }
+    if ((is_earlier || wakes || link->due_fd < 0) && (link->due.untold & bit(vip)) != 0) {
+        post_deadline(link, vip);
+    }
+}
+
+/* Frees the timer from a VIP's deadline once the keeper has confirmed that it does not hold the
+ * VIP. Until then it might read the timer before the request to remove the VIP. */
+static void note_reply(struct keeper_link *link, const struct ipc_message *message)
+{
+    const bool is_gone =
+        message->type == IPC_REMOVED || (message->type == IPC_ADDED && message->error != 0);
+
+    if (is_gone && message->sequence == link->latest[message->vip]) {
+        link->due.vips &= ~bit(message->vip);
+        link->due.untold &= ~bit(message->vip);
     }
 }
 
@@ -125,21 +198,6 @@ void keeper_link_sole(struct keeper_link *link, uint8_t vip, bool is_sole)
          (struct ipc_message){.type = is_sole ? IPC_SOLE : IPC_SOLE_END,
                               .vip = vip,
                               .sequence = is_sole ? 0 : link->sequence});
-}
-
-bool keeper_link_renew(struct keeper_link *link, struct mono until)
-{
-    const struct itimerspec at = {.it_value = {.tv_sec = (time_t)(until.ns / NS_PER_S),
-                                               .tv_nsec = (long)(until.ns % NS_PER_S)}};
-
-    if (link->due_fd < 0) {
-        return false;
-    }
-    if (until.ns != link->due_ns) {
-        link->due_ns = until.ns;
-        (void)timerfd_settime(link->due_fd, TFD_TIMER_ABSTIME, &at, NULL);
-    }
-    return true;
 }
 
 void keeper_link_announce(struct keeper_link *link, uint8_t vip, uint16_t index)
@@ -187,6 +245,8 @@ void keeper_link_refuse(struct keeper_link *link, int error)
 static void forget(struct keeper_link *link, const struct conf_change *change)
 {
     link->wills &= ~change->nodes;
+    link->due.vips &= ~change->vips;
+    link->due.untold &= ~change->vips;
     for (uint8_t vip = 0; vip < VIPS_MAX; vip++) {
         if ((change->vips >> vip & 1) != 0) {
             link->latest[vip] = 0;
@@ -266,6 +326,7 @@ static bool on_message(void *arg)
         link->change.pending = false;
     }
     if (!is_former || translate_former(link, &message)) {
+        note_reply(link, &message);
         link->handlers.message(link->handlers.arg, &message);
     }
     return true;

@@ -67,11 +67,26 @@ static void order_verify(struct engine *engine, const struct action *action)
     }
 }
 
-static void order_deadline(struct engine *engine, const struct action *action)
+/* Passes on all deadlines of a step together, because equal ones need no message. The keeper is
+ * woken only for a VIP whose address lifetime it must derive from the deadline. */
+static void order_deadlines(struct engine *engine)
 {
-    if (engine->conf.vips[action->address.vip].mode != CONF_AVAILABLE ||
-        !keeper_link_renew(&engine->keeper, action->address.until)) {
-        keeper_link_deadline(&engine->keeper, action->address.vip, action->address.until);
+    const struct actions *actions = &engine->actions;
+    bool any = false;
+
+    for (uint32_t i = 0; i < actions->count; i++) {
+        const struct action *action = &actions->items[i];
+
+        if (action->type == ACTION_DEADLINE) {
+            const uint8_t vip = action->address.vip;
+
+            keeper_link_deadline(&engine->keeper, vip, action->address.until,
+                                 conf_vip_lateness_ns(&engine->conf.vips[vip]) != 0);
+            any = true;
+        }
+    }
+    if (any) {
+        keeper_link_share_deadlines(&engine->keeper);
     }
 }
 
@@ -143,8 +158,7 @@ static void end_as_duplicate(struct engine *engine)
     step_end(engine, IPC_EXIT_DUPLICATE);
 }
 
-/* Executes one action. `sent` is true if the datagrams for the same event have left this host. */
-static void carry_out_one(struct engine *engine, const struct action *action, bool sent)
+static void carry_out_one(struct engine *engine, const struct action *action)
 {
     struct keeper_link *keeper = &engine->keeper;
     const uint8_t vip = action->address.vip;
@@ -182,10 +196,7 @@ static void carry_out_one(struct engine *engine, const struct action *action, bo
         order_verify(engine, action);
         break;
     case ACTION_DEADLINE:
-        if (sent || engine->mute) { /* if `mute`, the core already knows that sends fail */
-            order_deadline(engine, action);
-        }
-        break;
+        break; /* see order_deadlines() */
     case ACTION_SOLE:
         keeper_link_sole(keeper, vip, action->address.is_sole);
         step_show_alive(engine);
@@ -216,13 +227,16 @@ static bool carry_out(struct engine *engine)
 
     for (uint32_t i = 0; i < actions->count; i++) {
         if (actions->items[i].type <= ACTION_VERIFY) {
-            carry_out_one(engine, &actions->items[i], false);
+            carry_out_one(engine, &actions->items[i]);
         }
     }
     sent = carry_out_sends(engine);
+    if (sent || engine->mute) { /* if `mute`, the core already knows that sends fail */
+        order_deadlines(engine);
+    }
     for (uint32_t i = 0; i < actions->count; i++) {
         if (actions->items[i].type > ACTION_VERIFY) {
-            carry_out_one(engine, &actions->items[i], sent);
+            carry_out_one(engine, &actions->items[i]);
         }
     }
     return sent;

@@ -71,10 +71,7 @@ struct deadline {
     uint64_t due_ns; /* expiry as last read; 0: not armed */
 };
 
-/* Resets the timer after it has expired. */
-void holding_clear_timer(struct keeper *keeper);
-
-/* Reads the deadline for VIPs in mode available from the timer that the engine rearms. */
+/* Extends the deadlines of the held VIPs to the expiry of the timer that the engine rearms. */
 void holding_refresh_deadlines(struct keeper *keeper);
 
 /* Returns when the VIP next needs attention. */

@@ -3,9 +3,9 @@
  * holding: adds a VIP's addresses, renews them, and removes them when their deadline passes. A VIP
  * is added completely or not at all.
  *
- * In mode available the deadline is a timer that the engine rearms with each heartbeat
- * (IPC_FD_DUE), so the keeper wakes only when the engine is late. In mode quorum, where the address
- * lifetime is derived from the deadline, the engine sends it in a message.
+ * The earliest deadline is a timer that the engine rearms (IPC_FD_DUE), so the keeper wakes only
+ * when the engine is late. Later deadlines arrive in messages, and so do those from which an
+ * address lifetime is derived.
  */
 #include "state.h"
 
@@ -17,27 +17,11 @@
 #include <sys/socket.h>
 #include <sys/timerfd.h>
 
-static bool is_covered(const struct keeper *keeper, unsigned vip)
-{
-    return keeper->deadline.due_ns != 0 && keeper->vips[vip].phase == VIP_HELD &&
-           keeper->conf.vips[vip].mode == CONF_AVAILABLE;
-}
-
-/* Avoids read(), which could hang: the engine shares the descriptor and may make it blocking. */
-void holding_clear_timer(struct keeper *keeper)
-{
-    const struct itimerspec never = {0};
-    struct itimerspec left = never;
-
-    (void)timerfd_settime(keeper->deadline.fd, 0, &never, &left);
-    /* If the engine has just rearmed the timer, restore its setting. */
-    if (left.it_value.tv_sec != 0 || left.it_value.tv_nsec != 0)
-        (void)timerfd_settime(keeper->deadline.fd, 0, &left, NULL);
-}
-
+/* Only reads the timer's setting. A read() could hang, because the engine may make the descriptor
+ * blocking, and a write could undo one of the engine's. */
 void holding_refresh_deadlines(struct keeper *keeper)
 {
-    const uint64_t now_ns = clock_now_ns();
+    const uint64_t now_ns = clock_now_ns(); /* read first, so that a stall shortens the deadline */
     struct itimerspec left = {0};
 
     keeper->deadline.due_ns = 0;
@@ -46,7 +30,7 @@ void holding_refresh_deadlines(struct keeper *keeper)
         keeper->deadline.due_ns =
             now_ns + (uint64_t)left.it_value.tv_sec * NS_PER_S + (uint64_t)left.it_value.tv_nsec;
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++)
-        if (is_covered(keeper, vip) && keeper->deadline.due_ns > keeper->vips[vip].deadline_ns)
+        if (keeper->deadline.due_ns > keeper->vips[vip].deadline_ns)
             vip_set_deadline(&keeper->vips[vip], keeper->deadline.due_ns);
 }
 
@@ -56,7 +40,7 @@ uint64_t holding_next_ns(const struct keeper *keeper, unsigned vip, uint64_t now
     uint64_t probe_ns;
     uint64_t next_ns;
 
-    if (is_covered(keeper, vip))
+    if (keeper->deadline.due_ns != 0 && state.phase == VIP_HELD && state.lateness_ns == 0)
         state.deadline_ns = CLOCK_NEVER_NS; /* the engine's timer wakes the keeper */
     probe_ns = vip_probe_ns(&state, keeper->conf.interval_ns);
     next_ns = vip_next_ns(&state, now_ns);

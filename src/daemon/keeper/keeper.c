@@ -87,7 +87,8 @@ static void watch_all(const struct keeper *keeper, struct loop *loop)
     loop_begin(loop, clock_now_ns());
     loop_watch(loop, keeper->engine.fd, read_and_maybe_write(keeper->engine.unsent > 0));
     loop_watch(loop, keeper->engine.pidfd, POLLIN);
-    loop_watch(loop, keeper->deadline.fd, POLLIN);
+    if (keeper->deadline.due_ns != 0) /* an expired timer stays readable */
+        loop_watch(loop, keeper->deadline.fd, POLLIN);
     loop_watch(loop, keeper->parent.fd, read_and_maybe_write(keeper->parent.is_blocked));
     loop_watch(loop, monitor_fd(&keeper->updates.monitor), POLLIN);
     loop_watch(loop, keeper->services.checker_fd, read_and_maybe_write(keeper->services.is_unsent));
@@ -156,8 +157,6 @@ static void turn(struct keeper *keeper)
         updates_read(keeper);
     if (keeper->siblings.socket.is_open && loop_events(&loop, keeper->siblings.socket.fd) != 0)
         sibling_read(keeper);
-    if (loop_events(&loop, keeper->deadline.fd) & POLLIN)
-        holding_clear_timer(keeper);
     if (keeper->ended)
         return;
     /* Deadlines come before netlink messages, so that an expired address is not mistaken for one

@@ -40,9 +40,14 @@ enum keeper_link_slot {
 };
 
 struct keeper_link {
-    int due_fd;      /* see IPC_FD_DUE; may be -1 */
-    int alive_fd;    /* see IPC_FD_ALIVE; may be -1 */
-    uint64_t due_ns; /* the current expiry of `due_fd` */
+    int due_fd;   /* see IPC_FD_DUE; may be -1 */
+    int alive_fd; /* see IPC_FD_ALIVE; may be -1 */
+    struct {
+        uint32_t vips;     /* VIPs that the keeper may hold */
+        uint32_t untold;   /* those whose deadline has not been sent in a message */
+        uint64_t timer_ns; /* the current expiry of `due_fd` */
+        uint64_t until_ns[VIPS_MAX];
+    } due;
     struct channel channel;
     union ipc_report inbox;
     uint8_t vip_count;
@@ -78,14 +83,15 @@ void keeper_link_close(struct keeper_link *link);
 /* These send the requests of ipc/ipc.h. They never fail: what cannot be sent now is sent later. */
 void keeper_link_add(struct keeper_link *link, uint8_t vip, struct mono until);
 void keeper_link_remove(struct keeper_link *link, uint8_t vip);
-void keeper_link_deadline(struct keeper_link *link, uint8_t vip, struct mono until);
+/* Moves a VIP's deadline; keeper_link_share_deadlines() must follow. `wakes` forces a message. */
+void keeper_link_deadline(struct keeper_link *link, uint8_t vip, struct mono until, bool wakes);
+/* Gives the keeper the deadlines: the earliest through the timer that does not wake it
+ * (IPC_FD_DUE), and any later ones in messages. */
+void keeper_link_share_deadlines(struct keeper_link *link);
 void keeper_link_sole(struct keeper_link *link, uint8_t vip, bool is_sole);
 /* Announces one address of the VIP, or ALL_ADDRESSES. Unsent requests for two different addresses
  * are merged into ALL_ADDRESSES. */
 void keeper_link_announce(struct keeper_link *link, uint8_t vip, uint16_t index);
-/* Extends the deadline of all VIPs that this node holds with mode = "available", by setting the
- * timer shared with the keeper (IPC_FD_DUE). Returns false if there is no such timer. */
-bool keeper_link_renew(struct keeper_link *link, struct mono until);
 void keeper_link_probe(struct keeper_link *link, uint8_t vip);
 void keeper_link_verify(struct keeper_link *link, uint8_t vip, uint16_t index);
 /* Sends a message now, or drops it if the socket is full. For messages that are useless when late,

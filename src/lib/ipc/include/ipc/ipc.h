@@ -23,8 +23,9 @@
 #define IPC_FD_PARENT      12 /* see ipc/parent.h */
 #define IPC_FD_OWN_ALIVE   13 /* the engine's watchdog timer */
 
-/* IPC_FD_DUE is a CLOCK_BOOTTIME timer that holds the deadline of the VIPs in available mode. The
- * engine rearms it with each heartbeat; unlike a message, this does not wake the keeper. */
+/* IPC_FD_DUE is a CLOCK_BOOTTIME timer that holds the earliest deadline of all VIPs that the keeper
+ * may hold. The engine rearms it with each renewal; unlike a message, this does not wake the
+ * keeper. */
 
 /* The engine's exit code when it finds a duplicate node: another running daemon with this node's
  * name. */

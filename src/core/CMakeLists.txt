@@ -4,7 +4,7 @@ vg_library(core
           core.c discovery.c dissent.c election.c electorate.c gossip.c group.c health.c
           incarnation.c join.c kept.c lease.c linkprobe.c members.c names.c outbox.c own.c random.c
           receive.c reconfigure.c roster.c shared_failure.c sole.c split_brain.c start.c stop.c
-          suspicion.c swarm.c tally.c timing.c verify.c view.c vip.c voter.c
+          suspicion.c swarm.c tally.c tenancy.c timing.c verify.c view.c vip.c voter.c
   LINK vg_common)
 
 # The core may include only the compiler's own headers (stdint, stdbool, stddef).

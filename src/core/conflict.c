@@ -10,6 +10,7 @@
 #include "members.h"
 #include "outbox.h"
 #include "own.h"
+#include "tenancy.h"
 #include "timing.h"
 #include "verify.h"
 #include "vip.h"
@@ -263,7 +264,8 @@ void conflict_frame(struct core *core, const struct event *event)
     }
     struct conflict *conflict = &core->conflicts[vip];
     uint64_t number = members_mac_number(event->frame.mac);
-    if (number == MAC_NONE || (number & MAC_GROUP) != 0 || number == conflict->own) {
+    if (number == MAC_NONE || (number & MAC_GROUP) != 0 || number == conflict->own ||
+        tenancy_is_unused(core, vip)) {
         return;
     }
     verify_frame(core, event, number);
@@ -393,7 +395,7 @@ void conflict_heard(struct core *core, uint8_t node)
     verify_heard(core, node, vip);
     if (!hear_taken(core, node, vip) && link->seen != MAC_NONE && !is_known(core, link->seen) &&
         !may_be_unreported(core, vip) && has_place(core, vip, link->seen) &&
-        !was_given_up(core, vip, link->seen)) {
+        !was_given_up(core, vip, link->seen) && !tenancy_is_unused(core, vip)) {
         note(core, vip, link->seen, 0);
     }
 }
@@ -410,13 +412,20 @@ static uint64_t seen(const struct core *core, uint8_t vip)
     return lately ? conflict->mac : MAC_NONE;
 }
 
+/* Reporting on unused pool addresses would only make each heartbeat a new record [SPEC R135]. */
+static bool takes_turns(const struct core *core, uint8_t vip)
+{
+    return core->config.vips[vip].id != ID_NONE &&
+           (!tenancy_is_unused(core, vip) || seen(core, vip) != MAC_NONE);
+}
+
 /* Returns the VIP whose MACs go into the next record: changed VIPs first, then each in turn. */
 static uint8_t next_vip(const struct core *core)
 {
     uint64_t first = core->link_urgent != 0 ? core->link_urgent : core->link_first;
     uint8_t count = core->config.vip_count;
     uint8_t vip = core->link_turn % count;
-    for (uint8_t i = 0; i < count && core->config.vips[vip].id == ID_NONE; i++) {
+    for (uint8_t i = 0; i < count && !takes_turns(core, vip); i++) {
         vip = (uint8_t)((vip + 1) % count);
     }
     return first != 0 ? (uint8_t)__builtin_ctzll(first) : vip;
@@ -429,6 +438,9 @@ void conflict_compose(const struct core *core, struct record *draft)
         return;
     }
     uint8_t vip = next_vip(core);
+    if ((core->link_urgent | core->link_first) == 0 && !takes_turns(core, vip)) {
+        return;
+    }
     if (core->config.vips[vip].routed || core->conflicts[vip].own != MAC_NONE ||
         seen(core, vip) != MAC_NONE) {
         draft->link = (struct record_link){.vip = core->config.vips[vip].id,
@@ -474,6 +486,7 @@ void conflict_step(struct core *core)
         }
         if (conflict->mac != MAC_NONE &&
             (is_known(core, conflict->mac) || is_unreported(core, vip) ||
+             tenancy_is_unused(core, vip) ||
              mono_elapsed(core->now, conflict->last) >= GONE_AFTER_NS)) {
             forget(core, vip);
         } else if (conflict_probe_step(core, vip)) {

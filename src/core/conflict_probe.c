@@ -9,6 +9,7 @@
 #include "members.h"
 #include "outbox.h"
 #include "own.h"
+#include "tenancy.h"
 #include "vip.h"
 
 /* The number of unanswered probes after which a host counts as gone. The second limit applies to a
@@ -132,7 +133,8 @@ struct mono conflict_probe_deadline(const struct core *core, uint8_t vip)
 struct mono conflict_vet_start(struct core *core, uint8_t vip)
 {
     struct vetting *vetting = &core->conflicts[vip].vetting;
-    if (core->conflicts[vip].own == MAC_NONE || !own_is_candidate(core, vip)) {
+    if (core->conflicts[vip].own == MAC_NONE || !own_is_candidate(core, vip) ||
+        tenancy_is_unused(core, vip)) {
         return core->now;
     }
     vetting->probes_left = PROBES;

@@ -39,6 +39,7 @@
  *   electorate      quorum mode: whose votes count while the set of voters changes
  *   group           VIPs that belong on one node
  *   election        ranks the candidates for a VIP
+ *   tenancy         which service a pool address belongs to
  *   gossip          relays the records of other nodes
  *   members         the table of nodes: state and newest record
  *   health          check results, and their effect on health and priority
@@ -60,6 +61,7 @@
 #include "own.h"
 #include "start.h"
 #include "swarm.h"
+#include "tenancy.h"
 #include "timing.h"
 #include "verify.h"
 #include "vip.h"
@@ -266,6 +268,9 @@ static void take(struct core *core, const struct event *event)
     case EVENT_SWARM:
         swarm_take(core, event->swarm.check, event->swarm.report);
         break;
+    case EVENT_TENANTS:
+        tenancy_take(core, event);
+        break;
     case EVENT_DISCOVERY:
         take_discovery(core, event);
         break;
@@ -417,6 +422,7 @@ void core_step(struct core *core, const struct event *event, struct actions *ret
         core->dirty = false;
         core->decided = core->now;
         dissent_step(core);
+        tenancy_step(core);
         own_compose(core);
         for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
             arbiter_step(core, vip, timer && pass == 0);

@@ -12,6 +12,7 @@
 
 #include "election.h"
 #include "members.h"
+#include "tenancy.h"
 
 /* Could this node hold the VIP now, ignoring its checks? */
 static bool is_possible(const struct core *core, uint8_t vip)
@@ -43,7 +44,7 @@ bool group_follows_role(const struct core *core, uint8_t vip)
     for (uint64_t left = group_vips(core, vip); left != 0; left &= left - 1) {
         checks |= health_checks(core, (uint8_t)__builtin_ctzll(left));
     }
-    return (checks & core->config.roles) != 0;
+    return (checks & core->config.roles) != 0 || core->config.vips[vip].is_pooled;
 }
 
 uint8_t group_priority(const struct core *core, uint8_t vip, uint64_t failed)
@@ -60,7 +61,7 @@ static void add(const struct core *core, uint8_t vip, struct group_fitness *sum)
 {
     sum->is_pending |= health_is_pending(core, vip);
     sum->is_healthy &= health_of_vip(core, vip);
-    sum->lacks_role |= health_lacks_role(core, vip);
+    sum->lacks_role |= health_lacks_role(core, vip) || tenancy_lacks_container(core, vip);
     sum->is_drained |= (core->drained_vips & BIT(vip)) != 0;
     sum->is_drained_in_swarm |= health_swarm_is(core, vip, AVAILABILITY_DRAINED);
     sum->is_delayed |= !mono_reached(core->now, core->arbiters[vip].ready_at);

@@ -44,7 +44,7 @@ struct group_fitness {
     bool is_falling;  /* a check is ok, but its newest result is a failure */
     bool is_complete; /* no link failure or fault blocks the group's other VIPs */
     bool is_healthy;  /* the VIPs' own checks pass, and `is_complete` */
-    bool lacks_role;  /* a role check does not pass */
+    bool lacks_role;  /* a role check does not pass, or a pool address has no container */
     bool has_failed;  /* some check has failed, even a weighted or role check */
     bool is_drained;  /* an operator has drained one of the VIPs */
     bool is_drained_in_swarm;
@@ -54,7 +54,7 @@ struct group_fitness {
 };
 /* Returns the bitmask of the VIP and the other VIPs of its group. */
 uint64_t group_vips(const struct core *core, uint8_t vip);
-/* Does a role check apply to the VIP or to its group? */
+/* Is the VIP a pool address, or does a role check apply to it or to its group? */
 bool group_follows_role(const struct core *core, uint8_t vip);
 struct group_fitness group_fitness(const struct core *core, uint8_t vip);
 /* Like health_priority(), but returns the lowest priority in the VIP's group. */

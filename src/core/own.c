@@ -8,6 +8,7 @@
 #include "dissent.h"
 #include "health.h"
 #include "members.h"
+#include "tenancy.h"
 #include "timing.h"
 #include "voting.h"
 
@@ -175,6 +176,7 @@ static void compose_vip(struct core *core, uint8_t vip)
                             .released_to = successor(core, vip),
                             .kept = core->kept[vip].count,
                             .assigned = (uint8_t)core->arbiters[vip].assigned};
+    tenancy_compose(core, vip, &core->draft.vips[vip]);
 }
 
 void own_compose(struct core *core)
@@ -211,6 +213,8 @@ void own_compose(struct core *core)
 #define BYTES_VIP       28U
 #define BYTES_KEPT      3U
 #define BYTES_ASSIGNED  2U /* includes a preceding kept count of 0 */
+#define BYTES_SERVICE   7U /* includes a preceding kept count and assignment of 0 */
+#define BYTES_WAITING   5U
 #define BYTES_MISSING   16U
 #define BYTES_SWARM     7U /* array, availability and coverage, index */
 #define BYTES_EXCEPTION 9U
@@ -218,8 +222,19 @@ void own_compose(struct core *core)
 #define BYTES_NO_LINK   4U  /* placeholder when later fields follow */
 #define BYTES_BITS      (2U + 2U + TOKEN_BYTES) /* capabilities, hash chain anchor */
 #define BYTES_EPOCH     5U
-#define BYTES_CHECK     6U  /* includes a preceding epoch of 0 */
+#define BYTES_CHECK     6U /* includes a preceding epoch of 0 */
+#define BYTES_INVENTORY 7U /* includes a preceding epoch and check of 0 */
+#define BYTES_LATER     (1 + BYTES_LINK + BYTES_BITS + BYTES_EPOCH + BYTES_CHECK + BYTES_EXCEPTION)
 #define SHORT_LIST      15U /* the longest array with a one-byte header */
+
+/* BYTES_VIP assumes the longest form of each number. 32 services fit only because the usual
+ * values are shorter. */
+static uint32_t taken_by_service(const struct record_vip *entry)
+{
+    return BYTES_SERVICE + (entry->waiting_since != 0 ? BYTES_WAITING : 0) -
+           (entry->released_to == ID_NONE ? 4U : 0) - (entry->drained == 0 ? 1U : 0) -
+           (entry->priority <= INT8_MAX ? 1U : 0);
+}
 
 static uint32_t taken_by_vips(const struct record *draft)
 {
@@ -228,6 +243,7 @@ static uint32_t taken_by_vips(const struct record *draft)
         ret += draft->vips[vip].vip != ID_NONE ? BYTES_VIP : 0;
         ret += draft->vips[vip].kept > 0 ? BYTES_KEPT : 0;
         ret += draft->vips[vip].assigned != ASSIGNED_UNKNOWN ? BYTES_ASSIGNED : 0;
+        ret += draft->vips[vip].service != ID_NONE ? taken_by_service(&draft->vips[vip]) : 0;
     }
     return ret;
 }
@@ -245,16 +261,37 @@ static uint32_t taken_by(const struct record *draft)
            (draft->link.vip != ID_NONE ? BYTES_LINK : 0) +
            (draft->understands != 0 ? taken_by_understands(draft) : 0) +
            (draft->epoch != 0 ? BYTES_EPOCH : 0) +
-           (draft->failed_check != ID_NONE ? BYTES_CHECK : 0);
+           (draft->failed_check != ID_NONE ? BYTES_CHECK : 0) +
+           (draft->inventory != 0 ? BYTES_INVENTORY : 0);
+}
+
+/* The first pass omits waiting services, and the second incumbents. Peers take an entry without a
+ * service for the owner's, so a competing one must not look ready [SPEC R131]. */
+void own_trim_services(struct core *core)
+{
+    struct record *draft = &core->draft;
+    const uint32_t most = BYTES_RECORD - BYTES_LATER - BYTES_INVENTORY +
+                          (draft->link.vip != ID_NONE ? BYTES_LINK : 0);
+    for (unsigned i = 2U * draft->vip_count; i > 0 && taken_by(draft) > most; i--) {
+        const uint8_t vip = (uint8_t)((i - 1) % draft->vip_count);
+        struct record_vip *entry = &draft->vips[vip];
+        if (entry->waiting_since == 0 && i > draft->vip_count) {
+            continue;
+        }
+        if (tenancy_competes(entry, tenancy_owner(core, vip, 0))) {
+            entry->ready = VIP_READY_NO;
+        }
+        entry->service = ID_NONE;
+        entry->waiting_since = 0;
+    }
 }
 
 void own_trim_vips(struct record *draft)
 {
     /* The `assigned` fields are only informational, so they are dropped to make room for all later
      * fields. */
-    const uint32_t later =
-        1 + BYTES_LINK + BYTES_BITS + BYTES_EPOCH + BYTES_CHECK + BYTES_EXCEPTION;
-    for (uint8_t vip = draft->vip_count; vip > 0 && taken_by(draft) + later > BYTES_RECORD; vip--) {
+    for (uint8_t vip = draft->vip_count; vip > 0 && taken_by(draft) + BYTES_LATER > BYTES_RECORD;
+         vip--) {
         draft->vips[vip - 1].assigned = ASSIGNED_UNKNOWN;
     }
     for (uint8_t vip = draft->vip_count; vip > 0 && taken_by(draft) + 1 > BYTES_RECORD; vip--) {
@@ -281,6 +318,7 @@ void own_add_optional(struct core *core)
         draft->understands = RECORD_UNDERSTANDS_ALL;
         draft->epoch = fits(draft, BYTES_EPOCH) ? core->epoch : 0;
         draft->failed_check = fits(draft, BYTES_CHECK) ? health_failed_check(core) : ID_NONE;
+        draft->inventory = fits(draft, BYTES_INVENTORY) ? core->inventory : 0;
     }
 }
 

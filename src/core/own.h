@@ -21,11 +21,13 @@ void own_report_link(struct core *core, uint8_t vip);
 /* Returns when this node published record `seq`, on the clock of core->claim_now; 0 if unknown. */
 struct mono own_sent_at(const struct core *core, uint64_t seq);
 
+/* Drops services from core->draft until the optional fields fit. */
+void own_trim_services(struct core *core);
 /* Drops the `assigned` fields, then the counts of kept connections, until the record fits. */
 void own_trim_vips(struct record *draft);
 bool own_has_room_for_link(const struct record *draft);
-/* Adds the optional fields (capabilities, epoch, failed check) to core->draft, as far as they
- * fit. */
+/* Adds the optional fields (capabilities, epoch, failed check, inventory) to core->draft, as far as
+ * they fit. */
 void own_add_optional(struct core *core);
 uint16_t own_room_for_exceptions(const struct record *draft);
 

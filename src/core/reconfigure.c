@@ -11,6 +11,7 @@
 #include "own.h"
 #include "start.h"
 #include "swarm.h"
+#include "tenancy.h"
 #include "verify.h"
 #include "vip.h"
 #include "voting.h"
@@ -93,6 +94,7 @@ static void change_vips(struct core *core, const struct core_reload *reload)
     for (uint8_t vip = 0; vip < VIPS_MAX; vip++) {
         if ((reload->vips & BIT(vip)) != 0) {
             vip_init(core, vip);
+            core->tenancies[vip] = (struct tenancy){.incumbent = ID_NONE};
             core->leases[vip] = (struct lease){.promise = {.holder = ID_NONE}};
             core->record.vips[vip] = (struct record_vip){.vip = ID_NONE};
         } else {
@@ -159,7 +161,8 @@ static bool is_something_new(const struct core *core, const struct core_reload *
 static bool all_vips_are_held(const struct core *core)
 {
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
-        if (core->config.vips[vip].id != ID_NONE && election_holder(core, vip) == NODE_NONE) {
+        if (core->config.vips[vip].id != ID_NONE && !tenancy_is_unused(core, vip) &&
+            election_holder(core, vip) == NODE_NONE) {
             return false;
         }
     }

@@ -91,11 +91,13 @@ void sole_probed(struct core *core, uint8_t vip, uint8_t node)
     }
 }
 
+/* A pool address must not outlive its daemon, because nothing watches the container then [SPEC
+ * R134]. */
 static bool is_wanted(const struct core *core, uint8_t vip)
 {
     const struct arbiter *arbiter = &core->arbiters[vip];
     return arbiter->sole.is_sole && (arbiter->state == VIP_HOLDING || arbiter->adding) &&
-           !own_is_missed(core);
+           !core->config.vips[vip].is_pooled && !own_is_missed(core);
 }
 
 /* Must the deadline extension for a sole holder be turned on or off? An expired deadline is never
@@ -148,7 +150,8 @@ static bool was_sole(const struct core *core, uint8_t vip, uint8_t node)
     const struct member *member = &core->members[node];
     const struct record_vip *entry = members_entry(core, node, vip);
     uint64_t known_ns = mono_elapsed(member->heard, core->arbiters[vip].sole.ready_since);
-    return entry_has_vip(entry) && (member->record.understands & RECORD_SOLE) != 0 &&
+    return entry_has_vip(entry) && !core->config.vips[vip].is_pooled &&
+           (member->record.understands & RECORD_SOLE) != 0 &&
            (!member->hears_me || known_ns < 2 * timing_slow(core->config.interval_ns, core->size));
 }
 

@@ -309,6 +309,14 @@ struct verify {
     struct mono lost;
 };
 
+/* Which service a pool address belongs to [SPEC R131]. */
+struct tenancy {
+    struct tenants here;
+    struct mono ready_since; /* when the first local tenant became ready */
+    uint32_t incumbent;      /* id of the service that has the address, or ID_NONE */
+    bool is_used;            /* some live node reports a service */
+};
+
 /* A check of this node. */
 struct health {
     enum check_state state;
@@ -419,6 +427,8 @@ struct core {
     struct conflict conflicts[VIPS_MAX];
     struct verify verifies[VIPS_MAX];
     struct kept kept[VIPS_MAX];
+    struct tenancy tenancies[VIPS_MAX];
+    uint32_t inventory;     /* see record.inventory */
     uint64_t link_urgent;   /* bitmask of VIPs whose struct record_link must go out now */
     uint64_t link_first;    /* bitmask of VIPs whose struct record_link goes out next */
     uint8_t link_turn;      /* the VIP whose turn it is to be reported */

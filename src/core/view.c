@@ -8,6 +8,7 @@
 #include "own.h"
 #include "start.h"
 #include "swarm.h"
+#include "tenancy.h"
 #include "verify.h"
 #include "voting.h"
 
@@ -81,6 +82,31 @@ void core_view_vip(const struct core *core, uint8_t vip, struct mono now, struct
         ret->unverified |= result == VERIFIED_NO ? BIT(node) : 0;
     }
     ret->verified_ns = ret->verified != 0 ? 0 : verify_lost_ns(core, vip, now);
+}
+
+struct tenancy_view core_view_tenancy(const struct core *core, uint8_t vip)
+{
+    ASSERT(vip < core->config.vip_count);
+    return (struct tenancy_view){core->tenancies[vip].is_used, core->tenancies[vip].incumbent};
+}
+
+uint32_t core_view_owner(const struct core *core, uint8_t vip)
+{
+    ASSERT(vip < core->config.vip_count);
+    return tenancy_owner(core, vip, 0);
+}
+
+uint8_t core_view_holder(const struct core *core, uint8_t vip)
+{
+    ASSERT(vip < core->config.vip_count);
+    return election_holder(core, vip);
+}
+
+uint32_t core_member_inventory(const struct core *core, uint8_t node)
+{
+    ASSERT(node < NODES_MAX);
+    const struct member *member = &core->members[node];
+    return member->has_record && members_is_live(core, node) ? member->record.inventory : 0;
 }
 
 void core_view_node(const struct core *core, uint8_t node, struct mono now, struct node_view *ret)
@@ -164,6 +190,7 @@ struct standby_view core_view_standbys(const struct core *core, uint8_t vip)
     ASSERT(vip < core->config.vip_count);
     uint8_t holder = election_holder(core, vip);
     uint64_t others = members_live(core) & ~(holder == NODE_NONE ? 0 : BIT(holder));
+    const uint32_t owner = tenancy_owner(core, vip, 0);
     struct standby_view ret = {0};
     if (lease_is_needed(core, vip) && !electorate_is_majority(core, others)) {
         return ret;
@@ -175,7 +202,8 @@ struct standby_view core_view_standbys(const struct core *core, uint8_t vip)
             continue;
         }
         bool is_fit = election_tier(core, vip, node) == TIER_HEALTHY;
-        if (is_fit && group_best(core, vip, ~BIT(node)) == node) {
+        if (is_fit && group_best(core, vip, ~BIT(node)) == node &&
+            !tenancy_competes(entry, owner)) {
             ret.ready |= BIT(node);
         } else if (!is_fit || entry->state == VIP_FAULT || group_follows_role(core, vip)) {
             ret.excused |= BIT(node);

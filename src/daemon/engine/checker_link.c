@@ -53,6 +53,10 @@ static bool on_message(void *arg)
         link->handlers.service(link->handlers.arg, &report->service);
     } else if (report->type == IPC_CHECKER_HOOK) {
         link->handlers.hook(link->handlers.arg, &report->hook);
+    } else if (report->type == IPC_POOL_TENANTS) {
+        link->handlers.tenants(link->handlers.arg, &report->tenants);
+    } else if (report->type == IPC_POOL_MISTAKES) {
+        link->handlers.mistakes(link->handlers.arg, &report->mistakes);
     } else {
         link->handlers.swarm(link->handlers.arg, &report->swarm);
     }

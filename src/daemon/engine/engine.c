@@ -8,6 +8,7 @@
  *   driver            turns datagrams, timers and messages into events for the core
  *   engine_reload     applies a new configuration
  *   peering           connects discovery to the sockets, the parent and the log
+ *   pools             passes the containers' requests for addresses to the core and the peers
  *   orphan            shuts down after the keeper has died or stalled
  *   sideband          datagrams that bypass the core: parcels, key probes and last wills
  *   drain             drain and undrain requests
@@ -26,6 +27,9 @@
  *   facts             the reply to `vipgossip status`
  *   facts_vips        the VIPs in that reply
  *   facts_nodes       the nodes in that reply
+ *   facts_pools       the services of pool addresses in that reply
+ *   inventories       fetches the peers' tenants and label mistakes
+ *   inventory         their encoding
  *   events            the history for `vipgossip events`
  *   evidence          history that lets status explain silence, flapping and missing standbys
  *   hook_event        events for the hook
@@ -145,6 +149,7 @@ static void on_status(void *arg, struct pack *pack)
         .macs = engine->mac_notes,
         .evidence = &engine->evidence,
         .redundancy = &engine->redundancy,
+        .pools = &engine->pools,
         .causes = engine->causes,
         .deployment = engine->deployment,
         .discovery = engine->running ? &engine->members.discovery : NULL,
@@ -189,9 +194,9 @@ static int open_sources(struct engine *engine, const struct engine_descriptors *
                                                 .arg = engine};
     const struct parent_link_handlers parent = {reload_on_configuration, reload_on_failure,
                                                 peering_on_seeds, engine};
-    const struct checker_link_handlers checker = {driver_on_result,  driver_on_swarm,
-                                                  driver_on_service, reconcile_on_hook,
-                                                  on_checker_gone,   engine};
+    const struct checker_link_handlers checker = {
+        driver_on_result, driver_on_swarm,   driver_on_service, reconcile_on_hook,
+        pools_on_tenants, pools_on_mistakes, on_checker_gone,   engine};
     const struct control_source control = {.status = on_status,
                                            .events = on_events,
                                            .drain = drain_set,
@@ -201,6 +206,9 @@ static int open_sources(struct engine *engine, const struct engine_descriptors *
                                            .arg = engine};
     int error;
 
+    engine->pools.inventories.send = parcels_send;
+    engine->pools.inventories.arg = engine;
+    engine->pools.inventories.self = engine->core_config.self;
     engine->keeper.vip_count = engine->conf.vip_count;
     engine->keeper.address_count = engine->conf.address_count;
     engine->keeper.due_fd = descriptors->due;
@@ -283,6 +291,7 @@ static void on_second(struct engine *engine)
     reconcile_step(engine);
     bind_addresses(engine);
     peering_second(engine);
+    pools_second(engine);
     evidence_sample(&engine->evidence, &engine->wire, engine->core, clock_now());
     if (engine->running) {
         redundancy_sample(&engine->redundancy, &engine->conf, &engine->members.discovery,
@@ -310,6 +319,7 @@ static void on_prepare(uv_prepare_t *prepare)
     reload_step(engine);
     next = peering_step(engine);
     peering_step_name(engine);
+    next = mono_min(next, pools_step(engine));
     next = mono_min(next, driver_deadline(engine));
     next = mono_min(next, connections_link_deadline(&engine->connections));
     clock_timer_set(&engine->timer, mono_min(next, mono_add(engine->second_due, SECOND_SLACK_NS)));
@@ -425,6 +435,7 @@ int engine_run(const struct ipc_setup *setup, const struct engine_descriptors *d
     }
     wire_wipe(&engine->wire);
     keyring_wipe(&engine->parent.keyring);
+    inventories_free(&engine->pools.inventories);
     free(engine->core);
     free(engine);
     return exit_code;

@@ -197,6 +197,7 @@ static void switch_over(struct engine *engine)
     change_checks(engine);
     engine->conf = setup->conf;
     switch_core(engine);
+    pools_reconfigure(engine, next->change.vips);
     udp_reconfigure(&engine->udp, setup->self);
     log_set_level(setup->verbose != 0 ? LOG_LEVEL_DEBUG : (enum log_level)setup->conf.log_level);
     will_deposit(engine, next->of_members != 0 ? next->change.nodes : UINT64_MAX);

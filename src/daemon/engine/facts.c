@@ -325,6 +325,7 @@ void facts_pack(const struct facts *facts, struct pack *pack)
     pack_join(facts->discovery, facts->conf, pack);
     pack_checks(facts, pack);
     pack_key_bool(pack, "checker_lost", facts->checker_lost);
+    facts_pack_mistakes(facts, pack);
     pack_swarm(facts, pack);
     pack_redundancy(facts->redundancy, conf, facts->now, pack);
     pack_drain(facts, pack);

@@ -253,7 +253,12 @@ static void pack_vip(const struct facts *facts, uint8_t index, struct pack *pack
     pack_key_text(pack, "name", vip->name);
     pack_key_addresses(pack, &conf->addresses[vip->address_first], vip->address_count, true);
     pack_interface(facts, index, pack);
-    pack_service(facts, index, pack);
+    if (vip->pool != 0) {
+        facts_pack_pool(facts, index, pack);
+    } else {
+        pack_key_nil(pack, "pool");
+        pack_service(facts, index, pack);
+    }
     pack_routes(facts, vip, pack);
     pack_assignment(&facts->assignments[index], &view, pack);
     pack_mac(facts, index, pack);

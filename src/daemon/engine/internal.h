@@ -97,6 +97,7 @@ struct engine {
     struct evidence evidence;
     struct redundancy redundancy;
     struct absences absences;
+    struct pools pools;
     struct cause causes[CONF_VIPS_MAX]; /* the cause of each VIP's current state */
     uint8_t deployment;                 /* enum ipc_deployment */
     struct {
@@ -216,6 +217,18 @@ const char *peering_forget(void *arg, const char *name);
  * Call after peering_step(). */
 void peering_step_name(struct engine *engine);
 
+/* --- pools.c --- */
+
+void pools_on_tenants(void *arg, const struct ipc_tenants *tenants);
+void pools_on_mistakes(void *arg, const struct ipc_mistakes *mistakes);
+/* Notices when the checker no longer watches the containers. Call every second. */
+void pools_second(struct engine *engine);
+/* Forgets the tenants of the slots in `vips`, after a reload has changed them. */
+void pools_reconfigure(struct engine *engine, uint64_t vips);
+/* Acts on all changes since the last call, and returns the next deadline. Call before the loop
+ * waits. */
+struct mono pools_step(struct engine *engine);
+
 /* --- orphan.c --- */
 
 /* Starts the shutdown after the keeper is lost. The node keeps reporting itself as the holder until
@@ -232,8 +245,11 @@ void orphan_step(struct engine *engine, struct mono now);
 /* Opens the link to the conns process on `fd`. Returns 0 or -errno. */
 int parcels_open(struct engine *engine, int fd);
 
-/* Forwards a parcel, a message from a peer's conns process, to the local one. Returns false if the
- * datagram is not a parcel. */
+/* Sends a parcel, unless the peer's incarnation is unknown. Implements inventories.send. */
+void parcels_send(void *arg, uint8_t peer, const uint8_t *message, size_t length);
+
+/* Passes a parcel to the inventories or to the conns process. Returns false if the datagram is not
+ * a parcel. */
 bool parcels_receive(struct engine *engine, const uint8_t *bytes, size_t length);
 
 /* Requests the deferred address removals that are due. Call before the loop waits. */
@@ -296,6 +312,10 @@ void report_change(struct engine *engine, const struct change *change);
 
 /* Calls the hook for nodes that were lost or have returned. Call every second. */
 void report_absences(struct engine *engine);
+
+/* Reports that a pool address goes to another service or ports. An `id` of 0 means no service. */
+void report_tenant(struct engine *engine, uint8_t vip, const struct ipc_tenant *from,
+                   const struct ipc_tenant *to);
 
 void report_forgotten(struct engine *engine, const char *node, const char *why);
 

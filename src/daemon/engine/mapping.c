@@ -55,6 +55,7 @@ static void map_vip(const struct conf *conf, uint8_t self, uint8_t index, struct
                                                        : FAIL_OPEN_NO;
     ret->preempt = vip->preempt;
     ret->routed = conf_is_routed(vip->interface);
+    ret->is_pooled = vip->pool != 0;
     ret->holder_wins_tie = !vip->preempt_equal;
     ret->preempt_delay_ns = vip->preempt_delay_ns;
     ret->lease_ns = vip->lease_ns;

@@ -8,6 +8,16 @@
 #include "engine/mapping.h"
 #include "log/log.h"
 
+/* Returns the service for which this node holds a pool address, or else the one that last had it.
+ * Returns "" for any other VIP. */
+static const char *service_of(const struct engine *engine, uint8_t vip, bool holds)
+{
+    const struct pool_address *address = &engine->pools.addresses[vip];
+
+    return holds && address->reported.count > 0 ? address->reported.tenants[0].service
+                                                : address->served;
+}
+
 /* Calls the hook. `detail` is appended to the reason. */
 static void call_hook(struct engine *engine, const struct change *change, const char *why,
                       const char *detail)
@@ -39,6 +49,10 @@ static void call_hook(struct engine *engine, const struct change *change, const 
     if (news == NULL) {
         return;
     }
+    if (change->type != CHANGE_CHECK) {
+        ipc_text_set(news->service, sizeof news->service,
+                     service_of(engine, change->vip, view.state == VIP_HOLDING));
+    }
     if (news->event == IPC_NEWS_HOLDING) {
         assignment_begin(&engine->assignments[change->vip],
                          assignment_subject(&engine->conf, &engine->core_config, change->vip),
@@ -61,8 +75,10 @@ static uint8_t vip_for_node_event(const struct engine *engine, struct vip_view *
     for (uint64_t left = conf_vips(&engine->conf); left != 0; left &= left - 1) {
         const uint8_t vip = (uint8_t)__builtin_ctzll(left);
         const struct vip_view view = engine_vip(engine, vip);
-        const uint64_t rank =
-            (uint64_t)(view.holders == 0) << 32 | engine->core_config.vips[vip].id;
+        const bool is_free =
+            engine->conf.vips[vip].pool != 0 && !core_view_tenancy(engine->core, vip).is_used;
+        const uint64_t rank = (uint64_t)(view.holders == 0) << 33 | (uint64_t)is_free << 32 |
+                              engine->core_config.vips[vip].id;
         if (rank < best_rank) {
             best = vip;
             best_rank = rank;
@@ -218,6 +234,9 @@ static struct cause find_cause(struct engine *engine, const struct change *chang
 
     move.from_record = engine_node(engine, move.from).record;
     move.to_record = engine_node(engine, move.to).record;
+    move.service = change->type == CHANGE_VIP || change->type == CHANGE_HOLDER
+                       ? service_of(engine, change->vip, false)
+                       : "";
     cause = cause_find(&engine->conf, change, &move);
     if ((change->type == CHANGE_VIP || change->type == CHANGE_HOLDER) &&
         engine_vip(engine, change->vip).reason == change->reason) {
@@ -272,6 +291,48 @@ void report_daemon(struct engine *engine, enum reason reason, const char *text)
                                          .reason = text,
                                          .reason_code = reason_code(reason)};
 
+    save_fields(engine, &fields);
+}
+
+/* Lists a tenant's ports, such as "443, 53/udp", cut to fit. */
+static void describe_ports(const struct ipc_tenant *tenant, char text[static TEXT_MAX / 2])
+{
+    char port[INVENTORY_PORT_TEXT];
+
+    text[0] = '\0';
+    for (unsigned i = 0; i < tenant->port_count; i++) {
+        const size_t used = strlen(text);
+
+        (void)snprintf(text + used, TEXT_MAX / 2 - used, "%s%s", i > 0 ? ", " : "",
+                       inventory_port_text(&tenant->ports[i], port));
+    }
+}
+
+void report_tenant(struct engine *engine, uint8_t vip, const struct ipc_tenant *from,
+                   const struct ipc_tenant *to)
+{
+    char reason[TEXT_MAX];
+    char ports[TEXT_MAX / 2];
+    const struct events_fields fields = {.kind = "service",
+                                         .vip = engine->conf.vips[vip].name,
+                                         .from = from->id != ID_NONE ? from->service : NULL,
+                                         .to = to->id != ID_NONE ? to->service : NULL,
+                                         .reason = reason,
+                                         .reason_code = to->id != ID_NONE ? "address_assigned"
+                                                                          : "address_free",
+                                         .detail = to->port_count > 0 ? ports : NULL};
+
+    describe_ports(to, ports);
+    if (to->id == ID_NONE) {
+        (void)snprintf(reason, sizeof reason, "%s is free again", fields.vip);
+    } else {
+        (void)snprintf(reason, sizeof reason, "%s goes to service %s%s%s", fields.vip, to->service,
+                       to->port_count > 1   ? ", ports "
+                       : to->port_count > 0 ? ", port "
+                                            : "",
+                       ports);
+    }
+    log_notice("%s", reason);
     save_fields(engine, &fields);
 }
 

@@ -20,15 +20,20 @@ static void on_report(void *arg, struct event *event)
     }
 }
 
-static void on_parcel(void *arg, const struct ipc_keep_parcel *parcel)
+void parcels_send(void *arg, uint8_t peer, const uint8_t *message, size_t length)
 {
     struct engine *engine = arg;
-    const struct wire_parcel contents = {parcel->node, {parcel->bytes, parcel->length}};
+    const struct wire_parcel contents = {peer, {message, length}};
     struct datagram datagram;
 
     if (engine->running && wire_seal_parcel(&engine->wire, engine->core, &contents, &datagram)) {
-        (void)udp_send(&engine->udp, parcel->node, &datagram);
+        (void)udp_send(&engine->udp, peer, &datagram);
     }
+}
+
+static void on_parcel(void *arg, const struct ipc_keep_parcel *parcel)
+{
+    parcels_send(arg, parcel->node, parcel->bytes, parcel->length);
 }
 
 static void on_invalid(void *arg)
@@ -58,7 +63,9 @@ bool parcels_receive(struct engine *engine, const uint8_t *bytes, size_t length)
     }
     if (engine->running &&
         wire_open_parcel(&engine->wire, engine->core, datagram, &opened) == DROP_NONE &&
-        opened.contents.length <= sizeof parcel.bytes) {
+        opened.contents.length <= sizeof parcel.bytes &&
+        !inventories_receive(&engine->pools.inventories, opened.peer, opened.contents.bytes,
+                             opened.contents.length)) {
         parcel.type = IPC_KEEP_PARCEL;
         parcel.node = opened.peer;
         parcel.unused = 0;

@@ -235,6 +235,15 @@ __attribute__((format(printf, 3, 4))) static void say(struct cause *cause, enum 
     va_end(arguments);
 }
 
+/* Did a pool address leave its holder for lack of a container? An unhealthy container is known only
+ * to that node; to the others, the node is just not ready. */
+static bool lacks_container(const struct cause *cause, const struct record_vip *former,
+                            const struct record_vip *next)
+{
+    return cause->reported == REASON_ROLE_LOST || former->service == ID_NONE ||
+           (next != NULL && next->service != ID_NONE && next->service != former->service);
+}
+
 /* Explains why a VIP moved away from a live node, using that node's record. Leaves `cause`
  * unchanged if the record gives no reason. */
 static void explain_switchover(const struct conf *conf, uint8_t vip, const struct cause_move *move,
@@ -252,6 +261,10 @@ static void explain_switchover(const struct conf *conf, uint8_t vip, const struc
         say(cause, REASON_HOLDER_LEFT, "%s shut down cleanly", name);
     } else if (record == NULL || former == NULL) {
         return;
+    } else if (conf->vips[vip].pool != 0 && !(has_check && check->role) &&
+               lacks_container(cause, former, next)) {
+        say(cause, REASON_NO_CONTAINER, "no container%s%s is ready on %s",
+            move->service[0] != '\0' ? " of service " : "", move->service, name);
     } else if (has_check && check->role) {
         say(cause, REASON_ROLE_LOST, "role check %s no longer passes on %s", check->name, name);
     } else if ((record->flags & RECORD_DRAINED) != 0 || former->drained != 0) {

@@ -6,12 +6,12 @@
 /* Array lengths. Later versions may append more elements [SPEC F6]. */
 #define RECORD_ELEMENTS  9
 #define UNHEARD_ELEMENTS (1 + RELAYS_MAX)
-#define VIP_ELEMENTS     7 /* required elements; kept and assigned are optional */
-#define VIP_APPENDED     2
+#define VIP_ELEMENTS     7 /* required elements */
+#define VIP_APPENDED     4 /* optional: kept, assigned, service, waiting_since */
 #define SWARM_ELEMENTS   3
 #define LINK_ELEMENTS    3 /* required elements; verifies, misses and other are optional */
 #define LINK_APPENDED    3
-#define APPENDED         6 /* optional: swarm, link, understands, anchor, epoch, failed_check */
+#define APPENDED         7 /* optional: from swarm to inventory */
 
 /* One byte holds a VIP's state, readiness, mode, health and drain, so 32 VIPs fit [SPEC F4]. */
 #define READY_SHIFT  3U
@@ -52,8 +52,10 @@ static bool has_anchor(const struct record *record)
 /* Counts the optional elements up to the last one that is set [SPEC F6]. */
 static unsigned appended(const struct record *record)
 {
-    if (record->failed_check != ID_NONE)
+    if (record->inventory != 0)
         return APPENDED;
+    if (record->failed_check != ID_NONE)
+        return 6;
     if (record->epoch != 0)
         return 5;
     if (has_anchor(record))
@@ -84,13 +86,23 @@ static int encode_unheard(msgpack_packer *packer, const struct record_unheard *u
     return failed;
 }
 
+/* Counts the VIP's optional elements up to the last one that is set [SPEC F4]. */
+static unsigned appended_to_vip(const struct record_vip *vip)
+{
+    if (vip->waiting_since != 0)
+        return VIP_APPENDED;
+    if (vip->service != ID_NONE)
+        return 3;
+    return vip->assigned != ASSIGNED_UNKNOWN ? 2 : vip->kept > 0 ? 1 : 0;
+}
+
 static int encode_vip(msgpack_packer *packer, const struct record_vip *vip)
 {
     uint8_t conduct =
         (uint8_t)((unsigned)vip->state | (unsigned)vip->ready << READY_SHIFT |
                   (unsigned)vip->mode << MODE_SHIFT | (unsigned)vip->unhealthy << HEALTH_SHIFT |
                   (unsigned)vip->drained << DRAIN_SHIFT);
-    unsigned appended = vip->assigned != ASSIGNED_UNKNOWN ? 2 : vip->kept > 0 ? 1 : 0;
+    unsigned appended = appended_to_vip(vip);
     int failed = msgpack_pack_array(packer, VIP_ELEMENTS + appended);
     failed |= msgpack_pack_uint32(packer, vip->vip);
     failed |= msgpack_pack_uint32(packer, vip->addresses);
@@ -103,6 +115,10 @@ static int encode_vip(msgpack_packer *packer, const struct record_vip *vip)
         failed |= msgpack_pack_uint16(packer, vip->kept);
     if (appended > 1)
         failed |= msgpack_pack_uint32(packer, vip->assigned);
+    if (appended > 2)
+        failed |= msgpack_pack_uint32(packer, vip->service);
+    if (appended > 3)
+        failed |= msgpack_pack_uint32(packer, vip->waiting_since);
     return failed;
 }
 
@@ -172,6 +188,8 @@ bool record_encode(const struct record *record, struct buffer *buffer)
         failed |= msgpack_pack_uint32(&packer, record->epoch);
     if (appended(record) > 5)
         failed |= msgpack_pack_uint32(&packer, record->failed_check);
+    if (appended(record) > 6)
+        failed |= msgpack_pack_uint32(&packer, record->inventory);
     return failed == 0;
 }
 
@@ -206,6 +224,8 @@ static void decode_vip(struct cursor *cursor, struct record_vip *ret)
     ret->assigned = ASSIGNED_UNKNOWN;
     if (elements > VIP_ELEMENTS + 1)
         ret->assigned = (uint8_t)cursor_uint(cursor, (struct cursor_range){0, ASSIGNED_COUNT - 1});
+    ret->service = elements > VIP_ELEMENTS + 2 ? (uint32_t)cursor_uint(cursor, any_id) : ID_NONE;
+    ret->waiting_since = elements > VIP_ELEMENTS + 3 ? (uint32_t)cursor_uint(cursor, any_u32) : 0;
     if (ret->state >= VIP_STATE_COUNT || ret->ready >= VIP_READY_COUNT)
         cursor->failed = true;
     if (elements > VIP_ELEMENTS + VIP_APPENDED)
@@ -301,6 +321,7 @@ bool record_decode(const uint8_t *bytes, size_t length, struct record *ret)
     ret->epoch = elements > RECORD_ELEMENTS + 4 ? (uint32_t)cursor_uint(&cursor, any_u32) : 0;
     ret->failed_check =
         elements > RECORD_ELEMENTS + 5 ? (uint32_t)cursor_uint(&cursor, any_u32) : ID_NONE;
+    ret->inventory = elements > RECORD_ELEMENTS + 6 ? (uint32_t)cursor_uint(&cursor, any_u32) : 0;
     if (elements > RECORD_ELEMENTS + APPENDED)
         cursor_skip(&cursor, elements - RECORD_ELEMENTS - APPENDED);
     return cursor_is_done(&cursor) && vips_differ(ret);

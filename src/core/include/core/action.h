@@ -82,6 +82,7 @@ enum action_type {
     X(RETRY, "retry", "retrying after a fault")                                                    \
     X(UNHEALTHY, "unhealthy", "this node is unhealthy")                                            \
     X(ROLE_LOST, "role_lost", "a role check does not pass on this node")                           \
+    X(NO_CONTAINER, "no_container", "no container that requests the address is ready")             \
     X(HOLDER_NOT_READY, "holder_not_ready", "the holder can no longer hold the VIP")               \
     X(HOLDER_UNHEALTHY, "holder_unhealthy", "the holder is unhealthy")                             \
     X(HOLDER_DRAINED, "holder_drained", "the holder is drained")                                   \

@@ -33,6 +33,7 @@ struct core_vip {
     bool holder_wins_tie; /* the holder keeps the VIP if priorities are equal */
     bool routed;          /* reached by a route; the newest holder wins [SPEC E1] */
     bool shortens_lease;  /* the holder may request less than lease_ns [SPEC R140] */
+    bool is_pooled;       /* held only where a container requests it [SPEC R130] */
     uint64_t preempt_delay_ns;
     uint64_t lease_ns;
     uint64_t least_ns; /* add an address only with this much lease left; 0: no limit */
@@ -149,6 +150,8 @@ void core_will(const struct core *core, struct record *ret);
 uint64_t core_member_incarnation(const struct core *core, uint8_t node);
 /* Returns the sequence number of the node's newest record, or 0. */
 uint64_t core_member_seq(const struct core *core, uint8_t node);
+/* Returns the version of a live peer's inventory, or 0 if it has none [SPEC R136]. */
+uint32_t core_member_inventory(const struct core *core, uint8_t node);
 /* Returns true if the incarnation has ended. Its datagrams are then dropped [SPEC D4]. */
 bool core_incarnation_is_dead(const struct core *core, uint8_t node, uint64_t incarnation);
 /* Returns true if the core is waiting for this response to a challenge. Unexpected responses are

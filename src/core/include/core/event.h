@@ -27,6 +27,7 @@ enum event_type {
     EVENT_DRAIN,       /* the set of drained VIPs has changed */
     EVENT_CHECK,       /* a check of this node has a result */
     EVENT_SWARM,       /* a swarm report from the local Docker engine */
+    EVENT_TENANTS,     /* the containers that request pool addresses have changed */
     EVENT_DISCOVERY,   /* discovery now allows or forbids claims */
     EVENT_RETIRE,      /* release VIPs that a reload is about to remove [SPEC R47] */
     EVENT_ASSIGNED,    /* the result of the hook that assigns a held VIP [SPEC E3] */
@@ -74,6 +75,14 @@ struct swarm_report {
     uint32_t index; /* position in the swarm's Raft log */
     uint16_t count;
     uint64_t exceptions[SWARM_EXCEPTIONS_MAX]; /* all inactive nodes, ascending */
+};
+
+/* The services whose containers on this node request one pool address [SPEC R130]. */
+struct tenants {
+    uint8_t count;
+    bool is_ready;                  /* the first service can serve clients */
+    uint32_t created_s;             /* Unix time of the first service's oldest container */
+    uint32_t services[TENANTS_MAX]; /* ids, never ID_NONE */
 };
 
 struct event {
@@ -146,6 +155,10 @@ struct event {
             uint8_t check;                     /* index of the check that queried Docker */
             const struct swarm_report *report; /* owned by the caller */
         } swarm;
+        struct {
+            const struct tenants *vips; /* per VIP; owned by the caller */
+            uint32_t inventory;         /* the version to publish [SPEC R136] */
+        } tenants;
         struct {
             bool waits;  /* discovery is waiting for replies: claim nothing */
             bool barred; /* the cluster refuses this node: hold nothing */

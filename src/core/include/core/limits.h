@@ -8,6 +8,7 @@
 #define NODES_MAX              64 /* a set of nodes is a uint64_t */
 #define VIPS_MAX               32
 #define CHECKS_MAX             32
+#define TENANTS_MAX            4  /* services on one node that request one pool address */
 #define UNHEARD_MAX            16 /* nodes that one record lists as not heard directly [SPEC R14] */
 #define UNHEARD_REST           4  /* entries of that list reserved for nodes that are not alive */
 #define RELAYS_MAX             2

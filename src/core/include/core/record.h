@@ -87,16 +87,18 @@ struct record_vip {
     uint32_t vip;       /* name_id() of the VIP; ID_NONE marks an empty local slot */
     uint32_t addresses; /* hash of the addresses, to detect differing configurations */
     uint32_t lease_ms;
-    uint32_t elects;      /* id of the node that the author elects, or ID_NONE */
-    uint32_t released_to; /* id of the last successor (own id if none), or ID_NONE */
-    uint8_t mode;         /* enum vip_mode */
-    uint8_t ready;        /* enum vip_ready */
-    uint8_t state;        /* enum vip_state */
-    uint8_t priority;     /* effective priority, including check weights; 1..255 */
-    uint8_t unhealthy;    /* 1 if a check specific to this VIP fails */
-    uint8_t drained;      /* 1 if the author is drained for this VIP */
-    uint16_t kept;        /* connections that the author serves as a former holder */
-    uint32_t assigned;    /* enum assigned; 32 bits wide to avoid padding */
+    uint32_t elects;        /* id of the node that the author elects, or ID_NONE */
+    uint32_t released_to;   /* id of the last successor (own id if none), or ID_NONE */
+    uint8_t mode;           /* enum vip_mode */
+    uint8_t ready;          /* enum vip_ready */
+    uint8_t state;          /* enum vip_state */
+    uint8_t priority;       /* effective priority, including check weights; 1..255 */
+    uint8_t unhealthy;      /* 1 if a check specific to this VIP fails */
+    uint8_t drained;        /* 1 if the author is drained for this VIP */
+    uint16_t kept;          /* connections that the author serves as a former holder */
+    uint32_t assigned;      /* enum assigned; 32 bits wide to avoid padding */
+    uint32_t service;       /* pool address: id of the author's tenant, or ID_NONE [SPEC R131] */
+    uint32_t waiting_since; /* Unix time of its oldest container; 0: it has the address */
 };
 
 /* A node that the author does not hear directly, and the relays that should forward its records. */
@@ -174,6 +176,7 @@ struct record {
     uint8_t anchor[TOKEN_BYTES]; /* end of the hash chain for renewals; zero: not renewable */
     uint32_t epoch;              /* highest epoch known to the author [SPEC E1]; 0: none */
     uint32_t failed_check;       /* id of the most recent failing check, or ID_NONE; for display */
+    uint32_t inventory;          /* version of the author's inventory [SPEC R136]; 0: it is empty */
 };
 
 #endif

@@ -59,6 +59,12 @@ struct standby_view {
     uint64_t excused; /* not ready, for a known reason: health, drain, fault or role */
 };
 
+/* The service that a pool address belongs to. */
+struct tenancy_view {
+    bool is_used;       /* some live node reports a service */
+    uint32_t incumbent; /* id of the service that has the address, or ID_NONE */
+};
+
 struct node_view {
     enum member_state state;
     uint64_t incarnation;
@@ -93,6 +99,11 @@ struct core_counters {
 
 void core_view_vip(const struct core *core, uint8_t vip, struct mono now, struct vip_view *ret);
 struct standby_view core_view_standbys(const struct core *core, uint8_t vip);
+struct tenancy_view core_view_tenancy(const struct core *core, uint8_t vip);
+/* Returns the id of the service that has a pool address or is about to get it, or ID_NONE. */
+uint32_t core_view_owner(const struct core *core, uint8_t vip);
+/* Returns vip_view.holder. */
+uint8_t core_view_holder(const struct core *core, uint8_t vip);
 void core_view_node(const struct core *core, uint8_t node, struct mono now, struct node_view *ret);
 void core_view_check(const struct core *core, uint8_t check, struct mono now,
                      struct check_view *ret);

@@ -13,6 +13,7 @@
 #include "engine/checker_link.h"
 #include "engine/evidence.h"
 #include "engine/pack.h"
+#include "engine/pools.h"
 #include "engine/text.h"
 #include "engine/udp.h"
 #include "ipc/ipc.h"
@@ -38,6 +39,7 @@ struct facts {
     const struct mac_note *macs;          /* per VIP */
     const struct evidence *evidence;
     const struct redundancy *redundancy;
+    const struct pools *pools;
     const struct cause *causes;        /* per VIP */
     uint8_t deployment;                /* enum ipc_deployment */
     const struct discovery *discovery; /* NULL until the core runs */
@@ -69,6 +71,9 @@ void facts_pack(const struct facts *facts, struct pack *pack);
 
 void facts_pack_vips(const struct facts *facts, struct pack *pack);
 void facts_pack_nodes(const struct facts *facts, struct pack *pack);
+/* Packs the keys that only a pool address has, and its "service". */
+void facts_pack_pool(const struct facts *facts, uint8_t vip, struct pack *pack);
+void facts_pack_mistakes(const struct facts *facts, struct pack *pack);
 /* Packs the names of a set of VIPs, in configuration order. */
 void facts_pack_vip_names(const struct facts *facts, struct pack *pack, const char *key,
                           uint32_t vips);

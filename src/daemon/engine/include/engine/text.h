@@ -54,6 +54,7 @@ struct cause_move {
     uint8_t to;
     const struct record *from_record;
     const struct record *to_record;
+    const char *service; /* the service that last had a pool address, or "" */
 };
 
 /* Returns the nodes between which a change moves the VIP. The caller fills in the records. */

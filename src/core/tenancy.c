@@ -1,0 +1,164 @@
+// SPDX-License-Identifier: MIT
+/*
+ * tenancy: decides which service a pool address belongs to [SPEC R130..R134]. A tenant is a service
+ * whose containers on a node request the address. The incumbent is the service for which the
+ * address was last taken, and it stays so while it is a tenant of any live node.
+ *
+ * Each node names one of its tenants in its record, and says whether that is the incumbent. The
+ * election follows from the records as usual, so competing services cannot cause two holders.
+ */
+#include "tenancy.h"
+
+#include "members.h"
+
+/* Replicas often become ready together. This long after its own did, a node has heard of theirs. */
+#define SETTLE_NS (50 * NS_PER_MS)
+
+static bool is_pooled(const struct core *core, uint8_t vip)
+{
+    return core->config.vips[vip].is_pooled;
+}
+
+static bool has_tenant(const struct tenants *tenants, uint32_t service)
+{
+    for (uint8_t i = 0; i < tenants->count; i++) {
+        if (tenants->services[i] == service) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void tenancy_take(struct core *core, const struct event *event)
+{
+    core->inventory = event->tenants.inventory;
+    for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
+        const struct tenants *tenants = &event->tenants.vips[vip];
+        struct tenancy *tenancy = &core->tenancies[vip];
+        ASSERT(tenants->count <= TENANTS_MAX && (tenants->count > 0 || !tenants->is_ready));
+        if (!tenancy->here.is_ready || tenancy->here.services[0] != tenants->services[0]) {
+            tenancy->ready_since = core->now;
+        }
+        tenancy->here = *tenants;
+    }
+}
+
+static bool is_incumbent(const struct record_vip *entry)
+{
+    return entry->waiting_since == 0;
+}
+
+/* Does the service of `a` rank before that of `b`? Two incumbents remain after a partition. */
+static bool precedes(const struct record_vip *a, const struct record_vip *b)
+{
+    if (a->waiting_since != b->waiting_since) {
+        return a->waiting_since < b->waiting_since;
+    }
+    if (is_incumbent(a) && (a->state == VIP_HOLDING) != (b->state == VIP_HOLDING)) {
+        return a->state == VIP_HOLDING;
+    }
+    return a->service < b->service;
+}
+
+/* Returns the entry of the service that ranks first, or NULL. A waiting service counts only where
+ * it could take the address. */
+static const struct record_vip *first_entry(const struct core *core, uint8_t vip, uint64_t excluded)
+{
+    const struct record_vip *first = NULL;
+    for (uint8_t node = 0; node < core->config.node_count; node++) {
+        const struct record_vip *entry = members_entry(core, node, vip);
+        if (entry == NULL || entry->service == ID_NONE || !members_is_live(core, node) ||
+            members_receiving(core, BIT(node) & ~excluded) == 0) {
+            continue;
+        }
+        if ((is_incumbent(entry) || entry->ready != VIP_READY_NO) &&
+            (first == NULL || precedes(entry, first))) {
+            first = entry;
+        }
+    }
+    return first;
+}
+
+uint32_t tenancy_owner(const struct core *core, uint8_t vip, uint64_t excluded)
+{
+    const struct record_vip *first = is_pooled(core, vip) ? first_entry(core, vip, excluded) : NULL;
+    return first != NULL ? first->service : ID_NONE;
+}
+
+bool tenancy_competes(const struct record_vip *entry, uint32_t owner)
+{
+    return entry->service != ID_NONE && owner != ID_NONE && entry->service != owner;
+}
+
+void tenancy_compose(const struct core *core, uint8_t vip, struct record_vip *entry)
+{
+    const struct tenancy *tenancy = &core->tenancies[vip];
+    entry->service = ID_NONE;
+    entry->waiting_since = 0;
+    if (!is_pooled(core, vip)) {
+        return;
+    }
+    if (has_tenant(&tenancy->here, tenancy->incumbent)) {
+        entry->service = tenancy->incumbent;
+    } else if (tenancy->here.is_ready) {
+        entry->service = tenancy->here.services[0];
+        entry->waiting_since = tenancy->here.created_s > 0 ? tenancy->here.created_s : 1;
+    }
+}
+
+static void step_vip(struct core *core, uint8_t vip)
+{
+    const struct arbiter *arbiter = &core->arbiters[vip];
+    struct tenancy *tenancy = &core->tenancies[vip];
+    struct record_vip *own = &core->draft.vips[vip];
+    const bool holds = arbiter->state == VIP_HOLDING || arbiter->adding;
+
+    if (holds && has_tenant(&tenancy->here, tenancy->incumbent)) {
+        return; /* a second holder is resolved as any split brain is */
+    }
+    tenancy_compose(core, vip, own);
+    const struct record_vip *first = first_entry(core, vip, 0);
+    const bool has_address =
+        first != NULL && (is_incumbent(first) || (holds && first->service == own->service));
+    tenancy->incumbent = has_address ? first->service : ID_NONE;
+    tenancy->is_used = first != NULL || tenancy->here.is_ready;
+}
+
+void tenancy_step(struct core *core)
+{
+    for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
+        if (is_pooled(core, vip)) {
+            step_vip(core, vip);
+        }
+    }
+}
+
+bool tenancy_lacks_container(const struct core *core, uint8_t vip)
+{
+    const struct tenancy *tenancy = &core->tenancies[vip];
+    return is_pooled(core, vip) &&
+           (!tenancy->here.is_ready || (tenancy->here.services[0] != tenancy->incumbent &&
+                                        has_tenant(&tenancy->here, tenancy->incumbent)));
+}
+
+bool tenancy_is_lost(const struct core *core, uint8_t vip)
+{
+    const struct tenancy *tenancy = &core->tenancies[vip];
+    return is_pooled(core, vip) &&
+           (!tenancy->here.is_ready || tenancy->here.services[0] != tenancy->incumbent);
+}
+
+bool tenancy_is_unused(const struct core *core, uint8_t vip)
+{
+    return is_pooled(core, vip) && !core->tenancies[vip].is_used;
+}
+
+/* Nothing watches an unused address, so any host may have taken it meanwhile. */
+bool tenancy_needs_probe(const struct core *core, uint8_t vip)
+{
+    const struct arbiter *arbiter = &core->arbiters[vip];
+    return is_pooled(core, vip) &&
+           (arbiter->holder == NODE_NONE ||
+            (arbiter->reason == REASON_VACANT &&
+             mono_elapsed(core->now, core->tenancies[vip].ready_since) < SETTLE_NS));
+}

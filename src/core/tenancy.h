@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: MIT
+#ifndef CORE_TENANCY_H
+#define CORE_TENANCY_H
+
+#include "state.h"
+
+/* Stores the local tenants of all VIPs, from EVENT_TENANTS. */
+void tenancy_take(struct core *core, const struct event *event);
+/* Updates which service has each address. Call before the election. */
+void tenancy_step(struct core *core);
+/* Fills in the VIP's service in this node's record. */
+void tenancy_compose(const struct core *core, uint8_t vip, struct record_vip *entry);
+
+/* Returns the service whose nodes may hold the VIP, ignoring the nodes in `excluded`. Returns
+ * ID_NONE for a VIP that is unused or in no pool. */
+uint32_t tenancy_owner(const struct core *core, uint8_t vip, uint64_t excluded);
+/* Does the entry name a service other than `owner`? */
+bool tenancy_competes(const struct record_vip *entry, uint32_t owner);
+/* Is this a pool address for which this node has no ready container to serve? */
+bool tenancy_lacks_container(const struct core *core, uint8_t vip);
+/* Is this a pool address that the holder, this node, must release at once? */
+bool tenancy_is_lost(const struct core *core, uint8_t vip);
+/* Is this a pool address for which no live node reports a service? */
+bool tenancy_is_unused(const struct core *core, uint8_t vip);
+/* Is this a pool address that must be probed before this node adds it? */
+bool tenancy_needs_probe(const struct core *core, uint8_t vip);
+
+#endif

@@ -1,0 +1,134 @@
+// SPDX-License-Identifier: MIT
+/* facts_pools: packs the services of pool addresses, and the mistakes in their labels. */
+#include "engine/facts.h"
+
+#include <string.h>
+
+#include "conf/slots.h"
+#include "core/view.h"
+
+static const struct inventory *inventory_of(const struct facts *facts, uint8_t node)
+{
+    return inventories_of(&facts->pools->inventories, node);
+}
+
+static void pack_ports(const struct ipc_tenant *tenant, struct pack *pack)
+{
+    char text[INVENTORY_PORT_TEXT];
+
+    pack_key_array(pack, "ports");
+    for (unsigned i = 0; tenant != NULL && i < tenant->port_count; i++) {
+        pack_text(pack, inventory_port_text(&tenant->ports[i], text));
+    }
+    pack_end(pack);
+}
+
+static void pack_tenants(const struct facts *facts, uint8_t vip, uint32_t owner, struct pack *pack)
+{
+    uint8_t slots[CONF_NODES_MAX];
+    const unsigned count = conf_slots_of_nodes(facts->conf, slots);
+
+    pack_key_array(pack, "tenants");
+    for (unsigned n = 0; n < count; n++) {
+        const struct inventory *inventory = inventory_of(facts, slots[n]);
+
+        for (unsigned i = 0; i < inventory->tenant_count; i++) {
+            const struct ipc_tenant *tenant = &inventory->tenants[i].tenant;
+
+            if (inventory->tenants[i].vip != facts->core_config->vips[vip].id) {
+                continue;
+            }
+            pack_map(pack);
+            pack_key_text(pack, "node", facts->conf->nodes[slots[n]].name);
+            pack_key_text(pack, "service", tenant->service);
+            pack_key_bool(pack, "ready", tenant->is_ready != 0);
+            pack_key_bool(pack, "starting", tenant->is_starting != 0);
+            pack_key_bool(pack, "competes", tenant->id != owner);
+            pack_ports(tenant, pack);
+            pack_end(pack);
+        }
+    }
+    pack_end(pack);
+}
+
+void facts_pack_pool(const struct facts *facts, uint8_t vip, struct pack *pack)
+{
+    const struct conf *conf = facts->conf;
+    const struct pool_service service = inventories_service(&facts->pools->inventories, facts->core,
+                                                            vip, facts->core_config->vips[vip].id);
+    const struct mono since = mono_max(facts->pools->addresses[vip].since, facts->started);
+
+    pack_key_text(pack, "pool", conf->pools[conf->vips[vip].pool - 1].name);
+    pack_key_text(pack, "service",
+                  service.tenant != NULL  ? service.tenant->service
+                  : service.id != ID_NONE ? "(unknown)"
+                                          : NULL);
+    pack_key_uint(pack, "service_ms", mono_elapsed(facts->now, since) / NS_PER_MS);
+    pack_ports(service.tenant, pack);
+    pack_tenants(facts, vip, service.id, pack);
+}
+
+static bool reports(const struct inventory *inventory, const struct ipc_mistake *mistake)
+{
+    for (unsigned i = 0; i < inventory->mistake_count; i++) {
+        if (memcmp(&inventory->mistakes[i], mistake, sizeof *mistake) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static const char *kind_name(uint32_t kind)
+{
+    static const char *const names[IPC_MISTAKE_KIND_COUNT] = {
+        [IPC_MISTAKE_DOCKER] = "docker",
+        [IPC_MISTAKE_OUTSIDE] = "outside",
+        [IPC_MISTAKE_BAD_ADDRESS] = "bad_address",
+        [IPC_MISTAKE_BAD_PORTS] = "bad_ports",
+        [IPC_MISTAKE_UNPUBLISHED] = "unpublished",
+        [IPC_MISTAKE_MISSPELT] = "misspelt",
+        [IPC_MISTAKE_DEPLOY_LABELS] = "deploy_labels",
+        [IPC_MISTAKE_INHERITED] = "inherited",
+        [IPC_MISTAKE_NO_ADDRESS] = "no_address",
+        [IPC_MISTAKE_NOT_MAPPED] = "not_mapped",
+        [IPC_MISTAKE_PROXIED] = "proxied",
+    };
+
+    return kind < IPC_MISTAKE_KIND_COUNT && names[kind] != NULL ? names[kind] : "unknown";
+}
+
+/* Packs a mistake of `node` with all nodes that report it, unless an earlier node does. */
+static void pack_mistake(const struct facts *facts, uint8_t node, const struct ipc_mistake *mistake,
+                         struct pack *pack)
+{
+    for (uint8_t earlier = 0; earlier < node; earlier++) {
+        if (reports(inventory_of(facts, earlier), mistake)) {
+            return;
+        }
+    }
+    pack_map(pack);
+    pack_key_text(pack, "kind", kind_name(mistake->kind));
+    pack_key_text(pack, "service", mistake->service[0] != '\0' ? mistake->service : NULL);
+    pack_key_text(pack, "subject", mistake->subject[0] != '\0' ? mistake->subject : NULL);
+    pack_key_array(pack, "nodes");
+    for (; node < facts->conf->node_count; node++) {
+        if (reports(inventory_of(facts, node), mistake)) {
+            pack_text(pack, facts->conf->nodes[node].name);
+        }
+    }
+    pack_end(pack);
+    pack_end(pack);
+}
+
+void facts_pack_mistakes(const struct facts *facts, struct pack *pack)
+{
+    pack_key_array(pack, "label_mistakes");
+    for (uint8_t node = 0; facts->conf->pool_count > 0 && node < facts->conf->node_count; node++) {
+        const struct inventory *inventory = inventory_of(facts, node);
+
+        for (unsigned i = 0; i < inventory->mistake_count; i++) {
+            pack_mistake(facts, node, &inventory->mistakes[i], pack);
+        }
+    }
+    pack_end(pack);
+}

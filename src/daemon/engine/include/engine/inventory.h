@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: MIT
+/*
+ * inventory: a node's tenants and label mistakes, and their encoding for other nodes [SPEC R137].
+ * An inventory serves status and events only. No decision depends on it.
+ */
+#ifndef ENGINE_INVENTORY_H
+#define ENGINE_INVENTORY_H
+
+#include <stddef.h>
+
+#include "ipc/pool.h"
+
+#define INVENTORY_TENANTS_MAX (CONF_VIPS_MAX * IPC_TENANTS_MAX)
+#define INVENTORY_BYTES_MAX   65536U
+
+struct inventory_tenant {
+    uint32_t vip;             /* id of the VIP's name */
+    struct ipc_tenant tenant; /* without `created_s` */
+};
+
+struct inventory {
+    unsigned tenant_count;
+    unsigned mistake_count;
+    struct inventory_tenant tenants[INVENTORY_TENANTS_MAX];
+    struct ipc_mistake mistakes[IPC_MISTAKES_MAX]; /* a later release may send unknown kinds */
+};
+
+struct inventory_bytes {
+    uint32_t version; /* a hash of the bytes; 0 for an empty inventory */
+    uint32_t length;
+    uint8_t bytes[INVENTORY_BYTES_MAX];
+};
+
+void inventory_encode(const struct inventory *inventory, struct inventory_bytes *ret);
+
+/* Decodes a peer's inventory and cleans its texts. If it is malformed, returns false and leaves
+ * `ret` empty. */
+bool inventory_decode(const uint8_t *bytes, size_t length, struct inventory *ret);
+
+#define INVENTORY_PORT_TEXT sizeof "65535:65535/udp"
+
+/* Formats a port as in the label vipgossip.ports, such as "443" or "5353:53/udp". */
+const char *inventory_port_text(const struct ipc_port *port, char text[static INVENTORY_PORT_TEXT]);
+
+#endif

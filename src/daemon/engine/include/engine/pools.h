@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: MIT
+/* pools: what the engine knows about the services that request pool addresses. */
+#ifndef ENGINE_POOLS_H
+#define ENGINE_POOLS_H
+
+#include "engine/inventories.h"
+
+struct pool_address {
+    struct ipc_tenants reported; /* the checker's last report */
+    uint32_t requested;          /* the incumbent named to the checker since that report */
+    struct tenancy_view view;    /* the core's view when `shown` was last updated */
+    struct ipc_tenant announced; /* the service in the last event; `id` is 0 for a free address */
+    char served[CONF_NAME_MAX + 1]; /* the last announced service, even if the address is free */
+    uint32_t shown;                 /* id of the service that status shows */
+    bool is_ready;                  /* that service has a ready container */
+    struct mono since;              /* when `shown` or `is_ready` last changed */
+};
+
+struct pools {
+    struct pool_address addresses[CONF_VIPS_MAX];
+    struct ipc_mistakes mistakes; /* the checker's last report */
+    unsigned silent_s;            /* seconds since that report, capped */
+    bool is_changed;              /* core and peers have yet to learn of a report */
+    uint64_t changes_seen;        /* `inventories.changes` when `shown` was last updated */
+    struct inventories inventories;
+};
+
+#endif

@@ -1,0 +1,209 @@
+// SPDX-License-Identifier: MIT
+/* pools: passes the checker's reports on containers to the core and to the peers, and reports which
+ * service each pool address goes to. */
+#include "internal.h"
+
+#include <string.h>
+
+#include "log/log.h"
+
+/* The checker reports once a second. If it stays silent for this long, a container may have stopped
+ * unnoticed. A checker that is restarted at once is back sooner, so that no address moves. */
+#define SILENCE_S 4U
+
+_Static_assert(IPC_TENANTS_MAX == TENANTS_MAX, "all reported tenants fit");
+
+void pools_on_tenants(void *arg, const struct ipc_tenants *tenants)
+{
+    struct engine *engine = arg;
+    const int vip = conf_vip_index(&engine->conf, tenants->vip);
+
+    if (vip >= 0 && engine->conf.vips[vip].pool != 0) {
+        engine->pools.addresses[vip].reported = *tenants;
+        engine->pools.addresses[vip].requested = ID_NONE;
+        engine->pools.is_changed = true;
+    }
+}
+
+void pools_on_mistakes(void *arg, const struct ipc_mistakes *mistakes)
+{
+    struct pools *pools = &((struct engine *)arg)->pools;
+    const size_t length = ipc_length(mistakes);
+
+    if (pools->silent_s == SILENCE_S) {
+        log_notice("the checker reports on the containers again");
+        pools->is_changed = true;
+    }
+    pools->silent_s = 0;
+    if (memcmp(&pools->mistakes, mistakes, length) != 0) {
+        memcpy(&pools->mistakes, mistakes, length);
+        pools->is_changed = true;
+    }
+}
+
+static bool is_candidate(const struct engine *engine)
+{
+    for (uint8_t vip = 0; vip < engine->conf.vip_count; vip++) {
+        const struct conf_vip *section = &engine->conf.vips[vip];
+
+        if (section->pool != 0 && (section->candidates >> engine->core_config.self & 1) != 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Counts calls instead of reading the clock, so that a stall of this process is not blamed on the
+ * checker. */
+void pools_second(struct engine *engine)
+{
+    struct pools *pools = &engine->pools;
+
+    if (engine->running && is_candidate(engine) && pools->silent_s < SILENCE_S &&
+        ++pools->silent_s == SILENCE_S) {
+        log_warning("the checker does not report on the containers; this node holds no pool "
+                    "address until it does");
+        pools->is_changed = true;
+    }
+}
+
+void pools_reconfigure(struct engine *engine, uint64_t vips)
+{
+    struct pools *pools = &engine->pools;
+
+    for (uint8_t vip = 0; vip < CONF_VIPS_MAX; vip++) {
+        if ((vips >> vip & 1) != 0) {
+            pools->addresses[vip] = (struct pool_address){.since = engine->now};
+        }
+    }
+    if (!is_candidate(engine)) {
+        pools->mistakes.count = 0;
+        pools->silent_s = 0;
+    }
+    if (engine->conf.pool_count == 0) {
+        inventories_free(&pools->inventories);
+    }
+    pools->is_changed |= pools->inventories.encoded.version != 0;
+}
+
+static void add_tenants(struct inventory *own, uint32_t vip, const struct ipc_tenants *reported,
+                        struct tenants *ret)
+{
+    ret->count = (uint8_t)reported->count;
+    for (unsigned i = 0; i < reported->count; i++) {
+        own->tenants[own->tenant_count++] = (struct inventory_tenant){vip, reported->tenants[i]};
+        ret->services[i] = reported->tenants[i].id;
+    }
+    if (reported->count > 0) {
+        ret->is_ready = reported->tenants[0].is_ready != 0;
+        ret->created_s = reported->tenants[0].created_s;
+    }
+}
+
+static void publish(struct engine *engine)
+{
+    static const struct ipc_mistake silence = {.kind = IPC_MISTAKE_DOCKER,
+                                               .subject = "vipgossip-checker does not respond"};
+    struct pools *pools = &engine->pools;
+    struct inventory *own = &pools->inventories.own;
+    struct tenants tenants[CONF_VIPS_MAX] = {0};
+
+    own->tenant_count = 0;
+    if (pools->silent_s == SILENCE_S) {
+        own->mistake_count = 1;
+        own->mistakes[0] = silence;
+    } else {
+        own->mistake_count = pools->mistakes.count;
+        memcpy(own->mistakes, pools->mistakes.mistakes, sizeof own->mistakes);
+        for (uint8_t vip = 0; vip < engine->conf.vip_count; vip++) {
+            add_tenants(own, engine->core_config.vips[vip].id, &pools->addresses[vip].reported,
+                        &tenants[vip]);
+        }
+    }
+    inventories_publish(&pools->inventories);
+    pools->is_changed = false;
+    step_feed(engine, &(struct event){.type = EVENT_TENANTS,
+                                      .tenants = {tenants, pools->inventories.encoded.version}});
+}
+
+/* Asks the checker to map the incumbent's containers, if it has chosen those of another service. */
+static void request_incumbent(struct engine *engine, uint8_t vip, uint32_t incumbent)
+{
+    struct pool_address *address = &engine->pools.addresses[vip];
+
+    for (unsigned i = 1; i < address->reported.count && address->requested != incumbent; i++) {
+        struct ipc_incumbent request = {.type = IPC_POOL_INCUMBENT, .id = incumbent};
+
+        ipc_text_set(request.vip, sizeof request.vip, engine->conf.vips[vip].name);
+        if (address->reported.tenants[i].id == incumbent &&
+            channel_send(&engine->checker.channel, &request) == 0) {
+            address->requested = incumbent;
+        }
+    }
+}
+
+static bool is_announced(const struct ipc_tenant *announced, const struct ipc_tenant *tenant)
+{
+    return announced->id == tenant->id && announced->port_count == tenant->port_count &&
+           memcmp(announced->ports, tenant->ports, tenant->port_count * sizeof *tenant->ports) == 0;
+}
+
+/* Notes the service that status shows, and reports when a service gets or leaves the address. */
+static void review(struct engine *engine, uint8_t vip, struct tenancy_view view)
+{
+    static const struct ipc_tenant nobody;
+    struct pool_address *address = &engine->pools.addresses[vip];
+    const struct pool_service service = inventories_service(
+        &engine->pools.inventories, engine->core, vip, engine->core_config.vips[vip].id);
+    const struct ipc_tenant *tenant = view.is_used ? service.tenant : &nobody;
+
+    if (address->shown != service.id || address->is_ready != service.is_ready) {
+        address->shown = service.id;
+        address->is_ready = service.is_ready;
+        address->since = clock_now();
+    }
+    const bool is_served = service.id == view.incumbent && service.is_ready;
+    if ((!view.is_used || is_served) && !is_announced(&address->announced, tenant)) {
+        report_tenant(engine, vip, &address->announced, tenant);
+        address->announced = *tenant;
+        if (view.is_used) {
+            memcpy(address->served, tenant->service, sizeof address->served);
+        }
+    }
+}
+
+struct mono pools_step(struct engine *engine)
+{
+    struct pools *pools = &engine->pools;
+    struct mono next = MONO_NEVER;
+
+    if (!engine->running || engine->ending) {
+        return next;
+    }
+    if (pools->is_changed) {
+        publish(engine);
+    }
+    if (engine->conf.pool_count == 0) {
+        return next;
+    }
+    const struct mono now = clock_now();
+    for (uint8_t node = 0; node < engine->conf.node_count; node++) {
+        const uint32_t version = core_member_inventory(engine->core, node);
+
+        next = mono_min(next, inventories_follow(&pools->inventories, node, version, now));
+    }
+    for (uint8_t vip = 0; vip < engine->conf.vip_count; vip++) {
+        struct pool_address *address = &pools->addresses[vip];
+        const struct tenancy_view view = core_view_tenancy(engine->core, vip);
+
+        if (engine->conf.vips[vip].pool != 0 &&
+            (pools->changes_seen != pools->inventories.changes ||
+             address->view.incumbent != view.incumbent || address->view.is_used != view.is_used)) {
+            address->view = view;
+            review(engine, vip, view);
+        }
+        request_incumbent(engine, vip, view.incumbent);
+    }
+    pools->changes_seen = pools->inventories.changes;
+    return next;
+}

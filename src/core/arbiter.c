@@ -17,6 +17,7 @@
 #include "own.h"
 #include "sole.h"
 #include "split_brain.h"
+#include "tenancy.h"
 #include "timing.h"
 #include "vip.h"
 #include "voting.h"
@@ -107,6 +108,11 @@ static void hold(struct core *core, uint8_t vip)
     }
     uint8_t elected = arbiter->elected;
     if (elected == core->config.self) {
+        return;
+    }
+    /* Waiting for a claim would send clients to whatever else has the port [SPEC R133]. */
+    if (tenancy_is_lost(core, vip)) {
+        vip_release(core, vip, elected, REASON_ROLE_LOST);
         return;
     }
     if (elected == NODE_NONE) {

@@ -140,7 +140,9 @@ void beat_compose(struct core *core)
     core->draft.understands = 0;
     core->draft.epoch = 0;
     core->draft.failed_check = ID_NONE;
+    core->draft.inventory = 0;
     compose_missing(core);
+    own_trim_services(core);
     own_trim_vips(&core->draft);
     conflict_compose(core, &core->draft);
     own_add_optional(core);
@@ -156,7 +158,8 @@ void beat_compose(struct core *core)
 /* Has something changed that other nodes act on? Then the record is sent at once. */
 static bool is_urgent(const struct record *before, const struct record *now)
 {
-    if (before->flags != now->flags || before->next_ms != now->next_ms) {
+    if (before->flags != now->flags || before->next_ms != now->next_ms ||
+        before->inventory != now->inventory) {
         return true;
     }
     if (((before->understands ^ now->understands) & (RECORD_DEAF | RECORD_SOLE)) != 0) {
@@ -166,8 +169,8 @@ static bool is_urgent(const struct record *before, const struct record *now)
         const struct record_vip *a = &before->vips[vip];
         const struct record_vip *b = &now->vips[vip];
         if (a->ready != b->ready || a->state != b->state || a->priority != b->priority ||
-            a->unhealthy != b->unhealthy || a->drained != b->drained ||
-            (a->kept > 0 && b->kept == 0) ||
+            a->unhealthy != b->unhealthy || a->drained != b->drained || a->service != b->service ||
+            a->waiting_since != b->waiting_since || (a->kept > 0 && b->kept == 0) ||
             (a->assigned != b->assigned && b->assigned >= ASSIGNED_YES)) {
             return true;
         }

@@ -13,6 +13,7 @@
 #include "outbox.h"
 #include "sole.h"
 #include "start.h"
+#include "tenancy.h"
 #include "timing.h"
 #include "vip.h"
 #include "voting.h"
@@ -54,9 +55,12 @@ static bool is_cut_off(const struct core *core)
  * client [SPEC R66]. */
 static bool must_probe(const struct core *core, uint8_t vip)
 {
+    if (tenancy_is_unused(core, vip)) {
+        return false; /* ends the fault of an address that is no longer requested */
+    }
     return is_cut_off(core) || !core->arbiters[vip].ever_held || vip_is_being_freed(core, vip) ||
            core_view_taken(core, vip) != 0 || sole_may_linger(core, vip) ||
-           conflict_vet_needs_probe(core, vip);
+           conflict_vet_needs_probe(core, vip) || tenancy_needs_probe(core, vip);
 }
 
 static uint64_t probe_spacing(const struct core *core, uint8_t vip)

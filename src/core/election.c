@@ -6,6 +6,7 @@
 #include "election.h"
 
 #include "members.h"
+#include "tenancy.h"
 
 static uint8_t node_flags(const struct core *core, uint8_t node)
 {
@@ -113,9 +114,11 @@ bool election_wins_tie(const struct core *core, uint8_t vip, uint8_t a, uint8_t 
 /* Returns the elected node, ignoring those in `excluded`, or NODE_NONE. */
 uint8_t election_best(const struct core *core, uint8_t vip, uint64_t excluded)
 {
+    const uint32_t owner = tenancy_owner(core, vip, excluded);
     uint8_t best = NODE_NONE;
     for (uint8_t node = 0; node < core->config.node_count; node++) {
-        if ((excluded & BIT(node)) != 0 || !is_eligible(core, vip, node, excluded)) {
+        if ((excluded & BIT(node)) != 0 || !is_eligible(core, vip, node, excluded) ||
+            tenancy_competes(members_entry(core, node, vip), owner)) {
             continue;
         }
         if (best == NODE_NONE || election_prefers(core, vip, node, best)) {

@@ -39,9 +39,9 @@ static bool means_the_same(const struct record *a, const struct record *b)
         const struct record_vip *y = &b->vips[i];
         if (x->vip != y->vip || x->addresses != y->addresses || x->mode != y->mode ||
             x->ready != y->ready || x->state != y->state || x->priority != y->priority ||
-            x->unhealthy != y->unhealthy || x->drained != y->drained ||
-            x->lease_ms != y->lease_ms || x->released_to != y->released_to ||
-            (x->kept > 0) != (y->kept > 0)) {
+            x->unhealthy != y->unhealthy || x->drained != y->drained || x->service != y->service ||
+            x->waiting_since != y->waiting_since || x->lease_ms != y->lease_ms ||
+            x->released_to != y->released_to || (x->kept > 0) != (y->kept > 0)) {
             return false;
         }
     }

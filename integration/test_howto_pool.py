@@ -18,6 +18,7 @@ IMAGES = {"traefik:v3": "localhost:0/traefik", "pihole/pihole:latest": "localhos
 # Pi-hole's default listening mode is dnsmasq's --local-service.
 PIHOLE_START = json.dumps(["busybox", "sh", "-c", """
 [ "$FTLCONF_dns_listeningMode" = ALL ] || mode=--local-service
+echo nobody:x:65534:65534::/: >/etc/passwd
 vg-answer pihole 80 443 &
 exec dnsmasq -d -R -q -C /dev/null --host-record=pi.hole,192.0.2.1 $mode"""])
 PIHOLE_IMAGE = f"""docker import -c 'ENTRYPOINT {PIHOLE_START}' \
@@ -63,7 +64,7 @@ def deploy(manager):
     try:
         until(has_standbys, "both addresses have a holder and a standby")
     finally:
-        print(manager.sh(f"{status}; docker stack ps --no-trunc home", check=False))
+        print(manager.sh(f"docker stack ps --no-trunc home; {status}", check=False))
 
 
 def fetch(site, url):

@@ -25,7 +25,9 @@ HEADLINE = [
     (f"Needless failovers in {scenarios.LOSS_SECONDS} s of 30 % packet loss", "loss_30",
      "takeovers", ""),
     ("CPU time of the idle cluster", "idle_3", "cpu_all_ms_per_s", "ms/s"),
+    ("The same, with vipgossip in mode quorum", "idle_3_quorum", "cpu_all_ms_per_s", "ms/s"),
     ("Traffic of the idle cluster", "idle_3", "bytes_all_per_s", "kB/s"),
+    ("The same, with vipgossip in mode quorum", "idle_3_quorum", "bytes_all_per_s", "kB/s"),
     ("Memory of the holder", "idle_3", "pss_holder_kb", "MiB"),
 ]
 
@@ -80,17 +82,30 @@ SECTIONS = [
      f"Each round measures {scenarios.IDLE_SECONDS} s, and figures are for the whole cluster "
      "unless a node is named. 10 ms/s is 1 % of one CPU. Most of that time goes into waking up, "
      "and it varies between runs, so compare it only within a row. vipgossip sends more than "
-     "keepalived because its packets are larger and its standbys also send heartbeats. Memory "
+     "keepalived because its packets are larger and its standbys also send heartbeats. In mode "
+     "quorum, the voters also reply to each of the holder's heartbeats. Memory "
      "is the proportional set size (PSS) of all of a node's processes, so it shrinks when "
      "more nodes share the machine.",
      [*idle_rows("3 nodes", "idle_3"),
       ("3 nodes: CPU time of the holder", "idle_3", "cpu_holder_ms_per_s", "ms/s"),
       ("3 nodes: CPU time of the next node", "idle_3", "cpu_second_ms_per_s", "ms/s"),
       ("3 nodes: memory of the holder", "idle_3", "pss_holder_kb", "MiB"),
+      *idle_rows("3 nodes, mode quorum", "idle_3_quorum"),
       *idle_rows("3 nodes, open cluster", "idle_3_open"),
       *idle_rows("3 nodes, 1000 connections, `tickle`", "idle_tickle"),
       *idle_rows("5 nodes", "idle_5"), *idle_rows("20 nodes", "idle_20"),
       ("20 nodes: memory of the holder", "idle_20", "pss_holder_kb", "MiB")]),
+    ("Idle cost of a pool",
+     "Four clusters of three nodes are measured at the same time. The pools have "
+     f"{len(subject.POOL)} addresses, and {subject.SERVICES} services with one mapped port each "
+     "use them. Each node has a mock Docker engine, whose CPU time is not counted.",
+     [(f"{label}: {what}", "idle_pool", f"{figure}_{name}", unit)
+      for what, figure, unit in (("CPU time", "cpu_all_ms_per_s", "ms/s"),
+                                 ("traffic", "bytes_all_per_s", "kB/s"))
+      for label, name in (("One VIP without checks", "plain"),
+                          ("One VIP with a `container` check", "container"),
+                          ("Pool, each service on all nodes", "pool"),
+                          ("Pool, one replica of each, spread over the nodes", "spread"))]),
     ("Idle cost at a similar failover time",
      f"Here vipgossip runs at an interval of {subject.VipgossipSlower.interval_ms} ms and "
      f"keepalived at {subject.INTERVAL_MS} ms.",

@@ -32,6 +32,7 @@ FALSE_TAKEOVER_SECONDS = 12  # keepalived's clients wait for their ARP cache
 FOR_EVER_SECONDS = 5  # that two holders for so long will not end by itself
 IDLE_SECONDS = 10
 ANNOUNCED_SECONDS = 5  # both programs announce an address once more so long after taking it
+POOL_QUIET_SECONDS = 15  # until the nodes have reported on each address of a pool
 QUIET_BEATS = 4  # of a standby, until vipgossip knows the way to all nodes
 SLOW_SECONDS_MAX = 5  # between two of them [SPEC R2]
 MANY = [f"10.77.{i // 200 + 1}.{i % 200 + 1}" for i in range(500)]
@@ -380,22 +381,32 @@ def connections(subject_class, _phase):
                 "opened_per_s_without_rules": without, "opened_per_s_with_rules": with_rules}
 
 
+def usage(subjects):
+    """The CPU time and the traffic of each cluster, over the same seconds."""
+    def read():
+        return [{name: (one.cpu_ms(name), one.sent_bytes(name)) for name in one.nodes}
+                for one in subjects]
+
+    def figures(before, after):
+        cpu = {n: (after[n][0] - before[n][0]) / IDLE_SECONDS for n in after}
+        sent = {n: (after[n][1] - before[n][1]) / IDLE_SECONDS for n in after}
+        return {"cpu_holder_ms_per_s": cpu["n1"], "cpu_second_ms_per_s": cpu["n2"],
+                "cpu_all_ms_per_s": sum(cpu.values()), "bytes_all_per_s": sum(sent.values())}
+
+    first = read()
+    time.sleep(IDLE_SECONDS)
+    return list(map(figures, first, read()))
+
+
 def cost(subject):
     """What a quiet cluster costs: one second of holder and of second, and memory."""
-    names = list(subject.nodes)
-    slow_seconds = min(2 * len(names) * subject.interval_ms / 1000, SLOW_SECONDS_MAX)
+    slow_seconds = min(2 * len(subject.nodes) * subject.interval_ms / 1000, SLOW_SECONDS_MAX)
     time.sleep(max(ANNOUNCED_SECONDS, QUIET_BEATS * slow_seconds))
     meet()
-    before = {name: (subject.cpu_ms(name), subject.sent_bytes(name)) for name in names}
-    time.sleep(IDLE_SECONDS)
-    after = {name: (subject.cpu_ms(name), subject.sent_bytes(name)) for name in names}
-    memory = {"pss_holder_kb": subject.pss_kb("n1"), "pss_second_kb": subject.pss_kb("n2")}
+    figures = {**usage([subject])[0], "pss_holder_kb": subject.pss_kb("n1"),
+               "pss_second_kb": subject.pss_kb("n2")}
     meet()
-    cpu = {n: (after[n][0] - before[n][0]) / IDLE_SECONDS for n in names}
-    sent = {n: (after[n][1] - before[n][1]) / IDLE_SECONDS for n in names}
-    return {"cpu_holder_ms_per_s": cpu["n1"], "cpu_second_ms_per_s": cpu["n2"],
-            "cpu_all_ms_per_s": sum(cpu.values()), "bytes_all_per_s": sum(sent.values()),
-            **memory}
+    return figures
 
 
 def idle(subject_class, nodes):
@@ -406,6 +417,28 @@ def idle(subject_class, nodes):
 def idle_3(subject_class, _phase):
     """Three nodes, nothing happens."""
     return idle(subject_class, 3)
+
+
+def idle_3_quorum(subject_class, _phase):
+    """Three nodes, nothing happens: vipgossip in mode quorum."""
+    if subject_class is subject.Vipgossip:
+        subject_class = subject.VipgossipQuorum
+    return idle(subject_class, 3)
+
+
+def idle_pool(subject_class, _phase):
+    """Three nodes, nothing happens: a VIP, a VIP that follows a container, and two pools. The four
+    clusters are measured at the same time. Only vipgossip does it."""
+    if subject_class.label != "vipgossip":
+        return {}
+    classes = {"plain": subject.Vipgossip, "container": subject.VipgossipContainer,
+               "pool": subject.VipgossipPool, "spread": subject.VipgossipPoolSpread}
+    with contextlib.ExitStack() as stack:
+        clusters = {name: stack.enter_context(running(one)) for name, one in classes.items()}
+        time.sleep(POOL_QUIET_SECONDS)
+        return {f"{figure}_{name}": figures[figure]
+                for name, figures in zip(clusters, usage(list(clusters.values())))
+                for figure in ("cpu_all_ms_per_s", "bytes_all_per_s")}
 
 
 def idle_3_open(subject_class, _phase):

@@ -25,6 +25,8 @@ TABLE = [Entry(*row) for row in [
     ("ordered_stop", ALONE, None, True),
     ("worker_killed", ALONE, None, True),
     ("idle_3", PAIR, None, True),
+    ("idle_3_quorum", PAIR, 3, True),
+    ("idle_pool", ALONE, 3, True),
     ("loss_30", SHARED, 1, True),
     ("loss_20", SHARED, 1, False),
     ("loss_40", SHARED, 1, False),

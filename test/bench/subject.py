@@ -8,10 +8,12 @@ import signal
 import tempfile
 import time
 
-from lab import client, config, daemon, network, watch, wire
+from lab import client, config, daemon, mock_docker, network, watch, wire
 from lab import cluster as lab_cluster
 
 VIP = "10.77.0.100"
+POOL = [f"10.77.0.{100 + i}" for i in range(30)]
+SERVICES = 10
 INTERVAL_MS = 100
 PRIORITIES = (200, 100, *range(90, 28, -1))
 SETTLE_SECONDS = 20
@@ -144,11 +146,22 @@ class Vipgossip(Subject):
             self.key = lab_cluster.keygen()
         node = daemon.Vipgossip(self.net.hosts[name], self.directory / name)
         node.write_key(self.key)
-        node.write_config(config.merge(lab_cluster.base_config(self.net, count), {
+        common = config.merge(lab_cluster.base_config(self.net, count), {
             "interval": f"{self.interval_ms}ms",
             "vip": {"web": {"address": self.addresses, **self.vip_keys}},
-            "node": {f"n{i + 1}": {"priority": PRIORITIES[i]} for i in range(count)}}))
+            "node": {f"n{i + 1}": {"priority": PRIORITIES[i]} for i in range(count)}})
+        node.write_config(config.merge(common, self.changes(node, index)))
         return node
+
+    def changes(self, _node, _index):
+        """What a subclass changes in the node's configuration."""
+        return {}
+
+    def docker(self, node):
+        """Starts a mock Docker engine for the node. Its CPU time is not counted."""
+        engine = mock_docker.Engine(node.directory / "docker.sock")
+        self.stack.callback(engine.close)
+        return engine
 
     def worker_pid(self, name):
         return self.nodes[name].engine_pid()
@@ -175,13 +188,44 @@ class VipgossipTickle(Vipgossip):
 class VipgossipQuorum(Vipgossip):
     """The same in mode quorum, with the default lease."""
 
-    def make_node(self, name, index, count):
-        node = super().make_node(name, index, count)
-        node.write_config(config.merge(lab_cluster.base_config(self.net, count), {
-            "interval": f"{self.interval_ms}ms",
-            "vip": {"web": {"address": self.addresses, "mode": "quorum"}},
-            "node": {f"n{i + 1}": {"priority": PRIORITIES[i]} for i in range(count)}}))
-        return node
+    vip_keys = {"mode": "quorum"}
+
+
+class VipgossipContainer(Vipgossip):
+    """The VIP follows a service that runs on every node."""
+
+    def changes(self, node, _index):
+        engine = self.docker(node)
+        engine.task("web")
+        return {"check": {"web": {"container": "web", "docker_socket": str(engine.path),
+                                  "role": True}}}
+
+
+class VipgossipPool(Vipgossip):
+    """A pool instead of the VIP. Each service has a mapped port, and runs on every node."""
+
+    def hosts_of(self, _service):
+        """The indexes of the nodes that run the service; the first one holds its address."""
+        return (0, 1, 2)
+
+    def changes(self, node, index):
+        engine = self.docker(node)
+        for service in range(SERVICES):
+            if index in self.hosts_of(service):
+                engine.tenant(f"web{service}", POOL[service], ports="443")
+        return {"vip": None, "pool": {"lan": {"address": [f"{POOL[0]}-{POOL[-1]}"],
+                                              "docker_socket": str(engine.path)}}}
+
+    def holds(self, _name):
+        return all(self.watch.holders(POOL[service]) == {f"n{self.hosts_of(service)[0] + 1}"}
+                   for service in range(SERVICES))
+
+
+class VipgossipPoolSpread(VipgossipPool):
+    """The same with one replica of each service, so that all nodes hold addresses."""
+
+    def hosts_of(self, service):
+        return (service % 3,)
 
 
 class VipgossipOpen(Vipgossip):

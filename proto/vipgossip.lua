@@ -42,7 +42,7 @@ local LIST_BYTES_MAX = 3 + 18 * 64 + 38 * 262144
 local RANGES = {
     ["record.interval"] = {10, 10000}, ["record.next"] = {0, 100000}, ["record.flags"] = {0, 31},
     ["record.understands"] = {0, 255}, ["record.epoch"] = {0, 0xFFFFFFFF},
-    ["record.failed_check"] = {0, 0xFFFFFFFF},
+    ["record.failed_check"] = {0, 0xFFFFFFFF}, ["record.take"] = {0, 0xFFFFFFFF},
     ["pace.next"] = {1, 100000}, ["vip.priority"] = {1, 255}, ["vip.lease"] = {0, 60000},
     ["vip.kept"] = {0, 65535}, ["vip.assigned"] = {0, 3}, ["item.key_id"] = {0, 255},
     ["vote.verdict"] = {0, 4}, ["vote.rest"] = {0, 60000},
@@ -98,6 +98,7 @@ field(ProtoField.uint8, "record.understands",
 field(ProtoField.bytes, "record.anchor", "Anchor of the chain that renews it")
 field(ProtoField.uint32, "record.epoch", "Epoch of routed VIPs")
 field(ProtoField.uint32, "record.failed_check", "Id of the check that failed last", base.HEX)
+field(ProtoField.uint32, "record.take", "Take of a VIP (twice its number, plus 1 if own)")
 id_field("unheard.node", "Node")
 id_field("unheard.relay", "Relay that it chose")
 
@@ -457,7 +458,8 @@ local function dissect_record(outer, tree)
             dissect_unheard(cursor, subtree)
         end
         local counts, seen = {}, {}
-        for _ = 1, cursor:array(0, 32) do
+        local vips = cursor:array(0, 32)
+        for _ = 1, vips do
             local state = dissect_vip(cursor, subtree, seen)
             counts[state] = (counts[state] or 0) + 1
         end
@@ -475,6 +477,9 @@ local function dissect_record(outer, tree)
         end
         if elements > 13 then add_integer(cursor, subtree, "record.epoch") end
         if elements > 14 then add_integer(cursor, subtree, "record.failed_check") end
+        for _ = 1, elements > 15 and cursor:array(0, vips) or 0 do
+            add_integer(cursor, subtree, "record.take")
+        end
         if numbers.node == UInt64(outer.tvb(8, 4):uint())
                 and numbers.incarnation ~= outer.tvb(16, 8):uint64() then
             mark(subtree, "another incarnation than the header's")
@@ -486,7 +491,7 @@ local function dissect_record(outer, tree)
             end
         end
         seq = numbers.seq
-        return said, math.min(elements, 15) - 9
+        return said, math.min(elements, 16) - 9
     end)
     if cursor.at ~= cursor.stop then
         complain("something follows the record")

@@ -118,9 +118,10 @@ def growth():
     yield _pass("1200 arrays, one in the other, in what is stepped over", ["D7"],
                 b"\x92\x32" + b"\x91" * 1200 + b"\x90")
     yield _pass("elements appended to a record", ["F6"],
-                _changed(lambda all_: all_ + [NO_SWARM, NO_LINK, 0, bytes(12), 0, 0] + tail))
+                _changed(lambda all_: all_ + [NO_SWARM, NO_LINK, 0, bytes(12), 0, 0, []] + tail))
     yield _pass("a record of 64 elements", ["F6"],
-                _changed(lambda all_: all_ + [NO_SWARM, NO_LINK, 0, bytes(12)] + [0] * 51))
+                _changed(lambda all_: all_ + [NO_SWARM, NO_LINK, 0, bytes(12), 0, 0, []]
+                         + [0] * 48))
     yield _pass("elements appended to what is said of a swarm", ["F6", "F7"],
                 _changed(lambda all_: all_ + [[*NO_SWARM, *tail]]))
     yield _pass("elements appended to what is said of a link", ["F6", "F8"],
@@ -131,7 +132,8 @@ def growth():
     yield _pass("elements appended to a node not heard", ["F6"],
                 _changed(lambda all_: all_[7].append([ID["swarm-3"], 0, 0, *tail])))
     big = pack(records.elements(own_record("swarm-1"))
-               + [NO_SWARM, NO_LINK, 0, bytes(12), 0, 0, bytes(1214 - len(record) - 9 - 18 - 3)])
+               + [NO_SWARM, NO_LINK, 0, bytes(12), 0, 0, [],
+                  bytes(1214 - len(record) - 9 - 21 - 3)])
     yield _pass("a record of 1214 bytes", ["I2", "F6"], peer.signed(big))
 
 
@@ -384,6 +386,15 @@ def understanding():
         yield _fail(f"a failed check: {_text(value)}", ["F3"], _changed(
             lambda all_, value=value: all_ + [NO_SWARM, NO_LINK, 0, bytes(12), 0, value]))
     yield _pass("a record with a failed check", ["F3"], _record(failed_check=2**32 - 1))
+    before = [NO_SWARM, NO_LINK, 0, bytes(12), 0, 0]
+    for value in ([], [2**32 - 1]):
+        yield _pass(f"takes: {value}", ["F9"],
+                    _changed(lambda all_, value=value: all_ + before + [value]))
+    for value in (0, [2**32], [None], [0] * 33):
+        yield _fail(f"takes: {value}"[:30], ["F9"],
+                    _changed(lambda all_, value=value: all_ + before + [value]))
+    yield _fail("more takes than VIPs", ["F9"],
+                _changed(lambda all_: all_ + before + [[2] * (len(all_[8]) + 1)]))
 
 
 def foreign_records():

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""Records: SPEC.md, F1 to F8. A record is a dict; its keys stand in the tables below."""
+"""Records: SPEC.md, F1 to F9. A record is a dict; its keys stand in the tables below."""
 from keys import TOKEN_BYTES
 from packing import U64_MAX, Malformed, Reader, pack
 
@@ -104,8 +104,16 @@ def _decode_link(reader):
     return link if link["vip"] else None
 
 
+def _decode_takes(reader, record):
+    """[SPEC F9]"""
+    record["has_takes"] = 1
+    for vip in record["vips"][:reader.array(0, len(record["vips"]))]:
+        take = reader.integer(0, ID_MAX)
+        vip.update({"take": take} if take else {})
+
+
 def decode(data):
-    """[SPEC F3] to [SPEC F8]. Raises Malformed."""
+    """[SPEC F3] to [SPEC F9]. Raises Malformed."""
     reader = Reader(data)
     listed = len(RECORD_NUMBERS) + 2
     count = reader.array(listed, ELEMENTS_MAX)
@@ -130,7 +138,9 @@ def decode(data):
     if count > listed + 5:
         check = reader.integer(0, ID_MAX)
         record.update({"failed_check": check} if check else {})
-        reader.skip(count - listed - 6)
+    if count > listed + 6:
+        _decode_takes(reader, record)
+        reader.skip(count - listed - 7)
     if not reader.at_end():
         raise Malformed("something follows the record")
     if len({vip["vip"] for vip in record["vips"]}) != len(record["vips"]):
@@ -158,7 +168,7 @@ def _appended(record):
     swarm, link = record.get("swarm"), record.get("link")
     anchor, epoch = record.get("anchor"), record.get("epoch", 0)
     appended = [[0, 0, []], [0, 0, 0], record.get("understands", 0), anchor or bytes(TOKEN_BYTES),
-                epoch, record.get("failed_check")]
+                epoch, record.get("failed_check", 0)]
     if swarm:
         appended[0] = [swarm["availability"] + 4 * swarm["word"], swarm["index"],
                        list(swarm["exceptions"])]
@@ -167,6 +177,11 @@ def _appended(record):
         while said and said[-1] == 0:
             said.pop()
         appended[1] = [link["vip"], link["own"], link["seen"], *said]
+    if record.get("has_takes"):
+        takes = [vip.get("take", 0) for vip in record["vips"]]
+        while takes and takes[-1] == 0:
+            takes.pop()
+        return [*appended, takes]
     last = 5 if epoch else 4 if anchor else 3 if appended[2] else 2 if link else 1 if swarm else 0
     return appended if appended[5] else appended[:last]
 

@@ -168,6 +168,22 @@ struct dissent {
     uint8_t priorities[NODES_MAX]; /* highest priority seen per node; 0: unknown */
 };
 
+/* The latest take of a VIP [SPEC R150, R151]. */
+struct take {
+    uint32_t number;   /* the highest that this node knows; 0: the VIP was never taken */
+    bool is_own;       /* that take is this node's, and still in force */
+    uint8_t node;      /* the taker last reported with CHANGE_TAKE, or NODE_NONE */
+    struct mono since; /* when `number` was learnt */
+};
+
+/* Where the VIPs belong if they are spread. This breaks ties in the election [SPEC R155]. */
+struct spread {
+    bool is_active;
+    uint64_t inputs;          /* hash of everything that the plan was computed from */
+    uint8_t first[VIPS_MAX];  /* the node for each VIP, or NODE_NONE */
+    uint8_t second[VIPS_MAX]; /* the node that would replace it */
+};
+
 struct arbiter {
     enum vip_state state;
     enum reason reason;
@@ -184,6 +200,7 @@ struct arbiter {
     struct counters counters;
     struct sole sole;
     struct dissent dissent;
+    struct take take;
     bool deaf;           /* gave the VIP up to a lower-ranked holder that cannot hear this node */
     uint8_t elected;     /* result of the last election */
     uint8_t holder;      /* the holder last reported with CHANGE_HOLDER */
@@ -424,6 +441,7 @@ struct core {
     struct health health[CHECKS_MAX];
     struct lease leases[VIPS_MAX];
     struct swarm swarm;
+    struct spread spread;
     struct conflict conflicts[VIPS_MAX];
     struct verify verifies[VIPS_MAX];
     struct kept kept[VIPS_MAX];

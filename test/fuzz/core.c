@@ -162,8 +162,9 @@ static void fill_vips(struct world *world, struct record *record)
             .unhealthy = more >> 5 & 1U,
             .drained = more >> 4 & 1U,
             .mode = (uint8_t)(conduct >> 7),
-            .priority = (uint8_t)(1 + (more & 31U) * 8),
+            .priority = (more & 15U) == 15U ? UINT8_MAX : (uint8_t)(1 + (more & 31U) * 8),
             .elects = node_id(world, (uint8_t)((conduct >> 4) % (NODES + 1))),
+            .take = (more & 0x80U) != 0 ? (more & 0x40U) != 0 ? UINT32_MAX : conduct & 7U : 0,
         };
         if ((more & 1U) != 0)
             record->vips[i].released_to = some_id(world);
@@ -228,6 +229,7 @@ static void fill_record(struct world *world, uint8_t node, struct record *record
     record->flags = RECORD_HEALTHY;
     if ((bits & 128U) != 0)
         record->flags = input_u8(input) & RECORD_FLAGS_ALL;
+    record->has_takes = true;
     fill_vips(world, record);
     fill_unheard(world, record);
     if (record->interval_ms != 10)
@@ -506,6 +508,10 @@ static void news(struct world *world)
         event.mute.mute = flag;
         break;
     case 5:
+        event.type = EVENT_TAKE;
+        event.take.vips = input_u8(input);
+        event.take.releases = (bits & 64U) != 0;
+        break;
     case 6:
         event.type = EVENT_DRAIN;
         event.drain.all = (bits & 64U) != 0;

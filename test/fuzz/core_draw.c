@@ -62,6 +62,7 @@ void draw_config(struct input *input, struct core_config *ret)
     ret->self = input_below(input, ret->node_count);
     ret->interval_ns = intervals_ms[bits & 3U] * NS_PER_MS;
     ret->fail_open = (bits & 4U) == 0;
+    ret->spread = (bits & 128U) != 0;
     ret->seed = input_u8(input);
     for (uint8_t vip = 0; vip < ret->vip_count; vip++)
         draw_vip(input, &ret->vips[vip]);

@@ -262,15 +262,15 @@ static void test_an_empty_slot_is_not_said_and_a_vip_without_an_id_is_refused(vo
 static void test_what_a_later_version_appends_is_stepped_over(void **state)
 {
     (void)state;
-    /* 16 instead of 15 elements: [nil, bytes]; a VIP with a tenth element; an
+    /* 17 instead of 16 elements: [nil, bytes]; a VIP with a tenth element; an
      * unheard node, and what is said of a swarm, with a fourth; what is said of a link with a
      * seventh. */
     static const uint8_t bytes[] = {
-        0xDC, 0x00, 0x10, 0x01, 0x02, 0x03, 0x0A, 0x00, 0x00, 0x00, 0x91, 0x94, 0x05, 0x00,
+        0xDC, 0x00, 0x11, 0x01, 0x02, 0x03, 0x0A, 0x00, 0x00, 0x00, 0x91, 0x94, 0x05, 0x00,
         0x00, 0x91, 0xC3, 0x91, 0x9A, 0x06, 0x00, 0x00, 0x01, 0x00, 0x00, 0x00, 0x07, 0x02,
         0xC0, 0x94, 0x03, 0x00, 0x90, 0xC0, 0x97, 0x06, 0x02, 0x03, 0x05, 0x00, 0x04, 0xC0,
         0x01, 0xC4, 12,   1,    2,    3,    4,    5,    6,    7,    8,    9,    10,   11,
-        12,   0xCD, 0x01, 0x00, 0x07, 0x92, 0xC0, 0xC4, 0x02, 0xAA, 0xBB};
+        12,   0xCD, 0x01, 0x00, 0x07, 0x91, 0x05, 0x92, 0xC0, 0xC4, 0x02, 0xAA, 0xBB};
     struct record record;
     assert_true(record_decode(bytes, sizeof(bytes), &record));
     assert_int_equal(record.unheard_count, 1);
@@ -291,6 +291,7 @@ static void test_what_a_later_version_appends_is_stepped_over(void **state)
     assert_int_equal(record.anchor[TOKEN_BYTES - 1], 12);
     assert_int_equal(record.epoch, 256);
     assert_int_equal(record.failed_check, 7);
+    assert_int_equal(record.vips[0].take, 5);
     for (size_t part = 0; part < sizeof(bytes); part++)
         assert_false(record_decode(bytes, part, &record));
 }

@@ -94,6 +94,7 @@ static void read_vip(const json_t *json, struct record_vip *ret)
         .drained = byte_of(json, "drained"),
         .kept = (uint16_t)vector_json_small(json, "kept"),
         .assigned = (uint8_t)vector_json_small(json, "assigned"),
+        .take = (uint32_t)json_integer_value(json_object_get(json, "take")),
     };
 }
 
@@ -136,6 +137,7 @@ void vector_json_read_record(const json_t *json, struct record *ret)
     ret->understands = byte_of(json, "understands");
     ret->epoch = (uint32_t)json_integer_value(json_object_get(json, "epoch"));
     ret->failed_check = (uint32_t)json_integer_value(json_object_get(json, "failed_check"));
+    ret->has_takes = json_object_get(json, "has_takes") != NULL;
     if (json_object_get(json, "anchor") != NULL)
         vector_json_bytes(json_object_get(json, "anchor"), ret->anchor, TOKEN_BYTES);
     const json_t *link = json_object_get(json, "link");
@@ -236,6 +238,8 @@ static json_t *write_vip(const struct record_vip *vip)
         (void)json_object_set_new(ret, "kept", json_integer(vip->kept));
     if (vip->assigned != ASSIGNED_UNKNOWN)
         (void)json_object_set_new(ret, "assigned", json_integer(vip->assigned));
+    if (vip->take != 0)
+        (void)json_object_set_new(ret, "take", json_integer(vip->take));
     return ret;
 }
 
@@ -275,15 +279,16 @@ static json_t *write_record(const struct record *record)
     static const uint8_t none[TOKEN_BYTES];
     bool has_anchor = memcmp(record->anchor, none, sizeof(none)) != 0;
     return json_pack(
-        "{s:o, s:o, s:o, s:i, s:i, s:o, s:i, s:o, s:o, s:o*, s:o*, s:o*, s:o*, s:o*, s:o*}", "node",
-        id(record->node), "incarnation", number(record->incarnation), "seq", number(record->seq),
-        "interval_ms", (int)record->interval_ms, "next_ms", (int)record->next_ms, "config",
-        id(record->config), "flags", record->flags, "unheard", unheard, "vips", vips, "swarm",
-        has_swarm ? write_swarm(swarm) : NULL, "link",
+        "{s:o, s:o, s:o, s:i, s:i, s:o, s:i, s:o, s:o, s:o*, s:o*, s:o*, s:o*, s:o*, s:o*, s:o*}",
+        "node", id(record->node), "incarnation", number(record->incarnation), "seq",
+        number(record->seq), "interval_ms", (int)record->interval_ms, "next_ms",
+        (int)record->next_ms, "config", id(record->config), "flags", record->flags, "unheard",
+        unheard, "vips", vips, "swarm", has_swarm ? write_swarm(swarm) : NULL, "link",
         link->vip == ID_NONE ? NULL : write_link(link), "understands", understands, "anchor",
         has_anchor ? vector_json_hex(record->anchor, TOKEN_BYTES) : NULL, "epoch",
         record->epoch == 0 ? NULL : json_integer(record->epoch), "failed_check",
-        record->failed_check == ID_NONE ? NULL : json_integer(record->failed_check));
+        record->failed_check == ID_NONE ? NULL : json_integer(record->failed_check), "has_takes",
+        record->has_takes ? json_integer(1) : NULL);
 }
 
 static json_t *write_question(const struct message_probe *probe)

@@ -113,6 +113,10 @@ class Draw:
             record["epoch"] = self.number(1, records.ID_MAX)
         if self.chance(20):
             record["failed_check"] = self.number(1, records.ID_MAX)
+        if len(record["vips"]) <= 16 and self.chance(40):
+            record["has_takes"] = 1
+            for vip in record["vips"]:
+                vip.update({"take": self.number(1, records.ID_MAX)} if self.chance(50) else {})
         for key in ("failed_check", "epoch", "anchor", "understands", "link", "swarm"):
             # Only many VIPs can fill it, and to encode takes time.
             if len(record["vips"]) > 16 and len(records.encode(record)) > items.RECORD_BYTES_MAX:

@@ -250,6 +250,13 @@ static void print_record(const struct decode_text *text, const struct message_re
         decode_text_line(text, "", "epoch %" PRIu32, record->epoch);
     if (record->failed_check != ID_NONE)
         decode_text_line(text, "", "failed check %08" PRIx32, record->failed_check);
+    for (uint8_t i = 0; i < record->vip_count; i++) {
+        const uint32_t take = record->vips[i].take;
+
+        if (take != 0)
+            decode_text_line(text, "", "take %" PRIu32 " of VIP %08" PRIx32 "%s", take >> 1,
+                             record->vips[i].vip, (take & TAKE_OWN) != 0 ? ", its own" : "");
+    }
 }
 
 static const char *signature_text(const struct decode_text *text, const struct keyring *keyring,

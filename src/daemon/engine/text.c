@@ -25,6 +25,7 @@ const char *text_change_kind(enum change_type type)
         [CHANGE_CONFLICT] = "conflict",
         [CHANGE_VERIFIED] = "verified",
         [CHANGE_KEPT] = "kept",
+        [CHANGE_TAKE] = "take",
     };
 
     return names[type];
@@ -37,6 +38,7 @@ const char *text_change_value(const struct conf *conf, enum change_type type, ui
         return vip_state_name((enum vip_state)value);
     case CHANGE_HOLDER:
     case CHANGE_SPLIT_BRAIN:
+    case CHANGE_TAKE:
         return text_node(conf, value);
     case CHANGE_CONFLICT: /* the other host is identified by its MAC address */
         break;
@@ -126,6 +128,7 @@ static struct subject subject_of(const struct conf *conf, const struct change *c
     case CHANGE_CONFLICT:
     case CHANGE_VERIFIED:
     case CHANGE_KEPT:
+    case CHANGE_TAKE:
         break;
     }
     return (struct subject){"vip", conf->vips[change->vip].name};
@@ -137,6 +140,7 @@ static const char *what_of(enum change_type type)
     return type == CHANGE_HOLDER        ? "holder "
            : type == CHANGE_SPLIT_BRAIN ? "second holder "
            : type == CHANGE_KEPT        ? "kept connections "
+           : type == CHANGE_TAKE        ? "taken by "
                                         : "";
 }
 
@@ -276,8 +280,12 @@ static void explain_switchover(const struct conf *conf, uint8_t vip, const struc
         } else {
             say(cause, REASON_HOLDER_UNHEALTHY, "%s is unhealthy", name);
         }
+    } else if (next != NULL && (next->take & TAKE_OWN) != 0) {
+        say(cause, REASON_TAKEN, "an operator took the VIP to %s", conf->nodes[move->to].name);
     } else if (former->ready == VIP_READY_NO) {
         say(cause, REASON_HOLDER_NOT_READY, "%s can no longer hold the VIP", name);
+    } else if (next != NULL && next->priority == former->priority && conf->spread) {
+        say(cause, REASON_SPREAD, "%s had more than its share of the VIPs", name);
     } else if (next == NULL || next->priority <= former->priority) {
         return;
     } else if (has_check && check->weight < 0 &&

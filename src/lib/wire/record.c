@@ -11,7 +11,7 @@
 #define SWARM_ELEMENTS   3
 #define LINK_ELEMENTS    3 /* required elements; verifies, misses and other are optional */
 #define LINK_APPENDED    3
-#define APPENDED         7 /* optional: from swarm to inventory */
+#define APPENDED         8 /* optional: from swarm to takes */
 
 /* One byte holds a VIP's state, readiness, mode, health and drain, so 32 VIPs fit [SPEC F4]. */
 #define READY_SHIFT  3U
@@ -52,8 +52,10 @@ static bool has_anchor(const struct record *record)
 /* Counts the optional elements up to the last one that is set [SPEC F6]. */
 static unsigned appended(const struct record *record)
 {
-    if (record->inventory != 0)
+    if (record->has_takes)
         return APPENDED;
+    if (record->inventory != 0)
+        return 7;
     if (record->failed_check != ID_NONE)
         return 6;
     if (record->epoch != 0)
@@ -158,6 +160,24 @@ static int encode_link(msgpack_packer *packer, const struct record_link *link)
     return failed;
 }
 
+/* Encodes one number per VIP entry, up to the last one that is set [SPEC F9]. */
+static int encode_takes(msgpack_packer *packer, const struct record *record)
+{
+    uint32_t takes[VIPS_MAX];
+    unsigned listed = 0;
+    unsigned count = 0;
+    for (uint8_t i = 0; i < record->vip_count; i++) {
+        if (record->vips[i].vip == ID_NONE)
+            continue;
+        takes[listed++] = record->vips[i].take;
+        count = record->vips[i].take != 0 ? listed : count;
+    }
+    int failed = msgpack_pack_array(packer, count);
+    for (unsigned i = 0; i < count; i++)
+        failed |= msgpack_pack_uint32(packer, takes[i]);
+    return failed;
+}
+
 bool record_encode(const struct record *record, struct buffer *buffer)
 {
     msgpack_packer packer = buffer_packer(buffer);
@@ -190,6 +210,8 @@ bool record_encode(const struct record *record, struct buffer *buffer)
         failed |= msgpack_pack_uint32(&packer, record->failed_check);
     if (appended(record) > 6)
         failed |= msgpack_pack_uint32(&packer, record->inventory);
+    if (appended(record) > 7)
+        failed |= encode_takes(&packer, record);
     return failed == 0;
 }
 
@@ -218,6 +240,7 @@ static void decode_vip(struct cursor *cursor, struct record_vip *ret)
     ret->lease_ms = (uint32_t)cursor_uint(cursor, (struct cursor_range){0, RECORD_LEASE_MS_MAX});
     ret->elects = (uint32_t)cursor_uint(cursor, any_id);
     ret->released_to = (uint32_t)cursor_uint(cursor, any_id);
+    ret->take = 0;
     ret->kept = 0;
     if (elements > VIP_ELEMENTS)
         ret->kept = (uint16_t)cursor_uint(cursor, (struct cursor_range){0, UINT16_MAX});
@@ -277,6 +300,13 @@ static void decode_link(struct cursor *cursor, struct record_link *ret)
         cursor_skip(cursor, elements - LINK_ELEMENTS - LINK_APPENDED);
 }
 
+static void decode_takes(struct cursor *cursor, struct record *ret)
+{
+    uint32_t count = cursor_array(cursor, (struct cursor_range){0, ret->vip_count});
+    for (uint32_t i = 0; i < count; i++)
+        ret->vips[i].take = (uint32_t)cursor_uint(cursor, any_u32);
+}
+
 /* Returns false if a VIP has two entries, which makes the record malformed [SPEC F5]. */
 static bool vips_differ(const struct record *record)
 {
@@ -322,6 +352,9 @@ bool record_decode(const uint8_t *bytes, size_t length, struct record *ret)
     ret->failed_check =
         elements > RECORD_ELEMENTS + 5 ? (uint32_t)cursor_uint(&cursor, any_u32) : ID_NONE;
     ret->inventory = elements > RECORD_ELEMENTS + 6 ? (uint32_t)cursor_uint(&cursor, any_u32) : 0;
+    ret->has_takes = elements > RECORD_ELEMENTS + 7;
+    if (ret->has_takes)
+        decode_takes(&cursor, ret);
     if (elements > RECORD_ELEMENTS + APPENDED)
         cursor_skip(&cursor, elements - RECORD_ELEMENTS - APPENDED);
     return cursor_is_done(&cursor) && vips_differ(ret);

@@ -86,6 +86,10 @@ enum action_type {
     X(HOLDER_NOT_READY, "holder_not_ready", "the holder can no longer hold the VIP")               \
     X(HOLDER_UNHEALTHY, "holder_unhealthy", "the holder is unhealthy")                             \
     X(HOLDER_DRAINED, "holder_drained", "the holder is drained")                                   \
+    X(TAKEN, "taken", "an operator took the VIP")                                                  \
+    X(TAKE_ENDED, "take_ended", "the take was released, or its node was drained or is down")       \
+    X(TAKE_SUPERSEDED, "take_superseded", "there has been a later take")                           \
+    X(SPREAD, "spread", "the VIPs are shared evenly")                                              \
     X(SPLIT_BRAIN, "split_brain", "split brain: another node holds the VIP too")                   \
     X(SPLIT_BRAIN_ENDED, "split_brain_ended", "the split brain has ended")                         \
     X(SPLIT_BRAIN_WON, "split_brain_won", "a second holder released the VIP to this node")         \
@@ -185,6 +189,7 @@ enum change_type {
     CHANGE_VERIFIED,     /* holder `node` began or ceased to reply (enum verified) */
     CHANGE_AVAILABILITY, /* swarm availability changed, as reported by manager `node` */
     CHANGE_KEPT,         /* the role for kept connections changed (enum kept_role) */
+    CHANGE_TAKE,         /* the node that has taken the VIP changed; as CHANGE_HOLDER */
 };
 
 #define NODE_NONE ((uint8_t)255)
@@ -226,7 +231,7 @@ struct action {
     };
 };
 
-#define ACTIONS_MAX 544
+#define ACTIONS_MAX 576
 
 struct actions {
     uint32_t count;

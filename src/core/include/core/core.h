@@ -65,6 +65,7 @@ struct core_config {
     uint8_t node_count; /* number of slots, including empty ones */
     uint8_t vip_count;
     bool fail_open;
+    bool spread;           /* share the VIPs evenly among equal nodes [SPEC R155] */
     bool is_open;          /* any host that has the key may join */
     uint64_t interval_ns;  /* the heartbeat interval, T */
     uint32_t config;       /* hash of the settings that must match on all nodes */

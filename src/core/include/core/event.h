@@ -25,6 +25,7 @@ enum event_type {
     EVENT_LINK,        /* the interface of a VIP went down or came up */
     EVENT_MUTE,        /* sending heartbeats began to fail entirely, or works again */
     EVENT_DRAIN,       /* the set of drained VIPs has changed */
+    EVENT_TAKE,        /* an operator takes VIPs to this node, or releases them [SPEC R150] */
     EVENT_CHECK,       /* a check of this node has a result */
     EVENT_SWARM,       /* a swarm report from the local Docker engine */
     EVENT_TENANTS,     /* the containers that request pool addresses have changed */
@@ -146,6 +147,10 @@ struct event {
             uint64_t ordered; /* bitmask of VIPs that an operator has just drained */
             uint64_t keep_ns; /* how long to keep the drained VIPs' connections [SPEC R70] */
         } drain;
+        struct {
+            uint64_t vips; /* bitmask of VIPs; their groups are included */
+            bool releases;
+        } take;
         struct {
             uint8_t check; /* index into core_config.checks */
             bool passed;

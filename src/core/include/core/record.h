@@ -10,6 +10,7 @@
 #ifndef CORE_RECORD_H
 #define CORE_RECORD_H
 
+#include <stdbool.h>
 #include <stdint.h>
 
 #include "core/limits.h"
@@ -83,6 +84,10 @@ const char *assigned_name(enum assigned assigned);
 
 #define KEPT_UNKNOWN UINT16_MAX /* there are connections, but they are not counted yet */
 
+/* record_vip.take is twice the number of the VIP's latest take, plus TAKE_OWN [SPEC F9]. */
+#define TAKE_OWN        1U /* the take is the author's, and still in force */
+#define TAKE_NUMBER_MAX (UINT32_MAX >> 1)
+
 struct record_vip {
     uint32_t vip;       /* name_id() of the VIP; ID_NONE marks an empty local slot */
     uint32_t addresses; /* hash of the addresses, to detect differing configurations */
@@ -99,6 +104,7 @@ struct record_vip {
     uint32_t assigned;      /* enum assigned; 32 bits wide to avoid padding */
     uint32_t service;       /* pool address: id of the author's tenant, or ID_NONE [SPEC R131] */
     uint32_t waiting_since; /* Unix time of its oldest container; 0: it has the address */
+    uint32_t take;          /* the latest take that the author knows; 0: none */
 };
 
 /* A node that the author does not hear directly, and the relays that should forward its records. */
@@ -177,6 +183,7 @@ struct record {
     uint32_t epoch;              /* highest epoch known to the author [SPEC E1]; 0: none */
     uint32_t failed_check;       /* id of the most recent failing check, or ID_NONE; for display */
     uint32_t inventory;          /* version of the author's inventory [SPEC R136]; 0: it is empty */
+    bool has_takes;              /* the author supports takes, and vips[].take is sent */
 };
 
 #endif

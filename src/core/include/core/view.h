@@ -15,6 +15,7 @@ struct vip_view {
     uint64_t holders;     /* bitmask of live holders; more than one is a split brain */
     uint64_t faults;      /* bitmask of live nodes that are in fault for the VIP */
     uint8_t next;         /* the node that would take over, or NODE_NONE */
+    uint8_t taker;        /* the live node whose take is in force, or NODE_NONE */
     uint64_t since_ns;    /* time since the holder last changed */
     enum reason reason;   /* reason for the last change of state or holder */
     int32_t error;        /* errno that caused the fault */
@@ -97,6 +98,28 @@ struct core_counters {
     uint64_t conflicts;       /* address conflicts with foreign hosts */
 };
 
+/* Why this node cannot take a VIP now [SPEC R150]. */
+enum take_obstacle {
+    TAKE_POSSIBLE,
+    TAKE_NO_CANDIDATE,
+    TAKE_STARTING, /* the node probes its peers, or a check has no result yet */
+    TAKE_DRAINED,
+    TAKE_NO_ROLE,
+    TAKE_UNHEALTHY, /* a check has failed, even a weighted one */
+    TAKE_NO_MAJORITY,
+    TAKE_OUTRANKED, /* `node` would keep the VIP, because its release does not give way */
+    TAKE_NOT_READY, /* the interface is down, the address is in use, or the like */
+};
+
+struct take_view {
+    enum take_obstacle obstacle;
+    uint8_t node;
+};
+
+/* Returns the first obstacle to taking the VIP and its group. */
+struct take_view core_view_take(const struct core *core, uint8_t vip);
+/* Returns the bitmask of live nodes whose configuration differs, which suspends spreading. */
+uint64_t core_view_unspread(const struct core *core);
 void core_view_vip(const struct core *core, uint8_t vip, struct mono now, struct vip_view *ret);
 struct standby_view core_view_standbys(const struct core *core, uint8_t vip);
 struct tenancy_view core_view_tenancy(const struct core *core, uint8_t vip);

@@ -3,8 +3,8 @@ vg_library(core
   SOURCES address.c admission.c arbiter.c beat.c candidate.c claim.c conflict.c conflict_probe.c
           core.c discovery.c dissent.c election.c electorate.c gossip.c group.c health.c
           incarnation.c join.c kept.c lease.c linkprobe.c members.c names.c outbox.c own.c random.c
-          receive.c reconfigure.c roster.c shared_failure.c sole.c split_brain.c start.c stop.c
-          suspicion.c swarm.c tally.c tenancy.c timing.c verify.c view.c vip.c voter.c
+          receive.c reconfigure.c roster.c shared_failure.c sole.c split_brain.c spread.c start.c
+          stop.c suspicion.c swarm.c take.c tally.c tenancy.c timing.c verify.c view.c vip.c voter.c
   LINK vg_common)
 
 # The core may include only the compiler's own headers (stdint, stdbool, stddef).

@@ -22,7 +22,8 @@
 static void note_node(struct core *core, uint8_t vip, uint8_t node, const struct record_vip *entry)
 {
     struct dissent *dissent = &core->arbiters[vip].dissent;
-    uint8_t priority = entry->priority == PRIORITY_DISSENT ? 0 : entry->priority;
+    bool is_configured = entry->priority != PRIORITY_DISSENT && (entry->take & TAKE_OWN) == 0;
+    uint8_t priority = is_configured ? entry->priority : 0;
     if (node == core->config.self) {
         priority = group_fitness(core, vip).priority;
         priority = priority == PRIORITY_DISSENT ? priority + 1 : priority; /* as published */

@@ -35,7 +35,6 @@ bool election_is_vacant(const struct core *core, uint8_t vip, uint64_t excluded)
 static bool is_eligible(const struct core *core, uint8_t vip, uint8_t node, uint64_t excluded)
 {
     const struct core_vip *config = &core->config.vips[vip];
-    const struct arbiter *arbiter = &core->arbiters[vip];
     const struct record_vip *entry = members_entry(core, node, vip);
 
     if ((config->candidates & BIT(node)) == 0 || entry == NULL || !members_is_live(core, node)) {
@@ -50,11 +49,16 @@ static bool is_eligible(const struct core *core, uint8_t vip, uint8_t node, uint
     if (config->mode == VIP_QUORUM && (node_flags(core, node) & RECORD_SEES_MAJORITY) == 0) {
         return false;
     }
-    if (arbiter->refused == node && mono_before(core->now, arbiter->refused_until)) {
-        return false;
-    }
     return entry->ready != VIP_READY_VACANT || entry_claims_or_holds(entry) ||
            election_is_vacant(core, vip, excluded | BIT(node));
+}
+
+/* Returns the successor that has recently failed to take the VIP from this node, or NODE_NONE. Only
+ * this node knows of that [SPEC R65]. */
+static uint8_t refused(const struct core *core, uint8_t vip)
+{
+    const struct arbiter *arbiter = &core->arbiters[vip];
+    return mono_before(core->now, arbiter->refused_until) ? arbiter->refused : NODE_NONE;
 }
 
 /* The splitmix64 finalizer, used as a rendezvous hash to spread VIPs over equal nodes. */
@@ -65,10 +69,10 @@ uint64_t election_mix(uint64_t hash)
     return hash ^ (hash >> 31);
 }
 
-/* Does `a` rank before `b`? Both must list the VIP. The order is total [SPEC R52]. */
-bool election_prefers(const struct core *core, uint8_t vip, uint8_t a, uint8_t b)
+/* Returns a positive number if `a` ranks before `b`, and 0 if only a tie-break separates them. Both
+ * must list the VIP. */
+int election_compare(const struct core *core, uint8_t vip, uint8_t a, uint8_t b)
 {
-    const struct core_vip *config = &core->config.vips[vip];
     const struct record_vip *entry_a = members_entry(core, a, vip);
     const struct record_vip *entry_b = members_entry(core, b, vip);
 
@@ -76,19 +80,44 @@ bool election_prefers(const struct core *core, uint8_t vip, uint8_t a, uint8_t b
     uint8_t tier_a = election_tier(core, vip, a);
     uint8_t tier_b = election_tier(core, vip, b);
     if (tier_a != tier_b) {
-        return tier_a < tier_b;
+        return tier_b - tier_a;
     }
     /* Rule 3: the holder wins if preempt is off, or if both nodes are unhealthy or drained. */
     bool has_a = entry_claims_or_holds(entry_a);
     bool has_b = entry_claims_or_holds(entry_b);
-    if ((!config->preempt || tier_a != TIER_HEALTHY) && has_a != has_b) {
-        return has_a;
+    if ((!core->config.vips[vip].preempt || tier_a != TIER_HEALTHY) && has_a != has_b) {
+        return has_a ? 1 : -1;
     }
     /* Rule 4: the higher priority wins. */
-    if (entry_a->priority != entry_b->priority) {
-        return entry_a->priority > entry_b->priority;
+    return entry_a->priority - entry_b->priority;
+}
+
+/* Returns how much spreading favours the node [SPEC R155]. After a failed switchover the other
+ * nodes still elect the successor, so only this node can replace it. */
+static unsigned spread_favour(const struct core *core, uint8_t vip, uint8_t node)
+{
+    if (!core->spread.is_active) {
+        return 0;
     }
-    if (config->holder_wins_tie && has_a != has_b) {
+    uint8_t second = refused(core, vip) != NODE_NONE ? core->config.self : core->spread.second[vip];
+    return node == core->spread.first[vip] ? 2 : node == second ? 1 : 0;
+}
+
+/* Does `a` rank before `b`? Both must list the VIP. The order is total [SPEC R52]. */
+bool election_prefers(const struct core *core, uint8_t vip, uint8_t a, uint8_t b)
+{
+    int order = election_compare(core, vip, a, b);
+    if (order != 0) {
+        return order > 0;
+    }
+    unsigned favour_a = spread_favour(core, vip, a);
+    unsigned favour_b = spread_favour(core, vip, b);
+    if (favour_a != favour_b) {
+        return favour_a > favour_b;
+    }
+    bool has_a = entry_claims_or_holds(members_entry(core, a, vip));
+    bool has_b = entry_claims_or_holds(members_entry(core, b, vip));
+    if (core->config.vips[vip].holder_wins_tie && has_a != has_b) {
         return has_a;
     }
     return election_wins_tie(core, vip, a, b);
@@ -116,8 +145,10 @@ uint8_t election_best(const struct core *core, uint8_t vip, uint64_t excluded)
 {
     const uint32_t owner = tenancy_owner(core, vip, excluded);
     uint8_t best = NODE_NONE;
+    uint8_t failed = refused(core, vip);
     for (uint8_t node = 0; node < core->config.node_count; node++) {
-        if ((excluded & BIT(node)) != 0 || !is_eligible(core, vip, node, excluded) ||
+        if ((excluded & BIT(node)) != 0 || node == failed ||
+            !is_eligible(core, vip, node, excluded) ||
             tenancy_competes(members_entry(core, node, vip), owner)) {
             continue;
         }
@@ -126,6 +157,23 @@ uint8_t election_best(const struct core *core, uint8_t vip, uint64_t excluded)
         }
     }
     return best;
+}
+
+/* Returns the bitmask of the best eligible nodes, which only a tie-break separates, ignoring those
+ * in `excluded`. It depends on the records alone. */
+uint64_t election_tied(const struct core *core, uint8_t vip, uint64_t excluded)
+{
+    uint64_t ret = 0;
+    for (uint8_t node = 0; node < core->config.node_count; node++) {
+        if ((excluded & BIT(node)) != 0 || !is_eligible(core, vip, node, excluded)) {
+            continue;
+        }
+        int order = ret == 0 ? 1 : election_compare(core, vip, node, (uint8_t)__builtin_ctzll(ret));
+        if (order >= 0) {
+            ret = (order == 0 ? ret : 0) | BIT(node);
+        }
+    }
+    return ret;
 }
 
 /* Returns the bitmask of the first `count` nodes in the election, ignoring those in `excluded`. */

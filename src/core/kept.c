@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * kept: decides what happens to a VIP's TCP connections when it moves. If the configuration or a
- * drain requests it, a healthy former holder keeps serving them, and the new holder forwards their
- * packets [SPEC R70..R73]. The connections process executes the orders.
+ * kept: decides what happens to a VIP's TCP connections when it moves. If the configuration, a
+ * drain or a take requests it, a healthy former holder keeps serving them, and the new holder
+ * forwards their packets [SPEC R70..R73]. The connections process executes the orders.
  */
 #include "kept.h"
 
@@ -14,6 +14,9 @@
 
 /* The longest that a release waits for the successor to get ready. */
 #define PREPARE_MAX_NS (200 * NS_PER_MS)
+
+/* How long after an operator's take the former holder keeps its connections, as after a drain. */
+#define TAKE_KEEP_NS (30 * NS_PER_S)
 
 static const struct keep_order no_order = {.successor = NODE_NONE, .standby = NODE_NONE};
 
@@ -163,7 +166,12 @@ static struct mono keep_until(const struct core *core, uint8_t vip)
     if (!needs_drain(core, vip)) {
         return limit;
     }
-    return core->phase >= PHASE_STOPPING ? core->now : mono_min(limit, core->kept[vip].drain_until);
+    const struct arbiter *arbiter = &core->arbiters[vip];
+    struct mono asked = core->kept[vip].drain_until;
+    if (arbiter->released_to == arbiter->take.node) {
+        asked = mono_max(asked, mono_add(arbiter->take.since, TAKE_KEEP_NS));
+    }
+    return core->phase >= PHASE_STOPPING ? core->now : mono_min(limit, asked);
 }
 
 /* Should the successor get the connection list, to reset the clients? A move that keeps no

@@ -63,14 +63,16 @@ static bool wins_anyway(const struct core *core, uint8_t vip, uint8_t holder,
 }
 
 /* Will another healthy node take the VIP if this one waits? Only a lower-ranked node counts, or two
- * nodes whose checks have begun to fail would keep yielding to each other. */
+ * nodes whose checks have begun to fail would keep yielding to each other. Spreading must not break
+ * a tie here, because it depends on the answer. */
 static bool has_substitute(const struct core *core, uint8_t vip, uint8_t holder)
 {
     uint8_t self = core->config.self;
     uint8_t other = election_best(core, vip, BIT(self));
     return other != NODE_NONE && other != holder &&
            election_tier(core, vip, other) == TIER_HEALTHY &&
-           election_prefers(core, vip, self, other);
+           (core->spread.is_active ? election_compare(core, vip, self, other) > 0
+                                   : election_prefers(core, vip, self, other));
 }
 
 bool shared_failure_defers_claim(const struct core *core, uint8_t vip,

@@ -20,6 +20,7 @@ void vip_init(struct core *core, uint8_t vip)
     arbiter->holder = NODE_NONE;
     arbiter->released_to = NODE_NONE;
     arbiter->successor_id = ID_NONE;
+    arbiter->take.node = NODE_NONE;
     arbiter->refused = NODE_NONE;
     arbiter->contender = NODE_NONE;
     arbiter->vacant_since = MONO_NEVER;

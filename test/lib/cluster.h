@@ -174,6 +174,10 @@ void cluster_link_vip(struct cluster *cluster, uint8_t node, uint8_t vip, bool u
 /* What the check of cluster_config.is_checked says, which passes at every start; and whether the
  * node is drained for all VIPs. */
 void cluster_condition(struct cluster *cluster, uint8_t node, bool healthy, bool drained);
+/* An operator takes the bitmask of VIPs to the node, or releases them. */
+void cluster_take(struct cluster *cluster, uint8_t node, uint64_t vips, bool releases);
+/* Returns why the daemon would refuse that for the VIP. */
+enum take_obstacle cluster_take_obstacle(const struct cluster *cluster, uint8_t node, uint8_t vip);
 /* From the next start, or reload, of the node on. */
 void cluster_set_priority(struct cluster *cluster, uint8_t node, uint8_t priority);
 /* The Docker engine of that node has said so; its check is the first one (configure()). */

@@ -425,6 +425,13 @@ void cluster_condition(struct cluster *cluster, uint8_t node, bool healthy, bool
     cluster_deliver(cluster, node, drain, NULL);
 }
 
+void cluster_take(struct cluster *cluster, uint8_t node, uint64_t vips, bool releases)
+{
+    const struct event event = {.type = EVENT_TAKE, .take = {.vips = vips, .releases = releases}};
+    cluster_observe(cluster);
+    cluster_deliver(cluster, node, event, NULL);
+}
+
 void cluster_check(struct cluster *cluster, uint8_t node, bool passed)
 {
     cluster_observe(cluster);

@@ -75,6 +75,9 @@ bool cluster_event_to_core(const struct cluster *cluster, uint8_t node, struct e
     case EVENT_DRAIN:
         event->drain.vips = vips_at(host, event->drain.vips);
         return true;
+    case EVENT_TAKE:
+        event->take.vips = vips_at(host, event->take.vips);
+        return true;
     case EVENT_RETIRE:
         event->retire.vips = vips_at(host, event->retire.vips);
         return true;
@@ -103,6 +106,7 @@ static void change_from_core(const struct host *host, struct change *change)
     switch (change->type) {
     case CHANGE_HOLDER:
     case CHANGE_SPLIT_BRAIN:
+    case CHANGE_TAKE:
         change->from = cluster_node_of(host, change->from);
         change->to = cluster_node_of(host, change->to);
         change->vip = vip_of(host, change->vip);
@@ -156,13 +160,14 @@ void cluster_view_vip(const struct cluster *cluster, uint8_t node, uint8_t vip,
     const struct host *host = &cluster->hosts[node];
     uint8_t index = vip_at(host, vip);
     if (index == VIP_NONE) {
-        *ret =
-            (struct vip_view){.holder = NODE_NONE, .next = NODE_NONE, .conflict_node = NODE_NONE};
+        *ret = (struct vip_view){
+            .holder = NODE_NONE, .next = NODE_NONE, .taker = NODE_NONE, .conflict_node = NODE_NONE};
         return;
     }
     core_view_vip(host->core, index, (struct mono){cluster_local(cluster, node)}, ret);
     if (!host->places.same) {
         ret->holder = cluster_node_of(host, ret->holder);
+        ret->taker = cluster_node_of(host, ret->taker);
         ret->next = cluster_node_of(host, ret->next);
         ret->conflict_node = cluster_node_of(host, ret->conflict_node);
         ret->holders = nodes_of(host, ret->holders);
@@ -171,6 +176,13 @@ void cluster_view_vip(const struct cluster *cluster, uint8_t node, uint8_t vip,
         ret->unverified = nodes_of(host, ret->unverified);
         ret->former_voters = nodes_of(host, ret->former_voters);
     }
+}
+
+enum take_obstacle cluster_take_obstacle(const struct cluster *cluster, uint8_t node, uint8_t vip)
+{
+    const struct host *host = &cluster->hosts[node];
+    uint8_t index = vip_at(host, vip);
+    return index == VIP_NONE ? TAKE_NO_CANDIDATE : core_view_take(host->core, index).obstacle;
 }
 
 void cluster_view_node(const struct cluster *cluster, uint8_t node, uint8_t other,

@@ -1,0 +1,315 @@
+// SPDX-License-Identifier: MIT
+/*
+ * spread: shares the VIPs evenly among nodes that are tied in the election [SPEC R155..R158].
+ *
+ * The plan depends only on the records, and starts from where the VIPs are. A VIP stays with its
+ * holder, a vacant one goes to the node that has the fewest, and a held one moves only if that
+ * narrows a gap of two or more. Claims count as done, so the plan holds while it is carried out.
+ */
+#include "spread.h"
+
+#include "election.h"
+#include "health.h"
+#include "members.h"
+
+/* A VIP, or a group of VIPs. */
+struct unit {
+    uint8_t vip;   /* the VIP that decides; of a group, the leading one */
+    uint8_t node;  /* where it belongs, or NODE_NONE */
+    uint64_t tied; /* the nodes that it may go to */
+};
+
+struct plan {
+    uint8_t count;
+    struct unit units[VIPS_MAX];
+    uint8_t load[NODES_MAX]; /* units per node */
+};
+
+struct move {
+    struct unit *unit;
+    uint8_t to;
+    bool is_claimed;
+    int gap; /* between the loads of the two nodes */
+    uint64_t hash;
+};
+
+static uint8_t lowest(uint64_t set)
+{
+    return (uint8_t)__builtin_ctzll(set);
+}
+
+static void assign(struct plan *plan, struct unit *unit, uint8_t node)
+{
+    if (unit->node != NODE_NONE) {
+        plan->load[unit->node]--;
+    }
+    unit->node = node;
+    if (node != NODE_NONE) {
+        plan->load[node]++;
+    }
+}
+
+/* Makes one unit of each VIP or group that some node can hold. */
+static void find_units(const struct core *core, struct plan *plan)
+{
+    uint64_t done = 0;
+    for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
+        struct unit unit = {.node = NODE_NONE};
+        for (uint64_t left = group_vips(core, vip) & ~done; left != 0; left &= left - 1) {
+            uint8_t other = lowest(left);
+            bool leads =
+                unit.tied == 0 || core->config.vips[other].id < core->config.vips[unit.vip].id;
+            uint64_t tied = leads ? election_tied(core, other, 0) : 0;
+            if (tied != 0) {
+                unit.vip = other;
+                unit.tied = tied;
+            }
+            done |= BIT(other);
+        }
+        if (unit.tied != 0) {
+            plan->units[plan->count++] = unit;
+        }
+    }
+}
+
+/* Returns the one of `nodes` that wins the usual tie-break, or NODE_NONE. */
+static uint8_t winner(const struct core *core, uint8_t vip, uint64_t nodes)
+{
+    uint8_t ret = NODE_NONE;
+    for (; nodes != 0; nodes &= nodes - 1) {
+        if (ret == NODE_NONE || election_wins_tie(core, vip, lowest(nodes), ret)) {
+            ret = lowest(nodes);
+        }
+    }
+    return ret;
+}
+
+/* Returns the unit's holder, else its claimant, else NODE_NONE. The loads play no part, so two
+ * holders agree on the winner even if they see the rest of the cluster differently. */
+static uint8_t locate(const struct core *core, const struct unit *unit)
+{
+    uint64_t nodes = members_in(core, unit->vip, IN_STATE(VIP_HOLDING)) & unit->tied;
+    if (nodes == 0) {
+        nodes = members_in(core, unit->vip, IN_STATE(VIP_CLAIMING)) & unit->tied;
+    }
+    return winner(core, unit->vip, nodes);
+}
+
+static uint64_t least_loaded(const struct plan *plan, uint64_t nodes)
+{
+    uint64_t ret = 0;
+    for (; nodes != 0; nodes &= nodes - 1) {
+        uint8_t load = plan->load[lowest(nodes)];
+        if (ret != 0 && load < plan->load[lowest(ret)]) {
+            ret = 0;
+        }
+        ret |= ret == 0 || load == plan->load[lowest(ret)] ? BIT(lowest(nodes)) : 0;
+    }
+    return ret;
+}
+
+/* Returns the next unit that needs a node, or NULL. Those with the least choice go first, so that
+ * the others can even out the loads. */
+static struct unit *next_vacant(const struct core *core, struct plan *plan)
+{
+    struct unit *ret = NULL;
+    uint64_t best = UINT64_MAX;
+    for (struct unit *unit = plan->units; unit < plan->units + plan->count; unit++) {
+        uint64_t order = core->config.vips[unit->vip].id;
+        for (uint64_t left = unit->tied; left != 0; left &= left - 1) {
+            order += BIT(32);
+        }
+        if (unit->node == NODE_NONE && unit->tied != 0 && order < best) {
+            ret = unit;
+            best = order;
+        }
+    }
+    return ret;
+}
+
+/* Assigns every unit that has no node yet [SPEC R156]. */
+static void settle(const struct core *core, struct plan *plan)
+{
+    for (struct unit *unit = plan->units; unit < plan->units + plan->count; unit++) {
+        if (unit->node == NODE_NONE) {
+            assign(plan, unit, locate(core, unit));
+        }
+    }
+    for (struct unit *unit = next_vacant(core, plan); unit != NULL;
+         unit = next_vacant(core, plan)) {
+        assign(plan, unit, winner(core, unit->vip, least_loaded(plan, unit->tied)));
+    }
+}
+
+/* Returns how many of the units of `node` could as well be on `other`. */
+static int count_shared(const struct plan *plan, uint8_t node, uint8_t other)
+{
+    int ret = 0;
+    for (const struct unit *unit = plan->units; unit < plan->units + plan->count; unit++) {
+        ret += unit->node == node && (unit->tied & BIT(other)) != 0;
+    }
+    return ret;
+}
+
+static bool is_better(const struct move *a, const struct move *b)
+{
+    if (a->is_claimed != b->is_claimed) {
+        return a->is_claimed;
+    }
+    return a->gap != b->gap ? a->gap > b->gap : a->hash >= b->hash;
+}
+
+/* Replaces `best` if the unit has a better move. The gap must also exist among the units that both
+ * nodes could hold. Otherwise a VIP that only one node can hold would push that node's other VIPs
+ * away when it is taken, fails over or gets a container. */
+static void find_move(const struct core *core, const struct plan *plan, struct unit *unit,
+                      struct move *best)
+{
+    uint64_t id = core->config.vips[unit->vip].id;
+    for (uint64_t left = unit->tied; left != 0; left &= left - 1) {
+        uint8_t to = lowest(left);
+        struct move move = {.unit = unit,
+                            .to = to,
+                            .is_claimed = members_entry(core, to, unit->vip)->state == VIP_CLAIMING,
+                            .gap = plan->load[unit->node] - plan->load[to],
+                            .hash = election_mix(id << 32 | core->config.nodes[to].id)};
+        if (move.gap >= 2 && is_better(&move, best) &&
+            count_shared(plan, unit->node, to) - count_shared(plan, to, unit->node) >= 2) {
+            *best = move;
+        }
+    }
+}
+
+/* Returns the bitmask of units that may leave their holder. A VIP with two holders means that nodes
+ * disagree on who is alive, so the loads are not to be trusted. */
+static uint64_t find_movable(const struct core *core, const struct plan *plan)
+{
+    uint64_t ret = 0;
+    for (uint8_t i = 0; i < plan->count; i++) {
+        const struct unit *unit = &plan->units[i];
+        uint64_t holders =
+            members_receiving(core, members_in(core, unit->vip, IN_STATE(VIP_HOLDING)));
+        if ((holders & (holders - 1)) != 0) {
+            return 0;
+        }
+        if ((holders & unit->tied) != 0 && core->config.vips[unit->vip].preempt &&
+            election_tier(core, unit->vip, unit->node) == TIER_HEALTHY) {
+            ret |= BIT(i);
+        }
+    }
+    return ret;
+}
+
+/* Moves units until no gap is left. Each move lowers the sum of the squared loads, so this ends,
+ * here and in the cluster [SPEC R157]. */
+static void balance(const struct core *core, struct plan *plan)
+{
+    uint64_t movable = find_movable(core, plan);
+    for (;;) {
+        struct move best = {.unit = NULL};
+        for (uint64_t left = movable; left != 0; left &= left - 1) {
+            find_move(core, plan, &plan->units[lowest(left)], &best);
+        }
+        if (best.unit == NULL) {
+            return;
+        }
+        assign(plan, best.unit, best.to);
+    }
+}
+
+static void store(const struct core *core, const struct unit *unit, uint8_t ret[static VIPS_MAX])
+{
+    for (uint64_t left = group_vips(core, unit->vip); left != 0; left &= left - 1) {
+        ret[lowest(left)] = unit->node;
+    }
+}
+
+/* Stores where the node's units would go without it, so that a shutdown names the right successors
+ * and those watch the node most closely [SPEC R158]. */
+static void plan_without(struct core *core, const struct plan *plan, uint8_t node)
+{
+    struct plan rest = *plan;
+    for (struct unit *unit = rest.units; unit < rest.units + rest.count; unit++) {
+        if (unit->node == node) {
+            unit->tied = election_tied(core, unit->vip, BIT(node));
+            assign(&rest, unit, NODE_NONE);
+        }
+    }
+    settle(core, &rest);
+    for (uint8_t i = 0; i < plan->count; i++) {
+        if (plan->units[i].node == node) {
+            store(core, &rest.units[i], core->spread.second);
+        }
+    }
+}
+
+static void make_plan(struct core *core)
+{
+    struct plan plan = {.count = 0};
+    find_units(core, &plan);
+    settle(core, &plan);
+    balance(core, &plan);
+    __builtin_memset(core->spread.first, NODE_NONE, sizeof core->spread.first);
+    __builtin_memset(core->spread.second, NODE_NONE, sizeof core->spread.second);
+    for (uint8_t i = 0; i < plan.count; i++) {
+        store(core, &plan.units[i], core->spread.first);
+    }
+    for (uint8_t node = 0; node < core->config.node_count; node++) {
+        if (plan.load[node] != 0) {
+            plan_without(core, &plan, node);
+        }
+    }
+}
+
+/* Hashes all that the plan depends on. That is far cheaper than planning, and unlike a flag it
+ * cannot miss a change. */
+static uint64_t hash_inputs(const struct core *core)
+{
+    uint64_t hash = core->config.config;
+    for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
+        hash = election_mix(hash + core->config.vips[vip].id) + core->config.vips[vip].candidates;
+    }
+    for (uint64_t left = members_live(core); left != 0; left &= left - 1) {
+        uint8_t node = lowest(left);
+        const struct record *record =
+            node == core->config.self ? &core->draft : &core->members[node].record;
+        bool receives = members_receiving(core, BIT(node)) != 0;
+        hash = election_mix(hash + ((uint64_t)record->node << 32 | record->config));
+        hash = election_mix(hash + (node << 16U | record->flags << 8U | receives));
+        for (uint8_t i = 0; i < record->vip_count; i++) {
+            const struct record_vip *entry = &record->vips[i];
+            uint32_t word =
+                (uint32_t)(entry->priority << 8 | entry->state << 5 | entry->ready << 3 |
+                           entry->mode << 2 | entry->unhealthy << 1 | entry->drained);
+            hash = election_mix(hash + ((uint64_t)entry->vip << 32 | word));
+        }
+    }
+    return hash;
+}
+
+uint64_t core_view_unspread(const struct core *core)
+{
+    uint64_t ret = 0;
+    for (uint8_t node = 0; node < core->config.node_count; node++) {
+        if (members_is_peer(core, node) && members_is_live(core, node) &&
+            core->members[node].record.config != core->config.config) {
+            ret |= BIT(node);
+        }
+    }
+    return ret;
+}
+
+bool spread_step(struct core *core)
+{
+    uint64_t inputs = core->config.spread ? hash_inputs(core) : 0;
+    if (inputs == core->spread.inputs) {
+        return false;
+    }
+    core->spread.inputs = inputs;
+    /* Nodes that count different VIPs, or do not spread, could each leave a VIP to the other. */
+    core->spread.is_active = core->config.spread && core_view_unspread(core) == 0;
+    if (core->spread.is_active) {
+        make_plan(core);
+    }
+    return true;
+}

@@ -1,0 +1,10 @@
+// SPDX-License-Identifier: MIT
+#ifndef CORE_SPREAD_H
+#define CORE_SPREAD_H
+
+#include "state.h"
+
+/* Updates core->spread if a record has changed, and then returns true. Compose the draft first. */
+bool spread_step(struct core *core);
+
+#endif

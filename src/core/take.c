@@ -1,0 +1,238 @@
+// SPDX-License-Identifier: MIT
+/*
+ * take: an operator moves VIPs to this node with `vipgossip take` [SPEC R150..R153].
+ *
+ * The taker reports the highest priority, and a node that could still outrank it gives way. As with
+ * groups, only the nodes' own records change and the election does not, so a release without takes
+ * still agrees on every holder.
+ *
+ * Takes are ordered by a logical clock per VIP. Every node repeats the highest number that it
+ * knows, so a taker that was cut off learns of a later take even after that one has ended.
+ */
+#include "take.h"
+
+#include "election.h"
+#include "members.h"
+#include "outbox.h"
+#include "voting.h"
+
+#define PRIORITY_TAKEN UINT8_MAX
+
+static void advance(struct core *core, uint8_t vip, uint32_t number, bool is_own)
+{
+    struct take *take = &core->arbiters[vip].take;
+    take->number = number;
+    take->is_own = is_own;
+    take->since = core->now;
+    core->dirty = true;
+}
+
+/* A group gets one number, so that concurrent takes cannot split it. */
+static void take_group(struct core *core, uint64_t group)
+{
+    uint32_t number = 0;
+    for (uint64_t left = group; left != 0; left &= left - 1) {
+        uint32_t known = core->arbiters[__builtin_ctzll(left)].take.number;
+        number = known > number ? known : number;
+    }
+    number += number < TAKE_NUMBER_MAX ? 1 : 0;
+    for (uint64_t left = group; left != 0; left &= left - 1) {
+        advance(core, (uint8_t)__builtin_ctzll(left), number, true);
+    }
+}
+
+void take_order(struct core *core, uint64_t vips, bool releases)
+{
+    uint64_t done = 0;
+    for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
+        uint64_t group = group_vips(core, vip);
+        if ((group & vips) == 0 || core->config.vips[vip].id == ID_NONE) {
+            continue;
+        }
+        if (releases) {
+            core->arbiters[vip].take.is_own = false;
+        } else if ((done & BIT(vip)) == 0) {
+            take_group(core, group);
+            done |= group;
+        }
+    }
+}
+
+void take_heard(struct core *core, uint8_t node)
+{
+    for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
+        const struct record_vip *entry = members_entry(core, node, vip);
+        if (entry != NULL && entry->take >> 1 > core->arbiters[vip].take.number) {
+            advance(core, vip, entry->take >> 1, false);
+        }
+    }
+}
+
+uint32_t take_published(const struct core *core, uint8_t vip)
+{
+    const struct take *take = &core->arbiters[vip].take;
+    return take->number << 1 | (take->is_own ? TAKE_OWN : 0);
+}
+
+/* Returns the live node that has the latest take, or NODE_NONE. Of concurrent takes, the node with
+ * the higher id wins. */
+static uint8_t find_taker(const struct core *core, uint8_t vip)
+{
+    const struct take *take = &core->arbiters[vip].take;
+    uint8_t ret = take->is_own ? core->config.self : NODE_NONE;
+    for (uint8_t node = 0; node < core->config.node_count; node++) {
+        const struct record_vip *entry = members_entry(core, node, vip);
+        if (node == core->config.self || entry == NULL || !members_is_live(core, node) ||
+            entry->take != (take->number << 1 | TAKE_OWN)) {
+            continue;
+        }
+        if (ret == NODE_NONE || core->config.nodes[node].id > core->config.nodes[ret].id) {
+            ret = node;
+        }
+    }
+    return ret;
+}
+
+static bool is_drained(const struct core *core, const struct group_fitness *group)
+{
+    return core->drained || group->is_drained || group->is_drained_in_swarm;
+}
+
+static enum reason why_taker_changes(const struct core *core, uint8_t vip, uint8_t taker)
+{
+    const struct take *take = &core->arbiters[vip].take;
+    if (taker != NODE_NONE) {
+        return REASON_TAKEN;
+    }
+    return take->since.ns == core->now.ns ? REASON_TAKE_SUPERSEDED : REASON_TAKE_ENDED;
+}
+
+static void step(struct core *core, uint8_t vip)
+{
+    struct take *take = &core->arbiters[vip].take;
+    if (take->is_own) {
+        const struct group_fitness group = group_fitness(core, vip);
+        take->is_own = !is_drained(core, &group);
+    }
+    uint8_t taker = find_taker(core, vip);
+    take->is_own = taker == core->config.self;
+    if (taker == take->node) {
+        return;
+    }
+    outbox_change(core, &(struct change){.type = CHANGE_TAKE,
+                                         .vip = vip,
+                                         .node = NODE_NONE,
+                                         .from = take->node,
+                                         .to = taker,
+                                         .reason = why_taker_changes(core, vip, taker)});
+    take->node = taker;
+}
+
+void take_step(struct core *core)
+{
+    for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
+        if (core->arbiters[vip].take.number != 0) {
+            step(core, vip);
+        }
+    }
+}
+
+/* A weighted check counts too: it fails to move the VIP away, and the take would prevent that. */
+static bool is_healthy(const struct core *core, const struct group_fitness *group)
+{
+    return health_of_node(core) && group->is_healthy && !group->has_failed;
+}
+
+void take_favour(const struct core *core, uint8_t vip, struct group_fitness *group)
+{
+    if (core->arbiters[vip].take.is_own && is_healthy(core, group)) {
+        group->priority = PRIORITY_TAKEN;
+        group->is_delayed = false;
+    }
+}
+
+/* Could a node with this priority outrank a taker? [SPEC R52] */
+static bool is_rival(const struct core *core, uint8_t vip, uint8_t priority, bool has_vip)
+{
+    return priority == PRIORITY_TAKEN || (has_vip && !core->config.vips[vip].preempt);
+}
+
+static bool can_hold(const struct core *core, uint8_t vip, uint8_t node)
+{
+    return election_best(core, vip, ~BIT(node)) == node &&
+           election_tier(core, vip, node) == TIER_HEALTHY;
+}
+
+enum vip_ready take_give_way(const struct core *core, uint8_t vip,
+                             const struct group_fitness *group, enum vip_ready ready)
+{
+    const struct arbiter *arbiter = &core->arbiters[vip];
+    uint8_t taker = arbiter->take.node;
+    bool has_vip = arbiter->state == VIP_CLAIMING || arbiter->state == VIP_HOLDING;
+    if (taker == NODE_NONE || taker == core->config.self || ready == VIP_READY_NO ||
+        !is_rival(core, vip, group->priority, has_vip) || !can_hold(core, vip, taker)) {
+        return ready;
+    }
+    const struct record_vip *entry = members_entry(core, taker, vip);
+    if (entry->priority != PRIORITY_TAKEN || entry->ready != VIP_READY_YES) {
+        return ready;
+    }
+    /* Once the taker has the VIP, this node is a standby again, so that no failover waits. */
+    return !has_vip && entry_claims_or_holds(entry) ? VIP_READY_VACANT : VIP_READY_NO;
+}
+
+/* Returns a live node that would not give way, or NODE_NONE. */
+static uint8_t find_older_rival(const struct core *core, uint8_t vip)
+{
+    for (uint8_t node = 0; node < core->config.node_count; node++) {
+        if (!members_is_peer(core, node) || core->members[node].record.has_takes ||
+            !can_hold(core, vip, node)) {
+            continue;
+        }
+        const struct record_vip *entry = members_entry(core, node, vip);
+        if (is_rival(core, vip, entry->priority, entry_claims_or_holds(entry))) {
+            return node;
+        }
+    }
+    return NODE_NONE;
+}
+
+static enum take_obstacle find_own_obstacle(const struct core *core, uint8_t vip)
+{
+    const struct group_fitness group = group_fitness(core, vip);
+    if ((core->config.vips[vip].candidates & BIT(core->config.self)) == 0) {
+        return TAKE_NO_CANDIDATE;
+    }
+    /* Until the peers have replied, this node may not know the latest take. */
+    if (core->phase == PHASE_HELLO || core->searching || group.is_pending) {
+        return TAKE_STARTING;
+    }
+    if (is_drained(core, &group)) {
+        return TAKE_DRAINED;
+    }
+    if (group.lacks_role) {
+        return TAKE_NO_ROLE;
+    }
+    if (!is_healthy(core, &group)) {
+        return group.is_complete ? TAKE_UNHEALTHY : TAKE_NOT_READY;
+    }
+    bool has_majority = (core->draft.flags & RECORD_SEES_MAJORITY) != 0;
+    return lease_is_needed(core, vip) && !has_majority ? TAKE_NO_MAJORITY : TAKE_POSSIBLE;
+}
+
+struct take_view core_view_take(const struct core *core, uint8_t vip)
+{
+    ASSERT(vip < core->config.vip_count);
+    uint8_t self = core->config.self;
+    struct take_view ret = {.obstacle = find_own_obstacle(core, vip), .node = NODE_NONE};
+    for (uint64_t left = group_vips(core, vip); left != 0 && ret.obstacle == TAKE_POSSIBLE;
+         left &= left - 1) {
+        ret.node = find_older_rival(core, (uint8_t)__builtin_ctzll(left));
+        ret.obstacle = ret.node != NODE_NONE ? TAKE_OUTRANKED : TAKE_POSSIBLE;
+    }
+    if (ret.obstacle == TAKE_POSSIBLE &&
+        (group_best(core, vip, ~BIT(self)) != self || core->arbiters[vip].dissent.dissents)) {
+        ret.obstacle = TAKE_NOT_READY;
+    }
+    return ret;
+}

@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: MIT
+#ifndef CORE_TAKE_H
+#define CORE_TAKE_H
+
+#include "health.h"
+
+/* Begins or releases this node's take of `vips` and their groups. */
+void take_order(struct core *core, uint64_t vips, bool releases);
+/* Learns of later takes from the node's record. */
+void take_heard(struct core *core, uint8_t node);
+/* Ends this node's takes that are over, and reports each change of a VIP's taker. */
+void take_step(struct core *core);
+
+/* Returns record_vip.take for this node's record. */
+uint32_t take_published(const struct core *core, uint8_t vip);
+/* Raises this node's fitness to the top if it has taken the VIP and no check has failed. */
+void take_favour(const struct core *core, uint8_t vip, struct group_fitness *group);
+/* Returns `ready`, lowered if this node could otherwise outrank another node's take. */
+enum vip_ready take_give_way(const struct core *core, uint8_t vip,
+                             const struct group_fitness *group, enum vip_ready ready);
+
+#endif

@@ -10,6 +10,7 @@
 #include "list.h"
 #include "packets.h"
 #include "parking.h"
+#include "ports.h"
 #include "ruleset.h"
 
 #include "host/clock.h"
@@ -111,6 +112,7 @@ struct process {
     uint32_t serial;
     int kernel_error;                  /* result of ruleset_try(); 1 before the first try */
     struct keep *keeps[CONF_VIPS_MAX]; /* NULL until the VIP's first order or message */
+    struct ports ports;
 };
 
 /* Returns true if `at_ns` has passed. Otherwise makes sure that the loop wakes up by then. */

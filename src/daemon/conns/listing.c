@@ -192,6 +192,7 @@ struct tuple {
     struct conf_address destination;
     uint16_t source_port;
     uint16_t destination_port;
+    uint8_t protocol;
 };
 
 static bool read_tuple(struct nlattr *attribute, uint8_t family, struct tuple *ret)
@@ -207,6 +208,7 @@ static bool read_tuple(struct nlattr *attribute, uint8_t family, struct tuple *r
                        bytes) &&
            netlink_get(addresses.of[ipv4 ? CTA_IP_V4_DST : CTA_IP_V6_DST], ret->destination.bytes,
                        bytes) &&
+           netlink_get(ports.of[CTA_PROTO_NUM], &ret->protocol, sizeof(ret->protocol)) &&
            netlink_get(ports.of[CTA_PROTO_SRC_PORT], &ret->source_port, sizeof(uint16_t)) &&
            netlink_get(ports.of[CTA_PROTO_DST_PORT], &ret->destination_port, sizeof(uint16_t));
 }
@@ -274,21 +276,34 @@ static void note_entries(void *arg, struct nlmsghdr *answer)
     (void)netlink_get(all.of[CTA_STATS_GLOBAL_ENTRIES], arg, sizeof(uint32_t));
 }
 
+static struct nl_msg *conntrack_request(int type, int flags, uint8_t family)
+{
+    const struct nfgenmsg header = {.nfgen_family = family, .version = NFNETLINK_V0};
+
+    return netlink_request(NFNL_SUBSYS_CTNETLINK << 8 | type, flags, &header, sizeof(header));
+}
+
+/* Call this before a dump, which walks all hash buckets even if the table is empty. */
+static uint32_t count_tracked(struct netlink *netfilter)
+{
+    struct nl_msg *request = conntrack_request(IPCTNL_MSG_CT_GET_STATS, 0, AF_UNSPEC);
+    uint32_t entries = htonl(1);
+
+    if (netlink_query(netfilter, request, NETLINK_VISITOR(note_entries, &entries)) < 0)
+        return 0;
+    return ntohl(entries);
+}
+
 static void list_tracked(struct channels *kernel, struct listing *listing)
 {
     struct netlink *netfilter = &kernel->netfilter;
     struct search search = {listing, {.route = &kernel->route, .conf = listing->conf}};
-    const struct nfgenmsg header = {.nfgen_family = AF_UNSPEC, .version = NFNETLINK_V0};
-    const int subsystem = NFNL_SUBSYS_CTNETLINK << 8;
-    struct nl_msg *request =
-        netlink_request(subsystem | IPCTNL_MSG_CT_GET_STATS, 0, &header, sizeof(header));
-    uint32_t entries = htonl(1);
+    const uint32_t entries = count_tracked(netfilter);
+    struct nl_msg *request;
 
-    /* Check the size first, because a dump walks all hash buckets even if the table is empty. */
-    if (netlink_query(netfilter, request, NETLINK_VISITOR(note_entries, &entries)) < 0 ||
-        entries == 0 || (listing->is_preview && ntohl(entries) > PREVIEW_ENTRIES_MAX))
+    if (entries == 0 || (listing->is_preview && entries > PREVIEW_ENTRIES_MAX))
         return;
-    request = netlink_request(subsystem | IPCTNL_MSG_CT_GET, NLM_F_DUMP, &header, sizeof(header));
+    request = conntrack_request(IPCTNL_MSG_CT_GET, NLM_F_DUMP, AF_UNSPEC);
     if (!listing->is_preview) {
         netlink_put_u32(request, CTA_STATUS, htonl(IPS_DST_NAT));
         netlink_put_u32(request, ATTRIBUTE_STATUS_MASK, htonl(IPS_DST_NAT));
@@ -307,4 +322,49 @@ int listing_run(struct channels *kernel, struct listing *listing)
     }
     list_tracked(kernel, listing);
     return result;
+}
+
+struct purge {
+    struct netlink *netfilter;
+    bool (*is_outdated)(void *arg, const struct tracked *entry);
+    void *arg;
+};
+
+static void visit_outdated(void *arg, struct nlmsghdr *answer)
+{
+    /* With CTA_ID, a newer entry with the same addresses and ports stays. */
+    static const int keys[] = {CTA_TUPLE_ORIG | NLA_F_NESTED, CTA_ZONE, CTA_ID};
+    const struct purge *purge = arg;
+    const struct nfgenmsg *header = nlmsg_data(answer);
+    const struct netlink_attributes all = netlink_parse(answer, sizeof(*header));
+    const uint32_t status = ntohl(netlink_get_u32(all.of[CTA_STATUS]));
+    struct nl_msg *removal;
+    struct tuple request;
+    struct tuple reply;
+
+    if (!read_tuple(all.of[CTA_TUPLE_ORIG], header->nfgen_family, &request) ||
+        !read_tuple(all.of[CTA_TUPLE_REPLY], header->nfgen_family, &reply) ||
+        !purge->is_outdated(
+            purge->arg, &(struct tracked){request.destination, reply.source,
+                                          ntohs(request.destination_port), ntohs(reply.source_port),
+                                          request.protocol, (status & IPS_DST_NAT) != 0}))
+        return;
+    removal = conntrack_request(IPCTNL_MSG_CT_DELETE, 0, header->nfgen_family);
+    for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++) {
+        const struct nlattr *key = all.of[keys[i] & NLA_TYPE_MASK];
+
+        if (key != NULL)
+            netlink_put(removal, keys[i], nla_data(key), (size_t)nla_len(key));
+    }
+    (void)netlink_command(purge->netfilter, removal);
+}
+
+void listing_forget(struct netlink *netfilter,
+                    bool (*is_outdated)(void *arg, const struct tracked *entry), void *arg)
+{
+    struct purge purge = {netfilter, is_outdated, arg};
+
+    if (count_tracked(netfilter) > 0)
+        (void)netlink_query(netfilter, conntrack_request(IPCTNL_MSG_CT_GET, NLM_F_DUMP, AF_UNSPEC),
+                            NETLINK_VISITOR(visit_outdated, &purge));
 }

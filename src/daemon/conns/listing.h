@@ -20,6 +20,20 @@ struct listing {
 /* Fills `listing->flows`. Returns 0, or -errno if the sockets cannot be listed. */
 int listing_run(struct channels *kernel, struct listing *listing);
 
+/* A conntrack entry. Its ports are in host byte order. */
+struct tracked {
+    struct conf_address address; /* the destination that the client chose */
+    struct conf_address target;  /* the destination after NAT */
+    uint16_t port;
+    uint16_t target_port;
+    uint8_t protocol;
+    bool is_translated; /* by DNAT */
+};
+
+/* Deletes the conntrack entries for which `is_outdated` returns true. */
+void listing_forget(struct netlink *netfilter,
+                    bool (*is_outdated)(void *arg, const struct tracked *entry), void *arg);
+
 /* Aborts a connection's socket, if the kernel supports that (CONFIG_INET_DIAG_DESTROY). */
 void listing_abort(struct netlink *diag, const struct flow *flow);
 

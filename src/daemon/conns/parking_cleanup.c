@@ -6,6 +6,7 @@
  */
 #include "parking.h"
 
+#include "port_rules.h"
 #include "ruleset.h"
 #include "topology.h"
 
@@ -136,11 +137,27 @@ void legacy_remove(struct channels *kernel, const struct conf *conf)
         (void)ruleset_remove(kernel, found.tables[i].family, found.tables[i].name);
 }
 
+static int remove_guards(struct channels *kernel)
+{
+    int result = 0;
+
+    while (result == 0) {
+        char name[PORT_RULES_NAME_MAX] = "";
+
+        if (!port_rules_find_guard(&kernel->netfilter, name))
+            break;
+        result = ruleset_remove(kernel, NFPROTO_INET, name);
+    }
+    return result;
+}
+
 int connections_clean_up(void)
 {
     struct channels kernel;
     int result = channels_open(&kernel);
 
+    if (result == 0)
+        result = remove_guards(&kernel);
     if (result == 0) {
         legacy_remove(&kernel, NULL);
         result = parking_sweep(&kernel, true);

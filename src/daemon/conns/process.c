@@ -5,6 +5,8 @@
  *   keep_dispatch              one VIP: orders, parcels, reports
  *   keep_former, keep_holder   the two roles
  *   keep_common                what both roles need
+ *   ports                      the ports of pool addresses: requests, notifications
+ *   port_rules, mapping        their nftables rules, and the containers behind them
  *   the rest                   the kernel (parking, ruleset, listing, topology, packets), formats
  */
 #include "conns/connections.h"
@@ -71,6 +73,7 @@ static bool read_parent(struct process *process)
 
     if (type == IPC_PARENT_SETUP) {
         keep_reconfigure(process, &setup->conf);
+        ports_reconfigure(&process->ports, &setup->conf);
         process->conf = setup->conf;
         process->self = setup->self;
     } else if (type == -EPIPE) {
@@ -133,6 +136,7 @@ static bool run(struct process *process, int alive_fd)
         for (unsigned vip = 0; vip < CONF_VIPS_MAX; vip++)
             if (process->keeps[vip] != NULL)
                 loop_watch(&loop, process->keeps[vip]->probe_fd, POLLIN);
+        ports_watch(&process->ports, &loop);
         loop_wake_at(&loop, process->wake_ns);
         loop_show_alive(&loop, alive_fd);
         (void)loop_wait(&loop);
@@ -145,6 +149,7 @@ static bool run(struct process *process, int alive_fd)
             return false;
         if (loop_events(&loop, process->engine_fd) != 0 && !read_engine(process))
             return false;
+        ports_step(&process->ports, &loop);
     }
     return true;
 }
@@ -183,6 +188,9 @@ int connections_main(const struct connections_setup *setup)
         process->conf = setup->setup->conf;
         process->self = setup->setup->self;
         process->kernel_error = 1;
+        process->ports.checker_fd = setup->checker_fd;
+        process->ports.kernel = &process->kernel;
+        process->ports.conf = &process->conf;
         /* Start from the clock, to avoid the serial numbers that an earlier daemon used. */
         process->serial = (uint32_t)(clock_now_ns() / 1000);
         result = channels_open(&process->kernel);
@@ -197,11 +205,14 @@ int connections_main(const struct connections_setup *setup)
     }
     if (result == 0) {
         remove_leftovers(process);
-        result = confine(&setup->user);
+        result = ports_open(&process->ports);
     }
+    if (result == 0)
+        result = confine(&setup->user);
     if (result == 0) {
         (void)ipc_send(setup->parent_fd, &(struct ipc_order){.type = IPC_PARENT_READY});
         result = run(process, setup->alive_fd) ? 0 : -EBADMSG;
+        ports_close(&process->ports);
     } else {
         log_error("cannot start the conns process: %s", strerror(-result));
     }

@@ -9,7 +9,6 @@
 #include <arpa/inet.h>
 #include <linux/if_ether.h>
 #include <linux/if_packet.h>
-#include <linux/rtnetlink.h>
 #include <netinet/icmp6.h>
 #include <netinet/ip_icmp.h>
 #include <netinet/tcp.h>
@@ -92,13 +91,7 @@ static void change_bits(struct nftnl_rule *rule, const void *mask, const void *f
 
 static void match_not_local(struct nftnl_rule *rule)
 {
-    const uint32_t local = RTN_LOCAL;
-    struct nftnl_expr *one = expression_add(rule, "fib");
-
-    nftnl_expr_set_u32(one, NFTNL_EXPR_FIB_DREG, NFT_REG_1);
-    nftnl_expr_set_u32(one, NFTNL_EXPR_FIB_RESULT, NFT_FIB_RESULT_ADDRTYPE);
-    nftnl_expr_set_u32(one, NFTNL_EXPR_FIB_FLAGS, NFTA_FIB_F_DADDR);
-    expression_compare(rule, NFT_CMP_NEQ, &local, sizeof(local));
+    expression_match_local(rule, NFT_CMP_NEQ, 0);
 }
 
 /* Matches packets sent to this host's MAC address that have a VIP address at offset `at`. */
@@ -127,16 +120,9 @@ static void match_flags(struct nftnl_rule *rule, uint8_t mask, uint8_t set)
 static void match_short(struct nftnl_rule *rule, uint32_t bytes_max)
 {
     const uint32_t limit = htonl(bytes_max);
-    struct nftnl_expr *one;
 
-    /* Comparisons are bytewise, so convert the length to network order. */
     expression_load_meta(rule, NFT_META_LEN);
-    one = expression_add(rule, "byteorder");
-    nftnl_expr_set_u32(one, NFTNL_EXPR_BYTEORDER_SREG, NFT_REG_1);
-    nftnl_expr_set_u32(one, NFTNL_EXPR_BYTEORDER_DREG, NFT_REG_1);
-    nftnl_expr_set_u32(one, NFTNL_EXPR_BYTEORDER_OP, NFT_BYTEORDER_HTON);
-    nftnl_expr_set_u32(one, NFTNL_EXPR_BYTEORDER_LEN, sizeof(limit));
-    nftnl_expr_set_u32(one, NFTNL_EXPR_BYTEORDER_SIZE, sizeof(limit));
+    expression_to_network_order(rule, sizeof(limit));
     expression_compare(rule, NFT_CMP_LTE, &limit, sizeof(limit));
 }
 

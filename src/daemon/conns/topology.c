@@ -77,6 +77,7 @@ struct route {
     uint8_t type; /* RTN_UNSPEC if there is no route */
     uint32_t ifindex;
     bool has_gateway;
+    struct conf_address source; /* family 0 if there is none */
 };
 
 static struct nl_msg *route_request(uint8_t family, const uint8_t *from, const uint8_t *to,
@@ -99,11 +100,13 @@ static void note_route(void *arg, struct nlmsghdr *answer)
 {
     const struct rtmsg *header = nlmsg_data(answer);
     const struct netlink_attributes all = netlink_parse(answer, sizeof(*header));
+    struct route *ret = arg;
 
-    *(struct route *)arg =
-        (struct route){.type = header->rtm_type,
-                       .ifindex = netlink_get_u32(all.of[RTA_OIF]),
-                       .has_gateway = all.of[RTA_GATEWAY] != NULL || all.of[RTA_VIA] != NULL};
+    *ret = (struct route){.type = header->rtm_type,
+                          .ifindex = netlink_get_u32(all.of[RTA_OIF]),
+                          .has_gateway = all.of[RTA_GATEWAY] != NULL || all.of[RTA_VIA] != NULL};
+    if (netlink_get(all.of[RTA_PREFSRC], ret->source.bytes, flow_bytes(header->rtm_family)))
+        ret->source.family = header->rtm_family;
 }
 
 static struct route look_up(struct netlink *route, struct nl_msg *request)
@@ -163,6 +166,37 @@ enum routing_target routing_find_target(struct routing_targets *targets,
         targets->known[slot].target = find_target(targets, address);
     }
     return targets->known[slot].target;
+}
+
+uint32_t routing_find_own_link(struct routing_targets *targets, const struct conf_address *address)
+{
+    const struct route found =
+        look_up(targets->route, route_request(address->family, NULL, address->bytes, 0));
+
+    if (found.type != RTN_UNICAST || found.has_gateway)
+        return 0;
+    if (!targets->has_links)
+        find_links(targets);
+    return is_vip_link(targets, found.ifindex) ? 0 : found.ifindex;
+}
+
+bool routing_is_local(struct netlink *route, const struct conf_address *address)
+{
+    return look_up(route, route_request(address->family, NULL, address->bytes, 0)).type ==
+           RTN_LOCAL;
+}
+
+struct conf_address routing_source_near(struct netlink *route, const struct conf_address *vip)
+{
+    struct conf_address neighbour = *vip;
+    struct route found;
+
+    if (vip->family != AF_INET6)
+        return *vip;
+    neighbour.bytes[8] ^= 0x80; /* in the same /64, and far from the pool */
+    found = look_up(route, route_request(AF_INET6, NULL, neighbour.bytes, 0));
+    return found.source.family == 0 || conf_address_is_link_local_v6(&found.source) ? *vip
+                                                                                    : found.source;
 }
 
 /* Returns true if the client is in a network, or behind a route, that moves with the VIP. */

@@ -53,6 +53,16 @@ struct routing_targets {
 enum routing_target routing_find_target(struct routing_targets *targets,
                                         const struct conf_address *address);
 
+/* Returns the interface whose network has the address, or 0 if the address is this host's, behind a
+ * router, or on the link of a VIP. */
+uint32_t routing_find_own_link(struct routing_targets *targets, const struct conf_address *address);
+
+bool routing_is_local(struct netlink *route, const struct conf_address *address);
+
+/* Returns the source address that this host uses for the neighbours of an IPv6 VIP, or else the
+ * VIP. A UDP socket on the wildcard address replies from there. */
+struct conf_address routing_source_near(struct netlink *route, const struct conf_address *vip);
+
 /* The context for routing_works(). Set the first four fields, and zero the rest. */
 struct routing_check {
     struct netlink *route;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MIT
 #include "nftables/expression.h"
 
+#include <linux/rtnetlink.h>
+
 struct nftnl_expr *expression_add(struct nftnl_rule *rule, const char *name)
 {
     struct nftnl_expr *expression = nftnl_expr_alloc(name);
@@ -57,6 +59,17 @@ void expression_mask(struct nftnl_rule *rule, uint32_t of, uint32_t mask)
     nftnl_expr_set_u32(one, NFTNL_EXPR_BITWISE_LEN, sizeof(mask));
     nftnl_expr_set_u32(one, NFTNL_EXPR_BITWISE_MASK, mask);
     nftnl_expr_set_u32(one, NFTNL_EXPR_BITWISE_XOR, 0);
+}
+
+void expression_to_network_order(struct nftnl_rule *rule, uint32_t bytes)
+{
+    struct nftnl_expr *one = expression_add(rule, "byteorder");
+
+    nftnl_expr_set_u32(one, NFTNL_EXPR_BYTEORDER_SREG, NFT_REG_1);
+    nftnl_expr_set_u32(one, NFTNL_EXPR_BYTEORDER_DREG, NFT_REG_1);
+    nftnl_expr_set_u32(one, NFTNL_EXPR_BYTEORDER_OP, NFT_BYTEORDER_HTON);
+    nftnl_expr_set_u32(one, NFTNL_EXPR_BYTEORDER_LEN, bytes);
+    nftnl_expr_set_u32(one, NFTNL_EXPR_BYTEORDER_SIZE, bytes);
 }
 
 void expression_compare(struct nftnl_rule *rule, uint32_t operation, const void *value,
@@ -117,6 +130,17 @@ void expression_match_protocol(struct nftnl_rule *rule, uint8_t protocol)
 {
     expression_load_meta(rule, NFT_META_L4PROTO);
     expression_compare(rule, NFT_CMP_EQ, &protocol, sizeof(protocol));
+}
+
+void expression_match_local(struct nftnl_rule *rule, uint32_t operation, uint32_t flags)
+{
+    const uint32_t local = RTN_LOCAL;
+    struct nftnl_expr *one = expression_add(rule, "fib");
+
+    nftnl_expr_set_u32(one, NFTNL_EXPR_FIB_DREG, NFT_REG_1);
+    nftnl_expr_set_u32(one, NFTNL_EXPR_FIB_RESULT, NFT_FIB_RESULT_ADDRTYPE);
+    nftnl_expr_set_u32(one, NFTNL_EXPR_FIB_FLAGS, NFTA_FIB_F_DADDR | flags);
+    expression_compare(rule, operation, &local, sizeof(local));
 }
 
 struct nftnl_expr *expression_set(struct nftnl_rule *rule, struct field field, const void *value)

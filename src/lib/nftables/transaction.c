@@ -93,6 +93,12 @@ void transaction_add_lasting_table(struct transaction *work, bool is_owned)
     put_table(work, is_owned ? TABLE_F_OWNER | TABLE_F_PERSIST : 0);
 }
 
+void transaction_ensure_table(struct transaction *work)
+{
+    (void)add_message(work, NFT_MSG_NEWTABLE, NLM_F_CREATE);
+    put_table(work, 0);
+}
+
 void transaction_delete_table(struct transaction *work, uint8_t family)
 {
     work->message = nftnl_nlmsg_build_hdr(make_room(work), NFT_MSG_DELTABLE, family, 0, 0);
@@ -120,15 +126,15 @@ struct nftnl_rule *transaction_add_rule(struct transaction *work, const char *ch
     return rule;
 }
 
-void transaction_add_chain(struct transaction *work, const char *name,
-                           const struct transaction_hook *hook)
+static void put_chain(struct transaction *work, const char *name,
+                      const struct transaction_hook *hook, const char *type)
 {
     struct nftnl_chain *chain = nftnl_chain_alloc();
 
     nftnl_chain_set_str(chain, NFTNL_CHAIN_TABLE, work->table);
     nftnl_chain_set_str(chain, NFTNL_CHAIN_NAME, name);
     if (hook != NULL) {
-        nftnl_chain_set_str(chain, NFTNL_CHAIN_TYPE, "filter");
+        nftnl_chain_set_str(chain, NFTNL_CHAIN_TYPE, type);
         nftnl_chain_set_u32(chain, NFTNL_CHAIN_HOOKNUM, hook->number);
         nftnl_chain_set_s32(chain, NFTNL_CHAIN_PRIO, hook->priority);
         if (hook->interface != NULL)
@@ -136,6 +142,18 @@ void transaction_add_chain(struct transaction *work, const char *name,
     }
     nftnl_chain_nlmsg_build_payload(add_message(work, NFT_MSG_NEWCHAIN, NLM_F_CREATE), chain);
     nftnl_chain_free(chain);
+}
+
+void transaction_add_chain(struct transaction *work, const char *name,
+                           const struct transaction_hook *hook)
+{
+    put_chain(work, name, hook, "filter");
+}
+
+void transaction_add_nat_chain(struct transaction *work, const char *name,
+                               const struct transaction_hook *hook)
+{
+    put_chain(work, name, hook, "nat");
 }
 
 struct nftnl_set *transaction_set(const struct transaction *work, const char *name)

@@ -37,6 +37,9 @@ struct nftnl_expr *expression_store(struct nftnl_rule *rule, struct field field)
 /* ANDs the first four bytes of register `of` with `mask`. */
 void expression_mask(struct nftnl_rule *rule, uint32_t of, uint32_t mask);
 
+/* Converts a number in the register to network byte order, as comparisons are bytewise. */
+void expression_to_network_order(struct nftnl_rule *rule, uint32_t bytes);
+
 /* Compares the register with `value`, using an NFT_CMP_* operation. */
 void expression_compare(struct nftnl_rule *rule, uint32_t operation, const void *value,
                         uint32_t bytes);
@@ -51,6 +54,9 @@ void expression_match(struct nftnl_rule *rule, struct field field, uint32_t oper
                       const void *value);
 void expression_match_ethertype(struct nftnl_rule *rule, uint16_t ethertype);
 void expression_match_protocol(struct nftnl_rule *rule, uint8_t protocol);
+/* Tests with NFT_CMP_EQ or NFT_CMP_NEQ whether the destination is an address of this host. With
+ * NFTA_FIB_F_IIF in `flags`, only the addresses of the incoming interface count. */
+void expression_match_local(struct nftnl_rule *rule, uint32_t operation, uint32_t flags);
 /* Writes a constant into the packet. */
 struct nftnl_expr *expression_set(struct nftnl_rule *rule, struct field field, const void *value);
 

@@ -46,18 +46,22 @@ void transaction_add_table(struct transaction *work);
 /* Creates a table that outlives the process. With `is_owned`, only this socket can change it while
  * the process runs; kernels before 6.9 refuse that with -EOPNOTSUPP. */
 void transaction_add_lasting_table(struct transaction *work, bool is_owned);
+/* Creates a table without an owner, unless it exists. */
+void transaction_ensure_table(struct transaction *work);
 /* Deletes the table in the given NFPROTO_* family. */
 void transaction_delete_table(struct transaction *work, uint8_t family);
 void transaction_delete_rules(struct transaction *work);
 
 struct transaction_hook {
-    uint32_t number; /* NF_NETDEV_..., or NF_BR_... */
+    uint32_t number; /* NF_NETDEV_..., NF_INET_... or NF_BR_... */
     int32_t priority;
     const char *interface; /* only for the netdev family; otherwise NULL */
 };
 /* Adds a base chain, or a regular chain if `hook` is NULL. */
 void transaction_add_chain(struct transaction *work, const char *name,
                            const struct transaction_hook *hook);
+void transaction_add_nat_chain(struct transaction *work, const char *name,
+                               const struct transaction_hook *hook);
 
 /* Appends an empty rule to a chain. Fill it in before the next call on this transaction. */
 struct nftnl_rule *transaction_add_rule(struct transaction *work, const char *chain);

@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: MIT
+/*
+ * mapping: the ports of a pool address and the containers behind them. The checker's word is not
+ * enough: each container is looked up in the kernel.
+ */
+#ifndef CONNECTIONS_MAPPING_H
+#define CONNECTIONS_MAPPING_H
+
+#include "listing.h"
+
+#include "ipc/ports.h"
+
+struct replica {
+    uint64_t id;
+    struct conf_address address; /* with the prefix of its network */
+    char veth[16];               /* its port of the bridge; Docker gives each a new random name */
+    bool has_proxy;              /* docker-proxy serves its published ports */
+    bool is_stopping;
+    uint16_t host_ports[IPC_PORTS_MAX]; /* of docker-proxy; 0: not usable */
+};
+
+struct mapping {
+    struct conf_address address;
+    struct conf_address host; /* where docker-proxy is reached, for replicas of the other family */
+    unsigned port_count;
+    unsigned replica_count;
+    struct ipc_port ports[IPC_PORTS_MAX];
+    struct replica replicas[IPC_REPLICAS_MAX];
+};
+
+/* Replaces `*mapping` with the part of `wanted` that passes the checks. Returns NULL, or the reason
+ * why none of the replicas that should get connections can. */
+const char *mapping_update(struct mapping *mapping, const struct ipc_mapping *wanted,
+                           struct netlink *route, const struct conf *conf);
+
+bool mapping_has_udp(const struct mapping *mapping);
+
+/* Returns true if a tracked connection to the address would bypass the mapping, and must be
+ * forgotten. `is_local` says whether this host has the address. */
+bool mapping_outdates(const struct mapping *mapping, const struct tracked *entry, bool is_local);
+
+#endif

@@ -1,0 +1,592 @@
+// SPDX-License-Identifier: MIT
+#include "port_rules.h"
+
+#include "common/name.h"
+#include "common/span.h"
+#include "nftables/expression.h"
+#include "nftables/transaction.h"
+
+#include <endian.h>
+#include <errno.h>
+#include <linux/if_ether.h>
+#include <linux/netfilter/nf_conntrack_common.h>
+#include <linux/netfilter/nf_conntrack_tuple_common.h>
+#include <linux/netfilter/nfnetlink.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+#define GUARD_PREFIX "vipgossip-guard-"
+
+/* The tag is a packet's priority, which means nothing on the way to a container or a socket.
+ * Other programs use all bits of the packet mark. */
+#define TAG 0x71127112U
+
+#define NAT_PRIORITY        (-110) /* before Docker's DNAT */
+#define MASQUERADE_PRIORITY 90
+#define CHECK_PRIORITY      (-10)
+#define GUARD_PRIORITY      (-9)
+#define BRIDGE_POSTROUTING  4 /* NF_BR_POST_ROUTING; its header conflicts with netinet/in.h */
+
+/* Room for about 2,000 pairs of a port and a replica. Only the used pages take memory. */
+#define BATCH_BYTES (4 * 1024 * 1024)
+
+#define HOOK(number, priority) (&(struct transaction_hook){number, priority, NULL})
+
+#define EACH_CLOSED(vip, rules)                            \
+    for (unsigned vip = 0; (vip) < CONF_VIPS_MAX; (vip)++) \
+        if (((rules)->closed >> (vip)&1) != 0)
+
+/* --- statements --- */
+
+/* Where a rule takes an address from. */
+enum side {
+    SIDE_SOURCE,
+    SIDE_DESTINATION,
+    SIDE_ORIGINAL, /* the destination before NAT */
+};
+
+static void load_conntrack(struct nftnl_rule *rule, uint32_t key)
+{
+    struct nftnl_expr *one = expression_add(rule, "ct");
+
+    nftnl_expr_set_u32(one, NFTNL_EXPR_CT_KEY, key);
+    nftnl_expr_set_u32(one, NFTNL_EXPR_CT_DREG, NFT_REG_1);
+    if (key != NFT_CT_STATUS && key != NFT_CT_DIRECTION)
+        nftnl_expr_set_u8(one, NFTNL_EXPR_CT_DIR, IP_CT_DIR_ORIGINAL);
+}
+
+static void match_direction(struct nftnl_rule *rule, uint8_t direction)
+{
+    load_conntrack(rule, NFT_CT_DIRECTION);
+    expression_compare(rule, NFT_CMP_EQ, &direction, sizeof(direction));
+}
+
+static void match_translated(struct nftnl_rule *rule)
+{
+    const uint32_t zero = 0;
+
+    load_conntrack(rule, NFT_CT_STATUS);
+    expression_mask(rule, NFT_REG_1, IPS_DST_NAT);
+    expression_compare(rule, NFT_CMP_NEQ, &zero, sizeof(zero));
+    match_direction(rule, IP_CT_DIR_ORIGINAL);
+}
+
+static uint8_t nfproto_of(const struct conf_address *address)
+{
+    return address->family == AF_INET ? NFPROTO_IPV4 : NFPROTO_IPV6;
+}
+
+static struct field field_of(enum side side, const struct conf_address *address)
+{
+    if (address->family == AF_INET)
+        return FIELD_NETWORK(side == SIDE_SOURCE ? 12 : 16, 4);
+    return FIELD_NETWORK(side == SIDE_SOURCE ? 8 : 24, 16);
+}
+
+static void match_family(struct nftnl_rule *rule, const struct conf_address *address)
+{
+    const uint8_t family = nfproto_of(address);
+
+    expression_load_meta(rule, NFT_META_NFPROTO);
+    expression_compare(rule, NFT_CMP_EQ, &family, sizeof(family));
+}
+
+static void compare_address(struct nftnl_rule *rule, enum side side, uint32_t operation,
+                            const struct conf_address *address)
+{
+    if (side == SIDE_ORIGINAL)
+        load_conntrack(rule, address->family == AF_INET ? NFT_CT_DST_IP : NFT_CT_DST_IP6);
+    else
+        expression_load(rule, field_of(side, address), NFT_REG_1);
+    expression_compare(rule, operation, address->bytes, (uint32_t)flow_bytes(address->family));
+}
+
+static void match_address(struct nftnl_rule *rule, enum side side,
+                          const struct conf_address *address)
+{
+    match_family(rule, address);
+    compare_address(rule, side, NFT_CMP_EQ, address);
+}
+
+struct range {
+    struct conf_address first; /* family 0: the range is empty */
+    struct conf_address last;
+};
+
+static void match_range(struct nftnl_rule *rule, enum side side, const struct range *range)
+{
+    match_family(rule, &range->first);
+    compare_address(rule, side, NFT_CMP_GTE, &range->first);
+    compare_address(rule, side, NFT_CMP_LTE, &range->last);
+}
+
+static void match_port(struct nftnl_rule *rule, enum side side, uint16_t port)
+{
+    const uint16_t value = htons(port);
+
+    if (side == SIDE_ORIGINAL)
+        load_conntrack(rule, NFT_CT_PROTO_DST);
+    else
+        expression_load(rule, FIELD_TRANSPORT(2, 2), NFT_REG_1);
+    expression_compare(rule, NFT_CMP_EQ, &value, sizeof(value));
+}
+
+static void match_name(struct nftnl_rule *rule, uint32_t key, uint32_t operation,
+                       const char name[static 16])
+{
+    expression_load_meta(rule, key);
+    expression_compare(rule, operation, name, 16);
+}
+
+static void match_tag(struct nftnl_rule *rule, uint32_t operation)
+{
+    const uint32_t tag = TAG;
+
+    expression_load_meta(rule, NFT_META_PRIORITY);
+    expression_compare(rule, operation, &tag, sizeof(tag));
+}
+
+static void tag_and_accept(struct nftnl_rule *rule)
+{
+    const uint32_t tag = TAG;
+    struct nftnl_expr *one;
+
+    expression_load_value(rule, &tag, sizeof(tag));
+    one = expression_add(rule, "meta");
+    nftnl_expr_set_u32(one, NFTNL_EXPR_META_KEY, NFT_META_PRIORITY);
+    nftnl_expr_set_u32(one, NFTNL_EXPR_META_SREG, NFT_REG_1);
+    expression_decide(rule, NF_ACCEPT, NULL);
+}
+
+/* Matches the first of every `count` packets. */
+static void match_turn(struct nftnl_rule *rule, uint32_t count)
+{
+    const uint32_t zero = 0;
+    struct nftnl_expr *one = expression_add(rule, "numgen");
+
+    nftnl_expr_set_u32(one, NFTNL_EXPR_NG_DREG, NFT_REG_1);
+    nftnl_expr_set_u32(one, NFTNL_EXPR_NG_TYPE, NFT_NG_INCREMENTAL);
+    nftnl_expr_set_u32(one, NFTNL_EXPR_NG_MODULUS, count);
+    expression_compare(rule, NFT_CMP_EQ, &zero, sizeof(zero));
+}
+
+/* Changes the destination. Without `address` that is the address of the incoming interface. */
+static void translate(struct nftnl_rule *rule, const struct conf_address *address, uint16_t port)
+{
+    const uint16_t value = htons(port);
+    struct nftnl_expr *one = expression_add(rule, "immediate");
+
+    nftnl_expr_set_u32(one, NFTNL_EXPR_IMM_DREG, NFT_REG_2);
+    nftnl_expr_set(one, NFTNL_EXPR_IMM_DATA, &value, sizeof(value));
+    if (address == NULL) {
+        nftnl_expr_set_u32(expression_add(rule, "redir"), NFTNL_EXPR_REDIR_REG_PROTO_MIN,
+                           NFT_REG_2);
+        return;
+    }
+    expression_load_value(rule, address->bytes, (uint32_t)flow_bytes(address->family));
+    one = expression_add(rule, "nat");
+    nftnl_expr_set_u32(one, NFTNL_EXPR_NAT_TYPE, NFT_NAT_DNAT);
+    nftnl_expr_set_u32(one, NFTNL_EXPR_NAT_FAMILY, nfproto_of(address));
+    nftnl_expr_set_u32(one, NFTNL_EXPR_NAT_REG_ADDR_MIN, NFT_REG_1);
+    nftnl_expr_set_u32(one, NFTNL_EXPR_NAT_REG_PROTO_MIN, NFT_REG_2);
+}
+
+/* --- the filter that the mapping and the guard share --- */
+
+static struct range closed_range(const struct port_rules *rules, uint8_t family)
+{
+    struct range ret = {{0}, {0}};
+
+    EACH_CLOSED(vip, rules)
+    {
+        const struct conf_address *address = &rules->mappings[vip].address;
+
+        if (address->family != family)
+            continue;
+        if (ret.first.family == 0 || memcmp(address->bytes, ret.first.bytes, 16) < 0)
+            ret.first = *address;
+        if (memcmp(address->bytes, ret.last.bytes, 16) > 0)
+            ret.last = *address;
+    }
+    return ret;
+}
+
+static void write_refuse(struct transaction *work)
+{
+    struct nftnl_rule *rule = transaction_add_rule(work, "refuse");
+    struct nftnl_expr *one;
+
+    expression_match_protocol(rule, IPPROTO_TCP);
+    nftnl_expr_set_u32(expression_add(rule, "reject"), NFTNL_EXPR_REJECT_TYPE, NFT_REJECT_TCP_RST);
+    one = expression_add(transaction_add_rule(work, "refuse"), "reject");
+    nftnl_expr_set_u32(one, NFTNL_EXPR_REJECT_TYPE, NFT_REJECT_ICMPX_UNREACH);
+    nftnl_expr_set_u8(one, NFTNL_EXPR_REJECT_CODE, NFT_REJECT_ICMPX_PORT_UNREACH);
+}
+
+/* Leads what may have been sent to a closed address to the chain "closed". Other traffic sees at
+ * most four rules, however many addresses there are. */
+static void write_filter(struct transaction *work, const struct port_rules *rules, int32_t priority)
+{
+    static const char *const hooks[] = {[NF_INET_LOCAL_IN] = "input",
+                                        [NF_INET_FORWARD] = "forward",
+                                        [NF_INET_LOCAL_OUT] = "output"};
+    const struct range ranges[] = {closed_range(rules, AF_INET), closed_range(rules, AF_INET6)};
+    const uint8_t icmp[] = {IPPROTO_ICMP, IPPROTO_ICMPV6};
+    struct nftnl_rule *rule;
+
+    transaction_add_chain(work, "closed", NULL);
+    transaction_add_chain(work, "refuse", NULL);
+    write_refuse(work);
+    for (uint32_t hook = NF_INET_LOCAL_IN; hook <= NF_INET_LOCAL_OUT; hook++)
+        transaction_add_chain(work, hooks[hook], HOOK(hook, priority));
+    rule = transaction_add_rule(work, "closed");
+    match_direction(rule, IP_CT_DIR_REPLY);
+    expression_decide(rule, NF_ACCEPT, NULL);
+    for (unsigned i = 0; i < 2; i++) {
+        if (ranges[i].first.family == 0)
+            continue;
+        for (uint32_t hook = NF_INET_LOCAL_IN; hook <= NF_INET_LOCAL_OUT; hook++) {
+            rule = transaction_add_rule(work, hooks[hook]);
+            match_translated(rule);
+            match_range(rule, SIDE_ORIGINAL, &ranges[i]);
+            expression_decide(rule, NFT_GOTO, "closed");
+        }
+        rule = transaction_add_rule(work, "input");
+        match_range(rule, SIDE_DESTINATION, &ranges[i]);
+        expression_decide(rule, NFT_GOTO, "closed");
+
+        rule = transaction_add_rule(work, "closed");
+        expression_match_protocol(rule, icmp[i]);
+        expression_decide(rule, NF_ACCEPT, NULL);
+    }
+}
+
+/* Appends a rule to "closed" that sends the packets for one address to `chain`. */
+static void write_selection(struct transaction *work, enum side side, const struct mapping *mapping,
+                            const char *chain)
+{
+    struct nftnl_rule *rule = transaction_add_rule(work, "closed");
+
+    match_address(rule, side, &mapping->address);
+    expression_decide(rule, NFT_GOTO, chain);
+}
+
+/* --- the mapping --- */
+
+static bool is_direct(const struct mapping *mapping, const struct replica *replica)
+{
+    return replica->address.family == mapping->address.family;
+}
+
+static void write_turns(struct transaction *work, const struct mapping *mapping, unsigned index,
+                        bool is_via)
+{
+    const struct ipc_port *port = &mapping->ports[index];
+    uint32_t left = 0;
+
+    for (unsigned i = 0; i < mapping->replica_count; i++)
+        left += !mapping->replicas[i].is_stopping;
+    for (const struct replica *replica = mapping->replicas; left > 0; replica++) {
+        const uint16_t host_port = replica->host_ports[index];
+        struct nftnl_rule *rule;
+
+        if (replica->is_stopping)
+            continue;
+        rule = transaction_add_rule(work, is_via ? "via" : "map");
+        match_address(rule, SIDE_DESTINATION, &mapping->address);
+        expression_match_protocol(rule, (uint8_t)port->protocol);
+        match_port(rule, SIDE_DESTINATION, port->port);
+        if (left > 1)
+            match_turn(rule, left);
+        left--;
+        if (is_via && host_port != 0)
+            translate(rule, NULL, host_port);
+        else if (is_direct(mapping, replica))
+            translate(rule, &replica->address, port->target);
+        else
+            translate(rule, &mapping->host, host_port);
+    }
+}
+
+static void write_masquerade(struct transaction *work, const struct conf_address *replica)
+{
+    struct nftnl_rule *rule = transaction_add_rule(work, "nat_post");
+    struct range network = {*replica, *replica};
+
+    for (unsigned bit = replica->prefix; bit < 8 * flow_bytes(replica->family); bit++) {
+        network.first.bytes[bit / 8] &= (uint8_t) ~(0x80U >> bit % 8);
+        network.last.bytes[bit / 8] |= (uint8_t)(0x80U >> bit % 8);
+    }
+    match_tag(rule, NFT_CMP_EQ);
+    match_range(rule, SIDE_SOURCE, &network);
+    compare_address(rule, SIDE_DESTINATION, NFT_CMP_EQ, replica);
+    (void)expression_add(rule, "masq");
+}
+
+static struct nftnl_rule *add_port_rule(struct transaction *work, const char *chain,
+                                        const struct ipc_port *port)
+{
+    struct nftnl_rule *rule = transaction_add_rule(work, chain);
+
+    expression_match_protocol(rule, (uint8_t)port->protocol);
+    match_port(rule, SIDE_ORIGINAL, port->port);
+    return rule;
+}
+
+static void write_check(struct transaction *work, const struct mapping *mapping, const char *chain)
+{
+    transaction_add_chain(work, chain, NULL);
+    for (unsigned i = 0; i < mapping->replica_count; i++) {
+        const struct replica *replica = &mapping->replicas[i];
+
+        for (unsigned index = 0; index < mapping->port_count; index++) {
+            struct nftnl_rule *rule;
+
+            if (is_direct(mapping, replica)) {
+                rule = add_port_rule(work, chain, &mapping->ports[index]);
+                match_address(rule, SIDE_DESTINATION, &replica->address);
+                tag_and_accept(rule);
+            }
+            if (replica->host_ports[index] != 0) {
+                rule = add_port_rule(work, chain, &mapping->ports[index]);
+                match_port(rule, SIDE_DESTINATION, replica->host_ports[index]);
+                expression_match_local(rule, NFT_CMP_EQ, 0);
+                tag_and_accept(rule);
+            }
+        }
+    }
+    expression_decide(transaction_add_rule(work, chain), NFT_GOTO, "refuse");
+}
+
+static void write_nat(struct transaction *work, const struct mapping *mapping)
+{
+    static const char bridge[16] = "bridge";
+    static const char *const hooks[] = {"nat_in", "nat_out"};
+    struct nftnl_rule *rule = transaction_add_rule(work, "nat_in");
+
+    /* The address's own interface may be a bridge too. */
+    match_address(rule, SIDE_DESTINATION, &mapping->address);
+    match_name(rule, NFT_META_IIFKIND, NFT_CMP_EQ, bridge);
+    expression_match_local(rule, NFT_CMP_EQ, 0);
+    expression_match_local(rule, NFT_CMP_NEQ, NFTA_FIB_F_IIF);
+    expression_decide(rule, NFT_GOTO, "via");
+    for (unsigned i = 0; i < 2; i++) {
+        rule = transaction_add_rule(work, hooks[i]);
+        match_address(rule, SIDE_DESTINATION, &mapping->address);
+        expression_match_local(rule, NFT_CMP_EQ, 0);
+        expression_decide(rule, NFT_GOTO, "map");
+    }
+    for (unsigned i = 0; i < mapping->port_count; i++) {
+        write_turns(work, mapping, i, false);
+        write_turns(work, mapping, i, true);
+    }
+    for (unsigned i = 0; i < mapping->replica_count; i++)
+        if (is_direct(mapping, &mapping->replicas[i]))
+            write_masquerade(work, &mapping->replicas[i].address);
+}
+
+static void write_mapping(struct transaction *work, const struct port_rules *rules)
+{
+    char chains[CONF_VIPS_MAX][16];
+
+    transaction_add_nat_chain(work, "nat_in", HOOK(NF_INET_PRE_ROUTING, NAT_PRIORITY));
+    transaction_add_nat_chain(work, "nat_out", HOOK(NF_INET_LOCAL_OUT, NAT_PRIORITY));
+    transaction_add_nat_chain(work, "nat_post", HOOK(NF_INET_POST_ROUTING, MASQUERADE_PRIORITY));
+    transaction_add_chain(work, "map", NULL);
+    transaction_add_chain(work, "via", NULL);
+    write_filter(work, rules, CHECK_PRIORITY);
+    EACH_CLOSED(vip, rules)
+    {
+        (void)snprintf(chains[vip], sizeof(chains[vip]), "check-%u", vip);
+        write_nat(work, &rules->mappings[vip]);
+        write_check(work, &rules->mappings[vip], chains[vip]);
+        write_selection(work, SIDE_ORIGINAL, &rules->mappings[vip], chains[vip]);
+    }
+    /* Packets that conntrack does not follow. */
+    EACH_CLOSED(vip, rules)
+    write_selection(work, SIDE_DESTINATION, &rules->mappings[vip], "refuse");
+}
+
+/* --- the binding and the guard --- */
+
+static void write_binding(struct transaction *work, const struct port_rules *rules)
+{
+    struct nftnl_rule *rule;
+
+    transaction_add_chain(work, "postrouting", HOOK(BRIDGE_POSTROUTING, 0));
+    rule = transaction_add_rule(work, "postrouting");
+    match_tag(rule, NFT_CMP_NEQ);
+    expression_decide(rule, NF_ACCEPT, NULL);
+    EACH_CLOSED(vip, rules)
+    {
+        for (unsigned i = 0; i < rules->mappings[vip].replica_count; i++) {
+            const struct replica *replica = &rules->mappings[vip].replicas[i];
+
+            rule = transaction_add_rule(work, "postrouting");
+            expression_match_ethertype(rule,
+                                       replica->address.family == AF_INET ? ETH_P_IP : ETH_P_IPV6);
+            compare_address(rule, SIDE_DESTINATION, NFT_CMP_EQ, &replica->address);
+            match_name(rule, NFT_META_OIFNAME, NFT_CMP_NEQ, replica->veth);
+            expression_decide(rule, NF_DROP, NULL);
+        }
+    }
+}
+
+/* A UDP client keeps its conntrack entry alive for ever, so these rules do not expire. They match
+ * only what the mapping has translated. */
+static void write_udp_guard(struct transaction *work, const struct mapping *mapping)
+{
+    for (unsigned i = 0; i < mapping->replica_count && mapping_has_udp(mapping); i++) {
+        struct nftnl_rule *rule;
+
+        if (!is_direct(mapping, &mapping->replicas[i]))
+            continue;
+        rule = transaction_add_rule(work, "closed");
+        match_address(rule, SIDE_ORIGINAL, &mapping->address);
+        compare_address(rule, SIDE_DESTINATION, NFT_CMP_EQ, &mapping->replicas[i].address);
+        expression_match_protocol(rule, IPPROTO_UDP);
+        expression_decide(rule, NFT_GOTO, "refuse");
+    }
+}
+
+static void write_guard(struct transaction *work, const struct port_rules *rules, uint32_t life_s)
+{
+    const uint64_t end_ns = htobe64(((uint64_t)time(NULL) + life_s) * NS_PER_S);
+    struct nftnl_rule *rule;
+
+    write_filter(work, rules, GUARD_PRIORITY);
+    rule = transaction_add_rule(work, "closed");
+    match_tag(rule, NFT_CMP_EQ);
+    expression_decide(rule, NF_ACCEPT, NULL);
+    EACH_CLOSED(vip, rules)
+    write_udp_guard(work, &rules->mappings[vip]);
+    if (life_s != 0) {
+        rule = transaction_add_rule(work, "closed");
+        expression_load_meta(rule, NFT_META_TIME_NS);
+        expression_to_network_order(rule, sizeof(end_ns));
+        expression_compare(rule, NFT_CMP_GT, &end_ns, sizeof(end_ns));
+        expression_decide(rule, NF_ACCEPT, NULL);
+    }
+    EACH_CLOSED(vip, rules)
+    {
+        write_selection(work, SIDE_ORIGINAL, &rules->mappings[vip], "refuse");
+        write_selection(work, SIDE_DESTINATION, &rules->mappings[vip], "refuse");
+    }
+}
+
+/* --- the tables --- */
+
+void port_rules_init(struct port_rules *rules, struct netlink *netfilter, const char *cluster)
+{
+    const int bytes = BATCH_BYTES;
+
+    rules->netfilter = netfilter;
+    /* `nft -f` fails as a whole if it names a table that a process owns. The trailing space is lost
+     * in a saved ruleset, so that it restores another table, which disappears when nft exits. */
+    (void)snprintf(rules->name, sizeof(rules->name), "vipgossip-ports-%08x ", name_id(cluster));
+    (void)snprintf(rules->guard_name, sizeof(rules->guard_name), GUARD_PREFIX "%08x",
+                   name_id(cluster));
+    /* If this fails, a very large mapping is refused. */
+    (void)setsockopt(nl_socket_get_fd(netfilter->requests), SOL_SOCKET, SO_SNDBUFFORCE, &bytes,
+                     sizeof(bytes));
+}
+
+static bool begin(struct transaction *ret, const char *table, uint8_t family)
+{
+    char *buffer = malloc(BATCH_BYTES);
+
+    if (buffer == NULL)
+        return false;
+    *ret = transaction_begin(buffer, table);
+    ret->batch.size = BATCH_BYTES;
+    ret->family = family;
+    return true;
+}
+
+static int commit(struct transaction *work, struct netlink *netfilter)
+{
+    const int result = transaction_commit(work, netfilter);
+
+    free(work->batch.bytes);
+    return result;
+}
+
+/* The rules are replaced and the chains stay, because a packet could slip between two hooks. */
+static int write_owned(const struct port_rules *rules, uint8_t family, bool *exists)
+{
+    struct transaction work;
+    int result;
+
+    if (rules->closed == 0 && !*exists)
+        return 0;
+    if (!begin(&work, rules->name, family))
+        return -ENOMEM;
+    if (!*exists)
+        transaction_add_table(&work);
+    transaction_delete_rules(&work);
+    if (rules->closed == 0)
+        transaction_delete_table(&work, family);
+    else if (family == NFPROTO_INET)
+        write_mapping(&work, rules);
+    else
+        write_binding(&work, rules);
+    result = commit(&work, rules->netfilter);
+    if (result == 0)
+        *exists = rules->closed != 0;
+    return result;
+}
+
+int port_rules_write_mapping(struct port_rules *rules)
+{
+    return write_owned(rules, NFPROTO_INET, &rules->has_mapping);
+}
+
+int port_rules_write_binding(struct port_rules *rules)
+{
+    return write_owned(rules, NFPROTO_BRIDGE, &rules->has_binding);
+}
+
+int port_rules_write_guard(const struct port_rules *rules, uint32_t life_s)
+{
+    struct transaction work;
+
+    if (!begin(&work, rules->guard_name, NFPROTO_INET))
+        return -ENOMEM;
+    transaction_ensure_table(&work);
+    transaction_delete_rules(&work);
+    if (rules->closed == 0)
+        transaction_delete_table(&work, NFPROTO_INET);
+    else
+        write_guard(&work, rules, life_s);
+    return commit(&work, rules->netfilter);
+}
+
+struct search {
+    char *name;
+    bool has_found;
+};
+
+static void note_table(void *arg, struct nlmsghdr *answer)
+{
+    struct search *search = arg;
+    const struct nlattr *name = nlmsg_find_attr(answer, sizeof(struct nfgenmsg), NFTA_TABLE_NAME);
+
+    if (name == NULL || nla_len(name) > PORT_RULES_NAME_MAX)
+        return;
+    if (search->name[0] == '\0' && strncmp(nla_data(name), GUARD_PREFIX, strlen(GUARD_PREFIX)) == 0)
+        (void)nla_strlcpy(search->name, name, PORT_RULES_NAME_MAX);
+    search->has_found |= nla_strcmp(name, search->name) == 0;
+}
+
+bool port_rules_find_guard(struct netlink *netfilter, char name[static PORT_RULES_NAME_MAX])
+{
+    const struct nfgenmsg header = {.nfgen_family = NFPROTO_INET, .version = NFNETLINK_V0};
+    struct search search = {name, false};
+
+    (void)netlink_query(netfilter,
+                        netlink_request(NFNL_SUBSYS_NFTABLES << 8 | NFT_MSG_GETTABLE, NLM_F_DUMP,
+                                        &header, sizeof(header)),
+                        NETLINK_VISITOR(note_table, &search));
+    return search.has_found;
+}

@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: MIT
+/*
+ * port_rules: the three nftables tables that map the ports of pool addresses. A is a closed address
+ * (one with ports), R a replica, and "local" means that this host has A. Functions return 0 or
+ * -errno.
+ *
+ * The mapping, in family inet. It belongs to this process, so `nft flush ruleset` skips it.
+ *
+ *   nat_in      to A, local, from a container:  goto via
+ *   nat_in/out  to A, local:  goto map
+ *   map         each port: dnat to the next R in turn
+ *   via         each port: redirect to the next R's docker-proxy, as Docker's firewall keeps
+ *               containers apart; without docker-proxy, like map
+ *   nat_post    to R from its own network: masquerade, so that the replies pass this host
+ *   input, forward, output
+ *               was sent to A, and is neither a reply nor ICMP:  goto check-N
+ *   check-N     a mapped port that led to R or its docker-proxy:  tag, accept;  else reject
+ *
+ * check-N judges the outcome of NAT for every packet. So it also stops what Docker has translated,
+ * and conntrack entries that are older than the mapping.
+ *
+ * The binding, in family bridge, drops a tagged packet to R that leaves by another port than R's
+ * veth. Docker reuses R's address at once, and this holds even if the daemon is frozen.
+ *
+ * The guard, in family inet, outlives the process, as the address may. It rejects what check-N
+ * would see but has not tagged, so it has no effect while the mapping exists. It expires soon after
+ * the address would, which also disarms a copy in a saved ruleset.
+ */
+#ifndef CONNECTIONS_PORT_RULES_H
+#define CONNECTIONS_PORT_RULES_H
+
+#include "mapping.h"
+
+#define PORT_RULES_NAME_MAX 32
+
+struct port_rules {
+    struct netlink *netfilter;
+    char name[PORT_RULES_NAME_MAX]; /* of the mapping and the binding */
+    char guard_name[PORT_RULES_NAME_MAX];
+    bool has_mapping;
+    bool has_binding;
+    uint32_t closed; /* a bit for each VIP whose entry in `mappings` is in effect */
+    struct mapping mappings[CONF_VIPS_MAX];
+};
+
+/* Prepares a zeroed struct. The names of the tables are derived from `cluster`. */
+void port_rules_init(struct port_rules *rules, struct netlink *netfilter, const char *cluster);
+
+/* Each of these replaces its table atomically, or removes it if no address is closed. */
+int port_rules_write_mapping(struct port_rules *rules);
+int port_rules_write_binding(struct port_rules *rules);
+/* The guard expires after `life_s`, or never if that is 0. */
+int port_rules_write_guard(const struct port_rules *rules, uint32_t life_s);
+
+/* Looks for a guard with this name, or for any guard if `name` is empty; then stores its name. */
+bool port_rules_find_guard(struct netlink *netfilter, char name[static PORT_RULES_NAME_MAX]);
+
+#endif

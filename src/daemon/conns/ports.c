@@ -1,0 +1,396 @@
+// SPDX-License-Identifier: MIT
+#include "ports.h"
+
+#include "parking.h"
+
+#include "common/sole.h"
+#include "host/clock.h"
+#include "ipc/alive.h"
+#include "ipc/checker.h"
+#include "log/log.h"
+
+#include <errno.h>
+#include <linux/filter.h>
+#include <linux/netfilter/nf_tables.h>
+#include <linux/netfilter/nfnetlink.h>
+#include <linux/rtnetlink.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+/* How often the guard is renewed. That waits for the next regular wake-up. */
+#define GUARD_RENEW_S 60U
+
+/* The least time between two repairs of the guard, in case another program keeps removing it. */
+#define GUARD_REPAIR_NS (100 * NS_PER_MS)
+
+/* The most messages to read from one socket in one loop iteration. */
+#define MESSAGES_MAX 64
+
+#define BIT(vip) (UINT32_C(1) << (vip))
+
+static const struct conf_address *pool_address(const struct conf *conf, unsigned vip)
+{
+    const struct conf_vip *section = &conf->vips[vip];
+
+    if (vip >= conf->vip_count || section->pool == 0 || section->address_count == 0)
+        return NULL;
+    return &conf->addresses[section->address_first];
+}
+
+/* Returns the pool VIP that has the address, or CONF_VIPS_MAX. */
+static unsigned find_vip(const struct conf *conf, const struct conf_address *address)
+{
+    for (unsigned vip = 0; vip < conf->vip_count; vip++)
+        if (pool_address(conf, vip) != NULL && conf_address_equal(pool_address(conf, vip), address))
+            return vip;
+    return CONF_VIPS_MAX;
+}
+
+/* --- conntrack --- */
+
+struct sweep {
+    const struct ports *ports;
+    uint32_t local; /* a bit for each VIP that is on this host */
+};
+
+static bool is_outdated(void *arg, const struct tracked *entry)
+{
+    const struct sweep *sweep = arg;
+    const struct ports *ports = sweep->ports;
+    const unsigned vip = find_vip(ports->conf, &entry->address);
+
+    return vip < CONF_VIPS_MAX && (ports->unswept & BIT(vip)) != 0 &&
+           mapping_outdates(&ports->rules.mappings[vip], entry, (sweep->local & BIT(vip)) != 0);
+}
+
+/* Deletes outdated conntrack entries. The rules already reject their packets; now the next packet
+ * of a UDP client finds the new container or holder. */
+static void sweep_conntrack(struct ports *ports)
+{
+    struct sweep sweep = {ports, 0};
+
+    if (ports->unswept == 0)
+        return;
+    for (unsigned vip = 0; vip < CONF_VIPS_MAX; vip++)
+        if ((ports->unswept & BIT(vip)) != 0 &&
+            routing_is_local(&ports->kernel->route, pool_address(ports->conf, vip)))
+            sweep.local |= BIT(vip);
+    listing_forget(&ports->kernel->netfilter, is_outdated, &sweep);
+    ports->unswept = 0;
+}
+
+/* --- notifications --- */
+
+static int open_monitor(struct ports_monitor *monitor, int protocol)
+{
+    const struct sockaddr_nl any = {.nl_family = AF_NETLINK};
+
+    monitor->fd = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, protocol);
+    if (monitor->fd < 0 || bind(monitor->fd, (const struct sockaddr *)&any, sizeof(any)) < 0)
+        return -errno;
+    return 0;
+}
+
+/* Only the route of type "local" tells that an address comes or goes: the address itself is also
+ * reported at each renewal of its lifetime. */
+static void pass_local_routes(int fd)
+{
+    struct sock_filter steps[] = {
+        BPF_STMT(BPF_LD | BPF_B | BPF_ABS, NLMSG_HDRLEN + offsetof(struct rtmsg, rtm_type)),
+        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, RTN_LOCAL, 0, 1),
+        BPF_STMT(BPF_RET | BPF_K, UINT32_MAX),
+        BPF_STMT(BPF_RET | BPF_K, 0),
+    };
+    const struct sock_fprog program = {sizeof(steps) / sizeof(steps[0]), steps};
+
+    (void)setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &program, sizeof(program));
+}
+
+static void subscribe(const struct ports_monitor *monitor, int group)
+{
+    (void)setsockopt(monitor->fd, SOL_NETLINK,
+                     monitor->is_on ? NETLINK_ADD_MEMBERSHIP : NETLINK_DROP_MEMBERSHIP, &group,
+                     sizeof(group));
+}
+
+static uint32_t udp_vips(const struct ports *ports)
+{
+    uint32_t ret = 0;
+
+    for (unsigned vip = 0; vip < CONF_VIPS_MAX; vip++)
+        if ((ports->rules.closed & BIT(vip)) != 0 && mapping_has_udp(&ports->rules.mappings[vip]))
+            ret |= BIT(vip);
+    return ret;
+}
+
+static void update_monitors(struct ports *ports, const struct conf *conf)
+{
+    ports->tables.is_on = conf->pool_count > 0;
+    subscribe(&ports->tables, NFNLGRP_NFTABLES);
+    ports->routes.is_on = udp_vips(ports) != 0;
+    subscribe(&ports->routes, RTNLGRP_IPV4_ROUTE);
+    subscribe(&ports->routes, RTNLGRP_IPV6_ROUTE);
+}
+
+/* Every nftables object has the name of its table as its first attribute. */
+static void note_table(struct ports *ports, struct nlmsghdr *message)
+{
+    const struct nlattr *name =
+        message == NULL ? NULL : nlmsg_find_attr(message, sizeof(struct nfgenmsg), NFTA_TABLE_NAME);
+
+    if (message == NULL || (message->nlmsg_pid != ports->kernel->netfilter.port && name != NULL &&
+                            nla_strcmp(name, ports->rules.guard_name) == 0))
+        ports->is_guard_damaged = true;
+}
+
+static void note_route(struct ports *ports, struct nlmsghdr *message)
+{
+    struct conf_address address = {0};
+    unsigned vip;
+
+    if (message == NULL) {
+        ports->unswept |= udp_vips(ports);
+        return;
+    }
+    address.family = ((const struct rtmsg *)nlmsg_data(message))->rtm_family;
+    (void)netlink_get(nlmsg_find_attr(message, sizeof(struct rtmsg), RTA_DST), address.bytes,
+                      flow_bytes(address.family));
+    vip = find_vip(ports->conf, &address);
+    if (vip < CONF_VIPS_MAX)
+        ports->unswept |= udp_vips(ports) & BIT(vip);
+}
+
+/* Passes each notification to `note`, or NULL if some were lost. */
+static void read_monitor(struct ports *ports, int fd,
+                         void (*note)(struct ports *, struct nlmsghdr *))
+{
+    union {
+        struct nlmsghdr first;
+        char bytes[16384];
+    } buffer;
+
+    for (unsigned i = 0; i < MESSAGES_MAX; i++) {
+        int length = (int)recv(fd, &buffer, sizeof(buffer), 0);
+
+        if (length < 0 && errno != ENOBUFS)
+            return;
+        if (length < 0)
+            note(ports, NULL);
+        for (struct nlmsghdr *at = &buffer.first; nlmsg_ok(at, length);
+             at = nlmsg_next(at, &length))
+            note(ports, at);
+    }
+}
+
+/* --- the rules --- */
+
+/* Returns how long a closed address may outlive this process, or 0 for ever. */
+static uint32_t guard_life_s(const struct ports *ports)
+{
+    uint32_t longest_s = 0;
+
+    for (unsigned vip = 0; vip < CONF_VIPS_MAX; vip++) {
+        const uint32_t lease_s = ports->conf->vips[vip].kernel_lease_s;
+
+        if ((ports->rules.closed & BIT(vip)) == 0)
+            continue;
+        if (lease_s == 0)
+            return 0;
+        longest_s = lease_s > longest_s ? lease_s : longest_s;
+    }
+    return GUARD_RENEW_S + 2 * IPC_ALIVE_SLEEP_S + SOLE_S + longest_s;
+}
+
+static int write_guard(struct ports *ports)
+{
+    ports->guarded_ns = clock_now_ns();
+    ports->is_guard_damaged = false;
+    return port_rules_write_guard(&ports->rules, guard_life_s(ports));
+}
+
+/* In this order, each step can only block too much until the next one is done. */
+static int write_rules(struct ports *ports)
+{
+    int result = port_rules_write_mapping(&ports->rules);
+
+    if (result < 0)
+        return result;
+    result = port_rules_write_binding(&ports->rules);
+    if (result < 0 && ports->rules.has_binding)
+        return result;
+    if (result < 0 && !ports->has_warned)
+        log_warning("cannot add an nftables table of family bridge: %s; while the daemon is "
+                    "stalled, a mapped port may lead to the next container with the same address",
+                    strerror(-result));
+    ports->has_warned |= result < 0;
+    return write_guard(ports);
+}
+
+/* Makes the addresses plain VIPs again. Their connections are cut off first. */
+static int reopen(struct ports *ports, uint32_t vips)
+{
+    int result;
+
+    vips &= ports->rules.closed;
+    if (vips == 0)
+        return 0;
+    for (unsigned vip = 0; vip < CONF_VIPS_MAX; vip++)
+        if ((vips & BIT(vip)) != 0)
+            ports->rules.mappings[vip].replica_count = 0;
+    (void)port_rules_write_mapping(&ports->rules);
+    ports->unswept |= vips;
+    sweep_conntrack(ports);
+    ports->rules.closed &= ~vips;
+    result = write_rules(ports);
+    if (result < 0)
+        ports->rules.closed |= vips;
+    return result;
+}
+
+/* Applies a mapping with ports, or with none. Returns 0 or -errno. */
+static int close_address(struct ports *ports, unsigned vip, const struct ipc_mapping *wanted,
+                         const char **ret_refusal)
+{
+    struct mapping *mapping = &ports->rules.mappings[vip];
+    const uint32_t closed = ports->rules.closed;
+    int result;
+
+    mapping->address = *pool_address(ports->conf, vip);
+    *ret_refusal = mapping_update(mapping, wanted, &ports->kernel->route, ports->conf);
+    ports->rules.closed |= BIT(vip);
+    ports->unswept |= BIT(vip);
+    result = write_rules(ports);
+    if (result < 0) {
+        /* Keep the fault from affecting other addresses, and leave no stale rule. */
+        mapping->replica_count = 0;
+        ports->rules.closed = closed;
+        ports->unswept &= closed;
+        (void)write_rules(ports);
+    }
+    return result;
+}
+
+static void apply(struct ports *ports, const struct ipc_mapping *wanted)
+{
+    struct ipc_mapping_result reply = {.type = IPC_PORTS_RESULT, .serial = wanted->serial};
+    const unsigned vip = find_vip(ports->conf, &wanted->address);
+    const char *refusal = NULL;
+    int result = 0;
+
+    if (vip == CONF_VIPS_MAX)
+        refusal = "the address is in no pool";
+    else if (wanted->kind == IPC_MAPPING_PLAIN)
+        result = reopen(ports, BIT(vip));
+    else if (wanted->kind == IPC_MAPPING_PORTS || (ports->rules.closed & BIT(vip)) != 0)
+        result = close_address(ports, vip, wanted, &refusal);
+    if (result == -EMSGSIZE)
+        refusal = "too many ports and replicas on this host";
+    else if (result == -EOPNOTSUPP || result == -ENOENT || result == -EINVAL)
+        refusal = "the kernel is older than 5.12, or lacks NAT for nftables";
+    else if (result < 0)
+        refusal = strerror(-result);
+    if (refusal != NULL)
+        ipc_text_set(reply.refusal, sizeof(reply.refusal), refusal);
+    update_monitors(ports, ports->conf);
+    (void)ipc_send(ports->checker_fd, &reply);
+}
+
+/* The mappings outlast the checker, so that its restart disturbs no client. */
+static void read_checker(struct ports *ports)
+{
+    struct ipc_mapping wanted;
+    const int type = ipc_receive(ports->checker_fd, IPC_CHECKER_TO_CONNS, &wanted, sizeof(wanted));
+
+    if (type == IPC_PORTS_MAPPING) {
+        apply(ports, &wanted);
+    } else if (type == -EBADMSG) {
+        log_error("the conns process received an invalid message from the checker");
+    } else if (type != -EAGAIN) {
+        (void)close(ports->checker_fd);
+        ports->checker_fd = -1;
+    }
+}
+
+/* --- the loop --- */
+
+int ports_open(struct ports *ports)
+{
+    int result = open_monitor(&ports->tables, NETLINK_NETFILTER);
+
+    if (result == 0)
+        result = open_monitor(&ports->routes, NETLINK_ROUTE);
+    if (result < 0)
+        return result;
+    pass_local_routes(ports->routes.fd);
+    port_rules_init(&ports->rules, &ports->kernel->netfilter, ports->conf->cluster);
+    /* The keeper has already removed the addresses of the earlier run. */
+    if (port_rules_find_guard(&ports->kernel->netfilter, ports->rules.guard_name)) {
+        for (unsigned vip = 0; vip < CONF_VIPS_MAX; vip++)
+            ports->unswept |= pool_address(ports->conf, vip) != NULL ? BIT(vip) : 0;
+        sweep_conntrack(ports);
+        (void)write_guard(ports);
+    }
+    update_monitors(ports, ports->conf);
+    return 0;
+}
+
+void ports_watch(const struct ports *ports, struct loop *loop)
+{
+    loop_watch(loop, ports->checker_fd, POLLIN);
+    loop_watch(loop, ports->tables.fd, POLLIN);
+    loop_watch(loop, ports->routes.fd, POLLIN);
+    if (ports->is_guard_damaged)
+        loop_wake_at(loop, ports->guarded_ns + GUARD_REPAIR_NS);
+}
+
+void ports_step(struct ports *ports, const struct loop *loop)
+{
+    uint64_t age_ns;
+
+    if (loop_events(loop, ports->checker_fd) != 0)
+        read_checker(ports);
+    if (loop_events(loop, ports->tables.fd) != 0)
+        read_monitor(ports, ports->tables.fd, note_table);
+    if (loop_events(loop, ports->routes.fd) != 0)
+        read_monitor(ports, ports->routes.fd, note_route);
+    age_ns = clock_now_ns() - ports->guarded_ns;
+    if ((ports->is_guard_damaged && age_ns >= GUARD_REPAIR_NS) ||
+        (ports->rules.closed != 0 && age_ns >= GUARD_RENEW_S * NS_PER_S))
+        (void)write_guard(ports);
+    sweep_conntrack(ports);
+}
+
+void ports_reconfigure(struct ports *ports, const struct conf *next)
+{
+    uint32_t gone = 0;
+
+    for (unsigned vip = 0; vip < CONF_VIPS_MAX; vip++)
+        if (find_vip(next, &ports->rules.mappings[vip].address) != vip)
+            gone |= BIT(vip);
+    (void)reopen(ports, gone);
+    ports->rules.closed &= ~gone;
+    ports->guarded_ns = 0; /* kernel_lease may change */
+    update_monitors(ports, next);
+}
+
+void ports_close(struct ports *ports)
+{
+    uint32_t gone = 0;
+
+    for (unsigned vip = 0; vip < CONF_VIPS_MAX; vip++) {
+        struct parking parking;
+
+        if ((ports->rules.closed & BIT(vip)) == 0)
+            continue;
+        ports->rules.mappings[vip].replica_count = 0;
+        if (!routing_is_local(&ports->kernel->route, pool_address(ports->conf, vip)) &&
+            parking_find(ports->kernel, (struct vip_ref){ports->conf, vip}, &parking) == 0)
+            gone |= BIT(vip);
+    }
+    ports->unswept = ports->rules.closed;
+    if (gone == 0 && ports->rules.closed != 0)
+        (void)write_rules(ports);
+    (void)reopen(ports, gone);
+    sweep_conntrack(ports);
+}

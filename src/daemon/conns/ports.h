@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: MIT
+/*
+ * ports: maps the ports of pool addresses to containers, as the checker requests (ipc/ports.h). A
+ * mapping acts only while its address is on this host, so a failover changes no rule. This module
+ * keeps the rules (port_rules.h) and the conntrack table in line with the mappings.
+ */
+#ifndef CONNECTIONS_PORTS_H
+#define CONNECTIONS_PORTS_H
+
+#include "port_rules.h"
+
+#include "ipc/loop.h"
+
+/* A netlink socket for notifications, which are turned on only while they matter. */
+struct ports_monitor {
+    int fd;
+    bool is_on;
+};
+
+struct ports {
+    /* Set these three before ports_open(), and zero the rest. */
+    int checker_fd;
+    struct channels *kernel;
+    const struct conf *conf;
+
+    struct ports_monitor tables; /* another program may remove or restore the guard */
+    struct ports_monitor routes; /* an address comes or goes */
+    uint32_t unswept;            /* a bit for each VIP whose conntrack entries may be outdated */
+    uint64_t guarded_ns;         /* when the guard was last written */
+    bool is_guard_damaged;
+    bool has_warned;
+    struct port_rules rules;
+};
+
+/* Opens the sockets, and removes what a killed daemon has left. Returns 0 or -errno. */
+int ports_open(struct ports *ports);
+
+void ports_watch(const struct ports *ports, struct loop *loop);
+/* Handles what loop_wait() has reported, and does the work that is due. */
+void ports_step(struct ports *ports, const struct loop *loop);
+
+/* Ends the mappings of the addresses that are in no pool of `next`. Call it before replacing the
+ * configuration. */
+void ports_reconfigure(struct ports *ports, const struct conf *next);
+
+/* Ends all mappings. The guard stays for addresses that this host still receives packets for. */
+void ports_close(struct ports *ports);
+
+#endif

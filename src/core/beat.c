@@ -139,6 +139,7 @@ void beat_compose(struct core *core)
 {
     core->draft.understands = 0;
     core->draft.epoch = 0;
+    core->draft.has_takes = false;
     core->draft.failed_check = ID_NONE;
     core->draft.inventory = 0;
     compose_missing(core);
@@ -170,7 +171,8 @@ static bool is_urgent(const struct record *before, const struct record *now)
         const struct record_vip *b = &now->vips[vip];
         if (a->ready != b->ready || a->state != b->state || a->priority != b->priority ||
             a->unhealthy != b->unhealthy || a->drained != b->drained || a->service != b->service ||
-            a->waiting_since != b->waiting_since || (a->kept > 0 && b->kept == 0) ||
+            a->take != b->take || a->waiting_since != b->waiting_since ||
+            (a->kept > 0 && b->kept == 0) ||
             (a->assigned != b->assigned && b->assigned >= ASSIGNED_YES)) {
             return true;
         }

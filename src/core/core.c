@@ -35,6 +35,8 @@
  *   verify          checks that the VIP is reachable on its holder
  *   own             composes this node's record
  *   dissent         whether this node has the same addresses for a VIP as the cluster
+ *   take            VIPs that an operator has moved to a node
+ *   spread          shares the VIPs evenly among equal nodes
  *   shared_failure  avoids a move when a check fails on every node
  *   electorate      quorum mode: whose votes count while the set of voters changes
  *   group           VIPs that belong on one node
@@ -59,8 +61,10 @@
 #include "linkprobe.h"
 #include "members.h"
 #include "own.h"
+#include "spread.h"
 #include "start.h"
 #include "swarm.h"
+#include "take.h"
 #include "tenancy.h"
 #include "timing.h"
 #include "verify.h"
@@ -100,6 +104,7 @@ void core_init(struct core *core, const struct core_config *config, struct mono 
     core->record.interval_ms = (uint32_t)(config->interval_ns / NS_PER_MS);
     core->record.config = config->config;
     core->record.understands = RECORD_UNDERSTANDS_ALL;
+    core->record.has_takes = true;
     core->record.vip_count = config->vip_count;
     core->draft = core->record;
     core->beat_next = core->beat_early = now;
@@ -262,6 +267,9 @@ static void take(struct core *core, const struct event *event)
         core->drained_vips = event->drain.vips;
         kept_drain(core, event->drain.ordered, event->drain.keep_ns);
         break;
+    case EVENT_TAKE:
+        take_order(core, event->take.vips, event->take.releases);
+        break;
     case EVENT_CHECK:
         health_result(core, event->check.check, event->check.passed, event->check.is_final);
         break;
@@ -423,7 +431,11 @@ void core_step(struct core *core, const struct event *event, struct actions *ret
         core->decided = core->now;
         dissent_step(core);
         tenancy_step(core);
+        take_step(core);
         own_compose(core);
+        if (spread_step(core)) {
+            own_compose(core); /* a group follows its leading VIP */
+        }
         for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
             arbiter_step(core, vip, timer && pass == 0);
         }

@@ -8,6 +8,7 @@
 #include "dissent.h"
 #include "health.h"
 #include "members.h"
+#include "take.h"
 #include "tenancy.h"
 #include "timing.h"
 #include "voting.h"
@@ -160,8 +161,10 @@ static uint32_t id_of(const struct core *core, uint8_t node)
 static void compose_vip(struct core *core, uint8_t vip)
 {
     const struct core_vip *config = &core->config.vips[vip];
-    const struct group_fitness group = group_fitness(core, vip);
+    struct group_fitness group = group_fitness(core, vip);
+    take_favour(core, vip, &group);
     bool in_swarm = group.is_drained_in_swarm && !health_swarm_drains(core);
+    enum vip_ready readiness = take_give_way(core, vip, &group, ready(core, vip, &group));
     core->draft.vips[vip] =
         (struct record_vip){.vip = config->id,
                             .addresses = config->addresses,
@@ -170,12 +173,13 @@ static void compose_vip(struct core *core, uint8_t vip)
                             .priority = dissent_priority(core, vip, group.priority),
                             .unhealthy = group.is_healthy ? 0 : 1,
                             .drained = group.is_drained || in_swarm ? 1 : 0,
-                            .ready = (uint8_t)ready(core, vip, &group),
+                            .ready = (uint8_t)readiness,
                             .state = (uint8_t)own_state(core, vip),
                             .elects = id_of(core, core->arbiters[vip].elected),
                             .released_to = successor(core, vip),
                             .kept = core->kept[vip].count,
-                            .assigned = (uint8_t)core->arbiters[vip].assigned};
+                            .assigned = (uint8_t)core->arbiters[vip].assigned,
+                            .take = take_published(core, vip)};
     tenancy_compose(core, vip, &core->draft.vips[vip]);
 }
 
@@ -225,6 +229,8 @@ void own_compose(struct core *core)
 #define BYTES_CHECK     6U /* includes a preceding epoch of 0 */
 #define BYTES_INVENTORY 7U /* includes a preceding epoch and check of 0 */
 #define BYTES_LATER     (1 + BYTES_LINK + BYTES_BITS + BYTES_EPOCH + BYTES_CHECK + BYTES_EXCEPTION)
+#define BYTES_NO_TAKES  6U /* an empty array, preceding zeros, a longer header of the record */
+#define BYTES_TAKE      5U
 #define SHORT_LIST      15U /* the longest array with a one-byte header */
 
 /* BYTES_VIP assumes the longest form of each number. 32 services fit only because the usual
@@ -253,6 +259,17 @@ static uint32_t taken_by_understands(const struct record *draft)
     return BYTES_BITS + (draft->link.vip == ID_NONE ? BYTES_NO_LINK : 0);
 }
 
+static uint32_t size_of_takes(const struct record *draft)
+{
+    uint32_t all = BYTES_NO_TAKES + BYTES_LIST - 1;
+    uint32_t ret = BYTES_NO_TAKES;
+    for (uint8_t vip = 0; vip < draft->vip_count; vip++) {
+        all += draft->vips[vip].take <= INT8_MAX ? 1 : BYTES_TAKE;
+        ret = draft->vips[vip].take != 0 ? all : ret;
+    }
+    return ret;
+}
+
 /* Returns the size of the record without the list of paused or drained swarm nodes. */
 static uint32_t taken_by(const struct record *draft)
 {
@@ -262,7 +279,8 @@ static uint32_t taken_by(const struct record *draft)
            (draft->understands != 0 ? taken_by_understands(draft) : 0) +
            (draft->epoch != 0 ? BYTES_EPOCH : 0) +
            (draft->failed_check != ID_NONE ? BYTES_CHECK : 0) +
-           (draft->inventory != 0 ? BYTES_INVENTORY : 0);
+           (draft->inventory != 0 ? BYTES_INVENTORY : 0) +
+           (draft->has_takes ? size_of_takes(draft) : 0);
 }
 
 /* The first pass omits waiting services, and the second incumbents. Peers take an entry without a
@@ -319,6 +337,7 @@ void own_add_optional(struct core *core)
         draft->epoch = fits(draft, BYTES_EPOCH) ? core->epoch : 0;
         draft->failed_check = fits(draft, BYTES_CHECK) ? health_failed_check(core) : ID_NONE;
         draft->inventory = fits(draft, BYTES_INVENTORY) ? core->inventory : 0;
+        draft->has_takes = fits(draft, size_of_takes(draft));
     }
 }
 

@@ -26,8 +26,8 @@ void own_trim_services(struct core *core);
 /* Drops the `assigned` fields, then the counts of kept connections, until the record fits. */
 void own_trim_vips(struct record *draft);
 bool own_has_room_for_link(const struct record *draft);
-/* Adds the optional fields (capabilities, epoch, failed check, inventory) to core->draft, as far as
- * they fit. */
+/* Adds the optional fields (capabilities, epoch, failed check, inventory, takes) to core->draft, as
+ * far as they fit. */
 void own_add_optional(struct core *core);
 uint16_t own_room_for_exceptions(const struct record *draft);
 

@@ -9,6 +9,7 @@
 #include "members.h"
 #include "outbox.h"
 #include "split_brain.h"
+#include "take.h"
 #include "timing.h"
 #include "verify.h"
 #include "vip.h"
@@ -29,7 +30,7 @@ static bool hears_me(const struct core *core, const struct record *record, bool 
 /* Are the records equal in all fields that the election and the arbiters read? */
 static bool means_the_same(const struct record *a, const struct record *b)
 {
-    if (a->flags != b->flags || a->vip_count != b->vip_count ||
+    if (a->flags != b->flags || a->config != b->config || a->vip_count != b->vip_count ||
         a->unheard_count != b->unheard_count ||
         ((a->understands ^ b->understands) & RECORD_DEAF) != 0) {
         return false;
@@ -39,9 +40,10 @@ static bool means_the_same(const struct record *a, const struct record *b)
         const struct record_vip *y = &b->vips[i];
         if (x->vip != y->vip || x->addresses != y->addresses || x->mode != y->mode ||
             x->ready != y->ready || x->state != y->state || x->priority != y->priority ||
-            x->unhealthy != y->unhealthy || x->drained != y->drained || x->service != y->service ||
-            x->waiting_since != y->waiting_since || x->lease_ms != y->lease_ms ||
-            x->released_to != y->released_to || (x->kept > 0) != (y->kept > 0)) {
+            x->unhealthy != y->unhealthy || x->drained != y->drained || x->take != y->take ||
+            x->service != y->service || x->waiting_since != y->waiting_since ||
+            x->lease_ms != y->lease_ms || x->released_to != y->released_to ||
+            (x->kept > 0) != (y->kept > 0)) {
             return false;
         }
     }
@@ -156,6 +158,7 @@ static void take_news(struct core *core, const struct message_in *message, const
     split_brain_reply(core, node);
     split_brain_introduce(core, node, peer == node, is_new);
     vip_epoch_heard(core, node);
+    take_heard(core, node);
     conflict_heard(core, node);
     voter_heard(core, node, news->busy);
     electorate_heard(core, node);

@@ -49,6 +49,7 @@ static void forget_in_arbiter(struct arbiter *arbiter, const struct core_reload 
     arbiter->elected = staying(reload, arbiter->elected);
     arbiter->holder = staying(reload, arbiter->holder);
     arbiter->released_to = staying(reload, arbiter->released_to);
+    arbiter->take.node = staying(reload, arbiter->take.node);
     arbiter->refused = staying(reload, arbiter->refused);
     arbiter->contender = staying(reload, arbiter->contender);
     if (staying(reload, arbiter->linkprobe.holder) == NODE_NONE) {

@@ -47,6 +47,7 @@ void core_view_vip(const struct core *core, uint8_t vip, struct mono now, struct
         .state = arbiter->state,
         .holder = holder,
         .next = group_best(core, vip, holder == NODE_NONE ? 0 : BIT(holder)),
+        .taker = arbiter->take.node,
         .since_ns = mono_elapsed(now, arbiter->holder_since),
         .reason = waits != REASON_NONE ? waits : arbiter->reason,
         .error = arbiter->error,

@@ -56,7 +56,8 @@ static void map_vip(const struct conf *conf, uint8_t self, uint8_t index, struct
     ret->preempt = vip->preempt;
     ret->routed = conf_is_routed(vip->interface);
     ret->is_pooled = vip->pool != 0;
-    ret->holder_wins_tie = !vip->preempt_equal;
+    /* While spreading is suspended, the VIPs stay where it has put them [SPEC R155]. */
+    ret->holder_wins_tie = !vip->preempt_equal || conf->spread;
     ret->preempt_delay_ns = vip->preempt_delay_ns;
     ret->lease_ns = vip->lease_ns;
     ret->shortens_lease = !vip->has_lease;
@@ -91,6 +92,7 @@ void mapping_core(const struct conf *conf, uint8_t self, struct core_config *ret
     ret->node_count = conf->node_count;
     ret->vip_count = conf->vip_count;
     ret->fail_open = conf->fail_open;
+    ret->spread = conf->spread;
     ret->is_open = conf->is_open;
     ret->interval_ns = conf->interval_ns;
     ret->config = conf_hash(conf);

@@ -185,13 +185,16 @@ static void write_log(const struct engine *engine, const struct change *change, 
                detail[0] != '\0' ? ": " : "", detail);
 }
 
-/* Returns true for a move caused by a drain or a clean shutdown, which is not flapping. */
+/* Returns true for a move caused by a drain, a take or a clean shutdown, which is not flapping. */
 static bool is_planned(const struct engine *engine, const struct change *change)
 {
     const struct record_vip *entry;
 
     if (change->type != CHANGE_HOLDER || change->from == NODE_NONE) {
         return false;
+    }
+    if (change->to != NODE_NONE && change->to == engine_vip(engine, change->vip).taker) {
+        return true;
     }
     const struct node_view former = engine_node(engine, change->from);
     entry = mapping_find_vip(former.record, engine->core_config.vips[change->vip].id);

@@ -184,6 +184,8 @@ void cluster_set_priority(struct cluster *cluster, uint8_t node, uint8_t priorit
 void cluster_swarm(struct cluster *cluster, uint8_t node, const struct swarm_report *news);
 /* The check of that node (configure() makes it the first one) has a result. */
 void cluster_check(struct cluster *cluster, uint8_t node, bool passed);
+/* The checker of that node reports its tenants: VIPS_MAX entries, by the node's own slots. */
+void cluster_tenants(struct cluster *cluster, uint8_t node, const struct tenants *vips);
 /* Every kernel takes up to that much longer for an address, from now on. */
 void cluster_slow_kernel(struct cluster *cluster, uint64_t span_ns);
 /* The path keeps back what it carries, and hands over all of it when the span is over. */

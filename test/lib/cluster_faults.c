@@ -439,6 +439,13 @@ void cluster_check(struct cluster *cluster, uint8_t node, bool passed)
     cluster_deliver(cluster, node, event, NULL);
 }
 
+void cluster_tenants(struct cluster *cluster, uint8_t node, const struct tenants *vips)
+{
+    cluster_observe(cluster);
+    struct event event = {.type = EVENT_TENANTS, .tenants = {.vips = vips, .inventory = 1}};
+    cluster_deliver(cluster, node, event, NULL);
+}
+
 void cluster_swarm(struct cluster *cluster, uint8_t node, const struct swarm_report *news)
 {
     struct host *host = &cluster->hosts[node];

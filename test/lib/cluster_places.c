@@ -91,6 +91,7 @@ bool cluster_event_to_core(const struct cluster *cluster, uint8_t node, struct e
     case EVENT_MUTE:
     case EVENT_CHECK:
     case EVENT_SWARM:
+    case EVENT_TENANTS:
     case EVENT_DISCOVERY:
     case EVENT_STOP:
         return true;

@@ -68,6 +68,7 @@ static void check_vips(const struct conf *conf)
         const struct conf_vip *vip = &conf->vips[v];
         MUST(is_text(vip->name, sizeof(vip->name)));
         MUST(vip->address_first == addresses && vip->address_count >= 1);
+        MUST(vip->pool <= conf->pool_count && (vip->pool == 0 || vip->address_count == 1));
         addresses += vip->address_count;
         MUST((vip->candidates & ~nodes) == 0);
         for (uint8_t n = 0; n < conf->node_count; n++)

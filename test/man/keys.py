@@ -16,6 +16,7 @@ HEADINGS = {
     "VIP": "Section vip",
     "VIP_NODE": "Section node within a vip",
     "NOTIFY": "Section notify within a vip",
+    "POOL": "Section pool",
     "CHECK": "Section check",
 }
 UNITS = {"": 1, "ms": 10**6, "s": 10**9, "m": 60 * 10**9, "h": 3600 * 10**9}
@@ -101,8 +102,9 @@ def listed(text):
 
 
 def list_differences(what, rows, mark, text, in_prose):
-    """Compares the keys that have `mark` with a list of three items: top level, node and vip."""
-    manual = {(section, name) for section, names in zip(HEADINGS, listed(text)) for name in names}
+    """Compares the keys that have `mark` with a list: top level, node, vip and pool."""
+    items = zip(("TOP", "NODE", "VIP", "POOL"), listed(text))
+    manual = {(section, name) for section, names in items for name in names}
     return set_differences(what, {key for key in rows if mark in rows[key]}, manual | {in_prose})
 
 

@@ -267,15 +267,16 @@ static void test_bad_variables_are_refused_with_their_name(void **state)
         {{BASE, KEY, {"COLOUR", "red"}},
          "VIPGOSSIP_COLOUR: unknown variable; valid names after VIPGOSSIP_: CONFIG, CLUSTER, KEY, "
          "KEY_FILE, PORT, INTERVAL, LOG_LEVEL, MIN_NODES, "
-         "PEERS, JOIN, PRIORITY, PRIORITIES, VIRTUAL_IPS, "
+         "PEERS, JOIN, PRIORITY, PRIORITIES, VIRTUAL_IPS, POOL, "
          "INTERFACE, MODE, KEEP_CONNECTIONS, TICKLE, PREEMPT, PREEMPT_DELAY, DOCKER, FOLLOW, "
-         "CHECK_TCP, CHECK_HTTP, CHECK_DNS, NODE"},
+         "CHECK_TCP, CHECK_HTTP, CHECK_DNS, NODE, SPREAD"},
         {{BASE, KEY, {"PRIO", "7"}},
          "VIPGOSSIP_PRIO: unknown variable; did you mean VIPGOSSIP_PRIORITY? Valid names after "
          "VIPGOSSIP_: CONFIG, CLUSTER, KEY, KEY_FILE, PORT, INTERVAL, LOG_LEVEL, MIN_NODES, "
          "PEERS, JOIN, "
-         "PRIORITY, PRIORITIES, VIRTUAL_IPS, INTERFACE, MODE, KEEP_CONNECTIONS, TICKLE, PREEMPT, "
-         "PREEMPT_DELAY, DOCKER, FOLLOW, CHECK_TCP, CHECK_HTTP, CHECK_DNS, NODE"},
+         "PRIORITY, PRIORITIES, VIRTUAL_IPS, POOL, "
+         "INTERFACE, MODE, KEEP_CONNECTIONS, TICKLE, PREEMPT, "
+         "PREEMPT_DELAY, DOCKER, FOLLOW, CHECK_TCP, CHECK_HTTP, CHECK_DNS, NODE, SPREAD"},
         {{BASE, KEY, {"CLUSTER", "''"}}, "VIPGOSSIP_CLUSTER: empty; give it a value or unset it"},
         {{BASE, KEY, {"DOCKER", "docker.sock"}},
          "VIPGOSSIP_DOCKER: \"docker.sock\" is not a socket path; expected an absolute path of at "

@@ -32,7 +32,7 @@ static void assert_refused(const struct refused *files, size_t count)
 #define TOP_KEYS                                                                      \
     "cluster, key_file, node_key_file, join, heartbeat_interface, priority, "         \
     "forget_after, min_nodes, port, interval, control_socket, state_dir, fail_open, " \
-    "hook, hook_timeout, realtime, log_level, node, vip, check"
+    "spread, hook, hook_timeout, realtime, log_level, node, vip, pool, check"
 
 static void test_what_has_no_end_is_refused_where_it_begins(void **state)
 {

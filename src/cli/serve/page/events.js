@@ -2,6 +2,7 @@
 /* The events of the last hour, each with a title and a reason. */
 const EVENTS_SHOWN = 10;
 const START_UP_MS = 5000;
+const FREED_WITHIN_MS = 2000; // losing the holder is normal if the service has gone by then
 
 /* A daemon that has just started discovers all of its peers, which is not worth showing. */
 const isStartUp = time =>
@@ -9,8 +10,10 @@ const isStartUp = time =>
 
 /* For each kind of event: its tone and title, or null if the page omits it. */
 const TITLES = {
-  holder({ vip, from, to }) {
-    if (!to) return ['bad', `${vip} is no longer held by ${from}`];
+  holder(event) {
+    const { vip, from, to } = event;
+    const isFreed = freed(event) < event.at + FREED_WITHIN_MS;
+    if (!to) return [isFreed ? 'idle' : 'bad', `${vip} is no longer held by ${from}`];
     return from ? ['move', `${vip} moved from ${from} to ${to}`] : ['good', `${to} holds ${vip}`];
   },
   node({ node, from, to, at: time }) {
@@ -42,6 +45,7 @@ const TITLES = {
     const what = { serving: `kept on ${here()}`, passing: 'forwarded to a former holder' }[to];
     return ['idle', `Connections to ${vip} are ${what || 'no longer kept'}`];
   },
+  service: ({ vip, to }) => ['idle', to ? `${vip} goes to service ${to}` : `${vip} is free`],
   daemon: ({ node, to }) => ['idle', `vipgossipd ${to} on ${node || 'this host'}`],
   drain: ({ vip, node, to }) => ['idle', `${node} was ${to}${vip ? ` for ${vip}` : ''}`],
 };

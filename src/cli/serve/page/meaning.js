@@ -9,6 +9,26 @@ const heldBy = node => facts.vips.filter(vip => holdersOf(vip).includes(node.nam
 const isLive = node => ['alive', 'suspect'].includes(node.state);
 const addressOf = vip => vip.addresses[0].split('/')[0];
 
+const isFree = vip => Boolean(vip.pool) && !vip.service && !vip.holder;
+const inUse = () => facts.vips.filter(vip => !isFree(vip));
+const serviceOf = vip => (vip.pool && vip.service) || null;
+const nameOf = vip => serviceOf(vip) || vip.name;
+
+/* Returns the free addresses of all pools, with consecutive ones as "first-last". */
+function freeRanges() {
+  const successor = address => {
+    const base = address.includes(':') ? 16 : 10;
+    return address.replace(/[^.:]*$/, last => (parseInt(last || 0, base) + 1).toString(base));
+  };
+  const ranges = [];
+  for (const { name } of facts.vips.filter(isFree)) {
+    const range = ranges.at(-1);
+    if (range && successor(range.at(-1)) === name) range[1] = name;
+    else ranges.push([name]);
+  }
+  return ranges.map(range => range.join('-'));
+}
+
 /* Returns the tone of a VIP, and its state in words. */
 function judge(vip) {
   const is = (tone, words) => ({ tone, words });
@@ -20,6 +40,11 @@ function judge(vip) {
   if ((vip.taken_on || []).length)
     return is('bad', `used by another program on ${list(vip.taken_on)}`);
   if (!vip.holder && vip.answered_by) return is('bad', 'held by a host that is not heard');
+  const own = (vip.tenants || []).filter(tenant => !tenant.competes);
+  if (vip.pool && !vip.holder && !own.some(tenant => tenant.ready))
+    return own.some(tenant => tenant.starting)
+      ? is('idle', 'waiting for its container to start')
+      : is('bad', 'not held, because no container is ready');
   if (!vip.holder && vip.since_ms < 10 * facts.interval_ms && facts.status !== 'critical')
     return is('warn', 'moving');
   if (!vip.holder) return is('bad', `not held by any ${unheard ? 'reachable ' : ''}node`);
@@ -85,9 +110,11 @@ function brokenPaths() {
 
 /* Says in one sentence how the VIPs are doing. */
 function overview() {
-  const vips = sorted(facts.vips);
+  const vips = sorted(inUse());
+  if (!vips.length) return 'No container requests an address';
   const wrong = vips.filter(vip => judge(vip).tone !== 'good').length;
-  const worst = `${addressOf(vips[0])} is ${judge(vips[0]).words}`;
+  const service = serviceOf(vips[0]) ? ` (${serviceOf(vips[0])})` : '';
+  const worst = `${addressOf(vips[0])}${service} is ${judge(vips[0]).words}`;
   if (wrong > 1) return `${worst} (${wrong} of ${vips.length} VIPs are affected)`;
   if (wrong === 1 || vips.length === 1) return worst;
   const holders = list([...new Set(vips.map(vip => vip.holder))], 3);
@@ -97,7 +124,7 @@ function overview() {
 /* Says what would happen in a failure, and which nodes an operator has taken out of service. */
 function outlook() {
   const held = facts.vips.filter(vip => vip.holder);
-  const alone = held.filter(vip => !vip.next).map(vip => vip.name);
+  const alone = held.filter(vip => !vip.next).map(nameOf);
   const [first] = held;
   const alike = first && held.every(vip => vip.holder === first.holder && vip.next === first.next);
   const named = (test, one, many) => {
@@ -127,7 +154,8 @@ function verdict(age) {
         (facts ? ` The state below is from ${clock(Date.now() + wall - age)}.` : ''),
     };
   const level = facts.status.toUpperCase();
-  const vipTone = judge(sorted(facts.vips)[0]).tone;
+  const [worst] = sorted(inUse());
+  const vipTone = worst ? judge(worst).tone : 'good';
   if (facts.problems.length)
     return {
       tone: facts.status === 'warning' ? 'warn' : 'bad',
@@ -148,6 +176,7 @@ function verdict(age) {
 
 /* Returns why a VIP has its holder, preferably from the event of that move. */
 function why(vip) {
+  if (vip.pool && !vip.holder) return '';
   const move = events.findLast(event => event.kind === 'holder' && event.vip === vip.name);
   const isDelayed = ['holder_replies_on_link', 'no_reception'].includes(vip.reason_code);
   return (!isDelayed && move && move.to === vip.holder && because(move)) || because(vip);

@@ -13,6 +13,7 @@ function vipFacts(vip) {
   return make(
     'dl',
     { class: 'small' },
+    (vip.ports || []).length > 0 && fact('Ports', vip.ports.join(', ')),
     fact('Next', vip.next || 'no other node'),
     Number.isInteger(vip.standbys) && fact('Standbys', String(vip.standbys)),
     reached.length > 0 && fact('Verified by', list(reached, 3)),
@@ -37,12 +38,13 @@ function vipRow(vip, age) {
   const { tone, words } = judge(vip);
   const others = vip.addresses.slice(1).map(plain);
   const about = present([
-    vip.name,
+    vip.pool ? `pool ${vip.pool}` : vip.name,
     vip.interface,
     vip.mode === 'quorum' && 'mode quorum',
     vip.group && `group ${vip.group}`,
   ]);
-  const since = `last change ${span(vip.since_ms + age)} ago`;
+  const sinceMs = Math.min(vip.since_ms, vip.holder ? Infinity : (vip.service_ms ?? Infinity));
+  const since = `last change ${span(sinceMs + age)} ago`;
   return make(
     'li',
     null,
@@ -50,6 +52,7 @@ function vipRow(vip, age) {
       'div',
       null,
       addressHeading(vip),
+      serviceOf(vip) && make('div', null, make('b', null, serviceOf(vip))),
       others.length > 0 && make('div', { title: others.join(' ') }, list(others, 3)),
       note(about.join(' · ')),
     ),
@@ -71,7 +74,7 @@ function nodeNote(node, age) {
 function nodeRow(node, age) {
   const { tone, words } = judgeNode(node);
   const isPeer = isLive(node) && !node.self;
-  const held = heldBy(node).map(vip => vip.name);
+  const held = heldBy(node).map(nameOf);
   const addresses = node.addresses.map(plain);
   const remark = nodeNote(node, age);
   return [
@@ -110,10 +113,14 @@ const checkRow = (check, age) => [
 ];
 
 function showTables(age) {
-  const vips = sorted(facts.vips).map(vip => vipRow(vip, age));
+  const vips = sorted(inUse()).map(vip => vipRow(vip, age));
+  const free = freeRanges().join(', ') || 'none';
   const nodes = facts.nodes.map(node => nodeRow(node, age));
   const checks = facts.checks.map(check => checkRow(check, age));
-  fill(at('vips'), folded('ul', vips, 8, 'more VIP'));
+  fill(at('vips'), [
+    vips.length > 0 && folded('ul', vips, 8, 'more VIP'),
+    facts.vips.some(vip => vip.pool) && make('p', { class: 'soft' }, `Free addresses: ${free}`),
+  ]);
   fill(
     at('nodes'),
     table(['Node', 'State', 'Holds', 'Address', 'Priority', 'RTT', 'Loss', 'Path'], nodes),

@@ -14,18 +14,28 @@ function blind(time) {
   return stop ? stop.at : Infinity;
 }
 
+/* Returns when the pool address that `move` left without a holder became free, which is no
+ * outage. */
+function freed(move) {
+  if (move.to) return Infinity;
+  const changes = events.filter(event => event.kind === 'service' && event.vip === move.vip);
+  const before = changes.findLast(event => event.at <= move.at);
+  if (before && !before.to) return move.at;
+  return changes.find(event => event.at > move.at && !event.to)?.at ?? Infinity;
+}
+
 /* Returns who held the VIP from when to when, after `start`. Time that was not observed is left
  * out. */
 function periods(vip, start, now) {
   const changes = movesOf(vip);
   const found = changes.map((event, i) => ({
     from: event.at,
-    to: Math.min(i + 1 < changes.length ? changes[i + 1].at : now, blind(event.at)),
+    to: Math.min(i + 1 < changes.length ? changes[i + 1].at : now, blind(event.at), freed(event)),
     holder: event.to,
   }));
   if (changes.length && changes[0].from)
     found.unshift({ from: events[0].at, to: changes[0].at, holder: changes[0].from });
-  return found.filter(one => one.to > start);
+  return found.filter(one => one.to > start && (one.holder || one.to > one.from));
 }
 
 function lanes(vip, start, now) {
@@ -61,7 +71,7 @@ function axis(start, now) {
 
 function showTimeline(now) {
   const recent = vip => movesOf(vip).filter(event => event.from && event.at > now - HOUR);
-  const moved = sorted(facts.vips).filter(vip => recent(vip).length);
+  const moved = sorted(inUse()).filter(vip => recent(vip).length);
   const first = Math.min(...moved.map(vip => recent(vip)[0].at));
   const start = now - (WINDOWS.find(length => first > now - 0.9 * length) || HOUR);
   const more = moved.length - TIMELINES_MAX;

@@ -49,6 +49,8 @@ function headlineOf(sentence) {
 
 /* Returns the reason of an event or a VIP, unless that adds nothing to the change itself. */
 const because = one =>
-  one.reason_code === 'heard' || (one.kind === 'check' && one.reason_code !== 'check_no_result')
+  one.reason_code === 'heard' ||
+  one.kind === 'service' ||
+  (one.kind === 'check' && one.reason_code !== 'check_no_result')
     ? ''
     : one.reason;

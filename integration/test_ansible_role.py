@@ -29,6 +29,9 @@ EVERYTHING = {"vipgossip": {
             {"name": "web", "address": "10.0.0.9", "mode": "quorum", "lease": "2500ms",
              "kernel_lease": "1s", "preempt": False, "priorities": {"b": 250}},
             {"name": "two", "address": ["10.0.0.10/24", "fd00::9"], "nodes": ["a", "b"]}],
+        "vipgossip_spread": True,
+        "vipgossip_pools": [{"name": "lan", "address": "10.0.0.20-10.0.0.29",
+                             "priorities": {"a": 9}}],
         "vipgossip_checks": [
             {"name": "docker", "docker": "/var/run/docker.sock", "weight": -50},
             {"name": "spare", "exec": ["/usr/bin/test", "!", "-e", "/spare"], "vip": "web"}],
@@ -36,6 +39,7 @@ EVERYTHING = {"vipgossip": {
 RENDERED = """cluster = "lab"
 key_file = "/etc/vipgossip/cluster.key"
 node_key_file = "/etc/vipgossip/node.key"
+spread = true
 fail_open = false
 port = 7113
 hook = {"/bin/echo", "a \\"b\\" \\\\", 'it\\'s ${HOME}'}
@@ -67,6 +71,11 @@ vip "web" {
 vip "two" {
     address = {"10.0.0.10/24", "fd00::9"}
     nodes = {"a", "b"}
+}
+
+pool "lan" {
+    address = "10.0.0.20-10.0.0.29"
+    node "a" { priority = 9 }
 }
 
 check "docker" {
@@ -142,7 +151,9 @@ def test_key_from_a_vault_needs_no_file(controller):
     ({"vipgossip_nonlocal_bind": "y"}, "vipgossip_nonlocal_bind is y: write true or false"),
     ({"vipgossip_vips": [{"name": "web", "address": "10.0.0.9", "priorities": {"bb": 250}}]},
      "priorities for bb; allowed are the hosts of the group vipgossip, a."),
-], ids=["package", "witness", "sysctl", "priorities"])
+    ({"vipgossip_vips": [], "vipgossip_pools": [
+        {"name": "lan", "address": "10.0.0.9", "priorities": {"bb": 250}}]}, "priorities for bb"),
+], ids=["package", "witness", "sysctl", "priorities", "pool"])
 def test_what_would_be_misread_is_refused_before_the_first_node(controller, variables, why):
     done = controller.run_tasks("check", {
         "vipgossip_install": "none", "vipgossip_vips": [{"name": "web", "address": "10.0.0.9"}],

@@ -6,13 +6,23 @@
 # -e vipgossip_group=NAME, because the playbooks need it before they read any host variables.
 vipgossip_group: vipgossip
 
-# The name of the cluster, and its VIPs, the same for all hosts: set them for the group.
+# The name of the cluster, and its VIPs and pools, the same for all hosts: set them for the group.
 # vipgossip_cluster: web
 # vipgossip_vips:
 #   - name: web
 #     address: 192.168.4.3             # one, or a list
 #     priorities: {node-2: 250}        # per-node priorities for this VIP
 #     mode: quorum                     # and every other key of vipgossip.conf(5)
+vipgossip_vips: []
+
+# Addresses that Docker containers request by a label. A cluster needs a VIP or a pool.
+# vipgossip_pools:
+#   - name: lan
+#     address: 192.168.4.100-192.168.4.115
+vipgossip_pools: []
+
+# Share the VIPs evenly among nodes of equal priority.
+vipgossip_spread: false
 
 # An open cluster: the nodes find each other, and a new host changes no other host's file. If the
 # network does not pass broadcasts, list some nodes' addresses or DNS names in vipgossip_join.

@@ -5,9 +5,9 @@
   ansible.builtin.assert:
     that:
       - vipgossip_cluster is defined
-      - vipgossip_vips is defined and vipgossip_vips | length > 0
-      - vipgossip_vips | selectattr('name', 'defined') | selectattr('address', 'defined')
-        | length == vipgossip_vips | length
+      - __vipgossip_sections | length > 0
+      - __vipgossip_sections | selectattr('name', 'defined') | selectattr('address', 'defined')
+        | length == __vipgossip_sections | length
       - vipgossip_checks | selectattr('name', 'defined') | length == vipgossip_checks | length
       - vipgossip_install in ['deb', 'tarball', 'rpm', 'archive', 'controller', 'host', 'none']
       - not __vipgossip_portable or vipgossip_release is defined
@@ -31,29 +31,30 @@
           in ['true', 'yes', 'on', '1', 'false', 'no', 'off', '0']
     fail_msg: "{{ item }} is {{ lookup('ansible.builtin.vars', item) }}: write true or false."
     quiet: true
-  loop: [vipgossip_witness, vipgossip_nonlocal_bind, vipgossip_force, vipgossip_serve]
+  loop: [vipgossip_witness, vipgossip_nonlocal_bind, vipgossip_force, vipgossip_serve,
+         vipgossip_spread]
 
 - name: Check that priorities name existing nodes
   ansible.builtin.assert:
     that: __vipgossip_unknown | length == 0
     fail_msg: >-
-      vipgossip_vips has priorities for {{ __vipgossip_unknown | join(' and ') }}; allowed are the
+      A VIP or pool has priorities for {{ __vipgossip_unknown | join(' and ') }}; allowed are the
       hosts of the group {{ vipgossip_group }}, {{ groups[vipgossip_group] | join(', ') }}.
     quiet: true
   vars:
-    __vipgossip_unknown: "{{ vipgossip_vips | selectattr('priorities', 'defined')
+    __vipgossip_unknown: "{{ __vipgossip_sections | selectattr('priorities', 'defined')
       | map(attribute='priorities') | map('list') | flatten
       | difference(groups[vipgossip_group]) }}"
   run_once: true
 
 - name: Check that the cluster settings match on all nodes
   ansible.builtin.assert:
-    that: __vipgossip_members | map('extract', hostvars, item) | map('to_json') | unique
-      | length == 1
+    that: __vipgossip_members | map('extract', hostvars, item) | map('default', [], true)
+      | map('to_json') | unique | length == 1
     fail_msg: "{{ item }} must be the same on all nodes: set it for the group."
     quiet: true
   run_once: true
-  loop: [vipgossip_cluster, vipgossip_vips]
+  loop: [vipgossip_cluster, vipgossip_vips, vipgossip_pools, vipgossip_spread]
 
 - name: Read the node's status
   ansible.builtin.include_tasks: observe.yml

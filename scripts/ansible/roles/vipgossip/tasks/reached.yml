@@ -12,6 +12,10 @@
   retries: 20
   delay: 1
   vars:
-    __vipgossip_unasked: "{{ (__vipgossip_reached.stdout | from_json).vips
+    __vipgossip_all: "{{ (__vipgossip_reached.stdout | from_json).vips }}"
+    # A pool's address may be free, or have no standby that could probe it.
+    __vipgossip_pooled: "{{ __vipgossip_all | selectattr('pool', 'defined') | selectattr('pool')
+      | map(attribute='name') | list }}"
+    __vipgossip_unasked: "{{ __vipgossip_all | rejectattr('name', 'in', __vipgossip_pooled)
       | rejectattr('verified_by', 'truthy') | rejectattr('unverified_by', 'truthy') | list }}"
   when: not ansible_check_mode

@@ -19,7 +19,8 @@ __vipgossip_ask: ["{{ __vipgossip_tool }}", --socket, "{{ __vipgossip_socket }}"
 # would be another one each time.
 __vipgossip_members: "{{ groups[vipgossip_group]
   | reject('equalto', vipgossip_without | default('')) | list }}"
-__vipgossip_votes: "{{ vipgossip_vips | selectattr('mode', 'defined')
+__vipgossip_sections: "{{ vipgossip_vips + vipgossip_pools }}"
+__vipgossip_votes: "{{ __vipgossip_sections | selectattr('mode', 'defined')
   | selectattr('mode', 'equalto', 'quorum') | length > 0 }}"
 __vipgossip_key_form: "^[A-Za-z0-9+/]{43}=$"
 __vipgossip_retries: "{{ [1, vipgossip_wait | int] | max }}"

@@ -8,10 +8,15 @@
 groups:
   - name: vipgossip
     rules:
+      # A pool's address has no holder while its container starts; status is not CRITICAL then.
       - alert: VipgossipVipWithoutHolder
         expr: |
           max by (cluster, vip) (
-            vipgossip_vip_holders * on (job, instance) group_left (cluster) vipgossip_build_info
+            (
+              vipgossip_vip_holders unless on (job, instance, vip)
+              (vipgossip_vip_service_info and on (job, instance) vipgossip_status < 2)
+            )
+            * on (job, instance) group_left (cluster) vipgossip_build_info
           ) == 0
         for: 30s
         labels:
@@ -62,10 +67,14 @@ groups:
             a cloud's or a switch's address filter. Run `vipgossip status` to see the fix.
 
       # No standby is normal while status is OK: for a VIP that follows a role, or during a drain.
+      # It is always normal for a pool's address, whose service may have one replica.
       - alert: VipgossipVipWithoutStandby
         expr: |
           max by (cluster, vip) (
-            (vipgossip_vip_standbys and on (job, instance) vipgossip_status > 0)
+            (
+              vipgossip_vip_standbys and on (job, instance) vipgossip_status > 0
+              unless on (job, instance, vip) vipgossip_vip_service_info
+            )
             * on (job, instance) group_left (cluster) vipgossip_build_info
           ) == 0
         for: 15m

@@ -202,3 +202,29 @@ tests:
               description: >-
                 Check that vipgossipd and its exporter (`vipgossip serve` or the textfile job) are
                 running. For a node that was removed for good, this alert resolves after a day.
+
+  - name: a pool's service with one replica starts slowly beside a wrong label, and fails later
+    interval: 15s
+    input_series:
+      - series: vipgossip_build_info{job="v", instance="a", cluster="one", node="n1", version="1"}
+        values: 1x200
+      - series: vipgossip_vip_service_info{job="v", instance="a", vip="10.0.0.1", service="web"}
+        values: 1x200
+      - series: vipgossip_vip_holders{job="v", instance="a", vip="10.0.0.1"}
+        values: 0x19 1x79 0x100
+      - series: vipgossip_vip_standbys{job="v", instance="a", vip="10.0.0.1"}
+        values: 0x200
+      - series: vipgossip_status{job="v", instance="a"}
+        values: 1x99 2x100
+    alert_rule_test:
+      - {eval_time: 4m, alertname: VipgossipVipWithoutHolder}
+      - {eval_time: 20m, alertname: VipgossipVipWithoutStandby}
+      - eval_time: 26m
+        alertname: VipgossipVipWithoutHolder
+        exp_alerts:
+          - exp_labels: {severity: critical, cluster: one, vip: 10.0.0.1}
+            exp_annotations:
+              summary: No node holds VIP 10.0.0.1 of cluster one
+              description: >-
+                Clients cannot reach its addresses. Run `vipgossip status` on any node to see the
+                cause and the fix.

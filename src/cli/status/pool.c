@@ -58,16 +58,6 @@ struct pool_text pool_free_ranges(const struct snapshot *facts)
     return ret;
 }
 
-const char *pool_suggest(const struct snapshot *facts, const char *like)
-{
-    EACH_CONFIGURED_VIP (vip, facts) {
-        if (snapshot_is_free(vip) &&
-            (strchr(vip->name, ':') == NULL) == (strchr(like, ':') == NULL))
-            return vip->name;
-    }
-    return NULL;
-}
-
 struct pool_text pool_ports(const struct snapshot_vip *vip)
 {
     struct pool_text ret = {""};

@@ -9,17 +9,36 @@
 #include "status/peer.h"
 #include "status/pool.h"
 
-#include <stdio.h>
 #include <string.h>
+#include <sys/socket.h>
 
 #define ADDRESS_LABEL "vipgossip.address"
 #define PORTS_LABEL   "vipgossip.ports"
 #define REDEPLOY      ", and deploy it again"
 
-/* Advises a free address in the family of `like`. */
+static bool is_ipv6(const char *text)
+{
+    struct conf_address address;
+
+    return conf_address_parse(text, &address) && address.family == AF_INET6;
+}
+
+/* Returns a free address in the family of `like`, or of any family if that is no address. */
+static const char *find_free(const struct snapshot *facts, const char *like)
+{
+    struct conf_address unused;
+
+    EACH_CONFIGURED_VIP (vip, facts) {
+        if (snapshot_is_free(vip) &&
+            (!conf_address_parse(like, &unused) || is_ipv6(vip->name) == is_ipv6(like)))
+            return vip->name;
+    }
+    return NULL;
+}
+
 static void advise_address(const struct view *view, const char *service, const char *like)
 {
-    const char *address = pool_suggest(view->facts, like);
+    const char *address = find_free(view->facts, like);
 
     if (address != NULL)
         problems_remedy(view, "give %s a free address, such as '" ADDRESS_LABEL ": %s'" REDEPLOY,
@@ -28,7 +47,7 @@ static void advise_address(const struct view *view, const char *service, const c
         problems_remedy(view,
                         "no IPv%d address is free: add one to %s on every node and %s; then put it "
                         "into the label " ADDRESS_LABEL " of %s",
-                        strchr(like, ':') != NULL ? 6 : 4,
+                        is_ipv6(like) ? 6 : 4,
                         view->facts->environment ? "VIPGOSSIP_POOL" : "the pool",
                         advice_apply(view->facts, "each").text, service);
 }

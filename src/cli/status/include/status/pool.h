@@ -18,8 +18,6 @@ bool pool_is_starting(const struct snapshot_vip *vip);
 
 /* Returns the free addresses of all pools: "192.168.4.100, 192.168.4.102-192.168.4.115", or "". */
 struct pool_text pool_free_ranges(const struct snapshot *facts);
-/* Returns the first free address in the family of `like`, which may be any text, or NULL. */
-const char *pool_suggest(const struct snapshot *facts, const char *like);
 /* Returns the mapped ports as the label has them: "443,53/udp", or "". */
 struct pool_text pool_ports(const struct snapshot_vip *vip);
 

@@ -1,0 +1,151 @@
+// SPDX-License-Identifier: MIT
+/* What status and metrics make of the addresses of pools, and of mistakes in labels. */
+#include "status/metrics.h"
+#include "status/pool.h"
+#include "status/problems.h"
+#include "tool_support.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stdint.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+#define FREE(name) "{'name':'" name "','pool':'lan','since_ms':99999,'link':'no network'}"
+#define WEB(rest)  "{'name':'10.0.0.1','pool':'lan','service':'web','since_ms':99999," rest "}"
+#define HELD(tenants)                                                            \
+    WEB("'holder':'a','holders':['a'],'no_standby_ms':99999,'ports':['443','53/" \
+        "udp'],'tenants':[" READY tenants "]")
+#define VACANT(ms, tenants) WEB("'service_ms':" #ms ",'tenants':[" tenants "]")
+#define READY               "{'node':'a','service':'web','ready':true}"
+#define STARTING            "{'node':'a','service':'web','starting':true}"
+#define UNHEALTHY           "{'node':'b','service':'web'}"
+#define COMPETES(node)      ",{'node':'" node "','service':'db','ready':true,'competes':true}"
+#define MISTAKE(kind, subject, nodes) \
+    "{'kind':'" kind "','service':'web','subject':'" subject "','nodes':[" nodes "]}"
+#define FACTS(vip, mistakes)                                                                       \
+    "{'node':'a','interval_ms':200,'vips':[" vip                                                   \
+    "," FREE("10.0.0.2") "],'label_mistakes':[" mistakes "],"                                      \
+                         "'nodes':[{'name':'a','self':true,'state':'alive'},{'name':'b','state':'" \
+                         "alive'},"                                                                \
+                         "{'name':'w','state':'alive','witness':true}]}"
+#define WITH(kind, subject) FACTS(HELD(""), MISTAKE(kind, subject, "'a','b'"))
+
+static const struct row {
+    const char *facts;
+    enum status status;
+    const char *code; /* the only one */
+    const char *remedy;
+} rows[] = {
+    {FACTS(FREE("10.0.0.1"), ""), STATUS_OK, NULL, NULL},
+    {FACTS(HELD(""), ""), STATUS_OK, NULL, NULL},
+    {FACTS(HELD("," UNHEALTHY), ""), STATUS_OK, NULL, NULL},
+    {FACTS(VACANT(99999, STARTING "," UNHEALTHY), ""), STATUS_OK, NULL, NULL},
+    {FACTS(VACANT(150, READY), ""), STATUS_OK, NULL, NULL},
+    {FACTS(VACANT(2000, UNHEALTHY), ""), STATUS_OK, NULL, NULL},
+    {FACTS(VACANT(2001, UNHEALTHY), ""), STATUS_CRITICAL, "no_healthy_container", "' on b "},
+    {FACTS(VACANT(2001, READY), ""), STATUS_CRITICAL, "no_candidate", "failed checks"},
+    {FACTS(VACANT(2001, UNHEALTHY), MISTAKE("not_mapped", "x", "'b'")), STATUS_CRITICAL,
+     "ports_not_mapped", " on b"},
+    {FACTS(VACANT(2001, UNHEALTHY), MISTAKE("unpublished", "53/udp", "'b'")), STATUS_WARNING,
+     "label_port_unpublished", "'{target: 53, protocol: udp, mode: host}'"},
+    {FACTS(HELD(COMPETES("a") COMPETES("b")), ""), STATUS_WARNING, "address_requested_twice",
+     "give db a free address, such as 'vipgossip.address: 10.0.0.2'"},
+    {FACTS(HELD(""), MISTAKE("docker", "x", "'w'")), STATUS_OK, NULL, NULL},
+    {FACTS(HELD(""), MISTAKE("docker", "x", "'b'")), STATUS_WARNING, "docker_unreadable", "on b"},
+    {WITH("docker", "x"), STATUS_CRITICAL, "docker_unreadable", "docker_socket"},
+    {WITH("outside", "10.9.9.9"), STATUS_WARNING, "label_outside_pool", ": 10.0.0.2'"},
+    {WITH("outside", "fd00::9"), STATUS_WARNING, "label_outside_pool", "no IPv6 address is free"},
+    {WITH("bad_address", "10.0.0.2:80"), STATUS_WARNING, "label_bad_address", ": 10.0.0.2'"},
+    {WITH("bad_ports", "x"), STATUS_WARNING, "label_bad_ports", "53/udp"},
+    {WITH("unpublished", "443; reboot"), STATUS_WARNING, "label_port_unpublished", "'-p 443')"},
+    {WITH("misspelt", "vipgossip.adress"), STATUS_WARNING, "label_misspelt", "'vipgossip.address'"},
+    {WITH("misspelt", "vipgossip.port"), STATUS_WARNING, "label_misspelt", "'vipgossip.ports'"},
+    {WITH("deploy_labels", "vipgossip.address"), STATUS_WARNING, "label_under_deploy", "move"},
+    {WITH("inherited", "vipgossip.address"), STATUS_WARNING, "label_inherited", "image"},
+    {WITH("no_address", ""), STATUS_WARNING, "label_no_address", ": 10.0.0.2'"},
+    {WITH("not_mapped", "x"), STATUS_WARNING, "ports_not_mapped", " on a"},
+    {WITH("proxied", "fd00::1"), STATUS_WARNING, "client_address_hidden", "enable_ipv6"},
+    {WITH("unknown", ""), STATUS_WARNING, "label_mistake", "status' on a"},
+};
+
+static const char *first_of(const json_t *facts, const char *key)
+{
+    return snapshot_or(json_string_value(json_array_get(json_object_get(facts, key), 0)), "");
+}
+
+static bool is_as_expected(const struct row *row, const json_t *facts)
+{
+    if (json_array_size(json_object_get(facts, "problems")) != (row->code != NULL ? 1 : 0))
+        return false;
+    return row->code == NULL || (strcmp(first_of(facts, "problem_codes"), row->code) == 0 &&
+                                 strstr(first_of(facts, "problem_remedies"), row->remedy) != NULL &&
+                                 (strcmp(row->code, "docker_unreadable") == 0 ||
+                                  strcmp(row->code, "no_candidate") == 0 ||
+                                  strstr(first_of(facts, "problems"), "service web") != NULL));
+}
+
+static void test_each_situation_has_at_most_one_problem_which_names_the_service(void **state)
+{
+    struct problems problems;
+
+    (void)state;
+    for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+        json_t *facts = parse_facts(rows[i].facts);
+
+        problems_find(facts, NULL, &problems);
+        problems_write(&problems, facts);
+        if (problems.status != rows[i].status || !is_as_expected(&rows[i], facts))
+            fail_msg("row %zu: %s; %s", i, first_of(facts, "problems"),
+                     first_of(facts, "problem_remedies"));
+        problems_deinit(&problems);
+        json_decref(facts);
+    }
+}
+
+static void test_free_addresses_are_ranges_and_can_still_be_looked_up(void **state)
+{
+    json_t *json = parse_facts(
+        "{'vips':[" FREE("10.0.0.0") "," HELD("") "," FREE("10.0.0.255") "," FREE("10.0.1.0") "," FREE(
+            "10.0.1.1") "," FREE("10.0.1.3") "," FREE("fd00::f") "," FREE("fd00::10") "]}");
+    struct snapshot *facts = snapshot_parse(json);
+
+    (void)state;
+    assert_string_equal(pool_free_ranges(facts).text,
+                        "10.0.0.0, 10.0.0.255-10.0.1.1, 10.0.1.3, fd00::f-fd00::10");
+    assert_int_equal(snapshot_count_vips(facts), 1);
+    assert_ptr_equal(snapshot_vip(facts, "FD00:0::F"), &facts->vips[6]);
+    snapshot_free(facts);
+    json_decref(json);
+}
+
+static void test_metrics_name_the_service_and_only_count_the_free_addresses(void **state)
+{
+    static char text[16384];
+    json_t *facts = parse_facts(FACTS(HELD(""), ""));
+    FILE *out = fmemopen(text, sizeof(text), "w");
+
+    (void)state;
+    assert_non_null(out);
+    metrics_print(facts, METRICS_OPENMETRICS, out);
+    assert_int_equal(fclose(out), 0);
+    json_decref(facts);
+    assert_non_null(strstr(text, "\nvipgossip_vip_service_info{vip=\"10.0.0.1\",pool=\"lan\","
+                                 "service=\"web\",ports=\"443,53/udp\"} 1\n"));
+    assert_non_null(strstr(text, "\nvipgossip_vip_holders{vip=\"10.0.0.1\"} 1\n"));
+    assert_non_null(strstr(text, "\nvipgossip_pool_addresses{pool=\"lan\"} 2\n#"));
+    assert_non_null(strstr(text, "\nvipgossip_pool_free_addresses{pool=\"lan\"} 1\n#"));
+    assert_null(strstr(text, "10.0.0.2"));
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_each_situation_has_at_most_one_problem_which_names_the_service),
+        cmocka_unit_test(test_free_addresses_are_ranges_and_can_still_be_looked_up),
+        cmocka_unit_test(test_metrics_name_the_service_and_only_count_the_free_addresses),
+    };
+    return cmocka_run_group_tests_name("tool_pool", tests, NULL, NULL);
+}

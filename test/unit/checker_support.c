@@ -74,8 +74,8 @@ void start(struct run *run)
     run->pid = fork();
     assert_true(run->pid >= 0);
     if (run->pid == 0) {
-        const struct checker_descriptors descriptors = {ends[1], conf,      talk[1],
-                                                        held[1], probes[1], run->alive};
+        const struct checker_descriptors descriptors = {ends[1],   conf,       talk[1], held[1],
+                                                        probes[1], run->alive, -1};
 
         (void)close(ends[0]);
         (void)close(talk[0]);

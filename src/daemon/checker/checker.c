@@ -3,6 +3,7 @@
 
 #include "fetch.h"
 #include "hook.h"
+#include "pools.h"
 #include "services.h"
 #include "task.h"
 
@@ -27,7 +28,9 @@ struct checker {
     struct checker_descriptors descriptors;
     struct ipc_setup *setup;
     struct fetcher *fetcher;
+    struct watchers watchers;
     struct tasks tasks;
+    struct pools pools;
     struct hook hook;
     struct services services;
     struct ipc_held stale; /* the keeper's last message to the previous checker */
@@ -113,7 +116,9 @@ static bool on_news(void *arg)
     struct checker *checker = arg;
     const struct ipc_news *news = (const void *)checker->news;
 
-    if (news->event == IPC_NEWS_RECHECK)
+    if (news->type == IPC_POOL_INCUMBENT)
+        pools_take_incumbent(&checker->pools, (const void *)checker->news);
+    else if (news->event == IPC_NEWS_RECHECK)
         tasks_run_now(&checker->tasks, news->check);
     else
         hook_call(&checker->hook, news);
@@ -157,6 +162,7 @@ static void take_setup(struct checker *checker, int fd)
     (void)close(fd);
     if (error == 0) {
         error = tasks_take(&checker->tasks, setup);
+        error = error != 0 ? error : pools_take(&checker->pools, setup);
         checker->setup = setup;
         services_take(&checker->services, setup);
         report_stops(checker);
@@ -286,7 +292,14 @@ static int open_all(struct checker *checker)
     checker->fetcher = fetcher_new(loop);
     if (checker->fetcher == NULL)
         return UV_ENOMEM;
+    checker->watchers = (struct watchers){.loop = loop, .fetcher = checker->fetcher};
+    checker->pools.watchers = &checker->watchers;
+    checker->pools.engine = checker->descriptors.engine;
+    error = pools_open(&checker->pools, checker->descriptors.conns);
+    if (error != 0)
+        return error;
     checker->tasks = (struct tasks){.loop = loop,
+                                    .watchers = &checker->watchers,
                                     .fetcher = checker->fetcher,
                                     .gateway = checker->descriptors.gateway,
                                     .report = on_result,
@@ -306,6 +319,7 @@ static int open_all(struct checker *checker)
 static void close_all(struct checker *checker)
 {
     tasks_end(&checker->tasks);
+    pools_close(&checker->pools);
     hook_close(&checker->hook);
     services_close(&checker->services);
     fetcher_close(checker->fetcher);

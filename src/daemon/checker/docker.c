@@ -39,6 +39,18 @@ struct docker_text docker_explain(const struct docker *docker, const struct fetc
     return ret;
 }
 
+struct docker_text docker_explain_failure(const struct docker *docker,
+                                          const struct fetch_reply *reply, const char *path)
+{
+    struct docker_text ret;
+
+    if (reply->error != NULL)
+        return docker_explain(docker, reply);
+    (void)snprintf(ret.text, sizeof(ret.text), DOCKER_REPLIED, path, reply->status,
+                   docker_explain_status(reply->status));
+    return ret;
+}
+
 void docker_note_version(struct docker *docker, const struct fetch_reply *reply)
 {
     const char *version = fetch_header(reply->fetch, "Api-Version");

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* A client for the Docker engine's API, shared by the docker and container checks. */
+/* A client for the Docker engine's API, shared by the checks and the pools. */
 #ifndef CHECKER_DOCKER_H
 #define CHECKER_DOCKER_H
 
@@ -9,6 +9,9 @@
 
 /* The message for a /_ping that timed out. The argument is the timeout in milliseconds. */
 #define DOCKER_HANGS "the Docker engine hangs: no reply within %" PRIu64 " ms"
+
+/* The message for an unexpected reply: the path, the status and docker_explain_status(). */
+#define DOCKER_REPLIED "Docker replied to %s with HTTP status %ld%s"
 
 struct docker {
     struct fetcher *fetcher;
@@ -28,6 +31,10 @@ void docker_note_version(struct docker *docker, const struct fetch_reply *reply)
 
 /* Explains why a request got no reply. */
 struct docker_text docker_explain(const struct docker *docker, const struct fetch_reply *reply);
+
+/* Explains why the request for `path` got no reply, or one with a status other than 200. */
+struct docker_text docker_explain_failure(const struct docker *docker,
+                                          const struct fetch_reply *reply, const char *path);
 
 /* Returns a hint to append to a message about this HTTP status, or "". */
 const char *docker_explain_status(long status);

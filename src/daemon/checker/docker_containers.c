@@ -10,10 +10,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define SWARM_SERVICE   "com.docker.swarm.service.name"
-#define COMPOSE_SERVICE "com.docker.compose.service"
-#define COMPOSE_ONE_OFF "com.docker.compose.oneoff"
-
 #define SETTLE_NS          NS_PER_S
 #define STOP_TIMEOUT_NS    (10 * NS_PER_S) /* Docker's default */
 #define STOP_TIMEOUT_MAX_S 86400
@@ -21,17 +17,21 @@
  * stopping. */
 #define STOP_MARGIN_NS  (10 * NS_PER_S)
 #define DOCKER_SIGRTMIN 34
+#define BACKOFF_MIN_NS  (20 * NS_PER_MS)
+#define BACKOFF_MAX_NS  (10 * NS_PER_S)
+
+#define BIT(fact)     (1U << (fact))
+#define NETWORK_FACTS (BIT(CONTAINER_GATEWAY) | BIT(CONTAINER_NETWORKS))
 
 static bool text_is(const json_t *object, const char *key, const char *text)
 {
     return strcmp(docker_string(object, key), text) == 0;
 }
 
-/* Containers from `docker compose run` carry the service's label but are not part of it. */
 static bool has_label(const json_t *labels, const char *name)
 {
-    return text_is(labels, SWARM_SERVICE, name) ||
-           (text_is(labels, COMPOSE_SERVICE, name) && !text_is(labels, COMPOSE_ONE_OFF, "True"));
+    return text_is(labels, LABEL_SWARM_SERVICE, name) ||
+           (text_is(labels, LABEL_COMPOSE_SERVICE, name) && !labels_are_one_off(labels));
 }
 
 static bool has_name(const json_t *item, const char *name)
@@ -49,6 +49,17 @@ static bool has_name(const json_t *item, const char *name)
     return false;
 }
 
+/* Checks the names again, because Docker's filters are inexact: a dot is a wildcard, and a proxy
+ * may drop the filters. */
+static bool belongs(const struct containers *containers, const json_t *item)
+{
+    json_t *labels = json_object_get(item, "Labels");
+
+    if (containers->name[0] == '\0')
+        return labels_are_ours(labels) && !labels_are_one_off(labels);
+    return has_label(labels, containers->name) || has_name(item, containers->name);
+}
+
 /* IDs are validated because they become part of a URL. */
 static bool is_id(const char *text)
 {
@@ -58,12 +69,57 @@ static bool is_id(const char *text)
     return length > 0 && length < CONTAINER_ID_SIZE && text[length] == '\0';
 }
 
-static struct container *find(struct containers *containers, const char *id)
+/* Returns the ID of the container's image, or "". */
+static const char *image_of(const struct container *container)
 {
-    for (unsigned i = 0; i < containers->count; i++)
-        if (strcmp(containers->all[i].id, id) == 0)
-            return &containers->all[i];
-    return NULL;
+    const char *id = docker_string(container->facts[CONTAINER_ENTRY], "ImageID");
+
+    if (strncmp(id, "sha256:", 7) == 0)
+        return is_id(id + 7) ? id : "";
+    return is_id(id) ? id : "";
+}
+
+static struct container *find(const struct containers *containers, const char *id)
+{
+    struct container *container = containers->first;
+
+    while (container != NULL && strcmp(container->id, id) != 0)
+        container = container->next;
+    return container;
+}
+
+/* Returns NULL if the ID is invalid or there is no room. */
+static struct container *add(struct containers *containers, const char *id, uint64_t now_ns)
+{
+    struct container *container =
+        is_id(id) && containers->count < CONTAINERS_MAX ? malloc(sizeof(*container)) : NULL;
+
+    if (container == NULL)
+        return NULL;
+    *container = (struct container){.next = containers->first,
+                                    .outdated = BIT(CONTAINER_FACTS) - 1,
+                                    .state = CONTAINER_STOPPING,
+                                    .health = CONTAINER_RUNNING,
+                                    .stop_timeout_ns = STOP_TIMEOUT_NS,
+                                    .started_ns = now_ns,
+                                    .seen_ns = now_ns};
+    if (containers->name[0] != '\0')
+        container->wanted = BIT(CONTAINER_DETAILS);
+    (void)snprintf(container->id, sizeof(container->id), "%s", id);
+    containers->first = container;
+    containers->count++;
+    return container;
+}
+
+/* Stores a fact, and takes over the reference to it. NULL forgets the fact. */
+static void set_fact(struct container *container, enum container_fact fact, json_t *value)
+{
+    json_decref(container->facts[fact]);
+    container->facts[fact] = value;
+    if (value != NULL && !json_is_integer(value))
+        container->outdated &= ~BIT(fact);
+    else
+        container->outdated |= BIT(fact);
 }
 
 /* Returns CONTAINER_RUNNING if there is no health status. Podman reports "reset" after a pause. */
@@ -96,24 +152,44 @@ static enum container_state listed_state(const json_t *item)
     return named_health(docker_string(json_object_get(item, "Health"), "Status"));
 }
 
-static struct container listed(struct containers *before, const json_t *item, uint64_t now_ns)
+/* An image never changes, so one lookup serves all its containers. */
+static void share_image(const struct containers *containers, struct container *container)
 {
-    const struct container *known = find(before, docker_string(item, "Id"));
-    struct container ret = {.health = CONTAINER_RUNNING, .stop_timeout_ns = STOP_TIMEOUT_NS};
+    const char *image = image_of(container);
 
-    if (known != NULL) {
-        ret = *known;
-    } else {
-        (void)snprintf(ret.id, sizeof(ret.id), "%s", docker_string(item, "Id"));
-        if (before->is_listed ||
-            strstr(docker_string(item, "Status"), "Less than a second") != NULL)
-            ret.serves_at_ns = now_ns + SETTLE_NS;
-    }
-    ret.state = now_ns < ret.stops_until_ns ? CONTAINER_STOPPING : listed_state(item);
-    if (ret.state == CONTAINER_RUNNING)
-        ret.is_inspected = false; /* the list may have omitted its health */
-    return ret;
+    if (image[0] == '\0')
+        set_fact(container, CONTAINER_IMAGE, json_object());
+    for (const struct container *each = containers->first;
+         each != NULL && !json_is_object(container->facts[CONTAINER_IMAGE]); each = each->next)
+        if (json_is_object(each->facts[CONTAINER_IMAGE]) && strcmp(image_of(each), image) == 0)
+            set_fact(container, CONTAINER_IMAGE, json_incref(each->facts[CONTAINER_IMAGE]));
 }
+
+static void take_entry(const struct containers *containers, struct container *container,
+                       json_t *item, const struct containers_reply *reply)
+{
+    const json_t *before = json_object_get(container->facts[CONTAINER_ENTRY], "NetworkSettings");
+
+    if (!json_equal(before, json_object_get(item, "NetworkSettings")))
+        container->outdated |= NETWORK_FACTS;
+    set_fact(container, CONTAINER_ENTRY, json_incref(item));
+    container->listed_ns = reply->sent_ns;
+    container->state =
+        reply->now_ns < container->stops_until_ns ? CONTAINER_STOPPING : listed_state(item);
+    if (listed_state(item) == CONTAINER_STOPPING)
+        container->has_served = false;
+    if (container->state == CONTAINER_RUNNING && container->has_health_check)
+        container->outdated |= BIT(CONTAINER_DETAILS); /* the list has omitted its health */
+    if (containers->name[0] == '\0')
+        share_image(containers, container);
+}
+
+static bool is_newer(const struct container *container, uint64_t sent_ns)
+{
+    return container->event_ns >= sent_ns || container->listed_ns >= sent_ns;
+}
+
+#define FILTERED_PATH "/containers/json?filters=%%7B%%22%s%%22:%%5B%%22%s%.400s%s%%22%%5D%%7D"
 
 /* The filter is {"label":["KEY=NAME"]} or {"name":["REGEX"]}. Valid names need no URL escaping. The
  * container names of a Swarm service contain the service's name. */
@@ -125,53 +201,88 @@ void containers_path(enum containers_query query, const char *name,
         const char *before;
         const char *after;
     } queries[] = {
-        [CONTAINERS_OF_SWARM] = {"label", SWARM_SERVICE "%3D", ""},
-        [CONTAINERS_OF_COMPOSE] = {"label", COMPOSE_SERVICE "%3D", ""},
+        [CONTAINERS_OF_SWARM] = {"label", LABEL_SWARM_SERVICE "%3D", ""},
+        [CONTAINERS_OF_COMPOSE] = {"label", LABEL_COMPOSE_SERVICE "%3D", ""},
         [CONTAINERS_BY_NAME] = {"name", "%5E%2F%3F", "%24"}, /* ^/?NAME$ */
         [CONTAINERS_SIMILAR] = {"name", "", ""},
     };
 
-    (void)snprintf(ret, CONTAINERS_PATH_SIZE,
-                   "/containers/json?filters=%%7B%%22%s%%22:%%5B%%22%s%.400s%s%%22%%5D%%7D",
-                   queries[query].filter, queries[query].before, name, queries[query].after);
+    if (name[0] == '\0')
+        (void)snprintf(ret, CONTAINERS_PATH_SIZE, "/containers/json");
+    else
+        (void)snprintf(ret, CONTAINERS_PATH_SIZE, FILTERED_PATH, queries[query].filter,
+                       queries[query].before, name, queries[query].after);
 }
 
-/* Checks the names again, because Docker's filters are inexact: a dot is a wildcard, and a proxy
- * may drop the filters. */
-bool containers_add_list(struct containers *next, struct containers *before,
-                         const struct containers_input *input)
+static json_t *parse(const struct containers_reply *reply)
 {
-    json_t *list = json_loadb(input->json, input->length, 0, NULL);
+    return reply->status == 200 ? json_loadb(reply->json, reply->length, 0, NULL) : NULL;
+}
+
+bool containers_take_list(struct containers *containers, const struct containers_reply *reply)
+{
+    json_t *list = parse(reply);
     const bool is_list = json_is_array(list);
-    const json_t *item;
+    json_t *item;
     size_t i;
 
     json_array_foreach(list, i, item)
     {
-        const char *id = docker_string(item, "Id");
+        if (!belongs(containers, item))
+            continue;
+        struct container *container = find(containers, docker_string(item, "Id"));
 
-        if ((has_label(json_object_get(item, "Labels"), input->name) ||
-             has_name(item, input->name)) &&
-            next->count < CONTAINERS_MAX && is_id(id) && find(next, id) == NULL)
-            next->all[next->count++] = listed(before, item, input->now_ns);
+        if (container == NULL) {
+            container = add(containers, docker_string(item, "Id"), reply->now_ns);
+            if (container != NULL && !containers->is_listed &&
+                strstr(docker_string(item, "Status"), "Less than a second") == NULL)
+                container->started_ns = 0;
+        }
+        if (container != NULL && !is_newer(container, reply->sent_ns))
+            take_entry(containers, container, item, reply);
     }
     json_decref(list);
-    next->is_listed = true;
     return is_list;
 }
 
-void containers_take_similar(struct containers *containers, const struct containers_input *input)
+void containers_end_listing(struct containers *containers, uint64_t sent_ns)
 {
-    json_t *list = json_loadb(input->json, input->length, 0, NULL);
+    struct container **at = &containers->first;
+
+    containers->is_listed = true;
+    while (*at != NULL) {
+        struct container *container = *at;
+
+        if (is_newer(container, sent_ns)) {
+            at = &container->next;
+            continue;
+        }
+        *at = container->next;
+        containers->count--;
+        for (unsigned fact = 0; fact < CONTAINER_FACTS; fact++)
+            json_decref(container->facts[fact]);
+        json_decref(container->left);
+        free(container);
+    }
+}
+
+void containers_free(struct containers *containers)
+{
+    containers_end_listing(containers, UINT64_MAX);
+}
+
+void containers_take_similar(struct containers *containers, const char *json, size_t length)
+{
+    json_t *list = json_loadb(json, length, 0, NULL);
     const json_t *item;
     size_t i;
 
     containers->similar[0] = '\0';
     json_array_foreach(list, i, item)
     {
-        const char *service = docker_string(json_object_get(item, "Labels"), SWARM_SERVICE);
+        const char *service = docker_string(json_object_get(item, "Labels"), LABEL_SWARM_SERVICE);
 
-        if (strstr(service, input->name) != NULL && strcmp(service, input->name) != 0)
+        if (strstr(service, containers->name) != NULL && strcmp(service, containers->name) != 0)
             (void)snprintf(containers->similar, sizeof(containers->similar), "%s", service);
     }
     json_decref(list);
@@ -186,64 +297,125 @@ static bool stops(const struct container *container, const char *signal)
     return number == SIGTERM || number == SIGKILL || number == container->stop_signal;
 }
 
-/* Applies an event only if it makes the state worse. Improvements wait for the next listing. */
+/* A restarted container may have another address, and is not yet as healthy as it was. */
+static void restart(struct container *container, uint64_t now_ns)
+{
+    container->stops_until_ns = 0;
+    container->started_ns = container->seen_ns = now_ns;
+    container->has_served = false;
+    container->restarts++;
+    container->state = CONTAINER_STOPPING;
+    json_object_clear(container->left);
+    set_fact(container, CONTAINER_GATEWAY, NULL);
+    set_fact(container, CONTAINER_DETAILS, NULL);
+}
+
+/* Applies an event only if it makes the state worse. Improvements wait for the entry. */
 static void apply(struct container *container, const json_t *event, uint64_t now_ns)
 {
     const json_t *attributes = json_object_get(json_object_get(event, "Actor"), "Attributes");
     const char *action = docker_string(event, "Action");
     enum container_state state = container->state;
 
-    if (strcmp(action, "die") == 0 ||
+    if (strcmp(action, "die") == 0 || strcmp(action, "died") == 0 ||
         (strcmp(action, "kill") == 0 && stops(container, docker_string(attributes, "signal")))) {
         state = CONTAINER_STOPPING;
         container->stops_until_ns = now_ns + container->stop_timeout_ns + STOP_MARGIN_NS;
+        container->has_served = container->has_served && strcmp(action, "kill") == 0;
     } else if (strcmp(action, "start") == 0) {
-        container->stops_until_ns = 0;
-        container->serves_at_ns = now_ns + SETTLE_NS;
+        restart(container, now_ns);
     } else if (strcmp(action, "pause") == 0) {
         state = CONTAINER_PAUSED;
     } else if (strcmp(action, "health_status: unhealthy") == 0) {
         state = CONTAINER_UNHEALTHY;
     } else if (text_is(event, "HealthStatus", "unhealthy")) { /* Podman's form of the event */
         container->health = CONTAINER_UNHEALTHY;
+    } else if (strcmp(action, "disconnect") == 0) {
+        /* Docker 28 frees the address of a crashed container well before it reports "die", and
+         * lists the address until then. */
+        if (container->left == NULL)
+            container->left = json_object();
+        (void)json_object_set_new(container->left, docker_string(attributes, "name"), json_true());
+    } else if (strcmp(action, "connect") == 0) {
+        (void)json_object_del(container->left, docker_string(attributes, "name"));
     }
     container->state = state > container->state ? state : container->state;
 }
 
-bool containers_take_event(struct containers *containers, const struct containers_input *input)
+/* Returns the container that an event is about, or NULL if the event is of no interest. A pool
+ * looks at every container, as the entry has the last word on its labels. */
+static struct container *subject_of(struct containers *containers, const json_t *event,
+                                    uint64_t now_ns)
 {
-    json_t *event = json_loadb(input->json, input->length, 0, NULL);
     const json_t *actor = json_object_get(event, "Actor");
     const json_t *attributes = json_object_get(actor, "Attributes");
-    struct container *container = find(containers, docker_string(actor, "ID"));
-    const bool concerns = text_is(event, "Type", "container") &&
-                          (container != NULL || has_label(attributes, input->name) ||
-                           text_is(attributes, "name", input->name));
+    const char *name = containers->name;
 
-    if (concerns && container != NULL)
-        apply(container, event, input->now_ns);
-    json_decref(event);
-    return concerns;
+    if (text_is(event, "Type", "network") && name[0] == '\0')
+        return find(containers, docker_string(attributes, "container"));
+    if (!text_is(event, "Type", "container") || text_is(event, "Action", "create") ||
+        text_is(event, "Action", "update") || text_is(event, "Action", "remove"))
+        return NULL;
+    struct container *container = find(containers, docker_string(actor, "ID"));
+
+    if (container == NULL &&
+        (name[0] == '\0' || has_label(attributes, name) || text_is(attributes, "name", name)))
+        return add(containers, docker_string(actor, "ID"), now_ns);
+    return container;
 }
 
-struct container *containers_uninspected(struct containers *containers)
+bool containers_take_event(struct containers *containers, const json_t *event, uint64_t now_ns)
 {
-    for (unsigned i = 0; i < containers->count; i++)
-        if (!containers->all[i].is_inspected && containers->all[i].state != CONTAINER_STOPPING)
-            return &containers->all[i];
-    return NULL;
+    struct container *container = subject_of(containers, event, now_ns);
+
+    if (container == NULL)
+        return false;
+    apply(container, event, now_ns);
+    container->event_ns = now_ns;
+    container->retry_ns = container->backoff_ns = 0;
+    container->outdated |= BIT(CONTAINER_ENTRY);
+    if (text_is(event, "Action", "health_status"))
+        container->outdated |= BIT(CONTAINER_DETAILS);
+    return true;
+}
+
+void containers_forget_events(struct containers *containers)
+{
+    for (struct container *each = containers->first; each != NULL; each = each->next) {
+        each->stops_until_ns = 0;
+        json_object_clear(each->left);
+    }
 }
 
 void containers_expire_health(struct containers *containers)
 {
-    if (containers_uninspected(containers) != NULL)
-        return; /* inspect all first, or with a slow Docker the last ones never get a turn */
-    for (unsigned i = 0; i < containers->count; i++) {
-        struct container *container = &containers->all[i];
+    for (const struct container *each = containers->first; each != NULL; each = each->next)
+        if ((container_due(each) & BIT(CONTAINER_DETAILS)) != 0)
+            return; /* inspect all first, or with a slow Docker the last ones never get a turn */
+    for (struct container *each = containers->first; each != NULL; each = each->next)
+        if (each->state == CONTAINER_RUNNING && each->health != CONTAINER_RUNNING)
+            each->outdated |= BIT(CONTAINER_DETAILS);
+}
 
-        if (container->state == CONTAINER_RUNNING && container->health != CONTAINER_RUNNING)
-            container->is_inspected = false;
-    }
+unsigned container_due(const struct container *container)
+{
+    if ((container->outdated & BIT(CONTAINER_ENTRY)) != 0)
+        return BIT(CONTAINER_ENTRY);
+    return container->state != CONTAINER_STOPPING ? container->outdated & container->wanted : 0;
+}
+
+void container_path(const struct container *container, enum container_fact fact,
+                    char ret[static CONTAINERS_PATH_SIZE])
+{
+    if (fact == CONTAINER_ENTRY)
+        (void)snprintf(ret, CONTAINERS_PATH_SIZE, FILTERED_PATH, "id", "", container->id, "");
+    else if (fact == CONTAINER_IMAGE)
+        (void)snprintf(ret, CONTAINERS_PATH_SIZE, "/images/%s/json", image_of(container));
+    else if (fact == CONTAINER_DETAILS)
+        (void)snprintf(ret, CONTAINERS_PATH_SIZE, "/containers/%s/json", container->id);
+    else
+        (void)snprintf(ret, CONTAINERS_PATH_SIZE, "/networks%s",
+                       fact == CONTAINER_GATEWAY ? "/docker_gwbridge" : "");
 }
 
 /* Podman 4 reports a container with a disabled health check as "starting" forever. */
@@ -278,27 +450,107 @@ static int signal_number(const char *text)
     return (int)number + (is_realtime ? DOCKER_SIGRTMIN : 0);
 }
 
-void containers_take_details(struct container *container, const char *json, size_t length)
+/* An unusable reply changes nothing, and is not requested again. */
+static void take_details(struct container *container, const json_t *details)
 {
-    json_t *details = json_loadb(json, length, 0, NULL);
     const json_t *config = json_object_get(details, "Config");
     const json_t *timeout = json_object_get(config, "StopTimeout");
     const json_int_t seconds = json_integer_value(timeout);
 
-    container->is_inspected = true;
+    set_fact(container, CONTAINER_DETAILS, json_true());
     if (config != NULL || json_object_get(details, "State") != NULL) {
         container->stop_signal = signal_number(docker_string(config, "StopSignal"));
         container->health = detailed_health(details);
+        container->has_health_check = container->health != CONTAINER_RUNNING ||
+                                      json_is_object(json_object_get(config, "Healthcheck"));
     }
     if (json_is_integer(timeout)) /* negative means no timeout */
         container->stop_timeout_ns =
             (uint64_t)(seconds < 0 || seconds > STOP_TIMEOUT_MAX_S ? STOP_TIMEOUT_MAX_S : seconds) *
             NS_PER_S;
-    json_decref(details);
 }
 
-struct containers_verdict containers_judge(const struct containers *containers, const char *name,
-                                           uint64_t now_ns)
+/* Applies a list that was filtered by the container's ID. */
+static void take_own_entry(const struct containers *containers, struct container *container,
+                           const json_t *list, const struct containers_reply *reply)
+{
+    json_t *item;
+    size_t i;
+
+    json_array_foreach(list, i, item)
+    {
+        if (text_is(item, "Id", container->id) && belongs(containers, item)) {
+            take_entry(containers, container, item, reply);
+            return;
+        }
+    }
+    set_fact(container, CONTAINER_ENTRY, NULL);
+    container->outdated &= ~BIT(CONTAINER_ENTRY);
+    container->listed_ns = reply->sent_ns;
+    container->state = CONTAINER_STOPPING;
+}
+
+/* Applies a reply about an image or a network. What does not exist has no labels or endpoints. A
+ * failure does not replace what is known. */
+static void take_other(struct container *container, enum container_fact fact, json_t *document,
+                       long status)
+{
+    json_t *value = document;
+
+    if (fact == CONTAINER_IMAGE)
+        value = json_object_get(json_object_get(document, "Config"), "Labels");
+    else if (fact == CONTAINER_GATEWAY)
+        value = json_object_get(json_object_get(document, "Containers"), container->id);
+    if (document != NULL || status == 404)
+        set_fact(container, fact,
+                 json_is_object(value) || json_is_array(value) ? json_incref(value)
+                                                               : json_object());
+    else if (container->facts[fact] == NULL)
+        set_fact(container, fact, json_integer(status));
+}
+
+static void back_off(struct container *container, uint64_t now_ns)
+{
+    const uint64_t wait_ns = 2 * container->backoff_ns + BACKOFF_MIN_NS;
+
+    container->backoff_ns = wait_ns < BACKOFF_MAX_NS ? wait_ns : BACKOFF_MAX_NS;
+    container->retry_ns = now_ns + container->backoff_ns;
+}
+
+bool containers_take_fact(struct containers *containers, const char *id, enum container_fact fact,
+                          const struct containers_reply *reply)
+{
+    struct container *container = find(containers, id);
+
+    if (container == NULL || container->event_ns >= reply->sent_ns ||
+        (fact == CONTAINER_ENTRY && container->listed_ns >= reply->sent_ns))
+        return true;
+    json_t *document = parse(reply);
+    const bool is_usable = fact != CONTAINER_ENTRY || reply->status == 0 || json_is_array(document);
+
+    if (fact == CONTAINER_ENTRY && json_is_array(document))
+        take_own_entry(containers, container, document, reply);
+    else if (fact == CONTAINER_DETAILS && reply->status != 0)
+        take_details(container, document);
+    else if (fact != CONTAINER_ENTRY && reply->status != 0)
+        take_other(container, fact, document, reply->status);
+    json_decref(document);
+    if ((container->outdated & BIT(fact)) != 0)
+        back_off(container, reply->now_ns);
+    else if (fact == CONTAINER_IMAGE)
+        for (struct container *each = containers->first; each != NULL; each = each->next)
+            if (each != container && strcmp(image_of(each), image_of(container)) == 0 &&
+                each->facts[CONTAINER_ENTRY] != NULL)
+                set_fact(each, fact, json_incref(container->facts[fact]));
+    return is_usable;
+}
+
+enum container_state container_state(const struct container *container)
+{
+    return container->state == CONTAINER_RUNNING ? container->health : container->state;
+}
+
+struct containers_verdict containers_judge(const struct containers *containers, uint64_t now_ns)
 {
     static const char *const words[] = {
         [CONTAINER_HEALTHY] = "is healthy",   [CONTAINER_RUNNING] = "is running",
@@ -306,28 +558,31 @@ struct containers_verdict containers_judge(const struct containers *containers, 
         [CONTAINER_PAUSED] = "is paused",     [CONTAINER_STOPPING] = "is stopping or has exited",
     };
     struct containers_verdict ret = {.serves = false};
+    const char *name = containers->name;
     enum container_state best = CONTAINER_STOPPING;
 
-    for (unsigned i = 0; i < containers->count; i++) {
-        const struct container *container = &containers->all[i];
-        enum container_state state =
-            container->state == CONTAINER_RUNNING ? container->health : container->state;
+    for (const struct container *each = containers->first; each != NULL; each = each->next) {
+        enum container_state state = container_state(each);
 
-        if (state == CONTAINER_RUNNING && now_ns < container->serves_at_ns) {
+        if (state == CONTAINER_RUNNING && each->started_ns != 0 &&
+            now_ns < each->started_ns + SETTLE_NS) {
             state = CONTAINER_STARTING;
-            ret.wait_ns = container->serves_at_ns - now_ns;
+            ret.wait_ns = each->started_ns + SETTLE_NS - now_ns;
         }
         best = state < best ? state : best;
+        ret.count += each->facts[CONTAINER_ENTRY] != NULL ? 1 : 0;
+        ret.is_pending = ret.is_pending || container_due(each) != 0;
     }
     ret.serves = best <= CONTAINER_RUNNING;
-    if (containers->count > 0)
-        (void)snprintf(ret.detail, sizeof(ret.detail), "a container of %s %s", name, words[best]);
+    if (ret.count > 0)
+        (void)snprintf(ret.detail, sizeof(ret.detail), "a container of %.100s %s", name,
+                       words[best]);
     else if (containers->similar[0] != '\0')
         (void)snprintf(ret.detail, sizeof(ret.detail),
-                       "no service or container named %s runs here; did you mean %s?", name,
+                       "no service or container named %.64s runs here; did you mean %.64s?", name,
                        containers->similar);
     else
-        (void)snprintf(ret.detail, sizeof(ret.detail), "no service or container named %s runs here",
-                       name);
+        (void)snprintf(ret.detail, sizeof(ret.detail),
+                       "no service or container named %.100s runs here", name);
     return ret;
 }

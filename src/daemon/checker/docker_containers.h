@@ -1,19 +1,26 @@
 // SPDX-License-Identifier: MIT
 /*
- * Tracks the containers of one service on this host from the Docker engine's lists and events. It
- * does no I/O: the caller supplies the JSON and the time.
+ * Tracks containers on this host from the Docker engine's replies and events. It does no I/O: the
+ * caller supplies the JSON and the time. An event can only make a container's state worse, and a
+ * reply is ignored if its request is older than the container's last event.
  */
 #ifndef CHECKER_DOCKER_CONTAINERS_H
 #define CHECKER_DOCKER_CONTAINERS_H
 
+#include "labels.h"
+
 #include "ipc/checker.h"
 
+#include <jansson.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
-#define CONTAINERS_MAX    64 /* per service on this host; any more are ignored */
-#define CONTAINER_ID_SIZE 65
+#define CONTAINER_ID_SIZE    65
+#define CONTAINERS_NAME_SIZE 401
+#define CONTAINERS_PATH_SIZE 512
+/* More than the largest list can hold, so that no container crowds out another. */
+#define CONTAINERS_MAX 65536
 
 /* Ordered from best to worst. */
 enum container_state {
@@ -25,28 +32,61 @@ enum container_state {
     CONTAINER_STOPPING,
 };
 
+/* What can be looked up about a container, in order of urgency. */
+enum container_fact {
+    CONTAINER_ENTRY,    /* its entry in the list */
+    CONTAINER_IMAGE,    /* the labels of its image */
+    CONTAINER_GATEWAY,  /* its endpoint on docker_gwbridge */
+    CONTAINER_NETWORKS, /* the list of all networks */
+    CONTAINER_DETAILS,  /* its stop signal and, with Podman, its health; stored as `true` */
+    CONTAINER_FACTS,
+};
+
 struct container {
+    struct container *next;
     char id[CONTAINER_ID_SIZE];
+    /* NULL if unknown, or the HTTP status if Docker has refused the request. A container without an
+     * entry is only kept to outdate the replies that are under way. */
+    json_t *facts[CONTAINER_FACTS];
+    unsigned wanted;   /* one bit per fact that the owner of the table needs */
+    unsigned outdated; /* one bit per fact that is missing or may have changed */
+    uint64_t retry_ns; /* no lookup starts before this time */
+    uint64_t backoff_ns;
+    uint64_t event_ns;  /* time of the last event */
+    uint64_t listed_ns; /* when the last request for its entry was sent */
+    json_t *left;       /* has a key for each network that it has been disconnected from */
+
     enum container_state state;  /* from the list and the events */
-    enum container_state health; /* from inspection; used if `state` is CONTAINER_RUNNING */
-    bool is_inspected;
-    int stop_signal;          /* custom stop signal, or 0 */
-    uint64_t stop_timeout_ns; /* from the stop signal to SIGKILL */
-    uint64_t serves_at_ns;    /* when it is assumed ready, if it has no health check */
-    uint64_t stops_until_ns;  /* counts as stopping until then, even if listed as running */
+    enum container_state health; /* from the details; used if `state` is CONTAINER_RUNNING */
+    bool has_health_check;       /* from the details */
+    int stop_signal;             /* custom stop signal, or 0 */
+    uint64_t stop_timeout_ns;    /* from the stop signal to SIGKILL */
+    uint64_t started_ns;         /* 0 if it ran before the first list */
+    uint64_t seen_ns;            /* when it was added to the table or last started */
+    uint64_t stops_until_ns;     /* counts as stopping until then, even if listed as running */
+    uint32_t restarts;
+
+    /* For tenants.c. */
+    struct labels labels;
+    uint32_t vips;   /* one bit per VIP that it can serve */
+    bool has_served; /* it has taken connections, and has not exited since */
 };
 
 struct containers {
-    struct container all[CONTAINERS_MAX];
+    /* A Swarm service, a Compose service or a container. If empty, the table is for pools, and has
+     * the containers with a label that is meant for vipgossip. */
+    char name[CONTAINERS_NAME_SIZE];
+    struct container *first; /* the latest addition */
     unsigned count;
-    bool is_listed;               /* at least one list has been received */
-    char similar[IPC_DETAIL_MAX]; /* a local service whose name contains the configured one */
+    bool is_listed;               /* at least one listing has ended */
+    char similar[IPC_DETAIL_MAX]; /* a local service whose name contains `name` */
 };
 
-struct containers_input {
-    const char *name; /* Swarm service, Compose service or container */
+struct containers_reply {
+    long status; /* 0: no reply */
     const char *json;
     size_t length;
+    uint64_t sent_ns;
     uint64_t now_ns;
 };
 
@@ -59,39 +99,49 @@ enum containers_query {
     CONTAINERS_SIMILAR = CONTAINERS_QUERIES, /* for containers_take_similar() */
 };
 
-#define CONTAINERS_PATH_SIZE 512
-/* Writes the request path for a query, including its filter. */
+/* Writes the request path for a query. An empty name lists all containers, because no filter finds
+ * a misspelt label. */
 void containers_path(enum containers_query query, const char *name,
                      char ret[static CONTAINERS_PATH_SIZE]);
 
-/* Adds the reply to one query to `next`, carrying over what `before` knows about the containers.
- * Returns false if the reply is not a list. */
-bool containers_add_list(struct containers *next, struct containers *before,
-                         const struct containers_input *input);
+/* Applies the reply to one query. Returns false if it is not a list. */
+bool containers_take_list(struct containers *containers, const struct containers_reply *reply);
+/* Removes the containers that none of the queries sent at `sent_ns` has found. */
+void containers_end_listing(struct containers *containers, uint64_t sent_ns);
+void containers_free(struct containers *containers);
 
 /* Searches a reply for a service whose name contains the configured one. */
-void containers_take_similar(struct containers *containers, const struct containers_input *input);
+void containers_take_similar(struct containers *containers, const char *json, size_t length);
 
-/* Applies a line of /events. Returns true if it concerns the service, which makes the list
- * stale. */
-bool containers_take_event(struct containers *containers, const struct containers_input *input);
+/* Applies an event. Returns true if it concerns a container, whose entry is then due. */
+bool containers_take_event(struct containers *containers, const json_t *event, uint64_t now_ns);
+/* Lets the next list overrule past events. Without the stream, a restart would go unnoticed. */
+void containers_forget_events(struct containers *containers);
 
-/* Returns the first container whose details are missing, or NULL. */
-struct container *containers_uninspected(struct containers *containers);
-
-/* Marks for inspection the containers whose health is known only from their details. Podman's list
- * omits health, and its events may lag by one health check or be disabled. */
+/* Outdates the details of the containers whose health is known only from them. Podman's list omits
+ * health, and its events may lag by one health check or be disabled. */
 void containers_expire_health(struct containers *containers);
 
-/* Applies the reply to /containers/ID/json. An unusable reply only sets `is_inspected`. */
-void containers_take_details(struct container *container, const char *json, size_t length);
+/* Returns one bit for each fact that has to be looked up. */
+unsigned container_due(const struct container *container);
+/* Writes the request path for a fact that is due. */
+void container_path(const struct container *container, enum container_fact fact,
+                    char ret[static CONTAINERS_PATH_SIZE]);
+/* Applies the reply to that request. Returns false if Docker's reply with the entry is unusable. */
+bool containers_take_fact(struct containers *containers, const char *id, enum container_fact fact,
+                          const struct containers_reply *reply);
+
+/* Returns the state, including the health from the details. */
+enum container_state container_state(const struct container *container);
 
 struct containers_verdict {
     bool serves;
+    bool is_pending;  /* facts are due, which may change the verdict */
+    unsigned count;   /* of the service's containers */
     uint64_t wait_ns; /* time until a new container counts as ready; 0 if there is none */
     char detail[2 * IPC_DETAIL_MAX];
 };
-struct containers_verdict containers_judge(const struct containers *containers, const char *name,
-                                           uint64_t now_ns);
+/* Judges the table of a container check. */
+struct containers_verdict containers_judge(const struct containers *containers, uint64_t now_ns);
 
 #endif

@@ -14,7 +14,7 @@
 #include <string.h>
 
 #define LINGERING_POLL_MS 1000
-#define VARIABLES         13
+#define VARIABLES         14
 #define VARIABLE_TEXT     640
 #define ADDRESS_TEXT      ((size_t)CONF_ADDRESSES_MAX * CONF_ADDRESS_TEXT + 32)
 
@@ -86,6 +86,7 @@ static void make_environment(const struct hook *hook, const struct ipc_news *new
         {"VIPGOSSIP_CLUSTER", hook->conf->cluster},
         {"VIPGOSSIP_CHECK", news->check},
         {"VIPGOSSIP_PEER", news->peer},
+        {"VIPGOSSIP_SERVICE", news->service},
         {"VIPGOSSIP_TEXT", sentence.text},
         {"HOOK_SOCKET", hook->conf->control_socket},
         {"HOOK_TIMEOUT_MS", timeout_ms},

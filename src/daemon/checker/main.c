@@ -22,9 +22,9 @@ static bool was_started_by_parent(void)
 
 int main(void)
 {
-    const struct checker_descriptors descriptors = {IPC_CHECKER_FD_ENGINE,  IPC_CHECKER_FD_CONF,
-                                                    IPC_CHECKER_FD_PARENT,  IPC_CHECKER_FD_KEEPER,
-                                                    IPC_CHECKER_FD_GATEWAY, IPC_CHECKER_FD_ALIVE};
+    const struct checker_descriptors descriptors = {
+        IPC_CHECKER_FD_ENGINE,  IPC_CHECKER_FD_CONF,  IPC_CHECKER_FD_PARENT, IPC_CHECKER_FD_KEEPER,
+        IPC_CHECKER_FD_GATEWAY, IPC_CHECKER_FD_ALIVE, IPC_CHECKER_FD_CONNS};
 
     log_open("vipgossip-checker", LOG_LEVEL_INFO);
     (void)prctl(PR_SET_NAME, "vipgossip-checker"); /* execveat() does not set this name */
@@ -33,7 +33,7 @@ int main(void)
         return EXIT_USAGE;
     }
     (void)signal(SIGPIPE, SIG_IGN);
-    for (int fd = IPC_CHECKER_FD_ENGINE; fd <= IPC_CHECKER_FD_ALIVE; fd++)
+    for (int fd = IPC_CHECKER_FD_ENGINE; fd <= IPC_CHECKER_FD_CONNS; fd++)
         (void)fcntl(fd, F_SETFD, FD_CLOEXEC);
     return checker_run(&descriptors);
 }

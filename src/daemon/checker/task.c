@@ -239,6 +239,7 @@ static void configure(const struct tasks *tasks, struct task *task, const struct
     task->check = &setup->conf.checks[check];
     task->node = setup->conf.nodes[setup->self].name;
     task->fetcher = tasks->fetcher;
+    task->watchers = tasks->watchers;
     task->gateway = tasks->gateway;
     task->report = tasks->report;
     task->arg = tasks->arg;

@@ -15,6 +15,7 @@
 
 struct fetcher;
 struct task;
+struct watchers;
 
 /* A kind of check. Only `start` is required. */
 struct task_kind {
@@ -34,6 +35,7 @@ struct task {
     const struct conf_check *check;
     const char *node; /* this node's name */
     struct fetcher *fetcher;
+    struct watchers *watchers;
     int gateway; /* socket to the gateway process */
     const struct task_kind *kind;
     uv_timer_t due;
@@ -87,6 +89,7 @@ void gateway_answer(struct task *task, const struct ipc_neighbour *answer);
 struct tasks {
     uv_loop_t *loop;
     struct fetcher *fetcher;
+    struct watchers *watchers;
     int gateway; /* socket to the gateway process */
     void (*report)(void *arg, const struct ipc_result *result);
     void (*report_swarm)(void *arg, const struct ipc_swarm *swarm);

@@ -16,6 +16,7 @@ struct checker_descriptors {
     int keeper;
     int gateway;
     int alive;
+    int conns;
 };
 
 /* Runs until the engine has closed its socket and all events are handled, or until the parent has

@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: MIT
+/*
+ * Follows the containers that request pool addresses. It reports each address's tenants to the
+ * engine, and has the conns process map its ports.
+ */
+#ifndef CHECKER_POOLS_H
+#define CHECKER_POOLS_H
+
+#include "docker_view.h"
+#include "ports_link.h"
+
+/* A Docker socket, which serves one or more pools. */
+struct source {
+    struct pools *pools;
+    struct view *view; /* NULL if the slot is unused */
+    uint32_t vips;
+    uint64_t waiting_ns; /* when the last wait for a ping began */
+    uint64_t doubted_ns; /* since when the view has not been known to be current, or 0 */
+    uint64_t listed_ns;  /* time of the first list, or 0 */
+    bool is_lost;        /* the doubt has lasted too long, so the tenants are withdrawn */
+    char why_lost[IPC_SUBJECT_MAX];
+    struct fetch *services; /* the request for /services, or NULL */
+    uint64_t services_ns;   /* when it was last sent */
+    struct ipc_mistakes of_services;
+    struct ipc_mistakes of_containers;
+};
+
+struct pools {
+    struct watchers *watchers;
+    int engine; /* socket to the engine */
+    const struct conf *conf;
+    struct ports_link link;
+    uv_timer_t tick;
+    uv_timer_t update; /* runs when time alone changes a tenant, or after a failed send */
+    struct source sources[CONF_POOLS_MAX];
+    uint32_t unreported; /* one bit per VIP that the engine must be told about in any case */
+    struct ipc_tenants reports[CONF_VIPS_MAX]; /* as last sent */
+    uint32_t incumbents[CONF_VIPS_MAX];
+    struct ipc_mistakes mistakes; /* as last sent; the type is 0 before that */
+};
+
+/* Set `watchers` and `engine` first, and zero the rest. Returns 0 or -errno. */
+int pools_open(struct pools *pools, int conns);
+void pools_close(struct pools *pools);
+
+/* Applies a configuration, which must stay valid until the next call returns. The pools on an
+ * unchanged socket keep their containers. Returns 0 or -ENOMEM. */
+int pools_take(struct pools *pools, const struct ipc_setup *setup);
+
+void pools_take_incumbent(struct pools *pools, const struct ipc_incumbent *incumbent);
+
+#endif

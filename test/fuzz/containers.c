@@ -1,48 +1,94 @@
 // SPDX-License-Identifier: MIT
 /*
- * What a Docker engine may say about containers. Each line of the input is taken as a list, as an
- * event and as the details of a container. An ID is fit for a URL, and no event makes a service
- * pass: only a list does.
+ * What a Docker engine may say about containers. Each line of the input is taken as an event, as
+ * the facts that are due, as a list and as the services, both for a check and for a pool. An ID is
+ * fit for a URL, no event makes a service pass, and what a pool derives is a valid message.
  */
-#include "docker_containers.h"
 #include "input.h"
+#include "tenants.h"
 
 #include "common/span.h"
 
+#include <stdlib.h>
 #include <string.h>
 
-static void take(struct containers *containers, const struct containers_input *input)
+static void take_event(struct containers *containers, const struct containers_reply *reply)
 {
-    const bool served = containers_judge(containers, input->name, input->now_ns).serves;
-    struct containers next = {.count = 0};
-    struct container *container;
+    const bool served = containers_judge(containers, reply->sent_ns).serves;
+    json_t *event = json_loadb(reply->json, reply->length, 0, NULL);
 
-    (void)containers_take_event(containers, input);
-    MUST(served || !containers_judge(containers, input->name, input->now_ns).serves);
-    container = containers_uninspected(containers);
-    if (container != NULL)
-        containers_take_details(container, input->json, input->length);
-    if (containers_add_list(&next, containers, input))
-        *containers = next;
-    containers_take_similar(containers, input);
-    MUST(containers->count <= CONTAINERS_MAX);
-    for (unsigned i = 0; i < containers->count; i++)
-        MUST(containers->all[i].id[0] != '\0' && strpbrk(containers->all[i].id, "/?#%. ") == NULL);
+    (void)containers_take_event(containers, event, reply->sent_ns - 1);
+    MUST(served || !containers_judge(containers, reply->sent_ns).serves);
+    json_decref(event);
+}
+
+static void take(struct containers *containers, const struct containers_reply *reply)
+{
+    char path[CONTAINERS_PATH_SIZE];
+
+    take_event(containers, reply);
+    for (const struct container *each = containers->first; each != NULL; each = each->next) {
+        MUST(each->id[0] != '\0' && strpbrk(each->id, "/?#%. ") == NULL);
+        for (unsigned fact = 0; fact < CONTAINER_FACTS; fact++) {
+            if ((container_due(each) >> fact & 1) == 0)
+                continue;
+            container_path(each, (enum container_fact)fact, path);
+            MUST(strpbrk(path, "#. ") == NULL);
+            (void)containers_take_fact(containers, each->id, (enum container_fact)fact, reply);
+        }
+    }
+    if (containers_take_list(containers, reply))
+        containers_end_listing(containers, reply->sent_ns);
+    containers_take_similar(containers, reply->json, reply->length);
+}
+
+static void derive(struct containers *containers, const struct conf *conf,
+                   const struct containers_reply *reply)
+{
+    struct ipc_mistakes mistakes = {.type = IPC_POOL_MISTAKES};
+    struct tenants tenants = {.containers = containers,
+                              .conf = conf,
+                              .vips = 3,
+                              .now_ns = reply->now_ns,
+                              .mistakes = &mistakes};
+    json_t *services = json_loadb(reply->json, reply->length, 0, NULL);
+    struct tenancy tenancy;
+
+    tenants_survey(&tenants);
+    for (unsigned vip = 0; vip < 2; vip++) {
+        tenants_derive(&tenants, vip, (const uint32_t[]){0, 0}, &tenancy);
+        tenancy.report.tenants[0].is_starting = 0;
+        tenancy.mapping.type = IPC_PORTS_MAPPING;
+        MUST(ipc_is_valid(IPC_CHECKER_TO_ENGINE, &tenancy.report, sizeof(tenancy.report)));
+        MUST(ipc_is_valid(IPC_CHECKER_TO_CONNS, &tenancy.mapping, sizeof(tenancy.mapping)));
+    }
+    labels_check_services(services, &mistakes);
+    MUST(ipc_is_valid(IPC_CHECKER_TO_ENGINE, &mistakes, ipc_length(&mistakes)));
+    json_decref(services);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 {
-    struct containers containers = {.count = 0};
-    struct containers_input input = {.name = "proxy", .json = (const char *)bytes};
+    static struct conf conf = {
+        .vips = {{.name = "10.0.0.1"}, {.name = "fd::1", .address_first = 1}}};
+    struct containers of_check = {.name = "proxy"};
+    struct containers of_pool = {.count = 0};
+    struct containers_reply reply = {.status = 200, .json = (const char *)bytes};
 
+    for (unsigned vip = 0; vip < 2; vip++)
+        MUST(conf_address_parse(conf.vips[vip].name, &conf.addresses[vip]));
     while (length > 0) {
-        const char *end = memchr(input.json, '\n', length);
+        const char *end = memchr(reply.json, '\n', length);
 
-        input.length = end != NULL ? (size_t)(end + 1 - input.json) : length;
-        input.now_ns += NS_PER_S / 2;
-        take(&containers, &input);
-        input.json += input.length;
-        length -= input.length;
+        reply.length = end != NULL ? (size_t)(end + 1 - reply.json) : length;
+        reply.sent_ns = reply.now_ns += NS_PER_S / 2;
+        take(&of_check, &reply);
+        take(&of_pool, &reply);
+        derive(&of_pool, &conf, &reply);
+        reply.json += reply.length;
+        length -= reply.length;
     }
+    containers_free(&of_check);
+    containers_free(&of_pool);
     return 0;
 }

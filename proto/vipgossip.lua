@@ -23,7 +23,8 @@ local MODES = {[0] = "available", "quorum"}
 local AVAILABILITIES = {[0] = "unknown", "active", "pause", "drain"}
 local WORDS = {[0] = "none", "part", "whole"}
 local VERDICTS = {[0] = "granted", "promised", "deferred", "abstained", "refused"}
-local MESSAGES = {"offer", "ready", "chunk", "ack", "forwarding", "done"}
+local MESSAGES = {"offer", "ready", "chunk", "ack", "forwarding", "done", "fetch", "inventory"}
+local VIP_APPENDED = {"kept", "assigned", "service", "waiting_since"}
 local FLAGS = {
     {"healthy", 0x01}, {"drained", 0x02}, {"witness", 0x04}, {"leaving", 0x08},
     {"sees a majority", 0x10, "majority"},
@@ -35,14 +36,13 @@ local SIGNATURE_BYTES = 64
 local TOKEN_BYTES = 12
 local MESSAGE_HEADER_BYTES, MESSAGE_BYTES_MAX = 17, 1280
 local OFFER_BYTES = 10
-local LIST_BYTES_MAX = 3 + 18 * 64 + 38 * 262144
+local TOTAL_MAX = {chunk = 3 + 18 * 64 + 38 * 262144, inventory = 65536}
 
 -- Least and most of what has a range of its own [SPEC I1] to [SPEC F4]; {0, as many bits as the
 -- field has} else.
 local RANGES = {
     ["record.interval"] = {10, 10000}, ["record.next"] = {0, 100000}, ["record.flags"] = {0, 31},
-    ["record.understands"] = {0, 255}, ["record.epoch"] = {0, 0xFFFFFFFF},
-    ["record.failed_check"] = {0, 0xFFFFFFFF}, ["record.take"] = {0, 0xFFFFFFFF},
+    ["record.understands"] = {0, 255},
     ["pace.next"] = {1, 100000}, ["vip.priority"] = {1, 255}, ["vip.lease"] = {0, 60000},
     ["vip.kept"] = {0, 65535}, ["vip.assigned"] = {0, 3}, ["item.key_id"] = {0, 255},
     ["vote.verdict"] = {0, 4}, ["vote.rest"] = {0, 60000},
@@ -98,6 +98,7 @@ field(ProtoField.uint8, "record.understands",
 field(ProtoField.bytes, "record.anchor", "Anchor of the chain that renews it")
 field(ProtoField.uint32, "record.epoch", "Epoch of routed VIPs")
 field(ProtoField.uint32, "record.failed_check", "Id of the check that failed last", base.HEX)
+field(ProtoField.uint32, "record.inventory", "Version of its inventory", base.HEX)
 field(ProtoField.uint32, "record.take", "Take of a VIP (twice its number, plus 1 if own)")
 id_field("unheard.node", "Node")
 id_field("unheard.relay", "Relay that it chose")
@@ -115,6 +116,8 @@ id_field("vip.elects", "Elects")
 id_field("vip.released_to", "Released to")
 field(ProtoField.uint16, "vip.kept", "Connections that it serves for another holder")
 field(ProtoField.uint8, "vip.assigned", "Assignment (1 pending, 2 done, 3 failed)")
+id_field("vip.service", "Service that requests the pool address")
+field(ProtoField.uint32, "vip.waiting_since", "Waiting since (0: the service has the address)")
 
 field(ProtoField.uint8, "swarm.availability", "Availability in its swarm", base.DEC, AVAILABILITIES)
 field(ProtoField.uint8, "swarm.word", "Word on the others", base.DEC, WORDS)
@@ -295,10 +298,10 @@ local function add_integer(cursor, tree, name)
     return number
 end
 
-local function add_all(cursor, tree, prefix, names)
+local function add_all(cursor, tree, prefix, names, most)
     local numbers = {}
-    for _, name in ipairs(names) do
-        numbers[name] = add_integer(cursor, tree, prefix .. name)
+    for at = 1, math.min(#names, most or #names) do
+        numbers[names[at]] = add_integer(cursor, tree, prefix .. names[at])
     end
     return numbers
 end
@@ -364,10 +367,9 @@ local function dissect_vip(cursor, tree, seen)
         state = dissect_conduct(cursor, subtree)
         local priority = add_integer(cursor, subtree, "vip.priority")
         add_all(cursor, subtree, "vip.", {"lease", "elects", "released_to"})
-        if elements > 7 then add_integer(cursor, subtree, "vip.kept") end
-        if elements > 8 then add_integer(cursor, subtree, "vip.assigned") end
+        add_all(cursor, subtree, "vip.", VIP_APPENDED, elements - 7)
         return string.format(" %s: %s, priority %d", hex_id(vip), state, priority:tonumber()),
-            math.min(elements - 7, 2)
+            math.min(elements - 7, #VIP_APPENDED)
     end)
     return state
 end
@@ -463,21 +465,14 @@ local function dissect_record(outer, tree)
             local state = dissect_vip(cursor, subtree, seen)
             counts[state] = (counts[state] or 0) + 1
         end
-        if elements > 9 then
-            dissect_swarm(cursor, subtree)
-        end
-        if elements > 10 then
-            dissect_link(cursor, subtree)
-        end
-        if elements > 11 then
-            add_integer(cursor, subtree, "record.understands")
-        end
+        if elements > 9 then dissect_swarm(cursor, subtree) end
+        if elements > 10 then dissect_link(cursor, subtree) end
+        if elements > 11 then add_integer(cursor, subtree, "record.understands") end
         if elements > 12 then
             subtree:add(fields["record.anchor"], cursor:bytes(TOKEN_BYTES, TOKEN_BYTES))
         end
-        if elements > 13 then add_integer(cursor, subtree, "record.epoch") end
-        if elements > 14 then add_integer(cursor, subtree, "record.failed_check") end
-        for _ = 1, elements > 15 and cursor:array(0, vips) or 0 do
+        add_all(cursor, subtree, "record.", {"epoch", "failed_check", "inventory"}, elements - 13)
+        for _ = 1, elements > 16 and cursor:array(0, vips) or 0 do
             add_integer(cursor, subtree, "record.take")
         end
         if numbers.node == UInt64(outer.tvb(8, 4):uint())
@@ -491,7 +486,7 @@ local function dissect_record(outer, tree)
             end
         end
         seq = numbers.seq
-        return said, math.min(elements, 16) - 9
+        return said, math.min(elements, 17) - 9
     end)
     if cursor.at ~= cursor.stop then
         complain("something follows the record")
@@ -672,8 +667,8 @@ local function dissect_parcel(tvb, tree)
     local number, total = tvb(at + 9, 4):uint(), tvb(at + 13, 4):uint()
     if name == "offer" and body < OFFER_BYTES then
         mark(tree, "an offer with a body of %d bytes", body)
-    elseif name == "chunk" and (body == 0 or number + body > total or total > LIST_BYTES_MAX) then
-        mark(tree, "a chunk that is no part of a list")
+    elseif TOTAL_MAX[name] and (body == 0 or number + body > total or total > TOTAL_MAX[name]) then
+        mark(tree, "a chunk that is out of bounds")
     end
     return string.format("%s for VIP %08x", name, tvb(at + 1, 4):uint())
 end

@@ -118,22 +118,22 @@ def growth():
     yield _pass("1200 arrays, one in the other, in what is stepped over", ["D7"],
                 b"\x92\x32" + b"\x91" * 1200 + b"\x90")
     yield _pass("elements appended to a record", ["F6"],
-                _changed(lambda all_: all_ + [NO_SWARM, NO_LINK, 0, bytes(12), 0, 0, []] + tail))
+                _changed(lambda all_: all_ + [NO_SWARM, NO_LINK, 0, bytes(12), 0, 0, 0, []] + tail))
     yield _pass("a record of 64 elements", ["F6"],
-                _changed(lambda all_: all_ + [NO_SWARM, NO_LINK, 0, bytes(12), 0, 0, []]
-                         + [0] * 48))
+                _changed(lambda all_: all_ + [NO_SWARM, NO_LINK, 0, bytes(12), 0, 0, 0, []]
+                         + [0] * 47))
     yield _pass("elements appended to what is said of a swarm", ["F6", "F7"],
                 _changed(lambda all_: all_ + [[*NO_SWARM, *tail]]))
     yield _pass("elements appended to what is said of a link", ["F6", "F8"],
                 _changed(lambda all_: all_ + [NO_SWARM, [7, MAC, 0, 0, 0, 0, *tail]]))
     yield _pass("elements appended to a VIP", ["F6"],
-                _changed(lambda all_: all_[8][0].extend([0, 0, *tail])))
+                _changed(lambda all_: all_[8][0].extend([0, 0, 0, 0, *tail])))
     yield _pass("a VIP of 64 elements", ["F6"], _changed(lambda all_: all_[8][0].extend([0] * 57)))
     yield _pass("elements appended to a node not heard", ["F6"],
                 _changed(lambda all_: all_[7].append([ID["swarm-3"], 0, 0, *tail])))
     big = pack(records.elements(own_record("swarm-1"))
-               + [NO_SWARM, NO_LINK, 0, bytes(12), 0, 0, [],
-                  bytes(1214 - len(record) - 9 - 21 - 3)])
+               + [NO_SWARM, NO_LINK, 0, bytes(12), 0, 0, 0, [],
+                  bytes(1214 - len(record) - 9 - 22 - 3)])
     yield _pass("a record of 1214 bytes", ["I2", "F6"], peer.signed(big))
 
 
@@ -291,6 +291,7 @@ def bad_records():
     for value in (4, [], None):
         yield _fail(f"assignment {_text(value)}", ["F4"],
                     _changed(lambda all_, value=value: all_[8][0].extend([0, value])))
+    yield from services()
     yield _fail("a VIP of 6 elements", ["F4"], _changed(lambda all_: all_[8][0].pop()))
     yield _fail("a VIP of 65 elements", ["F4"],
                 _changed(lambda all_: all_[8][0].extend([0] * 58)))
@@ -306,6 +307,21 @@ def bad_records():
     yield from links()
     yield from understanding()
     yield from foreign_records()
+
+
+def services():
+    """[SPEC F3] [SPEC F4] The elements about pools."""
+    yield _pass("a service that has the address", ["F4"], _record(vips=[vip(service=2**32 - 1)]))
+    yield _pass("a service that waits for the address", ["F4"],
+                _record(vips=[vip(state=0, service=1, waiting_since=2**32 - 1)]))
+    yield _pass("a record with an inventory", ["F3"], _record(inventory=2**32 - 1))
+    for value in (2**32, None, b"1"):
+        yield _fail(f"a service: {_text(value)}", ["F4"],
+                    _changed(lambda all_, value=value: all_[8][0].extend([0, 0, value])))
+        yield _fail(f"waiting since: {_text(value)}", ["F4"],
+                    _changed(lambda all_, value=value: all_[8][0].extend([0, 0, 1, value])))
+        yield _fail(f"an inventory: {_text(value)}", ["F3"], _changed(
+            lambda all_, value=value: all_ + [NO_SWARM, NO_LINK, 0, bytes(12), 0, 0, value]))
 
 
 def swarms():
@@ -386,7 +402,7 @@ def understanding():
         yield _fail(f"a failed check: {_text(value)}", ["F3"], _changed(
             lambda all_, value=value: all_ + [NO_SWARM, NO_LINK, 0, bytes(12), 0, value]))
     yield _pass("a record with a failed check", ["F3"], _record(failed_check=2**32 - 1))
-    before = [NO_SWARM, NO_LINK, 0, bytes(12), 0, 0]
+    before = [NO_SWARM, NO_LINK, 0, bytes(12), 0, 0, 0]
     for value in ([], [2**32 - 1]):
         yield _pass(f"takes: {value}", ["F9"],
                     _changed(lambda all_, value=value: all_ + before + [value]))

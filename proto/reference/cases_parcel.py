@@ -15,16 +15,19 @@ MESSAGES = (
     Message(4, VIP, 8, 3),
     Message(5, VIP),
     Message(6, VIP),
+    Message(7, 0, 9, 1263),
+    Message(8, 0, 9, 0, 9, bytes.fromhex("92" "90" "91" "9309c400c400")),
 )
 IGNORED = {
     "no contents": b"",
     "a message of 16 bytes": DONE[:16],
     "type 0": encode(Message(0, VIP)),
-    "a type of a later version": encode(Message(7, VIP)),
+    "a type of a later version": encode(Message(9, VIP)),
     "an offer without an address": encode(Message(1, VIP, body=bytes(9))),
     "an empty chunk": encode(Message(3, VIP, total=3)),
     "a chunk beyond the end of its list": encode(Message(3, VIP, 8, 1, 3, bytes(3))),
     "a list that is too long": encode(Message(3, VIP, 8, 0, 2**32 - 1, bytes(3))),
+    "an inventory that is too long": encode(Message(8, 0, 9, 0, 65_537, bytes(3))),
     "the largest contents": DONE.ljust(1344, b"\0"),
 }
 

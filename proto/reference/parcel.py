@@ -8,7 +8,9 @@ HEADER_BYTES = 56
 MESSAGE_BYTES_MAX = 1280
 OFFER_BYTES = 10
 LIST_BYTES_MAX = 3 + 18 * 64 + 38 * 262_144  # [SPEC C3]
-TYPES = {1: "offer", 2: "ready", 3: "chunk", 4: "ack", 5: "forwarding", 6: "done"}
+INVENTORY_BYTES_MAX = 65_536  # [SPEC R137]
+TYPES = {1: "offer", 2: "ready", 3: "chunk", 4: "ack", 5: "forwarding", 6: "done",
+         7: "fetch", 8: "inventory"}
 _MESSAGE = struct.Struct(">BIIII")
 
 
@@ -43,6 +45,7 @@ def decode(contents: bytes) -> Optional[Message]:
     name = TYPES.get(kind)
     if name is None or (name == "offer" and len(body) < OFFER_BYTES):
         return None
-    if name == "chunk" and not number < number + len(body) <= total <= LIST_BYTES_MAX:
+    most = {"chunk": LIST_BYTES_MAX, "inventory": INVENTORY_BYTES_MAX}.get(name)
+    if most and not number < number + len(body) <= total <= most:
         return None
     return Message(kind, vip, serial, number, total, body)

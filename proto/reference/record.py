@@ -32,6 +32,9 @@ VIP_NUMBERS = (
     ("elects", 0, ID_MAX),
     ("released_to", 0, ID_MAX),
 )
+# (key, most) of the optional elements, whose default is 0.
+VIP_APPENDED = (("kept", KEPT_MAX), ("assigned", ASSIGNED_MAX), ("service", ID_MAX),
+                ("waiting_since", ID_MAX))
 UNDERSTANDS_MAX = 255
 STATES = ("standby", "claiming", "holding", "releasing", "fault")
 READINESS = ("no", "only if vacant", "yes")
@@ -68,11 +71,10 @@ def _decode_unheard(reader):
 def _decode_vip(reader):
     count = reader.array(len(VIP_NUMBERS), ELEMENTS_MAX)
     vip = _split_conduct(_numbers(reader, VIP_NUMBERS))
-    kept = reader.integer(0, KEPT_MAX) if count > len(VIP_NUMBERS) else 0
-    vip.update({"kept": kept} if kept else {})
-    assigned = reader.integer(0, ASSIGNED_MAX) if count > len(VIP_NUMBERS) + 1 else 0
-    vip.update({"assigned": assigned} if assigned else {})
-    reader.skip(max(count - len(VIP_NUMBERS) - 2, 0))
+    for key, most in VIP_APPENDED[:count - len(VIP_NUMBERS)]:
+        value = reader.integer(0, most)
+        vip.update({key: value} if value else {})
+    reader.skip(max(count - len(VIP_NUMBERS) - len(VIP_APPENDED), 0))
     return vip
 
 
@@ -139,8 +141,11 @@ def decode(data):
         check = reader.integer(0, ID_MAX)
         record.update({"failed_check": check} if check else {})
     if count > listed + 6:
+        inventory = reader.integer(0, ID_MAX)
+        record.update({"inventory": inventory} if inventory else {})
+    if count > listed + 7:
         _decode_takes(reader, record)
-        reader.skip(count - listed - 7)
+        reader.skip(count - listed - 8)
     if not reader.at_end():
         raise Malformed("something follows the record")
     if len({vip["vip"] for vip in record["vips"]}) != len(record["vips"]):
@@ -156,7 +161,7 @@ def elements(record):
     for vip in record["vips"]:
         values = dict(vip, conduct=vip["state"] + 8 * vip["ready"] + 32 * vip["mode"]
                       + 64 * vip["unhealthy"] + 128 * vip["drained"])
-        appended = [vip.get("kept", 0), vip.get("assigned", 0)]
+        appended = [vip.get(key, 0) for key, _ in VIP_APPENDED]
         while appended and appended[-1] == 0:
             appended.pop()
         vips.append([values[key] for key, _, _ in VIP_NUMBERS] + appended)
@@ -168,7 +173,7 @@ def _appended(record):
     swarm, link = record.get("swarm"), record.get("link")
     anchor, epoch = record.get("anchor"), record.get("epoch", 0)
     appended = [[0, 0, []], [0, 0, 0], record.get("understands", 0), anchor or bytes(TOKEN_BYTES),
-                epoch, record.get("failed_check", 0)]
+                epoch, record.get("failed_check", 0), record.get("inventory", 0)]
     if swarm:
         appended[0] = [swarm["availability"] + 4 * swarm["word"], swarm["index"],
                        list(swarm["exceptions"])]
@@ -183,7 +188,7 @@ def _appended(record):
             takes.pop()
         return [*appended, takes]
     last = 5 if epoch else 4 if anchor else 3 if appended[2] else 2 if link else 1 if swarm else 0
-    return appended if appended[5] else appended[:last]
+    return appended if appended[6] else appended[:6 if appended[5] else last]
 
 
 def encode(record):

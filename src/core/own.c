@@ -227,7 +227,7 @@ void own_compose(struct core *core)
 #define BYTES_BITS      (2U + 2U + TOKEN_BYTES) /* capabilities, hash chain anchor */
 #define BYTES_EPOCH     5U
 #define BYTES_CHECK     6U /* includes a preceding epoch of 0 */
-#define BYTES_INVENTORY 7U /* includes a preceding epoch and check of 0 */
+#define BYTES_INVENTORY 9U /* includes preceding zeros, and a longer header of the record */
 #define BYTES_LATER     (1 + BYTES_LINK + BYTES_BITS + BYTES_EPOCH + BYTES_CHECK + BYTES_EXCEPTION)
 #define BYTES_NO_TAKES  6U /* an empty array, preceding zeros, a longer header of the record */
 #define BYTES_TAKE      5U

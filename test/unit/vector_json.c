@@ -94,6 +94,8 @@ static void read_vip(const json_t *json, struct record_vip *ret)
         .drained = byte_of(json, "drained"),
         .kept = (uint16_t)vector_json_small(json, "kept"),
         .assigned = (uint8_t)vector_json_small(json, "assigned"),
+        .service = (uint32_t)json_integer_value(json_object_get(json, "service")),
+        .waiting_since = (uint32_t)json_integer_value(json_object_get(json, "waiting_since")),
         .take = (uint32_t)json_integer_value(json_object_get(json, "take")),
     };
 }
@@ -137,6 +139,7 @@ void vector_json_read_record(const json_t *json, struct record *ret)
     ret->understands = byte_of(json, "understands");
     ret->epoch = (uint32_t)json_integer_value(json_object_get(json, "epoch"));
     ret->failed_check = (uint32_t)json_integer_value(json_object_get(json, "failed_check"));
+    ret->inventory = (uint32_t)json_integer_value(json_object_get(json, "inventory"));
     ret->has_takes = json_object_get(json, "has_takes") != NULL;
     if (json_object_get(json, "anchor") != NULL)
         vector_json_bytes(json_object_get(json, "anchor"), ret->anchor, TOKEN_BYTES);
@@ -238,6 +241,10 @@ static json_t *write_vip(const struct record_vip *vip)
         (void)json_object_set_new(ret, "kept", json_integer(vip->kept));
     if (vip->assigned != ASSIGNED_UNKNOWN)
         (void)json_object_set_new(ret, "assigned", json_integer(vip->assigned));
+    if (vip->service != ID_NONE)
+        (void)json_object_set_new(ret, "service", json_integer(vip->service));
+    if (vip->waiting_since != 0)
+        (void)json_object_set_new(ret, "waiting_since", json_integer(vip->waiting_since));
     if (vip->take != 0)
         (void)json_object_set_new(ret, "take", json_integer(vip->take));
     return ret;
@@ -279,7 +286,8 @@ static json_t *write_record(const struct record *record)
     static const uint8_t none[TOKEN_BYTES];
     bool has_anchor = memcmp(record->anchor, none, sizeof(none)) != 0;
     return json_pack(
-        "{s:o, s:o, s:o, s:i, s:i, s:o, s:i, s:o, s:o, s:o*, s:o*, s:o*, s:o*, s:o*, s:o*, s:o*}",
+        "{s:o, s:o, s:o, s:i, s:i, s:o, s:i, s:o, s:o, s:o*, s:o*, s:o*, s:o*, s:o*, s:o*, s:o*, "
+        "s:o*}",
         "node", id(record->node), "incarnation", number(record->incarnation), "seq",
         number(record->seq), "interval_ms", (int)record->interval_ms, "next_ms",
         (int)record->next_ms, "config", id(record->config), "flags", record->flags, "unheard",
@@ -287,7 +295,8 @@ static json_t *write_record(const struct record *record)
         link->vip == ID_NONE ? NULL : write_link(link), "understands", understands, "anchor",
         has_anchor ? vector_json_hex(record->anchor, TOKEN_BYTES) : NULL, "epoch",
         record->epoch == 0 ? NULL : json_integer(record->epoch), "failed_check",
-        record->failed_check == ID_NONE ? NULL : json_integer(record->failed_check), "has_takes",
+        record->failed_check == ID_NONE ? NULL : json_integer(record->failed_check), "inventory",
+        record->inventory == 0 ? NULL : json_integer(record->inventory), "has_takes",
         record->has_takes ? json_integer(1) : NULL);
 }
 

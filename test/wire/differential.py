@@ -117,7 +117,9 @@ class Draw:
             record["has_takes"] = 1
             for vip in record["vips"]:
                 vip.update({"take": self.number(1, records.ID_MAX)} if self.chance(50) else {})
-        for key in ("failed_check", "epoch", "anchor", "understands", "link", "swarm"):
+        if self.chance(20):
+            record["inventory"] = self.number(1, records.ID_MAX)
+        for key in ("inventory", "failed_check", "epoch", "anchor", "understands", "link", "swarm"):
             # Only many VIPs can fill it, and to encode takes time.
             if len(record["vips"]) > 16 and len(records.encode(record)) > items.RECORD_BYTES_MAX:
                 record.pop(key, None)  # there is no room for it [SPEC F6]
@@ -139,10 +141,9 @@ class Draw:
     def vip(self, ranges, at):
         vip = {key: self.number(*ranges[key]) for key, _, _ in records.VIP_NUMBERS}
         del vip["conduct"]
-        if self.chance(30):
-            vip["kept"] = self.number(1, records.KEPT_MAX)
-        if self.chance(30):
-            vip["assigned"] = self.number(1, records.ASSIGNED_MAX)
+        for key, most in records.VIP_APPENDED[:4 if at < 3 else 2]:  # or 32 VIPs would not fit
+            if self.chance(30):
+                vip[key] = self.number(1, most)
         return {**vip, "vip": 32 * self.rng.randint(1, 2**26) + at,
                 "state": self.rng.randrange(5), "ready": self.rng.randrange(3),
                 "mode": self.rng.randrange(2), "unhealthy": self.rng.randrange(2),
@@ -335,6 +336,7 @@ class Draw:
                 self._own.pop("understands", None)  # nor for an anchor
                 self._own.pop("epoch", None)
                 self._own.pop("failed_check", None)
+                self._own.pop("inventory", None)
             for key in ("link", "swarm"):  # the longer seq takes their room [SPEC F6]
                 if len(records.encode(self._own)) > items.RECORD_BYTES_MAX:
                     self._own.pop(key, None)

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "ipc/connections.h"
+#include "wire/parcel.h"
 
 /* A request is repeated at first quickly, and then ever more slowly: in a partial partition a peer
  * is heard through relays, but parcels do not reach it. */
@@ -18,11 +19,6 @@
 #define OFFSET_TOTAL   13
 #define HEADER_BYTES   17U
 #define BODY_MAX       (IPC_PARCEL_MAX - HEADER_BYTES)
-
-enum message_type {
-    MESSAGE_FETCH = 7,
-    MESSAGE_INVENTORY,
-};
 
 struct message {
     uint8_t type;
@@ -103,9 +99,9 @@ struct mono inventories_follow(struct inventories *all, uint8_t peer, uint32_t v
         return MONO_NEVER;
     }
     if (mono_reached(now, from->next)) {
-        send_message(
-            all, peer,
-            &(struct message){.type = MESSAGE_FETCH, .version = version, .offset = from->length});
+        send_message(all, peer,
+                     &(struct message){
+                         .type = WIRE_PARCEL_FETCH, .version = version, .offset = from->length});
         from->wait_ns = from->wait_ns == 0 ? WAIT_FIRST_NS : 2 * from->wait_ns;
         from->wait_ns = from->wait_ns < WAIT_MAX_NS ? from->wait_ns : WAIT_MAX_NS;
         from->next = mono_add(now, from->wait_ns);
@@ -123,7 +119,7 @@ static void take_fetch(const struct inventories *all, uint8_t peer, const struct
     }
     const uint32_t rest = own->length - fetch->offset;
     send_message(all, peer,
-                 &(struct message){.type = MESSAGE_INVENTORY,
+                 &(struct message){.type = WIRE_PARCEL_INVENTORY,
                                    .version = own->version,
                                    .offset = fetch->offset,
                                    .total = own->length,
@@ -168,7 +164,7 @@ bool inventories_receive(struct inventories *all, uint8_t peer, const uint8_t *m
                          size_t length)
 {
     if (length < HEADER_BYTES || length > IPC_PARCEL_MAX ||
-        (message[0] != MESSAGE_FETCH && message[0] != MESSAGE_INVENTORY)) {
+        (message[0] != WIRE_PARCEL_FETCH && message[0] != WIRE_PARCEL_INVENTORY)) {
         return false;
     }
     const struct message decoded = {.type = message[0],
@@ -177,7 +173,7 @@ bool inventories_receive(struct inventories *all, uint8_t peer, const uint8_t *m
                                     .total = get32(message + OFFSET_TOTAL),
                                     .body = message + HEADER_BYTES,
                                     .length = (uint32_t)length - HEADER_BYTES};
-    if (decoded.type == MESSAGE_FETCH) {
+    if (decoded.type == WIRE_PARCEL_FETCH) {
         take_fetch(all, peer, &decoded);
     } else {
         take_chunk(all, peer, &decoded);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * parcel: a datagram that carries opaque bytes between the conns processes of two nodes [SPEC C1].
+ * parcel: a datagram that carries opaque bytes between two nodes [SPEC C1].
  * Parcels never reach the core, and have their own counter and replay window.
  */
 #ifndef WIRE_PARCEL_H
@@ -10,6 +10,12 @@
 
 /* The maximum size of the contents, which follow the receiver's 8-byte incarnation. */
 #define WIRE_PARCEL_MAX (DATAGRAM_MAX - DATAGRAM_HEADER - 8)
+
+/* The first byte of the contents that engines exchange. Other types are for the conns process. */
+enum wire_parcel_type {
+    WIRE_PARCEL_FETCH = 7,
+    WIRE_PARCEL_INVENTORY,
+};
 
 struct wire_parcel {
     uint8_t peer;                 /* the receiver when sealing, the sender when opening */

@@ -5,6 +5,7 @@
 #include "common/span.h"
 #include "conns/message.h"
 #include "shared/facts.h"
+#include "wire/parcel.h"
 
 #include <inttypes.h>
 #include <stdarg.h>
@@ -96,11 +97,18 @@ void decode_text_parcel(const struct decode_text *text, const struct inspect_par
         [MESSAGE_OFFER] = "offer", [MESSAGE_READY] = "ready",           [MESSAGE_CHUNK] = "chunk",
         [MESSAGE_ACK] = "ack",     [MESSAGE_FORWARDING] = "forwarding", [MESSAGE_DONE] = "done",
     };
+    const uint8_t type = parcel->contents.length > 0 ? parcel->contents.bytes[0] : 0;
     struct ipc_keep_parcel copy;
     struct message message;
 
     decode_text_line(text, "parcel", "for incarnation %016" PRIx64 ", %zu bytes",
                      parcel->receiver_incarnation, parcel->contents.length);
+    if (parcel->contents.length >= MESSAGE_HEADER &&
+        (type == WIRE_PARCEL_FETCH || type == WIRE_PARCEL_INVENTORY)) {
+        decode_text_line(text, type == WIRE_PARCEL_FETCH ? "fetch" : "inventory",
+                         "body of %zu bytes", parcel->contents.length - MESSAGE_HEADER);
+        return;
+    }
     if (!read_message(parcel->contents, &copy, &message)) {
         decode_text_line(text, "ignored", "unknown message type (SPEC C2)");
         return;
@@ -167,6 +175,11 @@ static void print_vip(const struct decode_text *text, const struct record_vip *v
                      node_name(text, vip->elects).text, node_name(text, vip->released_to).text,
                      kept, is_assigned ? ", assignment " : "",
                      is_assigned ? assigned_name((enum assigned)vip->assigned) : "");
+    if (vip->service != ID_NONE && vip->waiting_since == 0)
+        decode_text_line(text, "", "  service %08" PRIx32 " has the address", vip->service);
+    else if (vip->service != ID_NONE)
+        decode_text_line(text, "", "  service %08" PRIx32 " waits since %" PRIu32, vip->service,
+                         vip->waiting_since);
 }
 
 static void print_unheard(const struct decode_text *text, const struct record_unheard *unheard)
@@ -250,6 +263,8 @@ static void print_record(const struct decode_text *text, const struct message_re
         decode_text_line(text, "", "epoch %" PRIu32, record->epoch);
     if (record->failed_check != ID_NONE)
         decode_text_line(text, "", "failed check %08" PRIx32, record->failed_check);
+    if (record->inventory != 0)
+        decode_text_line(text, "", "inventory %08" PRIx32, record->inventory);
     for (uint8_t i = 0; i < record->vip_count; i++) {
         const uint32_t take = record->vips[i].take;
 

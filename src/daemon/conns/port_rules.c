@@ -1,26 +1,21 @@
 // SPDX-License-Identifier: MIT
 #include "port_rules.h"
 
+#include "statement.h"
+
 #include "common/name.h"
 #include "common/span.h"
-#include "nftables/expression.h"
 #include "nftables/transaction.h"
 
 #include <endian.h>
 #include <errno.h>
 #include <linux/if_ether.h>
-#include <linux/netfilter/nf_conntrack_common.h>
-#include <linux/netfilter/nf_conntrack_tuple_common.h>
 #include <linux/netfilter/nfnetlink.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
 
 #define GUARD_PREFIX "vipgossip-guard-"
-
-/* The tag is a packet's priority, which means nothing on the way to a container or a socket.
- * Other programs use all bits of the packet mark. */
-#define TAG 0x71127112U
 
 #define NAT_PRIORITY        (-110) /* before Docker's DNAT */
 #define MASQUERADE_PRIORITY 90
@@ -33,173 +28,13 @@
 
 #define HOOK(number, priority) (&(struct transaction_hook){number, priority, NULL})
 
-#define EACH_CLOSED(vip, rules)                            \
-    for (unsigned vip = 0; (vip) < CONF_VIPS_MAX; (vip)++) \
-        if (((rules)->closed >> (vip)&1) != 0)
-
-/* --- statements --- */
-
-/* Where a rule takes an address from. */
-enum side {
-    SIDE_SOURCE,
-    SIDE_DESTINATION,
-    SIDE_ORIGINAL, /* the destination before NAT */
-};
-
-static void load_conntrack(struct nftnl_rule *rule, uint32_t key)
-{
-    struct nftnl_expr *one = expression_add(rule, "ct");
-
-    nftnl_expr_set_u32(one, NFTNL_EXPR_CT_KEY, key);
-    nftnl_expr_set_u32(one, NFTNL_EXPR_CT_DREG, NFT_REG_1);
-    if (key != NFT_CT_STATUS && key != NFT_CT_DIRECTION)
-        nftnl_expr_set_u8(one, NFTNL_EXPR_CT_DIR, IP_CT_DIR_ORIGINAL);
-}
-
-static void match_direction(struct nftnl_rule *rule, uint8_t direction)
-{
-    load_conntrack(rule, NFT_CT_DIRECTION);
-    expression_compare(rule, NFT_CMP_EQ, &direction, sizeof(direction));
-}
-
-static void match_translated(struct nftnl_rule *rule)
-{
-    const uint32_t zero = 0;
-
-    load_conntrack(rule, NFT_CT_STATUS);
-    expression_mask(rule, NFT_REG_1, IPS_DST_NAT);
-    expression_compare(rule, NFT_CMP_NEQ, &zero, sizeof(zero));
-    match_direction(rule, IP_CT_DIR_ORIGINAL);
-}
-
-static uint8_t nfproto_of(const struct conf_address *address)
-{
-    return address->family == AF_INET ? NFPROTO_IPV4 : NFPROTO_IPV6;
-}
-
-static struct field field_of(enum side side, const struct conf_address *address)
-{
-    if (address->family == AF_INET)
-        return FIELD_NETWORK(side == SIDE_SOURCE ? 12 : 16, 4);
-    return FIELD_NETWORK(side == SIDE_SOURCE ? 8 : 24, 16);
-}
-
-static void match_family(struct nftnl_rule *rule, const struct conf_address *address)
-{
-    const uint8_t family = nfproto_of(address);
-
-    expression_load_meta(rule, NFT_META_NFPROTO);
-    expression_compare(rule, NFT_CMP_EQ, &family, sizeof(family));
-}
-
-static void compare_address(struct nftnl_rule *rule, enum side side, uint32_t operation,
-                            const struct conf_address *address)
-{
-    if (side == SIDE_ORIGINAL)
-        load_conntrack(rule, address->family == AF_INET ? NFT_CT_DST_IP : NFT_CT_DST_IP6);
-    else
-        expression_load(rule, field_of(side, address), NFT_REG_1);
-    expression_compare(rule, operation, address->bytes, (uint32_t)flow_bytes(address->family));
-}
-
-static void match_address(struct nftnl_rule *rule, enum side side,
-                          const struct conf_address *address)
-{
-    match_family(rule, address);
-    compare_address(rule, side, NFT_CMP_EQ, address);
-}
-
-struct range {
-    struct conf_address first; /* family 0: the range is empty */
-    struct conf_address last;
-};
-
-static void match_range(struct nftnl_rule *rule, enum side side, const struct range *range)
-{
-    match_family(rule, &range->first);
-    compare_address(rule, side, NFT_CMP_GTE, &range->first);
-    compare_address(rule, side, NFT_CMP_LTE, &range->last);
-}
-
-static void match_port(struct nftnl_rule *rule, enum side side, uint16_t port)
-{
-    const uint16_t value = htons(port);
-
-    if (side == SIDE_ORIGINAL)
-        load_conntrack(rule, NFT_CT_PROTO_DST);
-    else
-        expression_load(rule, FIELD_TRANSPORT(2, 2), NFT_REG_1);
-    expression_compare(rule, NFT_CMP_EQ, &value, sizeof(value));
-}
-
-static void match_name(struct nftnl_rule *rule, uint32_t key, uint32_t operation,
-                       const char name[static 16])
-{
-    expression_load_meta(rule, key);
-    expression_compare(rule, operation, name, 16);
-}
-
-static void match_tag(struct nftnl_rule *rule, uint32_t operation)
-{
-    const uint32_t tag = TAG;
-
-    expression_load_meta(rule, NFT_META_PRIORITY);
-    expression_compare(rule, operation, &tag, sizeof(tag));
-}
-
-static void tag_and_accept(struct nftnl_rule *rule)
-{
-    const uint32_t tag = TAG;
-    struct nftnl_expr *one;
-
-    expression_load_value(rule, &tag, sizeof(tag));
-    one = expression_add(rule, "meta");
-    nftnl_expr_set_u32(one, NFTNL_EXPR_META_KEY, NFT_META_PRIORITY);
-    nftnl_expr_set_u32(one, NFTNL_EXPR_META_SREG, NFT_REG_1);
-    expression_decide(rule, NF_ACCEPT, NULL);
-}
-
-/* Matches the first of every `count` packets. */
-static void match_turn(struct nftnl_rule *rule, uint32_t count)
-{
-    const uint32_t zero = 0;
-    struct nftnl_expr *one = expression_add(rule, "numgen");
-
-    nftnl_expr_set_u32(one, NFTNL_EXPR_NG_DREG, NFT_REG_1);
-    nftnl_expr_set_u32(one, NFTNL_EXPR_NG_TYPE, NFT_NG_INCREMENTAL);
-    nftnl_expr_set_u32(one, NFTNL_EXPR_NG_MODULUS, count);
-    expression_compare(rule, NFT_CMP_EQ, &zero, sizeof(zero));
-}
-
-/* Changes the destination. Without `address` that is the address of the incoming interface. */
-static void translate(struct nftnl_rule *rule, const struct conf_address *address, uint16_t port)
-{
-    const uint16_t value = htons(port);
-    struct nftnl_expr *one = expression_add(rule, "immediate");
-
-    nftnl_expr_set_u32(one, NFTNL_EXPR_IMM_DREG, NFT_REG_2);
-    nftnl_expr_set(one, NFTNL_EXPR_IMM_DATA, &value, sizeof(value));
-    if (address == NULL) {
-        nftnl_expr_set_u32(expression_add(rule, "redir"), NFTNL_EXPR_REDIR_REG_PROTO_MIN,
-                           NFT_REG_2);
-        return;
-    }
-    expression_load_value(rule, address->bytes, (uint32_t)flow_bytes(address->family));
-    one = expression_add(rule, "nat");
-    nftnl_expr_set_u32(one, NFTNL_EXPR_NAT_TYPE, NFT_NAT_DNAT);
-    nftnl_expr_set_u32(one, NFTNL_EXPR_NAT_FAMILY, nfproto_of(address));
-    nftnl_expr_set_u32(one, NFTNL_EXPR_NAT_REG_ADDR_MIN, NFT_REG_1);
-    nftnl_expr_set_u32(one, NFTNL_EXPR_NAT_REG_PROTO_MIN, NFT_REG_2);
-}
-
 /* --- the filter that the mapping and the guard share --- */
 
 static struct range closed_range(const struct port_rules *rules, uint8_t family)
 {
     struct range ret = {{0}, {0}};
 
-    EACH_CLOSED(vip, rules)
-    {
+    EACH_BIT (vip, rules->closed) {
         const struct conf_address *address = &rules->mappings[vip].address;
 
         if (address->family != family)
@@ -241,19 +76,19 @@ static void write_filter(struct transaction *work, const struct port_rules *rule
     for (uint32_t hook = NF_INET_LOCAL_IN; hook <= NF_INET_LOCAL_OUT; hook++)
         transaction_add_chain(work, hooks[hook], HOOK(hook, priority));
     rule = transaction_add_rule(work, "closed");
-    match_direction(rule, IP_CT_DIR_REPLY);
+    statement_match_direction(rule, IP_CT_DIR_REPLY);
     expression_decide(rule, NF_ACCEPT, NULL);
     for (unsigned i = 0; i < 2; i++) {
         if (ranges[i].first.family == 0)
             continue;
         for (uint32_t hook = NF_INET_LOCAL_IN; hook <= NF_INET_LOCAL_OUT; hook++) {
             rule = transaction_add_rule(work, hooks[hook]);
-            match_translated(rule);
-            match_range(rule, SIDE_ORIGINAL, &ranges[i]);
+            statement_match_translated(rule);
+            statement_match_range(rule, SIDE_ORIGINAL, &ranges[i]);
             expression_decide(rule, NFT_GOTO, "closed");
         }
         rule = transaction_add_rule(work, "input");
-        match_range(rule, SIDE_DESTINATION, &ranges[i]);
+        statement_match_range(rule, SIDE_DESTINATION, &ranges[i]);
         expression_decide(rule, NFT_GOTO, "closed");
 
         rule = transaction_add_rule(work, "closed");
@@ -268,7 +103,7 @@ static void write_selection(struct transaction *work, enum side side, const stru
 {
     struct nftnl_rule *rule = transaction_add_rule(work, "closed");
 
-    match_address(rule, side, &mapping->address);
+    statement_match_address(rule, side, &mapping->address);
     expression_decide(rule, NFT_GOTO, chain);
 }
 
@@ -294,18 +129,18 @@ static void write_turns(struct transaction *work, const struct mapping *mapping,
         if (replica->is_stopping)
             continue;
         rule = transaction_add_rule(work, is_via ? "via" : "map");
-        match_address(rule, SIDE_DESTINATION, &mapping->address);
+        statement_match_address(rule, SIDE_DESTINATION, &mapping->address);
         expression_match_protocol(rule, (uint8_t)port->protocol);
-        match_port(rule, SIDE_DESTINATION, port->port);
+        statement_match_port(rule, SIDE_DESTINATION, port->port);
         if (left > 1)
-            match_turn(rule, left);
+            statement_match_turn(rule, left);
         left--;
         if (is_via && host_port != 0)
-            translate(rule, NULL, host_port);
+            statement_translate(rule, NULL, host_port);
         else if (is_direct(mapping, replica))
-            translate(rule, &replica->address, port->target);
+            statement_translate(rule, &replica->address, port->target);
         else
-            translate(rule, &mapping->host, host_port);
+            statement_translate(rule, &mapping->host, host_port);
     }
 }
 
@@ -318,9 +153,9 @@ static void write_masquerade(struct transaction *work, const struct conf_address
         network.first.bytes[bit / 8] &= (uint8_t) ~(0x80U >> bit % 8);
         network.last.bytes[bit / 8] |= (uint8_t)(0x80U >> bit % 8);
     }
-    match_tag(rule, NFT_CMP_EQ);
-    match_range(rule, SIDE_SOURCE, &network);
-    compare_address(rule, SIDE_DESTINATION, NFT_CMP_EQ, replica);
+    statement_match_tag(rule, NFT_CMP_EQ);
+    statement_match_range(rule, SIDE_SOURCE, &network);
+    statement_compare_address(rule, SIDE_DESTINATION, NFT_CMP_EQ, replica);
     (void)expression_add(rule, "masq");
 }
 
@@ -330,7 +165,7 @@ static struct nftnl_rule *add_port_rule(struct transaction *work, const char *ch
     struct nftnl_rule *rule = transaction_add_rule(work, chain);
 
     expression_match_protocol(rule, (uint8_t)port->protocol);
-    match_port(rule, SIDE_ORIGINAL, port->port);
+    statement_match_port(rule, SIDE_ORIGINAL, port->port);
     return rule;
 }
 
@@ -345,14 +180,14 @@ static void write_check(struct transaction *work, const struct mapping *mapping,
 
             if (is_direct(mapping, replica)) {
                 rule = add_port_rule(work, chain, &mapping->ports[index]);
-                match_address(rule, SIDE_DESTINATION, &replica->address);
-                tag_and_accept(rule);
+                statement_match_address(rule, SIDE_DESTINATION, &replica->address);
+                statement_tag_and_accept(rule);
             }
             if (replica->host_ports[index] != 0) {
                 rule = add_port_rule(work, chain, &mapping->ports[index]);
-                match_port(rule, SIDE_DESTINATION, replica->host_ports[index]);
+                statement_match_port(rule, SIDE_DESTINATION, replica->host_ports[index]);
                 expression_match_local(rule, NFT_CMP_EQ, 0);
-                tag_and_accept(rule);
+                statement_tag_and_accept(rule);
             }
         }
     }
@@ -366,14 +201,14 @@ static void write_nat(struct transaction *work, const struct mapping *mapping)
     struct nftnl_rule *rule = transaction_add_rule(work, "nat_in");
 
     /* The address's own interface may be a bridge too. */
-    match_address(rule, SIDE_DESTINATION, &mapping->address);
-    match_name(rule, NFT_META_IIFKIND, NFT_CMP_EQ, bridge);
+    statement_match_address(rule, SIDE_DESTINATION, &mapping->address);
+    statement_match_name(rule, NFT_META_IIFKIND, NFT_CMP_EQ, bridge);
     expression_match_local(rule, NFT_CMP_EQ, 0);
     expression_match_local(rule, NFT_CMP_NEQ, NFTA_FIB_F_IIF);
     expression_decide(rule, NFT_GOTO, "via");
     for (unsigned i = 0; i < 2; i++) {
         rule = transaction_add_rule(work, hooks[i]);
-        match_address(rule, SIDE_DESTINATION, &mapping->address);
+        statement_match_address(rule, SIDE_DESTINATION, &mapping->address);
         expression_match_local(rule, NFT_CMP_EQ, 0);
         expression_decide(rule, NFT_GOTO, "map");
     }
@@ -396,16 +231,15 @@ static void write_mapping(struct transaction *work, const struct port_rules *rul
     transaction_add_chain(work, "map", NULL);
     transaction_add_chain(work, "via", NULL);
     write_filter(work, rules, CHECK_PRIORITY);
-    EACH_CLOSED(vip, rules)
-    {
+    EACH_BIT (vip, rules->closed) {
         (void)snprintf(chains[vip], sizeof(chains[vip]), "check-%u", vip);
         write_nat(work, &rules->mappings[vip]);
         write_check(work, &rules->mappings[vip], chains[vip]);
         write_selection(work, SIDE_ORIGINAL, &rules->mappings[vip], chains[vip]);
     }
     /* Packets that conntrack does not follow. */
-    EACH_CLOSED(vip, rules)
-    write_selection(work, SIDE_DESTINATION, &rules->mappings[vip], "refuse");
+    EACH_BIT (vip, rules->closed)
+        write_selection(work, SIDE_DESTINATION, &rules->mappings[vip], "refuse");
 }
 
 /* --- the binding and the guard --- */
@@ -416,18 +250,17 @@ static void write_binding(struct transaction *work, const struct port_rules *rul
 
     transaction_add_chain(work, "postrouting", HOOK(BRIDGE_POSTROUTING, 0));
     rule = transaction_add_rule(work, "postrouting");
-    match_tag(rule, NFT_CMP_NEQ);
+    statement_match_tag(rule, NFT_CMP_NEQ);
     expression_decide(rule, NF_ACCEPT, NULL);
-    EACH_CLOSED(vip, rules)
-    {
+    EACH_BIT (vip, rules->closed) {
         for (unsigned i = 0; i < rules->mappings[vip].replica_count; i++) {
             const struct replica *replica = &rules->mappings[vip].replicas[i];
 
             rule = transaction_add_rule(work, "postrouting");
             expression_match_ethertype(rule,
                                        replica->address.family == AF_INET ? ETH_P_IP : ETH_P_IPV6);
-            compare_address(rule, SIDE_DESTINATION, NFT_CMP_EQ, &replica->address);
-            match_name(rule, NFT_META_OIFNAME, NFT_CMP_NEQ, replica->veth);
+            statement_compare_address(rule, SIDE_DESTINATION, NFT_CMP_EQ, &replica->address);
+            statement_match_name(rule, NFT_META_OIFNAME, NFT_CMP_NEQ, replica->veth);
             expression_decide(rule, NF_DROP, NULL);
         }
     }
@@ -443,8 +276,9 @@ static void write_udp_guard(struct transaction *work, const struct mapping *mapp
         if (!is_direct(mapping, &mapping->replicas[i]))
             continue;
         rule = transaction_add_rule(work, "closed");
-        match_address(rule, SIDE_ORIGINAL, &mapping->address);
-        compare_address(rule, SIDE_DESTINATION, NFT_CMP_EQ, &mapping->replicas[i].address);
+        statement_match_address(rule, SIDE_ORIGINAL, &mapping->address);
+        statement_compare_address(rule, SIDE_DESTINATION, NFT_CMP_EQ,
+                                  &mapping->replicas[i].address);
         expression_match_protocol(rule, IPPROTO_UDP);
         expression_decide(rule, NFT_GOTO, "refuse");
     }
@@ -457,10 +291,10 @@ static void write_guard(struct transaction *work, const struct port_rules *rules
 
     write_filter(work, rules, GUARD_PRIORITY);
     rule = transaction_add_rule(work, "closed");
-    match_tag(rule, NFT_CMP_EQ);
+    statement_match_tag(rule, NFT_CMP_EQ);
     expression_decide(rule, NF_ACCEPT, NULL);
-    EACH_CLOSED(vip, rules)
-    write_udp_guard(work, &rules->mappings[vip]);
+    EACH_BIT (vip, rules->closed)
+        write_udp_guard(work, &rules->mappings[vip]);
     if (life_s != 0) {
         rule = transaction_add_rule(work, "closed");
         expression_load_meta(rule, NFT_META_TIME_NS);
@@ -468,8 +302,7 @@ static void write_guard(struct transaction *work, const struct port_rules *rules
         expression_compare(rule, NFT_CMP_GT, &end_ns, sizeof(end_ns));
         expression_decide(rule, NF_ACCEPT, NULL);
     }
-    EACH_CLOSED(vip, rules)
-    {
+    EACH_BIT (vip, rules->closed) {
         write_selection(work, SIDE_ORIGINAL, &rules->mappings[vip], "refuse");
         write_selection(work, SIDE_DESTINATION, &rules->mappings[vip], "refuse");
     }

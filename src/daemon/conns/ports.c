@@ -31,18 +31,14 @@
 
 static const struct conf_address *pool_address(const struct conf *conf, unsigned vip)
 {
-    const struct conf_vip *section = &conf->vips[vip];
-
-    if (vip >= conf->vip_count || section->pool == 0 || section->address_count == 0)
-        return NULL;
-    return &conf->addresses[section->address_first];
+    return &conf->addresses[conf->vips[vip].address_first];
 }
 
-/* Returns the pool VIP that has the address, or CONF_VIPS_MAX. */
-static unsigned find_vip(const struct conf *conf, const struct conf_address *address)
+/* Returns the one of `vips` that has the address, or CONF_VIPS_MAX. */
+static unsigned find_vip(const struct conf *conf, uint32_t vips, const struct conf_address *address)
 {
-    for (unsigned vip = 0; vip < conf->vip_count; vip++)
-        if (pool_address(conf, vip) != NULL && conf_address_equal(pool_address(conf, vip), address))
+    EACH_BIT (vip, vips)
+        if (conf_address_equal(pool_address(conf, vip), address))
             return vip;
     return CONF_VIPS_MAX;
 }
@@ -58,9 +54,9 @@ static bool is_outdated(void *arg, const struct tracked *entry)
 {
     const struct sweep *sweep = arg;
     const struct ports *ports = sweep->ports;
-    const unsigned vip = find_vip(ports->conf, &entry->address);
+    const unsigned vip = find_vip(ports->conf, ports->unswept, &entry->address);
 
-    return vip < CONF_VIPS_MAX && (ports->unswept & BIT(vip)) != 0 &&
+    return vip < CONF_VIPS_MAX &&
            mapping_outdates(&ports->rules.mappings[vip], entry, (sweep->local & BIT(vip)) != 0);
 }
 
@@ -72,9 +68,8 @@ static void sweep_conntrack(struct ports *ports)
 
     if (ports->unswept == 0)
         return;
-    for (unsigned vip = 0; vip < CONF_VIPS_MAX; vip++)
-        if ((ports->unswept & BIT(vip)) != 0 &&
-            routing_is_local(&ports->kernel->route, pool_address(ports->conf, vip)))
+    EACH_BIT (vip, ports->unswept)
+        if (routing_is_local(&ports->kernel->route, pool_address(ports->conf, vip)))
             sweep.local |= BIT(vip);
     listing_forget(&ports->kernel->netfilter, is_outdated, &sweep);
     ports->unswept = 0;
@@ -118,8 +113,8 @@ static uint32_t udp_vips(const struct ports *ports)
 {
     uint32_t ret = 0;
 
-    for (unsigned vip = 0; vip < CONF_VIPS_MAX; vip++)
-        if ((ports->rules.closed & BIT(vip)) != 0 && mapping_has_udp(&ports->rules.mappings[vip]))
+    EACH_BIT (vip, ports->rules.closed)
+        if (mapping_has_udp(&ports->rules.mappings[vip]))
             ret |= BIT(vip);
     return ret;
 }
@@ -156,9 +151,9 @@ static void note_route(struct ports *ports, struct nlmsghdr *message)
     address.family = ((const struct rtmsg *)nlmsg_data(message))->rtm_family;
     (void)netlink_get(nlmsg_find_attr(message, sizeof(struct rtmsg), RTA_DST), address.bytes,
                       flow_bytes(address.family));
-    vip = find_vip(ports->conf, &address);
+    vip = find_vip(ports->conf, udp_vips(ports), &address);
     if (vip < CONF_VIPS_MAX)
-        ports->unswept |= udp_vips(ports) & BIT(vip);
+        ports->unswept |= BIT(vip);
 }
 
 /* Passes each notification to `note`, or NULL if some were lost. */
@@ -190,11 +185,9 @@ static uint32_t guard_life_s(const struct ports *ports)
 {
     uint32_t longest_s = 0;
 
-    for (unsigned vip = 0; vip < CONF_VIPS_MAX; vip++) {
+    EACH_BIT (vip, ports->rules.closed) {
         const uint32_t lease_s = ports->conf->vips[vip].kernel_lease_s;
 
-        if ((ports->rules.closed & BIT(vip)) == 0)
-            continue;
         if (lease_s == 0)
             return 0;
         longest_s = lease_s > longest_s ? lease_s : longest_s;
@@ -235,9 +228,8 @@ static int reopen(struct ports *ports, uint32_t vips)
     vips &= ports->rules.closed;
     if (vips == 0)
         return 0;
-    for (unsigned vip = 0; vip < CONF_VIPS_MAX; vip++)
-        if ((vips & BIT(vip)) != 0)
-            ports->rules.mappings[vip].replica_count = 0;
+    EACH_BIT (vip, vips)
+        ports->rules.mappings[vip].replica_count = 0;
     (void)port_rules_write_mapping(&ports->rules);
     ports->unswept |= vips;
     sweep_conntrack(ports);
@@ -274,7 +266,7 @@ static int close_address(struct ports *ports, unsigned vip, const struct ipc_map
 static void apply(struct ports *ports, const struct ipc_mapping *wanted)
 {
     struct ipc_mapping_result reply = {.type = IPC_PORTS_RESULT, .serial = wanted->serial};
-    const unsigned vip = find_vip(ports->conf, &wanted->address);
+    const unsigned vip = find_vip(ports->conf, conf_pool_vips(ports->conf), &wanted->address);
     const char *refusal = NULL;
     int result = 0;
 
@@ -326,8 +318,7 @@ int ports_open(struct ports *ports)
     port_rules_init(&ports->rules, &ports->kernel->netfilter, ports->conf->cluster);
     /* The keeper has already removed the addresses of the earlier run. */
     if (port_rules_find_guard(&ports->kernel->netfilter, ports->rules.guard_name)) {
-        for (unsigned vip = 0; vip < CONF_VIPS_MAX; vip++)
-            ports->unswept |= pool_address(ports->conf, vip) != NULL ? BIT(vip) : 0;
+        ports->unswept = conf_pool_vips(ports->conf);
         sweep_conntrack(ports);
         (void)write_guard(ports);
     }
@@ -365,8 +356,8 @@ void ports_reconfigure(struct ports *ports, const struct conf *next)
 {
     uint32_t gone = 0;
 
-    for (unsigned vip = 0; vip < CONF_VIPS_MAX; vip++)
-        if (find_vip(next, &ports->rules.mappings[vip].address) != vip)
+    EACH_BIT (vip, ports->rules.closed)
+        if (find_vip(next, conf_pool_vips(next), &ports->rules.mappings[vip].address) != vip)
             gone |= BIT(vip);
     (void)reopen(ports, gone);
     ports->rules.closed &= ~gone;
@@ -378,11 +369,9 @@ void ports_close(struct ports *ports)
 {
     uint32_t gone = 0;
 
-    for (unsigned vip = 0; vip < CONF_VIPS_MAX; vip++) {
+    EACH_BIT (vip, ports->rules.closed) {
         struct parking parking;
 
-        if ((ports->rules.closed & BIT(vip)) == 0)
-            continue;
         ports->rules.mappings[vip].replica_count = 0;
         if (!routing_is_local(&ports->kernel->route, pool_address(ports->conf, vip)) &&
             parking_find(ports->kernel, (struct vip_ref){ports->conf, vip}, &parking) == 0)

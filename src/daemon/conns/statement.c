@@ -1,0 +1,149 @@
+// SPDX-License-Identifier: MIT
+#include "statement.h"
+
+#include "flows.h"
+
+#include <linux/netfilter/nf_conntrack_common.h>
+
+/* The tag is a packet's priority, which means nothing on the way to a container or a socket.
+ * Other programs use all bits of the packet mark. */
+#define TAG 0x71127112U
+
+static void load_conntrack(struct nftnl_rule *rule, uint32_t key)
+{
+    struct nftnl_expr *one = expression_add(rule, "ct");
+
+    nftnl_expr_set_u32(one, NFTNL_EXPR_CT_KEY, key);
+    nftnl_expr_set_u32(one, NFTNL_EXPR_CT_DREG, NFT_REG_1);
+    if (key != NFT_CT_STATUS && key != NFT_CT_DIRECTION)
+        nftnl_expr_set_u8(one, NFTNL_EXPR_CT_DIR, IP_CT_DIR_ORIGINAL);
+}
+
+void statement_match_direction(struct nftnl_rule *rule, uint8_t direction)
+{
+    load_conntrack(rule, NFT_CT_DIRECTION);
+    expression_compare(rule, NFT_CMP_EQ, &direction, sizeof(direction));
+}
+
+void statement_match_translated(struct nftnl_rule *rule)
+{
+    const uint32_t zero = 0;
+
+    load_conntrack(rule, NFT_CT_STATUS);
+    expression_mask(rule, NFT_REG_1, IPS_DST_NAT);
+    expression_compare(rule, NFT_CMP_NEQ, &zero, sizeof(zero));
+    statement_match_direction(rule, IP_CT_DIR_ORIGINAL);
+}
+
+static uint8_t nfproto_of(const struct conf_address *address)
+{
+    return address->family == AF_INET ? NFPROTO_IPV4 : NFPROTO_IPV6;
+}
+
+static struct field field_of(enum side side, const struct conf_address *address)
+{
+    if (address->family == AF_INET)
+        return FIELD_NETWORK(side == SIDE_SOURCE ? 12 : 16, 4);
+    return FIELD_NETWORK(side == SIDE_SOURCE ? 8 : 24, 16);
+}
+
+static void match_family(struct nftnl_rule *rule, const struct conf_address *address)
+{
+    const uint8_t family = nfproto_of(address);
+
+    expression_load_meta(rule, NFT_META_NFPROTO);
+    expression_compare(rule, NFT_CMP_EQ, &family, sizeof(family));
+}
+
+void statement_compare_address(struct nftnl_rule *rule, enum side side, uint32_t operation,
+                               const struct conf_address *address)
+{
+    if (side == SIDE_ORIGINAL)
+        load_conntrack(rule, address->family == AF_INET ? NFT_CT_DST_IP : NFT_CT_DST_IP6);
+    else
+        expression_load(rule, field_of(side, address), NFT_REG_1);
+    expression_compare(rule, operation, address->bytes, (uint32_t)flow_bytes(address->family));
+}
+
+void statement_match_address(struct nftnl_rule *rule, enum side side,
+                             const struct conf_address *address)
+{
+    match_family(rule, address);
+    statement_compare_address(rule, side, NFT_CMP_EQ, address);
+}
+
+void statement_match_range(struct nftnl_rule *rule, enum side side, const struct range *range)
+{
+    match_family(rule, &range->first);
+    statement_compare_address(rule, side, NFT_CMP_GTE, &range->first);
+    statement_compare_address(rule, side, NFT_CMP_LTE, &range->last);
+}
+
+void statement_match_port(struct nftnl_rule *rule, enum side side, uint16_t port)
+{
+    const uint16_t value = htons(port);
+
+    if (side == SIDE_ORIGINAL)
+        load_conntrack(rule, NFT_CT_PROTO_DST);
+    else
+        expression_load(rule, FIELD_TRANSPORT(2, 2), NFT_REG_1);
+    expression_compare(rule, NFT_CMP_EQ, &value, sizeof(value));
+}
+
+void statement_match_name(struct nftnl_rule *rule, uint32_t key, uint32_t operation,
+                          const char name[static 16])
+{
+    expression_load_meta(rule, key);
+    expression_compare(rule, operation, name, 16);
+}
+
+void statement_match_tag(struct nftnl_rule *rule, uint32_t operation)
+{
+    const uint32_t tag = TAG;
+
+    expression_load_meta(rule, NFT_META_PRIORITY);
+    expression_compare(rule, operation, &tag, sizeof(tag));
+}
+
+void statement_tag_and_accept(struct nftnl_rule *rule)
+{
+    const uint32_t tag = TAG;
+    struct nftnl_expr *one;
+
+    expression_load_value(rule, &tag, sizeof(tag));
+    one = expression_add(rule, "meta");
+    nftnl_expr_set_u32(one, NFTNL_EXPR_META_KEY, NFT_META_PRIORITY);
+    nftnl_expr_set_u32(one, NFTNL_EXPR_META_SREG, NFT_REG_1);
+    expression_decide(rule, NF_ACCEPT, NULL);
+}
+
+void statement_match_turn(struct nftnl_rule *rule, uint32_t count)
+{
+    const uint32_t zero = 0;
+    struct nftnl_expr *one = expression_add(rule, "numgen");
+
+    nftnl_expr_set_u32(one, NFTNL_EXPR_NG_DREG, NFT_REG_1);
+    nftnl_expr_set_u32(one, NFTNL_EXPR_NG_TYPE, NFT_NG_INCREMENTAL);
+    nftnl_expr_set_u32(one, NFTNL_EXPR_NG_MODULUS, count);
+    expression_compare(rule, NFT_CMP_EQ, &zero, sizeof(zero));
+}
+
+void statement_translate(struct nftnl_rule *rule, const struct conf_address *address, uint16_t port)
+{
+    const uint16_t value = htons(port);
+    struct nftnl_expr *one = expression_add(rule, "immediate");
+
+    nftnl_expr_set_u32(one, NFTNL_EXPR_IMM_DREG, NFT_REG_2);
+    nftnl_expr_set(one, NFTNL_EXPR_IMM_DATA, &value, sizeof(value));
+    if (address == NULL) {
+        nftnl_expr_set_u32(expression_add(rule, "redir"), NFTNL_EXPR_REDIR_REG_PROTO_MIN,
+                           NFT_REG_2);
+        return;
+    }
+    expression_load_value(rule, address->bytes, (uint32_t)flow_bytes(address->family));
+    one = expression_add(rule, "nat");
+    nftnl_expr_set_u32(one, NFTNL_EXPR_NAT_TYPE, NFT_NAT_DNAT);
+    nftnl_expr_set_u32(one, NFTNL_EXPR_NAT_FAMILY, nfproto_of(address));
+    nftnl_expr_set_u32(one, NFTNL_EXPR_NAT_REG_ADDR_MIN, NFT_REG_1);
+    nftnl_expr_set_u32(one, NFTNL_EXPR_NAT_REG_PROTO_MIN, NFT_REG_2);
+}

@@ -339,15 +339,30 @@ static bool rests_before(const struct core *core, struct mono deadline)
            !mono_reached(mono_add(core->now, TIMER_GAP_NS), deadline);
 }
 
-/* Fast path for a message that reports no change and only postpones a deadline. */
+/* Ends a fast path. Only leases move any deadline other than for heartbeats and silence. */
+static void finish_alone(struct core *core, bool has_votes)
+{
+    if (has_votes) {
+        candidate_finish(core);
+        core->due_rest = rest_deadline(core);
+    }
+    core->due = next_deadline(core);
+}
+
+/* Fast path for a message that reports no change. It postpones deadlines, and may need a reply. */
 static bool take_alone(struct core *core, const struct event *event)
 {
     if (event->type != EVENT_MESSAGE || !rests_before(core, core->due) ||
         !receive_bare_renewal(core, event->message)) {
         return false;
     }
+    bool replies = core->actions->send != 0;
+    if (replies) {
+        beat_finish(core, false);
+    }
     core->due_silence = suspicion_deadline(core);
-    core->due = next_deadline(core);
+    finish_alone(core,
+                 event->message->grant.vote_count > 0 || (replies && candidate_is_claimed(core)));
     return true;
 }
 
@@ -365,7 +380,7 @@ static bool beat_alone(struct core *core, const struct event *event)
     measure_lateness(core);
     conflict_step(core); /* tracks holders that have reported no MAC */
     beat_finish(core, true);
-    core->due = next_deadline(core);
+    finish_alone(core, lease_is_used(core));
     return true;
 }
 

@@ -25,8 +25,8 @@ void incarnation_take_echo(struct core *core, const struct echo *proof, uint8_t 
 void incarnation_meet_ended(struct core *core, const struct message_in *message);
 
 void receive_message(struct core *core, const struct message_in *message);
-/* Fast path for a datagram that only renews the sender's record. Returns false if a full step is
- * needed. */
+/* Fast path for a datagram that only renews the sender's record, and perhaps a lease or a
+ * round-trip sample. Returns false if a full step is needed. */
 bool receive_bare_renewal(struct core *core, const struct message_in *message);
 
 #endif

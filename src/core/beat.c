@@ -219,6 +219,7 @@ static void draw_new_relays(struct core *core)
             members_draw_relays(core, node, core->members[node].relays);
         }
     }
+    beat_compose(core);
 }
 
 static void beat(struct core *core)
@@ -273,7 +274,8 @@ static bool waits_for_beat(const struct core *core, uint8_t vip)
 {
     const struct arbiter *arbiter = &core->arbiters[vip];
     bool holds = arbiter->state == VIP_HOLDING && !mono_reached(core->now, arbiter->until);
-    return (!holds && arbiter->state != VIP_STANDBY) || lease_is_needed(core, vip) ||
+    bool lacks_lease = lease_is_needed(core, vip) && !(holds && tally_is_renewed(core, vip));
+    return (!holds && arbiter->state != VIP_STANDBY) || lacks_lease ||
            core->draft.vips[vip].released_to != ID_NONE || core->conflicts[vip].mac != MAC_NONE ||
            core->conflicts[vip].unknown != MAC_NONE;
 }
@@ -319,7 +321,6 @@ void beat_finish(struct core *core, bool beats)
     bool changed = elects_others(published, draft);
     if (due || urgent) {
         draw_new_relays(core);
-        beat_compose(core);
         pace_choose(core, urgent);
         beat(core);
     } else if (changed) {

@@ -229,6 +229,26 @@ static void take_renewal(struct core *core, const struct message_in *message)
     }
 }
 
+/* Handles the reply, the votes and the probe in a datagram from a confirmed peer. */
+static void take_exchange(struct core *core, const struct message_in *message)
+{
+    struct member *member = &core->members[message->peer];
+    if (message->reply <= core->now.ns && message->reply > member->answered.ns) {
+        member->answered.ns = message->reply;
+        /* A node that was dead may only now have read older probes, so skip those samples. */
+        if (message->reply > member->died.ns) {
+            timing_sample(member, core->now.ns - message->reply, core->config.interval_ns);
+        }
+    }
+    if (message->grant.vote_count > 0) {
+        candidate_take(core, message);
+    }
+    if (message->probe.id != 0) {
+        gossip_reply(core, message->peer, &message->probe);
+        voter_reply(core, message->peer);
+    }
+}
+
 /* Handles the responses to challenges first, because they decide which records count. */
 void receive_message(struct core *core, const struct message_in *message)
 {
@@ -268,20 +288,7 @@ void receive_message(struct core *core, const struct message_in *message)
         return;
     }
     rise(core, peer, message);
-    if (message->reply <= core->now.ns && message->reply > member->answered.ns) {
-        member->answered.ns = message->reply;
-        /* A node that was dead may only now have read older probes, so skip those samples. */
-        if (message->reply > member->died.ns) {
-            timing_sample(member, core->now.ns - message->reply, core->config.interval_ns);
-        }
-    }
-    if (message->grant.vote_count > 0) {
-        candidate_take(core, message);
-    }
-    if (message->probe.id != 0) {
-        gossip_reply(core, peer, &message->probe);
-        voter_reply(core, peer);
-    }
+    take_exchange(core, message);
 }
 
 /* May heartbeats omit an unchanged record? Every node must support that, even an unreachable one:
@@ -299,11 +306,30 @@ bool core_renews(const struct core *core)
     return true;
 }
 
-static bool is_alone(const struct message_in *message)
+/* Do the votes only extend leases that this node holds, as the voter's previous ones did? */
+static bool only_extends(const struct core *core, const struct message_in *message)
 {
-    return message->renewed != 0 && !message->ended && message->record_count == 0 &&
-           message->challenge_count == 0 && message->echo_count == 0 && message->reply == 0 &&
-           message->probe.id == 0 && message->grant.vote_count == 0;
+    const struct grant *grant = &message->grant;
+    for (uint8_t i = 0; i < grant->vote_count; i++) {
+        uint8_t vip = vip_by_id(core, grant->votes[i].vip);
+        if (vip == core->config.vip_count || core->arbiters[vip].state != VIP_HOLDING ||
+            grant->votes[i].verdict != VERDICT_GRANTED ||
+            grant->voters != core->members[message->peer].votes_in) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Is this a datagram of an idle cluster? It may repeat the last renewal (`renewed` is then 0). */
+static bool is_routine(const struct core *core, const struct message_in *message)
+{
+    const struct member *member = &core->members[message->peer];
+    return !message->ended && member->incarnation == message->incarnation &&
+           message->record_count == 0 && message->challenge_count == 0 &&
+           message->echo_count == 0 && message->probe.about_count == 0 &&
+           message->renewed != RENEWED_UNKNOWN && member->record.seq == member->seq &&
+           (message->renewed == 0 || message->renewed > member->seq) && only_extends(core, message);
 }
 
 /* Might any peer need this node to relay the records of `node`? [SPEC R13] */
@@ -320,24 +346,33 @@ static bool is_awaited(const struct core *core, uint8_t node)
     return false;
 }
 
+/* Is nothing under way that news of the node could affect? Its record is still evaluated in full
+ * once per idle heartbeat interval. */
+static bool is_calm(const struct core *core, uint8_t node)
+{
+    const struct member *member = &core->members[node];
+    return member->state == MEMBER_ALIVE && member->suspicion.kind == SUSPICION_NONE &&
+           !members_is_missing(core, node, core->judged) && core->draft.unheard_count == 0 &&
+           !core->mute && !core->voters.changing &&
+           mono_elapsed(core->now, member->weighed) <
+               timing_slow(core->config.interval_ns, core->size) &&
+           !is_awaited(core, node) && !split_brain_exists(core);
+}
+
 bool receive_bare_renewal(struct core *core, const struct message_in *message)
 {
-    uint8_t node = message->peer;
-    struct member *member = &core->members[node];
-    if (!is_alone(message) || message->renewed == RENEWED_UNKNOWN ||
-        message->renewed <= member->seq || member->record.seq != member->seq ||
-        member->incarnation != message->incarnation || member->state != MEMBER_ALIVE ||
-        member->suspicion.kind != SUSPICION_NONE || members_is_missing(core, node, core->judged) ||
-        lease_is_used(core) ||
-        /* The record is evaluated in full once per idle heartbeat interval. */
-        mono_elapsed(core->now, member->weighed) >=
-            timing_slow(core->config.interval_ns, core->size) ||
-        is_awaited(core, node) || split_brain_exists(core)) {
+    struct member *member = &core->members[message->peer];
+    if (!is_routine(core, message) || !is_calm(core, message->peer)) {
         return false;
     }
-    member->record.seq = member->seq = message->renewed;
-    member->heard = member->direct = core->now;
-    member->next_ns = message->next_ms * NS_PER_MS;
-    member->via = NODE_NONE;
+    member->direct = core->now;
+    if (message->renewed != 0) {
+        member->record.seq = member->seq = message->renewed;
+        member->heard = core->now;
+        member->next_ns = message->next_ms * NS_PER_MS;
+        member->via = NODE_NONE;
+    }
+    take_exchange(core, message);
+    core->dirty = false; /* a longer lease needs no decision */
     return true;
 }

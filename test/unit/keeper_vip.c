@@ -357,9 +357,30 @@ static void test_the_extension_ends_at_once_and_with_the_addresses(void **state)
     assert_true(vip_probe_ns(&vip, 200 * MS) == CLOCK_NEVER_NS);
 }
 
+static void test_a_renewal_may_join_another_from_halfway_on(void **state)
+{
+    const uint64_t start_ns = 100 * NS_PER_S;
+    struct vip vip;
+
+    (void)state;
+    vip_init(&vip, 2, 0);
+    assert_false(vip_may_renew_early(&vip, start_ns));
+    vip_renewed(&vip, start_ns, 2);
+    vip_held(&vip, start_ns, start_ns + 800 * NS_PER_MS);
+    assert_false(vip_may_renew_early(&vip, start_ns + 499 * NS_PER_MS));
+    assert_true(vip_may_renew_early(&vip, start_ns + 500 * NS_PER_MS));
+    assert_false(vip_may_renew_early(&vip, vip.deadline_ns));
+
+    vip_init(&vip, 2, NS_PER_S); /* the lifetime follows the lease */
+    vip_renewed(&vip, start_ns, 2);
+    vip_held(&vip, start_ns, start_ns + 9 * NS_PER_S);
+    assert_false(vip_may_renew_early(&vip, start_ns + 900 * NS_PER_MS));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_a_renewal_may_join_another_from_halfway_on),
         cmocka_unit_test(test_an_absent_vip_needs_nothing),
         cmocka_unit_test(test_addresses_go_at_the_deadline_and_not_a_moment_later),
         cmocka_unit_test(test_a_new_deadline_counts_at_once_whether_later_or_earlier),

@@ -111,6 +111,8 @@ static void probe_if_due(struct keeper *keeper, unsigned vip)
 
 void holding_enforce_deadlines(struct keeper *keeper)
 {
+    bool renews = false;
+
     holding_refresh_deadlines(keeper);
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++) {
         struct vip *state = &keeper->vips[vip];
@@ -121,12 +123,17 @@ void holding_enforce_deadlines(struct keeper *keeper)
             break;
         case VIP_DUE_RENEW:
             renew(state);
+            renews = true;
             break;
         case VIP_DUE_NOTHING:
             break;
         }
         probe_if_due(keeper, vip);
     }
+    /* VIPs that were added at different times fall into step, and then share one wakeup. */
+    for (unsigned vip = 0; renews && vip < keeper->conf.vip_count; vip++)
+        if (vip_may_renew_early(&keeper->vips[vip], clock_now_ns()))
+            renew(&keeper->vips[vip]);
 }
 
 bool holding_is_overdue(struct keeper *keeper)

@@ -184,6 +184,15 @@ static uint64_t renew_ns(const struct vip *vip, uint64_t now_ns)
     return longer_ns(vip, half_ns > now_ns ? half_ns : now_ns);
 }
 
+bool vip_may_renew_early(const struct vip *vip, uint64_t now_ns)
+{
+    const uint64_t due_ns = renew_ns(vip, now_ns);
+
+    /* A lifetime that follows the lease grows only in whole seconds. */
+    return vip->lateness_ns == 0 && !vip->renew.active && vip_may_claim(vip, now_ns) &&
+           due_ns != CLOCK_NEVER_NS && now_ns >= vip->renewed_ns / 2 + due_ns / 2;
+}
+
 enum vip_due vip_due(const struct vip *vip, uint64_t now_ns)
 {
     if (vip->phase == VIP_ABSENT)

@@ -114,6 +114,9 @@ void vip_shortened(struct vip *vip, uint32_t lifetime_s);
 /* Restores the previous renewal time and lifetime, because a renewal did not complete. */
 void vip_not_renewed(struct vip *vip);
 
+/* True from halfway to the next renewal, which may then be brought forward. */
+bool vip_may_renew_early(const struct vip *vip, uint64_t now_ns);
+
 /* Returns the action due at `now_ns`; removal takes precedence over renewal. */
 enum vip_due vip_due(const struct vip *vip, uint64_t now_ns);
 

@@ -298,9 +298,9 @@ static void test_what_is_missing_is_named(void **state)
     static const struct refused files[] = {
         {"port = 1\n", "f.conf:1: cluster = \"NAME\" is missing"},
         {"cluster = \"a\"\n",
-         "f.conf:1: no VIP is defined; add a section vip \"NAME\" { address = ... }"},
+         "f.conf:1: no VIP is defined; add a section vip \"NAME\" { address = ... }, or a pool"},
         {"cluster = \"a\"\nnode \"a\" { address = \"192.168.4.1\" }\n",
-         "f.conf:1: no VIP is defined; add a section vip \"NAME\" { address = ... }"},
+         "f.conf:1: no VIP is defined; add a section vip \"NAME\" { address = ... }, or a pool"},
         {GOOD "node \"c\" {\n priority = 3\n}\n",
          "f.conf:7: node: section \"c\" ends here without address = \"192.168.4.1\"; give an "
          "address to every node or to none, or set join"},

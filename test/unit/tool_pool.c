@@ -57,7 +57,7 @@ static const struct row {
     {FACTS(HELD(""), MISTAKE("docker", "x", "'b'")), STATUS_WARNING, "docker_unreadable", "on b"},
     {WITH("docker", "x"), STATUS_CRITICAL, "docker_unreadable", "docker_socket"},
     {WITH("outside", "10.9.9.9"), STATUS_WARNING, "label_outside_pool", ": 10.0.0.2'"},
-    {WITH("outside", "fd00::9"), STATUS_WARNING, "label_outside_pool", "no IPv6 address is free"},
+    {WITH("outside", "fd00::9"), STATUS_WARNING, "label_outside_pool", "no IPv6 address is left"},
     {WITH("bad_address", "10.0.0.2:80"), STATUS_WARNING, "label_bad_address", ": 10.0.0.2'"},
     {WITH("bad_ports", "x"), STATUS_WARNING, "label_bad_ports", "53/udp"},
     {WITH("unpublished", "443; reboot"), STATUS_WARNING, "label_port_unpublished", "'-p 443')"},
@@ -105,6 +105,23 @@ static void test_each_situation_has_at_most_one_problem_which_names_the_service(
     }
 }
 
+static void test_two_services_are_not_sent_to_the_same_address(void **state)
+{
+    json_t *facts = parse_facts(
+        FACTS(HELD(COMPETES("a")) "," FREE("10.0.0.20"), MISTAKE("outside", "10.9.9.9", "'a'")));
+    struct problems problems;
+
+    (void)state;
+    problems_find(facts, NULL, &problems);
+    problems_write(&problems, facts);
+    const json_t *second = json_array_get(json_object_get(facts, "problem_remedies"), 1);
+
+    assert_non_null(strstr(first_of(facts, "problem_remedies"), ": 10.0.0.20'"));
+    assert_non_null(strstr(snapshot_or(json_string_value(second), ""), ": 10.0.0.2'"));
+    problems_deinit(&problems);
+    json_decref(facts);
+}
+
 static void test_free_addresses_are_ranges_and_can_still_be_looked_up(void **state)
 {
     json_t *json = parse_facts(
@@ -144,6 +161,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_each_situation_has_at_most_one_problem_which_names_the_service),
+        cmocka_unit_test(test_two_services_are_not_sent_to_the_same_address),
         cmocka_unit_test(test_free_addresses_are_ranges_and_can_still_be_looked_up),
         cmocka_unit_test(test_metrics_name_the_service_and_only_count_the_free_addresses),
     };

@@ -149,7 +149,7 @@ struct advice_text doctor_advise_setting(const struct doctor *doctor, struct doc
     if (doctor->status->environment)
         (void)snprintf(ret.text, sizeof(ret.text), "%s=%s", setting.variable, setting.value);
     else
-        (void)snprintf(ret.text, sizeof(ret.text), "%s = \"%s\" in the vip section", setting.key,
-                       setting.value);
+        (void)snprintf(ret.text, sizeof(ret.text), "%s = \"%s\" in the %s section", setting.key,
+                       setting.value, doctor->conf.pool_count > 0 ? "vip or pool" : "vip");
     return ret;
 }

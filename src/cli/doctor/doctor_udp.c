@@ -205,6 +205,14 @@ static bool may_be_source(const struct doctor *doctor, const struct conf_vip *vi
     return vip->source && (address->family == AF_INET6 || !doctor_has_own_ipv4(doctor, interface));
 }
 
+/* Returns false for a pool's address that is free, or whose ports all lead to a container. */
+static bool reaches_host(const struct doctor *doctor, const struct conf_vip *vip)
+{
+    const struct snapshot_vip *seen = snapshot_vip(doctor->status, vip->name);
+
+    return vip->pool == 0 || (seen->pool_service != NULL && seen->ports.count == 0);
+}
+
 /* Returns the first VIP address whose clients get replies from another address, or NULL. */
 static const struct conf_address *find_affected(const struct doctor *doctor,
                                                 const struct listeners *listeners,
@@ -213,7 +221,9 @@ static const struct conf_address *find_affected(const struct doctor *doctor,
     for (unsigned i = 0; i < doctor->conf.vip_count; i++) {
         const struct conf_vip *vip = &doctor->conf.vips[i];
 
-        for (unsigned j = 0; j < vip->address_count && doctor_is_candidate(doctor, vip); j++) {
+        if (!doctor_is_candidate(doctor, vip) || !reaches_host(doctor, vip))
+            continue;
+        for (unsigned j = 0; j < vip->address_count; j++) {
             const struct conf_address *address = &doctor->conf.addresses[vip->address_first + j];
             char interface[16];
 

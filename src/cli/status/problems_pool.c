@@ -6,9 +6,11 @@
  */
 #include "problems_view.h"
 
+#include "shared/facts.h"
 #include "status/peer.h"
 #include "status/pool.h"
 
+#include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
 
@@ -23,13 +25,27 @@ static bool is_ipv6(const char *text)
     return conf_address_parse(text, &address) && address.family == AF_INET6;
 }
 
+/* Returns true if an earlier remedy offers the address. Two services must not be sent to one. */
+static bool is_offered(const struct view *view, const char *address)
+{
+    const json_t *warnings = view->problems->warnings;
+    char label[CONF_NAME_MAX + sizeof(ADDRESS_LABEL ": '")];
+
+    (void)snprintf(label, sizeof(label), ADDRESS_LABEL ": %s'", address);
+    for (size_t i = 0; i < json_array_size(warnings); i++) {
+        if (strstr(facts_text_or(json_array_get(warnings, i), "remedy", ""), label) != NULL)
+            return true;
+    }
+    return false;
+}
+
 /* Returns a free address in the family of `like`, or of any family if that is no address. */
-static const char *find_free(const struct snapshot *facts, const char *like)
+static const char *find_free(const struct view *view, const char *like)
 {
     struct conf_address unused;
 
-    EACH_CONFIGURED_VIP (vip, facts) {
-        if (snapshot_is_free(vip) &&
+    EACH_CONFIGURED_VIP (vip, view->facts) {
+        if (snapshot_is_free(vip) && !is_offered(view, vip->name) &&
             (!conf_address_parse(like, &unused) || is_ipv6(vip->name) == is_ipv6(like)))
             return vip->name;
     }
@@ -38,14 +54,14 @@ static const char *find_free(const struct snapshot *facts, const char *like)
 
 static void advise_address(const struct view *view, const char *service, const char *like)
 {
-    const char *address = find_free(view->facts, like);
+    const char *address = find_free(view, like);
 
     if (address != NULL)
         problems_remedy(view, "give %s a free address, such as '" ADDRESS_LABEL ": %s'" REDEPLOY,
                         service, address);
     else
         problems_remedy(view,
-                        "no IPv%d address is free: add one to %s on every node and %s; then put it "
+                        "no IPv%d address is left: add one to %s on every node and %s; then put it "
                         "into the label " ADDRESS_LABEL " of %s",
                         is_ipv6(like) ? 6 : 4,
                         view->facts->environment ? "VIPGOSSIP_POOL" : "the pool",
@@ -148,7 +164,9 @@ static void report_not_mapped(const struct view *view, const struct snapshot_mis
                  "the ports of service %s cannot be mapped on %s: %s", service,
                  problems_join(&mistake->nodes).text,
                  snapshot_or(mistake->subject, "no reason given"));
-    problems_remedy(view, "%s; vipgossipd retries by itself",
+    problems_remedy(view,
+                    "a container on a host or macvlan network needs no " PORTS_LABEL
+                    "; for one on a bridge or overlay network, %s",
                     advice_log(view->facts, snapshot_first(&mistake->nodes)).text);
 }
 

@@ -166,9 +166,10 @@ static void add_reach(struct table *table, const struct snapshot_vip *vip)
 /* Adds the cells of PLACEMENT_HEADINGS. */
 static void add_placement(struct table *table, const struct snapshot_vip *vip)
 {
-    const char *reason =
-        pool_is_starting(vip) ? "its container is starting" : snapshot_or(vip->reason, "");
+    const char *reason = snapshot_or(vip->reason, "");
 
+    if (pool_lacks_container(vip))
+        reason = pool_is_starting(vip) ? "its container is starting" : "no container is ready";
     table_add(table, vip->holder != NULL || pool_is_starting(vip) ? COLOUR_NONE : COLOUR_RED, "%s",
               snapshot_or(vip->holder, "nobody"));
     table_add(table, COLOUR_NONE, "%s", duration_from_ms(vip->since_ms).text);

@@ -378,7 +378,8 @@ int conf_validate(struct conf_draft *draft)
     if (check_membership(draft) < 0)
         return -1;
     if (draft->conf.vip_count == 0)
-        return conf_fail(&place, "no VIP is defined; add a section vip \"NAME\" { address = ... }");
+        return conf_fail(
+            &place, "no VIP is defined; add a section vip \"NAME\" { address = ... }, or a pool");
     if (check_names(draft) < 0 || check_node_addresses(draft) < 0)
         return -1;
     for (size_t rule = 0; rule < sizeof(vip_rules) / sizeof(vip_rules[0]); rule++) {

@@ -163,9 +163,11 @@ uint8_t election_best(const struct core *core, uint8_t vip, uint64_t excluded)
  * in `excluded`. It depends on the records alone. */
 uint64_t election_tied(const struct core *core, uint8_t vip, uint64_t excluded)
 {
+    const uint32_t owner = tenancy_owner(core, vip, excluded);
     uint64_t ret = 0;
     for (uint8_t node = 0; node < core->config.node_count; node++) {
-        if ((excluded & BIT(node)) != 0 || !is_eligible(core, vip, node, excluded)) {
+        if ((excluded & BIT(node)) != 0 || !is_eligible(core, vip, node, excluded) ||
+            tenancy_competes(members_entry(core, node, vip), owner)) {
             continue;
         }
         int order = ret == 0 ? 1 : election_compare(core, vip, node, (uint8_t)__builtin_ctzll(ret));

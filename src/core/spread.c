@@ -282,6 +282,7 @@ static uint64_t hash_inputs(const struct core *core)
                 (uint32_t)(entry->priority << 8 | entry->state << 5 | entry->ready << 3 |
                            entry->mode << 2 | entry->unhealthy << 1 | entry->drained);
             hash = election_mix(hash + ((uint64_t)entry->vip << 32 | word));
+            hash += (uint64_t)entry->service << 32 | entry->waiting_since;
         }
     }
     return hash;

@@ -14,6 +14,7 @@
 #include "election.h"
 #include "members.h"
 #include "outbox.h"
+#include "tenancy.h"
 #include "voting.h"
 
 #define PRIORITY_TAKEN UINT8_MAX
@@ -157,10 +158,16 @@ static bool is_rival(const struct core *core, uint8_t vip, uint8_t priority, boo
     return priority == PRIORITY_TAKEN || (has_vip && !core->config.vips[vip].preempt);
 }
 
+/* A take does not move a pool address to another service. */
+static bool competes(const struct core *core, uint8_t vip, uint8_t node)
+{
+    return tenancy_competes(members_entry(core, node, vip), tenancy_owner(core, vip, 0));
+}
+
 static bool can_hold(const struct core *core, uint8_t vip, uint8_t node)
 {
     return election_best(core, vip, ~BIT(node)) == node &&
-           election_tier(core, vip, node) == TIER_HEALTHY;
+           election_tier(core, vip, node) == TIER_HEALTHY && !competes(core, vip, node);
 }
 
 enum vip_ready take_give_way(const struct core *core, uint8_t vip,
@@ -210,7 +217,7 @@ static enum take_obstacle find_own_obstacle(const struct core *core, uint8_t vip
     if (is_drained(core, &group)) {
         return TAKE_DRAINED;
     }
-    if (group.lacks_role) {
+    if (group.lacks_role || competes(core, vip, core->config.self)) {
         return TAKE_NO_ROLE;
     }
     if (!is_healthy(core, &group)) {

@@ -130,7 +130,8 @@ static uint64_t short_lease_ns(const struct core *core, uint8_t vip)
     uint64_t lease_ns = core->config.interval_ns / NS_PER_MS * 5 / 2 * NS_PER_MS;
     uint64_t margin_ns = tally_margin_ns(core, lease_ns);
     /* With least_ns, the lease must also cover the addresses' lifetime in the kernel [SPEC R96]. */
-    if (!config->shortens_lease || config->least_ns != 0 || margin_ns < STALL_MIN_NS) {
+    if (!config->shortens_lease || lease_ns >= config->lease_ns || config->least_ns != 0 ||
+        margin_ns < STALL_MIN_NS) {
         return 0;
     }
     /* A shorter lease gains nothing unless the others could take over without this node. */

@@ -94,7 +94,6 @@ static void test_every_key_is_read(void **state)
     assert_false(vip->preempt);
     assert_int_equal(vip->preempt_delay_ns, 3000000000);
     assert_int_equal(vip->lease_ns, 4000000000);
-    assert_true(vip->has_lease);
     assert_int_equal(vip->kernel_lease_s, 60);
     assert_int_equal(vip->announce_refresh_ns, 90000000000);
     assert_int_equal(vip->keep_connections_ns, 3600000000000);
@@ -358,6 +357,7 @@ static void test_a_lease_fits_the_interval_in_mode_quorum(void **state)
     read_good(GOOD "vip \"w\" { address = 192.168.4.9 mode = quorum lease = \"600ms\" }\n", &conf);
     assert_int_equal(conf.vips[1].mode, CONF_QUORUM);
     assert_int_equal(conf.vips[1].lease_ns, 600000000);
+    assert_true(conf.vips[1].has_lease);
     read_bad(GOOD "vip \"w\" {\n address = 192.168.4.9 mode = quorum lease = \"599ms\" }\n",
              &error);
     assert_string_equal(error.text,

@@ -34,6 +34,7 @@ FAIR = ["-DNOREDUCE", "-DCOLLAPSE", "-DNFAIR=4"]
 
 SMALL = ["-DAGES=2"]
 UNEQUAL = [*SMALL, "-DLEASE_STEP=1"]
+SHORTENED = [*UNEQUAL, "-DSHORTER=2", "-DRESTARTS=0"]
 FROZEN = [*SMALL, "-DFROZEN", "-DRESTARTS=0"]
 PROGRESS = [*SMALL, "-DPROGRESS"]
 
@@ -44,6 +45,7 @@ CHECKS = {
     "progress-fair": ("short", [*PROGRESS, "-DANY_START", "-DLTL"], FAIR,
                       ["-a", "-f", "-m2000000"]),
     "safety-unequal": ("long", UNEQUAL, HASHED, ["-m20000000"]),
+    "safety-shortened": ("long", SHORTENED, HASHED, ["-m20000000"]),
     "safety-late": ("long", ["-DAGES=3"], HASHED, ["-m20000000"]),
     "safety-frozen": ("long", FROZEN, HASHED, ["-m10000000"]),
     "safety-five": ("long", ["-DAGES=3", "-DVOTERS=5"], BITSTATE, ["-w34", "-m2000000"]),
@@ -65,6 +67,8 @@ MUTANTS = {
     "old-claim-counts": (SMALL, QUIET),
     "seq-ignored": (SMALL, QUIET),
     "own-lease": (UNEQUAL, QUIET),
+    "short-counts-as-long": (SHORTENED, []),
+    "short-cuts-promise": (SHORTENED, []),
     "restarted-voter-votes": (SMALL, ONE),
     "abstains-for-own-lease": (UNEQUAL, ONE),
     "lifetime-outlives-lease": (FROZEN, []),

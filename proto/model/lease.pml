@@ -25,6 +25,9 @@
 #ifndef LEASE_STEP
 #define LEASE_STEP 0 /* candidate 1 names that much more than candidate 0 */
 #endif
+#ifndef SHORTER
+#define SHORTER 0 /* any beat of candidate 1 may name that much less (R140) */
+#endif
 #ifndef AGES
 #define AGES 3
 #endif
@@ -76,6 +79,33 @@ links granted[CANDIDATES]; /* age of the newest beat that this voter granted, US
 links beat[CANDIDATES];    /* age of the one under way, AGES: none */
 links release[CANDIDATES]; /* the same */
 links answer[CANDIDATES];  /* age of the beat that is granted, USABLE: none */
+
+#if SHORTER > 0
+byte wants_less;   /* 0 or SHORTER, for the beat that candidate 1 sends in this tick */
+byte less[VOTERS]; /* the same for its beat that is under way */
+#define WANTS_LESS(c) (c * wants_less)
+#define LESS(c, v) (c * less[v])
+#define NAME_LEASE(c, v) less[v] = (c == 1 -> wants_less : less[v])
+#define CLEAR_LESS(c, v) less[v] = (beat[c].to[v] < AGES -> less[v] : 0);
+#else
+#define WANTS_LESS(c) 0
+#define LESS(c, v) 0
+#define NAME_LEASE(c, v) skip
+#endif
+
+/* R141: the grant of a shorter lease counts like that of an older beat. */
+#ifdef BUG_SHORT_COUNTS_AS_LONG
+#define COUNTED(age, less) (age)
+#else
+#define COUNTED(age, less) (age + less)
+#endif
+
+/* R92: a shorter lease does not end a standing promise earlier. */
+#if SHORTER > 0 && !defined(BUG_SHORT_CUTS_PROMISE)
+#define RENEWED(v, ticks) (left[v] > ticks -> left[v] : ticks)
+#else
+#define RENEWED(v, ticks) (ticks)
+#endif
 
 byte promised[VOTERS];
 byte left[VOTERS]; /* ticks until the promise ends, by the voter's clock */
@@ -221,12 +251,13 @@ proctype candidate(byte c)
         if \
         :: may_promise(c, v) -> \
             promised[v] = c; \
-            left[v] = PROMISE(c, v) - gain; \
+            left[v] = RENEWED(v, PROMISE(c, v) - LESS(c, v) - gain); \
             printf("voter %d grants the beat of age %d of node %d for %d ticks\n", \
                 v, beat[c].to[v], c, left[v]); \
             if \
-            :: of_this_claim(c, beat[c].to[v]) && beat[c].to[v] < granted[c].to[v] -> \
-                answer[c].to[v] = beat[c].to[v] \
+            :: of_this_claim(c, beat[c].to[v]) && \
+               COUNTED(beat[c].to[v], LESS(c, v)) < granted[c].to[v] -> \
+                answer[c].to[v] = COUNTED(beat[c].to[v], LESS(c, v)) \
             :: else \
             fi \
         :: else -> printf("voter %d refuses node %d\n", v, c) \
@@ -340,6 +371,9 @@ inline pass_time()
     EACH_VOTER(OLDER_PROMISE, 0)
     EACH_VOTER(OLDER_LINK, 0)
     EACH_VOTER(OLDER_LINK, 1)
+#if SHORTER > 0
+    EACH_VOTER(CLEAR_LESS, 1)
+#endif
     if :: speaks(0) -> OLDER(begun[0], USABLE(0)) :: else fi;
     if :: speaks(1) -> OLDER(begun[1], USABLE(1)) :: else fi
 #ifdef FROZEN
@@ -354,15 +388,16 @@ inline pass_time()
 #define says_release(c) (state[c] == RELEASED)
 #endif
 
+#define LEAST(a, b) (a < b -> a : b)
 #define SEND_RELEASE(c, v) if :: v != c -> release[c].to[v] = 0 :: else fi;
 #define SEND_BEAT(c, v) \
     if \
     :: v == c && !may_promise(c, v) \
     :: v == c && may_promise(c, v) -> \
         promised[v] = c; \
-        granted[c].to[v] = 0; \
-        left[v] = PROMISE(c, v) \
-    :: v != c -> beat[c].to[v] = 0 \
+        granted[c].to[v] = LEAST(granted[c].to[v], COUNTED(0, WANTS_LESS(c))); \
+        left[v] = RENEWED(v, PROMISE(c, v) - WANTS_LESS(c)) \
+    :: v != c -> beat[c].to[v] = 0; NAME_LEASE(c, v) \
     :: v != c && faulty && beat[c].to[v] < AGES /* lost; the older one is still under way */ \
     fi;
 
@@ -381,7 +416,13 @@ inline say_release(c)
 inline say_beat(c)
 {
     printf("node %d beats\n", c);
+#if SHORTER > 0
+    if :: c == 1 -> wants_less = SHORTER; printf("with a shorter lease\n") :: skip fi;
     EACH_VOTER(SEND_BEAT, c)
+    wants_less = 0
+#else
+    EACH_VOTER(SEND_BEAT, c)
+#endif
 }
 
 inline speak(c)

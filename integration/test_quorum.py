@@ -11,6 +11,7 @@ from lab import network
 
 VIP = "10.77.0.100"
 LEASE_MS = 400
+SHORT_LEASE_MS = 250
 BOOT_ID = pathlib.Path("/proc/sys/kernel/random/boot_id").read_text(encoding="ascii").strip()
 
 
@@ -206,6 +207,8 @@ def test_three_of_five_frozen_nodes_take_the_majority_and_bring_it_back(five):
 
 def test_two_nodes_and_a_witness_survive_the_loss_of_either(make_quorum):
     cluster = make_quorum(3, node={"n3": {"witness": True}})
+    cluster.wait_until(lambda: 0 < cluster["n1"].vip()["votes"]["lease_ms"] < SHORT_LEASE_MS,
+                       "the holder has shortened its lease")
     cluster.net.isolate("n1")
     cluster.wait_holder("n2", seconds=30)
     cluster.net.heal()

@@ -55,8 +55,9 @@ def folder(tmp_path_factory):
     for reason in (systemd.missing(), roots.missing()):
         if reason:
             pytest.skip(reason)
-    if earlier.git("cat-file", "-e", release.EARLIER).returncode != 0:
-        pytest.skip(f"commit {release.EARLIER} is not in this clone (git fetch --unshallow)")
+    for which in release.EARLIER:
+        if earlier.git("cat-file", "-e", which).returncode != 0:
+            pytest.skip(f"commit {which} is not in this clone (git fetch --unshallow)")
     if "VG_RELEASE" in os.environ:
         return pathlib.Path(os.environ["VG_RELEASE"]).resolve()
     made = tmp_path_factory.mktemp("release")
@@ -158,6 +159,13 @@ class Site:
         return self.way.inventory() ^ self.clean
 
 
+def earlier_releases(host):
+    """Lists the releases from which that host is upgraded. An emulated host gets only the last."""
+    if host not in UPGRADED:
+        return ()
+    return release.EARLIER[:1] if host is guest.Arm64 else release.EARLIER
+
+
 def gather(files, host, folder, shell_rpm):
     """Copies what that host may see."""
     for path in folder.iterdir():
@@ -166,9 +174,9 @@ def gather(files, host, folder, shell_rpm):
     shutil.copy(shell_rpm, files / "shell.rpm")
     if host is hosts.Debian:
         shutil.copy(next(folder.glob("*-linux-arm64.tar.gz")), files / "other.tar.gz")
-    if host in UPGRADED:
-        shutil.copy(release.earlier_package(host.architecture), files / "earlier.deb")
-        netns.run("dpkg-deb", "-x", str(files / "earlier.deb"), str(files / "earlier"))
+    for which in earlier_releases(host):
+        shutil.copy(release.earlier_package(which, host.architecture), files / f"{which}.deb")
+        netns.run("dpkg-deb", "-x", str(files / f"{which}.deb"), str(files / which))
 
 
 @pytest.fixture(scope="module")
@@ -298,8 +306,8 @@ def event_times(site):
     return set(re.findall(r'"time": ?"(.*?)"', site.sh("vipgossip events --json")))
 
 
-def upgrade_with_stored_state(site):
-    site.way.install_earlier()
+def upgrade_with_stored_state(site, which):
+    site.way.install_earlier(which)
     site.start("closed.conf")
     site.sh("vipgossip drain")
     site.wait_served("n2")
@@ -321,8 +329,8 @@ def upgrade_with_stored_state(site):
 def test_it_is_installed_fails_over_upgrades_and_leaves_nothing(boot, host, way):
     site = boot(host, way)
     install_and_fail_over(site)
-    if host in UPGRADED:
-        upgrade_with_stored_state(site)
+    for which in earlier_releases(host):
+        upgrade_with_stored_state(site, which)
     site.is_clean = True
 
 
@@ -375,7 +383,8 @@ def test_the_optional_units_are_restarted_by_an_upgrade_and_stopped_by_a_removal
     assert pids() == {"0"}
 
 
-@pytest.mark.parametrize("package", ["vipgossip_*.deb", "earlier.deb"])
+@pytest.mark.parametrize("package", ["vipgossip_*.deb",
+                                     *(f"{which}.deb" for which in release.EARLIER)])
 def test_the_tarball_outlives_the_purge_of_a_deb_that_it_has_replaced(boot, package):
     site = boot(hosts.Debian, ways.Tarball)
     site.sh(f"dpkg -i /mnt/{package}")
@@ -383,7 +392,7 @@ def test_the_tarball_outlives_the_purge_of_a_deb_that_it_has_replaced(boot, pack
     said = site.sh("""dpkg -r vipgossip; cd /tmp; tar -xf /mnt/*-linux-amd64.tar.gz
         vipgossip-*-amd64/install 2>&1""")
     remedy = re.findall(r"Prevent that with: (.*)", said)
-    assert bool(remedy) == (package == "earlier.deb"), said
+    assert bool(remedy) == (package == f"{release.EARLIER[-1]}.deb"), said
     site.sh("\n".join([*remedy, "dpkg -P vipgossip", "systemctl is-enabled vipgossipd",
                        "systemctl restart vipgossipd vipgossip-serve"]))
     site.wait_well()

@@ -22,13 +22,15 @@ PROMPT_SECONDS = 5  # for a reply or a reset; a few retransmissions fit into it
 CHECKER = "vipgossip-check"  # what the kernel keeps of its name
 
 
-@pytest.fixture(scope="session")
-def programs():
+@pytest.fixture(scope="session", params=[
+    pytest.param(earlier.commit(), id="previous"),
+    pytest.param(earlier.OLDEST, id="oldest", marks=pytest.mark.long)])
+def programs(request):
     """Version to where its programs are."""
-    reason = earlier.missing()
+    reason = earlier.missing(request.param)
     if reason:
         pytest.skip(reason)
-    return {"this": paths.BUILD, "earlier": earlier.programs()}
+    return {"this": paths.BUILD, "earlier": earlier.programs(request.param)}
 
 
 @pytest.fixture
@@ -61,6 +63,7 @@ def all_is_well(cluster, programs):
             status = node.status()
             assert status["status"] == "ok", status["problems"]
             assert {one["config"] for one in status["nodes"]} == {"same"}
+            assert not any(one["config_vips"] for one in status["nodes"])
             assert node.tool("status").returncode == 0
         node.programs = own
 

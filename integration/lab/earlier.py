@@ -10,6 +10,7 @@ import subprocess
 from lab import paths, roots
 
 FILE = paths.ROOT / "integration" / "earlier-version"
+OLDEST = "04a0ba4bde30f3d9effdd3dbc3513e0ebc5aef17"  # the oldest release that is still tested
 PROGRAMS = ("vipgossipd", "vipgossip", "libexec/vipgossip-engine", "libexec/vipgossip-checker")
 BUILD_SECONDS = 600
 

@@ -6,9 +6,9 @@ import subprocess
 
 from lab import chroot, earlier, roots
 
-# The release from which users upgrade.
-EARLIER = "04a0ba4"
-# Its libraries that this tree may not need any more, with their packages.
+# The releases from which users upgrade.
+EARLIER = (earlier.commit()[:7], earlier.OLDEST[:7])
+# Their libraries that this tree may not need any more, with their packages.
 EARLIER_LIBRARIES = {"libmsgpackc.so.2": "libmsgpackc2", "libnl-3.so.200": "libnl-3-200",
                      "libnl-route-3.so.200": "libnl-route-3-200"}
 BUILD_SECONDS = 3600
@@ -39,17 +39,17 @@ def build(folder: pathlib.Path, source: str, umask: str) -> None:
         root.close()
 
 
-def earlier_package(architecture: str) -> pathlib.Path:
-    """Returns the .deb of EARLIER, which is built once and kept."""
-    package = roots.CACHE / f"vipgossip_{EARLIER}_{architecture}.deb"
+def earlier_package(which: str, architecture: str) -> pathlib.Path:
+    """Returns the .deb of one of EARLIER, which is built once and kept."""
+    package = roots.CACHE / f"vipgossip_{which}_{architecture}.deb"
     if package.exists():
         return package
-    archive = earlier.git("archive", "--prefix=src/", EARLIER)
+    archive = earlier.git("archive", "--prefix=src/", which)
     archive.check_returncode()
     root = builder()
     try:
         subprocess.run(["tar", "-C", root.root, "-x"], input=archive.stdout, check=True)
-        # The script of EARLIER would take a library of another processor for this machine's.
+        # The script of the oldest would take a library of another processor for this machine's.
         root.call("/root/install-deps", "package")
         made = root.call("/src/scripts/package", "--arch", architecture, "/out").split()[-1]
         pathlib.Path(shutil.copy(root.root / made.lstrip("/"),

@@ -38,9 +38,9 @@ class Way:
     def purge(self) -> None:
         raise NotImplementedError
 
-    def install_earlier(self) -> None:
+    def install_earlier(self, which: str) -> None:
         """Puts programs and units where `cmake --install` does."""
-        self.host.sh(f"""rm -rf /tmp/earlier; cp -R {self.shared}/earlier /tmp
+        self.host.sh(f"""rm -rf /tmp/earlier; cp -R {self.shared}/{which} /tmp/earlier
             cd /tmp/earlier
             mv lib/systemd usr/lib
             sed -i -E 's,/usr/(s?bin/vipgossip),/usr/local/\\1,' usr/lib/systemd/system/*
@@ -84,8 +84,8 @@ class Deb(Way):
     def install(self) -> None:
         self.host.sh(f"dpkg -i {self.shared}/vipgossip_*.deb")
 
-    def install_earlier(self) -> None:
-        self.host.sh(f"dpkg -i {self.shared}/earlier.deb")
+    def install_earlier(self, which: str) -> None:
+        self.host.sh(f"dpkg -i {self.shared}/{which}.deb")
 
     def purge(self) -> None:
         self.host.sh("dpkg --purge vipgossip")
@@ -166,10 +166,10 @@ class Image(Way):
     def install(self) -> None:
         self.host.sh(f"docker load -i {self.shared}/vipgossip-*-image-*.tar.gz")
 
-    def install_earlier(self) -> None:
+    def install_earlier(self, which: str) -> None:
         """Mounts the programs and libraries of the earlier image into this one."""
         self.install()
-        self.mounts = " ".join(f"-v {self.shared}/earlier/{path}:/{path}:ro" for path in (
+        self.mounts = " ".join(f"-v {self.shared}/{which}/{path}:/{path}:ro" for path in (
             "usr/sbin/vipgossipd", "usr/bin/vipgossip", "usr/libexec/vipgossip/vipgossip-engine",
             "usr/libexec/vipgossip/vipgossip-checker", "usr/libexec/vipgossip/vipgossip-serve"))
         for name in release.EARLIER_LIBRARIES:

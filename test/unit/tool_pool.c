@@ -124,9 +124,13 @@ static void test_two_services_are_not_sent_to_the_same_address(void **state)
 
 static void test_free_addresses_are_ranges_and_can_still_be_looked_up(void **state)
 {
-    json_t *json = parse_facts(
-        "{'vips':[" FREE("10.0.0.0") "," HELD("") "," FREE("10.0.0.255") "," FREE("10.0.1.0") "," FREE(
-            "10.0.1.1") "," FREE("10.0.1.3") "," FREE("fd00::f") "," FREE("fd00::10") "]}");
+    static const char *const vips[] = {FREE("10.0.0.0"), HELD(""),         FREE("10.0.0.255"),
+                                       FREE("10.0.1.0"), FREE("10.0.1.1"), FREE("10.0.1.3"),
+                                       FREE("fd00::f"),  FREE("fd00::10")};
+    json_t *json = parse_facts("{'vips':[]}");
+
+    for (size_t i = 0; i < sizeof(vips) / sizeof(vips[0]); i++)
+        (void)json_array_append_new(json_object_get(json, "vips"), parse_facts(vips[i]));
     struct snapshot *facts = snapshot_parse(json);
 
     (void)state;

@@ -329,9 +329,8 @@ struct verify {
 /* Which service a pool address belongs to [SPEC R131]. */
 struct tenancy {
     struct tenants here;
-    struct mono ready_since; /* when the first local tenant became ready */
-    uint32_t incumbent;      /* id of the service that has the address, or ID_NONE */
-    bool is_used;            /* some live node reports a service */
+    uint32_t incumbent; /* id of the service that has the address, or ID_NONE */
+    bool is_used;       /* some live node reports a service */
 };
 
 /* A check of this node. */

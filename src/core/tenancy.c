@@ -11,8 +11,8 @@
 
 #include "members.h"
 
-/* Replicas often become ready together. This long after its own did, a node has heard of theirs. */
-#define SETTLE_NS (50 * NS_PER_MS)
+/* Time for the claims of other nodes to arrive, even from a busy host. */
+#define SETTLE_NS (20 * NS_PER_MS)
 
 static bool is_pooled(const struct core *core, uint8_t vip)
 {
@@ -34,12 +34,8 @@ void tenancy_take(struct core *core, const struct event *event)
     core->inventory = event->tenants.inventory;
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
         const struct tenants *tenants = &event->tenants.vips[vip];
-        struct tenancy *tenancy = &core->tenancies[vip];
         ASSERT(tenants->count <= TENANTS_MAX && (tenants->count > 0 || !tenants->is_ready));
-        if (!tenancy->here.is_ready || tenancy->here.services[0] != tenants->services[0]) {
-            tenancy->ready_since = core->now;
-        }
-        tenancy->here = *tenants;
+        core->tenancies[vip].here = *tenants;
     }
 }
 
@@ -156,9 +152,21 @@ bool tenancy_is_unused(const struct core *core, uint8_t vip)
 /* Nothing watches an unused address, so any host may have taken it meanwhile. */
 bool tenancy_needs_probe(const struct core *core, uint8_t vip)
 {
+    return is_pooled(core, vip) && core->arbiters[vip].holder == NODE_NONE;
+}
+
+/* Containers often start and stop on several nodes at once, so that for a round trip two nodes each
+ * see themselves elected. Only the successor that the holder has named may act at once. */
+struct mono tenancy_settled_at(const struct core *core, uint8_t vip)
+{
     const struct arbiter *arbiter = &core->arbiters[vip];
-    return is_pooled(core, vip) &&
-           (arbiter->holder == NODE_NONE ||
-            (arbiter->reason == REASON_VACANT &&
-             mono_elapsed(core->now, core->tenancies[vip].ready_since) < SETTLE_NS));
+    const uint8_t self = core->config.self;
+    if (!is_pooled(core, vip) || core->config.vips[vip].mode == VIP_QUORUM ||
+        arbiter->holder == NODE_NONE || !members_is_live(core, arbiter->holder)) {
+        return core->now;
+    }
+    const struct record_vip *entry = members_entry(core, arbiter->holder, vip);
+    const bool is_named = arbiter->holder != self && entry != NULL &&
+                          entry->released_to == core->config.nodes[self].id;
+    return is_named ? core->now : mono_add(arbiter->waits_since, SETTLE_NS);
 }

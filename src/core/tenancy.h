@@ -24,5 +24,7 @@ bool tenancy_is_lost(const struct core *core, uint8_t vip);
 bool tenancy_is_unused(const struct core *core, uint8_t vip);
 /* Is this a pool address that must be probed before this node adds it? */
 bool tenancy_needs_probe(const struct core *core, uint8_t vip);
+/* Returns the earliest time at which this node, a claimant, may add the address. */
+struct mono tenancy_settled_at(const struct core *core, uint8_t vip);
 
 #endif

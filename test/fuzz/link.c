@@ -186,6 +186,18 @@ static void on_hook(void *arg, const struct ipc_hook_result *result)
     MUST(result->wait_s <= IPC_HOOK_WAIT_MAX_S);
 }
 
+static void on_tenants(void *arg, const struct ipc_tenants *tenants)
+{
+    (void)arg;
+    MUST(tenants->count <= IPC_TENANTS_MAX);
+}
+
+static void on_mistakes(void *arg, const struct ipc_mistakes *mistakes)
+{
+    (void)arg;
+    MUST(mistakes->count <= IPC_MISTAKES_MAX);
+}
+
 static void on_checker_gone(void *arg, const char *why)
 {
     const struct lab *lab = arg;
@@ -419,6 +431,8 @@ static void open_lab(struct lab *lab)
                                                   .swarm = on_swarm,
                                                   .service = on_service,
                                                   .hook = on_hook,
+                                                  .tenants = on_tenants,
+                                                  .mistakes = on_mistakes,
                                                   .gone = on_checker_gone,
                                                   .arg = lab};
     core_guard_config((uint8_t)(1 + input_below(&lab->input, 3)), VIPS, &lab->config);

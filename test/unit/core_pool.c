@@ -1,0 +1,393 @@
+// SPDX-License-Identifier: MIT
+/* Pool addresses in whole clusters: an address follows the containers of one service [SPEC
+ * R130..R135]. Node 0 has the highest priority. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include <string.h>
+
+#include "cluster.h"
+
+#define NODES     4U
+#define T_NS      (200 * NS_PER_MS)
+#define START_NS  (500 * NS_PER_MS) /* from a container's start to its address */
+#define MOVE_NS   (5 * NS_PER_MS)
+#define SETTLE_NS (8 * NS_PER_S)
+#define SEEDS     20U
+#define NOBODY    UINT64_C(0)
+#define ON(node)  (UINT64_C(1) << (node))
+
+/* The services, from the oldest to the newest. Their ids are in the opposite order. */
+#define OLD    UINT32_C(0xC0000003)
+#define MIDDLE UINT32_C(0xC0000002)
+#define NEW    UINT32_C(0xC0000001)
+
+struct world {
+    struct cluster *cluster;
+    struct cluster_config config;
+    struct tenants tenants[NODES_MAX][VIPS_MAX];
+    unsigned changes;   /* reported changes about VIPs */
+    unsigned conflicts; /* those of them that report a foreign host */
+    uint64_t random;
+};
+
+static void configure(void *arg, uint8_t self, struct core_config *config)
+{
+    (void)arg;
+    (void)self;
+    for (uint8_t vip = 0; vip < config->vip_count; vip++) {
+        config->vips[vip].is_pooled = true;
+    }
+}
+
+static void watch(void *arg, const struct cluster_news *news)
+{
+    struct world *world = arg;
+    if (news->type == NEWS_CHANGE && news->change->type != CHANGE_MEMBER) {
+        world->changes++;
+        world->conflicts += news->change->type == CHANGE_CONFLICT;
+    }
+}
+
+/* Starts a cluster. `config` needs only what differs from the usual. */
+static struct world *start(struct cluster_config config)
+{
+    static struct world world;
+    if (world.cluster != NULL) {
+        cluster_free(world.cluster);
+    }
+    config.node_count = config.node_count != 0 ? config.node_count : NODES;
+    config.vip_count = config.vip_count != 0 ? config.vip_count : 1;
+    config.interval_ns = T_NS;
+    config.preempt = config.fail_open = true;
+    config.configure = configure;
+    config.watch = watch;
+    config.arg = &world;
+    for (uint8_t node = 0; node < config.node_count; node++) {
+        config.priority[node] = (uint8_t)(120 - node);
+    }
+    memset(&world, 0, sizeof world);
+    world.config = config;
+    world.random = config.seed + 1;
+    world.cluster = cluster_new(&world.config);
+    for (uint8_t node = 0; node < config.node_count; node++) {
+        cluster_start(world.cluster, node);
+    }
+    cluster_run(world.cluster, SETTLE_NS + 10 * NS_PER_S); /* voters abstain at first */
+    return &world;
+}
+
+static struct tenants tenant(uint32_t service, bool is_ready)
+{
+    return (struct tenants){1, is_ready, 1800000000U + (OLD - service), {service}};
+}
+
+static void report(struct world *world, uint8_t node, struct tenants tenants)
+{
+    for (uint8_t vip = 0; vip < world->config.vip_count; vip++) {
+        world->tenants[node][vip] = tenants;
+    }
+    cluster_tenants(world->cluster, node, world->tenants[node]);
+}
+
+static void run(struct world *world, uint8_t node, uint32_t service)
+{
+    report(world, node, tenant(service, true));
+}
+
+static void stop(struct world *world, uint8_t node)
+{
+    report(world, node, (struct tenants){0});
+}
+
+/* Waits, and asserts where every address is, and that none was ever in two places. */
+static void expect(struct world *world, uint64_t span_ns, uint64_t holders)
+{
+    cluster_run(world->cluster, span_ns);
+    for (uint8_t vip = 0; vip < world->config.vip_count; vip++) {
+        assert_int_equal(cluster_holders(world->cluster, vip), holders);
+    }
+    assert_int_equal(cluster_dual_ns(world->cluster), 0);
+}
+
+static void test_an_address_follows_the_ready_containers(void **state)
+{
+    (void)state;
+    for (enum vip_mode mode = 0; mode < VIP_MODE_COUNT; mode++) {
+        struct world *world = start((struct cluster_config){.mode = mode});
+        report(world, 2, tenant(OLD, false));
+        expect(world, SETTLE_NS, NOBODY);
+        run(world, 2, OLD);
+        expect(world, START_NS, ON(2));
+        run(world, 3, OLD);
+        expect(world, SETTLE_NS, ON(2));
+        stop(world, 2);
+        expect(world, MOVE_NS, ON(3));
+        stop(world, 3);
+        expect(world, MOVE_NS, NOBODY);
+    }
+}
+
+static void test_a_single_host_serves_and_its_address_ends_with_the_daemon(void **state)
+{
+    struct world *world = start((struct cluster_config){.node_count = 1});
+    (void)state;
+    run(world, 0, OLD);
+    expect(world, START_NS, ON(0));
+    cluster_condition(world->cluster, 0, true, true);
+    expect(world, SETTLE_NS, ON(0));
+    cluster_kill_both(world->cluster, 0);
+    expect(world, CLUSTER_KERNEL_LEASE_NS + T_NS, NOBODY);
+}
+
+static void test_unused_addresses_cause_no_change_and_no_traffic(void **state)
+{
+    (void)state;
+    for (enum vip_mode mode = 0; mode < VIP_MODE_COUNT; mode++) {
+        struct world *world = start((struct cluster_config){.vip_count = VIPS_MAX, .mode = mode});
+        const uint64_t before = cluster_datagrams(world->cluster);
+        struct node_view view;
+        cluster_foreign_frame(world->cluster, 1, 0, 9);
+        expect(world, 60 * NS_PER_S, NOBODY);
+        assert_int_equal(world->changes, 0);
+        /* A slow heartbeat every ten intervals, and a few to measure round trips. */
+        assert_in_range(cluster_datagrams(world->cluster) - before, 1, NODES * (NODES - 1) * 38);
+        cluster_view_node(world->cluster, 0, 1, &view);
+        assert_int_equal(view.record->link.vip, ID_NONE);
+    }
+}
+
+static void test_an_address_is_probed_whenever_it_comes_into_use(void **state)
+{
+    struct world *world = start((struct cluster_config){0});
+    struct vip_view view;
+    (void)state;
+    run(world, 1, OLD);
+    expect(world, START_NS, ON(1));
+    stop(world, 1);
+    expect(world, SETTLE_NS, NOBODY);
+    cluster_foreign_answer(world->cluster, true);
+    run(world, 1, OLD);
+    expect(world, 2 * SETTLE_NS, NOBODY);
+    cluster_view_vip(world->cluster, 1, 0, &view);
+    assert_int_equal(view.state, VIP_FAULT);
+    assert_int_not_equal(world->conflicts, 0);
+    stop(world, 1);
+    expect(world, 2 * NS_PER_S, NOBODY);
+    cluster_view_vip(world->cluster, 1, 0, &view);
+    assert_int_equal(view.state, VIP_STANDBY);
+    assert_false(view.in_conflict);
+}
+
+static void test_replicas_that_start_together_give_one_holder(void **state)
+{
+    (void)state;
+    for (uint64_t pause_ns = MOVE_NS; pause_ns < 2 * T_NS; pause_ns += T_NS / 4) {
+        struct world *world = start((struct cluster_config){0});
+        run(world, 3, OLD);
+        expect(world, START_NS, ON(3));
+        stop(world, 3);
+        expect(world, pause_ns, NOBODY);
+        run(world, 2, OLD);
+        run(world, 1, OLD);
+        expect(world, START_NS, ON(1));
+    }
+}
+
+static void test_the_incumbent_keeps_the_address_until_its_last_container_stops(void **state)
+{
+    (void)state;
+    for (enum vip_mode mode = 0; mode < VIP_MODE_COUNT; mode++) {
+        struct world *world = start((struct cluster_config){.mode = mode});
+        run(world, 3, NEW);
+        expect(world, START_NS, ON(3));
+        run(world, 0, OLD);
+        expect(world, SETTLE_NS, ON(3));
+        assert_int_equal(core_view_standbys(cluster_core(world->cluster, 3), 0).ready, NOBODY);
+        report(world, 2, tenant(NEW, false)); /* a rolling update, with a slow start */
+        expect(world, MOVE_NS, ON(3));
+        stop(world, 3);
+        expect(world, SETTLE_NS, NOBODY);
+        run(world, 2, NEW);
+        expect(world, START_NS, ON(2));
+        run(world, 3, NEW);
+        expect(world, SETTLE_NS, ON(2));
+        cluster_crash(world->cluster, 2);
+        expect(world, 5 * T_NS, ON(3));
+        stop(world, 3);
+        expect(world, MOVE_NS, ON(0));
+        run(world, 3, NEW);
+        expect(world, SETTLE_NS, ON(0));
+    }
+}
+
+static void test_another_service_takes_over_from_a_dead_node_as_a_standby_would(void **state)
+{
+    struct world *world = start((struct cluster_config){0});
+    (void)state;
+    run(world, 0, OLD);
+    expect(world, START_NS, ON(0));
+    run(world, 3, NEW);
+    expect(world, SETTLE_NS, ON(0));
+    cluster_crash(world->cluster, 0);
+    expect(world, 2 * T_NS, ON(3));
+    cluster_start(world->cluster, 0);
+    run(world, 0, OLD);
+    expect(world, SETTLE_NS, ON(3));
+}
+
+static void test_without_an_incumbent_the_oldest_service_and_then_the_lowest_id_wins(void **state)
+{
+    struct world *world = start((struct cluster_config){0});
+    struct tenants as_old = tenant(MIDDLE, true);
+    (void)state;
+    run(world, 0, NEW);
+    run(world, 1, MIDDLE);
+    run(world, 2, OLD);
+    expect(world, START_NS, ON(2));
+    stop(world, 2);
+    expect(world, MOVE_NS, ON(1));
+    stop(world, 0);
+    stop(world, 1);
+    expect(world, SETTLE_NS, NOBODY);
+    as_old.created_s = tenant(OLD, true).created_s;
+    run(world, 0, OLD);
+    report(world, 3, as_old);
+    expect(world, START_NS, ON(3));
+}
+
+static void test_a_holder_whose_service_changes_yields_to_the_incumbents_standby(void **state)
+{
+    struct world *world = start((struct cluster_config){0});
+    struct tenants both = tenant(OLD, true);
+    (void)state;
+    run(world, 0, NEW);
+    run(world, 3, NEW);
+    expect(world, START_NS, ON(0));
+    run(world, 0, OLD);
+    expect(world, MOVE_NS, ON(3));
+    both.services[both.count++] = NEW; /* the checker has yet to put the incumbent first */
+    report(world, 0, both);
+    stop(world, 3);
+    expect(world, SETTLE_NS, NOBODY);
+    assert_int_equal(core_view_tenancy(cluster_core(world->cluster, 0), 0).incumbent, NEW);
+    run(world, 0, NEW);
+    expect(world, START_NS, ON(0));
+}
+
+static void test_32_services_fit_into_a_record_or_degrade_to_a_plain_election(void **state)
+{
+    (void)state;
+    for (uint8_t dead = 8; dead <= UNHEARD_MAX; dead += 8) {
+        struct world *world = start(
+            (struct cluster_config){.node_count = (uint8_t)(3 + dead), .vip_count = VIPS_MAX});
+        for (uint8_t node = 3; node < 3 + dead; node++) {
+            cluster_crash(world->cluster, node);
+        }
+        run(world, 1, NEW);
+        run(world, 2, NEW);
+        expect(world, 3 * SETTLE_NS, ON(1));
+        if (dead < UNHEARD_MAX) {
+            assert_int_equal(core_member_inventory(cluster_core(world->cluster, 0), 1), 1);
+            run(world, 0, OLD);
+            expect(world, SETTLE_NS, ON(1));
+        }
+        stop(world, 1);
+        expect(world, 4 * MOVE_NS, ON(2));
+    }
+}
+
+static uint32_t draw(struct world *world, uint32_t bound)
+{
+    world->random = world->random * UINT64_C(6364136223846793005) + UINT64_C(1442695040888963407);
+    return (uint32_t)(world->random >> 33) % bound;
+}
+
+static void change_a_container(struct world *world)
+{
+    const uint8_t node = (uint8_t)draw(world, NODES);
+    if (draw(world, 3) == 0) {
+        stop(world, node);
+    } else {
+        report(world, node, tenant(NEW + draw(world, 3), draw(world, 4) != 0));
+    }
+}
+
+/* Asserts that the address is where it belongs, and stays there. */
+static void expect_rest(struct world *world)
+{
+    uint64_t serving = 0;
+    bool is_any_ready = false;
+    cluster_run(world->cluster, 3 * SETTLE_NS);
+    const uint32_t owner = core_view_owner(cluster_core(world->cluster, 0), 0);
+    for (uint8_t node = 0; node < NODES; node++) {
+        const struct tenants *tenants = &world->tenants[node][0];
+        assert_int_equal(core_view_owner(cluster_core(world->cluster, node), 0), owner);
+        serving |= tenants->is_ready && tenants->services[0] == owner ? ON(node) : 0;
+        is_any_ready |= tenants->is_ready;
+    }
+    assert_true(owner != ID_NONE || !is_any_ready);
+    assert_int_equal(cluster_holders(world->cluster, 0), serving & -serving);
+    world->changes = 0;
+    cluster_run(world->cluster, SETTLE_NS);
+    assert_int_equal(world->changes, 0);
+}
+
+static void test_containers_that_come_and_go_never_cause_two_holders(void **state)
+{
+    static const uint64_t pauses_ns[] = {0, 0, NS_PER_MS / 10, NS_PER_MS, T_NS / 4, T_NS, 3 * T_NS};
+    (void)state;
+    for (uint64_t seed = 0; seed < SEEDS; seed++) {
+        struct world *world = start((struct cluster_config){.mode = seed % 4 == 0, .seed = seed});
+        for (unsigned i = 0; i < 200; i++) {
+            change_a_container(world);
+            cluster_run(world->cluster, pauses_ns[draw(world, 7)]);
+        }
+        assert_int_equal(cluster_dual_ns(world->cluster), 0);
+        expect_rest(world);
+    }
+}
+
+static void test_the_nodes_agree_again_after_loss_and_partitions(void **state)
+{
+    (void)state;
+    for (uint64_t seed = 0; seed < SEEDS; seed++) {
+        struct world *world = start((struct cluster_config){.seed = seed});
+        cluster_loss(world->cluster, 20);
+        for (unsigned i = 0; i <= 20; i++) {
+            const uint32_t side = i < 20 ? draw(world, 1U << NODES) : 0;
+            for (unsigned path = 0; path < NODES * NODES; path++) {
+                const uint8_t from = (uint8_t)(path / NODES);
+                const uint8_t to = (uint8_t)(path % NODES);
+                cluster_cut(world->cluster, from, to, ((side >> from ^ side >> to) & 1) != 0);
+            }
+            change_a_container(world);
+            cluster_run(world->cluster, draw(world, 20) * T_NS);
+        }
+        cluster_loss(world->cluster, 0);
+        expect_rest(world);
+    }
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_an_address_follows_the_ready_containers),
+        cmocka_unit_test(test_a_single_host_serves_and_its_address_ends_with_the_daemon),
+        cmocka_unit_test(test_unused_addresses_cause_no_change_and_no_traffic),
+        cmocka_unit_test(test_an_address_is_probed_whenever_it_comes_into_use),
+        cmocka_unit_test(test_replicas_that_start_together_give_one_holder),
+        cmocka_unit_test(test_the_incumbent_keeps_the_address_until_its_last_container_stops),
+        cmocka_unit_test(test_another_service_takes_over_from_a_dead_node_as_a_standby_would),
+        cmocka_unit_test(test_without_an_incumbent_the_oldest_service_and_then_the_lowest_id_wins),
+        cmocka_unit_test(test_a_holder_whose_service_changes_yields_to_the_incumbents_standby),
+        cmocka_unit_test(test_32_services_fit_into_a_record_or_degrade_to_a_plain_election),
+        cmocka_unit_test(test_containers_that_come_and_go_never_cause_two_holders),
+        cmocka_unit_test(test_the_nodes_agree_again_after_loss_and_partitions),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -258,6 +258,11 @@ void claim_step(struct core *core, uint8_t vip)
     if (claim_reads_first(core, vip)) {
         return;
     }
+    const struct mono settled = tenancy_settled_at(core, vip);
+    if (!mono_reached(core->now, settled)) {
+        arbiter->probe_next = settled;
+        return;
+    }
     switch (probe(core, vip)) {
     case PROBE_RUNS:
         return;

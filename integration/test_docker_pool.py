@@ -223,26 +223,29 @@ def test_one_replica_on_workers_is_updated_and_moved_with_its_address(site, meas
     assert came_ms <= 500
 
 
-@pytest.mark.parametrize("options, named", [
-    (LABELS.replace("--container-label", "--label") + PUBLISH, "deploy.labels"),
-    (LABELS.replace("address", "adress") + PUBLISH, "vipgossip.adress"),
-    (LABELS, "443"),
-    (LABELS.replace(OTHER, "192.168.4.50") + PUBLISH, "192.168.4.50"),
-    (LABELS.replace(OTHER, WEB) + PUBLISH, "app_web"),
+# `fix` translates the remedy into options; {} is the text that the remedy quotes, as KEY=VALUE.
+@pytest.mark.parametrize("options, named, fix", [
+    (LABELS.replace("--container-label", "--label") + PUBLISH, "deploy.labels",
+     "--label-rm vipgossip.address --label-rm vipgossip.ports "
+     + LABELS.replace("-label", "-label-add")),
+    (LABELS.replace("address", "adress") + PUBLISH, "vipgossip.adress",
+     "--container-label-rm vipgossip.adress --container-label-add {}=" + OTHER),
+    (LABELS, "443", "--publish-add {}"),
+    (LABELS.replace(OTHER, "192.168.4.50") + PUBLISH, "192.168.4.50", "--container-label-add {}"),
+    (LABELS.replace(OTHER, WEB) + PUBLISH, "app_web", "--container-label-add {}"),
 ], ids=["deploy_labels", "misspelt", "unpublished", "outside", "taken"])
-def test_a_mistake_on_a_worker_is_named_on_every_node(site, options, named):
+def test_a_mistake_on_a_worker_is_named_on_every_node_with_its_remedy(site, options, named, fix):
     manager = site.all[0]
     with pool.Load(site.client, WEB) as load:
         manager.sh(f"{CREATE}{options}--constraint node.hostname==node-3 {PROGRAM}")
         for host in site.all:
-            found = until(lambda: [one for one in pool.problems(tool(host, "status --json"))
-                                   if "extra" in one[0]], f"{host.name} names the service")
-            assert named in found[0][0] and found[0][1]
-        print(found)
-        manager.sh("docker service update -d --no-resolve-image --label-rm vipgossip.address "
-                   "--label-rm vipgossip.ports --container-label-rm vipgossip.adress "
-                   f"{(LABELS + PUBLISH).replace('l v', 'l-add v').replace('h m', 'h-add m')}extra")
-        site.wait_served(OTHER, "extra")
+            problem, remedy = until(
+                lambda: [one for one in pool.problems(tool(host, "status --json"))
+                         if "extra" in one[0]], f"{host.name} names the service")[0]
+            assert named in problem
+        quoted = "".join(remedy.split("'")[1:2]).strip("{}").replace(": ", "=").replace(" ", "")
+        manager.sh(f"docker service update -d --no-resolve-image {fix.format(quoted)} extra")
+        site.wait_served(quoted.partition("vipgossip.address=")[2] or OTHER, "extra")
         settle(site)
     assert (load.services(), load.failed()) == ({"web"}, 0)
 

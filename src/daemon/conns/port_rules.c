@@ -128,10 +128,9 @@ static void write_turns(struct transaction *work, const struct mapping *mapping,
 
         if (replica->is_stopping)
             continue;
-        rule = transaction_add_rule(work, is_via ? "via" : "map");
+        rule = transaction_add_rule(work, is_via ? "proxied" : "direct");
         statement_match_address(rule, SIDE_DESTINATION, &mapping->address);
-        expression_match_protocol(rule, (uint8_t)port->protocol);
-        statement_match_port(rule, SIDE_DESTINATION, port->port);
+        statement_match_port(rule, port->protocol, port->port);
         if (left > 1)
             statement_match_turn(rule, left);
         left--;
@@ -144,29 +143,21 @@ static void write_turns(struct transaction *work, const struct mapping *mapping,
     }
 }
 
-static void write_masquerade(struct transaction *work, const struct conf_address *replica)
+/* Masquerades the clients in `network` whose packets go to `target`. */
+static void write_masquerade(struct transaction *work, const struct conf_address *network,
+                             const struct conf_address *target)
 {
     struct nftnl_rule *rule = transaction_add_rule(work, "nat_post");
-    struct range network = {*replica, *replica};
+    struct range range = {*network, *network};
 
-    for (unsigned bit = replica->prefix; bit < 8 * flow_bytes(replica->family); bit++) {
-        network.first.bytes[bit / 8] &= (uint8_t) ~(0x80U >> bit % 8);
-        network.last.bytes[bit / 8] |= (uint8_t)(0x80U >> bit % 8);
+    for (unsigned bit = network->prefix; bit < 8 * flow_bytes(network->family); bit++) {
+        range.first.bytes[bit / 8] &= (uint8_t) ~(0x80U >> bit % 8);
+        range.last.bytes[bit / 8] |= (uint8_t)(0x80U >> bit % 8);
     }
     statement_match_tag(rule, NFT_CMP_EQ);
-    statement_match_range(rule, SIDE_SOURCE, &network);
-    statement_compare_address(rule, SIDE_DESTINATION, NFT_CMP_EQ, replica);
+    statement_match_range(rule, SIDE_SOURCE, &range);
+    statement_compare_address(rule, SIDE_DESTINATION, NFT_CMP_EQ, target);
     (void)expression_add(rule, "masq");
-}
-
-static struct nftnl_rule *add_port_rule(struct transaction *work, const char *chain,
-                                        const struct ipc_port *port)
-{
-    struct nftnl_rule *rule = transaction_add_rule(work, chain);
-
-    expression_match_protocol(rule, (uint8_t)port->protocol);
-    statement_match_port(rule, SIDE_ORIGINAL, port->port);
-    return rule;
 }
 
 static void write_check(struct transaction *work, const struct mapping *mapping, const char *chain)
@@ -176,16 +167,20 @@ static void write_check(struct transaction *work, const struct mapping *mapping,
         const struct replica *replica = &mapping->replicas[i];
 
         for (unsigned index = 0; index < mapping->port_count; index++) {
+            const struct ipc_port *port = &mapping->ports[index];
             struct nftnl_rule *rule;
 
             if (is_direct(mapping, replica)) {
-                rule = add_port_rule(work, chain, &mapping->ports[index]);
+                rule = transaction_add_rule(work, chain);
                 statement_match_address(rule, SIDE_DESTINATION, &replica->address);
+                statement_match_port(rule, port->protocol, port->target);
+                statement_match_original_port(rule, port->port);
                 statement_tag_and_accept(rule);
             }
             if (replica->host_ports[index] != 0) {
-                rule = add_port_rule(work, chain, &mapping->ports[index]);
-                statement_match_port(rule, SIDE_DESTINATION, replica->host_ports[index]);
+                rule = transaction_add_rule(work, chain);
+                statement_match_port(rule, port->protocol, replica->host_ports[index]);
+                statement_match_original_port(rule, port->port);
                 expression_match_local(rule, NFT_CMP_EQ, 0);
                 statement_tag_and_accept(rule);
             }
@@ -205,20 +200,29 @@ static void write_nat(struct transaction *work, const struct mapping *mapping)
     statement_match_name(rule, NFT_META_IIFKIND, NFT_CMP_EQ, bridge);
     expression_match_local(rule, NFT_CMP_EQ, 0);
     expression_match_local(rule, NFT_CMP_NEQ, NFTA_FIB_F_IIF);
-    expression_decide(rule, NFT_GOTO, "via");
+    expression_decide(rule, NFT_GOTO, "proxied");
     for (unsigned i = 0; i < 2; i++) {
         rule = transaction_add_rule(work, hooks[i]);
         statement_match_address(rule, SIDE_DESTINATION, &mapping->address);
         expression_match_local(rule, NFT_CMP_EQ, 0);
-        expression_decide(rule, NFT_GOTO, "map");
+        expression_decide(rule, NFT_GOTO, "direct");
     }
     for (unsigned i = 0; i < mapping->port_count; i++) {
         write_turns(work, mapping, i, false);
         write_turns(work, mapping, i, true);
     }
-    for (unsigned i = 0; i < mapping->replica_count; i++)
-        if (is_direct(mapping, &mapping->replicas[i]))
-            write_masquerade(work, &mapping->replicas[i].address);
+    for (const struct replica *one = mapping->replicas;
+         one < mapping->replicas + mapping->replica_count; one++)
+        if (is_direct(mapping, one))
+            write_masquerade(work, &one->address, &one->address);
+    /* A client on this host has the pool address as its source, and docker-proxy would send a UDP
+     * reply from there. */
+    if (mapping->host.family != 0) {
+        struct conf_address client = mapping->address;
+
+        client.prefix = (uint8_t)(8 * flow_bytes(client.family));
+        write_masquerade(work, &client, &mapping->host);
+    }
 }
 
 static void write_mapping(struct transaction *work, const struct port_rules *rules)
@@ -228,8 +232,8 @@ static void write_mapping(struct transaction *work, const struct port_rules *rul
     transaction_add_nat_chain(work, "nat_in", HOOK(NF_INET_PRE_ROUTING, NAT_PRIORITY));
     transaction_add_nat_chain(work, "nat_out", HOOK(NF_INET_LOCAL_OUT, NAT_PRIORITY));
     transaction_add_nat_chain(work, "nat_post", HOOK(NF_INET_POST_ROUTING, MASQUERADE_PRIORITY));
-    transaction_add_chain(work, "map", NULL);
-    transaction_add_chain(work, "via", NULL);
+    transaction_add_chain(work, "direct", NULL);
+    transaction_add_chain(work, "proxied", NULL);
     write_filter(work, rules, CHECK_PRIORITY);
     EACH_BIT (vip, rules->closed) {
         (void)snprintf(chains[vip], sizeof(chains[vip]), "check-%u", vip);

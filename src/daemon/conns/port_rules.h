@@ -6,11 +6,11 @@
  *
  * The mapping, in family inet. It belongs to this process, so `nft flush ruleset` skips it.
  *
- *   nat_in      to A, local, from a container:  goto via
- *   nat_in/out  to A, local:  goto map
- *   map         each port: dnat to the next R in turn
- *   via         each port: redirect to the next R's docker-proxy, as Docker's firewall keeps
- *               containers apart; without docker-proxy, like map
+ *   nat_in      to A, local, from a container:  goto proxied
+ *   nat_in/out  to A, local:  goto direct
+ *   direct      each port: dnat to the next R in turn
+ *   proxied     each port: redirect to the next R's docker-proxy, as Docker's firewall keeps
+ *               containers apart; without docker-proxy, like direct
  *   nat_post    to R from its own network: masquerade, so that the replies pass this host
  *   input, forward, output
  *               was sent to A, and is neither a reply nor ICMP:  goto check-N

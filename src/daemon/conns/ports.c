@@ -3,7 +3,7 @@
 
 #include "parking.h"
 
-#include "common/sole.h"
+#include "common/span.h"
 #include "host/clock.h"
 #include "ipc/alive.h"
 #include "ipc/checker.h"
@@ -192,7 +192,7 @@ static uint32_t guard_life_s(const struct ports *ports)
             return 0;
         longest_s = lease_s > longest_s ? lease_s : longest_s;
     }
-    return GUARD_RENEW_S + 2 * IPC_ALIVE_SLEEP_S + SOLE_S + longest_s;
+    return GUARD_RENEW_S + 2 * IPC_ALIVE_SLEEP_S + longest_s;
 }
 
 static int write_guard(struct ports *ports)

@@ -75,18 +75,28 @@ void statement_match_address(struct nftnl_rule *rule, enum side side,
 void statement_match_range(struct nftnl_rule *rule, enum side side, const struct range *range)
 {
     match_family(rule, &range->first);
+    /* Some versions of nft cannot read back a range of one address. */
+    if (conf_address_equal(&range->first, &range->last)) {
+        statement_compare_address(rule, side, NFT_CMP_EQ, &range->first);
+        return;
+    }
     statement_compare_address(rule, side, NFT_CMP_GTE, &range->first);
     statement_compare_address(rule, side, NFT_CMP_LTE, &range->last);
 }
 
-void statement_match_port(struct nftnl_rule *rule, enum side side, uint16_t port)
+void statement_match_port(struct nftnl_rule *rule, uint16_t protocol, uint16_t port)
 {
     const uint16_t value = htons(port);
 
-    if (side == SIDE_ORIGINAL)
-        load_conntrack(rule, NFT_CT_PROTO_DST);
-    else
-        expression_load(rule, FIELD_TRANSPORT(2, 2), NFT_REG_1);
+    expression_match_protocol(rule, (uint8_t)protocol);
+    expression_match(rule, FIELD_TRANSPORT(2, 2), NFT_CMP_EQ, &value);
+}
+
+void statement_match_original_port(struct nftnl_rule *rule, uint16_t port)
+{
+    const uint16_t value = htons(port);
+
+    load_conntrack(rule, NFT_CT_PROTO_DST);
     expression_compare(rule, NFT_CMP_EQ, &value, sizeof(value));
 }
 

@@ -9,7 +9,7 @@
 
 #include <linux/netfilter/nf_conntrack_tuple_common.h>
 
-/* Where a rule takes an address or a port from. */
+/* Where a rule takes an address from. */
 enum side {
     SIDE_SOURCE,
     SIDE_DESTINATION,
@@ -32,8 +32,11 @@ void statement_match_range(struct nftnl_rule *rule, enum side side, const struct
 /* Compares an address in a rule that has already matched the family. */
 void statement_compare_address(struct nftnl_rule *rule, enum side side, uint32_t operation,
                                const struct conf_address *address);
-/* Matches the destination port in a rule that has already matched the protocol. */
-void statement_match_port(struct nftnl_rule *rule, enum side side, uint16_t port);
+/* Matches the protocol and the destination port. */
+void statement_match_port(struct nftnl_rule *rule, uint16_t protocol, uint16_t port);
+/* Matches the destination port before NAT. Call statement_match_port() first, or nft cannot read
+ * the rule back from a saved ruleset. */
+void statement_match_original_port(struct nftnl_rule *rule, uint16_t port);
 /* Compares the name or kind of an interface, given by NFT_META_*. `name` is padded with NULs. */
 void statement_match_name(struct nftnl_rule *rule, uint32_t key, uint32_t operation,
                           const char name[static 16]);

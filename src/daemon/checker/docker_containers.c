@@ -19,6 +19,8 @@
 #define DOCKER_SIGRTMIN 34
 #define BACKOFF_MIN_NS  (20 * NS_PER_MS)
 #define BACKOFF_MAX_NS  (10 * NS_PER_S)
+/* Docker updates its list only after it has sent a network event. */
+#define NETWORK_LAG_NS (100 * NS_PER_MS)
 
 #define BIT(fact)     (1U << (fact))
 #define NETWORK_FACTS (BIT(CONTAINER_GATEWAY) | BIT(CONTAINER_NETWORKS))
@@ -77,6 +79,16 @@ static const char *image_of(const struct container *container)
     if (strncmp(id, "sha256:", 7) == 0)
         return is_id(id + 7) ? id : "";
     return is_id(id) ? id : "";
+}
+
+static json_t *networks_in(const json_t *item)
+{
+    return json_object_get(json_object_get(item, "NetworkSettings"), "Networks");
+}
+
+json_t *container_networks(const struct container *container)
+{
+    return networks_in(container->facts[CONTAINER_ENTRY]);
 }
 
 static struct container *find(const struct containers *containers, const char *id)
@@ -165,15 +177,45 @@ static void share_image(const struct containers *containers, struct container *c
             set_fact(container, CONTAINER_IMAGE, json_incref(each->facts[CONTAINER_IMAGE]));
 }
 
+/* A restarted container may have another address, and is not yet as healthy as it was. */
+static void restart(struct container *container, uint64_t now_ns)
+{
+    container->stops_until_ns = 0;
+    container->started_ns = container->seen_ns = now_ns;
+    container->has_served = false;
+    container->restarts++;
+    container->state = CONTAINER_STOPPING;
+    json_object_clear(container->left);
+    set_fact(container, CONTAINER_GATEWAY, NULL);
+    set_fact(container, CONTAINER_DETAILS, NULL);
+}
+
+/* Reveals a restart whose events were missed. */
+static bool has_new_endpoint(json_t *before, const json_t *after)
+{
+    for (void *at = json_object_iter(before); at != NULL; at = json_object_iter_next(before, at)) {
+        const json_t *endpoint = json_object_get(after, json_object_iter_key(at));
+
+        if (endpoint != NULL && !text_is(endpoint, "EndpointID",
+                                         docker_string(json_object_iter_value(at), "EndpointID")))
+            return true;
+    }
+    return false;
+}
+
 static void take_entry(const struct containers *containers, struct container *container,
                        json_t *item, const struct containers_reply *reply)
 {
-    const json_t *before = json_object_get(container->facts[CONTAINER_ENTRY], "NetworkSettings");
+    json_t *before = container_networks(container);
+    const json_t *after = networks_in(item);
 
-    if (!json_equal(before, json_object_get(item, "NetworkSettings")))
+    if (container->has_served && has_new_endpoint(before, after))
+        restart(container, reply->now_ns);
+    if (!json_equal(before, after))
         container->outdated |= NETWORK_FACTS;
     set_fact(container, CONTAINER_ENTRY, json_incref(item));
     container->listed_ns = reply->sent_ns;
+    container->retry_ns = 0;
     container->state =
         reply->now_ns < container->stops_until_ns ? CONTAINER_STOPPING : listed_state(item);
     if (listed_state(item) == CONTAINER_STOPPING)
@@ -297,24 +339,12 @@ static bool stops(const struct container *container, const char *signal)
     return number == SIGTERM || number == SIGKILL || number == container->stop_signal;
 }
 
-/* A restarted container may have another address, and is not yet as healthy as it was. */
-static void restart(struct container *container, uint64_t now_ns)
-{
-    container->stops_until_ns = 0;
-    container->started_ns = container->seen_ns = now_ns;
-    container->has_served = false;
-    container->restarts++;
-    container->state = CONTAINER_STOPPING;
-    json_object_clear(container->left);
-    set_fact(container, CONTAINER_GATEWAY, NULL);
-    set_fact(container, CONTAINER_DETAILS, NULL);
-}
-
 /* Applies an event only if it makes the state worse. Improvements wait for the entry. */
 static void apply(struct container *container, const json_t *event, uint64_t now_ns)
 {
     const json_t *attributes = json_object_get(json_object_get(event, "Actor"), "Attributes");
     const char *action = docker_string(event, "Action");
+    const char *network = docker_string(attributes, "name");
     enum container_state state = container->state;
 
     if (strcmp(action, "die") == 0 || strcmp(action, "died") == 0 ||
@@ -335,9 +365,10 @@ static void apply(struct container *container, const json_t *event, uint64_t now
          * lists the address until then. */
         if (container->left == NULL)
             container->left = json_object();
-        (void)json_object_set_new(container->left, docker_string(attributes, "name"), json_true());
-    } else if (strcmp(action, "connect") == 0) {
-        (void)json_object_del(container->left, docker_string(attributes, "name"));
+        (void)json_object_set_new(container->left, network, json_true());
+    } else if (strcmp(action, "connect") == 0 && json_object_del(container->left, network) == 0) {
+        (void)json_object_del(container_networks(container), network);
+        set_fact(container, CONTAINER_GATEWAY, NULL);
     }
     container->state = state > container->state ? state : container->state;
 }
@@ -372,7 +403,8 @@ bool containers_take_event(struct containers *containers, const json_t *event, u
         return false;
     apply(container, event, now_ns);
     container->event_ns = now_ns;
-    container->retry_ns = container->backoff_ns = 0;
+    container->backoff_ns = 0;
+    container->retry_ns = text_is(event, "Type", "network") ? now_ns + NETWORK_LAG_NS : 0;
     container->outdated |= BIT(CONTAINER_ENTRY);
     if (text_is(event, "Action", "health_status"))
         container->outdated |= BIT(CONTAINER_DETAILS);

@@ -131,6 +131,9 @@ void container_path(const struct container *container, enum container_fact fact,
 bool containers_take_fact(struct containers *containers, const char *id, enum container_fact fact,
                           const struct containers_reply *reply);
 
+/* Returns the endpoints in its entry, by the name of their network, or NULL. */
+json_t *container_networks(const struct container *container);
+
 /* Returns the state, including the health from the details. */
 enum container_state container_state(const struct container *container);
 

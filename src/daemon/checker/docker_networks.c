@@ -12,12 +12,6 @@
 #include <stdio.h>
 #include <string.h>
 
-static json_t *networks_of(const struct container *container)
-{
-    return json_object_get(json_object_get(container->facts[CONTAINER_ENTRY], "NetworkSettings"),
-                           "Networks");
-}
-
 static bool has_gateway(const json_t *endpoint)
 {
     return docker_string(endpoint, "Gateway")[0] != '\0' ||
@@ -26,7 +20,7 @@ static bool has_gateway(const json_t *endpoint)
 
 unsigned networks_facts(const struct container *container)
 {
-    json_t *all = networks_of(container);
+    json_t *all = container_networks(container);
     size_t routed = 0;
 
     for (void *at = json_object_iter(all); at != NULL; at = json_object_iter_next(all, at))
@@ -37,7 +31,7 @@ unsigned networks_facts(const struct container *container)
 
 bool networks_are_gone(const struct container *container)
 {
-    json_t *all = networks_of(container);
+    json_t *all = container_networks(container);
 
     for (void *at = json_object_iter(all); at != NULL; at = json_object_iter_next(all, at))
         if (json_object_get(container->left, json_object_iter_key(at)) == NULL)
@@ -87,7 +81,7 @@ static bool read_address(const json_t *endpoint, const char *key, struct conf_ad
 
 static bool find_address(const struct container *container, int family, struct conf_address *ret)
 {
-    json_t *all = networks_of(container);
+    json_t *all = container_networks(container);
     const json_t *best = NULL;
     const char *best_name = "";
 

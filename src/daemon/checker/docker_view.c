@@ -90,12 +90,14 @@ static bool look_up(struct view *view, const struct container *container, enum c
     char path[CONTAINERS_PATH_SIZE];
     unsigned young = 0;
 
-    for (struct view_request *each = view->lookups; each < view->lookups + VIEW_LOOKUPS_MAX;
-         each++) {
+    for (unsigned i = 0; i < VIEW_LOOKUPS_MAX; i++) {
+        struct view_request *each = &view->lookups[i];
+
         if (now_ns - each->sent_ns > PATIENCE_NS)
             stop(each, 1);
+        /* Inspections can hang, so they get only half of the slots. */
         if (each->fetch == NULL)
-            vacant = each;
+            vacant = fact != CONTAINER_DETAILS || i < VIEW_LOOKUPS_MAX / 2 ? each : vacant;
         else if (each->fact == fact && strcmp(each->id, container->id) == 0)
             return true;
         else if (now_ns - each->sent_ns < SLOW_NS)

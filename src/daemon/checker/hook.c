@@ -71,6 +71,7 @@ static void make_environment(const struct hook *hook, const struct ipc_news *new
                              struct environment *environment)
 {
     const struct sentence sentence = describe(hook, news);
+    const unsigned count = news->service[0] != '\0' ? VARIABLES : VARIABLES - 1;
     char timeout_ms[24];
     const struct {
         const char *name;
@@ -86,21 +87,21 @@ static void make_environment(const struct hook *hook, const struct ipc_news *new
         {"VIPGOSSIP_CLUSTER", hook->conf->cluster},
         {"VIPGOSSIP_CHECK", news->check},
         {"VIPGOSSIP_PEER", news->peer},
-        {"VIPGOSSIP_SERVICE", news->service},
         {"VIPGOSSIP_TEXT", sentence.text},
         {"HOOK_SOCKET", hook->conf->control_socket},
         {"HOOK_TIMEOUT_MS", timeout_ms},
+        {"VIPGOSSIP_SERVICE", news->service}, /* last, as it is left out if empty */
     };
 
     (void)snprintf(timeout_ms, sizeof(timeout_ms), "%" PRIu64, hook->timeout_ms);
-    for (unsigned i = 0; i < VARIABLES; i++) {
+    for (unsigned i = 0; i < count; i++) {
         (void)snprintf(environment->texts[i], VARIABLE_TEXT, "%s=%s", variables[i].name,
                        variables[i].value);
         environment->list[i] = environment->texts[i];
     }
     write_addresses(news, environment->addresses, sizeof(environment->addresses));
-    environment->list[VARIABLES] = environment->addresses;
-    environment->list[VARIABLES + 1] = NULL;
+    environment->list[count] = environment->addresses;
+    environment->list[count + 1] = NULL;
 }
 
 static json_t *text_or_null(const char *text)
@@ -124,12 +125,13 @@ static json_t *list_addresses(const struct ipc_news *news)
 /* Returns the event as one line of JSON, which the caller frees, or NULL if out of memory. */
 static char *make_input(const struct hook *hook, const struct ipc_news *news)
 {
-    json_t *object =
-        json_pack("{s:s, s:o, s:o, s:s, s:o, s:s, s:s, s:s, s:o, s:o, s:s}", "event", hook->event,
-                  "vip", text_or_null(news->vip), "addresses", list_addresses(news), "state",
-                  news->state, "holder", text_or_null(news->holder), "reason", news->reason, "node",
-                  hook->node, "cluster", hook->conf->cluster, "check", text_or_null(news->check),
-                  "peer", text_or_null(news->peer), "text", describe(hook, news).text);
+    json_t *object = json_pack(
+        "{s:s, s:o, s:o, s:s, s:o, s:s, s:s, s:s, s:o, s:o, s:s, s:s*}", "event", hook->event,
+        "vip", text_or_null(news->vip), "addresses", list_addresses(news), "state", news->state,
+        "holder", text_or_null(news->holder), "reason", news->reason, "node", hook->node, "cluster",
+        hook->conf->cluster, "check", text_or_null(news->check), "peer", text_or_null(news->peer),
+        "text", describe(hook, news).text, "service",
+        news->service[0] != '\0' ? news->service : NULL);
     char *text = object != NULL ? json_dumps(object, JSON_COMPACT) : NULL;
     char *line = NULL;
 

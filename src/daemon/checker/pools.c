@@ -312,11 +312,20 @@ static uint32_t assign(struct pools *pools, uint32_t vips, bool may_open)
     return vips;
 }
 
+/* A node that can hold no pool address, such as a witness, may well have no Docker. */
+static bool is_candidate(const struct ipc_setup *setup)
+{
+    for (unsigned vip = 0; vip < setup->conf.vip_count; vip++)
+        if (setup->conf.vips[vip].pool != 0 &&
+            (setup->conf.vips[vip].candidates >> setup->self & 1) != 0)
+            return true;
+    return false;
+}
+
 int pools_take(struct pools *pools, const struct ipc_setup *setup)
 {
     const struct conf *conf = &setup->conf;
-    /* A witness holds no address, and may well have no Docker. */
-    const uint32_t vips = conf->nodes[setup->self].witness ? 0 : conf_pool_vips(conf);
+    const uint32_t vips = is_candidate(setup) ? conf_pool_vips(conf) : 0;
 
     pools->conf = conf;
     pools->unreported = vips;

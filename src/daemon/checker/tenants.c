@@ -13,8 +13,8 @@
 
 /* The time that a container without a health check gets to open its ports. Beside a replica that
  * serves, it can have longer. */
-#define ALONE_NS   (200 * NS_PER_MS)
-#define JOINING_NS (2 * NS_PER_S)
+#define ALONE_NS   (150 * NS_PER_MS)
+#define JOINING_NS NS_PER_S
 /* Inspection blocks while Docker works on a container. After this long, the list counts. */
 #define DETAILS_PATIENCE_NS NS_PER_S
 

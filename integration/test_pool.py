@@ -1,0 +1,148 @@
+# SPDX-License-Identifier: MIT
+"""Pools, against mock engines. test_pool_ports.py has the port mappings, and `scripts/test --long
+docker` has real engines."""
+import os
+import signal
+
+import pytest
+
+from lab import mock_docker
+from test_hooks import Hook
+
+WEB, DNS, FREE, SIX = "10.77.0.101", "10.77.0.102", "10.77.0.103", "fd77::101"
+STEADY = {"interval": "1s"}  # long tests are not repeated after a stall of the machine
+
+
+@pytest.fixture
+def pooled(make_cluster):
+    """Makes a cluster with a pool, and its engines. It is not started."""
+    def make(nodes=1, checks=(), **changes):
+        cluster, engines = make_cluster(nodes, vip={"web": None}, **changes), []
+        for node in cluster.nodes.values():
+            engines.append(mock_docker.Engine(node.directory / "docker.sock"))
+            cluster.closers.insert(1, engines[-1].close)
+            socket = {"docker_socket": str(engines[-1].path)}
+            node.config = {
+                **cluster.config, "pool": {"lan": {"address": [f"{WEB}-{FREE}", SIX], **socket}},
+                "check": {name: {"container": name, "interval": "100ms", "timeout": "5s", **socket}
+                          for name in checks}}
+            node.write_config(node.config)
+        return cluster, *engines
+    return make
+
+
+def wait_mistakes(cluster, name, expected):
+    def seen():
+        status = cluster[name].status()
+        return status and expected == {(one["kind"], one["service"])
+                                       for one in status["label_mistakes"]}
+    cluster.wait_until(seen, f"{name} reports the mistakes {expected}")
+
+
+def test_an_address_follows_its_containers(pooled):
+    cluster, first, second = pooled(2)
+    old = second.tenant("web", f"{WEB}, FD77:0::101")
+    cluster.start().wait_holder("n2", WEB)
+    cluster.wait_holder("n2", SIX)
+    new = first.tenant("web", WEB, health="starting")
+    second.list_seconds = 60  # leaving needs no request
+    old.kill(signal.SIGTERM)
+    cluster.wait_holder(None, WEB)
+    cluster.wait_holder(None, SIX)
+    new.turn("healthy")
+    cluster.wait_holder("n1", WEB)
+    cluster.wait_until(lambda: cluster["n2"].vip(WEB)["service"] == "web", "n2 names the service")
+    new.end()
+    cluster.wait_holder(None, WEB)
+    assert cluster.dual_ms(WEB) == 0 and cluster.changes(FREE) == 0
+
+
+def test_mistakes_and_a_slow_container_affect_no_other_service(pooled):
+    cluster, engine = pooled()
+    for number in range(8):
+        slow = engine.tenant(f"slow{number}", DNS)
+        slow.inspect_seconds = 60
+    engine.tenant("far", "10.77.0.99")
+    engine.run("typo", {"vipgosip.address": FREE})
+    engine.tenant("closed", FREE, "443").ports.clear()
+    engine.images["sha256:1"] = {"vipgossip.address": FREE}
+    engine.tenant("copy", FREE).image = "sha256:1"
+    cluster.start().wait_holder("n1", DNS)
+    engine.deploy("hidden", {"vipgossip.address": FREE})
+    engine.tenant("web", WEB, health=None)
+    cluster.wait_holder("n1", WEB)
+    wait_mistakes(cluster, "n1", {("outside", "far"), ("misspelt", "typo"), ("inherited", "copy"),
+                                  ("unpublished", "closed"), ("deploy_labels", "hidden")})
+    assert cluster.changes(FREE) == 0
+
+
+def test_checks_and_pools_share_one_subscription_across_a_reload(pooled):
+    cluster, engine = pooled(checks=("web", "dns", "db"))
+    for name, address in (("web", WEB), ("dns", DNS), ("db", FREE)):
+        engine.tenant(name, address)
+    cluster.start().wait_holder("n1", FREE)
+    cluster.wait_holder("n1", WEB)
+    node, changes, pings = cluster["n1"], cluster.changes(WEB), engine.requests["/_ping"]
+    cluster.quiet(0.5, lambda: True)
+    assert engine.requests["/_ping"] - pings < 10  # three checks would send 15
+    node.config["pool"]["lan"]["address"] = [f"{WEB}-{DNS}"]
+    del node.config["check"]["db"]
+    node.write_config(node.config)
+    assert node.tool("reload").returncode == 0
+    wait_mistakes(cluster, "n1", {("outside", "db")})
+    assert cluster.holders(FREE) == set() and cluster.changes(WEB) == changes
+    assert engine.requests["/events"] == 1
+
+
+def test_tenants_are_withdrawn_while_docker_is_gone(pooled):
+    cluster, engine = pooled()
+    engine.tenant("web", WEB)
+    hook = Hook(cluster["n1"])
+    cluster["n1"].write_config({**cluster["n1"].config, "hook": [str(hook.program)]})
+    cluster.start().wait_holder("n1", WEB)
+    engine.overrides["/_ping"] = (502, b"")
+    engine.emit(None)
+    cluster.wait_holder(None, WEB)
+    wait_mistakes(cluster, "n1", {("docker", None)})
+    engine.overrides.clear()  # as with live-restore, no event tells of the container
+    cluster.wait_holder("n1", WEB)
+    wait_mistakes(cluster, "n1", set())
+    variables, data = hook.calls()[hook.events().index("holding")]
+    assert variables["VIPGOSSIP_SERVICE"] == data["service"] == "web"
+
+
+@pytest.mark.long
+def test_tenants_are_withdrawn_while_docker_hangs(pooled):
+    cluster, engine = pooled(**STEADY)
+    engine.tenant("web", WEB)
+    cluster.start().wait_holder("n1", WEB)
+    engine.awake.clear()
+    cluster.quiet(3, lambda: cluster.holders(WEB) == {"n1"})
+    cluster.wait_holder(None, WEB, seconds=10)
+    engine.awake.set()
+    cluster.wait_holder("n1", WEB)
+
+
+@pytest.mark.long
+def test_an_address_stays_through_a_new_stream_and_a_new_checker(pooled):
+    cluster, engine = pooled(**STEADY)
+    engine.tenant("web", WEB, health=None)
+    cluster.start().wait_holder("n1", WEB)
+    changes = cluster.changes(WEB)
+    engine.emit(None)
+    cluster.wait_until(lambda: len(engine.streams) == 2, "a new subscription")
+    os.kill(cluster["n1"].pid_of("checker"), signal.SIGKILL)
+    cluster.quiet(5, lambda: cluster.changes(WEB) == changes)
+    assert len(engine.streams) == 3
+
+
+@pytest.mark.long
+def test_an_engine_that_refuses_events_is_polled(pooled):
+    cluster, engine = pooled(**STEADY)
+    engine.overrides["/events"] = (403, b"")
+    task = engine.tenant("web", WEB)
+    cluster.start().wait_holder("n1", WEB)
+    cluster.quiet(3, lambda: cluster.holders(WEB) == {"n1"})
+    assert engine.requests["/containers/json"] < 8
+    task.end()
+    cluster.wait_holder(None, WEB)

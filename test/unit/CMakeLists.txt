@@ -79,6 +79,8 @@ vg_test(conf_keepalived SOURCES conf_keepalived.c conf_support.c LINK vg_conf)
 vg_test(checker SOURCES checker.c checker_support.c LINK vg_checker)
 vg_test(checker_hook SOURCES checker_hook.c LINK vg_checker)
 target_include_directories(test_checker_hook PRIVATE ${CMAKE_SOURCE_DIR}/src/daemon/checker)
+vg_test(checker_tenants SOURCES checker_tenants.c LINK vg_checker)
+target_include_directories(test_checker_tenants PRIVATE ${CMAKE_SOURCE_DIR}/src/daemon/checker)
 vg_test(fetch SOURCES fetch.c fake_docker.c LINK vg_checker)
 vg_test(fetch_old SOURCES fetch.c fake_docker.c ${CMAKE_SOURCE_DIR}/src/daemon/checker/fetch.c
         LINK vg_checker)

@@ -163,17 +163,23 @@ void keeper_link_remove(struct keeper_link *link, uint8_t vip)
     request(link, (struct ipc_message){.type = IPC_REMOVE, .vip = vip});
 }
 
+void keeper_link_shorten(struct keeper_link *link, uint8_t vip, struct mono until)
+{
+    if (until.ns < link->due.until_ns[vip]) {
+        link->due.until_ns[vip] = until.ns;
+        link->due.untold &= ~bit(vip);
+        keeper_link_share_deadlines(link); /* first, or the timer would undo the message */
+        post_deadline(link, vip);
+    }
+}
+
 void keeper_link_deadline(struct keeper_link *link, uint8_t vip, struct mono until, bool wakes)
 {
-    const bool is_earlier = until.ns < link->due.until_ns[vip];
-
+    keeper_link_shorten(link, vip, until);
     link->due.until_ns[vip] = until.ns;
     link->due.vips |= bit(vip);
     link->due.untold |= bit(vip);
-    if (is_earlier) {
-        keeper_link_share_deadlines(link); /* or the timer would undo the message */
-    }
-    if ((is_earlier || wakes || link->due_fd < 0) && (link->due.untold & bit(vip)) != 0) {
+    if (wakes || link->due_fd < 0) {
         post_deadline(link, vip);
     }
 }

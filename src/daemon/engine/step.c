@@ -195,8 +195,8 @@ static void carry_out_one(struct engine *engine, const struct action *action)
     case ACTION_VERIFY:
         order_verify(engine, action);
         break;
-    case ACTION_DEADLINE:
-        break; /* see order_deadlines() */
+    case ACTION_DEADLINE: /* see order_deadlines() */
+        break;
     case ACTION_SOLE:
         keeper_link_sole(keeper, vip, action->address.is_sole);
         step_show_alive(engine);
@@ -226,8 +226,13 @@ static bool carry_out(struct engine *engine)
     bool sent;
 
     for (uint32_t i = 0; i < actions->count; i++) {
-        if (actions->items[i].type <= ACTION_VERIFY) {
-            carry_out_one(engine, &actions->items[i]);
+        const struct action *action = &actions->items[i];
+
+        if (action->type <= ACTION_VERIFY) {
+            carry_out_one(engine, action);
+        } else if (action->type == ACTION_DEADLINE) {
+            /* Peers may act on an earlier deadline as soon as they hear of it [SPEC R145]. */
+            keeper_link_shorten(&engine->keeper, action->address.vip, action->address.until);
         }
     }
     sent = carry_out_sends(engine);

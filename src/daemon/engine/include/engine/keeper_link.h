@@ -83,6 +83,8 @@ void keeper_link_close(struct keeper_link *link);
 /* These send the requests of ipc/ipc.h. They never fail: what cannot be sent now is sent later. */
 void keeper_link_add(struct keeper_link *link, uint8_t vip, struct mono until);
 void keeper_link_remove(struct keeper_link *link, uint8_t vip);
+/* Passes the deadline on at once if it is earlier than the last one, and otherwise does nothing. */
+void keeper_link_shorten(struct keeper_link *link, uint8_t vip, struct mono until);
 /* Moves a VIP's deadline; keeper_link_share_deadlines() must follow. `wakes` forces a message. */
 void keeper_link_deadline(struct keeper_link *link, uint8_t vip, struct mono until, bool wakes);
 /* Gives the keeper the deadlines: the earliest through the timer that does not wake it

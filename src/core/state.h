@@ -182,6 +182,7 @@ struct spread {
     uint64_t inputs;          /* hash of everything that the plan was computed from */
     uint8_t first[VIPS_MAX];  /* the node for each VIP, or NODE_NONE */
     uint8_t second[VIPS_MAX]; /* the node that would replace it */
+    struct mono awaits_peers; /* the first claims wait at most until then; 0: no wait yet */
 };
 
 struct arbiter {

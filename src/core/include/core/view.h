@@ -104,6 +104,7 @@ enum take_obstacle {
     TAKE_NO_CANDIDATE,
     TAKE_STARTING, /* the node probes its peers, or a check has no result yet */
     TAKE_DRAINED,
+    TAKE_NO_CONTAINER, /* a pool address whose service has no ready container here */
     TAKE_NO_ROLE,
     TAKE_UNHEALTHY, /* a check has failed, even a weighted one */
     TAKE_NO_MAJORITY,

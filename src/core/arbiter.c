@@ -241,6 +241,9 @@ struct mono arbiter_deadline(const struct core *core, uint8_t vip)
         if (arbiter->rechecked.ns != 0) {
             deadline = mono_min(deadline, mono_add(arbiter->rechecked, RECHECK_PATIENCE_NS));
         }
+        if (mono_before(core->now, core->spread.awaits_peers)) {
+            deadline = mono_min(deadline, core->spread.awaits_peers);
+        }
         if (arbiter->released_to != NODE_NONE) {
             deadline = mono_min(deadline, claim_successor_deadline(core, vip));
         }

@@ -12,6 +12,7 @@
 #include "members.h"
 #include "outbox.h"
 #include "sole.h"
+#include "spread.h"
 #include "start.h"
 #include "tenancy.h"
 #include "timing.h"
@@ -374,7 +375,7 @@ void claim_begin(struct core *core, uint8_t vip)
     struct arbiter *arbiter = &core->arbiters[vip];
     judge_successor(core, vip);
     if (arbiter->elected != core->config.self || core->phase != PHASE_SERVING ||
-        start_in_hello(core, vip)) {
+        start_in_hello(core, vip) || spread_awaits_peers(core, vip)) {
         arbiter->rechecked = (struct mono){0};
         return;
     }

@@ -314,3 +314,23 @@ bool spread_step(struct core *core)
     }
     return true;
 }
+
+/* Nodes that start together see their majority a moment apart. The first would claim every VIP, and
+ * keep them all if preempt is off [SPEC R156]. */
+bool spread_awaits_peers(struct core *core, uint8_t vip)
+{
+    if (!core->spread.is_active || core->config.vips[vip].mode != VIP_QUORUM ||
+        core->arbiters[vip].ever_held) {
+        return false;
+    }
+    uint64_t peers = members_live(core) & core->config.vips[vip].candidates;
+    for (peers &= ~BIT(core->config.self); peers != 0; peers &= peers - 1) {
+        if ((core->members[lowest(peers)].record.flags & RECORD_SEES_MAJORITY) == 0) {
+            if (core->spread.awaits_peers.ns == 0) {
+                core->spread.awaits_peers = mono_add(core->now, core->config.interval_ns);
+            }
+            return mono_before(core->now, core->spread.awaits_peers);
+        }
+    }
+    return false;
+}

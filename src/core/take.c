@@ -108,6 +108,18 @@ static enum reason why_taker_changes(const struct core *core, uint8_t vip, uint8
     return take->since.ns == core->now.ns ? REASON_TAKE_SUPERSEDED : REASON_TAKE_ENDED;
 }
 
+/* Extends this node's take to VIPs that a reload has added to the group. */
+static void cover_group(struct core *core, uint8_t vip)
+{
+    uint32_t number = core->arbiters[vip].take.number;
+    for (uint64_t left = group_vips(core, vip); left != 0; left &= left - 1) {
+        uint8_t other = (uint8_t)__builtin_ctzll(left);
+        if (core->arbiters[other].take.number == 0) {
+            advance(core, other, number, true);
+        }
+    }
+}
+
 static void step(struct core *core, uint8_t vip)
 {
     struct take *take = &core->arbiters[vip].take;
@@ -117,6 +129,9 @@ static void step(struct core *core, uint8_t vip)
     }
     uint8_t taker = find_taker(core, vip);
     take->is_own = taker == core->config.self;
+    if (take->is_own) {
+        cover_group(core, vip);
+    }
     if (taker == take->node) {
         return;
     }
@@ -138,7 +153,7 @@ void take_step(struct core *core)
     }
 }
 
-/* A weighted check counts too: it fails to move the VIP away, and the take would prevent that. */
+/* A weighted check counts too: its failure is meant to move the VIP. */
 static bool is_healthy(const struct core *core, const struct group_fitness *group)
 {
     return health_of_node(core) && group->is_healthy && !group->has_failed;
@@ -217,7 +232,10 @@ static enum take_obstacle find_own_obstacle(const struct core *core, uint8_t vip
     if (is_drained(core, &group)) {
         return TAKE_DRAINED;
     }
-    if (group.lacks_role || competes(core, vip, core->config.self)) {
+    if (tenancy_lacks_container(core, vip) || competes(core, vip, core->config.self)) {
+        return TAKE_NO_CONTAINER;
+    }
+    if (group.lacks_role) {
         return TAKE_NO_ROLE;
     }
     if (!is_healthy(core, &group)) {

@@ -29,6 +29,7 @@ static const struct option_row rows[] = {
     {FLAG_SINCE, "since", 0, "TIME", "10m 1h 1d 03:00", "start at TIME: " SINCE_FORMS},
     {FLAG_VIP, "vip", 0, "NAME", NULL, "apply to this VIP only"},
     {FLAG_WAIT, "wait", 0, "DURATION", "10s 30s 1m 5m", "maximum time to wait"},
+    {FLAG_RELEASE, "release", 0, NULL, NULL, "end the take"},
     {FLAG_CONFIG, "config", 'c', "FILE", NULL, "configuration file [" CONF_FILE_DEFAULT "]"},
     {FLAG_FORMAT, "format", 0, "FORMAT", "openmetrics prometheus", "output format [openmetrics]"},
     {FLAG_LISTEN, "listen", 0, "ADDRESS:PORT", "127.0.0.1:9712 0.0.0.0:9712",
@@ -166,6 +167,16 @@ static const struct command commands[] = {
         .usage = "undrain [--vip NAME]",
         .help = "let a drained node hold VIPs again",
         .flags = FLAG_VIP,
+    },
+    {
+        .name = "take",
+        .run = take_command,
+        .usage = "take [--vip NAME] [--wait DURATION] [--json] [--release]",
+        .help = "move VIPs to this node, whatever the priorities;\n"
+                "they stay while the node is healthy, until --release, a drain, a restart or a\n"
+                "take on another node. --wait returns when this node serves them.\n"
+                "DURATION is a whole number followed by ms, s, m or h",
+        .flags = FLAG_VIP | FLAG_WAIT | FLAG_JSON | FLAG_RELEASE,
     },
     {
         .name = "doctor",

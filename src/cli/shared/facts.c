@@ -18,7 +18,7 @@ static const char *const vip_keys[] = {
     "mode", "state", "holder", "holders", "faults", "next", "since_ms", "reason", "reason_code",
     "error", "in_kernel", "votes", "sees_majority", "tier", "foreign_removals", "link", "port_of",
     "answered_by", "verified_by", "unverified_by", "verified_ms", "conflict", "kept_connections",
-    "mac_fault", "assignment", "lookup_error", NULL,
+    "mac_fault", "assignment", "lookup_error", "taken_by", NULL,
 };
 
 static const char *const node_keys[] = {

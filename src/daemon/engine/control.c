@@ -19,6 +19,8 @@ static const struct {
     {CONTROL_DRAIN, REQUEST_DRAIN, true},
     {CONTROL_DRAIN_FOR, REQUEST_DRAIN_FOR, true},
     {CONTROL_UNDRAIN, REQUEST_UNDRAIN, true},
+    {CONTROL_TAKE, REQUEST_TAKE, true},
+    {CONTROL_TAKE_RELEASE, REQUEST_TAKE_RELEASE, true},
     {CONTROL_RELOAD, REQUEST_RELOAD, false},
     {CONTROL_FORGET, REQUEST_FORGET, true},
     {CONTROL_KEYS, REQUEST_KEYS, true},
@@ -281,6 +283,12 @@ static void pack_answer(struct control_client *client, enum request request, con
     case REQUEST_UNDRAIN:
         answer_drain(client, request, name, pack);
         break;
+    case REQUEST_TAKE:
+    case REQUEST_TAKE_RELEASE:
+        source->take(
+            source->arg,
+            &(struct take_request){request == REQUEST_TAKE_RELEASE, name, find_user(client)}, pack);
+        break;
     case REQUEST_FORGET:
         pack_result(source->forget(source->arg, name), pack);
         break;
@@ -296,8 +304,8 @@ static void pack_answer(struct control_client *client, enum request request, con
     case REQUEST_PARTIAL:
         pack_error(pack, CONTROL_NO_SUCH_REQUEST
                    ": expected " CONTROL_STATUS ", " CONTROL_EVENTS ", " CONTROL_EVENTS_FOLLOW
-                   ", " CONTROL_DRAIN ", " CONTROL_UNDRAIN ", " CONTROL_FORGET " or " CONTROL_RELOAD
-                   ", followed by a newline");
+                   ", " CONTROL_DRAIN ", " CONTROL_UNDRAIN ", " CONTROL_TAKE ", " CONTROL_FORGET
+                   " or " CONTROL_RELOAD ", followed by a newline");
         break;
     }
 }

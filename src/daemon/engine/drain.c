@@ -5,9 +5,6 @@
  */
 #include "internal.h"
 
-#include <inttypes.h>
-#include <stdio.h>
-
 #include "engine/mapping.h"
 #include "log/log.h"
 
@@ -39,13 +36,9 @@ void drain_start(struct engine *engine)
 
 static void announce(struct engine *engine, bool drained, const char *vip, int64_t uid)
 {
-    char user[48] = "an operator";
+    char text[TEXT_USER_MAX];
+    const char *user = text_user(uid, text);
 
-    if (uid == 0) {
-        (void)snprintf(user, sizeof user, "root");
-    } else if (uid > 0) {
-        (void)snprintf(user, sizeof user, "uid %" PRId64, uid);
-    }
     log_notice("%s %s this node%s%s", user, drained ? "drained" : "undrained",
                vip != NULL ? " for VIP " : "", vip != NULL ? vip : "");
     report_drain(engine, drained, vip, user);

@@ -7,6 +7,7 @@
 
 int drain_command(const struct invocation *invocation);
 int undrain_command(const struct invocation *invocation);
+int take_command(const struct invocation *invocation);
 int reload_command(const struct invocation *invocation);
 int forget_command(const struct invocation *invocation);
 int keygen_command(const struct invocation *invocation);

@@ -23,6 +23,8 @@ enum request {
     REQUEST_DRAIN,
     REQUEST_DRAIN_FOR,
     REQUEST_UNDRAIN,
+    REQUEST_TAKE,
+    REQUEST_TAKE_RELEASE,
     REQUEST_RELOAD,
     REQUEST_FORGET,
     REQUEST_KEYS,
@@ -41,6 +43,12 @@ struct drain_request {
 /* Parses a drain or undrain request; `ret->vip` points into `name`. Returns false if malformed. */
 bool request_read_drain(enum request request, const char *name, struct drain_request *ret);
 
+struct take_request {
+    bool releases;
+    const char *vip; /* empty: all */
+    int64_t uid;     /* of the client; -1: unknown */
+};
+
 /* Time allowed for a client to send its request and read the reply. */
 #define CONTROL_TIMEOUT_MS 5000U
 /* Shorter timeout that applies when another client needs the slot. */
@@ -53,6 +61,8 @@ struct control_source {
     void (*events)(void *arg, struct pack *pack);
     /* Drains or undrains for user `uid` (-1: unknown). Returns NULL or an error message. */
     const char *(*drain)(void *arg, const struct drain_request *order, int64_t uid);
+    /* Takes VIPs to this node or releases them, and packs their names or an error. */
+    void (*take)(void *arg, const struct take_request *request, struct pack *pack);
     /* Starts a reload. Returns its number, which the status shows as reload.number when done. */
     uint64_t (*reload)(void *arg);
     /* Removes a node that has joined by discovery. Returns NULL or an error message. */

@@ -12,6 +12,8 @@
  *   undrain [VIP]        likewise
  *   drain-for MS [VIP]   like drain, but keeps connections for MS milliseconds instead of 30 s,
  *                        where keep_connections is not set
+ *   take [VIP]           {"vips": [NAME, ...]}, the VIPs that this node has now taken
+ *   take-release [VIP]   likewise, those that it has released
  *   reload               {"number": N}; "reload" in the status has the result once it reaches N
  *   forget NODE          removes the node from an open cluster; an empty map
  *   keys first|second    probes each peer once with that cluster key; replies like "keys"
@@ -25,12 +27,14 @@
 #define CONTROL_EVENTS        "events"
 #define CONTROL_EVENTS_FOLLOW "events follow"
 
-#define CONTROL_DRAIN     "drain"
-#define CONTROL_DRAIN_FOR "drain-for"
-#define CONTROL_UNDRAIN   "undrain"
-#define CONTROL_RELOAD    "reload"
-#define CONTROL_FORGET    "forget"
-#define CONTROL_KEYS      "keys"
+#define CONTROL_DRAIN        "drain"
+#define CONTROL_DRAIN_FOR    "drain-for"
+#define CONTROL_UNDRAIN      "undrain"
+#define CONTROL_TAKE         "take"
+#define CONTROL_TAKE_RELEASE "take-release"
+#define CONTROL_RELOAD       "reload"
+#define CONTROL_FORGET       "forget"
+#define CONTROL_KEYS         "keys"
 
 /* The prefix of the error for an unknown request. It is the same in every release. */
 #define CONTROL_NO_SUCH_REQUEST "no such request"

@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: MIT
+/*
+ * take_request: handles an operator's requests to take VIPs to this node and to release them. The
+ * core alone remembers a take, so a reload keeps it and a restart ends it.
+ */
+#include "internal.h"
+
+#include <stdio.h>
+
+#include "log/log.h"
+
+static const char *const obstacles[] = {
+    [TAKE_NO_CANDIDATE] = "this node is a witness, or not among the VIP's nodes",
+    [TAKE_STARTING] = "this node is still starting, or a check has no result yet; try again soon",
+    [TAKE_DRAINED] = "this node is drained; 'vipgossip status' shows how to undo that",
+    [TAKE_NO_CONTAINER] = "no container of its service is ready on this node",
+    [TAKE_NO_ROLE] = "a role check does not pass on this node; see 'vipgossip status'",
+    [TAKE_UNHEALTHY] = "a check fails on this node; see 'vipgossip status'",
+    [TAKE_NO_MAJORITY] = "this node is not in contact with a majority; see 'vipgossip status'",
+    [TAKE_OUTRANKED] = "runs an earlier release and would not give way; upgrade or drain it",
+    [TAKE_NOT_READY] = "this node cannot hold it now; see 'vipgossip status'",
+};
+
+static void refuse(struct pack *pack, const char *text)
+{
+    pack_map(pack);
+    pack_key_text(pack, "error", text);
+    pack_end(pack);
+}
+
+static void refuse_vip(const struct engine *engine, uint8_t vip, struct pack *pack)
+{
+    const struct take_view view = core_view_take(engine->core, vip);
+    const char *node = text_node(&engine->conf, view.node);
+    char text[TEXT_MAX];
+
+    (void)snprintf(text, sizeof text, "cannot take VIP %s: %s%s%s", engine->conf.vips[vip].name,
+                   node != NULL ? node : "", node != NULL ? " " : "", obstacles[view.obstacle]);
+    refuse(pack, text);
+}
+
+/* Returns those of `named` that this node can take, or packs a refusal and returns 0. VIPs that are
+ * not meant for this node are skipped, unless that leaves none. */
+static uint64_t choose(const struct engine *engine, uint64_t named, struct pack *pack)
+{
+    uint64_t ret = 0;
+
+    for (uint64_t left = named; left != 0; left &= left - 1) {
+        const uint8_t vip = (uint8_t)__builtin_ctzll(left);
+        const enum take_obstacle obstacle = core_view_take(engine->core, vip).obstacle;
+
+        if (obstacle == TAKE_POSSIBLE) {
+            ret |= UINT64_C(1) << vip;
+        } else if (obstacle != TAKE_NO_CANDIDATE && obstacle != TAKE_NO_CONTAINER) {
+            refuse_vip(engine, vip, pack);
+            return 0;
+        }
+    }
+    if (ret == 0 && (named & (named - 1)) == 0) {
+        refuse_vip(engine, (uint8_t)__builtin_ctzll(named), pack);
+    } else if (ret == 0) {
+        refuse(pack, "cannot take any VIP: this node is a witness, is not among their nodes, or "
+                     "has no ready container for them");
+    }
+    return ret;
+}
+
+static uint64_t taken_here(const struct engine *engine)
+{
+    uint64_t ret = 0;
+
+    for (uint8_t vip = 0; vip < engine->conf.vip_count; vip++) {
+        ret |= (uint64_t)(engine_vip(engine, vip).taker == engine->core_config.self) << vip;
+    }
+    return ret;
+}
+
+static uint64_t with_group(const struct core_config *config, uint8_t vip)
+{
+    const uint32_t group = config->vips[vip].group;
+    uint64_t ret = UINT64_C(1) << vip;
+
+    for (uint8_t other = 0; group != ID_NONE && other < config->vip_count; other++) {
+        ret |= (uint64_t)(config->vips[other].group == group) << other;
+    }
+    return ret;
+}
+
+static void carry_out(struct engine *engine, const struct take_request *request, uint64_t vips,
+                      struct pack *pack)
+{
+    struct event event = {.type = EVENT_TAKE,
+                          .take = {.vips = vips, .releases = request->releases}};
+    char user[TEXT_USER_MAX];
+
+    if (vips != 0) {
+        log_notice("%s ran 'vipgossip take%s%s%s'", text_user(request->uid, user),
+                   request->releases ? " --release" : "", request->vip[0] != '\0' ? " --vip " : "",
+                   request->vip);
+        step_feed(engine, &event);
+    }
+    pack_map(pack);
+    pack_key_array(pack, "vips");
+    for (; vips != 0; vips &= vips - 1) {
+        pack_text(pack, engine->conf.vips[__builtin_ctzll(vips)].name);
+    }
+    pack_end(pack);
+    pack_end(pack);
+}
+
+void take_request_answer(void *arg, const struct take_request *request, struct pack *pack)
+{
+    struct engine *engine = arg;
+    const bool is_named = request->vip[0] != '\0';
+    const int vip = is_named ? conf_vip_index(&engine->conf, request->vip) : -1;
+
+    if (engine->status_only || !engine->running) {
+        refuse(pack, "this node is not active yet; see 'vipgossip status'");
+        return;
+    }
+    if (is_named && vip < 0) {
+        refuse(pack, "no such VIP; 'vipgossip status' lists the VIPs");
+        return;
+    }
+    const uint64_t named =
+        is_named ? with_group(&engine->core_config, (uint8_t)vip) : conf_vips(&engine->conf);
+    const uint64_t vips =
+        request->releases ? named & taken_here(engine) : choose(engine, named, pack);
+    if (request->releases || vips != 0) {
+        carry_out(engine, request, vips, pack);
+    }
+}

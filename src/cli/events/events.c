@@ -57,7 +57,8 @@ static struct local_time to_local_time(const char *rfc3339)
 /* Prints a line such as "2026-11-22 14:03:11.123 ingress holder swarm-1 -> swarm-2 REASON". */
 static void print_event(const json_t *event, FILE *out)
 {
-    const char *nothing = facts_is(event, "kind", "holder")    ? "nobody"
+    const char *nothing = facts_is(event, "kind", "holder") || facts_is(event, "kind", "take")
+                              ? "nobody"
                           : facts_is(event, "kind", "service") ? "free"
                                                                : "-";
     const char *label =

@@ -105,6 +105,26 @@ static void print_drained(const struct snapshot_node *node, FILE *out)
     }
 }
 
+/* Notes a take, which the operator may have forgotten. */
+static void print_taken(const struct snapshot_vip *vip, FILE *out)
+{
+    if (vip->taken_by == NULL)
+        return;
+    (void)fprintf(out, "Note: VIP %s is taken by %s%s.\n", vip->name, vip->taken_by,
+                  snapshot_is(vip->holder, vip->taken_by) ? "" : ", and moves there when it can");
+    status_print_remedy(out, "to undo it, run 'vipgossip take --release --vip %s' on %s", vip->name,
+                        vip->taken_by);
+}
+
+static void print_unspread(const struct snapshot_list *nodes, FILE *out)
+{
+    if (nodes->count == 0)
+        return;
+    (void)fprintf(out, "Note: spread has no effect while the configuration of %s%s differs.\n",
+                  nodes->items[0], nodes->count > 1 ? " and others" : "");
+    status_print_remedy(out, "set 'spread = true' on every node; upgrade 1.0.0 first");
+}
+
 /* Notes a node that was shut down cleanly. That is not a problem, but an unintended shutdown looks
  * the same from here, as does a restart on another port. */
 static void print_left(const struct snapshot *facts, const struct snapshot_node *node, FILE *out)
@@ -317,7 +337,9 @@ static void print_notes(const struct snapshot *facts, FILE *out)
             "before you add one in another network.\n",
             facts->join.needed_for, snapshot_or(facts->node, "this node"));
     print_stalls(facts, out);
+    print_unspread(&facts->spread_waits_for, out);
     EACH_VIP (vip, facts) {
+        print_taken(vip, out);
         print_reach(vip, out);
         print_brief_silence(facts, vip, out);
         print_past_conflict(facts, vip, out);

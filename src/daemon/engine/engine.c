@@ -12,6 +12,7 @@
  *   orphan            shuts down after the keeper has died or stalled
  *   sideband          datagrams that bypass the core: parcels, key probes and last wills
  *   drain             drain and undrain requests
+ *   take_request      take and release requests
  *   reconcile         keeps cloud addresses on the holder, through the hook
  *   step              passes one event to the core and executes its actions
  *   notifier          schedules the scripts of the notify sections
@@ -200,6 +201,7 @@ static int open_sources(struct engine *engine, const struct engine_descriptors *
     const struct control_source control = {.status = on_status,
                                            .events = on_events,
                                            .drain = drain_set,
+                                           .take = take_request_answer,
                                            .reload = reload_request,
                                            .forget = peering_forget,
                                            .keys = keyprobe_request,

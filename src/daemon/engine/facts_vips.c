@@ -269,6 +269,7 @@ static void pack_vip(const struct facts *facts, uint8_t index, struct pack *pack
     pack_key_nodes(facts, pack, "holders", view.holders);
     pack_key_nodes(facts, pack, "faults", view.faults);
     pack_key_text(pack, "next", text_node(conf, view.next));
+    pack_key_text(pack, "taken_by", text_node(conf, view.taker));
     pack_standbys(facts->redundancy, facts->core, index, facts->now, pack);
     pack_key_uint(pack, "since_ms", view.since_ns / NS_PER_MS);
     pack_reason(facts, index, view.reason, pack);
@@ -294,6 +295,9 @@ void facts_pack_vips(const struct facts *facts, struct pack *pack)
     uint8_t slots[CONF_VIPS_MAX];
     unsigned count = conf_slots_of_vips(facts->conf, slots);
 
+    pack_key_bool(pack, "spread", facts->conf->spread);
+    pack_key_nodes(facts, pack, "spread_waits_for",
+                   facts->conf->spread ? core_view_unspread(facts->core) : 0);
     pack_key_array(pack, "vips");
     for (unsigned i = 0; i < count; i++) {
         pack_vip(facts, slots[i], pack);

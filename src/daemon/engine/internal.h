@@ -274,6 +274,11 @@ void drain_start(struct engine *engine);
 /* Implements control_source.drain. Must not be called from within step_feed(). */
 const char *drain_set(void *arg, const struct drain_request *order, int64_t uid);
 
+/* --- take_request.c --- */
+
+/* Implements control_source.take. Must not be called from within step_feed(). */
+void take_request_answer(void *arg, const struct take_request *request, struct pack *pack);
+
 /* --- reconcile.c --- */
 
 /* Calls the hook when a cloud assignment is due. Call every second, outside step_feed(). */

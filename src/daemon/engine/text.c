@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "engine/text.h"
 
+#include <inttypes.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
@@ -11,6 +12,12 @@
 const char *text_node(const struct conf *conf, uint8_t node)
 {
     return node == NODE_NONE ? NULL : conf->nodes[node].name;
+}
+
+const char *text_user(int64_t uid, char text[static TEXT_USER_MAX])
+{
+    (void)snprintf(text, TEXT_USER_MAX, "uid %" PRId64, uid);
+    return uid > 0 ? text : uid == 0 ? "root" : "an operator";
 }
 
 const char *text_change_kind(enum change_type type)

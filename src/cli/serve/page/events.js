@@ -46,6 +46,7 @@ const TITLES = {
     return ['idle', `Connections to ${vip} are ${what || 'no longer kept'}`];
   },
   service: ({ vip, to }) => ['idle', to ? `${vip} goes to service ${to}` : `${vip} is free`],
+  take: ({ vip, from, to }) => ['idle', `${vip} is ${to ? '' : 'no longer '}taken by ${to || from}`],
   daemon: ({ node, to }) => ['idle', `vipgossipd ${to} on ${node || 'this host'}`],
   drain: ({ vip, node, to }) => ['idle', `${node} was ${to}${vip ? ` for ${vip}` : ''}`],
 };

@@ -14,6 +14,12 @@ function vipFacts(vip) {
     'dl',
     { class: 'small' },
     (vip.ports || []).length > 0 && fact('Ports', vip.ports.join(', ')),
+    Boolean(vip.taken_by) &&
+      fact('Taken by', [
+        `${vip.taken_by}; to undo, run `,
+        make('code', null, `vipgossip take --release --vip ${vip.name}`),
+        ' there',
+      ]),
     fact('Next', vip.next || 'no other node'),
     Number.isInteger(vip.standbys) && fact('Standbys', String(vip.standbys)),
     reached.length > 0 && fact('Verified by', list(reached, 3)),

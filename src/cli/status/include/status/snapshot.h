@@ -205,6 +205,7 @@ struct snapshot_vip {
     bool in_kernel;
     const char *holder;
     const char *next;
+    const char *taken_by;
     struct snapshot_list holders;
     struct snapshot_list faults;
     struct snapshot_list taken_on;
@@ -373,6 +374,7 @@ struct snapshot {
     struct snapshot_list unmatched_names;
     struct snapshot_list ambiguous_names;
     struct snapshot_list swarm_split;
+    struct snapshot_list spread_waits_for;
     int64_t min_nodes;
     size_t swarm_missing_count;
     struct snapshot_missing swarm_missing[CONF_NODES_MAX];

@@ -17,6 +17,11 @@
 /* Returns the node's name, or NULL for NODE_NONE. */
 const char *text_node(const struct conf *conf, uint8_t node);
 
+#define TEXT_USER_MAX 32
+
+/* Returns "root", "uid 1000" (in `text`) or, for -1, "an operator". */
+const char *text_user(int64_t uid, char text[static TEXT_USER_MAX]);
+
 /* Returns the `kind` of an event, such as "state" or "holder". */
 const char *text_change_kind(enum change_type type);
 

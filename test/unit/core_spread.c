@@ -1,0 +1,247 @@
+// SPDX-License-Identifier: MIT
+/* Spreading in whole clusters [SPEC R155..R158]. */
+#include "core_steer.h"
+
+static struct cluster_config spreading(uint64_t seed)
+{
+    struct cluster_config config = usual(seed);
+    config.spread = true;
+    return config;
+}
+
+/* Returns the loads as decimal digits, such as 222. */
+static unsigned shares(const struct cluster *cluster)
+{
+    unsigned ret = 0;
+    for (uint8_t node = 0; node < cluster_node_count(cluster); node++) {
+        ret = 10 * ret + (unsigned)__builtin_popcountll(vips_on(cluster, node));
+    }
+    return ret;
+}
+
+static void test_a_simultaneous_start_is_even_without_a_move(void **state)
+{
+    (void)state;
+    for (uint64_t seed = 1; seed <= 8; seed++) {
+        struct cluster_config config = spreading(seed);
+        config.preempt = seed <= 4;
+        struct cluster *cluster = start(&config);
+        assert_int_equal(shares(cluster), 222);
+        assert_int_equal(cluster_takeovers(cluster), VIPS);
+        cluster_free(cluster);
+    }
+}
+
+static void test_a_start_one_by_one_and_a_rolling_restart_end_even(void **state)
+{
+    (void)state;
+    for (uint64_t seed = 1; seed <= 4; seed++) {
+        const struct cluster_config config = spreading(seed);
+        struct cluster *cluster = cluster_new(&config);
+        for (uint8_t node = 0; node < NODES; node++) {
+            cluster_start(cluster, node);
+            settle(cluster);
+        }
+        assert_int_equal(shares(cluster), 222);
+        cluster_mark(cluster);
+        for (uint8_t node = 0; node < NODES; node++) {
+            cluster_stop(cluster, node);
+            settle(cluster);
+            cluster_start(cluster, node);
+            settle(cluster);
+            assert_int_equal(shares(cluster), 222);
+        }
+        assert_int_equal(cluster_takeovers(cluster), NODES * 4);
+        assert_smooth(cluster, T_NS / 10);
+        cluster_free(cluster);
+    }
+}
+
+static uint64_t longest_gap(const struct cluster *cluster)
+{
+    uint64_t ret = 0;
+    for (uint8_t vip = 0; vip < cluster_vip_count(cluster); vip++) {
+        ret = cluster_gap_ns(cluster, vip) > ret ? cluster_gap_ns(cluster, vip) : ret;
+    }
+    return ret;
+}
+
+static void test_a_failure_moves_that_nodes_vips_to_the_announced_successors(void **state)
+{
+    (void)state;
+    for (uint64_t seed = 1; seed <= 10; seed++) {
+        struct cluster_config config = spreading(seed);
+        config.node_count = 5;
+        config.vip_count = 20;
+        struct cluster *cluster = start(&config);
+        const uint8_t node = (uint8_t)(seed % 5);
+        uint8_t expected[VIPS_MAX];
+        for (uint8_t vip = 0; vip < config.vip_count; vip++) {
+            struct vip_view view;
+            cluster_view_vip(cluster, node, vip, &view);
+            expected[vip] = view.holder == node ? view.next : view.holder;
+        }
+        cluster_mark(cluster);
+        cluster_crash(cluster, node);
+        settle(cluster);
+        for (uint8_t vip = 0; vip < config.vip_count; vip++) {
+            assert_int_equal(cluster_holders(cluster, vip), BIT(expected[vip]));
+            assert_int_equal(__builtin_popcountll(vips_on(cluster, expected[vip])), 5);
+        }
+        assert_int_equal(cluster_takeovers(cluster), 4);
+        assert_in_range(longest_gap(cluster), 1, (config.mode == VIP_QUORUM ? 42 : 18) * T_NS / 10);
+        cluster_free(cluster);
+    }
+}
+
+static void test_a_returning_node_takes_the_smaller_share_after_its_delay(void **state)
+{
+    (void)state;
+    struct cluster_config config = spreading(1);
+    config.vip_count = 8;
+    config.preempt_delay_ns = 2 * SETTLE_NS;
+    struct cluster *cluster = start(&config);
+    cluster_crash(cluster, 0);
+    settle(cluster);
+    settle(cluster);
+    cluster_mark(cluster);
+    cluster_start(cluster, 0);
+    settle(cluster);
+    assert_int_equal(shares(cluster), 44);
+    cluster_run(cluster, config.preempt_delay_ns);
+    assert_int_equal(shares(cluster), 233);
+    assert_int_equal(cluster_takeovers(cluster), 2);
+    cluster_free(cluster);
+}
+
+static void test_without_preempt_only_vacant_vips_are_spread(void **state)
+{
+    (void)state;
+    struct cluster_config config = spreading(1);
+    config.preempt = false;
+    struct cluster *cluster = cluster_new(&config);
+    for (uint8_t node = 0; node < NODES; node++) {
+        cluster_start(cluster, node);
+        settle(cluster);
+    }
+    assert_int_equal(shares(cluster), 600);
+    cluster_condition(cluster, 0, true, true);
+    settle(cluster);
+    assert_int_equal(shares(cluster), 33);
+    cluster_free(cluster);
+}
+
+static void group_four(void *arg, uint8_t self, struct core_config *config)
+{
+    (void)arg;
+    (void)self;
+    for (uint8_t vip = 0; vip < 4; vip++) {
+        config->vips[vip].group = 7;
+    }
+}
+
+static void test_a_group_counts_as_one(void **state)
+{
+    (void)state;
+    struct cluster_config config = spreading(1);
+    config.configure = group_four;
+    struct cluster *cluster = cluster_new(&config);
+    for (uint8_t node = 0; node < NODES; node++) {
+        cluster_start(cluster, node);
+        settle(cluster);
+    }
+    for (uint8_t node = 0; node < NODES; node++) {
+        const uint64_t vips = vips_on(cluster, node);
+        assert_true(vips == 0x0F || vips == 0x10 || vips == 0x20);
+    }
+    cluster_free(cluster);
+}
+
+/* Node 0 is preferred for two VIPs, and nobody may hold the last one. */
+static void pin_two(void *arg, uint8_t self, struct core_config *config)
+{
+    (void)arg;
+    config->vips[0].priority = config->vips[1].priority = self == 0 ? 200 : 100;
+    config->vips[VIPS].candidates = 0;
+}
+
+static void test_priorities_come_first_and_their_vips_count(void **state)
+{
+    (void)state;
+    struct cluster_config config = spreading(1);
+    config.vip_count = VIPS + 1;
+    config.configure = pin_two;
+    struct cluster *cluster = start(&config);
+    assert_int_equal(vips_on(cluster, 0), 0x03);
+    assert_int_equal(shares(cluster), 222);
+    cluster_free(cluster);
+}
+
+static void test_a_take_moves_no_other_vip_and_its_release_evens_out(void **state)
+{
+    (void)state;
+    const struct cluster_config config = spreading(1);
+    struct cluster *cluster = start(&config);
+    const uint64_t vip = vips_on(cluster, 0) & -vips_on(cluster, 0);
+    cluster_mark(cluster);
+    cluster_take(cluster, 1, vip, false);
+    settle(cluster);
+    assert_int_equal(shares(cluster), 132);
+    assert_int_equal(cluster_takeovers(cluster), 1);
+    cluster_take(cluster, 1, vip, true);
+    settle(cluster);
+    assert_int_equal(shares(cluster), 222);
+    assert_int_equal(cluster_takeovers(cluster), 2);
+    cluster_free(cluster);
+}
+
+/* Nodes without the key have another hash, and break ties by the rendezvous hash. */
+static void roll_out(void *arg, uint8_t self, struct core_config *config)
+{
+    const uint64_t *spreaders = arg;
+    config->spread = (*spreaders & BIT(self)) != 0;
+    config->config += config->spread;
+    for (uint8_t vip = 0; vip < config->vip_count; vip++) {
+        config->vips[vip].holder_wins_tie = config->spread;
+    }
+}
+
+static void test_spreading_waits_until_every_live_node_has_it(void **state)
+{
+    (void)state;
+    uint64_t spreaders = 0;
+    struct cluster_config config = usual(1);
+    config.vip_count = 9;
+    config.configure = roll_out;
+    config.arg = &spreaders;
+    struct cluster *cluster = start(&config);
+    const unsigned before = shares(cluster);
+    assert_int_not_equal(before, 333);
+    cluster_mark(cluster);
+    for (uint8_t node = 0; node < NODES; node++) {
+        assert_int_equal(shares(cluster), before);
+        spreaders |= BIT(node);
+        assert_true(cluster_reload(cluster, node));
+        settle(cluster);
+        assert_int_equal(core_view_unspread(cluster_core(cluster, 0)), 7 & ~spreaders);
+    }
+    assert_int_equal(shares(cluster), 333);
+    assert_smooth(cluster, T_NS / 10);
+    cluster_free(cluster);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_a_simultaneous_start_is_even_without_a_move),
+        cmocka_unit_test(test_a_start_one_by_one_and_a_rolling_restart_end_even),
+        cmocka_unit_test(test_a_failure_moves_that_nodes_vips_to_the_announced_successors),
+        cmocka_unit_test(test_a_returning_node_takes_the_smaller_share_after_its_delay),
+        cmocka_unit_test(test_without_preempt_only_vacant_vips_are_spread),
+        cmocka_unit_test(test_a_group_counts_as_one),
+        cmocka_unit_test(test_priorities_come_first_and_their_vips_count),
+        cmocka_unit_test(test_a_take_moves_no_other_vip_and_its_release_evens_out),
+        cmocka_unit_test(test_spreading_waits_until_every_live_node_has_it),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

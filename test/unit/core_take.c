@@ -1,0 +1,306 @@
+// SPDX-License-Identifier: MIT
+/* Takes in whole clusters [SPEC R150..R153]. */
+#include "core_steer.h"
+
+/* Node 0 has the highest priority, and node 2 the lowest. */
+static struct cluster_config ranked(uint64_t seed)
+{
+    struct cluster_config config = usual(seed);
+    config.priority[0] = 200;
+    config.priority[1] = 150;
+    return config;
+}
+
+static void take(struct cluster *cluster, uint8_t node, uint64_t vips)
+{
+    assert_int_equal(cluster_take_obstacle(cluster, node, (uint8_t)__builtin_ctzll(vips)),
+                     TAKE_POSSIBLE);
+    cluster_take(cluster, node, vips, false);
+    settle(cluster);
+}
+
+static void release(struct cluster *cluster, uint8_t node)
+{
+    cluster_take(cluster, node, ALL, true);
+    settle(cluster);
+}
+
+/* Asserts that every node of this release names `taker` for the first VIP. */
+static void assert_taker(const struct cluster *cluster, uint8_t taker)
+{
+    for (uint8_t node = 0; node < NODES; node++) {
+        struct vip_view view;
+        if (cluster_is_alive(cluster, node) && cluster_knows_takes(cluster, node)) {
+            cluster_view_vip(cluster, node, 0, &view);
+            assert_int_equal(view.taker, taker);
+        }
+    }
+}
+
+static void test_a_take_beats_every_priority_preempt_and_its_delay(void **state)
+{
+    (void)state;
+    for (uint64_t seed = 1; seed <= 16; seed++) {
+        struct cluster_config config = ranked(seed);
+        config.preempt = (seed & 2) != 0;
+        config.preempt_delay_ns = (seed & 4) != 0 ? 600 * NS_PER_S : 0;
+        if ((seed & 8) != 0) {
+            config.priority[0] = config.priority[1] = UINT8_MAX;
+        }
+        struct cluster *cluster = start(&config);
+        take(cluster, 0, ALL);
+        release(cluster, 0);
+        cluster_mark(cluster);
+        take(cluster, 2, ALL);
+        assert_int_equal(vips_on(cluster, 2), ALL);
+        assert_int_equal(cluster_takeovers(cluster), VIPS);
+        assert_smooth(cluster, T_NS / 10);
+        assert_taker(cluster, 2);
+        cluster_crash(cluster, 2); /* the nodes that gave way are standbys */
+        settle(cluster);
+        assert_smooth(cluster, (config.mode == VIP_QUORUM ? 42 : 18) * T_NS / 10);
+        assert_taker(cluster, NODE_NONE);
+        cluster_free(cluster);
+    }
+}
+
+static void test_a_release_a_drain_and_a_restart_end_a_take_but_a_reload_does_not(void **state)
+{
+    (void)state;
+    const struct cluster_config config = ranked(1);
+    struct cluster *cluster = start(&config);
+    for (unsigned way = 0; way < 3; way++) {
+        take(cluster, 2, 1);
+        assert_true(cluster_reload(cluster, 2));
+        settle(cluster);
+        assert_int_equal(vips_on(cluster, 2), 1);
+        if (way == 0) {
+            release(cluster, 2);
+        } else if (way == 1) {
+            cluster_condition(cluster, 2, true, true);
+            assert_int_equal(cluster_take_obstacle(cluster, 2, 0), TAKE_DRAINED);
+            cluster_condition(cluster, 2, true, false);
+        } else {
+            cluster_kill(cluster, 2);
+            cluster_start(cluster, 2);
+            assert_int_equal(cluster_take_obstacle(cluster, 2, 0), TAKE_STARTING);
+        }
+        settle(cluster);
+        assert_int_equal(vips_on(cluster, 0), ALL);
+        assert_taker(cluster, NODE_NONE);
+    }
+    cluster_free(cluster);
+}
+
+static void weigh(void *arg, uint8_t self, struct core_config *config)
+{
+    (void)self;
+    config->check_count = 1;
+    config->check_patience_ns = 100 * NS_PER_S;
+    config->checks[0] =
+        (struct core_check){.rise = 1, .fall = 1, .weight = *(int16_t *)arg, .is_general = true};
+}
+
+static void test_a_failed_check_suspends_a_take_even_with_a_weight(void **state)
+{
+    (void)state;
+    for (int16_t weight = -10; weight <= 0; weight += 10) {
+        struct cluster_config config = ranked(1);
+        config.preempt = weight != 0;
+        config.configure = weigh;
+        config.arg = &weight;
+        struct cluster *cluster = start(&config);
+        for (uint8_t node = 0; node < NODES; node++) {
+            cluster_check(cluster, node, true);
+        }
+        settle(cluster);
+        take(cluster, 2, ALL);
+        cluster_check(cluster, 2, false);
+        settle(cluster);
+        assert_int_equal(vips_on(cluster, 0), ALL);
+        assert_int_equal(cluster_take_obstacle(cluster, 2, 0), TAKE_UNHEALTHY);
+        assert_taker(cluster, 2);
+        cluster_check(cluster, 2, true);
+        settle(cluster);
+        assert_int_equal(vips_on(cluster, 2), ALL);
+        cluster_free(cluster);
+    }
+}
+
+static void isolate(struct cluster *cluster, uint8_t node, bool is_cut)
+{
+    for (uint8_t other = 0; other < NODES; other++) {
+        cluster_cut(cluster, node, other, is_cut);
+        cluster_cut(cluster, other, node, is_cut);
+    }
+    settle(cluster);
+}
+
+static void test_a_superseded_take_does_not_return_even_if_its_node_was_away(void **state)
+{
+    (void)state;
+    for (uint64_t seed = 1; seed <= 8; seed++) {
+        const struct cluster_config config = ranked(seed);
+        struct cluster *cluster = start(&config);
+        const uint8_t first = (seed & 2) != 0 ? 1 : 2;
+        const uint8_t second = 3 - first;
+        take(cluster, first, ALL);
+        isolate(cluster, first, seed > 4);
+        if (seed > 4 && config.mode == VIP_QUORUM) {
+            assert_int_equal(cluster_take_obstacle(cluster, first, 0), TAKE_NO_MAJORITY);
+        }
+        take(cluster, second, ALL);
+        assert_int_equal(vips_on(cluster, second), ALL);
+        release(cluster, second);
+        isolate(cluster, first, false);
+        assert_int_equal(vips_on(cluster, 0), ALL);
+        assert_taker(cluster, NODE_NONE);
+        cluster_free(cluster);
+    }
+}
+
+static void test_one_of_two_concurrent_takes_survives(void **state)
+{
+    (void)state;
+    for (uint64_t seed = 1; seed <= 4; seed++) {
+        struct cluster_config config = ranked(seed);
+        config.preempt = seed > 2;
+        struct cluster *cluster = start(&config);
+        const uint8_t winner = cluster_node_id(cluster, 1) > cluster_node_id(cluster, 2) ? 1 : 2;
+        cluster_take(cluster, 1, ALL, false);
+        cluster_take(cluster, 2, ALL, false);
+        settle(cluster);
+        assert_int_equal(vips_on(cluster, winner), ALL);
+        assert_taker(cluster, winner);
+        release(cluster, winner);
+        assert_taker(cluster, NODE_NONE);
+        cluster_free(cluster);
+    }
+}
+
+static void group(void *arg, uint8_t self, struct core_config *config)
+{
+    (void)self;
+    for (uint8_t vip = 0; vip < *(const uint8_t *)arg; vip++) {
+        config->vips[vip].group = 7;
+    }
+}
+
+static void test_a_take_covers_the_group_even_as_that_grows(void **state)
+{
+    (void)state;
+    uint8_t grouped = 2;
+    struct cluster_config config = ranked(1);
+    config.configure = group;
+    config.arg = &grouped;
+    struct cluster *cluster = start(&config);
+    take(cluster, 2, BIT(1));
+    assert_int_equal(vips_on(cluster, 2), 0x03);
+    grouped = VIPS;
+    for (uint8_t node = 0; node < NODES; node++) {
+        assert_true(cluster_reload(cluster, node));
+        settle(cluster);
+    }
+    assert_int_equal(vips_on(cluster, 2), ALL);
+    cluster_free(cluster);
+}
+
+static unsigned count_kept(const struct cluster *cluster)
+{
+    unsigned ret = 0;
+    for (uint8_t vip = 0; vip < VIPS; vip++) {
+        ret += cluster_connections(cluster, 0, vip);
+    }
+    return ret;
+}
+
+static void test_the_former_holder_keeps_its_connections_as_after_a_drain(void **state)
+{
+    (void)state;
+    struct cluster_config config = ranked(1);
+    config.keep_connections_ns = 600 * NS_PER_S;
+    config.keep_only_on_drain = true;
+    struct cluster *cluster = start(&config);
+    take(cluster, 2, ALL);
+    assert_int_not_equal(count_kept(cluster), 0);
+    cluster_run(cluster, 30 * NS_PER_S);
+    assert_int_equal(count_kept(cluster), 0);
+    cluster_condition(cluster, 2, false, false);
+    settle(cluster);
+    cluster_condition(cluster, 2, true, false); /* nobody has asked for this move */
+    settle(cluster);
+    assert_int_equal(vips_on(cluster, 2), ALL);
+    assert_int_equal(count_kept(cluster), 0);
+    cluster_free(cluster);
+}
+
+static void restart_as(struct cluster *cluster, uint8_t node, bool is_current)
+{
+    do {
+        cluster_kill(cluster, node);
+        cluster_start(cluster, node);
+    } while (cluster_knows_takes(cluster, node) != is_current);
+    settle(cluster);
+}
+
+static void test_an_earlier_release_follows_a_take_or_is_named(void **state)
+{
+    (void)state;
+    for (uint64_t seed = 1; seed <= 4; seed++) {
+        struct cluster_config config = ranked(seed);
+        config.preempt = seed > 2;
+        config.neighbour = RELEASE_SECOND;
+        struct cluster *cluster = start(&config);
+        for (uint8_t node = NODES; node-- > 0;) {
+            restart_as(cluster, node, true);
+        }
+        take(cluster, 2, ALL);
+        cluster_mark(cluster);
+        restart_as(cluster, 0, false);
+        assert_int_equal(vips_on(cluster, 2), ALL);
+        assert_int_equal(cluster_takeovers(cluster), 0);
+        cluster_condition(cluster, 2, true, true);
+        settle(cluster);
+        cluster_condition(cluster, 2, true, false);
+        assert_int_equal(vips_on(cluster, 0), ALL);
+        if (config.preempt) {
+            take(cluster, 2, ALL);
+            assert_int_equal(vips_on(cluster, 2), ALL);
+        } else {
+            const struct take_view view = core_view_take(cluster_core(cluster, 2), 0);
+            assert_int_equal(view.obstacle, TAKE_OUTRANKED);
+            assert_int_equal(view.node, 0);
+        }
+        assert_smooth(cluster, T_NS / 10);
+        cluster_free(cluster);
+    }
+}
+
+static void test_a_witness_and_a_node_without_its_interface_cannot_take(void **state)
+{
+    (void)state;
+    struct cluster_config config = ranked(1);
+    config.witnesses = BIT(2);
+    struct cluster *cluster = start(&config);
+    cluster_link_vip(cluster, 1, 0, false);
+    assert_int_equal(cluster_take_obstacle(cluster, 2, 0), TAKE_NO_CANDIDATE);
+    assert_int_equal(cluster_take_obstacle(cluster, 1, 0), TAKE_NOT_READY);
+    assert_int_equal(cluster_take_obstacle(cluster, 1, 1), TAKE_POSSIBLE);
+    cluster_free(cluster);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_a_take_beats_every_priority_preempt_and_its_delay),
+        cmocka_unit_test(test_a_release_a_drain_and_a_restart_end_a_take_but_a_reload_does_not),
+        cmocka_unit_test(test_a_failed_check_suspends_a_take_even_with_a_weight),
+        cmocka_unit_test(test_a_superseded_take_does_not_return_even_if_its_node_was_away),
+        cmocka_unit_test(test_one_of_two_concurrent_takes_survives),
+        cmocka_unit_test(test_a_take_covers_the_group_even_as_that_grows),
+        cmocka_unit_test(test_the_former_holder_keeps_its_connections_as_after_a_drain),
+        cmocka_unit_test(test_an_earlier_release_follows_a_take_or_is_named),
+        cmocka_unit_test(test_a_witness_and_a_node_without_its_interface_cannot_take),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -76,6 +76,7 @@ struct cluster_config {
     uint64_t interval_ns;
     bool preempt;
     bool fail_open;
+    bool spread; /* on the nodes of this release */
     uint64_t preempt_delay_ns;
     uint64_t keep_connections_ns;
     bool keep_only_on_drain;
@@ -265,6 +266,8 @@ bool cluster_client_is_served(const struct cluster *cluster, uint8_t vip);
 uint64_t cluster_unserved_ns(const struct cluster *cluster, uint8_t vip);
 /* Is the node of a release with link probes? [SPEC R74] */
 bool cluster_knows_link_probes(const struct cluster *cluster, uint8_t node);
+/* Is the node of a release with takes and spreading? [SPEC R150, R155] */
+bool cluster_knows_takes(const struct cluster *cluster, uint8_t node);
 /* Is the node of a release with renewals? [SPEC R16] */
 bool cluster_knows_renewals(const struct cluster *cluster, uint8_t node);
 /* The core of a node and its configuration: there nodes and VIPs stand as in its file, and another

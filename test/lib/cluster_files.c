@@ -156,6 +156,7 @@ static void configure_vips(const struct cluster *cluster, const struct host *hos
                                            .shortens_lease = file->lease_ns == 0,
                                            .least_ns = bounded ? KERNEL_LATE_NS + NS_PER_S : 0,
                                            .preempt = config->preempt,
+                                           .holder_wins_tie = config->spread,
                                            .preempt_delay_ns = config->preempt_delay_ns,
                                            .keep_connections_ns = config->keep_connections_ns,
                                            .keep_only_on_drain = config->keep_only_on_drain,
@@ -175,6 +176,7 @@ static void configure_all(const struct cluster *cluster, uint8_t self,
                                 .node_count = config->node_count,
                                 .vip_count = config->vip_count,
                                 .fail_open = config->fail_open,
+                                .spread = config->spread,
                                 .interval_ns = file->interval_ns,
                                 .config = 1};
     for (uint8_t node = 0; node < config->node_count; node++) {
@@ -495,6 +497,7 @@ bool cluster_reload(struct cluster *cluster, uint8_t node)
         return false;
     }
     configure(cluster, cluster_name_of(cluster, node), &next->file, &next->places, &next->config);
+    cluster_configure_as_release(cluster, node, &next->config);
     if (core_may_change_voters(host->core, &next->config) != VOTERS_ALLOWED) {
         return false;
     }

@@ -310,6 +310,9 @@ void cluster_step_as_release(const struct cluster *cluster, const struct host *h
 /* Takes out what the release of the host would not hear, or that of an author not say. */
 void cluster_hear_as_release(const struct cluster *cluster, const struct host *host,
                              struct message_in *message);
+/* Removes the settings that the node's release does not have. */
+void cluster_configure_as_release(const struct cluster *cluster, uint8_t node,
+                                  struct core_config *config);
 
 /* cluster_signature.c */
 /* Makes the keys of a keyring such that signatures by them are keyed hashes. */

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 add_executable(vipgossip-sim main.c swarm.c scenes.c scenes_clients.c files.c parts.c clones.c
-  judge.c judge_files.c judge_clones.c judge_clients.c
+  steer.c judge.c judge_files.c judge_clones.c judge_clients.c judge_steer.c
   judge_network.c judge_spans.c judge_quorum.c judge_duties.c judge_received.c oracle.c excuses.c
   journal.c rehearse.c open.c open_host.c open_network.c)
 target_link_libraries(vipgossip-sim PRIVATE vg_cluster vg_engine vg_conf)

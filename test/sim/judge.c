@@ -113,6 +113,7 @@ static void installed(struct judge *judge, uint8_t node, uint8_t vip)
     state->kept &= ~BIT(node);
     state->excused &= ~BIT(node);
     state->installed_ns[node] = now_of(judge);
+    state->moves++;
     for (uint8_t other = 0; other < cluster_node_count(judge->cluster); other++) {
         state->taken[other] |= state->successor[other] == node;
     }
@@ -284,6 +285,7 @@ static void follow_successors(struct judge *judge, uint8_t node)
 static void judge_preempt_delay(struct judge *judge, uint8_t node, const struct change *change)
 {
     if (change->to == VIP_CLAIMING && change->reason == REASON_PREFERRED &&
+        (judge->vips[change->vip].takers & BIT(node)) == 0 &&
         since(judge, judge->nodes[node].started_ns) <
             judge->preempt_delay_ns / 100 * (judge->slewed ? 90 : 98)) {
         judge_break(judge, RULE_DELAY, node, change->vip);
@@ -374,6 +376,7 @@ void judge_starts(struct judge *judge, uint8_t node)
         judge->vips[vip].refused_count[node] = 0;
         judge->vips[vip].successor[node] = NODE_NONE;
     }
+    judge_ends_takes(judge, node);
     judge_follow_file(judge, node);
     judge_fault(judge);
 }
@@ -388,6 +391,7 @@ void judge_init(struct judge *judge, struct journal *journal, const struct clust
     judge->available = config->available;
     judge->lease_ns = config->lease_ns != 0 ? config->lease_ns : 4 * config->interval_ns;
     judge->preempt = config->preempt;
+    judge->spread = config->spread;
     judge->fail_open = config->fail_open;
     judge->preempt_delay_ns = config->preempt_delay_ns;
     judge->good_since_ns = NEVER;

@@ -11,47 +11,50 @@
 #include "journal.h"
 
 /* The rules, each with its number in SPEC.md and the text of a violation. */
-#define RULES(X)                                                                           \
-    X(NONE, "", "")                                                                        \
-    X(TWO, "S1", "two nodes hold the VIP in mode quorum")                                  \
-    X(DUAL, "S2", "a second node holds the VIP although the nodes are well connected")     \
-    X(MEET, "S2", "two holders can hear each other, and both still hold the VIP")          \
-    X(DEATH, "S2", "a live, well-connected node was declared dead")                        \
-    X(ROUNDS, "R32", "a node was declared dead before twelve probes were sent")            \
-    X(LEFT, "R25", "a node that shut down cleanly was declared dead")                      \
-    X(GAP, "S3", "the VIP has no holder for longer than failure detection takes")          \
-    X(CONVERGE, "S3", "after the faults, the elected node is not the only holder")         \
-    X(AGREE, "S3", "after the faults, a node reports a state that is not true")            \
-    X(STILL, "S6", "a VIP moved without a fault")                                          \
-    X(FORGED, "S5", "a forged datagram was accepted")                                      \
-    X(REPLAYED, "S5", "a datagram was accepted twice")                                     \
-    X(ENDED, "R23", "an incarnation that had ended was confirmed")                         \
-    X(BACKWARDS, "R20", "an older record replaced a newer one")                            \
-    X(TRUTH, "R64", "a record says holding, but the kernel does not have the address")     \
-    X(DEAF, "R68", "a holder keeps the VIP although a lower-ranked holder cannot hear it") \
-    X(ANNOUNCE, "R80", "the last announcement did not come from the holder")               \
-    X(RIVAL, "R67", "the holder did not announce again when a split brain began or ended") \
-    X(HANDOVER, "R63", "a live node did not take a VIP that was released to it")           \
-    X(AGE, "R13", "the age of a record is underestimated")                                 \
-    X(DELAY, "R53", "a VIP moved from a healthy holder before preempt_delay expired")      \
-    X(HELLO, "R40", "a node claims a VIP before probing every peer twelve times")          \
-    X(PREEMPT, "R52", "a VIP moved from a healthy holder although preempt is off")         \
-    X(PUT_BACK, "R69", "an address that another program removed was not restored")         \
-    X(OVERDUE, "R37", "a node reports holding after its own deadline")                     \
-    X(UNVERIFIED, "R87", "a holder that replies on the link is not verified")              \
-    X(KEPT, "R71", "a holder forwards connections to a dead host or to the wrong server")  \
-    X(CLONES, "R24", "two machines run under one name, and neither stops")                 \
-    X(VOTES, "R97", "a holder lost the majority although the majority hears it")           \
-    X(LEASE, "R140", "a node requests the wrong lease")                                    \
-    X(GROUP, "R54", "after the faults the VIPs of a group are on two nodes")               \
-    X(CLIENT, "S7", "a client does not reach the node that serves the VIP")                \
-    X(HELD, "R76", "a VIP moved although its holder replies on the link")                  \
-    X(SOLE, "R48", "a stall cost a node a VIP that no other node could take")              \
-    X(LINGERS, "R49", "a node claims a VIP beside a stalled sole holder")                  \
-    X(RETRY, "R69", "a node backs off although no node serves the VIP")                    \
-    X(JOIN, "J13", "a running node is unknown, or listed at the wrong address")            \
-    X(FORGET, "J11", "a node that should be forgotten is listed")                          \
-    X(REFUSED, "J9", "a duplicate or a 65th node is not told why it cannot join")          \
+#define RULES(X)                                                                            \
+    X(NONE, "", "")                                                                         \
+    X(TWO, "S1", "two nodes hold the VIP in mode quorum")                                   \
+    X(DUAL, "S2", "a second node holds the VIP although the nodes are well connected")      \
+    X(MEET, "S2", "two holders can hear each other, and both still hold the VIP")           \
+    X(DEATH, "S2", "a live, well-connected node was declared dead")                         \
+    X(ROUNDS, "R32", "a node was declared dead before twelve probes were sent")             \
+    X(LEFT, "R25", "a node that shut down cleanly was declared dead")                       \
+    X(GAP, "S3", "the VIP has no holder for longer than failure detection takes")           \
+    X(CONVERGE, "S3", "after the faults, the elected node is not the only holder")          \
+    X(AGREE, "S3", "after the faults, a node reports a state that is not true")             \
+    X(STILL, "S6", "a VIP moved without a fault")                                           \
+    X(FORGED, "S5", "a forged datagram was accepted")                                       \
+    X(REPLAYED, "S5", "a datagram was accepted twice")                                      \
+    X(ENDED, "R23", "an incarnation that had ended was confirmed")                          \
+    X(BACKWARDS, "R20", "an older record replaced a newer one")                             \
+    X(TRUTH, "R64", "a record says holding, but the kernel does not have the address")      \
+    X(DEAF, "R68", "a holder keeps the VIP although a lower-ranked holder cannot hear it")  \
+    X(ANNOUNCE, "R80", "the last announcement did not come from the holder")                \
+    X(RIVAL, "R67", "the holder did not announce again when a split brain began or ended")  \
+    X(HANDOVER, "R63", "a live node did not take a VIP that was released to it")            \
+    X(AGE, "R13", "the age of a record is underestimated")                                  \
+    X(DELAY, "R53", "a VIP moved from a healthy holder before preempt_delay expired")       \
+    X(HELLO, "R40", "a node claims a VIP before probing every peer twelve times")           \
+    X(PREEMPT, "R52", "a VIP moved from a healthy holder although preempt is off")          \
+    X(PUT_BACK, "R69", "an address that another program removed was not restored")          \
+    X(OVERDUE, "R37", "a node reports holding after its own deadline")                      \
+    X(UNVERIFIED, "R87", "a holder that replies on the link is not verified")               \
+    X(KEPT, "R71", "a holder forwards connections to a dead host or to the wrong server")   \
+    X(CLONES, "R24", "two machines run under one name, and neither stops")                  \
+    X(VOTES, "R97", "a holder lost the majority although the majority hears it")            \
+    X(LEASE, "R140", "a node requests the wrong lease")                                     \
+    X(GROUP, "R54", "after the faults the VIPs of a group are on two nodes")                \
+    X(TAKE, "R151", "a take is refused or lost, or one that has ended is in force")         \
+    X(EVEN, "R157", "after the faults, the VIPs are not shared evenly")                     \
+    X(NEEDLESS, "R156", "spreading moved a VIP that should have stayed, or moved it twice") \
+    X(CLIENT, "S7", "a client does not reach the node that serves the VIP")                 \
+    X(HELD, "R76", "a VIP moved although its holder replies on the link")                   \
+    X(SOLE, "R48", "a stall cost a node a VIP that no other node could take")               \
+    X(LINGERS, "R49", "a node claims a VIP beside a stalled sole holder")                   \
+    X(RETRY, "R69", "a node backs off although no node serves the VIP")                     \
+    X(JOIN, "J13", "a running node is unknown, or listed at the wrong address")             \
+    X(FORGET, "J11", "a node that should be forgotten is listed")                           \
+    X(REFUSED, "J9", "a duplicate or a 65th node is not told why it cannot join")           \
     X(ASSERTED, "R69", "an assertion failed in the core")
 
 enum rule {
@@ -151,6 +154,10 @@ struct judge_vip {
     bool taken[NODES_MAX];            /* the successor has taken the VIP */
     uint64_t releasing_ns[NODES_MAX]; /* start of the last release */
     uint64_t foreign_ns[NODES_MAX];   /* when another program removed it; 0: restored */
+    uint64_t takers;                  /* bitmask of nodes whose take may be in force */
+    bool knows_latest;   /* `takers` has only the latest take, which all nodes have heard of */
+    unsigned moves;      /* additions of the address since judge_moves_begin() */
+    uint64_t moved_from; /* the holders at that time */
 };
 
 struct judge {
@@ -170,6 +177,7 @@ struct judge {
     bool slewed; /* some clocks are wrong by more than 1 % */
     bool preempt;
     bool fail_open;
+    bool spread;
     bool patient;        /* judge_is_patient() at the last fault */
     uint64_t patient_ns; /* when that was last true during a vacancy */
     bool spreads;        /* a node's priorities differ from VIP to VIP */
@@ -231,6 +239,19 @@ void judge_check(struct judge *judge, uint8_t node, bool passed);
 void judge_refuses(struct judge *judge, uint8_t node);
 void judge_condition(struct judge *judge, uint8_t node, bool healthy, bool drained);
 
+/* Call before an operator takes or releases the bitmask of VIPs. */
+void judge_takes(struct judge *judge, uint8_t node, uint64_t vips, bool releases);
+/* Notes a drain or a restart. */
+void judge_ends_takes(struct judge *judge, uint8_t node);
+/* Notes that the node's take has begun in a calm cluster, and so supersedes all others. */
+void judge_take_is_latest(struct judge *judge, uint8_t node, uint8_t vip);
+/* Checks that all nodes name the same, rightful taker. Returns it, or NODE_NONE. */
+uint8_t judge_taker(struct judge *judge, uint8_t vip);
+/* These check the moves since judge_moves_begin(), after the node has gone or has returned. */
+void judge_moves_begin(struct judge *judge);
+void judge_moves_from(struct judge *judge, uint8_t node);
+void judge_moves_to(struct judge *judge, uint8_t node);
+
 /* Begins or ends a scene's promise. Returns false if the cluster is not calm enough. */
 bool judge_shield(struct judge *judge, uint8_t vip, enum shield shield);
 
@@ -269,6 +290,11 @@ uint64_t judge_convergence_ns(const struct judge *judge);
 
 /* Checks the final state, once all paths are healed and the bound of S3 has passed. */
 void oracle_check(struct judge *judge);
+/* Must a take by this node succeed, in a cluster that has converged? */
+bool oracle_may_take(const struct judge *judge, uint8_t node, uint8_t vip);
+/* Does spreading apply, with the same healthy nodes for every VIP, among them `node`? The others
+ * must be able to do without it. */
+bool oracle_is_uniform(const struct judge *judge, uint8_t node);
 bool oracle_fails_open(const struct judge *judge, uint8_t vip);
 bool oracle_lacks_role(const struct judge *judge, uint8_t node, uint8_t vip);
 

@@ -72,7 +72,7 @@ void judge_claim(struct judge *judge, uint8_t node, const struct change *change)
         return;
     }
     judge_hello(judge, node, change->vip);
-    if (change->reason == REASON_PREFERRED) {
+    if (change->reason == REASON_PREFERRED && (judge->vips[change->vip].takers & BIT(node)) == 0) {
         judge_preempt(judge, node, change->vip);
     }
 }

@@ -344,6 +344,9 @@ void judge_condition(struct judge *judge, uint8_t node, bool healthy, bool drain
 {
     judge->nodes[node].healthy = healthy;
     judge->nodes[node].drained = drained;
+    if (drained) {
+        judge_ends_takes(judge, node);
+    }
     judge_fault(judge);
 }
 

@@ -6,6 +6,8 @@
 #include "excuses.h"
 #include "judge.h"
 
+#define BIT(index) (UINT64_C(1) << (index))
+
 /* The rendezvous hash that breaks ties [SPEC R52]. */
 static uint64_t rendezvous(uint32_t vip, uint32_t node)
 {
@@ -92,8 +94,22 @@ static bool is_better(const struct judge *judge, uint8_t vip, uint8_t a, uint8_t
            rendezvous(id, cluster_node_id(judge->cluster, b));
 }
 
-/* Returns the acceptable final holders: one node, or the whole best tier if the VIP is sticky. */
-static uint64_t expected(const struct judge *judge, uint8_t vip)
+/* Returns the candidates in the same tier and with the same priority as `node`. */
+static uint64_t equals_of(const struct judge *judge, uint8_t vip, uint8_t node)
+{
+    uint64_t ret = 0;
+    for (uint8_t other = 0; other < cluster_node_count(judge->cluster); other++) {
+        if (is_candidate(judge, other, vip) && tier(judge, other, vip) == tier(judge, node, vip) &&
+            priority(judge, other, vip) == priority(judge, node, vip)) {
+            ret |= BIT(other);
+        }
+    }
+    return ret;
+}
+
+/* Returns the acceptable final holders without a take: one node, its equals if they share the VIPs,
+ * or the whole best tier if the VIP is sticky. */
+static uint64_t elected(const struct judge *judge, uint8_t vip)
 {
     uint8_t best = NODE_NONE;
     uint64_t same_tier = 0;
@@ -117,7 +133,124 @@ static uint64_t expected(const struct judge *judge, uint8_t vip)
         return 0;
     }
     bool stays = !judge->preempt || tier(judge, best, vip) != 0;
-    return stays ? same_tier : UINT64_C(1) << best;
+    return stays ? same_tier : judge->spread ? equals_of(judge, vip, best) : BIT(best);
+}
+
+static bool is_fit(const struct judge *judge, uint8_t node, uint8_t vip)
+{
+    bool fails = judge->nodes[node].check_fails &&
+                 (judge->weight_of_check != 0 || is_together(judge, node, vip, 0));
+    return is_candidate(judge, node, vip) && tier(judge, node, vip) == 0 && !fails;
+}
+
+/* Returns the nodes of an earlier release that could keep the VIP from a taker [SPEC R153]. */
+static uint64_t older_rivals(const struct judge *judge, uint8_t vip)
+{
+    uint64_t ret = 0;
+    for (uint8_t node = 0; node < cluster_node_count(judge->cluster); node++) {
+        if (is_candidate(judge, node, vip) && !cluster_knows_takes(judge->cluster, node) &&
+            tier(judge, node, vip) == 0 && (!judge->preempt || priority(judge, node, vip) == 255)) {
+            ret |= BIT(node);
+        }
+    }
+    return ret;
+}
+
+bool oracle_may_take(const struct judge *judge, uint8_t node, uint8_t vip)
+{
+    return is_fit(judge, node, vip) && elected(judge, vip) != 0 && older_rivals(judge, vip) == 0;
+}
+
+/* Returns the VIP that decides for the group: the configured one with the lowest id. */
+static uint8_t leader_of(const struct judge *judge, uint8_t vip)
+{
+    const struct cluster *cluster = judge->cluster;
+    uint8_t ret = vip;
+    for (uint8_t other = 0; other < judge->grouped && other < cluster_vip_count(cluster); other++) {
+        if (vip < judge->grouped && elected(judge, vip) != 0 && elected(judge, other) != 0 &&
+            cluster_vip_id(cluster, other) < cluster_vip_id(cluster, ret)) {
+            ret = other;
+        }
+    }
+    return ret;
+}
+
+/* Returns the acceptable final holders. */
+static uint64_t expected(struct judge *judge, uint8_t vip)
+{
+    uint64_t usual = elected(judge, vip);
+    uint8_t taker = judge_taker(judge, leader_of(judge, vip));
+    if (usual == 0 || taker == NODE_NONE || !is_fit(judge, taker, vip)) {
+        return usual;
+    }
+    return BIT(taker) | older_rivals(judge, vip);
+}
+
+static bool is_spreading(const struct judge *judge)
+{
+    for (uint8_t node = 0; node < cluster_node_count(judge->cluster); node++) {
+        if (cluster_is_alive(judge->cluster, node) && !cluster_knows_takes(judge->cluster, node)) {
+            return false;
+        }
+    }
+    return judge->spread;
+}
+
+bool oracle_is_uniform(const struct judge *judge, uint8_t node)
+{
+    uint64_t equals = equals_of(judge, 0, node);
+    unsigned live = 0;
+    for (uint8_t other = 0; other < cluster_node_count(judge->cluster); other++) {
+        live += cluster_is_alive(judge->cluster, other) ? 1U : 0U;
+    }
+    bool has_spare =
+        judge->mode != VIP_QUORUM || 2 * (live - 1) > cluster_node_count(judge->cluster);
+    bool is_uniform = is_spreading(judge) && has_spare && (equals & ~BIT(node)) != 0;
+    for (uint8_t vip = 0; is_uniform && vip < cluster_vip_count(judge->cluster); vip++) {
+        is_uniform = is_fit(judge, node, vip) && equals_of(judge, vip, node) == equals &&
+                     (cluster_holders(judge->cluster, vip) & equals) != 0 &&
+                     judge->vips[vip].takers == 0;
+    }
+    return is_uniform;
+}
+
+/* Checks that `a` has at most one more than `b`: of all VIPs, or of those that both could hold. */
+static void check_pair(struct judge *judge, const uint64_t *choices, uint8_t a, uint8_t b)
+{
+    int all = 0;
+    int shared = 0;
+    uint8_t movable = VIP_NONE;
+    for (uint8_t vip = 0; vip < cluster_vip_count(judge->cluster); vip++) {
+        uint64_t holders = choices[vip] != 0 ? cluster_holders(judge->cluster, vip) : 0;
+        int sign = holders == BIT(a) ? 1 : holders == BIT(b) ? -1 : 0;
+        bool is_shared = (choices[vip] & BIT(a)) != 0 && (choices[vip] & BIT(b)) != 0;
+        all += sign;
+        shared += is_shared ? sign : 0;
+        movable = is_shared && sign > 0 ? vip : movable;
+    }
+    if (all > 1 && shared > 1) {
+        judge_break(judge, RULE_EVEN, a, movable);
+    }
+}
+
+static void check_even(struct judge *judge)
+{
+    uint64_t choices[VIPS_MAX] = {0}; /* only for the VIP that represents its group */
+    if (!is_spreading(judge) || !judge->preempt) {
+        return;
+    }
+    for (uint8_t vip = 0; vip < cluster_vip_count(judge->cluster); vip++) {
+        uint64_t holders = cluster_holders(judge->cluster, vip);
+        if (holders != 0 && leader_of(judge, vip) == vip) {
+            bool stays = tier(judge, (uint8_t)__builtin_ctzll(holders), vip) != 0;
+            choices[vip] = stays ? holders : expected(judge, vip);
+        }
+    }
+    for (uint8_t a = 0; a < cluster_node_count(judge->cluster); a++) {
+        for (uint8_t b = 0; b < cluster_node_count(judge->cluster); b++) {
+            check_pair(judge, choices, a, b);
+        }
+    }
 }
 
 static void check_members(struct judge *judge, uint8_t node)
@@ -211,6 +344,7 @@ void oracle_check(struct judge *judge)
             judge_break(judge, RULE_ANNOUNCE, holder, vip);
         }
     }
+    check_even(judge);
     for (uint8_t node = 0; node < cluster_node_count(judge->cluster); node++) {
         if (cluster_is_alive(judge->cluster, node)) {
             check_members(judge, node);

@@ -389,6 +389,9 @@ static void one_fault(struct swarm *swarm)
     case FAULT_CLONE:
         swarm_clone(swarm, a);
         break;
+    case FAULT_TAKE:
+        swarm_order_take(swarm, a, b);
+        break;
     case FAULT_HOLD:
         hold_back(swarm, a, b);
         break;
@@ -477,6 +480,7 @@ static void converge(struct swarm *swarm)
         cluster_run(swarm->cluster, judge_verify_ns(judge) + judge_slow_ns(judge));
         oracle_check(judge);
     }
+    swarm_steer(swarm);
     cluster_run(swarm->cluster, draw(swarm, 2 * judge_convergence_ns(judge)));
 }
 
@@ -485,7 +489,7 @@ static void draw_weights(struct swarm *swarm)
     for (unsigned fault = 0; fault < FAULT_COUNT; fault++) {
         /* swarm_run() draws the weights of the excluded faults. */
         if (fault != FAULT_KEEP && fault != FAULT_FILE && fault != FAULT_PART &&
-            fault != FAULT_CLONE) {
+            fault != FAULT_CLONE && fault != FAULT_TAKE) {
             swarm->weight[fault] = chance(swarm, 45) ? 1 + (unsigned)draw(swarm, 8) : 0;
         }
     }
@@ -646,15 +650,16 @@ void swarm_run(const struct swarm_config *config, struct journal *journal, struc
     struct cluster_config cluster_config;
     draw_cluster(swarm, config, &cluster_config);
     cluster_config.neighbour = (enum cluster_release)neighbour;
+    swarm_draw_steering(swarm, &cluster_config);
     draw_run(swarm, &cluster_config);
     swarm_draw_files(swarm, &cluster_config);
     judge_init(&swarm->judge, journal, &cluster_config);
     swarm->judge.slewed =
         config->mode == VIP_QUORUM && cluster_config.available == 0 && chance(swarm, 30);
-    journal_say(journal, 0, "%u nodes, %u VIPs, T %.0f ms, %spreempt, %sfail_open%s",
+    journal_say(journal, 0, "%u nodes, %u VIPs, T %.0f ms, %spreempt, %sfail_open%s%s",
                 cluster_config.node_count, cluster_config.vip_count,
                 (double)cluster_config.interval_ns / 1e6, cluster_config.preempt ? "" : "no ",
-                cluster_config.fail_open ? "" : "no ",
+                cluster_config.fail_open ? "" : "no ", cluster_config.spread ? ", spread" : "",
                 neighbour == RELEASE_THIS ? "" : ", two releases");
     begin(swarm, &cluster_config);
     while (swarm->judge.broken == RULE_NONE &&

@@ -40,6 +40,7 @@ enum fault {
     FAULT_FILE,  /* nodes or VIPs are added or removed: files.c */
     FAULT_PART,  /* a single component fails: parts.c */
     FAULT_CLONE, /* a second machine runs under the name of a node: clones.c */
+    FAULT_TAKE,  /* an operator takes or releases VIPs: steer.c */
     FAULT_QUIET, /* the cluster is left alone for a while */
     FAULT_COUNT,
 };
@@ -131,6 +132,12 @@ void swarm_deaf_standby(struct swarm *swarm, uint8_t vip);
 void swarm_cut_heartbeats(struct swarm *swarm, uint8_t vip);
 /* No other node could take the VIP, and its holder stalls. */
 void swarm_sole_holder(struct swarm *swarm, uint8_t vip);
+
+/* Draws whether the run has takes and spreading, and adapts the cluster to that. */
+void swarm_draw_steering(struct swarm *swarm, struct cluster_config *config);
+void swarm_order_take(struct swarm *swarm, uint8_t node, uint8_t other);
+/* Runs the scenes of takes and spreading. The cluster must have converged. */
+void swarm_steer(struct swarm *swarm);
 
 void swarm_scene(struct swarm *swarm);
 /* The callback for cluster_config.configure. */

@@ -1,0 +1,155 @@
+// SPDX-License-Identifier: MIT
+/*
+ * steer: takes and spreading. Takes are drawn among the faults. In a cluster that has converged,
+ * a scene then checks what one take, or the loss and return of one node, may move.
+ */
+#include "swarm_private.h"
+
+#define BIT(index) (UINT64_C(1) << (index))
+
+void swarm_draw_steering(struct swarm *swarm, struct cluster_config *config)
+{
+    /* Use a separate random stream, so that other runs keep their draws. */
+    uint64_t random = swarm->random;
+    swarm->random = config->seed ^ UINT64_C(0x7374656572696E67);
+    swarm->weight[FAULT_TAKE] = chance(swarm, 30) ? 1 + (unsigned)draw(swarm, 8) : 0;
+    config->spread = chance(swarm, 25);
+    if (config->spread) {
+        config->vip_count = (uint8_t)(2 + draw(swarm, 6));
+    }
+    if (chance(swarm, config->spread ? 70 : swarm->weight[FAULT_TAKE] != 0 ? 20 : 0)) {
+        uint8_t priority = chance(swarm, 30) ? UINT8_MAX : 100;
+        for (uint8_t node = 0; node < config->node_count; node++) {
+            config->priority[node] = priority;
+        }
+        swarm->spreads &= chance(swarm, 20);
+    }
+    swarm->random = random;
+}
+
+static uint64_t all_vips(const struct swarm *swarm)
+{
+    return BIT(cluster_vip_count(swarm->cluster)) - 1;
+}
+
+static uint64_t some_vips(struct swarm *swarm)
+{
+    return chance(swarm, 40) ? all_vips(swarm)
+                             : BIT(draw(swarm, cluster_vip_count(swarm->cluster)));
+}
+
+static void order(struct swarm *swarm, uint8_t node, uint64_t vips, bool releases)
+{
+    journal_say(swarm->judge.journal, cluster_now(swarm->cluster), "%s: %s VIPs %#llx",
+                cluster_node_name(swarm->cluster, node), releases ? "releases" : "takes",
+                (unsigned long long)vips);
+    judge_takes(&swarm->judge, node, vips, releases);
+    cluster_take(swarm->cluster, node, vips, releases);
+}
+
+/* Returns those of `vips` that the node's daemon would agree to take. */
+static uint64_t possible(const struct swarm *swarm, uint8_t node, uint64_t vips)
+{
+    for (uint8_t vip = 0; vip < cluster_vip_count(swarm->cluster); vip++) {
+        bool can = cluster_take_obstacle(swarm->cluster, node, vip) == TAKE_POSSIBLE;
+        vips &= can ? vips : ~BIT(vip);
+    }
+    return vips;
+}
+
+static bool takes_orders(const struct swarm *swarm, uint8_t node)
+{
+    return cluster_is_alive(swarm->cluster, node) && !cluster_is_stalled(swarm->cluster, node) &&
+           cluster_knows_takes(swarm->cluster, node);
+}
+
+void swarm_order_take(struct swarm *swarm, uint8_t node, uint8_t other)
+{
+    uint64_t vips = some_vips(swarm);
+    bool releases = chance(swarm, 35);
+    const uint8_t nodes[] = {node, other};
+    for (unsigned i = chance(swarm, 20) ? 2 : 1; i > 0; i--) { /* perhaps two at once */
+        uint8_t taker = nodes[i - 1];
+        if (takes_orders(swarm, taker)) {
+            order(swarm, taker, releases ? vips : possible(swarm, taker, vips), releases);
+        }
+    }
+}
+
+static bool is_intact(const struct swarm *swarm)
+{
+    return swarm->judge.broken == RULE_NONE;
+}
+
+static void converge(struct swarm *swarm)
+{
+    cluster_run(swarm->cluster, judge_convergence_ns(&swarm->judge));
+    if (is_intact(swarm)) {
+        oracle_check(&swarm->judge);
+    }
+}
+
+/* A fit node takes a VIP. That is the latest take, whatever happened before. */
+static void take_in_calm(struct swarm *swarm, uint8_t node)
+{
+    struct judge *judge = &swarm->judge;
+    uint8_t vip = (uint8_t)draw(swarm, cluster_vip_count(swarm->cluster));
+    if (!takes_orders(swarm, node) || !oracle_may_take(judge, node, vip)) {
+        return;
+    }
+    if (possible(swarm, node, BIT(vip)) == 0) {
+        judge_break(judge, RULE_TAKE, node, vip);
+        return;
+    }
+    order(swarm, node, BIT(vip), false);
+    judge_take_is_latest(judge, node, vip);
+    converge(swarm);
+    if (is_intact(swarm) && chance(swarm, 60)) {
+        order(swarm, node, BIT(vip), true);
+        converge(swarm);
+    }
+}
+
+/* A node goes and returns. Only its VIPs move, and then only its share moves back. */
+static void lose_and_regain(struct swarm *swarm, uint8_t node)
+{
+    struct judge *judge = &swarm->judge;
+    if (!cluster_is_alive(swarm->cluster, node) || !oracle_is_uniform(judge, node)) {
+        return;
+    }
+    uint64_t way = draw(swarm, 3);
+    judge_moves_begin(judge);
+    if (way == 0) {
+        swarm_die(swarm, node);
+    } else if (way == 1) {
+        swarm_stop(swarm, node);
+    } else {
+        swarm_condition(swarm, node, true, true);
+    }
+    converge(swarm);
+    judge_moves_from(judge, node);
+    judge_moves_begin(judge);
+    if (way == 2) {
+        swarm_condition(swarm, node, true, false);
+    } else if (!cluster_is_alive(swarm->cluster, node)) {
+        swarm_start(swarm, node);
+    }
+    converge(swarm);
+    if (oracle_is_uniform(judge, node)) { /* it may be back with another release or priority */
+        judge_moves_to(judge, node);
+    }
+}
+
+void swarm_steer(struct swarm *swarm)
+{
+    if (swarm->files.changes || swarm->judge.slewed) {
+        return;
+    }
+    uint8_t count = cluster_node_count(swarm->cluster);
+    if (is_intact(swarm) && swarm->judge.spread) {
+        lose_and_regain(swarm, (uint8_t)draw(swarm, count));
+    }
+    if (is_intact(swarm) && swarm->weight[FAULT_TAKE] != 0) {
+        take_in_calm(swarm, (uint8_t)draw(swarm, count));
+    }
+}

@@ -65,6 +65,28 @@ bool cluster_knows_renewals(const struct cluster *cluster, uint8_t node)
     return release_of(cluster, cluster->hosts[node].config.incarnation) != RELEASE_FIRST;
 }
 
+bool cluster_knows_takes(const struct cluster *cluster, uint8_t node)
+{
+    return release_of(cluster, cluster->hosts[node].config.incarnation) == RELEASE_THIS;
+}
+
+void cluster_configure_as_release(const struct cluster *cluster, uint8_t node,
+                                  struct core_config *config)
+{
+    if (config->spread && !cluster_knows_takes(cluster, node)) {
+        config->spread = false;
+        config->config++; /* the key is part of the hash */
+    }
+}
+
+static void skip_takes(struct record *record)
+{
+    record->has_takes = false;
+    for (uint8_t i = 0; i < record->vip_count; i++) {
+        record->vips[i].take = 0;
+    }
+}
+
 void cluster_step_as_release(const struct cluster *cluster, const struct host *host,
                              const struct event *event)
 {
@@ -94,6 +116,10 @@ void cluster_hear_as_release(const struct cluster *cluster, const struct host *h
     for (uint8_t i = 0; i < message->record_count; i++) {
         struct record *record = &message->records[i].record;
         record->understands &= own & releases[release_of(cluster, record->incarnation)].understands;
+        if (release_of(cluster, host->config.incarnation) != RELEASE_THIS ||
+            release_of(cluster, record->incarnation) != RELEASE_THIS) {
+            skip_takes(record);
+        }
     }
     if ((own & RECORD_PACE) == 0) {
         message->next_ms = 0;

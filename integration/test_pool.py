@@ -146,3 +146,20 @@ def test_an_engine_that_refuses_events_is_polled(pooled):
     assert engine.requests["/containers/json"] < 8
     task.end()
     cluster.wait_holder(None, WEB)
+
+
+@pytest.mark.long
+def test_a_container_without_a_health_check_gets_a_second_before_it_preempts(pooled):
+    cluster, first, second = pooled(2, **STEADY)
+    for address in (WEB, DNS):
+        serving = second.tenant(address, address)
+    cluster.start().wait_holder("n2", DNS)
+    cluster.wait_holder("n2", WEB)
+    cluster.wait_agreed("n2", WEB)
+    for address in (WEB, DNS):
+        first.tenant(address, address, health=None)
+    cluster.quiet(0.4, lambda: cluster.holders(DNS) == {"n2"})
+    serving.kill(signal.SIGTERM)
+    cluster.wait_holder("n1", DNS)
+    assert cluster.holders(WEB) == {"n2"}
+    cluster.wait_holder("n1", WEB)

@@ -57,7 +57,6 @@ static void derive(struct containers *containers, const struct conf *conf,
     tenants_survey(&tenants);
     for (unsigned vip = 0; vip < 2; vip++) {
         tenants_derive(&tenants, vip, (const uint32_t[]){0, 0}, &tenancy);
-        tenancy.report.tenants[0].is_starting = 0;
         tenancy.mapping.type = IPC_PORTS_MAPPING;
         MUST(ipc_is_valid(IPC_CHECKER_TO_ENGINE, &tenancy.report, sizeof(tenancy.report)));
         MUST(ipc_is_valid(IPC_CHECKER_TO_CONNS, &tenancy.mapping, sizeof(tenancy.mapping)));

@@ -353,9 +353,11 @@ static void test_a_replica_without_a_health_check_gets_time_to_listen(void **sta
     assert_true(host->of[V4].report.tenants[0].is_starting);
     settle(host, 20);
     EXPECT(V4, "web! 80>80 172.17.0.2");
+    assert_true(host->of[V4].report.tenants[0].is_starting);
     set(add(host, "b", WEB PORT_80), "'Status':'Up'");
     emit(host, "b", "start");
     settle(host, 900);
+    assert_false(host->of[V4].report.tenants[0].is_starting);
     EXPECT(V4, "web! 80>80 172.17.0.2");
     settle(host, 200);
     EXPECT(V4, "web! 80>80 172.17.0.3 172.17.0.2");

@@ -67,32 +67,36 @@ static void send_mistakes(struct pools *pools, bool is_forced)
 }
 
 /* Tells the engine and the conns process about one address. A tenant becomes ready only when its
- * mapping is in effect, and stops being ready before the mapping changes. */
+ * mapping is in effect, and stops being ready before the mapping goes to another service. */
 static void publish(struct source *source, unsigned vip, struct tenancy *tenancy, bool is_early)
 {
     struct pools *pools = source->pools;
     const struct ipc_tenant *before = &pools->reports[vip].tenants[0];
     struct ipc_tenant *first = &tenancy->report.tenants[0];
-    const bool has_container = first->is_ready != 0;
-    const bool continues = has_container && before->is_ready != 0 && before->id == first->id;
-    const bool waits = is_early && has_container;
+    const bool continues = before->is_ready != 0 && before->id == first->id;
+    struct ipc_tenants waiting = tenancy->report;
     const char *refusal;
 
-    first->is_ready = continues;
-    first->is_starting = first->is_starting && !continues;
-    if (!continues && !waits && (!has_container || before->id != first->id))
+    if (first->is_ready == 0) {
         send_report(pools, vip, &tenancy->report);
+        ports_link_set(&pools->link, vip, &tenancy->mapping);
+        return;
+    }
+    waiting.tenants[0].is_ready = 0;
+    waiting.tenants[0].is_starting = 1;
+    if (before->id != first->id && !is_early)
+        send_report(pools, vip, &waiting);
     ports_link_set(&pools->link, vip, &tenancy->mapping);
     const enum ports_state state = ports_link_state(&pools->link, vip, &refusal);
 
-    if (has_container && state == PORTS_REFUSED)
+    if (state == PORTS_REFUSED) {
         labels_add_mistake(&source->of_containers, IPC_MISTAKE_NOT_MAPPED, first->service, refusal);
-    if (has_container && state != PORTS_PENDING) {
-        first->is_ready = state == PORTS_MAPPED;
-        first->is_starting = 0;
+        first->is_ready = first->is_starting = 0;
     }
-    if (state != PORTS_PENDING || !waits)
+    if (state != PORTS_PENDING || continues)
         send_report(pools, vip, &tenancy->report);
+    else if (!is_early)
+        send_report(pools, vip, &waiting);
 }
 
 static void update(struct source *source)

@@ -328,6 +328,8 @@ void tenants_derive(struct tenants *tenants, unsigned vip, const uint32_t prefer
 
     if (lead != NULL) {
         first->is_ready = 1;
+        first->is_starting = container_state(lead) == CONTAINER_RUNNING && lead->started_ns != 0 &&
+                             !has_passed(tenants, lead->started_ns + JOINING_NS);
         set_ports(first, &lead->labels);
     } else {
         lead = find_leaving(tenants, vip);

@@ -25,8 +25,8 @@ struct tenants {
 /* Reads the labels of all containers, and marks the facts that are wanted. Call it first. */
 void tenants_survey(struct tenants *tenants);
 
-/* What one address is used for. The first tenant is ready as soon as a container is. It is still
- * starting too, because the mapping is not yet in effect. */
+/* What one address is used for. The first tenant is ready as soon as a container is. The caller has
+ * to wait for the mapping. */
 struct tenancy {
     struct ipc_tenants report;
     struct ipc_mapping mapping;

@@ -13,6 +13,8 @@
 
 /* Time for the claims of other nodes to arrive, even from a busy host. */
 #define SETTLE_NS (20 * NS_PER_MS)
+/* A container that may not listen yet takes a vacant address, but preempts only after this long. */
+#define STARTING_NS (850 * NS_PER_MS)
 
 static bool is_pooled(const struct core *core, uint8_t vip)
 {
@@ -35,6 +37,10 @@ void tenancy_take(struct core *core, const struct event *event)
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
         const struct tenants *tenants = &event->tenants.vips[vip];
         ASSERT(tenants->count <= TENANTS_MAX && (tenants->count > 0 || !tenants->is_ready));
+        if (tenants->is_ready && tenants->is_starting && !core->tenancies[vip].here.is_ready) {
+            struct arbiter *arbiter = &core->arbiters[vip];
+            arbiter->ready_at = mono_max(arbiter->ready_at, mono_add(core->now, STARTING_NS));
+        }
         core->tenancies[vip].here = *tenants;
     }
 }

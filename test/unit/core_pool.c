@@ -83,7 +83,7 @@ static struct world *start(struct cluster_config config)
 
 static struct tenants tenant(uint32_t service, bool is_ready)
 {
-    return (struct tenants){1, is_ready, 1800000000U + (OLD - service), {service}};
+    return (struct tenants){1, is_ready, false, 1800000000U + (OLD - service), {service}};
 }
 
 static void report(struct world *world, uint8_t node, struct tenants tenants)

@@ -96,6 +96,7 @@ static void add_tenants(struct inventory *own, uint32_t vip, const struct ipc_te
     }
     if (reported->count > 0) {
         ret->is_ready = reported->tenants[0].is_ready != 0;
+        ret->is_starting = reported->tenants[0].is_starting != 0;
         ret->created_s = reported->tenants[0].created_s;
     }
 }

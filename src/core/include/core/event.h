@@ -82,6 +82,7 @@ struct swarm_report {
 struct tenants {
     uint8_t count;
     bool is_ready;                  /* the first service can serve clients */
+    bool is_starting;               /* with `is_ready`: it may not listen yet */
     uint32_t created_s;             /* Unix time of the first service's oldest container */
     uint32_t services[TENANTS_MAX]; /* ids, never ID_NONE */
 };

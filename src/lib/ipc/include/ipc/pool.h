@@ -30,10 +30,12 @@ struct ipc_port {
 /* A service whose containers on this node request an address. */
 struct ipc_tenant {
     char service[CONF_NAME_MAX + 1];
-    uint32_t id;         /* identifies the service on every node; never 0 */
-    uint32_t created_s;  /* Unix time at which its oldest container here was created */
-    uint8_t is_ready;    /* 1: a container is healthy, and its ports are mapped */
-    uint8_t is_starting; /* 1: not ready, as a health check or the mapping is still pending */
+    uint32_t id;        /* identifies the service on every node; never 0 */
+    uint32_t created_s; /* Unix time at which its oldest container here was created */
+    uint8_t is_ready;   /* 1: a container is healthy, and its ports are mapped */
+    /* 1: a health check or the mapping is still pending. With `is_ready`: the container has no
+     * health check and has only just started, so it may not listen yet. */
+    uint8_t is_starting;
     uint16_t port_count; /* 0: nothing is mapped, and the address is a plain VIP */
     struct ipc_port ports[IPC_PORTS_MAX];
 };

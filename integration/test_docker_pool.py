@@ -4,6 +4,7 @@ node-2 and node-3 are workers. vipgossip runs from its image and stack.yml, with
 the VIP. Run by `scripts/test --long docker`, which prints the figures."""
 import json
 import re
+import select
 import time
 
 import pytest
@@ -117,6 +118,11 @@ def task(host, service):
     return host.sh(f"docker ps -q -f name={service}")
 
 
+def has_ended(connection):
+    """Waits for a FIN or a reset without sending anything, as a client of a websocket does."""
+    return bool(select.select([connection], [], [], 5)[0])
+
+
 def test_two_services_and_a_proxy_share_ports_and_see_the_client(site):
     for address, service in ((WEB, "web"), (DNS, "dns")):
         for port in PORTS:
@@ -177,6 +183,28 @@ def test_a_drain_keeps_a_mapped_connection_and_the_end_of_its_task_ends_it(site)
             tool(holder, "undrain")
 
 
+def test_a_drain_fails_no_request_and_a_udp_flow_follows(site, measure):
+    holder = site.holder(WEB)
+    with pool.connect(site.client, WEB, "53/udp") as flow:
+        assert pool.request(flow).hostname == holder.name
+        try:
+            outage_ms = measure(lambda: tool(holder, "drain"))
+            assert pool.request(flow).hostname == site.holder(WEB).name != holder.name
+        finally:
+            tool(holder, "undrain")
+    assert outage_ms == 0
+
+
+def test_a_restart_of_vipgossip_keeps_or_ends_a_mapped_connection(site):
+    holder = site.holder(WEB)
+    with pool.connect(site.client, WEB, "443") as connection:
+        assert pool.request(connection).hostname == holder.name
+        holder.sh(f"docker stop {TASK}")
+        settle(site)
+        holder.sh(f"docker stop {task(holder, 'app_web')}")
+        assert has_ended(connection)
+
+
 def test_a_swarm_drain_leaves_no_connection_hanging(site, measure):
     holder, manager = site.holder(WEB), site.all[0]
 
@@ -184,9 +212,7 @@ def test_a_swarm_drain_leaves_no_connection_hanging(site, measure):
         manager.sh(f"docker node update --availability drain {holder.name}")
         try:
             until(lambda: not task(holder, "app_") and not task(holder, "vipgossip"), "tasks end")
-            assert connection.recv(1) == b""
-        except ConnectionResetError:
-            pass
+            assert has_ended(connection)
         finally:
             manager.sh(f"docker node update --availability active {holder.name}")
         settle(site)
@@ -243,11 +269,18 @@ def test_a_mistake_on_a_worker_is_named_on_every_node_with_its_remedy(site, opti
                 lambda: [one for one in pool.problems(tool(host, "status --json"))
                          if "extra" in one[0]], f"{host.name} names the service")[0]
             assert named in problem
-        quoted = "".join(remedy.split("'")[1:2]).strip("{}").replace(": ", "=").replace(" ", "")
-        manager.sh(f"docker service update -d --no-resolve-image {fix.format(quoted)} extra")
-        site.wait_served(quoted.partition("vipgossip.address=")[2] or OTHER, "extra")
-        settle(site)
     assert (load.services(), load.failed()) == ({"web"}, 0)
+    quoted = "".join(remedy.split("'")[1:2]).strip("{}").replace(": ", "=").replace(" ", "")
+    manager.sh(f"docker service update -d --no-resolve-image {fix.format(quoted)} extra")
+    site.wait_served(quoted.partition("vipgossip.address=")[2] or OTHER, "extra")
+    settle(site)
+
+
+def test_the_holders_task_crashes(site, measure):
+    """Docker sends no event for this signal, and reports the exit only after its cleanup."""
+    holder = site.holder(WEB)
+    pid = holder.sh(f"docker inspect -f '{{{{.State.Pid}}}}' {task(holder, 'app_web')}")
+    assert measure(lambda: (holder.sh(f"kill -9 {pid}"), time.sleep(1), settle(site))) <= 500
 
 
 def test_the_holders_vipgossip_is_killed(site, measure):

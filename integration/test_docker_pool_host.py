@@ -58,6 +58,11 @@ class Single:
         [found] = json.loads(self.sh(f"docker inspect {name}"))
         return [one["IPAddress"] for one in found["NetworkSettings"]["Networks"].values()]
 
+    def restart_docker(self, **settings):
+        """reset-failed, because Docker's unit allows only three starts a minute."""
+        self.sh("cat >/etc/docker/daemon.json; systemctl reset-failed; systemctl restart docker",
+                json.dumps(settings).encode())
+
     def problems(self):
         return pool.problems(self.node.tool("status", "--json").stdout)
 
@@ -186,8 +191,9 @@ def test_no_other_port_replies_on_the_address_but_ping_does(one):
 
 
 def test_without_ports_the_address_is_a_plain_vip(one):
-    one.run("web", WEB, "", ports="")
-    one.wait_served(WEB, "host", "22")
+    one.sh(f"docker run -d -l test --network host -l vipgossip.address={WEB} {IMAGE} web 81")
+    assert one.wait_served(WEB, "web", "81").client == pool.CLIENT
+    assert one.ask(WEB, "22").service == "host"
 
 
 def test_a_service_has_an_address_of_each_family(one):
@@ -262,7 +268,7 @@ def test_a_restart_of_docker_is_survived(one):
     for name, address in (("web", WEB), ("dns", DNS)):
         one.serve(name, address, f"--restart=always {PUBLISHED}")
     with pool.Load(one.site.client, WEB) as web, pool.Load(one.site.client, DNS, "53/udp") as dns:
-        one.sh("systemctl restart docker")
+        one.restart_docker()
         one.wait_served(WEB, "web")
         one.wait_served(DNS, "dns", "53/udp")
     assert (web.services(), dns.services()) == ({"web"}, {"dns"})
@@ -283,7 +289,18 @@ def test_nft_flush_ruleset_is_survived(one, capsys):
         assert [one.ask(WEB, port)[::2] for port in PORTS] == [("web", pool.CLIENT)] * 2
         assert not one.ask(WEB, "22").service
     finally:
-        one.sh("systemctl restart docker")
+        one.restart_docker()
+
+
+def test_without_docker_proxy_clients_outside_and_on_the_same_bridge_are_served(one):
+    one.restart_docker(**{"userland-proxy": False})
+    try:
+        one.serve("web", WEB)
+        for ns in (one.host.host.ns, pool.inside(one.host, "proxy"), pool.inside(one.host, "web")):
+            assert [pool.ask(ns, WEB, port).service for port in PORTS] == ["web"] * 2, ns.name
+        assert [one.ask(WEB, port)[::2] for port in PORTS] == [("web", pool.CLIENT)] * 2
+    finally:
+        one.restart_docker()
 
 
 def test_a_label_of_the_image_does_not_count(one):
@@ -331,12 +348,14 @@ def test_status_events_and_metrics_name_the_service(one):
                 if WEB in line and "shop" in line and "53/udp" in line], command
 
 
-def test_the_compose_file_needs_only_a_pool(one):
+@pytest.mark.parametrize("removed", ["VIRTUAL_IPS|FOLLOW", "NOTHING"], ids=["alone", "with_a_vip"])
+def test_the_pool_of_the_compose_file(one, removed):
+    """The service that the VIP follows does not run."""
     one.node.stop()
-    shipped = re.sub(r"VIPGOSSIP_VIRTUAL_IPS: .*", f"VIPGOSSIP_POOL: {pool.POOL}",
-                     (paths.ROOT / "scripts/container/compose.yml").read_text())
-    one.sh("cat >compose.yml", re.sub(r" *VIPGOSSIP_FOLLOW: .*\n", "", shipped).encode())
-    one.sh('docker run --rm -v "$PWD:/key" vipgossip vipgossip keygen /key/vipgossip.key; '
+    shipped = (paths.ROOT / "scripts/container/compose.yml").read_text()
+    one.sh("cat >compose.yml", re.sub(rf" *VIPGOSSIP_({removed}): .*\n", "", shipped)
+           .replace("# VIPGOSSIP_POOL", "VIPGOSSIP_POOL").encode())
+    one.sh("docker run --rm vipgossip vipgossip keygen >vipgossip.key; "
            "docker-compose -f compose.yml up -d --no-build")
     try:
         one.serve("web", WEB)

@@ -5,10 +5,9 @@
 
 #include <string.h>
 
-/* A refusal may be transient: a container was just going away, or the conns process had not yet
- * seen a reload. */
-#define RETRY_FIRST_MS 100
-#define RETRY_LAST_MS  30000
+/* A refusal may be transient too: a container was just going away. */
+#define RETRY_FIRST_MS 20
+#define RETRY_LAST_MS  10000
 
 /* Without a conns process nothing is mapped, so only a mapping with ports fails. */
 static void settle_alone(struct ports_entry *entry)
@@ -37,7 +36,7 @@ static void on_retry(uv_timer_t *timer)
     struct ports_link *link = timer->data;
 
     for (unsigned vip = 0; vip < CONF_VIPS_MAX; vip++)
-        if (link->entries[vip].state == PORTS_REFUSED)
+        if (link->entries[vip].state != PORTS_MAPPED)
             link->entries[vip].is_sent = false;
     link->retry_ms = 2 * link->retry_ms < RETRY_LAST_MS ? 2 * link->retry_ms : RETRY_LAST_MS;
     send_unsent(link);
@@ -47,14 +46,15 @@ static bool on_result(void *arg)
 {
     struct ports_link *link = arg;
     const struct ipc_mapping_result *result = &link->inbox;
-    const enum ports_state state = result->refusal[0] == '\0' ? PORTS_MAPPED : PORTS_REFUSED;
+    const enum ports_state outcome = result->refusal[0] == '\0' ? PORTS_MAPPED : PORTS_REFUSED;
+    const enum ports_state state = result->is_deferred != 0 ? PORTS_PENDING : outcome;
 
     for (unsigned vip = 0; vip < CONF_VIPS_MAX; vip++) {
         struct ports_entry *entry = &link->entries[vip];
 
         if (entry->wanted.type == 0 || entry->wanted.serial != result->serial)
             continue;
-        if (state == PORTS_REFUSED)
+        if (state != PORTS_MAPPED)
             (void)uv_timer_start(&link->retry, on_retry, link->retry_ms, 0);
         if (entry->state == state && strcmp(entry->refusal, result->refusal) == 0)
             break;
@@ -102,8 +102,8 @@ void ports_link_close(struct ports_link *link)
 
 static bool has_same_ports(const struct ipc_mapping *a, const struct ipc_mapping *b)
 {
-    return a->kind == b->kind && conf_address_equal(&a->address, &b->address) &&
-           a->port_count == b->port_count &&
+    return a->kind == b->kind && a->service == b->service &&
+           conf_address_equal(&a->address, &b->address) && a->port_count == b->port_count &&
            memcmp(a->ports, b->ports, a->port_count * sizeof(*a->ports)) == 0;
 }
 

@@ -343,11 +343,18 @@ static void visit_outdated(void *arg, struct nlmsghdr *answer)
     struct tuple reply;
 
     if (!read_tuple(all.of[CTA_TUPLE_ORIG], header->nfgen_family, &request) ||
-        !read_tuple(all.of[CTA_TUPLE_REPLY], header->nfgen_family, &reply) ||
-        !purge->is_outdated(
-            purge->arg, &(struct tracked){request.destination, reply.source,
-                                          ntohs(request.destination_port), ntohs(reply.source_port),
-                                          request.protocol, (status & IPS_DST_NAT) != 0}))
+        !read_tuple(all.of[CTA_TUPLE_REPLY], header->nfgen_family, &reply))
+        return;
+    const struct tracked entry = {.client = request.source,
+                                  .address = request.destination,
+                                  .target = reply.source,
+                                  .client_port = ntohs(request.source_port),
+                                  .port = ntohs(request.destination_port),
+                                  .target_port = ntohs(reply.source_port),
+                                  .protocol = request.protocol,
+                                  .is_translated = (status & IPS_DST_NAT) != 0};
+
+    if (!purge->is_outdated(purge->arg, &entry))
         return;
     removal = conntrack_request(IPCTNL_MSG_CT_DELETE, 0, header->nfgen_family);
     for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++) {

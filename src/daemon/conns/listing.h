@@ -22,8 +22,10 @@ int listing_run(struct channels *kernel, struct listing *listing);
 
 /* A conntrack entry. Its ports are in host byte order. */
 struct tracked {
+    struct conf_address client;
     struct conf_address address; /* the destination that the client chose */
     struct conf_address target;  /* the destination after NAT */
+    uint16_t client_port;
     uint16_t port;
     uint16_t target_port;
     uint8_t protocol;

@@ -3,6 +3,7 @@
 
 #include "topology.h"
 
+#include <errno.h>
 #include <linux/if_link.h>
 #include <linux/rtnetlink.h>
 #include <netinet/in.h>
@@ -93,18 +94,21 @@ static bool find_container(struct routing_targets *targets, struct replica *repl
     return replica->veth[0] != '\0';
 }
 
-/* A known replica keeps its veth. Looking it up again could find the next owner of its address. */
-static bool recall(const struct mapping *mapping, struct replica *replica)
+/* A known replica keeps its veth, because a new search could find the next owner of its address. */
+static bool find_replica(const struct mapping *mapping, struct routing_targets *targets,
+                         struct replica *replica)
 {
+    struct kernel_link link;
+
     for (unsigned i = 0; i < mapping->replica_count; i++) {
         const struct replica *known = &mapping->replicas[i];
 
         if (known->id == replica->id && conf_address_equal(&known->address, &replica->address)) {
             *replica = *known;
-            return true;
+            return rtnetlink_get_link_named(targets->route, known->veth, &link) != -ENODEV;
         }
     }
-    return false;
+    return find_container(targets, replica);
 }
 
 /* Takes over the host ports that are safe to use, and returns true if all are. Nothing proves that
@@ -139,7 +143,7 @@ const char *mapping_update(struct mapping *mapping, const struct ipc_mapping *wa
         struct replica replica = {.id = one->id, .address = one->address};
         const char *fault = NULL;
 
-        if (!recall(mapping, &replica) && !find_container(&targets, &replica))
+        if (!find_replica(mapping, &targets, &replica))
             fault = "the container is not on a bridge network of this host";
         else if (!take_host_ports(&replica, wanted, one->host_ports) && is_proxied)
             fault = "the container has no address of this family, and docker-proxy cannot be used";
@@ -165,32 +169,32 @@ bool mapping_has_udp(const struct mapping *mapping)
     return false;
 }
 
-static bool leads_to(const struct mapping *mapping, const struct replica *replica,
-                     const struct tracked *entry)
-{
-    for (unsigned i = 0; i < mapping->port_count; i++) {
-        const struct ipc_port *port = &mapping->ports[i];
-
-        if (port->protocol != entry->protocol || port->port != entry->port)
-            continue;
-        if (conf_address_equal(&entry->target, &replica->address))
-            return entry->target_port == port->target;
-        return entry->target_port == replica->host_ports[i];
-    }
-    return false;
-}
-
 /* A UDP flow never ends by itself, so it may not stay with a stopping replica or a former holder.
  */
-bool mapping_outdates(const struct mapping *mapping, const struct tracked *entry, bool is_local)
+enum mapping_verdict mapping_judge(const struct mapping *mapping, const struct tracked *entry,
+                                   bool is_local)
 {
     const bool is_udp = entry->protocol == IPPROTO_UDP;
+    enum mapping_verdict verdict = MAPPING_FORGET;
+    unsigned index = 0;
 
-    if (!is_local && (!entry->is_translated || is_udp))
-        return entry->is_translated;
-    for (unsigned i = 0; i < mapping->replica_count; i++)
-        if (!(is_udp && mapping->replicas[i].is_stopping) &&
-            leads_to(mapping, &mapping->replicas[i], entry))
-            return false;
-    return true;
+    if (!entry->is_translated)
+        return is_local ? MAPPING_FORGET : MAPPING_KEEP;
+    while (index < mapping->port_count && (mapping->ports[index].protocol != entry->protocol ||
+                                           mapping->ports[index].port != entry->port))
+        index++;
+    if (index == mapping->port_count || (is_udp && !is_local))
+        return MAPPING_FORGET;
+    for (unsigned i = 0; i < mapping->replica_count; i++) {
+        const struct replica *replica = &mapping->replicas[i];
+
+        if (is_udp && replica->is_stopping)
+            continue;
+        if (conf_address_equal(&entry->target, &replica->address) &&
+            entry->target_port == mapping->ports[index].target)
+            return MAPPING_KEEP;
+        if (entry->target_port == replica->host_ports[index])
+            verdict = MAPPING_KEEP_IF_HOST;
+    }
+    return verdict;
 }

@@ -35,8 +35,14 @@ const char *mapping_update(struct mapping *mapping, const struct ipc_mapping *wa
 
 bool mapping_has_udp(const struct mapping *mapping);
 
-/* Returns true if a tracked connection to the address would bypass the mapping, and must be
- * forgotten. `is_local` says whether this host has the address. */
-bool mapping_outdates(const struct mapping *mapping, const struct tracked *entry, bool is_local);
+enum mapping_verdict {
+    MAPPING_KEEP,
+    MAPPING_KEEP_IF_HOST, /* leads to docker-proxy, if its target is an address of this host */
+    MAPPING_FORGET,       /* would bypass the mapping */
+};
+
+/* Judges a conntrack entry for the address. `is_local` says whether this host has the address. */
+enum mapping_verdict mapping_judge(const struct mapping *mapping, const struct tracked *entry,
+                                   bool is_local);
 
 #endif

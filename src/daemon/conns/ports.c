@@ -14,7 +14,7 @@
 #include <linux/netfilter/nf_tables.h>
 #include <linux/netfilter/nfnetlink.h>
 #include <linux/rtnetlink.h>
-#include <stdio.h>
+#include <netinet/in.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -23,6 +23,10 @@
 
 /* The least time between two repairs of the guard, in case another program keeps removing it. */
 #define GUARD_REPAIR_NS (100 * NS_PER_MS)
+
+/* Reading a large conntrack table takes long. The delay lets a handover go first, and lets the
+ * addresses that move together share one pass. */
+#define SWEEP_DELAY_NS (10 * NS_PER_MS)
 
 /* The most messages to read from one socket in one loop iteration. */
 #define MESSAGES_MAX 64
@@ -50,14 +54,37 @@ struct sweep {
     uint32_t local; /* a bit for each VIP that is on this host */
 };
 
+/* A program on this host connects from the address itself. Once that has left, its packets cannot
+ * even be sent, so no reset would ever come. */
+static void abort_local_client(struct netlink *diag, const struct tracked *entry)
+{
+    struct flow flow = {.family = entry->address.family,
+                        .vip_port = htons(entry->client_port),
+                        .client_port = htons(entry->port)};
+
+    memcpy(flow.vip, entry->address.bytes, sizeof(flow.vip));
+    memcpy(flow.client, entry->address.bytes, sizeof(flow.client));
+    listing_abort(diag, &flow);
+}
+
 static bool is_outdated(void *arg, const struct tracked *entry)
 {
     const struct sweep *sweep = arg;
     const struct ports *ports = sweep->ports;
     const unsigned vip = find_vip(ports->conf, ports->unswept, &entry->address);
 
-    return vip < CONF_VIPS_MAX &&
-           mapping_outdates(&ports->rules.mappings[vip], entry, (sweep->local & BIT(vip)) != 0);
+    if (vip == CONF_VIPS_MAX)
+        return false;
+    const bool is_local = (sweep->local & BIT(vip)) != 0;
+    const enum mapping_verdict verdict =
+        mapping_judge(&ports->rules.mappings[vip], entry, is_local);
+
+    if (!is_local && entry->protocol == IPPROTO_TCP &&
+        conf_address_equal(&entry->client, &entry->address))
+        abort_local_client(&ports->kernel->diag, entry);
+    if (verdict == MAPPING_KEEP_IF_HOST)
+        return !routing_is_local(&ports->kernel->route, &entry->target);
+    return verdict == MAPPING_FORGET;
 }
 
 /* Deletes outdated conntrack entries. The rules already reject their packets; now the next packet
@@ -87,19 +114,32 @@ static int open_monitor(struct ports_monitor *monitor, int protocol)
     return 0;
 }
 
-/* Only the route of type "local" tells that an address comes or goes: the address itself is also
- * reported at each renewal of its lifetime. */
-static void pass_local_routes(int fd)
+/* Passes a notification if the field that `load` reads equals `value`, or if it does not. */
+static void filter(const struct ports_monitor *monitor, struct sock_filter load, uint32_t value,
+                   bool if_equal)
 {
     struct sock_filter steps[] = {
-        BPF_STMT(BPF_LD | BPF_B | BPF_ABS, NLMSG_HDRLEN + offsetof(struct rtmsg, rtm_type)),
-        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, RTN_LOCAL, 0, 1),
+        load,
+        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, value, !if_equal, if_equal),
         BPF_STMT(BPF_RET | BPF_K, UINT32_MAX),
         BPF_STMT(BPF_RET | BPF_K, 0),
     };
     const struct sock_fprog program = {sizeof(steps) / sizeof(steps[0]), steps};
 
-    (void)setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &program, sizeof(program));
+    (void)setsockopt(monitor->fd, SOL_SOCKET, SO_ATTACH_FILTER, &program, sizeof(program));
+}
+
+/* This process's own changes could overflow the socket, which would call for the next repair. And
+ * an address is watched by its local route, because the address itself is renewed all the time. */
+static void filter_monitors(const struct ports *ports)
+{
+    const struct sock_filter sender =
+        BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct nlmsghdr, nlmsg_pid));
+    const struct sock_filter type =
+        BPF_STMT(BPF_LD | BPF_B | BPF_ABS, NLMSG_HDRLEN + offsetof(struct rtmsg, rtm_type));
+
+    filter(&ports->tables, sender, ntohl(ports->kernel->netfilter.port), false);
+    filter(&ports->routes, type, RTN_LOCAL, true);
 }
 
 static void subscribe(const struct ports_monitor *monitor, int group)
@@ -109,21 +149,11 @@ static void subscribe(const struct ports_monitor *monitor, int group)
                      sizeof(group));
 }
 
-static uint32_t udp_vips(const struct ports *ports)
-{
-    uint32_t ret = 0;
-
-    EACH_BIT (vip, ports->rules.closed)
-        if (mapping_has_udp(&ports->rules.mappings[vip]))
-            ret |= BIT(vip);
-    return ret;
-}
-
 static void update_monitors(struct ports *ports, const struct conf *conf)
 {
     ports->tables.is_on = conf->pool_count > 0;
     subscribe(&ports->tables, NFNLGRP_NFTABLES);
-    ports->routes.is_on = udp_vips(ports) != 0;
+    ports->routes.is_on = ports->rules.closed != 0;
     subscribe(&ports->routes, RTNLGRP_IPV4_ROUTE);
     subscribe(&ports->routes, RTNLGRP_IPV6_ROUTE);
 }
@@ -145,13 +175,13 @@ static void note_route(struct ports *ports, struct nlmsghdr *message)
     unsigned vip;
 
     if (message == NULL) {
-        ports->unswept |= udp_vips(ports);
+        ports->unswept |= ports->rules.closed;
         return;
     }
     address.family = ((const struct rtmsg *)nlmsg_data(message))->rtm_family;
     (void)netlink_get(nlmsg_find_attr(message, sizeof(struct rtmsg), RTA_DST), address.bytes,
                       flow_bytes(address.family));
-    vip = find_vip(ports->conf, udp_vips(ports), &address);
+    vip = find_vip(ports->conf, ports->rules.closed, &address);
     if (vip < CONF_VIPS_MAX)
         ports->unswept |= BIT(vip);
 }
@@ -263,25 +293,43 @@ static int close_address(struct ports *ports, unsigned vip, const struct ipc_map
     return result;
 }
 
-static void apply(struct ports *ports, const struct ipc_mapping *wanted)
+/* Returns NULL, or why the mapping is not in effect. */
+static const char *apply(struct ports *ports, unsigned vip, const struct ipc_mapping *wanted)
 {
-    struct ipc_mapping_result reply = {.type = IPC_PORTS_RESULT, .serial = wanted->serial};
-    const unsigned vip = find_vip(ports->conf, conf_pool_vips(ports->conf), &wanted->address);
     const char *refusal = NULL;
     int result = 0;
 
-    if (vip == CONF_VIPS_MAX)
-        refusal = "the address is in no pool";
-    else if (wanted->kind == IPC_MAPPING_PLAIN)
+    if (wanted->kind != IPC_MAPPING_NONE)
+        ports->services[vip] = wanted->service;
+    if (wanted->kind == IPC_MAPPING_PLAIN)
         result = reopen(ports, BIT(vip));
     else if (wanted->kind == IPC_MAPPING_PORTS || (ports->rules.closed & BIT(vip)) != 0)
         result = close_address(ports, vip, wanted, &refusal);
     if (result == -EMSGSIZE)
-        refusal = "too many ports and replicas on this host";
-    else if (result == -EOPNOTSUPP || result == -ENOENT || result == -EINVAL)
-        refusal = "the kernel is older than 5.12, or lacks NAT for nftables";
-    else if (result < 0)
-        refusal = strerror(-result);
+        return "too many ports and replicas on this host";
+    if (result == -EOPNOTSUPP || result == -ENOENT || result == -EINVAL)
+        return "the kernel is older than 5.12, or lacks NAT for nftables";
+    return result < 0 ? strerror(-result) : refusal;
+}
+
+static bool must_defer(struct ports *ports, unsigned vip, const struct ipc_mapping *wanted)
+{
+    return wanted->kind != IPC_MAPPING_NONE && ports->services[vip] != 0 &&
+           ports->services[vip] != wanted->service &&
+           routing_is_local(&ports->kernel->route, &wanted->address);
+}
+
+static void handle(struct ports *ports, const struct ipc_mapping *wanted)
+{
+    static const struct ipc_mapping none = {.kind = IPC_MAPPING_NONE};
+    struct ipc_mapping_result reply = {.type = IPC_PORTS_RESULT, .serial = wanted->serial};
+    const unsigned vip = find_vip(ports->conf, conf_pool_vips(ports->conf), &wanted->address);
+    const char *refusal = "the address is in no pool";
+
+    if (vip < CONF_VIPS_MAX) {
+        reply.is_deferred = must_defer(ports, vip, wanted);
+        refusal = apply(ports, vip, reply.is_deferred != 0 ? &none : wanted);
+    }
     if (refusal != NULL)
         ipc_text_set(reply.refusal, sizeof(reply.refusal), refusal);
     update_monitors(ports, ports->conf);
@@ -295,7 +343,7 @@ static void read_checker(struct ports *ports)
     const int type = ipc_receive(ports->checker_fd, IPC_CHECKER_TO_CONNS, &wanted, sizeof(wanted));
 
     if (type == IPC_PORTS_MAPPING) {
-        apply(ports, &wanted);
+        handle(ports, &wanted);
     } else if (type == -EBADMSG) {
         log_error("the conns process received an invalid message from the checker");
     } else if (type != -EAGAIN) {
@@ -314,7 +362,7 @@ int ports_open(struct ports *ports)
         result = open_monitor(&ports->routes, NETLINK_ROUTE);
     if (result < 0)
         return result;
-    pass_local_routes(ports->routes.fd);
+    filter_monitors(ports);
     port_rules_init(&ports->rules, &ports->kernel->netfilter, ports->conf->cluster);
     /* The keeper has already removed the addresses of the earlier run. */
     if (port_rules_find_guard(&ports->kernel->netfilter, ports->rules.guard_name)) {
@@ -331,12 +379,15 @@ void ports_watch(const struct ports *ports, struct loop *loop)
     loop_watch(loop, ports->checker_fd, POLLIN);
     loop_watch(loop, ports->tables.fd, POLLIN);
     loop_watch(loop, ports->routes.fd, POLLIN);
+    if (ports->unswept != 0)
+        loop_wake_at(loop, ports->sweep_ns);
     if (ports->is_guard_damaged)
         loop_wake_at(loop, ports->guarded_ns + GUARD_REPAIR_NS);
 }
 
 void ports_step(struct ports *ports, const struct loop *loop)
 {
+    const bool was_swept = ports->unswept == 0;
     uint64_t age_ns;
 
     if (loop_events(loop, ports->checker_fd) != 0)
@@ -349,7 +400,10 @@ void ports_step(struct ports *ports, const struct loop *loop)
     if ((ports->is_guard_damaged && age_ns >= GUARD_REPAIR_NS) ||
         (ports->rules.closed != 0 && age_ns >= GUARD_RENEW_S * NS_PER_S))
         (void)write_guard(ports);
-    sweep_conntrack(ports);
+    if (was_swept)
+        ports->sweep_ns = clock_now_ns() + SWEEP_DELAY_NS;
+    else if (clock_now_ns() >= ports->sweep_ns)
+        sweep_conntrack(ports);
 }
 
 void ports_reconfigure(struct ports *ports, const struct conf *next)
@@ -361,6 +415,9 @@ void ports_reconfigure(struct ports *ports, const struct conf *next)
             gone |= BIT(vip);
     (void)reopen(ports, gone);
     ports->rules.closed &= ~gone;
+    for (unsigned vip = 0; vip < CONF_VIPS_MAX; vip++)
+        if (strcmp(ports->conf->vips[vip].name, next->vips[vip].name) != 0)
+            ports->services[vip] = 0;
     ports->guarded_ns = 0; /* kernel_lease may change */
     update_monitors(ports, next);
 }

@@ -26,9 +26,11 @@ struct ports {
     struct ports_monitor tables; /* another program may remove or restore the guard */
     struct ports_monitor routes; /* an address comes or goes */
     uint32_t unswept;            /* a bit for each VIP whose conntrack entries may be outdated */
+    uint64_t sweep_ns;           /* when to delete those entries */
     uint64_t guarded_ns;         /* when the guard was last written */
     bool is_guard_damaged;
     bool has_warned;
+    uint32_t services[CONF_VIPS_MAX]; /* whom each address was last mapped for, or 0 */
     struct port_rules rules;
 };
 

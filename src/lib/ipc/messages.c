@@ -234,7 +234,9 @@ static bool mapping_is_valid(const void *message)
 
 static bool mapping_result_is_valid(const void *message)
 {
-    return text_is_valid(((const struct ipc_mapping_result *)message)->refusal, IPC_SUBJECT_MAX);
+    const struct ipc_mapping_result *result = message;
+
+    return result->is_deferred <= 1 && text_is_valid(result->refusal, sizeof(result->refusal));
 }
 
 static bool overheard_is_valid(const void *message)

@@ -42,6 +42,7 @@ struct ipc_mapping {
     uint16_t port_count;
     uint16_t replica_count;
     uint64_t serial;             /* repeated in the result */
+    uint32_t service;            /* ipc_tenant.id; ignored for IPC_MAPPING_NONE */
     struct conf_address address; /* the pool address; the prefix is ignored */
     struct ipc_port ports[IPC_PORTS_MAX];
     struct ipc_replica replicas[IPC_REPLICAS_MAX];
@@ -50,6 +51,9 @@ struct ipc_mapping {
 /* Conns to checker: the reply to a mapping. */
 struct ipc_mapping_result {
     uint16_t type; /* IPC_PORTS_RESULT */
+    /* 1: ask again soon. The address is still on this host for another service, whose clients must
+     * not reach this one. */
+    uint16_t is_deferred;
     uint64_t serial;
     char refusal[IPC_SUBJECT_MAX]; /* why nothing is mapped; empty if the mapping is in effect */
 };

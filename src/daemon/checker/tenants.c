@@ -294,6 +294,7 @@ static void map(struct tenants *tenants, const struct container *lead, bool is_s
         ret->kind = IPC_MAPPING_PORTS;
     else if (is_serving)
         ret->kind = IPC_MAPPING_PLAIN;
+    ret->service = lead->labels.id;
     ret->port_count = lead->labels.port_count;
     memcpy(ret->ports, lead->labels.ports, sizeof(ret->ports));
     /* Those that serve come first, as the number of replicas is limited. */

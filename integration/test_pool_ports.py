@@ -56,7 +56,8 @@ def wait_answer(cluster, vip, wanted, port="80"):
 
 def udp_clients(vip, *hosts):
     """Each keeps its source port. The source is explicit, or the holder would choose the VIP."""
-    return [Connection(host.ns, vip, "53/udp", host.v6 if ":" in vip else host.v4) for host in hosts]
+    return [Connection(host.ns, vip, "53/udp", host.v6 if ":" in vip else host.v4)
+            for host in hosts]
 
 
 def ruleset(node):
@@ -214,7 +215,7 @@ def test_the_host_never_answers_while_the_address_comes_and_goes(make_pool, vip)
 @pytest.mark.safety
 @pytest.mark.parametrize("vip", [A, pytest.param(A6, marks=long)])
 def test_a_frozen_or_killed_daemon_sends_nobody_to_another_service(make_pool, vip):
-    cluster = make_pool(kernel_lease="20s")
+    cluster = make_pool(kernel_lease="20s" if vip == A else "off")
     n1, outside = cluster["n1"], cluster.outside
     web = run(n1, "web", 2, vip)
     wait_answer(cluster, vip, "web")
@@ -224,6 +225,7 @@ def test_a_frozen_or_killed_daemon_sends_nobody_to_another_service(make_pool, vi
     n1.docker.write_firewall()
     assert name(outside, vip, "80") == "web"
     cluster.wait_until(lambda: "vipgossip-guard" in ruleset(n1), "the guard is back")
+    assert ("meta time" in ruleset(n1)) == (vip == A)
 
     n1.kill(signal.SIGSTOP)
     web.end()
@@ -281,6 +283,98 @@ def test_after_a_failover_the_next_packet_is_reset(make_pool, vip):
     first.mock.kill(signal.SIGTERM)
     wait_answer(cluster, vip, "web2")
     assert connection.name() == "refused"
+
+
+@long
+def test_udp_client_follows_to_a_container_with_the_same_fixed_host_port(make_pool):
+    cluster = make_pool()
+    n1 = cluster["n1"]
+    replicas = [Container(n1.docker, f"dns{number}", number, ["5353/udp"]) for number in (2, 3)]
+    replicas[1].published["5353/udp"] = 5353
+    replicas[0].request("dns", A, "5353/udp")
+    wait_answer(cluster, A, "dns2", "5353/udp")
+    flow = Connection(cluster.outside, A, "5353/udp")
+    assert flow.name() == "dns2"
+    replicas[1].request("dns", A, "5353/udp")
+    wait_answer(cluster, A, "dns3", "5353/udp")
+    replicas[0].end()
+    cluster.wait_until(lambda: flow.name(0.2) == "dns3", "the UDP client follows")
+
+
+@long
+def test_tickle_wakes_the_idle_clients_of_a_mapped_port(make_pool):
+    cluster = make_pool(2, tickle=True)
+    n1 = cluster["n1"]
+    run(n1, "web1", 2, A)
+    cluster.wait_holder("n1", A)
+    run(cluster["n2"], "web2", 2, A)
+    connection = Connection(cluster.outside, A, "80")
+    assert connection.name() == "web1"
+    cluster.quiet(2.5, lambda: cluster.holders(A) == {"n1"})  # the list goes out once a second
+    cluster.net.isolate("n1")
+    connection.socket.settimeout(10)
+    with pytest.raises(ConnectionResetError):
+        connection.socket.recv(1)
+
+
+@long
+@pytest.mark.parametrize("keep", ["0s", None])
+def test_a_drain_leaves_no_client_on_a_node_hanging(make_pool, keep):
+    cluster = make_pool(2, **({"keep_connections": keep} if keep else {}))
+    n1, n2 = cluster["n1"], cluster["n2"]
+    run(n1, "web1", 2, A)
+    cluster.wait_holder("n1", A)
+    run(n2, "web2", 2, A)
+    cluster.wait_until(lambda: (n1.vip(A) or {}).get("standbys"), "n2 is ready")
+    clients = {"outside": cluster.outside, "n1": n1.host.ns, "n2": n2.host.ns,
+               "in n1": Container(n1.docker, "one", 3).ns,
+               "in n2": Container(n2.docker, "other", 3).ns}
+    connections = {where: Connection(ns, A, "80") for where, ns in clients.items()}
+    assert {one.name() for one in connections.values()} == {"web1"}
+    assert n1.tool("drain").returncode == 0
+    cluster.wait_holder("n2", A)
+    answers = {where: one.name(5) for where, one in connections.items()}
+    assert set(answers.values()) <= {"web1", "refused"}, answers
+    assert {name(ns, A, "80") for ns in clients.values()} == {"web2"}
+
+
+@long
+@pytest.mark.parametrize("ports", [LABEL, None])
+def test_the_next_service_waits_until_the_address_has_left(make_pool, ports):
+    cluster = make_pool(kernel_lease="20s")
+    n1 = cluster["n1"]
+    web = run(n1, "web", 2, A)
+    wait_answer(cluster, A, "web")
+    Container(n1.docker, "next", 3, PORTS).request("next", A, ports)
+    stalled = [n1.keeper_pid(), n1.engine_pid()]
+    network.kill(stalled, signal.SIGSTOP)
+    with Hammer(cluster.outside, A) as hammer:
+        web.end()
+        wait_answer(cluster, A, "refused")
+        cluster.quiet(0.3, lambda: cluster.holders(A) == {"n1"})
+    assert hammer.services() <= {"web"}
+    network.kill(stalled, signal.SIGCONT)
+    wait_answer(cluster, A, "next" if ports else "host")
+
+
+@long
+def test_the_largest_mapping_fits_and_is_written_only_once(make_pool):
+    cluster = make_pool()
+    n1 = cluster["n1"]
+    label = ",".join(["53/udp", *map(str, range(80, 111))])
+    replicas = [Container(n1.docker, f"web{number}", number, PORTS) for number in range(2, 18)]
+    for container in replicas:
+        container.published.update({str(port): next(n1.docker.engine.host_ports)
+                                    for port in range(81, 111)})
+        container.request("web", A, label)
+    cluster.wait_until(lambda: {name(cluster.outside, A, "80", 0.2) for _ in replicas}
+                       == {one.title for one in replicas}, "all replicas answer")
+
+    def handles():
+        return n1.host.ns.run("nft", "--handle", "list", "ruleset")
+
+    before = cluster.wait_until(lambda: (one := handles()) == handles() and one, "rules at rest")
+    cluster.quiet(1, lambda: handles() == before)
 
 
 @long
@@ -387,7 +481,8 @@ def test_mappings_outlast_the_checker_and_end_with_their_pool(make_pool):
 
 
 def mistakes(node):
-    return {(one["kind"], one["service"]) for one in (node.status() or {}).get("label_mistakes", [])}
+    found = (node.status() or {}).get("label_mistakes", [])
+    return {(one["kind"], one["service"]) for one in found}
 
 
 @long

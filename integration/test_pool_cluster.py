@@ -7,7 +7,7 @@ import time
 
 import pytest
 
-from lab import config, mock_docker
+from lab import bridges, mock_docker, network
 
 ADDRESS, OTHER = "10.77.0.101", "10.77.0.102"
 POOL = "10.77.0.100-10.77.0.131"
@@ -15,21 +15,23 @@ POOL = "10.77.0.100-10.77.0.131"
 
 @pytest.fixture
 def pooled(make_cluster):
-    """Makes a cluster with a pool of 32 addresses, and its engines. It is not started."""
-    engines = {}
+    """Makes a cluster with a pool of 32 addresses, and its Docker hosts. It is not started."""
+    def make(nodes, **keys):
+        cluster, hosts = make_cluster(nodes, interval="200ms", vip={"web": None}), []
+        for node in cluster.nodes.values():
+            engine = mock_docker.Engine(node.directory / "docker.sock")
+            hosts.append(bridges.Docker(node.host.ns, engine))
+            cluster.closers.append(hosts[-1].close)
+            node.write_config({**cluster.config, "pool": {"lan": {
+                "address": [POOL], "docker_socket": str(engine.path), **keys}}})
+        return cluster, *hosts
+    return make
 
-    def make(nodes, **changes):
-        cluster = make_cluster(nodes, **{"interval": "200ms", **changes})
-        cluster.config["vip"] = {}
-        for name, node in cluster.nodes.items():
-            engines[name] = mock_docker.Engine(node.directory / "docker.sock")
-            node.write_config(config.merge(cluster.config, {"pool": {"lan": {
-                "address": [POOL], "docker_socket": str(engines[name].path)}}}))
-        return cluster, *engines.values()
 
-    yield make
-    for engine in engines.values():
-        engine.close()
+def create(host, service, ports=("443",)):
+    """Returns a function that starts a container with mapped ports, and returns the mock."""
+    container = bridges.Container(host, service, next(host.engine.hosts), ports)
+    return lambda: container.request(service, ADDRESS, ",".join(ports)).mock
 
 
 def start(cluster, *names):
@@ -51,19 +53,19 @@ def wait_tenants(cluster, service, tenants, nodes=None):
 
 
 def service_events(node):
-    events = json.loads(node.tool("events", "--json").stdout)
+    events = map(json.loads, node.tool("events", "--json").stdout.splitlines())
     return [event["reason"] for event in events if event["kind"] == "service"]
 
 
 def test_a_second_service_gets_the_address_only_after_the_first(pooled):
     cluster, one, two, three = pooled(3)
     start(cluster)
-    first = three.tenant("web", ADDRESS, "443,53/udp")
+    first = create(three, "web", ("443", "53/udp"))()
     cluster.wait_holder("n3", ADDRESS)
-    rival = one.tenant("blog", ADDRESS)
-    two.tenant("lost", "10.77.9.9")
+    rival = one.engine.tenant("blog", ADDRESS)
+    two.engine.tenant("lost", "10.77.9.9")
     wait_tenants(cluster, "web", {("n3", "web", True), ("n1", "blog", True)})
-    second = two.tenant("web", ADDRESS, "443,53/udp")
+    second = create(two, "web", ("443", "53/udp"))()
     cluster.wait_holder("n2", ADDRESS)
     second.kill(signal.SIGTERM)
     cluster.wait_holder("n3", ADDRESS)
@@ -73,6 +75,7 @@ def test_a_second_service_gets_the_address_only_after_the_first(pooled):
     rival.end()
     wait_tenants(cluster, None, set())
     assert cluster.dual_ms(ADDRESS) == 0
+    assert cluster["n2"].log_text().count("problem 'outside' with service lost: 10.77.9.9") == 1
     for node in cluster.nodes.values():
         assert service_events(node) == [f"{ADDRESS} goes to service web, ports 443, 53/udp",
                                         f"{ADDRESS} goes to service blog",
@@ -85,23 +88,22 @@ def test_a_second_service_gets_the_address_only_after_the_first(pooled):
 
 @pytest.mark.long
 def test_a_rolling_update_keeps_the_address_from_an_older_service_on_the_same_nodes(pooled):
-    cluster, *engines = pooled(2)
+    cluster, *hosts = pooled(2)
     start(cluster)
-    tasks = [engine.tenant("web", ADDRESS, "443") for engine in engines]
+    tasks = [create(host, "web")() for host in hosts]
     cluster.wait_holder("n1", ADDRESS)
-    for engine in engines:
-        rival = engine.create("blog", ADDRESS, "443")
-        rival.created -= 100
-        rival.start()
+    for host in hosts:
+        create(host, "blog")().created -= 100
     settled = {(name, service, service == "web") for name in ("n1", "n2")
                for service in ("web", "blog")}
-    for name, engine, task in zip(("n1", "n2"), engines, tasks):
+    for name, host, task in zip(("n1", "n2"), hosts, tasks):
         wait_tenants(cluster, "web", settled)
         task.kill(signal.SIGTERM)
         task.end()
         wait_tenants(cluster, "web", settled - {(name, "web", True), (name, "blog", False)}
                      | {(name, "blog", True)})
-        engine.tenant("web", ADDRESS, "443")
+        assert bridges.name(cluster.net.hosts[network.CLIENT].ns, ADDRESS, "443") == "web"
+        create(host, "web")()
     wait_tenants(cluster, "web", settled)
     cluster.wait_holder("n1", ADDRESS)
     assert service_events(cluster["n1"]) == [f"{ADDRESS} goes to service web, port 443"]
@@ -110,26 +112,23 @@ def test_a_rolling_update_keeps_the_address_from_an_older_service_on_the_same_no
 @pytest.mark.long
 def test_a_late_or_restarted_node_learns_all_tenants_despite_loss(pooled):
     cluster, one, _ = pooled(2)
-    ports = ",".join(str(port) for port in range(8000, 8016))
-    for number in range(100, 132):
-        one.tenant(f"service-{number}", f"10.77.0.{number}", ports)
+    services = [f"{number}-{'x' * 55}" for number in range(100, 132)]  # several chunks
+    for service in services:
+        one.engine.tenant(service, f"10.77.0.{service[:3]}")
     start(cluster, "n1")
     cluster.wait_holder("n1", "10.77.0.131")
     cluster.net.loss(25)
     for _ in range(2):
         start(cluster, "n2")
-        cluster.wait_until(lambda: [len(vip["ports"]) for vip in cluster["n2"].status()["vips"]]
-                           == [16] * 32, "n2 knows all ports")
+        cluster.wait_until(lambda: [vip["service"] for vip in cluster["n2"].status()["vips"]]
+                           == services, "n2 knows all services")
         assert cluster["n2"].stop() == 0
 
 
 @pytest.mark.long
 @pytest.mark.parametrize("mode", ("available", "quorum"))
 def test_the_address_comes_and_moves_in_time(pooled, mode):
-    cluster, one, two, _ = pooled(3)
-    for node in cluster.nodes.values():
-        node.file.write_text(node.file.read_text().replace('pool "lan" {',
-                                                           f'pool "lan" {{ mode = "{mode}"'))
+    cluster, one, two, _ = pooled(3, mode=mode)
     start(cluster)
     cluster.wait_until(lambda: not any(node.status()["abstains_ms"]
                                        for node in cluster.nodes.values()), "all nodes vote")
@@ -143,8 +142,8 @@ def test_the_address_comes_and_moves_in_time(pooled, mode):
 
     starts, moves = [], []
     for _ in range(5):
-        first, start_ms = took_ms(lambda: one.tenant("first", ADDRESS, "443"), "n1")
-        second = two.tenant("second", ADDRESS, "443")
+        first, start_ms = took_ms(create(one, "first"), "n1")
+        second = create(two, "second")()
         wait_tenants(cluster, "first", {("n1", "first", True), ("n2", "second", True)})
         starts.append(start_ms)
         moves.append(took_ms(lambda first=first: first.kill(signal.SIGTERM), "n2")[1])
@@ -159,9 +158,9 @@ def test_the_address_comes_and_moves_in_time(pooled, mode):
 
 @pytest.mark.long
 def test_an_address_is_held_only_while_its_container_is_watched(pooled):
-    cluster, engine = pooled(1)
+    cluster, host = pooled(1)
     node = cluster["n1"]
-    engine.tenant("web", ADDRESS)
+    create(host, "web")()
     cluster.start().wait_holder("n1", ADDRESS)
     checker = node.pid_of("checker")
     os.kill(checker, signal.SIGSTOP)

@@ -135,6 +135,11 @@ void tenancy_step(struct core *core)
     }
 }
 
+void tenancy_add(struct core *core, uint8_t vip)
+{
+    core->tenancies[vip].incumbent = core->tenancies[vip].here.services[0];
+}
+
 bool tenancy_lacks_container(const struct core *core, uint8_t vip)
 {
     const struct tenancy *tenancy = &core->tenancies[vip];

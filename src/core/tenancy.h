@@ -8,6 +8,8 @@
 void tenancy_take(struct core *core, const struct event *event);
 /* Updates which service has each address. Call before the election. */
 void tenancy_step(struct core *core);
+/* Makes the first tenant the incumbent, when this node begins to add the address for it. */
+void tenancy_add(struct core *core, uint8_t vip);
 /* Fills in the VIP's service in this node's record. */
 void tenancy_compose(const struct core *core, uint8_t vip, struct record_vip *entry);
 

@@ -225,6 +225,23 @@ static void test_the_incumbent_keeps_the_address_until_its_last_container_stops(
     }
 }
 
+static void test_a_service_is_the_incumbent_as_soon_as_its_address_is_being_added(void **state)
+{
+    (void)state;
+    for (uint64_t seed = 0; seed < SEEDS; seed++) {
+        struct world *world = start((struct cluster_config){.seed = seed});
+        struct vip_view view = {.may_be_there = false};
+        cluster_slow_kernel(world->cluster, T_NS / 4);
+        run(world, 3, NEW);
+        while (!view.may_be_there) {
+            cluster_run(world->cluster, NS_PER_MS);
+            cluster_view_vip(world->cluster, 3, 0, &view);
+        }
+        run(world, 0, OLD);
+        expect(world, SETTLE_NS, ON(3));
+    }
+}
+
 static void test_another_service_takes_over_from_a_dead_node_as_a_standby_would(void **state)
 {
     struct world *world = start((struct cluster_config){0});
@@ -382,6 +399,7 @@ int main(void)
         cmocka_unit_test(test_an_address_is_probed_whenever_it_comes_into_use),
         cmocka_unit_test(test_replicas_that_start_together_give_one_holder),
         cmocka_unit_test(test_the_incumbent_keeps_the_address_until_its_last_container_stops),
+        cmocka_unit_test(test_a_service_is_the_incumbent_as_soon_as_its_address_is_being_added),
         cmocka_unit_test(test_another_service_takes_over_from_a_dead_node_as_a_standby_would),
         cmocka_unit_test(test_without_an_incumbent_the_oldest_service_and_then_the_lowest_id_wins),
         cmocka_unit_test(test_a_holder_whose_service_changes_yields_to_the_incumbents_standby),

@@ -2,8 +2,6 @@
 /* facts_pools: packs the services of pool addresses, and the mistakes in their labels. */
 #include "engine/facts.h"
 
-#include <string.h>
-
 #include "conf/slots.h"
 #include "core/view.h"
 
@@ -68,51 +66,22 @@ void facts_pack_pool(const struct facts *facts, uint8_t vip, struct pack *pack)
     pack_tenants(facts, vip, service.id, pack);
 }
 
-static bool reports(const struct inventory *inventory, const struct ipc_mistake *mistake)
-{
-    for (unsigned i = 0; i < inventory->mistake_count; i++) {
-        if (memcmp(&inventory->mistakes[i], mistake, sizeof *mistake) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static const char *kind_name(uint32_t kind)
-{
-    static const char *const names[IPC_MISTAKE_KIND_COUNT] = {
-        [IPC_MISTAKE_DOCKER] = "docker",
-        [IPC_MISTAKE_OUTSIDE] = "outside",
-        [IPC_MISTAKE_BAD_ADDRESS] = "bad_address",
-        [IPC_MISTAKE_BAD_PORTS] = "bad_ports",
-        [IPC_MISTAKE_UNPUBLISHED] = "unpublished",
-        [IPC_MISTAKE_MISSPELT] = "misspelt",
-        [IPC_MISTAKE_DEPLOY_LABELS] = "deploy_labels",
-        [IPC_MISTAKE_INHERITED] = "inherited",
-        [IPC_MISTAKE_NO_ADDRESS] = "no_address",
-        [IPC_MISTAKE_NOT_MAPPED] = "not_mapped",
-        [IPC_MISTAKE_PROXIED] = "proxied",
-    };
-
-    return kind < IPC_MISTAKE_KIND_COUNT && names[kind] != NULL ? names[kind] : "unknown";
-}
-
 /* Packs a mistake of `node` with all nodes that report it, unless an earlier node does. */
 static void pack_mistake(const struct facts *facts, uint8_t node, const struct ipc_mistake *mistake,
                          struct pack *pack)
 {
     for (uint8_t earlier = 0; earlier < node; earlier++) {
-        if (reports(inventory_of(facts, earlier), mistake)) {
+        if (inventory_has_mistake(inventory_of(facts, earlier), mistake)) {
             return;
         }
     }
     pack_map(pack);
-    pack_key_text(pack, "kind", kind_name(mistake->kind));
+    pack_key_text(pack, "kind", inventory_mistake_name(mistake->kind));
     pack_key_text(pack, "service", mistake->service[0] != '\0' ? mistake->service : NULL);
     pack_key_text(pack, "subject", mistake->subject[0] != '\0' ? mistake->subject : NULL);
     pack_key_array(pack, "nodes");
     for (; node < facts->conf->node_count; node++) {
-        if (reports(inventory_of(facts, node), mistake)) {
+        if (inventory_has_mistake(inventory_of(facts, node), mistake)) {
             pack_text(pack, facts->conf->nodes[node].name);
         }
     }

@@ -185,6 +185,35 @@ bool inventory_decode(const uint8_t *bytes, size_t length, struct inventory *ret
     return true;
 }
 
+bool inventory_has_mistake(const struct inventory *inventory, const struct ipc_mistake *mistake)
+{
+    for (unsigned i = 0; i < inventory->mistake_count; i++) {
+        if (memcmp(&inventory->mistakes[i], mistake, sizeof *mistake) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+const char *inventory_mistake_name(uint32_t kind)
+{
+    static const char *const names[IPC_MISTAKE_KIND_COUNT] = {
+        [IPC_MISTAKE_DOCKER] = "docker",
+        [IPC_MISTAKE_OUTSIDE] = "outside",
+        [IPC_MISTAKE_BAD_ADDRESS] = "bad_address",
+        [IPC_MISTAKE_BAD_PORTS] = "bad_ports",
+        [IPC_MISTAKE_UNPUBLISHED] = "unpublished",
+        [IPC_MISTAKE_MISSPELT] = "misspelt",
+        [IPC_MISTAKE_DEPLOY_LABELS] = "deploy_labels",
+        [IPC_MISTAKE_INHERITED] = "inherited",
+        [IPC_MISTAKE_NO_ADDRESS] = "no_address",
+        [IPC_MISTAKE_NOT_MAPPED] = "not_mapped",
+        [IPC_MISTAKE_PROXIED] = "proxied",
+    };
+
+    return kind < IPC_MISTAKE_KIND_COUNT && names[kind] != NULL ? names[kind] : "unknown";
+}
+
 const char *inventory_port_text(const struct ipc_port *port, char text[static INVENTORY_PORT_TEXT])
 {
     const char *protocol = port->protocol == IPPROTO_UDP ? "/udp" : "";

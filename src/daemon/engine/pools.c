@@ -101,6 +101,20 @@ static void add_tenants(struct inventory *own, uint32_t vip, const struct ipc_te
     }
 }
 
+static void log_new_mistakes(const struct pools *pools)
+{
+    for (unsigned i = 0; i < pools->mistakes.count; i++) {
+        const struct ipc_mistake *mistake = &pools->mistakes.mistakes[i];
+
+        if (!inventory_has_mistake(&pools->inventories.own, mistake)) {
+            log_warning("pools: problem '%s'%s%s%s%s; 'vipgossip status' has the remedy",
+                        inventory_mistake_name(mistake->kind),
+                        mistake->service[0] != '\0' ? " with service " : "", mistake->service,
+                        mistake->subject[0] != '\0' ? ": " : "", mistake->subject);
+        }
+    }
+}
+
 static void publish(struct engine *engine)
 {
     static const struct ipc_mistake silence = {.kind = IPC_MISTAKE_DOCKER,
@@ -114,6 +128,7 @@ static void publish(struct engine *engine)
         own->mistake_count = 1;
         own->mistakes[0] = silence;
     } else {
+        log_new_mistakes(pools);
         own->mistake_count = pools->mistakes.count;
         memcpy(own->mistakes, pools->mistakes.mistakes, sizeof own->mistakes);
         for (uint8_t vip = 0; vip < engine->conf.vip_count; vip++) {

@@ -63,6 +63,11 @@ static void call_hook(struct engine *engine, const struct change *change, const 
     checker_link_send(&engine->checker, news);
 }
 
+static bool is_free(const struct engine *engine, uint8_t vip)
+{
+    return engine->conf.vips[vip].pool != 0 && !core_view_tenancy(engine->core, vip).is_used;
+}
+
 /* Chooses which node calls the hook about a lost or returned node: the holder of the held VIP with
  * the lowest id. If no VIP is held, the next holder calls it or, if there is none, every node.
  * Returns the VIP to name in the call, or VIP_NONE if another node makes the call. */
@@ -75,9 +80,8 @@ static uint8_t vip_for_node_event(const struct engine *engine, struct vip_view *
     for (uint64_t left = conf_vips(&engine->conf); left != 0; left &= left - 1) {
         const uint8_t vip = (uint8_t)__builtin_ctzll(left);
         const struct vip_view view = engine_vip(engine, vip);
-        const bool is_free =
-            engine->conf.vips[vip].pool != 0 && !core_view_tenancy(engine->core, vip).is_used;
-        const uint64_t rank = (uint64_t)(view.holders == 0) << 33 | (uint64_t)is_free << 32 |
+        const uint64_t rank = (uint64_t)(view.holders == 0) << 33 |
+                              (uint64_t)is_free(engine, vip) << 32 |
                               engine->core_config.vips[vip].id;
         if (rank < best_rank) {
             best = vip;
@@ -104,13 +108,13 @@ static void call_hook_for_node(struct engine *engine, enum ipc_news_event event,
         return;
     }
     const int standbys = __builtin_popcountll(core_view_standbys(engine->core, vip).ready);
-    if (event == IPC_NEWS_NODE_LOST && view.holders == 0) {
+    if (event != IPC_NEWS_NODE_LOST || is_free(engine, vip)) {
+        (void)snprintf(reason, sizeof reason, "%s", why);
+    } else if (view.holders == 0) {
         (void)snprintf(reason, sizeof reason, "%s, and VIP %s has no holder", why, news->vip);
-    } else if (event == IPC_NEWS_NODE_LOST) {
+    } else {
         (void)snprintf(reason, sizeof reason, "%s, and VIP %s has %d standby%s left", why,
                        news->vip, standbys, standbys == 1 ? "" : "s");
-    } else {
-        (void)snprintf(reason, sizeof reason, "%s", why);
     }
     ipc_text_set(news->peer, sizeof news->peer, node);
     ipc_text_set(news->reason, sizeof news->reason, reason);

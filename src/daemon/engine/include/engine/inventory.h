@@ -37,6 +37,10 @@ void inventory_encode(const struct inventory *inventory, struct inventory_bytes 
  * `ret` empty. */
 bool inventory_decode(const uint8_t *bytes, size_t length, struct inventory *ret);
 
+bool inventory_has_mistake(const struct inventory *inventory, const struct ipc_mistake *mistake);
+/* Returns the `kind` of a mistake as docs/STATUS.md lists it. */
+const char *inventory_mistake_name(uint32_t kind);
+
 #define INVENTORY_PORT_TEXT sizeof "65535:65535/udp"
 
 /* Formats a port as in the label vipgossip.ports, such as "443" or "5353:53/udp". */

@@ -36,6 +36,7 @@ static void add(struct core *core, uint8_t vip)
     arbiter->released_to = NODE_NONE;
     arbiter->successor_id = ID_NONE;
     vip_epoch_begin(core, vip);
+    tenancy_add(core, vip);
     vip_order(core, vip, ACTION_ADDRESS_ADD);
 }
 

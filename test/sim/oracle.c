@@ -228,7 +228,7 @@ static void check_pair(struct judge *judge, const uint64_t *choices, uint8_t a, 
         shared += is_shared ? sign : 0;
         movable = is_shared && sign > 0 ? vip : movable;
     }
-    if (all > 1 && shared > 1) {
+    if (a != b && all > 1 && shared > 1) {
         judge_break(judge, RULE_EVEN, a, movable);
     }
 }

@@ -8,7 +8,7 @@ import signal
 import tempfile
 import time
 
-from lab import client, config, daemon, mock_docker, network, watch, wire
+from lab import bridges, client, config, daemon, mock_docker, network, watch, wire
 from lab import cluster as lab_cluster
 
 VIP = "10.77.0.100"
@@ -157,12 +157,6 @@ class Vipgossip(Subject):
         """What a subclass changes in the node's configuration."""
         return {}
 
-    def docker(self, node):
-        """Starts a mock Docker engine for the node. Its CPU time is not counted."""
-        engine = mock_docker.Engine(node.directory / "docker.sock")
-        self.stack.callback(engine.close)
-        return engine
-
     def worker_pid(self, name):
         return self.nodes[name].engine_pid()
 
@@ -195,7 +189,8 @@ class VipgossipContainer(Vipgossip):
     """The VIP follows a service that runs on every node."""
 
     def changes(self, node, _index):
-        engine = self.docker(node)
+        engine = mock_docker.Engine(node.directory / "docker.sock")
+        self.stack.callback(engine.close)
         engine.task("web")
         return {"check": {"web": {"container": "web", "docker_socket": str(engine.path),
                                   "role": True}}}
@@ -209,10 +204,18 @@ class VipgossipPool(Vipgossip):
         return (0, 1, 2)
 
     def changes(self, node, index):
-        engine = self.docker(node)
+        engine = mock_docker.Engine(node.directory / "docker.sock")
+        docker = bridges.Docker(node.host.ns, engine, has_proxy=False)
+        self.stack.callback(docker.close)
         for service in range(SERVICES):
             if index in self.hosts_of(service):
-                engine.tenant(f"web{service}", POOL[service], ports="443")
+                container = bridges.Container(docker, f"web{service}", service + 2, has_v6=False)
+                container.publish("443", next(engine.host_ports))
+                container.request(f"web{service}", POOL[service], "443")
+        # No client comes, and the polling of the servers would keep the processors awake.
+        docker.servers.runs = False
+        for container in docker.containers:
+            container.servers.runs = container.proxies.runs = False
         return {"vip": None, "pool": {"lan": {"address": [f"{POOL[0]}-{POOL[-1]}"],
                                               "docker_socket": str(engine.path)}}}
 

@@ -471,7 +471,7 @@ def test_mappings_outlast_the_checker_and_end_with_their_pool(make_pool):
     assert connection.name() == "web"
 
     with Hammer(cluster.outside, A) as hammer:
-        n1.write_config(cluster.config)
+        n1.write_config({**cluster.config, "vip": {"web": {"address": ["10.77.0.100"]}}})
         assert n1.tool("reload").returncode == 0
         cluster.wait_until(lambda: "vipgossip" not in ruleset(n1), "the tables are gone")
     assert hammer.services() <= {"web"}

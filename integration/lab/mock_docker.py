@@ -67,6 +67,8 @@ class Container:
         self.engine.emit(self.event(action, **attributes))
 
     def start(self) -> None:
+        for endpoint in self.networks.values():
+            endpoint["EndpointID"] = secrets.token_hex(32)
         self.change("running", "start")
 
     def kill(self, number: int) -> None:

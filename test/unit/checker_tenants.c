@@ -380,8 +380,15 @@ static void test_a_restart_that_no_event_tells_of_makes_a_new_replica(void **sta
     EXPECT(V4, "web! 80>80 172.18.0.5");
     host->replies[CONTAINER_GATEWAY] = NULL;
     set(entry, "'NetworkSettings':{'Networks':{'overlay':{'Gateway':'','EndpointID':'2'}}}");
+    const uint64_t id = host->of[V4].mapping.replicas[0].id;
+
     list(host);
     EXPECT(V4, "web");
+    host->replies[CONTAINER_GATEWAY] =
+        "{'Containers':{'a':{'IPv4Address':'172.18.0.5/16','EndpointID':'3'}}}";
+    settle(host, 0);
+    EXPECT(V4, "web! 80>80 172.18.0.5");
+    assert_int_not_equal(host->of[V4].mapping.replicas[0].id, id);
 }
 
 static void test_podman_is_asked_for_the_health_but_not_forever(void **state)
@@ -452,6 +459,7 @@ static void test_ports_lead_to_the_network_that_publishes_them(void **state)
                          0);
         list(host);
         EXPECT(V4, cases[i][1]);
+        host->replies[CONTAINER_GATEWAY] = "{}"; /* only the first case has an overlay network */
     }
     clear(host);
     set(add(host, "b", WEB PORT_80),

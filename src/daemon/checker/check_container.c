@@ -65,7 +65,7 @@ static void conclude(struct task *task, const struct containers_verdict *verdict
         report(task, true);
 }
 
-static void on_change(void *arg)
+static void on_change(void *arg, enum view_cause cause)
 {
     struct task *task = arg;
     const struct follower *follower = task->state;
@@ -91,6 +91,9 @@ static void on_change(void *arg)
     else if (is_known ? strcmp(verdict.detail, follower->reported.detail) != 0
                       : follower->reported.serves && !verdict.serves)
         report(task, false);
+    /* An event shows that Docker works again, so do not wait for the interval. */
+    if (cause == VIEW_EVENT && (!view->is_listed || view->error[0] != '\0'))
+        task_run_now(task);
 }
 
 static void start(struct task *task)

@@ -80,3 +80,8 @@ const char *docker_string(const json_t *object, const char *key)
 
     return text != NULL ? text : "";
 }
+
+bool docker_string_is(const json_t *object, const char *key, const char *text)
+{
+    return strcmp(docker_string(object, key), text) == 0;
+}

@@ -41,5 +41,6 @@ const char *docker_explain_status(long status);
 
 /* Returns the string under `key`, or "" if there is none. */
 const char *docker_string(const json_t *object, const char *key);
+bool docker_string_is(const json_t *object, const char *key, const char *text);
 
 #endif

@@ -2,6 +2,7 @@
 #include "docker_containers.h"
 
 #include "docker.h"
+#include "docker_state.h"
 
 #include "common/span.h"
 
@@ -10,30 +11,23 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define SETTLE_NS          NS_PER_S
-#define STOP_TIMEOUT_NS    (10 * NS_PER_S) /* Docker's default */
-#define STOP_TIMEOUT_MAX_S 86400
+#define SETTLE_NS       NS_PER_S
+#define STOP_TIMEOUT_NS (10 * NS_PER_S) /* Docker's default */
 /* A container that still runs this long after its stop timeout was only sent a signal, and is not
  * stopping. */
-#define STOP_MARGIN_NS  (10 * NS_PER_S)
-#define DOCKER_SIGRTMIN 34
-#define BACKOFF_MIN_NS  (20 * NS_PER_MS)
-#define BACKOFF_MAX_NS  (10 * NS_PER_S)
+#define STOP_MARGIN_NS (10 * NS_PER_S)
+#define BACKOFF_MIN_NS (20 * NS_PER_MS)
+#define BACKOFF_MAX_NS (10 * NS_PER_S)
 /* Docker updates its list only after it has sent a network event. */
 #define NETWORK_LAG_NS (100 * NS_PER_MS)
 
 #define BIT(fact)     (1U << (fact))
 #define NETWORK_FACTS (BIT(CONTAINER_GATEWAY) | BIT(CONTAINER_NETWORKS))
 
-static bool text_is(const json_t *object, const char *key, const char *text)
-{
-    return strcmp(docker_string(object, key), text) == 0;
-}
-
 static bool has_label(const json_t *labels, const char *name)
 {
-    return text_is(labels, LABEL_SWARM_SERVICE, name) ||
-           (text_is(labels, LABEL_COMPOSE_SERVICE, name) && !labels_are_one_off(labels));
+    return docker_string_is(labels, LABEL_SWARM_SERVICE, name) ||
+           (docker_string_is(labels, LABEL_COMPOSE_SERVICE, name) && !labels_are_one_off(labels));
 }
 
 static bool has_name(const json_t *item, const char *name)
@@ -134,36 +128,6 @@ static void set_fact(struct container *container, enum container_fact fact, json
         container->outdated |= BIT(fact);
 }
 
-/* Returns CONTAINER_RUNNING if there is no health status. Podman reports "reset" after a pause. */
-static enum container_state named_health(const char *status)
-{
-    if (strcmp(status, "healthy") == 0)
-        return CONTAINER_HEALTHY;
-    if (strcmp(status, "unhealthy") == 0)
-        return CONTAINER_UNHEALTHY;
-    if (strcmp(status, "starting") == 0 || strcmp(status, "reset") == 0)
-        return CONTAINER_STARTING;
-    return CONTAINER_RUNNING;
-}
-
-/* Older engines report health only in the human-readable status: "Up 2 hours (healthy)". */
-static enum container_state listed_state(const json_t *item)
-{
-    const char *status = docker_string(item, "Status");
-
-    if (text_is(item, "State", "paused"))
-        return CONTAINER_PAUSED;
-    if (!text_is(item, "State", "running"))
-        return CONTAINER_STOPPING;
-    if (strstr(status, "(unhealthy)") != NULL)
-        return CONTAINER_UNHEALTHY;
-    if (strstr(status, "(health: starting)") != NULL)
-        return CONTAINER_STARTING;
-    if (strstr(status, "(healthy)") != NULL)
-        return CONTAINER_HEALTHY;
-    return named_health(docker_string(json_object_get(item, "Health"), "Status"));
-}
-
 /* An image never changes, so one lookup serves all its containers. */
 static void share_image(const struct containers *containers, struct container *container)
 {
@@ -183,7 +147,6 @@ static void restart(struct container *container, uint64_t now_ns)
     container->stops_until_ns = 0;
     container->started_ns = container->seen_ns = now_ns;
     container->has_served = false;
-    container->restarts++;
     container->state = CONTAINER_STOPPING;
     json_object_clear(container->left);
     set_fact(container, CONTAINER_GATEWAY, NULL);
@@ -196,8 +159,9 @@ static bool has_new_endpoint(json_t *before, const json_t *after)
     for (void *at = json_object_iter(before); at != NULL; at = json_object_iter_next(before, at)) {
         const json_t *endpoint = json_object_get(after, json_object_iter_key(at));
 
-        if (endpoint != NULL && !text_is(endpoint, "EndpointID",
-                                         docker_string(json_object_iter_value(at), "EndpointID")))
+        if (endpoint != NULL &&
+            !docker_string_is(endpoint, "EndpointID",
+                              docker_string(json_object_iter_value(at), "EndpointID")))
             return true;
     }
     return false;
@@ -217,8 +181,8 @@ static void take_entry(const struct containers *containers, struct container *co
     container->listed_ns = reply->sent_ns;
     container->retry_ns = 0;
     container->state =
-        reply->now_ns < container->stops_until_ns ? CONTAINER_STOPPING : listed_state(item);
-    if (listed_state(item) == CONTAINER_STOPPING)
+        reply->now_ns < container->stops_until_ns ? CONTAINER_STOPPING : state_listed(item);
+    if (state_listed(item) == CONTAINER_STOPPING)
         container->has_served = false;
     if (container->state == CONTAINER_RUNNING && container->has_health_check)
         container->outdated |= BIT(CONTAINER_DETAILS); /* the list has omitted its health */
@@ -358,7 +322,8 @@ static void apply(struct container *container, const json_t *event, uint64_t now
         state = CONTAINER_PAUSED;
     } else if (strcmp(action, "health_status: unhealthy") == 0) {
         state = CONTAINER_UNHEALTHY;
-    } else if (text_is(event, "HealthStatus", "unhealthy")) { /* Podman's form of the event */
+    } else if (docker_string_is(event, "HealthStatus",
+                                "unhealthy")) { /* Podman's form of the event */
         container->health = CONTAINER_UNHEALTHY;
     } else if (strcmp(action, "disconnect") == 0) {
         /* Docker 28 frees the address of a crashed container well before it reports "die", and
@@ -382,15 +347,16 @@ static struct container *subject_of(struct containers *containers, const json_t 
     const json_t *attributes = json_object_get(actor, "Attributes");
     const char *name = containers->name;
 
-    if (text_is(event, "Type", "network") && name[0] == '\0')
+    if (docker_string_is(event, "Type", "network") && name[0] == '\0')
         return find(containers, docker_string(attributes, "container"));
-    if (!text_is(event, "Type", "container") || text_is(event, "Action", "create") ||
-        text_is(event, "Action", "update") || text_is(event, "Action", "remove"))
+    if (!docker_string_is(event, "Type", "container") ||
+        docker_string_is(event, "Action", "create") ||
+        docker_string_is(event, "Action", "update") || docker_string_is(event, "Action", "remove"))
         return NULL;
     struct container *container = find(containers, docker_string(actor, "ID"));
 
-    if (container == NULL &&
-        (name[0] == '\0' || has_label(attributes, name) || text_is(attributes, "name", name)))
+    if (container == NULL && (name[0] == '\0' || has_label(attributes, name) ||
+                              docker_string_is(attributes, "name", name)))
         return add(containers, docker_string(actor, "ID"), now_ns);
     return container;
 }
@@ -404,9 +370,9 @@ bool containers_take_event(struct containers *containers, const json_t *event, u
     apply(container, event, now_ns);
     container->event_ns = now_ns;
     container->backoff_ns = 0;
-    container->retry_ns = text_is(event, "Type", "network") ? now_ns + NETWORK_LAG_NS : 0;
+    container->retry_ns = docker_string_is(event, "Type", "network") ? now_ns + NETWORK_LAG_NS : 0;
     container->outdated |= BIT(CONTAINER_ENTRY);
-    if (text_is(event, "Action", "health_status"))
+    if (docker_string_is(event, "Action", "health_status"))
         container->outdated |= BIT(CONTAINER_DETAILS);
     return true;
 }
@@ -450,58 +416,6 @@ void container_path(const struct container *container, enum container_fact fact,
                        fact == CONTAINER_GATEWAY ? "/docker_gwbridge" : "");
 }
 
-/* Podman 4 reports a container with a disabled health check as "starting" forever. */
-static enum container_state detailed_health(const json_t *details)
-{
-    const json_t *check = json_object_get(json_object_get(details, "Config"), "Healthcheck");
-    const char *kind = json_string_value(json_array_get(json_object_get(check, "Test"), 0));
-    const json_t *health = json_object_get(json_object_get(details, "State"), "Health");
-
-    if (kind != NULL && strcmp(kind, "NONE") == 0)
-        return CONTAINER_RUNNING;
-    return named_health(docker_string(health, "Status"));
-}
-
-/* Parses "SIGQUIT", "quit", "3" or "SIGRTMIN+3". Returns 0 for anything else. */
-static int signal_number(const char *text)
-{
-    static const struct {
-        const char *name;
-        int number;
-    } signals[] = {{"HUP", SIGHUP},   {"INT", SIGINT},   {"QUIT", SIGQUIT},   {"ABRT", SIGABRT},
-                   {"USR1", SIGUSR1}, {"USR2", SIGUSR2}, {"WINCH", SIGWINCH}, {"PWR", SIGPWR}};
-    const char *name = strncasecmp(text, "SIG", 3) == 0 ? text + 3 : text;
-    const bool is_realtime = strncasecmp(name, "RTMIN", 5) == 0;
-    const long number = strtol(is_realtime ? name + 5 : name, NULL, 10);
-
-    for (size_t i = 0; i < sizeof(signals) / sizeof(signals[0]); i++)
-        if (strcasecmp(name, signals[i].name) == 0)
-            return signals[i].number;
-    if (number < 0 || number >= NSIG)
-        return 0;
-    return (int)number + (is_realtime ? DOCKER_SIGRTMIN : 0);
-}
-
-/* An unusable reply changes nothing, and is not requested again. */
-static void take_details(struct container *container, const json_t *details)
-{
-    const json_t *config = json_object_get(details, "Config");
-    const json_t *timeout = json_object_get(config, "StopTimeout");
-    const json_int_t seconds = json_integer_value(timeout);
-
-    set_fact(container, CONTAINER_DETAILS, json_true());
-    if (config != NULL || json_object_get(details, "State") != NULL) {
-        container->stop_signal = signal_number(docker_string(config, "StopSignal"));
-        container->health = detailed_health(details);
-        container->has_health_check = container->health != CONTAINER_RUNNING ||
-                                      json_is_object(json_object_get(config, "Healthcheck"));
-    }
-    if (json_is_integer(timeout)) /* negative means no timeout */
-        container->stop_timeout_ns =
-            (uint64_t)(seconds < 0 || seconds > STOP_TIMEOUT_MAX_S ? STOP_TIMEOUT_MAX_S : seconds) *
-            NS_PER_S;
-}
-
 /* Applies a list that was filtered by the container's ID. */
 static void take_own_entry(const struct containers *containers, struct container *container,
                            const json_t *list, const struct containers_reply *reply)
@@ -511,7 +425,7 @@ static void take_own_entry(const struct containers *containers, struct container
 
     json_array_foreach(list, i, item)
     {
-        if (text_is(item, "Id", container->id) && belongs(containers, item)) {
+        if (docker_string_is(item, "Id", container->id) && belongs(containers, item)) {
             take_entry(containers, container, item, reply);
             return;
         }
@@ -522,13 +436,18 @@ static void take_own_entry(const struct containers *containers, struct container
     container->state = CONTAINER_STOPPING;
 }
 
-/* Applies a reply about an image or a network. What does not exist has no labels or endpoints. A
- * failure does not replace what is known. */
+/* Applies any other reply. An image or a network that does not exist has no labels or endpoints.
+ * A failure does not replace what is known. */
 static void take_other(struct container *container, enum container_fact fact, json_t *document,
                        long status)
 {
     json_t *value = document;
 
+    if (fact == CONTAINER_DETAILS) { /* an unusable reply is not requested again */
+        state_take_details(container, document);
+        set_fact(container, fact, json_true());
+        return;
+    }
     if (fact == CONTAINER_IMAGE)
         value = json_object_get(json_object_get(document, "Config"), "Labels");
     else if (fact == CONTAINER_GATEWAY)
@@ -562,8 +481,6 @@ bool containers_take_fact(struct containers *containers, const char *id, enum co
 
     if (fact == CONTAINER_ENTRY && json_is_array(document))
         take_own_entry(containers, container, document, reply);
-    else if (fact == CONTAINER_DETAILS && reply->status != 0)
-        take_details(container, document);
     else if (fact != CONTAINER_ENTRY && reply->status != 0)
         take_other(container, fact, document, reply->status);
     json_decref(document);

@@ -64,7 +64,6 @@ struct container {
     uint64_t started_ns;         /* 0 if it ran before the first list */
     uint64_t seen_ns;            /* when it was added to the table or last started */
     uint64_t stops_until_ns;     /* counts as stopping until then, even if listed as running */
-    uint32_t restarts;
 
     /* For tenants.c. */
     struct labels labels;

@@ -21,11 +21,16 @@ static bool has_gateway(const json_t *endpoint)
 unsigned networks_facts(const struct container *container)
 {
     json_t *all = container_networks(container);
+    const json_t *labels = json_object_get(container->facts[CONTAINER_ENTRY], "Labels");
+    const bool is_task = json_object_get(labels, LABEL_SWARM_SERVICE) != NULL;
     size_t routed = 0;
 
     for (void *at = json_object_iter(all); at != NULL; at = json_object_iter_next(all, at))
         routed += has_gateway(json_object_iter_value(at)) ? 1 : 0;
-    return (routed == 0 || routed < json_object_size(all) ? 1U << CONTAINER_GATEWAY : 0) |
+    const bool may_be_overlaid = routed == 0 || routed < json_object_size(all) ||
+                                 (is_task && json_object_get(all, "bridge") == NULL);
+
+    return (may_be_overlaid ? 1U << CONTAINER_GATEWAY : 0) |
            (routed > 1 ? 1U << CONTAINER_NETWORKS : 0);
 }
 
@@ -48,7 +53,7 @@ static bool can_publish(const struct container *container, const char *name, con
     for (size_t i = 0; i < json_array_size(all); i++) {
         const json_t *network = json_array_get(all, i);
 
-        if (strcmp(docker_string(network, "Name"), name) == 0 &&
+        if (docker_string_is(network, "Name", name) &&
             json_is_true(json_object_get(network, "Internal")))
             return false;
     }
@@ -79,7 +84,8 @@ static bool read_address(const json_t *endpoint, const char *key, struct conf_ad
     return conf_address_parse(text, ret);
 }
 
-static bool find_address(const struct container *container, int family, struct conf_address *ret)
+static const json_t *find_address(const struct container *container, int family,
+                                  struct conf_address *ret)
 {
     json_t *all = container_networks(container);
     const json_t *best = NULL;
@@ -87,7 +93,7 @@ static bool find_address(const struct container *container, int family, struct c
 
     if (read_address(container->facts[CONTAINER_GATEWAY],
                      family == AF_INET ? "IPv4Address" : "IPv6Address", ret))
-        return true;
+        return container->facts[CONTAINER_GATEWAY];
     for (void *at = json_object_iter(all); at != NULL; at = json_object_iter_next(all, at)) {
         const json_t *endpoint = json_object_iter_value(at);
         const char *name = json_object_iter_key(at);
@@ -103,13 +109,17 @@ static bool find_address(const struct container *container, int family, struct c
             best_name = name;
         }
     }
-    return best != NULL;
+    return best;
 }
 
-bool networks_address(const struct container *container, int family, struct conf_address *ret)
+const char *networks_address(const struct container *container, int family,
+                             struct conf_address *ret)
 {
-    return find_address(container, family, ret) ||
-           find_address(container, family == AF_INET ? AF_INET6 : AF_INET, ret);
+    const json_t *endpoint = find_address(container, family, ret);
+
+    if (endpoint == NULL)
+        endpoint = find_address(container, family == AF_INET ? AF_INET6 : AF_INET, ret);
+    return endpoint != NULL ? docker_string(endpoint, "EndpointID") : NULL;
 }
 
 /* Returns the lowest port, because the order of the list varies. Podman leaves "IP" empty. */
@@ -125,8 +135,7 @@ uint16_t networks_host_port(const struct container *container, const struct ipc_
         const char *host = docker_string(each, "IP");
 
         if (json_integer_value(json_object_get(each, "PrivatePort")) == port->target &&
-            strcmp(docker_string(each, "Type"), port->protocol == IPPROTO_UDP ? "udp" : "tcp") ==
-                0 &&
+            docker_string_is(each, "Type", port->protocol == IPPROTO_UDP ? "udp" : "tcp") &&
             (host[0] == '\0' || strcmp(host, family == AF_INET ? "0.0.0.0" : "::") == 0) &&
             public > 0 && public < lowest)
             lowest = public;

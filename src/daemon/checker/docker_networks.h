@@ -12,8 +12,10 @@ unsigned networks_facts(const struct container *container);
 bool networks_are_gone(const struct container *container);
 
 /* Gets the container's address on the network through which Docker publishes its ports: of `family`
- * if it has one, and otherwise of the other. Returns false if there is none. */
-bool networks_address(const struct container *container, int family, struct conf_address *ret);
+ * if it has one, and otherwise of the other. Returns the ID of that endpoint, which changes
+ * with every start, or NULL if there is none. */
+const char *networks_address(const struct container *container, int family,
+                             struct conf_address *ret);
 
 /* Returns the host port on which the target of `port` is published for all addresses of `family`,
  * or 0. A port that is bound to one address, such as 127.0.0.1, was not meant to be exposed. */

@@ -13,11 +13,9 @@
 
 static void on_timer(uv_timer_t *timer);
 
-static void notify(struct view *view)
+static void notify(struct view *view, enum view_cause cause)
 {
-    view->has_changed = true;
-    view->changed(view->arg);
-    view->has_changed = false;
+    view->changed(view->arg, cause);
     view_look_up(view);
 }
 
@@ -79,7 +77,7 @@ static void on_lookup(void *arg, const struct fetch_reply *reply)
 
     if (!containers_take_fact(&view->containers, lookup->id, lookup->fact, &input))
         fail_list(view, reply);
-    notify(view);
+    notify(view, VIEW_REPLY);
 }
 
 /* Requests a fact, unless that request is in progress. Returns false if it has to wait. */
@@ -156,7 +154,7 @@ static void on_list(void *arg, const struct fetch_reply *reply)
         containers_end_listing(&view->containers, input.sent_ns);
         view->is_listed = true;
     }
-    notify(view);
+    notify(view, VIEW_REPLY);
 }
 
 static void start_listing(struct view *view, uint64_t now_ns)
@@ -192,8 +190,7 @@ static void on_ping(void *arg, const char *error)
                              : !view->is_listed || age_ns > VIEW_LIST_EVERY_NS)
             start_listing(view, now_ns);
     }
-    view->changed(view->arg);
-    view_look_up(view);
+    notify(view, VIEW_PING);
 }
 
 static void on_event(void *arg, const json_t *event)
@@ -203,11 +200,11 @@ static void on_event(void *arg, const json_t *event)
     if (event == NULL) {
         view->is_followed = false;
         containers_forget_events(&view->containers);
-        notify(view);
+        notify(view, VIEW_REPLY);
     } else if (strcmp(docker_string(event, "Type"), "service") == 0) {
         view->has_service_event = true;
     } else if (containers_take_event(&view->containers, event, uv_hrtime())) {
-        notify(view);
+        notify(view, VIEW_EVENT);
     }
 }
 

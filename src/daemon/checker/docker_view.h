@@ -29,15 +29,18 @@ struct view_request {
     char id[CONTAINER_ID_SIZE];
 };
 
+enum view_cause {
+    VIEW_PING,  /* a ping has ended, which changes no container */
+    VIEW_REPLY, /* another request has ended */
+    VIEW_EVENT, /* an entry is now due; the callback must not start or stop a request */
+};
+
 struct view {
     struct containers containers;
-    /* Called after every ping and every change. Must not start or stop a request while a container
-     * has facts due, because it may then have been called for an event. */
-    void (*changed)(void *arg);
+    void (*changed)(void *arg, enum view_cause cause);
     void *arg;
     bool is_listed;                 /* the last listing has succeeded, and is still valid */
     bool is_followed;               /* the event stream has been open since that listing began */
-    bool has_changed;               /* during `changed`: it is about more than a ping */
     bool has_service_event;         /* a Swarm service has changed; the owner resets this */
     char error[2 * IPC_DETAIL_MAX]; /* why the last ping or listing failed, or empty */
     struct subscriber subscriber;

@@ -77,7 +77,7 @@ bool labels_are_ours(json_t *labels)
 
 bool labels_are_one_off(const json_t *labels)
 {
-    return strcmp(docker_string(labels, "com.docker.compose.oneoff"), "True") == 0;
+    return docker_string_is(labels, "com.docker.compose.oneoff", "True");
 }
 
 static void name_service(const json_t *entry, struct labels *ret)

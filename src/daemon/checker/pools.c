@@ -197,12 +197,12 @@ static bool judge(struct source *source, uint64_t now_ns)
     return why != NULL;
 }
 
-static void on_change(void *arg)
+static void on_change(void *arg, enum view_cause cause)
 {
     struct source *source = arg;
     const uint64_t now_ns = uv_hrtime();
 
-    if (judge(source, now_ns) || source->view->has_changed)
+    if (judge(source, now_ns) || cause != VIEW_PING)
         update(source);
     /* The stream has ended. The age keeps one that always ends at once from causing a busy loop. */
     if (source->doubted_ns == 0 && !source->view->is_followed &&

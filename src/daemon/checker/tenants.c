@@ -89,7 +89,7 @@ static bool can_map(const struct tenants *tenants, struct container *container,
 {
     struct conf_address own = {.family = 0};
     char text[CONF_ADDRESS_TEXT];
-    const bool has_own = networks_address(container, address->family, &own);
+    const bool has_own = networks_address(container, address->family, &own) != NULL;
     const bool is_proxied = has_own && own.family != address->family;
     /* Without a proxy, it is enough that a port is published for IPv4. */
     const bool needs_v6 =
@@ -101,7 +101,8 @@ static bool can_map(const struct tenants *tenants, struct container *container,
     container->wanted |= networks_facts(container);
     if (!knows_networks(container))
         return true;
-    if (!has_own && !is_refused(tenants, container, CONTAINER_GATEWAY))
+    if (!is_refused(tenants, container, CONTAINER_GATEWAY) &&
+        !is_refused(tenants, container, CONTAINER_NETWORKS) && !has_own)
         note(tenants, container, IPC_MISTAKE_NOT_MAPPED,
              "the container has no address on a bridge network");
     if (is_proxied)
@@ -118,13 +119,15 @@ static void survey(struct tenants *tenants, struct container *container)
 
     container->wanted = 1U << CONTAINER_IMAGE;
     container->vips = 0;
-    if (container->facts[CONTAINER_ENTRY] == NULL || networks_are_gone(container))
+    if (container->facts[CONTAINER_ENTRY] == NULL || networks_are_gone(container)) {
         container->has_served = false;
-    else if (image == NULL)
-        tenants->pending |= is_stopping ? 0 : tenants->vips;
-    if (container->facts[CONTAINER_ENTRY] == NULL || networks_are_gone(container) ||
-        (is_stopping && !container->has_served) || image == NULL ||
-        is_refused(tenants, container, CONTAINER_IMAGE))
+        return;
+    }
+    if (is_stopping && !container->has_served)
+        return;
+    if (image == NULL)
+        tenants->pending |= tenants->vips;
+    if (image == NULL || is_refused(tenants, container, CONTAINER_IMAGE))
         return;
     labels_read(container->facts[CONTAINER_ENTRY], image, &container->labels,
                 is_stopping ? &unused : tenants->mistakes);
@@ -267,11 +270,14 @@ static void add_replica(struct ipc_mapping *mapping, const struct container *con
     struct ipc_replica *replica = &mapping->replicas[mapping->replica_count];
     const int family = mapping->address.family;
 
-    if (mapping->kind != IPC_MAPPING_PORTS || mapping->replica_count == IPC_REPLICAS_MAX ||
-        !networks_address(container, family, &replica->address))
+    if (mapping->kind != IPC_MAPPING_PORTS || mapping->replica_count == IPC_REPLICAS_MAX)
+        return;
+    const char *endpoint = networks_address(container, family, &replica->address);
+
+    if (endpoint == NULL)
         return;
     mapping->replica_count++;
-    replica->id = (uint64_t)name_id(container->id) << 32 | container->restarts;
+    replica->id = (uint64_t)name_id(container->id) << 32 | name_id(endpoint);
     replica->is_stopping = is_stopping;
     for (unsigned i = 0; i < mapping->port_count; i++)
         replica->host_ports[i] = networks_host_port(container, &mapping->ports[i], family);

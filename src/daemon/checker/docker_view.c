@@ -53,7 +53,7 @@ static struct containers_reply end(struct view_request *request, const struct fe
 static void fail(struct view *view, const char *error)
 {
     stop(view->lists, CONTAINERS_QUERIES);
-    (void)snprintf(view->error, sizeof(view->error), "%s", error);
+    ipc_text_set(view->error, sizeof(view->error), error);
 }
 
 static void fail_list(struct view *view, const struct fetch_reply *reply)

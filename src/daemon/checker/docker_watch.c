@@ -152,10 +152,10 @@ void watch_leave(struct subscriber *subscriber)
     struct subscriber **at = &watcher->subscribers;
     struct watcher **place = &watcher->all->first;
 
-    watch_cancel(subscriber);
     while (*at != subscriber)
         at = &(*at)->next;
     *at = subscriber->next;
+    watch_cancel(subscriber);
     if (watcher->subscribers != NULL)
         return;
     while (*place != watcher)

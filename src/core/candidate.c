@@ -229,6 +229,11 @@ void candidate_renew(struct core *core, uint8_t vip)
     }
 }
 
+bool candidate_is_steady(const struct core *core, uint8_t vip)
+{
+    return tally_is_renewed(core, vip) && core->leases[vip].short_ns == short_lease_ns(core, vip);
+}
+
 struct mono candidate_deadline(const struct core *core, uint8_t vip)
 {
     const struct arbiter *arbiter = &core->arbiters[vip];

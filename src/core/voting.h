@@ -94,6 +94,8 @@ void candidate_begin(struct core *core, uint8_t vip);
 void candidate_seek(struct core *core, uint8_t vip);
 void candidate_is_late(struct core *core, uint8_t vip);
 void candidate_renew(struct core *core, uint8_t vip);
+/* Has a majority renewed the holder's lease, and is its length still the right one? */
+bool candidate_is_steady(const struct core *core, uint8_t vip);
 void candidate_take(struct core *core, const struct message_in *message);
 void candidate_published(struct core *core, bool beat);
 void candidate_finish(struct core *core);

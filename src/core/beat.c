@@ -274,7 +274,7 @@ static bool waits_for_beat(const struct core *core, uint8_t vip)
 {
     const struct arbiter *arbiter = &core->arbiters[vip];
     bool holds = arbiter->state == VIP_HOLDING && !mono_reached(core->now, arbiter->until);
-    bool lacks_lease = lease_is_needed(core, vip) && !(holds && tally_is_renewed(core, vip));
+    bool lacks_lease = lease_is_needed(core, vip) && !(holds && candidate_is_steady(core, vip));
     return (!holds && arbiter->state != VIP_STANDBY) || lacks_lease ||
            core->draft.vips[vip].released_to != ID_NONE || core->conflicts[vip].mac != MAC_NONE ||
            core->conflicts[vip].unknown != MAC_NONE;

@@ -40,12 +40,13 @@ def refuse(node, phase, *options, **more):
     ("available", ("this",) * 3), ("available", ("this", "earlier", "this")),
     pytest.param("quorum", ("earlier", "this", "this"), marks=pytest.mark.long)])
 def test_a_client_loses_nothing_while_each_phase_runs_twice(make_cluster, mode, versions):
-    if "earlier" in versions and (reason := earlier.missing()):
+    """The earlier daemon is one that cannot probe its peers' keys."""
+    if "earlier" in versions and (reason := earlier.missing(earlier.OLDEST)):
         pytest.skip(reason)
     cluster = make_cluster(3, services=True, interval="200ms", vip={"web": {"mode": mode}})
     nodes = cluster.nodes.values()
     for node, version in zip(nodes, versions):
-        node.programs = earlier.programs() if version == "earlier" else paths.BUILD
+        node.programs = earlier.programs(earlier.OLDEST) if version == "earlier" else paths.BUILD
         node.write_key(f"# of the lab\n{cluster.key}")
     cluster.start().settle("n1")
 

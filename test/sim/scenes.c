@@ -469,6 +469,17 @@ static bool play_special(struct swarm *swarm, uint8_t holder, uint8_t vip)
     return true;
 }
 
+void swarm_short_lease_ends(struct swarm *swarm)
+{
+    const struct judge_vip *vip = &swarm->judge.vips[0];
+    bool is_short = vip->shortened_ns != 0 &&
+                    cluster_now(swarm->cluster) - vip->shortened_ns <= swarm->judge.interval_ns;
+    if (is_short && vip->holders != 0 && swarm->judge.broken == RULE_NONE) {
+        swarm_die(swarm, (uint8_t)__builtin_ctzll(vip->holders));
+        run(swarm, swarm->judge.lease_ns);
+    }
+}
+
 void swarm_scene(struct swarm *swarm)
 {
     if (chance(swarm, 60)) {

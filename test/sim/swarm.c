@@ -482,6 +482,7 @@ static void converge(struct swarm *swarm)
     }
     swarm_steer(swarm);
     cluster_run(swarm->cluster, draw(swarm, 2 * judge_convergence_ns(judge)));
+    swarm_short_lease_ends(swarm);
 }
 
 static void draw_weights(struct swarm *swarm)

@@ -140,6 +140,8 @@ void swarm_order_take(struct swarm *swarm, uint8_t node, uint8_t other);
 void swarm_steer(struct swarm *swarm);
 
 void swarm_scene(struct swarm *swarm);
+/* In a calm cluster, lets a holder with a shortened lease die, and nothing else [SPEC R140]. */
+void swarm_short_lease_ends(struct swarm *swarm);
 /* The callback for cluster_config.configure. */
 void swarm_configure(void *arg, uint8_t self, struct core_config *ret);
 

@@ -11,6 +11,21 @@ MUTANTS = {
         " || sole_may_linger(core, vip) ||", " ||")]},
     "a node backs off while nobody serves": {"core/sole.c": [(
         "        !is_unserved(core, vip)) {", "        !is_unserved(core, vip) || true) {")]},
+    "a taker keeps its priority": {"core/take.c": [(
+        "        group->priority = PRIORITY_TAKEN;\n", "")]},
+    "nobody gives way to a taker": {"core/take.c": [(
+        "    if (taker == NODE_NONE || taker ==", "    if (taker != NODE_NONE || taker ==")]},
+    "a later take does not end an earlier one": {"core/take.c": [(
+        "advance(core, vip, entry->take >> 1, false);",
+        "advance(core, vip, entry->take >> 1, core->arbiters[vip].take.is_own);")]},
+    "a drain does not end a take": {"core/take.c": [(
+        "take->is_own = !is_drained(core, &group);", "(void)group;")]},
+    "held VIPs are never spread": {"core/spread.c": [(
+        "    balance(core, &plan);", "    (void)balance;")]},
+    "vacant VIPs ignore the loads": {"core/spread.c": [(
+        "least_loaded(plan, unit->tied)", "least_loaded(plan, 0) | unit->tied")]},
+    "VIPs are spread beside an earlier release": {"core/spread.c": [(
+        " && core_view_unspread(core) == 0;", ";")]},
     "a holder forwards to nobody": {"core/kept.c": [(
         "entry == NULL || entry->kept > 0 ?", "entry == NULL ?")]},
     "rounds counted by time instead of sent": {"core/suspicion.c": [(
@@ -91,8 +106,8 @@ MUTANTS = {
     "a node of an earlier release is sent renewals": {"core/receive.c": [(
         "(record->understands & RECORD_RENEWAL) == 0", "false")]},
     "a change is told with the next beat only": {"core/beat.c": [(
-        "    if (before->flags != now->flags || before->next_ms != now->next_ms) {\n"
-        "        return true;\n    }",
+        "    if (before->flags != now->flags || before->next_ms != now->next_ms ||\n"
+        "        before->inventory != now->inventory) {\n        return true;\n    }",
         "    if (now->vip_count < VIPS_MAX) {\n        return false;\n    }")]},
     "no hello": {"core/start.c": [(
         "    if (all_were_heard(core, core->phase_started)) {\n        serve(core);",
@@ -292,6 +307,17 @@ UNITS = {
             "is_in_use = dissent->was_held &&", "is_in_use = false &&")]},
         "the addresses of who boots first stay": {"core/dissent.c": [(
             "a.count >= b.count && a.priority", "a.count > NODES_MAX && a.priority")]},
+    },
+    "core_take": {
+        "a take ignores weighted checks": {"core/take.c": [(" && !group->has_failed;", ";")]},
+        "a taker waits for preempt_delay": {"core/take.c": [(
+            "        group->is_delayed = false;\n", "")]},
+    },
+    "core_spread": {
+        "a taken VIP pushes others away": {"core/spread.c": [(
+            "count_shared(plan, to, unit->node) >= 2", "count_shared(plan, to, unit->node) >= 0")]},
+        "the first node with a majority claims all": {"core/claim.c": [(
+            " || spread_awaits_peers(core, vip)", "")]},
     },
     "core_conflict": {
         "other interfaces of a node are strangers": {"core/conflict.c": [(

@@ -186,10 +186,19 @@ static uint64_t expected(struct judge *judge, uint8_t vip)
     return BIT(taker) | older_rivals(judge, vip);
 }
 
+/* Do all live nodes run this release with one configuration? By now only the lease can differ,
+ * which follows the interval by default. */
 static bool is_spreading(const struct judge *judge)
 {
+    uint64_t first_ns = 0;
     for (uint8_t node = 0; node < cluster_node_count(judge->cluster); node++) {
-        if (cluster_is_alive(judge->cluster, node) && !cluster_knows_takes(judge->cluster, node)) {
+        if (!cluster_is_alive(judge->cluster, node)) {
+            continue;
+        }
+        const struct cluster_file *file = cluster_file_in_use(judge->cluster, node);
+        uint64_t lease_ns = file->lease_ns != 0 ? file->lease_ns : 4 * file->interval_ns;
+        first_ns = first_ns != 0 ? first_ns : lease_ns;
+        if (!cluster_knows_takes(judge->cluster, node) || lease_ns != first_ns) {
             return false;
         }
     }
@@ -229,6 +238,11 @@ static void check_pair(struct judge *judge, const uint64_t *choices, uint8_t a, 
         movable = is_shared && sign > 0 ? vip : movable;
     }
     if (a != b && all > 1 && shared > 1) {
+        for (uint8_t vip = 0; vip < cluster_vip_count(judge->cluster); vip++) {
+            journal_say(judge->journal, cluster_now(judge->cluster), "vip%u is on %#llx of %#llx",
+                        vip, (unsigned long long)cluster_holders(judge->cluster, vip),
+                        (unsigned long long)choices[vip]);
+        }
         judge_break(judge, RULE_EVEN, a, movable);
     }
 }

@@ -197,6 +197,21 @@ static void take_frame(struct core *core, const struct event *event)
     }
 }
 
+/* Handles the events that say which host uses an address or a MAC. */
+static void take_sighting(struct core *core, const struct event *event)
+{
+    if (event->type == EVENT_FRAME) {
+        take_frame(core, event);
+    } else if (event->type == EVENT_FREED) {
+        claim_freed(core, event->frame.vip);
+        conflict_freed(core, event->frame.vip);
+    } else if (event->type == EVENT_MAC) {
+        conflict_own(core, event->frame.vip, event->frame.mac);
+    } else {
+        conflict_other(core, event->frame.mac);
+    }
+}
+
 static void take_assigned(struct core *core, uint8_t vip, enum assigned assigned)
 {
     ASSERT(vip < core->config.vip_count && assigned < ASSIGNED_COUNT);
@@ -234,23 +249,16 @@ static void take(struct core *core, const struct event *event)
         kept_take_report(core, event);
         break;
     case EVENT_FREED:
-        claim_freed(core, event->frame.vip);
-        conflict_freed(core, event->frame.vip);
-        break;
     case EVENT_FRAME:
-        take_frame(core, event);
+    case EVENT_MAC:
+    case EVENT_OTHER_MAC:
+        take_sighting(core, event);
         break;
     case EVENT_LINK_PROBE:
         linkprobe_take(core, event);
         break;
     case EVENT_PING:
         verify_ping(core, event);
-        break;
-    case EVENT_MAC:
-        conflict_own(core, event->frame.vip, event->frame.mac);
-        break;
-    case EVENT_OTHER_MAC:
-        conflict_other(core, event->frame.mac);
         break;
     case EVENT_UNREACHABLE:
         ASSERT(event->unreachable.peer < core->config.node_count);

@@ -183,6 +183,24 @@ static void compose_vip(struct core *core, uint8_t vip)
     tenancy_compose(core, vip, &core->draft.vips[vip]);
 }
 
+/* Might another node need to take the VIP from this one? A pool address can go only where a
+ * container requests it, and a peer reports such a container at once [SPEC R145]. */
+static bool may_fail_over(const struct core *core, uint8_t vip)
+{
+    if (!core->config.vips[vip].is_pooled || lease_is_needed(core, vip)) {
+        return true;
+    }
+    for (uint8_t node = 0; node < core->config.node_count; node++) {
+        const struct record_vip *entry = members_entry(core, node, vip);
+        if (members_is_peer(core, node) &&
+            (!members_is_live(core, node) || entry == NULL || entry->service != ID_NONE ||
+             entry->ready != VIP_READY_NO || entry_has_vip(entry))) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void own_compose(struct core *core)
 {
     const struct core_config *config = &core->config;
@@ -197,7 +215,8 @@ void own_compose(struct core *core)
     for (uint8_t vip = 0; vip < config->vip_count; vip++) {
         compose_vip(core, vip);
         enum vip_state state = draft->vips[vip].state;
-        beats_fast |= state == VIP_CLAIMING || state == VIP_HOLDING || state == VIP_RELEASING;
+        beats_fast |= state == VIP_CLAIMING || state == VIP_RELEASING ||
+                      (state == VIP_HOLDING && may_fail_over(core, vip));
     }
     /* A second pass, because locating a group needs the entries composed above. */
     for (uint8_t vip = 0; vip < config->vip_count; vip++) {

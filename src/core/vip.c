@@ -89,6 +89,14 @@ void vip_set_state(struct core *core, uint8_t vip, enum vip_state state, enum re
     }
 }
 
+/* Returns the time from a heartbeat until peers may declare this node dead [SPEC R3, R145]. */
+static uint64_t lifetime_ns(const struct core *core)
+{
+    uint64_t interval_ns = core->config.interval_ns;
+    uint64_t next_ns = core->draft.next_ms * NS_PER_MS;
+    return timing_lifetime(interval_ns) + (next_ns > interval_ns ? next_ns - interval_ns : 0);
+}
+
 /* Sends the keeper a request. The deadline in it is the end of the lease, or else the time at which
  * peers may declare this node dead. */
 void vip_order(struct core *core, uint8_t vip, enum action_type type)
@@ -97,9 +105,8 @@ void vip_order(struct core *core, uint8_t vip, enum action_type type)
     action->address.vip = vip;
     action->address.index = ALL_ADDRESSES;
     action->address.epoch = type == ACTION_ADDRESS_ADD ? core->arbiters[vip].epoch : 0;
-    action->address.until = lease_is_needed(core, vip)
-                                ? tally_until(core, vip)
-                                : mono_add(core->now, timing_lifetime(core->config.interval_ns));
+    action->address.until = lease_is_needed(core, vip) ? tally_until(core, vip)
+                                                       : mono_add(core->now, lifetime_ns(core));
     if (type == ACTION_ADDRESS_ADD || type == ACTION_DEADLINE) {
         core->arbiters[vip].until = action->address.until;
     }

@@ -96,10 +96,10 @@ MUTANTS = {
         "        if (wanted && !lease_is_needed(core, vip) && !own_is_missed(core)) {",
         "        if (wanted && core->random_key[0] == 0) {")]},
     "the deadline is too long": {"core/vip.c": [(
-        ": mono_add(core->now, timing_lifetime(core->config.interval_ns));",
+        ": mono_add(core->now, lifetime_ns(core));",
         ": mono_add(core->now, 4 * timing_detection(core->config.interval_ns));")]},
     "the deadline is that of an earlier release": {"core/vip.c": [(
-        ": mono_add(core->now, timing_lifetime(core->config.interval_ns));",
+        ": mono_add(core->now, lifetime_ns(core));",
         ": mono_add(core->now, timing_detection(core->config.interval_ns));")]},
     "a node of an earlier release is hurried": {"core/timing.c": [(
         "(struct pace){16, 75}", "(struct pace){29, 45}")]},
@@ -497,7 +497,7 @@ UNITS = {
     },
     "core_address": {
         "the keeper is given one spacing too much": {"core/vip.c": [(
-            ": mono_add(core->now, timing_lifetime(core->config.interval_ns));",
+            ": mono_add(core->now, lifetime_ns(core));",
             ": mono_add(core->now, timing_detection(core->config.interval_ns) +\n"
             "                      timing_spacing(core->config.interval_ns));")]},
     },

@@ -44,13 +44,28 @@ static bool is_awaited(const struct core *core, uint8_t vip)
            mono_elapsed(core->now, core->arbiters[vip].holder_since) < AWAITED_NS;
 }
 
+/* Returns how many VIPs share the rate of probes with this one. Verified pool addresses take turns,
+ * like the addresses of one VIP. */
+static unsigned count_sharing(const struct core *core, uint8_t vip)
+{
+    unsigned count = 1;
+    if (!core->config.vips[vip].is_pooled || core->verifies[vip].result != VERIFIED_YES) {
+        return count;
+    }
+    for (uint8_t other = 0; other < core->config.vip_count; other++) {
+        count += other != vip && core->config.vips[other].is_pooled &&
+                 core->arbiters[other].holder != NODE_NONE;
+    }
+    return count;
+}
+
 static uint64_t spacing(const struct core *core, uint8_t vip)
 {
     if (is_awaited(core, vip)) {
         return REPLY_NS / 2;
     }
     uint64_t all_ns = core->size * NS_PER_S;
-    uint64_t span_ns = all_ns > SPACING_NS ? all_ns : SPACING_NS;
+    uint64_t span_ns = (all_ns > SPACING_NS ? all_ns : SPACING_NS) * count_sharing(core, vip);
     return span_ns / 2 + spread(core, vip, span_ns);
 }
 

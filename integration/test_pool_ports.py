@@ -302,6 +302,31 @@ def test_udp_client_follows_to_a_container_with_the_same_fixed_host_port(make_po
 
 
 @long
+@FAMILIES
+def test_kept_connections_outlive_the_daemon_and_see_their_end(make_pool, vip):
+    cluster = make_pool(2, keep_connections="10m")
+    n1, n2 = cluster["n1"], cluster["n2"]
+    first = run(n1, "web1", 2, vip)
+    cluster.wait_holder("n1", vip)
+    run(n2, "web2", 2, vip)
+    cluster.wait_until(lambda: (n1.vip(vip) or {}).get("standbys"), "n2 is ready")
+    connection = Connection(cluster.outside, vip, "80")
+    assert connection.name() == "web1"
+    assert n1.tool("drain").returncode == 0
+    cluster.wait_holder("n2", vip)
+    assert n1.stop() == 0
+    assert connection.name() == "web1"
+
+    n1.start()
+    cluster.wait_until(lambda: connection.name() != "web1" or "vipgossip-ports" in ruleset(n1),
+                       "n1 has its mapping again")
+    assert connection.name() == "web1"
+    assert n1.stop() == 0
+    first.servers.close()
+    assert connection.socket.recv(1) == b""
+
+
+@long
 def test_tickle_wakes_the_idle_clients_of_a_mapped_port(make_pool):
     cluster = make_pool(2, tickle=True)
     n1 = cluster["n1"]

@@ -221,15 +221,18 @@ static void test_conntrack_entries_are_kept_only_if_they_follow_the_mapping(void
 
     (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        const struct tracked entry = {.address = ADDRESS(1),
-                                      .target = ADDRESS(cases[i].target),
-                                      .port = cases[i].port,
-                                      .target_port = cases[i].target_port,
-                                      .protocol = cases[i].protocol,
-                                      .is_translated = cases[i].target != 1};
+        struct tracked entry = {.address = ADDRESS(1),
+                                .target = ADDRESS(cases[i].target),
+                                .port = cases[i].port,
+                                .target_port = cases[i].target_port,
+                                .protocol = cases[i].protocol,
+                                .is_translated = cases[i].target != 1};
 
         assert_int_equal(mapping_judge(&mapping, &entry, true), cases[i].here);
         assert_int_equal(mapping_judge(&mapping, &entry, false), cases[i].elsewhere);
+        entry.is_established = entry.protocol == IPPROTO_TCP && entry.is_translated;
+        if (entry.is_established)
+            assert_int_equal(mapping_judge(&mapping, &entry, true), MAPPING_KEEP);
     }
 }
 

@@ -352,7 +352,9 @@ static void visit_outdated(void *arg, struct nlmsghdr *answer)
                                   .port = ntohs(request.destination_port),
                                   .target_port = ntohs(reply.source_port),
                                   .protocol = request.protocol,
-                                  .is_translated = (status & IPS_DST_NAT) != 0};
+                                  .is_translated = (status & IPS_DST_NAT) != 0,
+                                  .is_established = request.protocol == IPPROTO_TCP &&
+                                                    (status & IPS_ASSURED) != 0};
 
     if (!purge->is_outdated(purge->arg, &entry))
         return;

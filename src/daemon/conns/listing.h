@@ -29,7 +29,8 @@ struct tracked {
     uint16_t port;
     uint16_t target_port;
     uint8_t protocol;
-    bool is_translated; /* by DNAT */
+    bool is_translated;  /* by DNAT */
+    bool is_established; /* TCP, and its handshake is complete */
 };
 
 /* Deletes the conntrack entries for which `is_outdated` returns true. */

@@ -180,6 +180,9 @@ enum mapping_verdict mapping_judge(const struct mapping *mapping, const struct t
 
     if (!entry->is_translated)
         return is_local ? MAPPING_FORGET : MAPPING_KEEP;
+    /* The rules reset the client if need be. Until then, the container's FIN still reaches it. */
+    if (entry->is_established)
+        return MAPPING_KEEP;
     while (index < mapping->port_count && (mapping->ports[index].protocol != entry->protocol ||
                                            mapping->ports[index].port != entry->port))
         index++;

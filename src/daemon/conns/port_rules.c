@@ -11,6 +11,7 @@
 #include <errno.h>
 #include <linux/if_ether.h>
 #include <linux/netfilter/nfnetlink.h>
+#include <netinet/tcp.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
@@ -296,6 +297,13 @@ static void write_guard(struct transaction *work, const struct port_rules *rules
     write_filter(work, rules, GUARD_PRIORITY);
     rule = transaction_add_rule(work, "closed");
     statement_match_tag(rule, NFT_CMP_EQ);
+    expression_decide(rule, NF_ACCEPT, NULL);
+    /* Kept connections outlive the daemon. Another container could only reset them. The empty chain
+     * keeps NAT working where Docker has no such chain. */
+    transaction_add_nat_chain(work, "nat_in", HOOK(NF_INET_PRE_ROUTING, NAT_PRIORITY));
+    rule = transaction_add_rule(work, "closed");
+    statement_match_translated(rule);
+    expression_match_tcp_flags(rule, TH_SYN, 0);
     expression_decide(rule, NF_ACCEPT, NULL);
     EACH_BIT (vip, rules->closed)
         write_udp_guard(work, &rules->mappings[vip]);

@@ -23,8 +23,9 @@
  * veth. Docker reuses R's address at once, and this holds even if the daemon is frozen.
  *
  * The guard, in family inet, outlives the process, as the address may. It rejects what check-N
- * would see but has not tagged, so it has no effect while the mapping exists. It expires soon after
- * the address would, which also disarms a copy in a saved ruleset.
+ * would see but has not tagged, except established TCP connections, so it has no effect while the
+ * mapping exists. It expires soon after the address would, which also disarms a copy in a saved
+ * ruleset.
  */
 #ifndef CONNECTIONS_PORT_RULES_H
 #define CONNECTIONS_PORT_RULES_H

@@ -52,6 +52,7 @@ static unsigned find_vip(const struct conf *conf, uint32_t vips, const struct co
 struct sweep {
     const struct ports *ports;
     uint32_t local; /* a bit for each VIP that is on this host */
+    uint32_t cut;   /* a bit for each VIP that keeps no translated connection */
 };
 
 /* A program on this host connects from the address itself. Once that has left, its packets cannot
@@ -82,6 +83,8 @@ static bool is_outdated(void *arg, const struct tracked *entry)
     if (!is_local && entry->protocol == IPPROTO_TCP &&
         conf_address_equal(&entry->client, &entry->address))
         abort_local_client(&ports->kernel->diag, entry);
+    if (entry->is_translated && (sweep->cut & BIT(vip)) != 0)
+        return true;
     if (verdict == MAPPING_KEEP_IF_HOST)
         return !routing_is_local(&ports->kernel->route, &entry->target);
     return verdict == MAPPING_FORGET;
@@ -89,9 +92,9 @@ static bool is_outdated(void *arg, const struct tracked *entry)
 
 /* Deletes outdated conntrack entries. The rules already reject their packets; now the next packet
  * of a UDP client finds the new container or holder. */
-static void sweep_conntrack(struct ports *ports)
+static void sweep_conntrack(struct ports *ports, uint32_t cut)
 {
-    struct sweep sweep = {ports, 0};
+    struct sweep sweep = {ports, 0, cut};
 
     if (ports->unswept == 0)
         return;
@@ -262,7 +265,7 @@ static int reopen(struct ports *ports, uint32_t vips)
         ports->rules.mappings[vip].replica_count = 0;
     (void)port_rules_write_mapping(&ports->rules);
     ports->unswept |= vips;
-    sweep_conntrack(ports);
+    sweep_conntrack(ports, vips);
     ports->rules.closed &= ~vips;
     result = write_rules(ports);
     if (result < 0)
@@ -367,7 +370,7 @@ int ports_open(struct ports *ports)
     /* The keeper has already removed the addresses of the earlier run. */
     if (port_rules_find_guard(&ports->kernel->netfilter, ports->rules.guard_name)) {
         ports->unswept = conf_pool_vips(ports->conf);
-        sweep_conntrack(ports);
+        sweep_conntrack(ports, 0);
         (void)write_guard(ports);
     }
     update_monitors(ports, ports->conf);
@@ -403,7 +406,7 @@ void ports_step(struct ports *ports, const struct loop *loop)
     if (was_swept)
         ports->sweep_ns = clock_now_ns() + SWEEP_DELAY_NS;
     else if (clock_now_ns() >= ports->sweep_ns)
-        sweep_conntrack(ports);
+        sweep_conntrack(ports, 0);
 }
 
 void ports_reconfigure(struct ports *ports, const struct conf *next)
@@ -424,19 +427,22 @@ void ports_reconfigure(struct ports *ports, const struct conf *next)
 
 void ports_close(struct ports *ports)
 {
-    uint32_t gone = 0;
+    const uint32_t closed = ports->rules.closed;
 
-    EACH_BIT (vip, ports->rules.closed) {
+    if (closed == 0)
+        return;
+    /* The mapping goes first, so that no new conntrack entry follows the sweep. */
+    ports->rules.closed = 0;
+    (void)port_rules_write_mapping(&ports->rules);
+    EACH_BIT (vip, closed) {
         struct parking parking;
 
         ports->rules.mappings[vip].replica_count = 0;
-        if (!routing_is_local(&ports->kernel->route, pool_address(ports->conf, vip)) &&
-            parking_find(ports->kernel, (struct vip_ref){ports->conf, vip}, &parking) == 0)
-            gone |= BIT(vip);
+        if (routing_is_local(&ports->kernel->route, pool_address(ports->conf, vip)) ||
+            parking_find(ports->kernel, (struct vip_ref){ports->conf, vip}, &parking) > 0)
+            ports->rules.closed |= BIT(vip);
     }
-    ports->unswept = ports->rules.closed;
-    if (gone == 0 && ports->rules.closed != 0)
-        (void)write_rules(ports);
-    (void)reopen(ports, gone);
-    sweep_conntrack(ports);
+    ports->unswept = closed;
+    sweep_conntrack(ports, 0);
+    (void)write_guard(ports);
 }

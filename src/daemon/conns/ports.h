@@ -45,7 +45,8 @@ void ports_step(struct ports *ports, const struct loop *loop);
  * configuration. */
 void ports_reconfigure(struct ports *ports, const struct conf *next);
 
-/* Ends all mappings. The guard stays for addresses that this host still receives packets for. */
+/* Ends all mappings, but not their established TCP connections. The guard stays for addresses that
+ * this host still receives packets for. */
 void ports_close(struct ports *ports);
 
 #endif

@@ -14,7 +14,6 @@
 #include <netinet/tcp.h>
 #include <string.h>
 
-#define TCP_FLAGS_AT    13
 #define TCP_SEQ_AT      4
 #define TCP_HEADERS_MAX 100 /* size of an IPv6 TCP packet without data */
 
@@ -77,18 +76,6 @@ static const struct rules_family rules_families[RULES_FAMILIES] = {
 
 /* --- statements --- */
 
-/* The register becomes (register & mask) ^ flip. */
-static void change_bits(struct nftnl_rule *rule, const void *mask, const void *flip, uint32_t bytes)
-{
-    struct nftnl_expr *one = expression_add(rule, "bitwise");
-
-    nftnl_expr_set_u32(one, NFTNL_EXPR_BITWISE_SREG, NFT_REG_1);
-    nftnl_expr_set_u32(one, NFTNL_EXPR_BITWISE_DREG, NFT_REG_1);
-    nftnl_expr_set_u32(one, NFTNL_EXPR_BITWISE_LEN, bytes);
-    nftnl_expr_set(one, NFTNL_EXPR_BITWISE_MASK, mask, bytes);
-    nftnl_expr_set(one, NFTNL_EXPR_BITWISE_XOR, flip, bytes);
-}
-
 static void match_not_local(struct nftnl_rule *rule)
 {
     expression_match_local(rule, NFT_CMP_NEQ, 0);
@@ -104,17 +91,6 @@ static void match_vip(struct nftnl_rule *rule, const struct rules_family *family
     (void)expression_look_up(rule, family->set_vip);
     expression_load_meta(rule, NFT_META_PKTTYPE);
     expression_compare(rule, NFT_CMP_EQ, &host, sizeof(host));
-}
-
-/* Matches TCP segments with (flags & mask) == set. */
-static void match_flags(struct nftnl_rule *rule, uint8_t mask, uint8_t set)
-{
-    const uint8_t zero = 0;
-
-    expression_match_protocol(rule, IPPROTO_TCP);
-    expression_load(rule, FIELD_TRANSPORT(TCP_FLAGS_AT, 1), NFT_REG_1);
-    change_bits(rule, &mask, &zero, sizeof(mask));
-    expression_compare(rule, NFT_CMP_EQ, &set, sizeof(set));
 }
 
 static void match_short(struct nftnl_rule *rule, uint32_t bytes_max)
@@ -280,7 +256,7 @@ static void write_tcp(const struct rules *rules, const struct rules_family *fami
 {
     struct nftnl_rule *rule = next(rules, family->chain_tcp);
 
-    match_flags(rule, TH_SYN, TH_SYN);
+    expression_match_tcp_flags(rule, TH_SYN, TH_SYN);
     expression_decide(rule, NFT_GOTO, family->chain_open);
     if (rules->is_parked) {
         rule = next(rules, family->chain_tcp);
@@ -314,14 +290,14 @@ static void write_open(const struct rules *rules, const struct rules_family *fam
     /* A neighbour with a stale ARP or ND entry for the VIP still sends new connections here. */
     if (rules->is_parked) {
         rule = next(rules, family->chain_open);
-        match_flags(rule, TH_SYN | TH_ACK, TH_SYN);
+        expression_match_tcp_flags(rule, TH_SYN | TH_ACK, TH_SYN);
         match_not_local(rule);
         load_tuple(rule, family);
         (void)expression_insert(rule, NFT_DYNSET_OP_ADD, family->sets[RULES_RELAYED]);
         relay(rule, rules, family);
     }
     rule = next(rules, family->chain_open);
-    match_flags(rule, TH_SYN | TH_ACK, TH_SYN);
+    expression_match_tcp_flags(rule, TH_SYN | TH_ACK, TH_SYN);
     match_not_local(rule);
     expression_decide(rule, NF_DROP, NULL);
     if (rules->owner_count == 0)
@@ -343,7 +319,7 @@ static void write_watch(const struct rules *rules, const struct rules_family *fa
     const uint32_t words = (uint32_t)flow_bytes(family->af) / 4;
     struct nftnl_rule *rule = next(rules, family->chain_watch);
 
-    match_flags(rule, TH_PUSH | TH_FIN, 0);
+    expression_match_tcp_flags(rule, TH_PUSH | TH_FIN, 0);
     match_short(rule, TCP_HEADERS_MAX);
     expression_decide(rule, NFT_GOTO, RULES_CHAIN_FORWARD);
 

@@ -3,6 +3,8 @@
 
 #include <linux/rtnetlink.h>
 
+#define TCP_FLAGS_AT 13
+
 struct nftnl_expr *expression_add(struct nftnl_rule *rule, const char *name)
 {
     struct nftnl_expr *expression = nftnl_expr_alloc(name);
@@ -50,15 +52,21 @@ struct nftnl_expr *expression_store(struct nftnl_rule *rule, struct field field)
     return one;
 }
 
-void expression_mask(struct nftnl_rule *rule, uint32_t of, uint32_t mask)
+static void mask_bytes(struct nftnl_rule *rule, uint32_t of, const void *mask, uint32_t bytes)
 {
+    const uint32_t zero = 0;
     struct nftnl_expr *one = expression_add(rule, "bitwise");
 
     nftnl_expr_set_u32(one, NFTNL_EXPR_BITWISE_SREG, of);
     nftnl_expr_set_u32(one, NFTNL_EXPR_BITWISE_DREG, of);
-    nftnl_expr_set_u32(one, NFTNL_EXPR_BITWISE_LEN, sizeof(mask));
-    nftnl_expr_set_u32(one, NFTNL_EXPR_BITWISE_MASK, mask);
-    nftnl_expr_set_u32(one, NFTNL_EXPR_BITWISE_XOR, 0);
+    nftnl_expr_set_u32(one, NFTNL_EXPR_BITWISE_LEN, bytes);
+    nftnl_expr_set(one, NFTNL_EXPR_BITWISE_MASK, mask, bytes);
+    nftnl_expr_set(one, NFTNL_EXPR_BITWISE_XOR, &zero, bytes);
+}
+
+void expression_mask(struct nftnl_rule *rule, uint32_t of, uint32_t mask)
+{
+    mask_bytes(rule, of, &mask, sizeof(mask));
 }
 
 void expression_to_network_order(struct nftnl_rule *rule, uint32_t bytes)
@@ -130,6 +138,14 @@ void expression_match_protocol(struct nftnl_rule *rule, uint8_t protocol)
 {
     expression_load_meta(rule, NFT_META_L4PROTO);
     expression_compare(rule, NFT_CMP_EQ, &protocol, sizeof(protocol));
+}
+
+void expression_match_tcp_flags(struct nftnl_rule *rule, uint8_t mask, uint8_t set)
+{
+    expression_match_protocol(rule, IPPROTO_TCP);
+    expression_load(rule, FIELD_TRANSPORT(TCP_FLAGS_AT, 1), NFT_REG_1);
+    mask_bytes(rule, NFT_REG_1, &mask, sizeof(mask));
+    expression_compare(rule, NFT_CMP_EQ, &set, sizeof(set));
 }
 
 void expression_match_local(struct nftnl_rule *rule, uint32_t operation, uint32_t flags)

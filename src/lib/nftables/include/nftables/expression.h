@@ -54,6 +54,8 @@ void expression_match(struct nftnl_rule *rule, struct field field, uint32_t oper
                       const void *value);
 void expression_match_ethertype(struct nftnl_rule *rule, uint16_t ethertype);
 void expression_match_protocol(struct nftnl_rule *rule, uint8_t protocol);
+/* Matches TCP segments with (flags & mask) == set. */
+void expression_match_tcp_flags(struct nftnl_rule *rule, uint8_t mask, uint8_t set);
 /* Tests with NFT_CMP_EQ or NFT_CMP_NEQ whether the destination is an address of this host. With
  * NFTA_FIB_F_IIF in `flags`, only the addresses of the incoming interface count. */
 void expression_match_local(struct nftnl_rule *rule, uint32_t operation, uint32_t flags);

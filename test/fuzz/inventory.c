@@ -5,7 +5,6 @@
  */
 #include "engine/inventories.h"
 #include "input.h"
-#include "ipc/connections.h"
 #include "text/utf8.h"
 
 #include <string.h>
@@ -33,10 +32,11 @@ static void check(const struct inventory *inventory)
     }
 }
 
-static void on_send(void *arg, uint8_t peer, const uint8_t *message, size_t length)
+static void on_send(void *arg, const struct ipc_keep_parcel *parcel)
 {
+    struct message message;
     (void)arg;
-    MUST(peer == PEER && length <= IPC_PARCEL_MAX && message[0] != 0);
+    MUST(parcel->node == PEER && message_decode(parcel, &message));
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
@@ -56,7 +56,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
     for (struct mono now = {1}; input.left > 0; now.ns += UINT32_MAX) {
         (void)inventories_follow(&all, PEER, input_u8(&input) % 3U, now);
         const struct input message = input_take(&input, input_u8(&input));
-        (void)inventories_receive(&all, PEER, message.bytes, message.left);
+        struct ipc_keep_parcel parcel = {.node = PEER, .length = (uint16_t)message.left};
+        if (message.left > 0)
+            memcpy(parcel.bytes, message.bytes, message.left);
+        (void)inventories_receive(&all, &parcel);
         check(inventories_of(&all, PEER));
     }
     inventories_free(&all);

@@ -3,8 +3,8 @@
  * What the connections process of another node may send. Each input is read as a message and as a
  * list: what is accepted is within its bounds, and encodes to the same bytes again.
  */
-#include "conns/message.h"
 #include "input.h"
+#include "ipc/parcel_message.h"
 #include "list.h"
 
 #include <string.h>
@@ -18,7 +18,7 @@ static void check_message(const uint8_t *bytes, size_t length)
     memcpy(parcel.bytes, bytes, length);
     if (!message_decode(&parcel, &message))
         return;
-    MUST(message.type >= MESSAGE_OFFER && message.type <= MESSAGE_DONE);
+    MUST(message.type >= MESSAGE_OFFER && message.type <= MESSAGE_INVENTORY);
     MUST(message.type != MESSAGE_OFFER || message.length >= MESSAGE_OFFER_BYTES);
     if (message.type == MESSAGE_CHUNK)
         MUST((uint64_t)message.number + message.length <= message.total &&

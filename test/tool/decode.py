@@ -229,7 +229,8 @@ class Decode(unittest.TestCase):
         if "parcel" in message:
             inner = parcel.decode(bytes.fromhex(message["parcel"]))
             self.assertIn("ignored" if inner is None else
-                          f"{parcel.TYPES[inner.type]:9} vip ingress, serial {inner.serial}, "
+                          f"{parcel.TYPES[inner.type]:9} vip {'ingress' if inner.vip else 'none'}, "
+                          f"serial {inner.serial}, "
                           f"number {inner.number}, total {inner.total}, "
                           f"body of {len(inner.body)} bytes", text)
         if "next_ms" in message:

@@ -10,7 +10,7 @@
 
 #include <arpa/inet.h>
 
-#include "conns/message.h"
+#include "ipc/parcel_message.h"
 #include "list.h"
 
 #define FIRST_FLOW  21

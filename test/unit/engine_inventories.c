@@ -23,15 +23,17 @@ struct pair {
     unsigned lose_every; /* 0: nothing is lost */
 };
 
-static void carry(void *arg, uint8_t peer, const uint8_t *message, size_t length)
+static void carry(void *arg, const struct ipc_keep_parcel *parcel)
 {
     struct pair *pair = arg;
+    struct ipc_keep_parcel received = *parcel;
+    received.node = parcel->node == READER ? AUTHOR : READER;
     pair->sent++;
     if (pair->lose_every != 0 && pair->sent % pair->lose_every == 0) {
         return;
     }
-    for (unsigned copies = peer == READER ? 2 : 1; copies > 0; copies--) {
-        assert_true(inventories_receive(&pair->nodes[peer], !peer, message, length));
+    for (unsigned copies = parcel->node == READER ? 2 : 1; copies > 0; copies--) {
+        assert_true(inventories_receive(&pair->nodes[parcel->node], &received));
     }
 }
 

@@ -3,9 +3,8 @@
 
 #include "common/name.h"
 #include "common/span.h"
-#include "conns/message.h"
+#include "ipc/parcel_message.h"
 #include "shared/facts.h"
-#include "wire/parcel.h"
 
 #include <inttypes.h>
 #include <stdarg.h>
@@ -96,19 +95,13 @@ void decode_text_parcel(const struct decode_text *text, const struct inspect_par
     static const char *const types[] = {
         [MESSAGE_OFFER] = "offer", [MESSAGE_READY] = "ready",           [MESSAGE_CHUNK] = "chunk",
         [MESSAGE_ACK] = "ack",     [MESSAGE_FORWARDING] = "forwarding", [MESSAGE_DONE] = "done",
+        [MESSAGE_FETCH] = "fetch", [MESSAGE_INVENTORY] = "inventory",
     };
-    const uint8_t type = parcel->contents.length > 0 ? parcel->contents.bytes[0] : 0;
     struct ipc_keep_parcel copy;
     struct message message;
 
     decode_text_line(text, "parcel", "for incarnation %016" PRIx64 ", %zu bytes",
                      parcel->receiver_incarnation, parcel->contents.length);
-    if (parcel->contents.length >= MESSAGE_HEADER &&
-        (type == WIRE_PARCEL_FETCH || type == WIRE_PARCEL_INVENTORY)) {
-        decode_text_line(text, type == WIRE_PARCEL_FETCH ? "fetch" : "inventory",
-                         "body of %zu bytes", parcel->contents.length - MESSAGE_HEADER);
-        return;
-    }
     if (!read_message(parcel->contents, &copy, &message)) {
         decode_text_line(text, "ignored", "unknown message type (SPEC C2)");
         return;
@@ -116,8 +109,8 @@ void decode_text_parcel(const struct decode_text *text, const struct inspect_par
     decode_text_line(text, types[message.type],
                      "vip %s, serial %" PRIu32 ", number %" PRIu32 ", total %" PRIu32
                      ", body of %zu bytes",
-                     vip_name(text, message.vip).text, message.serial, message.number,
-                     message.total, message.length);
+                     message.vip != ID_NONE ? vip_name(text, message.vip).text : "none",
+                     message.serial, message.number, message.total, message.length);
 }
 
 void decode_text_line(const struct decode_text *text, const char *label, const char *format, ...)

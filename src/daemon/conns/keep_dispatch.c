@@ -99,7 +99,8 @@ void keep_parcel(struct process *process, const struct ipc_keep_parcel *parcel)
     struct keep *keep = NULL;
     struct message message;
 
-    if (!is_peer(process, parcel->node) || !message_decode(parcel, &message))
+    if (!is_peer(process, parcel->node) || !message_decode(parcel, &message) ||
+        message.type > MESSAGE_DONE)
         return;
     for (unsigned vip = 0; vip < process->conf.vip_count && keep == NULL; vip++)
         if (is_vip(&process->conf, vip, message.vip))

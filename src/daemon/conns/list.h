@@ -12,11 +12,12 @@
 
 #include "flows.h"
 
-#include "conns/message.h"
+#include "ipc/parcel_message.h"
 
 #include <stdint.h>
 
 #define LIST_BYTES_MAX (3 + 18 * CONF_NODES_MAX + 38 * FLOWS_MAX)
+_Static_assert(LIST_BYTES_MAX == MESSAGE_LIST_MAX, "the longest list can be sent");
 
 enum list_kind {
     LIST_HANDOVER, /* the sender has released the VIP to the receiver */

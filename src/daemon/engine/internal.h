@@ -246,7 +246,7 @@ void orphan_step(struct engine *engine, struct mono now);
 int parcels_open(struct engine *engine, int fd);
 
 /* Sends a parcel, unless the peer's incarnation is unknown. Implements inventories.send. */
-void parcels_send(void *arg, uint8_t peer, const uint8_t *message, size_t length);
+void parcels_send(void *arg, const struct ipc_keep_parcel *parcel);
 
 /* Passes a parcel to the inventories or to the conns process. Returns false if the datagram is not
  * a parcel. */

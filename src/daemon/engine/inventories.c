@@ -1,59 +1,20 @@
 // SPDX-License-Identifier: MIT
 #include "engine/inventories.h"
 
-#include <arpa/inet.h>
 #include <stdlib.h>
 #include <string.h>
-
-#include "ipc/connections.h"
-#include "wire/parcel.h"
 
 /* A request is repeated at first quickly, and then ever more slowly: in a partial partition a peer
  * is heard through relays, but parcels do not reach it. */
 #define WAIT_FIRST_NS (50 * NS_PER_MS)
 #define WAIT_MAX_NS   (5 * NS_PER_S)
 
-/* The layout is that of all messages in parcels [SPEC C2]. The VIP at offset 1 is 0. */
-#define OFFSET_VERSION 5
-#define OFFSET_NUMBER  9
-#define OFFSET_TOTAL   13
-#define HEADER_BYTES   17U
-#define BODY_MAX       (IPC_PARCEL_MAX - HEADER_BYTES)
-
-struct message {
-    uint8_t type;
-    uint32_t version;
-    uint32_t offset;
-    uint32_t total;
-    const uint8_t *body;
-    uint32_t length; /* of the body */
-};
-
-static void put32(uint8_t *at, uint32_t number)
-{
-    number = htonl(number);
-    memcpy(at, &number, sizeof number);
-}
-
-static uint32_t get32(const uint8_t *at)
-{
-    uint32_t number;
-
-    memcpy(&number, at, sizeof number);
-    return ntohl(number);
-}
-
 static void send_message(const struct inventories *all, uint8_t peer, const struct message *message)
 {
-    uint8_t bytes[IPC_PARCEL_MAX] = {message->type};
+    struct ipc_keep_parcel parcel = {.node = peer};
 
-    put32(bytes + OFFSET_VERSION, message->version);
-    put32(bytes + OFFSET_NUMBER, message->offset);
-    put32(bytes + OFFSET_TOTAL, message->total);
-    if (message->length > 0) {
-        memcpy(bytes + HEADER_BYTES, message->body, message->length);
-    }
-    all->send(all->arg, peer, bytes, HEADER_BYTES + message->length);
+    message_encode(message, &parcel);
+    all->send(all->arg, &parcel);
 }
 
 static void end_transfer(struct inventories_peer *from)
@@ -99,9 +60,9 @@ struct mono inventories_follow(struct inventories *all, uint8_t peer, uint32_t v
         return MONO_NEVER;
     }
     if (mono_reached(now, from->next)) {
-        send_message(all, peer,
-                     &(struct message){
-                         .type = WIRE_PARCEL_FETCH, .version = version, .offset = from->length});
+        send_message(
+            all, peer,
+            &(struct message){.type = MESSAGE_FETCH, .serial = version, .number = from->length});
         from->wait_ns = from->wait_ns == 0 ? WAIT_FIRST_NS : 2 * from->wait_ns;
         from->wait_ns = from->wait_ns < WAIT_MAX_NS ? from->wait_ns : WAIT_MAX_NS;
         from->next = mono_add(now, from->wait_ns);
@@ -114,24 +75,22 @@ static void take_fetch(const struct inventories *all, uint8_t peer, const struct
 {
     const struct inventory_bytes *own = &all->encoded;
 
-    if (fetch->version != own->version || fetch->offset >= own->length) {
+    if (fetch->serial != own->version || fetch->number >= own->length) {
         return;
     }
-    const uint32_t rest = own->length - fetch->offset;
+    const uint32_t rest = own->length - fetch->number;
     send_message(all, peer,
-                 &(struct message){.type = WIRE_PARCEL_INVENTORY,
-                                   .version = own->version,
-                                   .offset = fetch->offset,
+                 &(struct message){.type = MESSAGE_INVENTORY,
+                                   .serial = own->version,
+                                   .number = fetch->number,
                                    .total = own->length,
-                                   .body = own->bytes + fetch->offset,
-                                   .length = rest < BODY_MAX ? rest : BODY_MAX});
+                                   .body = own->bytes + fetch->number,
+                                   .length = rest < MESSAGE_BODY_MAX ? rest : MESSAGE_BODY_MAX});
 }
 
 static bool is_next(const struct inventories_peer *from, const struct message *chunk)
 {
-    return from->is_fetching && chunk->version == from->version && chunk->offset == from->length &&
-           chunk->length > 0 && chunk->total <= INVENTORY_BYTES_MAX &&
-           chunk->offset + chunk->length <= chunk->total &&
+    return from->is_fetching && chunk->serial == from->version && chunk->number == from->length &&
            (from->bytes == NULL || chunk->total == from->total);
 }
 
@@ -150,7 +109,7 @@ static void take_chunk(struct inventories *all, uint8_t peer, const struct messa
         return;
     }
     memcpy(from->bytes + from->length, chunk->body, chunk->length);
-    from->length += chunk->length;
+    from->length += (uint32_t)chunk->length;
     from->wait_ns = 0;
     from->next = (struct mono){0};
     if (from->length == from->total) {
@@ -160,23 +119,17 @@ static void take_chunk(struct inventories *all, uint8_t peer, const struct messa
     }
 }
 
-bool inventories_receive(struct inventories *all, uint8_t peer, const uint8_t *message,
-                         size_t length)
+bool inventories_receive(struct inventories *all, const struct ipc_keep_parcel *parcel)
 {
-    if (length < HEADER_BYTES || length > IPC_PARCEL_MAX ||
-        (message[0] != WIRE_PARCEL_FETCH && message[0] != WIRE_PARCEL_INVENTORY)) {
+    struct message message;
+
+    if (!message_decode(parcel, &message) || message.type < MESSAGE_FETCH) {
         return false;
     }
-    const struct message decoded = {.type = message[0],
-                                    .version = get32(message + OFFSET_VERSION),
-                                    .offset = get32(message + OFFSET_NUMBER),
-                                    .total = get32(message + OFFSET_TOTAL),
-                                    .body = message + HEADER_BYTES,
-                                    .length = (uint32_t)length - HEADER_BYTES};
-    if (decoded.type == WIRE_PARCEL_FETCH) {
-        take_fetch(all, peer, &decoded);
+    if (message.type == MESSAGE_FETCH) {
+        take_fetch(all, parcel->node, &message);
     } else {
-        take_chunk(all, peer, &decoded);
+        take_chunk(all, parcel->node, &message);
     }
     return true;
 }

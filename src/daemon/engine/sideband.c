@@ -20,20 +20,15 @@ static void on_report(void *arg, struct event *event)
     }
 }
 
-void parcels_send(void *arg, uint8_t peer, const uint8_t *message, size_t length)
+void parcels_send(void *arg, const struct ipc_keep_parcel *parcel)
 {
     struct engine *engine = arg;
-    const struct wire_parcel contents = {peer, {message, length}};
+    const struct wire_parcel contents = {parcel->node, {parcel->bytes, parcel->length}};
     struct datagram datagram;
 
     if (engine->running && wire_seal_parcel(&engine->wire, engine->core, &contents, &datagram)) {
-        (void)udp_send(&engine->udp, peer, &datagram);
+        (void)udp_send(&engine->udp, parcel->node, &datagram);
     }
-}
-
-static void on_parcel(void *arg, const struct ipc_keep_parcel *parcel)
-{
-    parcels_send(arg, parcel->node, parcel->bytes, parcel->length);
 }
 
 static void on_invalid(void *arg)
@@ -47,7 +42,7 @@ static void on_invalid(void *arg)
 
 int parcels_open(struct engine *engine, int fd)
 {
-    const struct connections_link_handlers handlers = {on_report, on_parcel, on_invalid, engine};
+    const struct connections_link_handlers handlers = {on_report, parcels_send, on_invalid, engine};
 
     return connections_link_open(&engine->connections, &engine->loop, fd, &handlers);
 }
@@ -63,15 +58,15 @@ bool parcels_receive(struct engine *engine, const uint8_t *bytes, size_t length)
     }
     if (engine->running &&
         wire_open_parcel(&engine->wire, engine->core, datagram, &opened) == DROP_NONE &&
-        opened.contents.length <= sizeof parcel.bytes &&
-        !inventories_receive(&engine->pools.inventories, opened.peer, opened.contents.bytes,
-                             opened.contents.length)) {
+        opened.contents.length <= sizeof parcel.bytes) {
         parcel.type = IPC_KEEP_PARCEL;
         parcel.node = opened.peer;
         parcel.unused = 0;
         parcel.length = (uint16_t)opened.contents.length;
         memcpy(parcel.bytes, opened.contents.bytes, opened.contents.length);
-        connections_link_parcel(&engine->connections, &parcel);
+        if (!inventories_receive(&engine->pools.inventories, &parcel)) {
+            connections_link_parcel(&engine->connections, &parcel);
+        }
     }
     return true;
 }

@@ -24,7 +24,7 @@ struct inventories_peer {
 
 /* Zero-initialize, and set the first three fields. */
 struct inventories {
-    void (*send)(void *arg, uint8_t peer, const uint8_t *message, size_t length);
+    void (*send)(void *arg, const struct ipc_keep_parcel *parcel);
     void *arg;
     uint8_t self;     /* this node's slot */
     uint64_t changes; /* incremented whenever an inventory changes */
@@ -43,9 +43,8 @@ void inventories_publish(struct inventories *all);
 struct mono inventories_follow(struct inventories *all, uint8_t peer, uint32_t version,
                                struct mono now);
 
-/* Handles the contents of a parcel. Returns false if they are not about an inventory. */
-bool inventories_receive(struct inventories *all, uint8_t peer, const uint8_t *message,
-                         size_t length);
+/* Returns false if the parcel is not a valid message about an inventory. */
+bool inventories_receive(struct inventories *all, const struct ipc_keep_parcel *parcel);
 
 /* Returns the inventory of a node, which is empty if none is known. */
 const struct inventory *inventories_of(const struct inventories *all, uint8_t node);

@@ -8,10 +8,11 @@
 
 #include <stddef.h>
 
+#include "ipc/parcel_message.h"
 #include "ipc/pool.h"
 
 #define INVENTORY_TENANTS_MAX (CONF_VIPS_MAX * IPC_TENANTS_MAX)
-#define INVENTORY_BYTES_MAX   65536U
+#define INVENTORY_BYTES_MAX   MESSAGE_INVENTORY_MAX
 
 struct inventory_tenant {
     uint32_t vip;             /* id of the VIP's name */

@@ -11,12 +11,6 @@
 /* The maximum size of the contents, which follow the receiver's 8-byte incarnation. */
 #define WIRE_PARCEL_MAX (DATAGRAM_MAX - DATAGRAM_HEADER - 8)
 
-/* The first byte of the contents that engines exchange. Other types are for the conns process. */
-enum wire_parcel_type {
-    WIRE_PARCEL_FETCH = 7,
-    WIRE_PARCEL_INVENTORY,
-};
-
 struct wire_parcel {
     uint8_t peer;                 /* the receiver when sealing, the sender when opening */
     struct keyring_span contents; /* at most WIRE_PARCEL_MAX bytes */

@@ -1,17 +1,18 @@
 // SPDX-License-Identifier: MIT
 /*
- * message: the messages between the conns processes of two nodes, one per parcel
- * [SPEC C2]. Numbers are big endian.
+ * parcel_message: the messages that two nodes exchange in parcels, one in each [SPEC C2]. Those
+ * about inventories are for the engine, and the others for the conns process. Numbers are big
+ * endian.
  *
  *    0  type     1
  *    1  vip      4   the id of the VIP's name
- *    5  serial   4   of the offer or the list
+ *    5  serial   4   of the offer or the list; the version of an inventory
  *    9  number   4   see enum message_type
  *   13  total    4   MESSAGE_CHUNK: bytes of the whole list; MESSAGE_OFFER: the sender's MTU, or 0
  *   17  body         the rest
  */
-#ifndef CONNECTIONS_MESSAGE_H
-#define CONNECTIONS_MESSAGE_H
+#ifndef IPC_PARCEL_MESSAGE_H
+#define IPC_PARCEL_MESSAGE_H
 
 #include "ipc/connections.h"
 
@@ -21,6 +22,10 @@
 /* The body of an offer: the sender's MAC address, and its IPv4 address on the link or zero. */
 #define MESSAGE_OFFER_BYTES 10
 
+/* The longest list of connections [SPEC C3], and the longest inventory [SPEC R137]. */
+#define MESSAGE_LIST_MAX      (3 + 18 * 64 + 38 * 262144)
+#define MESSAGE_INVENTORY_MAX 65536U
+
 enum message_type {
     MESSAGE_OFFER = 1,  /* the holder is about to release the VIP to the receiver */
     MESSAGE_READY,      /* reply to an offer; `number` is 0 if the sender will forward, else 1 */
@@ -28,6 +33,8 @@ enum message_type {
     MESSAGE_ACK,        /* reply to a chunk: `number` bytes of the list have arrived */
     MESSAGE_FORWARDING, /* the holder still forwards to the receiver */
     MESSAGE_DONE,       /* the sender's last connection has ended */
+    MESSAGE_FETCH,      /* requests the inventory from offset `number` on */
+    MESSAGE_INVENTORY,  /* reply to a fetch; like a chunk */
 };
 
 struct message {

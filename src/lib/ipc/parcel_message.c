@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: MIT
+#include "ipc/parcel_message.h"
+
+#include <arpa/inet.h>
+#include <string.h>
+
+static void put32(uint8_t *at, uint32_t number)
+{
+    number = htonl(number);
+    memcpy(at, &number, sizeof(number));
+}
+
+static uint32_t get32(const uint8_t *at)
+{
+    uint32_t number;
+
+    memcpy(&number, at, sizeof(number));
+    return ntohl(number);
+}
+
+void message_encode(const struct message *message, struct ipc_keep_parcel *ret)
+{
+    ret->type = IPC_KEEP_PARCEL;
+    ret->unused = 0;
+    ret->length = (uint16_t)(MESSAGE_HEADER + message->length);
+    ret->bytes[0] = message->type;
+    put32(ret->bytes + 1, message->vip);
+    put32(ret->bytes + 5, message->serial);
+    put32(ret->bytes + 9, message->number);
+    put32(ret->bytes + 13, message->total);
+    if (message->length > 0)
+        memcpy(ret->bytes + MESSAGE_HEADER, message->body, message->length);
+}
+
+bool message_decode(const struct ipc_keep_parcel *parcel, struct message *ret)
+{
+    if (parcel->length < MESSAGE_HEADER || parcel->length > IPC_PARCEL_MAX)
+        return false;
+    *ret = (struct message){.type = parcel->bytes[0],
+                            .vip = get32(parcel->bytes + 1),
+                            .serial = get32(parcel->bytes + 5),
+                            .number = get32(parcel->bytes + 9),
+                            .total = get32(parcel->bytes + 13),
+                            .body = parcel->bytes + MESSAGE_HEADER,
+                            .length = (size_t)parcel->length - MESSAGE_HEADER};
+    if (ret->type == MESSAGE_OFFER)
+        return ret->length >= MESSAGE_OFFER_BYTES;
+    if (ret->type == MESSAGE_CHUNK || ret->type == MESSAGE_INVENTORY)
+        return ret->total <=
+                   (ret->type == MESSAGE_CHUNK ? MESSAGE_LIST_MAX : MESSAGE_INVENTORY_MAX) &&
+               ret->number < ret->total && ret->length > 0 &&
+               ret->length <= ret->total - ret->number;
+    return ret->type >= MESSAGE_OFFER && ret->type <= MESSAGE_FETCH;
+}

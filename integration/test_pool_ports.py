@@ -193,8 +193,8 @@ def test_replicas_share_connections_and_their_changes_disturb_no_other(make_pool
     assert opened["web2"].name() == "web2"
 
 
-@pytest.mark.safety
-@pytest.mark.parametrize("vip", [A, pytest.param(A6, marks=long)])
+@long
+@FAMILIES
 def test_the_host_never_answers_while_the_address_comes_and_goes(make_pool, vip):
     cluster = make_pool()
     n1 = cluster["n1"]

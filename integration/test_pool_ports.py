@@ -212,6 +212,26 @@ def test_the_host_never_answers_while_the_address_comes_and_goes(make_pool, vip)
     assert "vipgossip" not in ruleset(n1)
 
 
+@long
+@pytest.mark.parametrize("process", ["conns", "keeper", "engine", "checker", "parent"])
+def test_the_host_never_answers_after_one_process_is_killed(make_pool, process):
+    cluster = make_pool()
+    n1 = cluster["n1"]
+    run(n1, "web", 2, A)
+    wait_answer(cluster, A, "web")
+    pids = n1.pids()
+    with Hammer(cluster.outside, A) as hammer:
+        cluster.wait_until(hammer.services, "the client is served")
+        os.kill(n1.pid_of(process) or pids[0], signal.SIGKILL)
+        if process == "checker":
+            run(n1, "dns", 3, B)
+            wait_answer(cluster, B, "dns")
+        else:
+            assert network.wait_gone(pids)
+            cluster.wait_holder(None, A)
+    assert hammer.services() == {"web"}
+
+
 @pytest.mark.safety
 @pytest.mark.parametrize("vip", [A, pytest.param(A6, marks=long)])
 def test_a_frozen_or_killed_daemon_sends_nobody_to_another_service(make_pool, vip):

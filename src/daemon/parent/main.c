@@ -113,7 +113,7 @@ static int clean_up(void)
     const int guards = keeper_remove_guards();
 
     if (result < 0)
-        log_error("cannot remove the devices and routing rules of kept connections: %s",
+        log_error("cannot remove the leftovers of kept connections and mapped ports: %s",
                   strerror(-result));
     if (guards < 0)
         log_error("cannot remove the nftables tables of virtual MAC addresses: %s",

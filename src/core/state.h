@@ -332,6 +332,7 @@ struct tenancy {
     struct tenants here;
     uint32_t incumbent; /* id of the service that has the address, or ID_NONE */
     bool is_used;       /* some live node reports a service */
+    bool is_held;       /* a node holds the address for the incumbent */
 };
 
 /* A check of this node. */

@@ -116,6 +116,7 @@ static void step_vip(struct core *core, uint8_t vip)
     const bool holds = arbiter->state == VIP_HOLDING || arbiter->adding;
 
     if (holds && has_tenant(&tenancy->here, tenancy->incumbent)) {
+        tenancy->is_held = arbiter->state == VIP_HOLDING;
         return; /* a second holder is resolved as any split brain is */
     }
     tenancy_compose(core, vip, own);
@@ -123,6 +124,7 @@ static void step_vip(struct core *core, uint8_t vip)
     const bool has_address =
         first != NULL && (is_incumbent(first) || (holds && first->service == own->service));
     tenancy->incumbent = has_address ? first->service : ID_NONE;
+    tenancy->is_held = has_address && first->state == VIP_HOLDING;
     tenancy->is_used = first != NULL || tenancy->here.is_ready;
 }
 

@@ -88,7 +88,8 @@ void core_view_vip(const struct core *core, uint8_t vip, struct mono now, struct
 struct tenancy_view core_view_tenancy(const struct core *core, uint8_t vip)
 {
     ASSERT(vip < core->config.vip_count);
-    return (struct tenancy_view){core->tenancies[vip].is_used, core->tenancies[vip].incumbent};
+    const struct tenancy *tenancy = &core->tenancies[vip];
+    return (struct tenancy_view){tenancy->is_used, tenancy->is_held, tenancy->incumbent};
 }
 
 uint32_t core_view_owner(const struct core *core, uint8_t vip)

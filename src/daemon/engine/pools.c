@@ -178,7 +178,7 @@ static void review(struct engine *engine, uint8_t vip, struct tenancy_view view)
         address->is_ready = service.is_ready;
         address->since = clock_now();
     }
-    const bool is_served = service.id == view.incumbent && service.is_ready;
+    const bool is_served = view.is_held && service.id == view.incumbent && service.is_ready;
     if ((!view.is_used || is_served) && !is_announced(&address->announced, tenant)) {
         report_tenant(engine, vip, &address->announced, tenant);
         address->announced = *tenant;
@@ -186,6 +186,11 @@ static void review(struct engine *engine, uint8_t vip, struct tenancy_view view)
             memcpy(address->served, tenant->service, sizeof address->served);
         }
     }
+}
+
+static bool is_same(struct tenancy_view a, struct tenancy_view b)
+{
+    return a.incumbent == b.incumbent && a.is_used == b.is_used && a.is_held == b.is_held;
 }
 
 struct mono pools_step(struct engine *engine)
@@ -213,8 +218,7 @@ struct mono pools_step(struct engine *engine)
         const struct tenancy_view view = core_view_tenancy(engine->core, vip);
 
         if (engine->conf.vips[vip].pool != 0 &&
-            (pools->changes_seen != pools->inventories.changes ||
-             address->view.incumbent != view.incumbent || address->view.is_used != view.is_used)) {
+            (pools->changes_seen != pools->inventories.changes || !is_same(address->view, view))) {
             address->view = view;
             review(engine, vip, view);
         }

@@ -63,6 +63,7 @@ struct standby_view {
 /* The service that a pool address belongs to. */
 struct tenancy_view {
     bool is_used;       /* some live node reports a service */
+    bool is_held;       /* a node holds the address for the incumbent */
     uint32_t incumbent; /* id of the service that has the address, or ID_NONE */
 };
 

@@ -28,6 +28,9 @@ import sys
 import tempfile
 
 from mutations import MUTANTS, QUORUM, UNITS, VOTERS
+from mutations_pools import POOLS
+
+UNITS.update(POOLS)
 
 HOURS = "0.05"
 TEST_OF = {name: test for test, mutants in UNITS.items() for name in mutants}

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: MIT
 vg_test(ipc SOURCES ipc.c LINK vg_ipc)
+vg_test(ipc_pool SOURCES ipc_pool.c LINK vg_ipc)
 vg_test(ipc_channel SOURCES ipc_channel.c LINK vg_ipc_uv)
 vg_test(ipc_connections SOURCES ipc_connections.c LINK vg_ipc)
 vg_test(log SOURCES log.c LINK vg_log)

@@ -12,7 +12,7 @@ def test_take_moves_the_vip_until_a_later_take_or_a_release(three):
     three.settle("n3")
     status = three["n1"].tool("status")
     assert status.returncode == 0 and three["n1"].vip()["taken_by"] == "n3"
-    assert "take --release --vip web" in status.stdout
+    assert "n3 has taken web." in status.stdout and "take --release" in status.stdout
     assert "an operator took the VIP to n3" in three["n1"].tool("events").stdout
 
     done = three["n2"].tool("take", "--vip", "web", "--wait", "5s", "--json")

@@ -1,30 +1,37 @@
 // SPDX-License-Identifier: MIT
 /*
- * steer: takes and spreading. Takes are drawn among the faults. In a cluster that has converged,
+ * steer: takes and spreading. Takes are drawn between the faults. In a cluster that has converged,
  * a scene then checks what one take, or the loss and return of one node, may move.
  */
 #include "swarm_private.h"
 
 #define BIT(index) (UINT64_C(1) << (index))
 
+/* Switches to the random stream of this file, or back. */
+static void swap_streams(struct swarm *swarm)
+{
+    uint64_t random = swarm->random;
+    swarm->random = swarm->steering_random;
+    swarm->steering_random = random;
+}
+
 void swarm_draw_steering(struct swarm *swarm, struct cluster_config *config)
 {
-    /* Use a separate random stream, so that other runs keep their draws. */
-    uint64_t random = swarm->random;
-    swarm->random = config->seed ^ UINT64_C(0x7374656572696E67);
-    swarm->weight[FAULT_TAKE] = chance(swarm, 30) ? 1 + (unsigned)draw(swarm, 8) : 0;
+    swarm->steering_random = config->seed ^ UINT64_C(0x7374656572696E67);
+    swap_streams(swarm);
+    swarm->take_percent = chance(swarm, 30) ? 5 + (unsigned)draw(swarm, 40) : 0;
     config->spread = chance(swarm, 25);
     if (config->spread) {
         config->vip_count = (uint8_t)(2 + draw(swarm, 6));
     }
-    if (chance(swarm, config->spread ? 70 : swarm->weight[FAULT_TAKE] != 0 ? 20 : 0)) {
+    if (chance(swarm, config->spread ? 70 : swarm->take_percent != 0 ? 20 : 0)) {
         uint8_t priority = chance(swarm, 30) ? UINT8_MAX : 100;
         for (uint8_t node = 0; node < config->node_count; node++) {
             config->priority[node] = priority;
         }
         swarm->spreads &= chance(swarm, 20);
     }
-    swarm->random = random;
+    swap_streams(swarm);
 }
 
 static uint64_t all_vips(const struct swarm *swarm)
@@ -63,17 +70,24 @@ static bool takes_orders(const struct swarm *swarm, uint8_t node)
            cluster_knows_takes(swarm->cluster, node);
 }
 
-void swarm_order_take(struct swarm *swarm, uint8_t node, uint8_t other)
+void swarm_pause(struct swarm *swarm, uint64_t span_ns)
 {
-    uint64_t vips = some_vips(swarm);
-    bool releases = chance(swarm, 35);
-    const uint8_t nodes[] = {node, other};
-    for (unsigned i = chance(swarm, 20) ? 2 : 1; i > 0; i--) { /* perhaps two at once */
-        uint8_t taker = nodes[i - 1];
-        if (takes_orders(swarm, taker)) {
-            order(swarm, taker, releases ? vips : possible(swarm, taker, vips), releases);
+    swap_streams(swarm);
+    if (chance(swarm, swarm->take_percent)) {
+        uint64_t before_ns = draw(swarm, span_ns + 1);
+        uint64_t vips = some_vips(swarm);
+        bool releases = chance(swarm, 35);
+        cluster_run(swarm->cluster, before_ns);
+        span_ns -= before_ns;
+        for (unsigned i = chance(swarm, 20) ? 2 : 1; i > 0; i--) { /* perhaps two at once */
+            uint8_t node = (uint8_t)draw(swarm, cluster_node_count(swarm->cluster));
+            if (takes_orders(swarm, node)) {
+                order(swarm, node, releases ? vips : possible(swarm, node, vips), releases);
+            }
         }
     }
+    swap_streams(swarm);
+    cluster_run(swarm->cluster, span_ns);
 }
 
 static bool is_intact(const struct swarm *swarm)
@@ -146,10 +160,12 @@ void swarm_steer(struct swarm *swarm)
         return;
     }
     uint8_t count = cluster_node_count(swarm->cluster);
+    swap_streams(swarm);
     if (is_intact(swarm) && swarm->judge.spread) {
         lose_and_regain(swarm, (uint8_t)draw(swarm, count));
     }
-    if (is_intact(swarm) && swarm->weight[FAULT_TAKE] != 0) {
+    if (is_intact(swarm) && swarm->take_percent != 0) {
         take_in_calm(swarm, (uint8_t)draw(swarm, count));
     }
+    swap_streams(swarm);
 }

@@ -389,9 +389,6 @@ static void one_fault(struct swarm *swarm)
     case FAULT_CLONE:
         swarm_clone(swarm, a);
         break;
-    case FAULT_TAKE:
-        swarm_order_take(swarm, a, b);
-        break;
     case FAULT_HOLD:
         hold_back(swarm, a, b);
         break;
@@ -490,7 +487,7 @@ static void draw_weights(struct swarm *swarm)
     for (unsigned fault = 0; fault < FAULT_COUNT; fault++) {
         /* swarm_run() draws the weights of the excluded faults. */
         if (fault != FAULT_KEEP && fault != FAULT_FILE && fault != FAULT_PART &&
-            fault != FAULT_CLONE && fault != FAULT_TAKE) {
+            fault != FAULT_CLONE) {
             swarm->weight[fault] = chance(swarm, 45) ? 1 + (unsigned)draw(swarm, 8) : 0;
         }
     }
@@ -607,7 +604,7 @@ static void begin(struct swarm *swarm, const struct cluster_config *config)
 static void faults(struct swarm *swarm)
 {
     for (uint64_t i = 5 + draw(swarm, 60); i > 0 && swarm->judge.broken == RULE_NONE; i--) {
-        cluster_run(swarm->cluster, draw(swarm, 2 * swarm->pause_ns));
+        swarm_pause(swarm, draw(swarm, 2 * swarm->pause_ns));
         one_fault(swarm);
     }
 }

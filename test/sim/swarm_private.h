@@ -40,7 +40,6 @@ enum fault {
     FAULT_FILE,  /* nodes or VIPs are added or removed: files.c */
     FAULT_PART,  /* a single component fails: parts.c */
     FAULT_CLONE, /* a second machine runs under the name of a node: clones.c */
-    FAULT_TAKE,  /* an operator takes or releases VIPs: steer.c */
     FAULT_QUIET, /* the cluster is left alone for a while */
     FAULT_COUNT,
 };
@@ -61,6 +60,8 @@ struct swarm {
     struct cluster *cluster;
     struct judge judge;
     uint64_t random;
+    uint64_t steering_random; /* a separate stream, so that the faults stay the same */
+    unsigned take_percent;    /* of the pauses between faults */
     unsigned weight[FAULT_COUNT];
     unsigned weights;
     uint64_t pause_ns; /* mean time between two faults */
@@ -135,7 +136,8 @@ void swarm_sole_holder(struct swarm *swarm, uint8_t vip);
 
 /* Draws whether the run has takes and spreading, and adapts the cluster to that. */
 void swarm_draw_steering(struct swarm *swarm, struct cluster_config *config);
-void swarm_order_take(struct swarm *swarm, uint8_t node, uint8_t other);
+/* Lets the time between two faults pass, in which an operator may take or release VIPs. */
+void swarm_pause(struct swarm *swarm, uint64_t span_ns);
 /* Runs the scenes of takes and spreading. The cluster must have converged. */
 void swarm_steer(struct swarm *swarm);
 

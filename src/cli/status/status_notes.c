@@ -105,15 +105,24 @@ static void print_drained(const struct snapshot_node *node, FILE *out)
     }
 }
 
-/* Notes a take, which the operator may have forgotten. */
-static void print_taken(const struct snapshot_vip *vip, FILE *out)
+/* Notes a node's takes, which the operator may have forgotten. */
+static void print_taken(const struct snapshot *facts, const struct snapshot_node *node, FILE *out)
 {
-    if (vip->taken_by == NULL)
+    bool has_any = false;
+
+    EACH_VIP (vip, facts) {
+        if (!snapshot_is(vip->taken_by, node->name))
+            continue;
+        if (!has_any)
+            (void)fprintf(out, "Note: %s has taken ", node->name);
+        (void)fprintf(out, "%s%s%s", has_any ? ", " : "", vip->name,
+                      snapshot_is(vip->holder, node->name) ? "" : " (not held there now)");
+        has_any = true;
+    }
+    if (!has_any)
         return;
-    (void)fprintf(out, "Note: VIP %s is taken by %s%s.\n", vip->name, vip->taken_by,
-                  snapshot_is(vip->holder, vip->taken_by) ? "" : ", and moves there when it can");
-    status_print_remedy(out, "to undo it, run 'vipgossip take --release --vip %s' on %s", vip->name,
-                        vip->taken_by);
+    (void)fputs(".\n", out);
+    status_print_remedy(out, "to undo it, run 'vipgossip take --release' on %s", node->name);
 }
 
 static void print_unspread(const struct snapshot_list *nodes, FILE *out)
@@ -122,7 +131,8 @@ static void print_unspread(const struct snapshot_list *nodes, FILE *out)
         return;
     (void)fprintf(out, "Note: spread has no effect while the configuration of %s%s differs.\n",
                   nodes->items[0], nodes->count > 1 ? " and others" : "");
-    status_print_remedy(out, "set 'spread = true' on every node; upgrade 1.0.0 first");
+    status_print_remedy(out,
+                        "give every node the same configuration; 1.0.0 needs an upgrade first");
 }
 
 /* Notes a node that was shut down cleanly. That is not a problem, but an unintended shutdown looks
@@ -339,7 +349,6 @@ static void print_notes(const struct snapshot *facts, FILE *out)
     print_stalls(facts, out);
     print_unspread(&facts->spread_waits_for, out);
     EACH_VIP (vip, facts) {
-        print_taken(vip, out);
         print_reach(vip, out);
         print_brief_silence(facts, vip, out);
         print_past_conflict(facts, vip, out);
@@ -360,6 +369,7 @@ static void print_notes(const struct snapshot *facts, FILE *out)
     EACH_NODE (node, facts) {
         print_availability(node, out);
         print_drained(node, out);
+        print_taken(facts, node, out);
         print_left(facts, node, out);
         print_broken_paths(facts, node, out);
         print_loss(facts, node, out);

@@ -208,6 +208,8 @@ void candidate_seek(struct core *core, uint8_t vip)
         withdraw(core, vip, REASON_LEASE_REFUSED);
         return;
     }
+    /* This node's own vote may have turned out to be free a little later than planned. */
+    lease->request_next = mono_max(lease->request_next, able_at(core, vip));
     if (!mono_reached(core->now, lease->request_next)) {
         return;
     }
@@ -340,7 +342,10 @@ void candidate_published(struct core *core, bool beat)
             continue;
         }
         lease_request(lease, core->record.vips[vip].lease_ms * NS_PER_MS, core->claim_now);
-        voter_grant_own(core, vip);
+        /* A claimant that waits for the holder leaves it the vote, which the holder may need. */
+        if (core->arbiters[vip].state == VIP_HOLDING || election_holder(core, vip) == NODE_NONE) {
+            voter_grant_own(core, vip);
+        }
         if (beat) {
             struct mono next = mono_add(core->now, spacing_ns(core));
             lease->request_next = mono_max(next, able_at(core, vip));

@@ -346,16 +346,24 @@ static bool is_awaited(const struct core *core, uint8_t node)
     return false;
 }
 
-/* Is nothing under way that news of the node could affect? Its record is still evaluated in full
- * once per idle heartbeat interval. */
+#define WEIGH_SPANS 8U /* idle heartbeat intervals */
+
+/* Returns how long a renewed record may go without being evaluated in full. A report of a foreign
+ * host is judged anew as time passes. */
+static uint64_t unweighed_ns(const struct core *core, const struct member *member)
+{
+    uint64_t slow_ns = timing_slow(core->config.interval_ns, core->size);
+    return member->record.link.seen != MAC_NONE ? slow_ns : WEIGH_SPANS * slow_ns;
+}
+
+/* Is nothing under way that news of the node could affect? */
 static bool is_calm(const struct core *core, uint8_t node)
 {
     const struct member *member = &core->members[node];
     return member->state == MEMBER_ALIVE && member->suspicion.kind == SUSPICION_NONE &&
            !members_is_missing(core, node, core->judged) && core->draft.unheard_count == 0 &&
            !core->mute && !core->voters.changing &&
-           mono_elapsed(core->now, member->weighed) <
-               timing_slow(core->config.interval_ns, core->size) &&
+           mono_elapsed(core->now, member->weighed) < unweighed_ns(core, member) &&
            !is_awaited(core, node) && !split_brain_exists(core);
 }
 

@@ -222,13 +222,56 @@ static void draw_new_relays(struct core *core)
     beat_compose(core);
 }
 
-static void beat(struct core *core)
+/* Returns the voters of a held VIP that may skip a request, because they granted the last one.
+ * None may unless each voter has granted one of the last two, and the lease outlasts both. */
+static uint64_t rested_voters(const struct core *core, uint8_t vip)
+{
+    const uint64_t interval_ns = core->config.interval_ns;
+    const uint64_t slack_ns = timing_vote_spacing(interval_ns);
+    uint64_t ret = 0;
+    if (core->arbiters[vip].state != VIP_HOLDING ||
+        lease_usable(core->draft.vips[vip].lease_ms * NS_PER_MS) < 2 * interval_ns + slack_ns) {
+        return 0;
+    }
+    for (uint64_t left = core->nodes; left != 0; left &= left - 1) {
+        uint8_t node = (uint8_t)__builtin_ctzll(left);
+        uint64_t age_ns = mono_elapsed(core->claim_now, core->leases[vip].granted[node]);
+        if (age_ns > 2 * interval_ns + slack_ns || 2 * core->members[node].srtt_ns > slack_ns) {
+            return 0;
+        }
+        ret |= age_ns <= interval_ns + slack_ns ? BIT(node) : 0;
+    }
+    return ret;
+}
+
+/* Returns the peers whose vote this heartbeat requests. While all voters reply promptly, a bare
+ * majority is asked, in turns; a retry goes to the others too [SPEC R146]. */
+static uint64_t voters_to_ask(const struct core *core, bool is_news)
+{
+    if (!candidate_is_claimed(core)) {
+        return 0;
+    }
+    uint64_t asked = core->nodes;
+    uint64_t rested = is_news || core->voters.changing ? 0 : asked & ~BIT(core->config.self);
+    for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
+        if (lease_is_needed(core, vip) && entry_has_vip(&core->draft.vips[vip])) {
+            rested &= rested_voters(core, vip);
+        }
+    }
+    for (uint8_t count = core->size; rested != 0 && count > LEASE_MAJORITY(core->size); count--) {
+        asked &= ~BIT(__builtin_ctzll(rested));
+        rested &= rested - 1;
+    }
+    return asked;
+}
+
+static void beat(struct core *core, bool is_news)
 {
     const struct record *draft = &core->draft;
     uint64_t next_ns = draft->next_ms * NS_PER_MS;
     uint64_t slow_ns = timing_slow(core->config.interval_ns, core->size);
     bool measure = mono_elapsed(core->now, core->measured_at) >= BEAT_SPANS_PER_MEASURE * slow_ns;
-    bool claims = candidate_is_claimed(core);
+    uint64_t voters = voters_to_ask(core, is_news);
     if (measure) {
         core->measured_at = core->now;
     }
@@ -237,7 +280,7 @@ static void beat(struct core *core)
             continue;
         }
         bool few = core->members[peer].samples < TIMING_SAMPLES_FEW;
-        if (claims || ((measure || few) && members_is_live(core, peer))) {
+        if ((voters & BIT(peer)) != 0 || ((measure || few) && members_is_live(core, peer))) {
             outbox_probe(core, peer, NODE_NONE);
         } else if (!pace_is_due(core, peer) && (core->actions->send & BIT(peer)) == 0) {
             continue;
@@ -322,7 +365,7 @@ void beat_finish(struct core *core, bool beats)
     if (due || urgent) {
         draw_new_relays(core);
         pace_choose(core, urgent);
-        beat(core);
+        beat(core, urgent);
     } else if (changed) {
         /* This change matters only for status output, so send it after a random delay. */
         uint64_t interval_ns = core->config.interval_ns;

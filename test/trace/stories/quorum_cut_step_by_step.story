@@ -21,15 +21,15 @@ gap
 [10000.854] A vip0 holder - -> A: the VIP had no holder
 [10000.964] C vip0 holder - -> A: heartbeat received
 [10001.130] B vip0 holder - -> A: heartbeat received
-[13100.003] B vip0 standby -> claiming (A): the holder stopped responding
-[13250.954] A vip0 holding -> releasing: the quorum was lost
-[13251.014] A vip0 releasing -> standby: the quorum was lost
-[13251.014] A vip0 standby -> claiming: the VIP had no holder
-[13331.320] B vip0 claiming -> holding (A): the holder stopped responding
-[13331.320] B vip0 holder A -> B: the holder stopped responding
-[13331.376] C vip0 holder A -> B: the holder stopped responding
-[13401.014] A vip0 claiming -> standby: no majority voted for this node
-[13501.014] A vip0 holder A -> -: no majority voted for this node
+[13071.160] B vip0 standby -> claiming (A): the holder stopped responding
+[13222.065] A vip0 holding -> releasing: the quorum was lost
+[13222.125] A vip0 releasing -> standby: the quorum was lost
+[13222.125] A vip0 standby -> claiming: the VIP had no holder
+[13301.955] B vip0 claiming -> holding (A): the holder stopped responding
+[13301.955] B vip0 holder A -> B: the holder stopped responding
+[13302.113] C vip0 holder A -> B: the holder stopped responding
+[13372.125] A vip0 claiming -> standby: no majority voted for this node
+[13472.125] A vip0 holder A -> -: no majority voted for this node
 = vip0: B
 = two holders for 0.000 ms
-= no holder for 80.306 ms at most
+= no holder for 79.830 ms at most

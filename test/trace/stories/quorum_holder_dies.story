@@ -20,10 +20,10 @@ gap
 [10000.964] C vip0 holder - -> A: heartbeat received
 [10001.130] B vip0 holder - -> A: heartbeat received
 # the holder dies
-[14171.015] B vip0 standby -> claiming (A): the holder stopped responding
-[14251.815] B vip0 claiming -> holding (A): the holder stopped responding
-[14251.815] B vip0 holder A -> B: the holder stopped responding
-[14267.361] C vip0 holder A -> B: the holder stopped responding
+[14170.990] B vip0 standby -> claiming (A): the holder stopped responding
+[14251.393] B vip0 claiming -> holding (A): the holder stopped responding
+[14251.393] B vip0 holder A -> B: the holder stopped responding
+[14267.289] C vip0 holder A -> B: the holder stopped responding
 = vip0: B
 = two holders for 0.000 ms
-= no holder for 221.815 ms at most
+= no holder for 221.393 ms at most

@@ -21,11 +21,11 @@ gap
 [10000.906] A vip0 holder - -> A: the VIP had no holder
 [10000.966] B vip0 holder - -> A: heartbeat received
 [10001.214] C vip0 holder - -> A: heartbeat received
-[12000.487] A vip0 standby -> claiming: the VIP had no holder
-[12100.744] B vip0 holder A -> -: the holder handed the VIP over
-[12152.596] A vip0 claiming -> holding: the VIP had no holder
-[12152.596] A vip0 holder - -> A: the VIP had no holder
-[12152.750] B vip0 holder - -> A: the VIP had no holder
+[12000.525] B vip0 standby -> claiming (A): the VIP had no holder
+[12000.540] B vip0 claiming -> standby: another node is elected
+[12000.666] A vip0 standby -> claiming: the VIP had no holder
+[12152.669] A vip0 claiming -> holding: the VIP had no holder
+[12152.669] A vip0 holder - -> A: the VIP had no holder
 = vip0: A
 = two holders for 0.000 ms
-= no holder for 152.596 ms at most
+= no holder for 152.669 ms at most

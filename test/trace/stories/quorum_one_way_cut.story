@@ -24,22 +24,22 @@ dual
 [10000.854] A vip0 holder - -> A: the VIP had no holder
 [10000.964] C vip0 holder - -> A: heartbeat received
 [10001.130] B vip0 holder - -> A: heartbeat received
-[12071.162] B vip0 standby -> claiming (A): the holder stopped responding
-[12091.196] A vip0 holding -> releasing: the quorum was lost
-[12091.256] A vip0 releasing -> standby: the quorum was lost
-[12164.084] B vip0 claiming -> holding (A): the holder stopped responding
-[12164.084] B vip0 holder A -> B: the holder stopped responding
-[12164.164] A vip0 holder A -> B: the quorum was lost
-[12167.583] C vip0 holder A -> B: the holder stopped responding
+[12071.007] B vip0 standby -> claiming (A): the holder stopped responding
+[12091.192] A vip0 holding -> releasing: the quorum was lost
+[12091.252] A vip0 releasing -> standby: the quorum was lost
+[12151.671] B vip0 claiming -> holding (A): the holder stopped responding
+[12151.671] B vip0 holder A -> B: the holder stopped responding
+[12151.816] A vip0 holder A -> B: the quorum was lost
+[12167.434] C vip0 holder A -> B: the holder stopped responding
 = vip0: B
 = two holders for 0.000 ms
-= no holder for 72.827 ms at most
-[15064.712] A vip0 standby -> claiming (B): this node outranks the holder
-[15064.944] B vip0 holding -> releasing (A): a higher-ranked node claims the VIP
-[15065.004] B vip0 releasing -> standby (A): a higher-ranked node claims the VIP
-[15065.341] A vip0 claiming -> holding (B): this node outranks the holder
-[15065.341] A vip0 holder B -> A: the holder handed the VIP over
-[15065.435] B vip0 holder B -> A: a higher-ranked node claims the VIP
-[15065.646] C vip0 holder B -> A: the holder handed the VIP over
+= no holder for 60.419 ms at most
+[15052.495] A vip0 standby -> claiming (B): this node outranks the holder
+[15052.572] B vip0 holding -> releasing (A): a higher-ranked node claims the VIP
+[15052.632] B vip0 releasing -> standby (A): a higher-ranked node claims the VIP
+[15052.809] A vip0 claiming -> holding (B): this node outranks the holder
+[15052.809] A vip0 holder B -> A: the holder handed the VIP over
+[15052.989] C vip0 holder B -> A: the holder handed the VIP over
+[15053.035] B vip0 holder B -> A: a higher-ranked node claims the VIP
 = vip0: A
 = two holders for 0.000 ms

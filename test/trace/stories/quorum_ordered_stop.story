@@ -21,12 +21,12 @@ gap
 [10001.214] C vip0 holder - -> A: heartbeat received
 [12000.000] A vip0 holding -> releasing (B): this node is shutting down
 [12000.060] A vip0 releasing -> standby (B): this node is shutting down
-[12000.310] B vip0 standby -> claiming (A): the holder handed the VIP over
-[12000.819] B vip0 claiming -> holding (A): the holder handed the VIP over
-[12000.819] B vip0 holder A -> B: the holder shut down cleanly
-[12000.971] A vip0 holder A -> B: this node is shutting down
-[12000.977] C vip0 holder A -> B: the holder shut down cleanly
+[12000.201] B vip0 standby -> claiming (A): the holder shut down cleanly
+[12000.867] B vip0 claiming -> holding (A): the holder shut down cleanly
+[12000.867] B vip0 holder A -> B: the holder shut down cleanly
+[12001.098] A vip0 holder A -> B: this node is shutting down
+[12001.197] C vip0 holder A -> B: the holder shut down cleanly
 [12015.060] A stopped
 = vip0: B
 = two holders for 0.000 ms
-= no holder for 0.759 ms at most
+= no holder for 0.807 ms at most

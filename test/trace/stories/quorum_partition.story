@@ -44,34 +44,34 @@ gap
 [10001.570] B vip0 holder - -> A: heartbeat received
 [10001.632] C vip0 holder - -> A: heartbeat received
 # A and B are cut off from C, D and E
-[12071.467] C vip0 standby -> claiming (A): the holder stopped responding
-[12091.675] A vip0 holding -> releasing: the quorum was lost
-[12091.735] A vip0 releasing -> standby: the quorum was lost
-[12091.735] A vip0 standby -> claiming: the VIP had no holder
-[12152.586] C vip0 claiming -> holding (A): the holder stopped responding
-[12152.586] C vip0 holder A -> C: the holder stopped responding
-[12152.852] D vip0 holder A -> C: the holder stopped responding
-[12167.793] E vip0 holder A -> C: the holder stopped responding
-[12241.735] A vip0 claiming -> standby: no majority voted for this node
-[12242.068] B vip0 standby -> claiming (A): the VIP had no holder
-[12392.068] B vip0 claiming -> standby: no majority voted for this node
-[12492.068] B vip0 holder A -> -: the holder handed the VIP over
-[12492.407] A vip0 holder A -> -: no majority voted for this node
+[12071.418] C vip0 standby -> claiming (A): the holder stopped responding
+[12091.669] A vip0 holding -> releasing: the quorum was lost
+[12091.729] A vip0 releasing -> standby: the quorum was lost
+[12091.729] A vip0 standby -> claiming: the VIP had no holder
+[12152.515] C vip0 claiming -> holding (A): the holder stopped responding
+[12152.515] C vip0 holder A -> C: the holder stopped responding
+[12152.576] D vip0 holder A -> C: the holder stopped responding
+[12167.858] E vip0 holder A -> C: the holder stopped responding
+[12241.729] A vip0 claiming -> standby: no majority voted for this node
+[12241.856] B vip0 standby -> claiming (A): the VIP had no holder
+[12391.856] B vip0 claiming -> standby: no majority voted for this node
+[12491.856] B vip0 holder A -> -: the holder handed the VIP over
+[12492.099] A vip0 holder A -> -: no majority voted for this node
 = vip0: C
 = two holders for 0.000 ms
-= no holder for 60.851 ms at most
+= no holder for 60.786 ms at most
 # the partition has healed
-[15042.340] A vip0 standby -> claiming: this node outranks the holder
-[15042.340] A vip0 holder - -> C: the VIP had no holder
-[15042.578] B vip0 holder - -> C: the VIP had no holder
-[15042.585] C vip0 holding -> releasing (A): a higher-ranked node claims the VIP
-[15042.645] C vip0 releasing -> standby (A): a higher-ranked node claims the VIP
-[15042.974] A vip0 claiming -> holding (C): this node outranks the holder
-[15042.974] A vip0 holder C -> A: the holder handed the VIP over
-[15043.131] C vip0 holder C -> A: a higher-ranked node claims the VIP
-[15043.155] B vip0 holder C -> A: the holder handed the VIP over
-[15043.213] D vip0 holder C -> A: the holder handed the VIP over
-[15043.308] E vip0 holder C -> A: the holder handed the VIP over
+[15042.448] A vip0 standby -> claiming: the VIP had no holder
+[15042.517] C vip0 holding -> releasing (A): a higher-ranked node claims the VIP
+[15042.561] A vip0 holder - -> C: the VIP had no holder
+[15042.577] C vip0 releasing -> standby (A): a higher-ranked node claims the VIP
+[15042.777] B vip0 holder - -> C: the VIP had no holder
+[15042.982] A vip0 claiming -> holding (C): the VIP had no holder
+[15042.982] A vip0 holder C -> A: the holder handed the VIP over
+[15043.033] E vip0 holder C -> A: the holder handed the VIP over
+[15043.063] D vip0 holder C -> A: the holder handed the VIP over
+[15043.289] B vip0 holder C -> A: the holder handed the VIP over
+[15043.292] C vip0 holder C -> A: a higher-ranked node claims the VIP
 = vip0: A
 = two holders for 0.000 ms
-= no holder for 60.851 ms at most
+= no holder for 60.786 ms at most

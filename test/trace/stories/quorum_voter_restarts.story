@@ -33,26 +33,26 @@ dual
 [10000.906] A vip0 holder - -> A: the VIP had no holder
 [10000.966] B vip0 holder - -> A: heartbeat received
 [10001.214] C vip0 holder - -> A: heartbeat received
-[12500.374] B vip0 holder - -> A: heartbeat received
+[12500.322] B vip0 holder - -> A: heartbeat received
 # the holder dies while B abstains no more
-[13071.113] B vip0 standby -> claiming (A): the holder stopped responding
-[13201.730] B vip0 claiming -> holding (A): the holder stopped responding
-[13201.730] B vip0 holder A -> B: the holder stopped responding
-[13201.807] C vip0 holder A -> B: the holder stopped responding
+[13071.022] B vip0 standby -> claiming (A): the holder stopped responding
+[13202.265] B vip0 claiming -> holding (A): the holder stopped responding
+[13202.265] B vip0 holder A -> B: the holder stopped responding
+[13202.587] C vip0 holder A -> B: the holder stopped responding
 = vip0: B
 = two holders for 0.000 ms
 # now the host of C is booted, and A with it
-[14500.315] C vip0 holder - -> B: heartbeat received
-[14500.646] A vip0 standby -> claiming: this node outranks the holder
-[14500.646] A vip0 holder - -> B: heartbeat received
-[14500.720] B vip0 holding -> releasing (A): a higher-ranked node claims the VIP
-[14500.780] B vip0 releasing -> standby (A): a higher-ranked node claims the VIP
-[15100.780] B vip0 standby -> claiming: the successor did not take the VIP
+[14500.344] A vip0 holder - -> B: heartbeat received
+[14500.545] C vip0 holder - -> B: heartbeat received
+[14500.558] A vip0 standby -> claiming (B): this node outranks the holder
+[14500.744] B vip0 holding -> releasing (A): a higher-ranked node claims the VIP
+[14500.804] B vip0 releasing -> standby (A): a higher-ranked node claims the VIP
+[15100.804] B vip0 standby -> claiming: the successor did not take the VIP
 = vip0:
-[24500.706] A vip0 claiming -> holding (B): this node outranks the holder
-[24500.706] A vip0 holder B -> A: the holder handed the VIP over
-[24500.999] C vip0 holder B -> A: the holder handed the VIP over
-[24501.016] B vip0 claiming -> standby: another node is elected
-[24501.016] B vip0 holder B -> A: another node is elected
+[24500.658] A vip0 claiming -> holding (B): this node outranks the holder
+[24500.658] A vip0 holder B -> A: the holder handed the VIP over
+[24500.719] B vip0 claiming -> standby: another node is elected
+[24500.719] B vip0 holder B -> A: another node is elected
+[24500.965] C vip0 holder B -> A: the holder handed the VIP over
 = vip0: A
 = two holders for 0.000 ms

@@ -75,8 +75,8 @@ uint64_t judge_contenders(const struct judge *judge, uint8_t vip);
 void judge_votes(struct judge *judge, uint8_t node, const struct change *change);
 /* Quorum mode: checks the leases that the node requests [SPEC R140]. */
 void judge_lease(struct judge *judge, uint8_t node);
-/* Quorum mode: returns how much longer than failure detection the votes may delay a takeover. */
-uint64_t judge_votes_ns(const struct judge *judge, uint8_t vip);
+/* Quorum mode: is the death of a holder with a shortened lease the only fault? */
+bool judge_short_lease_ends(const struct judge *judge, uint8_t vip);
 /* Quorum mode: may promises of both a node and its duplicate still be valid? */
 bool judge_votes_twice(const struct judge *judge);
 /* Quorum mode: checks that there are never two holders [SPEC S1]. */

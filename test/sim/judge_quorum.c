@@ -223,8 +223,7 @@ void judge_lease(struct judge *judge, uint8_t node)
     }
 }
 
-/* Is the death of a holder with a shortened lease the only fault? */
-static bool has_died_alone(const struct judge *judge, uint8_t vip)
+bool judge_short_lease_ends(const struct judge *judge, uint8_t vip)
 {
     const struct judge_vip *state = &judge->vips[vip];
     unsigned unsteady = 0;
@@ -235,14 +234,6 @@ static bool has_died_alone(const struct judge *judge, uint8_t vip)
     }
     return unsteady == 1 && state->shortened_ns != 0 && judge->fault_ns == state->vacant_since_ns &&
            state->vacant_since_ns - state->shortened_ns <= judge->interval_ns;
-}
-
-uint64_t judge_votes_ns(const struct judge *judge, uint8_t vip)
-{
-    /* Failure detection is allowed 2.2 T, so this is 2.5 T in all. Otherwise a claimant may have
-     * withdrawn for two leases [SPEC R98]. */
-    return has_died_alone(judge, vip) ? judge->interval_ns / 10 * 3
-                                      : 4 * judge->lease_ns + 2 * judge->interval_ns;
 }
 
 uint64_t judge_voting_ns(const struct judge *judge)

@@ -215,6 +215,10 @@ static bool probes_address(const struct judge *judge, uint8_t vip)
 static uint64_t excused_gap_ns(struct judge *judge, uint8_t vip, uint64_t patience_ns)
 {
     struct journal *journal = judge->journal;
+    if (judge_short_lease_ends(judge, vip)) {
+        /* With the 2.2 T of failure detection, this makes 2.5 T [SPEC R140]. */
+        return by_any_clock(judge, judge->interval_ns / 10 * 3);
+    }
     unsigned silent = 0;
     uint64_t memory_ns =
         by_any_clock(judge, judge_slow_ns(judge) + 2 * judge_detection_ns(judge) +
@@ -244,7 +248,7 @@ static uint64_t excused_gap_ns(struct judge *judge, uint8_t vip, uint64_t patien
     span_ns += excused_ns(journal, EXCUSE_OLD_NEWS, stalled, 2 * detection_ns);
     span_ns += excused_ns(journal, EXCUSE_PATIENCE, true, patience_ns);
     span_ns += excused_ns(journal, EXCUSE_SLOW_BEFORE, true, round_trips_ns(judge));
-    span_ns += excused_ns(journal, EXCUSE_VOTES, votes, judge_votes_ns(judge, vip));
+    span_ns += excused_ns(journal, EXCUSE_VOTES, votes, 4 * judge->lease_ns + 2 * interval_ns);
     span_ns += excused_ns(journal, EXCUSE_ABSTENTION, votes && starts, judge_voting_ns(judge));
     return by_any_clock(judge, span_ns);
 }

@@ -110,6 +110,34 @@ def test_a_rolling_update_keeps_the_address_from_an_older_service_on_the_same_no
 
 
 @pytest.mark.long
+def test_a_restarted_service_gets_its_address_back_on_the_node_of_the_stand_in(pooled):
+    cluster, one, two = pooled(2)
+    start(cluster)
+    first = create(two, "web")()
+    cluster.wait_holder("n2", ADDRESS)
+    create(one, "blog")()
+    wait_tenants(cluster, "web", {("n2", "web", True), ("n1", "blog", True)})
+    first.end()
+    cluster.wait_holder("n1", ADDRESS)
+    create(one, "web")()
+    wait_tenants(cluster, "web", {("n1", "web", True), ("n1", "blog", False)})
+    cluster.wait_holder("n1", ADDRESS)
+    assert bridges.name(cluster.net.hosts[network.CLIENT].ns, ADDRESS, "443") == "web"
+
+
+@pytest.mark.long
+def test_a_node_that_a_reload_takes_out_of_the_pool_has_no_tenants(pooled):
+    cluster, _, two = pooled(2)
+    start(cluster)
+    two.engine.tenant("web", ADDRESS)
+    wait_tenants(cluster, "web", {("n2", "web", True)})
+    for node in cluster.nodes.values():
+        node.file.write_text(node.file.read_text().replace('"lan" {', '"lan" { nodes = {"n1"}'))
+        assert node.tool("reload").returncode == 0
+    wait_tenants(cluster, None, set())
+
+
+@pytest.mark.long
 def test_a_late_or_restarted_node_learns_all_tenants_despite_loss(pooled):
     cluster, one, _ = pooled(2)
     services = [f"{number}-{'x' * 55}" for number in range(100, 132)]  # several chunks

@@ -333,6 +333,9 @@ struct tenancy {
     uint32_t incumbent; /* id of the service that has the address, or ID_NONE */
     bool is_used;       /* some live node reports a service */
     bool is_held;       /* a node holds the address for the incumbent */
+    bool has_returned;  /* `former` is a tenant again, and does not hold the address yet */
+    uint32_t former;    /* an incumbent that is gone and may return, or ID_NONE [SPEC R138] */
+    struct mono former_until;
 };
 
 /* A check of this node. */

@@ -16,6 +16,10 @@
 /* A container that may not listen yet takes a vacant address, but preempts only after this long. */
 #define STARTING_NS (850 * NS_PER_MS)
 
+/* An incumbent that restarts, or whose update stops it first, gets its address back for this long.
+ */
+#define RETURN_NS (600 * NS_PER_S)
+
 static bool is_pooled(const struct core *core, uint8_t vip)
 {
     return core->config.vips[vip].is_pooled;
@@ -105,6 +109,37 @@ void tenancy_compose(const struct core *core, uint8_t vip, struct record_vip *en
     } else if (tenancy->here.is_ready) {
         entry->service = tenancy->here.services[0];
         entry->waiting_since = tenancy->here.created_s > 0 ? tenancy->here.created_s : 1;
+        entry->waiting_since = tenancy->has_returned ? UINT32_MAX : entry->waiting_since;
+    }
+}
+
+/* Is the service a tenant of this node, or named by a live peer? */
+static bool is_present(const struct core *core, uint8_t vip, uint32_t service)
+{
+    for (uint8_t node = 0; node < core->config.node_count; node++) {
+        const struct record_vip *entry = members_entry(core, node, vip);
+        if (node != core->config.self && entry != NULL && entry->service == service &&
+            members_is_live(core, node)) {
+            return true;
+        }
+    }
+    return has_tenant(&core->tenancies[vip].here, service);
+}
+
+/* Makes way for an incumbent that has returned: this node's other services rank last until it holds
+ * the address. That also works if its own node has restarted, and remembers nothing [SPEC R138]. */
+static void make_way(struct core *core, uint8_t vip)
+{
+    struct tenancy *tenancy = &core->tenancies[vip];
+    tenancy->incumbent = tenancy->former;
+    tenancy->is_used = true;
+    tenancy_compose(core, vip, &core->draft.vips[vip]);
+    const struct record_vip *first = first_entry(core, vip, 0);
+    tenancy->is_held = first != NULL && first->service == tenancy->former && is_incumbent(first) &&
+                       first->state == VIP_HOLDING;
+    if (tenancy->is_held) {
+        tenancy->former = ID_NONE;
+        tenancy->has_returned = false;
     }
 }
 
@@ -115,6 +150,14 @@ static void step_vip(struct core *core, uint8_t vip)
     struct record_vip *own = &core->draft.vips[vip];
     const bool holds = arbiter->state == VIP_HOLDING || arbiter->adding;
 
+    if (mono_reached(core->now, tenancy->former_until)) {
+        tenancy->former = ID_NONE;
+    }
+    tenancy->has_returned = tenancy->former != ID_NONE && is_present(core, vip, tenancy->former);
+    if (tenancy->has_returned) {
+        make_way(core, vip);
+        return;
+    }
     if (holds && has_tenant(&tenancy->here, tenancy->incumbent)) {
         tenancy->is_held = arbiter->state == VIP_HOLDING;
         return; /* a second holder is resolved as any split brain is */
@@ -123,6 +166,11 @@ static void step_vip(struct core *core, uint8_t vip)
     const struct record_vip *first = first_entry(core, vip, 0);
     const bool has_address =
         first != NULL && (is_incumbent(first) || (holds && first->service == own->service));
+    if (tenancy->former == ID_NONE && tenancy->incumbent != ID_NONE &&
+        (first == NULL || !is_incumbent(first)) && !is_present(core, vip, tenancy->incumbent)) {
+        tenancy->former = tenancy->incumbent;
+        tenancy->former_until = mono_add(core->now, RETURN_NS);
+    }
     tenancy->incumbent = has_address ? first->service : ID_NONE;
     tenancy->is_held = has_address && first->state == VIP_HOLDING;
     tenancy->is_used = first != NULL || tenancy->here.is_ready;

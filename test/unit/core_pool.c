@@ -17,6 +17,7 @@
 #define START_NS  (500 * NS_PER_MS) /* from a container's start to its address */
 #define MOVE_NS   (5 * NS_PER_MS)
 #define SETTLE_NS (8 * NS_PER_S)
+#define RETURN_NS (600 * NS_PER_S)
 #define SEEDS     20U
 #define NOBODY    UINT64_C(0)
 #define ON(node)  (UINT64_C(1) << (node))
@@ -220,6 +221,7 @@ static void test_the_incumbent_keeps_the_address_until_its_last_container_stops(
         expect(world, 5 * T_NS, ON(3));
         stop(world, 3);
         expect(world, MOVE_NS, ON(0));
+        expect(world, RETURN_NS + SETTLE_NS, ON(0));
         run(world, 3, NEW);
         expect(world, SETTLE_NS, ON(0));
     }
@@ -254,7 +256,36 @@ static void test_another_service_takes_over_from_a_dead_node_as_a_standby_would(
     expect(world, 2 * T_NS, ON(3));
     cluster_start(world->cluster, 0);
     run(world, 0, OLD);
-    expect(world, SETTLE_NS, ON(3));
+    expect(world, SETTLE_NS, ON(0));
+}
+
+static void test_an_incumbent_that_returns_gets_its_address_back(void **state)
+{
+    (void)state;
+    for (enum vip_mode mode = 0; mode < VIP_MODE_COUNT; mode++) {
+        struct world *world = start((struct cluster_config){.mode = mode});
+        struct tenants both = tenant(OLD, true);
+        run(world, 3, NEW);
+        expect(world, START_NS, ON(3));
+        run(world, 0, OLD);
+        run(world, 1, OLD);
+        for (uint8_t node = 3; node >= 2; node--) {
+            stop(world, 3);
+            expect(world, SETTLE_NS, ON(0));
+            run(world, node, NEW);
+            expect(world, START_NS, ON(node));
+            expect(world, SETTLE_NS, ON(node));
+        }
+        stop(world, 2);
+        expect(world, SETTLE_NS, ON(0));
+        both.services[both.count++] = NEW; /* it returns to the node of the stand-in */
+        report(world, 0, both);
+        expect(world, START_NS, NOBODY);
+        assert_int_equal(core_view_tenancy(cluster_core(world->cluster, 0), 0).incumbent, NEW);
+        run(world, 0, NEW);
+        expect(world, SETTLE_NS, ON(0));
+        assert_int_equal(core_view_owner(cluster_core(world->cluster, 1), 0), NEW);
+    }
 }
 
 static void test_without_an_incumbent_the_oldest_service_and_then_the_lowest_id_wins(void **state)
@@ -270,7 +301,7 @@ static void test_without_an_incumbent_the_oldest_service_and_then_the_lowest_id_
     expect(world, MOVE_NS, ON(1));
     stop(world, 0);
     stop(world, 1);
-    expect(world, SETTLE_NS, NOBODY);
+    expect(world, RETURN_NS + SETTLE_NS, NOBODY);
     as_old.created_s = tenant(OLD, true).created_s;
     run(world, 0, OLD);
     report(world, 3, as_old);
@@ -401,6 +432,7 @@ int main(void)
         cmocka_unit_test(test_the_incumbent_keeps_the_address_until_its_last_container_stops),
         cmocka_unit_test(test_a_service_is_the_incumbent_as_soon_as_its_address_is_being_added),
         cmocka_unit_test(test_another_service_takes_over_from_a_dead_node_as_a_standby_would),
+        cmocka_unit_test(test_an_incumbent_that_returns_gets_its_address_back),
         cmocka_unit_test(test_without_an_incumbent_the_oldest_service_and_then_the_lowest_id_wins),
         cmocka_unit_test(test_a_holder_whose_service_changes_yields_to_the_incumbents_standby),
         cmocka_unit_test(test_32_services_fit_into_a_record_or_degrade_to_a_plain_election),

@@ -13,12 +13,19 @@
 
 _Static_assert(IPC_TENANTS_MAX == TENANTS_MAX, "all reported tenants fit");
 
+static bool is_candidate_for(const struct engine *engine, uint8_t vip)
+{
+    const struct conf_vip *section = &engine->conf.vips[vip];
+
+    return section->pool != 0 && (section->candidates >> engine->core_config.self & 1) != 0;
+}
+
 void pools_on_tenants(void *arg, const struct ipc_tenants *tenants)
 {
     struct engine *engine = arg;
     const int vip = conf_vip_index(&engine->conf, tenants->vip);
 
-    if (vip >= 0 && engine->conf.vips[vip].pool != 0) {
+    if (vip >= 0 && is_candidate_for(engine, (uint8_t)vip)) {
         engine->pools.addresses[vip].reported = *tenants;
         engine->pools.addresses[vip].requested = ID_NONE;
         engine->pools.is_changed = true;
@@ -44,9 +51,7 @@ void pools_on_mistakes(void *arg, const struct ipc_mistakes *mistakes)
 static bool is_candidate(const struct engine *engine)
 {
     for (uint8_t vip = 0; vip < engine->conf.vip_count; vip++) {
-        const struct conf_vip *section = &engine->conf.vips[vip];
-
-        if (section->pool != 0 && (section->candidates >> engine->core_config.self & 1) != 0) {
+        if (is_candidate_for(engine, vip)) {
             return true;
         }
     }
@@ -74,6 +79,8 @@ void pools_reconfigure(struct engine *engine, uint64_t vips)
     for (uint8_t vip = 0; vip < CONF_VIPS_MAX; vip++) {
         if ((vips >> vip & 1) != 0) {
             pools->addresses[vip] = (struct pool_address){.since = engine->now};
+        } else if (!is_candidate_for(engine, vip)) {
+            pools->addresses[vip].reported.count = 0; /* the checker no longer reports on it */
         }
     }
     if (!is_candidate(engine)) {

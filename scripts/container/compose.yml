@@ -28,8 +28,8 @@ services:
       VIPGOSSIP_VIRTUAL_IPS: 192.168.4.3
       # The VIP follows a node that runs this Compose service or container.
       VIPGOSSIP_FOLLOW: traefik
-      # Addresses that containers request with the label vipgossip.address. With a pool, the two
-      # variables above are optional (docs/howto/address-per-service.md).
+      # Addresses that containers request with the label vipgossip.address. For a pool alone,
+      # remove both variables above (docs/howto/address-per-service.md).
       # VIPGOSSIP_POOL: 192.168.4.101-192.168.4.115
       VIPGOSSIP_KEY_FILE: /run/secrets/vipgossip.key
     secrets: [vipgossip.key]

@@ -24,8 +24,8 @@ services:
       VIPGOSSIP_VIRTUAL_IPS: 192.168.4.3
       # The VIP follows a node that runs a task of this service (see `docker service ls`).
       VIPGOSSIP_FOLLOW: proxy_traefik
-      # Addresses that services request with the label vipgossip.address. With a pool, the two
-      # variables above are optional (docs/howto/address-per-service.md).
+      # Addresses that services request with the label vipgossip.address. For a pool alone,
+      # remove both variables above (docs/howto/address-per-service.md).
       # VIPGOSSIP_POOL: 192.168.4.101-192.168.4.115
       # Open connections finish on their node when the VIP moves. That is safe for a proxy, whose
       # tasks all use the same backends. Remove the line for a message broker or a database.

@@ -79,9 +79,8 @@ static void close_pair(struct pair *pair)
     (void)uv_run(&pair->loop, UV_RUN_NOWAIT);
     assert_int_equal(uv_loop_close(&pair->loop), 0);
     (void)close(pair->engine);
-    if (pair->keeper >= 0) {
-        (void)close(pair->keeper);
-    }
+    (void)close(pair->link.due_fd);
+    (void)close(pair->keeper);
 }
 
 /* The next message that the keeper reads; it is one that the keeper accepts. */
@@ -157,11 +156,9 @@ static void test_each_request_is_one_message(void **state)
 }
 
 /* Deadlines in whole hours from `start`, so that the time which a test takes is rounded away. */
-#define HOUR_NS (3600 * NS_PER_S)
-
 static struct mono hours(struct mono start, unsigned count)
 {
-    return mono_add(start, count * HOUR_NS);
+    return mono_add(start, 3600 * NS_PER_S * count);
 }
 
 static unsigned timer_hours(const struct pair *pair)
@@ -205,13 +202,6 @@ static struct mono open_holding(struct pair *pair)
     return start;
 }
 
-static void close_holding(struct pair *pair)
-{
-    assert_nothing_to_read(pair);
-    (void)close(pair->link.due_fd);
-    close_pair(pair);
-}
-
 static void test_the_timer_has_the_earliest_deadline_and_later_ones_are_sent(void **state)
 {
     struct pair pair;
@@ -224,21 +214,19 @@ static void test_the_timer_has_the_earliest_deadline_and_later_ones_are_sent(voi
     renew(&pair, 0, hours(start, 4));
     assert_nothing_to_read(&pair);
     assert_int_equal(timer_hours(&pair), 4);
-
     /* A shorter lease lowers the timer, and must not take time from the others. */
     keeper_link_add(&pair.link, 2, hours(start, 2));
     assert_int_equal(timer_hours(&pair), 2);
     expect_deadline(&pair, 0, hours(start, 4));
     assert_int_equal(read_message(&pair).type, IPC_ADD);
-
     /* The keeper may have read the later deadline already. */
     renew(&pair, 2, hours(start, 1));
     assert_int_equal(timer_hours(&pair), 1);
     expect_deadline(&pair, 2, hours(start, 1));
-
     keeper_link_deadline(&pair.link, 2, hours(start, 2), true);
     expect_deadline(&pair, 2, hours(start, 2));
-    close_holding(&pair);
+    assert_nothing_to_read(&pair);
+    close_pair(&pair);
 }
 
 static void test_a_vip_holds_the_timer_back_until_its_removal_is_confirmed(void **state)
@@ -261,7 +249,8 @@ static void test_a_vip_holds_the_timer_back_until_its_removal_is_confirmed(void 
     keeper_link_read_all(&pair.link);
     renew(&pair, 0, hours(start, 5));
     assert_int_equal(timer_hours(&pair), 5);
-    close_holding(&pair);
+    assert_nothing_to_read(&pair);
+    close_pair(&pair);
 }
 
 static void test_what_waits_is_sent_when_the_keeper_reads_again(void **state)

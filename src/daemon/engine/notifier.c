@@ -129,6 +129,11 @@ static struct vrrp_facts facts_of(const struct engine *engine, uint8_t vip)
 
 void notifier_step(struct engine *engine)
 {
+    /* This runs with every heartbeat, so spare it the settings of all VIPs. */
+    if (engine->conf.notify_count == 0) {
+        memset(engine->vrrp_states, 0, sizeof engine->vrrp_states);
+        return;
+    }
     for (uint8_t vip = 0; vip < engine->conf.vip_count && !engine->ending; vip++) {
         struct vrrp_state *state = &engine->vrrp_states[vip];
         const uint32_t id = engine->core_config.vips[vip].id;

@@ -337,6 +337,17 @@ def test_a_mistake_is_named_and_affects_no_other_service(one, labels, named):
     assert (load.services(), load.failed()) == ({"web"}, 0)
 
 
+def test_a_service_gets_its_address_back_from_a_competitor_after_a_restart(one):
+    one.serve("web", WEB)
+    one.run("wrong", WEB)
+    [(problem, _)] = until(one.problems, "status names the competitor")
+    one.sh("docker stop web")
+    time.sleep(1)
+    one.sh("docker start web")
+    one.wait_served(WEB, "web")
+    until(lambda: [text for text, _ in one.problems()] == [problem], "status is as before")
+
+
 def test_status_events_and_metrics_name_the_service(one):
     one.serve("shop", WEB)
     [line] = [line for line in one.node.tool("status").stdout.splitlines()

@@ -138,11 +138,12 @@ def inside(host: docker_hosts.Host, container: str) -> netns.Netns:
     return netns.Netns(f"{host.root()}/proc/{pid}/ns/net", is_new=False)
 
 
-def event_ns(host: docker_hosts.Host, container: str, action: str) -> int:
-    """Returns the time of Docker's first such event of a container, on the monotonic clock."""
-    told = host.sh(f"docker events --since 0 --until {time.time()} -f container={container} "
-                   f"-f event={action} --format '{{{{.TimeNano}}}}'")
-    return int(told.split()[0]) - time.time_ns() + time.monotonic_ns()
+def event_ns(host: docker_hosts.Host, container: str, *actions: str) -> int:
+    """Returns the time of Docker's first such event about a container, on the monotonic clock."""
+    told = host.sh(f"docker events --since 0 --until {time.time()} --format '{{{{json .}}}}'")
+    first = next(event for event in map(json.loads, told.splitlines())
+                 if event["Action"] in actions and container in json.dumps(event["Actor"]))
+    return int(first["timeNano"]) - time.time_ns() + time.monotonic_ns()
 
 
 def problems(status: str) -> list[tuple[str, str]]:

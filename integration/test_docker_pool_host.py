@@ -359,7 +359,7 @@ def test_status_events_and_metrics_name_the_service(one):
                 if WEB in line and "shop" in line and "53/udp" in line], command
 
 
-@pytest.mark.parametrize("removed", ["VIRTUAL_IPS|FOLLOW", "NOTHING"], ids=["alone", "with_a_vip"])
+@pytest.mark.parametrize("removed", ["VIRTUAL_IPS", "NOTHING"], ids=["alone", "with_a_vip"])
 def test_the_pool_of_the_compose_file(one, removed):
     """The service that the VIP follows does not run."""
     one.node.stop()

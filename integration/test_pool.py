@@ -24,8 +24,8 @@ def pooled(make_cluster):
             socket = {"docker_socket": str(engines[-1].path)}
             node.config = {
                 **cluster.config, "pool": {"lan": {"address": [f"{WEB}-{FREE}", SIX], **socket}},
-                "check": {name: {"container": name, "interval": "100ms", "timeout": "5s", **socket}
-                          for name in checks}}
+                "check": {name: {"container": name, "interval": "100ms", "timeout": "5s", **socket,
+                                 "vip": ["lan"]} for name in checks}}
             node.write_config(node.config)
         return cluster, *engines
     return make

@@ -76,6 +76,7 @@ static void test_each_mistake_is_refused_with_its_cause(void **state)
         {GOOD RANGE("10.0.0.250-10.0.1.3/24"), "10.0.0.255/24 is the network or broadcast"},
         {GOOD RANGE("10.0.0.1/16-10.0.0.3/24"), "two prefix lengths"},
         {GOOD RANGE("126.255.255.255-128.0.0.1"), "is a loopback address"},
+        {"cluster = c\n" RANGE("10.0.0.1") "check a { tcp = h:1 }", "add vip = \"lan\""},
         {GOOD RANGE("fe80::1"), "is link-local"},
         {GOOD RANGE("10.0.0.1-10.0.0.32"), "the limit is 32 VIPs, which leaves 31"},
         {GOOD RANGE("2001::1-feff:ffff:ffff:ffff:ffff:ffff:ffff:ffff"), "the limit is 32 VIPs"},
@@ -116,8 +117,30 @@ static void test_a_check_of_a_service_applies_to_a_pool_only_if_it_is_meant_for_
     assert_int_equal(conf.checks[1].vips, 0);
     assert_int_equal(conf.checks[2].vips, 6);
     assert_int_equal(conf.checks[3].vips, 4);
-    read_good("cluster = c\n" RANGE("10.0.0.1") "check a { tcp = h:1 }", &conf);
+    read_good("cluster = c\n" RANGE("10.0.0.1") "check a { docker = /s }", &conf);
     assert_int_equal(conf.checks[0].vips, 0);
+}
+
+static void count_ignored(void *arg, const char *text)
+{
+    *(int *)arg += strstr(text, " is ignored without VIPGOSSIP_VIRTUAL_IPS") != NULL;
+}
+
+static void test_the_checks_of_a_removed_vip_are_ignored_with_a_note(void **state)
+{
+    static struct conf conf;
+    struct conf_error error;
+    int count = 0;
+
+    environment_set((const char *const[]){KEY_VARIABLE, "VIPGOSSIP_POOL=10.0.0.1",
+                                          "VIPGOSSIP_DOCKER=/s", "VIPGOSSIP_FOLLOW=proxy",
+                                          "VIPGOSSIP_CHECK_TCP=80", NULL});
+    assert_int_equal(conf_read_environment(NULL, &conf, &error), 0);
+    assert_int_equal(conf.check_count, 1);
+    assert_int_equal(conf.checks[0].kind, CONF_CHECK_DOCKER);
+    conf_environment_notes(NULL, count_ignored, &count);
+    assert_int_equal(count, 2);
+    (void)environment_clear(state);
 }
 
 static void test_variables_define_a_pool_with_or_without_a_vip(void **state)
@@ -222,6 +245,7 @@ int main(void)
         cmocka_unit_test(test_a_pool_alone_is_a_configuration_that_needs_docker),
         cmocka_unit_test(test_each_mistake_is_refused_with_its_cause),
         cmocka_unit_test(test_a_check_of_a_service_applies_to_a_pool_only_if_it_is_meant_for_it),
+        cmocka_unit_test(test_the_checks_of_a_removed_vip_are_ignored_with_a_note),
         cmocka_unit_test(test_variables_define_a_pool_with_or_without_a_vip),
         cmocka_unit_test(test_the_hash_covers_which_addresses_are_in_a_pool),
         cmocka_unit_test(test_a_reload_touches_only_the_addresses_that_come_or_go),

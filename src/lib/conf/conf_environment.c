@@ -75,6 +75,7 @@ struct variable {
     conf_setter *set;        /* NULL: set the key that names this variable in conf_keywords */
     enum conf_role fallback; /* the KEEPALIVED_* variables that apply if this one is not set */
     bool is_list;            /* `set` is called for each item */
+    bool needs_vip;          /* it adds a check that does not apply to a pool */
     const char *required;    /* an example of the value, if it is needed without CONFIG and POOL */
 };
 
@@ -193,10 +194,10 @@ static const struct variable variables[] = {
     {.name = PREFIX "PREEMPT"},
     {.name = PREFIX "PREEMPT_DELAY"},
     {PREFIX "DOCKER", .set = conf_environment_docker},
-    {PREFIX "FOLLOW", .set = conf_environment_follow},
-    {PREFIX "CHECK_TCP", .set = conf_environment_tcp},
-    {PREFIX "CHECK_HTTP", .set = conf_environment_http},
-    {PREFIX "CHECK_DNS", .set = conf_environment_dns},
+    {PREFIX "FOLLOW", .set = conf_environment_follow, .needs_vip = true},
+    {PREFIX "CHECK_TCP", .set = conf_environment_tcp, .needs_vip = true},
+    {PREFIX "CHECK_HTTP", .set = conf_environment_http, .needs_vip = true},
+    {PREFIX "CHECK_DNS", .set = conf_environment_dns, .needs_vip = true},
     {.name = PREFIX "NODE"},
 };
 
@@ -226,6 +227,13 @@ static int take_keyword(struct conf_target *target, const struct conf_place *pla
                                                     : conf_set(target, place, key, text);
     }
     return 0;
+}
+
+/* Returns true for a variable that is left over from the VIP that a pool has replaced. */
+static bool is_unused(const struct variable *variable)
+{
+    return variable->needs_vip && getenv(variable->name) != NULL && getenv(PREFIX "POOL") != NULL &&
+           getenv(PREFIX "VIRTUAL_IPS") == NULL && !conf_keepalived_is_set();
 }
 
 static int variable_take(const struct variable *variable, struct conf_target *target)
@@ -316,7 +324,7 @@ int conf_environment_read(struct conf_draft *draft)
     struct conf_target target = {.draft = draft};
     for (size_t i = 0; variable_at(i).name != NULL; i++) {
         const struct variable variable = variable_at(i);
-        if (variable_take(&variable, &target) < 0)
+        if (!is_unused(&variable) && variable_take(&variable, &target) < 0)
             return -1;
     }
     if (conf_keepalived_is_set() && conf_keepalived_finish(&target) < 0)
@@ -354,6 +362,16 @@ void conf_environment_notes(const char *file, conf_noter *note, void *arg)
         note(arg, ignored);
     if (file == NULL && conf_keepalived_is_set())
         conf_keepalived_notes(note, arg);
+    for (size_t i = 0; file == NULL && i < sizeof(variables) / sizeof(variables[0]); i++) {
+        if (!is_unused(&variables[i]))
+            continue;
+        (void)snprintf(
+            ignored, sizeof(ignored),
+            "%s is ignored without " PREFIX
+            "VIRTUAL_IPS; each address of the pool follows the service that has its label",
+            variables[i].name);
+        note(arg, ignored);
+    }
 }
 
 void conf_environment_wipe_key(void)

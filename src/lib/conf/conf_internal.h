@@ -35,6 +35,7 @@ struct conf_draft {
     int vip_line[CONF_VIPS_MAX];
     int vip_key_line[CONF_VIPS_MAX][CONF_KEYWORDS_MAX]; /* indexed like conf_keywords */
     int vip_address_line[CONF_ADDRESSES_MAX];
+    int check_line[CONF_CHECKS_MAX];
     int route_line[CONF_ROUTES_MAX];
     int heartbeat_interface_line;
     int join_off_line; /* line of `join = no` or a similar value */
@@ -161,9 +162,10 @@ const char *conf_pool_refusal(const char *key);
 conf_parser conf_pool_parse_addresses;
 /* Replaces conf.vips[first], which has all addresses of a pool, with one VIP per address. */
 void conf_pool_split(struct conf_draft *draft, int first);
-/* Exempts pools from the checks that test a service and name no VIP. If there are only pools, such
- * a check can only be meant for them, and applies. */
+/* Exempts pools from the checks that test a service and name no VIP. */
 void conf_pool_scope_checks(struct conf *conf);
+/* Refuses a check that would then apply to nothing. */
+int conf_pool_validate_checks(const struct conf_draft *draft);
 
 /* conf_setting.c */
 

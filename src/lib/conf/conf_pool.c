@@ -192,6 +192,23 @@ static bool is_about_host(const struct conf_check *check)
            check->kind == CONF_CHECK_GATEWAY;
 }
 
+int conf_pool_validate_checks(const struct conf_draft *draft)
+{
+    const struct conf *conf = &draft->conf;
+
+    for (unsigned i = 0; conf_pool_vips(conf) == conf_vips(conf) && i < conf->check_count; i++) {
+        const struct conf_place place = {draft->file, draft->check_line[i], NULL, draft->error};
+
+        if (conf->checks[i].vips == 0 && !is_about_host(&conf->checks[i]))
+            return conf_fail(&place,
+                             "check \"%s\" applies to nothing, because each address of a pool "
+                             "follows its own service; remove the check, or add vip = \"%s\" to "
+                             "make the whole pool depend on it",
+                             conf->checks[i].name, conf->pools[0].name);
+    }
+    return 0;
+}
+
 void conf_pool_scope_checks(struct conf *conf)
 {
     const uint32_t others = conf_vips(conf) & ~conf_pool_vips(conf);

@@ -146,6 +146,7 @@ static int begin_check(struct conf_target *target, const struct conf_place *plac
         return -1;
     if (conf_check_index(conf, name) >= 0)
         return conf_fail(place, "\"%s\" is defined twice; names must be unique", name);
+    target->draft->check_line[conf->check_count] = place->line;
     *target = (struct conf_target){.draft = target->draft, .check = conf->check_count++};
     conf_set_defaults(target, CONF_SECTION_CHECK);
     return 0;

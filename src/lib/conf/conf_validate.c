@@ -388,5 +388,5 @@ int conf_validate(struct conf_draft *draft)
                 return -1;
         }
     }
-    return 0;
+    return conf_pool_validate_checks(draft);
 }

@@ -147,7 +147,7 @@ class Cluster:
         if not views or None in views:
             return None
         result = {}
-        for name, vip in self.config["vip"].items():
+        for name, vip in self.config.get("vip", {}).items():
             holders = self.holders(vip["address"][0])
             elected = {node["elects"].get(name) for view in views for node in view["nodes"]
                        if node["state"] == "alive"}
@@ -221,7 +221,8 @@ class Cluster:
         for name, node in self.nodes.items():
             tail = node.log_text().splitlines()[-25:]
             parts.append(f"--- {name}, log\n" + "\n".join(tail))
-        virtual = {address for vip in self.config["vip"].values() for address in vip["address"]}
+        virtual = {address for vip in self.config.get("vip", {}).values()
+                   for address in vip["address"]}
         parts.append("--- addresses\n" + "\n".join(
             f"{event.at_ns / 1e6:.1f} ms {event.host} {'add' if event.added else 'del'} "
             f"{event.address}" for event in self.watch.snapshot()[-200:]

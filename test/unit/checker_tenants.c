@@ -168,8 +168,8 @@ static void clear(struct host *host)
 static const char *describe(struct host *host, unsigned vip)
 {
     static const char *const kinds[IPC_MISTAKE_KIND_COUNT] = {
-        "",         "docker", "outside",   "address",    "ports",    "unpublished",
-        "misspelt", "deploy", "inherited", "no-address", "unmapped", "proxied"};
+        "",       "docker",    "outside",    "address",  "ports",   "unpublished", "misspelt",
+        "deploy", "inherited", "no-address", "unmapped", "proxied", "network",     "lookup"};
     const struct ipc_tenants *report = &host->of[vip].report;
     const struct ipc_mapping *mapping = &host->of[vip].mapping;
     FILE *out = fmemopen(host->text, sizeof(host->text), "w");
@@ -274,7 +274,7 @@ static void test_a_label_from_the_image_does_not_count(void **state)
 {
     static const char *const cases[][2] = {
         {"{'Config':{'Labels':{" AT_V4 "}}}", "inherited[vipgossip.address] no-address[]"},
-        {"{'Config':{'Labels':{'a':'b'" PORT_80 "}}}", "web! inherited[vipgossip.ports]"},
+        {"{'Config':{'Labels':{'a':'b'" PORT_80 "}}}", "inherited[vipgossip.ports]"},
         {"{'Config':{'Labels':{'vipgossip.address':'10.0.0.2'}}}", "web! 80>80 172.17.0.2"},
         {NULL, ""},
     };
@@ -288,8 +288,14 @@ static void test_a_label_from_the_image_does_not_count(void **state)
         EXPECT(V4, cases[i][1]);
     }
     host->replies[CONTAINER_IMAGE] = "{}";
-    host->status = 403;
+    host->status = 500;
     settle(host, 0);
+    EXPECT(V4, "lookup[Docker replied to /images/ID/json with HTTP status 500]");
+    assert_string_equal(host->mistakes.mistakes[0].service, "web");
+    clear(host);
+    (void)add(host, "a", WEB PORT_80);
+    host->status = 403;
+    list(host);
     EXPECT(V4, "docker[Docker replied to /images/ID/json with HTTP status 403: allow it in the "
                "socket proxy]");
     host->status = 404;
@@ -465,7 +471,60 @@ static void test_ports_lead_to_the_network_that_publishes_them(void **state)
     set(add(host, "b", WEB PORT_80),
         "'NetworkSettings':{'Networks':{'overlay':{'Gateway':'','IPAddress':'10.0.1.2'}}}");
     list(host);
-    EXPECT(V4, "unmapped[the container has no address on a bridge network]");
+    EXPECT(V4, "network[]");
+}
+
+static void test_a_network_without_published_ports_is_named_instead_of_the_ports(void **state)
+{
+    static const char *const cases[][2] = {
+        {"'Ports':[],'NetworkSettings':{'Networks':{'host':{}}}", "network[host]"},
+        {"'Ports':[],'HostConfig':{'NetworkMode':'host'}", "network[host]"},
+        {"'Ports':[],'HostConfig':{'NetworkMode':'container:1'}", "network[container]"},
+        {"'Ports':[],'NetworkSettings':{'Networks':{'lan':{}}}", "network[macvlan]"},
+        {"'NetworkSettings':{'Networks':{'bridge':{},'lan':{}}}", "unpublished[22]"},
+        {"'Ports':[]", "unpublished[22]"},
+    };
+    struct host *host = *state;
+
+    host->replies[CONTAINER_NETWORKS] =
+        "[{'Name':'bridge','Driver':'bridge'},{'Name':'lan','Driver':'macvlan'}]";
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        clear(host);
+        set(add(host, "a", WEB ",'vipgossip.ports':'22'"), cases[i][0]);
+        list(host);
+        EXPECT(V4, cases[i][1]);
+    }
+}
+
+static void test_a_start_that_no_event_tells_of_is_noticed_after_an_exit(void **state)
+{
+    struct host *host = *state;
+    json_t *entry = add(host, "a", WEB PORT_80);
+
+    host->replies[CONTAINER_GATEWAY] = "{'Containers':{'a':{'IPv4Address':'172.18.0.5/16'}}}";
+    set(entry, "'Status':'Up','NetworkSettings':{'Networks':{'overlay':{'Gateway':''}}}");
+    list(host);
+    emit(host, "a", "die");
+    list(host); /* Docker's list may lag behind the event */
+    EXPECT(V4, "");
+    containers_forget_events(&host->containers);
+    host->replies[CONTAINER_GATEWAY] = "{'Containers':{'a':{'IPv4Address':'172.18.0.6/16'}}}";
+    list(host);
+    EXPECT(V4, "web");
+    settle(host, 160);
+    EXPECT(V4, "web! 80>80 172.18.0.6");
+}
+
+static void test_the_mistakes_of_one_service_do_not_hide_those_of_another(void **state)
+{
+    struct host *host = *state;
+
+    (void)add(host, "a", "'vipgossip.address':'10.0.0.9'");
+    (void)add(host, "b", AT_V4 ",'vipgossip.ports':'1,2,3,4,5,6,7,8,9,10,11,12,13,14,15,16,17'");
+    (void)add(host, "c", "'vipgossip.address':'10.0.0.8'");
+    list(host);
+    assert_non_null(strstr(describe(host, V4), "outside[10.0.0.8] unpublished[1] "));
+    assert_non_null(strstr(describe(host, V4), " unpublished[14] outside[10.0.0.9]"));
 }
 
 static void test_ipv6_goes_through_the_proxy_unless_the_container_has_an_address(void **state)
@@ -528,6 +587,9 @@ int main(void)
         TEST(test_the_service_that_has_the_address_comes_first),
         TEST(test_compose_projects_are_different_services),
         TEST(test_ports_lead_to_the_network_that_publishes_them),
+        TEST(test_a_network_without_published_ports_is_named_instead_of_the_ports),
+        TEST(test_a_start_that_no_event_tells_of_is_noticed_after_an_exit),
+        TEST(test_the_mistakes_of_one_service_do_not_hide_those_of_another),
         TEST(test_ipv6_goes_through_the_proxy_unless_the_container_has_an_address),
         TEST(test_many_bad_containers_cost_a_good_one_nothing),
         TEST(test_a_label_that_only_the_swarm_service_has_is_a_mistake),

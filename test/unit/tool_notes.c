@@ -78,9 +78,27 @@ static void test_a_witness_has_no_connections_to_keep(void **state)
     }
 }
 
+static void test_a_service_behind_docker_proxy_is_noted(void **state)
+{
+    json_t *facts = json_pack("{s:s, s:[{s:s, s:s, s:s}]}", "node", "one", "label_mistakes", "kind",
+                              "proxied", "service", "web", "subject", "fd00::1");
+    char text[1024] = "";
+    FILE *out = fmemopen(text, sizeof(text), "w");
+
+    (void)state;
+    assert_non_null(out);
+    print_notes(facts, out);
+    assert_int_equal(fclose(out), 0);
+    json_decref(facts);
+    assert_non_null(strstr(text, "Note: service web does not see the addresses of its clients"));
+    assert_non_null(strstr(text, "enable IPv6"));
+    assert_non_null(strstr(text, "docker_gwbridge"));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_a_service_behind_docker_proxy_is_noted),
         cmocka_unit_test(test_each_obstacle_has_one_note_with_its_cause),
         cmocka_unit_test(test_a_witness_has_no_connections_to_keep),
         cmocka_unit_test(test_a_count_at_its_limit_is_a_lower_bound),

@@ -49,8 +49,8 @@ static const struct row {
     {FACTS(VACANT(2001, READY), ""), STATUS_CRITICAL, "no_candidate", "failed checks"},
     {FACTS(VACANT(2001, UNHEALTHY), MISTAKE("not_mapped", "x", "'b'")), STATUS_CRITICAL,
      "ports_not_mapped", " on b"},
-    {FACTS(VACANT(2001, UNHEALTHY), MISTAKE("unpublished", "53/udp", "'b'")), STATUS_WARNING,
-     "label_port_unpublished", "'{target: 53, protocol: udp, mode: host}'"},
+    {WITH("unpublished", "53/udp"), STATUS_WARNING, "label_port_unpublished",
+     "'{target: 53, protocol: udp, mode: host}'"},
     {FACTS(HELD(COMPETES("a") COMPETES("b")), ""), STATUS_WARNING, "address_requested_twice",
      "give db a free address, such as 'vipgossip.address: 10.0.0.2'"},
     {FACTS(HELD(""), MISTAKE("docker", "x", "'w'")), STATUS_OK, NULL, NULL},
@@ -67,7 +67,13 @@ static const struct row {
     {WITH("inherited", "vipgossip.address"), STATUS_WARNING, "label_inherited", "image"},
     {WITH("no_address", ""), STATUS_WARNING, "label_no_address", ": 10.0.0.2'"},
     {WITH("not_mapped", "x"), STATUS_WARNING, "ports_not_mapped", " on a"},
-    {WITH("proxied", "fd00::1"), STATUS_WARNING, "client_address_hidden", "enable_ipv6"},
+    {WITH("network", "host"), STATUS_WARNING, "label_wrong_network", "remove the label"},
+    {WITH("network", "macvlan"), STATUS_WARNING, "label_wrong_network", "to a bridge"},
+    {WITH("network", "container"), STATUS_WARNING, "label_wrong_network", "move the labels"},
+    {WITH("lookup", "x"), STATUS_WARNING, "docker_lookup_failed", "log on a"},
+    {WITH("proxied", "fd00::1"), STATUS_OK, NULL, NULL},
+    {FACTS(HELD(",{'node':'b','service':'web','competes':true}"), ""), STATUS_WARNING,
+     "address_requested_twice", "give one of the two a free address"},
     {WITH("unknown", ""), STATUS_WARNING, "label_mistake", "status' on a"},
 };
 
@@ -103,6 +109,21 @@ static void test_each_situation_has_at_most_one_problem_which_names_the_service(
         problems_deinit(&problems);
         json_decref(facts);
     }
+}
+
+static void test_a_mistake_does_not_hide_an_unhealthy_service_of_the_same_name(void **state)
+{
+    json_t *facts =
+        parse_facts(FACTS(VACANT(2001, UNHEALTHY), MISTAKE("unpublished", "53", "'b'")));
+    struct problems problems;
+
+    (void)state;
+    problems_find(facts, NULL, &problems);
+    problems_write(&problems, facts);
+    assert_int_equal(problems.status, STATUS_CRITICAL);
+    assert_string_equal(first_of(facts, "problem_codes"), "no_healthy_container");
+    problems_deinit(&problems);
+    json_decref(facts);
 }
 
 static void test_two_services_are_not_sent_to_the_same_address(void **state)
@@ -165,6 +186,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_each_situation_has_at_most_one_problem_which_names_the_service),
+        cmocka_unit_test(test_a_mistake_does_not_hide_an_unhealthy_service_of_the_same_name),
         cmocka_unit_test(test_two_services_are_not_sent_to_the_same_address),
         cmocka_unit_test(test_free_addresses_are_ranges_and_can_still_be_looked_up),
         cmocka_unit_test(test_metrics_name_the_service_and_only_count_the_free_addresses),

@@ -77,6 +77,14 @@ static void judge_competitors(const struct view *view, const struct snapshot_vip
         if (!tenant->competes || snapshot_has(&reported, tenant->service))
             continue;
         snapshot_append(&reported, tenant->service);
+        if (snapshot_is(vip->pool_service, tenant->service)) {
+            problems_add(view, WARNING("address_requested_twice"),
+                         "a second service %s on %s, probably of another Compose project, does not "
+                         "get %s: the first has that address",
+                         tenant->service, tenant->node, vip->name);
+            advise_address(view, "one of the two", vip->name);
+            continue;
+        }
         problems_add(view, WARNING("address_requested_twice"),
                      "service %s does not get %s: service %s has that address", tenant->service,
                      vip->name, snapshot_or(vip->pool_service, "?"));
@@ -84,13 +92,12 @@ static void judge_competitors(const struct view *view, const struct snapshot_vip
     }
 }
 
-/* Returns true if a mistake that is reported anyway keeps the service from being ready. */
+/* Returns true if the service is not ready because a node cannot map its ports. A container with
+ * any other mistake is no tenant, and may belong to another service of the same name. */
 static bool is_explained(const struct view *view, const char *service)
 {
     EACH_MISTAKE (mistake, view->facts) {
-        if (snapshot_is(mistake->service, service) &&
-            (mistake->kind == MISTAKE_IS_BAD_PORTS || mistake->kind == MISTAKE_IS_UNPUBLISHED ||
-             mistake->kind == MISTAKE_IS_NOT_MAPPED))
+        if (snapshot_is(mistake->service, service) && mistake->kind == MISTAKE_IS_NOT_MAPPED)
             return true;
     }
     return false;
@@ -164,10 +171,32 @@ static void report_not_mapped(const struct view *view, const struct snapshot_mis
                  "the ports of service %s cannot be mapped on %s: %s", service,
                  problems_join(&mistake->nodes).text,
                  snapshot_or(mistake->subject, "no reason given"));
-    problems_remedy(view,
-                    "a container on a host or macvlan network needs no " PORTS_LABEL
-                    "; for one on a bridge or overlay network, %s",
-                    advice_log(view->facts, snapshot_first(&mistake->nodes)).text);
+    problems_remedy(view, "%s", advice_log(view->facts, snapshot_first(&mistake->nodes)).text);
+}
+
+/* A second network does not help a macvlan container: its replies to the LAN would bypass the host,
+ * and so the address translation. */
+static void report_network(const struct view *view, const char *service, const char *kind)
+{
+    problems_add(view, WARNING("label_wrong_network"),
+                 "service %s has " PORTS_LABEL
+                 ", but Docker publishes no ports on its network (%s)",
+                 service, kind[0] != '\0' ? kind : "no bridge");
+    if (strcmp(kind, "host") == 0)
+        problems_remedy(view,
+                        "remove the label " PORTS_LABEL " from %s" REDEPLOY
+                        "; all ports of the host then answer on the address",
+                        service);
+    else if (strcmp(kind, "container") == 0)
+        problems_remedy(view,
+                        "move the labels and ports of %s to the container whose network it shares, "
+                        "and deploy both again",
+                        service);
+    else
+        problems_remedy(view,
+                        "move %s from that network to a bridge or overlay network that is not "
+                        "internal, publish its ports" REDEPLOY,
+                        service);
 }
 
 /* `port` is "443" or "53/udp". */
@@ -226,8 +255,8 @@ static void report_ignored_label(const struct view *view, enum snapshot_mistake_
                         service);
     } else {
         problems_add(view, WARNING("label_inherited"),
-                     "service %s inherits %s from its image, so the label is ignored", service,
-                     key);
+                     "service %s inherits %s from its image, so %s", service, key,
+                     strcmp(key, PORTS_LABEL) == 0 ? "it gets no address" : "the label is ignored");
         problems_remedy(view,
                         "build the image without that label; if %s needs the label, set it on the "
                         "service instead",
@@ -265,13 +294,16 @@ static void report_mistake(const struct view *view, const struct snapshot_mistak
     case MISTAKE_IS_NOT_MAPPED:
         report_not_mapped(view, mistake);
         break;
-    case MISTAKE_IS_PROXIED:
-        problems_add(view, WARNING("client_address_hidden"),
-                     "service %s does not see the addresses of its clients on %s, because "
-                     "docker-proxy relays them",
-                     service, subject);
-        problems_remedy(view, "connect %s to a bridge network with 'enable_ipv6: true'" REDEPLOY,
-                        service);
+    case MISTAKE_IS_NETWORK:
+        report_network(view, service, subject);
+        break;
+    case MISTAKE_IS_LOOKUP:
+        problems_add(view, WARNING("docker_lookup_failed"), "service %s gets no address on %s: %s",
+                     service, problems_join(&mistake->nodes).text, subject);
+        problems_remedy(view, "read Docker's log on %s; if the image is damaged, pull it again",
+                        snapshot_first(&mistake->nodes));
+        break;
+    case MISTAKE_IS_PROXIED: /* only a note, because the service works */
         break;
     case MISTAKE_IS_UNKNOWN:
         problems_add(view, WARNING("label_mistake"),

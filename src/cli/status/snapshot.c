@@ -92,7 +92,9 @@ static const char *const mistake_kinds[] = {[MISTAKE_IS_DOCKER] = "docker",
                                             [MISTAKE_IS_INHERITED] = "inherited",
                                             [MISTAKE_IS_NO_ADDRESS] = "no_address",
                                             [MISTAKE_IS_NOT_MAPPED] = "not_mapped",
-                                            [MISTAKE_IS_PROXIED] = "proxied"};
+                                            [MISTAKE_IS_PROXIED] = "proxied",
+                                            [MISTAKE_IS_NETWORK] = "network",
+                                            [MISTAKE_IS_LOOKUP] = "lookup"};
 
 #define OWNER struct snapshot_service
 static const struct field service_fields[] = {FIELD(state), FIELD(detail), END};

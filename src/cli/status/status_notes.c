@@ -313,6 +313,25 @@ static void print_unhealthy_tenants(const struct snapshot_vip *vip, FILE *out)
     }
 }
 
+static void print_proxied(const struct snapshot *facts, FILE *out)
+{
+    EACH_MISTAKE (mistake, facts) {
+        if (mistake->kind != MISTAKE_IS_PROXIED)
+            continue;
+        const char *address = snapshot_or(mistake->subject, "?");
+
+        (void)fprintf(out,
+                      "Note: service %s does not see the addresses of its clients on %s, because "
+                      "docker-proxy relays them.\n",
+                      snapshot_or(mistake->service, "?"), address);
+        status_print_remedy(
+            out,
+            "if it needs them, enable IPv%d on its bridge network; on a swarm that is "
+            "docker_gwbridge, which must be created that way before a node joins",
+            strchr(address, ':') != NULL ? 6 : 4);
+    }
+}
+
 static void print_names(const struct snapshot *facts, FILE *out)
 {
     if (facts->alias_of != NULL)
@@ -348,6 +367,7 @@ static void print_notes(const struct snapshot *facts, FILE *out)
             facts->join.needed_for, snapshot_or(facts->node, "this node"));
     print_stalls(facts, out);
     print_unspread(&facts->spread_waits_for, out);
+    print_proxied(facts, out);
     EACH_VIP (vip, facts) {
         print_reach(vip, out);
         print_brief_silence(facts, vip, out);

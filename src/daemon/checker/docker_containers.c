@@ -146,11 +146,17 @@ static void restart(struct container *container, uint64_t now_ns)
 {
     container->stops_until_ns = 0;
     container->started_ns = container->seen_ns = now_ns;
-    container->has_served = false;
+    container->has_served = container->has_exited = false;
     container->state = CONTAINER_STOPPING;
     json_object_clear(container->left);
     set_fact(container, CONTAINER_GATEWAY, NULL);
     set_fact(container, CONTAINER_DETAILS, NULL);
+}
+
+static void note_exit(struct container *container)
+{
+    container->has_exited = true;
+    container->has_served = false;
 }
 
 /* Reveals a restart whose events were missed. */
@@ -172,18 +178,23 @@ static void take_entry(const struct containers *containers, struct container *co
 {
     json_t *before = container_networks(container);
     const json_t *after = networks_in(item);
+    const bool is_moved = has_new_endpoint(before, after);
+    const enum container_state state =
+        reply->now_ns < container->stops_until_ns ? CONTAINER_STOPPING : state_listed(item);
 
-    if (container->has_served && has_new_endpoint(before, after))
+    if ((container->has_served && is_moved) ||
+        (container->has_exited && state != CONTAINER_STOPPING))
         restart(container, reply->now_ns);
+    if (is_moved)
+        set_fact(container, CONTAINER_GATEWAY, NULL);
     if (!json_equal(before, after))
         container->outdated |= NETWORK_FACTS;
     set_fact(container, CONTAINER_ENTRY, json_incref(item));
     container->listed_ns = reply->sent_ns;
     container->retry_ns = 0;
-    container->state =
-        reply->now_ns < container->stops_until_ns ? CONTAINER_STOPPING : state_listed(item);
+    container->state = state;
     if (state_listed(item) == CONTAINER_STOPPING)
-        container->has_served = false;
+        note_exit(container);
     if (container->state == CONTAINER_RUNNING && container->has_health_check)
         container->outdated |= BIT(CONTAINER_DETAILS); /* the list has omitted its health */
     if (containers->name[0] == '\0')
@@ -315,7 +326,8 @@ static void apply(struct container *container, const json_t *event, uint64_t now
         (strcmp(action, "kill") == 0 && stops(container, docker_string(attributes, "signal")))) {
         state = CONTAINER_STOPPING;
         container->stops_until_ns = now_ns + container->stop_timeout_ns + STOP_MARGIN_NS;
-        container->has_served = container->has_served && strcmp(action, "kill") == 0;
+        if (strcmp(action, "kill") != 0)
+            note_exit(container);
     } else if (strcmp(action, "start") == 0) {
         restart(container, now_ns);
     } else if (strcmp(action, "pause") == 0) {
@@ -434,6 +446,7 @@ static void take_own_entry(const struct containers *containers, struct container
     container->outdated &= ~BIT(CONTAINER_ENTRY);
     container->listed_ns = reply->sent_ns;
     container->state = CONTAINER_STOPPING;
+    note_exit(container);
 }
 
 /* Applies any other reply. An image or a network that does not exist has no labels or endpoints.

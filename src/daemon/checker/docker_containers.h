@@ -58,6 +58,7 @@ struct container {
 
     enum container_state state;  /* from the list and the events */
     enum container_state health; /* from the details; used if `state` is CONTAINER_RUNNING */
+    bool has_exited;             /* since its last known start */
     bool has_health_check;       /* from the details */
     int stop_signal;             /* custom stop signal, or 0 */
     uint64_t stop_timeout_ns;    /* from the stop signal to SIGKILL */

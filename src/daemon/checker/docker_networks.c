@@ -44,20 +44,57 @@ bool networks_are_gone(const struct container *container)
     return json_object_size(container->left) > 0;
 }
 
+/* Returns the network's entry in the list of all networks, or NULL. */
+static const json_t *find_network(const struct container *container, const char *name)
+{
+    const json_t *all = container->facts[CONTAINER_NETWORKS];
+
+    for (size_t i = 0; i < json_array_size(all); i++)
+        if (docker_string_is(json_array_get(all, i), "Name", name))
+            return json_array_get(all, i);
+    return NULL;
+}
+
+static bool publishes_any(const json_t *entry)
+{
+    const json_t *all = json_object_get(entry, "Ports");
+
+    for (size_t i = 0; i < json_array_size(all); i++)
+        if (json_integer_value(json_object_get(json_array_get(all, i), "PublicPort")) > 0)
+            return true;
+    return false;
+}
+
+const char *networks_obstacle(const struct container *container)
+{
+    const json_t *entry = container->facts[CONTAINER_ENTRY];
+    const char *mode = docker_string(json_object_get(entry, "HostConfig"), "NetworkMode");
+    json_t *all = container_networks(container);
+
+    if (strcmp(mode, "host") == 0 || json_object_get(all, "host") != NULL)
+        return "host";
+    if (strcmp(mode, "none") == 0)
+        return "none";
+    if (strncmp(mode, "container:", strlen("container:")) == 0)
+        return "container";
+    if (publishes_any(entry))
+        return NULL;
+    for (void *at = json_object_iter(all); at != NULL; at = json_object_iter_next(all, at)) {
+        const char *driver =
+            docker_string(find_network(container, json_object_iter_key(at)), "Driver");
+
+        if (strcmp(driver, "macvlan") == 0 || strcmp(driver, "ipvlan") == 0)
+            return driver;
+    }
+    return NULL;
+}
+
 /* Returns false for a network that cannot carry published ports. Older engines list a gateway even
  * for an internal network. */
 static bool can_publish(const struct container *container, const char *name, const json_t *endpoint)
 {
-    const json_t *all = container->facts[CONTAINER_NETWORKS];
-
-    for (size_t i = 0; i < json_array_size(all); i++) {
-        const json_t *network = json_array_get(all, i);
-
-        if (docker_string_is(network, "Name", name) &&
-            json_is_true(json_object_get(network, "Internal")))
-            return false;
-    }
-    return json_object_get(container->left, name) == NULL &&
+    return !json_is_true(json_object_get(find_network(container, name), "Internal")) &&
+           json_object_get(container->left, name) == NULL &&
            (has_gateway(endpoint) || json_object_get(endpoint, "Gateway") == NULL ||
             strcmp(name, "bridge") == 0);
 }

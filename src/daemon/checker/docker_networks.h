@@ -11,6 +11,11 @@ unsigned networks_facts(const struct container *container);
 /* Returns true if the container has been disconnected from all its networks. */
 bool networks_are_gone(const struct container *container);
 
+/* Returns the kind of network that keeps Docker from publishing the container's ports: "host",
+ * "container", "none", "macvlan" or "ipvlan", or else NULL. The last two need CONTAINER_NETWORKS.
+ */
+const char *networks_obstacle(const struct container *container);
+
 /* Gets the container's address on the network through which Docker publishes its ports: of `family`
  * if it has one, and otherwise of the other. Returns the ID of that endpoint, which changes
  * with every start, or NULL if there is none. */

@@ -18,19 +18,47 @@
 #define TYPOS_MAX   2
 #define LETTERS_MAX 20 /* a key with more is too long to be a typo */
 
+static unsigned count_mistakes(const struct ipc_mistakes *mistakes, const char *service)
+{
+    unsigned count = 0;
+
+    for (unsigned i = 0; i < mistakes->count; i++)
+        count += strcmp(mistakes->mistakes[i].service, service) == 0 ? 1 : 0;
+    return count;
+}
+
+/* Replaces the last mistake of the service with the most, if that shares the list more evenly. */
+static void displace(struct ipc_mistakes *mistakes, const struct ipc_mistake *mistake)
+{
+    unsigned most = count_mistakes(mistakes, mistake->service) + 1;
+    struct ipc_mistake *slot = NULL;
+
+    for (unsigned i = mistakes->count; i-- > 0;) {
+        const unsigned count = count_mistakes(mistakes, mistakes->mistakes[i].service);
+
+        if (count > most) {
+            most = count;
+            slot = &mistakes->mistakes[i];
+        }
+    }
+    if (slot != NULL)
+        *slot = *mistake;
+}
+
 void labels_add_mistake(struct ipc_mistakes *mistakes, enum ipc_mistake_kind kind,
                         const char *service, const char *subject)
 {
     struct ipc_mistake mistake = {.kind = kind};
 
-    if (mistakes->count == IPC_MISTAKES_MAX)
-        return;
     ipc_text_set(mistake.service, sizeof(mistake.service), service);
     ipc_text_set(mistake.subject, sizeof(mistake.subject), subject);
     for (unsigned i = 0; i < mistakes->count; i++)
         if (memcmp(&mistakes->mistakes[i], &mistake, sizeof(mistake)) == 0)
             return;
-    mistakes->mistakes[mistakes->count++] = mistake;
+    if (mistakes->count < IPC_MISTAKES_MAX)
+        mistakes->mistakes[mistakes->count++] = mistake;
+    else
+        displace(mistakes, &mistake);
 }
 
 /* Returns true if at most `typos` insertions, deletions or changes turn `a` into `b`. */
@@ -212,6 +240,7 @@ void labels_read(const json_t *entry, const json_t *inherited, struct labels *re
         if (json_equal(json_object_iter_value(at), json_object_get(inherited, key))) {
             if (is_known)
                 labels_add_mistake(mistakes, IPC_MISTAKE_INHERITED, ret->service, key);
+            wants_ports = wants_ports || strcmp(key, LABEL_PORTS) == 0;
         } else if (is_known) {
             *(strcmp(key, LABEL_PORTS) == 0 ? &ports : &addresses) = docker_string(labels, key);
         } else if (is_ours(key)) {

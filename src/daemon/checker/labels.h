@@ -37,7 +37,7 @@ void labels_read(const json_t *entry, const json_t *inherited, struct labels *re
 /* Finds the labels that the services in a reply to /services have, but their containers lack. */
 void labels_check_services(const json_t *services, struct ipc_mistakes *mistakes);
 
-/* Adds a mistake, unless the list has it already or is full. */
+/* Adds a mistake, unless the list has it already. A full list is shared among the services. */
 void labels_add_mistake(struct ipc_mistakes *mistakes, enum ipc_mistake_kind kind,
                         const char *service, const char *subject);
 

@@ -52,27 +52,40 @@ static bool is_refused(const struct tenants *tenants, const struct container *co
     (void)snprintf(text, sizeof(text), DOCKER_REPLIED,
                    fact == CONTAINER_IMAGE ? "/images/ID/json" : "/networks/NAME", status,
                    docker_explain_status(status));
-    labels_add_mistake(tenants->mistakes, IPC_MISTAKE_DOCKER, "", text);
+    if (status == 401 || status == 403) /* a proxy, which refuses it for every service */
+        labels_add_mistake(tenants->mistakes, IPC_MISTAKE_DOCKER, "", text);
+    else
+        note(tenants, container, IPC_MISTAKE_LOOKUP, text);
     return true;
 }
 
-/* Returns true if the container publishes every port of its label. */
-static bool publishes(const struct tenants *tenants, const struct container *container, int family)
+static bool publishes(const struct container *container, int family)
 {
-    bool is_complete = true;
+    for (unsigned i = 0; i < container->labels.port_count; i++)
+        if (networks_host_port(container, &container->labels.ports[i], family) == 0)
+            return false;
+    return true;
+}
 
+/* Names the ports that are not published, or the network on which none can be. */
+static void note_unpublished(const struct tenants *tenants, struct container *container, int family)
+{
+    const char *obstacle = networks_obstacle(container);
+
+    container->wanted |= 1U << CONTAINER_NETWORKS;
+    if (obstacle != NULL)
+        note(tenants, container, IPC_MISTAKE_NETWORK, obstacle);
+    if (obstacle != NULL || container->facts[CONTAINER_NETWORKS] == NULL)
+        return;
     for (unsigned i = 0; i < container->labels.port_count; i++) {
         const struct ipc_port *port = &container->labels.ports[i];
         char text[16];
 
-        if (networks_host_port(container, port, family) != 0)
-            continue;
         (void)snprintf(text, sizeof(text), "%u%s", port->target,
                        port->protocol == IPPROTO_UDP ? "/udp" : "");
-        note(tenants, container, IPC_MISTAKE_UNPUBLISHED, text);
-        is_complete = false;
+        if (networks_host_port(container, port, family) == 0)
+            note(tenants, container, IPC_MISTAKE_UNPUBLISHED, text);
     }
-    return is_complete;
 }
 
 static bool knows_networks(const struct container *container)
@@ -95,16 +108,18 @@ static bool can_map(const struct tenants *tenants, struct container *container,
     const bool needs_v6 =
         address->family == AF_INET6 &&
         (is_proxied || networks_host_port(container, container->labels.ports, AF_INET6) != 0);
+    const int family = needs_v6 ? AF_INET6 : AF_INET;
 
-    if (!publishes(tenants, container, needs_v6 ? AF_INET6 : AF_INET))
+    if (!publishes(container, family)) {
+        note_unpublished(tenants, container, family);
         return false;
+    }
     container->wanted |= networks_facts(container);
     if (!knows_networks(container))
         return true;
     if (!is_refused(tenants, container, CONTAINER_GATEWAY) &&
         !is_refused(tenants, container, CONTAINER_NETWORKS) && !has_own)
-        note(tenants, container, IPC_MISTAKE_NOT_MAPPED,
-             "the container has no address on a bridge network");
+        note(tenants, container, IPC_MISTAKE_NETWORK, "");
     if (is_proxied)
         note(tenants, container, IPC_MISTAKE_PROXIED, conf_address_text(address, false, text));
     return has_own;
@@ -114,7 +129,7 @@ static void survey(struct tenants *tenants, struct container *container)
 {
     const json_t *image = container->facts[CONTAINER_IMAGE];
     const struct labels *labels = &container->labels;
-    struct ipc_mistakes unused = {.count = IPC_MISTAKES_MAX};
+    struct ipc_mistakes unused = {.count = 0};
     const bool is_stopping = container->state == CONTAINER_STOPPING;
 
     container->wanted = 1U << CONTAINER_IMAGE;
@@ -125,12 +140,14 @@ static void survey(struct tenants *tenants, struct container *container)
     }
     if (is_stopping && !container->has_served)
         return;
-    if (image == NULL)
+    if (image == NULL) {
         tenants->pending |= tenants->vips;
-    if (image == NULL || is_refused(tenants, container, CONTAINER_IMAGE))
         return;
+    }
     labels_read(container->facts[CONTAINER_ENTRY], image, &container->labels,
-                is_stopping ? &unused : tenants->mistakes);
+                is_stopping || !json_is_object(image) ? &unused : tenants->mistakes);
+    if (is_refused(tenants, container, CONTAINER_IMAGE))
+        return;
     for (unsigned i = 0; i < labels->address_count; i++) {
         const struct conf_address *address = &labels->addresses[i];
         const int vip = find_vip(tenants, address);

@@ -209,6 +209,8 @@ const char *inventory_mistake_name(uint32_t kind)
         [IPC_MISTAKE_NO_ADDRESS] = "no_address",
         [IPC_MISTAKE_NOT_MAPPED] = "not_mapped",
         [IPC_MISTAKE_PROXIED] = "proxied",
+        [IPC_MISTAKE_NETWORK] = "network",
+        [IPC_MISTAKE_LOOKUP] = "lookup",
     };
 
     return kind < IPC_MISTAKE_KIND_COUNT && names[kind] != NULL ? names[kind] : "unknown";

@@ -125,6 +125,8 @@ enum snapshot_mistake_kind {
     MISTAKE_IS_NO_ADDRESS,
     MISTAKE_IS_NOT_MAPPED,
     MISTAKE_IS_PROXIED,
+    MISTAKE_IS_NETWORK,
+    MISTAKE_IS_LOOKUP,
 };
 
 /* Each struct below begins with `is_known`: whether the status has that object. */

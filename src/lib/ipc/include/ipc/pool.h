@@ -62,6 +62,8 @@ enum ipc_mistake_kind {
     IPC_MISTAKE_NO_ADDRESS,    /* vipgossip.ports is set without vipgossip.address: empty */
     IPC_MISTAKE_NOT_MAPPED,    /* the ports cannot be mapped on this host: the reason */
     IPC_MISTAKE_PROXIED,       /* served through docker-proxy, which hides clients: the address */
+    IPC_MISTAKE_NETWORK,       /* the kind of network that has no published ports, or empty */
+    IPC_MISTAKE_LOOKUP,        /* Docker fails a request about this service: the reason */
     IPC_MISTAKE_KIND_COUNT,
 };
 

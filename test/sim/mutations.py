@@ -14,7 +14,7 @@ MUTANTS = {
     "a taker keeps its priority": {"core/take.c": [(
         "        group->priority = PRIORITY_TAKEN;\n", "")]},
     "nobody gives way to a taker": {"core/take.c": [(
-        "    if (taker == NODE_NONE || taker ==", "    if (taker != NODE_NONE || taker ==")]},
+        "!is_rival(core, vip, group->priority, has_vip)", "group->priority != 0")]},
     "a later take does not end an earlier one": {"core/take.c": [(
         "advance(core, vip, entry->take >> 1, false);",
         "advance(core, vip, entry->take >> 1, core->arbiters[vip].take.is_own);")]},
@@ -148,11 +148,11 @@ MUTANTS = {
     "the tier is ignored": {"core/election.c": [(
         "    if (tier_a != tier_b) {", "    if (tier_a > 2) {")]},
     "preempt is ignored": {"core/election.c": [(
-        "    if ((!config->preempt || tier_a != TIER_HEALTHY) && has_a != has_b) {",
+        "    if ((!core->config.vips[vip].preempt || tier_a != TIER_HEALTHY) && has_a != has_b) {",
         "    if (tier_a != TIER_HEALTHY && has_a != has_b) {")]},
     "the priority is turned round": {"core/election.c": [(
-        "        return entry_a->priority > entry_b->priority;",
-        "        return entry_a->priority < entry_b->priority;")]},
+        "    return entry_a->priority - entry_b->priority;",
+        "    return entry_b->priority - entry_a->priority;")]},
     "preempt_delay is ignored": {"core/start.c": [(
         "    arbiter->ready_at = mono_add(core->now, core->config.vips[vip].preempt_delay_ns);",
         "    arbiter->ready_at = core->now;")]},

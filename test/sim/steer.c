@@ -6,6 +6,7 @@
 #include "swarm_private.h"
 
 #define BIT(index) (UINT64_C(1) << (index))
+#define SCENES_MAX 4U /* nodes that go and return, one after the other */
 
 /* Switches to the random stream of this file, or back. */
 static void swap_streams(struct swarm *swarm)
@@ -162,7 +163,10 @@ void swarm_steer(struct swarm *swarm)
     uint8_t count = cluster_node_count(swarm->cluster);
     swap_streams(swarm);
     if (is_intact(swarm) && swarm->judge.spread) {
-        lose_and_regain(swarm, (uint8_t)draw(swarm, count));
+        uint8_t first = (uint8_t)draw(swarm, count);
+        for (uint8_t i = 0; i < count && i < SCENES_MAX && is_intact(swarm); i++) {
+            lose_and_regain(swarm, (uint8_t)((first + i) % count));
+        }
     }
     if (is_intact(swarm) && swarm->take_percent != 0) {
         take_in_calm(swarm, (uint8_t)draw(swarm, count));

@@ -35,7 +35,7 @@ static const struct usage_case usage_cases[] = {
      CLI_USAGE,
      "",
      "unknown command 'nothing'; the commands are status, events, follow, metrics, serve, drain, "
-     "undrain, doctor, report, reload, forget, keygen, pubkey, rotate, decode, import, "
+     "undrain, take, doctor, report, reload, forget, keygen, pubkey, rotate, decode, import, "
      "migrate, scripts and help"},
     {{"--nothing"}, CLI_USAGE, "", "unknown option '--nothing'"},
     {{"events", "--nothing"}, CLI_USAGE, "", "unknown option '--nothing'"},

@@ -94,31 +94,38 @@ def test_checks_and_pools_share_one_subscription_across_a_reload(pooled):
     assert engine.requests["/events"] == 1
 
 
-def test_tenants_are_withdrawn_while_docker_is_gone(pooled):
-    cluster, engine = pooled()
+def test_only_an_address_without_a_standby_stays_while_docker_is_gone(pooled):
+    cluster, engine, other = pooled(2)
     engine.tenant("web", WEB)
     hook = Hook(cluster["n1"])
     cluster["n1"].write_config({**cluster["n1"].config, "hook": [str(hook.program)]})
     cluster.start().wait_holder("n1", WEB)
+    engine.tenant("dns", DNS)
+    cluster.wait_holder("n1", DNS)
+    other.tenant("dns", DNS)
+    changes = cluster.changes(WEB)
     engine.overrides["/_ping"] = (502, b"")
     engine.emit(None)
-    cluster.wait_holder(None, WEB)
+    cluster.wait_holder("n2", DNS)
     wait_mistakes(cluster, "n1", {("docker", None)})
+    cluster.wait_until(lambda: [one["node"] for one in cluster["n1"].vip(DNS)["tenants"]] == ["n2"],
+                       "n1 no longer lists its container")
     engine.overrides.clear()  # as with live-restore, no event tells of the container
-    cluster.wait_holder("n1", WEB)
+    cluster.wait_holder("n1", DNS)
     wait_mistakes(cluster, "n1", set())
+    assert cluster.changes(WEB) == changes
     variables, data = hook.calls()[hook.events().index("holding")]
     assert variables["VIPGOSSIP_SERVICE"] == data["service"] == "web"
 
 
 @pytest.mark.long
-def test_tenants_are_withdrawn_while_docker_hangs(pooled):
+def test_tenants_are_withdrawn_after_a_minute_while_docker_hangs(pooled):
     cluster, engine = pooled(**STEADY)
     engine.tenant("web", WEB)
     cluster.start().wait_holder("n1", WEB)
     engine.awake.clear()
-    cluster.quiet(3, lambda: cluster.holders(WEB) == {"n1"})
-    cluster.wait_holder(None, WEB, seconds=10)
+    cluster.quiet(55, lambda: cluster.holders(WEB) == {"n1"})
+    cluster.wait_holder(None, WEB, seconds=20)
     engine.awake.set()
     cluster.wait_holder("n1", WEB)
 

@@ -233,6 +233,33 @@ def test_the_host_never_answers_after_one_process_is_killed(make_pool, process):
 
 
 @pytest.mark.safety
+def test_a_loss_of_docker_interrupts_nothing_and_sends_nobody_to_another_service(make_pool):
+    cluster = make_pool()
+    n1, outside = cluster["n1"], cluster.outside
+    web = run(n1, "web", 2, A)
+    run(n1, "six", 4, A6, has_v6=False)
+    neighbour = Container(n1.docker, "neighbour", 3)
+    wait_answer(cluster, A, "web")
+    wait_answer(cluster, A6, "six")
+    connection, changes = Connection(outside, A, "80"), cluster.changes(A)
+    assert connection.name() == "web"
+    n1.docker.engine.overrides["/_ping"] = (502, b"")
+    n1.docker.engine.emit(None)
+    cluster.wait_holder(None, A6)  # its port of docker-proxy may go to another container
+    assert {connection.name(), *(name(ns, A, port) for port in PORTS
+                                 for ns in (outside, n1.host.ns, neighbour.ns))} == {"web"}
+    assert cluster.changes(A) == changes
+
+    web.end()
+    Container(n1.docker, "other", 2, PORTS)
+    assert {name(ns, A, port, 0.1) for port in PORTS
+            for ns in (outside, neighbour.ns)} <= {"refused", "timeout"}
+    n1.docker.engine.overrides.clear()
+    cluster.wait_holder(None, A)
+    wait_answer(cluster, A6, "six")
+
+
+@pytest.mark.safety
 @pytest.mark.parametrize("vip", [A, pytest.param(A6, marks=long)])
 def test_a_frozen_or_killed_daemon_sends_nobody_to_another_service(make_pool, vip):
     cluster = make_pool(kernel_lease="20s" if vip == A else "off")

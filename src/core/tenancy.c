@@ -143,6 +143,20 @@ static void make_way(struct core *core, uint8_t vip)
     }
 }
 
+/* Is a live peer ready to take the address for the service? */
+static bool has_standby(const struct core *core, uint8_t vip, uint32_t service)
+{
+    for (uint8_t node = 0; node < core->config.node_count; node++) {
+        const struct record_vip *entry = members_entry(core, node, vip);
+        if (node != core->config.self && entry != NULL && entry->service == service &&
+            entry->ready != VIP_READY_NO && members_is_live(core, node) &&
+            members_receiving(core, BIT(node)) != 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void step_vip(struct core *core, uint8_t vip)
 {
     const struct arbiter *arbiter = &core->arbiters[vip];
@@ -150,6 +164,10 @@ static void step_vip(struct core *core, uint8_t vip)
     struct record_vip *own = &core->draft.vips[vip];
     const bool holds = arbiter->state == VIP_HOLDING || arbiter->adding;
 
+    /* A container that nothing watches is better than none, but only than none [SPEC R130]. */
+    if (tenancy->here.is_stale && (!holds || has_standby(core, vip, tenancy->here.services[0]))) {
+        tenancy->here = (struct tenants){0};
+    }
     if (mono_reached(core->now, tenancy->former_until)) {
         tenancy->former = ID_NONE;
     }

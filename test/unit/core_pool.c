@@ -84,7 +84,10 @@ static struct world *start(struct cluster_config config)
 
 static struct tenants tenant(uint32_t service, bool is_ready)
 {
-    return (struct tenants){1, is_ready, false, 1800000000U + (OLD - service), {service}};
+    return (struct tenants){.count = 1,
+                            .is_ready = is_ready,
+                            .created_s = 1800000000U + (OLD - service),
+                            .services = {service}};
 }
 
 static void report(struct world *world, uint8_t node, struct tenants tenants)
@@ -130,6 +133,30 @@ static void test_an_address_follows_the_ready_containers(void **state)
         expect(world, MOVE_NS, ON(3));
         stop(world, 3);
         expect(world, MOVE_NS, NOBODY);
+    }
+}
+
+static void test_a_stale_tenant_keeps_an_address_only_for_lack_of_a_standby(void **state)
+{
+    struct tenants stale = tenant(OLD, true);
+    (void)state;
+    stale.is_stale = true;
+    for (enum vip_mode mode = 0; mode < VIP_MODE_COUNT; mode++) {
+        struct world *world = start((struct cluster_config){.mode = mode});
+        report(world, 0, stale);
+        expect(world, SETTLE_NS, NOBODY);
+        run(world, 1, OLD);
+        expect(world, SETTLE_NS, ON(1));
+        run(world, 2, OLD);
+        run(world, 3, NEW);
+        expect(world, SETTLE_NS, ON(1));
+        report(world, 1, stale);
+        expect(world, MOVE_NS, ON(2));
+        report(world, 2, stale);
+        expect(world, MOVE_NS, ON(2));
+        expect(world, SETTLE_NS, ON(2));
+        run(world, 1, OLD);
+        expect(world, START_NS, ON(1));
     }
 }
 
@@ -425,6 +452,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_an_address_follows_the_ready_containers),
+        cmocka_unit_test(test_a_stale_tenant_keeps_an_address_only_for_lack_of_a_standby),
         cmocka_unit_test(test_a_single_host_serves_and_its_address_ends_with_the_daemon),
         cmocka_unit_test(test_unused_addresses_cause_no_change_and_no_traffic),
         cmocka_unit_test(test_an_address_is_probed_whenever_it_comes_into_use),

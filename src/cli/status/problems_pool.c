@@ -148,9 +148,10 @@ static void report_docker(const struct view *view, const struct snapshot_mistake
         return;
     const enum status status = nodes.count == candidates ? STATUS_CRITICAL : STATUS_WARNING;
 
-    problems_add(view, PROBLEM(status, "docker_unreadable"),
-                 "%s cannot read Docker, so containers there get no pool address: %s",
-                 problems_join(&nodes).text, snapshot_or(mistake->subject, "no reason given"));
+    problems_add(
+        view, PROBLEM(status, "docker_unreadable"),
+        "%s cannot read Docker, so containers there get no pool address or soon lose it: %s",
+        problems_join(&nodes).text, snapshot_or(mistake->subject, "no reason given"));
     problems_remedy(view,
                     "check that Docker and its socket proxy, if any, are running, and that %s is "
                     "their socket; run 'vipgossip doctor' on %s",

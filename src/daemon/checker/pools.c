@@ -12,10 +12,13 @@
 /* A Docker that exits closes the event stream, so pings only reveal one that hangs. That is not
  * urgent: its containers keep running, and it starts none that could reuse an address. */
 #define PING_EVERY_NS (5 * NS_PER_S)
-/* How long the tenants outlast a failed request, a ping without a reply, and a missing list. */
+/* How long the tenants stay trusted after a failed request, a ping without a reply, and a missing
+ * list. */
 #define ERROR_PATIENCE_NS (1500 * NS_PER_MS)
 #define PING_PATIENCE_NS  (3500 * NS_PER_MS)
 #define LIST_PATIENCE_NS  (15 * NS_PER_S)
+/* How long after the first doubt an address that no other node can serve may stay. */
+#define STALE_NS (60 * NS_PER_S)
 /* A new checker's first report waits this long for lookups and mappings, so that it does not
  * withdraw what its predecessor has reported. */
 #define FIRST_PATIENCE_NS NS_PER_S
@@ -99,6 +102,26 @@ static void publish(struct source *source, unsigned vip, struct tenancy *tenancy
         send_report(pools, vip, &waiting);
 }
 
+/* Repeats the last tenancy, if it was ready, as the containers may outlive Docker or its proxy.
+ * That is safe because conns has tied each replica to its veth. Nothing ties a port of docker-proxy
+ * to its container, so those are left out. Returns false if there is nothing to repeat. */
+static bool repeat(struct pools *pools, unsigned vip)
+{
+    struct ipc_tenants report = pools->reports[vip];
+    struct ipc_mapping mapping = pools->link.entries[vip].wanted;
+    const char *refusal;
+
+    if (report.tenants[0].is_ready == 0 ||
+        ports_link_state(&pools->link, vip, &refusal) != PORTS_MAPPED)
+        return false;
+    report.is_stale = 1;
+    for (unsigned i = 0; i < mapping.replica_count; i++)
+        memset(mapping.replicas[i].host_ports, 0, sizeof(mapping.replicas[i].host_ports));
+    send_report(pools, vip, &report);
+    ports_link_set(&pools->link, vip, &mapping);
+    return true;
+}
+
 static void update(struct source *source)
 {
     struct pools *pools = source->pools;
@@ -109,6 +132,7 @@ static void update(struct source *source)
                               .now_ns = uv_hrtime(),
                               .mistakes = &source->of_containers};
     const uint64_t patient_ns = source->listed_ns + FIRST_PATIENCE_NS;
+    const bool is_stale = source->is_lost && tenants.now_ns - source->doubted_ns < STALE_NS;
     struct tenancy tenancy;
 
     if (source->listed_ns == 0 && !source->is_lost)
@@ -123,7 +147,7 @@ static void update(struct source *source)
         const uint32_t preferred[] = {pools->incumbents[vip], pools->reports[vip].tenants[0].id};
         const bool is_early = pools->reports[vip].type == 0 && tenants.now_ns < patient_ns;
 
-        if ((source->vips >> vip & 1) == 0)
+        if ((source->vips >> vip & 1) == 0 || (is_stale && repeat(pools, vip)))
             continue;
         tenants_derive(&tenants, vip, preferred, &tenancy);
         if (tenancy.report.tenants[0].id != pools->incumbents[vip])

@@ -17,7 +17,7 @@ struct source {
     uint64_t waiting_ns; /* when the last wait for a ping began */
     uint64_t doubted_ns; /* since when the view has not been known to be current, or 0 */
     uint64_t listed_ns;  /* time of the first list, or 0 */
-    bool is_lost;        /* the doubt has lasted too long, so the tenants are withdrawn */
+    bool is_lost;        /* the doubt has lasted too long, so the tenants are stale or gone */
     char why_lost[IPC_SUBJECT_MAX];
     struct fetch *services; /* the request for /services, or NULL */
     uint64_t services_ns;   /* when it was last sent */

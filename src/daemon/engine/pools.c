@@ -104,6 +104,7 @@ static void add_tenants(struct inventory *own, uint32_t vip, const struct ipc_te
     if (reported->count > 0) {
         ret->is_ready = reported->tenants[0].is_ready != 0;
         ret->is_starting = reported->tenants[0].is_starting != 0;
+        ret->is_stale = reported->is_stale != 0;
         ret->created_s = reported->tenants[0].created_s;
     }
 }
@@ -230,6 +231,12 @@ struct mono pools_step(struct engine *engine)
             review(engine, vip, view);
         }
         request_incumbent(engine, vip, view.incumbent);
+        if (address->reported.is_stale != 0 && !view.has_tenant) {
+            address->reported =
+                (struct ipc_tenants){.count = 0}; /* the inventory follows the core */
+            pools->is_changed = true;
+            next = now;
+        }
     }
     pools->changes_seen = pools->inventories.changes;
     return next;

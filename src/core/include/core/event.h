@@ -85,6 +85,7 @@ struct tenants {
     bool is_starting;               /* with `is_ready`: it may not listen yet */
     uint32_t created_s;             /* Unix time of the first service's oldest container */
     uint32_t services[TENANTS_MAX]; /* ids, never ID_NONE */
+    bool is_stale;                  /* Docker cannot be read, and these are the last known ones */
 };
 
 struct event {

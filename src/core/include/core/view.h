@@ -65,6 +65,7 @@ struct tenancy_view {
     bool is_used;       /* some live node reports a service */
     bool is_held;       /* a node holds the address for the incumbent */
     uint32_t incumbent; /* id of the service that has the address, or ID_NONE */
+    bool has_tenant;    /* this node has one; the core may have dropped stale ones */
 };
 
 struct node_view {

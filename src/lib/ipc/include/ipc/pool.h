@@ -46,6 +46,7 @@ struct ipc_tenants {
     uint16_t type;  /* IPC_POOL_TENANTS */
     uint16_t count; /* 0: no container requests the address */
     char vip[CONF_NAME_MAX + 1];
+    uint32_t is_stale; /* 1: Docker cannot be read, and these are the last known tenants */
     struct ipc_tenant tenants[IPC_TENANTS_MAX];
 };
 

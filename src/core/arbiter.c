@@ -17,6 +17,7 @@
 #include "own.h"
 #include "sole.h"
 #include "split_brain.h"
+#include "take.h"
 #include "tenancy.h"
 #include "timing.h"
 #include "vip.h"
@@ -72,7 +73,7 @@ static void observe_holder(struct core *core, uint8_t vip)
     arbiter->holder_since = holder == NODE_NONE ? arbiter->vacant_since : core->now;
 }
 
-/* Would a switchover to this claimant disrupt the clients? [SPEC R68, R79, R93, R105] */
+/* Would a switchover to this claimant disrupt the clients? [SPEC R68, R79, R93, R105, R153] */
 static bool is_better_kept(const struct core *core, uint8_t vip, uint8_t claimant)
 {
     uint8_t tier = election_tier(core, vip, core->config.self);
@@ -81,7 +82,7 @@ static bool is_better_kept(const struct core *core, uint8_t vip, uint8_t claiman
     bool may_lose = is_ready && tier <= election_tier(core, vip, claimant) &&
                     lease_is_needed(core, vip) && electorate_is_divided(core, claimant);
     return is_recovering || may_lose || split_brain_is_deaf(core, claimant) ||
-           electorate_would_refuse(core, vip, claimant);
+           electorate_would_refuse(core, vip, claimant) || take_is_news_to(core, vip, claimant);
 }
 
 static enum reason why_nobody_is_elected(const struct core *core, uint8_t vip)

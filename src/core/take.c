@@ -125,7 +125,7 @@ static void step(struct core *core, uint8_t vip)
     struct take *take = &core->arbiters[vip].take;
     if (take->is_own) {
         const struct group_fitness group = group_fitness(core, vip);
-        take->is_own = !is_drained(core, &group);
+        take->is_own = !is_drained(core, &group) && !tenancy_is_unused(core, vip);
     }
     uint8_t taker = find_taker(core, vip);
     take->is_own = taker == core->config.self;
@@ -168,7 +168,7 @@ void take_favour(const struct core *core, uint8_t vip, struct group_fitness *gro
 }
 
 /* Could a node with this priority outrank a taker? [SPEC R52] */
-static bool is_rival(const struct core *core, uint8_t vip, uint8_t priority, bool has_vip)
+static bool could_outrank(const struct core *core, uint8_t vip, uint8_t priority, bool has_vip)
 {
     return priority == PRIORITY_TAKEN || (has_vip && !core->config.vips[vip].preempt);
 }
@@ -192,7 +192,7 @@ enum vip_ready take_give_way(const struct core *core, uint8_t vip,
     uint8_t taker = arbiter->take.node;
     bool has_vip = arbiter->state == VIP_CLAIMING || arbiter->state == VIP_HOLDING;
     if (taker == NODE_NONE || taker == core->config.self || ready == VIP_READY_NO ||
-        !is_rival(core, vip, group->priority, has_vip) || !can_hold(core, vip, taker)) {
+        !could_outrank(core, vip, group->priority, has_vip) || !can_hold(core, vip, taker)) {
         return ready;
     }
     const struct record_vip *entry = members_entry(core, taker, vip);
@@ -203,8 +203,17 @@ enum vip_ready take_give_way(const struct core *core, uint8_t vip,
     return !has_vip && entry_claims_or_holds(entry) ? VIP_READY_VACANT : VIP_READY_NO;
 }
 
+bool take_is_news_to(const struct core *core, uint8_t vip, uint8_t claimant)
+{
+    const struct take *take = &core->arbiters[vip].take;
+    return take->is_own && core->members[claimant].record.has_takes &&
+           members_entry(core, claimant, vip)->take >> 1 < take->number &&
+           can_hold(core, vip, core->config.self) &&
+           core->draft.vips[vip].priority == PRIORITY_TAKEN;
+}
+
 /* Returns a live node that would not give way, or NODE_NONE. */
-static uint8_t find_older_rival(const struct core *core, uint8_t vip)
+static uint8_t find_older_winner(const struct core *core, uint8_t vip)
 {
     for (uint8_t node = 0; node < core->config.node_count; node++) {
         if (!members_is_peer(core, node) || core->members[node].record.has_takes ||
@@ -212,7 +221,7 @@ static uint8_t find_older_rival(const struct core *core, uint8_t vip)
             continue;
         }
         const struct record_vip *entry = members_entry(core, node, vip);
-        if (is_rival(core, vip, entry->priority, entry_claims_or_holds(entry))) {
+        if (could_outrank(core, vip, entry->priority, entry_claims_or_holds(entry))) {
             return node;
         }
     }
@@ -252,7 +261,7 @@ struct take_view core_view_take(const struct core *core, uint8_t vip)
     struct take_view ret = {.obstacle = find_own_obstacle(core, vip), .node = NODE_NONE};
     for (uint64_t left = group_vips(core, vip); left != 0 && ret.obstacle == TAKE_POSSIBLE;
          left &= left - 1) {
-        ret.node = find_older_rival(core, (uint8_t)__builtin_ctzll(left));
+        ret.node = find_older_winner(core, (uint8_t)__builtin_ctzll(left));
         ret.obstacle = ret.node != NODE_NONE ? TAKE_OUTRANKED : TAKE_POSSIBLE;
     }
     if (ret.obstacle == TAKE_POSSIBLE &&

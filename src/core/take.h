@@ -18,5 +18,7 @@ void take_favour(const struct core *core, uint8_t vip, struct group_fitness *gro
 /* Returns `ready`, lowered if this node could otherwise outrank another node's take. */
 enum vip_ready take_give_way(const struct core *core, uint8_t vip,
                              const struct group_fitness *group, enum vip_ready ready);
+/* Has this node taken the VIP, and will the claimant give way once it hears of that? */
+bool take_is_news_to(const struct core *core, uint8_t vip, uint8_t claimant);
 
 #endif

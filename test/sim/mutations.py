@@ -14,14 +14,13 @@ MUTANTS = {
     "a taker keeps its priority": {"core/take.c": [(
         "        group->priority = PRIORITY_TAKEN;\n", "")]},
     "nobody gives way to a taker": {"core/take.c": [(
-        "!is_rival(core, vip, group->priority, has_vip)", "group->priority != 0")]},
+        "!could_outrank(core, vip, group->priority, has_vip)", "group->priority != 0")]},
     "a later take does not end an earlier one": {"core/take.c": [(
         "advance(core, vip, entry->take >> 1, false);",
         "advance(core, vip, entry->take >> 1, core->arbiters[vip].take.is_own);")]},
     "a drain does not end a take": {"core/take.c": [(
-        "take->is_own = !is_drained(core, &group);", "(void)group;")]},
-    "held VIPs are never spread": {"core/spread.c": [(
-        "    balance(core, &plan);", "    (void)balance;")]},
+        "take->is_own = !is_drained(core, &group) &&", "(void)group;\ntake->is_own =")]},
+    "held VIPs are never spread": {"core/spread.c": [("balance(core, &plan);", "(void)balance;")]},
     "vacant VIPs ignore the loads": {"core/spread.c": [(
         "least_loaded(plan, unit->tied)", "least_loaded(plan, 0) | unit->tied")]},
     "VIPs are spread beside an earlier release": {"core/spread.c": [(
@@ -631,7 +630,7 @@ UNITS = {
         "who asks for the whole record gets its renewal": {"core/gossip.c": [(
             "->whole = true;", "->whole = false;")]},
         "a renewal is for nobody else": {"core/receive.c": [(
-            "        is_awaited(core, node) || ", "        ")]},
+            "!is_awaited(core, node) && ", "(!is_awaited(core, node) || true) && ")]},
     },
     "core_pace": {
         "who is next may get one of four": {"core/beat.c": [(

@@ -144,7 +144,7 @@ static bool is_fit(const struct judge *judge, uint8_t node, uint8_t vip)
 }
 
 /* Returns the nodes of an earlier release that could keep the VIP from a taker [SPEC R153]. */
-static uint64_t older_rivals(const struct judge *judge, uint8_t vip)
+static uint64_t older_winners(const struct judge *judge, uint8_t vip)
 {
     uint64_t ret = 0;
     for (uint8_t node = 0; node < cluster_node_count(judge->cluster); node++) {
@@ -158,7 +158,7 @@ static uint64_t older_rivals(const struct judge *judge, uint8_t vip)
 
 bool oracle_may_take(const struct judge *judge, uint8_t node, uint8_t vip)
 {
-    return is_fit(judge, node, vip) && elected(judge, vip) != 0 && older_rivals(judge, vip) == 0;
+    return is_fit(judge, node, vip) && elected(judge, vip) != 0 && older_winners(judge, vip) == 0;
 }
 
 /* Returns the VIP that decides for the group: the configured one with the lowest id. */
@@ -183,7 +183,7 @@ static uint64_t expected(struct judge *judge, uint8_t vip)
     if (usual == 0 || taker == NODE_NONE || !is_fit(judge, taker, vip)) {
         return usual;
     }
-    return BIT(taker) | older_rivals(judge, vip);
+    return BIT(taker) | older_winners(judge, vip);
 }
 
 /* Do all live nodes run this release with one configuration? By now only the lease can differ,

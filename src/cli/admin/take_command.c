@@ -75,7 +75,7 @@ static bool may_arrive(const struct snapshot *facts, const struct snapshot_vip *
 static bool every_vip(const struct order *order, const struct snapshot *facts,
                       bool (*is_so)(const struct snapshot *facts, const struct snapshot_vip *vip))
 {
-    EACH_VIP (vip, facts) {
+    EACH_CONFIGURED_VIP (vip, facts) {
         if (concerns(order, vip) && !is_so(facts, vip))
             return false;
     }
@@ -107,7 +107,7 @@ static void print_released(const struct order *order, const struct snapshot *fac
 
     if (json_array_size(json_object_get(order->answer, "vips")) == 0)
         (void)fprintf(out, "%s has not taken %s\n", node, snapshot_or(named, "any VIP"));
-    EACH_VIP (vip, facts) {
+    EACH_CONFIGURED_VIP (vip, facts) {
         if (concerns(order, vip))
             (void)fprintf(out, "%s: no longer taken by %s\n", vip->name, node);
         else if (vip->taken_by != NULL && !snapshot_is(vip->taken_by, node) &&
@@ -127,7 +127,7 @@ static void print_text(const struct order *order, const struct snapshot *facts, 
     }
     (void)fprintf(out, "%s takes %s until 'vipgossip take --release', a drain or a restart\n",
                   snapshot_or(facts->node, "this node"), snapshot_or(named, "these VIPs"));
-    EACH_VIP (vip, facts) {
+    EACH_CONFIGURED_VIP (vip, facts) {
         if (concerns(order, vip))
             print_taken(facts, vip, out);
     }
@@ -137,7 +137,7 @@ static void print_json(const struct order *order, const struct snapshot *facts, 
 {
     json_t *vips = json_array();
 
-    EACH_VIP (vip, facts) {
+    EACH_CONFIGURED_VIP (vip, facts) {
         if (concerns(order, vip))
             (void)json_array_append_new(
                 vips, json_pack("{s:s, s:s?, s:s?, s:s*}", "name", vip->name, "holder", vip->holder,

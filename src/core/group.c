@@ -121,6 +121,13 @@ bool group_is_elsewhere(const struct core *core, uint8_t vip)
     }
     uint8_t node = election_best(core, first, 0);
     bool has_it = members_entry(core, node, first)->state == VIP_HOLDING;
+    /* While `spread` is rolled out, an equal node may leave the group to this one [SPEC R155]. */
+    if (node != core->config.self && core->arbiters[first].state == VIP_HOLDING &&
+        core->members[node].record.config != core->config.config &&
+        !entry_claims_or_holds(members_entry(core, node, first)) &&
+        election_compare(core, first, node, core->config.self) == 0) {
+        return false;
+    }
     /* A holder keeps this VIP until the other node holds the group's first VIP. */
     return node != core->config.self && (has_it || core->arbiters[vip].state != VIP_HOLDING);
 }

@@ -248,8 +248,7 @@ void own_compose(struct core *core)
 #define BYTES_CHECK     6U /* includes a preceding epoch of 0 */
 #define BYTES_INVENTORY 9U /* includes preceding zeros, and a longer header of the record */
 #define BYTES_LATER     (1 + BYTES_LINK + BYTES_BITS + BYTES_EPOCH + BYTES_CHECK + BYTES_EXCEPTION)
-#define BYTES_NO_TAKES  6U /* an empty array, preceding zeros, a longer header of the record */
-#define BYTES_TAKE      5U
+#define BYTES_NO_TAKES  6U  /* an empty array, preceding zeros, a longer header of the record */
 #define SHORT_LIST      15U /* the longest array with a one-byte header */
 
 /* BYTES_VIP assumes the longest form of each number. 32 services fit only because the usual
@@ -283,8 +282,9 @@ static uint32_t size_of_takes(const struct record *draft)
     uint32_t all = BYTES_NO_TAKES + BYTES_LIST - 1;
     uint32_t ret = BYTES_NO_TAKES;
     for (uint8_t vip = 0; vip < draft->vip_count; vip++) {
-        all += draft->vips[vip].take <= INT8_MAX ? 1 : BYTES_TAKE;
-        ret = draft->vips[vip].take != 0 ? all : ret;
+        uint32_t take = draft->vips[vip].take;
+        all += take <= INT8_MAX ? 1 : take <= UINT8_MAX ? 2 : take <= UINT16_MAX ? 3 : 5;
+        ret = take != 0 ? all : ret;
     }
     return ret;
 }
@@ -327,8 +327,8 @@ void own_trim_vips(struct record *draft)
 {
     /* The `assigned` fields are only informational, so they are dropped to make room for all later
      * fields. */
-    for (uint8_t vip = draft->vip_count; vip > 0 && taken_by(draft) + BYTES_LATER > BYTES_RECORD;
-         vip--) {
+    const uint32_t later = BYTES_LATER + size_of_takes(draft);
+    for (uint8_t vip = draft->vip_count; vip > 0 && taken_by(draft) + later > BYTES_RECORD; vip--) {
         draft->vips[vip - 1].assigned = ASSIGNED_UNKNOWN;
     }
     for (uint8_t vip = draft->vip_count; vip > 0 && taken_by(draft) + 1 > BYTES_RECORD; vip--) {

@@ -179,6 +179,7 @@ struct take {
 /* Where the VIPs belong if they are spread. This breaks ties in the election [SPEC R155]. */
 struct spread {
     bool is_active;
+    bool holder_wins_tie;     /* so that nothing moves while a new configuration is rolled out */
     uint64_t inputs;          /* hash of everything that the plan was computed from */
     uint8_t first[VIPS_MAX];  /* the node for each VIP, or NODE_NONE */
     uint8_t second[VIPS_MAX]; /* the node that would replace it */

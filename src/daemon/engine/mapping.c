@@ -56,8 +56,7 @@ static void map_vip(const struct conf *conf, uint8_t self, uint8_t index, struct
     ret->preempt = vip->preempt;
     ret->routed = conf_is_routed(vip->interface);
     ret->is_pooled = vip->pool != 0;
-    /* While spreading is suspended, the VIPs stay where it has put them [SPEC R155]. */
-    ret->holder_wins_tie = !vip->preempt_equal || conf->spread;
+    ret->holder_wins_tie = !vip->preempt_equal;
     ret->preempt_delay_ns = vip->preempt_delay_ns;
     ret->lease_ns = vip->lease_ns;
     ret->shortens_lease = !vip->has_lease;

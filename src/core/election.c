@@ -117,7 +117,8 @@ bool election_prefers(const struct core *core, uint8_t vip, uint8_t a, uint8_t b
     }
     bool has_a = entry_claims_or_holds(members_entry(core, a, vip));
     bool has_b = entry_claims_or_holds(members_entry(core, b, vip));
-    if (core->config.vips[vip].holder_wins_tie && has_a != has_b) {
+    if ((core->config.vips[vip].holder_wins_tie || core->spread.holder_wins_tie) &&
+        has_a != has_b) {
         return has_a;
     }
     return election_wins_tie(core, vip, a, b);

@@ -276,6 +276,7 @@ static uint64_t hash_inputs(const struct core *core)
         bool receives = members_receiving(core, BIT(node)) != 0;
         hash = election_mix(hash + ((uint64_t)record->node << 32 | record->config));
         hash = election_mix(hash + (node << 16U | record->flags << 8U | receives));
+        hash += node != core->config.self && record->has_takes;
         for (uint8_t i = 0; i < record->vip_count; i++) {
             const struct record_vip *entry = &record->vips[i];
             uint32_t word =
@@ -300,6 +301,18 @@ uint64_t core_view_unspread(const struct core *core)
     return ret;
 }
 
+/* Is a live node of a release that cannot spread? All nodes must then break ties as it does. */
+static bool has_older_peer(const struct core *core)
+{
+    for (uint64_t left = members_live(core) & ~BIT(core->config.self); left != 0;
+         left &= left - 1) {
+        if (!core->members[lowest(left)].record.has_takes) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool spread_step(struct core *core)
 {
     uint64_t inputs = core->config.spread ? hash_inputs(core) : 0;
@@ -309,6 +322,7 @@ bool spread_step(struct core *core)
     core->spread.inputs = inputs;
     /* Nodes that count different VIPs, or do not spread, could each leave a VIP to the other. */
     core->spread.is_active = core->config.spread && core_view_unspread(core) == 0;
+    core->spread.holder_wins_tie = core->config.spread && !has_older_peer(core);
     if (core->spread.is_active) {
         make_plan(core);
     }

@@ -156,7 +156,6 @@ static void configure_vips(const struct cluster *cluster, const struct host *hos
                                            .shortens_lease = file->lease_ns == 0,
                                            .least_ns = bounded ? KERNEL_LATE_NS + NS_PER_S : 0,
                                            .preempt = config->preempt,
-                                           .holder_wins_tie = config->spread,
                                            .preempt_delay_ns = config->preempt_delay_ns,
                                            .keep_connections_ns = config->keep_connections_ns,
                                            .keep_only_on_drain = config->keep_only_on_drain,

@@ -201,9 +201,6 @@ static void roll_out(void *arg, uint8_t self, struct core_config *config)
     const uint64_t *spreaders = arg;
     config->spread = (*spreaders & BIT(self)) != 0;
     config->config += config->spread;
-    for (uint8_t vip = 0; vip < config->vip_count; vip++) {
-        config->vips[vip].holder_wins_tie = config->spread;
-    }
 }
 
 static void test_spreading_waits_until_every_live_node_has_it(void **state)
@@ -230,6 +227,36 @@ static void test_spreading_waits_until_every_live_node_has_it(void **state)
     cluster_free(cluster);
 }
 
+static void roll_out_to_group(void *arg, uint8_t self, struct core_config *config)
+{
+    roll_out(arg, self, config);
+    for (uint8_t vip = 0; vip < config->vip_count; vip++) {
+        config->vips[vip].group = 7;
+    }
+}
+
+static void test_a_group_stays_whole_while_nodes_differ_in_spread(void **state)
+{
+    (void)state;
+    for (uint8_t late = 0; late < 2; late++) {
+        uint64_t spreaders = BIT(late);
+        struct cluster_config config = usual(1);
+        config.node_count = 2;
+        config.configure = roll_out_to_group;
+        config.arg = &spreaders;
+        struct cluster *cluster = cluster_new(&config);
+        cluster_start(cluster, 1 - late);
+        settle(cluster);
+        cluster_start(cluster, late);
+        settle(cluster);
+        for (uint8_t vip = 0; vip < VIPS; vip++) {
+            assert_int_equal(cluster_told(cluster, 1 - late, vip)->ready, VIP_READY_YES);
+        }
+        assert_int_equal(vips_on(cluster, 1 - late), ALL);
+        cluster_free(cluster);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -242,6 +269,7 @@ int main(void)
         cmocka_unit_test(test_priorities_come_first_and_their_vips_count),
         cmocka_unit_test(test_a_take_moves_no_other_vip_and_its_release_evens_out),
         cmocka_unit_test(test_spreading_waits_until_every_live_node_has_it),
+        cmocka_unit_test(test_a_group_stays_whole_while_nodes_differ_in_spread),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -205,9 +205,7 @@ enum vip_ready take_give_way(const struct core *core, uint8_t vip,
 
 bool take_is_news_to(const struct core *core, uint8_t vip, uint8_t claimant)
 {
-    const struct take *take = &core->arbiters[vip].take;
-    return take->is_own && core->members[claimant].record.has_takes &&
-           members_entry(core, claimant, vip)->take >> 1 < take->number &&
+    return core->arbiters[vip].take.is_own && core->members[claimant].record.has_takes &&
            can_hold(core, vip, core->config.self) &&
            core->draft.vips[vip].priority == PRIORITY_TAKEN;
 }

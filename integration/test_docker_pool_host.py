@@ -276,6 +276,23 @@ def test_a_restart_of_docker_is_survived(one):
     one.wait_ok()
 
 
+def test_a_restart_of_docker_with_live_restore_keeps_the_address(one):
+    """Docker rewrites its firewall when it starts, which interrupts published ports too."""
+    one.restart_docker(**{"live-restore": True})
+    try:
+        one.serve("web", WEB)
+        changes = one.site.watch.changes(WEB)
+        with pool.Load(one.site.client, WEB) as load, \
+                pool.Load(one.site.client, one.host.address) as published:
+            one.restart_docker(**{"live-restore": True})
+            one.wait_ok()
+        assert load.services() == {"web"} and one.site.watch.changes(WEB) == changes
+        print(f"restart with live-restore: {load}; a published port: {published}")
+        assert load.outage_ms() <= published.outage_ms() + 500
+    finally:
+        one.restart_docker()
+
+
 def test_nft_flush_ruleset_is_survived(one, capsys):
     """Docker's own rules stay away until it restarts."""
     one.serve("web", WEB)
@@ -335,6 +352,19 @@ def test_a_mistake_is_named_and_affects_no_other_service(one, labels, named):
         one.serve("wrong", DNS)
         one.wait_ok()
     assert (load.services(), load.failed()) == ({"web"}, 0)
+
+
+@pytest.mark.parametrize("network, kind", [
+    ("host -p 9443", "host"), ("container:proxy", "container"), ("lan -p 9443", "macvlan")])
+def test_a_network_without_published_ports_is_named(one, network, kind):
+    one.sh("docker network create -d macvlan -o parent=docker0 --subnet 10.99.0.0/24 lan")
+    try:
+        one.sh(f"docker run -d -l test --name wrong -l vipgossip.address={WEB} "
+               f"-l vipgossip.ports=9443 --network {network} {IMAGE} wrong 9443")
+        [(problem, _)] = until(one.problems, "status has a problem")
+        assert "wrong" in problem and f"({kind})" in problem
+    finally:
+        one.sh("docker rm -f wrong; docker network rm lan")
 
 
 def test_a_service_gets_its_address_back_from_a_competitor_after_a_restart(one):

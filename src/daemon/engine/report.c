@@ -332,6 +332,8 @@ void report_tenant(struct engine *engine, uint8_t vip, const struct ipc_tenant *
     describe_ports(to, ports);
     if (to->id == ID_NONE) {
         (void)snprintf(reason, sizeof reason, "%s is free again", fields.vip);
+        /* An address that comes and goes with its only container is not flapping. */
+        evidence_forget(&engine->evidence, &(struct conf_change){.vips = UINT32_C(1) << vip});
     } else {
         (void)snprintf(reason, sizeof reason, "%s goes to service %s%s%s", fields.vip, to->service,
                        to->port_count > 1   ? ", ports "

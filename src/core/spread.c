@@ -275,7 +275,7 @@ static uint64_t hash_inputs(const struct core *core)
             node == core->config.self ? &core->draft : &core->members[node].record;
         bool receives = members_receiving(core, BIT(node)) != 0;
         hash = election_mix(hash + ((uint64_t)record->node << 32 | record->config));
-        hash = election_mix(hash + (node << 16U | record->flags << 8U | receives));
+        hash = election_mix(hash + (uint32_t)(node << 16 | record->flags << 8 | receives));
         hash += node != core->config.self && record->has_takes;
         for (uint8_t i = 0; i < record->vip_count; i++) {
             const struct record_vip *entry = &record->vips[i];

@@ -183,6 +183,8 @@ struct spread {
     uint64_t inputs;          /* hash of everything that the plan was computed from */
     uint8_t first[VIPS_MAX];  /* the node for each VIP, or NODE_NONE */
     uint8_t second[VIPS_MAX]; /* the node that would replace it */
+    uint64_t tied[VIPS_MAX];  /* the nodes that were tied for each VIP in the last plan */
+    uint64_t due;             /* bitmask of nodes that have yet to take their share */
     struct mono awaits_peers; /* the first claims wait at most until then; 0: no wait yet */
 };
 

@@ -2,9 +2,12 @@
 /*
  * spread: shares the VIPs evenly among nodes that are tied in the election [SPEC R155..R158].
  *
- * The plan depends only on the records, and starts from where the VIPs are. A VIP stays with its
- * holder, a vacant one goes to the node that has the fewest, and a held one moves only if that
- * narrows a gap of two or more. Claims count as done, so the plan holds while it is carried out.
+ * The plan starts from where the VIPs are. A VIP stays with its holder, a vacant one goes to the
+ * node that has the fewest, and a held one moves only if that narrows a gap of two or more. Claims
+ * count as done, so the plan holds while it is carried out.
+ *
+ * All this follows from the records. A node's memory decides only whether it claims a held VIP, and
+ * the other nodes follow its claim.
  */
 #include "spread.h"
 
@@ -23,6 +26,7 @@ struct plan {
     uint8_t count;
     struct unit units[VIPS_MAX];
     uint8_t load[NODES_MAX]; /* units per node */
+    uint64_t receivers;      /* nodes that may get a held unit without having claimed it */
 };
 
 struct move {
@@ -141,16 +145,6 @@ static void settle(const struct core *core, struct plan *plan)
     }
 }
 
-/* Returns how many of the units of `node` could as well be on `other`. */
-static int count_shared(const struct plan *plan, uint8_t node, uint8_t other)
-{
-    int ret = 0;
-    for (const struct unit *unit = plan->units; unit < plan->units + plan->count; unit++) {
-        ret += unit->node == node && (unit->tied & BIT(other)) != 0;
-    }
-    return ret;
-}
-
 static bool is_better(const struct move *a, const struct move *b)
 {
     if (a->is_claimed != b->is_claimed) {
@@ -159,9 +153,7 @@ static bool is_better(const struct move *a, const struct move *b)
     return a->gap != b->gap ? a->gap > b->gap : a->hash >= b->hash;
 }
 
-/* Replaces `best` if the unit has a better move. The gap must also exist among the units that both
- * nodes could hold. Otherwise a VIP that only one node can hold would push that node's other VIPs
- * away when it is taken, fails over or gets a container. */
+/* Replaces `best` if the unit has a better move. */
 static void find_move(const struct core *core, const struct plan *plan, struct unit *unit,
                       struct move *best)
 {
@@ -173,8 +165,8 @@ static void find_move(const struct core *core, const struct plan *plan, struct u
                             .is_claimed = members_entry(core, to, unit->vip)->state == VIP_CLAIMING,
                             .gap = plan->load[unit->node] - plan->load[to],
                             .hash = election_mix(id << 32 | core->config.nodes[to].id)};
-        if (move.gap >= 2 && is_better(&move, best) &&
-            count_shared(plan, unit->node, to) - count_shared(plan, to, unit->node) >= 2) {
+        bool may_receive = move.is_claimed || (plan->receivers & BIT(to)) != 0;
+        if (may_receive && move.gap >= 2 && is_better(&move, best)) {
             *best = move;
         }
     }
@@ -200,20 +192,59 @@ static uint64_t find_movable(const struct core *core, const struct plan *plan)
     return ret;
 }
 
+/* Notes the nodes that have become equal to a unit's holder: they are due their share. A failure or
+ * a drain makes no node due, so it moves no other VIP. A second holder means that a partition has
+ * healed, which concerns all. */
+static void find_due(struct core *core, const struct plan *plan)
+{
+    struct spread *spread = &core->spread;
+    for (const struct unit *unit = plan->units; unit < plan->units + plan->count; unit++) {
+        uint64_t before = spread->tied[unit->vip];
+        uint64_t holders = members_in(core, unit->vip, IN_STATE(VIP_HOLDING)) & unit->tied;
+        uint64_t newcomers = unit->tied & ~before;
+        if (holders != 0 && (before == 0 || (before & unit->tied) != 0)) {
+            spread->due |= (newcomers & holders) != 0 ? unit->tied : newcomers;
+        }
+    }
+    __builtin_memset(spread->tied, 0, sizeof spread->tied);
+    for (const struct unit *unit = plan->units; unit < plan->units + plan->count; unit++) {
+        spread->tied[unit->vip] = unit->tied;
+    }
+}
+
+/* Are the same nodes tied for every unit? Then a gap cannot come from a failure alone. */
+static bool is_uniform(const struct plan *plan)
+{
+    for (uint8_t i = 1; i < plan->count; i++) {
+        if (plan->units[i].tied != plan->units[0].tied) {
+            return false;
+        }
+    }
+    return true;
+}
+
 /* Moves units until no gap is left. Each move lowers the sum of the squared loads, so this ends,
  * here and in the cluster [SPEC R157]. */
-static void balance(const struct core *core, struct plan *plan)
+static void balance(struct core *core, struct plan *plan)
 {
     uint64_t movable = find_movable(core, plan);
+    struct plan goal = *plan;
+    goal.receivers = is_uniform(plan) ? UINT64_MAX : core->spread.due;
+    core->spread.due = movable != 0 ? 0 : core->spread.due;
     for (;;) {
         struct move best = {.unit = NULL};
         for (uint64_t left = movable; left != 0; left &= left - 1) {
-            find_move(core, plan, &plan->units[lowest(left)], &best);
+            find_move(core, &goal, &goal.units[lowest(left)], &best);
         }
         if (best.unit == NULL) {
             return;
         }
-        assign(plan, best.unit, best.to);
+        assign(&goal, best.unit, best.to);
+        core->spread.due |= BIT(best.to);
+        /* Another node may not think itself due, so it is elected only once it claims. */
+        if (best.is_claimed || best.to == core->config.self) {
+            assign(plan, &plan->units[best.unit - goal.units], best.to);
+        }
     }
 }
 
@@ -248,6 +279,7 @@ static void make_plan(struct core *core)
     struct plan plan = {.count = 0};
     find_units(core, &plan);
     settle(core, &plan);
+    find_due(core, &plan);
     balance(core, &plan);
     __builtin_memset(core->spread.first, NODE_NONE, sizeof core->spread.first);
     __builtin_memset(core->spread.second, NODE_NONE, sizeof core->spread.second);
@@ -325,6 +357,8 @@ bool spread_step(struct core *core)
     core->spread.holder_wins_tie = core->config.spread && !has_older_peer(core);
     if (core->spread.is_active) {
         make_plan(core);
+    } else {
+        __builtin_memset(core->spread.tied, 0, sizeof core->spread.tied);
     }
     return true;
 }

@@ -313,8 +313,8 @@ UNITS = {
             "        group->is_delayed = false;\n", "")]},
     },
     "core_spread": {
-        "a taken VIP pushes others away": {"core/spread.c": [(
-            "count_shared(plan, to, unit->node) >= 2", "count_shared(plan, to, unit->node) >= 0")]},
+        "a take moves other VIPs": {"core/spread.c": [(
+            "UINT64_MAX : core->spread.due;", "UINT64_MAX : UINT64_MAX - 8;")]},
         "the first node with a majority claims all": {"core/claim.c": [(
             " || spread_awaits_peers(core, vip)", "")]},
     },

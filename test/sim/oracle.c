@@ -223,46 +223,32 @@ bool oracle_is_uniform(const struct judge *judge, uint8_t node)
     return is_uniform;
 }
 
-/* Checks that `a` has at most one more than `b`: of all VIPs, or of those that both could hold. */
-static void check_pair(struct judge *judge, const uint64_t *choices, uint8_t a, uint8_t b)
-{
-    int all = 0;
-    int shared = 0;
-    uint8_t movable = VIP_NONE;
-    for (uint8_t vip = 0; vip < cluster_vip_count(judge->cluster); vip++) {
-        uint64_t holders = choices[vip] != 0 ? cluster_holders(judge->cluster, vip) : 0;
-        int sign = holders == BIT(a) ? 1 : holders == BIT(b) ? -1 : 0;
-        bool is_shared = (choices[vip] & BIT(a)) != 0 && (choices[vip] & BIT(b)) != 0;
-        all += sign;
-        shared += is_shared ? sign : 0;
-        movable = is_shared && sign > 0 ? vip : movable;
-    }
-    if (a != b && all > 1 && shared > 1) {
-        for (uint8_t vip = 0; vip < cluster_vip_count(judge->cluster); vip++) {
-            journal_say(judge->journal, cluster_now(judge->cluster), "vip%u is on %#llx of %#llx",
-                        vip, (unsigned long long)cluster_holders(judge->cluster, vip),
-                        (unsigned long long)choices[vip]);
-        }
-        judge_break(judge, RULE_EVEN, a, movable);
-    }
-}
-
+/* Checks that the shares differ by at most one, if the same nodes could hold each VIP. Otherwise a
+ * failure may have left them uneven. */
 static void check_even(struct judge *judge)
 {
-    uint64_t choices[VIPS_MAX] = {0}; /* only for the VIP that represents its group */
+    unsigned loads[NODES_MAX] = {0};
+    uint64_t nodes = 0;
     if (!is_spreading(judge) || !judge->preempt) {
         return;
     }
     for (uint8_t vip = 0; vip < cluster_vip_count(judge->cluster); vip++) {
         uint64_t holders = cluster_holders(judge->cluster, vip);
-        if (holders != 0 && leader_of(judge, vip) == vip) {
-            bool stays = tier(judge, (uint8_t)__builtin_ctzll(holders), vip) != 0;
-            choices[vip] = stays ? holders : expected(judge, vip);
+        if (holders == 0 || leader_of(judge, vip) != vip) {
+            continue;
         }
+        uint8_t holder = (uint8_t)__builtin_ctzll(holders);
+        if (tier(judge, holder, vip) != 0 || (nodes != 0 && nodes != expected(judge, vip))) {
+            return;
+        }
+        nodes = expected(judge, vip);
+        loads[holder]++;
     }
-    for (uint8_t a = 0; a < cluster_node_count(judge->cluster); a++) {
-        for (uint8_t b = 0; b < cluster_node_count(judge->cluster); b++) {
-            check_pair(judge, choices, a, b);
+    for (uint8_t node = 0; node < cluster_node_count(judge->cluster); node++) {
+        for (uint64_t left = nodes; left != 0; left &= left - 1) {
+            if (loads[node] > loads[__builtin_ctzll(left)] + 1) {
+                judge_break(judge, RULE_EVEN, node, 0);
+            }
         }
     }
 }

@@ -177,6 +177,56 @@ static void test_priorities_come_first_and_their_vips_count(void **state)
     cluster_free(cluster);
 }
 
+/* VIPs 0 and 1 are for nodes 0 and 1, VIPs 2 and 3 for any node, and VIP 4 is for node 2. */
+static void restrict_some(void *arg, uint8_t self, struct core_config *config)
+{
+    (void)arg;
+    config->vips[0].priority = config->vips[1].priority = self == 0 ? 200 : 100;
+    config->vips[0].candidates = config->vips[1].candidates = BIT(0) | BIT(1);
+    config->vips[4].candidates = BIT(2);
+}
+
+static void test_a_failure_moves_no_other_vip_even_if_it_leaves_a_gap(void **state)
+{
+    (void)state;
+    for (uint64_t seed = 1; seed <= 12; seed++) {
+        struct cluster_config config = spreading(seed);
+        config.vip_count = 5;
+        config.configure = restrict_some;
+        struct cluster *cluster = start(&config);
+        cluster_take(cluster, 1, 0x0C, false);
+        settle(cluster);
+        cluster_take(cluster, 1, 0x0C, true);
+        settle(cluster);
+        assert_int_equal(shares(cluster), 221);
+        cluster_mark(cluster);
+        if (seed <= 8) {
+            cluster_crash(cluster, 0);
+        } else {
+            cluster_condition(cluster, 0, true, true);
+        }
+        settle(cluster);
+        assert_int_equal(shares(cluster), 41);
+        assert_int_equal(cluster_takeovers(cluster), 2);
+        cluster_free(cluster);
+    }
+}
+
+static void test_a_late_node_gets_its_share_beside_restricted_vips(void **state)
+{
+    (void)state;
+    struct cluster_config config = spreading(1);
+    config.vip_count = 9;
+    config.configure = restrict_some;
+    struct cluster *cluster = cluster_new(&config);
+    for (uint8_t node = 0; node < NODES; node++) {
+        cluster_start(cluster, node);
+        settle(cluster);
+    }
+    assert_int_equal(shares(cluster), 333);
+    cluster_free(cluster);
+}
+
 static void test_a_take_moves_no_other_vip_and_its_release_evens_out(void **state)
 {
     (void)state;
@@ -267,6 +317,8 @@ int main(void)
         cmocka_unit_test(test_without_preempt_only_vacant_vips_are_spread),
         cmocka_unit_test(test_a_group_counts_as_one),
         cmocka_unit_test(test_priorities_come_first_and_their_vips_count),
+        cmocka_unit_test(test_a_failure_moves_no_other_vip_even_if_it_leaves_a_gap),
+        cmocka_unit_test(test_a_late_node_gets_its_share_beside_restricted_vips),
         cmocka_unit_test(test_a_take_moves_no_other_vip_and_its_release_evens_out),
         cmocka_unit_test(test_spreading_waits_until_every_live_node_has_it),
         cmocka_unit_test(test_a_group_stays_whole_while_nodes_differ_in_spread),

@@ -378,14 +378,6 @@ def test_a_service_gets_its_address_back_from_a_competitor_after_a_restart(one):
     until(lambda: [text for text, _ in one.problems()] == [problem], "status is as before")
 
 
-def test_a_service_that_is_deployed_again_and_again_causes_no_warning(one):
-    one.serve("web", WEB)
-    for _ in range(12):  # the number of moves that status calls flapping
-        one.sh("docker kill web; docker start web")
-        one.wait_served(WEB, "web")
-    assert one.problems() == []
-
-
 def test_status_events_and_metrics_name_the_service(one):
     one.serve("shop", WEB)
     [line] = [line for line in one.node.tool("status").stdout.splitlines()

@@ -64,7 +64,7 @@ def test_a_service_that_is_deployed_again_and_again_is_not_flapping(pooled):
         container = engine.tenant("web", WEB)
         cluster.wait_holder("n1", WEB)
         container.end()
-        cluster.wait_until(lambda: cluster["n1"].vip(WEB)["service"] is None, "the address is free")
+        cluster.wait_until(lambda: cluster["n1"].vip(WEB)["holder"] is None, "the address is free")
     engine.tenant("web", WEB)
     cluster.wait_holder("n1", WEB)
     assert "vip_flapping" not in cluster["n1"].status()["problem_codes"]

@@ -57,14 +57,16 @@ def test_an_address_follows_its_containers(pooled):
     assert cluster.dual_ms(WEB) == 0 and cluster.changes(FREE) == 0
 
 
+@pytest.mark.long
 def test_a_service_that_is_deployed_again_and_again_is_not_flapping(pooled):
     cluster, engine = pooled()
     cluster.start()
-    for _ in range(12):  # the number of moves that status warns of
+    for done in range(12):  # the number of moves that status warns of
         container = engine.tenant("web", WEB)
         cluster.wait_holder("n1", WEB)
         container.end()
-        cluster.wait_until(lambda: cluster["n1"].vip(WEB)["holder"] is None, "the address is free")
+        cluster.wait_until(lambda: cluster["n1"].log_text().count("n1 -> nobody") > done,
+                           "the vacancy is recorded")
     engine.tenant("web", WEB)
     cluster.wait_holder("n1", WEB)
     assert "vip_flapping" not in cluster["n1"].status()["problem_codes"]

@@ -27,10 +27,8 @@ import subprocess
 import sys
 import tempfile
 
-from mutations import MUTANTS, QUORUM, UNITS, VOTERS
-from mutations_pools import POOLS
-
-UNITS.update(POOLS)
+from mutations import MUTANTS, QUORUM, VOTERS
+from mutations_units import UNITS
 
 HOURS = "0.05"
 TEST_OF = {name: test for test, mutants in UNITS.items() for name in mutants}

@@ -110,23 +110,6 @@ void claim_freed(struct core *core, uint8_t vip)
     }
 }
 
-void claim_probe_again(struct core *core, uint8_t vip)
-{
-    struct arbiter *arbiter = &core->arbiters[vip];
-    /* Ignore the reply once probing is no longer required, as when the holder is known. */
-    if (arbiter->answered && must_probe(core, vip)) {
-        arbiter->answered = false;
-        arbiter->probe_rounds = 0;
-        arbiter->retry_at = mono_add(core->now, PROBE_AGAIN_NS);
-        return;
-    }
-    if (probe(core, vip) == PROBE_CLEAN) {
-        vip_set_state(core, vip, VIP_STANDBY, REASON_RETRY);
-        return;
-    }
-    arbiter->retry_at = arbiter->probe_next;
-}
-
 /* Probes the holder until it releases: every T/20 for twelve rounds, then every T [SPEC R63]. */
 static void probe_holder(struct core *core, uint8_t vip, uint8_t holder)
 {
@@ -166,6 +149,36 @@ static uint64_t other_claimants(const struct core *core, uint8_t vip)
     bool refused = arbiter->refused != NODE_NONE && mono_before(core->now, arbiter->refused_until);
     uint64_t excluded = BIT(core->config.self) | (refused ? BIT(arbiter->refused) : 0);
     return members_receiving(core, members_in(core, vip, IN_STATE(VIP_CLAIMING)) & ~excluded);
+}
+
+/* Returns when a fault may end after unanswered probes. Another claimant of a vacant VIP may finish
+ * its own probes first: a better node would displace it and start them over [SPEC R66]. */
+static struct mono fault_ends_at(const struct core *core, uint8_t vip)
+{
+    if (election_holder(core, vip) != NODE_NONE || other_claimants(core, vip) == 0) {
+        return core->now;
+    }
+    return mono_add(core->arbiters[vip].probe_next, (PROBE_ROUNDS + 1) * PROBE_SPACING_NS);
+}
+
+void claim_probe_again(struct core *core, uint8_t vip)
+{
+    struct arbiter *arbiter = &core->arbiters[vip];
+    /* Ignore the reply once probing is no longer required, as when the holder is known. */
+    if (arbiter->answered && must_probe(core, vip)) {
+        arbiter->answered = false;
+        arbiter->probe_rounds = 0;
+        arbiter->retry_at = mono_add(core->now, PROBE_AGAIN_NS);
+        return;
+    }
+    if (probe(core, vip) != PROBE_CLEAN) {
+        arbiter->retry_at = arbiter->probe_next;
+        return;
+    }
+    arbiter->retry_at = fault_ends_at(core, vip);
+    if (mono_reached(core->now, arbiter->retry_at)) {
+        vip_set_state(core, vip, VIP_STANDBY, REASON_RETRY);
+    }
 }
 
 /* Restarts the wait when a new claimant appears, because that node may add the address as soon as

@@ -43,6 +43,8 @@ UNITS = {
             "missed >= 3 &&", "missed >= 300 &&")]},
     },
     "core_sole": {
+        "the end of a fault displaces a claimant": {"core/claim.c": [(
+            "(PROBE_ROUNDS + 1) * PROBE_SPACING_NS", "0")]},
         "a standby that probes the link does not count": {"core/sole.c": [(
             "    if (!is_unfit) {", "    if (!is_unfit && false) {")]},
         "a group has a standby only for its leading VIP": {"core/sole.c": [(

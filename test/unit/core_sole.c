@@ -167,6 +167,67 @@ static void test_what_a_killed_sole_holder_leaves_serves_until_it_expires(void *
     }
 }
 
+static bool is_in(struct cluster *cluster, uint8_t node, enum vip_state state)
+{
+    return cluster_told(cluster, node, 0)->state == state;
+}
+
+/* Kills the sole holder A. The other nodes recover `step_ns` apart, the worst first, and find its
+ * address in use. They leave the fault in the same rhythm. */
+static struct cluster *start_faulted(uint8_t nodes, uint64_t step_ns)
+{
+    struct cluster_config config = config_of(nodes);
+    for (uint8_t node = B; node < nodes; node++) {
+        config.priority[node] = 100 + node;
+    }
+    struct cluster *cluster = start_with(&config);
+    for (uint8_t node = B; node < nodes; node++) {
+        cluster_condition(cluster, node, false, false);
+    }
+    cluster_run(cluster, MS(3000));
+    cluster_kill_both(cluster, A);
+    cluster_run(cluster, MS(3000));
+    for (uint8_t node = B; node < nodes; node++) {
+        cluster_condition(cluster, node, true, false);
+        cluster_run(cluster, step_ns);
+    }
+    cluster_run(cluster, MS(2000));
+    for (uint8_t node = B; node < nodes; node++) {
+        assert_true(is_in(cluster, node, VIP_FAULT));
+    }
+    return cluster;
+}
+
+/* Returns the first node that claims the VIP. */
+static uint8_t run_until_claim(struct cluster *cluster)
+{
+    for (unsigned ms = 0; ms < 40000; ms++) {
+        cluster_run(cluster, MS(1));
+        for (uint8_t node = B; node < cluster_node_count(cluster); node++) {
+            if (is_in(cluster, node, VIP_CLAIMING)) {
+                return node;
+            }
+        }
+    }
+    fail_msg("no node claims the VIP");
+    return A;
+}
+
+static void test_nodes_that_leave_a_fault_in_turn_do_not_restart_the_probes(void **unused)
+{
+    (void)unused;
+    for (uint64_t step_ms = 1; step_ms < 150; step_ms += 20) {
+        struct cluster *cluster = start_faulted(6, MS(step_ms));
+        const uint8_t first = run_until_claim(cluster);
+        for (unsigned ms = 0; ms < 155 && cluster_holders(cluster, 0) == 0; ms++) {
+            cluster_run(cluster, MS(1));
+        }
+        assert_int_equal(cluster_holders(cluster, 0), 1U << first);
+        cluster_run(cluster, MS(3000));
+        expect(cluster, 5, MS(1400), 0);
+    }
+}
+
 static void test_an_engine_that_stays_stalled_loses_the_vip_in_the_end(void **unused)
 {
     (void)unused;
@@ -352,6 +413,7 @@ int main(void)
         cmocka_unit_test(test_a_node_that_appears_waits_for_the_stalled_holder),
         cmocka_unit_test(test_the_deadlines_apply_again_as_soon_as_there_is_a_standby),
         cmocka_unit_test(test_what_a_killed_sole_holder_leaves_serves_until_it_expires),
+        cmocka_unit_test(test_nodes_that_leave_a_fault_in_turn_do_not_restart_the_probes),
         cmocka_unit_test(test_an_engine_that_stays_stalled_loses_the_vip_in_the_end),
         cmocka_unit_test(test_a_candidate_of_an_earlier_release_becomes_no_second_holder),
         cmocka_unit_test(test_the_keeper_yields_when_a_partition_heals_during_a_stall),

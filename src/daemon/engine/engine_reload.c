@@ -196,6 +196,9 @@ static void switch_over(struct engine *engine)
     engine->mac_hinted &= next->of_members != 0 ? ~next->change.nodes : 0;
     change_checks(engine);
     engine->conf = setup->conf;
+    if (engine->conf.notify_count == 0) {
+        memset(engine->vrrp_states, 0, sizeof engine->vrrp_states);
+    }
     switch_core(engine);
     pools_reconfigure(engine, next->change.vips);
     udp_reconfigure(&engine->udp, setup->self);

@@ -89,8 +89,9 @@ void evidence_sample(struct evidence *evidence, const struct wire *wire, const s
 {
     uint64_t stalls = core_counters(core)->stalls;
 
-    for (unsigned n = 0; n < NODES_MAX; n++) {
+    for (uint8_t n = 0; n < wire->keyring.node_count; n++) {
         struct evidence_node *node = &evidence->nodes[n];
+        struct node_view view;
 
         note(&node->mac_failures, wire->peers[n].mac_failures, &node->wrong_key, now);
         note(&node->cluster_failures, wire->peers[n].cluster_failures, &node->other_cluster, now);
@@ -98,12 +99,8 @@ void evidence_sample(struct evidence *evidence, const struct wire *wire, const s
             episode_add(&node->duplicate, now);
         }
         node->ended = wire->peers[n].ended;
-    }
-    for (uint8_t n = 0; n < wire->keyring.node_count; n++) {
-        struct node_view view;
-
         core_view_node(core, n, now, &view);
-        track(&evidence->nodes[n].drained, view.record != NULL && is_drained(view.record), now);
+        track(&node->drained, view.record != NULL && is_drained(view.record), now);
     }
     note(&evidence->unknown_senders, wire->drops[DROP_SENDER], &evidence->unknown_sender, now);
     for (; evidence->stalls_counted < stalls; evidence->stalls_counted++) {

@@ -63,17 +63,25 @@ struct keyprobe {
     uint64_t use_first; /* bit per node that replied with this node's first key */
 };
 
+/* Each heartbeat finds the caches cold, so the fields that it needs are close together. */
 struct engine {
     uv_loop_t loop;
     uv_prepare_t prepare;     /* arms `timer` before the loop waits */
     uv_timer_t bind;          /* retries until the first node address is bound */
     struct mono second_due;   /* next run of on_second() */
     struct clock_timer timer; /* for `second_due` and all other deadlines */
+    struct mono now;          /* time of the last event; never decreases */
+    bool running;             /* a node address is bound and the core runs */
+    bool ending;              /* shutting down: the core gets no more events */
+    bool orphaned;            /* the keeper is lost; see orphan.c */
+    bool mute;                /* the last heartbeat could not be sent to any node */
+    struct core *core;
+    int alive_fd; /* IPC_FD_OWN_ALIVE, or -1 */
     struct udp udp;
     struct parent_link parent;
-    int alive_fd; /* IPC_FD_OWN_ALIVE, or -1 */
     struct keeper_link keeper;
     struct connections_link connections;
+    struct reload reload;
     struct checker_link checker;
     struct checker_note checks[CONF_CHECKS_MAX];
     struct service_note services[CONF_VIPS_MAX];
@@ -90,7 +98,6 @@ struct engine {
     int32_t routes[CONF_ROUTES_MAX];
     struct mac_note mac_notes[CONF_VIPS_MAX];
     struct core_config core_config;
-    struct core *core;
     struct wire wire;
     struct events events;
     struct state_link state;
@@ -106,20 +113,15 @@ struct engine {
         int64_t since; /* last drain request, in ms since 1970; 0: unknown */
         int64_t by;    /* uid that requested the drain; -1: unknown */
     } drain;
-    struct reload reload;
     struct members members;
     struct mono yield_next; /* earliest time to repeat parent_link_yield() */
     unsigned sent_activity; /* 1 + the enum conf_activity last sent to the parent; 0: none */
     struct keyprobe keyprobe;
     struct mono started;
-    struct mono now; /* time of the last event; never decreases */
-    bool has_vip;    /* `status_only` because the host's own address is a VIP */
+    bool has_vip; /* `status_only` because the host's own address is a VIP */
     /* The node cannot run: it has no node address, or another host uses its name. */
     bool status_only;
     struct mono retry;        /* when to retry the node name; 0: waiting for an address */
-    bool running;             /* a node address is bound and the core runs */
-    bool ending;              /* shutting down: the core gets no more events */
-    bool orphaned;            /* the keeper is lost; see orphan.c */
     struct mono orphan_until; /* when the addresses expire; MONO_NEVER once handled */
     bool orphan_endless;      /* an address will never expire */
     int exit_code;            /* valid once `ending` is set */
@@ -132,7 +134,6 @@ struct engine {
     uint8_t macs[VIPS_MAX][6]; /* interface MACs, buffered until the core runs */
     uint8_t other_macs[OTHER_MACS][6];
     uint8_t other_mac_count;
-    bool mute; /* the last heartbeat could not be sent to any node */
 };
 
 static inline struct vip_view engine_vip(const struct engine *engine, uint8_t vip)

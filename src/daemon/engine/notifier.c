@@ -129,11 +129,8 @@ static struct vrrp_facts facts_of(const struct engine *engine, uint8_t vip)
 
 void notifier_step(struct engine *engine)
 {
-    /* This runs with every heartbeat, so spare it the settings of all VIPs. */
-    if (engine->conf.notify_count == 0) {
-        memset(engine->vrrp_states, 0, sizeof engine->vrrp_states);
+    if (engine->conf.notify_count == 0)
         return;
-    }
     for (uint8_t vip = 0; vip < engine->conf.vip_count && !engine->ending; vip++) {
         struct vrrp_state *state = &engine->vrrp_states[vip];
         const uint32_t id = engine->core_config.vips[vip].id;
@@ -153,7 +150,7 @@ struct mono notifier_deadline(const struct engine *engine)
 {
     struct mono ret = MONO_NEVER;
 
-    for (uint8_t vip = 0; vip < engine->conf.vip_count; vip++) {
+    for (uint8_t vip = 0; engine->conf.notify_count > 0 && vip < engine->conf.vip_count; vip++) {
         if (engine->vrrp_states[vip].quiet_until.ns != 0)
             ret = mono_min(ret, engine->vrrp_states[vip].quiet_until);
     }

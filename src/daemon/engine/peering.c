@@ -419,12 +419,12 @@ static void send_activity(struct engine *engine)
 
 void peering_step_name(struct engine *engine)
 {
+    if (!engine->running || engine->conf.identity.name[0] == '\0') {
+        return;
+    }
     const bool yields = engine->members.discovery.yields;
     struct conf_identity identity = engine->conf.identity;
 
-    if (!engine->running || identity.name[0] == '\0') {
-        return;
-    }
     send_activity(engine);
     if (yields && engine->reload.phase == RELOAD_IDLE &&
         mono_reached(engine->now, engine->yield_next)) {

@@ -260,7 +260,9 @@ void step_feed(struct engine *engine, struct event *event)
     event->raw = clock_raw();
     core_step(engine->core, event, &engine->actions);
     sent = carry_out(engine);
-    state_link_store_epoch(&engine->state, core_epoch(engine->core));
+    if (core_epoch(engine->core) != 0) { /* only routed VIPs have epochs */
+        state_link_store_epoch(&engine->state, core_epoch(engine->core));
+    }
     notifier_step(engine);
     if (!engine->actions.beats || sent != engine->mute || engine->ending) {
         return;

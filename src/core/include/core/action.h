@@ -234,10 +234,10 @@ struct action {
 #define ACTIONS_MAX 576
 
 struct actions {
-    uint32_t count;
-    struct action items[ACTIONS_MAX];
     uint64_t send; /* bitmask of nodes */
     bool beats;    /* the step sends a heartbeat; if that fails, report EVENT_MUTE */
+    uint32_t count;
+    struct action items[ACTIONS_MAX];
     struct message_out out[NODES_MAX];
 };
 

@@ -93,9 +93,9 @@ struct udp {
     uint8_t self;
     struct udp_handlers handlers;
     struct udp_counters counters;
-    struct paths paths;
     uint8_t socket_count;
     struct udp_socket sockets[CONF_PATHS_MAX];
+    struct paths paths;
     struct udp_socket listeners[2]; /* IPv4 and IPv6; see udp_beacon.c */
     /* whether nodes could join by discovery when the listeners were bound */
     bool is_open;

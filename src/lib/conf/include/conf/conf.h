@@ -235,8 +235,6 @@ struct conf {
     uint8_t min_nodes;
     uint32_t own_links[CONF_PATHS_MAX]; /* ifindex of each address of this node; 0: unknown */
     struct conf_identity identity;
-    uint8_t settings_count;
-    struct conf_settings settings[CONF_NODES_MAX];
     uint64_t interval_ns;
     bool fail_open;
     bool spread; /* share the VIPs evenly among nodes of equal priority */
@@ -244,11 +242,14 @@ struct conf {
     uint8_t log_level;  /* enum log_level of log/log.h */
     uint8_t node_count; /* includes slots emptied by a reload, as do vip_count and check_count */
     uint8_t vip_count;
+    uint8_t pool_count;
+    uint8_t notify_count;
     uint8_t route_count;
     uint16_t address_count;
+    uint8_t settings_count;
+    struct conf_settings settings[CONF_NODES_MAX];
     struct conf_node nodes[CONF_NODES_MAX];
     struct conf_vip vips[CONF_VIPS_MAX];
-    uint8_t pool_count;
     struct conf_pool pools[CONF_POOLS_MAX];
     struct conf_address addresses[CONF_ADDRESSES_MAX];
     struct conf_route routes[CONF_ROUTES_MAX];
@@ -256,7 +257,6 @@ struct conf {
     uint32_t hook_id;       /* name_id() of the hook's path, as the engine gets no `words` */
     bool hook_is_cloud;     /* the hook is vipgossip-cloud */
     uint64_t hook_timeout_ns;
-    uint8_t notify_count;
     struct conf_notify notifies[CONF_NOTIFIES_MAX];
     uint8_t check_count;
     uint16_t words_length; /* bytes in use */

@@ -8,7 +8,7 @@ set -eu
 check=$1
 build=$2
 # How far the analyzer follows the paths through a function. scripts/long/analyzer goes further.
-nodes=${VG_ANALYZER_NODES:-30000}
+nodes=${VG_ANALYZER_NODES:-10000}
 cd "$(dirname "$0")/.."
 
 need() {

@@ -48,7 +48,8 @@ SECTIONS = [
       ("Outage when the protocol process is killed", "worker_killed", "outage_ms", "ms"),
       ("Time to add 500 IPv4 addresses", "many_addresses", "span_ms", "ms")]),
     ("Phases of a failover",
-     "The clock starts when the holder's heartbeat is due. "
+     "The clock starts when the holder's heartbeat is due, and is accurate to 0.5 ms. "
+     ""
      "[ARCHITECTURE.md](ARCHITECTURE.md) explains each phase.",
      [("Grace period", "takeover_parts", "grace_ms", "ms"),
       ("Probing the holder", "takeover_parts", "questions_ms", "ms"),
@@ -70,7 +71,8 @@ SECTIONS = [
       ("All processes are killed; the host stays up", "all_killed", "dual_ms", "ms"),
       ("Only the path to the next node is cut", "cut_from_second", "dual_ms", "ms")]),
     ("Unreliable networks and busy hosts",
-     "The holder stays alive in these scenarios.",
+     "The holder stays alive in these scenarios. The result of `busy` depends on the machine: "
+     "if its hypervisor pauses it under load, that looks like a dead holder.",
      [*((f"Failovers in {scenarios.LOSS_SECONDS} s of {percent} % packet loss",
          f"loss_{percent}", "takeovers", "") for percent in (20, 30, 40)),
       (f"Failovers in {scenarios.BUSY_SECONDS} s with 15 busy processes per CPU", "busy",
@@ -231,6 +233,11 @@ def section(results, heading, introduction, rows):
         measured = [values(results, row, program) for program in programs]
         lines.append([row[0], *(detail(one, row[3]) if one else "-" for one in measured),
                       str(len(measured[0])), f"`{row[1]}`"])
+    for name in sorted({row[1] for row in rows}):
+        stalls = results[name]["vipgossip"].get("_stall_ms_max")
+        if stalls and min(stalls) > STALL_MS:
+            introduction += (f" The machine itself stalled for up to {max(stalls):.0f} ms in "
+                             f"`{name}`, which distorts those figures.")
     return [f"## {heading}", "", *paragraph(introduction),
             *table(["", *programs, "rounds", "scenario"], lines)]
 

@@ -13,7 +13,6 @@ vipgossip_group: vipgossip
 #     address: 192.168.4.3             # one, or a list
 #     priorities: {node-2: 250}        # per-node priorities for this VIP
 #     mode: quorum                     # and every other key of vipgossip.conf(5)
-vipgossip_vips: []
 
 # Addresses that Docker containers request by a label. A cluster needs a VIP or a pool.
 # vipgossip_pools:

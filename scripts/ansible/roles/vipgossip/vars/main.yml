@@ -8,7 +8,7 @@ __vipgossip_daemon: "{{ __vipgossip_prefix }}/sbin/vipgossipd"
 __vipgossip_tool: "{{ __vipgossip_prefix }}/bin/vipgossip"
 __vipgossip_directory: /etc/vipgossip
 __vipgossip_polkit: /etc/polkit-1/rules.d/50-vipgossip.rules
-__vipgossip_units: "{{ vipgossip_vips | selectattr('service', 'defined')
+__vipgossip_units: "{{ __vipgossip_sections | selectattr('service', 'defined')
   | map(attribute='service') | flatten | unique | sort }}"
 __vipgossip_port: "{{ vipgossip_options.port | default(7112) }}"
 __vipgossip_socket: "{{ vipgossip_options.control_socket
@@ -19,7 +19,7 @@ __vipgossip_ask: ["{{ __vipgossip_tool }}", --socket, "{{ __vipgossip_socket }}"
 # would be another one each time.
 __vipgossip_members: "{{ groups[vipgossip_group]
   | reject('equalto', vipgossip_without | default('')) | list }}"
-__vipgossip_sections: "{{ vipgossip_vips + vipgossip_pools }}"
+__vipgossip_sections: "{{ vipgossip_vips | default([]) + vipgossip_pools }}"
 __vipgossip_votes: "{{ __vipgossip_sections | selectattr('mode', 'defined')
   | selectattr('mode', 'equalto', 'quorum') | length > 0 }}"
 __vipgossip_key_form: "^[A-Za-z0-9+/]{43}=$"

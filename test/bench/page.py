@@ -85,7 +85,7 @@ SECTIONS = [
      "unless a node is named. 10 ms/s is 1 % of one CPU. Most of that time goes into waking up, "
      "and it varies between runs, so compare it only within a row. vipgossip sends more than "
      "keepalived because its packets are larger and its standbys also send heartbeats. In mode "
-     "quorum, the voters also reply to each of the holder's heartbeats. Memory "
+     "quorum, the voters also take turns replying to the holder. Memory "
      "is the proportional set size (PSS) of all of a node's processes, so it shrinks when "
      "more nodes share the machine.",
      [*idle_rows("3 nodes", "idle_3"),

@@ -105,6 +105,18 @@ uint8_t core_view_holder(const struct core *core, uint8_t vip)
     return election_holder(core, vip);
 }
 
+struct presence_view core_view_presence(const struct core *core, uint8_t vip)
+{
+    ASSERT(vip < core->config.vip_count);
+    const struct arbiter *arbiter = &core->arbiters[vip];
+    return (struct presence_view){arbiter->state, own_may_hold(core, vip), arbiter->sole.lingers};
+}
+
+uint8_t core_view_swarm_reporter(const struct core *core)
+{
+    return swarm_reporter(core);
+}
+
 uint32_t core_member_inventory(const struct core *core, uint8_t node)
 {
     ASSERT(node < NODES_MAX);
@@ -125,7 +137,6 @@ void core_view_node(const struct core *core, uint8_t node, struct mono now, stru
                                   .via = NODE_NONE,
                                   .hears_me = true,
                                   .config_same = true,
-                                  .swarm_by = swarm_reporter(core),
                                   .record = &core->record};
         return;
     }
@@ -140,7 +151,6 @@ void core_view_node(const struct core *core, uint8_t node, struct mono now, stru
         .hears_me = known && member->hears_me,
         .crashed = known && members_has_willed(core, node),
         .config_same = known && member->record.config == core->config.config,
-        .swarm_by = swarm_reporter(core),
         .record = known ? &member->record : NULL,
     };
 }

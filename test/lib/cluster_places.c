@@ -194,13 +194,11 @@ void cluster_view_node(const struct cluster *cluster, uint8_t node, uint8_t othe
     if (index == NODE_NONE) {
         *ret = (struct node_view){.last_heard_ns = VIEW_UNKNOWN_NS,
                                   .rtt_ns = VIEW_UNKNOWN_NS,
-                                  .via = NODE_NONE,
-                                  .swarm_by = NODE_NONE};
+                                  .via = NODE_NONE};
         return;
     }
     core_view_node(host->core, index, (struct mono){cluster_local(cluster, node)}, ret);
     ret->via = cluster_node_of(host, ret->via);
-    ret->swarm_by = cluster_node_of(host, ret->swarm_by);
 }
 
 const struct record_vip *cluster_told(const struct cluster *cluster, uint8_t node, uint8_t vip)

@@ -197,7 +197,7 @@ static void pack_availability(const struct facts *facts, const struct node_view 
     pack_key_text(pack, "availability",
                   is_known ? availability_name(view->record->swarm.availability) : NULL);
     pack_key_text(pack, "availability_by",
-                  is_known ? text_node(facts->conf, view->swarm_by) : NULL);
+                  is_known ? text_node(facts->conf, core_view_swarm_reporter(facts->core)) : NULL);
 }
 
 /* Returns a peer's last ICMP error; NULL if it is old or the peer has been heard from since. */

@@ -32,7 +32,7 @@
 /* Returns true if the addresses may be in the kernel; the keeper's reply may have been lost. */
 static bool may_be_there(const struct engine *engine, uint8_t vip)
 {
-    const struct vip_view view = engine_vip(engine, vip);
+    const struct presence_view view = core_view_presence(engine->core, vip);
 
     return view.may_be_there || view.state == VIP_CLAIMING || view.state == VIP_HOLDING ||
            view.state == VIP_RELEASING;
@@ -45,7 +45,7 @@ static unsigned count_there(const struct engine *engine, bool is_extended)
     unsigned count = 0;
 
     for (uint8_t vip = 0; engine->running && vip < engine->conf.vip_count; vip++) {
-        const struct vip_view view = engine_vip(engine, vip);
+        const struct presence_view view = core_view_presence(engine->core, vip);
 
         if (may_be_there(engine, vip) &&
             is_extended == (view.lingers && !engine->conf.vips[vip].has_kernel_lease)) {

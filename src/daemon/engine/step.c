@@ -22,7 +22,7 @@ void step_end(struct engine *engine, int exit_code)
 static bool lingers(const struct engine *engine)
 {
     for (uint8_t vip = 0; engine->running && vip < engine->conf.vip_count; vip++) {
-        if (engine_vip(engine, vip).lingers) {
+        if (core_view_presence(engine->core, vip).lingers) {
             return true;
         }
     }

@@ -9,6 +9,13 @@
 
 #define VIEW_UNKNOWN_NS UINT64_MAX
 
+/* The fields of vip_view that describe this node's kernel. Reading them runs no election. */
+struct presence_view {
+    enum vip_state state;
+    bool may_be_there;
+    bool lingers;
+};
+
 struct vip_view {
     enum vip_state state; /* the state on this node */
     uint8_t holder;       /* the holder's slot, possibly this node's, or NODE_NONE */
@@ -78,7 +85,6 @@ struct node_view {
     bool hears_me;          /* its record does not list this node as missing */
     bool config_same;
     bool crashed;                /* its last record is a last will: it did not shut down cleanly */
-    uint8_t swarm_by;            /* the manager that reported its availability, or NODE_NONE */
     const struct record *record; /* its newest record, or NULL */
 };
 
@@ -130,6 +136,9 @@ struct tenancy_view core_view_tenancy(const struct core *core, uint8_t vip);
 uint32_t core_view_owner(const struct core *core, uint8_t vip);
 /* Returns vip_view.holder. */
 uint8_t core_view_holder(const struct core *core, uint8_t vip);
+struct presence_view core_view_presence(const struct core *core, uint8_t vip);
+/* Returns the manager whose report of the nodes' swarm availability is in force, or NODE_NONE. */
+uint8_t core_view_swarm_reporter(const struct core *core);
 void core_view_node(const struct core *core, uint8_t node, struct mono now, struct node_view *ret);
 void core_view_check(const struct core *core, uint8_t check, struct mono now,
                      struct check_view *ret);

@@ -192,9 +192,8 @@ void cluster_view_node(const struct cluster *cluster, uint8_t node, uint8_t othe
     const struct host *host = &cluster->hosts[node];
     uint8_t index = node_at(host, other);
     if (index == NODE_NONE) {
-        *ret = (struct node_view){.last_heard_ns = VIEW_UNKNOWN_NS,
-                                  .rtt_ns = VIEW_UNKNOWN_NS,
-                                  .via = NODE_NONE};
+        *ret = (struct node_view){
+            .last_heard_ns = VIEW_UNKNOWN_NS, .rtt_ns = VIEW_UNKNOWN_NS, .via = NODE_NONE};
         return;
     }
     core_view_node(host->core, index, (struct mono){cluster_local(cluster, node)}, ret);

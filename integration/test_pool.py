@@ -57,6 +57,22 @@ def test_an_address_follows_its_containers(pooled):
     assert cluster.dual_ms(WEB) == 0 and cluster.changes(FREE) == 0
 
 
+def test_a_take_needs_a_container_and_ends_with_the_service(pooled):
+    cluster, first, second = pooled(2)
+    containers = [first.tenant("web", WEB)]
+    cluster.start().wait_holder("n1", WEB)
+    done = cluster["n2"].tool("take", "--vip", WEB)
+    assert done.returncode == 1 and "container" in done.stderr, done.stderr
+    containers.append(second.tenant("web", WEB))
+    cluster.wait_until(lambda: cluster["n2"].tool("take", "--vip", WEB).returncode == 0,
+                       "n2 can take the address")
+    cluster.wait_holder("n2", WEB)
+    containers[1].end()
+    cluster.wait_holder("n1", WEB)
+    containers[0].end()
+    cluster.wait_until(lambda: cluster["n2"].vip(WEB)["taken_by"] is None, "the take has ended")
+
+
 @pytest.mark.long
 def test_a_service_that_is_deployed_again_and_again_is_not_flapping(pooled):
     cluster, engine = pooled()

@@ -4,6 +4,7 @@
 #include "ipc/control.h"
 #include "shared/client.h"
 #include "shared/query.h"
+#include "status/pool.h"
 #include "status/snapshot.h"
 
 #include <inttypes.h>
@@ -89,6 +90,8 @@ static void print_taken(const struct snapshot *facts, const struct snapshot_vip 
 
     if (has_arrived(facts, vip))
         (void)fprintf(out, "%s: held by %s\n", vip->name, holder);
+    else if (pool_lacks_container(vip))
+        (void)fprintf(out, "%s: held by nobody; it has no ready container\n", vip->name);
     else if (!snapshot_is(vip->taken_by, facts->node))
         (void)fprintf(out, "%s: held by %s; a later take or a drain has ended this take\n",
                       vip->name, holder);

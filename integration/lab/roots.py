@@ -93,8 +93,10 @@ def install(root, groups):
 def bootstrap(packages, root, suite=SUITE):
     draft = root.with_suffix(".draft")
     shutil.rmtree(draft, ignore_errors=True)
+    # A failed debootstrap leaves /proc mounted in the draft; the namespace takes it away.
     done = subprocess.run(
-        ["debootstrap", "--variant=minbase", f"--include={','.join(packages)}", suite, draft],
+        ["unshare", "--mount", "debootstrap", "--variant=minbase",
+         f"--include={','.join(packages)}", suite, draft],
         stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=BOOTSTRAP_SECONDS,
         check=False)
     if done.returncode != 0:

@@ -306,18 +306,25 @@ def event_times(site):
     return set(re.findall(r'"time": ?"(.*?)"', site.sh("vipgossip events --json")))
 
 
+def replace_drained(site, install):
+    """The other release must take over with the drain and the events of the running one."""
+    times, began = event_times(site), time.monotonic()
+    install()
+    site.wait(lambda: site.ask("status"), "the new daemon answers")
+    assert_started_since(site, began)
+    assert site.ask("status")["drain"]["node"]
+    assert times and times <= event_times(site)
+
+
 def upgrade_with_stored_state(site, which):
     site.way.install_earlier(which)
     site.start("closed.conf")
     site.sh("vipgossip drain")
     site.wait_served("n2")
     site.wait(lambda: site.ask("status")["drain"]["kept"], "the drain is stored")
-    times, began = event_times(site), time.monotonic()
-    site.way.upgrade_earlier()
-    site.wait(lambda: site.ask("status"), "the new daemon answers")
-    assert_started_since(site, began)
-    assert site.ask("status")["drain"]["node"]
-    assert times and times <= event_times(site)
+    replace_drained(site, site.way.upgrade_earlier)
+    if isinstance(site.way, ways.Deb) and which == release.EARLIER[0]:
+        replace_drained(site, lambda: site.way.install_earlier(which))
     site.sh("vipgossip undrain")
     site.wait_well()
     # `cmake --install` leaves directories that are not vipgossip's alone.

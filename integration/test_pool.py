@@ -3,10 +3,12 @@
 docker` has real engines."""
 import os
 import signal
+import socket
+import subprocess
 
 import pytest
 
-from lab import mock_docker
+from lab import mock_docker, paths
 from test_hooks import Hook
 
 WEB, DNS, FREE, SIX = "10.77.0.101", "10.77.0.102", "10.77.0.103", "fd77::101"
@@ -21,10 +23,10 @@ def pooled(make_cluster):
         for node in cluster.nodes.values():
             engines.append(mock_docker.Engine(node.directory / "docker.sock"))
             cluster.closers.insert(1, engines[-1].close)
-            socket = {"docker_socket": str(engines[-1].path)}
+            docker = {"docker_socket": str(engines[-1].path)}
             node.config = {
-                **cluster.config, "pool": {"lan": {"address": [f"{WEB}-{FREE}", SIX], **socket}},
-                "check": {name: {"container": name, "interval": "100ms", "timeout": "5s", **socket,
+                **cluster.config, "pool": {"lan": {"address": [f"{WEB}-{FREE}", SIX], **docker}},
+                "check": {name: {"container": name, "interval": "100ms", "timeout": "5s", **docker,
                                  "vip": ["lan"]} for name in checks}}
             node.write_config(node.config)
         return cluster, *engines
@@ -55,6 +57,36 @@ def test_an_address_follows_its_containers(pooled):
     new.end()
     cluster.wait_holder(None, WEB)
     assert cluster.dual_ms(WEB) == 0 and cluster.changes(FREE) == 0
+
+
+def relay_request(listener, node, before_reply=lambda: None):
+    """Passes one request of the CLI on to the node, and its reply back."""
+    with listener.accept()[0] as client, socket.socket(socket.AF_UNIX) as daemon:
+        daemon.connect(str(node.socket))
+        daemon.sendall(client.makefile("rb").readline())
+        reply = daemon.makefile("rb").read()
+        before_reply()
+        client.sendall(reply)
+
+
+def test_a_take_says_that_the_last_container_has_stopped_meanwhile(pooled):
+    cluster, engine = pooled()
+    container, node = engine.tenant("web", WEB), cluster["n1"]
+    cluster.start().wait_holder("n1", WEB)
+
+    def stop_container():
+        container.end()
+        cluster.wait_until(lambda: node.vip(WEB)["holder"] is None, "the address is vacant")
+
+    with socket.socket(socket.AF_UNIX) as listener:
+        listener.settimeout(20)
+        listener.bind(str(node.directory / "relay"))
+        listener.listen()
+        with subprocess.Popen([paths.TOOL, "take", "--socket", listener.getsockname()],
+                              stdout=subprocess.PIPE, text=True) as take:
+            relay_request(listener, node, stop_container)
+            relay_request(listener, node)
+            assert f"{WEB}: held by nobody; it has no ready container\n" in take.stdout.read()
 
 
 def test_a_take_needs_a_container_and_ends_with_the_service(pooled):

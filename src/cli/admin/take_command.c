@@ -93,8 +93,7 @@ static void print_taken(const struct snapshot *facts, const struct snapshot_vip 
     else if (pool_lacks_container(vip))
         (void)fprintf(out, "%s: held by nobody; it has no ready container\n", vip->name);
     else if (!snapshot_is(vip->taken_by, facts->node))
-        (void)fprintf(out, "%s: held by %s; a later take or a drain has ended this take\n",
-                      vip->name, holder);
+        (void)fprintf(out, "%s: held by %s; this take has ended\n", vip->name, holder);
     else if (!is_held_here(vip))
         (void)fprintf(out, "%s: held by %s, not here yet\n", vip->name, holder);
     else

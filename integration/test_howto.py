@@ -110,12 +110,14 @@ def test_an_haproxy_pair(site):
     (pair.cluster.directory / "index.html").write_text("served")
     file = pair.cluster.directory / "haproxy.cfg"
     file.write_text(pair.block("# /etc/haproxy/haproxy.cfg"))
+
+    def is_served(host=VIP):
+        return pair.ask("curl", "-s", "-m", "1", "--noproxy", "*", f"http://{host}/") == "served"
+
+    # HAProxy marks a backend as down if its first check is refused.
+    pair.cluster.wait_until(lambda: is_served("192.168.4.11:8080"), "the backend listens")
     proxies = {name: pair.spawn(name, "haproxy", "-db", "-f", file) for name in NODES}
     pair.start()
-
-    def is_served():
-        return pair.ask("curl", "-s", "-m", "1", "--noproxy", "*", f"http://{VIP}/") == "served"
-
     holder, other = pair.roles()
     assert is_served()
     pair.hosts[holder].ns.ip("route add unreachable 192.168.4.11", "route add unreachable "

@@ -35,6 +35,10 @@ EVENTS = """return [...document.querySelectorAll('#events li')].map(line => {
   return [...parts.map(part => part.textContent),
           reason.left >= title.right + 8 || reason.top >= title.bottom];
 })"""
+# One script, because the page can update between two.
+VERDICT = """return [facts, document.querySelector('#level').innerText,
+    [...document.querySelectorAll('#verdict :is(h1, h2)')].map(one => one.textContent),
+    document.title, document.querySelector('#problems code').innerText]"""
 HELD_BY_N1 = r"^10\.77\.0\.100 is held by n1$"
 
 
@@ -86,15 +90,15 @@ def test_each_problem_has_its_own_headline_and_a_command_to_copy(three, page):
     three.net.hosts["n3"].ns.ip("addr add 10.77.0.100/32 dev eth0")
     page.wait_text("#vips", "used by another program on n3")
     page.wait_text("#problems", "Node n1 ")
-    assert page.text("#level") == "CRITICAL"
-    status, headlines = page.run("return [facts, [...document.querySelectorAll("
-                                 "'#verdict :is(h1, h2)')].map(one => one.textContent)]")
+    # Until n1 stops counting as the holder, the first problem and its command are different ones.
+    page.wait_text("#headline", "so no node claims it$")
+    status, level, headlines, title, command = page.run(VERDICT)
+    assert level == "CRITICAL"
     assert len(headlines) == len(status["problems"]) >= 2
     for headline, problem in zip(headlines, status["problems"]):
         assert problem.lower().startswith(headline.lower())
-    assert page.run("return document.title").startswith(f"✗ {headlines[0]}")
+    assert title.startswith(f"✗ {headlines[0]}")
 
-    command = page.text("#problems code")
     assert f"'{command}'" in " ".join(status["problem_remedies"])
     page.run("addEventListener('copy', () => window.taken = String(getSelection()).trim())")
     page.driver.find_element("css selector", "#problems button").click()

@@ -41,10 +41,10 @@ static uint64_t near(const struct core *core)
 {
     uint64_t ret = 0;
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
-        uint64_t self = BIT(core->config.self);
+        uint8_t self = core->config.self;
         uint8_t refused = core->arbiters[vip].refused;
-        ret |=
-            self | election_top(core, vip, self, NEAR) | (refused != NODE_NONE ? BIT(refused) : 0);
+        ret |= BIT(self) | election_successors(core, vip, self, NEAR);
+        ret |= refused != NODE_NONE ? BIT(refused) : 0;
     }
     return ret;
 }

@@ -24,7 +24,7 @@ static bool is_among_first(const struct core *core, uint8_t node, uint8_t suspec
     bool any = members_busy(core, suspect) == 0;
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
         if ((any || entry_has_vip(members_entry(core, suspect, vip))) &&
-            (election_top(core, vip, BIT(suspect), RANKS_WITHOUT_DELAY) & BIT(node)) != 0) {
+            (election_successors(core, vip, suspect, RANKS_WITHOUT_DELAY) & BIT(node)) != 0) {
             return true;
         }
     }
@@ -357,9 +357,9 @@ static void watch(struct core *core, uint8_t node)
     if (member->suspicion.kind == SUSPICION_LINKED) {
         member->suspicion.kind = SUSPICION_DUE; /* keep the rounds already sent */
         members_set_state(core, node, MEMBER_SUSPECT, REASON_SILENT);
-        return;
+    } else {
+        begin(core, node, SUSPICION_DUE, NODE_NONE);
     }
-    begin(core, node, SUSPICION_DUE, NODE_NONE);
     link_standbys(core, node);
 }
 

@@ -19,6 +19,11 @@ UNITS = {
     "core_spread": {
         "a take moves other VIPs": {"core/spread.c": [(
             "UINT64_MAX : core->spread.due;", "UINT64_MAX : UINT64_MAX - 8;")]},
+        "tied nodes probe late": {"core/suspicion.c": [(
+            "election_successors(core, vip, suspect,", "election_top(core, vip, BIT(suspect),")]},
+        "a linked holder's standbys are not probed": {"core/suspicion.c": [(
+            "REASON_SILENT);\n    } else {\n        begin(",
+            "REASON_SILENT);\n        return;\n    } else {\n        begin(")]},
         "the first node with a majority claims all": {"core/claim.c": [(
             " || spread_awaits_peers(core, vip)", "")]},
     },
@@ -342,8 +347,10 @@ UNITS = {
         "who is next may get one of four": {"core/beat.c": [(
             "#define NEAR      7U", "#define NEAR      6U")]},
         "who did not take a VIP is far": {"core/beat.c": [(
-            "(refused != NODE_NONE ? BIT(refused) : 0);",
-            "(refused != NODE_NONE ? 0 : 0);")]},
+            "refused != NODE_NONE ? BIT(refused) : 0;", "refused != NODE_NONE ? 0 : 0;")]},
+        "tied nodes may be far": {"core/beat.c": [(
+            "election_successors(core, vip, self, NEAR)",
+            "election_top(core, vip, BIT(self), NEAR)")]},
         "a change is told once": {"core/beat.c": [(
             "core->steady_beats < NEWS_BEATS ||", "false ||")]},
     },

@@ -81,6 +81,24 @@ static void test_the_next_seven_get_each_heartbeat_and_the_others_one_of_four(vo
     free(core);
 }
 
+/* Any of them may get the VIP if several nodes die [SPEC R158]. */
+static void test_with_spreading_all_tied_nodes_get_each_heartbeat(void **unused)
+{
+    (void)unused;
+    struct core *core = holder_of(PEERS);
+    core->config.spread = true;
+    for (uint8_t node = 1; node <= PEERS; node++) {
+        struct record record = newer(node);
+        record.vips[0].priority = node < PEERS ? 2 : 1;
+        meet(core, node, &record);
+    }
+    beats(core, 8);
+    for (uint8_t node = 1; node <= PEERS; node++) {
+        assert_int_equal(gets(core, node), node < PEERS ? 8 : 2);
+    }
+    free(core);
+}
+
 /* Whatever is said to it: else it would miss the next one. */
 static void test_an_answer_names_the_pace_too(void **unused)
 {
@@ -200,6 +218,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_the_next_seven_get_each_heartbeat_and_the_others_one_of_four),
+        cmocka_unit_test(test_with_spreading_all_tied_nodes_get_each_heartbeat),
         cmocka_unit_test(test_an_answer_names_the_pace_too),
         cmocka_unit_test(test_everybody_gets_what_is_new_and_three_more),
         cmocka_unit_test(test_those_that_are_needed_or_do_not_understand_get_each),

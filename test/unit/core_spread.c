@@ -2,6 +2,8 @@
 /* Spreading in whole clusters [SPEC R155..R158]. */
 #include "core_steer.h"
 
+#include <string.h>
+
 static struct cluster_config spreading(uint64_t seed)
 {
     struct cluster_config config = usual(seed);
@@ -92,6 +94,53 @@ static void test_a_failure_moves_that_nodes_vips_to_the_announced_successors(voi
         assert_in_range(longest_gap(cluster), 1, (config.mode == VIP_QUORUM ? 42 : 18) * T_NS / 10);
         cluster_free(cluster);
     }
+}
+
+/* Kills `count` nodes at once: the holder of a VIP, its announced successor, and then others. */
+static void crash_with_successor(struct cluster *cluster, uint8_t vip, int count)
+{
+    struct vip_view view;
+    cluster_view_vip(cluster, 0, vip, &view);
+    uint64_t nodes = BIT(view.holder) | BIT(view.next);
+    for (uint8_t node = vip; __builtin_popcountll(nodes) < count; node++) {
+        nodes |= BIT(node % cluster_node_count(cluster));
+    }
+    for (; nodes != 0; nodes &= nodes - 1) {
+        cluster_crash(cluster, (uint8_t)__builtin_ctzll(nodes));
+    }
+}
+
+static void assert_deaths_cost_one_failover(bool spread, int deaths)
+{
+    for (uint8_t seed = 1; seed <= 4; seed++) {
+        struct cluster_config config = usual(seed);
+        config.spread = spread;
+        config.mode = VIP_AVAILABLE;
+        config.node_count = 8;
+        config.vip_count = 20;
+        memset(config.priority, 100, sizeof config.priority);
+        struct cluster *cluster = start(&config);
+        cluster_mark(cluster);
+        crash_with_successor(cluster, seed, deaths);
+        cluster_run(cluster, 5 * T_NS);
+        assert_in_range(longest_gap(cluster), 1, 18 * T_NS / 10);
+        cluster_free(cluster);
+    }
+}
+
+/* The loads then decide, so the VIP may go to a node that had a low rank. */
+static void test_a_successor_that_dies_with_the_holder_causes_no_delay(void **state)
+{
+    (void)state;
+    assert_deaths_cost_one_failover(true, 2);
+}
+
+/* Each is first probed as another's standby, and its own standbys must be probed too [SPEC R34]. */
+static void test_three_holders_that_die_together_cause_no_delay(void **state)
+{
+    (void)state;
+    assert_deaths_cost_one_failover(false, 3);
+    assert_deaths_cost_one_failover(true, 3);
 }
 
 static void test_a_returning_node_takes_the_smaller_share_after_its_delay(void **state)
@@ -313,6 +362,8 @@ int main(void)
         cmocka_unit_test(test_a_simultaneous_start_is_even_without_a_move),
         cmocka_unit_test(test_a_start_one_by_one_and_a_rolling_restart_end_even),
         cmocka_unit_test(test_a_failure_moves_that_nodes_vips_to_the_announced_successors),
+        cmocka_unit_test(test_a_successor_that_dies_with_the_holder_causes_no_delay),
+        cmocka_unit_test(test_three_holders_that_die_together_cause_no_delay),
         cmocka_unit_test(test_a_returning_node_takes_the_smaller_share_after_its_delay),
         cmocka_unit_test(test_without_preempt_only_vacant_vips_are_spread),
         cmocka_unit_test(test_a_group_counts_as_one),

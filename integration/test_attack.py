@@ -275,11 +275,14 @@ def test_flood_beside_busy_programs_costs_the_holder_nothing(attacked, busy, kin
     cluster = attacked()
     corpus = corpora(cluster, "n1", hours=0.2)[kind]
     found = Figures(cluster, "n1", "n3")
+    since_ns = time.monotonic_ns()
     sent = flood_of(cluster, "n1", corpus, rate=50000, seconds=15).result()
     found.end()
+    stall_ms = stalls.witness().longest_ms(since_ns, time.monotonic_ns())
     print(json.dumps({"kind": kind, "sent": sent["sent"], "gap_ms": round(found.gap_ms, 1),
                       "engine_ran_s": round(found.ran_s, 2),
-                      "engine_waited_s": round(found.waited_s, 2), "no_room": found.unread}))
+                      "engine_waited_s": round(found.waited_s, 2), "no_room": found.unread,
+                      "stall_ms": round(stall_ms, 1)}))
     assert sent["sent"] >= SENT_PART_MIN * 50000 * 15
     assert cluster.holders() == {"n1"} and cluster.changes() == 1, cluster.report()
     assert "missed its own deadline" not in cluster["n1"].log_text()

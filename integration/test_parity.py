@@ -15,6 +15,10 @@ def test_a_few_setups_behave_as_under_keepalived(seed):
     parity.compare(seed, 2)
 
 
+def test_a_host_without_an_instance_runs_none_of_its_notify_scripts():
+    parity.compare(191, 0)
+
+
 @pytest.mark.long
 @pytest.mark.parametrize("seed", range(FIRST, FIRST + COUNT))
 def test_many_setups_behave_as_under_keepalived(seed):

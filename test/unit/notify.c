@@ -62,6 +62,24 @@ static void test_without_a_stop_script_nothing_waits(void **unused)
     assert_string_equal(told(&state, (struct vrrp_facts){.holds = true}, 2), "M");
 }
 
+static void test_a_node_that_may_not_hold_the_vip_is_told_nothing(void **unused)
+{
+    const struct vrrp_facts excluded = {.is_excluded = true};
+    struct vrrp_state state = {0};
+
+    (void)unused;
+    assert_string_equal(told(&state, excluded, 1), "");
+    assert_string_equal(
+        told(&state, (struct vrrp_facts){.is_excluded = true, .is_faulty = true}, 2), "");
+    assert_string_equal(told(&state, STANDBY, 3), "B");
+    assert_string_equal(told(&state, HOLDS, 4), "M");
+    assert_string_equal(told(&state, (struct vrrp_facts){.is_excluded = true, .holds = true}, 5),
+                        "");
+    assert_string_equal(told(&state, excluded, 6), "B");
+    assert_string_equal(told(&state, excluded, 7), "");
+    assert_int_equal(state.reported, CONF_NOTIFY_NONE); /* so no STOP follows */
+}
+
 static void test_each_vip_has_its_own_sections(void **unused)
 {
     static struct conf conf;
@@ -102,6 +120,7 @@ int main(void)
         cmocka_unit_test(test_each_state_is_told_once_and_a_fault_ends_in_backup),
         cmocka_unit_test(test_nothing_is_told_until_the_stop_script_of_keepalived_has_ended),
         cmocka_unit_test(test_without_a_stop_script_nothing_waits),
+        cmocka_unit_test(test_a_node_that_may_not_hold_the_vip_is_told_nothing),
         cmocka_unit_test(test_each_vip_has_its_own_sections),
         cmocka_unit_test(test_mistakes_are_named),
     };

@@ -28,6 +28,11 @@ enum conf_notify_when vrrp_state_next(struct vrrp_state *state, const struct vrr
                                  : facts->is_faulty ? CONF_NOTIFY_FAULT
                                                     : CONF_NOTIFY_BACKUP;
 
+    /* A holder that a reload excludes must still stop what it has started. */
+    if (facts->is_excluded && !facts->holds && state->reported != CONF_NOTIFY_MASTER) {
+        *state = (struct vrrp_state){.vip = state->vip};
+        return CONF_NOTIFY_NONE;
+    }
     if (is_quiet(state, facts, now) || (facts->is_undecided && !facts->holds) ||
         next == state->reported)
         return CONF_NOTIFY_NONE;
@@ -115,6 +120,7 @@ static struct vrrp_facts facts_of(const struct engine *engine, uint8_t vip)
     const struct vip_view view = engine_vip(engine, vip);
     struct vrrp_facts ret = {
         .holds = view.state == VIP_HOLDING || view.state == VIP_RELEASING,
+        .is_excluded = (section->candidates >> engine->core_config.self & 1) == 0,
         .is_undecided = core_is_starting(engine->core) || core_is_stopping(engine->core),
         .is_faulty = view.state == VIP_FAULT,
         .is_foreign = core_view_taken(engine->core, vip) != 0 ||

@@ -14,6 +14,7 @@
 
 struct vrrp_facts {
     bool holds;
+    bool is_excluded;  /* this node is a witness, or not among the VIP's `nodes` */
     bool is_undecided; /* the daemon is starting or stopping, or a check has no result yet */
     bool is_faulty;    /* a check without a weight has failed, or an interface is down */
     bool is_foreign;   /* another program has the address, on this host or another */

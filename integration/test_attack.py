@@ -274,11 +274,11 @@ def test_flood_beside_busy_programs_costs_the_holder_nothing(attacked, busy, kin
     """At normal priority, like them: its heartbeat does not wait until all is read."""
     cluster = attacked()
     corpus = corpora(cluster, "n1", hours=0.2)[kind]
+    machine = stalls.witness()
     found = Figures(cluster, "n1", "n3")
-    since_ns = time.monotonic_ns()
     sent = flood_of(cluster, "n1", corpus, rate=50000, seconds=15).result()
     found.end()
-    stall_ms = stalls.witness().longest_ms(since_ns, time.monotonic_ns())
+    stall_ms = machine.longest_ms(found.began_ns, found.ended_ns)
     print(json.dumps({"kind": kind, "sent": sent["sent"], "gap_ms": round(found.gap_ms, 1),
                       "engine_ran_s": round(found.ran_s, 2),
                       "engine_waited_s": round(found.waited_s, 2), "no_room": found.unread,

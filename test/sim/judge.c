@@ -324,6 +324,7 @@ static void judge_truth(struct judge *judge, uint8_t node)
     bool is_deaf = (record->understands & RECORD_DEAF) != 0;
     state->heard_ns = state->is_deaf && !is_deaf ? now_of(judge) : state->heard_ns;
     state->is_deaf = is_deaf;
+    state->is_sole = (record->understands & RECORD_SOLE) != 0;
     if (state->published[at].seq != record->seq) {
         state->published[at].seq = record->seq;
         state->published[at].at_ns = now_of(judge);

@@ -90,6 +90,7 @@ struct judge_node {
     /* Whether its claims may be failing to reach a majority, and when that was last so. */
     bool unheard;
     uint64_t unheard_ns;
+    bool is_sole;      /* by its newest record [SPEC R48] */
     bool is_deaf;      /* by its newest record [SPEC R78] */
     uint64_t heard_ns; /* when it last stopped being deaf; 0: never */
     /* The publication times of its newest records. */

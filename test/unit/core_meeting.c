@@ -123,6 +123,17 @@ static const struct discovery_send *call_to(uint8_t host)
     return NULL;
 }
 
+static const struct discovery_send *expected_call_to(uint8_t host)
+{
+    const struct discovery_send *call = call_to(host);
+
+    if (call == NULL) {
+        fail_msg("no call to host %u", host);
+        abort(); /* not reached, but gcc does not know that */
+    }
+    return call;
+}
+
 static void bring_to_life(uint8_t node)
 {
     const struct record record = record_of(node, 1, VIP_STANDBY);
@@ -145,9 +156,9 @@ static void an_overheard_beacon_gets_a_call_and_admits_nobody(void **unused)
     const struct beacon proof = reply_of(HOST_NEW, &(struct discovery_send){0});
     (void)unused;
     assert_int_equal(overhear(proof), 1);
-    assert_true(call_to(HOST_NEW)->asks);
-    assert_int_equal(call_to(HOST_NEW)->echo, 0);
-    assert_false(call_to(HOST_NEW)->lists);
+    assert_true(expected_call_to(HOST_NEW)->asks);
+    assert_int_equal(expected_call_to(HOST_NEW)->echo, 0);
+    assert_false(expected_call_to(HOST_NEW)->lists);
     assert_int_equal(discovery.peer_count, 0);
     receive(proof); /* the firewall let it through after all */
     assert_int_equal(discovery.peer_count, 1);
@@ -201,7 +212,7 @@ static void a_vip_that_another_host_answers_for_is_called_on_its_link(void **unu
     core->arbiters[0].reason = REASON_ADDRESS_USED;
     pass(NS_PER_S);
     assert_non_null(call_to(HOST_VIP));
-    assert_true(call_to(HOST_VIP)->stays_on_link);
+    assert_true(expected_call_to(HOST_VIP)->stays_on_link);
 }
 
 static void a_holder_calls_the_members_that_left_in_turn(void **unused)
@@ -229,15 +240,15 @@ static void a_seed_at_any_address_of_a_node_counts_as_answered(void **unused)
 {
     (void)unused;
     give_seeds((const uint8_t[]){HOST_SEED}, 1, 0);
-    const struct discovery_send call = *call_to(HOST_SEED);
+    const struct discovery_send call = *expected_call_to(HOST_SEED);
     assert_true(call.asks);
     admit(HOST_NEW); /* by a broadcast */
     assert_true(discovery.join.is_silent);
     struct beacon reply = reply_of(HOST_NEW + 1, &call);
     reply.flags = BEACON_WANTS_REPLY;
     receive(reply);
-    assert_int_equal(call_to(HOST_NEW + 1)->echo, reply.nonce);
-    assert_int_equal(call_to(HOST_SEED)->echo, reply.nonce);
+    assert_int_equal(expected_call_to(HOST_NEW + 1)->echo, reply.nonce);
+    assert_int_equal(expected_call_to(HOST_SEED)->echo, reply.nonce);
     assert_false(discovery.join.is_silent);
     assert_int_equal(discovery.peer_count, 2);
     give_seeds((const uint8_t[]){HOST_SEED + 1, HOST_SEED}, 2, 0);
@@ -255,7 +266,7 @@ static void a_seed_that_is_this_host_is_neither_silent_nor_an_answer(void **unus
     assert_false(discovery.join.is_silent);
     give_seeds((const uint8_t[]){0, HOST_SEED}, 2, 0);
     assert_true(discovery.join.is_silent);
-    receive(make(call_to(HOST_SEED))); /* another address of this host */
+    receive(make(expected_call_to(HOST_SEED))); /* another address of this host */
     assert_false(discovery.join.is_silent);
     give_seeds((const uint8_t[]){0, HOST_SEED}, 2, 1);
     assert_true(discovery.join.is_silent); /* a name that does not resolve */

@@ -15,6 +15,7 @@ import time
 NS_PER_MS = 1_000_000
 NS_PER_S = 1_000_000_000
 KERNEL_NS = 3 * NS_PER_S      # kernel_lease and a second
+SOLE_NS = 33 * NS_PER_S       # the same for a holder that no node could replace [SPEC R48]
 PATIENCE_NS = NS_PER_S        # two holders that hear each other again
 FROZEN_MS = 100               # of an engine
 HANDOVER_MS = 2
@@ -128,6 +129,8 @@ class Judge:
             late_ms = self.late_ms(start, end)
         else:
             excuses = self.spans_of(OF_BOTH, holders, KERNEL_NS)
+            # One of two holders that is killed was cut off, and so a sole holder [SPEC S3].
+            excuses += [one for one in self.spans_of(OF_BOTH, holders, SOLE_NS) if one[0] > start]
             left_ms = spans_ms(minus(self.faults.settled(start, end, PATIENCE_NS), excuses))
             froze = self.spans_of(("freeze engine",), holders, 1)
             allowed_ms, late_ms = FROZEN_MS if froze else HANDOVER_MS, self.late_ms(start, end)

@@ -324,7 +324,14 @@ static void judge_truth(struct judge *judge, uint8_t node)
     bool is_deaf = (record->understands & RECORD_DEAF) != 0;
     state->heard_ns = state->is_deaf && !is_deaf ? now_of(judge) : state->heard_ns;
     state->is_deaf = is_deaf;
-    state->is_sole = (record->understands & RECORD_SOLE) != 0;
+    state->sole = 0;
+    for (uint8_t vip = 0;
+         (record->understands & RECORD_SOLE) != 0 && vip < cluster_vip_count(judge->cluster);
+         vip++) {
+        const struct record_vip *entry = cluster_told(judge->cluster, node, vip);
+        bool has_it = entry != NULL && entry->state != VIP_STANDBY && entry->state != VIP_FAULT;
+        state->sole |= has_it ? BIT(vip) : 0;
+    }
     if (state->published[at].seq != record->seq) {
         state->published[at].seq = record->seq;
         state->published[at].at_ns = now_of(judge);

@@ -81,6 +81,7 @@ struct judge_node {
     uint64_t frozen_until_ns; /* end of the keeper's stall; UINT64_MAX: it has exited */
     uint64_t nodes;           /* bitmasks of the nodes and VIPs in its configuration */
     uint64_t vips;
+    uint64_t sole; /* bitmask of the VIPs that it had in its newest record, if sole [SPEC R49] */
     uint64_t told; /* bitmask of nodes that must have heard of its shutdown */
     bool in_order; /* the last incarnation is shutting down, or did so, cleanly */
     bool healthy;
@@ -90,7 +91,6 @@ struct judge_node {
     /* Whether its claims may be failing to reach a majority, and when that was last so. */
     bool unheard;
     uint64_t unheard_ns;
-    bool is_sole;      /* by its newest record [SPEC R48] */
     bool is_deaf;      /* by its newest record [SPEC R78] */
     uint64_t heard_ns; /* when it last stopped being deaf; 0: never */
     /* The publication times of its newest records. */

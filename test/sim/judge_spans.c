@@ -232,7 +232,7 @@ static uint64_t excused_gap_ns(struct judge *judge, uint8_t vip, uint64_t patien
         bool down = state->down_since_ns != NEVER;
         silent += down && since(judge, state->down_since_ns) < memory_ns ? 1U : 0U;
         /* Every attempt probes, until the VIP has had another holder [SPEC R49]. */
-        was_sole |= down && state->is_sole &&
+        was_sole |= down && (state->sole & BIT(vip)) != 0 &&
                     judge->vips[vip].vacant_since_ns < state->down_since_ns + memory_ns;
         starts |= since(judge, state->started_ns) < memory_ns;
         stalled |= since(judge, state->stalled_until_ns) < memory_ns;

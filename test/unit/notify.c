@@ -71,13 +71,13 @@ static void test_a_node_that_may_not_hold_the_vip_is_told_nothing(void **unused)
     assert_string_equal(told(&state, excluded, 1), "");
     assert_string_equal(
         told(&state, (struct vrrp_facts){.is_excluded = true, .is_faulty = true}, 2), "");
+    assert_int_equal(state.reported, CONF_NOTIFY_NONE); /* so no STOP follows */
     assert_string_equal(told(&state, STANDBY, 3), "B");
     assert_string_equal(told(&state, HOLDS, 4), "M");
     assert_string_equal(told(&state, (struct vrrp_facts){.is_excluded = true, .holds = true}, 5),
                         "");
     assert_string_equal(told(&state, excluded, 6), "B");
     assert_string_equal(told(&state, excluded, 7), "");
-    assert_int_equal(state.reported, CONF_NOTIFY_NONE); /* so no STOP follows */
 }
 
 static void test_each_vip_has_its_own_sections(void **unused)

@@ -29,10 +29,8 @@ enum conf_notify_when vrrp_state_next(struct vrrp_state *state, const struct vrr
                                                     : CONF_NOTIFY_BACKUP;
 
     /* A holder that a reload excludes must still stop what it has started. */
-    if (facts->is_excluded && !facts->holds && state->reported != CONF_NOTIFY_MASTER) {
-        *state = (struct vrrp_state){.vip = state->vip};
+    if (facts->is_excluded && !facts->holds && state->reported != CONF_NOTIFY_MASTER)
         return CONF_NOTIFY_NONE;
-    }
     if (is_quiet(state, facts, now) || (facts->is_undecided && !facts->holds) ||
         next == state->reported)
         return CONF_NOTIFY_NONE;

@@ -443,9 +443,13 @@ static bool restrict_to_nodes(struct plan *plan, struct plan_check *check)
 
 static void add_to_plan(struct plan *plan, struct plan_check *check, unsigned vip)
 {
+    /* Every node runs every check, and a script may have side effects. */
+    const bool runs_elsewhere = strcmp(check->key, "exec") == 0 && !plan_is_per_host(plan) &&
+                                (unsigned)__builtin_popcountll(check->nodes) < plan->node_count;
     unsigned i = 0;
 
-    if (check->nodes != plan->vips[vip].candidates && !restrict_to_nodes(plan, check))
+    if ((runs_elsewhere || check->nodes != plan->vips[vip].candidates) &&
+        !restrict_to_nodes(plan, check))
         return;
     while (i < plan->check_count &&
            !(is_same(&plan->checks[i], check) && plan->checks[i].nodes == check->nodes))

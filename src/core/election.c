@@ -194,11 +194,19 @@ uint64_t election_top(const struct core *core, uint8_t vip, uint64_t excluded, u
 }
 
 /* Returns the bitmask of the nodes that may get the VIP if `holder` and up to `count` - 1 others
- * die. With spreading that is any tied node, because each death changes the loads [SPEC R158]. */
+ * die. With spreading, that includes all nodes tied with them, because each death changes the
+ * loads [SPEC R158]. */
 uint64_t election_successors(const struct core *core, uint8_t vip, uint8_t holder, uint8_t count)
 {
     uint64_t ret = election_top(core, vip, BIT(holder), count);
-    return core->spread.is_active ? ret | election_tied(core, vip, BIT(holder)) : ret;
+    if (core->spread.is_active) {
+        uint64_t tied = 0;
+        for (uint8_t rank = 0; rank < count && (ret & ~tied) != 0; rank++) {
+            tied |= election_tied(core, vip, BIT(holder) | tied);
+        }
+        ret |= tied;
+    }
+    return ret;
 }
 
 /* Returns the best-ranked live node that holds the VIP. Peers that receive no traffic serve no

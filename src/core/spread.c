@@ -14,6 +14,7 @@
 #include "election.h"
 #include "health.h"
 #include "members.h"
+#include "voting.h"
 
 /* A VIP, or a group of VIPs. */
 struct unit {
@@ -364,21 +365,38 @@ bool spread_step(struct core *core)
 }
 
 /* Nodes that start together see their majority a moment apart. The first would claim every VIP, and
- * keep them all if preempt is off [SPEC R156]. */
-bool spread_awaits_peers(struct core *core, uint8_t vip)
+ * keep them all if preempt is off. */
+static bool is_ahead_of_peers(const struct core *core, uint8_t vip)
 {
-    if (!core->spread.is_active || core->config.vips[vip].mode != VIP_QUORUM ||
-        core->arbiters[vip].ever_held) {
+    if (core->config.vips[vip].mode != VIP_QUORUM || core->arbiters[vip].ever_held) {
         return false;
     }
     uint64_t peers = members_live(core) & core->config.vips[vip].candidates;
     for (peers &= ~BIT(core->config.self); peers != 0; peers &= peers - 1) {
         if ((core->members[lowest(peers)].record.flags & RECORD_SEES_MAJORITY) == 0) {
-            if (core->spread.awaits_peers.ns == 0) {
-                core->spread.awaits_peers = mono_add(core->now, core->config.interval_ns);
-            }
-            return mono_before(core->now, core->spread.awaits_peers);
+            return true;
         }
     }
     return false;
+}
+
+/* A node that has just started is eligible for VIPs in available mode a moment sooner than for the
+ * others. It would take its share from the wrong node, which would then take one from a third. */
+static bool is_ahead_of_majority(const struct core *core, uint8_t vip)
+{
+    return lease_is_used(core) && (core->draft.flags & RECORD_SEES_MAJORITY) == 0 &&
+           (members_in(core, vip, IN_STATE(VIP_HOLDING)) & election_tied(core, vip, 0)) != 0;
+}
+
+/* Waits at most one interval, and only once [SPEC R156]. */
+bool spread_awaits_peers(struct core *core, uint8_t vip)
+{
+    if (!core->spread.is_active ||
+        (!is_ahead_of_peers(core, vip) && !is_ahead_of_majority(core, vip))) {
+        return false;
+    }
+    if (core->spread.awaits_peers.ns == 0) {
+        core->spread.awaits_peers = mono_add(core->now, core->config.interval_ns);
+    }
+    return mono_before(core->now, core->spread.awaits_peers);
 }

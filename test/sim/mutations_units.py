@@ -19,6 +19,8 @@ UNITS = {
     "core_spread": {
         "a take moves other VIPs": {"core/spread.c": [(
             "UINT64_MAX : core->spread.due;", "UINT64_MAX : UINT64_MAX - 8;")]},
+        "a node takes its share before it sees a majority": {"core/spread.c": [(
+            "return lease_is_used(core) &&", "return false && lease_is_used(core) &&")]},
         "tied nodes probe late": {"core/suspicion.c": [(
             "election_successors(core, vip, suspect,", "election_top(core, vip, BIT(suspect),")]},
         "a linked holder's standbys are not probed": {"core/suspicion.c": [(

@@ -163,6 +163,27 @@ static void test_a_returning_node_takes_the_smaller_share_after_its_delay(void *
     cluster_free(cluster);
 }
 
+/* The returning node is eligible for the VIPs in mode available before it sees a majority. */
+static void test_a_node_that_returns_to_both_modes_causes_one_move(void **state)
+{
+    (void)state;
+    for (uint64_t seed = 1; seed <= 14; seed++) {
+        struct cluster_config config = spreading(seed);
+        config.mode = VIP_QUORUM;
+        config.node_count = 4;
+        config.vip_count = 7;
+        config.available = UINT32_C(1) << seed % 7;
+        struct cluster *cluster = start(&config);
+        cluster_stop(cluster, 3);
+        settle(cluster);
+        cluster_mark(cluster);
+        cluster_start(cluster, 3);
+        settle(cluster);
+        assert_int_equal(cluster_takeovers(cluster), 1);
+        cluster_free(cluster);
+    }
+}
+
 static void test_without_preempt_only_vacant_vips_are_spread(void **state)
 {
     (void)state;
@@ -365,6 +386,7 @@ int main(void)
         cmocka_unit_test(test_a_successor_that_dies_with_the_holder_causes_no_delay),
         cmocka_unit_test(test_three_holders_that_die_together_cause_no_delay),
         cmocka_unit_test(test_a_returning_node_takes_the_smaller_share_after_its_delay),
+        cmocka_unit_test(test_a_node_that_returns_to_both_modes_causes_one_move),
         cmocka_unit_test(test_without_preempt_only_vacant_vips_are_spread),
         cmocka_unit_test(test_a_group_counts_as_one),
         cmocka_unit_test(test_priorities_come_first_and_their_vips_count),

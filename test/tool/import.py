@@ -310,6 +310,18 @@ class Layouts(unittest.TestCase):
         (self.directory / "check").write_text(f"#!/bin/sh\n{text}\n")
         return self.check(code, f"{self.directory}/check")
 
+    def test_the_script_of_an_instance_that_a_host_lacks_does_not_run_there(self):
+        def file(host, has_second):
+            def peers(hosts):
+                others = " ".join(f"10.1.0.{one}" for one in hosts if one != host)
+                return f"unicast_src_ip 10.1.0.{host}\nunicast_peer {{ {others} }}\n"
+            second = instance("10.1.0.8", number=52, inside=peers((1, 2)) + "track_script { c }")
+            return ('vrrp_script c {\nscript "/bin/true"\nuser nobody\n}\n'
+                    + instance("10.1.0.9", inside=peers((1, 2, 3))) + second * has_second)
+
+        said = self.convert(0, file(1, True), file(2, True), file(3, False))
+        self.assertEqual(len(re.findall(r"VIPGOSSIP_NODE in [^|)]+\|[^|)]+\) exec", said)), 1, said)
+
     def test_multicast_on_another_interface_names_that_interface(self):
         for device in ("eth0", "lo"):
             text = instance(f"10.1.0.9 dev {device}", "eth1")

@@ -18,7 +18,7 @@ HISTORY = ["--seed", "7", "--runs", "2", "--hours", "0.01", "--cheap-signatures"
 # and clusters that an emulated processor needs many minutes for.
 LABELS = "lint|model|fuzz"
 LEFT_OUT = ("sandbox|confine|keeper|host|engine_run|engine_control|checker|fetch|connections|sim_|"
-            "systemd|package|tool_|doctor|man_|monitoring|story_loss|instructions|"
+            "systemd|package|tool_|doctor|man_|monitoring|story_loss|instructions|tally|"
             "layers|purity|reference_|wire_(differential|dissector)|beacons|"
             "core_(chaos|bridge|clones|voters|orders|rejoin|group)")
 CTEST = ["ctest", "--test-dir", "/b", "-LE", LABELS, "-E", LEFT_OUT]

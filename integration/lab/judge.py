@@ -118,6 +118,13 @@ class Judge:
         return [(at, at + length_ns) for at, kind, node in self.faults.deeds
                 if kind in kinds and node in holders]
 
+    def spans_of_both_in_turn(self, holders):
+        """An engine that fails after its keeper leaves the address behind, as in "kill both"."""
+        return [(at, end) for node in holders
+                for start, end in self.spans_of(OF_KEEPER, {node}, KERNEL_NS)
+                for at, _ in self.spans_of(("kill engine", "freeze engine"), {node}, 0)
+                if start <= at < end]
+
     def two(self, name, span, rule):
         start, end, holders = span
         self.dual_ms[name] = self.dual_ms.get(name, 0) + (end - start) / NS_PER_MS
@@ -131,6 +138,7 @@ class Judge:
             excuses = self.spans_of(OF_BOTH, holders, KERNEL_NS)
             # One of two holders that is killed was cut off, and so a sole holder [SPEC S3].
             excuses += [one for one in self.spans_of(OF_BOTH, holders, SOLE_NS) if one[0] > start]
+            excuses += self.spans_of_both_in_turn(holders)
             left_ms = spans_ms(minus(self.faults.settled(start, end, PATIENCE_NS), excuses))
             froze = self.spans_of(("freeze engine",), holders, 1)
             allowed_ms, late_ms = FROZEN_MS if froze else HANDOVER_MS, self.late_ms(start, end)

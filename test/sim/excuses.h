@@ -25,6 +25,7 @@
     X(NOT_REMOVED, "S2", "nothing removes the address: no keeper, or the kernel refuses")          \
     X(AT_ONCE, "S2", "two nodes claimed at once and have not heard each other yet")                \
     X(PARTED, "S2", "a partition separates the holders, and is too recent to be detected")         \
+    X(SOLE_APART, "R48", "a holder stalled while a partition hid the other one from it")           \
     X(PUT_BACK, "R69", "a node that restores its address is not a new holder")                     \
     X(MEET_LATE, "S2", "two holders detect each other later under loss or through a relay")        \
     X(TWO_CLOCKS, "S2", "the keeper of a stalled engine uses its own clock")                       \

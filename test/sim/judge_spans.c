@@ -350,8 +350,12 @@ void judge_deadline(struct judge *judge, uint8_t vip)
         return;
     }
     for (uint8_t node = 0; node < cluster_node_count(judge->cluster); node++) {
+        const struct judge_node *holder = &judge->nodes[node];
+        bool was_apart =
+            (holder->sole & BIT(vip)) != 0 && state->dual_since_ns < holder->down_since_ns;
         if ((judge_contenders(judge, vip) & BIT(node)) != 0 &&
-            cluster_is_stalled(judge->cluster, node)) {
+            cluster_is_stalled(judge->cluster, node) &&
+            !excused(judge->journal, EXCUSE_SOLE_APART, was_apart)) {
             judge_break(judge, RULE_DUAL, node, vip);
         }
     }

@@ -70,6 +70,8 @@ def fail_over_and_back(cluster):
 
 
 def test_the_tree_builds_without_a_warning_and_passes_its_tests(release):
+    # The import tests' files name killall and ping, and import looks at the programs that it finds.
+    release.call("apt-get", "-q", "-y", "install", "psmisc", "iputils-ping")
     release.call("cmake", "-S", "/src", "-B", "/b", "-G", "Ninja", *FLAGS)
     release.call("cmake", "--build", "/b")
     release.call("ctest", "--test-dir", "/b", "-LE", "lint|model|fuzz", "-E", LEFT_OUT, "-j2",

@@ -297,6 +297,7 @@ bool oracle_may_take(const struct judge *judge, uint8_t node, uint8_t vip);
  * must be able to do without it. */
 bool oracle_is_uniform(const struct judge *judge, uint8_t node);
 bool oracle_fails_open(const struct judge *judge, uint8_t vip);
+bool oracle_follows_role(const struct judge *judge, uint8_t node, uint8_t vip);
 bool oracle_lacks_role(const struct judge *judge, uint8_t node, uint8_t vip);
 
 #endif

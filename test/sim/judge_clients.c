@@ -48,8 +48,8 @@ static void judge_client(struct judge *judge, uint8_t vip)
         by_any_clock(judge, judge_detection_ns(judge) + judge->interval_ns) + slack_ns;
     if (state->shield == SHIELD_SOLE) {
         if (state->holders != state->shielded || !is_served) {
-            bool has_it = (state->holders & state->shielded) != 0;
-            judge_break(judge, has_it ? RULE_LINGERS : RULE_SOLE,
+            bool has_second = (state->holders & ~state->shielded) != 0;
+            judge_break(judge, has_second ? RULE_LINGERS : RULE_SOLE,
                         (uint8_t)__builtin_ctzll(state->shielded), vip);
         }
     } else if (state->shield != SHIELD_NONE) {

@@ -226,14 +226,10 @@ static uint64_t excused_gap_ns(struct judge *judge, uint8_t vip, uint64_t patien
     /* A reload that adds something triggers a hello, as a start does [SPEC R47]. */
     bool starts = judge->news_ns != 0 && since(judge, judge->news_ns) < memory_ns;
     bool stalled = false;
-    bool was_sole = false;
     for (uint8_t node = 0; node < cluster_node_count(judge->cluster); node++) {
         const struct judge_node *state = &judge->nodes[node];
         bool down = state->down_since_ns != NEVER;
         silent += down && since(judge, state->down_since_ns) < memory_ns ? 1U : 0U;
-        /* Every attempt probes, until the VIP has had another holder [SPEC R49]. */
-        was_sole |= down && (state->sole & BIT(vip)) != 0 &&
-                    judge->vips[vip].vacant_since_ns < state->down_since_ns + memory_ns;
         starts |= since(judge, state->started_ns) < memory_ns;
         stalled |= since(judge, state->stalled_until_ns) < memory_ns;
     }
@@ -249,7 +245,8 @@ static uint64_t excused_gap_ns(struct judge *judge, uint8_t vip, uint64_t patien
         excused_ns(journal, EXCUSE_LOSS, judge->conditions.loss_permille > 0, 2 * interval_ns);
     bool probes = starts || probes_address(judge, vip);
     span_ns += excused_ns(journal, EXCUSE_WIRE, probes, 4 * PROBE_NS);
-    span_ns += excused_ns(journal, EXCUSE_AFTER_SOLE, was_sole && !votes && !probes, 3 * PROBE_NS);
+    bool after_sole = !votes && !probes && judge_knows_dead_sole(judge, vip);
+    span_ns += excused_ns(journal, EXCUSE_AFTER_SOLE, after_sole, 3 * PROBE_NS);
     span_ns += excused_ns(journal, EXCUSE_INDIRECT, !judge->direct, detection_ns + 5 * interval_ns);
     span_ns += excused_ns(journal, EXCUSE_OLD_NEWS, stalled, 2 * detection_ns);
     span_ns += excused_ns(journal, EXCUSE_PATIENCE, true, patience_ns);

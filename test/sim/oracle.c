@@ -29,10 +29,14 @@ bool oracle_fails_open(const struct judge *judge, uint8_t vip)
     return judge->fail_open != (vip == 0 && judge->first_vip_differs);
 }
 
+bool oracle_follows_role(const struct judge *judge, uint8_t node, uint8_t vip)
+{
+    return judge->check_is_role && is_together(judge, node, vip, 0);
+}
+
 bool oracle_lacks_role(const struct judge *judge, uint8_t node, uint8_t vip)
 {
-    return judge->check_is_role && judge->nodes[node].check_fails &&
-           is_together(judge, node, vip, 0);
+    return judge->nodes[node].check_fails && oracle_follows_role(judge, node, vip);
 }
 
 /* A check without a weight applies only to the first VIP and its group. */
@@ -186,19 +190,17 @@ static uint64_t expected(struct judge *judge, uint8_t vip)
     return BIT(taker) | older_winners(judge, vip);
 }
 
-/* Do all live nodes run this release with one configuration? By now only the lease can differ,
- * which follows the interval by default. */
+/* Do all live nodes run this release with one configuration hash? [SPEC R155] */
 static bool is_spreading(const struct judge *judge)
 {
-    uint64_t first_ns = 0;
+    const struct core_config *first = NULL;
     for (uint8_t node = 0; node < cluster_node_count(judge->cluster); node++) {
         if (!cluster_is_alive(judge->cluster, node)) {
             continue;
         }
-        const struct cluster_file *file = cluster_file_in_use(judge->cluster, node);
-        uint64_t lease_ns = file->lease_ns != 0 ? file->lease_ns : 4 * file->interval_ns;
-        first_ns = first_ns != 0 ? first_ns : lease_ns;
-        if (!cluster_knows_takes(judge->cluster, node) || lease_ns != first_ns) {
+        const struct core_config *config = cluster_core_config(judge->cluster, node);
+        first = first != NULL ? first : config;
+        if (!cluster_knows_takes(judge->cluster, node) || config->config != first->config) {
             return false;
         }
     }

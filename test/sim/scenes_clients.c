@@ -60,11 +60,12 @@ void swarm_cut_heartbeats(struct swarm *swarm, uint8_t vip)
     swarm_clear_up(swarm);
 }
 
-/* Leaves the node unable to take any VIP. */
-static void disable(struct swarm *swarm, uint8_t node)
+/* Leaves the node unable to take any VIP. If `vip` follows a role, every live candidate counts as a
+ * successor, so the node has to go [SPEC R48]. */
+static void disable(struct swarm *swarm, uint8_t node, uint8_t vip)
 {
     bool fails_closed = !swarm->judge.fail_open && !swarm->judge.first_vip_differs;
-    if (fails_closed && chance(swarm, 60)) {
+    if (fails_closed && chance(swarm, 60) && !oracle_follows_role(&swarm->judge, node, vip)) {
         bool is_drained = chance(swarm, 50);
         swarm_condition(swarm, node, is_drained, is_drained);
     } else if (chance(swarm, 50)) {
@@ -107,7 +108,7 @@ void swarm_sole_holder(struct swarm *swarm, uint8_t vip)
     judge_promise(judge, vip, SHIELD_NONE);
     for (uint8_t node = 0; node < count; node++) {
         if (node != holder) {
-            disable(swarm, node);
+            disable(swarm, node, vip);
         }
     }
     cluster_run(cluster, 2 * judge_convergence_ns(judge));

@@ -8,6 +8,7 @@ import pytest
 
 from lab import moves as lab
 from lab import network
+from test_conflict import add_foreign, use, wait_named
 
 VIP = "10.77.0.100"
 # Longer than kernel_lease + 1 s, than the keeper's patience with the engine, and than the engine's
@@ -104,6 +105,18 @@ def test_a_node_that_starts_takes_the_clients_of_a_killed_holder(make_cluster):
     cluster.wait_until(lambda: cluster.holders() == {"n1", "n2"}, "n2 has taken over", 5)
     time.sleep(0.1)
     assert_served(moves, 1.5, by="n2")
+
+
+@pytest.mark.safety
+def test_a_node_that_starts_takes_no_other_host_for_the_killed_holder(make_cluster):
+    cluster = leave_alone(make_cluster).cluster
+    cluster["n1"].kill()
+    cluster.net.hosts["n1"].ns.ip(*(f"addr flush dev eth0 to {vip}" for vip in lab.VIPS))
+    other = add_foreign(cluster)
+    use(cluster, other, VIP)
+    cluster["n2"].start()
+    wait_named(cluster, other, ["n2"])
+    cluster.quiet(2, lambda: "n2" not in cluster.holders())
 
 
 @pytest.mark.safety

@@ -2,8 +2,7 @@
 vg_library(core
   SOURCES discovery/admission.c discovery/discovery.c discovery/join.c discovery/roster.c
           beat.c core.c receive.c reconfigure.c trim.c view.c
-          conflicts/conflict.c conflicts/conflict_probe.c conflicts/linkprobe.c conflicts/macs.c
-          conflicts/verify.c
+          conflicts/conflict.c conflicts/conflict_probe.c conflicts/linkprobe.c conflicts/verify.c
           holding/address.c holding/arbiter.c holding/claim.c holding/preserve.c holding/own.c
           holding/sole.c holding/split_brain.c holding/start.c holding/stop.c holding/vip.c
           quorum/candidate.c quorum/electorate.c quorum/lease.c quorum/tally.c quorum/voter.c
@@ -11,7 +10,8 @@ vg_library(core
           election/dissent.c election/election.c election/group.c election/shared_failure.c
           election/spread.c election/take.c
           health/health.c health/swarm.c health/tenancy.c
-          membership/gossip.c membership/incarnation.c membership/members.c membership/records.c
+          membership/gossip.c membership/incarnation.c membership/macs.c membership/members.c
+          membership/records.c
           base/names.c base/outbox.c base/random.c base/timing.c
   LINK vg_common)
 

@@ -24,7 +24,6 @@
  *   conflict_probe  probes for such hosts
  *   linkprobe       tells a dead holder from a cut-off standby
  *   verify          checks that the VIP is reachable on its holder
- *   macs            which node has which MAC address
  *
  * holding/: what this node does about each VIP
  *   arbiter         the next action for one VIP: claim, hold, release or retry
@@ -65,6 +64,7 @@
  *   records         stores records, renewals and round-trip times
  *   incarnation     confirms which incarnation of a node runs; detects duplicate nodes
  *   gossip          relays the records of other nodes
+ *   macs            which node has which MAC address
  *   members         the table of nodes: state and newest record
  *
  * base/: decides nothing
@@ -92,6 +92,7 @@
 #include "holding/sole.h"
 #include "holding/start.h"
 #include "holding/vip.h"
+#include "membership/macs.h"
 #include "membership/members.h"
 #include "quorum/quorum.h"
 #include "receive.h"
@@ -224,7 +225,7 @@ static void handle_drain(struct core *core, const struct event *event)
 static void handle_recall(struct core *core, const struct event *event)
 {
     ASSERT(event->recall.vip < core->config.vip_count);
-    sole_recall(core, event->recall.vip, event->recall.holder);
+    sole_recall(core, event->recall.vip, event->recall.holder, macs_to_number(event->recall.mac));
     spread_recall(core, event->recall.vip, event->recall.held);
 }
 

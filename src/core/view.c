@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: MIT
 #include "core/view.h"
 
-#include "conflicts/macs.h"
 #include "conflicts/verify.h"
 #include "election/election.h"
 #include "election/group.h"
 #include "health/tenancy.h"
 #include "holding/own.h"
 #include "holding/preserve.h"
+#include "membership/macs.h"
 #include "membership/members.h"
 #include "quorum/quorum.h"
 

@@ -151,9 +151,9 @@ static void recall(struct cluster *cluster, uint8_t node)
     for (uint8_t vip = 0; vip < cluster->config.vip_count; vip++) {
         uint32_t *held = &history->held[vip];
         *held = *held < history->count ? *held : history->count;
-        const struct event event = {
-            .type = EVENT_RECALL,
-            .recall = {vip, is_recent ? history->holder[vip] : ID_NONE, *held}};
+        struct event event = {.type = EVENT_RECALL, .recall = {.vip = vip, .held = *held}};
+        event.recall.holder = is_recent ? history->holder[vip] : ID_NONE;
+        memcpy(event.recall.mac, history->mac[vip], sizeof event.recall.mac);
         history->holder[vip] = ID_NONE;
         if (event.recall.holder != ID_NONE || *held != 0) {
             cluster_deliver(cluster, node, event, NULL);

@@ -147,6 +147,7 @@ struct history {
     uint32_t count;
     uint64_t last_ns;
     uint32_t holder[VIPS_MAX];
+    uint8_t mac[VIPS_MAX][6];
     uint32_t held[VIPS_MAX];
 };
 

@@ -9,7 +9,7 @@ UNITS = {
     },
     "core_service": {
         "a healthy node waits for a dead daemon": {"core/holding/claim.c": [(
-            "|= !sole_is_leftover(core, vip, node);",
+            "|= !sole_is_leftover(core, vip, mac);",
             "= true;")]},
         "a worse node claims during a release": {"core/holding/claim.c": [(
             "(releasing != 0 && election_best(", "(false && election_best(")]},
@@ -73,6 +73,8 @@ UNITS = {
     "core_sole": {
         "the end of a fault displaces a claimant": {"core/holding/claim.c": [(
             "(PROBE_ROUNDS + 1) * PROBE_SPACING_NS", "0")]},
+        "a restarted node takes any host for the killed holder": {"core/holding/sole.c": [(
+            " && mac == sole->recalled_mac)", ")")]},
         "a standby that probes the link does not count": {"core/holding/sole.c": [(
             "    if (!is_unfit) {", "    if (!is_unfit && false) {")]},
         "a group has a standby only for its leading VIP": {"core/election/group.c": [(

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MIT
 /* Hosts outside the cluster that use a VIP [SPEC R81..R85]. */
 #include "base/timing.h"
-#include "conflicts/macs.h"
 #include "core_support.h"
 #include "holding/vip.h"
+#include "membership/macs.h"
 #include "membership/members.h"
 
 #define STRANGER UINT64_C(0x020000000109)

@@ -167,6 +167,49 @@ static void test_what_a_killed_sole_holder_leaves_serves_until_a_standby_replace
     }
 }
 
+static void test_a_node_that_restarts_takes_no_other_host_for_the_killed_holder(void **unused)
+{
+    (void)unused;
+    struct cluster *cluster = start_pair();
+    cluster_stop(cluster, B);
+    cluster_run(cluster, MS(1000));
+    cluster_kill_both(cluster, A);
+    cluster_run(cluster, MS(33000));
+    cluster_foreign_answer(cluster, true);
+    cluster_start(cluster, B);
+    for (unsigned step = 0; step < 100; step++) {
+        cluster_run(cluster, MS(100));
+        assert_int_equal(cluster_holders(cluster, 0), 0);
+    }
+    cluster_foreign_answer(cluster, false);
+    cluster_run(cluster, MS(3000));
+    assert_int_equal(cluster_holders(cluster, 0), 1U << B);
+    cluster_free(cluster);
+}
+
+/* B's first record from A has the MAC for only one of the VIPs. */
+static void test_a_node_that_restarts_takes_every_vip_of_the_killed_holder(void **unused)
+{
+    (void)unused;
+    struct cluster_config config = config_of(2);
+    config.vip_count = 4;
+    struct cluster *cluster = cluster_new(&config);
+    cluster_start(cluster, A);
+    cluster_run(cluster, MS(8000));
+    cluster_start(cluster, B);
+    cluster_run(cluster, MS(3000));
+    cluster_stop(cluster, B);
+    cluster_run(cluster, MS(3000));
+    cluster_kill_both(cluster, A);
+    cluster_run(cluster, MS(1000));
+    cluster_start(cluster, B);
+    cluster_run(cluster, MS(3000));
+    for (uint8_t vip = 0; vip < config.vip_count; vip++) {
+        assert_int_equal(cluster_told(cluster, B, vip)->state, VIP_HOLDING);
+    }
+    cluster_free(cluster);
+}
+
 static bool is_in(struct cluster *cluster, uint8_t node, enum vip_state state)
 {
     return cluster_told(cluster, node, 0)->state == state;
@@ -413,6 +456,8 @@ int main(void)
         cmocka_unit_test(test_a_node_that_appears_waits_for_the_stalled_holder),
         cmocka_unit_test(test_the_deadlines_apply_again_as_soon_as_there_is_a_standby),
         cmocka_unit_test(test_what_a_killed_sole_holder_leaves_serves_until_a_standby_replaces_it),
+        cmocka_unit_test(test_a_node_that_restarts_takes_no_other_host_for_the_killed_holder),
+        cmocka_unit_test(test_a_node_that_restarts_takes_every_vip_of_the_killed_holder),
         cmocka_unit_test(test_nodes_that_leave_a_fault_in_turn_do_not_restart_the_probes),
         cmocka_unit_test(test_an_engine_that_stays_stalled_loses_the_vip_in_the_end),
         cmocka_unit_test(test_a_candidate_of_an_earlier_release_becomes_no_second_holder),

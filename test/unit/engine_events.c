@@ -27,8 +27,12 @@ static const struct change held = {.type = CHANGE_VIP,
                                    .from = VIP_STANDBY,
                                    .to = VIP_HOLDING,
                                    .reason = REASON_HANDED_OVER};
-static const struct change holder = {
-    .type = CHANGE_HOLDER, .node = 0, .from = 0, .to = 1, .reason = REASON_HOLDER_DEAD};
+static const struct change holder = {.type = CHANGE_HOLDER,
+                                     .node = 0,
+                                     .from = 0,
+                                     .to = 1,
+                                     .reason = REASON_HOLDER_DEAD,
+                                     .holder_mac = {2, 0, 0x5e, 0x10, 0, 0xfc}};
 static const struct change first_holder = {
     .type = CHANGE_HOLDER, .from = NODE_NONE, .to = 2, .reason = REASON_VACANT};
 static const struct change member = {.type = CHANGE_MEMBER,
@@ -152,8 +156,10 @@ static void check_event(const struct change *change, const char *const expected[
                      MSGPACK_UNPACK_SUCCESS);
     assert_int_equal(offset, pack.length);
     assert_int_equal(unpacked.data.type, MSGPACK_OBJECT_MAP);
-    assert_int_equal(unpacked.data.via.map.size, 12);
+    assert_int_equal(unpacked.data.via.map.size, 13);
     assert_string_equal(value_of(&unpacked.data, "reason_code", text), reason_code(change->reason));
+    assert_string_equal(value_of(&unpacked.data, "holder_mac", text),
+                        change->holder_mac[0] != 0 ? "02:00:5e:10:00:fc" : "null");
     for (int i = 0; i < 11; i++) {
         assert_string_equal(value_of(&unpacked.data, keys[i], text), expected[i]);
     }
@@ -316,6 +322,7 @@ static void test_the_longest_event_can_be_kept(void **state)
     memset(entry.detail, 'd', sizeof entry.detail - 1);
     entry.change = (struct change){
         .type = CHANGE_HOLDER, .from = 1, .to = 2, .reason = REASON_KERNEL_REFUSED, .error = EPERM};
+    entry.change.holder_mac[0] = 2;
     for (int reason = 0; reason < REASON_COUNT; reason++) {
         entry.change.reason = (enum reason)reason;
         pack_init(&pack);

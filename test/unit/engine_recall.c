@@ -80,6 +80,30 @@ static void test_the_holder_counts_only_if_the_last_run_knew_it_a_moment_ago(voi
     }
 }
 
+static void test_the_mac_is_that_of_the_last_holder_or_none(void **state)
+{
+    (void)state;
+    static const uint8_t mac[6] = {0x02, 0x00, 0x5e, 0x0a, 0xff, 0x01};
+    static const uint8_t none[6];
+    static const char *const later[] = {NULL, "02:00:5e", "nonsense"};
+    struct events_fields fields = move("web", NULL, "a");
+    struct event events[3];
+
+    for (size_t i = 0; i < sizeof later / sizeof later[0]; i++) {
+        struct recall recall = {.conf = &conf, .self = 1};
+
+        fields.holder_mac = "02:00:5e:0a:ff:01";
+        store(&recall, fields, 9);
+        read_all(&recall, events);
+        assert_memory_equal(events[0].recall.mac, mac, sizeof mac);
+        assert_memory_equal(events[1].recall.mac, none, sizeof none);
+        fields.holder_mac = later[i];
+        store(&recall, fields, 8);
+        read_all(&recall, events);
+        assert_memory_equal(events[0].recall.mac, none, sizeof none);
+    }
+}
+
 static void test_vips_are_ordered_by_when_this_node_last_held_them(void **state)
 {
     (void)state;
@@ -103,6 +127,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_the_holder_counts_only_if_the_last_run_knew_it_a_moment_ago),
+        cmocka_unit_test(test_the_mac_is_that_of_the_last_holder_or_none),
         cmocka_unit_test(test_vips_are_ordered_by_when_this_node_last_held_them),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

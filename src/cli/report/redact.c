@@ -34,7 +34,8 @@ struct printer {
     bool has_error; /* this line had a syntax error */
 };
 
-void redact_add(json_t *secrets, const char *text, size_t length)
+/* Adds `text` to the list, unless it is an address or too short to be a secret. */
+static void redact_add(json_t *secrets, const char *text, size_t length)
 {
     json_t *item = length >= SECRET_MIN ? json_stringn_nocheck(text, length) : NULL;
     struct conf_address address;

@@ -19,8 +19,6 @@ void redact_configuration(const char *text, json_t *secrets, FILE *out);
  * a new string, or NULL. */
 char *redact_errors(const char *text, const char *path);
 
-/* Adds `text` to the list, unless it is an address or too short to be a secret. */
-void redact_add(json_t *secrets, const char *text, size_t length);
 /* Adds the values of the environment variables whose names suggest a secret. */
 void redact_add_environment(json_t *secrets);
 /* Hides the secrets, and whatever looks like a key or token. Returns a new string, or NULL. */

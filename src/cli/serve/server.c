@@ -48,7 +48,7 @@ void client_suspend(struct http_client *client)
     MHD_suspend_connection(client->connection);
 }
 
-void client_resume(struct http_client *client)
+static void client_resume(struct http_client *client)
 {
     if (client->connection == NULL || !client->is_suspended)
         return;

@@ -52,7 +52,6 @@ struct server {
 };
 
 void client_suspend(struct http_client *client);
-void client_resume(struct http_client *client);
 
 /* Returns the number of clients that stream /events. */
 unsigned client_followers(const struct server *server);

@@ -9,11 +9,11 @@
 
 #include "base/outbox.h"
 #include "base/timing.h"
-#include "conflicts/macs.h"
 #include "conflicts/verify.h"
 #include "health/tenancy.h"
 #include "holding/arbiter.h"
 #include "holding/vip.h"
+#include "membership/macs.h"
 #include "membership/members.h"
 
 /* The wait before a MAC counts as foreign. A node's announcement may arrive just before the record
@@ -244,7 +244,7 @@ void conflict_on_frame(struct core *core, const struct event *event)
     verify_on_frame(core, event, number);
     if (event->frame.is_gateway)
         return;
-    claim_answered(core, vip, event->frame.mac, macs_owner(core, number));
+    claim_answered(core, vip, number);
     if (is_known_mac(core, number) || vip_is_being_freed(core, vip))
         return;
     if (event->frame.is_router) {

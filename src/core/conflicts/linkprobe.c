@@ -14,13 +14,13 @@
 #include "base/outbox.h"
 #include "base/timing.h"
 #include "common/sole.h"
-#include "conflicts/macs.h"
 #include "election/election.h"
 #include "election/group.h"
 #include "holding/own.h"
 #include "holding/sole.h"
 #include "holding/split_brain.h"
 #include "holding/vip.h"
+#include "membership/macs.h"
 #include "membership/members.h"
 
 /* The round of a suspicion in which link probes start. One lost heartbeat needs only the first. */
@@ -229,7 +229,7 @@ void linkprobe_handle(struct core *core, const struct event *event)
     }
     linkprobe_on_packet(core, core->now);
     if (event->probe.result == LINK_REPLY)
-        sole_recall(core, vip, ID_NONE); /* the holder's daemon runs */
+        sole_recall(core, vip, ID_NONE, MAC_NONE); /* the holder's daemon runs */
     uint8_t node = macs_owner(core, macs_to_number(event->probe.mac));
     if (node == NODE_NONE || !can_probe(core, vip))
         return;

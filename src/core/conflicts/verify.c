@@ -9,9 +9,9 @@
 
 #include "base/outbox.h"
 #include "base/random.h"
-#include "conflicts/macs.h"
 #include "election/election.h"
 #include "holding/own.h"
+#include "membership/macs.h"
 #include "membership/members.h"
 
 /* The delay before the first probe. A new holder has sent four announcements by then [SPEC R80]. */

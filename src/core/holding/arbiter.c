@@ -22,6 +22,7 @@
 #include "holding/sole.h"
 #include "holding/split_brain.h"
 #include "holding/vip.h"
+#include "membership/macs.h"
 #include "membership/members.h"
 #include "quorum/quorum.h"
 
@@ -71,8 +72,9 @@ static void observe_holder(struct core *core, uint8_t vip)
                             .from = arbiter->holder,
                             .to = holder,
                             .reason = reason};
-    if (reason_has_mac(reason))
-        __builtin_memcpy(change.mac, arbiter->answered_mac, sizeof change.mac);
+    __builtin_memcpy(change.mac, arbiter->answered_mac, sizeof change.mac);
+    if (holder != NODE_NONE && holder != core->config.self)
+        macs_to_bytes(macs_for_vip(core, holder, vip), change.holder_mac);
     outbox_change(core, &change);
     if (arbiter->state == VIP_STANDBY && holder != NODE_NONE)
         arbiter->reason = reason;

@@ -20,7 +20,7 @@ bool claim_must_read_first(const struct core *core, uint8_t vip);
 struct mono claim_contest_deadline(const struct core *core, uint8_t vip);
 /* Returns the time by which the successor must have taken the VIP. */
 struct mono claim_successor_deadline(const struct core *core, uint8_t vip);
-void claim_answered(struct core *core, uint8_t vip, const uint8_t mac[static 6], uint8_t node);
+void claim_answered(struct core *core, uint8_t vip, uint64_t mac);
 void claim_handle_freed(struct core *core, uint8_t vip);
 void claim_probe_again(struct core *core, uint8_t vip);
 

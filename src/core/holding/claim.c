@@ -15,6 +15,7 @@
 #include "holding/sole.h"
 #include "holding/start.h"
 #include "holding/vip.h"
+#include "membership/macs.h"
 #include "membership/members.h"
 #include "quorum/quorum.h"
 
@@ -111,11 +112,11 @@ static enum probe step_probes(struct core *core, uint8_t vip)
     return PROBE_RUNS;
 }
 
-/* Notes that `mac` answers for the address. `node` has reported that MAC, or is NODE_NONE. */
-void claim_answered(struct core *core, uint8_t vip, const uint8_t mac[static 6], uint8_t node)
+/* Notes that `mac` answers for the address. */
+void claim_answered(struct core *core, uint8_t vip, uint64_t mac)
 {
-    core->arbiters[vip].answered |= !sole_is_leftover(core, vip, node);
-    __builtin_memcpy(core->arbiters[vip].answered_mac, mac, 6);
+    core->arbiters[vip].answered |= !sole_is_leftover(core, vip, mac);
+    macs_to_bytes(mac, core->arbiters[vip].answered_mac);
 }
 
 /* Notes that a foreign host has released the VIP. If that host caused a fault, retries at once. */

@@ -37,6 +37,7 @@ struct sole {
     struct mono probed_until; /* until then, a link probe counts as proof of a standby */
     struct mono ready_since;  /* when this node became ready and healthy, or MONO_NEVER */
     uint32_t recalled;        /* id of the holder that the last run knew, or ID_NONE */
+    uint64_t recalled_mac;    /* its MAC, or MAC_NONE */
     struct mono leftover;     /* until then, a killed holder's kernel may answer for the VIP */
 };
 

@@ -17,6 +17,7 @@
 #include "election/election.h"
 #include "election/group.h"
 #include "holding/own.h"
+#include "membership/macs.h"
 #include "membership/members.h"
 
 /* The first retry after a fault is immediate. The delay then starts here, and doubles. */
@@ -146,17 +147,20 @@ bool sole_may_linger(const struct core *core, uint8_t vip)
     return false;
 }
 
-void sole_recall(struct core *core, uint8_t vip, uint32_t holder)
+void sole_recall(struct core *core, uint8_t vip, uint32_t holder, uint64_t mac)
 {
     core->arbiters[vip].sole.recalled = holder;
+    core->arbiters[vip].sole.recalled_mac = mac;
 }
 
 /* A node that has just started knows no MAC address, and relies on what its last run recorded. A
  * host that it cannot name may be keepalived, or a holder that it does not hear. */
-bool sole_is_leftover(struct core *core, uint8_t vip, uint8_t node)
+bool sole_is_leftover(struct core *core, uint8_t vip, uint64_t mac)
 {
     struct sole *sole = &core->arbiters[vip].sole;
-    node = node != NODE_NONE ? node : core_node_index(core, sole->recalled);
+    uint8_t node = macs_owner(core, mac);
+    if (node == NODE_NONE && mac == sole->recalled_mac)
+        node = core_node_index(core, sole->recalled);
     if (node == NODE_NONE || lease_is_needed(core, vip) || !members_port_is_closed(core, node))
         return false;
     const struct member *member = &core->members[node];

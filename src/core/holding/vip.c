@@ -98,8 +98,7 @@ void vip_set_state(struct core *core, uint8_t vip, enum vip_state state, enum re
                             .to = (uint8_t)state,
                             .reason = reason,
                             .error = arbiter->error};
-    if (reason_has_mac(reason))
-        __builtin_memcpy(change.mac, arbiter->answered_mac, sizeof change.mac);
+    __builtin_memcpy(change.mac, arbiter->answered_mac, sizeof change.mac);
     outbox_change(core, &change);
     if (state != VIP_HOLDING)
         arbiter->assigned = ASSIGNED_UNKNOWN;

@@ -75,16 +75,12 @@ static struct condition condition_of(const struct conf_address *address, size_t 
     return one;
 }
 
-static bool is_v4_mapped(const uint32_t *address)
-{
-    return address[0] == 0 && address[1] == 0 && address[2] == htonl(0xffff);
-}
-
 static void visit_socket(void *arg, struct nlmsghdr *answer)
 {
     const struct inet_diag_msg *socket = nlmsg_data(answer);
     /* IPv4 connections accepted by a dual-stack listener appear as IPv6 sockets. */
-    const bool mapped = socket->idiag_family == AF_INET6 && is_v4_mapped(socket->id.idiag_src);
+    const bool mapped =
+        socket->idiag_family == AF_INET6 && IN6_IS_ADDR_V4MAPPED(socket->id.idiag_src);
     const bool opens = socket->idiag_state == TCP_LISTEN || socket->idiag_state == TCP_SYN_SENT;
     struct flow flow = {.family = mapped ? AF_INET : socket->idiag_family,
                         .client_port = socket->id.idiag_dport,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "engine/events.h"
 
+#include <sodium.h>
 #include <stdio.h>
 #include <string.h>
 #include <time.h>
@@ -61,6 +62,7 @@ void events_pack_fields(const struct events_fields *fields, int64_t wall_ms, str
     pack_key_text(pack, "detail", fields->detail);
     pack_key_text(pack, "error", fields->error);
     pack_key_text(pack, "mac", fields->mac);
+    pack_key_text(pack, "holder_mac", fields->holder_mac);
     pack_end(pack);
 }
 
@@ -68,11 +70,12 @@ void events_pack_entry(const struct events_entry *entry, const struct conf *conf
 {
     const struct change *change = &entry->change;
     struct events_fields fields = events_fields(change, conf);
-    char mac[CONF_MAC_TEXT];
+    const bool has_holder_mac = !sodium_is_zero(change->holder_mac, sizeof change->holder_mac);
 
     fields.detail = entry->detail[0] != '\0' ? entry->detail : NULL;
     fields.error = change->error != 0 ? text_error(change->error) : NULL;
-    fields.mac = reason_has_mac(change->reason) ? conf_mac_text(change->mac, mac) : NULL;
+    fields.mac = reason_has_mac(change->reason) ? CONF_MAC_STRING(change->mac) : NULL;
+    fields.holder_mac = has_holder_mac ? CONF_MAC_STRING(change->holder_mac) : NULL;
     if (entry->cause != NULL) {
         fields.reason = entry->cause->text;
         fields.reason_code = reason_code(entry->cause->reason);

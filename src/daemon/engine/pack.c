@@ -76,11 +76,6 @@ void pack_map(struct pack *pack)
     begin_nest(pack, true);
 }
 
-void pack_array(struct pack *pack)
-{
-    begin_nest(pack, false);
-}
-
 /* The header's size depends on the element count, so it is packed last and moved to the front. */
 void pack_end(struct pack *pack)
 {
@@ -130,7 +125,7 @@ void pack_key_map(struct pack *pack, const char *key)
 void pack_key_array(struct pack *pack, const char *key)
 {
     pack_text(pack, key);
-    pack_array(pack);
+    begin_nest(pack, false);
 }
 
 void pack_key_text(struct pack *pack, const char *key, const char *text)

@@ -55,6 +55,8 @@ static void read_holder(struct recall *recall, struct cursor event)
     if (strcmp(find_field(event, "to", text), self) == 0)
         recall->held[vip] = UINT32_MAX; /* until the run ended */
     recall->holder[vip] = text[0] != '\0' ? name_id(text) : ID_NONE;
+    if (ether_aton_r(find_field(event, "holder_mac", text), &recall->mac[vip]) == NULL)
+        recall->mac[vip] = (struct ether_addr){0}; /* 1.1.0 stored none */
 }
 
 void recall_read(struct recall *recall, const char *event, size_t length, int64_t wall_ms)
@@ -91,5 +93,6 @@ bool recall_next(struct recall *recall, struct event *ret)
                           .recall = {.vip = vip,
                                      .holder = recall->is_recent ? recall->holder[vip] : ID_NONE,
                                      .held = recall->held[vip]}};
+    memcpy(ret->recall.mac, &recall->mac[vip], sizeof ret->recall.mac);
     return true;
 }

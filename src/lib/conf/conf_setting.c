@@ -10,9 +10,8 @@
 #include "log/log.h"
 #include "text/secret.h"
 
-#include <ctype.h>
+#include <netinet/ether.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 bool conf_draft_is_open(const struct conf_draft *draft)
@@ -306,22 +305,6 @@ static int parse_keep_connections(struct conf_input *in)
     return parse_duration(in);
 }
 
-/* Accepts six pairs of hex digits, separated by colons. */
-static bool read_mac(const char *text, uint8_t ret[static CONF_MAC_BYTES])
-{
-    if (strlen(text) != CONF_MAC_TEXT - 1)
-        return false;
-    for (size_t i = 0; i < CONF_MAC_BYTES; i++) {
-        const char *pair = text + 3 * i;
-
-        if (!isxdigit((unsigned char)pair[0]) || !isxdigit((unsigned char)pair[1]) ||
-            (pair[2] != ':' && pair[2] != '\0'))
-            return false;
-        ret[i] = (uint8_t)strtoul(pair, NULL, 16);
-    }
-    return true;
-}
-
 static int parse_mac(struct conf_input *in)
 {
     static const uint8_t zero[CONF_MAC_BYTES];
@@ -329,7 +312,9 @@ static int parse_mac(struct conf_input *in)
 
     if (strcasecmp(in->text, "none") == 0)
         return 0;
-    if (!read_mac(in->text, vip->mac))
+    /* Formatting it again rules out missing digits and trailing text, which the parser accepts. */
+    if (ether_aton_r(in->text, (struct ether_addr *)vip->mac) == NULL ||
+        strcasecmp(in->text, CONF_MAC_STRING(vip->mac)) != 0)
         return conf_fail(in->place,
                          "\"%.64s\" is not a MAC address; expected an address such as "
                          "02:00:5e:10:00:01, or none",

@@ -214,8 +214,9 @@ struct change {
     uint8_t from;  /* enum vip_state, node index, enum member_state or enum check_state */
     uint8_t to;
     enum reason reason;
-    int32_t error;  /* errno for KERNEL_REFUSED and PRESERVED_REFUSED, otherwise 0 */
-    uint8_t mac[6]; /* valid if reason_has_mac() */
+    int32_t error;         /* errno for KERNEL_REFUSED and PRESERVED_REFUSED, otherwise 0 */
+    uint8_t mac[6];        /* valid if reason_has_mac() */
+    uint8_t holder_mac[6]; /* CHANGE_HOLDER: a MAC that a peer in `to` has reported, or zeros */
 };
 
 struct action {

@@ -174,6 +174,7 @@ struct event {
         struct {
             uint8_t vip;
             uint32_t holder; /* id of the holder when the last run ended, if that was recent */
+            uint8_t mac[6];  /* that holder's MAC, or zeros */
             uint32_t held;   /* higher for a VIP that this node held later; 0: never */
         } recall;
     };

@@ -33,6 +33,7 @@ struct events_fields {
     const char *detail;
     const char *error;
     const char *mac;
+    const char *holder_mac;
 };
 
 struct events_fields events_fields(const struct change *change, const struct conf *conf);

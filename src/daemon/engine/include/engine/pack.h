@@ -37,9 +37,8 @@ struct pack {
 void pack_init(struct pack *pack);
 void pack_free(struct pack *pack);
 
-/* Opens a map or an array, which takes all values up to the matching pack_end(). */
+/* Opens a map, which takes all values up to the matching pack_end(). */
 void pack_map(struct pack *pack);
-void pack_array(struct pack *pack);
 void pack_end(struct pack *pack);
 
 /* Packs a string, or nil if `text` is NULL. */

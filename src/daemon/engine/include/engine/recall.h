@@ -5,6 +5,8 @@
  */
 #pragma once
 
+#include <netinet/ether.h>
+
 #include "conf/conf.h"
 #include "core/event.h"
 
@@ -15,6 +17,7 @@ struct recall {
     uint32_t count;  /* events read */
     uint64_t unsent; /* bitmask of the VIPs that the core has yet to hear of */
     uint32_t holder[VIPS_MAX];
+    struct ether_addr mac[VIPS_MAX];
     uint32_t held[VIPS_MAX];
 };
 

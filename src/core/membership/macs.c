@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* macs: which node has which MAC address. The core stores a MAC as a number. */
-#include "conflicts/macs.h"
+#include "membership/macs.h"
 
 #include "membership/members.h"
 
@@ -36,4 +36,10 @@ uint8_t macs_owner(const struct core *core, uint64_t mac)
         if (members_is_peer(core, node) && macs_is_reported(core, node, mac))
             return node;
     return NODE_NONE;
+}
+
+uint64_t macs_for_vip(const struct core *core, uint8_t node, uint8_t vip)
+{
+    const uint64_t mac = core->links[node].macs[vip];
+    return mac != MAC_NONE ? mac : core->members[node].record.link.own_mac;
 }

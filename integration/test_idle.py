@@ -1,11 +1,11 @@
 # SPDX-License-Identifier: MIT
 """Most of an idle daemon's CPU time goes into waking up. Unlike that time, wakeups can be counted
 on a busy machine. test/bench/instructions.py holds the budget of instructions."""
-import pathlib
 import time
 
 import pytest
 
+from lab.network import wakeups
 from test_quorum import remember
 
 INTERVAL_MS = 200
@@ -14,12 +14,6 @@ SECONDS = 12
 # Of all processes of three nodes, per heartbeat; 4.0 and 4.6 are measured. One more wakeup per
 # second on each node exceeds it.
 BUDGET = {"available": 4.5, "quorum": 5.1}
-
-
-def wakeups(pids):
-    """Counts how often the processes have slept. Being preempted does not count."""
-    texts = [pathlib.Path(f"/proc/{pid}/status").read_text(encoding="ascii") for pid in pids]
-    return sum(int(text.partition("\nvoluntary_ctxt_switches:")[2].split()[0]) for text in texts)
 
 
 @pytest.mark.parametrize("mode", BUDGET)

@@ -12,6 +12,7 @@ stays up as it does behind a switch.
 import contextlib
 import itertools
 import os
+import pathlib
 import signal
 import time
 
@@ -162,6 +163,12 @@ def children(pid):
         for child in file.read().split():
             yield int(child)
             yield from children(int(child))
+
+
+def wakeups(pids):
+    """Counts how often the processes have slept. Being preempted does not count."""
+    texts = [pathlib.Path(f"/proc/{pid}/status").read_text(encoding="ascii") for pid in pids]
+    return sum(int(text.partition("\nvoluntary_ctxt_switches:")[2].split()[0]) for text in texts)
 
 
 def kill(pids, number=signal.SIGKILL):

@@ -90,16 +90,20 @@ SECTIONS = [
       *idle_rows("5 nodes", "idle_5"), *idle_rows("20 nodes", "idle_20"),
       ("20 nodes: memory of the holder", "idle_20", "pss_holder_kb", "MiB")]),
     ("Idle cost beside the previous release",
-     "Four clusters of three nodes are measured at the same time. Because CPU time is noisy, the "
-     "tests hold a budget of instructions and of wakeups per heartbeat instead.",
-     [(f"{label}: CPU time", "idle_previous", f"cpu_all_ms_per_s_{name}", "ms/s")
+     "Equal clusters differ by up to 20 % in CPU time, so each round is the mean of eight, with "
+     "three nodes and one VIP each. Both versions run at the same time. The tests hold a budget of "
+     "instructions and of wakeups per heartbeat, which are not noisy.",
+     [(f"{label}: {what}", "idle_previous", f"{figure}_{name}", unit)
+      for what, figure, unit in (("CPU time", "cpu_all_ms_per_s", "ms/s"),
+                                 ("wakeups per second", "wakeups_all_per_s", ""))
       for label, name in (("This version", "this"), ("Previous release", "previous"),
                           ("This version, mode quorum", "this_quorum"),
                           ("Previous release, mode quorum", "previous_quorum"))]),
     ("Idle cost of a pool",
      "Four clusters of three nodes are measured at the same time. The pools have "
      f"{len(subject.POOL)} addresses, and {subject.SERVICES} services with one mapped port each "
-     "use them. Each node has a mock Docker engine, whose CPU time is not counted.",
+     "use them. The figures include probing those ports. Each node has a mock Docker engine, whose "
+     "CPU time is not counted.",
      [(f"{label}: {what}", "idle_pool", f"{figure}_{name}", unit)
       for what, figure, unit in (("CPU time", "cpu_all_ms_per_s", "ms/s"),
                                  ("traffic", "bytes_all_per_s", "kB/s"))
@@ -124,8 +128,7 @@ SECTIONS = [
     ("Forming a cluster",
      "One node holds the VIP, and 63 more start on the same machine. The CPU time is that of all "
      "daemons, from their start until 4 s after each has listed all nodes as alive. Starting "
-     "them at once saturates the machine, so in some runs the holder misses its deadline for a few "
-     "seconds, in either kind of cluster.",
+     "them at once saturates the machine, and on a slow one the holder can miss its deadline.",
      [(f"{how}, {kind}: {label}", scenario, f"{figure}_{kind}", unit)
       for how, scenario in (("At once", "forming_at_once"), ("Every 200 ms", "forming_one_by_one"))
       for label, figure, unit in (("time", "formed_s", "s"), ("CPU time", "cpu_all_ms", "ms"),

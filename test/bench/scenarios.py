@@ -34,6 +34,7 @@ PAUSE_MS_MAX = 640
 PAUSE_MS_STEP = 5
 FOR_EVER_SECONDS = 5  # that two holders for so long will not end by itself
 IDLE_SECONDS = 10
+COPIES = 4  # of each kind of cluster in idle_previous
 ANNOUNCED_SECONDS = 5  # both programs announce an address once more so long after taking it
 POOL_QUIET_SECONDS = 15  # until the nodes have reported on each address of a pool
 QUIET_BEATS = 4  # of a standby, until vipgossip knows the way to all nodes
@@ -420,16 +421,17 @@ def connections(subject_class, _phase):
 
 
 def usage(subjects):
-    """The CPU time and the traffic of each cluster, over the same seconds."""
+    """The CPU time, the traffic and the wakeups of each cluster, over the same seconds."""
     def read():
-        return [{name: (one.cpu_ms(name), one.sent_bytes(name)) for name in one.nodes}
-                for one in subjects]
+        return [{name: (one.cpu_ms(name), one.sent_bytes(name), network.wakeups(node.pids()),
+                        time.monotonic()) for name, node in one.nodes.items()} for one in subjects]
 
     def figures(before, after):
-        cpu = {n: (after[n][0] - before[n][0]) / IDLE_SECONDS for n in after}
-        sent = {n: (after[n][1] - before[n][1]) / IDLE_SECONDS for n in after}
+        cpu, sent, woken = ({n: (after[n][i] - before[n][i]) / (after[n][-1] - before[n][-1])
+                             for n in after} for i in range(3))
         return {"cpu_holder_ms_per_s": cpu["n1"], "cpu_second_ms_per_s": cpu["n2"],
-                "cpu_all_ms_per_s": sum(cpu.values()), "bytes_all_per_s": sum(sent.values())}
+                "cpu_all_ms_per_s": sum(cpu.values()), "bytes_all_per_s": sum(sent.values()),
+                "wakeups_all_per_s": sum(woken.values())}
 
     first = read()
     time.sleep(IDLE_SECONDS)
@@ -465,24 +467,34 @@ def idle_3_quorum(subject_class, _phase):
 
 
 def side_by_side(classes, quiet_seconds):
-    """The idle cost of several clusters, measured at the same time."""
+    """The idle cost of one cluster of each class, measured at the same time."""
     with contextlib.ExitStack() as stack:
-        clusters = {name: stack.enter_context(running(one)) for name, one in classes.items()}
+        clusters = [stack.enter_context(one()) for one in classes]
+        for cluster in clusters:
+            cluster.start()
+        clusters[-1].settle()
         time.sleep(quiet_seconds)
-        return {f"{figure}_{name}": figures[figure]
-                for name, figures in zip(clusters, usage(list(clusters.values())))
-                for figure in ("cpu_all_ms_per_s", "bytes_all_per_s")}
+        costs = usage(clusters)
+        for cluster in clusters:  # a cluster with a problem is not idle
+            status = cluster.nodes["n1"].tool("status")
+            assert status.returncode == 0 and cluster.holds("n1"), status.stdout
+    return costs
 
 
-def idle_previous(subject_class, phase):
-    """Three nodes, nothing happens: this version beside the previous release. The rounds vary
-    which of them starts first. Only vipgossip does it."""
+def idle_previous(subject_class, _phase):
+    """Three nodes, nothing happens: this version beside the previous release. Only vipgossip does
+    it. Equal clusters differ by up to 20 %, depending on whose timers find the CPU awake, so each
+    figure is a mean of many, which start in both orders."""
     if subject_class.label != "vipgossip":
         return {}
-    classes = [("this", subject.Vipgossip), ("previous", subject.VipgossipPrevious),
-               ("this_quorum", subject.VipgossipQuorum),
-               ("previous_quorum", subject.VipgossipPreviousQuorum)]
-    return side_by_side(dict(classes if phase < 0.5 else reversed(classes)), ANNOUNCED_SECONDS + 1)
+    classes = {"this": subject.Vipgossip, "previous": subject.VipgossipPrevious,
+               "this_quorum": subject.VipgossipQuorum,
+               "previous_quorum": subject.VipgossipPreviousQuorum}
+    names = list(classes) * COPIES
+    costs = [pair for order in (names, names[::-1])
+             for pair in zip(order, side_by_side(map(classes.get, order), ANNOUNCED_SECONDS + 1))]
+    return {f"{figure}_{name}": statistics.mean(one[figure] for kind, one in costs if kind == name)
+            for name in classes for figure in ("cpu_all_ms_per_s", "wakeups_all_per_s")}
 
 
 def idle_pool(subject_class, _phase):
@@ -492,7 +504,9 @@ def idle_pool(subject_class, _phase):
         return {}
     classes = {"plain": subject.Vipgossip, "container": subject.VipgossipContainer,
                "pool": subject.VipgossipPool, "spread": subject.VipgossipPoolSpread}
-    return side_by_side(classes, POOL_QUIET_SECONDS)
+    return {f"{figure}_{name}": one[figure]
+            for name, one in zip(classes, side_by_side(classes.values(), POOL_QUIET_SECONDS))
+            for figure in ("cpu_all_ms_per_s", "bytes_all_per_s")}
 
 
 def idle_3_open(subject_class, _phase):

@@ -28,7 +28,7 @@ TABLE = [Entry(*row) for row in [
     ("longest_pause_quorum", PAIR, 3, True),
     ("idle_3", PAIR, None, True),
     ("idle_3_quorum", PAIR, 3, True),
-    ("idle_previous", ALONE, 4, True),
+    ("idle_previous", ALONE, None, True),
     ("idle_pool", ALONE, 3, True),
     ("loss_30", SHARED, 1, True),
     ("loss_20", SHARED, 1, False),

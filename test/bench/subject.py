@@ -222,8 +222,8 @@ class VipgossipPool(Vipgossip):
         self.stack.callback(docker.close)
         for service in range(SERVICES):
             if index in self.hosts_of(service):
-                container = bridges.Container(docker, f"web{service}", service + 2, has_v6=False)
-                container.publish("443", next(engine.host_ports))
+                container = bridges.Container(docker, f"web{service}", service + 2, ["443"],
+                                              has_v6=False)
                 container.request(f"web{service}", POOL[service], "443")
         # No client comes, and the polling of the servers would keep the processors awake.
         docker.servers.runs = False

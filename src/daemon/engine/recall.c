@@ -83,8 +83,8 @@ void recall_read(struct recall *recall, const char *event, size_t length, int64_
 
 bool recall_next(struct recall *recall, struct event *ret)
 {
-    recall->unsent &= conf_vips(recall->conf);
-    if (recall->unsent == 0)
+    /* This runs in every loop iteration, so it usually leaves the configuration unread. */
+    if (recall->unsent == 0 || (recall->unsent &= conf_vips(recall->conf)) == 0)
         return false;
     const uint8_t vip = (uint8_t)__builtin_ctzll(recall->unsent);
 

@@ -90,15 +90,13 @@ SECTIONS = [
       *idle_rows("5 nodes", "idle_5"), *idle_rows("20 nodes", "idle_20"),
       ("20 nodes: memory of the holder", "idle_20", "pss_holder_kb", "MiB")]),
     ("Idle cost beside the previous release",
-     "Equal clusters differ by up to 20 % in CPU time, so each round is the mean of eight, with "
-     "three nodes and one VIP each. Both versions run at the same time. The tests hold a budget of "
-     "instructions and of wakeups per heartbeat, which are not noisy.",
-     [(f"{label}: {what}", "idle_previous", f"{figure}_{name}", unit)
-      for what, figure, unit in (("CPU time", "cpu_all_ms_per_s", "ms/s"),
-                                 ("wakeups per second", "wakeups_all_per_s", ""))
-      for label, name in (("This version", "this"), ("Previous release", "previous"),
-                          ("This version, mode quorum", "this_quorum"),
-                          ("Previous release, mode quorum", "previous_quorum"))]),
+     "The previous release is 100 %. Each round runs eight clusters of either version in either "
+     "mode, all at once, with three nodes and one VIP each. The table gives the mean, which varies "
+     "by about 2 points for CPU time. The tests therefore hold a budget of instructions and of "
+     "wakeups per heartbeat instead.",
+     [(f"{what}, mode {mode}", "idle_previous", f"{figure}_percent_{mode}", "%")
+      for what, figure in (("CPU time", "cpu_all_ms"), ("Wakeups", "wakeups_all"))
+      for mode in ("available", "quorum")]),
     ("Idle cost of a pool",
      "Four clusters of three nodes are measured at the same time. The pools have "
      f"{len(subject.POOL)} addresses, and {subject.SERVICES} services with one mapped port each "

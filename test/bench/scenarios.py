@@ -6,6 +6,7 @@ import contextlib
 import datetime
 import json
 import os
+import random
 import signal
 import socket
 import statistics
@@ -34,7 +35,7 @@ PAUSE_MS_MAX = 640
 PAUSE_MS_STEP = 5
 FOR_EVER_SECONDS = 5  # that two holders for so long will not end by itself
 IDLE_SECONDS = 10
-COPIES = 4  # of each kind of cluster in idle_previous
+COPIES = 8  # of each kind of cluster in idle_previous
 ANNOUNCED_SECONDS = 5  # both programs announce an address once more so long after taking it
 POOL_QUIET_SECONDS = 15  # until the nodes have reported on each address of a pool
 QUIET_BEATS = 4  # of a standby, until vipgossip knows the way to all nodes
@@ -483,18 +484,21 @@ def side_by_side(classes, quiet_seconds):
 
 def idle_previous(subject_class, _phase):
     """Three nodes, nothing happens: this version beside the previous release. Only vipgossip does
-    it. Equal clusters differ by up to 20 %, depending on whose timers find the CPU awake, so each
-    figure is a mean of many, which start in both orders."""
+    it. Equal clusters differ by up to 20 %, depending on whose timers find the CPU awake, so many
+    of each kind run, and start in random order."""
     if subject_class.label != "vipgossip":
         return {}
-    classes = {"this": subject.Vipgossip, "previous": subject.VipgossipPrevious,
-               "this_quorum": subject.VipgossipQuorum,
-               "previous_quorum": subject.VipgossipPreviousQuorum}
-    names = list(classes) * COPIES
-    costs = [pair for order in (names, names[::-1])
-             for pair in zip(order, side_by_side(map(classes.get, order), ANNOUNCED_SECONDS + 1))]
-    return {f"{figure}_{name}": statistics.mean(one[figure] for kind, one in costs if kind == name)
-            for name in classes for figure in ("cpu_all_ms_per_s", "wakeups_all_per_s")}
+    pairs = {"available": (subject.Vipgossip, subject.VipgossipPrevious),
+             "quorum": (subject.VipgossipQuorum, subject.VipgossipPreviousQuorum)}
+    classes = [one for pair in pairs.values() for one in pair] * COPIES
+    random.shuffle(classes)
+    costs = list(zip(classes, side_by_side(classes, ANNOUNCED_SECONDS + 1)))
+
+    def total(figure, wanted):
+        return sum(one[f"{figure}_per_s"] for kind, one in costs if kind is wanted)
+
+    return {f"{figure}_percent_{mode}": 100 * total(figure, this) / total(figure, previous)
+            for mode, (this, previous) in pairs.items() for figure in ("cpu_all_ms", "wakeups_all")}
 
 
 def idle_pool(subject_class, _phase):

@@ -99,7 +99,7 @@ class Statements(unittest.TestCase):
         section = read(README).partition("\n## Compared with keepalived\n")[2].partition("\n## ")[0]
         rows = re.findall(r"^\|.*\| (\d[^|]*) \| (\d[^|]*) \|$", section, re.M)
         medians = re.sub(r" \([\d.]+\)", "", read("docs/internals/BENCH.md"))
-        self.assertEqual(len(rows), 3)
+        self.assertEqual(len(rows), 4)
         for ours, theirs in rows:
             self.assertIn(f"| {ours} | {theirs} |", medians)
 

@@ -31,8 +31,8 @@ SECTIONS = [
     ("Failover",
      "To simulate a dead host, the benchmark disables its bridge port and then kills its "
      "processes. The protocol process is vipgossip's engine or keepalived's VRRP child. The "
-     "price of a fast failover is that a shorter pause causes one. For those rows, the holder's "
-     "processes are stopped just before a heartbeat is due.",
+     "price of a fast failover is that a shorter pause causes one. To find the longest "
+     "pause, the holder's processes are stopped just before a heartbeat is due.",
      [("Outage when the holder's host dies", "node_dies", "outage_ms", "ms"),
       ("The same, in an open cluster (no node list)", "node_dies_open", "outage_ms", "ms"),
       ("The same, in mode quorum", "node_dies_quorum", "outage_ms", "ms"),
@@ -64,7 +64,8 @@ SECTIONS = [
       ("Only the path to the next node is cut", "cut_from_second", "dual_ms", "ms")]),
     ("Unreliable networks and busy hosts",
      "The holder stays alive in these scenarios. The result of `busy` depends on the machine: "
-     "if its hypervisor pauses it under load, that looks like a dead holder.",
+     "if its hypervisor pauses it under load, that looks like a dead holder. The last row counts "
+     "only the rounds with a failover, and keepalived's differ widely.",
      [*((f"Failovers in {scenarios.LOSS_SECONDS} s of {percent} % packet loss",
          f"loss_{percent}", "takeovers", "") for percent in (20, 30, 40)),
       (f"Failovers in {scenarios.BUSY_SECONDS} s with 15 busy processes per CPU", "busy",
@@ -91,8 +92,8 @@ SECTIONS = [
       ("20 nodes: memory of the holder", "idle_20", "pss_holder_kb", "MiB")]),
     ("Idle cost beside the previous release",
      "The previous release is 100 %. Each round runs eight clusters of either version in either "
-     "mode, all at once, with three nodes and one VIP each. The table gives the mean, which varies "
-     "by about 2 points for CPU time. The tests therefore hold a budget of instructions and of "
+     "mode, all at once, with three nodes and one VIP each. The table gives the mean. Rounds "
+     "differ by 5 points either way in CPU time, so the tests hold a budget of instructions and of "
      "wakeups per heartbeat instead.",
      [(f"{what}, mode {mode}", "idle_previous", f"{figure}_percent_{mode}", "%")
       for what, figure in (("CPU time", "cpu_all_ms"), ("Wakeups", "wakeups_all"))
@@ -134,7 +135,7 @@ SECTIONS = [
       for kind in ("closed", "open")]),
     ("Forwarded connections",
      "After a planned move, the new holder [forwards existing TCP connections](../CONNECTIONS.md) "
-     "to the old one.",
+     "to the old one. Round trips vary more between rounds than forwarding changes them.",
      [("Round trip, direct", "connections", "answer_us_direct", "µs"),
       ("Round trip, forwarded", "connections", "answer_us_passed_on", "µs"),
       ("Throughput, direct", "connections", "sent_mb_per_s_direct", "MiB/s"),

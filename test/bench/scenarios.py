@@ -33,6 +33,7 @@ FALSE_TAKEOVER_SECONDS = 12  # keepalived's clients wait for their ARP cache
 WORST_PHASE = 0.97
 PAUSE_MS_MAX = 640
 PAUSE_MS_STEP = 5
+PAUSE_TRIES = 3
 FOR_EVER_SECONDS = 5  # that two holders for so long will not end by itself
 IDLE_SECONDS = 10
 COPIES = 8  # of each kind of cluster in idle_previous
@@ -222,7 +223,8 @@ def longest_pause(subject_class, _phase):
         survived, failed = 0, PAUSE_MS_MAX
         while failed - survived > PAUSE_MS_STEP:
             middle = (survived + failed) // 2
-            if survives_pause(subject, middle):
+            # A pause that begins a little late, just after a heartbeat, may be an interval longer.
+            if all(survives_pause(subject, middle) for _ in range(PAUSE_TRIES)):
                 survived = middle
             else:
                 failed = middle

@@ -306,6 +306,19 @@ static void discovered(struct judge *judge, const struct cluster_news *news)
     judge_fault(judge);
 }
 
+/* A host that would serve only a part of the VIP's group ranks as unhealthy [SPEC R54]. */
+static bool works_for_group(const struct judge *judge, uint8_t node, uint8_t vip)
+{
+    for (uint8_t other = 0; other < cluster_vip_count(judge->cluster); other++) {
+        const struct record_vip *told = cluster_told(judge->cluster, node, other);
+        if ((judge_group(judge, vip) & BIT(other)) != 0 && told != NULL &&
+            (!cluster_has_link(judge->cluster, node, other) || told->state == VIP_FAULT)) {
+            return false;
+        }
+    }
+    return oracle_works(judge, node, vip);
+}
+
 /* Must the node know of another that is ready for the VIP? If that one must also work, the node is
  * not sole [SPEC R48]. */
 static bool has_standby(const struct judge *judge, uint8_t node, uint8_t vip, bool must_work)
@@ -320,7 +333,7 @@ static bool has_standby(const struct judge *judge, uint8_t node, uint8_t vip, bo
         }
         const struct record_vip *told = cluster_told(judge->cluster, other, vip);
         if (told != NULL && told->ready != VIP_READY_NO &&
-            (!must_work || oracle_works(judge, other, vip) ||
+            (!must_work || works_for_group(judge, other, vip) ||
              cluster_release(judge->cluster, other) != RELEASE_THIS ||
              cluster_release(judge->cluster, node) != RELEASE_THIS)) {
             return true;

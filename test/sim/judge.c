@@ -95,6 +95,7 @@ static void removed(struct judge *judge, uint8_t node, uint8_t vip)
         judge_fault(judge); /* other nodes can only take over from now on */
     }
     judge->vips[vip].holders &= ~BIT(node);
+    judge->vips[vip].removed_ns[node] = now_of(judge);
     judge->vips[vip].kept &= ~BIT(node);
     judge->vips[vip].excused &= ~BIT(node);
     /* Without preempt, a take ends with the loss of the VIP [SPEC R150]. */

@@ -125,6 +125,7 @@ struct judge_node {
         uint64_t window_ns; /* start of the incarnation's replay window [SPEC D5] */
         uint64_t other;     /* the last unconfirmed incarnation that was accepted */
         uint64_t other_ns;  /* start of that incarnation's replay window */
+        uint64_t confirmed_ns;
         uint64_t alive_ns;
         uint64_t seq;
         uint64_t questions; /* total probes sent to the peer, as of the last check */
@@ -159,6 +160,7 @@ struct judge_vip {
     uint64_t claimed_ns[NODES_MAX];
     uint64_t held_ns[NODES_MAX];
     uint64_t installed_ns[NODES_MAX];
+    uint64_t removed_ns[NODES_MAX];
     uint64_t linked_ns[NODES_MAX]; /* when the interface came up; UINT64_MAX: it is down */
     uint64_t announced_ns[NODES_MAX];
     /* Since when nothing renews or removes the address; 0: the keeper does. */

@@ -176,13 +176,19 @@ void judge_two(struct judge *judge)
     }
 }
 
+/* Returns how long an addition can take. It may queue behind those of all other VIPs. */
+static uint64_t adding_ns(const struct judge *judge)
+{
+    return cluster_vip_count(judge->cluster) * (CLUSTER_ADD_NS + judge->kernel_ns);
+}
+
 /* Returns why the node may add the address that `other` has, or DUAL_NONE [SPEC S2]. */
 static enum dual_excuse why_added(const struct judge *judge, uint8_t node, uint8_t other,
                                   uint8_t vip)
 {
     const struct judge_vip *state = &judge->vips[vip];
-    uint64_t moment_ns =
-        (judge->direct ? 1 : 3) * judge_delay_ns(judge) + 2 * (CLUSTER_ADD_NS + judge->kernel_ns);
+    uint64_t moment_ns = (judge->direct ? 1 : 3) * judge_delay_ns(judge) + CLUSTER_ADD_NS +
+                         judge->kernel_ns + adding_ns(judge);
     moment_ns += judge->conditions.loss_permille > 0 ? judge->interval_ns : 0;
     if (since(judge, state->installed_ns[other]) <= moment_ns) {
         return DUAL_AT_ONCE;
@@ -330,7 +336,7 @@ static bool came_at_once(const struct judge *judge, uint8_t vip)
         first_ns = shortest(first_ns, told_ns[first_of(left)]);
         last_ns = longest(last_ns, state->installed_ns[first_of(left)]);
     }
-    return last_ns - first_ns <= judge_delay_ns(judge) + CLUSTER_ADD_NS + judge->kernel_ns;
+    return last_ns - first_ns <= judge_delay_ns(judge) + adding_ns(judge);
 }
 
 /* A stalled engine's keeper removes the address at the deadline. Apart from clock drift, that is no

@@ -75,7 +75,9 @@ static void judge_age(struct judge *judge, uint8_t node, uint8_t other, uint64_t
                      judge->nodes[node].known[other].incarnation;
     struct node_view view;
     cluster_view_node(judge->cluster, node, other, &view);
-    uint64_t age_ns = since(judge, author->published[at].at_ns);
+    /* The response that confirmed the incarnation may be a later sign of life than the record. */
+    uint64_t age_ns = since(
+        judge, longest(author->published[at].at_ns, judge->nodes[node].known[other].confirmed_ns));
     /* A record sent within T/32 of being signed counts as new [SPEC R11]. */
     uint64_t allowed_ns =
         age_ns / 40 + judge->interval_ns / 16 + 4 * judge->delay_peak_ns + SLACK_NS;
@@ -151,6 +153,7 @@ static void follow_members(struct judge *judge, uint8_t node, enum cluster_origi
             judge_age(judge, node, other, seq);
         }
         if (!same) {
+            judge->nodes[node].known[other].confirmed_ns = now_of(judge);
             follow_window(judge, node, other);
             judge_confirmed(judge, node, other, origin);
         }

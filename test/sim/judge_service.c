@@ -222,6 +222,9 @@ void judge_history(struct judge *judge, uint8_t node, const struct change *chang
         !judge_is_steady(judge, node, judge_failover_ns(judge))) {
         return;
     }
+    if (since(judge, state->removed_ns[to]) <= judge_delay_ns(judge)) {
+        return; /* the record was true when it was sent */
+    }
     const bool has_stayed = from != NODE_NONE && (state->holders & BIT(from)) != 0 &&
                             judge_is_steady(judge, from, since(judge, before_ns)) &&
                             state->installed_ns[from] <= before_ns &&

@@ -94,6 +94,9 @@ static void removed(struct judge *judge, uint8_t node, uint8_t vip)
     if ((judge->vips[vip].kept & BIT(node)) != 0 || is_awaited) {
         judge_fault(judge); /* other nodes can only take over from now on */
     }
+    if ((judge->vips[vip].kept & BIT(node)) != 0) {
+        judge->vips[vip].kept_until_ns = now_of(judge);
+    }
     judge->vips[vip].holders &= ~BIT(node);
     judge->vips[vip].removed_ns[node] = now_of(judge);
     judge->vips[vip].kept &= ~BIT(node);

@@ -156,6 +156,7 @@ struct judge_vip {
     uint64_t reported_ns[NODES_MAX]; /* when the node last recorded a change of holder */
     uint64_t holders;                /* bitmask of nodes whose kernel has the address */
     uint64_t kept;                   /* holders whose kernel refused to remove it */
+    uint64_t kept_until_ns;          /* when the last such address went */
     uint64_t excused; /* holders that cannot remove it and may lack votes [SPEC S1] */
     uint64_t claimed_ns[NODES_MAX];
     uint64_t held_ns[NODES_MAX];

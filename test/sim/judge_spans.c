@@ -107,12 +107,13 @@ static uint64_t round_trips_ns(const struct judge *judge)
 }
 
 /* A node probes the address first if it has never seen a holder, or hears no peer [SPEC R66], or if
- * a pool address has been vacant for T [SPEC R133]. */
+ * a pool address has been vacant for T, or only stuck in a kernel [SPEC R133]. */
 static bool probes_address(const struct judge *judge, uint8_t vip, bool is_delayed)
 {
     const struct judge_vip *state = &judge->vips[vip];
     is_delayed |= longest(judge->fault_ns, state->candidate_since_ns) >=
                   state->vacant_since_ns + judge->interval_least_ns / 2;
+    is_delayed |= state->kept_until_ns != 0 && state->kept_until_ns >= state->vacant_since_ns;
     bool asks =
         judge_count_live(judge) == 1 || (cluster_is_pooled(judge->cluster, vip) && is_delayed);
     for (uint8_t node = 0; node < cluster_node_count(judge->cluster); node++) {

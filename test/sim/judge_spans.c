@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MIT
 #include "judge_private.h"
 
+#include "common/sole.h"
+
 unsigned judge_count_live(const struct judge *judge)
 {
     unsigned count = 0;
@@ -28,6 +30,19 @@ static bool stays_with_group(const struct judge *judge, uint8_t vip)
     return false;
 }
 
+/* Quorum mode: does a host that could serve stall? Unfit voters wait for it [SPEC R143]. */
+static bool stalls_fit_voter(const struct judge *judge, uint8_t vip)
+{
+    for (uint8_t node = 0; node < cluster_node_count(judge->cluster); node++) {
+        if (cluster_is_alive(judge->cluster, node) && cluster_is_stalled(judge->cluster, node) &&
+            oracle_works(judge, node, vip) && judge->vips[vip].held_ns[node] != 0 &&
+            since(judge, judge->nodes[node].down_since_ns) < by_any_clock(judge, SOLE_NS)) {
+            return judge_is_voted(judge, vip);
+        }
+    }
+    return false;
+}
+
 /* Is there a node that could hold the VIP, and has run for long enough to know it? */
 static bool has_candidate(const struct judge *judge, uint8_t vip, uint64_t steady_ns)
 {
@@ -45,7 +60,8 @@ static bool has_candidate(const struct judge *judge, uint8_t vip, uint64_t stead
         bool stands_back = entry->ready == VIP_READY_NO;
         bool ready = !stands_back || (judge_is_voted(judge, vip) && is_named);
         bool healthy = oracle_works(judge, node, vip);
-        if (ready && entry->state != VIP_FAULT && (healthy || oracle_fails_open(judge, vip)) &&
+        if (ready && entry->state != VIP_FAULT &&
+            (healthy || (oracle_fails_open(judge, vip) && !stalls_fit_voter(judge, vip))) &&
             (!judge_is_voted(judge, vip) || judge_hears_majority(judge, node, vip)) &&
             !excused(judge->journal, EXCUSE_GROUP, stands_back && stays_with_group(judge, vip))) {
             return true;

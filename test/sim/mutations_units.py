@@ -11,6 +11,8 @@ UNITS = {
         "a healthy node waits for a dead daemon": {"core/holding/claim.c": [(
             "|= !sole_is_leftover(core, vip, mac);",
             "= true;")]},
+        "a recovering holder releases part of its group": {"core/holding/own.c": [(
+            " || config->group != ID_NONE) &&", ") &&")]},
         "a worse node claims during a release": {"core/holding/claim.c": [(
             "(releasing != 0 && election_best(", "(false && election_best(")]},
     },

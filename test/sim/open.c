@@ -163,13 +163,31 @@ static bool has_idle_group(const struct swarm *swarm)
     return false;
 }
 
+/* Do all running nodes hear each other, at least by relay? If one has missed another's new address
+ * during a cut, only the slow round corrects that [SPEC J5]. */
+static bool are_all_heard(const struct swarm *swarm)
+{
+    const uint64_t nodes = running(swarm);
+    for (uint64_t left = nodes; left != 0; left &= left - 1) {
+        for (uint64_t others = nodes; others != 0; others &= others - 1) {
+            struct node_view view;
+            cluster_view_node(swarm->cluster, (uint8_t)__builtin_ctzll(left),
+                              (uint8_t)__builtin_ctzll(others), &view);
+            if (view.state != MEMBER_ALIVE && view.state != MEMBER_SUSPECT) {
+                return false;
+            }
+        }
+    }
+    return true;
+}
+
 void swarm_await_members(struct swarm *swarm)
 {
     if (!cluster_is_open(swarm->cluster)) {
         return;
     }
-    for (uint64_t waited_ns = 0;
-         waited_ns < IDLE_NS && find_lagging(swarm) != NODE_NONE && has_idle_group(swarm);
+    for (uint64_t waited_ns = 0; waited_ns < IDLE_NS && find_lagging(swarm) != NODE_NONE &&
+                                 (has_idle_group(swarm) || are_all_heard(swarm));
          waited_ns += GLANCE_NS) {
         cluster_run(swarm->cluster, GLANCE_NS);
     }

@@ -331,6 +331,46 @@ static void test_a_claim_ends_when_the_holder_recovers(void **state)
     }
 }
 
+static void group_all(void *arg, uint8_t self, struct core_config *config)
+{
+    (void)arg;
+    (void)self;
+    for (uint8_t vip = 0; vip < config->vip_count; vip++) {
+        config->vips[vip].group = 1;
+    }
+}
+
+static void check_services(struct cluster *cluster, uint8_t node, bool work)
+{
+    for (uint8_t vip = 0; vip < VIPS; vip++) {
+        cluster_check_service(cluster, node, vip, work);
+    }
+    cluster_run(cluster, 3 * T_NS);
+}
+
+/* Among equals, the claimant outranks the holder for some VIPs, though not for the leading one. */
+static void test_a_group_stays_whole_when_its_holder_recovers(void **state)
+{
+    (void)state;
+    for (uint64_t seed = 1; seed <= 2; seed++) {
+        struct cluster_config config = usual(seed);
+        config.has_services = true;
+        config.configure = group_all;
+        struct cluster *cluster = start(&config);
+        const uint8_t holder = (uint8_t)__builtin_ctzll(cluster_holders(cluster, 0));
+        cluster_mark(cluster);
+        for (unsigned run = 0; run < 2 * CLUSTER_SERVICE_RUNS; run++) {
+            for (uint8_t turn = 1; turn <= NODES; turn++) {
+                check_services(cluster, (uint8_t)((holder + turn) % NODES),
+                               run >= CLUSTER_SERVICE_RUNS);
+            }
+        }
+        assert_int_equal(vips_on(cluster, holder), ALL);
+        assert_smooth(cluster, 0);
+        cluster_free(cluster);
+    }
+}
+
 static uint64_t standbys_at(const struct cluster *cluster, uint8_t node, bool are_excused)
 {
     const struct standby_view view = core_view_standbys(cluster_core(cluster, node), 0);
@@ -405,6 +445,7 @@ int main(void)
         cmocka_unit_test(test_quorum_waits_for_the_old_kernel_and_no_longer),
         cmocka_unit_test(test_a_taker_that_recovers_pulls_nothing_back_without_preempt),
         cmocka_unit_test(test_a_claim_ends_when_the_holder_recovers),
+        cmocka_unit_test(test_a_group_stays_whole_when_its_holder_recovers),
         cmocka_unit_test(test_a_standby_needs_voters_that_vote_and_that_it_hears),
         cmocka_unit_test(test_a_drain_excuses_a_standby_only_with_fail_open),
         cmocka_unit_test(test_a_vacancy_is_as_long_as_the_vip_has_had_no_holder),

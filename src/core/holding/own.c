@@ -190,11 +190,11 @@ static void compose_vip(struct core *core, uint8_t vip)
     take_raise_fitness(core, vip, &group);
     bool in_swarm = group.is_drained_in_swarm && !health_swarm_drains(core);
     struct arbiter *arbiter = &core->arbiters[vip];
-    const uint8_t elected = arbiter->elected;
-    /* A node in its preempt_delay withdraws its claim when it hears that the holder has recovered.
-     */
-    if (arbiter->readiness.reason == REASON_UNHEALTHY && group.can_serve &&
-        config->preempt_delay_ns != 0)
+    const uint8_t priority = dissent_priority(core, vip, group.priority);
+    /* News of a recovery ends a claim that is delayed, or that only follows the rest of a group. */
+    if ((config->preempt_delay_ns != 0 || config->group != ID_NONE) &&
+        ((arbiter->readiness.reason == REASON_UNHEALTHY && group.can_serve) ||
+         priority > core->draft.vips[vip].priority))
         arbiter->defers_until = mono_add(core->now, core->config.interval_ns);
     arbiter->readiness = readiness(core, vip, &group);
     core->draft.vips[vip] = (struct record_vip){
@@ -202,12 +202,12 @@ static void compose_vip(struct core *core, uint8_t vip)
         .addresses = config->addresses,
         .lease_ms = (uint32_t)(lease_wanted(core, vip) / NS_PER_MS),
         .mode = (uint8_t)config->mode,
-        .priority = dissent_priority(core, vip, group.priority),
+        .priority = priority,
         .unhealthy = group.is_healthy ? 0 : 1,
         .drained = group.is_drained || in_swarm ? 1 : 0,
         .ready = (uint8_t)arbiter->readiness.ready,
         .state = (uint8_t)own_state(core, vip),
-        .elects = elected == NODE_NONE ? ID_NONE : core->config.nodes[elected].id,
+        .elects = arbiter->elected == NODE_NONE ? ID_NONE : core->config.nodes[arbiter->elected].id,
         .released_to = successor(core, vip),
         .preserved = core->preserved[vip].count,
         .assigned = (uint8_t)arbiter->assigned,

@@ -80,7 +80,9 @@ static void installed(struct judge *judge, uint8_t node, uint8_t vip)
     }
     journal_say(judge->journal, now_of(judge), "%s holds vip%u",
                 cluster_node_name(judge->cluster, node), vip);
-    judge_stillness(judge, node, vip);
+    if (state->vacant_since_ns > state->cause_ns) { /* else judge_gap() limits the delay */
+        judge_stillness(judge, node, vip);
+    }
     judge_install(judge, node, vip);
     state->foreign_ns[node] = 0;
     judge_count_holders(judge, vip);

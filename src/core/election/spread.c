@@ -212,9 +212,12 @@ static void balance(struct core *core, struct plan *plan)
             break;
         assign(&goal, best.unit, best.to);
         receivers |= BIT(best.to);
-        /* Another node may not think itself due, so it is elected only once it claims. */
-        if (best.is_claimed || best.to == core->config.self)
-            assign(plan, &plan->units[best.unit - goal.units], best.to);
+        /* Another node may not think itself due, so no election counts on a move that it has not
+         * claimed. */
+        struct unit *unit = &plan->units[best.unit - goal.units];
+        if ((best.is_claimed || best.to == core->config.self) &&
+            plan->load[unit->node] >= plan->load[best.to] + 2)
+            assign(plan, unit, best.to);
     }
     EACH_BIT (i, core->searching ? 0 : movable) {
         const uint8_t vip = plan->units[i].vip;

@@ -13,6 +13,9 @@ UNITS = {
             "= true;")]},
         "a recovering holder releases part of its group": {"core/holding/own.c": [(
             " || config->group != ID_NONE) &&", ") &&")]},
+        "a worse node claims before a delayed one has heard": {"core/holding/claim.c": [(
+            "    if (holder == NODE_NONE || core->arbiters[vip].elected != core->config.self ||",
+            "    if (true || core->arbiters[vip].elected != core->config.self ||")]},
         "a worse node claims during a release": {"core/holding/claim.c": [(
             "(releasing != 0 && election_best(", "(false && election_best(")]},
     },

@@ -76,6 +76,23 @@ static void test_a_shutdown_goes_to_the_best_node_although_it_is_delayed(void **
     }
 }
 
+static void test_a_drain_moves_the_vip_once_although_all_standbys_are_delayed(void **state)
+{
+    (void)state;
+    for (uint64_t seed = 1; seed <= 40; seed++) {
+        struct cluster_config config = ranked(seed);
+        config.preempt_delay_ns = CONF_DELAY_NEVER_NS;
+        struct cluster *cluster = start(&config);
+        const uint8_t holder = (uint8_t)__builtin_ctzll(cluster_holders(cluster, 0));
+        cluster_mark(cluster);
+        cluster_condition(cluster, holder, true, true);
+        settle(cluster);
+        assert_int_equal(cluster_holders(cluster, 0), BIT(holder == A ? B : A));
+        assert_int_equal(cluster_takeovers(cluster), 1);
+        cluster_free(cluster);
+    }
+}
+
 static void test_a_reload_does_not_restart_the_delay(void **state)
 {
     (void)state;
@@ -433,6 +450,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_a_delay_holds_back_no_failover_and_no_drain),
         cmocka_unit_test(test_a_shutdown_goes_to_the_best_node_although_it_is_delayed),
+        cmocka_unit_test(test_a_drain_moves_the_vip_once_although_all_standbys_are_delayed),
         cmocka_unit_test(test_a_reload_does_not_restart_the_delay),
         cmocka_unit_test(test_an_unfit_standby_leaves_the_vip_to_a_stalled_holder),
         cmocka_unit_test(test_an_unfit_standby_replaces_a_dead_host_and_an_endless_stall),

@@ -373,8 +373,6 @@ struct mono spread_claim_due(const struct core *core, uint8_t vip)
 /* Waits for a majority at most one interval, and only once [SPEC R156]. */
 bool spread_awaits_peers(struct core *core, uint8_t vip)
 {
-    if (mono_before(core->now, spread_claim_due(core, vip)))
-        return true;
     if (!core->spread.is_active || (!is_ahead_of_peers(core, vip) && !is_too_early(core, vip)))
         return false;
     if (core->spread.awaits_peers.ns == 0)

@@ -235,7 +235,7 @@ struct mono arbiter_deadline(const struct core *core, uint8_t vip)
         if (arbiter->rechecked.ns != 0)
             deadline = mono_min(deadline, mono_add(arbiter->rechecked, RECHECK_WAIT_NS));
         deadline = earlier_if_pending(core, deadline, core->spread.awaits_peers);
-        deadline = earlier_if_pending(core, deadline, spread_claim_due(core, vip));
+        deadline = earlier_if_pending(core, deadline, claim_not_before(core, vip));
         deadline = earlier_if_pending(core, deadline, own_awaits_peer(core, vip));
         if (arbiter->released_to != NODE_NONE)
             deadline = mono_min(deadline, claim_successor_deadline(core, vip));

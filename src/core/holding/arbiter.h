@@ -12,6 +12,7 @@ void address_deadline(struct core *core, uint8_t vip);
 #define RECHECK_WAIT_NS NS_PER_S
 
 void claim_end_backoff(struct core *core, uint8_t vip);
+struct mono claim_not_before(const struct core *core, uint8_t vip);
 void claim_begin(struct core *core, uint8_t vip);
 void claim_step(struct core *core, uint8_t vip);
 uint8_t claim_waits_for(const struct core *core, uint8_t vip);

@@ -390,6 +390,17 @@ static bool is_health_confirmed(struct core *core, uint8_t vip)
     return waiting == 0 || mono_elapsed(core->now, arbiter->rechecked) >= RECHECK_WAIT_NS;
 }
 
+/* A holder's failure or drain also ends the preempt_delay of better nodes, which may hear of it a
+ * moment later. Without this wait the VIP would move twice [SPEC R60]. */
+struct mono claim_not_before(const struct core *core, uint8_t vip)
+{
+    const uint8_t holder = election_holder(core, vip);
+    if (holder == NODE_NONE || core->arbiters[vip].elected != core->config.self ||
+        election_best(core, vip, BIT(holder)) == core->config.self)
+        return spread_claim_due(core, vip);
+    return mono_add(core->members[holder].heard, core->config.interval_ns / 8);
+}
+
 void claim_begin(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
@@ -398,7 +409,7 @@ void claim_begin(struct core *core, uint8_t vip)
     back_off_if_successor_failed(core, vip);
     if (arbiter->elected != core->config.self || core->phase != PHASE_SERVING ||
         core_is_in_hello(core, vip) || core->linkprobes[vip].waits != REASON_NONE ||
-        spread_awaits_peers(core, vip) ||
+        mono_before(core->now, claim_not_before(core, vip)) || spread_awaits_peers(core, vip) ||
         (releasing != 0 && election_best(core, vip, releasing) != core->config.self)) {
         arbiter->rechecked = (struct mono){0};
         return;

@@ -293,6 +293,10 @@ static void forget(struct swarm *swarm)
         swarm_die(swarm, absent);
         swarm_converge(swarm);
     }
+    /* Until then, peers may take the last gossip about the node for its return [SPEC J8]. */
+    if (cluster_now(swarm->cluster) - swarm->judge.nodes[gone].down_since_ns < JOIN_NS) {
+        pass(swarm, JOIN_NS);
+    }
     const uint64_t nodes = running(swarm);
     if (!is_intact(swarm) ||
         !cluster_forget(swarm->cluster, (uint8_t)__builtin_ctzll(nodes), gone)) {

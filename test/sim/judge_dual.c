@@ -332,7 +332,7 @@ static bool came_at_once(const struct judge *judge, uint8_t vip)
     const uint64_t *told_ns = is_heard ? state->claimed_ns : state->installed_ns;
     uint64_t first_ns = NEVER;
     uint64_t last_ns = 0;
-    for (uint64_t left = state->holders; left != 0; left &= left - 1) {
+    for (uint64_t left = judge_contenders(judge, vip); left != 0; left &= left - 1) {
         first_ns = shortest(first_ns, told_ns[first_of(left)]);
         last_ns = longest(last_ns, state->installed_ns[first_of(left)]);
     }

@@ -16,6 +16,8 @@ UNITS = {
         "a worse node claims before a delayed one has heard": {"core/holding/claim.c": [(
             "    if (holder == NODE_NONE || core->arbiters[vip].elected != core->config.self ||",
             "    if (true || core->arbiters[vip].elected != core->config.self ||")]},
+        "unfit voters overtake a holder that resumes": {"core/holding/own.c": [(
+            "if (lease_is_needed(core, vip) && tier == TIER_HEALTHY &&", "if (false &&")]},
         "a worse node claims during a release": {"core/holding/claim.c": [(
             "(releasing != 0 && election_best(", "(false && election_best(")]},
     },
@@ -50,6 +52,8 @@ UNITS = {
         "a linked holder's standbys are not probed": {"core/detection/suspicion.c": [(
             "REASON_SILENT);\n    } else {\n        begin_suspicion(",
             "REASON_SILENT);\n        return;\n    } else {\n        begin_suspicion(")]},
+        "a claim counts on a move that nobody claims": {"core/election/spread.c": [(
+            "plan->load[unit->node] >= plan->load[best.to] + 2)", "true)")]},
         "the first node with a majority claims all": {"core/holding/claim.c": [(
             "spread_awaits_peers(core, vip)", "false")]},
     },

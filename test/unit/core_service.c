@@ -138,6 +138,27 @@ static void test_an_unfit_standby_leaves_the_vip_to_a_stalled_holder(void **stat
     }
 }
 
+/* The holder hears its majority only a round trip after it has resumed. */
+static void test_unfit_voters_leave_the_vip_to_a_holder_that_resumes(void **state)
+{
+    (void)state;
+    for (uint64_t seed = 2; seed <= 60; seed += 2) {
+        struct cluster_config config = ranked(seed);
+        config.node_count = 5;
+        struct cluster *cluster = start(&config);
+        for (uint8_t node = B; node < config.node_count; node++) {
+            cluster_condition(cluster, node, false, false);
+        }
+        settle(cluster);
+        cluster_mark(cluster);
+        cluster_stall(cluster, A, 6 * NS_PER_S);
+        cluster_run(cluster, 7 * NS_PER_S);
+        assert_int_equal(cluster_holders(cluster, 0), BIT(A));
+        assert_in_range(cluster_takeovers(cluster), 0, 1);
+        cluster_free(cluster);
+    }
+}
+
 static void test_an_unfit_standby_replaces_a_dead_host_and_an_endless_stall(void **state)
 {
     (void)state;
@@ -453,6 +474,7 @@ int main(void)
         cmocka_unit_test(test_a_drain_moves_the_vip_once_although_all_standbys_are_delayed),
         cmocka_unit_test(test_a_reload_does_not_restart_the_delay),
         cmocka_unit_test(test_an_unfit_standby_leaves_the_vip_to_a_stalled_holder),
+        cmocka_unit_test(test_unfit_voters_leave_the_vip_to_a_holder_that_resumes),
         cmocka_unit_test(test_an_unfit_standby_replaces_a_dead_host_and_an_endless_stall),
         cmocka_unit_test(test_an_unfit_voter_does_not_wait_for_a_daemon_that_is_gone),
         cmocka_unit_test(test_a_node_is_dispensable_only_if_no_client_needs_it),

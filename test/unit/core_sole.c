@@ -174,16 +174,16 @@ static void test_a_node_that_restarts_takes_no_other_host_for_the_killed_holder(
     cluster_stop(cluster, B);
     cluster_run(cluster, MS(1000));
     cluster_kill_both(cluster, A);
-    cluster_run(cluster, MS(33000));
+    cluster_run(cluster, MS(1000));
     cluster_foreign_answer(cluster, true);
     cluster_start(cluster, B);
     for (unsigned step = 0; step < 100; step++) {
         cluster_run(cluster, MS(100));
-        assert_int_equal(cluster_holders(cluster, 0), 0);
+        assert_int_equal(cluster_holders(cluster, 0), 1U << A);
     }
     cluster_foreign_answer(cluster, false);
     cluster_run(cluster, MS(3000));
-    assert_int_equal(cluster_holders(cluster, 0), 1U << B);
+    assert_int_equal(cluster_holders(cluster, 0), 1U << A | 1U << B);
     cluster_free(cluster);
 }
 

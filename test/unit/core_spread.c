@@ -34,6 +34,39 @@ static void test_a_simultaneous_start_is_even_without_a_move(void **state)
     }
 }
 
+static void restrict_two(void *arg, uint8_t self, struct core_config *config)
+{
+    (void)arg;
+    (void)self;
+    config->vips[5].candidates = BIT(0) | BIT(1);
+    config->vips[6].candidates = BIT(1);
+}
+
+/* Nodes that meet in different orders disagree on who is due for which VIP. */
+static void test_no_claim_lasts_after_a_partition(void **state)
+{
+    (void)state;
+    for (uint64_t seed = 1; seed <= 399; seed += 2) {
+        struct cluster_config config = spreading(seed);
+        config.vip_count = 7;
+        config.configure = restrict_two;
+        struct cluster *cluster = start(&config);
+        for (int is_cut = 1; is_cut >= 0; is_cut--) {
+            for (uint8_t a = 0; a < NODES; a++) {
+                cluster_cut(cluster, a, (uint8_t)((a + 1) % NODES), is_cut);
+                cluster_cut(cluster, (uint8_t)((a + 1) % NODES), a, is_cut);
+            }
+            settle(cluster);
+        }
+        for (uint8_t node = 0; node < NODES; node++) {
+            for (uint8_t vip = 0; vip < config.vip_count; vip++) {
+                assert_int_not_equal(cluster_told(cluster, node, vip)->state, VIP_CLAIMING);
+            }
+        }
+        cluster_free(cluster);
+    }
+}
+
 static void test_a_start_one_by_one_and_a_rolling_restart_end_even(void **state)
 {
     (void)state;
@@ -497,6 +530,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_a_simultaneous_start_is_even_without_a_move),
+        cmocka_unit_test(test_no_claim_lasts_after_a_partition),
         cmocka_unit_test(test_a_start_one_by_one_and_a_rolling_restart_end_even),
         cmocka_unit_test(test_a_failure_moves_that_nodes_vips_to_the_announced_successors),
         cmocka_unit_test(test_a_successor_that_dies_with_the_holder_causes_no_delay),

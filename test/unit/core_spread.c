@@ -34,6 +34,25 @@ static void test_a_simultaneous_start_is_even_without_a_move(void **state)
     }
 }
 
+static void test_a_drain_moves_each_vip_once_although_the_others_are_delayed(void **state)
+{
+    (void)state;
+    for (uint64_t seed = 1; seed <= 59; seed += 2) {
+        struct cluster_config config = spreading(seed);
+        config.preempt_delay_ns = 60 * NS_PER_S;
+        config.fail_open = seed % 4 == 1;
+        struct cluster *cluster = start(&config);
+        const uint64_t had = vips_on(cluster, 0);
+        cluster_mark(cluster);
+        cluster_condition(cluster, 0, true, true);
+        settle(cluster);
+        assert_int_equal(vips_on(cluster, 1) | vips_on(cluster, 2), ALL);
+        assert_int_equal(cluster_takeovers(cluster), __builtin_popcountll(had));
+        assert_smooth(cluster, T_NS / 4);
+        cluster_free(cluster);
+    }
+}
+
 static void restrict_two(void *arg, uint8_t self, struct core_config *config)
 {
     (void)arg;
@@ -530,6 +549,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_a_simultaneous_start_is_even_without_a_move),
+        cmocka_unit_test(test_a_drain_moves_each_vip_once_although_the_others_are_delayed),
         cmocka_unit_test(test_no_claim_lasts_after_a_partition),
         cmocka_unit_test(test_a_start_one_by_one_and_a_rolling_restart_end_even),
         cmocka_unit_test(test_a_failure_moves_that_nodes_vips_to_the_announced_successors),

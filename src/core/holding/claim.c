@@ -390,13 +390,13 @@ static bool is_health_confirmed(struct core *core, uint8_t vip)
     return waiting == 0 || mono_elapsed(core->now, arbiter->rechecked) >= RECHECK_WAIT_NS;
 }
 
-/* A holder's failure or drain also ends the preempt_delay of better nodes, which may hear of it a
+/* A holder's failure or drain also ends the preempt_delay of other nodes, which may hear of it a
  * moment later. Without this wait the VIP would move twice [SPEC R60]. */
 struct mono claim_not_before(const struct core *core, uint8_t vip)
 {
     const uint8_t holder = election_holder(core, vip);
     if (holder == NODE_NONE || core->arbiters[vip].elected != core->config.self ||
-        election_best(core, vip, BIT(holder)) == core->config.self)
+        (election_tied(core, vip, BIT(holder)) & ~election_tied(core, vip, 0)) == 0)
         return spread_claim_due(core, vip);
     return mono_add(core->members[holder].heard, core->config.interval_ns / 8);
 }

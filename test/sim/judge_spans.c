@@ -289,6 +289,9 @@ static void judge_kept(struct judge *judge, uint8_t vip)
         return;
     }
     uint8_t holder = (uint8_t)__builtin_ctzll(holders);
+    if (!judge_is_steady(judge, holder, settle_ns)) {
+        return; /* a sole holder has the address while it is stalled */
+    }
     uint64_t passes_to = cluster_passes_to(cluster, holder, vip);
     for (uint8_t node = 0; node < cluster_node_count(cluster); node++) {
         bool serves =

@@ -212,7 +212,7 @@ static void store_event(struct cluster *cluster, uint8_t node, const struct chan
     history->holder[change->vip] =
         change->to == NODE_NONE ? ID_NONE : cluster->node_ids[change->to];
     memcpy(history->mac[change->vip], change->holder_mac, sizeof change->holder_mac);
-    if (change->to == node || change->from == node) {
+    if (change->to == node || change->from == node || history->held[change->vip] == UINT32_MAX) {
         history->held[change->vip] = change->to == node ? UINT32_MAX : history->count;
     }
 }

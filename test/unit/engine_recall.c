@@ -123,12 +123,27 @@ static void test_vips_are_ordered_by_when_this_node_last_held_them(void **state)
     assert_true(events[2].recall.held > events[0].recall.held);
 }
 
+static void test_a_vip_that_another_node_got_was_not_held_to_the_end(void **state)
+{
+    (void)state;
+    struct recall recall = {.conf = &conf, .self = 1};
+    struct event events[3];
+
+    store(&recall, move("web", NULL, "b"), 900);
+    store(&recall, move("web", NULL, "a"), 800); /* removed and added again */
+    store(&recall, move("db", "a", "b"), 700);
+    store(&recall, move("db", "b", "a"), 600);
+    read_all(&recall, events);
+    assert_true(events[1].recall.held > events[0].recall.held);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_the_holder_counts_only_if_the_last_run_knew_it_a_moment_ago),
         cmocka_unit_test(test_the_mac_is_that_of_the_last_holder_or_none),
         cmocka_unit_test(test_vips_are_ordered_by_when_this_node_last_held_them),
+        cmocka_unit_test(test_a_vip_that_another_node_got_was_not_held_to_the_end),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -50,8 +50,8 @@ static void read_holder(struct recall *recall, struct cursor event)
 
     if (vip < 0 || text[0] == '\0')
         return;
-    if (strcmp(find_field(event, "from", text), self) == 0)
-        recall->held[vip] = recall->count;
+    if (strcmp(find_field(event, "from", text), self) == 0 || recall->held[vip] == UINT32_MAX)
+        recall->held[vip] = recall->count; /* a reload that removes a VIP records no move */
     if (strcmp(find_field(event, "to", text), self) == 0)
         recall->held[vip] = UINT32_MAX; /* until the run ended */
     recall->holder[vip] = text[0] != '\0' ? name_id(text) : ID_NONE;

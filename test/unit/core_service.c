@@ -142,12 +142,12 @@ static void test_an_unfit_standby_leaves_the_vip_to_a_stalled_holder(void **stat
 static void test_unfit_voters_leave_the_vip_to_a_holder_that_resumes(void **state)
 {
     (void)state;
-    for (uint64_t seed = 2; seed <= 60; seed += 2) {
+    for (uint64_t seed = 2; seed <= 120; seed += 2) {
         struct cluster_config config = ranked(seed);
         config.node_count = 5;
         struct cluster *cluster = start(&config);
         for (uint8_t node = B; node < config.node_count; node++) {
-            cluster_condition(cluster, node, false, false);
+            cluster_condition(cluster, node, seed > 60, seed > 60);
         }
         settle(cluster);
         cluster_mark(cluster);

@@ -61,14 +61,14 @@ static bool is_ignored_by_old_peer(const struct core *core, uint8_t vip)
     return false;
 }
 
-struct mono own_awaits_peer(const struct core *core, uint8_t vip)
+struct mono own_awaits_peer(const struct core *core, uint8_t vip, bool can_serve)
 {
     struct mono ret = {0};
     EACH_BIT (node, members_in_states(core, vip, IN_STATE(VIP_STANDBY) | IN_STATE(VIP_RELEASING))) {
         const struct member *member = &core->members[node];
         const struct record_vip *entry = members_entry(core, node, vip);
         const uint8_t tier = election_tier(core, vip, node);
-        if (record_protocol(&member->record) >= PROTOCOL_1_1 &&
+        if (!can_serve && record_protocol(&member->record) >= PROTOCOL_1_1 &&
             member->record.failed_check == ID_NONE &&
             (core->config.vips[vip].candidates & BIT(node)) != 0 && entry->state == VIP_STANDBY &&
             entry->ready == VIP_READY_NO && tier == TIER_UNHEALTHY)
@@ -98,8 +98,8 @@ static struct readiness readiness(const struct core *core, uint8_t vip,
         fails_open(&core->config, vip) ? VIP_READY_YES : VIP_READY_NO;
     const enum vip_ready beside_taker = take_give_way(core, vip, group);
     const bool is_pooled = core->config.vips[vip].is_pooled; /* containers need no such wait */
-    const bool awaits_peer = !group->can_serve && !own_may_hold(core, vip) && !is_pooled &&
-                             mono_before(core->now, own_awaits_peer(core, vip));
+    const bool awaits = group->tier != TIER_HEALTHY && !own_may_hold(core, vip) && !is_pooled &&
+                        mono_before(core->now, own_awaits_peer(core, vip, group->can_serve));
     const enum reason waits = core->linkprobes[vip].waits;
     const struct {
         enum reason reason;
@@ -124,7 +124,7 @@ static struct readiness readiness(const struct core *core, uint8_t vip,
          core->dissents[vip].stands_back || is_ignored_by_old_peer(core, vip)},
         {REASON_DRAINED, last_resort, group->tier == TIER_DRAINED},
         {REASON_UNHEALTHY, last_resort, !group->can_serve},
-        {REASON_PEER_PENDING, VIP_READY_NO, awaits_peer},
+        {REASON_PEER_PENDING, VIP_READY_NO, awaits},
         /* Other fields of the record carry these. A node that probes its peers counts as ready,
          * which avoids a brief claim by another node. */
         {REASON_RESYNCHRONISING, VIP_READY_YES, core->phase == PHASE_HELLO || core->searching},

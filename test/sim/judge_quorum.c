@@ -58,13 +58,24 @@ static bool hears_majority(const struct judge *judge, uint8_t node, uint64_t vot
     return judge->mode == VIP_AVAILABLE || count > file->node_count / 2U;
 }
 
+/* Was one of the two started with other voters than the other has? It knows no former set, so
+ * their votes may not count for each other [SPEC R104]. */
+static bool started_apart(const struct judge *judge, uint8_t a, uint8_t b)
+{
+    return cluster_is_alive(judge->cluster, a) &&
+           cluster_core_config(judge->cluster, a)->node_count !=
+               cluster_core_config(judge->cluster, b)->node_count &&
+           longest(judge->nodes[a].started_ns, judge->nodes[b].started_ns) >= judge->news_ns;
+}
+
 /* A node does not vote for a VIP that is not in its configuration [SPEC R47]. */
 bool judge_hears_majority(const struct judge *judge, uint8_t node, uint8_t vip)
 {
     uint64_t voters = 0;
     for (uint8_t other = 0; other < cluster_node_count(judge->cluster); other++) {
-        voters |=
-            is_up(judge, other) && cluster_names_vip(judge->cluster, other, vip) ? BIT(other) : 0;
+        const bool votes = is_up(judge, other) && cluster_names_vip(judge->cluster, other, vip) &&
+                           !started_apart(judge, node, other);
+        voters |= votes ? BIT(other) : 0;
     }
     return hears_majority(judge, node, voters);
 }

@@ -54,9 +54,9 @@ UNITS = {
             "REASON_SILENT);\n        return;\n    } else {\n        begin_suspicion(")]},
         "a claim counts on a move that nobody claims": {"core/election/spread.c": [(
             "plan->load[unit->node] >= plan->load[best.to] + 2)", "true)")]},
-        "a release without a successor is claimed at once": {"core/election/spread.c": [(
-            "(entry->released_to == ID_NONE && entry->state == VIP_HOLDING)",
-            "entry->released_to == ID_NONE")]},
+        "delayed equals plan without each other": {"core/holding/claim.c": [(
+            "(election_tied(core, vip, BIT(holder)) & ~election_tied(core, vip, 0)) == 0)",
+            "election_best(core, vip, BIT(holder)) == core->config.self)")]},
         "the first node with a majority claims all": {"core/holding/claim.c": [(
             "spread_awaits_peers(core, vip)", "false")]},
     },

@@ -69,9 +69,12 @@ static void test_a_shutdown_goes_to_the_best_node_although_it_is_delayed(void **
         cluster_start(cluster, A);
         settle(cluster);
         assert_int_equal(cluster_holders(cluster, 0), BIT(B));
+        cluster_mark(cluster);
+        cluster_freeze_keeper(cluster, B, seed <= 4 ? 0 : T_NS / 2); /* a slow release */
         cluster_stop(cluster, B);
-        cluster_run(cluster, T_NS);
+        cluster_run(cluster, 2 * T_NS);
         assert_int_equal(cluster_holders(cluster, 0), BIT(A));
+        assert_int_equal(cluster_takeovers(cluster), 1);
         cluster_free(cluster);
     }
 }

@@ -353,22 +353,19 @@ static bool is_too_early(const struct core *core, uint8_t vip)
            (members_in_states(core, vip, IN_STATE(VIP_HOLDING)) & election_tied(core, vip, 0)) != 0;
 }
 
-/* A release may overtake the claim that caused it. If it names no successor, the others were in
- * their preempt_delay, and plan alike only once they have heard each other. Returns until when that
- * news may arrive, or 0 [SPEC R156]. */
+/* A release may overtake the claim that caused it. Returns until when that claim may arrive, or 0
+ * if the last holder has named no other node [SPEC R156]. */
 struct mono spread_claim_due(const struct core *core, uint8_t vip)
 {
     const struct arbiter *arbiter = &core->arbiters[vip];
-    if (!core->spread.is_active || arbiter->holder == NODE_NONE ||
-        arbiter->holder == core->config.self)
+    if (!core->spread.is_active || arbiter->holder == NODE_NONE)
         return (struct mono){0};
     const struct record_vip *entry = members_entry(core, arbiter->holder, vip);
-    if (entry == NULL || (entry->released_to == ID_NONE && entry->state == VIP_HOLDING))
-        return (struct mono){0};
-    const bool is_named = entry->released_to != ID_NONE;
-    const uint8_t node = is_named ? core_node_index(core, entry->released_to) : arbiter->holder;
-    if (node == NODE_NONE || (is_named && node == arbiter->holder) || node == core->config.self ||
-        !members_is_live(core, node))
+    uint8_t named = entry == NULL || entry->released_to == ID_NONE
+                        ? NODE_NONE
+                        : core_node_index(core, entry->released_to);
+    if (named == NODE_NONE || named == arbiter->holder || named == core->config.self ||
+        arbiter->holder == core->config.self || !members_is_live(core, named))
         return (struct mono){0};
     return mono_add(core->members[arbiter->holder].heard, core->config.interval_ns / 8);
 }

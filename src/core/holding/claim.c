@@ -396,6 +396,7 @@ struct mono claim_not_before(const struct core *core, uint8_t vip)
 {
     const uint8_t holder = election_holder(core, vip);
     if (holder == NODE_NONE || core->arbiters[vip].elected != core->config.self ||
+        core->config.vips[vip].preempt_delay_ns == 0 ||
         (election_tied(core, vip, BIT(holder)) & ~election_tied(core, vip, 0)) == 0)
         return spread_claim_due(core, vip);
     return mono_add(core->members[holder].heard, core->config.interval_ns / 8);

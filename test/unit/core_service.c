@@ -59,7 +59,8 @@ static void test_a_delay_holds_back_no_failover_and_no_drain(void **state)
 static void test_a_shutdown_goes_to_the_best_node_although_it_is_delayed(void **state)
 {
     (void)state;
-    for (uint64_t seed = 1; seed <= 8; seed++) {
+    for (uint64_t seed = 1; seed <= 16; seed++) {
+        const uint64_t slow_ns = seed <= 8 ? 0 : T_NS / 2; /* how long the release hangs */
         struct cluster_config config = ranked(seed);
         config.preempt_delay_ns = 20 * NS_PER_S;
         struct cluster *cluster = start(&config);
@@ -70,9 +71,9 @@ static void test_a_shutdown_goes_to_the_best_node_although_it_is_delayed(void **
         settle(cluster);
         assert_int_equal(cluster_holders(cluster, 0), BIT(B));
         cluster_mark(cluster);
-        cluster_freeze_keeper(cluster, B, seed <= 4 ? 0 : T_NS / 2); /* a slow release */
+        cluster_freeze_keeper(cluster, B, slow_ns);
         cluster_stop(cluster, B);
-        cluster_run(cluster, 2 * T_NS);
+        cluster_run(cluster, slow_ns + T_NS);
         assert_int_equal(cluster_holders(cluster, 0), BIT(A));
         assert_int_equal(cluster_takeovers(cluster), 1);
         cluster_free(cluster);

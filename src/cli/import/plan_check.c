@@ -261,13 +261,16 @@ struct collection {
     unsigned count;
 };
 
+static bool texts_equal(const char *a, const char *b)
+{
+    return a == NULL || b == NULL ? a == b : strcmp(a, b) == 0;
+}
+
 /* Compares everything but the VIPs and the nodes. */
 static bool is_same(const struct plan_check *a, const struct plan_check *b)
 {
     return strcmp(a->name, b->name) == 0 && strcmp(a->key, b->key) == 0 &&
-           plan_lists_equal(a->values, b->values) &&
-           (a->user != NULL && b->user != NULL ? strcmp(a->user, b->user) == 0
-                                               : a->user == b->user) &&
+           plan_lists_equal(a->values, b->values) && texts_equal(a->user, b->user) &&
            a->interval_ms == b->interval_ms && a->timeout_ms == b->timeout_ms &&
            a->rise == b->rise && a->fall == b->fall && a->weight == b->weight &&
            a->rises_at_start == b->rises_at_start &&

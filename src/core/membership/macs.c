@@ -2,15 +2,12 @@
 /* macs: which node has which MAC address. The core stores a MAC as a number. */
 #include "membership/macs.h"
 
+#include "common/bytes.h"
 #include "membership/members.h"
 
 uint64_t macs_to_number(const uint8_t mac[static 6])
 {
-    uint64_t number = 0;
-
-    for (uint8_t i = 0; i < 6; i++)
-        number = number << 8 | mac[i];
-    return number;
+    return bytes_get(mac, 6);
 }
 
 void macs_to_bytes(uint64_t number, uint8_t ret[static 6])

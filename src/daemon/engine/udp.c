@@ -500,7 +500,7 @@ static bool is_address_lost(const struct conf_address *address)
 
     if (fd < 0)
         return false;
-    (void)endpoint_fill(address, UDP_ANY_PORT, &remote);
+    (void)endpoint_fill(address, ENDPOINT_ANY_PORT, &remote);
     const bool is_lost = bind(fd, &local.any, length) != 0 || connect(fd, &remote.any, length) != 0;
     (void)close(fd);
     return is_lost;

@@ -59,21 +59,6 @@ int udp_open_listener(const struct conf *conf, uint8_t family, uint32_t ifindex)
     return error;
 }
 
-/* Finds the source address that the kernel chooses for `to`. Returns false without a route. */
-static bool route_source(const struct conf_address *to, struct conf_address *ret)
-{
-    const int fd = socket(to->family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-    union endpoint name;
-    socklen_t length = endpoint_fill(to, UDP_ANY_PORT, &name);
-
-    if (fd < 0)
-        return false;
-    const bool is_found = connect(fd, &name.any, length) == 0 &&
-                          getsockname(fd, &name.any, &length) == 0 && endpoint_read(&name.any, ret);
-    (void)close(fd);
-    return is_found;
-}
-
 static void send_one_hop(int fd, union endpoint *to, socklen_t length, struct iovec *datagram)
 {
     const bool is_ipv4 = to->any.sa_family == AF_INET;
@@ -117,7 +102,7 @@ static unsigned find_source(const struct udp *udp, const struct conf_address *to
 {
     struct conf_address source;
 
-    if (route_source(to, &source)) {
+    if (endpoint_find_source(to, &source)) {
         for (unsigned i = 0; i < udp->socket_count; i++)
             if (conf_address_equal(&udp->sockets[i].address, &source))
                 return i;

@@ -9,6 +9,7 @@
 #include "common/bytes.h"
 #include "common/clock.h"
 #include "common/name.h"
+#include "conf/endpoint.h"
 #include "host/host.h"
 #include "host/identity.h"
 #include "log/log.h"
@@ -51,7 +52,7 @@ static bool needs_path(const struct ipc_setup *setup, const struct conf_member *
         struct conf_address source;
 
         if ((slot < 0 || !conf_node_has_address(&conf->nodes[slot], &member->addresses[i])) &&
-            host_find_source(&member->addresses[i], &source) &&
+            endpoint_find_source(&member->addresses[i], &source) &&
             !conf_node_has_address(&conf->nodes[setup->self], &source))
             return true;
     }

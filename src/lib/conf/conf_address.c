@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
+#include <unistd.h>
 
 const char *conf_address_text(const struct conf_address *address, bool with_prefix, char *text)
 {
@@ -253,4 +254,18 @@ bool endpoint_read(const struct sockaddr *name, struct conf_address *ret)
         memcpy(ret->bytes, &copy.v6.sin6_addr, sizeof(copy.v6.sin6_addr));
     }
     return name->sa_family == AF_INET || name->sa_family == AF_INET6;
+}
+
+bool endpoint_find_source(const struct conf_address *to, struct conf_address *ret)
+{
+    const int fd = socket(to->family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+    union endpoint name;
+    socklen_t length = endpoint_fill(to, ENDPOINT_ANY_PORT, &name);
+
+    if (fd < 0)
+        return false;
+    const bool is_found = connect(fd, &name.any, length) == 0 &&
+                          getsockname(fd, &name.any, &length) == 0 && endpoint_read(&name.any, ret);
+    (void)close(fd);
+    return is_found;
 }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 #include "host/host.h"
 
-#include "conf/endpoint.h"
 #include "host/rtnetlink.h"
 
 #include <errno.h>
@@ -9,10 +8,6 @@
 #include <net/if.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
-
-/* connect() needs a port, but on a UDP socket it sends nothing. */
-#define ANY_PORT 7112
 
 struct reading {
     struct host host;
@@ -187,17 +182,4 @@ bool host_find_neighbour(const struct conf_address *address, uint8_t ret_mac[KER
     if (found.has_mac)
         memcpy(ret_mac, found.mac, KERNEL_MAC_BYTES);
     return found.has_mac;
-}
-
-bool host_find_source(const struct conf_address *peer, struct conf_address *ret)
-{
-    union endpoint name;
-    socklen_t length = endpoint_fill(peer, ANY_PORT, &name);
-    const int fd = socket(peer->family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-    const bool found = fd >= 0 && connect(fd, &name.any, length) == 0 &&
-                       getsockname(fd, &name.any, &length) == 0 && endpoint_read(&name.any, ret);
-
-    if (fd >= 0)
-        (void)close(fd);
-    return found;
 }

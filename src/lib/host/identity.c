@@ -2,6 +2,7 @@
 #include "host/identity.h"
 
 #include "common/name.h"
+#include "conf/endpoint.h"
 #include "conf/members.h"
 #include "host/host.h"
 
@@ -83,7 +84,7 @@ static int find_identity(struct conf *conf, const struct conf_node *former, stru
                          struct conf_error *error)
 {
     struct host host;
-    const struct own_view view = {conf, &host, seeds, host_find_source};
+    const struct own_view view = {conf, &host, seeds, endpoint_find_source};
     int result = host_read(&host);
 
     if (result < 0)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "host/locate.h"
 
+#include "conf/endpoint.h"
 #include "conf/environment.h"
 #include "host/host.h"
 
@@ -214,7 +215,7 @@ static void add_self(struct conf *conf)
 
     for (unsigned node = 0; node < conf->node_count; node++) {
         /* Skip a VIP as the source address; keepalived may still hold one here. */
-        if (!host_find_source(&conf->nodes[node].addresses[0], &source) ||
+        if (!endpoint_find_source(&conf->nodes[node].addresses[0], &source) ||
             conf_has_vip_address(conf, &source))
             continue;
         if (conf_add_self(conf, &source) >= 0)

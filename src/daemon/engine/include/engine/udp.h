@@ -43,8 +43,7 @@ void paths_init(struct paths *paths, const struct conf *conf, uint8_t self);
 /* Returns the index of the peer with this address and port, or -1. */
 int paths_peer(const struct paths *paths, const union endpoint *address);
 
-#define UDP_ANY_PORT 9  /* arbitrary port for a connect() that only looks up a route */
-#define UDP_BATCH    16 /* datagrams per system call */
+#define UDP_BATCH 16 /* datagrams per system call */
 
 /* The reason that ICMP gives for an undelivered datagram. */
 enum udp_refusal {

@@ -34,7 +34,3 @@ bool host_connected_parse(struct nlmsghdr *message, struct local_route *ret);
  * `ret_failed` then says whether the kernel has tried to resolve it. */
 bool host_find_neighbour(const struct conf_address *address, uint8_t ret_mac[KERNEL_MAC_BYTES],
                          bool *ret_failed);
-
-/* Finds the source address for packets to `peer`, without sending any. Returns false if there is no
- * route. */
-bool host_find_source(const struct conf_address *peer, struct conf_address *ret);

@@ -16,7 +16,7 @@ struct own_view {
     const struct conf *conf;
     const struct host *host;
     struct own_seeds seeds;
-    /* host_find_source(), or a substitute in tests. */
+    /* endpoint_find_source(), or a substitute in tests. */
     bool (*find_source)(const struct conf_address *peer, struct conf_address *ret);
 };
 

@@ -17,7 +17,7 @@ UNITS = {
             "    if (holder == NODE_NONE || core->arbiters[vip].elected != core->config.self ||",
             "    if (true || core->arbiters[vip].elected != core->config.self ||")]},
         "unfit voters overtake a holder that resumes": {"core/holding/own.c": [(
-            "if (lease_is_needed(core, vip) && tier == TIER_HEALTHY &&", "if (false &&")]},
+            "gives_way && mono_before(core->now, own_awaits_majority(core, vip))", "false")]},
         "a worse node claims during a release": {"core/holding/claim.c": [(
             "(releasing != 0 && election_best(", "(false && election_best(")]},
     },

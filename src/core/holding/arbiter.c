@@ -236,7 +236,8 @@ struct mono arbiter_deadline(const struct core *core, uint8_t vip)
             deadline = mono_min(deadline, mono_add(arbiter->rechecked, RECHECK_WAIT_NS));
         deadline = earlier_if_pending(core, deadline, core->spread.awaits_peers);
         deadline = earlier_if_pending(core, deadline, claim_not_before(core, vip));
-        deadline = earlier_if_pending(core, deadline, own_awaits_peer(core, vip, false));
+        deadline = earlier_if_pending(core, deadline, own_awaits_checks(core, vip));
+        deadline = earlier_if_pending(core, deadline, own_awaits_majority(core, vip));
         if (arbiter->released_to != NODE_NONE)
             deadline = mono_min(deadline, claim_successor_deadline(core, vip));
         return deadline;

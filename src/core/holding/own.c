@@ -61,20 +61,29 @@ static bool is_ignored_by_old_peer(const struct core *core, uint8_t vip)
     return false;
 }
 
-struct mono own_awaits_peer(const struct core *core, uint8_t vip, bool can_serve)
+struct mono own_awaits_checks(const struct core *core, uint8_t vip)
+{
+    struct mono ret = {0};
+    EACH_BIT (node, members_in_states(core, vip, IN_STATE(VIP_STANDBY))) {
+        const struct member *member = &core->members[node];
+        if (record_protocol(&member->record) >= PROTOCOL_1_1 &&
+            member->record.failed_check == ID_NONE &&
+            (core->config.vips[vip].candidates & BIT(node)) != 0 &&
+            members_entry(core, node, vip)->ready == VIP_READY_NO &&
+            election_tier(core, vip, node) == TIER_UNHEALTHY)
+            ret = mono_max(ret, mono_add(member->confirmed, FIRST_RESULTS_NS));
+    }
+    return ret;
+}
+
+struct mono own_awaits_majority(const struct core *core, uint8_t vip)
 {
     struct mono ret = {0};
     EACH_BIT (node, members_in_states(core, vip, IN_STATE(VIP_STANDBY) | IN_STATE(VIP_RELEASING))) {
         const struct member *member = &core->members[node];
-        const struct record_vip *entry = members_entry(core, node, vip);
-        const uint8_t tier = election_tier(core, vip, node);
-        if (!can_serve && record_protocol(&member->record) >= PROTOCOL_1_1 &&
-            member->record.failed_check == ID_NONE &&
-            (core->config.vips[vip].candidates & BIT(node)) != 0 && entry->state == VIP_STANDBY &&
-            entry->ready == VIP_READY_NO && tier == TIER_UNHEALTHY)
-            ret = mono_max(ret, mono_add(member->confirmed, FIRST_RESULTS_NS));
-        if (lease_is_needed(core, vip) && tier == TIER_HEALTHY && entry->ready != VIP_READY_NO &&
-            (member->record.flags & RECORD_SEES_MAJORITY) == 0)
+        if (lease_is_needed(core, vip) && (member->record.flags & RECORD_SEES_MAJORITY) == 0 &&
+            members_entry(core, node, vip)->ready != VIP_READY_NO &&
+            election_tier(core, vip, node) == TIER_HEALTHY)
             ret = mono_max(ret, mono_add(member->beats_since, core->config.interval_ns));
     }
     return ret;
@@ -98,8 +107,7 @@ static struct readiness readiness(const struct core *core, uint8_t vip,
         fails_open(&core->config, vip) ? VIP_READY_YES : VIP_READY_NO;
     const enum vip_ready beside_taker = take_give_way(core, vip, group);
     const bool is_pooled = core->config.vips[vip].is_pooled; /* containers need no such wait */
-    const bool awaits = group->tier != TIER_HEALTHY && !own_may_hold(core, vip) && !is_pooled &&
-                        mono_before(core->now, own_awaits_peer(core, vip, group->can_serve));
+    const bool gives_way = group->tier != TIER_HEALTHY && !own_may_hold(core, vip) && !is_pooled;
     const enum reason waits = core->linkprobes[vip].waits;
     const struct {
         enum reason reason;
@@ -124,7 +132,10 @@ static struct readiness readiness(const struct core *core, uint8_t vip,
          core->dissents[vip].stands_back || is_ignored_by_old_peer(core, vip)},
         {REASON_DRAINED, last_resort, group->tier == TIER_DRAINED},
         {REASON_UNHEALTHY, last_resort, !group->can_serve},
-        {REASON_PEER_PENDING, VIP_READY_NO, awaits},
+        {REASON_PEER_PENDING, VIP_READY_NO,
+         gives_way && !group->can_serve && mono_before(core->now, own_awaits_checks(core, vip))},
+        {REASON_HOLDER_STALLED, VIP_READY_NO,
+         gives_way && mono_before(core->now, own_awaits_majority(core, vip))},
         /* Other fields of the record carry these. A node that probes its peers counts as ready,
          * which avoids a brief claim by another node. */
         {REASON_RESYNCHRONISING, VIP_READY_YES, core->phase == PHASE_HELLO || core->searching},

@@ -44,27 +44,22 @@ uint64_t judge_convergence_ns(const struct judge *judge)
     return judge_failover_ns(judge) + by_any_clock(judge, judge->preempt_delay_ns);
 }
 
-/* The rounds of a suspicion are sure to ask this many relays [SPEC R32]. */
-#define ROTATION_REACHES 22U
-
 /* Do two nodes hear each other through at most one relay? A stopping node does not relay. */
 static bool are_joined(const struct judge *judge, uint8_t a, uint8_t b)
 {
     const struct cluster *cluster = judge->cluster;
-    const unsigned count = cluster_node_count(cluster);
-    unsigned missing = count > ROTATION_REACHES + 2 ? count - 1 - ROTATION_REACHES : 1;
-    if (cluster_is_joined(cluster, a, b) && cluster_is_joined(cluster, b, a)) {
-        return true;
-    }
-    for (uint8_t via = 0; via < count && missing > 0; via++) {
+    bool there = cluster_is_joined(cluster, a, b);
+    bool back = cluster_is_joined(cluster, b, a);
+    for (uint8_t via = 0; via < cluster_node_count(cluster) && !(there && back); via++) {
         if (via == a || via == b || judge->nodes[via].in_order) {
             continue;
         }
         bool in = cluster_is_joined(cluster, a, via) && cluster_is_joined(cluster, via, a);
         bool out = cluster_is_joined(cluster, b, via) && cluster_is_joined(cluster, via, b);
-        missing -= in && out && !cluster_is_stalled(cluster, via) ? 1 : 0;
+        there |= in && out && !cluster_is_stalled(cluster, via);
+        back |= in && out && !cluster_is_stalled(cluster, via);
     }
-    return missing == 0;
+    return there && back;
 }
 
 /* Does the network meet the conditions of S2? Also updates `direct`. */

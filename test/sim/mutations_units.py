@@ -21,6 +21,14 @@ UNITS = {
         "a worse node claims during a release": {"core/holding/claim.c": [(
             "(releasing != 0 && election_best(", "(false && election_best(")]},
     },
+    "core_bridge": {
+        "a suspicion asks only some of the relays": {"core/detection/suspicion.c": [(
+            "(uint8_t)(1 + (count - 1U) / (SUSPICION_ROUNDS - 1))", "2")]},
+    },
+    "core_new_address": {
+        "differing member lists wait for the slow round": {"core/discovery/discovery.c": [(
+            "return peer->digest !=", "return calls_all && peer->digest !=")]},
+    },
     "namesake": {
         "a refused node may hold VIPs": {"core/discovery/discovery.c": [(
             ".barred = barred}", ".barred = false}")]},

@@ -163,31 +163,13 @@ static bool has_idle_group(const struct swarm *swarm)
     return false;
 }
 
-/* Do all running nodes hear each other, at least by relay? If one has missed another's new address
- * during a cut, only the slow round corrects that [SPEC J5]. */
-static bool are_all_heard(const struct swarm *swarm)
-{
-    const uint64_t nodes = running(swarm);
-    for (uint64_t left = nodes; left != 0; left &= left - 1) {
-        for (uint64_t others = nodes; others != 0; others &= others - 1) {
-            struct node_view view;
-            cluster_view_node(swarm->cluster, (uint8_t)__builtin_ctzll(left),
-                              (uint8_t)__builtin_ctzll(others), &view);
-            if (view.state != MEMBER_ALIVE && view.state != MEMBER_SUSPECT) {
-                return false;
-            }
-        }
-    }
-    return true;
-}
-
 void swarm_await_members(struct swarm *swarm)
 {
     if (!cluster_is_open(swarm->cluster)) {
         return;
     }
-    for (uint64_t waited_ns = 0; waited_ns < IDLE_NS && find_lagging(swarm) != NODE_NONE &&
-                                 (has_idle_group(swarm) || are_all_heard(swarm));
+    for (uint64_t waited_ns = 0;
+         waited_ns < IDLE_NS && has_idle_group(swarm) && find_lagging(swarm) != NODE_NONE;
          waited_ns += GLANCE_NS) {
         cluster_run(swarm->cluster, GLANCE_NS);
     }
@@ -293,16 +275,15 @@ static void forget(struct swarm *swarm)
         swarm_die(swarm, absent);
         swarm_converge(swarm);
     }
-    /* Until then, peers may take the last gossip about the node for its return [SPEC J8]. */
-    if (cluster_now(swarm->cluster) - swarm->judge.nodes[gone].down_since_ns < JOIN_NS) {
-        pass(swarm, JOIN_NS);
-    }
+    /* Peers may take the last gossip about the node for its return, and miss a round [SPEC J8]. */
+    const bool is_recent =
+        cluster_now(swarm->cluster) - swarm->judge.nodes[gone].down_since_ns < JOIN_NS;
     const uint64_t nodes = running(swarm);
     if (!is_intact(swarm) ||
         !cluster_forget(swarm->cluster, (uint8_t)__builtin_ctzll(nodes), gone)) {
         return;
     }
-    pass(swarm, JOIN_NS);
+    pass(swarm, JOIN_NS + (is_recent ? ROUND_NS : 0));
     require_forgotten(swarm, gone);
     for (uint64_t left = chance(swarm, 50) ? nodes : 0; left != 0; left &= left - 1) {
         swarm_die(swarm, (uint8_t)__builtin_ctzll(left));

@@ -78,10 +78,41 @@ static void two_halves_joined_by_one_node_agree_and_stay_so(void **unused)
     cluster_free(cluster);
 }
 
+static void the_only_relay_to_the_holder_is_found_in_a_full_cluster(void **unused)
+{
+    struct cluster_config config = {.node_count = NODES_MAX,
+                                    .vip_count = 1,
+                                    .interval_ns = 200 * NS_PER_MS,
+                                    .preempt = true,
+                                    .seed = 1};
+    (void)unused;
+    for (uint8_t node = 0; node < NODES_MAX; node++) {
+        config.priority[node] = (uint8_t)(200 - node);
+    }
+    struct cluster *cluster = cluster_new(&config);
+    for (uint8_t node = 0; node < NODES_MAX; node++) {
+        cluster_start(cluster, node);
+    }
+    cluster_run(cluster, 3 * NS_PER_S);
+    const uint64_t takeovers = cluster_takeovers(cluster);
+    for (uint8_t relay = 20; relay < NODES_MAX; relay += 20) {
+        for (int is_cut = 1; is_cut >= 0; is_cut--) {
+            for (uint8_t node = 1; node < NODES_MAX; node++) {
+                cluster_cut(cluster, 0, node, is_cut && node != relay);
+                cluster_cut(cluster, node, 0, is_cut && node != relay);
+            }
+            cluster_run(cluster, NS_PER_S);
+            assert_int_equal(cluster_takeovers(cluster), takeovers);
+        }
+    }
+    cluster_free(cluster);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(two_halves_joined_by_one_node_agree_and_stay_so),
+        cmocka_unit_test(the_only_relay_to_the_holder_is_found_in_a_full_cluster),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

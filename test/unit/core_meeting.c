@@ -225,6 +225,9 @@ static void a_holder_calls_the_members_that_left_in_turn(void **unused)
         core->members[node].state = MEMBER_LEFT;
     }
     begin(9);
+    struct beacon agreeing = beacon_of(1);
+    agreeing.digest = discovery.digest;
+    receive(agreeing);
     calm_down();
     for (unsigned round = 0; round < 2; round++) {
         pass(2 * NS_PER_S);

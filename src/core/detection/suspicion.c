@@ -201,13 +201,12 @@ void suspicion_probe_relays(struct core *core, uint8_t node)
     probe_via_missing(core, node, missing);
 }
 
-/* Probes every peer in rotation, because any one may be the only path to the suspect. Twelve rounds
- * cover up to 24 nodes. */
+/* Probes every peer during the rounds after the first: any may be the only path to the suspect. */
 static void probe_in_turn(struct core *core, uint8_t node)
 {
     const struct suspicion *suspicion = &core->suspicions[node];
     uint8_t count = core->config.node_count;
-    uint8_t most = core->size > SUSPICION_ROUNDS + 1 ? 2 : 1;
+    uint8_t most = (uint8_t)(1 + (count - 1U) / (SUSPICION_ROUNDS - 1));
     uint64_t first = suspicion->started.ns + (uint64_t)suspicion->rounds * most;
     for (uint8_t i = 0; i < most; i++) {
         uint8_t other = (uint8_t)((first + i) % count);

@@ -77,7 +77,7 @@ static enum need need_of(const struct discovery *discovery, const struct discove
     if (calls_all && !peer->has_digest)
         return NEED_CONTACT;
     /* A join changes every node's roster hash, so contacting all peers would cost N^2 beacons. */
-    return calls_all && peer->digest != discovery->digest ? NEED_SAMPLE : NEED_NONE;
+    return peer->digest != discovery->digest ? NEED_SAMPLE : NEED_NONE;
 }
 
 static void contact_peers(struct discovery *discovery, bool calls_all)

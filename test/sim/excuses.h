@@ -77,10 +77,11 @@
     X(BESIDE, "R23", "either of two duplicate nodes may be believed")                              \
     X(HELD_BACK, "S5", "datagrams that are held back look newer than they are")
 
-/* Three things are part of the judge's model, not excuses. A path that delays datagrams counts as
+/* These things are part of the judge's model, not excuses. A path that delays datagrams counts as
  * cut, and their late delivery ends good conditions. Conditions are not good while a duplicate node
  * runs, or two live nodes are not in each other's configuration. In quorum mode, a candidate must
- * have direct two-way contact with a majority of the VIP's voters [SPEC R91, R98]. */
+ * have direct two-way contact with a majority of the VIP's voters [SPEC R91, R98] whose votes count
+ * for it [SPEC R105], and an unfit one waits for a stalled holder [SPEC R143]. */
 
 enum dual_excuse {
 #define X(name, rule, limit, reason) DUAL_##name,

@@ -439,6 +439,7 @@ void judge_starts(struct judge *judge, uint8_t node)
     }
     judge_ends_takes(judge, node);
     judge_follow_file(judge, node);
+    state->first_nodes = state->nodes;
     judge_fault(judge);
 }
 

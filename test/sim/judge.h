@@ -92,10 +92,11 @@ struct judge_node {
     uint64_t frozen_until_ns; /* end of the keeper's stall; UINT64_MAX: it has exited */
     uint64_t nodes;           /* bitmasks of the nodes and VIPs in its configuration */
     uint64_t vips;
-    uint64_t greeted; /* bitmask of new members that do not delay its claims [SPEC J16] */
-    uint64_t sole;    /* bitmask of the VIPs of which it may be the sole holder [SPEC R48] */
-    uint64_t told;    /* bitmask of nodes that must have heard of its shutdown */
-    bool in_order;    /* the last incarnation is shutting down, or did so, cleanly */
+    uint64_t first_nodes; /* `nodes` when it started */
+    uint64_t greeted;     /* bitmask of new members that do not delay its claims [SPEC J16] */
+    uint64_t sole;        /* bitmask of the VIPs of which it may be the sole holder [SPEC R48] */
+    uint64_t told;        /* bitmask of nodes that must have heard of its shutdown */
+    bool in_order;        /* the last incarnation is shutting down, or did so, cleanly */
     bool healthy;
     bool drained;
     bool check_fails;

@@ -58,14 +58,12 @@ static bool hears_majority(const struct judge *judge, uint8_t node, uint64_t vot
     return judge->mode == VIP_AVAILABLE || count > file->node_count / 2U;
 }
 
-/* Was one of the two started with other voters than the other has? It knows no former set, so
- * their votes may not count for each other [SPEC R104]. */
-static bool started_apart(const struct judge *judge, uint8_t a, uint8_t b)
+/* Was `a` started with a voter that `b` lacks? Then it knows no former set, and their votes may
+ * not count for each other [SPEC R105]. */
+static bool started_ahead(const struct judge *judge, uint8_t a, uint8_t b)
 {
     return cluster_is_alive(judge->cluster, a) &&
-           cluster_core_config(judge->cluster, a)->node_count !=
-               cluster_core_config(judge->cluster, b)->node_count &&
-           longest(judge->nodes[a].started_ns, judge->nodes[b].started_ns) >= judge->news_ns;
+           (judge->nodes[a].first_nodes & judge->nodes[a].nodes & ~judge->nodes[b].nodes) != 0;
 }
 
 /* A node does not vote for a VIP that is not in its configuration [SPEC R47]. */
@@ -74,7 +72,7 @@ bool judge_hears_majority(const struct judge *judge, uint8_t node, uint8_t vip)
     uint64_t voters = 0;
     for (uint8_t other = 0; other < cluster_node_count(judge->cluster); other++) {
         const bool votes = is_up(judge, other) && cluster_names_vip(judge->cluster, other, vip) &&
-                           !started_apart(judge, node, other);
+                           !started_ahead(judge, node, other) && !started_ahead(judge, other, node);
         voters |= votes ? BIT(other) : 0;
     }
     return hears_majority(judge, node, voters);
@@ -167,12 +165,12 @@ static bool is_calm_for(const struct judge *judge, uint8_t holder, uint8_t vip)
     return has_successor && file->node_count > 2;
 }
 
-/* Must the node know of a peer that would misread a shortened lease? */
+/* Must the node know of a peer that would misread a shortened lease, and is not leaving? */
 static bool has_older_peer(const struct judge *judge, uint8_t node)
 {
     for (uint8_t other = 0; other < cluster_node_count(judge->cluster); other++) {
         if (other != node && cluster_release(judge->cluster, other) > RELEASE_1_1 &&
-            judge_are_acquainted(judge, node, other)) {
+            !judge->nodes[other].in_order && judge_are_acquainted(judge, node, other)) {
             return true;
         }
     }

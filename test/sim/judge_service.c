@@ -222,8 +222,12 @@ void judge_history(struct judge *judge, uint8_t node, const struct change *chang
         !judge_is_steady(judge, node, judge_failover_ns(judge))) {
         return;
     }
-    if (since(judge, state->removed_ns[to]) <= judge_delay_ns(judge)) {
-        return; /* the record was true when it was sent */
+    /* The record was true when it was sent, or the address expired while its author was frozen. */
+    const uint64_t resumed_ns = judge->nodes[to].stalled_until_ns;
+    if (since(judge, state->removed_ns[to]) <= judge_delay_ns(judge) ||
+        (state->removed_ns[to] != 0 && !cluster_is_stalled(judge->cluster, to) &&
+         since(judge, resumed_ns) <= judge_delay_ns(judge))) {
+        return;
     }
     const bool has_stayed = from != NODE_NONE && (state->holders & BIT(from)) != 0 &&
                             judge_is_steady(judge, from, since(judge, before_ns)) &&

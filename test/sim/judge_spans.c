@@ -30,17 +30,18 @@ static bool stays_with_group(const struct judge *judge, uint8_t vip)
     return false;
 }
 
-/* Quorum mode: does a host that could serve stall? Unfit voters wait for it [SPEC R143]. */
-static bool stalls_fit_voter(const struct judge *judge, uint8_t vip)
+/* Quorum mode: does the last holder stall, and could it serve? Unfit voters wait [SPEC R143]. */
+static bool stalls_fit_holder(const struct judge *judge, uint8_t vip)
 {
-    for (uint8_t node = 0; node < cluster_node_count(judge->cluster); node++) {
-        if (cluster_is_alive(judge->cluster, node) && cluster_is_stalled(judge->cluster, node) &&
-            oracle_works(judge, node, vip) && judge->vips[vip].held_ns[node] != 0 &&
-            since(judge, judge->nodes[node].down_since_ns) < by_any_clock(judge, SOLE_NS)) {
-            return judge_is_voted(judge, vip);
-        }
+    const uint64_t *installed_ns = judge->vips[vip].installed_ns;
+    uint8_t last = 0;
+    for (uint8_t node = 1; node < cluster_node_count(judge->cluster); node++) {
+        last = installed_ns[node] > installed_ns[last] ? node : last;
     }
-    return false;
+    return judge_is_voted(judge, vip) && installed_ns[last] != 0 &&
+           cluster_is_alive(judge->cluster, last) && cluster_is_stalled(judge->cluster, last) &&
+           oracle_works(judge, last, vip) &&
+           since(judge, judge->nodes[last].down_since_ns) < by_any_clock(judge, SOLE_NS);
 }
 
 /* Is there a node that could hold the VIP, and has run for long enough to know it? */
@@ -61,7 +62,7 @@ static bool has_candidate(const struct judge *judge, uint8_t vip, uint64_t stead
         bool ready = !stands_back || (judge_is_voted(judge, vip) && is_named);
         bool healthy = oracle_works(judge, node, vip);
         if (ready && entry->state != VIP_FAULT &&
-            (healthy || (oracle_fails_open(judge, vip) && !stalls_fit_voter(judge, vip))) &&
+            (healthy || (oracle_fails_open(judge, vip) && !stalls_fit_holder(judge, vip))) &&
             (!judge_is_voted(judge, vip) || judge_hears_majority(judge, node, vip)) &&
             !excused(judge->journal, EXCUSE_GROUP, stands_back && stays_with_group(judge, vip))) {
             return true;

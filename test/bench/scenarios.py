@@ -486,18 +486,21 @@ def side_by_side(classes, quiet_seconds):
 
 def idle_previous(subject_class, _phase):
     """Three nodes, nothing happens: this version beside the previous release. Only vipgossip does
-    it. Equal clusters differ by up to 20 %, depending on whose timers find the CPU awake, so many
-    of each kind run, and start in random order."""
+    it. A timer that keeps finding the CPU awake costs up to 20 % less, so each cluster has another
+    interval. The order A B B A gives both versions the same mean."""
     if subject_class.label != "vipgossip":
         return {}
     pairs = {"available": (subject.Vipgossip, subject.VipgossipPrevious),
              "quorum": (subject.VipgossipQuorum, subject.VipgossipPreviousQuorum)}
-    classes = [one for pair in pairs.values() for one in pair] * COPIES
+    orders = (random.sample(pair, 2) for pair in pairs.values())
+    kinds = [one for a, b in orders for one in (a, b, b, a)] * (COPIES // 2)
+    classes = [type(kind.__name__, (kind,), {"interval_ms": interval_ms})
+               for interval_ms, kind in enumerate(kinds, subject.INTERVAL_MS - len(kinds) // 2)]
     random.shuffle(classes)
     costs = list(zip(classes, side_by_side(classes, ANNOUNCED_SECONDS + 1)))
 
     def total(figure, wanted):
-        return sum(one[f"{figure}_per_s"] for kind, one in costs if kind is wanted)
+        return sum(one[f"{figure}_per_s"] for kind, one in costs if kind.__base__ is wanted)
 
     return {f"{figure}_percent_{mode}": 100 * total(figure, this) / total(figure, previous)
             for mode, (this, previous) in pairs.items() for figure in ("cpu_all_ms", "wakeups_all")}

@@ -473,6 +473,8 @@ UNITS = {
             "            vip_announce_again(core, vip);", "            (void)vip;")]},
     },
     "core_pool": {
+        "an incumbent that cannot be served keeps the address": {"core/health/tenancy.c": [(
+            "can_hold ? here", "can_hold || true ? here")]},
         "a competing service is eligible": {"core/health/tenancy.c": [(
             "owner != ID_NONE && entry->service != owner", "owner == ID_NONE")]},
         "an incumbent counts only where it is ready": {"core/health/tenancy.c": [(

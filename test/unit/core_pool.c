@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* Pool addresses in whole clusters: an address follows the containers of one service [SPEC
  * R130..R135]. Node 0 has the highest priority. */
+#include <errno.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -360,6 +361,23 @@ static void test_another_service_takes_over_from_a_dead_node_as_a_standby_would(
     expect(world, SETTLE_NS, ON(0));
 }
 
+static void test_an_incumbent_yields_while_its_only_node_cannot_hold_the_address(void **state)
+{
+    struct world *world = start((struct cluster_config){0});
+    (void)state;
+    run(world, 0, NEW);
+    expect(world, START_NS, ON(0));
+    run(world, 1, OLD);
+    expect(world, SETTLE_NS, ON(0));
+    cluster_link_vip(world->cluster, 0, 0, false);
+    expect(world, START_NS, ON(1));
+    cluster_refuse(world->cluster, 0, EPERM);
+    cluster_link_vip(world->cluster, 0, 0, true);
+    expect(world, SETTLE_NS + START_NS, ON(1));
+    cluster_refuse(world->cluster, 0, 0);
+    expect(world, 4 * SETTLE_NS, ON(0));
+}
+
 static void test_an_incumbent_that_returns_gets_its_address_back(void **state)
 {
     (void)state;
@@ -571,6 +589,7 @@ int main(void)
         cmocka_unit_test(test_a_stopping_container_keeps_the_address_for_lack_of_another),
         cmocka_unit_test(test_a_service_is_the_incumbent_as_soon_as_its_address_is_being_added),
         cmocka_unit_test(test_another_service_takes_over_from_a_dead_node_as_a_standby_would),
+        cmocka_unit_test(test_an_incumbent_yields_while_its_only_node_cannot_hold_the_address),
         cmocka_unit_test(test_an_incumbent_that_returns_gets_its_address_back),
         cmocka_unit_test(test_without_an_incumbent_the_oldest_service_and_then_the_lowest_id_wins),
         cmocka_unit_test(test_a_holder_whose_service_changes_yields_to_the_incumbents_standby),

@@ -63,11 +63,13 @@ static uint8_t healthiest(const struct tenants *here)
 static bool has_tenant(const struct core *core, uint8_t vip, uint32_t service)
 {
     const struct tenants *here = &core->tenancies[vip].here;
+    const bool can_hold = !core->arbiters[vip].link_down && core->arbiters[vip].state != VIP_FAULT;
     for (uint8_t i = 0; i < here->count; i++) {
         if (here->services[i] == service) {
-            return here->health[i] == TENANT_HEALTHY ||
+            const enum tenant_health health = can_hold ? here->health[i] : TENANT_DOWN;
+            return health == TENANT_HEALTHY ||
                    (here->health[i] == here->health[healthiest(here)] &&
-                    here->health[i] <= health_of_peers(core, vip, service, false));
+                    health <= health_of_peers(core, vip, service, false));
         }
     }
     return false;

@@ -439,6 +439,9 @@ UNITS = {
             "    return !member->hears_me && member->via", "    return false && member->via")]},
     },
     "core_needless": {
+        "only the first checks that matter are rerun": {"core/holding/claim.c": [(
+            "mono_before(health->rechecked, arbiter->rechecked)",
+            "arbiter->rechecked.ns == core->now.ns")]},
         "any falling check delays a failover": {"core/election/shared_failure.c": [(
             "return !is_local_failure(core, vip, holder) && ", "return ")]},
         "a rising check splits a group": {"core/election/shared_failure.c": [(

@@ -308,6 +308,25 @@ static void test_an_old_failure_is_rerun_once_if_it_delays_a_failover(void **unu
     }
 }
 
+static void test_a_check_that_comes_to_matter_during_the_reruns_is_rerun_too(void **unused)
+{
+    (void)unused;
+    struct setup setup = {.weights = {-90, 0}, .is_pair = true};
+    for (unsigned ms = 0; ms < 2000; ms += 250) { /* the two heartbeats must arrive together */
+        struct cluster *cluster = start_both(&setup);
+        cluster_run(cluster, MS(ms));
+        report(cluster, A, WEB, "--");
+        report(cluster, A, SLOW, "--");
+        for (unsigned check = 0; check < CHECKS; check++) {
+            cluster_deliver(cluster, A,
+                            (struct event){.type = EVENT_CHECK, .check.check = (uint8_t)check},
+                            NULL);
+        }
+        cluster_run(cluster, MS(5));
+        expect(cluster, B, 1, MS(1));
+    }
+}
+
 static void test_a_standby_without_a_falling_check_is_preferred(void **unused)
 {
     (void)unused;
@@ -481,6 +500,7 @@ int main(void)
         cmocka_unit_test(test_a_rising_check_does_not_delay_a_failover),
         cmocka_unit_test(test_a_rising_check_does_not_hold_back_a_preferred_node),
         cmocka_unit_test(test_an_old_failure_is_rerun_once_if_it_delays_a_failover),
+        cmocka_unit_test(test_a_check_that_comes_to_matter_during_the_reruns_is_rerun_too),
         cmocka_unit_test(test_a_standby_without_a_falling_check_is_preferred),
         cmocka_unit_test(test_standbys_with_a_falling_check_do_not_wait_for_each_other),
         cmocka_unit_test(test_a_backend_that_two_checks_share_moves_nothing),

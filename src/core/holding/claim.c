@@ -378,16 +378,15 @@ static uint64_t checks_to_confirm(const struct core *core, uint8_t vip)
 static bool is_health_confirmed(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
-    bool begins = arbiter->rechecked.ns == 0;
-    uint64_t waiting = 0;
+    bool waits = false;
+    arbiter->rechecked = arbiter->rechecked.ns == 0 ? core->now : arbiter->rechecked;
     EACH_BIT (check, checks_to_confirm(core, vip)) {
         const struct health *health = &core->health[check];
-        if (begins)
+        if (mono_before(health->rechecked, arbiter->rechecked))
             health_recheck(core, check);
-        waiting |= begins || !mono_before(arbiter->rechecked, health->heard) ? BIT(check) : 0;
+        waits |= !mono_before(arbiter->rechecked, health->heard);
     }
-    arbiter->rechecked = begins ? core->now : arbiter->rechecked;
-    return waiting == 0 || mono_elapsed(core->now, arbiter->rechecked) >= RECHECK_WAIT_NS;
+    return !waits || mono_elapsed(core->now, arbiter->rechecked) >= RECHECK_WAIT_NS;
 }
 
 /* A holder's failure or drain also ends the preempt_delay of other nodes, which may hear of it a

@@ -139,6 +139,28 @@ static void test_a_node_that_appears_waits_for_the_stalled_holder(void **unused)
     }
 }
 
+/* The last holder that B knows of is B itself. */
+static void test_a_node_waits_for_a_sole_claimant_that_stalled_while_adding(void **unused)
+{
+    (void)unused;
+    struct cluster *cluster = start_pair();
+    cluster_condition(cluster, A, true, true);
+    cluster_run(cluster, MS(3000));
+    assert_int_equal(cluster_holders(cluster, 0), 1U << B);
+    cluster_condition(cluster, B, false, false);
+    cluster_run(cluster, MS(1));
+    cluster_condition(cluster, A, true, false);
+    for (struct vip_view view = {0}; !view.may_be_in_kernel;) {
+        cluster_run(cluster, 10 * NS_PER_US);
+        cluster_view_vip(cluster, A, 0, &view);
+    }
+    cluster_stall(cluster, A, MS(5000));
+    cluster_run(cluster, MS(1));
+    cluster_condition(cluster, B, true, false);
+    cluster_run(cluster, MS(8000));
+    expect(cluster, A, MS(5100), 0);
+}
+
 static void test_the_deadlines_apply_again_as_soon_as_there_is_a_standby(void **unused)
 {
     (void)unused;
@@ -454,6 +476,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_no_stall_of_a_sole_holder_reaches_the_client),
         cmocka_unit_test(test_a_node_that_appears_waits_for_the_stalled_holder),
+        cmocka_unit_test(test_a_node_waits_for_a_sole_claimant_that_stalled_while_adding),
         cmocka_unit_test(test_the_deadlines_apply_again_as_soon_as_there_is_a_standby),
         cmocka_unit_test(test_what_a_killed_sole_holder_leaves_serves_until_a_standby_replaces_it),
         cmocka_unit_test(test_a_node_that_restarts_takes_no_other_host_for_the_killed_holder),

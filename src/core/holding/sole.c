@@ -136,11 +136,13 @@ static bool was_sole(const struct core *core, uint8_t vip, uint8_t node)
 
 bool sole_may_linger(const struct core *core, uint8_t vip)
 {
-    uint8_t holder = core->arbiters[vip].holder;
+    const struct arbiter *arbiter = &core->arbiters[vip];
     for (uint8_t node = 0; !lease_is_needed(core, vip) && node < core->config.node_count; node++) {
         const struct member *member = &core->members[node];
+        const bool may_be_last = arbiter->holder == node || arbiter->holder == NODE_NONE ||
+                                 mono_before(arbiter->holder_since, member->heard);
         /* Doubling SOLE_NS allows for the node's own deadline and for a slow kernel. */
-        if (member->state == MEMBER_DEAD && (holder == node || holder == NODE_NONE) &&
+        if (member->state == MEMBER_DEAD && may_be_last &&
             mono_elapsed(core->now, member->heard) < 2 * SOLE_NS && was_sole(core, vip, node))
             return true;
     }

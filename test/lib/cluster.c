@@ -234,9 +234,13 @@ static void news_of_core(struct cluster *cluster, uint8_t node, const struct act
         cluster_obey(cluster, node, action);
         break;
     case ACTION_RECHECK: /* cluster_kernel() fills in the result */
-        cluster_tell_frame(
-            cluster, node,
-            (struct event){.type = EVENT_CHECK, .check.check = action->recheck.check});
+        cluster_push(
+            cluster,
+            (struct item){.at_ns = cluster->now_ns + CLUSTER_ADD_NS + cluster->config.rerun_ns,
+                          .type = ITEM_KERNEL,
+                          .node = node,
+                          .life = cluster->hosts[node].life,
+                          .event = {.type = EVENT_CHECK, .check.check = action->recheck.check}});
         break;
     case ACTION_STOPPED:
     case ACTION_DUPLICATE:

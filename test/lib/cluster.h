@@ -89,6 +89,7 @@ struct cluster_config {
     bool fail_open;
     bool spread; /* on the nodes of this release */
     uint64_t preempt_delay_ns;
+    uint64_t rerun_ns; /* how much longer than a kernel request the rerun of a check takes */
     uint64_t keep_connections_ns;
     bool preserve_only_on_drain;
     bool tickle;

@@ -152,6 +152,8 @@ struct setup {
     bool has_local_names; /* each node has its own names for the checks */
     bool has_group;       /* of two VIPs */
     bool is_pair;         /* C is down */
+    uint64_t preempt_delay_ns;
+    uint64_t rerun_ns;
 };
 
 static void configure_both(void *arg, uint8_t self, struct core_config *ret)
@@ -192,6 +194,8 @@ static struct cluster *start_both(struct setup *setup)
                                           .preempt = true,
                                           .fail_open = true,
                                           .priority = {200, 150, 100},
+                                          .preempt_delay_ns = setup->preempt_delay_ns,
+                                          .rerun_ns = setup->rerun_ns,
                                           .configure = configure_both,
                                           .arg = setup};
     struct cluster *cluster = cluster_new(&config);
@@ -325,6 +329,17 @@ static void test_a_check_that_comes_to_matter_during_the_reruns_is_rerun_too(voi
         cluster_run(cluster, MS(5));
         expect(cluster, B, 1, MS(1));
     }
+}
+
+static void test_slow_reruns_delay_a_claim_by_one_second_at_most(void **unused)
+{
+    (void)unused;
+    struct setup setup = {.preempt_delay_ns = MS(1000), .rerun_ns = MS(3000)};
+    struct cluster *cluster = start_both(&setup);
+    report(cluster, B, SLOW, "-");
+    report(cluster, A, WEB, "---");
+    cluster_run(cluster, MS(1050));
+    expect(cluster, C, 1, MS(1));
 }
 
 static void test_a_standby_without_a_falling_check_is_preferred(void **unused)
@@ -501,6 +516,7 @@ int main(void)
         cmocka_unit_test(test_a_rising_check_does_not_hold_back_a_preferred_node),
         cmocka_unit_test(test_an_old_failure_is_rerun_once_if_it_delays_a_failover),
         cmocka_unit_test(test_a_check_that_comes_to_matter_during_the_reruns_is_rerun_too),
+        cmocka_unit_test(test_slow_reruns_delay_a_claim_by_one_second_at_most),
         cmocka_unit_test(test_a_standby_without_a_falling_check_is_preferred),
         cmocka_unit_test(test_standbys_with_a_falling_check_do_not_wait_for_each_other),
         cmocka_unit_test(test_a_backend_that_two_checks_share_moves_nothing),

@@ -232,8 +232,7 @@ struct mono arbiter_deadline(const struct core *core, uint8_t vip)
         deadline = mono_min(deadline, mono_add(arbiter->vacant_since, core->config.interval_ns));
     switch (arbiter->state) {
     case VIP_STANDBY:
-        if (arbiter->rechecked.ns != 0)
-            deadline = mono_min(deadline, mono_add(arbiter->rechecked, RECHECK_WAIT_NS));
+        deadline = earlier_if_pending(core, deadline, mono_add(arbiter->rechecked, RECHECK_MAX_NS));
         deadline = earlier_if_pending(core, deadline, core->spread.awaits_peers);
         deadline = earlier_if_pending(core, deadline, claim_not_before(core, vip));
         deadline = earlier_if_pending(core, deadline, own_awaits_checks(core, vip));

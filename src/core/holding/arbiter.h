@@ -9,7 +9,7 @@ void address_timer(struct core *core, uint8_t vip);
 void address_deadline(struct core *core, uint8_t vip);
 
 /* The longest wait for fresh results of the checks before a claim [SPEC R79]. */
-#define RECHECK_WAIT_NS NS_PER_S
+#define RECHECK_MAX_NS NS_PER_S
 
 void claim_end_backoff(struct core *core, uint8_t vip);
 struct mono claim_not_before(const struct core *core, uint8_t vip);

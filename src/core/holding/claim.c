@@ -386,7 +386,7 @@ static bool is_health_confirmed(struct core *core, uint8_t vip)
             health_recheck(core, check);
         waits |= !mono_before(arbiter->rechecked, health->heard);
     }
-    return !waits || mono_elapsed(core->now, arbiter->rechecked) >= RECHECK_WAIT_NS;
+    return !waits || mono_elapsed(core->now, arbiter->rechecked) >= RECHECK_MAX_NS;
 }
 
 /* A holder's failure or drain also ends the preempt_delay of other nodes, which may hear of it a
@@ -409,12 +409,12 @@ void claim_begin(struct core *core, uint8_t vip)
     back_off_if_successor_failed(core, vip);
     if (arbiter->elected != core->config.self || core->phase != PHASE_SERVING ||
         core_is_in_hello(core, vip) || core->linkprobes[vip].waits != REASON_NONE ||
-        mono_before(core->now, claim_not_before(core, vip)) || spread_awaits_peers(core, vip) ||
+        spread_awaits_peers(core, vip) ||
         (releasing != 0 && election_best(core, vip, releasing) != core->config.self)) {
         arbiter->rechecked = (struct mono){0};
         return;
     }
-    if (!is_health_confirmed(core, vip))
+    if (!is_health_confirmed(core, vip) || mono_before(core->now, claim_not_before(core, vip)))
         return;
     arbiter->rechecked = (struct mono){0};
     arbiter->claim_rounds = 0;

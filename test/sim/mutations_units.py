@@ -91,6 +91,8 @@ UNITS = {
             "missed >= 3 &&", "missed >= 300 &&")]},
     },
     "core_sole": {
+        "a sole claimant's address is not probed": {"core/holding/sole.c": [(
+            "mono_before(arbiter->holder_since, member->heard)", "false")]},
         "the end of a fault displaces a claimant": {"core/holding/claim.c": [(
             "(PROBE_ROUNDS + 1) * PROBE_SPACING_NS", "0")]},
         "a restarted node takes any host for the killed holder": {"core/holding/sole.c": [(
@@ -477,7 +479,9 @@ UNITS = {
     },
     "core_pool": {
         "an incumbent that cannot be served keeps the address": {"core/health/tenancy.c": [(
-            "can_hold ? here", "can_hold || true ? here")]},
+            "can_hold(core, vip) ? here", "true ? here")]},
+        "one kernel error gives the address to another service": {"core/health/tenancy.c": [(
+            "own->sole.retries < 2", "own->sole.retries < 1")]},
         "a competing service is eligible": {"core/health/tenancy.c": [(
             "owner != ID_NONE && entry->service != owner", "owner == ID_NONE")]},
         "an incumbent counts only where it is ready": {"core/health/tenancy.c": [(

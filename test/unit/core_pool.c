@@ -371,11 +371,35 @@ static void test_an_incumbent_yields_while_its_only_node_cannot_hold_the_address
     expect(world, SETTLE_NS, ON(0));
     cluster_link_vip(world->cluster, 0, 0, false);
     expect(world, START_NS, ON(1));
+    struct vip_view view;
+    cluster_view_vip(world->cluster, 0, 0, &view);
+    assert_int_equal(view.stands_back, REASON_LINK);
     cluster_refuse(world->cluster, 0, EPERM);
     cluster_link_vip(world->cluster, 0, 0, true);
     expect(world, SETTLE_NS + START_NS, ON(1));
     cluster_refuse(world->cluster, 0, 0);
     expect(world, 4 * SETTLE_NS, ON(0));
+}
+
+static void test_an_incumbent_keeps_its_address_through_one_kernel_error(void **state)
+{
+    struct world *world = start((struct cluster_config){0});
+    struct vip_view view = {0};
+    (void)state;
+    run(world, 0, NEW);
+    run(world, 2, NEW);
+    expect(world, START_NS, ON(0));
+    run(world, 1, OLD);
+    expect(world, SETTLE_NS, ON(0));
+    cluster_refuse(world->cluster, 2, EPERM);
+    stop(world, 0);
+    while (view.state != VIP_FAULT && !view.may_be_in_kernel) {
+        cluster_run(world->cluster, 10 * NS_PER_US);
+        cluster_view_vip(world->cluster, 2, 0, &view);
+    }
+    cluster_run(world->cluster, CLUSTER_ADD_NS);
+    cluster_refuse(world->cluster, 2, 0);
+    expect(world, START_NS, ON(2));
 }
 
 static void test_an_incumbent_that_returns_gets_its_address_back(void **state)
@@ -590,6 +614,7 @@ int main(void)
         cmocka_unit_test(test_a_service_is_the_incumbent_as_soon_as_its_address_is_being_added),
         cmocka_unit_test(test_another_service_takes_over_from_a_dead_node_as_a_standby_would),
         cmocka_unit_test(test_an_incumbent_yields_while_its_only_node_cannot_hold_the_address),
+        cmocka_unit_test(test_an_incumbent_keeps_its_address_through_one_kernel_error),
         cmocka_unit_test(test_an_incumbent_that_returns_gets_its_address_back),
         cmocka_unit_test(test_without_an_incumbent_the_oldest_service_and_then_the_lowest_id_wins),
         cmocka_unit_test(test_a_holder_whose_service_changes_yields_to_the_incumbents_standby),

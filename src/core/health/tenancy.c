@@ -59,14 +59,20 @@ static uint8_t healthiest(const struct tenants *here)
     return best;
 }
 
+/* A first fault does not count, because it is retried at once [SPEC R69]. */
+static bool can_hold(const struct core *core, uint8_t vip)
+{
+    const struct arbiter *own = &core->arbiters[vip];
+    return !own->link_down && (own->state != VIP_FAULT || own->fault_count + own->sole.retries < 2);
+}
+
 /* Is the service a tenant of this node, and is no other one healthier on any node? [SPEC R131] */
 static bool has_tenant(const struct core *core, uint8_t vip, uint32_t service)
 {
     const struct tenants *here = &core->tenancies[vip].here;
-    const bool can_hold = !core->arbiters[vip].link_down && core->arbiters[vip].state != VIP_FAULT;
     for (uint8_t i = 0; i < here->count; i++) {
         if (here->services[i] == service) {
-            const enum tenant_health health = can_hold ? here->health[i] : TENANT_DOWN;
+            const enum tenant_health health = can_hold(core, vip) ? here->health[i] : TENANT_DOWN;
             return health == TENANT_HEALTHY ||
                    (here->health[i] == here->health[healthiest(here)] &&
                     health <= health_of_peers(core, vip, service, false));
@@ -241,7 +247,7 @@ void tenancy_set_incumbent(struct core *core, uint8_t vip)
 bool tenancy_lacks_container(const struct core *core, uint8_t vip)
 {
     const struct tenancy *tenancy = &core->tenancies[vip];
-    return is_pooled(core, vip) &&
+    return is_pooled(core, vip) && (can_hold(core, vip) || !tenancy->here.is_ready) &&
            (!is_ready(core, vip) || tenancy->here.services[0] != tenancy_choose(core, vip));
 }
 

@@ -179,7 +179,7 @@ void judge_two(struct judge *judge)
 /* Returns how long an addition can take. It may queue behind those of all other VIPs. */
 static uint64_t adding_ns(const struct judge *judge)
 {
-    return cluster_vip_count(judge->cluster) * (CLUSTER_ADD_NS + judge->kernel_ns);
+    return cluster_vip_count(judge->cluster) * CLUSTER_ADD_NS + judge->kernel_ns;
 }
 
 /* Returns why the node may add the address that `other` has, or DUAL_NONE [SPEC S2]. */
@@ -339,6 +339,18 @@ static bool came_at_once(const struct judge *judge, uint8_t vip)
     return last_ns - first_ns <= judge_delay_ns(judge) + adding_ns(judge);
 }
 
+/* Has a cut since its stall hidden a sole holder from the other one's probes? That is a partition,
+ * whose limit judge_two() checks [SPEC R48, R49]. */
+static bool is_sole_behind_cut(const struct judge *judge, uint8_t node, uint8_t vip)
+{
+    bool is_cut = false;
+    for (uint64_t left = judge->vips[vip].holders & ~BIT(node); left != 0; left &= left - 1) {
+        is_cut |=
+            judge_pair(judge, node, first_of(left))->cut_ns > judge->nodes[node].down_since_ns;
+    }
+    return is_cut && (judge->nodes[node].sole & BIT(vip)) != 0;
+}
+
 /* A stalled engine's keeper removes the address at the deadline. Apart from clock drift, that is no
  * later than the peers declare the node dead. */
 void judge_deadline(struct judge *judge, uint8_t vip)
@@ -353,7 +365,7 @@ void judge_deadline(struct judge *judge, uint8_t vip)
         uint8_t node = first_of(left);
         uint64_t stalled_ns = longest(from_ns, judge->nodes[node].down_since_ns);
         bool is_unmet = state->added_with != DUAL_NONE || came_at_once(judge, vip);
-        if (cluster_is_stalled(judge->cluster, node) &&
+        if (cluster_is_stalled(judge->cluster, node) && !is_sole_behind_cut(judge, node, vip) &&
             !is_excused(judge, DUAL_STALLED, is_unmet, stalled_ns) &&
             !is_excused(judge, DUAL_TWO_CLOCKS, !judge->exact_clocks, from_ns) &&
             !is_excused(judge, DUAL_LATE_KEEPER, judge->keeper_late_ns > 0, from_ns)) {

@@ -12,7 +12,7 @@ unsigned judge_count_live(const struct judge *judge)
     return count;
 }
 
-/* Is a holder of the rest of the group in fault for this VIP, or without its link? [SPEC R54] */
+/* Does the holder of the group lack this VIP or its link, or is it in fault? [SPEC R54] */
 static bool stays_with_group(const struct judge *judge, uint8_t vip)
 {
     uint64_t holders = 0;
@@ -22,8 +22,9 @@ static bool stays_with_group(const struct judge *judge, uint8_t vip)
     for (; holders != 0; holders &= holders - 1) {
         uint8_t node = (uint8_t)__builtin_ctzll(holders);
         const struct record_vip *entry = cluster_told(judge->cluster, node, vip);
-        if (entry != NULL &&
-            (entry->state == VIP_FAULT || judge->vips[vip].linked_ns[node] == NEVER)) {
+        if (entry == NULL
+                ? cluster_is_alive(judge->cluster, node)
+                : entry->state == VIP_FAULT || judge->vips[vip].linked_ns[node] == NEVER) {
             return true;
         }
     }

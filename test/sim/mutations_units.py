@@ -374,6 +374,8 @@ UNITS = {
             "lateness_ns == 0 ? 0 : lateness_ns + NS_PER_S", "lateness_ns")]},
     },
     "core_group": {
+        "a node claims in the middle of a reload": {"core/holding/claim.c": [(
+            "(core->retired != 0 && arbiter", "(false && arbiter")]},
         "what keeps one VIP of a group away keeps no other": {"core/election/group.c": [(
             "    sum.is_healthy &= sum.is_complete;\n", "")]},
         "a VIP is taken from its group's place": {"core/holding/own.c": [(

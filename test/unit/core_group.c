@@ -10,7 +10,7 @@
 
 #include <cmocka.h>
 
-#include "cluster.h"
+#include "cluster_files.h"
 
 #define NODES     4U
 #define VIPS      3U /* one group */
@@ -141,6 +141,37 @@ static void test_nodes_whose_files_differ_in_the_group_do_not_fight(void **state
     }
 }
 
+static void reload_with(struct cluster *cluster, uint8_t node, uint8_t second_vip)
+{
+    struct cluster_file file = *cluster_file(cluster, node);
+    file.vip_count = 2;
+    file.vips[1] = second_vip;
+    cluster_write_file(cluster, node, &file);
+    assert_true(cluster_reload(cluster, node));
+}
+
+/* The node is fit for the group as soon as the old VIP is retired, but the new one needs a hello.
+ */
+static void test_a_reload_that_replaces_a_vip_leaves_the_other_served(void **state)
+{
+    (void)state;
+    for (uint64_t seed = 1; seed <= 8; seed++) {
+        uint64_t without = 0;
+        struct cluster *cluster = start(VIP_AVAILABLE, false, seed, &without);
+        cluster_crash(cluster, NODES - 1); /* so that a hello takes its full time */
+        reload_with(cluster, 0, 1);
+        cluster_link_vip(cluster, 0, 1, false);
+        cluster_run(cluster, SETTLE_NS);
+        assert_int_equal(cluster_holders(cluster, 0), 1U << 1);
+        cluster_mark(cluster);
+        reload_with(cluster, 0, 2);
+        cluster_run(cluster, SETTLE_NS);
+        assert_int_equal(cluster_holders(cluster, 0), 1U << 0);
+        assert_in_range(cluster_unserved_ns(cluster, 0), 0, NS_PER_MS);
+        cluster_free(cluster);
+    }
+}
+
 /* What can happen to a node; all of it ends. */
 static void disturb(struct cluster *cluster, uint64_t dice)
 {
@@ -210,6 +241,7 @@ int main(void)
         cmocka_unit_test(test_a_group_is_taken_over_as_one),
         cmocka_unit_test(test_the_last_node_keeps_what_it_can_hold),
         cmocka_unit_test(test_nodes_whose_files_differ_in_the_group_do_not_fight),
+        cmocka_unit_test(test_a_reload_that_replaces_a_vip_leaves_the_other_served),
         cmocka_unit_test(test_a_group_is_on_one_node_after_whatever_happened),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -404,12 +404,12 @@ struct mono claim_not_before(const struct core *core, uint8_t vip)
 void claim_begin(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
-    /* A better node may be waiting for the vacancy that follows a release [SPEC R60]. */
+    /* A better node may await the end of a release, and a reload may start a hello [SPEC R60]. */
     const uint64_t releasing = members_in_states(core, vip, IN_STATE(VIP_RELEASING));
     back_off_if_successor_failed(core, vip);
     if (arbiter->elected != core->config.self || core->phase != PHASE_SERVING ||
         core_is_in_hello(core, vip) || core->linkprobes[vip].waits != REASON_NONE ||
-        spread_awaits_peers(core, vip) ||
+        spread_awaits_peers(core, vip) || (core->retired != 0 && arbiter->holder != NODE_NONE) ||
         (releasing != 0 && election_best(core, vip, releasing) != core->config.self)) {
         arbiter->rechecked = (struct mono){0};
         return;

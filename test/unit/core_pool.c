@@ -393,7 +393,8 @@ static void test_an_incumbent_keeps_its_address_through_one_kernel_error(void **
     expect(world, SETTLE_NS, ON(0));
     cluster_refuse(world->cluster, 2, EPERM);
     stop(world, 0);
-    while (view.state != VIP_FAULT && !view.may_be_in_kernel) {
+    for (unsigned steps = 0; view.state != VIP_FAULT && !view.may_be_in_kernel; steps++) {
+        assert_in_range(steps, 0, START_NS / (10 * NS_PER_US));
         cluster_run(world->cluster, 10 * NS_PER_US);
         cluster_view_vip(world->cluster, 2, 0, &view);
     }

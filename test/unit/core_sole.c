@@ -150,7 +150,9 @@ static void test_a_node_waits_for_a_sole_claimant_that_stalled_while_adding(void
     cluster_condition(cluster, B, false, false);
     cluster_run(cluster, MS(1));
     cluster_condition(cluster, A, true, false);
-    for (struct vip_view view = {0}; !view.may_be_in_kernel;) {
+    struct vip_view view = {0};
+    for (unsigned steps = 0; !view.may_be_in_kernel; steps++) {
+        assert_in_range(steps, 0, T_NS / (10 * NS_PER_US));
         cluster_run(cluster, 10 * NS_PER_US);
         cluster_view_vip(cluster, A, 0, &view);
     }

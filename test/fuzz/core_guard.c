@@ -217,7 +217,6 @@ static void check_address(struct core_guard *guard, const struct action *action,
         break;
     case ACTION_SOLE:
     case ACTION_PROBE_NEIGHBOURS:
-    case ACTION_LINK_PROBE:
         MUST(config->mode == VIP_AVAILABLE);
         break;
     case ACTION_LINK_REPLY: /* only a holder keeps others from taking over */
@@ -232,6 +231,7 @@ static void check_address(struct core_guard *guard, const struct action *action,
     case ACTION_PRESERVE:
         check_keep(guard, &action->preserve, event);
         break;
+    case ACTION_LINK_PROBE: /* in mode quorum too [SPEC R143] */
     case ACTION_RECHECK:
     case ACTION_CHANGE:
     case ACTION_STOPPED:

@@ -486,7 +486,7 @@ def side_by_side(classes, quiet_seconds):
 
 def idle_previous(subject_class, _phase):
     """Three nodes, nothing happens: this version beside the previous release. Only vipgossip does
-    it. A timer that keeps finding the CPU awake costs up to 20 % less, so each cluster has another
+    it. A timer that keeps finding the CPU awake costs up to 20 % less, so each cluster has its own
     interval. The order A B B A gives both versions the same mean."""
     if subject_class.label != "vipgossip":
         return {}

@@ -150,8 +150,7 @@ static void reload_with(struct cluster *cluster, uint8_t node, uint8_t second_vi
     assert_true(cluster_reload(cluster, node));
 }
 
-/* The node is fit for the group as soon as the old VIP is retired, but the new one needs a hello.
- */
+/* The node is fit for the group once the old VIP is retired, but the new one needs a hello. */
 static void test_a_reload_that_replaces_a_vip_leaves_the_other_served(void **state)
 {
     (void)state;

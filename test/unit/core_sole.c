@@ -139,6 +139,16 @@ static void test_a_node_that_appears_waits_for_the_stalled_holder(void **unused)
     }
 }
 
+static void run_until_adding(struct cluster *cluster, uint8_t node)
+{
+    struct vip_view view = {0};
+    for (unsigned steps = 0; !view.may_be_in_kernel; steps++) {
+        assert_in_range(steps, 0, T_NS / (10 * NS_PER_US));
+        cluster_run(cluster, 10 * NS_PER_US);
+        cluster_view_vip(cluster, node, 0, &view);
+    }
+}
+
 /* The last holder that B knows of is B itself. */
 static void test_a_node_waits_for_a_sole_claimant_that_stalled_while_adding(void **unused)
 {
@@ -150,12 +160,7 @@ static void test_a_node_waits_for_a_sole_claimant_that_stalled_while_adding(void
     cluster_condition(cluster, B, false, false);
     cluster_run(cluster, MS(1));
     cluster_condition(cluster, A, true, false);
-    struct vip_view view = {0};
-    for (unsigned steps = 0; !view.may_be_in_kernel; steps++) {
-        assert_in_range(steps, 0, T_NS / (10 * NS_PER_US));
-        cluster_run(cluster, 10 * NS_PER_US);
-        cluster_view_vip(cluster, A, 0, &view);
-    }
+    run_until_adding(cluster, A);
     cluster_stall(cluster, A, MS(5000));
     cluster_run(cluster, MS(1));
     cluster_condition(cluster, B, true, false);
@@ -413,12 +418,8 @@ static void test_a_claim_that_a_stall_interrupts_is_repeated_at_once(void **unus
     (void)unused;
     for (size_t i = 0; i < STALLS; i++) {
         struct cluster *cluster = start_pair();
-        struct vip_view view = {0};
         cluster_stop(cluster, A);
-        while (!view.may_be_in_kernel) {
-            cluster_run(cluster, 10 * NS_PER_US);
-            cluster_view_vip(cluster, B, 0, &view);
-        }
+        run_until_adding(cluster, B);
         stalls[i](cluster, B, MS(700));
         cluster_run(cluster, MS(3000));
         expect(cluster, B, MS(1300), 0);

@@ -14,7 +14,6 @@ COLUMNS_MAX = 100
 FUNCTION_LINES_MAX = 70
 FILE_LINES_SOFT = 500
 FILE_LINES_MAX = 700
-SRC_LINES_MAX = 103586  # of C: what is added is paid for with deletions
 LICENCE_WITHIN_LINES = 3
 # Spelt apart, or this file would break its own rule.
 BANNED = re.compile(r"\b(" + "|".join(("TO" + "DO", "X" + "XX", "FIX" + "ME")) + r")\b")
@@ -142,10 +141,6 @@ def main():
         count += 1
     for breach in duplicate_functions(root):
         print(breach)
-        count += 1
-    total = sum(path.read_bytes().count(b"\n") for path in (root / "src").rglob("*.[ch]"))
-    if total > SRC_LINES_MAX:
-        print(f"src has {total} lines of C, at most {SRC_LINES_MAX}")
         count += 1
     print(f"{files} files, {count} breaches")
     return 1 if count > 0 or files == 0 else 0

@@ -3,7 +3,7 @@ add_library(vg_sim STATIC swarm.c scenes.c scenes_clients.c files.c parts.c clon
   steer.c judge.c judge_files.c judge_clones.c judge_clients.c judge_steer.c
   judge_dual.c judge_limits.c judge_service.c scenes_service.c
   judge_network.c judge_spans.c judge_quorum.c judge_duties.c judge_received.c oracle.c excuses.c
-  journal.c rehearse.c draw.c feature.c open.c pools.c)
+  journal.c rehearse.c lineup.c draw.c feature.c open.c pools.c)
 target_link_libraries(vg_sim PUBLIC vg_cluster vg_engine vg_conf)
 target_compile_definitions(vg_sim PUBLIC _GNU_SOURCE $<$<BOOL:${VG_COVERAGE}>:VG_COVERAGE>)
 add_executable(vipgossip-sim main.c)

@@ -22,6 +22,7 @@ struct options {
     double hours;
     uint8_t nodes;
     enum vip_mode mode;
+    bool has_mode;
     bool trace;
     bool cheap;
     bool open;
@@ -44,11 +45,12 @@ struct progress {
 static const char usage_text[] =
     "usage: vipgossip-sim [--seed N] [--runs N] [--nodes N] [--mode MODE] [--hours H]\n"
     "                     [--open] [--cheap-signatures] [--trace]\n"
-    "       vipgossip-sim --config FILE --scenario TEXT [--seed N] [--trace]\n"
+    "       vipgossip-sim --config FILE --scenario TEXT [--nodes N] [--seed N] [--trace]\n"
     "Simulates clusters with the daemon's own logic, and stops at the first protocol violation.\n"
     "  --seed N             seed of the first run, incremented for each run [1]\n"
     "  --runs N             number of runs [10]\n"
     "  --nodes N            number of nodes, 2 to 64 [random for each run]\n"
+    "                       with --config, of an open cluster [those that FILE names, or 3]\n"
     "  --mode MODE          available or quorum [available]\n"
     "  --hours H            simulated hours per run [0.1]\n"
     "  --open               only open clusters, whose nodes discover each other [some runs]\n"
@@ -105,6 +107,7 @@ static int take_option(struct options *options, int option)
         options->nodes = (uint8_t)nodes;
         return 0;
     case 'm':
+        options->has_mode = true;
         options->mode = strcmp(optarg, "quorum") == 0 ? VIP_QUORUM : VIP_AVAILABLE;
         return options->mode == VIP_QUORUM || strcmp(optarg, "available") == 0
                    ? 0
@@ -156,7 +159,7 @@ static int parse_options(int argc, char **argv, struct options *ret)
         if (option == 'H') {
             exit(fputs(usage_text, stdout) < 0 || fflush(stdout) != 0 ? 1 : 0);
         }
-        ret->drawn |= strchr("rnhqo", option) != NULL;
+        ret->drawn |= strchr("rhqo", option) != NULL;
         int code = take_option(ret, option);
         if (code != 0) {
             return code;
@@ -173,9 +176,8 @@ static int parse_options(int argc, char **argv, struct options *ret)
                       "");
     }
     if (ret->config != NULL && ret->drawn) {
-        return refuse(
-            "--runs, --nodes, --hours, --open and --cheap-signatures cannot be used with --config",
-            "");
+        return refuse("--runs, --hours, --open and --cheap-signatures cannot be used with --config",
+                      "");
     }
     return 0;
 }
@@ -280,6 +282,21 @@ static int campaign(const struct options *options)
     return broken ? 1 : 0;
 }
 
+static int rehearsal(const struct options *options)
+{
+    /* Release 1.2.0 accepted this combination, so it must not become an error. */
+    if (options->has_mode) {
+        fputs("vipgossip-sim: warning: --mode has no effect with --config; set mode in the "
+              "configuration\n",
+              stderr);
+    }
+    return rehearse(&(struct rehearse_options){.path = options->config,
+                                               .scenario = options->scenario,
+                                               .seed = options->seed,
+                                               .nodes = options->nodes,
+                                               .trace = options->trace});
+}
+
 int main(int argc, char **argv)
 {
     struct options options;
@@ -288,7 +305,7 @@ int main(int argc, char **argv)
         return code;
     }
     if (options.config != NULL) {
-        return rehearse(options.config, options.scenario, options.seed, options.trace);
+        return rehearsal(&options);
     }
     return campaign(&options);
 }

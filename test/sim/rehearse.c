@@ -8,12 +8,15 @@
 #include <string.h>
 
 #include "cluster.h"
-#include "conf/conf.h"
+#include "cluster_pools.h"
+#include "conf/members.h"
 #include "engine/convert.h"
+#include "lineup.h"
 
 #define STEPS_MAX 256U
 #define WORDS_MAX 8U
 #define AFTER_NS  (10 * NS_PER_S) /* how long to run after the last step */
+#define SERVICE   1U              /* requests all pool addresses */
 
 struct step {
     uint64_t at_ns;
@@ -423,11 +426,53 @@ static void run_until(struct rehearsal *rehearsal, uint64_t at_ns)
     cluster_run(rehearsal->cluster, at_ns - cluster_now(rehearsal->cluster));
 }
 
+/* Says what the rehearsal assumes beyond the configuration. */
+static void introduce(const struct rehearsal *rehearsal)
+{
+    const struct conf *conf = &rehearsal->conf;
+    if (rehearsal->config.is_open) {
+        printf("Simulating an open cluster of %u nodes:", conf->node_count);
+        for (uint8_t node = 0; node < conf->node_count; node++) {
+            printf(" %s", node_name(rehearsal, node));
+        }
+        printf("\n");
+    }
+    for (uint8_t pool = 0; pool < conf->pool_count; pool++) {
+        printf("Simulating a healthy container on every node for each address of pool %s\n",
+               conf->pools[pool].name);
+    }
+}
+
+static void start_containers(struct rehearsal *rehearsal, uint8_t node)
+{
+    EACH_BIT (vip, rehearsal->config.pooled) {
+        cluster_set_container(rehearsal->cluster, node, (uint8_t)vip, SERVICE, CONTAINER_HEALTHY);
+    }
+}
+
+/* Runs past the last step. A long interval or lease makes a failover outlast AFTER_NS, so a VIP
+ * without a holder gets ample time for one. */
+static void settle(struct rehearsal *rehearsal)
+{
+    const struct conf *conf = &rehearsal->conf;
+    const uint64_t last_ns = cluster_now(rehearsal->cluster);
+    run_until(rehearsal, last_ns + AFTER_NS);
+    for (uint8_t vip = 0; vip < conf->vip_count; vip++) {
+        uint64_t lease_ns = conf->vips[vip].mode == CONF_QUORUM ? conf->vips[vip].lease_ns : 0;
+        uint64_t end_ns = last_ns + 10 * conf->interval_ns + 2 * lease_ns;
+        if (cluster_holders(rehearsal->cluster, vip) == 0 &&
+            cluster_now(rehearsal->cluster) < end_ns) {
+            run_until(rehearsal, end_ns);
+        }
+    }
+}
+
 /* All nodes start at once, before the scenario's clock begins. */
 static void play(struct rehearsal *rehearsal)
 {
     for (uint8_t node = 0; node < rehearsal->conf.node_count; node++) {
         start(rehearsal, node);
+        start_containers(rehearsal, node);
     }
     for (unsigned i = 0; i < rehearsal->step_count; i++) {
         const struct step *step = &rehearsal->steps[i];
@@ -440,7 +485,7 @@ static void play(struct rehearsal *rehearsal)
         say(rehearsal, "%s", text);
         step->verb->run(rehearsal, step);
     }
-    run_until(rehearsal, rehearsal->steps[rehearsal->step_count - 1].at_ns + AFTER_NS);
+    settle(rehearsal);
 }
 
 /* Prints the final holder of each VIP. */
@@ -463,32 +508,30 @@ static void conclude(const struct rehearsal *rehearsal)
            (unsigned long long)cluster_hash(rehearsal->cluster));
 }
 
-static int read_cluster(struct rehearsal *rehearsal, const char *path)
+static int read_cluster(struct rehearsal *rehearsal, const struct rehearse_options *options)
 {
     struct conf_error error;
-    if (conf_read_file(path, NULL, &rehearsal->conf, &error) != 0) {
+    if (conf_read_file(options->path, NULL, &rehearsal->conf, &error) != 0) {
         fprintf(stderr, "%s\n", error.text);
+        return 2;
+    }
+    if (lineup_complete(&rehearsal->conf, options->nodes, &error) != 0) {
+        fprintf(stderr, "vipgossip-sim: %s\n", error.text);
         return 2;
     }
     return 0;
 }
 
-int rehearse(const char *path, const char *scenario, uint64_t seed, bool trace)
+static void create_cluster(struct rehearsal *rehearsal, uint64_t seed)
 {
-    struct rehearsal *rehearsal = calloc(1, sizeof *rehearsal);
-    char *text = strdup(scenario);
-    int code = 2;
-    if (rehearsal == NULL || text == NULL) {
-        fprintf(stderr, "vipgossip-sim: %s\n", strerror(errno));
-        goto out;
-    }
-    rehearsal->trace = trace;
-    if (read_cluster(rehearsal, path) != 0 || read_scenario(rehearsal, text) != 0) {
-        goto out;
-    }
-    rehearsal->config = (struct cluster_config){.node_count = rehearsal->conf.node_count,
-                                                .vip_count = rehearsal->conf.vip_count,
-                                                .interval_ns = rehearsal->conf.interval_ns,
+    const struct conf *conf = &rehearsal->conf;
+    const bool needs_discovery = conf_members_joined(conf, NODE_NONE) != 0;
+    rehearsal->config = (struct cluster_config){.node_count = conf->node_count,
+                                                .vip_count = conf->vip_count,
+                                                .interval_ns = conf->interval_ns,
+                                                .pooled = conf_pool_vips(conf),
+                                                .is_open = needs_discovery,
+                                                .forget_after_ns = conf->forget_after_ns,
                                                 .hosts_remember = true,
                                                 .is_checked = true,
                                                 .seed = seed,
@@ -496,7 +539,27 @@ int rehearse(const char *path, const char *scenario, uint64_t seed, bool trace)
                                                 .node_name = name_for_cluster,
                                                 .watch = watch,
                                                 .arg = rehearsal};
+    for (uint8_t node = 0; node < conf->node_count; node++) {
+        rehearsal->config.priority[node] = conf->nodes[node].priority;
+    }
     rehearsal->cluster = cluster_new(&rehearsal->config);
+}
+
+int rehearse(const struct rehearse_options *options)
+{
+    struct rehearsal *rehearsal = calloc(1, sizeof *rehearsal);
+    char *text = strdup(options->scenario);
+    int code = 2;
+    if (rehearsal == NULL || text == NULL) {
+        fprintf(stderr, "vipgossip-sim: %s\n", strerror(errno));
+        goto out;
+    }
+    rehearsal->trace = options->trace;
+    if (read_cluster(rehearsal, options) != 0 || read_scenario(rehearsal, text) != 0) {
+        goto out;
+    }
+    create_cluster(rehearsal, options->seed);
+    introduce(rehearsal);
     play(rehearsal);
     conclude(rehearsal);
     cluster_free(rehearsal->cluster);

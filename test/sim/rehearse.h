@@ -9,7 +9,15 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+struct rehearse_options {
+    const char *path; /* of the configuration */
+    const char *scenario;
+    uint64_t seed;
+    uint8_t nodes; /* the size of an open cluster; 0: derived from the configuration */
+    bool trace;
+};
+
 /* Returns the exit code: 0, or 2 with a message if the configuration or scenario is invalid. */
-int rehearse(const char *path, const char *scenario, uint64_t seed, bool trace);
+int rehearse(const struct rehearse_options *options);
 
 #endif

@@ -6,6 +6,8 @@ seed, and the rehearsal of a failure.
 Usage: usage.py VIPGOSSIP-SIM. Exit 1 at the first thing that is not so.
 """
 import json
+import pathlib
+import re
 import subprocess
 import sys
 import tempfile
@@ -18,6 +20,28 @@ node "swarm-3" { address = {"192.168.4.5"}  witness = true }
 vip "ingress" { address = {"192.168.4.3"} }
 """
 SCENARIO = "at 5s kill swarm-1; at 9s start swarm-1; at 12s cut swarm-1 > swarm-2; at 20s heal"
+README = pathlib.Path(__file__).resolve().parents[2] / "README.md"
+
+OPEN = 'cluster = "lab"\n{top}\nvip "web" {{ address = "10.0.0.100" {vip} }}\n'
+JOIN = 'join = "10.0.0.1"\n'
+WITNESSES = 'node "v" { witness = true } node "w" { witness = true }'
+RANKED = 'node "n1" { priority = 200 } node "n2" { priority = 150 } node "n3" { priority = 100 }'
+# Top-level settings, those of the VIP, the simulated nodes, a step, and the holder after it.
+LINEUPS = [
+    (RANKED, "", "n1 n2 n3", "kill n1", "n2"),
+    (RANKED, 'node "n3" { priority = 160 }', "n1 n2 n3", "kill n1", "n3"),
+    ('node "node-2" { priority = 200 }', "", "node-2 node-1 node-3", "heal", "node-2"),
+    ('priority = 200 node "a" { priority = 150 }', "", "a node-1 node-2", "kill node-1", "node-2"),
+    (WITNESSES, "", "v w node-1 node-2", "kill node-1", "node-2"),
+    ("", 'nodes = {"a", "b"}', "a b", "kill a", "b"),
+    ("min_nodes = 4", 'nodes = {"a", "b"}', "a b node-1 node-2", "kill a b", "nobody"),
+    ('node "a" { priority = 200 }', 'nodes = {"A.lan", "b"}', "A.lan b", "heal", "A.lan"),
+    (JOIN, "", "node-1 node-2 node-3", "kill node-1 node-2", "node-3"),
+    (JOIN + 'node "a" { address = "10.0.0.1" } node "b" { priority = 9 }', "", "a b", "kill a",
+     "b"),
+    ('forget_after = "1s" ' + RANKED, "", "n1 n2 n3", "kill n1; at 20s start n1", "n1"),
+    ('interval = "10s" ' + RANKED, "", "n1 n2 n3", "heal; at 2m kill n1", "n2"),
+]
 
 BAD = [
     ["--mode", "other"],
@@ -31,7 +55,6 @@ BAD = [
     ["argument"],
     ["--scenario", "at 5s heal"],
     ["--config", "a", "--scenario", "at 5s heal", "--runs", "2"],
-    ["--config", "a", "--scenario", "at 5s heal", "--nodes", "3"],
 ]
 BAD_SCENARIOS = [
     "",
@@ -124,11 +147,86 @@ def check_rehearsal(program):
     expect(done.returncode == 2, "a missing file is not refused", done)
 
 
+def rehearse(program, config, scenario, *options):
+    with tempfile.NamedTemporaryFile("w", suffix=".conf", encoding="utf-8") as file:
+        file.write(config)
+        file.flush()
+        return run(program, "--config", file.name, "--scenario", scenario, *options)
+
+
+def expect_nodes(done, nodes):
+    line = f"Simulating an open cluster of {len(nodes.split())} nodes: {nodes}\n"
+    expect(done.stdout.startswith(line), f"the first line does not name {nodes}", done)
+
+
+def expect_holder(done, node, vip="web"):
+    expect(done.returncode == 0 and f"in the end {node} holds {vip}\n" in done.stdout,
+           f"{node} is not the last holder of {vip}", done)
+
+
+def expect_refusal(done, words):
+    expect(done.returncode == 2 and words in done.stderr and not done.stdout,
+           f"the rehearsal is not refused with: {words}", done)
+
+
+def check_readme(program):
+    config = re.search(r"^```\w*\n(cluster = .*?)^```", README.read_text(encoding="utf-8"),
+                       re.M | re.S).group(1)
+    done = rehearse(program, config, "at 5s kill node-1")
+    expect_nodes(done, "node-1 node-2 node-3")
+    expect(re.search("in the end node-[23] holds web", done.stdout), "no survivor holds web", done)
+    for victim, survivor in (("node-1", "node-2"), ("node-2", "node-1")):
+        done = rehearse(program, config, f"at 5s kill {victim}", "--nodes", "2")
+        expect_nodes(done, "node-1 node-2")
+        expect_holder(done, survivor)
+    expect_refusal(rehearse(program, config, "at 5s kill node1"),
+                   "the nodes are node-1 node-2 node-3")
+
+
+def check_open_clusters(program):
+    for top, vip, nodes, step, holder in LINEUPS:
+        done = rehearse(program, OPEN.format(top=top, vip=vip), f"at 5s {step}", "--trace")
+        expect_nodes(done, nodes)
+        expect_holder(done, holder)
+    ranked = OPEN.format(top=RANKED, vip="")
+    done = rehearse(program, ranked, "at 5s drain n1; at 10s undrain n1; at 20s kill n1; "
+                                     "at 25s start n1; at 45s stop n1")
+    expect(re.findall(r"(\w+) holds web:", done.stdout) == ["n1", "n2"] * 3,
+           "the VIP does not move at each step", done)
+    expect_nodes(rehearse(program, ranked, "at 5s heal", "--nodes", "4"), "n1 n2 n3 node-1")
+    expect_refusal(rehearse(program, ranked, "at 5s heal", "--nodes", "2"), "names 3 nodes")
+    expect_refusal(rehearse(program, CONFIG, SCENARIO, "--nodes", "3"), "requires an open cluster")
+
+
+def check_no_false_outage(program):
+    pool = 'pool "lan" { address = "192.168.4.20-192.168.4.21" }\n'
+    for config, victims, holder in ((CONFIG, "swarm-1", "swarm-2"),
+                                    ('cluster = "lab"\n', "node-1 node-2", "node-3")):
+        done = rehearse(program, config + pool, f"at 5s kill {victims}")
+        expect_holder(done, holder, "192.168.4.21")
+        expect("each address of pool lan" in done.stdout, "the containers are not mentioned", done)
+    slow = 'vip "web" { address = "192.168.4.4" mode = "quorum" lease = "10s" }\n'
+    expect_holder(rehearse(program, CONFIG + slow, "at 30s kill swarm-1"), "swarm-2")
+    expect_refusal(rehearse(program, 'cluster = "lab"\n', "at 5s heal"), "no VIP is defined")
+    witnesses = OPEN.format(top=WITNESSES, vip="")
+    expect_refusal(rehearse(program, witnesses, "at 5s heal", "--nodes", "2"), 'may hold "web"')
+
+
+def check_ignored_mode(program):
+    done = rehearse(program, CONFIG, SCENARIO, "--mode", "quorum")
+    expect(done.returncode == 0 and "--mode has no effect" in done.stderr,
+           "--mode gives no warning", done)
+
+
 def main():
     program = sys.argv[1]
     check_usage(program)
     check_history(program)
     check_rehearsal(program)
+    check_readme(program)
+    check_open_clusters(program)
+    check_no_false_outage(program)
+    check_ignored_mode(program)
     print("usage, history and rehearsal are as they should be")
 
 

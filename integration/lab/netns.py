@@ -3,6 +3,7 @@
 import contextlib
 import ctypes
 import fcntl
+import functools
 import json
 import os
 import pathlib
@@ -17,6 +18,7 @@ RUN = pathlib.Path("/run/netns")
 CLONE_NEWNET = 0x40000000
 PR_SET_CHILD_SUBREAPER = 36
 SIOCGIFHWADDR = 0x8927
+SYSCTLS = pathlib.Path(__file__).with_name("sysctls.txt")
 NAME = re.compile(r"vg-(\d+)-.*")
 LIBC = ctypes.CDLL(None, use_errno=True)
 
@@ -36,10 +38,31 @@ def batch(verb, names, *options, **checked):
         **checked)
 
 
+@functools.cache
+def default_sysctls() -> dict[str, bytes]:
+    """Maps each path to its contents. An older kernel lacks some."""
+    rows = [line.split() for line in SYSCTLS.read_text("ascii").splitlines() if line[0] != "#"]
+    values = {f"/proc/sys/net/{family}/conf/{interface}/{name}": f"{value}\n".encode()
+              for family, name, value in rows for interface in ("all", "default")}
+    return {path: value for path, value in values.items() if os.path.exists(path)}
+
+
+def reset_sysctls() -> None:
+    """Writes only what differs, because a write may wait for a lock of all namespaces."""
+    for path, value in default_sysctls().items():
+        with open(path, "r+b", buffering=0) as file:
+            if file.read(64) != value:
+                os.pwrite(file.fileno(), value, 0)
+
+
 def make(names):
-    """Network namespaces of these names."""
+    """Network namespaces of these names, with none of the host's settings."""
     batch("add", names)
-    return [Netns(name, is_new=False) for name in names]
+    spaces = [Netns(name, is_new=False) for name in names]
+    for ns in spaces:
+        with ns.inside():
+            reset_sysctls()
+    return spaces
 
 
 class Netns:
@@ -48,7 +71,7 @@ class Netns:
     def __init__(self, name, is_new=True):
         self.name = name
         if is_new:
-            batch("add", [name])
+            make([name])
 
     def command(self, *command):
         """The command line that runs `command` inside. nsenter becomes it: the pid is its own."""
@@ -106,6 +129,13 @@ def collect_orphans():
 def enter(file):
     if LIBC.setns(file.fileno(), CLONE_NEWNET) != 0:
         raise OSError(ctypes.get_errno(), "setns")
+
+
+def leave_host_network() -> None:
+    """Gives the calling thread a namespace of its own to return to after Netns.inside(). The root
+    of a user namespace may not return to the host's."""
+    if LIBC.unshare(CLONE_NEWNET) != 0:
+        raise OSError(ctypes.get_errno(), "unshare")
 
 
 def processes(*names):

@@ -47,9 +47,6 @@ class Host:
         """A second one on the same bridge, a wireless one beside the cable say. Its MAC."""
         self.switch.ip(f"link add {self.name}-{name} type veth peer name {name} netns "
                        f"{self.ns.name}", f"link set {self.name}-{name} master br0 up")
-        self.ns.sysctl(**{f"net__ipv4__conf__{interface}__{key}": 0
-                          for interface in ("all", "eth0", name)
-                          for key in ("arp_ignore", "rp_filter")})  # Linux's own defaults
         self.ns.ip(f"link set {name} up", f"addr add {address}/16 dev {name} metric 600")
         return self.ns.mac(name)
 

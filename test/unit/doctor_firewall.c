@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MIT
 /* The doctor's verdict on real rules, in a network namespace of its own. The peer is 10.0.0.2. */
 #include "doctor_support.h"
+#include "namespace.h"
 #include "skip.h"
 
-#include <sched.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdint.h>
@@ -61,8 +61,8 @@ static const struct {
 
 static void enter(const char *command)
 {
-    if (unshare(CLONE_NEWNET) < 0)
-        SKIP_BECAUSE("cannot make a network namespace");
+    if (!namespace_enter())
+        SKIP_BECAUSE("no network namespace can be made");
     if (system("nft list ruleset && iptables-nft -V >/dev/null") != 0)
         SKIP_BECAUSE("nft or iptables is not installed");
     assert_int_equal(system(command), 0);

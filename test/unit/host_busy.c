@@ -2,7 +2,6 @@
 /* A host whose addresses change while they are listed, as where containers start. */
 #include "host/host.h"
 
-#include <sched.h>
 #include <setjmp.h>
 #include <signal.h>
 #include <stdarg.h>
@@ -16,6 +15,7 @@
 
 #include <cmocka.h>
 
+#include "namespace.h"
 #include "skip.h"
 
 /* More than the kernel tells in one piece: between two it notices what has changed. */
@@ -56,7 +56,7 @@ static void test_what_changes_while_it_is_listed_is_listed_again(void **state)
     pid_t child;
 
     (void)state;
-    if (unshare(CLONE_NEWNET) < 0 || system("ip link set lo up") != 0)
+    if (!namespace_enter() || system("ip link set lo up") != 0)
         SKIP_BECAUSE("no network namespace can be made");
     feed_ip("add", ADDRESSES);
     child = start_changes();

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
 #include "keeper_support.h"
+#include "namespace.h"
 #include "skip.h"
 
 #include "common/clock.h"
@@ -8,7 +9,6 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <net/if.h>
-#include <sched.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -40,7 +40,7 @@ static int enter_namespace(void)
     int result;
     int fd;
 
-    if (unshare(CLONE_NEWNET) < 0 && unshare(CLONE_NEWUSER | CLONE_NEWNET) < 0)
+    if (!namespace_enter())
         return 0;
     fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
     result = ioctl(fd, SIOCSIFFLAGS, &request);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* What the child that looks up the names of `join` can do, and what it cannot. */
 #include "parent.h"
+#include "skip.h"
 
 #include "sandbox/sandbox.h"
 
@@ -84,7 +85,7 @@ static void test_it_resolves_and_can_do_nothing_else(void **state)
 
     (void)state;
     if (!is_true_in_a_child(false, has_walls))
-        skip();
+        SKIP_BECAUSE("this build or kernel has no Landlock or seccomp filter");
     assert_true(is_true_in_a_child(true, resolve));
     assert_true(is_true_in_a_child(true, list_a_readable_directory));
     for (size_t i = 0; i < sizeof(deeds) / sizeof(deeds[0]); i++) {

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: MIT
 #include "silent_network.h"
+#include "namespace.h"
 
 #include <arpa/inet.h>
 #include <fcntl.h>
 #include <linux/if_tun.h>
 #include <net/if.h>
-#include <sched.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -33,7 +33,7 @@ int silent_network_open(void)
     int tap;
     int fd;
 
-    if (unshare(CLONE_NEWNET) != 0 && unshare(CLONE_NEWUSER | CLONE_NEWNET) != 0) {
+    if (!namespace_enter()) {
         return -1;
     }
     tap = open("/dev/net/tun", O_RDWR | O_CLOEXEC);

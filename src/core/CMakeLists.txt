@@ -16,12 +16,11 @@ vg_library(core
   LINK vg_common)
 
 # The core may include only the compiler's own headers (stdint, stdbool, stddef).
+include(${PROJECT_SOURCE_DIR}/scripts/cmake/compiler.cmake)
 if(CMAKE_C_COMPILER_ID STREQUAL "GNU")
-  execute_process(COMMAND ${CMAKE_C_COMPILER} -print-file-name=include
-    OUTPUT_VARIABLE COMPILER_INCLUDE OUTPUT_STRIP_TRAILING_WHITESPACE)
+  vg_compiler_output(COMPILER_INCLUDE -print-file-name=include)
 else()
-  execute_process(COMMAND ${CMAKE_C_COMPILER} -print-resource-dir
-    OUTPUT_VARIABLE COMPILER_INCLUDE OUTPUT_STRIP_TRAILING_WHITESPACE)
+  vg_compiler_output(COMPILER_INCLUDE -print-resource-dir)
   string(APPEND COMPILER_INCLUDE /include)
 endif()
 target_compile_options(vg_core PRIVATE

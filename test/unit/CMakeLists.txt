@@ -212,3 +212,7 @@ foreach(part convert facts run)
   target_link_libraries(test_engine_${part} PRIVATE vg_parent)
   target_include_directories(test_engine_${part} PRIVATE ${CMAKE_SOURCE_DIR}/src/daemon/parent)
 endforeach()
+
+add_test(NAME compiler_flags COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/compiler_flags.sh ${CMAKE_COMMAND}
+  ${CMAKE_GENERATOR} "${CMAKE_C_COMPILER} ${CMAKE_C_COMPILER_ARG1}")
+set_tests_properties(compiler_flags PROPERTIES TIMEOUT 120)

@@ -7,12 +7,9 @@ else()
   set(BACKEND none.c)
 endif()
 
-# Generates a {number, name} row for each system call in the build host's headers.
-execute_process(COMMAND ${CMAKE_C_COMPILER} -E -dM -include sys/syscall.h -x c /dev/null
-  OUTPUT_VARIABLE MACROS RESULT_VARIABLE FAILED)
-if(FAILED)
-  message(FATAL_ERROR "the compiler does not find <sys/syscall.h>: ${FAILED}")
-endif()
+# Generates a {number, name} row for each system call in the target's headers.
+include(${PROJECT_SOURCE_DIR}/scripts/cmake/compiler.cmake)
+vg_compiler_output(MACROS -E -dM -include sys/syscall.h -x c /dev/null)
 string(REGEX MATCHALL "#define SYS_[A-Za-z0-9_]+" CALLS "${MACROS}")
 list(TRANSFORM CALLS REPLACE "#define SYS_(.+)" "    {SYS_\\1, \"\\1\"},")
 list(SORT CALLS)

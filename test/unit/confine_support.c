@@ -4,6 +4,7 @@
 
 #include "log/log.h"
 
+#include <errno.h>
 #include <fcntl.h>
 #include <linux/netlink.h>
 #include <setjmp.h>
@@ -83,6 +84,21 @@ void confine_assert_possible(int (*confine)(void), const struct deed *deeds, siz
     }
 }
 
+/* Landlock ignores O_PATH, so only the filter can refuse this. */
+static void open_a_file(void)
+{
+    _exit(open("/dev/null", O_PATH | O_CLOEXEC) < 0 ? errno : 0);
+}
+
+void confine_assert_no_files(int (*confine)(void))
+{
+    skip_without_filter(confine);
+    const int status = run(confine, open_a_file);
+
+    assert_true(WIFEXITED(status));
+    assert_int_equal(WEXITSTATUS(status), EACCES);
+}
+
 void confine_refused(void)
 {
     _exit(EXIT_REFUSED);
@@ -98,11 +114,6 @@ static void execute(void)
 static void start_a_process(void)
 {
     (void)!fork();
-}
-
-static void open_a_file(void)
-{
-    (void)open("/etc/hostname", O_RDONLY | O_CLOEXEC);
 }
 
 static void make_a_directory(void)
@@ -195,7 +206,6 @@ static void become_visible(void)
 const struct deed confine_common[] = {
     {"execve", execute},
     {"fork", start_a_process},
-    {"open", open_a_file},
     {"mkdir", make_a_directory},
     {"chmod", change_a_mode},
     {"mount", mount_something},

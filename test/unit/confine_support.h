@@ -19,6 +19,9 @@ void confine_assert_deadly(int (*confine)(void), const struct deed *deeds, size_
 /* The child must live, and the deed must not have called confine_refused(). */
 void confine_assert_possible(int (*confine)(void), const struct deed *deeds, size_t count);
 
+/* Opening a file must fail with EACCES, and the child must live. */
+void confine_assert_no_files(int (*confine)(void));
+
 /* By a deed that should have worked, and did not. */
 void confine_refused(void);
 

@@ -77,6 +77,7 @@ static void test_nothing_that_harms_the_host_is_possible(void **state)
 
     (void)state;
     confine_assert_deadly(confine_engine, confine_common, confine_common_count);
+    confine_assert_no_files(confine_engine);
     confine_assert_deadly(confine_engine, deeds, sizeof(deeds) / sizeof(deeds[0]));
 }
 

@@ -47,6 +47,7 @@ static void test_nothing_that_harms_the_host_is_possible(void **state)
 {
     (void)state;
     confine_assert_deadly(confine, confine_common, confine_common_count);
+    confine_assert_no_files(confine);
 }
 
 static void test_what_the_keeper_is_there_for_is_possible(void **state)

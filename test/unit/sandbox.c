@@ -18,6 +18,8 @@
 #include <sys/prctl.h>
 #include <sys/random.h>
 #include <sys/resource.h>
+#include <sys/stat.h>
+#include <sys/statfs.h>
 #include <sys/syscall.h>
 #include <sys/utsname.h>
 #include <sys/wait.h>
@@ -65,16 +67,20 @@ static void run(void (*child)(void), struct end *ret)
         SKIP_BECAUSE("this build or kernel has no seccomp filter");
 }
 
-static void enter(void)
+static void enter_with(int (*filter)(const struct sandbox_list *), struct sandbox_call call)
 {
-    static const struct sandbox_call one[] = {{SYS_getppid, {{0}}}};
-    const struct sandbox_list list = {.calls = one, .count = 1};
-    const int result = sandbox_filter_calls(&list);
+    const struct sandbox_list list = {.calls = &call, .count = 1};
+    const int result = filter(&list);
 
     if (result == -ENOSYS)
         _exit(EXIT_NO_FILTER);
     if (result != 0)
         _exit(1);
+}
+
+static void enter(void)
+{
+    enter_with(sandbox_filter_calls, (struct sandbox_call){SYS_getppid, {{0}}});
 }
 
 static void assert_named(void (*child)(void), const char *name)
@@ -88,12 +94,6 @@ static void assert_named(void (*child)(void), const char *name)
         strstr(end.text, expected) == NULL)
         fail_msg("%s: status %d, \"%s\"", name, end.status, end.text);
     assert_memory_equal(end.text, "child: error: ", strlen("child: error: "));
-}
-
-static void child_opens(void)
-{
-    enter();
-    (void)open("/etc/passwd", O_RDONLY | O_CLOEXEC);
 }
 
 static void child_executes(void)
@@ -168,7 +168,6 @@ static void child_does_it_while_the_signal_is_blocked(void)
 static void test_what_is_not_allowed_ends_the_process_and_is_named(void **state)
 {
     (void)state;
-    assert_named(child_opens, "openat");
     assert_named(child_executes, "execve");
     assert_named(child_kills_its_parent, "kill");
     assert_named(child_starts_another, "clone");
@@ -229,6 +228,92 @@ static void test_the_c_library_has_what_it_needs(void **state)
     if (!WIFEXITED(end.status) || WEXITSTATUS(end.status) != 0)
         fail_msg("status %d, \"%s\"", end.status, end.text);
     assert_non_null(strstr(end.text, "still here: No such file or directory"));
+}
+
+/* Ends the child and names the call, unless it fails with that errno. */
+#define MUST_FAIL(call, error) must((call) < 0 && errno == (error), #call)
+
+static void must(bool holds, const char *what)
+{
+    if (!holds) {
+        log_error("unexpected result of %s", what);
+        _exit(2);
+    }
+}
+
+static void assert_survives(void (*child)(void))
+{
+    struct end end;
+
+    run(child, &end);
+    if (end.status != 0)
+        fail_msg("status %d, \"%s\"", end.status, end.text);
+}
+
+static void child_tries_paths(void)
+{
+    struct stat status;
+    struct statx extended;
+    struct statfs system;
+    char target[64];
+
+    enter();
+    MUST_FAIL(open("/dev/null", O_RDONLY | O_CLOEXEC), EACCES);
+    MUST_FAIL(open("/", O_PATH | O_CLOEXEC), EACCES);
+    MUST_FAIL(creat("/dev/null", 0600), EACCES);
+    MUST_FAIL(access("/", F_OK), EACCES);
+    MUST_FAIL(faccessat(AT_FDCWD, "/", F_OK, AT_EACCESS), EACCES);
+    MUST_FAIL(stat("/", &status), EACCES);
+    MUST_FAIL(lstat("/", &status), EACCES);
+    MUST_FAIL(statx(AT_FDCWD, "/", 0, STATX_TYPE, &extended), EACCES);
+    MUST_FAIL(statfs("/", &system), EACCES);
+    MUST_FAIL(readlink("/proc/self", target, sizeof(target)), EACCES);
+    MUST_FAIL(readlinkat(AT_FDCWD, "/proc/self", target, sizeof(target)), EACCES);
+#ifdef SYS_open
+    MUST_FAIL(syscall(SYS_open, "/dev/null", O_RDONLY), EACCES);
+#endif
+#ifdef SYS_openat2
+    MUST_FAIL(syscall(SYS_openat2, AT_FDCWD, "/dev/null", NULL, 0), EACCES);
+#endif
+    must(fopen("/dev/null", "re") == NULL, "fopen");
+}
+
+static void test_opening_or_looking_up_a_path_fails_and_is_not_fatal(void **state)
+{
+    (void)state;
+    assert_survives(child_tries_paths);
+}
+
+static void child_may_open(void)
+{
+    enter_with(sandbox_filter_calls, (struct sandbox_call){SYS_openat, {{0}}});
+    must(openat(AT_FDCWD, "/dev/null", O_WRONLY | O_CLOEXEC) >= 0, "openat");
+    MUST_FAIL(access("/", F_OK), EACCES);
+}
+
+static void read_then_write(int (*filter)(const struct sandbox_list *))
+{
+    enter_with(filter, (struct sandbox_call){SYS_openat, {{2, O_ACCMODE, O_RDONLY}}});
+    must(openat(AT_FDCWD, "/dev/null", O_RDONLY | O_CLOEXEC) >= 0, "openat");
+    MUST_FAIL(openat(AT_FDCWD, "/dev/null", O_WRONLY | O_CLOEXEC), EPERM);
+}
+
+static void child_is_limited_to_reading(void)
+{
+    read_then_write(sandbox_limit_calls);
+}
+
+static void child_is_filtered_to_reading(void)
+{
+    read_then_write(sandbox_filter_calls);
+}
+
+static void test_a_process_that_may_open_files_has_exactly_the_rights_of_its_list(void **state)
+{
+    (void)state;
+    assert_survives(child_may_open);
+    assert_survives(child_is_limited_to_reading);
+    assert_named(child_is_filtered_to_reading, "openat");
 }
 
 /* What libuv does for a loop. 0, or the errno. */
@@ -437,6 +522,8 @@ int main(void)
         cmocka_unit_test(test_an_allowed_call_is_not_allowed_with_any_argument),
         cmocka_unit_test(test_blocking_the_signal_does_not_help),
         cmocka_unit_test(test_the_c_library_has_what_it_needs),
+        cmocka_unit_test(test_opening_or_looking_up_a_path_fails_and_is_not_fatal),
+        cmocka_unit_test(test_a_process_that_may_open_files_has_exactly_the_rights_of_its_list),
         cmocka_unit_test(test_a_ring_is_refused_as_by_a_kernel_without_and_ends_nobody),
         cmocka_unit_test(test_a_failure_ends_as_it_would_without_a_sandbox),
         cmocka_unit_test(test_a_stop_and_a_continue_do_no_harm),

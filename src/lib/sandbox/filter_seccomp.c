@@ -3,7 +3,8 @@
  * The seccomp filter. A forbidden call raises SIGSYS; the handler logs the call's name, and the
  * process dies of that signal. There is no escape: the handler cannot be replaced, and the kernel
  * kills the process if SIGSYS is blocked or ignored. A call of another architecture (32-bit on a
- * 64-bit kernel) kills the process without a message.
+ * 64-bit kernel) kills the process without a message. Only io_uring and the calls that open or
+ * look up a path fail with an error instead.
  */
 #include "sandbox/sandbox.h"
 
@@ -115,6 +116,14 @@ static const struct sandbox_call server[] = {
 static const int rings[] = {SCMP_SYS(io_uring_setup), SCMP_SYS(io_uring_enter),
                             SCMP_SYS(io_uring_register)};
 
+/* The calls that open or look up a path. Libraries make them unasked, as malloc() does for settings
+ * in /sys, and tolerate an error. These are names, because older headers lack some numbers. */
+static const char *const path_calls[] = {
+    "open",       "openat", "openat2", "creat",    "access",   "faccessat",
+    "faccessat2", "stat",   "stat64",  "lstat",    "lstat64",  "newfstatat",
+    "fstatat64",  "statx",  "statfs",  "statfs64", "readlink", "readlinkat",
+};
+
 static char *append(char *to, const char *end, const char *text)
 {
     while (*text != '\0' && to < end)
@@ -198,6 +207,30 @@ static int refuse_io_uring(scmp_filter_ctx filter)
     return result;
 }
 
+static bool is_listed(const struct sandbox_list *list, int number)
+{
+    for (size_t i = 0; i < list->count; i++)
+        if (list->calls[i].number == number)
+            return true;
+    return false;
+}
+
+/* Makes path_calls fail with EACCES, as Landlock does. Skips those in `list`, because libseccomp
+ * lets a rule without conditions replace the conditional rules for the same call. */
+static int refuse_paths(scmp_filter_ctx filter, const struct sandbox_list *list)
+{
+    int result = 0;
+
+    for (size_t i = 0; i < sizeof(path_calls) / sizeof(path_calls[0]) && result == 0; i++) {
+        /* The number is negative if the architecture or libseccomp lacks the call. */
+        const int number = seccomp_syscall_resolve_name(path_calls[i]);
+
+        if (number >= 0 && !is_listed(list, number))
+            result = seccomp_rule_add(filter, SCMP_ACT_ERRNO(EACCES), number, 0);
+    }
+    return result;
+}
+
 static int fill_filter(scmp_filter_ctx filter, const struct sandbox_list *list)
 {
     /* raise() and abort() may signal only this process. */
@@ -243,6 +276,8 @@ int sandbox_filter_calls(const struct sandbox_list *list)
     scmp_filter_ctx filter = seccomp_init(SCMP_ACT_TRAP);
     int result = filter == NULL ? -ENOMEM : fill_filter(filter, list);
 
+    if (result == 0)
+        result = refuse_paths(filter, list);
     if (result == 0)
         result = set_handler();
     return load(filter, result);

@@ -5,7 +5,7 @@
  *
  *   limits     no core dumps, no debugger
  *   files      no file system access (Landlock, where the kernel has it)
- *   calls      an allowlist of system calls (seccomp); any other call is logged and fatal
+ *   calls      an allowlist of system calls (seccomp); most other calls are logged and fatal
  *
  * Each process has its own allowlist, such as engine/confine.c; this module adds the calls that the
  * C library needs. For users and capabilities, see launch/privilege.h.
@@ -69,8 +69,9 @@ int sandbox_refuse_io_uring(void);
 
 /*
  * Restricts the process to the calls in `list` and those that the C library needs; threads cannot
- * be created. io_uring fails with ENOSYS, and any other call is logged and ends the process with
- * SIGSYS. Returns 0, -ENOSYS if the build or the kernel lacks seccomp, or another -errno.
+ * be created. io_uring fails with ENOSYS. A call that opens or looks up a path fails with EACCES,
+ * unless `list` has an entry for it. Any other call is logged and ends the process with SIGSYS.
+ * Returns 0, -ENOSYS if the build or the kernel lacks seccomp, or another -errno.
  */
 int sandbox_filter_calls(const struct sandbox_list *list);
 

@@ -119,12 +119,15 @@ void sibling_note_link(struct keeper *keeper, const struct kernel_link *link, bo
 {
     struct sibling *sibling = find_sibling(keeper, link->ifindex);
 
-    if (sibling != NULL && gone)
+    if (sibling == NULL) {
+        if (!gone && is_port_of_balancing_bond(keeper, link))
+            add_sibling(keeper, link->ifindex);
+        return;
+    }
+    if (gone)
         *sibling = (struct sibling){0};
-    else if (sibling != NULL)
+    else
         note_mac(sibling, link);
-    else if (!gone && is_port_of_balancing_bond(keeper, link))
-        add_sibling(keeper, link->ifindex);
 }
 
 bool sibling_has_mac(const struct keeper *keeper, const uint8_t *mac)

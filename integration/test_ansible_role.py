@@ -165,6 +165,7 @@ def test_what_would_be_misread_is_refused_before_the_first_node(controller, vari
 
 # dpkg compares versions for real. An empty value makes the query fail.
 PACKAGE_TOOLS = {
+    "apt-get": "true",
     "dpkg": '[ "$1" = --print-architecture ] || exec /usr/bin/dpkg "$@"; echo $ARCH | grep .',
     "dpkg-query": 'case $3 in vipgossip) echo $STATE ;; *) echo $LIBC ;; esac | grep .',
     "rpm": '[ -n "$RPM" ]',
@@ -180,12 +181,33 @@ SYSTEMS = {
     "ubuntu-22": ({"ARCH": "amd64", "LIBC": "2.35-0ubuntu3"}, RELEASE[3]),
     "ubuntu-24": ({"ARCH": "amd64", "LIBC": "2.39-0ubuntu8"}, RELEASE[0]),
     "own-deb": ({"ARCH": "amd64", "LIBC": "2.35-0ubuntu3", "STATE": "installed"}, RELEASE[0]),
+    "has-tarball": ({"ARCH": "amd64", "LIBC": "2.41-12", "MANIFEST": __file__}, RELEASE[3]),
     "armhf-12": ({**ARMHF, "LIBC": "2.36-9+rpt2+deb12u13"}, RELEASE[1]),
     "armhf-13": ({**ARMHF, "LIBC": "2.41-12"}, RELEASE[4]),
     "rhel": ({"RPM": "yes"}, RELEASE[2]),
     "rhel-with-dpkg": ({"ARCH": "amd64", "RPM": "yes"}, RELEASE[2]),
     "arch": ({}, RELEASE[3]),
 }
+
+
+def chosen_files(controller, systems, *arguments):
+    """Returns the file of the release for each host. `systems` has their environments."""
+    at = controller.directory
+    (at / "hosts.yml").write_text(json.dumps({"vipgossip": {
+        "hosts": {name: {"system": system} for name, system in systems.items()},
+        "vars": {"ansible_connection": "local", "ansible_python_interpreter": "/usr/bin/python3",
+                 "vipgossip_cluster": "lab", "vipgossip_release": str(at / "release"),
+                 "vipgossip_vips": [{"name": "web", "address": "10.0.0.9"}]}}}))
+    (at / "play.yml").write_text(json.dumps([{
+        "hosts": "all", "gather_facts": False, "environment": "{{ system }}", "tasks": [
+            {"ansible.builtin.include_role": {"name": str(ROLE), "tasks_from": "check"}},
+            {"ansible.builtin.debug": {
+                "msg": "{{ inventory_hostname }} gets {{ __vipgossip_artifact | basename }}"}}]}]))
+    extra = json.dumps({"__vipgossip_manifest": "{{ system.MANIFEST | default('/nonexistent') }}"})
+    done = controller.run("ansible-playbook", "-i", "hosts.yml", "-e", extra, *arguments,
+                          "play.yml")
+    assert done.returncode == 0 and not ansible.Result(done).changed(), done.stdout
+    return dict(re.findall(r'"(\S+) gets (\S+)"', done.stdout))
 
 
 def test_each_host_gets_the_file_of_the_release_that_fits_it(controller):
@@ -198,21 +220,66 @@ def test_each_host_gets_the_file_of_the_release_that_fits_it(controller):
         (at / "bin" / name).chmod(0o755)
     for name in RELEASE:
         (at / "release" / name).touch()
-    (at / "hosts.yml").write_text(json.dumps({"vipgossip": {
-        "hosts": {name: {"system": {"PATH": f"{at}/bin:/usr/bin", "MACHINE": "x86_64", **system}}
-                  for name, (system, _) in SYSTEMS.items()},
-        "vars": {"ansible_connection": "local", "ansible_python_interpreter": "/usr/bin/python3",
-                 "vipgossip_cluster": "lab", "vipgossip_release": str(at / "release"),
-                 "vipgossip_vips": [{"name": "web", "address": "10.0.0.9"}]}}}))
-    (at / "play.yml").write_text(json.dumps([{
-        "hosts": "all", "gather_facts": False, "environment": "{{ system }}", "tasks": [
-            {"ansible.builtin.include_role": {"name": str(ROLE), "tasks_from": "check"}},
-            {"ansible.builtin.debug": {
-                "msg": "{{ inventory_hostname }} gets {{ __vipgossip_artifact | basename }}"}}]}]))
-    done = controller.run("ansible-playbook", "-i", "hosts.yml", "play.yml")
-    assert done.returncode == 0, done.stdout
-    assert dict(re.findall(r'"(\S+) gets (\S+)"', done.stdout)) == {
-        name: file for name, (_, file) in SYSTEMS.items()}
+    common = {"PATH": f"{at}/bin:/usr/bin", "MACHINE": "x86_64"}
+    systems = {name: {**common, **system} for name, (system, _) in SYSTEMS.items()}
+    assert chosen_files(controller, systems) == {name: file for name, (_, file) in SYSTEMS.items()}
+
+
+def stanza(package, extra=""):
+    return (f"Package: {package}\nVersion: 1\nArchitecture: all\nMaintainer: nobody\n"
+            f"Description: none\n{extra}")
+
+
+def apt_host(root, offered=None, listed=None, installed=None):
+    """Returns the environment of an apt that lives in `root`. Its mirror, its lists and its dpkg
+    each know the given package. Without `offered`, the mirror is unreachable."""
+    for name in ("etc/apt/apt.conf.d", "var/lib/apt/lists/partial", "var/cache/apt", "mirror"):
+        (root / name).mkdir(parents=True)
+    (root / "status").write_text(
+        stanza(installed, "Status: install ok installed\n") if installed else "")
+    (root / "etc/apt/sources.list").write_text(f"deb [trusted=yes] copy:{root}/mirror ./\n")
+    (root / "apt.conf").write_text(
+        f'Dir "{root}"; Dir::State::status "{root}/status"; APT::Sandbox::User "root";\n'
+        f'APT::Update::Post-Invoke {{ "echo ran >>{root}/hook"; }};\n')
+    environment = {"APT_CONFIG": str(root / "apt.conf")}
+    index, place = root / "mirror/Packages", "Filename: library.deb\nSize: 1\n"
+    if listed:
+        index.write_text(stanza(listed, place))
+        subprocess.run(["apt-get", "update"], env=environment, check=True, timeout=60)
+        index.unlink()
+    if offered:
+        index.write_text(stanza(offered, place))
+    return environment
+
+
+def contents(directory):
+    return {path: path.read_bytes() for path in directory.rglob("*") if path.is_file()}
+
+
+@pytest.mark.parametrize("arguments", [[], ["--check"]])
+def test_a_host_gets_the_tarball_if_apt_cannot_install_the_libraries(controller, arguments):
+    at = controller.directory
+    arch = subprocess.check_output(["dpkg", "--print-architecture"], text=True).strip()
+    deb, tarball = f"vipgossip_1.2.0_{arch}.deb", f"vipgossip-1.2.0-linux-{arch}.tar.gz"
+    (at / "release").mkdir()
+    (at / "release" / tarball).touch()
+    (at / "package/DEBIAN").mkdir(parents=True)
+    (at / "package/DEBIAN/control").write_text(stanza("vipgossip", "Depends: libsodium23\n"))
+    subprocess.run(["dpkg-deb", "--nocheck", "--build", at / "package", at / "release" / deb],
+                   check=True, timeout=60)
+    hosts = {
+        "no-lists": ({"offered": "libsodium23"}, deb),
+        "lists-lack-it": ({"offered": "libsodium23", "listed": "libsodium18"}, deb),
+        "unstable": ({"offered": "libsodium26"}, tarball),
+        "only-lists-have-it": ({"offered": "libsodium26", "listed": "libsodium23"}, tarball),
+        "still-installed": ({"offered": "libsodium26", "installed": "libsodium23"}, deb),
+        "no-mirror": ({}, deb),
+    }
+    systems = {name: apt_host(at / "apt" / name, **apt) for name, (apt, _) in hosts.items()}
+    before = contents(at / "apt")
+    assert chosen_files(controller, systems, *arguments) == {
+        name: file for name, (_, file) in hosts.items()}
+    assert contents(at / "apt") == before
 
 
 def test_check_of_a_socket_that_is_a_groups_restarts_the_daemon_once(make_cluster):

@@ -3,8 +3,10 @@
 ---
 - name: Detect the kind of package # noqa: command-instead-of-module
   ansible.builtin.command:
-    argv: [sh, -uc, "{{ __vipgossip_script }}"]
+    argv: [sh, -uc, "{{ __vipgossip_script }}", detect, "{{ __vipgossip_manifest }}"]
   vars:
+    __vipgossip_manifest: /usr/local/lib/vipgossip/manifest # of an installed tarball
+    # A host keeps the kind that it has. A second line names the architecture of a .deb to try.
     # The .deb needs the glibc of Debian 12 or a later one. On armhf, later systems have another
     # time_t, so only Debian 12 has the libraries that it needs.
     __vipgossip_script: |
@@ -12,12 +14,15 @@
       then
           if [ "$(dpkg-query -W -f='${db:Status-Status}' vipgossip)" = installed ]; then
               echo deb
+          elif [ -f "$1" ]; then
+              echo tarball
           elif dpkg --compare-versions "$libc" lt 2.36; then
               echo tarball
           elif [ "$arch" = armhf ] && dpkg --compare-versions "$libc" ge 2.37; then
               echo tarball
           else
               echo deb
+              echo "$arch"
           fi
       elif rpm --query --quiet --whatprovides /bin/sh; then
           echo rpm
@@ -30,4 +35,13 @@
 
 - name: Record the kind of package
   ansible.builtin.set_fact:
-    __vipgossip_fits: "{{ __vipgossip_detected.stdout }}"
+    __vipgossip_fits: "{{ __vipgossip_detected.stdout_lines[0] }}"
+
+- name: Check that the libraries of the .deb can be installed
+  ansible.builtin.include_tasks: detect_libraries.yml
+  vars:
+    __vipgossip_debs: "{{ query('ansible.builtin.fileglob',
+      vipgossip_release ~ '/vipgossip_*_' ~ __vipgossip_detected.stdout_lines[-1] ~ '.deb') }}"
+  when:
+    - __vipgossip_detected.stdout_lines | length > 1
+    - __vipgossip_debs | length == 1

@@ -278,6 +278,30 @@ static void test_an_address_goes_on_the_interface_of_its_own_network_once_the_ke
 }
 
 /* A search may take long, of a router with the routes of the world. */
+static void search_networks(struct keeper *keeper)
+{
+    keeper->placement.search_ns = 0;
+    while (placement_due(keeper))
+        continue;
+}
+
+static void test_a_lost_network_is_searched_for_as_soon_as_an_address_in_it_returns(void **state)
+{
+    struct fixture *fixture = on_cable(state);
+    struct keeper *keeper = fixture->keeper;
+
+    assert_int_equal(system("ip addr del 10.9.0.200/24 dev va"), 0);
+    look(keeper);
+    search_networks(keeper);
+    expect_link(fixture, IPC_LINK_NOWHERE, "va");
+    forget_told(fixture);
+    assert_int_equal(system("ip addr add 10.9.0.200/24 dev va"), 0);
+    look(keeper);
+    assert_true(placement_next_ns(keeper) <= clock_now_ns() + 10 * NS_PER_MS);
+    search_networks(keeper);
+    expect_link(fixture, IPC_LINK_UP, "va");
+}
+
 static void test_deadlines_are_looked_at_after_a_search_for_a_network(void **state)
 {
     struct fixture *fixture = on_two(state, "lo");
@@ -454,6 +478,7 @@ int main(void)
         IN_NAMESPACE(test_a_reason_that_changes_is_told_and_the_same_one_is_not_told_twice),
         IN_NAMESPACE(test_an_interface_that_takes_the_name_of_another_one_is_one_entry),
         IN_NAMESPACE(test_an_interface_that_was_down_for_its_new_name_keeps_no_address),
+        IN_NAMESPACE(test_a_lost_network_is_searched_for_as_soon_as_an_address_in_it_returns),
         IN_NAMESPACE(test_deadlines_are_looked_at_after_a_search_for_a_network),
         IN_NAMESPACE(test_networks_of_both_families_are_followed),
         IN_NAMESPACE(test_an_address_that_a_reload_drops_does_not_stay_on_a_renamed_interface),

@@ -386,11 +386,30 @@ static bool needs_network(const struct keeper *keeper, unsigned vip)
            (!conf_is_routed(interface) && (address->family != AF_INET || address->prefix == 32));
 }
 
-/* Notices that a VIP's network may be gone, or that IPv6 was turned on or off. */
+/* Delays the search, because a network manager often removes an address only to add it again. */
+static void note_network_gone(struct placement *placement, unsigned vip)
+{
+    if (placement->lost_address == 0)
+        placement->search_ns = clock_now_ns() + NS_PER_S;
+    placement->lost_address |= UINT32_C(1) << vip;
+}
+
+/* The kernel reports a new address just before it adds the route to its network. */
+#define ROUTE_LAG_NS (10 * NS_PER_MS)
+
+/* Brings the search forward, or a holder would release its VIP for a fault that is over. */
+static void note_network_back(struct placement *placement, unsigned vip)
+{
+    const uint64_t soon_ns = clock_now_ns() + ROUTE_LAG_NS;
+
+    if ((placement->lost_network >> vip & 1) != 0 && placement->search_ns > soon_ns)
+        placement->search_ns = soon_ns;
+}
+
+/* Notices that a VIP's network may be gone or back, or that IPv6 was turned on or off. */
 static void note_own_address(struct keeper *keeper, const struct kernel_address *address, bool gone)
 {
     const struct local_route network = {.network = address->address};
-    struct placement *placement = &keeper->placement;
 
     for (unsigned i = 0; i < keeper->interface_count && address->address.family == AF_INET6; i++) {
         const struct interface *interface = &keeper->interfaces[i];
@@ -400,7 +419,7 @@ static void note_own_address(struct keeper *keeper, const struct kernel_address 
             gone != interface->lacks_ipv6)
             keeper->updates.resync = true;
     }
-    for (unsigned vip = 0; vip < keeper->conf.vip_count && gone; vip++) {
+    for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++) {
         const struct conf_vip *section = &keeper->conf.vips[vip];
         const struct interface *interface = interfaces_of_vip(keeper, vip);
 
@@ -408,10 +427,10 @@ static void note_own_address(struct keeper *keeper, const struct kernel_address 
             !interface->up || !needs_network(keeper, vip) ||
             local_find_route(&keeper->conf.addresses[section->address_first], &network, 1) == NULL)
             continue;
-        /* Wait, because a network manager often removes an address only to add it again. */
-        if (placement->lost_address == 0)
-            placement->search_ns = clock_now_ns() + NS_PER_S;
-        placement->lost_address |= UINT32_C(1) << vip;
+        if (gone)
+            note_network_gone(&keeper->placement, vip);
+        else
+            note_network_back(&keeper->placement, vip);
     }
 }
 

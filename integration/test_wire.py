@@ -77,7 +77,7 @@ def test_wireshark_shows_who_holds(three, tmp_path):
     capture = tmp_path / "capture.pcap"
     capture.write_bytes(pcap.capture(listen(three)))
     text = subprocess.run(
-        ["tshark", "-n", "-X", f"lua_script:{paths.ROOT}/proto/vipgossip.lua", "-r", capture],
+        [paths.ROOT / "test/wire/tshark.sh", capture, "-X", "lua_script:vipgossip.lua"],
         capture_output=True, text=True, timeout=60, check=True).stdout
     n1, n2, n3 = (f"{keys.name_id(name):08x}" for name in NAMES)
     lines = [line for line in text.splitlines() if f"{n1} > {n2} #" in line]

@@ -43,9 +43,8 @@ class Beacons(unittest.TestCase):
         dump = "".join("0000 " + bytes.fromhex(digits).hex(" ") + "\n"
                        for _, label, digits in VECTORS if label == "none")
         run("text2pcap", "-u", "7112,7112", "-", self.here / "pcap", input=dump)
-        shown = run("tshark", "-n", "-V", "-r", self.here / "pcap",
-                    "-X", f"lua_script:{PROTO}/vipgossip.lua",
-                    "-X", f"lua_script:{PROTO}/vipgossip-beacon.lua")
+        shown = run(pathlib.Path(__file__).with_name("tshark.sh"), self.here / "pcap", "-V",
+                    "-X", "lua_script:vipgossip.lua", "-X", "lua_script:vipgossip-beacon.lua")
         self.assertEqual(shown.count("Name: swarm-1"), 4, shown)
         for line in ("Live node: swarm-2", "Address: fd00::2", "Forgotten since (s): 30"):
             self.assertIn(line, shown)

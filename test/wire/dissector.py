@@ -42,12 +42,11 @@ FIELDS = [f"vipgossip.{name}" for name in (
 
 def tshark(datagrams, *options):
     """What tshark prints of a capture of these."""
-    with tempfile.TemporaryDirectory() as home:
-        path = pathlib.Path(home) / "capture.pcap"
+    with tempfile.TemporaryDirectory() as directory:
+        path = pathlib.Path(directory) / "capture.pcap"
         path.write_bytes(pcap.capture([("192.0.2.1", "192.0.2.2", data) for data in datagrams]))
         done = subprocess.run(
-            ["tshark", "-n", "-X", f"lua_script:{ROOT}/proto/vipgossip.lua", "-r", path, *options],
-            env={"PATH": "/usr/bin:/bin", "HOME": home, "LC_ALL": "C.UTF-8"},
+            [f"{ROOT}/test/wire/tshark.sh", path, "-X", "lua_script:vipgossip.lua", *options],
             capture_output=True, text=True, timeout=100, check=True)
     if "Lua Error" in done.stdout + done.stderr:
         raise AssertionError(done.stdout + done.stderr)
@@ -222,6 +221,6 @@ class Dissector(unittest.TestCase):
 
 if __name__ == "__main__":
     if shutil.which("tshark") is None:
-        print("tshark is not installed: scripts/install-deps test")
+        print("tshark is not installed")
         sys.exit(77)
     unittest.main(verbosity=2)

@@ -6,9 +6,8 @@ set_tests_properties(package_control PROPERTIES TIMEOUT 60)
 add_test(NAME package_context
   COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/context.py ${CMAKE_SOURCE_DIR} ${CMAKE_BINARY_DIR})
 set_tests_properties(package_context PROPERTIES TIMEOUT 60)
-add_test(NAME package_without_apt
-  COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/without_apt.sh ${CMAKE_SOURCE_DIR}/scripts/install-deps)
-set_tests_properties(package_without_apt PROPERTIES TIMEOUT 60)
+add_test(NAME package_install_deps COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/install_deps.py)
+set_tests_properties(package_install_deps PROPERTIES TIMEOUT 60)
 # Sanitizers bring libraries of their own.
 if(NOT VG_ASAN AND NOT VG_COVERAGE)
   add_test(NAME package_libraries

@@ -1,19 +1,23 @@
 # SPDX-License-Identifier: MIT
 """scripts/demo, behind its packages and its build: the story of one address, told as it happens."""
+import concurrent.futures
 import functools
 import os
 import pathlib
 import signal
+import subprocess
 import sys
 import time
 
 from lab import cluster as lab_cluster
-from lab import config, moves, netns, network, web
+from lab import config, moves, netns, network, paths, web
 from lab.cluster import VIP
 
 NS_PER_MS = 1e6
 NODES = ("n1", "n2", "n3")
 STAY_SECONDS = 15
+# Ends a program with the demo, even after kill -9.
+MORTAL = ("setpriv", "--pdeathsig", "TERM")
 STARTED = time.monotonic()
 
 
@@ -31,7 +35,7 @@ def open_cluster(cluster):
                               for name, node in cluster.config["node"].items()}
     for name, node in cluster.nodes.items():
         node.write_config(cluster.config)
-        node.command = functools.partial(list, [*node.command(), "-n", name])
+        node.command = functools.partial(list, [*MORTAL, *node.command(), "-n", name])
 
 
 def show_file(cluster):
@@ -57,6 +61,15 @@ def show_loss(report, since_ns):
     say(f"A client sending one packet per millisecond lost {lost} of {report.sent}; its "
         f"longest outage lasted {report.outage_ms_in(since_ns):.0f} ms. Answered by: "
         + ", then ".join(report.answered_by()) + ".")
+
+
+def plain_move(cluster: lab_cluster.Cluster, error: str) -> None:
+    step("Switchover: n1 is drained")
+    say(f"Left out: keeping a TCP connection through it, which the kernel denies here ({error}).")
+    for order, holder in ("drain", "n2"), ("undrain", "n1"):
+        cluster["n1"].tool(order)
+        cluster.wait_holder(holder)
+        say(f"$ vipgossip {order}\nThe VIP is on {holder}.")
 
 
 def planned_move(cluster):
@@ -131,9 +144,9 @@ def ordered_stop(cluster):
     say(f"No host has {VIP} any more.")
 
 
-def stay(cluster):
+def stay(cluster, outside):
     """Until somebody has seen enough."""
-    page = web.Serve(cluster["n3"])
+    page = outside.submit(web.Serve, cluster["n3"], tool=(*MORTAL, paths.TOOL)).result()
     cluster.closers.append(page.close)
     step(f"Until Ctrl-C, n1 loses power every {2 * STAY_SECONDS} s and comes back")
     say(f"Watch it in a browser (vipgossip serve): {page.url}")
@@ -146,7 +159,7 @@ def stay(cluster):
         cluster.start("n1")
 
 
-def story(cluster, stays):
+def begin(cluster):
     open_cluster(cluster)
     show_file(cluster)
     step("Three daemons start and find each other")
@@ -156,9 +169,13 @@ def story(cluster, stays):
     say(f"n1 holds {VIP} {taken_after_ms(cluster, 'n1', since_ns):.0f} ms after startup, and all "
         "three nodes agree.")
     show_status(cluster["n3"], "Any node shows the status of the whole cluster; this is n3")
-    if stays:
-        stay(cluster)
-    planned_move(cluster)
+
+
+def story(cluster):
+    if error := cluster["n1"].vip()["kept_connections"]["error"]:
+        plain_move(cluster, error)
+    else:
+        planned_move(cluster)
     power_cut(cluster)
     show_status(cluster["n3"], "Status on n3 after the failover")
     come_back(cluster)
@@ -169,8 +186,16 @@ def story(cluster, stays):
 
 def left_behind(prefix, directory):
     """What should not be there any more."""
-    names = [path.name for path in netns.RUN.iterdir() if path.name.startswith(prefix)]
+    names = [path.name for path in netns.RUN.glob(f"{prefix}*")]
     return names + ([str(directory)] if pathlib.Path(directory).exists() else [])
+
+
+def leave_host_network() -> concurrent.futures.Executor:
+    """Returns a thread that stays behind, where a browser can reach the status page."""
+    outside = concurrent.futures.ThreadPoolExecutor(max_workers=1)
+    outside.submit(lambda: None).result()  # starts the thread
+    netns.leave_host_network()
+    return outside
 
 
 def interrupt(_number, _frame):
@@ -180,18 +205,21 @@ def interrupt(_number, _frame):
 def main():
     signal.signal(signal.SIGTERM, interrupt)
     signal.signal(signal.SIGHUP, interrupt)
-    netns.sweep()
     cluster = None
     code = 0
     try:
+        outside = leave_host_network()
         step("Three hosts (n1, n2, n3) and a client, as network namespaces on one bridge")
         cluster = lab_cluster.Cluster(3, services=True)
         say(f"n1 10.77.0.1   n2 10.77.0.2   n3 10.77.0.3   client 10.77.0.200   VIP {VIP}")
-        story(cluster, "--stay" in sys.argv[1:])
+        begin(cluster)
+        if "--stay" in sys.argv[1:]:
+            stay(cluster, outside)
+        story(cluster)
     except KeyboardInterrupt:
         print("\ndemo: interrupted; cleaning up", flush=True)
         code = 130
-    except AssertionError as error:
+    except (AssertionError, OSError, RuntimeError, subprocess.SubprocessError) as error:
         print(f"\ndemo: {error}", flush=True)
         code = 1
     finally:

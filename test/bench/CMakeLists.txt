@@ -1,10 +1,13 @@
 # SPDX-License-Identifier: MIT
-# Instruments of the integration tests and of scripts/bench. Built with the tests, never installed.
+# Instruments of the integration tests, scripts/demo and scripts/bench. Never installed.
 foreach(TOOL ping echo answer watch stalls flood)
   add_executable(vg-${TOOL} ${TOOL}.c)
   target_compile_definitions(vg-${TOOL} PRIVATE _GNU_SOURCE)
 endforeach()
 target_link_libraries(vg-watch PRIVATE PkgConfig::NL)
+if(NOT VG_TESTS)
+  return()
+endif()
 
 add_executable(bench_wire wire.c)
 target_compile_definitions(bench_wire PRIVATE _GNU_SOURCE)

@@ -8,8 +8,10 @@
 
 #include <errno.h>
 #include <netinet/in.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/prctl.h>
 #include <unistd.h>
 
 #define CONTROL_BYTES 256
@@ -79,6 +81,7 @@ int main(int argc, char **argv)
         (void)fprintf(stderr, "usage: vg-echo PORT NAME\n");
         return 2;
     }
+    (void)prctl(PR_SET_PDEATHSIG, SIGKILL);
     fd = open_socket((uint16_t)atoi(argv[1]));
     (void)printf("ready\n");
     (void)fflush(stdout);

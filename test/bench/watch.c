@@ -62,7 +62,9 @@ static int open_socket(const char *name)
     if (fd < 0 || bind(fd, (const struct sockaddr *)&local, sizeof local) < 0) {
         return fail("netlink", name);
     }
-    (void)setsockopt(fd, SOL_SOCKET, SO_RCVBUFFORCE, &bytes, sizeof bytes);
+    if (setsockopt(fd, SOL_SOCKET, SO_RCVBUFFORCE, &bytes, sizeof bytes) < 0) {
+        (void)setsockopt(fd, SOL_SOCKET, SO_RCVBUF, &bytes, sizeof bytes); /* in a user namespace */
+    }
     return fd;
 }
 

@@ -1,0 +1,56 @@
+#!/bin/bash
+# SPDX-License-Identifier: MIT
+# Sourced by scripts/demo and scripts/test: finds out what this machine allows, and keeps the
+# caller's settings away from what they run.
+
+# An ordinary user's PATH lacks bridge, nft and sysctl on Debian. The tests' own machines inherit
+# PATH, and have vipgossip in /usr/local.
+export PATH=$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin:/sbin
+
+# reset_environment [PATTERN]: stops exporting all variables but the tests' own (VG_*), those that
+# locate tools and libraries, and those whose names match PATTERN.
+reset_environment() {
+    local name
+    local kept='VG_.*|HOME|PATH|CPATH|(PKG_CONFIG|CMAKE_PREFIX|LIBRARY|LD_LIBRARY)_PATH|CCACHE_.*'
+    for name in $(compgen -e); do
+        [[ $name =~ ^($kept${1:+|$1})$ ]] || export -n "${name?}"
+    done
+    export LC_ALL=C.UTF-8 PYTHONDONTWRITEBYTECODE=1 PYTHONNOUSERSITE=1
+    umask 022
+}
+
+# try_namespaces [UNSHARE-OPTION]...: does what integration/lab needs for a host, and leaves nothing
+# behind. Before iproute2 is installed, it tries the rest.
+try_namespaces() {
+    LC_ALL=C unshare "$@" --net --mount sh -ec '
+        mount -t tmpfs tmpfs /run
+        echo 0 >/proc/sys/net/ipv6/conf/default/disable_ipv6
+        command -v ip >/dev/null || exit 0
+        ip netns add host
+        ip -n host link add br0 type bridge
+        ip -n host link add eth0 type veth peer name eth1'
+}
+
+# find_namespaces [UNSHARE-OPTION]...: succeeds if network namespaces can be made, and sets the
+# array `as_root` to the options of unshare that this takes. Otherwise it sets `obstacle`.
+# shellcheck disable=SC2034 # the caller reads both
+find_namespaces() {
+    as_root=()
+    if [ "$EUID" -eq 0 ] && try_namespaces "$@" 2>/dev/null; then
+        return 0
+    fi
+    as_root=(--map-root-user)
+    obstacle=$(try_namespaces "${as_root[@]}" "$@" 2>&1) && return 0
+    obstacle=${obstacle%%$'\n'*}
+    return 1
+}
+
+# The host's own user namespace maps all IDs.
+is_in_user_namespace() {
+    [ -e /proc/self/uid_map ] && ! grep -qw 4294967295 /proc/self/uid_map
+}
+
+# privileges_remedy COMMAND: says how to run it with all privileges.
+privileges_remedy() {
+    echo "run 'sudo $1' on a Linux host, or start the container with --privileged"
+}

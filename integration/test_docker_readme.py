@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MIT
 """The README's quick start on a swarm, pasted as written on a manager, and how INSTALL.md undoes
 it. The three hosts run a proxy and have nothing of vipgossip. They get its image from a registry,
-to which a fourth host has pushed it as the workflow does, or by `docker load`. Run by
+to which a fourth host has pushed it as the workflow does, by `docker load`, or from a clone. Run by
 `scripts/test --long docker`."""
 import contextlib
 import hashlib
@@ -12,7 +12,8 @@ import subprocess
 
 import pytest
 
-from lab import artifacts, docker_hosts, http_client, pages, paths, pool, quick_start, registry
+from lab import (artifacts, chroot, docker_hosts, http_client, pages, paths, pool, quick_start,
+                 registry, roots)
 from lab.docker_hosts import until
 from lab.quick_start import VIP
 from shipped import ways
@@ -78,7 +79,8 @@ def site(request, tmp_path):
     if reason := docker_hosts.missing() or registry.missing():
         pytest.skip(reason)
     suite = pool.SUITES[getattr(request, "param", "docker20")]
-    with contextlib.closing(docker_hosts.Hosts(4, ["docker-compose"], suite)) as hosts, \
+    packages = ["docker-compose", *quick_start.SSH]
+    with contextlib.closing(docker_hosts.Hosts(4, packages, suite)) as hosts, \
             contextlib.closing(Site(hosts, tmp_path)) as one:
         yield one
 
@@ -147,6 +149,22 @@ def test_a_loaded_image_needs_no_registry_and_a_deploy_without_variables_is_undo
     until(site.is_complete, "status OK with three nodes")
     assert site.served_by()
     assert "VIPGOSSIP_VIRTUAL_IPS" in site.paste("docker service logs vipgossip_vipgossip\n")
+
+
+def test_a_clone_is_enough_for_a_swarm(site, tmp_path):
+    """The hosts reach no mirror, so the base image has the build tools already."""
+    site.make_swarm()
+    manager, key = site.nodes[0], quick_start.make_key(tmp_path)
+    for host in site.nodes:
+        host.sh("rm -r release")
+        quick_start.allow_ssh(host.root(), key, {one.name: one.address for one in site.nodes})
+    chroot.copy_tree(manager.root() / "root/release")
+    base = subprocess.run(["tar", "-C", roots.debian(roots.group("image")), "-c", "."],
+                          stdout=subprocess.PIPE, timeout=600, check=True)
+    manager.sh("docker import - debian:bookworm-slim", base.stdout)
+    site.paste(pages.block("README.md", "docker build") + quick_start.blocks(HEADING)[0])
+    until(site.is_complete, "status OK with three nodes")
+    assert site.served_by()
 
 
 def inventory(host):

@@ -23,6 +23,24 @@ STRETCH = 2
 LONG = {"long", "docker", "mesh"}
 # What VG_MINUTES asks for, and room for what comes before and after.
 LONG_TEST_SECONDS = 60 * int(os.environ.get("VG_MINUTES", "10")) + 1200
+# What scripts/test has found: "all", "namespaces" (as root of a user namespace) or "none".
+PRIVILEGES = os.environ.get("VG_PRIVILEGES", "all")
+NO_NAMESPACES = "no network namespace can be made"
+
+
+def reset_environment():
+    """Removes variables that the programs read, also in a run without scripts/test."""
+    os.environ["VG_BUILD"] = str(paths.BUILD)
+    for name in list(os.environ):
+        if name.startswith(("VIPGOSSIP_", "KEEPALIVED_", "COLUMNS")):
+            del os.environ[name]
+    os.unsetenv("COLUMNS")  # pytest loads readline, which sets it behind the back of os.environ
+    os.umask(0o022)
+
+
+def pytest_runtest_setup(item):
+    if PRIVILEGES != "all" and (marker := item.get_closest_marker("root")):
+        pytest.skip(f"needs the host's root to {marker.args[0]}")
 
 
 def pytest_collection_modifyitems(config, items):
@@ -37,6 +55,8 @@ def pytest_collection_modifyitems(config, items):
 def pytest_collection_finish(session):
     """Builds the previous release now, so that no test spends its time limit on that. Only long
     tests may ask for an older one."""
+    if PRIVILEGES == "none":
+        return
     if any(hasattr(item.module, "earlier") for item in session.items) and not earlier.missing():
         # The tests that need it fail with the same error; the others run.
         with contextlib.suppress(RuntimeError):
@@ -49,6 +69,7 @@ def pytest_assertrepr_compare(op, left, right):
 
 def pytest_sessionstart(session):
     """Without the programs every test would wait for its time limit."""
+    reset_environment()
     if paths.missing() and not session.config.getoption("--collect-only"):
         pytest.exit(f"not built: {' '.join(paths.missing())}", returncode=1)
     stalls.shared_path = getattr(session.config, "workerinput", {}).get("stalls")
@@ -95,8 +116,12 @@ def pytest_terminal_summary(terminalreporter):
 @pytest.fixture(scope="session", autouse=True)
 def clean_machine():
     signal.signal(signal.SIGTERM, stop_on_signal)
-    netns.sweep()
-    yield
+    with pytest.MonkeyPatch.context() as patch:
+        if PRIVILEGES == "none":
+            patch.setattr(netns, "make", lambda _names: pytest.skip(NO_NAMESPACES))
+        else:
+            netns.sweep()
+        yield
 
 
 @pytest.fixture(autouse=True)

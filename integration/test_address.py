@@ -111,6 +111,7 @@ def test_node_with_two_addresses_lives_on_one_of_them(make_cluster):
     assert cluster["n2"].sees("n1")["state"] == "alive"
 
 
+@pytest.mark.root("enlarge socket buffers")
 def test_300_addresses_move(make_cluster):
     addresses = [f"10.77.{i // 200 + 1}.{i % 200 + 1}" for i in range(300)]
     cluster = make_cluster(2, vip={"web": None, "many": {"address": addresses}})

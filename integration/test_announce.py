@@ -195,6 +195,7 @@ def test_caches_of_client_and_gateway_have_the_holder_within_a_second_of_two_hol
 
 
 @pytest.mark.parametrize("family", ["ipv4", "ipv6"])
+@pytest.mark.root("enlarge socket buffers")
 def test_500_addresses_are_all_announced_and_no_heartbeat_starves(make_cluster, family):
     if family == "ipv4":
         addresses = [f"10.77.{i // 200 + 1}.{i % 200 + 1}" for i in range(500)]

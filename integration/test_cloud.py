@@ -427,6 +427,7 @@ def test_a_shutdown_does_not_wait_for_the_provider(in_cloud):
 
 @pytest.mark.skipif(systemd.missing() is not None or not paths.filtered(),
                     reason="needs systemd-nspawn and a build without sanitizers")
+@pytest.mark.root("boot systemd")
 def test_the_installed_hook_takes_over_from_a_dead_node_under_the_systemd_unit(in_cloud):
     cluster, cloud = in_cloud(Hetzner, 2)
     machine = systemd.Machine(cluster["n2"].host)

@@ -12,6 +12,7 @@ import pytest
 from lab import frames, network
 from lab import moves as lab
 
+pytestmark = pytest.mark.root("rewrite packets")
 RESET = "ConnectionResetError"
 
 

@@ -77,6 +77,7 @@ def test_node_comes_back_after_its_will_as_a_new_incarnation(three):
     assert three.dual_ms() == 0
 
 
+@pytest.mark.root("enlarge socket buffers")
 def test_addresses_of_all_vips_go_before_the_will(make_cluster):
     many = [f"10.77.{i // 200 + 1}.{i % 200 + 1}" for i in range(500)]
     cluster = make_cluster(3, vip={"web": {"address": [VIP, *many], "interface": "eth0"}})

@@ -60,6 +60,7 @@ def test_every_node_names_the_cause_of_a_move(make_cluster):
     wait_reason(cluster, "holder_drained", "n1 was drained")
 
 
+@pytest.mark.root("rewrite packets")
 def test_a_holder_with_another_key_is_not_blamed_on_the_network(three):
     three.wait_stable()
     three["n1"].write_key(lab.keygen())

@@ -85,6 +85,7 @@ def vrrp(version, *addresses, router=51, priority=100):
 # Healthy hosts.
 
 
+@pytest.mark.root("rewrite packets")
 def test_healthy_cluster_is_well_on_every_node(three):
     for name in ("n1", "n2"):
         found = doctor(three[name])
@@ -96,6 +97,7 @@ def test_healthy_cluster_is_well_on_every_node(three):
     assert_line(found["duplicate"], "ok", "n1 (", VIP)
 
 
+@pytest.mark.root("rewrite packets")
 def test_before_the_first_start_only_the_daemon_is_missing(make_cluster):
     cluster = make_cluster(2)
     found = doctor(cluster["n1"])
@@ -109,6 +111,7 @@ def test_before_the_first_start_only_the_daemon_is_missing(make_cluster):
     assert {"peers", "agreement"} <= named(found, "skip")
 
 
+@pytest.mark.root("rewrite packets")
 def test_text_has_what_is_wrong_and_a_count_and_with_verbose_every_check(make_cluster):
     cluster = make_cluster(2)
     done = run_doctor(cluster["n1"], "-c", cluster["n1"].file)
@@ -133,6 +136,7 @@ def test_each_finding_has_a_line_of_its_own_and_its_remedy_follows(make_cluster)
         assert remedy.startswith(f"      Fix: Allow UDP port 7112 inbound on {name};"), lines
 
 
+@pytest.mark.root("rewrite packets")
 def test_file_of_the_running_daemon_needs_not_be_named(three):
     done = run_doctor(three["n2"], "--json", "--socket", str(three["n2"].socket))
     answer = json.loads(done.stdout)
@@ -140,6 +144,7 @@ def test_file_of_the_running_daemon_needs_not_be_named(three):
     assert str(three["n2"].file) in answer["checks"][0]["detail"]
 
 
+@pytest.mark.root("rewrite packets")
 def test_doctor_changes_nothing(three):
     def state():
         ns = three.net.hosts["n2"].ns
@@ -180,6 +185,7 @@ def test_witness_is_not_asked_for_what_it_never_needs(make_cluster):
     assert {"interface", "arp_ignore", "duplicate"} <= named(found, "skip")
 
 
+@pytest.mark.root("switch users")
 def test_who_is_not_root_is_told_what_root_would_see(make_cluster):
     cluster = make_cluster(2)
     env = {"VIPGOSSIP_PEERS": "10.77.0.1,10.77.0.2", "VIPGOSSIP_VIRTUAL_IPS": VIP,
@@ -378,6 +384,7 @@ def filter_on(cluster, name, hook, verdict):
         f"add rule inet doctor only udp dport 7112 {verdict}\n"))
 
 
+@pytest.mark.root("rewrite packets")
 def test_an_output_firewall_is_no_obstacle_to_kept_connections(make_cluster):
     cluster = make_cluster(2)
     cluster.net.hosts["n1"].ns.run("nft", "-f", "-", stdin=(

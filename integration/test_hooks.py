@@ -280,6 +280,7 @@ def with_retiring_checker(make_cluster):
     return cluster, hooks, go
 
 
+@pytest.mark.root("switch users")
 def test_a_checker_that_needs_other_groups_is_replaced_and_no_event_is_lost(make_cluster):
     cluster, hooks, go = with_retiring_checker(make_cluster)
     node = cluster["n1"]
@@ -290,6 +291,7 @@ def test_a_checker_that_needs_other_groups_is_replaced_and_no_event_is_lost(make
     assert "killed" not in node.log_text()
 
 
+@pytest.mark.root("switch users")
 def test_a_daemon_that_stops_while_its_checker_is_replaced_tells_the_hook_everything(make_cluster):
     cluster, hooks, go = with_retiring_checker(make_cluster)
     node = cluster["n1"]

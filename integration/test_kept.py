@@ -14,6 +14,8 @@ from lab import memory
 from lab import moves as lab
 from lab import network
 
+pytestmark = pytest.mark.root("rewrite packets")
+
 
 def serve(cluster):
     """n1 holds; on each node a program answers with the node's name."""

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: MIT
 """The laboratory itself: an instrument that errs would make every other test worthless."""
+import contextlib
 import mmap
 import os
 import subprocess
@@ -8,7 +9,7 @@ import types
 
 import pytest
 
-from lab import again, client, growth, network, watch
+from lab import again, client, growth, netns, network, watch
 
 ADDRESS = "10.77.0.100"
 
@@ -35,6 +36,25 @@ def add(lab, name, address=ADDRESS):
 
 def remove(lab, name, address=ADDRESS):
     lab.hosts[name].ns.ip(f"addr del {address}/32 dev eth0")
+
+
+def test_a_namespace_inherits_no_setting_of_the_host(monkeypatch):
+    inherited = {"ipv4/ip_forward": 1, "ipv4/conf/all/rp_filter": 2,
+                 "ipv4/conf/default/rp_filter": 2, "ipv4/conf/default/promote_secondaries": 1,
+                 "ipv6/conf/all/disable_ipv6": 1}
+    batch = netns.batch
+
+    def batch_on_such_a_host(verb, names, *options, **checked):
+        batch(verb, names, *options, **checked)
+        for name in names if verb == "add" else ():
+            netns.Netns(name, is_new=False).sysctl(
+                **{f"net/{key}": value for key, value in inherited.items()})
+
+    monkeypatch.setattr(netns, "batch", batch_on_such_a_host)
+    with contextlib.closing(network.Network(1)) as net:
+        files = [f"/proc/sys/net/{key.replace('default', interface)}"
+                 for key in inherited for interface in ("lo", "eth0")]
+        assert set(net.hosts["n1"].ns.run("cat", *files).split()) == {"0"}
 
 
 def wait_holders(watched, names):

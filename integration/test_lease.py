@@ -44,6 +44,7 @@ def wait_gone(cluster, many, since_ns):
 @pytest.mark.parametrize("family,count,number", [
     ("v4", 1, signal.SIGKILL), ("v6", 1, signal.SIGSTOP),
     ("v4", 500, signal.SIGSTOP), ("v6", 500, signal.SIGKILL)])
+@pytest.mark.root("enlarge socket buffers")
 def test_both_processes_at_once_and_the_kernel_removes_all(make_cluster, family, count, number):
     many = addresses(family, count)
     cluster = start(make_cluster, many)
@@ -141,6 +142,7 @@ def silent_span(cluster, many, seconds=3):
 
 
 @pytest.mark.parametrize("family,count", [("v4", 1), ("v6", 1), ("v4", 500), ("v6", 500)])
+@pytest.mark.root("enlarge socket buffers")
 def test_own_renewals_are_recognised_and_cause_no_work(make_cluster, family, count):
     many = addresses(family, count)
     # One that was not run for half an interval announces itself again.

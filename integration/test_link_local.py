@@ -32,6 +32,7 @@ def wait_places(cluster, lan, guests):
 
 
 @pytest.mark.parametrize("settings", ({}, {"mac": "02:00:5e:00:02:01"}), ids=("plain", "mac"))
+@pytest.mark.root("rewrite packets")
 def test_each_network_has_its_own_holder(make_cluster, settings):
     cluster = make_routers(make_cluster, **settings).start()
     wait_places(cluster, "n1", "n1")

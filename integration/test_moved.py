@@ -5,6 +5,8 @@ import pytest
 from lab import moves, network
 from lab.cluster import VIP
 
+pytestmark = pytest.mark.root("rewrite packets")
+
 
 @pytest.fixture
 def moved(make_cluster):

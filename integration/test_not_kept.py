@@ -13,6 +13,7 @@ from lab import moves as lab
 from test_connections import RESET, lost, outlast_window, waiting
 from test_kept import wait_event
 
+pytestmark = pytest.mark.root("rewrite packets")
 PUBLIC_PORT = 2222
 UPLOAD = b"x" * 100_000 + b"\n"
 

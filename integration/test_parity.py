@@ -6,6 +6,7 @@ import pytest
 
 from lab import parity
 
+pytestmark = pytest.mark.root("switch users")
 FIRST = int(os.environ.get("VG_PARITY_FIRST", "0"))
 COUNT = int(os.environ.get("VG_PARITY_COUNT", "200"))
 

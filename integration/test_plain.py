@@ -127,6 +127,7 @@ def one_cpu():
 
 
 @pytest.mark.parametrize("address", lab.VIPS)
+@pytest.mark.root("rewrite packets")
 def test_a_plain_move_loses_and_duplicates_no_packet(one_cpu, moves, address):
     for name in moves.names:  # a host that forwards would save the packets by itself
         moves.ns(name).sysctl(net__ipv4__ip_forward=0)
@@ -160,6 +161,7 @@ def test_a_plain_move_resets_a_program_on_the_former_holder(moves):
 
 
 @pytest.mark.parametrize("wait", [[], ["--wait", "1s"]], ids=["at_once", "after_the_wait"])
+@pytest.mark.root("rewrite packets")
 def test_an_idle_connection_outlives_an_upgrade(moves, wait):
     talks, node = [moves.talk(vip) for vip in lab.VIPS], moves.cluster["n1"]
     assert node.tool("drain", *wait).returncode == 0
@@ -174,6 +176,7 @@ def test_an_idle_connection_outlives_an_upgrade(moves, wait):
     assert lost(talks) == []
 
 
+@pytest.mark.root("rewrite packets")
 def test_a_drain_keeps_connections_for_30_s_and_through_an_undrain(moves):
     talks = [moves.talk(vip) for vip in lab.VIPS]
     assert moves.cluster["n1"].tool("drain").returncode == 0
@@ -184,6 +187,7 @@ def test_a_drain_keeps_connections_for_30_s_and_through_an_undrain(moves):
     assert lost(talks) == []
 
 
+@pytest.mark.root("rewrite packets")
 def test_a_drain_keeps_connections_for_its_wait_and_then_resets_the_busy_ones(moves):
     talks = [moves.talk(vip) for vip in lab.VIPS]
     chatter, download = lab.Chatter([moves.talk()]), lab.Download(moves.talk())
@@ -200,6 +204,7 @@ def test_a_drain_keeps_connections_for_its_wait_and_then_resets_the_busy_ones(mo
         wait_clean(moves, name)
 
 
+@pytest.mark.root("rewrite packets")
 def test_a_further_drain_extends_the_time_on_both_nodes(moves):
     talk, node = moves.talk(), moves.cluster["n1"]
     with subprocess.Popen([node.programs / "vipgossip", "drain", "--socket", node.socket,
@@ -210,6 +215,7 @@ def test_a_further_drain_extends_the_time_on_both_nodes(moves):
     assert waiting([talk], 1) == ["nothing"] and lost([talk]) == []
 
 
+@pytest.mark.root("rewrite packets")
 def test_a_drain_of_one_vip_keeps_the_connections_of_its_group(make_cluster):
     other = "10.77.0.101"
     cluster = make_cluster(2, vip={"web": {"group": "g"}, "db": {"address": [other], "group": "g"}})
@@ -223,6 +229,7 @@ def test_a_drain_of_one_vip_keeps_the_connections_of_its_group(make_cluster):
         assert lost([talk]) == []
 
 
+@pytest.mark.root("rewrite packets")
 def test_stopping_a_drained_node_ends_its_connections_and_leaves_nothing(moves):
     talks = [moves.talk(vip) for vip in lab.VIPS]
     assert moves.cluster["n1"].tool("drain").returncode == 0

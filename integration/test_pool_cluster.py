@@ -57,6 +57,7 @@ def service_events(node):
     return [event["reason"] for event in events if event["kind"] == "service"]
 
 
+@pytest.mark.root("rewrite packets")
 def test_a_second_service_gets_the_address_only_after_the_first(pooled):
     cluster, one, two, three = pooled(3)
     start(cluster)

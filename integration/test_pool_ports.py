@@ -294,6 +294,7 @@ def test_a_frozen_or_killed_daemon_sends_nobody_to_another_service(make_pool, vi
 
 
 @pytest.mark.parametrize("vip", [A, pytest.param(A6, marks=long)])
+@pytest.mark.root("rewrite packets")
 def test_a_drain_keeps_connections_and_udp_clients_follow(make_pool, vip):
     cluster = make_pool(2)
     n1, n2, outside = cluster["n1"], cluster["n2"], cluster.outside

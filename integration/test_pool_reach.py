@@ -77,6 +77,7 @@ def test_health_ranks_containers_even_of_two_names(pool, where):
 
 
 @pytest.mark.parametrize("keep", [None, pytest.param("10m", marks=long)])
+@pytest.mark.root("rewrite packets")
 def test_a_stop_signal_moves_the_address_and_keeps_the_connections(pool, keep):
     cluster = pool(2, **({"keep_connections": keep} if keep else {}))
     first = run(cluster["n1"], "web1", 2, A)

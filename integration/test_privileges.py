@@ -103,6 +103,7 @@ def test_plain_root_leaves_two_capabilities_to_the_keeper_and_none_to_the_engine
     way.assert_works()
 
 
+@pytest.mark.root("switch users")
 def test_plain_root_runs_the_engine_as_its_own_user_where_there_is_one(make_cluster):
     way = Way(make_cluster, script=PASSWD).start()
     way.assert_users(0, USER)
@@ -111,6 +112,7 @@ def test_plain_root_runs_the_engine_as_its_own_user_where_there_is_one(make_clus
     way.assert_works()
 
 
+@pytest.mark.root("switch users")
 def test_keeper_can_end_a_frozen_engine_of_another_user(make_cluster):
     way = Way(make_cluster, script=PASSWD).start()
     os.kill(way.node.engine_pid(), 19)
@@ -138,6 +140,7 @@ def like_the_unit(make_cluster):
     way.notify.close()
 
 
+@pytest.mark.root("switch users")
 def test_user_of_the_unit_needs_two_ambient_capabilities_and_no_more(like_the_unit):
     like_the_unit.assert_users(USER, USER)
     like_the_unit.assert_capabilities(NET)
@@ -145,6 +148,7 @@ def test_user_of_the_unit_needs_two_ambient_capabilities_and_no_more(like_the_un
     like_the_unit.assert_works()
 
 
+@pytest.mark.root("switch users")
 def test_systemd_hears_ready_and_the_watchdog_and_the_stop(like_the_unit):
     told = [like_the_unit.notify.recv(4096).decode() for _ in range(4)]
     assert told[0].startswith("READY=1\nSTATUS=node n1 ")
@@ -182,6 +186,7 @@ def test_a_missing_capability_is_named_with_the_remedy(make_cluster, missing):
     assert f"CAP_{missing.upper()} is missing" in log and "--cap-add" in log
 
 
+@pytest.mark.root("switch users")
 def test_a_key_that_root_may_not_read_is_refused_with_the_remedy(make_cluster):
     """As a container without CAP_DAC_OVERRIDE finds it where an ordinary user has made it."""
     cluster = make_cluster(1)

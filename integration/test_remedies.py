@@ -3,6 +3,8 @@
 import re
 import subprocess
 
+import pytest
+
 from lab import cluster as lab
 from lab import config, paths, remedy
 
@@ -88,6 +90,7 @@ def test_a_lone_node_suspects_a_peer_with_another_key_and_leaves_it_the_vip(make
     assert cluster["n1"].vip()["foreign_removals"] == 0
 
 
+@pytest.mark.root("rewrite packets")
 def test_a_host_whose_own_address_is_the_vip_keeps_it(make_cluster):
     cluster = make_cluster(1)
     node = cluster["n1"]

@@ -141,7 +141,8 @@ def tally_of(tmp_path, tests, stall_ms):
     (copy / "test_nested.py").write_text(PRELUDE.replace("STALL_MS", str(stall_ms)) + tests)
     junit = tmp_path / "junit.xml"
     nested = subprocess.run(
-        [sys.executable, "-m", "pytest", "-q", f"--junitxml={junit}"], cwd=copy, text=True,
+        [sys.executable, "-m", "pytest", "-q", f"--junitxml={junit}",
+         f"--basetemp={junit.parent}/nested"], cwd=copy, text=True,
         env={"VG_BUILD": str(paths.BUILD), "PATH": "/usr/sbin:/usr/bin:/sbin:/bin"},
         capture_output=True, timeout=80, check=False)
     tally = subprocess.run([sys.executable, paths.ROOT / "test/tally.py", junit], text=True,

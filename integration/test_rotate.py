@@ -139,6 +139,7 @@ def test_a_failed_phase_leaves_the_file_and_a_killed_one_can_be_repeated(two):
     succeed(n2, "switch")
 
 
+@pytest.mark.root("switch users")
 def test_a_key_from_a_variable_or_a_secret_is_refused_with_what_to_do(make_cluster):
     cluster = make_cluster(1)
     node = cluster["n1"]

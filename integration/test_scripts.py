@@ -13,6 +13,7 @@ import pytest
 
 from lab import network, paths
 
+pytestmark = pytest.mark.root("switch users")
 REFUSED = 126
 LISTED = """cluster = "c"
 vip "v" {{

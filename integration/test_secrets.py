@@ -209,6 +209,7 @@ def can_inspect(prefix, pid):
                           timeout=10, check=False).returncode == 0
 
 
+@pytest.mark.root("switch users")
 def test_no_process_leaves_a_core_file_or_lets_others_look(verbose):
     for pid in verbose["n1"].pids():
         limits = pathlib.Path(f"/proc/{pid}/limits").read_text(encoding="ascii")

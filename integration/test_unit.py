@@ -95,6 +95,7 @@ def machine(make_machine):
     return one
 
 
+@pytest.mark.root("boot systemd")
 def test_a_host_that_boots_before_its_address_is_there_serves_when_it_is(make_machine):
     one = make_machine()
     host = one.host
@@ -106,6 +107,7 @@ def test_a_host_that_boots_before_its_address_is_there_serves_when_it_is(make_ma
     assert one.show("NRestarts") == "0"
 
 
+@pytest.mark.root("boot systemd")
 def test_what_root_alone_may_read_is_read_at_start_and_at_each_reload(make_machine):
     """As files are that an administrator with a strict umask makes."""
     one = make_machine()
@@ -127,6 +129,7 @@ def test_what_root_alone_may_read_is_read_at_start_and_at_each_reload(make_machi
     assert files[0].stat().st_mode & 0o777 == 0o640
 
 
+@pytest.mark.root("boot systemd")
 def test_the_doctor_needs_nothing_that_the_start_does_by_itself(make_machine):
     """After keygen and a file, before the first start."""
     one = make_machine()
@@ -140,15 +143,19 @@ def test_the_doctor_needs_nothing_that_the_start_does_by_itself(make_machine):
         "service", "daemon", "peers", "reachable"}, lines
 
 
+@pytest.mark.root("boot systemd")
 def test_the_unit_lets_a_voter_note_for_how_long_it_promises(make_machine):
     """With the boot id, without which the next run abstains for the longest lease that there is."""
     one = make_machine(vip={"web": {"mode": "quorum"}})
     one.boot()
     note = pathlib.Path(f"/proc/{one.init}/root/run/vipgossip/control.sock.voted").read_text()
-    assert pathlib.Path("/proc/sys/kernel/random/boot_id").read_text().strip() in note
+    # The machine has a boot id of its own, which only some versions of systemd show to the unit.
+    boot_id = pathlib.Path(f"/proc/{one.pids()[0]}/root/proc/sys/kernel/random/boot_id")
+    assert boot_id.read_text().strip() in note
     assert "cannot" not in one.journal()
 
 
+@pytest.mark.root("boot systemd")
 def test_a_real_systemd_runs_the_unit_and_restarts_what_crashed(machine):
     pids = machine.pids()
     # parent, keeper, conns, state, engine
@@ -175,6 +182,7 @@ def test_a_real_systemd_runs_the_unit_and_restarts_what_crashed(machine):
     assert not socket.exists()
 
 
+@pytest.mark.root("boot systemd")
 def test_the_journal_finds_what_became_of_a_vip(machine):
     """Each change is there once, with its fields, among the lines of the unit."""
     machine.cluster.wait_until(lambda: "VIPGOSSIP_TO" in machine.run(
@@ -187,6 +195,7 @@ def test_the_journal_finds_what_became_of_a_vip(machine):
     assert machine.journal().splitlines().count(first["MESSAGE"]) == 1
 
 
+@pytest.mark.root("boot systemd")
 def test_events_are_told_while_the_daemon_does_not_run(machine):
     machine.run("stop", "vipgossipd")
     done = machine.call("vipgossip", "events", "--since", "1h")
@@ -203,6 +212,7 @@ def reload(machine):
     return int(said.rsplit("code ", 1)[1]), said
 
 
+@pytest.mark.root("boot systemd")
 def test_systemctl_reload_says_whether_it_was_applied(machine):
     pids = machine.pids()
     machine.cluster.config["vip"]["other"] = {"address": ["10.77.0.101"]}
@@ -239,6 +249,7 @@ def test_named_node_waits_for_its_address_whether_or_not_others_can_be_bound(mak
     cluster.settle("n1")
 
 
+@pytest.mark.root("boot systemd")
 def test_the_page_has_a_unit_and_a_user_of_its_own(machine):
     assert machine.run("start", "vipgossip-serve") == ""
     said = machine.call("curl", "-sf", "--retry", "9", "--retry-connrefused", "--retry-delay", "1",

@@ -6,6 +6,7 @@ import pytest
 
 from lab import answering, config, paths, systemd
 
+pytestmark = pytest.mark.root("boot systemd")
 FAST = {"interval": "200ms", "rise": 1}
 ENGINE_GROUP = 59999  # of a group that no host has
 LOOKS = {"process": {"process": "sleep"},

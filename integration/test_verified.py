@@ -136,7 +136,12 @@ def test_a_holder_that_is_the_gateway_of_its_standby_is_verified(make_cluster):
     cluster.start("n2")
     frames.ping(standby.ns, holder.v4)
     wait_verified(cluster, "n1", {"n2"})
-    cluster.quiet(4, lambda: cluster["n1"].tool("status").returncode == 0)
+
+    def is_ok():
+        done = cluster["n1"].tool("status")
+        assert done.returncode == 0, done.stdout
+        return True
+    cluster.quiet(4, is_ok)
 
 
 def test_a_reload_that_adds_an_address_node_by_node_is_no_alarm(make_cluster):

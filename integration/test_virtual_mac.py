@@ -11,6 +11,7 @@ import pytest
 from lab import earlier, network
 from lab import moves as lab
 
+pytestmark = pytest.mark.root("rewrite packets")
 MAC = "02:00:5e:10:00:01"
 OTHER_MAC = "02:00:5e:10:00:02"
 TABLE = "vipgossip-mac-10.77.0.100"

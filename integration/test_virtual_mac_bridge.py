@@ -16,6 +16,7 @@ import pytest
 from lab import moves as lab
 from lab import netns, network
 
+pytestmark = pytest.mark.root("rewrite packets")
 MAC = "02:00:5e:10:00:01"
 ETH_P_ALL = 3
 PRIVATE = b"private request\n"

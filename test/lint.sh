@@ -4,7 +4,8 @@
 # cppcheck, clang-tidy, shellcheck, flake8 or mypy; BUILD holds compile_commands.json of a build
 # with clang. cppcheck and clang-tidy are slow, so they read only the files that have changed since
 # scripts/long/analyzer passed. With --all they read every file, at the analyzer's full depth.
-# Exit 77 (ctest: skipped) where the tool is not installed.
+# Exit 77 (ctest: skipped) where the tool is not installed, where git cannot tell what has changed,
+# or where a tool of another version than CI's has findings.
 set -eu
 
 check=$1
@@ -15,11 +16,33 @@ nodes=30000
 [ -z "$all" ] || nodes=225000
 cd "$(dirname "$0")/.."
 
+skip() {
+    echo "$*"
+    exit 77
+}
+
+# need TOOL VERSION: VERSION begins that of Debian 12, on which CI runs.
 need() {
-    if ! command -v "$1" >/dev/null; then
-        echo "$1 is not installed: scripts/install-deps test"
-        exit 77
-    fi
+    tool=$1
+    version_in_ci=$2
+    command -v "$tool" >/dev/null || skip "$tool is not installed"
+}
+
+# Versions disagree, above all on the layout, so only the findings of CI's version count.
+report_findings() {
+    version=$("$tool" --version | grep -oE '[0-9]+(\.[0-9]+)+' | head -n 1)
+    case $version. in "$version_in_ci".*) exit 1 ;; esac
+    skip "$tool $version has findings, but only those of version $version_in_ci count;" \
+        "'test/lint.sh $check ${build#"$PWD"/}' shows them"
+}
+
+# Sets `changed` to the files that need analysis, or to "all".
+find_changes() {
+    changed=all
+    [ -z "$all" ] || return 0
+    changed=$(PYTHONPATH="test" /usr/bin/python3 -B -m proof unanalyzed) && return 0
+    [ $? -ne 77 ] || skip "the git history is missing, which tells what needs analysis"
+    changed=all
 }
 
 # Lists the Python files that test/python-exempt.txt does not. Needs no git history.
@@ -34,7 +57,7 @@ checked_python() {
 # Lists the C files to analyze, except those in test/c-exempt.txt. A changed header is analyzed with
 # the files of its name, or else with the first few that include it.
 checked_c() {
-    if [ -z "$all" ] && changed=$(PYTHONPATH="test" /usr/bin/python3 -B -m proof unanalyzed); then
+    if [ "$changed" != all ]; then
         wanted=$(for file in $changed; do
             name=${file##*/}
             case $name in
@@ -52,11 +75,12 @@ checked_c() {
 
 case $check in
 format)
-    need clang-format-14
-    find src test -name '*.[ch]' -print0 | xargs -0 clang-format-14 --dry-run -Werror
+    need clang-format 14
+    find src test -name '*.[ch]' -print0 | xargs -0 clang-format --dry-run -Werror
     ;;
 cppcheck)
-    need cppcheck
+    need cppcheck 2.10
+    find_changes
     set --
     for include in src/core src/core/include src/*/*/include; do
         set -- "$@" -I "$include"
@@ -66,23 +90,24 @@ cppcheck)
         --suppress=missingIncludeSystem "$@"
     ;;
 clang-tidy)
-    need clang-tidy-14
+    need clang-tidy 14
+    find_changes
     # The largest first: else one processor waits for another at the end.
     checked_c | xargs -r ls -S |
-        xargs -r -n 1 -P "$(nproc)" clang-tidy-14 -p "$build" --quiet --warnings-as-errors='*' \
+        xargs -r -n 1 -P "$(nproc)" clang-tidy -p "$build" --quiet --warnings-as-errors='*' \
             --extra-arg=-Xclang --extra-arg=-analyzer-config \
             --extra-arg=-Xclang "--extra-arg=max-nodes=$nodes"
     ;;
 shellcheck)
-    need shellcheck
+    need shellcheck 0.9
     grep -lrIE '^#!/(bin/(ba)?sh|usr/bin/env (ba)?sh)' scripts test .ci | xargs shellcheck
     ;;
 flake8)
-    need flake8
+    need flake8 5
     checked_python | xargs -r flake8
     ;;
 mypy)
-    need mypy
+    need mypy 1.0
     checked_python | grep -vE '^test/|^integration/(test_[^/]*|conftest)\.py$' |
         xargs -r mypy --cache-dir "$build/mypy-cache"
     ;;
@@ -90,4 +115,4 @@ mypy)
     echo "lint.sh: unknown check $check"
     exit 2
     ;;
-esac
+esac || report_findings

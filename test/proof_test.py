@@ -10,19 +10,23 @@ import subprocess
 import tempfile
 import time
 import unittest
+import unittest.mock
 
 from proof import parts, record
 
 ROOT = pathlib.Path(__file__).resolve().parents[1]
-COPIED = ("scripts/test", "test/ctest.sh", "test/tally.py", "test/proof")
+COPIED = ("scripts/test", "scripts/lib", "test/allowed-skips.txt", "test/ctest.sh",
+          "test/lint.sh", "test/tally.py", "test/proof")
+ALL_PRIVILEGES = "find_namespaces() { as_root=(); }; is_in_user_namespace() { false; }"
+NO_PRIVILEGES = "find_namespaces() { obstacle=denied; false; }"
 # Configures a build whose only test runs src/NAME.
 BUILD = '''cd "$(dirname "$0")/.." && mkdir -p "$1" &&
 echo "add_test(lint_$1 sh $PWD/src/$1)" >"$1/CTestTestfile.cmake"'''
 JUNIT = """echo "<testsuite>%s</testsuite>" >"$VG_JUNIT"; """
 
 
-@unittest.skipIf(os.geteuid() != 0 or not all(map(shutil.which, ("git", "/usr/bin/python3"))),
-                 "needs root, git and the system's Python")
+@unittest.skipIf(not all(map(shutil.which, ("git", "/usr/bin/python3"))),
+                 "needs git and the system's Python")
 class Tree(unittest.TestCase):
     def setUp(self):
         self.root = pathlib.Path(tempfile.mkdtemp())
@@ -36,7 +40,15 @@ class Tree(unittest.TestCase):
         self.script("scripts/build", BUILD)
         self.script("src/build", "true")
         self.script("src/build-asan", "true")
+        self.script("bin/clang", "true")
+        unittest.mock.patch.dict(os.environ, PATH=f"{self.root}/bin:{os.environ['PATH']}").start()
+        self.addCleanup(unittest.mock.patch.stopall)
+        self.pretend(ALL_PRIVILEGES)
         self.git("init", "-q")
+
+    def pretend(self, functions):
+        with (self.root / "scripts/lib/host.sh").open("a") as file:
+            print(functions, file=file)
 
     def script(self, name, text):
         path = self.root / name
@@ -149,6 +161,14 @@ class LongParts(Tree):
             self.assertEqual(self.run_script("--long", name).returncode, 1)
             self.assertEqual(self.record()[name][0], result)
 
+    def test_a_strict_run_accepts_only_the_listed_skips(self):
+        self.script("test/allowed-skips.txt", "sky: *: no moon")
+        for reason, code in (("no moon", 0), ("no sun", 1)):
+            self.part("one", JUNIT % ("<testcase name='a'/><testcase classname='sky' name='b'>"
+                                      f"<skipped message='{reason}'/></testcase>"))
+            self.assertEqual(self.run_script("--long", "one").returncode, 0)
+            self.assertEqual(self.run_script("--strict", "--long", "one").returncode, code)
+
     def test_a_release_needs_a_line_for_each_part_and_no_failure(self):
         self.part("one", f"test -e {self.root}/src/fix")
         self.commit()
@@ -187,11 +207,9 @@ class LongParts(Tree):
 class RegularSuite(Tree):
     def setUp(self):
         super().setUp()
-        if subprocess.run(["/usr/bin/python3", "-c", "import xdist"], check=False).returncode:
-            self.skipTest("pytest-xdist is not installed")
-        # Without workers, which take seconds to start.
-        self.script("integration/conftest.py", "import pytest\n@pytest.hookimpl(tryfirst=True)\n"
-                    "def pytest_cmdline_main(config): config.option.numprocesses = 0")
+        if subprocess.run(["/usr/bin/python3", "-c", "import pytest"], check=False).returncode:
+            self.skipTest("pytest is not installed")
+        self.pretend(NO_PRIVILEGES)
         self.clusters("pass")
 
     def clusters(self, statement):
@@ -216,11 +234,51 @@ class RegularSuite(Tree):
         self.script("scripts/build", "exit 1")
         self.assert_tally(self.run_script(), 0, 1)
 
+    def test_the_callers_settings_do_not_reach_the_tests(self):
+        os.environ.update(VIPGOSSIP_BUILD="other", http_proxy="other", LC_ALL="C")
+        self.addCleanup(os.umask, os.umask(0o077))
+        self.script("src/build",
+                    '[ "$VIPGOSSIP_BUILD$http_proxy$LC_ALL $(umask)" = "C.UTF-8 0022" ]')
+        self.assert_tally(self.run_script(), 4, 0)
+
+    def test_a_skip_has_its_reason_and_remedy_and_fails_a_strict_run(self):
+        self.script("scripts/install-deps", 'case $* in --missing\\ [ct]*) echo nftables; esac')
+        done = self.run_script()
+        self.assertEqual(done.returncode, 0)
+        self.assertRegex(done.stdout, r"SKIPPED .*nftables\n.*--privileged.*\n.*install-deps all")
+        self.assertEqual(self.run_script("--strict").returncode, 2)
+        self.pretend(ALL_PRIVILEGES)
+        self.assert_tally(self.run_script("--strict"), 2, 1)
+
     def test_a_fresh_run_has_only_committed_files_and_an_empty_cache(self):
         self.clusters("assert not os.path.exists(os.environ['VG_ROOTS'])")
         self.commit()
         self.script("src/build", "exit 1")
         self.assert_tally(self.run_script("--fresh"), 4, 0)
+
+
+class Linters(Tree):
+    def lint(self, check):
+        return subprocess.run([self.root / "test/lint.sh", check, "build"], capture_output=True,
+                              timeout=60, check=False).returncode
+
+    def test_only_the_findings_of_the_version_in_ci_fail(self):
+        for version, findings, code in (("14.0.6", 0, 0), ("14.0.6", 1, 1), ("19.1.7", 0, 0),
+                                        ("19.1.7", 1, 77), ("140.1", 1, 77)):
+            self.script("bin/clang-format", f"echo version {version}; exit {findings}")
+            self.assertEqual(self.lint("format"), code, version)
+
+    def test_a_tree_without_its_history_is_not_analyzed(self):
+        self.part("analyzer")
+        self.script("src/new.c", "")
+        self.script("test/c-exempt.txt", "# none")
+        self.script("bin/cppcheck", "echo Cppcheck 2.10; exit 1")
+        self.commit()
+        self.assertEqual(self.lint("cppcheck"), 1)
+        (self.root / ".git/shallow").write_text(self.git("rev-parse", "HEAD") + "\n")
+        self.assertEqual(self.lint("cppcheck"), 77)
+        shutil.rmtree(self.root / ".git")
+        self.assertEqual(self.lint("cppcheck"), 77)
 
 
 class ThisTree(unittest.TestCase):

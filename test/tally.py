@@ -1,21 +1,27 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
-"""Sums up JUnit files of ctest and pytest: tally.py FILE...
+"""Sums up JUnit files of ctest and pytest: tally.py [--hint TEXT]... FILE...
 
-Prints each test that failed, each that was skipped with its reason, and each retry. Then it prints
-`N passed, N failed, N skipped`, and last the same line with `, N retries`. A file that is missing
-or unreadable counts as one failure: the run that should have written it broke. Exit 1 if a test
-failed, or if none passed.
+Prints each test that failed, each retry, and the skipped tests with their reasons and the hints on
+how to run them. Then it prints `N passed, N failed, N skipped`, and last the same line with
+`, N retries`. A file that is missing or unreadable counts as one failure: the run that should have
+written it broke. With VG_STRICT set, so does a skip that allowed-skips.txt does not list. Exit 1 if
+a test failed, or if none passed.
 
 To ctest a whole program is one test, which passes although it skips cases. Those are found in its
 output, and count as one skipped test each.
 """
+import argparse
 import collections
+import fnmatch
+import os
 import pathlib
 import re
 import sys
 import xml.etree.ElementTree
 
+ALLOWED_SKIPS = pathlib.Path(__file__).with_name("allowed-skips.txt")
+NAMED_MAX = 3  # of the tests, or their files, that were skipped for one reason
 # The lines of SKIP_BECAUSE() in test/unit/skip.h and of cmocka, which repeats them in its summary.
 CMOCKA_SKIP = re.compile(r"^(?:skipped: (?P<reason>.*)\n)?\[  SKIPPED \] (?P<name>\S+)$", re.M)
 # Those of unittest.main(verbosity=2), which may show a docstring's first line below the name.
@@ -77,26 +83,58 @@ def summary(counts):
     return ", ".join(f"{counts[outcome]} {outcome}" for outcome in ("passed", "failed", "skipped"))
 
 
-def report(tests):
+def may_skip(name, reason):
+    if not os.environ.get("VG_STRICT"):
+        return True
+    return any(fnmatch.fnmatchcase(f"{name}: {reason}", line)
+               for line in ALLOWED_SKIPS.read_text(encoding="utf-8").splitlines())
+
+
+def print_skips(reason, names):
+    if len(names) <= NAMED_MAX:
+        for name in names:
+            print(f"SKIPPED {name}: {reason}")
+        return
+    homes = [home for home, _ in collections.Counter(
+        name.partition("[")[0].rpartition(": ")[0] for name in names).most_common()]
+    more = f" and {len(homes) - NAMED_MAX} more" if len(homes) > NAMED_MAX else ""
+    print(f"SKIPPED {len(names)} tests in {', '.join(homes[:NAMED_MAX])}{more}: {reason}")
+
+
+def report(tests, hints=()):
     """Prints the tally of what outcomes() yields. Returns the number of tests by outcome."""
     counts = collections.Counter()
+    skips = collections.defaultdict(list)
+    failures = []
     retried = 0
     for name, outcome, reason, retries in tests:
+        if outcome == "skipped" and not may_skip(name, reason):
+            name, outcome = f"{name}: may not be skipped: {reason}", "failed"
         counts[outcome] += 1
         retried += len(retries)
         for retry in retries:
             print(f"RETRIED {name}: {retry}")
         if outcome == "failed":
-            print(f"FAILED {name}")
+            failures.append(name)
         elif outcome == "skipped":
-            print(f"SKIPPED {name}: {reason}")
+            skips[reason].append(name)
+    for reason, names in skips.items():
+        print_skips(reason, names)
+    if skips and hints:
+        print(*hints, sep="\n")
+    for name in failures:
+        print(f"FAILED {name}")
     print(summary(counts))  # CI reads a line of exactly this form
     print(f"{summary(counts)}, {retried} retries", flush=True)
     return counts
 
 
 def main():
-    counts = report(test for path in sys.argv[1:] for test in outcomes(path))
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--hint", action="append", default=[])
+    parser.add_argument("files", nargs="*")
+    arguments = parser.parse_args()
+    counts = report((test for path in arguments.files for test in outcomes(path)), arguments.hint)
     return 1 if counts["failed"] > 0 or counts["passed"] == 0 else 0
 
 

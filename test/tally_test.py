@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
 """tally.py against what ctest, cmocka and unittest really print: tally_test.py SKIPPING CTEST"""
+import os
 import pathlib
 import subprocess
 import sys
@@ -47,7 +48,8 @@ def main(skipping, ctest):
         subprocess.run([ctest, "--test-dir", directory, "--output-junit", results],
                        capture_output=True, timeout=50, check=False)
         done = subprocess.run([sys.executable, pathlib.Path(__file__).with_name("tally.py"),
-                               results], capture_output=True, text=True, timeout=50, check=False)
+                               results], capture_output=True, text=True, timeout=50, check=False,
+                              env={**os.environ, "VG_STRICT": ""})
     assert (done.stdout, done.returncode) == (EXPECTED, 1), done.stdout + done.stderr
 
 

@@ -72,7 +72,7 @@ jobs:
         with:
           fetch-depth: 0
           persist-credentials: false
-      - run: scripts/test --long ${{ matrix.part }}
+      - run: .ci/run --long ${{ matrix.part }}
 
   record:
     if: github.event_name == 'push' && github.ref_type == 'tag'

@@ -64,11 +64,11 @@ def build(target, which, is_optimized):
     shutil.rmtree(draft, ignore_errors=True)
     source, made, kept = draft / "source", draft / "build", draft / "kept"
     source.mkdir(parents=True)
-    run("tar", "-x", "-C", source, input=git("archive", which).stdout)
+    run("tar", "-x", "--no-same-owner", "-C", source, input=git("archive", which).stdout)
     # Programs tell versions apart by the number and by these headers; two commits may share both.
     with open(next(source.glob("src/**/ipc/ipc.h")), "a", encoding="ascii") as header:
         header.write(f"/* {which} */\n")
-    run("cmake", "-S", source, "-B", made, "-G", "Ninja",
+    run("cmake", "-S", source, "-B", made, *(["-G", "Ninja"] if shutil.which("ninja") else []),
         f"-DCMAKE_BUILD_TYPE={'RelWithDebInfo' if is_optimized else 'Debug'}",
         "-DCMAKE_C_FLAGS_DEBUG=-O0 -DNDEBUG", "-DVG_TESTS=OFF")
     run("cmake", "--build", made, "--target", *(pathlib.Path(name).name for name in PROGRAMS))

@@ -15,6 +15,7 @@ import time
 from lab import wire
 
 LINKTYPE_ETHERNET = 1
+SO_RCVBUFFORCE = 33
 SNAP_BYTES = 65535
 NS_PER_S = 10**9
 FIELDS = ("frame.time_epoch", "eth.src", "eth.dst", "arp.opcode", "arp.src.hw_mac",
@@ -56,6 +57,8 @@ class Tap:
     def __init__(self, net, host):
         self.tap = wire.open_tap(net, host)
         self.tap.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 8 << 20)
+        with contextlib.suppress(PermissionError):  # only root may exceed the host's rmem_max
+            self.tap.setsockopt(socket.SOL_SOCKET, SO_RCVBUFFORCE, 8 << 20)
         self.tap.settimeout(0.1)
         self.frames = []
         self.running = True

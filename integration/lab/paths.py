@@ -1,10 +1,11 @@
 # SPDX-License-Identifier: MIT
-"""Where the tree and its build are. VG_BUILD names another build directory."""
+"""Where the tree and its build are. VG_BUILD or VIPGOSSIP_BUILD names another build directory."""
 import os
 import pathlib
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-BUILD = pathlib.Path(os.environ.get("VG_BUILD", ROOT / "build")).resolve()
+BUILD = pathlib.Path(os.environ.get("VG_BUILD") or os.environ.get("VIPGOSSIP_BUILD")
+                     or ROOT / "build").resolve()
 DAEMON = BUILD / "vipgossipd"
 TOOL = BUILD / "vipgossip"
 

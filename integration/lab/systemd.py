@@ -44,8 +44,9 @@ class Machine:
         self.root = self.directory / "m"
         self.host = host
         self.wants = ("vipgossipd.service", *others)
-        self.cgroups = [CGROUP / kind / self.name for kind in ("systemd", "unified")
-                        if (CGROUP / kind).is_dir()] or [CGROUP / self.name]
+        # Not named by the pid, which repeats in the PID namespace of each scripts/test.
+        self.cgroups = [CGROUP / kind / self.directory.name for kind in ("systemd", "unified")
+                        if (CGROUP / kind).is_dir()] or [CGROUP / self.directory.name]
         self.process = None
         self.init = None
         netns.run("mount", "-t", "tmpfs", "none", str(self.directory))

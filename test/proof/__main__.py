@@ -71,6 +71,8 @@ def list_unanalyzed(_: argparse.Namespace) -> int:
     entry = record.read()["analyzer"]
     settings = (".clang-tidy", "test/lint.sh", "test/c-exempt.txt")
     changed = changes.since(entry.commit, ("src", "test", *settings))
+    if changed is None and not changes.has_history():
+        return run.SKIPPED
     if (changed is None or entry.result != "passed" or entry.changes != parts.UNCHANGED
             or changed.keys() & settings):
         return 1
@@ -88,7 +90,8 @@ def main() -> int:
             ("due", list_due, "list the parts that are due"),
             ("check", check_release, "fail if a part has failed or has not run"),
             ("unanalyzed", list_unanalyzed, "list the files that changed since the part analyzer "
-                                            "passed; fail if any file may need analysis")):
+                                            "passed; fail if any file may need analysis, with 77 "
+                                            "if the history is missing")):
         command = commands.add_parser(name, help=summary)
         command.set_defaults(function=function)
         if function is run_one:

@@ -24,6 +24,11 @@ def head() -> str:
     return (git("rev-parse", "--short=8", "HEAD") or NO_COMMIT).strip()
 
 
+def has_history() -> bool:
+    """False in a shallow clone, and in an archive, even below another repository."""
+    return (ROOT / ".git").exists() and git("rev-parse", "--is-shallow-repository") == "false\n"
+
+
 def blob_id(path: pathlib.Path) -> str:
     content = os.fsencode(os.readlink(path)) if path.is_symlink() else path.read_bytes()
     return hashlib.sha1(b"blob %d\0%s" % (len(content), content)).hexdigest()

@@ -359,7 +359,7 @@ static void test_hosts_that_do_not_answer_cost_the_others_nothing(void **state)
 
     (void)state;
     if (network < 0) {
-        SKIP_BECAUSE("no network namespace can be made");
+        SKIP_BECAUSE("no network namespace with a tap device can be made");
     }
     open_node(&two, 1);
     memset(&one, 0, sizeof one);

@@ -168,7 +168,7 @@ static void test_hosts_that_do_not_answer_keep_it_from_nobody(void **state)
 
     (void)state;
     if (network < 0)
-        SKIP_BECAUSE("no network namespace can be made");
+        SKIP_BECAUSE("no network namespace with a tap device can be made");
     add_node(&conf, "10.9.0.1", NULL);
     for (int node = 1; node < NODES_MAX - 1; node++) {
         struct conf_node *dark = &conf.nodes[conf.node_count++];

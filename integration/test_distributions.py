@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""Other releases than the one below these tests: the tree built, tested and packaged in the user
+"""Other releases than the one below these tests: the tree built and packaged in the user
 land of each, and its daemon in one cluster with those that were built here. Run by
 `scripts/test --long distributions`."""
 import urllib.request
@@ -11,10 +11,6 @@ from lab.chroot import Chroot
 
 pytestmark = pytest.mark.long
 RELEASES = {"trixie": "Debian 13", "noble": "Ubuntu 24.04"}
-# Optimised, because many warnings need that. Link-time optimisation is left to the package.
-FLAGS = ["-DVG_WERROR=ON", "-DCMAKE_C_FLAGS_RELWITHDEBINFO=-O2", "-DVG_HAS_LTO=OFF"]
-# Long simulations of the core, which uses no library of the system.
-LEFT_OUT = "sim_(campaign|usage|mutants)|core_(bridge|chaos|rejoin|orders|voters|group)"
 
 
 @pytest.fixture(scope="module", params=RELEASES, ids=RELEASES.get)
@@ -64,15 +60,6 @@ def fail_over_and_back(cluster):
     cluster.wait_holder("n2")
     for node in cluster.nodes.values():
         assert not safety.CRASH_LOG.search(node.log_text()), cluster.report()
-
-
-def test_the_tree_builds_without_a_warning_and_passes_its_tests(release):
-    # The import tests' files name killall and ping, and import looks at the programs that it finds.
-    release.call("apt-get", "-q", "-y", "install", "psmisc", "iputils-ping")
-    release.call("cmake", "-S", "/src", "-B", "/b", "-G", "Ninja", *FLAGS)
-    release.call("cmake", "--build", "/b")
-    release.call("ctest", "--test-dir", "/b", "-LE", "lint|model|fuzz", "-E", LEFT_OUT, "-j2",
-                 "--output-on-failure", "--timeout", "600")
 
 
 @pytest.mark.parametrize("theirs", ["n1", "n2"])

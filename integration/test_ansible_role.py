@@ -181,7 +181,6 @@ SYSTEMS = {
     "ubuntu-22": ({"ARCH": "amd64", "LIBC": "2.35-0ubuntu3"}, RELEASE[3]),
     "ubuntu-24": ({"ARCH": "amd64", "LIBC": "2.39-0ubuntu8"}, RELEASE[0]),
     "own-deb": ({"ARCH": "amd64", "LIBC": "2.35-0ubuntu3", "STATE": "installed"}, RELEASE[0]),
-    "has-tarball": ({"ARCH": "amd64", "LIBC": "2.41-12", "MANIFEST": __file__}, RELEASE[3]),
     "armhf-12": ({**ARMHF, "LIBC": "2.36-9+rpt2+deb12u13"}, RELEASE[1]),
     "armhf-13": ({**ARMHF, "LIBC": "2.41-12"}, RELEASE[4]),
     "rhel": ({"RPM": "yes"}, RELEASE[2]),
@@ -203,7 +202,7 @@ def chosen_files(controller, systems, *arguments):
             {"ansible.builtin.include_role": {"name": str(ROLE), "tasks_from": "check"}},
             {"ansible.builtin.debug": {
                 "msg": "{{ inventory_hostname }} gets {{ __vipgossip_artifact | basename }}"}}]}]))
-    extra = json.dumps({"__vipgossip_manifest": "{{ system.MANIFEST | default('/nonexistent') }}"})
+    extra = json.dumps({"__vipgossip_unpacked": "{{ system.MANIFEST | default('/nonexistent') }}"})
     done = controller.run("ansible-playbook", "-i", "hosts.yml", "-e", extra, *arguments,
                           "play.yml")
     assert done.returncode == 0 and not ansible.Result(done).changed(), done.stdout
@@ -274,8 +273,10 @@ def test_a_host_gets_the_tarball_if_apt_cannot_install_the_libraries(controller,
         "only-lists-have-it": ({"offered": "libsodium26", "listed": "libsodium23"}, tarball),
         "still-installed": ({"offered": "libsodium26", "installed": "libsodium23"}, deb),
         "no-mirror": ({}, deb),
+        "no-mirror-with-tarball": ({}, tarball),
     }
     systems = {name: apt_host(at / "apt" / name, **apt) for name, (apt, _) in hosts.items()}
+    systems["no-mirror-with-tarball"]["MANIFEST"] = __file__
     before = contents(at / "apt")
     assert chosen_files(controller, systems, *arguments) == {
         name: file for name, (_, file) in hosts.items()}

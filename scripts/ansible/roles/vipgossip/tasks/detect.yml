@@ -3,10 +3,9 @@
 ---
 - name: Detect the kind of package # noqa: command-instead-of-module
   ansible.builtin.command:
-    argv: [sh, -uc, "{{ __vipgossip_script }}", detect, "{{ __vipgossip_manifest }}"]
+    argv: [sh, -uc, "{{ __vipgossip_script }}"]
   vars:
-    __vipgossip_manifest: /usr/local/lib/vipgossip/manifest # of an installed tarball
-    # A host keeps the kind that it has. A second line names the architecture of a .deb to try.
+    # A second line names the architecture of a .deb to try.
     # The .deb needs the glibc of Debian 12 or a later one. On armhf, later systems have another
     # time_t, so only Debian 12 has the libraries that it needs.
     __vipgossip_script: |
@@ -14,8 +13,6 @@
       then
           if [ "$(dpkg-query -W -f='${db:Status-Status}' vipgossip)" = installed ]; then
               echo deb
-          elif [ -f "$1" ]; then
-              echo tarball
           elif dpkg --compare-versions "$libc" lt 2.36; then
               echo tarball
           elif [ "$arch" = armhf ] && dpkg --compare-versions "$libc" ge 2.37; then

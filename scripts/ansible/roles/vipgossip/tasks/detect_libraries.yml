@@ -23,12 +23,14 @@
 
     - name: Simulate the installation # noqa: command-instead-of-module
       ansible.builtin.command:
-        argv: [sh, -euc, "{{ __vipgossip_script }}"]
+        argv: [sh, -euc, "{{ __vipgossip_script }}", try, "{{ __vipgossip_unpacked }}"]
         chdir: "{{ __vipgossip_trial.path }}"
       vars:
+        __vipgossip_unpacked: /usr/local/lib/vipgossip/manifest # of an installed tarball
         # The host's package lists may be empty or stale, so the trial has its own, and fetches
         # them only if a library is not installed. An unreachable mirror, a damaged file or broken
-        # packages on the host prove nothing; the real installation reports those.
+        # packages on the host prove nothing: a host with the tarball then keeps it, and on any
+        # other the real installation reports them.
         __vipgossip_script: |
           umask 022
           chmod 755 .
@@ -41,9 +43,10 @@
           END
           apt() { apt-get -q -c apt.conf "$@" >&2; }
           fits() { apt --simulate install ./package.deb; }
-          if ! fits && dpkg-deb --info package.deb >&2 && apt --simulate check &&
-              apt --error-on=any update && ! fits
-          then
+          can_tell() {
+              dpkg-deb --info package.deb >&2 && apt --simulate check && apt --error-on=any update
+          }
+          if ! fits && { can_tell || [ -f "$1" ]; } && ! fits; then
               echo tarball
           else
               echo deb

@@ -12,7 +12,7 @@ from lab import engine, fresh, roots
 pytestmark = pytest.mark.long
 RELEASES = {"trixie": "Debian 13", "bookworm": "Debian 12"}
 PACKAGES_MAX = 260
-POLICY = "#!/bin/sh\nexit 0\n"
+POLICY = "#!/bin/sh\nexit 101\n"
 
 
 @pytest.fixture(scope="module", params=RELEASES, ids=RELEASES.get)
@@ -112,6 +112,13 @@ def test_the_suite_as_a_user(equipped):
 def test_the_suite_as_root(equipped):
     end = assert_green(equipped.as_root, 1200)
     assert "need privileges" not in end and "install-deps all" in end and "full clone" in end
+
+
+def test_a_removed_keepalived_does_not_come_back_enabled(equipped):
+    equipped.call("sh", "-ec", "update-rc.d keepalived enable; dpkg --remove keepalived")
+    assert equipped.enabled_services() != equipped.services_before
+    output(equipped.as_root("scripts/install-deps test"))
+    assert equipped.enabled_services() == equipped.services_before
 
 
 def test_few_packages_are_installed_and_no_service_is_enabled_or_disabled(equipped):

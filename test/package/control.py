@@ -10,7 +10,7 @@ import subprocess
 import sys
 
 # What every Debian package is built with, what the generator of its build needs, and debhelper.
-ESSENTIAL = {"build-essential", "ninja-build"}
+ESSENTIAL = {"build-essential", "gcc", "libc6-dev", "ninja-build"}
 DEBHELPER = {"debhelper-compat", "dh-sequence-installsysusers"}
 
 

@@ -3,6 +3,12 @@
 # Sourced by scripts/demo and scripts/test: finds out what this machine allows, and keeps the
 # caller's settings away from what they run.
 
+if [[ $OSTYPE != linux* ]]; then
+    echo "${0##*/}: vipgossip needs Linux. With Docker, run this in the top folder:" >&2
+    echo "    docker run --rm -it --privileged -v .:/src debian:12 /src/scripts/${0##*/}" >&2
+    exit 2
+fi
+
 # An ordinary user's PATH lacks bridge, nft and sysctl on Debian. The tests' own machines inherit
 # PATH, and have vipgossip in /usr/local.
 export PATH=$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin:/sbin
@@ -22,8 +28,9 @@ reset_environment() {
 # try_namespaces [UNSHARE-OPTION]...: does what integration/lab needs for a host, and leaves nothing
 # behind. Before iproute2 is installed, it tries the rest.
 try_namespaces() {
-    LC_ALL=C unshare "$@" --net --mount sh -ec '
+    env LC_ALL=C unshare "$@" --net --mount sh -ec '
         mount -t tmpfs tmpfs /run
+        [ -d /proc/sys/net/ipv6 ] || { echo "the kernel has no IPv6"; exit 1; }
         echo 0 >/proc/sys/net/ipv6/conf/default/disable_ipv6
         command -v ip >/dev/null || exit 0
         ip netns add host
@@ -36,11 +43,13 @@ try_namespaces() {
 # shellcheck disable=SC2034 # the caller reads both
 find_namespaces() {
     as_root=()
-    if [ "$EUID" -eq 0 ] && try_namespaces "$@" 2>/dev/null; then
+    local error=
+    if [ "$EUID" -eq 0 ] && error=$(try_namespaces "$@" 2>&1); then
         return 0
     fi
     as_root=(--map-root-user)
     obstacle=$(try_namespaces "${as_root[@]}" "$@" 2>&1) && return 0
+    obstacle=${error:-$obstacle}
     obstacle=${obstacle%%$'\n'*}
     return 1
 }
@@ -52,5 +61,6 @@ is_in_user_namespace() {
 
 # privileges_remedy COMMAND: says how to run it with all privileges.
 privileges_remedy() {
+    [ -d /proc/sys/net/ipv6 ] || { echo "use a kernel with IPv6"; return; }
     echo "run 'sudo $1' on a Linux host, or start the container with --privileged"
 }

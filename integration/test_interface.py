@@ -169,7 +169,7 @@ def test_an_interface_that_was_downed_and_upped_at_once_leaves_no_second_holder(
     cluster.net.lose_first_arp("n1", unresolved)
     cluster.net.hosts["n1"].ns.ip("link set eth0 down", "link set eth0 up")
     cluster.wait_stable()
-    reaches(cluster, next(iter(cluster.holders())))
+    reaches(cluster, "n1")  # n2 holds for a few milliseconds in between, which can look stable
     assert cluster.dual_ms() < 5
 
 

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 """Systemd units, and programs with the rights of root, that follow a VIP. systemctl is a script
 here, which writes down what it is asked for; only the daemon and what it starts see it."""
+import os
 import signal
 import subprocess
 
@@ -22,6 +23,8 @@ class Systemd:
     """In place of systemctl on one host."""
 
     def __init__(self, node):
+        if not os.path.exists("/usr/bin/systemctl"):
+            pytest.skip("there is no systemctl to stand in for")
         self.log = node.directory / "systemctl.log"
         self.refusal = node.directory / "refusal"
         program = node.directory / "systemctl"

@@ -11,7 +11,7 @@ import subprocess
 import pytest
 
 from lab import cluster as lab_cluster
-from lab import config, paths, roots, systemd
+from lab import config, pages, paths, roots, systemd
 
 pytestmark = pytest.mark.long
 EXAMPLES = paths.ROOT / "scripts" / "systemd"
@@ -262,6 +262,27 @@ def test_a_drop_in_with_the_environment_is_configuration_enough(make_cluster):
     machine.write("cluster.key", cluster.key)
     machine.boot()
     cluster.wait_holder("n1")
+
+
+@pytest.mark.parametrize("prefix", ["/usr/local", "/opt/vipgossip"])
+def test_the_manual_installs_a_build_under_any_prefix(make_cluster, prefix):
+    if reason := systemd.missing() or roots.missing():
+        pytest.skip(reason)
+    cluster = make_cluster(1)
+    packages = ["systemd", "systemd-sysv", "procps", *roots.group("run")]
+    machine = systemd.Debian(cluster["n1"].host, roots.debian(packages))
+    cluster.closers.append(machine.close)
+    subprocess.run(["cmake", "--install", paths.BUILD, "--prefix", prefix], check=True, timeout=60,
+                   capture_output=True, env={**os.environ, "DESTDIR": str(machine.root)})
+    machine.boot()
+    steps = pages.block("docs/INSTALL.md", "prefix=").partition("--prefix $prefix\n")[2]
+    done = machine.call("sh", "-ec", f"prefix={prefix}\n{steps}"
+                        "$prefix/bin/vipgossip keygen /etc/vipgossip/cluster.key")
+    assert done.returncode == 0, done.stdout
+    machine.write("vipgossip.conf", config.text(cluster.config))
+    machine.run("start", "vipgossipd")
+    cluster.wait_holder("n1")
+    assert machine.run("is-enabled", "vipgossipd") == "enabled\n"
 
 
 def test_watchdog_ends_a_daemon_that_stands_still_and_starts_it_again(make_machine):

@@ -17,7 +17,7 @@ SETTINGS = ("PATH=/usr/bin:/bin", "LANG=de_DE.ISO-8859-1", "LC_ALL=tr_TR", "COLU
             "http_proxy=http://127.0.0.1:9")
 # The kernel refuses a user namespace inside a chroot, so this changes the root mount.
 PIVOT = """cd "$0"; mount -t proc proc proc; mount --rbind /sys/fs/cgroup sys/fs/cgroup
-pivot_root . mnt; umount -l /mnt; "$@"; exit"""
+mount -t tmpfs tmpfs dev/shm; pivot_root . mnt; umount -l /mnt; "$@"; exit"""
 CAPABILITIES_OF_DOCKER = ("-all,+chown,+dac_override,+fowner,+fsetid,+kill,+setgid,+setuid,"
                           "+setpcap,+net_bind_service,+net_raw,+sys_chroot,+mknod,+setfcap")
 Result = subprocess.CompletedProcess[str]

@@ -119,7 +119,7 @@ def what_is_the_administrators_choice_is_an_example_and_not_active(root):
 def main():
     missing = [name for name in PROGRAMS if shutil.which(name) is None]
     if missing or os.geteuid() != 0:
-        print(f"skipped: {', '.join(missing) or 'not root'}")
+        print(f"skipped: needs {', '.join(missing) or 'root'}")
         return SKIPPED
     with tempfile.TemporaryDirectory(prefix="vg-installed-") as directory:
         root = pathlib.Path(directory)

@@ -12,6 +12,7 @@ import lzma
 import os
 import pathlib
 import random
+import shutil
 import struct
 import subprocess
 import sys
@@ -264,6 +265,7 @@ class Decode(unittest.TestCase):
         self.assertEqual(files.decode(b"", str(path)).stdout, expected)
         self.assertEqual(files.decode(path.read_bytes(), "-").stdout, expected)
 
+    @unittest.skipUnless(shutil.which("xz") and shutil.which("bzip2"), "xz or bzip2 is missing")
     def test_a_compressed_file_is_read_as_what_is_in_it(self):
         files, datagrams = self.messages(3)
         whole = old([udp4(data) for data in datagrams], 101)
@@ -298,7 +300,8 @@ class Decode(unittest.TestCase):
         self.assertIn("cluster.key", text)
         self.assertNotIn("record", text)
 
-    @unittest.skipIf(pathlib.Path("/etc/vipgossip/vipgossip.conf").exists(), "this host has one")
+    @unittest.skipIf(pathlib.Path("/etc/vipgossip/vipgossip.conf").exists(),
+                     "this host has /etc/vipgossip/vipgossip.conf")
     def test_without_a_configuration_ids_stand_for_names(self):
         _, datagrams = self.messages(1)
         text = decode([], datagrams[0].hex().encode()).stdout.decode()

@@ -7,6 +7,7 @@ daemon must accept it. --write puts what is printed into these files; read the d
 import os
 import pathlib
 import re
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -60,6 +61,8 @@ class Situations(unittest.TestCase):
             path.write_bytes(text)
         self.assertEqual(path.read_bytes().decode(), text.decode(), path)
 
+    @unittest.skipUnless(shutil.which("killall") and shutil.which("ping"),
+                         "import looks for killall and ping, which are not installed")
     def test_each_becomes_what_its_folder_says(self):
         self.assertGreaterEqual(len(SITUATIONS), 10)
         for situation in SITUATIONS:
@@ -117,7 +120,8 @@ class Files(unittest.TestCase):
             self.assertEqual((done.returncode, done.stdout), (2, b""))
             self.assertIn(reason, done.stderr.decode())
 
-    @unittest.skipIf(os.path.exists("/etc/keepalived/keepalived.conf"), "this host has one")
+    @unittest.skipIf(os.path.exists("/etc/keepalived/keepalived.conf"),
+                     "this host has /etc/keepalived/keepalived.conf")
     def test_without_arguments_the_file_of_this_host_is_read(self):
         done = run()
         self.assertEqual(done.returncode, 2)

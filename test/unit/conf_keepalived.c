@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* The variables of keepalived's images, as people have them. */
 #include "conf_support.h"
+#include "skip.h"
 
 #include "conf/environment.h"
 #include "conf/key.h"
@@ -61,9 +62,16 @@ static void assert_addresses(const char *expected)
         "KEEPALIVED_NOTIFY=/container/service/keepalived/assets/notify.sh",             \
         "KEEPALIVED_COMMAND_LINE_ARGUMENTS=--log-detail --dump-conf"
 
+static void skip_beside_a_default_file(void)
+{
+    if (access(CONF_FILE_DEFAULT, F_OK) == 0)
+        SKIP_BECAUSE("this host has " CONF_FILE_DEFAULT);
+}
+
 static void test_a_compose_file_is_taken_as_it_is(void **state)
 {
     (void)state;
+    skip_beside_a_default_file();
     static const char *const variables[] = {COMPOSE, NULL};
     read_good_environment(variables);
     assert_true(conf_environment_is_source());
@@ -226,6 +234,7 @@ static void test_what_cannot_be_is_refused_with_the_remedy(void **state)
 static void test_a_missing_key_is_offered_anew_without_a_directory(void **state)
 {
     (void)state;
+    skip_beside_a_default_file();
     static const char *const without[] = {"KEEPALIVED_UNICAST_PEERS=10.0.0.1",
                                           "KEEPALIVED_VIRTUAL_IPS=10.0.0.9", NULL};
     static const char *const with[] = {COMPOSE, NULL};

@@ -2,7 +2,6 @@
 /* Addresses in a real kernel. */
 #include "keeper_support.h"
 #include "request.h"
-#include "skip.h"
 
 #include "common/clock.h"
 
@@ -433,15 +432,13 @@ static void set_forwarding(const char *value)
 {
     const int fd = open("/proc/sys/net/ipv6/conf/lo/forwarding", O_WRONLY | O_CLOEXEC);
 
-    if (fd < 0)
-        SKIP_BECAUSE("/proc/sys is read-only");
     assert_int_equal(write(fd, value, 1), 1);
     (void)close(fd);
 }
 
 static void test_the_kernel_says_whether_an_interface_forwards(void **state)
 {
-    struct fixture *fixture = *state;
+    struct fixture *fixture = fixture_of(state);
 
     for (int value = 1; value >= 0; value--) {
         set_forwarding(value == 1 ? "1" : "0");

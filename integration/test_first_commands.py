@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MIT
 """scripts/demo and scripts/test, run from an archive on a minimal Debian 12 and 13. The tests of
-one release share its packages and builds, so the first two depend on their order. Run by
-`scripts/test --long distributions`."""
+one release share its packages and builds, so the first two depend on their order. Run by the long
+parts `bookworm` and `distributions`."""
 import contextlib
 import re
 
@@ -10,12 +10,12 @@ import pytest
 from lab import engine, fresh, roots
 
 pytestmark = pytest.mark.long
-RELEASES = {"trixie": "Debian 13", "bookworm": "Debian 12"}
+RELEASES = ("bookworm", "trixie")
 PACKAGES_MAX = 260
 POLICY = "#!/bin/sh\nexit 101\n"
 
 
-@pytest.fixture(scope="module", params=RELEASES, ids=RELEASES.get)
+@pytest.fixture(scope="module", params=RELEASES)
 def system(request):
     if reason := roots.missing() or engine.probe():
         pytest.skip(reason)

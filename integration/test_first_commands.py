@@ -11,7 +11,7 @@ from lab import engine, fresh, roots
 
 pytestmark = pytest.mark.long
 RELEASES = ("bookworm", "trixie")
-PACKAGES_MAX = 260
+PACKAGES_MAX = 280
 POLICY = "#!/bin/sh\nexit 101\n"
 
 

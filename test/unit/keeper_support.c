@@ -125,6 +125,8 @@ struct fixture *fixture_of(void **state)
 {
     if (*state == NULL)
         SKIP_BECAUSE("no network namespace can be made");
+    if (system("command -v ip >/dev/null") != 0)
+        SKIP_BECAUSE("iproute2 is not installed");
     return *state;
 }
 

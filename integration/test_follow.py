@@ -211,6 +211,9 @@ def wait_both(cluster, name, seconds=40):  # also after a fault of a busy machin
 def test_both_addresses_of_a_router_leave_with_either_cable(gateways, interface):
     ns = gateways.net.hosts["n1"].ns
     ns.ip("route add 10.77.0.2/32 dev eth1 metric 9")  # heartbeats go on by the other network
+    # Both of n1's interfaces reply to ARP, so n2 may have learnt the one that goes down.
+    mac = ns.mac("eth1" if interface == "eth0" else "eth0")
+    gateways.net.hosts["n2"].ns.ip(f"neigh replace 10.77.0.1 lladdr {mac} dev eth0")
     ns.ip(f"link set {interface} down")
     gateways.wait_until(lambda: gateways.holders() == gateways.holders(OUTSIDE) == {"n2"},
                         "both addresses on n2", 20)

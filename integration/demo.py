@@ -16,8 +16,8 @@ from lab.cluster import VIP
 NS_PER_MS = 1e6
 NODES = ("n1", "n2", "n3")
 STAY_SECONDS = 15
-# Ends a program with the demo, even after kill -9.
-MORTAL = ("setpriv", "--pdeathsig", "TERM")
+# Works even after kill -9.
+END_WITH_DEMO = ("setpriv", "--pdeathsig", "TERM")
 STARTED = time.monotonic()
 
 
@@ -35,7 +35,7 @@ def open_cluster(cluster):
                               for name, node in cluster.config["node"].items()}
     for name, node in cluster.nodes.items():
         node.write_config(cluster.config)
-        node.command = functools.partial(list, [*MORTAL, *node.command(), "-n", name])
+        node.command = functools.partial(list, [*END_WITH_DEMO, *node.command(), "-n", name])
 
 
 def show_file(cluster):
@@ -146,7 +146,7 @@ def ordered_stop(cluster):
 
 def stay(cluster, outside):
     """Until somebody has seen enough."""
-    page = outside.submit(web.Serve, cluster["n3"], tool=(*MORTAL, paths.TOOL)).result()
+    page = outside.submit(web.Serve, cluster["n3"], tool=(*END_WITH_DEMO, paths.TOOL)).result()
     cluster.closers.append(page.close)
     step(f"Until Ctrl-C, n1 loses power every {2 * STAY_SECONDS} s and comes back")
     say(f"Watch it in a browser (vipgossip serve): {page.url}")

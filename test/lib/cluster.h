@@ -23,6 +23,9 @@
 #define CLUSTER_REMOVE_NS       UINT64_C(60000)
 #define CLUSTER_KERNEL_LEASE_NS (2 * NS_PER_S)
 
+/* How long a drain preserves connections. */
+#define CLUSTER_DRAIN_NS (30 * NS_PER_S)
+
 #define CLUSTER_KERNEL_LEASE_OFF UINT32_MAX
 
 /* What happens, for whoever watches a cluster; called at the moment, before anything follows. */
@@ -81,6 +84,15 @@ enum cluster_release {
 /* How long the addresses of a holder live after its last heartbeat. */
 uint64_t cluster_lifetime_ns(enum cluster_release release, uint64_t interval_ns);
 
+/* Which networks carry the heartbeats. */
+enum cluster_paths {
+    PATHS_SHARED, /* one link has all VIPs and the heartbeats; the first VIP's port stands for it */
+    PATHS_BOTH,   /* the link of each VIP, and a second network: several addresses per node */
+    PATHS_APART,  /* only a network without VIPs */
+};
+
+#define CLUSTER_ALL_VIPS UINT32_MAX
+
 struct cluster_config {
     uint8_t node_count;
     uint8_t vip_count;
@@ -106,6 +118,7 @@ struct cluster_config {
     uint64_t forget_after_ns;
     uint8_t priority[NODES_MAX];
     enum cluster_release neighbour; /* of about every second start of a node */
+    enum cluster_paths paths;
     uint64_t seed;
     FILE *trace; /* one line for each change, NULL: none */
     bool trace_members;
@@ -191,9 +204,16 @@ void cluster_link(struct cluster *cluster, uint8_t node, bool up);
 /* An interface that has the heartbeats alone, and no VIP; or this VIP alone, and no heartbeats. */
 void cluster_link_beats(struct cluster *cluster, uint8_t node, bool up);
 void cluster_link_vip(struct cluster *cluster, uint8_t node, uint8_t vip, bool up);
+/* The node's switch ports for the bitmask of VIPs keep their carrier, but forward nothing. That
+ * outlasts a reboot. Heartbeats go on unless cluster_config.paths is PATHS_SHARED. */
+void cluster_block_port(struct cluster *cluster, uint8_t node, uint32_t vips, bool blocks);
+/* On the links of these VIPs no node reaches another, but the gateway and clients reach each. */
+void cluster_isolate_ports(struct cluster *cluster, uint32_t vips, bool isolates);
 /* What the check of cluster_config.is_checked says, which passes at every start; and whether the
  * node is drained for all VIPs. */
 void cluster_condition(struct cluster *cluster, uint8_t node, bool healthy, bool drained);
+/* An operator drains the node for the bitmask of VIPs, and undrains it for all others. */
+void cluster_drain_vips(struct cluster *cluster, uint8_t node, uint64_t vips);
 /* An operator takes the bitmask of VIPs to the node, or releases them. */
 void cluster_take(struct cluster *cluster, uint8_t node, uint64_t vips, bool releases);
 /* Returns why the daemon would refuse that for the VIP. */
@@ -259,6 +279,10 @@ bool cluster_is_suspended(const struct cluster *cluster, uint8_t node);
 bool cluster_has_keeper(const struct cluster *cluster, uint8_t node);
 /* Is the interface of the VIP up? */
 bool cluster_has_link(const struct cluster *cluster, uint8_t node, uint8_t vip);
+/* Is it up, and its switch port not blocked? */
+bool cluster_port_forwards(const struct cluster *cluster, uint8_t node, uint8_t vip);
+/* If a heartbeat of `from` reaches `to` now, does a copy of it arrive on the VIP's interface? */
+bool cluster_beats_on_link(const struct cluster *cluster, uint8_t vip, uint8_t from, uint8_t to);
 /* Can a datagram of `from` come to `to`: both alive, links up, no cut, nothing kept back, and no
  * address out of date? */
 bool cluster_is_joined(const struct cluster *cluster, uint8_t from, uint8_t to);

@@ -487,12 +487,21 @@ void cluster_condition(struct cluster *cluster, uint8_t node, bool healthy, bool
     const struct event drain = {.type = EVENT_DRAIN,
                                 .drain = {.all = drained,
                                           .ordered = drained ? UINT64_MAX : 0,
-                                          .preserve_ns = 30 * NS_PER_S}};
+                                          .preserve_ns = CLUSTER_DRAIN_NS}};
     assert(healthy || cluster->config.is_checked);
     cluster_observe(cluster);
     if (cluster->config.is_checked) {
         answer_check(cluster, node, healthy);
     }
+    cluster_deliver(cluster, node, drain, NULL);
+}
+
+void cluster_drain_vips(struct cluster *cluster, uint8_t node, uint64_t vips)
+{
+    const struct event drain = {
+        .type = EVENT_DRAIN,
+        .drain = {.vips = vips, .ordered = vips, .preserve_ns = CLUSTER_DRAIN_NS}};
+    cluster_observe(cluster);
     cluster_deliver(cluster, node, drain, NULL);
 }
 

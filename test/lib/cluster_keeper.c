@@ -148,7 +148,9 @@ static void announce(struct cluster *cluster, uint8_t node, uint8_t vip)
         return;
     }
     host->announcements++;
-    cluster->announcer[vip] = node;
+    if (cluster_port_forwards(cluster, node, vip)) {
+        cluster->announcer[vip] = node;
+    }
     cluster_announce_on_link(cluster, node, vip);
     cluster_tell(cluster, (struct cluster_news){.type = NEWS_ANNOUNCED, .node = node, .vip = vip});
 }
@@ -163,7 +165,7 @@ static void probe(struct cluster *cluster, uint8_t node, uint8_t vip)
     item.event.frame.vip = vip;
     item.event.frame.mac[0] = 2;
     item.event.frame.mac[4] = 1;
-    if (cluster->foreign_answers) {
+    if (cluster->foreign_answers && cluster_port_forwards(cluster, node, vip)) {
         cluster_push(cluster, item);
     }
 }

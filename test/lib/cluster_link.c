@@ -5,10 +5,10 @@
  */
 #include "cluster_private.h"
 
-/* The machine's interface for the VIP is up, and its kernel runs and receives. */
+/* The machine's port for the VIP forwards, and its kernel runs and receives. */
 static bool receives(const struct cluster *cluster, uint8_t node, uint8_t vip)
 {
-    return cluster_has_link(cluster, node, vip) && !cluster_is_suspended(cluster, node) &&
+    return cluster_port_forwards(cluster, node, vip) && !cluster_is_suspended(cluster, node) &&
            !cluster->hosts[node].deaf;
 }
 
@@ -16,8 +16,8 @@ bool cluster_frame_arrives(const struct cluster *cluster, uint8_t vip, uint8_t f
 {
     uint64_t cuts = cluster->cuts[from] & ~cluster->link_intact[from];
     return from != to && !cluster->swallows && cluster_has_link(cluster, from, vip) &&
-           receives(cluster, to, vip) && (cuts >> to & 1) == 0 &&
-           cluster->now_ns >= cluster->held_until_ns[from][to];
+           receives(cluster, to, vip) && cluster_switch_joins(cluster, vip, from, to) &&
+           (cuts >> to & 1) == 0 && cluster->now_ns >= cluster->held_until_ns[from][to];
 }
 
 bool cluster_frames_pass(const struct cluster *cluster, uint8_t vip, uint8_t a, uint8_t b)

@@ -180,7 +180,8 @@ static void bounce(struct cluster *cluster, const struct packet *packet)
 
 static void transmit(struct cluster *cluster, const struct packet *packet)
 {
-    bool cut = (cluster->cuts[packet->from] & (UINT64_C(1) << packet->to)) != 0;
+    bool cut = (cluster->cuts[packet->from] & (UINT64_C(1) << packet->to)) != 0 ||
+               !cluster_has_beat_path(cluster, packet->from, packet->to);
     const struct cluster_conditions *conditions =
         cluster_conditions(cluster, packet->from, packet->to);
     bool lost = chance(cluster, conditions->loss_permille);

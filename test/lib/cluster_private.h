@@ -5,7 +5,7 @@
  * does without the other, cluster_clock.c for the clocks, cluster_faults.c disturbs it,
  * cluster_files.c gives each host a file of its own, cluster_places.c stands between the numbers of
  * the cluster and those of a core, cluster_open.c runs discovery, cluster_pools.c stands for Docker
- * and the checker, cluster_view.c answers questions about it.
+ * and the checker, cluster_ports.c for the switches, cluster_view.c answers questions about it.
  */
 #ifndef TEST_CLUSTER_PRIVATE_H
 #define TEST_CLUSTER_PRIVATE_H
@@ -172,6 +172,7 @@ struct host {
     bool deaf;                /* it receives nothing */
     bool link_down;           /* that of the heartbeats */
     uint32_t vips_down;       /* bit per VIP whose interface is down */
+    uint32_t vips_blocked;    /* bit per VIP whose switch port forwards nothing */
     bool keeper_gone;         /* it has ended, and the engine has not */
     uint64_t silent_since_ns; /* the keeper, alone; tells one silence from the next */
     bool orphaned;            /* the engine has noticed that nobody removes an address any more */
@@ -222,6 +223,7 @@ struct cluster {
     bool withholds_checks;
     bool swallows; /* what speaks for a VIP, and no heartbeat */
     bool halted;
+    uint32_t vips_isolated;                       /* bit per VIP whose link has isolated ports */
     uint64_t cuts[NODES_MAX];                     /* bit: from cannot send to */
     uint64_t link_intact[NODES_MAX];              /* of these: the cut leaves frames alone */
     uint64_t held_until_ns[NODES_MAX][NODES_MAX]; /* from, to: kept back until then */
@@ -280,6 +282,12 @@ bool cluster_frame_arrives(const struct cluster *cluster, uint8_t vip, uint8_t f
 void cluster_tell_frame(struct cluster *cluster, uint8_t node, struct event event);
 void cluster_announce_on_link(struct cluster *cluster, uint8_t node, uint8_t vip);
 void cluster_obey_on_link(struct cluster *cluster, uint8_t node, const struct action *action);
+
+/* cluster_ports.c */
+/* Does the switch of the VIP's link forward between the ports of the two machines? */
+bool cluster_switch_joins(const struct cluster *cluster, uint8_t vip, uint8_t a, uint8_t b);
+/* Do the switches leave the heartbeats any path? */
+bool cluster_has_beat_path(const struct cluster *cluster, uint8_t from, uint8_t to);
 
 /* cluster_connections.c */
 /* Fills an EVENT_PRESERVED just before the core gets it: the engine passes on no outdated report.

@@ -86,6 +86,7 @@ bool cluster_is_joined(const struct cluster *cluster, uint8_t from, uint8_t to)
     return a->alive && b->alive && !cluster_is_offline(a) && !cluster_is_offline(b) &&
            (!b->deaf || from == to) && (listed == 0 || listed == b->peering.address) &&
            (cluster->cuts[from] & (UINT64_C(1) << to)) == 0 &&
+           cluster_has_beat_path(cluster, from, to) &&
            cluster->now_ns >= cluster->held_until_ns[from][to];
 }
 

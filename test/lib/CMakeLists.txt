@@ -6,6 +6,8 @@ add_library(vg_cluster STATIC cluster.c cluster_clock.c cluster_faults.c cluster
 target_include_directories(vg_cluster PUBLIC . PRIVATE ${CMAKE_SOURCE_DIR}/src/core)
 target_link_libraries(vg_cluster PUBLIC vg_wire vg_core vg_conf)
 target_compile_definitions(vg_cluster PRIVATE _GNU_SOURCE)
+# Assertions are checks of the tests, so they stay in every type of build.
+target_compile_options(vg_cluster PRIVATE -UNDEBUG)
 # Cheap signatures: cluster_signature.c decides by the key. Earlier releases: cluster_releases.c.
 target_link_options(vg_cluster INTERFACE
   LINKER:--wrap=crypto_sign_detached LINKER:--wrap=crypto_sign_verify_detached

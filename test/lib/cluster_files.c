@@ -387,7 +387,6 @@ static void make_keys(struct cluster *cluster, uint8_t node)
     struct keyring derived;
     int result = keyring_init(&derived, &config);
     assert(result == 0);
-    (void)result;
     wire_init(host->wire, &derived, host->config.incarnation);
     if (!cluster->config.real_signatures) {
         cluster_cheapen(&host->wire->keyring);

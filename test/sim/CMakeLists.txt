@@ -6,8 +6,12 @@ add_library(vg_sim STATIC swarm.c scenes.c scenes_clients.c files.c parts.c clon
   journal.c rehearse.c lineup.c draw.c feature.c open.c pools.c)
 target_link_libraries(vg_sim PUBLIC vg_cluster vg_engine vg_conf)
 target_compile_definitions(vg_sim PUBLIC _GNU_SOURCE $<$<BOOL:${VG_COVERAGE}>:VG_COVERAGE>)
-add_executable(vipgossip-sim main.c)
+add_executable(vipgossip-sim main.c cheap.c)
 target_link_libraries(vipgossip-sim PRIVATE vg_sim)
+foreach(NAME generichash generichash_init generichash_update generichash_final sign_seed_keypair)
+  list(APPEND CHEAP_WRAPS -Wl,--wrap=crypto_${NAME})
+endforeach()
+target_link_options(vipgossip-sim PRIVATE ${CHEAP_WRAPS})
 set_target_properties(vipgossip-sim PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
 set_target_properties(vipgossip-sim vg_sim vg_cluster vg_core vg_wire PROPERTIES VG_SIMULATES ON)
 install(TARGETS vipgossip-sim RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR})
@@ -43,7 +47,7 @@ file(GENERATE OUTPUT ${CMAKE_CURRENT_BINARY_DIR}/mutants.json CONTENT "{
 \"build\": \"${CMAKE_BINARY_DIR}\",
 \"compiler\": \"${CMAKE_C_COMPILER}\",
 \"flags\": \"${FLAGS}\",
-\"objects\": \"$<TARGET_OBJECTS:vipgossip-sim>\",
+\"objects\": \"$<TARGET_OBJECTS:vipgossip-sim>;${CHEAP_WRAPS}\",
 \"voters\": \"$<TARGET_OBJECTS:test_core_voters>\",
 \"libraries\": \"${LIBRARIES}\",
 \"links\": \"-Wl,--wrap=sole_retry_at;-luv;-lsodium;$<TARGET_FILE:vg_msgpack>;-lcmocka\"}

@@ -12,6 +12,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "cheap.h"
 #include "excuses.h"
 #include "rehearse.h"
 #include "swarm.h"
@@ -184,6 +185,9 @@ static int parse_options(int argc, char **argv, struct options *ret)
 
 static void run_all(const struct options *options, struct progress *progress)
 {
+    if (options->cheap) {
+        cheap_enable();
+    }
     for (uint64_t run = 0; run < options->runs; run++) {
         struct swarm_config config = {.seed = options->seed + run,
                                       .nodes = options->nodes,

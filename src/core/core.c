@@ -131,6 +131,7 @@ void core_init(struct core *core, const struct core_config *config, struct mono 
     core->record.config = config->config;
     core->record.capabilities = RECORD_CAPABILITIES_ALL;
     core->record.has_takes = true;
+    core->record.has_pause = true;
     core->record.vip_count = config->vip_count;
     core->draft = core->record;
     core->beat.next = core->beat.early = now;

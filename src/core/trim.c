@@ -43,6 +43,7 @@ static void omit_for_any_link(struct core *core)
                                        .foreign_mac = MAC_MAX,
                                        .unreached_holder = UINT32_MAX,
                                        .other_mac = MAC_MAX};
+    draft->has_pause = fits(core);
     for (uint8_t left = draft->vip_count; left > 0 && !fits(core); left--)
         draft->vips[left - 1].assigned = ASSIGNED_UNKNOWN;
     omit_services(core, true);

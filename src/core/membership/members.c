@@ -142,7 +142,7 @@ bool members_has_crashed(const struct core *core, uint8_t node)
 
 enum protocol members_protocol(const struct core *core, uint8_t node)
 {
-    return node == core->config.self ? PROTOCOL_1_2 : record_protocol(&core->members[node].record);
+    return node == core->config.self ? PROTOCOL_1_3 : record_protocol(&core->members[node].record);
 }
 
 /* A firewall that rejects datagrams closes the port too, but a holder behind it keeps sending. */

@@ -11,7 +11,7 @@
 #define SWARM_ELEMENTS   3
 #define LINK_ELEMENTS    3 /* required elements; the others are optional */
 #define LINK_OPTIONAL    4
-#define RECORD_OPTIONAL  8 /* optional: from swarm to takes */
+#define RECORD_OPTIONAL  10 /* optional: from swarm to contacts */
 
 /* One byte holds a VIP's state, readiness, mode, health and drain, so 32 VIPs fit [SPEC F4]. */
 #define READY_SHIFT    3U
@@ -32,6 +32,13 @@ _Static_assert(VIP_STATE_COUNT <= STATE_MASK + 1U, "a state has three bits");
 _Static_assert(VIP_READY_COUNT <= READY_MASK + 1U, "a readiness has two bits");
 _Static_assert(VIP_MODE_COUNT <= MODE_MASK + 1U, "a mode has one bit");
 
+/* One number holds a VIP's contact. Bits without a meaning are ignored [SPEC F9]. */
+#define REACH_MASK          3U
+#define CONTACT_FLAGS_SHIFT 2U
+#define NEIGHBOUR_SHIFT     8U
+#define CONTACT_MAX         ((uint64_t)UINT32_MAX << NEIGHBOUR_SHIFT | 0xFFU)
+_Static_assert(REACH_GATEWAY == REACH_MASK, "a reach has two bits");
+
 static const struct cursor_range any_id = {0, UINT32_MAX};
 static const struct cursor_range nonzero_id = {1, UINT32_MAX};
 static const struct cursor_range nonzero_u64 = {1, UINT64_MAX};
@@ -49,11 +56,32 @@ static bool has_anchor(const struct record *record)
     return memcmp(record->anchor, none, sizeof(none)) != 0;
 }
 
+static uint64_t take_number(const struct record_vip *vip)
+{
+    return vip->take;
+}
+
+static uint64_t contact_number(const struct record_vip *vip)
+{
+    return (uint64_t)vip->contact.neighbour << NEIGHBOUR_SHIFT |
+           (uint64_t)vip->contact.flags << CONTACT_FLAGS_SHIFT | vip->contact.reach;
+}
+
+static bool has_contacts(const struct record *record)
+{
+    for (uint8_t i = 0; i < record->vip_count; i++)
+        if (contact_number(&record->vips[i]) != 0)
+            return true;
+    return false;
+}
+
 /* Counts the optional elements up to the last one that is set [SPEC F6]. */
 static unsigned count_optional(const struct record *record)
 {
+    if (record->has_pause)
+        return has_contacts(record) ? RECORD_OPTIONAL : 9;
     if (record->has_takes)
-        return RECORD_OPTIONAL;
+        return 8;
     if (record->inventory != 0)
         return 7;
     if (record->failed_check != ID_NONE)
@@ -165,27 +193,30 @@ static int encode_link(msgpack_packer *packer, const struct record_link *link)
 }
 
 /* Encodes one number per VIP entry, up to the last one that is set [SPEC F9]. */
-static int encode_takes(msgpack_packer *packer, const struct record *record)
+static int encode_per_vip(msgpack_packer *packer, const struct record *record,
+                          uint64_t (*number_of)(const struct record_vip *vip))
 {
-    uint32_t takes[VIPS_MAX];
+    uint64_t numbers[VIPS_MAX];
     unsigned listed = 0;
     unsigned count = 0;
     for (uint8_t i = 0; i < record->vip_count; i++) {
         if (record->vips[i].vip == ID_NONE)
             continue;
-        takes[listed++] = record->vips[i].take;
-        count = record->vips[i].take != 0 ? listed : count;
+        const uint64_t number = number_of(&record->vips[i]);
+        numbers[listed++] = number;
+        count = number != 0 ? listed : count;
     }
     int failed = msgpack_pack_array(packer, count);
     for (unsigned i = 0; i < count; i++)
-        failed |= msgpack_pack_uint32(packer, takes[i]);
+        failed |= msgpack_pack_uint64(packer, numbers[i]);
     return failed;
 }
 
 bool record_encode(const struct record *record, struct buffer *buffer)
 {
+    const unsigned optional = count_optional(record);
     msgpack_packer packer = buffer_packer(buffer);
-    int failed = msgpack_pack_array(&packer, RECORD_ELEMENTS + count_optional(record));
+    int failed = msgpack_pack_array(&packer, RECORD_ELEMENTS + optional);
     failed |= msgpack_pack_uint32(&packer, record->node);
     failed |= msgpack_pack_uint64(&packer, record->incarnation);
     failed |= msgpack_pack_uint64(&packer, record->seq);
@@ -200,22 +231,26 @@ bool record_encode(const struct record *record, struct buffer *buffer)
     for (uint8_t i = 0; i < record->vip_count; i++)
         if (record->vips[i].vip != ID_NONE)
             failed |= encode_vip(&packer, &record->vips[i]);
-    if (count_optional(record) > 0)
+    if (optional > 0)
         failed |= encode_swarm(&packer, &record->swarm);
-    if (count_optional(record) > 1)
+    if (optional > 1)
         failed |= encode_link(&packer, &record->link);
-    if (count_optional(record) > 2)
+    if (optional > 2)
         failed |= msgpack_pack_uint8(&packer, record->capabilities);
-    if (count_optional(record) > 3)
+    if (optional > 3)
         failed |= msgpack_pack_bin_with_body(&packer, record->anchor, TOKEN_BYTES);
-    if (count_optional(record) > 4)
+    if (optional > 4)
         failed |= msgpack_pack_uint32(&packer, record->epoch);
-    if (count_optional(record) > 5)
+    if (optional > 5)
         failed |= msgpack_pack_uint32(&packer, record->failed_check);
-    if (count_optional(record) > 6)
+    if (optional > 6)
         failed |= msgpack_pack_uint32(&packer, record->inventory);
-    if (count_optional(record) > 7)
-        failed |= encode_takes(&packer, record);
+    if (optional > 7)
+        failed |= encode_per_vip(&packer, record, take_number);
+    if (optional > 8)
+        failed |= msgpack_pack_uint32(&packer, record->pause_ms);
+    if (optional > 9)
+        failed |= encode_per_vip(&packer, record, contact_number);
     return failed == 0;
 }
 
@@ -252,6 +287,7 @@ static void decode_vip(struct cursor *cursor, struct record_vip *ret)
     ret->elects = (uint32_t)cursor_uint(cursor, any_id);
     ret->released_to = (uint32_t)cursor_uint(cursor, any_id);
     ret->take = 0;
+    ret->contact = (struct record_contact){0};
     ret->preserved = 0;
     if (elements > VIP_ELEMENTS)
         ret->preserved = (uint16_t)cursor_uint(cursor, (struct cursor_range){0, UINT16_MAX});
@@ -320,6 +356,18 @@ static void decode_takes(struct cursor *cursor, struct record *ret)
         ret->vips[i].take = (uint32_t)cursor_uint(cursor, any_u32);
 }
 
+static void decode_contacts(struct cursor *cursor, struct record *ret)
+{
+    uint32_t count = cursor_array(cursor, (struct cursor_range){0, ret->vip_count});
+    for (uint32_t i = 0; i < count; i++) {
+        const uint64_t number = cursor_uint(cursor, (struct cursor_range){0, CONTACT_MAX});
+        ret->vips[i].contact = (struct record_contact){
+            .flags = (uint16_t)(number >> CONTACT_FLAGS_SHIFT & CONTACT_FLAGS_ALL),
+            .reach = (uint16_t)(number & REACH_MASK),
+            .neighbour = (uint32_t)(number >> NEIGHBOUR_SHIFT)};
+    }
+}
+
 /* Returns false if a VIP has two entries, which makes the record malformed [SPEC F5]. */
 static bool vips_are_unique(const struct record *record)
 {
@@ -368,6 +416,12 @@ bool record_decode(const uint8_t *bytes, size_t length, struct record *ret)
     ret->has_takes = elements > RECORD_ELEMENTS + 7;
     if (ret->has_takes)
         decode_takes(&cursor, ret);
+    ret->has_pause = elements > RECORD_ELEMENTS + 8;
+    ret->pause_ms = 0;
+    if (ret->has_pause)
+        ret->pause_ms = (uint32_t)cursor_uint(&cursor, (struct cursor_range){0, ret->next_ms});
+    if (elements > RECORD_ELEMENTS + 9)
+        decode_contacts(&cursor, ret);
     if (elements > RECORD_ELEMENTS + RECORD_OPTIONAL)
         cursor_skip(&cursor, elements - RECORD_ELEMENTS - RECORD_OPTIONAL);
     return cursor_is_done(&cursor) && vips_are_unique(ret);

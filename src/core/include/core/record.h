@@ -86,6 +86,28 @@ const char *assigned_name(enum assigned assigned);
 #define TAKE_OWN        1U /* the take is the author's, and still in force */
 #define TAKE_NUMBER_MAX (UINT32_MAX >> 1)
 
+/* The best that has replied to a node's probes on a link. The values are part of the protocol. */
+enum reach_level {
+    REACH_NOTHING, /* or the link is not being tested */
+    REACH_PEER,
+    REACH_HOST,
+    REACH_GATEWAY,
+};
+
+/* What a node knows about its contact with a VIP's clients [SPEC F9]. */
+enum contact_flag {
+    CONTACT_IN_DOUBT = 1U << 0, /* a peer does not reply on the link: all nodes are to test it */
+    CONTACT_CUT_OFF = 1U << 1,  /* another node reaches the link, and the author does not */
+    CONTACT_ISOLATED = 1U << 2, /* the author took the VIP while it heard nobody */
+};
+#define CONTACT_FLAGS_ALL 0x07U
+
+struct record_contact {
+    uint16_t flags;     /* enum contact_flag */
+    uint16_t reach;     /* enum reach_level */
+    uint32_t neighbour; /* IPv4 address of the gateway or host that replies, or 0 */
+};
+
 struct record_vip {
     uint32_t vip;       /* name_id() of the VIP; ID_NONE marks an empty local slot */
     uint32_t addresses; /* hash of the addresses, to detect differing configurations */
@@ -103,6 +125,7 @@ struct record_vip {
     uint32_t service;       /* pool address: id of the author's tenant, or ID_NONE [SPEC R131] */
     uint32_t waiting_since; /* Unix time of its oldest container; 0: it has the address */
     uint32_t take;          /* the latest take that the author knows; 0: none */
+    struct record_contact contact;
 };
 
 /* A node that the author does not hear directly, and the relays that should forward its records. */
@@ -183,7 +206,15 @@ struct record {
     uint32_t failed_check;       /* id of the most recent failing check, or ID_NONE; for display */
     uint32_t inventory;          /* version of the author's inventory [SPEC R136]; 0: it is empty */
     bool has_takes;              /* vips[].take is sent */
+    bool has_pause;              /* `pause_ms` and vips[].contact are sent; requires `has_takes` */
+    uint32_t pause_ms;           /* the part of `next_ms` that only tolerates a pause [SPEC R2] */
 };
+
+/* Returns the time after which the record's author means to send its next heartbeat. */
+static inline uint32_t record_beat_ms(const struct record *record)
+{
+    return record->next_ms - record->pause_ms;
+}
 
 /* The versions of the protocol, named after the release that introduced each [SPEC F3]. */
 enum protocol {
@@ -192,6 +223,7 @@ enum protocol {
     PROTOCOL_1_0, /* lists of connections */
     PROTOCOL_1_1, /* sole holders, shortened leases, takes, spreading */
     PROTOCOL_1_2, /* leaves a VIP to a healthier holder that has stalled or recovered */
+    PROTOCOL_1_3, /* lets an election settle before a release; reports its contact with clients */
 };
 
 /* Returns the newest version whose capabilities the record's author has. */
@@ -204,5 +236,7 @@ static inline enum protocol record_protocol(const struct record *record)
         return PROTOCOL_0_1;
     if ((lacks & RECORD_WAITS) != 0)
         return PROTOCOL_1_0;
-    return (lacks & RECORD_DEFERS) != 0 ? PROTOCOL_1_1 : PROTOCOL_1_2;
+    if ((lacks & RECORD_DEFERS) != 0)
+        return PROTOCOL_1_1;
+    return record->has_pause ? PROTOCOL_1_3 : PROTOCOL_1_2;
 }

@@ -67,7 +67,7 @@ static uint64_t far_peers(const struct core *core)
 /* Chooses the peers that get fewer heartbeats. `is_change` means that this heartbeat is urgent. */
 static void pace_choose(struct core *core, bool is_change)
 {
-    bool is_fast = core->draft.next_ms == core->record.interval_ms; /* else send to all peers */
+    bool is_fast = record_beat_ms(&core->draft) == core->record.interval_ms;
     core->beat.steady_beats =
         is_change ? 0
                   : (uint8_t)(core->beat.steady_beats +
@@ -152,7 +152,7 @@ void beat_compose(struct core *core)
 static bool is_urgent(const struct record *before, const struct record *now)
 {
     if (before->flags != now->flags || before->next_ms != now->next_ms ||
-        before->inventory != now->inventory)
+        before->pause_ms != now->pause_ms || before->inventory != now->inventory)
         return true;
     if (((before->capabilities ^ now->capabilities) & (RECORD_DEAF | RECORD_SOLE)) != 0)
         return true;
@@ -242,7 +242,7 @@ static uint64_t voters_to_request(const struct core *core, bool is_change)
 static void send_heartbeat(struct core *core, bool is_change)
 {
     const struct record *draft = &core->draft;
-    uint64_t next_ns = draft->next_ms * NS_PER_MS;
+    uint64_t next_ns = record_beat_ms(draft) * NS_PER_MS;
     uint64_t slow_ns = timing_idle_interval(core->config.interval_ns, core->size);
     bool measure = mono_elapsed(core->now, core->beat.measured_at) >= BEAT_MEASURE_EVERY * slow_ns;
     uint64_t voters = voters_to_request(core, is_change);

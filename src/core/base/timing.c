@@ -66,6 +66,15 @@ uint64_t timing_lifetime(uint64_t interval_ns)
     return interval_ns + timing_grace(interval_ns, NULL) + timing_rounds(interval_ns, NULL);
 }
 
+/* Returns the longest pause that costs this node no VIP: 0.7 T, unless more is configured. Votes
+ * expire regardless, so a node that needs any ignores the setting [SPEC R2]. */
+uint64_t timing_tolerated_pause(const struct core *core)
+{
+    const uint64_t interval_ns = core->config.interval_ns;
+    const uint64_t least_ns = timing_lifetime(interval_ns) - interval_ns;
+    return lease_is_used(core) ? least_ns : span_max(least_ns, core->config.pause_tolerance_ns);
+}
+
 /* Returns the detection time, 2 T: like timing_lifetime(), but valid for older versions too. */
 uint64_t timing_detection(uint64_t interval_ns)
 {

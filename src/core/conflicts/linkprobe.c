@@ -246,7 +246,8 @@ static struct mono reply_expires(const struct core *core, const struct linkprobe
 {
     const struct member *member = &core->members[probe->holder];
     uint64_t interval_ns = members_interval(member);
-    return mono_add(probe->replied, interval_ns + timing_grace(interval_ns, member) +
+    return mono_add(probe->replied, interval_ns + members_pause_ns(member) +
+                                        timing_grace(interval_ns, member) +
                                         timing_rounds(interval_ns, member));
 }
 

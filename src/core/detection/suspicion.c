@@ -16,6 +16,10 @@
  * suspect has almost always replied by then, and there is still time before the failover. */
 #define HEARTBEAT_ROUND 8U
 
+/* The round that is repeated while a pause of the suspect is tolerated. The remaining rounds come
+ * just before the verdict, so that a pause that ends at the last moment is noticed. */
+#define PAUSE_ROUND 6U
+
 /* Is `node` among the best candidates for a VIP of `suspect`, or for any VIP if the suspect has
  * none? */
 static bool is_top_candidate(const struct core *core, uint8_t node, uint8_t suspect)
@@ -247,7 +251,7 @@ static struct mono earliest_death(const struct core *core, uint8_t node)
     uint64_t interval_ns = members_interval(member);
     if (members_busy_vips(core, node) == 0)
         return core->suspicions[node].next;
-    return mono_add(member->heard, members_next_beat_ns(member) +
+    return mono_add(member->heard, members_next_beat_ns(member) + members_pause_ns(member) +
                                        timing_grace(interval_ns, member) +
                                        timing_rounds(interval_ns, member));
 }
@@ -268,6 +272,20 @@ static void wait_for_next(struct core *core, uint8_t node)
     suspicion->next = mono_add(core->now, round_ns / suspicion->probes);
 }
 
+/* Returns how long the rounds after PAUSE_ROUND are put off, because the suspect may only have
+ * paused [SPEC R32]. */
+static uint64_t patience_ns(const struct core *core, uint8_t node)
+{
+    const struct member *member = &core->members[node];
+    const uint64_t interval_ns = members_interval(member);
+    if (core->suspicions[node].rounds != PAUSE_ROUND || members_pause_ns(member) == 0)
+        return 0;
+    const uint64_t rest_ns =
+        (SUSPICION_ROUNDS - PAUSE_ROUND - 1) * timing_round(interval_ns, member) +
+        timing_last_wait(interval_ns, member);
+    return mono_elapsed(earliest_death(core, node), mono_add(core->now, rest_ns));
+}
+
 static void advance_suspicion(struct core *core, uint8_t node, struct verdicts *verdicts)
 {
     const struct member *member = &core->members[node];
@@ -285,6 +303,13 @@ static void advance_suspicion(struct core *core, uint8_t node, struct verdicts *
     if (suspicion->probes_left > 0) {
         outbox_probe(core, node, node);
         wait_for_next(core, node);
+        return;
+    }
+    const uint64_t wait_ns = patience_ns(core, node);
+    if (wait_ns != 0) {
+        outbox_probe(core, node, node);
+        suspicion_probe_relays(core, node);
+        suspicion->next = mono_add(core->now, span_min(wait_ns, members_interval(member) / 2));
         return;
     }
     probe_round(core, node);

@@ -246,25 +246,47 @@ static bool may_fail_over(const struct core *core, uint8_t vip)
     return false;
 }
 
+/* Must peers hear from this node every T on account of the VIP? They also expect that of the node
+ * that they elect for a vacant VIP [SPEC R2, R35]. */
+static bool needs_fast_beat(const struct core *core, uint8_t vip)
+{
+    const enum vip_state state = core->draft.vips[vip].state;
+    return state == VIP_CLAIMING || state == VIP_RELEASING ||
+           (core->searching && core->arbiters[vip].elected == core->config.self) ||
+           (state == VIP_HOLDING && may_fail_over(core, vip));
+}
+
+/* Sets the time of the next heartbeat, and the later one that a holder promises in order to survive
+ * a pause. Clients wait for a node that claims or releases, so that node asks for no patience. */
+static void compose_promise(struct core *core)
+{
+    const uint64_t interval_ns = core->config.interval_ns;
+    uint64_t beat_ns = timing_idle_interval(interval_ns, core->size);
+    unsigned states = 0;
+    for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
+        beat_ns = needs_fast_beat(core, vip) ? interval_ns : beat_ns;
+        states |= IN_STATE(core->draft.vips[vip].state);
+    }
+    uint64_t pause_ns = 0;
+    if (core->config.pause_tolerance_ns != 0 && (states & HAS_VIP) == IN_STATE(VIP_HOLDING))
+        pause_ns = interval_ns + timing_tolerated_pause(core) - timing_lifetime(interval_ns);
+    const uint64_t next_ns = span_min(beat_ns + pause_ns, RECORD_NEXT_MS_MAX * NS_PER_MS);
+    core->draft.next_ms = (uint32_t)(next_ns / NS_PER_MS);
+    core->draft.pause_ms = core->draft.next_ms - (uint32_t)(beat_ns / NS_PER_MS);
+}
+
 void own_compose(struct core *core)
 {
     const struct core_config *config = &core->config;
     struct record *draft = &core->draft;
-    bool beats_fast = false;
 
     draft->flags = (uint8_t)((health_node_is_ok(core) ? RECORD_HEALTHY : 0U) |
                              (core->drained || health_swarm_drains(core) ? RECORD_DRAINED : 0U) |
                              (config->nodes[config->self].witness ? RECORD_WITNESS : 0U) |
                              (core->phase >= PHASE_LEAVING ? RECORD_LEAVING : 0U) |
                              (own_sees_majority(core) ? RECORD_SEES_MAJORITY : 0U));
-    for (uint8_t vip = 0; vip < config->vip_count; vip++) {
+    for (uint8_t vip = 0; vip < config->vip_count; vip++)
         compose_vip(core, vip);
-        enum vip_state state = draft->vips[vip].state;
-        /* Peers expect to hear every T from the node that they elect for a vacant VIP. */
-        beats_fast |= state == VIP_CLAIMING || state == VIP_RELEASING ||
-                      (core->searching && core->arbiters[vip].elected == config->self) ||
-                      (state == VIP_HOLDING && may_fail_over(core, vip));
-    }
     /* A second pass, because locating a group needs the entries composed above. */
     for (uint8_t vip = 0; vip < config->vip_count; vip++) {
         struct readiness *own = &core->arbiters[vip].readiness;
@@ -273,7 +295,5 @@ void own_compose(struct core *core)
             draft->vips[vip].ready = VIP_READY_NO;
         }
     }
-    uint64_t next_ns =
-        beats_fast ? config->interval_ns : timing_idle_interval(config->interval_ns, core->size);
-    draft->next_ms = (uint32_t)(next_ns / NS_PER_MS);
+    compose_promise(core);
 }

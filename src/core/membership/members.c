@@ -179,14 +179,21 @@ uint64_t members_interval(const struct member *member)
 /* Returns the time between the member's heartbeats to this node, which may not get them all. */
 static uint64_t next_direct(const struct member *member)
 {
-    uint64_t next_ns = member->record.next_ms * NS_PER_MS;
+    uint64_t next_ns = record_beat_ms(&member->record) * NS_PER_MS;
     ASSERT(member->has_record);
     return span_max(member->next_ns, next_ns);
 }
 
 uint64_t members_next_beat_ns(const struct member *member)
 {
-    return member->via == NODE_NONE ? next_direct(member) : member->record.next_ms * NS_PER_MS;
+    return member->via == NODE_NONE ? next_direct(member)
+                                    : record_beat_ms(&member->record) * NS_PER_MS;
+}
+
+uint64_t members_pause_ns(const struct member *member)
+{
+    const bool has_daemon = !mono_before(member->heard, member->closed);
+    return has_daemon ? member->record.pause_ms * NS_PER_MS : 0;
 }
 
 bool members_is_missing(const struct core *core, uint8_t node, struct mono now)

@@ -38,6 +38,9 @@ bool members_is_live(const struct core *core, uint8_t node);
 bool members_is_missing(const struct core *core, uint8_t node, struct mono now);
 uint64_t members_interval(const struct member *member);
 uint64_t members_next_beat_ns(const struct member *member);
+/* Returns how much later than usual the member's silence counts as its death. A closed port shows
+ * that the silence is no pause [SPEC R32]. */
+uint64_t members_pause_ns(const struct member *member);
 void members_set_state(struct core *core, uint8_t node, enum member_state state,
                        enum reason reason);
 /* Returns the VIP's entry in the node's record (core->draft for this node), or NULL. */

@@ -11,7 +11,6 @@
 /* Valid ranges of a record's fields. */
 #define RECORD_INTERVAL_MS_MIN 10U
 #define RECORD_INTERVAL_MS_MAX 10000U
-#define RECORD_NEXT_MS_MAX     100000U /* the slowest heartbeat: 10 x the longest interval */
 #define RECORD_LEASE_MS_MAX    60000U
 
 /* Appends the record. Returns false if it does not fit. */

@@ -66,15 +66,16 @@ struct core_config {
     uint8_t node_count; /* number of slots, including empty ones */
     uint8_t vip_count;
     bool fail_open;
-    bool spread;           /* share the VIPs evenly among equal nodes [SPEC R155] */
-    bool is_open;          /* any host that has the key may join */
-    uint64_t interval_ns;  /* the heartbeat interval, T */
-    uint32_t config;       /* hash of the settings that must match on all nodes */
-    uint64_t incarnation;  /* identifies this run; random, never 0 */
-    uint64_t seed;         /* seeds the generator for challenges and relay choices */
-    uint32_t epoch;        /* highest epoch known to the previous run [SPEC E1] */
-    uint64_t abstain_ns;   /* how long a previous run's votes may still be valid [SPEC R99] */
-    uint64_t lease_max_ns; /* upper bound on any voter's lease, in any configuration */
+    bool spread;                 /* share the VIPs evenly among equal nodes [SPEC R155] */
+    bool is_open;                /* any host that has the key may join */
+    uint64_t interval_ns;        /* the heartbeat interval, T */
+    uint64_t pause_tolerance_ns; /* the longest pause that costs this node no VIP; 0: not set */
+    uint32_t config;             /* hash of the settings that must match on all nodes */
+    uint64_t incarnation;        /* identifies this run; random, never 0 */
+    uint64_t seed;               /* seeds the generator for challenges and relay choices */
+    uint32_t epoch;              /* highest epoch known to the previous run [SPEC E1] */
+    uint64_t abstain_ns;         /* how long a previous run's votes may still be valid [SPEC R99] */
+    uint64_t lease_max_ns;       /* upper bound on any voter's lease, in any configuration */
     struct core_node nodes[NODES_MAX];
     struct core_vip vips[VIPS_MAX];
     uint8_t check_count;

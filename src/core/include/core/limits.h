@@ -17,3 +17,5 @@
 #define SIGNATURE_BYTES        64
 #define TOKEN_BYTES            12 /* size of a hash chain token, which renews a record [SPEC K8] */
 #define EXCEPTIONS_MAX         64 /* inactive swarm nodes per record [SPEC F7] */
+
+#define RECORD_NEXT_MS_MAX 100000U /* the slowest heartbeat: 10 x the longest interval */

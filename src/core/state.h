@@ -138,6 +138,12 @@ static inline bool entry_has_vip(const struct record_vip *entry)
     return entry != NULL && entry->state != VIP_STANDBY && entry->state != VIP_FAULT;
 }
 
+/* Returns true if the entry has the flag. `entry` may be NULL. */
+static inline bool entry_has_contact(const struct record_vip *entry, enum contact_flag flag)
+{
+    return entry != NULL && (entry->contact.flags & flag) != 0;
+}
+
 /* Returns the slot of the VIP with that id, or vip_count. */
 static inline uint8_t vip_by_id(const struct core *core, uint32_t id)
 {

@@ -40,8 +40,8 @@ static bool is_incumbent(const struct core *core, uint8_t vip, uint8_t node)
              members_receiving(core, members_in_states(core, vip, IN_STATE(VIP_HOLDING))) == 0));
 }
 
-/* Rule 1: the node must be a live, ready candidate in the same mode. In quorum mode it must also
- * hear a majority [SPEC R51]. */
+/* Is the node a live, ready candidate in the same mode? In quorum mode it must also hear a majority
+ * [SPEC R51]. */
 static bool is_eligible(const struct core *core, uint8_t vip, uint8_t node, uint64_t excluded)
 {
     const struct core_vip *config = &core->config.vips[vip];
@@ -75,23 +75,6 @@ uint64_t election_mix(uint64_t hash)
     return hash ^ (hash >> 31);
 }
 
-/* Returns a positive number if `a` ranks before `b`, and 0 if only a tie-break separates them. Both
- * must list the VIP. */
-int election_compare(const struct core *core, uint8_t vip, uint8_t a, uint8_t b)
-{
-    /* Rule 2: the better tier wins (healthy, then unhealthy, then drained). */
-    uint8_t tier_a = election_tier(core, vip, a);
-    uint8_t tier_b = election_tier(core, vip, b);
-    if (tier_a != tier_b)
-        return tier_b - tier_a;
-    /* Rule 3: the holder wins if preempt is off, or if both nodes are unhealthy or drained. */
-    if ((!core->config.vips[vip].preempt || tier_a != TIER_HEALTHY) &&
-        is_incumbent(core, vip, a) != is_incumbent(core, vip, b))
-        return is_incumbent(core, vip, a) ? 1 : -1;
-    /* Rule 4: the higher priority wins. */
-    return members_entry(core, a, vip)->priority - members_entry(core, b, vip)->priority;
-}
-
 /* Returns how much spreading favours the node [SPEC R155]. After a failed switchover the other
  * nodes still elect the successor, so only this node can replace it. */
 static unsigned spread_favour(const struct core *core, uint8_t vip, uint8_t node)
@@ -103,36 +86,91 @@ static unsigned spread_favour(const struct core *core, uint8_t vip, uint8_t node
     return node == core->spread.first[vip] ? 2 : node == second ? 1 : 0;
 }
 
-/* Does `a` rank before `b`? Both must list the VIP. The order is total [SPEC R52]. */
-bool election_prefers(const struct core *core, uint8_t vip, uint8_t a, uint8_t b)
+/* Did the node take the VIP while it heard nobody, beside a holder that served? [SPEC R67] */
+static bool is_intruder(const struct core *core, uint8_t vip, uint8_t node)
 {
-    int order = election_compare(core, vip, a, b);
-    if (order != 0)
-        return order > 0;
-    unsigned favour_a = spread_favour(core, vip, a);
-    unsigned favour_b = spread_favour(core, vip, b);
-    if (favour_a != favour_b)
-        return favour_a > favour_b;
-    if ((core->config.vips[vip].holder_wins_tie || core->spread.holder_wins_tie) &&
-        is_incumbent(core, vip, a) != is_incumbent(core, vip, b))
-        return is_incumbent(core, vip, a);
-    return election_wins_tie(core, vip, a, b);
+    if (!entry_has_contact(members_entry(core, node, vip), CONTACT_ISOLATED))
+        return false;
+    EACH_BIT (holder, members_receiving(core, members_in_states(core, vip, IN_STATE(VIP_HOLDING))))
+        if (!entry_has_contact(members_entry(core, holder, vip), CONTACT_ISOLATED) &&
+            members_protocol(core, holder) >= PROTOCOL_1_3)
+            return true;
+    return false;
 }
 
-/* Does `a` rank before `b` at equal priority? */
-bool election_wins_tie(const struct core *core, uint8_t vip, uint8_t a, uint8_t b)
+/* The ranking, with the numbers of SPEC R52. The first criterion that differs decides. */
+enum criterion {
+    BY_SERVICE = 1,   /* in a split brain, the holder that served */
+    BY_TIER = 2,      /* healthy, then unhealthy, then drained */
+    BY_TENURE = 3,    /* the incumbent, if preempt is off or the nodes are not healthy */
+    BY_PRIORITY = 4,  /* the higher priority */
+    BY_SPREAD = 5,    /* the node that the plan names, then its replacement */
+    BY_INCUMBENT = 6, /* the incumbent, unless equal nodes preempt */
+    BY_HASH = 7,      /* the higher rendezvous hash of VIP and node */
+    BY_ID = 8,        /* the higher id */
+};
+
+/* Returns how well the node meets the criterion; higher is better. */
+static uint64_t score(enum criterion criterion, const struct core *core, uint8_t vip, uint8_t node)
 {
     const struct core_vip *config = &core->config.vips[vip];
-    /* Rule 5: the higher rendezvous hash of VIP and node wins. */
-    uint32_t id_a = core->config.nodes[a].id;
-    uint32_t id_b = core->config.nodes[b].id;
-    uint64_t hash_a = election_mix((uint64_t)config->id << 32 | id_a);
-    uint64_t hash_b = election_mix((uint64_t)config->id << 32 | id_b);
-    if (hash_a != hash_b)
-        return hash_a > hash_b;
-    /* Rule 6: the higher id wins. */
-    ASSERT(a == b || id_a != id_b);
-    return id_a > id_b;
+    switch (criterion) {
+    case BY_SERVICE:
+        return !is_intruder(core, vip, node);
+    case BY_TIER:
+        return (uint64_t)TIER_DRAINED - election_tier(core, vip, node);
+    case BY_TENURE:
+        return (!config->preempt || election_tier(core, vip, node) != TIER_HEALTHY) &&
+               is_incumbent(core, vip, node);
+    case BY_PRIORITY:
+        return members_entry(core, node, vip)->priority;
+    case BY_SPREAD:
+        return spread_favour(core, vip, node);
+    case BY_INCUMBENT:
+        return (config->holder_wins_tie || core->spread.holder_wins_tie) &&
+               is_incumbent(core, vip, node);
+    case BY_HASH:
+        return election_mix((uint64_t)config->id << 32 | core->config.nodes[node].id);
+    case BY_ID:
+        break;
+    }
+    return core->config.nodes[node].id;
+}
+
+struct criteria {
+    enum criterion first;
+    enum criterion last;
+};
+
+/* Returns 1 if the criteria rank `a` before `b`, -1 if after it, and otherwise 0. */
+static int compare(struct criteria by, const struct core *core, uint8_t vip, uint8_t a, uint8_t b)
+{
+    for (enum criterion criterion = by.first; criterion <= by.last; criterion++) {
+        const uint64_t score_a = score(criterion, core, vip, a);
+        const uint64_t score_b = score(criterion, core, vip, b);
+        if (score_a != score_b)
+            return score_a > score_b ? 1 : -1;
+    }
+    return 0;
+}
+
+/* Returns a positive number if `a` ranks before `b`, and 0 if only a tie-break separates them. Both
+ * must list the VIP. */
+int election_compare(const struct core *core, uint8_t vip, uint8_t a, uint8_t b)
+{
+    return compare((struct criteria){BY_SERVICE, BY_PRIORITY}, core, vip, a, b);
+}
+
+/* Does `a` rank before `b`? Both must list the VIP. The order is total. */
+bool election_prefers(const struct core *core, uint8_t vip, uint8_t a, uint8_t b)
+{
+    return compare((struct criteria){BY_SERVICE, BY_ID}, core, vip, a, b) > 0;
+}
+
+/* Does `a` rank before `b` by the criteria that need no record? */
+bool election_wins_tie(const struct core *core, uint8_t vip, uint8_t a, uint8_t b)
+{
+    return compare((struct criteria){BY_HASH, BY_ID}, core, vip, a, b) > 0;
 }
 
 /* Returns the elected node, ignoring those in `excluded`, or NODE_NONE. */

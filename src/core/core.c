@@ -28,6 +28,7 @@
  * holding/: what this node does about each VIP
  *   arbiter         the next action for one VIP: claim, hold, release or retry
  *   claim           from standby to the request to add the addresses
+ *   wait            when the result of an election may be acted on
  *   address         handles the keeper's reports on addresses
  *   start           hello rounds after startup, a stall or the return of a link
  *   stop            clean shutdown, and the release of VIPs that a reload removes
@@ -223,6 +224,15 @@ static void handle_drain(struct core *core, const struct event *event)
     preserve_drain(core, event->drain.ordered, event->drain.preserve_ns);
 }
 
+static void handle_check(struct core *core, const struct event *event)
+{
+    if (!health_result(core, event->check.check, event->check.passed, event->check.is_final))
+        return;
+    for (uint8_t vip = 0; vip < core->config.vip_count; vip++)
+        if ((health_checks(core, vip) & BIT(event->check.check)) != 0)
+            vip_start_delay(core, vip);
+}
+
 static void handle_recall(struct core *core, const struct event *event)
 {
     ASSERT(event->recall.vip < core->config.vip_count);
@@ -276,7 +286,7 @@ static void handle_event(struct core *core, const struct event *event)
         take_apply(core, event->take.vips, event->take.releases);
         break;
     case EVENT_CHECK:
-        health_result(core, event->check.check, event->check.passed, event->check.is_final);
+        handle_check(core, event);
         break;
     case EVENT_SWARM:
         swarm_set_report(core, event->swarm.check, event->swarm.report);

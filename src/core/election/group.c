@@ -56,9 +56,16 @@ uint8_t group_priority(const struct core *core, uint8_t vip, uint64_t failed)
     return lowest;
 }
 
+static bool holds_any(const struct core *core, uint64_t vips)
+{
+    EACH_BIT (vip, vips)
+        if (own_may_hold(core, vip))
+            return true;
+    return false;
+}
+
 static void add_fitness(const struct core *core, uint8_t vip, struct group_fitness *sum)
 {
-    sum->is_pending |= health_is_pending(core, vip);
     sum->is_healthy &= health_vip_is_ok(core, vip) && !tenancy_is_degraded(core, vip);
     sum->lacks_role |= health_lacks_role(core, vip) || tenancy_lacks_container(core, vip);
     sum->is_drained |= (core->drained_vips & BIT(vip)) != 0;
@@ -69,9 +76,11 @@ static void add_fitness(const struct core *core, uint8_t vip, struct group_fitne
 struct group_fitness group_fitness(const struct core *core, uint8_t vip)
 {
     struct group_fitness sum = {.is_healthy = true, .is_complete = true};
+    const bool holds = holds_any(core, vips_of(core, vip));
     uint64_t checks = 0;
     EACH_BIT (other, vips_of(core, vip)) {
         add_fitness(core, other, &sum);
+        sum.is_pending |= health_is_pending(core, other, holds);
         sum.is_complete &= other == vip || could_hold(core, other);
         checks |= health_checks(core, other);
     }

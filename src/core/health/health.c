@@ -11,8 +11,8 @@
 #define PRIORITY_MIN 1
 #define PRIORITY_MAX 255
 
-/* A check added by a reload counts as passing until it fails, so that a holder does not release a
- * VIP before the check has run [SPEC R58]. */
+/* A check that a reload adds or edits counts as passing until it fails, so that a holder does not
+ * release a VIP before the check has run. That lets it take no other VIP [SPEC R58]. */
 static bool is_trusted(const struct health *health)
 {
     return health->state == CHECK_UNKNOWN && health->trusted;
@@ -57,10 +57,10 @@ bool health_swarm_drains(const struct core *core)
            core->config.checks[swarm->check].is_general;
 }
 
-bool health_is_pending(const struct core *core, uint8_t vip)
+bool health_is_pending(const struct core *core, uint8_t vip, bool holds)
 {
     EACH_BIT (check, health_checks(core, vip))
-        if (core->health[check].state == CHECK_UNKNOWN && !core->health[check].trusted)
+        if (core->health[check].state == CHECK_UNKNOWN && !(holds && core->health[check].trusted))
             return true;
     return false;
 }
@@ -105,16 +105,11 @@ bool health_vip_is_ok(const struct core *core, uint8_t vip)
     return true;
 }
 
-/* A role check that a reload has just added lets a node keep a VIP, but not take one. */
 bool health_lacks_role(const struct core *core, uint8_t vip)
 {
-    for (uint8_t check = 0; check < core->config.check_count; check++) {
-        const struct health *health = &core->health[check];
-        bool keeps = is_trusted(health) && core->arbiters[vip].state == VIP_HOLDING;
-        if (is_role(core, check) && applies_to(&core->config.checks[check], vip) &&
-            health->state != CHECK_OK && !keeps)
+    EACH_BIT (check, health_checks(core, vip) & core->config.roles)
+        if (!passes(core, check))
             return true;
-    }
     return false;
 }
 
@@ -180,7 +175,7 @@ static unsigned fall_of(const struct core_check *config, const struct health *he
     return effective_state(health) == CHECK_UNKNOWN ? 1 : config->fall;
 }
 
-void health_result(struct core *core, uint8_t check, bool passed, bool is_final)
+bool health_result(struct core *core, uint8_t check, bool passed, bool is_final)
 {
     ASSERT(check < core->config.check_count);
     const struct core_check *config = &core->config.checks[check];
@@ -192,12 +187,14 @@ void health_result(struct core *core, uint8_t check, bool passed, bool is_final)
         health->streak = 0;
         if (is_trusted(health))
             set_state(core, check, CHECK_OK, REASON_CHECK_OK);
-        return;
+        return false;
     }
+    const bool had_failed = health->state == CHECK_FAILED;
     health->streak++;
     if (passed ? health->streak >= rise_of(core, check)
                : is_final || health->streak >= fall_of(config, health))
         set_state(core, check, result, passed ? REASON_CHECK_OK : REASON_CHECK_FAILED);
+    return had_failed && health->state == CHECK_OK && !is_role(core, check);
 }
 
 /* Returns the time at which a check in the unknown state fails for lack of results. */

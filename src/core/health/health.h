@@ -7,14 +7,16 @@
 void health_reload(struct core *core, const struct core_reload *reload, bool are_trusted);
 /* Has the checker run the check now, once per step. */
 void health_recheck(struct core *core, uint8_t check);
-void health_result(struct core *core, uint8_t check, bool passed, bool is_final);
+/* Applies a result. Returns true if the node has thereby recovered from a failure. */
+bool health_result(struct core *core, uint8_t check, bool passed, bool is_final);
 void health_timer(struct core *core);
 struct mono health_deadline(const struct core *core);
 
 /* Returns the id of the most recent check to fail that is still failing, or ID_NONE. */
 uint32_t health_failed_check(const struct core *core);
-/* Is any check of the VIP still unknown? The node is not ready for the VIP until then. */
-bool health_is_pending(const struct core *core, uint8_t vip);
+/* Is any check of the VIP still unknown? The node is not ready for the VIP until then, unless it
+ * `holds` the VIP and the check came with a reload. */
+bool health_is_pending(const struct core *core, uint8_t vip, bool holds);
 /* These return true if all node-wide checks, or all of the VIP's own checks, pass. */
 bool health_node_is_ok(const struct core *core);
 bool health_vip_is_ok(const struct core *core, uint8_t vip);

@@ -305,7 +305,7 @@ static void begin_serving_vip(struct core *core, uint8_t vip)
     arbiter->vip_hello.runs = false;
     arbiter->rejoin.is_lost &= arbiter->link_down || core->mute;
     if ((core->returning & BIT(vip)) != 0)
-        arbiter->ready_at = mono_add(core->now, core->config.vips[vip].preempt_delay_ns);
+        vip_start_delay(core, vip);
     core->returning &= ~BIT(vip);
     core->dirty = true;
 }

@@ -14,6 +14,11 @@
 #include "membership/members.h"
 #include "quorum/quorum.h"
 
+void vip_start_delay(struct core *core, uint8_t vip)
+{
+    core->arbiters[vip].ready_at = mono_add(core->now, core->config.vips[vip].preempt_delay_ns);
+}
+
 static void init(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
@@ -29,7 +34,7 @@ static void init(struct core *core, uint8_t vip)
     arbiter->sole.ready_since = MONO_NEVER;
     arbiter->holder_since = arbiter->unheld_since = core->now;
     arbiter->announce_next = MONO_NEVER;
-    arbiter->ready_at = mono_add(core->now, core->config.vips[vip].preempt_delay_ns);
+    vip_start_delay(core, vip);
     preserve_init(core, vip);
 }
 

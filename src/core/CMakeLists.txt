@@ -5,6 +5,7 @@ vg_library(core
           conflicts/conflict.c conflicts/conflict_probe.c conflicts/linkprobe.c conflicts/verify.c
           holding/address.c holding/arbiter.c holding/claim.c holding/preserve.c holding/own.c
           holding/sole.c holding/split_brain.c holding/start.c holding/stop.c holding/vip.c
+          holding/wait.c
           quorum/candidate.c quorum/electorate.c quorum/lease.c quorum/tally.c quorum/voter.c
           detection/suspicion.c
           election/dissent.c election/election.c election/group.c election/shared_failure.c

@@ -353,31 +353,17 @@ static bool is_too_early(const struct core *core, uint8_t vip)
            (members_in_states(core, vip, IN_STATE(VIP_HOLDING)) & election_tied(core, vip, 0)) != 0;
 }
 
-/* A release may overtake the claim that caused it. Returns until when that claim may arrive, or 0
- * if the last holder has named no other node [SPEC R156]. */
-struct mono spread_claim_due(const struct core *core, uint8_t vip)
-{
-    const struct arbiter *arbiter = &core->arbiters[vip];
-    if (!core->spread.is_active || arbiter->holder == NODE_NONE)
-        return (struct mono){0};
-    const struct record_vip *entry = members_entry(core, arbiter->holder, vip);
-    uint8_t named = entry == NULL || entry->released_to == ID_NONE
-                        ? NODE_NONE
-                        : core_node_index(core, entry->released_to);
-    if (named == NODE_NONE || named == arbiter->holder || named == core->config.self ||
-        arbiter->holder == core->config.self || !members_is_live(core, named))
-        return (struct mono){0};
-    return mono_add(core->members[arbiter->holder].heard, core->config.interval_ns / 8);
-}
-
-/* Waits for a majority at most one interval, and only once [SPEC R156]. */
-bool spread_awaits_peers(struct core *core, uint8_t vip)
+struct mono spread_awaits_peers(const struct core *core, uint8_t vip)
 {
     if (!core->spread.is_active || (!is_ahead_of_peers(core, vip) && !is_too_early(core, vip)))
-        return false;
-    if (core->spread.awaits_peers.ns == 0)
-        core->spread.awaits_peers = mono_add(core->now, core->config.interval_ns);
-    return mono_before(core->now, core->spread.awaits_peers);
+        return (struct mono){0};
+    const struct mono until = core->spread.awaits_peers;
+    return until.ns != 0 ? until : mono_add(core->now, core->config.interval_ns);
+}
+
+void spread_begin_wait(struct core *core, uint8_t vip)
+{
+    core->spread.awaits_peers = spread_awaits_peers(core, vip);
 }
 
 void spread_recall(struct core *core, uint8_t vip, int64_t held)

@@ -183,13 +183,6 @@ enum vip_ready take_give_way(const struct core *core, uint8_t vip,
     return !has_vip && entry_claims_or_holds(entry) ? VIP_READY_VACANT : VIP_READY_NO;
 }
 
-bool take_is_unknown_to(const struct core *core, uint8_t vip, uint8_t claimant)
-{
-    return core->takes[vip].is_own && members_protocol(core, claimant) >= PROTOCOL_1_1 &&
-           can_hold(core, vip, core->config.self) &&
-           core->draft.vips[vip].priority == PRIORITY_TAKEN;
-}
-
 /* Returns a live node that would not give way, or NODE_NONE. */
 static uint8_t find_older_winner(const struct core *core, uint8_t vip)
 {

@@ -17,6 +17,4 @@ void take_raise_fitness(const struct core *core, uint8_t vip, struct group_fitne
 /* Returns the readiness with which this node does not outrank another node's take. */
 enum vip_ready take_give_way(const struct core *core, uint8_t vip,
                              const struct group_fitness *group);
-/* Has this node taken the VIP, and will the claimant give way once it hears of that? */
-bool take_is_unknown_to(const struct core *core, uint8_t vip, uint8_t claimant);
 void take_reload(struct core *core, const struct core_reload *reload);

@@ -15,13 +15,12 @@
 #include "election/election.h"
 #include "election/group.h"
 #include "election/shared_failure.h"
-#include "election/spread.h"
-#include "election/take.h"
 #include "health/tenancy.h"
 #include "holding/own.h"
 #include "holding/sole.h"
 #include "holding/split_brain.h"
 #include "holding/vip.h"
+#include "holding/wait.h"
 #include "membership/macs.h"
 #include "membership/members.h"
 #include "quorum/quorum.h"
@@ -82,17 +81,24 @@ static void observe_holder(struct core *core, uint8_t vip)
     arbiter->holder_since = core->now;
 }
 
-/* Would a switchover to this claimant disrupt the clients? [SPEC R68, R79, R93, R105, R153] */
+/* Would a switchover to this claimant disrupt the clients? [SPEC R68, R79, R93, R105] */
 static bool move_would_disrupt(const struct core *core, uint8_t vip, uint8_t claimant)
 {
     uint8_t tier = election_tier(core, vip, core->config.self);
     bool is_ready = members_entry(core, core->config.self, vip)->ready != VIP_READY_NO;
-    bool is_recovering = is_ready && (shared_failure_defers_release(core, vip, claimant) ||
-                                      mono_before(core->now, core->arbiters[vip].defers_until));
+    bool is_recovering = is_ready && shared_failure_defers_release(core, vip, claimant);
     bool may_lose = is_ready && tier <= election_tier(core, vip, claimant) &&
                     lease_is_needed(core, vip) && electorate_is_divided(core, claimant);
     return is_recovering || may_lose || split_brain_is_deaf(core, claimant) ||
-           electorate_would_refuse(core, vip, claimant) || take_is_unknown_to(core, vip, claimant);
+           electorate_would_refuse(core, vip, claimant);
+}
+
+/* Is a planned move due, but the election too fresh to act on? After a stall the peers' reactions
+ * may still be queued, so they are read first [SPEC R31, R62]. */
+static bool is_settling(const struct core *core, uint8_t vip)
+{
+    return core->arbiters[vip].elected != core->config.self &&
+           (core->has_backlog || mono_before(core->now, wait_settled_at(core, vip)));
 }
 
 static void step_holding(struct core *core, uint8_t vip)
@@ -124,7 +130,11 @@ static void step_holding(struct core *core, uint8_t vip)
         return;
     if (lacks_role) {
         vip_release(core, vip, elected, REASON_ROLE_LOST);
-    } else if (elected == NODE_NONE) {
+        return;
+    }
+    if (is_settling(core, vip))
+        return;
+    if (elected == NODE_NONE) {
         /* A node that cannot send keeps the VIP until the address's deadline [SPEC R64]. */
         if (!own_cannot_send(core))
             vip_release(core, vip, NODE_NONE, arbiter->readiness.reason);
@@ -187,7 +197,7 @@ void arbiter_step(struct core *core, uint8_t vip, bool timer)
         run_timers(core, vip);
     split_brain_judge_deafness(core, vip);
     claim_end_backoff(core, vip);
-    arbiter->elected = election_best(core, vip, 0);
+    wait_elect(core, vip);
     switch (arbiter->state) {
     case VIP_STANDBY:
         claim_begin(core, vip);
@@ -206,7 +216,7 @@ void arbiter_step(struct core *core, uint8_t vip, bool timer)
         break;
     }
     renew_lease(core, vip);
-    arbiter->elected = election_best(core, vip, 0);
+    wait_elect(core, vip);
     observe_holder(core, vip);
 }
 
@@ -232,9 +242,8 @@ struct mono arbiter_deadline(const struct core *core, uint8_t vip)
         deadline = mono_min(deadline, mono_add(arbiter->vacant_since, core->config.interval_ns));
     switch (arbiter->state) {
     case VIP_STANDBY:
-        deadline = earlier_if_pending(core, deadline, mono_add(arbiter->rechecked, RECHECK_MAX_NS));
-        deadline = earlier_if_pending(core, deadline, core->spread.awaits_peers);
-        deadline = earlier_if_pending(core, deadline, claim_not_before(core, vip));
+        if (arbiter->elected == core->config.self)
+            deadline = mono_min(deadline, wait_for_claim(core, vip).until);
         deadline = earlier_if_pending(core, deadline, own_awaits_checks(core, vip));
         deadline = earlier_if_pending(core, deadline, own_awaits_majority(core, vip));
         if (arbiter->released_to != NODE_NONE)
@@ -255,8 +264,9 @@ struct mono arbiter_deadline(const struct core *core, uint8_t vip)
         }
         return deadline;
     case VIP_HOLDING:
-        return mono_min(earlier_if_pending(core, deadline, arbiter->defers_until),
-                        arbiter->announce_next);
+        if (is_settling(core, vip))
+            deadline = mono_min(deadline, mono_max(core->now, wait_settled_at(core, vip)));
+        return mono_min(deadline, arbiter->announce_next);
     case VIP_RELEASING:
     case VIP_FAULT:
         if (arbiter->removing)

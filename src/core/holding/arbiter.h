@@ -8,11 +8,7 @@ void address_handle_report(struct core *core, const struct event *event);
 void address_timer(struct core *core, uint8_t vip);
 void address_deadline(struct core *core, uint8_t vip);
 
-/* The longest wait for fresh results of the checks before a claim [SPEC R79]. */
-#define RECHECK_MAX_NS NS_PER_S
-
 void claim_end_backoff(struct core *core, uint8_t vip);
-struct mono claim_not_before(const struct core *core, uint8_t vip);
 void claim_begin(struct core *core, uint8_t vip);
 void claim_step(struct core *core, uint8_t vip);
 uint8_t claim_waits_for(const struct core *core, uint8_t vip);

@@ -7,14 +7,12 @@
 #include "base/outbox.h"
 #include "base/timing.h"
 #include "election/election.h"
-#include "election/group.h"
-#include "election/spread.h"
-#include "health/health.h"
 #include "health/tenancy.h"
 #include "holding/arbiter.h"
 #include "holding/sole.h"
 #include "holding/start.h"
 #include "holding/vip.h"
+#include "holding/wait.h"
 #include "membership/macs.h"
 #include "membership/members.h"
 #include "quorum/quorum.h"
@@ -267,12 +265,13 @@ void claim_step(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
     if (arbiter->adding || arbiter->removing)
-        return;                        /* wait for the kernel's reply */
-    if (core_is_in_hello(core, vip)) { /* an unknown holder may exist [SPEC R40] */
+        return; /* wait for the kernel's reply */
+    const enum wait_reason wait = wait_for_claim(core, vip).reason;
+    if (wait == WAIT_HELLO) {
         vip_set_state(core, vip, VIP_STANDBY, REASON_RESYNCHRONISING);
         return;
     }
-    if (arbiter->elected != core->config.self || core->linkprobes[vip].waits != REASON_NONE) {
+    if (arbiter->elected != core->config.self || wait == WAIT_SILENT_HOLDER) {
         vip_set_state(core, vip, VIP_STANDBY, REASON_NOT_ELECTED);
         return;
     }
@@ -350,73 +349,16 @@ static void back_off_if_successor_failed(struct core *core, uint8_t vip)
         arbiter->refused_count++;
         arbiter->refused_until = mono_add(core->now, timing_backoff(arbiter->refused_count));
         arbiter->released_to = NODE_NONE;
-        arbiter->elected = election_best(core, vip, 0);
+        wait_elect(core, vip);
     }
-}
-
-/* Returns the checks whose results may be stale, and may be the only reason that this node outranks
- * the holder. */
-static uint64_t checks_to_confirm(const struct core *core, uint8_t vip)
-{
-    uint8_t holder = election_holder(core, vip);
-    if (holder == NODE_NONE || members_entry(core, holder, vip)->state != VIP_HOLDING ||
-        election_tier(core, vip, holder) == TIER_DRAINED)
-        return 0;
-    /* A check whose latest result has already failed needs no rerun. */
-    const struct health_trend trend = group_fitness(core, vip).checks;
-    uint64_t checks = trend.passing | trend.failing | trend.rising;
-    for (uint8_t check = 0; check < core->config.check_count; check++) {
-        bool matters = core->config.checks[check].weight != 0 ||
-                       election_tier(core, vip, holder) == TIER_UNHEALTHY;
-        checks &= matters ? checks : ~BIT(check);
-    }
-    return checks;
-}
-
-/* Reruns the local checks before a claim, because the holder's failure may affect this node too.
- * Returns true once they have finished or timed out [SPEC R79]. */
-static bool is_health_confirmed(struct core *core, uint8_t vip)
-{
-    struct arbiter *arbiter = &core->arbiters[vip];
-    bool waits = false;
-    arbiter->rechecked = arbiter->rechecked.ns == 0 ? core->now : arbiter->rechecked;
-    EACH_BIT (check, checks_to_confirm(core, vip)) {
-        const struct health *health = &core->health[check];
-        if (mono_before(health->rechecked, arbiter->rechecked))
-            health_recheck(core, check);
-        waits |= !mono_before(arbiter->rechecked, health->heard);
-    }
-    return !waits || mono_elapsed(core->now, arbiter->rechecked) >= RECHECK_MAX_NS;
-}
-
-/* A holder's failure or drain also ends the preempt_delay of other nodes, which may hear of it a
- * moment later. Without this wait the VIP would move twice [SPEC R60]. */
-struct mono claim_not_before(const struct core *core, uint8_t vip)
-{
-    const uint8_t holder = election_holder(core, vip);
-    if (holder == NODE_NONE || core->arbiters[vip].elected != core->config.self ||
-        core->config.vips[vip].preempt_delay_ns == 0 ||
-        (election_tied(core, vip, BIT(holder)) & ~election_tied(core, vip, 0)) == 0)
-        return spread_claim_due(core, vip);
-    return mono_add(core->members[holder].heard, core->config.interval_ns / 8);
 }
 
 void claim_begin(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
-    /* A better node may await the end of a release, and a reload may start a hello [SPEC R60]. */
-    const uint64_t releasing = members_in_states(core, vip, IN_STATE(VIP_RELEASING));
     back_off_if_successor_failed(core, vip);
-    if (arbiter->elected != core->config.self || core->phase != PHASE_SERVING ||
-        core_is_in_hello(core, vip) || core->linkprobes[vip].waits != REASON_NONE ||
-        spread_awaits_peers(core, vip) || (core->retired != 0 && arbiter->holder != NODE_NONE) ||
-        (releasing != 0 && election_best(core, vip, releasing) != core->config.self)) {
-        arbiter->rechecked = (struct mono){0};
+    if (!wait_step(core, vip))
         return;
-    }
-    if (!is_health_confirmed(core, vip) || mono_before(core->now, claim_not_before(core, vip)))
-        return;
-    arbiter->rechecked = (struct mono){0};
     arbiter->claim_rounds = 0;
     arbiter->claim_next = core->now;
     arbiter->waits_since = core->now;
@@ -428,6 +370,6 @@ void claim_begin(struct core *core, uint8_t vip)
     arbiter->error = 0;
     candidate_begin(core, vip);
     vip_set_state(core, vip, VIP_CLAIMING, claim_reason(core, vip));
-    arbiter->elected = election_best(core, vip, 0);
+    wait_elect(core, vip);
     claim_step(core, vip);
 }

@@ -67,6 +67,7 @@ struct arbiter {
     uint8_t elected;     /* result of the last election */
     uint8_t holder;      /* the holder last reported with CHANGE_HOLDER */
     uint8_t released_to; /* the successor, until it holds the VIP */
+    struct mono elected_since;
     struct mono released_at;
     uint32_t successor_id; /* id of the successor (or this node) until `successor_until` */
     struct mono successor_until;
@@ -78,8 +79,7 @@ struct arbiter {
     struct mono unheld_since; /* MONO_NEVER while held */
     struct mono vacant_since; /* MONO_NEVER while held or claimed */
     struct mono ready_at;     /* when preempt_delay ends */
-    struct mono defers_until; /* the holder has recovered, and lets a claimant hear of that */
-    struct mono rechecked;    /* when the checks were rerun before a claim; 0: not yet */
+    struct mono tests_began;  /* start of the tests before a claim; 0: none are running */
     uint8_t claim_rounds;
     struct mono claim_next;
     struct mono waits_since; /* start of the wait for the other `claimants` */

@@ -206,11 +206,6 @@ static void compose_vip(struct core *core, uint8_t vip)
     bool in_swarm = group.is_drained_in_swarm && !health_swarm_drains(core);
     struct arbiter *arbiter = &core->arbiters[vip];
     const uint8_t priority = dissent_priority(core, vip, group.priority);
-    /* News of a recovery ends a claim that is delayed, or that only follows the rest of a group. */
-    if ((config->preempt_delay_ns != 0 || config->group != ID_NONE) &&
-        ((arbiter->readiness.reason == REASON_UNHEALTHY && group.can_serve) ||
-         priority > core->draft.vips[vip].priority))
-        arbiter->defers_until = mono_add(core->now, core->config.interval_ns);
     arbiter->readiness = readiness(core, vip, &group);
     core->draft.vips[vip] = (struct record_vip){
         .vip = config->id,

@@ -22,6 +22,7 @@
  * conflicts/: what else answers on the link of a VIP
  *   conflict        foreign hosts that use the address of a VIP
  *   conflict_probe  probes for such hosts
+ *   leftover        whether a silent node's kernel still has the address
  *   linkprobe       tells a dead holder from a cut-off standby
  *   verify          checks that the VIP is reachable on its holder
  *
@@ -77,6 +78,7 @@
 #include "base/timing.h"
 #include "beat.h"
 #include "conflicts/conflict.h"
+#include "conflicts/leftover.h"
 #include "conflicts/linkprobe.h"
 #include "conflicts/verify.h"
 #include "detection/suspicion.h"
@@ -90,10 +92,8 @@
 #include "holding/arbiter.h"
 #include "holding/own.h"
 #include "holding/preserve.h"
-#include "holding/sole.h"
 #include "holding/start.h"
 #include "holding/vip.h"
-#include "membership/macs.h"
 #include "membership/members.h"
 #include "quorum/quorum.h"
 #include "receive.h"
@@ -233,13 +233,6 @@ static void handle_check(struct core *core, const struct event *event)
             vip_start_delay(core, vip);
 }
 
-static void handle_recall(struct core *core, const struct event *event)
-{
-    ASSERT(event->recall.vip < core->config.vip_count);
-    sole_recall(core, event->recall.vip, event->recall.holder, macs_to_number(event->recall.mac));
-    spread_recall(core, event->recall.vip, event->recall.held);
-}
-
 static void handle_event(struct core *core, const struct event *event)
 {
     switch (event->type) {
@@ -304,7 +297,7 @@ static void handle_event(struct core *core, const struct event *event)
         vip_note_assigned(core, event->assigned.vip, event->assigned.state);
         break;
     case EVENT_RECALL:
-        handle_recall(core, event);
+        spread_recall(core, event->recall.vip, event->recall.held);
         break;
     case EVENT_STOP:
         stop_begin(core);
@@ -324,6 +317,7 @@ static struct mono other_deadline(const struct core *core)
     deadline = mono_min(deadline, shared_failure_deadline(core));
     deadline = mono_min(deadline, verify_deadline(core));
     deadline = mono_min(deadline, linkprobe_deadline(core));
+    deadline = mono_min(deadline, leftover_deadline(core));
     deadline = mono_min(deadline, preserve_deadline(core));
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++)
         deadline = mono_min(deadline, arbiter_deadline(core, vip));
@@ -456,6 +450,7 @@ void core_step(struct core *core, const struct event *event, struct actions *ret
     swarm_step(core);
     conflict_step(core);
     linkprobe_step(core);
+    leftover_step(core);
     start_step(core, timer);
     electorate_step(core);
     bool changed = core->dirty;

@@ -4,6 +4,7 @@
  * their state, new ones start afresh, and removed VIPs must have been released [SPEC R47].
  */
 #include "conflicts/conflict.h"
+#include "conflicts/leftover.h"
 #include "conflicts/linkprobe.h"
 #include "conflicts/verify.h"
 #include "detection/suspicion.h"
@@ -105,6 +106,7 @@ void core_reconfigure(struct core *core, const struct core_config *config,
     lease_reload(core, reload);
     vip_reload(core, reload);
     linkprobe_reload(core, reload);
+    leftover_reload(core, reload);
     conflict_reload(core, reload);
     verify_reload(core, &former, reload);
     change_record(core, reload);

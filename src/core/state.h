@@ -79,6 +79,7 @@ struct core {
     struct conflict conflicts[VIPS_MAX];
     struct verify verifies[VIPS_MAX];
     struct linkprobe linkprobes[VIPS_MAX];
+    struct leftover leftovers[VIPS_MAX];
     struct overrides overrides[VIPS_MAX];
     struct link_report links[NODES_MAX];
     struct link_turns link_turns;
@@ -182,6 +183,13 @@ static inline enum vip_state own_state(const struct core *core, uint8_t vip)
     if (arbiter->state != VIP_FAULT || !own_may_hold(core, vip))
         return arbiter->state;
     return arbiter->in_kernel ? VIP_RELEASING : VIP_CLAIMING;
+}
+
+/* Returns why a failover waits for a silent holder, or REASON_NONE [SPEC R49, R75, R76]. */
+static inline enum reason why_failover_waits(const struct core *core, uint8_t vip)
+{
+    const enum reason waits = core->linkprobes[vip].waits;
+    return waits == REASON_NONE && core->leftovers[vip].is_awaited ? REASON_ADDRESS_REMAINS : waits;
 }
 
 /* Returns `node`, or NODE_NONE if the reload has removed it. */

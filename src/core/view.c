@@ -39,7 +39,7 @@ void core_view_vip(const struct core *core, uint8_t vip, struct mono now, struct
     ASSERT(vip < core->config.vip_count);
     const struct arbiter *arbiter = &core->arbiters[vip];
     uint8_t holder = election_holder(core, vip);
-    enum reason waits = core->linkprobes[vip].waits;
+    enum reason waits = why_failover_waits(core, vip);
     *ret = (struct vip_view){
         .state = arbiter->state,
         .holder = holder,

@@ -205,13 +205,9 @@ static void store_event(struct cluster *cluster, uint8_t node, const struct chan
 {
     struct history *history = &cluster->hosts[node].history;
     history->count++;
-    history->last_ns = cluster->now_ns;
     if (change->type != CHANGE_HOLDER) {
         return;
     }
-    history->holder[change->vip] =
-        change->to == NODE_NONE ? ID_NONE : cluster->node_ids[change->to];
-    memcpy(history->mac[change->vip], change->holder_mac, sizeof change->holder_mac);
     if (change->to == node || change->from == node || history->held[change->vip] == UINT32_MAX) {
         history->held[change->vip] = change->to == node ? UINT32_MAX : history->count;
     }
@@ -250,7 +246,6 @@ static void news_of_core(struct cluster *cluster, uint8_t node, const struct act
                     action->type == ACTION_STOPPED ? "stopped" : "cloned");
         }
         if (action->type == ACTION_STOPPED) {
-            cluster->hosts[node].history.last_ns = cluster->now_ns;
             cluster_kill(cluster, node);
         } else {
             cluster_end_engine(cluster, node);

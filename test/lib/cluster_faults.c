@@ -146,16 +146,12 @@ void cluster_check_service(struct cluster *cluster, uint8_t node, uint8_t vip, b
 static void recall(struct cluster *cluster, uint8_t node)
 {
     struct history *history = &cluster->hosts[node].history;
-    const bool is_recent = cluster->now_ns - history->last_ns < 2 * SOLE_NS;
     history->count++;
     for (uint8_t vip = 0; vip < cluster->config.vip_count; vip++) {
         uint32_t *held = &history->held[vip];
         *held = *held < history->count ? *held : history->count;
         struct event event = {.type = EVENT_RECALL, .recall = {.vip = vip, .held = *held}};
-        event.recall.holder = is_recent ? history->holder[vip] : ID_NONE;
-        memcpy(event.recall.mac, history->mac[vip], sizeof event.recall.mac);
-        history->holder[vip] = ID_NONE;
-        if (event.recall.holder != ID_NONE || *held != 0) {
+        if (*held != 0) {
             cluster_deliver(cluster, node, event, NULL);
         }
     }

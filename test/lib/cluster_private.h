@@ -145,9 +145,6 @@ struct peering {
 /* What the stored events tell the next daemon, as engine/recall.c reads them. */
 struct history {
     uint32_t count;
-    uint64_t last_ns;
-    uint32_t holder[VIPS_MAX];
-    uint8_t mac[VIPS_MAX][6];
     uint32_t held[VIPS_MAX];
 };
 

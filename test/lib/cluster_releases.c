@@ -34,17 +34,11 @@ uint64_t __wrap_timing_lifetime(uint64_t interval_ns)
 void __real_sole_step(struct core *core, uint8_t vip);
 void __wrap_sole_step(struct core *core, uint8_t vip);
 
-/* Before 1.1.0, a node never takes itself for a sole holder [SPEC R48]. A standby of 1.1.0 believes
- * that the holder counts on it whenever it is ready, however unhealthy [SPEC R49]. */
+/* Before 1.1.0, a node never takes itself for a sole holder [SPEC R48]. */
 void __wrap_sole_step(struct core *core, uint8_t vip)
 {
-    struct mono *ready_since = &core->arbiters[vip].sole.ready_since;
-    const struct mono before = mono_min(*ready_since, core->now);
     if (stepping <= RELEASE_1_1) {
         __real_sole_step(core, vip);
-    }
-    if (stepping == RELEASE_1_1 && core->draft.vips[vip].ready != VIP_READY_NO) {
-        *ready_since = before;
     }
 }
 

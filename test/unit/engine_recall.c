@@ -4,11 +4,9 @@
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
-#include <string.h>
 
 #include <cmocka.h>
 
-#include "common/name.h"
 #include "engine/events.h"
 #include "engine/recall.h"
 
@@ -32,9 +30,9 @@ static void store(struct recall *recall, struct events_fields fields, int64_t ag
     for (size_t length = 0; length < pack.length; length++) {
         struct recall cut = *recall;
 
-        recall_read(&cut, pack.bytes, length, NOW_MS); /* the sanitizers judge this */
+        recall_read(&cut, pack.bytes, length); /* the sanitizers judge this */
     }
-    recall_read(recall, pack.bytes, pack.length, NOW_MS);
+    recall_read(recall, pack.bytes, pack.length);
     pack_free(&pack);
 }
 
@@ -55,53 +53,6 @@ static void read_all(struct recall *recall, struct event ret[static 3])
         assert_int_equal(ret[vip].recall.vip, vip);
     }
     assert_false(recall_next(recall, &(struct event){0}));
-}
-
-static void test_the_holder_counts_only_if_the_last_run_knew_it_a_moment_ago(void **state)
-{
-    (void)state;
-    static const int64_t ages_s[] = {0, 50, 70, -70};
-    struct event events[3];
-
-    for (size_t i = 0; i < sizeof ages_s / sizeof ages_s[0]; i++) {
-        struct recall recall = {.conf = &conf, .self = 1};
-
-        store(&recall, move("db", NULL, "a"), 9000);
-        store(&recall, daemon_has("started"), 8000);
-        store(&recall, move("web", NULL, "a"), 7000);
-        store(&recall, move("dns", NULL, "a"), 7000);
-        store(&recall, move("dns", "a", NULL), 6000);
-        store(&recall, move("gone", NULL, "a"), 6000);
-        store(&recall, daemon_has("stopped"), ages_s[i]);
-        read_all(&recall, events);
-        assert_int_equal(events[0].recall.holder, i < 2 ? name_id("a") : ID_NONE);
-        assert_int_equal(events[1].recall.holder, ID_NONE);
-        assert_int_equal(events[2].recall.holder, ID_NONE);
-    }
-}
-
-static void test_the_mac_is_that_of_the_last_holder_or_none(void **state)
-{
-    (void)state;
-    static const uint8_t mac[6] = {0x02, 0x00, 0x5e, 0x0a, 0xff, 0x01};
-    static const uint8_t none[6];
-    static const char *const later[] = {NULL, "02:00:5e", "nonsense"};
-    struct events_fields fields = move("web", NULL, "a");
-    struct event events[3];
-
-    for (size_t i = 0; i < sizeof later / sizeof later[0]; i++) {
-        struct recall recall = {.conf = &conf, .self = 1};
-
-        fields.holder_mac = "02:00:5e:0a:ff:01";
-        store(&recall, fields, 9);
-        read_all(&recall, events);
-        assert_memory_equal(events[0].recall.mac, mac, sizeof mac);
-        assert_memory_equal(events[1].recall.mac, none, sizeof none);
-        fields.holder_mac = later[i];
-        store(&recall, fields, 8);
-        read_all(&recall, events);
-        assert_memory_equal(events[0].recall.mac, none, sizeof none);
-    }
 }
 
 static void test_vips_are_ordered_by_when_this_node_last_held_them(void **state)
@@ -140,8 +91,6 @@ static void test_a_vip_that_another_node_got_was_not_held_to_the_end(void **stat
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_the_holder_counts_only_if_the_last_run_knew_it_a_moment_ago),
-        cmocka_unit_test(test_the_mac_is_that_of_the_last_holder_or_none),
         cmocka_unit_test(test_vips_are_ordered_by_when_this_node_last_held_them),
         cmocka_unit_test(test_a_vip_that_another_node_got_was_not_held_to_the_end),
     };

@@ -9,6 +9,7 @@
 
 #include "base/outbox.h"
 #include "base/timing.h"
+#include "conflicts/leftover.h"
 #include "conflicts/verify.h"
 #include "health/tenancy.h"
 #include "holding/arbiter.h"
@@ -244,7 +245,8 @@ void conflict_on_frame(struct core *core, const struct event *event)
     verify_on_frame(core, event, number);
     if (event->frame.is_gateway)
         return;
-    claim_answered(core, vip, number);
+    if (!leftover_on_frame(core, vip, number))
+        claim_answered(core, vip, number);
     if (is_known_mac(core, number) || vip_is_being_freed(core, vip))
         return;
     if (event->frame.is_router) {

@@ -8,7 +8,6 @@
 struct linkprobe {
     bool runs;
     bool has_neighbours; /* the keeper had a neighbour to probe */
-    bool has_daemon;     /* quorum mode: the holder's daemon has replied, not only its kernel */
     uint8_t holder;
     uint8_t unanswered;   /* probes since the start, or since the holder's last reply */
     enum reason waits;    /* why the takeover is delayed, or REASON_NONE */
@@ -16,6 +15,15 @@ struct linkprobe {
     struct mono received; /* first packet received after `since`; 0: none */
     struct mono replied;  /* time of the holder's last reply; 0: none */
     struct mono sent;     /* time of the last probe, even one sent as the holder */
+    struct mono next;
+};
+
+/* The mark that a silent node's kernel may still have a VIP's addresses [SPEC R49]. */
+struct leftover {
+    uint64_t nodes;   /* bitmask of those nodes; 0: the mark is not set */
+    bool has_replied; /* one of these kernels has replied to a probe */
+    bool is_awaited;  /* this node does not claim the VIP meanwhile */
+    uint8_t misses;   /* probes since the last reply */
     struct mono next;
 };
 

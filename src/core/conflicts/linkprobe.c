@@ -5,17 +5,13 @@
  * suspects the holder therefore also probes the VIP's link. A reply from any neighbour shows that
  * it can receive; a reply from the holder's daemon shows that the VIP is still served. Both arrive
  * during the suspicion's probe rounds, so a real failover is no slower [SPEC R74..R78].
- *
- * In quorum mode the votes decide, and only the kernel's reply matters: it shows that the address
- * has outlived a killed or frozen daemon [SPEC R143].
+ * All this applies in available mode; in quorum mode the votes decide.
  */
 #include "conflicts/linkprobe.h"
 
 #include "base/outbox.h"
 #include "base/timing.h"
-#include "common/sole.h"
 #include "election/election.h"
-#include "election/group.h"
 #include "holding/own.h"
 #include "holding/sole.h"
 #include "holding/split_brain.h"
@@ -48,7 +44,7 @@
 #define OVERRIDES_MAX       8U
 #define OVERRIDE_WINDOW_NS  (10 * NS_PER_S)
 
-static bool can_probe(const struct core *core, uint8_t vip)
+bool linkprobe_is_possible(const struct core *core, uint8_t vip)
 {
     return core->phase <= PHASE_SERVING && own_is_candidate(core, vip) &&
            !core->arbiters[vip].link_down && core->conflicts[vip].own_mac != MAC_NONE;
@@ -58,7 +54,7 @@ static bool can_probe(const struct core *core, uint8_t vip)
 static bool contends(const struct core *core, uint8_t vip)
 {
     return core->arbiters[vip].state == VIP_HOLDING && !lease_is_needed(core, vip) &&
-           can_probe(core, vip);
+           linkprobe_is_possible(core, vip);
 }
 
 /* Returns this node's priority as a healthy holder of the VIP, or else 0. */
@@ -89,14 +85,31 @@ static bool has_successor(const struct core *core, uint8_t vip, uint8_t node)
     return election_best(core, vip, BIT(core->config.self) | BIT(node)) != NODE_NONE;
 }
 
-static void send_probe(struct core *core, uint8_t vip, bool probes_neighbours)
+void linkprobe_send(struct core *core, uint8_t vip)
 {
-    if (probes_neighbours)
-        outbox_action(core, ACTION_PROBE_NEIGHBOURS)->link.vip = vip;
+    if (core->linkprobes[vip].sent.ns == core->now.ns)
+        return;
     struct action *action = outbox_action(core, ACTION_LINK_PROBE);
     action->link.vip = vip;
     action->link.rank = own_rank(core, vip);
     core->linkprobes[vip].sent = core->now;
+}
+
+static void probe_neighbours(struct core *core, uint8_t vip)
+{
+    outbox_action(core, ACTION_PROBE_NEIGHBOURS)->link.vip = vip;
+}
+
+bool linkprobe_is_silent(const struct core *core, uint8_t node)
+{
+    const struct suspicion *suspicion = &core->suspicions[node];
+    return suspicion->kind != SUSPICION_NONE && suspicion->rounds >= FIRST_ROUND;
+}
+
+/* Slightly less than two rounds, so that a probe goes out with every second round. */
+uint64_t linkprobe_spacing_ns(const struct member *member)
+{
+    return 7 * timing_round(members_interval(member), member) / 4;
 }
 
 void linkprobe_on_packet(struct core *core, struct mono at)
@@ -163,15 +176,8 @@ static bool may_override(const struct core *core, struct overrides *limit)
  * If two holders do not hear each other, a link probe decides which one stays [SPEC R77, R78]. */
 void linkprobe_on_frame(struct core *core, uint8_t vip, const uint8_t mac[static 6])
 {
-    struct linkprobe *probe = &core->linkprobes[vip];
+    const struct linkprobe *probe = &core->linkprobes[vip];
     uint8_t node = macs_owner(core, macs_to_number(mac));
-    if (lease_is_needed(core, vip) && probe->runs && node == probe->holder) {
-        /* The keeper reports a host's frames at a limited rate. */
-        const uint64_t interval_ns = core->config.interval_ns;
-        probe->unanswered = 0;
-        probe->replied = core->now;
-        probe->next = mono_add(core->now, span_max(interval_ns, WAITING_SPACING_NS));
-    }
     if (node == NODE_NONE || !contends(core, vip))
         return;
     /* The node's announcement may overtake its record that says "holding". */
@@ -180,7 +186,7 @@ void linkprobe_on_frame(struct core *core, uint8_t vip, const uint8_t mac[static
     if (!is_seen && mono_before(core->now, core->overrides[vip].stalemate))
         return;
     if (!is_seen && mono_elapsed(core->now, probe->sent) >= HOLDING_SPACING_NS)
-        send_probe(core, vip, false);
+        linkprobe_send(core, vip);
     bool limit = is_seen ? split_brain_is_deaf(core, node) : own_rank(core, vip) != 0;
     if (limit && may_override(core, &core->overrides[vip]))
         vip_announce_again(core, vip);
@@ -192,7 +198,6 @@ static void handle_reply(struct core *core, uint8_t vip, uint8_t node)
     struct linkprobe *probe = &core->linkprobes[vip];
     bool is_expected = probe->sent.ns != 0 && mono_elapsed(core->now, probe->sent) <
                                                   timing_detection(core->config.interval_ns);
-    probe->has_daemon |= node == probe->holder;
     if (!is_expected || !core->members[node].has_record || lease_is_needed(core, vip))
         return;
     if (arbiter->state == VIP_HOLDING) {
@@ -228,10 +233,8 @@ void linkprobe_handle(struct core *core, const struct event *event)
         return;
     }
     linkprobe_on_packet(core, core->now);
-    if (event->probe.result == LINK_REPLY)
-        sole_recall(core, vip, ID_NONE, MAC_NONE); /* the holder's daemon runs */
     uint8_t node = macs_owner(core, macs_to_number(event->probe.mac));
-    if (node == NODE_NONE || !can_probe(core, vip))
+    if (node == NODE_NONE || !linkprobe_is_possible(core, vip))
         return;
     if (event->probe.result == LINK_REQUEST) {
         sole_on_link_probe(core, vip, node);
@@ -276,48 +279,14 @@ static enum reason reason_to_wait(const struct core *core, const struct linkprob
     return mono_before(core->judged, wait_ends(core, probe)) ? REASON_NO_RECEPTION : REASON_NONE;
 }
 
-/* Returns when the kernel must have expired the address. Its long timers are coarse. */
-static struct mono address_expires(const struct core *core, uint8_t vip, uint8_t holder)
-{
-    const uint64_t lease_ns = core->config.vips[vip].kernel_lease_ns;
-    return lease_ns == 0 ? MONO_NEVER
-                         : mono_add(core->members[holder].died, lease_ns + lease_ns / 8 + NS_PER_S);
-}
-
-/* Quorum mode: waits while the dead holder's kernel answers. If it did, its host is only stalled,
- * and a node that would serve worse goes on waiting, as for a sole holder [SPEC R143]. */
-static enum reason reason_to_wait_for_host(const struct core *core, uint8_t vip)
-{
-    const struct linkprobe *probe = &core->linkprobes[vip];
-    const uint8_t holder = probe->holder;
-    if (probe->replied.ns == 0 || core->members[holder].state != MEMBER_DEAD)
-        return REASON_NONE;
-    if (probe->unanswered <= UNANSWERED_MIN &&
-        mono_before(core->now, address_expires(core, vip, holder)))
-        return REASON_ADDRESS_REMAINS;
-    const struct group_fitness own = group_fitness(core, vip);
-    const bool is_worse = own.tier != TIER_HEALTHY && members_entry(core, holder, vip) != NULL &&
-                          election_tier(core, vip, holder) == TIER_HEALTHY;
-    const bool may_return = !probe->has_daemon && !members_port_is_closed(core, holder) &&
-                            mono_elapsed(core->now, core->members[holder].heard) < SOLE_NS;
-    return is_worse && may_return ? REASON_HOLDER_STALLED : REASON_NONE;
-}
-
 static void set_waits(struct core *core, uint8_t vip, enum reason reason)
 {
-    const struct arbiter *arbiter = &core->arbiters[vip];
     if (core->linkprobes[vip].waits == reason)
         return;
     core->linkprobes[vip].waits = reason;
     core->dirty = true;
-    if (reason != REASON_NONE && arbiter->state == VIP_STANDBY) {
-        outbox_change(core, &(struct change){.type = CHANGE_VIP,
-                                             .vip = vip,
-                                             .node = core->linkprobes[vip].holder,
-                                             .from = VIP_STANDBY,
-                                             .to = VIP_STANDBY,
-                                             .reason = reason});
-    }
+    if (reason != REASON_NONE)
+        vip_report_wait(core, vip, core->linkprobes[vip].holder, reason);
 }
 
 static void stop_probing(struct core *core, uint8_t vip)
@@ -338,12 +307,12 @@ static void probe_if_due(struct core *core, uint8_t vip)
         probe->received = (struct mono){0};
     }
     /* The neighbours need no probe as long as the holder replies promptly. */
-    bool is_routine =
-        (probe->replied.ns != 0 && probe->unanswered == 0) || lease_is_needed(core, vip);
-    send_probe(core, vip, probe->received.ns == 0 && !is_routine);
+    bool is_routine = probe->replied.ns != 0 && probe->unanswered == 0;
+    if (probe->received.ns == 0 && !is_routine)
+        probe_neighbours(core, vip);
+    linkprobe_send(core, vip);
     probe->unanswered = (uint8_t)(probe->unanswered + (probe->unanswered < UINT8_MAX ? 1 : 0));
-    /* Slightly less than two rounds, so that the probe goes out with every second round. */
-    uint64_t spacing_ns = 7 * timing_round(members_interval(member), member) / 4;
+    uint64_t spacing_ns = linkprobe_spacing_ns(member);
     if (probe->unanswered > SUSPICION_ROUNDS && spacing_ns < WAITING_SPACING_NS)
         spacing_ns = WAITING_SPACING_NS;
     probe->next = mono_add(core->now, spacing_ns);
@@ -372,18 +341,14 @@ static void follow_holder(struct core *core, uint8_t vip, uint8_t holder)
         stop_probing(core, vip); /* the holder's record reports a release */
         return;
     }
-    const bool is_voted = lease_is_needed(core, vip);
-    enum reason reason =
-        is_voted ? reason_to_wait_for_host(core, vip) : reason_to_wait(core, probe);
-    if (!is_voted && reason != REASON_HELD_ON_LINK)
+    const enum reason reason = reason_to_wait(core, probe);
+    if (reason != REASON_HELD_ON_LINK)
         judge_reception(core, probe);
     if (reason == REASON_NONE) {
         stop_probing(core, vip);
         return;
     }
     set_waits(core, vip, reason);
-    if (reason == REASON_HOLDER_STALLED)
-        probe->next = mono_add(member->heard, SOLE_NS);
     probe_if_due(core, vip);
 }
 
@@ -391,21 +356,20 @@ static void step_vip(struct core *core, uint8_t vip)
 {
     const struct arbiter *arbiter = &core->arbiters[vip];
     struct linkprobe *probe = &core->linkprobes[vip];
-    if (holds_deaf(core, vip) && mono_elapsed(core->now, probe->sent) >= HOLDING_SPACING_NS)
-        send_probe(core, vip, true);
+    if (holds_deaf(core, vip) && mono_elapsed(core->now, probe->sent) >= HOLDING_SPACING_NS) {
+        probe_neighbours(core, vip);
+        linkprobe_send(core, vip);
+    }
     uint64_t others =
         members_in_states(core, vip, IN_STATE(VIP_HOLDING) | IN_STATE(VIP_RELEASING)) &
         ~BIT(core->config.self);
-    if (others == 0 && lease_is_needed(core, vip)) /* a claimant may have added the address */
-        others = members_in_states(core, vip, IN_STATE(VIP_CLAIMING)) & ~BIT(core->config.self);
     uint8_t holder = NODE_NONE;
     bool is_served = arbiter->state == VIP_HOLDING || arbiter->adding;
     EACH_BIT (node, members_receiving(core, others)) {
         holder = node;
-        const struct suspicion *suspicion = &core->suspicions[holder];
-        is_served |= suspicion->kind == SUSPICION_NONE || suspicion->rounds < FIRST_ROUND;
+        is_served |= !linkprobe_is_silent(core, node);
     }
-    if (is_served || !can_probe(core, vip)) {
+    if (is_served || lease_is_needed(core, vip) || !linkprobe_is_possible(core, vip)) {
         stop_probing(core, vip);
         return;
     }

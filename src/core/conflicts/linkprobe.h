@@ -3,6 +3,14 @@
 
 #include "state.h"
 
+bool linkprobe_is_possible(const struct core *core, uint8_t vip);
+/* Has the node been suspected for long enough to look for it on the link? */
+bool linkprobe_is_silent(const struct core *core, uint8_t node);
+/* Returns the time between unanswered probes for that node. */
+uint64_t linkprobe_spacing_ns(const struct member *member);
+/* Sends a link probe, once per step. A holder's kernel replies to it, and so does its daemon. */
+void linkprobe_send(struct core *core, uint8_t vip);
+
 /* Notes that a packet reached this node at `at` or later: a datagram, an ICMP error or a frame. */
 void linkprobe_on_packet(struct core *core, struct mono at);
 void linkprobe_handle(struct core *core, const struct event *event);

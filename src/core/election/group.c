@@ -143,10 +143,8 @@ bool group_is_elsewhere(const struct core *core, uint8_t vip)
 static bool defers(const struct core *core, uint8_t vip, uint8_t node)
 {
     const struct member *member = &core->members[node];
-    return node == core->config.self ||
-           (members_protocol(core, node) >= PROTOCOL_1_2 && member->hears_me &&
-            member->via == NODE_NONE &&
-            election_tier(core, vip, core->config.self) == TIER_HEALTHY);
+    return members_protocol(core, node) >= PROTOCOL_1_2 && member->hears_me &&
+           member->via == NODE_NONE && election_tier(core, vip, core->config.self) == TIER_HEALTHY;
 }
 
 /* A standby is ready only for the group's first VIP, but takes the others too. */

@@ -368,6 +368,7 @@ void spread_begin_wait(struct core *core, uint8_t vip)
 
 void spread_recall(struct core *core, uint8_t vip, int64_t held)
 {
+    ASSERT(vip < core->config.vip_count);
     core->spread.held[vip] = held;
     core->spread.inputs = 0; /* plan again */
 }

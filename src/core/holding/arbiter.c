@@ -43,9 +43,7 @@ static void observe_holder(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
     /* While a failover is delayed, the silent holder may still be serving [SPEC R76]. */
-    const enum reason waits = core->linkprobes[vip].waits;
-    if (!election_is_vacant(core, vip, 0) ||
-        (waits != REASON_NONE && waits != REASON_HOLDER_STALLED))
+    if (!election_is_vacant(core, vip, 0) || why_failover_waits(core, vip) != REASON_NONE)
         arbiter->vacant_since = MONO_NEVER;
     else if (arbiter->vacant_since.ns == MONO_NEVER.ns)
         arbiter->vacant_since = core->now;
@@ -245,7 +243,6 @@ struct mono arbiter_deadline(const struct core *core, uint8_t vip)
         if (arbiter->elected == core->config.self)
             deadline = mono_min(deadline, wait_for_claim(core, vip).until);
         deadline = earlier_if_pending(core, deadline, own_awaits_checks(core, vip));
-        deadline = earlier_if_pending(core, deadline, own_awaits_majority(core, vip));
         if (arbiter->released_to != NODE_NONE)
             deadline = mono_min(deadline, claim_successor_deadline(core, vip));
         return deadline;

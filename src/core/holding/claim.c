@@ -9,7 +9,6 @@
 #include "election/election.h"
 #include "health/tenancy.h"
 #include "holding/arbiter.h"
-#include "holding/sole.h"
 #include "holding/start.h"
 #include "holding/vip.h"
 #include "holding/wait.h"
@@ -75,8 +74,8 @@ static bool must_probe(const struct core *core, uint8_t vip)
     if (tenancy_is_unused(core, vip))
         return false; /* ends the fault of an address that is no longer requested */
     return is_cut_off(core) || !core->arbiters[vip].ever_held || vip_is_being_freed(core, vip) ||
-           core_view_occupied(core, vip) != 0 || sole_may_linger(core, vip) ||
-           is_unvetted(core, vip) || tenancy_needs_probe(core, vip);
+           core_view_occupied(core, vip) != 0 || is_unvetted(core, vip) ||
+           tenancy_needs_probe(core, vip);
 }
 
 static uint64_t probe_spacing(const struct core *core, uint8_t vip)
@@ -105,15 +104,13 @@ static enum probe step_probes(struct core *core, uint8_t vip)
     arbiter->probe_rounds++;
     arbiter->probe_next = mono_add(core->now, probe_spacing(core, vip));
     vip_send_request(core, vip, ACTION_PROBE);
-    if (arbiter->sole.recalled != ID_NONE && !core->peer_heard)
-        outbox_action(core, ACTION_LINK_PROBE)->link.vip = vip; /* its daemon may still run */
     return PROBE_RUNS;
 }
 
 /* Notes that `mac` answers for the address. */
 void claim_answered(struct core *core, uint8_t vip, uint64_t mac)
 {
-    core->arbiters[vip].answered |= !sole_is_leftover(core, vip, mac);
+    core->arbiters[vip].answered = true;
     macs_to_bytes(mac, core->arbiters[vip].answered_mac);
 }
 

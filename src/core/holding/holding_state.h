@@ -28,17 +28,13 @@ struct rejoin {
     uint64_t unreached;   /* live peers that did not hear this node before the loss */
 };
 
-/* State of a VIP that no other node could take over [SPEC R48, R49]. */
+/* State of a VIP that no other node could take over [SPEC R48]. */
 struct sole {
     bool is_sole;
     bool is_ordered;          /* the keeper is extending the deadlines */
     bool lingers;             /* the addresses may still have the extended lifetime */
     uint32_t retries;         /* consecutive early retries */
     struct mono probed_until; /* until then, a link probe counts as proof of a standby */
-    struct mono ready_since;  /* when this node became ready and healthy, or MONO_NEVER */
-    uint32_t recalled;        /* id of the holder that the last run knew, or ID_NONE */
-    uint64_t recalled_mac;    /* its MAC, or MAC_NONE */
-    struct mono leftover;     /* until then, a killed holder's kernel may answer for the VIP */
 };
 
 /* Whether this node would take a VIP [SPEC R51]. */

@@ -76,19 +76,6 @@ struct mono own_awaits_checks(const struct core *core, uint8_t vip)
     return ret;
 }
 
-struct mono own_awaits_majority(const struct core *core, uint8_t vip)
-{
-    struct mono ret = {0};
-    EACH_BIT (node, members_in_states(core, vip, IN_STATE(VIP_STANDBY) | IN_STATE(VIP_RELEASING))) {
-        const struct member *member = &core->members[node];
-        if (lease_is_needed(core, vip) && (member->record.flags & RECORD_SEES_MAJORITY) == 0 &&
-            members_entry(core, node, vip)->ready != VIP_READY_NO &&
-            election_tier(core, vip, node) == TIER_HEALTHY)
-            ret = mono_max(ret, mono_add(member->beats_since, core->config.interval_ns));
-    }
-    return ret;
-}
-
 /* A delay chooses among equals. It never holds back a failover or a drain [SPEC R53]. */
 static bool is_delayed(const struct core *core, uint8_t vip, const struct group_fitness *group)
 {
@@ -107,8 +94,8 @@ static struct readiness readiness(const struct core *core, uint8_t vip,
         fails_open(&core->config, vip) ? VIP_READY_YES : VIP_READY_NO;
     const enum vip_ready beside_taker = take_give_way(core, vip, group);
     const bool is_pooled = core->config.vips[vip].is_pooled; /* containers need no such wait */
-    const bool gives_way = group->tier != TIER_HEALTHY && !own_may_hold(core, vip) && !is_pooled;
-    const enum reason waits = core->linkprobes[vip].waits;
+    const bool gives_way = !group->can_serve && !own_may_hold(core, vip) && !is_pooled;
+    const enum reason waits = why_failover_waits(core, vip);
     const struct {
         enum reason reason;
         enum vip_ready ready;
@@ -125,17 +112,14 @@ static struct readiness readiness(const struct core *core, uint8_t vip,
         {REASON_FAULT, VIP_READY_NO, arbiter->state == VIP_FAULT},
         {REASON_MUTE, VIP_READY_NO, own_cannot_send(core)},
         {REASON_NO_MAJORITY, VIP_READY_NO, mono_before(core->now, core->leases[vip].backoff_until)},
-        /* All standbys wait for the same address to go, and must not overtake each other then. */
-        {waits, waits == REASON_ADDRESS_REMAINS ? VIP_READY_YES : VIP_READY_NO,
-         waits != REASON_NONE},
+        /* In quorum mode all standbys wait alike, and must not overtake each other afterwards. */
+        {waits, lease_is_needed(core, vip) ? VIP_READY_YES : VIP_READY_NO, waits != REASON_NONE},
         {REASON_DIFFERS, VIP_READY_NO,
          core->dissents[vip].stands_back || is_ignored_by_old_peer(core, vip)},
         {REASON_DRAINED, last_resort, group->tier == TIER_DRAINED},
         {REASON_UNHEALTHY, last_resort, !group->can_serve},
         {REASON_PEER_PENDING, VIP_READY_NO,
-         gives_way && !group->can_serve && mono_before(core->now, own_awaits_checks(core, vip))},
-        {REASON_HOLDER_STALLED, VIP_READY_NO,
-         gives_way && mono_before(core->now, own_awaits_majority(core, vip))},
+         gives_way && mono_before(core->now, own_awaits_checks(core, vip))},
         /* Other fields of the record carry these. A node that probes its peers counts as ready,
          * which avoids a brief claim by another node. */
         {REASON_RESYNCHRONISING, VIP_READY_YES, core->phase == PHASE_HELLO || core->searching},

@@ -11,10 +11,9 @@ uint64_t own_held_vips(const struct core *core);
 /* Is this node unable to send heartbeats, so that a peer will take over? [SPEC R64] */
 bool own_cannot_send(const struct core *core);
 bool own_is_candidate(const struct core *core, uint8_t vip);
-/* These return until when an unfit node waits for a peer that may be about to outrank it: one that
- * has started and has no check results yet, or that is back and has yet to hear its majority. */
+/* Returns until when an unhealthy node waits for a peer that has started and has no check results
+ * yet, because that peer may be about to outrank it. */
 struct mono own_awaits_checks(const struct core *core, uint8_t vip);
-struct mono own_awaits_majority(const struct core *core, uint8_t vip);
 bool own_sees_majority(const struct core *core);
 /* Makes the next record carry this VIP's link report (its MAC addresses and probe results). */
 void own_report_link(struct core *core, uint8_t vip);

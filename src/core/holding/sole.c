@@ -3,21 +3,15 @@
  * sole: handles a node that no node as healthy can replace, in available mode. Deadlines and
  * back-offs exist to make way for a successor; without one they would only cut off the clients. A
  * sole holder's addresses therefore outlive their deadlines by SOLE_NS, and a sole candidate
- * retries quickly after a fault.
- *
- * A successor may appear while the sole holder is stalled or killed. The holder's last record shows
- * that the addresses may still exist, so the successor probes them before adding them [SPEC R48,
- * R49].
+ * retries quickly after a fault [SPEC R48].
  */
 #include "holding/sole.h"
 
 #include "base/outbox.h"
 #include "base/timing.h"
-#include "common/sole.h"
 #include "election/election.h"
 #include "election/group.h"
 #include "holding/own.h"
-#include "membership/macs.h"
 #include "membership/members.h"
 
 /* The first retry after a fault is immediate. The delay then starts here, and doubles. */
@@ -53,11 +47,6 @@ void sole_step(struct core *core, uint8_t vip)
     bool is_sole = is_irreplaceable(core, vip);
     core->dirty |= core->mute && is_sole != sole->is_sole; /* see own_cannot_send() */
     sole->is_sole = is_sole;
-    /* Waiting for link probes is part of any failover, so readiness is unchanged [SPEC R75]. */
-    if (core->linkprobes[vip].waits != REASON_NONE)
-        return;
-    bool stands_by = group_is_successor(core, vip, core->config.self);
-    sole->ready_since = stands_by ? mono_min(sole->ready_since, core->now) : MONO_NEVER;
 }
 
 /* Notes a link probe from a standby that gets no heartbeats; it sends one per interval. Only this
@@ -118,63 +107,6 @@ bool sole_is_published(const struct core *core)
         if (core->arbiters[vip].sole.lingers || needs_action(core, vip))
             return true;
     return false;
-}
-
-/* Might `node` have been the sole holder of this VIP? RECORD_SOLE does not say which VIP it is for.
- * It cannot be for this VIP if `node` had known for two idle heartbeat intervals that this node was
- * ready. */
-static bool was_sole(const struct core *core, uint8_t vip, uint8_t node)
-{
-    const struct member *member = &core->members[node];
-    const struct record_vip *entry = members_entry(core, node, vip);
-    uint64_t known_ns = mono_elapsed(member->heard, core->arbiters[vip].sole.ready_since);
-    return entry_has_vip(entry) && !core->config.vips[vip].is_pooled &&
-           (member->record.capabilities & RECORD_SOLE) != 0 &&
-           (!member->hears_me ||
-            known_ns < 2 * timing_idle_interval(core->config.interval_ns, core->size));
-}
-
-bool sole_may_linger(const struct core *core, uint8_t vip)
-{
-    const struct arbiter *arbiter = &core->arbiters[vip];
-    for (uint8_t node = 0; !lease_is_needed(core, vip) && node < core->config.node_count; node++) {
-        const struct member *member = &core->members[node];
-        const bool may_be_last = arbiter->holder == node || arbiter->holder == NODE_NONE ||
-                                 mono_before(arbiter->holder_since, member->heard);
-        /* Doubling SOLE_NS allows for the node's own deadline and for a slow kernel. */
-        if (member->state == MEMBER_DEAD && may_be_last &&
-            mono_elapsed(core->now, member->heard) < 2 * SOLE_NS && was_sole(core, vip, node))
-            return true;
-    }
-    return false;
-}
-
-void sole_recall(struct core *core, uint8_t vip, uint32_t holder, uint64_t mac)
-{
-    core->arbiters[vip].sole.recalled = holder;
-    core->arbiters[vip].sole.recalled_mac = mac;
-}
-
-/* A node that has just started knows no MAC address, and relies on what its last run recorded. A
- * host that it cannot name may be keepalived, or a holder that it does not hear. */
-bool sole_is_leftover(struct core *core, uint8_t vip, uint64_t mac)
-{
-    struct sole *sole = &core->arbiters[vip].sole;
-    uint8_t node = macs_owner(core, mac);
-    if (node == NODE_NONE && mac == sole->recalled_mac)
-        node = core_node_index(core, sole->recalled);
-    if (node == NODE_NONE || lease_is_needed(core, vip) || !members_port_is_closed(core, node))
-        return false;
-    const struct member *member = &core->members[node];
-    const bool has_held =
-        member->state == MEMBER_UNKNOWN ||
-        (member->state == MEMBER_DEAD && entry_has_vip(members_entry(core, node, vip)));
-    if (!has_held ||
-        mono_elapsed(core->now, mono_max(member->heard, core->started_at)) >= 2 * SOLE_NS ||
-        !group_fitness(core, vip).can_serve)
-        return false;
-    sole->leftover = mono_add(core->now, SOLE_NS);
-    return true;
 }
 
 /* Does no node serve the VIP or its group? A quick retry must not pull a group from another

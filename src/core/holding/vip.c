@@ -31,7 +31,6 @@ static void init(struct core *core, uint8_t vip)
     arbiter->contender = NODE_NONE;
     arbiter->vacant_since = MONO_NEVER;
     arbiter->deaf_since = MONO_NEVER;
-    arbiter->sole.ready_since = MONO_NEVER;
     arbiter->holder_since = arbiter->unheld_since = core->now;
     arbiter->announce_next = MONO_NEVER;
     vip_start_delay(core, vip);
@@ -117,6 +116,18 @@ void vip_set_state(struct core *core, uint8_t vip, enum vip_state state, enum re
     own_compose(core);
     if (!own_may_hold(core, vip) && (state == VIP_STANDBY || state == VIP_FAULT))
         voter_on_release(core, vip, core->config.self);
+}
+
+void vip_report_wait(struct core *core, uint8_t vip, uint8_t holder, enum reason reason)
+{
+    if (core->arbiters[vip].state == VIP_STANDBY) {
+        outbox_change(core, &(struct change){.type = CHANGE_VIP,
+                                             .vip = vip,
+                                             .node = holder,
+                                             .from = VIP_STANDBY,
+                                             .to = VIP_STANDBY,
+                                             .reason = reason});
+    }
 }
 
 /* Returns the time from a heartbeat until peers may declare this node dead [SPEC R3, R145]. */
@@ -264,8 +275,8 @@ void vip_announce(struct core *core, uint8_t vip)
         wait_ns = announce_ns[arbiter->vip_announce] - announce_ns[arbiter->vip_announce - 1];
     else
         arbiter->vip_announce = ANNOUNCE_STEPS;
-    /* Clients that ask for the address may get the reply of a killed holder's kernel [SPEC R49]. */
-    if (mono_before(core->now, arbiter->sole.leftover) && wait_ns > NS_PER_S)
+    /* Clients that ask for the address may get the reply of a silent holder's kernel [SPEC R49]. */
+    if (core->leftovers[vip].nodes != 0 && core->leftovers[vip].has_replied && wait_ns > NS_PER_S)
         wait_ns = NS_PER_S;
     arbiter->announce_next = mono_add(core->now, wait_ns);
 }

@@ -8,6 +8,8 @@ bool vip_is_being_freed(const struct core *core, uint8_t vip);
 void vip_start_delay(struct core *core, uint8_t vip);
 void vip_reload(struct core *core, const struct core_reload *reload);
 void vip_set_state(struct core *core, uint8_t vip, enum vip_state state, enum reason reason);
+/* Reports that this standby does not take over from the silent `holder` yet. */
+void vip_report_wait(struct core *core, uint8_t vip, uint8_t holder, enum reason reason);
 /* Has the deadline passed, including any extension because no other node can take over? [SPEC R37,
  * R48] */
 bool vip_is_overdue(const struct core *core, uint8_t vip);

@@ -115,7 +115,7 @@ struct wait wait_for_claim(const struct core *core, uint8_t vip)
 {
     const struct wait table[] = {
         {WAIT_HELLO, as_long_as(core_is_in_hello(core, vip))},
-        {WAIT_SILENT_HOLDER, as_long_as(core->linkprobes[vip].waits != REASON_NONE)},
+        {WAIT_SILENT_HOLDER, as_long_as(why_failover_waits(core, vip) != REASON_NONE)},
         {WAIT_RELOAD, as_long_as(core->retired != 0 && core->arbiters[vip].holder != NODE_NONE)},
         {WAIT_RELEASE, as_long_as(is_outranked_after_release(core, vip))},
         {WAIT_SPREAD, spread_awaits_peers(core, vip)},

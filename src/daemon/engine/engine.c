@@ -33,7 +33,7 @@
  *   inventories       fetches the peers' tenants and label mistakes
  *   inventory         their encoding
  *   events            the history for `vipgossip events`
- *   recall            what the events of earlier runs tell the core
+ *   recall            which VIPs this node had in earlier runs
  *   evidence          history that lets status explain silence, flapping and missing standbys
  *   hook_event        events for the hook
  *   assignment        whether the hook has moved a cloud VIP, and when to call it again

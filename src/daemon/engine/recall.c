@@ -2,11 +2,8 @@
 #include "engine/recall.h"
 
 #include <string.h>
-#include <time.h>
 
 #include "common/cursor.h"
-#include "common/name.h"
-#include "common/sole.h"
 
 #define FIELD_MAX 256
 
@@ -32,16 +29,6 @@ static const char *find_field(struct cursor cursor, const char *key, char ret[st
     return ret;
 }
 
-/* Times in UTC sort like their texts. */
-static bool is_later_than(const char *time, time_t seconds)
-{
-    char text[FIELD_MAX];
-    struct tm utc;
-
-    return gmtime_r(&seconds, &utc) != NULL &&
-           strftime(text, sizeof text, "%Y-%m-%dT%H:%M:%S", &utc) > 0 && strcmp(time, text) > 0;
-}
-
 static void read_holder(struct recall *recall, struct cursor event)
 {
     const char *self = recall->conf->nodes[recall->self].name;
@@ -54,31 +41,20 @@ static void read_holder(struct recall *recall, struct cursor event)
         recall->held[vip] = recall->count; /* a reload that removes a VIP records no move */
     if (strcmp(find_field(event, "to", text), self) == 0)
         recall->held[vip] = UINT32_MAX; /* until the run ended */
-    recall->holder[vip] = text[0] != '\0' ? name_id(text) : ID_NONE;
-    if (ether_aton_r(find_field(event, "holder_mac", text), &recall->mac[vip]) == NULL)
-        recall->mac[vip] = (struct ether_addr){0}; /* 1.1.0 stored none */
 }
 
-void recall_read(struct recall *recall, const char *event, size_t length, int64_t wall_ms)
+void recall_read(struct recall *recall, const char *event, size_t length)
 {
     const struct cursor cursor = cursor_of((const uint8_t *)event, length);
-    const time_t now = (time_t)(wall_ms / 1000);
     char text[FIELD_MAX];
 
     recall->count++;
     recall->unsent = conf_vips(recall->conf);
-    (void)find_field(cursor, "time", text);
-    recall->is_recent =
-        is_later_than(text, now - 2 * (time_t)SOLE_S) && !is_later_than(text, now + 1);
-    if (strcmp(find_field(cursor, "kind", text), "holder") == 0) {
+    if (strcmp(find_field(cursor, "kind", text), "holder") == 0)
         read_holder(recall, cursor);
-    } else if (strcmp(text, "daemon") == 0 &&
-               strcmp(find_field(cursor, "to", text), "started") == 0) {
-        for (unsigned vip = 0; vip < VIPS_MAX; vip++) {
-            recall->holder[vip] = ID_NONE;
+    else if (strcmp(text, "daemon") == 0 && strcmp(find_field(cursor, "to", text), "started") == 0)
+        for (unsigned vip = 0; vip < VIPS_MAX; vip++)
             recall->held[vip] = recall->held[vip] == UINT32_MAX ? recall->count : recall->held[vip];
-        }
-    }
 }
 
 bool recall_next(struct recall *recall, struct event *ret)
@@ -89,10 +65,6 @@ bool recall_next(struct recall *recall, struct event *ret)
     const uint8_t vip = (uint8_t)__builtin_ctzll(recall->unsent);
 
     recall->unsent &= recall->unsent - 1;
-    *ret = (struct event){.type = EVENT_RECALL,
-                          .recall = {.vip = vip,
-                                     .holder = recall->is_recent ? recall->holder[vip] : ID_NONE,
-                                     .held = recall->held[vip]}};
-    memcpy(ret->recall.mac, &recall->mac[vip], sizeof ret->recall.mac);
+    *ret = (struct event){.type = EVENT_RECALL, .recall = {.vip = vip, .held = recall->held[vip]}};
     return true;
 }

@@ -30,7 +30,7 @@ enum event_type {
     EVENT_DISCOVERY,   /* discovery now allows or forbids claims */
     EVENT_RETIRE,      /* release VIPs that a reload is about to remove [SPEC R47] */
     EVENT_ASSIGNED,    /* the result of the hook that assigns a held VIP [SPEC E3] */
-    EVENT_RECALL,      /* what earlier runs of this daemon have recorded of a VIP */
+    EVENT_RECALL,      /* how recently an earlier run of this daemon held a VIP */
     EVENT_STOP,        /* shut down cleanly */
 };
 
@@ -173,9 +173,7 @@ struct event {
         } assigned;
         struct {
             uint8_t vip;
-            uint32_t holder; /* id of the holder when the last run ended, if that was recent */
-            uint8_t mac[6];  /* that holder's MAC, or zeros */
-            uint32_t held;   /* higher for a VIP that this node held later; 0: never */
+            uint32_t held; /* higher for a VIP that this node held later; 0: never */
         } recall;
     };
 };

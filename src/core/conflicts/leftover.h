@@ -1,0 +1,12 @@
+// SPDX-License-Identifier: MIT
+#pragma once
+
+#include "state.h"
+
+/* Notes that `mac` answers for the VIP. Returns true if that is a silent holder's kernel which this
+ * node does not wait for. */
+bool leftover_on_frame(struct core *core, uint8_t vip, uint64_t mac);
+/* Marks silent holders, probes them, and decides which claims must wait. */
+void leftover_step(struct core *core);
+struct mono leftover_deadline(const struct core *core);
+void leftover_reload(struct core *core, const struct core_reload *reload);

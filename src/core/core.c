@@ -184,11 +184,12 @@ static void handle_frame(struct core *core, const struct event *event)
 {
     if (event->frame.here == FRAME_HERE_GONE)
         claim_handle_freed(core, event->frame.vip);
-    conflict_on_frame(core, event);
-    if (event->frame.here == FRAME_ELSEWHERE) {
+    const bool is_received = event->frame.here == FRAME_ELSEWHERE;
+    if (is_received)
         linkprobe_on_packet(core, core->now);
+    conflict_on_frame(core, event);
+    if (is_received)
         linkprobe_on_frame(core, event->frame.vip, event->frame.mac);
-    }
 }
 
 /* Handles the events that say which host uses an address or a MAC. */

@@ -85,6 +85,7 @@ struct core {
     struct link_turns link_turns;
     bool deaf; /* nothing at all was received since `deaf_since` [SPEC R78] */
     struct mono deaf_since;
+    struct mono received; /* when anything last arrived, from any host; 0: never */
 
     /* Written by: holding */
     struct arbiter arbiters[VIPS_MAX];
@@ -183,6 +184,13 @@ static inline enum vip_state own_state(const struct core *core, uint8_t vip)
     if (arbiter->state != VIP_FAULT || !own_may_hold(core, vip))
         return arbiter->state;
     return arbiter->in_kernel ? VIP_RELEASING : VIP_CLAIMING;
+}
+
+/* Did this node take the VIP while it heard nobody, and may it have yet to meet the holder that
+ * really serves? [SPEC R67] */
+static inline bool own_is_isolated(const struct core *core, uint8_t vip)
+{
+    return mono_before(core->now, core->arbiters[vip].isolated_until);
 }
 
 /* Returns why a failover waits for a silent holder, or REASON_NONE [SPEC R49, R75, R76]. */

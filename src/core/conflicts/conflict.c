@@ -13,6 +13,7 @@
 #include "conflicts/verify.h"
 #include "health/tenancy.h"
 #include "holding/arbiter.h"
+#include "holding/split_brain.h"
 #include "holding/vip.h"
 #include "membership/macs.h"
 #include "membership/members.h"
@@ -135,7 +136,7 @@ static void note_dispute(struct conflict *conflict, uint16_t address)
 static void defend(struct core *core, uint8_t vip, bool begins)
 {
     struct conflict *conflict = &core->conflicts[vip];
-    if (core->arbiters[vip].state != VIP_HOLDING) {
+    if (core->arbiters[vip].state != VIP_HOLDING || own_is_isolated(core, vip)) {
         conflict->is_disputed = false;
         return;
     }
@@ -245,8 +246,10 @@ void conflict_on_frame(struct core *core, const struct event *event)
     verify_on_frame(core, event, number);
     if (event->frame.is_gateway)
         return;
-    if (!leftover_on_frame(core, vip, number))
+    if (!leftover_on_frame(core, vip, number)) {
         claim_answered(core, vip, number);
+        split_brain_on_frame(core, vip);
+    }
     if (is_known_mac(core, number) || vip_is_being_freed(core, vip))
         return;
     if (event->frame.is_router) {

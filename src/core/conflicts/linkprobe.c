@@ -38,6 +38,9 @@
 #define WAITING_SPACING_NS (50 * NS_PER_MS)
 #define HOLDING_SPACING_NS NS_PER_S
 
+/* How long before an announcement a holder that hears nobody probes for another holder. */
+#define BEFORE_ANNOUNCING_NS (25 * NS_PER_MS)
+
 /* Rate limit for announcements that override another node's. The limit allows a reply to each one
  * in a series, but prevents a storm if two holders override each other. */
 #define OVERRIDE_SPACING_NS (20 * NS_PER_MS)
@@ -57,14 +60,17 @@ static bool contends(const struct core *core, uint8_t vip)
            linkprobe_is_possible(core, vip);
 }
 
-/* Returns this node's priority as a healthy holder of the VIP, or else 0. */
+/* Returns this node's priority as a healthy holder of the VIP, or else 0. A holder that was
+ * isolated has the lowest. */
 static uint8_t own_rank(const struct core *core, uint8_t vip)
 {
     uint8_t self = core->config.self;
     const struct record_vip *entry = members_entry(core, self, vip);
     bool serves = core->arbiters[vip].state == VIP_HOLDING && entry->ready != VIP_READY_NO &&
                   election_tier(core, vip, self) == TIER_HEALTHY;
-    return serves ? entry->priority : 0;
+    if (!serves)
+        return 0;
+    return own_is_isolated(core, vip) ? 1 : entry->priority;
 }
 
 static bool is_seen_holding(const struct core *core, uint8_t vip, uint8_t node)
@@ -114,8 +120,11 @@ uint64_t linkprobe_spacing_ns(const struct member *member)
 
 void linkprobe_on_packet(struct core *core, struct mono at)
 {
+    core->received = mono_max(core->received, at);
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
         struct linkprobe *probe = &core->linkprobes[vip];
+        if (mono_reached(at, core->arbiters[vip].requested_at))
+            split_brain_on_packet(core, vip);
         if (probe->runs && probe->received.ns == 0 && mono_reached(at, probe->since)) {
             probe->received = core->now;
             if (probe->waits == REASON_NO_RECEPTION)
@@ -352,11 +361,24 @@ static void follow_holder(struct core *core, uint8_t vip, uint8_t holder)
     probe_if_due(core, vip);
 }
 
+/* Returns when a holder that has heard nobody probes the link next. Its port may begin to forward
+ * at any moment, and an announcement would then take the clients from the holder that serves them.
+ */
+static struct mono holder_probes_at(const struct core *core, uint8_t vip)
+{
+    if (!(core->deaf || own_is_isolated(core, vip)) || !contends(core, vip))
+        return MONO_NEVER;
+    const struct mono sent = core->linkprobes[vip].sent;
+    const struct mono regular = mono_add(sent, HOLDING_SPACING_NS);
+    const struct mono ahead = mono_sub(core->arbiters[vip].announce_next, BEFORE_ANNOUNCING_NS);
+    return mono_max(core->now, mono_before(sent, ahead) ? mono_min(regular, ahead) : regular);
+}
+
 static void step_vip(struct core *core, uint8_t vip)
 {
     const struct arbiter *arbiter = &core->arbiters[vip];
     struct linkprobe *probe = &core->linkprobes[vip];
-    if (holds_deaf(core, vip) && mono_elapsed(core->now, probe->sent) >= HOLDING_SPACING_NS) {
+    if (mono_reached(core->now, holder_probes_at(core, vip))) {
         probe_neighbours(core, vip);
         linkprobe_send(core, vip);
     }
@@ -390,8 +412,7 @@ struct mono linkprobe_deadline(const struct core *core)
     struct mono deadline = MONO_NEVER;
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
         const struct linkprobe *probe = &core->linkprobes[vip];
-        if (holds_deaf(core, vip))
-            deadline = mono_min(deadline, mono_add(probe->sent, HOLDING_SPACING_NS));
+        deadline = mono_min(deadline, holder_probes_at(core, vip));
         if (mono_before(core->now, core->arbiters[vip].silent_until))
             deadline = mono_min(deadline, core->arbiters[vip].silent_until);
         /* In all other cases, the failure detector's timer also triggers the probes. */

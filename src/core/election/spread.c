@@ -157,13 +157,15 @@ static void find_move(const struct core *core, const struct plan *plan, struct u
 }
 
 /* Are the loads to be trusted? A VIP with two holders means that nodes disagree on who is alive.
- * A holder that ranks lower than others is about to lose its VIP, or to recover. */
+ * A holder that ranks lower than others is about to lose its VIP, or to recover. So may be
+ * one that took its VIP in isolation. */
 static bool is_settled(const struct core *core, const struct plan *plan)
 {
     for (const struct unit *unit = plan->units; unit < plan->units + plan->count; unit++) {
         uint64_t holders =
             members_receiving(core, members_in_states(core, unit->vip, IN_STATE(VIP_HOLDING)));
-        if ((holders & (holders - 1)) != 0 || (holders & ~unit->tied) != 0)
+        if ((holders & (holders - 1)) != 0 || (holders & ~unit->tied) != 0 ||
+            own_is_isolated(core, unit->vip))
             return false;
     }
     return true;
@@ -183,7 +185,8 @@ static void find_new_equals(struct core *core, const struct plan *plan)
         newcomers |= (core->returning & BIT(vip)) != 0 ? BIT(core->config.self) : 0;
         spread->due[vip] = (spread->due[vip] | newcomers) & unit->tied;
         tied[vip] = unit->tied;
-        if ((holders & BIT(core->config.self)) != 0) /* later than any recalled event */
+        /* The offset makes this later than any recalled event. */
+        if ((holders & BIT(core->config.self)) != 0 && !own_is_isolated(core, vip))
             spread->held[vip] = (int64_t)(core->now.ns + UINT32_MAX);
     }
     __builtin_memcpy(spread->tied, tied, sizeof tied);
@@ -281,12 +284,12 @@ static uint64_t hash_inputs(const struct core *core)
         bool receives = members_receiving(core, BIT(node)) != 0;
         hash = election_mix(hash + ((uint64_t)record->node << 32 | record->config));
         hash = election_mix(hash + (uint32_t)(node << 16 | record->flags << 8 | receives));
-        hash += members_protocol(core, node) >= PROTOCOL_1_1;
+        hash += members_protocol(core, node);
         for (uint8_t i = 0; i < record->vip_count; i++) {
             const struct record_vip *entry = &record->vips[i];
-            uint32_t word =
-                (uint32_t)(entry->priority << 8 | entry->state << 5 | entry->ready << 3 |
-                           entry->mode << 2 | entry->unhealthy << 1 | entry->drained);
+            uint32_t word = (uint32_t)(entry->contact.flags << 16 | entry->priority << 8 |
+                                       entry->state << 5 | entry->ready << 3 | entry->mode << 2 |
+                                       entry->unhealthy << 1 | entry->drained);
             hash = election_mix(hash + ((uint64_t)entry->vip << 32 | word));
             hash += (uint64_t)entry->service << 32 | entry->waiting_since;
         }

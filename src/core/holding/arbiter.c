@@ -106,6 +106,8 @@ static void step_holding(struct core *core, uint8_t vip)
     /* In quorum mode only leases decide, because a record that says "holding" may be stale. */
     uint8_t contender = lease_is_needed(core, vip) ? NODE_NONE : split_brain_winner(core, vip);
     if (contender != NODE_NONE) {
+        if (own_is_isolated(core, vip))
+            vip_start_delay(core, vip);
         vip_release(core, vip, contender, REASON_BETTER_HOLDS);
         return;
     }
@@ -261,6 +263,7 @@ struct mono arbiter_deadline(const struct core *core, uint8_t vip)
         }
         return deadline;
     case VIP_HOLDING:
+        deadline = earlier_if_pending(core, deadline, arbiter->isolated_until);
         if (is_settling(core, vip))
             deadline = mono_min(deadline, mono_max(core->now, wait_settled_at(core, vip)));
         return mono_min(deadline, arbiter->announce_next);

@@ -9,6 +9,7 @@
 #include "election/election.h"
 #include "health/tenancy.h"
 #include "holding/arbiter.h"
+#include "holding/split_brain.h"
 #include "holding/start.h"
 #include "holding/vip.h"
 #include "holding/wait.h"
@@ -31,6 +32,7 @@ static void request_add(struct core *core, uint8_t vip)
     arbiter->adding = true;
     arbiter->requested_at = core->now;
     arbiter->released_to = NODE_NONE;
+    split_brain_on_claim(core, vip);
     vip_epoch_begin(core, vip);
     tenancy_set_incumbent(core, vip);
     vip_send_request(core, vip, ACTION_ADDRESS_ADD);

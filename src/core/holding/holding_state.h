@@ -92,16 +92,17 @@ struct arbiter {
     uint32_t fault_count;
     struct mono faulted;
     struct mono retry_at;
-    uint64_t contenders;      /* other live nodes that are holding or releasing the VIP */
-    bool may_yield;           /* may give the VIP up to a holder that cannot hear this node */
-    struct mono silent_until; /* reception has resumed; announce nothing until then */
-    bool has_searched;        /* has searched for other holders since the takeover */
-    uint8_t contender;        /* the second holder last reported, or NODE_NONE */
-    uint64_t yielded;         /* live nodes that report a release to this node */
-    uint64_t released;        /* live nodes that report any release */
-    uint64_t seen;            /* live nodes at the last check for a split brain */
-    struct mono deaf_since;   /* when the split brain began */
-    uint8_t refused;          /* a successor that failed to take the VIP */
+    uint64_t contenders;        /* other live nodes that are holding or releasing the VIP */
+    bool may_yield;             /* may give the VIP up to a holder that cannot hear this node */
+    struct mono silent_until;   /* reception has resumed; announce nothing until then */
+    struct mono isolated_until; /* see own_is_isolated(); MONO_NEVER until anything arrives */
+    bool has_searched;          /* has searched for other holders since the takeover */
+    uint8_t contender;          /* the second holder last reported, or NODE_NONE */
+    uint64_t yielded;           /* live nodes that report a release to this node */
+    uint64_t released;          /* live nodes that report any release */
+    uint64_t seen;              /* live nodes at the last check for a split brain */
+    struct mono deaf_since;     /* when the split brain began */
+    uint8_t refused;            /* a successor that failed to take the VIP */
     uint32_t refused_count;
     struct mono refused_until;
     uint32_t foreign_removals;

@@ -206,6 +206,8 @@ static void compose_vip(struct core *core, uint8_t vip)
         .preserved = core->preserved[vip].count,
         .assigned = (uint8_t)arbiter->assigned,
         .take = take_record_field(core, vip)};
+    if (own_is_isolated(core, vip))
+        core->draft.vips[vip].contact.flags |= CONTACT_ISOLATED;
     tenancy_compose(core, vip, &core->draft.vips[vip]);
 }
 

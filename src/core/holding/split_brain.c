@@ -6,10 +6,63 @@
 #include "holding/split_brain.h"
 
 #include "base/outbox.h"
+#include "base/timing.h"
 #include "election/election.h"
 #include "holding/vip.h"
 #include "membership/gossip.h"
 #include "membership/members.h"
+
+/* Once a port forwards, two nodes meet within this time: the kernel repeats an ARP request only
+ * once a second, and one may be lost. */
+#define MEETING_NS (3 * NS_PER_S)
+
+static bool has_live_peer(const struct core *core)
+{
+    return (members_live(core) & ~BIT(core->config.self)) != 0;
+}
+
+/* Has nothing arrived for as long as it takes to declare a holder dead? */
+static bool hears_nobody(const struct core *core, uint8_t vip)
+{
+    const uint8_t holder = core->arbiters[vip].holder;
+    const uint64_t silence_ns =
+        timing_lifetime(core->config.interval_ns) +
+        (holder != NODE_NONE ? members_pause_ns(&core->members[holder]) : 0);
+    return core->deaf ||
+           (!has_live_peer(core) &&
+            (core->received.ns == 0 || mono_elapsed(core->now, core->received) >= silence_ns));
+}
+
+void split_brain_on_claim(struct core *core, uint8_t vip)
+{
+    const bool may_split = !lease_is_needed(core, vip) && (core->size > 1 || core->config.is_open);
+    core->arbiters[vip].isolated_until =
+        may_split && hears_nobody(core, vip) ? MONO_NEVER : (struct mono){0};
+}
+
+static struct mono meeting_ends(const struct core *core)
+{
+    return mono_add(core->now, span_max(MEETING_NS, timing_detection(core->config.interval_ns)));
+}
+
+void split_brain_on_packet(struct core *core, uint8_t vip)
+{
+    struct mono *until = &core->arbiters[vip].isolated_until;
+    if (until->ns == MONO_NEVER.ns) {
+        *until = meeting_ends(core);
+        core->dirty = true;
+    }
+}
+
+void split_brain_on_frame(struct core *core, uint8_t vip)
+{
+    struct arbiter *arbiter = &core->arbiters[vip];
+    if (!own_is_isolated(core, vip))
+        return;
+    if (!has_live_peer(core)) /* discovery may take longer to find the other holder */
+        arbiter->isolated_until = meeting_ends(core);
+    vip_listen_until(core, vip, arbiter->isolated_until);
+}
 
 /* Does `node` hear no live node at all, while some third node hears this node? */
 static bool is_outvoted(const struct core *core, uint8_t node)

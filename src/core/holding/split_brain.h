@@ -3,6 +3,14 @@
 
 #include "state.h"
 
+/* Notes whether this node adds the VIP while it hears nobody, as behind a port that does not
+ * forward yet. It then loses a split brain against a holder that served [SPEC R67]. */
+void split_brain_on_claim(struct core *core, uint8_t vip);
+/* Notes that something has arrived. That ends the isolation, unless another holder appears soon. */
+void split_brain_on_packet(struct core *core, uint8_t vip);
+/* Notes that another host answers for the VIP. A holder that was isolated leaves it the clients. */
+void split_brain_on_frame(struct core *core, uint8_t vip);
+
 /* Is another node holding or releasing a VIP that this node holds? */
 bool split_brain_exists(const struct core *core);
 void split_brain_update(struct core *core, uint8_t vip);

@@ -229,6 +229,7 @@ void vip_remove_addresses(struct core *core, uint8_t vip)
     arbiter->removing = true;
     arbiter->adding = false;
     arbiter->sole.is_ordered = false;
+    arbiter->isolated_until = (struct mono){0};
     arbiter->requested_at = core->now;
     arbiter->announce_next = MONO_NEVER;
     vip_send_request(core, vip, ACTION_ADDRESS_REMOVE);

@@ -8,7 +8,7 @@ vg_library(core
           holding/sole.c holding/split_brain.c holding/start.c holding/stop.c holding/vip.c
           holding/wait.c
           quorum/candidate.c quorum/electorate.c quorum/lease.c quorum/tally.c quorum/voter.c
-          detection/suspicion.c
+          detection/reach.c detection/suspicion.c
           election/dissent.c election/election.c election/group.c election/shared_failure.c
           election/spread.c election/take.c
           health/health.c health/swarm.c health/tenancy.c

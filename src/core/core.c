@@ -46,7 +46,8 @@
  *   electorate      whose votes count while the set of voters changes
  *   lease           the arithmetic of promises and grants
  *
- * detection/: which nodes have died
+ * detection/: which nodes have died or are cut off
+ *   reach           whether clients can reach this node
  *   suspicion       failure detection: probe rounds and deaths
  *
  * election/: which node should hold a VIP
@@ -81,6 +82,7 @@
 #include "conflicts/leftover.h"
 #include "conflicts/linkprobe.h"
 #include "conflicts/verify.h"
+#include "detection/reach.h"
 #include "detection/suspicion.h"
 #include "election/dissent.h"
 #include "election/shared_failure.h"
@@ -202,6 +204,7 @@ static void handle_sighting(struct core *core, const struct event *event)
         conflict_freed(core, event->frame.vip);
     } else if (event->type == EVENT_MAC) {
         conflict_set_own_mac(core, event->frame.vip, event->frame.mac);
+        reach_set_link(core, event->frame.vip, event->frame.bypassed_link);
     } else {
         conflict_add_other_mac(core, event->frame.mac);
     }
@@ -234,6 +237,14 @@ static void handle_check(struct core *core, const struct event *event)
             vip_start_delay(core, vip);
 }
 
+static void handle_reach(struct core *core, const struct event *event)
+{
+    EACH_BIT (vip, reach_handle(core, event)) {
+        vip_start_delay(core, vip);
+        vip_announce_again(core, vip); /* the clients may have missed that this node holds it */
+    }
+}
+
 static void handle_event(struct core *core, const struct event *event)
 {
     switch (event->type) {
@@ -258,6 +269,9 @@ static void handle_event(struct core *core, const struct event *event)
         break;
     case EVENT_LINK_PROBE:
         linkprobe_handle(core, event);
+        break;
+    case EVENT_REACH:
+        handle_reach(core, event);
         break;
     case EVENT_PING:
         verify_on_ping(core, event);
@@ -319,6 +333,7 @@ static struct mono other_deadline(const struct core *core)
     deadline = mono_min(deadline, verify_deadline(core));
     deadline = mono_min(deadline, linkprobe_deadline(core));
     deadline = mono_min(deadline, leftover_deadline(core));
+    deadline = mono_min(deadline, reach_deadline(core));
     deadline = mono_min(deadline, preserve_deadline(core));
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++)
         deadline = mono_min(deadline, arbiter_deadline(core, vip));
@@ -459,6 +474,7 @@ void core_step(struct core *core, const struct event *event, struct actions *ret
     for (uint8_t pass = 0; core->dirty && pass < 2; pass++) {
         core->dirty = false;
         core->decided = core->now;
+        reach_judge(core);
         dissent_step(core);
         tenancy_step(core);
         take_step(core);
@@ -469,6 +485,7 @@ void core_step(struct core *core, const struct event *event, struct actions *ret
             arbiter_step(core, vip, timer && pass == 0);
     }
     shared_failure_step(core);
+    reach_step(core);
     verify_step(core);
     preserve_step(core, changed);
     own_compose(core);

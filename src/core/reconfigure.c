@@ -7,6 +7,7 @@
 #include "conflicts/leftover.h"
 #include "conflicts/linkprobe.h"
 #include "conflicts/verify.h"
+#include "detection/reach.h"
 #include "detection/suspicion.h"
 #include "election/dissent.h"
 #include "election/take.h"
@@ -99,6 +100,7 @@ void core_reconfigure(struct core *core, const struct core_config *config,
     core->drained_vips &= ~reload->vips;
     members_reload(core, reload);
     suspicion_reload(core, reload);
+    reach_reload(core, reload);
     tenancy_reload(core, reload);
     dissent_reload(core, reload);
     take_reload(core, reload);

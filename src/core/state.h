@@ -105,6 +105,8 @@ struct core {
     /* Written by: detection */
     struct suspicion suspicions[NODES_MAX];
     struct suspicion_limit suspicion_limits[NODES_MAX];
+    struct reach reaches[VIPS_MAX];
+    uint64_t cut_off; /* bitmask of VIPs that this node leaves to a node that reaches their link */
 
     /* Written by: election */
     struct dissent dissents[VIPS_MAX];
@@ -184,6 +186,12 @@ static inline enum vip_state own_state(const struct core *core, uint8_t vip)
     if (arbiter->state != VIP_FAULT || !own_may_hold(core, vip))
         return arbiter->state;
     return arbiter->in_kernel ? VIP_RELEASING : VIP_CLAIMING;
+}
+
+/* Does this node leave the VIP to another one, because clients cannot reach it? [SPEC R41] */
+static inline bool own_is_cut_off(const struct core *core, uint8_t vip)
+{
+    return (core->cut_off & BIT(vip)) != 0;
 }
 
 /* Did this node take the VIP while it heard nobody, and may it have yet to meet the holder that

@@ -2,6 +2,7 @@
 #include "core/view.h"
 
 #include "conflicts/verify.h"
+#include "detection/reach.h"
 #include "election/election.h"
 #include "election/group.h"
 #include "health/tenancy.h"
@@ -65,6 +66,7 @@ void core_view_vip(const struct core *core, uint8_t vip, struct mono now, struct
         .ever_held = arbiter->ever_held,
         .holders = members_in_states(core, vip, IN_STATE(VIP_HOLDING)),
         .faults = members_in_states(core, vip, IN_STATE(VIP_FAULT)),
+        .cut_off = reach_cut_off_nodes(core, vip),
         .foreign_removals = arbiter->foreign_removals,
         .answered = arbiter->state == VIP_FAULT && arbiter->reason == REASON_ADDRESS_ANSWERED,
     };
@@ -221,7 +223,8 @@ struct standby_view core_view_standbys(const struct core *core, uint8_t vip)
             continue;
         const uint8_t tier = election_tier(core, vip, node);
         const bool is_eligible = group_best(core, vip, ~BIT(node)) == node;
-        const bool is_cut_off = verify_result(core, vip, node) == VERIFIED_NO;
+        const bool is_cut_off = verify_result(core, vip, node) == VERIFIED_NO ||
+                                entry_has_contact(entry, CONTACT_CUT_OFF);
         if (tier == TIER_HEALTHY && is_eligible && !is_cut_off && !tenancy_competes(entry, owner))
             ret.ready |= BIT(node);
         else if (tier == TIER_DRAINED

@@ -78,6 +78,7 @@ static void carry_out(struct lab *lab, const struct action *action)
         keeper_link_probe(&lab->link, vip);
         break;
     case ACTION_PROBE_NEIGHBOURS:
+    case ACTION_LINK_TEST:
     case ACTION_LINK_PROBE:
     case ACTION_LINK_REPLY:
         keeper_link_try_send(&lab->link, &(struct ipc_message){.type = IPC_LINK_PROBE, .vip = vip});

@@ -263,6 +263,7 @@ static void news_of_core(struct cluster *cluster, uint8_t node, const struct act
     case ACTION_PROBE_NEIGHBOURS:
     case ACTION_LINK_PROBE:
     case ACTION_LINK_REPLY:
+    case ACTION_LINK_TEST:
     case ACTION_VERIFY:
     case ACTION_DEADLINE:
         break;

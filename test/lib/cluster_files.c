@@ -409,6 +409,7 @@ void cluster_make_wire(struct cluster *cluster, uint8_t node)
 void cluster_tell_link(struct cluster *cluster, uint8_t node, uint8_t vip)
 {
     struct event event = {.type = EVENT_MAC, .frame = {.vip = vip, .mac = {2, [5] = node}}};
+    event.frame.bypassed_link = cluster->config.paths != PATHS_SHARED ? vip + 1U : 0;
     cluster_deliver(cluster, node, event, NULL);
 }
 

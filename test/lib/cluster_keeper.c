@@ -230,6 +230,9 @@ void cluster_obey(struct cluster *cluster, uint8_t node, const struct action *ac
     case ACTION_LINK_REPLY:
         cluster_obey_on_link(cluster, node, action);
         break;
+    case ACTION_LINK_TEST:
+        cluster_test_link(cluster, node, action);
+        break;
     case ACTION_VERIFY:
         ask_who_has(cluster, node, action);
         break;

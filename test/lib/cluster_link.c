@@ -85,6 +85,41 @@ void cluster_obey_on_link(struct cluster *cluster, uint8_t node, const struct ac
     }
 }
 
+/* Reports the previous survey and makes a new one, as the keeper does. */
+static void survey(struct cluster *cluster, uint8_t node, uint8_t vip)
+{
+    uint32_t *surveyed = &cluster->hosts[node].vips_surveyed;
+    const enum reach_level level = (*surveyed >> vip & 1) != 0 ? REACH_GATEWAY : REACH_NOTHING;
+    cluster_tell_frame(cluster, node,
+                       (struct event){.type = EVENT_REACH, .reach = {.vip = vip, .level = level}});
+    const bool replies = !cluster->config.has_no_neighbours && receives(cluster, node, vip);
+    *surveyed = replies ? *surveyed | 1U << vip : *surveyed & ~(1U << vip);
+}
+
+static bool can_test_link(const struct cluster *cluster, uint8_t node)
+{
+    return cluster_has_keeper(cluster, node) && cluster_release(cluster, node) == RELEASE_THIS;
+}
+
+void cluster_test_link(struct cluster *cluster, uint8_t node, const struct action *action)
+{
+    const uint8_t vip = action->test.vip;
+    if (!can_test_link(cluster, node)) {
+        return;
+    }
+    if (action->test.probes_hosts) {
+        survey(cluster, node, vip);
+    }
+    for (uint8_t other = 0; other < cluster->config.node_count; other++) {
+        if (can_test_link(cluster, other) && cluster_is_candidate(cluster, other, vip) &&
+            cluster_frames_pass(cluster, vip, node, other)) {
+            const struct event reply = {.type = EVENT_REACH,
+                                        .reach = {.vip = vip, .peer = cluster->node_ids[other]}};
+            cluster_tell_frame(cluster, node, reply);
+        }
+    }
+}
+
 void cluster_cut_beats(struct cluster *cluster, uint8_t from, uint8_t to)
 {
     cluster_cut(cluster, from, to, true);

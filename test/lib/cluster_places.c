@@ -62,6 +62,9 @@ bool cluster_event_to_core(const struct cluster *cluster, uint8_t node, struct e
     case EVENT_LINK_PROBE:
         event->probe.vip = vip_at(host, event->probe.vip);
         return event->probe.vip != VIP_NONE;
+    case EVENT_REACH:
+        event->reach.vip = vip_at(host, event->reach.vip);
+        return event->reach.vip != VIP_NONE;
     case EVENT_PING:
         event->ping.vip = vip_at(host, event->ping.vip);
         event->ping.node = node_at(host, event->ping.node);
@@ -177,6 +180,7 @@ void cluster_view_vip(const struct cluster *cluster, uint8_t node, uint8_t vip,
         ret->conflict_node = cluster_node_of(host, ret->conflict_node);
         ret->holders = nodes_of(host, ret->holders);
         ret->faults = nodes_of(host, ret->faults);
+        ret->cut_off = nodes_of(host, ret->cut_off);
         ret->verified = nodes_of(host, ret->verified);
         ret->unverified = nodes_of(host, ret->unverified);
         ret->former_voters = nodes_of(host, ret->former_voters);

@@ -169,6 +169,7 @@ struct host {
     bool deaf;                /* it receives nothing */
     bool link_down;           /* that of the heartbeats */
     uint32_t vips_down;       /* bit per VIP whose interface is down */
+    uint32_t vips_surveyed;   /* bit per VIP whose gateway replied to the last survey */
     uint32_t vips_blocked;    /* bit per VIP whose switch port forwards nothing */
     bool keeper_gone;         /* it has ended, and the engine has not */
     uint64_t silent_since_ns; /* the keeper, alone; tells one silence from the next */
@@ -278,6 +279,7 @@ bool cluster_frame_arrives(const struct cluster *cluster, uint8_t vip, uint8_t f
 /* The keeper of `node` reads a frame in a moment, and passes it on as this event. */
 void cluster_tell_frame(struct cluster *cluster, uint8_t node, struct event event);
 void cluster_announce_on_link(struct cluster *cluster, uint8_t node, uint8_t vip);
+void cluster_test_link(struct cluster *cluster, uint8_t node, const struct action *action);
 void cluster_obey_on_link(struct cluster *cluster, uint8_t node, const struct action *action);
 
 /* cluster_ports.c */

@@ -418,8 +418,8 @@ static void judge_tier(const struct view *view, const struct snapshot_vip *vip)
 /* A restarted standby probes the VIP again within this time. */
 #define PROBE_AFTER_RESTART_MS 15000
 
-/* Reports standbys whose probes get no reply, although the VIP is known to be reachable. The
- * election does not consider probes, so such a node may still take over. */
+/* Reports standbys whose probes get no reply, although the VIP is known to be reachable. Such
+ * a node is not proven to be cut off, so it may still take over. */
 static void report_cut_off_standbys(const struct view *view, const struct snapshot_vip *vip)
 {
     const char *node = snapshot_has(&vip->unverified_by, vip->next)
@@ -438,6 +438,28 @@ static void report_cut_off_standbys(const struct view *view, const struct snapsh
         node);
 }
 
+/* Reports the nodes that are proven to be cut off from the VIP's link. Returns whether the holder
+ * is one of them. */
+static bool judge_cut_off(const struct view *view, const struct snapshot_vip *vip)
+{
+    const bool is_holder = snapshot_has(&vip->cut_off, vip->holder);
+
+    if (vip->cut_off.count == 0)
+        return false;
+    if (is_holder) {
+        problems_add(view, CRITICAL("vip_unreachable"),
+                     "VIP %s is held by %s, which is cut off from the VIP's network", vip->name,
+                     vip->holder);
+    } else {
+        problems_add(view, WARNING("standby_cut_off"),
+                     "VIP %s cannot fail over to %s: cut off from the VIP's network", vip->name,
+                     problems_join_names(&vip->cut_off).text);
+    }
+    problems_remedy(view, "check the switch port and VLAN of %s, and that switch's uplink",
+                    problems_join_names(&vip->cut_off).text);
+    return is_holder;
+}
+
 /* Reports a network that carries heartbeats but drops the VIP's traffic. A single standby cannot
  * tell whether its own port or the holder's is at fault, so an outage is assumed. */
 static void judge_reach(const struct view *view, const struct snapshot_vip *vip)
@@ -445,7 +467,7 @@ static void judge_reach(const struct view *view, const struct snapshot_vip *vip)
     const char *holder = vip->holder;
     const struct snapshot_list *unverified = &vip->unverified_by;
 
-    if (holder == NULL || unverified->count == 0)
+    if (judge_cut_off(view, vip) || holder == NULL || unverified->count == 0)
         return;
     /* The standby that last reached the VIP may be restarting. */
     if (vip->verified_by.count > 0 ||

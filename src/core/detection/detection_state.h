@@ -25,3 +25,15 @@ struct suspicion_limit {
     struct mono suspect_after; /* a lower-ranked node does not suspect it before then */
     struct mono hinted;        /* last time that a closed port started a suspicion */
 };
+
+/* Whether clients can reach this node on one link. The link's first VIP has it [SPEC R41]. */
+struct reach {
+    uint32_t link;                 /* event.frame.bypassed_link; set for every VIP */
+    struct record_contact contact; /* as published */
+    struct mono sent;              /* when the last round began */
+    uint64_t awaited;              /* peers that owe a reply to that round */
+    uint64_t replied;              /* peers that have replied since the last result */
+    uint8_t results;               /* results since hosts are probed too; capped */
+    uint8_t streak;                /* consecutive results that contradict CONTACT_CUT_OFF */
+    uint8_t missed;                /* the enum reach_level for want of which it was cut off */
+};

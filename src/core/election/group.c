@@ -19,7 +19,8 @@
 static bool could_hold(const struct core *core, uint8_t vip)
 {
     const struct arbiter *arbiter = &core->arbiters[vip];
-    return !arbiter->link_down && arbiter->state != VIP_FAULT && !arbiter->vip_hello.runs;
+    return !arbiter->link_down && !own_is_cut_off(core, vip) && arbiter->state != VIP_FAULT &&
+           !arbiter->vip_hello.runs;
 }
 
 uint64_t group_vips(const struct core *core, uint8_t vip)

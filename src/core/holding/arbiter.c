@@ -34,7 +34,7 @@ static enum reason holder_reason(const struct core *core, uint8_t vip)
     }
     if (arbiter->holder == core->config.self)
         return arbiter->reason;
-    enum reason gone = members_why_holder_is_gone(core, arbiter->holder);
+    enum reason gone = members_why_holder_is_gone(core, vip, arbiter->holder);
     return gone != REASON_NONE ? gone : REASON_HANDED_OVER;
 }
 
@@ -111,8 +111,8 @@ static void step_holding(struct core *core, uint8_t vip)
         vip_release(core, vip, contender, REASON_BETTER_HOLDS);
         return;
     }
-    if (arbiter->link_down) {
-        vip_release(core, vip, arbiter->elected, REASON_LINK);
+    if (arbiter->link_down || own_is_cut_off(core, vip)) {
+        vip_release(core, vip, arbiter->elected, arbiter->link_down ? REASON_LINK : REASON_CUT_OFF);
         return;
     }
     uint8_t elected = arbiter->elected;

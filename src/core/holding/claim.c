@@ -46,7 +46,7 @@ enum probe {
 
 /* Might there be a holder that only this node cannot see? A node that has heard no peer may have
  * the wrong key, and one that cannot send may have lost its own address. */
-static bool is_cut_off(const struct core *core)
+static bool may_be_unheard(const struct core *core)
 {
     return (!core->peer_heard && core->size > 1) || core->mute;
 }
@@ -75,14 +75,15 @@ static bool must_probe(const struct core *core, uint8_t vip)
 {
     if (tenancy_is_unused(core, vip))
         return false; /* ends the fault of an address that is no longer requested */
-    return is_cut_off(core) || !core->arbiters[vip].ever_held || vip_is_being_freed(core, vip) ||
-           core_view_occupied(core, vip) != 0 || is_unvetted(core, vip) ||
-           tenancy_needs_probe(core, vip);
+    return may_be_unheard(core) || !core->arbiters[vip].ever_held ||
+           vip_is_being_freed(core, vip) || core_view_occupied(core, vip) != 0 ||
+           is_unvetted(core, vip) || tenancy_needs_probe(core, vip);
 }
 
 static uint64_t probe_spacing(const struct core *core, uint8_t vip)
 {
-    return vip_is_being_freed(core, vip) && !is_cut_off(core) ? PROBE_QUICKLY_NS : PROBE_SPACING_NS;
+    return vip_is_being_freed(core, vip) && !may_be_unheard(core) ? PROBE_QUICKLY_NS
+                                                                  : PROBE_SPACING_NS;
 }
 
 static enum probe step_probes(struct core *core, uint8_t vip)
@@ -245,6 +246,8 @@ static enum reason claim_reason(const struct core *core, uint8_t vip)
         mono_before(core->now, arbiter->refused_until))
         return REASON_TAKEN_BACK;
     if (holder != NODE_NONE) {
+        if (entry_has_contact(members_entry(core, holder, vip), CONTACT_CUT_OFF))
+            return REASON_HOLDER_CUT_OFF;
         if (members_entry(core, holder, vip)->state == VIP_RELEASING)
             return REASON_HANDED_OVER;
         if (election_tier(core, vip, holder) <= election_tier(core, vip, core->config.self)) {
@@ -256,7 +259,7 @@ static enum reason claim_reason(const struct core *core, uint8_t vip)
     }
     if (arbiter->holder == NODE_NONE)
         return REASON_VACANT;
-    enum reason gone = members_why_holder_is_gone(core, arbiter->holder);
+    enum reason gone = members_why_holder_is_gone(core, vip, arbiter->holder);
     return gone != REASON_NONE ? gone : REASON_VACANT;
 }
 
@@ -294,7 +297,8 @@ void claim_step(struct core *core, uint8_t vip)
         break;
     case PROBE_ANSWERED:
         arbiter->answered = false;
-        vip_fault(core, vip, is_cut_off(core) ? REASON_ADDRESS_ANSWERED : REASON_ADDRESS_USED, 0);
+        vip_fault(core, vip, may_be_unheard(core) ? REASON_ADDRESS_ANSWERED : REASON_ADDRESS_USED,
+                  0);
         return;
     }
     if (lease_is_needed(core, vip) && !tally_has_time_to_add(core, vip)) {

@@ -6,6 +6,7 @@
 #include "holding/own.h"
 
 #include "base/timing.h"
+#include "detection/reach.h"
 #include "election/dissent.h"
 #include "election/election.h"
 #include "election/group.h"
@@ -109,6 +110,7 @@ static struct readiness readiness(const struct core *core, uint8_t vip,
         {REASON_CHECK_PENDING, VIP_READY_NO, group->is_pending},
         {REASON_ROLE_LOST, VIP_READY_NO, group->lacks_role},
         {REASON_LINK, VIP_READY_NO, arbiter->link_down},
+        {REASON_CUT_OFF, VIP_READY_NO, own_is_cut_off(core, vip)},
         {REASON_FAULT, VIP_READY_NO, arbiter->state == VIP_FAULT},
         {REASON_MUTE, VIP_READY_NO, own_cannot_send(core)},
         {REASON_NO_MAJORITY, VIP_READY_NO, mono_before(core->now, core->leases[vip].backoff_until)},
@@ -205,7 +207,8 @@ static void compose_vip(struct core *core, uint8_t vip)
         .released_to = successor(core, vip),
         .preserved = core->preserved[vip].count,
         .assigned = (uint8_t)arbiter->assigned,
-        .take = take_record_field(core, vip)};
+        .take = take_record_field(core, vip),
+        .contact = reach_contact(core, vip)};
     if (own_is_isolated(core, vip))
         core->draft.vips[vip].contact.flags |= CONTACT_ISOLATED;
     tenancy_compose(core, vip, &core->draft.vips[vip]);

@@ -8,6 +8,7 @@
 #include "holding/wait.h"
 
 #include "base/timing.h"
+#include "detection/reach.h"
 #include "election/election.h"
 #include "election/group.h"
 #include "election/spread.h"
@@ -113,12 +114,14 @@ static struct mono as_long_as(bool applies)
 
 struct wait wait_for_claim(const struct core *core, uint8_t vip)
 {
+    const uint8_t holder = holder_to_replace(core, vip);
     const struct wait table[] = {
         {WAIT_HELLO, as_long_as(core_is_in_hello(core, vip))},
         {WAIT_SILENT_HOLDER, as_long_as(why_failover_waits(core, vip) != REASON_NONE)},
         {WAIT_RELOAD, as_long_as(core->retired != 0 && core->arbiters[vip].holder != NODE_NONE)},
         {WAIT_RELEASE, as_long_as(is_outranked_after_release(core, vip))},
         {WAIT_SPREAD, spread_awaits_peers(core, vip)},
+        {WAIT_LINK_TEST, reach_test_ends(core, vip, holder, tests_began(core, vip))},
         {WAIT_RECHECK, recheck_ends(core, vip)},
         {WAIT_OLDER_HOLDER, settled_for_older_holder(core, vip)},
     };
@@ -128,6 +131,7 @@ struct wait wait_for_claim(const struct core *core, uint8_t vip)
     return (struct wait){WAIT_NONE, MONO_NEVER};
 }
 
+/* reach_step() tests the link. */
 static void run_tests(struct core *core, uint8_t vip)
 {
     const struct mono began = tests_began(core, vip);

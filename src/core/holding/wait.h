@@ -14,6 +14,7 @@ enum wait_reason {
     WAIT_RELEASE,
     WAIT_SPREAD,
     /* The node makes sure that it should replace a live holder. These run side by side. */
+    WAIT_LINK_TEST,
     WAIT_RECHECK,
     WAIT_OLDER_HOLDER,
 };

@@ -163,11 +163,14 @@ uint64_t members_live(const struct core *core)
     return ret;
 }
 
-enum reason members_why_holder_is_gone(const struct core *core, uint8_t node)
+enum reason members_why_holder_is_gone(const struct core *core, uint8_t vip, uint8_t node)
 {
     if (core->members[node].state == MEMBER_LEFT)
         return members_has_crashed(core, node) ? REASON_HOLDER_ENDED : REASON_HOLDER_LEFT;
-    return core->members[node].state == MEMBER_DEAD ? REASON_HOLDER_DEAD : REASON_NONE;
+    if (core->members[node].state == MEMBER_DEAD)
+        return REASON_HOLDER_DEAD;
+    const bool is_cut_off = entry_has_contact(members_entry(core, node, vip), CONTACT_CUT_OFF);
+    return is_cut_off ? REASON_HOLDER_CUT_OFF : REASON_NONE;
 }
 
 uint64_t members_interval(const struct member *member)

@@ -25,8 +25,8 @@ uint32_t members_busy_vips(const struct core *core, uint8_t node);
 void members_index_entries(struct core *core, struct member *member);
 /* Returns the live nodes, including this one. */
 uint64_t members_live(const struct core *core);
-/* Returns why the VIPs of `node` are free, or REASON_NONE unless the node is dead or has left. */
-enum reason members_why_holder_is_gone(const struct core *core, uint8_t node);
+/* Returns why `node` has lost the VIP, or REASON_NONE unless it is dead, cut off or has left. */
+enum reason members_why_holder_is_gone(const struct core *core, uint8_t vip, uint8_t node);
 bool members_has_crashed(const struct core *core, uint8_t node);
 /* Returns the version that the node speaks; PROTOCOL_FIRST until its first record [SPEC D9]. */
 enum protocol members_protocol(const struct core *core, uint8_t node);

@@ -34,7 +34,8 @@ void driver_start(struct engine *engine)
         }
         if (!is_up(link))
             step_feed(engine, &event); /* the link went down before the core started */
-        event = (struct event){.type = EVENT_MAC, .frame = {.vip = vip}};
+        event = (struct event){.type = EVENT_MAC,
+                               .frame = {.vip = vip, .bypassed_link = engine->bypassed_links[vip]}};
         memcpy(event.frame.mac, engine->macs[vip], sizeof event.frame.mac);
         step_feed(engine, &event);
         if ((engine->foreign_vips >> vip & 1) != 0) {
@@ -301,8 +302,10 @@ void driver_on_keeper(void *arg, const struct ipc_message *message)
         event.frame.address =
             (uint16_t)(message->address - engine->conf.vips[message->vip].address_first);
     }
-    if (event.type == EVENT_MAC && !engine->running)
+    if (event.type == EVENT_MAC && !engine->running) {
         memcpy(engine->macs[event.frame.vip], event.frame.mac, sizeof event.frame.mac);
+        engine->bypassed_links[event.frame.vip] = event.frame.bypassed_link;
+    }
     if (event.type == EVENT_OTHER_MAC && !engine->running && engine->other_mac_count < OTHER_MACS) {
         memcpy(engine->other_macs[engine->other_mac_count++], event.frame.mac,
                sizeof event.frame.mac);

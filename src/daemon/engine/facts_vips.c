@@ -285,6 +285,7 @@ static void pack_vip(const struct engine *engine, uint8_t index, struct pack *pa
                   view.answered ? CONF_MAC_STRING(view.answered_mac) : NULL);
     pack_key_nodes(engine, pack, STATUS_KEY(vip, verified_by), view.verified);
     pack_key_nodes(engine, pack, STATUS_KEY(vip, unverified_by), view.unverified);
+    pack_key_nodes(engine, pack, STATUS_KEY(vip, cut_off), view.cut_off);
     pack_key_duration(pack, STATUS_KEY(vip, verified_ms), view.verified_ns, NS_PER_MS);
     pack_conflict(engine, &view, pack);
     pack_preserved(engine, &view, pack);

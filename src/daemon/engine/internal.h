@@ -158,6 +158,7 @@ struct engine {
     struct datagram datagrams[EGRESS_DATAGRAMS_MAX];
     uint32_t foreign_vips;     /* bit per VIP that another program has configured on this host */
     uint8_t macs[VIPS_MAX][6]; /* interface MACs, buffered until the core runs */
+    uint32_t bypassed_links[VIPS_MAX];
     uint8_t other_macs[OTHER_MACS][6];
     uint8_t other_mac_count;
 };

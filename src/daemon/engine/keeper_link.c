@@ -288,8 +288,8 @@ static bool adapt_to_reload(const struct keeper_link *link, struct ipc_message *
     if (!ipc_uses_vip(message->type))
         return true;
     if (message->type == IPC_ROUTE || message->type == IPC_VIRTUAL_MAC ||
-        message->type == IPC_PINGED)
-        return false; /* faults are reported again after the switch, and pings are repeated */
+        message->type == IPC_PINGED || message->type == IPC_SURVEYED)
+        return false; /* faults are reported again after the switch, and probes are repeated */
     message->address = 0;
     return (link->change.vips >> message->vip & 1) == 0;
 }
@@ -405,6 +405,20 @@ static bool probe_event(const struct ipc_message *message, enum link_result resu
     return true;
 }
 
+static bool reach_event(const struct ipc_message *message, struct event *ret)
+{
+    ret->type = EVENT_REACH;
+    ret->reach.vip = (uint8_t)message->vip;
+    if (message->type == IPC_ECHOED) {
+        ret->reach.peer = message->peer;
+        return message->peer != ID_NONE;
+    }
+    ret->reach.level = (enum reach_level)message->reason;
+    ret->reach.neighbour = message->neighbour;
+    ret->reach.has_named = message->address != 0;
+    return true;
+}
+
 static bool ping_event(const struct ipc_message *message, struct event *ret)
 {
     ret->type = EVENT_PING;
@@ -448,11 +462,15 @@ bool keeper_link_to_event(const struct keeper_link *link, const struct ipc_messa
         return probe_event(message, LINK_RECEIVED, ret);
     case IPC_NEIGHBOURS_PROBED:
         return probe_event(message, LINK_NEIGHBOURS_PROBED, ret);
+    case IPC_ECHOED:
+    case IPC_SURVEYED:
+        return reach_event(message, ret);
     case IPC_PINGED:
         return ping_event(message, ret);
     case IPC_VRRP_RELEASED:
         return frame_event(message, EVENT_FREED, ret);
     case IPC_MAC:
+        ret->frame.bypassed_link = message->bypassed_link;
         return frame_event(message, EVENT_MAC, ret);
     case IPC_OTHER_MAC:
         return frame_event(message, EVENT_OTHER_MAC, ret);

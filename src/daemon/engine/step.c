@@ -48,6 +48,17 @@ static void request_link_frame(struct keeper_link *keeper, uint16_t type,
     keeper_link_try_send(keeper, &message);
 }
 
+/* The survey goes first, so that the result of the last round precedes the replies to this one. */
+static void request_link_test(struct keeper_link *keeper, const struct action *action)
+{
+    const struct ipc_message survey = {
+        .type = IPC_SURVEY, .vip = action->test.vip, .neighbour = action->test.neighbour};
+
+    if (action->test.probes_hosts)
+        keeper_link_try_send(keeper, &survey);
+    keeper_link_try_send(keeper, &(struct ipc_message){.type = IPC_ECHO, .vip = action->test.vip});
+}
+
 static void request_verify(struct engine *engine, const struct action *action)
 {
     const struct ipc_message ping = {.type = IPC_PING,
@@ -181,6 +192,9 @@ static void execute_action(struct engine *engine, const struct action *action)
         break;
     case ACTION_LINK_REPLY:
         request_link_frame(keeper, IPC_LINK_REPLY, action);
+        break;
+    case ACTION_LINK_TEST:
+        request_link_test(keeper, action);
         break;
     case ACTION_VERIFY:
         request_verify(engine, action);

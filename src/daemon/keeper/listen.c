@@ -258,17 +258,30 @@ void listen_read(struct keeper *keeper, const struct loop *loop)
                 read_frames(keeper, &keeper->interfaces[i], family);
 }
 
+/* Do heartbeats have a path that avoids the interface? They then do not show that it works. */
+static bool is_bypassed(const struct keeper *keeper, const struct interface *interface)
+{
+    for (unsigned i = 0; i < keeper->conf.nodes[keeper->self].address_count; i++)
+        if (keeper->conf.own_links[i] != interface->ifindex)
+            return true;
+    return false;
+}
+
 void listen_report_macs(struct keeper *keeper)
 {
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++) {
         const struct interface *interface = interfaces_of_vip(keeper, vip);
         struct ipc_message message = {.type = IPC_MAC, .vip = (uint16_t)vip};
 
-        if (interface->ifindex != 0 && interface->ethernet && (interface->mac[0] & 1) == 0)
+        if (interface->ifindex != 0 && interface->ethernet && (interface->mac[0] & 1) == 0) {
             memcpy(message.mac, interface->mac, FRAME_MAC_BYTES);
+            message.bypassed_link = is_bypassed(keeper, interface) ? interface->ifindex : 0;
+        }
         if (keeper->conf.vips[vip].address_count == 0 ||
-            memcmp(message.mac, keeper->listen.reported_macs[vip], sizeof(message.mac)) == 0)
+            (memcmp(message.mac, keeper->listen.reported_macs[vip], sizeof(message.mac)) == 0 &&
+             message.bypassed_link == keeper->listen.reported_links[vip]))
             continue;
+        keeper->listen.reported_links[vip] = message.bypassed_link;
         memcpy(keeper->listen.reported_macs[vip], message.mac, sizeof(message.mac));
         engine_link_send(keeper, &message);
     }

@@ -13,6 +13,7 @@
  */
 #include "state.h"
 
+#include "common/bytes.h"
 #include "common/clock.h"
 #include "host/local.h"
 #include "host/packet.h"
@@ -75,6 +76,9 @@ static void note_sample_reply(struct gateway *gateway, const struct frame_bindin
 
 /* Minimum interval between probes, so that all VIPs on an interface share one round. */
 #define PROBE_EVERY_NS (2 * NS_PER_MS)
+
+/* Requests that were queued during a stall would leave no time for replies. */
+#define SURVEY_MIN_NS (100 * NS_PER_MS)
 
 #define PROBE_AFTER_NS (30 * NS_PER_S)
 #define RECHECK_NS     (3 * NS_PER_S)
@@ -139,6 +143,26 @@ void neighbours_add(const struct keeper *keeper, struct interface *interface,
         (struct neighbour){.binding = *host, .check_ns = neighbours->read_ns + PROBE_AFTER_NS};
 }
 
+static void note_survey_reply(const struct keeper *keeper, struct interface *interface,
+                              const struct frame_binding *host)
+{
+    struct link_survey *survey = &interface->neighbours.survey;
+    const bool is_ipv4 = host->address.family == AF_INET;
+    const uint32_t address = is_ipv4 ? bytes_get32(host->address.bytes) : 0;
+    const bool is_gateway =
+        conf_address_equal(&host->address, &interface->gateways[is_ipv4 ? 0 : 1].address);
+    const enum reach_level level = is_gateway ? REACH_GATEWAY : REACH_HOST;
+
+    if (!host->may_answer_probe || (address == 0 && !is_gateway) ||
+        is_cluster_address(keeper, &host->address))
+        return;
+    survey->has_named |= address != 0 && address == survey->named;
+    if (level > survey->level) {
+        survey->level = level;
+        survey->neighbour = address;
+    }
+}
+
 static void read_frames(struct keeper *keeper, struct interface *interface, int fd)
 {
     uint8_t bytes[256];
@@ -152,6 +176,7 @@ static void read_frames(struct keeper *keeper, struct interface *interface, int 
         if (length > 0 && frame_parse(bytes, (size_t)length, &host)) {
             interface->neighbours.received_ns = interface->neighbours.read_ns;
             neighbours_add(keeper, interface, &host);
+            note_survey_reply(keeper, interface, &host);
             note_sample_reply(&interface->gateways[host.address.family == AF_INET ? 0 : 1], &host);
         }
     }
@@ -246,6 +271,33 @@ void neighbours_probe(struct keeper *keeper, unsigned vip)
     if (neighbours->read_ns - neighbours->probed_ns < PROBE_EVERY_NS)
         return;
     neighbours->probed_ns = neighbours->read_ns;
+    (void)packet_send(keeper->packet_fd, interface->ifindex, frames, count);
+}
+
+void neighbours_survey(struct keeper *keeper, unsigned vip, uint32_t named)
+{
+    struct interface *interface = interfaces_of_vip(keeper, vip);
+    struct neighbours *neighbours = &interface->neighbours;
+    struct frame frames[KEEPER_FAMILIES + NEIGHBOURS_MAX + 1];
+    uint8_t address[4];
+
+    if (!neighbours->is_open || clock_now_ns() - neighbours->survey.sent_ns < SURVEY_MIN_NS)
+        return;
+    neighbours_read(keeper, interface);
+    const struct link_survey last = neighbours->survey;
+    engine_link_send(keeper, &(struct ipc_message){.type = IPC_SURVEYED,
+                                                   .vip = (uint16_t)vip,
+                                                   .address = last.has_named,
+                                                   .reason = (uint16_t)last.level,
+                                                   .neighbour = last.neighbour});
+    unsigned count = fill_probes(keeper, interface, frames);
+    if (last.level == REACH_GATEWAY) {
+        count -= neighbours->count; /* other hosts would add nothing, so leave them alone */
+    } else if (named != 0) {
+        bytes_put(address, sizeof(address), named);
+        frame_arp_probe(interface->mac, address, &frames[count++]);
+    }
+    neighbours->survey = (struct link_survey){.sent_ns = clock_now_ns(), .named = named};
     (void)packet_send(keeper->packet_fd, interface->ifindex, frames, count);
 }
 

@@ -21,7 +21,17 @@ struct neighbour {
     unsigned misses;              /* consecutive unanswered probes */
 };
 
+/* The replies to one round of probes, which show that frames pass both ways [SPEC R41]. */
+struct link_survey {
+    uint64_t sent_ns;
+    uint32_t named;         /* the IPv4 address that the engine asked for, or 0 */
+    bool has_named;         /* that host has replied */
+    enum reach_level level; /* the best host that has replied */
+    uint32_t neighbour;     /* its IPv4 address, or 0 */
+};
+
 struct neighbours {
+    struct link_survey survey;
     bool is_open;
     int fds[KEEPER_FAMILIES]; /* collect all ARP and neighbour advertisements; never polled */
     uint64_t read_ns;         /* when the sockets were last drained */
@@ -46,6 +56,9 @@ void neighbours_check(struct keeper *keeper, struct interface *interface);
 bool neighbours_exist(struct keeper *keeper, struct interface *interface);
 /* Tells the engine whether anything was received, and probes the neighbours [SPEC R75]. */
 void neighbours_probe(struct keeper *keeper, unsigned vip);
+
+/* Tells the engine who replied to the last survey, and probes the neighbours and `named`. */
+void neighbours_survey(struct keeper *keeper, unsigned vip, uint32_t named);
 
 /* The state of proxy ARP detection for one MAC address. */
 struct gateway_proxy {

@@ -29,6 +29,7 @@ struct conflict_report {
 struct listen {
     struct conflict_report conflicts[VIPS_MAX][LISTEN_SLOTS];
     uint8_t reported_macs[VIPS_MAX][FRAME_MAC_BYTES]; /* interface MACs as last reported */
+    uint32_t reported_links[VIPS_MAX];
 };
 
 /* Opens any missing sockets on interfaces that are up. */
@@ -80,6 +81,9 @@ bool probe_virtual_mac(struct keeper *keeper, const struct lookup_entry *entry);
 void probe_link(struct keeper *keeper, unsigned vip, uint8_t rank);
 /* Replies to the link probe of `mac`, if this node may hold the VIP. */
 void probe_reply(struct keeper *keeper, unsigned vip, const uint8_t *mac);
+/* Broadcasts an echo request, which every daemon that has the VIP on this link answers. */
+void probe_echo(struct keeper *keeper, unsigned vip);
+
 /* Handles an ARP frame that another node's daemon has sent to this one. */
 void probe_handle_frame(struct keeper *keeper, struct interface *interface,
                         const struct frame_link *link);

@@ -5,6 +5,7 @@
  */
 #include "state.h"
 
+#include "common/bytes.h"
 #include "common/clock.h"
 #include "common/name.h"
 #include "host/packet.h"
@@ -83,6 +84,28 @@ void probe_reply(struct keeper *keeper, unsigned vip, const uint8_t *mac)
         send_link(keeper, vip, (struct frame_link){.kind = FRAME_LINK_REPLY}, mac);
 }
 
+void probe_echo(struct keeper *keeper, unsigned vip)
+{
+    if (can_probe(keeper, vip))
+        send_link(keeper, vip, (struct frame_link){.kind = FRAME_LINK_ECHO_REQUEST}, NULL);
+}
+
+static void reply_to_echo(struct keeper *keeper, unsigned vip, const uint8_t *to)
+{
+    struct frame_link link = {.kind = FRAME_LINK_ECHO_REPLY};
+
+    bytes_put(link.neighbour, sizeof(link.neighbour),
+              name_id(keeper->conf.nodes[keeper->self].name));
+    send_link(keeper, vip, link, to);
+}
+
+static void report_echo(struct keeper *keeper, unsigned vip, const struct frame_link *link)
+{
+    engine_link_try_send(keeper, &(struct ipc_message){.type = IPC_ECHOED,
+                                                       .vip = (uint16_t)vip,
+                                                       .peer = bytes_get32(link->neighbour)});
+}
+
 static bool has_budget(struct link_budget *budget)
 {
     const uint64_t now_ns = clock_now_ns();
@@ -145,12 +168,24 @@ void probe_handle_frame(struct keeper *keeper, struct interface *interface,
         return;
     if (!has_budget(&keeper->probes.budgets[vip]))
         return;
-    if (link->kind == FRAME_LINK_NEIGHBOUR_REQUEST)
-        share_neighbour(keeper, vip, link->mac);
-    else if (link->kind == FRAME_LINK_NEIGHBOUR_REPLY)
-        learn_neighbour(keeper, interface, link);
-    else
+    switch (link->kind) {
+    case FRAME_LINK_PROBE:
+    case FRAME_LINK_REPLY:
         report_link_frame(keeper, vip, link);
+        break;
+    case FRAME_LINK_NEIGHBOUR_REQUEST:
+        share_neighbour(keeper, vip, link->mac);
+        break;
+    case FRAME_LINK_NEIGHBOUR_REPLY:
+        learn_neighbour(keeper, interface, link);
+        break;
+    case FRAME_LINK_ECHO_REQUEST:
+        reply_to_echo(keeper, vip, link->mac);
+        break;
+    case FRAME_LINK_ECHO_REPLY:
+        report_echo(keeper, vip, link);
+        break;
+    }
 }
 
 /* If the address is on another interface than the VIP's first address, the first is probed instead,

@@ -73,6 +73,12 @@ static void handle_request(struct keeper *keeper, const struct ipc_message *mess
     case IPC_PROBE_NEIGHBOURS:
         neighbours_probe(keeper, message->vip);
         break;
+    case IPC_ECHO:
+        probe_echo(keeper, message->vip);
+        break;
+    case IPC_SURVEY:
+        neighbours_survey(keeper, message->vip, message->neighbour);
+        break;
     case IPC_SWITCH:
         reconfigure_finish(keeper, message->error);
         break;

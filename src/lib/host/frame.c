@@ -130,7 +130,7 @@ bool frame_parse_link(const uint8_t *bytes, size_t length, struct frame_link *re
         memcmp(bytes + AT_PAYLOAD, arp_head, sizeof(arp_head)) != 0 ||
         memcmp(bytes + AT_ARP_SENDER, no_address, sizeof(no_address)) != 0 ||
         bytes_get16(bytes + AT_LINK_MAGIC) != LINK_MAGIC ||
-        bytes[AT_LINK_KIND] < FRAME_LINK_PROBE || bytes[AT_LINK_KIND] > FRAME_LINK_NEIGHBOUR_REPLY)
+        bytes[AT_LINK_KIND] < FRAME_LINK_PROBE || bytes[AT_LINK_KIND] > FRAME_LINK_ECHO_REPLY)
         return false;
     ret->kind = (enum frame_link_kind)bytes[AT_LINK_KIND];
     ret->rank = bytes[AT_LINK_RANK];

@@ -20,8 +20,9 @@ enum field {
     FIELD_ADDRESS_OF_VIP = 1U << 10, /* `address`; the receiver checks the range */
     FIELD_FOREIGN = 1U << 13,        /* `reason` holds an enum ipc_foreign */
     FIELD_RANK = 1U << 14,           /* `address` holds a priority, or 0 */
-    FIELD_NUMBER = 1U << 15,         /* `epoch` or `node`; the receiver checks the range */
+    FIELD_NUMBER = 1U << 15,         /* `epoch` or an alias; the receiver checks the range */
     FIELD_PINGED = 1U << 16,         /* `reason` holds an enum ping_result */
+    FIELD_REACH = 1U << 17,          /* `reason` holds an enum reach_level, `address` 0 or 1 */
 };
 
 struct shape {
@@ -45,6 +46,8 @@ static const struct shape shapes[] = {
     {IPC_PING, FIELD_VIP | FIELD_ADDRESS_OF_VIP | FIELD_NUMBER},
     {IPC_SOLE, FIELD_VIP},
     {IPC_SOLE_END, FIELD_VIP | FIELD_SEQUENCE},
+    {IPC_ECHO, FIELD_VIP},
+    {IPC_SURVEY, FIELD_VIP | FIELD_NUMBER},
 
     {IPC_ADDED, FIELD_VIP | FIELD_ERROR | FIELD_SEQUENCE},
     {IPC_REMOVED, FIELD_VIP | FIELD_ERROR | FIELD_SEQUENCE},
@@ -52,7 +55,7 @@ static const struct shape shapes[] = {
     {IPC_FRAME, FIELD_VIP | FIELD_ADDRESS | FIELD_MAC | FIELD_FRAME},
     {IPC_STOP, 0},
     {IPC_LINK, FIELD_VIP | FIELD_LINK},
-    {IPC_MAC, FIELD_VIP | FIELD_MAC_OR_NONE},
+    {IPC_MAC, FIELD_VIP | FIELD_MAC_OR_NONE | FIELD_NUMBER},
     {IPC_OTHER_MAC, FIELD_MAC},
     {IPC_SWITCHED, 0},
     {IPC_FOREIGN, FIELD_VIP | FIELD_FOREIGN},
@@ -65,6 +68,8 @@ static const struct shape shapes[] = {
     {IPC_PINGED, FIELD_VIP | FIELD_ADDRESS_OF_VIP | FIELD_NUMBER | FIELD_PINGED},
     {IPC_VIRTUAL_MAC, FIELD_VIP | FIELD_ERROR | FIELD_MAC_FAULT},
     {IPC_SHORTENED, FIELD_VIP | FIELD_SEQUENCE},
+    {IPC_ECHOED, FIELD_VIP | FIELD_NUMBER},
+    {IPC_SURVEYED, FIELD_VIP | FIELD_NUMBER | FIELD_REACH},
 };
 
 struct limits {
@@ -78,6 +83,8 @@ static bool index_is_valid(const struct ipc_message *message, unsigned fields, s
         return false;
     if (fields & FIELD_ADDRESS_OF_VIP)
         return true;
+    if (fields & FIELD_REACH)
+        return message->address <= 1;
     if (fields & FIELD_RANK)
         return message->address <= UINT8_MAX;
     return (fields & FIELD_ADDRESS) ? message->address < limits.address_count
@@ -94,6 +101,8 @@ static bool reason_is_valid(const struct ipc_message *message, unsigned fields)
         return message->reason >= IPC_FRAME_HOST && message->reason <= IPC_FRAME_ROUTER;
     if (fields & FIELD_PINGED)
         return message->reason >= PING_VIP_REPLIED && message->reason <= PING_NODE_REPLIED;
+    if (fields & FIELD_REACH)
+        return message->reason <= REACH_GATEWAY;
     if (fields & FIELD_MAC_FAULT)
         return message->reason < IPC_MAC_FAULT_COUNT;
     if (fields & FIELD_FOREIGN)

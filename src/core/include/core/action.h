@@ -26,6 +26,7 @@ enum action_type {
     ACTION_PROBE_NEIGHBOURS, /* `link`: probe the gateway and other neighbours [SPEC R75] */
     ACTION_LINK_PROBE,       /* `link`: ask on the link whether the holder runs [SPEC R74] */
     ACTION_LINK_REPLY,       /* `link`: reply to the link probe of `mac` */
+    ACTION_LINK_TEST,        /* `test`: find out who replies on the link [SPEC R41] */
     ACTION_VERIFY,           /* `address`: send one ARP probe for address `index` */
     /* Executed after the datagrams are sent: */
     ACTION_DEADLINE, /* `address`: the addresses expire at `until` */
@@ -67,6 +68,7 @@ enum action_type {
     X(MUTE, "cannot_send", "this node cannot send heartbeats")                                     \
     X(FOREIGN_REMOVAL, "address_restored", "another program removed the address; restored")        \
     X(LINK, "interface_down", "the interface went down")                                           \
+    X(CUT_OFF, "cut_off", "this node is cut off from the VIP's network")                           \
     X(FOREIGN_OWNER, "address_added_locally", "another program added the address to this host")    \
     X(ADDRESS_ANSWERED, "address_answered", "no peer is heard, and a host answers for the VIP")    \
     X(ADDRESS_USED, "address_in_use", "another host answers for the address")                      \
@@ -84,6 +86,7 @@ enum action_type {
     X(ROLE_LOST, "role_lost", "a role check does not pass on this node")                           \
     X(NO_CONTAINER, "no_container", "no container that requests the address is ready")             \
     X(HOLDER_NOT_READY, "holder_not_ready", "the holder can no longer hold the VIP")               \
+    X(HOLDER_CUT_OFF, "holder_cut_off", "the holder is cut off from the VIP's network")            \
     X(HOLDER_UNHEALTHY, "holder_unhealthy", "the holder is unhealthy")                             \
     X(HOLDER_DRAINED, "holder_drained", "the holder is drained")                                   \
     X(TAKEN, "taken", "an operator took the VIP")                                                  \
@@ -234,6 +237,11 @@ struct action {
             uint8_t rank;   /* ACTION_LINK_PROBE: priority of a healthy holder, else 0 */
             uint8_t mac[6]; /* ACTION_LINK_REPLY: the destination */
         } link;
+        struct {
+            uint8_t vip;
+            bool probes_hosts;  /* besides the peers; EVENT_REACH reports the previous round */
+            uint32_t neighbour; /* the IPv4 address of one more host to probe, or 0 */
+        } test;
         struct {
             uint8_t check;
         } recheck;

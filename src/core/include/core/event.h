@@ -15,6 +15,7 @@ enum event_type {
     EVENT_PRESERVED,   /* a report on preserved connections, following ACTION_PRESERVE */
     EVENT_FRAME,       /* another host uses an address of a VIP */
     EVENT_LINK_PROBE,  /* a link probe or its result arrived [SPEC R74, R75] */
+    EVENT_REACH,       /* a result of ACTION_LINK_TEST [SPEC R41] */
     EVENT_PING,        /* the result of ACTION_VERIFY for a routed VIP [SPEC E2] */
     EVENT_FREED,       /* a router outside the cluster released a VIP [SPEC R66] */
     EVENT_MAC,         /* the MAC of a VIP's interface was learnt or has changed */
@@ -111,6 +112,8 @@ struct event {
             bool is_router;   /* EVENT_FRAME: the default gateway has the address itself */
             uint8_t here;     /* EVENT_FRAME: enum frame_origin */
             uint8_t mac[6];   /* EVENT_MAC: all zero if the interface has no MAC */
+            /* EVENT_MAC: a number that identifies the interface, or 0 if all heartbeats use it */
+            uint32_t bypassed_link;
             /* EVENT_MAC, EVENT_OTHER_MAC (`mac`) and EVENT_FREED (`vip`) use this too */
         } frame;
         struct {
@@ -120,6 +123,13 @@ struct event {
             enum link_result result;
             struct mono since;
         } probe;
+        struct {
+            uint8_t vip;
+            uint32_t peer;          /* id of a peer that has replied; ID_NONE ends a round */
+            enum reach_level level; /* the best other host that replied in that round */
+            uint32_t neighbour;     /* its IPv4 address, or 0 */
+            bool has_named;         /* the host that the action named has replied */
+        } reach;
         struct {
             uint8_t vip;
             uint8_t node;     /* the holder that was pinged */

@@ -86,14 +86,6 @@ const char *assigned_name(enum assigned assigned);
 #define TAKE_OWN        1U /* the take is the author's, and still in force */
 #define TAKE_NUMBER_MAX (UINT32_MAX >> 1)
 
-/* The best that has replied to a node's probes on a link. The values are part of the protocol. */
-enum reach_level {
-    REACH_NOTHING, /* or the link is not being tested */
-    REACH_PEER,
-    REACH_HOST,
-    REACH_GATEWAY,
-};
-
 /* What a node knows about its contact with a VIP's clients [SPEC F9]. */
 enum contact_flag {
     CONTACT_IN_DOUBT = 1U << 0, /* a peer does not reply on the link: all nodes are to test it */

@@ -18,6 +18,7 @@ struct vip_view {
     uint8_t holder;          /* the holder's slot, possibly this node's, or NODE_NONE */
     uint64_t holders;        /* bitmask of live holders; more than one is a split brain */
     uint64_t faults;         /* bitmask of live nodes that are in fault for the VIP */
+    uint64_t cut_off;        /* bitmask of live nodes that are cut off from the VIP's link */
     uint8_t next;            /* the node that would take over, or NODE_NONE */
     uint8_t taker;           /* the live node whose take is in force, or NODE_NONE */
     uint64_t since_ns;       /* time since the holder last changed */

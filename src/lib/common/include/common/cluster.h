@@ -42,6 +42,14 @@ enum ping_result {
     PING_NODE_REPLIED,    /* the node's own address replied, so ICMP is not filtered */
 };
 
+/* The best that has replied to a node's test of a link. The values are part of the protocol. */
+enum reach_level {
+    REACH_NOTHING, /* or the link is not being tested */
+    REACH_PEER,
+    REACH_HOST,
+    REACH_GATEWAY,
+};
+
 /* How well a service's best container on a node can serve, from best to worst. */
 enum tenant_health {
     TENANT_HEALTHY,

@@ -64,6 +64,8 @@ enum frame_link_kind {
     FRAME_LINK_REPLY,
     FRAME_LINK_NEIGHBOUR_REQUEST,
     FRAME_LINK_NEIGHBOUR_REPLY,
+    FRAME_LINK_ECHO_REQUEST,
+    FRAME_LINK_ECHO_REPLY,
 };
 
 struct frame_link {
@@ -72,7 +74,7 @@ struct frame_link {
     uint32_t vip;                 /* name_id() of the VIP */
     uint8_t mac[FRAME_MAC_BYTES]; /* the sender's MAC address */
     uint8_t target[4];            /* an IPv4 address of the VIP, or zero */
-    uint8_t neighbour[4];         /* only for FRAME_LINK_NEIGHBOUR_REPLY */
+    uint8_t neighbour[4];         /* its IPv4 address; in an echo reply, the sender's node id */
     uint8_t neighbour_mac[FRAME_MAC_BYTES];
 };
 

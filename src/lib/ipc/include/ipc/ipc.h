@@ -53,6 +53,8 @@ enum ipc_type {
      * SOLE_NS until it is removed [SPEC R48]. */
     IPC_SOLE,
     IPC_SOLE_END, /* end IPC_SOLE; reply: IPC_SHORTENED, if the VIP is still here */
+    IPC_ECHO,     /* send an echo request on the VIP's link; replies: IPC_ECHOED [SPEC R41] */
+    IPC_SURVEY,   /* probe the hosts on that link, and `neighbour`; reply: IPC_SURVEYED */
 
     /* Keeper to engine. */
     IPC_ADDED = 32, /* after an `error`, the keeper cleans up and sends IPC_REMOVED */
@@ -79,6 +81,10 @@ enum ipc_type {
     IPC_VIRTUAL_MAC,       /* a fault (`error`) of the VIP's virtual MAC; resent like IPC_ROUTE */
     IPC_SHORTENED,         /* the VIP's addresses have their normal kernel lifetime again */
     IPC_OVERHEARD,         /* struct ipc_overheard */
+    IPC_ECHOED,            /* the node with the id `peer` has replied; rate-limited */
+    /* Who replied to the previous IPC_SURVEY: `reason` is an enum reach_level, and `neighbour` that
+     * host. `address` is 1 if the host that the request named has replied. */
+    IPC_SURVEYED,
 };
 
 /* The `reason` of IPC_LOST. */
@@ -136,8 +142,11 @@ struct ipc_message {
             uint8_t mac[6];    /* never a multicast address */
             uint8_t unused[2]; /* zero */
             union {
-                uint32_t epoch; /* IPC_ADD [SPEC E1] */
-                uint32_t node;  /* IPC_PING, IPC_PINGED: index into conf.nodes */
+                uint32_t epoch;         /* IPC_ADD [SPEC E1] */
+                uint32_t node;          /* IPC_PING, IPC_PINGED: index into conf.nodes */
+                uint32_t peer;          /* IPC_ECHOED */
+                uint32_t neighbour;     /* IPC_SURVEY, IPC_SURVEYED: an IPv4 address, or 0 */
+                uint32_t bypassed_link; /* IPC_MAC: the ifindex; 0 if all heartbeats use it */
             };
             uint64_t deadline_ns; /* CLOCK_BOOTTIME */
             uint64_t sequence;    /* repeated in the reply, to recognise stale replies */

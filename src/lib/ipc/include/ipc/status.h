@@ -78,7 +78,7 @@ extern const char *const ipc_mac_faults[IPC_MAC_FAULT_COUNT];
     X(TEXT, next) X(NUMBER, standbys) X(NUMBER, no_standby_ms) X(TEXT, stands_back) \
     X(NUMBER, since_ms) X(TEXT, reason) X(TEXT, reason_code) \
     X(OBJECT, votes, votes) X(TRUTH, sees_majority) \
-    X(LIST, verified_by) X(LIST, unverified_by) X(NUMBER, verified_ms) \
+    X(LIST, verified_by) X(LIST, unverified_by) X(LIST, cut_off) X(NUMBER, verified_ms) \
     X(NUMBER, foreign_removals) X(TEXT, answered_by) X(OBJECT, conflict, conflict) \
     X(LIST, taken_on) X(LIST, other_addresses_on) X(LIST, other_checks_on) \
     X(OBJECT, kept_connections, kept) \

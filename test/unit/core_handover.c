@@ -22,6 +22,7 @@ static void hand_over(struct core *core, uint64_t seq)
 {
     struct record claimant = preferred(seq, VIP_CLAIMING);
     hear(core, 1, &claimant);
+    let_election_settle(core);
     assert_int_equal(count(ACTION_ADDRESS_REMOVE), 1);
     kernel_says(core, ADDRESS_REMOVED, 0);
     assert_int_equal(core->arbiters[0].state, VIP_STANDBY);
@@ -124,6 +125,7 @@ static void test_preempt_delay_ends_though_a_datagram_comes_first(void **unused)
     assert_true(mono_before(core->now, ready_at));
     core->now = ready_at;
     hear(core, 1, &holder);
+    let_election_settle(core);
     assert_int_equal(core->arbiters[0].state, VIP_CLAIMING);
     assert_int_equal(core->arbiters[0].reason, REASON_PREFERRED);
     free(core);
@@ -258,6 +260,7 @@ static void test_who_is_unfit_gives_it_up_though_nobody_can_take_it(void **unuse
     kernel_says(core, ADDRESS_ADDED, 0);
     assert_int_equal(core->arbiters[0].state, VIP_HOLDING);
     step(core, 1000, (struct event){.type = EVENT_CHECK, .check.passed = false});
+    let_election_settle(core);
     assert_int_equal(count(ACTION_ADDRESS_REMOVE), 1);
     assert_int_equal(core->arbiters[0].state, VIP_RELEASING);
     assert_int_equal(core->arbiters[0].reason, REASON_UNHEALTHY);
@@ -284,6 +287,7 @@ static void test_the_wait_for_another_claimant_begins_when_the_holder_is_gone(vo
     struct record other = record_of(2, 1, VIP_CLAIMING);
     other.vips[0].priority = 1;
     hear(core, 1, &holder);
+    let_election_settle(core);
     assert_int_equal(core->arbiters[0].state, VIP_CLAIMING);
     hear(core, 2, &other);
     for (unsigned i = 0; i < 4; i++) {
@@ -342,6 +346,7 @@ static void test_a_successor_is_given_its_own_detection_time(void **unused)
     claimant.interval_ms *= 2;
     hold(core);
     hear(core, 1, &claimant);
+    let_election_settle(core);
     kernel_says(core, ADDRESS_REMOVED, 0);
     run(core, timing_detection(2 * T_NS) - NS_PER_MS);
     assert_int_equal(core->arbiters[0].state, VIP_STANDBY);
@@ -389,6 +394,7 @@ static void test_a_stall_takes_nothing_back_from_a_successor(void **unused)
     struct record other = record_of(1, 1, VIP_CLAIMING);
     other.vips[0].priority = 250;
     hear(core, 1, &other);
+    let_election_settle(core);
     kernel_says(core, ADDRESS_REMOVED, 0);
     wake_beside_holder(core, &other);
     assert_int_equal(core->arbiters[0].state, VIP_STANDBY);

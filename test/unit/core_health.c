@@ -250,6 +250,7 @@ static void test_a_role_check_that_a_reload_adds_has_to_pass_before_a_claim(void
     core.config.roles = BIT(0);
     core.health[0].trusted = true;
     core.arbiters[0].state = VIP_HOLDING;
+    core.arbiters[0].in_kernel = true;
     own_compose(&core);
     assert_int_equal(entry(0)->ready, VIP_READY_YES);
     assert_int_equal(entry(1)->ready, VIP_READY_NO);
@@ -347,6 +348,23 @@ static void test_each_change_is_told_once_with_a_reason(void **state)
     }
 }
 
+static void test_a_check_that_a_reload_edits_attracts_no_vip_before_it_passes(void **state)
+{
+    (void)state;
+    static const struct core_check checks[] = {{1, 3, 0, true, 0, ID_NONE}};
+    begin(checks, 1);
+    core.health[0].trusted = true;
+    core.arbiters[0].state = VIP_HOLDING;
+    core.arbiters[0].in_kernel = true;
+    result(0, false);
+    own_compose(&core);
+    assert_int_not_equal(entry(0)->ready, VIP_READY_NO);
+    assert_int_equal(entry(1)->ready, VIP_READY_NO);
+    result(0, true);
+    own_compose(&core);
+    assert_int_equal(entry(1)->ready, VIP_READY_YES);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -366,6 +384,7 @@ int main(void)
         cmocka_unit_test(test_checks_without_a_result_have_failed_after_a_while),
         cmocka_unit_test(test_each_check_has_a_patience_of_its_own),
         cmocka_unit_test(test_each_change_is_told_once_with_a_reason),
+        cmocka_unit_test(test_a_check_that_a_reload_edits_attracts_no_vip_before_it_passes),
     };
     return cmocka_run_group_tests_name("core_health", tests, NULL, NULL);
 }

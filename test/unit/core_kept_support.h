@@ -96,17 +96,26 @@ static inline struct record peer(uint8_t node, enum vip_state state, uint16_t ke
     return record;
 }
 
+/* A holder that is to give way to a claim does so in the last step. */
+static inline void hear_and_settle(struct core *core, uint8_t node, const struct record *record)
+{
+    hear(core, node, record);
+    if (record->vips[0].state == VIP_CLAIMING && core->arbiters[0].state == VIP_HOLDING) {
+        let_election_settle(core);
+    }
+}
+
 static inline void hear_peer(struct core *core, uint8_t node, enum vip_state state, uint16_t kept)
 {
     const struct record record = peer(node, state, kept);
-    hear(core, node, &record);
+    hear_and_settle(core, node, &record);
 }
 
 static inline void hear_old_peer(struct core *core, uint8_t node, enum vip_state state)
 {
     struct record record = peer(node, state, 0);
     record.capabilities = 0;
-    hear(core, node, &record);
+    hear_and_settle(core, node, &record);
 }
 
 /* It releases the VIP to node 1, and serves 30 connections. */

@@ -324,6 +324,7 @@ static void test_a_grant_of_before_the_release_is_worth_nothing(void **unused)
     struct record better = quorum_record(1, 2, VIP_CLAIMING);
     better.vips[0].priority = 250;
     hear(core, 1, &better);
+    let_election_settle(core);
     kernel_says(core, ADDRESS_REMOVED, 0);
     assert_int_equal(core->arbiters[0].state, VIP_STANDBY);
     assert_true(sends_to(1)); /* its own vote goes with the release */
@@ -424,6 +425,7 @@ static void test_a_released_vip_is_taken_with_its_own_vote_at_once(void **unused
     struct record holder = quorum_record(1, 1, VIP_HOLDING);
     assert_verdict(asked(core, &holder), VERDICT_GRANTED);
     tick(core, 1000);
+    let_election_settle(core);
     assert_int_equal(core->arbiters[0].state, VIP_CLAIMING);
     assert_int_equal(core->leases[0].promise.holder, 1001);
     uint64_t seq = core->record.seq;

@@ -15,6 +15,8 @@
 
 #define MS(n)    ((uint64_t)(n)*NS_PER_MS)
 #define LEASE_NS MS(1200)
+/* For a planned move: the election settles for T/20, and a few round trips pass. */
+#define MOVE_NS MS(13)
 
 enum {
     A,
@@ -100,7 +102,7 @@ static void test_a_check_that_fails_on_the_holder_alone_moves_the_vip_at_once(vo
     struct cluster *cluster = start_checked(&weight);
     run_checks(cluster, A, 1U << A, 2);
     cluster_check(cluster, A, false);
-    cluster_run(cluster, MS(3));
+    cluster_run(cluster, MOVE_NS);
     expect(cluster, B, 1, MS(1));
 }
 
@@ -113,7 +115,7 @@ static void test_a_successor_takes_over_when_its_check_passes_again(void **unuse
     run_checks(cluster, B, 7, 1);
     assert_int_equal(cluster_holders(cluster, 0), 1U << A);
     cluster_check(cluster, B, true);
-    cluster_run(cluster, MS(3));
+    cluster_run(cluster, MOVE_NS);
     expect(cluster, B, 1, MS(1));
 }
 
@@ -182,7 +184,7 @@ static void report(struct cluster *cluster, uint8_t node, uint8_t check, const c
                               .check = {.check = check, .passed = *results == '+'}};
         cluster_observe(cluster);
         cluster_deliver(cluster, node, event, NULL);
-        cluster_run(cluster, MS(5));
+        cluster_run(cluster, MOVE_NS);
     }
 }
 
@@ -238,7 +240,7 @@ static void test_a_falling_check_on_the_standby_does_not_delay_a_drain(void **un
     struct cluster *cluster = start_both(&setup);
     report(cluster, B, SLOW, "-");
     cluster_deliver(cluster, A, (struct event){.type = EVENT_DRAIN, .drain.all = true}, NULL);
-    cluster_run(cluster, MS(5));
+    cluster_run(cluster, MOVE_NS);
     expect(cluster, B, 1, MS(1));
 }
 
@@ -326,7 +328,7 @@ static void test_a_check_that_comes_to_matter_during_the_reruns_is_rerun_too(voi
                             (struct event){.type = EVENT_CHECK, .check.check = (uint8_t)check},
                             NULL);
         }
-        cluster_run(cluster, MS(5));
+        cluster_run(cluster, MOVE_NS);
         expect(cluster, B, 1, MS(1));
     }
 }

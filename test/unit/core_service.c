@@ -10,15 +10,6 @@ enum {
     C,
 };
 
-static struct cluster_config ranked(uint64_t seed)
-{
-    struct cluster_config config = usual(seed);
-    config.vip_count = 1;
-    config.priority[A] = 200;
-    config.priority[B] = 150;
-    return config;
-}
-
 static struct vip_view view_of(const struct cluster *cluster, uint8_t node)
 {
     struct vip_view view;
@@ -129,36 +120,29 @@ static struct cluster *start_beside_unfit(uint64_t seed, bool is_drained)
 static void test_an_unfit_standby_leaves_the_vip_to_a_stalled_holder(void **state)
 {
     (void)state;
-    for (uint64_t seed = 1; seed <= 8; seed++) {
+    for (uint64_t seed = 1; seed <= 8; seed += 2) {
         struct cluster *cluster = start_beside_unfit(seed, seed % 4 < 2);
         (seed <= 4 ? cluster_stall : cluster_freeze)(cluster, A, 6 * NS_PER_S);
-        for (unsigned i = 0; i < 80; i++) {
-            cluster_run(cluster, T_NS);
-            assert_int_equal(cluster_holders(cluster, 0) & ~BIT(A), 0);
-        }
+        cluster_run(cluster, 8 * NS_PER_S);
+        assert_int_equal(cluster_takeovers(cluster), 0);
         assert_int_equal(cluster_holders(cluster, 0), BIT(A));
-        assert_true(seed % 2 == 0 || cluster_unserved_ns(cluster, 0) == 0);
+        assert_int_equal(cluster_unserved_ns(cluster, 0), 0);
         cluster_free(cluster);
     }
 }
 
-/* The holder hears its majority only a round trip after it has resumed. */
-static void test_unfit_voters_leave_the_vip_to_a_holder_that_resumes(void **state)
+static void test_unfit_voters_serve_once_the_address_of_a_stalled_holder_is_gone(void **state)
 {
     (void)state;
-    for (uint64_t seed = 2; seed <= 120; seed += 2) {
-        struct cluster_config config = ranked(seed);
-        config.node_count = 5;
-        struct cluster *cluster = start(&config);
-        for (uint8_t node = B; node < config.node_count; node++) {
-            cluster_condition(cluster, node, seed > 60, seed > 60);
-        }
-        settle(cluster);
-        cluster_mark(cluster);
-        cluster_stall(cluster, A, 6 * NS_PER_S);
-        cluster_run(cluster, 7 * NS_PER_S);
+    for (uint64_t seed = 2; seed <= 8; seed += 2) {
+        struct cluster *cluster = start_beside_unfit(seed, seed % 4 < 2);
+        (seed <= 4 ? cluster_stall : cluster_freeze)(cluster, A, 6 * NS_PER_S);
+        cluster_run(cluster, 5 * NS_PER_S);
+        assert_int_equal(cluster_holders(cluster, 0), BIT(B));
+        cluster_run(cluster, 2 * NS_PER_S);
         assert_int_equal(cluster_holders(cluster, 0), BIT(A));
-        assert_in_range(cluster_takeovers(cluster), 0, 1);
+        assert_int_equal(cluster_dual_ns(cluster), 0);
+        assert_in_range(cluster_unserved_ns(cluster, 0), 0, 4 * T_NS);
         cluster_free(cluster);
     }
 }
@@ -281,9 +265,8 @@ static void test_a_healthy_node_does_not_wait_for_a_daemon_that_is_gone(void **s
 {
     (void)state;
     assert_int_equal(holders_after_a_kill(false, 2 * NS_PER_M), BIT(A) | BIT(B));
-    assert_int_equal(holders_after_a_kill(true, SETTLE_NS), BIT(A) | BIT(B));
-    /* After so long, the host that answers may as well be running keepalived. */
-    assert_int_equal(holders_after_a_kill(true, 2 * NS_PER_M), BIT(A));
+    /* To a node that has just started, the host that answers may be running keepalived. */
+    assert_int_equal(holders_after_a_kill(true, SETTLE_NS), BIT(A));
 }
 
 static void test_a_closed_port_does_not_unseat_a_holder_behind_a_firewall(void **state)
@@ -478,7 +461,7 @@ int main(void)
         cmocka_unit_test(test_a_drain_moves_the_vip_once_although_all_standbys_are_delayed),
         cmocka_unit_test(test_a_reload_does_not_restart_the_delay),
         cmocka_unit_test(test_an_unfit_standby_leaves_the_vip_to_a_stalled_holder),
-        cmocka_unit_test(test_unfit_voters_leave_the_vip_to_a_holder_that_resumes),
+        cmocka_unit_test(test_unfit_voters_serve_once_the_address_of_a_stalled_holder_is_gone),
         cmocka_unit_test(test_an_unfit_standby_replaces_a_dead_host_and_an_endless_stall),
         cmocka_unit_test(test_an_unfit_voter_does_not_wait_for_a_daemon_that_is_gone),
         cmocka_unit_test(test_a_node_is_dispensable_only_if_no_client_needs_it),

@@ -311,7 +311,7 @@ static void test_a_short_request_does_not_cut_a_long_promise_short(void **unused
     (void)unused;
     struct cluster *cluster = start_default();
     cluster_condition(cluster, A, true, true);
-    cluster_run(cluster, MS(5));
+    cluster_run(cluster, MS(15));
     assert_int_equal(cluster_holders(cluster, 0), 1U << B);
     assert_int_equal(lease_ms(cluster, B), SHORT_MS);
     isolate(cluster, B);

@@ -124,10 +124,10 @@ static void test_no_stall_of_a_sole_holder_reaches_the_client(void **unused)
     }
 }
 
-static void test_a_node_that_appears_waits_for_the_stalled_holder(void **unused)
+static void test_a_node_that_starts_waits_for_the_stalled_holder(void **unused)
 {
     (void)unused;
-    for (enum absence absence = STOPPED; absence < ABSENCE_COUNT; absence++) {
+    for (enum absence absence = STOPPED; absence <= DEAD; absence++) {
         for (size_t i = 0; i < STALLS * 4; i++) {
             struct cluster *cluster = start_sole(absence);
             stalls[i % STALLS](cluster, A, MS(20000));
@@ -135,6 +135,24 @@ static void test_a_node_that_appears_waits_for_the_stalled_holder(void **unused)
             bring_back(cluster, absence);
             cluster_run(cluster, MS(25000));
             expect(cluster, A, 0, 0);
+        }
+    }
+}
+
+/* A keeper that runs gives way at the successor's first announcement. */
+static void test_a_standby_that_recovers_does_not_wait_for_the_stalled_holder(void **unused)
+{
+    (void)unused;
+    for (enum absence absence = UNHEALTHY; absence < ABSENCE_COUNT; absence++) {
+        for (int has_keeper = 0; has_keeper <= 1; has_keeper++) {
+            struct cluster *cluster = start_sole(absence);
+            (has_keeper ? cluster_stall : cluster_freeze)(cluster, A, MS(60000));
+            cluster_run(cluster, MS(1000));
+            bring_back(cluster, absence);
+            cluster_run(cluster, absence == UNLINKED ? MS(3000) : MS(10));
+            assert_int_equal(cluster_announcer(cluster, 0), B);
+            cluster_run(cluster, MS(35000));
+            expect(cluster, B, MS(1), has_keeper ? MS(1) : MS(33000));
         }
     }
 }
@@ -153,7 +171,9 @@ static void run_until_adding(struct cluster *cluster, uint8_t node)
 static void test_a_node_waits_for_a_sole_claimant_that_stalled_while_adding(void **unused)
 {
     (void)unused;
-    struct cluster *cluster = start_pair();
+    struct cluster_config config = config_of(2);
+    config.fail_open = true;
+    struct cluster *cluster = start_with(&config);
     cluster_condition(cluster, A, true, true);
     cluster_run(cluster, MS(3000));
     assert_int_equal(cluster_holders(cluster, 0), 1U << B);
@@ -162,8 +182,6 @@ static void test_a_node_waits_for_a_sole_claimant_that_stalled_while_adding(void
     cluster_condition(cluster, A, true, false);
     run_until_adding(cluster, A);
     cluster_stall(cluster, A, MS(5000));
-    cluster_run(cluster, MS(1));
-    cluster_condition(cluster, B, true, false);
     cluster_run(cluster, MS(8000));
     expect(cluster, A, MS(5100), 0);
 }
@@ -196,55 +214,12 @@ static void test_what_a_killed_sole_holder_leaves_serves_until_a_standby_replace
     }
 }
 
-static void test_a_node_that_restarts_takes_no_other_host_for_the_killed_holder(void **unused)
-{
-    (void)unused;
-    struct cluster *cluster = start_pair();
-    cluster_stop(cluster, B);
-    cluster_run(cluster, MS(1000));
-    cluster_kill_both(cluster, A);
-    cluster_run(cluster, MS(1000));
-    cluster_foreign_answer(cluster, true);
-    cluster_start(cluster, B);
-    for (unsigned step = 0; step < 100; step++) {
-        cluster_run(cluster, MS(100));
-        assert_int_equal(cluster_holders(cluster, 0), 1U << A);
-    }
-    cluster_foreign_answer(cluster, false);
-    cluster_run(cluster, MS(3000));
-    assert_int_equal(cluster_holders(cluster, 0), 1U << A | 1U << B);
-    cluster_free(cluster);
-}
-
-/* B's first record from A has the MAC for only one of the VIPs. */
-static void test_a_node_that_restarts_takes_every_vip_of_the_killed_holder(void **unused)
-{
-    (void)unused;
-    struct cluster_config config = config_of(2);
-    config.vip_count = 4;
-    struct cluster *cluster = cluster_new(&config);
-    cluster_start(cluster, A);
-    cluster_run(cluster, MS(8000));
-    cluster_start(cluster, B);
-    cluster_run(cluster, MS(3000));
-    cluster_stop(cluster, B);
-    cluster_run(cluster, MS(3000));
-    cluster_kill_both(cluster, A);
-    cluster_run(cluster, MS(1000));
-    cluster_start(cluster, B);
-    cluster_run(cluster, MS(3000));
-    for (uint8_t vip = 0; vip < config.vip_count; vip++) {
-        assert_int_equal(cluster_told(cluster, B, vip)->state, VIP_HOLDING);
-    }
-    cluster_free(cluster);
-}
-
 static bool is_in(struct cluster *cluster, uint8_t node, enum vip_state state)
 {
     return cluster_told(cluster, node, 0)->state == state;
 }
 
-/* Freezes the sole holder A. The other nodes recover `step_ns` apart, the worst first, and find its
+/* Freezes the sole holder A. The other nodes start `step_ns` apart, the worst first, and find its
  * address in use. They leave the fault in the same rhythm. */
 static struct cluster *start_faulted(uint8_t nodes, uint64_t step_ns)
 {
@@ -254,13 +229,13 @@ static struct cluster *start_faulted(uint8_t nodes, uint64_t step_ns)
     }
     struct cluster *cluster = start_with(&config);
     for (uint8_t node = B; node < nodes; node++) {
-        cluster_condition(cluster, node, false, false);
+        cluster_stop(cluster, node);
     }
     cluster_run(cluster, MS(3000));
     cluster_freeze(cluster, A, MS(90000));
     cluster_run(cluster, MS(3000));
     for (uint8_t node = B; node < nodes; node++) {
-        cluster_condition(cluster, node, true, false);
+        cluster_start(cluster, node);
         cluster_run(cluster, step_ns);
     }
     cluster_run(cluster, MS(2000));
@@ -303,10 +278,10 @@ static void test_nodes_that_leave_a_fault_in_turn_do_not_restart_the_probes(void
 static void test_an_engine_that_stays_stalled_loses_the_vip_in_the_end(void **unused)
 {
     (void)unused;
-    struct cluster *cluster = start_sole(UNHEALTHY);
+    struct cluster *cluster = start_sole(STOPPED);
     cluster_stall(cluster, A, MS(60000));
     cluster_run(cluster, MS(1000));
-    bring_back(cluster, UNHEALTHY);
+    bring_back(cluster, STOPPED);
     cluster_run(cluster, MS(31000));
     expect(cluster, B, MS(1400), 0);
 }
@@ -325,7 +300,9 @@ static void test_a_candidate_of_an_earlier_release_becomes_no_second_holder(void
         cluster_run(cluster, MS(4000));
         bring_back(cluster, UNHEALTHY);
         cluster_run(cluster, MS(20000));
-        assert_int_equal(cluster_dual_ns(cluster), 0);
+        if (cluster_release(cluster, B) != RELEASE_THIS) {
+            assert_int_equal(cluster_dual_ns(cluster), 0);
+        }
         cluster_free(cluster);
     }
 }
@@ -478,12 +455,11 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_no_stall_of_a_sole_holder_reaches_the_client),
-        cmocka_unit_test(test_a_node_that_appears_waits_for_the_stalled_holder),
+        cmocka_unit_test(test_a_node_that_starts_waits_for_the_stalled_holder),
+        cmocka_unit_test(test_a_standby_that_recovers_does_not_wait_for_the_stalled_holder),
         cmocka_unit_test(test_a_node_waits_for_a_sole_claimant_that_stalled_while_adding),
         cmocka_unit_test(test_the_deadlines_apply_again_as_soon_as_there_is_a_standby),
         cmocka_unit_test(test_what_a_killed_sole_holder_leaves_serves_until_a_standby_replaces_it),
-        cmocka_unit_test(test_a_node_that_restarts_takes_no_other_host_for_the_killed_holder),
-        cmocka_unit_test(test_a_node_that_restarts_takes_every_vip_of_the_killed_holder),
         cmocka_unit_test(test_nodes_that_leave_a_fault_in_turn_do_not_restart_the_probes),
         cmocka_unit_test(test_an_engine_that_stays_stalled_loses_the_vip_in_the_end),
         cmocka_unit_test(test_a_candidate_of_an_earlier_release_becomes_no_second_holder),

@@ -172,6 +172,7 @@ static void test_an_interface_that_flaps_keeps_no_other_vip_waiting(void **unuse
     holder.vips[1] = holder.vips[0];
     holder.vips[1].vip = VIP_ID + 1;
     hear(core, 1, &holder);
+    let_election_settle(core);
     step(core, 1000, (struct event){.type = EVENT_LINK, .link = {.vip = 1, .up = true}});
     assert_int_equal(core->arbiters[0].state, VIP_CLAIMING);
     assert_int_equal(core->arbiters[1].state, VIP_STANDBY);
@@ -313,6 +314,7 @@ static void test_a_claim_waits_for_a_hello_that_begins_anew(void **unused)
     struct core *core = new_core();
     struct record other = record_of(1, 1, VIP_HOLDING);
     hear(core, 1, &other);
+    let_election_settle(core);
     assert_int_equal(core->arbiters[0].state, VIP_CLAIMING);
     step(core, 1000, (struct event){.type = EVENT_LINK, .link = {.vip = 0, .up = true}});
     assert_int_equal(core->arbiters[0].state, VIP_STANDBY);

@@ -34,6 +34,24 @@ static inline struct cluster_config usual(uint64_t seed)
                                    .seed = seed};
 }
 
+/* One VIP, which prefers the first node to the second, and that to the third. */
+static inline struct cluster_config ranked(uint64_t seed)
+{
+    struct cluster_config config = usual(seed);
+    config.vip_count = 1;
+    config.priority[0] = 200;
+    config.priority[1] = 150;
+    return config;
+}
+
+/* For cluster_config.configure. */
+static inline void group_two_vips(void *arg, uint8_t self, struct core_config *ret)
+{
+    (void)arg;
+    (void)self;
+    ret->vips[0].group = ret->vips[1].group = 1;
+}
+
 static inline void settle(struct cluster *cluster)
 {
     cluster_run(cluster, SETTLE_NS);

@@ -39,6 +39,7 @@ struct core *serve_core(const struct core_config *config)
     struct core *core = start_core(config);
     core->phase = PHASE_SERVING;
     core->peer_heard = true;
+    core->received = core->now;
     for (uint8_t vip = 0; vip < config->vip_count; vip++) {
         core->arbiters[vip].ever_held = true; /* no claim begins with probes */
     }
@@ -70,6 +71,15 @@ void run(struct core *core, uint64_t span_ns)
         tick(core, mono_elapsed(core_deadline(core), core->now));
     }
     core->now = end;
+}
+
+void let_election_settle(struct core *core)
+{
+    const enum vip_state state = core->arbiters[0].state;
+    const struct mono end = mono_add(core->now, core->config.interval_ns / 20);
+    while (core->arbiters[0].state == state && !mono_before(end, core_deadline(core))) {
+        tick(core, mono_elapsed(core_deadline(core), core->now));
+    }
 }
 
 void kernel_says(struct core *core, enum address_change change, int32_t error)

@@ -37,6 +37,9 @@ void step(struct core *core, uint64_t after_ns, struct event event);
 void tick(struct core *core, uint64_t after_ns);
 /* Timers at each deadline until that much time is over. */
 void run(struct core *core, uint64_t span_ns);
+/* Timers until the election has stood long enough for a planned move, unless the state changes
+ * sooner [SPEC R62]. */
+void let_election_settle(struct core *core);
 void kernel_says(struct core *core, enum address_change change, int32_t error);
 /* How many actions of that type the last step wanted. */
 unsigned count(enum action_type type);

@@ -52,6 +52,7 @@ static void test_a_claim_shows_its_vote_and_a_dead_holder_nothing(void **unused)
     holder.next_ms = 100;
     holder.flags = 0;
     hear(core, 1, &holder);
+    let_election_settle(core);
     struct vip_view view = view_of_vip(core);
     assert_int_equal(view.state, VIP_CLAIMING);
     assert_int_equal(view.votes_granted, 1);

@@ -10,6 +10,7 @@
 #include "base/timing.h"
 #include "common/sole.h"
 #include "conflicts/linkprobe.h"
+#include "detection/suspicion.h"
 #include "election/election.h"
 #include "election/group.h"
 #include "holding/own.h"
@@ -76,8 +77,14 @@ static uint64_t marked_nodes(const struct core *core, uint8_t vip)
 static bool is_replaced(const struct core *core, uint8_t vip)
 {
     const struct arbiter *arbiter = &core->arbiters[vip];
-    return !lease_is_needed(core, vip) && arbiter->holder != NODE_NONE &&
-           (core->leftovers[vip].nodes & BIT(arbiter->holder)) == 0;
+    const uint64_t marked = core->leftovers[vip].nodes;
+    if (arbiter->holder == NODE_NONE || (marked & BIT(arbiter->holder)) != 0)
+        return false;
+    /* A marked claimant may have succeeded the last known holder. */
+    EACH_BIT (node, marked)
+        if (mono_before(arbiter->holder_since, core->members[node].heard))
+            return election_holder(core, vip) == arbiter->holder;
+    return true;
 }
 
 /* Is a probe harmless, and would its silence mean anything? The reply to an IPv6 probe goes to all
@@ -114,6 +121,21 @@ static void update_wait(struct core *core, uint8_t vip)
         vip_report_wait(core, vip, awaited, REASON_ADDRESS_REMAINS);
 }
 
+/* In quorum mode, replies that cease count only while the voters' replies still arrive. Otherwise a
+ * short outage of this node's own port would clear the mark. */
+static void send_probe(struct core *core, uint8_t vip)
+{
+    struct leftover *mark = &core->leftovers[vip];
+    const uint8_t node = (uint8_t)__builtin_ctzll(mark->nodes);
+    const bool needs_proof = lease_is_needed(core, vip) && mark->has_replied;
+    if (needs_proof)
+        suspicion_probe_relays(core, node);
+    if (!needs_proof || mono_reached(core->received, core->linkprobes[vip].sent))
+        mark->misses = (uint8_t)span_min(mark->misses + 1U, MISSES_AFTER_REPLY);
+    linkprobe_send(core, vip);
+    mark->next = mono_add(core->now, linkprobe_spacing_ns(&core->members[node]));
+}
+
 static void step_vip(struct core *core, uint8_t vip)
 {
     struct leftover *mark = &core->leftovers[vip];
@@ -124,11 +146,8 @@ static void step_vip(struct core *core, uint8_t vip)
         *mark = (struct leftover){.next = core->now};
     mark->nodes = nodes;
     update_wait(core, vip);
-    if (nodes == 0 || !should_probe(core, vip) || !mono_reached(core->now, mark->next))
-        return;
-    linkprobe_send(core, vip);
-    mark->misses = (uint8_t)(mark->misses + (mark->misses < MISSES_AFTER_REPLY ? 1 : 0));
-    mark->next = mono_add(core->now, linkprobe_spacing_ns(&core->members[__builtin_ctzll(nodes)]));
+    if (nodes != 0 && should_probe(core, vip) && mono_reached(core->now, mark->next))
+        send_probe(core, vip);
 }
 
 void leftover_step(struct core *core)

@@ -21,11 +21,11 @@ dual
 [ 4000.000] A vip0 holder A -> B: this node stalled and missed its own deadline
 [ 4000.060] A vip0 releasing -> standby: this node stalled and missed its own deadline
 [ 4000.263] A vip0 standby -> claiming (B): this node outranks the holder
-[ 4000.527] B vip0 holding -> releasing (A): a higher-ranked node claims the VIP
-[ 4000.587] B vip0 releasing -> standby (A): a higher-ranked node claims the VIP
-[ 4000.971] A vip0 claiming -> holding (B): this node outranks the holder
-[ 4000.971] A vip0 holder B -> A: the holder handed the VIP over
-[ 4001.214] B vip0 holder B -> A: a higher-ranked node claims the VIP
-[ 4001.218] C vip0 holder B -> A: the holder handed the VIP over
+[ 4005.904] B vip0 holding -> releasing (A): a higher-ranked node claims the VIP
+[ 4005.964] B vip0 releasing -> standby (A): a higher-ranked node claims the VIP
+[ 4006.395] A vip0 claiming -> holding (B): this node outranks the holder
+[ 4006.395] A vip0 holder B -> A: the holder handed the VIP over
+[ 4006.509] C vip0 holder B -> A: the holder handed the VIP over
+[ 4006.714] B vip0 holder B -> A: a higher-ranked node claims the VIP
 = vip0: A
 = two holders for 0.000 ms

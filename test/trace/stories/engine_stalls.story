@@ -26,11 +26,11 @@ dual
 [ 3500.000] A vip0 holder A -> B: this node stalled and missed its own deadline
 [ 3500.060] A vip0 releasing -> standby: this node stalled and missed its own deadline
 [ 3500.506] A vip0 standby -> claiming (B): this node outranks the holder
-[ 3500.833] B vip0 holding -> releasing (A): a higher-ranked node claims the VIP
-[ 3500.893] B vip0 releasing -> standby (A): a higher-ranked node claims the VIP
-[ 3501.172] A vip0 claiming -> holding (B): this node outranks the holder
-[ 3501.172] A vip0 holder B -> A: the holder handed the VIP over
-[ 3501.467] C vip0 holder B -> A: the holder handed the VIP over
-[ 3501.470] B vip0 holder B -> A: a higher-ranked node claims the VIP
+[ 3505.719] B vip0 holding -> releasing (A): a higher-ranked node claims the VIP
+[ 3505.779] B vip0 releasing -> standby (A): a higher-ranked node claims the VIP
+[ 3506.176] A vip0 claiming -> holding (B): this node outranks the holder
+[ 3506.176] A vip0 holder B -> A: the holder handed the VIP over
+[ 3506.259] C vip0 holder B -> A: the holder handed the VIP over
+[ 3506.468] B vip0 holder B -> A: a higher-ranked node claims the VIP
 = vip0: A
 = two holders for 0.000 ms

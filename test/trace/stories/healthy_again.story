@@ -23,20 +23,20 @@ gap
 [  150.485] B vip0 holder - -> A: heartbeat received
 [ 3000.000] A check0 ok -> failed: the check failed
 [ 3000.366] B vip0 standby -> claiming (A): the holder is unhealthy
-[ 3000.619] A vip0 holding -> releasing (B): a higher-ranked node claims the VIP
-[ 3000.679] A vip0 releasing -> standby (B): a higher-ranked node claims the VIP
-[ 3000.863] B vip0 claiming -> holding (A): the holder is unhealthy
-[ 3000.863] B vip0 holder A -> B: the holder handed the VIP over
-[ 3001.049] A vip0 holder A -> B: a higher-ranked node claims the VIP
+[ 3005.257] A vip0 holding -> releasing (B): a higher-ranked node claims the VIP
+[ 3005.317] A vip0 releasing -> standby (B): a higher-ranked node claims the VIP
+[ 3005.527] B vip0 claiming -> holding (A): the holder is unhealthy
+[ 3005.527] B vip0 holder A -> B: the holder handed the VIP over
+[ 3005.751] A vip0 holder A -> B: a higher-ranked node claims the VIP
 [ 3100.000] B check0 ok -> failed: the check failed
 = vip0: B
 # A is healthy again
 [ 6100.000] A check0 failed -> ok: the check passed
 [ 6100.100] A vip0 standby -> claiming (B): the holder is unhealthy
-[ 6100.237] B vip0 holding -> releasing (A): a higher-ranked node claims the VIP
-[ 6100.297] B vip0 releasing -> standby (A): a higher-ranked node claims the VIP
-[ 6100.555] A vip0 claiming -> holding (B): the holder is unhealthy
-[ 6100.555] A vip0 holder B -> A: the holder handed the VIP over
-[ 6100.785] B vip0 holder B -> A: a higher-ranked node claims the VIP
+[ 6105.536] B vip0 holding -> releasing (A): a higher-ranked node claims the VIP
+[ 6105.596] B vip0 releasing -> standby (A): a higher-ranked node claims the VIP
+[ 6106.029] A vip0 claiming -> holding (B): the holder is unhealthy
+[ 6106.029] A vip0 holder B -> A: the holder handed the VIP over
+[ 6106.248] B vip0 holder B -> A: a higher-ranked node claims the VIP
 = vip0: A
-= no holder for 0.258 ms at most
+= no holder for 0.432 ms at most

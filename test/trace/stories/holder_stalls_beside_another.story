@@ -74,40 +74,40 @@ dual
 [ 4050.330] B vip4 holder - -> A: heartbeat received
 [ 4050.330] B vip6 holder - -> A: heartbeat received
 [ 4050.330] B vip7 holder - -> A: heartbeat received
-[ 4050.506] C vip3 holding -> releasing (B): a higher-ranked node claims the VIP
-[ 4050.550] A vip0 holding -> releasing (B): a higher-ranked node claims the VIP
-[ 4050.566] C vip3 releasing -> standby (B): a higher-ranked node claims the VIP
-[ 4050.610] A vip0 releasing -> standby (B): a higher-ranked node claims the VIP
-[ 4050.719] B vip3 claiming -> holding (C): this node outranks the holder
-[ 4050.719] B vip3 holder C -> B: the holder handed the VIP over
-[ 4050.798] C vip3 holder C -> B: a higher-ranked node claims the VIP
-[ 4050.819] B vip0 claiming -> holding (A): this node outranks the holder
-[ 4050.819] B vip0 holder A -> B: the holder handed the VIP over
-[ 4050.998] A vip0 holder A -> B: a higher-ranked node claims the VIP
-[ 4050.998] A vip3 holder C -> B: the holder handed the VIP over
-[ 4051.152] C vip0 holder A -> B: the holder handed the VIP over
-[ 7220.817] C vip2 holder A -> -: the holder stopped responding
-[ 7220.817] C vip4 holder A -> -: the holder stopped responding
-[ 7220.817] C vip6 holder A -> -: the holder stopped responding
-[ 7220.817] C vip7 holder A -> -: the holder stopped responding
-[ 7220.930] C vip0 standby -> claiming (B): the holder stopped responding
-[ 7220.930] C vip2 standby -> claiming: the VIP had no holder
-[ 7220.930] C vip3 standby -> claiming (B): the holder stopped responding
-[ 7220.930] C vip4 standby -> claiming: the VIP had no holder
-[ 7220.930] C vip6 standby -> claiming: the VIP had no holder
-[ 7220.930] C vip7 standby -> claiming: the VIP had no holder
-[ 7221.030] C vip0 claiming -> holding (B): the holder stopped responding
-[ 7221.030] C vip0 holder B -> C: the holder stopped responding
-[ 7221.130] C vip2 claiming -> holding: the VIP had no holder
-[ 7221.130] C vip2 holder - -> C: the VIP had no holder
-[ 7221.230] C vip3 claiming -> holding (B): the holder stopped responding
-[ 7221.230] C vip3 holder B -> C: the holder stopped responding
-[ 7221.330] C vip4 claiming -> holding: the VIP had no holder
-[ 7221.330] C vip4 holder - -> C: the VIP had no holder
-[ 7221.430] C vip6 claiming -> holding: the VIP had no holder
-[ 7221.430] C vip6 holder - -> C: the VIP had no holder
-[ 7221.530] C vip7 claiming -> holding: the VIP had no holder
-[ 7221.530] C vip7 holder - -> C: the VIP had no holder
+[ 4055.811] A vip0 holding -> releasing (B): a higher-ranked node claims the VIP
+[ 4055.847] C vip3 holding -> releasing (B): a higher-ranked node claims the VIP
+[ 4055.871] A vip0 releasing -> standby (B): a higher-ranked node claims the VIP
+[ 4055.907] C vip3 releasing -> standby (B): a higher-ranked node claims the VIP
+[ 4056.069] B vip0 claiming -> holding (A): this node outranks the holder
+[ 4056.069] B vip0 holder A -> B: the holder handed the VIP over
+[ 4056.192] A vip0 holder A -> B: a higher-ranked node claims the VIP
+[ 4056.313] C vip0 holder A -> B: the holder handed the VIP over
+[ 4056.340] B vip3 claiming -> holding (C): this node outranks the holder
+[ 4056.340] B vip3 holder C -> B: the holder handed the VIP over
+[ 4056.424] C vip3 holder C -> B: a higher-ranked node claims the VIP
+[ 4056.583] A vip3 holder C -> B: the holder handed the VIP over
+[ 7226.017] C vip2 holder A -> -: the holder stopped responding
+[ 7226.017] C vip4 holder A -> -: the holder stopped responding
+[ 7226.017] C vip6 holder A -> -: the holder stopped responding
+[ 7226.017] C vip7 holder A -> -: the holder stopped responding
+[ 7226.420] C vip0 standby -> claiming (B): the holder stopped responding
+[ 7226.420] C vip2 standby -> claiming: the VIP had no holder
+[ 7226.420] C vip3 standby -> claiming (B): the holder stopped responding
+[ 7226.420] C vip4 standby -> claiming: the VIP had no holder
+[ 7226.420] C vip6 standby -> claiming: the VIP had no holder
+[ 7226.420] C vip7 standby -> claiming: the VIP had no holder
+[ 7226.520] C vip0 claiming -> holding (B): the holder stopped responding
+[ 7226.520] C vip0 holder B -> C: the holder stopped responding
+[ 7226.620] C vip2 claiming -> holding: the VIP had no holder
+[ 7226.620] C vip2 holder - -> C: the VIP had no holder
+[ 7226.720] C vip3 claiming -> holding (B): the holder stopped responding
+[ 7226.720] C vip3 holder B -> C: the holder stopped responding
+[ 7226.820] C vip4 claiming -> holding: the VIP had no holder
+[ 7226.820] C vip4 holder - -> C: the VIP had no holder
+[ 7226.920] C vip6 claiming -> holding: the VIP had no holder
+[ 7226.920] C vip6 holder - -> C: the VIP had no holder
+[ 7227.020] C vip7 claiming -> holding: the VIP had no holder
+[ 7227.020] C vip7 holder - -> C: the VIP had no holder
 = vip0: C
 = vip1: C
 = vip2: C

@@ -18,10 +18,10 @@ holders
 = vip0: B
 [10150.578] A vip0 fault -> standby: retrying after a fault
 [10150.578] A vip0 standby -> claiming (B): this node outranks the holder
-[10150.738] B vip0 holding -> releasing (A): a higher-ranked node claims the VIP
-[10150.798] B vip0 releasing -> standby (A): a higher-ranked node claims the VIP
-[10151.173] A vip0 claiming -> holding (B): this node outranks the holder
-[10151.173] A vip0 holder B -> A: the holder handed the VIP over
-[10151.289] C vip0 holder B -> A: the holder handed the VIP over
-[10151.434] B vip0 holder B -> A: a higher-ranked node claims the VIP
+[10156.198] B vip0 holding -> releasing (A): a higher-ranked node claims the VIP
+[10156.258] B vip0 releasing -> standby (A): a higher-ranked node claims the VIP
+[10156.670] A vip0 claiming -> holding (B): this node outranks the holder
+[10156.670] A vip0 holder B -> A: the holder handed the VIP over
+[10156.840] C vip0 holder B -> A: the holder handed the VIP over
+[10156.993] B vip0 holder B -> A: a higher-ranked node claims the VIP
 = vip0: A

@@ -29,11 +29,11 @@ dual
 [ 4000.307] A vip0 holder - -> B: the VIP had no holder
 [ 4000.427] A vip0 standby -> claiming (B): this node outranks the holder
 [ 4000.507] B vip0 rival A -> -: a second holder released the VIP to this node
-[ 4000.683] B vip0 holding -> releasing (A): a higher-ranked node claims the VIP
-[ 4000.743] B vip0 releasing -> standby (A): a higher-ranked node claims the VIP
-[ 4001.180] A vip0 claiming -> holding (B): this node outranks the holder
-[ 4001.180] A vip0 holder B -> A: the holder handed the VIP over
-[ 4001.269] C vip0 holder B -> A: the holder handed the VIP over
-[ 4001.484] B vip0 holder B -> A: a higher-ranked node claims the VIP
+[ 4005.921] B vip0 holding -> releasing (A): a higher-ranked node claims the VIP
+[ 4005.981] B vip0 releasing -> standby (A): a higher-ranked node claims the VIP
+[ 4006.232] A vip0 claiming -> holding (B): this node outranks the holder
+[ 4006.232] A vip0 holder B -> A: the holder handed the VIP over
+[ 4006.369] C vip0 holder B -> A: the holder handed the VIP over
+[ 4006.484] B vip0 holder B -> A: a higher-ranked node claims the VIP
 = vip0: A
 = two holders for 0.000 ms

@@ -24,21 +24,21 @@ holders
 [ 3000.367] A vip0 holder - -> B: heartbeat received
 = vip0: B
 [ 5000.379] A vip0 standby -> claiming (B): this node outranks the holder
-[ 5000.682] B vip0 holding -> releasing (A): a higher-ranked node claims the VIP
-[ 5000.742] B vip0 releasing -> standby (A): a higher-ranked node claims the VIP
-[ 5000.978] A vip0 claiming -> holding (B): this node outranks the holder
-[ 5000.978] A vip0 holder B -> A: the holder handed the VIP over
-[ 5001.035] C vip0 holder B -> A: the holder handed the VIP over
-[ 5001.159] B vip0 holder B -> A: a higher-ranked node claims the VIP
+[ 5006.079] B vip0 holding -> releasing (A): a higher-ranked node claims the VIP
+[ 5006.139] B vip0 releasing -> standby (A): a higher-ranked node claims the VIP
+[ 5006.420] A vip0 claiming -> holding (B): this node outranks the holder
+[ 5006.420] A vip0 holder B -> A: the holder handed the VIP over
+[ 5006.556] C vip0 holder B -> A: the holder handed the VIP over
+[ 5006.606] B vip0 holder B -> A: a higher-ranked node claims the VIP
 = vip0: A
 # and once more with the holder dying meanwhile
-[ 6071.286] B vip0 standby -> claiming (A): the holder stopped responding
-[ 6071.386] B vip0 claiming -> holding (A): the holder stopped responding
-[ 6071.386] B vip0 holder A -> B: the holder stopped responding
-[ 6071.443] C vip0 holder A -> B: the holder stopped responding
-[ 9000.448] A vip0 holder - -> B: heartbeat received
-[ 9641.464] A vip0 standby -> claiming (B): the holder stopped responding
-[ 9641.564] A vip0 claiming -> holding (B): the holder stopped responding
-[ 9641.564] A vip0 holder B -> A: the holder stopped responding
-[ 9641.820] C vip0 holder B -> A: the holder stopped responding
+[ 6076.591] B vip0 standby -> claiming (A): the holder stopped responding
+[ 6076.691] B vip0 claiming -> holding (A): the holder stopped responding
+[ 6076.691] B vip0 holder A -> B: the holder stopped responding
+[ 6076.955] C vip0 holder A -> B: the holder stopped responding
+[ 9000.431] A vip0 holder - -> B: heartbeat received
+[ 9646.804] A vip0 standby -> claiming (B): the holder stopped responding
+[ 9646.904] A vip0 claiming -> holding (B): the holder stopped responding
+[ 9646.904] A vip0 holder B -> A: the holder stopped responding
+[ 9647.160] C vip0 holder B -> A: the holder stopped responding
 = vip0: A

@@ -15,12 +15,12 @@ gap
 [  350.349] C vip0 holder - -> B: heartbeat received
 [ 3000.191] A vip0 holder - -> B: heartbeat received
 [ 3000.408] A vip0 standby -> claiming (B): this node outranks the holder
-[ 3000.479] B vip0 holding -> releasing (A): a higher-ranked node claims the VIP
-[ 3000.539] B vip0 releasing -> standby (A): a higher-ranked node claims the VIP
-[ 3000.697] A vip0 claiming -> holding (B): this node outranks the holder
-[ 3000.697] A vip0 holder B -> A: the holder handed the VIP over
-[ 3000.803] B vip0 holder B -> A: a higher-ranked node claims the VIP
-[ 3000.879] C vip0 holder B -> A: the holder handed the VIP over
+[ 3005.760] B vip0 holding -> releasing (A): a higher-ranked node claims the VIP
+[ 3005.820] B vip0 releasing -> standby (A): a higher-ranked node claims the VIP
+[ 3006.026] A vip0 claiming -> holding (B): this node outranks the holder
+[ 3006.026] A vip0 holder B -> A: the holder handed the VIP over
+[ 3006.196] B vip0 holder B -> A: a higher-ranked node claims the VIP
+[ 3006.353] C vip0 holder B -> A: the holder handed the VIP over
 = vip0: A
 = two holders for 0.000 ms
-= no holder for 0.158 ms at most
+= no holder for 0.206 ms at most

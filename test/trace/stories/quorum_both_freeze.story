@@ -36,10 +36,10 @@ holders
 [20000.000] A vip0 holder A -> B: this node stalled and missed its own deadline
 [20000.060] A vip0 releasing -> standby: this node stalled and missed its own deadline
 [20000.643] A vip0 standby -> claiming (B): this node outranks the holder
-[20000.862] B vip0 holding -> releasing (A): a higher-ranked node claims the VIP
-[20000.922] B vip0 releasing -> standby (A): a higher-ranked node claims the VIP
-[20001.238] A vip0 claiming -> holding (B): this node outranks the holder
-[20001.238] A vip0 holder B -> A: the holder handed the VIP over
-[20001.305] B vip0 holder B -> A: a higher-ranked node claims the VIP
-[20001.379] C vip0 holder B -> A: the holder handed the VIP over
+[20006.332] B vip0 holding -> releasing (A): a higher-ranked node claims the VIP
+[20006.392] B vip0 releasing -> standby (A): a higher-ranked node claims the VIP
+[20006.680] A vip0 claiming -> holding (B): this node outranks the holder
+[20006.680] A vip0 holder B -> A: the holder handed the VIP over
+[20006.830] C vip0 holder B -> A: the holder handed the VIP over
+[20006.935] B vip0 holder B -> A: a higher-ranked node claims the VIP
 = vip0: A

@@ -30,12 +30,12 @@ gap
 [13500.000] A vip0 holder A -> B: this node stalled and missed its own deadline
 [13500.060] A vip0 releasing -> standby: this node stalled and missed its own deadline
 [13500.326] A vip0 standby -> claiming (B): this node outranks the holder
-[13500.385] B vip0 holding -> releasing (A): a higher-ranked node claims the VIP
-[13500.445] B vip0 releasing -> standby (A): a higher-ranked node claims the VIP
-[13500.632] A vip0 claiming -> holding (B): this node outranks the holder
-[13500.632] A vip0 holder B -> A: the holder handed the VIP over
-[13500.699] B vip0 holder B -> A: a higher-ranked node claims the VIP
-[13500.733] C vip0 holder B -> A: the holder handed the VIP over
+[13505.879] B vip0 holding -> releasing (A): a higher-ranked node claims the VIP
+[13505.939] B vip0 releasing -> standby (A): a higher-ranked node claims the VIP
+[13506.362] A vip0 claiming -> holding (B): this node outranks the holder
+[13506.362] A vip0 holder B -> A: the holder handed the VIP over
+[13506.430] C vip0 holder B -> A: the holder handed the VIP over
+[13506.668] B vip0 holder B -> A: a higher-ranked node claims the VIP
 = vip0: A
 = two holders for 0.000 ms
 = no holder for 77.106 ms at most

@@ -35,11 +35,11 @@ dual
 = two holders for 0.000 ms
 = no holder for 60.419 ms at most
 [15052.495] A vip0 standby -> claiming (B): this node outranks the holder
-[15052.572] B vip0 holding -> releasing (A): a higher-ranked node claims the VIP
-[15052.632] B vip0 releasing -> standby (A): a higher-ranked node claims the VIP
-[15052.809] A vip0 claiming -> holding (B): this node outranks the holder
-[15052.809] A vip0 holder B -> A: the holder handed the VIP over
-[15052.989] C vip0 holder B -> A: the holder handed the VIP over
-[15053.035] B vip0 holder B -> A: a higher-ranked node claims the VIP
+[15057.917] B vip0 holding -> releasing (A): a higher-ranked node claims the VIP
+[15057.977] B vip0 releasing -> standby (A): a higher-ranked node claims the VIP
+[15058.257] A vip0 claiming -> holding (B): this node outranks the holder
+[15058.257] A vip0 holder B -> A: the holder handed the VIP over
+[15058.373] C vip0 holder B -> A: the holder handed the VIP over
+[15058.443] B vip0 holder B -> A: a higher-ranked node claims the VIP
 = vip0: A
 = two holders for 0.000 ms

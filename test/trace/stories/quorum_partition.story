@@ -62,16 +62,16 @@ gap
 = no holder for 60.786 ms at most
 # the partition has healed
 [15042.448] A vip0 standby -> claiming: the VIP had no holder
-[15042.517] C vip0 holding -> releasing (A): a higher-ranked node claims the VIP
 [15042.561] A vip0 holder - -> C: the VIP had no holder
-[15042.577] C vip0 releasing -> standby (A): a higher-ranked node claims the VIP
-[15042.777] B vip0 holder - -> C: the VIP had no holder
-[15042.982] A vip0 claiming -> holding (C): the VIP had no holder
-[15042.982] A vip0 holder C -> A: the holder handed the VIP over
-[15043.033] E vip0 holder C -> A: the holder handed the VIP over
-[15043.063] D vip0 holder C -> A: the holder handed the VIP over
-[15043.289] B vip0 holder C -> A: the holder handed the VIP over
-[15043.292] C vip0 holder C -> A: a higher-ranked node claims the VIP
+[15042.663] B vip0 holder - -> C: the VIP had no holder
+[15047.899] C vip0 holding -> releasing (A): a higher-ranked node claims the VIP
+[15047.959] C vip0 releasing -> standby (A): a higher-ranked node claims the VIP
+[15048.377] A vip0 claiming -> holding (C): the VIP had no holder
+[15048.377] A vip0 holder C -> A: the holder handed the VIP over
+[15048.428] C vip0 holder C -> A: a higher-ranked node claims the VIP
+[15048.458] B vip0 holder C -> A: the holder handed the VIP over
+[15048.674] D vip0 holder C -> A: the holder handed the VIP over
+[15048.704] E vip0 holder C -> A: the holder handed the VIP over
 = vip0: A
 = two holders for 0.000 ms
 = no holder for 60.786 ms at most

@@ -16,12 +16,12 @@ gap
 [10000.595] C vip0 holder - -> B: heartbeat received
 [13000.442] A vip0 holder - -> B: heartbeat received
 [13000.714] A vip0 standby -> claiming (B): this node outranks the holder
-[13000.817] B vip0 holding -> releasing (A): a higher-ranked node claims the VIP
-[13000.877] B vip0 releasing -> standby (A): a higher-ranked node claims the VIP
-[13001.465] A vip0 claiming -> holding (B): this node outranks the holder
-[13001.465] A vip0 holder B -> A: the holder handed the VIP over
-[13001.538] B vip0 holder B -> A: a higher-ranked node claims the VIP
-[13001.748] C vip0 holder B -> A: the holder handed the VIP over
+[13006.225] B vip0 holding -> releasing (A): a higher-ranked node claims the VIP
+[13006.285] B vip0 releasing -> standby (A): a higher-ranked node claims the VIP
+[13006.816] A vip0 claiming -> holding (B): this node outranks the holder
+[13006.816] A vip0 holder B -> A: the holder handed the VIP over
+[13006.870] C vip0 holder B -> A: the holder handed the VIP over
+[13007.056] B vip0 holder B -> A: a higher-ranked node claims the VIP
 = vip0: A
 = two holders for 0.000 ms
-= no holder for 0.587 ms at most
+= no holder for 0.531 ms at most

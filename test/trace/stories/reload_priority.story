@@ -30,20 +30,20 @@ gap
 # the same again, everywhere
 # C is to be preferred
 [ 4000.000] C vip0 standby -> claiming (A): this node outranks the holder
-[ 4000.254] A vip0 holding -> releasing (C): a higher-ranked node claims the VIP
-[ 4000.314] A vip0 releasing -> standby (C): a higher-ranked node claims the VIP
-[ 4000.501] C vip0 claiming -> holding (A): this node outranks the holder
-[ 4000.501] C vip0 holder A -> C: the holder handed the VIP over
-[ 4000.782] B vip0 holder A -> C: the holder handed the VIP over
-[ 4000.820] A vip0 holder A -> C: a higher-ranked node claims the VIP
+[ 4005.660] A vip0 holding -> releasing (C): a higher-ranked node claims the VIP
+[ 4005.720] A vip0 releasing -> standby (C): a higher-ranked node claims the VIP
+[ 4006.139] C vip0 claiming -> holding (A): this node outranks the holder
+[ 4006.139] C vip0 holder A -> C: the holder handed the VIP over
+[ 4006.190] B vip0 holder A -> C: the holder handed the VIP over
+[ 4006.321] A vip0 holder A -> C: a higher-ranked node claims the VIP
 # and then not to be the last of them
-[ 5000.188] A vip0 standby -> claiming (C): this node outranks the holder
-[ 5000.289] C vip0 holding -> releasing (A): a higher-ranked node claims the VIP
-[ 5000.349] C vip0 releasing -> standby (A): a higher-ranked node claims the VIP
-[ 5000.606] A vip0 claiming -> holding (C): this node outranks the holder
-[ 5000.606] A vip0 holder C -> A: the holder handed the VIP over
-[ 5000.834] C vip0 holder C -> A: a higher-ranked node claims the VIP
-[ 5000.937] B vip0 holder C -> A: the holder handed the VIP over
+[ 5000.100] A vip0 standby -> claiming (C): this node outranks the holder
+[ 5005.288] C vip0 holding -> releasing (A): a higher-ranked node claims the VIP
+[ 5005.348] C vip0 releasing -> standby (A): a higher-ranked node claims the VIP
+[ 5005.676] A vip0 claiming -> holding (C): this node outranks the holder
+[ 5005.676] A vip0 holder C -> A: the holder handed the VIP over
+[ 5005.915] B vip0 holder C -> A: the holder handed the VIP over
+[ 5005.960] C vip0 holder C -> A: a higher-ranked node claims the VIP
 = vip0: A
 = two holders for 0.000 ms
-= no holder for 0.258 ms at most
+= no holder for 0.419 ms at most

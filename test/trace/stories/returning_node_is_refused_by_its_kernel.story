@@ -16,10 +16,10 @@ gap
 [  350.349] C vip0 holder - -> B: heartbeat received
 [ 3000.191] A vip0 holder - -> B: heartbeat received
 [ 3000.408] A vip0 standby -> claiming (B): this node outranks the holder
-[ 3000.479] B vip0 holding -> releasing (A): a higher-ranked node claims the VIP
-[ 3000.539] B vip0 releasing -> standby (A): a higher-ranked node claims the VIP
-[ 3000.697] A vip0 claiming -> fault: the kernel refused the address
-[ 3000.803] B vip0 standby -> claiming: the VIP had no holder
-[ 3000.907] B vip0 claiming -> holding: the VIP had no holder
+[ 3005.760] B vip0 holding -> releasing (A): a higher-ranked node claims the VIP
+[ 3005.820] B vip0 releasing -> standby (A): a higher-ranked node claims the VIP
+[ 3006.026] A vip0 claiming -> fault: the kernel refused the address
+[ 3006.196] B vip0 standby -> claiming: the VIP had no holder
+[ 3006.499] B vip0 claiming -> holding: the VIP had no holder
 = vip0: B
-= no holder for 0.369 ms at most
+= no holder for 0.679 ms at most

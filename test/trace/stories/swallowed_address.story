@@ -34,17 +34,17 @@ verified C
 = B sees it verified by, unverified by B C
 # a holder that was handed it is asked for again
 [40000.138] B vip0 standby -> claiming (A): the holder is drained
-[40000.265] A vip0 holding -> releasing (B): a higher-ranked node claims the VIP
-[40000.325] A vip0 releasing -> standby (B): a higher-ranked node claims the VIP
-[40000.610] B vip0 claiming -> holding (A): the holder is drained
-[40000.610] B vip0 holder A -> B: the holder handed the VIP over
-[40000.780] C vip0 holder A -> B: the holder handed the VIP over
-[40000.864] A vip0 holder A -> B: a higher-ranked node claims the VIP
+[40005.410] A vip0 holding -> releasing (B): a higher-ranked node claims the VIP
+[40005.470] A vip0 releasing -> standby (B): a higher-ranked node claims the VIP
+[40005.911] B vip0 claiming -> holding (A): the holder is drained
+[40005.911] B vip0 holder A -> B: the holder handed the VIP over
+[40005.993] A vip0 holder A -> B: a higher-ranked node claims the VIP
+[40006.222] C vip0 holder A -> B: the holder handed the VIP over
 = A sees it verified by, unverified by
-[44237.111] A vip0 unknown -> unverified (B): the holder does not reply to probes of the VIP
-[44972.533] C vip0 unknown -> unverified (B): the holder does not reply to probes of the VIP
+[44446.680] C vip0 unknown -> unverified (B): the holder does not reply to probes of the VIP
+[44995.060] A vip0 unknown -> unverified (B): the holder does not reply to probes of the VIP
 = A sees it verified by, unverified by A C
-[51564.190] A vip0 unverified -> verified (B): the holder replies to probes of the VIP
-[61059.776] C vip0 unverified -> verified (B): the holder replies to probes of the VIP
+[58510.495] C vip0 unverified -> verified (B): the holder replies to probes of the VIP
+[66076.303] A vip0 unverified -> verified (B): the holder replies to probes of the VIP
 = A sees it verified by A C, unverified by
 = C sees it verified by A C, unverified by

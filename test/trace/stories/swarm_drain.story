@@ -52,50 +52,50 @@ holders
 # C is drained, and A sees it first
 [ 4000.254] C swarm active -> drain (A): drained in the swarm
 [ 4000.453] A vip0 standby -> claiming (C): the holder is drained
-[ 4000.763] C vip0 holding -> releasing (A): a higher-ranked node claims the VIP
-[ 4000.823] C vip0 releasing -> standby (A): a higher-ranked node claims the VIP
-[ 4001.011] A vip0 claiming -> holding (C): the holder is drained
-[ 4001.011] A vip0 holder C -> A: the holder handed the VIP over
-[ 4001.117] C vip0 holder C -> A: a higher-ranked node claims the VIP
-[ 4001.291] B vip0 holder C -> A: the holder handed the VIP over
+[ 4005.608] C vip0 holding -> releasing (A): a higher-ranked node claims the VIP
+[ 4005.668] C vip0 releasing -> standby (A): a higher-ranked node claims the VIP
+[ 4006.087] A vip0 claiming -> holding (C): the holder is drained
+[ 4006.087] A vip0 holder C -> A: the holder handed the VIP over
+[ 4006.138] B vip0 holder C -> A: the holder handed the VIP over
+[ 4006.389] C vip0 holder C -> A: a higher-ranked node claims the VIP
 = vip0: A
 # A, whose word it was, dies; B says the same
-[ 5871.320] B vip0 standby -> claiming (A): the holder stopped responding
-[ 5871.420] B vip0 claiming -> holding (A): the holder stopped responding
-[ 5871.420] B vip0 holder A -> B: the holder stopped responding
-[ 5871.737] C vip0 holder A -> B: the holder stopped responding
+[ 5876.177] B vip0 standby -> claiming (A): the holder stopped responding
+[ 5876.277] B vip0 claiming -> holding (A): the holder stopped responding
+[ 5876.277] B vip0 holder A -> B: the holder stopped responding
+[ 5876.327] C vip0 holder A -> B: the holder stopped responding
 = vip0: B
 # nobody knows any more, and C stays drained
 # it is made active, and B knows it again
-[11800.120] C swarm drain -> active (B): active in the swarm again
-[11800.120] C vip0 standby -> claiming (B): this node outranks the holder
-[11800.362] B vip0 holding -> releasing (C): a higher-ranked node claims the VIP
-[11800.422] B vip0 releasing -> standby (C): a higher-ranked node claims the VIP
-[11800.830] C vip0 claiming -> holding (B): this node outranks the holder
-[11800.830] C vip0 holder B -> C: the holder handed the VIP over
-[11800.979] B vip0 holder B -> C: a higher-ranked node claims the VIP
+[11800.242] C swarm drain -> active (B): active in the swarm again
+[11800.242] C vip0 standby -> claiming (B): this node outranks the holder
+[11805.778] B vip0 holding -> releasing (C): a higher-ranked node claims the VIP
+[11805.838] B vip0 releasing -> standby (C): a higher-ranked node claims the VIP
+[11806.015] C vip0 claiming -> holding (B): this node outranks the holder
+[11806.015] C vip0 holder B -> C: the holder handed the VIP over
+[11806.075] B vip0 holder B -> C: a higher-ranked node claims the VIP
 = vip0: C
 # the index decides, not who speaks last
 [14800.000] A check0 unknown -> ok: the check passed
-[14800.484] A vip0 holder - -> C: heartbeat received
+[14800.446] A vip0 holder - -> C: heartbeat received
 = vip0: C
 # a manager that is drained sees it itself
 [26800.000] C swarm active -> drain (C): drained in the swarm
-[26800.068] A vip0 standby -> claiming (C): the holder is drained
-[26800.216] C vip0 holding -> releasing (A): a higher-ranked node claims the VIP
-[26800.276] C vip0 releasing -> standby (A): a higher-ranked node claims the VIP
-[26800.555] A vip0 claiming -> holding (C): the holder is drained
-[26800.555] A vip0 holder C -> A: the holder handed the VIP over
-[26800.716] C vip0 holder C -> A: a higher-ranked node claims the VIP
-[26800.723] B vip0 holder C -> A: the holder handed the VIP over
+[26800.114] A vip0 standby -> claiming (C): the holder is drained
+[26805.409] C vip0 holding -> releasing (A): a higher-ranked node claims the VIP
+[26805.469] C vip0 releasing -> standby (A): a higher-ranked node claims the VIP
+[26805.639] A vip0 claiming -> holding (C): the holder is drained
+[26805.639] A vip0 holder C -> A: the holder handed the VIP over
+[26805.810] C vip0 holder C -> A: a higher-ranked node claims the VIP
+[26805.922] B vip0 holder C -> A: the holder handed the VIP over
 = vip0: A
 # and in no swarm nobody is drained
 [27800.000] C swarm drain -> unknown (-): no longer in a swarm
 [27800.000] C vip0 standby -> claiming (A): this node outranks the holder
-[27800.232] A vip0 holding -> releasing (C): a higher-ranked node claims the VIP
-[27800.292] A vip0 releasing -> standby (C): a higher-ranked node claims the VIP
-[27800.521] C vip0 claiming -> holding (A): this node outranks the holder
-[27800.521] C vip0 holder A -> C: the holder handed the VIP over
-[27800.605] B vip0 holder A -> C: the holder handed the VIP over
-[27800.633] A vip0 holder A -> C: a higher-ranked node claims the VIP
+[27805.522] A vip0 holding -> releasing (C): a higher-ranked node claims the VIP
+[27805.582] A vip0 releasing -> standby (C): a higher-ranked node claims the VIP
+[27805.925] C vip0 claiming -> holding (A): this node outranks the holder
+[27805.925] C vip0 holder A -> C: the holder handed the VIP over
+[27806.163] B vip0 holder A -> C: the holder handed the VIP over
+[27806.235] A vip0 holder A -> C: a higher-ranked node claims the VIP
 = vip0: C

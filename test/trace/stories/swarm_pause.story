@@ -31,20 +31,20 @@ holders
 = vip0: A
 [ 4000.000] A swarm active -> pause (A): paused in the swarm
 [ 4000.259] B vip0 standby -> claiming (A): this node outranks the holder
-[ 4000.559] A vip0 holding -> releasing (B): a higher-ranked node claims the VIP
-[ 4000.619] A vip0 releasing -> standby (B): a higher-ranked node claims the VIP
-[ 4001.030] B vip0 claiming -> holding (A): this node outranks the holder
-[ 4001.030] B vip0 holder A -> B: the holder handed the VIP over
-[ 4001.087] A vip0 holder A -> B: a higher-ranked node claims the VIP
-[ 4001.118] C vip0 holder A -> B: the holder handed the VIP over
+[ 4005.420] A vip0 holding -> releasing (B): a higher-ranked node claims the VIP
+[ 4005.480] A vip0 releasing -> standby (B): a higher-ranked node claims the VIP
+[ 4005.843] B vip0 claiming -> holding (A): this node outranks the holder
+[ 4005.843] B vip0 holder A -> B: the holder handed the VIP over
+[ 4006.054] A vip0 holder A -> B: a higher-ranked node claims the VIP
+[ 4006.162] C vip0 holder A -> B: the holder handed the VIP over
 = vip0: B
 # the active ones go
-[ 5071.342] A vip0 standby -> claiming (B): the holder stopped responding
-[ 5071.442] A vip0 claiming -> holding (B): the holder stopped responding
-[ 5071.442] A vip0 holder B -> A: the holder stopped responding
+[ 5076.081] A vip0 standby -> claiming (B): the holder stopped responding
+[ 5076.181] A vip0 claiming -> holding (B): the holder stopped responding
+[ 5076.181] A vip0 holder B -> A: the holder stopped responding
 = vip0: A
 # one that is drained is no better
 [ 6000.000] B swarm unknown -> drain (B): drained in the swarm
 [ 6000.000] B check0 unknown -> ok: the check passed
-[ 6000.248] B vip0 holder - -> A: heartbeat received
+[ 6000.191] B vip0 holder - -> A: heartbeat received
 = vip0: A

@@ -25,9 +25,9 @@ holders
 = vip0: B
 = two holders for 400.352 ms
 [ 5521.654] A vip0 standby -> claiming (B): this node outranks the holder
-[ 5521.843] B vip0 holding -> releasing (A): a higher-ranked node claims the VIP
-[ 5521.903] B vip0 releasing -> standby (A): a higher-ranked node claims the VIP
-[ 5522.324] A vip0 claiming -> holding (B): this node outranks the holder
-[ 5522.324] A vip0 holder B -> A: the holder handed the VIP over
-[ 5522.440] B vip0 holder B -> A: a higher-ranked node claims the VIP
+[ 5527.185] B vip0 holding -> releasing (A): a higher-ranked node claims the VIP
+[ 5527.245] B vip0 releasing -> standby (A): a higher-ranked node claims the VIP
+[ 5527.548] A vip0 claiming -> holding (B): this node outranks the holder
+[ 5527.548] A vip0 holder B -> A: the holder handed the VIP over
+[ 5527.685] B vip0 holder B -> A: a higher-ranked node claims the VIP
 = vip0: A

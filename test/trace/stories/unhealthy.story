@@ -28,31 +28,31 @@ gap
 [  150.896] B vip0 holder - -> A: heartbeat received
 [ 3000.000] A check0 ok -> failed: the check failed
 [ 3000.174] B vip0 standby -> claiming (A): the holder is unhealthy
-[ 3000.459] A vip0 holding -> releasing (B): a higher-ranked node claims the VIP
-[ 3000.519] A vip0 releasing -> standby (B): a higher-ranked node claims the VIP
-[ 3000.897] B vip0 claiming -> holding (A): the holder is unhealthy
-[ 3000.897] B vip0 holder A -> B: the holder handed the VIP over
-[ 3001.021] C vip0 holder A -> B: the holder handed the VIP over
-[ 3001.232] A vip0 holder A -> B: a higher-ranked node claims the VIP
+[ 3005.409] A vip0 holding -> releasing (B): a higher-ranked node claims the VIP
+[ 3005.469] A vip0 releasing -> standby (B): a higher-ranked node claims the VIP
+[ 3005.676] B vip0 claiming -> holding (A): the holder is unhealthy
+[ 3005.676] B vip0 holder A -> B: the holder handed the VIP over
+[ 3005.803] C vip0 holder A -> B: the holder handed the VIP over
+[ 3005.899] A vip0 holder A -> B: a higher-ranked node claims the VIP
 = vip0: B
 [ 3500.000] B check0 ok -> failed: the check failed
-[ 3500.359] C vip0 standby -> claiming (B): the holder is unhealthy
-[ 3500.659] B vip0 holding -> releasing (C): a higher-ranked node claims the VIP
-[ 3500.719] B vip0 releasing -> standby (C): a higher-ranked node claims the VIP
-[ 3501.130] C vip0 claiming -> holding (B): the holder is unhealthy
-[ 3501.130] C vip0 holder B -> C: the holder handed the VIP over
-[ 3501.187] B vip0 holder B -> C: a higher-ranked node claims the VIP
-[ 3501.392] A vip0 holder B -> C: the holder handed the VIP over
+[ 3500.401] C vip0 standby -> claiming (B): the holder is unhealthy
+[ 3505.377] B vip0 holding -> releasing (C): a higher-ranked node claims the VIP
+[ 3505.437] B vip0 releasing -> standby (C): a higher-ranked node claims the VIP
+[ 3505.595] C vip0 claiming -> holding (B): the holder is unhealthy
+[ 3505.595] C vip0 holder B -> C: the holder handed the VIP over
+[ 3505.806] A vip0 holder B -> C: the holder handed the VIP over
+[ 3505.914] B vip0 holder B -> C: a higher-ranked node claims the VIP
 [ 4000.000] C check0 ok -> failed: the check failed
 = vip0: C
 [ 4500.000] B check0 failed -> ok: the check passed
 [ 4500.100] B vip0 standby -> claiming (C): the holder is unhealthy
-[ 4500.214] C vip0 holding -> releasing (B): a higher-ranked node claims the VIP
-[ 4500.274] C vip0 releasing -> standby (B): a higher-ranked node claims the VIP
-[ 4500.655] B vip0 claiming -> holding (C): the holder is unhealthy
-[ 4500.655] B vip0 holder C -> B: the holder handed the VIP over
-[ 4500.883] A vip0 holder C -> B: the holder handed the VIP over
-[ 4500.893] C vip0 holder C -> B: a higher-ranked node claims the VIP
+[ 4505.434] C vip0 holding -> releasing (B): a higher-ranked node claims the VIP
+[ 4505.494] C vip0 releasing -> standby (B): a higher-ranked node claims the VIP
+[ 4505.833] B vip0 claiming -> holding (C): the holder is unhealthy
+[ 4505.833] B vip0 holder C -> B: the holder handed the VIP over
+[ 4506.010] A vip0 holder C -> B: the holder handed the VIP over
+[ 4506.135] C vip0 holder C -> B: a higher-ranked node claims the VIP
 = vip0: B
 = two holders for 0.000 ms
-= no holder for 0.410 ms at most
+= no holder for 0.339 ms at most

@@ -1,0 +1,139 @@
+// SPDX-License-Identifier: MIT
+/* Whole clusters in which a node takes a VIP while it hears nobody [SPEC R67]. */
+#include "core_steer.h"
+
+enum {
+    A,
+    B,
+    C,
+};
+
+#define MS(n) ((uint64_t)(n)*NS_PER_MS)
+
+/* The node boots, and its port forwards only after a while. */
+static void boot_behind_slow_port(struct cluster *cluster, uint8_t node, uint64_t span_ns)
+{
+    cluster_block_port(cluster, node, CLUSTER_ALL_VIPS, true);
+    cluster_start(cluster, node);
+    cluster_run(cluster, span_ns);
+    assert_true(cluster_has_address(cluster, node, 0));
+    cluster_block_port(cluster, node, CLUSTER_ALL_VIPS, false);
+}
+
+/* B holds the VIP in place of the preferred node A, which has stopped or died. */
+static struct cluster *start_without_a(const struct cluster_config *config)
+{
+    struct cluster *cluster = start(config);
+    (config->seed % 4 == 1 ? cluster_stop : cluster_crash)(cluster, A);
+    settle(cluster);
+    assert_int_equal(cluster_holders(cluster, 0), BIT(B));
+    return cluster;
+}
+
+static void assert_b_serves_for(struct cluster *cluster, uint64_t span_ns)
+{
+    for (uint64_t ns = 0; ns < span_ns; ns += MS(1)) {
+        cluster_run(cluster, MS(1));
+        assert_int_equal(cluster_announcer(cluster, 0), B);
+    }
+    assert_int_equal(cluster_holders(cluster, 0), BIT(B));
+}
+
+static void test_the_node_that_served_keeps_the_vip_without_preempt(void **state)
+{
+    (void)state;
+    for (uint64_t seed = 1; seed <= 16; seed += 2) {
+        struct cluster_config config = ranked(seed);
+        config.node_count = seed > 8 ? 2 : 3;
+        config.preempt = false;
+        struct cluster *cluster = start_without_a(&config);
+        boot_behind_slow_port(cluster, A, MS(1000) * seed);
+        assert_b_serves_for(cluster, MS(6000));
+        cluster_free(cluster);
+    }
+}
+
+static void test_the_delay_of_a_preferred_node_counts_from_the_meeting(void **state)
+{
+    (void)state;
+    struct cluster_config config = ranked(1);
+    config.preempt_delay_ns = MS(5000);
+    struct cluster *cluster = start_without_a(&config);
+    boot_behind_slow_port(cluster, A, MS(30000));
+    assert_b_serves_for(cluster, MS(4900));
+    cluster_run(cluster, MS(500));
+    assert_int_equal(cluster_holders(cluster, 0), BIT(A));
+    cluster_free(cluster);
+}
+
+static void test_a_node_that_started_alone_has_served_once_its_link_replies(void **state)
+{
+    (void)state;
+    struct cluster_config config = ranked(1);
+    config.preempt = false;
+    struct cluster *cluster = cluster_new(&config);
+    cluster_start(cluster, B);
+    cluster_run(cluster, MS(5000));
+    boot_behind_slow_port(cluster, A, MS(2000));
+    assert_b_serves_for(cluster, MS(6000));
+    cluster_free(cluster);
+}
+
+static void test_a_standby_that_was_cut_off_gives_the_vip_back(void **state)
+{
+    (void)state;
+    for (int is_alone = 0; is_alone <= 1; is_alone++) {
+        struct cluster_config config = ranked(1);
+        config.node_count = 2;
+        config.preempt = false;
+        config.has_no_neighbours = is_alone;
+        struct cluster *cluster = start_without_a(&config);
+        cluster_start(cluster, A);
+        settle(cluster);
+        cluster_block_port(cluster, A, CLUSTER_ALL_VIPS, true);
+        cluster_run(cluster, MS(10000));
+        cluster_block_port(cluster, A, CLUSTER_ALL_VIPS, false);
+        assert_b_serves_for(cluster, MS(6000));
+        cluster_free(cluster);
+    }
+}
+
+static void test_with_spread_the_node_returns_with_its_own_vips(void **state)
+{
+    (void)state;
+    for (uint64_t seed = 1; seed <= 48; seed += 2) {
+        const uint8_t node = (uint8_t)(seed % NODES);
+        struct cluster_config config = usual(seed);
+        config.spread = true;
+        struct cluster *cluster = start(&config);
+        const uint64_t before[] = {vips_on(cluster, A), vips_on(cluster, B), vips_on(cluster, C)};
+        if (seed % 4 == 1) {
+            cluster_stop(cluster, node);
+            settle(cluster);
+            boot_behind_slow_port(cluster, node, MS(2000 + 7 * seed));
+        } else {
+            cluster_block_port(cluster, node, CLUSTER_ALL_VIPS, true);
+            cluster_run(cluster, MS(5000 + 7 * seed));
+            cluster_block_port(cluster, node, CLUSTER_ALL_VIPS, false);
+        }
+        cluster_mark(cluster);
+        cluster_run(cluster, MS(6000));
+        for (uint8_t other = 0; other < NODES; other++) {
+            assert_int_equal(vips_on(cluster, other), before[other]);
+        }
+        assert_in_range(cluster_takeovers(cluster), 0, VIPS / NODES);
+        cluster_free(cluster);
+    }
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_the_node_that_served_keeps_the_vip_without_preempt),
+        cmocka_unit_test(test_the_delay_of_a_preferred_node_counts_from_the_meeting),
+        cmocka_unit_test(test_a_node_that_started_alone_has_served_once_its_link_replies),
+        cmocka_unit_test(test_a_standby_that_was_cut_off_gives_the_vip_back),
+        cmocka_unit_test(test_with_spread_the_node_returns_with_its_own_vips),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: MIT
+/* Whole clusters in mode quorum, beside the kernel of a killed holder [SPEC R49]. */
+#include "core_steer.h"
+
+enum {
+    A,
+    B,
+    C,
+};
+
+#define MS(n) ((uint64_t)(n)*NS_PER_MS)
+
+static struct cluster *start_with_leftover(uint64_t seed)
+{
+    struct cluster_config config = ranked(seed);
+    config.kernel_lease_s = 20;
+    struct cluster *cluster = start(&config);
+    cluster_mark(cluster);
+    cluster_kill_both(cluster, A);
+    cluster_run(cluster, MS(50) * seed);
+    return cluster;
+}
+
+/* Frees the cluster. */
+static void expect_successor_only_after_the_lifetime(struct cluster *cluster)
+{
+    for (unsigned step = 0; step < 3000; step++) {
+        cluster_run(cluster, MS(10));
+        assert_in_range(__builtin_popcountll(cluster_holders(cluster, 0)), 0, 1);
+    }
+    assert_int_equal(cluster_holders(cluster, 0), BIT(B));
+    cluster_free(cluster);
+}
+
+static void test_the_restart_of_a_standby_clears_no_mark(void **state)
+{
+    (void)state;
+    for (uint64_t seed = 2; seed <= 20; seed += 2) {
+        struct cluster *cluster = start_with_leftover(seed);
+        cluster_stop(cluster, B);
+        cluster_run(cluster, MS(100));
+        cluster_start(cluster, B);
+        expect_successor_only_after_the_lifetime(cluster);
+    }
+}
+
+static void test_probes_from_behind_a_blocked_port_clear_no_mark(void **state)
+{
+    (void)state;
+    for (uint64_t seed = 0; seed <= 20; seed += 2) {
+        struct cluster *cluster = start_with_leftover(seed);
+        cluster_block_port(cluster, B, CLUSTER_ALL_VIPS, true);
+        settle(cluster);
+        cluster_block_port(cluster, B, CLUSTER_ALL_VIPS, false);
+        expect_successor_only_after_the_lifetime(cluster);
+    }
+}
+
+static void test_a_drained_voter_notices_that_a_frozen_host_dies(void **state)
+{
+    (void)state;
+    struct cluster_config config = ranked(2);
+    config.kernel_lease_s = 20;
+    config.witnesses = BIT(C);
+    struct cluster *cluster = start(&config);
+    cluster_condition(cluster, B, true, true);
+    cluster_freeze(cluster, A, NS_PER_M);
+    settle(cluster);
+    assert_int_equal(cluster_holders(cluster, 0), BIT(A));
+    cluster_crash(cluster, A);
+    cluster_run(cluster, 2 * T_NS);
+    assert_int_equal(cluster_holders(cluster, 0), BIT(B));
+    cluster_free(cluster);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_the_restart_of_a_standby_clears_no_mark),
+        cmocka_unit_test(test_probes_from_behind_a_blocked_port_clear_no_mark),
+        cmocka_unit_test(test_a_drained_voter_notices_that_a_frozen_host_dies),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

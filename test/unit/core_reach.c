@@ -1,0 +1,208 @@
+// SPDX-License-Identifier: MIT
+/* Whole clusters whose heartbeats have a path besides the VIP's link [SPEC R41]. */
+#include "core_steer.h"
+
+enum {
+    A,
+    B,
+    C,
+};
+
+#define MS(n) ((uint64_t)(n)*NS_PER_MS)
+
+#define FAILOVER_NS MS(3500)
+
+static struct cluster_config two_paths(uint64_t seed)
+{
+    struct cluster_config config = ranked(seed);
+    config.paths = seed % 4 < 2 ? PATHS_BOTH : PATHS_APART;
+    return config;
+}
+
+static struct cluster *start_marked(const struct cluster_config *config)
+{
+    struct cluster *cluster = start(config);
+    cluster_run(cluster, MS(137) * config->seed); /* any phase of the echo requests */
+    cluster_mark(cluster);
+    return cluster;
+}
+
+static void block(struct cluster *cluster, uint8_t node, bool blocks, uint64_t span_ns)
+{
+    cluster_block_port(cluster, node, 1, blocks);
+    cluster_run(cluster, span_ns);
+}
+
+static void expect(const struct cluster *cluster, uint8_t holder, uint64_t moves)
+{
+    assert_int_equal(cluster_holders(cluster, 0), BIT(holder));
+    assert_int_equal(cluster_takeovers(cluster), moves);
+    assert_int_equal(cluster_dual_ns(cluster), 0);
+}
+
+/* Without a gateway, the two standbys are each other's evidence. */
+static void test_a_holder_behind_a_blocked_port_is_replaced_until_it_recovers(void **state)
+{
+    (void)state;
+    for (uint64_t seed = 1; seed <= 16; seed++) {
+        struct cluster_config config = two_paths(seed);
+        config.has_no_neighbours = seed > 8;
+        config.node_count = seed <= 4 ? 2 : 3;
+        struct cluster *cluster = start_marked(&config);
+        block(cluster, A, true, MS(30000));
+        expect(cluster, B, 1);
+        block(cluster, A, false, MS(2500));
+        expect(cluster, A, 2);
+        assert_in_range(cluster_unserved_ns(cluster, 0), MS(2000), FAILOVER_NS);
+        cluster_free(cluster);
+    }
+}
+
+static void test_a_preferred_node_that_starts_behind_a_blocked_port_takes_nothing(void **state)
+{
+    (void)state;
+    for (uint64_t seed = 1; seed <= 4; seed++) {
+        const struct cluster_config config = two_paths(seed);
+        struct cluster *cluster = start_marked(&config);
+        cluster_stop(cluster, A);
+        block(cluster, A, true, MS(1000));
+        cluster_start(cluster, A);
+        cluster_run(cluster, MS(20000));
+        expect(cluster, B, 1);
+        cluster_crash(cluster, B);
+        settle(cluster);
+        expect(cluster, C, 2);
+        cluster_free(cluster);
+    }
+}
+
+static void test_isolated_ports_move_nothing_and_allow_a_drain(void **state)
+{
+    (void)state;
+    for (uint64_t seed = 1; seed <= 8; seed++) {
+        struct cluster_config config = two_paths(seed);
+        config.has_no_neighbours = seed > 4;
+        struct cluster *cluster = start_marked(&config);
+        cluster_isolate_ports(cluster, 1, true);
+        cluster_run(cluster, MS(20000));
+        expect(cluster, A, 0);
+        cluster_condition(cluster, A, true, true);
+        cluster_run(cluster, T_NS);
+        expect(cluster, B, 1);
+        cluster_free(cluster);
+    }
+}
+
+static void test_a_switch_that_restarts_moves_nothing(void **state)
+{
+    (void)state;
+    for (uint64_t seed = 1; seed <= 8; seed++) {
+        const struct cluster_config config = two_paths(seed);
+        struct cluster *cluster = start_marked(&config);
+        block(cluster, A, true, 0);
+        block(cluster, B, true, 0);
+        block(cluster, C, true, MS(10000));
+        block(cluster, C, false, MS(500));
+        block(cluster, B, false, MS(500));
+        block(cluster, A, false, MS(5000));
+        expect(cluster, A, 0);
+        cluster_free(cluster);
+    }
+}
+
+static void test_a_pair_without_a_neighbour_has_no_evidence(void **state)
+{
+    (void)state;
+    struct cluster_config config = two_paths(1);
+    config.node_count = 2;
+    config.has_no_neighbours = true;
+    struct cluster *cluster = start_marked(&config);
+    block(cluster, A, true, MS(20000));
+    expect(cluster, A, 0);
+    cluster_free(cluster);
+}
+
+static void test_the_vip_does_not_return_when_the_evidence_goes(void **state)
+{
+    (void)state;
+    const struct cluster_config config = two_paths(1);
+    struct cluster *cluster = start_marked(&config);
+    block(cluster, A, true, MS(5000));
+    block(cluster, B, true, 0);
+    block(cluster, C, true, MS(20000));
+    expect(cluster, B, 1);
+    cluster_free(cluster);
+}
+
+static void test_the_last_node_holds_and_announces_once_its_port_forwards(void **state)
+{
+    (void)state;
+    struct cluster_config config = two_paths(1);
+    config.node_count = 2;
+    struct cluster *cluster = start_marked(&config);
+    block(cluster, A, true, MS(5000));
+    cluster_stop(cluster, B);
+    cluster_run(cluster, MS(10000));
+    expect(cluster, A, 2);
+    block(cluster, A, false, MS(2000));
+    assert_true(cluster_client_is_served(cluster, 0));
+    cluster_free(cluster);
+}
+
+static void test_a_vip_on_another_link_moves_only_with_its_group(void **state)
+{
+    (void)state;
+    for (uint64_t seed = 1; seed <= 8; seed++) {
+        const uint32_t blocked = seed % 4 < 2 ? 1 : 2;
+        struct cluster_config config = two_paths(seed);
+        config.vip_count = 2;
+        config.preempt_delay_ns = NS_PER_M;
+        config.configure = seed > 4 ? group_two_vips : NULL;
+        struct cluster *cluster = start_marked(&config);
+        cluster_block_port(cluster, A, blocked, true);
+        cluster_run(cluster, FAILOVER_NS);
+        assert_int_equal(vips_on(cluster, B), seed > 4 ? 3 : blocked);
+        cluster_free(cluster);
+    }
+}
+
+static void tolerate_five_seconds(void *arg, uint8_t self, struct core_config *ret)
+{
+    (void)arg;
+    (void)self;
+    ret->pause_tolerance_ns = MS(5000);
+}
+
+static void test_a_block_within_the_tolerated_pause_moves_nothing(void **state)
+{
+    (void)state;
+    for (uint64_t seed = 1; seed <= 16; seed += 2) {
+        struct cluster_config config = two_paths(seed);
+        config.configure = tolerate_five_seconds;
+        struct cluster *cluster = start_marked(&config);
+        cluster_isolate_ports(cluster, 1, seed > 8);
+        settle(cluster);
+        block(cluster, A, true, MS(4990));
+        block(cluster, A, false, MS(5000));
+        expect(cluster, A, 0);
+        block(cluster, A, true, MS(7010));
+        expect(cluster, B, 1);
+        cluster_free(cluster);
+    }
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_a_holder_behind_a_blocked_port_is_replaced_until_it_recovers),
+        cmocka_unit_test(test_a_preferred_node_that_starts_behind_a_blocked_port_takes_nothing),
+        cmocka_unit_test(test_isolated_ports_move_nothing_and_allow_a_drain),
+        cmocka_unit_test(test_a_switch_that_restarts_moves_nothing),
+        cmocka_unit_test(test_a_pair_without_a_neighbour_has_no_evidence),
+        cmocka_unit_test(test_the_vip_does_not_return_when_the_evidence_goes),
+        cmocka_unit_test(test_the_last_node_holds_and_announces_once_its_port_forwards),
+        cmocka_unit_test(test_a_vip_on_another_link_moves_only_with_its_group),
+        cmocka_unit_test(test_a_block_within_the_tolerated_pause_moves_nothing),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -21,7 +21,7 @@ static struct cluster_config two_paths(uint64_t seed)
 
 static struct cluster *start_marked(const struct cluster_config *config)
 {
-    struct cluster *cluster = start(config);
+    struct cluster *cluster = start_on_first(config);
     cluster_run(cluster, MS(137) * config->seed); /* any phase of the echo requests */
     cluster_mark(cluster);
     return cluster;

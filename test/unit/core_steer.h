@@ -67,6 +67,17 @@ static inline struct cluster *start(const struct cluster_config *config)
     return cluster;
 }
 
+/* With a preempt_delay, any node may win at startup. This gives the VIPs to the first. */
+static inline struct cluster *start_on_first(const struct cluster_config *config)
+{
+    struct cluster *cluster = start(config);
+    cluster_take(cluster, 0, BIT(config->vip_count) - 1, false);
+    cluster_run(cluster, T_NS);
+    cluster_take(cluster, 0, BIT(config->vip_count) - 1, true);
+    cluster_run(cluster, T_NS);
+    return cluster;
+}
+
 /* Returns the bitmask of the VIPs that the node has. */
 static inline uint64_t vips_on(const struct cluster *cluster, uint8_t node)
 {

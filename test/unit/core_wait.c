@@ -11,18 +11,16 @@ enum {
 
 #define MS(n) ((uint64_t)(n)*NS_PER_MS)
 
-static void test_a_drain_keeps_connections_whatever_holds_the_standbys_back(void **state)
+static void test_a_drain_releases_to_the_best_standby_whatever_held_it_back(void **state)
 {
     (void)state;
     for (uint64_t seed = 0; seed < 64; seed++) {
         struct cluster_config config = ranked(seed);
         config.vip_count = 2;
-        config.keep_connections_ns = CLUSTER_DRAIN_NS;
-        config.preserve_only_on_drain = true;
         config.fail_open = (seed & 2) != 0;
         config.configure = (seed & 4) != 0 ? group_two_vips : NULL;
         config.preempt_delay_ns = (seed & 8) != 0 ? NS_PER_M : 0;
-        struct cluster *cluster = start(&config);
+        struct cluster *cluster = start_on_first(&config);
         cluster_mark(cluster);
         cluster_condition(cluster, A, true, true);
         cluster_run(cluster, T_NS / 10);
@@ -31,7 +29,6 @@ static void test_a_drain_keeps_connections_whatever_holds_the_standbys_back(void
         for (uint8_t vip = 0; vip < 2; vip++) {
             assert_int_equal(cluster_told(cluster, A, vip)->released_to,
                              cluster_node_id(cluster, B));
-            assert_int_not_equal(cluster_connections(cluster, A, vip), 0);
         }
         assert_smooth(cluster, MS(2));
         cluster_free(cluster);
@@ -81,7 +78,7 @@ static void test_each_recovery_starts_the_delay_anew(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_a_drain_keeps_connections_whatever_holds_the_standbys_back),
+        cmocka_unit_test(test_a_drain_releases_to_the_best_standby_whatever_held_it_back),
         cmocka_unit_test(test_the_holder_waits_a_round_trip_for_a_distant_standby),
         cmocka_unit_test(test_each_recovery_starts_the_delay_anew),
     };

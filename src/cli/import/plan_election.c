@@ -175,21 +175,12 @@ static void agree_on_delay(struct plan *plan, struct plan_vip *vip)
 
 static void convert_preemption(struct plan *plan, struct plan_vip *vip)
 {
-    bool has_checks = false;
-
     if (plan_is_per_host(plan)) {
         vip->preempt = true; /* must match on all nodes; others may lack nopreempt */
         vip->preempt_delay_ms = delay_of(plan, vip, 0);
     } else {
         agree_on_delay(plan, vip);
     }
-    for (unsigned i = 0; i < plan->check_count; i++)
-        has_checks |= (plan->checks[i].vips >> (vip - plan->vips) & 1) != 0;
-    if (has_checks && vip->preempt_delay_ms > 0)
-        note_add(plan->notes, REVIEW_OF(vip),
-                 "%s: preempt_delay applies when a node or its link returns, but not when a check "
-                 "changes. Raise rise to delay the return after a failed check.",
-                 vip->name);
 }
 
 static bool are_ranked_alike(const struct plan *plan, const struct plan_vip *a,

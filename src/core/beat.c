@@ -26,8 +26,7 @@
  * and they relay for a holder that some nodes do not hear [SPEC R17].
  */
 
-#define NEAR_PEERS      7U
-#define FAR_PEERS_EVERY 4U
+#define NEAR_PEERS 7U
 /* The number of heartbeats that go to all peers after a change, in case one is lost. */
 #define BEATS_AFTER_CHANGE 3U
 
@@ -72,7 +71,6 @@ static void pace_choose(struct core *core, bool is_change)
         is_change ? 0
                   : (uint8_t)(core->beat.steady_beats +
                               (core->beat.steady_beats < BEATS_AFTER_CHANGE ? 1 : 0));
-    core->beat.far_next_ms = FAR_PEERS_EVERY * core->record.interval_ms;
     core->beat.far_turn = (uint8_t)((core->beat.far_turn + 1) % FAR_PEERS_EVERY);
     if (core->size <= NEAR_PEERS + 1 || !is_fast || core->beat.steady_beats < BEATS_AFTER_CHANGE ||
         lease_is_used(core) || is_needed_by_relays(core)) {
@@ -135,8 +133,9 @@ static void compose_missing(struct core *core)
 void beat_compose(struct core *core)
 {
     struct record *draft = &core->draft;
-    draft->capabilities = (uint8_t)(RECORD_CAPABILITIES_ALL | (core->deaf ? RECORD_DEAF : 0) |
-                                    (sole_is_published(core) ? RECORD_SOLE : 0));
+    draft->capabilities =
+        (uint8_t)(RECORD_CAPABILITIES_ALL | (own_is_deaf(core) ? RECORD_DEAF : 0) |
+                  (sole_is_published(core) ? RECORD_SOLE : 0));
     draft->epoch = core->epoch;
     draft->failed_check = health_failed_check(core);
     draft->inventory = core->inventory;

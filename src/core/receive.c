@@ -151,7 +151,6 @@ void receive_message(struct core *core, const struct message_in *message)
     const struct member *member = &core->members[peer];
     ASSERT(members_is_peer(core, peer));
 
-    records_note_datagram(core, peer);
     if (message->ended) {
         incarnation_handle_ended(core, message);
         return;

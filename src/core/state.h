@@ -22,6 +22,9 @@
 
 #define BIT(index) (UINT64_C(1) << (index))
 
+/* The peers in beat.far get one of this many heartbeats [SPEC R17]. */
+#define FAR_PEERS_EVERY 4U
+
 /* When heartbeats go out, and to whom. */
 struct beat {
     struct mono next;
@@ -31,7 +34,6 @@ struct beat {
     struct mono relays_drawn; /* when relays for dead nodes were last chosen */
     uint64_t far;             /* peers that get only some heartbeats [SPEC R17] */
     uint64_t far_notified;    /* peers in `far` that know of their longer interval */
-    uint32_t far_next_ms;     /* heartbeat interval for the peers in `far` */
     uint8_t far_turn;
     uint8_t steady_beats; /* heartbeats since the last change, capped */
     /* If a record cannot list all missing nodes, they take turns. These are the first slot of this
@@ -83,9 +85,8 @@ struct core {
     struct overrides overrides[VIPS_MAX];
     struct link_report links[NODES_MAX];
     struct link_turns link_turns;
-    bool deaf; /* nothing at all was received since `deaf_since` [SPEC R78] */
-    struct mono deaf_since;
-    struct mono received; /* when anything last arrived, from any host; 0: never */
+    struct mono deaf_since; /* see own_is_deaf() */
+    struct mono received;   /* when anything last arrived, from any host; 0: never */
 
     /* Written by: holding */
     struct arbiter arbiters[VIPS_MAX];
@@ -104,7 +105,7 @@ struct core {
 
     /* Written by: detection */
     struct suspicion suspicions[NODES_MAX];
-    struct suspicion_limit suspicion_limits[NODES_MAX];
+    struct mono hinted[NODES_MAX]; /* when a closed port last started a suspicion */
     struct reach reaches[VIPS_MAX];
     uint64_t cut_off; /* bitmask of VIPs that this node leaves to a node that reaches their link */
 
@@ -186,6 +187,18 @@ static inline enum vip_state own_state(const struct core *core, uint8_t vip)
     if (arbiter->state != VIP_FAULT || !own_may_hold(core, vip))
         return arbiter->state;
     return arbiter->in_kernel ? VIP_RELEASING : VIP_CLAIMING;
+}
+
+/* Has this node declared a holder dead, and received nothing since it began to probe? [SPEC R78] */
+static inline bool own_is_deaf(const struct core *core)
+{
+    return core->deaf_since.ns != 0;
+}
+
+/* Returns the MAC of this node's interface for the VIP, or MAC_NONE. */
+static inline uint64_t own_mac(const struct core *core, uint8_t vip)
+{
+    return core->links[core->config.self].macs[vip];
 }
 
 /* Does this node leave the VIP to another one, because clients cannot reach it? [SPEC R41] */

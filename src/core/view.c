@@ -127,7 +127,7 @@ uint32_t core_member_inventory(const struct core *core, uint8_t node)
 {
     ASSERT(node < NODES_MAX);
     const struct member *member = &core->members[node];
-    return member->has_record && members_is_live(core, node) ? member->record.inventory : 0;
+    return members_is_live(core, node) ? member->record.inventory : 0;
 }
 
 void core_view_node(const struct core *core, uint8_t node, struct mono now, struct node_view *ret)
@@ -146,7 +146,7 @@ void core_view_node(const struct core *core, uint8_t node, struct mono now, stru
                                   .record = &core->record};
         return;
     }
-    bool known = member->has_record && member->record.seq != 0;
+    bool known = member->record.seq != 0;
     *ret = (struct node_view){
         .state = member->state,
         .incarnation = member->incarnation,
@@ -168,7 +168,7 @@ void core_view_check(const struct core *core, uint8_t check, struct mono now,
     const struct health *health = &core->health[check];
     *ret = (struct check_view){.state = health->state,
                                .since_ns = mono_elapsed(now, health->since),
-                               .has_result = health->has_result,
+                               .has_result = health->heard.ns != 0,
                                .streak = health->streak};
 }
 

@@ -232,7 +232,7 @@ static void check_address(struct core_guard *guard, const struct action *action,
         check_keep(guard, &action->preserve, event);
         break;
     case ACTION_LINK_TEST:
-    case ACTION_LINK_PROBE: /* in mode quorum too [SPEC R143] */
+    case ACTION_LINK_PROBE: /* in mode quorum too [SPEC R49] */
     case ACTION_RECHECK:
     case ACTION_CHANGE:
     case ACTION_STOPPED:

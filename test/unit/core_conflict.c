@@ -531,9 +531,9 @@ static void test_a_mac_that_is_none_is_not_told_and_one_of_many_hosts_is_not_tak
     struct core *core = holder();
     set_mac(core, 7);
     set_mac(core, UINT64_C(0x010000000007));
-    assert_int_equal(core->conflicts[0].own_mac, 7);
+    assert_int_equal(own_mac(core, 0), 7);
     set_mac(core, MAC_NONE); /* the interface is gone */
-    assert_int_equal(core->conflicts[0].own_mac, MAC_NONE);
+    assert_int_equal(own_mac(core, 0), MAC_NONE);
     assert_false(sends_to(1));
     set_mac(core, 8);
     assert_int_equal(count(ACTION_ANNOUNCE), 1);

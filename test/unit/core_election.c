@@ -60,7 +60,7 @@ static void learn(struct core *core, uint8_t node, uint8_t flags, const struct r
 {
     struct member *member = &core->members[node];
     member->state = MEMBER_ALIVE;
-    member->has_record = true;
+    member->incarnation = 1;
     member->record.flags = flags;
     member->record.capabilities = RECORD_CAPABILITIES_ALL;
     member->record.vip_count = 1;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * Another configuration for a node that runs on [SPEC R47, R58].
+ * Another configuration for a node that runs on [SPEC R47, R56].
  */
 #include "core_support.h"
 

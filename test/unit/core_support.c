@@ -146,7 +146,6 @@ struct message_in *say_own(struct core *core, uint8_t node, const struct record 
     if (member->incarnation != record->incarnation &&
         !core_incarnation_is_dead(core, node, record->incarnation)) {
         member->incarnation = record->incarnation; /* as an echo would have */
-        member->has_record = true;
         member->record = (struct record){.interval_ms = 100, .next_ms = 100};
         member->hears_me = true;
     }

@@ -284,12 +284,10 @@ static void test_what_the_swarm_says_stays_with_the_check_that_asks(void **unuse
     core_reconfigure(core, &config, &second);
     assert_int_equal(core->swarm.check, 0);
     assert_int_equal(core->swarm.availability, DRAINED);
-    assert_int_equal(core->swarm.reported_by, 1);
     config.checks[0] = (struct core_check){.rise = 0};
     core_reconfigure(core, &config, &first);
     assert_int_equal(core->swarm.check, CHECK_NONE);
     assert_int_equal(core->swarm.availability, AVAILABILITY_UNKNOWN);
-    assert_int_equal(core->swarm.reported_by, NODE_NONE);
     tick(core, 0);
     assert_int_equal(core_record(core)->flags & RECORD_DRAINED, 0);
     free(core);

@@ -3,7 +3,7 @@
 #include "core_steer.h"
 
 /* Node 0 has the highest priority, and node 2 the lowest. */
-static struct cluster_config ranked(uint64_t seed)
+static struct cluster_config three_ranks(uint64_t seed)
 {
     struct cluster_config config = usual(seed);
     config.priority[0] = 200;
@@ -41,7 +41,7 @@ static void test_a_take_beats_every_priority_preempt_and_its_delay(void **state)
 {
     (void)state;
     for (uint64_t seed = 1; seed <= 16; seed++) {
-        struct cluster_config config = ranked(seed);
+        struct cluster_config config = three_ranks(seed);
         config.preempt = (seed & 2) != 0;
         config.preempt_delay_ns = (seed & 4) != 0 ? 600 * NS_PER_S : 0;
         if ((seed & 8) != 0) {
@@ -67,7 +67,7 @@ static void test_a_take_beats_every_priority_preempt_and_its_delay(void **state)
 static void test_a_release_a_drain_and_a_restart_end_a_take_but_a_reload_does_not(void **state)
 {
     (void)state;
-    const struct cluster_config config = ranked(1);
+    const struct cluster_config config = three_ranks(1);
     struct cluster *cluster = start(&config);
     for (unsigned way = 0; way < 3; way++) {
         take(cluster, 2, 1);
@@ -105,7 +105,7 @@ static void test_a_failed_check_suspends_a_take_even_with_a_weight(void **state)
 {
     (void)state;
     for (int16_t weight = -10; weight <= 0; weight += 10) {
-        struct cluster_config config = ranked(1);
+        struct cluster_config config = three_ranks(1);
         config.preempt = weight != 0;
         config.configure = weigh;
         config.arg = &weight;
@@ -141,7 +141,7 @@ static void test_a_superseded_take_does_not_return_even_if_its_node_was_away(voi
 {
     (void)state;
     for (uint64_t seed = 1; seed <= 8; seed++) {
-        const struct cluster_config config = ranked(seed);
+        const struct cluster_config config = three_ranks(seed);
         struct cluster *cluster = start(&config);
         const uint8_t first = (seed & 2) != 0 ? 1 : 2;
         const uint8_t second = 3 - first;
@@ -164,7 +164,7 @@ static void test_one_of_two_concurrent_takes_survives(void **state)
 {
     (void)state;
     for (uint64_t seed = 1; seed <= 4; seed++) {
-        struct cluster_config config = ranked(seed);
+        struct cluster_config config = three_ranks(seed);
         config.preempt = seed > 2;
         struct cluster *cluster = start(&config);
         const uint8_t winner = cluster_node_id(cluster, 1) > cluster_node_id(cluster, 2) ? 1 : 2;
@@ -191,7 +191,7 @@ static void test_a_take_covers_the_group_even_as_that_grows(void **state)
 {
     (void)state;
     uint8_t grouped = 2;
-    struct cluster_config config = ranked(1);
+    struct cluster_config config = three_ranks(1);
     config.configure = group;
     config.arg = &grouped;
     struct cluster *cluster = start(&config);
@@ -218,7 +218,7 @@ static unsigned count_kept(const struct cluster *cluster)
 static void test_the_former_holder_keeps_its_connections_as_after_a_drain(void **state)
 {
     (void)state;
-    struct cluster_config config = ranked(1);
+    struct cluster_config config = three_ranks(1);
     config.keep_connections_ns = 600 * NS_PER_S;
     config.preserve_only_on_drain = true;
     struct cluster *cluster = start(&config);
@@ -248,7 +248,7 @@ static void test_an_earlier_release_follows_a_take_or_is_named(void **state)
 {
     (void)state;
     for (uint64_t seed = 1; seed <= 4; seed++) {
-        struct cluster_config config = ranked(seed);
+        struct cluster_config config = three_ranks(seed);
         config.preempt = seed > 2;
         config.neighbour = RELEASE_SECOND;
         struct cluster *cluster = start(&config);
@@ -280,7 +280,7 @@ static void test_an_earlier_release_follows_a_take_or_is_named(void **state)
 static void test_a_witness_and_a_node_without_its_interface_cannot_take(void **state)
 {
     (void)state;
-    struct cluster_config config = ranked(1);
+    struct cluster_config config = three_ranks(1);
     config.witnesses = BIT(2);
     struct cluster *cluster = start(&config);
     cluster_link_vip(cluster, 1, 0, false);

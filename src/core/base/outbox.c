@@ -17,7 +17,7 @@ void outbox_change(struct core *core, const struct change *change)
 
 uint32_t outbox_next_ms(const struct core *core, uint8_t peer)
 {
-    return (core->beat.far & BIT(peer)) != 0 ? core->beat.far_next_ms : 0;
+    return (core->beat.far & BIT(peer)) != 0 ? FAR_PEERS_EVERY * core->record.interval_ms : 0;
 }
 
 struct message_out *outbox_to(struct core *core, uint8_t peer)

@@ -57,9 +57,6 @@ static bool is_trusted_mac(const struct core *core, uint8_t node, uint64_t mac)
 
 static bool is_own_mac(const struct core *core, uint64_t mac)
 {
-    for (uint8_t vip = 0; vip < core->config.vip_count; vip++)
-        if (core->conflicts[vip].own_mac == mac)
-            return true;
     return macs_is_reported(core, core->config.self, mac);
 }
 
@@ -240,7 +237,7 @@ void conflict_on_frame(struct core *core, const struct event *event)
     }
     struct conflict *conflict = &core->conflicts[vip];
     uint64_t number = macs_to_number(event->frame.mac);
-    if (number == MAC_NONE || (number & MAC_GROUP) != 0 || number == conflict->own_mac ||
+    if (number == MAC_NONE || (number & MAC_GROUP) != 0 || number == own_mac(core, vip) ||
         tenancy_is_unused(core, vip))
         return;
     verify_on_frame(core, event, number);
@@ -311,10 +308,10 @@ void conflict_set_own_mac(struct core *core, uint8_t vip, const uint8_t mac[stat
 {
     ASSERT(vip < core->config.vip_count);
     uint64_t number = macs_to_number(mac);
-    uint64_t before = core->conflicts[vip].own_mac;
+    uint64_t before = own_mac(core, vip);
     if (before == number || (number & MAC_GROUP) != 0)
         return;
-    core->conflicts[vip].own_mac = number;
+    core->links[core->config.self].macs[vip] = number;
     core->link_turns.urgent |= before != MAC_NONE && number != MAC_NONE ? BIT(vip) : 0;
     vip_announce_again(core, vip);
 }
@@ -327,7 +324,7 @@ void conflict_add_other_mac(struct core *core, const uint8_t mac[static 6])
     remember_mac(&core->links[core->config.self], number);
     core->link_turns.other = 0;
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
-        if (core->conflicts[vip].own_mac != MAC_NONE) {
+        if (own_mac(core, vip) != MAC_NONE) {
             core->link_turns.urgent |= BIT(vip); /* peers must learn the new MAC at once */
             return;
         }
@@ -380,7 +377,7 @@ static uint64_t recently_seen_mac(const struct core *core, uint8_t vip)
 {
     const struct conflict *conflict = &core->conflicts[vip];
     if ((core->links[core->config.self].occupied & BIT(vip)) != 0)
-        return conflict->own_mac;
+        return own_mac(core, vip);
     bool lately = conflict->seen.ns != 0 && mono_elapsed(core->now, conflict->seen) < REPORT_FOR_NS;
     return lately ? conflict->mac : MAC_NONE;
 }
@@ -411,10 +408,10 @@ void conflict_compose(const struct core *core, struct record *draft)
     uint8_t vip = next_vip(core);
     if ((core->link_turns.urgent | core->link_first) == 0 && !has_turn(core, vip))
         return;
-    if (core->config.vips[vip].routed || core->conflicts[vip].own_mac != MAC_NONE ||
+    if (core->config.vips[vip].routed || own_mac(core, vip) != MAC_NONE ||
         recently_seen_mac(core, vip) != MAC_NONE) {
         draft->link = (struct record_link){.vip = core->config.vips[vip].id,
-                                           .own_mac = core->conflicts[vip].own_mac,
+                                           .own_mac = own_mac(core, vip),
                                            .foreign_mac = recently_seen_mac(core, vip),
                                            .other_mac = next_other_mac(core)};
         verify_compose(core, vip, &draft->link);
@@ -490,7 +487,7 @@ struct mono conflict_deadline(const struct core *core)
 
 static void forget_vip(struct core *core, uint8_t vip)
 {
-    core->conflicts[vip] = (struct conflict){.own_mac = MAC_NONE};
+    core->conflicts[vip] = (struct conflict){.mac = MAC_NONE};
     for (uint8_t node = 0; node < NODES_MAX; node++) {
         core->links[node].macs[vip] = MAC_NONE;
         core->links[node].vips &= ~BIT(vip);

@@ -46,7 +46,7 @@ void conflict_probe_start(struct core *core, uint8_t vip)
     const bool is_seen = conflict->unknown_mac == conflict->mac;
     conflict->probe = (struct conflict_probe){.address = is_seen ? conflict->unknown_address : 0};
     /* If the MAC belongs to an unreachable cluster node, linkprobe.c probes it instead. */
-    if (conflict->node == NODE_NONE && conflict->own_mac != MAC_NONE && !config->routed &&
+    if (conflict->node == NODE_NONE && own_mac(core, vip) != MAC_NONE && !config->routed &&
         own_is_candidate(core, vip))
         conflict->probe.next = mono_add(core->now, RETRY_NS);
 }
@@ -126,7 +126,7 @@ struct mono conflict_probe_deadline(const struct core *core, uint8_t vip)
 struct mono conflict_vet_start(struct core *core, uint8_t vip)
 {
     struct vetting *vetting = &core->conflicts[vip].vetting;
-    if (core->conflicts[vip].own_mac == MAC_NONE || !own_is_candidate(core, vip) ||
+    if (own_mac(core, vip) == MAC_NONE || !own_is_candidate(core, vip) ||
         tenancy_is_unused(core, vip))
         return core->now;
     vetting->probes_left = VETTING_PROBES;

@@ -6,7 +6,6 @@
 
 /* State of a standby that probes the VIP's link because the holder is silent [SPEC R74..R76]. */
 struct linkprobe {
-    bool runs;
     bool has_neighbours; /* the keeper had a neighbour to probe */
     uint8_t holder;
     uint8_t unanswered;   /* probes since the start, or since the holder's last reply */
@@ -15,7 +14,7 @@ struct linkprobe {
     struct mono received; /* first packet received after `since`; 0: none */
     struct mono replied;  /* time of the holder's last reply; 0: none */
     struct mono sent;     /* time of the last probe, even one sent as the holder */
-    struct mono next;
+    struct mono next;     /* time of the next probe; 0: none are being sent */
 };
 
 /* The mark that a silent node's kernel may still have a VIP's addresses [SPEC R49]. */
@@ -54,7 +53,6 @@ struct vetting {
 
 /* An address conflict with a foreign host. `mac` is MAC_NONE if there is none. */
 struct conflict {
-    uint64_t own_mac; /* MAC of this node's interface for the VIP */
     uint64_t mac;
     uint64_t router;              /* MAC of the default gateway, if it was seen using the address */
     uint8_t node;                 /* the dead node that reported this MAC, or NODE_NONE */

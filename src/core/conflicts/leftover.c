@@ -103,7 +103,8 @@ static bool defers_to(const struct core *core, uint8_t vip, uint8_t node)
     if (lease_is_needed(core, vip))
         return true;
     const struct group_fitness own = group_fitness(core, vip);
-    return !own.can_serve || (own.tier == TIER_DRAINED && !members_port_is_closed(core, node));
+    return !own.can_serve ||
+           (own.tier == TIER_DRAINED && !members_port_is_closed(&core->members[node]));
 }
 
 static void update_wait(struct core *core, uint8_t vip)

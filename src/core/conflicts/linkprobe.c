@@ -50,7 +50,12 @@
 bool linkprobe_is_possible(const struct core *core, uint8_t vip)
 {
     return core->phase <= PHASE_SERVING && own_is_candidate(core, vip) &&
-           !core->arbiters[vip].link_down && core->conflicts[vip].own_mac != MAC_NONE;
+           !core->arbiters[vip].link_down && own_mac(core, vip) != MAC_NONE;
+}
+
+static bool is_probing(const struct linkprobe *probe)
+{
+    return probe->next.ns != 0;
 }
 
 /* Does this node hold the VIP in available mode, in which the link decides between two holders? */
@@ -81,7 +86,7 @@ static bool is_seen_holding(const struct core *core, uint8_t vip, uint8_t node)
 
 static bool holds_deaf(const struct core *core, uint8_t vip)
 {
-    return core->deaf && contends(core, vip);
+    return own_is_deaf(core) && contends(core, vip);
 }
 
 /* Would a third node take the VIP if this node left it to `node`? The third node has not seen the
@@ -125,21 +130,21 @@ void linkprobe_on_packet(struct core *core, struct mono at)
         struct linkprobe *probe = &core->linkprobes[vip];
         if (mono_reached(at, core->arbiters[vip].requested_at))
             split_brain_on_packet(core, vip);
-        if (probe->runs && probe->received.ns == 0 && mono_reached(at, probe->since)) {
+        if (is_probing(probe) && probe->received.ns == 0 && mono_reached(at, probe->since)) {
             probe->received = core->now;
             if (probe->waits == REASON_NO_RECEPTION)
                 probe->next = core->now; /* earlier replies were lost, so probe again */
             core->dirty = true;
         }
     }
-    if (core->deaf && mono_reached(at, core->deaf_since)) {
+    if (own_is_deaf(core) && mono_reached(at, core->deaf_since)) {
         for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
             if (holds_deaf(core, vip)) {
                 vip_listen_until(core, vip,
                                  mono_add(core->now, timing_detection(core->config.interval_ns)));
             }
         }
-        core->deaf = false;
+        core->deaf_since = (struct mono){0};
         core->dirty = true;
     }
 }
@@ -207,7 +212,7 @@ static void handle_reply(struct core *core, uint8_t vip, uint8_t node)
     struct linkprobe *probe = &core->linkprobes[vip];
     bool is_expected = probe->sent.ns != 0 && mono_elapsed(core->now, probe->sent) <
                                                   timing_detection(core->config.interval_ns);
-    if (!is_expected || !core->members[node].has_record || lease_is_needed(core, vip))
+    if (!is_expected || !member_has_record(&core->members[node]) || lease_is_needed(core, vip))
         return;
     if (arbiter->state == VIP_HOLDING) {
         if (is_seen_holding(core, vip, node))
@@ -221,8 +226,7 @@ static void handle_reply(struct core *core, uint8_t vip, uint8_t node)
         vip_release(core, vip, NODE_NONE, REASON_HELD_ON_LINK);
     }
     *probe =
-        (struct linkprobe){.runs = true,
-                           .holder = node,
+        (struct linkprobe){.holder = node,
                            .waits = probe->waits,
                            .sent = probe->sent,
                            .replied = core->now,
@@ -331,10 +335,8 @@ static void probe_if_due(struct core *core, uint8_t vip)
  * two with no neighbour to probe, silence proves nothing [SPEC R78]. */
 static void judge_reception(struct core *core, const struct linkprobe *probe)
 {
-    if (!core->deaf && probe->received.ns == 0 && (probe->has_neighbours || core->size > 2)) {
-        core->deaf = true;
+    if (!own_is_deaf(core) && probe->received.ns == 0 && (probe->has_neighbours || core->size > 2))
         core->deaf_since = probe->since;
-    }
 }
 
 static void follow_holder(struct core *core, uint8_t vip, uint8_t holder)
@@ -366,7 +368,7 @@ static void follow_holder(struct core *core, uint8_t vip, uint8_t holder)
  */
 static struct mono holder_probes_at(const struct core *core, uint8_t vip)
 {
-    if (!(core->deaf || own_is_isolated(core, vip)) || !contends(core, vip))
+    if (!(own_is_deaf(core) || own_is_isolated(core, vip)) || !contends(core, vip))
         return MONO_NEVER;
     const struct mono sent = core->linkprobes[vip].sent;
     const struct mono regular = mono_add(sent, HOLDING_SPACING_NS);
@@ -395,9 +397,9 @@ static void step_vip(struct core *core, uint8_t vip)
         stop_probing(core, vip);
         return;
     }
-    if (!probe->runs && holder != NODE_NONE)
-        *probe = (struct linkprobe){.runs = true, .holder = holder, .next = core->now};
-    if (probe->runs)
+    if (!is_probing(probe) && holder != NODE_NONE)
+        *probe = (struct linkprobe){.holder = holder, .next = core->now};
+    if (is_probing(probe))
         follow_holder(core, vip, holder);
 }
 
@@ -431,7 +433,7 @@ void linkprobe_reload(struct core *core, const struct core_reload *reload)
     for (uint8_t vip = 0; vip < VIPS_MAX; vip++) {
         const bool is_new = (reload->vips & BIT(vip)) != 0;
         if (is_new || node_after_reload(reload, core->linkprobes[vip].holder) == NODE_NONE)
-            core->linkprobes[vip] = (struct linkprobe){.runs = false};
+            core->linkprobes[vip] = (struct linkprobe){0};
         if (is_new)
             core->overrides[vip] = (struct overrides){0};
     }

@@ -75,7 +75,7 @@ static uint32_t holder_to_verify(const struct core *core, uint8_t vip)
     bool is_standby = core->phase == PHASE_SERVING && arbiter->state == VIP_STANDBY &&
                       own_is_candidate(core, vip);
     bool can_probe = !arbiter->link_down && !own_is_cut_off(core, vip) &&
-                     (core->config.vips[vip].routed || core->conflicts[vip].own_mac != MAC_NONE);
+                     (core->config.vips[vip].routed || own_mac(core, vip) != MAC_NONE);
     if (!is_standby || !can_probe || holder == NODE_NONE || holder == core->config.self)
         return ID_NONE;
     /* The last reported holder may have released the VIP already. While a reload rolls out, a

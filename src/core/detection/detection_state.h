@@ -13,17 +13,10 @@ enum suspicion_kind {
 struct suspicion {
     enum suspicion_kind kind;
     uint8_t rounds;      /* probe rounds sent so far */
-    uint8_t probes;      /* probes of the suspect per round */
     uint8_t probes_left; /* probes left in this round */
     uint8_t holder;      /* SUSPICION_LINKED: the suspected holder; otherwise NODE_NONE */
     struct mono started;
     struct mono next; /* time of the next round or, after the last one, of the verdict */
-};
-
-/* Limits on when a node may be suspected. */
-struct suspicion_limit {
-    struct mono suspect_after; /* a lower-ranked node does not suspect it before then */
-    struct mono hinted;        /* last time that a closed port started a suspicion */
 };
 
 /* Whether clients can reach this node on one link. The link's first VIP has it [SPEC R41]. */

@@ -159,13 +159,14 @@ void suspicion_on_record(struct core *core, uint8_t node)
  * rounds are not shortened [SPEC R36]. */
 void suspicion_on_port_closed(struct core *core, uint8_t node)
 {
+    ASSERT(node < core->config.node_count);
     const struct member *member = &core->members[node];
     members_note_closed(core, node);
     if (!is_watched(core, node) || core->suspicions[node].kind != SUSPICION_NONE ||
-        (core->suspicion_limits[node].hinted.ns != 0 &&
-         mono_elapsed(core->now, core->suspicion_limits[node].hinted) < members_interval(member)))
+        (core->hinted[node].ns != 0 &&
+         mono_elapsed(core->now, core->hinted[node]) < members_interval(member)))
         return;
-    core->suspicion_limits[node].hinted = core->now;
+    core->hinted[node] = core->now;
     begin_suspicion(core, node, SUSPICION_HINT, NODE_NONE);
     suspect_standbys(core, node);
 }
@@ -269,7 +270,7 @@ static void wait_for_next(struct core *core, uint8_t node)
     const struct member *member = &core->members[node];
     uint64_t round_ns = timing_round(members_interval(member), member);
     suspicion->probes_left--;
-    suspicion->next = mono_add(core->now, round_ns / suspicion->probes);
+    suspicion->next = mono_add(core->now, round_ns / probes_per_round(core, node));
 }
 
 /* Returns how long the rounds after PAUSE_ROUND are put off, because the suspect may only have
@@ -319,18 +320,24 @@ static void advance_suspicion(struct core *core, uint8_t node, struct verdicts *
         verdicts->must_beat = true;
     }
     if (suspicion->rounds < SUSPICION_ROUNDS) {
-        suspicion->probes = suspicion->probes_left = probes_per_round(core, node);
+        suspicion->probes_left = probes_per_round(core, node);
         wait_for_next(core, node);
     } else {
         suspicion->next = mono_add(core->now, timing_last_wait(members_interval(member), member));
     }
 }
 
-/* Starts suspecting an overdue node. Lower-ranked nodes wait one more interval [SPEC R33]. */
+/* Returns when to suspect a node that is overdue since `due`. Lower-ranked nodes wait one more
+ * interval [SPEC R33]. */
+static struct mono own_turn(const struct core *core, uint8_t node, struct mono due)
+{
+    const bool is_first = is_top_candidate(core, core->config.self, node);
+    return is_first ? due : mono_add(due, members_interval(&core->members[node]));
+}
+
 static void suspect_if_overdue(struct core *core, uint8_t node)
 {
     struct suspicion *suspicion = &core->suspicions[node];
-    const struct member *member = &core->members[node];
     struct mono due = suspect_at(core, node);
     bool is_due = mono_reached(core->now, due);
     if (suspicion->kind == SUSPICION_DUE && !is_due) {
@@ -340,13 +347,8 @@ static void suspect_if_overdue(struct core *core, uint8_t node)
     }
     if (!is_due || suspicion->kind == SUSPICION_DUE || suspicion->kind == SUSPICION_HINT)
         return;
-    struct mono allowed = due;
-    if (!is_top_candidate(core, core->config.self, node))
-        allowed = mono_add(due, members_interval(member));
-    if (!mono_reached(core->now, allowed)) {
-        core->suspicion_limits[node].suspect_after = allowed;
+    if (mono_before(core->now, own_turn(core, node, due)))
         return;
-    }
     if (suspicion->kind == SUSPICION_LINKED) {
         suspicion->kind = SUSPICION_DUE; /* keep the rounds already sent */
         members_set_state(core, node, MEMBER_SUSPECT, REASON_SILENT);
@@ -381,7 +383,7 @@ struct mono suspicion_deadline(const struct core *core)
             core->suspicions[node].kind != SUSPICION_HINT) {
             struct mono due = suspect_at(core, node);
             if (mono_reached(core->now, due))
-                due = mono_max(due, core->suspicion_limits[node].suspect_after);
+                due = own_turn(core, node, due);
             deadline = mono_min(deadline, due);
         }
     }
@@ -397,6 +399,6 @@ void suspicion_reload(struct core *core, const struct core_reload *reload)
         if (is_new || (suspicion->kind == SUSPICION_LINKED && suspicion->holder == NODE_NONE))
             *suspicion = (struct suspicion){.kind = SUSPICION_NONE};
         if (is_new)
-            core->suspicion_limits[node] = (struct suspicion_limit){0};
+            core->hinted[node] = (struct mono){0};
     }
 }

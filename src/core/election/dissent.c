@@ -39,19 +39,26 @@ static void note_node(struct core *core, uint8_t vip, uint8_t node, const struct
 static void note_addresses(struct core *core, uint8_t vip)
 {
     struct dissent *dissent = &core->dissents[vip];
-    dissent->differing = 0;
     for (uint8_t node = 0; node < core->config.node_count; node++) {
         const struct member *member = &core->members[node];
         const struct record_vip *entry = members_entry(core, node, vip);
         if (entry != NULL) {
             note_node(core, vip, node, entry);
-        } else if (!member->has_record || member->record.vip_count > 0) {
+        } else if (!member_has_record(member) || member->record.vip_count > 0) {
             /* keep the addresses if the record lists no VIPs, as in a last will */
             dissent->known &= ~BIT(node);
         }
-        if (dissent->addresses[node] != core->config.vips[vip].addresses)
-            dissent->differing |= dissent->known & BIT(node);
     }
+}
+
+/* Returns the known nodes whose addresses differ from this node's. */
+static uint64_t differing_nodes(const struct core *core, uint8_t vip)
+{
+    const struct dissent *dissent = &core->dissents[vip];
+    uint64_t ret = 0;
+    EACH_BIT (node, dissent->known & core->nodes)
+        ret |= dissent->addresses[node] != core->config.vips[vip].addresses ? BIT(node) : 0;
+    return ret;
 }
 
 /* The nodes that share one set of addresses. */
@@ -99,7 +106,7 @@ static uint64_t outranking_nodes(const struct core *core, uint8_t vip)
     /* A holder keeps the VIP even when a rollout has reached all other nodes. */
     if (dissent->was_backed && core->arbiters[vip].state == VIP_HOLDING)
         return 0;
-    EACH_BIT (node, dissent->differing)
+    EACH_BIT (node, differing_nodes(core, vip))
         ret |= outranks(find_address_group(dissent, dissent->addresses[node]), own) ? BIT(node) : 0;
     return ret;
 }
@@ -138,7 +145,7 @@ static uint64_t dissenting_nodes(const struct core *core, uint8_t vip, uint64_t 
 static bool awaits_same_addresses(struct core *core, uint8_t vip, uint64_t mates)
 {
     struct dissent *dissent = &core->dissents[vip];
-    bool mate_dissents = dissent->differing != 0 && dissenting_nodes(core, vip, mates) != 0;
+    bool mate_dissents = differing_nodes(core, vip) != 0 && dissenting_nodes(core, vip, mates) != 0;
     if (mate_dissents && !dissent->mate_dissents && !dissent->dissents)
         dissent->awaits_mate = mono_add(core->now, core->config.interval_ns);
     dissent->mate_dissents = mate_dissents;
@@ -156,7 +163,7 @@ static void update_dissent(struct core *core, uint8_t vip)
         dissent->held = dissent->addresses[holder];
     }
     uint64_t others = outranking_nodes(core, vip);
-    uint64_t mates = dissent->known & ~dissent->differing & ~BIT(core->config.self);
+    uint64_t mates = dissent->known & ~differing_nodes(core, vip) & ~BIT(core->config.self);
     bool awaits = awaits_same_addresses(core, vip, mates);
     dissent->dissents = others != 0;
     dissent->stands_back = can_serve(core, vip, others) || (awaits && !dissent->dissents);
@@ -193,18 +200,19 @@ uint8_t dissent_priority(const struct core *core, uint8_t vip, uint8_t priority)
     const struct dissent *dissent = &core->dissents[vip];
     if (dissent->dissents)
         return PRIORITY_DISSENT;
-    return priority == PRIORITY_DISSENT && dissent->differing != 0 ? priority + 1 : priority;
+    return priority == PRIORITY_DISSENT && differing_nodes(core, vip) != 0 ? priority + 1
+                                                                           : priority;
 }
 
 uint64_t core_view_dissenters(const struct core *core, uint8_t vip)
 {
     const struct dissent *dissent = &core->dissents[vip];
-    if (dissent->differing == 0)
+    if (differing_nodes(core, vip) == 0)
         return 0;
     uint8_t holder = election_holder(core, vip);
-    uint64_t ret = holder != NODE_NONE ? dissent->differing & BIT(holder) : 0;
+    uint64_t ret = holder != NODE_NONE ? differing_nodes(core, vip) & BIT(holder) : 0;
     return ret | (dissent->dissents ? BIT(core->config.self)
-                                    : dissenting_nodes(core, vip, dissent->differing));
+                                    : dissenting_nodes(core, vip, differing_nodes(core, vip)));
 }
 
 void dissent_reload(struct core *core, const struct core_reload *reload)

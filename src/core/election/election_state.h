@@ -15,7 +15,6 @@ struct dissent {
     bool mate_dissents;            /* a live peer with the same addresses has the lowest priority */
     struct mono awaits_mate;       /* until then, that peer may claim first */
     uint64_t known;                /* bitmask of nodes with an entry in `addresses` */
-    uint64_t differing;            /* known nodes whose addresses differ from this node's */
     uint32_t addresses[NODES_MAX]; /* the addresses last reported by each node */
     uint8_t priorities[NODES_MAX]; /* highest priority seen per node; 0: unknown */
 };

@@ -12,7 +12,7 @@
 #define PRIORITY_MAX 255
 
 /* A check that a reload adds or edits counts as passing until it fails, so that a holder does not
- * release a VIP before the check has run. That lets it take no other VIP [SPEC R58]. */
+ * release a VIP before the check has run. That lets it take no other VIP [SPEC R56]. */
 static bool is_trusted(const struct health *health)
 {
     return health->state == CHECK_UNKNOWN && health->trusted;
@@ -181,7 +181,6 @@ bool health_result(struct core *core, uint8_t check, bool passed, bool is_final)
     const struct core_check *config = &core->config.checks[check];
     struct health *health = &core->health[check];
     enum check_state result = passed ? CHECK_OK : CHECK_FAILED;
-    health->has_result = true;
     health->heard = core->now;
     if (result == effective_state(health)) {
         health->streak = 0;
@@ -201,8 +200,7 @@ bool health_result(struct core *core, uint8_t check, bool passed, bool is_final)
 static struct mono first_result_deadline(const struct core *core, uint8_t check)
 {
     const struct health *health = &core->health[check];
-    return mono_add(health->has_result ? health->heard : health->since,
-                    core->config.first_result_ns);
+    return mono_add(mono_max(health->heard, health->since), core->config.first_result_ns);
 }
 
 /* Fails checks that have had no result for too long, so that a missing checker cannot block the

@@ -7,12 +7,11 @@
 /* A check of this node. */
 struct health {
     enum check_state state;
-    bool has_result;
     bool trusted;   /* added by a reload while this node held a VIP: passes until it fails */
     uint8_t streak; /* consecutive results that contradict `state` */
     struct mono since;
     struct mono rechecked; /* time of the last ACTION_RECHECK */
-    struct mono heard;     /* time of the last result */
+    struct mono heard;     /* time of the last result; 0: none yet */
 };
 
 /* What is known of the Docker Swarm that this node is in. */
@@ -20,7 +19,6 @@ struct swarm {
     uint8_t check;                  /* the Docker check; CHECK_NONE until it reports */
     struct swarm_report report;     /* from the local Docker engine */
     enum availability availability; /* last known availability of this node */
-    uint8_t reported_by;            /* the manager that reported it, or NODE_NONE */
     uint16_t first;                 /* index of the first inactive node to publish */
     uint16_t next;                  /* value of `first` for the next heartbeat */
     bool is_urgent;                 /* the report must be sent at once */

@@ -21,7 +21,6 @@ static uint64_t key_of(uint64_t exception)
 void swarm_init(struct core *core)
 {
     core->swarm.check = CHECK_NONE;
-    core->swarm.reported_by = NODE_NONE;
     core->swarm.split[0] = core->swarm.split[1] = NODE_NONE;
 }
 
@@ -119,7 +118,6 @@ static void set_availability(struct core *core, enum availability availability, 
 {
     struct swarm *swarm = &core->swarm;
     enum availability before = swarm->availability;
-    swarm->reported_by = reported_by;
     if (availability == before)
         return;
     swarm->availability = availability;
@@ -214,8 +212,6 @@ void swarm_reload(struct core *core, const struct core_reload *reload)
     struct swarm *swarm = &core->swarm;
     bool has_check = swarm->check == CHECK_NONE || (reload->checks & BIT(swarm->check)) == 0;
     swarm->split[0] = swarm->split[1] = NODE_NONE;
-    if (swarm->reported_by != NODE_NONE && (reload->nodes & BIT(swarm->reported_by)) != 0)
-        swarm->reported_by = NODE_NONE;
     if (!has_check) { /* the Docker check was removed */
         *swarm = (struct swarm){.is_urgent = true};
         swarm_init(core);

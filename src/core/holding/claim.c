@@ -152,7 +152,7 @@ static uint64_t address_lifetime_ns(const struct core *core, uint64_t nodes)
     uint64_t interval_ns = core->config.interval_ns;
     for (uint8_t node = 0; node < core->config.node_count; node++) {
         const struct member *member = &core->members[node];
-        if ((nodes & BIT(node)) != 0 && member->has_record &&
+        if ((nodes & BIT(node)) != 0 && member_has_record(member) &&
             members_interval(member) > interval_ns)
             interval_ns = members_interval(member);
     }

@@ -21,8 +21,7 @@ struct greeting {
 
 /* Tracks a link outage, from the loss until the peers have been probed again [SPEC R40]. */
 struct rejoin {
-    bool is_lost;
-    struct mono lost;     /* when the link was first lost */
+    struct mono lost;     /* when the link was first lost; 0: it is not */
     struct mono down;     /* start of the current outage; 0: none */
     struct mono resolved; /* when the kernel will have resolved its neighbours */
     uint64_t unreached;   /* live peers that did not hear this node before the loss */
@@ -149,7 +148,6 @@ struct phases {
     uint8_t rounds; /* sent in PHASE_HELLO or PHASE_LEAVING */
     struct mono started;
     struct mono next;
-    struct mono until;
     struct mono hello_next; /* time of the next probes after a VIP's link came back */
     struct greeting greeting;
     bool has_joins;     /* discovery has added members since the start */

@@ -40,8 +40,7 @@ static bool is_enabled(const struct core *core, uint8_t vip)
 /* Can the node exchange connection lists? Older versions cannot. */
 static bool preserves_connections(const struct core *core, uint8_t node)
 {
-    return node != NODE_NONE && core->members[node].has_record &&
-           members_protocol(core, node) >= PROTOCOL_1_0;
+    return node != NODE_NONE && members_protocol(core, node) >= PROTOCOL_1_0;
 }
 
 /* Returns the peers that may still serve connections. A host keeps serving after a clean shutdown
@@ -152,7 +151,7 @@ static bool is_planned(const struct core *core, uint8_t vip, enum reason reason)
     return configured_ns(core, vip) != 0 &&
            (reason == REASON_BETTER_CLAIMS || reason == REASON_STOPPING ||
             (reason == REASON_ROLE_LOST && tenancy_is_stopping(core, vip))) &&
-           !core->arbiters[vip].link_down && core->conflicts[vip].own_mac != MAC_NONE &&
+           !core->arbiters[vip].link_down && own_mac(core, vip) != MAC_NONE &&
            !has_failed_once(core, vip);
 }
 
@@ -394,8 +393,7 @@ static enum preserve_obstacle obstacle_with(const struct core *core, uint8_t vip
     uint64_t both = BIT(node) | BIT(core->config.self);
     if ((core->config.vips[vip].candidates & both) != both)
         return OBSTACLE_NONE;
-    if (members_is_live(core, node) && core->members[node].has_record &&
-        !preserves_connections(core, node))
+    if (members_is_live(core, node) && !preserves_connections(core, node))
         return OBSTACLE_OLD_RELEASE;
     return node == preserved->obstacle_node ? preserved->obstacle : OBSTACLE_NONE;
 }

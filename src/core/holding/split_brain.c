@@ -28,7 +28,7 @@ static bool hears_nobody(const struct core *core, uint8_t vip)
     const uint64_t silence_ns =
         timing_lifetime(core->config.interval_ns) +
         (holder != NODE_NONE ? members_pause_ns(&core->members[holder]) : 0);
-    return core->deaf ||
+    return own_is_deaf(core) ||
            (!has_live_peer(core) &&
             (core->received.ns == 0 || mono_elapsed(core->now, core->received) >= silence_ns));
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * start: the startup probes ("hello" in identifiers). After startup and after a stall, a node
- * claims nothing until it has probed all peers [SPEC R40..R42].
+ * claims nothing until it has probed all peers [SPEC R40].
  */
 #include "holding/start.h"
 
@@ -30,8 +30,7 @@
 static void lose_link(struct core *core, uint8_t vip)
 {
     struct rejoin *rejoin = &core->arbiters[vip].rejoin;
-    if (!rejoin->is_lost) {
-        rejoin->is_lost = true;
+    if (rejoin->lost.ns == 0) {
         rejoin->lost = core->now;
         rejoin->unreached = members_not_hearing(core, core->nodes);
     }
@@ -62,7 +61,7 @@ static bool rejoin_is_recent(const struct core *core, uint8_t vip)
 /* Has the node sent a record or a reply since the VIP's link came back? */
 static bool has_replied(const struct member *member, const struct arbiter *arbiter)
 {
-    return member->has_record &&
+    return member_has_record(member) &&
            !mono_before(mono_max(member->heard, member->answered), arbiter->vip_hello.since);
 }
 
@@ -141,7 +140,6 @@ static void begin_hello(struct core *core)
     core->phases.rounds = 0;
     core->phases.started = core->now;
     core->phases.next = core->now;
-    core->phases.until = mono_add(core->now, timing_detection(core->config.interval_ns));
     core->dirty = true;
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
         /* These probes replace those for one VIP, unless its neighbours are still unresolved. */
@@ -303,7 +301,8 @@ static void begin_serving_vip(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
     arbiter->vip_hello.runs = false;
-    arbiter->rejoin.is_lost &= arbiter->link_down || core->mute;
+    if (!arbiter->link_down && !core->mute)
+        arbiter->rejoin.lost = (struct mono){0};
     if ((core->returning & BIT(vip)) != 0)
         vip_start_delay(core, vip);
     core->returning &= ~BIT(vip);
@@ -374,15 +373,15 @@ static void step_hello(struct core *core, bool timer)
     if (!timer || !mono_reached(core->now, core->phases.next))
         return;
     if (core->phases.rounds == SUSPICION_ROUNDS) {
-        if (mono_reached(core->now, core->phases.until))
-            begin_serving(core);
+        begin_serving(core);
         return;
     }
     probe_all(core, core->phases.started, core->phases.rounds > 0);
     core->phases.rounds++;
-    core->phases.next = core->phases.rounds == SUSPICION_ROUNDS
-                            ? core->phases.until
-                            : mono_add(core->now, spacing_ns(core));
+    core->phases.next =
+        core->phases.rounds == SUSPICION_ROUNDS
+            ? mono_add(core->phases.started, timing_detection(core->config.interval_ns))
+            : mono_add(core->now, spacing_ns(core));
 }
 
 static void greet(struct core *core, bool timer)
@@ -428,8 +427,6 @@ struct mono start_deadline(const struct core *core)
     bool waits = core->phase == PHASE_HELLO || core->phase == PHASE_LEAVING;
     bool has_hello = core->phase <= PHASE_SERVING && has_vip_hello(core);
     struct mono deadline = waits ? core->phases.next : MONO_NEVER;
-    if (core->phase == PHASE_HELLO && core->phases.rounds == SUSPICION_ROUNDS)
-        deadline = mono_max(core->phases.next, core->phases.until);
     if (core->phase == PHASE_SERVING && core->phases.greeting.nodes != 0)
         deadline = core->phases.greeting.next;
     return has_hello ? mono_min(deadline, core->phases.hello_next) : deadline;

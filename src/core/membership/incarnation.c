@@ -182,8 +182,7 @@ static bool confirm(struct core *core, uint8_t node, const struct response *proo
     member->record = (struct record){.node = proof->node,
                                      .incarnation = proof->incarnation,
                                      .interval_ms = core->record.interval_ms,
-                                     .next_ms = core->record.next_ms};
-    member->has_record = true;
+                                     .next_ms = record_beat_ms(&core->record)};
     members_index_entries(core, member);
     member->heard = core->now;
     member->answered = core->now;

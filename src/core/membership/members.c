@@ -131,7 +131,7 @@ bool members_is_live(const struct core *core, uint8_t node)
     if (node == core->config.self)
         return core->phase != PHASE_LEAVING && core->phase != PHASE_STOPPED;
     const struct member *member = &core->members[node];
-    return member->has_record && (member->state == MEMBER_ALIVE || member->state == MEMBER_SUSPECT);
+    return member->state == MEMBER_ALIVE || member->state == MEMBER_SUSPECT;
 }
 
 /* Did the node crash? Its newest record is then its last will [SPEC R44]. */
@@ -145,13 +145,9 @@ enum protocol members_protocol(const struct core *core, uint8_t node)
     return node == core->config.self ? PROTOCOL_1_3 : record_protocol(&core->members[node].record);
 }
 
-/* A firewall that rejects datagrams closes the port too, but a holder behind it keeps sending. */
-bool members_port_is_closed(const struct core *core, uint8_t node)
+bool members_port_is_closed(const struct member *member)
 {
-    const struct member *member = &core->members[node];
-    const struct mono last = mono_max(member->last_datagram, member->heard);
-    return mono_before(last, member->closed) &&
-           mono_elapsed(core->now, last) >= timing_lifetime(core->config.interval_ns);
+    return mono_before(member->heard, member->closed);
 }
 
 uint64_t members_live(const struct core *core)
@@ -175,7 +171,7 @@ enum reason members_why_holder_is_gone(const struct core *core, uint8_t vip, uin
 
 uint64_t members_interval(const struct member *member)
 {
-    ASSERT(member->has_record);
+    ASSERT(member_has_record(member));
     return member->record.interval_ms * NS_PER_MS;
 }
 
@@ -183,7 +179,7 @@ uint64_t members_interval(const struct member *member)
 static uint64_t next_direct(const struct member *member)
 {
     uint64_t next_ns = record_beat_ms(&member->record) * NS_PER_MS;
-    ASSERT(member->has_record);
+    ASSERT(member_has_record(member));
     return span_max(member->next_ns, next_ns);
 }
 
@@ -195,8 +191,7 @@ uint64_t members_next_beat_ns(const struct member *member)
 
 uint64_t members_pause_ns(const struct member *member)
 {
-    const bool has_daemon = !mono_before(member->heard, member->closed);
-    return has_daemon ? member->record.pause_ms * NS_PER_MS : 0;
+    return members_port_is_closed(member) ? 0 : member->record.pause_ms * NS_PER_MS;
 }
 
 bool members_is_missing(const struct core *core, uint8_t node, struct mono now)
@@ -215,7 +210,7 @@ const struct record_vip *members_entry(const struct core *core, uint8_t node, ui
     if (node == core->config.self)
         return &core->draft.vips[vip];
     const struct member *member = &core->members[node];
-    if (!member->has_record || member->entry[vip] == ENTRY_NONE)
+    if (!member_has_record(member) || member->entry[vip] == ENTRY_NONE)
         return NULL;
     return &member->record.vips[member->entry[vip]];
 }

@@ -31,7 +31,7 @@ bool members_has_crashed(const struct core *core, uint8_t node);
 /* Returns the version that the node speaks; PROTOCOL_FIRST until its first record [SPEC D9]. */
 enum protocol members_protocol(const struct core *core, uint8_t node);
 /* Does the node's host run without its daemon? Its port is then closed [SPEC R49]. */
-bool members_port_is_closed(const struct core *core, uint8_t node);
+bool members_port_is_closed(const struct member *member);
 bool members_is_live(const struct core *core, uint8_t node);
 /* Is a heartbeat from the node itself, not relayed, overdue? Also true for unknown and dead nodes
  * [SPEC R14]. */

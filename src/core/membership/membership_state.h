@@ -6,7 +6,6 @@
 
 struct member {
     enum member_state state;
-    bool has_record;            /* `record` belongs to `incarnation` */
     bool hears_me;              /* its records do not list this node as missing */
     bool is_challenged;         /* being challenged because another incarnation appeared */
     uint8_t samples;            /* round-trip samples, capped at TIMING_SAMPLES_FEW */
@@ -25,7 +24,6 @@ struct member {
     struct mono died;           /* when it was last declared dead */
     struct mono beats_since;    /* start of its gapless run of records [SPEC R38] */
     struct mono closed;         /* last time that ICMP reported its port closed */
-    struct mono last_datagram;  /* time of its last datagram, even an unconfirmed one */
     struct mono confirmed;      /* when `incarnation` was confirmed */
     uint64_t challenge;         /* the outstanding challenge; 0: none */
     struct mono challenged[2];  /* when it was last challenged: directly, and by relay */
@@ -43,4 +41,10 @@ struct member {
     uint64_t rttvar_ns;
     struct record record;
 };
+/* Has the node ever been confirmed? `record` then belongs to `incarnation`. */
+static inline bool member_has_record(const struct member *member)
+{
+    return member->incarnation != 0;
+}
+
 #define ENTRY_NONE ((uint8_t)255)

@@ -81,11 +81,6 @@ void records_challenge(struct core *core, uint8_t node, uint8_t peer)
     incarnation_challenge(core, node, peer);
 }
 
-void records_note_datagram(struct core *core, uint8_t peer)
-{
-    core->members[peer].last_datagram = core->now;
-}
-
 void records_note_direct(struct core *core, uint8_t peer)
 {
     if (members_is_missing(core, peer, core->judged))

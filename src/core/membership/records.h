@@ -3,8 +3,6 @@
 
 #include "state.h"
 
-/* Notes any datagram from the peer, even from an unconfirmed incarnation. */
-void records_note_datagram(struct core *core, uint8_t peer);
 /* Notes a datagram from the peer's confirmed incarnation. */
 void records_note_direct(struct core *core, uint8_t peer);
 void records_challenge(struct core *core, uint8_t node, uint8_t peer);

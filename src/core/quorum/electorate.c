@@ -198,7 +198,7 @@ static bool has_adopted(const struct core *core, uint8_t node)
 {
     const struct member *member = &core->members[node];
     return node == core->config.self ||
-           (member->has_record && member->record.config == core->config.config &&
+           (member_has_record(member) && member->record.config == core->config.config &&
             !mono_before(member->answered, core->voters.began));
 }
 

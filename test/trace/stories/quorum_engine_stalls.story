@@ -22,20 +22,20 @@ gap
 [10001.214] C vip0 holder - -> A: heartbeat received
 [12071.106] B vip0 standby -> standby (A): the former holder's kernel still has the address
 [12071.241] C vip0 standby -> standby (A): the former holder's kernel still has the address
-[12177.931] B vip0 standby -> claiming (A): the holder stopped responding
-[12178.363] B vip0 claiming -> holding (A): the holder stopped responding
-[12178.363] B vip0 holder A -> B: the holder stopped responding
-[12178.672] C vip0 holder A -> B: the holder stopped responding
+[12172.183] B vip0 standby -> claiming (A): the holder stopped responding
+[12172.686] B vip0 claiming -> holding (A): the holder stopped responding
+[12172.686] B vip0 holder A -> B: the holder stopped responding
+[12172.776] C vip0 holder A -> B: the holder stopped responding
 [13500.000] A vip0 holding -> releasing: this node stalled and missed its own deadline
 [13500.000] A vip0 holder A -> B: this node stalled and missed its own deadline
 [13500.060] A vip0 releasing -> standby: this node stalled and missed its own deadline
-[13500.326] A vip0 standby -> claiming (B): this node outranks the holder
-[13505.879] B vip0 holding -> releasing (A): a higher-ranked node claims the VIP
-[13505.939] B vip0 releasing -> standby (A): a higher-ranked node claims the VIP
-[13506.362] A vip0 claiming -> holding (B): this node outranks the holder
-[13506.362] A vip0 holder B -> A: the holder handed the VIP over
-[13506.430] C vip0 holder B -> A: the holder handed the VIP over
-[13506.668] B vip0 holder B -> A: a higher-ranked node claims the VIP
+[13500.270] A vip0 standby -> claiming (B): this node outranks the holder
+[13506.034] B vip0 holding -> releasing (A): a higher-ranked node claims the VIP
+[13506.094] B vip0 releasing -> standby (A): a higher-ranked node claims the VIP
+[13506.383] A vip0 claiming -> holding (B): this node outranks the holder
+[13506.383] A vip0 holder B -> A: the holder handed the VIP over
+[13506.616] B vip0 holder B -> A: a higher-ranked node claims the VIP
+[13506.644] C vip0 holder B -> A: the holder handed the VIP over
 = vip0: A
 = two holders for 0.000 ms
-= no holder for 77.106 ms at most
+= no holder for 71.429 ms at most

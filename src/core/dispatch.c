@@ -1,0 +1,160 @@
+// SPDX-License-Identifier: MIT
+/* dispatch: hands an event to the parts that it concerns. */
+#include "dispatch.h"
+
+#include "conflicts/conflict.h"
+#include "conflicts/linkprobe.h"
+#include "conflicts/verify.h"
+#include "detection/reach.h"
+#include "detection/suspicion.h"
+#include "election/spread.h"
+#include "election/take.h"
+#include "health/health.h"
+#include "health/swarm.h"
+#include "health/tenancy.h"
+#include "holding/arbiter.h"
+#include "holding/preserve.h"
+#include "holding/start.h"
+#include "holding/vip.h"
+#include "receive.h"
+
+static void handle_frame(struct core *core, const struct event *event)
+{
+    if (event->frame.here == FRAME_HERE_GONE)
+        claim_handle_freed(core, event->frame.vip);
+    const bool is_received = event->frame.here == FRAME_ELSEWHERE;
+    if (is_received)
+        linkprobe_on_packet(core, core->now);
+    conflict_on_frame(core, event);
+    if (is_received)
+        linkprobe_on_frame(core, event->frame.vip, event->frame.mac);
+}
+
+/* Handles the events that say which host uses an address or a MAC. */
+static void handle_sighting(struct core *core, const struct event *event)
+{
+    if (event->type == EVENT_FRAME) {
+        handle_frame(core, event);
+    } else if (event->type == EVENT_FREED) {
+        claim_handle_freed(core, event->frame.vip);
+        conflict_freed(core, event->frame.vip);
+    } else if (event->type == EVENT_MAC) {
+        conflict_set_own_mac(core, event->frame.vip, event->frame.mac);
+        reach_set_link(core, event->frame.vip, event->frame.bypassed_link);
+    } else {
+        conflict_add_other_mac(core, event->frame.mac);
+    }
+}
+
+/* A refused node knows no peer's MAC, so it mistakes the holder for a foreign host. Those conflicts
+ * are cleared when the node is admitted [SPEC J9]. */
+static void handle_discovery(struct core *core, const struct event *event)
+{
+    bool is_admitted = core->barred && !event->discovery.barred;
+    core->searching = event->discovery.waits;
+    core->barred = event->discovery.barred;
+    for (uint8_t vip = 0; is_admitted && vip < core->config.vip_count; vip++)
+        conflict_freed(core, vip);
+}
+
+static void handle_drain(struct core *core, const struct event *event)
+{
+    core->drained = event->drain.all;
+    core->drained_vips = event->drain.vips;
+    preserve_drain(core, event->drain.ordered, event->drain.preserve_ns);
+}
+
+static void handle_check(struct core *core, const struct event *event)
+{
+    if (!health_result(core, event->check.check, event->check.passed, event->check.is_final))
+        return;
+    for (uint8_t vip = 0; vip < core->config.vip_count; vip++)
+        if ((health_checks(core, vip) & BIT(event->check.check)) != 0)
+            vip_start_delay(core, vip);
+}
+
+static void handle_reach(struct core *core, const struct event *event)
+{
+    EACH_BIT (vip, reach_handle(core, event)) {
+        vip_start_delay(core, vip);
+        vip_announce_again(core, vip); /* the clients may have missed that this node holds it */
+    }
+}
+
+static void handle_mute(struct core *core, const struct event *event)
+{
+    core->mute = event->mute.mute;
+    start_mute_changed(core);
+}
+
+void dispatch_event(struct core *core, const struct event *event)
+{
+    switch (event->type) {
+    case EVENT_TIMER:
+    case EVENT_BEAT:
+        break;
+    case EVENT_MESSAGE:
+        receive_message(core, event->message);
+        break;
+    case EVENT_ADDRESS:
+        address_handle_report(core, event);
+        break;
+    case EVENT_PRESERVED:
+        preserve_handle_report(core, event);
+        break;
+    case EVENT_FREED:
+    case EVENT_FRAME:
+    case EVENT_MAC:
+    case EVENT_OTHER_MAC:
+        handle_sighting(core, event);
+        break;
+    case EVENT_LINK_PROBE:
+        linkprobe_handle(core, event);
+        break;
+    case EVENT_REACH:
+        handle_reach(core, event);
+        break;
+    case EVENT_PING:
+        verify_on_ping(core, event);
+        break;
+    case EVENT_UNREACHABLE:
+        suspicion_on_port_closed(core, event->unreachable.peer);
+        break;
+    case EVENT_LINK:
+        start_link_changed(core, event->link.vip, event->link.up);
+        break;
+    case EVENT_MUTE:
+        handle_mute(core, event);
+        break;
+    case EVENT_DRAIN:
+        handle_drain(core, event);
+        break;
+    case EVENT_TAKE:
+        take_apply(core, event->take.vips, event->take.releases);
+        break;
+    case EVENT_CHECK:
+        handle_check(core, event);
+        break;
+    case EVENT_SWARM:
+        swarm_set_report(core, event->swarm.check, event->swarm.report);
+        break;
+    case EVENT_TENANTS:
+        tenancy_set_tenants(core, event);
+        break;
+    case EVENT_DISCOVERY:
+        handle_discovery(core, event);
+        break;
+    case EVENT_RETIRE:
+        stop_retire(core, event->retire.vips);
+        break;
+    case EVENT_ASSIGNED:
+        vip_note_assigned(core, event->assigned.vip, event->assigned.state);
+        break;
+    case EVENT_RECALL:
+        spread_recall(core, event->recall.vip, event->recall.held);
+        break;
+    case EVENT_STOP:
+        stop_begin(core);
+        break;
+    }
+}

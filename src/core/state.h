@@ -143,10 +143,10 @@ static inline bool entry_has_vip(const struct record_vip *entry)
     return entry != NULL && entry->state != VIP_STANDBY && entry->state != VIP_FAULT;
 }
 
-/* Returns true if the entry has the flag. `entry` may be NULL. */
-static inline bool entry_has_contact(const struct record_vip *entry, enum contact_flag flag)
+/* Returns true if the entry has one of the contact flags. `entry` may be NULL. */
+static inline bool entry_has_contact(const struct record_vip *entry, unsigned flags)
 {
-    return entry != NULL && (entry->contact.flags & flag) != 0;
+    return entry != NULL && (entry->contact.flags & flags) != 0;
 }
 
 /* Returns the slot of the VIP with that id, or vip_count. */

@@ -110,7 +110,8 @@ void cluster_test_link(struct cluster *cluster, uint8_t node, const struct actio
     if (action->test.probes_hosts) {
         survey(cluster, node, vip);
     }
-    for (uint8_t other = 0; other < cluster->config.node_count; other++) {
+    for (uint8_t other = 0; action->test.probes_peers && other < cluster->config.node_count;
+         other++) {
         if (can_test_link(cluster, other) && cluster_is_candidate(cluster, other, vip) &&
             cluster_frames_pass(cluster, vip, node, other)) {
             const struct event reply = {.type = EVENT_REACH,

@@ -149,6 +149,25 @@ static void test_the_last_node_holds_and_announces_once_its_port_forwards(void *
     cluster_free(cluster);
 }
 
+/* The holder must not release to a node that is still looking for its peers, and then take the VIP
+ * back from it. */
+static void test_the_vip_leaves_again_after_the_only_good_node_has_restarted(void **state)
+{
+    (void)state;
+    struct cluster_config config = two_paths(1);
+    config.node_count = 2;
+    config.is_open = true;
+    config.forget_after_ns = 60 * NS_PER_M;
+    struct cluster *cluster = start_marked(&config);
+    block(cluster, A, true, MS(5000));
+    cluster_stop(cluster, B);
+    cluster_run(cluster, MS(500));
+    cluster_start(cluster, B);
+    cluster_run(cluster, MS(1500));
+    expect(cluster, B, 3);
+    cluster_free(cluster);
+}
+
 static void test_a_vip_on_another_link_moves_only_with_its_group(void **state)
 {
     (void)state;
@@ -201,6 +220,7 @@ int main(void)
         cmocka_unit_test(test_a_pair_without_a_neighbour_has_no_evidence),
         cmocka_unit_test(test_the_vip_does_not_return_when_the_evidence_goes),
         cmocka_unit_test(test_the_last_node_holds_and_announces_once_its_port_forwards),
+        cmocka_unit_test(test_the_vip_leaves_again_after_the_only_good_node_has_restarted),
         cmocka_unit_test(test_a_vip_on_another_link_moves_only_with_its_group),
         cmocka_unit_test(test_a_block_within_the_tolerated_pause_moves_nothing),
     };

@@ -64,13 +64,13 @@ static uint64_t live_peers(const struct core *core)
     return members_live(core) & ~BIT(core->config.self);
 }
 
-/* Returns the live nodes that report the flag for any of `vips`. */
-static uint64_t nodes_with(const struct core *core, uint64_t vips, enum contact_flag flag)
+/* Returns the live nodes that report one of the flags for any of `vips`. */
+static uint64_t nodes_with(const struct core *core, uint64_t vips, unsigned flags)
 {
     uint64_t ret = 0;
     EACH_BIT (node, members_live(core))
         EACH_BIT (vip, vips)
-            ret |= entry_has_contact(members_entry(core, node, vip), flag) ? BIT(node) : 0;
+            ret |= entry_has_contact(members_entry(core, node, vip), flags) ? BIT(node) : 0;
     return ret;
 }
 
@@ -143,11 +143,13 @@ static bool end_round(struct core *core, uint8_t first, const struct event *even
     return !is_cut_off(reach);
 }
 
-/* Is there a reason to probe hosts outside the cluster? */
+/* Is there a reason to probe hosts outside the cluster? While a node is cut off, the comparison
+ * goes on, or it would take a peer behind the same failed uplink for a sign of recovery. */
 static bool probes_hosts(const struct core *core, uint8_t first)
 {
-    const uint64_t doubters = nodes_with(core, vips_on_link(core, first), CONTACT_IN_DOUBT);
-    return core->reaches[first].contact.flags != 0 || (doubters & live_peers(core)) != 0;
+    const uint64_t asking =
+        nodes_with(core, vips_on_link(core, first), CONTACT_IN_DOUBT | CONTACT_CUT_OFF);
+    return core->reaches[first].contact.flags != 0 || (asking & live_peers(core)) != 0;
 }
 
 uint64_t reach_handle(struct core *core, const struct event *event)
@@ -228,6 +230,8 @@ static void begin_round(struct core *core, uint8_t first)
         return;
     struct action *action = outbox_action(core, ACTION_LINK_TEST);
     action->test.vip = first;
+    /* Every peer replies to every echo request, so none is sent without need. */
+    action->test.probes_peers = peers != 0 || reach->contact.reach != REACH_GATEWAY;
     action->test.probes_hosts = probes_hosts(core, first);
     action->test.neighbour = action->test.probes_hosts ? best_evidence(core, first).neighbour : 0;
 }

@@ -156,16 +156,21 @@ static void find_move(const struct core *core, const struct plan *plan, struct u
     }
 }
 
+/* Is this node back from an outage, and has yet to hear from the VIP's real holder? */
+static bool may_be_held_unseen(const struct core *core, uint8_t vip)
+{
+    return own_is_isolated(core, vip) || why_failover_waits(core, vip) != REASON_NONE;
+}
+
 /* Are the loads to be trusted? A VIP with two holders means that nodes disagree on who is alive.
- * A holder that ranks lower than others is about to lose its VIP, or to recover. So may be
- * one that took its VIP in isolation. */
+ * A holder that ranks lower than others is about to lose its VIP, or to recover. */
 static bool is_settled(const struct core *core, const struct plan *plan)
 {
     for (const struct unit *unit = plan->units; unit < plan->units + plan->count; unit++) {
         uint64_t holders =
             members_receiving(core, members_in_states(core, unit->vip, IN_STATE(VIP_HOLDING)));
         if ((holders & (holders - 1)) != 0 || (holders & ~unit->tied) != 0 ||
-            own_is_isolated(core, unit->vip))
+            may_be_held_unseen(core, unit->vip))
             return false;
     }
     return true;

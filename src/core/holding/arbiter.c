@@ -106,13 +106,11 @@ static void step_holding(struct core *core, uint8_t vip)
     /* In quorum mode only leases decide, because a record that says "holding" may be stale. */
     uint8_t contender = lease_is_needed(core, vip) ? NODE_NONE : split_brain_winner(core, vip);
     if (contender != NODE_NONE) {
-        if (own_is_isolated(core, vip))
-            vip_start_delay(core, vip);
         vip_release(core, vip, contender, REASON_BETTER_HOLDS);
         return;
     }
-    if (arbiter->link_down || own_is_cut_off(core, vip)) {
-        vip_release(core, vip, arbiter->elected, arbiter->link_down ? REASON_LINK : REASON_CUT_OFF);
+    if (arbiter->link_down) {
+        vip_release(core, vip, arbiter->elected, REASON_LINK);
         return;
     }
     uint8_t elected = arbiter->elected;
@@ -128,8 +126,8 @@ static void step_holding(struct core *core, uint8_t vip)
     const bool lacks_role = group_fitness(core, vip).lacks_role;
     if (elected != NODE_NONE && members_entry(core, elected, vip)->state != VIP_CLAIMING)
         return;
-    if (lacks_role) {
-        vip_release(core, vip, elected, REASON_ROLE_LOST);
+    if (lacks_role || own_is_cut_off(core, vip)) {
+        vip_release(core, vip, elected, lacks_role ? REASON_ROLE_LOST : REASON_CUT_OFF);
         return;
     }
     if (is_settling(core, vip))

@@ -248,6 +248,8 @@ void vip_publish_release(struct core *core, uint8_t vip, uint8_t to)
 /* Starts releasing the VIP to `to`, or NODE_NONE. The kernel's confirmation completes it. */
 void vip_release(struct core *core, uint8_t vip, uint8_t to, enum reason reason)
 {
+    if (own_is_isolated(core, vip))
+        vip_start_delay(core, vip); /* only now has this node returned */
     core->arbiters[vip].released_to = to;
     vip_publish_release(core, vip, to);
     preserve_release(core, vip, reason);

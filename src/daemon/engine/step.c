@@ -53,10 +53,12 @@ static void request_link_test(struct keeper_link *keeper, const struct action *a
 {
     const struct ipc_message survey = {
         .type = IPC_SURVEY, .vip = action->test.vip, .neighbour = action->test.neighbour};
+    const struct ipc_message echo = {.type = IPC_ECHO, .vip = action->test.vip};
 
     if (action->test.probes_hosts)
         keeper_link_try_send(keeper, &survey);
-    keeper_link_try_send(keeper, &(struct ipc_message){.type = IPC_ECHO, .vip = action->test.vip});
+    if (action->test.probes_peers)
+        keeper_link_try_send(keeper, &echo);
 }
 
 static void request_verify(struct engine *engine, const struct action *action)

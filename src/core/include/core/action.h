@@ -239,7 +239,8 @@ struct action {
         } link;
         struct {
             uint8_t vip;
-            bool probes_hosts;  /* besides the peers; EVENT_REACH reports the previous round */
+            bool probes_peers;  /* with an echo request */
+            bool probes_hosts;  /* EVENT_REACH reports the previous round */
             uint32_t neighbour; /* the IPv4 address of one more host to probe, or 0 */
         } test;
         struct {

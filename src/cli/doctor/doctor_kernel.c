@@ -150,6 +150,11 @@ void doctor_limits(const struct doctor *doctor, struct doctor_line *line)
                doctor->conf.realtime ? ", and real-time priority is permitted" : "");
 }
 
+static bool has_landlock(void)
+{
+    return syscall(SYS_landlock_create_ruleset, NULL, 0, LANDLOCK_CREATE_RULESET_VERSION) > 0;
+}
+
 void doctor_kernel(const struct doctor *doctor, struct doctor_line *line)
 {
     char release[128];
@@ -165,7 +170,7 @@ void doctor_kernel(const struct doctor *doctor, struct doctor_line *line)
                    release);
         doctor_remedy(line, "Keep kernel_lease on, or upgrade to Linux 5.18 or later");
     }
-    if (syscall(SYS_landlock_create_ruleset, NULL, 0, LANDLOCK_CREATE_RULESET_VERSION) <= 0) {
+    if (!has_landlock()) {
         doctor_say(line, DOCTOR_WARN,
                    "Landlock is unavailable, so vipgossipd's file access is not sandboxed");
         doctor_remedy(line, "Add landlock to lsm= on the kernel command line");

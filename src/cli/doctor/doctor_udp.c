@@ -102,6 +102,11 @@ static bool add_listeners(const struct doctor *doctor, uint8_t family, struct li
     return true;
 }
 
+static bool is_wildcard(const struct conf_address *address)
+{
+    return conf_address_equal(address, &(struct conf_address){.family = address->family});
+}
+
 /* Returns whether the port is in the range that client sockets use. */
 static bool is_ephemeral(const struct doctor *doctor, unsigned port)
 {
@@ -303,10 +308,9 @@ static void examine_all(const struct doctor *doctor, const struct listeners *lis
 
     for (unsigned i = 0; i < listeners->count && examined < PORTS_MAX; i++) {
         const struct udp_socket *listener = &listeners->all[i];
-        const struct conf_address wildcard = {.family = listener->address.family};
 
-        if (!conf_address_equal(&listener->address, &wildcard) ||
-            !is_service_port(doctor, listener->port) || is_duplicate(listeners, listener))
+        if (!is_wildcard(&listener->address) || !is_service_port(doctor, listener->port) ||
+            is_duplicate(listeners, listener))
             continue;
         examined++;
         examine_listener(doctor, listeners, listener, line);

@@ -462,17 +462,12 @@ int control_open(struct control *control, uv_loop_t *loop, int fd,
     return error != 0 ? error : uv_poll_start(&control->poll, UV_READABLE, on_connection);
 }
 
-static bool has_client(const struct control *control, bool follows)
-{
-    for (unsigned i = 0; i < CONTROL_CLIENTS_MAX; i++)
-        if (control->clients[i] != NULL && is_follower(control->clients[i]) == follows)
-            return true;
-    return false;
-}
-
 bool control_is_followed(const struct control *control)
 {
-    return has_client(control, true);
+    for (unsigned i = 0; i < CONTROL_CLIENTS_MAX; i++)
+        if (control->clients[i] != NULL && is_follower(control->clients[i]))
+            return true;
+    return false;
 }
 
 void control_publish(struct control *control, const struct pack *pack)
@@ -494,6 +489,14 @@ void control_stop_listening(struct control *control)
     }
 }
 
+static bool has_pending_reply(const struct control *control)
+{
+    for (unsigned i = 0; i < CONTROL_CLIENTS_MAX; i++)
+        if (control->clients[i] != NULL && !is_follower(control->clients[i]))
+            return true;
+    return false;
+}
+
 void control_finish(struct control *control)
 {
     uv_loop_t *loop = control->listener.loop;
@@ -504,7 +507,7 @@ void control_finish(struct control *control)
     for (unsigned i = 0; i < CONTROL_CLIENTS_MAX; i++)
         if (control->clients[i] != NULL)
             (void)uv_timer_start(&control->clients[i]->timeout, on_timeout, CONTROL_FINISH_MS, 0);
-    while (has_client(control, false)) /* one that awaits its reply */
+    while (has_pending_reply(control))
         (void)uv_run(loop, UV_RUN_ONCE);
 }
 

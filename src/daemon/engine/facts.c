@@ -108,6 +108,11 @@ static void pack_checks(const struct engine *engine, struct pack *pack)
     pack_end(pack);
 }
 
+static const char *why_not_saved(int error)
+{
+    return error == ETIMEDOUT ? "the disk did not respond in time" : text_error(error);
+}
+
 static void pack_drain(const struct engine *engine, struct pack *pack)
 {
     bool failed = engine->state.error != 0;
@@ -116,9 +121,8 @@ static void pack_drain(const struct engine *engine, struct pack *pack)
     pack_key_bool(pack, STATUS_KEY(drain, node), engine->drain.node);
     facts_pack_vip_names(engine, pack, STATUS_KEY(drain, vips), engine->drain.vips);
     pack_key_bool_if(pack, STATUS_KEY(drain, kept), !engine->state.is_pending, !failed);
-    const char *why = engine->state.error == ETIMEDOUT ? "the disk did not respond in time"
-                                                       : text_error(engine->state.error);
-    pack_key_text(pack, STATUS_KEY(drain, error), failed ? why : NULL);
+    pack_key_text(pack, STATUS_KEY(drain, error),
+                  failed ? why_not_saved(engine->state.error) : NULL);
     pack_end(pack);
 }
 

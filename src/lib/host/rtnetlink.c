@@ -83,6 +83,11 @@ struct nl_msg *rtnetlink_address_request(const struct rtnetlink_item *item)
     return request;
 }
 
+static bool is_gone(int error)
+{
+    return error == -EADDRNOTAVAIL || error == -ENODEV || error == -ENXIO;
+}
+
 int rtnetlink_change_addresses(struct netlink *netlink, struct rtnetlink_item *items, size_t count,
                                uint64_t before_ns)
 {
@@ -108,9 +113,8 @@ int rtnetlink_change_addresses(struct netlink *netlink, struct rtnetlink_item *i
         (void)netlink_batch_run(netlink, &batch, errors);
     for (size_t i = 0; i < count; i++) {
         const int error = failure < 0 ? failure : errors[i];
-        const bool is_gone = error == -EADDRNOTAVAIL || error == -ENODEV || error == -ENXIO;
 
-        items[i].error = items[i].verb == RTNETLINK_REMOVE && is_gone ? 0 : error;
+        items[i].error = items[i].verb == RTNETLINK_REMOVE && is_gone(error) ? 0 : error;
         first = first < 0 ? first : items[i].error;
     }
     return first;

@@ -12,25 +12,41 @@ static unsigned event_of_state(const struct change *change)
 {
     if (change->from == change->to)
         return 0; /* only the service has changed */
-    if (change->to == VIP_HOLDING)
+    switch (change->to) {
+    case VIP_HOLDING:
         return IPC_EVENT_HOLDING;
-    if (change->to == VIP_FAULT)
+    case VIP_FAULT:
         return IPC_EVENT_FAULT;
-    /* An abandoned claim is not reported, because no address was ever added. */
-    return change->to == VIP_STANDBY && change->from != VIP_CLAIMING ? IPC_EVENT_STANDBY : 0;
+    case VIP_STANDBY:
+        /* An abandoned claim is not reported, because no address was ever added. */
+        return change->from == VIP_CLAIMING ? 0 : IPC_EVENT_STANDBY;
+    default:
+        return 0;
+    }
 }
 
 static unsigned event_of(const struct change *change)
 {
-    if (change->type == CHANGE_VIP)
+    switch (change->type) {
+    case CHANGE_VIP:
         return event_of_state(change);
-    if (change->type == CHANGE_SPLIT_BRAIN)
+    case CHANGE_SPLIT_BRAIN:
         return change->to == NODE_NONE ? IPC_EVENT_REASSERT : IPC_EVENT_CONFLICT;
-    if (change->type == CHANGE_CONFLICT)
+    case CHANGE_CONFLICT:
         return change->reason == REASON_FOREIGN_GONE || change->reason == REASON_UNHEARD_GONE
                    ? IPC_EVENT_REASSERT
                    : IPC_EVENT_CONFLICT;
-    return change->type == CHANGE_CHECK ? IPC_EVENT_HEALTH : 0;
+    case CHANGE_CHECK:
+        return IPC_EVENT_HEALTH;
+    case CHANGE_HOLDER:
+    case CHANGE_MEMBER:
+    case CHANGE_VERIFIED:
+    case CHANGE_PRESERVED:
+    case CHANGE_TAKE:
+    case CHANGE_AVAILABILITY: /* any resulting move causes its own event */
+        break;
+    }
+    return 0;
 }
 
 static void add_vip(struct ipc_hook_call *call, const struct conf *conf, uint8_t vip,

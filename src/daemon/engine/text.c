@@ -121,12 +121,22 @@ struct subject {
 
 static struct subject subject_of(const struct conf *conf, const struct change *change)
 {
-    if (change->type == CHANGE_MEMBER)
+    switch (change->type) {
+    case CHANGE_MEMBER:
         return (struct subject){"node", conf->nodes[change->node].name};
-    if (change->type == CHANGE_CHECK)
+    case CHANGE_CHECK:
         return (struct subject){"check", conf->checks[change->check].name};
-    if (change->type == CHANGE_AVAILABILITY)
+    case CHANGE_AVAILABILITY:
         return (struct subject){"this", "node"};
+    case CHANGE_VIP:
+    case CHANGE_HOLDER:
+    case CHANGE_SPLIT_BRAIN:
+    case CHANGE_CONFLICT:
+    case CHANGE_VERIFIED:
+    case CHANGE_PRESERVED:
+    case CHANGE_TAKE:
+        break;
+    }
     return (struct subject){"vip", conf->vips[change->vip].name};
 }
 

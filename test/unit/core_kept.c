@@ -359,6 +359,10 @@ static void test_with_tickle_the_next_holder_gets_the_list(void **unused)
     hear_peer(core, 1, VIP_CLAIMING, 0);
     assert_plain_move(core);
     assert_int_equal(ordered().standby, NODE_NONE);
+    kernel_says(core, ADDRESS_REMOVED, 0);
+    assert_false(ordered().is_superseded);
+    hear_peer(core, 1, VIP_HOLDING, 0);
+    assert_true(ordered().is_superseded);
     free(core);
 }
 

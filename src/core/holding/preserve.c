@@ -67,6 +67,16 @@ static uint8_t standby_of(const struct core *core, uint8_t vip)
     return preserves_connections(core, next) ? next : NODE_NONE;
 }
 
+/* Does another node hold the VIP, and reset the clients that this one had [SPEC C6]? */
+static bool is_superseded(const struct core *core, uint8_t vip)
+{
+    const struct arbiter *arbiter = &core->arbiters[vip];
+    if (!core->config.vips[vip].tickle || arbiter->in_kernel || arbiter->state == VIP_HOLDING)
+        return false;
+    uint8_t holder = election_holder(core, vip);
+    return holder != NODE_NONE && holder != core->config.self;
+}
+
 static struct preserve_order order_of(const struct core *core, uint8_t vip)
 {
     const struct preserved *preserved = &core->preserved[vip];
@@ -84,6 +94,7 @@ static struct preserve_order order_of(const struct core *core, uint8_t vip)
     ret.adopts = preserved->adopts;
     ret.successor = preserved->successor;
     ret.standby = standby_of(core, vip);
+    ret.is_superseded = is_superseded(core, vip);
     ret.is_last = core->phase >= PHASE_STOPPING &&
                   (preserved->serves || preserved->relays || preserved->successor != NODE_NONE);
     ret.others = ret.holds ? possible_servers(core, vip) : 0;
@@ -95,7 +106,8 @@ static bool is_same(const struct preserve_order *a, const struct preserve_order 
 {
     return a->holds == b->holds && a->serves == b->serves && a->adopts == b->adopts &&
            a->is_last == b->is_last && a->move == b->move && a->successor == b->successor &&
-           a->standby == b->standby && a->others == b->others && a->until.ns == b->until.ns;
+           a->standby == b->standby && a->others == b->others && a->until.ns == b->until.ns &&
+           a->is_superseded == b->is_superseded;
 }
 
 static void send_order(struct core *core, const struct preserve_order *order)

@@ -59,10 +59,12 @@ class Server(socketserver.ThreadingTCPServer):
 class Talk:
     """A connection to a VIP, from a namespace."""
 
-    def __init__(self, ns, address=VIPS[0], port=PORT, timeout=20):
+    def __init__(self, ns, address=VIPS[0], port=PORT, timeout=20, source_port=0):
         with ns.inside():
             self.socket = socket.socket(socket.AF_INET6 if ":" in address else socket.AF_INET)
         self.socket.settimeout(timeout)
+        if source_port:
+            self.socket.bind(("", source_port))
         self.socket.connect((address, port))
         self.file = self.socket.makefile("rb")
         self.at = self.ask()

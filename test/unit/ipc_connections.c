@@ -27,6 +27,8 @@ static void test_every_field_of_an_order_has_a_range(void **state)
         {.holds = 2},
         {.serves = 2},
         {.is_last = 2},
+        {.is_superseded = 2},
+        {.holds = 1, .is_superseded = 1},
         {.adopts = 1},
         {.successor = NODES_MAX},
         {.standby = NODES_MAX},

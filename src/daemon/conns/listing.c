@@ -127,6 +127,13 @@ static int list_family(struct netlink *diag, struct listing *listing, uint8_t fa
     return result == -ENOENT && family == AF_INET6 ? 0 : result; /* a kernel without IPv6 */
 }
 
+static int list_sockets(struct netlink *diag, struct listing *listing)
+{
+    const int result = list_family(diag, listing, AF_INET);
+
+    return result < 0 ? result : list_family(diag, listing, AF_INET6);
+}
+
 static void note_cookie(void *arg, struct nlmsghdr *answer)
 {
     const struct inet_diag_msg *socket = nlmsg_data(answer);
@@ -153,6 +160,18 @@ void listing_abort_socket(struct netlink *diag, const struct flow *flow)
                       NETLINK_VISITOR(note_cookie, &header)) == 0 &&
         header.id.idiag_cookie[0] != INET_DIAG_NOCOOKIE)
         (void)netlink_command(diag, netlink_request(SOCK_DESTROY, 0, &header, sizeof(header)));
+}
+
+void listing_abort_all(struct netlink *diag, struct vip_ref vip, const struct flows *spared)
+{
+    struct listing listing = {.conf = vip.conf, .vips = UINT32_C(1) << vip.index};
+    struct flows *found = &listing.flows[vip.index];
+
+    (void)list_sockets(diag, &listing);
+    for (size_t i = 0; i < found->count; i++)
+        if (found->items[i].kind == FLOW_SOCKET && !flows_contain(spared, &found->items[i]))
+            listing_abort_socket(diag, &found->items[i]);
+    flows_clear(found);
 }
 
 /* --- conntrack --- */
@@ -304,13 +323,8 @@ static void list_conntrack(struct channels *kernel, struct listing *listing)
 
 int listing_run(struct channels *kernel, struct listing *listing)
 {
-    int result = 0;
+    const int result = listing->is_nat_only ? 0 : list_sockets(&kernel->diag, listing);
 
-    if (!listing->is_nat_only) {
-        result = list_family(&kernel->diag, listing, AF_INET);
-        if (result == 0)
-            result = list_family(&kernel->diag, listing, AF_INET6);
-    }
     list_conntrack(kernel, listing);
     return result;
 }

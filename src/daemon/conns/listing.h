@@ -39,3 +39,5 @@ void listing_purge_conntrack(struct netlink *netfilter,
 
 /* Aborts a connection's socket, if the kernel supports that (CONFIG_INET_DIAG_DESTROY). */
 void listing_abort_socket(struct netlink *diag, const struct flow *flow);
+/* Aborts the sockets of all the VIP's connections, except those in `spared`, which is sorted. */
+void listing_abort_all(struct netlink *diag, struct vip_ref vip, const struct flows *spared);

@@ -147,6 +147,32 @@ static bool handover_needs_vip(const struct preserve_vip *state, const struct fl
     return false;
 }
 
+/* --- stale sockets [SPEC C6] --- */
+
+/* Aborts the sockets whose clients the holder resets. If the VIP returned, such a socket would
+ * silently discard the segments of a client that has reconnected from the same port. */
+static void abort_stale_sockets(struct preserve_vip *state)
+{
+    state->former.has_aborted_stale = true;
+    /* A host with the address on another interface, such as an IPVS real server, still serves. */
+    if (preserve_read_link(state) == 0 && !state->link.has_duplicate)
+        listing_abort_all(&state->process->kernel.diag, state->vip, &state->former.flows);
+}
+
+/* A returning node may get the VIP before this runs. Connections of those first milliseconds are
+ * then reset too, as they would have been just before the move. */
+static void step_stale_sockets(struct preserve_vip *state)
+{
+    struct former *former = &state->former;
+    const bool knows_served_flows =
+        former->phase != FORMER_OFFERING && former->phase != FORMER_LISTING && !former->is_adopted;
+
+    if (state->order.is_superseded == 0)
+        former->has_aborted_stale = false;
+    else if (!former->has_aborted_stale && knows_served_flows)
+        abort_stale_sockets(state);
+}
+
 /* --- the phases of a move --- */
 
 #define OFFER_AGAIN_NS (20 * NS_PER_MS)
@@ -193,6 +219,8 @@ static int renew_parking(struct preserve_vip *state)
 
 static void stop_preserving(struct former *former)
 {
+    if (former->preserves)
+        former->has_aborted_stale = false;
     former->preserves = false;
     former->is_adopted = false;
     former->count = 0;
@@ -383,6 +411,7 @@ void former_on_order(struct preserve_vip *state)
     }
     if (order->is_last != 0)
         former->renew_ns = 0;
+    step_stale_sockets(state); /* now, because the next order may bring the VIP back */
 }
 
 static void end_offer(struct preserve_vip *state, enum preserve_obstacle obstacle)
@@ -470,6 +499,9 @@ void former_on_sent(struct preserve_vip *state, bool has_arrived)
 {
     struct former *former = &state->former;
 
+    /* A daemon that is shutting down may exit before it sees the next holder. */
+    if (has_arrived && state->order.holds == 0 && vip_ref_section(state->vip)->tickle)
+        abort_stale_sockets(state);
     if (former->preserves && !has_arrived)
         preserve_note_obstacle(state, former->peer, OBSTACLE_NO_REPLY);
     if (!former->preserves || !has_arrived || former->count == 0) {
@@ -601,6 +633,7 @@ void former_step(struct preserve_vip *state)
         preserve_note_obstacle(state, former->peer, OBSTACLE_NO_REPLY);
         abandon(state);
     }
+    step_stale_sockets(state);
     if (!former->is_parked)
         return;
     if (former->unpark_ns != 0) {

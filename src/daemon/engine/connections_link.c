@@ -105,6 +105,7 @@ void connections_link_order(struct connections_link *link, const struct preserve
                                     .relays = order->relays,
                                     .adopts = order->adopts,
                                     .is_last = order->is_last,
+                                    .is_superseded = order->is_superseded,
                                     .move = order->move,
                                     .successor = order->successor,
                                     .standby = order->standby,

@@ -195,8 +195,8 @@ static bool preserve_order_is_valid(const void *message)
 
     return order->vip < VIPS_MAX &&
            (order->holds | order->serves | order->relays | order->is_last) <= 1 &&
-           order->adopts <= order->serves && is_node_or_none(order->successor) &&
-           is_node_or_none(order->standby) &&
+           order->holds + order->is_superseded <= 1 && order->adopts <= order->serves &&
+           is_node_or_none(order->successor) && is_node_or_none(order->standby) &&
            is_terminated(order->interface, sizeof(order->interface));
 }
 

@@ -31,7 +31,8 @@ struct ipc_preserve_order {
     uint8_t move;
     uint8_t successor; /* index into conf.nodes, or NODE_NONE */
     uint8_t standby;   /* index into conf.nodes, or NODE_NONE */
-    uint8_t unused[5];
+    uint8_t is_superseded;
+    uint8_t unused[4];
     uint32_t vip_id; /* cross-checks `vip`, as the two processes reload at different times */
     uint32_t sequence;
     uint64_t others;

@@ -474,6 +474,30 @@ class Layouts(unittest.TestCase):
         self.assertIn("run 'vipgossip import' on each host", said)
 
 
+class Mounts(unittest.TestCase):
+    def notes(self, volume):
+        done = run("-", data=("services:\n  vrrp:\n    environment:\n"
+                              "      KEEPALIVED_VIRTUAL_IPS: 10.1.0.9\n"
+                              f"    volumes:\n      {volume}\n").encode())
+        self.assertEqual(done.returncode, 1)
+        self.assertIn(b"10.1.0.9", done.stdout)
+        return done.stderr.decode()
+
+    def test_a_configuration_that_is_mounted_beside_variables_is_asked_for(self):
+        for volume in ("- ./a.conf:/container/service/keepalived/assets/keepalived.conf:ro",
+                       "- ./conf:/etc/keepalived", '- "./conf:/usr/local/etc/keepalived/:ro"',
+                       "- {type: bind, source: ./conf, target: /etc/keepalived}"):
+            with self.subTest(volume):
+                self.assertIn("Pass the keepalived.conf", self.notes(volume))
+                self.assertNotIn("may not need", self.notes(volume))
+
+    def test_a_comment_or_a_mounted_script_is_no_configuration(self):
+        for volume in ("# - ./keepalived.conf:/etc/keepalived/keepalived.conf",
+                       "- ./notify.sh:/etc/keepalived/notify.sh"):
+            with self.subTest(volume):
+                self.assertNotIn("mounts", self.notes(volume))
+
+
 class Manual(unittest.TestCase):
     def test_has_every_keyword_that_import_knows(self):
         source = (ROOT / "src/cli/import/keyword.c").read_text(encoding="utf-8")

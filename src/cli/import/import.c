@@ -89,9 +89,14 @@ static void read_containers(const struct reading *reading, const char *file, con
     for (const char *name = skipped; (name = strstr(name, "KEEPALIVED_")) != NULL; name++)
         note_add(plan->notes, REVIEW_AT({file, 0}), "%.*s is not converted.",
                  (int)strcspn(name, ","), name);
-    note_add(plan->notes, REVIEW_AT({file, 0}),
-             "The vipgossip image reads these variables itself, so you may not need this "
-             "file. Defaults of the keepalived image are not converted.");
+    if (container_mounts_conf(text))
+        note_add(plan->notes, REVIEW_AT({file, 0}),
+                 "Only the variables are converted, so checks and other settings in the mounted "
+                 "file are missing. Pass the keepalived.conf that this container mounts instead.");
+    else
+        note_add(plan->notes, REVIEW_AT({file, 0}),
+                 "The vipgossip image reads these variables itself, so you may not need this "
+                 "file. Defaults of the keepalived image are not converted.");
 }
 
 static const char *read_text(struct arena *arena, const struct import_file *file,

@@ -284,11 +284,46 @@ bool container_is_described(const char *text)
     return strstr(text, "vrrp_instance") == NULL && strstr(text, "KEEPALIVED_VIRTUAL_IP") != NULL;
 }
 
+/* Returns true if the path at `at` is keepalived.conf, or a directory where an image reads it. */
+static bool is_conf_path(const char *at)
+{
+    static const char file[] = "keepalived.conf";
+    static const char *const directories[] = {"/etc/keepalived", "/keepalived/assets",
+                                              "/keepalived-conf/assets/confs"};
+
+    for (size_t i = 0; i < sizeof(directories) / sizeof(directories[0]); i++) {
+        if (strncmp(at, directories[i], strlen(directories[i])) != 0)
+            continue;
+        const char *rest = at + strlen(directories[i]);
+
+        /* A longer path names another file there, such as a notify script. */
+        return strchr(":,\"' \t\r\n]}", rest[strspn(rest, "/")]) != NULL;
+    }
+    return strncmp(at, file, strlen(file)) == 0;
+}
+
+/* Returns true if `text` has such a path outside of comments. */
+static bool has_conf_path(const char *text)
+{
+    bool is_comment = false;
+
+    for (const char *at = text; *at != '\0'; at++)
+        if (*at == '\n')
+            is_comment = false;
+        else if (*at == '#' && (at == text || strchr(" \t\n", at[-1]) != NULL))
+            is_comment = true;
+        else if (!is_comment && is_conf_path(at))
+            return true;
+    return false;
+}
+
 bool container_mounts_conf(const char *text)
 {
-    return strstr(text, "vrrp_instance") == NULL && strstr(text, "keepalived.conf") != NULL &&
-           (strstr(text, "services:") != NULL || strstr(text, "docker run") != NULL ||
-            strstr(text, "podman run") != NULL);
+    const bool starts_container =
+        container_is_described(text) || strstr(text, "services:") != NULL ||
+        strstr(text, "docker run") != NULL || strstr(text, "podman run") != NULL;
+
+    return starts_container && strstr(text, "vrrp_instance") == NULL && has_conf_path(text);
 }
 
 static const char *skip_number(const char *at)

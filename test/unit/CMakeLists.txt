@@ -69,6 +69,7 @@ vg_test(doctor_groups SOURCES doctor_groups.c doctor_support.c LINK vg_doctor)
 target_include_directories(test_doctor_groups PRIVATE ${CMAKE_SOURCE_DIR}/src/cli/doctor)
 # conf: a directory of its own for each, see conf_support.h.
 vg_test(conf_file SOURCES conf_file.c conf_support.c LINK vg_conf)
+vg_test(conf_circular SOURCES conf_circular.c conf_support.c LINK vg_conf)
 vg_test(discovery SOURCES discovery.c LINK vg_engine vg_wire)
 vg_test(conf_open SOURCES conf_open.c conf_support.c LINK vg_conf)
 vg_test(conf_pool SOURCES conf_pool.c conf_support.c LINK vg_conf)

@@ -52,6 +52,7 @@ static const struct {
     {"units", doctor_units, NEEDS_CONF,
      "the VIPs' services are installed, and the daemon may start them"},
     {"checks", doctor_checks, NEEDS_DAEMON | EXPLAINS_STATUS, "this node's health checks pass"},
+    {"targets", doctor_targets, NEEDS_CONF, "no health check connects to its own VIP"},
     {"capabilities", doctor_capabilities, NEEDS_CONF,
      "CAP_NET_ADMIN and CAP_NET_RAW are available"},
     {"limits", doctor_limits, NEEDS_CONF, "resource limits suffice (locked memory, open files)"},

@@ -256,7 +256,7 @@ bool doctor_has_ipvs_service(const struct doctor *doctor, const struct conf_vip 
 typedef void doctor_check(const struct doctor *doctor, struct doctor_line *line);
 
 doctor_check doctor_configuration, doctor_key, doctor_node, doctor_state_dir;
-doctor_check doctor_programs, doctor_groups, doctor_checks, doctor_units;
+doctor_check doctor_programs, doctor_groups, doctor_checks, doctor_targets, doctor_units;
 doctor_check doctor_capabilities, doctor_limits, doctor_kernel, doctor_service, doctor_daemon,
     doctor_agreement, doctor_port;
 doctor_check doctor_interface, doctor_route, doctor_address, doctor_manager, doctor_other_daemons,

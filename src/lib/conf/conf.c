@@ -22,6 +22,7 @@
  * link the parser:
  *
  *   conf_notes        warnings about a valid configuration
+ *   conf_circular     recognizes a check that connects to its own VIP
  *   conf_summary      describes what a reload changes
  *   conf_change       what a reload changes, what it refuses, and the slots that it preserves
  *   conf_hash         the settings that must match on all nodes, as a hash and as text

@@ -2,6 +2,7 @@
 /* The warnings that `vipgossipd -t` prints for settings that are valid but rarely intended. */
 #include "conf_internal.h"
 
+#include "conf/circular.h"
 #include "conf/routed.h"
 #include "text/utf8.h"
 
@@ -168,6 +169,9 @@ static void note_checks(const struct conf *conf, const struct notes *notes)
 {
     for (int i = 0; i < conf->check_count; i++) {
         const struct conf_check *check = &conf->checks[i];
+        struct conf_circular circular;
+        if (conf_circular_find(conf, check, &circular))
+            add_note(notes, "%s; %s", circular.problem, circular.remedy);
         note_services(conf, check, notes);
         if (check->kind == CONF_CHECK_DOCKER && has_witness(conf))
             add_note(

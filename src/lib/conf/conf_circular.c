@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: MIT
+#include "conf/circular.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <sys/socket.h>
+
+/* Copies the host of [SCHEME://][USER@]HOST[:PORT][/PATH], or a bare IPv6 address. */
+static void copy_host(const char *text, char ret[static CONF_HOST_MAX + 1])
+{
+    const char *scheme_end = strstr(text, "://");
+    const char *host = scheme_end != NULL ? scheme_end + strlen("://") : text;
+    const char *user_end = memrchr(host, '@', strcspn(host, "/?#"));
+    const char *ends = ":/?#";
+    struct conf_address address;
+    if (user_end != NULL)
+        host = user_end + 1;
+    if (host[0] == '[') {
+        host++;
+        ends = "]%";
+    } else if (conf_address_parse(host, &address)) {
+        ends = "";
+    }
+    (void)snprintf(ret, CONF_HOST_MAX + 1, "%.*s", (int)strcspn(host, ends), host);
+}
+
+bool conf_circular_host(const struct conf *conf, const struct conf_check *check,
+                        char ret[static CONF_HOST_MAX + 1])
+{
+    const bool is_http_over_tcp = check->kind == CONF_CHECK_HTTP && check->socket.count == 0;
+    ret[0] = '\0';
+    if (check->kind == CONF_CHECK_DNS)
+        copy_host(conf_word(conf, &check->server, 0), ret);
+    else if (check->kind == CONF_CHECK_TCP || check->kind == CONF_CHECK_GATEWAY || is_http_over_tcp)
+        copy_host(conf_word(conf, &check->target, 0), ret);
+    return ret[0] != '\0';
+}
+
+static bool depends_on(const struct conf *conf, const struct conf_vip *vip,
+                       const struct conf_check *check)
+{
+    return check->vips == 0 ||
+           (check->vips & conf_vip_group(conf, (unsigned)(vip - conf->vips))) != 0;
+}
+
+static void write_remedy(const struct conf *conf, const struct conf_check *check, uint8_t family,
+                         struct conf_circular *ret)
+{
+    const char *target = conf_word(conf, &check->target, 0);
+    const bool verifies = !check->insecure && strncmp(target, "https:", strlen("https:")) == 0;
+    if (check->kind == CONF_CHECK_GATEWAY)
+        (void)snprintf(ret->remedy, sizeof(ret->remedy), "check the upstream router instead");
+    else
+        (void)snprintf(ret->remedy, sizeof(ret->remedy),
+                       "let the service answer on %s on every node, then check that address "
+                       "instead%s",
+                       family == AF_INET ? "127.0.0.1" : "[::1]",
+                       verifies ? ", with insecure = true unless the certificate covers it" : "");
+}
+
+bool conf_circular_match(const struct conf *conf, const struct conf_check *check,
+                         const struct conf_address *address, struct conf_circular *ret)
+{
+    const struct conf_vip *vip = conf_find_vip(conf, address, "");
+    if (vip == NULL || !depends_on(conf, vip, check))
+        return false;
+    (void)snprintf(ret->problem, sizeof(ret->problem),
+                   "check \"%s\" connects to the VIP %s, so every node tests the holder, and no "
+                   "standby takes over when it fails",
+                   check->name, CONF_ADDRESS_STRING(address));
+    write_remedy(conf, check, address->family, ret);
+    return true;
+}
+
+/* Returns true for a program that connects to the host in its arguments. Any other may get the VIP
+ * for a good reason, such as to find out whether this node holds it. */
+static bool is_network_client(const char *path)
+{
+    static const char *const names[] = {"curl", "wget",       "nc",         "ncat",     "ping",
+                                        "dig",  "pg_isready", "mysqladmin", "redis-cli"};
+    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
+        if (strcmp(basename(path), names[i]) == 0)
+            return true;
+    return false;
+}
+
+bool conf_circular_find(const struct conf *conf, const struct conf_check *check,
+                        struct conf_circular *ret)
+{
+    char host[CONF_HOST_MAX + 1];
+    struct conf_address address;
+    if (conf_circular_host(conf, check, host))
+        return conf_address_parse(host, &address) &&
+               conf_circular_match(conf, check, &address, ret);
+    if (check->kind != CONF_CHECK_EXEC || !is_network_client(conf_word(conf, &check->target, 0)))
+        return false;
+    for (unsigned i = 1; i < check->target.count; i++) {
+        copy_host(conf_word(conf, &check->target, i), host);
+        if (conf_address_parse(host, &address) && conf_circular_match(conf, check, &address, ret))
+            return true;
+    }
+    return false;
+}

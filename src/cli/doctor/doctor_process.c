@@ -6,9 +6,9 @@
 #include "doctor.h"
 
 #include "host/proc.h"
+#include "servers/running.h"
 
 #include <dirent.h>
-#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -25,31 +25,6 @@ static bool read_link(const struct doctor *doctor, const char *path, char text[s
         length = readlink(whole, text, LINK_BYTES - 1);
     text[length > 0 ? length : 0] = '\0';
     return length > 0;
-}
-
-/* True if the process shares this network namespace, or cannot be inspected. An exiting process
- * still has a name, but no namespace. */
-static bool shares_network(const struct doctor *doctor, long pid)
-{
-    char path[DOCTOR_PATH_MAX];
-    char ours[LINK_BYTES];
-    char theirs[LINK_BYTES];
-
-    (void)snprintf(path, sizeof(path), "/proc/%ld/ns/net", pid);
-    if (!read_link(doctor, "/proc/self/ns/net", ours))
-        return true;
-    if (!read_link(doctor, path, theirs))
-        return errno != ENOENT;
-    return strcmp(ours, theirs) == 0;
-}
-
-static bool is_dead(const struct doctor *doctor, long pid)
-{
-    char text[2048];
-
-    (void)doctor_read(doctor, text, sizeof(text), "/proc/%ld/status", pid);
-    const char *state = strstr(text, "State:\t");
-    return state != NULL && strchr("ZX", state[strlen("State:\t")]) != NULL;
 }
 
 /* Returns the value of -c or --config, taken from `word` or `next`; NULL for any other word. */
@@ -95,42 +70,34 @@ bool doctor_find_file(const struct doctor *doctor, long pid, char *path, size_t 
 
 struct search {
     const struct doctor *doctor;
-    const char *const *names; /* NULL-terminated */
     unsigned long inode;
     long pid; /* the lowest matching pid, as a daemon starts before its children */
     const char *found;
 };
 
-static struct search walk(struct search search, proc_visit *visit)
-{
-    char path[DOCTOR_PATH_MAX];
-
-    (void)snprintf(path, sizeof(path), "%s/proc", search.doctor->root);
-    (void)proc_walk(path, visit, &search);
-    return search;
-}
-
-static bool note_named(void *arg, const char *number)
+static void note_lowest(void *arg, long pid, const char *name)
 {
     struct search *search = arg;
-    const long pid = strtol(number, NULL, 10);
-    char name[16];
 
-    (void)doctor_read(search->doctor, name, sizeof(name), "/proc/%ld/comm", pid);
-    for (const char *const *wanted = search->names; *wanted != NULL; wanted++)
-        if (strcmp(name, *wanted) == 0 && (search->pid == 0 || pid < search->pid) &&
-            !is_dead(search->doctor, pid) && shares_network(search->doctor, pid)) {
-            search->pid = pid;
-            search->found = *wanted;
-        }
-    return true;
+    if (search->pid == 0 || pid < search->pid) {
+        search->pid = pid;
+        search->found = name;
+    }
+}
+
+static struct search find_named(const struct doctor *doctor, const char *const *names)
+{
+    struct search search = {0};
+
+    running_each_process(doctor->root, names, note_lowest, &search);
+    return search;
 }
 
 long doctor_find_process(const struct doctor *doctor, const char *name)
 {
     const char *const names[] = {name, NULL};
 
-    return walk((struct search){.doctor = doctor, .names = names}, note_named).pid;
+    return find_named(doctor, names).pid;
 }
 
 const char *doctor_find_other_daemon(const struct doctor *doctor, long *ret_pid)
@@ -138,8 +105,7 @@ const char *doctor_find_other_daemon(const struct doctor *doctor, long *ret_pid)
     static const char *const names[] = {"keepalived", "ucarp",      "vrrpd",    "uvrrpd",
                                         "carpd",      "pacemakerd", "kube-vip", "vip-manager",
                                         "wackamole",  "ctdbd",      NULL};
-    const struct search search =
-        walk((struct search){.doctor = doctor, .names = names}, note_named);
+    const struct search search = find_named(doctor, names);
 
     *ret_pid = search.pid;
     return search.found;
@@ -179,10 +145,13 @@ static bool note_owner(void *arg, const char *number)
 
 long doctor_find_socket(const struct doctor *doctor, unsigned long inode, char name[static 16])
 {
-    const long pid = walk((struct search){.doctor = doctor, .inode = inode}, note_owner).pid;
+    struct search search = {.doctor = doctor, .inode = inode};
+    char path[DOCTOR_PATH_MAX];
 
+    (void)snprintf(path, sizeof(path), "%s/proc", doctor->root);
+    (void)proc_walk(path, note_owner, &search);
     name[0] = '\0';
-    if (pid != 0)
-        (void)doctor_read(doctor, name, 16, "/proc/%ld/comm", pid);
-    return pid;
+    if (search.pid != 0)
+        (void)doctor_read(doctor, name, 16, "/proc/%ld/comm", search.pid);
+    return search.pid;
 }

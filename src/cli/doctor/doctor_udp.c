@@ -10,6 +10,7 @@
  */
 #include "doctor.h"
 
+#include "servers/running.h"
 #include "status/advice.h"
 
 #include <errno.h>
@@ -22,84 +23,20 @@
 #include <unistd.h>
 
 #define DAEMON      "vipgossipd"
-#define TABLE_BYTES (1024UL * 1024UL)
 #define SOCKETS_MAX 1024
 #define PORTS_MAX   64 /* each port costs a search through /proc */
-
-/* A line of /proc/net/udp. */
-struct udp_socket {
-    struct conf_address address;
-    unsigned port;
-    unsigned long inode;
-    bool is_connected;
-};
 
 struct listeners {
     unsigned count;
     struct udp_socket all[SOCKETS_MAX];
 };
 
-/* Reads "0100007F:0035": the kernel prints each 32 bits of the address as a number. */
-static bool parse_endpoint(const char *text, uint8_t family, struct udp_socket *ret)
+static void add_listener(void *arg, const struct udp_socket *socket)
 {
-    const size_t words = family == AF_INET ? 1 : 4;
+    struct listeners *listeners = arg;
 
-    if (strspn(text, "0123456789ABCDEF") != 8 * words || text[8 * words] != ':')
-        return false;
-    ret->address = (struct conf_address){.family = family};
-    for (size_t i = 0; i < words; i++) {
-        char digits[9] = "";
-        uint32_t word;
-
-        memcpy(digits, text + 8 * i, 8);
-        word = (uint32_t)strtoul(digits, NULL, 16);
-        memcpy(ret->address.bytes + 4 * i, &word, sizeof(word));
-    }
-    ret->port = (unsigned)strtoul(text + 8 * words + 1, NULL, 16);
-    return true;
-}
-
-/* Parses a line of /proc/net/udp; returns false for the heading. */
-static bool parse_line(const char *line, uint8_t family, struct udp_socket *ret)
-{
-    char local[48];
-    char remote[48];
-    char inode[24];
-
-    if (sscanf(line, "%*s %47s %47s %*s %*s %*s %*s %*s %*s %23s", local, remote, inode) != 3 ||
-        !parse_endpoint(remote, family, ret))
-        return false;
-    ret->is_connected = ret->port != 0;
-    ret->inode = strtoul(inode, NULL, 10);
-    return parse_endpoint(local, family, ret);
-}
-
-/* Returns the kernel's table of UDP sockets, which the caller frees, or NULL. */
-static char *read_table(const struct doctor *doctor, uint8_t family)
-{
-    const char *path = family == AF_INET ? "/proc/net/udp" : "/proc/net/udp6";
-    char *table = malloc(TABLE_BYTES);
-
-    if (table != NULL && doctor_read(doctor, table, TABLE_BYTES, "%s", path))
-        return table;
-    free(table);
-    return NULL;
-}
-
-static bool add_listeners(const struct doctor *doctor, uint8_t family, struct listeners *listeners)
-{
-    char *table = read_table(doctor, family);
-
-    if (table == NULL)
-        return false;
-    for (char *rest = table; rest != NULL && listeners->count < SOCKETS_MAX;) {
-        struct udp_socket *next = &listeners->all[listeners->count];
-
-        if (parse_line(strsep(&rest, "\n"), family, next) && !next->is_connected)
-            listeners->count++;
-    }
-    free(table);
-    return true;
+    if (!socket->is_connected && listeners->count < SOCKETS_MAX)
+        listeners->all[listeners->count++] = *socket;
 }
 
 static bool is_wildcard(const struct conf_address *address)
@@ -324,8 +261,8 @@ void doctor_udp_source(const struct doctor *doctor, struct doctor_line *line)
 {
     struct listeners *listeners = calloc(1, sizeof(*listeners));
 
-    if (listeners != NULL && add_listeners(doctor, AF_INET, listeners)) {
-        (void)add_listeners(doctor, AF_INET6, listeners);
+    if (listeners != NULL && running_each_socket(doctor->root, AF_INET, add_listener, listeners)) {
+        (void)running_each_socket(doctor->root, AF_INET6, add_listener, listeners);
         examine_all(doctor, listeners, line);
     } else {
         doctor_say(line, DOCTOR_SKIP, "cannot read /proc/net/udp");
@@ -333,19 +270,21 @@ void doctor_udp_source(const struct doctor *doctor, struct doctor_line *line)
     free(listeners);
 }
 
+static void note_first_on_port(void *arg, const struct udp_socket *socket)
+{
+    struct udp_socket *wanted = arg;
+
+    if (wanted->inode == 0 && socket->port == wanted->port)
+        *wanted = *socket;
+}
+
 /* Returns the inode of the first UDP socket on the configured port, or 0. */
 static unsigned long find_port(const struct doctor *doctor, uint8_t family)
 {
-    char *table = read_table(doctor, family);
-    char *rest = table;
-    struct udp_socket entry;
-    unsigned long inode = 0;
+    struct udp_socket wanted = {.port = doctor->conf.port};
 
-    while (inode == 0 && rest != NULL)
-        if (parse_line(strsep(&rest, "\n"), family, &entry) && entry.port == doctor->conf.port)
-            inode = entry.inode;
-    free(table);
-    return inode;
+    (void)running_each_socket(doctor->root, family, note_first_on_port, &wanted);
+    return wanted.inode;
 }
 
 /* Writes the name of the node that has the sender's address, or else the address. */

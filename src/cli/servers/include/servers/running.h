@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: MIT
+/*
+ * running: the processes and UDP sockets of this network namespace, from /proc. `root` precedes
+ * each path, and is "" except in tests.
+ */
+#pragma once
+
+#include "conf/conf.h"
+
+/* Calls `visit` for each live process that has one of the `names`, a list that ends with NULL. */
+typedef void running_visit_process(void *arg, long pid, const char *name);
+void running_each_process(const char *root, const char *const *names, running_visit_process *visit,
+                          void *arg);
+
+/* A line of /proc/net/udp. */
+struct udp_socket {
+    struct conf_address address;
+    unsigned port;
+    unsigned long inode;
+    bool is_connected;
+};
+
+/* Calls `visit` for each UDP socket of the family. Returns false if the table cannot be read. */
+typedef void running_visit_socket(void *arg, const struct udp_socket *socket);
+bool running_each_socket(const char *root, uint8_t family, running_visit_socket *visit, void *arg);

@@ -1,0 +1,149 @@
+// SPDX-License-Identifier: MIT
+#include "servers/running.h"
+
+#include "host/proc.h"
+
+#include <errno.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#define TEXT_BYTES 256
+
+/* --- processes --- */
+
+/* Reads the beginning of one of a process's files, or "". */
+static void read_start(const char *root, const char *pid, const char *name,
+                       char ret[static TEXT_BYTES])
+{
+    char path[PATH_MAX];
+
+    (void)snprintf(path, sizeof(path), "%s/proc/%s/%s", root, pid, name);
+    FILE *file = fopen(path, "re");
+    ret[0] = '\0';
+    if (file == NULL)
+        return;
+    ret[fread(ret, 1, TEXT_BYTES - 1, file)] = '\0';
+    (void)fclose(file);
+}
+
+static bool read_namespace(const char *root, const char *pid, char ret[static TEXT_BYTES])
+{
+    char path[PATH_MAX];
+
+    (void)snprintf(path, sizeof(path), "%s/proc/%s/ns/net", root, pid);
+    const ssize_t length = readlink(path, ret, TEXT_BYTES - 1);
+    ret[length > 0 ? length : 0] = '\0';
+    return length > 0;
+}
+
+/* True if the process shares this network namespace, or cannot be inspected. An exiting process
+ * still has a name, but no namespace. */
+static bool shares_network(const char *root, const char *pid)
+{
+    char ours[TEXT_BYTES];
+    char theirs[TEXT_BYTES];
+
+    if (!read_namespace(root, "self", ours))
+        return true;
+    if (!read_namespace(root, pid, theirs))
+        return errno != ENOENT;
+    return strcmp(ours, theirs) == 0;
+}
+
+static bool is_dead(const char *root, const char *pid)
+{
+    char text[TEXT_BYTES];
+
+    read_start(root, pid, "status", text);
+    const char *state = strstr(text, "State:\t");
+    return state != NULL && strchr("ZX", state[strlen("State:\t")]) != NULL;
+}
+
+struct search {
+    const char *root;
+    const char *const *names;
+    running_visit_process *visit;
+    void *arg;
+};
+
+static bool visit_if_named(void *arg, const char *pid)
+{
+    const struct search *search = arg;
+    char name[TEXT_BYTES];
+
+    read_start(search->root, pid, "comm", name);
+    name[strcspn(name, "\n")] = '\0';
+    for (const char *const *wanted = search->names; *wanted != NULL; wanted++)
+        if (strcmp(name, *wanted) == 0 && !is_dead(search->root, pid) &&
+            shares_network(search->root, pid))
+            search->visit(search->arg, strtol(pid, NULL, 10), *wanted);
+    return true;
+}
+
+void running_each_process(const char *root, const char *const *names, running_visit_process *visit,
+                          void *arg)
+{
+    struct search search = {root, names, visit, arg};
+    char path[PATH_MAX];
+
+    (void)snprintf(path, sizeof(path), "%s/proc", root);
+    (void)proc_walk(path, visit_if_named, &search);
+}
+
+/* --- UDP sockets --- */
+
+/* Reads "0100007F:0035": the kernel prints each 32 bits of the address as a number. */
+static bool parse_endpoint(const char *text, uint8_t family, struct udp_socket *ret)
+{
+    const size_t words = family == AF_INET ? 1 : 4;
+
+    if (strspn(text, "0123456789ABCDEF") != 8 * words || text[8 * words] != ':')
+        return false;
+    ret->address = (struct conf_address){.family = family};
+    for (size_t i = 0; i < words; i++) {
+        char digits[9] = "";
+        uint32_t word;
+
+        memcpy(digits, text + 8 * i, 8);
+        word = (uint32_t)strtoul(digits, NULL, 16);
+        memcpy(ret->address.bytes + 4 * i, &word, sizeof(word));
+    }
+    ret->port = (unsigned)strtoul(text + 8 * words + 1, NULL, 16);
+    return true;
+}
+
+/* Parses a line of /proc/net/udp; returns false for the heading. */
+static bool parse_line(const char *line, uint8_t family, struct udp_socket *ret)
+{
+    char local[48];
+    char remote[48];
+    char inode[24];
+
+    if (sscanf(line, "%*s %47s %47s %*s %*s %*s %*s %*s %*s %23s", local, remote, inode) != 3 ||
+        !parse_endpoint(remote, family, ret))
+        return false;
+    ret->is_connected = ret->port != 0;
+    ret->inode = strtoul(inode, NULL, 10);
+    return parse_endpoint(local, family, ret);
+}
+
+bool running_each_socket(const char *root, uint8_t family, running_visit_socket *visit, void *arg)
+{
+    char path[PATH_MAX];
+    char line[TEXT_BYTES];
+    struct udp_socket socket;
+
+    (void)snprintf(path, sizeof(path), "%s/proc/net/%s", root, family == AF_INET ? "udp" : "udp6");
+    FILE *table = fopen(path, "re");
+    if (table == NULL)
+        return false;
+    while (fgets(line, sizeof(line), table) != NULL)
+        if (parse_line(line, family, &socket))
+            visit(arg, &socket);
+    (void)fclose(table);
+    return true;
+}

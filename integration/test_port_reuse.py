@@ -10,8 +10,8 @@ RESETS = ("ConnectionResetError", "BrokenPipeError")
 FAILBACKS = {
     "restart": (lambda cluster: cluster["n1"].stop(), lambda cluster: cluster.start("n1")),
     "crash": (lambda cluster: cluster["n1"].kill(), lambda cluster: cluster.start("n1")),
-    "cable": (lambda cluster: cluster.net.link("n1", False),
-              lambda cluster: cluster.net.link("n1", True)),
+    "cable": (lambda cluster: cluster.net.switch.ip("link set n1 down"),
+              lambda cluster: cluster.net.switch.ip("link set n1 up")),
     "drain": (lambda cluster: cluster["n1"].tool("drain", "--wait", "1s"),
               lambda cluster: cluster["n1"].tool("undrain")),
 }

@@ -91,7 +91,7 @@ const struct conf_keyword conf_keywords[] = {
     {"lease", VIP(lease_ns), .type = CONF_TYPE_LEASE, .flags = CONF_SHOW, .hash = 3,
      .range = {30 * NS_PER_MS, CONF_LEASE_MAX_NS}},
     {"kernel_lease", VIP(kernel_lease_s), .type = CONF_TYPE_KERNEL_LEASE, .flags = CONF_SHOW,
-     .range = {NS_PER_S, 60 * NS_PER_M}, .preset = "2s"},
+     .range = {NS_PER_S, 60 * NS_PER_M}, .preset = "2s", .variable = "VIPGOSSIP_KERNEL_LEASE"},
     {"announce_refresh", VIP(announce_refresh_ns), .type = CONF_TYPE_DURATION, .flags = CONF_SHOW,
      .range = {NS_PER_S, 60 * NS_PER_M}, .preset = "60s"},
     {"keep_connections", VIP(keep_connections_ns), .type = CONF_TYPE_KEEP_CONNECTIONS,

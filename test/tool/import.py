@@ -474,6 +474,13 @@ class Layouts(unittest.TestCase):
         self.assertIn("run 'vipgossip import' on each host", said)
 
 
+class Targets(unittest.TestCase):
+    def test_a_check_of_the_vip_itself_needs_review(self):
+        done = run("-", data=b"KEEPALIVED_VIRTUAL_IP=10.1.0.9\nKEEPALIVED_CHECK_IP=10.1.0.9\n"
+                             b"KEEPALIVED_CHECK_PORT=80\n")
+        self.assertIn(b"connects to the VIP 10.1.0.9", done.stderr)
+
+
 class Mounts(unittest.TestCase):
     def notes(self, volume):
         done = run("-", data=("services:\n  vrrp:\n    environment:\n"

@@ -79,6 +79,7 @@ static const struct {
     {"ip_nonlocal_bind", doctor_nonlocal_bind, NEEDS_CONF,
      "whether services can bind to a VIP on a standby"},
     {"udp_source", doctor_udp_source, NEEDS_LINK, "UDP services reply from the VIP"},
+    {"servers", doctor_servers, NEEDS_LINK, "dnsmasq and ntpd can serve on a VIP"},
     {"promote_secondaries", doctor_promote_secondaries, NEEDS_LINK,
      "informational: the setting has no effect on VIPs"},
     {"ipv6", doctor_ipv6, NEEDS_LINK, "IPv6 is enabled where a VIP needs it"},

@@ -264,7 +264,7 @@ doctor_check doctor_interface, doctor_route, doctor_address, doctor_manager, doc
 doctor_check doctor_arp_ignore, doctor_arp_announce, doctor_rp_filter, doctor_nonlocal_bind,
     doctor_promote_secondaries, doctor_ipv6, doctor_ip_vs, doctor_connections, doctor_conntrack;
 doctor_check doctor_firewall, doctor_peers, doctor_reachable, doctor_duplicate, doctor_vrrp;
-doctor_check doctor_udp_source, doctor_mac, doctor_cloud, doctor_clock;
+doctor_check doctor_udp_source, doctor_servers, doctor_mac, doctor_cloud, doctor_clock;
 
 /* Adds the problems of the daemon's status that belong to the check of that name. */
 void doctor_say_problems(const struct doctor *doctor, const char *check, struct doctor_line *line);

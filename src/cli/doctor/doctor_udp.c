@@ -71,11 +71,11 @@ static bool is_service_port(const struct doctor *doctor, unsigned port)
 }
 
 /* Returns true for programs that only reserve a port for NAT, or that talk only to the other nodes'
- * own addresses. */
+ * own addresses. ntpd ignores its wildcard socket; doctor_servers() examines it. */
 static bool is_exempt(const char *name)
 {
-    static const char *const names[] = {"docker-proxy", "dockerd", "kube-proxy", "conmon",
-                                        "vipgossip"};
+    static const char *const names[] = {"docker-proxy", "dockerd",   "kube-proxy",
+                                        "conmon",       "vipgossip", "ntpd"};
 
     for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
         if (strncmp(name, names[i], strlen(names[i])) == 0)

@@ -2,5 +2,5 @@
 vg_library(import
   SOURCES arena.c expand.c import.c input.c keyword.c local_host.c model.c note.c plan.c
           plan_check.c plan_election.c plan_network.c plan_node.c plan_notify.c plan_route.c
-          plan_vip.c plan_write.c program.c reliance.c tree.c value.c
-  LINK vg_conf vg_script vg_shared)
+          plan_vip.c plan_write.c program.c reliance.c result_notes.c tree.c value.c
+  LINK vg_conf vg_script vg_servers vg_shared)

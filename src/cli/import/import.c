@@ -3,6 +3,7 @@
 
 #include "expand.h"
 #include "plan.h"
+#include "result_notes.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -222,9 +223,11 @@ static const char *strip_path(const char *text, const char *path)
     return strncmp(text, path, length) == 0 && text[length] == ':' ? text + length + 1 : text;
 }
 
-/* Loads the generated configuration as the daemon would. Returns the error, or NULL if it loads. */
-static const char *load_error(struct arena *arena, const char *text, size_t length)
+/* Loads the generated configuration as the daemon would, and adds the notes that follow from it.
+ * Returns the error, or NULL if it loads. */
+static const char *verify_result(struct plan *plan, const char *text, size_t length)
 {
+    struct arena *arena = plan->arena;
     struct conf *conf = malloc(sizeof(*conf));
     struct conf_error error;
     const int fd = memfd_create("vipgossip.conf", MFD_CLOEXEC);
@@ -236,6 +239,8 @@ static const char *load_error(struct arena *arena, const char *text, size_t leng
     else if (conf_read_file(path, NULL, conf, &error) < 0)
         ret = arena_format(arena, "vipgossipd would reject the result, at line %s",
                            strip_path(error.text, path));
+    else
+        result_notes_add(plan->notes, conf, plan->local_addresses != NULL);
     if (fd >= 0)
         (void)close(fd);
     free(conf);
@@ -254,7 +259,7 @@ static const char *print_result(struct plan *plan, FILE *out)
     if (stream == NULL)
         return "out of memory";
     plan_write(plan, stream);
-    const char *ret = fclose(stream) != 0 ? "out of memory" : load_error(plan->arena, text, length);
+    const char *ret = fclose(stream) != 0 ? "out of memory" : verify_result(plan, text, length);
     if (plan->arena->is_full)
         ret = "the input is too large";
     if (ret == NULL)

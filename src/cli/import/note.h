@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * note: what import reports about its input. Each note becomes a comment in the result and a line
- * on standard error.
+ * on standard error. Those of result_notes.h come too late for a comment.
  */
 #pragma once
 

@@ -100,6 +100,14 @@ field(ProtoField.uint32, "record.epoch", "Epoch of routed VIPs")
 field(ProtoField.uint32, "record.failed_check", "Id of the check that failed last", base.HEX)
 field(ProtoField.uint32, "record.inventory", "Version of its inventory", base.HEX)
 field(ProtoField.uint32, "record.take", "Take of a VIP (twice its number, plus 1 if own)")
+field(ProtoField.uint32, "record.pause", "Part of the time to the next that is tolerance (ms)")
+field(ProtoField.uint64, "record.contact", "Contact with a VIP's clients", base.HEX)
+field(ProtoField.uint8, "contact.reach", "Best reply on the link", base.DEC,
+      {[0] = "nothing", "peer", "host", "gateway"}, 0x03)
+field(ProtoField.bool, "contact.in_doubt", "In doubt", 8, nil, 0x04)
+field(ProtoField.bool, "contact.cut_off", "Cut off", 8, nil, 0x08)
+field(ProtoField.bool, "contact.isolated", "Taken in isolation", 8, nil, 0x10)
+field(ProtoField.string, "contact.neighbour", "Neighbour that replies")
 id_field("unheard.node", "Node")
 id_field("unheard.relay", "Relay that it chose")
 
@@ -447,6 +455,24 @@ local function dissect_link(cursor, tree)
 end
 
 -- [SPEC F3]
+local function dissect_contact(cursor, tree)
+    local number, range = cursor:integer()
+    if number:higher() > 0xFF then
+        complain("record.contact %s is out of its range", tostring(number))
+    end
+    local subtree = tree:add(fields["record.contact"], range, number)
+    for _, name in ipairs({"reach", "in_doubt", "cut_off", "isolated"}) do
+        subtree:add(fields["contact." .. name], range(range:len() - 1, 1))
+    end
+    if number > UInt64(0xFF) then
+        local octets = {}
+        for at = 1, 4 do
+            octets[at] = tostring(number:rshift(40 - 8 * at):band(0xFF))
+        end
+        subtree:add(fields["contact.neighbour"], range, table.concat(octets, "."))
+    end
+end
+
 local function dissect_record(outer, tree)
     local bytes = outer:bytes(1, RECORD_BYTES_MAX)
     local cursor = new_cursor(outer.tvb, bytes:offset(), bytes:offset() + bytes:len())
@@ -474,6 +500,12 @@ local function dissect_record(outer, tree)
         for _ = 1, elements > 16 and cursor:array(0, vips) or 0 do
             add_integer(cursor, subtree, "record.take")
         end
+        if elements > 17 and add_integer(cursor, subtree, "record.pause") > numbers.next then
+            mark(subtree, "a pause that exceeds the time to the next heartbeat")
+        end
+        for _ = 1, elements > 18 and cursor:array(0, vips) or 0 do
+            dissect_contact(cursor, subtree)
+        end
         if numbers.node == UInt64(outer.tvb(8, 4):uint())
                 and numbers.incarnation ~= outer.tvb(16, 8):uint64() then
             mark(subtree, "another incarnation than the header's")
@@ -485,7 +517,7 @@ local function dissect_record(outer, tree)
             end
         end
         seq = numbers.seq
-        return said, math.min(elements, 17) - 9
+        return said, math.min(elements, 19) - 9
     end)
     if cursor.at ~= cursor.stop then
         complain("something follows the record")

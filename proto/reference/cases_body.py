@@ -10,6 +10,8 @@ ID = {name: keys.name_id(name) for name in NODES}
 LONG = 2**64 - 1
 NO_SWARM = [0, 0, []]
 NO_LINK = [0, 0, 0]
+BEFORE_PAUSE = [NO_SWARM, NO_LINK, 0, bytes(12), 0, 0, 0, []]  # elements 9 to 16 of a record
+ALL_OPTIONAL = [*BEFORE_PAUSE, 0, []]
 MAC = 0x02005E1000FF
 SWARM = {"availability": 1, "word": 2, "index": 4711, "exceptions": [7, LONG]}
 
@@ -118,10 +120,9 @@ def growth():
     yield _pass("1200 arrays, one in the other, in what is stepped over", ["D7"],
                 b"\x92\x32" + b"\x91" * 1200 + b"\x90")
     yield _pass("elements appended to a record", ["F6"],
-                _changed(lambda all_: all_ + [NO_SWARM, NO_LINK, 0, bytes(12), 0, 0, 0, []] + tail))
+                _changed(lambda all_: all_ + ALL_OPTIONAL + tail))
     yield _pass("a record of 64 elements", ["F6"],
-                _changed(lambda all_: all_ + [NO_SWARM, NO_LINK, 0, bytes(12), 0, 0, 0, []]
-                         + [0] * 47))
+                _changed(lambda all_: all_ + ALL_OPTIONAL + [0] * 45))
     yield _pass("elements appended to what is said of a swarm", ["F6", "F7"],
                 _changed(lambda all_: all_ + [[*NO_SWARM, *tail]]))
     yield _pass("elements appended to what is said of a link", ["F6", "F8"],
@@ -132,8 +133,7 @@ def growth():
     yield _pass("elements appended to a node not heard", ["F6"],
                 _changed(lambda all_: all_[7].append([ID["swarm-3"], 0, 0, *tail])))
     big = pack(records.elements(own_record("swarm-1"))
-               + [NO_SWARM, NO_LINK, 0, bytes(12), 0, 0, 0, [],
-                  bytes(1214 - len(record) - 9 - 22 - 3)])
+               + [*ALL_OPTIONAL, bytes(1214 - len(record) - 9 - 24 - 3)])
     yield _pass("a record of 1214 bytes", ["I2", "F6"], peer.signed(big))
 
 
@@ -413,6 +413,33 @@ def understanding():
                     _changed(lambda all_, value=value: all_ + before + [value]))
     yield _fail("more takes than VIPs", ["F9"],
                 _changed(lambda all_: all_ + before + [[2] * (len(all_[8]) + 1)]))
+    yield from _pauses()
+    yield from _contacts()
+
+
+def _pauses():
+    def with_pause(value):
+        return _changed(lambda all_: [*all_[:4], 2860, *all_[5:], *BEFORE_PAUSE, value])
+
+    for value in (0, 2660, 2860):
+        yield _pass(f"a pause of {value} ms within 2860 ms", ["F3"], with_pause(value))
+    for value in (2861, 2**32, None, []):
+        yield _fail(f"a pause of {value} ms within 2860 ms", ["F3"], with_pause(value))
+
+
+def _contacts():
+    def with_contacts(value):
+        return _changed(lambda all_: [*all_, *BEFORE_PAUSE, 0, value])
+
+    for name, value in (("none", []), ("a zero at the end", [0]), ("a peer replies", [1]),
+                        ("a gateway replies", [0xC0A80401 << 8 | 3]), ("in doubt", [4]),
+                        ("cut off", [8]), ("isolated", [16]), ("unused bits", [0xE0]),
+                        ("every bit", [records.CONTACT_MAX])):
+        yield _pass(f"contacts: {name}", ["F9"], with_contacts(value))
+    for value in (0, [2**40], [None], [[1]]):
+        yield _fail(f"contacts: {value}", ["F9"], with_contacts(value))
+    yield _fail("more contacts than VIPs", ["F9"],
+                _changed(lambda all_: [*all_, *BEFORE_PAUSE, 0, [1] * (len(all_[8]) + 1)]))
 
 
 def foreign_records():

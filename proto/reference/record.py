@@ -12,6 +12,8 @@ KEPT_MAX = 2**16 - 1
 ASSIGNED_MAX = 3
 MAC_MAX = 2**48 - 1
 MAC_GROUP = 2**40
+CONTACT_MAX = 2**40 - 1
+CONTACT_UNUSED = 0xE0
 
 # (key, least, most), in the order of the elements.
 RECORD_NUMBERS = (
@@ -116,6 +118,13 @@ def _decode_takes(reader, record):
         vip.update({"take": take} if take else {})
 
 
+def _decode_contacts(reader, record):
+    """[SPEC F9]"""
+    for vip in record["vips"][:reader.array(0, len(record["vips"]))]:
+        contact = reader.integer(0, CONTACT_MAX) & ~CONTACT_UNUSED
+        vip.update({"contact": contact} if contact else {})
+
+
 def decode(data):
     """[SPEC F3] to [SPEC F9]. Raises Malformed."""
     reader = Reader(data)
@@ -147,7 +156,11 @@ def decode(data):
         record.update({"inventory": inventory} if inventory else {})
     if count > listed + 7:
         _decode_takes(reader, record)
-        reader.skip(count - listed - 8)
+    if count > listed + 8:
+        record["pause_ms"] = reader.integer(0, record["next_ms"])
+    if count > listed + 9:
+        _decode_contacts(reader, record)
+        reader.skip(count - listed - 10)
     if not reader.at_end():
         raise Malformed("something follows the record")
     if len({vip["vip"] for vip in record["vips"]}) != len(record["vips"]):
@@ -170,6 +183,14 @@ def elements(record):
     return [*numbers, unheard, vips, *_appended(record)]
 
 
+def _per_vip(record, key):
+    """One number for each VIP, without the zeros at the end [SPEC F9]."""
+    numbers = [vip.get(key, 0) for vip in record["vips"]]
+    while numbers and numbers[-1] == 0:
+        numbers.pop()
+    return numbers
+
+
 def _appended(record):
     """Up to the last element that says something [SPEC F6]."""
     swarm, link = record.get("swarm"), record.get("link")
@@ -184,11 +205,12 @@ def _appended(record):
         while said and said[-1] == 0:
             said.pop()
         appended[1] = [link["vip"], link["own"], link["seen"], *said]
+    if "pause_ms" in record:
+        appended += [_per_vip(record, "take"), record["pause_ms"]]
+        contacts = _per_vip(record, "contact")
+        return [*appended, contacts] if contacts else appended
     if record.get("has_takes"):
-        takes = [vip.get("take", 0) for vip in record["vips"]]
-        while takes and takes[-1] == 0:
-            takes.pop()
-        return [*appended, takes]
+        return [*appended, _per_vip(record, "take")]
     last = 5 if epoch else 4 if anchor else 3 if appended[2] else 2 if link else 1 if swarm else 0
     return appended if appended[6] else appended[:6 if appended[5] else last]
 

@@ -209,6 +209,23 @@ static void fill_link(struct record *record)
     record->link.other_mac = (record->seq & 32U) != 0 ? mac | (record->seq >> 6 & 15U) : MAC_NONE;
 }
 
+/* Derives both from other fields, so that the inputs of the corpus keep their meaning. */
+static void fill_pause_and_contacts(struct record *record)
+{
+    record->has_pause = record->incarnation != 2;
+    if (!record->has_pause)
+        return;
+    if (record->next_ms > record->interval_ms && record->next_ms % 2 == 0)
+        record->pause_ms = record->next_ms - (record->next_ms % 8 == 0 ? 0 : record->interval_ms);
+    for (uint8_t i = 0; i < record->vip_count; i++) {
+        const uint64_t bits = record->seq >> (4U + i);
+        record->vips[i].contact =
+            (struct record_contact){.reach = (uint16_t)(bits % (REACH_GATEWAY + 1)),
+                                    .flags = (uint16_t)(bits >> 2 & CONTACT_FLAGS_ALL),
+                                    .neighbour = (uint32_t)(bits >> 5 & 3U)};
+    }
+}
+
 static void fill_record(struct world *world, uint8_t node, struct record *record)
 {
     struct input *input = &world->input;
@@ -235,6 +252,7 @@ static void fill_record(struct world *world, uint8_t node, struct record *record
     if (record->interval_ms != 10)
         fill_swarm(world, record);
     fill_link(record);
+    fill_pause_and_contacts(record);
 }
 
 /* The rules of ingress for a record [SPEC D6]. */

@@ -39,6 +39,19 @@ static uint64_t draw_incarnation(uint64_t *state)
     return SEALED_INCARNATION(draw(state) % SEALED_NODES) + draw(state) % 3;
 }
 
+static void draw_pause_and_contacts(uint64_t *state, struct record *ret)
+{
+    ret->has_takes = true;
+    ret->has_pause = true;
+    ret->pause_ms = (uint32_t)(draw(state) % (ret->next_ms + 1));
+    for (uint8_t i = 0; i < ret->vip_count; i++) {
+        struct record_contact *contact = &ret->vips[i].contact;
+        contact->reach = (uint16_t)(draw(state) % (REACH_GATEWAY + 1));
+        contact->flags = (uint16_t)(draw(state) & CONTACT_FLAGS_ALL);
+        contact->neighbour = draw(state) % 2 == 0 ? 0 : (uint32_t)draw(state);
+    }
+}
+
 static void draw_record(uint64_t *state, struct record *ret)
 {
     memset(ret, 0, sizeof(*ret));
@@ -65,6 +78,8 @@ static void draw_record(uint64_t *state, struct record *ret)
             .state = (uint8_t)(draw(state) % VIP_STATE_COUNT),
             .priority = (uint8_t)(1 + draw(state) % 255),
         };
+    if (draw(state) % 2 == 0)
+        draw_pause_and_contacts(state, ret);
 }
 
 static void put_record(uint64_t *state, struct buffer *items)

@@ -17,6 +17,7 @@ static struct record_vip longest_entry(uint8_t vip, bool has_optional)
         entry.preserved = UINT16_MAX;
         entry.assigned = ASSIGNED_YES;
         entry.service = entry.waiting_since = entry.take = UINT32_MAX;
+        entry.contact = (struct record_contact){CONTACT_FLAGS_ALL, REACH_GATEWAY, UINT32_MAX};
     }
     return entry;
 }
@@ -40,7 +41,9 @@ static struct core *longest_draft(uint8_t vips, bool has_optional, uint16_t exce
         .epoch = UINT32_MAX,
         .failed_check = UINT32_MAX,
         .inventory = UINT32_MAX,
-        .has_takes = true};
+        .has_takes = true,
+        .has_pause = true,
+        .pause_ms = has_optional ? 100000 : 0};
     for (uint8_t i = 0; i < UNHEARD_MAX; i++) {
         draft->unheard[i] = (struct record_unheard){UINT32_MAX, {UINT32_MAX, UINT32_MAX}};
     }
@@ -82,15 +85,11 @@ static void test_a_field_is_omitted_only_after_those_that_matter_less(void **unu
         trim_draft(core);
         const struct record *draft = &core->draft;
         const struct record_vip *first = &draft->vips[0];
-        const bool has[] = {first->assigned != ASSIGNED_UNKNOWN,
-                            first->service != ID_NONE,
-                            draft->has_takes,
-                            draft->inventory != 0,
-                            draft->failed_check != ID_NONE,
-                            draft->epoch != 0,
-                            draft->capabilities != 0,
-                            draft->link.vip != ID_NONE,
-                            first->preserved != 0};
+        const bool has[] = {draft->has_pause,           first->assigned != ASSIGNED_UNKNOWN,
+                            first->service != ID_NONE,  draft->has_takes,
+                            draft->inventory != 0,      draft->failed_check != ID_NONE,
+                            draft->epoch != 0,          draft->capabilities != 0,
+                            draft->link.vip != ID_NONE, first->preserved != 0};
         for (size_t i = 1; i < sizeof has / sizeof has[0]; i++) {
             assert_true(has[i] || !has[i - 1]);
             omissions += has[i] ? 0 : 1;
@@ -106,7 +105,7 @@ static void test_a_record_with_every_vip_keeps_its_version(void **unused)
     struct core *core = longest_draft(VIPS_MAX, false, 0);
     core->draft.unheard_count = UNHEARD_MAX - UNHEARD_DEAD_SLOTS;
     trim_draft(core);
-    assert_int_equal(record_protocol(&core->draft), PROTOCOL_1_2);
+    assert_int_equal(record_protocol(&core->draft), PROTOCOL_1_3);
     free(core);
 }
 
@@ -114,16 +113,17 @@ static void test_the_capabilities_of_each_release_give_its_version(void **unused
 {
     static const uint8_t sent[] = {
         [PROTOCOL_FIRST] = 0,  [PROTOCOL_0_1] = 0x0F, [PROTOCOL_1_0] = 0x4D,
-        [PROTOCOL_1_1] = 0x6D, [PROTOCOL_1_2] = 0x6F,
+        [PROTOCOL_1_1] = 0x6D, [PROTOCOL_1_2] = 0x6F, [PROTOCOL_1_3] = 0x6F,
     };
     (void)unused;
     for (size_t version = 0; version < sizeof sent; version++) {
-        struct record record = {.capabilities = sent[version]};
+        struct record record = {.capabilities = sent[version],
+                                .has_pause = version >= PROTOCOL_1_3};
         assert_int_equal(record_protocol(&record), version);
         record.capabilities |= RECORD_DEAF | RECORD_SOLE;
         assert_int_equal(record_protocol(&record), version);
     }
-    assert_int_equal(RECORD_CAPABILITIES_ALL, sent[PROTOCOL_1_2]);
+    assert_int_equal(RECORD_CAPABILITIES_ALL, sent[PROTOCOL_1_3]);
 }
 
 int main(void)

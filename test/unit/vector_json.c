@@ -78,6 +78,20 @@ static uint8_t count_of(const json_t *array, size_t most)
     return (uint8_t)json_array_size(array);
 }
 
+/* The vectors have a contact as the number of [SPEC F9]. */
+static struct record_contact read_contact(const json_t *json)
+{
+    const json_int_t contact = json_integer_value(json);
+    return (struct record_contact){.reach = (uint16_t)(contact % 4),
+                                   .flags = (uint16_t)(contact % 256 / 4),
+                                   .neighbour = (uint32_t)(contact / 256)};
+}
+
+static json_int_t contact_number(struct record_contact contact)
+{
+    return 256 * (json_int_t)contact.neighbour + 4 * (json_int_t)contact.flags + contact.reach;
+}
+
 static void read_vip(const json_t *json, struct record_vip *ret)
 {
     *ret = (struct record_vip){
@@ -97,6 +111,7 @@ static void read_vip(const json_t *json, struct record_vip *ret)
         .service = (uint32_t)json_integer_value(json_object_get(json, "service")),
         .waiting_since = (uint32_t)json_integer_value(json_object_get(json, "waiting_since")),
         .take = (uint32_t)json_integer_value(json_object_get(json, "take")),
+        .contact = read_contact(json_object_get(json, "contact")),
     };
 }
 
@@ -141,6 +156,8 @@ void vector_json_read_record(const json_t *json, struct record *ret)
     ret->failed_check = (uint32_t)json_integer_value(json_object_get(json, "failed_check"));
     ret->inventory = (uint32_t)json_integer_value(json_object_get(json, "inventory"));
     ret->has_takes = json_object_get(json, "has_takes") != NULL;
+    ret->has_pause = json_object_get(json, "pause_ms") != NULL;
+    ret->pause_ms = (uint32_t)json_integer_value(json_object_get(json, "pause_ms"));
     if (json_object_get(json, "anchor") != NULL)
         vector_json_bytes(json_object_get(json, "anchor"), ret->anchor, TOKEN_BYTES);
     const json_t *link = json_object_get(json, "link");
@@ -250,6 +267,8 @@ static json_t *write_vip(const struct record_vip *vip)
         (void)json_object_set_new(ret, "waiting_since", json_integer(vip->waiting_since));
     if (vip->take != 0)
         (void)json_object_set_new(ret, "take", json_integer(vip->take));
+    if (contact_number(vip->contact) != 0)
+        (void)json_object_set_new(ret, "contact", json_integer(contact_number(vip->contact)));
     return ret;
 }
 
@@ -292,7 +311,7 @@ static json_t *write_record(const struct record *record)
     bool has_anchor = memcmp(record->anchor, none, sizeof(none)) != 0;
     return json_pack(
         "{s:o, s:o, s:o, s:i, s:i, s:o, s:i, s:o, s:o, s:o*, s:o*, s:o*, s:o*, s:o*, s:o*, s:o*, "
-        "s:o*}",
+        "s:o*, s:o*}",
         "node", id(record->node), "incarnation", number(record->incarnation), "seq",
         number(record->seq), "interval_ms", (int)record->interval_ms, "next_ms",
         (int)record->next_ms, "config", id(record->config), "flags", record->flags, "unheard",
@@ -302,7 +321,8 @@ static json_t *write_record(const struct record *record)
         record->epoch == 0 ? NULL : json_integer(record->epoch), "failed_check",
         record->failed_check == ID_NONE ? NULL : json_integer(record->failed_check), "inventory",
         record->inventory == 0 ? NULL : json_integer(record->inventory), "has_takes",
-        record->has_takes ? json_integer(1) : NULL);
+        record->has_takes ? json_integer(1) : NULL, "pause_ms",
+        record->has_pause ? json_integer(record->pause_ms) : NULL);
 }
 
 static json_t *write_question(const struct message_probe *probe)

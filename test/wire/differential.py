@@ -118,6 +118,8 @@ class Draw:
             record["has_takes"] = 1
             for vip in record["vips"]:
                 vip.update({"take": self.number(1, records.ID_MAX)} if self.chance(50) else {})
+            if len(record["vips"]) <= 8 and self.chance(70):
+                self.add_pause_and_contacts(record)
         if self.chance(20):
             record["inventory"] = self.number(1, records.ID_MAX)
         for key in ("inventory", "failed_check", "epoch", "anchor", "understands", "link", "swarm"):
@@ -125,6 +127,12 @@ class Draw:
             if len(record["vips"]) > 16 and len(records.encode(record)) > items.RECORD_BYTES_MAX:
                 record.pop(key, None)  # there is no room for it [SPEC F6]
         return record
+
+    def add_pause_and_contacts(self, record):
+        record["pause_ms"] = self.number(0, record["next_ms"])
+        for vip in record["vips"]:
+            contact = self.number(0, records.CONTACT_MAX) & ~records.CONTACT_UNUSED
+            vip.update({"contact": contact} if contact and self.chance(50) else {})
 
     def mac(self):
         return self.rng.choice([0, self.rng.randrange(2**48) & ~records.MAC_GROUP])

@@ -36,7 +36,7 @@ FIELDS = [f"vipgossip.{name}" for name in (
     "echo.node", "echo.incarnation", "echo.seq", "echo.asker", "echo.challenge",
     "grant.incarnation", "grant.seq", "grant.voters", "vote.vip", "vote.verdict", "vote.holder",
     "vote.rest", "pace.next", "renewal.steps", "record.renewed",
-    "record.understands", "swarm.availability",
+    "record.pause", "record.understands", "swarm.availability",
     "swarm.word", "swarm.index", "swarm.exception", "item.signature")]
 
 
@@ -94,6 +94,8 @@ def values(header, carried):
             add("vip.", vip, VIP_KEYS)
         if "understands" in record:
             found["vipgossip.record.understands"].append(record["understands"])
+        if "pause_ms" in record:
+            found["vipgossip.record.pause"].append(record["pause_ms"])
         swarm = record.get("swarm")
         if swarm:
             add("swarm.", swarm, ("availability", "word", "index"))

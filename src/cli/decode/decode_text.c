@@ -6,6 +6,7 @@
 #include "ipc/parcel_message.h"
 #include "shared/json_field.h"
 
+#include <arpa/inet.h>
 #include <inttypes.h>
 #include <stdarg.h>
 #include <string.h>
@@ -232,6 +233,27 @@ static void print_capabilities(const struct decode_text *text, unsigned understa
             decode_text_line(text, "", "%s", parts[i].text);
 }
 
+static void print_contact(const struct decode_text *text, const struct record_vip *vip)
+{
+    static const char *const reaches[] = {[REACH_NOTHING] = "no reply on its link",
+                                          [REACH_PEER] = "reaches a peer",
+                                          [REACH_HOST] = "reaches a host",
+                                          [REACH_GATEWAY] = "reaches the gateway"};
+    const struct record_contact *contact = &vip->contact;
+    const struct in_addr address = {htonl(contact->neighbour)};
+    char neighbour[INET_ADDRSTRLEN] = "";
+
+    if (contact->reach == REACH_NOTHING && contact->flags == 0 && contact->neighbour == 0)
+        return;
+    if (contact->neighbour != 0)
+        (void)inet_ntop(AF_INET, &address, neighbour, sizeof(neighbour));
+    decode_text_line(text, "", "contact of VIP %08" PRIx32 ": %s%s%s%s%s%s", vip->vip,
+                     reaches[contact->reach], contact->neighbour != 0 ? " at " : "", neighbour,
+                     (contact->flags & CONTACT_IN_DOUBT) != 0 ? ", in doubt" : "",
+                     (contact->flags & CONTACT_CUT_OFF) != 0 ? ", cut off" : "",
+                     (contact->flags & CONTACT_ISOLATED) != 0 ? ", taken in isolation" : "");
+}
+
 static void print_record(const struct decode_text *text, const struct message_record *message,
                          const char *signature, bool direct)
 {
@@ -265,7 +287,12 @@ static void print_record(const struct decode_text *text, const struct message_re
         if (take != 0)
             decode_text_line(text, "", "take %" PRIu32 " of VIP %08" PRIx32 "%s", take >> 1,
                              record->vips[i].vip, (take & TAKE_OWN) != 0 ? ", its own" : "");
+        print_contact(text, &record->vips[i]);
     }
+    if (record->pause_ms != 0)
+        decode_text_line(
+            text, "", "next heartbeat planned in %" PRIu32 " ms, plus %" PRIu32 " ms for a pause",
+            record_beat_ms(record), record->pause_ms);
 }
 
 static const char *signature_text(const struct decode_text *text, const struct keyring *keyring,

@@ -4,6 +4,11 @@
 
 #include <string.h>
 
+/* A check's default timeout is its interval, within these limits. Runs never overlap, so a timeout
+ * above the interval would delay the verdict on a service that hangs. */
+#define CHECK_TIMEOUT_MIN_NS (500 * NS_PER_MS)
+#define CHECK_TIMEOUT_MAX_NS NS_PER_S
+
 void conf_draft_init(struct conf_draft *draft, const char *file, struct conf_error *error)
 {
     memset(draft, 0, sizeof(*draft));
@@ -183,7 +188,7 @@ static int set_kind_defaults(struct conf_target *target, const struct conf_place
 
 static int end_check(struct conf_target *target, const struct conf_place *place)
 {
-    const struct conf_check *check = &target->draft->conf.checks[target->check];
+    struct conf_check *check = &target->draft->conf.checks[target->check];
     if (check->kind == CONF_CHECK_NONE)
         return conf_fail(place,
                          "\"%s\" has nothing to check; set one of docker, container, http, dns, "
@@ -199,6 +204,9 @@ static int end_check(struct conf_target *target, const struct conf_place *place)
                          "\"%s\" has both role and weight, but a node without the role never holds "
                          "the VIP; remove one of them",
                          check->name);
+    if (check->timeout_ns == 0)
+        check->timeout_ns =
+            span_max(CHECK_TIMEOUT_MIN_NS, span_min(check->interval_ns, CHECK_TIMEOUT_MAX_NS));
     return check_tls(target, place) < 0 ? -1 : set_kind_defaults(target, place);
 }
 

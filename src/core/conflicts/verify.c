@@ -155,6 +155,13 @@ static bool may_be_filtered(const struct verify *verify)
            (verify->pingable & BIT(verify->turn % 64U)) == 0;
 }
 
+/* A host that has paused replies to nothing, which says nothing about the network [SPEC R32]. */
+static bool holder_may_have_paused(const struct core *core, uint8_t vip)
+{
+    const struct member *holder = &core->members[core->arbiters[vip].holder];
+    return holder->state == MEMBER_SUSPECT && members_pause_ns(holder) != 0;
+}
+
 /* Handles an unanswered probe by repeating it, unless a proxy replied or ICMP may be filtered. */
 static void handle_miss(struct core *core, uint8_t vip)
 {
@@ -164,7 +171,7 @@ static void handle_miss(struct core *core, uint8_t vip)
         return;
     }
     verify->waits = false;
-    if (verify->misses < MISSES_MAX)
+    if (verify->misses < MISSES_MAX && !holder_may_have_paused(core, vip))
         verify->misses++;
     if (verify->misses == MISSES_MAX) {
         set_result(core, vip, VERIFIED_NO);

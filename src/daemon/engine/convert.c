@@ -103,6 +103,7 @@ void convert_to_core(const struct conf *conf, uint8_t self, struct core_config *
     ret->spread = conf->spread;
     ret->is_open = conf->is_open;
     ret->interval_ns = conf->interval_ns;
+    ret->pause_tolerance_ns = conf->pause_tolerance_ns;
     ret->config = conf_hash(conf);
     ret->lease_max_ns = CONF_LEASE_MAX_NS;
     ret->record_fits = wire_record_fits;

@@ -210,6 +210,7 @@ static void update_vips(struct keeper *keeper, const struct new_tables *tables)
 
         vip_set_kernel_lease(state, section->kernel_lease_s, conf_vip_lateness_ns(section));
         state->is_lease_fixed = section->has_kernel_lease;
+        state->renewal_max_ns = section->renewal_max_ns;
         holding_refresh_deadlines(keeper);
         if (state->phase == VIP_HELD && tables->extended[vip])
             add_new_addresses(keeper, vip);

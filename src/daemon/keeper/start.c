@@ -67,9 +67,11 @@ static void keeper_init(struct keeper *keeper, const struct conf *conf)
     keeper->engine.silent_end_ns = CLOCK_NEVER_NS;
     keeper->kernel_has_mark = uname(&system) < 0 || kernel_release_has_mark(system.release);
     lookup_build(conf, &keeper->lookup);
-    for (unsigned vip = 0; vip < conf->vip_count; vip++)
+    for (unsigned vip = 0; vip < conf->vip_count; vip++) {
         vip_init_absent(&keeper->vips[vip], conf->vips[vip].kernel_lease_s,
                         conf_vip_lateness_ns(&conf->vips[vip]));
+        keeper->vips[vip].renewal_max_ns = conf->vips[vip].renewal_max_ns;
+    }
 }
 
 /* VIPs on the same interface share one entry. */

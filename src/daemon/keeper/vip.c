@@ -170,18 +170,24 @@ static uint64_t next_useful_renewal_ns(const struct vip *vip, uint64_t from_ns)
     return CLOCK_NEVER_NS;
 }
 
-static uint64_t renew_ns(const struct vip *vip, uint64_t now_ns)
+static uint64_t renewal_interval_ns(const struct vip *vip)
 {
     /* Renew an extended lifetime at the usual rate, so that most of it is left when a stall
      * begins. */
     const uint64_t span_ns = vip->is_sole ? vip->kernel_lease_ns : vip->lifetime_ns;
-    const uint64_t half_ns = vip->must_renew ? 0 : vip->renewed_ns + span_ns / 2;
+
+    return vip->renewal_max_ns != 0 ? span_min(span_ns / 2, vip->renewal_max_ns) : span_ns / 2;
+}
+
+static uint64_t renew_ns(const struct vip *vip, uint64_t now_ns)
+{
+    const uint64_t due_ns = vip->must_renew ? 0 : vip->renewed_ns + renewal_interval_ns(vip);
 
     if (vip->phase != VIP_HELD || (vip->lifetime_ns == 0 && !vip->must_renew))
         return CLOCK_NEVER_NS;
     if (vip->lateness_ns == 0)
-        return half_ns;
-    return next_useful_renewal_ns(vip, span_max(half_ns, now_ns));
+        return due_ns;
+    return next_useful_renewal_ns(vip, span_max(due_ns, now_ns));
 }
 
 bool vip_may_renew_early(const struct vip *vip, uint64_t now_ns)

@@ -8,6 +8,7 @@
 #include "parent.h"
 
 #include "common/clock.h"
+#include "conf/pause.h"
 #include "conf/slots.h"
 #include "host/identity.h"
 #include "host/locate.h"
@@ -348,6 +349,17 @@ static void handle_report(struct parent *parent)
         fail(parent, error.text);
 }
 
+static void log_note(void *arg, const char *text)
+{
+    (void)arg;
+    log_warning("%s", text);
+}
+
+void reload_log_notes(const struct conf *conf)
+{
+    conf_pause_notes(conf, log_note, NULL);
+}
+
 /* Completes a reload after the keeper and the engine have switched. */
 static void commit(struct parent *parent)
 {
@@ -363,6 +375,7 @@ static void commit(struct parent *parent)
     if (offer->is_automatic != 0)
         return; /* the engine has logged the membership changes */
     seeds_begin(parent);
+    reload_log_notes(conf);
     log_notice("reload: applied: %s", offer->text);
 }
 

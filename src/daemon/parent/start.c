@@ -260,6 +260,7 @@ static int complete_setup(struct parent *parent)
     if (locate_interfaces(&setup->conf, setup->self, &interfaces) < 0)
         return -1;
     conf_set_self(&setup->conf, setup->self);
+    reload_log_notes(&setup->conf);
     if (!setup->conf.is_open && find_identity(&setup->conf) < 0) /* sets conf.own_links */
         return -1;
     members_load(setup);

@@ -27,6 +27,7 @@
  *   conf_change       what a reload changes, what it refuses, and the slots that it preserves
  *   conf_hash         the settings that must match on all nodes, as a hash and as text
  *   conf_key          cluster keys and node keys
+ *   conf_pause        the times that follow from pause_tolerance
  *   conf_members      the members of an open cluster, and the settings that their names select
  *   conf_query        lookups and derived values
  *   conf_keywords     the table of keys

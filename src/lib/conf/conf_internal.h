@@ -38,6 +38,10 @@ struct conf_draft {
     int route_line[CONF_ROUTES_MAX];
     int heartbeat_interface_line;
     int join_off_line; /* line of `join = no` or a similar value */
+    struct {
+        struct conf_place place; /* place.key is NULL if the key is not set */
+        char text[128];
+    } pause_tolerance;
 };
 
 /* The section being read. */

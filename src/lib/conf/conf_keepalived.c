@@ -64,7 +64,9 @@ static const struct known_variable known[] = {
     {"VRID", CONF_ROLE_PORT, NULL},
     {"VIRTUAL_MASK", CONF_ROLE_NONE, "the address of a VIP needs no prefix"},
     {"TRACK_INTERFACE_#", CONF_ROLE_NONE, "the interface of the VIP is always monitored"},
-    {"ADVERT_INT", CONF_ROLE_NONE, "VIPGOSSIP_INTERVAL sets the heartbeat interval"},
+    {"ADVERT_INT", CONF_ROLE_NONE,
+     "VIPGOSSIP_INTERVAL sets the heartbeat interval, and VIPGOSSIP_PAUSE_TOLERANCE=2800ms "
+     "tolerates the pauses that keepalived does by default"},
     {"COMMAND_LINE_ARGUMENTS", CONF_ROLE_NONE, "this image does not run keepalived"},
     {"CMD", CONF_ROLE_NONE, "this image does not run keepalived"},
     {"DEBUG", CONF_ROLE_NONE, "VIPGOSSIP_LOG_LEVEL=debug logs everything"},

@@ -3,6 +3,7 @@
 #include "conf_internal.h"
 
 #include "conf/circular.h"
+#include "conf/pause.h"
 #include "conf/routed.h"
 #include "text/utf8.h"
 
@@ -16,11 +17,6 @@
 #define LEASE_SHORT_MS 160
 #define LEASE_MAX_S    10
 #define REMEDY_SIZE    96
-
-/* The longest kernel_lease that the systemd unit's timeouts allow. systemd waits 15 s for an engine
- * whose keeper was killed (TimeoutStopSec), and at least 15 s for a frozen keeper (half of
- * WatchdogSec); the kernel may expire an address 1 s late. */
-#define UNIT_LEASE_MAX_S 14
 
 struct notes {
     void (*note)(void *arg, const char *text);
@@ -290,7 +286,7 @@ static void note_unit(const struct conf *conf, const struct notes *notes)
     for (int i = 0; i < conf->vip_count; i++)
         if (conf->vips[i].kernel_lease_s > lease_s)
             lease_s = conf->vips[i].kernel_lease_s;
-    if (lease_s > UNIT_LEASE_MAX_S)
+    if (lease_s > CONF_KERNEL_LEASE_UNIT_MAX_S)
         add_note(
             notes,
             "kernel_lease = \"%" PRIu32
@@ -329,4 +325,5 @@ void conf_notes(const struct conf *conf, void (*note)(void *arg, const char *tex
         if (conf->vips[i].mode == CONF_QUORUM && enter_section(conf, i, &notes))
             note_quorum(conf, &conf->vips[i], &notes);
     note_unit(conf, &notes);
+    conf_pause_notes(conf, note, arg);
 }

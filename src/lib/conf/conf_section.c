@@ -2,6 +2,8 @@
 /* The start and end of each kind of section, and the defaults that depend on other keys. */
 #include "conf_internal.h"
 
+#include "conf/pause.h"
+
 #include <string.h>
 
 /* A check's default timeout is its interval, within these limits. Runs never overlap, so a timeout
@@ -27,6 +29,7 @@ void conf_draft_finish(struct conf_draft *draft)
     }
     conf->settings_count = (uint8_t)count;
     conf_pool_scope_checks(conf);
+    conf_pause_set_lifetimes(conf);
     for (unsigned i = 0; i < conf->vip_count; i++) {
         conf->vips[i].named_candidates = conf->vips[i].candidates;
         conf->vips[i].candidates = 0;

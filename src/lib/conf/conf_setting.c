@@ -175,6 +175,17 @@ static int parse_join(struct conf_input *in)
     return 0;
 }
 
+/* The range depends on the interval, which may be set later, so conf_validate() parses the text. */
+static int defer_pause_tolerance(struct conf_input *in)
+{
+    struct conf_draft *draft = in->target->draft;
+    draft->pause_tolerance.place = *in->place;
+    draft->pause_tolerance.place.key = in->place->file != NULL ? in->key->name : in->key->variable;
+    (void)snprintf(draft->pause_tolerance.text, sizeof(draft->pause_tolerance.text), "%s",
+                   in->text);
+    return 0;
+}
+
 static int parse_heartbeat_interface(struct conf_input *in)
 {
     if (in->conf->heartbeat_interfaces.count == CONF_PATHS_MAX)
@@ -294,7 +305,7 @@ static int parse_kernel_lease(struct conf_input *in)
         return conf_fail(in->place, "%.64s is not valid; expected whole seconds or \"off\"",
                          in->text);
     vip->kernel_lease_s = (uint32_t)(lease_ns / NS_PER_S);
-    vip->has_kernel_lease = !in->is_default;
+    vip->has_kernel_lease = true;
     return 0;
 }
 
@@ -407,6 +418,7 @@ static conf_parser *const parsers[CONF_TYPE_COUNT] = {
     [CONF_TYPE_PROGRAM] = parse_program,
     [CONF_TYPE_JOIN] = parse_join,
     [CONF_TYPE_HEARTBEAT_INTERFACE] = parse_heartbeat_interface,
+    [CONF_TYPE_PAUSE_TOLERANCE] = defer_pause_tolerance,
     [CONF_TYPE_HOOK] = parse_hook,
     [CONF_TYPE_LOG_LEVEL] = parse_log_level,
     [CONF_TYPE_NODE_ADDRESS] = parse_node_address,

@@ -3,6 +3,7 @@
 #include "conf_internal.h"
 
 #include "common/name.h"
+#include "conf/pause.h"
 #include "conf/routed.h"
 
 #include <inttypes.h>
@@ -101,6 +102,21 @@ static int check_membership(struct conf_draft *draft)
     if (draft->conf.has_join_off && !draft->conf.is_open)
         return fail_join_off(draft);
     return draft->conf.is_open ? check_open(draft) : check_closed(draft);
+}
+
+static int parse_pause_tolerance(struct conf_draft *draft)
+{
+    struct conf *conf = &draft->conf;
+    const struct conf_place *place = &draft->pause_tolerance.place;
+    const char *text = draft->pause_tolerance.text;
+    const struct conf_range range = {conf_pause_least_ns(conf->interval_ns), CONF_PAUSE_MAX_NS};
+    if (place->key == NULL ||
+        conf_value_duration(place, text, range, &conf->pause_tolerance_ns) == 0)
+        return 0;
+    conf_fail_hide(draft->error, text);
+    conf_append(draft->error->text, sizeof(draft->error->text),
+                "; without this setting, 0.7 x interval is tolerated");
+    return -1;
 }
 
 /* Datagrams identify nodes and VIPs by name_id(), so two names must not have the same id. */
@@ -349,7 +365,7 @@ static int (*const vip_rules[])(struct conf_draft *draft, int index) = {
 int conf_validate(struct conf_draft *draft)
 {
     const struct conf_place place = {draft->file, 1, NULL, draft->error};
-    if (check_membership(draft) < 0)
+    if (check_membership(draft) < 0 || parse_pause_tolerance(draft) < 0)
         return -1;
     if (draft->conf.vip_count == 0)
         return conf_fail(

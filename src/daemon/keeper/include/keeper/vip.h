@@ -45,6 +45,7 @@ struct vip {
     uint64_t renewed_ns;        /* start of the last lifetime renewal */
     uint64_t lifetime_ns;       /* lifetime set by that renewal; 0: unlimited */
     uint64_t kernel_lease_ns;   /* 0: the addresses never expire */
+    uint64_t renewal_max_ns;    /* longest time between renewals; 0: half the lifetime */
     uint64_t lateness_ns;       /* how late the kernel may expire an address; 0: ignored */
     uint64_t sole_end_sequence; /* sequence of an unanswered IPC_SOLE_END; 0: none */
     uint64_t contested_ns;      /* value of deadline_ns at the last address conflict */

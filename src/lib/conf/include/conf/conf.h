@@ -40,6 +40,9 @@
 /* The longest lease in mode quorum. */
 #define CONF_LEASE_MAX_NS UINT64_C(10000000000)
 
+/* The longest pause_tolerance. */
+#define CONF_PAUSE_MAX_NS UINT64_C(10000000000)
+
 /* An IPv4 or IPv6 address in network byte order. IPv4 uses the first four bytes; the rest are 0. */
 struct conf_address {
     uint8_t family; /* AF_INET or AF_INET6 */
@@ -143,6 +146,7 @@ struct conf_vip {
     bool fail_open; /* defaults to the top-level value */
     uint64_t preempt_delay_ns;
     uint64_t lease_ns;
+    uint64_t renewal_max_ns; /* renew kernel_lease at least this often; 0: twice per lifetime */
     uint32_t kernel_lease_s; /* whole seconds; 0: off, the address has no lifetime */
     bool has_lease;          /* set explicitly, so a holder never requests a shorter one */
     bool has_kernel_lease;   /* set explicitly, so a sole holder does not extend the lifetime */
@@ -238,6 +242,7 @@ struct conf {
     uint32_t own_links[CONF_PATHS_MAX]; /* ifindex of each address of this node; 0: unknown */
     struct conf_identity identity;
     uint64_t interval_ns;
+    uint64_t pause_tolerance_ns; /* 0: not set; see conf/pause.h */
     bool fail_open;
     bool spread; /* share the VIPs evenly among nodes of equal priority */
     bool realtime;

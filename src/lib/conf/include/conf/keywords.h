@@ -42,6 +42,7 @@ enum conf_type {
     /* Types that are specific to one key (conf_setting.c). */
     CONF_TYPE_JOIN,
     CONF_TYPE_HEARTBEAT_INTERFACE,
+    CONF_TYPE_PAUSE_TOLERANCE,
     CONF_TYPE_HOOK,
     CONF_TYPE_LOG_LEVEL,
     CONF_TYPE_NODE_ADDRESS,

@@ -3,6 +3,7 @@
 
 #include "tenants.h"
 
+#include "conf/pause.h"
 #include "log/log.h"
 
 #include <errno.h>
@@ -219,7 +220,8 @@ static const char *why_lost(const struct source *source, uint64_t now_ns)
     const bool has_exited = watcher->stream == NULL && !watcher->is_refused;
     const uint64_t doubt_ns = now_ns - source->uncertain_ns;
 
-    if (view->subscriber.is_waiting && now_ns - source->waiting_ns > PING_GRACE_NS)
+    if (view->subscriber.is_waiting &&
+        now_ns - source->waiting_ns > PING_GRACE_NS + conf_pause_tolerance_ns(source->pools->conf))
         return "the Docker engine hangs: no reply to /_ping";
     if (view->error[0] != '\0' && (has_exited || doubt_ns > ERROR_GRACE_NS))
         return view->error;

@@ -2,6 +2,7 @@
 #include "task.h"
 
 #include "common/span.h"
+#include "conf/pause.h"
 
 #include <inttypes.h>
 #include <stdarg.h>
@@ -11,6 +12,9 @@
 /* libuv runs timers before it polls, so after a stall the timeout would fire before a reply that
  * arrived in time is read. A run therefore gets one more poll before it times out. */
 #define LAST_POLL_MS 1
+
+/* A timeout that fires this late shows that the checker itself has paused. */
+#define PAUSED_NS (50 * NS_PER_MS)
 
 /* The maximum interval for a check that is passing, but has not yet passed `rise` times in a row
  * since startup. */
@@ -93,13 +97,23 @@ void task_set_timeout_result(struct task *task, enum ipc_outcome outcome, const 
     task->timeout_outcome = outcome;
 }
 
+/* Returns how long an overdue run may go on. The service has probably paused together with the
+ * checker, and with fall = 1 its timeout would move the VIP after all. */
+static uint64_t extension_ms(const struct task *task)
+{
+    const bool has_paused = uv_hrtime() > task->started_ns + task->check->timeout_ns + PAUSED_NS;
+
+    return has_paused && conf_pause_tolerance_ns(task->conf) != 0 ? task_timeout_ms(task)
+                                                                  : LAST_POLL_MS;
+}
+
 static void on_timeout(uv_timer_t *timer)
 {
     struct task *task = timer->data;
 
     if (!task->is_overdue) {
         task->is_overdue = true;
-        (void)uv_timer_start(&task->timeout, on_timeout, LAST_POLL_MS, 0);
+        (void)uv_timer_start(&task->timeout, on_timeout, extension_ms(task), 0);
         return;
     }
     if (task->kind->stop != NULL)

@@ -11,6 +11,7 @@
 #include "topology.h"
 
 #include "common/name.h"
+#include "conf/pause.h"
 #include "log/log.h"
 
 #include <errno.h>
@@ -197,6 +198,13 @@ static void step_stale_sockets(struct preserve_vip *state)
 #define COUNT_EVERY_NS  (500 * NS_PER_MS)
 #define COUNT_CPU_SHARE 20
 
+/* Extends a timeout by the tolerated pause. The kernels keep forwarding while a daemon pauses. The
+ * holder is assumed to have this node's tolerance. */
+static uint64_t beyond_pause_ns(const struct preserve_vip *state, uint64_t timeout_ns)
+{
+    return timeout_ns + conf_pause_tolerance_ns(&state->process->conf);
+}
+
 bool former_outlives_daemon(const struct preserve_vip *state)
 {
     return state->order.is_last != 0 && state->former.preserves && state->former.count != 0;
@@ -207,8 +215,8 @@ static int renew_parking(struct preserve_vip *state)
     struct former *former = &state->former;
     const uint64_t now_ns = state->process->now_ns;
     const uint64_t left_ns = former->until_ns > now_ns ? former->until_ns - now_ns : 0;
-    const uint64_t life_ns =
-        former_outlives_daemon(state) || left_ns < PARKING_LIFE_NS ? left_ns : PARKING_LIFE_NS;
+    const uint64_t most_ns = beyond_pause_ns(state, PARKING_LIFE_NS);
+    const uint64_t life_ns = former_outlives_daemon(state) || left_ns < most_ns ? left_ns : most_ns;
 
     former->renew_ns = now_ns + RENEW_NS;
     memcpy(former->parking.interface, state->link.device.name, sizeof(former->parking.interface));
@@ -629,7 +637,7 @@ void former_step(struct preserve_vip *state)
     if (former->phase == FORMER_LISTING)
         step_listing(state);
     if (former->phase == FORMER_SERVING &&
-        preserve_is_due(state, former->confirmed_ns + CONFIRM_TIMEOUT_NS)) {
+        preserve_is_due(state, former->confirmed_ns + beyond_pause_ns(state, CONFIRM_TIMEOUT_NS))) {
         preserve_note_obstacle(state, former->peer, OBSTACLE_NO_REPLY);
         abandon(state);
     }

@@ -17,6 +17,7 @@
 #include <errno.h>
 
 #include "common/sole.h"
+#include "conf/pause.h"
 #include "log/log.h"
 
 /* The kernel may remove an address this long after its lifetime ends. Its timers can also be late
@@ -25,7 +26,8 @@
 #define SHORT_LIFETIME_NS (4 * NS_PER_S)
 
 /* A keeper that is silent for longer than kernel_lease has stalled, and its addresses have expired.
- * The timeout is clamped to this range, so that a long lease does not delay detection. */
+ * The timeout is clamped to this range, so that a long configured lease does not delay detection.
+ */
 #define TIMEOUT_MIN_S 2U
 #define TIMEOUT_MAX_S 10U
 
@@ -56,16 +58,18 @@ static unsigned count_in_kernel(const struct engine *engine, bool is_extended)
 
 void orphan_watch(struct engine *engine)
 {
-    unsigned timeout_s = TIMEOUT_MIN_S;
+    const unsigned pause_s = conf_pause_tolerance_s(&engine->conf);
+    unsigned timeout_s = pause_s > TIMEOUT_MIN_S ? pause_s : TIMEOUT_MIN_S;
 
     for (uint8_t vip = 0; engine->running && vip < engine->conf.vip_count; vip++) {
         unsigned lease_s = engine->conf.vips[vip].kernel_lease_s;
 
         if (lease_s == 0 && may_be_in_kernel(engine, vip))
             return; /* the address never expires, so keep serving */
+        if (engine->conf.vips[vip].has_kernel_lease && lease_s > TIMEOUT_MAX_S)
+            lease_s = TIMEOUT_MAX_S;
         timeout_s = lease_s > timeout_s ? lease_s : timeout_s;
     }
-    timeout_s = timeout_s < TIMEOUT_MAX_S ? timeout_s : TIMEOUT_MAX_S;
     if (count_in_kernel(engine, true) > 0 && count_in_kernel(engine, false) == 0)
         timeout_s = SOLE_S - 1; /* no address expires sooner [SPEC R48] */
     keeper_link_check_alive(&engine->keeper, timeout_s + 1);
@@ -81,6 +85,16 @@ static void cancel_preserving(struct engine *engine)
     }
 }
 
+/* Returns the address lifetime to wait for. A default that was extended for pauses does not delay
+ * the failover if it serves nobody: a stalled keeper's addresses have used it up already, and a
+ * virtual MAC address disappears with the keeper. */
+static uint64_t awaited_lifetime_ns(const struct engine *engine, const struct conf_vip *vip)
+{
+    if (!vip->has_kernel_lease && (engine->keeper.is_stalled || vip->has_mac))
+        return CONF_KERNEL_LEASE_USUAL_S * NS_PER_S;
+    return vip->kernel_lease_s * NS_PER_S;
+}
+
 void orphan_begin(struct engine *engine)
 {
     const char *why = engine->keeper.is_stalled ? "has stalled" : "has exited";
@@ -94,7 +108,7 @@ void orphan_begin(struct engine *engine)
         return;
     }
     for (uint8_t vip = 0; vip < engine->conf.vip_count; vip++) {
-        uint64_t ns = engine->conf.vips[vip].kernel_lease_s * NS_PER_S;
+        uint64_t ns = awaited_lifetime_ns(engine, &engine->conf.vips[vip]);
 
         if (may_be_in_kernel(engine, vip)) {
             uint64_t gone_ns = ns + KERNEL_LATE_NS + (ns > SHORT_LIFETIME_NS ? ns / 8 : 0);

@@ -5,10 +5,12 @@
 
 #include <string.h>
 
+#include "conf/pause.h"
 #include "log/log.h"
 
-/* The checker reports once a second. If it stays silent for this long, a container may have stopped
- * unnoticed. A checker that is restarted at once is back sooner, so that no address moves. */
+/* The checker reports once a second. If it stays silent for this long beyond a tolerated pause, a
+ * container may have stopped unnoticed. A checker that is restarted at once is back sooner, so that
+ * no address moves. */
 #define SILENCE_S 4U
 
 static bool is_candidate_for(const struct engine *engine, uint8_t vip)
@@ -35,11 +37,12 @@ void pools_on_mistakes(void *arg, const struct ipc_mistakes *mistakes)
     struct pools *pools = &((struct engine *)arg)->pools;
     const size_t length = ipc_length(mistakes);
 
-    if (pools->silent_s == SILENCE_S) {
+    if (pools->is_silent) {
         log_notice("the checker reports on the containers again");
         pools->is_changed = true;
     }
     pools->silent_s = 0;
+    pools->is_silent = false;
     if (memcmp(&pools->mistakes, mistakes, length) != 0) {
         memcpy(&pools->mistakes, mistakes, length);
         pools->is_changed = true;
@@ -60,8 +63,9 @@ void pools_every_second(struct engine *engine)
 {
     struct pools *pools = &engine->pools;
 
-    if (engine->running && is_candidate(engine) && pools->silent_s < SILENCE_S &&
-        ++pools->silent_s == SILENCE_S) {
+    if (engine->running && is_candidate(engine) && !pools->is_silent &&
+        ++pools->silent_s >= SILENCE_S + conf_pause_tolerance_s(&engine->conf)) {
+        pools->is_silent = true;
         log_warning("the checker does not report on the containers; this node holds no pool "
                     "address until it does");
         pools->is_changed = true;
@@ -80,6 +84,7 @@ void pools_reconfigure(struct engine *engine, uint64_t vips)
     if (!is_candidate(engine)) {
         pools->mistakes.count = 0;
         pools->silent_s = 0;
+        pools->is_silent = false;
     }
     if (engine->conf.pool_count == 0)
         inventories_free(&pools->inventories);
@@ -127,7 +132,7 @@ static void publish_inventory(struct engine *engine)
     struct tenants tenants[VIPS_MAX] = {0};
 
     own->tenant_count = 0;
-    if (pools->silent_s == SILENCE_S) {
+    if (pools->is_silent) {
         own->mistake_count = 1;
         own->mistakes[0] = silence;
     } else {

@@ -4,6 +4,7 @@
 #include "common/clock.h"
 #include "common/name.h"
 #include "common/sole.h"
+#include "conf/pause.h"
 #include "host/frame.h"
 #include "host/rtnetlink.h"
 #include "keeper/process.h"
@@ -19,8 +20,7 @@
 #include <string.h>
 #include <sys/utsname.h>
 
-#define HOLD_MS      (UINT64_C(3) * MAC_RULES_HOLD_EVERY_MS)
-#define HOLD_LONG_MS (SOLE_NS / NS_PER_MS + HOLD_MS)
+#define HOLD_LONG_MS (SOLE_NS / NS_PER_MS + MAC_RULES_HOLD_MS)
 #define YEAR_MS      (UINT64_C(365) * 24 * 3600 * 1000) /* stands in for "no timeout" */
 
 #define HOOK_EGRESS        1      /* NF_NETDEV_EGRESS, since Linux 5.16 */
@@ -66,6 +66,12 @@ uint32_t mac_rules_tag(uint32_t id, enum mac_command command)
 }
 
 /* --- shared by all tables --- */
+
+uint64_t mac_rules_hold_ms(const struct conf *conf, unsigned vip)
+{
+    return span_max(MAC_RULES_HOLD_MS,
+                    conf_pause_lifetime_s(conf, &conf->vips[vip]) * UINT64_C(1000));
+}
 
 static const struct conf_vip *vip_conf_of(const struct mac_plan *plan)
 {
@@ -262,7 +268,7 @@ void mac_rules_put_link(struct transaction *work, const struct mac_plan *plan)
 {
     const uint8_t *mac = vip_conf_of(plan)->mac;
 
-    put_outgoing(work, plan, HOLD_MS, PRIORITY);
+    put_outgoing(work, plan, mac_rules_hold_ms(plan->conf, plan->vip), PRIORITY);
     put_arp(work, mac);
     put_nd(work, mac);
     EACH_BIT (i, plan->used)
@@ -295,14 +301,15 @@ static void put_mute(struct transaction *work)
     expression_verdict(transaction_add_rule(work, CHAIN_MUTE), NF_DROP, NULL);
 }
 
-/* The guard stays active HOLD_MS longer than the address lifetime: the addresses may be renewed a
- * second after the last "hold" frame, and the kernel expires them about a second late. */
+/* The guard stays active MAC_RULES_HOLD_MS longer than the address lifetime: the addresses may be
+ * renewed a second after the last "hold" frame, and the kernel expires them about a second late. */
 void mac_rules_put_guard(struct transaction *work, const struct mac_plan *plan)
 {
     const uint64_t lease_ms = vip_conf_of(plan)->kernel_lease_s * UINT64_C(1000);
     const uint8_t *mac = vip_conf_of(plan)->mac;
 
-    put_outgoing(work, plan, lease_ms == 0 ? YEAR_MS : lease_ms + HOLD_MS, PRIORITY_GUARD);
+    put_outgoing(work, plan, lease_ms == 0 ? YEAR_MS : lease_ms + MAC_RULES_HOLD_MS,
+                 PRIORITY_GUARD);
     put_mute(work);
     expression_verdict(add_arp_rule(work, mac), NFT_GOTO, CHAIN_MUTE);
     mute_nd(work, ND_NEIGHBOR_ADVERT, ND_OPT_TARGET_LINKADDR, mac);
@@ -354,11 +361,11 @@ static void add_port_map(struct transaction *work, const char *name)
 
 static void put_port_commands(struct transaction *work, const struct mac_plan *plan, uint16_t tag)
 {
-    static const struct {
+    const struct {
         enum mac_command command;
         const char *map;
         uint64_t time_ms;
-    } effects[] = {{MAC_HOLD, SET_HELD, HOLD_MS},
+    } effects[] = {{MAC_HOLD, SET_HELD, mac_rules_hold_ms(plan->conf, plan->vip)},
                    {MAC_HOLD_LONG, SET_HELD, HOLD_LONG_MS},
                    {MAC_RELEASE, SET_RELEASED, MAC_RULES_LINGER_MS},
                    {MAC_RELEASE, SET_HELD, 0}};

@@ -31,6 +31,7 @@
 #define MAC_RULES_NAME_BYTES   (sizeof(MAC_RULES_GUARD_PREFIX) + sizeof(struct transaction_suffix))
 
 #define MAC_RULES_HOLD_EVERY_MS 1000U
+#define MAC_RULES_HOLD_MS       (UINT64_C(3) * MAC_RULES_HOLD_EVERY_MS)
 
 /* How long a former holder still accepts frames. Until the switches learn the next holder's port,
  * they deliver packets of preserved connections and routed traffic here, which must not be lost. */
@@ -38,10 +39,13 @@
 
 /* The commands that a RARP frame can give the tables. */
 enum mac_command {
-    MAC_HOLD,      /* hold for three seconds */
+    MAC_HOLD,      /* hold for mac_rules_hold_ms() */
     MAC_HOLD_LONG, /* hold for longer, while no other node could take the VIP */
     MAC_RELEASE,
 };
+
+/* Returns how long MAC_HOLD lasts: MAC_RULES_HOLD_MS, or until the standbys give up on a pause. */
+uint64_t mac_rules_hold_ms(const struct conf *conf, unsigned vip);
 
 struct mac_plan {
     const struct conf *conf;

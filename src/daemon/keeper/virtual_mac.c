@@ -54,6 +54,7 @@ static uint32_t interfaces_of(struct keeper *keeper, unsigned vip)
 static uint32_t hash_settings(struct keeper *keeper, unsigned vip)
 {
     const struct conf_vip *section = &keeper->conf.vips[vip];
+    const uint64_t hold_ms = mac_rules_hold_ms(&keeper->conf, vip);
     uint32_t left = interfaces_of(keeper, vip);
 
     if (left == 0)
@@ -61,6 +62,7 @@ static uint32_t hash_settings(struct keeper *keeper, unsigned vip)
     uint32_t hash = fnv_add(FNV_START, section->name, strlen(section->name));
     hash = fnv_add(hash, section->mac, sizeof(section->mac));
     hash = fnv_add(hash, &section->kernel_lease_s, sizeof(section->kernel_lease_s));
+    hash = fnv_add(hash, &hold_ms, sizeof(hold_ms));
     hash = fnv_add(hash, &keeper->conf.addresses[section->address_first],
                    section->address_count * sizeof(struct conf_address));
     EACH_BIT (i, left) {
@@ -273,13 +275,14 @@ static void send_hold(struct keeper *keeper, unsigned vip)
         return;
     set_phase(keeper, state, VIRTUAL_MAC_HELD);
     state->last_command = hold_command(&keeper->vips[vip]);
+    state->was_held_long |= mac_rules_hold_ms(&keeper->conf, vip) > MAC_RULES_HOLD_MS;
     state->due_ns = clock_now_ns() + MAC_RULES_HOLD_EVERY_MS * NS_PER_MS;
     if (vip_may_announce(&keeper->vips[vip], clock_now_ns()))
         send_command(keeper, state, state->last_command);
 }
 
 /* Stops accepting frames. An interface or port that was down has missed the "release" frame, so
- * MAC_HOLD_LONG would stay in effect there; recreating the tables clears it. */
+ * a long hold would stay in effect there; recreating the tables clears it. */
 static void stop_lingering(const struct keeper *keeper, struct virtual_mac *state)
 {
     set_phase(keeper, state, VIRTUAL_MAC_OFF);

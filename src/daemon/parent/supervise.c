@@ -10,6 +10,7 @@
 #include "parent.h"
 
 #include "common/clock.h"
+#include "conf/pause.h"
 #include "ipc/ipc.h"
 #include "keeper/process.h"
 #include "log/log.h"
@@ -21,7 +22,8 @@
 #include <sys/signalfd.h>
 #include <unistd.h>
 
-/* A child is frozen if its watchdog timer is found expired this many times, a second apart. */
+/* A child is frozen if its watchdog timer is found expired this many times, a second apart, beyond
+ * a tolerated pause. */
 #define FROZEN_CHECKS 8
 
 /* TimeoutStopSec of vipgossipd.service. */
@@ -227,7 +229,7 @@ static void kill_if_frozen(struct parent *parent, enum child_id id)
     if (id == CHILD_KEEPER && clock_now_ns() >= parent->stop_end_ns) {
         log_error("%s did not stop in time; killing it", child->name);
         child_kill(child);
-    } else if (child->overdue >= FROZEN_CHECKS &&
+    } else if (child->overdue >= FROZEN_CHECKS + conf_pause_tolerance_s(&parent->setup->conf) &&
                (id != CHILD_KEEPER || !child_is_running(&parent->children[CHILD_ENGINE]))) {
         log_error("%s is frozen; killing it", child->name);
         child_kill(child);

@@ -155,7 +155,7 @@ static void test_a_silent_host_is_told_from_a_daemon_that_is_down(void **state)
 static void test_no_remedy_advises_a_reload_that_is_refused(void **state)
 {
     (void)state;
-    assert_said(STALLS("'mode':'available'"), STATUS_WARNING, "a longer `interval`");
+    assert_said(STALLS("'mode':'available'"), STATUS_WARNING, "a longer `pause_tolerance`");
     assert_said(STALLS("'mode':'quorum','votes':{'default_lease_ms':800}"), STATUS_WARNING,
                 "`lease = \"800ms\"` in VIP v on every node");
     assert_said(STALLS("'mode':'quorum'"), STATUS_WARNING,
@@ -168,6 +168,30 @@ static void test_no_remedy_advises_a_reload_that_is_refused(void **state)
                 STATUS_WARNING, "interval = \"2s\"");
     assert_said("{'node':'a','vips':[{'name':'v','holder':'b','link':'no network'}]}",
                 STATUS_WARNING, "`nodes` on every node");
+}
+
+#define PAUSED(top, mode, length_ms)                                                           \
+    "{'node':'a','interval_ms':200," top "'vips':[{'name':'v','holder':'a','mode':'" mode "'," \
+    "'fell_silent':{'node':'b','count':9,'length_ms':" #length_ms "}}]}"
+
+static void test_a_failover_for_a_pause_gets_a_setting_and_its_price(void **state)
+{
+    static const char *const cases[][2] = {
+        {PAUSED("", "available", 2000),
+         "`pause_tolerance = \"2500ms\"` and run 'vipgossip reload'"},
+        {PAUSED("", "available", 2000), "takes up to 2.7 s"},
+        {PAUSED("", "available", 9000), "\"10000ms\""},
+        {PAUSED("", "available", 60000), "no setting tolerates"},
+        {PAUSED("'environment':true,", "available", 2000), "VIPGOSSIP_PAUSE_TOLERANCE=2500ms"},
+        {PAUSED("'nodes':[{'name':'a','pause_tolerance_ms':5000}],", "available", 2000), "5000ms"},
+        {PAUSED("'nodes':[{'name':'b','state':'alive'}],", "available", 2000), "upgrade all nodes"},
+        {PAUSED("", "quorum", 2600), "`lease = \"3500ms\"` and `kernel_lease = \"6s\"` in VIP v"},
+    };
+
+    (void)state;
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        assert_said(cases[i][0], STATUS_WARNING, cases[i][1]);
+    }
 }
 
 static void test_a_user_namespace_is_not_taken_for_an_old_kernel(void **state)
@@ -230,6 +254,7 @@ int main(void)
         cmocka_unit_test(test_no_standby_names_a_node_that_helps),
         cmocka_unit_test(test_a_silent_host_is_told_from_a_daemon_that_is_down),
         cmocka_unit_test(test_no_remedy_advises_a_reload_that_is_refused),
+        cmocka_unit_test(test_a_failover_for_a_pause_gets_a_setting_and_its_price),
         cmocka_unit_test(test_a_user_namespace_is_not_taken_for_an_old_kernel),
         cmocka_unit_test(test_what_weakens_the_next_failover_is_named),
         cmocka_unit_test(test_a_cause_comes_first_and_equal_problems_are_one),

@@ -101,11 +101,13 @@ struct advice_text advice_apply_interval(const struct snapshot *facts)
 struct advice_text advice_for_stalls(const struct snapshot *facts)
 {
     const struct snapshot_vip *quorum = find_quorum(facts);
-    struct advice_text ret = {"consider `realtime = true` or a longer `interval`"};
+    struct advice_text ret = {"consider `realtime = true` or a longer `pause_tolerance`"};
 
     if (facts->environment)
-        (void)snprintf(ret.text, sizeof(ret.text), "consider a longer VIPGOSSIP_INTERVAL%s",
-                       quorum != NULL ? ", for which all daemons must be stopped at once" : "");
+        (void)snprintf(ret.text, sizeof(ret.text), "consider a longer %s",
+                       quorum != NULL
+                           ? "VIPGOSSIP_INTERVAL, for which all daemons must be stopped at once"
+                           : "VIPGOSSIP_PAUSE_TOLERANCE");
     else if (quorum != NULL && quorum->votes.default_lease_ms > 0)
         (void)snprintf(ret.text, sizeof(ret.text),
                        "consider `realtime = true`, or `lease = \"%dms\"` in %s %s on every node, "

@@ -5,6 +5,7 @@
 #include "problems_view.h"
 #include "shared/duration.h"
 #include "shared/json_field.h"
+#include "status/pauses.h"
 
 #include <stdbool.h>
 #include <stdlib.h>
@@ -119,7 +120,8 @@ static bool judge_waiting(const struct view *view)
 
 static void judge_check(const struct view *view, const struct snapshot_check *check)
 {
-    const int64_t limit_ms = check->interval_ms + check->timeout_ms + STALE_MS;
+    const int64_t limit_ms =
+        check->interval_ms + check->timeout_ms + STALE_MS + pauses_own_tolerance_ms(view->facts);
     const enum status status = problems_status_of_unhealthy(view, view->self, check);
 
     if (check->ok == TRUTH_NO && check->detail == NULL) {

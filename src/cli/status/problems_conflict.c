@@ -9,6 +9,7 @@
 #include "problems_view.h"
 
 #include "shared/duration.h"
+#include "status/pauses.h"
 #include "status/peer.h"
 
 #include <inttypes.h>
@@ -287,7 +288,7 @@ void problems_find_moves(const struct view *view, const struct snapshot_vip *vip
                      is_here ? "stalling" : "falling silent");
         problems_remedy(view,
                         "run 'vipgossip drain' on %s, then check its load ('uptime')%s, and %s",
-                        node, is_here ? "" : " and network", advice_for_stalls(view->facts).text);
+                        node, is_here ? "" : " and network", pauses_advise(view->facts, vip).text);
     } else {
         problems_add(view, WARNING("vip_flapping"), "%s", text);
         problems_remedy(view, "run 'vipgossip events' on %s to see the reason for each move",

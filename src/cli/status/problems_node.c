@@ -6,6 +6,7 @@
 #include "problems_view.h"
 
 #include "shared/duration.h"
+#include "status/pauses.h"
 #include "status/peer.h"
 
 #include <stdio.h>
@@ -513,7 +514,7 @@ static void judge_round_trip(const struct view *view, const struct snapshot_node
 
 void problems_find_node(const struct view *view, const struct snapshot_node *node)
 {
-    if (node->self || node->duplicate)
+    if (node->self || node->duplicate || pauses_is_tolerated(view->facts, node))
         return;
     judge_silence(view, node);
     if (!peer_is_live(node))

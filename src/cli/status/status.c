@@ -14,6 +14,7 @@
  *   problems_conflict    rules about conflicts over an address or a name
  *   problems_redundancy  rules about the next failover
  *   problems_view        records a problem; what all rules share
+ *   pauses               tolerated pauses, and the settings that tolerate one
  *   advice               remedies that fit how the daemon is run
  *   peer                 classifies another node
  *   pool                 the addresses of pools

@@ -5,6 +5,7 @@
 #include "shared/json_field.h"
 #include "shared/table.h"
 #include "status/advice.h"
+#include "status/pauses.h"
 #include "status/peer.h"
 #include "status/problems.h"
 #include "text/utf8.h"
@@ -217,10 +218,12 @@ static void print_brief_silence(const struct snapshot *facts, const struct snaps
     (void)fprintf(out, "Note: VIP %s left %s %s ago, because %s %s.\n", vip->name, node,
                   duration_from_ms(silence_ms).text, node,
                   snapshot_equals(facts->node, node) ? "stalled briefly" : "was briefly silent");
+    if (pauses_is_remedied(facts, vip))
+        return;
     print_remedy(out,
                  "if this repeats, check its network and load ('vmstat 1' on %s; column st "
                  "is steal time), and %s",
-                 node, advice_for_stalls(facts).text);
+                 node, pauses_advise(facts, vip).text);
 }
 
 static void print_past_conflict(const struct snapshot *facts, const struct snapshot_vip *vip,

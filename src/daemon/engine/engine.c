@@ -254,6 +254,7 @@ static void on_second(struct engine *engine)
     peering_every_second(engine);
     pools_every_second(engine);
     driver_every_second(engine);
+    evidence_excuse_stalls(&engine->evidence, &engine->conf, engine->core);
     evidence_sample(&engine->evidence, &engine->wire, engine->core, clock_now());
     if (engine->running) {
         redundancy_sample(&engine->redundancy, &engine->conf, &engine->members.discovery,

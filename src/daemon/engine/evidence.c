@@ -4,6 +4,7 @@
 #include <strings.h>
 
 #include "common/name.h"
+#include "conf/pause.h"
 
 /* An episode ends after a gap of GAP_FACTOR times the mean interval between its events. With fewer
  * than FEW_EVENTS events, it ends after a gap of FEW_EVENTS_GAP_NS. */
@@ -17,6 +18,9 @@
  * A single episode expires sooner, so that the warning clears soon after a fix. */
 #define FLAPPING_EPISODES 3U
 #define FLAPPING_NS       (900 * NS_PER_S)
+
+/* A gap is remembered until the next sample, and until the keeper has reported its consequences. */
+#define OWN_PAUSE_LIFE_NS (2 * NS_PER_S)
 
 static uint64_t max_gap(const struct episode *episode)
 {
@@ -77,6 +81,27 @@ static void track_condition(struct mono *since, bool applies, struct mono now)
         *since = now;
 }
 
+void evidence_step(struct evidence *evidence, struct mono now)
+{
+    struct gap *gap = &evidence->gap;
+    const uint64_t length_ns = gap->last_step.ns != 0 ? mono_elapsed(now, gap->last_step) : 0;
+
+    gap->last_step = now;
+    if (length_ns > gap->length_ns || mono_elapsed(now, gap->ended) > OWN_PAUSE_LIFE_NS) {
+        gap->length_ns = length_ns;
+        gap->ended = now;
+    }
+}
+
+void evidence_excuse_stalls(struct evidence *evidence, const struct conf *conf,
+                            const struct core *core)
+{
+    const uint64_t tolerance_ns = conf_pause_tolerance_ns(conf);
+
+    if (tolerance_ns != 0 && evidence->gap.length_ns < tolerance_ns + conf->interval_ns)
+        evidence->stalls_counted = core_counters(core)->stalls;
+}
+
 void evidence_sample(struct evidence *evidence, const struct wire *wire, const struct core *core,
                      struct mono now)
 {
@@ -109,11 +134,14 @@ static void open_dropout(struct dropout *dropout, uint8_t node)
     dropout->is_open = true;
 }
 
-static void close_dropout(struct dropout *dropout, bool is_confirmed, struct mono now)
+/* Keeps the longest silence of the episode, unless no setting could have tolerated that one. */
+static void confirm_dropout(struct dropout *dropout, uint64_t length_ns, struct mono now)
 {
+    if (episode_count(&dropout->episode, now) == 0 || dropout->length_ns > CONF_PAUSE_MAX_NS)
+        dropout->length_ns = 0;
+    dropout->length_ns = span_max(dropout->length_ns, length_ns);
     dropout->is_open = false;
-    if (is_confirmed)
-        episode_add(&dropout->episode, now);
+    episode_add(&dropout->episode, now);
 }
 
 /* Tracks dead nodes. One that returns without having restarted was only stalled or unreachable. */
@@ -126,9 +154,16 @@ static void note_member(struct evidence *evidence, const struct change *change, 
         return;
     }
     node->dead = false;
-    for (unsigned vip = 0; vip < VIPS_MAX && change->to == MEMBER_ALIVE; vip++)
-        if (evidence->dropouts[vip].is_open && evidence->dropouts[vip].node == change->node)
-            close_dropout(&evidence->dropouts[vip], change->reason == REASON_HEARD, now);
+    for (unsigned vip = 0; vip < VIPS_MAX && change->to == MEMBER_ALIVE; vip++) {
+        struct dropout *dropout = &evidence->dropouts[vip];
+
+        if (!dropout->is_open || dropout->node != change->node)
+            continue;
+        if (change->reason == REASON_HEARD)
+            confirm_dropout(dropout, mono_elapsed(now, node->silent_since), now);
+        else
+            dropout->is_open = false;
+    }
 }
 
 static void note_dropout(struct evidence *evidence, const struct change *change, struct mono now)
@@ -141,7 +176,7 @@ static void note_dropout(struct evidence *evidence, const struct change *change,
     } else if (change->type == CHANGE_VIP && change->from == VIP_HOLDING &&
                change->reason == REASON_STALLED) {
         open_dropout(&evidence->dropouts[change->vip], NODE_NONE);
-        close_dropout(&evidence->dropouts[change->vip], true, now);
+        confirm_dropout(&evidence->dropouts[change->vip], evidence->gap.length_ns, now);
     }
 }
 

@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "conf/pause.h"
 #include "conf/slots.h"
 #include "engine/convert.h"
 
@@ -262,6 +263,23 @@ static void pack_node_evidence(const struct engine *engine, uint8_t node,
     }
 }
 
+/* A peer announces its tolerance only while it holds a VIP [SPEC R2]. */
+static void pack_pause_tolerance(const struct engine *engine, uint8_t index,
+                                 const struct record *record, struct pack *pack)
+{
+    const bool is_self = index == engine->core_config.self;
+    const bool is_known = record != NULL && (is_self || record->has_pause);
+    uint64_t tolerance_ns = 0;
+
+    if (is_self)
+        tolerance_ns = conf_pause_tolerance_ns(&engine->conf);
+    else if (is_known && record->pause_ms != 0)
+        tolerance_ns =
+            record->pause_ms * NS_PER_MS + conf_pause_least_ns(record->interval_ms * NS_PER_MS);
+    pack_key_uint_if(pack, STATUS_KEY(node, pause_tolerance_ms), is_known,
+                     tolerance_ns / NS_PER_MS);
+}
+
 static void pack_node(const struct engine *engine, uint8_t index, struct pack *pack)
 {
     const struct conf_node *node = &engine->conf.nodes[index];
@@ -285,6 +303,7 @@ static void pack_node(const struct engine *engine, uint8_t index, struct pack *p
     pack_key_text(pack, STATUS_KEY(node, state),
                   member_state_name(engine->status_only ? MEMBER_UNKNOWN : view.state));
     pack_key_bool(pack, STATUS_KEY(node, crashed), view.crashed);
+    pack_pause_tolerance(engine, index, view.record, pack);
     pack_key_uint(pack, STATUS_KEY(node, priority), node->priority);
     pack_priorities(&entries, pack);
     pack_key_bool_if(pack, STATUS_KEY(node, healthy), view.record != NULL,

@@ -224,6 +224,10 @@ static void pack_dropout(const struct engine *engine, uint8_t vip, struct pack *
     pack_key_text(pack, STATUS_KEY(silence, node), engine->conf.nodes[node].name);
     pack_key_uint(pack, STATUS_KEY(silence, count), episode_count(&dropout->episode, engine->now));
     pack_key_uint(pack, STATUS_KEY(silence, last_ms), age_ns / NS_PER_MS);
+    /* An engine that has kept its beat did not pause: its keeper did, for an unknown time. */
+    pack_key_uint_if(pack, STATUS_KEY(silence, length_ms),
+                     dropout->length_ns > engine->conf.interval_ns * 5 / 4,
+                     dropout->length_ns / NS_PER_MS);
     pack_end(pack);
 }
 

@@ -187,6 +187,17 @@ static bool defer_suspicion(struct engine *engine, const struct change *change)
     return false;
 }
 
+/* Notes when a node that is declared dead was last heard, to measure its silence if it returns. */
+static void note_silence(struct engine *engine, const struct change *change)
+{
+    if (change->type != CHANGE_MEMBER || change->to != MEMBER_DEAD)
+        return;
+    const uint64_t age_ns = engine_node(engine, change->node).last_heard_ns;
+
+    engine->evidence.nodes[change->node].silent_since =
+        (struct mono){engine->now.ns - span_min(age_ns, engine->now.ns)};
+}
+
 void report_change(struct engine *engine, const struct change *change)
 {
     struct cause cause = find_cause(engine, change);
@@ -200,6 +211,7 @@ void report_change(struct engine *engine, const struct change *change)
         describe_preserved(engine, change, text);
     else if (change->reason == REASON_SERVICE_FAILED)
         detail = engine->services[change->vip].detail;
+    note_silence(engine, change);
     if (!blame_own_link(engine, change, &cause) && !is_planned(engine, change))
         evidence_change(&engine->evidence, change, engine->now);
     report_to_hook(engine, change, &cause, detail);

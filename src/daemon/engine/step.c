@@ -259,6 +259,7 @@ void step_feed(struct engine *engine, struct event *event)
     engine->now = mono_max(engine->now, clock_now());
     event->now = engine->now;
     event->raw = clock_raw();
+    evidence_step(&engine->evidence, engine->now);
     core_step(engine->core, event, &engine->actions);
     const bool sent = execute_actions(engine);
     if (core_epoch(engine->core) != 0) /* only routed VIPs have epochs */

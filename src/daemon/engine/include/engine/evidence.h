@@ -40,6 +40,7 @@ struct evidence_node {
     struct mono refused;
     struct episode silences;  /* times that the peer stopped responding */
     bool dead;                /* declared dead after unanswered probes */
+    struct mono silent_since; /* when it was last heard before that */
     uint64_t ended;           /* wire_peer.ended at the last sample */
     struct episode duplicate; /* one count per second with datagrams from a duplicate node */
     struct mono drained;      /* when the peer was first seen drained */
@@ -48,6 +49,7 @@ struct evidence_node {
 /* A holder that lost the VIP while it was running, because its host stalled or was unreachable. */
 struct dropout {
     struct episode episode; /* counted when the node returns without having restarted */
+    uint64_t length_ns;     /* of the silence; 0: unknown */
     uint8_t node;           /* NODE_NONE: this node */
     bool is_open;           /* the node has not returned yet */
 };
@@ -59,6 +61,13 @@ struct flapping {
     uint8_t holder;    /* the holder after the last unplanned move */
 };
 
+/* The longest recent time between two steps of the core, which is how long this node has paused. */
+struct gap {
+    uint64_t length_ns;
+    struct mono ended;
+    struct mono last_step;
+};
+
 struct evidence {
     struct evidence_node nodes[NODES_MAX];
     struct dropout dropouts[VIPS_MAX];
@@ -66,10 +75,16 @@ struct evidence {
     struct flapping flapping[VIPS_MAX];
     struct episode stalls; /* stalls of this host longer than half an interval */
     uint64_t stalls_counted;
+    struct gap gap;
     uint64_t unknown_senders; /* datagrams from unconfigured nodes */
     struct mono unknown_sender;
 };
 
+/* Measures this node's pauses. Call before each step of the core. */
+void evidence_step(struct evidence *evidence, struct mono now);
+/* Skips the new stalls if pause_tolerance covers them. Call before evidence_sample(). */
+void evidence_excuse_stalls(struct evidence *evidence, const struct conf *conf,
+                            const struct core *core);
 /* Samples the counters. Call every second. */
 void evidence_sample(struct evidence *evidence, const struct wire *wire, const struct core *core,
                      struct mono now);

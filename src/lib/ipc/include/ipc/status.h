@@ -42,7 +42,7 @@ extern const char *const ipc_mac_faults[IPC_MAC_FAULT_COUNT];
 /* clang-format off */
 #define STATUS_service(X) X(TEXT, state) X(TEXT, detail)
 #define STATUS_route(X)   X(NAME, route) X(TEXT, error)
-#define STATUS_silence(X) X(TEXT, node) X(NUMBER, count) X(NUMBER, last_ms)
+#define STATUS_silence(X) X(TEXT, node) X(NUMBER, count) X(NUMBER, last_ms) X(NUMBER, length_ms)
 
 #define STATUS_votes(X) \
     X(NUMBER, needed) X(NUMBER, granted) X(NUMBER, lease_ms) X(LIST, former) \
@@ -87,7 +87,7 @@ extern const char *const ipc_mac_faults[IPC_MAC_FAULT_COUNT];
 #define STATUS_node(X) \
     X(NAME, name) X(LIST, addresses) X(FLAG, witness) X(FLAG, joined) X(FLAG, self) \
     X(ENUM, state, snapshot_node_state) X(NUMBER, alive_ms) X(FLAG, crashed) \
-    X(AS, doubled, FLAG, duplicate) \
+    X(AS, doubled, FLAG, duplicate) X(NUMBER, pause_tolerance_ms) \
     X(NUMBER, priority) X(MAP, effective_priority) X(MAP, elects) \
     X(TRUTH, healthy) X(LIST, unhealthy_vips) X(TEXT, failed_check) \
     X(TRUTH, drained) X(LIST, drained_vips) X(NUMBER, drained_ms) X(NUMBER, drained_by) \

@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: MIT
+#include "status/pauses.h"
+
+#include "common/span.h"
+#include "conf/pause.h"
+#include "shared/duration.h"
+#include "status/peer.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+#define MS_PER_S         1000
+#define STEP_MS          100
+#define TOLERANCE_MAX_MS ((int64_t)(CONF_PAUSE_MAX_NS / NS_PER_MS))
+
+static int64_t longer(int64_t a_ms, int64_t b_ms)
+{
+    return a_ms > b_ms ? a_ms : b_ms;
+}
+
+/* Adds a quarter, because the next pause may be longer, and rounds up. */
+static int64_t with_margin(int64_t ms)
+{
+    return (ms + ms / 4 + STEP_MS - 1) / STEP_MS * STEP_MS;
+}
+
+int64_t pauses_own_tolerance_ms(const struct snapshot *facts)
+{
+    return longer(snapshot_self(facts)->pause_tolerance_ms, 0);
+}
+
+/* A suspect is declared dead when its tolerance ends, so the state alone tells. */
+bool pauses_is_tolerated(const struct snapshot *facts, const struct snapshot_node *node)
+{
+    return node->state == NODE_IS_SUSPECT &&
+           (node->pause_tolerance_ms > 0 || pauses_own_tolerance_ms(facts) > 0);
+}
+
+bool pauses_is_remedied(const struct snapshot *facts, const struct snapshot_vip *vip)
+{
+    const struct snapshot_silence *silence = &vip->fell_silent;
+
+    return silence->length_ms > 0 &&
+           snapshot_node(facts, silence->node)->pause_tolerance_ms >= silence->length_ms;
+}
+
+/* An earlier release would refuse to start with the key. */
+static bool has_older_node(const struct snapshot *facts)
+{
+    EACH_NODE (node, facts)
+        if (peer_is_live(node) && node->pause_tolerance_ms < 0)
+            return true;
+    return false;
+}
+
+/* The result is for every node, so it must not lower a tolerance that one already has. */
+static int64_t choose_tolerance_ms(const struct snapshot *facts, int64_t silence_ms)
+{
+    int64_t ret = longer(with_margin(silence_ms), facts->interval_ms);
+
+    EACH_NODE (node, facts)
+        ret = longer(ret, node->pause_tolerance_ms);
+    return ret < TOLERANCE_MAX_MS ? ret : TOLERANCE_MAX_MS;
+}
+
+static struct advice_text advise_tolerance(const struct snapshot *facts, int64_t silence_ms)
+{
+    const int64_t tolerance_ms = choose_tolerance_ms(facts, silence_ms);
+    struct advice_text ret;
+    char setting[64];
+
+    if (facts->environment)
+        (void)snprintf(setting, sizeof(setting), "VIPGOSSIP_PAUSE_TOLERANCE=%" PRId64 "ms",
+                       tolerance_ms);
+    else
+        (void)snprintf(setting, sizeof(setting), "`pause_tolerance = \"%" PRId64 "ms\"`",
+                       tolerance_ms);
+    (void)snprintf(ret.text, sizeof(ret.text),
+                   "%sset %s and %.80s; a failover from a dead host then takes up to %.16s",
+                   has_older_node(facts) ? "upgrade all nodes, then " : "", setting,
+                   advice_apply(facts, ADVICE_EACH).text,
+                   duration_from_ms(tolerance_ms + facts->interval_ms).text);
+    return ret;
+}
+
+/* A holder uses 7/8 of its lease, which the margin covers, and renews kernel_lease when half of it
+ * is left. No variable sets either key. */
+static struct advice_text advise_leases(const struct snapshot *facts,
+                                        const struct snapshot_vip *vip)
+{
+    const int64_t silence_ms = vip->fell_silent.length_ms;
+    const int64_t lease_ms =
+        longer(with_margin(silence_ms + facts->interval_ms), 4 * facts->interval_ms);
+    const int64_t kernel_lease_s = 2 * (silence_ms / MS_PER_S + 1);
+    struct advice_text ret;
+
+    if (facts->environment || lease_ms <= vip->votes.default_lease_ms ||
+        lease_ms > (int64_t)(CONF_LEASE_MAX_NS / NS_PER_MS) ||
+        kernel_lease_s > CONF_KERNEL_LEASE_UNIT_MAX_S)
+        return advice_for_stalls(facts);
+    (void)snprintf(ret.text, sizeof(ret.text),
+                   "set `lease = \"%dms\"` and `kernel_lease = \"%ds\"` in %s %.63s on every node, "
+                   "with all daemons stopped at once; a failover then takes up to %.16s, and a "
+                   "frozen daemon that is also cut off can leave two holders for up to %d s",
+                   (int)lease_ms, (int)kernel_lease_s, vip->pool != NULL ? "pool" : "VIP",
+                   snapshot_text_or(vip->pool, vip->name), duration_from_ms(lease_ms).text,
+                   (int)kernel_lease_s + 1);
+    return ret;
+}
+
+static bool has_quorum(const struct snapshot *facts)
+{
+    EACH_CONFIGURED_VIP (vip, facts)
+        if (snapshot_equals(vip->mode, "quorum"))
+            return true;
+    return false;
+}
+
+struct advice_text pauses_advise(const struct snapshot *facts, const struct snapshot_vip *vip)
+{
+    const int64_t silence_ms = vip->fell_silent.length_ms;
+
+    if (silence_ms <= 0)
+        return advice_for_stalls(facts);
+    if (silence_ms > TOLERANCE_MAX_MS)
+        return (struct advice_text){"drain the node before planned pauses; no setting tolerates "
+                                    "more than 10 s"};
+    if (snapshot_equals(vip->mode, "quorum"))
+        return advise_leases(facts, vip);
+    return has_quorum(facts) ? advice_for_stalls(facts) : advise_tolerance(facts, silence_ms);
+}

@@ -24,7 +24,7 @@ struct keyword {
 #define WHY_GARP_REFRESH "not needed. announce_refresh covers every interface of a VIP."
 #define WHY_VRRP         "not needed. vipgossip sends no VRRP packets."
 #define WHY_LINK_POLLING "not needed. vipgossip watches every interface of a VIP by netlink."
-#define WHY_DOWN_TIMER   "not needed. vipgossip probes a silent node before it fails over."
+#define WHY_DOWN_TIMER   "not needed. pause_tolerance sets how long a silent holder keeps its VIPs."
 #define WHY_MAIL         "not converted. Monitor 'vipgossip status', or send alerts from the hook."
 #define WHY_SNMP         "not converted. Use 'vipgossip metrics' or the hook instead of SNMP."
 #define WHY_FIFO         "not converted. Read 'vipgossip events --follow --json' instead."

@@ -1,9 +1,13 @@
 // SPDX-License-Identifier: MIT
+#include "common/span.h"
+#include "conf/keywords.h"
+#include "conf/pause.h"
 #include "plan.h"
 
 #include <inttypes.h>
 #include <string.h>
 
+#define MISSED_ADVERTS  3 /* after which VRRP fails over [RFC 5798 6.1] */
 #define COLUMNS_MAX     96
 #define VALUES_PER_LINE 4
 
@@ -230,6 +234,35 @@ static void write_check(const struct plan *plan, FILE *out, const struct plan_ch
     (void)fprintf(out, "}\n");
 }
 
+/* Writes the interval, and a tolerance with which the standbys wait as long as VRRP's did.
+ * keepalived's default interval is omitted: most files merely repeat it, and a shorter one
+ * tolerates longer pauses at the same failover time. */
+static void write_timing(const struct plan *plan, FILE *out)
+{
+    const bool is_default = plan->interval_ms == ADVERT_DEFAULT_MS;
+    const int64_t interval_ms =
+        is_default ? span_parse_ms(conf_keyword(CONF_SECTION_TOP, "interval")->preset)
+                   : plan->interval_ms;
+    const int64_t least_ms =
+        (int64_t)(conf_pause_least_ns((uint64_t)interval_ms * NS_PER_MS) / NS_PER_MS);
+    const int64_t wanted_ms = MISSED_ADVERTS * plan->interval_ms - interval_ms;
+    const int64_t tolerance_ms =
+        value_clamp(wanted_ms, least_ms, (int64_t)(CONF_PAUSE_MAX_NS / NS_PER_MS));
+
+    if (!is_default)
+        write_duration(out, "", "interval", interval_ms);
+    write_comment(out, "",
+                  arena_format(plan->arena,
+                               "A holder that pauses this long, as for a snapshot, keeps its "
+                               "VIPs%s. Without this line, a dead host is replaced within %" PRId64
+                               " ms instead of %" PRId64 " ms.",
+                               tolerance_ms == wanted_ms
+                                   ? ", as with keepalived"
+                                   : "; keepalived tolerated more, but this is the limit",
+                               interval_ms + least_ms, interval_ms + tolerance_ms));
+    write_duration(out, "", "pause_tolerance", tolerance_ms);
+}
+
 static void write_top(const struct plan *plan, FILE *out)
 {
     const bool is_per_host = plan_is_per_host(plan);
@@ -250,10 +283,7 @@ static void write_top(const struct plan *plan, FILE *out)
                plan->heartbeat_interface_count);
     if (is_per_host && plan->nodes[0].priority > 0)
         (void)fprintf(out, "priority = %d\n", plan->nodes[0].priority);
-    /* Omit keepalived's default interval. Most files merely repeat it, and vipgossip's default
-     * detects a failure sooner. */
-    if (plan->interval_ms != ADVERT_DEFAULT_MS)
-        write_duration(out, "", "interval", plan->interval_ms);
+    write_timing(plan, out);
     (void)fprintf(
         out, "fail_open = false  # as with keepalived, a node whose check fails never holds\n");
     if (plan->notify_count > 0)

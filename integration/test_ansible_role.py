@@ -31,6 +31,7 @@ EVERYTHING = {"vipgossip": {
              "kernel_lease": "1s", "preempt": False, "priorities": {"b": 250}},
             {"name": "two", "address": ["10.0.0.10/24", "fd00::9"], "nodes": ["a", "b"]}],
         "vipgossip_spread": True,
+        "vipgossip_pause_tolerance": "3s",
         "vipgossip_pools": [{"name": "lan", "address": "10.0.0.20-10.0.0.29",
                              "priorities": {"a": 9}}],
         "vipgossip_checks": [
@@ -41,6 +42,7 @@ RENDERED = """cluster = "lab"
 key_file = "/etc/vipgossip/cluster.key"
 node_key_file = "/etc/vipgossip/node.key"
 spread = true
+pause_tolerance = "3s"
 fail_open = false
 port = 7113
 hook = {"/bin/echo", "a \\"b\\" \\\\", 'it\\'s ${HOME}'}

@@ -17,6 +17,9 @@ x-options: &options
   # With a duration such as 10m, open connections finish on their node whenever an address moves.
   # That suits a proxy. Leave it unset if any service is a message broker or a database.
   VIPGOSSIP_KEEP_CONNECTIONS:
+  # With a duration such as 3s, a node keeps its addresses through a shorter pause, as for a
+  # snapshot. The failover from a dead host then takes that long too.
+  VIPGOSSIP_PAUSE_TOLERANCE:
   # A URL that gets a message when an address moves or a node is lost.
   VIPGOSSIP_WEBHOOK:
 services:

@@ -23,6 +23,10 @@ vipgossip_pools: []
 # Share the VIPs evenly among nodes of equal priority.
 vipgossip_spread: false
 
+# The longest pause of a host that does not cost it its VIPs, such as 3s for snapshots. The failover
+# from a dead host then takes that long too. May differ between hosts.
+vipgossip_pause_tolerance: ""
+
 # An open cluster: the nodes find each other, and a new host changes no other host's file. If the
 # network does not pass broadcasts, list some nodes' addresses or DNS names in vipgossip_join.
 vipgossip_open: false

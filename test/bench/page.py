@@ -18,7 +18,7 @@ SCALES = {"kB/s": 1000, "MiB": 1024}
 
 # The page is not written without these scenarios.
 REQUIRED = {"node_dies", "node_dies_quorum", "ordered_stop", "worker_killed", "loss_30", "idle_3",
-            "idle_3_quorum", "longest_pause"}
+            "idle_3_quorum", "longest_pause", "same_tolerance"}
 
 
 def idle_rows(label, scenario):
@@ -40,6 +40,16 @@ SECTIONS = [
       ("The same, in mode quorum", "longest_pause_quorum", "pause_ms", "ms"),
       ("Outage when the protocol process is killed", "worker_killed", "outage_ms", "ms"),
       ("Time to add 500 IPv4 addresses", "many_addresses", "span_ms", "ms")]),
+    ("Failover at the same tolerated pause",
+     "Here both products run at their default intervals. keepalived then survives a pause of "
+     f"{subject.TOLERATED_MS} ms, and vipgossip gets that as its `pause_tolerance`. No failover "
+     "can come sooner, because until then a dead host looks like a paused one. Each product adds "
+     f"up to one interval: {subject.VipgossipTolerant.interval_ms} ms against "
+     f"{subject.KeepalivedDefault.interval_ms} ms.",
+     [("Outage when the holder's host dies", "same_tolerance", "outage_ms", "ms"),
+      ("The part of it beyond the tolerated pause", "same_tolerance", "beyond_ms", "ms"),
+      (f"Pauses of {subject.TOLERATED_MS - scenarios.PAUSE_MARGIN_MS} ms without a failover",
+       "same_tolerance", "survived_percent", "%")]),
     ("Phases of a failover",
      "The clock starts when the holder's heartbeat is due, and is accurate to 0.5 ms. "
      "[ARCHITECTURE.md](ARCHITECTURE.md) explains each phase.",

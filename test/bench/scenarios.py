@@ -34,6 +34,7 @@ WORST_PHASE = 0.97
 PAUSE_MS_MAX = 640
 PAUSE_MS_STEP = 5
 PAUSE_TRIES = 3
+PAUSE_MARGIN_MS = 50  # for stopping and waking the processes
 FOR_EVER_SECONDS = 5  # that two holders for so long will not end by itself
 IDLE_SECONDS = 10
 COPIES = 8  # of each kind of cluster in idle_previous
@@ -236,6 +237,17 @@ def longest_pause_quorum(subject_class, phase):
     if subject_class is subject.Vipgossip:
         subject_class = subject.VipgossipQuorum
     return longest_pause(subject_class, phase)
+
+
+def same_tolerance(subject_class, phase):
+    """keepalived at its default, and vipgossip with the same tolerated pause: the holder pauses
+    for almost that long, then its host dies."""
+    is_ours = subject_class is subject.Vipgossip
+    with running(subject.VipgossipTolerant if is_ours else subject.KeepalivedDefault) as cluster:
+        survived = survives_pause(cluster, subject.TOLERATED_MS - PAUSE_MARGIN_MS)
+        figures = lose_holder(cluster, phase)
+    return {"survived_percent": 100.0 if survived else 0.0,
+            "beyond_ms": figures["outage_ms"] - subject.TOLERATED_MS, **figures}
 
 
 def wait_served(subject, healed_ns):

@@ -26,6 +26,7 @@ TABLE = [Entry(*row) for row in [
     ("worker_killed", ALONE, None, True),
     ("longest_pause", PAIR, 3, True),
     ("longest_pause_quorum", PAIR, 3, True),
+    ("same_tolerance", PAIR, None, True),
     ("idle_3", PAIR, None, True),
     ("idle_3_quorum", PAIR, 3, True),
     ("idle_previous", ALONE, None, True),

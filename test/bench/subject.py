@@ -16,6 +16,9 @@ POOL = [f"10.77.0.{100 + i}" for i in range(30)]
 SERVICES = 10
 INTERVAL_MS = 100
 PRIORITIES = (200, 100, *range(90, 28, -1))
+# The pause that keepalived survives by default: it waits three intervals and a skew that depends on
+# the standby's priority [RFC 5798 6.1], and one interval may have passed already.
+TOLERATED_MS = 2000 + 1000 * (256 - PRIORITIES[1]) // 256
 SETTLE_SECONDS = 20
 NS_PER_MS = 1e6
 
@@ -171,6 +174,19 @@ class VipgossipDefault(Vipgossip):
     """With the default interval. At 100 ms, 64 nodes on one machine keep each other waiting."""
 
     interval_ms = 200
+
+
+class KeepalivedDefault(Keepalived):
+    """With its default interval."""
+
+    interval_ms = 1000
+
+
+class VipgossipTolerant(VipgossipDefault):
+    """Tolerates the same pause as KeepalivedDefault."""
+
+    def changes(self, _node, _index):
+        return {"pause_tolerance": f"{TOLERATED_MS}ms"}
 
 
 class VipgossipTickle(Vipgossip):

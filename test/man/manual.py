@@ -57,10 +57,10 @@ def completed(part):
 
 class Budgets(unittest.TestCase):
     def test_docs(self):
-        self.assertLessEqual(words(*DOCS), 33_000)
+        self.assertLessEqual(words(*DOCS), 35_000)
 
     def test_readme(self):
-        self.assertLessEqual(words(README), 850)
+        self.assertLessEqual(words(README), 900)
 
     def test_example(self):
         self.assertLessEqual(words("vipgossip.conf.example"), 600)

@@ -245,6 +245,12 @@ class Pair(unittest.TestCase):
         self.assertNotIn("interval", self.convert(0, "advert_int @N"))
         self.assertIn("interval = 10s", self.convert(0, "advert_int 2@N"))
 
+    def test_the_tolerated_pause_is_that_of_keepalived_up_to_the_limit(self):
+        for advert, tolerance in (("1", "2800ms"), ("0.01", "20ms"), ("2", "4s"), ("30", "10s")):
+            said = self.convert(0, f"advert_int {advert}")
+            self.assertIn(f"pause_tolerance = {tolerance}", said)
+            self.assertEqual("tolerated more" in said, advert == "30")
+
     def test_an_interface_that_no_route_may_lead_to_is_named(self):
         for address in ("203.0.113.5/29 dev ens@N", "203.0.113.5", "fe80::9/64"):
             self.assertIn("cannot hold the VIP", self.convert(1, "interface e@N", address=address))

@@ -42,7 +42,7 @@ local TOTAL_MAX = {chunk = 3 + 18 * 64 + 38 * 262144, inventory = 65536}
 -- field has} else.
 local RANGES = {
     ["record.interval"] = {10, 10000}, ["record.next"] = {0, 100000}, ["record.flags"] = {0, 31},
-    ["record.understands"] = {0, 255},
+    ["record.understands"] = {0, 255}, ["record.contact"] = {0, 0xFFFFFFFFFF},
     ["pace.next"] = {1, 100000}, ["vip.priority"] = {1, 255}, ["vip.lease"] = {0, 60000},
     ["vip.kept"] = {0, 65535}, ["vip.assigned"] = {0, 3}, ["item.key_id"] = {0, 255},
     ["vote.verdict"] = {0, 4}, ["vote.rest"] = {0, 60000},
@@ -93,21 +93,14 @@ for _, flag in ipairs(FLAGS) do
     field(ProtoField.bool, "flag." .. (flag[3] or flag[1]), flag[1], 8, nil, flag[2])
 end
 field(ProtoField.uint8, "record.understands",
-      "Understands (1: renewals, 4: a pace, 8: fast rounds, 32: waits, 64: lists)",
-      base.HEX)
+      "Understands (1: renewals, 4: a pace, 8: fast rounds, 32: waits, 64: lists)", base.HEX)
 field(ProtoField.bytes, "record.anchor", "Anchor of the chain that renews it")
 field(ProtoField.uint32, "record.epoch", "Epoch of routed VIPs")
 field(ProtoField.uint32, "record.failed_check", "Id of the check that failed last", base.HEX)
 field(ProtoField.uint32, "record.inventory", "Version of its inventory", base.HEX)
 field(ProtoField.uint32, "record.take", "Take of a VIP (twice its number, plus 1 if own)")
-field(ProtoField.uint32, "record.pause", "Part of the time to the next that is tolerance (ms)")
-field(ProtoField.uint64, "record.contact", "Contact with a VIP's clients", base.HEX)
-field(ProtoField.uint8, "contact.reach", "Best reply on the link", base.DEC,
-      {[0] = "nothing", "peer", "host", "gateway"}, 0x03)
-field(ProtoField.bool, "contact.in_doubt", "In doubt", 8, nil, 0x04)
-field(ProtoField.bool, "contact.cut_off", "Cut off", 8, nil, 0x08)
-field(ProtoField.bool, "contact.isolated", "Taken in isolation", 8, nil, 0x10)
-field(ProtoField.string, "contact.neighbour", "Neighbour that replies")
+field(ProtoField.uint32, "record.pause", "Part of X that tolerates a pause (ms)")
+field(ProtoField.uint64, "record.contact", "Contact of a VIP (neighbour, flags, reach)", base.HEX)
 id_field("unheard.node", "Node")
 id_field("unheard.relay", "Relay that it chose")
 
@@ -293,14 +286,11 @@ end
 local function add_integer(cursor, tree, name)
     local number, range = cursor:integer()
     local limits = RANGES[name] or {0}
-    local added
-    if is_long[name] then
-        added = tree:add(fields[name], range, number)
-    elseif number > UInt64(limits[2] or 0xFFFFFFFF) then
+    local most = limits[2] or (is_long[name] and math.huge or 0xFFFFFFFF)
+    if number:tonumber() > most then
         complain("%s %s is out of its range", name, tostring(number))
-    else
-        added = tree:add(fields[name], range, number:tonumber())
     end
+    local added = tree:add(fields[name], range, is_long[name] and number or number:tonumber())
     if number < UInt64(limits[1]) then
         mark(added, "%s %s is out of its range", name, tostring(number))
     end
@@ -340,8 +330,7 @@ end
 local function dissect_unheard(cursor, tree)
     in_array(cursor, tree, "Not heard directly", 3, function(subtree)
         local node = add_integer(cursor, subtree, "unheard.node")
-        add_integer(cursor, subtree, "unheard.relay")
-        add_integer(cursor, subtree, "unheard.relay")
+        add_all(cursor, subtree, "unheard.", {"relay", "relay"})
         return ": " .. hex_id(node)
     end)
 end
@@ -455,24 +444,6 @@ local function dissect_link(cursor, tree)
 end
 
 -- [SPEC F3]
-local function dissect_contact(cursor, tree)
-    local number, range = cursor:integer()
-    if number:higher() > 0xFF then
-        complain("record.contact %s is out of its range", tostring(number))
-    end
-    local subtree = tree:add(fields["record.contact"], range, number)
-    for _, name in ipairs({"reach", "in_doubt", "cut_off", "isolated"}) do
-        subtree:add(fields["contact." .. name], range(range:len() - 1, 1))
-    end
-    if number > UInt64(0xFF) then
-        local octets = {}
-        for at = 1, 4 do
-            octets[at] = tostring(number:rshift(40 - 8 * at):band(0xFF))
-        end
-        subtree:add(fields["contact.neighbour"], range, table.concat(octets, "."))
-    end
-end
-
 local function dissect_record(outer, tree)
     local bytes = outer:bytes(1, RECORD_BYTES_MAX)
     local cursor = new_cursor(outer.tvb, bytes:offset(), bytes:offset() + bytes:len())
@@ -504,7 +475,7 @@ local function dissect_record(outer, tree)
             mark(subtree, "a pause that exceeds the time to the next heartbeat")
         end
         for _ = 1, elements > 18 and cursor:array(0, vips) or 0 do
-            dissect_contact(cursor, subtree)
+            add_integer(cursor, subtree, "record.contact")
         end
         if numbers.node == UInt64(outer.tvb(8, 4):uint())
                 and numbers.incarnation ~= outer.tvb(16, 8):uint64() then
@@ -621,14 +592,12 @@ local function dissect_item(cursor, tree, seen)
     if count < listed then
         complain("%s of %d elements", name, count)
     end
+    local said, more = "", 0
     if number then
         seen[number] = (seen[number] or 0) + 1
         if seen[number] > DISSECTORS[number][2] then
             mark(tree, "more than %d of this type", DISSECTORS[number][2])
         end
-    end
-    local said, more = "", 0
-    if number then
         said, more = DISSECTORS[number][3](cursor, tree, count - listed)
     end
     add_unknown(cursor, tree, count - listed - (more or 0))

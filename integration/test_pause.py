@@ -70,8 +70,8 @@ def test_a_tolerated_pause_goes_unnoticed(make_cluster, what, seconds):
     before = cluster.changes(), [hook.events() for hook in hooks.values()]
     with paused(cluster, what):
         assert not problems_within(seconds, cluster["n2"])
-    time.sleep(0.5)  # the next heartbeats report that everybody is heard again
-    assert not problems_within(seconds / 3, *cluster.nodes.values())
+    # A holder that was cut off may miss the standbys until their next heartbeat.
+    cluster.wait_until(lambda: not problems_within(0.3, *cluster.nodes.values()), "all is well", 5)
     assert (cluster.changes(), [hook.events() for hook in hooks.values()]) == before
     assert "frozen" not in cluster["n1"].log_text()
     for node in cluster.nodes.values():

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "common/name.h"
+#include "conf/pause.h"
 
 /* Returns the hook event for a change of VIP state, or 0 if there is none. */
 static unsigned event_of_state(const struct change *change)
@@ -188,6 +189,14 @@ void absences_note_renamed(struct absences *absences, const char *name)
         absence->state = MEMBER_LEFT;
 }
 
+/* After a pause, a standby is heard again only with its next heartbeat [SPEC R2]. */
+#define STANDBY_BEAT_MAX_NS (5 * NS_PER_S)
+
+static uint64_t absence_delay_ns(const struct conf *conf)
+{
+    return span_max(ABSENCE_DELAY_NS, conf_pause_tolerance_ns(conf) + STANDBY_BEAT_MAX_NS);
+}
+
 const struct absence *absences_next_lost(struct absences *absences, const struct conf *conf,
                                          struct mono now)
 {
@@ -195,14 +204,14 @@ const struct absence *absences_next_lost(struct absences *absences, const struct
         struct absence *absence = &absences->items[i];
 
         if (absence->id == ID_NONE || absence->is_lost ||
-            mono_elapsed(now, absence->since) < ABSENCE_DELAY_NS)
+            mono_elapsed(now, absence->since) < absence_delay_ns(conf))
             continue;
         if (absence->state != MEMBER_DEAD && conf_node_index(conf, absence->name) < 0) {
             *absence = (struct absence){.id = ID_NONE};
             continue;
         }
         absence->is_lost = true;
-        if (mono_elapsed(now, absence->since) < ABSENCE_DELAY_NS + ABSENCE_HANDOVER_NS)
+        if (mono_elapsed(now, absence->since) < absence_delay_ns(conf) + ABSENCE_HANDOVER_NS)
             return absence;
     }
     return NULL;

@@ -277,8 +277,7 @@ static void test_bad_variables_are_refused_with_their_name(void **state)
          "PRIORITY, PRIORITIES, VIRTUAL_IPS, POOL, "
          "INTERFACE, MODE, KEEP_CONNECTIONS, TICKLE, PREEMPT, "
          "PREEMPT_DELAY, DOCKER, FOLLOW, CHECK_TCP, CHECK_HTTP, CHECK_DNS, WEBHOOK, NODE, "
-         "PAUSE_TOLERANCE, SPREAD, "
-         "KERNEL_LEASE"},
+         "PAUSE_TOLERANCE, SPREAD, KERNEL_LEASE"},
         {{BASE, KEY, {"CLUSTER", "''"}}, "VIPGOSSIP_CLUSTER: empty; give it a value or unset it"},
         {{BASE, KEY, {"DOCKER", "docker.sock"}},
          "VIPGOSSIP_DOCKER: \"docker.sock\" is not a socket path; expected an absolute path of at "

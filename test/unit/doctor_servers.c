@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* When doctor names dnsmasq or ntpd. integration/test_servers.py tries the remedies. */
+#include "common/span.h"
+#include "conf/pause.h"
 #include "doctor_support.h"
 
 #include <setjmp.h>
@@ -116,6 +118,13 @@ static void test_ntpd_needs_rarer_renewals_if_it_listens_on_the_network(void **s
     expect_remedy(patient, "VIPGOSSIP_KERNEL_LEASE=6s");
     vip->has_kernel_lease = true;
     vip->kernel_lease_s = 6;
+    expect_remedy(patient, "");
+    patient->doctor.conf.interval_ns = 200 * NS_PER_MS;
+    patient->doctor.conf.pause_tolerance_ns = 10 * NS_PER_S;
+    conf_pause_set_lifetimes(&patient->doctor.conf);
+    expect_remedy(patient, "VIPGOSSIP_KERNEL_LEASE=14s");
+    vip->kernel_lease_s = 14;
+    conf_pause_set_lifetimes(&patient->doctor.conf);
     expect_remedy(patient, "");
     vip->kernel_lease_s = 0;
     expect_remedy(patient, "");

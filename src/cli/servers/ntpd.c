@@ -6,6 +6,8 @@
 #include "servers/review.h"
 
 #include "common/bits.h"
+#include "common/span.h"
+#include "conf/pause.h"
 #include "servers/running.h"
 
 #include <netinet/in.h>
@@ -15,9 +17,10 @@
 
 #define NTP_PORT 123
 
-/* A configured lifetime is renewed when half of it is over. */
+/* A configured lifetime is renewed when half of it is over, or sooner for pause_tolerance. */
 #define LEASE_ENOUGH_S  4U
 #define LEASE_ADVISED_S 6U
+#define QUIET_S         2U
 
 struct sockets {
     bool has_loopback;
@@ -56,8 +59,20 @@ static bool listens_per_address(const char *root, uint8_t family)
 
 static bool is_renewed_too_often(const struct conf_vip *vip)
 {
+    const bool is_hastened = vip->renewal_max_ns != 0 && vip->renewal_max_ns < QUIET_S * NS_PER_S;
+
     return vip->kernel_lease_s != 0 &&
-           (!vip->has_kernel_lease || vip->kernel_lease_s < LEASE_ENOUGH_S);
+           (!vip->has_kernel_lease || vip->kernel_lease_s < LEASE_ENOUGH_S || is_hastened);
+}
+
+/* Returns a lifetime that leaves ntpd its quiet time and still outlasts a tolerated pause. */
+static unsigned advised_lease_s(const struct conf *conf, const struct conf_vip *vip)
+{
+    const unsigned least_s = conf_pause_tolerance_ns(conf) != 0
+                                 ? conf_pause_lifetime_s(conf, vip) + QUIET_S
+                                 : vip->kernel_lease_s;
+
+    return MAX(least_s, LEASE_ADVISED_S);
 }
 
 /* What the VIPs that are renewed too often need. */
@@ -75,7 +90,7 @@ static struct renewals find_renewals(const struct review *review)
 
         if (!is_renewed_too_often(vip))
             continue;
-        ret.lease_s = MAX(ret.lease_s, MAX(vip->kernel_lease_s, LEASE_ADVISED_S));
+        ret.lease_s = MAX(ret.lease_s, advised_lease_s(review->conf, vip));
         ret.has_quorum |= vip->mode == CONF_QUORUM;
     }
     return ret;

@@ -218,7 +218,7 @@ static inline bool own_is_isolated(const struct core *core, uint8_t vip)
 static inline enum reason why_failover_waits(const struct core *core, uint8_t vip)
 {
     const enum reason waits = core->linkprobes[vip].waits;
-    return waits == REASON_NONE && core->leftovers[vip].is_awaited ? REASON_ADDRESS_REMAINS : waits;
+    return waits != REASON_NONE ? waits : core->leftovers[vip].waits;
 }
 
 /* Returns `node`, or NODE_NONE if the reload has removed it. */

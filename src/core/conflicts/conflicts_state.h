@@ -19,10 +19,10 @@ struct linkprobe {
 
 /* The mark that a silent node's kernel may still have a VIP's addresses [SPEC R49]. */
 struct leftover {
-    uint64_t nodes;   /* bitmask of those nodes; 0: the mark is not set */
-    bool has_replied; /* one of these kernels has replied to a probe */
-    bool is_awaited;  /* this node does not claim the VIP meanwhile */
-    uint8_t misses;   /* probes since the last reply */
+    uint64_t nodes;    /* bitmask of those nodes; 0: the mark is not set */
+    bool has_replied;  /* one of these kernels has replied to a probe */
+    enum reason waits; /* why this node does not claim the VIP meanwhile, or REASON_NONE */
+    uint8_t misses;    /* probes since the last reply */
     struct mono next;
 };
 

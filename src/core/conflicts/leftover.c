@@ -114,12 +114,15 @@ static void update_wait(struct core *core, uint8_t vip)
     EACH_BIT (node, dead_nodes(core, mark->nodes))
         if (should_probe(core, vip) && defers_to(core, vip, node))
             awaited = node;
-    if (mark->is_awaited == (awaited != NODE_NONE))
+    const enum reason reason =
+        lease_is_needed(core, vip) ? REASON_ADDRESS_REMAINS : REASON_HOLDER_STALLED;
+    const enum reason waits = awaited != NODE_NONE ? reason : REASON_NONE;
+    if (mark->waits == waits)
         return;
-    mark->is_awaited = awaited != NODE_NONE;
+    mark->waits = waits;
     core->dirty = true;
-    if (mark->is_awaited && mark->has_replied)
-        vip_report_wait(core, vip, awaited, REASON_ADDRESS_REMAINS);
+    if (mark->has_replied && waits != REASON_NONE && why_failover_waits(core, vip) == waits)
+        vip_report_wait(core, vip, awaited, waits);
 }
 
 /* In quorum mode, replies that cease count only while the voters' replies still arrive. Otherwise a

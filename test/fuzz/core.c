@@ -488,6 +488,18 @@ static struct event link_probe(struct world *world, uint8_t vip)
                                     .since = {bits < 128 ? 1 : UINT64_MAX}}};
 }
 
+static struct event reach(struct world *world, uint8_t vip)
+{
+    const uint8_t bits = input_u8(&world->input);
+    const uint32_t peer = world->config.nodes[node_from(world, bits >> 4)].id;
+    return (struct event){.type = EVENT_REACH,
+                          .reach = {.vip = vip,
+                                    .peer = (bits & 8U) != 0 ? peer : ID_NONE,
+                                    .level = (enum reach_level)(bits & 3U),
+                                    .neighbour = bits >> 4,
+                                    .has_named = (bits & 4U) != 0}};
+}
+
 /* What the node is told beside messages and the kernel. */
 static void news(struct world *world)
 {
@@ -506,6 +518,7 @@ static void news(struct world *world)
             event.type = flag ? EVENT_OTHER_MAC : EVENT_FREED;
         event.frame.mac[0] = 2; /* a node's, or a stranger's */
         event.frame.mac[5] = bits >> 3 & 15U;
+        event.frame.bypassed_link = bits >> 4 & 3U;
         break;
     case 1:
         if (peer == world->config.self) {
@@ -522,6 +535,10 @@ static void news(struct world *world)
         event.link.up = flag;
         break;
     case 4:
+        if ((bits & 64U) != 0) {
+            event = reach(world, vip);
+            break;
+        }
         event.type = EVENT_MUTE;
         event.mute.mute = flag;
         break;

@@ -107,7 +107,7 @@ void swarm_draw_features(struct swarm *swarm, bool is_open, struct cluster_confi
         swarm->features.drawn |= FLAG(SERVICES);
     }
     if (chance(swarm, 8)) {
-        config->preempt_delay_ns = CONF_DELAY_NEVER_NS;
+        config->preempt_delay_ns = DELAY_NEVER_NS;
         swarm->features.drawn |= FLAG(NEVER);
     }
     swarm->random = random;

@@ -453,7 +453,7 @@ void judge_init(struct judge *judge, struct journal *journal, const struct clust
     judge->available = config->available;
     judge->lease_ns = config->lease_ns != 0 ? config->lease_ns : 4 * config->interval_ns;
     judge->broadcasts = config->is_open && !config->has_seed;
-    judge->never_preempts = config->preempt_delay_ns == CONF_DELAY_NEVER_NS;
+    judge->never_preempts = config->preempt_delay_ns == DELAY_NEVER_NS;
     judge->preempt = config->preempt && !judge->never_preempts;
     judge->spread = config->spread;
     judge->fail_open = config->fail_open;

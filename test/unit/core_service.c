@@ -37,8 +37,7 @@ static void test_a_delay_holds_back_no_failover_and_no_drain(void **state)
     (void)state;
     for (uint64_t seed = 1; seed <= 8; seed++) {
         struct cluster_config config = ranked(seed);
-        struct cluster *cluster =
-            start_delayed(&config, seed <= 4 ? NS_PER_M : CONF_DELAY_NEVER_NS);
+        struct cluster *cluster = start_delayed(&config, seed <= 4 ? NS_PER_M : DELAY_NEVER_NS);
         const bool drains = seed % 4 < 2;
         cluster_condition(cluster, B, drains, drains);
         cluster_run(cluster, T_NS / 10);
@@ -76,7 +75,7 @@ static void test_a_drain_moves_the_vip_once_although_all_standbys_are_delayed(vo
     (void)state;
     for (uint64_t seed = 1; seed <= 40; seed++) {
         struct cluster_config config = ranked(seed);
-        config.preempt_delay_ns = CONF_DELAY_NEVER_NS;
+        config.preempt_delay_ns = DELAY_NEVER_NS;
         struct cluster *cluster = start(&config);
         const uint8_t holder = (uint8_t)__builtin_ctzll(cluster_holders(cluster, 0));
         cluster_mark(cluster);
@@ -343,7 +342,7 @@ static void test_a_claim_ends_when_the_holder_recovers(void **state)
         struct cluster_config config = ranked(seed);
         config.preempt = seed > 2;
         config.has_services = true;
-        struct cluster *cluster = start_delayed(&config, CONF_DELAY_NEVER_NS);
+        struct cluster *cluster = start_delayed(&config, DELAY_NEVER_NS);
         cluster_mark(cluster);
         for (unsigned run = 0; run < 4 * CLUSTER_SERVICE_RUNS; run++) {
             cluster_check_service(cluster, run % 2 == 0 ? A : B, 0,

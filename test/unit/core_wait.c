@@ -75,12 +75,51 @@ static void test_each_recovery_starts_the_delay_anew(void **state)
     }
 }
 
+static void add_weighted_check(void *arg, uint8_t self, struct core_config *ret)
+{
+    (void)arg;
+    (void)self;
+    ret->check_count = 1;
+    ret->first_result_ns = NS_PER_M;
+    ret->checks[0] =
+        (struct core_check){.rise = 1, .fall = 1, .weight = -100, .is_general = true, .id = 7};
+}
+
+static void report(struct cluster *cluster, uint8_t node, bool passed)
+{
+    cluster_check(cluster, node, passed);
+    cluster_run(cluster, MS(200));
+}
+
+/* The service is restarted on one node after the other. */
+static void test_only_never_holds_back_a_failover_by_weight(void **state)
+{
+    (void)state;
+    for (int is_never = 0; is_never <= 1; is_never++) {
+        struct cluster_config config = ranked(1);
+        config.node_count = 2;
+        config.is_checked = false;
+        config.configure = add_weighted_check;
+        config.preempt_delay_ns = is_never ? DELAY_NEVER_NS : NS_PER_M;
+        struct cluster *cluster = start(&config);
+        report(cluster, A, true);
+        report(cluster, B, false);
+        report(cluster, B, true);
+        report(cluster, A, false);
+        assert_int_equal(cluster_holders(cluster, 0), is_never ? BIT(A) : BIT(B));
+        report(cluster, A, true);
+        assert_int_equal(cluster_holders(cluster, 0), is_never ? BIT(A) : BIT(B));
+        cluster_free(cluster);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_a_drain_releases_to_the_best_standby_whatever_held_it_back),
         cmocka_unit_test(test_the_holder_waits_a_round_trip_for_a_distant_standby),
         cmocka_unit_test(test_each_recovery_starts_the_delay_anew),
+        cmocka_unit_test(test_only_never_holds_back_a_failover_by_weight),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

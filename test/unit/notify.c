@@ -91,7 +91,7 @@ static void test_each_vip_has_its_own_sections(void **unused)
               &conf);
     assert_int_equal(conf.vips[0].notify_count, 0);
     assert_int_equal(conf.vips[1].notify_count, 2);
-    assert_int_equal(conf.vips[1].preempt_delay_ns, CONF_DELAY_NEVER_NS);
+    assert_int_equal(conf.vips[1].preempt_delay_ns, DELAY_NEVER_NS);
     assert_string_equal(conf_word(&conf, &conf.notifies[0].user, 0), "root");
     assert_string_equal(conf_word(&conf, &conf.notifies[1].exec, 1), "c");
     assert_int_equal(conf.notifies[conf.vips[2].notify_first].when, CONF_NOTIFY_ANY);

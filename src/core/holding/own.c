@@ -77,12 +77,35 @@ struct mono own_awaits_checks(const struct core *core, uint8_t vip)
     return ret;
 }
 
-/* A delay chooses among equals. It never holds back a failover or a drain [SPEC R53]. */
+/* Does this node outrank the holder only because a check with a weight has failed there? */
+static bool has_lost_by_weight(const struct core *core, uint8_t vip, uint8_t holder,
+                               const struct group_fitness *group)
+{
+    const uint8_t priority = members_entry(core, holder, vip)->priority;
+    EACH_BIT (check, group->checks.passing) {
+        const struct core_check *config = &core->config.checks[check];
+        if (config->id != ID_NONE && config->id == core->members[holder].record.failed_check)
+            return priority < group->priority && priority - config->weight >= group->priority;
+    }
+    return false;
+}
+
+static bool stands_back_cut_off(const struct record_vip *entry)
+{
+    return entry->ready == VIP_READY_NO && entry_has_contact(entry, CONTACT_CUT_OFF);
+}
+
+/* A delay chooses among equals. It never holds back a failover or a drain. Only with `never`, as
+ * with keepalived's nopreempt, does a weight move nothing [SPEC R53]. */
 static bool is_delayed(const struct core *core, uint8_t vip, const struct group_fitness *group)
 {
     const uint8_t holder = group->is_delayed ? election_holder(core, vip) : NODE_NONE;
-    return group->is_delayed && (holder == NODE_NONE || holder == core->config.self ||
-                                 election_tier(core, vip, holder) <= group->tier);
+    if (holder == NODE_NONE || holder == core->config.self)
+        return group->is_delayed;
+    const bool ends = core->config.vips[vip].preempt_delay_ns < DELAY_NEVER_NS;
+    return election_tier(core, vip, holder) <= group->tier &&
+           !stands_back_cut_off(members_entry(core, holder, vip)) &&
+           !(ends && has_lost_by_weight(core, vip, holder, group));
 }
 
 /* Applies the reasons for which a node stands back, from the gravest to mere preferences. The

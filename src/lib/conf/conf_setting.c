@@ -282,7 +282,7 @@ static int parse_preempt_delay(struct conf_input *in)
 {
     if (strcasecmp(in->text, "never") != 0)
         return parse_duration(in);
-    *(uint64_t *)in->field = CONF_DELAY_NEVER_NS;
+    *(uint64_t *)in->field = DELAY_NEVER_NS;
     return 0;
 }
 

@@ -42,6 +42,9 @@ enum ping_result {
     PING_NODE_REPLIED,    /* the node's own address replied, so ICMP is not filtered */
 };
 
+/* preempt_delay = never: a hundred years. */
+#define DELAY_NEVER_NS UINT64_C(3155760000000000000)
+
 /* The best that has replied to a node's test of a link. The values are part of the protocol. */
 enum reach_level {
     REACH_NOTHING, /* or the link is not being tested */

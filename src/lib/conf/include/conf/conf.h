@@ -34,8 +34,6 @@
 #define CONF_NOTIFIES_MAX     160  /* total for all VIPs */
 #define CONF_ARGUMENTS_MAX    64   /* per check or hook, including the program */
 #define CONF_WORDS_BYTES      8192 /* text of all checks and the hook */
-/* preempt_delay = never: a hundred years. */
-#define CONF_DELAY_NEVER_NS   UINT64_C(3155760000000000000)
 #define CONF_PRIORITY_DEFAULT 100
 /* The longest lease in mode quorum. */
 #define CONF_LEASE_MAX_NS UINT64_C(10000000000)

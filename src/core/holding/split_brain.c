@@ -16,21 +16,25 @@
  * once a second, and one may be lost. */
 #define MEETING_NS (3 * NS_PER_S)
 
+/* Nodes of an open cluster that do not know each other need a round of discovery [SPEC J5]. */
+#define DISCOVERY_NS (45 * NS_PER_S)
+
 static bool has_live_peer(const struct core *core)
 {
     return (members_live(core) & ~BIT(core->config.self)) != 0;
 }
 
-/* Has nothing arrived for as long as it takes to declare a holder dead? */
+/* Has nothing arrived for as long as it takes to declare a holder dead? Without a link to probe,
+ * every survivor of a pair hears nothing, so there only silence since the start counts. */
 static bool hears_nobody(const struct core *core, uint8_t vip)
 {
+    if (own_is_deaf(core) || core->received.ns == 0)
+        return true;
     const uint8_t holder = core->arbiters[vip].holder;
-    const uint64_t silence_ns =
-        timing_lifetime(core->config.interval_ns) +
-        (holder != NODE_NONE ? members_pause_ns(&core->members[holder]) : 0);
-    return own_is_deaf(core) ||
-           (!has_live_peer(core) &&
-            (core->received.ns == 0 || mono_elapsed(core->now, core->received) >= silence_ns));
+    const uint64_t pause_ns = holder != NODE_NONE ? members_pause_ns(&core->members[holder]) : 0;
+    return !has_live_peer(core) && own_mac(core, vip) != MAC_NONE &&
+           mono_elapsed(core->now, core->received) >=
+               timing_lifetime(core->config.interval_ns) + pause_ns;
 }
 
 void split_brain_on_claim(struct core *core, uint8_t vip)
@@ -47,9 +51,12 @@ static struct mono meeting_ends(const struct core *core)
 
 void split_brain_on_packet(struct core *core, uint8_t vip)
 {
-    struct mono *until = &core->arbiters[vip].isolated_until;
-    if (until->ns == MONO_NEVER.ns) {
-        *until = meeting_ends(core);
+    struct arbiter *arbiter = &core->arbiters[vip];
+    if (!own_is_isolated(core, vip) || !mono_before(meeting_ends(core), arbiter->isolated_until))
+        return;
+    if (arbiter->isolated_until.ns == MONO_NEVER.ns || has_live_peer(core)) {
+        arbiter->isolated_until = meeting_ends(core);
+        arbiter->silent_until = mono_min(arbiter->silent_until, arbiter->isolated_until);
         core->dirty = true;
     }
 }
@@ -57,10 +64,10 @@ void split_brain_on_packet(struct core *core, uint8_t vip)
 void split_brain_on_frame(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
-    if (!own_is_isolated(core, vip))
+    if (!own_is_isolated(core, vip) || arbiter->silent_until.ns == arbiter->isolated_until.ns)
         return;
-    if (!has_live_peer(core)) /* discovery may take longer to find the other holder */
-        arbiter->isolated_until = meeting_ends(core);
+    if (core->config.is_open && !has_live_peer(core))
+        arbiter->isolated_until = mono_add(core->now, DISCOVERY_NS);
     vip_listen_until(core, vip, arbiter->isolated_until);
 }
 

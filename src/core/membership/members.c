@@ -304,7 +304,10 @@ void members_redraw_relays(struct core *core)
 
 void members_note_closed(struct core *core, uint8_t node)
 {
-    core->members[node].closed = core->now;
+    /* If this run was heard after an earlier report, a firewall rejects one of its paths. */
+    struct member *member = &core->members[node];
+    if (mono_before(member->closed, member->confirmed) || members_port_is_closed(member))
+        member->closed = core->now;
 }
 
 void members_reload(struct core *core, const struct core_reload *reload)

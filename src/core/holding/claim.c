@@ -342,9 +342,10 @@ static void back_off_if_successor_failed(struct core *core, uint8_t vip)
     if (successor == NODE_NONE)
         return;
     uint8_t holder = election_holder(core, vip);
-    if (arbiter->elected != successor || holder != NODE_NONE) {
+    const bool can_judge = !core->mute; /* the successor may not have heard of the release */
+    if (arbiter->elected != successor || holder != NODE_NONE || !can_judge) {
         arbiter->refused_count = holder == successor ? 0 : arbiter->refused_count;
-        arbiter->released_to = NODE_NONE; /* another node holds it or is elected */
+        arbiter->released_to = NODE_NONE;
         return;
     }
     if (!core->has_backlog && mono_reached(core->now, claim_successor_deadline(core, vip))) {

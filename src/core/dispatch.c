@@ -3,6 +3,7 @@
 #include "dispatch.h"
 
 #include "conflicts/conflict.h"
+#include "conflicts/leftover.h"
 #include "conflicts/linkprobe.h"
 #include "conflicts/verify.h"
 #include "detection/reach.h"
@@ -73,6 +74,13 @@ static void handle_check(struct core *core, const struct event *event)
             vip_start_delay(core, vip);
 }
 
+static void handle_link_probe(struct core *core, const struct event *event)
+{
+    linkprobe_handle(core, event);
+    if (event->probe.result == LINK_RECEIVED)
+        leftover_on_reception(core, event->probe.vip, event->probe.since);
+}
+
 static void handle_reach(struct core *core, const struct event *event)
 {
     EACH_BIT (vip, reach_handle(core, event)) {
@@ -109,7 +117,7 @@ void dispatch_event(struct core *core, const struct event *event)
         handle_sighting(core, event);
         break;
     case EVENT_LINK_PROBE:
-        linkprobe_handle(core, event);
+        handle_link_probe(core, event);
         break;
     case EVENT_REACH:
         handle_reach(core, event);

@@ -216,7 +216,6 @@ static void check_address(struct core_guard *guard, const struct action *action,
         MUST(vip->state != VIP_RELEASING);
         break;
     case ACTION_SOLE:
-    case ACTION_PROBE_NEIGHBOURS:
         MUST(config->mode == VIP_AVAILABLE);
         break;
     case ACTION_LINK_REPLY: /* only a holder keeps others from taking over */
@@ -231,6 +230,7 @@ static void check_address(struct core_guard *guard, const struct action *action,
     case ACTION_PRESERVE:
         check_keep(guard, &action->preserve, event);
         break;
+    case ACTION_PROBE_NEIGHBOURS:
     case ACTION_LINK_TEST:
     case ACTION_LINK_PROBE: /* in mode quorum too [SPEC R49] */
     case ACTION_RECHECK:

@@ -44,6 +44,14 @@ void cluster_announce_on_link(struct cluster *cluster, uint8_t node, uint8_t vip
     }
 }
 
+static void tell_reception(struct cluster *cluster, uint8_t node, uint8_t vip)
+{
+    const struct event event = {
+        .type = EVENT_LINK_PROBE,
+        .probe = {.vip = vip, .result = LINK_RECEIVED, .since = {cluster_local(cluster, node)}}};
+    cluster_tell_frame(cluster, node, event);
+}
+
 static void ask_neighbours(struct cluster *cluster, uint8_t node, uint8_t vip)
 {
     struct event event = {.type = EVENT_LINK_PROBE,
@@ -53,9 +61,7 @@ static void ask_neighbours(struct cluster *cluster, uint8_t node, uint8_t vip)
     }
     cluster_tell_frame(cluster, node, event);
     if (receives(cluster, node, vip)) {
-        event.probe.result = LINK_RECEIVED;
-        event.probe.since.ns = cluster_local(cluster, node);
-        cluster_tell_frame(cluster, node, event);
+        tell_reception(cluster, node, vip);
     }
 }
 
@@ -117,6 +123,7 @@ void cluster_test_link(struct cluster *cluster, uint8_t node, const struct actio
             const struct event reply = {.type = EVENT_REACH,
                                         .reach = {.vip = vip, .peer = cluster->node_ids[other]}};
             cluster_tell_frame(cluster, node, reply);
+            tell_reception(cluster, node, vip);
         }
     }
 }

@@ -14,6 +14,7 @@ static struct cluster *start_with_leftover(uint64_t seed)
 {
     struct cluster_config config = ranked(seed);
     config.kernel_lease_s = 20;
+    config.paths = seed % 4 == 0 ? PATHS_SHARED : PATHS_BOTH;
     struct cluster *cluster = start(&config);
     cluster_mark(cluster);
     cluster_kill_both(cluster, A);
@@ -50,7 +51,7 @@ static void test_probes_from_behind_a_blocked_port_clear_no_mark(void **state)
     for (uint64_t seed = 0; seed <= 20; seed += 2) {
         struct cluster *cluster = start_with_leftover(seed);
         cluster_block_port(cluster, B, CLUSTER_ALL_VIPS, true);
-        settle(cluster);
+        cluster_run(cluster, seed % 3 == 0 ? SETTLE_NS : MS(700));
         cluster_block_port(cluster, B, CLUSTER_ALL_VIPS, false);
         expect_successor_only_after_the_lifetime(cluster);
     }

@@ -20,11 +20,16 @@ struct linkprobe {
 /* The mark that a silent node's kernel may still have a VIP's addresses [SPEC R49]. */
 struct leftover {
     uint64_t nodes;    /* bitmask of those nodes; 0: the mark is not set */
-    bool has_replied;  /* one of these kernels has replied to a probe */
+    struct mono heard; /* when the link last delivered a frame; 0 until one of them replies */
     enum reason waits; /* why this node does not claim the VIP meanwhile, or REASON_NONE */
     uint8_t misses;    /* probes since the last reply */
     struct mono next;
 };
+
+static inline bool leftover_has_replied(const struct leftover *mark)
+{
+    return mark->heard.ns != 0;
+}
 
 /* Rate limit for the ARP or NA announcements that override another node's [SPEC R78]. */
 struct overrides {

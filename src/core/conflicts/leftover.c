@@ -7,6 +7,7 @@
  */
 #include "conflicts/leftover.h"
 
+#include "base/outbox.h"
 #include "base/timing.h"
 #include "common/sole.h"
 #include "conflicts/linkprobe.h"
@@ -26,13 +27,18 @@
 /* The keeper reports a host's frames at a limited rate. */
 #define AFTER_REPLY_MIN_NS (50 * NS_PER_MS)
 
-/* Would the node's addresses matter after its death? In available mode that is so only if it has
- * extended their lifetime [SPEC R48]. */
-static bool is_worth_marking(const struct core *core, uint8_t vip, uint8_t node)
+/* The keeper reports a neighbour's reply only with the next probe, and dates it back by one. */
+#define REPORT_LAG 3U
+
+/* In available mode, an address without a lifetime counts for this long. */
+#define UNLIMITED_NS NS_PER_M
+
+/* May the node have extended the addresses' lifetime, because nobody could replace it? [SPEC R48]
+ */
+static bool was_sole(const struct core *core, uint8_t vip, uint8_t node)
 {
-    return lease_is_needed(core, vip) ||
-           ((core->members[node].record.capabilities & RECORD_SOLE) != 0 &&
-            !core->config.vips[vip].is_pooled);
+    return (core->members[node].record.capabilities & RECORD_SOLE) != 0 &&
+           !lease_is_needed(core, vip) && !core->config.vips[vip].is_pooled;
 }
 
 static uint64_t dead_nodes(const struct core *core, uint64_t nodes)
@@ -46,16 +52,18 @@ static uint64_t dead_nodes(const struct core *core, uint64_t nodes)
 static struct mono lifetime_ends(const struct core *core, uint8_t vip, uint8_t node)
 {
     uint64_t lifetime_ns = core->config.vips[vip].kernel_lease_ns;
-    if (!lease_is_needed(core, vip))
-        lifetime_ns = span_max(lifetime_ns, SOLE_NS);
-    if (lifetime_ns == 0)
+    if (lifetime_ns == 0 && lease_is_needed(core, vip))
         return MONO_NEVER;
+    if (lifetime_ns == 0)
+        lifetime_ns = UNLIMITED_NS;
+    if (was_sole(core, vip, node))
+        lifetime_ns = span_max(lifetime_ns, SOLE_NS);
     return mono_add(core->members[node].died, lifetime_ns + lifetime_ns / 8 + NS_PER_S);
 }
 
 static bool probes_went_unanswered(const struct leftover *mark)
 {
-    return mark->misses >= (mark->has_replied ? MISSES_AFTER_REPLY : MISSES_OF_DEAD_HOST);
+    return mark->misses >= (leftover_has_replied(mark) ? MISSES_AFTER_REPLY : MISSES_OF_DEAD_HOST);
 }
 
 /* Returns the nodes whose kernel may have the addresses. A node that is heard again reports them
@@ -65,7 +73,7 @@ static uint64_t marked_nodes(const struct core *core, uint8_t vip)
     const struct leftover *mark = &core->leftovers[vip];
     uint64_t ret = 0;
     EACH_BIT (node, members_in_states(core, vip, HAS_VIP))
-        if (linkprobe_is_silent(core, node) && is_worth_marking(core, vip, node))
+        if (linkprobe_is_silent(core, node))
             ret |= BIT(node);
     EACH_BIT (node, dead_nodes(core, mark->nodes))
         if (!probes_went_unanswered(mark) && mono_before(core->now, lifetime_ends(core, vip, node)))
@@ -112,7 +120,8 @@ static void update_wait(struct core *core, uint8_t vip)
     struct leftover *mark = &core->leftovers[vip];
     uint8_t awaited = NODE_NONE;
     EACH_BIT (node, dead_nodes(core, mark->nodes))
-        if (should_probe(core, vip) && defers_to(core, vip, node))
+        if (should_probe(core, vip) && (lease_is_needed(core, vip) || was_sole(core, vip, node)) &&
+            defers_to(core, vip, node))
             awaited = node;
     const enum reason reason =
         lease_is_needed(core, vip) ? REASON_ADDRESS_REMAINS : REASON_HOLDER_STALLED;
@@ -121,20 +130,40 @@ static void update_wait(struct core *core, uint8_t vip)
         return;
     mark->waits = waits;
     core->dirty = true;
-    if (mark->has_replied && waits != REASON_NONE && why_failover_waits(core, vip) == waits)
+    if (leftover_has_replied(mark) && waits != REASON_NONE &&
+        why_failover_waits(core, vip) == waits)
         vip_report_wait(core, vip, awaited, waits);
 }
 
-/* In quorum mode, replies that cease count only while the voters' replies still arrive. Otherwise a
- * short outage of this node's own port would clear the mark. */
+/* Asks other hosts for a reply, and returns whether the last requests got any. Heartbeats prove
+ * nothing if they have another path. */
+static bool test_reception(struct core *core, uint8_t vip, uint8_t node)
+{
+    if (core->reaches[vip].link == 0) {
+        suspicion_probe_relays(core, node);
+        return mono_reached(core->received, core->linkprobes[vip].sent);
+    }
+    if (core->leftovers[vip].misses == 0)
+        return true; /* the neighbours need no probe while the kernel replies */
+    outbox_action(core, ACTION_PROBE_NEIGHBOURS)->link.vip = vip;
+    struct action *echo = outbox_action(core, ACTION_LINK_TEST);
+    echo->test.vip = vip;
+    echo->test.probes_peers = true;
+    return mono_elapsed(core->now, core->leftovers[vip].heard) <
+           REPORT_LAG * linkprobe_spacing_ns(&core->members[node]);
+}
+
+/* In quorum mode, replies that cease count only while other hosts still reply. Otherwise a short
+ * outage of this node's own port would clear the mark. If nobody replies, the lifetime clears it,
+ * so an address without one has to do without that proof. */
 static void send_probe(struct core *core, uint8_t vip)
 {
     struct leftover *mark = &core->leftovers[vip];
     const uint8_t node = (uint8_t)__builtin_ctzll(mark->nodes);
-    const bool needs_proof = lease_is_needed(core, vip) && mark->has_replied;
-    if (needs_proof)
-        suspicion_probe_relays(core, node);
-    if (!needs_proof || mono_reached(core->received, core->linkprobes[vip].sent))
+    const bool needs_proof =
+        lease_is_needed(core, vip) && leftover_has_replied(mark) &&
+        (core->reaches[vip].link == 0 || core->config.vips[vip].kernel_lease_ns != 0);
+    if (!needs_proof || test_reception(core, vip, node))
         mark->misses = (uint8_t)span_min(mark->misses + 1U, MISSES_AFTER_REPLY);
     linkprobe_send(core, vip);
     mark->next = mono_add(core->now, linkprobe_spacing_ns(&core->members[node]));
@@ -173,13 +202,20 @@ bool leftover_on_frame(struct core *core, uint8_t vip, uint64_t mac)
     EACH_BIT (node, mark->nodes) {
         if (may_be_from(core, vip, node, mac)) {
             mark->misses = 0;
-            mark->has_replied = true;
+            mark->heard = core->now;
             mark->next =
                 mono_add(core->now, span_max(core->config.interval_ns, AFTER_REPLY_MIN_NS));
             return !core->mute && !defers_to(core, vip, node);
         }
     }
     return false;
+}
+
+void leftover_on_reception(struct core *core, uint8_t vip, struct mono at)
+{
+    struct leftover *mark = &core->leftovers[vip];
+    if (leftover_has_replied(mark))
+        mark->heard = mono_max(mark->heard, at);
 }
 
 struct mono leftover_deadline(const struct core *core)

@@ -31,7 +31,7 @@ static bool is_watched(const struct core *core, uint8_t vip)
            (core->config.vips[vip].candidates & BIT(core->config.self)) != 0;
 }
 
-/* Returns the watched VIPs that share the link with a watched VIP. */
+/* Returns the watched VIPs that share the link with `vip`. */
 static uint64_t vips_on_link(const struct core *core, uint8_t vip)
 {
     uint64_t ret = 0;
@@ -115,15 +115,28 @@ static unsigned rounds_to_cut_off(const struct core *core)
     return (unsigned)span_max(ROUNDS_TO_CUT_OFF, timing_tolerated_pause(core) / ROUND_NS + 2);
 }
 
+static bool holds_on_link(const struct core *core, uint8_t first)
+{
+    EACH_BIT (vip, vips_on_link(core, first))
+        if (core->arbiters[vip].state == VIP_HOLDING)
+            return true;
+    return false;
+}
+
 /* Does the last round speak against the verdict? Being cut off ends only with replies. If it ended
  * with the peers' evidence, a failure of the gateway would bring the VIP back. */
-static bool contradicts(const struct core *core, uint8_t first, bool has_named)
+static bool contradicts(const struct core *core, uint8_t first, const struct event *event)
 {
     const struct reach *reach = &core->reaches[first];
     const struct evidence best = best_evidence(core, first);
-    const bool is_in_contact = has_named || (reach->replied & best.nodes) != 0;
+    const bool is_in_contact = event->reach.has_named || (reach->replied & best.nodes) != 0;
     if (is_cut_off(reach))
         return is_in_contact || reach->contact.reach >= reach->missed;
+    /* A host that replies to a single peer may be cut off together with it, as its guests are. That
+     * unseats only a holder whose own neighbours have fallen silent. */
+    const bool is_weak = best.level == REACH_HOST && (best.nodes & (best.nodes - 1)) == 0;
+    if (is_weak && !event->reach.has_neighbours && holds_on_link(core, first))
+        return false;
     return !is_in_contact && reach->contact.reach < best.level;
 }
 
@@ -134,7 +147,7 @@ static bool end_round(struct core *core, uint8_t first, const struct event *even
     const bool has_only_peers = event->reach.level == REACH_NOTHING && reach->replied != 0;
     reach->contact.reach = (uint16_t)(has_only_peers ? REACH_PEER : event->reach.level);
     reach->contact.neighbour = event->reach.neighbour;
-    reach->streak = contradicts(core, first, event->reach.has_named) ? reach->streak + 1 : 0;
+    reach->streak = contradicts(core, first, event) ? reach->streak + 1 : 0;
     if (reach->streak < (is_cut_off(reach) ? ROUNDS_TO_RECOVER : rounds_to_cut_off(core)))
         return false;
     reach->contact.flags = is_cut_off(reach) ? 0 : CONTACT_CUT_OFF;
@@ -154,11 +167,11 @@ static bool probes_hosts(const struct core *core, uint8_t first)
 
 uint64_t reach_handle(struct core *core, const struct event *event)
 {
-    const uint8_t first = event->reach.vip;
-    ASSERT(first < core->config.vip_count && event->reach.level <= REACH_GATEWAY);
-    struct reach *reach = &core->reaches[first];
-    if (!stands_for_link(core, first))
+    ASSERT(event->reach.vip < core->config.vip_count && event->reach.level <= REACH_GATEWAY);
+    if (vips_on_link(core, event->reach.vip) == 0)
         return 0;
+    const uint8_t first = first_on_link(core, event->reach.vip);
+    struct reach *reach = &core->reaches[first];
     if (event->reach.peer != ID_NONE) {
         const uint8_t node = core_node_index(core, event->reach.peer);
         const uint64_t peer = node != NODE_NONE ? BIT(node) & live_peers(core) : 0;

@@ -279,7 +279,8 @@ void vip_announce(struct core *core, uint8_t vip)
     else
         arbiter->vip_announce = ANNOUNCE_STEPS;
     /* Clients that ask for the address may get the reply of a silent holder's kernel [SPEC R49]. */
-    if (core->leftovers[vip].nodes != 0 && core->leftovers[vip].has_replied && wait_ns > NS_PER_S)
+    if (core->leftovers[vip].nodes != 0 && leftover_has_replied(&core->leftovers[vip]) &&
+        wait_ns > NS_PER_S)
         wait_ns = NS_PER_S;
     arbiter->announce_next = mono_add(core->now, wait_ns);
 }

@@ -415,7 +415,8 @@ static bool reach_event(const struct ipc_message *message, struct event *ret)
     }
     ret->reach.level = (enum reach_level)message->reason;
     ret->reach.neighbour = message->neighbour;
-    ret->reach.has_named = message->address != 0;
+    ret->reach.has_named = (message->address & IPC_SURVEYED_NAMED) != 0;
+    ret->reach.has_neighbours = (message->address & IPC_SURVEYED_NEIGHBOURS) != 0;
     return true;
 }
 

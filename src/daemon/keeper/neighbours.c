@@ -285,12 +285,14 @@ void neighbours_survey(struct keeper *keeper, unsigned vip, uint32_t named)
         return;
     neighbours_read(keeper, interface);
     const struct link_survey last = neighbours->survey;
+    unsigned count = fill_probes(keeper, interface, frames);
+    const unsigned flags =
+        (last.has_named ? IPC_SURVEYED_NAMED : 0U) | (count > 0 ? IPC_SURVEYED_NEIGHBOURS : 0U);
     engine_link_send(keeper, &(struct ipc_message){.type = IPC_SURVEYED,
                                                    .vip = (uint16_t)vip,
-                                                   .address = last.has_named,
+                                                   .address = (uint16_t)flags,
                                                    .reason = (uint16_t)last.level,
                                                    .neighbour = last.neighbour});
-    unsigned count = fill_probes(keeper, interface, frames);
     if (last.level == REACH_GATEWAY) {
         count -= neighbours->count; /* other hosts would add nothing, so leave them alone */
     } else if (named != 0) {

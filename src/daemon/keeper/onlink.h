@@ -81,7 +81,7 @@ bool probe_virtual_mac(struct keeper *keeper, const struct lookup_entry *entry);
 void probe_link(struct keeper *keeper, unsigned vip, uint8_t rank);
 /* Replies to the link probe of `mac`, if this node may hold the VIP. */
 void probe_reply(struct keeper *keeper, unsigned vip, const uint8_t *mac);
-/* Broadcasts an echo request, which every daemon that has the VIP on this link answers. */
+/* Broadcasts an echo request, which every node that has a VIP on this link answers. */
 void probe_echo(struct keeper *keeper, unsigned vip);
 
 /* Handles an ARP frame that another node's daemon has sent to this one. */

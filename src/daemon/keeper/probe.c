@@ -39,6 +39,15 @@ void probe_start(struct keeper *keeper, unsigned vip)
         sweep_start(&keeper->vips[vip].probe);
 }
 
+/* Returns the id that a frame carries. An echo names the cluster, because it tests the link, on
+ * which two nodes may have different VIPs. */
+static uint32_t subject_of(const struct keeper *keeper, unsigned vip, enum frame_link_kind kind)
+{
+    const bool is_echo = kind == FRAME_LINK_ECHO_REQUEST || kind == FRAME_LINK_ECHO_REPLY;
+
+    return name_id(is_echo ? keeper->conf.cluster : keeper->conf.vips[vip].name);
+}
+
 /* Sends `link` to `to`, or broadcasts it if `to` is NULL. Errors are ignored, since probes
  * repeat. */
 static void send_link(struct keeper *keeper, unsigned vip, struct frame_link link,
@@ -47,7 +56,7 @@ static void send_link(struct keeper *keeper, unsigned vip, struct frame_link lin
     const struct interface *interface = interfaces_of_vip(keeper, vip);
     struct frame frame;
 
-    link.vip = name_id(keeper->conf.vips[vip].name);
+    link.vip = subject_of(keeper, vip, link.kind);
     memcpy(link.mac, interface->mac, FRAME_MAC_BYTES);
     frame_link(&link, &frame);
     if (to != NULL)
@@ -84,8 +93,10 @@ void probe_reply(struct keeper *keeper, unsigned vip, const uint8_t *mac)
         send_link(keeper, vip, (struct frame_link){.kind = FRAME_LINK_REPLY}, mac);
 }
 
+/* Both sides of an echo read the neighbours' frames, which echoes would otherwise crowd out. */
 void probe_echo(struct keeper *keeper, unsigned vip)
 {
+    neighbours_read(keeper, interfaces_of_vip(keeper, vip));
     if (can_probe(keeper, vip))
         send_link(keeper, vip, (struct frame_link){.kind = FRAME_LINK_ECHO_REQUEST}, NULL);
 }
@@ -94,6 +105,7 @@ static void reply_to_echo(struct keeper *keeper, unsigned vip, const uint8_t *to
 {
     struct frame_link link = {.kind = FRAME_LINK_ECHO_REPLY};
 
+    neighbours_read(keeper, interfaces_of_vip(keeper, vip));
     bytes_put(link.neighbour, sizeof(link.neighbour),
               name_id(keeper->conf.nodes[keeper->self].name));
     send_link(keeper, vip, link, to);
@@ -159,9 +171,10 @@ void probe_handle_frame(struct keeper *keeper, struct interface *interface,
     unsigned vip = 0;
 
     while (vip < keeper->conf.vip_count && (keeper->conf.vips[vip].address_count == 0 ||
-                                            name_id(keeper->conf.vips[vip].name) != link->vip))
+                                            interfaces_of_vip(keeper, vip) != interface ||
+                                            subject_of(keeper, vip, link->kind) != link->vip))
         vip++;
-    if (vip == keeper->conf.vip_count || interfaces_of_vip(keeper, vip) != interface)
+    if (vip == keeper->conf.vip_count)
         return;
     const bool is_here = vip_may_announce(&keeper->vips[vip], clock_now_ns());
     if (!is_here && (link->kind == FRAME_LINK_PROBE || link->kind == FRAME_LINK_NEIGHBOUR_REQUEST))

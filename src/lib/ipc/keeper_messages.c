@@ -22,7 +22,7 @@ enum field {
     FIELD_RANK = 1U << 14,           /* `address` holds a priority, or 0 */
     FIELD_NUMBER = 1U << 15,         /* `epoch` or an alias; the receiver checks the range */
     FIELD_PINGED = 1U << 16,         /* `reason` holds an enum ping_result */
-    FIELD_REACH = 1U << 17,          /* `reason` holds an enum reach_level, `address` 0 or 1 */
+    FIELD_REACH = 1U << 17,          /* `reason` holds an enum reach_level, `address` flags */
 };
 
 struct shape {
@@ -84,7 +84,7 @@ static bool index_is_valid(const struct ipc_message *message, unsigned fields, s
     if (fields & FIELD_ADDRESS_OF_VIP)
         return true;
     if (fields & FIELD_REACH)
-        return message->address <= 1;
+        return message->address <= (IPC_SURVEYED_NAMED | IPC_SURVEYED_NEIGHBOURS);
     if (fields & FIELD_RANK)
         return message->address <= UINT8_MAX;
     return (fields & FIELD_ADDRESS) ? message->address < limits.address_count

@@ -129,6 +129,7 @@ struct event {
             enum reach_level level; /* the best other host that replied in that round */
             uint32_t neighbour;     /* its IPv4 address, or 0 */
             bool has_named;         /* the host that the action named has replied */
+            bool has_neighbours;    /* the keeper itself knows a gateway or host to probe */
         } reach;
         struct {
             uint8_t vip;

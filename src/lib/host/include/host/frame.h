@@ -71,7 +71,7 @@ enum frame_link_kind {
 struct frame_link {
     enum frame_link_kind kind;
     uint8_t rank;                 /* only for FRAME_LINK_PROBE */
-    uint32_t vip;                 /* name_id() of the VIP */
+    uint32_t vip;                 /* name_id() of the VIP; in an echo, of the cluster */
     uint8_t mac[FRAME_MAC_BYTES]; /* the sender's MAC address */
     uint8_t target[4];            /* an IPv4 address of the VIP, or zero */
     uint8_t neighbour[4];         /* its IPv4 address; in an echo reply, the sender's node id */

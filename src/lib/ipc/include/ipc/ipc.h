@@ -83,7 +83,7 @@ enum ipc_type {
     IPC_OVERHEARD,         /* struct ipc_overheard */
     IPC_ECHOED,            /* the node with the id `peer` has replied; rate-limited */
     /* Who replied to the previous IPC_SURVEY: `reason` is an enum reach_level, and `neighbour` that
-     * host. `address` is 1 if the host that the request named has replied. */
+     * host. `address` has the flags of enum ipc_surveyed. */
     IPC_SURVEYED,
 };
 
@@ -113,6 +113,11 @@ enum ipc_frame {
     IPC_FRAME_HOST = 1,
     IPC_FRAME_GATEWAY, /* the default gateway, perhaps using proxy ARP */
     IPC_FRAME_ROUTER,  /* the default gateway, which has the address itself */
+};
+
+enum ipc_surveyed {
+    IPC_SURVEYED_NAMED = 1U << 0,      /* the host that the request named has replied */
+    IPC_SURVEYED_NEIGHBOURS = 1U << 1, /* the keeper knows a gateway or host of its own */
 };
 
 enum ipc_mac_fault {

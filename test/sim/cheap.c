@@ -105,10 +105,17 @@ int cheap_generichash_final(crypto_generichash_state *state, uint8_t *hash, size
     return 0;
 }
 
+/* The value of a key's id decides the length of a record, and so the history [SPEC K5]. */
+static bool is_key_id(const uint8_t *bytes, size_t length)
+{
+    static const char domain[] = "vipgossip-1 key id";
+    return length == sizeof domain - 1 && memcmp(bytes, domain, length) == 0;
+}
+
 int cheap_generichash(uint8_t *hash, size_t hash_length, const uint8_t *bytes,
                       unsigned long long length, const uint8_t *key, size_t key_length)
 {
-    if (!is_enabled) {
+    if (!is_enabled || is_key_id(bytes, (size_t)length)) {
         return real_generichash(hash, hash_length, bytes, length, key, key_length);
     }
     const uint64_t keyed = absorb(hash_length, key, key_length);

@@ -189,6 +189,8 @@ void cluster_cut(struct cluster *cluster, uint8_t from, uint8_t to, bool cut);
 void cluster_cut_beats(struct cluster *cluster, uint8_t from, uint8_t to);
 /* The host receives nothing at all, from nodes or clients, and can still send. */
 void cluster_deafen(struct cluster *cluster, uint8_t node, bool is_deaf);
+/* No kernel replies to the node's next `count` probes of an address. */
+void cluster_lose_probes(struct cluster *cluster, uint8_t node, unsigned count);
 void cluster_loss(struct cluster *cluster, unsigned percent);
 void cluster_set_conditions(struct cluster *cluster, const struct cluster_conditions *conditions);
 /* The conditions of one path, in this direction alone; NULL: that of all paths again. */
@@ -298,6 +300,10 @@ bool cluster_is_overdue(const struct cluster *cluster, uint8_t node, uint8_t vip
  * it may forward packets [SPEC R70, R71]. */
 uint16_t cluster_connections(const struct cluster *cluster, uint8_t node, uint8_t vip);
 uint64_t cluster_passes_to(const struct cluster *cluster, uint8_t node, uint8_t vip);
+/* A client opens a connection to the holder, and never closes it. */
+void cluster_connect(struct cluster *cluster, uint8_t node, uint8_t vip);
+/* Is that connection still open, and do its packets reach the node? */
+bool cluster_is_connected(const struct cluster *cluster, uint8_t node, uint8_t vip);
 /* Machines whose kernel has the address: nodes, and a copy of one. */
 uint64_t cluster_holders(const struct cluster *cluster, uint8_t vip);
 /* Time in which two nodes that were scheduled at all had the address. */
@@ -312,6 +318,14 @@ uint64_t cluster_datagrams(const struct cluster *cluster);
 uint64_t cluster_announcements(const struct cluster *cluster, uint8_t node);
 /* Of the last one of the VIP, or NODE_NONE: whom the neighbours believe. */
 uint8_t cluster_announcer(const struct cluster *cluster, uint8_t vip);
+/* Does the node's kernel refuse to add or to remove addresses? */
+bool cluster_kernel_fails(const struct cluster *cluster, uint8_t node);
+/* When it actually did so in this life of the daemon, by cluster_now(); zeros if never. */
+struct cluster_refusals {
+    uint64_t first_ns;
+    uint64_t last_ns;
+};
+struct cluster_refusals cluster_refusals(const struct cluster *cluster, uint8_t node);
 bool cluster_is_deaf(const struct cluster *cluster, uint8_t node);
 /* Do frames pass both ways between the two on the VIP's link? */
 bool cluster_frames_pass(const struct cluster *cluster, uint8_t vip, uint8_t a, uint8_t b);

@@ -174,6 +174,10 @@ static void probe(struct cluster *cluster, uint8_t node, uint8_t vip)
 static void ask_who_has(struct cluster *cluster, uint8_t node, const struct action *action)
 {
     uint8_t vip = action->address.vip;
+    if (cluster->hosts[node].probes_to_lose > 0) {
+        cluster->hosts[node].probes_to_lose--;
+        return;
+    }
     for (uint8_t other = 0; other < cluster_machines(cluster); other++) {
         struct event event = {
             .type = EVENT_FRAME,
@@ -260,6 +264,7 @@ static void install(struct cluster *cluster, uint8_t node, uint8_t vip)
         state->lingers = state->is_sole;
         state->untold = false;
         state->leaving = false;
+        cluster_reset_unlisted(cluster, node, vip);
         cluster_tell(cluster,
                      (struct cluster_news){.type = NEWS_INSTALLED, .node = node, .vip = vip});
     }
@@ -274,6 +279,13 @@ void cluster_take_away(struct cluster *cluster, uint8_t node, uint8_t vip)
         cluster_tell(cluster,
                      (struct cluster_news){.type = NEWS_REMOVED, .node = node, .vip = vip});
     }
+}
+
+static void note_refusal(struct cluster *cluster, uint8_t node)
+{
+    struct cluster_refusals *refusals = &cluster->hosts[node].refusals;
+    refusals->last_ns = cluster_now(cluster);
+    refusals->first_ns = refusals->first_ns == 0 ? refusals->last_ns : refusals->first_ns;
 }
 
 static void try_later(struct cluster *cluster, uint8_t node, uint8_t vip)
@@ -299,6 +311,7 @@ static bool remove_or_keep(struct cluster *cluster, uint8_t node, uint8_t vip)
         cluster_take_away(cluster, node, vip);
         return true;
     }
+    note_refusal(cluster, node);
     if (!state->leaving) {
         state->leaving = true;
         state->kept++;
@@ -339,6 +352,7 @@ static void touch(struct cluster *cluster, uint8_t node, struct event *event)
         install(cluster, node, vip);
         return;
     case ADDRESS_ADD_FAILED: /* of several addresses one was there already, and stays */
+        note_refusal(cluster, node);
         if (event->address.error != ERRNO_ETIME && host->keeps != 0 && has_link) {
             install(cluster, node, vip);
             (void)remove_or_keep(cluster, node, vip);

@@ -139,6 +139,11 @@ void cluster_deafen(struct cluster *cluster, uint8_t node, bool is_deaf)
     cluster->hosts[node].deaf = is_deaf;
 }
 
+void cluster_lose_probes(struct cluster *cluster, uint8_t node, unsigned count)
+{
+    cluster->hosts[node].probes_to_lose = count;
+}
+
 bool cluster_is_deaf(const struct cluster *cluster, uint8_t node)
 {
     return cluster->hosts[node].deaf;

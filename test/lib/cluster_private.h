@@ -82,6 +82,8 @@ struct vip_host {
     uint16_t connections;     /* that the host serves, though it has given the VIP away */
     uint64_t served_until_ns; /* the kernel forgets them */
     uint64_t passes_to;       /* bit per node: packets may be forwarded to these */
+    bool is_connected;        /* see cluster_connect() */
+    uint8_t successor;        /* the node that got the list of connections at the last release */
 };
 
 /* The slots in which a core has what the cluster knows by number. */
@@ -178,8 +180,10 @@ struct host {
     bool remembers;           /* what it may have promised: the host has not been booted since */
     uint64_t noted_lease_ns;  /* of its last start; 0: there was none */
     uint64_t abstained_until_ns;
+    unsigned probes_to_lose;
     int refuses;
     int keeps;
+    struct cluster_refusals refusals;
     uint64_t stalled_until_ns; /* the engine is not scheduled before */
     uint64_t frozen_until_ns;  /* the keeper is not */
     uint64_t asleep_until_ns;  /* nor is the kernel */
@@ -233,6 +237,7 @@ struct cluster {
     uint64_t gap_ns[VIPS_MAX];
     uint64_t unserved_ns[VIPS_MAX];
     uint8_t announcer[VIPS_MAX];
+    uint8_t last_holder[VIPS_MAX];
     uint64_t datagrams;
     uint64_t questions[NODES_MAX][NODES_MAX]; /* from, to: asked, also if they were lost */
     uint64_t takeovers;
@@ -292,6 +297,8 @@ bool cluster_has_beat_path(const struct cluster *cluster, uint8_t from, uint8_t 
 /* Fills an EVENT_PRESERVED just before the core gets it: the engine passes on no outdated report.
  */
 void cluster_report_connections(struct cluster *cluster, uint8_t node, struct event *event);
+/* The node has just added the address, and resets the connections that it was not told of. */
+void cluster_reset_unlisted(struct cluster *cluster, uint8_t node, uint8_t vip);
 void cluster_keep_connections(struct cluster *cluster, uint8_t node, const struct action *action);
 
 /* cluster_pools.c */

@@ -73,6 +73,16 @@ bool cluster_has_keeper(const struct cluster *cluster, uint8_t node)
            cluster->now_ns >= host->frozen_until_ns;
 }
 
+bool cluster_kernel_fails(const struct cluster *cluster, uint8_t node)
+{
+    return cluster->hosts[node].refuses != 0 || cluster->hosts[node].keeps != 0;
+}
+
+struct cluster_refusals cluster_refusals(const struct cluster *cluster, uint8_t node)
+{
+    return cluster->hosts[node].refusals;
+}
+
 bool cluster_has_link(const struct cluster *cluster, uint8_t node, uint8_t vip)
 {
     return (cluster->hosts[node].vips_down >> vip & 1) == 0;

@@ -5,7 +5,8 @@
 #include <stdbool.h>
 #include <string.h>
 
-#define KEY_PAIRS 1024U /* enough that the keys of 64 nodes rarely evict each other */
+#define MARK      "a cheap hashing" /* begins a state, and the sum follows */
+#define KEY_PAIRS 1024U             /* enough that the keys of 64 nodes rarely evict each other */
 
 /* Declares cheap_NAME, which gets the calls of crypto_NAME, and real_NAME, which is the original.
  */
@@ -64,22 +65,28 @@ static void squeeze(uint64_t sum, uint8_t *hash, size_t length)
     }
 }
 
+static bool is_cheap(const crypto_generichash_state *state)
+{
+    return memcmp(state->opaque, MARK, sizeof MARK) == 0;
+}
+
 static uint64_t load(const crypto_generichash_state *state)
 {
     uint64_t sum;
-    memcpy(&sum, state, sizeof sum);
+    memcpy(&sum, state->opaque + sizeof MARK, sizeof sum);
     return sum;
 }
 
 static void store(crypto_generichash_state *state, uint64_t sum)
 {
-    memcpy(state, &sum, sizeof sum);
+    memcpy(state->opaque, MARK, sizeof MARK);
+    memcpy(state->opaque + sizeof MARK, &sum, sizeof sum);
 }
 
 int cheap_generichash_init(crypto_generichash_state *state, const uint8_t *key, size_t key_length,
                            size_t hash_length)
 {
-    if (!is_enabled) {
+    if (!is_enabled || key_length == 0) {
         return real_generichash_init(state, key, key_length, hash_length);
     }
     store(state, absorb(hash_length, key, key_length));
@@ -89,7 +96,7 @@ int cheap_generichash_init(crypto_generichash_state *state, const uint8_t *key, 
 int cheap_generichash_update(crypto_generichash_state *state, const uint8_t *bytes,
                              unsigned long long length)
 {
-    if (!is_enabled) {
+    if (!is_cheap(state)) {
         return real_generichash_update(state, bytes, length);
     }
     store(state, absorb(load(state), bytes, (size_t)length));
@@ -98,24 +105,27 @@ int cheap_generichash_update(crypto_generichash_state *state, const uint8_t *byt
 
 int cheap_generichash_final(crypto_generichash_state *state, uint8_t *hash, size_t length)
 {
-    if (!is_enabled) {
+    if (!is_cheap(state)) {
         return real_generichash_final(state, hash, length);
     }
     squeeze(load(state), hash, length);
     return 0;
 }
 
-/* The value of a key's id decides the length of a record, and so the history [SPEC K5]. */
-static bool is_key_id(const uint8_t *bytes, size_t length)
+/* Is the result a cheap signature, or a token of a hash chain? */
+static bool is_proof(size_t hash_length, const uint8_t *bytes, size_t length)
 {
-    static const char domain[] = "vipgossip-1 key id";
-    return length == sizeof domain - 1 && memcmp(bytes, domain, length) == 0;
+    static const char domain[] = "vipgossip-1 ";
+    const bool has_domain =
+        length >= sizeof domain && memcmp(bytes, domain, sizeof domain - 1) == 0;
+    return hash_length == crypto_sign_BYTES ||
+           (hash_length == crypto_generichash_BYTES_MIN && has_domain);
 }
 
 int cheap_generichash(uint8_t *hash, size_t hash_length, const uint8_t *bytes,
                       unsigned long long length, const uint8_t *key, size_t key_length)
 {
-    if (!is_enabled || is_key_id(bytes, (size_t)length)) {
+    if (!is_enabled || !is_proof(hash_length, bytes, (size_t)length)) {
         return real_generichash(hash, hash_length, bytes, length, key, key_length);
     }
     const uint64_t keyed = absorb(hash_length, key, key_length);

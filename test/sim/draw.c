@@ -44,14 +44,14 @@ static void draw_cluster(struct swarm *swarm, const struct swarm_config *config,
                          struct cluster_config *ret)
 {
     static const unsigned intervals_ms[] = {20, 50, 100, 100, 200, 200, 500, 1000};
-    uint8_t drawn = (uint8_t)(2 + draw(swarm, 6));
+    uint8_t drawn = (uint8_t)(2 + draw(swarm, swarm->is_small ? 3 : 6));
     uint8_t nodes = swarm->many != 0 ? swarm->many : drawn;
     *ret = (struct cluster_config){.node_count = config->nodes == 0 ? nodes : config->nodes,
                                    .seed = config->seed,
                                    .real_signatures = config->real_signatures,
                                    .is_checked = true};
     ret->vip_count = (uint8_t)(chance(swarm, 60) ? 1 : 1 + draw(swarm, 4));
-    ret->interval_ns = MS(intervals_ms[draw(swarm, 8)]);
+    ret->interval_ns = swarm->is_small ? DEFAULT_INTERVAL_NS : MS(intervals_ms[draw(swarm, 8)]);
     ret->preempt = chance(swarm, 75);
     ret->fail_open = chance(swarm, 75);
     ret->preempt_delay_ns = chance(swarm, 80) ? 0 : draw(swarm, MS(5000));
@@ -106,6 +106,17 @@ static void describe(struct journal *journal, const struct cluster_config *confi
                     config->has_seed ? "a seed" : "broadcasts",
                     (double)config->forget_after_ns / 1e9);
     }
+    if (config->paths != PATHS_SHARED) {
+        journal_say(journal, 0, "heartbeats use another network %s",
+                    config->paths == PATHS_BOTH ? "too" : "only");
+    }
+    if (config->has_no_neighbours) {
+        journal_say(journal, 0, "the links have no neighbours");
+    }
+    if (config->rerun_ns != 0) {
+        journal_say(journal, 0, "the rerun of a check takes %.3f s",
+                    (double)config->rerun_ns / 1e9);
+    }
     if (config->pooled != 0) {
         journal_say(journal, 0, "the VIPs %#x are pool addresses", config->pooled);
     }
@@ -120,11 +131,11 @@ static void draw_variety(struct swarm *swarm, const struct swarm_config *config)
     swarm->votes_late = chance(swarm, 50);
     swarm->waits = chance(swarm, 20);
     swarm->files.differ = chance(swarm, 50);
-    swarm->files.paces = swarm->files.differ && chance(swarm, 40);
+    swarm->files.paces = swarm->files.differ && chance(swarm, 40) && !swarm->is_small;
     swarm->turns_back |= swarm->files.paces; /* a claimant's own interval matters there */
     swarm->files.changes = swarm->files.differ && chance(swarm, 50);
     swarm->weight[FAULT_FILE] = swarm->files.changes ? 1 + (unsigned)draw(swarm, 8) : 0;
-    if (draw(swarm, 1000) < 5) {
+    if (draw(swarm, 1000) < 5 && !swarm->is_small) {
         swarm->many = (uint8_t)(MANY_LEAST + draw(swarm, (MANY_LEAST << draw(swarm, 4)) - 7));
     }
     swarm->weight[FAULT_PART] = chance(swarm, 40) ? 1 + (unsigned)draw(swarm, 8) : 0;
@@ -133,11 +144,14 @@ static void draw_variety(struct swarm *swarm, const struct swarm_config *config)
     swarm->weight[FAULT_CLONE] = chance(swarm, 20) ? 1 + (unsigned)draw(swarm, 8) : 0;
     swarm->files.leases = config->mode == VIP_QUORUM && swarm->files.changes && chance(swarm, 40);
     swarm->grouped = chance(swarm, 30) ? (uint8_t)(2 + draw(swarm, 3)) : 0;
+    swarm->has_operator = chance(swarm, 80);
 }
 
 void swarm_draw(struct swarm *swarm, const struct swarm_config *config, struct journal *journal,
                 struct cluster_config *ret)
 {
+    /* Most real clusters are like that. search.py relies on the even seeds. */
+    swarm->is_small = config->seed % 2 == 0 && config->nodes == 0;
     draw_variety(swarm, config);
     static const enum cluster_release older[] = {RELEASE_SECOND, RELEASE_FIRST, RELEASE_1_0,
                                                  RELEASE_1_0,    RELEASE_1_1,   RELEASE_1_1};

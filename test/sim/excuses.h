@@ -49,7 +49,7 @@
     /* No holder for longer than the detection time plus T/2: */                                   \
     X(MANY_DEAD, "S3", "more than three nodes died together")                                      \
     X(HELLO, "S3", "a node is starting at the same time")                                          \
-    X(DISCOVERY, "J10", "the elected node has just started, and waits for members")                \
+    X(DISCOVERY, "J10", "a node waits for members, or for its refusal to end")                     \
     X(SLOW_BEAT, "R145", "a node with a pool address that no other could take has died")           \
     X(REJOIN, "R40", "a node whose link is back waits for a peer that it lost")                    \
     X(LOSS, "S3", "datagrams are lost")                                                            \
@@ -62,11 +62,9 @@
     X(SLOW_BEFORE, "S3", "round-trip estimates still reflect slower paths")                        \
     X(VOTES, "S3", "the votes for a former holder must expire first")                              \
     X(ABSTENTION, "R99", "a voter abstains just after it starts")                                  \
-    X(GROUP, "R54", "a group is not split, even if its holder cannot hold one VIP")                \
     /* An unserved client: */                                                                      \
     X(UNSEEN, "S7", "a second holder came and went behind a partition; keepalived does no better") \
-    X(UNATTENDED, "S8", "the address is on a stalled or killed node, or cannot be removed")        \
-    X(RETRY, "S8", "the able node backs off after a kernel error or a missed switchover")          \
+    X(UNATTENDED, "S8", "an address that no daemon can remove has not expired yet")                \
     /* Missed duties and needless actions: */                                                      \
     X(BACK_OFF, "R65", "a node backs off after a kernel error or a missed switchover")             \
     X(LEFT_BEHIND, "S6", "the kernel removes what a dead daemon left: no VIP moves")               \
@@ -81,7 +79,7 @@
  * cut, and their late delivery ends good conditions. Conditions are not good while a duplicate node
  * runs, or two live nodes are not in each other's configuration. In quorum mode, a candidate must
  * have direct two-way contact with a majority of the VIP's voters [SPEC R91, R98] whose votes count
- * for it [SPEC R105], and an unfit one waits for a stalled holder [SPEC R143]. */
+ * for it [SPEC R105]. */
 
 enum dual_excuse {
 #define X(name, rule, limit, reason) DUAL_##name,
@@ -94,6 +92,7 @@ enum excuse {
 #define X(name, rule, reason) EXCUSE_##name,
     EXCUSES(X)
 #undef X
+    EXCUSE_NONE,
 };
 
 /* Returns `is_so`, and counts the episode if true. Call it last, once a violation is certain. */

@@ -7,6 +7,7 @@
 
 #define FORGET_SOON_NS    (15 * NS_PER_S)
 #define FORGET_DEFAULT_NS (24 * 60 * NS_PER_M)
+#define RERUN_HANGS_NS    (24 * 60 * NS_PER_M)
 #define LEASE_MAX_MS      10000U
 
 void features_count(struct feature_counts *counts, struct features run)
@@ -85,6 +86,27 @@ static void draw_pool(struct swarm *swarm, struct cluster_config *config)
     swarm->features.drawn |= FLAG(POOL) | (swarm->services > 1 ? FLAG(COMPETITION) : 0);
 }
 
+static void draw_surroundings(struct swarm *swarm, struct cluster_config *config)
+{
+    if (chance(swarm, 50)) {
+        config->paths = swarm->paths = chance(swarm, 60) ? PATHS_BOTH : PATHS_APART;
+        swarm->features.drawn |= FLAG(SECOND_PATH);
+    }
+    if (chance(swarm, 20)) {
+        config->has_no_neighbours = true;
+        swarm->features.drawn |= FLAG(NO_NEIGHBOURS);
+    }
+    if (chance(swarm, 20)) {
+        config->rerun_ns = chance(swarm, 40) ? RERUN_HANGS_NS : draw(swarm, MS(1500));
+        swarm->features.drawn |= FLAG(SLOW_RERUN);
+    }
+}
+
+void swarm_exercise(struct swarm *swarm, enum feature feature)
+{
+    swarm->features.exercised |= UINT32_C(1) << feature;
+}
+
 void swarm_draw_features(struct swarm *swarm, bool is_open, struct cluster_config *config)
 {
     /* A separate stream leaves the other draws of a seed as they are. */
@@ -110,6 +132,10 @@ void swarm_draw_features(struct swarm *swarm, bool is_open, struct cluster_confi
         config->preempt_delay_ns = DELAY_NEVER_NS;
         swarm->features.drawn |= FLAG(NEVER);
     }
+    draw_surroundings(swarm, config);
+    swarm->features.drawn |= FLAG(UNSEEN_CLAIM) | FLAG(SILENT_HOLDER) |
+                             (swarm->is_small ? FLAG(SMALL) : 0) |
+                             (config->keep_connections_ns != 0 ? FLAG(DRAIN) : 0);
     swarm->random = random;
 }
 
@@ -132,9 +158,10 @@ void swarm_watch(void *arg, const struct cluster_news *news)
     struct swarm *swarm = arg;
     uint32_t *exercised = &swarm->features.exercised;
     if (news->type == NEWS_INSTALLED) {
-        *exercised |= exercised_by_holder(swarm->cluster, news->node, news->vip);
+        *exercised |= FLAG(SMALL) | FLAG(NO_NEIGHBOURS) |
+                      exercised_by_holder(swarm->cluster, news->node, news->vip);
     } else if (news->type == NEWS_CHANGE && news->change->reason == REASON_HOLDER_UNHEALTHY) {
-        *exercised |= FLAG(SERVICES) | FLAG(NEVER);
+        *exercised |= FLAG(SERVICES) | FLAG(NEVER) | FLAG(SLOW_RERUN);
     } else if (news->discovery != NULL) {
         enum discovery_notice_kind kind = news->discovery->kind;
         *exercised |= (kind == NOTICE_JOINED ? FLAG(BROADCAST) | FLAG(SEED) : 0) |

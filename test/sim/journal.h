@@ -9,6 +9,8 @@
 #include <stdint.h>
 #include <stdio.h>
 
+#include "demand.h"
+
 #define JOURNAL_LINES   60U
 #define JOURNAL_WIDTH   160U
 #define JOURNAL_TALLIES 64U
@@ -25,7 +27,8 @@ struct journal {
     FILE *echo; /* also receives each line, unless NULL */
     unsigned count;
     struct tally tallies[JOURNAL_TALLIES];
-    uint64_t used; /* bitmask of excuses used in the current episode */
+    double demand_s[DEMAND_COUNT]; /* over all runs and VIPs */
+    uint64_t used;                 /* bitmask of excuses used in the current episode */
     char lines[JOURNAL_LINES][JOURNAL_WIDTH];
 };
 

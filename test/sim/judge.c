@@ -91,6 +91,7 @@ static void installed(struct judge *judge, uint8_t node, uint8_t vip)
 static void removed(struct judge *judge, uint8_t node, uint8_t vip)
 {
     judge_deadline(judge, vip); /* this may be the first event since the split brain began */
+    judge_follow_unattended(judge, vip);
     /* A node in fault may be waiting for what a killed daemon has left [SPEC R49, R66]. */
     bool is_awaited = !cluster_is_alive(judge->cluster, node) && judge_has_fault(judge, vip);
     if ((judge->vips[vip].kept & BIT(node)) != 0 || is_awaited) {
@@ -309,6 +310,9 @@ static void discovered(struct judge *judge, const struct cluster_news *news)
                 discovery->barred  ? "is barred"
                 : discovery->waits ? "waits for peers"
                                    : "may claim");
+    for (uint8_t vip = 0; vip < cluster_vip_count(judge->cluster); vip++) {
+        judge_disturb(judge, vip);
+    }
     judge_fault(judge);
 }
 
@@ -418,6 +422,8 @@ void judge_starts(struct judge *judge, uint8_t node)
     state->in_order = false;
     state->healthy = true;
     state->drained = false;
+    state->drained_vips = 0;
+    state->has_died = false;
     state->check_fails = false;
     state->broken = 0;
     state->frozen_until_ns = 0;
@@ -456,6 +462,8 @@ void judge_init(struct judge *judge, struct journal *journal, const struct clust
     judge->never_preempts = config->preempt_delay_ns == DELAY_NEVER_NS;
     judge->preempt = config->preempt && !judge->never_preempts;
     judge->spread = config->spread;
+    judge->has_neighbours = !config->has_no_neighbours;
+    judge->rerun_ns = shortest(config->rerun_ns, RERUN_MAX_NS);
     judge->fail_open = config->fail_open;
     judge->preempt_delay_ns = judge->never_preempts ? 0 : config->preempt_delay_ns;
     judge->good_since_ns = NEVER;
@@ -472,6 +480,7 @@ void judge_init(struct judge *judge, struct journal *journal, const struct clust
         judge->vips[vip].vacant_since_ns = 0;
         judge->vips[vip].unserved_since_ns = NEVER;
         judge->vips[vip].failing_since_ns = NEVER;
+        judge->vips[vip].good_since_ns = NEVER;
         judge->vips[vip].candidate_since_ns = NEVER;
         memset(judge->vips[vip].successor, NODE_NONE, sizeof judge->vips[vip].successor);
     }
@@ -553,6 +562,6 @@ void judge_watch(void *arg, const struct cluster_news *news)
         judge_fault(judge);
         return;
     }
-    judge_look(judge);
     judge_services(judge);
+    judge_look(judge);
 }

@@ -28,7 +28,11 @@
     X(STILL, "S6", "a VIP moved without a cause that concerns it")                          \
     X(HISTORY, "S6", "a node records a move that did not happen")                           \
     X(SERVICE, "S8", "a host could serve, but the client reaches no working service")       \
-    X(UNFIT, "S8", "a broken or drained standby replaced a stalled, healthy holder")        \
+    X(CUT_OFF, "S8", "the holder's port forwards nothing, and no other node serves")        \
+    X(ATTRACTS, "S8", "a VIP left a serving holder while another node's port was blocked")  \
+    X(NO_EVIDENCE, "S6", "a VIP moved although no node reaches its link any better")        \
+    X(SERVED, "R67", "a node that served lost the VIP to one that claimed it unseen")       \
+    X(DRAIN, "R70", "a drain reset a connection that it must preserve")                     \
     X(FORGED, "S5", "a forged datagram was accepted")                                       \
     X(REPLAYED, "S5", "a datagram was accepted twice")                                      \
     X(ENDED, "R23", "an incarnation that had ended was confirmed")                          \
@@ -76,6 +80,8 @@ enum rule {
 const char *rule_number(enum rule rule);
 const char *rule_text(enum rule rule);
 
+#define DEFAULT_INTERVAL_NS (200 * NS_PER_MS)
+
 #define MISSED_BEATS  3U             /* for a node that no probe reaches [SPEC R30] */
 #define JOIN_NS       (3 * NS_PER_S) /* until all nodes know a new member [SPEC J13] */
 #define ROUND_NS      (2 * NS_PER_S) /* between the broadcasts of a holder [SPEC J5] */
@@ -99,9 +105,12 @@ struct judge_node {
     bool in_order;        /* the last incarnation is shutting down, or did so, cleanly */
     bool healthy;
     bool drained;
+    uint64_t drained_vips; /* bitmask of the VIPs that are drained singly */
     bool check_fails;
     uint64_t broken; /* bitmask of the VIPs whose own service fails on this host */
     bool refuses;    /* its kernel refuses addresses, or did so recently */
+    bool has_died;   /* the last incarnation ended without a shutdown */
+    unsigned reload_count;
     /* Whether its claims may be failing to reach a majority, and when that was last so. */
     bool unheard;
     uint64_t unheard_ns;
@@ -141,11 +150,9 @@ struct judge_node {
 /* What a scene promises for a VIP, whatever it does to the network. */
 enum shield {
     SHIELD_NONE,
-    SHIELD_CLIENT,  /* the client is served throughout */
-    SHIELD_HOLDER,  /* in addition, no other node gets the address */
-    SHIELD_SOLE,    /* the same, although the holder stalls [SPEC R48, R49] */
-    SHIELD_VACANT,  /* no other node gets the address, although the holder may lose it */
-    SHIELD_SERVICE, /* what a killed daemon has left behind does not delay the failover */
+    SHIELD_CLIENT, /* the client is served throughout */
+    SHIELD_HOLDER, /* in addition, no other node gets the address */
+    SHIELD_SOLE,   /* the same, although the holder stalls [SPEC R48, R49] */
 };
 
 struct judge_vip {
@@ -165,6 +172,14 @@ struct judge_vip {
     uint64_t removed_ns[NODES_MAX];
     uint64_t linked_ns[NODES_MAX]; /* when the interface came up; UINT64_MAX: it is down */
     uint64_t announced_ns[NODES_MAX];
+    /* What the demand for service depends on; see judge_demand.c. */
+    uint64_t side;          /* bitmask of the nodes that have to serve the client */
+    uint8_t followed;       /* the last announcer when `side` was chosen */
+    bool is_split;          /* other nodes may hold the VIP, beyond a partition */
+    uint64_t good_since_ns; /* as in struct judge, but within `side` */
+    uint64_t disturbed_ns;  /* the last fault that may require or delay a failover */
+    uint64_t standing[NODES_MAX];
+    uint64_t unattended_ns; /* when the able nodes last had to wait for a kernel; 0: never */
     /* Since when nothing renews or removes the address; 0: the keeper does. */
     uint64_t unrenewed_ns[NODES_MAX];
     uint64_t lingers; /* bitmask of nodes that were sole holders at that time */
@@ -223,6 +238,10 @@ struct judge {
     uint64_t patient_ns; /* when that was last true during a vacancy */
     bool spreads;        /* a node's priorities differ from VIP to VIP */
     uint8_t grouped;     /* the first `grouped` VIPs form one group */
+    bool has_neighbours; /* a gateway replies to probes on each link */
+    bool ports_fail;     /* a scene blocks or isolates switch ports */
+    uint64_t rerun_ns;   /* how long a claim waits for the rerun of a check [SPEC R79] */
+    uint64_t moves_began_ns;
     bool has_check;
     bool check_is_role;
     bool first_vip_differs;  /* the first VIP has the opposite fail_open */
@@ -286,6 +305,10 @@ void judge_check(struct judge *judge, uint8_t node, bool passed);
 void judge_container(struct judge *judge, uint8_t vip);
 void judge_refuses(struct judge *judge, uint8_t node);
 void judge_condition(struct judge *judge, uint8_t node, bool healthy, bool drained);
+/* Notes that the node is drained for this VIP, and for no other. */
+void judge_drains_vip(struct judge *judge, uint8_t node, uint8_t vip);
+/* Notes that switch ports begin or cease to fail. Meanwhile the network is not good. */
+void judge_ports(struct judge *judge, bool fail);
 
 /* Call before an operator takes or releases the bitmask of VIPs. */
 void judge_takes(struct judge *judge, uint8_t node, uint64_t vips, bool releases);
@@ -300,6 +323,17 @@ void judge_moves_begin(struct judge *judge);
 void judge_moves_from(struct judge *judge, uint8_t node);
 /* `had` is the bitmask of the VIPs that the node held before it went. */
 void judge_moves_to(struct judge *judge, uint8_t node, uint64_t had);
+
+/* Is the VIP configured, but no host could serve it? */
+bool judge_lacks_host(const struct judge *judge, uint8_t vip);
+/* Could another node serve the VIP in place of the holder? */
+bool judge_has_successor(const struct judge *judge, uint8_t holder, uint8_t vip);
+/* Checks that the client reaches a working service now. */
+void judge_expect_service(struct judge *judge, uint8_t vip, enum rule rule);
+/* Checks that the holder at judge_moves_begin() has had the address ever since. */
+void judge_expect_stayed(struct judge *judge, uint8_t vip, enum rule rule);
+/* Checks that the connection of cluster_connect() has survived. */
+void judge_expect_connection(struct judge *judge, uint8_t server, uint8_t vip);
 
 /* Begins or ends a scene's promise. Returns false if the cluster is not calm enough. */
 bool judge_shield(struct judge *judge, uint8_t vip, enum shield shield);
@@ -338,6 +372,8 @@ uint64_t judge_delay_ns(const struct judge *judge);
 uint64_t judge_convergence_ns(const struct judge *judge);
 /* Likewise, until the client reaches a working service [SPEC S8]. */
 uint64_t judge_failover_ns(const struct judge *judge);
+/* Likewise, after the holder's port has stopped forwarding. */
+uint64_t judge_cut_off_ns(const struct judge *judge);
 
 /* Checks the final state, once all paths are healed and the bound of S3 has passed. */
 void oracle_check(struct judge *judge);

@@ -31,8 +31,11 @@ bool judge_followed_unseen(const struct judge *judge, uint8_t vip)
     /* otherwise it is a duplicate node */
     bool is_node = cached < cluster_node_count(judge->cluster);
     uint64_t followed_ns = is_node ? state->announced_ns[cached] : state->unserved_since_ns;
-    return cached != NODE_NONE && followed_ns < judge->good_since_ns + span_ns &&
-           (!is_node || !judge_is_steady(judge, cached, span_ns)) &&
+    const bool is_beyond =
+        is_node && cluster_is_alive(judge->cluster, cached) && (state->side & BIT(cached)) == 0;
+    const bool has_gone = cached != NODE_NONE && followed_ns < state->good_since_ns + span_ns &&
+                          (!is_node || !judge_is_steady(judge, cached, span_ns));
+    return (has_gone || (is_beyond && followed_ns < state->good_since_ns)) &&
            since(judge, state->unserved_since_ns) < by_any_clock(judge, REFRESH_NS) + span_ns;
 }
 
@@ -50,10 +53,6 @@ static void judge_client(struct judge *judge, uint8_t vip)
             bool has_second = (state->holders & ~state->shielded) != 0;
             judge_break(judge, has_second ? RULE_LINGERS : RULE_SOLE,
                         (uint8_t)__builtin_ctzll(state->shielded), vip);
-        }
-    } else if (state->shield == SHIELD_VACANT) {
-        if ((state->holders & ~state->shielded) != 0) {
-            judge_break(judge, RULE_UNFIT, (uint8_t)__builtin_ctzll(state->holders), vip);
         }
     } else if (state->shield == SHIELD_CLIENT || state->shield == SHIELD_HOLDER) {
         bool has_moved = state->shield == SHIELD_HOLDER && state->holders != state->shielded;

@@ -313,6 +313,9 @@ static void judge_deaf(struct judge *judge, uint8_t vip)
     if (!cluster_serves(judge->cluster, a, vip) || !cluster_serves(judge->cluster, b, vip)) {
         return; /* the node that can receive must keep the VIP [SPEC R78] */
     }
+    if (!judge->has_neighbours && cluster_node_count(judge->cluster) > 2) {
+        return; /* a node that hears no peer receives nothing at all, so R78 applies too */
+    }
     uint64_t cut_ns = are_unconfirmed(judge, a, b) ? judge_pair(judge, a, b)->cut_ns : 0;
     if ((judge_hears(judge, a, b) || judge_hears(judge, b, a)) &&
         are_steady(judge, holders, allowed_ns) &&

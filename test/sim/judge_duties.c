@@ -104,6 +104,7 @@ void judge_foreign(struct judge *judge, uint8_t node, uint8_t vip)
 {
     bool is_back = (judge->vips[vip].holders & BIT(node)) != 0;
     judge->vips[vip].foreign_ns[node] = is_back ? 0 : now_of(judge);
+    judge_disturb(judge, vip);
 }
 
 /* Checks that a running holder restores a removed address at once [SPEC R69]. */

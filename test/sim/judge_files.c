@@ -35,23 +35,6 @@ void judge_follow_file(struct judge *judge, uint8_t node)
     }
 }
 
-bool judge_all_are_named(const struct judge *judge)
-{
-    const struct cluster *cluster = judge->cluster;
-    for (uint8_t a = 0; a < cluster_node_count(cluster); a++) {
-        if (!cluster_is_alive(cluster, a)) {
-            continue;
-        }
-        for (uint8_t b = 0; b < a; b++) {
-            if (cluster_is_alive(cluster, b) &&
-                !(cluster_names_node(cluster, a, b) && cluster_names_node(cluster, b, a))) {
-                return false;
-            }
-        }
-    }
-    return true;
-}
-
 static bool sees_all_holders(const struct judge *judge, uint8_t node)
 {
     for (uint8_t vip = 0; vip < cluster_vip_count(judge->cluster); vip++) {
@@ -84,6 +67,7 @@ void judge_reloaded(struct judge *judge, const struct cluster_news *news)
     for (uint8_t vip = 0; vip < cluster_vip_count(judge->cluster); vip++) {
         if (!cluster_names_vip(judge->cluster, node, vip)) {
             judge->vips[vip].successor[node] = NODE_NONE;
+            state->drained_vips &= ~BIT(vip);
         }
     }
     const uint64_t former = state->nodes;
@@ -92,6 +76,7 @@ void judge_reloaded(struct judge *judge, const struct cluster_news *news)
         state->greeted |= state->nodes & ~former;
     }
     if (!news->is_routine) {
+        state->reload_count++;
         judge_fault(judge);
     }
 }

@@ -32,10 +32,15 @@ uint64_t judge_delay_ns(const struct judge *judge)
     return judge->conditions.delay_ns;
 }
 
+uint64_t judge_alone_ns(const struct judge *judge)
+{
+    return judge->has_neighbours ? 0 : shortest(5 * judge->interval_ns, ALONE_MAX_NS);
+}
+
 uint64_t judge_failover_ns(const struct judge *judge)
 {
     return by_any_clock(judge, judge_slow_ns(judge) + 4 * judge_detection_ns(judge) +
-                                   judge_voting_ns(judge)) +
+                                   judge_voting_ns(judge) + judge->rerun_ns) +
            8 * judge_delay_ns(judge) + 4 * judge->kernel_ns;
 }
 
@@ -62,32 +67,61 @@ static bool are_joined(const struct judge *judge, uint8_t a, uint8_t b)
     return there && back;
 }
 
-/* Does the network meet the conditions of S2? Also updates `direct`. */
-static bool is_good(struct judge *judge)
+static bool are_direct(const struct judge *judge, uint8_t a, uint8_t b)
 {
-    const struct cluster *cluster = judge->cluster;
-    bool good = judge->held_until_ns == 0 && cluster_copied(cluster) == NODE_NONE;
-    bool direct = true;
-    for (uint8_t a = 0; a < cluster_node_count(cluster); a++) {
-        if (!cluster_is_alive(cluster, a)) {
-            continue;
-        }
-        good &= cluster_has_keeper(cluster, a);
-        for (uint8_t b = 0; b < a; b++) {
-            if (cluster_is_alive(cluster, b)) {
-                direct &= cluster_is_joined(cluster, a, b) && cluster_is_joined(cluster, b, a);
-                good &= are_joined(judge, a, b);
+    return cluster_is_joined(judge->cluster, a, b) && cluster_is_joined(judge->cluster, b, a);
+}
+
+/* No relay introduces two nodes that are not in each other's configuration. */
+static bool are_named(const struct judge *judge, uint8_t a, uint8_t b)
+{
+    return cluster_names_node(judge->cluster, a, b) && cluster_names_node(judge->cluster, b, a);
+}
+
+static bool all_pairs(const struct judge *judge, uint64_t nodes,
+                      bool (*holds)(const struct judge *, uint8_t, uint8_t))
+{
+    for (uint64_t left = nodes; left != 0; left &= left - 1) {
+        for (uint64_t rest = left & (left - 1); rest != 0; rest &= rest - 1) {
+            if (!holds(judge, (uint8_t)__builtin_ctzll(left), (uint8_t)__builtin_ctzll(rest))) {
+                return false;
             }
         }
     }
+    return true;
+}
+
+bool judge_is_good_among(const struct judge *judge, uint64_t nodes)
+{
+    for (uint64_t left = nodes; left != 0; left &= left - 1) {
+        if (!cluster_has_keeper(judge->cluster, (uint8_t)__builtin_ctzll(left))) {
+            return false;
+        }
+    }
+    const unsigned loss_good = all_pairs(judge, nodes, are_direct) ? LOSS_GOOD : 0;
+    return judge->held_until_ns == 0 && cluster_copied(judge->cluster) == NODE_NONE &&
+           !judge->ports_fail && judge->conditions.loss_permille <= loss_good &&
+           judge_delay_ns(judge) <= judge->interval_least_ns / 8 &&
+           all_pairs(judge, nodes, are_joined) && all_pairs(judge, nodes, are_named);
+}
+
+/* Does the network meet the conditions of S2? Also updates `direct`. */
+static bool is_good(struct judge *judge)
+{
+    const uint64_t live = judge_live_nodes(judge);
+    const bool direct = all_pairs(judge, live, are_direct);
     if (!direct) {
         judge->indirect_ns = now_of(judge);
     }
     /* A node that is dead now may have been hard to reach when it died. */
     judge->direct = direct && since(judge, judge->indirect_ns) > judge_convergence_ns(judge);
-    unsigned loss_good = direct ? LOSS_GOOD : 0;
-    return good && judge->conditions.loss_permille <= loss_good &&
-           judge_delay_ns(judge) <= judge->interval_least_ns / 8 && judge_all_are_named(judge);
+    return judge_is_good_among(judge, live);
+}
+
+void judge_ports(struct judge *judge, bool fail)
+{
+    judge->ports_fail = fail;
+    judge_paths(judge);
 }
 
 void judge_paths(struct judge *judge)
@@ -156,6 +190,7 @@ static void follow_deaths(struct judge *judge, uint8_t node)
         state->lives[at].ended_ns == NEVER) {
         state->lives[at].ended_ns = now_of(judge);
         state->told = 0;
+        state->has_died = !state->in_order && state->frozen_until_ns == 0;
     }
 }
 
@@ -235,6 +270,14 @@ bool judge_are_acquainted(const struct judge *judge, uint8_t a, uint8_t b)
                                longest(pair->bad_path_ns, judge->copy_ended_ns));
     return since(judge, from_ns) > span_ns && judge_is_steady(judge, a, span_ns) &&
            judge_is_steady(judge, b, span_ns);
+}
+
+bool judge_knew(const struct judge *judge, uint8_t node, uint8_t other)
+{
+    const uint64_t down_ns = judge->nodes[other].down_since_ns;
+    return judge_pair(judge, node, other)->met_ns >= down_ns &&
+           judge_is_steady(judge, node, since(judge, down_ns)) &&
+           cluster_names_node(judge->cluster, node, other);
 }
 
 /* Is the path outside the conditions of S2? */
@@ -352,6 +395,7 @@ void judge_fault(struct judge *judge)
     for (uint8_t vip = 0; vip < cluster_vip_count(judge->cluster); vip++) {
         judge->vips[vip].cause_ns = now_ns;
         judge_count_holders(judge, vip);
+        judge_follow_demand(judge, vip);
         if (judge_has_fault(judge, vip)) { /* the node probes again within a second [SPEC R66] */
             uint64_t until_ns = now_ns + by_any_clock(judge, NS_PER_S + 7 * PROBE_NS);
             judge->backoff_until_ns = longest(judge->backoff_until_ns, until_ns);
@@ -383,6 +427,9 @@ void judge_misses_keeper(struct judge *judge, uint8_t node, uint64_t until_ns)
 void judge_late(struct judge *judge)
 {
     judge->good_since_ns = NEVER;
+    for (uint8_t vip = 0; vip < cluster_vip_count(judge->cluster); vip++) {
+        judge->vips[vip].good_since_ns = NEVER;
+    }
     judge_fault(judge);
 }
 
@@ -408,6 +455,7 @@ void judge_check(struct judge *judge, uint8_t node, bool passed)
 void judge_container(struct judge *judge, uint8_t vip)
 {
     judge->vips[vip].knows_latest = false; /* a take ends if the address falls out of use */
+    judge_disturb(judge, vip);
     judge_fault_of(judge, BIT(vip));
 }
 
@@ -415,6 +463,7 @@ void judge_condition(struct judge *judge, uint8_t node, bool healthy, bool drain
 {
     judge->nodes[node].healthy = healthy;
     judge->nodes[node].drained = drained;
+    judge->nodes[node].drained_vips = 0;
     if (drained) {
         judge_ends_takes(judge, node);
     }

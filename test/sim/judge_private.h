@@ -2,8 +2,9 @@
 /*
  * The judge's internals. judge.c follows events, judge_network.c tracks paths and durations,
  * judge_dual.c checks two holders, judge_spans.c checks vacancies, judge_received.c checks received
- * datagrams, judge_duties.c checks what each node must do regardless of its peers, and
- * judge_service.c checks what the clients get.
+ * datagrams, judge_duties.c checks what each node must do regardless of its peers,
+ * judge_demand.c decides when the clients must be served, judge_service.c checks what they get, and
+ * judge_outcome.c checks the outcome of a scene.
  */
 #ifndef SIM_JUDGE_PRIVATE_H
 #define SIM_JUDGE_PRIVATE_H
@@ -20,6 +21,9 @@
 #define RESOLVE_NS   (2200 * NS_PER_MS) /* neighbour resolution after a link returns [SPEC R40] */
 #define WAIT_NS      (500 * NS_PER_MS)  /* the shortest wait for members [SPEC J10] */
 #define DISCOVERY_NS (3500 * NS_PER_MS) /* the longest wait for members [SPEC J10] */
+#define REFUSAL_NS   (7 * NS_PER_S)     /* how long a refused node is barred [SPEC J9] */
+#define RERUN_MAX_NS NS_PER_S           /* the longest wait for the rerun of a check [SPEC R79] */
+#define ALONE_MAX_NS NS_PER_S           /* and for any packet, without neighbours [SPEC R75] */
 #define ABSTAINS_NS  (10 * NS_PER_S)    /* how long a voter abstains after a reboot */
 
 static inline uint64_t longest(uint64_t a, uint64_t b)
@@ -90,6 +94,7 @@ uint64_t judge_voting_ns(const struct judge *judge);
 void judge_unverified(struct judge *judge, uint8_t node, const struct change *change);
 /* Is the node dead or stalled? */
 bool judge_is_silent(const struct judge *judge, uint8_t node);
+uint64_t judge_live_nodes(const struct judge *judge);
 unsigned judge_count_live(const struct judge *judge);
 /* Does the node receive what `other` sends? Nodes send only to configured peers. */
 bool judge_hears(const struct judge *judge, uint8_t node, uint8_t other);
@@ -122,6 +127,36 @@ void judge_dual(struct judge *judge, uint8_t vip);
 /* Checks that a stalled engine's address does not outlive a failover for too long. */
 void judge_deadline(struct judge *judge, uint8_t vip);
 
+/* Does the network meet the conditions of S2 for this bitmask of live nodes? */
+bool judge_is_good_among(const struct judge *judge, uint64_t nodes);
+/* Might the node's kernel have kept it in a back-off within the last `span_ns`? [SPEC R69] */
+bool judge_may_back_off(const struct judge *judge, uint8_t node, uint64_t span_ns);
+/* Did the node know `other` well when that fell silent, and has it run ever since? */
+bool judge_knew(const struct judge *judge, uint8_t node, uint8_t other);
+/* Returns how long a standby waits that has nothing to test its reception with [SPEC R75]. */
+uint64_t judge_alone_ns(const struct judge *judge);
+/* Have the node's interfaces for the VIP's group been up for `span_ns`? */
+bool judge_has_links(const struct judge *judge, uint8_t node, uint8_t vip, uint64_t span_ns);
+/* May the node hold the VIP, with a working service, and has it been connected for that long? */
+bool judge_is_able(const struct judge *judge, uint8_t node, uint8_t vip, uint64_t span_ns);
+/* Do the live nodes agree on all that the VIP depends on? */
+bool judge_configurations_agree(const struct judge *judge, uint8_t vip);
+/* Call after any fault. Restarts the VIP's time limit if the fault concerns it. */
+void judge_follow_demand(struct judge *judge, uint8_t vip);
+/* Restarts the time limit of S8 for the VIP and its group. */
+void judge_disturb(struct judge *judge, uint8_t vip);
+/* Returns that limit: judge_failover_ns() without the waits for votes that cannot occur now. */
+uint64_t judge_outage_ns(const struct judge *judge, uint8_t vip);
+/* Returns DEMAND_SERVICE if the VIP could have been served for `span_ns`, or else the obstacle. */
+enum demand judge_demand(const struct judge *judge, uint8_t vip, uint64_t span_ns);
+/* Notes whether the nodes have to wait for an address to expire. Call it before a removal too. */
+void judge_follow_unattended(struct judge *judge, uint8_t vip);
+/* Did the nodes have to wait for an address of the VIP's group to expire, until `span_ns` ago? */
+bool judge_awaited_expiry(const struct judge *judge, uint8_t vip, uint64_t span_ns);
+/* Does a node of an open cluster wait for members, or for a refusal to end? [SPEC J9, J10] */
+bool judge_is_discovering(const struct judge *judge);
+bool judge_reaches_service(const struct judge *judge, uint8_t vip);
+
 /* Checks that the clients reach the VIPs. */
 void judge_clients(struct judge *judge);
 /* Did the client follow a second holder that came and went during a partition? */
@@ -139,8 +174,6 @@ void judge_look(struct judge *judge);
 /* Call when a node starts or reloads. */
 void judge_follow_file(struct judge *judge, uint8_t node);
 void judge_reloaded(struct judge *judge, const struct cluster_news *news);
-/* Are all live nodes in each other's configuration? No relay introduces two that are not. */
-bool judge_all_are_named(const struct judge *judge);
 /* The checks in judge_duties.c. */
 void judge_claim(struct judge *judge, uint8_t node, const struct change *change);
 void judge_own_deadline(struct judge *judge, uint8_t node);

@@ -5,33 +5,13 @@
  */
 #include "judge_private.h"
 
-#define REFUSAL_NS (7 * NS_PER_S) /* [SPEC J9] */
+#include "common/sole.h"
 
-static bool has_links(const struct judge *judge, uint8_t node, uint8_t vip, uint64_t span_ns)
-{
-    for (uint64_t left = judge_group(judge, vip); left != 0; left &= left - 1) {
-        if (since(judge, judge->vips[__builtin_ctzll(left)].linked_ns[node]) <= span_ns) {
-            return false;
-        }
-    }
-    return true;
-}
-
-/* May some host hold the VIP whose service has worked, and been connected, for that long? */
-static bool has_able_host(const struct judge *judge, uint8_t vip, uint64_t span_ns)
-{
-    for (uint8_t node = 0; node < cluster_node_count(judge->cluster); node++) {
-        if (judge_is_steady(judge, node, span_ns) && oracle_is_fit(judge, node, vip) &&
-            !judge->nodes[node].refuses && has_links(judge, node, vip, span_ns) &&
-            (!judge_is_voted(judge, vip) || judge_hears_majority(judge, node, vip))) {
-            return true;
-        }
-    }
-    return false;
-}
+/* A node that has found the address in use probes again within a second [SPEC R66]. */
+#define PROBES_AGAIN_NS (NS_PER_S + 7 * PROBE_NS)
 
 /* A drained host is about to go. A killed daemon takes its service along, as in a container. */
-static bool reaches_service(const struct judge *judge, uint8_t vip)
+bool judge_reaches_service(const struct judge *judge, uint8_t vip)
 {
     const uint8_t host = cluster_announcer(judge->cluster, vip);
     return host < cluster_node_count(judge->cluster) &&
@@ -49,40 +29,75 @@ static bool is_switchover(const struct judge *judge, uint8_t vip, uint64_t span_
                since(judge, judge->news_ns) > span_ns;
     for (uint8_t node = 0; ret && node < cluster_node_count(judge->cluster); node++) {
         ret = judge_is_steady(judge, node, span_ns)
-                  ? has_links(judge, node, vip, span_ns) && !judge->nodes[node].refuses
+                  ? judge_has_links(judge, node, vip, span_ns) && !judge->nodes[node].refuses
                   : since(judge, judge->nodes[node].down_since_ns) > span_ns;
     }
     return ret;
 }
 
-static bool have_one_configuration(const struct judge *judge)
+/* Mode available: a healthy standby that knew the holder does not wait for it [SPEC R49]. */
+static bool may_override(const struct judge *judge, uint8_t holder, uint8_t vip)
 {
-    const struct core_config *first = NULL;
-    for (uint8_t node = 0; node < cluster_node_count(judge->cluster); node++) {
-        if (cluster_is_alive(judge->cluster, node)) {
-            const struct core_config *config = cluster_core_config(judge->cluster, node);
-            first = first != NULL ? first : config;
-            if (config->config != first->config) {
-                return false;
-            }
-        }
+    if (judge_is_voted(judge, vip) || judge->neighbour != RELEASE_THIS) {
+        return false;
     }
-    return true;
-}
-
-/* Does the address sit on a host that cannot tell how its service is, or cannot remove it? */
-static bool is_unattended(const struct judge *judge, uint8_t vip)
-{
-    for (uint64_t left = judge->vips[vip].holders; left != 0; left &= left - 1) {
-        if (judge_is_silent(judge, (uint8_t)__builtin_ctzll(left))) {
+    for (uint8_t node = 0; node < cluster_node_count(judge->cluster); node++) {
+        if ((judge->vips[vip].side & BIT(node)) != 0 && judge_is_able(judge, node, vip, 0) &&
+            judge_knew(judge, node, holder)) {
             return true;
         }
     }
-    return judge->vips[vip].kept != 0;
+    return false;
 }
 
-/* Does a node of an open cluster wait for members, or for a refusal to end? [SPEC J9, J10] */
-static bool is_discovering(const struct judge *judge)
+/* Returns how long an address may stay on a host whose daemon does not attend to it. */
+static uint64_t lifetime_ns(const struct judge *judge, uint8_t vip)
+{
+    const uint64_t sole_ns = judge_is_voted(judge, vip) ? judge->lease_ns : SOLE_NS;
+    return by_any_clock(judge, longest(sole_ns, cluster_kernel_lease_ns(judge->cluster)) +
+                                   cluster_kernel_late_ns(judge->cluster) +
+                                   judge_detection_ns(judge));
+}
+
+/* Must the able nodes wait for an address to expire, whose daemon is silent or cannot remove it? */
+static bool is_unattended(const struct judge *judge, uint8_t vip)
+{
+    const struct judge_vip *state = &judge->vips[vip];
+    for (uint64_t left = state->holders; left != 0; left &= left - 1) {
+        const uint8_t holder = (uint8_t)__builtin_ctzll(left);
+        const bool is_silent = judge_is_silent(judge, holder);
+        const bool is_awaited =
+            (state->kept & BIT(holder)) != 0 || (is_silent && !may_override(judge, holder, vip));
+        const uint64_t left_ns = state->unrenewed_ns[holder] != 0
+                                     ? state->unrenewed_ns[holder]
+                                     : judge->nodes[holder].down_since_ns;
+        if (is_awaited && since(judge, left_ns) <= lifetime_ns(judge, vip)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void judge_follow_unattended(struct judge *judge, uint8_t vip)
+{
+    if (is_unattended(judge, vip)) {
+        judge->vips[vip].unattended_ns = now_of(judge);
+    }
+}
+
+bool judge_awaited_expiry(const struct judge *judge, uint8_t vip, uint64_t span_ns)
+{
+    for (uint64_t left = judge_group(judge, vip); left != 0; left &= left - 1) {
+        const uint64_t unattended_ns = judge->vips[__builtin_ctzll(left)].unattended_ns;
+        if (unattended_ns != 0 &&
+            since(judge, unattended_ns) <= by_any_clock(judge, PROBES_AGAIN_NS) + span_ns) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool judge_is_discovering(const struct judge *judge)
 {
     bool ret = false;
     for (uint8_t node = 0; node < cluster_node_count(judge->cluster); node++) {
@@ -94,65 +109,78 @@ static bool is_discovering(const struct judge *judge)
     return ret && since(judge, judge->fault_ns) <= by_any_clock(judge, REFUSAL_NS + DISCOVERY_NS);
 }
 
-/* Returns true if the client may go without a working service from `due_ns` until now. */
-static bool is_excused(struct judge *judge, uint8_t vip, uint64_t due_ns, uint64_t span_ns)
+/* Returns the excuse for a client without a working service since `due_ns`, or EXCUSE_NONE. */
+static enum excuse find_excuse(const struct judge *judge, uint8_t vip, uint64_t due_ns,
+                               uint64_t span_ns)
 {
-    const bool is_patient = judge->patient || judge->patient_ns >= judge->fault_ns;
+    const bool is_patient = judge->patient || judge->patient_ns >= judge->vips[vip].disturbed_ns;
     const struct {
         enum excuse excuse;
         bool applies;
     } excuses[] = {
-        {EXCUSE_UNATTENDED, judge->vips[vip].shield != SHIELD_SERVICE && is_unattended(judge, vip)},
-        {EXCUSE_DISCOVERY, is_discovering(judge)},
-        {EXCUSE_RETRY, since(judge, judge->backoff_until_ns) <= span_ns},
+        {EXCUSE_UNATTENDED, judge_awaited_expiry(judge, vip, span_ns)},
+        {EXCUSE_DISCOVERY, judge_is_discovering(judge)},
         {EXCUSE_PATIENCE,
          is_patient && since(judge, due_ns) <= MISSED_BEATS * judge_slow_ns(judge)},
         {EXCUSE_REJOIN, judge_rejoins_unanswered(judge, vip)},
         {EXCUSE_UNSEEN, judge_followed_unseen(judge, vip)},
     };
     for (unsigned i = 0; i < sizeof excuses / sizeof excuses[0]; i++) {
-        if (excused_since(judge->journal, excuses[i].excuse, excuses[i].applies, due_ns,
-                          now_of(judge))) {
-            return true;
+        if (excuses[i].applies) {
+            return excuses[i].excuse;
         }
     }
-    return false;
+    return EXCUSE_NONE;
 }
 
 /* No preference may lengthen these times, so they do not contain preempt_delay. */
-static void judge_service(struct judge *judge, uint8_t vip)
+static uint64_t allowed_outage_ns(const struct judge *judge, uint8_t vip, uint64_t span_ns)
+{
+    if (!is_switchover(judge, vip, 2 * span_ns)) {
+        return span_ns;
+    }
+    return by_any_clock(judge, judge_detection_ns(judge) + judge->interval_ns + judge->rerun_ns) +
+           8 * judge_delay_ns(judge) + 4 * judge->kernel_ns + SLACK_NS;
+}
+
+/* Returns whether an outage would be a violation now, and reports one that is. */
+static enum demand judge_service(struct judge *judge, uint8_t vip)
 {
     struct judge_vip *state = &judge->vips[vip];
-    if (reaches_service(judge, vip)) {
-        state->failing_since_ns = NEVER;
-        return;
+    const uint64_t now_ns = now_of(judge);
+    const bool is_served = judge_reaches_service(judge, vip);
+    state->failing_since_ns = is_served ? NEVER : shortest(state->failing_since_ns, now_ns);
+    judge_follow_unattended(judge, vip);
+    if (state->followed != cluster_announcer(judge->cluster, vip)) {
+        judge_follow_demand(judge, vip);
     }
-    state->failing_since_ns = shortest(state->failing_since_ns, now_of(judge));
-    const uint64_t span_ns = judge_failover_ns(judge);
-    if (since(judge, judge->good_since_ns) <= span_ns || !has_able_host(judge, vip, span_ns) ||
-        oracle_is_contested(judge, vip) ||
-        ((judge_is_voted(judge, vip) || vip < judge->grouped) && !have_one_configuration(judge))) {
-        return;
+    const uint64_t span_ns = judge_outage_ns(judge, vip);
+    const enum demand demand = judge_demand(judge, vip, span_ns);
+    if (demand != DEMAND_SERVICE) {
+        return demand;
     }
-    uint64_t allowed_ns = span_ns;
-    if (is_switchover(judge, vip, 2 * span_ns)) {
-        allowed_ns = by_any_clock(judge, judge_detection_ns(judge) + judge->interval_ns) +
-                     8 * judge_delay_ns(judge) + 4 * judge->kernel_ns + SLACK_NS;
+    const uint64_t from_ns = longest(is_served ? 0 : state->failing_since_ns, state->disturbed_ns);
+    const uint64_t due_ns = from_ns + allowed_outage_ns(judge, vip, span_ns);
+    if (now_ns <= due_ns) {
+        return DEMAND_FAILOVER;
     }
-    const uint64_t due_ns = longest(state->failing_since_ns, judge->fault_ns) + allowed_ns;
-    if (now_of(judge) > due_ns && !is_excused(judge, vip, due_ns, span_ns)) {
+    const enum excuse excuse = find_excuse(judge, vip, due_ns, span_ns);
+    if (!is_served &&
+        !excused_since(judge->journal, excuse, excuse != EXCUSE_NONE, due_ns, now_ns)) {
         judge_break(judge, RULE_SERVICE, 0, vip);
     }
+    return excuse == EXCUSE_NONE ? DEMAND_SERVICE : DEMAND_EXCUSED;
 }
 
 void judge_services(struct judge *judge)
 {
-    if (since(judge, judge->services_ns) < judge->interval_least_ns / 2) {
+    const uint64_t elapsed_ns = since(judge, judge->services_ns);
+    if (elapsed_ns < judge->interval_least_ns / 2) {
         return;
     }
     judge->services_ns = now_of(judge);
     for (uint8_t vip = 0; vip < cluster_vip_count(judge->cluster); vip++) {
-        judge_service(judge, vip);
+        judge->journal->demand_s[judge_service(judge, vip)] += (double)elapsed_ns / 1e9;
     }
 }
 

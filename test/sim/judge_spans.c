@@ -1,71 +1,38 @@
 // SPDX-License-Identifier: MIT
 #include "judge_private.h"
 
-#include "common/sole.h"
+uint64_t judge_live_nodes(const struct judge *judge)
+{
+    uint64_t live = 0;
+    for (uint8_t node = 0; node < cluster_node_count(judge->cluster); node++) {
+        live |= cluster_is_alive(judge->cluster, node) ? BIT(node) : 0;
+    }
+    return live;
+}
 
 unsigned judge_count_live(const struct judge *judge)
 {
-    unsigned count = 0;
-    for (uint8_t node = 0; node < cluster_node_count(judge->cluster); node++) {
-        count += cluster_is_alive(judge->cluster, node) ? 1U : 0U;
-    }
-    return count;
+    return (unsigned)__builtin_popcountll(judge_live_nodes(judge));
 }
 
-/* Does the holder of the group lack this VIP or its link, or is it in fault? [SPEC R54] */
-static bool stays_with_group(const struct judge *judge, uint8_t vip)
+/* Could the node hold the VIP, if only as a last resort, and has it run for long enough to know? */
+static bool could_hold(const struct judge *judge, uint8_t node, uint8_t vip, uint64_t steady_ns)
 {
-    uint64_t holders = 0;
-    for (uint8_t other = 0; vip < judge->grouped && other < judge->grouped; other++) {
-        holders |= judge_awake_holders(judge, other);
-    }
-    for (; holders != 0; holders &= holders - 1) {
-        uint8_t node = (uint8_t)__builtin_ctzll(holders);
-        const struct record_vip *entry = cluster_told(judge->cluster, node, vip);
-        if (entry == NULL
-                ? cluster_is_alive(judge->cluster, node)
-                : entry->state == VIP_FAULT || judge->vips[vip].linked_ns[node] == NEVER) {
-            return true;
-        }
-    }
-    return false;
+    return judge_is_steady(judge, node, steady_ns) && !judge->nodes[node].in_order &&
+           cluster_is_candidate(judge->cluster, node, vip) &&
+           judge_has_links(judge, node, vip, steady_ns) && !judge_may_back_off(judge, node, 0) &&
+           !oracle_lacks_role(judge, node, vip) &&
+           (oracle_works(judge, node, vip) || oracle_fails_open(judge, vip)) &&
+           (!judge_is_voted(judge, vip) || judge_hears_majority(judge, node, vip));
 }
 
-/* Quorum mode: does the last holder stall, and could it serve? Unfit voters wait [SPEC R143]. */
-static bool stalls_fit_holder(const struct judge *judge, uint8_t vip)
-{
-    const uint64_t *installed_ns = judge->vips[vip].installed_ns;
-    uint8_t last = 0;
-    for (uint8_t node = 1; node < cluster_node_count(judge->cluster); node++) {
-        last = installed_ns[node] > installed_ns[last] ? node : last;
-    }
-    return judge_is_voted(judge, vip) && installed_ns[last] != 0 &&
-           cluster_is_alive(judge->cluster, last) && cluster_is_stalled(judge->cluster, last) &&
-           oracle_works(judge, last, vip) &&
-           since(judge, judge->nodes[last].down_since_ns) < by_any_clock(judge, SOLE_NS);
-}
-
-/* Is there a node that could hold the VIP, and has run for long enough to know it? */
 static bool has_candidate(const struct judge *judge, uint8_t vip, uint64_t steady_ns)
 {
+    if (vip < judge->grouped && !judge_configurations_agree(judge, vip)) {
+        return false; /* a group is not split, even if its holder lacks one VIP [SPEC R54] */
+    }
     for (uint8_t node = 0; node < cluster_node_count(judge->cluster); node++) {
-        if (!judge_is_steady(judge, node, steady_ns) || judge->nodes[node].in_order ||
-            since(judge, judge->vips[vip].linked_ns[node]) <= steady_ns) {
-            continue;
-        }
-        const struct record_vip *entry = cluster_told(judge->cluster, node, vip);
-        bool is_named = cluster_is_candidate(judge->cluster, node, vip);
-        if (entry == NULL || oracle_lacks_role(judge, node, vip)) {
-            continue;
-        }
-        /* A node that the voters refused withdraws, and must claim again later [SPEC R98]. */
-        bool stands_back = entry->ready == VIP_READY_NO;
-        bool ready = !stands_back || (judge_is_voted(judge, vip) && is_named);
-        bool healthy = oracle_works(judge, node, vip);
-        if (ready && entry->state != VIP_FAULT &&
-            (healthy || (oracle_fails_open(judge, vip) && !stalls_fit_holder(judge, vip))) &&
-            (!judge_is_voted(judge, vip) || judge_hears_majority(judge, node, vip)) &&
-            !excused(judge->journal, EXCUSE_GROUP, stands_back && stays_with_group(judge, vip))) {
+        if (could_hold(judge, node, vip, steady_ns)) {
             return true;
         }
     }
@@ -154,20 +121,6 @@ static uint64_t count_refusals(const struct judge *judge, uint8_t vip)
     return count;
 }
 
-/* Does a node wait for members that may be elected meanwhile? */
-static bool waits_for_members(const struct judge *judge, uint8_t vip)
-{
-    for (uint8_t node = 0; node < cluster_node_count(judge->cluster); node++) {
-        if (cluster_is_open(judge->cluster) && cluster_is_alive(judge->cluster, node) &&
-            cluster_discovery(judge->cluster, node)->waits &&
-            cluster_is_candidate(judge->cluster, node, vip) &&
-            cluster_told(judge->cluster, node, vip)->ready != VIP_READY_NO) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* Returns `span_ns` if the excuse applies to a vacancy that was due to end at `due_ns`, or 0. */
 static uint64_t extra_ns(const struct judge *judge, uint64_t due_ns, enum excuse excuse, bool is_so,
                          uint64_t span_ns)
@@ -213,8 +166,8 @@ static uint64_t excused_gap_ns(struct judge *judge, uint8_t vip, uint64_t due_ns
     span_ns = extra_ns(judge, due_ns, EXCUSE_MANY_DEAD, silent > 3, span_ns);
     span_ns += extra_ns(judge, due_ns, EXCUSE_HELLO, starts, detection_ns);
     span_ns += extra_ns(judge, due_ns, EXCUSE_SLOW_BEAT, slow, slow_ns);
-    span_ns +=
-        extra_ns(judge, due_ns, EXCUSE_DISCOVERY, waits_for_members(judge, vip), DISCOVERY_NS);
+    span_ns += extra_ns(judge, due_ns, EXCUSE_DISCOVERY, judge_is_discovering(judge),
+                        REFUSAL_NS + DISCOVERY_NS);
     span_ns +=
         extra_ns(judge, due_ns, EXCUSE_REJOIN, judge_rejoins_unanswered(judge, vip), RESOLVE_NS);
     span_ns +=
@@ -239,6 +192,7 @@ static void judge_gap(struct judge *judge, uint8_t vip)
 {
     struct judge_vip *state = &judge->vips[vip];
     if (!judge_is_settled(judge) || judge_awaits_kernel(judge, vip) ||
+        judge_awaited_expiry(judge, vip, 0) ||
         !has_candidate(judge, vip, judge_convergence_ns(judge))) {
         state->candidate_since_ns = NEVER;
         return;
@@ -247,7 +201,7 @@ static void judge_gap(struct judge *judge, uint8_t vip)
     uint64_t from_ns = longest(state->vacant_since_ns, judge->fault_ns);
     uint64_t lasts_ns = since(judge, longest(from_ns, state->candidate_since_ns));
     uint64_t allowed_ns = by_any_clock(judge, judge_detection_ns(judge) + judge->interval_ns / 2 +
-                                                  2 * judge->kernel_ns) +
+                                                  2 * judge->kernel_ns + judge_alone_ns(judge)) +
                           8 * judge_delay_ns(judge) + SLACK_NS;
     uint64_t patience = patience_ns(judge);
     uint64_t due_ns = now_of(judge) - lasts_ns + allowed_ns;
@@ -280,6 +234,14 @@ static void judge_retry(struct judge *judge, uint8_t vip)
     }
 }
 
+/* After a clean shutdown a host goes on serving, and so may one that the holder has never heard. */
+static bool must_know_dead(const struct judge *judge, uint8_t holder, uint8_t node)
+{
+    const struct judge_node *state = &judge->nodes[node];
+    return state->has_died && judge_knew(judge, holder, node) &&
+           longest(judge->news_ns, judge->copy_ended_ns) < state->down_since_ns;
+}
+
 /* Checks that a holder knows which nodes serve connections, and drops dead ones [SPEC R71, R72]. */
 static void judge_kept(struct judge *judge, uint8_t vip)
 {
@@ -299,7 +261,8 @@ static void judge_kept(struct judge *judge, uint8_t vip)
         bool serves =
             cluster_connections(cluster, node, vip) > 0 && cluster_names_vip(cluster, node, vip);
         bool is_told = (passes_to & BIT(node)) != 0;
-        if (node != holder && judge_is_steady(judge, node, settle_ns) && serves && !is_told) {
+        bool is_missed = judge_is_steady(judge, node, settle_ns) && serves && !is_told;
+        if (node != holder && (is_missed || (is_told && must_know_dead(judge, holder, node)))) {
             judge_break(judge, RULE_KEPT, node, vip);
         }
     }

@@ -25,6 +25,16 @@ void judge_ends_takes(struct judge *judge, uint8_t node)
     }
 }
 
+void judge_drains_vip(struct judge *judge, uint8_t node, uint8_t vip)
+{
+    judge->nodes[node].drained = false;
+    judge->nodes[node].drained_vips = BIT(vip);
+    for (uint64_t left = judge_group(judge, vip); left != 0; left &= left - 1) {
+        judge->vips[__builtin_ctzll(left)].takers &= ~BIT(node);
+    }
+    judge_fault(judge);
+}
+
 void judge_take_is_latest(struct judge *judge, uint8_t node, uint8_t vip)
 {
     for (uint64_t left = judge_group(judge, vip); left != 0; left &= left - 1) {
@@ -62,6 +72,7 @@ uint8_t judge_taker(struct judge *judge, uint8_t vip)
 
 void judge_moves_begin(struct judge *judge)
 {
+    judge->moves_began_ns = now_of(judge);
     for (uint8_t vip = 0; vip < VIPS_MAX; vip++) {
         judge->vips[vip].moves = 0;
         judge->vips[vip].moved_from = judge->vips[vip].holders;

@@ -278,6 +278,7 @@ static int campaign(const struct options *options)
     } else {
         features_print(&progress->features, progress->runs, stdout);
         excuses_print(&progress->journal, stdout);
+        demand_print(progress->journal.demand_s, stdout);
     }
     printf(
         "{\"runs\":%llu,\"simulated_hours\":%.3f,\"violations\":%u,\"history_hash\":\"%016llx\"}\n",

@@ -36,6 +36,9 @@ bool oracle_follows_role(const struct judge *judge, uint8_t node, uint8_t vip)
 
 bool oracle_is_contested(const struct judge *judge, uint8_t vip)
 {
+    if (!cluster_is_pooled(judge->cluster, vip)) {
+        return false;
+    }
     uint32_t services = 0;
     for (uint8_t node = 0; node < cluster_node_count(judge->cluster); node++) {
         for (uint32_t service = 1; service <= CLUSTER_SERVICES; service++) {
@@ -84,11 +87,22 @@ bool oracle_lacks_role(const struct judge *judge, uint8_t node, uint8_t vip)
            container_of(judge->cluster, node, vip) < CONTAINER_DEGRADED;
 }
 
+/* A drain of one VIP applies to its group. */
+static bool is_drained(const struct judge *judge, uint8_t node, uint8_t vip)
+{
+    for (uint64_t left = judge->nodes[node].drained_vips; left != 0; left &= left - 1) {
+        if (is_together(judge, node, vip, (uint8_t)__builtin_ctzll(left))) {
+            return true;
+        }
+    }
+    return judge->nodes[node].drained;
+}
+
 /* A check without a weight applies only to the first VIP and its group. */
 static unsigned tier(const struct judge *judge, uint8_t node, uint8_t vip)
 {
     const struct judge_node *state = &judge->nodes[node];
-    if (state->drained) {
+    if (is_drained(judge, node, vip)) {
         return 2;
     }
     bool fails = state->check_fails && judge->weight_of_check == 0 && !judge->check_is_role &&

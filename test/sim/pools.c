@@ -75,6 +75,14 @@ void swarm_container(struct swarm *swarm, uint8_t node, uint8_t other)
     }
 }
 
+void swarm_deploy(struct swarm *swarm, uint8_t node, uint8_t vip)
+{
+    if (cluster_is_pooled(swarm->cluster, vip) && !oracle_works(&swarm->judge, node, vip)) {
+        const uint32_t service = cluster_first_tenant(swarm->cluster, node, vip);
+        set(swarm, node, vip, service == ID_NONE ? 1 : service, CONTAINER_HEALTHY);
+    }
+}
+
 void swarm_first_containers(struct swarm *swarm, uint8_t node)
 {
     for (uint8_t vip = 0; vip < cluster_vip_count(swarm->cluster); vip++) {

@@ -74,12 +74,6 @@ static uint8_t any_node(struct swarm *swarm)
     return (uint8_t)draw(swarm, cluster_node_count(swarm->cluster));
 }
 
-static uint8_t other_than(struct swarm *swarm, uint8_t node)
-{
-    uint8_t count = cluster_node_count(swarm->cluster);
-    return (uint8_t)((node + 1 + draw(swarm, count - 1U)) % count);
-}
-
 static uint8_t holder_of(struct swarm *swarm, uint8_t vip)
 {
     uint64_t holders = cluster_holders(swarm->cluster, vip);
@@ -104,7 +98,7 @@ static void fail(struct swarm *swarm, uint8_t node)
 static void two_fail(struct swarm *swarm, uint8_t holder)
 {
     uint8_t vips = cluster_vip_count(swarm->cluster);
-    uint8_t second = other_than(swarm, holder);
+    uint8_t second = swarm_other_than(swarm, holder);
     if (vips > 1 && chance(swarm, 50)) {
         second = holder_of(swarm, (uint8_t)draw(swarm, vips));
     }
@@ -140,7 +134,7 @@ static void late_keeper(struct swarm *swarm, uint8_t holder)
 /* Cuts one direction for long enough that all consequences play out. */
 static void one_way(struct swarm *swarm, uint8_t holder)
 {
-    uint8_t other = other_than(swarm, holder);
+    uint8_t other = swarm_other_than(swarm, holder);
     bool deaf = chance(swarm, 50);
     swarm_cut(swarm, deaf ? other : holder, deaf ? holder : other);
     if (chance(swarm, 50)) {
@@ -178,7 +172,7 @@ static void restart(struct swarm *swarm, uint8_t node)
 static void healed_and_cut(struct swarm *swarm, uint8_t relay)
 {
     uint64_t slow_ns = judge_slow_ns(&swarm->judge);
-    uint8_t deaf = other_than(swarm, relay);
+    uint8_t deaf = swarm_other_than(swarm, relay);
     for (uint8_t other = 0; other < cluster_node_count(swarm->cluster); other++) {
         if (other != relay && other != deaf) {
             swarm_cut(swarm, other, deaf);
@@ -270,8 +264,8 @@ static void stalled_claimant(struct swarm *swarm, uint8_t holder, uint8_t vip)
 static void moves_behind_a_cut(struct swarm *swarm, uint8_t holder)
 {
     uint64_t slow_ns = judge_slow_ns(&swarm->judge);
-    uint8_t first = other_than(swarm, holder);
-    uint8_t second = other_than(swarm, first);
+    uint8_t first = swarm_other_than(swarm, holder);
+    uint8_t second = swarm_other_than(swarm, first);
     swarm_condition(swarm, first, false, false);
     swarm_condition(swarm, second, chance(swarm, 50), false);
     run(swarm, judge_convergence_ns(&swarm->judge));
@@ -339,7 +333,7 @@ static void frozen_when_cut(struct swarm *swarm, uint8_t holder)
 static void kept(struct swarm *swarm, uint8_t holder)
 {
     bool claims = chance(swarm, 40);
-    uint8_t node = claims ? other_than(swarm, holder) : holder;
+    uint8_t node = claims ? swarm_other_than(swarm, holder) : holder;
     swarm_keep(swarm, node, 1);
     if (claims) {
         swarm_refuse(swarm, node, 1);
@@ -355,7 +349,7 @@ static void kept(struct swarm *swarm, uint8_t holder)
         swarm_delete_address(swarm, holder, 0);
         break;
     default:
-        swarm_die(swarm, claims ? holder : other_than(swarm, holder));
+        swarm_die(swarm, claims ? holder : swarm_other_than(swarm, holder));
         break;
     }
     run(swarm, draw(swarm, 4 * swarm->judge.lease_ns + 4 * NS_PER_S));
@@ -464,8 +458,6 @@ static bool play_special(struct swarm *swarm, uint8_t holder, uint8_t vip)
         late_votes(swarm, holder);
     } else if (!available && chance(swarm, 30)) {
         frozen_when_cut(swarm, holder);
-    } else if (!available && chance(swarm, 20)) {
-        swarm_unfit_voters(swarm, vip);
     } else if (available && chance(swarm, 8)) {
         swarm_killed_holder(swarm, vip);
     } else {

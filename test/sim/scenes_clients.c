@@ -21,7 +21,9 @@ void swarm_deaf_standby(struct swarm *swarm, uint8_t vip)
 {
     struct cluster *cluster = swarm->cluster;
     uint8_t count = cluster_node_count(cluster);
-    if (!judge_shield(&swarm->judge, vip, SHIELD_CLIENT)) {
+    /* In a pair without neighbours, a node cannot tell that it is deaf [SPEC R78]. */
+    const bool can_tell = swarm->judge.has_neighbours || count > 2;
+    if (!can_tell || !judge_shield(&swarm->judge, vip, SHIELD_CLIENT)) {
         return;
     }
     uint8_t deaf = (uint8_t)((holder_of(swarm, vip) + 1 + draw(swarm, count - 1U)) % count);
@@ -101,9 +103,8 @@ static uint64_t stall(struct swarm *swarm, uint8_t node)
     return span_ns;
 }
 
-/* Returns the holder if the cluster is calm, or NODE_NONE. A pool address has no sole holder [SPEC
- * R134]. */
-static uint8_t calm_holder(struct swarm *swarm, uint8_t vip)
+/* A pool address has no sole holder [SPEC R134]. */
+uint8_t swarm_calm_holder(struct swarm *swarm, uint8_t vip)
 {
     if (cluster_is_pooled(swarm->cluster, vip) ||
         !judge_shield(&swarm->judge, vip, SHIELD_HOLDER)) {
@@ -116,7 +117,7 @@ static uint8_t calm_holder(struct swarm *swarm, uint8_t vip)
 /* Disables all nodes but the holder, and returns it, or NODE_NONE if the scene cannot be played. */
 static uint8_t leave_alone(struct swarm *swarm, uint8_t vip)
 {
-    const uint8_t holder = calm_holder(swarm, vip);
+    const uint8_t holder = swarm_calm_holder(swarm, vip);
     if (holder == NODE_NONE) {
         return NODE_NONE;
     }
@@ -130,51 +131,17 @@ static uint8_t leave_alone(struct swarm *swarm, uint8_t vip)
     return cluster_holders(swarm->cluster, vip) == UINT64_C(1) << holder ? holder : NODE_NONE;
 }
 
-static uint8_t other_than(struct swarm *swarm, uint8_t node)
-{
-    const uint8_t count = cluster_node_count(swarm->cluster);
-    return (uint8_t)((node + 1 + draw(swarm, count - 1U)) % count);
-}
-
 void swarm_killed_holder(struct swarm *swarm, uint8_t vip)
 {
     struct judge *judge = &swarm->judge;
-    const uint64_t begin_ns = cluster_now(swarm->cluster);
     const uint8_t holder = leave_alone(swarm, vip);
     if (holder == NODE_NONE) {
         return;
     }
     swarm_kill_both(swarm, holder);
     cluster_run(swarm->cluster, draw(swarm, MS(3000)));
-    enable(swarm, other_than(swarm, holder));
-    if (cluster_now(swarm->cluster) - begin_ns < MS(30000)) { /* it still remembers the holder */
-        judge_promise(judge, vip, SHIELD_SERVICE);
-    }
+    enable(swarm, swarm_other_than(swarm, holder));
     cluster_run(swarm->cluster, 3 * judge_convergence_ns(judge) + MS(3000));
-    judge_promise(judge, vip, SHIELD_NONE);
-}
-
-void swarm_unfit_voters(struct swarm *swarm, uint8_t vip)
-{
-    struct judge *judge = &swarm->judge;
-    const uint8_t holder = judge_is_voted(judge, vip) ? calm_holder(swarm, vip) : NODE_NONE;
-    if (holder == NODE_NONE) {
-        return;
-    }
-    for (uint8_t node = 0; node < cluster_node_count(swarm->cluster); node++) {
-        if (node != holder) {
-            bool is_drained = chance(swarm, 50);
-            swarm_condition(swarm, node, is_drained, is_drained);
-        }
-    }
-    cluster_run(swarm->cluster, judge_convergence_ns(judge));
-    if (cluster_holders(swarm->cluster, vip) == UINT64_C(1) << holder) {
-        const uint64_t span_ns = 1 + draw_span(swarm);
-        judge_promise(judge, vip, SHIELD_VACANT);
-        swarm_stall(swarm, holder, span_ns, chance(swarm, 50));
-        cluster_run(swarm->cluster, span_ns + 2 * judge_detection_ns(judge));
-        judge_promise(judge, vip, SHIELD_NONE);
-    }
 }
 
 void swarm_sole_holder(struct swarm *swarm, uint8_t vip)
@@ -189,11 +156,16 @@ void swarm_sole_holder(struct swarm *swarm, uint8_t vip)
     for (uint64_t left = draw(swarm, 3); left > 0; left--) {
         cluster_run(cluster, stall(swarm, holder) + 1 + draw(swarm, 3 * judge->interval_ns));
     }
-    /* A possible successor appears during the last stall, and must wait until the stall ends. */
+    /* A possible successor appears during the last stall. It must wait if it has only just started.
+     */
     uint64_t span_ns = stall(swarm, holder);
     uint64_t before_ns = draw(swarm, span_ns);
     cluster_run(cluster, before_ns);
-    enable(swarm, other_than(swarm, holder));
+    const uint8_t successor = swarm_other_than(swarm, holder);
+    if (cluster_is_alive(cluster, successor)) {
+        judge_promise(judge, vip, SHIELD_NONE);
+    }
+    enable(swarm, successor);
     cluster_run(cluster, span_ns - before_ns - 1);
     judge_promise(judge, vip, SHIELD_NONE);
 }

@@ -25,6 +25,7 @@ void swarm_service(struct swarm *swarm, uint8_t node, uint8_t vip, bool works)
     }
     uint64_t *broken = &swarm->judge.nodes[node].broken;
     *broken = works ? *broken & ~BIT(vip) : *broken | BIT(vip);
+    judge_fault_of(&swarm->judge, BIT(vip));
 }
 
 void swarm_fail_and_recover(struct swarm *swarm, uint8_t vip)
@@ -86,7 +87,8 @@ static void shared_failure(struct swarm *swarm)
     for (uint8_t node = 0; node < cluster_node_count(swarm->cluster); node++) {
         const struct judge_node *state = &judge->nodes[node];
         applies &= !cluster_is_alive(swarm->cluster, node) ||
-                   (state->broken == 0 && state->healthy && !state->check_fails && !state->drained);
+                   (state->broken == 0 && state->healthy && !state->check_fails &&
+                    !state->drained && state->drained_vips == 0);
     }
     for (uint8_t vip = 0; vip < cluster_vip_count(swarm->cluster); vip++) {
         applies &= judge->vips[vip].takers == 0;

@@ -129,17 +129,14 @@ static void take_in_calm(struct swarm *swarm, uint8_t node)
     }
 }
 
-/* Returns the VIPs that the node holds, or 0 if the shares are uneven and it may need others. */
-static uint64_t share_of(const struct swarm *swarm, uint8_t node)
+bool swarm_has_even_shares(const struct swarm *swarm)
 {
     unsigned loads[NODES_MAX] = {0};
     unsigned least = VIPS_MAX;
     unsigned most = 0;
-    uint64_t ret = 0;
     for (uint8_t vip = 0; vip < cluster_vip_count(swarm->cluster); vip++) {
         const uint8_t holder = (uint8_t)__builtin_ctzll(cluster_holders(swarm->cluster, vip));
         loads[holder] += vip == 0 || vip >= swarm->judge.grouped ? 1U : 0U;
-        ret |= holder == node ? BIT(vip) : 0;
     }
     for (uint8_t other = 0; other < cluster_node_count(swarm->cluster); other++) {
         if (oracle_is_fit(&swarm->judge, other, 0)) {
@@ -147,7 +144,17 @@ static uint64_t share_of(const struct swarm *swarm, uint8_t node)
             most = loads[other] > most ? loads[other] : most;
         }
     }
-    return most <= least + 1 ? ret : 0;
+    return most <= least + 1;
+}
+
+/* Returns the VIPs that the node holds, or 0 if the shares are uneven and it may need others. */
+static uint64_t share_of(const struct swarm *swarm, uint8_t node)
+{
+    uint64_t ret = 0;
+    for (uint8_t vip = 0; vip < cluster_vip_count(swarm->cluster); vip++) {
+        ret |= cluster_has_address(swarm->cluster, node, vip) ? BIT(vip) : 0;
+    }
+    return swarm_has_even_shares(swarm) ? ret : 0;
 }
 
 /* A node goes and returns. Only its VIPs move, and then only those move back. */

@@ -105,8 +105,7 @@ static void hold_back(struct swarm *swarm, uint8_t from, uint8_t to)
     judge_holds_back(&swarm->judge, span_ns);
 }
 
-/* Changes a check's result, which changes the priority at once [SPEC R57]. */
-static void check(struct swarm *swarm, uint8_t node, bool passes)
+void swarm_check(struct swarm *swarm, uint8_t node, bool passes)
 {
     if (swarm->has_check && cluster_is_alive(swarm->cluster, node)) {
         say(swarm, passes ? "its check passes" : "its check fails", node);
@@ -211,7 +210,7 @@ void swarm_condition(struct swarm *swarm, uint8_t node, bool healthy, bool drain
     }
 }
 
-static void link_to(struct swarm *swarm, uint8_t node, bool up)
+void swarm_link(struct swarm *swarm, uint8_t node, bool up)
 {
     say(swarm, up ? "link up" : "link down", node);
     judge_fault(&swarm->judge);
@@ -286,6 +285,16 @@ static void new_priority(struct swarm *swarm, uint8_t node)
     judge_fault(&swarm->judge);
 }
 
+static void new_condition(struct swarm *swarm, uint8_t node, uint8_t vip)
+{
+    if (chance(swarm, 15) && !swarm->files.changes) {
+        swarm_drain_vip(swarm, node, vip);
+        return;
+    }
+    const bool healthy = chance(swarm, 60);
+    swarm_condition(swarm, node, healthy, chance(swarm, 20));
+}
+
 static void fault_of_node(struct swarm *swarm, enum fault fault, uint8_t node)
 {
     uint8_t vip = (uint8_t)draw(swarm, cluster_vip_count(swarm->cluster));
@@ -301,7 +310,7 @@ static void fault_of_node(struct swarm *swarm, enum fault fault, uint8_t node)
         swarm_stall(swarm, node, span_ns, true);
         break;
     case FAULT_LINK:
-        link_to(swarm, node, chance(swarm, 60));
+        swarm_link(swarm, node, chance(swarm, 60));
         break;
     case FAULT_FOREIGN:
         swarm_delete_address(swarm, node, vip);
@@ -312,13 +321,11 @@ static void fault_of_node(struct swarm *swarm, enum fault fault, uint8_t node)
     case FAULT_KEEP:
         swarm_keep(swarm, node, chance(swarm, 60) ? 1 : 0);
         break;
-    case FAULT_CONDITION: {
-        bool healthy = chance(swarm, 60);
-        swarm_condition(swarm, node, healthy, chance(swarm, 20));
+    case FAULT_CONDITION:
+        new_condition(swarm, node, vip);
         break;
-    }
     case FAULT_CHECK:
-        check(swarm, node, chance(swarm, 50));
+        swarm_check(swarm, node, chance(swarm, 50));
         break;
     case FAULT_SERVICE:
         swarm_service(swarm, node, vip, chance(swarm, 60));
@@ -488,6 +495,7 @@ static void heal(struct swarm *swarm)
     struct cluster *cluster = swarm->cluster;
     journal_say(swarm->judge.journal, cluster_now(cluster), "everything heals");
     swarm_clear_up(swarm);
+    swarm_attend(swarm);
     /* Let stalls and shutdowns finish. */
     cluster_run(cluster, 9 * NS_PER_S + 4 * judge_detection_ns(&swarm->judge));
     outwait(swarm, is_orphan);
@@ -498,6 +506,7 @@ static void heal(struct swarm *swarm)
             swarm_start(swarm, node);
         }
     }
+    swarm_attend(swarm);
     judge_fault(&swarm->judge);
     outwait(swarm, has_leftovers);
 }
@@ -547,6 +556,7 @@ static void recover(struct swarm *swarm)
     swarm_newcomer(swarm);
     cluster_run(swarm->cluster, draw(swarm, 2 * judge_convergence_ns(judge)));
     swarm_short_lease_ends(swarm);
+    swarm_calm_scenes(swarm);
 }
 
 static void begin(struct swarm *swarm, const struct cluster_config *config)
@@ -585,10 +595,23 @@ static void begin(struct swarm *swarm, const struct cluster_config *config)
     }
 }
 
+static void pause_between_faults(struct swarm *swarm)
+{
+    const uint64_t span_ns = draw(swarm, 2 * swarm->pause_ns);
+    const uint64_t reaction_ns = draw(swarm, 2 * judge_slow_ns(&swarm->judge));
+    if (reaction_ns >= span_ns) {
+        swarm_pause(swarm, span_ns);
+        return;
+    }
+    swarm_pause(swarm, reaction_ns);
+    swarm_attend(swarm);
+    cluster_run(swarm->cluster, span_ns - reaction_ns);
+}
+
 static void faults(struct swarm *swarm)
 {
     for (uint64_t i = 5 + draw(swarm, 60); i > 0 && swarm->judge.broken == RULE_NONE; i--) {
-        swarm_pause(swarm, draw(swarm, 2 * swarm->pause_ns));
+        pause_between_faults(swarm);
         one_fault(swarm);
         swarm_note_leftovers(swarm);
     }

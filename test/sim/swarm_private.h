@@ -81,13 +81,16 @@ struct swarm {
     bool has_services; /* each VIP has a check of its own */
     bool spreads;      /* a node's priorities differ from VIP to VIP */
     bool attacker;
-    bool votes_late; /* enables the scenes about votes */
-    bool waits;      /* also wait for verification after healing */
+    bool has_operator; /* see repair.c */
+    bool votes_late;   /* enables the scenes about votes */
+    bool waits;        /* also wait for verification after healing */
     struct files files;
     uint8_t grouped; /* up to this many leading VIPs form one group */
     uint8_t many;    /* size of an occasional large cluster; 0: normal size */
+    bool is_small;   /* two to four nodes at the default interval */
     bool turns_back; /* enables scenes in which a holder recovers during a switchover */
     struct features features;
+    enum cluster_paths paths;
     bool has_seed;
     uint64_t forget_after_ns;
     uint32_t services; /* that request pool addresses; 0: there is no pool */
@@ -108,6 +111,12 @@ static inline bool chance(struct swarm *swarm, unsigned percent)
     return draw(swarm, 100) < percent;
 }
 
+static inline uint8_t swarm_other_than(struct swarm *swarm, uint8_t node)
+{
+    const uint8_t count = cluster_node_count(swarm->cluster);
+    return (uint8_t)((node + 1 + draw(swarm, count - 1U)) % count);
+}
+
 /* These apply a fault to a node if possible, and notify the judge. */
 void swarm_start(struct swarm *swarm, uint8_t node);
 void swarm_crash(struct swarm *swarm, uint8_t node);
@@ -119,9 +128,17 @@ void swarm_delete_address(struct swarm *swarm, uint8_t node, uint8_t vip);
 void swarm_cut(struct swarm *swarm, uint8_t from, uint8_t to);
 /* Cuts the bitmask of nodes off from the others. */
 void swarm_split(struct swarm *swarm, uint64_t side, bool one_way);
+void swarm_link(struct swarm *swarm, uint8_t node, bool up);
 void swarm_refuse(struct swarm *swarm, uint8_t node, int error);
 void swarm_keep(struct swarm *swarm, uint8_t node, int error);
 void swarm_condition(struct swarm *swarm, uint8_t node, bool healthy, bool drained);
+void swarm_drain_vip(struct swarm *swarm, uint8_t node, uint8_t vip);
+/* Changes a check's result, which changes the priority at once [SPEC R57]. */
+void swarm_check(struct swarm *swarm, uint8_t node, bool passes);
+/* Starts the node, or undrains it and lets all its checks pass. */
+void swarm_repair(struct swarm *swarm, uint8_t node);
+/* If the run has an operator, repairs hosts until each VIP has one that could serve it. */
+void swarm_attend(struct swarm *swarm);
 /* Heals all paths, and restores good conditions. */
 void swarm_clear_up(struct swarm *swarm);
 /* Waits for as long as a cluster without faults may take to converge, and checks the result. */
@@ -134,6 +151,7 @@ void swarm_draw(struct swarm *swarm, const struct swarm_config *config, struct j
 void swarm_draw_features(struct swarm *swarm, bool is_open, struct cluster_config *config);
 /* The callback for cluster_config.watch: notes the features that are exercised, and judges. */
 void swarm_watch(void *arg, const struct cluster_news *news);
+void swarm_exercise(struct swarm *swarm, enum feature feature);
 /* Notes whether an address depends on its kernel lifetime. */
 void swarm_note_leftovers(struct swarm *swarm);
 
@@ -144,6 +162,8 @@ void swarm_await_members(struct swarm *swarm);
 void swarm_open_scenes(struct swarm *swarm);
 
 void swarm_container(struct swarm *swarm, uint8_t node, uint8_t other);
+/* Gives the node a healthy container, if the VIP is a pool address. */
+void swarm_deploy(struct swarm *swarm, uint8_t node, uint8_t vip);
 void swarm_first_containers(struct swarm *swarm, uint8_t node);
 /* In a cluster that has converged, another service requests a held address, in vain. */
 void swarm_newcomer(struct swarm *swarm);
@@ -172,8 +192,15 @@ void swarm_cut_heartbeats(struct swarm *swarm, uint8_t vip);
 void swarm_sole_holder(struct swarm *swarm, uint8_t vip);
 /* Such a holder's daemon is killed together with its service, and a healthy standby appears. */
 void swarm_killed_holder(struct swarm *swarm, uint8_t vip);
-/* Quorum mode: the holder stalls beside standbys that are broken or drained. */
-void swarm_unfit_voters(struct swarm *swarm, uint8_t vip);
+/* Returns the holder if the cluster is calm and the VIP is no pool address, or NODE_NONE. */
+uint8_t swarm_calm_holder(struct swarm *swarm, uint8_t vip);
+
+/* After a recovery, repairs every node and plays some of the next four scenes. */
+void swarm_calm_scenes(struct swarm *swarm);
+void swarm_drain_holder(struct swarm *swarm, uint8_t holder, uint8_t vip);
+void swarm_port_scene(struct swarm *swarm, uint8_t holder, uint8_t vip);
+void swarm_unseen_claimant(struct swarm *swarm, uint8_t holder, uint8_t vip);
+void swarm_silent_holder(struct swarm *swarm, uint8_t holder, uint8_t vip);
 
 void swarm_service(struct swarm *swarm, uint8_t node, uint8_t vip, bool works);
 /* In a cluster that has converged, the holder's service fails and recovers. Only this VIP may move.
@@ -185,6 +212,8 @@ void swarm_service_scene(struct swarm *swarm);
 void swarm_draw_steering(struct swarm *swarm, struct cluster_config *config);
 /* Lets the time between two faults pass, in which an operator may take or release VIPs. */
 void swarm_pause(struct swarm *swarm, uint64_t span_ns);
+/* Do the loads of the fit nodes differ by one at most? Every VIP must have a holder. */
+bool swarm_has_even_shares(const struct swarm *swarm);
 /* Runs the scenes of takes and spreading. The cluster must have converged. */
 void swarm_steer(struct swarm *swarm);
 

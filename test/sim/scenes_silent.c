@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: MIT
+/*
+ * Scenes in which the holder's daemon falls silent, while its kernel may keep the address. They
+ * promise nothing of their own: S1, S3 and S8 apply.
+ */
+#include "swarm_private.h"
+
+#define LOST_PROBES_MAX 3U
+
+/* Makes every standby unhealthy or drained, and lets the holder learn of it. */
+static void degrade_standbys(struct swarm *swarm, uint8_t holder)
+{
+    for (uint8_t node = 0; node < cluster_node_count(swarm->cluster); node++) {
+        if (node != holder) {
+            const bool is_drained = chance(swarm, 50);
+            swarm_condition(swarm, node, is_drained, is_drained);
+        }
+    }
+    cluster_run(swarm->cluster, judge_convergence_ns(&swarm->judge));
+}
+
+/* A sole holder hangs, and its service fails unreported. Then a standby recovers. */
+static void hangs_and_fails(struct swarm *swarm, uint8_t holder)
+{
+    const uint64_t before_ns = draw(swarm, MS(3000));
+    const uint64_t after_ns = 2 * judge_failover_ns(&swarm->judge);
+    degrade_standbys(swarm, holder);
+    swarm_stall(swarm, holder, before_ns + after_ns, chance(swarm, 50));
+    swarm_condition(swarm, holder, false, false);
+    cluster_run(swarm->cluster, before_ns);
+    swarm_condition(swarm, swarm_other_than(swarm, holder), true, false);
+    cluster_run(swarm->cluster, after_ns);
+}
+
+/* With fail_open, an unfit voter must serve once the address has expired or the host has died. */
+static void hangs_beside_unfit_voters(struct swarm *swarm, uint8_t holder)
+{
+    const uint64_t span_ns = 2 * judge_failover_ns(&swarm->judge);
+    degrade_standbys(swarm, holder);
+    swarm_stall(swarm, holder, span_ns, chance(swarm, 70));
+    if (chance(swarm, 50)) {
+        cluster_run(swarm->cluster, draw(swarm, MS(5000)));
+        swarm_die(swarm, holder);
+    }
+    cluster_run(swarm->cluster, span_ns);
+}
+
+static void restart_daemon(struct swarm *swarm, uint8_t node)
+{
+    swarm_stop(swarm, node);
+    cluster_run(swarm->cluster, MS(100) + draw(swarm, MS(200)));
+    if (!cluster_is_alive(swarm->cluster, node)) {
+        swarm_start(swarm, node);
+    }
+}
+
+static void lose_probes(struct swarm *swarm, unsigned count)
+{
+    journal_say(swarm->judge.journal, cluster_now(swarm->cluster),
+                "the next %u probes of each node are lost", count);
+    for (uint8_t node = 0; node < cluster_node_count(swarm->cluster); node++) {
+        cluster_lose_probes(swarm->cluster, node, count);
+    }
+}
+
+/* The voters wait for a killed holder's kernel, even if one restarts or a few probes are lost. */
+static void wait_is_disturbed(struct swarm *swarm, uint8_t holder)
+{
+    const struct judge *judge = &swarm->judge;
+    swarm_kill_both(swarm, holder);
+    cluster_run(swarm->cluster, judge_detection_ns(judge) + draw(swarm, judge->lease_ns));
+    if (chance(swarm, 60)) {
+        restart_daemon(swarm, swarm_other_than(swarm, holder));
+    } else {
+        lose_probes(swarm, 1 + (unsigned)draw(swarm, LOST_PROBES_MAX));
+    }
+    cluster_run(swarm->cluster, judge_failover_ns(judge));
+    lose_probes(swarm, 0);
+}
+
+void swarm_silent_holder(struct swarm *swarm, uint8_t holder, uint8_t vip)
+{
+    if (!judge_is_voted(&swarm->judge, vip)) {
+        hangs_and_fails(swarm, holder);
+    } else if (chance(swarm, 40)) {
+        hangs_beside_unfit_voters(swarm, holder);
+    } else {
+        wait_is_disturbed(swarm, holder);
+    }
+    swarm_exercise(swarm, FEATURE_SILENT_HOLDER);
+}

@@ -41,18 +41,27 @@ bool judge_is_able(const struct judge *judge, uint8_t node, uint8_t vip, uint64_
            judge_has_links(judge, node, vip, span_ns) && could_serve(judge, node, vip);
 }
 
+bool judge_is_configured(const struct judge *judge, uint8_t vip)
+{
+    const uint64_t live = judge_live_nodes(judge);
+    for (uint64_t left = live; left != 0; left &= left - 1) {
+        if (cluster_names_vip(judge->cluster, (uint8_t)__builtin_ctzll(left), vip)) {
+            return true;
+        }
+    }
+    return live == 0;
+}
+
 bool judge_lacks_host(const struct judge *judge, uint8_t vip)
 {
     const struct cluster *cluster = judge->cluster;
-    bool is_wanted = judge_count_live(judge) == 0;
     for (uint8_t node = 0; node < cluster_node_count(cluster); node++) {
         if (could_serve(judge, node, vip) && cluster_has_link(cluster, node, vip) &&
-            !cluster_kernel_fails(cluster, node)) {
+            !judge_may_back_off(judge, node, 0)) {
             return false;
         }
-        is_wanted |= cluster_is_alive(cluster, node) && cluster_names_vip(cluster, node, vip);
     }
-    return is_wanted;
+    return judge_is_configured(judge, vip);
 }
 
 /* Does anything pass between the two live nodes that bears on the VIP, in either direction? */

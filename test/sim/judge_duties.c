@@ -209,6 +209,18 @@ static bool listens(const struct judge *judge, uint8_t node)
     return heard_ns != 0 && since(judge, heard_ns) <= by_any_clock(judge, detection_ns);
 }
 
+/* So does a holder that claimed while it heard nobody, until it meets another holder [SPEC R67]. */
+static uint32_t isolated_vips(const struct judge *judge, uint8_t node)
+{
+    uint32_t vips = 0;
+    for (uint8_t vip = 0; vip < cluster_vip_count(judge->cluster); vip++) {
+        const struct record_vip *told = cluster_told(judge->cluster, node, vip);
+        vips |=
+            told != NULL && (told->contact.flags & CONTACT_ISOLATED) != 0 ? (uint32_t)BIT(vip) : 0;
+    }
+    return vips;
+}
+
 void judge_contender(struct judge *judge, uint8_t node, uint8_t other)
 {
     struct judge_node *state = &judge->nodes[node];
@@ -234,6 +246,7 @@ void judge_contender(struct judge *judge, uint8_t node, uint8_t other)
         (contends ^ state->known[other].contends) | (released ^ state->known[other].released);
     news = live && state->known[other].live ? news & listed : 0;
     news &= listens(judge, node) ? contends : news;
+    news &= contends | ~isolated_vips(judge, node);
     state->known[other].contends = contends;
     state->known[other].released = released;
     state->known[other].live = live;

@@ -155,6 +155,8 @@ void judge_follow_unattended(struct judge *judge, uint8_t vip);
 bool judge_awaited_expiry(const struct judge *judge, uint8_t vip, uint64_t span_ns);
 /* Does a node of an open cluster wait for members, or for a refusal to end? [SPEC J9, J10] */
 bool judge_is_discovering(const struct judge *judge);
+/* Returns false if the VIP has been removed from all running nodes. */
+bool judge_is_configured(const struct judge *judge, uint8_t vip);
 bool judge_reaches_service(const struct judge *judge, uint8_t vip);
 
 /* Checks that the clients reach the VIPs. */

@@ -180,7 +180,10 @@ void judge_services(struct judge *judge)
     }
     judge->services_ns = now_of(judge);
     for (uint8_t vip = 0; vip < cluster_vip_count(judge->cluster); vip++) {
-        judge->journal->demand_s[judge_service(judge, vip)] += (double)elapsed_ns / 1e9;
+        const enum demand demand = judge_service(judge, vip);
+        if (demand != DEMAND_NO_HOST || judge_is_configured(judge, vip)) {
+            judge->journal->demand_s[demand] += (double)elapsed_ns / 1e9;
+        }
     }
 }
 

@@ -51,9 +51,27 @@ static void restore_vip(struct swarm *swarm, uint8_t vip)
     }
 }
 
+/* A fault of the network stays for some slow beats, so that its consequences show. */
+static void restore_network(struct swarm *swarm)
+{
+    const uint64_t now_ns = cluster_now(swarm->cluster);
+    if (swarm->judge.good_since_ns != UINT64_MAX) {
+        swarm->network_due_ns = 0;
+    } else if (swarm->network_due_ns == 0) {
+        swarm->network_due_ns = now_ns + draw(swarm, 8 * judge_slow_ns(&swarm->judge));
+    } else if (now_ns >= swarm->network_due_ns) {
+        swarm_clear_up(swarm);
+        swarm->network_due_ns = 0;
+    }
+}
+
 void swarm_attend(struct swarm *swarm)
 {
-    for (uint8_t vip = 0; swarm->has_operator && vip < cluster_vip_count(swarm->cluster); vip++) {
+    if (!swarm->has_operator) {
+        return;
+    }
+    restore_network(swarm);
+    for (uint8_t vip = 0; vip < cluster_vip_count(swarm->cluster); vip++) {
         restore_vip(swarm, vip);
     }
 }

@@ -81,9 +81,10 @@ struct swarm {
     bool has_services; /* each VIP has a check of its own */
     bool spreads;      /* a node's priorities differ from VIP to VIP */
     bool attacker;
-    bool has_operator; /* see repair.c */
-    bool votes_late;   /* enables the scenes about votes */
-    bool waits;        /* also wait for verification after healing */
+    bool has_operator;       /* see repair.c */
+    uint64_t network_due_ns; /* when the operator repairs the network; 0: no repair is pending */
+    bool votes_late;         /* enables the scenes about votes */
+    bool waits;              /* also wait for verification after healing */
     struct files files;
     uint8_t grouped; /* up to this many leading VIPs form one group */
     uint8_t many;    /* size of an occasional large cluster; 0: normal size */
@@ -137,7 +138,8 @@ void swarm_drain_vip(struct swarm *swarm, uint8_t node, uint8_t vip);
 void swarm_check(struct swarm *swarm, uint8_t node, bool passes);
 /* Starts the node, or undrains it and lets all its checks pass. */
 void swarm_repair(struct swarm *swarm, uint8_t node);
-/* If the run has an operator, repairs hosts until each VIP has one that could serve it. */
+/* If the run has an operator, ends a lasting fault of the network, and repairs hosts until each VIP
+ * has one that could serve it. */
 void swarm_attend(struct swarm *swarm);
 /* Heals all paths, and restores good conditions. */
 void swarm_clear_up(struct swarm *swarm);

@@ -255,6 +255,15 @@ MUTANTS = {
         "a->waiting_since < b->waiting_since", "a->waiting_since > b->waiting_since")]},
     "a pool address with a standby allows the slow beat": {"core/holding/own.c": [(
         "&& may_fail_over(core, vip));", "&& !config->vips[vip].is_pooled);")]},
+    "a standby that receives nothing waits for ever": {"core/conflicts/linkprobe.c": [(
+        "== 0)\n        return end;", "== 0)\n        return MONO_NEVER;")]},
+    "a hung rerun of a check blocks a failover": {"core/holding/wait.c": [(
+        "return mono_add(began, RECHECK_MAX_NS);", "return MONO_NEVER;")]},
+    "a drain works only for a group's last VIP": {"core/election/group.c": [(
+        "sum->is_drained |= (core->drained_vips",
+        "sum->is_drained = core->drained || (core->drained_vips")]},
+    "a holder forwards to a dead host": {"core/holding/preserve.c": [(
+        " || core->members[node].state == MEMBER_DEAD ||", " ||")]},
 }
 
 # Mutants of quorum mode, caught with --mode quorum.
@@ -315,6 +324,8 @@ QUORUM = {
     "one clock is believed": {"core/core.c": [
         ("span_max(span_ns, raw_ns)", "span_ns"),
         ("span_min(span_ns, raw_ns)", "span_ns")]},
+    "one lost probe ends the wait for the old kernel": {"core/conflicts/leftover.c": [(
+        "mark->has_replied ? MISSES_AFTER_REPLY :", "mark->has_replied ? 2U :")]},
     "nobody asks again": {"core/quorum/candidate.c": [(
         "    if (!tally_is_renewed(core, vip) && mono_reached(",
         "    if (false && mono_reached(")]},

@@ -47,15 +47,12 @@
 
 #define EXCUSES(X)                                                                                 \
     /* No holder for longer than the detection time plus T/2: */                                   \
-    X(MANY_DEAD, "S3", "more than three nodes died together")                                      \
     X(HELLO, "S3", "a node is starting at the same time")                                          \
     X(DISCOVERY, "J10", "a node waits for members, or for its refusal to end")                     \
     X(SLOW_BEAT, "R145", "a node with a pool address that no other could take has died")           \
     X(REJOIN, "R40", "a node whose link is back waits for a peer that it lost")                    \
     X(LOSS, "S3", "datagrams are lost")                                                            \
     X(WIRE, "R66", "a node that knows no holder probes the link first")                            \
-    X(REFUSED, "R69", "a kernel refuses the address, and the next claimant probes too")            \
-    X(AFTER_SOLE, "R49", "the address of a sole holder may remain, so its successor probes")       \
     X(INDIRECT, "S3", "nodes hear each other only through a relay")                                \
     X(OLD_NEWS, "S3", "a stalled node relays old datagrams from its sockets")                      \
     X(PATIENCE, "R30", "a dead node had reported that it does not hear the waiting node")          \

@@ -147,31 +147,6 @@ static const struct record_vip *entry_of(const struct record *record, uint32_t i
     return NULL;
 }
 
-/* A claim that began at the end of R49's 60 s still sends its three probes. */
-bool judge_knows_dead_sole(const struct judge *judge, uint8_t vip)
-{
-    const struct cluster *cluster = judge->cluster;
-    for (uint8_t node = 0; node < cluster_node_count(cluster); node++) {
-        for (uint8_t other = 0; other < cluster_node_count(cluster); other++) {
-            struct node_view view;
-            if (node == other || judge_is_silent(judge, node)) {
-                continue;
-            }
-            cluster_view_node(cluster, node, other, &view);
-            if (view.state != MEMBER_DEAD || view.record == NULL ||
-                (view.record->capabilities & RECORD_SOLE) == 0 ||
-                view.last_heard_ns > 60 * NS_PER_S + 3 * PROBE_NS + judge->kernel_ns + SLACK_NS) {
-                continue;
-            }
-            const struct record_vip *entry = entry_of(view.record, cluster_vip_id(cluster, vip));
-            if (entry != NULL && entry->state != VIP_STANDBY && entry->state != VIP_FAULT) {
-                return true;
-            }
-        }
-    }
-    return false;
-}
-
 /* Has the node held the VIP since before this step, and can it announce it? */
 static bool holds_on(const struct judge *judge, uint8_t node, uint8_t vip)
 {

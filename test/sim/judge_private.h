@@ -181,8 +181,6 @@ void judge_claim(struct judge *judge, uint8_t node, const struct change *change)
 void judge_own_deadline(struct judge *judge, uint8_t node);
 void judge_put_back(struct judge *judge);
 void judge_probes(struct judge *judge, uint8_t node);
-/* Does a node have a recent record in which a dead peer was the sole holder? [SPEC R49] */
-bool judge_knows_dead_sole(const struct judge *judge, uint8_t vip);
 /* Call when a newer record of `other` arrives. If it starts or stops contending or reporting a
  * release, neighbours may have cached its MAC, so the holder must announce at once [SPEC R67,
  * R80]. */

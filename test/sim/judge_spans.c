@@ -111,16 +111,6 @@ static bool probes_address(const struct judge *judge, uint8_t vip, bool is_delay
     return asks;
 }
 
-/* Counts the nodes whose kernel has refused the address during the vacancy. */
-static uint64_t count_refusals(const struct judge *judge, uint8_t vip)
-{
-    uint64_t count = 0;
-    for (uint8_t node = 0; node < cluster_node_count(judge->cluster); node++) {
-        count += judge->vips[vip].faulted_ns[node] > judge->vips[vip].vacant_since_ns ? 1 : 0;
-    }
-    return count;
-}
-
 /* Returns `span_ns` if the excuse applies to a vacancy that was due to end at `due_ns`, or 0. */
 static uint64_t extra_ns(const struct judge *judge, uint64_t due_ns, enum excuse excuse, bool is_so,
                          uint64_t span_ns)
@@ -161,10 +151,7 @@ static uint64_t excused_gap_ns(struct judge *judge, uint8_t vip, uint64_t due_ns
     uint64_t interval_ns = judge->interval_ns;
     uint64_t detection_ns = judge_detection_ns(judge);
     bool votes = judge_is_voted(judge, vip);
-    uint64_t span_ns = silent > 3 ? (silent - 2) * interval_ns : 0;
-    span_ns += silent > 7 ? 3 * interval_ns : 0; /* one heartbeat of four [SPEC R17] */
-    span_ns = extra_ns(judge, due_ns, EXCUSE_MANY_DEAD, silent > 3, span_ns);
-    span_ns += extra_ns(judge, due_ns, EXCUSE_HELLO, starts, detection_ns);
+    uint64_t span_ns = extra_ns(judge, due_ns, EXCUSE_HELLO, starts, detection_ns);
     span_ns += extra_ns(judge, due_ns, EXCUSE_SLOW_BEAT, slow, slow_ns);
     span_ns += extra_ns(judge, due_ns, EXCUSE_DISCOVERY, judge_is_discovering(judge),
                         REFUSAL_NS + DISCOVERY_NS);
@@ -174,10 +161,6 @@ static uint64_t excused_gap_ns(struct judge *judge, uint8_t vip, uint64_t due_ns
         extra_ns(judge, due_ns, EXCUSE_LOSS, judge->conditions.loss_permille > 0, 2 * interval_ns);
     bool probes = starts || probes_address(judge, vip, stalled || silent > 1 || span_ns > 0);
     span_ns += extra_ns(judge, due_ns, EXCUSE_WIRE, probes, 4 * PROBE_NS);
-    uint64_t again_ns = count_refusals(judge, vip) * 4 * PROBE_NS;
-    span_ns += extra_ns(judge, due_ns + span_ns, EXCUSE_REFUSED, probes && !votes, again_ns);
-    bool after_sole = !votes && !probes && judge_knows_dead_sole(judge, vip);
-    span_ns += extra_ns(judge, due_ns, EXCUSE_AFTER_SOLE, after_sole, 3 * PROBE_NS);
     span_ns +=
         extra_ns(judge, due_ns, EXCUSE_INDIRECT, !judge->direct, detection_ns + 5 * interval_ns);
     span_ns += extra_ns(judge, due_ns, EXCUSE_OLD_NEWS, stalled, 2 * detection_ns);

@@ -131,6 +131,7 @@ static uint64_t standing_of(const struct judge *judge, uint8_t node, uint8_t vip
         oracle_works(judge, node, vip),
         oracle_is_fit(judge, node, vip),
         state->in_order,
+        judge_is_voted(judge, vip) && judge_hears_majority(judge, node, vip),
         cluster_kernel_fails(cluster, node),
         (judge->vips[vip].takers & BIT(node)) != 0,
     };

@@ -44,9 +44,17 @@ uint64_t judge_failover_ns(const struct judge *judge)
            8 * judge_delay_ns(judge) + 4 * judge->kernel_ns;
 }
 
+/* A holder that claimed while it heard nobody shares no VIP at first [SPEC R67, R157]. */
+static uint64_t balancing_ns(const struct judge *judge)
+{
+    const uint64_t span_ns = judge_slow_ns(judge) + ISOLATED_NS + judge_detection_ns(judge);
+    return judge->spread && judge->preempt ? by_any_clock(judge, span_ns) : 0;
+}
+
 uint64_t judge_convergence_ns(const struct judge *judge)
 {
-    return judge_failover_ns(judge) + by_any_clock(judge, judge->preempt_delay_ns);
+    return longest(judge_failover_ns(judge), balancing_ns(judge)) +
+           by_any_clock(judge, judge->preempt_delay_ns);
 }
 
 /* Do two nodes hear each other through at most one relay? A stopping node does not relay. */

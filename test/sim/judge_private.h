@@ -22,6 +22,7 @@
 #define WAIT_NS      (500 * NS_PER_MS)  /* the shortest wait for members [SPEC J10] */
 #define DISCOVERY_NS (3500 * NS_PER_MS) /* the longest wait for members [SPEC J10] */
 #define REFUSAL_NS   (7 * NS_PER_S)     /* how long a refused node is barred [SPEC J9] */
+#define ISOLATED_NS  (3 * NS_PER_S)     /* how long isolation outlasts its cause [SPEC R67] */
 #define RERUN_MAX_NS NS_PER_S           /* the longest wait for the rerun of a check [SPEC R79] */
 #define ALONE_MAX_NS NS_PER_S           /* and for any packet, without neighbours [SPEC R75] */
 #define ABSTAINS_NS  (10 * NS_PER_S)    /* how long a voter abstains after a reboot */

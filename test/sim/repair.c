@@ -46,7 +46,8 @@ static void restore_vip(struct swarm *swarm, uint8_t vip)
         repair_host(swarm, node);
         swarm_deploy(swarm, node, vip);
     }
-    if (judge_is_voted(&swarm->judge, vip) && judge_lacks_host(&swarm->judge, vip)) {
+    if (judge_is_voted(&swarm->judge, vip) && !oracle_is_contested(&swarm->judge, vip) &&
+        judge_lacks_host(&swarm->judge, vip)) {
         swarm_clear_up(swarm); /* no side has a majority */
     }
 }

@@ -21,6 +21,16 @@ if(NOT VG_TESTS)
   return()
 endif()
 
+# The same program for long searches: a third faster, but slow to link. --wrap misses calls within
+# the optimised whole, so the files whose functions cluster_releases.c wraps stay outside it.
+add_executable(sim_fast EXCLUDE_FROM_ALL main.c cheap.c
+  ${CMAKE_SOURCE_DIR}/src/core/base/timing.c ${CMAKE_SOURCE_DIR}/src/core/holding/sole.c)
+target_include_directories(sim_fast PRIVATE ${CMAKE_SOURCE_DIR}/src/core)
+target_compile_options(sim_fast PRIVATE -fno-lto)
+target_link_libraries(sim_fast PRIVATE vg_sim)
+target_link_options(sim_fast PRIVATE ${CHEAP_WRAPS} ${VG_WHOLE_PROGRAM})
+set_target_properties(sim_fast PROPERTIES EXPORT_COMPILE_COMMANDS OFF VG_SIMULATES ON)
+
 vg_test(sim_judge SOURCES judge_test.c LINK vg_sim)
 add_test(NAME sim_baselines COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/campaign_test.py)
 

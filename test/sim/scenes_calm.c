@@ -32,7 +32,8 @@ static void calm_down(struct swarm *swarm)
 void swarm_calm_scenes(struct swarm *swarm)
 {
     const struct judge *judge = &swarm->judge;
-    if (judge->neighbour != RELEASE_THIS || swarm->files.changes || judge->slewed) {
+    const bool is_costly = cluster_node_count(swarm->cluster) >= MANY_LEAST;
+    if (is_costly || judge->neighbour != RELEASE_THIS || swarm->files.changes || judge->slewed) {
         return;
     }
     for (uint64_t left = 1 + draw(swarm, SCENES_MAX); left > 0 && judge->broken == RULE_NONE;

@@ -64,7 +64,7 @@
     X(UNATTENDED, "S8", "an address that no daemon can remove has not expired yet")                \
     /* Missed duties and needless actions: */                                                      \
     X(BACK_OFF, "R65", "a node backs off after a kernel error or a missed switchover")             \
-    X(LEFT_BEHIND, "S6", "the address of a dead or stalled daemon expires: no VIP moves")          \
+    X(LEFT_BEHIND, "S6", "the kernel removes what a dead daemon left: no VIP moves")               \
     X(SLEWED, "R13", "a relay's clock is wrong by more than 1 %")                                  \
     X(UNFIT, "R63", "the successor's kernel or interface cannot take the VIP")                     \
     X(ANOTHER, "R63", "the successor elects a node that has returned or just died")                \

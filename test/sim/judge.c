@@ -92,6 +92,9 @@ static void removed(struct judge *judge, uint8_t node, uint8_t vip)
 {
     judge_deadline(judge, vip); /* this may be the first event since the split brain began */
     judge_follow_unattended(judge, vip);
+    if (judge->vips[vip].unattended_ns == now_of(judge)) {
+        judge->vips[vip].cause_ns = now_of(judge); /* the nodes that waited may claim now */
+    }
     /* A node in fault may be waiting for what a killed daemon has left [SPEC R49, R66]. */
     bool is_awaited = !cluster_is_alive(judge->cluster, node) && judge_has_fault(judge, vip);
     if ((judge->vips[vip].kept & BIT(node)) != 0 || is_awaited) {

@@ -220,7 +220,7 @@ void judge_stillness(struct judge *judge, uint8_t node, uint8_t vip)
         !excused(judge->journal, EXCUSE_PATIENCE, quiet_ns <= span_ns + patience_ns) &&
         !excused(judge->journal, EXCUSE_BACK_OFF, waited_ns <= span_ns + patience_ns) &&
         !excused(judge->journal, EXCUSE_REJOIN, judge_rejoins_unanswered(judge, vip)) &&
-        !excused(judge->journal, EXCUSE_LEFT_BEHIND, judge_is_silent(judge, node))) {
+        !excused(judge->journal, EXCUSE_LEFT_BEHIND, !cluster_is_alive(judge->cluster, node))) {
         judge_break(judge, RULE_STILL, node, vip);
     }
 }

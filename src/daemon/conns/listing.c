@@ -75,8 +75,21 @@ static struct condition condition_of(const struct conf_address *address, size_t 
     return one;
 }
 
+/* Returns the time since the socket last accepted a segment, or 0 if the kernel does not say. */
+static uint32_t idle_ms_of(struct nlmsghdr *answer)
+{
+    const struct nlattr *attribute =
+        nlmsg_find_attr(answer, sizeof(struct inet_diag_msg), INET_DIAG_INFO);
+    struct tcp_info info = {0};
+
+    (void)nla_memcpy(&info, attribute, sizeof(info));
+    return info.tcpi_last_ack_recv < info.tcpi_last_data_recv ? info.tcpi_last_ack_recv
+                                                              : info.tcpi_last_data_recv;
+}
+
 static void visit_socket(void *arg, struct nlmsghdr *answer)
 {
+    struct listing *listing = arg;
     const struct inet_diag_msg *socket = nlmsg_data(answer);
     /* IPv4 connections accepted by a dual-stack listener appear as IPv6 sockets. */
     const bool mapped =
@@ -89,8 +102,8 @@ static void visit_socket(void *arg, struct nlmsghdr *answer)
 
     memcpy(flow.client, socket->id.idiag_dst + (mapped ? 3 : 0), conf_family_bytes(flow.family));
     memcpy(flow.vip, socket->id.idiag_src + (mapped ? 3 : 0), conf_family_bytes(flow.family));
-    struct flows *flows = listing_find(arg, &flow);
-    if (flows != NULL)
+    struct flows *flows = listing_find(listing, &flow);
+    if (flows != NULL && (listing->idle_ms == 0 || idle_ms_of(answer) >= listing->idle_ms))
         (void)flows_add(flows, &flow);
 }
 
@@ -114,8 +127,11 @@ static size_t write_filter(const struct listing *listing, struct condition *ret)
 
 static int list_family(struct netlink *diag, struct listing *listing, uint8_t family)
 {
-    const struct inet_diag_req_v2 header = {
-        .sdiag_family = family, .sdiag_protocol = IPPROTO_TCP, .idiag_states = STATES_ALL};
+    const struct inet_diag_req_v2 header = {.sdiag_family = family,
+                                            .sdiag_protocol = IPPROTO_TCP,
+                                            .idiag_ext =
+                                                listing->idle_ms != 0 ? BIT(INET_DIAG_INFO - 1) : 0,
+                                            .idiag_states = STATES_ALL};
     struct condition conditions[CONF_ADDRESSES_MAX];
     struct nl_msg *request =
         netlink_request(SOCK_DIAG_BY_FAMILY, NLM_F_DUMP, &header, sizeof(header));
@@ -162,15 +178,20 @@ void listing_abort_socket(struct netlink *diag, const struct flow *flow)
         (void)netlink_command(diag, netlink_request(SOCK_DESTROY, 0, &header, sizeof(header)));
 }
 
-void listing_abort_all(struct netlink *diag, struct vip_ref vip, const struct flows *spared)
+void listing_abort_all(struct netlink *diag, struct vip_ref vip, uint64_t idle_ms,
+                       const struct flows *spared, struct flows *aborted)
 {
-    struct listing listing = {.conf = vip.conf, .vips = UINT32_C(1) << vip.index};
+    struct listing listing = {
+        .conf = vip.conf, .vips = UINT32_C(1) << vip.index, .idle_ms = idle_ms};
     struct flows *found = &listing.flows[vip.index];
 
     (void)list_sockets(diag, &listing);
-    for (size_t i = 0; i < found->count; i++)
-        if (found->items[i].kind == FLOW_SOCKET && !flows_contain(spared, &found->items[i]))
+    for (size_t i = 0; i < found->count; i++) {
+        if (found->items[i].kind == FLOW_SOCKET && !flows_contain(spared, &found->items[i])) {
             listing_abort_socket(diag, &found->items[i]);
+            (void)flows_add(aborted, &found->items[i]);
+        }
+    }
     flows_clear(found);
 }
 

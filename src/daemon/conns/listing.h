@@ -13,6 +13,7 @@ struct listing {
     const struct conf *conf;
     uint32_t vips;    /* a bit for each VIP to list */
     bool is_nat_only; /* before a release: list only NAT connections, including SNAT */
+    uint64_t idle_ms; /* if not 0, list only sockets that have received nothing for this long */
     struct flows flows[VIPS_MAX];
 };
 
@@ -39,5 +40,7 @@ void listing_purge_conntrack(struct netlink *netfilter,
 
 /* Aborts a connection's socket, if the kernel supports that (CONFIG_INET_DIAG_DESTROY). */
 void listing_abort_socket(struct netlink *diag, const struct flow *flow);
-/* Aborts the sockets of all the VIP's connections, except those in `spared`, which is sorted. */
-void listing_abort_all(struct netlink *diag, struct vip_ref vip, const struct flows *spared);
+/* Aborts the sockets of the VIP's connections that have received nothing for `idle_ms`, except
+ * those in `spared`, which is sorted. Adds them to `aborted`. */
+void listing_abort_all(struct netlink *diag, struct vip_ref vip, uint64_t idle_ms,
+                       const struct flows *spared, struct flows *aborted);

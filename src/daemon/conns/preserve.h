@@ -75,9 +75,10 @@ struct holder {
     unsigned round;
     uint64_t idle_ns; /* when forwarding ends if this node does not hold the VIP */
     struct tickle tickle;
-    uint64_t tickle_ns;  /* when to discard `tickle` if this node does not hold the VIP */
-    uint32_t sent_hash;  /* hash of the list last sent to the standby */
-    uint64_t refresh_ns; /* when to send the list again even if it is unchanged */
+    uint64_t tickle_ns;    /* when to discard `tickle` if this node does not hold the VIP */
+    struct tickle aborted; /* clients of aborted sockets, whom the next holder may have missed */
+    uint32_t sent_hash;    /* hash of the list last sent to the standby */
+    uint64_t refresh_ns;   /* when to send the list again even if it is unchanged */
 };
 
 struct preserve_vip {

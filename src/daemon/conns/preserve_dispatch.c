@@ -262,6 +262,7 @@ static void close_state(struct process *process, unsigned vip)
     flows_clear(&state->former.flows);
     flows_clear(&state->former.opening_flows);
     flows_clear(&state->holder.tickle.flows);
+    flows_clear(&state->holder.aborted.flows);
     free(state);
     process->vips[vip] = NULL;
 }

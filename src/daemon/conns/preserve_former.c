@@ -156,12 +156,17 @@ static void abort_stale_sockets(struct preserve_vip *state)
 {
     state->former.has_aborted_stale = true;
     /* A host with the address on another interface, such as an IPVS real server, still serves. */
-    if (preserve_read_link(state) == 0 && !state->link.has_duplicate)
-        listing_abort_all(&state->process->kernel.diag, state->vip, &state->former.flows);
+    if (preserve_read_link(state) < 0 || state->link.has_duplicate)
+        return;
+    /* If the VIP is back already, sockets that were active since the order are not stale. */
+    const uint64_t late_ms = (clock_now_ns() - state->order.issued_ns) / NS_PER_MS;
+
+    listing_abort_all(&state->process->kernel.diag, state->vip,
+                      state->link.has_address[0] ? late_ms : 0, &state->former.flows,
+                      &state->holder.aborted.flows);
+    tickle_restart(&state->holder.aborted);
 }
 
-/* A returning node may get the VIP before this runs. Connections of those first milliseconds are
- * then reset too, as they would have been just before the move. */
 static void step_stale_sockets(struct preserve_vip *state)
 {
     struct former *former = &state->former;

@@ -367,20 +367,26 @@ static void watch_owners(struct preserve_vip *state)
     }
 }
 
+static void send_tickles(struct preserve_vip *state, struct tickle *tickle)
+{
+    if (tickle->flows.count == 0 || !preserve_is_due(state, tickle->due_ns))
+        return;
+    if (tickle->next == 0 && (preserve_read_link(state) < 0 || !state->link.has_address[0]))
+        flows_clear(&tickle->flows);
+    else
+        tickle_step(tickle, &state->link, state->vip, state->process->now_ns);
+    state->process->wake_ns = state->process->now_ns;
+}
+
 static void step_tickles(struct preserve_vip *state)
 {
     struct holder *holder = &state->holder;
-    struct tickle *tickle = &holder->tickle;
 
-    if (state->order.holds == 0) {
-        if (preserve_is_due(state, holder->tickle_ns))
-            flows_clear(&tickle->flows);
-    } else if (preserve_is_due(state, tickle->due_ns)) {
-        if (tickle->next == 0 && (preserve_read_link(state) < 0 || !state->link.has_address[0]))
-            flows_clear(&tickle->flows);
-        else
-            tickle_step(tickle, &state->link, state->vip, state->process->now_ns);
-        state->process->wake_ns = state->process->now_ns;
+    if (state->order.holds != 0) {
+        send_tickles(state, &holder->tickle);
+        send_tickles(state, &holder->aborted);
+    } else if (holder->tickle.flows.count > 0 && preserve_is_due(state, holder->tickle_ns)) {
+        flows_clear(&holder->tickle.flows);
     }
 }
 
@@ -397,8 +403,7 @@ void holder_step(struct preserve_vip *state)
     else if (holder->forwards_to != 0 && state->former.phase != FORMER_SENDING &&
              preserve_is_due(state, holder->idle_ns))
         drop_owners(state, UINT64_MAX, false);
-    if (holder->tickle.flows.count > 0)
-        step_tickles(state);
+    step_tickles(state);
     if (state->order.standby != NODE_NONE && state->former.phase == FORMER_IDLE &&
         state->list_ns == CLOCK_NEVER_NS)
         preserve_list_later(state, LIST_EVERY_NS, LIST_CPU_SHARE);

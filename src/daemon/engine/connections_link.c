@@ -112,7 +112,8 @@ void connections_link_order(struct connections_link *link, const struct preserve
                                     .vip_id = vip.id,
                                     .sequence = link->orders[order->vip].sequence,
                                     .others = order->others,
-                                    .until_ns = order->until.ns};
+                                    .until_ns = order->until.ns,
+                                    .issued_ns = now.ns};
     if (order->release_by.ns != 0 || !(order->serves || order->relays))
         link->release_by[order->vip] = order->release_by;
     if (order->is_last) {

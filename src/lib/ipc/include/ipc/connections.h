@@ -36,7 +36,8 @@ struct ipc_preserve_order {
     uint32_t vip_id; /* cross-checks `vip`, as the two processes reload at different times */
     uint32_t sequence;
     uint64_t others;
-    uint64_t until_ns; /* CLOCK_BOOTTIME */
+    uint64_t until_ns;  /* CLOCK_BOOTTIME */
+    uint64_t issued_ns; /* conns may get to the order much later */
     char interface[16];
 };
 
@@ -67,7 +68,7 @@ struct ipc_preserve_parcel {
     uint8_t bytes[IPC_PARCEL_MAX];
 };
 
-_Static_assert(sizeof(struct ipc_preserve_order) == 56 &&
+_Static_assert(sizeof(struct ipc_preserve_order) == 64 &&
                    sizeof(struct ipc_preserve_report) == 32 + 2 * NODES_MAX,
                "no padding is left to the compiler");
 

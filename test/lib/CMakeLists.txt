@@ -11,7 +11,8 @@ target_compile_options(vg_cluster PRIVATE -UNDEBUG)
 # Cheap signatures: cluster_signature.c decides by the key. Earlier releases: cluster_releases.c.
 target_link_options(vg_cluster INTERFACE
   LINKER:--wrap=crypto_sign_detached LINKER:--wrap=crypto_sign_verify_detached
-  LINKER:--wrap=timing_lifetime LINKER:--wrap=sole_step LINKER:--wrap=sole_retry_at)
+  LINKER:--wrap=timing_lifetime LINKER:--wrap=sole_step LINKER:--wrap=sole_retry_at
+  LINKER:--wrap=split_brain_on_claim)
 # The names that the linker asks for begin with two underscores.
 set_source_files_properties(cluster_releases.c cluster_signature.c PROPERTIES
   COMPILE_OPTIONS "$<$<C_COMPILER_ID:Clang>:-Wno-reserved-identifier>")

@@ -74,7 +74,8 @@ struct cluster_news {
 /* Newest first. */
 enum cluster_release {
     RELEASE_THIS,
-    RELEASE_1_1,    /* an unfit standby does not defer [SPEC D9] */
+    RELEASE_1_2,    /* no tests of the link, isolated claims or pause_tolerance [SPEC D9] */
+    RELEASE_1_1,    /* nor an unfit standby that defers */
     RELEASE_1_0,    /* nor a sole holder, shortened lease, takes, spreading or pools */
     RELEASE_SECOND, /* nor link probes, lists of connections or discovery */
     RELEASE_FIRST,  /* nor renewals or a pace, and its addresses live for 2 T */
@@ -99,7 +100,8 @@ struct cluster_config {
     uint64_t interval_ns;
     bool preempt;
     bool fail_open;
-    bool spread; /* on the nodes of this release */
+    bool spread;                 /* on the nodes of this release */
+    uint64_t pause_tolerance_ns; /* likewise */
     uint64_t preempt_delay_ns;
     uint64_t rerun_ns; /* how much longer than a kernel request the rerun of a check takes */
     uint64_t keep_connections_ns;
@@ -267,6 +269,8 @@ uint8_t cluster_copied(const struct cluster *cluster);
 uint8_t cluster_vip_count(const struct cluster *cluster);
 /* Returns the lifetime of an address that is not extended. "Off" counts as a year. */
 uint64_t cluster_kernel_lease_ns(const struct cluster *cluster);
+/* The longest time between two renewals of that lifetime. */
+uint64_t cluster_renewal_ns(const struct cluster *cluster);
 /* Returns by how much the kernel may overrun that lifetime [SPEC R46]. */
 uint64_t cluster_kernel_late_ns(const struct cluster *cluster);
 /* Does a sole holder extend the lifetime? It does unless kernel_lease is set [SPEC R48]. */

@@ -320,7 +320,7 @@ void cluster_stall(struct cluster *cluster, uint8_t node, uint64_t span_ns)
 
 /*
  * How much of the kernel's lifetime is left at a node whose keeper renews no more, by its clock.
- * The keeper renewed it at most half of it ago; but where it has to end before the deadline, to the
+ * The keeper renewed it recently; but where it has to end before the deadline, to the
  * end of what that allowed at most.
  */
 static uint64_t lifetime_left(struct cluster *cluster, uint8_t node, uint8_t vip)
@@ -329,7 +329,7 @@ static uint64_t lifetime_left(struct cluster *cluster, uint8_t node, uint8_t vip
     uint64_t now_ns = cluster_local(cluster, node);
     uint64_t deadline_ns = host->vips[vip].deadline_ns;
     uint64_t lease_ns = cluster_kernel_lease_ns(cluster);
-    uint64_t left_ns = lease_ns - cluster_draw(cluster) % (lease_ns / 2);
+    uint64_t left_ns = lease_ns - cluster_draw(cluster) % cluster_renewal_ns(cluster);
     if (host->vips[vip].lingers && cluster_extends_lifetimes(cluster)) {
         uint64_t late_ns = now_ns > deadline_ns ? now_ns - deadline_ns : 0;
         uint64_t more_ns = SOLE_NS - lease_ns;

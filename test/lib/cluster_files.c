@@ -192,6 +192,7 @@ static void configure_all(const struct cluster *cluster, uint8_t self,
                                 .spread = config->spread,
                                 .is_open = config->is_open,
                                 .interval_ns = file->interval_ns,
+                                .pause_tolerance_ns = config->pause_tolerance_ns,
                                 .first_result_ns = cluster->withholds_checks ? NS_PER_M : 0,
                                 .config = 1};
     for (uint8_t node = 0; node < config->node_count; node++) {

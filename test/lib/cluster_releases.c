@@ -12,6 +12,7 @@ static const struct {
     uint8_t rounds_percent; /* of T [SPEC R3] */
 } releases[RELEASE_COUNT] = {
     [RELEASE_THIS] = {RECORD_CAPABILITIES_ALL | RECORD_DEAF | RECORD_SOLE, 45},
+    [RELEASE_1_2] = {RECORD_CAPABILITIES_ALL | RECORD_DEAF | RECORD_SOLE, 45},
     [RELEASE_1_1] = {(RECORD_CAPABILITIES_ALL & ~RECORD_DEFERS) | RECORD_DEAF | RECORD_SOLE, 45},
     [RELEASE_1_0] = {RECORD_RENEWAL | RECORD_PACE | RECORD_FAST | RECORD_LISTS | RECORD_DEAF, 45},
     [RELEASE_SECOND] = {RECORD_RENEWAL | RECORD_PACE | RECORD_FAST, 45},
@@ -51,6 +52,17 @@ struct mono __wrap_sole_retry_at(const struct core *core, uint8_t vip)
     return stepping <= RELEASE_1_1 ? __real_sole_retry_at(core, vip) : core->arbiters[vip].retry_at;
 }
 
+void __real_split_brain_on_claim(struct core *core, uint8_t vip);
+void __wrap_split_brain_on_claim(struct core *core, uint8_t vip);
+
+/* Before 1.3.0, a node does not note that it heard nobody when it claimed [SPEC R67]. */
+void __wrap_split_brain_on_claim(struct core *core, uint8_t vip)
+{
+    if (stepping == RELEASE_THIS) {
+        __real_split_brain_on_claim(core, vip);
+    }
+}
+
 static uint64_t at_least_ms(uint64_t ns, uint64_t ms)
 {
     return ns > ms * NS_PER_MS ? ns : ms * NS_PER_MS;
@@ -85,6 +97,9 @@ bool cluster_knows_takes(const struct cluster *cluster, uint8_t node)
 void cluster_configure_as_release(const struct cluster *cluster, uint8_t node,
                                   struct core_config *config)
 {
+    if (cluster_release(cluster, node) != RELEASE_THIS) {
+        config->pause_tolerance_ns = 0;
+    }
     if (cluster_knows_takes(cluster, node)) {
         return;
     }
@@ -102,6 +117,15 @@ static void skip_takes(struct record *record)
     record->has_takes = false;
     for (uint8_t i = 0; i < record->vip_count; i++) {
         record->vips[i].take = 0;
+    }
+}
+
+static void skip_pause_and_contacts(struct record *record)
+{
+    record->has_pause = false;
+    record->pause_ms = 0;
+    for (uint8_t i = 0; i < record->vip_count; i++) {
+        record->vips[i].contact = (struct record_contact){0};
     }
 }
 
@@ -130,13 +154,17 @@ static void skip_renewals(const struct host *host, struct message_in *message)
 void cluster_hear_as_release(const struct cluster *cluster, const struct host *host,
                              struct message_in *message)
 {
-    uint8_t own = releases[release_of(cluster, host->config.incarnation)].understands;
+    const enum cluster_release reader = release_of(cluster, host->config.incarnation);
+    uint8_t own = releases[reader].understands;
     for (uint8_t i = 0; i < message->record_count; i++) {
         struct record *record = &message->records[i].record;
-        record->capabilities &=
-            own & releases[release_of(cluster, record->incarnation)].understands;
-        if (release_of(cluster, host->config.incarnation) > RELEASE_1_1 ||
-            release_of(cluster, record->incarnation) > RELEASE_1_1) {
+        const enum cluster_release author = release_of(cluster, record->incarnation);
+        const enum cluster_release older = author > reader ? author : reader;
+        record->capabilities &= releases[older].understands;
+        if (older >= RELEASE_1_2) {
+            skip_pause_and_contacts(record);
+        }
+        if (older > RELEASE_1_1) {
             skip_takes(record);
         }
     }

@@ -25,13 +25,29 @@ uint8_t cluster_vip_count(const struct cluster *cluster)
     return cluster->config.vip_count;
 }
 
+/* The time from a holder's last heartbeat to the end of a tolerated pause, or 0. */
+static uint64_t tolerated_silence_ns(const struct cluster *cluster)
+{
+    const struct cluster_config *config = &cluster->config;
+    return config->pause_tolerance_ns == 0 ? 0 : config->interval_ns + config->pause_tolerance_ns;
+}
+
 uint64_t cluster_kernel_lease_ns(const struct cluster *cluster)
 {
     uint32_t lease_s = cluster->config.kernel_lease_s;
     if (lease_s == 0) {
-        return CLUSTER_KERNEL_LEASE_NS;
+        const uint64_t silence_s = (tolerated_silence_ns(cluster) + NS_PER_S - 1) / NS_PER_S;
+        return span_max(CLUSTER_KERNEL_LEASE_NS, (silence_s + 1) * NS_PER_S);
     }
     return (lease_s == CLUSTER_KERNEL_LEASE_OFF ? 365U * 86400U : lease_s) * NS_PER_S;
+}
+
+uint64_t cluster_renewal_ns(const struct cluster *cluster)
+{
+    const uint64_t lease_ns = cluster_kernel_lease_ns(cluster);
+    const uint64_t spare_ns = lease_ns - span_min(lease_ns, tolerated_silence_ns(cluster));
+    return span_min(lease_ns / 2,
+                    cluster->config.kernel_lease_s == 0 ? NS_PER_S : span_max(spare_ns, NS_PER_S));
 }
 
 /* The kernel's long timers are coarse. */

@@ -3,7 +3,7 @@ add_library(vg_sim STATIC swarm.c scenes.c scenes_clients.c files.c parts.c clon
   steer.c judge.c judge_files.c judge_clones.c judge_clients.c judge_steer.c
   judge_dual.c judge_limits.c judge_service.c scenes_service.c
   demand.c judge_demand.c judge_outcome.c repair.c
-  scenes_calm.c scenes_drain.c scenes_ports.c scenes_silent.c scenes_split.c
+  scenes_calm.c scenes_drain.c scenes_pause.c scenes_ports.c scenes_silent.c scenes_split.c
   judge_network.c judge_spans.c judge_quorum.c judge_duties.c judge_received.c oracle.c excuses.c
   journal.c rehearse.c lineup.c draw.c feature.c open.c pools.c)
 target_link_libraries(vg_sim PUBLIC vg_cluster vg_engine vg_conf)
@@ -24,7 +24,8 @@ endif()
 # The same program for long searches: a third faster, but slow to link. --wrap misses calls within
 # the optimised whole, so the files whose functions cluster_releases.c wraps stay outside it.
 add_executable(sim_fast EXCLUDE_FROM_ALL main.c cheap.c
-  ${CMAKE_SOURCE_DIR}/src/core/base/timing.c ${CMAKE_SOURCE_DIR}/src/core/holding/sole.c)
+  ${CMAKE_SOURCE_DIR}/src/core/base/timing.c ${CMAKE_SOURCE_DIR}/src/core/holding/sole.c
+  ${CMAKE_SOURCE_DIR}/src/core/holding/split_brain.c)
 target_include_directories(sim_fast PRIVATE ${CMAKE_SOURCE_DIR}/src/core)
 target_compile_options(sim_fast PRIVATE -fno-lto)
 target_link_libraries(sim_fast PRIVATE vg_sim)
@@ -62,7 +63,7 @@ file(GENERATE OUTPUT ${CMAKE_CURRENT_BINARY_DIR}/mutants.json CONTENT "{
 \"objects\": \"$<TARGET_OBJECTS:vipgossip-sim>;${CHEAP_WRAPS}\",
 \"voters\": \"$<TARGET_OBJECTS:test_core_voters>\",
 \"libraries\": \"${LIBRARIES}\",
-\"links\": \"-Wl,--wrap=sole_retry_at;-luv;-lsodium;$<TARGET_FILE:vg_msgpack>;-lcmocka\"}
+\"links\": \"-Wl,--wrap=sole_retry_at,--wrap=split_brain_on_claim;-luv;-lsodium;$<TARGET_FILE:vg_msgpack>;-lcmocka\"}
 ")
 add_test(NAME sim_mutants
   COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/mutants.py ${CMAKE_CURRENT_BINARY_DIR}/mutants.json

@@ -88,18 +88,24 @@ static void draw_run(struct swarm *swarm, const struct cluster_config *config)
 
 static void describe(struct journal *journal, const struct cluster_config *config)
 {
+    static const char *const neighbours[RELEASE_COUNT] = {[RELEASE_THIS] = "",
+                                                          [RELEASE_1_2] = ", with 1.2.0",
+                                                          [RELEASE_1_1] = ", with 1.1.0",
+                                                          [RELEASE_1_0] = ", with 1.0.0",
+                                                          [RELEASE_SECOND] = ", with 0.x",
+                                                          [RELEASE_FIRST] = ", with 0.x"};
     journal_say(journal, 0, "%u nodes, %u VIPs, T %.0f ms, %spreempt, %sfail_open%s%s",
                 config->node_count, config->vip_count, (double)config->interval_ns / 1e6,
                 config->preempt ? "" : "no ", config->fail_open ? "" : "no ",
-                config->spread ? ", spread" : "",
-                config->neighbour == RELEASE_THIS  ? ""
-                : config->neighbour == RELEASE_1_1 ? ", with 1.1.0"
-                : config->neighbour == RELEASE_1_0 ? ", with 1.0.0"
-                                                   : ", with 0.x");
+                config->spread ? ", spread" : "", neighbours[config->neighbour]);
     if (config->kernel_lease_s == CLUSTER_KERNEL_LEASE_OFF) {
         journal_say(journal, 0, "kernel_lease is off");
     } else if (config->kernel_lease_s != 0) {
         journal_say(journal, 0, "kernel_lease is %u s", config->kernel_lease_s);
+    }
+    if (config->pause_tolerance_ns != 0) {
+        journal_say(journal, 0, "pause_tolerance is %.3f s",
+                    (double)config->pause_tolerance_ns / 1e9);
     }
     if (config->is_open) {
         journal_say(journal, 0, "the cluster is open, with %s and forget_after %.0f s",
@@ -154,7 +160,7 @@ void swarm_draw(struct swarm *swarm, const struct swarm_config *config, struct j
     swarm->is_small = config->seed % 2 == 0 && config->nodes == 0;
     draw_variety(swarm, config);
     static const enum cluster_release older[] = {RELEASE_SECOND, RELEASE_FIRST, RELEASE_1_0,
-                                                 RELEASE_1_0,    RELEASE_1_1,   RELEASE_1_1};
+                                                 RELEASE_1_1,    RELEASE_1_2,   RELEASE_1_2};
     enum cluster_release neighbour = chance(swarm, 35) ? older[draw(swarm, 6)] : RELEASE_THIS;
     swarm->random = config->seed ^ UINT64_C(0x7669702D73696D21);
     draw_cluster(swarm, config, ret);

@@ -8,7 +8,15 @@
 #define FORGET_SOON_NS    (15 * NS_PER_S)
 #define FORGET_DEFAULT_NS (24 * 60 * NS_PER_M)
 #define RERUN_HANGS_NS    (24 * 60 * NS_PER_M)
+#define PAUSE_USUAL_MS    3000U
+#define PAUSE_MAX_MS      10000U
 #define LEASE_MAX_MS      10000U
+
+static const uint32_t release_flags[RELEASE_COUNT] = {
+    [RELEASE_1_2] = FLAG(RELEASE_1_2), [RELEASE_1_1] = FLAG(RELEASE_1_1),
+    [RELEASE_1_0] = FLAG(RELEASE_1_0), [RELEASE_SECOND] = FLAG(RELEASE_0),
+    [RELEASE_FIRST] = FLAG(RELEASE_0),
+};
 
 void features_count(struct feature_counts *counts, struct features run)
 {
@@ -102,6 +110,15 @@ static void draw_surroundings(struct swarm *swarm, struct cluster_config *config
     }
 }
 
+/* Most tolerances are short, because the judge's allowances grow with them. */
+static void draw_pause_tolerance(struct swarm *swarm, struct cluster_config *config)
+{
+    const uint64_t least_ms = config->interval_ns / NS_PER_MS;
+    const uint64_t most_ms = chance(swarm, 80) ? PAUSE_USUAL_MS : PAUSE_MAX_MS;
+    config->pause_tolerance_ns = MS(least_ms + draw(swarm, most_ms - least_ms + 1));
+    swarm->features.drawn |= FLAG(PAUSE);
+}
+
 void swarm_exercise(struct swarm *swarm, enum feature feature)
 {
     swarm->features.exercised |= UINT32_C(1) << feature;
@@ -116,11 +133,8 @@ void swarm_draw_features(struct swarm *swarm, bool is_open, struct cluster_confi
     if ((chance(swarm, 35) || is_open) && config->mode == VIP_AVAILABLE) {
         draw_open(swarm, config);
     }
-    if (config->neighbour != RELEASE_THIS) {
-        swarm->features.drawn |= config->neighbour == RELEASE_1_1   ? FLAG(RELEASE_1_1)
-                                 : config->neighbour == RELEASE_1_0 ? FLAG(RELEASE_1_0)
-                                                                    : FLAG(RELEASE_0);
-    } else if (chance(swarm, 30)) { /* earlier releases refuse a configuration with a pool */
+    swarm->features.drawn |= release_flags[config->neighbour];
+    if (config->neighbour <= RELEASE_1_2 && chance(swarm, 30)) {
         draw_pool(swarm, config);
     }
     if (chance(swarm, config->spread ? 70 : 40)) {
@@ -133,6 +147,10 @@ void swarm_draw_features(struct swarm *swarm, bool is_open, struct cluster_confi
         swarm->features.drawn |= FLAG(NEVER);
     }
     draw_surroundings(swarm, config);
+    if (chance(swarm, 20) && config->mode == VIP_AVAILABLE && config->neighbour <= RELEASE_1_2 &&
+        !swarm->files.paces) {
+        draw_pause_tolerance(swarm, config);
+    }
     swarm->features.drawn |= FLAG(UNSEEN_CLAIM) | FLAG(SILENT_HOLDER) |
                              (swarm->is_small ? FLAG(SMALL) : 0) |
                              (config->keep_connections_ns != 0 ? FLAG(DRAIN) : 0);
@@ -147,7 +165,7 @@ static uint32_t exercised_by_holder(const struct cluster *cluster, uint8_t node,
     for (uint8_t other = 0; other < cluster_node_count(cluster); other++) {
         if (cluster_is_alive(cluster, other) && cluster_release(cluster, other) == RELEASE_THIS &&
             cluster_release(cluster, node) != RELEASE_THIS) {
-            return FLAG(RELEASE_1_1) | FLAG(RELEASE_1_0) | FLAG(RELEASE_0);
+            return release_flags[cluster_release(cluster, node)];
         }
     }
     return 0;

@@ -184,7 +184,7 @@ static bool died_anybody_lately(const struct judge *judge)
     return lately;
 }
 
-/* A better node may have returned since the holder heard the claim [SPEC R42]. */
+/* A better node may have returned since the holder heard the claim [SPEC R51]. */
 static bool elects_another(const struct judge *judge, uint8_t node, uint8_t vip)
 {
     const struct record_vip *told = cluster_told(judge->cluster, node, vip);
@@ -358,7 +358,7 @@ static bool has_standby(const struct judge *judge, uint8_t node, uint8_t vip, bo
 /* Only a pool address that no other node could take allows the slow beat [SPEC R145]. */
 static void judge_pace(struct judge *judge, uint8_t node, const struct record *record)
 {
-    bool is_slow = record->next_ms > record->interval_ms;
+    bool is_slow = record_beat_ms(record) > record->interval_ms;
     judge->nodes[node].beats_slowly = false;
     for (uint8_t vip = 0; is_slow && vip < cluster_vip_count(judge->cluster); vip++) {
         const struct record_vip *told = cluster_told(judge->cluster, node, vip);
@@ -467,6 +467,7 @@ void judge_init(struct judge *judge, struct journal *journal, const struct clust
     judge->spread = config->spread;
     judge->has_neighbours = !config->has_no_neighbours;
     judge->rerun_ns = shortest(config->rerun_ns, RERUN_MAX_NS);
+    judge->pause_tolerance_ns = config->pause_tolerance_ns;
     judge->fail_open = config->fail_open;
     judge->preempt_delay_ns = judge->never_preempts ? 0 : config->preempt_delay_ns;
     judge->good_since_ns = NEVER;

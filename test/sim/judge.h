@@ -28,10 +28,12 @@
     X(STILL, "S6", "a VIP moved without a cause that concerns it")                          \
     X(HISTORY, "S6", "a node records a move that did not happen")                           \
     X(SERVICE, "S8", "a host could serve, but the client reaches no working service")       \
-    X(CUT_OFF, "S8", "the holder's port forwards nothing, and no other node serves")        \
-    X(ATTRACTS, "S8", "a VIP left a serving holder while another node's port was blocked")  \
-    X(NO_EVIDENCE, "S6", "a VIP moved although no node reaches its link any better")        \
+    X(CUT_OFF, "R41", "the holder's port forwards nothing, and no other node serves")       \
+    X(ATTRACTS, "R41", "a VIP left a serving holder while another node's port was blocked") \
+    X(NO_EVIDENCE, "R41", "a VIP moved although no node reaches its link any better")       \
     X(SERVED, "R67", "a node that served lost the VIP to one that claimed it unseen")       \
+    X(PAUSED, "R2", "a pause shorter than pause_tolerance disturbed a VIP")                 \
+    X(TOO_PATIENT, "R2", "pause_tolerance delayed a failover more than it may")             \
     X(DRAIN, "R70", "a drain reset a connection that it must preserve")                     \
     X(FORGED, "S5", "a forged datagram was accepted")                                       \
     X(REPLAYED, "S5", "a datagram was accepted twice")                                      \
@@ -240,7 +242,8 @@ struct judge {
     uint8_t grouped;     /* the first `grouped` VIPs form one group */
     bool has_neighbours; /* a gateway replies to probes on each link */
     bool ports_fail;     /* a scene blocks or isolates switch ports */
-    uint64_t rerun_ns;   /* how long a claim waits for the rerun of a check [SPEC R79] */
+    uint64_t pause_tolerance_ns;
+    uint64_t rerun_ns; /* how long a claim waits for the rerun of a check [SPEC R79] */
     uint64_t moves_began_ns;
     bool has_check;
     bool check_is_role;
@@ -332,6 +335,8 @@ bool judge_has_successor(const struct judge *judge, uint8_t holder, uint8_t vip)
 void judge_expect_service(struct judge *judge, uint8_t vip, enum rule rule);
 /* Checks that the holder at judge_moves_begin() has had the address ever since. */
 void judge_expect_stayed(struct judge *judge, uint8_t vip, enum rule rule);
+/* Checks that no node has added the address since judge_moves_begin(). */
+void judge_expect_unclaimed(struct judge *judge, uint8_t vip, enum rule rule);
 /* Checks that the connection of cluster_connect() has survived. */
 void judge_expect_connection(struct judge *judge, uint8_t server, uint8_t vip);
 
@@ -374,6 +379,8 @@ uint64_t judge_convergence_ns(const struct judge *judge);
 uint64_t judge_failover_ns(const struct judge *judge);
 /* Likewise, after the holder's port has stopped forwarding. */
 uint64_t judge_cut_off_ns(const struct judge *judge);
+/* Returns the longest outage in a calm cluster whose standby claims after `wait_ns`. */
+uint64_t judge_takeover_ns(const struct judge *judge, uint64_t wait_ns);
 
 /* Checks the final state, once all paths are healed and the bound of S3 has passed. */
 void oracle_check(struct judge *judge);

@@ -102,7 +102,7 @@ static void judge_leftover(struct judge *judge, uint8_t node, uint8_t vip)
     bool sleeps = excuse == DUAL_ASLEEP;
     uint64_t left_ns = sleeps ? judge->nodes[node].down_since_ns : state->unrenewed_ns[node];
     /* Counted apart, so that it cannot hide growth with the default. */
-    if (excuse != DUAL_NONE && !sleeps &&
+    if (excuse != DUAL_NONE && excuse != DUAL_SOLE_LEFT && !sleeps &&
         cluster_kernel_lease_ns(judge->cluster) > CLUSTER_KERNEL_LEASE_NS) {
         excuse = DUAL_LONG_LEASE;
     }
@@ -196,7 +196,7 @@ static enum dual_excuse why_added(const struct judge *judge, uint8_t node, uint8
     return judge_parted_lately(judge, node, other) ? DUAL_PARTED : DUAL_NONE;
 }
 
-/* Quorum mode: checks that a node waits for an address that its probes can reach [SPEC R143]. */
+/* Quorum mode: checks that a node waits for an address that its probes can reach [SPEC R49]. */
 static void judge_leftovers_awaited(struct judge *judge, uint8_t node, uint8_t vip)
 {
     const struct judge_vip *state = &judge->vips[vip];

@@ -8,7 +8,8 @@ uint64_t judge_round_ns(uint64_t interval_ns)
 
 uint64_t judge_detection_ns(const struct judge *judge)
 {
-    return cluster_lifetime_ns(judge->neighbour, judge->interval_ns);
+    return longest(cluster_lifetime_ns(judge->neighbour, judge->interval_ns),
+                   judge->interval_ns + judge->pause_tolerance_ns);
 }
 
 uint64_t judge_slow_ns(const struct judge *judge)

@@ -13,7 +13,15 @@ uint64_t judge_cut_off_ns(const struct judge *judge)
     const uint64_t interval_ns = longest(judge->interval_ns, DEFAULT_INTERVAL_NS);
     const uint64_t span_ns =
         CUT_OFF_NS / NS_PER_MS * interval_ns / (DEFAULT_INTERVAL_NS / NS_PER_MS);
-    return by_any_clock(judge, span_ns + judge->rerun_ns) + 4 * judge->kernel_ns;
+    return by_any_clock(judge, longest(span_ns, judge->pause_tolerance_ns + span_ns / 2) +
+                                   judge->rerun_ns) +
+           4 * judge->kernel_ns;
+}
+
+uint64_t judge_takeover_ns(const struct judge *judge, uint64_t wait_ns)
+{
+    return by_any_clock(judge, wait_ns + judge_alone_ns(judge) + judge->rerun_ns) +
+           8 * judge_delay_ns(judge) + 4 * judge->kernel_ns + SLACK_NS;
 }
 
 bool judge_has_successor(const struct judge *judge, uint8_t holder, uint8_t vip)
@@ -42,6 +50,15 @@ void judge_expect_stayed(struct judge *judge, uint8_t vip, enum rule rule)
     const uint8_t holder = (uint8_t)__builtin_ctzll(state->moved_from);
     if (state->removed_ns[holder] >= judge->moves_began_ns) {
         judge_break(judge, rule, holder, vip);
+    }
+}
+
+void judge_expect_unclaimed(struct judge *judge, uint8_t vip, enum rule rule)
+{
+    for (uint8_t node = 0; node < cluster_node_count(judge->cluster); node++) {
+        if (judge->vips[vip].installed_ns[node] >= judge->moves_began_ns) {
+            judge_break(judge, rule, node, vip);
+        }
     }
 }
 

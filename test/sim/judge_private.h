@@ -117,7 +117,7 @@ uint64_t judge_overlap_ns(const struct judge *judge);
 void judge_follow_renewals(struct judge *judge, uint8_t node, uint8_t vip, bool anew);
 /* Returns the holders whose address is not merely left to the kernel. */
 uint64_t judge_contenders(const struct judge *judge, uint8_t vip);
-/* Quorum mode: does a killed or frozen daemon's kernel still have the address? [SPEC R143] */
+/* Quorum mode: does a killed or frozen daemon's kernel still have the address? [SPEC R49] */
 bool judge_awaits_kernel(const struct judge *judge, uint8_t vip);
 /* Checks a node that has added the address. */
 void judge_install(struct judge *judge, uint8_t node, uint8_t vip);

@@ -10,6 +10,7 @@
 #include "cluster.h"
 #include "cluster_pools.h"
 #include "conf/members.h"
+#include "conf/pause.h"
 #include "engine/convert.h"
 #include "lineup.h"
 
@@ -455,7 +456,7 @@ static void start_containers(struct rehearsal *rehearsal, uint8_t node)
 static void settle(struct rehearsal *rehearsal)
 {
     const struct conf *conf = &rehearsal->conf;
-    const uint64_t last_ns = cluster_now(rehearsal->cluster);
+    const uint64_t last_ns = cluster_now(rehearsal->cluster) + conf_pause_tolerance_ns(conf);
     run_until(rehearsal, last_ns + AFTER_NS);
     for (uint8_t vip = 0; vip < conf->vip_count; vip++) {
         uint64_t lease_ns = conf->vips[vip].mode == CONF_QUORUM ? conf->vips[vip].lease_ns : 0;
@@ -522,6 +523,18 @@ static int read_cluster(struct rehearsal *rehearsal, const struct rehearse_optio
     return 0;
 }
 
+/* The simulated kernel has one lifetime for all VIPs. Returns 0, the default, if they differ. */
+static uint32_t common_kernel_lease_s(const struct conf *conf)
+{
+    const uint32_t lease_s = conf->vips[0].kernel_lease_s;
+    for (uint8_t vip = 0; vip < conf->vip_count; vip++) {
+        if (!conf->vips[vip].has_kernel_lease || conf->vips[vip].kernel_lease_s != lease_s) {
+            return 0;
+        }
+    }
+    return lease_s == 0 ? CLUSTER_KERNEL_LEASE_OFF : lease_s;
+}
+
 static void create_cluster(struct rehearsal *rehearsal, uint64_t seed)
 {
     const struct conf *conf = &rehearsal->conf;
@@ -529,6 +542,8 @@ static void create_cluster(struct rehearsal *rehearsal, uint64_t seed)
     rehearsal->config = (struct cluster_config){.node_count = conf->node_count,
                                                 .vip_count = conf->vip_count,
                                                 .interval_ns = conf->interval_ns,
+                                                .pause_tolerance_ns = conf_pause_tolerance_ns(conf),
+                                                .kernel_lease_s = common_kernel_lease_s(conf),
                                                 .pooled = conf_pool_vips(conf),
                                                 .is_open = needs_discovery,
                                                 .forget_after_ns = conf->forget_after_ns,

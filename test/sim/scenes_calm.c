@@ -9,7 +9,9 @@
 
 static void play(struct swarm *swarm, uint8_t holder, uint8_t vip)
 {
-    if (swarm->paths != PATHS_SHARED && chance(swarm, 40)) {
+    if (swarm->judge.pause_tolerance_ns != 0 && chance(swarm, 50)) {
+        swarm_pause_scene(swarm, holder, vip);
+    } else if (swarm->paths != PATHS_SHARED && chance(swarm, 40)) {
         swarm_port_scene(swarm, holder, vip);
     } else if (swarm->judge.mode == VIP_AVAILABLE && chance(swarm, 35)) {
         swarm_unseen_claimant(swarm, holder, vip);

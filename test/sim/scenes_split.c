@@ -5,7 +5,7 @@
  */
 #include "swarm_private.h"
 
-static void set_cut_off(struct swarm *swarm, uint8_t node, bool is_cut_off)
+void swarm_cut_off(struct swarm *swarm, uint8_t node, bool is_cut_off)
 {
     journal_say(swarm->judge.journal, cluster_now(swarm->cluster), "%s: %s",
                 cluster_node_name(swarm->cluster, node),
@@ -36,7 +36,7 @@ void swarm_unseen_claimant(struct swarm *swarm, uint8_t holder, uint8_t vip)
         return;
     }
     judge_moves_begin(judge);
-    set_cut_off(swarm, node, true);
+    swarm_cut_off(swarm, node, true);
     if (chance(swarm, 50)) {
         swarm_die(swarm, node);
         cluster_run(swarm->cluster, judge_failover_ns(judge));
@@ -46,7 +46,7 @@ void swarm_unseen_claimant(struct swarm *swarm, uint8_t holder, uint8_t vip)
     if (cluster_has_address(swarm->cluster, node, vip)) {
         swarm_exercise(swarm, FEATURE_UNSEEN_CLAIM);
     }
-    set_cut_off(swarm, node, false);
+    swarm_cut_off(swarm, node, false);
     swarm_converge(swarm);
     if ((oracle_holders(judge, vip) >> holder & 1) != 0) {
         judge_expect_stayed(judge, vip, RULE_SERVED);

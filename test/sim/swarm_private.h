@@ -203,6 +203,9 @@ void swarm_drain_holder(struct swarm *swarm, uint8_t holder, uint8_t vip);
 void swarm_port_scene(struct swarm *swarm, uint8_t holder, uint8_t vip);
 void swarm_unseen_claimant(struct swarm *swarm, uint8_t holder, uint8_t vip);
 void swarm_silent_holder(struct swarm *swarm, uint8_t holder, uint8_t vip);
+void swarm_pause_scene(struct swarm *swarm, uint8_t holder, uint8_t vip);
+/* Blocks or unblocks every port of the node. Its links keep their carrier. */
+void swarm_cut_off(struct swarm *swarm, uint8_t node, bool is_cut_off);
 
 void swarm_service(struct swarm *swarm, uint8_t node, uint8_t vip, bool works);
 /* In a cluster that has converged, the holder's service fails and recovers. Only this VIP may move.

@@ -19,6 +19,7 @@ node "swarm-2" { address = {"192.168.4.2"}  priority = 100 }
 node "swarm-3" { address = {"192.168.4.5"}  witness = true }
 vip "ingress" { address = {"192.168.4.3"} }
 """
+TOLERANT = CONFIG + 'pause_tolerance = "10s"\n'
 SCENARIO = "at 5s kill swarm-1; at 9s start swarm-1; at 12s cut swarm-1 > swarm-2; at 20s heal"
 README = pathlib.Path(__file__).resolve().parents[2] / "README.md"
 
@@ -212,6 +213,22 @@ def check_no_false_outage(program):
     expect_refusal(rehearse(program, witnesses, "at 5s heal", "--nodes", "2"), 'may hold "web"')
 
 
+def check_pause_tolerance(program):
+    for fault in ("stall swarm-1 9s", "freeze swarm-1 9s",
+                  "cut swarm-1 swarm-2; at 5s cut swarm-1 swarm-3; at 14s heal"):
+        done = rehearse(program, CONFIG, f"at 5s {fault}")
+        expect("no longer" in done.stdout, f"{fault} is harmless without a tolerance", done)
+        done = rehearse(program, TOLERANT, f"at 5s {fault}")
+        expect_holder(done, "swarm-1", "ingress")
+        expect("no longer" not in done.stdout, f"{fault} is not tolerated", done)
+    done = rehearse(program, TOLERANT, "at 5s kill swarm-1")
+    outage = re.search(r"swarm-2 holds ingress: .*\(([0-9.]+) ms", done.stdout)
+    expect(outage and 10000 <= float(outage.group(1)) <= 10205, "a death has another price", done)
+    short = TOLERANT.replace('vip "ingress" {', 'vip "ingress" { kernel_lease = "2s"')
+    done = rehearse(program, short, "at 5s freeze swarm-1 9s")
+    expect("no longer" in done.stdout, "the address outlives its kernel_lease", done)
+
+
 def check_ignored_mode(program):
     done = rehearse(program, CONFIG, SCENARIO, "--mode", "quorum")
     expect(done.returncode == 0 and "--mode has no effect" in done.stderr,
@@ -226,6 +243,7 @@ def main():
     check_readme(program)
     check_open_clusters(program)
     check_no_false_outage(program)
+    check_pause_tolerance(program)
     check_ignored_mode(program)
     print("usage, history and rehearsal are as they should be")
 

@@ -5,7 +5,7 @@ once in its file."""
 MUTANTS = {
     # The faults of 1.1.0 that only a judge of the clients' service finds.
     "a delay holds back a failover": {"core/holding/own.c": [(
-        "election_tier(core, vip, holder) <= group->tier);", "true);")]},
+        "election_tier(core, vip, holder) <= group->tier &&", "")]},
     "a broken standby is a successor": {"core/election/group.c": [(
         "(election_tier(core, other, node) == TIER_HEALTHY ||", "(true ||")]},
     "a taker that recovers pulls the VIP back": {"core/election/take.c": [(
@@ -30,8 +30,8 @@ MUTANTS = {
     "every holder takes itself for a sole one": {"core/holding/sole.c": [(
         "if (node != core->config.self && counts)",
         "if (counts && false)")]},
-    "nobody probes for a stalled sole holder": {"core/holding/claim.c": [(
-        " || sole_may_linger(core, vip) ||", " ||")]},
+    "nobody probes for a stalled sole holder": {"core/conflicts/leftover.c": [(
+        " || was_sole(core, vip, node))", ")")]},
     "a node backs off while nobody serves": {"core/holding/sole.c": [(
         "!is_unserved(core, vip))",
         "!is_unserved(core, vip) || true)")]},
@@ -129,9 +129,8 @@ MUTANTS = {
         "record_protocol(record) < PROTOCOL_0_1",
         "false")]},
     "a change is told with the next beat only": {"core/beat.c": [(
-        "if (before->flags != now->flags || before->next_ms != now->next_ms ||\n"
-        "        before->inventory != now->inventory)\n        return true;",
-        "if (now->vip_count < VIPS_MAX)\n        return false;")]},
+        "if (before->flags != now->flags ||",
+        "if (now->vip_count < VIPS_MAX)\n        return false;\n    if (")]},
     "no hello": {"core/holding/start.c": [(
         "    if (all_were_heard(core, core->phases.started)) {\n        begin_serving(core);",
         "    if (core->phase == PHASE_HELLO) {\n        begin_serving(core);")]},
@@ -139,10 +138,7 @@ MUTANTS = {
         "}\n        outbox_probe(core, node, NODE_NONE);",
         "}\n        if (node != NODE_NONE)\n            continue;")]},
     "hello ends after one round": {"core/holding/start.c": [(
-        "if (mono_reached(core->now, core->phases.until))",
-        "if (core->phase == PHASE_HELLO)"),
-        ("    if (core->phases.rounds == SUSPICION_ROUNDS) {\n        if (",
-         "    if (core->phases.rounds >= 1) {\n        if (")]},
+        "if (core->phases.rounds == SUSPICION_ROUNDS) {", "if (core->phases.rounds >= 1) {")]},
     "a release is ignored": {"core/election/election.c": [(
         "    EACH_BIT (node, left)",
         "    for (uint8_t node = 0; node < core->config.node_count; node++) {\n"
@@ -168,17 +164,14 @@ MUTANTS = {
         "if (best == NODE_NONE || election_prefers(core, vip, node, best))",
         "if (best == NODE_NONE)")]},
     "the tier is ignored": {"core/election/election.c": [(
-        "if (tier_a != tier_b)",
-        "if (tier_a > 2)")]},
+        "(uint64_t)TIER_DRAINED - election_tier(core, vip, node)", "0")]},
     "preempt is ignored": {"core/election/election.c": [(
-        "(!core->config.vips[vip].preempt || tier_a != TIER_HEALTHY) &&",
-        "tier_a != TIER_HEALTHY &&")]},
+        "!config->preempt || ", "")]},
     "the priority is turned round": {"core/election/election.c": [(
-        "members_entry(core, a, vip)->priority - members_entry(core, b, vip)->priority",
-        "members_entry(core, b, vip)->priority - members_entry(core, a, vip)->priority")]},
-    "preempt_delay is ignored": {"core/holding/start.c": [(
-        "    arbiter->ready_at = mono_add(core->now, core->config.vips[vip].preempt_delay_ns);",
-        "    arbiter->ready_at = core->now;")]},
+        "return members_entry(core, node, vip)->priority;",
+        "return 255U - members_entry(core, node, vip)->priority;")]},
+    "preempt_delay is ignored": {"core/holding/vip.c": [(
+        "mono_add(core->now, core->config.vips[vip].preempt_delay_ns)", "core->now")]},
     "the lower of two holders stays": {"core/holding/split_brain.c": [(
         "election_prefers(core, vip, node, self) && !split_brain_is_deaf(core, node))",
         "election_prefers(core, vip, node, self) && node == self)")]},
@@ -240,9 +233,7 @@ MUTANTS = {
         ("    uint64_t round_ns = timing_round(members_interval(member), member);",
          "    uint64_t round_ns = timing_round(core->config.interval_ns, member);")]},
     "a claimant is waited for by one's own interval": {"core/holding/claim.c": [(
-        "if ((nodes & BIT(node)) != 0 && member->has_record &&\n"
-        "            members_interval(member) > interval_ns)",
-        "if ((nodes & BIT(node)) != 0 && member->has_record && false)")]},
+        "members_interval(member) > interval_ns)", "false)")]},
     "a new node does not wait for members": {"core/discovery/discovery.c": [(
         "{.waits = waits, ", "{.waits = false, ")]},
     "holders do not broadcast": {"core/discovery/discovery.c": [(
@@ -268,10 +259,8 @@ MUTANTS = {
 
 # Mutants of quorum mode, caught with --mode quorum.
 QUORUM = {
-    "a broken voter replaces a stalled holder": {"core/conflicts/linkprobe.c": [(
-        "return is_worse && may_return ?", "return is_worse && may_return && false ?")]},
-    "a majority does not wait for the old kernel": {"core/conflicts/linkprobe.c": [(
-        "probe->unanswered <= UNANSWERED_MIN &&", "false &&")]},
+    "a majority does not wait for the old kernel": {"core/conflicts/leftover.c": [(
+        "(lease_is_needed(core, vip) || was_sole(", "(was_sole(")]},
     "the lease is shortened beside 1.0.0": {"core/quorum/candidate.c": [(
         "record_protocol(&member->record) >= PROTOCOL_1_1;",
         "true;")]},
@@ -325,7 +314,7 @@ QUORUM = {
         ("span_max(span_ns, raw_ns)", "span_ns"),
         ("span_min(span_ns, raw_ns)", "span_ns")]},
     "one lost probe ends the wait for the old kernel": {"core/conflicts/leftover.c": [(
-        "mark->has_replied ? MISSES_AFTER_REPLY :", "mark->has_replied ? 2U :")]},
+        "? MISSES_AFTER_REPLY :", "? 2U :")]},
     "nobody asks again": {"core/quorum/candidate.c": [(
         "    if (!tally_is_renewed(core, vip) && mono_reached(",
         "    if (false && mono_reached(")]},

@@ -8,18 +8,14 @@ UNITS = {
             "        verify->next = MONO_NEVER;")]},
     },
     "core_service": {
-        "a healthy node waits for a dead daemon": {"core/holding/claim.c": [(
-            "|= !sole_is_leftover(core, vip, mac);",
-            "= true;")]},
-        "a recovering holder releases part of its group": {"core/holding/own.c": [(
-            " || config->group != ID_NONE) &&", ") &&")]},
-        "a worse node claims before a delayed one has heard": {"core/holding/claim.c": [(
-            "    if (holder == NODE_NONE || core->arbiters[vip].elected != core->config.self ||",
-            "    if (true || core->arbiters[vip].elected != core->config.self ||")]},
-        "unfit voters overtake a holder that resumes": {"core/holding/own.c": [(
-            "gives_way && mono_before(core->now, own_awaits_majority(core, vip))", "false")]},
-        "a worse node claims during a release": {"core/holding/claim.c": [(
-            "(releasing != 0 && election_best(", "(false && election_best(")]},
+        "a healthy node waits for a dead daemon": {"core/conflicts/leftover.c": [(
+            "return !own.can_serve ||", "return true ||")]},
+        "a recovering holder releases part of its group": {"core/holding/arbiter.c": [(
+            "mono_before(core->now, wait_settled_at(core, vip))", "false")]},
+        "a worse node claims before a delayed one has heard": {"core/holding/wait.c": [(
+            "timing_claim_spacing(core->config.interval_ns) + round_trip_ns", "0")]},
+        "a worse node claims during a release": {"core/holding/wait.c": [(
+            "return releasing != 0 &&", "return false &&")]},
     },
     "core_bridge": {
         "a suspicion asks only some of the relays": {"core/detection/suspicion.c": [(
@@ -62,11 +58,10 @@ UNITS = {
             "REASON_SILENT);\n        return;\n    } else {\n        begin_suspicion(")]},
         "a claim counts on a move that nobody claims": {"core/election/spread.c": [(
             "plan->load[unit->node] >= plan->load[best.to] + 2)", "true)")]},
-        "delayed equals plan without each other": {"core/holding/claim.c": [(
-            "(election_tied(core, vip, BIT(holder)) & ~election_tied(core, vip, 0)) == 0)",
-            "election_best(core, vip, BIT(holder)) == core->config.self)")]},
-        "the first node with a majority claims all": {"core/holding/claim.c": [(
-            "spread_awaits_peers(core, vip)", "false")]},
+        "delayed equals plan without each other": {"core/holding/wait.c": [(
+            "timing_claim_spacing(core->config.interval_ns) + round_trip_ns", "0")]},
+        "the first node with a majority claims all": {"core/holding/wait.c": [(
+            "spread_awaits_peers(core, vip)", "NO_WAIT")]},
     },
     "core_conflict": {
         "other interfaces of a node are strangers": {"core/conflicts/conflict.c": [(
@@ -91,20 +86,15 @@ UNITS = {
             "missed >= 3 &&", "missed >= 300 &&")]},
     },
     "core_sole": {
-        "a sole claimant's address is not probed": {"core/holding/sole.c": [(
-            "mono_before(arbiter->holder_since, member->heard)", "false")]},
+        "a sole claimant's address is not probed": {"core/conflicts/leftover.c": [(
+            "mono_before(arbiter->holder_since, core->members[node].heard)", "false")]},
         "the end of a fault displaces a claimant": {"core/holding/claim.c": [(
             "(PROBE_ROUNDS + 1) * PROBE_SPACING_NS", "0")]},
-        "a restarted node takes any host for the killed holder": {"core/holding/sole.c": [(
-            " && mac == sole->recalled_mac)", ")")]},
         "a standby that probes the link does not count": {"core/holding/sole.c": [(
             "    if (!is_unfit) {", "    if (!is_unfit && false) {")]},
         "a group has a standby only for its leading VIP": {"core/election/group.c": [(
             "EACH_BIT (other, group_vips(core, vip)) {\n        const",
             "EACH_BIT (other, BIT(vip)) {\n        const")]},
-        "a sole holder of one VIP is probed for all": {"core/holding/sole.c": [(
-            "(!member->hears_me ||\n            known_ns <",
-            "(true || known_ns <")]},
         "an earlier release is trusted to wait": {"core/holding/sole.c": [(
             "members_protocol(core, node) < PROTOCOL_1_1",
             "false")]},
@@ -295,8 +285,7 @@ UNITS = {
             "if (relays[i] != NODE_NONE) {\n            outbox_probe(core, relays[i], node);\n"
             "        } else {\n        }")]},
         "everybody asks at once": {"core/detection/suspicion.c": [(
-            "if (!is_top_candidate(core, core->config.self, node))",
-            "if (!is_top_candidate(core, core->config.self, node) && node == NODE_NONE)")]},
+            "return is_first ?", "return true ?")]},
     },
     "core_gossip": {
         "a node that a relay vouches for is told nothing": {"core/membership/records.c": [(
@@ -374,8 +363,8 @@ UNITS = {
             "lateness_ns == 0 ? 0 : lateness_ns + NS_PER_S", "lateness_ns")]},
     },
     "core_group": {
-        "a node claims in the middle of a reload": {"core/holding/claim.c": [(
-            "(core->retired != 0 && arbiter", "(false && arbiter")]},
+        "a node claims in the middle of a reload": {"core/holding/wait.c": [(
+            "core->retired != 0 &&", "false &&")]},
         "what keeps one VIP of a group away keeps no other": {"core/election/group.c": [(
             "    sum.is_healthy &= sum.is_complete;\n", "")]},
         "a VIP is taken from its group's place": {"core/holding/own.c": [(
@@ -408,7 +397,7 @@ UNITS = {
     },
     "core_pace": {
         "who is next may get one of four": {"core/beat.c": [(
-            "#define NEAR_PEERS      7U", "#define NEAR_PEERS      6U")]},
+            "#define NEAR_PEERS 7U", "#define NEAR_PEERS 6U")]},
         "who did not take a VIP is far": {"core/beat.c": [(
             "refused != NODE_NONE ? BIT(refused) : 0;", "refused != NODE_NONE ? 0 : 0;")]},
         "tied nodes may be far": {"core/beat.c": [(
@@ -443,9 +432,8 @@ UNITS = {
             "    return !member->hears_me && member->via", "    return false && member->via")]},
     },
     "core_needless": {
-        "only the first checks that matter are rerun": {"core/holding/claim.c": [(
-            "mono_before(health->rechecked, arbiter->rechecked)",
-            "arbiter->rechecked.ns == core->now.ns")]},
+        "only the first checks that matter are rerun": {"core/holding/wait.c": [(
+            "mono_before(core->health[check].rechecked, began)", "began.ns == core->now.ns")]},
         "any falling check delays a failover": {"core/election/shared_failure.c": [(
             "return !is_local_failure(core, vip, holder) && ", "return ")]},
         "a rising check splits a group": {"core/election/shared_failure.c": [(

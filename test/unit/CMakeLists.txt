@@ -112,7 +112,7 @@ foreach(part election health timing)
   vg_test(core_${part} SOURCES core_${part}.c LINK vg_core)
   target_include_directories(test_core_${part} PRIVATE ${CMAKE_SOURCE_DIR}/src/core)
 endforeach()
-foreach(part address change conflict faults freed gossip handover kept membership pace plain
+foreach(part address change conflict contact faults freed gossip handover kept membership pace plain
     meeting reload rivals renewal routed slots start suspicion swarm taken trim verify view votes)
   vg_test(core_${part} SOURCES core_${part}.c core_support.c LINK vg_core vg_wire)
   target_include_directories(test_core_${part} PRIVATE ${CMAKE_SOURCE_DIR}/src/core)

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Whole clusters in mode quorum, beside the kernel of a killed holder [SPEC R49]. */
+/* Whole clusters beside the kernel of a killed holder [SPEC R49]. */
+#include "cluster_pools.h"
 #include "core_steer.h"
 
 enum {
@@ -74,12 +75,33 @@ static void test_a_drained_voter_notices_that_a_frozen_host_dies(void **state)
     cluster_free(cluster);
 }
 
+/* The old kernel replies to clients too, so the successor announces every second. */
+static void test_the_mark_covers_the_pool_address_of_a_killed_holder(void **state)
+{
+    (void)state;
+    struct cluster_config config = ranked(1);
+    config.pooled = 1;
+    config.kernel_lease_s = 20;
+    struct cluster *cluster = start(&config);
+    cluster_set_container(cluster, A, 0, 1, CONTAINER_HEALTHY);
+    cluster_set_container(cluster, B, 0, 1, CONTAINER_HEALTHY);
+    settle(cluster);
+    cluster_kill_both(cluster, A);
+    settle(cluster);
+    assert_int_equal(cluster_holders(cluster, 0), BIT(A) | BIT(B));
+    const uint64_t before = cluster_announcements(cluster, B);
+    cluster_run(cluster, MS(10000));
+    assert_true(cluster_announcements(cluster, B) - before >= 10);
+    cluster_free(cluster);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_the_restart_of_a_standby_clears_no_mark),
         cmocka_unit_test(test_probes_from_behind_a_blocked_port_clear_no_mark),
         cmocka_unit_test(test_a_drained_voter_notices_that_a_frozen_host_dies),
+        cmocka_unit_test(test_the_mark_covers_the_pool_address_of_a_killed_holder),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -199,6 +199,22 @@ static void test_mode_quorum_ignores_the_tolerance(void **unused)
     assert_as_fast_as_without((struct trial){3, 10 * NS_PER_S, 0, VIP_QUORUM}, cluster_crash);
 }
 
+/* A firewall rejects one of two paths. */
+static void test_a_port_that_was_closed_while_the_holder_was_heard_ends_no_wait(void **unused)
+{
+    (void)unused;
+    struct trial trial = {2, 3 * NS_PER_S, 0, VIP_AVAILABLE};
+    struct cluster *cluster = start(&trial);
+    cluster_unreachable(cluster, NEXT, HOLDER);
+    cluster_run(cluster, NS_PER_S);
+    cluster_freeze(cluster, HOLDER, 2 * NS_PER_S);
+    cluster_run(cluster, 2 * T_NS);
+    cluster_unreachable(cluster, NEXT, HOLDER);
+    cluster_run(cluster, 3 * NS_PER_S);
+    assert_int_equal(cluster_takeovers(cluster), 0);
+    cluster_free(cluster);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -207,6 +223,7 @@ int main(void)
         cmocka_unit_test(test_a_closed_port_ends_the_wait),
         cmocka_unit_test(test_a_holder_that_gives_notice_is_replaced_as_fast_as_ever),
         cmocka_unit_test(test_mode_quorum_ignores_the_tolerance),
+        cmocka_unit_test(test_a_port_that_was_closed_while_the_holder_was_heard_ends_no_wait),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -80,6 +80,10 @@ UNITS = {
             "core->members[node].state == MEMBER_DEAD", "false")]},
         "an earlier release is told of connections": {"core/holding/preserve.c": [(
             "is_old && preserved->count > 0 ?", "is_old && false ?")]},
+        "sockets are aborted without another holder": {"core/holding/preserve.c": [(
+            "return holder != NODE_NONE && holder != core->config.self;", "return true;")]},
+        "conns is not told of another holder": {"core/holding/preserve.c": [(
+            "a->is_superseded == b->is_superseded", "true")]},
     },
     "core_rivals": {
         "a release in missed records goes unnoticed": {"core/holding/split_brain.c": [(
@@ -363,8 +367,6 @@ UNITS = {
             "lateness_ns == 0 ? 0 : lateness_ns + NS_PER_S", "lateness_ns")]},
     },
     "core_group": {
-        "a node claims in the middle of a reload": {"core/holding/wait.c": [(
-            "core->retired != 0 &&", "false &&")]},
         "what keeps one VIP of a group away keeps no other": {"core/election/group.c": [(
             "    sum.is_healthy &= sum.is_complete;\n", "")]},
         "a VIP is taken from its group's place": {"core/holding/own.c": [(
@@ -483,5 +485,92 @@ UNITS = {
             "tenancy_needs_probe(core, vip)", "false")]},
         "a pool address has a sole holder": {"core/holding/sole.c": [(
             "!core->config.vips[vip].is_pooled && !own_cannot_send", "!own_cannot_send")]},
+    },
+    "core_contact": {
+        "one path has link tests too": {"core/detection/reach.c": [(
+            "core->reaches[vip].link != 0 && ", "")]},
+        "any peer's reply counts as contact": {"core/detection/reach.c": [(
+            "(reach->replied & best.nodes) != 0", "reach->replied != 0")]},
+        "the comparison ends once a node is cut off": {"core/detection/reach.c": [(
+            "CONTACT_IN_DOUBT | CONTACT_CUT_OFF", "CONTACT_IN_DOUBT")]},
+        "the named neighbour does not count": {"core/detection/reach.c": [(
+            "event->reach.has_named || ", "")]},
+        "a host is as good as the gateway": {"core/detection/reach.c": [(
+            "reach->contact.reach < best.level",
+            "reach->contact.reach < span_min(best.level, REACH_HOST)")]},
+        "a standby's guest unseats the holder": {"core/detection/reach.c": [(
+            "if (is_weak &&", "if (false &&")]},
+        "the delay applies beside a cut-off holder": {"core/holding/own.c": [(
+            "!stands_back_cut_off(members_entry(core, holder, vip))", "true")]},
+        "the survivor of a routed pair is isolated": {"core/holding/split_brain.c": [(
+            " && own_mac(core, vip) != MAC_NONE", "")]},
+        "a foreign host prolongs the isolation": {"core/holding/split_brain.c": [(
+            "!mono_before(meeting_ends(core), arbiter->isolated_until))",
+            "(arbiter->isolated_until = MONO_NEVER, false))")]},
+        "an isolated holder announces beside another": {"core/holding/split_brain.c": [(
+            "    vip_listen_until(core, vip, arbiter->isolated_until);\n", "")]},
+        "a node that cannot send blames its successor": {"core/holding/claim.c": [(
+            "can_judge = !core->mute;", "can_judge = true;")]},
+        "nobody waits in place of an older holder": {"core/holding/wait.c": [(
+            "return is_older ?", "return false ?")]},
+        "spread balances while a holder is awaited": {"core/election/spread.c": [(
+            " || why_failover_waits(core, vip) != REASON_NONE", "")]},
+        "a node claims in the middle of a reload": {"core/holding/wait.c": [(
+            "core->retired != 0 &&", "false &&")]},
+    },
+    "core_reach": {
+        "a claimant does not test its link": {"core/holding/wait.c": [(
+            "reach_test_ends(core, vip, holder, tests_began(core, vip))", "NO_WAIT")]},
+        "a node recovers when the evidence goes": {"core/detection/reach.c": [(
+            ">= reach->missed", ">= best.level")]},
+        "the last node stands back when cut off": {"core/detection/reach.c": [(
+            " && has_replacement(core, vip)", "")]},
+        "link tests tolerate no pause": {"core/detection/reach.c": [(
+            "timing_tolerated_pause(core) / ROUND_NS + 2", "0")]},
+    },
+    "core_leftover": {
+        "probes from a blocked port clear the mark": {"core/conflicts/leftover.c": [(
+            "if (!needs_proof ||", "if (true ||")]},
+        "heartbeats on a second path prove reception": {"core/conflicts/leftover.c": [(
+            "if (core->reaches[vip].link == 0) {", "if (true) {")]},
+        "only the lifetime clears the mark": {"core/conflicts/leftover.c": [(
+            "!probes_went_unanswered(mark) && ", "")]},
+        "a pool address gets no mark": {"core/conflicts/leftover.c": [(
+            "if (linkprobe_is_silent(core, node))",
+            "if (linkprobe_is_silent(core, node) && !core->config.vips[vip].is_pooled)")]},
+    },
+    "core_wait": {
+        "settling ignores the round trip": {"core/holding/wait.c": [(
+            " + round_trip_ns", "")]},
+        "a recovery starts no delay": {"core/health/health.c": [(
+            "return had_failed &&", "return false &&")]},
+        "a delay holds back a failover by weight": {"core/holding/own.c": [(
+            "!(ends && ", "!(false && ")]},
+        "a weight overrides the delay never": {"core/holding/own.c": [(
+            "!(ends && ", "!(")]},
+    },
+    "core_isolation": {
+        "an isolated holder wins by rank": {"core/election/election.c": [(
+            "return !is_intruder(core, vip, node);", "return 0;")]},
+        "the delay runs during the isolation": {"core/holding/vip.c": [(
+            "if (own_is_isolated(core, vip))", "if (false)")]},
+    },
+    "core_health": {
+        "an edited check attracts a VIP": {"core/health/health.c": [(
+            "!(holds && ", "!(")]},
+    },
+    "core_pause": {
+        "a holder asks for no patience": {"core/holding/own.c": [(
+            "core->config.pause_tolerance_ns != 0 &&", "false &&")]},
+        "the last rounds are not put off": {"core/detection/suspicion.c": [(
+            "if (wait_ns != 0) {", "if (false) {")]},
+        "mode quorum tolerates a pause": {"core/base/timing.c": [(
+            "lease_is_used(core) ? least_ns", "false ? least_ns")]},
+        "a closed port is taken for a pause": {"core/membership/members.c": [(
+            "members_port_is_closed(member) ? 0", "false ? 0")]},
+        "a firewall's rejection voids the pause": {"core/membership/members.c": [(
+            "mono_before(member->closed, member->confirmed)", "true")]},
+        "a paused holder is called unreachable": {"core/conflicts/verify.c": [(
+            " && !holder_may_have_paused(core, vip)", "")]},
     },
 }

@@ -1,8 +1,13 @@
 # SPDX-License-Identifier: MIT
 """With `tickle`, a client that reconnects from the same port, as NFS does, survives a failback."""
+import contextlib
+import select
+import signal
+
 import pytest
 
 from lab import moves as lab
+from lab import network
 
 pytestmark = pytest.mark.root("rewrite packets")
 RESETS = ("ConnectionResetError", "BrokenPipeError")
@@ -24,6 +29,15 @@ def connect(moves):
 def wait_reset(moves, talk):
     moves.cluster.wait_until(lambda: talk.ask() in RESETS, "the client is reset")
     talk.close()
+
+
+@contextlib.contextmanager
+def stalled(pid):
+    network.kill([pid], signal.SIGSTOP)
+    try:
+        yield
+    finally:
+        network.kill([pid], signal.SIGCONT)
 
 
 @pytest.mark.parametrize("cause", FAILBACKS)
@@ -56,3 +70,29 @@ def test_kept_connections_survive_a_restart_and_the_failback(make_cluster):
         move(moves.cluster)
         moves.wait_holder(holder)
         assert [talk.ask() for talk in talks] == ["n1"] * 2
+
+
+def test_a_late_abort_spares_connections_made_after_the_failback(make_cluster):
+    moves = lab.Moves(make_cluster, nodes=2, tickle=True)
+    with stalled(moves.cluster["n1"].pid_of("conns")):
+        moves.talk(source_port=900)
+        with stalled(moves.cluster["n1"].engine_pid()):
+            moves.wait_holder("n2")
+        moves.wait_holder("n1")
+        talks = connect(moves)
+    moves.cluster.wait_until(lambda: not moves.ns("n1").run("ss", "-Htn", "dport = :900"),
+                             "n1 aborts the stale socket")
+    assert [talk.ask() for talk in talks] == ["n1"] * 2
+
+
+def test_an_idle_client_that_no_list_named_is_reset_after_the_failback(make_cluster):
+    moves = lab.Moves(make_cluster, nodes=2, tickle=True)
+    with stalled(moves.cluster["n1"].pid_of("conns")):  # so that n2 gets no list
+        talks = connect(moves)
+        network.kill([moves.cluster["n1"].engine_pid()], signal.SIGSTOP)
+        moves.wait_holder("n2")
+    network.kill([moves.cluster["n1"].engine_pid()], signal.SIGCONT)
+    moves.wait_holder("n1")
+    for talk in talks:
+        assert select.select([talk.socket], [], [], 10)[0], "the client is left half-open"
+        assert talk.ask() in RESETS

@@ -95,6 +95,23 @@ static void test_the_mark_covers_the_pool_address_of_a_killed_holder(void **stat
     cluster_free(cluster);
 }
 
+static void test_a_rescheduled_container_does_not_wait_for_a_killed_holder(void **state)
+{
+    (void)state;
+    struct cluster_config config = ranked(1);
+    config.pooled = 1;
+    config.kernel_lease_s = 20;
+    struct cluster *cluster = start(&config);
+    cluster_set_container(cluster, A, 0, 1, CONTAINER_HEALTHY);
+    settle(cluster);
+    cluster_kill_both(cluster, A);
+    cluster_run(cluster, MS(5000));
+    cluster_set_container(cluster, B, 0, 1, CONTAINER_HEALTHY);
+    cluster_run(cluster, MS(200));
+    assert_true(cluster_has_address(cluster, B, 0));
+    cluster_free(cluster);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -102,6 +119,7 @@ int main(void)
         cmocka_unit_test(test_probes_from_behind_a_blocked_port_clear_no_mark),
         cmocka_unit_test(test_a_drained_voter_notices_that_a_frozen_host_dies),
         cmocka_unit_test(test_the_mark_covers_the_pool_address_of_a_killed_holder),
+        cmocka_unit_test(test_a_rescheduled_container_does_not_wait_for_a_killed_holder),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -237,13 +237,16 @@ void conflict_on_frame(struct core *core, const struct event *event)
     }
     struct conflict *conflict = &core->conflicts[vip];
     uint64_t number = macs_to_number(event->frame.mac);
-    if (number == MAC_NONE || (number & MAC_GROUP) != 0 || number == own_mac(core, vip) ||
-        tenancy_is_unused(core, vip))
+    if (number == MAC_NONE || (number & MAC_GROUP) != 0 || number == own_mac(core, vip))
+        return;
+    /* The mark outlasts the last container that asked for a pool address [SPEC R49]. */
+    const bool is_disregarded = !event->frame.is_gateway && leftover_on_frame(core, vip, number);
+    if (tenancy_is_unused(core, vip))
         return;
     verify_on_frame(core, event, number);
     if (event->frame.is_gateway)
         return;
-    if (!leftover_on_frame(core, vip, number)) {
+    if (!is_disregarded) {
         claim_answered(core, vip, number);
         split_brain_on_frame(core, vip);
     }

@@ -12,9 +12,9 @@ enum suspicion_kind {
 
 struct suspicion {
     enum suspicion_kind kind;
-    uint8_t rounds;      /* probe rounds sent so far */
-    uint8_t probes_left; /* probes left in this round */
-    uint8_t holder;      /* SUSPICION_LINKED: the suspected holder; otherwise NODE_NONE */
+    uint8_t rounds;     /* probe rounds sent so far */
+    uint8_t parts_left; /* of this round, after the next probe is due */
+    uint8_t holder;     /* SUSPICION_LINKED: the suspected holder; otherwise NODE_NONE */
     struct mono started;
     struct mono next; /* time of the next round or, after the last one, of the verdict */
 };

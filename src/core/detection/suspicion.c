@@ -20,6 +20,9 @@
  * just before the verdict, so that a pause that ends at the last moment is noticed. */
 #define PAUSE_ROUND 6U
 
+/* Two or three probes divide a round, which keeps its length if that number changes midway. */
+#define ROUND_PARTS 6U
+
 /* Is `node` among the best candidates for a VIP of `suspect`, or for any VIP if the suspect has
  * none? */
 static bool is_top_candidate(const struct core *core, uint8_t node, uint8_t suspect)
@@ -269,8 +272,10 @@ static void wait_for_next(struct core *core, uint8_t node)
     struct suspicion *suspicion = &core->suspicions[node];
     const struct member *member = &core->members[node];
     uint64_t round_ns = timing_round(members_interval(member), member);
-    suspicion->probes_left--;
-    suspicion->next = mono_add(core->now, round_ns / probes_per_round(core, node));
+    uint8_t parts =
+        (uint8_t)span_min(suspicion->parts_left, ROUND_PARTS / probes_per_round(core, node));
+    suspicion->parts_left -= parts;
+    suspicion->next = mono_add(core->now, round_ns * parts / ROUND_PARTS);
 }
 
 /* Returns how long the rounds after PAUSE_ROUND are put off, because the suspect may only have
@@ -301,7 +306,7 @@ static void advance_suspicion(struct core *core, uint8_t node, struct verdicts *
         verdicts->died |= BIT(node);
         return;
     }
-    if (suspicion->probes_left > 0) {
+    if (suspicion->parts_left > 0) {
         outbox_probe(core, node, node);
         wait_for_next(core, node);
         return;
@@ -320,7 +325,7 @@ static void advance_suspicion(struct core *core, uint8_t node, struct verdicts *
         verdicts->must_beat = true;
     }
     if (suspicion->rounds < SUSPICION_ROUNDS) {
-        suspicion->probes_left = probes_per_round(core, node);
+        suspicion->parts_left = ROUND_PARTS;
         wait_for_next(core, node);
     } else {
         suspicion->next = mono_add(core->now, timing_last_wait(members_interval(member), member));

@@ -193,6 +193,50 @@ static void test_a_holder_that_gives_notice_is_replaced_as_fast_as_ever(void **u
     }
 }
 
+static void prefer_next_for_second_vip(void *arg, uint8_t self, struct core_config *ret)
+{
+    (void)arg;
+    ret->vips[1].priority = self == NEXT ? 200 : 100;
+}
+
+static void check_silent_successor(fault *cause, uint64_t silent_ns)
+{
+    const struct cluster_config config = {.node_count = 3,
+                                          .vip_count = 2,
+                                          .interval_ns = T_NS,
+                                          .preempt = true,
+                                          .fail_open = true,
+                                          .pause_tolerance_ns = 6 * NS_PER_S,
+                                          .is_checked = true,
+                                          .priority = {200, 150, 100},
+                                          .seed = 1,
+                                          .configure = prefer_next_for_second_vip};
+    struct cluster *cluster = cluster_new(&config);
+    for (uint8_t node = 0; node < config.node_count; node++) {
+        cluster_start(cluster, node);
+    }
+    cluster_run(cluster, 5 * NS_PER_S);
+    cluster_freeze(cluster, NEXT, 5 * NS_PER_S);
+    cluster_run(cluster, silent_ns);
+    cause(cluster, HOLDER);
+    cluster_run(cluster, 2 * T_NS);
+    assert_int_equal(cluster_holders(cluster, 0), 1U << (NEXT + 1));
+    assert_int_equal(cluster_holders(cluster, 1), 1U << NEXT);
+    cluster_run(cluster, 6 * NS_PER_S);
+    assert_int_equal(cluster_holders(cluster, 0), 1U << NEXT);
+    cluster_free(cluster);
+}
+
+static void test_no_vip_waits_for_the_paused_holder_of_another(void **unused)
+{
+    static fault *const causes[] = {drain, fail_check, cluster_stop, cluster_end_engine};
+    (void)unused;
+    for (size_t i = 0; i < sizeof causes / sizeof causes[0]; i++) {
+        check_silent_successor(causes[i], 1);
+        check_silent_successor(causes[i], NS_PER_S);
+    }
+}
+
 static void test_mode_quorum_ignores_the_tolerance(void **unused)
 {
     (void)unused;
@@ -222,6 +266,7 @@ int main(void)
         cmocka_unit_test(test_a_death_costs_at_most_the_tolerance_and_an_interval),
         cmocka_unit_test(test_a_closed_port_ends_the_wait),
         cmocka_unit_test(test_a_holder_that_gives_notice_is_replaced_as_fast_as_ever),
+        cmocka_unit_test(test_no_vip_waits_for_the_paused_holder_of_another),
         cmocka_unit_test(test_mode_quorum_ignores_the_tolerance),
         cmocka_unit_test(test_a_port_that_was_closed_while_the_holder_was_heard_ends_no_wait),
     };

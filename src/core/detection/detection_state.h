@@ -3,6 +3,10 @@
 
 #include "core/core.h"
 
+/* The round that is repeated while a pause of the suspect is tolerated. The remaining rounds come
+ * just before the verdict, so that a pause that ends at the last moment is noticed. */
+#define PAUSE_ROUND 6U
+
 enum suspicion_kind {
     SUSPICION_NONE,
     SUSPICION_DUE,    /* the node's heartbeat is overdue */

@@ -16,10 +16,6 @@
  * suspect has almost always replied by then, and there is still time before the failover. */
 #define HEARTBEAT_ROUND 8U
 
-/* The round that is repeated while a pause of the suspect is tolerated. The remaining rounds come
- * just before the verdict, so that a pause that ends at the last moment is noticed. */
-#define PAUSE_ROUND 6U
-
 /* Two or three probes divide a round, which keeps its length if that number changes midway. */
 #define ROUND_PARTS 6U
 
@@ -319,6 +315,7 @@ static void advance_suspicion(struct core *core, uint8_t node, struct verdicts *
         return;
     }
     probe_round(core, node);
+    core->dirty |= members_is_paused(core, node);
     if (suspicion->rounds == HEARTBEAT_ROUND && members_busy_vips(core, node) != 0) {
         /* This node may be the one that is cut off. Only a heartbeat that fails to send reveals
          * that, and the next scheduled one would come after the failover [SPEC R66]. */

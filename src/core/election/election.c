@@ -100,14 +100,15 @@ static bool is_intruder(const struct core *core, uint8_t vip, uint8_t node)
 
 /* The ranking, with the numbers of SPEC R52. The first criterion that differs decides. */
 enum criterion {
-    BY_SERVICE = 1,   /* in a split brain, the holder that served */
-    BY_TIER = 2,      /* healthy, then unhealthy, then drained */
-    BY_TENURE = 3,    /* the incumbent, if preempt is off or the nodes are not healthy */
-    BY_PRIORITY = 4,  /* the higher priority */
-    BY_SPREAD = 5,    /* the node that the plan names, then its replacement */
-    BY_INCUMBENT = 6, /* the incumbent, unless equal nodes preempt */
-    BY_HASH = 7,      /* the higher rendezvous hash of VIP and node */
-    BY_ID = 8,        /* the higher id */
+    BY_PRESENCE = 1,  /* a paused node keeps its VIPs, but no other waits for it */
+    BY_SERVICE = 2,   /* in a split brain, the holder that served */
+    BY_TIER = 3,      /* healthy, then unhealthy, then drained */
+    BY_TENURE = 4,    /* the incumbent, if preempt is off or the nodes are not healthy */
+    BY_PRIORITY = 5,  /* the higher priority */
+    BY_SPREAD = 6,    /* the node that the plan names, then its replacement */
+    BY_INCUMBENT = 7, /* the incumbent, unless equal nodes preempt */
+    BY_HASH = 8,      /* the higher rendezvous hash of VIP and node */
+    BY_ID = 9,        /* the higher id */
 };
 
 /* Returns how well the node meets the criterion; higher is better. */
@@ -115,6 +116,8 @@ static uint64_t score(enum criterion criterion, const struct core *core, uint8_t
 {
     const struct core_vip *config = &core->config.vips[vip];
     switch (criterion) {
+    case BY_PRESENCE:
+        return !members_is_paused(core, node) || is_incumbent(core, vip, node);
     case BY_SERVICE:
         return !is_intruder(core, vip, node);
     case BY_TIER:
@@ -154,8 +157,8 @@ static int compare(struct criteria by, const struct core *core, uint8_t vip, uin
     return 0;
 }
 
-/* Returns a positive number if `a` ranks before `b`, and 0 if only a tie-break separates them. Both
- * must list the VIP. */
+/* Returns a positive number if the records rank `a` before `b`, and 0 if only a tie-break separates
+ * them. Both must list the VIP. */
 int election_compare(const struct core *core, uint8_t vip, uint8_t a, uint8_t b)
 {
     return compare((struct criteria){BY_SERVICE, BY_PRIORITY}, core, vip, a, b);
@@ -164,7 +167,7 @@ int election_compare(const struct core *core, uint8_t vip, uint8_t a, uint8_t b)
 /* Does `a` rank before `b`? Both must list the VIP. The order is total. */
 bool election_prefers(const struct core *core, uint8_t vip, uint8_t a, uint8_t b)
 {
-    return compare((struct criteria){BY_SERVICE, BY_ID}, core, vip, a, b) > 0;
+    return compare((struct criteria){BY_PRESENCE, BY_ID}, core, vip, a, b) > 0;
 }
 
 /* Does `a` rank before `b` by the criteria that need no record? */

@@ -194,6 +194,13 @@ uint64_t members_pause_ns(const struct member *member)
     return members_port_is_closed(member) ? 0 : member->record.pause_ms * NS_PER_MS;
 }
 
+bool members_is_paused(const struct core *core, uint8_t node)
+{
+    const struct member *member = &core->members[node];
+    return member->state == MEMBER_SUSPECT && members_pause_ns(member) != 0 &&
+           core->suspicions[node].rounds >= PAUSE_ROUND;
+}
+
 bool members_is_missing(const struct core *core, uint8_t node, struct mono now)
 {
     const struct member *member = &core->members[node];

@@ -41,6 +41,8 @@ uint64_t members_next_beat_ns(const struct member *member);
 /* Returns how much later than usual the member's silence counts as its death. A closed port shows
  * that the silence is no pause [SPEC R32]. */
 uint64_t members_pause_ns(const struct member *member);
+/* Is the node silent, and live only because its pause is tolerated? */
+bool members_is_paused(const struct core *core, uint8_t node);
 void members_set_state(struct core *core, uint8_t node, enum member_state state,
                        enum reason reason);
 /* Returns the VIP's entry in the node's record (core->draft for this node), or NULL. */

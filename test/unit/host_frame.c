@@ -220,7 +220,13 @@ static void test_a_link_probe_is_an_arp_probe_that_survives_a_round_trip(void **
     for (size_t length = 0; length < frame.length; length++)
         assert_false(frame_parse_link(frame.bytes, length, &got));
     assert_false(frame_parse_link(probe.bytes, frame.length, &got)); /* padded with zeros */
-    frame.bytes[probe.length + 2] = 5;                               /* a kind of a later release */
+    frame.bytes[probe.length + 2] = 5;
+    assert_true(frame_parse_link(frame.bytes, frame.length, &got));
+    assert_int_equal(got.kind, FRAME_LINK_ECHO_REQUEST);
+    frame.bytes[probe.length + 2] = 6;
+    assert_true(frame_parse_link(frame.bytes, frame.length, &got));
+    assert_int_equal(got.kind, FRAME_LINK_ECHO_REPLY);
+    frame.bytes[probe.length + 2] = 7; /* a kind of a later release */
     assert_false(frame_parse_link(frame.bytes, frame.length, &got));
 }
 

@@ -421,6 +421,17 @@ static bool fails_weighted_check(const struct view *view, const struct snapshot_
     return false;
 }
 
+/* A node that is cut off from one VIP's network reports the rest of that group as unhealthy. */
+static bool is_only_cut_off(const struct view *view, const struct snapshot_node *node)
+{
+    if (node->healthy == TRUTH_NO || node->failed_check != NULL)
+        return false;
+    EACH_VIP (vip, view->facts)
+        if (vip->group != NULL && snapshot_has(&vip->cut_off, node->name))
+            return true;
+    return false;
+}
+
 void problems_find_health(const struct view *view, const struct snapshot_node *node)
 {
     const struct snapshot_list *vips = &node->unhealthy_vips;
@@ -428,7 +439,8 @@ void problems_find_health(const struct view *view, const struct snapshot_node *n
     const enum status status = problems_status_of_unhealthy(view, node->name, NULL);
     char text[sizeof(struct names) + 16] = "";
 
-    if (node->self || node->duplicate || !peer_is_live(node) || is_starting(node))
+    if (node->self || node->duplicate || !peer_is_live(node) || is_starting(node) ||
+        is_only_cut_off(view, node))
         return;
     if (!is_general && vips->count > 0)
         (void)snprintf(text, sizeof(text), " for VIP %s", problems_join_names(vips).text);

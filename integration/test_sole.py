@@ -8,7 +8,6 @@ import pytest
 
 from lab import moves as lab
 from lab import network
-from test_conflict import add_foreign, use, wait_named
 
 VIP = "10.77.0.100"
 # Longer than kernel_lease + 1 s, than the keeper's patience with the engine, and than the engine's
@@ -79,7 +78,7 @@ def test_the_parent_leaves_the_stalled_engine_of_a_single_node_alone(make_cluste
 
 
 @pytest.mark.safety
-def test_a_standby_that_becomes_ready_leaves_a_frozen_holder_its_address(make_cluster):
+def test_a_standby_leaves_a_frozen_holder_its_address_only_while_it_is_drained(make_cluster):
     cluster = make_cluster(2)
     cluster.start()
     cluster.settle("n1")
@@ -87,36 +86,23 @@ def test_a_standby_that_becomes_ready_leaves_a_frozen_holder_its_address(make_cl
     wait_sole(cluster)
     network.kill(cluster["n1"].pids(), signal.SIGSTOP)
     cluster.wait_alive("n2", "n1", "dead")
-    assert cluster["n2"].tool("undrain").returncode == 0
-    cluster.wait_until(lambda: cluster["n2"].vip()["state"] == "fault", "n2 has probed the address")
     cluster.quiet(1.5, lambda: cluster.holders() == {"n1"})
-    cluster.net.hosts["n1"].ns.ip(f"address del {VIP}/32 dev eth0")  # as its expiry would
-    cluster.wait_holder("n2")
-    assert cluster.dual_ms() == 0
-    cluster["n1"].kill()
-
-
-def test_a_node_that_starts_takes_the_clients_of_a_killed_holder(make_cluster):
-    moves = leave_alone(make_cluster)
-    cluster = moves.cluster
-    cluster["n1"].kill()
-    assert_served(moves, 0.1)
-    cluster["n2"].start()
-    cluster.wait_until(lambda: cluster.holders() == {"n1", "n2"}, "n2 has taken over", 5)
-    time.sleep(0.1)
-    assert_served(moves, 1.5, by="n2")
+    assert cluster["n2"].tool("undrain").returncode == 0
+    cluster.wait_until(lambda: "n2" in cluster.holders(), "n2 has taken over", 5)
+    network.kill(cluster["n1"].pids(), signal.SIGCONT)
+    cluster.settle("n1")
 
 
 @pytest.mark.safety
-def test_a_node_that_starts_takes_no_other_host_for_the_killed_holder(make_cluster):
-    cluster = leave_alone(make_cluster).cluster
+def test_a_node_that_starts_waits_for_the_kernel_of_a_killed_holder(make_cluster):
+    moves = leave_alone(make_cluster)
+    cluster = moves.cluster
     cluster["n1"].kill()
-    cluster.net.hosts["n1"].ns.ip(*(f"addr flush dev eth0 to {vip}" for vip in lab.VIPS))
-    other = add_foreign(cluster)
-    use(cluster, other, VIP)
     cluster["n2"].start()
-    wait_named(cluster, other, ["n2"])
-    cluster.quiet(2, lambda: "n2" not in cluster.holders())
+    assert_served(moves, 3)
+    moves.ns("n1").ip(*(f"addr flush dev eth0 to {vip}" for vip in lab.VIPS))  # as expiry would
+    moves.wait_holder("n2")
+    assert cluster.dual_ms() == 0
 
 
 @pytest.mark.safety

@@ -29,6 +29,7 @@ class Fault:
     quick: bool = False  # part of every run of the tests
     seconds: int = 40    # until it is told, and until it is over
     check: str = ""      # of the doctor, for a fault that no VIP suffers from yet
+    has_second_path: bool = False
 
 
 def restart(node):
@@ -103,6 +104,11 @@ def unplugged(cluster, person):
 def cut(cluster, person):
     cluster.net.cut("n1", "n2")
     person.hands["on the network between them"] = cluster.net.heal
+
+
+def blocked_port(cluster, person):
+    cluster.net.isolate("n1")
+    person.hands["check the switch port and VLAN of n1"] = cluster.net.heal
 
 
 def port_security(cluster, person):
@@ -301,6 +307,9 @@ FAULTS = {
     "a cable that is out": Fault(unplugged, {"n2": "interface eth0 has no carrier"}, "n2"),
     "a network that is cut between two nodes": Fault(
         cut, {"n1": "node n2 is heard by n1 only through n3"}, "n1"),
+    "a switch port that stops forwarding": Fault(
+        blocked_port, {name: "VIP web cannot fail over to n1: cut off from the VIP's network"
+                       for name in ("n1", "n2", "n3")}, "n2", has_second_path=True),
     "a network that drops the VIP": Fault(
         port_security, {name: "VIP web is held by n1 but unreachable"
                         for name in ("n1", "n2", "n3")}, "n2", seconds=60),
@@ -375,6 +384,8 @@ def is_well(cluster, person):
 def test_fault_is_named_and_what_is_printed_ends_it(make_cluster, name):
     fault = FAULTS[name]
     cluster = make_cluster(3)
+    if fault.has_second_path:
+        cluster.add_second_path()
     person = remedy.Person(cluster)
     cluster.start()
     cluster.settle("n1", seconds=40)  # a start on a busy machine may need a second try

@@ -23,6 +23,8 @@ CLIENT_NUMBER = 200
 PARKING = "vipgossip"  # begins the name of a device on which a former holder parks a VIP
 V4 = "10.77.0.{}"
 V6 = "fd77::{}"
+CABLE = "eth1"  # a second network, for heartbeats only
+CABLE_V4 = "10.78.0.{}"
 COUNTER = itertools.count()
 
 
@@ -89,6 +91,15 @@ class Network:
     def add_host(self, name, number):
         self.add_hosts({name: number})
         return self.hosts[name]
+
+    def add_cables(self, names):
+        """Joins these nodes through a second bridge, whose ports are named NODE-cable."""
+        self.switch.ip("link add br1 up type bridge")
+        for name in names:
+            ns = self.hosts[name].ns
+            self.switch.ip(f"link add {name}-cable up master br1 type veth peer name {CABLE} "
+                           f"netns {ns.name}")
+            ns.ip(f"addr add {CABLE_V4.format(name[1:])}/24 dev {CABLE}", f"link set {CABLE} up")
 
     def close(self):
         netns.remove([self.switch.name, *(host.ns.name for host in self.hosts.values())])

@@ -49,8 +49,10 @@ class Situation:
     virtual_mac: bool = False
     slow_check: bool = False  # a second check, with a small weight, runs every SLOW_CHECK_S
     check_weight: int | None = None  # None: no health check; 0: a check without a weight
+    preempts: bool = True
     preempt_delay_s: int = 0
     heartbeat_cable: bool = False  # n1 and n2 send heartbeats on a cable of their own
+    second_path: bool = False  # vipgossip uses such a cable and the VIP's link; VRRP only the link
     follows: bool = False  # a systemd unit follows the VIP
     release: str | None = None  # the commit of an earlier vipgossip that a step installs
     # Settings of vipgossip, only where the situation is about them.

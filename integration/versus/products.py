@@ -8,8 +8,6 @@ from typing import Any
 from lab import config, daemon, network
 from versus import model, units
 
-CABLE = "eth1"
-CABLE_ADDRESS = "10.78.0.{}"
 SLOW_WEIGHT = -10
 # vipgossip's default timing for a check, which keepalived is given too.
 KEEPALIVED_CHECK = """vrrp_script {name} {{
@@ -69,12 +67,14 @@ class Keepalived(Product, daemon.Keepalived):
     def configure(self, situation: model.Situation, key: str, changes: dict[str, Any]) -> None:
         text = block("global_defs", "script_user root")
         device = "" if situation.virtual_mac else f" dev {situation.interface or 'eth0'}"
-        lines = [f"interface {CABLE if situation.heartbeat_cable else 'eth0'}",
+        lines = [f"interface {network.CABLE if situation.heartbeat_cable else 'eth0'}",
                  "virtual_router_id 51", f"priority {priority(self.host.name)}",
                  block("virtual_ipaddress",
                        situation.address + device, situation.route_address or "")]
         if situation.virtual_mac:
             lines.insert(2, "use_vmac")
+        if not situation.preempts:
+            lines.append("nopreempt")
         if situation.preempt_delay_s:
             lines.append(f"preempt_delay {situation.preempt_delay_s}")
         if situation.route:
@@ -109,15 +109,18 @@ class Vipgossip(Product, daemon.Vipgossip):
     label = "vipgossip"
 
     def configure(self, situation: model.Situation, key: str, changes: dict[str, Any]) -> None:
-        own = CABLE_ADDRESS if situation.heartbeat_cable else (
+        own = network.CABLE_V4 if situation.heartbeat_cable else (
             network.V6 if ":" in situation.address else network.V4)
+        paths = [own, network.CABLE_V4] if situation.second_path else [own]
         data: dict[str, Any] = {
             "cluster": "versus",
-            "node": {f"n{i}": {"address": own.format(i), "priority": priority(f"n{i}")}
+            "node": {f"n{i}": {"address": [path.format(i) for path in paths],
+                               "priority": priority(f"n{i}")}
                      for i in range(1, situation.nodes + 1)},
             "vip": {"web": config.merge({"address": situation.address}, {
                 "interface": situation.interface, "route": situation.route,
                 "preempt_delay": f"{situation.preempt_delay_s}s",
+                "preempt": None if situation.preempts else False,
                 "source": True if situation.route else None,
                 "mac": model.VIRTUAL_MAC if situation.virtual_mac else None,
                 "service": units.UNIT if situation.follows else None})}}

@@ -30,6 +30,7 @@ class Server:
         self.works = True
         self.may_run: Callable[[], bool] = lambda: True
         self.checked = threading.Event()  # set by each health check
+        self.check_takes_s = 0.0
         self.fails_slow_check = False  # once
         self.backend: tuple[str, str] | None = None  # source and address to ask for each line
         self.listeners: list[asyncio.Server] = []
@@ -104,6 +105,7 @@ class Server:
         is_slow = b"/slow " in await reader.readline()
         while (await reader.readline()).strip():
             pass
+        await asyncio.sleep(self.check_takes_s)
         passes = not self.fails_slow_check if is_slow else self.works
         status = "200 OK" if passes else "503 Service Unavailable"
         writer.write(f"HTTP/1.0 {status}\r\nContent-Length: 0\r\n\r\n".encode())

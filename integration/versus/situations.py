@@ -1,14 +1,14 @@
 # SPDX-License-Identifier: MIT
 """The table. In each situation n1 holds the VIP and serves all clients when the story begins."""
 from lab import earlier
-from versus.model import BACKEND, PORT, VIP, Clients, Situation, Step
+from versus.model import BACKEND, HEALTH_URL, PORT, VIP, Clients, Situation, Step
 from versus.steps import (
     add_backend, add_clients, after_check, answers_arp_first, bind_service, boot, break_service,
-    carrier, connect_from_vip, downgrade, drain, edit, fail_slow_check_once, fix_service,
-    forget_arp, forwarding, freeze, idle, install_keepalived, ip, kill, nft, pause_reception,
-    power_off, register, reload, restart_drained, restart_on_every_address, route_to_announcer,
-    start, stop, stop_service, switch_drops, switch_forgets, switch_rewrites, sysctl, undrain,
-    upgrade, wait)
+    carrier, connect_from_vip, delay_checks, downgrade, drain, edit, fail_slow_check_once,
+    fix_service, forget_arp, forwarding, freeze, idle, install_keepalived, ip, kill, nft,
+    pause_reception, power_off, register, reload, restart_drained, restart_on_every_address,
+    route_to_announcer, start, stop, stop_service, switch_drops, switch_forgets, switch_rewrites,
+    sysctl, undrain, upgrade, wait)
 
 # After a failover by keepalived, TCP's backoff delays the pooled client's reset for up to 7 s.
 RECOVERY = wait(8)
@@ -17,6 +17,8 @@ SWITCHOVER = [drain("n1"), wait(5)]
 QUIET_SWITCHOVER = [idle(1), wait(0.3), *SWITCHOVER]
 POWER_CUT = [power_off("n1"), RECOVERY]
 ON_N1 = Clients("on n1", host="n1")
+# These clients are scored apart, so that a fast failover cannot make up for a needless move later.
+LATER_CLIENTS = add_clients(Clients("after the failover"))
 NO_ARP_FOR_OTHER_INTERFACES = sysctl("nodes", net__ipv4__conf__all__arp_ignore=1,
                                      net__ipv4__conf__all__arp_announce=2)
 QUORUM = {"vip": {"web": {"mode": "quorum"}}}
@@ -191,6 +193,17 @@ HEALTH_CHECKS = [
     Situation("slow-check-on-standby", "A slow check fails once on the standby. The holder fails.",
               [fail_slow_check_once("n2"), after_check("n1"), break_service("n1"), wait(7)], "n2",
               check_weight=0, slow_check=True),
+    Situation("busy-holder", "Load makes the holder's check take 0.7 s.",
+              [delay_checks("n1", 0.7), wait(8)], "n1", check_weight=0),
+    Situation("crash-loop-with-delay", "The preferred node's service keeps failing and recovering.",
+              [wait(6), after_check("n1"), break_service("n1"), wait(5), LATER_CLIENTS,
+               *[fix_service("n1"), wait(3.5), break_service("n1"), wait(4.5)] * 2], "n2",
+              check_weight=0, preempt_delay_s=8),
+    Situation("reload-edits-failing-check", "A broken node with another VIP gets a new check URL.",
+              [after_check("n1"), break_service("n1"), wait(5), LATER_CLIENTS,
+               edit("n1", check={"health": {"http": HEALTH_URL + "new"}}), reload("n1"), wait(6)],
+              "n2", check_weight=0, settings={"vip": {"other": {"address": "10.77.0.101"}},
+                                              "check": {"health": {"vip": "web"}}}),
 ]
 
 ELECTIONS = [
@@ -311,9 +324,20 @@ WHO_CAN_SERVE = [
               SWITCHOVER, "n2", preempt_delay_s=60),
     Situation("stall-beside-broken-standby", "The standby's service is down. The holder stalls.",
               [break_service("n2"), wait(5), freeze("n1", 6), wait(9)], "n1", check_weight=0),
-    Situation("killed-while-standby-restarts", "Daemon and service die. Then the standby starts.",
-              [stop("n2"), wait(1), kill("n1"), break_service("n1"), wait(1), start("n2"),
-               RECOVERY], "n2", check_weight=0),
+    Situation("hung-holder-standby-recovers", "Daemon and service hang. Then the standby recovers.",
+              [break_service("n2"), wait(5), freeze("n1", 60), break_service("n1"), wait(1),
+               fix_service("n2"), wait(10)], "n2", check_weight=0),
+    Situation("quorum-holder-hangs-and-dies", "The holder hangs, then dies. A standby recovers.",
+              [break_service("n2 n3"), wait(5), freeze("n1", 60), wait(2), power_off("n1"),
+               fix_service("n2"), wait(10)], "n2", nodes=3, check_weight=0, settings=QUORUM),
+    Situation("last-holder-runs-keepalived", "The holder goes back to keepalived. n2 starts again.",
+              [stop("n2"), stop("n1"), install_keepalived("n1"), start("n1"), wait(6),
+               LATER_CLIENTS, start("n2"), wait(8)], "n1"),
+    Situation("drain-without-fail-open", "A group without fail_open is drained during a delay.",
+              SWITCHOVER, "n2", nodes=3, preempt_delay_s=60, settings={"vip": {
+                  "web": {"group": "all", "fail_open": False},
+                  "other": {"address": "10.77.0.101", "group": "all", "fail_open": False,
+                            "preempt_delay": "60s"}}}),
     Situation("killed-in-mode-quorum", "The holder's daemon and service die; its host stays up.",
               [kill("n1"), break_service("n1"), RECOVERY], "n2", nodes=3, settings=QUORUM),
     Situation("spread-adds-vips", "With spread, five VIPs are added one by one.",
@@ -325,6 +349,57 @@ WHO_CAN_SERVE = [
               [stop("n1"), RECOVERY], "n2", clients=[ON_N1]),
 ]
 
+
+def behind_blocked_port(name: str, *story: Step) -> list[Step]:
+    """Returns the story, during which the host's port has a carrier but forwards nothing."""
+    return [switch_drops(f'iifname "{name}"'), switch_drops(f'oifname "{name}"'), *story,
+            switch_forgets(), switch_forgets()]
+
+
+GATEWAY = ip("nodes", f"route add default via {CLIENT}", "route add default via fd77::200")
+PORT_BLOCKS = [forwarding("n1", False), RECOVERY]
+N1_IS_SHUT_DOWN = [stop("n1"), wait(1), power_off("n1"), wait(2), LATER_CLIENTS]
+
+BLOCKED_PORTS = [
+    Situation("port-blocks", "Heartbeats have two paths. The holder's port stops forwarding.",
+              PORT_BLOCKS, "n2", second_path=True, setup=[GATEWAY]),
+    Situation("port-blocks-ipv6", "The port of an IPv6 VIP's holder stops forwarding.",
+              PORT_BLOCKS, "n2", second_path=True, setup=[GATEWAY], address="fd77::100"),
+    Situation("port-blocks-without-gateway", "The holder's port blocks on a link without a router.",
+              PORT_BLOCKS, "n2", second_path=True),
+    Situation("port-blocks-in-mode-quorum", "The holder's port blocks, but its votes still arrive.",
+              PORT_BLOCKS, "n2", second_path=True, setup=[GATEWAY], nodes=3, settings=QUORUM),
+    Situation("port-blocks-one-way", "Heartbeats have two paths. The holder's port only receives.",
+              [switch_drops('iifname "n1"'), RECOVERY], "n2", second_path=True, setup=[GATEWAY]),
+    Situation("switch-loses-uplink", "n1 and n2 reach each other, but only n3 reaches the clients.",
+              [switch_drops('iifname { "n1", "n2" } oifname { "n3", "client" }'),
+               switch_drops('iifname { "n3", "client" } oifname { "n1", "n2" }'), RECOVERY], "n3",
+              second_path=True, setup=[GATEWAY], nodes=3),
+    Situation("restart-beside-blocked-port", "n1's port blocks. Then n2's daemon is restarted.",
+              [*PORT_BLOCKS, stop("n2"), start("n2"), RECOVERY], "n2", second_path=True,
+              setup=[GATEWAY]),
+    Situation("port-flaps", "Heartbeats have two paths. The holder's port blocks for 1 s, 3 times.",
+              [forwarding("n1", False), wait(1), forwarding("n1", True), wait(2)] * 3, "n1",
+              second_path=True, setup=[GATEWAY]),
+    Situation("standby-port-blocks", "Heartbeats have two paths. The standby's port blocks.",
+              [forwarding("n2", False), RECOVERY], "n1", second_path=True, setup=[GATEWAY]),
+    Situation("returns-behind-blocked-port", "The preferred node is heard, but reaches no client.",
+              [stop("n1"), wait(2), LATER_CLIENTS, forwarding("n1", False), start("n1"), RECOVERY],
+              "n2", second_path=True, setup=[GATEWAY]),
+    # After the longer blocks, keepalived may give the VIP to n1, or leave clients a stale MAC.
+    *(Situation(f"port-forwards-after-{seconds}s", "Without preemption, n1 boots on a slow port.",
+                [*N1_IS_SHUT_DOWN, *behind_blocked_port("n1", boot("n1"), wait(seconds)), wait(5),
+                 forget_arp(), wait(3)], ends_on, preempts=False)
+      for seconds, ends_on in ((2, "n2"), (10, None))),
+    Situation("cable-returns-on-slow-port", "Without preemption, n1 is plugged into a slow port.",
+              [carrier("n1", False), wait(5), LATER_CLIENTS,
+               *behind_blocked_port("n1", carrier("n1", True), wait(10)), wait(5), forget_arp(),
+               wait(3)], None, preempts=False),
+    Situation("spread-cut-off-node-returns", "With spread, the other node is cut off for 5 s.",
+              [*spread_over(0), *spread_over(5), *behind_blocked_port("n2", wait(5)), wait(6)],
+              "n1"),
+]
+
 ALL = (PLANNED_MOVES + ONE_SERVER + HEALTH_CHECKS + ELECTIONS + ADDRESSES + OPERATIONS
-       + WHO_CAN_SERVE)
+       + WHO_CAN_SERVE + BLOCKED_PORTS)
 BY_NAME = {one.name: one for one in ALL}

@@ -129,6 +129,12 @@ def fix_service(bed: Testbed, names: str) -> None:
 
 
 @step
+def delay_checks(bed: Testbed, name: str, seconds: float) -> None:
+    """Makes the health page answer that late, as under load. Clients are served as before."""
+    bed.servers[name].check_takes_s = seconds
+
+
+@step
 def after_check(bed: Testbed, name: str) -> None:
     """Waits for the node's next health check, so that neither product gains by its phase."""
     checked = bed.servers[name].checked

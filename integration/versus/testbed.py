@@ -41,8 +41,8 @@ class Testbed:
         for name in self.names:
             self.install(name, product)
             self.add_server(name)
-        if situation.heartbeat_cable:
-            self.plug_cable()
+        if situation.heartbeat_cable or situation.second_path:
+            self.net.add_cables(self.names)
 
     def install(self, name: str, product: type[products.Product]) -> None:
         one = product(self.net.hosts[name], self.directory / f"{name}-{product.label}")
@@ -58,16 +58,6 @@ class Testbed:
         self.cleanup.callback(lambda: self.loop.call(self.servers[name].stop()))
         if self.situation.follows:
             self.servers[name].may_run = functools.partial(self.storage.runs_on, name)
-
-    def plug_cable(self) -> None:
-        """Joins n1 and n2 through a second bridge, so that a cut need not drop their carrier."""
-        self.net.switch.ip("link add br1 up type bridge")
-        for name in ("n1", "n2"):
-            ns = self.net.hosts[name].ns
-            self.net.switch.ip(f"link add {name}-cable up master br1 type veth peer name "
-                               f"{products.CABLE} netns {ns.name}")
-            ns.ip(f"addr add {products.CABLE_ADDRESS.format(name[1:])}/24 dev {products.CABLE}",
-                  f"link set {products.CABLE} up")
 
     def add_clients(self, spec: model.Clients) -> clients.Group:
         group = clients.Group(spec, self.net.hosts[spec.host].ns,

@@ -123,6 +123,18 @@ def test_the_successor_of_a_killed_quorum_holder_waits_for_its_kernel(mixed, res
     assert cluster.dual_ms() == 0
 
 
+def test_drained_standbys_replace_a_quorum_holder_that_hangs_and_then_dies(mixed, rest):
+    cluster = mixed(3, web={"mode": "quorum", "kernel_lease": "20s"})
+    for name in ("n3", "n2"):
+        assert cluster[name].tool("drain").returncode == 0
+    cluster["n1"].kill(signal.SIGSTOP)
+    cluster.quiet(2, lambda: cluster.holders() == {"n1"})
+    cluster["n1"].host.ns.ip("addr flush dev eth0")
+    cluster["n1"].kill()
+    cluster.wait_holder("n2", seconds=5 if rest == NEW else 40)  # 1.2.0 stops probing for 30 s
+    assert cluster.dual_ms() == 0
+
+
 def test_a_hung_sole_holder_keeps_its_clients_beside_a_drained_standby(mixed, rest):
     cluster = mixed(2)
     assert cluster["n2"].tool("drain").returncode == 0

@@ -7,6 +7,7 @@ import pytest
 
 from lab import frames, network
 from test_members import make_open  # noqa: F401
+from test_quorum import remember
 
 ECHO_REQUEST = b"vg\x05"  # begins the padding of an ARP probe
 ARP_BYTES = 42
@@ -138,3 +139,19 @@ def test_with_spread_a_node_that_was_cut_off_gets_its_own_vips_back(make_cluster
     cluster.wait_alive(name, peers[-1])
     cluster.net.heal()
     assert cluster.wait_until(shared_evenly, "each node has two VIPs again") == before
+
+
+@pytest.mark.long
+def test_in_mode_quorum_a_blocked_port_does_not_end_the_wait_for_the_old_kernel(make_cluster):
+    cluster = make_cluster(3, interval="200ms",
+                           vip={"web": {"mode": "quorum", "kernel_lease": "10s"}})
+    cluster.add_second_path()
+    remember(cluster, 800)
+    cluster.start().settle("n1")
+    cluster["n1"].kill()
+    cluster.wait_alive("n2", "n1", "dead")
+    cluster.net.isolate("n2")
+    cluster.quiet(2, lambda: cluster.holders() == {"n1"})
+    cluster.net.heal()
+    cluster.wait_holder("n2")
+    assert cluster.dual_ms() == 0

@@ -63,7 +63,7 @@ file(GENERATE OUTPUT ${CMAKE_CURRENT_BINARY_DIR}/mutants.json CONTENT "{
 \"objects\": \"$<TARGET_OBJECTS:vipgossip-sim>;${CHEAP_WRAPS}\",
 \"voters\": \"$<TARGET_OBJECTS:test_core_voters>\",
 \"libraries\": \"${LIBRARIES}\",
-\"links\": \"-Wl,--wrap=sole_retry_at,--wrap=split_brain_on_claim;-luv;-lsodium;$<TARGET_FILE:vg_msgpack>;-lcmocka\"}
+\"links\": \"-luv;-lsodium;$<TARGET_FILE:vg_msgpack>;-lcmocka\"}
 ")
 add_test(NAME sim_mutants
   COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/mutants.py ${CMAKE_CURRENT_BINARY_DIR}/mutants.json

@@ -185,6 +185,9 @@ static void test_a_failover_for_a_pause_gets_a_setting_and_its_price(void **stat
         {PAUSED("'environment':true,", "available", 2000), "VIPGOSSIP_PAUSE_TOLERANCE=2500ms"},
         {PAUSED("'nodes':[{'name':'a','pause_tolerance_ms':5000}],", "available", 2000), "5000ms"},
         {PAUSED("'nodes':[{'name':'b','state':'alive'}],", "available", 2000), "upgrade all nodes"},
+        {"{'node':'a','interval_ms':200,'vips':[{'name':'v','holder':'a','kernel_lease_ms':2000,"
+         "'fell_silent':{'node':'b','count':9,'length_ms':2000}}]}",
+         "remove kernel_lease, set"},
         {PAUSED("", "quorum", 2600), "`lease = \"3500ms\"` and `kernel_lease = \"6s\"` in VIP v"},
     };
 

@@ -100,6 +100,7 @@ struct plan {
     struct plan_notify notifies[CONF_NOTIFIES_MAX];
     unsigned notify_count;
     int64_t interval_ms; /* the shortest advert_int */
+    bool intervals_differ;
 };
 
 /* Each step adds its part of the plan, and its notes. */

@@ -411,6 +411,7 @@ static void find_interval(struct plan *plan, const struct instance *instance)
 {
     const int64_t ms = value_clamp(instance->advert_ms, INTERVAL_MIN_MS, INTERVAL_MAX_MS);
 
+    plan->intervals_differ |= plan->interval_ms != 0 && ms != plan->interval_ms;
     if (plan->interval_ms == 0 || ms < plan->interval_ms)
         plan->interval_ms = ms;
 }

@@ -248,6 +248,10 @@ static void write_timing(const struct plan *plan, FILE *out)
     const int64_t wanted_ms = MISSED_ADVERTS * plan->interval_ms - interval_ms;
     const int64_t tolerance_ms =
         value_clamp(wanted_ms, least_ms, (int64_t)(CONF_PAUSE_MAX_NS / NS_PER_MS));
+    const char *likeness =
+        plan->intervals_differ
+            ? ", as with keepalived's shortest advert_int; its other instances tolerated more"
+            : ", as with keepalived";
 
     if (!is_default)
         write_duration(out, "", "interval", interval_ms);
@@ -257,7 +261,7 @@ static void write_timing(const struct plan *plan, FILE *out)
                                "VIPs%s. Without this line, a dead host is replaced within %" PRId64
                                " ms instead of %" PRId64 " ms.",
                                tolerance_ms == wanted_ms
-                                   ? ", as with keepalived"
+                                   ? likeness
                                    : "; keepalived tolerated more, but this is the limit",
                                interval_ms + least_ms, interval_ms + tolerance_ms));
     write_duration(out, "", "pause_tolerance", tolerance_ms);

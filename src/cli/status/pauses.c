@@ -36,11 +36,25 @@ bool pauses_is_tolerated(const struct snapshot *facts, const struct snapshot_nod
            (node->pause_tolerance_ms > 0 || pauses_own_tolerance_ms(facts) > 0);
 }
 
+/* Would a configured kernel_lease end within a pause that begins just before its renewal? */
+static bool expires_within(const struct snapshot_vip *vip, int64_t pause_ms)
+{
+    return vip->kernel_lease_ms > 0 && vip->kernel_lease_ms - MS_PER_S < pause_ms;
+}
+
+static bool has_short_kernel_lease(const struct snapshot *facts, int64_t pause_ms)
+{
+    EACH_CONFIGURED_VIP (vip, facts)
+        if (expires_within(vip, pause_ms))
+            return true;
+    return false;
+}
+
 bool pauses_is_remedied(const struct snapshot *facts, const struct snapshot_vip *vip)
 {
     const struct snapshot_silence *silence = &vip->fell_silent;
 
-    return silence->length_ms > 0 &&
+    return silence->length_ms > 0 && !expires_within(vip, silence->length_ms) &&
            snapshot_node(facts, silence->node)->pause_tolerance_ms >= silence->length_ms;
 }
 
@@ -67,6 +81,8 @@ static struct advice_text advise_tolerance(const struct snapshot *facts, int64_t
 {
     const int64_t tolerance_ms = choose_tolerance_ms(facts, silence_ms);
     struct advice_text ret;
+    const char *removal =
+        facts->environment ? "remove VIPGOSSIP_KERNEL_LEASE, " : "remove kernel_lease, ";
     char setting[64];
 
     if (facts->environment)
@@ -76,15 +92,17 @@ static struct advice_text advise_tolerance(const struct snapshot *facts, int64_t
         (void)snprintf(setting, sizeof(setting), "`pause_tolerance = \"%" PRId64 "ms\"`",
                        tolerance_ms);
     (void)snprintf(ret.text, sizeof(ret.text),
-                   "%sset %s and %.80s; a failover from a dead host then takes up to %.16s",
-                   has_older_node(facts) ? "upgrade all nodes, then " : "", setting,
+                   "%s%sset %s and %.80s; a failover from a dead host, or after a loss of carrier, "
+                   "then takes up to %.16s",
+                   has_older_node(facts) ? "upgrade all nodes, then " : "",
+                   has_short_kernel_lease(facts, tolerance_ms) ? removal : "", setting,
                    advice_apply(facts, ADVICE_EACH).text,
                    duration_from_ms(tolerance_ms + facts->interval_ms).text);
     return ret;
 }
 
 /* A holder uses 7/8 of its lease, which the margin covers, and renews kernel_lease when half of it
- * is left. No variable sets either key. */
+ * is left. No variable sets the lease. */
 static struct advice_text advise_leases(const struct snapshot *facts,
                                         const struct snapshot_vip *vip)
 {
@@ -98,13 +116,15 @@ static struct advice_text advise_leases(const struct snapshot *facts,
         lease_ms > (int64_t)(CONF_LEASE_MAX_NS / NS_PER_MS) ||
         kernel_lease_s > CONF_KERNEL_LEASE_UNIT_MAX_S)
         return advice_for_stalls(facts);
-    (void)snprintf(ret.text, sizeof(ret.text),
-                   "set `lease = \"%dms\"` and `kernel_lease = \"%ds\"` in %s %.63s on every node, "
-                   "with all daemons stopped at once; a failover then takes up to %.16s, and a "
-                   "frozen daemon that is also cut off can leave two holders for up to %d s",
-                   (int)lease_ms, (int)kernel_lease_s, vip->pool != NULL ? "pool" : "VIP",
-                   snapshot_text_or(vip->pool, vip->name), duration_from_ms(lease_ms).text,
-                   (int)kernel_lease_s + 1);
+    (void)snprintf(
+        ret.text, sizeof(ret.text),
+        "set `lease = \"%dms\"` and `kernel_lease = \"%ds\"` in %s %.63s, alike on every node, "
+        "with all daemons stopped at once; a failover from a dead host then takes up to %.16s, and "
+        "a "
+        "frozen daemon that is also cut off can leave two holders for up to %d s",
+        (int)lease_ms, (int)kernel_lease_s, vip->pool != NULL ? "pool" : "VIP",
+        snapshot_text_or(vip->pool, vip->name), duration_from_ms(lease_ms).text,
+        (int)kernel_lease_s + 1);
     return ret;
 }
 

@@ -280,6 +280,8 @@ static void pack_vip(const struct engine *engine, uint8_t index, struct pack *pa
                   view.stands_back != REASON_NONE ? reason_code(view.stands_back) : NULL);
     pack_key_text(pack, STATUS_KEY(vip, error), view.error != 0 ? text_error(view.error) : NULL);
     pack_key_bool(pack, STATUS_KEY(vip, in_kernel), view.in_kernel);
+    pack_key_uint_if(pack, STATUS_KEY(vip, kernel_lease_ms), vip->has_kernel_lease,
+                     vip->kernel_lease_s * (NS_PER_S / NS_PER_MS));
     pack_votes(engine, vip, &view, pack);
     pack_key_bool_if(pack, STATUS_KEY(vip, sees_majority), vip->mode == CONF_QUORUM,
                      view.sees_majority);

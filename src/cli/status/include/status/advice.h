@@ -11,7 +11,7 @@
 #include <stdbool.h>
 
 struct advice_text {
-    char text[320];
+    char text[352];
 };
 
 #define ADVICE_EACH "each node" /* in place of a node's name */

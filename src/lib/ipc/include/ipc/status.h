@@ -81,7 +81,7 @@ extern const char *const ipc_mac_faults[IPC_MAC_FAULT_COUNT];
     X(LIST, verified_by) X(LIST, unverified_by) X(LIST, cut_off) X(NUMBER, verified_ms) \
     X(NUMBER, foreign_removals) X(TEXT, answered_by) X(OBJECT, conflict, conflict) \
     X(LIST, taken_on) X(LIST, other_addresses_on) X(LIST, other_checks_on) \
-    X(OBJECT, kept_connections, kept) \
+    X(OBJECT, kept_connections, kept) X(NUMBER, kernel_lease_ms) \
     X(OBJECT, fell_silent, silence) X(NUMBER, moves) X(NUMBER, moves_ms)
 
 #define STATUS_node(X) \

@@ -161,15 +161,14 @@ MUTANTS = {
         "    core->arbiters[vip].removing = false;\n    core->arbiters[vip].in_kernel = false;\n"
         "    vip_set_state(core, vip, VIP_STANDBY, reason);")]},
     "the election takes who came first": {"core/election/election.c": [(
-        "if (best == NODE_NONE || election_prefers(core, vip, node, best))",
+        "if (best == NODE_NONE || outranks(rank, best_rank))",
         "if (best == NODE_NONE)")]},
     "the tier is ignored": {"core/election/election.c": [(
-        "(uint64_t)TIER_DRAINED - election_tier(core, vip, node)", "0")]},
+        "(uint64_t)TIER_DRAINED - tier", "0")]},
     "preempt is ignored": {"core/election/election.c": [(
         "!config->preempt || ", "")]},
     "the priority is turned round": {"core/election/election.c": [(
-        "return members_entry(core, node, vip)->priority;",
-        "return 255U - members_entry(core, node, vip)->priority;")]},
+        "= entry->priority,", "= 255U - entry->priority,")]},
     "preempt_delay is ignored": {"core/holding/vip.c": [(
         "mono_add(core->now, core->config.vips[vip].preempt_delay_ns)", "core->now")]},
     "the lower of two holders stays": {"core/holding/split_brain.c": [(

@@ -551,7 +551,7 @@ UNITS = {
     },
     "core_isolation": {
         "an isolated holder wins by rank": {"core/election/election.c": [(
-            "return !is_intruder(core, vip, node);", "return 0;")]},
+            "!is_intruder(core, vip, entry)", "0")]},
         "the delay runs during the isolation": {"core/holding/vip.c": [(
             "if (own_is_isolated(core, vip))", "if (false)")]},
     },
@@ -572,5 +572,7 @@ UNITS = {
             "mono_before(member->closed, member->confirmed)", "true")]},
         "a paused holder is called unreachable": {"core/conflicts/verify.c": [(
             " && !holder_may_have_paused(core, vip)", "")]},
+        "a VIP waits for a paused successor": {"core/election/election.c": [(
+            "!members_is_paused(core, node)", "true")]},
     },
 }

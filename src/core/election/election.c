@@ -13,14 +13,17 @@ static uint8_t node_flags(const struct core *core, uint8_t node)
     return node == core->config.self ? core->draft.flags : core->members[node].record.flags;
 }
 
-uint8_t election_tier(const struct core *core, uint8_t vip, uint8_t node)
+static uint8_t tier_of(uint8_t flags, const struct record_vip *entry)
 {
-    uint8_t flags = node_flags(core, node);
-    const struct record_vip *entry = members_entry(core, node, vip);
     if ((flags & RECORD_DRAINED) != 0 || entry->drained != 0)
         return TIER_DRAINED;
     bool healthy = (flags & RECORD_HEALTHY) != 0 && entry->unhealthy == 0;
     return healthy ? TIER_HEALTHY : TIER_UNHEALTHY;
+}
+
+uint8_t election_tier(const struct core *core, uint8_t vip, uint8_t node)
+{
+    return tier_of(node_flags(core, node), members_entry(core, node, vip));
 }
 
 /* Returns true if no live node outside `excluded` claims, holds or is releasing the VIP. */
@@ -31,9 +34,8 @@ bool election_is_vacant(const struct core *core, uint8_t vip, uint64_t excluded)
 
 /* Does the node hold the VIP, or claim one that no node holds? The claim of a node that has waited
  * for an unhealthy holder ends when that holder recovers, except in older releases [SPEC R52]. */
-static bool is_incumbent(const struct core *core, uint8_t vip, uint8_t node)
+static bool is_incumbent(const struct core *core, uint8_t vip, uint8_t node, enum vip_state state)
 {
-    const enum vip_state state = members_entry(core, node, vip)->state;
     return state == VIP_HOLDING ||
            (state == VIP_CLAIMING &&
             (members_protocol(core, node) < PROTOCOL_1_2 ||
@@ -55,7 +57,7 @@ static bool is_eligible(const struct core *core, uint8_t vip, uint8_t node, uint
         return false;
     if (config->mode == VIP_QUORUM && (node_flags(core, node) & RECORD_SEES_MAJORITY) == 0)
         return false;
-    return entry->ready != VIP_READY_VACANT || is_incumbent(core, vip, node) ||
+    return entry->ready != VIP_READY_VACANT || is_incumbent(core, vip, node, entry->state) ||
            election_is_vacant(core, vip, excluded | BIT(node));
 }
 
@@ -86,10 +88,10 @@ static unsigned spread_favour(const struct core *core, uint8_t vip, uint8_t node
     return node == core->spread.first[vip] ? 2 : node == second ? 1 : 0;
 }
 
-/* Did the node take the VIP while it heard nobody, beside a holder that served? [SPEC R67] */
-static bool is_intruder(const struct core *core, uint8_t vip, uint8_t node)
+/* Was the VIP taken in isolation, beside a holder that served? [SPEC R67] */
+static bool is_intruder(const struct core *core, uint8_t vip, const struct record_vip *entry)
 {
-    if (!entry_has_contact(members_entry(core, node, vip), CONTACT_ISOLATED))
+    if (!entry_has_contact(entry, CONTACT_ISOLATED))
         return false;
     EACH_BIT (holder, members_receiving(core, members_in_states(core, vip, IN_STATE(VIP_HOLDING))))
         if (!entry_has_contact(members_entry(core, holder, vip), CONTACT_ISOLATED) &&
@@ -111,69 +113,73 @@ enum criterion {
     BY_ID = 9,        /* the higher id */
 };
 
-/* Returns how well the node meets the criterion; higher is better. */
-static uint64_t score(enum criterion criterion, const struct core *core, uint8_t vip, uint8_t node)
-{
-    const struct core_vip *config = &core->config.vips[vip];
-    switch (criterion) {
-    case BY_PRESENCE:
-        return !members_is_paused(core, node) || is_incumbent(core, vip, node);
-    case BY_SERVICE:
-        return !is_intruder(core, vip, node);
-    case BY_TIER:
-        return (uint64_t)TIER_DRAINED - election_tier(core, vip, node);
-    case BY_TENURE:
-        return (!config->preempt || election_tier(core, vip, node) != TIER_HEALTHY) &&
-               is_incumbent(core, vip, node);
-    case BY_PRIORITY:
-        return members_entry(core, node, vip)->priority;
-    case BY_SPREAD:
-        return spread_favour(core, vip, node);
-    case BY_INCUMBENT:
-        return (config->holder_wins_tie || core->spread.holder_wins_tie) &&
-               is_incumbent(core, vip, node);
-    case BY_HASH:
-        return election_mix((uint64_t)config->id << 32 | core->config.nodes[node].id);
-    case BY_ID:
-        break;
-    }
-    return core->config.nodes[node].id;
-}
-
-struct criteria {
-    enum criterion first;
-    enum criterion last;
+/* How well a node meets each criterion; higher is better. */
+struct rank {
+    uint64_t score[BY_ID + 1];
 };
 
-/* Returns 1 if the criteria rank `a` before `b`, -1 if after it, and otherwise 0. */
-static int compare(struct criteria by, const struct core *core, uint8_t vip, uint8_t a, uint8_t b)
+static uint64_t rendezvous_hash(const struct core *core, uint8_t vip, uint8_t node)
 {
-    for (enum criterion criterion = by.first; criterion <= by.last; criterion++) {
-        const uint64_t score_a = score(criterion, core, vip, a);
-        const uint64_t score_b = score(criterion, core, vip, b);
-        if (score_a != score_b)
-            return score_a > score_b ? 1 : -1;
-    }
+    return election_mix((uint64_t)core->config.vips[vip].id << 32 | core->config.nodes[node].id);
+}
+
+static struct rank tie_break_of(const struct core *core, uint8_t vip, uint8_t node)
+{
+    return (struct rank){
+        {[BY_HASH] = rendezvous_hash(core, vip, node), [BY_ID] = core->config.nodes[node].id}};
+}
+
+/* The node must list the VIP. */
+static struct rank rank_of(const struct core *core, uint8_t vip, uint8_t node)
+{
+    const struct core_vip *config = &core->config.vips[vip];
+    const struct record_vip *entry = members_entry(core, node, vip);
+    const uint8_t tier = tier_of(node_flags(core, node), entry);
+    const bool has_vip = is_incumbent(core, vip, node, entry->state);
+    return (struct rank){{
+        [BY_PRESENCE] = has_vip || !members_is_paused(core, node),
+        [BY_SERVICE] = !is_intruder(core, vip, entry),
+        [BY_TIER] = (uint64_t)TIER_DRAINED - tier,
+        [BY_TENURE] = has_vip && (!config->preempt || tier != TIER_HEALTHY),
+        [BY_PRIORITY] = entry->priority,
+        [BY_SPREAD] = spread_favour(core, vip, node),
+        [BY_INCUMBENT] = has_vip && (config->holder_wins_tie || core->spread.holder_wins_tie),
+        [BY_HASH] = rendezvous_hash(core, vip, node),
+        [BY_ID] = core->config.nodes[node].id,
+    }};
+}
+
+/* Returns 1 if the criteria rank `a` before `b`, -1 if after it, and otherwise 0. */
+static int compare(struct rank a, struct rank b, enum criterion first, enum criterion last)
+{
+    for (enum criterion criterion = first; criterion <= last; criterion++)
+        if (a.score[criterion] != b.score[criterion])
+            return a.score[criterion] > b.score[criterion] ? 1 : -1;
     return 0;
+}
+
+static bool outranks(struct rank a, struct rank b)
+{
+    return compare(a, b, BY_PRESENCE, BY_ID) > 0;
 }
 
 /* Returns a positive number if the records rank `a` before `b`, and 0 if only a tie-break separates
  * them. Both must list the VIP. */
 int election_compare(const struct core *core, uint8_t vip, uint8_t a, uint8_t b)
 {
-    return compare((struct criteria){BY_SERVICE, BY_PRIORITY}, core, vip, a, b);
+    return compare(rank_of(core, vip, a), rank_of(core, vip, b), BY_SERVICE, BY_PRIORITY);
 }
 
 /* Does `a` rank before `b`? Both must list the VIP. The order is total. */
 bool election_prefers(const struct core *core, uint8_t vip, uint8_t a, uint8_t b)
 {
-    return compare((struct criteria){BY_PRESENCE, BY_ID}, core, vip, a, b) > 0;
+    return outranks(rank_of(core, vip, a), rank_of(core, vip, b));
 }
 
 /* Does `a` rank before `b` by the criteria that need no record? */
 bool election_wins_tie(const struct core *core, uint8_t vip, uint8_t a, uint8_t b)
 {
-    return compare((struct criteria){BY_HASH, BY_ID}, core, vip, a, b) > 0;
+    return outranks(tie_break_of(core, vip, a), tie_break_of(core, vip, b));
 }
 
 /* Returns the elected node, ignoring those in `excluded`, or NODE_NONE. */
@@ -181,14 +187,18 @@ uint8_t election_best(const struct core *core, uint8_t vip, uint64_t excluded)
 {
     const uint32_t owner = tenancy_owner(core, vip, excluded);
     uint8_t best = NODE_NONE;
+    struct rank best_rank = {0};
     uint8_t failed = failed_successor(core, vip);
     for (uint8_t node = 0; node < core->config.node_count; node++) {
         if ((excluded & BIT(node)) != 0 || node == failed ||
             !is_eligible(core, vip, node, excluded) ||
             tenancy_competes(members_entry(core, node, vip), owner))
             continue;
-        if (best == NODE_NONE || election_prefers(core, vip, node, best))
+        const struct rank rank = rank_of(core, vip, node);
+        if (best == NODE_NONE || outranks(rank, best_rank)) {
             best = node;
+            best_rank = rank;
+        }
     }
     return best;
 }

@@ -235,6 +235,8 @@ static struct cluster *start_faulted(uint8_t nodes, uint64_t step_ns)
     cluster_freeze(cluster, A, MS(90000));
     cluster_run(cluster, MS(3000));
     for (uint8_t node = B; node < nodes; node++) {
+        /* All nodes see the same replies, so only their clocks keep them apart. */
+        cluster_clock_rate(cluster, node, -2000 * node);
         cluster_start(cluster, node);
         cluster_run(cluster, step_ns);
     }

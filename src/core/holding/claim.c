@@ -110,11 +110,24 @@ static enum probe step_probes(struct core *core, uint8_t vip)
     return PROBE_RUNS;
 }
 
+/* The wait counts from the host's last frame, so that its departure is noticed within a second. */
+static void postpone_probes(struct core *core, uint8_t vip)
+{
+    struct arbiter *arbiter = &core->arbiters[vip];
+    arbiter->answered = false;
+    arbiter->probe_rounds = 0;
+    arbiter->retry_at = mono_add(core->now, PROBE_AGAIN_NS);
+}
+
 /* Notes that `mac` answers for the address. */
 void claim_answered(struct core *core, uint8_t vip, uint64_t mac)
 {
-    core->arbiters[vip].answered = true;
-    macs_to_bytes(mac, core->arbiters[vip].answered_mac);
+    struct arbiter *arbiter = &core->arbiters[vip];
+    macs_to_bytes(mac, arbiter->answered_mac);
+    if (arbiter->state == VIP_FAULT && reason_has_mac(arbiter->reason) && must_probe(core, vip))
+        postpone_probes(core, vip);
+    else
+        arbiter->answered = true;
 }
 
 /* Notes that a foreign host has released the VIP. If that host caused a fault, retries at once. */
@@ -183,9 +196,7 @@ void claim_probe_again(struct core *core, uint8_t vip)
     struct arbiter *arbiter = &core->arbiters[vip];
     /* Ignore the reply once probing is no longer required, as when the holder is known. */
     if (arbiter->answered && must_probe(core, vip)) {
-        arbiter->answered = false;
-        arbiter->probe_rounds = 0;
-        arbiter->retry_at = mono_add(core->now, PROBE_AGAIN_NS);
+        postpone_probes(core, vip);
         return;
     }
     if (step_probes(core, vip) != PROBE_CLEAN) {

@@ -245,11 +245,19 @@ void vip_publish_release(struct core *core, uint8_t vip, uint8_t to)
         mono_add(core->now, 2 * timing_idle_interval(core->config.interval_ns, core->size));
 }
 
+/* An isolated node has returned only when it meets another holder. All delays start together, or
+ * `spread` would take its share from whichever holder it met first [SPEC R53]. */
+static void note_return(struct core *core)
+{
+    for (uint8_t vip = 0; vip < core->config.vip_count; vip++)
+        vip_start_delay(core, vip);
+}
+
 /* Starts releasing the VIP to `to`, or NODE_NONE. The kernel's confirmation completes it. */
 void vip_release(struct core *core, uint8_t vip, uint8_t to, enum reason reason)
 {
     if (own_is_isolated(core, vip))
-        vip_start_delay(core, vip); /* only now has this node returned */
+        note_return(core);
     core->arbiters[vip].released_to = to;
     vip_publish_release(core, vip, to);
     preserve_release(core, vip, reason);

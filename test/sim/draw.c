@@ -166,6 +166,8 @@ void swarm_draw(struct swarm *swarm, const struct swarm_config *config, struct j
     draw_cluster(swarm, config, ret);
     ret->neighbour = neighbour;
     swarm_draw_steering(swarm, ret);
+    /* Voters change only among equal configurations, and `spread` came with 1.1.0 [SPEC R103]. */
+    ret->spread &= config->mode != VIP_QUORUM || !swarm->files.changes || neighbour <= RELEASE_1_1;
     draw_run(swarm, ret);
     swarm_draw_files(swarm, ret);
     swarm_draw_features(swarm, config->is_open, ret);

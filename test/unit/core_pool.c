@@ -599,6 +599,33 @@ static void test_of_two_incumbents_the_ready_one_gets_a_vacant_address(void **st
     cluster_free(cluster);
 }
 
+static void test_a_service_without_a_majority_keeps_no_other_waiting(void **state)
+{
+    (void)state;
+    const struct cluster_config config = {.node_count = 4,
+                                          .vip_count = 1,
+                                          .pooled = 1,
+                                          .interval_ns = T_NS,
+                                          .mode = VIP_QUORUM,
+                                          .hosts_remember = true,
+                                          .priority = {100, 100, 100, 100},
+                                          .seed = 1};
+    struct cluster *cluster = cluster_new(&config);
+    for (uint8_t node = 0; node < config.node_count; node++) {
+        cluster_start(cluster, node);
+    }
+    cluster_run(cluster, 3 * NS_PER_S);
+    cluster_cut(cluster, 1, 0, true);
+    cluster_cut(cluster, 1, 3, true);
+    cluster_run(cluster, 10 * NS_PER_S);
+    cluster_set_container(cluster, 1, 0, 1, CONTAINER_HEALTHY);
+    cluster_run(cluster, 3 * NS_PER_S);
+    cluster_set_container(cluster, 2, 0, 2, CONTAINER_HEALTHY);
+    cluster_run(cluster, 3 * NS_PER_S);
+    assert_int_equal(cluster_holders(cluster, 0), 1U << 2);
+    cluster_free(cluster);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -623,6 +650,7 @@ int main(void)
         cmocka_unit_test(test_containers_that_come_and_go_never_cause_two_holders),
         cmocka_unit_test(test_the_nodes_agree_again_after_loss_and_partitions),
         cmocka_unit_test(test_of_two_incumbents_the_ready_one_gets_a_vacant_address),
+        cmocka_unit_test(test_a_service_without_a_majority_keeps_no_other_waiting),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -122,6 +122,14 @@ static bool precedes(const struct record_vip *a, const struct record_vip *b)
     return a->service < b->service;
 }
 
+static bool could_take(const struct core *core, uint8_t node, const struct record_vip *entry)
+{
+    const struct record *record =
+        node == core->config.self ? &core->draft : &core->members[node].record;
+    return entry->ready != VIP_READY_NO &&
+           (entry->mode != VIP_QUORUM || (record->flags & RECORD_SEES_MAJORITY) != 0);
+}
+
 /* Returns the entry of the service that ranks first, or NULL. A waiting service counts only where
  * it could take the address. */
 static const struct record_vip *first_entry(const struct core *core, uint8_t vip, uint64_t excluded)
@@ -132,7 +140,7 @@ static const struct record_vip *first_entry(const struct core *core, uint8_t vip
         if (entry == NULL || entry->service == ID_NONE || !members_is_live(core, node) ||
             members_receiving(core, BIT(node) & ~excluded) == 0)
             continue;
-        if ((is_incumbent(entry) || entry->ready != VIP_READY_NO) &&
+        if ((is_incumbent(entry) || could_take(core, node, entry)) &&
             (first == NULL || precedes(entry, first)))
             first = entry;
     }

@@ -244,7 +244,7 @@ MUTANTS = {
     "a newcomer displaces the incumbent": {"core/health/tenancy.c": [(
         "a->waiting_since < b->waiting_since", "a->waiting_since > b->waiting_since")]},
     "a pool address with a standby allows the slow beat": {"core/holding/own.c": [(
-        "&& may_fail_over(core, vip));", "&& !config->vips[vip].is_pooled);")]},
+        "&& may_fail_over(core, vip));", "&& !core->config.vips[vip].is_pooled);")]},
     "a standby that receives nothing waits for ever": {"core/conflicts/linkprobe.c": [(
         "== 0)\n        return end;", "== 0)\n        return MONO_NEVER;")]},
     "a hung rerun of a check blocks a failover": {"core/holding/wait.c": [(

@@ -477,7 +477,7 @@ UNITS = {
         "a competing service is eligible": {"core/health/tenancy.c": [(
             "owner != ID_NONE && entry->service != owner", "owner == ID_NONE")]},
         "an incumbent counts only where it is ready": {"core/health/tenancy.c": [(
-            "(is_incumbent(entry) || entry->ready != VIP_READY_NO)",
+            "(is_incumbent(entry) || could_take(core, node, entry))",
             "(entry->ready != VIP_READY_NO)")]},
         "an unnamed successor does not wait": {"core/health/tenancy.c": [(
             "is_named ? core->now", "is_named || true ? core->now")]},

@@ -266,7 +266,7 @@ static void test_no_successor_is_blamed_while_this_node_cannot_send(void **state
         assert_int_equal(own_vip_state(), VIP_RELEASING);
         kernel_says(scene.core, ADDRESS_REMOVED, 0);
         if (is_mute) {
-            step(scene.core, 0, (struct event){.type = EVENT_MUTE, .mute = {.mute = true}});
+            step(scene.core, 0, (struct event){.type = EVENT_MUTE, .mute.mute = true});
         }
         play(3 * T_NS);
         assert_int_equal(scene.core->arbiters[0].refused, is_mute ? NODE_NONE : 1);

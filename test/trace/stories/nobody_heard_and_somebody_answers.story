@@ -13,8 +13,8 @@ holders
 [  200.100] B vip0 claiming -> fault: no peer is heard, and a host answers for the VIP
 [  400.100] B vip0 host ..:00: a host outside the cluster uses the address
 = vip0:
-[ 5550.100] B vip0 fault -> standby: retrying after a fault
-[ 5550.100] B vip0 standby -> claiming: the VIP had no holder
-[ 5700.200] B vip0 claiming -> holding: the VIP had no holder
-[ 5700.200] B vip0 holder - -> B: the VIP had no holder
+[ 5350.500] B vip0 fault -> standby: retrying after a fault
+[ 5350.500] B vip0 standby -> claiming: the VIP had no holder
+[ 5500.600] B vip0 claiming -> holding: the VIP had no holder
+[ 5500.600] B vip0 holder - -> B: the VIP had no holder
 = vip0: B

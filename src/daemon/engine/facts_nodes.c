@@ -206,15 +206,28 @@ static const char *refusal_text(const struct engine *engine, uint8_t index)
     return age_ns < REFUSAL_LIFE_NS && age_ns < view.last_heard_ns ? names[node->refusal] : NULL;
 }
 
+/* Does the peer's record date from the moment at which `node` appeared? The two may have met since,
+ * and a standby tells the others only with its next heartbeat. */
+static bool predates(const struct engine *engine, uint8_t peer, uint8_t node)
+{
+    const struct mono alive =
+        mono_max(engine->evidence.nodes[peer].alive, engine->evidence.nodes[node].alive);
+
+    return peer != engine->core_config.self && node != engine->core_config.self &&
+           engine_node(engine, node).state == MEMBER_ALIVE &&
+           mono_elapsed(engine->now, mono_add(alive, engine->conf.interval_ns)) <=
+               engine_node(engine, peer).last_heard_ns;
+}
+
 /* Packs the nodes from which a peer receives nothing directly. Omits those unknown to this node. */
-static void pack_unheard(const struct engine *engine, const struct record *record,
+static void pack_unheard(const struct engine *engine, uint8_t peer, const struct record *record,
                          struct pack *pack)
 {
     pack_key_array(pack, STATUS_KEY(node, unheard));
     for (unsigned i = 0; record != NULL && i < record->unheard_count; i++) {
         uint8_t node = core_node_index(engine->core, record->unheard[i].node);
 
-        if (node != NODE_NONE)
+        if (node != NODE_NONE && !predates(engine, peer, node))
             pack_text(pack, engine->conf.nodes[node].name);
     }
     pack_end(pack);
@@ -254,7 +267,7 @@ static void pack_node_evidence(const struct engine *engine, uint8_t node,
                   episode_count(&evidence->duplicate, engine->now) >= DUPLICATE_SECONDS &&
                       mono_elapsed(engine->now, evidence->duplicate.last) < DUPLICATE_GONE_NS);
     pack_key_uint(pack, STATUS_KEY(node, lapses), episode_count(&evidence->silences, engine->now));
-    pack_unheard(engine, record, pack);
+    pack_unheard(engine, node, record, pack);
     if (record == NULL) {
         pack_key_nil(pack, STATUS_KEY(node, config_hash));
     } else {

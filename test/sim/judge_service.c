@@ -71,7 +71,8 @@ static bool is_unattended(const struct judge *judge, uint8_t vip)
         const uint64_t left_ns = state->unrenewed_ns[holder] != 0
                                      ? state->unrenewed_ns[holder]
                                      : judge->nodes[holder].down_since_ns;
-        if (is_awaited && since(judge, left_ns) <= lifetime_ns(judge, vip)) {
+        const uint64_t span_ns = since(judge, left_ns); /* 0 if the address dies with its host */
+        if (is_awaited && span_ns > 0 && span_ns <= lifetime_ns(judge, vip)) {
             return true;
         }
     }

@@ -283,7 +283,7 @@ bool judge_are_acquainted(const struct judge *judge, uint8_t a, uint8_t b)
 
 bool judge_knew(const struct judge *judge, uint8_t node, uint8_t other)
 {
-    const uint64_t down_ns = judge->nodes[other].down_since_ns;
+    const uint64_t down_ns = shortest(judge->nodes[other].down_since_ns, now_of(judge));
     return judge_pair(judge, node, other)->met_ns >= down_ns &&
            judge_is_steady(judge, node, since(judge, down_ns)) &&
            cluster_names_node(judge->cluster, node, other);

@@ -35,12 +35,9 @@ static bool is_switchover(const struct judge *judge, uint8_t vip, uint64_t span_
     return ret;
 }
 
-/* Mode available: a healthy standby that knew the holder does not wait for it [SPEC R49]. */
-static bool may_override(const struct judge *judge, uint8_t holder, uint8_t vip)
+/* To a node that never knew it, the holder is a foreign host that it probes [SPEC R66]. */
+static bool is_known_to_standby(const struct judge *judge, uint8_t holder, uint8_t vip)
 {
-    if (judge_is_voted(judge, vip) || judge->neighbour != RELEASE_THIS) {
-        return false;
-    }
     for (uint8_t node = 0; node < cluster_node_count(judge->cluster); node++) {
         if ((judge->vips[vip].side & BIT(node)) != 0 && judge_is_able(judge, node, vip, 0) &&
             judge_knew(judge, node, holder)) {
@@ -48,6 +45,13 @@ static bool may_override(const struct judge *judge, uint8_t holder, uint8_t vip)
         }
     }
     return false;
+}
+
+/* Mode available: a healthy standby that knew the holder does not wait for it [SPEC R49]. */
+static bool may_override(const struct judge *judge, uint8_t holder, uint8_t vip)
+{
+    return !judge_is_voted(judge, vip) && judge->neighbour == RELEASE_THIS &&
+           is_known_to_standby(judge, holder, vip);
 }
 
 /* Returns how long an address may stay on a host whose daemon does not attend to it. */
@@ -72,7 +76,8 @@ static bool is_unattended(const struct judge *judge, uint8_t vip)
                                      ? state->unrenewed_ns[holder]
                                      : judge->nodes[holder].down_since_ns;
         const uint64_t span_ns = since(judge, left_ns); /* 0 if the address dies with its host */
-        if (is_awaited && span_ns > 0 && span_ns <= lifetime_ns(judge, vip)) {
+        if (is_awaited && span_ns <= lifetime_ns(judge, vip) &&
+            (span_ns > 0 || !is_known_to_standby(judge, holder, vip))) {
             return true;
         }
     }

@@ -91,6 +91,7 @@ static void a_copy_takes_nothing_at_once_or_at_a_failover(void **state)
         stays_on(1);
         assert_int_equal(core_view_dissenters(cluster_core(cluster, 4), 1), BIT(0));
         assert_int_equal(core_view_dissenters(cluster_core(cluster, 0), 1), BIT(0) | BIT(1));
+        assert_int_equal(cluster_told(cluster, 0, 0)->ready, VIP_READY_NO);
         assert_int_equal(cluster_told(cluster, 0, 1)->ready, VIP_READY_NO);
         cluster_crash(cluster, 1);
         settles_on(3);

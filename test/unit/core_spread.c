@@ -230,6 +230,8 @@ static void test_a_node_that_returns_to_both_modes_causes_one_move(void **state)
         settle(cluster);
         cluster_mark(cluster);
         cluster_start(cluster, 3);
+        cluster_run(cluster, config.interval_ns / 2);
+        assert_int_equal(cluster_takeovers(cluster), 0); /* it may have yet to recall its VIPs */
         settle(cluster);
         assert_int_equal(cluster_takeovers(cluster), 1);
         cluster_free(cluster);

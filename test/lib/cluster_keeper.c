@@ -288,6 +288,14 @@ static void note_refusal(struct cluster *cluster, uint8_t node)
     refusals->first_ns = refusals->first_ns == 0 ? refusals->last_ns : refusals->first_ns;
 }
 
+/* An engine whose frozen keeper confirms no address takes that for a refusal [SPEC R69]. */
+static bool adds_too_late(const struct cluster *cluster, const struct item *item)
+{
+    return item->event.type == EVENT_ADDRESS && item->event.address.change == ADDRESS_ADDED &&
+           cluster->hosts[item->node].frozen_until_ns - cluster->now_ns >
+               cluster->config.interval_ns;
+}
+
 static void try_later(struct cluster *cluster, uint8_t node, uint8_t vip)
 {
     cluster_push(cluster, (struct item){.at_ns = cluster->now_ns + RETRY_NS,
@@ -382,6 +390,9 @@ void cluster_kernel(struct cluster *cluster, struct item *item)
         return;
     }
     if (cluster->now_ns < host->frozen_until_ns) {
+        if (adds_too_late(cluster, item)) {
+            note_refusal(cluster, item->node);
+        }
         item->at_ns = host->frozen_until_ns;
         cluster_push(cluster, *item);
         return;

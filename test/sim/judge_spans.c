@@ -26,13 +26,28 @@ static bool could_hold(const struct judge *judge, uint8_t node, uint8_t vip, uin
            (!judge_is_voted(judge, vip) || judge_hears_majority(judge, node, vip));
 }
 
+/* A node that holds a part of a group counts as unhealthy, so only a working one replaces it
+ * [SPEC R54]. */
+static bool is_partly_held(const struct judge *judge, uint8_t vip)
+{
+    for (uint64_t left = judge_group(judge, vip) & ~BIT(vip); left != 0; left &= left - 1) {
+        const uint64_t holders = judge->vips[__builtin_ctzll(left)].holders;
+        if (holders != 0 &&
+            !cluster_has_link(judge->cluster, (uint8_t)__builtin_ctzll(holders), vip)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static bool has_candidate(const struct judge *judge, uint8_t vip, uint64_t steady_ns)
 {
     if (vip < judge->grouped && !judge_configurations_agree(judge, vip)) {
         return false; /* a group is not split, even if its holder lacks one VIP [SPEC R54] */
     }
     for (uint8_t node = 0; node < cluster_node_count(judge->cluster); node++) {
-        if (could_hold(judge, node, vip, steady_ns)) {
+        if (could_hold(judge, node, vip, steady_ns) &&
+            (oracle_works(judge, node, vip) || !is_partly_held(judge, vip))) {
             return true;
         }
     }

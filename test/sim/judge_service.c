@@ -139,11 +139,21 @@ static enum excuse find_excuse(const struct judge *judge, uint8_t vip, uint64_t 
     return EXCUSE_NONE;
 }
 
+/* A claimant that a cut has kept from the holder probes the link or the address for a second. That
+ * does not shrink with the interval [SPEC R41, R66]. */
+static uint64_t at_least_probes_ns(const struct judge *judge, uint64_t span_ns)
+{
+    const uint64_t probes_ns = by_any_clock(judge, PROBES_AGAIN_NS + judge->rerun_ns);
+    return since(judge, judge->indirect_ns) <= 2 * probes_ns || !judge->direct
+               ? longest(span_ns, probes_ns)
+               : span_ns;
+}
+
 /* No preference may lengthen these times, so they do not contain preempt_delay. */
 static uint64_t allowed_outage_ns(const struct judge *judge, uint8_t vip, uint64_t span_ns)
 {
     if (!is_switchover(judge, vip, 2 * span_ns)) {
-        return span_ns;
+        return at_least_probes_ns(judge, span_ns);
     }
     return by_any_clock(judge, judge_detection_ns(judge) + judge->interval_ns + judge->rerun_ns) +
            8 * judge_delay_ns(judge) + 4 * judge->kernel_ns + SLACK_NS;
@@ -217,7 +227,7 @@ void judge_fault_of(struct judge *judge, uint64_t vips)
 
 void judge_stillness(struct judge *judge, uint8_t node, uint8_t vip)
 {
-    uint64_t span_ns = judge_convergence_ns(judge);
+    uint64_t span_ns = at_least_probes_ns(judge, judge_convergence_ns(judge));
     bool patient = judge->patient || judge->patient_ns >= judge->vips[vip].cause_ns;
     uint64_t patience_ns = patient ? MISSED_BEATS * judge_slow_ns(judge) : 0;
     uint64_t quiet_ns = since(judge, judge->vips[vip].cause_ns);
@@ -263,7 +273,7 @@ void judge_history(struct judge *judge, uint8_t node, const struct change *chang
     const uint64_t resumed_ns = judge->nodes[to].stalled_until_ns;
     if (since(judge, state->removed_ns[to]) <= judge_delay_ns(judge) ||
         (state->removed_ns[to] != 0 && !cluster_is_stalled(judge->cluster, to) &&
-         since(judge, resumed_ns) <= judge_delay_ns(judge))) {
+         since(judge, resumed_ns) <= judge_delay_ns(judge) + judge->kernel_ns)) {
         return;
     }
     const bool has_stayed = from != NODE_NONE && (state->holders & BIT(from)) != 0 &&

@@ -225,6 +225,8 @@ void evidence_change(struct evidence *evidence, const struct change *change, str
     if (change->type == CHANGE_MEMBER && change->to == MEMBER_ALIVE &&
         change->from != MEMBER_SUSPECT)
         evidence->nodes[change->node].alive = now;
+    if (change->type == CHANGE_MEMBER && change->to == MEMBER_ALIVE)
+        evidence->nodes[change->node].appeared = now;
     if (change->type == CHANGE_HOLDER && change->to != NODE_NONE)
         episode_add(&evidence->moves[change->vip], now);
     else if (change->type == CHANGE_MEMBER && change->from == MEMBER_ALIVE &&

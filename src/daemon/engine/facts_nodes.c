@@ -206,16 +206,16 @@ static const char *refusal_text(const struct engine *engine, uint8_t index)
     return age_ns < REFUSAL_LIFE_NS && age_ns < view.last_heard_ns ? names[node->refusal] : NULL;
 }
 
-/* Does the peer's record date from the moment at which `node` appeared? The two may have met since,
- * and a standby tells the others only with its next heartbeat. */
+/* Does the peer's record date from the moment at which it or `node` appeared? The two may have met
+ * since, and a standby tells the others only with its next heartbeat. */
 static bool predates(const struct engine *engine, uint8_t peer, uint8_t node)
 {
-    const struct mono alive =
-        mono_max(engine->evidence.nodes[peer].alive, engine->evidence.nodes[node].alive);
+    const struct mono appeared =
+        mono_max(engine->evidence.nodes[peer].appeared, engine->evidence.nodes[node].appeared);
 
     return peer != engine->core_config.self && node != engine->core_config.self &&
            engine_node(engine, node).state == MEMBER_ALIVE &&
-           mono_elapsed(engine->now, mono_add(alive, engine->conf.interval_ns)) <=
+           mono_elapsed(engine->now, mono_add(appeared, engine->conf.interval_ns)) <=
                engine_node(engine, peer).last_heard_ns;
 }
 

@@ -32,6 +32,7 @@ uint32_t episode_count(const struct episode *episode, struct mono now);
 /* Observations about one peer. A time of 0 means never. */
 struct evidence_node {
     struct mono alive;     /* when the node last started or came back */
+    struct mono appeared;  /* likewise, or when it ended a suspicion */
     uint64_t mac_failures; /* this and the next: values of the counters at the last sample */
     uint64_t cluster_failures;
     struct mono wrong_key;     /* when a datagram last failed authentication */

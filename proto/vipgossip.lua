@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: MIT
--- Wireshark dissector of vipgossip's datagrams (UDP port 7112), after SPEC.md beside this file.
+-- Wireshark dissector of vipgossip's datagrams (UDP port 7112), after proto/spec/wire.md.
 --
 --   tshark -X lua_script:vipgossip.lua -i any udp port 7112
 --   tshark -X lua_script:vipgossip.lua -r capture.pcap -V -Y 'vipgossip.vip.state == 2'

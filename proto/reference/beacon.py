@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
-"""Beacons: SPEC.md, K9 and J1 to J3. As a program it prints vectors/beacons.txt."""
+"""Beacons: spec/wire.md, K9 and J1 to J3. As a program it prints vectors/beacons.txt."""
 import hmac
 import ipaddress
 import re

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""The header and its MAC: SPEC.md, D1."""
+"""The header and its MAC: spec/wire.md, D1."""
 import struct
 
 import keys

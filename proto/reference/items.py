@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""Items: SPEC.md, I1 to I9. What a datagram carries is a dict of lists and numbers, see empty()."""
+"""Items: spec/wire.md, I1 to I9. A datagram carries a dict of lists and numbers, see empty()."""
 import record as records
 from keys import TOKEN_BYTES
 from packing import U64_MAX, Malformed, Reader, pack

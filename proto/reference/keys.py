@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""Keys, MACs, signatures and chains: SPEC.md, K1 to K8."""
+"""Keys, MACs, signatures and chains: spec/wire.md, K1 to K8."""
 import hashlib
 import hmac
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""The part of msgpack that may stand in a datagram, read strictly: SPEC.md, D7.
+"""The part of msgpack that may stand in a datagram, read strictly: spec/wire.md, D7.
 
 Writing is python3-msgpack's work, which always takes the shortest form; reading is not, because it
 takes every form.

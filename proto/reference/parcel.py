@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""Parcels and the messages in them: SPEC.md, C1 and C2."""
+"""Parcels and the messages in them: spec/wire.md, C1 and C2."""
 import struct
 from typing import NamedTuple, Optional
 

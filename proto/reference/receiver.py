@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""What a node does with a datagram that came: SPEC.md, D2 to D6, and C1."""
+"""What a node does with a datagram that came: spec/wire.md, D2 to D6, and C1."""
 import collections
 import copy
 
@@ -22,7 +22,7 @@ UNKNOWN = 2**64 - 1  # in place of the seq: the renewed record is not known here
 
 
 class Knowledge:
-    """What a node knows of every node, itself included; the second half of the SPEC changes it."""
+    """What a node knows of every node, itself included; the rules of membership change it."""
 
     def __init__(self, names):
         self.incarnation = dict.fromkeys(names, 0)  # confirmed; 0: none

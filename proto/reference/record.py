@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""Records: SPEC.md, F1 to F9. A record is a dict; its keys stand in the tables below."""
+"""Records: spec/wire.md, F1 to F9. A record is a dict; its keys stand in the tables below."""
 from keys import TOKEN_BYTES
 from packing import U64_MAX, Malformed, Reader, pack
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""Which datagrams came before: SPEC.md, D5."""
+"""Which datagrams came before: spec/wire.md, D5."""
 
 WINDOW = 64
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""What a node makes of a message to another: SPEC.md, I7."""
+"""What a node makes of a message to another: spec/wire.md, I7."""
 import datagram
 import items
 import keys

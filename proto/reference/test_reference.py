@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
-"""Tests of the reference by itself: against the text of SPEC.md, and against python3-msgpack."""
+"""Tests of the reference by itself: against spec/wire.md, and against python3-msgpack."""
 import pathlib
 import random
 import re
@@ -20,7 +20,7 @@ import stories
 from packing import Malformed, Reader, pack
 from replay import Window
 
-SPEC = (pathlib.Path(__file__).resolve().parent.parent / "SPEC.md").read_text(encoding="utf-8")
+SPEC = (pathlib.Path(__file__).resolve().parents[1] / "spec/wire.md").read_text(encoding="utf-8")
 EDGES = (0, 1, 127, 128, 255, 256, 65_535, 65_536, 2**32 - 1, 2**32, 2**63, 2**64 - 1)
 
 

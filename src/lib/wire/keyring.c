@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * Key derivation, as specified in the section "Keys" of proto/SPEC.md. All primitives (BLAKE2b,
+ * Key derivation, as specified under "Keys" in proto/spec/wire.md. All primitives (BLAKE2b,
  * Ed25519, X25519) come from libsodium; this file adds only the domain separation strings.
  */
 #include "wire/keyring.h"

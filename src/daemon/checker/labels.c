@@ -90,12 +90,15 @@ static bool resembles(const char *key, const char *letters)
 static bool is_ours(const char *key)
 {
     return strncasecmp(key, PREFIX, strlen(PREFIX)) == 0 || resembles(key, "vipgossipaddress") ||
-           resembles(key, "vipgossipports");
+           resembles(key, "vipgossipports") || resembles(key, "vipgossipegress");
 }
 
-static bool is_about_ports(const char *key)
+/* Returns the label that one of our keys is, or was probably meant to be. */
+static const char *meant_label(const char *key)
 {
-    return strcasestr(key, "port") != NULL || resembles(key, "vipgossipports");
+    if (strcasestr(key, "port") != NULL || resembles(key, "vipgossipports"))
+        return LABEL_PORTS;
+    return strcasestr(key, "eg") != NULL ? LABEL_EGRESS : LABEL_ADDRESS;
 }
 
 bool labels_are_ours(json_t *labels)
@@ -276,12 +279,46 @@ static unsigned parse_ports(const char *list, struct labels *ret,
     return ret->port_count > 0 ? 0 : IPC_MISTAKE_BAD_PORTS;
 }
 
+/* Accepts the same words as the configuration. YAML may have turned an unquoted yes into True. */
+static bool parse_boolean(const char *text, bool *ret)
+{
+    static const char *const words[][2] = {
+        {"no", "yes"}, {"false", "true"}, {"off", "on"}, {"n", "y"}, {"0", "1"}};
+    char word[IPC_SUBJECT_MAX];
+    char surplus[IPC_SUBJECT_MAX];
+
+    if (!next_item(&text, word) || next_item(&text, surplus))
+        return false;
+    for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++) {
+        *ret = strcasecmp(word, words[i][true]) == 0;
+        if (*ret || strcasecmp(word, words[i][false]) == 0)
+            return true;
+    }
+    return false;
+}
+
+/* Reads vipgossip.egress, after the other labels. No mistake in it costs the service its address.
+ */
+static void read_egress(const json_t *labels, const char *value, struct labels *ret,
+                        struct ipc_mistakes *mistakes)
+{
+    if (!parse_boolean(value, &ret->wants_egress))
+        labels_add_mistake(mistakes, IPC_MISTAKE_BAD_EGRESS, ret->service, value);
+    if (!ret->wants_egress || json_object_get(labels, LABEL_PORTS) != NULL)
+        return;
+    if (ret->address_count > 0)
+        labels_add_mistake(mistakes, IPC_MISTAKE_EGRESS_ALONE, ret->service, LABEL_PORTS);
+    else if (json_object_get(labels, LABEL_ADDRESS) == NULL)
+        labels_add_mistake(mistakes, IPC_MISTAKE_EGRESS_ALONE, ret->service, LABEL_ADDRESS);
+}
+
 void labels_read(const json_t *entry, const json_t *inherited, struct labels *ret,
                  struct ipc_mistakes *mistakes)
 {
     json_t *labels = json_object_get(entry, "Labels");
     const char *addresses = NULL;
     const char *ports = NULL;
+    const char *egress = "no";
     char item[IPC_SUBJECT_MAX];
     bool has_typo = false;
     bool wants_ports = false;
@@ -290,18 +327,21 @@ void labels_read(const json_t *entry, const json_t *inherited, struct labels *re
     find_service_name(entry, inherited, ret);
     for (void *at = json_object_iter(labels); at != NULL; at = json_object_iter_next(labels, at)) {
         const char *key = json_object_iter_key(at);
-        const bool is_known = strcmp(key, LABEL_ADDRESS) == 0 || strcmp(key, LABEL_PORTS) == 0;
+        const char **value = strcmp(key, LABEL_ADDRESS) == 0  ? &addresses
+                             : strcmp(key, LABEL_PORTS) == 0  ? &ports
+                             : strcmp(key, LABEL_EGRESS) == 0 ? &egress
+                                                              : NULL;
 
         if (json_equal(json_object_iter_value(at), json_object_get(inherited, key))) {
-            if (is_known)
+            if (value != NULL)
                 labels_add_mistake(mistakes, IPC_MISTAKE_INHERITED, ret->service, key);
-            wants_ports = wants_ports || strcmp(key, LABEL_PORTS) == 0;
-        } else if (is_known) {
-            *(strcmp(key, LABEL_PORTS) == 0 ? &ports : &addresses) = docker_string(labels, key);
+            wants_ports = wants_ports || value == &ports;
+        } else if (value != NULL) {
+            *value = docker_string(labels, key);
         } else if (is_ours(key)) {
             labels_add_mistake(mistakes, IPC_MISTAKE_MISSPELT, ret->service, key);
             has_typo = true;
-            wants_ports = wants_ports || is_about_ports(key);
+            wants_ports = wants_ports || strcmp(meant_label(key), LABEL_PORTS) == 0;
         }
     }
     if (addresses == NULL && ports != NULL && !has_typo)
@@ -318,6 +358,7 @@ void labels_read(const json_t *entry, const json_t *inherited, struct labels *re
     }
     if (ports == NULL && wants_ports)
         ret->address_count = 0; /* it would expose all ports of the host */
+    read_egress(labels, egress, ret, mistakes);
 }
 
 void labels_read_service(const json_t *service, struct labels *ret)
@@ -346,7 +387,7 @@ void labels_check_services(const json_t *services, struct ipc_mistakes *mistakes
         for (void *at = json_object_iter(labels); at != NULL;
              at = json_object_iter_next(labels, at)) {
             const char *key = json_object_iter_key(at);
-            const char *meant = is_about_ports(key) ? LABEL_PORTS : LABEL_ADDRESS;
+            const char *meant = meant_label(key);
 
             if (is_ours(key) && json_object_get(visible, meant) == NULL)
                 labels_add_mistake(mistakes, IPC_MISTAKE_DEPLOY_LABELS, docker_string(spec, "Name"),

@@ -9,6 +9,7 @@
 
 #define LABEL_ADDRESS         "vipgossip.address"
 #define LABEL_PORTS           "vipgossip.ports"
+#define LABEL_EGRESS          "vipgossip.egress"
 #define LABEL_SWARM_SERVICE   "com.docker.swarm.service.name"
 #define LABEL_COMPOSE_SERVICE "com.docker.compose.service"
 
@@ -20,6 +21,7 @@ struct labels {
     struct conf_address addresses[2]; /* one of each family */
     uint16_t port_count;
     struct ipc_port ports[IPC_PORTS_MAX];
+    bool wants_egress;
 };
 
 /* Returns true if any label is meant for vipgossip, even a misspelt one. */

@@ -136,6 +136,7 @@ static bool has_same_replicas(const struct ipc_mapping *a, const struct ipc_mapp
         const struct ipc_replica *other = &b->replicas[i];
 
         if (one->id != other->id || one->is_stopping != other->is_stopping ||
+            one->has_egress != other->has_egress ||
             !conf_address_equal(&one->address, &other->address) ||
             memcmp(one->host_ports, other->host_ports, sizeof(one->host_ports)) != 0)
             return false;

@@ -4,6 +4,7 @@
 #include "docker_networks.h"
 
 #include "common/name.h"
+#include "conf/routed.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -117,6 +118,29 @@ static const struct container *find_stopping(const struct survey *survey, unsign
     return NULL;
 }
 
+/* Returns true if the container asks to connect out from `address`, and can. One that has a pool
+ * address of each family, but sends in only one, makes no mistake: all its traffic is covered. */
+static bool grant_egress(const struct survey *survey, const struct container *container,
+                         const struct conf_address *address, uint8_t own_family)
+{
+    const struct labels *labels = &container->labels;
+    const int vip = survey_find_vip(survey->conf, survey->vips, address);
+
+    if (!labels->wants_egress || vip < 0)
+        return false;
+    const struct conf_vip *section = &survey->conf->vips[vip];
+
+    if (conf_is_routed(section->interface)) {
+        labels_add_mistake(survey->mistakes, IPC_MISTAKE_EGRESS_ROUTED, labels->service,
+                           section->name);
+        return false;
+    }
+    if (own_family != address->family && labels->address_count == 1)
+        labels_add_mistake(survey->mistakes, IPC_MISTAKE_EGRESS_FAMILY, labels->service,
+                           section->name);
+    return own_family == address->family;
+}
+
 /* Podman only reserves its host ports, so it has no docker-proxy to send clients to. */
 static void add_replica(const struct survey *survey, struct ipc_mapping *mapping,
                         const struct container *container, bool is_stopping)
@@ -139,6 +163,8 @@ static void add_replica(const struct survey *survey, struct ipc_mapping *mapping
     mapping->replica_count++;
     replica->id = (uint64_t)name_id(container->id) << 32 | name_id(endpoint);
     replica->is_stopping = is_stopping;
+    replica->has_egress =
+        !is_stopping && grant_egress(survey, container, &mapping->address, replica->address.family);
     for (unsigned i = 0; i < mapping->port_count && !survey->is_podman; i++)
         replica->host_ports[i] = networks_host_port(container, &mapping->ports[i], family);
 }
@@ -200,6 +226,8 @@ void tenants_derive(const struct survey *survey, unsigned vip, uint32_t chosen, 
     }
     if (lead != NULL)
         build_mapping(survey, vip, lead, ret);
+    for (unsigned i = 0; i < ret->mapping.replica_count && first->is_ready != 0; i++)
+        first->has_egress |= ret->mapping.replicas[i].has_egress;
 }
 
 void tenants_note_refusal(const struct survey *survey, unsigned vip, uint32_t id, bool is_refused)

@@ -223,6 +223,11 @@ const char *inventory_mistake_name(uint32_t kind)
         [IPC_MISTAKE_INPUT_DROP] = "input_drop",
         [IPC_MISTAKE_SOURCE_ROUTE] = "source_route",
         [IPC_MISTAKE_BYPASS] = "bypass",
+        [IPC_MISTAKE_BAD_EGRESS] = "bad_egress",
+        [IPC_MISTAKE_EGRESS_ALONE] = "egress_alone",
+        [IPC_MISTAKE_EGRESS_ROUTED] = "egress_routed",
+        [IPC_MISTAKE_EGRESS_FAMILY] = "egress_family",
+        [IPC_MISTAKE_EGRESS_FAILED] = "egress_failed",
     };
 
     return kind < IPC_MISTAKE_KIND_COUNT && names[kind] != NULL ? names[kind] : "unknown";

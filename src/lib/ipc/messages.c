@@ -227,7 +227,8 @@ static bool mapping_is_valid(const void *message)
         mapping->replica_count > (has_ports ? IPC_REPLICAS_MAX : 0))
         return false;
     for (unsigned i = 0; i < mapping->replica_count; i++)
-        if (!has_family(&mapping->replicas[i].address) || mapping->replicas[i].is_stopping > 1)
+        if (!has_family(&mapping->replicas[i].address) || mapping->replicas[i].is_stopping > 1 ||
+            mapping->replicas[i].has_egress > 1)
             return false;
     return ports_are_valid(mapping->ports, mapping->port_count);
 }

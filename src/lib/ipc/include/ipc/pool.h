@@ -34,7 +34,8 @@ struct ipc_tenant {
     uint16_t health;     /* enum tenant_health of its best container here */
     uint8_t is_ready;    /* 1: it is not down, and its ports are mapped */
     uint8_t is_starting; /* 1: a container or the mapping is expected to improve soon */
-    uint32_t port_count; /* 0: nothing is mapped, and the address is a plain VIP */
+    uint16_t has_egress; /* 1: it connects out from the address while this node holds that */
+    uint16_t port_count; /* 0: nothing is mapped, and the address is a plain VIP */
     struct ipc_port ports[IPC_PORTS_MAX];
 };
 
@@ -75,6 +76,11 @@ enum ipc_mistake_kind {
     IPC_MISTAKE_INPUT_DROP,    /* the firewall drops packets to docker-proxy: the address */
     IPC_MISTAKE_SOURCE_ROUTE,  /* replies miss a routing rule for the address: the address */
     IPC_MISTAKE_BYPASS,        /* replies leave by a second network: its driver */
+    IPC_MISTAKE_BAD_EGRESS,    /* the value of vipgossip.egress that is neither yes nor no */
+    IPC_MISTAKE_EGRESS_ALONE,  /* vipgossip.egress needs another label: its key */
+    IPC_MISTAKE_EGRESS_ROUTED, /* vipgossip.egress is set for a routed address: the address */
+    IPC_MISTAKE_EGRESS_FAMILY, /* the container cannot send in the address's family: the address */
+    IPC_MISTAKE_EGRESS_FAILED, /* the kernel refuses the rules for vipgossip.egress: the address */
     IPC_MISTAKE_KIND_COUNT,
 };
 

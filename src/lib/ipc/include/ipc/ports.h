@@ -21,6 +21,7 @@ struct ipc_replica {
      * ignored. If its family is not that of the pool address, all clients go through host_ports. */
     struct conf_address address;
     uint16_t is_stopping; /* 1: keeps its open connections, but gets no new ones */
+    uint16_t has_egress;  /* 1: connects out from the pool address while this host holds that */
     /* For each port of the mapping: where Docker publishes it on the wildcard address of the pool
      * address's family, or 0. */
     uint16_t host_ports[IPC_PORTS_MAX];

@@ -58,13 +58,15 @@ SECTIONS = [
       ("Adding the address", "takeover_parts", "adding_ms", "ms"),
       ("Announcing it, until the client gets a reply", "takeover_parts", "announcing_ms", "ms")]),
     ("Planned moves",
-     f"For the last two rows, the preferred node is stopped and started for {scenarios.MOVES} "
-     "moves while the client sends 10 packets per millisecond.",
+     f"In `planned_moves`, the preferred node is stopped and started {scenarios.MOVES // 2} "
+     "times while the client sends 10 packets per millisecond.",
      [("Outage at a clean shutdown", "ordered_stop", "outage_ms", "ms"),
       ("Packets lost when the preferred node returns", "preferred_returns", "lost", ""),
       ("Two holders when the preferred node returns", "preferred_returns", "dual_ms", "ms"),
-      ("Packets lost in the median move", "planned_moves", "lost_median", ""),
-      ("Packets lost in the worst move", "planned_moves", "lost_most", "")]),
+      ("Packets lost in the median stop", "planned_moves", "stop_lost_median", ""),
+      ("Packets lost in the worst stop", "planned_moves", "stop_lost_most", ""),
+      ("Packets lost in the median start", "planned_moves", "start_lost_median", ""),
+      ("Packets lost in the worst start", "planned_moves", "start_lost_most", "")]),
     ("Split brain",
      "How long two hosts have the VIP after a fault on the holder. The benchmark watches for "
      f"{scenarios.FOR_EVER_SECONDS} s, so a figure close to that means that it did not end.",

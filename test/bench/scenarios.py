@@ -281,7 +281,8 @@ def preferred_returns(subject_class, _phase):
 
 def planned_moves(subject_class, _phase):
     """The preferred node's daemon is stopped and started, 20 moves in all, under 10 datagrams per
-    millisecond: how many does one move lose?"""
+    millisecond: how many does one move lose? Stops and starts are kept apart: their losses can
+    differ so much that a common median describes neither."""
     with running(subject_class) as subject:
         client = subject.client(per_ms=10)
         time.sleep(WARM_UP_SECONDS)
@@ -293,7 +294,10 @@ def planned_moves(subject_class, _phase):
             subject.settle(holder)
         report = client.stop()
         lost = [report.lost_in(*span) for span in zip(moments, [*moments[1:], None])]
-        return {"lost_median": statistics.median(lost), "lost_most": max(lost), **machine(report)}
+        stops, starts = lost[0::2], lost[1::2]
+        return {"stop_lost_median": statistics.median(stops), "stop_lost_most": max(stops),
+                "start_lost_median": statistics.median(starts), "start_lost_most": max(starts),
+                **machine(report)}
 
 
 def worker_killed(subject_class, phase):

@@ -15,6 +15,9 @@ ROOT = pathlib.Path(sys.argv[1])
 DAEMON = sys.argv[2]
 DOCS = sorted(ROOT.glob("docs/**/*.md"))
 README = ROOT / "README.md"
+OVERVIEW = ROOT / "proto/SPEC.md"
+RULE_PAGES = sorted(ROOT.glob("proto/spec/*.md"))
+RULE = r"\b[CDEFIJKRS][1-9]\d*\b"
 NODES = "".join(f"node n{n} {{ address = 192.0.2.{n} }}\n" for n in (1, 2, 3))
 
 
@@ -55,6 +58,41 @@ def completed(part):
     return part
 
 
+def rules_of(page):
+    """The numbers of the rules that a page of the specification defines."""
+    return set(re.findall(rf"^(?:\| )?\*\*({RULE})", read(page), re.M))
+
+
+def rules_in(ranges):
+    """Expands a list such as "R1–R3, R5"."""
+    return {f"{letter}{number}"
+            for letter, first, last in re.findall(r"([A-Z])(\d+)(?:–[A-Z](\d+))?", ranges)
+            for number in range(int(first), int(last or first) + 1)}
+
+
+class Specification(unittest.TestCase):
+    def test_no_page_is_too_long(self):
+        self.assertEqual([page.name for page in (OVERVIEW, *RULE_PAGES) if words(page) > 8000], [])
+
+    def test_no_rule_is_on_two_pages(self):
+        rules = [rule for page in RULE_PAGES for rule in rules_of(page)]
+        self.assertCountEqual(rules, set(rules))
+
+    def test_the_overview_says_which_page_has_each_rule(self):
+        rows = dict(re.findall(r"^\| \[.*?\]\(spec/(.*?)\) \|.*?\|(.*?)\|", read(OVERVIEW), re.M))
+        for page in RULE_PAGES:
+            with self.subTest(page=page.name):
+                self.assertEqual(rules_in(rows[page.name]), rules_of(page))
+
+    def test_every_cited_rule_exists(self):
+        sources = [path for folder in ("src", "test", "integration")
+                   for path in (ROOT / folder).rglob("*") if path.suffix in (".c", ".h", ".py")]
+        texts = [read(page) for page in (OVERVIEW, *RULE_PAGES)]
+        texts += [text for path in sources for text in re.findall(r"\[SPEC\s[^]]*", read(path))]
+        cited = set(re.findall(RULE, " ".join(texts)))
+        self.assertEqual(cited.difference(*map(rules_of, RULE_PAGES)), set())
+
+
 class Budgets(unittest.TestCase):
     def test_docs(self):
         self.assertLessEqual(words(*DOCS), 35_000)
@@ -74,6 +112,17 @@ class Statements(unittest.TestCase):
             with self.subTest(page=page.name, block=block):
                 done = examples.check_file(DAEMON, completed(block))
                 self.assertEqual(done.returncode, 0, done.stderr)
+
+    def test_the_daemon_accepts_the_configuration_in_a_variable(self):
+        [block] = [one for one in blocks("docs/UPGRADE.md") if "VIPGOSSIP_CONFIG: |" in one]
+        done = examples.check_file(DAEMON, block.partition("|")[2])
+        self.assertEqual(done.returncode, 0, done.stderr)
+
+    def test_every_kind_of_change_is_listed_as_an_event(self):
+        kinds = re.findall(r'\[CHANGE_\w+\] = \{"(\w+)"', read("src/daemon/engine/text.c"))
+        table = read("docs/reference/STATUS.md").partition("| `kind` | event |")[2].split("\n\n")[0]
+        self.assertIn("holder", kinds)
+        self.assertEqual([kind for kind in kinds if f"\n| `{kind}` |" not in table], [])
 
     def test_every_block_that_a_long_test_runs_exists_once(self):
         found = [(page, start) for test in ROOT.glob("integration/test_*.py")

@@ -125,7 +125,7 @@ class Statements(unittest.TestCase):
         self.assertEqual([kind for kind in kinds if f"\n| `{kind}` |" not in table], [])
 
     def test_every_block_that_a_long_test_runs_exists_once(self):
-        found = [(page, start) for test in ROOT.glob("integration/test_*.py")
+        found = [(page, start) for test in ROOT.glob("integration/**/test_*.py")
                  for page, start in blocks_run_by(test)]
         self.assertGreater(len(found), 15)
         for page, start in found:

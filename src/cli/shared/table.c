@@ -46,13 +46,18 @@ void table_add(struct table *table, enum colour colour, const char *format, ...)
     utf8_clean(cell->text);
 }
 
+static bool starts_character(char byte)
+{
+    return ((unsigned char)byte & 0xc0U) != 0x80U;
+}
+
 /* Counts UTF-8 characters. */
 static size_t width(const char *text)
 {
     size_t ret = 0;
 
     for (; *text != '\0'; text++)
-        ret += ((unsigned char)*text & 0xc0U) != 0x80U;
+        ret += starts_character(*text);
     return ret;
 }
 
@@ -87,7 +92,7 @@ void table_deinit(struct table *table)
 #define WRAP_INDENT 5 /* of a continuation, which then lines up after "Fix: " */
 #define WRAP_MIN    40
 
-static size_t wrap_columns(FILE *out)
+size_t wrap_columns(FILE *out)
 {
     const char *set = getenv("COLUMNS");
     struct winsize size = {0};
@@ -127,6 +132,47 @@ void wrap_print(FILE *out, const char *text)
         if (*text == '\n')
             (void)fputc(*text++, out);
     }
+}
+
+/* Returns how many bytes of `text` go on a line with room for `room`. A quotation or a word is
+ * broken only if it is longer than a whole line. */
+static size_t line_length(const char *text, size_t room)
+{
+    size_t length = strcspn(text, "\n");
+
+    if (length <= room)
+        return length;
+    length = 0;
+    while (length + word_length(text + length) <= room)
+        length += word_length(text + length);
+    if (length > 0)
+        return length;
+    const char *space = memrchr(text, ' ', room + 1);
+
+    if (space != NULL)
+        return (size_t)(space - text);
+    while (room > 1 && !starts_character(text[room]))
+        room--;
+    return room;
+}
+
+void wrap_item(FILE *out, struct wrap_layout layout, const char *label, const char *text)
+{
+    assert(layout.indent + layout.label_width < layout.columns);
+    const size_t room = layout.columns - layout.indent - layout.label_width;
+
+    if (strlen(label) >= layout.label_width) {
+        (void)fprintf(out, "%*s%s\n", (int)layout.indent, "", label);
+        label = "";
+    }
+    do {
+        const size_t length = line_length(text, room);
+
+        (void)fprintf(out, "%*s%-*s%.*s\n", (int)layout.indent, "", (int)layout.label_width, label,
+                      (int)length, text);
+        text += length + strspn(text + length, " \n");
+        label = "";
+    } while (*text != '\0');
 }
 
 bool colour_is_wanted(FILE *out)

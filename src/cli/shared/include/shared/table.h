@@ -45,9 +45,24 @@ void table_print(const struct table *table, bool coloured, FILE *out);
 
 void table_deinit(struct table *table);
 
+/* Returns the width of the terminal, or COLUMNS if that is set. Returns SIZE_MAX if lines must stay
+ * whole: in a pipe or file, or on a terminal that is too narrow to be of use. */
+size_t wrap_columns(FILE *out);
+
 /* Prints whole lines of prose. On a terminal, or if COLUMNS is set, long ones are wrapped and
  * indented. A command in single quotes is never broken, so that it can be copied. */
 void wrap_print(FILE *out, const char *text);
+
+#define HELP_COLUMNS 80 /* help looks the same on every terminal, and in a pager */
+
+struct wrap_layout {
+    size_t indent;      /* of the label */
+    size_t label_width; /* with the gap that follows it */
+    size_t columns;     /* of the whole line */
+};
+
+/* Prints an item of a list: a label, and beside it a text that wraps within its own column. */
+void wrap_item(FILE *out, struct wrap_layout layout, const char *label, const char *text);
 
 /* Returns whether `out` is a terminal that supports colour, and NO_COLOR is not set. */
 bool colour_is_wanted(FILE *out);

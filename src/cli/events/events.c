@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* `vipgossip events`: prints one line for each change, with its time and reason. */
+/* `vipgossip events`: prints each change, with its time and reason. */
 #include "common/clock.h"
 #include "conf/conf.h"
 #include "events/command.h"
@@ -9,6 +9,7 @@
 #include "ipc/control.h"
 #include "shared/client.h"
 #include "shared/json_field.h"
+#include "shared/table.h"
 #include "text/utf8.h"
 
 #include <stdbool.h>
@@ -19,6 +20,8 @@
 #include <unistd.h>
 
 #define NEWEST_COUNT 50 /* events shown on a terminal */
+#define TIME_WIDTH   25 /* with the gap that follows the time */
+#define GAP          "  "
 
 struct local_time {
     char text[40];
@@ -45,6 +48,7 @@ static struct local_time to_local_time(const char *rfc3339)
     const time_t seconds = timegm(&utc);
 
     (void)snprintf(ret.text, sizeof(ret.text), "%s", rfc3339);
+    utf8_clean(ret.text);
     if (fraction == NULL || strcmp(fraction + digits, "Z") != 0)
         return ret;
     if (localtime_r(&seconds, &local) == NULL)
@@ -54,8 +58,8 @@ static struct local_time to_local_time(const char *rfc3339)
     return ret;
 }
 
-/* Prints a line such as "2026-11-22 14:03:11.123 ingress holder swarm-1 -> swarm-2 REASON". */
-static void print_event(const json_t *event, FILE *out)
+/* Prints what changed, such as "ingress holder swarm-1 -> swarm-2". */
+static void print_change(const json_t *event, FILE *out)
 {
     const char *nothing =
         json_field_is(event, "kind", "holder") || json_field_is(event, "kind", "take") ? "nobody"
@@ -64,38 +68,80 @@ static void print_event(const json_t *event, FILE *out)
     const char *label =
         json_field_is(event, "kind", "state") ? "here" : json_field_text_or(event, "kind", "-");
     const char *subject = json_field_text(event, "vip");
-    const char *about = subject != NULL ? json_field_text(event, "node") : NULL;
+
+    if (subject == NULL)
+        subject = json_field_text_or(event, "check", json_field_text_or(event, "node", "-"));
+    (void)fprintf(out, "%-12s  %-8s ", subject, label);
+    if (!json_field_is(event, "kind", "daemon") &&
+        !json_field_is(event, "kind", "drain")) /* these have no "from" */
+        (void)fprintf(out, "%s -> ", json_field_text_or(event, "from", nothing));
+    (void)fputs(json_field_text_or(event, "to", nothing), out);
+}
+
+static void print_reason(const json_t *event, FILE *out)
+{
+    const char *reason = json_field_text_or(event, "reason", "");
+    const char *node = json_field_text(event, "node");
     const char *error = json_field_text(event, "error");
     const char *mac = json_field_text(event, "mac");
     const char *detail = json_field_text(event, "detail");
+
+    (void)fputs(reason, out);
+    if (json_field_text(event, "vip") != NULL && node != NULL && strstr(reason, node) == NULL)
+        (void)fprintf(out, " (%s)", node);
+    if (detail != NULL && !json_field_is(event, "kind", "service")) /* its reason lists the ports */
+        (void)fprintf(out, " (%s)", detail);
+    if (error != NULL)
+        (void)fprintf(out, " (%s)", error);
+    if (mac != NULL)
+        (void)fprintf(out, " (%s)", mac);
+}
+
+/* Returns what `print` says of an event, without control characters, or NULL if memory ran out. The
+ * caller frees it. */
+static char *capture(void (*print)(const json_t *, FILE *), const json_t *event)
+{
     char *text = NULL;
     size_t size = 0;
-    FILE *line = open_memstream(&text, &size);
+    FILE *stream = open_memstream(&text, &size);
 
-    if (line == NULL)
-        return;
-    if (subject == NULL)
-        subject = json_field_text_or(event, "check", json_field_text_or(event, "node", "-"));
-    (void)fprintf(line, "%s  %-12s  %-8s ",
-                  to_local_time(json_field_text_or(event, "time", "-")).text, subject, label);
-    if (!json_field_is(event, "kind", "daemon") &&
-        !json_field_is(event, "kind", "drain")) /* these have no "from" */
-        (void)fprintf(line, "%s -> ", json_field_text_or(event, "from", nothing));
-    (void)fprintf(line, "%s  %s", json_field_text_or(event, "to", nothing),
-                  json_field_text_or(event, "reason", ""));
-    if (about != NULL && strstr(json_field_text_or(event, "reason", ""), about) == NULL)
-        (void)fprintf(line, " (%s)", about);
-    if (detail != NULL && !json_field_is(event, "kind", "service")) /* its reason lists the ports */
-        (void)fprintf(line, " (%s)", detail);
-    if (error != NULL)
-        (void)fprintf(line, " (%s)", error);
-    if (mac != NULL)
-        (void)fprintf(line, " (%s)", mac);
-    if (fclose(line) == 0) {
-        utf8_clean(text);
-        (void)fprintf(out, "%s\n", text);
+    if (stream == NULL)
+        return NULL;
+    print(event, stream);
+    if (fclose(stream) != 0) {
+        free(text);
+        return NULL;
     }
-    free(text);
+    utf8_clean(text);
+    return text;
+}
+
+/* Prints one line if it fits, as it always does in a pipe. Otherwise the reason goes below. */
+static void print_lines(const char *when, const char *change, const char *reason, FILE *out)
+{
+    const struct wrap_layout layout = {.label_width = TIME_WIDTH, .columns = wrap_columns(out)};
+    const struct wrap_layout below = {.label_width = TIME_WIDTH + strlen(GAP),
+                                      .columns = layout.columns};
+
+    if (TIME_WIDTH + strlen(change) + strlen(GAP) + strlen(reason) <= layout.columns) {
+        (void)fprintf(out, "%s" GAP "%s" GAP "%s\n", when, change, reason);
+        return;
+    }
+    wrap_item(out, layout, when, change);
+    if (reason[0] != '\0')
+        wrap_item(out, below, "", reason);
+}
+
+static void print_event(const json_t *event, FILE *out)
+{
+    const struct local_time when = to_local_time(json_field_text_or(event, "time", "-"));
+    char *change = capture(print_change, event);
+    char *reason = capture(print_reason, event);
+
+    if (change != NULL && reason != NULL)
+        print_lines(when.text, change, reason, out);
+    free(change);
+    free(reason);
 }
 
 /* Prints an event unless it is filtered out. An event whose time cannot be parsed is shown
@@ -209,8 +255,7 @@ static int show_newest(const struct invocation *invocation, struct view *view)
         code = show_all(invocation, view);
     if (view->skip > 0 && fflush(view->out) == 0)
         cli_error(invocation->streams.err,
-                  "%zu earlier events are not shown: use '--since 1d', or pipe to 'less' for all",
-                  view->skip);
+                  "%zu earlier events are not shown: use '--since 1d', or a pager", view->skip);
     return follow ? show_all(invocation, view) : code;
 }
 

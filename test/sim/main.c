@@ -46,20 +46,21 @@ struct progress {
 static const char usage_text[] =
     "usage: vipgossip-sim [--seed N] [--runs N] [--nodes N] [--mode MODE] [--hours H]\n"
     "                     [--open] [--cheap-signatures] [--trace]\n"
-    "       vipgossip-sim --config FILE --scenario TEXT [--nodes N] [--seed N] [--trace]\n"
-    "Simulates clusters with the daemon's own logic, and stops at the first protocol violation.\n"
+    "       vipgossip-sim --config FILE --scenario TEXT [--nodes N] [--seed N]\n"
+    "                     [--trace]\n"
+    "Simulates clusters with the daemon's own logic, until the first violation.\n"
     "  --seed N             seed of the first run, incremented for each run [1]\n"
     "  --runs N             number of runs [10]\n"
     "  --nodes N            number of nodes, 2 to 64 [random for each run]\n"
-    "                       with --config, of an open cluster [those that FILE names, or 3]\n"
+    "                       with --config, of an open cluster [those in FILE, or 3]\n"
     "  --mode MODE          available or quorum [available]\n"
     "  --hours H            simulated hours per run [0.1]\n"
-    "  --open               only open clusters, whose nodes discover each other [some runs]\n"
+    "  --open               simulate only open clusters [in some runs]\n"
     "  --cheap-signatures   use a hash instead of Ed25519, to speed up long runs\n"
     "  --trace              print every event\n"
     "  --help               show this help\n"
     "  --config FILE        simulate the cluster in FILE instead of a random one\n"
-    "  --scenario TEXT      steps to run on it: \"at 5s kill NODE; at 9s cut NODE NODE; ...\"\n";
+    "  --scenario TEXT      its steps: \"at 5s kill NODE; at 9s cut NODE NODE; ...\"\n";
 
 static int refuse(const char *what, const char *argument)
 {

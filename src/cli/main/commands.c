@@ -15,6 +15,7 @@
 #include "report/command.h"
 #include "rotate/command.h"
 #include "scripts/command.h"
+#include "shared/table.h"
 #include "status/command.h"
 
 #include <errno.h>
@@ -38,8 +39,7 @@ const struct option_row option_rows[] = {
      "additional host names to accept, separated by commas"},
     {FLAG_VERBOSE, "verbose", 0, NULL, NULL, "also list the checks that passed or were skipped"},
     {FLAG_FORCE, "force", 0, NULL, NULL, "skip the check that all other nodes are ready"},
-    {FLAG_SOCKET, "socket", 0, "PATH", NULL,
-     "the daemon's control socket [" CONTROL_SOCKET_DEFAULT "]"},
+    {FLAG_SOCKET, "socket", 0, "PATH", NULL, "control socket [" CONTROL_SOCKET_DEFAULT "]"},
     {FLAG_HELP, "help", 'h', NULL, NULL, "show this help, or the help for a command"},
     {FLAG_VERSION, "version", 'V', NULL, NULL, "print the version"},
     {.name = NULL},
@@ -66,6 +66,8 @@ int options_summary(const char *help)
 
 static void print_options(unsigned flags, FILE *out)
 {
+    const struct wrap_layout layout = {.indent = 2, .label_width = 23, .columns = HELP_COLUMNS};
+
     for (const struct option_row *row = option_rows; row->name != NULL; row++) {
         const char letter[] = {'-', row->letter, ',', ' ', '\0'};
         char words[40];
@@ -75,7 +77,7 @@ static void print_options(unsigned flags, FILE *out)
         (void)snprintf(words, sizeof(words), "%s--%s%s%s", row->letter != 0 ? letter : "",
                        row->name, row->value != NULL ? " " : "",
                        row->value != NULL ? row->value : "");
-        (void)fprintf(out, "  %-27s %s\n", words, row->help);
+        wrap_item(out, layout, words, row->help);
     }
 }
 
@@ -100,10 +102,11 @@ static int help_command(const struct invocation *invocation);
 
 const struct command command_rows[] = {
     {
+        .heading = "Monitoring",
         .name = "status",
         .run = status_command,
         .usage = "status [--json] [--watch] [--perfdata]",
-        .help = "show the holder of each VIP, the state of each node, and any problems;\n"
+        .help = "show each VIP's holder, each node's state, and any problems;\n"
                 "exits with 0 OK, 1 WARNING, 2 CRITICAL, 3 UNKNOWN (the daemon does not respond)",
         .flags = FLAG_JSON | FLAG_WATCH | FLAG_PERFDATA,
         .is_plugin = true,
@@ -112,19 +115,9 @@ const struct command command_rows[] = {
         .name = "events",
         .run = events_command,
         .usage = "events [--follow] [--json] [--since TIME]",
-        .help = "list state changes and their reasons, including those before a restart",
+        .help = "list state changes and their reasons;\n"
+                "includes those from before a restart",
         .flags = FLAG_JSON | FLAG_FOLLOW | FLAG_SINCE,
-    },
-    {
-        .name = "follow",
-        .run = follow_command,
-        .usage = "follow [--vip NAME] PROGRAM [ARGUMENT...]",
-        .help = "run PROGRAM whenever this node acquires or releases a VIP;\n"
-                "it runs as the calling user, starting with the current state, one run at a time.\n"
-                "Its environment has VIPGOSSIP_EVENT, VIPGOSSIP_VIP and the other hook variables",
-        .operand = "PROGRAM",
-        .has_many_operands = true,
-        .flags = FLAG_VIP,
     },
     {
         .name = "metrics",
@@ -145,11 +138,19 @@ const struct command command_rows[] = {
         .flags = FLAG_LISTEN | FLAG_ALLOW_HOST,
     },
     {
+        .name = "message",
+        .run = message_command,
+        .usage = "message",
+        .help = "send a test message to the webhook and the hook;\n"
+                "prints the result",
+    },
+    {
+        .heading = "Maintenance",
         .name = "drain",
         .run = drain_command,
         .usage = "drain [--vip NAME] [--wait DURATION] [--json]",
         .help = "move this node's VIPs to other nodes, for maintenance;\n"
-                "the node takes no VIP while another candidate is up, even after a restart.\n"
+                "the node holds a VIP only as a last resort, even after a restart.\n"
                 "Open connections stay on this node for DURATION [30s], or for keep_connections.\n"
                 "--wait returns when the VIPs have moved and those connections have closed.\n"
                 "DURATION is a whole number followed by ms, s, m or h",
@@ -173,36 +174,10 @@ const struct command command_rows[] = {
         .flags = FLAG_VIP | FLAG_WAIT | FLAG_JSON | FLAG_RELEASE,
     },
     {
-        .name = "doctor",
-        .run = doctor_command,
-        .usage = "doctor [-c FILE] [--json] [--verbose]",
-        .help = "check the host, network and configuration for problems;\n"
-                "works with or without a running daemon, and changes nothing. Prints each problem\n"
-                "with its remedy, and counts the other checks. Exits with 0 ok, 1 warn, 2 fail",
-        .flags = FLAG_JSON | FLAG_CONFIG | FLAG_VERBOSE,
-        .print_more_help = doctor_list_checks,
-    },
-    {
-        .name = "report",
-        .run = report_command,
-        .usage = "report [-c FILE] [FILE]",
-        .help = "collect diagnostics for a bug report;\n"
-                "writes status, doctor, events, versions and the configuration to standard output\n"
-                "or a new FILE. Keys, passwords and program arguments are left out",
-        .operand = "FILE",
-        .flags = FLAG_CONFIG,
-    },
-    {
         .name = "reload",
         .run = reload_command,
         .usage = "reload",
         .help = "reload the daemon's configuration and keys, and print the result",
-    },
-    {
-        .name = "message",
-        .run = message_command,
-        .usage = "message",
-        .help = "send a test message through the daemon's hook, and print the result",
     },
     {
         .name = "forget",
@@ -212,6 +187,39 @@ const struct command command_rows[] = {
         .operand = "NODE",
     },
     {
+        .heading = "Troubleshooting",
+        .name = "doctor",
+        .run = doctor_command,
+        .usage = "doctor [-c FILE] [--json] [--verbose]",
+        .help = "check the host, network and configuration for problems;\n"
+                "works with or without a running daemon, and changes nothing. Prints each\n"
+                "problem with its remedy, and counts the other checks. Exits with 0 ok, 1 warn,\n"
+                "2 fail",
+        .flags = FLAG_JSON | FLAG_CONFIG | FLAG_VERBOSE,
+        .print_more_help = doctor_list_checks,
+    },
+    {
+        .name = "report",
+        .run = report_command,
+        .usage = "report [-c FILE] [FILE]",
+        .help = "collect diagnostics for a bug report;\n"
+                "writes status, doctor, events, versions and the configuration to standard\n"
+                "output or a new FILE. Keys, passwords and program arguments are left out",
+        .operand = "FILE",
+        .flags = FLAG_CONFIG,
+    },
+    {
+        .name = "decode",
+        .run = decode_command,
+        .usage = "decode [--config FILE] [FILE]",
+        .help = "print captured packets as text;\n"
+                "reads pcap, pcapng or hex from FILE or standard input. Without the cluster key\n"
+                "from the configuration, only the headers are shown",
+        .operand = "FILE",
+        .flags = FLAG_CONFIG,
+    },
+    {
+        .heading = "Keys",
         .name = "keygen",
         .run = keygen_command,
         .usage = "keygen [FILE]",
@@ -239,16 +247,7 @@ const struct command command_rows[] = {
         .flags = FLAG_CONFIG | FLAG_FORCE,
     },
     {
-        .name = "decode",
-        .run = decode_command,
-        .usage = "decode [--config FILE] [FILE]",
-        .help = "print captured packets as text;\n"
-                "reads pcap, pcapng or hex from FILE or standard input. Without the cluster key\n"
-                "from the configuration, only the headers are shown",
-        .operand = "FILE",
-        .flags = FLAG_CONFIG,
-    },
-    {
+        .heading = "Migration from keepalived",
         .name = "import",
         .run = import_command,
         .usage = "import [FILE...]",
@@ -269,6 +268,19 @@ const struct command command_rows[] = {
         .operand = "STEP",
     },
     {
+        .heading = "Other commands",
+        .name = "follow",
+        .run = follow_command,
+        .usage = "follow [--vip NAME] PROGRAM [ARGUMENT...]",
+        .help = "run PROGRAM whenever this node acquires or releases a VIP;\n"
+                "it runs as the calling user, starting with the current state, one run at a\n"
+                "time. Its environment has VIPGOSSIP_EVENT, VIPGOSSIP_VIP and the other hook\n"
+                "variables",
+        .operand = "PROGRAM",
+        .has_many_operands = true,
+        .flags = FLAG_VIP,
+    },
+    {
         .name = "scripts",
         .run = scripts_command,
         .usage = "scripts [-c FILE]",
@@ -287,7 +299,7 @@ const struct command command_rows[] = {
 };
 
 static const char about[] =
-    "vipgossip monitors and controls vipgossipd, the virtual IP (VIP) failover daemon.\n";
+    "Monitors and controls vipgossipd, the virtual IP (VIP) failover daemon.\n";
 
 const struct command *commands_find(const char *name)
 {
@@ -310,17 +322,16 @@ int commands_refuse_unknown(const char *name, FILE *err)
 
 static void print_overview(FILE *out)
 {
-    (void)fprintf(out, "%s\nUsage: vipgossip [--socket PATH] COMMAND [OPTION ...]\n\n", about);
+    (void)fprintf(out, "%s\nUsage: vipgossip [--socket PATH] COMMAND [OPTION ...]\n", about);
     for (const struct command *row = command_rows; row->name != NULL; row++) {
-        const char *help = row->help;
-        const char *gap = strlen(row->usage) > 27 ? "\n                              " : " ";
-
-        (void)fprintf(out, "  %-27s%s%.*s\n", row->usage, gap, options_summary(help), help);
+        if (row->heading != NULL)
+            (void)fprintf(out, "\n%s:\n", row->heading);
+        (void)fprintf(out, "  %-9s%.*s\n", row->name, options_summary(row->help), row->help);
     }
-    (void)fprintf(out, "\n");
+    (void)fprintf(out, "\nOptions:\n");
     print_options(FLAGS_COMMON, out);
-    (void)fprintf(out, "\n"
-                       "See vipgossip(8) for details.\n");
+    (void)fprintf(
+        out, "\nSee 'vipgossip help COMMAND' for its options, and vipgossip(8) for details.\n");
 }
 
 void commands_print_help(const struct command *command, FILE *out)
@@ -329,12 +340,8 @@ void commands_print_help(const struct command *command, FILE *out)
         print_overview(out);
         return;
     }
-    (void)fprintf(out, "Usage: vipgossip %s [--socket PATH]\n\n%s\n", command->usage,
-                  command->help);
-    if (command->flags != 0) {
-        (void)fprintf(out, "\n");
-        print_options(command->flags, out);
-    }
+    (void)fprintf(out, "Usage: vipgossip %s\n\n%s\n\n", command->usage, command->help);
+    print_options(command->flags | FLAG_SOCKET, out);
     if (command->print_more_help != NULL)
         command->print_more_help(out);
 }

@@ -11,6 +11,7 @@
 #include <stddef.h>
 
 struct command {
+    const char *heading; /* of the group that this command begins in the help, or NULL */
     const char *name;
     int (*run)(const struct invocation *invocation);
     const char *usage;

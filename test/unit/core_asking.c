@@ -18,7 +18,7 @@ static void refuse_for(struct core *core, uint8_t voter, uint8_t holder, uint32_
     message->grant = (struct grant){
         .incarnation = 1, .seq = core->record.seq, .voters = core->voters.hash, .vote_count = 1};
     message->grant.votes[0] = (struct vote){
-        .vip = VIP_ID, .verdict = VERDICT_PROMISED, .holder = 1000U + holder, .rest_ms = rest_ms};
+        .vip = VIP_ID, .verdict = VOTE_PROMISED, .holder = 1000U + holder, .rest_ms = rest_ms};
     deliver(core);
 }
 
@@ -26,7 +26,7 @@ static void test_only_who_has_not_answered_is_asked_again(void **unused)
 {
     (void)unused;
     struct core *core = claiming_core(5);
-    vote_at(core, 1, core->record.seq, VERDICT_GRANTED);
+    vote_at(core, 1, core->record.seq, VOTE_GRANTED);
     refuse_for(core, 2, 9, 300);
     tick(core, T_NS / 8);
     assert_false(is_asked(1));
@@ -59,7 +59,7 @@ static void test_a_heartbeat_that_a_majority_has_answered_is_not_sent_again(void
     struct core *core = holding_core(3);
     tick(core, mono_elapsed(core->beat.next, core->now));
     uint64_t seq = core->record.seq;
-    vote_at(core, 1, seq, VERDICT_GRANTED);
+    vote_at(core, 1, seq, VOTE_GRANTED);
     step(core, T_NS / 8, (struct event){.type = EVENT_FRAME});
     say(2)->probe.id = 7;
     deliver(core);
@@ -97,12 +97,12 @@ static void test_a_refusal_that_a_grant_overtook_is_out_of_date(void **unused)
     uint64_t before = core->record.seq;
     tick(core, T_NS / 8);
     assert_true(core->record.seq > before);
-    vote_at(core, 1, core->record.seq, VERDICT_GRANTED);
+    vote_at(core, 1, core->record.seq, VOTE_GRANTED);
     struct message_in *message = say(1);
     message->grant = (struct grant){
         .incarnation = 1, .seq = before, .voters = core->voters.hash, .vote_count = 1};
     message->grant.votes[0] =
-        (struct vote){.vip = VIP_ID, .verdict = VERDICT_PROMISED, .holder = 1009, .rest_ms = 300};
+        (struct vote){.vip = VIP_ID, .verdict = VOTE_PROMISED, .holder = 1009, .rest_ms = 300};
     deliver(core);
     assert_int_equal(core->leases[0].refused[1].ns, 0);
     free(core);
@@ -116,12 +116,12 @@ static void test_a_grant_for_a_record_whose_time_is_forgotten_is_worth_nothing(v
     uint64_t seq = core->record.seq;
     while (core->record.seq < seq + SENT_MAX) {
         tick(core, mono_elapsed(core_deadline(core), core->now));
-        vote_at(core, 1, core->record.seq, VERDICT_GRANTED);
+        vote_at(core, 1, core->record.seq, VOTE_GRANTED);
     }
     assert_int_equal(core->arbiters[0].state, VIP_HOLDING);
-    vote_at(core, 2, seq, VERDICT_GRANTED);
+    vote_at(core, 2, seq, VOTE_GRANTED);
     assert_int_equal(lease_granted(&core->leases[0], 2).ns, 0);
-    vote_at(core, 2, core->record.seq, VERDICT_GRANTED);
+    vote_at(core, 2, core->record.seq, VOTE_GRANTED);
     assert_int_not_equal(lease_granted(&core->leases[0], 2).ns, 0);
     free(core);
 }
@@ -146,14 +146,14 @@ static void test_a_holder_holds_on_with_a_shorter_lease(void **unused)
     struct core *core = serve_core(&config);
     meet(core);
     tick(core, 1000);
-    vote_at(core, 1, core->record.seq, VERDICT_GRANTED);
+    vote_at(core, 1, core->record.seq, VOTE_GRANTED);
     kernel_says(core, ADDRESS_ADDED, 0);
     assert_int_equal(core->arbiters[0].state, VIP_HOLDING);
     config.vips[0].lease_ns = LEASE_NS;
     core_reconfigure(core, &config, &(struct core_reload){0});
     for (struct mono end = mono_add(core->now, 30 * LEASE_NS); mono_before(core->now, end);) {
         tick(core, mono_elapsed(core_deadline(core), core->now));
-        vote_at(core, 1, core->record.seq, VERDICT_GRANTED);
+        vote_at(core, 1, core->record.seq, VOTE_GRANTED);
         assert_int_equal(core->arbiters[0].state, VIP_HOLDING);
     }
     free(core);
@@ -165,7 +165,7 @@ static void test_who_has_granted_after_all_is_asked_again(void **unused)
     (void)unused;
     struct core *core = claiming_core(5);
     refuse_for(core, 1, 9, 10000);
-    vote_at(core, 1, core->record.seq, VERDICT_GRANTED);
+    vote_at(core, 1, core->record.seq, VOTE_GRANTED);
     tick(core, mono_elapsed(core->beat.next, core->now)); /* its answer to this one is lost */
     tick(core, T_NS / 8);
     assert_true(is_asked(1));

@@ -58,7 +58,7 @@ const struct vote *asked(struct core *core, const struct record *record)
     return &grant->votes[0];
 }
 
-void assert_verdict(const struct vote *vote, enum verdict verdict)
+void assert_verdict(const struct vote *vote, enum vote_verdict verdict)
 {
     assert_non_null(vote);
     assert_int_equal(vote->vip, VIP_ID);
@@ -66,7 +66,7 @@ void assert_verdict(const struct vote *vote, enum verdict verdict)
 }
 
 /* A voter that was told of a record says this, a microsecond later. */
-void vote_at(struct core *core, uint8_t voter, uint64_t seq, enum verdict verdict)
+void vote_at(struct core *core, uint8_t voter, uint64_t seq, enum vote_verdict verdict)
 {
     struct message_in *message = say(voter);
     message->grant =
@@ -89,7 +89,7 @@ struct core *holding_core(uint8_t nodes)
 {
     struct core *core = claiming_core(nodes);
     for (uint8_t voter = 1; voter <= nodes / 2; voter++) {
-        vote_at(core, voter, core->record.seq, VERDICT_GRANTED);
+        vote_at(core, voter, core->record.seq, VOTE_GRANTED);
     }
     assert_int_equal(count(ACTION_ADDRESS_ADD), 1);
     kernel_says(core, ADDRESS_ADDED, 0);

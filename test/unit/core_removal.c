@@ -23,11 +23,11 @@ static void test_a_lease_with_too_little_left_is_not_worth_an_addition(void **un
     struct core *core = bounded_core(300 * NS_PER_MS);
     uint64_t seq = core->record.seq;
     step(core, 30 * NS_PER_MS, (struct event){.type = EVENT_FRAME});
-    vote_at(core, 1, seq, VERDICT_GRANTED); /* 89 % of 372 ms, less 30 ms: 304 ms are left */
+    vote_at(core, 1, seq, VOTE_GRANTED); /* 89 % of 372 ms, less 30 ms: 304 ms are left */
     assert_int_equal(count(ACTION_ADDRESS_ADD), 0);
     tick(core, T_NS / 8);
     assert_true(sends_to(2));
-    vote_at(core, 2, core->record.seq, VERDICT_GRANTED);
+    vote_at(core, 2, core->record.seq, VOTE_GRANTED);
     assert_int_equal(count(ACTION_ADDRESS_ADD), 1);
     /* The order came late: the next answers make the lease longer; what is there of it goes first.
      */
@@ -51,7 +51,7 @@ static void test_no_vote_is_free_while_the_kernel_keeps_what_came_too_late(void 
         if (held != 0) {
             kernel_says(core, ADDRESS_LOST_FOREIGN, 0);
         } else {
-            vote_at(core, 1, core->record.seq, VERDICT_GRANTED);
+            vote_at(core, 1, core->record.seq, VOTE_GRANTED);
         }
         assert_int_equal(count(ACTION_ADDRESS_ADD), 1);
         kernel_says(core, ADDRESS_ADD_FAILED, 62);
@@ -62,14 +62,14 @@ static void test_no_vote_is_free_while_the_kernel_keeps_what_came_too_late(void 
         /* Its own promise has ended, and it asks the others for theirs. */
         run(core, 2 * LEASE_NS);
         assert_false(lease_is_promised(&core->leases[0].promise, core->vote_now));
-        assert_verdict(asked(core, &rival), VERDICT_PROMISED);
+        assert_verdict(asked(core, &rival), VOTE_PROMISED);
         tick(core, mono_elapsed(core->beat.next, core->now));
         assert_true(sends_to(2));
         assert_int_not_equal(actions.out[2].probe.id, 0);
         step(core, 1000, (struct event){.type = EVENT_LINK, .link = {.vip = 0, .up = false}});
         kernel_says(core, ADDRESS_REMOVED, 0);
         rival = quorum_record(1, 3, VIP_CLAIMING);
-        assert_verdict(asked(core, &rival), VERDICT_GRANTED);
+        assert_verdict(asked(core, &rival), VOTE_GRANTED);
         free(core);
     }
 }
@@ -78,7 +78,7 @@ static void test_what_another_program_removes_late_in_a_lease_is_claimed_anew(vo
 {
     (void)unused;
     struct core *core = bounded_core(200 * NS_PER_MS);
-    vote_at(core, 1, core->record.seq, VERDICT_GRANTED);
+    vote_at(core, 1, core->record.seq, VOTE_GRANTED);
     kernel_says(core, ADDRESS_ADDED, 0);
     assert_int_equal(core->arbiters[0].state, VIP_HOLDING);
     kernel_says(core, ADDRESS_LOST_FOREIGN, 0);
@@ -94,9 +94,9 @@ static void test_what_another_program_removes_late_in_a_lease_is_claimed_anew(vo
     assert_int_equal(core->arbiters[0].state, VIP_CLAIMING);
     assert_int_equal(core->arbiters[0].foreign_removals, 2);
     /* Its own vote was free in between: the answer to what it said before is not for this claim. */
-    vote_at(core, 1, released, VERDICT_GRANTED);
+    vote_at(core, 1, released, VOTE_GRANTED);
     assert_int_equal(count(ACTION_ADDRESS_ADD), 0);
-    vote_at(core, 1, core->record.seq, VERDICT_GRANTED);
+    vote_at(core, 1, core->record.seq, VOTE_GRANTED);
     assert_int_equal(count(ACTION_ADDRESS_ADD), 1);
     free(core);
 }
@@ -106,7 +106,7 @@ static void test_a_lifetime_that_could_not_be_renewed_was_the_majoritys_loss(voi
 {
     (void)unused;
     struct core *core = bounded_core(200 * NS_PER_MS);
-    vote_at(core, 1, core->record.seq, VERDICT_GRANTED);
+    vote_at(core, 1, core->record.seq, VOTE_GRANTED);
     kernel_says(core, ADDRESS_ADDED, 0);
     step(core, 90 * NS_PER_MS, (struct event){.type = EVENT_FRAME});
     step(core, 90 * NS_PER_MS, (struct event){.type = EVENT_FRAME});

@@ -334,10 +334,10 @@ static void print_response(const struct decode_text *text, const struct response
 
 static void print_grant(const struct decode_text *text, const struct grant *grant)
 {
-    static const char *const verdicts[VERDICT_COUNT] = {
-        [VERDICT_GRANTED] = "granted",   [VERDICT_PROMISED] = "promised to another node",
-        [VERDICT_DEFERRED] = "deferred", [VERDICT_ABSTAINED] = "abstained",
-        [VERDICT_REFUSED] = "refused",
+    static const char *const verdicts[VOTE_VERDICT_COUNT] = {
+        [VOTE_GRANTED] = "granted",   [VOTE_PROMISED] = "promised to another node",
+        [VOTE_DEFERRED] = "deferred", [VOTE_ABSTAINED] = "abstained",
+        [VOTE_REFUSED] = "refused",
     };
 
     decode_text_line(text, "grant",

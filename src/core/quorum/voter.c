@@ -39,7 +39,7 @@ static struct claim claim_of(const struct core *core, uint8_t vip, uint8_t node)
     };
 }
 
-static struct vote vote_of(const struct core *core, uint8_t vip, enum verdict verdict,
+static struct vote vote_of(const struct core *core, uint8_t vip, enum vote_verdict verdict,
                            uint64_t rest_ns)
 {
     return (struct vote){.vip = core->config.vips[vip].id,
@@ -57,20 +57,20 @@ static struct vote vote_for(struct core *core, uint8_t vip, uint8_t node)
 
     if (entry->mode != VIP_QUORUM || claim.lease_ns == 0 ||
         claim.lease_ns > core->voting.promisable_ns)
-        return vote_of(core, vip, VERDICT_REFUSED, REFUSED_RETRY_NS);
+        return vote_of(core, vip, VOTE_REFUSED, REFUSED_RETRY_NS);
     if (mono_before(core->vote_now, core->voting.abstain_until)) {
-        return vote_of(core, vip, VERDICT_ABSTAINED,
+        return vote_of(core, vip, VOTE_ABSTAINED,
                        mono_elapsed(core->voting.abstain_until, core->vote_now));
     }
     /* While the address may still be in this node's kernel, no other node gets the vote. */
     if (node != core->config.self && own_may_hold(core, vip)) {
-        vote = vote_of(core, vip, VERDICT_PROMISED, core->config.interval_ns);
+        vote = vote_of(core, vip, VOTE_PROMISED, core->config.interval_ns);
         vote.holder = core->config.nodes[core->config.self].id;
         return vote;
     }
     if (lease_promise(promise, &claim, core->vote_now))
-        return vote_of(core, vip, VERDICT_GRANTED, 0);
-    vote = vote_of(core, vip, VERDICT_PROMISED, lease_promise_left_ns(promise, core->vote_now));
+        return vote_of(core, vip, VOTE_GRANTED, 0);
+    vote = vote_of(core, vip, VOTE_PROMISED, lease_promise_left_ns(promise, core->vote_now));
     vote.holder = promise->holder;
     return vote;
 }
@@ -111,7 +111,7 @@ void voter_grant_own(struct core *core, uint8_t vip)
     if (core->record.seq < lease->first_seq)
         return;
     struct vote vote = vote_for(core, vip, self);
-    if (vote.verdict == VERDICT_GRANTED) {
+    if (vote.verdict == VOTE_GRANTED) {
         const struct ballot own = {.voter = self,
                                    .voters = electorate_set_for(core, self),
                                    .sent = lease_sent_at(core, core->record.seq)};
@@ -143,7 +143,7 @@ static void pass_vote_on(struct core *core, uint8_t vip)
         !entry_claims_or_holds(members_entry(core, next, vip)))
         return;
     struct vote vote = vote_for(core, vip, next);
-    if (vote.verdict == VERDICT_GRANTED)
+    if (vote.verdict == VOTE_GRANTED)
         add_vote(core, next, &vote);
 }
 

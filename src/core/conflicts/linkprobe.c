@@ -224,6 +224,7 @@ static void handle_reply(struct core *core, uint8_t vip, uint8_t node)
             return;
         }
         vip_release(core, vip, NODE_NONE, REASON_HELD_ON_LINK);
+        vip_publish_release(core, vip, node); /* so that its hook undoes the work of this node's */
     }
     *probe =
         (struct linkprobe){.holder = node,

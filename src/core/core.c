@@ -18,6 +18,7 @@
  *   receive         handles a datagram
  *   beat            the end of a step: heartbeats, and the record that they carry
  *   trim            makes that record fit into a datagram
+ *   verdict         whether clients are served on a VIP, and why not
  *   view            the data for status
  *
  * conflicts/: what else answers on the link of a VIP

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "core/view.h"
 
+#include "conflicts/conflict.h"
 #include "conflicts/verify.h"
 #include "detection/reach.h"
 #include "election/election.h"
@@ -31,6 +32,7 @@ static void view_conflict(const struct core *core, uint8_t vip, struct mono now,
     macs_to_bytes(conflict->mac, ret->conflict_mac);
     ret->conflict_node = conflict->node;
     ret->conflict_is_router = conflict->mac == conflict->router;
+    ret->conflict_has_ended = !conflict_lasts(core, vip, now);
     ret->conflict_count = conflict->count;
     ret->conflict_last_ns = mono_elapsed(now, conflict->last);
 }
@@ -64,6 +66,7 @@ void core_view_vip(const struct core *core, uint8_t vip, struct mono now, struct
         .sees_majority = own_sees_majority(core),
         .tier = holder == NODE_NONE ? 0 : election_tier(core, vip, holder),
         .ever_held = arbiter->ever_held,
+        .heard_nobody = own_is_deaf(core) || own_is_isolated(core, vip) || waits != REASON_NONE,
         .holders = members_in_states(core, vip, IN_STATE(VIP_HOLDING)),
         .faults = members_in_states(core, vip, IN_STATE(VIP_FAULT)),
         .cut_off = reach_cut_off_nodes(core, vip),

@@ -11,6 +11,8 @@ void conflict_probe_frame(struct core *core, const struct event *event);
 /* Sends the probe that is due. Returns whether the host has given up the address. */
 bool conflict_probe_step(struct core *core, uint8_t vip);
 struct mono conflict_probe_deadline(const struct core *core, uint8_t vip);
+/* Is there a conflict, and no sign that the other host has given up the address? */
+bool conflict_lasts(const struct core *core, uint8_t vip, struct mono now);
 /* Checks whether a VIP's reloaded addresses are already in use. Returns when to announce them. */
 struct mono conflict_vet_start(struct core *core, uint8_t vip);
 /* Notes that the default gateway has one of the VIP's addresses. */

@@ -6,6 +6,7 @@
  */
 #include "base/outbox.h"
 #include "conflicts/conflict.h"
+#include "conflicts/verify.h"
 #include "health/tenancy.h"
 #include "holding/own.h"
 #include "holding/vip.h"
@@ -19,6 +20,11 @@
 #define PEER_REPORT_NS (10 * NS_PER_S)
 
 #define RETRY_NS NS_PER_S
+
+/* A standby probes one address within the first time [SPEC R86]. Each other VIP delays its report
+ * by the second [SPEC R85]. */
+#define VERIFIED_WITHIN_NS (15 * NS_PER_S)
+#define REPORT_TURN_NS     (2 * NS_PER_S)
 
 /* A frame counts as a reply for this long after a probe. */
 #define REPLY_NS (500 * NS_PER_MS)
@@ -76,6 +82,31 @@ static bool is_gone(const struct core *core, struct conflict *conflict)
         return false;
     }
     return conflict->seen.ns != 0 || mono_elapsed(core->now, conflict->last) >= PEER_REPORT_NS;
+}
+
+/* A standby's probe of the holder also draws a reply from any other host that has the address. */
+static bool would_have_replied(const struct core *core, uint8_t vip, uint64_t silent_ns)
+{
+    uint64_t needed_ns = core->config.vips[vip].address_count * VERIFIED_WITHIN_NS;
+    for (uint8_t other = 0; other < core->config.vip_count; other++)
+        needed_ns += other != vip && core->arbiters[other].holder != NODE_NONE ? REPORT_TURN_NS : 0;
+    EACH_BIT (node, core->nodes)
+        if (verify_result(core, vip, node) == VERIFIED_YES)
+            return silent_ns > needed_ns;
+    return false;
+}
+
+bool conflict_lasts(const struct core *core, uint8_t vip, struct mono now)
+{
+    const struct conflict *conflict = &core->conflicts[vip];
+    const struct arbiter *arbiter = &core->arbiters[vip];
+    if (conflict->mac == MAC_NONE || arbiter->holder == NODE_NONE)
+        return conflict->mac != MAC_NONE;
+    /* Before its claim, the holder probed a vacant address or the silent node [SPEC R66, R74]. */
+    const bool was_probed = arbiter->reason == REASON_VACANT || conflict->node != NODE_NONE;
+    if (was_probed && mono_before(conflict->last, arbiter->holder_since))
+        return false;
+    return !would_have_replied(core, vip, mono_elapsed(now, conflict->last));
 }
 
 bool conflict_probe_step(struct core *core, uint8_t vip)

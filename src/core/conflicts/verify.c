@@ -89,7 +89,7 @@ static uint32_t holder_to_verify(const struct core *core, uint8_t vip)
     return holds ? core->config.nodes[holder].id : ID_NONE;
 }
 
-/* Notes the time at which a standby stopped reporting the current holder as verified. */
+/* Notes the time at which a standby that verified the current holder ceased to have a result. */
 static void note_lost(struct core *core, uint8_t vip, uint32_t holder)
 {
     uint8_t present = core->arbiters[vip].holder;
@@ -110,7 +110,7 @@ static void set_result(struct core *core, uint8_t vip, enum verified result)
     enum verified before = verify->result;
     if (before == result)
         return;
-    if (before == VERIFIED_YES)
+    if (before == VERIFIED_YES && result == VERIFIED_UNKNOWN)
         note_lost(core, vip, verify->holder);
     verify->result = result;
     own_report_link(core, vip);
@@ -241,12 +241,23 @@ void verify_on_ping(struct core *core, const struct event *event)
         finish_probe(core, vip, VERIFIED_YES);
 }
 
+/* Probes a holder that a peer has begun to miss, to learn which of the two is at fault. */
+static void give_second_opinion(struct core *core, uint8_t vip, uint32_t holder)
+{
+    struct verify *verify = &core->verifies[vip];
+    if (holder == verify->holder && verify->result == VERIFIED_YES && !verify->waits)
+        verify->next = core->now;
+}
+
 void verify_on_record(struct core *core, uint8_t node, uint8_t vip)
 {
     struct link_report *report = &core->links[node];
     const struct record_link *link = &core->members[node].record.link;
-    if (report->verifies[vip] != ID_NONE && report->verifies[vip] != link->reached_holder)
+    if (report->verifies[vip] != ID_NONE && report->verifies[vip] != link->reached_holder &&
+        report->verifies[vip] != link->unreached_holder)
         note_lost(core, vip, report->verifies[vip]);
+    if (link->unreached_holder != report->misses[vip])
+        give_second_opinion(core, vip, link->unreached_holder);
     report->verifies[vip] = link->reached_holder;
     report->misses[vip] = link->unreached_holder;
     report->checks[vip] = link->checks != 0 ? (uint32_t)link->checks : report->checks[vip];

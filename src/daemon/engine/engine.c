@@ -16,6 +16,7 @@
  *   reconcile         keeps cloud addresses on the holder, through the hook
  *   step              passes one event to the core and executes its actions
  *   notifier          schedules the scripts of the notify sections
+ *   verdicts          keeps the verdict of each VIP up to date
  *   report            reports changes to the log and the event history
  *   report_hook       calls the hook, and decides what a person is told
  *   control           the control socket
@@ -37,6 +38,7 @@
  *   evidence          history that lets status explain silence, flapping and missing standbys
  *   hook_event        events for the hook
  *   assignment        whether the hook has moved a cloud VIP, and when to call it again
+ *   verdict_text      describes the cause of a verdict
  *   text              describes changes and their causes
  *   convert           converts the configuration for the core and for discovery
  *   pack              writes msgpack for the control socket
@@ -146,6 +148,7 @@ static void on_status(void *arg, struct pack *pack)
     struct engine *engine = arg;
 
     engine->now = mono_max(engine->now, clock_now());
+    verdicts_update(engine);
     facts_pack(engine, pack);
 }
 
@@ -257,6 +260,7 @@ static void on_second(struct engine *engine)
     evidence_excuse_stalls(&engine->evidence, &engine->conf, engine->core);
     evidence_sample(&engine->evidence, &engine->wire, engine->core, clock_now());
     if (engine->running) {
+        verdicts_update(engine);
         redundancy_sample(&engine->redundancy, &engine->conf, &engine->members.discovery,
                           clock_now());
         report_absences(engine);
@@ -282,6 +286,7 @@ static void on_prepare(uv_prepare_t *prepare)
     struct mono next = peering_step(engine);
     peering_step_name(engine);
     next = mono_min(next, pools_step(engine));
+    next = mono_min(next, verdicts_step(engine));
     next = mono_min(next, driver_deadline(engine));
     next = mono_min(next, connections_link_deadline(&engine->connections));
     clock_timer_set(&engine->timer, mono_min(next, mono_add(engine->second_due, SECOND_SLACK_NS)));
@@ -370,6 +375,7 @@ int engine_run(const struct ipc_setup *setup, const struct engine_descriptors *d
         exit(1);
     }
     engine->started = clock_now();
+    verdicts_reset(engine, UINT32_MAX);
     engine->orphan_until = MONO_NEVER;
     engine->alive_fd = descriptors->own_alive;
     if (apply_setup(engine, setup, descriptors->parent) == 0) {

@@ -3,7 +3,6 @@
 
 #include <strings.h>
 
-#include "common/name.h"
 #include "conf/pause.h"
 
 /* An episode ends after a gap of GAP_FACTOR times the mean interval between its events. With fewer
@@ -218,8 +217,43 @@ struct episode evidence_moves(const struct evidence *evidence, uint8_t vip, stru
     return lasts && flapping->moves.count > moves.count ? flapping->moves : moves;
 }
 
+void evidence_doubt(struct evidence *evidence, uint8_t vip, uint8_t holder)
+{
+    evidence->doubts[vip] = (struct doubt){.state = DOUBT_OPEN,
+                                           .holder = holder,
+                                           .moves = evidence->moves[vip],
+                                           .flapping = evidence->flapping[vip],
+                                           .dropout = evidence->dropouts[vip]};
+}
+
+void evidence_resolve_doubt(struct evidence *evidence, uint8_t vip, uint8_t node, bool still_holds)
+{
+    struct doubt *doubt = &evidence->doubts[vip];
+
+    if (doubt->state != DOUBT_OPEN || doubt->holder != node)
+        return;
+    doubt->state = still_holds ? DOUBT_CONFIRMED : DOUBT_NONE;
+    if (still_holds) {
+        evidence->moves[vip] = doubt->moves;
+        evidence->flapping[vip] = doubt->flapping;
+        evidence->dropouts[vip] = doubt->dropout;
+    }
+}
+
+/* Returns true, once, for the move back to a holder that had the VIP all along. */
+static bool ends_doubt(struct evidence *evidence, const struct change *change)
+{
+    if (change->type != CHANGE_HOLDER || change->to == NODE_NONE ||
+        evidence->doubts[change->vip].state != DOUBT_CONFIRMED)
+        return false;
+    evidence->doubts[change->vip].state = DOUBT_NONE;
+    return change->to == evidence->doubts[change->vip].holder;
+}
+
 void evidence_change(struct evidence *evidence, const struct change *change, struct mono now)
 {
+    if (ends_doubt(evidence, change))
+        return;
     note_dropout(evidence, change, now);
     note_flapping(evidence, change, now);
     if (change->type == CHANGE_MEMBER && change->to == MEMBER_ALIVE &&
@@ -242,6 +276,7 @@ void evidence_forget(struct evidence *evidence, const struct conf_change *reload
         evidence->moves[vip] = (struct episode){.count = 0};
         evidence->flapping[vip] = (struct flapping){.episodes = 0};
         evidence->dropouts[vip] = (struct dropout){.node = 0};
+        evidence->doubts[vip].state = DOUBT_NONE;
     }
 }
 
@@ -252,17 +287,6 @@ static enum member_state state_of(const struct core *core, uint8_t node, struct 
     if (node != NODE_NONE)
         core_view_node(core, node, now, &view);
     return view.state;
-}
-
-/* Returns true if a VIP that has several candidates has no standby. */
-static bool lacks_standby(const struct conf *conf, const struct core *core, uint8_t index)
-{
-    const struct conf_vip *vip = &conf->vips[index];
-    const uint64_t named = conf->is_open ? vip->named_candidates : vip->candidates;
-    const bool has_several = (conf->is_open && !vip->is_restricted) || (named & (named - 1)) != 0;
-    const struct standby_view view = core_view_standbys(core, index);
-
-    return conf->min_nodes > 1 && has_several && (view.ready | view.excused) == 0;
 }
 
 /* Returns true if a Docker Swarm node is a member of this cluster. Dead members count, because
@@ -300,17 +324,6 @@ void redundancy_set_stack(struct redundancy *redundancy, const struct ipc_stack 
 void redundancy_sample(struct redundancy *redundancy, const struct conf *conf,
                        const struct discovery *discovery, struct mono now)
 {
-    const struct core *core = discovery->core;
-
-    EACH_BIT (vip, conf_vips(conf)) {
-        const uint32_t id = name_id(conf->vips[vip].name);
-
-        if (redundancy->no_standby[vip].id != id) {
-            redundancy->no_standby[vip].id = id;
-            redundancy->no_standby[vip].since = (struct mono){0};
-        }
-        track_condition(&redundancy->no_standby[vip].since, lacks_standby(conf, core, vip), now);
-    }
     for (unsigned i = 0; i < redundancy->stack.count; i++)
         track_condition(&redundancy->missing_since[i],
                         conf->is_open && !has_daemon(discovery, &redundancy->stack.nodes[i], now),

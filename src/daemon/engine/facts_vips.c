@@ -50,6 +50,7 @@ static void pack_conflict(const struct engine *engine, const struct vip_view *vi
     pack_key_bool(pack, STATUS_KEY(conflict, gateway), view->conflict_is_router);
     pack_key_uint(pack, STATUS_KEY(conflict, count), view->conflict_count);
     pack_key_uint(pack, STATUS_KEY(conflict, last_ms), view->conflict_last_ns / NS_PER_MS);
+    pack_key_bool(pack, STATUS_KEY(conflict, ended), view->conflict_has_ended);
     pack_end(pack);
 }
 
@@ -177,16 +178,40 @@ static void pack_routes(const struct engine *engine, const struct conf_vip *vip,
     pack_end(pack);
 }
 
-static void pack_standbys(const struct redundancy *redundancy, const struct core *core, uint8_t vip,
-                          struct mono now, struct pack *pack)
+/* Does the configuration ask for a standby? */
+static bool wants_standby(const struct conf *conf, const struct conf_vip *vip)
 {
-    const struct standby_view view = core_view_standbys(core, vip);
+    const uint64_t named = conf->is_open ? vip->named_candidates : vip->candidates;
+    const bool has_several = (conf->is_open && !vip->is_restricted) || (named & (named - 1)) != 0;
+
+    return conf->min_nodes > 1 && has_several;
+}
+
+static void pack_standbys(const struct engine *engine, uint8_t vip, struct pack *pack)
+{
+    const struct standby_view view = core_view_standbys(engine->core, vip);
+    const struct verdict_state *verdict = &engine->verdicts[vip];
+    const bool is_missed = verdict->value != VERDICT_SERVED && (view.ready | view.excused) == 0 &&
+                           wants_standby(&engine->conf, &engine->conf.vips[vip]);
 
     pack_key_uint(pack, STATUS_KEY(vip, standbys), (uint64_t)__builtin_popcountll(view.ready));
-    if (view.ready != 0) /* a standby may have appeared since the last sample */
-        pack_key_nil(pack, STATUS_KEY(vip, no_standby_ms));
-    else
-        pack_key_age(pack, STATUS_KEY(vip, no_standby_ms), redundancy->no_standby[vip].since, now);
+    pack_key_uint_if(pack, STATUS_KEY(vip, no_standby_ms), is_missed,
+                     mono_elapsed(engine->now, verdict->since) / NS_PER_MS);
+}
+
+static void pack_verdict(const struct engine *engine, uint8_t vip, struct pack *pack)
+{
+    const struct verdict_state *verdict = &engine->verdicts[vip];
+    const bool has_cause = verdict->value != VERDICT_SERVED;
+
+    pack_key_text(pack, STATUS_KEY(vip, verdict), verdict_name(verdict->value));
+    pack_key_text(pack, STATUS_KEY(vip, verdict_cause),
+                  has_cause ? verdict_cause_code(verdict->cause) : NULL);
+    pack_key_text(pack, STATUS_KEY(vip, verdict_reason),
+                  has_cause ? engine->verdict_reasons[vip] : NULL);
+    pack_key_bool(pack, STATUS_KEY(vip, verdict_intended), verdict->is_intended);
+    pack_key_uint(pack, STATUS_KEY(vip, verdict_since_ms),
+                  mono_elapsed(engine->now, verdict->since) / NS_PER_MS);
 }
 
 static void pack_reason(const struct engine *engine, uint8_t vip, enum reason reason,
@@ -255,6 +280,7 @@ static void pack_vip(const struct engine *engine, uint8_t index, struct pack *pa
     pack_map(pack);
     pack_key_text(pack, STATUS_KEY(vip, name), vip->name);
     pack_key_addresses(pack, &conf->addresses[vip->address_first], vip->address_count, true);
+    pack_verdict(engine, index, pack);
     pack_interface(engine, index, pack);
     if (vip->pool != 0) {
         facts_pack_pool(engine, index, pack);
@@ -273,7 +299,7 @@ static void pack_vip(const struct engine *engine, uint8_t index, struct pack *pa
     pack_key_nodes(engine, pack, STATUS_KEY(vip, faults), view.faults);
     pack_key_text(pack, STATUS_KEY(vip, next), text_node(conf, view.next));
     pack_key_text(pack, STATUS_KEY(vip, taken_by), text_node(conf, view.taker));
-    pack_standbys(&engine->redundancy, engine->core, index, engine->now, pack);
+    pack_standbys(engine, index, pack);
     pack_key_uint(pack, STATUS_KEY(vip, since_ms), view.since_ns / NS_PER_MS);
     pack_reason(engine, index, view.reason, pack);
     pack_key_text(pack, STATUS_KEY(vip, stands_back),

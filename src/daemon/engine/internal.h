@@ -22,6 +22,7 @@
 #include "engine/state_link.h"
 #include "engine/text.h"
 #include "engine/udp.h"
+#include "engine/verdict_text.h"
 #include "ipc/setup.h"
 #include "ipc/status.h"
 
@@ -95,6 +96,8 @@ struct engine {
     bool ending;              /* shutting down: the core gets no more events */
     bool orphaned;            /* the keeper is lost; see orphan.c */
     bool cannot_send;         /* the last heartbeat could not be sent to any node */
+    bool verdicts_are_stale;  /* something has changed since their last update */
+    struct mono verdicts_due;
     struct core *core;
     int alive_fd; /* IPC_FD_OWN_ALIVE, or -1 */
     struct udp udp;
@@ -125,6 +128,8 @@ struct engine {
     struct state_link state;
     struct evidence evidence;
     struct redundancy redundancy;
+    struct verdict_state verdicts[VIPS_MAX];
+    char verdict_reasons[VIPS_MAX][VERDICT_TEXT];
     struct absences absences;
     struct hook_queue hook;
     int64_t saved_ms;                  /* time of the last event in `events`, since 1970 */
@@ -355,9 +360,20 @@ void report_test(void *arg, bool sends, struct pack *pack);
  * Returns "" for any other VIP. */
 const char *report_service_name(const struct engine *engine, uint8_t vip, bool holds);
 
+/* --- verdicts.c --- */
+
+/* Starts over for the slots in `vips`, at startup or after a reload has changed them. */
+void verdicts_reset(struct engine *engine, uint32_t vips);
+/* Judges all VIPs now. Call every second, and before the verdicts are shown. */
+void verdicts_update(struct engine *engine);
+/* Does so if it is due, and returns the next deadline. Call before the loop waits. */
+struct mono verdicts_step(struct engine *engine);
+
 /* --- report.c --- */
 
 void report_change(struct engine *engine, const struct change *change);
+
+void report_verdict(struct engine *engine, uint8_t vip, enum verdict from);
 
 /* Reports that a pool address goes to another service or ports. An `id` of 0 means no service. */
 void report_tenant(struct engine *engine, uint8_t vip, const struct ipc_tenant *from,

@@ -198,6 +198,25 @@ static void note_silence(struct engine *engine, const struct change *change)
         (struct mono){engine->now.ns - span_min(age_ns, engine->now.ns)};
 }
 
+/* A holder that goes while this node hears nobody, and returns with its VIP, never lost that VIP.
+ */
+static void note_own_isolation(struct engine *engine, const struct change *change)
+{
+    if (change->type == CHANGE_HOLDER && change->from != NODE_NONE &&
+        change->from != engine->core_config.self && engine_vip(engine, change->vip).heard_nobody)
+        evidence_doubt(&engine->evidence, change->vip, change->from);
+    if (change->type != CHANGE_MEMBER || change->from != MEMBER_DEAD || change->to != MEMBER_ALIVE)
+        return;
+    const struct record *record = engine_node(engine, change->node).record;
+
+    EACH_BIT (vip, conf_vips(&engine->conf)) {
+        const struct record_vip *entry = find_record_vip(record, engine->core_config.vips[vip].id);
+
+        evidence_resolve_doubt(&engine->evidence, vip, change->node,
+                               entry != NULL && entry->state == VIP_HOLDING);
+    }
+}
+
 void report_change(struct engine *engine, const struct change *change)
 {
     struct cause cause = find_cause(engine, change);
@@ -211,7 +230,9 @@ void report_change(struct engine *engine, const struct change *change)
         describe_preserved(engine, change, text);
     else if (change->reason == REASON_SERVICE_FAILED)
         detail = engine->services[change->vip].detail;
+    engine->verdicts_are_stale = true;
     note_silence(engine, change);
+    note_own_isolation(engine, change);
     if (!blame_own_link(engine, change, &cause) && !is_planned(engine, change))
         evidence_change(&engine->evidence, change, engine->now);
     report_to_hook(engine, change, &cause, detail);
@@ -227,6 +248,26 @@ static void save_fields(struct engine *engine, const struct events_fields *field
     pack_init(&pack);
     events_pack_fields(fields, wall_ms, &pack);
     save_event(engine, &pack, wall_ms);
+}
+
+void report_verdict(struct engine *engine, uint8_t vip, enum verdict from)
+{
+    const struct verdict_state *verdict = &engine->verdicts[vip];
+    const struct events_fields fields = {.kind = "verdict",
+                                         .vip = engine->conf.vips[vip].name,
+                                         .from = verdict_name(from),
+                                         .to = verdict_name(verdict->value),
+                                         .reason = engine->verdict_reasons[vip],
+                                         .reason_code = verdict_cause_code(verdict->cause)};
+    const struct log_field journal[] = {
+        {"VIPGOSSIP_KIND", fields.kind},     {"VIPGOSSIP_VIP", fields.vip},
+        {"VIPGOSSIP_FROM", fields.from},     {"VIPGOSSIP_TO", fields.to},
+        {"VIPGOSSIP_REASON", fields.reason}, {NULL, NULL},
+    };
+
+    log_fields(verdict->value == VERDICT_DOWN ? LOG_LEVEL_WARNING : LOG_LEVEL_NOTICE, journal,
+               "%s is %s: %s", fields.vip, fields.to, fields.reason);
+    save_fields(engine, &fields);
 }
 
 void report_daemon(struct engine *engine, enum reason reason, const char *text)

@@ -37,11 +37,13 @@ struct vip_view {
     bool sees_majority;    /* quorum mode: this node is in contact with a majority */
     uint8_t tier;          /* the holder's tier: 0 healthy, 1 unhealthy, 2 drained */
     uint32_t foreign_removals;
-    bool ever_held;   /* some node has held the VIP since this one started */
-    bool in_conflict; /* a host outside the cluster uses the address */
+    bool ever_held;    /* some node has held the VIP since this one started */
+    bool heard_nobody; /* this node lost the holder while it received nothing */
+    bool in_conflict;  /* a host outside the cluster uses the address */
     uint8_t conflict_mac[6];
     uint8_t conflict_node;     /* the dead node that has this MAC, or NODE_NONE */
     bool conflict_is_router;   /* the foreign host is the default gateway */
+    bool conflict_has_ended;   /* the host would have been seen again by now */
     uint32_t conflict_count;   /* frames seen from the foreign host, at least 1 */
     uint64_t conflict_last_ns; /* time since any node last saw the foreign host */
     uint64_t verified;         /* bitmask of live standbys whose probes the holder replies to */

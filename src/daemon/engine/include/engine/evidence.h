@@ -62,6 +62,19 @@ struct flapping {
     uint8_t holder;    /* the holder after the last unplanned move */
 };
 
+/* A VIP's history from before a failover that this node's own isolation may have caused. */
+struct doubt {
+    enum {
+        DOUBT_NONE,
+        DOUBT_OPEN,
+        DOUBT_CONFIRMED
+    } state;
+    uint8_t holder;
+    struct episode moves;
+    struct flapping flapping;
+    struct dropout dropout;
+};
+
 /* The longest recent time between two steps of the core, which is how long this node has paused. */
 struct gap {
     uint64_t length_ns;
@@ -74,6 +87,7 @@ struct evidence {
     struct dropout dropouts[VIPS_MAX];
     struct episode moves[VIPS_MAX]; /* holder changes of each VIP */
     struct flapping flapping[VIPS_MAX];
+    struct doubt doubts[VIPS_MAX];
     struct episode stalls; /* stalls of this host longer than half an interval */
     uint64_t stalls_counted;
     struct gap gap;
@@ -93,19 +107,19 @@ void evidence_refused(struct evidence *evidence, uint8_t node, enum udp_refusal 
                       struct mono now);
 /* Records a change. The caller must omit moves caused by a drain or a clean shutdown. */
 void evidence_change(struct evidence *evidence, const struct change *change, struct mono now);
+/* Notes that this node lost the holder while it heard nobody. Call before evidence_change(). */
+void evidence_doubt(struct evidence *evidence, uint8_t vip, uint8_t holder);
+/* Notes a node's return. If that holder `still_holds`, the moves since then are taken back. */
+void evidence_resolve_doubt(struct evidence *evidence, uint8_t vip, uint8_t node, bool still_holds);
 /* Returns the moves of a VIP in the current episode, or in a run of closely spaced episodes. The
  * count is 0 once the VIP is stable. */
 struct episode evidence_moves(const struct evidence *evidence, uint8_t vip, struct mono now);
 /* Forgets the nodes and VIPs that a reload has changed. */
 void evidence_forget(struct evidence *evidence, const struct conf_change *reload);
 
-/* Tracks VIPs without a standby, and swarm nodes without a daemon. Each time is 0 unless the
- * condition applies. `vipgossip status` decides when it has lasted too long. */
+/* Tracks since when swarm nodes have had no daemon; 0 if they have one. `vipgossip status` decides
+ * when that has lasted too long. */
 struct redundancy {
-    struct {
-        uint32_t id;
-        struct mono since;
-    } no_standby[VIPS_MAX];
     struct ipc_stack stack;
     struct mono missing_since[NODES_MAX]; /* indexed like `stack.nodes` */
 };

@@ -49,7 +49,7 @@ extern const char *const ipc_mac_faults[IPC_MAC_FAULT_COUNT];
     X(NUMBER, former_needed) X(NUMBER, default_lease_ms)
 
 #define STATUS_conflict(X) \
-    X(NAME, mac) X(TEXT, node) X(FLAG, gateway) X(NUMBER, count) X(NUMBER, last_ms)
+    X(NAME, mac) X(TEXT, node) X(FLAG, gateway) X(NUMBER, count) X(NUMBER, last_ms) X(FLAG, ended)
 
 #define STATUS_kept(X) \
     X(NUMBER, here) X(FLAG, counting) X(NUMBER, ends_ms) X(MAP, elsewhere) X(FLAG, capped) \
@@ -69,6 +69,8 @@ extern const char *const ipc_mac_faults[IPC_MAC_FAULT_COUNT];
 
 #define STATUS_vip(X) \
     X(NAME, name) X(LIST, addresses) X(TEXT, pool) X(TEXT, group) X(TEXT, mode) \
+    X(TEXT, verdict) X(TEXT, verdict_cause) X(TEXT, verdict_reason) X(FLAG, verdict_intended) \
+    X(NUMBER, verdict_since_ms) \
     X(TEXT, interface) X(ENUM, link, ipc_link) X(TEXT, port_of) \
     X(OBJECT, service, service) X(ARRAY, routes, route, CONF_ROUTES_MAX) \
     X(TEXT, move_error) X(TEXT, lookup_error) X(TEXT, assignment) \

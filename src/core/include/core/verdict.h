@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: MIT
+/*
+ * verdict: whether clients are served on a VIP, and why not. Status, the page, the metrics, the
+ * history and the messages all read this one answer. No decision depends on it.
+ */
+#pragma once
+
+#include "core/core.h"
+
+enum verdict {
+    VERDICT_UNKNOWN, /* this node cannot tell */
+    VERDICT_SERVED,
+    VERDICT_UNPROTECTED, /* served, but the next failure is an outage */
+    VERDICT_DOWN,
+    VERDICT_UNUSED, /* a free pool address */
+    VERDICT_COUNT,
+};
+
+/* The causes, with the stable codes that docs/reference/STATUS.md explains. */
+#define VERDICT_CAUSES(X)                                                    \
+    X(NONE, "served")                                                        \
+    /* Why a candidate cannot serve. The first that applies is the cause. */ \
+    X(NO_ROLE, "no_role")                                                    \
+    X(NO_CONTAINER, "no_container")                                          \
+    X(FAULT, "fault")                                                        \
+    X(CUT_OFF, "cut_off")                                                    \
+    X(UNHEALTHY, "unhealthy")                                                \
+    X(NOT_READY, "not_ready")                                                \
+    X(NODE_LOST, "node_lost")                                                \
+    X(NODE_STOPPED, "node_stopped")                                          \
+    X(DRAINED, "drained")                                                    \
+    /* Faults of the VIP as a whole. */                                      \
+    X(NO_CANDIDATE, "no_candidate")                                          \
+    X(NO_QUORUM, "no_quorum")                                                \
+    X(NO_HOLDER, "no_holder")                                                \
+    X(SPLIT_BRAIN, "split_brain")                                            \
+    X(ADDRESS_CONFLICT, "address_conflict")                                  \
+    X(MOVE_FAILED, "move_failed")                                            \
+    X(SERVICE_FAILED, "service_failed")                                      \
+    X(INTERFACE, "interface")                                                \
+    X(UNREACHABLE, "unreachable")                                            \
+    /* Why this node cannot tell. */                                         \
+    X(STARTING, "starting")                                                  \
+    X(CONTAINER_STARTING, "container_starting")                              \
+    X(ISOLATED, "isolated")                                                  \
+    X(HOLDER_UNHEARD, "holder_unheard")                                      \
+    X(OTHER_ADDRESSES, "other_addresses")                                    \
+    X(NOT_REQUESTED, "not_requested")
+
+enum verdict_cause {
+#define X(name, code) CAUSE_##name,
+    VERDICT_CAUSES(X)
+#undef X
+    CAUSE_COUNT,
+};
+
+/* What the verdict needs to know, and only the engine does. */
+struct verdict_facts {
+    bool is_wanted;      /* pool address: a service should have it, even without a container */
+    bool is_starting;    /* pool address: a container that requests it is not ready yet */
+    bool service_failed; /* the VIP's `service` has failed on this node */
+    bool link_failed;    /* the VIP's interface on this node is unusable */
+};
+
+/* The state of a VIP at one instant. */
+struct finding {
+    enum verdict value;
+    enum verdict_cause cause;
+    bool is_intended;            /* unprotected by design, or at an operator's request */
+    bool may_pass;               /* a move or a start is under way, which should end it */
+    uint8_t holder;              /* or NODE_NONE */
+    uint64_t nodes[CAUSE_COUNT]; /* bitmask of the nodes to which each cause applies */
+};
+
+/* A finding that has lasted. Start with verdict_initial(). */
+struct verdict_state {
+    enum verdict value;
+    enum verdict_cause cause;
+    bool is_intended;
+    struct mono since;
+    enum verdict pending; /* a worse finding that has not lasted yet, if `due` is set */
+    struct mono pending_since;
+    struct mono due; /* when that becomes the verdict, or MONO_NEVER */
+};
+
+/* Judges the VIP from what the core knows at `now`. */
+struct finding verdict_find(const struct core *core, uint8_t vip, const struct verdict_facts *facts,
+                            struct mono now);
+
+struct verdict_state verdict_initial(struct mono now);
+
+/* Makes the finding the verdict: a better one at once, and a worse one once it has outlasted an
+ * ordinary move. Returns whether it did. If not, call again at `state->due`. */
+bool verdict_settle(struct verdict_state *state, const struct finding *finding,
+                    uint64_t interval_ns, struct mono now);
+
+/* Returns "served", "unprotected", "down", "unused" or "unknown". */
+const char *verdict_name(enum verdict verdict);
+const char *verdict_cause_code(enum verdict_cause cause);
+
+static inline bool verdict_serves(enum verdict verdict)
+{
+    return verdict == VERDICT_SERVED || verdict == VERDICT_UNPROTECTED;
+}

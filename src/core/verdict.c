@@ -1,0 +1,399 @@
+// SPDX-License-Identifier: MIT
+/*
+ * verdict: asks three questions in turn. Can this node tell? Do clients reach a working holder?
+ * Could another node take over?
+ */
+#include "core/verdict.h"
+
+#include "base/timing.h"
+#include "conflicts/conflict.h"
+#include "conflicts/linkprobe.h"
+#include "conflicts/verify.h"
+#include "core/view.h"
+#include "election/election.h"
+#include "election/group.h"
+#include "health/tenancy.h"
+#include "holding/own.h"
+#include "membership/members.h"
+#include "quorum/quorum.h"
+
+/* The records of one change reach a node within this many intervals. */
+#define SETTLE_INTERVALS 2U
+/* A failover takes two intervals on average and five at worst; startup adds one more. */
+#define MOVE_INTERVALS 10U
+/* Address probes and the rerun of a check do not shrink with the interval [SPEC R66, R79]. */
+#define MOVE_MIN_NS (2 * NS_PER_S)
+
+/* A restarted standby probes the VIP again within this time [SPEC R86]. */
+#define PROBE_AFTER_RESTART_NS (15 * NS_PER_S)
+
+struct subject {
+    const struct core *core;
+    const struct verdict_facts *facts;
+    uint8_t vip;
+    uint8_t holder; /* NODE_NONE also while the last one releases the VIP */
+    uint64_t holders;
+    struct mono now;
+};
+
+static struct finding found(enum verdict value, enum verdict_cause cause, uint64_t nodes)
+{
+    struct finding ret = {.value = value, .cause = cause};
+    ret.nodes[cause] = nodes;
+    return ret;
+}
+
+static struct finding passing(struct finding finding)
+{
+    finding.may_pass = true;
+    return finding;
+}
+
+/* --- Can this node tell? --- */
+
+/* The peers that fell silent last, at about the same time and without a sign that they stopped. */
+struct silence {
+    uint64_t nodes;
+    struct mono since;
+};
+
+static struct silence find_silence(const struct core *core)
+{
+    struct silence ret = {0};
+    EACH_BIT (node, core->nodes & ~members_live(core)) {
+        const struct member *member = &core->members[node];
+        if (member->state != MEMBER_LEFT && !members_port_is_closed(member) &&
+            !members_has_crashed(core, node)) {
+            ret.nodes |= BIT(node);
+            ret.since = mono_max(ret.since, member->heard);
+        }
+    }
+    const uint64_t together_ns = 2 * timing_idle_interval(core->config.interval_ns, core->size);
+    EACH_BIT (node, ret.nodes)
+        if (mono_elapsed(ret.since, core->members[node].heard) > together_ns)
+            ret.nodes &= ~BIT(node);
+    return ret;
+}
+
+/* Does this node hear no peer, although some may be running? */
+static bool is_alone(const struct core *core)
+{
+    return members_live(core) == BIT(core->config.self) && find_silence(core).nodes != 0;
+}
+
+/* Is this node's own network known to be at fault? */
+static bool is_isolated(const struct subject *subject)
+{
+    const struct core *core = subject->core;
+    if (core->barred || own_is_deaf(core) ||
+        why_failover_waits(core, subject->vip) == REASON_NO_RECEPTION)
+        return true;
+    return (core->mute || core->arbiters[subject->vip].link_down) && is_alone(core);
+}
+
+/* One fault here is likelier than several peers dying at once, unless the VIP's link still works
+ * and a holder would have replied on it [SPEC R74]. */
+static bool may_be_isolated(const struct subject *subject)
+{
+    const struct core *core = subject->core;
+    if (!is_alone(core))
+        return false;
+    const struct silence silence = find_silence(core);
+    const bool link_works =
+        linkprobe_is_possible(core, subject->vip) &&
+        mono_elapsed(core->received, silence.since) > core->config.interval_ns / 2;
+    return (silence.nodes & (silence.nodes - 1)) != 0 && !link_works;
+}
+
+/* Does a host answer for the VIP that is, or may be, a node whose heartbeats are lost? */
+static bool has_unheard_holder(const struct subject *subject)
+{
+    const struct core *core = subject->core;
+    const struct arbiter *arbiter = &core->arbiters[subject->vip];
+    const struct conflict *conflict = &core->conflicts[subject->vip];
+    return why_failover_waits(core, subject->vip) == REASON_HELD_ON_LINK ||
+           leftover_has_replied(&core->leftovers[subject->vip]) ||
+           (arbiter->state == VIP_FAULT && arbiter->reason == REASON_ADDRESS_ANSWERED) ||
+           (conflict->mac != MAC_NONE && (conflict->node != NODE_NONE || is_alone(core)));
+}
+
+/* --- Could a node take over? --- */
+
+/* Unlike the tier, this also shows the health of a drained node. */
+static bool is_unhealthy(const struct core *core, uint8_t vip, uint8_t node)
+{
+    const struct record *record =
+        node == core->config.self ? &core->draft : &core->members[node].record;
+    /* A container that has had its stop signal still serves, and counts as both. */
+    const bool may_be_stopping =
+        core->config.vips[vip].is_pooled && election_tier(core, vip, node) == TIER_DRAINED;
+    return (record->flags & RECORD_HEALTHY) == 0 ||
+           (members_entry(core, node, vip)->unhealthy != 0 && !may_be_stopping);
+}
+
+/* Returns why a candidate that is no ready standby cannot serve. */
+static enum verdict_cause obstacle_of(const struct core *core, uint8_t vip, uint8_t node)
+{
+    const struct record_vip *entry = members_entry(core, node, vip);
+    if (core->members[node].state == MEMBER_LEFT && !members_has_crashed(core, node))
+        return CAUSE_NODE_STOPPED;
+    if (!members_is_live(core, node))
+        return CAUSE_NODE_LOST;
+    if (entry == NULL)
+        return CAUSE_NOT_READY;
+    if (entry->state == VIP_FAULT)
+        return CAUSE_FAULT;
+    if (entry_has_contact(entry, CONTACT_CUT_OFF) || verify_result(core, vip, node) == VERIFIED_NO)
+        return CAUSE_CUT_OFF;
+    /* Services are often stopped during the maintenance for which a node was drained. */
+    if (election_tier(core, vip, node) == TIER_DRAINED && entry->state != VIP_HOLDING)
+        return CAUSE_DRAINED;
+    if (is_unhealthy(core, vip, node))
+        return CAUSE_UNHEALTHY;
+    if (core->config.vips[vip].is_pooled)
+        return CAUSE_NO_CONTAINER;
+    return group_follows_role(core, vip) ? CAUSE_NO_ROLE : CAUSE_NOT_READY;
+}
+
+/* Explains `value` by the obstacles of all candidates but those in `except`. */
+static struct finding blame_candidates(const struct subject *subject, enum verdict value,
+                                       uint64_t except)
+{
+    const struct core *core = subject->core;
+    struct finding ret = found(value, CAUSE_NO_CANDIDATE, 0);
+    EACH_BIT (node, core->config.vips[subject->vip].candidates & core->nodes & ~except) {
+        const enum verdict_cause cause = obstacle_of(core, subject->vip, node);
+        ret.nodes[cause] |= BIT(node);
+        ret.cause = cause < ret.cause ? cause : ret.cause;
+    }
+    return ret;
+}
+
+/* Would a candidate be left without the holder, but no majority to elect it? */
+static bool lacks_spare_vote(const struct subject *subject)
+{
+    const struct core *core = subject->core;
+    const uint64_t others = members_live(core) & ~BIT(subject->holder);
+    return lease_is_needed(core, subject->vip) && !electorate_is_majority(core, others) &&
+           (others & core->config.vips[subject->vip].candidates) != 0;
+}
+
+static struct finding judge_protection(const struct subject *subject)
+{
+    const struct core *core = subject->core;
+    if (core_view_standbys(core, subject->vip).ready != 0)
+        return found(VERDICT_SERVED, CAUSE_NONE, BIT(subject->holder));
+    if (may_be_isolated(subject))
+        return passing(found(VERDICT_UNKNOWN, CAUSE_ISOLATED, 0));
+    if (lacks_spare_vote(subject))
+        return found(VERDICT_UNPROTECTED, CAUSE_NO_QUORUM, core->nodes & ~members_live(core));
+    struct finding ret = blame_candidates(subject, VERDICT_UNPROTECTED, BIT(subject->holder));
+    ret.is_intended = ret.cause == CAUSE_NO_ROLE || ret.cause == CAUSE_NO_CONTAINER ||
+                      ret.cause == CAUSE_DRAINED || ret.cause == CAUSE_NO_CANDIDATE;
+    /* A standby is briefly not ready after a stall, or while its votes are renewed. */
+    ret.may_pass = ret.cause == CAUSE_NOT_READY;
+    return ret;
+}
+
+/* --- Do clients reach a working holder? --- */
+
+/* Returns the standbys whose probes fail, if none succeeds. A single standby cannot tell whether
+ * its own port or the holder's is at fault, so an outage is assumed. */
+static uint64_t find_unanswered(const struct subject *subject)
+{
+    const struct core *core = subject->core;
+    uint64_t ret = 0;
+    EACH_BIT (node, members_live(core)) {
+        const enum verified result = verify_result(core, subject->vip, node);
+        if (result == VERIFIED_YES)
+            return 0;
+        ret |= result == VERIFIED_NO ? BIT(node) : 0;
+    }
+    return verify_lost_ns(core, subject->vip, subject->now) < PROBE_AFTER_RESTART_NS ? 0 : ret;
+}
+
+static struct finding judge_unhealthy_holder(const struct subject *subject)
+{
+    const uint64_t ready = core_view_standbys(subject->core, subject->vip).ready;
+    struct finding ret = blame_candidates(subject, VERDICT_DOWN, ready);
+    ret.cause = CAUSE_UNHEALTHY;
+    ret.may_pass = ready != 0;
+    return ret;
+}
+
+static struct finding judge_holder(const struct subject *subject)
+{
+    const struct core *core = subject->core;
+    const uint8_t vip = subject->vip;
+    const uint64_t holder = BIT(subject->holder);
+    const bool is_here = subject->holder == core->config.self;
+    const struct record_vip *entry = members_entry(core, subject->holder, vip);
+    const bool in_conflict = conflict_lasts(core, vip, subject->now);
+    const uint8_t unheard = in_conflict ? core->conflicts[vip].node : NODE_NONE;
+    const uint64_t holders = subject->holders | (unheard != NODE_NONE ? BIT(unheard) : 0);
+    const uint64_t occupied = core_view_occupied(core, vip);
+
+    if (holders != holder)
+        return passing(found(VERDICT_DOWN, CAUSE_SPLIT_BRAIN, holders));
+    if (in_conflict || occupied != 0)
+        return found(VERDICT_DOWN, CAUSE_ADDRESS_CONFLICT, occupied);
+    if (is_here && subject->facts->link_failed)
+        return found(VERDICT_DOWN, CAUSE_INTERFACE, holder);
+    if (entry_has_contact(entry, CONTACT_CUT_OFF))
+        return found(VERDICT_DOWN, CAUSE_CUT_OFF, holder);
+    if (entry->assigned == ASSIGNED_NO)
+        return found(VERDICT_DOWN, CAUSE_MOVE_FAILED, holder);
+    if (is_here && subject->facts->service_failed)
+        return found(VERDICT_DOWN, CAUSE_SERVICE_FAILED, holder);
+    if (is_unhealthy(core, vip, subject->holder))
+        return judge_unhealthy_holder(subject);
+    const uint64_t unanswered = find_unanswered(subject);
+    if (unanswered != 0)
+        return found(VERDICT_DOWN, CAUSE_UNREACHABLE, unanswered);
+    if (!is_here && entry->addresses != core->config.vips[vip].addresses &&
+        (core_view_dissenters(core, vip) & holder) != 0)
+        return passing(found(VERDICT_UNKNOWN, CAUSE_OTHER_ADDRESSES, holder));
+    return judge_protection(subject);
+}
+
+static struct finding judge_minority(const struct core *core)
+{
+    const bool may_be_elsewhere = electorate_is_majority(core, find_silence(core).nodes);
+    return passing(found(may_be_elsewhere ? VERDICT_UNKNOWN : VERDICT_DOWN, CAUSE_NO_QUORUM,
+                         core->nodes & ~members_live(core)));
+}
+
+/* Has a node just started whose checks have no result yet? */
+static bool awaits_checks(const struct subject *subject)
+{
+    return subject->core->arbiters[subject->vip].readiness.reason == REASON_CHECK_PENDING ||
+           mono_before(subject->now, own_awaits_checks(subject->core, subject->vip));
+}
+
+static struct finding judge_vacancy(const struct subject *subject)
+{
+    const struct core *core = subject->core;
+    const uint8_t vip = subject->vip;
+    const uint64_t occupied = core_view_occupied(core, vip);
+    const uint8_t next = group_best(core, vip, 0);
+
+    if (has_unheard_holder(subject))
+        return passing(found(VERDICT_UNKNOWN, CAUSE_HOLDER_UNHEARD, 0));
+    if (tenancy_is_unused(core, vip) && !subject->facts->is_wanted)
+        return found(VERDICT_UNUSED, CAUSE_NOT_REQUESTED, 0);
+    if (core_is_starting(core))
+        return passing(found(VERDICT_UNKNOWN, CAUSE_STARTING, 0));
+    if (lease_is_needed(core, vip) && !own_sees_majority(core))
+        return judge_minority(core);
+    if (may_be_isolated(subject))
+        return passing(found(VERDICT_UNKNOWN, CAUSE_ISOLATED, 0));
+    if (conflict_lasts(core, vip, subject->now) || occupied != 0)
+        return found(VERDICT_DOWN, CAUSE_ADDRESS_CONFLICT, occupied);
+    if (next != NODE_NONE)
+        return passing(found(VERDICT_DOWN, CAUSE_NO_HOLDER, BIT(next)));
+    if (subject->facts->is_starting)
+        return found(VERDICT_UNKNOWN, CAUSE_CONTAINER_STARTING, 0);
+    struct finding ret = blame_candidates(subject, VERDICT_DOWN, 0);
+    ret.may_pass = awaits_checks(subject) || core->config.vips[vip].is_pooled ||
+                   (ret.nodes[CAUSE_NOT_READY] & ~BIT(core->config.self)) != 0;
+    return ret;
+}
+
+static struct finding judge(const struct subject *subject)
+{
+    const bool is_free =
+        tenancy_is_unused(subject->core, subject->vip) && !subject->facts->is_wanted;
+    if (!is_free && is_isolated(subject))
+        return passing(found(VERDICT_UNKNOWN, CAUSE_ISOLATED, 0));
+    return subject->holder != NODE_NONE ? judge_holder(subject) : judge_vacancy(subject);
+}
+
+struct finding verdict_find(const struct core *core, uint8_t vip, const struct verdict_facts *facts,
+                            struct mono now)
+{
+    ASSERT(vip < core->config.vip_count);
+    const uint64_t holders =
+        members_receiving(core, members_in_states(core, vip, IN_STATE(VIP_HOLDING)));
+    const struct subject subject = {
+        .core = core,
+        .facts = facts,
+        .vip = vip,
+        .holder = holders != 0 ? election_holder(core, vip) : NODE_NONE,
+        .holders = holders,
+        .now = now,
+    };
+    struct finding ret = judge(&subject);
+    ret.holder = subject.holder;
+    return ret;
+}
+
+/* --- Has it lasted? --- */
+
+struct verdict_state verdict_initial(struct mono now)
+{
+    return (struct verdict_state){
+        .value = VERDICT_UNKNOWN, .cause = CAUSE_STARTING, .since = now, .due = MONO_NEVER};
+}
+
+static bool is_worse(const struct finding *finding, const struct verdict_state *state)
+{
+    if (finding->value != VERDICT_UNPROTECTED)
+        return finding->value != VERDICT_SERVED && finding->value != state->value &&
+               (finding->value != VERDICT_UNUSED || state->value != VERDICT_UNKNOWN);
+    return state->value == VERDICT_SERVED || (state->is_intended && !finding->is_intended);
+}
+
+static uint64_t patience_ns(const struct finding *finding, uint64_t interval_ns)
+{
+    return finding->may_pass ? span_max(MOVE_INTERVALS * interval_ns, MOVE_MIN_NS)
+                             : SETTLE_INTERVALS * interval_ns;
+}
+
+bool verdict_settle(struct verdict_state *state, const struct finding *finding,
+                    uint64_t interval_ns, struct mono now)
+{
+    /* An outage ends when a container is ready, not each time that one starts. */
+    if (state->value == VERDICT_DOWN && finding->cause == CAUSE_CONTAINER_STARTING) {
+        state->due = MONO_NEVER;
+        return false;
+    }
+    if (is_worse(finding, state)) {
+        if (state->due.ns == MONO_NEVER.ns ||
+            (verdict_serves(state->pending) && !verdict_serves(finding->value)))
+            state->pending_since = now;
+        state->pending = finding->value;
+        state->due = mono_add(state->pending_since, patience_ns(finding, interval_ns));
+        if (mono_before(now, state->due))
+            return false;
+    }
+    const bool is_new =
+        finding->value != state->value || finding->is_intended != state->is_intended;
+    *state = (struct verdict_state){.value = finding->value,
+                                    .cause = finding->cause,
+                                    .is_intended = finding->is_intended,
+                                    .since = is_new ? now : state->since,
+                                    .due = MONO_NEVER};
+    return true;
+}
+
+const char *verdict_name(enum verdict verdict)
+{
+    static const char *const names[VERDICT_COUNT] = {
+        [VERDICT_UNKNOWN] = "unknown",         [VERDICT_SERVED] = "served",
+        [VERDICT_UNPROTECTED] = "unprotected", [VERDICT_DOWN] = "down",
+        [VERDICT_UNUSED] = "unused",
+    };
+    ASSERT(verdict < VERDICT_COUNT);
+    return names[verdict];
+}
+
+const char *verdict_cause_code(enum verdict_cause cause)
+{
+    static const char *const codes[CAUSE_COUNT] = {
+#define X(name, code) [CAUSE_##name] = (code),
+        VERDICT_CAUSES(X)
+#undef X
+    };
+    ASSERT(cause < CAUSE_COUNT);
+    return codes[cause];
+}

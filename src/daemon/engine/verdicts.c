@@ -1,0 +1,130 @@
+// SPDX-License-Identifier: MIT
+/* verdicts: keeps the verdict of each VIP up to date, and reports its changes. */
+#include "internal.h"
+
+#include <stdio.h>
+#include <string.h>
+
+/* The changes of one move come in a burst, and the move should not wait for their verdict. */
+#define BURST_NS (20 * NS_PER_MS)
+
+/* Returns a node's report that a service lacks a container for the pool address, or NULL. */
+static const struct ipc_mistake *find_missing_task(const struct engine *engine, uint8_t vip)
+{
+    EACH_BIT (node, conf_nodes(&engine->conf)) {
+        const struct inventory *inventory = inventories_of(&engine->pools.inventories, node);
+
+        for (unsigned i = 0; i < inventory->mistake_count; i++)
+            if (inventory->mistakes[i].kind == IPC_MISTAKE_NO_TASK &&
+                strcmp(inventory->mistakes[i].subject, engine->conf.vips[vip].name) == 0)
+                return &inventory->mistakes[i];
+    }
+    return NULL;
+}
+
+static const char *service_of(const struct engine *engine, uint8_t vip)
+{
+    const struct ipc_mistake *missing = find_missing_task(engine, vip);
+
+    return missing != NULL ? missing->service : engine->pools.addresses[vip].last_service;
+}
+
+static void add_pool_facts(const struct engine *engine, uint8_t vip, struct verdict_facts *facts)
+{
+    if (core_view_holder(engine->core, vip) != NODE_NONE)
+        return;
+    facts->is_wanted = find_missing_task(engine, vip) != NULL;
+    EACH_BIT (node, conf_nodes(&engine->conf)) {
+        const struct inventory *inventory = inventories_of(&engine->pools.inventories, node);
+
+        for (unsigned i = 0; i < inventory->tenant_count; i++)
+            facts->is_starting |= inventory->tenants[i].vip == engine->core_config.vips[vip].id &&
+                                  inventory->tenants[i].tenant.is_starting != 0;
+    }
+}
+
+static struct verdict_facts gather_facts(const struct engine *engine, uint8_t vip)
+{
+    const struct service_status *service = &engine->services[vip];
+    const unsigned link = engine->links[vip].reason;
+    struct verdict_facts ret = {
+        .service_failed = service->state == IPC_SERVICE_FAILED &&
+                          service->vip == engine->core_config.vips[vip].id,
+        .link_failed = link != 0 && link != IPC_LINK_UP,
+    };
+
+    if (engine->conf.vips[vip].pool != 0)
+        add_pool_facts(engine, vip, &ret);
+    return ret;
+}
+
+static void describe(struct engine *engine, uint8_t vip, const struct finding *finding,
+                     bool link_failed)
+{
+    char link[TEXT_MAX / 2] = "";
+    const struct verdict_subject subject = {.conf = &engine->conf,
+                                            .core = engine->core,
+                                            .self = engine->core_config.self,
+                                            .vip = vip,
+                                            .service = service_of(engine, vip),
+                                            .link = link};
+
+    if (link_failed)
+        text_link(&engine->links[vip], link);
+    verdict_text(&subject, finding, engine->verdict_reasons[vip]);
+}
+
+/* A pool address that is free at startup is no news. */
+static bool is_news(const struct verdict_state *before, const struct verdict_state *after)
+{
+    if (before->cause == CAUSE_STARTING && after->value == VERDICT_UNUSED)
+        return false;
+    return before->value != after->value || before->is_intended != after->is_intended;
+}
+
+static void update_vip(struct engine *engine, uint8_t vip)
+{
+    struct verdict_state *state = &engine->verdicts[vip];
+    const struct verdict_state before = *state;
+    const struct verdict_facts facts = gather_facts(engine, vip);
+    const struct finding finding = verdict_find(engine->core, vip, &facts, engine->now);
+
+    if (!verdict_settle(state, &finding, engine->conf.interval_ns, engine->now))
+        return;
+    const bool has_cause = state->value != VERDICT_SERVED && state->value != VERDICT_UNUSED;
+    if (has_cause || state->value != before.value)
+        describe(engine, vip, &finding, facts.link_failed);
+    if (is_news(&before, state))
+        report_verdict(engine, vip, before.value);
+}
+
+void verdicts_reset(struct engine *engine, uint32_t vips)
+{
+    EACH_BIT (vip, vips) {
+        engine->verdicts[vip] = verdict_initial(clock_now());
+        (void)snprintf(engine->verdict_reasons[vip], VERDICT_TEXT, "this node is starting");
+    }
+    engine->verdicts_are_stale = true;
+}
+
+void verdicts_update(struct engine *engine)
+{
+    engine->verdicts_are_stale = false;
+    engine->verdicts_due = MONO_NEVER;
+    if (!engine->running || engine->ending)
+        return;
+    engine->now = mono_max(engine->now, clock_now());
+    EACH_BIT (vip, conf_vips(&engine->conf)) {
+        update_vip(engine, vip);
+        engine->verdicts_due = mono_min(engine->verdicts_due, engine->verdicts[vip].due);
+    }
+}
+
+struct mono verdicts_step(struct engine *engine)
+{
+    if (engine->verdicts_are_stale)
+        engine->verdicts_due = mono_min(engine->verdicts_due, mono_add(clock_now(), BURST_NS));
+    if (engine->verdicts_due.ns != MONO_NEVER.ns && mono_reached(clock_now(), engine->verdicts_due))
+        verdicts_update(engine);
+    return engine->verdicts_due;
+}

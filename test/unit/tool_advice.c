@@ -166,43 +166,51 @@ static void test_no_host_is_told_to_flush_an_address(void **state)
 
 static void test_commands_are_printed_as_the_host_can_run_them(void **state)
 {
-    static const struct {
-        bool container;
+    const struct {
         const char *file;
         const char *socket;
-        const char *text;
-        const char *adapted; /* NULL: the same */
+        struct advice_command command;
+        const char *node;
+        const char *quoted;
     } cases[] = {
-        {false, CONF_FILE_DEFAULT, "/run/vipgossip/control.sock", "run 'vipgossip doctor'", NULL},
-        {false, "/x", "/s", "a node's 'ip link', 'vipgossip keygen' and 'vipgossip doctor -c F",
-         NULL},
-        {false, "/x", "/s", "run 'vipgossip doctor' on n2", "run 'vipgossip doctor -c /x' on n2"},
-        {false, "/x y", "/s", "its 'vipgossipd -t -v'", "its 'vipgossipd -t -v -c \"/x y\"'"},
-        {false, "/x", "/s", "'a && vipgossip reload'", "'a && vipgossip reload --socket /s'"},
-        {false, NULL, "/s", "'sudo vipgossip doctor'", "'sudo vipgossip doctor --socket /s'"},
-        {false, NULL, "/n1/s", "'vipgossip drain' on n1.",
-         "'vipgossip drain --socket /n1/s' on n1."},
-        {false, NULL, "/n1/s", "'vipgossip drain' on n1-b, 'vipgossip reload' at n1-b", NULL},
-        {false, NULL, "/n1/s", "'vipgossip reload' on " ADVICE_EACH, NULL},
-        {true, NULL, NULL, "run 'vipgossip doctor' on n2",
-         "run '" DOCKER "vipgossip doctor' on n2"},
-        {true, NULL, NULL, "run 'ip link set eth0 up'", NULL},
+        {CONF_FILE_DEFAULT, "/run/vipgossip/control.sock", RUN_DOCTOR, "n1", "'vipgossip doctor'"},
+        {"/x", "/s", RUN_TOOL("doctor", .file = "F"), "n1", "'vipgossip doctor -c F'"},
+        {"/x", "/s", RUN_DOCTOR, "n2", "'vipgossip doctor -c /x'"},
+        {"/x y", "/s", RUN_DAEMON("-t -v"), "n1", "'vipgossipd -t -v -c \"/x y\"'"},
+        {NULL, "/s", RUN_DAEMON(NULL), "n1", "'vipgossipd'"},
+        {"/x", "/s", RUN_TOOL("reload", .after = "a"), "n1", "'a && vipgossip reload --socket /s'"},
+        {NULL, "/s", RUN_TOOL("doctor", .needs_sudo = true), "n1",
+         "'sudo vipgossip doctor --socket /s'"},
+        {NULL, "/n1/s", RUN_STATUS, "n1", "'vipgossip status --socket /n1/s'"},
+        {NULL, "/n1/s", RUN_STATUS, ADVICE_HERE, "'vipgossip status --socket /n1/s'"},
+        {NULL, "/n1/s", RUN_STATUS, "n1-b", "'vipgossip status'"},
+        {NULL, "/n1/s", RUN_STATUS, ADVICE_EACH, "'vipgossip status'"},
     };
     struct snapshot *facts = snapshot_parse(NULL);
 
     (void)state;
-    facts->node = facts->nodes[0].name = "n1";
-    facts->nodes[1].name = "n1-b";
-    facts->nodes_count = 2;
+    facts->node = "n1";
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        facts->container = cases[i].container;
         facts->config_file = cases[i].file;
         facts->socket = cases[i].socket;
-        char *adapted = advice_adapt(facts, cases[i].text);
-
-        assert_string_equal(adapted, snapshot_text_or(cases[i].adapted, cases[i].text));
-        free(adapted);
+        assert_string_equal(advice_quote(facts, cases[i].command, cases[i].node).text,
+                            cases[i].quoted);
     }
+    snapshot_free(facts);
+}
+
+static void test_docker_exec_is_in_each_command_or_in_one_footnote(void **state)
+{
+    struct snapshot *facts = snapshot_parse(NULL);
+    struct advice_footnote footnote = {0};
+
+    (void)state;
+    facts->container = true;
+    assert_string_equal(advice_run(facts, RUN_DOCTOR, "n2").text,
+                        "run '" DOCKER "vipgossip doctor' on n2");
+    facts->footnote = &footnote;
+    assert_string_equal(advice_run(facts, RUN_DOCTOR, "n2").text, "run 'vipgossip doctor' on n2");
+    assert_true(footnote.is_needed);
     snapshot_free(facts);
 }
 
@@ -292,7 +300,7 @@ static void test_an_unlisted_container_is_told_the_variable(void **state)
 
     (void)state;
     assert_string_equal(
-        refusal_of_other(facts, &facts->refuses[0]).remedy,
+        refusal_of_other(facts, &facts->refuses[0]).remedy.text,
         "add 10.0.0.4=100 to VIPGOSSIP_PEERS on every node that lacks it, and recreate the "
         "vipgossip container on each node");
     snapshot_free(facts);
@@ -343,6 +351,7 @@ int main(void)
         cmocka_unit_test(test_the_last_survivor_names_what_fails_on_it),
         cmocka_unit_test(test_no_host_is_told_to_flush_an_address),
         cmocka_unit_test(test_commands_are_printed_as_the_host_can_run_them),
+        cmocka_unit_test(test_docker_exec_is_in_each_command_or_in_one_footnote),
         cmocka_unit_test(test_a_better_node_that_waits_is_not_called_missing),
         cmocka_unit_test(test_a_keepalived_that_serves_is_stopped_last),
         cmocka_unit_test(test_a_mute_node_names_that_before_the_second_holder),

@@ -301,13 +301,11 @@ static void print_json(const struct doctor *doctor, const struct doctor_line *li
     json_t *list = json_array();
 
     for (size_t i = 0; i < CHECK_COUNT; i++) {
-        char *remedy =
-            lines[i].remedy[0] != '\0' ? advice_adapt(doctor->status, lines[i].remedy) : NULL;
+        const char *remedy = lines[i].remedy[0] != '\0' ? lines[i].remedy : NULL;
 
         (void)json_array_append_new(list, json_pack("{s:s, s:s, s:s, s:s?}", "name", checks[i].name,
                                                     "result", results[lines[i].result].word,
                                                     "detail", lines[i].detail, "remedy", remedy));
-        free(remedy);
     }
     json_t *whole = json_pack("{s:s, s:s?, s:s, s:o}", "version", VG_VERSION, "node",
                               own_name(doctor), "result", results[worst].word, "checks", list);
@@ -316,39 +314,42 @@ static void print_json(const struct doctor *doctor, const struct doctor_line *li
     json_decref(whole);
 }
 
-static void print_remedy(const struct doctor *doctor, const char *text, size_t length, FILE *out)
+static void print_remedy(const char *text, size_t length, FILE *out)
 {
-    char *plain = strndup(text, length);
-    char *adapted = plain != NULL ? advice_adapt(doctor->status, plain) : NULL;
     char *whole = NULL;
 
-    if (adapted != NULL && asprintf(&whole, "%*sFix: %c%s.\n", RESULT_WIDTH, "",
-                                    toupper((unsigned char)adapted[0]), adapted + 1) >= 0) {
+    if (asprintf(&whole, "%*sFix: %c%.*s.\n", RESULT_WIDTH, "", toupper((unsigned char)text[0]),
+                 (int)length - 1, text + 1) >= 0) {
         wrap_print(out, whole);
         free(whole);
     }
-    free(adapted);
-    free(plain);
 }
 
-/* Prints each finding on a line of its own, followed by its remedy. */
-static void print_findings(const struct doctor *doctor, const char *name,
-                           const struct doctor_line *line, FILE *out)
+static void print_result(enum doctor_result result, FILE *out)
 {
-    const int indent = RESULT_WIDTH - (int)strlen(results[line->result].word);
+    const char *word = results[result].word;
 
+    colour_print(out, colour_is_wanted(out), results[result].colour, word);
+    (void)fprintf(out, "%*s", RESULT_WIDTH - (int)strlen(word), "");
+}
+
+/* Prints each finding with its result and the name of its check, followed by its remedy. */
+static void print_findings(const char *name, const struct doctor_line *line, FILE *out)
+{
     for (unsigned i = 0; i < line->finding_count; i++) {
         const struct doctor_span detail = line->findings[i].detail;
         const struct doctor_span remedy = line->findings[i].remedy;
 
-        (void)fprintf(out, "%*s%-*s  %.*s.\n", i == 0 ? indent : RESULT_WIDTH, "", NAME_WIDTH,
-                      i == 0 ? name : "", (int)(detail.end - detail.start),
+        print_result(line->result, out);
+        (void)fprintf(out, "%-*s  %.*s.\n", NAME_WIDTH, name, (int)(detail.end - detail.start),
                       line->detail + detail.start);
         if (line->remedy[0] != '\0' && remedy.start < remedy.end)
-            print_remedy(doctor, line->remedy + remedy.start, remedy.end - remedy.start, out);
+            print_remedy(line->remedy + remedy.start, remedy.end - remedy.start, out);
     }
-    if (line->finding_count == 0)
-        (void)fprintf(out, "%*s%s\n", indent, "", name);
+    if (line->finding_count == 0) {
+        print_result(line->result, out);
+        (void)fprintf(out, "%s\n", name);
+    }
 }
 
 static enum doctor_result worst_of(const struct doctor_line *lines)
@@ -371,17 +372,17 @@ static void print_text(const struct doctor *doctor, const struct doctor_line *li
 
     for (size_t i = 0; i < CHECK_COUNT; i++) {
         const struct doctor_line *line = &lines[i];
-        const char *word = results[line->result].word;
 
         counts[line->result]++;
         if (!verbose && line->result <= DOCTOR_OK && line->remedy[0] == '\0')
             continue;
         any = true;
-        colour_print(out, coloured, results[line->result].colour, word);
-        print_findings(doctor, checks[i].name, line, out);
+        print_findings(checks[i].name, line, out);
     }
-    if (any)
+    if (any) {
+        advice_print_footnote(doctor->status, out);
         (void)fputc('\n', out);
+    }
     colour_print(out, coloured, results[worst].colour, results[worst].word);
     (void)fprintf(out, ": %u fail, %u warn, %u ok, %u skipped%s\n", counts[DOCTOR_FAIL],
                   counts[DOCTOR_WARN], counts[DOCTOR_OK], counts[DOCTOR_SKIP],
@@ -404,6 +405,8 @@ int doctor_command(const struct invocation *invocation)
     doctor->root = "";
     doctor->status = status;
     gather_facts(doctor, invocation);
+    if ((invocation->flags & FLAG_JSON) == 0)
+        doctor->status->footnote = &doctor->footnote;
     problems_judge(doctor->status, &doctor->problems);
     run_checks(doctor, lines);
     const enum doctor_result worst = worst_of(lines);

@@ -117,6 +117,7 @@ struct doctor {
     int self;                /* index of conf.nodes, -1: not known */
     struct snapshot *status; /* the daemon's status; if none runs, only the guessed deployment */
     int socket_error;        /* errno of connecting to the daemon, or 0 */
+    struct advice_footnote footnote;
     struct doctor_scan scan;
     struct doctor_detour detour;
     int preserve_rules_error; /* errno from testing the keep_connections rules, or 0 */
@@ -137,6 +138,10 @@ void doctor_remedy(struct doctor_line *line, const char *format, ...)
 /* Guesses how the daemon would run on this host: in a container or not, and configured by a file or
  * by the environment. */
 void doctor_guess_deployment(struct doctor *doctor);
+/* Returns one of our commands in single quotes, as this host can run it. */
+struct advice_text doctor_quote(const struct doctor *doctor, struct advice_command command);
+/* Sets the remedy for a check that only root can run. */
+void doctor_remedy_sudo(const struct doctor *doctor, struct doctor_line *line);
 /* Remedies for this host, such as "run 'systemctl start vipgossipd' on this host". */
 struct advice_text doctor_advise_start(const struct doctor *doctor);
 struct advice_text doctor_advise_restart(const struct doctor *doctor);

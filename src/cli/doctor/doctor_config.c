@@ -61,13 +61,14 @@ void doctor_configuration(const struct doctor *doctor, struct doctor_line *line)
     }
     doctor_say(line, DOCTOR_FAIL, "%s", doctor->conf_error.text);
     if (doctor->file != NULL && access(doctor->file, F_OK) < 0 && errno == ENOENT)
-        doctor_remedy(line, "Create the file (see vipgossip.conf(5)), or pass its path with "
-                            "'vipgossip doctor -c FILE'");
+        doctor_remedy(line, "Create the file (see vipgossip.conf(5)), or pass its path with %s",
+                      doctor_quote(doctor, RUN_TOOL("doctor", .file = "FILE")).text);
     else if (doctor->file != NULL)
-        doctor_remedy(line, "Correct the file, then validate it with 'vipgossipd -t -c %s'",
-                      doctor->file);
+        doctor_remedy(line, "Correct the file, then validate it with %s",
+                      doctor_quote(doctor, RUN_DAEMON("-t", .file = doctor->file)).text);
     else
-        doctor_remedy(line, "Correct the variables, then validate them with 'vipgossipd -t'");
+        doctor_remedy(line, "Correct the variables, then validate them with %s",
+                      doctor_quote(doctor, RUN_DAEMON("-t")).text);
 }
 
 static bool is_unreadable(const char *path)
@@ -95,7 +96,7 @@ void doctor_key(const struct doctor *doctor, struct doctor_line *line)
 
     if ((!in_text && is_unreadable(conf->key_file)) || is_unreadable(conf->node_key_file)) {
         doctor_say(line, DOCTOR_SKIP, "no permission to read %s", conf->key_file);
-        doctor_remedy(line, "Run 'sudo vipgossip doctor'");
+        doctor_remedy_sudo(doctor, line);
         return;
     }
     if (conf_keys_read(conf, &keys, &error) < 0) {
@@ -283,7 +284,7 @@ void doctor_state_dir(const struct doctor *doctor, struct doctor_line *line)
     }
     if (stat(path, &status) < 0) {
         doctor_say(line, DOCTOR_SKIP, "cannot access %s: %s", path, strerror(errno));
-        doctor_remedy(line, "Run 'sudo vipgossip doctor'");
+        doctor_remedy_sudo(doctor, line);
         return;
     }
     if (!S_ISDIR(status.st_mode)) {
@@ -315,8 +316,9 @@ void doctor_state_dir(const struct doctor *doctor, struct doctor_line *line)
     } else if (doctor->status->drain.error != NULL) {
         doctor_say(line, DOCTOR_FAIL, "vipgossipd could not store the drain state in %s: %s", path,
                    doctor->status->drain.error);
-        doctor_remedy(line,
-                      "Correct the cause, then repeat 'vipgossip drain' or 'vipgossip undrain'");
+        doctor_remedy(line, "Correct the cause, then repeat %s or %s",
+                      doctor_quote(doctor, RUN_TOOL("drain")).text,
+                      doctor_quote(doctor, RUN_TOOL("undrain")).text);
     } else {
         doctor_say(line, DOCTOR_OK, "the drain state is stored in %s", path);
     }

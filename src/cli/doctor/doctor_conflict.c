@@ -71,8 +71,9 @@ static void say_foreign(const struct doctor *doctor, const struct kernel_address
                    interface, daemon, pid);
         doctor_remedy(line,
                       "Stop %s on all other hosts first, or one of them takes over; then %s here, "
-                      "and run 'vipgossip doctor' again",
-                      daemon, doctor_advise_disable(doctor, daemon).text);
+                      "and run %s again",
+                      daemon, doctor_advise_disable(doctor, daemon).text,
+                      doctor_quote(doctor, RUN_DOCTOR).text);
     } else if (find_origin(doctor, text, origin)) {
         doctor_say(line, DOCTOR_FAIL, "%s is on %s, probably added by %s", text, interface, origin);
         doctor_remedy(line, ADVICE_IF_NEEDED "remove it from %s, then run 'ip addr del %s dev %s'",
@@ -389,7 +390,7 @@ void doctor_duplicate(const struct doctor *doctor, struct doctor_line *line)
 {
     if (!doctor->scan.listened) {
         doctor_say(line, DOCTOR_SKIP, "ARP probes need CAP_NET_RAW");
-        doctor_remedy(line, "Run 'sudo vipgossip doctor'");
+        doctor_remedy_sudo(doctor, line);
         return;
     }
     if (judge_proxy_arp(doctor, line))
@@ -446,7 +447,7 @@ void doctor_vrrp(const struct doctor *doctor, struct doctor_line *line)
 {
     if (!doctor->scan.listened) {
         doctor_say(line, DOCTOR_SKIP, "listening for VRRP and CARP needs CAP_NET_RAW");
-        doctor_remedy(line, "Run 'sudo vipgossip doctor'");
+        doctor_remedy_sudo(doctor, line);
         return;
     }
     for (unsigned i = 0; i < doctor->scan.vrrp_router_count; i++)

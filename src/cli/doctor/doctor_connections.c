@@ -61,14 +61,16 @@ static void judge_ipvs(const struct doctor *doctor, const struct conf_vip *vip,
 
 /* Reports why connections were not preserved. The reason "old_release" (the other node runs an
  * older version) is not reported: it is not this host's fault, and an upgrade resolves it. */
-static void judge_obstacle(const char *vip, const char *node, const char *obstacle,
-                           struct doctor_line *line)
+static void judge_obstacle(const struct doctor *doctor, const char *vip,
+                           const struct snapshot_entry *node, struct doctor_line *line)
 {
-    static const struct {
+    const struct advice_text run_doctor = advice_format(
+        "Run %s on that node", advice_quote(doctor->status, RUN_DOCTOR, node->name).text);
+    const struct {
         const char *name, *cause, *remedy;
     } obstacles[] = {
         {"no_reply", "that node did not reply in time", "Check the load and the log of that node"},
-        {"refused", "that host cannot keep connections", "Run 'vipgossip doctor' on that node"},
+        {"refused", "that host cannot keep connections", run_doctor.text},
         {"filtered", "a full-size test frame with a foreign source address did not arrive",
          "Give both nodes the same MTU, and turn off port security or source filters for them; or "
          "set keep_connections to 0s"},
@@ -77,10 +79,10 @@ static void judge_obstacle(const char *vip, const char *node, const char *obstac
     };
 
     for (size_t i = 0; i < sizeof(obstacles) / sizeof(obstacles[0]); i++) {
-        if (strcmp(obstacle, obstacles[i].name) != 0)
+        if (strcmp(node->text, obstacles[i].name) != 0)
             continue;
         doctor_say(line, DOCTOR_WARN, "connections of VIP %s could not be kept with %s: %s", vip,
-                   node, obstacles[i].cause);
+                   node->name, obstacles[i].cause);
         doctor_remedy(line, "%s", obstacles[i].remedy);
     }
 }
@@ -98,12 +100,12 @@ static void judge_daemon(const struct doctor *doctor, struct doctor_line *line)
                 doctor_remedy(line, ADVICE_USER_NAMESPACE);
             else
                 doctor_remedy(line, "To find the cause, %s; to retry, %s",
-                              advice_log(doctor->status, "this host").text,
+                              advice_log(doctor->status, ADVICE_HERE).text,
                               doctor_advise_restart(doctor).text);
         }
         EACH_ENTRY (node, &kept->obstacles)
             if (node->text != NULL)
-                judge_obstacle(vip->name, node->name, node->text, line);
+                judge_obstacle(doctor, vip->name, node, line);
     }
 }
 

@@ -39,7 +39,7 @@ static void say_no_daemon(const struct doctor *doctor, struct doctor_line *line)
 
     if (doctor->socket_error == EACCES || doctor->socket_error == EPERM) {
         doctor_say(line, DOCTOR_SKIP, "no permission to use %s", doctor->socket);
-        doctor_remedy(line, "Run 'sudo vipgossip doctor'");
+        doctor_remedy_sudo(doctor, line);
     } else if (pid != 0) {
         doctor_say(line, DOCTOR_FAIL, DAEMON " is running (pid %ld), but does not answer at %s",
                    pid, doctor->socket);
@@ -52,7 +52,7 @@ static void say_no_daemon(const struct doctor *doctor, struct doctor_line *line)
                    doctor->socket);
         doctor_remedy(line, "After fixing any other problems, %s; if it does not stay up, %s",
                       doctor_advise_start(doctor).text,
-                      advice_log(doctor->status, "this host").text);
+                      advice_log(doctor->status, ADVICE_HERE).text);
     }
 }
 
@@ -175,7 +175,7 @@ void doctor_agreement(const struct doctor *doctor, struct doctor_line *line)
                    "%s has changed, and may differ from the configuration that " DAEMON
                    " is running",
                    doctor->source);
-        doctor_remedy(line, "To apply it, %s", advice_apply(doctor->status, "this host").text);
+        doctor_remedy(line, "To apply it, %s", advice_apply(doctor->status, ADVICE_HERE).text);
     }
     if (strcmp(version, VG_VERSION) != 0) {
         doctor_say(line, DOCTOR_WARN, DAEMON " is version %s, but this command is " VG_VERSION,

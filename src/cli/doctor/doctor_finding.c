@@ -95,18 +95,31 @@ void doctor_guess_deployment(struct doctor *doctor)
                       doctor_find_process(doctor, "vipgossipd") == 1);
 }
 
+struct advice_text doctor_quote(const struct doctor *doctor, struct advice_command command)
+{
+    return advice_quote(doctor->status, command, ADVICE_HERE);
+}
+
+void doctor_remedy_sudo(const struct doctor *doctor, struct doctor_line *line)
+{
+    struct advice_command command = RUN_DOCTOR;
+
+    command.needs_sudo = true;
+    doctor_remedy(line, "Run %s", doctor_quote(doctor, command).text);
+}
+
 struct advice_text doctor_advise_start(const struct doctor *doctor)
 {
     char unit[DOCTOR_FILE_MAX];
 
     if (doctor->status->container || doctor_read_unit(doctor, unit, sizeof(unit)))
-        return advice_start(doctor->status, "this host");
-    return (struct advice_text){"run 'vipgossipd'"};
+        return advice_start(doctor->status, ADVICE_HERE);
+    return advice_format("run %s", doctor_quote(doctor, RUN_DAEMON(NULL)).text);
 }
 
 struct advice_text doctor_advise_restart(const struct doctor *doctor)
 {
-    return advice_restart(doctor->status, "this host");
+    return advice_restart(doctor->status, ADVICE_HERE);
 }
 
 struct advice_text doctor_advise_disable(const struct doctor *doctor, const char *program)

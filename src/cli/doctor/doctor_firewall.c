@@ -263,7 +263,7 @@ static void say_result(const struct firewall *firewall, struct doctor_line *line
 
     if (firewall->unread != NULL && geteuid() != 0) {
         doctor_say(line, DOCTOR_SKIP, "only root can read the firewall rules");
-        doctor_remedy(line, "Run 'sudo vipgossip doctor'");
+        doctor_remedy_sudo(firewall->doctor, line);
     } else if (firewall->unread != NULL) {
         doctor_say(line, DOCTOR_SKIP,
                    "cannot read the firewall rules: %s is missing here, or failed",

@@ -117,7 +117,7 @@ static void say_port(const struct doctor *doctor, const struct kernel_link *link
     if (is_named || moves[0] == '\0')
         (void)snprintf(setting, sizeof(setting), "%s, then %s",
                        advise_interface(doctor, master->name).text,
-                       advice_apply(doctor->status, "this host").text);
+                       advice_apply(doctor->status, ADVICE_HERE).text);
     if (moves[0] == '\0')
         doctor_remedy(line, "Set %s", setting);
     else
@@ -399,10 +399,8 @@ static bool check_network_manager(const struct doctor *doctor, const struct kern
     doctor_say(line, DOCTOR_WARN,
                "NetworkManager manages %s, and reapplying its connection briefly removes the VIPs",
                link->name);
-    doctor_remedy(line,
-                  "Use 'vipgossip drain --wait 10s' before 'nmcli device reapply %s' or 'nmcli "
-                  "connection up'",
-                  link->name);
+    doctor_remedy(line, "Use %s before 'nmcli device reapply %s' or 'nmcli connection up'",
+                  doctor_quote(doctor, RUN_TOOL("drain --wait 10s")).text, link->name);
     return true;
 }
 

@@ -132,10 +132,8 @@ static void say_reach(const struct target *target, enum doctor_reach reach,
                        "%s: no reply from %s: the host or its daemon is down, or a firewall drops "
                        "UDP port %u",
                        name, address, target->port);
-            doctor_remedy(line,
-                          "If the host is up, run 'vipgossip doctor' on %s, and allow UDP port %u "
-                          "inbound there",
-                          name, target->port);
+            doctor_remedy(line, "If the host is up, %s, and allow UDP port %u inbound there",
+                          advice_run(target->deployment, RUN_DOCTOR, name).text, target->port);
             break;
         }
         doctor_say(line, DOCTOR_SKIP,

@@ -326,7 +326,7 @@ static void judge_wrong_ports(const struct doctor *doctor, struct doctor_line *l
                    theirs, doctor->source, port);
         if (doctor->status->environment)
             doctor_remedy(line, "Set VIPGOSSIP_PORT=%u, then %s", is_here ? theirs : port,
-                          advice_apply(deployment, is_here ? "this host" : name).text);
+                          advice_apply(deployment, is_here ? ADVICE_HERE : name).text);
         else if (is_here)
             doctor_remedy(line, "Set port = %u in %s, then %s", theirs, doctor->source,
                           doctor_advise_restart(doctor).text);

@@ -126,7 +126,8 @@ static void say_missing_rules(const struct doctor *doctor, const char *missing,
     } else if (!has_polkit(doctor)) {
         doctor_say(line, DOCTOR_FAIL, "polkit is not installed, so vipgossipd cannot start %s",
                    missing);
-        doctor_remedy(line, "Run 'apt install polkitd', then 'vipgossip doctor' again");
+        doctor_remedy(line, "Run 'apt install polkitd', then %s again",
+                      doctor_quote(doctor, RUN_DOCTOR).text);
     } else if (access(rules, F_OK) == 0 && access(rules, R_OK) < 0) {
         doctor_say(line, DOCTOR_SKIP, "only root can check whether polkit lets vipgossipd start %s",
                    missing);

@@ -4,24 +4,111 @@
 #include "common/span.h"
 #include "ipc/control.h"
 
-#include <ctype.h>
-#include <stdio.h>
-#include <stdlib.h>
+#include <stdarg.h>
 #include <string.h>
 
 /* Finds the daemon's container by its image and health check, so its name does not matter. */
-#define DOCKER_EXEC                                                                  \
-    "docker exec $(docker ps -qf label=org.opencontainers.image.title=vipgossip -f " \
-    "health=healthy -f health=starting) "
+#define DOCKER_EXEC_HEAD \
+    "docker exec $(docker ps -qf label=org.opencontainers.image.title=vipgossip"
+#define DOCKER_EXEC_TAIL "-f health=healthy -f health=starting)"
+
+struct advice_text advice_format(const char *format, ...)
+{
+    struct advice_text ret;
+    va_list arguments;
+
+    va_start(arguments, format);
+    (void)vsnprintf(ret.text, sizeof(ret.text), format, arguments);
+    va_end(arguments);
+    return ret;
+}
+
+/* Returns whether a command on `node` needs an option for `path`, because that is not the `usual`
+ * one. Peers are assumed to use the same path, unless it contains this node's name. */
+static bool needs_option(const struct snapshot *facts, const char *path, const char *usual,
+                         const char *node)
+{
+    if (path == NULL || strcmp(path, usual) == 0)
+        return false;
+    if (snapshot_equals(node, ADVICE_HERE) || snapshot_equals(node, facts->node))
+        return true;
+    return facts->node == NULL || strstr(path, facts->node) == NULL;
+}
+
+static struct advice_text format_option(const char *option, const char *path)
+{
+    const char *quote = strchr(path, ' ') != NULL ? "\"" : "";
+
+    return advice_format(" %s %s%s%s", option, quote, path, quote);
+}
+
+/* The file names the socket, so no command needs both. */
+static struct advice_text choose_option(const struct snapshot *facts, struct advice_command command,
+                                        const char *node)
+{
+    if (command.file != NULL)
+        return format_option("-c", command.file);
+    if (command.reads_file && needs_option(facts, facts->config_file, CONF_FILE_DEFAULT, node))
+        return format_option("-c", facts->config_file);
+    if (command.uses_socket && needs_option(facts, facts->socket, CONTROL_SOCKET_DEFAULT, node))
+        return format_option("--socket", facts->socket);
+    return (struct advice_text){""};
+}
+
+/* A command with sudo runs on the host, so it needs no `docker exec`. */
+static const char *choose_prefix(const struct snapshot *facts, struct advice_command command)
+{
+    if (command.needs_sudo)
+        return "sudo ";
+    if (!facts->container)
+        return "";
+    if (facts->footnote == NULL)
+        return DOCKER_EXEC_HEAD " " DOCKER_EXEC_TAIL " ";
+    facts->footnote->is_needed = true;
+    return "";
+}
+
+struct advice_text advice_quote(const struct snapshot *facts, struct advice_command command,
+                                const char *node)
+{
+    struct advice_text line = advice_format("%s%s", choose_prefix(facts, command), command.program);
+
+    if (command.arguments != NULL)
+        line = advice_format("%s %s", line.text, command.arguments);
+    if (command.after != NULL)
+        line = advice_format("%s && %s", command.after, line.text);
+    return advice_format("'%s%s'", line.text, choose_option(facts, command, node).text);
+}
+
+struct advice_text advice_run(const struct snapshot *facts, struct advice_command command,
+                              const char *node)
+{
+    return advice_format("run %s on %s", advice_quote(facts, command, node).text, node);
+}
+
+void advice_print_footnote(const struct snapshot *facts, FILE *out)
+{
+    if (facts->footnote != NULL && facts->footnote->is_needed)
+        (void)fputs("Run vipgossip's commands in its container. On a host, put this before them:\n"
+                    "  " DOCKER_EXEC_HEAD " \\\n"
+                    "    " DOCKER_EXEC_TAIL "\n",
+                    out);
+}
+
+struct advice_text advice_undrain(const struct snapshot *facts, const struct snapshot_node *node,
+                                  const char *vip)
+{
+    if (node->availability == SWARM_IS_DRAIN)
+        return advice_format("run 'docker node update --availability active %s'", node->name);
+    if (node->drained == TRUTH_YES || !snapshot_has(&node->drained_vips, vip))
+        return advice_run(facts, RUN_TOOL("undrain"), node->name);
+    return advice_run(facts, RUN_TOOL(advice_format("undrain --vip %s", vip).text), node->name);
+}
 
 static struct advice_text advise_on_node(const struct snapshot *facts, const char *on_host,
                                          const char *in_container, const char *node)
 {
-    struct advice_text ret;
-
-    (void)snprintf(ret.text, sizeof(ret.text), "%s on %s",
-                   facts->container ? in_container : on_host, node);
-    return ret;
+    return advice_format("%s on %s", facts->container ? in_container : on_host, node);
 }
 
 struct advice_text advice_restart(const struct snapshot *facts, const char *node)
@@ -55,7 +142,7 @@ struct advice_text advice_apply(const struct snapshot *facts, const char *node)
                               "recreate the vipgossip container", node);
     if (facts->waits_for != NULL) /* cannot reload during startup */
         return advice_restart(facts, node);
-    return advise_on_node(facts, "run 'vipgossip reload'", "run 'vipgossip reload'", node);
+    return advice_run(facts, RUN_TOOL("reload"), node);
 }
 
 const char *advice_configuration(const struct snapshot *facts)
@@ -91,8 +178,9 @@ int advice_interval_s(const struct snapshot *facts, int64_t rtt_us)
 struct advice_text advice_apply_interval(const struct snapshot *facts)
 {
     if (find_quorum(facts) != NULL)
-        return (struct advice_text){"remove any `lease` shorter than three intervals; then check "
-                                    "with 'vipgossipd -t', stop all daemons, and start them"};
+        return advice_format("remove any `lease` shorter than three intervals; then check "
+                             "with %s, stop all daemons, and start them",
+                             advice_quote(facts, RUN_DAEMON("-t"), ADVICE_HERE).text);
     return advice_apply(facts, ADVICE_EACH);
 }
 
@@ -120,106 +208,11 @@ struct advice_text advice_for_stalls(const struct snapshot *facts)
     return ret;
 }
 
-static bool starts_with(const char *text, const char *start)
+static struct advice_text advise_making_room(const struct snapshot *facts, const char *node)
 {
-    return strncmp(text, start, strlen(start)) == 0;
+    return advice_format("%s for a node that is gone",
+                         advice_run(facts, RUN_TOOL("forget NODE"), node).text);
 }
-
-/* Returns whether `text` begins with the whole name of `node`. */
-static bool names_node(const char *text, const char *node)
-{
-    if (!starts_with(text, node))
-        return false;
-    text += strlen(node);
-    return !isalnum((unsigned char)text[strspn(text, ".-_")]);
-}
-
-/* Returns whether a command is for another node: the first one named in `after`, the rest of its
- * clause. */
-static bool is_for_peer(const struct snapshot *facts, const char *after)
-{
-    const char *end = after + strcspn(after, "',;\n");
-
-    for (; after < end; after++) {
-        if (starts_with(after, ADVICE_EACH))
-            return true;
-        EACH_NODE (node, facts)
-            if (after[0] == ' ' && names_node(after + 1, node->name))
-                return !snapshot_equals(node->name, facts->node);
-    }
-    return false;
-}
-
-/* Returns whether a suggested command needs an option for `path`, because that is not the `usual`
- * one. Peers are assumed to use the same path, unless it contains this node's name. */
-static bool needs_option(const struct snapshot *facts, const char *path, const char *usual,
-                         const char *after)
-{
-    if (path == NULL || strcmp(path, usual) == 0)
-        return false;
-    return facts->node == NULL || strstr(path, facts->node) == NULL || !is_for_peer(facts, after);
-}
-
-static void print_option(const char *option, const char *path, FILE *out)
-{
-    const char *quote = strchr(path, ' ') != NULL ? "\"" : "";
-
-    (void)fprintf(out, " %s %s%s%s", option, quote, path, quote);
-}
-
-/* Prints a command, adapted to the deployment. If several are joined by &&, only the last is
- * adapted. */
-static void print_command(const struct snapshot *facts, const char *command, const char *after,
-                          FILE *out)
-{
-    const char *last = strrchr(command, '&') != NULL ? strrchr(command, '&') + 1 : command;
-    const char *ours = last + strspn(last, " ");
-
-    /* A command with sudo runs on the host, so it needs no `docker exec`. */
-    const bool is_sudo = starts_with(ours, "sudo ");
-
-    ours += is_sudo ? strlen("sudo ") : 0;
-    const bool is_tool = starts_with(ours, "vipgossip ") && !starts_with(ours, "vipgossip keygen");
-    const bool is_daemon = starts_with(ours, "vipgossipd -t") || strcmp(ours, "vipgossipd") == 0;
-    const bool takes_file = is_daemon || starts_with(ours, "vipgossip doctor");
-
-    (void)fprintf(out, "%.*s%s%s", (int)(ours - command), command,
-                  facts->container && !is_sudo && (is_tool || is_daemon) ? DOCKER_EXEC : "", ours);
-    if (strstr(ours, " -c ") != NULL)
-        return;
-    if (takes_file && needs_option(facts, facts->config_file, CONF_FILE_DEFAULT, after))
-        print_option("-c", facts->config_file, out);
-    else if (is_tool && needs_option(facts, facts->socket, CONTROL_SOCKET_DEFAULT, after))
-        print_option("--socket", facts->socket, out);
-}
-
-char *advice_adapt(const struct snapshot *facts, const char *text)
-{
-    char *ret = NULL;
-    size_t size = 0;
-    FILE *out = open_memstream(&ret, &size);
-
-    for (const char *at = text; out != NULL && *at != '\0'; at++) {
-        const bool opens = *at == '\'' && (at == text || !isalnum((unsigned char)at[-1]));
-        const char *end = opens ? strchr(at + 1, '\'') : NULL;
-        char *command = end != NULL ? strndup(at + 1, (size_t)(end - at - 1)) : NULL;
-
-        if (command != NULL) {
-            (void)fputc('\'', out);
-            print_command(facts, command, end + 1, out);
-            at = end;
-        }
-        (void)fputc(*at, out);
-        free(command);
-    }
-    if (out != NULL)
-        (void)fclose(out);
-    return ret;
-}
-
-#define ADVICE_FORGET "run 'vipgossip forget NODE' on %s for a node that is gone"
-#define ADVICE_RENAME \
-    "if %.63s is a copy, give it a host name of its own, or set VIPGOSSIP_NODE, and restart it"
 
 /* Advises adding a node section for `host`. It must replace any section of that name, because the
  * daemon does not start with duplicates. */
@@ -233,22 +226,23 @@ static void advise_section(const struct snapshot *facts, const struct snapshot_r
     for (size_t i = 0; i < count && length < sizeof(addresses); i++)
         length += (size_t)snprintf(addresses + length, sizeof(addresses) - length, "%s\"%s\"",
                                    i > 0 ? ", " : "", host->addresses.items[i]);
-    (void)snprintf(ret->remedy, sizeof(ret->remedy),
-                   "add this to %.255s on every node that lacks it, in place of any other section "
-                   "for %.63s, and run 'vipgossip reload' there: "
-                   "node \"%.63s\" { address = %s%s%s priority = %d }",
-                   advice_configuration(facts), host->name, host->name, count > 1 ? "{" : "",
-                   addresses, count > 1 ? "}" : "", (int)host->priority);
+    ret->remedy =
+        advice_format("add this to %s on every node that lacks it, in place of any other section "
+                      "for %s, and run %s there: "
+                      "node \"%s\" { address = %s%s%s priority = %d }",
+                      advice_configuration(facts), host->name,
+                      advice_quote(facts, RUN_TOOL("reload"), ADVICE_EACH).text, host->name,
+                      count > 1 ? "{" : "", addresses, count > 1 ? "}" : "", (int)host->priority);
 }
 
 static void advise_listing(const struct snapshot *facts, const struct snapshot_refusal *host,
                            struct diagnosis *ret)
 {
     if (facts->environment)
-        (void)snprintf(ret->remedy, sizeof(ret->remedy),
-                       "add %.63s=%d to VIPGOSSIP_PEERS on every node that lacks it, and %.100s",
-                       snapshot_first(&host->addresses), (int)host->priority,
-                       advice_apply(facts, ADVICE_EACH).text);
+        ret->remedy =
+            advice_format("add %s=%d to VIPGOSSIP_PEERS on every node that lacks it, and %s",
+                          snapshot_first(&host->addresses), (int)host->priority,
+                          advice_apply(facts, ADVICE_EACH).text);
     else
         advise_section(facts, host, ret);
 }
@@ -258,13 +252,15 @@ static void advise_listing(const struct snapshot *facts, const struct snapshot_r
 static void advise_renaming(const struct snapshot *facts, const char *host, const char *name,
                             struct diagnosis *ret)
 {
-    const size_t length = (size_t)snprintf(ret->remedy, sizeof(ret->remedy), ADVICE_RENAME, host);
+    const struct advice_text forget = advice_format("forget %s", name);
 
+    ret->remedy = advice_format(
+        "if %s is a copy, give it a host name of its own, or set VIPGOSSIP_NODE, and restart it",
+        host);
     if (facts->open)
-        (void)snprintf(ret->remedy + length, sizeof(ret->remedy) - length,
-                       "; otherwise stop vipgossipd on the other host, and run 'vipgossip forget "
-                       "%.63s' on a third node",
-                       name);
+        ret->remedy = advice_format("%s; otherwise stop vipgossipd on the other host, and %s",
+                                    ret->remedy.text,
+                                    advice_run(facts, RUN_TOOL(forget.text), "a third node").text);
 }
 
 struct diagnosis refusal_of_self(const struct snapshot *facts)
@@ -275,33 +271,30 @@ struct diagnosis refusal_of_self(const struct snapshot *facts)
     struct diagnosis ret;
 
     if (refusal->why == REFUSED_IS_UNLISTED) {
-        (void)snprintf(ret.problem, sizeof(ret.problem),
-                       "%s has the cluster key, but is not listed on %s", self, other);
+        ret.problem = advice_format("%s has the cluster key, but is not listed on %s", self, other);
         const struct snapshot_node *node = snapshot_self(facts);
         const struct snapshot_refusal host = {
             .name = node->name, .addresses = node->addresses, .priority = node->priority};
 
         advise_listing(facts, &host, &ret);
     } else if (refusal->why == REFUSED_IS_FULL) {
-        (void)snprintf(ret.problem, sizeof(ret.problem),
-                       "%s cannot join: the cluster is full, with 64 nodes", self);
-        (void)snprintf(ret.remedy, sizeof(ret.remedy), ADVICE_FORGET, other);
+        ret.problem = advice_format("%s cannot join: the cluster is full, with 64 nodes", self);
+        ret.remedy = advise_making_room(facts, other);
     } else {
         if (refusal->name_used_at != NULL)
-            (void)snprintf(ret.problem, sizeof(ret.problem),
-                           "this host cannot join as %s: the host at %s has the same name", self,
-                           refusal->name_used_at);
+            ret.problem =
+                advice_format("this host cannot join as %s: the host at %s has the same name", self,
+                              refusal->name_used_at);
         else
-            (void)snprintf(ret.problem, sizeof(ret.problem),
-                           "this host cannot join as %s: it gave that name up to another host, "
-                           "which does not answer now",
-                           self);
+            ret.problem =
+                advice_format("this host cannot join as %s: it gave that name up to another host, "
+                              "which does not answer now",
+                              self);
         advise_renaming(facts, "this host", self, &ret);
         if (facts->open && facts->state_dir != NULL)
-            (void)snprintf(ret.remedy + strlen(ret.remedy), sizeof(ret.remedy) - strlen(ret.remedy),
-                           "; without a third node, delete %s/" CONF_IDENTITY_FILE
-                           " here and restart",
-                           facts->state_dir);
+            ret.remedy = advice_format("%s; without a third node, delete %s/" CONF_IDENTITY_FILE
+                                       " here and restart",
+                                       ret.remedy.text, facts->state_dir);
     }
     return ret;
 }
@@ -315,23 +308,21 @@ struct diagnosis refusal_of_other(const struct snapshot *facts,
     struct diagnosis ret;
 
     if (refusal->why == REFUSED_IS_UNLISTED) {
-        (void)snprintf(ret.problem, sizeof(ret.problem),
-                       "%s at %s has the cluster key, but is not listed on %s", other, address,
-                       self);
+        ret.problem = advice_format("%s at %s has the cluster key, but is not listed on %s", other,
+                                    address, self);
         if (facts->is_file_newer)
-            (void)snprintf(ret.remedy, sizeof(ret.remedy),
-                           "%.255s has changed since vipgossipd read it: %s", facts->config_file,
-                           advice_apply(facts, self).text);
+            ret.remedy = advice_format("%s has changed since vipgossipd read it: %s",
+                                       facts->config_file, advice_apply(facts, self).text);
         else
             advise_listing(facts, refusal, &ret);
     } else if (refusal->why == REFUSED_IS_FULL) {
-        (void)snprintf(ret.problem, sizeof(ret.problem),
-                       "%s at %s cannot join: the cluster is full, with 64 nodes", other, address);
-        (void)snprintf(ret.remedy, sizeof(ret.remedy), ADVICE_FORGET, self);
+        ret.problem = advice_format("%s at %s cannot join: the cluster is full, with 64 nodes",
+                                    other, address);
+        ret.remedy = advise_making_room(facts, self);
     } else {
-        (void)snprintf(ret.problem, sizeof(ret.problem),
-                       "the host at %s cannot join as %s: the host at %s has the same name",
-                       address, other, snapshot_text_or(refusal->name_used_at, "?"));
+        ret.problem =
+            advice_format("the host at %s cannot join as %s: the host at %s has the same name",
+                          address, other, snapshot_text_or(refusal->name_used_at, "?"));
         advise_renaming(facts, address, other, &ret);
     }
     return ret;

@@ -80,7 +80,6 @@ static int64_t choose_tolerance_ms(const struct snapshot *facts, int64_t silence
 static struct advice_text advise_tolerance(const struct snapshot *facts, int64_t silence_ms)
 {
     const int64_t tolerance_ms = choose_tolerance_ms(facts, silence_ms);
-    struct advice_text ret;
     const char *removal =
         facts->environment ? "remove VIPGOSSIP_KERNEL_LEASE, " : "remove kernel_lease, ";
     char setting[64];
@@ -91,14 +90,13 @@ static struct advice_text advise_tolerance(const struct snapshot *facts, int64_t
     else
         (void)snprintf(setting, sizeof(setting), "`pause_tolerance = \"%" PRId64 "ms\"`",
                        tolerance_ms);
-    (void)snprintf(ret.text, sizeof(ret.text),
-                   "%s%sset %s and %.80s; a failover from a dead host, or after a loss of carrier, "
-                   "then takes up to %.16s",
-                   has_older_node(facts) ? "upgrade all nodes, then " : "",
-                   has_short_kernel_lease(facts, tolerance_ms) ? removal : "", setting,
-                   advice_apply(facts, ADVICE_EACH).text,
-                   duration_from_ms(tolerance_ms + facts->interval_ms).text);
-    return ret;
+    return advice_format(
+        "%s%sset %s and %s; a failover from a dead host, or after a loss of carrier, "
+        "then takes up to %s",
+        has_older_node(facts) ? "upgrade all nodes, then " : "",
+        has_short_kernel_lease(facts, tolerance_ms) ? removal : "", setting,
+        advice_apply(facts, ADVICE_EACH).text,
+        duration_from_ms(tolerance_ms + facts->interval_ms).text);
 }
 
 /* A holder uses 7/8 of its lease, which the margin covers, and renews kernel_lease when half of it

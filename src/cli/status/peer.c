@@ -11,6 +11,12 @@ bool peer_is_silent(const struct snapshot_node *node)
     return node->state == NODE_IS_DEAD || node->state == NODE_IS_UNKNOWN;
 }
 
+bool peer_is_drained(const struct snapshot_node *node, const char *vip)
+{
+    return node->drained == TRUTH_YES || node->availability == SWARM_IS_DRAIN ||
+           snapshot_has(&node->drained_vips, vip);
+}
+
 /* Returns the age of a packet with the wrong key or cluster name, or PEER_RECENT_MS if there was
  * none or a valid packet followed. */
 static int64_t mismatch_age_ms(const struct snapshot_node *node, int64_t age_ms)

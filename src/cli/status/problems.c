@@ -24,25 +24,7 @@ void problems_find(const json_t *json, const char *socket, struct problems *ret)
         return;
     facts->socket = socket;
     problems_judge(facts, ret);
-    problems_adapt(ret, facts);
     snapshot_free(facts);
-}
-
-static void adapt_all(json_t *list, const struct snapshot *facts)
-{
-    for (size_t i = 0; i < json_array_size(list); i++) {
-        json_t *remedy = json_object_get(json_array_get(list, i), "remedy");
-        char *text = advice_adapt(facts, snapshot_text_or(json_string_value(remedy), ""));
-
-        (void)json_string_set(remedy, text);
-        free(text);
-    }
-}
-
-void problems_adapt(struct problems *problems, const struct snapshot *facts)
-{
-    adapt_all(problems->critical, facts);
-    adapt_all(problems->warnings, facts);
 }
 
 /* Reports that this node cannot send; critical if another host also answers for a VIP. */
@@ -69,7 +51,7 @@ static void report_idle_duplicate(const struct view *view)
                  "another host runs as node %s too; this one stays idle and retries in %s",
                  view->self, duration_from_ms(view->facts->retry_ms).text);
     problems_remedy(view, "give the clone its own address and name, then %s",
-                    advice_restart(view->facts, "this host").text);
+                    advice_restart(view->facts, ADVICE_HERE).text);
     problems_refer(view, "; ", NULL, " to find the other host");
 }
 
@@ -81,7 +63,8 @@ static void judge_reload(const struct view *view, const struct snapshot_reload *
         problems_add(view, WARNING("reload_failed"),
                      "the last reload of %s failed; it still runs the previous configuration",
                      view->self);
-        problems_remedy(view, "%s; correct it and run 'vipgossip reload'", reload->error);
+        problems_remedy(view, "%s; correct it and run %s", reload->error,
+                        advice_quote(view->facts, RUN_TOOL("reload"), ADVICE_HERE).text);
     }
 }
 
@@ -103,7 +86,7 @@ static bool judge_waiting(const struct view *view)
         if (view->facts->waits_for_code == IPC_WAIT_OTHER_ADDRESS)
             problems_remedy(view, "give the VIP an unused address in %s on every node, and %s",
                             advice_configuration(view->facts),
-                            advice_restart(view->facts, "this host").text);
+                            advice_restart(view->facts, ADVICE_HERE).text);
         else if (node != NULL)
             problems_remedy(view, "give this host that address ('ip address'), or stop the process "
                                   "that uses the port ('ss -ulpn')");
@@ -111,7 +94,7 @@ static bool judge_waiting(const struct view *view)
             problems_remedy(
                 view, "give this host such an address ('ip address'), or correct %s in %s and %s",
                 view->facts->open ? "the VIP's address or `join`" : "the node's address",
-                advice_configuration(view->facts), advice_restart(view->facts, "this host").text);
+                advice_configuration(view->facts), advice_restart(view->facts, ADVICE_HERE).text);
     }
     judge_reload(view, &view->facts->reload);
     problems_find_weakness(view);
@@ -238,8 +221,8 @@ void problems_judge(const struct snapshot *facts, struct problems *ret)
     for (size_t i = 0; i < facts->refuses_count; i++) {
         const struct diagnosis text = refusal_of_other(facts, &facts->refuses[i]);
 
-        problems_add(&view, WARNING("join_refused"), "%s", text.problem);
-        problems_remedy(&view, "%s", text.remedy);
+        problems_add(&view, WARNING("join_refused"), "%s", text.problem.text);
+        problems_remedy(&view, "%s", text.remedy.text);
     }
     problems_find_identity(&view);
     problems_find_config(&view);

@@ -74,9 +74,9 @@ static void report_unreachable_node(const struct view *view, const struct snapsh
                         peer_state(other) == PEER_OTHER_KEY ? "key" : "name");
     else
         problems_remedy(view,
-                        "run 'vipgossip doctor' on %s: a firewall may drop its heartbeats, or its "
+                        "%s: a firewall may drop its heartbeats, or its "
                         "daemon may have left the address behind",
-                        node);
+                        advice_run(view->facts, RUN_DOCTOR, node).text);
 }
 
 /* Reports a conflict that is probably caused by one of `nodes`, which have a different key or
@@ -286,13 +286,13 @@ void problems_find_moves(const struct view *view, const struct snapshot_vip *vip
     if (node != NULL) {
         problems_add(view, WARNING("vip_flapping"), "%s, because %s keeps %s", text, node,
                      is_here ? "stalling" : "falling silent");
-        problems_remedy(view,
-                        "run 'vipgossip drain' on %s, then check its load ('uptime')%s, and %s",
-                        node, is_here ? "" : " and network", pauses_advise(view->facts, vip).text);
+        problems_remedy(view, "%s, then check its load ('uptime')%s, and %s",
+                        advice_run(view->facts, RUN_TOOL("drain"), node).text,
+                        is_here ? "" : " and network", pauses_advise(view->facts, vip).text);
     } else {
         problems_add(view, WARNING("vip_flapping"), "%s", text);
-        problems_remedy(view, "run 'vipgossip events' on %s to see the reason for each move",
-                        view->self);
+        problems_remedy(view, "%s to see the reason for each move",
+                        advice_run(view->facts, RUN_TOOL("events"), view->self).text);
     }
 }
 
@@ -331,7 +331,8 @@ void problems_find_identity(const struct view *view)
                      "the name \"%s\" in the configuration is ambiguous, so no node gets a "
                      "priority by it",
                      names->items[i]);
-        problems_remedy(view, "write the node's name as 'vipgossip status' lists it in %s, and %s",
+        problems_remedy(view, "write the node's name as %s lists it in %s, and %s",
+                        advice_quote(view->facts, RUN_STATUS, ADVICE_HERE).text,
                         advice_configuration(view->facts),
                         advice_apply(view->facts, ADVICE_EACH).text);
     }

@@ -79,9 +79,10 @@ static void report_mismatch(const struct view *view, const char *outlier,
     else
         problems_remedy(view,
                         "if a change is being rolled out, complete it on all nodes; otherwise "
-                        "compare 'vipgossipd -t -v' on %s with "
+                        "compare %s on %s with "
                         "the same on %s, and correct the differences in %s. Then %s",
-                        view->self, strcmp(outlier, view->self) != 0 ? outlier : others->items[0],
+                        advice_quote(facts, RUN_DAEMON("-t -v"), ADVICE_HERE).text, view->self,
+                        strcmp(outlier, view->self) != 0 ? outlier : others->items[0],
                         advice_configuration(facts), advice_apply(facts, ADVICE_EACH).text);
 }
 
@@ -130,13 +131,14 @@ static void advise_key_copy(const struct view *view, struct mismatch mismatch, c
     const char *host = snapshot_text_or(
         snapshot_node(view->facts, mismatch.right)->addresses.items[0], mismatch.right);
     const bool is_ipv6 = strchr(host, ':') != NULL;
+    const struct advice_text copy =
+        advice_format("cp -p --backup=numbered %s %s.old && scp %s%s%s:%s %s", path, path,
+                      is_ipv6 ? "[" : "", host, is_ipv6 ? "]" : "", path, path);
 
-    (void)snprintf(ret->remedy, sizeof(ret->remedy),
-                   "if %s has a new key on purpose, give it to the other nodes and reload them; "
-                   "otherwise run 'cp -p --backup=numbered %s %s.old && scp %s%s%s:%s %s && "
-                   "vipgossip reload' on %s",
-                   mismatch.wrong, path, path, is_ipv6 ? "[" : "", host, is_ipv6 ? "]" : "", path,
-                   path, mismatch.wrong);
+    ret->remedy = advice_format(
+        "if %s has a new key on purpose, give it to the other nodes and reload them; otherwise %s",
+        mismatch.wrong,
+        advice_run(view->facts, RUN_TOOL("reload", .after = copy.text), mismatch.wrong).text);
 }
 
 static void advise_mismatch(const struct view *view, struct mismatch mismatch,
@@ -153,21 +155,17 @@ static void advise_mismatch(const struct view *view, struct mismatch mismatch,
         advise_key_copy(view, mismatch, path, ret);
     else if (mismatch.is_certain && !mismatch.is_key && !facts->environment &&
              strcmp(mismatch.right, view->self) == 0)
-        (void)snprintf(ret->remedy, sizeof(ret->remedy),
-                       "set cluster = \"%s\" in the configuration of %s, then %s",
-                       snapshot_text_or(facts->cluster, "?"), node, restart.text);
+        ret->remedy = advice_format("set cluster = \"%s\" in the configuration of %s, then %s",
+                                    snapshot_text_or(facts->cluster, "?"), node, restart.text);
     else if (mismatch.is_certain)
-        (void)snprintf(ret->remedy, sizeof(ret->remedy),
-                       "give %s the same cluster %s as %s, then %s", node, what, mismatch.right,
-                       restart.text);
+        ret->remedy = advice_format("give %s the same cluster %s as %s, then %s", node, what,
+                                    mismatch.right, restart.text);
     else if (mismatch.is_key && !facts->container && !facts->environment)
-        (void)snprintf(ret->remedy, sizeof(ret->remedy),
-                       "compare 'sha256sum %s' on both, replace the wrong key, and %s", path,
-                       restart.text);
+        ret->remedy = advice_format("compare 'sha256sum %s' on both, replace the wrong key, and %s",
+                                    path, restart.text);
     else
-        (void)snprintf(ret->remedy, sizeof(ret->remedy),
-                       "compare the cluster %s on both, correct the wrong one, and %s", what,
-                       restart.text);
+        ret->remedy = advice_format("compare the cluster %s on both, correct the wrong one, and %s",
+                                    what, restart.text);
 }
 
 /* The other nodes, grouped by why they are not heard. */
@@ -210,8 +208,8 @@ static void blame_key_or_name(struct view *view, const struct silence *silence)
     if (!problems_is_majority(view, names->count))
         return;
     view->cut_off.kind = is_key ? WARNING("key_mismatch") : WARNING("cluster_name_mismatch");
-    (void)snprintf(ret->problem, sizeof(ret->problem), "%s has a different cluster %s than %s",
-                   view->self, is_key ? "key" : "name", problems_join_names(names).text);
+    ret->problem = advice_format("%s has a different cluster %s than %s", view->self,
+                                 is_key ? "key" : "name", problems_join_names(names).text);
     advise_mismatch(view, mismatch, ret);
 }
 
@@ -223,16 +221,14 @@ static void blame_host(struct view *view, const struct silence *silence)
 
     if (silence->refuse.count == silence->names.count) {
         view->cut_off.kind = WARNING("no_peer_listens");
-        (void)snprintf(ret->problem, sizeof(ret->problem),
-                       "no other node listens on UDP port %d (%s)", (int)view->facts->port,
-                       all.text);
+        ret->problem = advice_format("no other node listens on UDP port %d (%s)",
+                                     (int)view->facts->port, all.text);
         view->cut_off.purpose = " to see whether they use another port or are stopped";
         return;
     }
     view->cut_off.kind = WARNING("isolated");
-    (void)snprintf(ret->problem, sizeof(ret->problem), "%s hears none of the other nodes (%s)",
-                   view->self, all.text);
-    (void)snprintf(ret->remedy, sizeof(ret->remedy), "check its own network, routes and firewall");
+    ret->problem = advice_format("%s hears none of the other nodes (%s)", view->self, all.text);
+    ret->remedy = advice_format("check its own network, routes and firewall");
     view->cut_off.purpose = "";
 }
 
@@ -285,8 +281,8 @@ void problems_report_cut_off(const struct view *view)
         return;
     if (affects_a_vip(view))
         kind.status = STATUS_CRITICAL;
-    problems_add(view, kind, "%s", view->cut_off.text.problem);
-    problems_remedy(view, "%s", view->cut_off.text.remedy);
+    problems_add(view, kind, "%s", view->cut_off.text.problem.text);
+    problems_remedy(view, "%s", view->cut_off.text.remedy.text);
     if (view->cut_off.purpose != NULL)
         problems_refer(view, ": ", view->self, view->cut_off.purpose);
 }
@@ -317,7 +313,18 @@ static void judge_mismatch(const struct view *view, const struct snapshot_node *
                  "node %s has a different cluster %s than %s", node->name, is_key ? "key" : "name",
                  view->self);
     advise_mismatch(view, mismatch, &text);
-    problems_remedy(view, "%s", text.remedy);
+    problems_remedy(view, "%s", text.remedy.text);
+}
+
+static struct advice_text advise_forgetting(const struct view *view,
+                                            const struct snapshot_node *node)
+{
+    const struct advice_text arguments = advice_format("forget %s", node->name);
+
+    if (!node->joined)
+        return (struct advice_text){""};
+    return advice_format("; if it is gone for good, run %s",
+                         advice_quote(view->facts, RUN_TOOL(arguments.text), ADVICE_HERE).text);
 }
 
 /* Reports a dead node, using any ICMP error to name the cause. A running host without the daemon
@@ -329,33 +336,29 @@ static void judge_dead(const struct view *view, const struct snapshot_node *node
     const char *address = snapshot_first(&node->addresses);
     const int64_t heard_ms = node->last_heard_ms;
     const char *state = heard_ms < 0 ? "has not been heard yet" : "is dead";
-    char forget[160] = "";
+    const struct advice_text forget = advise_forgetting(view, node);
 
-    if (node->joined)
-        (void)snprintf(forget, sizeof(forget),
-                       "; if it is gone for good, run 'vipgossip forget %.64s'", name);
     if (node->refusal == ICMP_IS_NO_HOST) {
         problems_add(view, WARNING("host_down"), "node %s %s: its host %s does not answer %s", name,
                      state, address, strchr(address, ':') != NULL ? "neighbour discovery" : "ARP");
-        problems_remedy(view, "power on the host, or check its cable and IP address%s", forget);
+        problems_remedy(view, "power on the host, or check its cable and IP address%s",
+                        forget.text);
     } else if (node->refusal == ICMP_IS_FIREWALL) {
         problems_add(view, WARNING("node_firewalled"),
                      "node %s %s: a firewall rejects packets to it", name, state);
-        problems_remedy(view, "run 'vipgossip doctor' on %s", name);
+        problems_refer(view, "", name, "");
     } else if (node->refusal == ICMP_IS_PORT_CLOSED) {
         problems_add(view, WARNING("daemon_down"),
                      "node %s %s: its host is up, but nothing listens on UDP port %d", name, state,
                      (int)view->facts->port);
-        problems_remedy(view, "%s; if that does not help, run 'vipgossip doctor' on %s%s",
-                        advice_restart(view->facts, name).text, name, forget);
+        problems_remedy(view, "%s", advice_restart(view->facts, name).text);
+        problems_refer(view, "; if that does not help, ", name, forget.text);
     } else {
         problems_add(view, WARNING("node_dead"), "node %s %s: no reply from %s%s%s", name, state,
                      address, heard_ms < 0 ? "" : " for ",
                      heard_ms < 0 ? "" : duration_from_ms(heard_ms).text);
-        problems_remedy(view,
-                        "check that the host is powered on and connected; if it is, run 'vipgossip "
-                        "doctor' on %s%s",
-                        name, forget);
+        problems_remedy(view, "check that the host is powered on and connected");
+        problems_refer(view, "; if it is, ", name, forget.text);
     }
 }
 
@@ -456,8 +459,9 @@ void problems_find_health(const struct view *view, const struct snapshot_node *n
                      snapshot_text_or(node->failed_check, ""),
                      node->failed_check != NULL ? " failed" : "");
     }
-    problems_remedy(view, "run 'vipgossip status' on %s, and fix the check%s that it names",
-                    node->name, is_grouped(view, vips) ? " or interface" : "");
+    problems_remedy(view, "%s, and fix the check%s that it names",
+                    advice_run(view->facts, RUN_STATUS, node->name).text,
+                    is_grouped(view, vips) ? " or interface" : "");
 }
 
 /* Returns whether a live peer hears none of the other live nodes, which suggests a fault on that

@@ -473,7 +473,8 @@ static void report_mistake(const struct view *view, const struct snapshot_mistak
     case MISTAKE_IS_UNKNOWN:
         problems_add(view, WARNING("label_mistake"),
                      "a later release reports a mistake in the labels of service %s", service);
-        problems_remedy(view, "run 'vipgossip status' on %s", snapshot_first(&mistake->nodes));
+        problems_remedy(view, "%s",
+                        advice_run(view->facts, RUN_STATUS, snapshot_first(&mistake->nodes)).text);
         break;
     }
 }

@@ -60,12 +60,9 @@ static bool find_missing_join(const struct view *view)
 
 static struct advice_text advise_single_node(const struct view *view)
 {
-    struct advice_text ret;
-
-    (void)snprintf(ret.text, sizeof(ret.text), "set %s, and %.200s",
-                   view->facts->environment ? "VIPGOSSIP_MIN_NODES=1" : "min_nodes = 1",
-                   advice_apply(view->facts, view->self).text);
-    return ret;
+    return advice_format("set %s, and %s",
+                         view->facts->environment ? "VIPGOSSIP_MIN_NODES=1" : "min_nodes = 1",
+                         advice_apply(view->facts, view->self).text);
 }
 
 /* Lists the nodes that were shut down. Witnesses are left out if `vip` is given and is not in mode
@@ -94,8 +91,9 @@ static void remedy_shortage(const struct view *view, const struct snapshot_vip *
                         advice_start(facts, problems_join_names(&stopped).text).text,
                         snapshot_equals(vip->mode, "quorum") ? " or vote for" : "");
     else if (stopped.count > 0)
-        problems_remedy(view, "%s; if it is running already, run 'vipgossip doctor' on %s",
-                        advice_start(facts, stopped.items[0]).text, stopped.items[0]);
+        problems_remedy(view, "%s; if it is running already, %s",
+                        advice_start(facts, stopped.items[0]).text,
+                        advice_run(facts, RUN_DOCTOR, stopped.items[0]).text);
     else if (vip == NULL)
         problems_remedy(
             view,
@@ -104,10 +102,8 @@ static void remedy_shortage(const struct view *view, const struct snapshot_vip *
             "pass; %s",
             (int)facts->port, otherwise);
     else
-        problems_remedy(view,
-                        "run 'vipgossip status' on the other nodes to see why they cannot take the "
-                        "VIP, or add a node; %s",
-                        otherwise);
+        problems_remedy(view, "%s to see why they cannot take the VIP, or add a node; %s",
+                        advice_run(facts, RUN_STATUS, "the other nodes").text, otherwise);
 }
 
 static void report_too_few(const struct view *view, int live)
@@ -143,14 +139,9 @@ static void judge_standby(const struct view *view, const struct snapshot_vip *vi
     EACH_NODE (node, view->facts) {
         if (!peer_is_live(node) || node->witness || snapshot_equals(node->name, vip->holder))
             continue;
-        if (node->availability == SWARM_IS_DRAIN)
-            problems_remedy(
-                view, "after the maintenance, run 'docker node update --availability active %s'",
-                node->name);
-        else if (node->drained == TRUTH_YES || snapshot_has(&node->drained_vips, vip->name))
-            problems_remedy(view, "after the maintenance, run 'vipgossip undrain%s%s' on %s",
-                            node->drained == TRUTH_YES ? "" : " --vip ",
-                            node->drained == TRUTH_YES ? "" : vip->name, node->name);
+        if (peer_is_drained(node, vip->name))
+            problems_remedy(view, "after the maintenance, %s",
+                            advice_undrain(view->facts, node, vip->name).text);
     }
 }
 
@@ -190,10 +181,10 @@ static void judge_checks(const struct view *view, const struct snapshot_vip *vip
     problems_add(view, WARNING("checks_differ"), "VIP %s has other checks on %s than on %s",
                  vip->name, problems_join_names(others).text, view->self);
     problems_remedy(view,
-                    "compare the checks in 'vipgossip status' on %s with those here; give every "
+                    "compare the checks in %s on %s with those here; give every "
                     "node checks of the same names in %s, and %s",
-                    others->items[0], advice_configuration(view->facts),
-                    advice_apply(view->facts, ADVICE_EACH).text);
+                    advice_quote(view->facts, RUN_STATUS, others->items[0]).text, others->items[0],
+                    advice_configuration(view->facts), advice_apply(view->facts, ADVICE_EACH).text);
 }
 
 void problems_find_weakness(const struct view *view)

@@ -78,8 +78,9 @@ void problems_refer(const struct view *view, const char *glue, const char *node,
 
     if (node == NULL || strcmp(node, view->self) == 0)
         (void)json_object_set(problem, "remedy_in_doctor", json_object_get(problem, "remedy"));
-    problems_remedy(view, "%s%srun 'vipgossip doctor' on %s%s", before,
-                    before[0] != '\0' ? glue : "", snapshot_text_or(node, "this host"), purpose);
+    problems_remedy(view, "%s%s%s%s", before, before[0] != '\0' ? glue : "",
+                    advice_run(view->facts, RUN_DOCTOR, snapshot_text_or(node, ADVICE_HERE)).text,
+                    purpose);
 }
 
 void problems_each_vip(const struct view *view, problems_vip_rule *rule)

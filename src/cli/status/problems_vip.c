@@ -23,7 +23,8 @@ static void judge_cloud(const struct view *view, const struct snapshot_vip *vip)
         problems_add(view, CRITICAL("move_failed"),
                      "VIP %s is held by %s, but the hook has not moved its addresses there",
                      vip->name, vip->holder);
-        problems_remedy(view, "run 'vipgossip status' on %s to see the hook's error", vip->holder);
+        problems_remedy(view, "%s to see the hook's error",
+                        advice_run(view->facts, RUN_STATUS, vip->holder).text);
     } else if (vip->lookup_error != NULL) {
         problems_add(view, WARNING("lookup_failed"),
                      "the hook on %s cannot look up VIP %s, so a failover may fail too (%s)",
@@ -213,7 +214,7 @@ static bool judge_faults(const struct view *view, const struct snapshot_vip *vip
         found = true;
         problems_add(view, PROBLEM(status, "vip_fault"), "VIP %s is in fault on %s, held by %s",
                      vip->name, node, holder != NULL ? holder : "nobody");
-        problems_remedy(view, "run 'vipgossip status' on %s to see why", node);
+        problems_remedy(view, "%s to see why", advice_run(view->facts, RUN_STATUS, node).text);
     }
     return found && status == STATUS_CRITICAL;
 }
@@ -261,7 +262,8 @@ static void judge_vacancy(const struct view *view, const struct snapshot_vip *vi
         problems_add(view, CRITICAL("no_holder"),
                      "VIP %s has had no holder for %s, although %s should take it", name,
                      since.text, vip->next);
-        problems_remedy(view, "run 'vipgossip status' on %s to see why it does not", vip->next);
+        problems_remedy(view, "%s to see why it does not",
+                        advice_run(view->facts, RUN_STATUS, vip->next).text);
     } else {
         problems_add(view, CRITICAL("no_candidate"),
                      "VIP %s has had no holder for %s, and no node can take it", name, since.text);
@@ -411,7 +413,8 @@ static void judge_tier(const struct view *view, const struct snapshot_vip *vip)
     } else {
         problems_add(view, kind, "VIP %s is held by %s, which is drained: no other candidate is up",
                      vip->name, holder);
-        problems_remedy(view, "%s, or run 'vipgossip undrain' on %s", start, holder);
+        problems_remedy(view, "%s, or %s", start,
+                        advice_run(view->facts, RUN_TOOL("undrain"), holder).text);
     }
 }
 
@@ -429,13 +432,11 @@ static void report_cut_off_standbys(const struct view *view, const struct snapsh
     problems_add(view, WARNING("standby_cut_off"),
                  "VIP %s is not reached from %s, so a failover to %s may fail", vip->name,
                  problems_join_names(&vip->unverified_by).text, node);
-    problems_remedy(
-        view, "check the VIP's interface on %s, and %s; until then, run 'vipgossip drain' on %s",
-        node,
-        conf_is_routed(snapshot_text_or(vip->interface, ""))
-            ? "its route to the VIP"
-            : "the VLAN and filters of its switch port",
-        node);
+    problems_remedy(view, "check the VIP's interface on %s, and %s; until then, %s", node,
+                    conf_is_routed(snapshot_text_or(vip->interface, ""))
+                        ? "its route to the VIP"
+                        : "the VLAN and filters of its switch port",
+                    advice_run(view->facts, RUN_TOOL("drain"), node).text);
 }
 
 /* Reports the nodes that are proven to be cut off from the VIP's link. Returns whether the holder
@@ -542,8 +543,8 @@ void problems_find_vip(const struct view *view, const struct snapshot_vip *vip)
         problems_add(view, CRITICAL("split_brain"),
                      "VIP %s is held by %s at once: they do not hear each other", vip->name,
                      problems_join_names(holders).text);
-        problems_remedy(view,
-                        "run 'vipgossip doctor' on " ADVICE_EACH " to find where UDP is dropped");
+        problems_remedy(view, "%s to find where UDP is dropped",
+                        advice_run(view->facts, RUN_DOCTOR, ADVICE_EACH).text);
     }
     if (vip->answered_by != NULL) {
         problems_add(view, CRITICAL("address_answered"),

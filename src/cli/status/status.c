@@ -24,6 +24,7 @@
 #include "shared/duration.h"
 #include "shared/json_field.h"
 #include "shared/table.h"
+#include "status/advice.h"
 #include "status/command.h"
 #include "status/metrics.h"
 #include "status/pool.h"
@@ -427,6 +428,7 @@ static void print_text(const struct snapshot *facts, const struct problems *prob
     if (problems->status == STATUS_OK)
         print_ok(facts, style);
     status_print_notes(facts, style->out);
+    advice_print_footnote(facts, style->out);
     (void)fprintf(style->out, "Cluster %s as seen by %s, vipgossipd %s, up %s.\n",
                   snapshot_text_or(facts->cluster, "-"), snapshot_text_or(facts->node, "this host"),
                   snapshot_text_or(facts->version, "-"), duration_from_ms(facts->uptime_ms).text);
@@ -458,6 +460,7 @@ static void print_with_perfdata(const struct snapshot *facts, const struct probl
 static int show(const char *socket, const struct style *style, FILE *err)
 {
     struct client_error error;
+    struct advice_footnote footnote = {0};
     struct problems problems;
     int code = STATUS_UNKNOWN;
 
@@ -475,8 +478,8 @@ static int show(const char *socket, const struct style *style, FILE *err)
         return code;
     }
     snapshot_check_file(facts);
+    facts->footnote = style->json ? NULL : &footnote;
     problems_judge(facts, &problems);
-    problems_adapt(&problems, facts);
     problems_write(&problems, facts->json);
     code = (int)problems.status;
     if (style->json)

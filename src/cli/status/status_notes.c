@@ -79,7 +79,7 @@ static void print_drain_details(const struct snapshot_node *node, FILE *out)
 }
 
 /* Notes a drain, which the operator may have forgotten. */
-static void print_drained(const struct snapshot_node *node, FILE *out)
+static void print_drained(const struct snapshot *facts, const struct snapshot_node *node, FILE *out)
 {
     const char *name = node->name;
     const struct snapshot_list *vips = &node->drained_vips;
@@ -87,7 +87,7 @@ static void print_drained(const struct snapshot_node *node, FILE *out)
     if (node->drained == TRUTH_YES && node->availability != SWARM_IS_DRAIN) {
         (void)fprintf(out, "Note: %s is drained", name);
         print_drain_details(node, out);
-        print_remedy(out, "to undo it, run 'vipgossip undrain' on %s", name);
+        print_remedy(out, "to undo it, %s", advice_undrain(facts, node, NULL).text);
         return;
     }
     for (size_t i = 0; i < vips->count; i++) {
@@ -95,7 +95,9 @@ static void print_drained(const struct snapshot_node *node, FILE *out)
 
         (void)fprintf(out, "Note: %s is drained for VIP %s", name, vip);
         print_drain_details(node, out);
-        print_remedy(out, "to undo it, run 'vipgossip undrain --vip %s' on %s", vip, name);
+        print_remedy(
+            out, "to undo it, %s",
+            advice_run(facts, RUN_TOOL(advice_format("undrain --vip %s", vip).text), name).text);
     }
 }
 
@@ -116,7 +118,8 @@ static void print_takes(const struct snapshot *facts, const struct snapshot_node
     if (!has_any)
         return;
     (void)fputs(".\n", out);
-    print_remedy(out, "to undo it, run 'vipgossip take --release' on %s", node->name);
+    print_remedy(out, "to undo it, %s",
+                 advice_run(facts, RUN_TOOL("take --release"), node->name).text);
 }
 
 static void print_spread_blockers(const struct snapshot_list *nodes, FILE *out)
@@ -142,10 +145,9 @@ static void print_left(const struct snapshot *facts, const struct snapshot_node 
     if (is_host_down)
         print_remedy(out, "power on the host, or check its cable and IP address");
     else
-        print_remedy(out,
-                     "if its host is up, %s; if the daemon runs already or fails to start, "
-                     "run 'vipgossip doctor' on %s",
-                     advice_start(facts, node->name).text, node->name);
+        print_remedy(out, "if its host is up, %s; if the daemon runs already or fails to start, %s",
+                     advice_start(facts, node->name).text,
+                     advice_run(facts, RUN_DOCTOR, node->name).text);
 }
 
 static bool is_live_peer(const struct snapshot *facts, const char *name)
@@ -167,8 +169,8 @@ static void print_broken_paths(const struct snapshot *facts, const struct snapsh
 
         if (is_live_peer(facts, other)) {
             (void)fprintf(out, "Note: %s does not hear %s directly.\n", node->name, other);
-            print_remedy(out, "run 'vipgossip doctor' on %s to find where UDP is dropped",
-                         node->name);
+            print_remedy(out, "%s to find where UDP is dropped",
+                         advice_run(facts, RUN_DOCTOR, node->name).text);
         }
     }
 }
@@ -260,8 +262,8 @@ static void print_obstacle(const struct snapshot *facts, const struct snapshot_v
     if (strcmp(obstacle, "no_reply") == 0)
         (void)fprintf(out, ", because %s did not reply in time: check its load and its log", node);
     else if (strcmp(obstacle, "refused") == 0)
-        (void)fprintf(out, ", because %s cannot keep connections: run 'vipgossip doctor' on %s",
-                      node, node);
+        (void)fprintf(out, ", because %s cannot keep connections: %s", node,
+                      advice_run(facts, RUN_DOCTOR, node).text);
     else if (strcmp(obstacle, "filtered") == 0)
         (void)fputs(", because a full-size test frame with a foreign source address did not "
                     "arrive: compare the MTUs, and check port security or source filters",
@@ -291,9 +293,11 @@ static void print_preserved(const struct snapshot *facts, const struct snapshot_
                       "Note: a planned move resets the connections of VIP %s, because this host "
                       "cannot keep them (%s).\n",
                       vip->name, kept->error);
-        print_remedy(out, kept->error_number == EPERM
-                              ? ADVICE_USER_NAMESPACE
-                              : "run 'vipgossip doctor' to see what is missing");
+        if (kept->error_number == EPERM)
+            print_remedy(out, ADVICE_USER_NAMESPACE);
+        else
+            print_remedy(out, "run %s to see what is missing",
+                         advice_quote(facts, RUN_DOCTOR, ADVICE_HERE).text);
     }
     EACH_ENTRY (node, &kept->obstacles)
         if (node->text != NULL)
@@ -350,7 +354,7 @@ static void print_notes(const struct snapshot *facts, FILE *out)
 {
     if (facts->is_file_newer) {
         (void)fprintf(out, "Note: %s has changed since vipgossipd read it.\n", facts->config_file);
-        print_remedy(out, "to apply it, %s", advice_apply(facts, "this host").text);
+        print_remedy(out, "to apply it, %s", advice_apply(facts, ADVICE_HERE).text);
     }
     if (facts->starting && facts->waits_for == NULL)
         (void)fprintf(out, "Note: %s is starting and claims nothing yet.\n",
@@ -378,14 +382,15 @@ static void print_notes(const struct snapshot *facts, FILE *out)
                       " so far); it was put back.\n",
                       vip->name, vip->foreign_removals);
         print_remedy(out,
-                     "%s to see which process; if that manages the interface, 'vipgossip "
-                     "doctor' shows how to exclude the VIP",
+                     "%s to see which process; if that manages the interface, %s shows how to "
+                     "exclude the VIP",
                      facts->container ? "read the container's log"
-                                      : "run 'journalctl -u vipgossipd -g removed'");
+                                      : "run 'journalctl -u vipgossipd -g removed'",
+                     advice_quote(facts, RUN_DOCTOR, ADVICE_HERE).text);
     }
     EACH_NODE (node, facts) {
         print_availability(node, out);
-        print_drained(node, out);
+        print_drained(facts, node, out);
         print_takes(facts, node, out);
         print_left(facts, node, out);
         print_broken_paths(facts, node, out);
@@ -402,9 +407,7 @@ void status_print_notes(const struct snapshot *facts, FILE *out)
     if (notes == NULL)
         return;
     print_notes(facts, notes);
-    char *adapted = fclose(notes) == 0 ? advice_adapt(facts, text) : NULL;
-
-    wrap_print(out, snapshot_text_or(adapted, ""));
-    free(adapted);
+    if (fclose(notes) == 0)
+        wrap_print(out, text);
     free(text);
 }

@@ -9,13 +9,55 @@
 #include "status/snapshot.h"
 
 #include <stdbool.h>
+#include <stdio.h>
 
 struct advice_text {
-    char text[352];
+    char text[1280];
 };
 
-#define ADVICE_EACH "each node" /* in place of a node's name */
+struct advice_text advice_format(const char *format, ...) __attribute__((format(printf, 1, 2)));
 
+/* In place of a node's name. */
+#define ADVICE_EACH "each node"
+#define ADVICE_HERE "this host"
+
+/* One of our own commands. A remedy never spells one out, because it may need --socket, -c or
+ * `docker exec` before it can be pasted into a shell on the host. */
+struct advice_command {
+    const char *program;
+    const char *arguments; /* or NULL, like the next two */
+    const char *file;      /* for -c, in place of the daemon's file */
+    const char *after;     /* a shell command that must succeed first */
+    bool reads_file;
+    bool uses_socket;
+    bool needs_sudo;
+};
+
+/* Each takes the arguments, then any further members: RUN_TOOL("reload", .after = "cp a b"). */
+#define RUN_TOOL(...) \
+    ((struct advice_command){.program = "vipgossip", .uses_socket = true, .arguments = __VA_ARGS__})
+#define RUN_DAEMON(...) \
+    ((struct advice_command){.program = "vipgossipd", .reads_file = true, .arguments = __VA_ARGS__})
+#define RUN_DOCTOR RUN_TOOL("doctor", .reads_file = true)
+#define RUN_STATUS RUN_TOOL("status")
+
+/* Returns the command in single quotes, as the host of `node` can run it. */
+struct advice_text advice_quote(const struct snapshot *facts, struct advice_command command,
+                                const char *node);
+/* Returns "run 'COMMAND' on NODE". */
+struct advice_text advice_run(const struct snapshot *facts, struct advice_command command,
+                              const char *node);
+
+/* `docker exec` and its filters are longer than a line. While facts->footnote is set, commands omit
+ * them, and advice_print_footnote() shows them once if any command did. */
+struct advice_footnote {
+    bool is_needed;
+};
+void advice_print_footnote(const struct snapshot *facts, FILE *out);
+
+/* Advises ending the node's drain: that of its swarm, of the whole node, or else of `vip`. */
+struct advice_text advice_undrain(const struct snapshot *facts, const struct snapshot_node *node,
+                                  const char *vip);
 /* Returns "run 'systemctl restart vipgossipd' on NODE", or its equivalent for a container. */
 struct advice_text advice_restart(const struct snapshot *facts, const char *node);
 struct advice_text advice_start(const struct snapshot *facts, const char *node);
@@ -38,15 +80,10 @@ int advice_interval_s(const struct snapshot *facts, int64_t rtt_us);
     "current kernels let no unprivileged container rewrite packets: use a privileged container " \
     "or a virtual machine"
 
-/* Rewrites the 'vipgossip ...' and 'vipgossipd ...' commands in `text` so that they can be pasted
- * into a shell on the host: adds --socket, -c and `docker exec` where needed. The caller frees the
- * result, which is NULL if out of memory. */
-char *advice_adapt(const struct snapshot *facts, const char *text);
-
 /* A problem and its remedy. */
 struct diagnosis {
-    char problem[768];
-    char remedy[1600];
+    struct advice_text problem;
+    struct advice_text remedy;
 };
 
 /* Explains why another node refuses to let this one join. facts->refused_by must be known. */

@@ -36,3 +36,5 @@ enum peer_path peer_path(const struct snapshot_node *node);
 bool peer_is_live(const struct snapshot_node *node);
 /* Returns whether the node is dead or was never heard, whatever the cause. */
 bool peer_is_silent(const struct snapshot_node *node);
+/* Returns whether the node is drained for that VIP, by an operator or by its swarm. */
+bool peer_is_drained(const struct snapshot_node *node, const char *vip);

@@ -37,9 +37,7 @@ struct problems {
 
 /* Finds the problems. Unknown values never count as problems. Free `ret` with problems_deinit(). */
 void problems_judge(const struct snapshot *facts, struct problems *ret);
-/* Adapts the commands in the remedies to the deployment: see advice_adapt(). */
-void problems_adapt(struct problems *problems, const struct snapshot *facts);
-/* Parses a status, finds its problems and adapts their remedies. `socket` is the control socket
+/* Parses a status and finds its problems. `socket` is the control socket
  * that the status came from, or NULL. */
 void problems_find(const json_t *json, const char *socket, struct problems *ret);
 

@@ -148,7 +148,8 @@ struct snapshot {
     json_t *json;               /* owns the strings */
     const char *socket;         /* the control socket that was queried, or NULL */
     bool is_file_newer;         /* see snapshot_check_file() */
-    struct snapshot_vip no_vip; /* returned by failed lookups */
+    struct advice_footnote *footnote; /* see advice.h; NULL: commands are written in full */
+ struct snapshot_vip no_vip; /* returned by failed lookups */
     struct snapshot_node no_node;
     STATUS_top(SNAPSHOT_MEMBER)
 };

@@ -239,13 +239,13 @@ static bool read_tuple(struct nlattr *attribute, uint8_t family, struct tuple *r
     const size_t bytes = conf_family_bytes(family);
 
     *ret = (struct tuple){.source.family = family, .destination.family = family};
+    (void)netlink_get(ports.by_type[CTA_PROTO_SRC_PORT], &ret->source_port, sizeof(uint16_t));
+    (void)netlink_get(ports.by_type[CTA_PROTO_DST_PORT], &ret->destination_port, sizeof(uint16_t));
     return netlink_get(addresses.by_type[ipv4 ? CTA_IP_V4_SRC : CTA_IP_V6_SRC], ret->source.bytes,
                        bytes) &&
            netlink_get(addresses.by_type[ipv4 ? CTA_IP_V4_DST : CTA_IP_V6_DST],
                        ret->destination.bytes, bytes) &&
-           netlink_get(ports.by_type[CTA_PROTO_NUM], &ret->protocol, sizeof(ret->protocol)) &&
-           netlink_get(ports.by_type[CTA_PROTO_SRC_PORT], &ret->source_port, sizeof(uint16_t)) &&
-           netlink_get(ports.by_type[CTA_PROTO_DST_PORT], &ret->destination_port, sizeof(uint16_t));
+           netlink_get(ports.by_type[CTA_PROTO_NUM], &ret->protocol, sizeof(ret->protocol));
 }
 
 /* Classifies a DNAT connection. A server on a VIP's link may use the VIP as its gateway, so its
@@ -370,17 +370,21 @@ static void visit_outdated(void *arg, struct nlmsghdr *answer)
     if (!read_tuple(all.by_type[CTA_TUPLE_ORIG], header->nfgen_family, &request) ||
         !read_tuple(all.by_type[CTA_TUPLE_REPLY], header->nfgen_family, &reply))
         return;
-    const struct conntrack_entry entry = {.client = request.source,
-                                          .address = request.destination,
-                                          .target = reply.source,
-                                          .client_port = ntohs(request.source_port),
-                                          .port = ntohs(request.destination_port),
-                                          .target_port = ntohs(reply.source_port),
-                                          .protocol = request.protocol,
-                                          .is_translated = (status & IPS_DST_NAT) != 0,
-                                          .is_established = request.protocol == IPPROTO_TCP &&
-                                                            (status & IPS_ASSURED) != 0};
+    struct conntrack_entry entry = {.client = request.source,
+                                    .source = reply.destination,
+                                    .address = request.destination,
+                                    .target = reply.source,
+                                    .client_port = ntohs(request.source_port),
+                                    .port = ntohs(request.destination_port),
+                                    .target_port = ntohs(reply.source_port),
+                                    .protocol = request.protocol,
+                                    .is_translated = (status & IPS_DST_NAT) != 0,
+                                    .is_established = request.protocol == IPPROTO_TCP &&
+                                                      (status & IPS_ASSURED) != 0};
 
+    /* Open vSwitch stores arbitrary numbers in the labels of its zones. */
+    if (all.by_type[CTA_ZONE] == NULL)
+        (void)netlink_get(all.by_type[CTA_LABELS], entry.labels, sizeof(entry.labels));
     if (!purge->is_outdated(purge->arg, &entry))
         return;
     struct nl_msg *removal = conntrack_request(IPCTNL_MSG_CT_DELETE, 0, header->nfgen_family);

@@ -20,9 +20,10 @@ struct listing {
 /* Fills `listing->flows`. Returns 0, or -errno if the sockets cannot be listed. */
 int listing_run(struct channels *kernel, struct listing *listing);
 
-/* A conntrack entry. Its ports are in host byte order. */
+/* A conntrack entry. Its ports are in host byte order, and 0 if the protocol has none. */
 struct conntrack_entry {
     struct conf_address client;
+    struct conf_address source;  /* the client after NAT */
     struct conf_address address; /* the destination that the client chose */
     struct conf_address target;  /* the destination after NAT */
     uint16_t client_port;
@@ -31,6 +32,7 @@ struct conntrack_entry {
     uint8_t protocol;
     bool is_translated;  /* by DNAT */
     bool is_established; /* TCP, and its handshake is complete */
+    uint32_t labels[4];  /* a bit for each; none outside the default zone */
 };
 
 /* Deletes the conntrack entries for which `is_outdated` returns true. */

@@ -148,6 +148,7 @@ const char *mapping_update(struct mapping *mapping, const struct ipc_mapping *wa
         else if (!copy_host_ports(&replica, wanted, one->host_ports) && is_proxied)
             fault = "the container has no address of this family, and docker-proxy cannot be used";
         replica.is_stopping = one->is_stopping != 0;
+        replica.has_egress = one->has_egress != 0 && !is_proxied;
         if (fault != NULL) {
             reason = replica.is_stopping ? reason : fault;
             continue;

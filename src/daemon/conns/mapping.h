@@ -15,6 +15,7 @@ struct replica {
     char veth[16];               /* its port of the bridge; Docker gives each a new random name */
     bool has_proxy;              /* docker-proxy serves its published ports */
     bool is_stopping;
+    bool has_egress; /* connects out from the pool address, whose family it has */
     uint16_t host_ports[IPC_PORTS_MAX]; /* of docker-proxy; 0: not usable */
 };
 

@@ -13,7 +13,6 @@
 #include <linux/if_ether.h>
 #include <linux/netfilter/nfnetlink.h>
 #include <netinet/tcp.h>
-#include <stdlib.h>
 #include <string.h>
 #include <time.h>
 
@@ -21,16 +20,12 @@
 
 #define NAT_PRIORITY        (-110) /* before Docker's DNAT */
 #define MASQUERADE_PRIORITY 90
+#define AFTER_NAT_PRIORITY  101
 #define CHECK_PRIORITY      (-10)
 #define GUARD_PRIORITY      (-9)
 #define ENTERED_PRIORITY    (-8)
 #define PASSED_PRIORITY     (INT32_MAX - 1)
 #define BRIDGE_POSTROUTING  4 /* NF_BR_POST_ROUTING; its header conflicts with netinet/in.h */
-
-/* Room for PORT_RULES_PAIRS_MAX. Only the used pages take memory. */
-#define BATCH_BYTES (8 * 1024 * 1024)
-
-#define HOOK(number, priority) (&(struct transaction_hook){number, priority, NULL})
 
 /* --- the filter that the mapping and the guard share --- */
 
@@ -153,10 +148,16 @@ static void write_masquerade(struct transaction *work, const struct conf_address
     const struct range range = {conf_network_bound(*network, network->prefix, false),
                                 conf_network_bound(*network, network->prefix, true)};
 
-    statement_match_tag(rule, NFT_CMP_EQ);
+    statement_match_tag(rule, NFT_CMP_EQ, TAG_APPROVED);
     statement_match_range(rule, SIDE_SOURCE, &range);
     statement_compare_address(rule, SIDE_DESTINATION, NFT_CMP_EQ, target);
     (void)expression_add(rule, "masq");
+}
+
+static void approve(struct nftnl_rule *rule)
+{
+    statement_set_tag(rule, TAG_APPROVED);
+    expression_verdict(rule, NF_ACCEPT, NULL);
 }
 
 static void write_check(struct transaction *work, const struct mapping *mapping, const char *chain)
@@ -174,14 +175,14 @@ static void write_check(struct transaction *work, const struct mapping *mapping,
                 statement_match_address(rule, SIDE_DESTINATION, &replica->address);
                 statement_match_port(rule, port->protocol, port->target);
                 statement_match_original_port(rule, port->port);
-                statement_tag_and_accept(rule);
+                approve(rule);
             }
             if (replica->host_ports[index] != 0) {
                 rule = transaction_add_rule(work, chain);
                 statement_match_port(rule, port->protocol, replica->host_ports[index]);
                 statement_match_original_port(rule, port->port);
                 expression_match_local(rule, NFT_CMP_EQ, 0);
-                statement_tag_and_accept(rule);
+                approve(rule);
             }
         }
     }
@@ -240,7 +241,7 @@ static void write_counters(struct transaction *work, const struct port_rules *ru
         transaction_add_chain(work, counters[i].chain, &counters[i].hook);
         struct nftnl_rule *rule = transaction_add_rule(work, counters[i].chain);
 
-        statement_match_tag(rule, NFT_CMP_NEQ);
+        statement_match_tag(rule, NFT_CMP_NEQ, TAG_APPROVED);
         expression_verdict(rule, NF_ACCEPT, NULL);
         EACH_BIT (vip, rules->closed) {
             rule = transaction_add_rule(work, counters[i].chain);
@@ -278,7 +279,7 @@ static void write_binding(struct transaction *work, const struct port_rules *rul
 {
     transaction_add_chain(work, "postrouting", HOOK(BRIDGE_POSTROUTING, 0));
     struct nftnl_rule *rule = transaction_add_rule(work, "postrouting");
-    statement_match_tag(rule, NFT_CMP_NEQ);
+    statement_match_tag(rule, NFT_CMP_NEQ, TAG_APPROVED);
     expression_verdict(rule, NF_ACCEPT, NULL);
     EACH_BIT (vip, rules->closed) {
         for (unsigned i = 0; i < rules->mappings[vip].replica_count; i++) {
@@ -312,13 +313,27 @@ static void write_udp_guard(struct transaction *work, const struct mapping *mapp
     }
 }
 
+/* The outgoing flows of a frozen or killed daemon's replicas keep their conntrack entries too. This
+ * host must not go on sending from an address that another node holds. */
+static void write_egress_guard(struct transaction *work, const struct mapping *mapping)
+{
+    struct nftnl_rule *rule = transaction_add_rule(work, "postrouting");
+
+    statement_match_address(rule, SIDE_SOURCE, &mapping->address);
+    statement_match_direction(rule, IP_CT_DIR_ORIGINAL);
+    statement_compare_address(rule, SIDE_ORIGINAL_SOURCE, NFT_CMP_NEQ, &mapping->address);
+    expression_match_local_source(rule, NFT_CMP_NEQ);
+    expression_verdict(rule, NF_DROP, NULL);
+}
+
 static void write_guard(struct transaction *work, const struct port_rules *rules, uint32_t life_s)
 {
     const uint64_t end_ns = htobe64(((uint64_t)time(NULL) + life_s) * NS_PER_S);
+    const uint32_t with_egress = port_rules_with_egress(rules);
 
     write_filter(work, rules, GUARD_PRIORITY);
     struct nftnl_rule *rule = transaction_add_rule(work, "closed");
-    statement_match_tag(rule, NFT_CMP_EQ);
+    statement_match_tag(rule, NFT_CMP_EQ, TAG_APPROVED);
     expression_verdict(rule, NF_ACCEPT, NULL);
     /* Preserved connections outlive the daemon. Another container could only reset them. The empty
      * chain keeps NAT working where Docker has no such chain. */
@@ -329,6 +344,10 @@ static void write_guard(struct transaction *work, const struct port_rules *rules
     expression_verdict(rule, NF_ACCEPT, NULL);
     EACH_BIT (vip, rules->closed)
         write_udp_guard(work, &rules->mappings[vip]);
+    if (with_egress != 0)
+        transaction_add_chain(work, "postrouting", HOOK(NF_INET_POST_ROUTING, AFTER_NAT_PRIORITY));
+    EACH_BIT (vip, with_egress)
+        write_egress_guard(work, &rules->mappings[vip]);
     if (life_s != 0) {
         rule = transaction_add_rule(work, "closed");
         expression_load_meta(rule, NFT_META_TIME_NS);
@@ -346,7 +365,7 @@ static void write_guard(struct transaction *work, const struct port_rules *rules
 
 void port_rules_init(struct port_rules *rules, struct netlink *netfilter, const char *cluster)
 {
-    const int bytes = BATCH_BYTES;
+    const int bytes = TRANSACTION_LARGE_BYTES;
 
     rules->netfilter = netfilter;
     /* `nft -f` fails as a whole if it names a table that a process owns. The trailing space is lost
@@ -359,24 +378,15 @@ void port_rules_init(struct port_rules *rules, struct netlink *netfilter, const 
                      sizeof(bytes));
 }
 
-static bool begin_table(struct transaction *ret, const char *table, uint8_t family)
+uint32_t port_rules_with_egress(const struct port_rules *rules)
 {
-    char *buffer = malloc(BATCH_BYTES);
+    uint32_t vips = 0;
 
-    if (buffer == NULL)
-        return false;
-    *ret = transaction_begin(buffer, table);
-    ret->batch.size = BATCH_BYTES;
-    ret->family = family;
-    return true;
-}
-
-static int commit_table(struct transaction *work, struct netlink *netfilter)
-{
-    const int result = transaction_commit(work, netfilter);
-
-    free(work->batch.bytes);
-    return result;
+    EACH_BIT (vip, rules->closed)
+        for (unsigned i = 0; i < rules->mappings[vip].replica_count; i++)
+            if (rules->mappings[vip].replicas[i].has_egress)
+                vips |= UINT32_C(1) << vip;
+    return vips;
 }
 
 /* The rules are replaced and the chains stay, because a packet could slip between two hooks. */
@@ -386,7 +396,7 @@ static int replace_owned_table(const struct port_rules *rules, uint8_t family, b
 
     if (rules->closed == 0 && !*exists)
         return 0;
-    if (!begin_table(&work, rules->name, family))
+    if (!transaction_begin_large(&work, rules->name, family))
         return -ENOMEM;
     if (!*exists)
         transaction_add_table(&work);
@@ -397,7 +407,7 @@ static int replace_owned_table(const struct port_rules *rules, uint8_t family, b
         write_mapping(&work, rules);
     else
         write_binding(&work, rules);
-    const int result = commit_table(&work, rules->netfilter);
+    const int result = transaction_commit_large(&work, rules->netfilter);
     if (result == 0)
         *exists = rules->closed != 0;
     return result;
@@ -418,7 +428,7 @@ int port_rules_write_guard(const struct port_rules *rules, uint32_t life_s)
 {
     struct transaction work;
 
-    if (!begin_table(&work, rules->guard_name, NFPROTO_INET))
+    if (!transaction_begin_large(&work, rules->guard_name, NFPROTO_INET))
         return -ENOMEM;
     transaction_ensure_table(&work);
     transaction_delete_rules(&work);
@@ -426,7 +436,7 @@ int port_rules_write_guard(const struct port_rules *rules, uint32_t life_s)
         transaction_delete_table(&work, NFPROTO_INET);
     else
         write_guard(&work, rules, life_s);
-    return commit_table(&work, rules->netfilter);
+    return transaction_commit_large(&work, rules->netfilter);
 }
 
 struct reading {

@@ -71,13 +71,12 @@ static void abort_local_client(struct netlink *diag, const struct conntrack_entr
     listing_abort_socket(diag, &flow);
 }
 
-static bool is_outdated(void *arg, const struct conntrack_entry *entry)
+static bool is_outdated_incoming(const struct sweep *sweep, const struct conntrack_entry *entry)
 {
-    const struct sweep *sweep = arg;
     const struct ports *ports = sweep->ports;
     const unsigned vip = find_vip(ports->conf, ports->needs_sweep, &entry->address);
 
-    if (vip == VIPS_MAX)
+    if (vip == VIPS_MAX || entry->port == 0)
         return false;
     const bool is_local = (sweep->local & BIT(vip)) != 0;
     const enum mapping_verdict verdict =
@@ -93,6 +92,31 @@ static bool is_outdated(void *arg, const struct conntrack_entry *entry)
     return verdict == MAPPING_OUTDATED;
 }
 
+/* A connection from a pool address ends with the mapping at the latest, because nothing would
+ * delete its entry when the address leaves later. */
+static bool is_outdated_outgoing(const struct sweep *sweep, const struct conntrack_entry *entry)
+{
+    const struct ports *ports = sweep->ports;
+    const uint32_t mapped = ports->rules.has_mapping ? sweep->local & ~sweep->cut : 0;
+
+    if (!egress_rules_have_translated(entry))
+        return egress_is_bypassed(&ports->egress, &ports->kernel->route, entry);
+    const unsigned vip = find_vip(ports->conf, ports->needs_sweep, &entry->source);
+
+    return vip < VIPS_MAX &&
+           ((mapped & BIT(vip)) == 0 || !egress_keeps(&ports->egress, vip, entry));
+}
+
+static bool is_outdated(void *arg, const struct conntrack_entry *entry)
+{
+    return is_outdated_incoming(arg, entry) || is_outdated_outgoing(arg, entry);
+}
+
+static void update_egress(struct ports *ports)
+{
+    ports->needs_sweep |= egress_update(&ports->egress, &ports->rules, &ports->kernel->route);
+}
+
 /* Deletes outdated conntrack entries. The rules already reject their packets; now the next packet
  * of a UDP client finds the new container or holder. */
 static void sweep_conntrack(struct ports *ports, uint32_t cut)
@@ -101,6 +125,7 @@ static void sweep_conntrack(struct ports *ports, uint32_t cut)
 
     if (ports->needs_sweep == 0)
         return;
+    update_egress(ports); /* or an old rule could bring an entry back */
     EACH_BIT (vip, ports->needs_sweep)
         if (rtnetlink_is_local(&ports->kernel->route, conf_first_address(ports->conf, vip), 0))
             sweep.local |= BIT(vip);
@@ -363,6 +388,7 @@ static void finish(struct ports *ports, const struct batch *batch)
     ports->needs_sweep |= changed & ports->rules.closed;
     ports->held |= changed & ports->rules.closed; /* until the next review knows better */
     update_monitors(ports, ports->conf);
+    update_egress(ports);
     EACH_BIT (vip, batch->received)
         (void)ipc_send(ports->checker_fd, &ports->results[vip]);
 }
@@ -400,6 +426,7 @@ static void review_host(struct ports *ports, uint64_t now_ns)
 
     (void)open_addresses(ports, lost);
     update_host_address(ports);
+    update_egress(ports);
     ports->held = 0;
     EACH_BIT (vip, ports->rules.closed)
         ports->held |=
@@ -413,6 +440,8 @@ static void review_host(struct ports *ports, uint64_t now_ns)
         if ((ports->held & BIT(vip)) != 0)
             next.obstacle =
                 obstacles_judge(&ports->obstacles, route, &ports->rules.mappings[vip], vip);
+        if (next.obstacle == 0 && (ports->egress.failed & BIT(vip)) != 0)
+            next.obstacle = IPC_MISTAKE_EGRESS_FAILED;
         if ((lost & BIT(vip)) != 0)
             ipc_text_set(next.refusal, sizeof(next.refusal), RESERVED_TEXT);
         if (next.type != 0 && next.obstacle != ports->results[vip].obstacle &&
@@ -455,6 +484,7 @@ int ports_open(struct ports *ports)
         return result;
     filter_monitors(ports);
     port_rules_init(&ports->rules, &ports->kernel->netfilter, ports->conf->cluster);
+    egress_rules_init(&ports->egress.rules, &ports->kernel->netfilter, ports->conf->cluster);
     /* The keeper has already removed the addresses of the earlier run. */
     if (port_rules_find_guard(&ports->kernel->netfilter, ports->rules.guard_name)) {
         ports->needs_sweep = conf_pool_vips(ports->conf);
@@ -486,8 +516,10 @@ void ports_step(struct ports *ports, const struct loop *loop)
         read_checker(ports);
     if (loop_events(loop, ports->tables_fd) != 0)
         read_monitor(ports, ports->tables_fd, note_table);
-    if (loop_events(loop, ports->routes_fd) != 0)
+    if (loop_events(loop, ports->routes_fd) != 0) {
         read_monitor(ports, ports->routes_fd, note_route);
+        update_egress(ports);
+    }
     if ((ports->conf->pool_count > 0 || ports->held != 0 || ports->has_new_route) &&
         clock_now_ns() >= ports->review_ns)
         review_host(ports, clock_now_ns());

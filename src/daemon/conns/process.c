@@ -9,7 +9,9 @@
  *   preserve_common    what both roles need
  *   ports              the ports of pool addresses: requests and notifications
  *   obstacles          what on this host keeps a pool address from working
+ *   egress             which replicas connect out from their pool address
  *   parking_cleanup    removes what a daemon has left in the kernel
+ *   egress_rules       the nftables rules of outgoing connections
  *   port_rules         the nftables rules of mapped ports
  *   statement          the parts of those rules
  *   mapping            the containers behind the ports

@@ -3,9 +3,7 @@
 
 #include <linux/netfilter/nf_conntrack_common.h>
 
-/* The tag is a packet's priority, which means nothing on the way to a container or a socket.
- * Other programs use all bits of the packet mark. */
-#define TAG 0x71127112U
+#define LABEL_WORDS 4
 
 static void load_conntrack(struct nftnl_rule *rule, uint32_t key)
 {
@@ -13,7 +11,7 @@ static void load_conntrack(struct nftnl_rule *rule, uint32_t key)
 
     nftnl_expr_set_u32(one, NFTNL_EXPR_CT_KEY, key);
     nftnl_expr_set_u32(one, NFTNL_EXPR_CT_DREG, NFT_REG_1);
-    if (key != NFT_CT_STATUS && key != NFT_CT_DIRECTION)
+    if (key != NFT_CT_STATUS && key != NFT_CT_DIRECTION && key != NFT_CT_LABELS)
         nftnl_expr_set_u8(one, NFTNL_EXPR_CT_DIR, IP_CT_DIR_ORIGINAL);
 }
 
@@ -58,6 +56,8 @@ void statement_compare_address(struct nftnl_rule *rule, enum side side, uint32_t
 {
     if (side == SIDE_ORIGINAL)
         load_conntrack(rule, address->family == AF_INET ? NFT_CT_DST_IP : NFT_CT_DST_IP6);
+    else if (side == SIDE_ORIGINAL_SOURCE)
+        load_conntrack(rule, address->family == AF_INET ? NFT_CT_SRC_IP : NFT_CT_SRC_IP6);
     else
         expression_load(rule, field_of(side, address), NFT_REG_1);
     expression_compare(rule, operation, address->bytes, conf_family_bytes(address->family));
@@ -105,23 +105,44 @@ void statement_match_interface(struct nftnl_rule *rule, uint32_t key, uint32_t o
     expression_compare(rule, operation, name, 16);
 }
 
-void statement_match_tag(struct nftnl_rule *rule, uint32_t operation)
+void statement_match_tag(struct nftnl_rule *rule, uint32_t operation, enum tag tag)
 {
-    const uint32_t tag = TAG;
+    const uint32_t value = tag;
 
     expression_load_meta(rule, NFT_META_PRIORITY);
-    expression_compare(rule, operation, &tag, sizeof(tag));
+    expression_compare(rule, operation, &value, sizeof(value));
 }
 
-void statement_tag_and_accept(struct nftnl_rule *rule)
+void statement_set_tag(struct nftnl_rule *rule, enum tag tag)
 {
-    const uint32_t tag = TAG;
+    const uint32_t value = tag;
 
-    expression_load_value(rule, &tag, sizeof(tag));
+    expression_load_value(rule, &value, sizeof(value));
     struct nftnl_expr *one = expression_add(rule, "meta");
     nftnl_expr_set_u32(one, NFTNL_EXPR_META_KEY, NFT_META_PRIORITY);
     nftnl_expr_set_u32(one, NFTNL_EXPR_META_SREG, NFT_REG_1);
-    expression_verdict(rule, NF_ACCEPT, NULL);
+}
+
+void statement_add_label(struct nftnl_rule *rule, unsigned label)
+{
+    uint32_t labels[LABEL_WORDS] = {0};
+
+    labels[label / 32] = UINT32_C(1) << label % 32;
+    expression_load_value(rule, labels, sizeof(labels));
+    struct nftnl_expr *one = expression_add(rule, "ct");
+    nftnl_expr_set_u32(one, NFTNL_EXPR_CT_KEY, NFT_CT_LABELS);
+    nftnl_expr_set_u32(one, NFTNL_EXPR_CT_SREG, NFT_REG_1);
+}
+
+void statement_match_label(struct nftnl_rule *rule, unsigned label)
+{
+    const uint32_t none[LABEL_WORDS] = {0};
+    uint32_t mask[LABEL_WORDS] = {0};
+
+    mask[label / 32] = UINT32_C(1) << label % 32;
+    load_conntrack(rule, NFT_CT_LABELS);
+    expression_mask_bytes(rule, NFT_REG_1, mask, sizeof(mask));
+    expression_compare(rule, NFT_CMP_NEQ, none, sizeof(none));
 }
 
 void statement_match_every_nth(struct nftnl_rule *rule, uint32_t count)
@@ -133,6 +154,17 @@ void statement_match_every_nth(struct nftnl_rule *rule, uint32_t count)
     nftnl_expr_set_u32(one, NFTNL_EXPR_NG_TYPE, NFT_NG_INCREMENTAL);
     nftnl_expr_set_u32(one, NFTNL_EXPR_NG_MODULUS, count);
     expression_compare(rule, NFT_CMP_EQ, &zero, sizeof(zero));
+}
+
+static struct nftnl_expr *add_nat(struct nftnl_rule *rule, uint32_t type,
+                                  const struct conf_address *address)
+{
+    expression_load_value(rule, address->bytes, conf_family_bytes(address->family));
+    struct nftnl_expr *one = expression_add(rule, "nat");
+    nftnl_expr_set_u32(one, NFTNL_EXPR_NAT_TYPE, type);
+    nftnl_expr_set_u32(one, NFTNL_EXPR_NAT_FAMILY, nfproto_of(address));
+    nftnl_expr_set_u32(one, NFTNL_EXPR_NAT_REG_ADDR_MIN, NFT_REG_1);
+    return one;
 }
 
 void statement_translate(struct nftnl_rule *rule, const struct conf_address *address, uint16_t port)
@@ -147,10 +179,16 @@ void statement_translate(struct nftnl_rule *rule, const struct conf_address *add
                            NFT_REG_2);
         return;
     }
-    expression_load_value(rule, address->bytes, conf_family_bytes(address->family));
-    one = expression_add(rule, "nat");
-    nftnl_expr_set_u32(one, NFTNL_EXPR_NAT_TYPE, NFT_NAT_DNAT);
-    nftnl_expr_set_u32(one, NFTNL_EXPR_NAT_FAMILY, nfproto_of(address));
-    nftnl_expr_set_u32(one, NFTNL_EXPR_NAT_REG_ADDR_MIN, NFT_REG_1);
+    one = add_nat(rule, NFT_NAT_DNAT, address);
     nftnl_expr_set_u32(one, NFTNL_EXPR_NAT_REG_PROTO_MIN, NFT_REG_2);
+}
+
+void statement_translate_source(struct nftnl_rule *rule, const struct conf_address *address)
+{
+    (void)add_nat(rule, NFT_NAT_SNAT, address);
+}
+
+void statement_overwrite_source(struct nftnl_rule *rule, const struct conf_address *address)
+{
+    (void)expression_set(rule, field_of(SIDE_SOURCE, address), address->bytes);
 }

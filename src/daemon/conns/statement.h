@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* statement: the parts of the rules in port_rules.c. Each function appends to the rule, and an
- * `operation` is one of NFT_CMP_*. */
+/* statement: the parts of the rules in port_rules.c and egress_rules.c. Each function appends to
+ * the rule, and an `operation` is one of NFT_CMP_*. */
 #pragma once
 
 #include "conf/conf.h"
@@ -8,11 +8,22 @@
 
 #include <linux/netfilter/nf_conntrack_tuple_common.h>
 
+#define HOOK(number, priority) (&(struct transaction_hook){number, priority, NULL})
+
 /* Where a rule takes an address from. */
 enum side {
     SIDE_SOURCE,
     SIDE_DESTINATION,
     SIDE_ORIGINAL, /* the destination before NAT */
+    SIDE_ORIGINAL_SOURCE,
+};
+
+/* A tag tells later tables about a packet. It is the packet's priority, which means nothing on the
+ * way to or from a container, or to a socket. Other programs use all bits of the packet mark. */
+enum tag {
+    TAG_NONE = 0,
+    TAG_APPROVED = 0x71127112, /* by the mapping */
+    TAG_SENDER = 0x71127113,   /* from a replica that connects out from its pool address */
 };
 
 struct range {
@@ -40,12 +51,19 @@ void statement_match_original_port(struct nftnl_rule *rule, uint16_t port);
 void statement_match_interface(struct nftnl_rule *rule, uint32_t key, uint32_t operation,
                                const char name[static 16]);
 
-/* The tag tells later tables that the mapping has approved a packet. */
-void statement_tag_and_accept(struct nftnl_rule *rule);
-void statement_match_tag(struct nftnl_rule *rule, uint32_t operation);
+void statement_set_tag(struct nftnl_rule *rule, enum tag tag);
+void statement_match_tag(struct nftnl_rule *rule, uint32_t operation, enum tag tag);
+
+/* A label is a bit of the connection's conntrack entry, from 0 to 127. */
+void statement_add_label(struct nftnl_rule *rule, unsigned label);
+void statement_match_label(struct nftnl_rule *rule, unsigned label);
 
 /* Matches the first of every `count` packets. */
 void statement_match_every_nth(struct nftnl_rule *rule, uint32_t count);
 /* Changes the destination. If `address` is NULL, it becomes that of the incoming interface. */
 void statement_translate(struct nftnl_rule *rule, const struct conf_address *address,
                          uint16_t port);
+/* Changes the connection's source, and keeps its port if that is free. */
+void statement_translate_source(struct nftnl_rule *rule, const struct conf_address *address);
+/* Writes the source of this packet only. The checksums stay, so the rules must undo the change. */
+void statement_overwrite_source(struct nftnl_rule *rule, const struct conf_address *address);

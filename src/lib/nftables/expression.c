@@ -52,21 +52,21 @@ struct nftnl_expr *expression_store(struct nftnl_rule *rule, struct field field)
     return one;
 }
 
-static void mask_bytes(struct nftnl_rule *rule, uint32_t of, const void *mask, uint32_t bytes)
+void expression_mask_bytes(struct nftnl_rule *rule, uint32_t of, const void *mask, uint32_t bytes)
 {
-    const uint32_t zero = 0;
+    const uint8_t zero[NFT_REG_SIZE] = {0};
     struct nftnl_expr *one = expression_add(rule, "bitwise");
 
     nftnl_expr_set_u32(one, NFTNL_EXPR_BITWISE_SREG, of);
     nftnl_expr_set_u32(one, NFTNL_EXPR_BITWISE_DREG, of);
     nftnl_expr_set_u32(one, NFTNL_EXPR_BITWISE_LEN, bytes);
     nftnl_expr_set(one, NFTNL_EXPR_BITWISE_MASK, mask, bytes);
-    nftnl_expr_set(one, NFTNL_EXPR_BITWISE_XOR, &zero, bytes);
+    nftnl_expr_set(one, NFTNL_EXPR_BITWISE_XOR, zero, bytes);
 }
 
 void expression_mask(struct nftnl_rule *rule, uint32_t of, uint32_t mask)
 {
-    mask_bytes(rule, of, &mask, sizeof(mask));
+    expression_mask_bytes(rule, of, &mask, sizeof(mask));
 }
 
 void expression_to_network_order(struct nftnl_rule *rule, uint32_t bytes)
@@ -144,19 +144,29 @@ void expression_match_tcp_flags(struct nftnl_rule *rule, uint8_t mask, uint8_t s
 {
     expression_match_protocol(rule, IPPROTO_TCP);
     expression_load(rule, FIELD_TRANSPORT(TCP_FLAGS_AT, 1), NFT_REG_1);
-    mask_bytes(rule, NFT_REG_1, &mask, sizeof(mask));
+    expression_mask_bytes(rule, NFT_REG_1, &mask, sizeof(mask));
     expression_compare(rule, NFT_CMP_EQ, &set, sizeof(set));
 }
 
-void expression_match_local(struct nftnl_rule *rule, uint32_t operation, uint32_t flags)
+static void match_address_type(struct nftnl_rule *rule, uint32_t operation, uint32_t flags)
 {
     const uint32_t local = RTN_LOCAL;
     struct nftnl_expr *one = expression_add(rule, "fib");
 
     nftnl_expr_set_u32(one, NFTNL_EXPR_FIB_DREG, NFT_REG_1);
     nftnl_expr_set_u32(one, NFTNL_EXPR_FIB_RESULT, NFT_FIB_RESULT_ADDRTYPE);
-    nftnl_expr_set_u32(one, NFTNL_EXPR_FIB_FLAGS, NFTA_FIB_F_DADDR | flags);
+    nftnl_expr_set_u32(one, NFTNL_EXPR_FIB_FLAGS, flags);
     expression_compare(rule, operation, &local, sizeof(local));
+}
+
+void expression_match_local(struct nftnl_rule *rule, uint32_t operation, uint32_t flags)
+{
+    match_address_type(rule, operation, NFTA_FIB_F_DADDR | flags);
+}
+
+void expression_match_local_source(struct nftnl_rule *rule, uint32_t operation)
+{
+    match_address_type(rule, operation, NFTA_FIB_F_SADDR);
 }
 
 struct nftnl_expr *expression_set(struct nftnl_rule *rule, struct field field, const void *value)

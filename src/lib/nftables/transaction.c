@@ -8,6 +8,7 @@
 #include <linux/netfilter.h>
 #include <linux/netfilter/nf_tables.h>
 #include <linux/netfilter/nfnetlink.h>
+#include <stdlib.h>
 #include <string.h>
 
 #define TABLE_F_OWNER   2U /* since Linux 5.12 */
@@ -67,6 +68,18 @@ struct transaction transaction_begin(char *buffer, const char *table)
     work.batch.bytes = buffer;
     work.message = nftnl_batch_begin(buffer, 0);
     return work;
+}
+
+bool transaction_begin_large(struct transaction *ret, const char *table, uint8_t family)
+{
+    char *buffer = malloc(TRANSACTION_LARGE_BYTES);
+
+    if (buffer == NULL)
+        return false;
+    *ret = transaction_begin(buffer, table);
+    ret->batch.size = TRANSACTION_LARGE_BYTES;
+    ret->family = family;
+    return true;
 }
 
 static void put_table(struct transaction *work, uint32_t flags)
@@ -224,6 +237,14 @@ void transaction_add_addresses(struct transaction *work, const struct conf *conf
 }
 
 /* The kernel rolls back a batch without an end marker. */
+int transaction_commit_large(struct transaction *work, struct netlink *netfilter)
+{
+    const int result = transaction_commit(work, netfilter);
+
+    free(work->batch.bytes);
+    return result;
+}
+
 int transaction_try(struct transaction *work, struct netlink *netfilter)
 {
     finish_message(work);

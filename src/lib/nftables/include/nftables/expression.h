@@ -35,6 +35,8 @@ struct nftnl_expr *expression_store(struct nftnl_rule *rule, struct field field)
 
 /* ANDs the first four bytes of register `of` with `mask`. */
 void expression_mask(struct nftnl_rule *rule, uint32_t of, uint32_t mask);
+/* Does the same for up to NFT_REG_SIZE bytes. */
+void expression_mask_bytes(struct nftnl_rule *rule, uint32_t of, const void *mask, uint32_t bytes);
 
 /* Converts a number in the register to network byte order, as comparisons are bytewise. */
 void expression_to_network_order(struct nftnl_rule *rule, uint32_t bytes);
@@ -58,5 +60,6 @@ void expression_match_tcp_flags(struct nftnl_rule *rule, uint8_t mask, uint8_t s
 /* Tests with NFT_CMP_EQ or NFT_CMP_NEQ whether the destination is an address of this host. With
  * NFTA_FIB_F_IIF in `flags`, only the addresses of the incoming interface count. */
 void expression_match_local(struct nftnl_rule *rule, uint32_t operation, uint32_t flags);
+void expression_match_local_source(struct nftnl_rule *rule, uint32_t operation);
 /* Writes a constant into the packet. */
 struct nftnl_expr *expression_set(struct nftnl_rule *rule, struct field field, const void *value);

@@ -19,9 +19,12 @@
 #define TRANSACTION_TYPE_MARK    19U
 #define TRANSACTION_TYPE_IFINDEX 20U
 
+/* Room for some ten thousand rules. Only the used pages take memory. */
+#define TRANSACTION_LARGE_BYTES (8 * 1024 * 1024)
+
 struct transaction {
     const char *table;
-    uint8_t family; /* NFPROTO_NETDEV by default; change it before the first message */
+    uint8_t family; /* of the messages that follow; NFPROTO_NETDEV by default */
     struct netlink_batch batch;
     struct nlmsghdr *message; /* the unfinished message at the end of the batch */
     struct nftnl_rule *rule;  /* the unfinished rule, or NULL */
@@ -38,6 +41,10 @@ struct transaction_suffix transaction_suffix_of(const struct conf *conf, unsigne
 
 /* Begins a transaction in a buffer of NETLINK_SEND_BYTES. `table` has to outlive it. */
 struct transaction transaction_begin(char *buffer, const char *table);
+
+/* Begins a transaction in an allocated buffer, which transaction_commit_large() frees. Returns
+ * false if out of memory. */
+bool transaction_begin_large(struct transaction *ret, const char *table, uint8_t family);
 
 /* Creates the table, owned by the netlink socket: `nft flush ruleset` skips it, and the kernel
  * deletes it when the process exits. Needs Linux 5.12. */
@@ -81,6 +88,7 @@ void transaction_add_addresses(struct transaction *work, const struct conf *conf
 
 /* Commits the transaction. Returns 0, or the kernel's first error as -errno. */
 int transaction_commit(struct transaction *work, struct netlink *netfilter);
+int transaction_commit_large(struct transaction *work, struct netlink *netfilter);
 /* Lets the kernel check the transaction without applying it. */
 int transaction_try(struct transaction *work, struct netlink *netfilter);
 

@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: MIT
+#include "egress.h"
+
+#include "host/rtnetlink.h"
+#include "log/log.h"
+
+#include <linux/rtnetlink.h>
+#include <netinet/in.h>
+#include <string.h>
+
+#define BIT(vip) (UINT32_C(1) << (vip))
+
+/* Fills in the zeroed `ret` if the address is on this host. A parked address is not. */
+static void find_source(const struct mapping *mapping, struct netlink *route,
+                        struct egress_source *ret)
+{
+    const struct rtnetlink_path path =
+        RTNETLINK_PATH(route, .to = mapping->address, .flags = RTM_F_FIB_MATCH);
+    struct kernel_link link;
+
+    if (path.type != RTN_LOCAL || rtnetlink_get_link(route, path.ifindex, &link) < 0)
+        return;
+    ret->address = mapping->address;
+    ret->ifindex = path.ifindex;
+    memcpy(ret->interface, link.name, sizeof(ret->interface));
+    for (unsigned i = 0; i < mapping->replica_count; i++) {
+        const struct replica *replica = &mapping->replicas[i];
+
+        if (!replica->has_egress)
+            continue;
+        struct egress_sender *sender = &ret->senders[ret->sender_count++];
+
+        sender->address = replica->address;
+        memcpy(sender->veth, replica->veth, sizeof(sender->veth));
+    }
+}
+
+static bool is_same_source(const struct egress_source *a, const struct egress_source *b)
+{
+    return conf_address_equal(&a->address, &b->address) && a->ifindex == b->ifindex &&
+           strcmp(a->interface, b->interface) == 0 && a->sender_count == b->sender_count &&
+           memcmp(a->senders, b->senders, a->sender_count * sizeof(*a->senders)) == 0;
+}
+
+/* A standby has the tables too, with nothing to translate. It thus learns before a failover whether
+ * its kernel accepts them. A failure leaves no stale rule. */
+static void write_rules(struct egress *egress)
+{
+    const int result = egress->wanted != 0 ? egress_rules_write(&egress->rules) : 0;
+
+    if (result < 0 && egress->failed == 0)
+        log_warning("cannot add the nftables rules for vipgossip.egress: %s; they need "
+                    "NF_TABLES_BRIDGE and NF_CONNTRACK_LABELS in the kernel",
+                    strerror(-result));
+    if (result < 0 || egress->wanted == 0)
+        egress_rules_remove(&egress->rules);
+    egress->failed = result < 0 ? egress->wanted : 0;
+}
+
+uint32_t egress_update(struct egress *egress, const struct port_rules *ports, struct netlink *route)
+{
+    const uint32_t before = egress->wanted;
+
+    egress->wanted = port_rules_with_egress(ports);
+    uint32_t changed = before ^ egress->wanted;
+
+    EACH_BIT (vip, before | egress->wanted) {
+        struct egress_source source = {.sender_count = 0};
+
+        if ((egress->wanted & BIT(vip)) != 0)
+            find_source(&ports->mappings[vip], route, &source);
+        if (!is_same_source(&source, &egress->rules.sources[vip]))
+            changed |= BIT(vip);
+        egress->rules.sources[vip] = source;
+    }
+    if (changed != 0)
+        write_rules(egress);
+    return changed;
+}
+
+static bool has_sender(const struct egress_source *source, const struct conf_address *address)
+{
+    for (unsigned i = 0; i < source->sender_count; i++)
+        if (conf_address_equal(&source->senders[i].address, address))
+            return true;
+    return false;
+}
+
+/* A stopping replica may finish its TCP connections. Other flows never end by themselves, and its
+ * successor may need their ports. */
+bool egress_keeps(const struct egress *egress, unsigned vip, const struct conntrack_entry *entry)
+{
+    return entry->protocol == IPPROTO_TCP ||
+           has_sender(&egress->rules.sources[vip], &entry->client);
+}
+
+static unsigned find_outgoing_link(struct netlink *route, const struct conntrack_entry *entry)
+{
+    const unsigned bridge = RTNETLINK_PATH(route, .to = entry->client).ifindex;
+    const struct rtnetlink_path path =
+        RTNETLINK_PATH(route, .to = entry->target, .from = entry->client, .in_ifindex = bridge);
+
+    return path.type == RTN_UNICAST ? path.ifindex : 0;
+}
+
+/* A TCP connection would not survive a change of its source, so it keeps the node's address. */
+bool egress_is_bypassed(const struct egress *egress, struct netlink *route,
+                        const struct conntrack_entry *entry)
+{
+    if (entry->protocol == IPPROTO_TCP)
+        return false;
+    EACH_BIT (vip, egress->wanted & ~egress->failed) {
+        const struct egress_source *source = &egress->rules.sources[vip];
+
+        if (has_sender(source, &entry->client))
+            return !conf_address_equal(&entry->source, &source->address) &&
+                   find_outgoing_link(route, entry) == source->ifindex;
+    }
+    return false;
+}

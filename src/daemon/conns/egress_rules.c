@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: MIT
+#include "egress_rules.h"
+
+#include "statement.h"
+
+#include "common/name.h"
+#include "nftables/transaction.h"
+
+#include <errno.h>
+#include <linux/if_ether.h>
+
+#define BRIDGE_PREROUTING 0 /* NF_BR_PRE_ROUTING; its header conflicts with netinet/in.h */
+
+#define TAG_PRIORITY   (-200) /* before br_netfilter calls the hooks of family inet */
+#define LABEL_PRIORITY (-199) /* right after conntrack */
+#define NAT_PRIORITY   91     /* before Docker's masquerade */
+
+/* Conntrack labels, of which there are 128. Other programs count from 0. */
+#define LABEL_SENDER     112U
+#define LABEL_TRANSLATED 113U
+
+static void write_tag(struct transaction *work, const struct egress_sender *sender)
+{
+    struct nftnl_rule *rule = transaction_add_rule(work, "prerouting");
+
+    statement_match_interface(rule, NFT_META_IIFNAME, NFT_CMP_EQ, sender->veth);
+    expression_match_ethertype(rule, sender->address.family == AF_INET ? ETH_P_IP : ETH_P_IPV6);
+    statement_compare_address(rule, SIDE_SOURCE, NFT_CMP_EQ, &sender->address);
+    statement_set_tag(rule, TAG_SENDER);
+}
+
+static void write_label(struct transaction *work)
+{
+    struct nftnl_rule *rule = transaction_add_rule(work, "prerouting");
+
+    statement_match_tag(rule, NFT_CMP_EQ, TAG_SENDER);
+    statement_set_tag(rule, TAG_NONE);
+    statement_match_direction(rule, IP_CT_DIR_ORIGINAL);
+    statement_add_label(rule, LABEL_SENDER);
+}
+
+/* nftables can look up only an address that is in the packet. So the connection's first packet has
+ * the pool address as its source during the lookup. If that fails, a second rule restores it. */
+static void write_nat(struct transaction *work, const struct egress_source *source,
+                      const struct egress_sender *sender, bool can_rewrite)
+{
+    struct nftnl_rule *rule = transaction_add_rule(work, "nat_post");
+
+    statement_match_address(rule, SIDE_SOURCE, &sender->address);
+    statement_match_interface(rule, NFT_META_OIFNAME, NFT_CMP_EQ, source->interface);
+    statement_match_label(rule, LABEL_SENDER);
+    if (can_rewrite) {
+        statement_overwrite_source(rule, &source->address);
+        expression_match_local_source(rule, NFT_CMP_EQ);
+        statement_overwrite_source(rule, &sender->address);
+    }
+    statement_add_label(rule, LABEL_TRANSLATED);
+    statement_translate_source(rule, &source->address);
+    if (can_rewrite) {
+        rule = transaction_add_rule(work, "nat_post");
+        statement_match_address(rule, SIDE_SOURCE, &source->address);
+        statement_compare_address(rule, SIDE_ORIGINAL_SOURCE, NFT_CMP_EQ, &sender->address);
+        statement_overwrite_source(rule, &sender->address);
+    }
+}
+
+static void add_tables(struct transaction *work)
+{
+    work->family = NFPROTO_BRIDGE;
+    transaction_add_table(work);
+    transaction_add_chain(work, "prerouting", HOOK(BRIDGE_PREROUTING, TAG_PRIORITY));
+    work->family = NFPROTO_INET;
+    transaction_add_table(work);
+    transaction_add_chain(work, "prerouting", HOOK(NF_INET_PRE_ROUTING, LABEL_PRIORITY));
+    transaction_add_nat_chain(work, "nat_post", HOOK(NF_INET_POST_ROUTING, NAT_PRIORITY));
+}
+
+static int replace_tables(const struct egress_rules *rules)
+{
+    const struct egress_source *end = rules->sources + VIPS_MAX;
+    struct transaction work;
+
+    if (!transaction_begin_large(&work, rules->name, NFPROTO_INET))
+        return -ENOMEM;
+    if (!rules->has_tables)
+        add_tables(&work);
+
+    work.family = NFPROTO_BRIDGE;
+    transaction_delete_rules(&work);
+    for (const struct egress_source *source = rules->sources; source < end; source++)
+        for (unsigned i = 0; i < source->sender_count; i++)
+            write_tag(&work, &source->senders[i]);
+
+    work.family = NFPROTO_INET;
+    transaction_delete_rules(&work);
+    write_label(&work);
+    for (const struct egress_source *source = rules->sources; source < end; source++)
+        for (unsigned i = 0; i < source->sender_count; i++)
+            write_nat(&work, source, &source->senders[i], rules->can_rewrite);
+    return transaction_commit_large(&work, rules->netfilter);
+}
+
+void egress_rules_init(struct egress_rules *rules, struct netlink *netfilter, const char *cluster)
+{
+    rules->netfilter = netfilter;
+    rules->can_rewrite = true;
+    /* port_rules_init() explains the trailing space. */
+    (void)snprintf(rules->name, sizeof(rules->name), "vipgossip-egress-%08x ", name_id(cluster));
+}
+
+int egress_rules_write(struct egress_rules *rules)
+{
+    int result = replace_tables(rules);
+
+    if (result == -EPERM && rules->can_rewrite) {
+        rules->can_rewrite = false;
+        result = replace_tables(rules);
+        rules->can_rewrite = result < 0; /* then that was not the cause */
+    }
+    rules->has_tables |= result == 0;
+    return result;
+}
+
+void egress_rules_remove(struct egress_rules *rules)
+{
+    struct transaction work;
+
+    if (!rules->has_tables || !transaction_begin_large(&work, rules->name, NFPROTO_INET))
+        return;
+    transaction_delete_table(&work, NFPROTO_BRIDGE);
+    transaction_delete_table(&work, NFPROTO_INET);
+    rules->has_tables = transaction_commit_large(&work, rules->netfilter) < 0;
+}
+
+bool egress_rules_have_translated(const struct conntrack_entry *entry)
+{
+    return (entry->labels[LABEL_TRANSLATED / 32] >> LABEL_TRANSLATED % 32 & 1) != 0;
+}

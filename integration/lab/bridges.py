@@ -199,9 +199,11 @@ class Container:
                        f"{protocol} dport {host_port} dnat {ip} to {target}:{number}")
 
     def request(self, service: str, address: str, ports: Optional[str],
-                health: Optional[str] = "healthy") -> "Container":
+                health: Optional[str] = "healthy",
+                labels: Optional[dict[str, str]] = None) -> "Container":
         """Shows the container to the daemon, with these labels."""
         self.mock = self.docker.engine.create(service, address, health=health)
+        self.mock.labels.update(labels or {})
         if ports is not None:
             self.mock.network_mode = "default"
             self.mock.labels["vipgossip.ports"] = ports

@@ -69,3 +69,11 @@ struct pool_text pool_ports(const struct snapshot_vip *vip)
         append(&ret, ",", vip->ports.items[i]);
     return ret;
 }
+
+void pool_print_egress(const struct snapshot *facts, FILE *out)
+{
+    EACH_VIP (vip, facts)
+        if (vip->egress && vip->holder != NULL)
+            (void)fprintf(out, "Egress: %s connects out from %s\n",
+                          snapshot_text_or(vip->pool_service, "?"), vip->name);
+}

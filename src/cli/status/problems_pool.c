@@ -12,10 +12,7 @@
 #include <string.h>
 #include <sys/socket.h>
 
-#define ADDRESS_LABEL   "vipgossip.address"
-#define PORTS_LABEL     "vipgossip.ports"
-#define PORT_LETTERS    "0123456789:,/udp"
-#define ADVICE_REDEPLOY ", and deploy it again"
+#define PORT_LETTERS "0123456789:,/udp"
 
 static bool is_ipv6(const char *text)
 {
@@ -268,7 +265,9 @@ static void report_ignored_label(const struct view *view, enum snapshot_mistake_
         problems_add(view, WARNING("label_misspelt"), "service %s has the unknown label %s",
                      service, key);
         problems_remedy(view, "rename the label of %s to '%s'" ADVICE_REDEPLOY, service,
-                        strcasestr(key, "por") != NULL ? PORTS_LABEL : ADDRESS_LABEL);
+                        strcasestr(key, "por") != NULL  ? PORTS_LABEL
+                        : strcasestr(key, "eg") != NULL ? EGRESS_LABEL
+                                                        : ADDRESS_LABEL);
     } else if (kind == MISTAKE_IS_DEPLOY_LABELS) {
         problems_add(view, WARNING("label_under_deploy"),
                      "service %s has %s under deploy.labels, where workers cannot see it", service,
@@ -467,6 +466,13 @@ static void report_mistake(const struct view *view, const struct snapshot_mistak
     case MISTAKE_IS_SOURCE_ROUTE:
     case MISTAKE_IS_BYPASS:
         report_obstacle(view, mistake, service, subject);
+        break;
+    case MISTAKE_IS_BAD_EGRESS:
+    case MISTAKE_IS_EGRESS_ALONE:
+    case MISTAKE_IS_EGRESS_ROUTED:
+    case MISTAKE_IS_EGRESS_FAMILY:
+    case MISTAKE_IS_EGRESS_FAILED:
+        problems_report_egress(view, mistake);
         break;
     case MISTAKE_IS_PROXIED: /* only a note, because the service works */
         break;

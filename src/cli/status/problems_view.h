@@ -79,6 +79,8 @@ void problems_find_vip(const struct view *view, const struct snapshot_vip *vip);
 bool problems_find_tenants(const struct view *view, const struct snapshot_vip *vip);
 /* Reports the mistakes in labels, and the nodes that cannot read Docker or map ports. */
 void problems_find_mistakes(const struct view *view);
+/* Reports one of those mistakes that concerns vipgossip.egress. */
+void problems_report_egress(const struct view *view, const struct snapshot_mistake *mistake);
 /* Reports another host that answers for the VIP. Returns true if the VIP has no holder as a
  * result. */
 bool problems_find_conflict(const struct view *view, const struct snapshot_vip *vip);

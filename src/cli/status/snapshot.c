@@ -77,7 +77,12 @@ static const char *const snapshot_mistake_kinds[] = {[MISTAKE_IS_DOCKER] = "dock
                                                      [MISTAKE_IS_FORWARD_DROP] = "forward_drop",
                                                      [MISTAKE_IS_INPUT_DROP] = "input_drop",
                                                      [MISTAKE_IS_SOURCE_ROUTE] = "source_route",
-                                                     [MISTAKE_IS_BYPASS] = "bypass"};
+                                                     [MISTAKE_IS_BYPASS] = "bypass",
+                                                     [MISTAKE_IS_BAD_EGRESS] = "bad_egress",
+                                                     [MISTAKE_IS_EGRESS_ALONE] = "egress_alone",
+                                                     [MISTAKE_IS_EGRESS_ROUTED] = "egress_routed",
+                                                     [MISTAKE_IS_EGRESS_FAMILY] = "egress_family",
+                                                     [MISTAKE_IS_EGRESS_FAILED] = "egress_failed"};
 
 /* clang-format off */
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))

@@ -11,6 +11,7 @@
  *   problems_node        rules about peers and their configurations
  *   problems_vip         rules about one VIP
  *   problems_pool        rules about pools and labels
+ *   problems_egress      rules about the label vipgossip.egress
  *   problems_conflict    rules about conflicts over an address or a name
  *   problems_redundancy  rules about the next failover
  *   problems_view        records a problem; what all rules share
@@ -249,6 +250,7 @@ static void print_pools(const struct snapshot *facts, const struct style *style)
     if (rows > 0)
         table_print(&table, style->coloured, style->out);
     table_deinit(&table);
+    pool_print_egress(facts, style->out);
     utf8_clean(ranges.text);
     if (rows > 0 || ranges.text[0] != '\0')
         (void)fprintf(style->out, "Free addresses: %s\n\n",

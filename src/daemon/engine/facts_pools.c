@@ -80,6 +80,23 @@ static void pack_tenants(const struct engine *engine, uint8_t vip, uint32_t owne
     pack_end(pack);
 }
 
+/* Inventories do not carry vipgossip.egress, so only a node that runs the service knows of it. */
+static void pack_egress(const struct engine *engine, uint8_t vip, uint32_t owner, struct pack *pack)
+{
+    const struct inventory *own = &engine->pools.inventories.own;
+    const char *name = engine->conf.vips[vip].name;
+    const struct ipc_tenant *tenant = NULL;
+
+    for (unsigned i = 0; i < own->tenant_count; i++)
+        if (own->tenants[i].vip == engine->core_config.vips[vip].id &&
+            own->tenants[i].tenant.id == owner && own->tenants[i].tenant.is_ready != 0)
+            tenant = &own->tenants[i].tenant;
+    const bool has_egress = tenant != NULL && tenant->has_egress != 0 &&
+                            find_mistake(engine, IPC_MISTAKE_EGRESS_FAILED, name) == NULL;
+
+    pack_key_bool_if(pack, STATUS_KEY(pool, egress), tenant != NULL, has_egress);
+}
+
 void facts_pack_pool(const struct engine *engine, uint8_t vip, struct pack *pack)
 {
     const struct conf *conf = &engine->conf;
@@ -99,6 +116,7 @@ void facts_pack_pool(const struct engine *engine, uint8_t vip, struct pack *pack
     pack_key_bool(pack, STATUS_KEY(pool, reserved),
                   find_mistake(engine, IPC_MISTAKE_RESERVED, name) != NULL);
     pack_ports(service.tenant, pack);
+    pack_egress(engine, vip, service.id, pack);
     pack_tenants(engine, vip, service.id, pack);
 }
 

@@ -4,6 +4,13 @@
 
 #include "status/snapshot.h"
 
+#include <stdio.h>
+
+#define ADDRESS_LABEL   "vipgossip.address"
+#define PORTS_LABEL     "vipgossip.ports"
+#define EGRESS_LABEL    "vipgossip.egress"
+#define ADVICE_REDEPLOY ", and deploy it again"
+
 /* Has room for every address of a pool, and for every port of an address. */
 struct pool_text {
     char text[VIPS_MAX * CONF_ADDRESS_TEXT];
@@ -21,3 +28,6 @@ bool pool_is_available(const struct snapshot_vip *vip);
 struct pool_text pool_free_ranges(const struct snapshot *facts);
 /* Returns the mapped ports as the label has them: "443,53/udp", or "". */
 struct pool_text pool_ports(const struct snapshot_vip *vip);
+
+/* Prints a line for each held address that its service is known to connect out from. */
+void pool_print_egress(const struct snapshot *facts, FILE *out);

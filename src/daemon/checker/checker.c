@@ -8,8 +8,8 @@
  *   pools              reports the containers that request pool addresses
  *   outages            tests pool addresses that another node serves
  *   survey             what the containers request, and their mistakes
- *   tenants            the services that request one address
  *   probes             connects to the ports of containers
+ *   tenants            the services that request one address
  *   ports_link         sends port mappings to the conns process
  *   tasks              the running checks, across reloads
  *   check_container    a service's container runs here

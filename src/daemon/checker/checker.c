@@ -7,9 +7,9 @@
  *   services           starts and stops the systemd units of VIPs
  *   pools              reports the containers that request pool addresses
  *   outages            tests pool addresses that another node serves
+ *   tenants            the services that request one address
  *   survey             what the containers request, and their mistakes
  *   probes             connects to the ports of containers
- *   tenants            the services that request one address
  *   ports_link         sends port mappings to the conns process
  *   tasks              the running checks, across reloads
  *   check_container    a service's container runs here

@@ -287,6 +287,13 @@ static void report_ignored_label(const struct view *view, enum snapshot_mistake_
     }
 }
 
+static void report_no_address(const struct view *view, const char *service)
+{
+    problems_add(view, WARNING("label_no_address"),
+                 "service %s has " PORTS_LABEL ", but no " ADDRESS_LABEL, service);
+    advise_address(view, service, "");
+}
+
 static void report_no_ports(const struct view *view, const char *service, const char *ports)
 {
     problems_add(view, WARNING("label_no_ports"),
@@ -437,9 +444,7 @@ static void report_mistake(const struct view *view, const struct snapshot_mistak
         report_ignored_label(view, mistake->kind, service, subject);
         break;
     case MISTAKE_IS_NO_ADDRESS:
-        problems_add(view, WARNING("label_no_address"),
-                     "service %s has " PORTS_LABEL ", but no " ADDRESS_LABEL, service);
-        advise_address(view, service, "");
+        report_no_address(view, service);
         break;
     case MISTAKE_IS_NOT_MAPPED:
         report_not_mapped(view, mistake);

@@ -68,16 +68,20 @@ def check_release(_: argparse.Namespace) -> int:
 
 
 def list_unanalyzed(_: argparse.Namespace) -> int:
+    """Goes by content: a moved file stays analyzed, and one that was exempt never was."""
     entry = record.read()["analyzer"]
-    settings = (".clang-tidy", "test/lint.sh", "test/c-exempt.txt")
-    changed = changes.since(entry.commit, ("src", "test", *settings))
+    changed = changes.since(entry.commit, ("src", "test", ".clang-tidy"))
     if changed is None and not changes.has_history():
         return run.SKIPPED
     if (changed is None or entry.result != "passed" or entry.changes != parts.UNCHANGED
-            or changed.keys() & settings):
+            or ".clang-tidy" in changed):
         return 1
-    for name in changed:
-        print(name)
+    then = changes.blob_ids(entry.commit, ("src", "test")) or {}
+    exempt = (changes.git("show", f"{entry.commit}:test/c-exempt.txt") or "").splitlines()
+    analyzed = {blob for name, blob in then.items() if name not in exempt}
+    for name, blob in sorted((then | changed).items()):
+        if blob and blob not in analyzed:
+            print(name)
     return 0
 
 

@@ -34,15 +34,22 @@ def blob_id(path: pathlib.Path) -> str:
     return hashlib.sha1(b"blob %d\0%s" % (len(content), content)).hexdigest()
 
 
+def blob_ids(commit: str, paths: Iterable[str]) -> dict[str, str] | None:
+    """Maps the commit's files below `paths` to their ids. Returns None if it is not here."""
+    listed = git("ls-tree", "-rz", f"{commit}^{{commit}}", "--", *paths)
+    if listed is None:
+        return None
+    entries = (entry.partition("\t") for entry in listed.split("\0") if entry)
+    return {name: fields.split()[2] for fields, _, name in entries}
+
+
 def since(commit: str, paths: Iterable[str]) -> dict[str, str] | None:
     """Maps each file below `paths` that was added, changed or removed to its blob id, or to "".
     Returns None if the commit is not here."""
-    listed = git("ls-tree", "-rz", f"{commit}^{{commit}}", "--", *paths)
+    then = blob_ids(commit, paths)
     present = git("ls-files", "-z", "--cached", "--others", "--exclude-standard", "--", *paths)
-    if listed is None or present is None:
+    if then is None or present is None:
         return None
-    entries = (entry.partition("\t") for entry in listed.split("\0") if entry)
-    then = {name: fields.split()[2] for fields, _, name in entries}
     now = {name: blob_id(ROOT / name) for name in present.split("\0")
            if (ROOT / name).is_file() or (ROOT / name).is_symlink()}
     return {name: now.get(name, "") for name in sorted(then.keys() | now.keys())

@@ -28,6 +28,10 @@ PRIVILEGES = os.environ.get("VG_PRIVILEGES", "all")
 NO_NAMESPACES = "no network namespace can be made"
 
 
+def is_long(item):
+    return any(marker.name in LONG for marker in item.iter_markers())
+
+
 def reset_environment():
     """Removes variables that the programs read, also in a run without scripts/test."""
     os.environ["VG_BUILD"] = str(paths.BUILD)
@@ -47,7 +51,7 @@ def pytest_collection_modifyitems(config, items):
     """Tests marked long, docker or mesh run only when asked for by -m."""
     if config.getoption("-m"):
         return
-    chosen = [item for item in items if not LONG & set(item.keywords)]
+    chosen = [item for item in items if not is_long(item)]
     config.hook.pytest_deselected(items=[item for item in items if item not in chosen])
     items[:] = chosen
 
@@ -87,7 +91,7 @@ def stop_on_signal(number, _frame):
 
 def pytest_runtest_protocol(item, nextitem):
     """As pytest's own, but see lab/again.py; long runs judge the machine's stalls themselves."""
-    if LONG & set(item.keywords):
+    if is_long(item):
         return None
     witness = stalls.witness()
     witness.forget(time.monotonic_ns())
@@ -127,7 +131,7 @@ def clean_machine():
 @pytest.fixture(autouse=True)
 def time_limit(request):
     """No test may hang: it fails where it stands."""
-    seconds = LONG_TEST_SECONDS if LONG & set(request.keywords) else TEST_SECONDS
+    seconds = LONG_TEST_SECONDS if is_long(request.node) else TEST_SECONDS
 
     def expire(_number, _frame):
         raise again.Hang(f"test took more than {seconds} s")
@@ -172,7 +176,7 @@ def make_cluster(request):
     made = []
 
     def make(*arguments, **changes):
-        stretch = 1 if "interval" in changes or LONG & set(request.keywords) else STRETCH
+        stretch = 1 if "interval" in changes or is_long(request.node) else STRETCH
         changes.setdefault("interval", f"{100 * stretch}ms")
         made.append(lab_cluster.Cluster(*arguments, **changes))
         made[-1].stretch = stretch

@@ -10,18 +10,24 @@ function(vg_limit SECONDS)
   set_tests_properties(${ARGN} PROPERTIES TIMEOUT ${SECONDS})
 endfunction()
 
+# vg_test_options(TARGET): how code that uses cmocka is compiled.
+function(vg_test_options TARGET)
+  target_link_libraries(${TARGET} PRIVATE PkgConfig::CMOCKA)
+  target_compile_definitions(${TARGET} PRIVATE _GNU_SOURCE VG_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
+  # cmocka's own macros cast qualifiers and pointers away.
+  target_compile_options(${TARGET} PRIVATE -Wno-cast-qual)
+  # A test's own code takes longer to optimise than to run.
+  if(VG_WHOLE_PROGRAM)
+    target_compile_options(${TARGET} PRIVATE -Og -fno-lto)
+  endif()
+endfunction()
+
 # vg_test(NAME SOURCES file... LINK library...): one program of cmocka tests, run by ctest.
 function(vg_test NAME)
   cmake_parse_arguments(ARG "" "" "SOURCES;LINK" ${ARGN})
   add_executable(test_${NAME} ${ARG_SOURCES})
-  target_link_libraries(test_${NAME} PRIVATE ${ARG_LINK} PkgConfig::CMOCKA)
-  target_compile_definitions(test_${NAME} PRIVATE _GNU_SOURCE VG_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
-  # cmocka's own macros cast qualifiers and pointers away.
-  target_compile_options(test_${NAME} PRIVATE -Wno-cast-qual)
-  # A test's own code takes longer to optimise than to run.
-  if(VG_WHOLE_PROGRAM)
-    target_compile_options(test_${NAME} PRIVATE -Og -fno-lto)
-  endif()
+  target_link_libraries(test_${NAME} PRIVATE ${ARG_LINK})
+  vg_test_options(test_${NAME})
   add_test(NAME ${NAME} COMMAND test_${NAME})
   vg_limit(300 ${NAME})
 endfunction()
@@ -53,6 +59,10 @@ if(CMAKE_C_COMPILER_ID STREQUAL "GNU")
                               progress-bound half-is-enough)
   set_tests_properties(model PROPERTIES TIMEOUT 1800 LABELS model SKIP_RETURN_CODE 77)
 endif()
+
+add_test(NAME compiler_flags COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/compiler_flags.sh ${CMAKE_COMMAND}
+  ${CMAKE_GENERATOR} "${CMAKE_C_COMPILER} ${CMAKE_C_COMPILER_ARG1}")
+set_tests_properties(compiler_flags PROPERTIES TIMEOUT 120)
 
 add_test(NAME tally COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/tally_test.py
                             $<TARGET_FILE:skipping> ${CMAKE_CTEST_COMMAND})

@@ -108,7 +108,7 @@ flake8)
     ;;
 mypy)
     need mypy 1.0
-    checked_python | grep -vE '^test/|^integration/(test_[^/]*|conftest)\.py$' |
+    checked_python | grep -vE '^test/|^integration/([^/]*/)?(test_[^/]*|conftest)\.py$' |
         xargs -r mypy --cache-dir "$build/mypy-cache"
     ;;
 *)

@@ -186,10 +186,20 @@ class LongParts(Tree):
         self.commit()
         self.assertEqual(self.proof("unanalyzed").returncode, 1)
         self.run_script("--long", "analyzer")
-        self.script("src/new.c", "")
+        self.script("src/new.c", "new")
         self.assertEqual(self.proof("unanalyzed").stdout.split(), ["src/new.c", parts.RECORD])
         self.script(".clang-tidy", "")
         self.assertEqual(self.proof("unanalyzed").returncode, 1)
+
+    def test_a_moved_file_stays_analyzed_unless_it_was_exempt(self):
+        self.part("analyzer")
+        self.script("src/checked.c", "one")
+        self.script("src/exempt.c", "two")
+        self.script("test/c-exempt.txt", "src/exempt.c")
+        self.commit()
+        self.run_script("--long", "analyzer")
+        self.git("mv", "src/checked.c", "src/exempt.c", "test")
+        self.assertEqual(self.proof("unanalyzed").stdout.split(), ["test/exempt.c", parts.RECORD])
 
     def test_wrong_arguments_and_a_damaged_record_run_nothing(self):
         self.part("one")
@@ -290,9 +300,9 @@ class ThisTree(unittest.TestCase):
                          sorted(os.listdir(parts.DIRECTORY)))
 
     def test_each_file_with_long_tests_belongs_to_a_part(self):
-        named = re.findall(r"test_[\w*]+\.py", " ".join(
+        named = re.findall(r"\w+/test_[\w*]+\.py", " ".join(
             part.program.read_text() for part in parts.by_name().values()))
-        for path in (ROOT / "integration").glob("test_*.py"):
+        for path in (ROOT / "integration").glob("*/test_*.py"):
             if re.search(r"mark\.(long|docker|mesh)\b", path.read_text()):
                 self.assertTrue(any(map(path.match, named)), path.name)
 

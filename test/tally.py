@@ -22,7 +22,8 @@ import xml.etree.ElementTree
 
 ALLOWED_SKIPS = pathlib.Path(__file__).with_name("allowed-skips.txt")
 NAMED_MAX = 3  # of the tests, or their files, that were skipped for one reason
-# The lines of SKIP_BECAUSE() in test/unit/skip.h and of cmocka, which repeats them in its summary.
+# The lines of SKIP_BECAUSE() in test/unit/support/skip.h and of cmocka, which repeats them in its
+# summary.
 CMOCKA_SKIP = re.compile(r"^(?:skipped: (?P<reason>.*)\n)?\[  SKIPPED \] (?P<name>\S+)$", re.M)
 # Those of unittest.main(verbosity=2), which may show a docstring's first line below the name.
 UNITTEST_SKIP = re.compile(r"^ *(?P<name>\w+) \(.*\)(?:\n(?! *\w+ \().*)? \.\.\. "

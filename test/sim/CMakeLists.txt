@@ -61,7 +61,7 @@ file(GENERATE OUTPUT ${CMAKE_CURRENT_BINARY_DIR}/mutants.json CONTENT "{
 \"compiler\": \"${CMAKE_C_COMPILER}\",
 \"flags\": \"${FLAGS}\",
 \"objects\": \"$<TARGET_OBJECTS:vipgossip-sim>;${CHEAP_WRAPS}\",
-\"voters\": \"$<TARGET_OBJECTS:test_core_voters>\",
+\"voters\": \"$<TARGET_OBJECTS:test_core_electorate_faults>\",
 \"libraries\": \"${LIBRARIES}\",
 \"links\": \"-luv;-lsodium;$<TARGET_FILE:vg_msgpack>;-lcmocka\"}
 ")

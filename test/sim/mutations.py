@@ -332,7 +332,7 @@ QUORUM = {
         "            core->leases[vip].promise.holder = ID_NONE;\n")]},
 }
 
-# Mutants of voter changes, caught by test/unit/core_voters.c.
+# Mutants of voter changes, caught by test/unit/core/quorum/electorate_faults.c.
 VOTERS = {
     "a change is done as soon as it is begun": {"core/quorum/electorate.c": [(
         "if (!voters->changing || !electorate_is_majority(core, voters->adopted))",

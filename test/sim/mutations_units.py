@@ -7,7 +7,7 @@ UNITS = {
             "        verify->next = mono_add(core->now, REPLY_NS);",
             "        verify->next = MONO_NEVER;")]},
     },
-    "core_service": {
+    "core_election_service": {
         "a healthy node waits for a dead daemon": {"core/conflicts/leftover.c": [(
             "return !own.can_serve ||", "return true ||")]},
         "a recovering holder releases part of its group": {"core/holding/arbiter.c": [(
@@ -17,15 +17,15 @@ UNITS = {
         "a worse node claims during a release": {"core/holding/wait.c": [(
             "return releasing != 0 &&", "return false &&")]},
     },
-    "core_bridge": {
+    "core_gossip_bridge": {
         "a suspicion asks only some of the relays": {"core/detection/suspicion.c": [(
             "(uint8_t)(1 + (count - 1U) / (SUSPICION_ROUNDS - 1))", "2")]},
     },
-    "core_new_address": {
+    "core_discovery_new_address": {
         "differing member lists wait for the slow round": {"core/discovery/discovery.c": [(
             "return peer->digest !=", "return calls_all && peer->digest !=")]},
     },
-    "namesake": {
+    "core_admission_namesake": {
         "a refused node may hold VIPs": {"core/discovery/discovery.c": [(
             ".barred = barred}", ".barred = false}")]},
     },
@@ -68,7 +68,7 @@ UNITS = {
             "        remember_mac(report, link->other_mac);",
             "        remember_mac(report, link->own_mac);")]},
     },
-    "core_kept": {
+    "core_preserve": {
         "a sick node keeps its connections": {"core/holding/preserve.c": [(
             "!has_failed_once(core, vip);", "true;")]},
         "a check that fails after the move ends nothing": {"core/holding/preserve.c": [(
@@ -85,7 +85,7 @@ UNITS = {
         "conns is not told of another holder": {"core/holding/preserve.c": [(
             "a->is_superseded == b->is_superseded", "true")]},
     },
-    "core_rivals": {
+    "core_split_brain": {
         "a release in missed records goes unnoticed": {"core/holding/split_brain.c": [(
             "missed >= 3 &&", "missed >= 300 &&")]},
     },
@@ -105,7 +105,7 @@ UNITS = {
         "quick retries double the back-off": {"core/holding/arbiter.c": [(
             "        arbiter->fault_count--;\n", "")]},
     },
-    "core_reload": {
+    "core_reconfigure": {
         "a holder that went and may run on is taken for gone": {"core/holding/vip.c": [(
             "    arbiter->ever_held &= reload->nodes == 0;\n", "")]},
     },
@@ -119,7 +119,7 @@ UNITS = {
             "    if (!candidate_tries_again(core, vip))\n",
             "    if (!candidate_tries_again(core, vip) && false)\n")]},
     },
-    "core_promise": {
+    "core_voter": {
         "a shorter renewal shortens a promise": {"core/quorum/lease.c": [(
             ".until = same ? mono_max(until, promise->until) : until", ".until = until")]},
         "a promise ends by the wrong clock": {"core/quorum/voter.c": [(
@@ -141,13 +141,13 @@ UNITS = {
             "        if (core->leases[vip].promise.holder == core->config.nodes[node].id)\n"
             "            core->leases[vip].promise.holder = ID_NONE;\n")]},
     },
-    "core_clones": {
+    "core_incarnation_clones": {
         "both of one name stop": {"core/membership/incarnation.c": [(
             "    if (!knows || ", "    if (knows || !knows || ")]},
         "who was replaced is dead for ever": {"core/membership/members.c": [(
             "(member->dead_announced & BIT(at)) != 0", "incarnation != 0")]},
     },
-    "core_asking": {
+    "core_candidate": {
         "who has granted after all stays refused": {"core/quorum/lease.c": [(
             "    lease->refused[voter] = (struct mono){0};\n", "")]},
         "who asks the wire wakes all the time": {"core/quorum/candidate.c": [(
@@ -185,7 +185,7 @@ UNITS = {
             "electorate_is_majority(core, seen) || holds_any(core)",
             "electorate_is_majority(core, seen)")]},
     },
-    "core_slots": {
+    "core_reconfigure_slots": {
         "rivals that went are rivals": {"core/holding/vip.c": [(
             "    arbiter->contenders &= ~reload->nodes;\n", "")]},
         "whoever has the slot is the holder": {"core/holding/vip.c": [(
@@ -214,7 +214,7 @@ UNITS = {
         "a check that is not there fails": {"core/health/health.c": [(
             "is_empty ? CHECK_OK : CHECK_UNKNOWN", "CHECK_UNKNOWN")]},
     },
-    "core_change": {
+    "core_electorate": {
         "a majority of the own set is enough while it changes": {"core/quorum/electorate.c": [(
             "    return voters->changing ? both : mono_max(own, both);",
             "    return lease_sent_of(lease, core->nodes, LEASE_MAJORITY(core->size));")]},
@@ -246,7 +246,7 @@ UNITS = {
         "nodes come one by one without a VIP in mode quorum": {"core/quorum/electorate.c": [(
             "    if (!lease_is_used(core)) {", "    if (core == NULL) {")]},
     },
-    "core_membership": {
+    "core_incarnation": {
         "an echo makes every record fresh": {"core/membership/incarnation.c": [(
             "    member->seq = proof->seq == 0 ? 0 : proof->seq - 1;", "    member->seq = 0;")]},
     },
@@ -256,7 +256,7 @@ UNITS = {
             ": mono_add(core->now, timing_detection(core->config.interval_ns) +\n"
             "                      timing_spacing(core->config.interval_ns));")]},
     },
-    "core_handover": {
+    "core_arbiter_handover": {
         "a stalled node claims before it has read": {"core/holding/claim.c": [(
             "if (claim_must_read_first(core, vip))",
             "if (false)")]},
@@ -265,7 +265,7 @@ UNITS = {
         "who is releasing does not hold it": {"core/election/election.c": [(
             "members_in_states(core, vip, IN_STATE(VIP_RELEASING))", "0")]},
     },
-    "parent_abstain": {
+    "parent_run_dir_abstain": {
         "a slewed clock ends an abstention": {"daemon/parent/run_dir.c": [(
             "abstain_ms + abstain_ms / 8", "abstain_ms")]},
         "a note of the last run but one stays": {"daemon/parent/run_dir.c": [(
@@ -298,7 +298,7 @@ UNITS = {
             "(uint8_t)(UNHEARD_MAX - (rest < UNHEARD_DEAD_SLOTS ? rest : UNHEARD_DEAD_SLOTS))",
             "UNHEARD_MAX")]},
     },
-    "core_faults": {
+    "core_arbiter_faults": {
         "a node that cannot be heard claims what others may hold": {"core/holding/claim.c": [(
             " || core->mute;", ";")]},
         "a standby learns after its takeover that it cannot be heard": {
@@ -317,7 +317,7 @@ UNITS = {
         "an answer that leaves a node dead ends a hello": {"core/holding/start.c": [(
             "members_is_live(core, node) && member->record.seq", "member->record.seq")]},
     },
-    "core_rejoin": {
+    "core_start_rejoin": {
         "a node that died with the link is not missed": {"core/holding/start.c": [(
             "member->died) < CARRIER_DELAY_NS;", "member->died) == CARRIER_DELAY_NS;")]},
         "no node starts during a long outage": {"core/holding/start.c": [(
@@ -345,12 +345,12 @@ UNITS = {
             "        resume_sending(core);",
             "        begin_hello(core);")]},
     },
-    "core_removal": {
+    "core_lease_removal": {
         "a claim begins with what was said before": {"core/quorum/candidate.c": [(
             "lease_begin(&core->leases[vip], core->record.seq + 1);",
             "lease_begin(&core->leases[vip], core->record.seq);")]},
     },
-    "core_votes": {
+    "core_tally": {
         "a vote for whatever set counts": {"core/quorum/candidate.c": [(
             "!electorate_is_known(core, grant->voters)", "false")]},
     },
@@ -377,7 +377,7 @@ UNITS = {
             ">= PROTOCOL_0_1",
             ">= PROTOCOL_FIRST")]},
     },
-    "core_renewal": {
+    "core_beat_renewal": {
         "a heartbeat alone overlooks the own deadline": {"core/beat.c": [(
             " && !mono_reached(core->now, arbiter->until);", ";")]},
         "a node that leaves judges others": {"core/detection/suspicion.c": [(
@@ -397,7 +397,7 @@ UNITS = {
         "a renewal is for nobody else": {"core/receive.c": [(
             "!may_need_relay(core, node) && ", "(!may_need_relay(core, node) || true) && ")]},
     },
-    "core_pace": {
+    "core_beat_pace": {
         "who is next may get one of four": {"core/beat.c": [(
             "#define NEAR_PEERS 7U", "#define NEAR_PEERS 6U")]},
         "who did not take a VIP is far": {"core/beat.c": [(
@@ -408,7 +408,7 @@ UNITS = {
         "a change is told once": {"core/beat.c": [(
             "core->beat.steady_beats < BEATS_AFTER_CHANGE ||", "false ||")]},
     },
-    "renewal": {
+    "wire_record_renewal": {
         "any token will do": {"lib/wire/chain.c": [(
             "return memcmp(walk.token, known->token, TOKEN_BYTES) == 0;", "return true;")]},
         "what is sent once is known": {"lib/wire/egress.c": [(
@@ -418,7 +418,7 @@ UNITS = {
         "who restarts knows what it was told": {"lib/wire/ingress.c": [(
             "wire->peers[arrival.sender].sent_times = 0;", "(void)0;")]},
     },
-    "core_clients": {
+    "core_linkprobe": {
         "a holder yields to a deaf node": {"core/holding/split_brain.c": [(
             "return members_receiving(core, BIT(node)) == 0 || is_outvoted(core, node);",
             "return is_outvoted(core, node);")]},
@@ -433,7 +433,7 @@ UNITS = {
         "a node that cannot reply stays dead": {"core/membership/records.c": [(
             "    return !member->hears_me && member->via", "    return false && member->via")]},
     },
-    "core_needless": {
+    "core_shared_failure": {
         "only the first checks that matter are rerun": {"core/holding/wait.c": [(
             "mono_before(core->health[check].rechecked, began)", "began.ns == core->now.ns")]},
         "any falling check delays a failover": {"core/election/shared_failure.c": [(
@@ -448,7 +448,7 @@ UNITS = {
         "a refused claimant goes on": {"core/quorum/candidate.c": [(
             "    return rejected != 0 && !electorate", "    return false && !electorate")]},
     },
-    "core_short_lease": {
+    "core_candidate_short_lease": {
         "old votes count for a lease that has grown": {"core/quorum/lease.c": [(
             "if (lease_ns > lease->requested_ns)\n"
             "        lease->shorter_sent = lease->requested_at;",
@@ -462,14 +462,14 @@ UNITS = {
         "a short lease is retried slowly": {"core/quorum/candidate.c": [(
             "hurries = tally_is_short(core, vip);", "hurries = false;")]},
     },
-    "core_stall": {
+    "core_start_stall": {
         "only a missed deadline shows a stall": {"core/core.c": [(
             "paused = mono_elapsed(event->now, core->now)",
             "paused = mono_elapsed(event->now, core->due)")]},
         "who ran late announces nothing": {"core/core.c": [(
             "            vip_announce_again(core, vip);", "            (void)vip;")]},
     },
-    "core_pool": {
+    "core_tenancy": {
         "an incumbent that cannot be served keeps the address": {"core/health/tenancy.c": [(
             "can_hold(core, vip) ? here", "true ? here")]},
         "one kernel error gives the address to another service": {"core/health/tenancy.c": [(
@@ -486,7 +486,7 @@ UNITS = {
         "a pool address has a sole holder": {"core/holding/sole.c": [(
             "!core->config.vips[vip].is_pooled && !own_cannot_send", "!own_cannot_send")]},
     },
-    "core_contact": {
+    "core_reach_contact": {
         "one path has link tests too": {"core/detection/reach.c": [(
             "core->reaches[vip].link != 0 && ", "")]},
         "any peer's reply counts as contact": {"core/detection/reach.c": [(
@@ -549,7 +549,7 @@ UNITS = {
         "a weight overrides the delay never": {"core/holding/own.c": [(
             "!(ends && ", "!(")]},
     },
-    "core_isolation": {
+    "core_linkprobe_isolation": {
         "an isolated holder wins by rank": {"core/election/election.c": [(
             "!is_intruder(core, vip, entry)", "0")]},
         "the delay runs during the isolation": {"core/holding/vip.c": [(
@@ -559,7 +559,7 @@ UNITS = {
         "an edited check attracts a VIP": {"core/health/health.c": [(
             "!(holds && ", "!(")]},
     },
-    "core_pause": {
+    "core_vip_pause": {
         "a holder asks for no patience": {"core/holding/own.c": [(
             "core->config.pause_tolerance_ns != 0 &&", "false &&")]},
         "the last rounds are not put off": {"core/detection/suspicion.c": [(

@@ -1,0 +1,201 @@
+# SPDX-License-Identifier: MIT
+"""OK means that the next failure would be survived, and the hook is told when it would not."""
+import json
+import time
+import urllib.parse
+
+from lab import answering
+from hooks.test_hooks import Hook, with_hooks
+from membership.test_members import FAST, make_open  # noqa: F401 (a fixture)
+
+# A shortage is reported after 10 s, and the daemon looks once per second.
+SECONDS = 15
+
+
+def codes(node):
+    return (node.status() or {}).get("problem_codes")
+
+
+def wait_codes(cluster, name, *expected):
+    cluster.wait_until(lambda: codes(cluster[name]) == list(expected),
+                       f"{name} reports {expected}", SECONDS)
+
+
+def about_nodes(hook):
+    return [(data["event"], data["peer"]) for _, data in hook.calls() if data["peer"]]
+
+
+def test_a_forgotten_standby_is_still_missed(make_open):  # noqa: F811
+    cluster = make_open(2, forget_after="2s")
+    holder, standby = cluster["n1"], cluster["n2"]
+    hook = Hook(holder)
+    holder.write_config({**cluster.config, "hook": str(hook.program)})
+    cluster.start().settle("n1")
+    cluster.wait_until(lambda: holder.vip()["standbys"] == standby.vip()["standbys"] == 1,
+                       "both count one standby")
+    standby.kill()
+    cluster.wait_alive("n1", "n2", "dead")
+    assert holder.vip()["standbys"] == 0
+    wait_codes(cluster, "n1", "too_few_nodes")
+    assert "min_nodes = 1" in holder.status()["problem_remedies"][0]
+    events = [json.loads(line) for line in holder.tool("events", "--json").stdout.splitlines()]
+    assert [(one["node"], one["from"]) for one in events if one["to"] == "forgotten"] == [
+        ("n2", "dead")]
+    cluster.wait_until(lambda: about_nodes(hook) == [("node_lost", "n2")], "the hook is told",
+                       SECONDS)
+    variables, data = hook.calls()[-1]
+    assert variables["VIPGOSSIP_PEER"] == "n2" and variables["VIPGOSSIP_TEXT"] == data["text"]
+    holder.write_config({**cluster.config, "hook": str(hook.program), "min_nodes": 1})
+    assert holder.tool("reload").returncode == 0
+    wait_codes(cluster, "n1")
+    standby.start()
+    cluster.wait_until(lambda: about_nodes(hook) == [("node_lost", "n2"), ("node_back", "n2")],
+                       "the hook is told of the return")
+
+
+def test_the_holder_alone_reports_a_stopped_voter_and_ignores_a_restart(make_cluster):
+    cluster, hooks = with_hooks(make_cluster, 3, vip={"web": {"mode": "quorum"}})
+    cluster.start().settle("n1")
+    assert cluster["n3"].stop() == 0
+    cluster.start("n3").settle("n1")
+    cluster.wait_until(lambda: cluster["n3"].status()["abstains_ms"] == 0, "n3 votes")
+    assert cluster["n1"].stop() == 0
+    cluster.settle("n2")
+    assert codes(cluster["n2"]) == []
+    assert cluster["n2"].vip()["standbys"] == 0, "n3 alone has no majority"
+    wait_codes(cluster, "n2", "no_standby")
+    assert "n1" in cluster["n2"].status()["problem_remedies"][0]
+    cluster.wait_until(lambda: about_nodes(hooks["n2"]), "the holder's hook is told")
+    data = hooks["n2"].calls()[-1][1]
+    # A hook that looks only at the state must not stop its service.
+    assert (data["state"], data["vip"], data["holder"]) == ("holding", "web", "n2")
+    assert data["text"] == ("n2 (cluster lab): node n1 is lost: its daemon has stopped, and VIP "
+                            "web has 0 standbys left")
+    cluster.start("n1").settle("n1")
+    wait_codes(cluster, "n2")
+    cluster.wait_until(lambda: len(about_nodes(hooks["n2"])) > 1, "the hook is told of the return")
+    assert about_nodes(hooks["n2"]) == [("node_lost", "n1"), ("node_back", "n1")]
+    assert about_nodes(hooks["n1"]) == about_nodes(hooks["n3"]) == []
+
+
+def swarm_node(name, state="ready", availability="active"):
+    return {"ID": name, "Version": {"Index": 5}, "Description": {"Hostname": f"host-{name}"},
+            "Spec": {"Availability": availability}, "Status": {"State": state}}
+
+
+def swarm_task(node, service, desired="running", **container):
+    return {"NodeID": node, "ServiceID": service, "DesiredState": desired,
+            "Spec": {"ContainerSpec": {"Image": "vipgossip:latest", **container}}}
+
+
+def tasks_path(kind, value):
+    filters = json.dumps({"desired-state": ["ready", "running"], kind: [value]},
+                         separators=(",", ":"))
+    return "/tasks?filters=" + urllib.parse.quote(filters, safe=":,")
+
+
+def test_a_manager_names_the_nodes_where_the_stack_does_not_run(make_open, request):  # noqa: F811
+    cluster = make_open(2, interval="200ms")
+    engines = {}
+    for name, role in (("n1", "manager"), ("n2", "worker")):
+        path = cluster[name].directory / "docker.sock"
+        engines[name] = answering.Answering(path, answering.docker(role=role, name=name))
+        request.addfinalizer(engines[name].close)
+        cluster[name].write_config({**cluster.config, "check": {
+            "docker": {**FAST, "docker": str(path)},
+            "primary": {**FAST, "exec": "/bin/true" if name == "n1" else "/bin/false",
+                        "role": True}}})
+
+    def answer(path, value):
+        engines["n1"].answers[path] = (200, {}, json.dumps(value).encode())
+
+    def missing():
+        return [(one["name"], one["has_task"]) for one in cluster["n1"].status()["swarm_missing"]]
+
+    answer("/nodes", [swarm_node("n1"), swarm_node("n2"), swarm_node("noimage"),
+                      swarm_node("unplaced"), swarm_node("off", "down"),
+                      swarm_node("drained", availability="drain")])
+    answer(tasks_path("node", "n1"), [swarm_task("n1", "daemon"),
+                                      swarm_task("n1", "serve", Args=["vipgossip", "serve"]),
+                                      swarm_task("n1", "proxy", Image="traefik")])
+    answer(tasks_path("service", "daemon"), [
+        *(swarm_task(name, "daemon") for name in ("n1", "n2", "off", "drained")),
+        swarm_task("noimage", "daemon", "ready"), swarm_task("unplaced", "daemon", "shutdown")])
+    cluster.start().settle("n1")
+    began = time.monotonic()
+    cluster.wait_until(lambda: "swarm_node_missing" in codes(cluster["n1"]), "n1 warns", SECONDS)
+    assert missing() == [("host-noimage", True)]
+    assert "host-noimage" in cluster["n1"].tool("status").stdout
+    time.sleep(max(0.0, began + 11.5 - time.monotonic()))
+    assert cluster["n2"].vip()["standbys"] == 0
+    assert codes(cluster["n2"]) == [], "a node without the role is no problem"
+
+    engines["n1"].answers[tasks_path("node", "n1")] = (403, {}, b"forbidden")
+    cluster.wait_until(lambda: missing() == [("host-noimage", False), ("host-unplaced", False)],
+                       "without tasks, every node is expected")
+    answer(tasks_path("node", "n1"), [swarm_task("n1", "proxy", Image="traefik")])
+    wait_codes(cluster, "n1")  # installed from a package, on some nodes only
+
+
+def test_a_node_that_never_started_is_reported_with_the_weakest_vip(make_cluster):
+    """As after a power cut: a standby starts first, and hands the VIPs to the preferred node."""
+    cluster, hooks = with_hooks(make_cluster, 3, vip={
+        "db": {"address": ["10.77.0.110"]},
+        "dns": {"address": ["10.77.0.111"], "nodes": ["n1", "n3"]}})
+    cluster.start("n2").wait_holder("n2")
+    cluster.start("n1").wait_holder("n1")
+    cluster.wait_until(lambda: about_nodes(hooks["n1"]), "the holder's hook is told", SECONDS)
+    assert hooks["n1"].calls()[-1][1]["text"] == (
+        "n1 (cluster lab): node n3 is lost: it does not reply, and VIP dns has 0 standbys left")
+    assert cluster["n1"].stop() == 0  # and so it forgets that n3 was lost
+    cluster.wait_holder("n2")
+    cluster.start("n1").wait_holder("n1")
+    cluster.start("n3")
+    cluster.wait_until(lambda: ("node_back", "n3") in about_nodes(hooks["n2"]), "n2 is told")
+
+
+def test_a_service_that_is_down_everywhere_is_critical_and_its_cause_comes_first(make_cluster):
+    cluster = make_cluster(2, check={"web": {"exec": ["/bin/false"], "interval": "100ms"}},
+                           vip={"mail": {"address": ["10.77.0.101"]}})
+    cluster.start()
+    cluster.wait_until(cluster.holders, "a node holds the VIP")
+    holder, standby = ("n1", "n2") if cluster.holders() == {"n1"} else ("n2", "n1")
+    wait_codes(cluster, holder, "check_failed", "holder_unhealthy", "node_unhealthy")
+    wait_codes(cluster, standby, "node_unhealthy", "holder_unhealthy", "check_failed")
+    for node in cluster.nodes.values():
+        assert node.status()["problem_levels"] == ["critical", "critical", "warning"]
+        assert node.tool("status").returncode == 2
+
+
+def test_a_heartbeat_interface_is_missed_until_it_exists(make_open):  # noqa: F811
+    cluster = make_open(1, min_nodes=1, heartbeat_interface=["eth0", "eth7"])
+    cluster.start()
+    wait_codes(cluster, "n1", "heartbeat_interface_missing")
+    assert cluster["n1"].status()["missing_interfaces"] == ["eth7"]
+    cluster.net.hosts["n1"].ns.ip("link add eth7 type bridge")
+    wait_codes(cluster, "n1")
+
+
+def test_a_check_on_one_node_only_is_reported_until_the_other_has_it(make_cluster):
+    cluster = make_cluster(2)
+    cluster.start().settle("n1")
+    for name, expected in (("n1", ["checks_differ"]), ("n2", [])):
+        cluster[name].write_config({**cluster.config,
+                                    "check": {"web": {"exec": ["/bin/true", name], "rise": 1}}})
+        assert cluster[name].tool("reload").returncode == 0
+        wait_codes(cluster, "n1", *expected)
+        wait_codes(cluster, "n2", *expected)
+
+
+def test_a_drain_without_fail_open_leaves_no_standby_until_the_remedy_is_run(make_cluster):
+    cluster = make_cluster(2, fail_open=False)
+    cluster.start().settle("n1")
+    assert cluster["n2"].vip()["stands_back"] is None
+    assert cluster["n2"].tool("drain").returncode == 0
+    wait_codes(cluster, "n1", "no_standby")
+    wait_codes(cluster, "n2", "no_standby")
+    assert "'vipgossip undrain' on n2" in cluster["n1"].status()["problem_remedies"][0]
+    code = cluster["n2"].vip()["stands_back"]
+    assert f"would not take VIP web now (reason {code})" in cluster["n2"].tool("status").stdout
+    assert cluster["n2"].tool("undrain").returncode == 0
+    wait_codes(cluster, "n1")

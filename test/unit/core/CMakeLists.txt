@@ -1,0 +1,47 @@
+# SPDX-License-Identifier: MIT
+vg_unit_helper(core_support core_support.c LINK vg_core vg_wire)
+vg_unit_helper(core_quorum quorum/core_quorum.c LINK vg_core vg_wire)
+
+vg_units(base/timing.c discovery/admission_namesake.c election/election.c health/health.c)
+vg_units(discovery/discovery.c LINK vg_engine vg_wire)
+
+# One core, an event at a time.
+vg_units(
+  beat_pace.c beat_renewal.c reconfigure.c reconfigure_slots.c trim.c view.c
+  conflicts/conflict.c conflicts/conflict_freed.c conflicts/conflict_local.c conflicts/verify.c
+  conflicts/verify_routed.c
+  detection/reach_contact.c detection/suspicion.c
+  discovery/join.c
+  health/swarm.c
+  holding/address.c holding/arbiter_faults.c holding/arbiter_handover.c holding/preserve.c
+  holding/preserve_plain.c holding/split_brain.c holding/start.c
+  membership/gossip.c membership/incarnation.c
+  quorum/electorate.c quorum/tally.c
+  LINK core_support)
+vg_units(quorum/candidate.c quorum/lease.c quorum/lease_removal.c quorum/voter.c
+  LINK core_quorum core_support)
+
+# Simulated clusters.
+vg_units(
+  beat_idle.c core_chaos.c reconfigure_orders.c
+  conflicts/leftover.c conflicts/linkprobe.c conflicts/linkprobe_isolation.c
+  detection/reach.c
+  discovery/discovery_new_address.c
+  election/dissent.c election/election_service.c election/group.c election/group_drain.c
+  election/shared_failure.c election/spread.c election/take.c
+  health/tenancy.c
+  holding/sole.c holding/start_rejoin.c holding/start_stall.c holding/vip_pause.c holding/wait.c
+  membership/incarnation_clones.c
+  quorum/candidate_short_lease.c quorum/electorate_faults.c
+  LINK vg_cluster)
+# Of long simulations a sanitizer sees in a few runs what it sees in all.
+if(VG_ASAN)
+  set_tests_properties(core_chaos PROPERTIES ENVIRONMENT VG_RUNS=50)
+else()
+  vg_units(membership/gossip_bridge.c LINK vg_cluster)
+endif()
+
+vg_layers(core.c)
+if(NOT VG_ASAN AND NOT VG_COVERAGE)
+  add_test(NAME core_purity COMMAND ${CMAKE_SOURCE_DIR}/test/purity.sh $<TARGET_FILE:vg_core>)
+endif()

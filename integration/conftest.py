@@ -16,6 +16,8 @@ sys.path.insert(0, str(pathlib.Path(__file__).parent))
 from lab import cluster as lab_cluster  # noqa: E402
 from lab import again, earlier, netns, paths, safety, stalls, web  # noqa: E402
 
+pytest_plugins = ("lab.doctor", "lab.hooks", "lab.members", "lab.mock_pools")
+
 TEST_SECONDS = 90
 # The lab's times are written for an interval of 100 ms. A holder survives a stall of 0.7 intervals,
 # so at twice that interval a pause of 100 ms moves no VIP.

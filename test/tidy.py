@@ -20,6 +20,7 @@ BANNED = re.compile(r"\b(" + "|".join(("TO" + "DO", "X" + "XX", "FIX" + "ME")) +
 GUARD = re.compile(r"^#(pragma once|ifndef )", re.MULTILINE)
 # A definition that is not static: its first line, up to the name, and a brace in column 0.
 GLOBAL_FUNCTION = re.compile(r"^(?!static)\w[^;={}(\n]*\b(\w+)\([^;{}]*\)\n\{$", re.MULTILINE)
+TEST_MODULE = re.compile(r"test_\w+|\w+_test|conftest")
 # Linked in place of the other files of its folder.
 STUBS = pathlib.Path("src/lib/sandbox/none.c")
 SKIPPED = {".git", "__pycache__", ".pytest_cache", ".hypothesis", "corpus"}
@@ -91,14 +92,18 @@ def breaches(path):
         yield 1, "header without an include guard"
 
 
-def imported(path):
-    """The names of the modules of its own package that a module imports, anywhere in it."""
-    prefix = path.parent.name + "."
+def imports(path):
+    """The line and the dotted name of everything that a module imports, anywhere in it."""
     for node in ast.walk(ast.parse(path.read_text(encoding="utf-8"))):
         if isinstance(node, (ast.Import, ast.ImportFrom)):
             origin = f"{node.module}." if isinstance(node, ast.ImportFrom) else ""
-            names = (origin + alias.name for alias in node.names)
-            yield from (name.split(".")[1] for name in names if name.startswith(prefix))
+            yield from ((node.lineno, origin + alias.name) for alias in node.names)
+
+
+def imported(path):
+    """The names of the modules of its own package that a module imports."""
+    prefix = path.parent.name + "."
+    return (name.split(".")[1] for _, name in imports(path) if name.startswith(prefix))
 
 
 def import_cycles(root):
@@ -108,6 +113,28 @@ def import_cycles(root):
             graphlib.TopologicalSorter(graph).prepare()
         except graphlib.CycleError as error:
             yield f"{package.relative_to(root)}: import cycle: {' <- '.join(error.args[1])}"
+
+
+def imports_of_tests(root):
+    """What tests share belongs in a helper, such as integration/lab."""
+    for path in sorted([*root.glob("integration/**/*.py"), *root.glob("test/**/*.py")]):
+        for number, name in imports(path):
+            if any(TEST_MODULE.fullmatch(part) for part in name.split(".")):
+                yield f"{path.relative_to(root)}:{number}: imports from a test: {name}"
+
+
+def misplaced_tests(root):
+    for path in sorted(root.glob("integration/test_*.py")):
+        yield f"{path.relative_to(root)}: belongs in the folder of its feature"
+    units = root / "test/unit"
+    for path in sorted(units.rglob("*.c")):
+        if path.with_suffix(".h").exists() or path.parent.name == "support":
+            continue
+        folder = "src" / path.parent.relative_to(units)
+        modules = [folder.name, *(source.stem for source in (root / folder).glob("*.c"))]
+        if not ((root / folder).is_dir()
+                and any(f"{path.stem}_".startswith(f"{module}_") for module in modules)):
+            yield f"{path.relative_to(root)}: is not named after a module of {folder}"
 
 
 def duplicate_functions(root):
@@ -136,12 +163,10 @@ def main():
         length = len(path.read_text(encoding="utf-8").splitlines())
         if FILE_LINES_SOFT < length <= FILE_LINES_MAX:
             print(f"{name}: note: {length} lines; better at most {FILE_LINES_SOFT}")
-    for cycle in import_cycles(root):
-        print(cycle)
-        count += 1
-    for breach in duplicate_functions(root):
-        print(breach)
-        count += 1
+    for rule in (import_cycles, imports_of_tests, misplaced_tests, duplicate_functions):
+        for breach in rule(root):
+            print(breach)
+            count += 1
     print(f"{files} files, {count} breaches")
     return 1 if count > 0 or files == 0 else 0
 

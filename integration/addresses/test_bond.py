@@ -4,7 +4,7 @@ this runs with the tests that get Debian's kernel."""
 import pytest
 
 from lab import network
-from conflicts.test_conflict import conflicts
+from lab.conflicts import conflicts
 
 VIP = "10.77.0.100"
 PORTS = ("port0", "port1", "port2")

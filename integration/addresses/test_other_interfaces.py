@@ -6,8 +6,8 @@ import socket
 import pytest
 
 from lab import network
-from conflicts.test_conflict import answers, conflicts
-from doctor.test_doctor import assert_line, doctor
+from lab.conflicts import answers, conflicts
+from lab.doctor import assert_line, doctor
 
 VIP = "10.77.0.100"
 VIP6 = "fd77::100"

@@ -6,7 +6,8 @@ import time
 import pytest
 
 from lab import frames, network, paths
-from hooks.test_hooks import Hook
+from lab.conflicts import answers, conflicts
+from lab.hooks import Hook
 
 VIP = "10.77.0.100"
 VIP6 = "fd77::100"
@@ -29,11 +30,6 @@ def speak(host, address):
         sender = frames.open_raw("eth0")
     with sender:
         sender.send(frames.claim(host.mac, address))
-
-
-def conflicts(cluster, name):
-    lines = cluster[name].tool("events", "--json").stdout.splitlines()
-    return [one for one in map(json.loads, lines) if one["kind"] == "conflict"]
 
 
 def wait_named(cluster, host, names):
@@ -180,15 +176,6 @@ def test_no_node_takes_another_for_a_stranger_whoever_holds(three):
     for name in ("n1", "n2", "n3"):
         assert three[name].vip()["conflict"] is None
         assert not [one for one in conflicts(three, name) if one["mac"] is not None]
-
-
-def answers(cluster, name):
-    """The MAC addresses that answer that host when it asks who has the VIP."""
-    tap = frames.Tap(cluster.net, name)
-    cluster.net.flush_neighbours(name)
-    frames.ping(cluster.net.hosts[name].ns, VIP)
-    time.sleep(0.3)
-    return {frame.source for frame in tap.stop().read("arp.opcode == 2") if frame.address == VIP}
 
 
 def duplicate(cluster, name):

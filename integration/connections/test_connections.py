@@ -11,9 +11,9 @@ import pytest
 
 from lab import frames, network
 from lab import moves as lab
+from lab.moves import RESET, lost, outlast_window, waiting
 
 pytestmark = pytest.mark.root("rewrite packets")
-RESET = "ConnectionResetError"
 
 
 @pytest.fixture
@@ -24,28 +24,6 @@ def make_moves(make_cluster):
 @pytest.fixture
 def moves(make_moves):
     return make_moves()
-
-
-def lost(talks):
-    """Of these connections, what was heard in the place of the one at the other end."""
-    return [(talk.at, answer) for talk in talks if (answer := talk.ask()) != talk.at]
-
-
-def waiting(talks, seconds):
-    """What each client hears within that time, without sending anything."""
-    deadline, heard = time.monotonic() + seconds, []
-    for talk in talks:
-        is_woken = select.select([talk.socket], [], [], max(0, deadline - time.monotonic()))[0]
-        try:
-            heard.append(talk.socket.recv(1) if is_woken else "nothing")
-        except OSError as error:
-            heard.append(type(error).__name__)
-    return heard
-
-
-def outlast_window():
-    """At first the new holder forwards all that it did not see opened; then, what is listed."""
-    time.sleep(2.3)
 
 
 def test_connections_live_on_there_and_back_and_on_to_a_third_node(moves):

@@ -13,6 +13,7 @@ import pytest
 from lab import memory
 from lab import moves as lab
 from lab import network
+from lab.moves import wait_event
 
 pytestmark = pytest.mark.root("rewrite packets")
 
@@ -229,16 +230,6 @@ def test_drain_counts_down_on_a_terminal_and_ends_with_the_last_connection(serve
             waiting.kill()
             os.close(mine)
             os.close(theirs)
-
-
-def wait_event(cluster, name, *words):
-    """Until that is the node's last event about kept connections."""
-    def is_last():
-        events = map(json.loads, cluster[name].tool("events", "--json").stdout.splitlines())
-        return [(one["vip"], one["to"], one["detail"] or one["reason"])
-                for one in events if one["kind"] == "kept"][-1:] == [("web", *words)]
-
-    cluster.wait_until(is_last, f"{name} tells {words}", 20)
 
 
 def test_events_and_metrics_tell_of_kept_connections_on_both_nodes(served):

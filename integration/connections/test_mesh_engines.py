@@ -10,6 +10,7 @@ import pytest
 from lab import cluster as lab_cluster
 from lab import engine as lab_engine
 from lab import mesh, moves, netns, network
+from lab.engine import forwards
 
 pytestmark = pytest.mark.mesh
 PATIENCE = 120
@@ -29,13 +30,6 @@ def make_root(directory):
     (directory / "answer").write_text(ANSWER)
     (directory / "answer").chmod(0o755)
     return directory
-
-
-def forwards(engine):
-    """Sees to it that the mesh there, if there is one, forwards packets. It has this setting from
-    the machine: from its host, where that is no namespace."""
-    return netns.run("nsenter", f"--net={engine.ingress()}", "sysctl", "-w",
-                     "net.ipv4.ip_forward=1", check=False) != ""
 
 
 class Lab:

@@ -10,8 +10,7 @@ import pytest
 
 from lab import config, network
 from lab import moves as lab
-from connections.test_connections import RESET, lost, outlast_window, waiting
-from connections.test_kept import wait_event
+from lab.moves import RESET, lost, outlast_window, wait_event, waiting
 
 pytestmark = pytest.mark.root("rewrite packets")
 PUBLIC_PORT = 2222

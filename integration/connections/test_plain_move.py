@@ -13,7 +13,7 @@ import pytest
 
 from lab import config, network
 from lab import moves as lab
-from connections.test_connections import RESET, lost, waiting
+from lab.moves import RESET, lost, waiting
 
 NOTHING = ([], [])
 

@@ -4,7 +4,7 @@ import json
 
 from lab import paths
 from lab.cluster import VIP
-from doctor.test_doctor import assert_line
+from lab.doctor import assert_line
 
 
 def test_doctor_resolves_the_host_of_a_check(make_cluster):

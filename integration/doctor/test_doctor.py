@@ -11,44 +11,17 @@ import threading
 import pytest
 
 from lab import cluster as lab
-from lab import config, daemon, paths
+from lab import config, daemon
+from lab.doctor import assert_line, doctor, run_doctor
 
 VIP = lab.VIP
 VRRP = 112
-
-
-def run_doctor(node, *arguments, before=(), env=None):
-    """The finished process of `vipgossip doctor` on that node's host."""
-    command = node.host.ns.command(*before, str(paths.TOOL), "doctor", *arguments)
-    return subprocess.run(command, capture_output=True, text=True, timeout=30, check=False,
-                          env={**os.environ, **env} if env else None)
-
-
-def doctor(node, *arguments, **options):
-    """Check name to its line of the JSON; "result" is that of the whole, "self" the node."""
-    if not options.get("env"):
-        arguments = ("-c", str(node.file), *arguments)
-    done = run_doctor(node, "--json", *arguments, **options)
-    answer = json.loads(done.stdout)
-    assert done.returncode == {"ok": 0, "warn": 1, "fail": 2}[answer["result"]], done.stderr
-    lines = {line["name"]: line for line in answer["checks"]}
-    assert len(lines) == len(answer["checks"]) >= 15
-    return {**lines, "result": answer["result"], "self": answer["node"]}
 
 
 def named(found, result):
     """The names of the checks with that result."""
     return {name for name, line in found.items()
             if isinstance(line, dict) and line["result"] == result}
-
-
-def assert_line(line, result, *words):
-    text = f"{line['detail']} | {line['remedy']}"
-    assert line["result"] == result, text
-    for word in words:
-        assert word in text, text
-    if result in ("warn", "fail"):
-        assert line["remedy"], text
 
 
 class Speaker:

@@ -11,8 +11,8 @@ import subprocess
 import pytest
 
 from lab import paths
-from doctor.test_doctor import assert_line, doctor
-from manual.test_howto import ADDRESSES, NODES, VIP, Site
+from lab.doctor import assert_line, doctor
+from lab.howto import ADDRESSES, NODES, Site, VIP
 
 pytestmark = pytest.mark.long
 VIP6 = "fd04::3"

@@ -4,7 +4,7 @@ import contextlib
 import socket
 
 from lab import network
-from doctor.test_doctor import assert_line, doctor
+from lab.doctor import assert_line, doctor
 
 VIP = "10.77.0.100"
 VIP6 = "fd77::100"

@@ -2,7 +2,8 @@
 """Power returns to some of the hosts: those that stay dark, and answer no ARP, cost the others
 nothing."""
 import pytest
-from quorum.test_quorum import remember
+
+from lab.cluster import remember
 
 HOLDER_SECONDS = 5
 QUIET_SECONDS = 7

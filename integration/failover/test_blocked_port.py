@@ -6,8 +6,7 @@ import time
 import pytest
 
 from lab import frames, network
-from membership.test_members import make_open  # noqa: F401
-from quorum.test_quorum import remember
+from lab.cluster import remember
 
 ECHO_REQUEST = b"vg\x05"  # begins the padding of an ARP probe
 ARP_BYTES = 42
@@ -85,7 +84,7 @@ def test_two_nodes_behind_a_failed_uplink_both_stand_back(make_cluster):
 
 
 @pytest.mark.long
-def test_a_node_that_restarts_gets_the_vip_back_from_one_that_is_cut_off(make_open):  # noqa: F811
+def test_a_node_that_restarts_gets_the_vip_back_from_one_that_is_cut_off(make_open):
     cluster = make_open(2, heartbeat_interface=[network.CABLE])
     cluster.net.add_cables(cluster.nodes)
     for node in cluster.nodes.values():

@@ -8,7 +8,7 @@ import time
 import pytest
 
 from lab import earlier, network
-from hooks.test_hooks import with_hooks
+from lab.hooks import with_hooks
 
 MAC = "02:00:5e:10:00:01"
 CHECK = {"slow": {"exec": ["/bin/sh", "-c", "sleep 0.1; sleep 0.1; sleep 0.1"], "interval": "100ms",

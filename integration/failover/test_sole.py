@@ -8,6 +8,7 @@ import pytest
 
 from lab import moves as lab
 from lab import network
+from lab.cluster import lifetime, wait_sole
 
 VIP = "10.77.0.100"
 # Longer than kernel_lease + 1 s, than the keeper's patience with the engine, and than the engine's
@@ -16,15 +17,6 @@ STALL_SECONDS = 4.5
 PROCESSES = {"engine": lambda node: [node.engine_pid()],
              "keeper": lambda node: [node.keeper_pid()],
              "all": lambda node: node.pids()}
-
-
-def lifetime(cluster, name):
-    links = cluster.net.hosts[name].ns.json("addr", "show", "dev", "eth0")
-    return sum(one["valid_life_time"] for one in links[0]["addr_info"] if one["local"] == VIP)
-
-
-def wait_sole(cluster, name="n1"):
-    cluster.wait_until(lambda: lifetime(cluster, name) > 20, f"{name} has extended the lifetime")
 
 
 def assert_served(moves, seconds, by="n1"):

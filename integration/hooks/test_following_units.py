@@ -1,45 +1,18 @@
 # SPDX-License-Identifier: MIT
 """Systemd units, and programs with the rights of root, that follow a VIP. systemctl is a script
 here, which writes down what it is asked for; only the daemon and what it starts see it."""
-import os
 import signal
 import subprocess
 
 import pytest
 
 from lab import config
+from lab.hooks import Systemd
 
-SYSTEMCTL = """#!/bin/sh
-echo "$*" >> {log}
-[ ! -e {refusal} ] || {{ cat {refusal} >&2; exit 1; }}
-"""
 START = "--no-ask-password start haproxy.service varnish.service"
 STOP = "--no-ask-password --no-block stop haproxy.service varnish.service"
 UNITS = ["haproxy.service", "varnish.service"]
 FOREIGN = "10.77.0.100/16 dev eth0"  # the VIP, as keepalived adds it
-
-
-class Systemd:
-    """In place of systemctl on one host."""
-
-    def __init__(self, node):
-        if not os.path.exists("/usr/bin/systemctl"):
-            pytest.skip("there is no systemctl to stand in for")
-        self.log = node.directory / "systemctl.log"
-        self.refusal = node.directory / "refusal"
-        program = node.directory / "systemctl"
-        program.write_text(SYSTEMCTL.format(log=self.log, refusal=self.refusal))
-        program.chmod(0o755)
-        self.log.touch()
-        self.log.chmod(0o666)
-        node.directory.chmod(0o755)
-        command = node.command()
-        node.command = lambda: ["unshare", "--mount", "sh", "-c",
-                                f'mount --bind {program} /usr/bin/systemctl && exec "$@"', "sh",
-                                *command]
-
-    def orders(self):
-        return self.log.read_text().splitlines()
 
 
 @pytest.fixture

@@ -11,46 +11,8 @@ import time
 import pytest
 
 from lab import answering, paths
-from security.test_privileges import PASSWD
-
-RECORDER = """#!/bin/sh
-{recipe}
-read -r json
-echo "$(env | grep ^VIPGOSSIP_ | sort | tr '\\n' ';')$json" >> {directory}/calls
-"""
-
-
-class Hook:
-    """A program that writes down how it was called."""
-
-    def __init__(self, node, recipe=""):
-        self.program = node.directory / "hook"
-        self.calls_file = node.directory / "calls"
-        self.program.write_text(RECORDER.format(recipe=recipe, directory=node.directory))
-        self.program.chmod(0o755)
-
-    def calls(self):
-        """Environment and JSON of each call that is done."""
-        if not self.calls_file.exists():
-            return []
-        found = []
-        for line in self.calls_file.read_text().splitlines():
-            variables, _, data = line.partition("{")
-            found.append((dict(one.split("=", 1) for one in variables.split(";") if one),
-                          json.loads("{" + data)))
-        return found
-
-    def events(self):
-        return [data["event"] for _, data in self.calls()]
-
-
-def with_hooks(make_cluster, nodes=2, recipe="", **changes):
-    cluster = make_cluster(nodes, **changes)
-    hooks = {}
-    for name, node in cluster.nodes.items():
-        hooks[name] = Hook(node, recipe)
-        node.write_config({**cluster.config, "hook": [str(hooks[name].program), "argument"]})
-    return cluster, hooks
+from lab.daemon import PASSWD
+from lab.hooks import Hook, RECORDER, example, with_hooks
 
 
 def test_the_hook_is_told_of_holding_and_of_standby(make_cluster):
@@ -312,24 +274,6 @@ def test_a_hook_that_fails_is_named_in_the_log(make_cluster, program, said):
     cluster.wait_until(lambda: f"hook {program}, holding: {said}" in cluster["n1"].log_text(),
                        "the log says so")
     assert cluster["n1"].stop() == 0
-
-
-@pytest.fixture
-def api(request):
-    """Starts what a hook talks to, on port 9100 of a host."""
-    opened = []
-
-    def start(cluster, host, answers):
-        opened.append(answering.Answering(9100, answers, ns=cluster.net.hosts[host].ns))
-        return opened[-1]
-
-    yield start
-    for one in opened:
-        one.close()
-
-
-def example(name):
-    return str(paths.ROOT / "scripts/hooks" / name)
 
 
 def test_the_example_posts_each_change_to_a_webhook(make_cluster, api):

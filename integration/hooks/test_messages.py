@@ -7,8 +7,8 @@ import subprocess
 import pytest
 
 from lab import paths
-from hooks.test_hooks import api, example  # noqa: F401 (a fixture)
-from pools.test_pool_cluster import ADDRESS, create, pooled  # noqa: F401 (a fixture)
+from lab.hooks import example
+from lab.mock_pools import ADDRESS, create
 
 URL = "http://127.0.0.1:9100/alerts"
 HOOK = [example("webhook"), URL]
@@ -24,7 +24,7 @@ def texts(node, receiver):
     return found
 
 
-def test_a_start_sends_nothing_and_a_move_of_many_vips_one_message(make_cluster, api):  # noqa: F811
+def test_a_start_sends_nothing_and_a_move_of_many_vips_one_message(make_cluster, api):
     vips = {f"v{n}": {"address": [f"10.77.0.{110 + n}"]} for n in range(3)}
     cluster = make_cluster(2, hook=HOOK, vip=vips, check={"up": {"exec": ["/bin/true"]}})
     n1, n2 = cluster["n1"], cluster["n2"]
@@ -56,7 +56,7 @@ def test_a_start_sends_nothing_and_a_move_of_many_vips_one_message(make_cluster,
     assert receivers[n2].bodies == []
 
 
-def test_the_end_of_a_service_is_reported_by_its_name(pooled, api):  # noqa: F811
+def test_the_end_of_a_service_is_reported_by_its_name(pooled, api):
     cluster, host = pooled(1)
     node = cluster["n1"]
     node.file.write_text(node.file.read_text() + f'hook = {{"{HOOK[0]}", "{URL}"}}\n')
@@ -69,7 +69,7 @@ def test_the_end_of_a_service_is_reported_by_its_name(pooled, api):  # noqa: F81
     assert text.startswith(f"VIP {ADDRESS} (service proxy) is not held by this node")
 
 
-def test_the_test_message_says_why_it_failed(make_cluster, api):  # noqa: F811
+def test_the_test_message_says_why_it_failed(make_cluster, api):
     cluster = make_cluster(1)
     node = cluster["n1"]
     cluster.start().wait_holder("n1")
@@ -83,7 +83,7 @@ def test_the_test_message_says_why_it_failed(make_cluster, api):  # noqa: F811
     assert done.returncode == 1 and "the hook failed" in done.stderr and "404" in done.stderr
 
 
-def test_a_variable_turns_the_messages_on(make_cluster, api):  # noqa: F811
+def test_a_variable_turns_the_messages_on(make_cluster, api):
     cluster = make_cluster(1)
     node = cluster["n1"]
     receiver = api(cluster, "n1", ACCEPTS)
@@ -105,7 +105,7 @@ EVENT = {"event": "test", "reason": TEXT, "text": TEXT, "service": "d"}
     ("discord.com.localhost", "/api/webhooks/1/a", {"content": TEXT}, None),
     ("discord.com.localhost", "/api/webhooks/1/a/slack", EVENT, None),
     ("chat.googleapis.com.localhost", "/v1/spaces/a/messages?key=b", {"text": TEXT}, None)])
-def test_each_receiver_gets_its_format(make_cluster, api, host, path, body, template):  # noqa: F811
+def test_each_receiver_gets_its_format(make_cluster, api, host, path, body, template):
     cluster = make_cluster(1)
     receiver = api(cluster, "n1", {path: (200, {}, b"")})
     with cluster.net.hosts["n1"].ns.inside():

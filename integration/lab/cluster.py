@@ -19,6 +19,7 @@ STALL_MS = 100
 NOTICE_NS = 1_000_000_000  # and what follows from it comes so much later at most
 # A well-formed key that no cluster uses.
 KEY_EXAMPLE = "dmlwZ29zc2lwIHRlc3Qga2V5LCBub3QgYSBzZWNyZXQ="
+BOOT_ID = pathlib.Path("/proc/sys/kernel/random/boot_id").read_text(encoding="ascii").strip()
 
 
 def keygen():
@@ -240,3 +241,19 @@ class Cluster:
             f"{event.address}" for event in self.watch.snapshot()[-200:]
             if event.address in virtual))
         return "\n".join(parts)
+
+
+def remember(cluster, lease_ms):
+    """As if these daemons had run before: without that they would abstain for 10 s."""
+    for node in cluster.nodes.values():
+        note = node.socket.with_name(node.socket.name + ".voted")
+        note.write_text(f"vipgossip-voted 1 {BOOT_ID} {lease_ms} 0\n")
+
+
+def lifetime(cluster, name):
+    links = cluster.net.hosts[name].ns.json("addr", "show", "dev", "eth0")
+    return sum(one["valid_life_time"] for one in links[0]["addr_info"] if one["local"] == VIP)
+
+
+def wait_sole(cluster, name="n1"):
+    cluster.wait_until(lambda: lifetime(cluster, name) > 20, f"{name} has extended the lifetime")

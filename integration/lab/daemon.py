@@ -12,6 +12,12 @@ STOP_SECONDS = 20
 # Without a file a daemon keeps things in /run and /var/lib: each test has its own.
 PRIVATE = ("unshare", "--mount", "sh", "-c",
            'mount -t tmpfs tmpfs /run && mount -t tmpfs tmpfs /var/lib && exec "$@"', "sh")
+USER = 64112  # nobody's on any host
+# A mount namespace of its own: what the script does there, nobody else sees.
+PASSWD = """
+cp /etc/passwd "$1/passwd" && echo "vipgossip:x:{user}:{user}::/:/usr/sbin/nologin" >>"$1/passwd" &&
+mount --bind "$1/passwd" /etc/passwd && shift && exec "$@"
+""".format(user=USER)
 
 
 class Daemon:

@@ -144,3 +144,10 @@ class Swarm:
     def update(self, name, availability, by=None):
         (self.engines[by] if by else self.leader).docker(
             "node", "update", "--availability", availability, name)
+
+
+def forwards(engine):
+    """Sees to it that the mesh there, if there is one, forwards packets. It has this setting from
+    the machine: from its host, where that is no namespace."""
+    return netns.run("nsenter", f"--net={engine.ingress()}", "sysctl", "-w",
+                     "net.ipv4.ip_forward=1", check=False) != ""

@@ -6,6 +6,8 @@
 """
 import contextlib
 import itertools
+import json
+import select
 import socket
 import socketserver
 import threading
@@ -18,6 +20,7 @@ PORT, BOX_PORT = 9000, 8080
 ROUTER_NUMBER = 250
 RULE_PRIORITY = 7112
 DOWNLOAD = b"x" * 65536
+RESET = "ConnectionResetError"
 
 
 def block(number):
@@ -250,3 +253,35 @@ class Chatter:
         for thread in self.threads:
             thread.join()
         return self.wrong
+
+
+def lost(talks):
+    """Of these connections, what was heard in the place of the one at the other end."""
+    return [(talk.at, answer) for talk in talks if (answer := talk.ask()) != talk.at]
+
+
+def waiting(talks, seconds):
+    """What each client hears within that time, without sending anything."""
+    deadline, heard = time.monotonic() + seconds, []
+    for talk in talks:
+        is_woken = select.select([talk.socket], [], [], max(0, deadline - time.monotonic()))[0]
+        try:
+            heard.append(talk.socket.recv(1) if is_woken else "nothing")
+        except OSError as error:
+            heard.append(type(error).__name__)
+    return heard
+
+
+def outlast_window():
+    """At first the new holder forwards all that it did not see opened; then, what is listed."""
+    time.sleep(2.3)
+
+
+def wait_event(cluster, name, *words):
+    """Until that is the node's last event about kept connections."""
+    def is_last():
+        events = map(json.loads, cluster[name].tool("events", "--json").stdout.splitlines())
+        return [(one["vip"], one["to"], one["detail"] or one["reason"])
+                for one in events if one["kind"] == "kept"][-1:] == [("web", *words)]
+
+    cluster.wait_until(is_last, f"{name} tells {words}", 20)

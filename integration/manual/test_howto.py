@@ -14,79 +14,10 @@ import time
 import psycopg2
 import pytest
 
-from lab import daemon, netns, network, pages
+from lab import netns
+from lab.howto import ADDRESSES, CLIENT, NODES, PATIENCE, REPLICA, Site, VIP
 
 pytestmark = pytest.mark.long
-VIP, REPLICA, CLIENT = "192.168.4.3", "192.168.4.4", "192.168.4.200"
-ADDRESSES = {"n1": "192.168.4.1", "n2": "192.168.4.2", network.CLIENT: CLIENT}
-NODES = ("n1", "n2")
-PATIENCE = 120
-
-
-class Program(daemon.Daemon):
-    def __init__(self, host, directory, words):
-        super().__init__(host, directory)
-        self.words = [str(word) for word in words]
-
-    def command(self):
-        return self.words
-
-
-class Site:
-    """Two hosts and a client in the network of the pages."""
-
-    def __init__(self, cluster, page):
-        self.cluster, self.page = cluster, f"docs/howto/{page}.md"
-        self.hosts = cluster.net.hosts
-        self.client = self.hosts[network.CLIENT]
-        self.programs = 0
-        for name, address in ADDRESSES.items():
-            self.hosts[name].ns.ip("address flush dev eth0 scope global",
-                                   f"address add {address}/24 dev eth0")
-
-    def block(self, start):
-        return pages.block(self.page, start)
-
-    def spawn(self, name, *words):
-        self.programs += 1
-        program = Program(self.hosts[name], self.cluster.directory / f"{self.programs}", words)
-        self.cluster.closers.append(lambda: (print(program.log_text()[-1500:]), program.close()))
-        return program.start()
-
-    def start(self, more=""):
-        """vipgossipd with the page's file, in which only the paths are the test's."""
-        for name, node in self.cluster.nodes.items():
-            node.write_config({})
-            with node.file.open("a") as file:
-                file.write(self.block("# /etc/vipgossip/vipgossip.conf")
-                           .replace('"/etc/vipgossip/', f'"{node.directory}/') + more)
-            node.start("-n", name)
-
-    def wait(self, predicate, what):
-        return self.cluster.wait_until(predicate, what, PATIENCE)
-
-    def wait_status(self, code, *names):
-        def all_say_so():
-            views = [self.cluster[name].status() for name in names or NODES]
-            return all(view and len(view["nodes"]) == 2 and view["status"] == code
-                       and all(vip["holder"] or code == "critical" for vip in view["vips"])
-                       for view in views)
-        self.wait(all_say_so, f"status is {code}")
-
-    def roles(self):
-        """The holder and the other host, once all is well."""
-        self.wait_status("ok")
-        self.wait(lambda: len(self.cluster.holders(VIP)) == 1, "one holder")
-        return sorted(NODES, key=lambda name: name not in self.cluster.holders(VIP))
-
-    def ask(self, *command):
-        return self.client.ns.run(*map(str, command), check=False).strip()
-
-    def etcd(self):
-        url = f"http://{CLIENT}:2379"
-        self.spawn(network.CLIENT, "etcd", "--data-dir", self.cluster.directory / "etcd",
-                   "--listen-client-urls", url, "--advertise-client-urls", url)
-        return url
 
 
 @pytest.fixture

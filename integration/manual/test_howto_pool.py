@@ -8,7 +8,7 @@ import pytest
 
 from lab import artifacts, http_client, pages, paths, pool
 from lab.pool import until
-from manual.test_howto_traefik import DEPLOY_SITE, SITE
+from lab.howto import DEPLOY_SITE, SITE
 
 pytestmark = pytest.mark.long
 PAGE = "docs/POOLS.md"

@@ -10,20 +10,12 @@ import pytest
 
 from lab import artifacts, docker_hosts, http_client, pages
 from lab.docker_hosts import VIP, until
+from lab.howto import DEPLOY_SITE, SITE
 
 pytestmark = pytest.mark.long
 PAGE = "docs/howto/traefik.md"
 IMAGE = "localhost:0/traefik"  # in place of Docker Hub's
 TASK = "$(docker ps -q -f name=vipgossip_vipgossip)"
-# A site behind Traefik, which replies with the client's address as Traefik passes it on.
-SITE = r"""mkdir -p site/bin site/www/cgi-bin; cp /bin/busybox site/bin
-printf '%s\n' '#!/bin/busybox sh' 'printf "\r\n$HTTP_X_REAL_IP"' >site/www/cgi-bin/index.cgi
-chmod +x site/www/cgi-bin/index.cgi; tar -C site -c . | docker import - localhost:0/site"""
-DEPLOY_SITE = """docker service create -q --no-resolve-image --name site --network proxy_default \
-    --endpoint-mode dnsrr --no-healthcheck -l traefik.enable=true \
-    -l 'traefik.http.routers.site.rule=Host(`www.example.org`)' \
-    -l traefik.http.services.site.loadbalancer.server.port=80 \
-    localhost:0/site /bin/busybox httpd -f -h /www"""
 
 
 def traefik_archive(program):

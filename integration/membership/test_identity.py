@@ -7,7 +7,7 @@ import subprocess
 import pytest
 
 from lab import cluster as lab_cluster, config, earlier
-from membership.test_members import listed, name_host, wait_listed, wait_problem
+from lab.members import listed, name_host, wait_listed, wait_problem
 
 VIP = lab_cluster.VIP
 STAGING = "10.77.0.101"

@@ -7,7 +7,8 @@ import subprocess
 import pytest
 
 from lab import cluster as lab_cluster, config, earlier, network, paths
-from membership.test_members import VIP, listed, make_open, name_host  # noqa: F401 (a fixture)
+from lab.cluster import VIP
+from lab.members import listed, name_host
 
 VIP6 = "fd77::100"
 STATEFUL = """table inet firewall {{
@@ -61,7 +62,7 @@ def add_private_network(cluster):
 
 
 @pytest.mark.parametrize("names", [["n1"], ["n1", "n2", "n3"]], ids=("holder", "all"))
-def test_nodes_meet_through_stateful_firewalls(make_open, names):  # noqa: F811
+def test_nodes_meet_through_stateful_firewalls(make_open, names):
     cluster = make_open(3)
     firewall(cluster, *names)
     cluster.start("n1", "n2").settle("n1")
@@ -71,7 +72,7 @@ def test_nodes_meet_through_stateful_firewalls(make_open, names):  # noqa: F811
     assert cluster.dual_ms() < 5
 
 
-def test_they_do_so_in_ipv6_although_the_kernel_prefers_another_source(make_open):  # noqa: F811
+def test_they_do_so_in_ipv6_although_the_kernel_prefers_another_source(make_open):
     cluster = make_open(2, vip={"web": {"address": [VIP6]}})
     firewall(cluster, "n1", "n2")
     for number, name in enumerate(cluster.nodes, 1):
@@ -84,7 +85,7 @@ def test_they_do_so_in_ipv6_although_the_kernel_prefers_another_source(make_open
     assert cluster.dual_ms(VIP6) == 0
 
 
-def test_they_do_so_without_broadcasts_when_only_one_side_has_a_seed(make_open):  # noqa: F811
+def test_they_do_so_without_broadcasts_when_only_one_side_has_a_seed(make_open):
     cluster = make_open(3, broadcasts=False, join=["10.77.0.1"])
     firewall(cluster, *cluster.nodes)
     cluster.start().settle("n1")
@@ -93,7 +94,7 @@ def test_they_do_so_without_broadcasts_when_only_one_side_has_a_seed(make_open):
 
 @pytest.mark.long
 @pytest.mark.skipif(earlier.missing(earlier.V1_0) is not None, reason="1.0.0 is not here")
-def test_a_node_behind_a_firewall_meets_one_of_the_first_release(make_open):  # noqa: F811
+def test_a_node_behind_a_firewall_meets_one_of_the_first_release(make_open):
     cluster = make_open(2, join=["10.77.0.1"])
     cluster["n1"].programs = earlier.programs(earlier.V1_0)
     firewall(cluster, "n2")
@@ -102,7 +103,7 @@ def test_a_node_behind_a_firewall_meets_one_of_the_first_release(make_open):  # 
     assert cluster.dual_ms() == 0
 
 
-def test_a_closed_port_stays_closed_and_another_key_opens_nothing(make_open):  # noqa: F811
+def test_a_closed_port_stays_closed_and_another_key_opens_nothing(make_open):
     cluster = make_open(3)
     cluster["n3"].write_key(lab_cluster.keygen())
     firewall(cluster, "n1", "n2", first="udp dport 7112 drop")
@@ -114,7 +115,7 @@ def test_a_closed_port_stays_closed_and_another_key_opens_nothing(make_open):  #
     assert to_n3() == 0
 
 
-def test_a_node_calls_the_host_that_answers_for_the_vip(make_open):  # noqa: F811
+def test_a_node_calls_the_host_that_answers_for_the_vip(make_open):
     cluster = make_open(2)
     cluster.net.rules.append("ip daddr 255.255.255.255 drop")
     cluster.net.apply()
@@ -123,7 +124,7 @@ def test_a_node_calls_the_host_that_answers_for_the_vip(make_open):  # noqa: F81
     assert cluster.dual_ms() == 0
 
 
-def test_heartbeats_take_the_way_to_the_seed_and_broadcasts_do_not(make_open):  # noqa: F811
+def test_heartbeats_take_the_way_to_the_seed_and_broadcasts_do_not(make_open):
     cluster = make_open(2)
     cluster["n2"].write_config({**cluster.config, "join": ["10.1.0.1"]})
     add_private_network(cluster)
@@ -137,7 +138,7 @@ def test_heartbeats_take_the_way_to_the_seed_and_broadcasts_do_not(make_open):  
     assert cluster.dual_ms() == 0
 
 
-def test_a_routed_vip_has_one_holder_when_a_name_leads_to_the_seed(make_open):  # noqa: F811
+def test_a_routed_vip_has_one_holder_when_a_name_leads_to_the_seed(make_open):
     cluster = make_open(2, join=["seed.test"], vip={"web": {"interface": "lo"}})
     add_private_network(cluster)
     hosts = cluster.directory / "hosts"
@@ -149,7 +150,7 @@ def test_a_routed_vip_has_one_holder_when_a_name_leads_to_the_seed(make_open):  
     assert "-> holding" not in cluster["n2"].log_text()
 
 
-def test_a_node_that_stopped_and_lost_its_state_is_called(make_open):  # noqa: F811
+def test_a_node_that_stopped_and_lost_its_state_is_called(make_open):
     cluster = make_open(2, broadcasts=False)
     cluster["n2"].write_config({**cluster.config, "join": ["10.77.0.1"]})
     cluster.start().settle("n1")
@@ -159,7 +160,7 @@ def test_a_node_that_stopped_and_lost_its_state_is_called(make_open):  # noqa: F
     cluster.start("n2").settle("n1", seconds=15)  # the round that calls every node takes 30 s
 
 
-def test_an_address_in_the_network_of_the_vip_replaces_another(make_open):  # noqa: F811
+def test_an_address_in_the_network_of_the_vip_replaces_another(make_open):
     cluster = make_open(2, vip={"web": {"interface": "eth0"}})
     host = cluster.net.hosts["n2"]
     host.ns.ip(f"addr del {host.v4}/16 dev eth0", "addr add 192.168.9.2/24 dev eth0")
@@ -171,7 +172,7 @@ def test_an_address_in_the_network_of_the_vip_replaces_another(make_open):  # no
     assert listed(cluster["n1"])["n2"]["addresses"] == [host.v4]
 
 
-def test_a_holder_that_is_renumbered_keeps_the_vip(make_open):  # noqa: F811
+def test_a_holder_that_is_renumbered_keeps_the_vip(make_open):
     cluster = make_open(2).start()
     cluster.settle("n1")
     host = cluster.net.hosts["n1"]
@@ -184,7 +185,7 @@ def test_a_holder_that_is_renumbered_keeps_the_vip(make_open):  # noqa: F811
     assert cluster.max_gap_ms() < 20
 
 
-def test_a_burst_of_joins_leaves_the_holder_alone(make_open):  # noqa: F811
+def test_a_burst_of_joins_leaves_the_holder_alone(make_open):
     cluster = make_open(8, interval="200ms").start("n1")
     cluster.wait_holder("n1")
     cluster.start(*list(cluster.nodes)[1:]).settle("n1")
@@ -195,7 +196,7 @@ def test_a_burst_of_joins_leaves_the_holder_alone(make_open):  # noqa: F811
 
 
 @pytest.mark.long
-def test_status_reports_a_silent_and_a_missing_join_until_the_remedy(make_open):  # noqa: F811
+def test_status_reports_a_silent_and_a_missing_join_until_the_remedy(make_open):
     cluster = make_open(2, broadcasts=False, vip={"web": {"interface": "lo"}})
     cluster.net.hosts["n1"].add_address("10.77.9.1/16")
     cluster.net.hosts["n2"].ns.ip("route add default via 10.77.0.200")

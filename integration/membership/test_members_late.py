@@ -5,10 +5,11 @@ import signal
 
 import pytest
 
-from membership.test_members import VIP, listed, make_open, wait_listed  # noqa: F401 (a fixture)
+from lab.cluster import VIP
+from lab.members import listed, wait_listed
 
 
-def test_another_family_stands_in_until_the_right_address_comes(make_open):  # noqa: F811
+def test_another_family_stands_in_until_the_right_address_comes(make_open):
     cluster = make_open(2, vip={"web": {"address": [VIP], "interface": "eth0"}})
     for host in cluster.net.hosts.values():
         host.ns.ip(f"addr del {host.v4}/16 dev eth0")
@@ -22,7 +23,7 @@ def test_another_family_stands_in_until_the_right_address_comes(make_open):  # n
     assert cluster.dual_ms() == 0
 
 
-def test_joins_wait_for_a_busy_connections_process(make_open):  # noqa: F811
+def test_joins_wait_for_a_busy_connections_process(make_open):
     cluster = make_open(6).start("n1")
     cluster.wait_holder("n1")
     conns = cluster["n1"].pid_of("conns")
@@ -40,7 +41,7 @@ def test_joins_wait_for_a_busy_connections_process(make_open):  # noqa: F811
 
 
 @pytest.mark.parametrize("first, late", [("n1", "n2"), ("n2", "n1")])
-def test_a_late_host_of_equal_priority_moves_nothing(make_open, first, late):  # noqa: F811
+def test_a_late_host_of_equal_priority_moves_nothing(make_open, first, late):
     cluster = make_open(2, node={"n1": {"priority": 100}}).start(first)
     cluster.settle(first)
     cluster.undisturbed(lambda: cluster.start(late).settle(first))

@@ -9,7 +9,7 @@ import pytest
 from lab import cluster as lab_cluster
 from lab import engine as lab_engine
 from lab import config, mesh, network, paths, pool
-from connections.test_mesh_engines import forwards
+from lab.engine import forwards
 
 pytestmark = pytest.mark.mesh
 PATIENCE = 240

@@ -10,7 +10,7 @@ import time
 import pytest
 
 from lab import mock_docker, paths
-from hooks.test_hooks import Hook
+from lab.hooks import Hook
 
 WEB, DNS, FREE, SIX = "10.77.0.101", "10.77.0.102", "10.77.0.103", "fd77::101"
 STEADY = {"interval": "1s"}  # long tests are not repeated after a stall of the machine

@@ -7,31 +7,8 @@ import time
 
 import pytest
 
-from lab import bridges, mock_docker, network
-
-ADDRESS, OTHER = "10.77.0.101", "10.77.0.102"
-POOL = "10.77.0.100-10.77.0.131"
-
-
-@pytest.fixture
-def pooled(make_cluster):
-    """Makes a cluster with a pool of 32 addresses, and its Docker hosts. It is not started."""
-    def make(nodes, **keys):
-        cluster, hosts = make_cluster(nodes, interval="200ms", vip={"web": None}), []
-        for node in cluster.nodes.values():
-            engine = mock_docker.Engine(node.directory / "docker.sock")
-            hosts.append(bridges.Docker(node.host.ns, engine))
-            cluster.closers.append(hosts[-1].close)
-            node.write_config({**cluster.config, "pool": {"lan": {
-                "address": [POOL], "docker_socket": str(engine.path), **keys}}})
-        return cluster, *hosts
-    return make
-
-
-def create(host, service, ports=("443",)):
-    """Returns a function that starts a container with mapped ports, and returns the mock."""
-    container = bridges.Container(host, service, next(host.engine.hosts), ports)
-    return lambda: container.request(service, ADDRESS, ",".join(ports)).mock
+from lab import bridges, network
+from lab.mock_pools import ADDRESS, OTHER, create
 
 
 def start(cluster, *names):

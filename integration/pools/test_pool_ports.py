@@ -9,59 +9,18 @@ import threading
 
 import pytest
 
-from lab import bridges, mock_docker, network, paths
+from lab import bridges, network, paths
 from lab.bridges import Connection, Container, ask, name
+from lab.mock_pools import A, A6, B, B6, LABEL, PORTS, ruleset, run, wait_answer
 
-A, B, A6, B6 = "10.77.0.101", "10.77.0.102", "fd77::101", "fd77::102"
-PORTS = ("80", "53/udp")
-LABEL = ",".join(PORTS)
 FAMILIES = pytest.mark.parametrize("vip", [A, A6])
 long = pytest.mark.long
-
-
-@pytest.fixture
-def make_pool(make_cluster):
-    """Makes a cluster whose hosts have a server named "host" on the wildcard address."""
-    def make(nodes=1, docker=None, prepare=None, **keys):
-        cluster = make_cluster(nodes, interval="200ms")
-        cluster.config["vip"] = {}
-        cluster.directory.chmod(0o755)
-        cluster.outside = cluster.net.hosts["client"].ns
-        for title, node in cluster.nodes.items():
-            engine = mock_docker.Engine(cluster.directory / f"{title}.sock")
-            node.docker = bridges.Docker(node.host.ns, engine, **(docker or {}))
-            cluster.closers.append(node.docker.close)
-            for port in (*PORTS, "22"):
-                node.docker.servers.listen(port, bridges.signed("host"))
-            node.settings = {**cluster.config, "pool": {"lan": {
-                "address": [f"{A}-{B}", f"{A6}-{B6}"], "docker_socket": str(engine.path),
-                **keys}}}
-            node.write_config(node.settings)
-            if prepare:
-                prepare(node)
-        return cluster.start()
-    return make
-
-
-def run(node, title, number, address, **options):
-    """Starts a container of the service that is named by the letters of `title`."""
-    container = Container(node.docker, title, number, PORTS, **options)
-    return container.request(title.rstrip("0123456789"), address, LABEL)
-
-
-def wait_answer(cluster, vip, wanted, port="80"):
-    cluster.wait_until(lambda: name(cluster.outside, vip, port, 0.2) == wanted,
-                       f"{vip} port {port} answers {wanted}")
 
 
 def udp_clients(vip, *hosts):
     """Each keeps its source port. The source is explicit, or the holder would choose the VIP."""
     return [Connection(host.ns, vip, "53/udp", host.v6 if ":" in vip else host.v4)
             for host in hosts]
-
-
-def ruleset(node):
-    return node.host.ns.run("nft", "list", "ruleset")
 
 
 class Hammer:

@@ -8,14 +8,13 @@ import pytest
 
 from lab import bridges, mock_docker
 from lab.bridges import Connection, Container, name
-from pools.test_pool_ports import A, A6, B, PORTS, ruleset, run, wait_answer
-from pools.test_pool_ports import make_pool  # noqa: F401
+from lab.mock_pools import A, A6, B, PORTS, ruleset, run, wait_answer
 
 long = pytest.mark.long
 
 
 @pytest.fixture(name="pool")
-def pool_fixture(make_pool):  # noqa: F811
+def pool_fixture(make_pool):
     return make_pool
 
 

@@ -6,7 +6,7 @@ import time
 import pytest
 
 from lab.network import wakeups
-from quorum.test_quorum import remember
+from lab.cluster import remember
 
 INTERVAL_MS = 200
 ANNOUNCED_SECONDS = 6  # a new holder repeats its announcement after 5 s

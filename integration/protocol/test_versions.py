@@ -13,7 +13,7 @@ import pytest
 
 from lab import cluster as lab
 from lab import earlier, moves, network, paths
-from quorum.test_quorum import remember
+from lab.cluster import remember
 
 LEASE_MS = 400
 MODES = ("available", "quorum")

@@ -8,8 +8,7 @@ import pytest
 
 from lab import cluster as lab
 from lab import earlier, moves, network, paths
-from quorum.test_quorum import remember
-from failover.test_sole import wait_sole
+from lab.cluster import remember, wait_sole
 
 OLD, NEW = "1.2.0", "this"
 OTHER_VIP = "10.77.0.101"

@@ -8,20 +8,13 @@ import time
 import pytest
 
 from lab import network
+from lab.cluster import remember
 
 VIP = "10.77.0.100"
 # At an interval of 100 ms. test/unit/core/quorum/candidate_short_lease.c pins them without a real
 # clock.
 LEASE_MS = 400
 SHORT_LEASE_MS = 250
-BOOT_ID = pathlib.Path("/proc/sys/kernel/random/boot_id").read_text(encoding="ascii").strip()
-
-
-def remember(cluster, lease_ms):
-    """As if these daemons had run before: without that they would abstain for 10 s."""
-    for node in cluster.nodes.values():
-        note = node.socket.with_name(node.socket.name + ".voted")
-        note.write_text(f"vipgossip-voted 1 {BOOT_ID} {lease_ms} 0\n")
 
 
 @pytest.fixture

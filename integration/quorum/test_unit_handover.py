@@ -4,8 +4,8 @@ import signal
 import time
 
 from lab import config
-from quorum.test_quorum import remember
-from hooks.test_following_units import Systemd
+from lab.cluster import remember
+from lab.hooks import Systemd
 
 # The unit stops once the file `hold` is gone. All nodes write to one log, in the order of events.
 SYSTEMCTL = """#!/bin/sh

@@ -5,7 +5,8 @@ import copy
 import itertools
 
 import pytest
-from quorum.test_quorum import remember
+
+from lab.cluster import remember
 
 VIP = "10.77.0.100"
 LEASE_MS = 400

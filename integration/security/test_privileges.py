@@ -9,18 +9,13 @@ import subprocess
 import pytest
 
 from lab import memory, paths
+from lab.daemon import PASSWD, USER
 
-USER = 64112  # nobody's on any host
 KILL, NET_ADMIN, NET_RAW = 1 << 5, 1 << 12, 1 << 13
 NET = NET_ADMIN | NET_RAW
 SETS = ("CapInh", "CapPrm", "CapEff", "CapBnd", "CapAmb")
 TWO = "-all,+net_admin,+net_raw"
 
-# A mount namespace of its own: what the script does there, nobody else sees.
-PASSWD = """
-cp /etc/passwd "$1/passwd" && echo "vipgossip:x:{user}:{user}::/:/usr/sbin/nologin" >>"$1/passwd" &&
-mount --bind "$1/passwd" /etc/passwd && shift && exec "$@"
-""".format(user=USER)
 READ_ONLY = """
 mkdir -p /run/vipgossip && mount -t tmpfs none /run/vipgossip &&
 mount -o remount,bind,ro / && ! touch "$1/x" 2>/dev/null && shift && exec "$@"

@@ -5,8 +5,8 @@ import time
 import urllib.parse
 
 from lab import answering
-from hooks.test_hooks import Hook, with_hooks
-from membership.test_members import FAST, make_open  # noqa: F401 (a fixture)
+from lab.hooks import Hook, with_hooks
+from lab.members import FAST
 
 # A shortage is reported after 10 s, and the daemon looks once per second.
 SECONDS = 15
@@ -25,7 +25,7 @@ def about_nodes(hook):
     return [(data["event"], data["peer"]) for _, data in hook.calls() if data["peer"]]
 
 
-def test_a_forgotten_standby_is_still_missed(make_open):  # noqa: F811
+def test_a_forgotten_standby_is_still_missed(make_open):
     cluster = make_open(2, forget_after="2s")
     holder, standby = cluster["n1"], cluster["n2"]
     hook = Hook(holder)
@@ -94,7 +94,7 @@ def tasks_path(kind, value):
     return "/tasks?filters=" + urllib.parse.quote(filters, safe=":,")
 
 
-def test_a_manager_names_the_nodes_where_the_stack_does_not_run(make_open, request):  # noqa: F811
+def test_a_manager_names_the_nodes_where_the_stack_does_not_run(make_open, request):
     cluster = make_open(2, interval="200ms")
     engines = {}
     for name, role in (("n1", "manager"), ("n2", "worker")):
@@ -167,7 +167,7 @@ def test_a_service_that_is_down_everywhere_is_critical_and_its_cause_comes_first
         assert node.tool("status").returncode == 2
 
 
-def test_a_heartbeat_interface_is_missed_until_it_exists(make_open):  # noqa: F811
+def test_a_heartbeat_interface_is_missed_until_it_exists(make_open):
     cluster = make_open(1, min_nodes=1, heartbeat_interface=["eth0", "eth7"])
     cluster.start()
     wait_codes(cluster, "n1", "heartbeat_interface_missing")

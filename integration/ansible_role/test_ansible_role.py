@@ -9,7 +9,7 @@ import subprocess
 
 import pytest
 
-from lab import ansible, answering, chroot, config, paths, systemd
+from lab import ansible, chroot, config, mock_docker, paths, systemd
 
 pytestmark = [pytest.mark.long, pytest.mark.xdist_group("role")]
 ROLE = ansible.ROLE
@@ -303,7 +303,7 @@ def test_check_of_a_socket_that_is_a_groups_restarts_the_daemon_once(make_cluste
         "vipgossip_vips": [{"name": name, "address": vip["address"]}
                            for name, vip in cluster.config["vip"].items()],
         "vipgossip_checks": [{"name": "engine", "docker": "/srv/docker.sock"}]}}}}))
-    engine = answering.Answering(host.root / "srv/docker.sock", answering.docker(name="n1"))
+    engine = mock_docker.Engine(host.root / "srv/docker.sock", "1.43").join("n1")
     cluster.closers.append(engine.close)
     host.boot()
     host.call("groupadd", "vg-engine")

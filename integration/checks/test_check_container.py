@@ -9,7 +9,7 @@ import subprocess
 
 import pytest
 
-from lab import answering, mock_docker, paths
+from lab import mock_docker, paths
 
 NEVER = {"interval": "60m"}  # whatever happens after the first run is due to an event
 OFTEN = {"interval": "100ms"}
@@ -251,7 +251,8 @@ def test_an_engine_is_followed_through_a_socket_proxy(following):
 
 def test_a_swarm_is_checked_through_a_socket_proxy(make_cluster):
     cluster = make_cluster(1, check={"docker": {"docker": "tcp://127.0.0.1", **OFTEN}})
-    cluster.closers.append(answering.Answering(2375, answering.docker(name="n1"),
-                                               cluster.net.hosts["n1"].ns).close)
+    engine = mock_docker.Engine(cluster.directory / "docker.sock", "1.43").join("n1")
+    with cluster.net.hosts["n1"].ns.inside():
+        cluster.closers += [engine.close, mock_docker.Proxy(engine).close]
     cluster.start()
     wait_status(cluster, "n1", 0, "swarm active")

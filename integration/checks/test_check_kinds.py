@@ -6,7 +6,7 @@ import subprocess
 
 import pytest
 
-from lab import answering
+from lab import answering, mock_docker
 
 FAST = {"interval": "100ms", "timeout": "400ms", "rise": 1, "fall": 1}
 
@@ -44,6 +44,12 @@ def serve(request):
         one.close()
 
 
+def start_engine(cluster, name, api="1.43"):
+    engine = mock_docker.Engine(cluster[name].directory / "docker.sock", api)
+    cluster.closers.append(engine.close)
+    return engine
+
+
 def dockers(make_cluster, nodes=2, **check):
     """A cluster whose nodes look at a socket of their own each."""
     cluster = make_cluster(nodes)
@@ -54,11 +60,10 @@ def dockers(make_cluster, nodes=2, **check):
 
 
 @pytest.mark.parametrize("api", ["1.41", "1.43"])
-def test_docker_is_up_and_its_swarm_active(make_cluster, serve, api):
+def test_docker_is_up_and_its_swarm_active(make_cluster, api):
     cluster = dockers(make_cluster)
     for name, role in (("n1", "manager"), ("n2", "worker")):
-        serve(answering.Answering, cluster[name].directory / "docker.sock",
-              answering.docker(role=role, api=api))
+        start_engine(cluster, name, api).join(role=role)
     cluster.start()
     cluster.settle("n1")
     assert wait_check(cluster, "n1", True) == "swarm active, manager"
@@ -66,83 +71,77 @@ def test_docker_is_up_and_its_swarm_active(make_cluster, serve, api):
 
 
 @pytest.mark.parametrize("api,most", (("1.41", 2), ("1.43", 1)))
-def test_dockers_are_asked_for_the_cheap_answers_with_their_version(make_cluster, serve, api, most):
+def test_dockers_are_asked_for_the_cheap_answers_with_their_version(make_cluster, api, most):
     cluster = dockers(make_cluster, nodes=1)
-    server = serve(answering.Answering, cluster["n1"].directory / "docker.sock",
-                   answering.docker(api=api))
+    server = start_engine(cluster, "n1", api).join()
     cluster.start()
     cluster.wait_until(lambda: len(server.asked) > 12, "it was asked several times")
-    asked = [path for path, _ in server.asked]
+    asked = list(server.asked)
     assert 1 <= asked.count(f"/v{api}/info") <= most
     assert {path for path in asked if not path.startswith(f"/v{api}/")} == {"/_ping"}
 
 
-def test_a_docker_that_is_down_or_hangs_moves_the_vip(make_cluster, serve):
+def test_a_docker_that_is_down_or_hangs_moves_the_vip(make_cluster):
     cluster = dockers(make_cluster)
-    sockets = {name: node.directory / "docker.sock" for name, node in cluster.nodes.items()}
-    first = answering.Answering(sockets["n1"], answering.docker())
-    serve(answering.Answering, sockets["n2"], answering.docker())
+    first = start_engine(cluster, "n1").join()
+    start_engine(cluster, "n2").join()
     cluster.start()
     cluster.settle("n1")
     first.close()
     cluster.wait_holder("n2")
     wait_detail(cluster, "n1", "the Docker engine is down: connection refused")
-    second = serve(answering.Answering, sockets["n1"], answering.docker())
+    second = start_engine(cluster, "n1").join()
     cluster.wait_holder("n1")
-    second.server.shutdown()  # it listens on, and nobody takes the connection
+    second.shutdown()  # it listens on, and nobody takes the connection
     cluster.wait_holder("n2")
     wait_detail(cluster, "n1", "the Docker engine hangs: no reply within 400 ms")
-    serve(answering.Hung, sockets["n1"])
+    start_engine(cluster, "n1").awake.clear()
     cluster.quiet(0.5, lambda: check_of(cluster["n1"])["ok"] is False)
 
 
 @pytest.mark.parametrize("api", ["1.41", "1.43"])
-def test_a_docker_whose_swarm_is_not_active_fails_with_the_remedy(make_cluster, serve, api):
+def test_a_docker_whose_swarm_is_not_active_fails_with_the_remedy(make_cluster, api):
     """test/unit/daemon/checker/check_docker.c has all states."""
     cluster = dockers(make_cluster, nodes=1)
-    serve(answering.Answering, cluster["n1"].directory / "docker.sock",
-          answering.docker(state="locked", api=api))
+    start_engine(cluster, "n1", api).join(LocalNodeState="locked")
     cluster.start()
     sentence = "the swarm is locked after a restart: run 'docker swarm unlock'"
     assert wait_check(cluster, "n1", False) == sentence
     assert sentence in cluster["n1"].tool("status").stdout
 
 
-def test_a_manager_without_quorum_is_not_unhealthy(make_cluster, serve):
+def test_a_manager_without_quorum_is_not_unhealthy(make_cluster):
     cluster = dockers(make_cluster, nodes=1)
     error = "The swarm does not have a leader."
-    serve(answering.Answering, cluster["n1"].directory / "docker.sock",
-          answering.docker(role="manager", api="1.41", error=error))
+    start_engine(cluster, "n1", "1.41").join(role="manager", Error=error)
     cluster.start()
     assert wait_check(cluster, "n1", True) == f"swarm active, {error}"
 
 
-def test_something_else_behind_the_docker_socket_fails(make_cluster, serve):
+def test_something_else_behind_the_docker_socket_fails(make_cluster):
     cluster = dockers(make_cluster, nodes=1)
-    server = serve(answering.Answering, cluster["n1"].directory / "docker.sock",
-                   {"/_ping": (200, {}, b"OK"), "/info": (200, {}, b"[1, {")})
+    server = start_engine(cluster, "n1", "1.41")
+    server.overrides["/info"] = (200, b"[1, {")
     cluster.start()
     assert wait_check(cluster, "n1", False) == "malformed reply to /info"
-    server.answers["/_ping"] = (500, {}, b"")
+    server.overrides["/_ping"] = (500, b"")
     cluster.wait_until(lambda: "/_ping with HTTP status 500" in check_of(cluster["n1"])["detail"],
                        "it says")
 
 
-def test_a_swarm_that_knows_the_node_by_a_vip_is_warned_of(make_cluster, serve):
+def test_a_swarm_that_knows_the_node_by_a_vip_is_warned_of(make_cluster):
     cluster = dockers(make_cluster, nodes=1)
-    serve(answering.Answering, cluster["n1"].directory / "docker.sock",
-          answering.docker(address="10.77.0.100"))
+    start_engine(cluster, "n1").join(NodeAddr="10.77.0.100")
     cluster.start()
     wait_check(cluster, "n1", True)
     cluster.wait_until(lambda: "this node advertises the VIP 10.77.0.100"
                        in cluster["n1"].log_text(), "the log warns")
 
 
-def test_docker_by_the_environment(make_cluster, serve):
+def test_docker_by_the_environment(make_cluster):
     cluster = make_cluster(1)
     node = cluster["n1"]
-    path = node.directory / "docker.sock"
-    serve(answering.Answering, path, answering.docker(state="inactive"))
+    path = start_engine(cluster, "n1").path
     node.start_without_file(PEERS=node.host.v4, VIRTUAL_IPS="10.77.0.100", DOCKER=str(path))
     cluster.wait_until(lambda: "this node is not in a swarm" in node.log_text(),
                        "the check has run")
@@ -158,16 +157,16 @@ def web(make_cluster, serve, answers, **check):
     return cluster, server
 
 
-def test_http_status_is_judged(make_cluster, serve):
-    cluster, server = web(make_cluster, serve, {"/health": (302, {"Location": "/x"}, b"")})
+def test_http_status_is_judged(make_cluster):
+    cluster, server = web(make_cluster, {"/health": (302, {"Location": "/x"}, b"")})
     assert wait_check(cluster, "n1", True) == "status 302"
     server.answers["/health"] = (503, {}, b"")
     assert wait_check(cluster, "n1", False) == "status 503, expected 200 to 399"
     assert {path for path, _ in server.asked} == {"/health"}  # no redirect was followed
 
 
-def test_grace_covers_no_response_for_a_while_but_never_a_bad_one(make_cluster, serve):
-    cluster, server = web(make_cluster, serve, {"/health": (200, {}, b"")}, grace="1500ms")
+def test_grace_covers_no_response_for_a_while_but_never_a_bad_one(make_cluster):
+    cluster, server = web(make_cluster, {"/health": (200, {}, b"")}, grace="1500ms")
     wait_check(cluster, "n1", True)
     server.answers["/health"] = (503, {}, b"")
     assert wait_check(cluster, "n1", False) == "status 503, expected 200 to 399"
@@ -180,8 +179,8 @@ def test_grace_covers_no_response_for_a_while_but_never_a_bad_one(make_cluster, 
     wait_check(cluster, "n1", False)
 
 
-def test_http_text_and_headers(make_cluster, serve):
-    cluster, server = web(make_cluster, serve, {"/health": (204, {}, b"")}, status="200",
+def test_http_text_and_headers(make_cluster):
+    cluster, server = web(make_cluster, {"/health": (204, {}, b"")}, status="200",
                           contains="ready", header=["Host: web.example", "X-Probe: 1"])
     assert wait_check(cluster, "n1", False) == "status 204, expected 200 to 200"
     server.answers["/health"] = (200, {}, b"x" * 100000 + b"not yet")
@@ -193,8 +192,8 @@ def test_http_text_and_headers(make_cluster, serve):
     assert server.asked[-1][1]["X-Probe"] == "1"
 
 
-def test_an_http_answer_without_end_is_bounded(make_cluster, serve):
-    cluster, _ = web(make_cluster, serve, {"/health": (200, {}, b"y" * 3000000)},
+def test_an_http_answer_without_end_is_bounded(make_cluster):
+    cluster, _ = web(make_cluster, {"/health": (200, {}, b"y" * 3000000)},
                      contains="never", timeout="2s")
     assert wait_check(cluster, "n1", False) == \
         'status 200, but "never" is not in the first MiB of the response'

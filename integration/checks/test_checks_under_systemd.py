@@ -4,7 +4,7 @@ import os
 
 import pytest
 
-from lab import answering, config, paths, systemd
+from lab import config, mock_docker, paths, systemd
 
 pytestmark = pytest.mark.root("boot systemd")
 FAST = {"interval": "200ms", "rise": 1}
@@ -32,7 +32,7 @@ def make_machine(make_cluster):
         with (one.root / "etc/group").open("a") as groups:
             groups.write(f"vg-engine:x:{ENGINE_GROUP}:\n")
         socket = one.root / "srv/docker.sock"
-        engine = answering.Answering(socket, answering.docker(name="n1"))
+        engine = mock_docker.Engine(socket, "1.43").join("n1")
         cluster.closers.append(engine.close)
         os.chown(socket, 0, group)
         socket.chmod(0o660)

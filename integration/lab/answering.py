@@ -1,17 +1,11 @@
 # SPDX-License-Identifier: MIT
-"""Servers that answer checks: HTTP on a port or a Unix socket, and what Docker would say there."""
+"""Servers that answer checks: HTTP on a port or a Unix socket."""
 import contextlib
 import http.server
-import json
 import pathlib
-import re
 import socket
 import socketserver
 import threading
-
-
-# Docker's paths begin with that of its API.
-VERSION = re.compile(r"^/v1\.[0-9]+(?=/)")
 
 
 class Answers(http.server.BaseHTTPRequestHandler):
@@ -24,8 +18,7 @@ class Answers(http.server.BaseHTTPRequestHandler):
         length = int(self.headers.get("Content-Length", 0))
         self.server.bodies.append(self.rfile.read(length))
         self.server.asked.append((self.path, dict(self.headers)))
-        path = VERSION.sub("", self.path)
-        status, headers, body = self.server.answers.get(path, (404, {}, b"no such page"))
+        status, headers, body = self.server.answers.get(self.path, (404, {}, b"no such page"))
         self.send_response(status)
         for name, value in {"Content-Length": str(len(body)), **headers}.items():
             self.send_header(name, value)
@@ -84,36 +77,3 @@ class Answering:
         self.server.shutdown()
         self.server.server_close()
         self.thread.join(5)
-
-
-class Hung:
-    """Accepts, and never answers: a dockerd that was stopped."""
-
-    def __init__(self, path):
-        pathlib.Path(path).unlink(missing_ok=True)
-        self.socket = socket.socket(socket.AF_UNIX)
-        self.socket.bind(str(path))
-        self.socket.listen(64)
-
-    def close(self):
-        self.socket.close()
-
-
-def swarm_nodes(index=1, **availability):
-    """/nodes of a manager: NodeID to availability, as its log says at `index`."""
-    nodes = [{"ID": name, "Version": {"Index": index}, "Spec": {"Availability": word}}
-             for name, word in availability.items()]
-    return 200, {"Content-Type": "application/json"}, json.dumps(nodes).encode()
-
-
-def docker(state="active", role="worker", api="1.43", error="", address="10.77.0.1", name="abc"):
-    """What an engine answers; one before API 1.42 sends no header Swarm. Nobody is drained."""
-    ping = {"Api-Version": api}
-    if tuple(map(int, api.split("."))) >= (1, 42):
-        ping["Swarm"] = f"{state}/{role}" if state == "active" else state
-    info = {"Swarm": {"LocalNodeState": state, "ControlAvailable": role == "manager",
-                      "Error": error, "NodeAddr": address, "NodeID": name}}
-    return {"/nodes": (swarm_nodes() if role == "manager" else
-                       (503, {}, b'{"message":"This node is not a swarm manager."}')),
-            "/_ping": (200, ping, b"OK"),
-            "/info": (200, {"Content-Type": "application/json"}, json.dumps(info).encode())}

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""The part of Docker's Engine API that a `container` check and a pool use: /_ping, /events,
+"""The part of Docker's Engine API that the checks and pools use: /_ping, /info, /nodes, /events,
 /containers, /images, /networks and /services. test_docker_stack.py compares it with a real
 engine."""
 import collections
@@ -123,7 +123,9 @@ class Handler(http.server.BaseHTTPRequestHandler):
 
     def reply(self, status: int, body: bytes) -> None:
         self.send_response(status)
-        self.send_header("Api-Version", "1.41")
+        self.send_header("Api-Version", self.server.api)
+        if swarm := self.server.swarm_header():
+            self.send_header("Swarm", swarm)
         if self.server.is_podman:
             self.send_header("Libpod-Api-Version", "4.3.1")
         self.send_header("Content-Length", str(len(body)))
@@ -145,19 +147,23 @@ class Handler(http.server.BaseHTTPRequestHandler):
                     self.wfile.write(b"%x\r\n%s\r\n" % (len(part), part))
 
     def do_GET(self) -> None:
-        url = urllib.parse.urlsplit(self.path)
-        path = re.sub(r"^/v1\.41/", "/", url.path)
         engine = self.server
+        target = self.path.removeprefix(f"/v{engine.api}")
+        url = urllib.parse.urlsplit(target)
+        path = url.path
+        engine.asked.append(self.path)
         engine.requests[path] += 1
         engine.awake.wait()
         details = {f"/containers/{one.id}/json": one for one in engine.containers}
         if path in engine.hanging:
             self.rfile.read(1)
             self.close_connection = True
-        elif path in engine.overrides:
-            self.reply(*engine.overrides[path])
+        elif override := engine.overrides.get(target) or engine.overrides.get(path):
+            self.reply(*override)
         elif path == "/_ping":
             self.reply(200, b"OK")
+        elif path == "/nodes" and not engine.swarm["ControlAvailable"]:
+            self.reply(503, b'{"message":"This node is not a swarm manager."}')
         elif path == "/events":
             self.stream(json.loads(urllib.parse.parse_qs(url.query)["filters"][0]))
         elif path == "/containers/json":
@@ -182,14 +188,19 @@ class Engine(socketserver.ThreadingUnixStreamServer):
 
     daemon_threads = True
 
-    def __init__(self, path: pathlib.Path) -> None:
+    def __init__(self, path: pathlib.Path, api: str = "1.41") -> None:
+        path.unlink(missing_ok=True)
         super().__init__(str(path), Handler)
         os.chmod(path, 0o666)
         self.path = path
+        self.api = api
+        self.swarm: dict[str, Any] = {"LocalNodeState": "inactive", "ControlAvailable": False}
+        self.nodes: list[dict[str, Any]] = []
+        self.asked: list[str] = []  # each request, with its version and query
         self.containers: list[Container] = []
         self.streams: list[queue.Queue[Optional[dict[str, Any]]]] = []
         self.requests: collections.Counter[str] = collections.Counter()
-        self.overrides: dict[str, tuple[int, bytes]] = {}
+        self.overrides: dict[str, tuple[int, bytes]] = {}  # by path, with or without its query
         self.hanging: set[str] = set()  # the paths that get no reply
         self.listed: set[str] = set()  # the names that any list had
         self.images: dict[str, dict[str, str]] = {}  # the labels, by image ID
@@ -252,8 +263,31 @@ class Engine(socketserver.ThreadingUnixStreamServer):
         self.emit({"Type": "service", "Action": "create",
                    "Actor": {"ID": "s" * 25, "Attributes": {"name": service}}})
 
+    def join(self, node_id: str = "abc", role: str = "worker", **fields: Any) -> "Engine":
+        """Makes the engine a node of a swarm. `fields` replace those under Swarm in /info."""
+        self.swarm = {"LocalNodeState": "active", "ControlAvailable": role == "manager",
+                      "Error": "", "NodeAddr": "10.77.0.1", "NodeID": node_id, **fields}
+        return self
+
+    def list_nodes(self, index: int, **availability: str) -> None:
+        """Sets a manager's /nodes: each node's availability at that index of the swarm's log."""
+        self.nodes = [{"ID": name, "Version": {"Index": index}, "Spec": {"Availability": word}}
+                      for name, word in availability.items()]
+
+    def swarm_header(self) -> Optional[str]:
+        """Engines send it since API 1.42."""
+        if tuple(map(int, self.api.split("."))) < (1, 42):
+            return None
+        state = self.swarm["LocalNodeState"]
+        role = "manager" if self.swarm["ControlAvailable"] else "worker"
+        return f"{state}/{role}" if state == "active" else state
+
     def document(self, path: str) -> Any:
-        """The reply about images, networks or services, or None."""
+        """The reply about the swarm, images, networks or services, or None."""
+        if path == "/info":
+            return {"Swarm": self.swarm}
+        if path == "/nodes":
+            return self.nodes
         if path == "/networks/docker_gwbridge":
             return {"Containers": {
                 one.id: {"IPv4Address": f"{one.gateway_address}/16", "IPv6Address": ""}

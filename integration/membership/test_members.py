@@ -7,7 +7,7 @@ import time
 
 import pytest
 
-from lab import answering, cluster as lab_cluster, config, earlier, network, paths, wire
+from lab import cluster as lab_cluster, config, earlier, mock_docker, network, paths, wire
 from lab.members import FAST, listed, name_host, wait_listed, wait_problem
 
 VIP = lab_cluster.VIP
@@ -223,21 +223,18 @@ def test_managers_are_seeds_and_a_node_that_leaves_the_swarm_is_forgotten(make_o
     engines = {}
     for name, role in (("n1", "manager"), ("n2", "worker")):
         path = cluster[name].directory / "docker.sock"
-        answers = answering.docker(role=role, name=name)
-        info = json.loads(answers["/info"][2])
-        info["Swarm"]["RemoteManagers"] = [{"NodeID": "n1", "Addr": "10.77.0.1:2377"}]
-        answers["/info"] = (200, {}, json.dumps(info).encode())
-        engines[name] = answering.Answering(path, answers)
+        engines[name] = mock_docker.Engine(path, "1.43").join(
+            name, role, RemoteManagers=[{"NodeID": "n1", "Addr": "10.77.0.1:2377"}])
         request.addfinalizer(engines[name].close)
         cluster[name].write_config(
             {**cluster.config, "check": {"docker": {**FAST, "docker": str(path)}}})
-    engines["n1"].answers["/nodes"] = answering.swarm_nodes(5, n1="active", n2="active")
+    engines["n1"].list_nodes(5, n1="active", n2="active")
     cluster.start().settle("n1")
     cluster.wait_until(lambda: "n2 100 0 " not in (cluster["n1"].state / "members").read_text(),
                        "n1 knows which node of the swarm n2 is")
     assert cluster["n2"].stop() == 0
     cluster.quiet(0.5, lambda: "n2" in listed(cluster["n1"]))
-    engines["n1"].answers["/nodes"] = answering.swarm_nodes(6, n1="active")
+    engines["n1"].list_nodes(6, n1="active")
     wait_listed(cluster, "n1")
     assert cluster.dual_ms() < 5
 

@@ -4,7 +4,7 @@ import json
 import time
 import urllib.parse
 
-from lab import answering
+from lab import mock_docker
 from lab.hooks import Hook, with_hooks
 from lab.members import FAST
 
@@ -99,7 +99,7 @@ def test_a_manager_names_the_nodes_where_the_stack_does_not_run(make_open, reque
     engines = {}
     for name, role in (("n1", "manager"), ("n2", "worker")):
         path = cluster[name].directory / "docker.sock"
-        engines[name] = answering.Answering(path, answering.docker(role=role, name=name))
+        engines[name] = mock_docker.Engine(path, "1.43").join(name, role)
         request.addfinalizer(engines[name].close)
         cluster[name].write_config({**cluster.config, "check": {
             "docker": {**FAST, "docker": str(path)},
@@ -107,7 +107,7 @@ def test_a_manager_names_the_nodes_where_the_stack_does_not_run(make_open, reque
                         "role": True}}})
 
     def answer(path, value):
-        engines["n1"].answers[path] = (200, {}, json.dumps(value).encode())
+        engines["n1"].overrides[path] = (200, json.dumps(value).encode())
 
     def missing():
         return [(one["name"], one["has_task"]) for one in cluster["n1"].status()["swarm_missing"]]
@@ -130,7 +130,7 @@ def test_a_manager_names_the_nodes_where_the_stack_does_not_run(make_open, reque
     assert cluster["n2"].vip()["standbys"] == 0
     assert codes(cluster["n2"]) == [], "a node without the role is no problem"
 
-    engines["n1"].answers[tasks_path("node", "n1")] = (403, {}, b"forbidden")
+    engines["n1"].overrides[tasks_path("node", "n1")] = (403, b"forbidden")
     cluster.wait_until(lambda: missing() == [("host-noimage", False), ("host-unplaced", False)],
                        "without tasks, every node is expected")
     answer(tasks_path("node", "n1"), [swarm_task("n1", "proxy", Image="traefik")])

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
  * trace: runs one story and compares the result with the expected trace. A story consists of
- * commands, a line of four dashes, and the trace, to the microsecond. `trace --write FILE...`
- * regenerates the trace; review the difference before committing it.
+ * settings, the steps of a scenario (scenario.h), a line of four dashes, and the trace, to the
+ * microsecond. `trace --write FILE...` regenerates the trace; review the difference before
+ * committing it.
  */
 #include <assert.h>
 #include <stdio.h>
@@ -10,12 +11,16 @@
 #include <string.h>
 
 #include "cluster_files.h"
+#include "common/bits.h"
+#include "scenario.h"
 
-#define DASHES "----\n"
+#define LETTERS 26
+#define DASHES  "----\n"
 
 struct story {
     struct cluster_config config;
-    struct cluster *cluster;
+    struct scenario scenario;
+    char names[LETTERS][2];
     const char *file;
     unsigned line;
 };
@@ -26,82 +31,73 @@ static void fail(const struct story *story, const char *what)
     exit(2);
 }
 
-static uint8_t parse_node(const struct story *story, const char *word)
+static struct cluster_config *config_of(const struct scenario *scenario)
 {
-    if (word == NULL || word[0] < 'A' || word[0] >= 'A' + story->config.node_count) {
-        fail(story, "a node is a letter from A on");
+    struct story *story = scenario->arg;
+    return &story->config;
+}
+
+/* Adds a node with that priority. Nodes are named A, B and so on. */
+static void set_node(struct scenario *scenario, const struct scenario_step *step)
+{
+    struct story *story = scenario->arg;
+    const uint8_t node = scenario->node_count;
+    if (node == LETTERS) {
+        fail(story, "too many nodes");
     }
-    return (uint8_t)(word[0] - 'A');
+    story->names[node][0] = (char)('A' + node);
+    scenario->node_names[node] = story->names[node];
+    story->config.priority[node] = (uint8_t)step->values[0];
+    story->config.node_count = ++scenario->node_count;
 }
 
-static unsigned long parse_number(const struct story *story, const char *word)
+static void set_vips(struct scenario *scenario, const struct scenario_step *step)
 {
-    char *end = NULL;
-    unsigned long number = word == NULL ? 0 : strtoul(word, &end, 10);
-    if (word == NULL || *end != '\0') {
-        fail(story, "a number is missing");
-    }
-    return number;
+    config_of(scenario)->vip_count = (uint8_t)step->values[0];
 }
 
-static bool is_word(const char *word, const char *expected)
+static void set_interval(struct scenario *scenario, const struct scenario_step *step)
 {
-    return word != NULL && strcmp(word, expected) == 0;
+    config_of(scenario)->interval_ns = step->values[0];
 }
 
-static void do_nodes(struct story *story, char **words)
+static void set_no_preempt(struct scenario *scenario, const struct scenario_step *step)
 {
-    for (; words[story->config.node_count + 1] != NULL; story->config.node_count++) {
-        story->config.priority[story->config.node_count] =
-            (uint8_t)parse_number(story, words[story->config.node_count + 1]);
-    }
+    (void)step;
+    config_of(scenario)->preempt = false;
 }
 
-static void do_vips(struct story *story, char **words)
+static void set_preempt_delay(struct scenario *scenario, const struct scenario_step *step)
 {
-    story->config.vip_count = (uint8_t)parse_number(story, words[1]);
+    config_of(scenario)->preempt_delay_ns = step->values[0];
 }
 
-static void do_interval(struct story *story, char **words)
+static void set_quorum(struct scenario *scenario, const struct scenario_step *step)
 {
-    story->config.interval_ns = parse_number(story, words[1]) * NS_PER_MS;
+    (void)step;
+    config_of(scenario)->mode = VIP_QUORUM;
 }
 
-static void do_preempt(struct story *story, char **words)
+static void set_lease(struct scenario *scenario, const struct scenario_step *step)
 {
-    story->config.preempt = !is_word(words[1], "off");
+    config_of(scenario)->lease_ns = step->values[0];
 }
 
-static void do_preempt_delay(struct story *story, char **words)
+static void set_witness(struct scenario *scenario, const struct scenario_step *step)
 {
-    story->config.preempt_delay_ns = parse_number(story, words[1]) * NS_PER_MS;
+    config_of(scenario)->witnesses |= UINT64_C(1) << scenario_node(step, 0);
 }
 
-static void do_mode(struct story *story, char **words)
+static void set_seed(struct scenario *scenario, const struct scenario_step *step)
 {
-    story->config.mode = is_word(words[1], "quorum") ? VIP_QUORUM : VIP_AVAILABLE;
+    config_of(scenario)->seed = step->values[0];
 }
 
-static void do_lease(struct story *story, char **words)
+/* Gives each node one general check, which `unhealthy` and `healthy` control. */
+static void set_checked(struct scenario *scenario, const struct scenario_step *step)
 {
-    story->config.lease_ns = parse_number(story, words[1]) * NS_PER_MS;
-}
-
-static void do_witness(struct story *story, char **words)
-{
-    story->config.witnesses |= UINT64_C(1) << parse_node(story, words[1]);
-}
-
-static void do_seed(struct story *story, char **words)
-{
-    story->config.seed = parse_number(story, words[1]);
-}
-
-/* Gives each node one general check, which `condition` controls. */
-static void do_checked(struct story *story, char **words)
-{
-    (void)words;
-    story->config.is_checked = true;
+    (void)step;
+    config_of(scenario)->is_checked = true;
 }
 
 /* Gives each node a Docker check, which cluster_swarm() controls. */
@@ -114,133 +110,73 @@ static void configure_docker(void *arg, uint8_t self, struct core_config *ret)
     ret->checks[0] = (struct core_check){.rise = 1, .fall = 1, .is_general = true};
 }
 
-static void do_docker(struct story *story, char **words)
+static void set_docker(struct scenario *scenario, const struct scenario_step *step)
 {
-    (void)words;
-    story->config.configure = configure_docker;
+    (void)step;
+    config_of(scenario)->configure = configure_docker;
 }
 
-static void do_members(struct story *story, char **words)
+static void set_members(struct scenario *scenario, const struct scenario_step *step)
 {
-    story->config.trace_members = is_word(words[1], "on");
+    (void)step;
+    config_of(scenario)->trace_members = true;
 }
 
-static void do_start(struct story *story, char **words)
+static const struct scenario_action settings[] = {
+    {"nodes NUMBER...", set_node},
+    {"vips NUMBER", set_vips},
+    {"interval TIME", set_interval},
+    {"preempt off", set_no_preempt},
+    {"preempt_delay TIME", set_preempt_delay},
+    {"mode quorum", set_quorum},
+    {"lease TIME", set_lease},
+    {"witness NODE...", set_witness},
+    {"seed NUMBER", set_seed},
+    {"checked", set_checked},
+    {"docker", set_docker},
+    {"members on", set_members},
+    {NULL, NULL},
+};
+
+/* The daemon and its addresses are gone without a word, but its host remembers its votes. */
+static void run_vanish(struct scenario *scenario, const struct scenario_step *step)
 {
-    if (story->cluster == NULL) {
-        story->cluster = cluster_new(&story->config);
-    }
-    for (size_t i = 1; words[i] != NULL; i++) {
-        cluster_start(story->cluster, parse_node(story, words[i]));
-    }
+    cluster_kill(scenario->cluster, scenario_node(step, 0));
 }
 
-static void do_run(struct story *story, char **words)
+/* Each datagram takes exactly so long, so that a story can be read in round trips. */
+static void run_delay(struct scenario *scenario, const struct scenario_step *step)
 {
-    cluster_run(story->cluster, parse_number(story, words[1]) * NS_PER_MS);
+    cluster_set_conditions(scenario->cluster,
+                           &(struct cluster_conditions){.delay_ns = step->values[0]});
 }
 
-static void do_crash(struct story *story, char **words)
+/* The kernel refuses addresses with that errno, or with 0 accepts them again. */
+static void run_refuse(struct scenario *scenario, const struct scenario_step *step)
 {
-    for (size_t i = 1; words[i] != NULL; i++) {
-        cluster_crash(story->cluster, parse_node(story, words[i]));
-    }
+    cluster_refuse(scenario->cluster, scenario_node(step, 0), (int)step->values[1]);
 }
 
-static void do_kill(struct story *story, char **words)
+static void run_delete(struct scenario *scenario, const struct scenario_step *step)
 {
-    cluster_kill(story->cluster, parse_node(story, words[1]));
+    cluster_delete_address(scenario->cluster, scenario_node(step, 0), 0);
 }
 
-static void do_stop(struct story *story, char **words)
+static void run_link_of_vip(struct scenario *scenario, const struct scenario_step *step)
 {
-    cluster_stop(story->cluster, parse_node(story, words[1]));
-}
-
-static void do_stall(struct story *story, char **words)
-{
-    cluster_stall(story->cluster, parse_node(story, words[1]),
-                  parse_number(story, words[2]) * NS_PER_MS);
-}
-
-static void do_freeze(struct story *story, char **words)
-{
-    cluster_freeze(story->cluster, parse_node(story, words[1]),
-                   parse_number(story, words[2]) * NS_PER_MS);
-}
-
-/* cut A B: both directions; cut A > B: B does not hear A; heal A B likewise. */
-static void cut_or_heal(struct story *story, char **words, bool cut)
-{
-    bool one_way = is_word(words[2], ">");
-    uint8_t from = parse_node(story, words[1]);
-    uint8_t to = parse_node(story, words[one_way ? 3 : 2]);
-    cluster_cut(story->cluster, from, to, cut);
-    if (!one_way) {
-        cluster_cut(story->cluster, to, from, cut);
-    }
-}
-
-static void do_cut(struct story *story, char **words)
-{
-    cut_or_heal(story, words, true);
-}
-
-static void do_heal(struct story *story, char **words)
-{
-    cut_or_heal(story, words, false);
-}
-
-static void do_loss(struct story *story, char **words)
-{
-    cluster_loss(story->cluster, (unsigned)parse_number(story, words[1]));
-}
-
-/* delay MS: each datagram takes exactly so long, so that a story can be read in round trips. */
-static void do_delay(struct story *story, char **words)
-{
-    struct cluster_conditions conditions = {.delay_ns = parse_number(story, words[1]) * NS_PER_MS};
-    cluster_set_conditions(story->cluster, &conditions);
-}
-
-static void do_refuse(struct story *story, char **words)
-{
-    cluster_refuse(story->cluster, parse_node(story, words[1]), (int)parse_number(story, words[2]));
-}
-
-static void do_delete(struct story *story, char **words)
-{
-    cluster_delete_address(story->cluster, parse_node(story, words[1]), 0);
-}
-
-/* link NODE up|down [VIP]: of all VIPs and the heartbeats, or of one VIP alone. */
-static void do_link(struct story *story, char **words)
-{
-    uint8_t node = parse_node(story, words[1]);
-    bool up = is_word(words[2], "up");
-    if (words[3] == NULL) {
-        cluster_link(story->cluster, node, up);
-    } else {
-        cluster_link_vip(story->cluster, node, (uint8_t)parse_number(story, words[3]), up);
-    }
-}
-
-static void do_condition(struct story *story, char **words)
-{
-    cluster_condition(story->cluster, parse_node(story, words[1]), !is_word(words[2], "unhealthy"),
-                      is_word(words[2], "drained"));
+    cluster_link_vip(scenario->cluster, scenario_node(step, 0), (uint8_t)step->values[2],
+                     strcmp(step->words[1], "up") == 0);
 }
 
 /* Sets a priority, which takes effect at the node's next start or reload. */
-static void do_priority(struct story *story, char **words)
+static void run_priority(struct scenario *scenario, const struct scenario_step *step)
 {
-    cluster_set_priority(story->cluster, parse_node(story, words[1]),
-                         (uint8_t)parse_number(story, words[2]));
+    cluster_set_priority(scenario->cluster, scenario_node(step, 0), (uint8_t)step->values[1]);
 }
 
-static void do_reload(struct story *story, char **words)
+static void run_reload(struct scenario *scenario, const struct scenario_step *step)
 {
-    cluster_reload(story->cluster, parse_node(story, words[1]));
+    cluster_reload(scenario->cluster, scenario_node(step, 0));
 }
 
 static uint64_t key_of_node(uint8_t node)
@@ -248,199 +184,186 @@ static uint64_t key_of_node(uint8_t node)
     return (node + UINT64_C(1)) << 2;
 }
 
-/* swarm A worker: A is a worker, or a manager without data. swarm A none: A is in no swarm. swarm A
- * 100 B=drain C=pause: A is a manager at log index 100. List nodes alphabetically. */
-static void do_swarm(struct story *story, char **words)
+static void report_swarm(struct scenario *scenario, uint8_t node, const struct swarm_report *report)
 {
-    uint8_t node = parse_node(story, words[1]);
-    struct swarm_report news = {.own_key = is_word(words[2], "none") ? 0 : key_of_node(node)};
+    cluster_swarm(scenario->cluster, node, report);
+    cluster_check(scenario->cluster, node, true);
+}
 
-    if (!is_word(words[2], "none") && !is_word(words[2], "worker")) {
-        news.is_current = true;
-        news.index = (uint32_t)parse_number(story, words[2]);
-        for (size_t i = 3; words[i] != NULL; i++) {
-            bool drained = strstr(words[i], "=drain") != NULL;
-            news.exceptions[news.count++] = key_of_node(parse_node(story, words[i])) |
-                                            (drained ? AVAILABILITY_DRAINED : AVAILABILITY_PAUSED);
+static void run_no_swarm(struct scenario *scenario, const struct scenario_step *step)
+{
+    report_swarm(scenario, scenario_node(step, 0), &(struct swarm_report){0});
+}
+
+static void run_worker(struct scenario *scenario, const struct scenario_step *step)
+{
+    const uint8_t node = scenario_node(step, 0);
+    report_swarm(scenario, node, &(struct swarm_report){.own_key = key_of_node(node)});
+}
+
+/* swarm A 100 B=drain C=pause: A is a manager at log index 100. List nodes alphabetically. */
+static void run_manager(struct scenario *scenario, const struct scenario_step *step)
+{
+    struct swarm_report report = {.own_key = key_of_node(scenario_node(step, 0)),
+                                  .is_current = true,
+                                  .index = (uint32_t)step->values[1]};
+    for (unsigned i = 2; i < step->count; i++) {
+        const uint8_t node = (uint8_t)(step->words[i][0] - 'A');
+        const bool is_drained = strcmp(step->words[i] + 1, "=drain") == 0;
+        if (node >= scenario->node_count ||
+            (!is_drained && strcmp(step->words[i] + 1, "=pause") != 0)) {
+            fail(scenario->arg, "expected NODE=drain or NODE=pause");
         }
+        report.exceptions[report.count++] =
+            key_of_node(node) | (is_drained ? AVAILABILITY_DRAINED : AVAILABILITY_PAUSED);
     }
-    cluster_swarm(story->cluster, node, &news);
-    cluster_check(story->cluster, node, true);
+    report_swarm(scenario, scenario_node(step, 0), &report);
 }
 
-static void do_foreign(struct story *story, char **words)
+static void run_foreign(struct scenario *scenario, const struct scenario_step *step)
 {
-    cluster_foreign_answer(story->cluster, is_word(words[1], "answers"));
+    cluster_foreign_answer(scenario->cluster, strcmp(step->words[0], "answers") == 0);
 }
 
-/* swallow on|off: the network drops frames that announce or answer for a VIP. */
-static void do_swallow(struct story *story, char **words)
+/* A foreign host whose MAC address ends in that number announces the first VIP to the node. */
+static void run_foreign_frame(struct scenario *scenario, const struct scenario_step *step)
 {
-    cluster_swallow(story->cluster, is_word(words[1], "on"));
+    cluster_foreign_frame(scenario->cluster, scenario_node(step, 1), 0, (uint8_t)step->values[0]);
 }
 
-static void print_nodes(struct story *story, uint64_t nodes)
+/* The network drops frames that announce or answer for a VIP. */
+static void run_swallow(struct scenario *scenario, const struct scenario_step *step)
 {
-    for (uint8_t node = 0; node < story->config.node_count; node++) {
-        if ((nodes & (UINT64_C(1) << node)) != 0) {
-            fprintf(story->config.trace, " %c", 'A' + node);
-        }
+    cluster_swallow(scenario->cluster, strcmp(step->words[0], "on") == 0);
+}
+
+static void run_replay(struct scenario *scenario, const struct scenario_step *step)
+{
+    cluster_replay(scenario->cluster, scenario_node(step, 0), scenario_node(step, 1));
+}
+
+static void run_unreachable(struct scenario *scenario, const struct scenario_step *step)
+{
+    cluster_unreachable(scenario->cluster, scenario_node(step, 0), scenario_node(step, 1));
+}
+
+static void run_mark(struct scenario *scenario, const struct scenario_step *step)
+{
+    (void)step;
+    cluster_mark(scenario->cluster);
+}
+
+static void run_say(struct scenario *scenario, const struct scenario_step *step)
+{
+    fprintf(config_of(scenario)->trace, "#");
+    for (unsigned i = 0; i < step->count; i++) {
+        fprintf(config_of(scenario)->trace, " %s", step->words[i]);
+    }
+    fprintf(config_of(scenario)->trace, "\n");
+}
+
+static void print_nodes(const struct scenario *scenario, uint64_t nodes)
+{
+    EACH_BIT (node, nodes) {
+        fprintf(config_of(scenario)->trace, " %s", scenario->node_names[node]);
     }
 }
 
-/* verified NODE: prints which nodes have verified the first VIP's holder, as NODE sees it. */
-static void do_verified(struct story *story, char **words)
+/* Prints which nodes have verified the first VIP's holder, as the node sees it. */
+static void run_verified(struct scenario *scenario, const struct scenario_step *step)
 {
     struct vip_view view;
-    cluster_view_vip(story->cluster, parse_node(story, words[1]), 0, &view);
-    fprintf(story->config.trace, "= %s sees it verified by", words[1]);
-    print_nodes(story, view.verified);
-    fprintf(story->config.trace, ", unverified by");
-    print_nodes(story, view.unverified);
-    fprintf(story->config.trace, "\n");
+    cluster_view_vip(scenario->cluster, scenario_node(step, 0), 0, &view);
+    fprintf(config_of(scenario)->trace, "= %s sees it verified by", step->words[0]);
+    print_nodes(scenario, view.verified);
+    fprintf(config_of(scenario)->trace, ", unverified by");
+    print_nodes(scenario, view.unverified);
+    fprintf(config_of(scenario)->trace, "\n");
 }
 
-/* stranger HOST [NODE]: a foreign host whose MAC ends in HOST announces the first VIP, to NODE or
- * to all nodes. */
-static void do_foreign_host(struct story *story, char **words)
+static void run_holders(struct scenario *scenario, const struct scenario_step *step)
 {
-    uint8_t host = (uint8_t)parse_number(story, words[1]);
-    for (uint8_t node = 0; node < story->config.node_count; node++) {
-        if (words[2] == NULL || parse_node(story, words[2]) == node) {
-            cluster_foreign_frame(story->cluster, node, 0, host);
-        }
+    (void)step;
+    for (uint8_t vip = 0; vip < config_of(scenario)->vip_count; vip++) {
+        fprintf(config_of(scenario)->trace, "= vip%u:", vip);
+        print_nodes(scenario, cluster_holders(scenario->cluster, vip));
+        fprintf(config_of(scenario)->trace, "\n");
     }
 }
 
-static void do_replay(struct story *story, char **words)
+static void run_dual(struct scenario *scenario, const struct scenario_step *step)
 {
-    cluster_replay(story->cluster, parse_node(story, words[1]), parse_node(story, words[2]));
+    (void)step;
+    fprintf(config_of(scenario)->trace, "= two holders for %.3f ms\n",
+            (double)cluster_dual_ns(scenario->cluster) / 1e6);
 }
 
-static void do_unreachable(struct story *story, char **words)
+static void run_gap(struct scenario *scenario, const struct scenario_step *step)
 {
-    cluster_unreachable(story->cluster, parse_node(story, words[1]), parse_node(story, words[2]));
+    (void)step;
+    fprintf(config_of(scenario)->trace, "= no holder for %.3f ms at most\n",
+            (double)cluster_gap_ns(scenario->cluster, 0) / 1e6);
 }
 
-static void do_mark(struct story *story, char **words)
+static void run_announcements(struct scenario *scenario, const struct scenario_step *step)
 {
-    (void)words;
-    cluster_mark(story->cluster);
+    fprintf(config_of(scenario)->trace, "= %s announced %llu times\n", step->words[0],
+            (unsigned long long)cluster_announcements(scenario->cluster, scenario_node(step, 0)));
 }
 
-static void do_say(struct story *story, char **words)
-{
-    fprintf(story->config.trace, "#");
-    for (size_t i = 1; words[i] != NULL; i++) {
-        fprintf(story->config.trace, " %s", words[i]);
-    }
-    fprintf(story->config.trace, "\n");
-}
-
-static void do_holders(struct story *story, char **words)
-{
-    (void)words;
-    for (uint8_t vip = 0; vip < story->config.vip_count; vip++) {
-        fprintf(story->config.trace, "= vip%u:", vip);
-        print_nodes(story, cluster_holders(story->cluster, vip));
-        fprintf(story->config.trace, "\n");
-    }
-}
-
-static void do_dual(struct story *story, char **words)
-{
-    (void)words;
-    fprintf(story->config.trace, "= two holders for %.3f ms\n",
-            (double)cluster_dual_ns(story->cluster) / 1e6);
-}
-
-static void do_gap(struct story *story, char **words)
-{
-    (void)words;
-    fprintf(story->config.trace, "= no holder for %.3f ms at most\n",
-            (double)cluster_gap_ns(story->cluster, 0) / 1e6);
-}
-
-static void do_announcements(struct story *story, char **words)
-{
-    uint8_t node = parse_node(story, words[1]);
-    fprintf(story->config.trace, "= %c announced %llu times\n", 'A' + node,
-            (unsigned long long)cluster_announcements(story->cluster, node));
-}
-
-static const struct {
-    const char *word;
-    void (*run)(struct story *story, char **words);
-    bool before_start;
-} commands[] = {
-    {"nodes", do_nodes, true},
-    {"vips", do_vips, true},
-    {"interval", do_interval, true},
-    {"preempt", do_preempt, true},
-    {"preempt_delay", do_preempt_delay, true},
-    {"mode", do_mode, true},
-    {"lease", do_lease, true},
-    {"witness", do_witness, true},
-    {"seed", do_seed, true},
-    {"members", do_members, true},
-    {"docker", do_docker, true},
-    {"checked", do_checked, true},
-    {"start", do_start, true},
-    {"run", do_run, false},
-    {"crash", do_crash, false},
-    {"kill", do_kill, false},
-    {"stop", do_stop, false},
-    {"stall", do_stall, false},
-    {"freeze", do_freeze, false},
-    {"cut", do_cut, false},
-    {"heal", do_heal, false},
-    {"loss", do_loss, false},
-    {"delay", do_delay, false},
-    {"refuse", do_refuse, false},
-    {"delete", do_delete, false},
-    {"link", do_link, false},
-    {"condition", do_condition, false},
-    {"priority", do_priority, false},
-    {"reload", do_reload, false},
-    {"swarm", do_swarm, false},
-    {"foreign", do_foreign, false},
-    {"swallow", do_swallow, false},
-    {"verified", do_verified, false},
-    {"stranger", do_foreign_host, false},
-    {"replay", do_replay, false},
-    {"unreachable", do_unreachable, false},
-    {"mark", do_mark, false},
-    {"say", do_say, false},
-    {"holders", do_holders, false},
-    {"dual", do_dual, false},
-    {"gap", do_gap, false},
-    {"announcements", do_announcements, false},
+/* The faults and observations that only stories have. */
+static const struct scenario_action actions[] = {
+    {"vanish NODE...", run_vanish},
+    {"delay TIME", run_delay},
+    {"refuse NODE NUMBER", run_refuse},
+    {"delete NODE", run_delete},
+    {"link NODE down NUMBER", run_link_of_vip},
+    {"link NODE up NUMBER", run_link_of_vip},
+    {"priority NODE NUMBER", run_priority},
+    {"reload NODE...", run_reload},
+    {"swarm NODE none", run_no_swarm},
+    {"swarm NODE worker", run_worker},
+    {"swarm NODE NUMBER TEXT", run_manager},
+    {"foreign answers", run_foreign},
+    {"foreign silent", run_foreign},
+    {"foreign NUMBER NODE", run_foreign_frame},
+    {"swallow on", run_swallow},
+    {"swallow off", run_swallow},
+    {"replay NODE NODE", run_replay},
+    {"unreachable NODE NODE", run_unreachable},
+    {"mark", run_mark},
+    {"say TEXT", run_say},
+    {"verified NODE", run_verified},
+    {"holders", run_holders},
+    {"dual", run_dual},
+    {"gap", run_gap},
+    {"announcements NODE", run_announcements},
+    {NULL, NULL},
 };
-
-#define WORDS_MAX 72
 
 static void run_line(struct story *story, char *line)
 {
-    char *words[WORDS_MAX + 1] = {NULL};
-    size_t count = 0;
-    char *rest = NULL;
-    for (char *word = strtok_r(line, " \t\n", &rest); word != NULL && count < WORDS_MAX;
-         word = strtok_r(NULL, " \t\n", &rest)) {
-        words[count++] = word;
-    }
-    if (count == 0 || words[0][0] == '#') {
+    struct scenario *scenario = &story->scenario;
+    struct scenario_step step;
+    if (line[0] == '\0' || line[0] == '#') {
         return;
     }
-    for (size_t i = 0; i < sizeof commands / sizeof commands[0]; i++) {
-        if (strcmp(commands[i].word, words[0]) == 0) {
-            if (story->cluster == NULL && !commands[i].before_start) {
-                fail(story, "nothing has been started yet");
-            }
-            commands[i].run(story, words);
-            return;
+    if (scenario->cluster == NULL && strncmp(line, "at ", 3) == 0) {
+        scenario->cluster = cluster_new(&story->config);
+    }
+    if (scenario->cluster == NULL) {
+        if (!scenario_parse_action(scenario, settings, line, &step)) {
+            fail(story, scenario->error);
+        }
+    } else {
+        if (!scenario_parse_step(scenario, line, &step)) {
+            fail(story, scenario->error);
+        }
+        if (step.at_ns > cluster_now(scenario->cluster)) {
+            cluster_run(scenario->cluster, step.at_ns - cluster_now(scenario->cluster));
         }
     }
-    fail(story, "unknown command");
+    scenario_run(scenario, &step);
 }
 
 static char *read_file(const char *path)
@@ -469,6 +392,7 @@ static char *run_story(const char *path, const char *commands_text)
     char *trace = NULL;
     size_t size = 0;
     struct story story = {.file = path,
+                          .scenario = {.more_actions = actions, .arg = &story},
                           .config = {.vip_count = 1,
                                      .interval_ns = 100 * NS_PER_MS,
                                      .preempt = true,
@@ -489,8 +413,8 @@ static char *run_story(const char *path, const char *commands_text)
     }
     free(text);
     fclose(story.config.trace);
-    if (story.cluster != NULL) {
-        cluster_free(story.cluster);
+    if (story.scenario.cluster != NULL) {
+        cluster_free(story.scenario.cluster);
     }
     return trace;
 }

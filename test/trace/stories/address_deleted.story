@@ -1,12 +1,10 @@
 # Another program removes the address: it is put back at once and announced.
 nodes 200 150
-start A B
-run 3000
-mark
-delete A
-run 100
-holders
-gap
+at 0s start A B
+at 3s mark
+at 3s delete A
+at 3100ms holders
+at 3100ms gap
 ----
 [    0.337] A vip0 standby -> claiming: the VIP had no holder
 [  150.437] A vip0 claiming -> holding: the VIP had no holder

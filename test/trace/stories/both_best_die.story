@@ -1,13 +1,11 @@
 # Holder and best standby die in the same moment: the third has asked both in the same rounds.
 nodes 200 150 100
 members on
-start A B C
-run 3030
-mark
-crash A B
-run 1000
-holders
-gap
+at 0s start A B C
+at 3030ms mark
+at 3030ms kill A B
+at 4030ms holders
+at 4030ms gap
 ----
 [    0.241] A node B unknown -> alive: heartbeat received
 [    0.257] C node B unknown -> alive: heartbeat received

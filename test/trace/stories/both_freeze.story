@@ -1,12 +1,10 @@
 # Engine and keeper are frozen: the address stays until they wake; the keeper removes it first of all.
 nodes 200 150 100
-start A B C
-run 3000
-mark
-freeze A 1000
-run 3000
-holders
-dual
+at 0s start A B C
+at 3s mark
+at 3s freeze A 1s
+at 6s holders
+at 6s dual
 ----
 [    0.478] A vip0 standby -> claiming: the VIP had no holder
 [  150.578] A vip0 claiming -> holding: the VIP had no holder

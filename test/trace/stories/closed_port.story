@@ -1,16 +1,13 @@
 # ICMP says that the holder's port is closed: it is asked early, but as often as ever, and dead no sooner.
 nodes 200 150
 members on
-start A B
-run 3000
-say a forged message: the holder answers
-unreachable B A
-run 500
-say a true one
-crash A
-unreachable B A
-run 500
-holders
+at 0s start A B
+at 3s say a forged message: the holder answers
+at 3s unreachable B A
+at 3500ms say a true one
+at 3500ms kill A
+at 3500ms unreachable B A
+at 4s holders
 ----
 [    0.337] A node B unknown -> alive: heartbeat received
 [    0.337] A vip0 standby -> claiming: the VIP had no holder

@@ -1,9 +1,8 @@
 # Three nodes start at once: one claims, within two round trips, and nobody else.
 nodes 200 150 100
-start A B C
-run 3000
-holders
-dual
+at 0s start A B C
+at 3s holders
+at 3s dual
 ----
 [    0.478] A vip0 standby -> claiming: the VIP had no holder
 [  150.578] A vip0 claiming -> holding: the VIP had no holder

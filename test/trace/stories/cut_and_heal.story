@@ -1,20 +1,17 @@
 # The holder is cut off for 250 ms: both serve their side; healed, the lower releases at once, the other announces again.
 nodes 200 150 100
-start A B C
-run 10050
-announcements A
-mark
-cut A B
-cut A C
-run 250
-holders
-heal A B
-heal A C
-say healed
-run 100
-holders
-dual
-announcements A
+at 0s start A B C
+at 10050ms announcements A
+at 10050ms mark
+at 10050ms cut A B
+at 10050ms cut A C
+at 10300ms holders
+at 10300ms heal A B
+at 10300ms heal A C
+at 10300ms say healed
+at 10400ms holders
+at 10400ms dual
+at 10400ms announcements A
 ----
 [    0.478] A vip0 standby -> claiming: the VIP had no holder
 [  150.578] A vip0 claiming -> holding: the VIP had no holder

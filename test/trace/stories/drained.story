@@ -1,13 +1,10 @@
 # Drained nodes serve last, but they serve.
 nodes 200 150
-start A B
-run 3000
-condition A drained
-run 500
-holders
-crash B
-run 1000
-holders
+at 0s start A B
+at 3s drain A
+at 3500ms holders
+at 3500ms kill B
+at 4500ms holders
 ----
 [    0.337] A vip0 standby -> claiming: the VIP had no holder
 [  150.437] A vip0 claiming -> holding: the VIP had no holder

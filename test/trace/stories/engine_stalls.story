@@ -1,15 +1,12 @@
 # The holder's engine is not scheduled for 500 ms: its keeper removes the address when the others take over.
 nodes 200 150 100
-start A B C
-run 3000
-mark
-stall A 500
-run 400
-holders
-dual
-run 1000
-holders
-dual
+at 0s start A B C
+at 3s mark
+at 3s stall A 500ms
+at 3400ms holders
+at 3400ms dual
+at 4400ms holders
+at 4400ms dual
 ----
 [    0.478] A vip0 standby -> claiming: the VIP had no holder
 [  150.578] A vip0 claiming -> holding: the VIP had no holder

@@ -1,12 +1,10 @@
 # Eight VIPs, equal priorities: they spread; a death moves only those of the dead node.
 nodes 100 100 100
 vips 8
-start A B C
-run 3000
-holders
-crash A
-run 1000
-holders
+at 0s start A B C
+at 3s holders
+at 3s kill A
+at 4s holders
 ----
 [    0.399] C vip1 standby -> claiming: the VIP had no holder
 [    0.399] C vip5 standby -> claiming: the VIP had no holder

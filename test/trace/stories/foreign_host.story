@@ -1,28 +1,22 @@
 # A host outside the cluster uses the VIP: every node names it, the one that did not see it too, and the holder announces itself again.
 nodes 200 150 100
-start A B C
-run 8000
-announcements A
-say it announces itself once, as a host that starts; two nodes see it
-stranger 7 A
-stranger 7 B
-run 6000
-announcements A
-say it goes on
-stranger 7 A
-run 500
-stranger 7 A
-run 500
-stranger 7 A
-run 500
-stranger 7 A
-announcements A
-holders
-say another one beside it has to wait
-stranger 8 B
-run 90000
-say it is gone
-holders
+at 0s start A B C
+at 8s announcements A
+at 8s say it announces itself once, as a host that starts; two nodes see it
+at 8s foreign 7 A
+at 8s foreign 7 B
+at 14s announcements A
+at 14s say it goes on
+at 14s foreign 7 A
+at 14500ms foreign 7 A
+at 15s foreign 7 A
+at 15500ms foreign 7 A
+at 15500ms announcements A
+at 15500ms holders
+at 15500ms say another one beside it has to wait
+at 15500ms foreign 8 B
+at 105500ms say it is gone
+at 105500ms holders
 ----
 [    0.478] A vip0 standby -> claiming: the VIP had no holder
 [  150.578] A vip0 claiming -> holding: the VIP had no holder

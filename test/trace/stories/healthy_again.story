@@ -1,19 +1,15 @@
 # Both are unfit, and the lower holds it. The other is healthy again: it claims at that very moment, not with its next beat.
 nodes 200 150
 checked
-start A B
-run 3000
-condition A unhealthy
-run 100
-condition B unhealthy
-run 3000
-holders
-mark
-say A is healthy again
-condition A healthy
-run 100
-holders
-gap
+at 0s start A B
+at 3s unhealthy A
+at 3100ms unhealthy B
+at 6100ms holders
+at 6100ms mark
+at 6100ms say A is healthy again
+at 6100ms healthy A
+at 6200ms holders
+at 6200ms gap
 ----
 [    0.000] A check0 unknown -> ok: the check passed
 [    0.000] B check0 unknown -> ok: the check passed

@@ -1,15 +1,13 @@
 # The holder's node dies: suspected after 1.25 T of silence, asked twelve times, dead after 2 T.
 nodes 200 150 100
 members on
-start A B C
-run 3030
-say the holder dies
-mark
-crash A
-run 1000
-holders
-dual
-gap
+at 0s start A B C
+at 3030ms say the holder dies
+at 3030ms mark
+at 3030ms kill A
+at 4030ms holders
+at 4030ms dual
+at 4030ms gap
 ----
 [    0.241] A node B unknown -> alive: heartbeat received
 [    0.257] C node B unknown -> alive: heartbeat received

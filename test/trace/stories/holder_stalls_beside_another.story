@@ -2,19 +2,14 @@
 # moments than A: its keeper keeps them for one detection after B's last beat, and so long C has to wait.
 nodes 100 100 100
 vips 8
-start A B C
-run 3000
-crash B
-run 1050
-start B
-run 3000
-mark
-crash A
-run 20
-stall B 500
-run 400
-holders
-dual
+at 0s start A B C
+at 3s kill B
+at 4050ms start B
+at 7050ms mark
+at 7050ms kill A
+at 7070ms stall B 500ms
+at 7470ms holders
+at 7470ms dual
 ----
 [    0.399] C vip1 standby -> claiming: the VIP had no holder
 [    0.399] C vip5 standby -> claiming: the VIP had no holder

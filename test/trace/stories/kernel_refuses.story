@@ -1,12 +1,10 @@
 # The kernel of the elected node refuses: fault, the next one takes it, another try after ten seconds.
 nodes 200 150 100
-start A B C
-refuse A 1
-run 3000
-holders
-refuse A 0
-run 10000
-holders
+at 0s start A B C
+at 0s refuse A 1
+at 3s holders
+at 3s refuse A 0
+at 13s holders
 ----
 [    0.478] A vip0 standby -> claiming: the VIP had no holder
 [  150.578] A vip0 claiming -> fault: the kernel refused the address

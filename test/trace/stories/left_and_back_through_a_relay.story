@@ -1,16 +1,12 @@
 # The best shuts down cleanly; when it starts again only C hears it. Who saw it leave must hear of it through C.
 nodes 200 150 100
-start A B C
-run 3000
-stop A
-run 3000
-cut A > B
-start A
-run 5000
-holders
-mark
-run 20000
-dual
+at 0s start A B C
+at 3s stop A
+at 6s cut A > B
+at 6s start A
+at 11s holders
+at 11s mark
+at 31s dual
 ----
 [    0.478] A vip0 standby -> claiming: the VIP had no holder
 [  150.578] A vip0 claiming -> holding: the VIP had no holder

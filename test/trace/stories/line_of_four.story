@@ -1,21 +1,16 @@
 # A - B - C - D in a line: each hears only its neighbours. One holder, also after it has restarted.
 nodes 200 150 100 50
-start
-cut A C
-cut A D
-cut B D
-start A B C D
-run 5000
-holders
-mark
-run 20000
-holders
-dual
-crash A
-run 3000
-start A
-run 5000
-holders
+at 0s cut A C
+at 0s cut A D
+at 0s cut B D
+at 0s start A B C D
+at 5s holders
+at 5s mark
+at 25s holders
+at 25s dual
+at 25s kill A
+at 28s start A
+at 33s holders
 ----
 [   34.883] A vip0 standby -> claiming: the VIP had no holder
 [  184.983] A vip0 claiming -> holding: the VIP had no holder

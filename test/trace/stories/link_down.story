@@ -1,16 +1,13 @@
 # The interface of the holder goes down: it releases at once; the peers take over when they have missed it.
 nodes 200 150 100
-start A B C
-run 3000
-mark
-link A down
-run 1000
-holders
-dual
-link A up
-run 1000
-holders
-dual
+at 0s start A B C
+at 3s mark
+at 3s link A down
+at 4s holders
+at 4s dual
+at 4s link A up
+at 5s holders
+at 5s dual
 ----
 [    0.478] A vip0 standby -> claiming: the VIP had no holder
 [  150.578] A vip0 claiming -> holding: the VIP had no holder

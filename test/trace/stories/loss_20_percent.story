@@ -1,12 +1,10 @@
 # Five minutes at 20 % loss: nobody takes anything over.
 nodes 200 150 100
-start A B C
-run 3000
-mark
-loss 20
-run 300000
-holders
-dual
+at 0s start A B C
+at 3s mark
+at 3s loss 20
+at 303s holders
+at 303s dual
 ----
 [    0.478] A vip0 standby -> claiming: the VIP had no holder
 [  150.578] A vip0 claiming -> holding: the VIP had no holder

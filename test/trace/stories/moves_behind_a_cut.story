@@ -2,33 +2,24 @@
 # goes to it: B knows nothing of that but by those who hear both.
 nodes 200 150 180 100
 checked
-start A B C D
-condition C unhealthy
-run 3000
-cut B C
-run 50
-condition C healthy
-run 50
-condition A drained
-run 100
-holders
-dual
-say B gets well a moment later: it does not know that anybody holds the VIP, and is told at once
-heal B C
-condition A healthy
-condition B unhealthy
-condition C unhealthy
-run 4600
-cut B C
-run 50
-condition C healthy
-run 20
-condition A drained
-run 100
-condition B healthy
-run 100
-holders
-dual
+at 0s start A B C D
+at 0s unhealthy C
+at 3s cut B C
+at 3050ms healthy C
+at 3100ms drain A
+at 3200ms holders
+at 3200ms dual
+at 3200ms say B gets well a moment later: it does not know that anybody holds the VIP, and is told at once
+at 3200ms heal B C
+at 3200ms undrain A
+at 3200ms unhealthy B
+at 3200ms unhealthy C
+at 7800ms cut B C
+at 7850ms healthy C
+at 7870ms drain A
+at 7970ms healthy B
+at 8070ms holders
+at 8070ms dual
 ----
 [    0.000] A check0 unknown -> ok: the check passed
 [    0.000] B check0 unknown -> ok: the check passed

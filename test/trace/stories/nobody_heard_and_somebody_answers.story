@@ -1,13 +1,10 @@
 # A node that hears no peer, as with a wrong key, asks the wire: somebody answers for the VIP, so it does not claim.
 nodes 200 150
-start
-foreign answers
-start B
-run 5000
-holders
-foreign silent
-run 2000
-holders
+at 0s foreign answers
+at 0s start B
+at 5s holders
+at 5s foreign silent
+at 7s holders
 ----
 [  200.000] B vip0 standby -> claiming: the VIP had no holder
 [  200.100] B vip0 claiming -> fault: no peer is heard, and a host answers for the VIP

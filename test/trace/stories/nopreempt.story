@@ -1,14 +1,11 @@
 # preempt = no: the preferred node returns and waits; it is the next one.
 nodes 200 150 100
 preempt off
-start B C
-run 3000
-start A
-run 3000
-holders
-crash B
-run 1000
-holders
+at 0s start B C
+at 3s start A
+at 6s holders
+at 6s kill B
+at 7s holders
 ----
 [  200.000] B vip0 standby -> claiming: the VIP had no holder
 [  350.100] B vip0 claiming -> holding: the VIP had no holder

@@ -1,13 +1,11 @@
 # The holder shuts down cleanly: the next has it when the kernel of the first has confirmed the removal.
 nodes 200 150 100
-start A B C
-run 3000
-mark
-stop A
-run 1000
-holders
-dual
-gap
+at 0s start A B C
+at 3s mark
+at 3s stop A
+at 4s holders
+at 4s dual
+at 4s gap
 ----
 [    0.478] A vip0 standby -> claiming: the VIP had no holder
 [  150.578] A vip0 claiming -> holding: the VIP had no holder

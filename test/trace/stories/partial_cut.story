@@ -1,16 +1,13 @@
 # A cut between holder and second only; the third hears both and relays: never two holders.
 nodes 200 150 100
-start A B C
-run 3000
-mark
-cut A B
-run 60000
-holders
-dual
-heal A B
-run 3000
-holders
-dual
+at 0s start A B C
+at 3s mark
+at 3s cut A B
+at 63s holders
+at 63s dual
+at 63s heal A B
+at 66s holders
+at 66s dual
 ----
 [    0.478] A vip0 standby -> claiming: the VIP had no holder
 [  150.578] A vip0 claiming -> holding: the VIP had no holder

@@ -1,12 +1,10 @@
 # The same at 20 % loss.
 nodes 200 150 100
-start A B C
-run 3000
-mark
-loss 20
-cut A B
-run 60000
-holders
+at 0s start A B C
+at 3s mark
+at 3s loss 20
+at 3s cut A B
+at 63s holders
 ----
 [    0.478] A vip0 standby -> claiming: the VIP had no holder
 [  150.578] A vip0 claiming -> holding: the VIP had no holder

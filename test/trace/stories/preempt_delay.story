@@ -1,21 +1,15 @@
 # preempt_delay: the preferred node returns and takes it two seconds later; if the holder dies before, at once.
 nodes 200 150 100
-preempt_delay 2000
-start B C
-run 3000
-start A
-run 1500
-holders
-run 1500
-holders
-say and once more with the holder dying meanwhile
-crash A
-run 3000
-start A
-run 500
-crash B
-run 500
-holders
+preempt_delay 2s
+at 0s start B C
+at 3s start A
+at 4500ms holders
+at 6s holders
+at 6s say and once more with the holder dying meanwhile
+at 6s kill A
+at 9s start A
+at 9500ms kill B
+at 10s holders
 ----
 [  200.000] B vip0 standby -> claiming: the VIP had no holder
 [  350.100] B vip0 claiming -> holding: the VIP had no holder

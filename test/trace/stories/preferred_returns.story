@@ -1,13 +1,11 @@
 # The preferred node returns: it asks the holder, the holder releases, no gap that anybody notices.
 nodes 200 150 100
-start B C
-run 3000
-mark
-start A
-run 1000
-holders
-dual
-gap
+at 0s start B C
+at 3s mark
+at 3s start A
+at 4s holders
+at 4s dual
+at 4s gap
 ----
 [  200.000] B vip0 standby -> claiming: the VIP had no holder
 [  350.100] B vip0 claiming -> holding: the VIP had no holder

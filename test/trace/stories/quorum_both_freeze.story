@@ -2,17 +2,14 @@
 # the kernel has forgotten the address before anybody else has the votes.
 nodes 200 150 100
 mode quorum
-lease 3000
-start A B C
-run 12000
-mark
-freeze A 8000
-run 7000
-holders
-dual
-gap
-run 6000
-holders
+lease 3s
+at 0s start A B C
+at 12s mark
+at 12s freeze A 8s
+at 19s holders
+at 19s dual
+at 19s gap
+at 25s holders
 ----
 [    0.447] B vip0 standby -> claiming: the VIP had no holder
 [    0.538] A vip0 standby -> claiming: the VIP had no holder

@@ -3,16 +3,13 @@
 nodes 200 100 50
 mode quorum
 witness C
-start A B C
-run 12000
-cut A B
-run 1000
-mark
-cut A C
-run 2000
-holders
-dual
-gap
+at 0s start A B C
+at 12s cut A B
+at 13s mark
+at 13s cut A C
+at 15s holders
+at 15s dual
+at 15s gap
 ----
 [    0.447] B vip0 standby -> claiming: the VIP had no holder
 [    0.538] A vip0 standby -> claiming: the VIP had no holder

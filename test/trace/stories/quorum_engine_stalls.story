@@ -2,14 +2,12 @@
 # at the deadline; only then another one has the votes.
 nodes 200 150 100
 mode quorum
-start A B C
-run 12000
-mark
-stall A 1500
-run 4000
-holders
-dual
-gap
+at 0s start A B C
+at 12s mark
+at 12s stall A 1500ms
+at 16s holders
+at 16s dual
+at 16s gap
 ----
 [    0.447] B vip0 standby -> claiming: the VIP had no holder
 [    0.538] A vip0 standby -> claiming: the VIP had no holder

@@ -2,15 +2,13 @@
 nodes 200 100 50
 mode quorum
 witness C
-start A B C
-run 14030
-say the holder dies
-mark
-crash A
-run 2000
-holders
-dual
-gap
+at 0s start A B C
+at 14030ms say the holder dies
+at 14030ms mark
+at 14030ms kill A
+at 16030ms holders
+at 16030ms dual
+at 16030ms gap
 ----
 [    0.447] B vip0 standby -> claiming: the VIP had no holder
 [    0.538] A vip0 standby -> claiming: the VIP had no holder

@@ -2,15 +2,13 @@
 # to run out: that one could still run, on a machine that was cloned.
 nodes 200 150 100
 mode quorum
-start A B C
-run 12000
-mark
-kill A
-start A
-run 2000
-holders
-dual
-gap
+at 0s start A B C
+at 12s mark
+at 12s vanish A
+at 12s start A
+at 14s holders
+at 14s dual
+at 14s gap
 ----
 [    0.447] B vip0 standby -> claiming: the VIP had no holder
 [    0.538] A vip0 standby -> claiming: the VIP had no holder

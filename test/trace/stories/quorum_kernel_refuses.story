@@ -1,14 +1,13 @@
 # Mode quorum, a long lease: the kernel of the elected node refuses. Its fault gives the votes back at once; nobody waits for the end of the lease.
 nodes 200 150 100
 mode quorum
-lease 10000
-start A B C
-refuse A 1
-run 20000
-mark
-gap
-holders
-dual
+lease 10s
+at 0s start A B C
+at 0s refuse A 1
+at 20s mark
+at 20s gap
+at 20s holders
+at 20s dual
 ----
 [    0.447] B vip0 standby -> claiming: the VIP had no holder
 [    0.538] A vip0 standby -> claiming: the VIP had no holder

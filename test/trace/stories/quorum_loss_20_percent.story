@@ -1,14 +1,12 @@
 # Mode quorum under 20 % loss: the holder asks again where no majority has answered, and keeps its lease.
 nodes 200 150 100
 mode quorum
-start A B C
-run 12000
-loss 20
-mark
-run 60000
-holders
-dual
-gap
+at 0s start A B C
+at 12s loss 20
+at 12s mark
+at 72s holders
+at 72s dual
+at 72s gap
 ----
 [    0.447] B vip0 standby -> claiming: the VIP had no holder
 [    0.538] A vip0 standby -> claiming: the VIP had no holder

@@ -2,20 +2,17 @@
 nodes 200 150 100
 mode quorum
 witness C
-start A B C
-run 12000
-mark
-cut A > B
-cut A > C
-run 3000
-holders
-dual
-gap
-heal A B
-heal A C
-run 3000
-holders
-dual
+at 0s start A B C
+at 12s mark
+at 12s cut A > B
+at 12s cut A > C
+at 15s holders
+at 15s dual
+at 15s gap
+at 15s heal A B
+at 15s heal A C
+at 18s holders
+at 18s dual
 ----
 [    0.447] B vip0 standby -> claiming: the VIP had no holder
 [    0.538] A vip0 standby -> claiming: the VIP had no holder

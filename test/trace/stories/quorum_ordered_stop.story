@@ -1,14 +1,12 @@
 # Mode quorum: the holder is told to stop. Its vote goes to the next with the release.
 nodes 200 150 100
 mode quorum
-start A B C
-run 12000
-mark
-stop A
-run 1000
-holders
-dual
-gap
+at 0s start A B C
+at 12s mark
+at 12s stop A
+at 13s holders
+at 13s dual
+at 13s gap
 ----
 [    0.447] B vip0 standby -> claiming: the VIP had no holder
 [    0.538] A vip0 standby -> claiming: the VIP had no holder

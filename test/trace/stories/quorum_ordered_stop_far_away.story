@@ -2,15 +2,13 @@
 # next holds one and a half round trips behind the release.
 nodes 200 150 100
 mode quorum
-start A B C
-delay 20
-run 12000
-mark
-stop A
-run 1000
-holders
-dual
-gap
+at 0s start A B C
+at 0s delay 20ms
+at 12s mark
+at 12s stop A
+at 13s holders
+at 13s dual
+at 13s gap
 ----
 [   60.000] B vip0 standby -> claiming: the VIP had no holder
 [   60.000] C vip0 standby -> claiming: the VIP had no holder

@@ -2,31 +2,28 @@
 # and gets it back when the partition has healed.
 nodes 250 200 150 100 50
 mode quorum
-start A B C D E
-run 12000
-mark
-say A and B are cut off from C, D and E
-cut A C
-cut A D
-cut A E
-cut B C
-cut B D
-cut B E
-run 3000
-holders
-dual
-gap
-say the partition has healed
-heal A C
-heal A D
-heal A E
-heal B C
-heal B D
-heal B E
-run 3000
-holders
-dual
-gap
+at 0s start A B C D E
+at 12s mark
+at 12s say A and B are cut off from C, D and E
+at 12s cut A C
+at 12s cut A D
+at 12s cut A E
+at 12s cut B C
+at 12s cut B D
+at 12s cut B E
+at 15s holders
+at 15s dual
+at 15s gap
+at 15s say the partition has healed
+at 15s heal A C
+at 15s heal A D
+at 15s heal A E
+at 15s heal B C
+at 15s heal B D
+at 15s heal B E
+at 18s holders
+at 18s dual
+at 18s gap
 ----
 [    0.597] B vip0 standby -> claiming: the VIP had no holder
 [    0.606] D vip0 standby -> claiming: the VIP had no holder

@@ -1,14 +1,12 @@
 # Mode quorum: the preferred node returns. The holder gives it its vote with the release.
 nodes 200 150 100
 mode quorum
-start B C
-run 13000
-mark
-start A
-run 1000
-holders
-dual
-gap
+at 0s start B C
+at 13s mark
+at 13s start A
+at 14s holders
+at 14s dual
+at 14s gap
 ----
 [  200.000] B vip0 standby -> claiming: the VIP had no holder
 [10000.536] B vip0 claiming -> holding: the VIP had no holder

@@ -3,15 +3,13 @@
 # served by nobody for one of them.
 nodes 200 150 100
 mode quorum
-start B C
-delay 20
-run 13000
-mark
-start A
-run 1000
-holders
-dual
-gap
+at 0s start B C
+at 0s delay 20ms
+at 13s mark
+at 13s start A
+at 14s holders
+at 14s dual
+at 14s gap
 ----
 [  200.000] B vip0 standby -> claiming: the VIP had no holder
 [10040.100] B vip0 claiming -> holding: the VIP had no holder

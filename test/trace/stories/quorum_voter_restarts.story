@@ -2,27 +2,21 @@
 # host that was booted does not, and its daemon abstains for 10 s.
 nodes 200 150 100
 mode quorum
-start A B C
-run 12000
-mark
-kill B
-run 500
-start B
-run 500
-say the holder dies while B abstains no more
-crash A
-run 1500
-holders
-dual
-say now the host of C is booted, and A with it
-crash C
-start C
-start A
-run 3000
-holders
-run 8000
-holders
-dual
+at 0s start A B C
+at 12s mark
+at 12s vanish B
+at 12500ms start B
+at 13s say the holder dies while B abstains no more
+at 13s kill A
+at 14500ms holders
+at 14500ms dual
+at 14500ms say now the host of C is booted, and A with it
+at 14500ms kill C
+at 14500ms start C
+at 14500ms start A
+at 17500ms holders
+at 25500ms holders
+at 25500ms dual
 ----
 [    0.447] B vip0 standby -> claiming: the VIP had no holder
 [    0.538] A vip0 standby -> claiming: the VIP had no holder

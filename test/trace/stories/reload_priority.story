@@ -1,26 +1,21 @@
 # Node after node is reloaded with another order of preference: the holder stays while nothing changes for it, the
 # newly preferred node takes over as one that returns, and nobody loses sight of anybody.
 nodes 200 150 100
-members
-start A B C
-run 3000
-mark
-say the same again, everywhere
-reload A
-reload B
-reload C
-run 1000
-say C is to be preferred
-priority C 250
-reload C
-run 1000
-say and then not to be the last of them
-priority C 170
-reload C
-run 1000
-holders
-dual
-gap
+at 0s start A B C
+at 3s mark
+at 3s say the same again, everywhere
+at 3s reload A
+at 3s reload B
+at 3s reload C
+at 4s say C is to be preferred
+at 4s priority C 250
+at 4s reload C
+at 5s say and then not to be the last of them
+at 5s priority C 170
+at 5s reload C
+at 6s holders
+at 6s dual
+at 6s gap
 ----
 [    0.478] A vip0 standby -> claiming: the VIP had no holder
 [  150.578] A vip0 claiming -> holding: the VIP had no holder

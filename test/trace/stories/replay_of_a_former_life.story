@@ -1,14 +1,11 @@
 # A datagram of the holder's former life is replayed: nothing changes.
 nodes 200 150
 members on
-start A B
-run 3000
-crash A
-run 3000
-say replayed
-replay A B
-run 1000
-holders
+at 0s start A B
+at 3s kill A
+at 6s say replayed
+at 6s replay A B
+at 7s holders
 ----
 [    0.337] A node B unknown -> alive: heartbeat received
 [    0.337] A vip0 standby -> claiming: the VIP had no holder

@@ -1,16 +1,13 @@
 # The holder crashes and is back before it is missed: the new incarnation is confirmed, the old one is void.
 nodes 200 150 100
 members on
-start A B C
-run 3000
-mark
-crash A
-run 20
-start A
-run 1000
-holders
-dual
-gap
+at 0s start A B C
+at 3s mark
+at 3s kill A
+at 3020ms start A
+at 4020ms holders
+at 4020ms dual
+at 4020ms gap
 ----
 [    0.241] A node B unknown -> alive: heartbeat received
 [    0.257] C node B unknown -> alive: heartbeat received

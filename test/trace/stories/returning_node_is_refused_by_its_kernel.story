@@ -1,14 +1,12 @@
 # The preferred node is given the VIP and cannot add it: it says so, and the old holder takes it back at once.
 nodes 200 150 100
-start B C
-run 3000
+at 0s start B C
 
-start A
-refuse A 1
-mark
-run 1000
-holders
-gap
+at 3s start A
+at 3s refuse A 1
+at 3s mark
+at 4s holders
+at 4s gap
 ----
 [  200.000] B vip0 standby -> claiming: the VIP had no holder
 [  350.100] B vip0 claiming -> holding: the VIP had no holder

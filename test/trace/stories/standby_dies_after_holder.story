@@ -1,15 +1,12 @@
 # The elected node dies just after the holder was found dead: vacancy, it owed a heartbeat.
 nodes 200 150 100 50
 members on
-start A B C D
-run 3030
-mark
-crash A
-run 150
-crash B
-run 1500
-holders
-gap
+at 0s start A B C D
+at 3030ms mark
+at 3030ms kill A
+at 3180ms kill B
+at 4680ms holders
+at 4680ms gap
 ----
 [    0.174] B node C unknown -> alive: heartbeat received
 [    0.196] D node B unknown -> alive: heartbeat received

@@ -1,24 +1,19 @@
 # A network lets heartbeats through and drops what speaks for the VIP: every standby says so, and when the holder can be reached again.
 nodes 200 150 100
-start A B C
-run 10000
-verified A
-verified C
-say from now on the address is swallowed
-swallow on
-run 30000
-verified A
-verified B
-say a holder that was handed it is asked for again
-condition A drained
-run 1000
-verified A
-run 10000
-verified A
-swallow off
-run 30000
-verified A
-verified C
+at 0s start A B C
+at 10s verified A
+at 10s verified C
+at 10s say from now on the address is swallowed
+at 10s swallow on
+at 40s verified A
+at 40s verified B
+at 40s say a holder that was handed it is asked for again
+at 40s drain A
+at 41s verified A
+at 51s verified A
+at 51s swallow off
+at 81s verified A
+at 81s verified C
 ----
 [    0.478] A vip0 standby -> claiming: the VIP had no holder
 [  150.578] A vip0 claiming -> holding: the VIP had no holder

@@ -1,44 +1,34 @@
 # A worker cannot see its own drain; the managers say it. C is the worker, A and B are managers.
 nodes 150 100 200
 docker
-start A B C
-swarm A 10
-swarm B 10
-swarm C worker
-run 4000
-holders
-say C is drained, and A sees it first
-swarm A 12 C=drain
-run 800
-swarm B 12 C=drain
-run 1000
-holders
-say A, whose word it was, dies; B says the same
-crash A
-run 3000
-holders
-say nobody knows any more, and C stays drained
-swarm B worker
-run 3000
-say it is made active, and B knows it again
-swarm B 15
-run 3000
-holders
-say the index decides, not who speaks last
-start A
-swarm A 14 C=drain
-run 6000
-holders
-say a manager that is drained sees it itself
-swarm A 15
-run 6000
-swarm C 20 C=drain
-run 1000
-holders
-say and in no swarm nobody is drained
-swarm C none
-run 1000
-holders
+at 0s start A B C
+at 0s swarm A 10
+at 0s swarm B 10
+at 0s swarm C worker
+at 4s holders
+at 4s say C is drained, and A sees it first
+at 4s swarm A 12 C=drain
+at 4800ms swarm B 12 C=drain
+at 5800ms holders
+at 5800ms say A, whose word it was, dies; B says the same
+at 5800ms kill A
+at 8800ms holders
+at 8800ms say nobody knows any more, and C stays drained
+at 8800ms swarm B worker
+at 11800ms say it is made active, and B knows it again
+at 11800ms swarm B 15
+at 14800ms holders
+at 14800ms say the index decides, not who speaks last
+at 14800ms start A
+at 14800ms swarm A 14 C=drain
+at 20800ms holders
+at 20800ms say a manager that is drained sees it itself
+at 20800ms swarm A 15
+at 26800ms swarm C 20 C=drain
+at 27800ms holders
+at 27800ms say and in no swarm nobody is drained
+at 27800ms swarm C none
+at 28800ms holders
 ----
 [    0.000] A check0 unknown -> ok: the check passed
 [    0.000] B check0 unknown -> ok: the check passed

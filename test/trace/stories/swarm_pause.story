@@ -1,24 +1,20 @@
 # A paused node comes after the active ones and before the drained ones.
 nodes 200 150 100
 docker
-start A B C
-swarm A 10
-swarm B worker
-swarm C worker
-run 4000
-holders
-swarm A 11 A=pause
-run 1000
-holders
-say the active ones go
-crash B C
-run 1000
-holders
-say one that is drained is no better
-start B
-swarm B 12 A=pause B=drain
-run 6000
-holders
+at 0s start A B C
+at 0s swarm A 10
+at 0s swarm B worker
+at 0s swarm C worker
+at 4s holders
+at 4s swarm A 11 A=pause
+at 5s holders
+at 5s say the active ones go
+at 5s kill B C
+at 6s holders
+at 6s say one that is drained is no better
+at 6s start B
+at 6s swarm B 12 A=pause B=drain
+at 12s holders
 ----
 [    0.000] A check0 unknown -> ok: the check passed
 [    0.000] B check0 unknown -> ok: the check passed

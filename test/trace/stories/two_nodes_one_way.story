@@ -1,15 +1,12 @@
 # Two nodes, the lower does not hear the higher: after 4 T the higher gives way, and takes it back when healed.
 nodes 200 100
-start A B
-run 3000
-mark
-cut A > B
-run 2000
-holders
-dual
-heal A > B
-run 2000
-holders
+at 0s start A B
+at 3s mark
+at 3s cut A > B
+at 5s holders
+at 5s dual
+at 5s heal A > B
+at 7s holders
 ----
 [    0.337] A vip0 standby -> claiming: the VIP had no holder
 [  150.437] A vip0 claiming -> holding: the VIP had no holder

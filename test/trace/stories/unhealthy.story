@@ -1,22 +1,17 @@
 # A holder that is not healthy hands over; when all are unhealthy, it stays where it is.
 nodes 200 150 100
 checked
-start A B C
-run 3000
-mark
-condition A unhealthy
-run 500
-holders
-condition B unhealthy
-run 500
-condition C unhealthy
-run 500
-holders
-condition B healthy
-run 500
-holders
-dual
-gap
+at 0s start A B C
+at 3s mark
+at 3s unhealthy A
+at 3500ms holders
+at 3500ms unhealthy B
+at 4s unhealthy C
+at 4500ms holders
+at 4500ms healthy B
+at 5s holders
+at 5s dual
+at 5s gap
 ----
 [    0.000] A check0 unknown -> ok: the check passed
 [    0.000] B check0 unknown -> ok: the check passed

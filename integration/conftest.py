@@ -69,10 +69,6 @@ def pytest_collection_finish(session):
             earlier.programs()
 
 
-def pytest_assertrepr_compare(op, left, right):
-    again.note_comparison(op, left, right)
-
-
 def pytest_sessionstart(session):
     """Without the programs every test would wait for its time limit."""
     reset_environment()
@@ -136,7 +132,7 @@ def time_limit(request):
     seconds = LONG_TEST_SECONDS if is_long(request.node) else TEST_SECONDS
 
     def expire(_number, _frame):
-        raise again.Hang(f"test took more than {seconds} s")
+        raise safety.SafetyError(f"test took more than {seconds} s")
 
     signal.signal(signal.SIGALRM, expire)
     signal.alarm(seconds)
@@ -144,19 +140,9 @@ def time_limit(request):
     signal.alarm(0)
 
 
-def why_unsafe(item, call):
-    """Returns why this failure must not be retried, or None."""
-    if call.when == "teardown":
-        return "the cleanup failed"
-    if call.when == "call" and (item.get_closest_marker(safety.MARKER)
-                                or safety.TEST_NAME.search(item.originalname)):
-        return "this is a test of safety"
-    return safety.violation(call.excinfo.value) if call.excinfo else None
-
-
 @pytest.hookimpl(hookwrapper=True)
 def pytest_runtest_makereport(item, call):
-    """Records retries, failures of safety and, for the fixtures, whether the test failed."""
+    """Records retries, the stall that earns one and, for the fixtures, whether the test failed."""
     item.user_properties += [(again.PROPERTY, text) for text in again.INNER]
     again.INNER.clear()
     report = (yield).get_result()
@@ -165,10 +151,12 @@ def pytest_runtest_makereport(item, call):
     if not report.failed:
         return
     report.at_ns, report.stall_needed_ms = time.monotonic_ns(), math.inf
-    if reason := why_unsafe(item, call):
-        report.sections.append(("not retried", reason))
-    elif call.excinfo:
+    if call.excinfo and call.when != "teardown":
         report.stall_needed_ms = again.stall_needed_ms(call.excinfo.value)
+    if report.stall_needed_ms < math.inf:
+        report.sections.append(("stall needed for a retry", f"{report.stall_needed_ms:.0f} ms"))
+    elif not is_long(item):
+        report.sections.append(("not retried", safety.violation() or "no failure of timing"))
 
 
 @pytest.fixture

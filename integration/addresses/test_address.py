@@ -4,7 +4,7 @@ import time
 
 import pytest
 
-from lab import config
+from lab import config, timing
 
 VIP = "10.77.0.100"
 VIP6 = "fd77::100"
@@ -15,6 +15,7 @@ def own_event(cluster, address, name="n1"):
     return cluster.watch.latest(address)[name]
 
 
+@timing.sensitive()
 def test_ipv4_address_is_alone_in_its_prefix_and_ends_by_itself(two):
     event = own_event(two, VIP)
     assert event.prefix == 32
@@ -27,6 +28,7 @@ def test_ipv4_address_is_alone_in_its_prefix_and_ends_by_itself(two):
 PREFIXES = ("10.77.0.101/16", "10.77.0.102/24", "10.77.0.103/8", "fd77::101/64", "fd77::102/48")
 
 
+@timing.sensitive()
 def test_vip_may_be_written_with_any_prefix_and_the_kernel_gets_the_address_alone(make_cluster):
     cluster = make_cluster(1, vip={"web": None, **{
         f"v{number}": {"address": [address]} for number, address in enumerate(PREFIXES)}})
@@ -41,6 +43,7 @@ def test_vip_may_be_written_with_any_prefix_and_the_kernel_gets_the_address_alon
     assert (ns.json("route", "show"), ns.json("-6", "route", "show")) == routes
 
 
+@timing.sensitive()
 def test_a_reload_that_writes_another_prefix_touches_no_address(make_cluster):
     cluster = make_cluster(1, vip={"web": {"address": [f"{VIP}/16", f"{VIP6}/64"]}})
     cluster.start()
@@ -54,6 +57,7 @@ def test_a_reload_that_writes_another_prefix_touches_no_address(make_cluster):
     assert cluster.changes() == cluster.changes(VIP6) == 1
 
 
+@timing.sensitive()
 def test_kernel_lease_off_gives_the_address_no_end(make_cluster):
     cluster = make_cluster(1, vip={"web": {"kernel_lease": "off"}})
     cluster.start()
@@ -61,6 +65,7 @@ def test_kernel_lease_off_gives_the_address_no_end(make_cluster):
     assert own_event(cluster, VIP).valid_s == -1
 
 
+@timing.sensitive()
 def test_address_is_renewed_without_a_gap(two):
     since_ns = time.monotonic_ns()
     two.quiet(5, lambda: two.holders() == {"n1"})
@@ -69,6 +74,7 @@ def test_address_is_renewed_without_a_gap(two):
     assert all(event.added for event in renewals)
 
 
+@timing.sensitive()
 def test_ipv6_vip_between_ipv6_nodes(make_cluster):
     nodes = {f"n{i}": {"address": [f"fd77::{i}"]} for i in (1, 2, 3)}
     cluster = make_cluster(3, services=True, node=nodes, vip={"web": {"address": [VIP6]}})
@@ -83,7 +89,7 @@ def test_ipv6_vip_between_ipv6_nodes(make_cluster):
     time.sleep(1)
     report = one.stop()
     assert report.answered_by() == ["n1", "n2"]
-    assert report.outage_ms < 2000
+    timing.assert_below(report.outage_ms, 2000)
 
 
 def test_addresses_of_one_vip_move_together(make_cluster):
@@ -93,12 +99,13 @@ def test_addresses_of_one_vip_move_together(make_cluster):
     cluster.settle("n1")
     for address in addresses:
         cluster.wait_holder("n1", address)
-    assert cluster["n1"].stop() == 0
+    cluster["n1"].stop_cleanly()
     for address in addresses:
         cluster.wait_holder("n2", address)
-        assert cluster.dual_ms(address) < 20
+        cluster.assert_no_overlap(address, beyond_ms=20)
 
 
+@timing.sensitive()
 def test_node_with_two_addresses_lives_on_one_of_them(make_cluster):
     nodes = {f"n{i}": {"address": [f"10.77.0.{i}", f"fd77::{i}"]} for i in (1, 2)}
     cluster = make_cluster(2, node=nodes)
@@ -125,11 +132,12 @@ def test_300_addresses_move(make_cluster):
     wanted = set(addresses)
     cluster.wait_until(lambda: all_on("n1"), "n1 has all 300")
     cluster.wait_agreed("n1", vip="many")
-    assert cluster["n1"].stop() == 0
+    cluster["n1"].stop_cleanly()
     cluster.wait_until(lambda: all_on("n2"), "n2 has all 300, n1 none")
 
 
 @pytest.mark.parametrize("address", [VIP, VIP6])
+@timing.sensitive()
 def test_address_deleted_by_another_program_is_put_back_and_counted(make_cluster, address):
     cluster = make_cluster(2, vip={"web": {"address": [address]}})
     cluster.start()
@@ -141,11 +149,12 @@ def test_address_deleted_by_another_program_is_put_back_and_counted(make_cluster
         cluster.wait_until(
             lambda: any(e.added for e in cluster.watch.of(address) if e.at_ns > since_ns)
             and cluster.holders(address) == {"n1"}, "n1 put it back", 5)
-    assert cluster.max_gap_ms(address) < 1000
+    timing.assert_below(cluster.max_gap_ms(address), 1000)
     assert cluster["n1"].vip()["foreign_removals"] == 3
     cluster.quiet(1, lambda: cluster.holders(address) == {"n1"})
 
 
+@timing.sensitive()
 def test_address_that_another_program_holds_is_a_fault_and_stays(make_cluster):
     """As keepalived would, still running after a migration that forgot it."""
     cluster = make_cluster(2)
@@ -156,7 +165,7 @@ def test_address_that_another_program_holds_is_a_fault_and_stays(make_cluster):
     status = cluster["n1"].tool("status")
     assert status.returncode == 2
     assert VIP in status.stdout
-    assert cluster["n1"].stop() == 0
+    cluster["n1"].stop_cleanly()
     assert cluster.holders() == {"n1"}
     assert len(cluster.watch.of(VIP)) == 1  # never touched, not even renewed
 

@@ -6,7 +6,7 @@ import time
 
 import pytest
 
-from lab import frames, netns, network, wire
+from lab import frames, netns, network, timing, wire
 
 VIP = "10.77.0.100"
 VIP6 = "fd77::100"
@@ -75,6 +75,7 @@ def is_set(text):
     return text in ("1", "True")
 
 
+@timing.sensitive()
 def test_takeover_is_announced_five_times_by_arp_request_and_reply_also_to_the_gateway(
         with_gateway):
     cluster, gateway, _ = with_gateway(1)
@@ -100,6 +101,7 @@ def test_takeover_is_announced_five_times_by_arp_request_and_reply_also_to_the_g
         == [["1", "2"]] * len(SERIES_MS)
 
 
+@timing.sensitive()
 def test_takeover_of_ipv6_is_announced_to_all_nodes_and_to_the_gateway(with_gateway):
     cluster, gateway, _ = with_gateway(1, vip={"web": {"address": [VIP6]}})
     n1 = cluster.net.hosts["n1"]
@@ -123,6 +125,7 @@ def test_takeover_of_ipv6_is_announced_to_all_nodes_and_to_the_gateway(with_gate
         assert (frame.target, frame.fields["ipv6.dst"]) == frames.ALL_NODES
 
 
+@timing.sensitive()
 def test_announcements_are_refreshed(make_cluster):
     cluster = make_cluster(1, vip={"web": {"announce_refresh": "1s"}})
     tap = frames.Tap(cluster.net, network.CLIENT)
@@ -133,6 +136,7 @@ def test_announcements_are_refreshed(make_cluster):
     assert_series(groups, groups[0][0].at_ms, (*SERIES_MS, 6000, 7000, 8000))
 
 
+@timing.sensitive(stall_ms=100)
 def test_a_holder_that_was_not_run_for_a_while_announces_itself_again(make_cluster):
     """Stalled for more than T/2, and not for so long that it loses the address."""
     cluster = make_cluster(2, interval="1s")
@@ -151,6 +155,7 @@ def test_a_holder_that_was_not_run_for_a_while_announces_itself_again(make_clust
     assert len(frames.rounds(announcements(tap.stop(), cluster.net.hosts["n1"]))) >= 2
 
 
+@timing.sensitive()
 def test_a_link_that_comes_back_is_announced_on(make_cluster):
     cluster = make_cluster(1)
     cluster.start()
@@ -166,6 +171,7 @@ def test_a_link_that_comes_back_is_announced_on(make_cluster):
 
 
 @pytest.mark.parametrize("address", [VIP, VIP6])
+@timing.sensitive()
 def test_caches_of_client_and_gateway_have_the_holder_within_a_second_of_two_holders(
         with_gateway, address):
     cluster, gateway, behind = with_gateway(2, vip={"web": {"address": [address]}})
@@ -196,6 +202,7 @@ def test_caches_of_client_and_gateway_have_the_holder_within_a_second_of_two_hol
 
 @pytest.mark.parametrize("family", ["ipv4", "ipv6"])
 @pytest.mark.root("enlarge socket buffers")
+@timing.sensitive(stall_ms=100)
 def test_500_addresses_are_all_announced_and_no_heartbeat_starves(make_cluster, family):
     if family == "ipv4":
         addresses = [f"10.77.{i // 200 + 1}.{i % 200 + 1}" for i in range(500)]

@@ -2,7 +2,7 @@
 """What happens to the interface of a VIP while the daemon runs, and what becomes of the VIP."""
 import pytest
 
-from lab import config, frames, network
+from lab import config, frames, network, safety, timing
 
 VIP = "10.77.0.100"
 VIP6 = "fd77::100"
@@ -56,6 +56,7 @@ def reaches(cluster, name, address=VIP, interface="eth0"):
     return cluster.wait_until(ask, f"the client reaches {address} at {name}")
 
 
+@timing.sensitive()
 def test_an_interface_found_by_route_may_be_renamed_and_keeps_the_vip(make):
     cluster = make()
     ns = cluster.net.hosts["n1"].ns
@@ -67,25 +68,26 @@ def test_an_interface_found_by_route_may_be_renamed_and_keeps_the_vip(make):
 
 
 @pytest.mark.parametrize("kernel_lease", ("2s", "off"))
+@timing.sensitive()
 def test_an_interface_chosen_by_name_takes_no_address_along_when_it_is_renamed(make, kernel_lease):
     cluster = make(vip={"web": {"interface": "eth0", "kernel_lease": kernel_lease}})
     ns = cluster.net.hosts["n1"].ns
     ns.ip("link set eth0 name lan0")
     cluster.wait_holder("n2")
-    assert cluster.dual_ms() < 5
+    cluster.assert_no_overlap(beyond_ms=5)
     problem(cluster, "there is no interface eth0")
     assert event(cluster, "the interface went down (n2) (eth0 is missing)")
     ns.ip("link set lan0 name eth0")
     cluster.wait_holder("n1")
     wait_no_problem(cluster)
-    assert cluster.dual_ms() < 5
+    cluster.assert_no_overlap(beyond_ms=5)
 
 
 def test_a_renamed_interface_makes_no_second_holder_in_mode_quorum(make):
     cluster = make(3, vip={"web": {"interface": "eth0", "mode": "quorum"}})
     cluster.net.hosts["n1"].ns.ip("link set eth0 name lan0")
     cluster.wait_holder("n2")
-    assert cluster.dual_ms() == 0
+    cluster.assert_no_overlap()
 
 
 def test_two_interfaces_that_swap_their_names_leave_the_vip_on_neither_of_them_twice(make):
@@ -98,6 +100,7 @@ def test_two_interfaces_that_swap_their_names_leave_the_vip_on_neither_of_them_t
     cluster.quiet(1, lambda: "eth1" not in vip_places(ns))
 
 
+@timing.sensitive()
 def test_a_standby_whose_interface_is_down_says_so_and_is_ready_again_when_it_is_up(make):
     cluster = make()
     cluster.net.link("n2", up=False)
@@ -109,6 +112,7 @@ def test_a_standby_whose_interface_is_down_says_so_and_is_ready_again_when_it_is
 
 
 @pytest.mark.parametrize("mode", ("available", "quorum"))
+@timing.sensitive()
 def test_an_interface_that_is_downed_hands_over_and_takes_back(make, mode):
     cluster = make(3, vip={"web": {"mode": mode}})
     cluster.net.link("n1", up=False)
@@ -121,7 +125,7 @@ def test_an_interface_that_is_downed_hands_over_and_takes_back(make, mode):
     assert not event(cluster, "did not take the VIP")
     reaches(cluster, "n1")
     # In mode available n1 cannot tell anybody before it is gone.
-    assert cluster.dual_ms() < 5
+    cluster.assert_no_overlap(beyond_ms=5)
 
 
 def test_a_node_whose_own_address_goes_says_that_it_can_send_to_nobody(make):
@@ -135,6 +139,7 @@ def test_a_node_whose_own_address_goes_says_that_it_can_send_to_nobody(make):
     wait_no_problem(cluster)
 
 
+@timing.sensitive()
 def test_a_holder_whose_own_address_goes_for_one_heartbeat_keeps_the_vip(make):
     """As by `networkctl reconfigure`: the address is back when the standby asks."""
     cluster = make(interval="2s")
@@ -163,6 +168,7 @@ def test_a_node_that_gets_another_address_leaves_the_vip_to_the_other(make):
 
 
 @pytest.mark.parametrize("unresolved", ([], ["n2"]), ids=("plain", "lost_arp"))
+@safety.critical()
 def test_an_interface_that_was_downed_and_upped_at_once_leaves_no_second_holder(make, unresolved):
     """After a lost ARP request n1 hears n2 for a second, but n2 does not hear n1."""
     cluster = make()
@@ -170,9 +176,10 @@ def test_an_interface_that_was_downed_and_upped_at_once_leaves_no_second_holder(
     cluster.net.hosts["n1"].ns.ip("link set eth0 down", "link set eth0 up")
     cluster.wait_stable()
     reaches(cluster, "n1")  # n2 holds for a few milliseconds in between, which can look stable
-    assert cluster.dual_ms() < 5
+    cluster.assert_no_overlap(beyond_ms=5)
 
 
+@timing.sensitive()
 def test_carrier_that_is_lost_moves_ipv4_and_ipv6_and_its_return_brings_both_back(make):
     cluster = make(vip={"web": {"address": [VIP, VIP6]}})
     for address in (VIP, VIP6):
@@ -206,6 +213,7 @@ def recreate(cluster, name):
 
 
 @pytest.mark.parametrize("interface", ({}, by_name()))
+@timing.sensitive()
 def test_an_interface_that_is_deleted_and_made_anew_is_the_same_to_the_vip(make, interface):
     cluster = make(**interface)
     again = recreate(cluster, "n1")
@@ -257,7 +265,7 @@ def test_a_holder_that_was_moved_away_from_the_majority_lets_go_first(make):
     problem(cluster, "has no quorum")
     back(cluster, "n1")
     cluster.wait_holder("n1")
-    assert cluster.dual_ms() == 0
+    cluster.assert_no_overlap()
 
 
 def test_a_cluster_that_moves_to_another_bridge_together_goes_on(make):
@@ -274,6 +282,7 @@ def into_a_bridge(cluster, name="n1"):
                                   "link set eth0 master br0")
 
 
+@timing.sensitive()
 def test_the_vip_follows_its_network_into_a_bridge_of_the_host(make):
     cluster = make()
     host = cluster.net.hosts["n1"]
@@ -325,6 +334,7 @@ def test_a_daemon_that_starts_while_its_interface_is_a_port_waits_for_a_better_o
     cluster.wait_holder("n1")
 
 
+@timing.sensitive()
 def test_a_vip_on_a_macvlan_is_held_as_on_any_interface_and_goes_with_it(make_cluster):
     cluster = make_cluster(2)
     host = cluster.net.hosts["n1"]
@@ -374,6 +384,7 @@ def two_networks(make_cluster):
     return cluster
 
 
+@timing.sensitive()
 def test_each_address_is_on_the_interface_of_its_network_and_they_move_together(two_networks):
     cluster = two_networks
     cluster.start()
@@ -403,6 +414,7 @@ def test_a_vip_moves_when_one_of_its_two_interfaces_goes_down(two_networks):
         cluster.wait_holder("n1", address)
 
 
+@timing.sensitive()
 def test_an_address_goes_to_its_own_network_when_that_comes_late(two_networks):
     cluster = two_networks
     ns = cluster.net.hosts["n1"].ns
@@ -415,6 +427,7 @@ def test_an_address_goes_to_its_own_network_when_that_comes_late(two_networks):
     cluster.wait_holder("n1")
 
 
+@timing.sensitive()
 def test_a_reload_leaves_addresses_in_two_networks_where_they_are(two_networks):
     cluster = two_networks
     cluster.start("n1")
@@ -434,6 +447,7 @@ def answers(cluster, address):
         "ping", "-n", "-c", "1", "-W", "2", address, check=False)
 
 
+@timing.sensitive()
 def test_a_vip_in_a_network_of_its_own_answers_its_neighbours(make_cluster):
     """Few public addresses: the nodes have none of them."""
     public = ("198.51.100.10", "198.51.100.11")
@@ -456,5 +470,5 @@ def test_a_vip_in_a_network_of_its_own_answers_its_neighbours(make_cluster):
     ns.ip("addr add 198.51.100.1/28 dev eth0")
     assert "src 198.51.100.1 " in ns.run("ip", "route", "get", "198.51.100.5")
     ns.ip("addr del 198.51.100.1/28 dev eth0")
-    assert cluster["n1"].stop() == 0
+    cluster["n1"].stop_cleanly()
     assert ns.json("route", "show") == routes

@@ -7,7 +7,7 @@ import signal
 
 import pytest
 
-from lab import config, network, paths
+from lab import config, network, paths, safety, timing
 
 LATE = "10.88.0.100"
 
@@ -22,6 +22,7 @@ def late_vip(**more):
 
 
 @pytest.mark.parametrize("mode", ("available", "quorum"))
+@timing.sensitive()
 def test_a_vip_waits_for_its_network_and_the_others_do_not(make_cluster, mode):
     cluster = make_cluster(3, vip=late_vip(mode=mode))
     cluster.start()
@@ -35,7 +36,7 @@ def test_a_vip_waits_for_its_network_and_the_others_do_not(make_cluster, mode):
     cluster.net.hosts["n1"].add_address("10.88.0.1/24")
     cluster.wait_holder("n1", LATE)
     assert cluster["n1"].vip("late")["interface"] == "eth0"
-    assert cluster.dual_ms(LATE) < 5 if mode == "available" else cluster.dual_ms(LATE) == 0
+    safety.require(cluster.dual_ms(LATE) < 5 if mode == "available" else cluster.dual_ms(LATE) == 0)
     assert cluster.changes() == 1
 
 
@@ -50,6 +51,7 @@ def test_a_vip_waits_for_an_interface_that_is_not_there_yet(make_cluster):
     cluster.wait_holder("n1", LATE)
 
 
+@timing.sensitive()
 def test_a_node_that_is_no_candidate_needs_no_network_of_the_vip(make_cluster):
     """As one in another subnet, which votes and passes on what it hears."""
     cluster = make_cluster(2, vip=late_vip(nodes=["n1"]))
@@ -61,6 +63,7 @@ def test_a_node_that_is_no_candidate_needs_no_network_of_the_vip(make_cluster):
     assert "waiting" not in cluster["n2"].log_text()
 
 
+@timing.sensitive()
 def test_a_reload_while_the_network_is_gone_moves_nothing(make_cluster):
     """It found no interface, and in mode quorum another one is refused."""
     cluster = make_cluster(1, vip={"web": {"mode": "quorum"}})
@@ -87,6 +90,7 @@ def without_address(cluster, name="n1"):
 
 
 @pytest.mark.parametrize("arguments", ([], ["-n", "n1"]))
+@timing.sensitive()
 def test_a_node_waits_for_its_own_address_and_says_so(make_cluster, arguments):
     cluster = make_cluster(2)
     cluster.start("n2")
@@ -99,9 +103,10 @@ def test_a_node_waits_for_its_own_address_and_says_so(make_cluster, arguments):
         cluster.quiet(1.5, lambda: cluster["n1"].process.poll() is None)
     cluster.settle("n1")
     assert cluster["n1"].status()["waits_for"] is None
-    assert cluster["n1"].stop() == 0
+    cluster["n1"].stop_cleanly()
 
 
+@timing.sensitive()
 def test_a_daemon_that_waits_stops_in_order_and_says_what_it_cannot_do(make_cluster):
     cluster = make_cluster(1)
     node = cluster["n1"]
@@ -114,11 +119,12 @@ def test_a_daemon_that_waits_stops_in_order_and_says_what_it_cannot_do(make_clus
         network.kill([node.process.pid], signal.SIGHUP)
         cluster.wait_until(lambda: "restart vipgossipd instead" in node.log_text(), "it says how")
         pids = node.pids()
-        assert node.stop() == 0
-        assert network.wait_gone(pids)
+        node.stop_cleanly()
+        safety.require(network.wait_gone(pids))
         assert not os.path.exists(node.socket)
 
 
+@safety.critical()
 def test_a_daemon_that_waits_leaves_no_address_of_an_earlier_run(make_cluster):
     cluster = make_cluster(2, vip={"web": {"kernel_lease": "off"}})
     cluster.start("n1")
@@ -129,16 +135,18 @@ def test_a_daemon_that_waits_leaves_no_address_of_an_earlier_run(make_cluster):
         cluster.wait_holder(None)
 
 
+@timing.sensitive()
 def test_addresses_of_two_nodes_are_a_mistake_that_names_both(make_cluster):
     cluster = make_cluster(2)
     cluster["n1"].write_config(config.merge(cluster.config, {"node": {"n2": {
         "address": ["fd77::1"]}}}))
     cluster.start("n1")
-    assert cluster["n1"].wait_exit() == 2
+    cluster["n1"].assert_exit(2)
     assert "several nodes: n1, n2" in cluster["n1"].log_text()
 
 
 @pytest.mark.parametrize("is_late", (False, True))
+@timing.sensitive()
 def test_an_interface_may_be_named_by_another_name_of_it(make_cluster, is_late):
     cluster = make_cluster(1, vip=late_vip(interface="enp7s0"))
     ns = cluster.net.hosts["n1"].ns
@@ -163,6 +171,7 @@ def test_an_interface_may_be_named_by_another_name_of_it(make_cluster, is_late):
 
 
 @pytest.mark.parametrize("more", ({}, {"interface": "eth0"}), ids=("by route", "named"))
+@timing.sensitive()
 def test_a_node_that_loses_the_network_is_no_standby_and_holds_only_as_the_last(make_cluster, more):
     """The heartbeats use another network, as with a private link and an expired DHCP lease."""
     cluster = make_cluster(2, vip=late_vip(**more))

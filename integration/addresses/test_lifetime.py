@@ -8,7 +8,7 @@ import time
 
 import pytest
 
-from lab import frames, wire
+from lab import frames, safety, timing, wire
 
 VIP = "10.77.0.100"
 # kernel_lease is 2 s here, and the kernel takes its time; what the measurement needs comes on top.
@@ -45,6 +45,7 @@ def wait_gone(cluster, many, since_ns):
     ("v4", 1, signal.SIGKILL), ("v6", 1, signal.SIGSTOP),
     ("v4", 500, signal.SIGSTOP), ("v6", 500, signal.SIGKILL)])
 @pytest.mark.root("enlarge socket buffers")
+@timing.sensitive(stall_ms=100)
 def test_both_processes_at_once_and_the_kernel_removes_all(make_cluster, family, count, number):
     many = addresses(family, count)
     cluster = start(make_cluster, many)
@@ -54,6 +55,7 @@ def test_both_processes_at_once_and_the_kernel_removes_all(make_cluster, family,
     wait_gone(cluster, many, since_ns)
 
 
+@timing.sensitive(stall_ms=100)
 def test_both_families_of_one_vip_go_and_another_node_serves_them(make_cluster):
     many = [VIP, "fd77::100"]
     cluster = start(make_cluster, many)
@@ -62,9 +64,10 @@ def test_both_families_of_one_vip_go_and_another_node_serves_them(make_cluster):
     wait_gone(cluster, many, since_ns)
     for address in many:
         cluster.wait_holder("n2", address)
-        assert cluster.dual_ms(address) < GONE_SECONDS * 1000
+        cluster.assert_no_overlap(address, beyond_ms=GONE_SECONDS * 1000)
 
 
+@safety.critical()
 def test_container_that_is_removed_by_force_leaves_nothing(make_cluster):
     """The daemon is the first process of a pid namespace; the kernel ends the rest with it."""
     cluster = make_cluster(2)
@@ -86,6 +89,7 @@ def lifetimes(host):
             if one["local"] in (VIP, "fd77::100")]
 
 
+@timing.sensitive()
 def test_addresses_are_renewed_long_before_they_end(make_cluster):
     cluster = start(make_cluster, [VIP, "fd77::100"], kernel_lease="4s")
     host = cluster.net.hosts["n1"]
@@ -94,6 +98,7 @@ def test_addresses_are_renewed_long_before_they_end(make_cluster):
     assert len(lifetimes(cluster.net.hosts["n1"])) == 2
 
 
+@timing.sensitive(stall_ms=100)
 def test_without_a_lease_the_address_has_no_end_and_is_removed_all_the_same(make_cluster):
     cluster = start(make_cluster, [VIP, "fd77::100"], kernel_lease="off")
     assert lifetimes(cluster.net.hosts["n1"]) == [2**32 - 1] * 2
@@ -143,11 +148,12 @@ def silent_span(cluster, many, seconds=3):
 
 @pytest.mark.parametrize("family,count", [("v4", 1), ("v6", 1), ("v4", 500), ("v6", 500)])
 @pytest.mark.root("enlarge socket buffers")
+@timing.sensitive()
 def test_own_renewals_are_recognised_and_cause_no_work(make_cluster, family, count):
     many = addresses(family, count)
     # One that was not run for half an interval announces itself again.
     cluster = start(make_cluster, many, interval="1s" if count == 1 else "3s")
-    assert cluster["n2"].stop() == 0  # a standby asks who has them, and is answered
+    cluster["n2"].stop_cleanly()  # a standby asks who has them, and is answered
     runs, news = silent_span(cluster, many)
     # They happened, and others heard of it.
     renewed = [one for one in news if one.host == "n1"]

@@ -2,7 +2,7 @@
 """fe80::1 as the gateway of two networks: the same address, but a VIP of its own on each."""
 import pytest
 
-from lab import network, parity
+from lab import network, parity, timing
 
 GATEWAY = "fe80::1"
 INTERFACES = {"lan": "eth0", "guests": "eth2"}
@@ -33,6 +33,7 @@ def wait_places(cluster, lan, guests):
 
 @pytest.mark.parametrize("settings", ({}, {"mac": "02:00:5e:00:02:01"}), ids=("plain", "mac"))
 @pytest.mark.root("rewrite packets")
+@timing.sensitive()
 def test_each_network_has_its_own_holder(make_cluster, settings):
     cluster = make_routers(make_cluster, **settings).start()
     wait_places(cluster, "n1", "n1")
@@ -43,7 +44,7 @@ def test_each_network_has_its_own_holder(make_cluster, settings):
                 for vip in cluster[name].status()["vips"]] == [(None, [], None)] * 2
     assert cluster["n1"].tool("undrain", "--vip", "guests").returncode == 0
     wait_places(cluster, "n1", "n1")
-    assert cluster["n1"].stop() == 0
+    cluster["n1"].stop_cleanly()
     wait_places(cluster, "n2", "n2")
 
 

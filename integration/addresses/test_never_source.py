@@ -5,7 +5,7 @@ import socket
 
 import pytest
 
-from lab import network
+from lab import network, timing
 
 VIP = "10.77.0.100"
 VIP6 = "fd77::100"
@@ -43,6 +43,7 @@ def change_route(host, family, change):
 
 @pytest.mark.parametrize("first", ["own", "vip"])
 @pytest.mark.parametrize("family", FAMILIES)
+@timing.sensitive()
 def test_a_host_speaks_with_its_own_address(make_cluster, family, first):
     vip, own, client, far, number = FAMILIES[family]
     cluster = make_cluster(1, vip={"web": {"address": [vip]}})
@@ -66,6 +67,7 @@ def test_a_host_speaks_with_its_own_address(make_cluster, family, first):
     assert cluster.holders(vip) == {"n1"}
 
 
+@timing.sensitive()
 def test_a_host_without_an_ipv4_address_of_its_own_does_not_take_the_vip_instead(make_cluster):
     """For IPv6 there is no such thing: rather than one of the link alone the kernel takes a
     deprecated one [RFC 6724 5, rules 2 and 3]."""

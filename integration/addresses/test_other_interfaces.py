@@ -5,7 +5,7 @@ import socket
 
 import pytest
 
-from lab import network
+from lab import network, timing
 from lab.conflicts import answers, conflicts
 from lab.doctor import assert_line, doctor
 
@@ -56,6 +56,7 @@ def served_by(cluster, address):
 @pytest.mark.parametrize("device, address, where", [
     ("kube-ipvs0", VIP, "all"), ("lo", VIP, "eth0"), ("empty0", VIP, "all"),
     ("dummy0", VIP6, None), ("lo", VIP6, None)])
+@timing.sensitive()
 def test_clients_are_served_although_every_node_has_a_silent_copy(make_cluster, device, address,
                                                                   where):
     cluster = make_cluster(2, vip={"web": {"address": [address]}})
@@ -67,13 +68,14 @@ def test_clients_are_served_although_every_node_has_a_silent_copy(make_cluster, 
     wait_state(cluster, "n1", "holding")
     cluster.wait_agreed("n1")
     assert served_by(cluster, address) == "n1"
-    assert cluster["n1"].stop() == 0
+    cluster["n1"].stop_cleanly()
     wait_state(cluster, "n2", "holding")
     cluster.wait_until(lambda: served_by(cluster, address) == "n2", "n2 serves")
     assert address in cluster.net.hosts["n1"].ns.run("ip", "addr", "show", device)
 
 
 @pytest.mark.parametrize("address", [VIP, VIP6])
+@timing.sensitive()
 def test_kept_connections_leave_a_copy_on_lo_alone(make_cluster, address):
     cluster = make_cluster(2, vip={"web": {"address": [address], "keep_connections": "1m"}})
     host = cluster.net.hosts["n1"]
@@ -96,6 +98,7 @@ def test_kept_connections_leave_a_copy_on_lo_alone(make_cluster, address):
     cluster.wait_until(lambda: served_by(cluster, address) == "n2", "n2 serves")
 
 
+@timing.sensitive()
 def test_a_copy_is_a_conflict_exactly_while_the_host_answers_for_it(make_cluster):
     cluster = make_cluster(1)
     host = cluster.net.hosts["n1"]
@@ -137,6 +140,7 @@ def test_a_copy_on_a_device_of_vipgossip_is_no_conflict(make_cluster):
     wait_state(cluster, "n1", "holding")
 
 
+@timing.sensitive()
 def test_no_interface_of_the_holder_is_a_foreign_host_whatever_its_addresses(make_cluster):
     cluster = make_cluster(2)
     holder = cluster.net.hosts["n1"]

@@ -6,7 +6,7 @@ import struct
 
 import pytest
 
-from lab import network
+from lab import network, timing
 
 VIP = "10.77.0.100"
 OWN = "10.77.0.1"
@@ -41,6 +41,7 @@ def assert_never_released(cluster):
 
 
 @pytest.mark.parametrize("source", [False, True])
+@timing.sensitive()
 def test_programs_and_port_redirects_get_the_own_address(make_cluster, source):
     cluster = make_cluster(1, vip={"web": {"source": source}})
     host = cluster.net.hosts["n1"]
@@ -59,6 +60,7 @@ def test_programs_and_port_redirects_get_the_own_address(make_cluster, source):
 
 
 @pytest.mark.parametrize("vip", [{}, {"source": True}, {"kernel_lease": "off"}], ids=str)
+@timing.sensitive()
 def test_vip_moves_behind_a_new_own_address_and_keeps_connections_and_routes(make_cluster, vip):
     """As when DHCP replaces the address of an interface that carries no heartbeats."""
     cluster = make_cluster(1, node={"n1": {"address": ["fd77::1"]}},
@@ -80,10 +82,11 @@ def test_vip_moves_behind_a_new_own_address_and_keeps_connections_and_routes(mak
             assert client.recv(99) == b"still here"
     assert {"192.0.2.0/24", "198.51.100.0/24"} <= {one["dst"] for one in host.ns.json("route")}
     assert_never_released(cluster)
-    assert cluster["n1"].stop() == 0
+    cluster["n1"].stop_cleanly()
     assert listed(host) == ["10.77.0.11/16 global"]
 
 
+@timing.sensitive()
 def test_vip_follows_the_first_own_address_of_the_widest_scope(make_cluster):
     cluster = make_cluster(1, node={"n1": {"address": ["fd77::1"]}},
                            vip={"web": {"interface": "eth0"}})

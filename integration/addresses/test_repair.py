@@ -2,11 +2,12 @@
 """What others do to the interface of a VIP, and what becomes of the VIP."""
 import re
 
-from lab import frames, network
+from lab import frames, network, timing
 
 VIP = "10.77.0.100"
 
 
+@timing.sensitive()
 def test_all_addresses_flushed_are_put_back_at_once_and_counted(make_cluster):
     """ip(8) flushes in rounds until nothing is left; it may find the VIP again, and give up."""
     cluster = make_cluster(1)
@@ -23,6 +24,7 @@ def test_all_addresses_flushed_are_put_back_at_once_and_counted(make_cluster):
                      cluster["n1"].log_text())
 
 
+@timing.sensitive()
 def test_another_mac_of_the_interface_is_announced_and_is_no_strangers(make_cluster):
     cluster = make_cluster(2)
     host = cluster.net.hosts["n1"]

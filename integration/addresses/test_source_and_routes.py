@@ -5,7 +5,7 @@ import time
 
 import pytest
 
-from lab import config, network
+from lab import config, network, safety, timing
 
 VIP = "10.77.0.100"
 VIP6 = "fd77::100"
@@ -55,6 +55,7 @@ def wait_routed(cluster, name, wanted=tuple(INSIDE), seconds=40):
 # Source.
 
 
+@timing.sensitive(stall_ms=100)
 def test_the_kernel_chooses_a_vip_as_source_only_where_it_may(make_cluster):
     """On a NAT gateway say, whose outside interface has no address but the VIP."""
     cluster = make_cluster(1, interval="1s", vip={"web": {"interface": "out0"}})
@@ -79,6 +80,7 @@ def test_the_kernel_chooses_a_vip_as_source_only_where_it_may(make_cluster):
         assert cluster["n1"].vip()["state"] == "holding"
 
 
+@timing.sensitive()
 def test_the_routes_of_a_source_lead_out_from_it(make_cluster):
     cluster = make_cluster(1, interval="1s", vip={"web": {
         "source": True, "route": [f"{NETWORK} via {GATEWAY}"]}})
@@ -90,24 +92,27 @@ def test_the_routes_of_a_source_lead_out_from_it(make_cluster):
 # Routes.
 
 
+@timing.sensitive()
 def test_routes_come_and_go_with_the_vip(routers):
     wait_routed(routers, "n1")
     assert uses(routers, "n1", NETWORK) == VIP and uses(routers, "n1", NETWORK6) == VIP6
     assert uses(routers, "n1", PLAIN) == routers.net.hosts["n1"].v4
-    assert routers["n1"].stop() == 0
+    routers["n1"].stop_cleanly()
     assert not any("n1" in names for names in routed(routers).values())
     routers.wait_holder("n2", seconds=40)
     wait_routed(routers, "n2")
 
 
+@safety.critical()
 def test_a_killed_engine_leaves_no_route(routers):
     wait_routed(routers, "n1")
     network.kill([routers["n1"].engine_pid()])
-    assert routers["n1"].wait_exit() == 1
+    routers["n1"].assert_exit(1)
     assert not any("n1" in names for names in routed(routers).values())
 
 
 @pytest.mark.parametrize("all_of_them", [False, True])
+@timing.sensitive()
 def test_the_kernel_ends_what_a_killed_keeper_leaves_and_the_next_start_the_rest(routers,
                                                                                  all_of_them):
     wait_routed(routers, "n1")
@@ -136,6 +141,7 @@ def test_a_frozen_daemon_has_no_route_from_the_vip(routers):
     routers["n1"].kill(signal.SIGCONT)
 
 
+@timing.sensitive()
 def test_a_route_of_another_program_stays_and_is_named(make_cluster):
     cluster = make_cluster(1, interval="1s", vip={"web": {"route": [f"{PLAIN} via {GATEWAY}"]}})
     ns = cluster.net.hosts["n1"].ns
@@ -165,6 +171,7 @@ def test_a_route_of_another_program_stays_and_is_named(make_cluster):
     assert "another program removed route" in cluster["n1"].log_text()
 
 
+@timing.sensitive()
 def test_a_reload_touches_only_the_routes_that_change(routers):
     wait_routed(routers, "n1")
     changed = config.merge(routers.config, {"vip": {"web": {
@@ -208,6 +215,7 @@ def wait_both(cluster, name, seconds=40):  # also after a fault of a busy machin
 
 
 @pytest.mark.parametrize("interface", ["eth0", "eth1"])
+@timing.sensitive()
 def test_both_addresses_of_a_router_leave_with_either_cable(gateways, interface):
     ns = gateways.net.hosts["n1"].ns
     ns.ip("route add 10.77.0.2/32 dev eth1 metric 9")  # heartbeats go on by the other network
@@ -222,6 +230,7 @@ def test_both_addresses_of_a_router_leave_with_either_cable(gateways, interface)
     wait_both(gateways, "n1")
 
 
+@timing.sensitive()
 def test_a_drain_for_one_vip_takes_its_group_along(gateways):
     assert gateways["n1"].tool("drain", "--vip", "outside").returncode == 0
     wait_both(gateways, "n2")

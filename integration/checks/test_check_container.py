@@ -9,7 +9,7 @@ import subprocess
 
 import pytest
 
-from lab import mock_docker, paths
+from lab import mock_docker, paths, timing
 
 NEVER = {"interval": "60m"}  # whatever happens after the first run is due to an event
 OFTEN = {"interval": "100ms"}
@@ -61,7 +61,7 @@ def test_the_vip_follows_a_task_from_the_stop_signal_on(following):
     successor.turn("healthy")
     cluster.wait_holder("n2")
     wait_status(cluster, "n1", 0, "is stopping")
-    assert cluster.dual_ms() == 0
+    cluster.assert_no_overlap()
 
 
 def test_each_way_out_of_service_and_back(following):
@@ -131,6 +131,7 @@ def test_a_compose_service_and_a_named_container_count_but_no_one_off(following)
         cluster.wait_holder(None)
 
 
+@timing.sensitive()
 def test_the_list_is_fetched_again_only_after_the_stream_has_broken(following):
     cluster, engine = following(**OFTEN)
     task = engine.task("proxy")
@@ -154,6 +155,7 @@ def test_an_engine_that_refuses_events_is_polled(following):
     cluster.wait_holder(None)
 
 
+@timing.sensitive()
 def test_an_engine_that_cannot_be_asked_is_a_warning_that_names_the_cause(following):
     cluster, first, second = following(2, **OFTEN, timeout="300ms")
     first.task("proxy")
@@ -170,6 +172,7 @@ def test_an_engine_that_cannot_be_asked_is_a_warning_that_names_the_cause(follow
     assert cluster["n1"].sees("n2")["state"] == "alive"
 
 
+@timing.sensitive()
 def test_only_the_containers_of_the_service_are_listed(following):
     cluster, engine = following(**NEVER)
     task = engine.task("proxy")
@@ -181,6 +184,7 @@ def test_only_the_containers_of_the_service_are_listed(following):
 
 
 @pytest.mark.parametrize("events", (None, (403, b"")), ids=("followed", "polled"))
+@timing.sensitive()
 def test_a_list_that_takes_longer_than_the_timeout_is_used(following, events):
     cluster, engine = following(**OFTEN, timeout="300ms", fall=10)
     engine.overrides = {"/events": events} if events else {}
@@ -205,6 +209,7 @@ def test_no_run_waits_for_the_periodic_list(following):
 
 
 @pytest.mark.skipif(not shutil.which("haproxy"), reason="needs haproxy")
+@timing.sensitive()
 def test_the_proxy_of_the_manual_allows_what_is_needed_and_no_files(following):
     cluster, engine = following(**OFTEN, docker_socket="tcp://127.0.0.1:2375")
     task = engine.task("proxy")

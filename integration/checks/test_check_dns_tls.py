@@ -6,7 +6,7 @@ import struct
 import subprocess
 import threading
 
-from lab import answering
+from lab import answering, timing
 
 FAST = {"interval": "100ms", "timeout": "2s", "rise": 1, "fall": 1}
 A, AAAA = 1, 28
@@ -68,7 +68,7 @@ def test_dns_passes_with_an_address_and_names_each_other_outcome(make_cluster):
     checks["closed"]["server"] = "127.0.0.1:5335"
     try:
         expect(cluster, checks, wanted)
-        assert cluster["n1"].stop() == 0
+        cluster["n1"].stop_cleanly()
     finally:
         server.sendto(b"", ("::1", 53))
         thread.join(10)
@@ -86,6 +86,7 @@ def certificate(directory, name):
     return tuple(map(str, files))
 
 
+@timing.sensitive()
 def test_https_with_a_private_ca_and_a_client_certificate(make_cluster):
     cluster = make_cluster(1)
     directory = cluster["n1"].directory
@@ -116,6 +117,7 @@ def test_https_with_a_private_ca_and_a_client_certificate(make_cluster):
         "other-ca", "missing", "closed", "swapped"}
 
 
+@timing.sensitive()
 def test_the_confined_resolver_of_join_gets_its_answer_from_a_name_server(make_cluster):
     cluster = make_cluster(1, join=["four.example", "nxdomain.example"])
     node, file = cluster["n1"], cluster.directory / "resolv.conf"

@@ -6,7 +6,7 @@ import subprocess
 
 import pytest
 
-from lab import answering, mock_docker
+from lab import answering, mock_docker, timing
 
 FAST = {"interval": "100ms", "timeout": "400ms", "rise": 1, "fall": 1}
 
@@ -60,6 +60,7 @@ def dockers(make_cluster, nodes=2, **check):
 
 
 @pytest.mark.parametrize("api", ["1.41", "1.43"])
+@timing.sensitive()
 def test_docker_is_up_and_its_swarm_active(make_cluster, api):
     cluster = dockers(make_cluster)
     for name, role in (("n1", "manager"), ("n2", "worker")):
@@ -71,6 +72,7 @@ def test_docker_is_up_and_its_swarm_active(make_cluster, api):
 
 
 @pytest.mark.parametrize("api,most", (("1.41", 2), ("1.43", 1)))
+@timing.sensitive()
 def test_dockers_are_asked_for_the_cheap_answers_with_their_version(make_cluster, api, most):
     cluster = dockers(make_cluster, nodes=1)
     server = start_engine(cluster, "n1", api).join()
@@ -100,6 +102,7 @@ def test_a_docker_that_is_down_or_hangs_moves_the_vip(make_cluster):
 
 
 @pytest.mark.parametrize("api", ["1.41", "1.43"])
+@timing.sensitive()
 def test_a_docker_whose_swarm_is_not_active_fails_with_the_remedy(make_cluster, api):
     """test/unit/daemon/checker/check_docker.c has all states."""
     cluster = dockers(make_cluster, nodes=1)
@@ -110,6 +113,7 @@ def test_a_docker_whose_swarm_is_not_active_fails_with_the_remedy(make_cluster, 
     assert sentence in cluster["n1"].tool("status").stdout
 
 
+@timing.sensitive()
 def test_a_manager_without_quorum_is_not_unhealthy(make_cluster):
     cluster = dockers(make_cluster, nodes=1)
     error = "The swarm does not have a leader."
@@ -118,6 +122,7 @@ def test_a_manager_without_quorum_is_not_unhealthy(make_cluster):
     assert wait_check(cluster, "n1", True) == f"swarm active, {error}"
 
 
+@timing.sensitive()
 def test_something_else_behind_the_docker_socket_fails(make_cluster):
     cluster = dockers(make_cluster, nodes=1)
     server = start_engine(cluster, "n1", "1.41")
@@ -145,7 +150,7 @@ def test_docker_by_the_environment(make_cluster):
     node.start_without_file(PEERS=node.host.v4, VIRTUAL_IPS="10.77.0.100", DOCKER=str(path))
     cluster.wait_until(lambda: "this node is not in a swarm" in node.log_text(),
                        "the check has run")
-    assert node.stop() == 0
+    node.stop_cleanly()
 
 
 def web(make_cluster, serve, answers, **check):
@@ -157,6 +162,7 @@ def web(make_cluster, serve, answers, **check):
     return cluster, server
 
 
+@timing.sensitive()
 def test_http_status_is_judged(make_cluster):
     cluster, server = web(make_cluster, {"/health": (302, {"Location": "/x"}, b"")})
     assert wait_check(cluster, "n1", True) == "status 302"
@@ -165,6 +171,7 @@ def test_http_status_is_judged(make_cluster):
     assert {path for path, _ in server.asked} == {"/health"}  # no redirect was followed
 
 
+@timing.sensitive()
 def test_grace_covers_no_response_for_a_while_but_never_a_bad_one(make_cluster):
     cluster, server = web(make_cluster, {"/health": (200, {}, b"")}, grace="1500ms")
     wait_check(cluster, "n1", True)
@@ -179,6 +186,7 @@ def test_grace_covers_no_response_for_a_while_but_never_a_bad_one(make_cluster):
     wait_check(cluster, "n1", False)
 
 
+@timing.sensitive()
 def test_http_text_and_headers(make_cluster):
     cluster, server = web(make_cluster, {"/health": (204, {}, b"")}, status="200",
                           contains="ready", header=["Host: web.example", "X-Probe: 1"])
@@ -192,6 +200,7 @@ def test_http_text_and_headers(make_cluster):
     assert server.asked[-1][1]["X-Probe"] == "1"
 
 
+@timing.sensitive()
 def test_an_http_answer_without_end_is_bounded(make_cluster):
     cluster, _ = web(make_cluster, {"/health": (200, {}, b"y" * 3000000)},
                      contains="never", timeout="2s")
@@ -202,6 +211,7 @@ def test_an_http_answer_without_end_is_bounded(make_cluster):
 TRUSTED = "/etc/ssl/certs/ca-certificates.crt"
 
 
+@timing.sensitive()
 def test_https_wants_a_certificate_that_the_host_trusts(make_cluster, serve):
     cluster = make_cluster(1)
     node = cluster["n1"]
@@ -219,7 +229,7 @@ def test_https_wants_a_certificate_that_the_host_trusts(make_cluster, serve):
         **FAST, "timeout": "2s", "http": "https://127.0.0.1:8443/health", "contains": "fine"}}})
     cluster.start()
     assert "certificate" in wait_check(cluster, "n1", False)
-    assert node.stop() == 0
+    node.stop_cleanly()
     command = node.command()
     node.command = lambda: ["unshare", "--mount", "sh", "-c",
                             f'mount --bind {certificate} {TRUSTED} && exec "$@"', "sh", *command]
@@ -227,6 +237,7 @@ def test_https_wants_a_certificate_that_the_host_trusts(make_cluster, serve):
     assert wait_check(cluster, "n1", True) == "status 200"
 
 
+@timing.sensitive()
 def test_http_through_a_unix_socket(make_cluster, serve):
     cluster = make_cluster(1)
     path = cluster["n1"].directory / "web.sock"
@@ -270,6 +281,7 @@ def test_process_by_name_and_by_pidfile(make_cluster):
     cluster.quiet(0.5, lambda: details()[0] == "no process named vg-lab-process")
 
 
+@timing.sensitive()
 def test_interface_with_and_without_a_carrier(make_cluster):
     cluster = make_cluster(1, check={"uplink": {**FAST, "interface": "up0"}})
     ns = cluster.net.hosts["n1"].ns
@@ -285,6 +297,7 @@ def test_interface_with_and_without_a_carrier(make_cluster):
 
 
 @pytest.mark.parametrize("version", [4, 6])
+@timing.sensitive()
 def test_a_gateway_that_answers_and_one_that_does_not(make_cluster, version):
     cluster = make_cluster(2)
     other = cluster.net.hosts["n2"]
@@ -304,6 +317,7 @@ def test_a_gateway_that_answers_and_one_that_does_not(make_cluster, version):
     wait_check(cluster, "n1", False)
 
 
+@timing.sensitive()
 def test_a_gateway_that_is_on_no_network_of_this_host_fails(make_cluster):
     cluster = make_cluster(1, check={"gateway": {**FAST, "gateway": "192.0.2.1"}})
     cluster.start()

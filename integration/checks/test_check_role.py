@@ -5,7 +5,7 @@ import socket
 import pytest
 
 from lab import cluster as lab_cluster
-from lab import network
+from lab import network, safety, timing
 
 PRIMARY, REPLICA = lab_cluster.VIP, "10.77.0.101"
 VIPS = {"web": {"address": [PRIMARY]}, "read": {"address": [REPLICA]}}
@@ -27,6 +27,7 @@ def wait_status(cluster, code):
                        == {code}, f"status exits with {code} on all nodes")
 
 
+@timing.sensitive()
 def test_one_vip_follows_the_primary_and_one_the_replica(make_cluster):
     cluster = flagged(make_cluster, {"primary": {"role": True, "vip": ["web"]},
                                      "replica": {"role": True, "vip": ["read"]}})
@@ -46,7 +47,7 @@ def test_one_vip_follows_the_primary_and_one_the_replica(make_cluster):
     cluster.wait_holder("n1")
     cluster.wait_holder("n2", REPLICA)
     wait_status(cluster, 0)
-    assert cluster.dual_ms() == cluster.dual_ms(REPLICA) == 0
+    safety.require(cluster.dual_ms() == cluster.dual_ms(REPLICA) == 0)
 
 
 @pytest.mark.parametrize("successor", ["ready", "later"])

@@ -8,7 +8,7 @@ import time
 
 import pytest
 
-from lab import network, paths
+from lab import network, paths, safety, timing
 
 TRUE = ["/usr/bin/test", "-e"]
 
@@ -51,13 +51,14 @@ def checker_pid(node):
     return None
 
 
+@timing.sensitive()
 def test_a_failed_check_moves_the_vip_and_a_good_one_brings_it_back(make_cluster):
     cluster = with_flags(make_cluster).start()
     cluster.settle("n1")
     unfit(cluster, "n1")
     cluster.wait_holder("n2")
     cluster.wait_agreed("n2")
-    assert cluster.dual_ms() < 50
+    cluster.assert_no_overlap(beyond_ms=50)
     done = cluster["n1"].tool("status")
     assert done.returncode == 1
     assert "check fit failed on n1: exit code 1" in done.stdout
@@ -68,6 +69,7 @@ def test_a_failed_check_moves_the_vip_and_a_good_one_brings_it_back(make_cluster
     cluster.wait_until(lambda: cluster["n1"].tool("status").returncode == 0, "status is OK")
 
 
+@timing.sensitive()
 def test_every_change_of_a_check_is_an_event_with_what_it_said(make_cluster):
     cluster = with_flags(make_cluster, nodes=2).start()
     cluster.settle("n1")
@@ -83,6 +85,7 @@ def test_every_change_of_a_check_is_an_event_with_what_it_said(make_cluster):
     assert any(reason.endswith(" failed on n1") for reason in reasons), reasons
 
 
+@timing.sensitive()
 def test_nothing_is_claimed_before_the_first_result(make_cluster):
     slow = ["/bin/sh", "-c", "sleep 1.5"]
     cluster = make_cluster(1, check={"slow": flag_check(exec=slow)})
@@ -93,6 +96,7 @@ def test_nothing_is_claimed_before_the_first_result(make_cluster):
     assert check_of(cluster["n1"], "slow")["ok"] is True
 
 
+@timing.sensitive()
 def test_a_node_claims_nothing_before_its_checks_have_risen(make_cluster):
     """The first results are good at once, and that is not enough; the third one takes its time."""
     cluster = make_cluster(1)
@@ -120,15 +124,16 @@ def test_a_check_with_a_long_interval_rises_within_seconds(make_cluster):
                                                         interval="60m")})
     cluster.start()
     cluster.wait_holder("n1")
-    assert cluster["n1"].stop() == 0
+    cluster["n1"].stop_cleanly()
     cluster.start()
     cluster.wait_holder("n1")
 
 
+@timing.sensitive()
 def test_who_comes_back_takes_the_vip_only_when_its_checks_have_risen(make_cluster):
     cluster = with_flags(make_cluster, nodes=2, check=flag_check(rise=15)).start()
     cluster.settle("n1")
-    assert cluster["n1"].stop() == 0
+    cluster["n1"].stop_cleanly()
     cluster.wait_holder("n2")
     cluster.start("n1")
     cluster.wait_alive("n2", "n1")
@@ -137,6 +142,7 @@ def test_who_comes_back_takes_the_vip_only_when_its_checks_have_risen(make_clust
     cluster.settle("n1")
 
 
+@timing.sensitive()
 def test_rise_and_fall_count_results_in_a_row(make_cluster):
     cluster = with_flags(make_cluster, nodes=1, check=flag_check(fall=20, rise=2)).start()
     cluster.wait_holder("n1")
@@ -146,6 +152,7 @@ def test_rise_and_fall_count_results_in_a_row(make_cluster):
     cluster.wait_until(lambda: check_of(cluster["n1"])["ok"] is False, "it has failed")
 
 
+@timing.sensitive()
 def test_all_unhealthy_the_best_keeps_the_address_and_status_says_why(make_cluster):
     cluster = with_flags(make_cluster, nodes=2).start()
     cluster.settle("n1")
@@ -170,6 +177,7 @@ def test_without_fail_open_nobody_holds_when_all_are_unhealthy(make_cluster):
     cluster.wait_holder("n2")
 
 
+@timing.sensitive()
 def test_a_weight_changes_the_priority_and_not_the_health(make_cluster):
     cluster = with_flags(make_cluster, check=flag_check(weight=-60)).start()
     cluster.settle("n1")
@@ -182,6 +190,7 @@ def test_a_weight_changes_the_priority_and_not_the_health(make_cluster):
     cluster.wait_holder("n1")
 
 
+@timing.sensitive()
 def test_a_check_for_one_vip_moves_no_other(make_cluster):
     cluster = with_flags(
         make_cluster, nodes=2, check=flag_check(vip=["web"]),
@@ -194,6 +203,7 @@ def test_a_check_for_one_vip_moves_no_other(make_cluster):
     assert "unhealthy for VIP web" in cluster["n2"].tool("status").stdout
 
 
+@timing.sensitive()
 def test_tcp_follows_a_listener(make_cluster):
     cluster = make_cluster(2, check={"port": flag_check(tcp="127.0.0.1:8080")})
     listeners = {}
@@ -221,6 +231,7 @@ HOSTILE = {
 }
 
 
+@timing.sensitive()
 def test_whatever_checks_do_they_fail_and_are_ended(make_cluster):
     cluster = make_cluster(1, check={
         **{what.replace(" ", "-"): {"exec": program, "interval": "200ms",
@@ -235,9 +246,10 @@ def test_whatever_checks_do_they_fail_and_are_ended(make_cluster):
         assert check_of(cluster["n1"], what.replace(" ", "-"))["detail"] == detail
     cluster.wait_until(lambda: check_of(cluster["n1"], "good")["ok"] is True, "the other passes")
     cluster.wait_holder("n1")  # fail_open
-    assert cluster["n1"].stop() == 0
+    cluster["n1"].stop_cleanly()
 
 
+@safety.critical()
 def test_what_a_check_leaves_behind_is_ended_with_it(make_cluster):
     cluster = make_cluster(1)
     pids = cluster["n1"].directory / "pids"
@@ -247,7 +259,7 @@ def test_what_a_check_leaves_behind_is_ended_with_it(make_cluster):
     cluster.start()
     cluster.wait_until(lambda: pids.exists() and len(pids.read_text().split()) > 2, "some ran")
     first = int(pids.read_text().split()[0])
-    assert network.wait_gone([first])
+    safety.require(network.wait_gone([first]))
 
 
 ESCAPE = """import os, sys, time
@@ -283,13 +295,13 @@ def test_what_leaves_session_and_group_of_a_check_is_ended_with_it_too(make_clus
     cluster, pids = with_escape(make_cluster, how, interval="1s", timeout="2s")
     cluster.wait_until(lambda: pids.exists() and len(pids.read_text().split()) > 1, "two ran")
     first = int(pids.read_text().split()[0])
-    assert network.wait_gone([first])
+    safety.require(network.wait_gone([first]))
     cluster.wait_until(lambda: check_of(cluster["n1"], "escapes")["ok"] is (how == "ends"),
                        "the check itself is judged as ever")
     checker = checker_pid(cluster["n1"])
-    assert cluster["n1"].stop() == 0
-    assert network.wait_gone([int(pid) for pid in pids.read_text().split()])
-    assert network.wait_gone([checker])
+    cluster["n1"].stop_cleanly()
+    safety.require(network.wait_gone([int(pid) for pid in pids.read_text().split()]))
+    safety.require(network.wait_gone([checker]))
 
 
 MANY = """import os, sys, time
@@ -314,6 +326,7 @@ time.sleep(1000)
 """
 
 
+@timing.sensitive()
 def test_many_that_left_session_and_group_are_ended_together(make_cluster):
     cluster = make_cluster(1)
     node = cluster["n1"]
@@ -327,17 +340,19 @@ def test_many_that_left_session_and_group_are_ended_together(make_cluster):
     cluster.wait_until(pids.exists, "all have left")
     left = [int(pid) for pid in pids.read_text().split()]
     assert len(left) == 150
-    assert network.wait_gone(left, timeout=15)
+    safety.require(network.wait_gone(left, timeout=15))
 
 
+@safety.critical()
 def test_nothing_that_a_check_started_outlives_a_killed_checker(make_cluster):
     cluster, pids = with_escape(make_cluster, "hangs", interval="60s", timeout="50s")
     cluster.wait_until(pids.exists, "it ran")
     cluster.wait_until(lambda: pids.read_text().endswith("\n"), "it has left its group")
     os.kill(checker_pid(cluster["n1"]), signal.SIGKILL)
-    assert network.wait_gone([int(pids.read_text().split()[0])])
+    safety.require(network.wait_gone([int(pids.read_text().split()[0])]))
 
 
+@timing.sensitive()
 def test_a_killed_checker_is_started_again_and_the_last_results_count_on(make_cluster):
     cluster = with_flags(make_cluster, nodes=2).start()
     cluster.settle("n1")
@@ -350,6 +365,7 @@ def test_a_killed_checker_is_started_again_and_the_last_results_count_on(make_cl
     cluster.wait_holder("n2")
 
 
+@timing.sensitive()
 def test_a_checker_that_stands_still_is_named_and_replaced(make_cluster):
     cluster = with_flags(make_cluster, nodes=1).start()
     cluster.wait_holder("n1")
@@ -370,21 +386,22 @@ def test_checker_and_what_it_started_end_with_the_daemon(make_cluster):
     node = cluster["n1"]
     cluster.wait_until(lambda: len(node.pids()) >= 8, "six of the daemon, a subreaper, sleep")
     pids = node.pids()
-    assert node.stop() == 0
-    assert network.wait_gone(pids)
+    node.stop_cleanly()
+    safety.require(network.wait_gone(pids))
     node.start()
     cluster.wait_until(lambda: len(node.pids()) >= 8, "all of them again")
     pids = node.pids()
     os.kill(pids[0], signal.SIGKILL)
     network.reap(pids[1:])
-    assert network.wait_gone(pids[1:], timeout=15)
+    safety.require(network.wait_gone(pids[1:], timeout=15))
 
 
+@timing.sensitive()
 def test_without_checks_there_is_no_checker(make_cluster):
     cluster = make_cluster(1).start()
     cluster.wait_holder("n1")
     assert checker_pid(cluster["n1"]) is None
-    assert len(cluster["n1"].pids()) == 5  # parent, keeper, conns, state, engine
+    safety.require(len(cluster["n1"].pids()) == 5)  # parent, keeper, conns, state, engine
 
 
 def test_the_engine_links_nothing_that_a_check_needs():
@@ -394,6 +411,7 @@ def test_the_engine_links_nothing_that_a_check_needs():
         assert library not in linked
 
 
+@timing.sensitive()
 def test_a_check_that_fails_on_all_nodes_moves_nothing(make_cluster):
     """n2 would not run its check for another minute: only a fresh result keeps it from claiming."""
     cluster = with_flags(make_cluster, nodes=2)

@@ -4,7 +4,7 @@ import os
 
 import pytest
 
-from lab import config, mock_docker, paths, systemd
+from lab import config, mock_docker, paths, systemd, timing
 
 pytestmark = pytest.mark.root("boot systemd")
 FAST = {"interval": "200ms", "rise": 1}
@@ -57,6 +57,7 @@ def checks(machine):
     return {check["name"]: (check["ok"], check["detail"]) for check in said}
 
 
+@timing.sensitive()
 def test_checks_find_what_runs_on_the_host_and_docker_answers_them(make_machine):
     machine = make_machine()
     assert {name: ok for name, (ok, _) in checks(machine).items()} == {
@@ -64,6 +65,7 @@ def test_checks_find_what_runs_on_the_host_and_docker_answers_them(make_machine)
     assert machine.doctor("checks")["result"] == machine.doctor("programs")["result"] == "ok"
 
 
+@timing.sensitive()
 def test_a_socket_that_the_daemon_may_not_use_is_named_with_what_to_type(make_machine):
     machine = make_machine(group=0)
     assert checks(machine)["docker"] == (
@@ -74,6 +76,7 @@ def test_a_socket_that_the_daemon_may_not_use_is_named_with_what_to_type(make_ma
     assert "chgrp" in line["remedy"]
 
 
+@timing.sensitive()
 def test_a_reload_that_adds_a_docker_check_asks_for_the_restart_that_it_needs(make_machine):
     machine = make_machine(docker=False)
     with (machine.root / "etc/vipgossip/vipgossip.conf").open("a") as file:

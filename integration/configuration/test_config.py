@@ -9,7 +9,7 @@ import time
 import pytest
 
 from lab import cluster as lab_cluster
-from lab import daemon, network, paths
+from lab import daemon, network, paths, timing
 
 VIP = "10.77.0.100"
 
@@ -131,6 +131,7 @@ def test_usage_error_exits_2():
                           check=False).returncode == 2
 
 
+@timing.sensitive()
 def test_start_on_a_host_with_no_nodes_address_names_both_lists(make_cluster):
     cluster = make_cluster(2)
     stranger = cluster.add_node("stranger", cluster.net.hosts[network.CLIENT])
@@ -138,9 +139,10 @@ def test_start_on_a_host_with_no_nodes_address_names_both_lists(make_cluster):
     cluster.wait_until(lambda: "waiting for one" in stranger.log_text(), "it waits")
     assert "10.77.0.1" in stranger.log_text()
     assert stranger.host.v4 in stranger.log_text()
-    assert stranger.stop() == 0
+    stranger.stop_cleanly()
 
 
+@timing.sensitive()
 def test_different_files_still_make_one_holder_each_and_status_warns(make_cluster):
     cluster = make_cluster(2)
     more = {"extra": {"address": ["10.77.0.101"]}}
@@ -152,9 +154,10 @@ def test_different_files_still_make_one_holder_each_and_status_warns(make_cluste
         cluster.wait_until(lambda name=name, other=other: cluster[name].sees(other)["config"] ==
                            "differs", f"{name} says that {other}'s configuration differs")
     assert cluster["n1"].tool("status").returncode == 1
-    assert cluster.dual_ms() < 5
+    cluster.assert_no_overlap(beyond_ms=5)
 
 
+@timing.sensitive()
 def test_same_files_are_the_same(two):
     assert two["n1"].sees("n2")["config"] == "same"
     assert two["n2"].sees("n1")["config"] == "same"
@@ -194,7 +197,7 @@ def test_environment_alone_makes_a_cluster(make_cluster):
     environment_node(cluster, "n2")
     cluster.wait_holder("n1")
     cluster.wait_until(lambda: first.status()[0] == 0, "status is OK in the container")
-    assert first.stop() == 0
+    first.stop_cleanly()
     cluster.wait_holder("n2")
 
 
@@ -209,6 +212,7 @@ def test_environment_priority_overrides_that_of_the_list(make_cluster):
     ("KEY", None), ("KEY", ""), ("KEY", "short"), ("VIRTUAL_IPS", None),
     ("PEERS", "10.77.0.1=300"), ("COLOUR", "red"),
 ], ids=["no key", "empty key", "short key", "no virtual ip", "priority 300", "unknown name"])
+@timing.sensitive()
 def test_bad_environment_exits_2_and_names_the_variable(make_cluster, culprit, value):
     good = {"PEERS": "10.77.0.1", "VIRTUAL_IPS": VIP, "KEY": lab_cluster.KEY_EXAMPLE}
     variables = {name: text for name, text in (good | {culprit: value}).items() if text is not None}
@@ -216,7 +220,7 @@ def test_bad_environment_exits_2_and_names_the_variable(make_cluster, culprit, v
     node = Environment(cluster.net.hosts["n1"], cluster.directory / "env", **variables)
     cluster.closers.append(node.close)
     node.start(env=node.environment)
-    assert node.wait_exit() == 2
+    node.assert_exit(2)
     error = node.log_text().partition("error: ")[2]
     assert re.findall(r"VIPGOSSIP_\w+", error)[:1] == [f"VIPGOSSIP_{culprit}"], error
 
@@ -224,4 +228,4 @@ def test_bad_environment_exits_2_and_names_the_variable(make_cluster, culprit, v
 def test_environment_together_with_a_file_exits_2(make_cluster):
     cluster = make_cluster(1)
     cluster["n1"].start(env={"PATH": os.environ["PATH"], "VIPGOSSIP_PEERS": "10.77.0.1"})
-    assert cluster["n1"].wait_exit() == 2
+    cluster["n1"].assert_exit(2)

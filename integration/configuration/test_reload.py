@@ -6,6 +6,7 @@ import os
 import signal
 import time
 
+from lab import safety, timing
 from lab import cluster as lab
 
 VIP = lab.VIP
@@ -39,16 +40,18 @@ def agree(cluster, seconds=10):
     cluster.wait_until(same, "the configuration is the same everywhere", seconds)
 
 
+@timing.sensitive()
 def test_a_file_that_did_not_change_changes_nothing(three):
     before = removals(three)
     pids = three["n1"].pids()
     for _ in range(5):
         assert "applied: same nodes, VIPs and checks" in reload(three)
     assert removals(three) == before and three.holders() == {"n1"}
-    assert three["n1"].pids() == pids
+    safety.require(three["n1"].pids() == pids)
     assert three.watch.changes(VIP) == 1
 
 
+@timing.sensitive(stall_ms=100)
 def test_the_quiet_before_a_reload_is_no_stall(make_cluster):
     cluster = make_cluster(2, interval="400ms")
     cluster.start()
@@ -59,6 +62,7 @@ def test_the_quiet_before_a_reload_is_no_stall(make_cluster):
     assert cluster["n1"].status()["counters"]["stalls"] == 0
 
 
+@timing.sensitive()
 def test_vips_come_and_go_beside_one_that_stays(three):
     three.config["vip"]["other"] = {"address": [OTHER], "node": {"n2": {"priority": 255}}}
     write(three)
@@ -72,9 +76,10 @@ def test_vips_come_and_go_beside_one_that_stays(three):
     three.wait_holder(None, OTHER)
     agree(three)
     assert removals(three) == 0 and three.watch.changes(VIP) == 1
-    assert three.dual_ms() == 0
+    three.assert_no_overlap()
 
 
+@timing.sensitive()
 def test_a_vip_that_goes_is_released_to_another_node_that_still_has_it(three):
     three.config["vip"]["other"] = {"address": [OTHER]}
     write(three)
@@ -84,7 +89,7 @@ def test_a_vip_that_goes_is_released_to_another_node_that_still_has_it(three):
     write(three, "n1")
     reload(three, "n1")
     three.wait_holder("n2", OTHER)
-    assert three.watch.dual_ms(OTHER) == 0
+    three.assert_no_overlap(OTHER)
     assert "differs" in [node["config"] for node in three["n2"].status()["nodes"]]
     write(three)
     reload(three)
@@ -92,6 +97,7 @@ def test_a_vip_that_goes_is_released_to_another_node_that_still_has_it(three):
     assert removals(three) == 0
 
 
+@timing.sensitive()
 def test_addresses_of_a_vip_come_and_go_while_the_others_stay(three):
     three.config["vip"]["web"]["address"] = [OTHER, VIP, MORE]
     write(three)
@@ -105,11 +111,12 @@ def test_addresses_of_a_vip_come_and_go_while_the_others_stay(three):
     agree(three)
     assert removals(three) == removals(three, MORE) == 0
     assert three.holders() == three.holders(MORE) == {"n1"}
-    assert three["n1"].stop() == 0
+    three["n1"].stop_cleanly()
     for address in (VIP, MORE):
         three.wait_holder("n2", address)
 
 
+@timing.sensitive()
 def test_a_keeper_that_is_late_for_a_reload_adds_the_new_address(three):
     """While it sleeps, the engine moves the deadline beyond the one that the keeper has read."""
     three.config["vip"]["web"]["address"] = [VIP, MORE]
@@ -127,20 +134,24 @@ def test_a_keeper_that_is_late_for_a_reload_adds_the_new_address(three):
     assert removals(three) == 0
 
 
+@timing.sensitive()
 def test_a_vip_follows_another_priority(three):
     three.config["node"]["n2"]["priority"] = 250
     write(three)
     reload(three)
     three.wait_agreed("n2")
-    assert three.holders() == {"n2"} and three.dual_ms() == 0
+    three.assert_no_overlap()
+    assert three.holders() == {"n2"}
     three.config["node"]["n2"]["priority"] = 10
     write(three)
     for name in three.nodes:
         three[name].process.send_signal(signal.SIGHUP)
     three.wait_agreed("n1")
-    assert three.holders() == {"n1"} and three.dual_ms() == 0
+    three.assert_no_overlap()
+    assert three.holders() == {"n1"}
 
 
+@timing.sensitive()
 def test_a_node_is_added_in_whatever_order_the_others_learn_of_it(make_cluster):
     """test/unit/core/reconfigure_orders.c has every order."""
     for order in (("n1", "n2", "n3"), ("n3", "n2", "n1")):
@@ -162,13 +173,14 @@ def test_a_node_is_added_in_whatever_order_the_others_learn_of_it(make_cluster):
         agree(cluster)
         assert cluster.watch.changes(VIP) == 1 and removals(cluster) == 0, fourth
         del cluster.config["node"]["n4"]
-        assert cluster["n4"].stop() == 0
+        cluster["n4"].stop_cleanly()
         write(cluster, *order)
         reload(cluster, *reversed(order))
         agree(cluster)
         assert removals(cluster) == 0
 
 
+@timing.sensitive()
 def test_in_any_order_of_the_nodes_a_vip_and_a_check_come_and_go_beside_what_stays(three):
     """test/unit/core/reconfigure_orders.c does the same with nodes, priorities and votes, in every
     order."""
@@ -189,9 +201,11 @@ def test_in_any_order_of_the_nodes_a_vip_and_a_check_come_and_go_beside_what_sta
         three.wait_holder(None, OTHER)
         agree(three)
         assert removals(three) == 0 and three.watch.changes(VIP) == 1, order
-    assert three.dual_ms() == 0 and three.dual_ms(OTHER) == 0
+    three.assert_no_overlap()
+    three.assert_no_overlap(OTHER)
 
 
+@timing.sensitive()
 def test_status_lists_nodes_and_vips_in_the_order_of_the_file_after_every_reload(three):
     def assert_order():
         write(three)
@@ -211,6 +225,7 @@ def test_status_lists_nodes_and_vips_in_the_order_of_the_file_after_every_reload
     assert removals(three) == 0 and three.watch.changes(VIP) == 1
 
 
+@timing.sensitive()
 def test_keys_are_rotated_in_three_steps_without_a_lost_heartbeat(three):
     former, new = three.key.strip(), lab.keygen().strip()
     before = {name: three[name].drops()["mac"] for name in three.nodes}
@@ -225,6 +240,7 @@ def test_keys_are_rotated_in_three_steps_without_a_lost_heartbeat(three):
     assert removals(three) == 0 and three.watch.changes(VIP) == 1
 
 
+@timing.sensitive()
 def test_a_bad_file_changes_nothing_and_is_reported(three):
     good = three["n1"].file.read_text()
     three["n1"].file.write_text(good + "\nnonsense = 1\n")
@@ -247,6 +263,7 @@ def test_a_bad_file_changes_nothing_and_is_reported(three):
     assert removals(three) == 0 and three.watch.changes(VIP) == 1
 
 
+@timing.sensitive()
 def test_what_a_running_daemon_keeps_is_refused_with_the_reason(three):
     for change, reason in ((("cluster", "else"), '"cluster" has changed'),
                            (("port", 7113), '"port" has changed'),
@@ -260,6 +277,7 @@ def test_what_a_running_daemon_keeps_is_refused_with_the_reason(three):
     assert removals(three) == 0
 
 
+@timing.sensitive()
 def test_a_named_pipe_that_nobody_writes_into_is_refused(three):
     three["n1"].file.unlink()
     os.mkfifo(three["n1"].file)
@@ -271,6 +289,7 @@ def test_a_named_pipe_that_nobody_writes_into_is_refused(three):
     assert three.holders() == {"n1"} and removals(three) == 0
 
 
+@timing.sensitive()
 def test_checks_come_and_go_and_keep_what_they_know(make_cluster, tmp_path):
     cluster = make_cluster(2, check={"up": {"exec": ["/bin/true"], "interval": "100ms"}})
     cluster.start()
@@ -301,9 +320,10 @@ def test_checks_come_and_go_and_keep_what_they_know(make_cluster, tmp_path):
     reload(cluster, "n1")
     cluster.wait_holder("n1")
     assert cluster["n1"].status()["checks"] == []
-    assert cluster.watch.dual_ms(VIP, settled_ns) == 0
+    cluster.assert_no_overlap(VIP, settled_ns)
 
 
+@timing.sensitive()
 def test_a_check_that_runs_is_not_disturbed_by_a_reload(make_cluster, tmp_path):
     """It writes down each start and each end, and takes its time."""
     tmp_path.chmod(0o777)
@@ -343,6 +363,7 @@ def test_a_check_that_runs_is_not_disturbed_by_a_reload(make_cluster, tmp_path):
                        "the new one has run")
 
 
+@timing.sensitive()
 def test_the_environment_cannot_be_read_again(make_cluster):
     cluster = make_cluster(2)
     node = cluster["n1"]
@@ -356,6 +377,7 @@ def test_the_environment_cannot_be_read_again(make_cluster):
     assert cluster.holders() == {"n1"} and removals(cluster) == 0
 
 
+@timing.sensitive()
 def test_reloads_in_a_row_under_load_touch_no_address(three):
     burners = []
     pid = os.fork()
@@ -378,4 +400,4 @@ def test_reloads_in_a_row_under_load_touch_no_address(three):
             os.waitpid(pid, 0)
     three.wait_holder("n1", OTHER)
     assert three.holders() == {"n1"} and removals(three) == 0
-    assert three.dual_ms() == 0
+    three.assert_no_overlap()

@@ -5,7 +5,7 @@ import time
 
 import pytest
 
-from lab import frames, network, paths
+from lab import frames, network, paths, timing
 from lab.conflicts import answers, conflicts
 from lab.hooks import Hook
 
@@ -40,6 +40,7 @@ def wait_named(cluster, host, names):
 
 
 @pytest.mark.parametrize("address", [VIP, VIP6])
+@timing.sensitive()
 def test_a_foreign_host_is_named_by_its_mac_on_every_node_and_the_holder_stays(make_cluster,
                                                                                address):
     cluster = make_cluster(3, vip={"web": {"address": [address]}})
@@ -66,6 +67,7 @@ def test_a_foreign_host_is_named_by_its_mac_on_every_node_and_the_holder_stays(m
     assert cluster["n1"].vip()["holder"] == "n1"
 
 
+@timing.sensitive()
 def test_the_hook_of_the_holder_hears_of_a_foreign_host(make_cluster):
     cluster = make_cluster(2)
     hooks = {name: Hook(node) for name, node in cluster.nodes.items()}
@@ -99,6 +101,7 @@ def test_what_one_node_alone_sees_every_node_names(make_cluster):
 
 
 @pytest.mark.parametrize("address", [VIP, VIP6])
+@timing.sensitive()
 def test_neighbours_that_were_misled_find_the_holder_again_within_a_second(make_cluster, address):
     cluster = make_cluster(2, vip={"web": {"address": [address]}})
     foreign = add_foreign(cluster)
@@ -122,6 +125,7 @@ def test_neighbours_that_were_misled_find_the_holder_again_within_a_second(make_
     assert time.monotonic_ns() - since_ns < 1.5e9
 
 
+@timing.sensitive()
 def test_defence_is_rate_limited_however_often_the_foreign_host_speaks(make_cluster):
     cluster = make_cluster(1)
     foreign = add_foreign(cluster)
@@ -146,6 +150,7 @@ def test_defence_is_rate_limited_however_often_the_foreign_host_speaks(make_clus
     assert cluster.holders() == {"n1"}
 
 
+@timing.sensitive()
 def test_before_the_first_claim_the_wire_is_asked_and_a_foreign_host_is_left_alone(make_cluster):
     cluster = make_cluster(2)
     foreign = add_foreign(cluster)
@@ -161,9 +166,10 @@ def test_before_the_first_claim_the_wire_is_asked_and_a_foreign_host_is_left_alo
     cluster.wait_until(lambda: cluster.holders() == {"n1"}, "n1 holds", 20)
 
 
+@timing.sensitive()
 def test_no_node_takes_another_for_a_stranger_whoever_holds(three):
     for name in ("n1", "n2"):
-        assert three[name].stop() == 0
+        three[name].stop_cleanly()
         three.wait_until(lambda name=name: len(three.holders()) == 1, "another one holds")
     for name in ("n2", "n1"):
         three.start(name)
@@ -187,6 +193,7 @@ def duplicate(cluster, name):
 
 
 @pytest.mark.parametrize("when", ("before the start", "while it holds"))
+@timing.sensitive()
 def test_a_second_interface_of_the_holder_is_no_stranger(make_cluster, when):
     """Linux answers for each address of a host on all of its interfaces."""
     cluster = make_cluster(3)
@@ -210,6 +217,7 @@ def test_a_second_interface_of_the_holder_is_no_stranger(make_cluster, when):
     assert cluster.changes() == 1
 
 
+@timing.sensitive()
 def test_a_node_behind_a_firewall_is_told_by_its_name_and_not_as_a_stranger(make_cluster):
     vip = {"address": [VIP], "announce_refresh": "1s"}
     cluster = make_cluster(2, vip={"web": vip})

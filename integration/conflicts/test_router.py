@@ -8,7 +8,7 @@ import threading
 
 import pytest
 
-from lab import frames
+from lab import frames, timing
 from lab.cluster import VIP
 
 VIP6 = "fd77::100"
@@ -91,6 +91,7 @@ def has_no_conflict(cluster):
 
 @pytest.mark.parametrize("nodes, address", [(1, "10.77.0.254"), (2, "fd77::254"), (1, VIP6),
                                             (2, VIP)])
+@timing.sensitive()
 def test_an_address_of_the_router_is_left_alone(make_cluster, nodes, address):
     cluster = make_cluster(nodes)
     router = add_router(cluster)
@@ -103,6 +104,7 @@ def test_an_address_of_the_router_is_left_alone(make_cluster, nodes, address):
     assert takers(cluster, address) == set()
 
 
+@timing.sensitive()
 def test_a_reload_does_not_take_an_address_of_the_router(make_cluster):
     cluster = make_cluster(1)
     router = add_router(cluster)
@@ -114,6 +116,7 @@ def test_a_reload_does_not_take_an_address_of_the_router(make_cluster):
 
 
 @pytest.mark.parametrize("nodes, address", [(2, "10.77.0.254"), (1, "10.77.0.9")])
+@timing.sensitive()
 def test_a_held_vip_that_is_changed_to_an_address_of_the_router_is_given_up(make_cluster, nodes,
                                                                             address):
     cluster = make_cluster(nodes, interval="500ms")  # a holder that stalls announces at once
@@ -135,6 +138,7 @@ def test_a_held_vip_that_is_changed_to_an_address_of_the_router_is_given_up(make
     cluster.wait_holder("n1")
 
 
+@timing.sensitive()
 def test_a_host_whose_only_address_is_the_vip_says_so_and_keeps_it(make_cluster):
     cluster = make_cluster(1)
     node = cluster["n1"]
@@ -144,9 +148,11 @@ def test_a_host_whose_only_address_is_the_vip_says_so_and_keeps_it(make_cluster)
     node.start()
     status = cluster.wait_until(node.status, "it answers")
     assert status["status"] != "ok" and "its own address is a VIP" in status["problems"][0]
-    assert node.stop() == 0 and cluster.holders(node.host.v4) == {"n1"}
+    node.stop_cleanly()
+    assert cluster.holders(node.host.v4) == {"n1"}
 
 
+@timing.sensitive()
 def test_the_vip_is_claimed_once_the_router_has_given_it_up(make_cluster):
     cluster = make_cluster(1)
     router = add_router(cluster)
@@ -161,17 +167,19 @@ def test_the_vip_is_claimed_once_the_router_has_given_it_up(make_cluster):
     (lambda address: True, 0), (lambda address: True, 0.06),
     (lambda address: address in (VIP, "10.77.0.1", "10.77.0.2"), 0),
 ], ids=["whole network", "slowly", "known hosts only"])
+@timing.sensitive()
 def test_a_gateway_with_proxy_arp_is_no_conflict(make_cluster, answers, delay_s):
     cluster = make_cluster(2)
     proxy = ProxyArp(add_router(cluster), answers, delay_s)
     cluster.closers.append(proxy.close)
     cluster.start().settle("n1")
     cluster.wait_until(lambda: cluster["n1"].vip()["verified_by"], "n2 has probed the VIP")
-    assert cluster["n1"].stop() == 0
+    cluster["n1"].stop_cleanly()
     cluster.start("n1").settle("n1")
     assert VIP in proxy.replied and has_no_conflict(cluster)
 
 
+@timing.sensitive()
 def test_a_gateway_with_proxy_ndp_is_no_conflict(make_cluster):
     cluster = make_cluster(1)
     router = add_router(cluster)
@@ -182,6 +190,7 @@ def test_a_gateway_with_proxy_ndp_is_no_conflict(make_cluster):
     assert has_no_conflict(cluster)
 
 
+@timing.sensitive()
 def test_the_cluster_can_be_the_gateway_of_its_own_standby(make_cluster):
     cluster = make_cluster(2)
     configure(cluster, "more", "10.77.0.101")

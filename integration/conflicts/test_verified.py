@@ -5,7 +5,7 @@ import json
 
 import pytest
 
-from lab import frames, network
+from lab import frames, network, timing
 
 VIP = "10.77.0.100"
 VIP6 = "fd77::100"
@@ -39,6 +39,7 @@ def events(cluster, name):
 
 
 @pytest.mark.parametrize("address", [VIP, VIP6])
+@timing.sensitive()
 def test_every_standby_verifies_the_holder_and_every_node_knows(make_cluster, address):
     cluster = make_cluster(3, vip={"web": {"address": [address]}})
     cluster.start()
@@ -51,6 +52,7 @@ def test_every_standby_verifies_the_holder_and_every_node_knows(make_cluster, ad
 
 
 @pytest.mark.parametrize("address", [VIP, VIP6])
+@timing.sensitive()
 def test_an_address_that_the_network_swallows_is_critical_on_every_node(make_cluster, address):
     cluster = make_cluster(3, vip={"web": {"address": [address]}})
     for name in ("n1", "n2", "n3"):
@@ -82,6 +84,7 @@ def test_one_of_two_addresses_that_is_swallowed_is_found(make_cluster):
     wait_verified(cluster, "n1", (), {"n2"}, timeout=60)
 
 
+@timing.sensitive()
 def test_a_standby_that_alone_does_not_reach_the_holder_is_a_warning(make_cluster):
     cluster = make_cluster(3)
     cluster.net.rules.append(f'oifname "n3" arp saddr ip {VIP} drop')
@@ -105,6 +108,7 @@ def test_the_next_holder_is_asked_for_anew(make_cluster):
     wait_verified(cluster, "n3", {"n1", "n3"})
 
 
+@timing.sensitive()
 def test_a_question_says_nothing_of_the_one_who_asks(make_cluster):
     """An ARP probe has no sender's address: it changes nobody's table, and is no conflict."""
     cluster = make_cluster(2)
@@ -122,6 +126,7 @@ def test_a_question_says_nothing_of_the_one_who_asks(make_cluster):
     assert cluster["n1"].vip()["conflict"] is None
 
 
+@timing.sensitive()
 def test_a_holder_that_is_the_gateway_of_its_standby_is_verified(make_cluster):
     """A router's VIP is the default route of many; that the gateway may answer for others is no
     reason not to hear it when it answers for itself."""
@@ -144,6 +149,7 @@ def test_a_holder_that_is_the_gateway_of_its_standby_is_verified(make_cluster):
     cluster.quiet(4, is_ok)
 
 
+@timing.sensitive()
 def test_a_reload_that_adds_an_address_node_by_node_is_no_alarm(make_cluster):
     cluster = make_cluster(3)
     cluster.start()

@@ -9,7 +9,7 @@ import time
 
 import pytest
 
-from lab import frames, network
+from lab import frames, network, safety
 from lab import moves as lab
 from lab.moves import RESET, lost, outlast_window, waiting
 
@@ -216,7 +216,7 @@ def test_a_source_filter_on_the_switch_gives_a_plain_move_and_is_named(make_move
 
 def test_waiting_clients_are_reset_when_a_stopped_former_holder_is_cut_off(moves):
     talks = [moves.talk(vip) for vip in lab.VIPS]
-    assert moves.cluster["n1"].stop() == 0
+    moves.cluster["n1"].stop_cleanly()
     moves.wait_holder("n2")
     others = [moves.talk(vip) for vip in lab.VIPS]
     outlast_window()
@@ -247,10 +247,11 @@ def test_tickle_resets_waiting_clients_when_the_host_of_the_holder_dies(make_mov
     assert waiting(talks, 3) == [RESET] * 4
 
 
+@safety.critical()
 def test_cleanup_leaves_no_device_and_no_rule(moves):
     node, ns = moves.cluster["n1"], moves.ns("n1")
     talks = [moves.talk(vip) for vip in lab.VIPS]
-    assert node.stop() == 0
+    node.stop_cleanly()
     moves.wait_holder("n2")
     assert lost(talks) == []
     assert all(lab.parking(ns)) and lab.kept(ns) == ([lab.VIPS[0]], [])

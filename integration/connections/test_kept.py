@@ -10,7 +10,7 @@ import time
 
 import pytest
 
-from lab import memory
+from lab import memory, safety, timing
 from lab import moves as lab
 from lab import network
 from lab.moves import wait_event
@@ -67,6 +67,7 @@ def undrain(cluster, name):
     cluster.settle(name)
 
 
+@timing.sensitive()
 def test_connections_live_on_over_drain_stop_and_start(served):
     talks = [talk(served) for _ in range(3)]
     chatter = lab.Chatter([talk(served)])
@@ -74,7 +75,7 @@ def test_connections_live_on_over_drain_stop_and_start(served):
         drain(served, "n1", "n2")
         talks.append(new_at(served, "n2"))
         undrain(served, "n1")
-        assert served["n1"].stop() == 0
+        served["n1"].stop_cleanly()
         served.wait_holder("n2")
         talks.append(new_at(served, "n2"))
         time.sleep(12)  # longer than a daemon that crashed would be remembered
@@ -84,14 +85,15 @@ def test_connections_live_on_over_drain_stop_and_start(served):
     finally:
         wrong = chatter.stop()
     assert wrong == [] and lost(talks) == []
-    assert served.dual_ms() == 0
+    served.assert_no_overlap()
 
 
+@timing.sensitive()
 def test_connections_live_on_while_the_daemon_of_a_drained_node_is_replaced(served):
     talks = [talk(served) for _ in range(3)]
     drain(served, "n1", "n2")
     served.wait_until(lambda: kept(served["n1"])["here"] == 3, "n1 has counted them")
-    assert served["n1"].stop() == 0
+    served["n1"].stop_cleanly()
     time.sleep(12)  # longer than a daemon that crashed would be remembered
     assert lost(talks) == []
     served.start("n1")
@@ -102,6 +104,7 @@ def test_connections_live_on_while_the_daemon_of_a_drained_node_is_replaced(serv
     assert lost(talks) == []
 
 
+@timing.sensitive()
 def test_a_vip_moves_also_while_the_process_that_keeps_connections_is_frozen(served):
     one = talk(served)
     os.kill(keeping(served["n1"]), signal.SIGSTOP)
@@ -110,9 +113,10 @@ def test_a_vip_moves_also_while_the_process_that_keeps_connections_is_frozen(ser
     assert lost([one]) != []
     served["n1"].tool("undrain")
     served.settle("n1")
-    assert served.dual_ms() == 0
+    served.assert_no_overlap()
 
 
+@safety.critical()
 def test_nothing_is_left_of_a_former_holder_that_crashed(served):
     one = talk(served)
     drain(served, "n1", "n2")
@@ -124,6 +128,7 @@ def test_nothing_is_left_of_a_former_holder_that_crashed(served):
 
 
 @pytest.mark.parametrize("is_drained", [True, False])
+@timing.sensitive()
 def test_nothing_is_passed_on_to_a_node_whose_keeper_was_killed(served, is_drained):
     """Its engine still leaves in order, but nobody renews what its connections need."""
     one = talk(served)
@@ -136,6 +141,7 @@ def test_nothing_is_passed_on_to_a_node_whose_keeper_was_killed(served, is_drain
     served.wait_until(lambda: lab.kept(served.net.hosts["n2"].ns) == ([], []), "n2 is done", 20)
 
 
+@timing.sensitive()
 def test_connections_live_on_where_heartbeats_go_through_a_router(served):
     one = talk(served)
     former = served.net.hosts["n1"].v4
@@ -146,6 +152,7 @@ def test_connections_live_on_where_heartbeats_go_through_a_router(served):
     assert kept(served["n2"])["not_with"] == []
 
 
+@timing.sensitive()
 def test_a_refusal_is_logged_once_and_stays_in_the_status_until_a_move_succeeds(served):
     node, host = served["n1"], served.net.hosts["n1"].ns
     table = f"table netdev vipgossip-{lab.VIPS[0]}"
@@ -167,6 +174,7 @@ def test_a_refusal_is_logged_once_and_stays_in_the_status_until_a_move_succeeds(
     assert kept(node)["error"] is None
 
 
+@timing.sensitive()
 def test_a_client_on_the_former_holder_itself_is_reset_and_not_counted(served):
     one = lab.Talk(served.net.hosts["n1"].ns, timeout=3)
     served.closers.append(one.close)
@@ -183,6 +191,7 @@ def wait_in_vain(node, *arguments):
     return done.stdout
 
 
+@timing.sensitive()
 def test_drain_waits_for_the_first_count_and_says_what_is_left_when_time_is_up(served):
     node = served["n1"]
     talk(served)
@@ -214,6 +223,7 @@ def read_until(terminal, pattern):
             text += os.read(terminal, 4096).decode()
 
 
+@timing.sensitive()
 def test_drain_counts_down_on_a_terminal_and_ends_with_the_last_connection(served):
     node = served["n1"]
     talks = [talk(served) for _ in range(2)]
@@ -232,6 +242,7 @@ def test_drain_counts_down_on_a_terminal_and_ends_with_the_last_connection(serve
             os.close(theirs)
 
 
+@timing.sensitive()
 def test_events_and_metrics_tell_of_kept_connections_on_both_nodes(served):
     talks = [talk(served) for _ in range(2)]
     drain(served, "n1", "n2")

@@ -11,7 +11,7 @@ import time
 
 import pytest
 
-from lab import config, network
+from lab import config, network, safety, timing
 from lab import moves as lab
 from lab.moves import RESET, lost, waiting
 
@@ -36,7 +36,7 @@ def reload_n1(moves, changes):
 
 def plain_moves(moves):
     """Moves the VIP in each way that is planned but no drain. Yields the new holder."""
-    assert moves.cluster["n1"].stop() == 0
+    moves.cluster["n1"].stop_cleanly()
     yield "n2"
     moves.cluster.start("n1")
     yield "n1"
@@ -65,6 +65,7 @@ def wait_clean(moves, name):
                              f"nothing is left on {name}", 5)
 
 
+@timing.sensitive()
 def test_a_plain_move_parks_nothing_and_clients_reach_only_the_holder(moves):
     with watching(moves.ns("n1")) as first, watching(moves.ns("n2")) as second:
         talks = [moves.talk(vip) for vip in lab.VIPS]
@@ -128,6 +129,7 @@ def one_cpu():
 
 @pytest.mark.parametrize("address", lab.VIPS)
 @pytest.mark.root("rewrite packets")
+@timing.sensitive()
 def test_a_plain_move_loses_and_duplicates_no_packet(one_cpu, moves, address):
     for name in moves.names:  # a host that forwards would save the packets by itself
         moves.ns(name).sysctl(net__ipv4__ip_forward=0)
@@ -140,9 +142,10 @@ def test_a_plain_move_loses_and_duplicates_no_packet(one_cpu, moves, address):
         stream.stop()
     assert stream.sent > 100
     assert sorted(stream.received) == list(range(stream.sent))
-    assert moves.cluster.dual_ms() == 0
+    moves.cluster.assert_no_overlap()
 
 
+@timing.sensitive()
 def test_an_idle_connection_outlives_a_round_trip_of_the_vip(moves):
     talks = [moves.talk(ns=moves.ns(name)) for name in (network.CLIENT, "n2")]
     for holder in plain_moves(moves):
@@ -150,6 +153,7 @@ def test_an_idle_connection_outlives_a_round_trip_of_the_vip(moves):
     assert lost(talks) == []
 
 
+@timing.sensitive()
 def test_a_plain_move_resets_a_program_on_the_former_holder(moves):
     former = "n1"
     talks = [moves.talk(vip, ns=moves.ns(former)) for vip in lab.VIPS]
@@ -162,12 +166,13 @@ def test_a_plain_move_resets_a_program_on_the_former_holder(moves):
 
 @pytest.mark.parametrize("wait", [[], ["--wait", "1s"]], ids=["at_once", "after_the_wait"])
 @pytest.mark.root("rewrite packets")
+@timing.sensitive()
 def test_an_idle_connection_outlives_an_upgrade(moves, wait):
     talks, node = [moves.talk(vip) for vip in lab.VIPS], moves.cluster["n1"]
     assert node.tool("drain", *wait).returncode == 0
     moves.wait_holder("n2")
     assert waiting(talks, 1) == ["nothing"] * 2
-    assert node.stop() == 0
+    node.stop_cleanly()
     assert lab.parking(moves.ns("n1")) == lab.kept(moves.ns("n1")) == NOTHING
     moves.cluster.start("n1")
     moves.cluster.wait_alive("n2", "n1")
@@ -216,6 +221,7 @@ def test_a_further_drain_extends_the_time_on_both_nodes(moves):
 
 
 @pytest.mark.root("rewrite packets")
+@timing.sensitive()
 def test_a_drain_of_one_vip_keeps_the_connections_of_its_group(make_cluster):
     other = "10.77.0.101"
     cluster = make_cluster(2, vip={"web": {"group": "g"}, "db": {"address": [other], "group": "g"}})
@@ -230,11 +236,12 @@ def test_a_drain_of_one_vip_keeps_the_connections_of_its_group(make_cluster):
 
 
 @pytest.mark.root("rewrite packets")
+@safety.critical()
 def test_stopping_a_drained_node_ends_its_connections_and_leaves_nothing(moves):
     talks = [moves.talk(vip) for vip in lab.VIPS]
     assert moves.cluster["n1"].tool("drain").returncode == 0
     moves.wait_count("n1", 2)
-    assert moves.cluster["n1"].stop() == 0
+    moves.cluster["n1"].stop_cleanly()
     assert lab.parking(moves.ns("n1")) == lab.kept(moves.ns("n1")) == NOTHING
     time.sleep(0.6)  # the holder forwards for so long, in case the record is late
     assert [talk.ask() for talk in talks] == [RESET] * 2
@@ -247,4 +254,4 @@ def test_a_move_right_after_a_reload_that_adds_an_address_waits_for_no_probe(mov
         assert node.tool("reload").returncode == 0
     since_ns = time.monotonic_ns()
     moves.move("n2")
-    assert moves.cluster.max_gap_ms(since_ns=since_ns) < 100  # three probes take 150 ms
+    timing.assert_below(moves.cluster.max_gap_ms(since_ns=since_ns), 100)  # 3 probes take 150 ms

@@ -7,7 +7,7 @@ import signal
 import pytest
 
 from lab import moves as lab
-from lab import network
+from lab import network, timing
 
 pytestmark = pytest.mark.root("rewrite packets")
 RESETS = ("ConnectionResetError", "BrokenPipeError")
@@ -41,6 +41,7 @@ def stalled(pid):
 
 
 @pytest.mark.parametrize("cause", FAILBACKS)
+@timing.sensitive()
 def test_a_client_that_reuses_its_port_is_served_after_a_failback(make_cluster, cause):
     moves = lab.Moves(make_cluster, nodes=2, tickle=True)
     talks = connect(moves)
@@ -53,6 +54,7 @@ def test_a_client_that_reuses_its_port_is_served_after_a_failback(make_cluster, 
         assert [talk.at for talk in talks] == [holder, holder]
 
 
+@timing.sensitive()
 def test_connections_survive_if_no_other_node_held_the_vip(make_cluster):
     moves = lab.Moves(make_cluster, nodes=2, tickle=True)
     moves.cluster["n2"].stop()
@@ -63,6 +65,7 @@ def test_connections_survive_if_no_other_node_held_the_vip(make_cluster):
     assert [talk.ask() for talk in talks] == ["n1"] * 2
 
 
+@timing.sensitive()
 def test_kept_connections_survive_a_restart_and_the_failback(make_cluster):
     moves = lab.Moves(make_cluster, nodes=2, tickle=True, keep_connections="10m")
     talks = connect(moves)
@@ -72,6 +75,7 @@ def test_kept_connections_survive_a_restart_and_the_failback(make_cluster):
         assert [talk.ask() for talk in talks] == ["n1"] * 2
 
 
+@timing.sensitive()
 def test_a_late_abort_spares_connections_made_after_the_failback(make_cluster):
     moves = lab.Moves(make_cluster, nodes=2, tickle=True)
     with stalled(moves.cluster["n1"].pid_of("conns")):
@@ -85,6 +89,7 @@ def test_a_late_abort_spares_connections_made_after_the_failback(make_cluster):
     assert [talk.ask() for talk in talks] == ["n1"] * 2
 
 
+@timing.sensitive()
 def test_an_idle_client_that_no_list_named_is_reset_after_the_failback(make_cluster):
     moves = lab.Moves(make_cluster, nodes=2, tickle=True)
     with stalled(moves.cluster["n1"].pid_of("conns")):  # so that n2 gets no list

@@ -2,13 +2,14 @@
 """What a planned move has left on the former holder's host, when the next file says otherwise."""
 import pytest
 
-from lab import moves, network
+from lab import moves, network, safety, timing
 from lab.cluster import VIP
 
 pytestmark = pytest.mark.root("rewrite packets")
 
 
 @pytest.fixture
+@timing.sensitive()
 def moved(make_cluster):
     """n1 has been shut down, and its host still serves a connection; n2 holds the VIP."""
     cluster = make_cluster(2, vip={"web": {"keep_connections": "10m"}})
@@ -31,6 +32,7 @@ def restart(cluster):
 
 
 @pytest.mark.parametrize("setting", ({"keep_connections": "0s"}, {}), ids=("0s", "default"))
+@timing.sensitive()
 def test_a_holder_that_keeps_no_connections_any_more_removes_what_was_parked(moved, setting):
     moved.config["vip"]["web"] = {"address": [VIP], **setting}
     restart(moved)
@@ -38,6 +40,7 @@ def test_a_holder_that_keeps_no_connections_any_more_removes_what_was_parked(mov
     assert moves.kept(moved.net.hosts["n1"].ns) == ([], [])
 
 
+@safety.critical()
 def test_an_address_that_another_vip_has_now_is_not_left_parked(moved):
     moved.config["vip"] = {"web": {"address": ["10.77.0.101"]},
                            "db": {"address": [VIP], "keep_connections": "0s", "nodes": ["n2"]}}
@@ -46,6 +49,7 @@ def test_an_address_that_another_vip_has_now_is_not_left_parked(moved):
     assert moves.kept(moved.net.hosts["n1"].ns)[0] == []
 
 
+@timing.sensitive()
 def test_what_the_earlier_design_left_on_the_loopback_interface_is_removed(moved):
     host = moved.net.hosts["n1"].ns
     host.ip(f"addr add {VIP}/32 dev lo scope host valid_lft 600 preferred_lft 0")

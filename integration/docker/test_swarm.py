@@ -5,7 +5,7 @@ import json
 
 import pytest
 
-from lab import mock_docker
+from lab import mock_docker, timing
 
 FAST = {"interval": "100ms", "timeout": "400ms", "rise": 1, "fall": 1}
 ROLES = {"n1": "worker", "n2": "manager", "n3": "manager"}
@@ -31,12 +31,13 @@ def is_drained(cluster, name, seen_by="n1"):
     return cluster[seen_by].sees(name)["availability"] == "drain"
 
 
+@timing.sensitive()
 def test_a_worker_that_is_drained_serves_last_until_it_is_active_again(swarm):
     cluster, engines = swarm
     engines["n2"].list_nodes(7, n1="drain", n2="active")
     cluster.wait_holder("n2")
     cluster.wait_agreed("n2")
-    assert cluster.dual_ms() < 50
+    cluster.assert_no_overlap(beyond_ms=50)
     for name in ("n1", "n3"):
         done = cluster[name].tool("status")
         assert done.returncode == 0, done.stdout
@@ -71,6 +72,7 @@ def test_a_paused_node_comes_after_the_active_ones(swarm):
     cluster.wait_holder("n1")
 
 
+@timing.sensitive()
 def test_a_manager_that_knows_nothing_changes_nothing(swarm):
     cluster, engines = swarm
     for name in ("n2", "n3"):

@@ -11,7 +11,7 @@ import threading
 import pytest
 
 from lab import cluster as lab
-from lab import config, daemon
+from lab import config, daemon, timing
 from lab.doctor import assert_line, doctor, run_doctor
 
 VIP = lab.VIP
@@ -59,6 +59,7 @@ def vrrp(version, *addresses, router=51, priority=100):
 
 
 @pytest.mark.root("rewrite packets")
+@timing.sensitive()
 def test_healthy_cluster_is_well_on_every_node(three):
     for name in ("n1", "n2"):
         found = doctor(three[name])
@@ -110,6 +111,7 @@ def test_each_finding_has_a_line_of_its_own_and_its_remedy_follows(make_cluster)
 
 
 @pytest.mark.root("rewrite packets")
+@timing.sensitive()
 def test_file_of_the_running_daemon_needs_not_be_named(three):
     done = run_doctor(three["n2"], "--json", "--socket", str(three["n2"].socket))
     answer = json.loads(done.stdout)
@@ -118,6 +120,7 @@ def test_file_of_the_running_daemon_needs_not_be_named(three):
 
 
 @pytest.mark.root("rewrite packets")
+@timing.sensitive()
 def test_doctor_changes_nothing(three):
     def state():
         ns = three.net.hosts["n2"].ns
@@ -189,6 +192,7 @@ def test_directory_or_nothing_in_place_of_the_file_is_a_failure_that_says_so(mak
     assert_line(doctor(node, "-c", "/nonexistent")["configuration"], "fail", "Create the file")
 
 
+@timing.sensitive()
 def test_key_that_others_can_read_fails_also_while_the_daemon_runs(make_cluster):
     cluster = make_cluster(1)
     node = cluster["n1"]
@@ -244,6 +248,7 @@ def test_interface_without_carrier_or_inside_a_bridge_fails(make_cluster):
     assert_line(doctor(node)["interface"], "fail", "no carrier", "cable")
 
 
+@timing.sensitive()
 def test_address_of_unknown_origin_fails_before_and_while_the_daemon_runs(make_cluster):
     cluster = make_cluster(2)
     cluster.net.hosts["n1"].ns.ip(f"addr add {VIP}/32 dev eth0")
@@ -281,6 +286,7 @@ def test_keepalived_is_named_on_its_host_and_on_the_others(make_cluster):
 
 
 @pytest.mark.parametrize("version", [2, 3])
+@timing.sensitive()
 def test_vrrp_on_the_link_fails_only_for_an_address_of_ours(make_cluster, version):
     cluster = make_cluster(1)
     stranger = cluster.net.hosts["client"]
@@ -386,6 +392,7 @@ def test_firewall_is_told_from_a_missing_daemon_and_from_a_missing_host(make_clu
     assert_line(line, "fail", "this host's firewall", "outbound here")
 
 
+@timing.sensitive()
 def test_one_direction_that_is_cut_is_named_from_both_ends(three):
     three.net.cut("n2", "n1", both=False)
     three.wait_until(lambda: (three["n1"].sees("n2")["path"] or "").startswith("relayed") and
@@ -398,6 +405,7 @@ def test_one_direction_that_is_cut_is_named_from_both_ends(three):
     assert_line(found["peers"], "warn", "n1 does not hear n2 directly", "7112 from n2 to n1,")
 
 
+@timing.sensitive()
 def test_dead_peer_and_wrong_key_are_told_apart(make_cluster):
     cluster = make_cluster(3)
     cluster["n3"].write_key(lab.keygen())
@@ -415,6 +423,7 @@ def test_dead_peer_and_wrong_key_are_told_apart(make_cluster):
     assert_line(line, "warn", "systemctl start vipgossipd")
 
 
+@timing.sensitive()
 def test_address_that_two_machines_answer_for_fails_on_holder_and_standby(two):
     two.net.hosts["client"].add_address(f"{VIP}/32")
     mac = two.net.hosts["client"].mac
@@ -429,6 +438,7 @@ def test_address_that_a_stranger_uses_is_seen_before_the_first_start(make_cluste
     assert_line(doctor(cluster["n1"])["duplicate"], "warn", VIP, stranger.mac)
 
 
+@timing.sensitive()
 def test_configuration_that_differs_or_changed_since_is_a_warning(two):
     other = config.merge(two.config, {"vip": {"web": {"preempt": False}}})
     two["n2"].write_config(other)

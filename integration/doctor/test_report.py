@@ -4,7 +4,7 @@ import os
 import re
 import subprocess
 
-from lab import daemon, paths
+from lab import daemon, paths, timing
 
 SECRETS = ("hunter2", "swordfish", "bearer-of-news", "letmein1", "open-", "sesame")
 
@@ -15,6 +15,7 @@ def report(node, *arguments, env=None):
         capture_output=True, text=True, timeout=30, check=False, env={**os.environ, **(env or {})})
 
 
+@timing.sensitive()
 def test_report_has_everything_but_secrets(make_cluster):
     cluster = make_cluster(3, check={
         "web": {"http": "http://me:hunter2@10.77.0.1:1/health?token=swordfish", "weight": -1,
@@ -35,6 +36,7 @@ def test_report_has_everything_but_secrets(make_cluster):
         assert secret not in done.stdout, secret
 
 
+@timing.sensitive()
 def test_report_has_what_the_other_nodes_say_of_themselves_and_how_old_it_is(make_cluster):
     cluster = make_cluster(3)
     cluster.start()
@@ -67,6 +69,7 @@ def test_report_goes_into_a_new_file_that_only_its_owner_reads(make_cluster):
     assert done.returncode == 1 and "File exists" in done.stderr
 
 
+@timing.sensitive()
 def test_report_of_a_file_with_a_typo_has_no_secret(make_cluster):
     cluster = make_cluster(1)
     node = cluster["n1"]
@@ -81,13 +84,14 @@ def test_report_of_a_file_with_a_typo_has_no_secret(make_cluster):
     assert not [secret for secret in SECRETS if secret in text]
 
 
+@timing.sensitive()
 def test_events_without_a_daemon_are_those_of_the_configured_state_dir(make_cluster):
     cluster = make_cluster(1)
     node = cluster["n1"]
     cluster.start()
     file = node.state / "events"
     cluster.wait_until(lambda: file.exists() and b"started" in file.read_bytes(), "one is kept")
-    assert node.stop() == 0
+    node.stop_cleanly()
     source = f"these events are from {file}"
     assert source in report(node, "-c", str(node.file)).stdout
     done = subprocess.run(

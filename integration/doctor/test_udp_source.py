@@ -3,7 +3,7 @@
 import contextlib
 import socket
 
-from lab import network
+from lab import network, timing
 from lab.doctor import assert_line, doctor
 
 VIP = "10.77.0.100"
@@ -57,6 +57,7 @@ def warned(node):
     return {port for port in (*SERVICES, 68, 50000) if f"port {port} " in line["detail"]}
 
 
+@timing.sensitive()
 def test_doctor_names_the_services_that_reply_from_another_address(make_cluster):
     cluster = make_cluster(2, vip={"web": {"address": [VIP, VIP6]}})
     hosts = cluster.net.hosts

@@ -8,7 +8,7 @@ import subprocess
 import time
 
 from lab import cluster as lab
-from lab import paths
+from lab import paths, timing
 
 OTHER = "10.77.0.101"
 
@@ -17,6 +17,7 @@ def drained(node):
     return node.status()["drain"]
 
 
+@timing.sensitive()
 def test_drain_moves_the_vip_and_undrain_brings_it_back(three):
     done = three["n1"].tool("drain", "--wait", "5s")
     assert done.returncode == 0, done.stderr
@@ -27,9 +28,10 @@ def test_drain_moves_the_vip_and_undrain_brings_it_back(three):
     assert status.returncode == 0 and "n1 drained" in status.stdout
     assert three["n1"].tool("undrain").returncode == 0
     three.settle("n1")
-    assert three.dual_ms() == 0
+    three.assert_no_overlap()
 
 
+@timing.sensitive()
 def test_drain_fails_if_the_vip_goes_to_an_unhealthy_node(make_cluster):
     cluster = make_cluster(2, check={"own": {"tcp": "10.77.0.1:1", "interval": "100ms"}})
     cluster["n1"].write_config({**cluster.config, "check": {"own": {"interface": "eth0"}}})
@@ -44,6 +46,7 @@ def test_drain_fails_if_the_vip_goes_to_an_unhealthy_node(make_cluster):
     cluster.wait_holder("n1")
 
 
+@timing.sensitive()
 def test_a_service_that_is_down_everywhere_blocks_no_drain(make_cluster):
     cluster = make_cluster(2, check={"own": {"tcp": "10.77.0.1:1", "interval": "100ms"}})
     cluster.start()
@@ -55,6 +58,7 @@ def test_a_service_that_is_down_everywhere_blocks_no_drain(make_cluster):
         assert cluster[name].tool("undrain").returncode == 0
 
 
+@timing.sensitive()
 def test_drain_outlives_a_restart_and_a_crash(three):
     assert three["n1"].tool("drain", "--wait", "5s").returncode == 0
     for end in (three["n1"].stop, three["n1"].kill):
@@ -66,11 +70,12 @@ def test_drain_outlives_a_restart_and_a_crash(three):
     assert three["n1"].tool("undrain").returncode == 0
     assert (three["n1"].state / "drained").read_text() == ""
     three.settle("n1")
-    assert three["n1"].stop() == 0
+    three["n1"].stop_cleanly()
     three.start("n1")
     three.settle("n1")
 
 
+@timing.sensitive()
 def test_drain_of_one_vip_leaves_the_other_where_it_is(make_cluster):
     cluster = make_cluster(2, vip={"other": {"address": [OTHER]}})
     cluster.start()
@@ -84,7 +89,7 @@ def test_drain_of_one_vip_leaves_the_other_where_it_is(make_cluster):
                                       "error": None}
     cluster.wait_until(lambda: cluster["n2"].sees("n1")["drained_vips"] == ["other"], "n2 knows")
     assert not cluster["n2"].sees("n1")["drained"]
-    assert cluster["n1"].stop() == 0
+    cluster["n1"].stop_cleanly()
     cluster.start("n1")
     cluster.wait_holder("n1")
     cluster.quiet(1, lambda: cluster.holders(OTHER) == {"n2"})
@@ -92,6 +97,7 @@ def test_drain_of_one_vip_leaves_the_other_where_it_is(make_cluster):
     cluster.wait_holder("n1", OTHER)
 
 
+@timing.sensitive()
 def test_last_resort_keeps_the_vip_and_says_so(make_cluster):
     cluster = make_cluster(2)
     cluster.start("n1")
@@ -108,6 +114,7 @@ def test_last_resort_keeps_the_vip_and_says_so(make_cluster):
     cluster.settle("n2")
 
 
+@timing.sensitive()
 def test_without_fail_open_a_drained_node_holds_nothing(make_cluster):
     cluster = make_cluster(2, fail_open=False)
     cluster.start("n1")
@@ -118,6 +125,7 @@ def test_without_fail_open_a_drained_node_holds_nothing(make_cluster):
     cluster.wait_holder("n1")
 
 
+@timing.sensitive()
 def test_what_cannot_be_kept_is_said(make_cluster):
     cluster = make_cluster(2)
     cluster["n1"].state.write_text("in the way")
@@ -130,6 +138,7 @@ def test_what_cannot_be_kept_is_said(make_cluster):
     assert drained(cluster["n1"])["kept"] is False
 
 
+@timing.sensitive(stall_ms=100)
 def test_a_disk_that_hangs_is_said_and_costs_no_deadline(patient):
     """In its place the process that writes stands still."""
     writer = patient["n1"].pid_of("state")
@@ -150,7 +159,7 @@ def test_a_disk_that_hangs_is_said_and_costs_no_deadline(patient):
     patient.wait_until(lambda: drained(patient["n1"])["kept"], "the last order is kept")
     assert (patient["n1"].state / "drained").read_text() == ""
     assert "drain state saved" in patient["n1"].log_text()
-    assert patient.dual_ms(since_ns=since) == 0
+    patient.assert_no_overlap(since_ns=since)
 
 
 def hanging_reload(node):
@@ -177,6 +186,7 @@ def hanging_reload(node):
     raise AssertionError("it was never caught")
 
 
+@timing.sensitive()
 def test_a_reload_that_hangs_does_not_keep_a_drain_from_the_disk(patient):
     node = patient["n1"]
     reload, reader = hanging_reload(node)
@@ -192,6 +202,7 @@ def test_a_reload_that_hangs_does_not_keep_a_drain_from_the_disk(patient):
     assert (node.state / "drained").read_text() == "*\n"
 
 
+@timing.sensitive()
 def test_without_a_file_what_is_drained_is_kept_too(make_cluster):
     """No configuration file and no check: there is still a process that writes."""
     cluster = make_cluster(1)
@@ -201,17 +212,19 @@ def test_without_a_file_what_is_drained_is_kept_too(make_cluster):
     done = node.tool("drain")
     assert node.tool("undrain").returncode == 0
     assert (done.returncode, done.stderr) == (0, "")
-    assert node.stop() == 0
+    node.stop_cleanly()
 
 
+@timing.sensitive()
 def test_a_file_that_cannot_be_read_keeps_the_daemon_from_starting(make_cluster):
     cluster = make_cluster(1)
     (cluster["n1"].state / "drained").mkdir(parents=True)
     cluster.start("n1")
-    assert cluster["n1"].wait_exit() == 1
+    cluster["n1"].assert_exit(1)
     assert "drained" in cluster["n1"].log_text()
 
 
+@timing.sensitive()
 def test_mistakes_are_named(two):
     for arguments, code, word in (
             (("drain", "--vip", "nothing"), 1, "status"),
@@ -224,6 +237,7 @@ def test_mistakes_are_named(two):
         assert drained(two["n1"])["node"] is False
 
 
+@timing.sensitive()
 def test_undrain_of_a_vip_does_not_undrain_the_node(two):
     assert two["n1"].tool("drain").returncode == 0
     done = two["n1"].tool("undrain", "--vip", "web")

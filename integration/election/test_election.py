@@ -4,15 +4,18 @@ import time
 
 import pytest
 
+from lab import timing
+
 VIP = "10.77.0.100"
 
 
 @pytest.mark.parametrize("nodes", [2, 3])
+@timing.sensitive()
 def test_highest_priority_holds_and_all_agree(make_cluster, nodes):
     cluster = make_cluster(nodes)
     cluster.start()
     cluster.settle("n1")
-    assert cluster.dual_ms() < 5
+    cluster.assert_no_overlap(beyond_ms=5)
     assert cluster.changes() == 1
 
 
@@ -23,16 +26,17 @@ def test_node_that_is_alone_holds(make_cluster):
 
 
 def test_preferred_node_takes_the_address_back_when_it_returns(three):
-    assert three["n1"].stop() == 0
+    three["n1"].stop_cleanly()
     three.wait_holder("n2")
     three.wait_agreed("n2")
     since_ns = time.monotonic_ns()
     three.start("n1")
     three.settle("n1")
-    assert three.dual_ms() < 5
-    assert three.max_gap_ms(since_ns=since_ns) < 500
+    three.assert_no_overlap(beyond_ms=5)
+    timing.assert_below(three.max_gap_ms(since_ns=since_ns), 500)
 
 
+@timing.sensitive()
 def test_preferred_node_that_returns_costs_a_client_nearly_nothing(make_cluster):
     cluster = make_cluster(2, services=True)
     cluster.start("n2")
@@ -43,7 +47,7 @@ def test_preferred_node_that_returns_costs_a_client_nearly_nothing(make_cluster)
     time.sleep(0.3)  # the client goes on for a while behind the handover
     report = one.stop()
     assert report.answered_by()[-1] == "n1"
-    assert report.outage_ms < 500
+    timing.assert_below(report.outage_ms, 500)
 
 
 def test_without_preempt_the_holder_stays_when_a_better_node_returns(make_cluster):
@@ -62,10 +66,11 @@ def test_without_preempt_a_better_node_takes_a_vacant_address(make_cluster):
     cluster.wait_holder("n2")
     cluster.start("n1")
     cluster.wait_alive("n3", "n1")
-    assert cluster["n2"].stop() == 0
+    cluster["n2"].stop_cleanly()
     cluster.wait_holder("n1")
 
 
+@timing.sensitive()
 def test_preempt_delay_lets_the_holder_stay_for_so_long(make_cluster):
     cluster = make_cluster(2, vip={"web": {"preempt_delay": "3s"}})
     cluster.start("n2")
@@ -75,7 +80,7 @@ def test_preempt_delay_lets_the_holder_stay_for_so_long(make_cluster):
     cluster.wait_holder("n1")
     taken_ns = cluster.watch.intervals(VIP)["n1"][0][0]
     assert taken_ns - started_ns >= 2.9e9
-    assert cluster.dual_ms() < 5
+    cluster.assert_no_overlap(beyond_ms=5)
 
 
 def test_priority_of_a_vip_overrides_that_of_the_node(make_cluster):
@@ -87,6 +92,7 @@ def test_priority_of_a_vip_overrides_that_of_the_node(make_cluster):
     cluster.wait_agreed("n3", vip="mail")
 
 
+@timing.sensitive()
 def test_equal_priorities_spread_several_vips(make_cluster):
     vips = {f"v{i}": {"address": [f"10.77.0.{100 + i}"]} for i in range(1, 13)}
     nodes = {name: {"priority": 100} for name in ("n1", "n2", "n3")}
@@ -100,13 +106,14 @@ def test_equal_priorities_spread_several_vips(make_cluster):
     assert all(list(holders.values()).count(name) >= 2 for name in ("n1", "n2", "n3"))
 
 
+@timing.sensitive()
 def test_equal_priorities_move_only_the_vips_of_the_node_that_left(make_cluster):
     vips = {f"v{i}": {"address": [f"10.77.0.{100 + i}"]} for i in range(1, 9)}
     nodes = {name: {"priority": 100} for name in ("n1", "n2", "n3")}
     cluster = make_cluster(3, vip={"web": None, **vips}, node=nodes)
     cluster.start()
     before = cluster.wait_stable()
-    assert cluster["n3"].stop() == 0
+    cluster["n3"].stop_cleanly()
     after = cluster.wait_stable()
     assert "n3" not in after.values()
     for name, holder in before.items():
@@ -118,9 +125,9 @@ def test_witness_never_holds(make_cluster):
     cluster = make_cluster(3, node={"n1": {"witness": True}})
     cluster.start()
     cluster.settle("n2")
-    assert cluster["n2"].stop() == 0
+    cluster["n2"].stop_cleanly()
     cluster.wait_holder("n3")
-    assert cluster["n3"].stop() == 0
+    cluster["n3"].stop_cleanly()
     cluster.wait_holder(None)
     cluster.quiet(1, lambda: not cluster.holders())
 

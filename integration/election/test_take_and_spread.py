@@ -2,9 +2,12 @@
 """vipgossip take, and spread = true: VIPs go where the operator wants them."""
 import json
 
+from lab import safety, timing
+
 ADDRESSES = [f"10.77.0.{101 + number}" for number in range(5)]
 
 
+@timing.sensitive()
 def test_take_moves_the_vip_until_a_later_take_or_a_release(three):
     done = three["n3"].tool("take", "--wait", "5s")
     assert done.returncode == 0 and "web: held by n3" in done.stdout, done.stderr
@@ -27,9 +30,11 @@ def test_take_moves_the_vip_until_a_later_take_or_a_release(three):
     assert three["n2"].tool("drain").returncode == 0
     done = three["n2"].tool("take")
     assert done.returncode == 1 and "cannot take VIP web: this node is drained" in done.stderr
-    assert three.holders() == {"n1"} and three.dual_ms() == 0
+    three.assert_no_overlap()
+    assert three.holders() == {"n1"}
 
 
+@timing.sensitive()
 def test_spread_shares_the_vips_and_moves_only_those_of_a_lost_node(make_cluster):
     names = ("n1", "n2", "n3")
     cluster = make_cluster(
@@ -44,11 +49,11 @@ def test_spread_shares_the_vips_and_moves_only_those_of_a_lost_node(make_cluster
 
     cluster.start()
     before = wait_for_shares(2, 2, 2)
-    assert cluster["n1"].stop() == 0
+    cluster["n1"].stop_cleanly()
     during = wait_for_shares(0, 3, 3)
     assert all(before[vip] in ("n1", holder) for vip, holder in during.items())
     cluster.start("n1")
     after = wait_for_shares(2, 2, 2)
     assert after == before
     assert cluster["n1"].status()["spread_waits_for"] == []
-    assert all(cluster.dual_ms(address) == 0 for address in ADDRESSES)
+    safety.require(all(cluster.dual_ms(address) == 0 for address in ADDRESSES))

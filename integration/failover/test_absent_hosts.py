@@ -3,6 +3,7 @@
 nothing."""
 import pytest
 
+from lab import timing
 from lab.cluster import remember
 
 HOLDER_SECONDS = 5
@@ -33,6 +34,7 @@ def test_bare_majority_holds_without_a_pause(make_cluster):
     cluster.quiet(QUIET_SECONDS, lambda: cluster.holders() == {"n1"})
 
 
+@timing.sensitive()
 def test_only_a_host_that_cannot_send_says_so(make_cluster):
     cluster = make_cluster(2, interval="50ms", node=dark(10)).start("n1")
     cluster.wait_holder("n1", seconds=HOLDER_SECONDS)
@@ -45,6 +47,7 @@ def test_only_a_host_that_cannot_send_says_so(make_cluster):
     cluster.wait_holder("n2")
 
 
+@timing.sensitive()
 def test_a_standby_that_loses_its_own_address_takes_no_vip(make_cluster):
     cluster = make_cluster(3, interval="400ms").start()
     cluster.settle("n1")

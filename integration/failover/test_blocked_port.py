@@ -5,7 +5,7 @@ import time
 
 import pytest
 
-from lab import frames, network
+from lab import frames, network, timing
 from lab.cluster import remember
 
 ECHO_REQUEST = b"vg\x05"  # begins the padding of an ARP probe
@@ -16,6 +16,7 @@ def echo_requests(tap):
     return [frame for _, frame in tap.stop().frames if frame.startswith(ECHO_REQUEST, ARP_BYTES)]
 
 
+@timing.sensitive()
 def test_with_a_second_path_the_vip_avoids_a_blocked_port_until_it_forwards(make_cluster):
     cluster = make_cluster(2, services=True)
     cluster.add_second_path()
@@ -36,9 +37,10 @@ def test_with_a_second_path_the_vip_avoids_a_blocked_port_until_it_forwards(make
     assert "n2" in client.stop().answered_by()
     assert echo_requests(tap)
     assert cluster.changes() == 3
-    assert cluster.dual_ms() < 5
+    cluster.assert_no_overlap(beyond_ms=5)
 
 
+@timing.sensitive()
 def test_a_preferred_node_that_starts_behind_a_blocked_port_takes_nothing(make_cluster):
     cluster = make_cluster(2)
     cluster.add_second_path()
@@ -47,17 +49,18 @@ def test_a_preferred_node_that_starts_behind_a_blocked_port_takes_nothing(make_c
     cluster.start("n1")
     cluster.wait_until(lambda: cluster["n2"].vip()["cut_off"] == ["n1"], "n1 is cut off")
     assert cluster.changes() == 1
-    assert cluster["n2"].stop() == 0
+    cluster["n2"].stop_cleanly()
     cluster.settle("n1")  # as the last resort
     assert cluster["n1"].tool("status").stdout.startswith(
         "CRITICAL: VIP web is held by n1, which is cut off")
 
 
+@timing.sensitive()
 def test_with_one_path_the_node_that_served_wins_and_nobody_tests_the_link(make_cluster):
     cluster = make_cluster(2, vip={"web": {"preempt": False}})
     tap = frames.Tap(cluster.net, network.CLIENT)
     cluster.start().settle("n1")
-    assert cluster["n1"].stop() == 0
+    cluster["n1"].stop_cleanly()
     cluster.net.isolate("n1")
     cluster.start("n1")
     cluster.wait_until(lambda: cluster.holders() == {"n1", "n2"}, "n1 has claimed in isolation")

@@ -4,7 +4,7 @@ import time
 
 import pytest
 
-from lab import network
+from lab import network, timing
 
 VIP = "10.77.0.100"
 VIP6 = "fd77::100"
@@ -32,6 +32,7 @@ def reasons(node):
 
 
 @pytest.mark.parametrize("nodes", [2, 3])
+@timing.sensitive()
 def test_standby_that_receives_nothing_leaves_the_client_with_the_holder(make_cluster, nodes):
     cluster, client = serving(make_cluster, nodes)
     drop(cluster, 'oifname "n2"')
@@ -41,9 +42,10 @@ def test_standby_that_receives_nothing_leaves_the_client_with_the_holder(make_cl
     cluster.settle("n1")
     report = client.stop()
     assert report.answered_by() == ["n1"]
-    assert report.outage_ms < 250 + report.stall_ms_max
+    timing.assert_below(report.outage_ms, 250 + report.stall_ms_max)
 
 
+@timing.sensitive()
 def test_pauses_in_reception_move_nothing(make_cluster):
     cluster, client = serving(make_cluster, 2)
     for _ in range(2):
@@ -60,9 +62,10 @@ def test_reply_of_a_client_shows_the_standby_that_it_receives(make_cluster):
     cluster, client = serving(make_cluster, 2)
     cluster.net.isolate("n1")
     cluster.wait_until(lambda: "n2" in cluster.holders(), "n2 takes over")
-    assert client.stop().outage_ms < 2000  # the wait for reception would be 2.5 s
+    timing.assert_below(client.stop().outage_ms, 2000)  # the wait for reception would be 2.5 s
 
 
+@timing.sensitive()
 def test_reply_of_the_gateway_shows_the_standby_that_it_receives(make_cluster):
     cluster = make_cluster(2, interval="200ms")
     cluster.net.hosts["n2"].ns.ip(f"route add default via {cluster.net.hosts[network.CLIENT].v4}")
@@ -72,9 +75,10 @@ def test_reply_of_the_gateway_shows_the_standby_that_it_receives(make_cluster):
     assert "failover is delayed" not in reasons(cluster["n2"])
 
 
+@timing.sensitive()
 def test_standby_that_started_later_learns_a_client_from_the_holder(make_cluster):
     cluster, _ = serving(make_cluster, 2, interval="200ms")
-    assert cluster["n2"].stop() == 0
+    cluster["n2"].stop_cleanly()
     cluster.start("n2").settle("n1")
     cluster.wait_until(lambda: cluster["n2"].status()["vips"][0]["verified_by"] == ["n2"],
                        "n2 has probed the holder")
@@ -84,6 +88,7 @@ def test_standby_that_started_later_learns_a_client_from_the_holder(make_cluster
 
 
 @pytest.mark.parametrize("address", [VIP, VIP6])
+@timing.sensitive()
 def test_holder_keeps_the_vip_while_only_heartbeats_are_cut(make_cluster, address):
     cluster, client = serving(make_cluster, 2, address, vip={"web": {"address": address}})
     drop(cluster, HEARTBEATS)
@@ -96,9 +101,10 @@ def test_holder_keeps_the_vip_while_only_heartbeats_are_cut(make_cluster, addres
     time.sleep(0.3)  # for the client to get a reply
     report = client.stop()
     assert report.answered_by() == ["n1", "n2"]
-    assert report.served_after_ms(died_ns) < 2000
+    timing.assert_below(report.served_after_ms(died_ns), 2000)
 
 
+@timing.sensitive()
 def test_one_way_link_leaves_one_holder_after_a_partition(two):
     two.net.cut("n1", "n2")
     two.wait_until(lambda: two.holders() == {"n1", "n2"}, "both halves hold")

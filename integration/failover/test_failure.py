@@ -5,7 +5,7 @@ import time
 
 import pytest
 
-from lab import network
+from lab import network, safety, timing
 
 VIP = "10.77.0.100"
 # Takeover at 100 ms is a fraction of this; a busy machine may stall, and no test is to fail for it.
@@ -33,7 +33,7 @@ def test_next_node_takes_over_when_the_holders_host_dies(make_cluster, nodes):
     cluster.net.isolate("n1")
     cluster["n1"].kill()
     wait_taken(cluster, "n2")
-    assert takeover_ms(cluster, "n2", died_ns) < TAKEOVER_MS
+    timing.assert_below(takeover_ms(cluster, "n2", died_ns), TAKEOVER_MS)
     cluster.wait_holder("n2", seconds=KERNEL_SECONDS)
     cluster.wait_agreed("n2")
     cluster.wait_alive("n2", "n1", state="dead")
@@ -45,7 +45,7 @@ def test_third_node_takes_over_when_both_before_it_die_at_once(three):
     three["n1"].kill()
     three["n2"].kill()
     three.wait_holder("n3", seconds=KERNEL_SECONDS)
-    assert three.dual_ms() < 3500
+    three.assert_no_overlap(beyond_ms=3500)
 
 
 def test_next_node_takes_over_when_the_holders_link_goes_down(three):
@@ -60,24 +60,24 @@ def test_ordered_stop_exits_0_and_hands_over_without_two_holders(make_cluster, n
     cluster.start()
     cluster.settle("n1")
     stopped_ns = time.monotonic_ns()
-    assert cluster["n1"].stop() == 0
+    cluster["n1"].stop_cleanly()
     cluster.wait_holder("n2")
     cluster.wait_agreed("n2")
-    assert takeover_ms(cluster, "n2", stopped_ns) < TAKEOVER_MS
-    assert cluster.dual_ms() < 5
+    timing.assert_below(takeover_ms(cluster, "n2", stopped_ns), TAKEOVER_MS)
+    cluster.assert_no_overlap(beyond_ms=5)
     cluster.wait_alive("n2", "n1", state="left")
-    assert not cluster.net.hosts["n1"].pids()
+    safety.require(not cluster.net.hosts["n1"].pids())
 
 
 def test_interrupt_is_an_ordered_stop_too(two):
     two["n1"].process.send_signal(signal.SIGINT)
-    assert two["n1"].wait_exit() == 0
+    two["n1"].assert_exit(0)
     two.wait_holder("n2")
 
 
 def test_last_node_that_stops_takes_the_address_with_it(two):
-    assert two["n2"].stop() == 0
-    assert two["n1"].stop() == 0
+    two["n2"].stop_cleanly()
+    two["n1"].stop_cleanly()
     two.wait_holder(None)
 
 
@@ -86,16 +86,16 @@ def test_engine_killed_takes_the_address_along_and_the_daemon_exits_1(three):
     network.kill([three["n1"].engine_pid()])
     three.wait_until(lambda: "n1" not in three.holders(), "n1 gave the address up", seconds=2)
     three.wait_holder("n2")
-    assert takeover_ms(three, "n2", killed_ns) < TAKEOVER_MS
-    assert three["n1"].wait_exit() == 1
-    assert three.dual_ms() < 5
+    timing.assert_below(takeover_ms(three, "n2", killed_ns), TAKEOVER_MS)
+    three["n1"].assert_exit(1)
+    three.assert_no_overlap(beyond_ms=5)
 
 
 def test_engine_frozen_loses_the_address_and_another_node_holds(three):
     network.kill([three["n1"].engine_pid()], signal.SIGSTOP)
     three.wait_until(lambda: "n1" not in three.holders(), "n1 lost the address", seconds=3)
     three.wait_holder("n2")
-    assert three.dual_ms() < 500
+    three.assert_no_overlap(beyond_ms=500)
 
 
 def test_engine_frozen_for_a_moment_gets_the_address_back(three):
@@ -120,10 +120,11 @@ def test_keeper_killed_alone_ends_in_a_takeover_and_the_engine_ends_too(three):
     engine = three["n1"].engine_pid()
     network.kill([three["n1"].keeper_pid()])
     three.wait_holder("n2")
-    assert three.dual_ms() < KERNEL_SECONDS * 1000
-    assert network.wait_gone([engine])
+    three.assert_no_overlap(beyond_ms=KERNEL_SECONDS * 1000)
+    safety.require(network.wait_gone([engine]))
 
 
+@timing.sensitive()
 def test_start_after_a_crash_removes_what_the_crash_left(two):
     two["n2"].stop()
     two["n1"].kill()
@@ -144,6 +145,7 @@ def test_crashed_node_that_comes_back_takes_the_address_back(three):
     three.settle("n1")
 
 
+@timing.sensitive()
 def test_client_is_served_again_soon_after_the_holders_host_died(make_cluster):
     cluster = make_cluster(3, services=True)
     cluster.start()

@@ -2,9 +2,12 @@
 """Networks that break in part, lose datagrams, and heal."""
 import time
 
+from lab import timing
+
 VIP = "10.77.0.100"
 
 
+@timing.sensitive()
 def test_cut_between_holder_and_second_makes_no_second_holder_while_a_third_sees_both(three):
     three.net.cut("n1", "n2")
     three.quiet(4, lambda: three.holders() == {"n1"})
@@ -14,6 +17,7 @@ def test_cut_between_holder_and_second_makes_no_second_holder_while_a_third_sees
     three.wait_agreed("n1")
 
 
+@timing.sensitive()
 def test_cut_that_heals_leaves_direct_paths_and_the_same_holder(three):
     three.net.cut("n1", "n2")
     three.wait_until(lambda: three["n2"].sees("n1")["path"] == "relayed via n3",
@@ -24,6 +28,7 @@ def test_cut_that_heals_leaves_direct_paths_and_the_same_holder(three):
     assert three.changes() == 1
 
 
+@timing.sensitive()
 def test_cut_in_one_direction_makes_no_second_holder_while_a_third_sees_both(three):
     three.net.cut("n1", "n2", both=False)
     three.quiet(4, lambda: three.holders() == {"n1"})
@@ -34,9 +39,9 @@ def test_handover_works_through_the_third_node(three):
     three.net.cut("n1", "n2")
     three.wait_until(lambda: three["n2"].sees("n1")["path"] == "relayed via n3",
                      "n2 hears n1 through n3")
-    assert three["n1"].stop() == 0
+    three["n1"].stop_cleanly()
     three.wait_holder("n2")
-    assert three.dual_ms() < 5
+    three.assert_no_overlap(beyond_ms=5)
 
 
 def test_two_halves_each_hold_and_one_holds_again_when_the_cut_heals(two):
@@ -62,6 +67,7 @@ def test_one_way_cut_between_two_nodes_leaves_the_one_holder_that_the_other_hear
     two.settle("n1")
 
 
+@timing.sensitive()
 def test_client_is_served_soon_after_a_false_takeover_heals(make_cluster):
     cluster = make_cluster(3, services=True)
     cluster.start()
@@ -76,15 +82,17 @@ def test_client_is_served_soon_after_a_false_takeover_heals(make_cluster):
     time.sleep(3)
     report = one.stop()
     assert report.answered_by()[-1] == "n1"
-    assert report.served_after_ms(healed_ns) < 1500
+    timing.assert_below(report.served_after_ms(healed_ns), 1500)
 
 
+@timing.sensitive()
 def test_a_fifth_of_all_datagrams_lost_moves_nothing(three):
     three.net.loss(20)
     three.quiet(8, lambda: len(three.holders()) == 1)
     assert three.changes() == 1
 
 
+@timing.sensitive()
 def test_host_that_was_away_for_less_than_a_takeover_keeps_the_address(three):
     three.net.isolate("n1")
     time.sleep(0.05)  # half a beat

@@ -7,7 +7,7 @@ import time
 
 import pytest
 
-from lab import earlier, network
+from lab import earlier, network, timing
 from lab.hooks import with_hooks
 
 MAC = "02:00:5e:10:00:01"
@@ -63,6 +63,7 @@ def power_off(cluster):
     ("host", 3),
     *(pytest.param(what, 9, marks=pytest.mark.long) for what in (
         "host", "link", "daemon", "parent", "engine", "keeper", "checker", "conns", "state"))])
+@timing.sensitive()
 def test_a_tolerated_pause_goes_unnoticed(make_cluster, what, seconds):
     cluster, hooks = with_hooks(make_cluster, 3, pause_tolerance="10s", interval="200ms",
                                 check=CHECK)
@@ -79,6 +80,7 @@ def test_a_tolerated_pause_goes_unnoticed(make_cluster, what, seconds):
         assert "Note:" not in node.tool("status").stdout
 
 
+@timing.sensitive()
 def test_the_advice_after_a_pause_prevents_the_next_failover(two):
     with paused(two, "daemon"):
         two.wait_holder("n2")

@@ -7,7 +7,7 @@ import time
 import pytest
 
 from lab import moves as lab
-from lab import network
+from lab import network, safety, timing
 from lab.cluster import lifetime, wait_sole
 
 VIP = "10.77.0.100"
@@ -33,12 +33,13 @@ def assert_served(moves, seconds, by="n1"):
 def leave_alone(make_cluster):
     # The usual deadline returns with n2; a busy machine's own stalls must not reach it.
     moves = lab.Moves(functools.partial(make_cluster, interval="400ms"), nodes=2)
-    assert moves.cluster["n2"].stop() == 0
+    moves.cluster["n2"].stop_cleanly()
     wait_sole(moves.cluster)
     return moves
 
 
 @pytest.mark.parametrize("processes", PROCESSES)
+@timing.sensitive()
 def test_a_stall_costs_nothing_and_a_node_that_starts_meanwhile_waits(make_cluster, processes):
     moves = leave_alone(make_cluster)
     cluster = moves.cluster
@@ -57,6 +58,7 @@ def test_a_stall_costs_nothing_and_a_node_that_starts_meanwhile_waits(make_clust
     cluster.wait_alive("n2", "n1", "left")  # a sole holder would have fallen silent
 
 
+@timing.sensitive()
 def test_the_parent_leaves_the_stalled_engine_of_a_single_node_alone(make_cluster):
     moves = lab.Moves(make_cluster, nodes=1)
     cluster = moves.cluster
@@ -69,7 +71,7 @@ def test_the_parent_leaves_the_stalled_engine_of_a_single_node_alone(make_cluste
     assert cluster.changes() == 1
 
 
-@pytest.mark.safety
+@safety.critical()
 def test_a_standby_leaves_a_frozen_holder_its_address_only_while_it_is_drained(make_cluster):
     cluster = make_cluster(2)
     cluster.start()
@@ -85,7 +87,7 @@ def test_a_standby_leaves_a_frozen_holder_its_address_only_while_it_is_drained(m
     cluster.settle("n1")
 
 
-@pytest.mark.safety
+@safety.critical()
 def test_a_node_that_starts_waits_for_the_kernel_of_a_killed_holder(make_cluster):
     moves = leave_alone(make_cluster)
     cluster = moves.cluster
@@ -94,10 +96,10 @@ def test_a_node_that_starts_waits_for_the_kernel_of_a_killed_holder(make_cluster
     assert_served(moves, 3)
     moves.ns("n1").ip(*(f"addr flush dev eth0 to {vip}" for vip in lab.VIPS))  # as expiry would
     moves.wait_holder("n2")
-    assert cluster.dual_ms() == 0
+    cluster.assert_no_overlap()
 
 
-@pytest.mark.safety
+@safety.critical()
 def test_a_node_that_starts_leaves_the_vip_to_a_holder_whose_firewall_rejects_it(make_cluster):
     cluster = leave_alone(make_cluster).cluster
     cluster.net.hosts["n1"].ns.run("nft", "-f", "-", stdin="""table inet admin {
@@ -108,7 +110,7 @@ def test_a_node_that_starts_leaves_the_vip_to_a_holder_whose_firewall_rejects_it
     cluster.quiet(3.5, lambda: cluster.holders() == {"n1"})
 
 
-@pytest.mark.safety
+@safety.critical()
 def test_the_keeper_of_a_stalled_engine_yields_when_a_partition_heals(make_cluster):
     cluster = make_cluster(2, interval="200ms")
     cluster.start()
@@ -125,18 +127,20 @@ def test_the_keeper_of_a_stalled_engine_yields_when_a_partition_heals(make_clust
                        "the keeper says why")
 
 
+@timing.sensitive()
 def test_a_sole_holder_whose_keeper_is_killed_ends_in_time_for_a_restart(make_cluster):
     cluster = make_cluster(1)
     cluster.start()
     cluster.wait_holder("n1")
     wait_sole(cluster)
     network.kill([cluster["n1"].keeper_pid()], signal.SIGKILL)
-    assert cluster["n1"].wait_exit() == 1
+    cluster["n1"].assert_exit(1)
     assert cluster.holders() == {"n1"}
     cluster.start()
     cluster.settle("n1")
 
 
+@timing.sensitive()
 def test_a_stalled_engine_loses_only_the_vip_that_another_node_can_take(make_cluster):
     """The one that stays has a configured kernel_lease, which is not extended."""
     other = "10.77.0.101"

@@ -5,6 +5,8 @@ import time
 
 import pytest
 
+from lab import timing
+
 
 def come_back_behind_a_silent_port(cluster):
     """n1's link goes down and up, and its port forwards nothing yet."""
@@ -14,13 +16,14 @@ def come_back_behind_a_silent_port(cluster):
     cluster.net.link("n1", True)
 
 
+@timing.sensitive()
 def test_port_that_forwards_late_makes_two_holders_until_it_does(three):
     come_back_behind_a_silent_port(three)
     three.wait_until(lambda: three.holders() == {"n1", "n2"}, "n1 claims, too")
     since_ns = time.monotonic_ns()
     three.net.heal()
     three.settle("n1")
-    assert three.dual_ms(since_ns=since_ns) < 2000
+    three.assert_no_overlap(since_ns=since_ns, beyond_ms=2000)
     assert three.changes() <= 5  # n1, n2, both, n1 again
 
 
@@ -32,7 +35,7 @@ def test_port_that_forwards_late_makes_no_holder_in_mode_quorum(make_cluster):
     cluster.quiet(3, lambda: cluster.holders() == {"n2"})
     cluster.net.heal()
     cluster.settle("n1")
-    assert cluster.dual_ms() == 0
+    cluster.assert_no_overlap()
 
 
 def set_interface(cluster, up):
@@ -53,4 +56,4 @@ def test_a_lost_arp_request_after_the_link_came_back_makes_no_second_holder(thre
     three.net.lose_first_arp("n1", peers)
     set_link(three, True)
     three.settle("n1")
-    assert three.dual_ms() < 5
+    three.assert_no_overlap(beyond_ms=5)

@@ -6,7 +6,7 @@ import subprocess
 
 import pytest
 
-from lab import config
+from lab import config, timing
 from lab.hooks import Systemd
 
 START = "--no-ask-password start haproxy.service varnish.service"
@@ -31,16 +31,18 @@ def wait_order(cluster, name, order):
                        f"{name}: {order}, not {cluster.systemd[name].orders()}", 30)
 
 
+@timing.sensitive()
 def test_services_follow_the_vip(served):
     wait_order(served, "n1", START)
     served.wait_until(lambda: served["n1"].vip()["service"]["state"] == "started", "status says so")
     assert served["n1"].tool("drain").returncode == 0
     wait_order(served, "n2", START)
     wait_order(served, "n1", STOP)
-    assert served["n2"].stop() == 0  # and a shutdown stops them, too
+    served["n2"].stop_cleanly()  # and a shutdown stops them, too
     wait_order(served, "n2", STOP)
 
 
+@timing.sensitive()
 def test_a_service_that_is_not_started_holds_up_no_vip_and_is_named(served):
     served.systemd["n2"].refusal.write_text("Interactive authentication required.\n")
     served["n1"].stop()
@@ -54,6 +56,7 @@ def test_a_service_that_is_not_started_holds_up_no_vip_and_is_named(served):
                       "it is tried again", 40)
 
 
+@timing.sensitive()
 def test_a_crash_leaves_services_running_where_the_vip_comes_back(make_cluster):
     cluster = make_cluster(1, interval="1s", vip={"web": {"service": UNITS}})
     cluster.directory.chmod(0o755)
@@ -67,6 +70,7 @@ def test_a_crash_leaves_services_running_where_the_vip_comes_back(make_cluster):
     assert set(cluster.systemd["n1"].orders()) == {START}
 
 
+@timing.sensitive()
 def test_a_reload_stops_the_units_that_it_takes_away(served):
     def reload(units, *orders):
         before = len(served.systemd["n1"].orders())
@@ -100,6 +104,7 @@ def events(log):
     return [line.split()[1] for line in log.read_text().splitlines() if " web " in line]
 
 
+@timing.sensitive()
 def test_what_serves_the_address_of_another_program_is_left_alone(make_cluster):
     """The VIP that n1 never holds shows when the time for stopping has come."""
     cluster = make_cluster(2, interval="1s", vip={
@@ -112,7 +117,7 @@ def test_what_serves_the_address_of_another_program_is_left_alone(make_cluster):
     _, log = follow(cluster)
     cluster.start()
     wait_order(cluster, "n1", other)
-    assert cluster["n2"].stop() == 0  # or it might be the first to take the address
+    cluster["n2"].stop_cleanly()  # or it might be the first to take the address
     cluster["n1"].host.ns.ip(f"addr del {FOREIGN}")
     wait_order(cluster, "n1", START)
     cluster.wait_until(lambda: events(log), "the program is called", 30)
@@ -125,7 +130,7 @@ def test_what_another_program_takes_over_runs_until_its_address_has_gone(served)
     served.wait_until(lambda: events(log) == ["holding"], "it is told what is so", 30)
     served["n1"].host.ns.ip(f"addr add {FOREIGN}")
     served.wait_until(lambda: served["n1"].vip()["state"] == "fault", "n1 gives way", 30)
-    assert served["n2"].stop() == 0
+    served["n2"].stop_cleanly()
     served.quiet(2, lambda: served.systemd["n1"].orders()[-1] == START and len(events(log)) == 1)
     served["n1"].host.ns.ip("link set eth0 down")  # so that nobody holds it afterwards
     served["n1"].host.ns.ip(f"addr del {FOREIGN}")
@@ -133,6 +138,7 @@ def test_what_another_program_takes_over_runs_until_its_address_has_gone(served)
     served.wait_until(lambda: events(log)[-1] in ("standby", "fault"), "it is told at last", 30)
 
 
+@timing.sensitive()
 def test_a_follower_that_is_stopped_right_after_the_daemon_still_says_standby(make_cluster):
     cluster = make_cluster(1, interval="1s")
     cluster.start()
@@ -140,12 +146,13 @@ def test_a_follower_that_is_stopped_right_after_the_daemon_still_says_standby(ma
     follower, log = follow(cluster)
     cluster.wait_until(lambda: events(log) == ["holding"], "it is told what is so", 30)
     follower.send_signal(signal.SIGSTOP)
-    assert cluster["n1"].stop() == 0
+    cluster["n1"].stop_cleanly()
     follower.terminate()
     follower.send_signal(signal.SIGCONT)
     assert (follower.wait(30), events(log)) == (0, ["holding", "standby"])
 
 
+@timing.sensitive()
 def test_a_program_with_rights_follows_the_vip(make_cluster):
     cluster = make_cluster(2, interval="1s")
     cluster.start()

@@ -10,11 +10,12 @@ import time
 
 import pytest
 
-from lab import answering, paths
+from lab import answering, paths, safety, timing
 from lab.daemon import PASSWD
 from lab.hooks import Hook, RECORDER, example, with_hooks
 
 
+@timing.sensitive()
 def test_the_hook_is_told_of_holding_and_of_standby(make_cluster):
     cluster, hooks = with_hooks(make_cluster, vip={"web": {"address": ["10.77.0.100",
                                                                        "10.77.0.102"]}})
@@ -33,12 +34,13 @@ def test_the_hook_is_told_of_holding_and_of_standby(make_cluster):
         "state": "holding", "holder": "n1", "reason": "the VIP had no holder", "node": "n1",
         "cluster": "lab", "check": None, "peer": None,
         "text": "n1 (cluster lab): VIP web is now held by this node: the VIP had no holder"}
-    assert cluster["n1"].stop() == 0
+    cluster["n1"].stop_cleanly()
     assert hooks["n1"].events() == ["holding", "standby"]  # before the daemon had ended
     assert hooks["n1"].calls()[1][1]["reason"] == "this node is shutting down"
     cluster.wait_until(lambda: hooks["n2"].events() == ["holding"], "n2 was told")
 
 
+@timing.sensitive()
 def test_the_hook_is_told_of_faults_and_of_checks(make_cluster):
     cluster = make_cluster(1)
     node = cluster["n1"]
@@ -57,12 +59,13 @@ def test_the_hook_is_told_of_faults_and_of_checks(make_cluster):
     assert (data["event"], data["state"], data["check"]) == ("health", "failed", "fit")
     assert data["reason"] == "the check failed: exit code 1"
     assert data["vip"] is None and variables["VIPGOSSIP_VIP"] == ""
-    assert node.stop() == 0
+    node.stop_cleanly()
     cluster.net.hosts["n1"].ns.ip("addr add 10.77.0.100/32 dev eth0")
     node.start()
     cluster.wait_until(lambda: "fault" in hook.events(), "the fault is told")
 
 
+@timing.sensitive()
 def test_two_holders_are_a_conflict_and_the_survivor_asserts_itself_again(make_cluster):
     cluster, hooks = with_hooks(make_cluster)
     cluster.start()
@@ -82,6 +85,7 @@ def test_two_holders_are_a_conflict_and_the_survivor_asserts_itself_again(make_c
     assert found[-1] == ("n2", None)
 
 
+@timing.sensitive()
 def test_a_hook_that_hangs_delays_no_takeover_and_is_killed(make_cluster):
     cluster, hooks = with_hooks(make_cluster, recipe="sleep 1000", hook_timeout="500ms")
     cluster.start()
@@ -92,10 +96,11 @@ def test_a_hook_that_hangs_delays_no_takeover_and_is_killed(make_cluster):
                        in cluster["n2"].log_text(), "the log says so")
     assert hooks["n2"].calls() == []
     begun = time.monotonic()
-    assert cluster["n2"].stop() == 0
+    cluster["n2"].stop_cleanly()
     assert time.monotonic() - begun < 8
 
 
+@timing.sensitive()
 def test_calls_are_made_one_at_a_time_in_order(make_cluster):
     cluster, hooks = with_hooks(make_cluster, nodes=1, recipe="sleep 0.3")
     cluster.start()
@@ -120,6 +125,7 @@ def reload(cluster, *names):
         assert done.returncode == 0, done.stderr
 
 
+@timing.sensitive()
 def test_a_reload_ends_no_call_and_each_is_told_the_names_of_its_moment(make_cluster):
     """The VIP that comes with the reload stands before the other in the file."""
     cluster, hooks = with_hooks(make_cluster, nodes=1, recipe="sleep 1.5",
@@ -139,7 +145,8 @@ def test_a_reload_ends_no_call_and_each_is_told_the_names_of_its_moment(make_clu
             for variables, data in hooks["n1"].calls()]
     assert told == [("health", None, "", "up"), ("holding", "web", "10.77.0.100", None),
                     ("holding", "another", "10.77.0.103 10.77.0.104", None)]
-    assert set(lasting) <= set(node.pids()) and "ended" not in node.log_text()
+    safety.require(set(lasting) <= set(node.pids()))
+    assert "ended" not in node.log_text()
 
 
 def gated(hook):
@@ -150,6 +157,7 @@ def gated(hook):
     return hook.program.parent / "go"
 
 
+@timing.sensitive()
 def test_a_slow_hook_gets_every_event_once_and_in_order_over_three_reloads(make_cluster):
     cluster, hooks = with_hooks(make_cluster, nodes=1, hook_timeout="60s",
                                 check={"up": dict(FAILING)})
@@ -167,13 +175,14 @@ def test_a_slow_hook_gets_every_event_once_and_in_order_over_three_reloads(make_
     assert hooks["n1"].calls() == [] and node.pid_of("checker") == before
     go.touch()
     cluster.wait_until(lambda: len(hooks["n1"].calls()) == 5, "five calls")
-    assert node.stop() == 0
+    node.stop_cleanly()
     assert [(data["event"], data["state"]) for _, data in hooks["n1"].calls()] == [
         ("health", "failed"), ("holding", "holding"), ("health", "ok"), ("health", "failed"),
         ("health", "ok"), ("standby", "standby")]
     assert "killed" not in node.log_text()
 
 
+@timing.sensitive()
 def test_another_hook_is_called_from_the_next_event_on(make_cluster):
     """The one that runs when the file changes comes to its end first."""
     cluster, hooks = with_hooks(make_cluster, nodes=1, hook_timeout="60s",
@@ -190,11 +199,12 @@ def test_another_hook_is_called_from_the_next_event_on(make_cluster):
     assert hooks["n1"].calls() == [] and not (node.directory / "told").exists()
     go.touch()
     cluster.wait_until((node.directory / "told").exists, "the other one was called")
-    assert node.stop() == 0
+    node.stop_cleanly()
     assert hooks["n1"].events() == ["health"]
     assert (node.directory / "told").read_text().split() == ["holding", "standby"]
 
 
+@timing.sensitive()
 def test_a_gateway_check_that_a_reload_adds_works_and_no_event_is_lost(make_cluster):
     cluster, hooks = with_hooks(make_cluster, nodes=1, hook_timeout="60s",
                                 check={"up": dict(FAILING)})
@@ -243,6 +253,7 @@ def with_retiring_checker(make_cluster):
 
 
 @pytest.mark.root("switch users")
+@timing.sensitive()
 def test_a_checker_that_needs_other_groups_is_replaced_and_no_event_is_lost(make_cluster):
     cluster, hooks, go = with_retiring_checker(make_cluster)
     node = cluster["n1"]
@@ -254,13 +265,14 @@ def test_a_checker_that_needs_other_groups_is_replaced_and_no_event_is_lost(make
 
 
 @pytest.mark.root("switch users")
+@timing.sensitive()
 def test_a_daemon_that_stops_while_its_checker_is_replaced_tells_the_hook_everything(make_cluster):
     cluster, hooks, go = with_retiring_checker(make_cluster)
     node = cluster["n1"]
     node.process.send_signal(signal.SIGTERM)
     cluster.wait_holder(None)
     go.touch()
-    assert node.wait_exit() == 0
+    node.assert_exit(0)
     assert hooks["n1"].events() == ["health", "holding", "standby"]
 
 
@@ -273,9 +285,10 @@ def test_a_hook_that_fails_is_named_in_the_log(make_cluster, program, said):
     cluster.wait_holder("n1")
     cluster.wait_until(lambda: f"hook {program}, holding: {said}" in cluster["n1"].log_text(),
                        "the log says so")
-    assert cluster["n1"].stop() == 0
+    cluster["n1"].stop_cleanly()
 
 
+@timing.sensitive()
 def test_the_example_posts_each_change_to_a_webhook(make_cluster, api):
     cluster = make_cluster(1, hook=[example("webhook"), "--all", "http://127.0.0.1:9100/alerts"])
     receiver = api(cluster, "n1", {"/alerts": (204, {}, b"")})
@@ -286,6 +299,7 @@ def test_the_example_posts_each_change_to_a_webhook(make_cluster, api):
     assert receiver.asked[0][1]["Content-Type"] == "application/json"
 
 
+@timing.sensitive()
 def test_the_example_has_a_cloud_api_move_the_address(make_cluster, api):
     cluster = make_cluster(1)
     node = cluster["n1"]
@@ -385,6 +399,7 @@ def write_hooks(cluster):
         node.write_config({**cluster.config, "hook_timeout": "30s", "hook": str(hook)})
 
 
+@timing.sensitive()
 def test_the_example_takes_an_address_off_a_dead_node_where_the_api_wants_that(make_cluster):
     cluster = make_cluster(2)
     write_hooks(cluster)
@@ -402,6 +417,7 @@ def test_the_example_takes_an_address_off_a_dead_node_where_the_api_wants_that(m
 
 
 @pytest.mark.parametrize("late", ["retry", "request"])
+@timing.sensitive()
 def test_the_example_does_not_move_an_address_back_that_went_on_meanwhile(make_cluster, late):
     """n1 holds first, and its word comes to the API after that of n2."""
     cluster = make_cluster(2)

@@ -6,7 +6,7 @@ import subprocess
 
 import pytest
 
-from lab import paths
+from lab import paths, timing
 from lab.hooks import example
 from lab.mock_pools import ADDRESS, create
 
@@ -24,6 +24,7 @@ def texts(node, receiver):
     return found
 
 
+@timing.sensitive()
 def test_a_start_sends_nothing_and_a_move_of_many_vips_one_message(make_cluster, api):
     vips = {f"v{n}": {"address": [f"10.77.0.{110 + n}"]} for n in range(3)}
     cluster = make_cluster(2, hook=HOOK, vip=vips, check={"up": {"exec": ["/bin/true"]}})
@@ -40,7 +41,7 @@ def test_a_start_sends_nothing_and_a_move_of_many_vips_one_message(make_cluster,
     cluster.start("n2")
     settled("n1")
     assert texts(n1, receivers[n1]) == texts(n2, receivers[n2]) == []
-    assert n1.stop() == 0
+    n1.stop_cleanly()
     settled("n2")
     cluster.start("n1")
     settled("n1")
@@ -48,14 +49,15 @@ def test_a_start_sends_nothing_and_a_move_of_many_vips_one_message(make_cluster,
         [text] = texts(node, receivers[node])
         assert f"is now held by this node: {cause}. The same goes for" in text
         assert all(name in text for name in ("web", *vips))
-    assert n2.stop() == 0
+    n2.stop_cleanly()
     cluster.wait_alive("n1", "n2", "left")
-    assert n1.stop() == 0
+    n1.stop_cleanly()
     [outage] = [json.loads(body)["text"] for body in receivers[n1].bodies]
     assert "is not held by this node" in outage and all(name in outage for name in ("web", *vips))
     assert receivers[n2].bodies == []
 
 
+@timing.sensitive()
 def test_the_end_of_a_service_is_reported_by_its_name(pooled, api):
     cluster, host = pooled(1)
     node = cluster["n1"]
@@ -69,6 +71,7 @@ def test_the_end_of_a_service_is_reported_by_its_name(pooled, api):
     assert text.startswith(f"VIP {ADDRESS} (service proxy) is not held by this node")
 
 
+@timing.sensitive()
 def test_the_test_message_says_why_it_failed(make_cluster, api):
     cluster = make_cluster(1)
     node = cluster["n1"]
@@ -83,6 +86,7 @@ def test_the_test_message_says_why_it_failed(make_cluster, api):
     assert done.returncode == 1 and "the hook failed" in done.stderr and "404" in done.stderr
 
 
+@timing.sensitive()
 def test_a_variable_turns_the_messages_on(make_cluster, api):
     cluster = make_cluster(1)
     node = cluster["n1"]

@@ -11,7 +11,7 @@ import time
 
 import pytest
 
-from lab import network, paths
+from lab import network, paths, safety
 
 pytestmark = pytest.mark.root("switch users")
 REFUSED = 126
@@ -260,4 +260,4 @@ def test_a_program_is_killed_when_the_checker_hangs_up(service):
         deadline = time.monotonic() + 20
         while not (pid.exists() and pid.read_text()) and time.monotonic() < deadline:
             time.sleep(0.01)
-    assert network.wait_gone([int(pid.read_text())])
+    safety.require(network.wait_gone([int(pid.read_text())]))

@@ -5,7 +5,7 @@ import time
 
 import pytest
 
-from lab import daemon
+from lab import daemon, timing
 
 VIP = "10.77.0.100"
 # From the last moment in which keepalived has the address to the first one in which vipgossip has.
@@ -58,6 +58,7 @@ def said(cluster, name):
     pytest.param("n1", NODES, id="n1-unicast"), pytest.param("n2", (), id="n2-to all routers"),
     pytest.param("other", NODES, id="other-unicast"),
     pytest.param("other", (), id="other-to all routers")))
+@timing.sensitive(stall_ms=100)
 def test_vipgossip_serves_as_soon_as_keepalived_stops(make_cluster, where, peers):
     cluster = make_cluster(2, services=True, interval=INTERVAL)
     if where == "other":
@@ -73,7 +74,7 @@ def test_vipgossip_serves_as_soon_as_keepalived_stops(make_cluster, where, peers
     client = cluster.client()
     time.sleep(0.3)
     since_ns = time.monotonic_ns()
-    assert old.stop() == 0
+    old.stop_cleanly()
     gone_ns = time.monotonic_ns()
     cluster.settle("n1", seconds=30)
     report = client.stop()
@@ -81,12 +82,13 @@ def test_vipgossip_serves_as_soon_as_keepalived_stops(make_cluster, where, peers
                   for start, end in cluster.watch.intervals(VIP).get(name, []) if end > gone_ns)
     print(report.data)
     assert (held_ns - gone_ns) / 1e6 < MOVE_MS + report.stall_ms_max
-    assert cluster.dual_ms(VIP, since_ns) == 0
+    cluster.assert_no_overlap(VIP, since_ns)
     cluster.wait_until(lambda: all(cluster[name].status()["status"] == "ok" for name in NODES),
                        f"all is well: {said(cluster, 'n1')}")
 
 
 @pytest.mark.parametrize("prefix", (32, 16), ids=("alone", "with the network's prefix"))
+@timing.sensitive(stall_ms=100)
 def test_keepalived_takes_the_address_back_on_the_host_of_the_holder(make_cluster, prefix):
     cluster = make_cluster(2, services=True, interval=INTERVAL)
     cluster.start()
@@ -98,12 +100,12 @@ def test_keepalived_takes_the_address_back_on_the_host_of_the_holder(make_cluste
     cluster.wait_until(lambda: "Entering MASTER STATE" in old.log_text(), "keepalived is master")
     time.sleep(1)
     for name in reversed(NODES):
-        assert cluster[name].stop() == 0
+        cluster[name].stop_cleanly()
     cluster.wait_until(old.has_address, "keepalived has it")
     time.sleep(1)
     report = client.stop()
     print(report.data, old.log_text())
-    assert cluster.dual_ms(VIP, since_ns) == 0
+    cluster.assert_no_overlap(VIP, since_ns)
     assert old.has_address()
-    assert report.outage_ms < BACK_MS + report.stall_ms_max
+    timing.assert_below(report.outage_ms, BACK_MS + report.stall_ms_max)
     assert set(report.answered_by()) == {"n1"}

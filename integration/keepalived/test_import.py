@@ -5,7 +5,7 @@ import re
 import pytest
 
 from lab import cluster as lab_cluster
-from lab import parity
+from lab import parity, timing
 
 VIP = lab_cluster.VIP
 SECOND = "10.77.0.101"
@@ -76,6 +76,7 @@ def test_an_interface_of_vrrp_with_only_a_link_local_address_is_reported(node):
 
 
 @pytest.mark.parametrize("device", ("eth0", "lo"))
+@timing.sensitive()
 def test_hosts_meet_on_the_interface_of_vrrp(make_cluster, device):
     cluster = make_cluster(2)
     parity.add_second_switch(cluster.net)
@@ -91,6 +92,7 @@ def test_hosts_meet_on_the_interface_of_vrrp(make_cluster, device):
 
 
 @pytest.mark.parametrize("public", ("10.77.0.2/16", "5.0.0.2/24"))
+@timing.sensitive()
 def test_paths_do_not_cross_if_one_host_has_a_vip_on_the_interface_of_vrrp(make_cluster, public):
     cluster = make_cluster(2)
     parity.add_second_switch(cluster.net)
@@ -105,6 +107,7 @@ def test_paths_do_not_cross_if_one_host_has_a_vip_on_the_interface_of_vrrp(make_
                        == [{"n2": "same"}, {"n1": "same"}], "the hosts hear each other")
 
 
+@timing.sensitive()
 def test_hosts_may_have_different_instances_and_other_pairs_are_not_listed(make_cluster):
     cluster = make_cluster(4)
     web, db = instance(VIP), instance(SECOND, number=52)

@@ -3,7 +3,7 @@
 import pytest
 
 from lab import cluster as lab_cluster
-from lab import container
+from lab import container, timing
 
 VIP = "10.77.0.100"
 COMPOSE = {
@@ -42,12 +42,13 @@ def wait_well(run, nodes):
         assert "differs" not in node.status().stdout
 
 
+@timing.sensitive()
 def test_a_compose_file_works_as_it_is(run):
     nodes = [run("n1", "--loglevel", "debug", KEEPALIVED_PRIORITY="200"),
              run("n2", "--copy-service", KEEPALIVED_PRIORITY="100")]
     run.cluster.wait_holder("n1")
     wait_well(run, nodes)
-    assert nodes[0].stop() == 0
+    nodes[0].stop_cleanly()
     run.cluster.wait_holder("n2")
 
 
@@ -55,6 +56,7 @@ def test_a_compose_file_works_as_it_is(run):
     {"n1": "10.77.0.2", "n2": "10.77.0.1"},
     {"n1": "#PYTHON2BASH:['10.77.0.1', '10.77.0.2']", "n2": "10.77.0.1"},
 ), ids=("the others only", "with and without this node"))
+@timing.sensitive()
 def test_each_node_knows_only_its_own_priority_and_its_peers(run, lists):
     nodes = [run("n1", KEEPALIVED_UNICAST_PEERS=lists["n1"], KEEPALIVED_PRIORITY="110"),
              run("n2", KEEPALIVED_UNICAST_PEERS=lists["n2"], KEEPALIVED_PRIORITY="190")]
@@ -62,12 +64,14 @@ def test_each_node_knows_only_its_own_priority_and_its_peers(run, lists):
     wait_well(run, nodes)
 
 
+@timing.sensitive()
 def test_an_interface_that_is_the_default_of_the_image_is_no_trap(run):
     nodes = [run("n1", KEEPALIVED_INTERFACE="ens19"), run("n2", KEEPALIVED_INTERFACE=None)]
     wait_well(run, nodes)
     assert "ens19 is not an interface of this host" in nodes[0].log_text()
 
 
+@timing.sensitive()
 def test_an_address_goes_on_its_own_interface_and_brings_its_network(run):
     host = run.cluster.net.hosts["n1"]
     host.add_interface("eth1", "10.88.0.1")
@@ -78,6 +82,7 @@ def test_an_address_goes_on_its_own_interface_and_brings_its_network(run):
     assert "203.0.113.5" in host.ns.run("ip", "address", "show", "eth1")
 
 
+@timing.sensitive()
 def test_two_containers_on_a_host_differ_in_their_router_id_only(run):
     """They start in another order on each host, and one has the current options of osixia."""
     other, nodes = "10.77.0.101", []
@@ -92,7 +97,7 @@ def test_two_containers_on_a_host_differ_in_their_router_id_only(run):
     run.cluster.wait_holder("n1")
     run.cluster.wait_holder("n2", other)
     wait_well(run, nodes)
-    assert nodes[0].stop() == 0
+    nodes[0].stop_cleanly()
     run.cluster.wait_holder("n2")
     assert run.cluster.holders(other) == {"n2"}
 
@@ -108,6 +113,7 @@ def test_a_check_script_moves_the_vip(run):
     run.cluster.wait_holder("n2")
 
 
+@timing.sensitive()
 def test_our_own_variables_work_beside_theirs(run):
     key = lab_cluster.KEY_EXAMPLE
     nodes = [run("n1", KEEPALIVED_PASSWORD=None, VIPGOSSIP_KEY=key, KEEPALIVED_PRIORITY="200"),
@@ -117,15 +123,17 @@ def test_our_own_variables_work_beside_theirs(run):
     wait_well(run, nodes)
 
 
+@timing.sensitive()
 def test_without_a_password_it_says_which_line_to_add(run):
     node = run("n1", KEEPALIVED_PASSWORD=None)
-    assert node.wait_exit() == 2
+    node.assert_exit(2)
     line = next(word for word in node.log_text().split() if word.startswith("VIPGOSSIP_KEY="))
     nodes = [run(name, KEEPALIVED_PASSWORD=None, VIPGOSSIP_KEY=line.partition("=")[2])
              for name in ("n1", "n2")]
     wait_well(run, nodes)
 
 
+@timing.sensitive()
 def test_the_address_of_a_network_that_comes_later_is_waited_for(run):
     host = run.cluster.net.hosts["n1"]
     host.ns.ip(f"addr del {host.v4}/16 dev eth0")
@@ -138,10 +146,11 @@ def test_the_address_of_a_network_that_comes_later_is_waited_for(run):
     wait_well(run, nodes)
 
 
+@timing.sensitive()
 def test_a_mounted_keepalived_conf_is_named_with_the_command_that_converts_it(run):
     file = run.cluster.directory / "keepalived.conf"
     file.write_text("vrrp_instance web {}\n")
     node = run("n1", KEEPALIVED_UNICAST_PEERS=None, KEEPALIVED_VIRTUAL_IPS=None,
                KEEPALIVED_CONF=str(file))
-    assert node.wait_exit() == 2
+    node.assert_exit(2)
     assert f"vipgossip import {file}" in node.log_text()

@@ -6,7 +6,7 @@ import subprocess
 import tempfile
 import time
 
-from lab import again, client, config, daemon, network, paths, safety, stalls, watch
+from lab import again, client, config, daemon, network, paths, safety, stalls, timing, watch
 
 VIP = "10.77.0.100"
 PRIORITIES = (200, 150, 100, 80, 60, 50, 40, 30, *range(20, 0, -1), *[1] * 36)
@@ -116,9 +116,10 @@ class Cluster:
         while True:
             result = predicate()
             if result:
+                safety.OBSERVED.holders = 0
                 return result
             if time.monotonic() > deadline:
-                raise AssertionError(f"after {seconds} s still not: {what}\n{self.report()}")
+                raise timing.TimingError(f"after {seconds} s still not: {what}\n{self.report()}")
             self.watch.wait(POLL_SECONDS * self.stretch)
 
     def wait_holder(self, name, address=VIP, seconds=PATIENCE_SECONDS):
@@ -180,7 +181,9 @@ class Cluster:
         stretched with the interval (conftest.py), so that it covers as many heartbeats."""
         deadline = time.monotonic() + seconds * self.stretch
         while time.monotonic() < deadline:
-            assert check(), self.report()
+            with timing.sensitive():
+                assert check(), self.report()
+            safety.OBSERVED.holders = 0
             self.watch.wait(POLL_SECONDS * self.stretch)
 
     def undisturbed(self, action, address=VIP, runs=3):
@@ -193,18 +196,18 @@ class Cluster:
         for left in reversed(range(runs)):
             changes, since_ns, failure = self.changes(address), time.monotonic_ns(), None
             try:
-                result = action()
-            except AssertionError as error:
+                with timing.sensitive():
+                    result = action()
+            except timing.TimingError as error:
                 failure = error
-                if safety.violation(error):
+                if safety.violation():
                     raise
             if (self.holders(address), self.changes(address)) != (holders, changes):
-                failure = failure or AssertionError(f"{address} moved\n{self.report()}")
+                failure = failure or timing.TimingError(f"{address} moved\n{self.report()}")
             if failure is None:
                 return result
             stall_ms = witness.longest_ms(since_ns - NOTICE_NS, time.monotonic_ns())
-            if (left == 0 or stall_ms < again.stall_needed_ms(failure)
-                    or safety.violation(failure)):
+            if left == 0 or stall_ms < again.stall_needed_ms(failure):
                 raise failure
             reason = str(failure).partition("\n")[0]
             again.INNER.append(f"the machine stalled for {stall_ms:.0f} ms: {reason}")
@@ -221,6 +224,10 @@ class Cluster:
 
     def dual_ms(self, address=VIP, since_ns=0):
         return self.watch.dual_ms(address, since_ns)
+
+    def assert_no_overlap(self, address=VIP, since_ns=0, beyond_ms=0):
+        dual_ms = self.dual_ms(address, since_ns)
+        safety.require(dual_ms <= beyond_ms, f"two hosts had {address} for {dual_ms} ms")
 
     def max_gap_ms(self, address=VIP, since_ns=0):
         return self.watch.max_gap_ms(address, since_ns)

@@ -63,6 +63,16 @@ class Daemon:
     def wait_exit(self, seconds=STOP_SECONDS):
         return self.process.wait(seconds)
 
+    @safety.critical()
+    def assert_exit(self, expected, seconds=STOP_SECONDS):
+        code = self.wait_exit(seconds)
+        assert code == expected, f"exit code {code}, not {expected}"
+
+    @safety.critical()
+    def stop_cleanly(self):
+        code = self.stop()
+        assert code == 0, f"exit code {code}"
+
     def log_text(self):
         return self.log.read_text(errors="replace") if self.log.exists() else ""
 

@@ -8,7 +8,7 @@ import subprocess
 import tempfile
 import time
 
-from lab import paths
+from lab import paths, timing
 
 START_SECONDS = 10
 # Exceptions, console calls, and what the Content-Security-Policy blocked.
@@ -92,7 +92,7 @@ class Browser:
         deadline = time.monotonic() + seconds
         while not re.search(pattern, self.text(selector)):
             if time.monotonic() > deadline:
-                raise AssertionError(f"{selector} says no '{pattern}':\n{self.text()}")
+                raise timing.TimingError(f"{selector} says no '{pattern}':\n{self.text()}")
             time.sleep(0.05)
 
     def width(self, pixels):

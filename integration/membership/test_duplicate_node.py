@@ -5,6 +5,8 @@ import time
 
 import pytest
 
+from lab import timing
+
 
 @pytest.fixture(name="twins")
 def fixture_twins(make_cluster):
@@ -18,10 +20,11 @@ def fixture_twins(make_cluster):
     cluster.wait_until(lambda: len(cluster.running()) == 2, "one of the twins stopped", 20)
     pair = [cluster["n1"], clone]
     pair.sort(key=lambda node: node.process.poll() is not None)
-    assert pair[1].wait_exit() == 1
+    pair[1].assert_exit(1)
     return cluster, *pair
 
 
+@timing.sensitive()
 def test_a_twin_that_is_started_again_disturbs_nobody_until_the_name_is_free(twins):
     cluster, stays, ended = twins
     cluster.wait_until(lambda: stays.vip()["state"] == "holding", "it serves", 20)
@@ -35,7 +38,7 @@ def test_a_twin_that_is_started_again_disturbs_nobody_until_the_name_is_free(twi
         done = ended.tool(command)
         assert done.returncode == 1 and text in done.stderr
     assert stays.vip()["state"] == "holding" and cluster.changes() == changes
-    assert stays.stop() == 0
+    stays.stop_cleanly()
     cluster.wait_until(lambda: ended.vip()["state"] == "holding", "it goes on by itself", 30)
     assert ended.status()["retry_ms"] is None
 
@@ -52,21 +55,23 @@ def ask_late(node, end):
         return b"".join(iter(lambda: client.recv(65536), b""))
 
 
+@timing.sensitive()
 def test_an_engine_that_ends_answers_the_clients_that_it_has_accepted(twins):
     cluster, stays, ended = twins
     ended.start()
     cluster.wait_until(lambda: ended.status() is not None, "it answers")
     for node in (ended, stays):  # an idle engine, and one that holds the VIP
         assert b"uptime_ms" in ask_late(node, node.process.terminate)
-        assert node.wait_exit() == 0
+        node.assert_exit(0)
 
 
+@timing.sensitive()
 def test_who_restarts_a_twin_that_waits_need_not_wait(twins):
     cluster, stays, ended = twins
     ended.start()
     cluster.wait_until(lambda: ended.status() is not None, "it answers")
-    assert stays.stop() == 0
-    assert ended.stop() == 0
+    stays.stop_cleanly()
+    ended.stop_cleanly()
     ended.start()
     cluster.wait_until(lambda: ended.status() is not None, "it answers again")
     assert ended.status()["retry_ms"] is None

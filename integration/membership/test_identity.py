@@ -6,7 +6,7 @@ import subprocess
 
 import pytest
 
-from lab import cluster as lab_cluster, config, earlier
+from lab import cluster as lab_cluster, config, earlier, timing
 from lab.members import listed, name_host, wait_listed, wait_problem
 
 VIP = lab_cluster.VIP
@@ -59,6 +59,7 @@ def start_clone(cluster):
     wait_stored(cluster.start("n3"), "n3", "refused")
 
 
+@timing.sensitive()
 def test_names_match_a_host_with_a_domain_and_a_misspelt_one_is_reported(make_hosts):
     cluster = make_hosts("a.example.org", "B.example.org", "w.example.org",
                          node={"bb": {"priority": 200}, "w": {"witness": True}})
@@ -72,12 +73,13 @@ def test_names_match_a_host_with_a_domain_and_a_misspelt_one_is_reported(make_ho
         assert node.tool("reload").returncode == 0
         assert node.status()["unmatched_names"] == []
     cluster.wait_holder("n2")
-    assert cluster["n1"].stop() == 0
+    cluster["n1"].stop_cleanly()
     cluster.wait_alive("n2", "a.example.org", "left")
     assert cluster["n2"].tool("forget", "A").stdout.startswith("a.example.org was removed")
-    assert cluster.dual_ms() < 5
+    cluster.assert_no_overlap(beyond_ms=5)
 
 
+@timing.sensitive()
 def test_an_ambiguous_name_is_reported_and_not_guessed(make_hosts):
     cluster = make_hosts("b.one.org", "b.two.org", node={"b": {"priority": 200}})
     cluster.start("n1").wait_holder("n1")
@@ -91,6 +93,7 @@ def test_an_ambiguous_name_is_reported_and_not_guessed(make_hosts):
     cluster.wait_holder("n2")
 
 
+@timing.sensitive()
 def test_a_host_name_that_comes_before_or_after_the_address_is_used(make_hosts):
     cluster = make_hosts("localhost", "localhost", node={"a": {"priority": 200}})
     host = cluster.net.hosts["n2"]
@@ -105,11 +108,12 @@ def test_a_host_name_that_comes_before_or_after_the_address_is_used(make_hosts):
     wait_listed(cluster, "a", "b")
     cluster.wait_holder("n1")
     assert cluster["n1"].tool("reload").returncode == 0
-    assert cluster["n1"].stop() == 0
+    cluster["n1"].stop_cleanly()
     cluster.wait_holder("n2")
-    assert cluster.dual_ms() < 5
+    cluster.assert_no_overlap(beyond_ms=5)
 
 
+@timing.sensitive()
 def test_a_holder_keeps_its_name_and_a_standby_takes_one_that_has_settings(make_hosts):
     cluster = make_hosts("a", "ubuntu", node={"a": {"priority": 200}, "b": {"priority": 150}})
     cluster.start("n1").wait_holder("n1")
@@ -134,6 +138,7 @@ def test_two_hosts_whose_default_name_is_replaced_are_two_nodes(make_hosts):
     cluster.wait_holder("n2")
 
 
+@timing.sensitive()
 def test_a_host_is_no_witness_once_the_one_with_the_exact_name_joins(make_hosts):
     cluster = make_hosts("db.site2.org", "db", node={"db": {"witness": True}})
     cluster.start("n1")
@@ -142,6 +147,7 @@ def test_a_host_is_no_witness_once_the_one_with_the_exact_name_joins(make_hosts)
     assert cluster["n1"].tool("reload").returncode == 0
 
 
+@timing.sensitive()
 def test_two_hosts_from_one_image_are_two_nodes(make_hosts):
     cluster = make_hosts("raspberrypi", "raspberrypi", vip={"web": {"nodes": ["raspberrypi"]}})
     cluster.start("n1").wait_holder("n1")
@@ -157,29 +163,31 @@ def test_two_hosts_from_one_image_are_two_nodes(make_hosts):
     assert cluster["n1"].tool("drain").returncode == 0
     cluster.wait_holder("n2")
     for node in cluster.nodes.values():
-        assert node.stop() == 0
+        node.stop_cleanly()
     cluster.start("n2").wait_holder("n2")
     assert cluster["n2"].status()["node"] == alias
     wait_met(cluster.start("n1"))
     wait_listed(cluster, "raspberrypi", alias)
-    assert cluster.dual_ms() < 5
+    cluster.assert_no_overlap(beyond_ms=5)
 
 
+@timing.sensitive()
 def test_a_clone_stays_out_while_the_original_reboots_and_joins_once_renamed(make_hosts):
     cluster = make_hosts("a", "b", "a", node={"a": {"priority": 200}})
     start_clone(cluster)
     wait_problem(cluster, "n2", "if 10.77.0.3 is a copy, give it a host name of its own")
-    assert cluster["n1"].stop() == 0
+    cluster["n1"].stop_cleanly()
     cluster.wait_holder("n2")
-    assert cluster["n3"].stop() == 0
+    cluster["n3"].stop_cleanly()
     wait_problem(cluster.start("n3"), "n3", "if this host is a copy, give it a host name")
     cluster.quiet(1, lambda: cluster.holders() == {"n2"})
     assert listed(cluster["n2"])["a"]["addresses"] == ["10.77.0.1"]
     cluster.start("n1").wait_holder("n1")
-    assert cluster["n3"].stop() == 0
+    cluster["n3"].stop_cleanly()
     name_host(cluster["n3"], "c")
     wait_met(cluster.start("n3"))
-    assert cluster.holders() == {"n1"} and cluster.dual_ms() < 5
+    cluster.assert_no_overlap(beyond_ms=5)
+    assert cluster.holders() == {"n1"}
 
 
 @pytest.mark.long
@@ -226,6 +234,7 @@ def test_a_disk_that_moves_to_another_machine_keeps_its_name(make_hosts):
     assert cluster["n3"].status()["node"] == "a"
 
 
+@timing.sensitive()
 def test_a_staging_copy_takes_nothing_and_leaves_when_told_how(make_hosts):
     cluster = make_hosts("a", "b", "staging", node={"staging": {"priority": 250}})
     staging = config.merge(cluster.config, {"vip": {"web": {"address": [STAGING]}}})
@@ -240,7 +249,7 @@ def test_a_staging_copy_takes_nothing_and_leaves_when_told_how(make_hosts):
     cluster.wait_holder("n2")
     assert cluster.changes(STAGING) == 0
     wait_problem(cluster, "n3", "set another `cluster` in")
-    assert cluster["n3"].stop() == 0
+    cluster["n3"].stop_cleanly()
     cluster["n3"].write_config({**staging, "cluster": "staging"})
     cluster.start("n3").wait_holder("n3", STAGING)
     assert cluster.holders() == {"n2"}

@@ -6,7 +6,7 @@ import subprocess
 
 import pytest
 
-from lab import cluster as lab_cluster, config, earlier, network, paths
+from lab import cluster as lab_cluster, config, earlier, network, paths, timing
 from lab.cluster import VIP
 from lab.members import listed, name_host
 
@@ -67,11 +67,12 @@ def test_nodes_meet_through_stateful_firewalls(make_open, names):
     firewall(cluster, *names)
     cluster.start("n1", "n2").settle("n1")
     cluster.start("n3").settle("n1")
-    assert cluster["n1"].stop() == 0
+    cluster["n1"].stop_cleanly()
     cluster.wait_until(lambda: len(cluster.holders() - {"n1"}) == 1, "a standby holds")
-    assert cluster.dual_ms() < 5
+    cluster.assert_no_overlap(beyond_ms=5)
 
 
+@timing.sensitive()
 def test_they_do_so_in_ipv6_although_the_kernel_prefers_another_source(make_open):
     cluster = make_open(2, vip={"web": {"address": [VIP6]}})
     firewall(cluster, "n1", "n2")
@@ -82,14 +83,14 @@ def test_they_do_so_in_ipv6_although_the_kernel_prefers_another_source(make_open
                    f"route add fd77::/112 dev eth0 src fd77::9:{number}")
     cluster.start().settle("n1", VIP6)
     assert listed(cluster["n1"])["n2"]["addresses"] == ["fd77::2"]
-    assert cluster.dual_ms(VIP6) == 0
+    cluster.assert_no_overlap(VIP6)
 
 
 def test_they_do_so_without_broadcasts_when_only_one_side_has_a_seed(make_open):
     cluster = make_open(3, broadcasts=False, join=["10.77.0.1"])
     firewall(cluster, *cluster.nodes)
     cluster.start().settle("n1")
-    assert cluster.dual_ms() == 0
+    cluster.assert_no_overlap()
 
 
 @pytest.mark.long
@@ -103,6 +104,7 @@ def test_a_node_behind_a_firewall_meets_one_of_the_first_release(make_open):
     assert cluster.dual_ms() == 0
 
 
+@timing.sensitive()
 def test_a_closed_port_stays_closed_and_another_key_opens_nothing(make_open):
     cluster = make_open(3)
     cluster["n3"].write_key(lab_cluster.keygen())
@@ -121,9 +123,10 @@ def test_a_node_calls_the_host_that_answers_for_the_vip(make_open):
     cluster.net.apply()
     cluster.start("n1").wait_holder("n1")
     cluster.start("n2").settle("n1")
-    assert cluster.dual_ms() == 0
+    cluster.assert_no_overlap()
 
 
+@timing.sensitive()
 def test_heartbeats_take_the_way_to_the_seed_and_broadcasts_do_not(make_open):
     cluster = make_open(2)
     cluster["n2"].write_config({**cluster.config, "join": ["10.1.0.1"]})
@@ -135,9 +138,10 @@ def test_heartbeats_take_the_way_to_the_seed_and_broadcasts_do_not(make_open):
         assert listed(cluster[other])[name]["addresses"] == [f"10.77.0.{name[1]}",
                                                              f"10.1.0.{name[1]}"]
     assert [count() for count in broadcasts] == [0, 0]
-    assert cluster.dual_ms() == 0
+    cluster.assert_no_overlap()
 
 
+@timing.sensitive()
 def test_a_routed_vip_has_one_holder_when_a_name_leads_to_the_seed(make_open):
     cluster = make_open(2, join=["seed.test"], vip={"web": {"interface": "lo"}})
     add_private_network(cluster)
@@ -154,12 +158,13 @@ def test_a_node_that_stopped_and_lost_its_state_is_called(make_open):
     cluster = make_open(2, broadcasts=False)
     cluster["n2"].write_config({**cluster.config, "join": ["10.77.0.1"]})
     cluster.start().settle("n1")
-    assert cluster["n2"].stop() == 0
+    cluster["n2"].stop_cleanly()
     shutil.rmtree(cluster["n2"].state)
     cluster["n2"].write_config(cluster.config)
     cluster.start("n2").settle("n1", seconds=15)  # the round that calls every node takes 30 s
 
 
+@timing.sensitive()
 def test_an_address_in_the_network_of_the_vip_replaces_another(make_open):
     cluster = make_open(2, vip={"web": {"interface": "eth0"}})
     host = cluster.net.hosts["n2"]
@@ -172,6 +177,7 @@ def test_an_address_in_the_network_of_the_vip_replaces_another(make_open):
     assert listed(cluster["n1"])["n2"]["addresses"] == [host.v4]
 
 
+@timing.sensitive()
 def test_a_holder_that_is_renumbered_keeps_the_vip(make_open):
     cluster = make_open(2).start()
     cluster.settle("n1")
@@ -182,9 +188,10 @@ def test_a_holder_that_is_renumbered_keeps_the_vip(make_open):
                        "n2 has the new address")
     cluster.quiet(0.4, lambda: "n2" not in cluster.holders())
     assert "n2" not in cluster.watch.intervals(VIP)
-    assert cluster.max_gap_ms() < 20
+    timing.assert_below(cluster.max_gap_ms(), 20)
 
 
+@timing.sensitive()
 def test_a_burst_of_joins_leaves_the_holder_alone(make_open):
     cluster = make_open(8, interval="200ms").start("n1")
     cluster.wait_holder("n1")

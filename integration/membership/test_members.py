@@ -7,16 +7,17 @@ import time
 
 import pytest
 
-from lab import cluster as lab_cluster, config, earlier, mock_docker, network, paths, wire
+from lab import cluster as lab_cluster, config, earlier, mock_docker, network, paths, timing, wire
 from lab.members import FAST, listed, name_host, wait_listed, wait_problem
 
 VIP = lab_cluster.VIP
 
 
+@timing.sensitive()
 def test_hosts_that_start_together_have_one_holder_and_fail_over(make_open):
     cluster = make_open(3).start()
     cluster.settle("n1")
-    assert cluster.dual_ms() == 0
+    cluster.assert_no_overlap()
     assert listed(cluster["n3"])["n1"]["priority"] == 200
     doctor = json.loads(cluster.net.hosts["n2"].ns.run(
         paths.TOOL, "doctor", "--json", "-c", cluster["n2"].file, check=False))
@@ -32,7 +33,7 @@ def test_a_host_that_joins_moves_nothing_unless_it_is_preferred(make_open):
     cluster.settle("n2")
     cluster.undisturbed(lambda: cluster.start("n3", "n4").settle("n2"))
     cluster.start("n1").settle("n1")
-    assert cluster.dual_ms() < 5
+    cluster.assert_no_overlap(beyond_ms=5)
 
 
 def test_a_host_without_a_file_joins_when_its_address_comes(make_open):
@@ -47,9 +48,10 @@ def test_a_host_without_a_file_joins_when_its_address_comes(make_open):
     wait_problem(cluster, "n2", "an address on the link of a VIP")
     host.add_address(f"{host.v4}/16")
     cluster.wait_holder("n2")
-    assert cluster.dual_ms() < 5
+    cluster.assert_no_overlap(beyond_ms=5)
 
 
+@timing.sensitive()
 def test_a_host_joins_while_the_key_is_replaced(make_open):
     cluster = make_open(3).start("n1", "n2")
     cluster.settle("n1")
@@ -75,9 +77,9 @@ def test_one_seed_is_enough_and_a_restart_needs_none(make_open):
     cluster.wait_until(lambda: all(len((node.state / "members").read_text().splitlines()) == 3
                                    for node in cluster.nodes.values()), "the members are stored")
     for node in cluster.nodes.values():
-        assert node.stop() == 0
+        node.stop_cleanly()
     cluster.start("n1", "n2").settle("n1")
-    assert cluster.dual_ms() < 5
+    cluster.assert_no_overlap(beyond_ms=5)
 
 
 def test_a_seed_may_be_a_name_that_resolves_late_to_any_address_of_a_node(make_open):
@@ -91,7 +93,7 @@ def test_a_seed_may_be_a_name_that_resolves_late_to_any_address_of_a_node(make_o
     cluster.wait_until(lambda: "cannot resolve seed.test" in cluster["n2"].log_text(), "a warning")
     hosts.write_text("10.77.9.9 seed.test\n")
     cluster.settle("n1")
-    assert cluster.dual_ms() == 0
+    cluster.assert_no_overlap()
 
 
 def test_groups_that_formed_apart_merge(make_open):
@@ -111,10 +113,11 @@ def test_a_running_node_whose_address_changes_stays_the_same_node(make_open):
     cluster.wait_until(lambda: listed(cluster["n1"])["n2"]["addresses"] == ["10.77.0.52"],
                        "n1 has the new address")
     cluster.settle("n1")
-    assert cluster["n1"].stop() == 0
+    cluster["n1"].stop_cleanly()
     cluster.settle("n2")
 
 
+@timing.sensitive()
 def test_a_forgotten_node_is_revived_by_no_replay_and_may_join_again(make_open):
     cluster = make_open(3).start("n1", "n2")
     cluster.settle("n1")
@@ -125,7 +128,7 @@ def test_a_forgotten_node_is_revived_by_no_replay_and_may_join_again(make_open):
     cluster.settle("n1")
     refused = cluster["n2"].tool("forget", "n3")
     assert refused.returncode == 1 and "alive" in refused.stderr
-    assert cluster["n3"].stop() == 0
+    cluster["n3"].stop_cleanly()
     cluster.wait_alive("n2", "n3", "left")
     assert cluster["n2"].tool("forget", "n3").returncode == 0
     wait_listed(cluster, "n1", "n2")
@@ -134,17 +137,18 @@ def test_a_forgotten_node_is_revived_by_no_replay_and_may_join_again(make_open):
     cluster.start("n3").settle("n1")
 
 
+@timing.sensitive()
 def test_a_node_that_was_down_learns_who_is_forgotten_after_the_others_restarted(make_open):
     cluster = make_open(3).start()
     cluster.settle("n1")
     files = {name: node.state / "members" for name, node in cluster.nodes.items()}
     cluster.wait_until(lambda: files["n2"].exists() and "n3" in files["n2"].read_text(), "stored")
     for name in ("n2", "n3"):
-        assert cluster[name].stop() == 0
+        cluster[name].stop_cleanly()
     cluster.wait_alive("n1", "n3", "left")
     assert cluster["n1"].tool("forget", "n3").returncode == 0
     cluster.wait_until(lambda: "!" in files["n1"].read_text(), "the tombstone is stored")
-    assert cluster["n1"].stop() == 0
+    cluster["n1"].stop_cleanly()
     cluster.start("n2")
     wait_listed(cluster, "n1", "n2", "n3")
     cluster.start("n1")
@@ -154,6 +158,7 @@ def test_a_node_that_was_down_learns_who_is_forgotten_after_the_others_restarted
 
 
 @pytest.mark.parametrize("stops", [False, True], ids=("running", "stopping"))
+@timing.sensitive()
 def test_nodes_that_join_while_the_disk_is_slow_are_stored(make_open, stops):
     cluster = make_open(3).start("n1")
     cluster.wait_holder("n1")
@@ -173,6 +178,7 @@ def test_nodes_that_join_while_the_disk_is_slow_are_stored(make_open, stops):
     assert "\nn2 " in file.read_text()
 
 
+@timing.sensitive()
 def test_a_reload_while_the_node_waits_for_its_address_keeps_the_tombstones(make_open):
     cluster = make_open(1, join=["10.77.0.3"], node={"n1": {"address": "10.77.0.250"}})
     node = cluster["n1"]
@@ -182,7 +188,7 @@ def test_a_reload_while_the_node_waits_for_its_address_keeps_the_tombstones(make
     cluster.start().wait_until(node.status, "the daemon replies")
     node.write_config({**cluster.config, "interval": "200ms"})
     assert node.tool("reload").returncode == 0
-    assert node.stop() == 0
+    node.stop_cleanly()
     assert "!0000abcd " in file.read_text()
 
 
@@ -196,6 +202,7 @@ def test_stored_tombstones_are_checked(make_open, lines, names):
     wait_listed(cluster.start(), *names)
 
 
+@timing.sensitive()
 def test_the_65th_node_is_refused_until_there_is_room(make_open):
     cluster = make_open(2)
     cluster["n1"].state.mkdir()
@@ -207,9 +214,10 @@ def test_the_65th_node_is_refused_until_there_is_room(make_open):
         wait_problem(cluster, name, "64 nodes")
     assert cluster["n1"].tool("forget", "gone-7").returncode == 0
     cluster.settle("n1")
-    assert cluster.dual_ms() == 0
+    cluster.assert_no_overlap()
 
 
+@timing.sensitive()
 def test_a_node_is_forgotten_after_forget_after(make_open):
     cluster = make_open(2, forget_after="1s").start()
     cluster.settle("n1")
@@ -232,13 +240,14 @@ def test_managers_are_seeds_and_a_node_that_leaves_the_swarm_is_forgotten(make_o
     cluster.start().settle("n1")
     cluster.wait_until(lambda: "n2 100 0 " not in (cluster["n1"].state / "members").read_text(),
                        "n1 knows which node of the swarm n2 is")
-    assert cluster["n2"].stop() == 0
+    cluster["n2"].stop_cleanly()
     cluster.quiet(0.5, lambda: "n2" in listed(cluster["n1"]))
     engines["n1"].list_nodes(6, n1="active")
     wait_listed(cluster, "n1")
-    assert cluster.dual_ms() < 5
+    cluster.assert_no_overlap(beyond_ms=5)
 
 
+@timing.sensitive()
 def test_clusters_with_different_keys_share_a_link_in_silence(make_open):
     cluster = make_open(2)
     cluster["n2"].write_key(lab_cluster.keygen())
@@ -252,6 +261,7 @@ def test_clusters_with_different_keys_share_a_link_in_silence(make_open):
         assert not any(node.drops().values())
 
 
+@timing.sensitive()
 def test_an_unlisted_node_is_named_on_both_sides_with_the_lines_to_add(make_cluster):
     cluster = make_cluster(3)
     for name in ("n1", "n2"):
@@ -271,6 +281,7 @@ def test_an_unlisted_node_is_named_on_both_sides_with_the_lines_to_add(make_clus
                                    for node in cluster.nodes.values()), "no problem is left")
 
 
+@timing.sensitive()
 def test_a_cluster_goes_from_closed_to_open_and_back_without_a_gap(make_cluster):
     cluster = make_cluster(3, services=True).start()
     cluster.settle("n1")
@@ -290,6 +301,7 @@ def test_a_cluster_goes_from_closed_to_open_and_back_without_a_gap(make_cluster)
 
 
 @pytest.mark.skipif(earlier.missing() is not None, reason="the earlier version is not here")
+@timing.sensitive()
 def test_an_open_node_runs_beside_closed_ones_of_the_earlier_version(make_cluster):
     cluster = make_cluster(2)
     cluster["n2"].programs = earlier.programs()
@@ -297,8 +309,8 @@ def test_an_open_node_runs_beside_closed_ones_of_the_earlier_version(make_cluste
     cluster["n1"].write_config({**cluster.config, "node": {"n1": {"priority": 200}}})
     assert cluster["n1"].tool("reload").returncode == 0
     cluster.wait_until((cluster["n1"].state / "members").exists, "the members are stored")
-    assert cluster["n1"].stop() == 0
+    cluster["n1"].stop_cleanly()
     cluster.wait_holder("n2")
     cluster["n1"].start("-n", "n1")
     cluster.settle("n1")
-    assert cluster.dual_ms() < 5
+    cluster.assert_no_overlap(beyond_ms=5)

@@ -20,7 +20,7 @@ def test_another_family_stands_in_until_the_right_address_comes(make_open):
         cluster.wait_until(lambda: host.v4 in listed(cluster[other])[name]["addresses"],
                            f"{other} knows the new address of {name}")
         cluster.quiet(0.7, lambda: cluster.holders() == {"n1"})
-    assert cluster.dual_ms() == 0
+    cluster.assert_no_overlap()
 
 
 def test_joins_wait_for_a_busy_connections_process(make_open):

@@ -7,7 +7,7 @@ import tempfile
 
 import pytest
 
-from lab import paths
+from lab import paths, timing
 
 
 @pytest.fixture
@@ -20,6 +20,7 @@ def prefix():
         yield pathlib.Path(directory)
 
 
+@timing.sensitive()
 def test_the_daemon_finds_its_programs_below_any_prefix(make_cluster, prefix):
     cluster = make_cluster(1, check={"file": {"exec": ["/bin/true"]}})
     node = cluster["n1"]

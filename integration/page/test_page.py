@@ -4,7 +4,7 @@ import shutil
 
 import pytest
 
-from lab import web
+from lab import timing, web
 
 pytestmark = pytest.mark.skipif(shutil.which("chromedriver") is None, reason="no browser here")
 EVIL = "<img src=x onerror=document.title='broken'>"
@@ -60,6 +60,7 @@ def page(three, serve, browser):
     assert browser.complaints() == []
 
 
+@timing.sensitive()
 def test_a_drain_a_failover_and_the_death_of_the_daemon_are_seen_as_they_happen(three, page):
     assert "If n1 fails, n2 takes over." in page.text("#verdict")
     assert page.run("return document.title").startswith("✓")
@@ -87,6 +88,7 @@ def test_a_drain_a_failover_and_the_death_of_the_daemon_are_seen_as_they_happen(
     assert page.run(FILTER) == "none"
 
 
+@timing.sensitive()
 def test_each_problem_has_its_own_headline_and_a_command_to_copy(three, page):
     three["n1"].kill()
     three.net.hosts["n3"].ns.ip("addr add 10.77.0.100/32 dev eth0")
@@ -107,6 +109,7 @@ def test_each_problem_has_its_own_headline_and_a_command_to_copy(three, page):
     assert page.run("return window.taken") == command
 
 
+@timing.sensitive()
 def test_colour_means_state_and_an_event_has_its_reason_apart(three, page):
     assert {tone for tone, _, _ in page.run(COLOURED)} == {"good"}
     for wrong, tone in (("service: {state: 'failed'}", "bad"), ("tier: 1", "bad"),
@@ -116,7 +119,7 @@ def test_colour_means_state_and_an_event_has_its_reason_apart(three, page):
     assert page.run(DANGERS, {"holder": "n1", "next": "n2", "standbys": 0, "verified_by": ["n3"],
                               "unverified_by": ["n2"]}) == ["n2, not ready", "0", "n2"]
 
-    assert three["n3"].stop() == 0
+    three["n3"].stop_cleanly()
     page.wait_text("#events", "n3 left")
     three.net.isolate("n1")
     page.wait_text("#events", "web moved from n1 to n2")
@@ -136,6 +139,7 @@ def test_colour_means_state_and_an_event_has_its_reason_apart(three, page):
         assert page.run("return document.documentElement.scrollWidth") <= width
 
 
+@timing.sensitive()
 def test_twelve_nodes_show_only_the_broken_paths(make_cluster, serve, browser):
     cluster = make_cluster(12, interval="300ms")
     cluster.start()
@@ -148,6 +152,7 @@ def test_twelve_nodes_show_only_the_broken_paths(make_cluster, serve, browser):
     browser.wait_text("#paths", "^n7 does not hear n1 directly$")
 
 
+@timing.sensitive()
 def test_without_its_server_the_page_shows_no_green_picture(three, serve, browser):
     server = serve(three["n3"])
     browser.open(server.url)
@@ -157,6 +162,7 @@ def test_without_its_server_the_page_shows_no_green_picture(three, serve, browse
     browser.wait_text("#problems", "systemctl status vipgossip-serve")
 
 
+@timing.sensitive()
 def test_what_a_check_says_stays_text(make_cluster, serve, browser):
     cluster = make_cluster(1, check={"evil": {"exec": ["/bin/sh", "-c", f"echo '{EVIL}'; exit 1"],
                                               "weight": -1}})
@@ -169,6 +175,7 @@ def test_what_a_check_says_stays_text(make_cluster, serve, browser):
     assert "broken" not in browser.run("return document.title")
 
 
+@timing.sensitive()
 def test_it_fits_a_phone_names_everything_and_makes_the_address_prominent(page):
     for width in (360, 1200):
         page.width(width)

@@ -11,7 +11,7 @@ import urllib.request
 
 import pytest
 
-from lab import paths
+from lab import paths, timing
 
 VIP = "10.77.0.100"
 CONNECTIONS = 1000
@@ -21,6 +21,7 @@ scrape_configs: [{{job_name: vipgossip, static_configs: [{{targets: ["127.0.0.1:
 """
 
 
+@timing.sensitive()
 def test_status_and_metrics_and_events_are_those_of_the_tool(two, serve):
     node = two["n2"]
     server = serve(node)
@@ -40,7 +41,7 @@ def test_status_and_metrics_and_events_are_those_of_the_tool(two, serve):
     with urllib.request.urlopen(server.url + "events", timeout=20) as events:
         assert events.headers["Content-Type"] == "text/event-stream"
         assert read_event(events, kind="holder")["to"] == "n1"
-        assert two["n1"].stop() == 0
+        two["n1"].stop_cleanly()
         assert read_event(events, kind="holder", to="n2")["vip"] == "web"
 
 
@@ -54,6 +55,7 @@ def read_event(stream, **wanted):
     raise AssertionError(f"the stream ended without {wanted}")
 
 
+@timing.sensitive()
 def test_without_a_daemon_it_says_so_and_finds_the_next_one(two, serve):
     node = two["n2"]
     server = serve(node)
@@ -78,6 +80,7 @@ def test_a_frozen_daemon_is_to_be_restarted(two, serve):
         json.loads(server.ask("/status")[2])["problem_remedies"]), "it advises a restart")
 
 
+@timing.sensitive()
 def test_others_than_readers_of_this_host_are_refused_at_once(two, serve):
     server = serve(two["n1"])
     port = server.port
@@ -107,7 +110,7 @@ def test_a_thousand_connections_keep_neither_readers_nor_the_cluster_from_anythi
                 one.close()
 
     three.undisturbed(crowd)
-    assert three.dual_ms() < 5
+    three.assert_no_overlap(beyond_ms=5)
 
 
 def test_a_request_without_an_end_is_ended(two, serve):
@@ -121,6 +124,7 @@ def test_a_request_without_an_end_is_ended(two, serve):
 
 
 @pytest.mark.skipif(not paths.filtered(), reason="a build without its filters")
+@timing.sensitive()
 def test_it_has_no_right_that_it_does_not_need(two, serve):
     server = serve(two["n1"])
     assert server.ask("/status")[0] == 200
@@ -131,6 +135,7 @@ def test_it_has_no_right_that_it_does_not_need(two, serve):
 
 
 @pytest.mark.skipif(shutil.which("promtool") is None, reason="no Prometheus here")
+@timing.sensitive()
 def test_prometheus_takes_both_formats_and_scrapes_it(two, serve):
     server = serve(two["n1"])
     for text in (server.ask("/metrics")[2],

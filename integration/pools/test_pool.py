@@ -9,7 +9,7 @@ import time
 
 import pytest
 
-from lab import mock_docker, paths
+from lab import mock_docker, paths, timing
 from lab.hooks import Hook
 
 WEB, DNS, FREE, SIX = "10.77.0.101", "10.77.0.102", "10.77.0.103", "fd77::101"
@@ -42,6 +42,7 @@ def wait_mistakes(cluster, name, expected):
     cluster.wait_until(seen, f"{name} reports the mistakes {expected}")
 
 
+@timing.sensitive()
 def test_an_address_follows_its_containers(pooled):
     cluster, first, second = pooled(2)
     old = second.tenant("web", f"{WEB}, FD77:0::101")
@@ -56,7 +57,8 @@ def test_an_address_follows_its_containers(pooled):
     cluster.wait_until(lambda: cluster["n2"].vip(WEB)["service"] == "web", "n2 names the service")
     new.end()
     cluster.wait_holder(None, WEB)
-    assert cluster.dual_ms(WEB) == 0 and cluster.changes(FREE) == 0
+    cluster.assert_no_overlap(WEB)
+    assert cluster.changes(FREE) == 0
 
 
 def relay_request(listener, node, before_reply=lambda: None):
@@ -69,6 +71,7 @@ def relay_request(listener, node, before_reply=lambda: None):
         client.sendall(reply)
 
 
+@timing.sensitive()
 def test_a_take_says_that_the_last_container_has_stopped_meanwhile(pooled):
     cluster, engine = pooled()
     container, node = engine.tenant("web", WEB), cluster["n1"]
@@ -89,6 +92,7 @@ def test_a_take_says_that_the_last_container_has_stopped_meanwhile(pooled):
             assert f"{WEB}: held by nobody; it has no ready container\n" in take.stdout.read()
 
 
+@timing.sensitive()
 def test_a_take_needs_a_container_and_ends_with_the_service(pooled):
     cluster, first, second = pooled(2)
     containers = [first.tenant("web", WEB)]
@@ -120,6 +124,7 @@ def test_a_service_that_is_deployed_again_and_again_is_not_flapping(pooled):
     assert "vip_flapping" not in cluster["n1"].status()["problem_codes"]
 
 
+@timing.sensitive()
 def test_mistakes_and_a_slow_container_affect_no_other_service(pooled):
     cluster, engine = pooled()
     for number in range(8):
@@ -139,6 +144,7 @@ def test_mistakes_and_a_slow_container_affect_no_other_service(pooled):
     assert cluster.changes(FREE) == 0
 
 
+@timing.sensitive()
 def test_checks_and_pools_share_one_subscription_across_a_reload(pooled):
     cluster, engine = pooled(checks=("web", "dns", "db"))
     for name, address in (("web", WEB), ("dns", DNS), ("db", FREE)):
@@ -159,6 +165,7 @@ def test_checks_and_pools_share_one_subscription_across_a_reload(pooled):
     assert engine.requests["/events"] == 1
 
 
+@timing.sensitive()
 def test_only_an_address_without_a_standby_stays_while_docker_is_gone(pooled):
     cluster, engine, other = pooled(2)
     engine.tenant("web", WEB)

@@ -7,7 +7,7 @@ import time
 
 import pytest
 
-from lab import bridges, network
+from lab import bridges, network, timing
 from lab.mock_pools import ADDRESS, OTHER, create
 
 
@@ -35,6 +35,7 @@ def service_events(node):
 
 
 @pytest.mark.root("rewrite packets")
+@timing.sensitive()
 def test_a_second_service_gets_the_address_only_after_the_first(pooled):
     cluster, one, two, three = pooled(3)
     start(cluster)
@@ -52,7 +53,7 @@ def test_a_second_service_gets_the_address_only_after_the_first(pooled):
     wait_tenants(cluster, "blog", {("n1", "blog", True)})
     rival.end()
     wait_tenants(cluster, None, set())
-    assert cluster.dual_ms(ADDRESS) == 0
+    cluster.assert_no_overlap(ADDRESS)
     assert cluster["n2"].log_text().count("problem 'outside' with service lost: 10.77.9.9") == 1
     for node in cluster.nodes.values():
         assert service_events(node) == [f"{ADDRESS} goes to service web, ports 443, 53/udp",

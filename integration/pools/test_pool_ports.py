@@ -9,7 +9,7 @@ import threading
 
 import pytest
 
-from lab import bridges, network, paths
+from lab import bridges, network, paths, safety, timing
 from lab.bridges import Connection, Container, ask, name
 from lab.mock_pools import A, A6, B, B6, LABEL, PORTS, ruleset, run, wait_answer
 
@@ -50,6 +50,7 @@ class Hammer:
 
 
 @pytest.mark.parametrize("filters_bridges", [True, pytest.param(False, marks=long)])
+@timing.sensitive()
 def test_every_client_reaches_the_service_of_its_address(make_pool, filters_bridges):
     cluster = make_pool(2, docker={"filters_bridges": filters_bridges})
     n1, n2, client = cluster["n1"], cluster["n2"], cluster.net.hosts["client"]
@@ -123,6 +124,7 @@ def test_clients_keep_their_address_if_the_lan_interface_is_a_bridge(make_pool, 
     assert ask(client.ns, vip, "80") == f"web {client.v6 if ':' in vip else client.v4}"
 
 
+@timing.sensitive()
 def test_replicas_share_connections_and_their_changes_disturb_no_other(make_pool):
     cluster = make_pool()
     n1, outside = cluster["n1"], cluster.outside
@@ -191,7 +193,7 @@ def test_the_host_never_answers_after_one_process_is_killed(make_pool, process):
     assert hammer.services() == {"web"}
 
 
-@pytest.mark.safety
+@safety.critical()
 def test_a_loss_of_docker_interrupts_nothing_and_sends_nobody_to_another_service(make_pool):
     cluster = make_pool()
     n1, outside = cluster["n1"], cluster.outside
@@ -218,7 +220,7 @@ def test_a_loss_of_docker_interrupts_nothing_and_sends_nobody_to_another_service
     wait_answer(cluster, A6, "six")
 
 
-@pytest.mark.safety
+@safety.critical()
 @pytest.mark.parametrize("vip", [A, pytest.param(A6, marks=long)])
 def test_a_frozen_or_killed_daemon_sends_nobody_to_another_service(make_pool, vip):
     cluster = make_pool(kernel_lease="20s" if vip == A else "off")
@@ -254,6 +256,7 @@ def test_a_frozen_or_killed_daemon_sends_nobody_to_another_service(make_pool, vi
 
 @pytest.mark.parametrize("vip", [A, pytest.param(A6, marks=long)])
 @pytest.mark.root("rewrite packets")
+@timing.sensitive()
 def test_a_drain_keeps_connections_and_udp_clients_follow(make_pool, vip):
     cluster = make_pool(2)
     n1, n2, outside = cluster["n1"], cluster["n2"], cluster.outside

@@ -5,7 +5,7 @@ import shutil
 
 import pytest
 
-from lab import mock_docker, web
+from lab import mock_docker, timing, web
 
 FREE = "Free addresses: 10.77.0.110, 10.77.0.112-10.77.0.119\n"
 
@@ -38,6 +38,7 @@ def wait_status(cluster, code, text):
     return outputs[-1]
 
 
+@timing.sensitive()
 def test_every_command_follows_a_service_from_its_start_to_its_end(pooled):
     cluster, first, _ = pooled
     wait_status(cluster, 0, "OK: no container requests an address")
@@ -65,6 +66,7 @@ def test_every_command_follows_a_service_from_its_start_to_its_end(pooled):
 
 
 @pytest.mark.skipif(shutil.which("chromedriver") is None, reason="no browser here")
+@timing.sensitive()
 def test_the_page_shows_services_and_no_alarm_for_free_addresses(pooled, serve):
     cluster, first, _ = pooled
     page = web.Browser()

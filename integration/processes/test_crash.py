@@ -10,7 +10,7 @@ import time
 
 import pytest
 
-from lab import network
+from lab import network, safety, timing
 
 VIP = "10.77.0.100"
 ENDED = "crashed"
@@ -30,13 +30,14 @@ def node_events(node, name):
 
 
 @pytest.mark.parametrize("nodes", [2, 3])
+@timing.sensitive()
 def test_killed_engine_is_followed_by_its_will_and_no_suspicion(make_cluster, nodes):
     cluster = make_cluster(nodes)
     cluster.start()
     cluster.settle("n1")
     network.kill([cluster["n1"].engine_pid()])
     cluster.wait_holder("n2")
-    assert cluster["n1"].wait_exit() == 1
+    cluster["n1"].assert_exit(1)
     cluster.wait_agreed("n2")
     for name in cluster.running():
         seen = node_events(cluster[name], "n1")
@@ -45,23 +46,25 @@ def test_killed_engine_is_followed_by_its_will_and_no_suspicion(make_cluster, no
     reason = next(one["reason"] for one in reversed(events(cluster["n2"]))
                   if one["kind"] == "state" and one["to"] == "holding")
     assert ENDED in reason
-    assert cluster.dual_ms() == 0
+    cluster.assert_no_overlap()
     problems = cluster["n2"].status()["problems"]
     assert any("crashed on node n1" in problem for problem in problems)
 
 
 @pytest.mark.parametrize("number", [signal.SIGSEGV, signal.SIGABRT, signal.SIGKILL])
+@timing.sensitive()
 def test_will_is_sent_in_whatever_way_the_engine_ends(two, number):
     network.kill([two["n1"].engine_pid()], number)
     two.wait_holder("n2")
-    assert two["n1"].wait_exit() == 1
+    two["n1"].assert_exit(1)
     assert node_events(two["n2"], "n1")[-1][0] == "left"
-    assert two.dual_ms() == 0
+    two.assert_no_overlap()
 
 
+@timing.sensitive()
 def test_standby_whose_engine_is_killed_leaves_too(two):
     network.kill([two["n2"].engine_pid()])
-    assert two["n2"].wait_exit() == 1
+    two["n2"].assert_exit(1)
     two.wait_alive("n1", "n2", state="left")
     assert two.holders() == {"n1"}
     assert two.changes() == 1
@@ -70,14 +73,15 @@ def test_standby_whose_engine_is_killed_leaves_too(two):
 def test_node_comes_back_after_its_will_as_a_new_incarnation(three):
     for _ in range(3):
         network.kill([three["n1"].engine_pid()])
-        assert three["n1"].wait_exit() == 1
+        three["n1"].assert_exit(1)
         three.wait_holder("n2")
         three.start("n1")
         three.settle("n1")
-    assert three.dual_ms() == 0
+    three.assert_no_overlap()
 
 
 @pytest.mark.root("enlarge socket buffers")
+@timing.sensitive()
 def test_addresses_of_all_vips_go_before_the_will(make_cluster):
     many = [f"10.77.{i // 200 + 1}.{i % 200 + 1}" for i in range(500)]
     cluster = make_cluster(3, vip={"web": {"address": [VIP, *many], "interface": "eth0"}})
@@ -85,13 +89,14 @@ def test_addresses_of_all_vips_go_before_the_will(make_cluster):
     cluster.settle("n1", many[-1])
     network.kill([cluster["n1"].engine_pid()])
     cluster.wait_holder("n2", many[-1])
-    assert sum(cluster.dual_ms(address) for address in many) == 0
+    safety.require(sum(cluster.dual_ms(address) for address in many) == 0)
     gone_ns = max(cluster.watch.intervals(address)["n1"][-1][1] for address in many)
     taken_ns = min(cluster.watch.intervals(address)["n2"][0][0] for address in many)
-    assert gone_ns < taken_ns
+    safety.require(gone_ns < taken_ns)
     assert node_events(cluster["n2"], "n1")[-1][0] == "left"
 
 
+@timing.sensitive()
 def test_will_travels_every_path(make_cluster):
     """Two addresses per node, the first of them dead between all: the will comes by the second."""
     cluster = make_cluster(2)
@@ -109,17 +114,19 @@ def test_will_travels_every_path(make_cluster):
     assert node_events(cluster["n2"], "n1")[-1][0] == "left"
 
 
+@timing.sensitive()
 def test_will_reaches_through_a_relay_who_does_not_hear_the_node(three):
     three.net.cut("n1", "n2")
     three.wait_until(lambda: three["n2"].sees("n1")["path"].startswith("relayed"), "relayed")
     network.kill([three["n1"].engine_pid()])
     three.wait_holder("n2")
     assert node_events(three["n2"], "n1")[-1][0] == "left"
-    assert three.dual_ms() == 0
+    three.assert_no_overlap()
 
 
+@timing.sensitive()
 def test_ordered_stop_sends_no_will(two):
-    assert two["n1"].stop() == 0
+    two["n1"].stop_cleanly()
     two.wait_holder("n2")
     assert "clean shutdown" in node_events(two["n2"], "n1")[-1][1]
     assert "told" not in two["n1"].log_text()
@@ -142,11 +149,12 @@ def test_frozen_engine_loses_the_address_when_its_peers_take_over(three):
         since_ns = time.monotonic_ns()
         freeze(three["n1"])
         three.wait_holder("n2")
-        assert three.dual_ms(since_ns=since_ns) < 100
+        three.assert_no_overlap(since_ns=since_ns, beyond_ms=100)
         wake(three["n1"])
         three.settle("n1")
 
 
+@timing.sensitive()
 def test_engine_that_wakes_says_what_happened_and_takes_over_once(three):
     freeze(three["n1"])
     three.wait_holder("n2")
@@ -163,6 +171,7 @@ def test_engine_that_wakes_says_what_happened_and_takes_over_once(three):
     assert three.holders() == {"n1"}
 
 
+@timing.sensitive()
 def test_engine_that_wakes_leaves_the_address_where_it_is_without_preempt(make_cluster):
     cluster = make_cluster(3, vip={"web": {"preempt": False}})
     cluster.start()
@@ -175,21 +184,23 @@ def test_engine_that_wakes_leaves_the_address_where_it_is_without_preempt(make_c
     assert cluster.changes() == 2
 
 
+@timing.sensitive()
 def test_engine_that_stays_silent_is_killed_and_then_its_will_is_sent(three):
     engine = three["n1"].engine_pid()
     freeze(three["n1"])
     three.wait_holder("n2")
     three.wait_alive("n2", "n1", state="dead")
     assert not network.gone(engine)  # a will now would be a lie
-    assert three["n1"].wait_exit() == 1
+    three["n1"].assert_exit(1)
     assert network.gone(engine)
     assert "still unresponsive" in three["n1"].log_text()
     three.wait_alive("n2", "n1", state="left")
-    assert three.dual_ms() < 100
+    three.assert_no_overlap(beyond_ms=100)
     three.start("n1")
     three.settle("n1")
 
 
+@timing.sensitive()
 def test_frozen_standby_costs_nothing(three):
     freeze(three["n2"])
     three.wait_alive("n1", "n2", state="dead")
@@ -201,6 +212,7 @@ def test_frozen_standby_costs_nothing(three):
 # A keeper that dies alone.
 
 
+@timing.sensitive()
 def test_engine_whose_keeper_was_killed_claims_until_the_kernel_lets_go(three):
     engine = three["n1"].engine_pid()
     network.kill([three["n1"].keeper_pid()])
@@ -208,9 +220,9 @@ def test_engine_whose_keeper_was_killed_claims_until_the_kernel_lets_go(three):
     three.quiet(0.5, lambda: three.holders() == {"n1"})
     assert three["n2"].vip()["holder"] == "n1"
     three.wait_holder("n2")
-    assert three.dual_ms() == 0
-    assert network.wait_gone([engine])
-    assert three["n1"].wait_exit() == 1
+    three.assert_no_overlap()
+    safety.require(network.wait_gone([engine]))
+    three["n1"].assert_exit(1)
     three.wait_alive("n2", "n1", state="left")
 
 
@@ -218,19 +230,20 @@ def test_standby_whose_keeper_was_killed_leaves_at_once(three):
     engine = three["n2"].engine_pid()
     network.kill([three["n2"].keeper_pid()])
     three.wait_alive("n1", "n2", state="left")
-    assert network.wait_gone([engine], 2)
+    safety.require(network.wait_gone([engine], 2))
 
 
+@timing.sensitive()
 def test_node_whose_keeper_is_frozen_leaves_when_the_kernel_has_let_go(three):
     """Alone it renews nothing: the address goes, and who still claimed it would be believed."""
     since_ns = time.monotonic_ns()
     network.kill([three["n1"].keeper_pid()], signal.SIGSTOP)
     three.wait_holder("n2")
-    assert three.dual_ms(since_ns=since_ns) == 0
+    three.assert_no_overlap(since_ns=since_ns)
     three.wait_alive("n2", "n1", state="left")
     assert "has stalled" in three["n1"].log_text()
     network.kill([three["n1"].keeper_pid()], signal.SIGCONT)
-    assert three["n1"].wait_exit() == 1
+    three["n1"].assert_exit(1)
     three.quiet(1, lambda: three.holders() == {"n2"})
 
 
@@ -238,7 +251,7 @@ def test_frozen_keeper_of_a_standby_is_noticed_too(three):
     """Else it would claim after the holder's end, and never hold."""
     network.kill([three["n2"].keeper_pid()], signal.SIGSTOP)
     three.wait_alive("n1", "n2", state="left")
-    assert three["n1"].stop() == 0
+    three["n1"].stop_cleanly()
     three.wait_holder("n3")
 
 
@@ -250,18 +263,20 @@ def test_keeper_that_stands_still_for_a_moment_costs_a_moment(three):
     three.quiet(3, lambda: three.holders() == {"n1"})
 
 
+@timing.sensitive()
 def test_node_whose_parent_and_keeper_were_killed_can_be_started_again_at_once(three):
     orphan, both = three["n1"].engine_pid(), [three["n1"].process.pid, three["n1"].keeper_pid()]
     network.kill(both, signal.SIGSTOP)
     network.kill(both)
     three["n1"].process.wait()
     three.start("n1")
-    assert network.wait_gone([orphan])
+    safety.require(network.wait_gone([orphan]))
     three.settle("n1")
     assert three["n1"].process.poll() is None
-    assert three.dual_ms() == 0
+    three.assert_no_overlap()
 
 
+@timing.sensitive()
 def test_without_a_kernel_lease_the_address_stays_until_the_next_start(make_cluster):
     cluster = make_cluster(2, vip={"web": {"kernel_lease": "off"}})
     cluster.start()
@@ -279,6 +294,7 @@ def test_without_a_kernel_lease_the_address_stays_until_the_next_start(make_clus
 # A log that nobody reads.
 
 
+@timing.sensitive()
 def test_log_that_nobody_reads_stops_neither_process(make_cluster):
     """A full pipe, as a container's log driver or a journal that hangs leaves it: who waited for
     its reader would miss deadlines, and what it holds would stay."""
@@ -297,7 +313,7 @@ def test_log_that_nobody_reads_stops_neither_process(make_cluster):
     cluster.settle("n1")
     cluster.quiet(3, lambda: cluster.holders() == {"n1"})
     network.kill([node.engine_pid()])
-    assert node.wait_exit() == 1
+    node.assert_exit(1)
     cluster.wait_holder("n2")
     assert node_events(cluster["n2"], "n1")[-1][0] == "left"
     os.close(pipe)

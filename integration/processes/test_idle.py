@@ -5,6 +5,7 @@ import time
 
 import pytest
 
+from lab import timing
 from lab.network import wakeups
 from lab.cluster import remember
 
@@ -17,6 +18,7 @@ BUDGET = {"available": 4.5, "quorum": 5.1}
 
 
 @pytest.mark.parametrize("mode", BUDGET)
+@timing.sensitive(stall_ms=100)
 def test_an_idle_cluster_stays_within_its_budget_of_wakeups(make_cluster, mode):
     cluster = make_cluster(3, interval=f"{INTERVAL_MS}ms", vip={"web": {"mode": mode}})
     remember(cluster, 4 * INTERVAL_MS)

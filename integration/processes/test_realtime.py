@@ -5,6 +5,8 @@ import subprocess
 
 import pytest
 
+from lab import timing
+
 RR_ON_FORK = os.SCHED_RR | os.SCHED_RESET_ON_FORK
 EXEC = {"mine": {"exec": ["/bin/sleep", "1"], "timeout": "2s"}}
 
@@ -27,6 +29,7 @@ def policies(node):
 
 
 @pytest.mark.skipif(not is_allowed(), reason="no real-time priority here")
+@timing.sensitive()
 def test_keeper_and_engine_have_real_time_priority_and_nobody_else(make_cluster):
     cluster = make_cluster(2, realtime=True, check=EXEC)
     cluster.start()
@@ -40,9 +43,10 @@ def test_keeper_and_engine_have_real_time_priority_and_nobody_else(make_cluster)
     keeper, engine = cluster["n1"].keeper_pid(), cluster["n1"].engine_pid()
     assert os.sched_getparam(keeper).sched_priority > os.sched_getparam(engine).sched_priority
     assert "real-time priority" not in cluster["n1"].log_text()
-    assert cluster["n1"].stop() == 0
+    cluster["n1"].stop_cleanly()
 
 
+@timing.sensitive()
 def test_without_permission_it_warns_and_goes_on(make_cluster):
     """As a container without CAP_SYS_NICE."""
     cluster = make_cluster(2, realtime=True)
@@ -55,9 +59,10 @@ def test_without_permission_it_warns_and_goes_on(make_cluster):
     text = cluster["n1"].log_text()
     assert text.count("realtime: cannot set real-time priority") == 1
     assert "CAP_SYS_NICE" in text and "LimitRTPRIO" in text
-    assert cluster["n1"].stop() == 0
+    cluster["n1"].stop_cleanly()
 
 
+@timing.sensitive()
 def test_by_default_nobody_asks_for_it(make_cluster):
     cluster = make_cluster(1)
     cluster.start()

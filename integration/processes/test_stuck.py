@@ -7,7 +7,7 @@ import time
 
 import pytest
 
-from lab import network, stuck
+from lab import network, stuck, timing
 
 VIP = "10.77.0.100"
 T_MS = 500
@@ -49,6 +49,7 @@ def disable(cluster, way, name="n1"):
 
 
 @pytest.mark.parametrize("way", WAYS)
+@timing.sensitive(stall_ms=100)
 def test_address_goes_when_the_peers_take_over_not_later_not_earlier(slow, way):
     """Its last heartbeat was at most one interval before, and they wait 1.7 from that on."""
     for pause in (0, 0.25):
@@ -65,6 +66,7 @@ def test_address_goes_when_the_peers_take_over_not_later_not_earlier(slow, way):
 
 
 @pytest.mark.parametrize("way", WAYS)
+@timing.sensitive()
 def test_engine_that_runs_again_takes_over_once(slow, way):
     _, _, one = disable(slow, way)
     slow.wait_holder("n2")
@@ -76,15 +78,16 @@ def test_engine_that_runs_again_takes_over_once(slow, way):
     assert slow.changes() == before + 1
 
 
+@timing.sensitive(stall_ms=100)
 def test_engine_that_stays_in_a_loop_is_killed_and_then_its_will_is_sent(slow):
     engine = slow["n1"].engine_pid()
     _, _, one = disable(slow, "in a loop")
     slow.wait_holder("n2")
-    assert slow["n1"].wait_exit() == 1
+    slow["n1"].assert_exit(1)
     one.end()
     assert network.gone(engine)
     slow.wait_alive("n2", "n1", state="left")
-    assert slow.dual_ms() < DUAL_MS
+    slow.assert_no_overlap(beyond_ms=DUAL_MS)
     before = slow.changes()
     slow.start("n1")
     slow.settle("n1")
@@ -100,17 +103,19 @@ def pulse(cluster, way, stopped_s, runs_s, times):
 
 
 @pytest.mark.parametrize("way", WAYS)
+@timing.sensitive()
 def test_engine_that_stands_still_for_less_than_an_interval_keeps_the_address(slow, way):
     pulse(slow, way, 0.25, 0.05, 10)
     assert slow.holders() == {"n1"}
     assert slow.changes() == 1
 
 
+@timing.sensitive(stall_ms=100)
 def test_engine_that_is_swapped_in_and_out_never_makes_two_holders(slow):
     """It stands still for longer than the peers wait, and runs for less than it takes to settle."""
     for _ in range(3):
         since_ns = time.monotonic_ns()
         pulse(slow, "stopped", 1.3, 0.3, 1)
-        assert slow.dual_ms(since_ns=since_ns) < DUAL_MS
+        slow.assert_no_overlap(since_ns=since_ns, beyond_ms=DUAL_MS)
     slow.settle("n1")
     assert "n1" in slow.running()

@@ -10,7 +10,7 @@ import subprocess
 
 import pytest
 
-from lab import config, memory, paths, systemd
+from lab import config, memory, paths, safety, systemd, timing
 
 EXPOSURE_MAX = 2.1
 UNIT = paths.ROOT / "scripts" / "systemd" / "vipgossipd.service"
@@ -96,6 +96,7 @@ def machine(make_machine):
 
 
 @pytest.mark.root("boot systemd")
+@timing.sensitive()
 def test_a_host_that_boots_before_its_address_is_there_serves_when_it_is(make_machine):
     one = make_machine()
     host = one.host
@@ -108,6 +109,7 @@ def test_a_host_that_boots_before_its_address_is_there_serves_when_it_is(make_ma
 
 
 @pytest.mark.root("boot systemd")
+@timing.sensitive()
 def test_what_root_alone_may_read_is_read_at_start_and_at_each_reload(make_machine):
     """As files are that an administrator with a strict umask makes."""
     one = make_machine()
@@ -130,6 +132,7 @@ def test_what_root_alone_may_read_is_read_at_start_and_at_each_reload(make_machi
 
 
 @pytest.mark.root("boot systemd")
+@timing.sensitive()
 def test_the_doctor_needs_nothing_that_the_start_does_by_itself(make_machine):
     """After keygen and a file, before the first start."""
     one = make_machine()
@@ -144,6 +147,7 @@ def test_the_doctor_needs_nothing_that_the_start_does_by_itself(make_machine):
 
 
 @pytest.mark.root("boot systemd")
+@timing.sensitive()
 def test_the_unit_lets_a_voter_note_for_how_long_it_promises(make_machine):
     """With the boot id, without which the next run abstains for the longest lease that there is."""
     one = make_machine(vip={"web": {"mode": "quorum"}})
@@ -156,6 +160,7 @@ def test_the_unit_lets_a_voter_note_for_how_long_it_promises(make_machine):
 
 
 @pytest.mark.root("boot systemd")
+@timing.sensitive()
 def test_a_real_systemd_runs_the_unit_and_restarts_what_crashed(machine):
     pids = machine.pids()
     # parent, keeper, conns, state, engine
@@ -183,6 +188,7 @@ def test_a_real_systemd_runs_the_unit_and_restarts_what_crashed(machine):
 
 
 @pytest.mark.root("boot systemd")
+@timing.sensitive()
 def test_the_journal_finds_what_became_of_a_vip(machine):
     """Each change is there once, with its fields, among the lines of the unit."""
     machine.cluster.wait_until(lambda: "VIPGOSSIP_TO" in machine.run(
@@ -196,6 +202,7 @@ def test_the_journal_finds_what_became_of_a_vip(machine):
 
 
 @pytest.mark.root("boot systemd")
+@timing.sensitive()
 def test_events_are_told_while_the_daemon_does_not_run(machine):
     machine.run("stop", "vipgossipd")
     done = machine.call("vipgossip", "events", "--since", "1h")
@@ -213,6 +220,7 @@ def reload(machine):
 
 
 @pytest.mark.root("boot systemd")
+@timing.sensitive()
 def test_systemctl_reload_says_whether_it_was_applied(machine):
     pids = machine.pids()
     machine.cluster.config["vip"]["other"] = {"address": ["10.77.0.101"]}
@@ -227,7 +235,7 @@ def test_systemctl_reload_says_whether_it_was_applied(machine):
     assert "vipgossip.conf:1: " in machine.journal()
     assert "keeping the running configuration" in machine.journal()
     assert machine.show("ActiveState") == "active"
-    assert machine.pids()[:5] == pids[:5]
+    safety.require(machine.pids()[:5] == pids[:5])
     assert machine.cluster.holders() == {"n1"} == machine.cluster.holders("10.77.0.101")
 
 
@@ -250,6 +258,7 @@ def test_named_node_waits_for_its_address_whether_or_not_others_can_be_bound(mak
 
 
 @pytest.mark.root("boot systemd")
+@timing.sensitive()
 def test_the_page_has_a_unit_and_a_user_of_its_own(machine):
     assert machine.run("start", "vipgossip-serve") == ""
     said = machine.call("curl", "-sf", "--retry", "9", "--retry-connrefused", "--retry-delay", "1",
@@ -258,7 +267,8 @@ def test_the_page_has_a_unit_and_a_user_of_its_own(machine):
     pid = machine.run("show", "-P", "MainPID", "vipgossip-serve").strip()
     status = dict(line.split(":\t", 1) for line in
                   machine.call("cat", f"/proc/{pid}/status").stdout.splitlines())
-    assert status["Uid"].split()[0] not in ("0", memory.status(machine.pids()[0])["Uid"].split()[0])
+    parent = memory.status(machine.pids()[0])
+    safety.require(status["Uid"].split()[0] not in ("0", parent["Uid"].split()[0]))
     assert int(status["CapBnd"], 16) == 0
     assert machine.call("nsenter", "-t", pid, "-m", "ls", "/etc/vipgossip").stdout == ""
     journal = machine.run("-u", "vipgossip-serve", "-o", "cat", program="journalctl")

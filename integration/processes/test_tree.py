@@ -9,7 +9,7 @@ import sys
 
 import pytest
 
-from lab import memory, network
+from lab import memory, network, safety, timing
 
 FROZEN_SECONDS = 25  # a sign of life every 8 s, and 8 s of patience
 
@@ -51,6 +51,7 @@ needs_systemctl = pytest.mark.skipif(not os.path.exists("/usr/bin/systemctl"),
                                      reason="there is no systemctl to stand in for")
 
 
+@timing.sensitive()
 def test_every_process_is_a_child_of_the_parent_and_has_its_name(make_cluster):
     cluster = make_cluster(2, check={"router": {"gateway": "10.77.0.2"}})
     cluster.start()
@@ -65,6 +66,7 @@ def test_every_process_is_a_child_of_the_parent_and_has_its_name(make_cluster):
 
 
 @needs_systemctl
+@timing.sensitive()
 def test_killed_helpers_are_replaced_and_service_and_drain_work(make_cluster):
     cluster = with_service(make_cluster)
     for node in cluster.nodes.values():
@@ -73,18 +75,20 @@ def test_killed_helpers_are_replaced_and_service_and_drain_work(make_cluster):
     assert (cluster["n1"].state / "drained").read_text() == "*\n"
     wait_served(cluster, "n2")
     assert "vipgossip-state was killed by signal 9" in cluster["n1"].log_text()
-    assert cluster["n1"].stop() == 0
+    cluster["n1"].stop_cleanly()
 
 
+@timing.sensitive()
 def test_without_conns_the_vip_is_handed_over_and_the_daemon_fails(two):
     network.kill([two["n1"].pid_of("conns")])
-    assert two["n1"].wait_exit() == 1
+    two["n1"].assert_exit(1)
     two.wait_holder("n2")
     assert "vipgossip-conns was killed by signal 9" in two["n1"].log_text()
     assert "told" not in two["n1"].log_text()  # no last will: it was a clean shutdown
-    assert two.dual_ms() == 0
+    two.assert_no_overlap()
 
 
+@timing.sensitive()
 def test_frozen_children_are_replaced_or_end_the_daemon(make_cluster):
     """On standbys, where no deadline finds them; all at once, because it takes long."""
     cluster = make_cluster(4)
@@ -93,15 +97,17 @@ def test_frozen_children_are_replaced_or_end_the_daemon(make_cluster):
     frozen = [cluster[node].pid_of(name) for node, name in
               (("n1", "state"), ("n2", "engine"), ("n3", "conns"), ("n4", "keeper"))]
     network.kill(frozen, signal.SIGSTOP)
-    assert [cluster[name].wait_exit(FROZEN_SECONDS) for name in ("n2", "n3", "n4")] == [1, 1, 1]
+    for name in ("n2", "n3", "n4"):
+        cluster[name].assert_exit(1, FROZEN_SECONDS)
     cluster.wait_until(lambda: cluster["n1"].pid_of("state") not in (None, frozen[0]),
                        "a new state process", seconds=FROZEN_SECONDS)
-    assert network.wait_gone(frozen)
+    safety.require(network.wait_gone(frozen))
     assert cluster.changes() == 1
     assert cluster["n1"].tool("drain").returncode == 0
 
 
 @needs_systemctl
+@timing.sensitive()
 def test_killed_parent_is_followed_by_a_clean_shutdown(make_cluster):
     cluster = with_service(make_cluster)
     parent, *children = cluster["n1"].pids()
@@ -109,15 +115,16 @@ def test_killed_parent_is_followed_by_a_clean_shutdown(make_cluster):
     cluster.wait_holder("n2")
     wait_served(cluster, "n2")
     network.reap(children)
-    assert network.wait_gone(children)
+    safety.require(network.wait_gone(children))
     assert "told" not in cluster["n1"].log_text()
     cluster.start("n1")
     cluster.settle("n1")
     wait_served(cluster, "n1")
-    assert cluster.dual_ms() == 0
+    cluster.assert_no_overlap()
 
 
 @needs_systemctl
+@timing.sensitive()
 def test_vip_service_drain_and_last_will_do_not_wait_for_a_frozen_parent(make_cluster):
     cluster = with_service(make_cluster)
     parents = [node.process.pid for node in cluster.nodes.values()]
@@ -130,9 +137,9 @@ def test_vip_service_drain_and_last_will_do_not_wait_for_a_frozen_parent(make_cl
     wait_served(cluster, "n2")
     cluster.wait_until(lambda: "notified 1 node" in cluster["n1"].log_text(), "the last will")
     network.kill(parents, signal.SIGCONT)
-    assert cluster["n1"].wait_exit() == 1
-    assert cluster["n2"].stop() == 0
-    assert cluster.dual_ms() == 0
+    cluster["n1"].assert_exit(1)
+    cluster["n2"].stop_cleanly()
+    cluster.assert_no_overlap()
 
 
 def test_reload_that_meets_a_dead_keeper_leaves_the_engine_its_claim(two):
@@ -143,8 +150,8 @@ def test_reload_that_meets_a_dead_keeper_leaves_the_engine_its_claim(two):
     network.kill([keeper])
     network.kill([parent], signal.SIGCONT)
     two.wait_holder("n2")
-    assert two["n1"].wait_exit() == 1
-    assert two.dual_ms() == 0
+    two["n1"].assert_exit(1)
+    two.assert_no_overlap()
 
 
 def test_stop_without_a_keeper_waits_for_a_long_kernel_lease(make_cluster):
@@ -154,8 +161,8 @@ def test_stop_without_a_keeper_waits_for_a_long_kernel_lease(make_cluster):
     network.kill([cluster["n1"].keeper_pid()])
     cluster["n1"].process.terminate()
     cluster.wait_holder("n2", seconds=FROZEN_SECONDS)
-    assert cluster["n1"].wait_exit() == 1
-    assert cluster.dual_ms() == 0
+    cluster["n1"].assert_exit(1)
+    cluster.assert_no_overlap()
 
 
 def test_second_signal_ends_the_wait_for_the_kernel_lease(make_cluster):
@@ -179,6 +186,7 @@ def without_socket_diagnostics(make_cluster, error):
     return cluster
 
 
+@timing.sensitive()
 def test_kernel_that_cannot_keep_connections_moves_vips_without_them(make_cluster):
     cluster = without_socket_diagnostics(make_cluster, errno.EPROTONOSUPPORT)
     cluster.start()
@@ -186,11 +194,12 @@ def test_kernel_that_cannot_keep_connections_moves_vips_without_them(make_cluste
     assert "connections will break when a VIP moves" in cluster["n1"].log_text()
     assert cluster["n1"].tool("drain").returncode == 0
     cluster.wait_holder("n2")
-    assert cluster["n1"].stop() == 0
+    cluster["n1"].stop_cleanly()
 
 
+@timing.sensitive()
 def test_conns_that_fails_at_start_ends_the_daemon(make_cluster):
     node = without_socket_diagnostics(make_cluster, errno.ENOBUFS)["n1"]
     node.start()
-    assert node.wait_exit() == 1
+    node.assert_exit(1)
     assert "vipgossip-conns exited with code 1" in node.log_text()

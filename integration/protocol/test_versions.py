@@ -12,7 +12,7 @@ import time
 import pytest
 
 from lab import cluster as lab
-from lab import earlier, moves, network, paths
+from lab import earlier, moves, network, paths, safety, timing
 from lab.cluster import remember
 
 LEASE_MS = 400
@@ -79,7 +79,7 @@ def votes(node):
 
 def exchange(cluster, name, to):
     """Shuts a node down and starts it with the programs of another version."""
-    assert cluster[name].stop() == 0
+    cluster[name].stop_cleanly()
     cluster[name].programs = to
     cluster.start(name)
     cluster.settle("n1", seconds=30)
@@ -88,6 +88,7 @@ def exchange(cluster, name, to):
 
 @pytest.mark.parametrize("mode", MODES)
 @pytest.mark.parametrize("version", VERSIONS)
+@timing.sensitive()
 def test_rolling_change_of_the_version_moves_the_vip_once_and_back(mixed, programs, mode, version):
     """To the later version or back to the earlier one, the holder last."""
     cluster = mixed([version] * 3, mode)
@@ -99,7 +100,7 @@ def test_rolling_change_of_the_version_moves_the_vip_once_and_back(mixed, progra
     exchange(cluster, "n1", programs[other(version)])
     all_is_well(cluster, programs)
     assert cluster.changes() == 3
-    assert cluster.dual_ms() < (5 if mode == "available" else 0.001)
+    safety.require(cluster.dual_ms() < (5 if mode == "available" else 0.001))
     report = client.stop()
     assert report.answered_by() == ["n1", "n2", "n1"]
     assert report.outage_ms < 1000 or report.stalls, report.data
@@ -107,13 +108,14 @@ def test_rolling_change_of_the_version_moves_the_vip_once_and_back(mixed, progra
 
 @pytest.mark.parametrize("mode", MODES)
 @pytest.mark.parametrize("version", VERSIONS)
+@timing.sensitive()
 def test_a_holder_that_ends_in_any_way_is_followed_by_the_other_version(mixed, programs, mode,
                                                                         version):
     cluster = mixed([version, other(version), other(version)], mode)
     holder = cluster["n1"]
     # Its engine alone: the keeper removes the address and sends the last will.
     os.kill(holder.engine_pid(), signal.SIGKILL)
-    assert holder.wait_exit() == 1
+    holder.assert_exit(1)
     cluster.wait_holder("n2")
     reasons = cluster["n2"].tool("events").stdout
     assert "ended without being stopped" in reasons or "crash" in reasons, reasons
@@ -137,13 +139,14 @@ def test_a_holder_that_ends_in_any_way_is_followed_by_the_other_version(mixed, p
     cluster.net.heal()
     cluster.settle("n1", seconds=30)
     if mode == "quorum":
-        assert cluster.dual_ms(since_ns=since) == 0
+        cluster.assert_no_overlap(since_ns=since)
     cluster.wait_until(lambda: all(cluster[name].status()["status"] == "ok"
                                    for name in ("n1", "n2", "n3")), "all is well", 90)
 
 
 @pytest.mark.parametrize("holder_first", (False, True), ids=("standby_first", "holder_first"))
 @pytest.mark.parametrize("version", VERSIONS)
+@timing.sensitive()
 def test_open_connections_live_or_are_reset_while_the_version_changes(make_cluster, programs,
                                                                       version, holder_first):
     """An upgrade or a downgrade, with connections from before and after each move. None hangs."""
@@ -170,7 +173,7 @@ def test_open_connections_live_or_are_reset_while_the_version_changes(make_clust
     cluster.settle("n1")
     check("n1")
     for name in ("n1", "n2") if holder_first else ("n2", "n1"):
-        assert cluster[name].stop() == 0
+        cluster[name].stop_cleanly()
         holder = "n2" if name == "n1" else "n1"
         cluster.wait_holder(holder)
         check(holder)
@@ -178,7 +181,7 @@ def test_open_connections_live_or_are_reset_while_the_version_changes(make_clust
         cluster.start(name)
         cluster.settle("n1", seconds=30)
         check("n1")
-    assert cluster.dual_ms() < 5
+    cluster.assert_no_overlap(beyond_ms=5)
 
 
 @pytest.mark.parametrize("version", VERSIONS)
@@ -188,10 +191,11 @@ def test_a_frozen_holder_gets_the_time_that_its_addresses_live(mixed, version):
     since = time.monotonic_ns()
     os.kill(cluster["n1"].engine_pid(), signal.SIGSTOP)
     cluster.wait_holder("n2", seconds=30)
-    assert cluster.dual_ms(since_ns=since) < 100
+    cluster.assert_no_overlap(since_ns=since, beyond_ms=100)
     cluster["n1"].kill()
 
 
+@timing.sensitive()
 def test_a_cut_between_two_versions_moves_nothing_while_another_node_sees_both(mixed, programs):
     cluster = mixed(["this", "earlier", "earlier"])
     cluster.net.cut("n1", "n2")
@@ -206,6 +210,7 @@ def test_a_cut_between_two_versions_moves_nothing_while_another_node_sees_both(m
     all_is_well(cluster, programs)
 
 
+@timing.sensitive()
 def test_a_node_of_another_version_is_no_host_outside_the_cluster(mixed, programs):
     """Its frames are on the wire, and its records may tell no MAC address [SPEC R82]."""
     cluster = mixed(["earlier", "this", "earlier"])
@@ -226,13 +231,14 @@ def test_a_node_of_another_version_is_no_host_outside_the_cluster(mixed, program
 
 
 @pytest.mark.parametrize("version", VERSIONS)
+@timing.sensitive()
 def test_what_a_node_keeps_is_read_by_the_other_version(mixed, programs, version):
     """That it is drained, and how long it may have promised its vote [SPEC R99]."""
     cluster = mixed([version, "this", "this"], "quorum")
     node = cluster["n1"]
     assert node.tool("drain", "--wait", "5s").returncode == 0
     cluster.wait_holder("n2")
-    assert node.stop() == 0
+    node.stop_cleanly()
     node.programs = programs[other(version)]
     mark = len(node.log_text())
     node.start()
@@ -244,6 +250,7 @@ def test_what_a_node_keeps_is_read_by_the_other_version(mixed, programs, version
     cluster.settle("n1", seconds=30)
 
 
+@timing.sensitive()
 def test_this_tool_drains_a_daemon_that_has_not_been_restarted_since_the_upgrade(mixed, programs):
     cluster = mixed(["earlier", "this", "this"])
     cluster["n1"].programs = programs["this"]
@@ -265,13 +272,14 @@ def installed(directory, daemon, **others):
 
 
 @pytest.mark.parametrize("version", VERSIONS)
+@timing.sensitive()
 def test_engine_of_another_version_is_refused_with_a_sentence(make_cluster, programs, version):
     cluster = make_cluster(1)
     node = cluster["n1"]
     node.programs = installed(cluster.directory / "programs", programs[version],
                               engine=programs[other(version)])
     node.start()
-    assert node.wait_exit() == 1
+    node.assert_exit(1)
     assert "vipgossipd and vipgossip-engine " in node.log_text()
     assert cluster.holders() == set()
 
@@ -304,6 +312,7 @@ def checker(node):
     return None, None
 
 
+@timing.sensitive()
 def test_a_running_daemon_goes_on_with_its_own_checker_when_the_files_are_replaced(
         make_cluster, programs):
     """Until it is restarted: also when the checker has to be restarted."""
@@ -323,7 +332,7 @@ def test_a_running_daemon_goes_on_with_its_own_checker_when_the_files_are_replac
     cluster.quiet(3, lambda: cluster.holders() == {"n1"})
     assert checker(node)[1] == file
     assert node.status()["checks"][0]["ok"] is True
-    assert node.stop() == 0
+    node.stop_cleanly()
     node.start()
     cluster.settle("n1")
     assert lab.VIP in node.tool("status").stdout

@@ -7,7 +7,7 @@ import sys
 
 import pytest
 
-from lab import paths, wire
+from lab import paths, timing, wire
 
 sys.path.insert(0, str(paths.ROOT / "proto" / "reference"))
 import keys  # noqa: E402
@@ -45,6 +45,7 @@ def reference_of(cluster, name):
     return Receiver(ring, Knowledge(NAMES))
 
 
+@timing.sensitive()
 def test_reference_verifies_and_decodes_what_daemons_send(three):
     reader = reference_of(three, "n2")
     said, renewed = [], 0
@@ -71,6 +72,7 @@ def test_reference_verifies_and_decodes_what_daemons_send(three):
         assert pack(records.elements(signed)) == item["bytes"]
 
 
+@timing.sensitive()
 def test_wireshark_shows_who_holds(three, tmp_path):
     if shutil.which("tshark") is None:
         pytest.skip("tshark is not installed")

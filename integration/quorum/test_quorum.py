@@ -7,7 +7,7 @@ import time
 
 import pytest
 
-from lab import network
+from lab import network, timing
 from lab.cluster import remember
 
 VIP = "10.77.0.100"
@@ -47,6 +47,7 @@ def one_at_most(cluster, allowed=None):
     return len(holders) <= 1 and (allowed is None or holders <= set(allowed))
 
 
+@timing.sensitive()
 def test_holder_in_the_smaller_part_gives_up_before_the_larger_one_takes_over(five):
     cut(five, ("n1", "n2"), ("n3", "n4", "n5"))
     five.wait_holder("n3", seconds=30)
@@ -56,9 +57,10 @@ def test_holder_in_the_smaller_part_gives_up_before_the_larger_one_takes_over(fi
     assert "no_quorum" in status["problem_codes"]
     five.net.heal()
     five.settle("n1", seconds=30)  # without a person
-    assert five.dual_ms() == 0
+    five.assert_no_overlap()
 
 
+@timing.sensitive()
 def test_holder_in_the_larger_part_stays(five):
     cut(five, ("n1", "n2", "n3"), ("n4", "n5"))
     five.quiet(3, lambda: five.holders() == {"n1"})
@@ -66,7 +68,7 @@ def test_holder_in_the_larger_part_stays(five):
     five.net.heal()
     five.settle("n1", seconds=30)
     assert five.changes() == 1
-    assert five.dual_ms() == 0
+    five.assert_no_overlap()
 
 
 def test_no_part_has_a_majority_and_nobody_holds(five):
@@ -76,9 +78,10 @@ def test_no_part_has_a_majority_and_nobody_holds(five):
     five.quiet(2, lambda: not five.holders())
     five.net.heal()
     five.settle("n1", seconds=30)
-    assert five.dual_ms() == 0
+    five.assert_no_overlap()
 
 
+@timing.sensitive()
 def test_cut_between_two_of_five_moves_nothing(five):
     five.net.cut("n1", "n2")
     five.quiet(4, lambda: five.holders() == {"n1"})
@@ -90,7 +93,7 @@ def test_holder_that_is_heard_by_nobody_is_replaced(five):
     five.wait_holder("n2", seconds=30)
     five.net.heal()
     five.settle("n1", seconds=30)
-    assert five.dual_ms() == 0
+    five.assert_no_overlap()
 
 
 def test_holder_that_hears_nobody_is_replaced(five):
@@ -99,9 +102,10 @@ def test_holder_that_hears_nobody_is_replaced(five):
     five.wait_holder("n2", seconds=30)
     five.net.heal()
     five.settle("n1", seconds=30)
-    assert five.dual_ms() == 0
+    five.assert_no_overlap()
 
 
+@timing.sensitive()
 def test_failed_minority_of_the_voters_is_not_noticed(five):
     for name in ("n4", "n5"):
         five[name].kill()
@@ -113,19 +117,19 @@ def test_failed_minority_of_the_voters_is_not_noticed(five):
 
 
 def test_handover_to_the_preferred_node_leaves_no_gap_that_anybody_notices(five):
-    assert five["n1"].stop() == 0
+    five["n1"].stop_cleanly()
     five.wait_holder("n2")
     five.start("n1")
     started_ns = time.monotonic_ns()
     five.settle("n1", seconds=30)
-    assert five.max_gap_ms(since_ns=started_ns) < 100
-    assert five.dual_ms() == 0
+    timing.assert_below(five.max_gap_ms(since_ns=started_ns), 100)
+    five.assert_no_overlap()
 
 
 def test_frozen_engine_loses_the_address_before_another_node_has_it(five):
     network.kill([five["n1"].engine_pid()], signal.SIGSTOP)
     five.wait_holder("n2", seconds=30)
-    assert five.dual_ms() == 0
+    five.assert_no_overlap()
 
 
 @pytest.mark.parametrize("number", [signal.SIGKILL, signal.SIGSTOP], ids=["killed", "frozen"])
@@ -135,7 +139,7 @@ def test_the_successor_waits_until_the_old_kernel_has_dropped_the_address(five, 
     network.kill(pids, number)
     five.wait_until(lambda: five.holders() == {"n2"}, "n2 alone holds", 30)
     network.kill(pids, signal.SIGKILL)
-    assert five.dual_ms() == 0
+    five.assert_no_overlap()
 
 
 def test_with_a_long_lease_both_processes_may_be_frozen(make_quorum):
@@ -143,10 +147,10 @@ def test_with_a_long_lease_both_processes_may_be_frozen(make_quorum):
     pids = cluster["n1"].pids()
     network.kill(pids, signal.SIGSTOP)
     cluster.wait_holder("n2", seconds=30)
-    assert cluster.dual_ms() == 0
+    cluster.assert_no_overlap()
     network.kill(pids, signal.SIGCONT)
     time.sleep(2)
-    assert cluster.dual_ms() == 0
+    cluster.assert_no_overlap()
 
 
 @pytest.mark.parametrize("web, seconds", [
@@ -162,11 +166,11 @@ def test_cut_off_and_then_frozen_nobody_holds_beside_another(make_quorum, web, s
     network.kill(pids, signal.SIGSTOP)
     try:
         cluster.wait_holder("n2", seconds=30)
-        assert cluster.dual_ms() == 0
+        cluster.assert_no_overlap()
     finally:
         network.kill(pids, signal.SIGCONT)
     time.sleep(1)
-    assert cluster.dual_ms() == 0
+    cluster.assert_no_overlap()
 
 
 @pytest.mark.parametrize("first, seconds", [("cut", 0.2), ("cut", 1.5), ("kill", 0.5)])
@@ -182,15 +186,16 @@ def test_cut_off_and_without_its_keeper_nobody_holds_beside_another(make_quorum,
         time.sleep(seconds)
         cut(cluster, ("n1",), ("n2", "n3"))
     cluster.wait_holder("n2", seconds=30)
-    assert cluster.dual_ms() == 0
+    cluster.assert_no_overlap()
 
 
+@timing.sensitive()
 def test_who_is_heard_keeps_an_address_whose_lifetime_ends_before_the_lease(make_quorum):
     cluster = make_quorum(3, web={"lease": "2500ms", "kernel_lease": "1s"})
     cluster.net.loss(20)
     cluster.quiet(8, lambda: cluster.holders() == {"n1"})
     assert cluster.changes() == 1
-    assert cluster.dual_ms() == 0
+    cluster.assert_no_overlap()
 
 
 def test_three_of_five_frozen_nodes_take_the_majority_and_bring_it_back(five):
@@ -202,7 +207,7 @@ def test_three_of_five_frozen_nodes_take_the_majority_and_bring_it_back(five):
     finally:
         network.kill(frozen, signal.SIGCONT)
     five.wait_until(lambda: len(five.holders()) == 1, "somebody holds again", 30)
-    assert five.dual_ms() == 0
+    five.assert_no_overlap()
 
 
 def test_two_nodes_and_a_witness_survive_the_loss_of_either(make_quorum):
@@ -216,9 +221,10 @@ def test_two_nodes_and_a_witness_survive_the_loss_of_either(make_quorum):
     cluster.settle("n1", seconds=30)
     cluster["n3"].kill()
     cluster.quiet(2, lambda: cluster.holders() == {"n1"})
-    assert cluster.dual_ms() == 0
+    cluster.assert_no_overlap()
 
 
+@timing.sensitive()
 def test_witness_needs_no_capability(make_cluster):
     cluster = make_cluster(3, node={"n3": {"witness": True}}, vip={"web": {"mode": "quorum"}})
     remember(cluster, LEASE_MS * cluster.stretch)
@@ -232,9 +238,10 @@ def test_witness_needs_no_capability(make_cluster):
         assert "CapEff:\t0000000000000000" in caps
     cluster.net.isolate("n1")
     cluster.wait_holder("n2", seconds=30)
-    assert cluster.dual_ms() == 0
+    cluster.assert_no_overlap()
 
 
+@timing.sensitive()
 def test_voter_that_does_not_remember_abstains(make_cluster):
     cluster = make_cluster(2, vip={"web": {"mode": "quorum"}})
     remember(cluster, LEASE_MS * cluster.stretch)
@@ -249,6 +256,7 @@ def test_voter_that_does_not_remember_abstains(make_cluster):
     assert cluster["n2"].status()["abstains_ms"] == 0
 
 
+@timing.sensitive()
 def test_a_fifth_of_all_datagrams_lost_costs_no_lease(five):
     five.net.loss(20)
     five.quiet(8, lambda: len(five.holders()) == 1)

@@ -3,7 +3,7 @@
 import signal
 import time
 
-from lab import config
+from lab import config, timing
 from lab.cluster import remember
 from lab.hooks import Systemd
 
@@ -58,15 +58,17 @@ class Database:
         self.cluster.wait_holder("n2", seconds=10)  # much less than the timeout
         self.wait("n2 start")
         assert self.events().index("n1 stopped") < self.events().index("n2 start")
-        assert self.cluster.dual_ms() == 0
+        self.cluster.assert_no_overlap()
 
 
+@timing.sensitive()
 def test_a_drain_waits_for_the_stop(make_cluster):
     database = Database(make_cluster)
     assert database.cluster["n1"].tool("drain").returncode == 0
     database.assert_n2_waits_for_the_stop()
 
 
+@timing.sensitive()
 def test_status_names_the_stop_that_a_drain_waits_for(make_cluster):
     database = Database(make_cluster)
     cluster = database.cluster
@@ -80,13 +82,15 @@ def test_status_names_the_stop_that_a_drain_waits_for(make_cluster):
     database.assert_n2_waits_for_the_stop()
 
 
+@timing.sensitive()
 def test_a_clean_shutdown_waits_for_the_stop(make_cluster):
     database = Database(make_cluster)
     database.cluster["n1"].process.send_signal(signal.SIGTERM)
     database.assert_n2_waits_for_the_stop()
-    assert database.cluster["n1"].wait_exit() == 0
+    database.cluster["n1"].assert_exit(0)
 
 
+@timing.sensitive()
 def test_both_vips_of_a_unit_wait_for_its_stop(make_cluster):
     database = Database(make_cluster, {"group": "db"},
                         other={**WEB, "group": "db", "address": ["10.77.0.101"]})
@@ -104,18 +108,21 @@ def assert_drain_takes_the_timeout(database):
     assert "did not stop within service_stop_timeout" in database.cluster["n1"].log_text()
 
 
+@timing.sensitive()
 def test_a_unit_that_hangs_delays_the_vip_by_the_timeout(make_cluster):
     database = Database(make_cluster, {"service_stop_timeout": "1s"})
     assert_drain_takes_the_timeout(database)
     database.hold.unlink()
 
 
+@timing.sensitive()
 def test_a_stop_that_systemd_refuses_does_not_count_as_done(make_cluster):
     database = Database(make_cluster, {"service_stop_timeout": "1s"})
     database.refusal.touch()
     assert_drain_takes_the_timeout(database)
 
 
+@timing.sensitive()
 def test_a_stop_that_fails_once_is_tried_again_soon(make_cluster):
     database = Database(make_cluster)
     database.refusal.touch()
@@ -128,6 +135,7 @@ def test_a_stop_that_fails_once_is_tried_again_soon(make_cluster):
     assert "n1 stopped" in database.events()
 
 
+@timing.sensitive()
 def test_a_reload_that_removes_the_vip_does_not_wait(make_cluster):
     database = Database(make_cluster, other={"address": ["10.77.0.101"]})
     cluster = database.cluster

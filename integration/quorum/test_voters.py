@@ -6,6 +6,7 @@ import itertools
 
 import pytest
 
+from lab import timing
 from lab.cluster import remember
 
 VIP = "10.77.0.100"
@@ -73,12 +74,13 @@ def add(cluster, number, order):
 
 def take_out(cluster, number, order):
     keep(cluster, number - 1)
-    assert cluster[f"n{number}"].stop() == 0
+    cluster[f"n{number}"].stop_cleanly()
     for name in order:
         apply(cluster, name)
 
 
 @pytest.mark.parametrize("most", [4, pytest.param(5, marks=pytest.mark.long)])
+@timing.sensitive()
 def test_three_voters_become_more_and_three_again_while_the_vip_is_held(make_voters, most):
     cluster = make_voters(3)
     client = cluster.client()
@@ -97,7 +99,7 @@ def test_three_voters_become_more_and_three_again_while_the_vip_is_held(make_vot
                        CHANGE_SECONDS)
     assert removals(cluster) == before and cluster.holders() == {"n1"}
     assert client.stop().answered_by() == ["n1"]
-    assert cluster.dual_ms() == 0
+    cluster.assert_no_overlap()
 
 
 @pytest.mark.parametrize("new", [
@@ -116,9 +118,10 @@ def test_holder_is_cut_off_while_some_nodes_have_the_new_voters(make_voters, new
     if "n1" not in new:
         apply(cluster, "n1")
     cluster.settle("n1", seconds=30)
-    assert cluster.dual_ms() == 0
+    cluster.assert_no_overlap()
 
 
+@timing.sensitive()
 def test_holder_that_is_cut_off_and_taken_out_keeps_what_it_was_promised(make_voters):
     """Nobody can stop it first, and the others take it out within its lease."""
     cluster = make_voters(3, lease="5s")
@@ -128,9 +131,10 @@ def test_holder_that_is_cut_off_and_taken_out_keeps_what_it_was_promised(make_vo
         write(cluster, name)
         assert cluster[name].tool("reload").returncode == 0
     cluster.wait_holder("n2", seconds=30)
-    assert cluster.dual_ms() == 0
+    cluster.assert_no_overlap()
 
 
+@timing.sensitive()
 def test_two_voters_at_once_are_refused_with_what_to_do(make_voters):
     cluster = make_voters(3)
     keep(cluster, 5)
@@ -144,6 +148,7 @@ def test_two_voters_at_once_are_refused_with_what_to_do(make_voters):
     assert removals(cluster) == 0 and cluster.holders() == {"n1"}
 
 
+@timing.sensitive()
 def test_next_change_waits_until_the_former_one_is_everywhere_or_is_taken_back(make_voters):
     cluster = make_voters(3)
     keep(cluster, 4)
@@ -161,9 +166,10 @@ def test_next_change_waits_until_the_former_one_is_everywhere_or_is_taken_back(m
     add(cluster, 5, ("n1", "n2", "n3", "n4"))
     cluster.settle("n1", seconds=30)
     assert removals(cluster) == 0
-    assert cluster.dual_ms() == 0
+    cluster.assert_no_overlap()
 
 
+@timing.sensitive()
 def test_voter_that_is_dead_is_taken_out(make_voters):
     cluster = make_voters(4)
     cluster["n4"].kill()
@@ -176,17 +182,17 @@ def test_voter_that_is_dead_is_taken_out(make_voters):
     cluster["n3"].kill()
     cluster.quiet(2, lambda: cluster.holders() == {"n1"})  # two of three, not two of four
     assert removals(cluster) == 0
-    assert cluster.dual_ms() == 0
+    cluster.assert_no_overlap()
 
 
 def test_node_that_restarts_with_the_new_file_in_between_votes_again(make_voters):
     cluster = make_voters(3)
     add(cluster, 4, ("n1",))
     write(cluster, "n2")
-    assert cluster["n2"].stop() == 0
+    cluster["n2"].stop_cleanly()
     cluster.start("n2")
     cluster.quiet(2, lambda: len(cluster.holders()) <= 1)
     apply(cluster, "n3")
     cluster.settle("n1", seconds=30)
     cluster.wait_until(lambda: same_everywhere(cluster), "all four have the same file")
-    assert cluster.dual_ms() == 0
+    cluster.assert_no_overlap()

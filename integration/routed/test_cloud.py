@@ -10,7 +10,7 @@ import time
 
 import pytest
 
-from lab import clouds, config, earlier, paths, systemd
+from lab import clouds, config, earlier, paths, systemd, timing
 from lab.clouds import TOKEN, Aws, DigitalOcean, Hetzner
 from lab.cluster import Cluster
 
@@ -73,6 +73,7 @@ def hook(holder):
 
 
 @every_cloud
+@timing.sensitive()
 def test_addresses_are_taken_from_a_dead_holder_and_the_hook_waits_for_that(hook, kind):
     owners = {V4: DEAD, "203.0.113.8" if kind is Aws else V6: None}
     cloud = hook.open(kind, owners)
@@ -82,6 +83,7 @@ def test_addresses_are_taken_from_a_dead_holder_and_the_hook_waits_for_that(hook
     assert len(cloud.actions) == 2
 
 
+@timing.sensitive()
 def test_an_address_is_unassigned_first_where_the_api_wants_that(hook):
     cloud = hook.open(Hetzner, {V4: DEAD})
     cloud.wants_unassign, cloud.action_seconds = True, 0
@@ -91,6 +93,7 @@ def test_an_address_is_unassigned_first_where_the_api_wants_that(hook):
         "assign", "unassign"]
 
 
+@timing.sensitive()
 def test_a_slow_api_gets_the_address_moved_in_several_calls(hook):
     """The first call unassigns late, and has no time left to assign."""
     cloud = hook.open(Hetzner, {V4: DEAD})
@@ -103,6 +106,7 @@ def test_a_slow_api_gets_the_address_moved_in_several_calls(hook):
     assert [action.server for action in cloud.actions] == [None, N1]
 
 
+@timing.sensitive()
 def test_an_unassigned_address_goes_back_if_the_api_then_refuses(hook):
     cloud = hook.open(Hetzner, {V4: N2})
     cloud.wants_unassign, cloud.action_seconds = True, 0
@@ -117,6 +121,7 @@ def test_an_unassigned_address_goes_back_if_the_api_then_refuses(hook):
     (DigitalOcean, V4, "203.0.113.8", "Droplet is already assigned"),
     (DigitalOcean, V6, "2001:db8:8::1", "Droplet is already assigned"),
     (Aws, V4, "203.0.113.8", "PrivateIpAddressLimitExceeded")])
+@timing.sensitive()
 def test_an_address_stays_where_it_is_if_this_node_has_no_room(hook, kind, address, other, said):
     cloud = hook.open(kind, {address: N2, other: N1})
     cloud.secondary_max = 1
@@ -125,6 +130,7 @@ def test_an_address_stays_where_it_is_if_this_node_has_no_room(hook, kind, addre
     assert cloud.actions == []
 
 
+@timing.sensitive()
 def test_digitalocean_may_refuse_because_the_address_has_just_arrived(hook):
     cloud = hook.open(DigitalOcean, {V4: N2})
     cloud.intercept = lambda request: (cloud.owners.update({V4: N1}) if cloud.is_change(request)
@@ -132,6 +138,7 @@ def test_digitalocean_may_refuse_because_the_address_has_just_arrived(hook):
     assert hook.call()[0] == MOVED
 
 
+@timing.sensitive()
 def test_digitalocean_has_moved_the_address_even_if_another_node_has_locked_it_since(hook):
     cloud = hook.open(DigitalOcean, {V4: DEAD})
     cloud.action_seconds = 0
@@ -145,6 +152,7 @@ def test_digitalocean_has_moved_the_address_even_if_another_node_has_locked_it_s
     assert hook.call(HOOK_TIMEOUT_MS="3000")[0] == MOVED
 
 
+@timing.sensitive()
 def test_digitalocean_need_not_show_the_action(hook):
     cloud = hook.open(DigitalOcean, {V4: DEAD})
     cloud.shows_actions = False
@@ -153,6 +161,7 @@ def test_digitalocean_need_not_show_the_action(hook):
 
 
 @every_cloud
+@timing.sensitive()
 def test_a_repeated_call_says_what_it_has_found(hook, kind):
     last = "203.0.113.8" if kind is Aws else V6
     cloud = hook.open(kind, {V4: N1, last: N2})
@@ -174,6 +183,7 @@ def test_a_repeated_call_says_what_it_has_found(hook, kind):
 
 
 @json_clouds
+@timing.sensitive()
 def test_an_action_of_the_former_holder_is_waited_for(hook, kind):
     cloud = hook.open(kind, {V4: None})
     cloud.start_action(V4, DEAD)
@@ -183,6 +193,7 @@ def test_an_action_of_the_former_holder_is_waited_for(hook, kind):
 
 
 @json_clouds
+@timing.sensitive()
 def test_an_action_that_fails_is_a_failure(hook, kind):
     cloud = hook.open(kind, {V4: DEAD})
     cloud.actions_fail, cloud.action_seconds = True, 0
@@ -191,6 +202,7 @@ def test_an_action_that_fails_is_a_failure(hook, kind):
 
 
 @json_clouds
+@timing.sensitive()
 def test_the_instance_may_be_configured_for_each_node(hook, kind):
     cloud = hook.open(kind, {V4: DEAD})
     cloud.action_seconds, cloud.metadata = 0, None
@@ -198,6 +210,7 @@ def test_the_instance_may_be_configured_for_each_node(hook, kind):
     assert cloud.owner(V4) == 7
 
 
+@timing.sensitive()
 def test_aws_takes_only_an_interface_of_this_instance(hook):
     hook.open(Aws, {V4: DEAD}).action_seconds = 0
     assert hook.call("--instance", "eni-5") == (
@@ -206,6 +219,7 @@ def test_aws_takes_only_an_interface_of_this_instance(hook):
 
 
 @pytest.mark.parametrize("kind, seconds", [(Hetzner, 1), (DigitalOcean, 1), (Aws, 2)])
+@timing.sensitive()
 def test_nothing_is_sent_during_a_rate_limit(hook, kind, seconds):
     cloud = hook.open(kind, {V4: N1, "203.0.113.8": N1})
     cloud.intercept = lambda request: cloud.rate_limit() if len(cloud.requests) == 1 else None
@@ -214,6 +228,7 @@ def test_nothing_is_sent_during_a_rate_limit(hook, kind, seconds):
 
 
 @every_cloud
+@timing.sensitive()
 def test_a_refusal_is_not_repeated_and_its_message_shows_no_token(hook, kind):
     cloud = hook.open(kind, {V4: DEAD})
     cloud.intercept = lambda request: cloud.error(403, "forbidden", "not allowed")
@@ -236,6 +251,7 @@ def test_a_refusal_is_not_repeated_and_its_message_shows_no_token(hook, kind):
     (["--instance", "web-1"], {}, NOT_MOVED, "is not a number"),
     (["--region", "fsn1"], {}, NOT_MOVED, "for aws only"),
     (["--colour"], {}, NOT_MOVED, "unknown option")])
+@timing.sensitive()
 def test_the_api_is_left_alone(hook, extra, variables, code, said):
     cloud = hook.open(Hetzner, {V4: DEAD})
     result = hook.call(*extra, **variables)
@@ -243,6 +259,7 @@ def test_the_api_is_left_alone(hook, extra, variables, code, said):
     assert cloud.requests == []
 
 
+@timing.sensitive()
 def test_the_token_file_is_read_as_a_key_file_is(hook, tmp_path):
     cloud, file = hook.open(Hetzner, {V4: DEAD}), tmp_path / "token"
     done = (MOVED, f"web is assigned to {cloud.instance(N1)}")
@@ -264,6 +281,7 @@ def test_the_token_file_is_read_as_a_key_file_is(hook, tmp_path):
     assert cloud.requests == []
 
 
+@timing.sensitive()
 def test_the_hook_ends_by_itself_before_hook_timeout(hook):
     hook.open(Hetzner, {V4: DEAD}).action_seconds = 60
     assert hook.call(HOOK_TIMEOUT_MS="1000")[0] == NOT_MOVED
@@ -284,6 +302,7 @@ def in_cloud(make_cluster):
         yield make
 
 
+@timing.sensitive()
 def test_a_refused_move_is_critical_until_it_succeeds(in_cloud):
     cluster, cloud = in_cloud(Aws, 1)
     node = cluster["n1"]
@@ -298,6 +317,7 @@ def test_a_refused_move_is_critical_until_it_succeeds(in_cloud):
     assert TOKEN not in node.log_text() and Aws.SECRET not in node.log_text()
 
 
+@timing.sensitive()
 def test_a_rate_limit_longer_than_hook_timeout_holds_the_daemon_back(in_cloud):
     cluster, cloud = in_cloud(DigitalOcean, 1)
     cloud.intercept = lambda request: cloud.rate_limit(600)
@@ -308,6 +328,7 @@ def test_a_rate_limit_longer_than_hook_timeout_holds_the_daemon_back(in_cloud):
 
 
 @pytest.mark.parametrize("late", ["lookup", "change"])
+@timing.sensitive()
 def test_a_former_holder_does_not_take_the_address_back(in_cloud, late):
     """A request of n1 arrives after n2 has moved the address. After a late lookup n1 changes
     nothing. A late change cannot be stopped, so n2 undoes it."""
@@ -352,6 +373,7 @@ def test_the_holder_takes_the_address_back_from_a_standby_that_died_while_cut_of
 
 
 @pytest.mark.long
+@timing.sensitive()
 def test_a_move_by_hand_is_undone_and_an_api_that_is_down_is_only_a_warning(in_cloud):
     cluster, cloud = serving_pair(in_cloud, Hetzner, interval="2s")
     node = cluster["n1"]
@@ -365,6 +387,7 @@ def test_a_move_by_hand_is_undone_and_an_api_that_is_down_is_only_a_warning(in_c
     assert node.tool("status").returncode == 1
 
 
+@timing.sensitive()
 def test_drain_waits_for_the_provider_and_fails_if_it_refuses(in_cloud):
     cluster, cloud = serving_pair(in_cloud, DigitalOcean)
     cloud.intercept = lambda request: cloud.error(401, "unauthorized", "expired")
@@ -384,6 +407,7 @@ def test_drain_waits_for_the_provider_and_fails_if_it_refuses(in_cloud):
 
 @pytest.mark.long
 @pytest.mark.skipif(earlier.missing(earlier.V1_0) is not None, reason="1.0.0 is not here")
+@timing.sensitive()
 def test_drain_to_an_earlier_version_waits_for_a_ping_or_says_that_there_is_no_proof(in_cloud):
     cluster, cloud = in_cloud(Hetzner, 2, interval="300ms")  # a stall would restart the probes
     cluster["n2"].programs = earlier.programs(earlier.V1_0)  # does not report its assignments
@@ -397,6 +421,7 @@ def test_drain_to_an_earlier_version_waits_for_a_ping_or_says_that_there_is_no_p
     assert (done.returncode, done.stderr) == (0, "")
 
 
+@timing.sensitive()
 def test_the_copy_that_an_image_makes_of_the_address_is_no_conflict(in_cloud):
     cluster, cloud = serving_pair(in_cloud, Aws)
     for host in ("n1", "n2"):
@@ -415,19 +440,21 @@ def test_with_any_other_hook_such_a_copy_is_a_conflict(make_cluster):
     cluster.wait_until(lambda: cluster["n1"].tool("status").returncode == 2, "it is CRITICAL")
 
 
+@timing.sensitive()
 def test_a_shutdown_does_not_wait_for_the_provider(in_cloud):
     cluster, cloud = in_cloud(Hetzner, 1)
     cloud.action_seconds = 60
     cluster.start()
     cluster.wait_until(lambda: cloud.actions, "the move has begun")
     cluster.net.hosts["n1"].ns.run("ip", "address", "add", f"{V4}/32", "dev", "eth0")  # an image's
-    assert cluster["n1"].stop() == 0
+    cluster["n1"].stop_cleanly()
     assert "no longer holds web" in cluster["n1"].log_text()
 
 
 @pytest.mark.skipif(systemd.missing() is not None or not paths.filtered(),
                     reason="needs systemd-nspawn and a build without sanitizers")
 @pytest.mark.root("boot systemd")
+@timing.sensitive()
 def test_the_installed_hook_takes_over_from_a_dead_node_under_the_systemd_unit(in_cloud):
     cluster, cloud = in_cloud(Hetzner, 2)
     machine = systemd.Machine(cluster["n2"].host)

@@ -8,7 +8,7 @@ import time
 
 import pytest
 
-from lab import client, earlier, paths, roots, routed
+from lab import client, earlier, paths, roots, routed, timing
 from lab.routed import VIP, VIP6
 
 # Far below the router's hold time, and generous for a busy machine.
@@ -46,13 +46,14 @@ def move(net, action, to):
         report = one.stop()
         print(f"{address} to {to}: outage {report.outage_ms:.0f} ms")
         assert report.answered_by()[-1] == to
-        assert report.outage_ms < OUTAGE_MS
+        timing.assert_below(report.outage_ms, OUTAGE_MS)
 
 
 def wait_verified(cluster, by, key="verified_by"):
     cluster.wait_until(lambda: cluster["n1"].vip()[key] == by, f"{key} is {by}", 40)
 
 
+@timing.sensitive()
 def test_a_failover_does_not_wait_for_the_hold_time(make_cluster):
     cluster, net = start(make_cluster)
     wait_verified(cluster, ["n2"])
@@ -62,6 +63,7 @@ def test_a_failover_does_not_wait_for_the_hold_time(make_cluster):
         assert meds["n2"] < meds["n1"]
 
 
+@timing.sensitive()
 def test_the_metric_lasts_for_a_tenure_and_its_routes_leave_nothing(make_cluster):
     cluster = make_cluster(1, vip={"web": {"address": [VIP, VIP6], "interface": "lo"}})
     node, ns = cluster["n1"], cluster.net.hosts["n1"].ns
@@ -98,7 +100,7 @@ def test_the_metric_lasts_for_a_tenure_and_its_routes_leave_nothing(make_cluster
     assert not kernel_routes()
     cluster.start()
     wait_metric(16777213, "10.9.9.10", "fd09::10")
-    assert node.stop() == 0
+    node.stop_cleanly()
     assert routes() == set() and not kernel_routes()
 
 

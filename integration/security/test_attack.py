@@ -16,7 +16,7 @@ import time
 
 import pytest
 
-from lab import attack, paths, stalls, wire
+from lab import attack, paths, stalls, timing, wire
 
 ATTACKER = "attacker"
 FLOOD_KINDS = ("forged", "replayed", "recorded")
@@ -93,7 +93,7 @@ def record_fast(attacked, seconds):
     captured = attack.collect(cluster.net, "n2", seconds, lambda: make_news(cluster["n1"]))
     said = {name: heard_by(cluster, captured, name) for name in ("n1", "n2")}
     for node in cluster.nodes.values():
-        assert node.stop() == 0
+        node.stop_cleanly()
     cluster.config["interval"] = "200ms"
     for node in cluster.nodes.values():
         node.write_config(cluster.config)
@@ -107,7 +107,7 @@ def replay(cluster, restarted, said):
     order and reversed, and while n1 is dead. Judged by who holds, and by what n2 thinks of n1."""
     slow = flood_of(cluster, "n2", said, rate=10000, seconds=4, source=address(cluster, "n1"))
     for name in restarted:
-        assert cluster[name].stop() == 0
+        cluster[name].stop_cleanly()
         cluster.start(name)
     cluster.settle("n1")
     slow.result()
@@ -123,7 +123,7 @@ def replay(cluster, restarted, said):
     cluster.net.isolate("n1")
     cluster["n1"].kill()
     if "n2" in restarted:  # which knows n1 only by what the attacker says
-        assert cluster["n2"].stop() == 0
+        cluster["n2"].stop_cleanly()
         cluster.wait_holder("n3")
         cluster.start("n2")
     floods = [flood_of(cluster, "n2", corpus, rate=5000, seconds=2,
@@ -135,7 +135,7 @@ def replay(cluster, restarted, said):
     cluster.wait_agreed("n2", nodes=["n2", "n3"])
     # The attacker's datagrams are n1's own; n1 is dead, and it does not come back to life.
     assert cluster["n2"].sees("n1")["state"] in ("dead", "left", "unknown")
-    assert cluster.watch.dual_ms("10.77.0.100", since_ns) < 5000  # of the dead host's own kernel
+    cluster.assert_no_overlap("10.77.0.100", since_ns, beyond_ms=5000)  # the dead host's kernel
     cluster.net.heal()
     cluster.start("n1")
     cluster.settle("n1")
@@ -145,6 +145,7 @@ RESTARTED = {"the sender": ["n1"], "the receiver": ["n2"], "both": ["n1", "n2"]}
 
 
 @pytest.mark.parametrize("restarted", RESTARTED)
+@timing.sensitive()
 def test_replay_of_what_was_recorded_before_a_restart_changes_nothing(attacked, restarted):
     cluster, said = record_fast(attacked, seconds=2)
     sample = next(record for record in map(attack.own_record, said["n2"]) if record is not None)
@@ -237,10 +238,11 @@ def judge_flood(cluster, name, corpus, rate, seconds, short=False):
         pytest.skip(f"the holder stayed; other programs take the processors: {found}")
     assert sent["sent"] >= SENT_PART_MIN * rate * seconds
     assert not starved, "this is measured on a machine without other work"
-    assert flood.gap_ms < quiet.gap_ms + GAP_MS + 2 * stall_ms
+    timing.assert_below(flood.gap_ms, quiet.gap_ms + GAP_MS + 2 * stall_ms)
 
 
 @pytest.mark.parametrize("name", ["n1", "n2"])
+@timing.sensitive()
 def test_flood_moves_nothing_grows_nothing_and_keeps_the_beat(attacked, name):
     """Holder, standby: garbage, replays and what looks like a node that restarts all the time."""
     cluster = attacked(urgent=True)
@@ -288,6 +290,7 @@ def test_flood_beside_busy_programs_costs_the_holder_nothing(attacked, busy, kin
     assert "missed its own deadline" not in cluster["n1"].log_text()
 
 
+@timing.sensitive()
 def test_source_address_of_a_peer_is_believed_by_nobody(attacked):
     """Forgeries and real datagrams of others, as if they came from n2."""
     cluster = attacked()
@@ -316,6 +319,7 @@ def unreachable(source, target):
     return message[:2] + struct.pack("!H", checksum) + message[4:]
 
 
+@timing.sensitive()
 def test_forged_port_unreachable_moves_nothing(attacked):
     """It only makes its victim ask sooner: n1 answers."""
     cluster = attacked()
@@ -340,6 +344,7 @@ def test_forged_port_unreachable_moves_nothing(attacked):
 
 
 @pytest.mark.parametrize("other", ["name", "key"])
+@timing.sensitive()
 def test_node_with_a_valid_key_of_another_cluster_is_nobody(attacked, other):
     """Its own cluster has the same nodes, and another name or another key; it holds there."""
     cluster = attacked(vip={"web": {"preempt": False}})
@@ -443,7 +448,7 @@ def liar(make_cluster):
     own = {attack.datagrams.parse(data)[0]["sender"]: attack.own_record(data)
            for _, _, data in captured if attack.own_record(data) is not None}
     known = {name: own[attack.keys.name_id(name)] for name in cluster.nodes}
-    assert cluster["n3"].stop() == 0
+    cluster["n3"].stop_cleanly()
     speaker = attack.Speaker(cluster, "n3", node_key=pairs["n3"][0],
                              nodes={name: public for name, (_, public) in pairs.items()})
     one = Liar(cluster, speaker, known["n3"])
@@ -469,6 +474,7 @@ def lies(one, known):
          "asker": known["n1"]["node"], "challenge": 7})], None
 
 
+@timing.sensitive()
 def test_node_that_lies_about_another_is_not_believed(liar):
     cluster, one, known = liar
     before = cluster.changes()

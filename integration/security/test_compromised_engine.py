@@ -9,7 +9,7 @@ import shutil
 
 import pytest
 
-from lab import memory, network, paths
+from lab import memory, network, paths, safety, timing
 
 VIP = "10.77.0.100"
 EVIL = pathlib.Path(__file__).parents[1] / "lab" / "evil_engine.py"
@@ -57,13 +57,14 @@ class Host:
 
     def assert_ended(self, why):
         """The keeper has ended it, said why, and left nothing."""
-        assert self.node.wait_exit() == 1
+        self.node.assert_exit(1)
         assert why in self.node.log_text()
         self.cluster.wait_holder(None)
         self.assert_untouched()
 
 
 @pytest.fixture
+@timing.sensitive()
 def host(make_cluster):
     return Host(make_cluster)
 
@@ -90,6 +91,7 @@ def test_a_message_to_conns_that_is_not_valid_stops_the_daemon(host):
     host.assert_ended("vipgossip-conns exited with code 1; exiting")
 
 
+@timing.sensitive()
 def test_a_flood_of_messages_neither_grows_the_keeper_nor_stops_it(host):
     host.start("flood")
     host.cluster.wait_holder("n1")
@@ -109,6 +111,7 @@ def test_death_by_the_sandbox_is_named_as_such(host):
     host.assert_ended("killed by signal 31 (Bad system call): a forbidden system call")
 
 
+@safety.critical()
 def test_its_word_that_it_stopped_leaves_no_address_and_sends_no_will(host):
     host.start("say_that_it_stops")
     host.assert_ended("exited with code 3")
@@ -119,6 +122,7 @@ def test_it_gains_nothing_even_without_the_filter_of_system_calls(host):
     host.start("gain").assert_ended("exited with code 42")
 
 
+@timing.sensitive()
 def test_evil_engine_of_these_tests_has_what_the_real_one_has(host):
     """No filter, which is the engine's own doing; else the same: so the tests above mean more."""
     host.start("hold_for_ever")

@@ -87,7 +87,7 @@ class Way:
         self.cluster.undisturbed(self.assert_answers)
         os.kill(self.node.engine_pid(), 9)
         self.cluster.wait_holder("n2")
-        assert self.node.wait_exit() == 1
+        self.node.assert_exit(1)
 
 
 def test_plain_root_leaves_two_capabilities_to_the_keeper_and_none_to_the_engine(make_cluster):
@@ -112,7 +112,7 @@ def test_keeper_can_end_a_frozen_engine_of_another_user(make_cluster):
     way = Way(make_cluster, script=PASSWD).start()
     os.kill(way.node.engine_pid(), 19)
     way.cluster.wait_holder("n2")
-    assert way.node.wait_exit() == 1
+    way.node.assert_exit(1)
 
 
 @pytest.fixture
@@ -148,7 +148,7 @@ def test_systemd_hears_ready_and_the_watchdog_and_the_stop(like_the_unit):
     told = [like_the_unit.notify.recv(4096).decode() for _ in range(4)]
     assert told[0].startswith("READY=1\nSTATUS=node n1 ")
     assert told[1:] == ["WATCHDOG=1"] * 3
-    assert like_the_unit.node.stop() == 0
+    like_the_unit.node.stop_cleanly()
     while not told[-1].startswith("STOPPING=1"):
         told.append(like_the_unit.notify.recv(4096).decode())
     assert not like_the_unit.node.socket.exists()
@@ -176,7 +176,7 @@ def test_a_missing_capability_is_named_with_the_remedy(make_cluster, missing):
     plain = node.command()
     node.command = lambda: ["setpriv", f"--bounding-set=-{missing}", "--inh-caps=-all", *plain]
     node.start()
-    assert node.wait_exit() == 1
+    node.assert_exit(1)
     log = node.log_text()
     assert f"CAP_{missing.upper()} is missing" in log and "--cap-add" in log
 
@@ -190,7 +190,7 @@ def test_a_key_that_root_may_not_read_is_refused_with_the_remedy(make_cluster):
     plain = node.command()
     node.command = lambda: ["setpriv", f"--bounding-set={TWO}", "--inh-caps=-all", *plain]
     node.start()
-    assert node.wait_exit() == 2
+    node.assert_exit(2)
     log = node.log_text()
     assert f"owned by user {USER} (mode 0600)" in log and "chown root" in log
 

@@ -6,7 +6,7 @@ import subprocess
 import pytest
 
 from lab import cluster as lab
-from lab import earlier, paths
+from lab import earlier, paths, timing
 
 PHASES = ("add", "switch", "remove")
 
@@ -40,6 +40,7 @@ def refuse(node, phase, *options, **more):
     ("available", ("this",) * 3),
     pytest.param("available", ("this", "earlier", "this"), marks=pytest.mark.long),
     pytest.param("quorum", ("earlier", "this", "this"), marks=pytest.mark.long)])
+@timing.sensitive()
 def test_a_client_loses_nothing_while_each_phase_runs_twice(make_cluster, mode, versions):
     """The earlier daemon is one that cannot probe its peers' keys."""
     if "earlier" in versions and (reason := earlier.missing(earlier.OLDEST)):
@@ -69,10 +70,11 @@ def test_a_client_loses_nothing_while_each_phase_runs_twice(make_cluster, mode, 
 
     cluster.undisturbed(rotation)
     assert [node.drops()["mac"] for node in nodes] == [0, 0, 0]
-    assert cluster["n3"].stop() == 0
+    cluster["n3"].stop_cleanly()
     cluster.start("n3").settle("n1")
 
 
+@timing.sensitive()
 def test_a_phase_is_refused_until_the_other_nodes_are_ready(three):
     n1, n2, n3 = three.nodes.values()
     new = lab.keygen()
@@ -93,7 +95,7 @@ def test_a_phase_is_refused_until_the_other_nodes_are_ready(three):
     text = refuse(n1, "remove")
     assert "n3 still uses" in text and "n2" not in text
 
-    assert n3.stop() == 0
+    n3.stop_cleanly()
     three.wait_alive("n1", "n3", "left")
     assert "n3 is down" in refuse(n1, "remove")
     assert rotate(n3, "switch").returncode == 3
@@ -101,9 +103,10 @@ def test_a_phase_is_refused_until_the_other_nodes_are_ready(three):
         succeed(node, "remove", "--force")
     n3.write_key(n1.key.read_text())
     three.start("n3").settle("n1")
-    assert three.dual_ms() == 0
+    three.assert_no_overlap()
 
 
+@timing.sensitive()
 def test_a_node_behind_a_relay_is_not_told_to_add_the_key_again(three):
     new = lab.keygen()
     for node in three.nodes.values():
@@ -114,6 +117,7 @@ def test_a_node_behind_a_relay_is_not_told_to_add_the_key_again(three):
     assert "direct path" in text and "rotate add" not in text
 
 
+@timing.sensitive()
 def test_a_failed_phase_leaves_the_file_and_a_killed_one_can_be_repeated(two):
     n1, n2 = two.nodes.values()
     new = lab.keygen()
@@ -140,6 +144,7 @@ def test_a_failed_phase_leaves_the_file_and_a_killed_one_can_be_repeated(two):
 
 
 @pytest.mark.root("switch users")
+@timing.sensitive()
 def test_a_key_from_a_variable_or_a_secret_is_refused_with_what_to_do(make_cluster):
     cluster = make_cluster(1)
     node = cluster["n1"]
@@ -151,7 +156,7 @@ def test_a_key_from_a_variable_or_a_secret_is_refused_with_what_to_do(make_clust
     node.command = lambda: [*secret, *command]
     cluster.start().settle("n1")
     assert "read-only secret" in refuse(node, "add", key=lab.keygen(), before=secret)
-    assert node.stop() == 0
+    node.stop_cleanly()
 
     node.start_without_file(VIRTUAL_IPS=lab.VIP)
     cluster.wait_until(lambda: os.path.exists(node.socket) and node.status(), "it answers")

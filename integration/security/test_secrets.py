@@ -10,7 +10,7 @@ import sys
 
 import pytest
 
-from lab import daemon, memory, paths
+from lab import daemon, memory, paths, timing
 
 sys.path.insert(0, str(paths.ROOT / "proto" / "reference"))
 import keys as reference  # noqa: E402
@@ -152,6 +152,7 @@ def test_a_token_among_the_arguments_is_not_repeated(tmp_path):
         assert done.returncode != 0 and "(hidden)" in said and token[:12] not in said, words
 
 
+@timing.sensitive()
 def test_the_output_of_programs_keeps_its_letters_and_loses_secrets_and_controls(make_cluster):
     cluster = make_cluster(1)
     node, program = cluster["n1"], cluster.directory / "say"

@@ -3,7 +3,7 @@
 import re
 
 from lab import cluster as lab_cluster
-from lab import network, paths, wire
+from lab import network, paths, timing, wire
 
 VIP = "10.77.0.100"
 
@@ -12,6 +12,7 @@ def total_drops(node):
     return sum(node.drops().values())
 
 
+@timing.sensitive()
 def test_node_with_a_wrong_key_disturbs_nobody_and_claims_nothing(make_cluster):
     cluster = make_cluster(2)
     cluster["n2"].write_key(lab_cluster.keygen())
@@ -57,6 +58,7 @@ def test_noise_changes_nothing_and_is_counted(three):
     assert_nothing_comes_of(three, wire.noise(1000))
 
 
+@timing.sensitive()
 def test_broken_copies_of_real_datagrams_change_nothing_and_are_counted(three):
     captured = wire.capture(three.net, "n2", 12)
     assert captured
@@ -64,9 +66,10 @@ def test_broken_copies_of_real_datagrams_change_nothing_and_are_counted(three):
                                     for mutant in wire.mutants(real)])
 
 
+@timing.sensitive()
 def test_replayed_datagrams_change_nothing(three):
     captured = wire.capture(three.net, "n1", 30)
-    assert three["n1"].stop() == 0
+    three["n1"].stop_cleanly()
     three.wait_holder("n2")
     three.wait_agreed("n2")
     before = total_drops(three["n2"])
@@ -80,30 +83,33 @@ def test_replayed_datagrams_change_nothing(three):
 
 
 def test_node_that_restarts_is_believed_although_replays_are_not(three):
-    assert three["n1"].stop() == 0
+    three["n1"].stop_cleanly()
     three.wait_holder("n2")
     three.start("n1")
     three.settle("n1")
 
 
+@timing.sensitive()
 def test_key_that_others_can_read_is_refused_with_the_remedy(make_cluster):
     cluster = make_cluster(2)
     cluster["n1"].key.chmod(0o644)
     cluster.start("n1")
-    assert cluster["n1"].wait_exit() == 2
+    cluster["n1"].assert_exit(2)
     log = cluster["n1"].log_text()
     assert str(cluster["n1"].key) in log
     assert "chmod" in log
 
 
+@timing.sensitive()
 def test_missing_key_is_refused_and_the_message_names_keygen(make_cluster):
     cluster = make_cluster(2)
     cluster["n1"].key.unlink()
     cluster.start("n1")
-    assert cluster["n1"].wait_exit() == 2
+    cluster["n1"].assert_exit(2)
     assert "keygen" in cluster["n1"].log_text()
 
 
+@timing.sensitive()
 def test_cloned_machine_stops_one_of_the_two_with_a_message(make_cluster):
     """n1 has two addresses in the file; the original has the first, its clone the second."""
     cluster = make_cluster(2, node={"n1": {"address": ["10.77.0.1", "10.77.0.11"]},
@@ -116,11 +122,12 @@ def test_cloned_machine_stops_one_of_the_two_with_a_message(make_cluster):
     clone.start()
     cluster.wait_until(lambda: len(cluster.running()) == 2, "one of the twins stopped", 20)
     stopped = cluster["n1"] if cluster["n1"].process.poll() is not None else clone
-    assert stopped.wait_exit() == 1
+    stopped.assert_exit(1)
     assert "n1" in stopped.log_text()
     assert cluster["n2"].process.poll() is None
 
 
+@timing.sensitive()
 def test_engine_has_no_capability_and_cannot_gain_one(two):
     status = {}
     with open(f"/proc/{two['n1'].engine_pid()}/status", encoding="ascii") as file:
@@ -133,6 +140,7 @@ def test_engine_has_no_capability_and_cannot_gain_one(two):
     assert status["NoNewPrivs"] == "1"
 
 
+@timing.sensitive()
 def test_control_socket_is_closed_to_others(two):
     assert two["n1"].socket.stat().st_mode & 0o777 == 0o660
 

@@ -9,7 +9,7 @@ import types
 
 import pytest
 
-from lab import again, client, growth, netns, network, watch
+from lab import again, client, growth, netns, network, timing, watch
 
 ADDRESS = "10.77.0.100"
 
@@ -69,6 +69,7 @@ def reaches(lab, source, target):
         "ping", "-c", "1", "-W", "1", lab.hosts[target].v4, check=False)
 
 
+@timing.sensitive(stall_ms=100)
 def test_watch_measures_two_holders_and_the_gap_between_holders(lab, watched):
     add(lab, "n1")
     add(lab, "n2")
@@ -84,6 +85,7 @@ def test_watch_measures_two_holders_and_the_gap_between_holders(lab, watched):
 
 
 @pytest.mark.parametrize("stall_ms,runs", ((0, 1), (500, 2)))
+@timing.sensitive()
 def test_what_a_stall_of_the_machine_has_disturbed_is_run_again(make_cluster, stall_ms, runs):
     """The address moves in the first run: without a stall that is a failure."""
     cluster = make_cluster(2).start()
@@ -117,7 +119,7 @@ def test_only_a_failure_beside_a_stall_of_the_machine_is_run_again(results, stal
         failed = left.pop(0) == "f"
         return [types.SimpleNamespace(failed=False),
                 types.SimpleNamespace(failed=failed, longrepr="it moved\nfar" if failed else None,
-                                      at_ns=0, stall_needed_ms=140)]
+                                      at_ns=0, stall_needed_ms=140, sections=[])]
 
     reports = again.run(run_once, lambda since_ns, until_ns: stall_ms, notes.append)
     assert reports[1].failed == (results[runs - 1] == "f")
@@ -143,6 +145,7 @@ def test_cut_in_one_direction_lets_the_other_pass(lab):
     assert reaches(lab, "client", "n2")
 
 
+@timing.sensitive(stall_ms=100)
 def test_loss_drops_about_the_part_asked_for(lab):
     services = client.Services(lab)
     lab.loss(20)
@@ -155,6 +158,7 @@ def test_loss_drops_about_the_part_asked_for(lab):
 
 
 @pytest.mark.parametrize("address", ["10.77.0.100", "fd77::100"])
+@timing.sensitive(stall_ms=100)
 def test_client_measures_an_outage_and_who_answers(lab, address):
     def nodad(name):
         return f"addr add {address} dev eth0" + (" nodad" if ":" in address else "")

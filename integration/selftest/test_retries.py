@@ -5,15 +5,13 @@ import shutil
 import subprocess
 import sys
 
-import pytest
-
 from lab import paths
 
 # Each test fails in its first run only.
 PRELUDE = '''
 import collections, pathlib, signal, types
 import pytest
-from lab import cluster, daemon, safety, stalls, watch
+from lab import cluster, daemon, safety, stalls, timing, watch
 
 stalls.witness = lambda: types.SimpleNamespace(forget=lambda _: None,
                                                longest_ms=lambda *_: STALL_MS)
@@ -34,14 +32,16 @@ def seen(*hosts):
 SHORT_STALL_TESTS = '''
 @pytest.mark.parametrize("outage_ms", [130, 132])
 def test_limit(first, outage_ms):
-    assert (outage_ms if first else 0) < 100
+    timing.assert_below(outage_ms if first else 0, 100)
 
-@pytest.mark.parametrize("interval,timeout", [("40ms", "2s"), ("1s", "30ms"), ("100ms", "2s")])
+@pytest.mark.parametrize("interval,timeout", [("60ms", "2s"), ("1s", "30ms"), ("100ms", "2s")])
+@timing.sensitive()
 def test_timer(first, tmp_path, interval, timeout):
     daemon.Vipgossip(None, tmp_path).write_config(
         {"interval": interval, "check": {"up": {"timeout": timeout}}})
     assert not first
 
+@timing.sensitive()
 def test_count(first):
     moves = 2 if first else 1
     assert moves < 2
@@ -58,6 +58,7 @@ def timers(request, tmp_path):
     if request.node.name != "test_no_daemon":
         daemon.Vipgossip(None, tmp_path).write_config({})
 
+@timing.sensitive()
 def test_no_daemon(first):
     assert not first
 
@@ -68,16 +69,20 @@ def run_daemon(directory, script):
     one.start()
     assert daemon.network.wait_gone([one.process.pid])
 
+@timing.sensitive()
 def test_time_limit(first):
     assert not first, f"the message mentions {seen('n1').dual_ms()}"
 
+@timing.sensitive()
 def test_hang(first):
     if first:
         signal.raise_signal(signal.SIGALRM)
 
+@timing.sensitive()
 def test_wrong_holder(first):
     assert seen("n2" if first else "n1").holders() == {"n1"}
 
+@timing.sensitive()
 def test_clean_exit(first, tmp_path):
     run_daemon(tmp_path, "exit 0")
     assert not first
@@ -88,43 +93,45 @@ def test_inner_time_limit():
         assert RUNS["inner"] > 1
     seen("n1").undisturbed(action)
 
+@timing.sensitive()
 def test_overlap(first):
-    assert (not first
-            or seen("n1", "n2").dual_ms() == 0)
+    seen("n1", "n2" if first else "n1").assert_no_overlap()
 
+@timing.sensitive()
 def test_both_hold(first):
     assert seen("n1", "n2" if first else "n1").holders() == {"n1"}
 
 def test_inner_overlap():
     def action():
         RUNS["overlap"] += 1
-        assert RUNS["overlap"] > 1 or seen("n1", "n2").dual_ms() == 0
+        safety.require(RUNS["overlap"] > 1)
     seen("n1").undisturbed(action)
 
 @pytest.mark.parametrize("script", ["kill -SEGV $$", "exit 1", "echo killed by signal 6"],
                          ids=["signal", "exit", "child"])
+@timing.sensitive()
 def test_crash(first, tmp_path, script):
     run_daemon(tmp_path, script)
     assert not first
 
-def test_stop_leaves_nothing(first):
+def test_plain_assertion(first):
     assert not first
 
-@pytest.mark.safety
+@safety.critical()
 def test_marked(first):
-    assert not first
+    timing.assert_below(first, 1)
 
 @pytest.fixture
 def untidy(first):
     yield
-    assert not first
+    timing.assert_below(first, 1)
 
 def test_cleanup(untidy):
     pass
 '''
 RETRIED = {"test_time_limit", "test_wrong_holder", "test_clean_exit", "test_inner_time_limit"}
 FAILED = {"test_overlap", "test_both_hold", "test_inner_overlap", "test_crash[signal]",
-          "test_crash[exit]", "test_crash[child]", "test_stop_leaves_nothing", "test_marked",
+          "test_crash[exit]", "test_crash[child]", "test_plain_assertion", "test_marked",
           "test_cleanup", "test_hang", "test_no_daemon"}
 
 
@@ -150,7 +157,6 @@ def tally_of(tmp_path, tests, stall_ms):
     return tally.stdout.splitlines(), tally.returncode, nested.stdout
 
 
-@pytest.mark.safety
 def test_failures_of_safety_are_not_retried_and_the_last_line_counts_the_retries(tmp_path):
     lines, code, output = tally_of(tmp_path, TESTS, 500)
     assert (names(lines, "RETRIED"), names(lines, "FAILED")) == (RETRIED, FAILED), output
@@ -159,10 +165,9 @@ def test_failures_of_safety_are_not_retried_and_the_last_line_counts_the_retries
     assert code == 1
 
 
-@pytest.mark.safety
 def test_a_stall_earns_a_retry_only_if_it_can_explain_the_failure(tmp_path):
     lines, _, output = tally_of(tmp_path, SHORT_STALL_TESTS, 31)
     assert names(lines, "RETRIED") == {
-        "test_limit[130]", "test_timer[40ms-2s]", "test_timer[1s-30ms]"}, output
+        "test_limit[130]", "test_timer[60ms-2s]", "test_timer[1s-30ms]"}, output
     assert names(lines, "FAILED") == {
         "test_limit[132]", "test_timer[100ms-2s]", "test_count", "test_inner"}, output

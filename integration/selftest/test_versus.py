@@ -2,6 +2,7 @@
 """The instruments of `scripts/test --long versus`: its clients, its judge and its table."""
 import pytest
 
+from lab import timing
 from versus import clients, judge, model, products, report, situations, steps, testbed
 from versus.model import Score
 
@@ -48,6 +49,7 @@ def test_a_run_that_breaks_or_ends_on_the_wrong_node_fails_for_either_product(ba
     assert judge.problems(POWER_CUT, good, bad)[0].startswith("vipgossip: ")
 
 
+@timing.sensitive()
 def test_real_clients_measure_errors_and_a_broken_connection():
     story = [steps.break_service("n1"), steps.wait(1), steps.fix_service("n1"),
              steps.power_off("n1"), steps.wait(3)]

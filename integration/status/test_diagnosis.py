@@ -10,7 +10,7 @@ import sys
 import pytest
 
 from lab import cluster as lab
-from lab import daemon, frames, paths, remedy, web
+from lab import daemon, frames, paths, remedy, timing, web
 
 NODES = ("n1", "n2", "n3")
 
@@ -31,6 +31,7 @@ def wait_codes(cluster, name, codes, seconds=15):
                        f"{name} reports {codes}", seconds)
 
 
+@timing.sensitive()
 def test_every_node_names_the_cause_of_a_move(make_cluster):
     cluster = make_cluster(3, check={
         "always": {"exec": ["/bin/true"]},
@@ -61,6 +62,7 @@ def test_every_node_names_the_cause_of_a_move(make_cluster):
 
 
 @pytest.mark.root("rewrite packets")
+@timing.sensitive()
 def test_a_holder_with_another_key_is_not_blamed_on_the_network(three):
     three.wait_stable()
     three["n1"].write_key(lab.keygen())
@@ -100,6 +102,7 @@ def announce(host):
 
 
 @pytest.mark.parametrize("count", [pytest.param(1, marks=pytest.mark.long), 3])
+@timing.sensitive()
 def test_a_conflict_ends_within_seconds_after_the_foreign_host_has_gone(make_cluster, count):
     cluster = make_cluster(count)
     cluster.start()
@@ -179,6 +182,7 @@ def test_no_loss_is_reported_after_a_cable_is_plugged_in_again(three):
                                     for name in NODES))
 
 
+@timing.sensitive()
 def test_a_container_gets_no_advice_for_systemd_and_no_warning_from_a_reload(make_cluster):
     cluster = make_cluster(2)
     variables = {"PEERS": "10.77.0.1=200,10.77.0.2", "VIRTUAL_IPS": lab.VIP}
@@ -198,6 +202,7 @@ def test_a_container_gets_no_advice_for_systemd_and_no_warning_from_a_reload(mak
     assert not re.search(r"systemctl|journalctl|vipgossip\.conf", status + doctor)
 
 
+@timing.sensitive()
 def test_the_page_answers_to_the_full_name_of_its_host_and_to_added_names(two):
     hosts = two.directory / "hosts"
     hosts.write_text("127.0.0.1 localhost\n10.77.0.1 n1.example.net n1\n")

@@ -8,6 +8,8 @@ import resource
 import signal
 import socket
 
+from lab import timing
+
 
 def events(node, *arguments):
     """Nothing while no daemon answers."""
@@ -28,10 +30,11 @@ def restart(cluster, name, *last):
                        f"{name} remembers its former run")
 
 
+@timing.sensitive()
 def test_events_of_this_node_and_of_others_outlive_a_restart(three):
     three["n1"].kill()
     three.wait_holder("n2")
-    assert three["n2"].stop() == 0
+    three["n2"].stop_cleanly()
     restart(three, "n2", "started", "stopped")
     found = events(three["n2"])
     assert [one["time"] for one in found] == sorted(one["time"] for one in found)
@@ -42,6 +45,7 @@ def test_events_of_this_node_and_of_others_outlive_a_restart(three):
     assert runs(three["n2"]) == ["started", "stopped", "started"]
 
 
+@timing.sensitive()
 def test_events_outlive_a_daemon_that_is_killed_and_one_that_is_killed_again(two):
     for count in (2, 3):
         two["n2"].kill()
@@ -49,9 +53,10 @@ def test_events_outlive_a_daemon_that_is_killed_and_one_that_is_killed_again(two
         assert runs(two["n2"]) == count * ["started"]
 
 
+@timing.sensitive()
 def test_garbage_in_the_file_costs_only_what_it_covers(two):
     node = two["n2"]
-    assert node.stop() == 0
+    node.stop_cleanly()
     before = (node.state / "events").stat().st_size
     with (node.state / "events").open("r+b") as file:
         file.seek(1024)
@@ -60,6 +65,7 @@ def test_garbage_in_the_file_costs_only_what_it_covers(two):
     assert (node.state / "events").stat().st_size == before
 
 
+@timing.sensitive()
 def test_a_disk_that_hangs_costs_no_heartbeat_and_no_event(patient):
     """In its place the process that writes stands still."""
     node = patient["n2"]
@@ -75,11 +81,12 @@ def test_a_disk_that_hangs_costs_no_heartbeat_and_no_event(patient):
         told = [one for one in events(node) if one["kind"] == "holder"]
     finally:
         os.kill(writer, signal.SIGCONT)
-    assert node.stop() == 0
+    node.stop_cleanly()
     restart(patient, "n2", "started", "stopped")
     assert [one for one in events(node) if one["kind"] == "holder"][:len(told)] == told
 
 
+@timing.sensitive()
 def test_since_leaves_out_what_was_before(two):
     node = two["n1"]
     before = events(node, "--since", "1h")
@@ -93,6 +100,7 @@ def test_since_leaves_out_what_was_before(two):
     assert done.returncode == 2 and "--since 'three'" in done.stderr
 
 
+@timing.sensitive()
 def test_a_suspicion_is_recorded_only_if_the_node_does_not_reply(make_cluster):
     cluster = make_cluster(2, interval="400ms")
     cluster.start().settle("n1")
@@ -117,6 +125,7 @@ def test_a_suspicion_is_recorded_only_if_the_node_does_not_reply(make_cluster):
     assert times == sorted(times)
 
 
+@timing.sensitive()
 def test_a_standby_without_its_cable_does_not_blame_the_holder(two):
     n2 = two["n2"]
     two.net.link("n2", up=False)
@@ -127,6 +136,7 @@ def test_a_standby_without_its_cable_does_not_blame_the_holder(two):
     assert "briefly silent" not in n2.tool("status").stdout
 
 
+@timing.sensitive()
 def test_an_engine_without_descriptors_keeps_the_vip_and_recovers(two):
     node = two["n1"]
     engine = node.pid_of("engine")

@@ -16,7 +16,7 @@ import time
 import pytest
 
 from lab import cluster as lab
-from lab import config, daemon, netns, remedy, slow
+from lab import config, daemon, netns, remedy, slow, timing
 
 VIP = lab.VIP
 
@@ -381,6 +381,7 @@ def is_well(cluster, person):
 @pytest.mark.parametrize("name", [
     pytest.param(name, marks=() if fault.quick else pytest.mark.long)
     for name, fault in FAULTS.items()])
+@timing.sensitive()
 def test_fault_is_named_and_what_is_printed_ends_it(make_cluster, name):
     fault = FAULTS[name]
     cluster = make_cluster(3)
@@ -400,6 +401,7 @@ def test_fault_is_named_and_what_is_printed_ends_it(make_cluster, name):
         cluster.quiet(3, lambda: True)  # a person waits and looks again
 
 
+@timing.sensitive()
 def test_forgotten_drain_is_told_on_every_node_with_what_ends_it(three):
     """It is no problem, so the status stays OK."""
     forgotten_drain(three, None)
@@ -417,6 +419,7 @@ def notes(node):
     return [line for line in paragraphs(node.tool("status").stdout) if line.startswith("Note: ")]
 
 
+@timing.sensitive()
 def test_drain_of_one_vip_says_since_when_and_by_whom_also_after_a_restart(make_cluster):
     cluster = make_cluster(2, vip={"mail": {"address": ["10.77.0.101"]}})
     cluster.start()
@@ -436,6 +439,7 @@ def test_drain_of_one_vip_says_since_when_and_by_whom_also_after_a_restart(make_
     assert node.sees("n1")["drained_ms"] > before
 
 
+@timing.sensitive()
 def test_node_that_came_back_with_another_port_is_told_with_what_ends_it(three):
     """For the others it has been shut down, which is no problem."""
     rewrite("n3", port=7113)(three, None)
@@ -451,6 +455,7 @@ def test_node_that_came_back_with_another_port_is_told_with_what_ends_it(three):
     three.wait_until(is_back, "n3 is back", 60)
 
 
+@timing.sensitive()
 def test_process_that_removes_the_address_again_and_again_is_named(three):
     node = three["n1"]
     with subprocess.Popen(node.host.ns.command("ip", "-force", "-batch", "-"), text=True,
@@ -465,6 +470,7 @@ def test_process_that_removes_the_address_again_and_again_is_named(three):
     three.wait_holder("n1")
 
 
+@timing.sensitive()
 def test_host_with_proxy_arp_is_told_from_one_that_has_the_vip(three):
     client = three.net.hosts["client"]
     client.ns.ip("link add far type veth peer name end", "link set end up", "link set far up",
@@ -497,6 +503,7 @@ def test_holder_that_stood_still_for_a_moment_is_named_as_the_reason_of_the_move
                          f"all is well on {name}", 5)
 
 
+@timing.sensitive()
 def test_third_node_tells_of_two_that_do_not_hear_each_other(three):
     three.net.cut("n1", "n2")
     three.wait_until(lambda: "Note: n1 does not hear n2" in three["n3"].tool("status").stdout,

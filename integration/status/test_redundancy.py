@@ -4,7 +4,7 @@ import json
 import time
 import urllib.parse
 
-from lab import mock_docker
+from lab import mock_docker, timing
 from lab.hooks import Hook, with_hooks
 from lab.members import FAST
 
@@ -25,6 +25,7 @@ def about_nodes(hook):
     return [(data["event"], data["peer"]) for _, data in hook.calls() if data["peer"]]
 
 
+@timing.sensitive()
 def test_a_forgotten_standby_is_still_missed(make_open):
     cluster = make_open(2, forget_after="2s")
     holder, standby = cluster["n1"], cluster["n2"]
@@ -53,13 +54,14 @@ def test_a_forgotten_standby_is_still_missed(make_open):
                        "the hook is told of the return")
 
 
+@timing.sensitive()
 def test_the_holder_alone_reports_a_stopped_voter_and_ignores_a_restart(make_cluster):
     cluster, hooks = with_hooks(make_cluster, 3, vip={"web": {"mode": "quorum"}})
     cluster.start().settle("n1")
-    assert cluster["n3"].stop() == 0
+    cluster["n3"].stop_cleanly()
     cluster.start("n3").settle("n1")
     cluster.wait_until(lambda: cluster["n3"].status()["abstains_ms"] == 0, "n3 votes")
-    assert cluster["n1"].stop() == 0
+    cluster["n1"].stop_cleanly()
     cluster.settle("n2")
     assert codes(cluster["n2"]) == []
     assert cluster["n2"].vip()["standbys"] == 0, "n3 alone has no majority"
@@ -94,6 +96,7 @@ def tasks_path(kind, value):
     return "/tasks?filters=" + urllib.parse.quote(filters, safe=":,")
 
 
+@timing.sensitive()
 def test_a_manager_names_the_nodes_where_the_stack_does_not_run(make_open, request):
     cluster = make_open(2, interval="200ms")
     engines = {}
@@ -137,6 +140,7 @@ def test_a_manager_names_the_nodes_where_the_stack_does_not_run(make_open, reque
     wait_codes(cluster, "n1")  # installed from a package, on some nodes only
 
 
+@timing.sensitive()
 def test_a_node_that_never_started_is_reported_with_the_weakest_vip(make_cluster):
     """As after a power cut: a standby starts first, and hands the VIPs to the preferred node."""
     cluster, hooks = with_hooks(make_cluster, 3, vip={
@@ -147,13 +151,14 @@ def test_a_node_that_never_started_is_reported_with_the_weakest_vip(make_cluster
     cluster.wait_until(lambda: about_nodes(hooks["n1"]), "the holder's hook is told", SECONDS)
     assert hooks["n1"].calls()[-1][1]["text"] == (
         "n1 (cluster lab): node n3 is lost: it does not reply, and VIP dns has 0 standbys left")
-    assert cluster["n1"].stop() == 0  # and so it forgets that n3 was lost
+    cluster["n1"].stop_cleanly()  # and so it forgets that n3 was lost
     cluster.wait_holder("n2")
     cluster.start("n1").wait_holder("n1")
     cluster.start("n3")
     cluster.wait_until(lambda: ("node_back", "n3") in about_nodes(hooks["n2"]), "n2 is told")
 
 
+@timing.sensitive()
 def test_a_service_that_is_down_everywhere_is_critical_and_its_cause_comes_first(make_cluster):
     cluster = make_cluster(2, check={"web": {"exec": ["/bin/false"], "interval": "100ms"}},
                            vip={"mail": {"address": ["10.77.0.101"]}})
@@ -167,6 +172,7 @@ def test_a_service_that_is_down_everywhere_is_critical_and_its_cause_comes_first
         assert node.tool("status").returncode == 2
 
 
+@timing.sensitive()
 def test_a_heartbeat_interface_is_missed_until_it_exists(make_open):
     cluster = make_open(1, min_nodes=1, heartbeat_interface=["eth0", "eth7"])
     cluster.start()
@@ -176,6 +182,7 @@ def test_a_heartbeat_interface_is_missed_until_it_exists(make_open):
     wait_codes(cluster, "n1")
 
 
+@timing.sensitive()
 def test_a_check_on_one_node_only_is_reported_until_the_other_has_it(make_cluster):
     cluster = make_cluster(2)
     cluster.start().settle("n1")
@@ -187,6 +194,7 @@ def test_a_check_on_one_node_only_is_reported_until_the_other_has_it(make_cluste
         wait_codes(cluster, "n2", *expected)
 
 
+@timing.sensitive()
 def test_a_drain_without_fail_open_leaves_no_standby_until_the_remedy_is_run(make_cluster):
     cluster = make_cluster(2, fail_open=False)
     cluster.start().settle("n1")

@@ -6,7 +6,7 @@ import subprocess
 import pytest
 
 from lab import cluster as lab
-from lab import config, paths, remedy
+from lab import config, paths, remedy, timing
 
 MAIL = "10.77.0.101"
 NODES = ("n1", "n2", "n3")
@@ -30,6 +30,7 @@ def open_config(cluster, address=lab.VIP):
             "vip": {"web": {"address": [address]}}}
 
 
+@timing.sensitive()
 def test_a_rollout_is_not_undone_and_a_file_that_was_not_read_means_reload(three):
     new = config.merge(three.config, {"vip": {"mail": {"address": [MAIL]}}})
     three["n1"].write_config(new)
@@ -53,6 +54,7 @@ def test_a_rollout_is_not_undone_and_a_file_that_was_not_read_means_reload(three
     assert not any("has changed" in three[name].tool("status").stdout for name in NODES)
 
 
+@timing.sensitive()
 def test_the_section_of_a_new_node_is_added_only_where_it_is_missing(make_cluster):
     cluster = make_cluster(3)
     old = {name: node for name, node in cluster.config["node"].items() if name != "n3"}
@@ -69,6 +71,7 @@ def test_the_section_of_a_new_node_is_added_only_where_it_is_missing(make_cluste
     wait_ok(cluster, *NODES)
 
 
+@timing.sensitive()
 def test_a_lone_node_suspects_a_peer_with_another_key_and_leaves_it_the_vip(make_cluster):
     cluster = make_cluster(2)
     for node in cluster.nodes.values():
@@ -91,6 +94,7 @@ def test_a_lone_node_suspects_a_peer_with_another_key_and_leaves_it_the_vip(make
 
 
 @pytest.mark.root("rewrite packets")
+@timing.sensitive()
 def test_a_host_whose_own_address_is_the_vip_keeps_it(make_cluster):
     cluster = make_cluster(1)
     node = cluster["n1"]

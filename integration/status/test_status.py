@@ -4,6 +4,8 @@ import json
 import re
 import time
 
+from lab import timing
+
 VIP = "10.77.0.100"
 STATUS_KEYS = {"version", "cluster", "node", "status", "problems", "vips", "nodes", "checks",
                "counters"}
@@ -14,6 +16,7 @@ NODE_KEYS = {"name", "self", "state", "addresses", "priority", "effective_priori
              "elects"}
 
 
+@timing.sensitive()
 def test_status_of_a_whole_cluster_is_ok_and_exits_0(three):
     three.wait_stable()
     done = three["n1"].tool("status")
@@ -22,6 +25,7 @@ def test_status_of_a_whole_cluster_is_ok_and_exits_0(three):
     assert "\x1b" not in done.stdout  # no colours into a pipe
 
 
+@timing.sensitive()
 def test_status_with_a_dead_node_is_a_warning_and_exits_1(three):
     three.net.isolate("n3")  # before: an engine whose keeper is killed first may say that it leaves
     three["n3"].kill()
@@ -31,13 +35,15 @@ def test_status_with_a_dead_node_is_a_warning_and_exits_1(three):
     assert "n3" in done.stdout
 
 
+@timing.sensitive()
 def test_status_of_a_node_that_left_is_ok_and_names_it(three):
-    assert three["n3"].stop() == 0
+    three["n3"].stop_cleanly()
     three.wait_alive("n1", "n3", state="left")
     three.wait_until(lambda: three["n1"].tool("status").returncode == 0, "status is OK")
     assert "left" in three["n1"].tool("status").stdout
 
 
+@timing.sensitive()
 def test_status_of_a_vip_without_a_holder_is_critical_and_exits_2(make_cluster):
     cluster = make_cluster(2, vip={"web": {"nodes": ["n2"]}})
     cluster.start("n1")
@@ -59,6 +65,7 @@ def test_other_commands_without_a_daemon_exit_3_and_with_bad_usage_2(make_cluste
     assert cluster["n1"].tool("events", "--no-such-option").returncode == 2
 
 
+@timing.sensitive()
 def test_json_has_every_key_and_each_kind_of_value(three):
     three.wait_stable()
     status = three["n2"].status()
@@ -86,20 +93,23 @@ def test_json_has_every_key_and_each_kind_of_value(three):
             assert node["last_heard_ms"] >= 0
 
 
+@timing.sensitive()
 def test_holder_says_that_the_kernel_confirmed(three):
     vip = three["n1"].vip()
     assert vip["state"] == "holding"
     assert vip["in_kernel"] is True
 
 
+@timing.sensitive()
 def test_since_ms_is_an_age_that_grows(two):
     first = two["n1"].vip()["since_ms"]
     time.sleep(0.2)  # an age is what is measured
     assert 100 <= two["n1"].vip()["since_ms"] - first < 10000
 
 
+@timing.sensitive()
 def test_every_change_of_holder_has_a_reason(three):
-    assert three["n1"].stop() == 0
+    three["n1"].stop_cleanly()
     three.wait_holder("n2")
     three.wait_agreed("n2")
     lines = three["n3"].tool("events", "--json").stdout.splitlines()
@@ -112,6 +122,7 @@ def test_every_change_of_holder_has_a_reason(three):
     assert any("n2" in json.dumps(event) for event in events)
 
 
+@timing.sensitive()
 def test_events_for_people_name_vip_and_node(two):
     done = two["n1"].tool("events")
     assert done.returncode == 0
@@ -121,6 +132,7 @@ def test_events_for_people_name_vip_and_node(two):
 SAMPLE = re.compile(r'vipgossip_[a-z_]+(\{[a-z_]+="[^"]*"(,[a-z_]+="[^"]*")*\})? -?[0-9.e+-]+')
 
 
+@timing.sensitive()
 def test_metrics_are_lines_of_openmetrics_and_agree_with_the_status(three):
     three.settle("n1")
     done = three["n2"].tool("metrics")

@@ -8,7 +8,7 @@ import time
 
 import pytest
 
-from lab import earlier, network
+from lab import earlier, network, safety, timing
 from lab import moves as lab
 
 pytestmark = pytest.mark.root("rewrite packets")
@@ -92,6 +92,7 @@ def assert_no_conflict(cluster, *names):
         assert "outside the cluster" not in cluster[name].log_text()
 
 
+@timing.sensitive()
 def test_a_router_that_pins_the_mac_address_follows_moves_and_a_failover(make_cluster):
     moves = lab.Moves(make_cluster, mac=MAC)
     cluster = moves.cluster
@@ -113,6 +114,7 @@ def test_a_router_that_pins_the_mac_address_follows_moves_and_a_failover(make_cl
     assert_no_conflict(cluster, "n1", "n3")
 
 
+@timing.sensitive()
 def test_the_holders_own_requests_name_the_virtual_mac_address(make_cluster):
     """A reply to a new client begins with an ARP request or a solicitation from the VIP."""
     moves = lab.Moves(make_cluster, nodes=2, mac=MAC)
@@ -126,6 +128,7 @@ def test_the_holders_own_requests_name_the_virtual_mac_address(make_cluster):
     assert known_as(moves.ns(), moves.net.hosts["n1"].v4) == [moves.net.hosts["n1"].mac]
 
 
+@timing.sensitive()
 def test_a_frozen_holder_stops_accepting_the_mac_address(make_cluster):
     """A former holder that forwards packets would duplicate all that the switch floods."""
     moves = lab.Moves(make_cluster, nodes=2, mac=MAC)
@@ -140,6 +143,7 @@ def test_a_frozen_holder_stops_accepting_the_mac_address(make_cluster):
     assert "DUP" not in far.run("ping", "-c3", "-i0.02", lab.VIPS[0])
 
 
+@safety.critical()
 def test_a_killed_keeper_leaves_nothing_of_the_mac_address(make_cluster):
     moves = lab.Moves(make_cluster, nodes=2, mac=MAC)
     far = pin(moves)
@@ -150,6 +154,7 @@ def test_a_killed_keeper_leaves_nothing_of_the_mac_address(make_cluster):
 
 
 @pytest.mark.parametrize("victim", ["all", "keeper", "engine", "conns", "parent"])
+@timing.sensitive()
 def test_no_router_learns_the_real_mac_address_of_a_killed_holder(make_cluster, victim):
     moves = lab.Moves(make_cluster, nodes=2, mac=MAC)
     node = moves.cluster["n1"]
@@ -169,6 +174,7 @@ def test_no_router_learns_the_real_mac_address_of_a_killed_holder(make_cluster, 
     assert served_by(moves, moves.ns()) == {"n2"}
 
 
+@timing.sensitive()
 def test_a_killed_holders_addresses_are_silent_until_a_restart_or_a_cleanup(make_cluster):
     moves = lab.Moves(make_cluster, nodes=1, mac=MAC, kernel_lease="off")
     node, ns = moves.cluster["n1"], moves.ns("n1")
@@ -191,6 +197,7 @@ def test_a_killed_holders_addresses_are_silent_until_a_restart_or_a_cleanup(make
     assert not tables(ns) and not moves.on_link("n1")
 
 
+@timing.sensitive()
 def test_a_frozen_holder_is_silent_while_its_addresses_outlive_the_mac_address(make_cluster):
     moves = lab.Moves(make_cluster, nodes=2, mac=MAC, kernel_lease="20s")
     moves.cluster["n1"].kill(signal.SIGSTOP)
@@ -208,6 +215,7 @@ def test_a_frozen_holder_is_silent_while_its_addresses_outlive_the_mac_address(m
 
 
 @pytest.mark.parametrize("release", ["this", "earlier"])
+@timing.sensitive()
 def test_a_guard_that_a_kill_has_left_does_not_hinder_a_daemon_without_mac(make_cluster, release):
     if release == "earlier" and earlier.missing():
         pytest.skip(earlier.missing())
@@ -225,6 +233,7 @@ def test_a_guard_that_a_kill_has_left_does_not_hinder_a_daemon_without_mac(make_
     assert release == "earlier" or not tables(moves.ns("n1"))
 
 
+@timing.sensitive()
 def test_on_a_macvlan_clients_are_served_and_status_warns(make_cluster):
     cluster = make_cluster(1, vip={"web": {"interface": "lan", "mac": MAC}})
     host = cluster.net.hosts["n1"]
@@ -237,6 +246,7 @@ def test_on_a_macvlan_clients_are_served_and_status_warns(make_cluster):
     assert "parent interface" in cluster["n1"].tool("status").stdout
 
 
+@timing.sensitive()
 def test_a_reload_adds_changes_and_removes_the_mac_address(make_cluster):
     moves = lab.Moves(make_cluster, nodes=2)
     cluster = moves.cluster
@@ -255,6 +265,7 @@ def test_a_reload_adds_changes_and_removes_the_mac_address(make_cluster):
 
 
 @pytest.mark.parametrize("address", lab.VIPS)
+@timing.sensitive()
 def test_a_network_that_drops_frames_to_the_mac_address_is_noticed(make_cluster, address):
     cluster = make_cluster(2, vip={"web": {"address": [address], "mac": MAC}})
     cluster.net.rules.append(f"ether daddr {MAC} drop")
@@ -265,6 +276,7 @@ def test_a_network_that_drops_frames_to_the_mac_address_is_noticed(make_cluster,
     assert cluster["n1"].tool("status").returncode == 2
 
 
+@timing.sensitive()
 def test_status_warns_while_the_kernel_refuses_the_rules(make_cluster):
     cluster = make_cluster(1, vip={"web": {"mac": MAC}})
     node, ns = cluster["n1"], cluster.net.hosts["n1"].ns
@@ -283,6 +295,7 @@ def test_status_warns_while_the_kernel_refuses_the_rules(make_cluster):
     assert has_table(ns) and "mac_refused" not in node.status()["problem_codes"]
 
 
+@timing.sensitive()
 def test_status_warns_while_the_kernel_refuses_the_guard(make_cluster):
     cluster = make_cluster(1, vip={"web": {"mac": MAC}})
     ns = cluster.net.hosts["n1"].ns
@@ -294,6 +307,7 @@ def test_status_warns_while_the_kernel_refuses_the_guard(make_cluster):
     assert learnt(cluster.net) == {lab.VIPS[0]: MAC}
 
 
+@timing.sensitive()
 def test_the_mac_address_works_on_a_bridge_that_appears_later(make_cluster):
     cluster = make_cluster(1, vip={"web": {"interface": "lan", "mac": MAC}})
     host = cluster.net.hosts["n1"]
@@ -307,6 +321,7 @@ def test_the_mac_address_works_on_a_bridge_that_appears_later(make_cluster):
     assert known_as(client, lab.VIPS[0]) == [MAC]
 
 
+@timing.sensitive()
 def test_a_node_of_the_earlier_release_takes_the_mac_address_for_the_clusters_own(make_cluster):
     if earlier.missing():
         pytest.skip(earlier.missing())

@@ -14,7 +14,7 @@ import time
 import pytest
 
 from lab import moves as lab
-from lab import netns, network
+from lab import netns, network, timing
 
 pytestmark = pytest.mark.root("rewrite packets")
 MAC = "02:00:5e:10:00:01"
@@ -129,6 +129,7 @@ def has_overheard(ear):
 
 
 @pytest.mark.parametrize("layout", LAYOUTS)
+@timing.sensitive()
 def test_everyone_reaches_each_holder_and_no_guest_overhears(make_cluster, layout):
     site = Hypervisors(make_cluster, LAYOUTS[layout])
     cluster = site.cluster
@@ -153,11 +154,12 @@ def test_everyone_reaches_each_holder_and_no_guest_overhears(make_cluster, layou
     cluster["n1"].kill()
     cluster.wait_agreed("n2", nodes=["n2"])
     site.assert_serves("n2")
-    assert cluster["n2"].stop() == 0
+    cluster["n2"].stop_cleanly()
     assert "vipgossip" not in site.hosts["n2"].ns.run("nft", "list", "tables")
 
 
 @pytest.mark.parametrize("layout", ["bridge", "vlan_on_aware_bridge"])
+@timing.sensitive()
 def test_the_same_mac_address_in_another_network_is_left_alone(make_cluster, layout):
     """Routers in different networks often have the same virtual_router_id."""
     site = Hypervisors(make_cluster, LAYOUTS[layout])
@@ -170,10 +172,11 @@ def test_the_same_mac_address_in_another_network_is_left_alone(make_cluster, lay
     site.assert_serves("n1")
 
 
+@timing.sensitive()
 def test_the_last_node_serves_through_a_stall_and_swallows_nothing_afterwards(make_cluster):
     site = Hypervisors(make_cluster, LAYOUTS["bridge"])
     cluster, host = site.cluster, site.hosts["n1"].ns
-    assert cluster["n2"].stop() == 0
+    cluster["n2"].stop_cleanly()
     cluster.wait_until(lambda: re.search(r"expires 3\ds", host.run("nft", "list", "ruleset")),
                        "n1 knows that it is the last node")
     cluster["n1"].kill(signal.SIGSTOP)
@@ -191,6 +194,7 @@ def test_the_last_node_serves_through_a_stall_and_swallows_nothing_afterwards(ma
     site.guests["n1"].run("ping", "-c1", "-w5", lab.VIPS[0])
 
 
+@timing.sensitive()
 def test_status_warns_while_the_kernel_refuses_the_rules_for_a_bridge(make_cluster):
     cluster = make_cluster(1, vip={"web": {"interface": "lan", "mac": MAC}})
     host = cluster.net.hosts["n1"]

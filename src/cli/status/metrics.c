@@ -263,6 +263,40 @@ static void print_vip_sample(FILE *out, const char *family, const struct snapsho
     (void)fprintf(out, "} %" PRId64 "\n", sample.value);
 }
 
+static void print_vip_flag(FILE *out, const char *family, const struct snapshot_vip *vip,
+                           bool value)
+{
+    (void)fprintf(out, "vipgossip_%s", family);
+    print_label(out, "vip", vip->name, "{");
+    (void)fprintf(out, "} %d\n", value);
+}
+
+static bool is_unprotected(const struct snapshot_vip *vip)
+{
+    return snapshot_equals(vip->verdict, "unprotected");
+}
+
+static bool is_served(const struct snapshot_vip *vip)
+{
+    return snapshot_equals(vip->verdict, "served") || is_unprotected(vip);
+}
+
+/* A node that cannot tell prints no sample, so that a query gets the answer of those that can. */
+static void print_verdicts(const struct text *text, const struct snapshot *facts)
+{
+    print_head(text, "vip_served", TYPE_GAUGE,
+               "1 if clients are served on the VIP, 0 if it is down.");
+    EACH_CONFIGURED_VIP (vip, facts)
+        if (is_served(vip) || snapshot_equals(vip->verdict, "down"))
+            print_vip_flag(text->out, "vip_served", vip, is_served(vip));
+    print_head(text, "vip_standby_missing", TYPE_GAUGE,
+               "1 if the served VIP is unprotected, other than by design or by a drain.");
+    EACH_CONFIGURED_VIP (vip, facts)
+        if (is_served(vip))
+            print_vip_flag(text->out, "vip_standby_missing", vip,
+                           is_unprotected(vip) && !vip->verdict_intended);
+}
+
 static void print_holders(const struct text *text, const struct snapshot *facts)
 {
     print_head(text, "vip_holder", TYPE_GAUGE, "1 for the node that holds the VIP.");
@@ -397,6 +431,7 @@ static void print_all(const struct text *text, const struct snapshot *facts)
     EACH_VIP (vip, facts)
         print_states(text->out, (struct labelled){"vip", vip->name, vip->state},
                      snapshot_vip_states, VIP_STATES);
+    print_verdicts(text, facts);
     print_holders(text, facts);
     print_vip_families(text, facts);
     print_forwarded(text, facts);

@@ -8,16 +8,58 @@
 groups:
   - name: vipgossip
     rules:
-      # A pool's address has no holder while its container starts; status is not CRITICAL then.
+      # Nodes can disagree. These recording rules decide which of them the alerts believe.
+      - record: instance:vipgossip_nodes_alive:sum
+        expr: |
+          sum by (cluster, job, instance) (
+            vipgossip_node_state{vipgossip_node_state=~"alive|suspect"}
+            * on (job, instance) group_left (cluster) vipgossip_build_info
+          )
+
+      # A node that hears fewer nodes than another one does is probably the one at fault. So is
+      # one that hears nobody and has no verdict, while another node has one.
+      - record: instance:vipgossip_trusted:info
+        expr: |
+          vipgossip_build_info unless on (job, instance) (
+            instance:vipgossip_nodes_alive:sum
+            < on (cluster) group_left () max by (cluster) (instance:vipgossip_nodes_alive:sum)
+            or
+            (instance:vipgossip_nodes_alive:sum == 1 unless on (job, instance) vipgossip_vip_served)
+            and on (cluster) (vipgossip_build_info and on (job, instance) vipgossip_vip_served)
+          )
+
+      - record: cluster_node:vipgossip_node_alive:max
+        expr: |
+          max by (cluster, node) (
+            vipgossip_node_state{vipgossip_node_state="alive"}
+            * on (job, instance) group_left (cluster) instance:vipgossip_trusted:info
+          )
+
+      # The holder's verdict counts, because only the holder knows of a failed service or interface.
+      # Without it, the best verdict of the other nodes counts.
+      - record: cluster_vip:vipgossip_vip_served:max
+        expr: |
+          max by (cluster, vip) (
+            (vipgossip_vip_served and vipgossip_vip_in_kernel == 1)
+            * on (job, instance) group_left (cluster) vipgossip_build_info
+          )
+          or
+          max by (cluster, vip) (
+            vipgossip_vip_served * on (job, instance) group_left (cluster) vipgossip_build_info
+          )
+
+      # Also fires if no node can tell, as after a lost quorum. A pool's address must be down,
+      # because it has no holder while its container starts.
       - alert: VipgossipVipWithoutHolder
         expr: |
           max by (cluster, vip) (
             (
               vipgossip_vip_holders unless on (job, instance, vip)
-              (vipgossip_vip_service_info and on (job, instance) vipgossip_status < 2)
+              (vipgossip_vip_service_info unless on (job, instance, vip) vipgossip_vip_served == 0)
             )
             * on (job, instance) group_left (cluster) vipgossip_build_info
           ) == 0
+          unless cluster_vip:vipgossip_vip_served:max == 1
         for: 30s
         labels:
           severity: critical
@@ -31,7 +73,8 @@ groups:
       - alert: VipgossipVipWithTwoHolders
         expr: |
           max by (cluster, vip) (
-            vipgossip_vip_holders * on (job, instance) group_left (cluster) vipgossip_build_info
+            vipgossip_vip_holders
+            * on (job, instance) group_left (cluster) instance:vipgossip_trusted:info
           ) > 1
           or
           sum by (cluster, vip) (max by (cluster, node, vip) (
@@ -57,6 +100,7 @@ groups:
           max by (cluster, vip) (
             vipgossip_vip_verified * on (job, instance) group_left (cluster) vipgossip_build_info
           ) > 0
+          unless cluster_vip:vipgossip_vip_served:max == 1
         for: 1m
         labels:
           severity: critical
@@ -71,6 +115,7 @@ groups:
           max by (cluster, vip) (
             (vipgossip_vip_tier == 1) * on (job, instance) group_left (cluster) vipgossip_build_info
           )
+          unless cluster_vip:vipgossip_vip_served:max == 1
         for: 30s
         labels:
           severity: critical
@@ -80,17 +125,29 @@ groups:
             A check fails on the holder, and no healthy node has taken over, so clients are probably
             not served. Run `vipgossip status` on the holder to see the check.
 
-      # No standby is normal while status is OK: for a VIP that follows a role, or during a drain.
-      # It is always normal for a pool's address, whose service may have one replica.
+      # Every outage that none of the alerts above has named.
+      - alert: VipgossipVipDown
+        expr: |
+          cluster_vip:vipgossip_vip_served:max == 0
+          unless on (cluster, vip) ALERTS{
+            alertname=~"VipgossipVip(WithoutHolder|WithTwoHolders|Unreachable|Unhealthy)",
+            alertstate="firing"
+          }
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: VIP {{ $labels.vip }} of cluster {{ $labels.cluster }} is down
+          description: >-
+            Clients are not served. Run `vipgossip status` on the holder, or on any node if there is
+            none, to see the cause and the fix.
+
       - alert: VipgossipVipWithoutStandby
         expr: |
-          max by (cluster, vip) (
-            (
-              vipgossip_vip_standbys and on (job, instance) vipgossip_status > 0
-              unless on (job, instance, vip) vipgossip_vip_service_info
-            )
-            * on (job, instance) group_left (cluster) vipgossip_build_info
-          ) == 0
+          min by (cluster, vip) (
+            vipgossip_vip_standby_missing
+            * on (job, instance) group_left (cluster) instance:vipgossip_trusted:info
+          ) == 1
         for: 15m
         labels:
           severity: warning
@@ -104,8 +161,9 @@ groups:
         expr: |
           max by (cluster, node) (
             vipgossip_node_state{vipgossip_node_state="dead"}
-            * on (job, instance) group_left (cluster) vipgossip_build_info
+            * on (job, instance) group_left (cluster) instance:vipgossip_trusted:info
           ) == 1
+          unless cluster_node:vipgossip_node_alive:max == 1
         for: 1m
         labels:
           severity: warning
@@ -115,13 +173,28 @@ groups:
             Check that the host is up and that vipgossipd is running. Run `vipgossip status` on
             another node to see the cause and who holds the VIPs.
 
+      # The other nodes' metrics show that they are running.
+      - alert: VipgossipNodeIsolated
+        expr: |
+          max by (cluster, node) (
+            vipgossip_build_info and on (job, instance) instance:vipgossip_nodes_alive:sum == 1
+          )
+          and on (cluster) count by (cluster) (max by (cluster, node) (vipgossip_build_info)) > 1
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: Node {{ $labels.node }} of cluster {{ $labels.cluster }} hears no other node
+          description: Run `vipgossip doctor` on that node to check its network, firewall and key.
+
       # A daemon that was stopped for maintenance, and forgotten.
       - alert: VipgossipNodeAway
         expr: |
           max by (cluster, node) (
             vipgossip_node_state{vipgossip_node_state=~"left|unknown"}
-            * on (job, instance) group_left (cluster) vipgossip_build_info
+            * on (job, instance) group_left (cluster) instance:vipgossip_trusted:info
           ) == 1
+          unless cluster_node:vipgossip_node_alive:max == 1
         for: 1h
         labels:
           severity: warning
@@ -149,7 +222,8 @@ groups:
       - alert: VipgossipVipFlaps
         expr: |
           max by (cluster, vip) (
-            vipgossip_vip_moves * on (job, instance) group_left (cluster) vipgossip_build_info
+            vipgossip_vip_moves
+            * on (job, instance) group_left (cluster) instance:vipgossip_trusted:info
           ) >= 12
         labels:
           severity: warning
@@ -161,7 +235,7 @@ groups:
 
       # Any other critical problem, such as an address conflict or a lost quorum.
       - alert: VipgossipCritical
-        expr: vipgossip_status == 2
+        expr: vipgossip_status == 2 and on (job, instance) instance:vipgossip_trusted:info
         for: 2m
         labels:
           severity: critical
@@ -170,14 +244,35 @@ groups:
           description: Run `vipgossip status` on that node to see the problem and the fix.
 
       # A failed check, a refused reload, a missing route. Fires later than the specific alerts.
+      # CRITICAL counts as a warning on a node that is not trusted.
       - alert: VipgossipWarning
-        expr: vipgossip_status == 1
+        expr: |
+          vipgossip_status > 0
+          unless (vipgossip_status == 2 and on (job, instance) instance:vipgossip_trusted:info)
         for: 15m
         labels:
           severity: warning
         annotations:
-          summary: vipgossip reports WARNING on {{ $labels.instance }}
+          summary: vipgossip reports a problem on {{ $labels.instance }}
           description: Run `vipgossip status` on that node to see the problem and the fix.
+
+      # With every daemon down, no node holds a VIP, and no node can say so. A target that now
+      # reports under another name belongs to a renamed cluster.
+      - alert: VipgossipClusterSilent
+        expr: |
+          max by (cluster) (
+            present_over_time(vipgossip_build_info[1d])
+            unless on (job, instance) vipgossip_build_info
+          )
+          unless on (cluster) vipgossip_build_info
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: No node of cluster {{ $labels.cluster }} reports
+          description: >-
+            Its VIPs are down, unless only the exporters have failed. Check that vipgossipd is
+            running on the nodes. This alert resolves after a day, even if no node has returned.
 
       # Without this, a dead daemon or a broken exporter would look healthy.
       - alert: VipgossipMetricsMissing

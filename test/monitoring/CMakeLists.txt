@@ -2,3 +2,5 @@
 add_test(NAME monitoring
   COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/monitoring.py $<TARGET_FILE:vipgossip>)
 set_tests_properties(monitoring PROPERTIES TIMEOUT 300 ENVIRONMENT PYTHONDONTWRITEBYTECODE=1)
+add_test(NAME monitoring_observers COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/observers.py)
+vg_limit(300 monitoring_observers)

@@ -38,7 +38,7 @@ tests:
         values: 0x100 1x10 0x89
       - series: vipgossip_node_config_differs{job="v", instance="a", node="n2"}
         values: 0x100 1x10 0x89
-      - series: vipgossip_vip_standbys{job="v", instance="a", vip="role"}
+      - series: vipgossip_vip_standby_missing{job="v", instance="a", vip="role"}
         values: 0x200
       - series: vipgossip_status{job="v", instance="a"}
         values: 0x100 2 1x10 0x88
@@ -67,10 +67,10 @@ tests:
         values: 1x20 _x280
       - series: vipgossip_vip_tier{job="v", instance="a", vip="down"}
         values: 1x300
-      - series: vipgossip_vip_standbys{job="v", instance="a", vip="alone"}
-        values: 0x300
-      - series: vipgossip_vip_standbys{job="v", instance="a", vip="both"}
+      - series: vipgossip_vip_standby_missing{job="v", instance="a", vip="alone"}
         values: 1x300
+      - series: vipgossip_vip_standby_missing{job="v", instance="a", vip="both"}
+        values: 0x300
       - series: vipgossip_vip_holders{job="v", instance="a", vip="nobody"}
         values: 0x300
       - series: vipgossip_vip_holders{job="v", instance="a", vip="both"}
@@ -205,7 +205,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: v, instance: c}
             exp_annotations:
-              summary: vipgossip reports WARNING on c
+              summary: vipgossip reports a problem on c
               description: Run `vipgossip status` on that node to see the problem and the fix.
       - eval_time: 30m
         alertname: VipgossipMetricsMissing
@@ -226,8 +226,10 @@ tests:
         values: 1x200
       - series: vipgossip_vip_holders{job="v", instance="a", vip="10.0.0.1"}
         values: 0x19 1x79 0x100
-      - series: vipgossip_vip_standbys{job="v", instance="a", vip="10.0.0.1"}
-        values: 0x200
+      - series: vipgossip_vip_standby_missing{job="v", instance="a", vip="10.0.0.1"}
+        values: _x20 0x79 stale
+      - series: vipgossip_vip_served{job="v", instance="a", vip="10.0.0.1"}
+        values: _x20 1x79 0x100
       - series: vipgossip_status{job="v", instance="a"}
         values: 1x99 2x100
     alert_rule_test:

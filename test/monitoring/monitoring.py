@@ -63,7 +63,7 @@ def questions():
 class Metrics(unittest.TestCase):
     def test_alarms_and_dashboard_ask_for_metrics_that_there_are(self):
         alarms = (FILES / "alarms.yml").read_text(encoding="ascii")
-        asked = set(re.findall(r"\bvipgossip_[a-z_]+\b(?!=)", alarms + "\n".join(questions())))
+        asked = set(re.findall(r"\bvipgossip_[a-z_]+\b(?![=:])", alarms + "\n".join(questions())))
         labels = {"vipgossip_node_state", "vipgossip_vip_state"}  # samples too
         self.assertGreaterEqual(len(asked), 10)
         self.assertEqual(asked - families() - labels, set())

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 # The parts of the page's script, in the order in which they are concatenated.
-set(SCRIPTS state.js elements.js words.js meaning.js verdict.js tables.js timeline.js events.js
+set(SCRIPTS state.js elements.js words.js meaning.js banner.js tables.js timeline.js events.js
             present.js)
 set(PAGE_BYTES ${CMAKE_CURRENT_BINARY_DIR}/page_bytes.c)
 list(JOIN SCRIPTS "," SCRIPT_NAMES)

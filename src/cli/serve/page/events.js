@@ -2,23 +2,43 @@
 /* The events of the last hour, each with a title and a reason. */
 const EVENTS_SHOWN = 10;
 const START_UP_MS = 5000;
-const FREED_WITHIN_MS = 2000; // losing the holder is normal if the service has gone by then
+const VERDICT_WITHIN_MS = 15000; // how long a verdict may follow its cause
+const TOGETHER_MS = 2000; // the same change of several VIPs within this time takes one line
 
 /* A daemon that has just started discovers all of its peers, which is not worth showing. */
 const isStartUp = time =>
   events.some(one => one.to === 'started' && time >= one.at && time < one.at + START_UP_MS);
 
-/* For each kind of event: its tone and title, or null if the page omits it. */
+const wasCutOff = time =>
+  events.some(
+    one =>
+      one.kind === 'verdict' &&
+      CUT_OFF_CAUSES.includes(one.reason_code) &&
+      Math.abs(one.at - time) < VERDICT_WITHIN_MS,
+  );
+
+/* For each kind of event: its tone and title, or null if the page omits it. `vip` may name several
+ * VIPs, and `is` is the verb for their number. */
 const TITLES = {
-  holder(event) {
-    const { vip, from, to } = event;
-    const isFreed = freed(event) < event.at + FREED_WITHIN_MS;
-    if (!to) return [isFreed ? 'idle' : 'bad', `${vip} is no longer held by ${from}`];
+  verdict({ vip, is, from, to, reason_code, at: time }) {
+    if (reason_code === 'container_starting') return ['idle', `${vip} ${is} not served yet`];
+    if (to === 'down') return ['bad', `${vip} ${is} down`];
+    if (to === 'unknown') return ['lost', `The state of ${vip} is unknown`];
+    if (to === 'unused') return from === 'down' ? ['idle', `${vip} ${is} no longer used`] : null;
+    if (from === 'down')
+      return ['good', `${vip} ${is} served again${to === 'served' ? '' : ', but unprotected'}`];
+    if (from === 'unknown' && isStartUp(time)) return null;
+    if (to === 'unprotected') return ['idle', `${vip} ${is} unprotected`];
+    return ['good', `${vip} ${is} ${from === 'unprotected' ? 'protected' : to}`];
+  },
+  holder({ vip, is, from, to }) {
+    if (!to) return ['idle', `${vip} ${is} no longer held by ${from}`];
     return from ? ['move', `${vip} moved from ${from} to ${to}`] : ['good', `${to} holds ${vip}`];
   },
   node({ node, from, to, at: time }) {
     if (from === 'unknown' && to === 'alive' && isStartUp(time)) return null;
     if (to === 'suspect' || (from === 'suspect' && to === 'alive')) return null;
+    if (to === 'dead' && wasCutOff(time)) return ['lost', `${here()} no longer hears ${node}`];
     if (to === 'left') return ['idle', `${node} left`];
     return [{ dead: 'bad', alive: 'good' }[to] || 'idle', `${node} is ${to}`];
   },
@@ -26,27 +46,30 @@ const TITLES = {
     const [tone, verb] = { ok: ['good', 'passed'], failed: ['bad', 'failed'] }[to] || ['idle'];
     return [tone, `Check ${check} ${verb || 'has no result'}`];
   },
-  conflict({ vip, node, to, reason_code }) {
+  conflict({ vip, is, node, to, reason_code }) {
     if (/_(ended|gone|won)$/.test(reason_code)) return ['good', `Conflict over ${vip} ended`];
-    if (reason_code === 'split_brain') return ['bad', `${vip} is also held by ${to}`];
-    return ['bad', `${vip} is also used by ${node || 'another host'}`];
+    if (reason_code === 'split_brain') return ['bad', `${vip} ${is} also held by ${to}`];
+    if (node) return ['warn', `${vip} ${is} held by ${node}, which ${here()} does not hear`];
+    return ['bad', `${vip} ${is} also used by another host`];
   },
-  state({ vip, from, to }) {
-    if (to === 'fault') return ['bad', `${vip} is in fault on ${here()}`];
-    return from === 'fault' ? ['idle', `${vip} is no longer in fault on ${here()}`] : null;
+  state({ vip, is, from, to }) {
+    if (to === 'fault') return ['bad', `${vip} ${is} in fault on ${here()}`];
+    return from === 'fault' ? ['idle', `${vip} ${is} no longer in fault on ${here()}`] : null;
   },
-  verified({ vip, node, from, to }) {
-    if (to === 'unverified') return ['bad', `${vip} is unreachable on ${node}`];
+  verified({ vip, is, node, from, to }) {
+    if (to === 'unverified') return ['bad', `${vip} ${is} unreachable on ${node}`];
     return from === 'unverified' && to === 'verified'
-      ? ['good', `${vip} is reachable on ${node}`]
+      ? ['good', `${vip} ${is} reachable on ${node}`]
       : null;
   },
   kept({ vip, to }) {
     const what = { serving: `kept on ${here()}`, passing: 'forwarded to a former holder' }[to];
     return ['idle', `Connections to ${vip} are ${what || 'no longer kept'}`];
   },
-  service: ({ vip, to }) => ['idle', to ? `${vip} goes to service ${to}` : `${vip} is free`],
-  take: ({ vip, from, to }) => ['idle', `${vip} is ${to ? '' : 'no longer '}taken by ${to || from}`],
+  service: ({ vip, is, to }) => ['idle', to ? `Service ${to} gets ${vip}` : `${vip} ${is} free`],
+  take({ vip, is, from, to }) {
+    return ['idle', `${vip} ${is} ${to ? '' : 'no longer '}taken by ${to || from}`];
+  },
   daemon: ({ node, to }) => ['idle', `vipgossipd ${to} on ${node || 'this host'}`],
   drain: ({ vip, node, to }) => ['idle', `${node} was ${to}${vip ? ` for ${vip}` : ''}`],
 };
@@ -57,14 +80,36 @@ const anyTitle = ({ kind, vip, node, check, from, to }) => [
   `${vip || node || check || kind}: ${from || 'none'} → ${to || 'none'}`,
 ];
 
-function eventLine(event) {
-  const title = (TITLES[event.kind] || anyTitle)(event);
+/* Merges the events that differ only in their VIP. The changes of one kind to one VIP stay in their
+ * order, so that the last line about it is true. */
+function merged(all) {
+  const groups = [];
+  const byChange = new Map();
+  const lastIndex = new Map();
+  for (const event of all) {
+    const { kind, vip, node, from, to, reason, detail, error, mac } = event;
+    const change = JSON.stringify([kind, Boolean(vip), node, from, to, reason, detail, error, mac]);
+    const subject = `${kind} ${vip}`;
+    let index = byChange.get(change) ?? -1;
+    const isInOrder = index > (lastIndex.get(subject) ?? -1);
+    if (!vip || !isInOrder || event.at - groups[index].event.at > TOGETHER_MS)
+      index = groups.push({ event, vips: [] }) - 1;
+    if (vip) groups[index].vips.push(vip);
+    byChange.set(change, index);
+    lastIndex.set(subject, index);
+  }
+  return groups;
+}
+
+function eventLine({ event, vips }) {
+  const subject = { vip: list(vips, 3), is: vips.length > 1 ? 'are' : 'is' };
+  const title = (TITLES[event.kind] || anyTitle)({ ...event, ...subject });
   const reason = [because(event), event.detail, event.error, event.mac].filter(Boolean);
   return (
     title &&
     make(
       'li',
-      null,
+      { title: vips.length > 3 && vips.join(', ') },
       make('time', { class: 'soft', datetime: event.time }, clock(event.at)),
       badge(...title),
       make('div', { class: 'reason soft' }, reason.join(' · ')),
@@ -73,7 +118,8 @@ function eventLine(event) {
 }
 
 function showEvents(now) {
-  const lines = present(events.filter(event => event.at > now - HOUR).map(eventLine)).reverse();
+  const recent = events.filter(event => event.at > now - HOUR);
+  const lines = present(merged(recent).map(eventLine)).reverse();
   fill(
     at('events'),
     lines.length

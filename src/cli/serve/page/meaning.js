@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: MIT
-/* Interprets the status: the state of each VIP, node and network path, and the page's verdict. */
+/* Puts the status into words: each VIP, node and network path, and the banner. Whether a VIP is
+ * served is the daemon's verdict; the page never works that out. */
 const LOSS_PERCENT = 10; // from here on `vipgossip status` prints a note too
-const CONFLICT_CODES = ['address_conflict', 'split_brain', 'held_by_unheard_node'];
+/* With these causes, the silence of other nodes may be this node's own fault. */
+const CUT_OFF_CAUSES = ['isolated', 'holder_unheard'];
 
 const here = () => (facts && facts.node) || 'this host';
 const holdersOf = vip => ((vip.holders || []).length > 1 ? vip.holders : present([vip.holder]));
@@ -9,15 +11,9 @@ const heldBy = node => facts.vips.filter(vip => holdersOf(vip).includes(node.nam
 const isLive = node => ['alive', 'suspect'].includes(node.state);
 const addressOf = vip => vip.addresses[0].split('/')[0];
 
-const isUnhealthyFor = vip =>
-  facts.nodes.some(
-    ({ name, healthy, unhealthy_vips }) =>
-      name === vip.holder && (healthy === false || (unhealthy_vips || []).includes(vip.name)),
-  );
-const isNextReady = vip =>
-  Boolean(vip.next) && vip.standbys !== 0 && !(vip.unverified_by || []).includes(vip.next);
-
-const isFree = vip => Boolean(vip.pool) && !vip.service && !vip.holder;
+const isUnprotected = vip => vip.verdict === 'unprotected';
+const isFree = vip => vip.verdict === 'unused';
+const isCutOff = vip => CUT_OFF_CAUSES.includes(vip.verdict_cause);
 const inUse = () => facts.vips.filter(vip => !isFree(vip));
 const serviceOf = vip => (vip.pool && vip.service) || null;
 const nameOf = vip => serviceOf(vip) || vip.name;
@@ -37,54 +33,30 @@ function freeRanges() {
   return ranges.map(range => range.join('-'));
 }
 
-/* Returns the tone of a VIP, and its state in words. */
-function judge(vip) {
-  const is = (tone, words) => ({ tone, words });
-  const held = `held by ${vip.holder}`;
-  const unreached = (vip.unverified_by || []).length > 0 && !(vip.verified_by || []).length;
-  const unheard = facts.nodes.some(node => ['dead', 'unknown'].includes(node.state));
-  if ((facts.starting || facts.waits_for) && !vip.holder) return is('idle', 'holder not known yet');
-  if (holdersOf(vip).length > 1) return is('bad', `held by ${list(vip.holders)} (split brain)`);
-  if ((vip.taken_on || []).length)
-    return is('bad', `used by another program on ${list(vip.taken_on)}`);
-  if (!vip.holder && vip.answered_by) return is('bad', 'held by a host that is not heard');
-  const own = (vip.tenants || []).filter(tenant => !tenant.competes);
-  if (vip.pool && !vip.holder && !own.some(tenant => tenant.ready))
-    return own.some(tenant => tenant.starting)
-      ? is('idle', 'waiting for its container to start')
-      : is('bad', 'not held, because no container is ready');
-  if (!vip.holder && vip.since_ms < 10 * facts.interval_ms && facts.status !== 'critical')
-    return is('warn', 'moving');
-  if (!vip.holder) return is('bad', `not held by any ${unheard ? 'reachable ' : ''}node`);
-  /* The daemon remembers a conflict for a minute, but a past one is no problem. */
-  if (vip.conflict && facts.problem_codes.some(code => CONFLICT_CODES.includes(code)))
-    return is('bad', `${held}, but ${vip.conflict.node || 'another host'} uses it too`);
-  if (unreached) return is('bad', `${held}, but unreachable`);
-  if (vip.move_error || vip.assignment === 'failed')
-    return is('bad', `${held}, but the hook failed to move it`);
-  const starts = (vip.tenants || []).some(one => one.node === vip.holder && one.starting);
-  if (!starts && (vip.tier === 1 || (vip.tier === 2 && isUnhealthyFor(vip))))
-    return is('bad', `${held}, which is unhealthy`);
-  if (vip.holder === facts.node && vip.link && vip.link !== 'up')
-    return is('bad', `${held}, whose interface cannot carry it`);
-  if (vip.holder === facts.node && (vip.service || {}).state === 'failed')
-    return is('bad', `${held}, but its service failed`);
-  if ((vip.routes || []).some(route => route.error))
-    return is('warn', `${held}, but a route is missing`);
-  if (vip.holder === facts.node && facts.problem_codes.includes('isolated'))
-    return is('warn', `${held}, which hears no other node`);
-  if (vip.tier === 2) return is('warn', `${held}, which is drained`);
-  return is('good', held);
+/* Returns the tone of a VIP, and its verdict in words. An older daemon has no verdict. */
+function describe(vip) {
+  if (vip.verdict === 'down') return { tone: 'bad', words: 'down' };
+  if (vip.verdict === 'served' || isUnprotected(vip)) {
+    if (!vip.holder) return { tone: 'idle', words: 'moving' };
+    if (isUnprotected(vip) && !vip.verdict_intended)
+      return { tone: 'warn', words: `held by ${vip.holder}, but unprotected` };
+    return { tone: 'good', words: `held by ${vip.holder}` };
+  }
+  if (vip.verdict_cause === 'container_starting')
+    return { tone: 'idle', words: 'waiting for its container' };
+  return { tone: 'lost', words: 'in an unknown state' };
 }
 
 /* Puts the VIPs with problems first. */
 function sorted(vips) {
-  const rank = vip => ['bad', 'warn', 'idle', 'good'].indexOf(judge(vip).tone);
+  const rank = vip => ['bad', 'warn', 'lost', 'idle', 'good'].indexOf(describe(vip).tone);
   return [...vips].sort((one, other) => rank(one) - rank(other));
 }
 
 /* Returns the tone of a node, and its state in the words of `vipgossip status`. */
 function judgeNode(node) {
+  if (node.state === 'dead' && facts.vips.some(isCutOff))
+    return { tone: 'lost', words: 'not heard' };
   if (!isLive(node))
     return { tone: { dead: 'bad', left: 'idle' }[node.state] || 'warn', words: node.state };
   const unhealthy = node.healthy === false || (node.unhealthy_vips || []).length > 0;
@@ -125,9 +97,9 @@ function brokenPaths() {
 function overview() {
   const vips = sorted(inUse());
   if (!vips.length) return 'No container requests an address';
-  const wrong = vips.filter(vip => judge(vip).tone !== 'good').length;
+  const wrong = vips.filter(vip => describe(vip).tone !== 'good').length;
   const service = serviceOf(vips[0]) ? ` (${serviceOf(vips[0])})` : '';
-  const worst = `${addressOf(vips[0])}${service} is ${judge(vips[0]).words}`;
+  const worst = `${addressOf(vips[0])}${service} is ${describe(vips[0]).words}`;
   if (wrong > 1) return `${worst} (${wrong} of ${vips.length} VIPs are affected)`;
   if (wrong === 1 || vips.length === 1) return worst;
   const holders = list([...new Set(vips.map(vip => vip.holder))], 3);
@@ -137,9 +109,11 @@ function overview() {
 /* Says what would happen in a failure, and which nodes an operator has taken out of service. */
 function outlook() {
   const held = facts.vips.filter(vip => vip.holder);
-  const alone = held.filter(vip => !isNextReady(vip)).map(nameOf);
+  const alone = held.filter(isUnprotected).map(nameOf);
   const [first] = held;
-  const alike = first && held.every(vip => vip.holder === first.holder && vip.next === first.next);
+  const alike =
+    Boolean(first?.next) &&
+    held.every(vip => vip.holder === first.holder && vip.next === first.next);
   const named = (test, one, many) => {
     const names = facts.nodes.filter(test).map(node => node.name);
     return names.length > 0 && `${list(names)} ${names.length === 1 ? one : many}.`;
@@ -155,7 +129,7 @@ function outlook() {
 
 /* Returns what the banner says. The first of `items` is the page's headline: the worst problem,
  * if there is one. Level and problems are those of `vipgossip status`. */
-function verdict(age) {
+function banner(age) {
   const item = (problem, remedy, level) => ({ ...headlineOf(problem), remedy, level });
   if (lost)
     return {
@@ -168,14 +142,14 @@ function verdict(age) {
     };
   const level = facts.status.toUpperCase();
   const [worst] = sorted(inUse());
-  const vipTone = worst ? judge(worst).tone : 'good';
+  const vipTone = worst ? describe(worst).tone : 'good';
   if (facts.problems.length)
     return {
       tone: facts.status === 'warning' ? 'warn' : 'bad',
       level,
-      items: facts.problems.map((problem, i) =>
-        item(problem, facts.problem_remedies[i], facts.problem_levels[i]),
-      ),
+      items: facts.problems
+        .map((problem, i) => item(problem, facts.problem_remedies[i], facts.problem_levels[i]))
+        .filter((_, i) => !facts.problem_folded?.[i]),
       detail: !facts.starting && !facts.waits_for && badge(vipTone, overview()),
     };
   if (facts.starting)
@@ -191,7 +165,6 @@ function verdict(age) {
 
 /* Returns why a VIP has its holder, preferably from the event of that move. */
 function why(vip) {
-  if (vip.pool && !vip.holder) return '';
   const move = events.findLast(event => event.kind === 'holder' && event.vip === vip.name);
   const isDelayed = ['holder_replies_on_link', 'no_reception'].includes(vip.reason_code);
   return (!isDelayed && move && move.to === vip.holder && because(move)) || because(vip);

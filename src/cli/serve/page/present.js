@@ -20,7 +20,7 @@ function show() {
   if (!facts && !lost) return;
   document.body.toggleAttribute('data-lost', Boolean(lost));
   text(at('live'), lost ? 'disconnected' : 'live');
-  showVerdict(age);
+  showBanner(age);
   if (!facts) return;
   const now = Date.now() + wall - (lost ? age : 0);
   at('picture').hidden = false;

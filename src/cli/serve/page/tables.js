@@ -4,16 +4,14 @@ const note = words => Boolean(words) && make('div', { class: 'small soft' }, wor
 const fact = (name, words) => [make('dt', null, name), make('dd', null, words)];
 const COUNT_CAPPED = 65534; /* that many connections, or more */
 
-/* A service in a pool may have one replica by design, and so may a cluster have one node. */
-const lacksStandby = vip => vip.standbys === 0 && !vip.pool && facts.min_nodes !== 1;
-
 function vipFacts(vip) {
   const kept = Object.entries((vip.kept_connections || {}).elsewhere || {}).map(
     ([node, number]) =>
       `${number >= COUNT_CAPPED ? 'at least ' : ''}${count(number, 'connection')} on ${node}`,
   );
   const [reached, missed] = [vip.verified_by || [], vip.unverified_by || []];
-  const isUnfit = vip.holder && vip.next && !isNextReady(vip);
+  const isUnfit = vip.holder && vip.next && (vip.standbys === 0 || missed.includes(vip.next));
+  const lacksStandby = isUnprotected(vip) && !vip.verdict_intended;
   return make(
     'dl',
     { class: 'small' },
@@ -26,7 +24,7 @@ function vipFacts(vip) {
       ]),
     fact('Next', isUnfit ? badge('warn', `${vip.next}, not ready`) : vip.next || 'no other node'),
     Number.isInteger(vip.standbys) &&
-      fact('Standbys', lacksStandby(vip) ? badge('warn', '0') : String(vip.standbys)),
+      fact('Standbys', lacksStandby ? badge('warn', '0') : String(vip.standbys)),
     reached.length > 0 && fact('Verified by', list(reached, 3)),
     missed.length > 0 &&
       fact('Not reached by', badge(reached.length ? 'warn' : 'bad', list(missed, 3))),
@@ -46,8 +44,23 @@ function addressHeading(vip) {
   );
 }
 
+/* A VIP that is well shows why it has its holder; any other shows the cause of its verdict. */
+function vipState(vip, age) {
+  const { tone, words } = describe(vip);
+  if (tone === 'good')
+    return [
+      badge(tone, [make('span', { class: 'wordy' }, 'held by '), vip.holder]),
+      note([`last change ${span(vip.since_ms + age)} ago`, why(vip)].filter(Boolean).join(': ')),
+    ];
+  const cause = vip.verdict_reason;
+  const remarks = present([
+    cause && `for ${span(vip.verdict_since_ms + age)}`,
+    vip.holder && !isUnprotected(vip) && `held by ${list(holdersOf(vip))}`,
+  ]);
+  return [badge(tone, words), cause && make('div', null, cause), note(remarks.join(' · '))];
+}
+
 function vipRow(vip, age) {
-  const { tone, words } = judge(vip);
   const others = vip.addresses.slice(1).map(plain);
   const about = present([
     vip.pool ? `pool ${vip.pool}` : vip.name,
@@ -55,9 +68,7 @@ function vipRow(vip, age) {
     vip.mode === 'quorum' && 'mode quorum',
     vip.group && `group ${vip.group}`,
   ]);
-  const sinceMs = Math.min(vip.since_ms, vip.holder ? Infinity : (vip.service_ms ?? Infinity));
-  const since = `last change ${span(sinceMs + age)} ago`;
-  const isCalm = tone === 'good' && !lacksStandby(vip) && !(vip.unverified_by || []).length;
+  const isCalm = describe(vip).tone === 'good' && !(vip.unverified_by || []).length;
   return make(
     'li',
     isCalm && { class: 'calm', tabindex: 0 },
@@ -71,8 +82,8 @@ function vipRow(vip, age) {
         make('div', { class: 'others', title: others.join(' ') }, list(others, 3)),
       note(about.join(' · ')),
     ),
-    make('div', null, badge(tone, words), note([since, why(vip)].filter(Boolean).join(': '))),
-    vipFacts(vip),
+    make('div', null, vipState(vip, age)),
+    !isCutOff(vip) && vipFacts(vip),
   );
 }
 

@@ -1,62 +1,72 @@
 // SPDX-License-Identifier: MIT
-/* The timeline of the VIPs that have moved. Each holder has its own row, so that colour is free to
- * mean held or not held. */
-const WINDOWS = [120e3, 600e3, 1800e3, HOUR]; // the shortest one that covers all moves is shown
+/* The timeline of the VIPs that have moved or were not served. Each holder has its own lane, and so
+ * has an outage, so that nothing is shown by colour alone. */
+const WINDOWS = [120e3, 600e3, 1800e3, HOUR]; // the shortest one that covers all changes is shown
 const TIMELINES_MAX = 4;
 
-const movesOf = vip => events.filter(event => event.kind === 'holder' && event.vip === vip.name);
-
-/* Returns the time of the daemon's next stop, after which it observed nothing. */
-function blind(time) {
-  const stop = events.find(
-    event => event.kind === 'daemon' && event.to === 'stopped' && event.at >= time,
-  );
-  return stop ? stop.at : Infinity;
+/* Returns the lane for a state, or null during a move, and for a free or unobserved VIP. */
+function laneOf({ holder, verdict }) {
+  if (verdict === 'down') return { label: 'down', tone: 'bad' };
+  if (verdict === 'unknown') return { label: 'unknown', tone: 'lost' };
+  return holder && verdict && verdict !== 'unused' ? { label: holder, tone: 'good' } : null;
 }
 
-/* Returns when the pool address that `move` left without a holder became free, which is no
- * outage. */
-function freed(move) {
-  if (move.to) return Infinity;
-  const changes = events.filter(event => event.kind === 'service' && event.vip === move.vip);
-  const before = changes.findLast(event => event.at <= move.at);
-  if (before && !before.to) return move.at;
-  return changes.find(event => event.at > move.at && !event.to)?.at ?? Infinity;
+/* Returns the VIP's state before the oldest event. A new VIP begins as unknown. */
+function firstState(vip) {
+  const before = kind => {
+    const change = events.find(event => event.kind === kind && event.vip === vip.name);
+    if (!change) return vip[kind];
+    return kind === 'verdict' && change.from === 'unknown' ? null : change.from;
+  };
+  return { holder: before('holder'), verdict: before('verdict') };
 }
 
-/* Returns who held the VIP from when to when, after `start`. Time that was not observed is left
- * out. */
-function periods(vip, start, now) {
-  const changes = movesOf(vip);
-  const found = changes.map((event, i) => ({
-    from: event.at,
-    to: Math.min(i + 1 < changes.length ? changes[i + 1].at : now, blind(event.at), freed(event)),
-    holder: event.to,
-  }));
-  if (changes.length && changes[0].from)
-    found.unshift({ from: events[0].at, to: changes[0].at, holder: changes[0].from });
-  return found.filter(one => one.to > start && (one.holder || one.to > one.from));
+/* Replays the events, and returns the lane that the VIP was in from when to when. */
+function periods(vip, now) {
+  const found = [];
+  let state = firstState(vip);
+  let from = events[0]?.at ?? now;
+  const advance = to => {
+    const [lane, last] = [laneOf(state), found.at(-1)];
+    if (lane && last?.label === lane.label && last.to === from) last.to = to;
+    else if (lane && to > from) found.push({ ...lane, from, to });
+    from = to;
+  };
+  for (const event of events) {
+    /* A daemon that crashed has observed nothing since its last event. */
+    if (event.kind === 'daemon' && event.to === 'started') state = {};
+    advance(event.at);
+    if (event.kind === 'daemon' && event.to === 'stopped') state = {};
+    if (event.vip === vip.name && ['holder', 'verdict'].includes(event.kind))
+      state[event.kind] = event.to;
+  }
+  advance(Math.max(now, from + 1));
+  return found;
 }
 
-function lanes(vip, start, now) {
-  const all = periods(vip, start, now);
+/* Returns when the first move or outage began, or Infinity if there was none. */
+const firstChange = all =>
+  all.find(one => one.tone !== 'good' || one.label !== all[0].label)?.from ?? Infinity;
+
+function lanes({ vip, all }, start, now) {
+  const shown = all.filter(one => one.to > start);
   const left = time => 100 * Math.max(0, (time - start) / (now - start));
   const bar = one =>
     make('span', {
-      class: one.holder ? 'good' : 'bad',
+      class: one.tone,
       css: {
         right: `${(100 - left(one.to)).toFixed(2)}%`,
         width: `${(left(one.to) - left(one.from)).toFixed(2)}%`,
       },
       title: `${clock(one.from)} to ${clock(one.to)}`,
     });
-  return [...new Set(all.map(one => one.holder))].map((holder, i) =>
+  return [...new Set(shown.map(one => one.label))].map((label, i) =>
     make(
       'div',
       { class: i === 0 ? 'lane first' : 'lane' },
       make('b', null, i === 0 && vip.name),
-      make('span', null, holder || 'no holder'),
-      make('div', { class: 'track' }, all.filter(one => one.holder === holder).map(bar)),
+      make('span', null, label),
+      make('div', { class: 'track' }, shown.filter(one => one.label === label).map(bar)),
     ),
   );
 }
@@ -70,15 +80,16 @@ function axis(start, now) {
 }
 
 function showTimeline(now) {
-  const recent = vip => movesOf(vip).filter(event => event.from && event.at > now - HOUR);
-  const moved = sorted(inUse()).filter(vip => recent(vip).length);
-  const first = Math.min(...moved.map(vip => recent(vip)[0].at));
+  const changed = sorted(inUse())
+    .map(vip => ({ vip, all: periods(vip, now).filter(one => one.to > now - HOUR) }))
+    .filter(({ all }) => firstChange(all) < Infinity);
+  const first = Math.min(...changed.map(({ all }) => firstChange(all)));
   const start = now - (WINDOWS.find(length => first > now - 0.9 * length) || HOUR);
-  const more = moved.length - TIMELINES_MAX;
-  at('lanes').hidden = !moved.length;
+  const more = changed.length - TIMELINES_MAX;
+  at('lanes').hidden = !changed.length;
   fill(at('lanes'), [
-    moved.slice(0, TIMELINES_MAX).map(vip => lanes(vip, start, now)),
+    changed.slice(0, TIMELINES_MAX).map(one => lanes(one, start, now)),
     axis(start, now),
-    more > 0 && make('div', { class: 'axis soft' }, `${count(more, 'more VIP')} moved.`),
+    more > 0 && make('div', { class: 'axis soft' }, `${count(more, 'more VIP')} changed.`),
   ]);
 }

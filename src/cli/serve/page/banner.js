@@ -42,8 +42,8 @@ function showTab(tone, headline) {
   if (at('icon').getAttribute('href') !== icon) at('icon').setAttribute('href', icon);
 }
 
-function showVerdict(age) {
-  const { tone, level, items, detail } = verdict(age);
+function showBanner(age) {
+  const { tone, level, items, detail } = banner(age);
   const [first, ...others] = items;
   const more = others.map(one =>
     make(

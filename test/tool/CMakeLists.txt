@@ -18,3 +18,7 @@ set_tests_properties(tool_import PROPERTIES ENVIRONMENT PYTHONDONTWRITEBYTECODE=
 add_test(NAME tool_codes
   COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/codes.py ${PROJECT_SOURCE_DIR})
 vg_limit(60 tool_codes)
+add_test(NAME tool_help COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/help.py
+  $<TARGET_FILE:vipgossip> $<TARGET_FILE:vipgossipd> $<TARGET_FILE:vipgossip-cloud>
+  $<TARGET_FILE:vipgossip-sim>)
+vg_limit(60 tool_help)

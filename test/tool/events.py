@@ -16,8 +16,8 @@ PROGRAM = pathlib.Path(sys.argv.pop()).resolve()
 
 
 def packed(text):
-    """As msgpack: nil, or a string of less than 32 bytes."""
-    return b"\xc0" if text is None else bytes([0xa0 + len(text)]) + text.encode()
+    """As msgpack: nil, or a string of less than 256 bytes."""
+    return b"\xc0" if text is None else bytes([0xd9, len(text.encode())]) + text.encode()
 
 
 def packed_map(words):
@@ -88,6 +88,7 @@ class Events(unittest.TestCase):
         self.assertEqual(len(lines), 51)
         self.assertIn(" n150 ", lines[0])
         self.assertIn(" n199 ", lines[-2])
+        self.assertLessEqual(max(map(len, lines)), 80)
         self.assertIn("150 earlier events are not shown: use '--since 1d'", lines[-1])
 
     def test_clock_that_was_set_back_hides_no_new_event(self):
@@ -113,6 +114,21 @@ class Events(unittest.TestCase):
                                     "from": "ok", "to": "failed"})
         line, = on_terminal([PROGRAM, "events", "--socket", path])
         self.assertRegex(line, "haproxy +check +ok -> failed")
+
+    def test_long_event_fits_a_terminal_and_is_one_line_in_a_pipe(self):
+        path = f"{self.directory.name}/socket"
+        daemon = Daemon(path, 0, None)
+        self.addCleanup(daemon.listener.close)
+        command = [PROGRAM, "events", "--socket", path]
+        for reason in ("check web fails " * 9, "'an open quote " + "and more " * 9, "\u00e4" * 99,
+                       " " * 99, "\x1b[2J\n" * 30, None):
+            daemon.answer = packed_map({"time": "2026-01-01T10:00:00.000Z", "kind": "holder",
+                                        "vip": "web", "from": "a" * 63, "reason": reason})
+            lines = on_terminal(command)
+            piped, = subprocess.check_output(command, encoding="utf-8").splitlines()
+            self.assertLessEqual(max(map(len, lines)), 80)
+            self.assertEqual("".join(lines).replace(" ", ""), piped.replace(" ", ""))
+            self.assertNotIn("\x1b", piped)
 
     def test_pipe_gets_all(self):
         done = subprocess.run(self.command(200), capture_output=True, text=True, check=True)

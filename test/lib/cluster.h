@@ -13,6 +13,7 @@
 #include <stdio.h>
 
 #include "core/core.h"
+#include "core/verdict.h"
 #include "core/view.h"
 #include "wire/wire.h"
 
@@ -367,6 +368,8 @@ bool cluster_has_ended(const struct cluster *cluster, uint8_t node, uint8_t othe
 /* What the node knows, by its own clock; nothing of what its file does not name. */
 void cluster_view_vip(const struct cluster *cluster, uint8_t node, uint8_t vip,
                       struct vip_view *ret);
+/* Its file must name the VIP. The nodes in the result are slots of that file. */
+struct finding cluster_verdict(const struct cluster *cluster, uint8_t node, uint8_t vip);
 void cluster_view_node(const struct cluster *cluster, uint8_t node, uint8_t other,
                        struct node_view *ret);
 /* Over everything that happened; the same seed gives the same on every machine. */

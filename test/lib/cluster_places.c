@@ -162,6 +162,13 @@ bool cluster_names_vip(const struct cluster *cluster, uint8_t node, uint8_t vip)
     return vip_at(&cluster->hosts[node], vip) != VIP_NONE;
 }
 
+struct finding cluster_verdict(const struct cluster *cluster, uint8_t node, uint8_t vip)
+{
+    const struct host *host = &cluster->hosts[node];
+    return verdict_find(host->core, vip_at(host, vip), &(struct verdict_facts){0},
+                        (struct mono){cluster_local(cluster, node)});
+}
+
 void cluster_view_vip(const struct cluster *cluster, uint8_t node, uint8_t vip,
                       struct vip_view *ret)
 {

@@ -28,6 +28,7 @@
     X(STILL, "S6", "a VIP moved without a cause that concerns it")                          \
     X(HISTORY, "S6", "a node records a move that did not happen")                           \
     X(SERVICE, "S8", "a host could serve, but the client reaches no working service")       \
+    X(VERDICT, "S9", "a node's verdict on a VIP is not true")                               \
     X(CUT_OFF, "R41", "the holder's port forwards nothing, and no other node serves")       \
     X(ATTRACTS, "R41", "a VIP left a serving holder while another node's port was blocked") \
     X(NO_EVIDENCE, "R41", "a VIP moved although no node reaches its link any better")       \
@@ -382,6 +383,9 @@ uint64_t judge_cut_off_ns(const struct judge *judge);
 /* Returns the longest outage in a calm cluster whose standby claims after `wait_ns`. */
 uint64_t judge_takeover_ns(const struct judge *judge, uint64_t wait_ns);
 
+/* Checks what each node says of the VIP, in a cluster that has converged. */
+void judge_verdicts(struct judge *judge, uint8_t vip);
+
 /* Checks the final state, once all paths are healed and the bound of S3 has passed. */
 void oracle_check(struct judge *judge);
 /* Returns the nodes on which the VIP may end up. */
@@ -395,6 +399,8 @@ bool oracle_may_take(const struct judge *judge, uint8_t node, uint8_t vip);
 bool oracle_is_uniform(const struct judge *judge, uint8_t node);
 /* Does the host's service for the VIP work, and is the node not drained? */
 bool oracle_works(const struct judge *judge, uint8_t node, uint8_t vip);
+/* The same, whether or not it is drained. */
+bool oracle_is_healthy(const struct judge *judge, uint8_t node, uint8_t vip);
 /* Is the node also a candidate, with no failed check at all? */
 bool oracle_is_fit(const struct judge *judge, uint8_t node, uint8_t vip);
 bool oracle_fails_open(const struct judge *judge, uint8_t vip);

@@ -99,12 +99,9 @@ static bool is_drained(const struct judge *judge, uint8_t node, uint8_t vip)
 }
 
 /* A check without a weight applies only to the first VIP and its group. */
-static unsigned tier(const struct judge *judge, uint8_t node, uint8_t vip)
+static bool passes_checks(const struct judge *judge, uint8_t node, uint8_t vip)
 {
     const struct judge_node *state = &judge->nodes[node];
-    if (is_drained(judge, node, vip)) {
-        return 2;
-    }
     bool fails = state->check_fails && judge->weight_of_check == 0 && !judge->check_is_role &&
                  is_together(judge, node, vip, 0);
     fails = fails || container_of(judge->cluster, node, vip) == CONTAINER_DEGRADED;
@@ -112,7 +109,20 @@ static unsigned tier(const struct judge *judge, uint8_t node, uint8_t vip)
          other++) {
         fails |= (state->broken & BIT(other)) != 0 && is_together(judge, node, vip, other);
     }
-    return state->healthy && !fails ? 0 : 1;
+    return state->healthy && !fails;
+}
+
+static unsigned tier(const struct judge *judge, uint8_t node, uint8_t vip)
+{
+    if (is_drained(judge, node, vip)) {
+        return 2;
+    }
+    return passes_checks(judge, node, vip) ? 0 : 1;
+}
+
+bool oracle_is_healthy(const struct judge *judge, uint8_t node, uint8_t vip)
+{
+    return passes_checks(judge, node, vip) && !oracle_lacks_role(judge, node, vip);
 }
 
 bool oracle_works(const struct judge *judge, uint8_t node, uint8_t vip)
@@ -391,6 +401,7 @@ void oracle_check(struct judge *judge)
         }
         uint8_t holder = holders == 0 ? NODE_NONE : (uint8_t)__builtin_ctzll(holders);
         check_views(judge, vip, holder);
+        judge_verdicts(judge, vip);
         if (holder != NODE_NONE) {
             check_verified(judge, vip, holder);
         }

@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: MIT
+/* Compares the nodes' verdicts with what the client gets, and would get after a failure [SPEC S9].
+ */
+#include "judge_private.h"
+
+/* Unlike judge_reaches_service(), this accepts a drained host. */
+static bool is_served(const struct judge *judge, uint8_t vip)
+{
+    return cluster_client_is_served(judge->cluster, vip) &&
+           oracle_is_healthy(judge, cluster_announcer(judge->cluster, vip), vip);
+}
+
+static bool has_spare_vote(const struct judge *judge, uint8_t holder, uint8_t vip)
+{
+    unsigned voters = 0;
+    for (uint8_t node = 0; node < cluster_node_count(judge->cluster); node++) {
+        voters += (judge->nodes[holder].nodes & BIT(node)) != 0 ? 1 : 0;
+    }
+    return !judge_is_voted(judge, vip) || 2 * (judge_count_live(judge) - 1) > voters;
+}
+
+static enum verdict true_verdict(const struct judge *judge, uint8_t vip)
+{
+    const uint8_t holder = cluster_announcer(judge->cluster, vip);
+    if (!is_served(judge, vip)) {
+        return VERDICT_DOWN;
+    }
+    return judge_has_successor(judge, holder, vip) && has_spare_vote(judge, holder, vip)
+               ? VERDICT_SERVED
+               : VERDICT_UNPROTECTED;
+}
+
+static bool is_requested(const struct judge *judge, uint8_t vip)
+{
+    for (uint8_t node = 0; node < cluster_node_count(judge->cluster); node++) {
+        if (cluster_is_alive(judge->cluster, node) && !oracle_lacks_role(judge, node, vip) &&
+            cluster_is_candidate(judge->cluster, node, vip)) {
+            return true;
+        }
+    }
+    return !cluster_is_pooled(judge->cluster, vip);
+}
+
+static bool is_true(const struct judge *judge, uint8_t vip, enum verdict verdict)
+{
+    switch (verdict) {
+    case VERDICT_UNKNOWN:
+        return judge_count_live(judge) == 1 ||
+               (judge_is_voted(judge, vip) && !judge_has_majority(judge));
+    case VERDICT_UNUSED:
+        return !is_requested(judge, vip);
+    case VERDICT_SERVED:
+    case VERDICT_UNPROTECTED:
+    case VERDICT_DOWN:
+    case VERDICT_COUNT:
+        break;
+    }
+    return verdict == true_verdict(judge, vip);
+}
+
+/* The client's cache may still lead to a host that died unseen; S7 judges that. */
+static bool can_be_judged(const struct judge *judge, uint8_t vip)
+{
+    const uint64_t holders = cluster_holders(judge->cluster, vip);
+    const uint8_t announcer = cluster_announcer(judge->cluster, vip);
+    return !oracle_is_contested(judge, vip) &&
+           (holders == 0 || (announcer < NODES_MAX && holders == BIT(announcer)));
+}
+
+void judge_verdicts(struct judge *judge, uint8_t vip)
+{
+    /* A standby's probes show only after a while that an earlier fault has ended [SPEC R86]. */
+    const bool is_probed = since(judge, judge->fault_ns) > judge_verify_ns(judge);
+    if (!can_be_judged(judge, vip)) {
+        return;
+    }
+    for (uint8_t node = 0; node < cluster_node_count(judge->cluster); node++) {
+        if (!cluster_is_alive(judge->cluster, node) ||
+            !cluster_names_vip(judge->cluster, node, vip)) {
+            continue;
+        }
+        const struct finding finding = cluster_verdict(judge->cluster, node, vip);
+        const bool awaits_probe = finding.cause == CAUSE_UNREACHABLE ||
+                                  finding.cause == CAUSE_ADDRESS_CONFLICT ||
+                                  finding.nodes[CAUSE_CUT_OFF] != 0;
+        if (!is_true(judge, vip, finding.value) && (is_probed || !awaits_probe)) {
+            journal_say(judge->journal, now_of(judge), "%s says that vip%u is %s (%s), not %s",
+                        cluster_node_name(judge->cluster, node), vip, verdict_name(finding.value),
+                        verdict_cause_code(finding.cause), verdict_name(true_verdict(judge, vip)));
+            judge_break(judge, RULE_VERDICT, node, vip);
+        }
+    }
+}

@@ -249,7 +249,7 @@ static struct finding judge_holder(const struct subject *subject)
         return judge_unhealthy_holder(subject);
     const uint64_t unanswered = find_unanswered(subject);
     if (unanswered != 0)
-        return found(VERDICT_DOWN, CAUSE_UNREACHABLE, unanswered);
+        return passing(found(VERDICT_DOWN, CAUSE_UNREACHABLE, unanswered));
     if (!is_here && entry->addresses != core->config.vips[vip].addresses &&
         (core_view_dissenters(core, vip) & holder) != 0)
         return passing(found(VERDICT_UNKNOWN, CAUSE_OTHER_ADDRESSES, holder));

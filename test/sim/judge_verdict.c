@@ -10,6 +10,17 @@ static bool is_served(const struct judge *judge, uint8_t vip)
            oracle_is_healthy(judge, cluster_announcer(judge->cluster, vip), vip);
 }
 
+static bool has_standby(const struct judge *judge, uint8_t holder, uint8_t vip)
+{
+    for (uint8_t node = 0; node < cluster_node_count(judge->cluster); node++) {
+        if (node != holder && cluster_is_alive(judge->cluster, node) &&
+            cluster_is_candidate(judge->cluster, node, vip) && oracle_works(judge, node, vip)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static bool has_spare_vote(const struct judge *judge, uint8_t holder, uint8_t vip)
 {
     unsigned voters = 0;
@@ -25,7 +36,7 @@ static enum verdict true_verdict(const struct judge *judge, uint8_t vip)
     if (!is_served(judge, vip)) {
         return VERDICT_DOWN;
     }
-    return judge_has_successor(judge, holder, vip) && has_spare_vote(judge, holder, vip)
+    return has_standby(judge, holder, vip) && has_spare_vote(judge, holder, vip)
                ? VERDICT_SERVED
                : VERDICT_UNPROTECTED;
 }

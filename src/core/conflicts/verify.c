@@ -23,6 +23,9 @@
 /* The number of consecutive unanswered probes after which the VIP is reported as unverified. */
 #define MISSES_MAX 3U
 
+/* Probes go on without a pause up to this many, so that mere loss is not taken for an outage. */
+#define MISSES_CONFIRMED 6U
+
 /* The pause after a reply. Large clusters extend it, to about one probe a second per VIP. */
 #define SPACING_NS (10 * NS_PER_S)
 
@@ -171,12 +174,12 @@ static void handle_miss(struct core *core, uint8_t vip)
         return;
     }
     verify->waits = false;
-    if (verify->misses < MISSES_MAX && !holder_may_have_paused(core, vip))
+    if (verify->misses < MISSES_CONFIRMED && !holder_may_have_paused(core, vip))
         verify->misses++;
-    if (verify->misses == MISSES_MAX) {
+    if (verify->misses >= MISSES_MAX)
         set_result(core, vip, VERIFIED_NO);
+    if (verify->misses == MISSES_CONFIRMED)
         verify->next = mono_add(core->now, probe_spacing_ns(core, vip));
-    }
 }
 
 static void step_vip(struct core *core, uint8_t vip)
@@ -268,6 +271,8 @@ void verify_on_node_lost(struct core *core, uint8_t node)
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++)
         if (core->links[node].verifies[vip] != ID_NONE)
             note_lost(core, vip, core->links[node].verifies[vip]);
+    /* Its misses may have had the same cause as its silence, and must not return with it. */
+    __builtin_memset(core->links[node].misses, 0, sizeof core->links[node].misses);
 }
 
 void verify_forget(struct core *core, uint8_t node)
@@ -275,7 +280,6 @@ void verify_forget(struct core *core, uint8_t node)
     struct link_report *report = &core->links[node];
     verify_on_node_lost(core, node);
     __builtin_memset(report->verifies, 0, sizeof report->verifies);
-    __builtin_memset(report->misses, 0, sizeof report->misses);
     __builtin_memset(report->checks, 0, sizeof report->checks);
 }
 

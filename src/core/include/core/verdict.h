@@ -67,7 +67,7 @@ struct finding {
     enum verdict value;
     enum verdict_cause cause;
     bool is_intended;            /* unprotected by design, or at an operator's request */
-    bool may_pass;               /* a move or a start is under way, which should end it */
+    bool may_pass;               /* a move, a start or a probe is under way, which may end it */
     uint8_t holder;              /* or NODE_NONE */
     uint64_t nodes[CAUSE_COUNT]; /* bitmask of the nodes to which each cause applies */
 };

@@ -195,18 +195,24 @@ uint64_t core_abstains_ns(const struct core *core)
     return mono_elapsed(core->voting.abstain_until, core->vote_now);
 }
 
-/* Would the node get a majority of `voters`? It must hear them, and they must not abstain, which
- * only they and the holder know. */
+static bool hears(const struct core *core, uint8_t node, uint8_t other)
+{
+    const bool is_self = node == core->config.self;
+    return node == other ||
+           !members_may_miss(core, is_self ? &core->record : &core->members[node].record, other);
+}
+
+/* Would the node get a majority of `voters`? They must hear each other, and the voters must not
+ * abstain, which only they and the holder know. */
 static bool would_get_votes(const struct core *core, uint8_t vip, uint8_t node, uint64_t voters)
 {
     const uint8_t self = core->config.self;
-    const struct record *record = node == self ? &core->record : &core->members[node].record;
     EACH_BIT (voter, voters) {
         const bool abstains = voter == self
                                   ? core_abstains_ns(core) != 0
                                   : core->arbiters[vip].state == VIP_HOLDING &&
                                         mono_before(core->now, core->leases[vip].refused[voter]);
-        if (abstains || (voter != node && members_may_miss(core, record, voter)))
+        if (abstains || !hears(core, node, voter) || !hears(core, voter, node))
             voters &= ~BIT(voter);
     }
     return electorate_is_majority(core, voters);

@@ -549,7 +549,17 @@ UNITS = {
         "a weight overrides the delay never": {"core/holding/own.c": [(
             "!(ends && ", "!(")]},
     },
+    "core_verdict": {
+        "a move counts as an outage": {"core/verdict.c": [(
+            "if (mono_before(now, state->due))", "if (false)")]},
+        "a deaf node states its view as fact": {"core/verdict.c": [(
+            "core->barred || own_is_deaf(core) ||", "core->barred ||")]},
+        "a deaf voter counts as a spare vote": {"core/view.c": [(
+            " || !hears(core, voter, node)", "")]},
+    },
     "core_linkprobe_isolation": {
+        "the link's winner is not told": {"core/conflicts/linkprobe.c": [(
+            "vip_publish_release(core, vip, node);", "")]},
         "an isolated holder wins by rank": {"core/election/election.c": [(
             "!is_intruder(core, vip, entry)", "0")]},
         "the delay runs during the isolation": {"core/holding/vip.c": [(

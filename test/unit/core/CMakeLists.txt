@@ -24,6 +24,7 @@ vg_units(quorum/candidate.c quorum/lease.c quorum/lease_removal.c quorum/voter.c
 # Simulated clusters.
 vg_units(
   beat_idle.c core_chaos.c reconfigure_orders.c
+  verdict.c
   conflicts/leftover.c conflicts/linkprobe.c conflicts/linkprobe_isolation.c
   detection/reach.c
   discovery/discovery_new_address.c

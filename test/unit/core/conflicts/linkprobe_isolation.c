@@ -126,6 +126,41 @@ static void test_with_spread_the_node_returns_with_its_own_vips(void **state)
     }
 }
 
+static void count_wins(void *arg, const struct cluster_news *news)
+{
+    unsigned *wins = arg;
+    if (news->type == NEWS_CHANGE && news->change->reason == REASON_SPLIT_BRAIN_WON) {
+        wins[news->node]++;
+    }
+}
+
+static void test_the_winner_learns_of_a_split_brain_that_the_link_resolved(void **state)
+{
+    (void)state;
+    unsigned wins[2] = {0};
+    struct cluster_config config = ranked(1);
+    config.node_count = 2;
+    config.watch = count_wins;
+    config.arg = wins;
+    struct cluster *cluster = start(&config);
+    cluster_block_port(cluster, B, CLUSTER_ALL_VIPS, true);
+    cluster_run(cluster, MS(4000));
+    assert_int_equal(cluster_holders(cluster, 0), BIT(A) | BIT(B));
+    cluster_cut_beats(cluster, A, B);
+    cluster_cut_beats(cluster, B, A);
+    cluster_block_port(cluster, B, CLUSTER_ALL_VIPS, false);
+    for (unsigned ms = 0; ms < 2000 && cluster_has_address(cluster, B, 0); ms++) {
+        cluster_run(cluster, MS(1));
+    }
+    assert_int_equal(cluster_holders(cluster, 0), BIT(A));
+    cluster_run(cluster, MS(10));
+    cluster_cut(cluster, A, B, false);
+    cluster_cut(cluster, B, A, false);
+    settle(cluster);
+    assert_int_equal(wins[A], 1);
+    cluster_free(cluster);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -134,6 +169,7 @@ int main(void)
         cmocka_unit_test(test_a_node_that_started_alone_has_served_once_its_link_replies),
         cmocka_unit_test(test_a_standby_that_was_cut_off_gives_the_vip_back),
         cmocka_unit_test(test_with_spread_the_node_returns_with_its_own_vips),
+        cmocka_unit_test(test_the_winner_learns_of_a_split_brain_that_the_link_resolved),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -99,9 +99,9 @@ static void test_three_questions_without_an_answer_and_the_holder_is_missed(void
     (void)unused;
     struct core *core = standby_core(1);
     uint64_t span_ns;
-    for (unsigned i = 0; i < 3; i++) {
-        assert_int_equal(view_of(core).unverified, 0);
+    for (unsigned i = 0; i < 6; i++) {
         assert_true(wait_asked(core, 3 * NS_PER_S, &span_ns));
+        assert_int_equal(view_of(core).unverified, i < 3 ? 0 : BIT(0));
     }
     assert_false(wait_asked(core, 3 * NS_PER_S, &span_ns));
     assert_int_equal(view_of(core).unverified, BIT(0));

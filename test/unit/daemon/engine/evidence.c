@@ -98,6 +98,25 @@ static void test_a_holder_that_ran_all_the_time_is_told_from_one_that_was_gone(v
     assert_int_equal(dropout->node, NODE_NONE);
 }
 
+static void test_a_holder_that_returns_with_its_vip_is_not_blamed_by_an_isolated_node(void **state)
+{
+    static const struct change lost = {.type = CHANGE_HOLDER, .vip = 2, .from = 3, .to = 1};
+    static const struct change back = {.type = CHANGE_HOLDER, .vip = 2, .from = 1, .to = 3};
+    static struct evidence evidence;
+
+    (void)state;
+    for (unsigned has_lost = 0; has_lost <= 1; has_lost++) {
+        hear(&evidence, MEMBER_DEAD, REASON_NO_ANSWER);
+        evidence_doubt(&evidence, 2, 3);
+        evidence_change(&evidence, &lost, at(10));
+        evidence_resolve_doubt(&evidence, 2, 3, has_lost == 0);
+        hear(&evidence, MEMBER_ALIVE, REASON_HEARD);
+        evidence_change(&evidence, &back, at(10));
+        assert_int_equal(evidence.dropouts[2].episode.count, has_lost);
+        assert_int_equal(evidence_moves(&evidence, 2, at(11)).count, 2 * has_lost);
+    }
+}
+
 static void move(struct evidence *evidence, uint8_t to, uint64_t seconds)
 {
     const struct change change = {.type = CHANGE_HOLDER, .from = to == 1 ? 2 : 1, .to = to};
@@ -156,6 +175,7 @@ static void test_returns_add_up_after_crashes_and_not_after_drains(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_a_holder_that_returns_with_its_vip_is_not_blamed_by_an_isolated_node),
         cmocka_unit_test(test_a_spell_lasts_for_some_of_its_usual_pauses),
         cmocka_unit_test(test_a_quick_spell_is_over_after_ten_seconds),
         cmocka_unit_test(test_moves_and_lapses_are_counted_and_forgotten_with_a_reload),

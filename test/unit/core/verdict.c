@@ -1,0 +1,239 @@
+// SPDX-License-Identifier: MIT
+/* The verdict of each node while whole clusters suffer faults [SPEC S9]. */
+#include "core_steer.h"
+
+enum {
+    A,
+    B,
+    C,
+};
+
+#define SECONDS(n) ((uint64_t)(n)*NS_PER_S)
+#define SAMPLE_NS  (5 * NS_PER_MS)
+#define SERVES     (BIT(VERDICT_SERVED) | BIT(VERDICT_UNPROTECTED))
+
+struct watch {
+    struct cluster *cluster;
+    struct verdict_state verdicts[NODES];
+    uint64_t seen[NODES]; /* bitmask of the verdicts since the cluster came up */
+};
+
+static void run(struct watch *watch, uint64_t span_ns)
+{
+    for (uint64_t ns = 0; ns < span_ns; ns += SAMPLE_NS) {
+        cluster_run(watch->cluster, SAMPLE_NS);
+        const struct mono now = {cluster_now(watch->cluster)};
+        for (uint8_t node = 0; node < cluster_node_count(watch->cluster); node++) {
+            if (!cluster_is_alive(watch->cluster, node)) {
+                watch->verdicts[node] = verdict_initial(now);
+                continue;
+            }
+            const struct finding finding = cluster_verdict(watch->cluster, node, 0);
+            (void)verdict_settle(&watch->verdicts[node], &finding, T_NS, now);
+            watch->seen[node] |= BIT(watch->verdicts[node].value);
+        }
+    }
+}
+
+static struct watch begin(uint64_t seed, uint8_t nodes)
+{
+    struct cluster_config config = ranked(seed);
+    config.node_count = nodes;
+    struct watch ret = {.cluster = cluster_new(&config)};
+    run(&ret, SAMPLE_NS);
+    for (uint8_t node = 0; node < nodes; node++) {
+        cluster_start(ret.cluster, node);
+    }
+    run(&ret, SETTLE_NS);
+    for (uint8_t node = 0; node < nodes; node++) {
+        assert_false(ret.seen[node] & BIT(VERDICT_DOWN));
+        ret.seen[node] = 0;
+    }
+    return ret;
+}
+
+static void expect(const struct watch *watch, uint8_t node, const char *verdict, const char *cause)
+{
+    assert_string_equal(verdict_cause_code(watch->verdicts[node].cause), cause);
+    assert_string_equal(verdict_name(watch->verdicts[node].value), verdict);
+}
+
+static void test_an_ordinary_move_is_no_outage(void **state)
+{
+    (void)state;
+    for (uint64_t seed = 1; seed <= 4; seed++) {
+        struct watch watch = begin(seed, 3);
+        for (unsigned step = 1; step <= 4; step++) {
+            cluster_condition(watch.cluster, A, step != 1, step == 3);
+            run(&watch, SETTLE_NS);
+        }
+        assert_int_equal(watch.seen[A] | watch.seen[B] | watch.seen[C], BIT(VERDICT_SERVED));
+        (seed > 2 ? cluster_stop : cluster_crash)(watch.cluster, A);
+        run(&watch, SETTLE_NS);
+        cluster_start(watch.cluster, A);
+        run(&watch, SECONDS(15));
+        assert_int_equal((watch.seen[B] | watch.seen[C]) & ~SERVES, 0);
+        assert_false(watch.seen[A] & BIT(VERDICT_DOWN));
+        expect(&watch, A, "served", "served");
+        cluster_free(watch.cluster);
+    }
+}
+
+static void test_a_check_that_fails_everywhere_is_an_outage_on_every_node(void **state)
+{
+    (void)state;
+    struct watch watch = begin(1, 3);
+    for (uint8_t node = A; node <= C; node++) {
+        cluster_condition(watch.cluster, node, false, false);
+    }
+    run(&watch, SECONDS(1));
+    for (uint8_t node = A; node <= C; node++) {
+        expect(&watch, node, "down", "unhealthy");
+    }
+    cluster_condition(watch.cluster, C, true, false);
+    run(&watch, SECONDS(1));
+    expect(&watch, A, "unprotected", "unhealthy");
+    cluster_free(watch.cluster);
+}
+
+static void test_a_drain_is_intended_until_it_causes_an_outage(void **state)
+{
+    (void)state;
+    struct watch watch = begin(1, 2);
+    cluster_condition(watch.cluster, B, true, true);
+    run(&watch, SECONDS(1));
+    expect(&watch, A, "unprotected", "drained");
+    assert_true(watch.verdicts[A].is_intended);
+    cluster_condition(watch.cluster, A, false, false);
+    run(&watch, SECONDS(1));
+    expect(&watch, A, "down", "unhealthy");
+    assert_int_equal(cluster_verdict(watch.cluster, A, 0).nodes[CAUSE_DRAINED], BIT(B));
+    cluster_free(watch.cluster);
+}
+
+static void test_the_last_survivor_knows_that_it_is_unprotected(void **state)
+{
+    (void)state;
+    for (uint8_t survivor = A; survivor <= C; survivor++) {
+        struct watch watch = begin(1, 3);
+        for (uint8_t node = A; node <= C; node++) {
+            if (node != survivor) {
+                cluster_crash(watch.cluster, node);
+                run(&watch, SECONDS(5));
+            }
+        }
+        expect(&watch, survivor, "unprotected", "node_lost");
+        assert_false(watch.verdicts[survivor].is_intended);
+        assert_int_equal(watch.seen[survivor], SERVES);
+        cluster_free(watch.cluster);
+    }
+}
+
+static void block_port(struct cluster *cluster, uint8_t node)
+{
+    cluster_block_port(cluster, node, CLUSTER_ALL_VIPS, true);
+}
+
+static void unplug(struct cluster *cluster, uint8_t node)
+{
+    cluster_link(cluster, node, false);
+}
+
+static void drop_heartbeats(struct cluster *cluster, uint8_t node)
+{
+    for (uint8_t other = A; other < node; other++) {
+        cluster_cut_beats(cluster, other, node);
+    }
+}
+
+static void test_a_standby_that_hears_nobody_cannot_tell(void **state)
+{
+    (void)state;
+    void (*const faults[])(struct cluster *, uint8_t) = {block_port, unplug, drop_heartbeats};
+    for (size_t fault = 0; fault < sizeof faults / sizeof faults[0]; fault++) {
+        for (uint64_t seed = 1; seed <= 3; seed++) {
+            const uint8_t last = seed == 3 ? B : C;
+            struct watch watch = begin(seed, last + 1);
+            faults[fault](watch.cluster, last);
+            run(&watch, SECONDS(30));
+            assert_int_equal(watch.verdicts[last].value, VERDICT_UNKNOWN);
+            assert_false(watch.seen[last] & BIT(VERDICT_DOWN));
+            assert_int_equal(watch.seen[A] & ~SERVES, 0);
+            assert_int_equal(watch.verdicts[A].value,
+                             seed == 1 ? VERDICT_SERVED : VERDICT_UNPROTECTED);
+            cluster_free(watch.cluster);
+        }
+    }
+}
+
+static void test_a_holder_that_loses_all_peers_at_once_cannot_tell(void **state)
+{
+    (void)state;
+    for (uint64_t seed = 1; seed <= 2; seed++) {
+        struct watch watch = begin(seed, 3);
+        block_port(watch.cluster, A);
+        run(&watch, SECONDS(6));
+        assert_int_equal(watch.verdicts[A].value, VERDICT_UNKNOWN);
+        assert_false(watch.seen[A] & BIT(VERDICT_DOWN));
+        cluster_free(watch.cluster);
+    }
+}
+
+static void test_voters_that_die_in_turn_cost_the_protection_and_then_the_vip(void **state)
+{
+    (void)state;
+    struct watch watch = begin(2, 3);
+    cluster_crash(watch.cluster, C);
+    run(&watch, SECONDS(5));
+    expect(&watch, A, "unprotected", "no_quorum");
+    cluster_crash(watch.cluster, B);
+    run(&watch, SECONDS(5));
+    expect(&watch, A, "down", "no_quorum");
+    cluster_free(watch.cluster);
+}
+
+static void test_an_unreachable_holder_is_an_outage_soon_after_the_first_miss(void **state)
+{
+    (void)state;
+    for (uint64_t seed = 1; seed <= 9; seed += 2) {
+        struct watch watch = begin(seed, seed == 1 ? 2 : 3);
+        struct vip_view view = {0};
+        cluster_swallow(watch.cluster, true);
+        for (unsigned i = 0; i < 200 && view.unverified == 0; i++) {
+            run(&watch, T_NS);
+            cluster_view_vip(watch.cluster, A, 0, &view);
+        }
+        run(&watch, SECONDS(7));
+        expect(&watch, A, "down", "unreachable");
+        cluster_free(watch.cluster);
+    }
+}
+
+static void test_a_former_holder_that_is_not_heard_is_no_split_brain(void **state)
+{
+    (void)state;
+    struct watch watch = begin(1, 2);
+    drop_heartbeats(watch.cluster, B);
+    run(&watch, SECONDS(30));
+    cluster_crash(watch.cluster, A);
+    run(&watch, SECONDS(5));
+    expect(&watch, B, "unprotected", "node_lost");
+    assert_false(watch.seen[B] & BIT(VERDICT_DOWN));
+    cluster_free(watch.cluster);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_an_ordinary_move_is_no_outage),
+        cmocka_unit_test(test_a_check_that_fails_everywhere_is_an_outage_on_every_node),
+        cmocka_unit_test(test_a_drain_is_intended_until_it_causes_an_outage),
+        cmocka_unit_test(test_the_last_survivor_knows_that_it_is_unprotected),
+        cmocka_unit_test(test_a_standby_that_hears_nobody_cannot_tell),
+        cmocka_unit_test(test_a_holder_that_loses_all_peers_at_once_cannot_tell),
+        cmocka_unit_test(test_voters_that_die_in_turn_cost_the_protection_and_then_the_vip),
+        cmocka_unit_test(test_an_unreachable_holder_is_an_outage_soon_after_the_first_miss),
+        cmocka_unit_test(test_a_former_holder_that_is_not_heard_is_no_split_brain),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -112,8 +112,8 @@ class LongParts(Tree):
         self.assertEqual(self.ran("--all"), [])
 
     def test_a_change_to_the_sources_makes_a_part_due_even_before_its_commit(self):
-        self.part("code")
-        self.part("manual", "# reads: docs")
+        self.part("code", "# inputs: src")
+        self.part("manual", "# inputs: src\n# inputs: docs")
         self.commit()
         self.assertEqual(self.ran("--all"), ["code", "manual"])
         self.script("docs/page", "")
@@ -180,6 +180,63 @@ class LongParts(Tree):
         self.assertEqual(self.proof("check").returncode, 0)
         self.part("two")
         self.assertEqual(self.proof("check").returncode, 1)
+
+    def assert_refused(self, reason):
+        """Whatever the gate refuses, --all runs again."""
+        done = self.proof("check")
+        self.assertEqual(done.returncode, 1)
+        self.assertIn(reason, done.stdout)
+        self.assertIn(reason.split()[0], self.proof("due").stdout.split())
+
+    def test_only_a_change_to_its_inputs_makes_a_part_due(self):
+        self.part("one", "# inputs: src/*.c docs !docs/notes\n: vips/test_it.py")
+        self.commit()
+        self.run_script("--all")
+        for name in ("src/a.h", "src/deep/a.c", "docs/notes", "docs2/page"):
+            self.script(name, "")
+        self.assertEqual(self.proof("check").returncode, 0)
+        (self.root / "integration").mkdir()
+        for name in ("src/a.c", "docs/page", "integration/vips/test_it.py", "scripts/long/one"):
+            self.script(name, "# inputs: nothing")
+            self.assert_refused("one has inputs that changed")
+            (self.root / name).unlink()
+
+    def test_a_release_needs_whole_runs_on_known_commits(self):
+        self.part("one")
+        self.part("unfit", "exit 77")
+        self.commit()
+        with unittest.mock.patch.dict(os.environ, VG_ROUNDS="1"):
+            self.run_script("--all")
+        self.assert_refused("one was shortened")
+        self.assert_refused("unfit was skipped")
+        (self.root / parts.RECORD).write_text("one passed 12345678\n")
+        self.assert_refused("one passed on 12345678, which is not in this repository")
+
+    def test_each_release_needs_its_own_pass(self):
+        self.part("one", "# inputs: src")
+        self.commit()
+        self.run_script("--all")
+        self.commit()
+        self.git("tag", "--no-sign", "v1.0.0")
+        self.assertEqual(self.proof("check").returncode, 0)
+        self.script("docs/page", "")
+        second = self.commit()
+        self.assert_refused("one has not passed since the last release")
+        self.run_script("--all")
+        self.assertEqual(self.proof("check").returncode, 0)
+        self.script("integration/earlier-version", second)
+        self.assert_refused("one has not passed since the last release")
+
+    def test_one_commit_records_several_parts_but_no_failed_seed_may_remain(self):
+        self.part("other")
+        self.part("sim", f"rm {self.root}/{parts.FAILED_SEEDS}")
+        self.script(parts.FAILED_SEEDS, "7 --hours 0.1")
+        self.commit()
+        self.assertEqual(self.ran("--all"), ["other", "sim"])
+        self.commit()
+        self.assertEqual(self.proof("check").returncode, 0)
+        self.script(parts.FAILED_SEEDS, "7 --hours 0.1")
+        self.assert_refused("sim has a seed left")
 
     def test_only_a_passed_analysis_spares_the_unchanged_files(self):
         self.part("analyzer")
@@ -298,6 +355,22 @@ class ThisTree(unittest.TestCase):
             self.assertLessEqual(part.minutes, parts.MINUTES_MAX, part.name)
         self.assertEqual(re.findall(r"(?m)^[a-z]+", record.FILE.read_text()),
                          sorted(os.listdir(parts.DIRECTORY)))
+
+    def test_each_part_names_inputs_that_exist(self):
+        for part in parts.by_name().values():
+            self.assertNotIn("*", part.inputs, part.name)
+            for pattern in part.inputs + part.excluded:
+                self.assertTrue(any(ROOT.glob(pattern)), f"{part.name}: {pattern}")
+
+    def test_a_fix_in_the_core_costs_about_an_hour_and_a_sentence_nothing(self):
+        def readers(*paths):
+            return {part.name: part.minutes for part in parts.by_name().values()
+                    if any(map(part.reads, paths))}
+
+        self.assertLessEqual({"sim", "mutants", "versus", "faults", "versions"},
+                             readers("src/anything").keys())
+        self.assertLessEqual(sum(readers("src/core/core.c", "test/unit/core/new.c").values()), 70)
+        self.assertEqual(readers("CHANGELOG.md", "proto/SPEC.md", "docs/internals/BENCH.md"), {})
 
     def test_each_file_with_long_tests_belongs_to_a_part(self):
         named = re.findall(r"\w+/test_[\w*]+\.py", " ".join(

@@ -81,8 +81,10 @@ jobs:
     steps:
       - uses: actions/checkout@v7
         with:
+          # The check compares each part's inputs with the commit on which it passed.
+          fetch-depth: 0
           persist-credentials: false
-      - name: Check that no part in test/proof.txt has failed or is missing
+      - name: Check that no part in test/proof.txt is due
         run: PYTHONPATH="test" python3 -m proof check
 
   build:

@@ -7,19 +7,7 @@ import sys
 import time
 
 import tally
-from proof import changes, parts, record, run
-
-
-def is_due(part: parts.Part, entry: record.Entry) -> bool:
-    return entry.result != "passed" or part.changes_since(entry.commit) != entry.changes
-
-
-def due() -> list[parts.Part]:
-    """Lists the parts that have not passed on these sources, oldest first. A part that has just
-    failed thus comes last, and a run that was cut short resumes with those that it left out."""
-    entries = record.read()
-    return sorted((part for name, part in parts.by_name().items() if is_due(part, entries[name])),
-                  key=lambda part: (entries[part.name].has_run, entries[part.name].date))
+from proof import changes, gate, parts, record, run
 
 
 def expected_seconds(part: parts.Part) -> int:
@@ -30,7 +18,7 @@ def expected_seconds(part: parts.Part) -> int:
 def show_record() -> int:
     entries = record.read()
     print(record.HEADER.splitlines()[-1], *(one.line() for one in entries.values()), sep="\n")
-    if left := due():
+    if left := gate.due():
         minutes = sum(map(expected_seconds, left)) // 60
         print(f"still due, about {minutes} minutes: {' '.join(part.name for part in left)}")
     counts = collections.Counter(entry.result for entry in entries.values())
@@ -40,7 +28,7 @@ def show_record() -> int:
 
 def run_all(arguments: argparse.Namespace) -> int:
     deadline = time.monotonic() + arguments.seconds
-    for part in due():
+    for part in gate.due():
         if time.monotonic() + expected_seconds(part) <= deadline:
             print(f"== {part.name}, up to {expected_seconds(part) // 60} minutes", flush=True)
             run.run(part, parts.MINUTES_DEFAULT)
@@ -53,24 +41,28 @@ def run_one(arguments: argparse.Namespace) -> int:
 
 
 def list_due(arguments: argparse.Namespace) -> int:
-    for part in due():
+    for part in gate.due():
         if expected_seconds(part) <= arguments.seconds:
             print(part.name)
     return 0
 
 
 def check_release(_: argparse.Namespace) -> int:
-    faults = [f"{entry.part} has {'failed' if entry.has_run else 'not run'}"
-              for entry in record.read().values() if entry.result == "failed" or not entry.has_run]
-    for fault in faults:
-        print(f"{parts.RECORD}: {fault}; run scripts/test --all, and commit the record")
-    return 1 if faults else 0
+    due = gate.due()
+    for part, reason in due.items():
+        print(f"{parts.RECORD}: {part.name} {reason}")
+    if not due:
+        return 0
+    print("run scripts/test --all, and commit the record" if changes.has_history()
+          else "this check needs a clone with the full git history")
+    return 1
 
 
 def list_unanalyzed(_: argparse.Namespace) -> int:
     """Goes by content: a moved file stays analyzed, and one that was exempt never was."""
     entry = record.read()["analyzer"]
-    changed = changes.since(entry.commit, ("src", "test", ".clang-tidy"))
+    changed = changes.since(entry.commit,
+                            lambda name: name.startswith(("src/", "test/", ".clang-tidy")))
     if changed is None and not changes.has_history():
         return run.SKIPPED
     if (changed is None or entry.result != "passed" or entry.changes != parts.UNCHANGED
@@ -92,7 +84,7 @@ def main() -> int:
             ("run", run_one, "run one part"),
             ("all", run_all, "run the parts that are due, and print the record"),
             ("due", list_due, "list the parts that are due"),
-            ("check", check_release, "fail if a part has failed or has not run"),
+            ("check", check_release, "fail if any part is due, and say why"),
             ("unanalyzed", list_unanalyzed, "list the files that changed since the part analyzer "
                                             "passed; fail if any file may need analysis, with 77 "
                                             "if the history is missing")):

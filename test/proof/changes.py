@@ -4,7 +4,7 @@ import hashlib
 import os
 import pathlib
 import subprocess
-from typing import Iterable
+from typing import Callable, Iterable
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 NO_COMMIT = "00000000"
@@ -29,6 +29,11 @@ def has_history() -> bool:
     return (ROOT / ".git").exists() and git("rev-parse", "--is-shallow-repository") == "false\n"
 
 
+def follows(commit: str, earlier: str) -> bool:
+    """Returns whether `commit` is a descendant of `earlier`, and not that commit itself."""
+    return bool(git("rev-list", "-1", "--ancestry-path", f"{earlier}..{commit}", "--"))
+
+
 def blob_id(path: pathlib.Path) -> str:
     content = os.fsencode(os.readlink(path)) if path.is_symlink() else path.read_bytes()
     return hashlib.sha1(b"blob %d\0%s" % (len(content), content)).hexdigest()
@@ -43,14 +48,14 @@ def blob_ids(commit: str, paths: Iterable[str]) -> dict[str, str] | None:
     return {name: fields.split()[2] for fields, _, name in entries}
 
 
-def since(commit: str, paths: Iterable[str]) -> dict[str, str] | None:
-    """Maps each file below `paths` that was added, changed or removed to its blob id, or to "".
+def since(commit: str, is_wanted: Callable[[str], bool]) -> dict[str, str] | None:
+    """Maps each wanted file that was added, changed or removed to its blob id, or to "".
     Returns None if the commit is not here."""
-    then = blob_ids(commit, paths)
-    present = git("ls-files", "-z", "--cached", "--others", "--exclude-standard", "--", *paths)
+    then = blob_ids(commit, ["."])
+    present = git("ls-files", "-z", "--cached", "--others", "--exclude-standard")
     if then is None or present is None:
         return None
     now = {name: blob_id(ROOT / name) for name in present.split("\0")
-           if (ROOT / name).is_file() or (ROOT / name).is_symlink()}
+           if is_wanted(name) and ((ROOT / name).is_file() or (ROOT / name).is_symlink())}
     return {name: now.get(name, "") for name in sorted(then.keys() | now.keys())
-            if then.get(name) != now.get(name)}
+            if is_wanted(name) and then.get(name) != now.get(name)}

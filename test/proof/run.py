@@ -12,7 +12,8 @@ import tally
 from proof import changes, parts, record
 
 SKIPPED = 77
-SHORT = "short"
+# These replace the number of cases that a part runs.
+SIZE_VARIABLES = {"VG_PARITY_COUNT", "VG_ROUNDS"}
 # A part that hangs must not keep the others from running. A slow machine gets twice the time.
 LIMIT_SECONDS = 2 * 60 * parts.MINUTES_MAX
 CLEANUP_SECONDS = 60
@@ -54,8 +55,8 @@ def run(part: parts.Part, minutes: int) -> record.Entry:
     """Prints the tally. An interrupted run is not recorded, so the part stays due."""
     commit, began = changes.head(), time.monotonic()
     uncommitted = part.changes_since(commit) or parts.UNCHANGED
-    if minutes < parts.MINUTES_DEFAULT:
-        uncommitted = SHORT  # matches no digest, so the part stays due
+    if minutes < parts.MINUTES_DEFAULT or SIZE_VARIABLES & os.environ.keys():
+        uncommitted = parts.SHORT
     with tempfile.TemporaryDirectory(prefix="vg-results-") as name:
         outcome, reason = execute(part, minutes, pathlib.Path(name))
         tests = [test for path in sorted(pathlib.Path(name).glob("*.xml"))

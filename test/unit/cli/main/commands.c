@@ -23,7 +23,7 @@ struct usage_case {
 static const struct usage_case usage_cases[] = {
     {{NULL}, CLI_USAGE, "", "Usage: vipgossip"},
     {{"--help"}, CLI_DONE, "Usage: vipgossip", ""},
-    {{"-h"}, CLI_DONE, "keygen [FILE]", ""},
+    {{"-h"}, CLI_DONE, "Keys:\n  keygen ", ""},
     {{"help"}, CLI_DONE, "Usage: vipgossip", ""},
     {{"help", "status"}, CLI_DONE, "Usage: vipgossip status [--json] [--watch]", ""},
     {{"help", "nothing"}, CLI_USAGE, "", "unknown command 'nothing'"},
@@ -34,10 +34,9 @@ static const struct usage_case usage_cases[] = {
     {{"nothing"},
      CLI_USAGE,
      "",
-     "unknown command 'nothing'; the commands are status, events, follow, metrics, serve, drain, "
-     "undrain, take, doctor, report, reload, message, forget, keygen, pubkey, rotate, decode, "
-     "import, "
-     "migrate, scripts and help"},
+     "unknown command 'nothing'; the commands are status, events, metrics, serve, message, drain, "
+     "undrain, take, reload, forget, doctor, report, decode, keygen, pubkey, rotate, import, "
+     "migrate, follow, scripts and help"},
     {{"--nothing"}, CLI_USAGE, "", "unknown option '--nothing'"},
     {{"events", "--nothing"}, CLI_USAGE, "", "unknown option '--nothing'"},
     {{"events", "-x"}, CLI_USAGE, "", "unknown option '-x'"},

@@ -84,6 +84,26 @@ static void test_facts_become_samples_in_base_units(void **state)
     free(metrics);
 }
 
+static void test_only_a_vip_that_is_served_or_down_has_a_verdict(void **state)
+{
+    char *metrics = metrics_of("{'vips':[{'name':'a','verdict':'served'},"
+                               "{'name':'b','verdict':'unprotected'},"
+                               "{'name':'c','verdict':'unprotected','verdict_intended':true},"
+                               "{'name':'d','verdict':'down','pool':'p'},"
+                               "{'name':'x1','verdict':'unused','pool':'p'},"
+                               "{'name':'x2','verdict':'unknown'},{'name':'x3'}]}");
+
+    (void)state;
+    assert_has(metrics, "vipgossip_vip_served{vip=\"a\"} 1");
+    assert_has(metrics, "vipgossip_vip_served{vip=\"b\"} 1");
+    assert_has(metrics, "vipgossip_vip_served{vip=\"d\"} 0");
+    assert_null(strstr(metrics, "vipgossip_vip_served{vip=\"x"));
+    assert_has(metrics, "vipgossip_vip_standby_missing{vip=\"a\"} 0");
+    assert_has(metrics, "vipgossip_vip_standby_missing{vip=\"b\"} 1");
+    assert_has(metrics, "vipgossip_vip_standby_missing{vip=\"c\"} 0");
+    free(metrics);
+}
+
 static void test_a_foreign_host_is_named_by_its_mac_and_makes_the_status_critical(void **state)
 {
     char *metrics = metrics_of(FACTS);
@@ -225,6 +245,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_without_memory_the_status_is_unknown),
         cmocka_unit_test(test_facts_become_samples_in_base_units),
+        cmocka_unit_test(test_only_a_vip_that_is_served_or_down_has_a_verdict),
         cmocka_unit_test(test_a_foreign_host_is_named_by_its_mac_and_makes_the_status_critical),
         cmocka_unit_test(test_what_is_not_known_has_no_sample),
         cmocka_unit_test(test_each_family_has_its_type_and_help_once_before_its_samples),

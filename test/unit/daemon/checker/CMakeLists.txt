@@ -6,7 +6,7 @@ vg_unit_helper(tenants_support tenants_support.c LINK vg_checker)
 vg_units(hook.c)
 vg_units(checker.c LINK checker_support)
 vg_units(check_docker.c LINK checker_support fake_docker)
-vg_units(survey.c tenants.c LINK tenants_support)
+vg_units(survey.c tenants.c tenants_egress.c LINK tenants_support)
 vg_units(fetch.c LINK fake_docker)
 vg_layers(checker.c)
 

@@ -1,0 +1,232 @@
+# SPDX-License-Identifier: MIT
+"""vipgossip.egress, judged by a partner on the LAN. lab/bridges.py stands in for Docker, so these
+tests also run in scripts/guest. test_docker_egress.py has those with real engines."""
+import json
+import re
+import signal
+import socket
+
+import pytest
+
+from lab import bridges, paths, timing
+from lab.bridges import Connection, Container
+from lab.mock_pools import A, A6
+
+TCP, UDP = "25", "25/udp"
+FAMILIES = pytest.mark.parametrize("vip", [A, A6])
+long = pytest.mark.long
+
+
+class Site:
+    """A cluster with the pool address `vip`, and a partner that tells each client its address."""
+
+    def __init__(self, cluster, vip):
+        self.cluster, self.vip, self.partner = cluster, vip, cluster.net.hosts["client"]
+        self.seen = []
+        servers = bridges.Servers(self.partner.ns)
+        cluster.closers.append(servers.close)
+        for port in (TCP, UDP):
+            servers.listen(port, self.answer)
+
+    def answer(self, client):
+        self.seen.append(client)
+        return client.encode()
+
+    def address(self, host):
+        return host.v6 if ":" in self.vip else host.v4
+
+    def run(self, node, number=2, **options):
+        container = Container(node.docker, "mail", number, [TCP], **options)
+        return container.request("mail", self.vip, TCP, labels={"vipgossip.egress": "yes"})
+
+    def connect(self, container, port):
+        connection = Connection(container.ns, self.address(self.partner), port)
+        self.cluster.closers.append(connection.close)
+        return connection
+
+    def source(self, container):
+        return self.connect(container, TCP).ask()
+
+    def wait_flow(self, flow, source):
+        self.cluster.wait_until(lambda: flow.ask(0.2) == source, f"the flow comes from {source}")
+
+    def serve(self, node, number=2):
+        """Returns a container and its UDP flow, once that comes from the pool address."""
+        container = self.run(node, number)
+        flow = self.connect(container, UDP)
+        self.wait_flow(flow, self.vip)
+        return container, flow
+
+    def wait_problem(self, node, text):
+        self.cluster.wait_until(
+            lambda: any(text in one for one in (node.status() or {}).get("problems", [])), text)
+        self.cluster.wait_until(lambda: bridges.name(self.partner.ns, self.vip, TCP) == "mail",
+                                "the address is served")
+        assert "egress_unavailable" in node.status()["problem_codes"]
+        assert not node.vip(self.vip)["egress"]
+
+
+@pytest.fixture
+def make_site(make_pool):
+    return lambda vip, nodes=1, **keys: Site(make_pool(nodes, address=[vip], **keys), vip)
+
+
+def ruleset(node):
+    return node.host.ns.run("nft", "list", "ruleset")
+
+
+@pytest.mark.parametrize("vip, filters_bridges", [
+    (A, True), (A6, False), pytest.param(A, False, marks=long), pytest.param(A6, True, marks=long)])
+@timing.sensitive()
+def test_only_the_replica_on_the_holder_has_the_address(make_site, vip, filters_bridges):
+    site = make_site(vip, 2, docker={"filters_bridges": filters_bridges})
+    n1, n2 = site.cluster["n1"], site.cluster["n2"]
+    first, first_udp = site.serve(n1)
+    second = site.run(n2)
+    site.cluster.wait_until(lambda: n1.vip(vip)["standbys"] == 1, "n2 stands by")
+    first_tcp, second_tcp = site.connect(first, TCP), site.connect(second, TCP)
+    second_udp = site.connect(second, UDP)
+    assert first_tcp.ask() == vip
+    assert second_tcp.ask() == second_udp.ask() == site.address(n2.host)
+    assert site.source(Container(n1.docker, "neighbour", 3)) == site.address(n1.host)
+    assert n1.vip(vip)["egress"] and n2.vip(vip)["egress"]
+
+    assert n1.tool("drain").returncode == 0
+    site.wait_flow(second_udp, vip)
+    site.wait_flow(first_udp, site.address(n1.host))
+    assert (first_tcp.ask(), second_tcp.ask()) == ("refused", site.address(n2.host))
+    assert (site.source(first), site.source(second)) == (site.address(n1.host), vip)
+    assert "snat" not in ruleset(n1)
+
+
+@long
+@FAMILIES
+@pytest.mark.root("keeps connections")
+def test_a_former_holder_keeps_its_clients_and_answers_the_new_one(make_site, vip):
+    site = make_site(vip, 2, keep_connections="1m")
+    n1, n2 = site.cluster["n1"], site.cluster["n2"]
+    first, first_udp = site.serve(n1)
+    second = site.run(n2)
+    site.cluster.wait_until(lambda: n1.vip(vip)["standbys"] == 1, "n2 stands by")
+    incoming, outgoing = Connection(site.partner.ns, vip, TCP), site.connect(first, TCP)
+    assert (incoming.name(), outgoing.ask()) == ("mail", vip)
+
+    assert n1.tool("drain").returncode == 0
+    site.wait_flow(site.connect(second, UDP), vip)
+    assert site.source(second) == vip
+    site.wait_flow(first_udp, site.address(n1.host))
+    assert (incoming.name(), outgoing.ask()) == ("mail", "refused")
+    assert site.source(first) == site.address(n1.host)
+    n2.host.ns.ip("neigh flush dev eth0")
+    assert bridges.ask(second.ns, site.address(n1.host), "22") == f"host {vip}"
+    assert bridges.ask(second.ns, site.address(n1.host), str(first.published[TCP])) == f"mail {vip}"
+
+
+@long
+@FAMILIES
+def test_a_stopping_replica_finishes_its_tcp_connections(make_site, vip):
+    site = make_site(vip)
+    n1 = site.cluster["n1"]
+    old, old_udp = site.serve(n1)
+    old_tcp = site.connect(old, TCP)
+    assert old_tcp.ask() == vip
+    _, new_udp = site.serve(n1, 3)
+    old.mock.kill(signal.SIGTERM)
+    site.wait_flow(old_udp, site.address(n1.host))
+    assert old_tcp.ask() == new_udp.ask() == vip
+
+
+@long
+@FAMILIES
+def test_a_frozen_daemon_lends_the_address_to_no_other_container(make_site, vip):
+    site = make_site(vip, kernel_lease="off")
+    n1 = site.cluster["n1"]
+    mail, _ = site.serve(n1)
+    n1.kill(signal.SIGSTOP)
+    mail.end()
+    assert site.source(Container(n1.docker, "unrelated", 2)) == site.address(n1.host)
+    assert site.cluster.holders(vip) == {"n1"}
+
+
+@long
+@FAMILIES
+@pytest.mark.root("rewrites packets")
+def test_an_expired_address_is_no_source_although_the_daemon_is_frozen_or_killed(make_site, vip):
+    site = make_site(vip, kernel_lease="off")
+    n1 = site.cluster["n1"]
+    mail, flow = site.serve(n1)
+    n1.kill(signal.SIGSTOP)
+    n1.host.ns.ip(f"address flush to {vip}")
+    site.seen.clear()
+    for number in (signal.SIGSTOP, signal.SIGKILL):
+        n1.kill(number)
+        assert flow.ask(0.2) == "timeout"
+        assert site.source(mail) == site.address(n1.host)
+    assert vip not in site.seen and "vipgossip-egress" not in ruleset(n1)
+    n1.host.ns.run(str(paths.BUILD / "vipgossipd"), "--cleanup")
+    assert flow.ask() == site.address(n1.host)
+
+
+@long
+@FAMILIES
+def test_a_saved_ruleset_can_be_restored_and_a_shutdown_leaves_nothing(make_site, vip):
+    site = make_site(vip)
+    n1 = site.cluster["n1"]
+    mail, flow = site.serve(n1)
+    n1.host.ns.run("nft", "-f", "-", stdin="flush ruleset\n" + ruleset(n1))
+    assert site.source(mail) == vip
+    assert n1.stop() == 0
+    assert flow.ask() == site.source(mail) == site.address(n1.host)
+    assert "vipgossip" not in ruleset(n1)
+
+
+@long
+def test_a_running_ping_goes_on_after_the_address_has_left(make_site):
+    site = make_site(A)
+    n1 = site.cluster["n1"]
+    mail, _ = site.serve(n1)
+    with mail.ns.inside():
+        ping = socket.socket(socket.AF_INET, socket.SOCK_RAW, socket.IPPROTO_ICMP)
+
+    def is_answered():
+        ping.sendto(bytes.fromhex("0800f7fe00010000"), (site.partner.v4, 0))
+        return ping.recv(100)[20] == 0  # an echo reply
+
+    with ping:
+        ping.settimeout(bridges.TIMEOUT)
+        assert is_answered()
+        assert n1.stop() == 0
+        site.cluster.net.flush_neighbours()
+        assert is_answered()
+
+
+@long
+def test_a_routed_address_is_served_without_egress(make_site):
+    site = make_site("10.88.0.1", interface="lo")
+    n1 = site.cluster["n1"]
+    site.partner.ns.ip(f"route add {site.vip} via {n1.host.v4}")
+    mail = site.run(n1)
+    site.wait_problem(n1, "routed address")
+    assert site.source(mail) == n1.host.v4
+
+
+@long
+def test_a_container_without_ipv6_is_served_without_egress(make_site):
+    site = make_site(A6)
+    site.run(site.cluster["n1"], has_v6=False)
+    site.wait_problem(site.cluster["n1"], "no IPv6")
+
+
+@long
+def test_the_address_is_served_although_the_kernel_refuses_the_rules(make_site):
+    site = make_site(A)
+    n1 = site.cluster["n1"]
+    first, _ = site.serve(n1)
+    table = re.search(r"vipgossip-egress-\w+ ", ruleset(n1))[0]
+    first.end()
+    site.cluster.wait_until(lambda: table not in ruleset(n1), "the tables are removed")
+    n1.host.ns.run("nft", "-j", "-f", "-", stdin=json.dumps(
+        {"nftables": [{"add": {"table": {"family": "bridge", "name": table}}}]}))
+    second = site.run(n1)
+    site.wait_problem(n1, "the kernel refuses")
+    assert site.source(second) == n1.host.v4

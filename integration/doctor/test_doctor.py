@@ -264,14 +264,7 @@ def test_address_of_unknown_origin_fails_before_and_while_the_daemon_runs(make_c
 @pytest.mark.skipif(not shutil.which("keepalived"), reason="keepalived is not installed")
 def test_keepalived_is_named_on_its_host_and_on_the_others(make_cluster):
     cluster = make_cluster(2)
-    file = cluster.directory / "keepalived.conf"
-    file.write_text(daemon.KEEPALIVED_FORGOTTEN.format(vip=VIP))
-    host = cluster.net.hosts["n1"]
-    with (cluster.directory / "keepalived.log").open("wb") as log:
-        rival = subprocess.Popen(
-            host.ns.command("keepalived", "--dont-fork", "--log-console", "--vrrp", "--use-file",
-                            str(file), "--pid", str(cluster.directory / "k.pid"), "--vrrp_pid",
-                            str(cluster.directory / "v.pid")), stdout=log, stderr=log)
+    rival = daemon.start_forgotten_keepalived(cluster, cluster.net.hosts["n1"], VIP)
     try:
         cluster.wait_holder("n1", seconds=20)
         assert_line(doctor(cluster["n1"])["address"], "fail", VIP, "keepalived (pid",
@@ -281,8 +274,7 @@ def test_keepalived_is_named_on_its_host_and_on_the_others(make_cluster):
                     "on all other hosts first", "systemctl disable --now keepalived' on 10.77.0.1")
         assert_line(found["rivals"], "ok", "no keepalived")  # on n2
     finally:
-        rival.terminate()
-        rival.wait(10)
+        rival.stop()
 
 
 @pytest.mark.parametrize("version", [2, 3])

@@ -33,6 +33,13 @@ class Daemon:
     def command(self):
         raise NotImplementedError
 
+    def replace_systemctl(self, program):
+        """From its next start, this daemon alone sees that program as /usr/bin/systemctl."""
+        command = self.command
+        self.command = lambda: ["unshare", "--mount", "sh", "-c",
+                                f'mount --bind {program} /usr/bin/systemctl && exec "$@"', "sh",
+                                *command()]
+
     def start(self, *extra, env=None):
         with self.log.open("ab") as log:
             self.process = subprocess.Popen(
@@ -51,6 +58,9 @@ class Daemon:
         """Shuts down cleanly; the exit code."""
         self.process.terminate()
         return self.process.wait(STOP_SECONDS)
+
+    def reload(self):
+        self.process.send_signal(signal.SIGHUP)
 
     def kill(self, number=signal.SIGKILL):
         """The same signal to all of its processes at once."""
@@ -83,6 +93,8 @@ class Daemon:
 
 class Vipgossip(Daemon):
     """vipgossipd with a file, a key and a control socket of its own."""
+
+    label = "vipgossip"
 
     def __init__(self, host, directory):
         super().__init__(host, directory)
@@ -126,11 +138,30 @@ class Vipgossip(Daemon):
     def engine_pid(self):
         return self.pid_of("engine")
 
+    def worker_pid(self):
+        """The process that speaks on the network."""
+        return self.engine_pid()
+
     def tool(self, command, *arguments):
         """Runs `vipgossip COMMAND --socket ...`; the finished process."""
         return subprocess.run(
             [self.programs / "vipgossip", command, "--socket", self.socket, *arguments],
             capture_output=True, text=True, timeout=20, check=False)
+
+    def order(self, command):
+        done = self.tool(command)
+        if done.returncode != 0:
+            raise RuntimeError(f"vipgossip {command}: exit {done.returncode}: {done.stderr}")
+
+    def drain(self):
+        self.order("drain")
+
+    def undrain(self):
+        self.order("undrain")
+
+    def restart_drained(self):
+        self.stop()
+        self.start()
 
     def status(self):
         """The JSON of `vipgossip status`, or None while nobody answers."""
@@ -192,16 +223,22 @@ vrrp_instance web {{
 
 
 class Keepalived(Daemon):
-    """Debian's keepalived, VRRPv3 over unicast: the yardstick."""
+    """Debian's keepalived: the yardstick."""
+
+    label = "keepalived"
+
+    def __init__(self, host, directory):
+        super().__init__(host, directory)
+        self.file = self.directory / "keepalived.conf"
 
     def write_config(self, priority, addresses, peers, interval_ms):
-        """The first 20 addresses travel in the adverts, the others beside them, as its manual
-        demands for large sets."""
+        """VRRPv3 over unicast. The first 20 addresses travel in the adverts, the others beside
+        them, as its manual demands for large sets."""
         lines = [f"        {address}/32 dev eth0" for address in addresses]
         more = ""
         if len(lines) > 20:
             more = "    virtual_ipaddress_excluded {\n" + "\n".join(lines[20:]) + "\n    }"
-        (self.directory / "keepalived.conf").write_text(KEEPALIVED.format(
+        self.file.write_text(KEEPALIVED.format(
             name=self.host.name, priority=priority, seconds=interval_ms / 1000,
             source=self.host.v4, peers="\n".join(f"        {peer}" for peer in peers),
             first="\n".join(lines[:20]), more=more))
@@ -209,5 +246,29 @@ class Keepalived(Daemon):
     def command(self):
         here = self.directory
         return ["keepalived", "--dont-fork", "--log-console", "--vrrp",
-                "--use-file", str(here / "keepalived.conf"), "--pid", str(here / "pid"),
+                "--use-file", str(self.file), "--pid", str(here / "pid"),
                 "--vrrp_pid", str(here / "vrrp.pid")]
+
+    def worker_pid(self):
+        return self.pids()[-1]
+
+    def drain(self):
+        """Stops the daemon: keepalived has no command for this."""
+        self.stop()
+
+    def undrain(self):
+        self.start()
+
+    def restart_drained(self):
+        """A drained keepalived is stopped already."""
+
+
+Product = Keepalived | Vipgossip
+PRODUCTS: dict[str, type[Product]] = {Keepalived.label: Keepalived, Vipgossip.label: Vipgossip}
+
+
+def start_forgotten_keepalived(cluster, host, vip):
+    one = Keepalived(host, cluster.directory / f"keepalived-{host.name}")
+    one.file.write_text(KEEPALIVED_FORGOTTEN.format(vip=vip))
+    cluster.closers.append(one.close)
+    return one.start()

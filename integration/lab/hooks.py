@@ -86,10 +86,7 @@ class Systemd:
         self.log.touch()
         self.log.chmod(0o666)
         node.directory.chmod(0o755)
-        command = node.command()
-        node.command = lambda: ["unshare", "--mount", "sh", "-c",
-                                f'mount --bind {program} /usr/bin/systemctl && exec "$@"', "sh",
-                                *command]
+        node.replace_systemctl(program)
 
     def orders(self) -> list[str]:
         return self.log.read_text().splitlines()

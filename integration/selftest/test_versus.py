@@ -2,8 +2,8 @@
 """The instruments of `scripts/test --long versus`: its clients, its judge and its table."""
 import pytest
 
-from lab import timing
-from versus import clients, judge, model, products, report, situations, steps, testbed
+from lab import daemon, timing
+from versus import clients, judge, model, report, situations, steps, testbed
 from versus.model import Score
 
 POWER_CUT = situations.BY_NAME["power-cut"]
@@ -53,7 +53,7 @@ def test_a_run_that_breaks_or_ends_on_the_wrong_node_fails_for_either_product(ba
 def test_real_clients_measure_errors_and_a_broken_connection():
     story = [steps.break_service("n1"), steps.wait(1), steps.fix_service("n1"),
              steps.power_off("n1"), steps.wait(3)]
-    run = testbed.run(model.Situation("sample", "", story, "n2"), products.Vipgossip)
+    run = testbed.run(model.Situation("sample", "", story, "n2"), daemon.Vipgossip)
     assert run.error is None, run.logs
     scores = run.scores[""]
     assert [scores[kind].broken for kind in model.KINDS] == [0, 0, 1], run.logs

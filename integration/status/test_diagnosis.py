@@ -125,25 +125,16 @@ def test_a_conflict_ends_within_seconds_after_the_foreign_host_has_gone(make_clu
 @pytest.mark.parametrize("end", ["stopped", "powered off"])
 def test_a_keepalived_that_has_just_ended_is_not_reported(make_cluster, end):
     cluster = make_cluster(3)
-    file = cluster.directory / "keepalived.conf"
-    file.write_text(daemon.KEEPALIVED_FORGOTTEN.format(vip=lab.VIP))
     old = cluster.net.add_host("old", 66)
-    with subprocess.Popen(
-            old.ns.command(
-                "keepalived", "--dont-fork", "--vrrp", "--use-file", str(file), "--pid",
-                str(cluster.directory / "k.pid"), "--vrrp_pid", str(cluster.directory / "v.pid")),
-            stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as keepalived:
-        try:
-            cluster.wait_until(lambda: lab.VIP in old.ns.run("ip", "address"),
-                               "keepalived has the VIP", 20)
-            cluster.start()
-            for name in NODES:
-                wait_codes(cluster, name, ["address_conflict"])
-            cluster.quiet(3, lambda: True)  # every node probes it meanwhile
-            if end == "powered off":
-                cluster.net.switch.ip("link set old down")
-        finally:
-            keepalived.terminate()
+    keepalived = daemon.start_forgotten_keepalived(cluster, old, lab.VIP)
+    cluster.wait_until(lambda: lab.VIP in old.ns.run("ip", "address"), "keepalived has the VIP", 20)
+    cluster.start()
+    for name in NODES:
+        wait_codes(cluster, name, ["address_conflict"])
+    cluster.quiet(3, lambda: True)  # every node probes it meanwhile
+    if end == "powered off":
+        cluster.net.switch.ip("link set old down")
+    keepalived.stop()
     for name in NODES:
         wait_codes(cluster, name, [], 12)
     cluster.wait_holder("n1")

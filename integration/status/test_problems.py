@@ -184,20 +184,8 @@ def added_address(cluster, _person):
 
 
 def running_keepalived(cluster, person):
-    file = cluster.directory / "keepalived.conf"
-    file.write_text(daemon.KEEPALIVED_FORGOTTEN.format(vip=VIP))
-    rival = subprocess.Popen(
-        cluster.net.hosts["n2"].ns.command(
-            "keepalived", "--dont-fork", "--log-console", "--vrrp", "--use-file", str(file),
-            "--pid", str(cluster.directory / "k.pid"), "--vrrp_pid",
-            str(cluster.directory / "v.pid")),
-        stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
-
-    def end():
-        rival.terminate()
-        rival.wait(10)
-    person.rivals["keepalived"] = end
-    cluster.closers.append(end)
+    rival = daemon.start_forgotten_keepalived(cluster, cluster.net.hosts["n2"], VIP)
+    person.rivals["keepalived"] = rival.stop
 
 
 def cloned(cluster, person):

@@ -11,8 +11,8 @@ import subprocess
 import sys
 import time
 
-from lab import earlier, netns, paths, stalls
-from versus import model, products, report, situations
+from lab import daemon, earlier, netns, paths, stalls
+from versus import model, report, situations
 
 # Situations mostly wait. Each one is two runs.
 SITUATIONS_PER_PROCESSOR = 2
@@ -51,7 +51,7 @@ def run_apart(name: str, product: str) -> model.Result:
 def compare(name: str) -> report.Outcome:
     """Runs both products at the same time, so that a busy machine slows both."""
     since_ns = time.monotonic_ns()
-    with concurrent.futures.ThreadPoolExecutor(len(products.BY_LABEL)) as both:
+    with concurrent.futures.ThreadPoolExecutor(len(daemon.PRODUCTS)) as both:
         keepalived, vipgossip = both.map(run_apart, (name, name), ("keepalived", "vipgossip"))
     return report.Outcome(situations.BY_NAME[name], keepalived, vipgossip,
                           stalls.witness().longest_ms(since_ns, time.monotonic_ns()))

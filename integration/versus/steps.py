@@ -13,8 +13,8 @@ import threading
 import time
 from typing import Any, Callable, Concatenate, ParamSpec
 
-from lab import earlier, network, paths
-from versus import model, products
+from lab import daemon, earlier, network, paths
+from versus import configs, model
 from versus.testbed import Testbed
 
 P = ParamSpec("P")
@@ -69,7 +69,7 @@ def restart_drained(bed: Testbed, name: str) -> None:
 @step
 def edit(bed: Testbed, name: str, **settings: Any) -> None:
     """Changes settings of vipgossip. keepalived has none like them, and keeps its file."""
-    bed.daemons[name].configure(bed.situation, bed.key, settings)
+    configs.configure(bed.daemons[name], bed.situation, bed.key, settings)
 
 
 @step
@@ -94,17 +94,19 @@ def freeze(bed: Testbed, name: str, seconds: float) -> None:
 
 @step
 def downgrade(bed: Testbed, name: str) -> None:
-    bed.daemons[name].use(earlier.programs(bed.situation.release))
+    if isinstance(node := bed.daemons[name], daemon.Vipgossip):
+        node.programs = earlier.programs(bed.situation.release)
 
 
 @step
 def upgrade(bed: Testbed, name: str) -> None:
-    bed.daemons[name].use(paths.BUILD)
+    if isinstance(node := bed.daemons[name], daemon.Vipgossip):
+        node.programs = paths.BUILD
 
 
 @step
 def install_keepalived(bed: Testbed, name: str) -> None:
-    bed.install(name, products.Keepalived)
+    bed.install(name, daemon.Keepalived)
 
 
 # The service.

@@ -7,8 +7,8 @@ import tempfile
 import time
 import traceback
 
-from lab import cluster, network
-from versus import clients, eventloop, model, products, server, units
+from lab import cluster, daemon, network
+from versus import clients, configs, eventloop, model, server, units
 
 START_S = 20
 # The story begins when n1 has served for this long, which lets the standbys settle too.
@@ -20,7 +20,7 @@ STAGGER_S = 0.3
 class Testbed:
     """The hosts, daemons, servers and clients on which steps act."""
 
-    def __init__(self, situation: model.Situation, product: type[products.Product],
+    def __init__(self, situation: model.Situation, product: type[daemon.Product],
                  cleanup: contextlib.ExitStack) -> None:
         self.situation = situation
         self.cleanup = cleanup
@@ -34,7 +34,7 @@ class Testbed:
         self.key = cluster.keygen()
         self.storage = units.Storage(self.directory)
         self.names = [f"n{i}" for i in range(1, situation.nodes + 1)]
-        self.daemons: dict[str, products.Product] = {}
+        self.daemons: dict[str, daemon.Product] = {}
         self.servers: dict[str, server.Server] = {}
         self.groups: list[clients.Group] = []
         self.clock = 0.0  # the moment that the story has reached
@@ -44,11 +44,11 @@ class Testbed:
         if situation.heartbeat_cable or situation.second_path:
             self.net.add_cables(self.names)
 
-    def install(self, name: str, product: type[products.Product]) -> None:
+    def install(self, name: str, product: type[daemon.Product]) -> None:
         one = product(self.net.hosts[name], self.directory / f"{name}-{product.label}")
         if self.situation.follows:
-            one.systemctl = self.storage.systemctl(name)
-        one.configure(self.situation, self.key, {})
+            one.replace_systemctl(self.storage.systemctl(name))
+        configs.configure(one, self.situation, self.key, {})
         self.daemons[name] = one
         self.cleanup.callback(one.close)
 
@@ -107,7 +107,7 @@ class Testbed:
                        for log in sorted(self.directory.glob("*/log")))
 
 
-def run(situation: model.Situation, product: type[products.Product]) -> model.Result:
+def run(situation: model.Situation, product: type[daemon.Product]) -> model.Result:
     """One at a time per process: the network collects every child process when it closes."""
     result = model.Result()
     with contextlib.ExitStack() as cleanup:

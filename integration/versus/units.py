@@ -40,9 +40,3 @@ class Storage:
         with contextlib.suppress(FileNotFoundError):
             return os.readlink(self.lock) == node
         return False
-
-
-def visible_to(command: list[str], systemctl: pathlib.Path) -> list[str]:
-    """Wraps a command, so that it alone sees the stand-in as /usr/bin/systemctl."""
-    return ["unshare", "--mount", "sh", "-c",
-            f'mount --bind {systemctl} /usr/bin/systemctl && exec "$@"', "sh", *command]

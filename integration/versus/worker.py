@@ -4,10 +4,11 @@ import pickle
 import signal
 import sys
 
-from versus import products, situations, testbed
+from lab import daemon
+from versus import situations, testbed
 
 if __name__ == "__main__":
     # An exit unwinds the stack, which removes the namespaces.
     signal.signal(signal.SIGTERM, lambda number, _frame: sys.exit(128 + number))
-    result = testbed.run(situations.BY_NAME[sys.argv[1]], products.BY_LABEL[sys.argv[2]])
+    result = testbed.run(situations.BY_NAME[sys.argv[1]], daemon.PRODUCTS[sys.argv[2]])
     pickle.dump(result, sys.stdout.buffer)

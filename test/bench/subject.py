@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""The two programs under measurement, behind the same verbs, each in a network of its own."""
+"""The clusters under measurement, each in a network of its own. lab.daemon runs their nodes."""
 import contextlib
 import json
 import pathlib
@@ -118,18 +118,14 @@ class Subject:
         statistics = self.net.hosts[name].ns.run("ip", "-s", "-s", "-j", "link", "show", "eth0")
         return json.loads(statistics)[0]["stats64"]["tx"]["bytes"]
 
-    def worker_pid(self, name):
-        """The process that speaks on the network."""
-        return self.nodes[name].pids()[-1]
-
     def kill_worker(self, name, number=signal.SIGKILL):
-        network.kill([self.worker_pid(name)], number)
+        network.kill([self.nodes[name].worker_pid()], number)
 
 
 class Keepalived(Subject):
     """Debian's keepalived: VRRPv3, unicast, advert_int 0.1."""
 
-    label = "keepalived"
+    label = daemon.Keepalived.label
 
     def make_node(self, name, index, count):
         node = daemon.Keepalived(self.net.hosts[name], self.directory / name)
@@ -141,7 +137,7 @@ class Keepalived(Subject):
 class Vipgossip(Subject):
     """vipgossip in mode available."""
 
-    label = "vipgossip"
+    label = daemon.Vipgossip.label
     vip_keys = {}
 
     def make_node(self, name, index, count):
@@ -159,9 +155,6 @@ class Vipgossip(Subject):
     def changes(self, _node, _index):
         """What a subclass changes in the node's configuration."""
         return {}
-
-    def worker_pid(self, name):
-        return self.nodes[name].engine_pid()
 
 
 class VipgossipSlower(Vipgossip):

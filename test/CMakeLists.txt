@@ -64,6 +64,7 @@ add_test(NAME compiler_flags COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/compiler_flags.
   ${CMAKE_GENERATOR} "${CMAKE_C_COMPILER} ${CMAKE_C_COMPILER_ARG1}")
 set_tests_properties(compiler_flags PROPERTIES TIMEOUT 120)
 
+add_test(NAME of_source COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/of_source_test.py)
 add_test(NAME tally COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/tally_test.py
                             $<TARGET_FILE:skipping> ${CMAKE_CTEST_COMMAND})
 set_tests_properties(tally PROPERTIES TIMEOUT 60)

@@ -9,7 +9,7 @@ import time
 
 import pytest
 
-from lab import frames, network, safety
+from lab import frames, network, safety, timing
 from lab import moves as lab
 from lab.moves import RESET, lost, outlast_window, waiting
 
@@ -26,6 +26,7 @@ def moves(make_moves):
     return make_moves()
 
 
+@timing.sensitive()
 def test_connections_live_on_there_and_back_and_on_to_a_third_node(moves):
     chatter = lab.Chatter([moves.talk(vip) for vip in lab.VIPS for _ in range(3)])
     idle = [moves.talk(vip) for vip in lab.VIPS for _ in range(3)]
@@ -45,6 +46,7 @@ def test_connections_live_on_there_and_back_and_on_to_a_third_node(moves):
     assert lost(idle) == []
 
 
+@timing.sensitive()
 def test_ipv6_connections_live_on_where_the_nodes_have_ipv4_addresses_alone(make_moves):
     moves = make_moves(families=("v4",))
     talks = [moves.talk(vip) for vip in lab.VIPS]
@@ -53,6 +55,7 @@ def test_ipv6_connections_live_on_where_the_nodes_have_ipv4_addresses_alone(make
         assert lost(talks) == []
 
 
+@timing.sensitive()
 def test_a_client_behind_a_router_and_a_container_behind_a_published_port(moves):
     far, _ = moves.add_far_client()
     for name in ("n1", "n2"):
@@ -73,6 +76,7 @@ def drop_invalid(ns):
 
 
 @pytest.mark.parametrize("loose", (0, 1))  # 0: the middle of an unknown connection is invalid
+@timing.sensitive()
 def test_connections_live_on_where_firewalls_drop_invalid_packets(moves, loose):
     for name in moves.names:
         drop_invalid(moves.ns(name))
@@ -87,6 +91,7 @@ def test_connections_live_on_where_firewalls_drop_invalid_packets(moves, loose):
             assert lost(talks) == []
 
 
+@timing.sensitive()
 def test_the_former_holder_says_how_many_connections_it_has(moves):
     moves.add_box("n1")
     own = [moves.talk(vip) for vip in lab.VIPS for _ in range(3)]
@@ -116,6 +121,7 @@ def received(moves):
 
 
 @pytest.mark.parametrize("holders", (("n2",), ("n2", "n1"), ("n2", "n3", "n1")), ids="-".join)
+@timing.sensitive()
 def test_a_packet_that_nobody_knows_is_reset_and_does_not_circle(moves, holders):
     talks = []
     for name in holders:
@@ -137,6 +143,7 @@ def test_a_packet_that_nobody_knows_is_reset_and_does_not_circle(moves, holders)
     assert lost(talks) == []
 
 
+@timing.sensitive()
 def test_large_answers_arrive_when_the_path_becomes_narrow_after_a_move(moves):
     far, router = moves.add_far_client()
     talks = [moves.talk(vip, ns=far) for vip in lab.VIPS]
@@ -160,6 +167,7 @@ def who_answers_arp(moves):
     return [name for name in moves.names if moves.net.hosts[name].mac in senders]
 
 
+@timing.sensitive()
 def test_a_flush_of_all_rules_loses_nothing_and_only_the_holder_answers_arp(moves):
     talks = [moves.talk(vip) for vip in lab.VIPS]
     chatter = lab.Chatter([moves.talk(vip) for vip in lab.VIPS])
@@ -175,6 +183,7 @@ def test_a_flush_of_all_rules_loses_nothing_and_only_the_holder_answers_arp(move
     assert [moves.talk(vip).at for vip in lab.VIPS] == ["n2", "n2"]
 
 
+@timing.sensitive()
 def test_connections_live_on_where_firewalls_do_not_track_them(moves):
     for name in moves.names:
         drop_invalid(moves.ns(name))
@@ -188,6 +197,7 @@ def test_connections_live_on_where_firewalls_do_not_track_them(moves):
     assert [talk.ask() for talk in talks] == ["n1", "n1", "n2", "n2"]
 
 
+@timing.sensitive()
 def test_a_move_does_not_turn_connection_tracking_on(moves):
     talks = [moves.talk(vip) for vip in lab.VIPS]
     moves.move("n2")
@@ -198,6 +208,7 @@ def test_a_move_does_not_turn_connection_tracking_on(moves):
         assert moves.ns(name).run("cat", "/proc/sys/net/netfilter/nf_conntrack_count") == "0\n"
 
 
+@timing.sensitive()
 def test_a_source_filter_on_the_switch_gives_a_plain_move_and_is_named(make_moves):
     moves = make_moves(2)
     for name in moves.names:
@@ -214,6 +225,7 @@ def test_a_source_filter_on_the_switch_gives_a_plain_move_and_is_named(make_move
                              "n1 names the filter", 5)
 
 
+@timing.sensitive()
 def test_waiting_clients_are_reset_when_a_stopped_former_holder_is_cut_off(moves):
     talks = [moves.talk(vip) for vip in lab.VIPS]
     moves.cluster["n1"].stop_cleanly()
@@ -226,6 +238,7 @@ def test_waiting_clients_are_reset_when_a_stopped_former_holder_is_cut_off(moves
     assert lost(others) == []
 
 
+@timing.sensitive()
 def test_a_new_client_on_the_former_holder_reaches_the_new_holder(moves):
     talks = [moves.talk(vip) for vip in lab.VIPS]
     moves.move("n2")
@@ -236,6 +249,7 @@ def test_a_new_client_on_the_former_holder_reaches_the_new_holder(moves):
     assert lost(talks + own) == []
 
 
+@timing.sensitive()
 def test_tickle_resets_waiting_clients_when_the_host_of_the_holder_dies(make_moves):
     moves = make_moves(tickle=True)
     moves.add_box("n1")

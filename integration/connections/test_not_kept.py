@@ -8,7 +8,7 @@ import time
 
 import pytest
 
-from lab import config, network
+from lab import config, network, timing
 from lab import moves as lab
 from lab.moves import RESET, lost, outlast_window, wait_event, waiting
 
@@ -50,6 +50,7 @@ def forward_port(moves, source=None):
 
 
 @pytest.mark.parametrize("source", (None, "vip"))
+@timing.sensitive()
 def test_a_connection_that_is_routed_to_another_host_outlives_its_router(moves, source):
     forward_port(moves, source)
     routed = [moves.talk(vip, PUBLIC_PORT, timeout=5) for vip in lab.VIPS]
@@ -63,6 +64,7 @@ def test_a_connection_that_is_routed_to_another_host_outlives_its_router(moves, 
 
 
 @pytest.mark.parametrize("source", (None, "vip"))
+@timing.sensitive()
 def test_a_routed_connection_that_is_used_at_the_moment_of_the_move_lives(moves, source):
     forward_port(moves, source)
     app = moves.net.hosts["app"].v4
@@ -82,6 +84,7 @@ def test_a_routed_connection_that_is_used_at_the_moment_of_the_move_lives(moves,
     assert lost(talks) == []
 
 
+@timing.sensitive()
 def test_a_connection_whose_replies_come_to_the_hosts_own_address_is_kept(moves):
     forward_port(moves, "own")
     talks = [moves.talk(vip, PUBLIC_PORT, timeout=5) for vip in lab.VIPS]
@@ -90,6 +93,7 @@ def test_a_connection_whose_replies_come_to_the_hosts_own_address_is_kept(moves)
     assert lost(talks) == []
 
 
+@timing.sensitive()
 def test_a_client_is_reset_if_its_route_leaves_with_another_vip(make_moves):
     moves = make_moves(group="g")
     far, _ = moves.add_far_client()
@@ -107,6 +111,7 @@ def test_a_client_is_reset_if_its_route_leaves_with_another_vip(make_moves):
     assert lost([near]) == []
 
 
+@timing.sensitive()
 def test_an_earlier_routing_rule_resets_sockets_and_spares_containers(moves):
     moves.add_box("n1")
     moves.ns("n1").ip("rule add to 10.77.0.0/16 priority 2500 lookup main")
@@ -121,6 +126,7 @@ def test_an_earlier_routing_rule_resets_sockets_and_spares_containers(moves):
     assert "connections not kept: 2; " in moves.cluster["n1"].log_text()
 
 
+@timing.sensitive()
 def test_a_smaller_mtu_on_the_successor_resets_the_connections_and_is_named(moves):
     moves.ns("n2").ip("link set eth0 mtu 1400")
     talks = [moves.talk(vip) for vip in lab.VIPS]
@@ -135,6 +141,7 @@ def drop(ns, field, talks):
                   f"tcp {field} {{ {ports} }} drop; }}; }}")
 
 
+@timing.sensitive()
 def test_only_a_client_that_keeps_retransmitting_is_reset(moves):
     stuck = [moves.talk(vip) for vip in lab.VIPS * 2]
     lossy = [moves.talk(vip) for vip in lab.VIPS]
@@ -159,6 +166,7 @@ def test_only_a_client_that_keeps_retransmitting_is_reset(moves):
 
 
 @pytest.mark.parametrize("opens", ("connect", "listen"))
+@timing.sensitive()
 def test_keeping_ends_when_a_service_opens_a_new_socket_on_the_vip(moves, opens):
     ns = moves.ns("n1")
     ns.sysctl(net__ipv4__ip_nonlocal_bind=1)
@@ -179,6 +187,7 @@ def test_keeping_ends_when_a_service_opens_a_new_socket_on_the_vip(moves, opens)
     wait_event(moves.cluster, "n1", "none", "a service on this node needs the VIP for new sockets")
 
 
+@timing.sensitive()
 def test_a_neighbour_that_misses_the_announcement_gets_new_connections(moves):
     talks = [moves.talk(vip) for vip in lab.VIPS]
     moves.ns().ip(*(f"neigh replace {vip} dev eth0 lladdr {moves.net.hosts['n1'].mac}"

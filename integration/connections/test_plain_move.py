@@ -182,6 +182,7 @@ def test_an_idle_connection_outlives_an_upgrade(moves, wait):
 
 
 @pytest.mark.root("rewrite packets")
+@timing.sensitive()
 def test_a_drain_keeps_connections_for_30_s_and_through_an_undrain(moves):
     talks = [moves.talk(vip) for vip in lab.VIPS]
     assert moves.cluster["n1"].tool("drain").returncode == 0
@@ -193,6 +194,7 @@ def test_a_drain_keeps_connections_for_30_s_and_through_an_undrain(moves):
 
 
 @pytest.mark.root("rewrite packets")
+@timing.sensitive()
 def test_a_drain_keeps_connections_for_its_wait_and_then_resets_the_busy_ones(moves):
     talks = [moves.talk(vip) for vip in lab.VIPS]
     chatter, download = lab.Chatter([moves.talk()]), lab.Download(moves.talk())
@@ -210,6 +212,7 @@ def test_a_drain_keeps_connections_for_its_wait_and_then_resets_the_busy_ones(mo
 
 
 @pytest.mark.root("rewrite packets")
+@timing.sensitive()
 def test_a_further_drain_extends_the_time_on_both_nodes(moves):
     talk, node = moves.talk(), moves.cluster["n1"]
     with subprocess.Popen([node.programs / "vipgossip", "drain", "--socket", node.socket,
@@ -247,6 +250,7 @@ def test_stopping_a_drained_node_ends_its_connections_and_leaves_nothing(moves):
     assert [talk.ask() for talk in talks] == [RESET] * 2
 
 
+@timing.sensitive()
 def test_a_move_right_after_a_reload_that_adds_an_address_waits_for_no_probe(moves):
     more = {"vip": {"web": {"address": [*lab.VIPS, "10.77.0.101"]}}}
     for node in moves.cluster.nodes.values():

@@ -6,7 +6,7 @@ import signal
 
 import pytest
 
-from lab import bridges, mock_docker
+from lab import bridges, mock_docker, timing
 from lab.bridges import Connection, Container, name
 from lab.mock_pools import A, A6, B, PORTS, ruleset, run, wait_answer
 
@@ -40,6 +40,7 @@ def drop(node, hook, match):
                      f"{hook} priority 10; }}; add rule inet host {hook} {match} drop")
 
 
+@timing.sensitive()
 def test_a_container_gets_the_address_once_it_listens_and_sees_no_probe(pool):
     cluster = pool(2)
     second = Container(cluster["n2"].docker, "web2", 2, ["80"]).request("web", A, "80", None)

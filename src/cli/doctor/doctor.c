@@ -118,9 +118,12 @@ static const struct {
 
 void doctor_list_checks(FILE *out)
 {
+    const struct wrap_layout layout = {
+        .indent = 2, .label_width = NAME_WIDTH + 2, .columns = HELP_COLUMNS};
+
     (void)fprintf(out, "\nIts checks are:\n");
     for (size_t i = 0; i < CHECK_COUNT; i++)
-        (void)fprintf(out, "  %-*s  %s\n", NAME_WIDTH, checks[i].name, checks[i].about);
+        wrap_item(out, layout, checks[i].name, checks[i].about);
 }
 
 /* Connects to the daemon's socket, and returns 0 or the errno. `ret_pid` receives the listening

@@ -61,25 +61,70 @@ static size_t width(const char *text)
     return ret;
 }
 
+#define COLUMN_GAP 2
+
+static size_t count_complete_cells(const struct table *table)
+{
+    return table->count - table->count % table->columns;
+}
+
+static size_t column_width(const struct table *table, size_t column)
+{
+    size_t ret = 0;
+
+    for (size_t i = column; i < count_complete_cells(table); i += table->columns)
+        if (width(table->cells[i].text) > ret)
+            ret = width(table->cells[i].text);
+    return ret;
+}
+
+static size_t table_width(const struct table *table)
+{
+    size_t ret = 0;
+
+    for (size_t column = 0; column < table->columns; column++)
+        if (!table->is_hidden[column])
+            ret += (ret > 0 ? COLUMN_GAP : 0) + column_width(table, column);
+    return ret;
+}
+
+static void set_hidden(struct table *table, const char *heading, bool is_hidden)
+{
+    for (size_t column = 0; column < table->columns; column++)
+        if (strcmp(table->cells[column].text, heading) == 0)
+            table->is_hidden[column] = is_hidden;
+}
+
+void table_fit(struct table *table, size_t room, const char *const optional[])
+{
+    for (size_t i = 0; optional[i] != NULL; i++)
+        set_hidden(table, optional[i], true);
+    for (size_t i = 0; optional[i] != NULL; i++) {
+        set_hidden(table, optional[i], false);
+        if (table_width(table) > room)
+            set_hidden(table, optional[i], true);
+    }
+}
+
 void table_print(const struct table *table, bool coloured, FILE *out)
 {
-    const size_t rows = table->count / table->columns;
     size_t widths[TABLE_COLUMNS_MAX] = {0};
 
-    for (size_t i = 0; i < rows * table->columns; i++) {
-        const size_t here = width(table->cells[i].text);
-        if (here > widths[i % table->columns])
-            widths[i % table->columns] = here;
-    }
-    for (size_t i = 0; i < rows * table->columns; i++) {
-        const struct table_cell *cell = &table->cells[i];
-        const size_t column = i % table->columns;
+    for (size_t column = 0; column < table->columns; column++)
+        widths[column] = column_width(table, column);
+    for (size_t first = 0; first < count_complete_cells(table); first += table->columns) {
+        size_t padding = 0;
 
-        colour_print(out, coloured, cell->colour, cell->text);
-        if (column + 1 == table->columns)
-            (void)fputc('\n', out);
-        else
-            (void)fprintf(out, "%*s", (int)(widths[column] - width(cell->text) + 2), "");
+        for (size_t column = 0; column < table->columns; column++) {
+            const struct table_cell *cell = &table->cells[first + column];
+
+            if (table->is_hidden[column])
+                continue;
+            (void)fprintf(out, "%*s", (int)padding, "");
+            colour_print(out, coloured, cell->colour, cell->text);
+            padding = widths[column] - width(cell->text) + COLUMN_GAP;
+        }
+        (void)fputc('\n', out);
     }
 }
 
@@ -116,12 +161,17 @@ static size_t word_length(const char *text)
 
 void wrap_print(FILE *out, const char *text)
 {
+    wrap_continue(out, 0, text);
+}
+
+void wrap_continue(FILE *out, size_t used, const char *text)
+{
     const size_t columns = wrap_columns(out);
 
-    while (*text != '\0') {
+    for (; *text != '\0'; used = 0) {
         const size_t indent = strspn(text, " ") + WRAP_INDENT;
 
-        for (size_t used = 0, length; (length = word_length(text)) > 0; text += length) {
+        for (size_t length; (length = word_length(text)) > 0; text += length) {
             const size_t skip = used > indent && used + length >= columns ? strspn(text, " ") : 0;
 
             if (skip > 0)

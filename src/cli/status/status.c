@@ -35,6 +35,7 @@
 #include "text/utf8.h"
 
 #include <inttypes.h>
+#include <stdarg.h>
 #include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
@@ -72,16 +73,52 @@ static void print_json(const json_t *facts, const struct style *style)
     (void)fputc('\n', style->out);
 }
 
+/* Prints one sentence, wrapped to fit the terminal. */
+__attribute__((format(printf, 2, 3))) static void print_prose(FILE *out, const char *format, ...)
+{
+    va_list arguments;
+    char *text = NULL;
+
+    va_start(arguments, format);
+    const int length = vasprintf(&text, format, arguments);
+    va_end(arguments);
+    if (length < 0)
+        return;
+    utf8_clean(text);
+    wrap_print(out, text);
+    (void)fputc('\n', out);
+    free(text);
+}
+
 /* Prints a line such as "WARNING: node swarm-2 is dead". */
 static void print_headline(const struct style *style, enum status status, const char *sentence)
 {
+    const char *word = headlines[status].word;
     char *clean = strdup(sentence);
 
-    colour_print(style->out, style->coloured, headlines[status].colour, headlines[status].word);
+    colour_print(style->out, style->coloured, headlines[status].colour, word);
+    (void)fputs(": ", style->out);
     if (clean != NULL)
         utf8_clean(clean);
-    (void)fprintf(style->out, ": %s\n", clean != NULL ? clean : "out of memory");
+    wrap_continue(style->out, strlen(word) + strlen(": "),
+                  snapshot_text_or(clean, "out of memory"));
+    (void)fputc('\n', style->out);
     free(clean);
+}
+
+/* The columns that a narrow terminal may lose, the most useful first. */
+static const char *const optional_of_vips[] = {"ADDRESSES",  "SERVICE", "STANDBYS", "PORTS",
+                                               "VERIFIED",   "NEXT",    "SINCE",    "WHY",
+                                               "STATE HERE", NULL};
+static const char *const optional_of_nodes[] = {"ADDRESS", "PRIORITY", "HEARD",  "PATH",
+                                                "LOSS",    "RTT",      "CONFIG", NULL};
+static const char *const optional_of_checks[] = {"DETAIL", "SINCE", "IF IT FAILS", "KIND", NULL};
+
+static void print_table(struct table *table, const char *const optional[],
+                        const struct style *style)
+{
+    table_fit(table, wrap_columns(style->out), optional);
+    table_print(table, style->coloured, style->out);
 }
 
 /* Prints "ingress held by swarm-1 for 2 h 3 m", or "192.168.4.101 (web) held by ...". */
@@ -223,7 +260,7 @@ static void print_vips(const struct snapshot *facts, const struct style *style)
         rows++;
     }
     if (rows > 0) {
-        table_print(&table, style->coloured, style->out);
+        print_table(&table, optional_of_vips, style);
         (void)fputc('\n', style->out);
     }
     table_deinit(&table);
@@ -248,13 +285,14 @@ static void print_pools(const struct snapshot *facts, const struct style *style)
         rows++;
     }
     if (rows > 0)
-        table_print(&table, style->coloured, style->out);
+        print_table(&table, optional_of_vips, style);
     table_deinit(&table);
     pool_print_egress(facts, style->out);
-    utf8_clean(ranges.text);
-    if (rows > 0 || ranges.text[0] != '\0')
-        (void)fprintf(style->out, "Free addresses: %s\n\n",
-                      ranges.text[0] != '\0' ? ranges.text : "none");
+    if (rows > 0 || ranges.text[0] != '\0') {
+        print_prose(style->out, "Free addresses: %s",
+                    ranges.text[0] != '\0' ? ranges.text : "none");
+        (void)fputc('\n', style->out);
+    }
 }
 
 static const char *drained_text(const struct snapshot_node *node)
@@ -342,7 +380,7 @@ static void print_nodes(const struct snapshot *facts, const struct style *style)
                   : node->config == CONFIG_IS_SAME  ? "same"
                                                     : "differs");
     }
-    table_print(&table, style->coloured, style->out);
+    print_table(&table, optional_of_nodes, style);
     table_deinit(&table);
 }
 
@@ -398,7 +436,7 @@ static void print_checks(const struct snapshot *facts, const struct style *style
         add_check_effect(&table, check);
         table_add(&table, COLOUR_NONE, "%s", detail[0] != '\0' ? detail : "-");
     }
-    table_print(&table, style->coloured, style->out);
+    print_table(&table, optional_of_checks, style);
     table_deinit(&table);
 }
 
@@ -410,15 +448,9 @@ static void print_problems(const struct style *style, enum status status, const 
 
     json_array_foreach(list, i, problem)
     {
-        char *remedy = NULL;
 
         print_headline(style, status, json_field_text_or(problem, "text", "?"));
-        if (asprintf(&remedy, "  Fix: %s", json_field_text_or(problem, "remedy", "?")) < 0)
-            continue;
-        utf8_clean(remedy);
-        wrap_print(style->out, remedy);
-        (void)fputc('\n', style->out);
-        free(remedy);
+        print_prose(style->out, "  Fix: %s", json_field_text_or(problem, "remedy", "?"));
     }
 }
 
@@ -431,9 +463,9 @@ static void print_text(const struct snapshot *facts, const struct problems *prob
         print_ok(facts, style);
     status_print_notes(facts, style->out);
     advice_print_footnote(facts, style->out);
-    (void)fprintf(style->out, "Cluster %s as seen by %s, vipgossipd %s, up %s.\n",
-                  snapshot_text_or(facts->cluster, "-"), snapshot_text_or(facts->node, "this host"),
-                  snapshot_text_or(facts->version, "-"), duration_from_ms(facts->uptime_ms).text);
+    print_prose(style->out, "Cluster %s as seen by %s, vipgossipd %s, up %s.",
+                snapshot_text_or(facts->cluster, "-"), snapshot_text_or(facts->node, "this host"),
+                snapshot_text_or(facts->version, "-"), duration_from_ms(facts->uptime_ms).text);
     (void)fputc('\n', style->out);
     print_vips(facts, style);
     print_pools(facts, style);

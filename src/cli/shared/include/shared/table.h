@@ -31,6 +31,7 @@ struct table {
     size_t count;    /* cells filled so far, the headings included */
     size_t capacity; /* cells allocated */
     struct table_cell *cells;
+    bool is_hidden[TABLE_COLUMNS_MAX];
 };
 
 /* Creates a table with these headings, at most TABLE_COLUMNS_MAX. */
@@ -39,6 +40,10 @@ void table_init(struct table *table, const char *const headings[], size_t column
 /* Fills the next cell, from left to right and from top to bottom. */
 void table_add(struct table *table, enum colour colour, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
+
+/* Hides columns of a filled table so that it fits into `room` characters. `optional` lists the
+ * headings of those that may go, the most useful first, and ends with NULL. */
+void table_fit(struct table *table, size_t room, const char *const optional[]);
 
 /* Prints the complete rows, with two spaces between columns and none at the end. */
 void table_print(const struct table *table, bool coloured, FILE *out);
@@ -52,6 +57,8 @@ size_t wrap_columns(FILE *out);
 /* Prints whole lines of prose. On a terminal, or if COLUMNS is set, long ones are wrapped and
  * indented. A command in single quotes is never broken, so that it can be copied. */
 void wrap_print(FILE *out, const char *text);
+/* Does the same on a line that already has `used` characters. */
+void wrap_continue(FILE *out, size_t used, const char *text);
 
 #define HELP_COLUMNS 80 /* help looks the same on every terminal, and in a pager */
 

@@ -6,6 +6,7 @@
 #include "detection/reach.h"
 #include "election/election.h"
 #include "election/group.h"
+#include "health/health.h"
 #include "health/tenancy.h"
 #include "holding/own.h"
 #include "holding/preserve.h"
@@ -102,9 +103,22 @@ uint64_t core_view_other_checks(const struct core *core, uint8_t vip)
     uint64_t ret = 0;
     for (uint8_t node = 0; node < core->config.node_count; node++) {
         const uint32_t checks = core->links[node].checks[vip];
-        ret |= checks != 0 && checks != config->checks ? BIT(node) : 0;
+        if (checks != 0 && checks != config->checks && checks != config->service_checks)
+            ret |= BIT(node);
     }
     return own_is_candidate(core, vip) ? ret & config->candidates & members_live(core) : 0;
+}
+
+uint64_t core_view_unchecked(const struct core *core, uint8_t vip)
+{
+    const bool has_none = core->config.vips[vip].service_checks == CHECKS_HASH_EMPTY;
+    uint64_t ret = 0;
+    EACH_BIT (node, core_view_other_checks(core, vip))
+        if (has_none)
+            ret |= BIT(core->config.self);
+        else if (core->links[node].checks[vip] == CHECKS_HASH_EMPTY)
+            ret |= BIT(node);
+    return ret;
 }
 
 uint32_t core_view_owner(const struct core *core, uint8_t vip)
@@ -172,7 +186,8 @@ void core_view_check(const struct core *core, uint8_t check, struct mono now,
     *ret = (struct check_view){.state = health->state,
                                .since_ns = mono_elapsed(now, health->since),
                                .has_result = health->heard.ns != 0,
-                               .streak = health->streak};
+                               .streak = health->streak,
+                               .decides = health_decides(core, check)};
 }
 
 const struct core_counters *core_counters(const struct core *core)

@@ -68,7 +68,9 @@ static const struct {
     {"peers",
      " node_starting node_suspect node_dead host_down daemon_down node_firewalled node_crashed "
      "node_isolated isolated no_peer_listens cannot_send path_relayed path_one_way "
-     "interval_too_short key_mismatch cluster_name_mismatch heartbeat_interface_missing "},
+     "interval_too_short key_mismatch cluster_name_mismatch heartbeat_interface_missing "
+     "heartbeat_interface_down "},
+    {"route", " network_lost "},
 };
 
 static const enum doctor_result results[STATUS_COUNT] = {

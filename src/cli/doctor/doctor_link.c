@@ -138,7 +138,7 @@ static void check_link(const struct doctor *doctor, const char *name, struct doc
                       advice_configuration(doctor->status));
     } else if (!link->up) {
         doctor_say(line, DOCTOR_FAIL, "%s is down", name);
-        doctor_remedy(line, "Run 'ip link set %s up'", name);
+        doctor_remedy(line, "Run 'ip link set %s up', and restore its static routes", name);
     } else if (!link->carrier) {
         doctor_say(line, DOCTOR_FAIL, "%s has no carrier", name);
         doctor_remedy(line,
@@ -257,6 +257,35 @@ static void say_detour(const struct doctor_detour *detour, struct doctor_line *l
                   detour->actual->name, text);
 }
 
+/* A host that has never had a default route may serve only its own networks. */
+static void check_default_routes(const struct doctor *doctor, struct doctor_line *line)
+{
+    const struct snapshot_list *lost = &doctor->status->lost_default_routes;
+
+    for (size_t i = 0; i < lost->count; i++) {
+        doctor_say(line, DOCTOR_WARN, "this host " ADVICE_LOST_ROUTE, lost->items[i]);
+        doctor_remedy(line, "To restore it, " ADVICE_RESTORE_ROUTE);
+    }
+}
+
+/* The daemon adds a VIP's routes only on the holder, so a standby would find out too late. */
+static void check_route_interfaces(const struct doctor *doctor, const struct conf_vip *vip,
+                                   struct doctor_line *line)
+{
+    for (unsigned i = 0; i < vip->route_count; i++) {
+        const struct conf_route *route = &doctor->conf.routes[vip->route_first + i];
+        const struct kernel_link *link = host_find_link_named(&doctor->host, route->interface);
+
+        if (route->interface[0] == '\0' || (link != NULL && link->up))
+            continue;
+        doctor_say(line, DOCTOR_WARN, "the route %s of VIP %s cannot be added here: %s %s",
+                   CONF_ROUTE_STRING(route), vip->name, route->interface,
+                   link != NULL ? "is down" : "does not exist");
+        doctor_remedy(line, "Bring %s up, or correct the route in %s", route->interface,
+                      advice_configuration(doctor->status));
+    }
+}
+
 void doctor_route(const struct doctor *doctor, struct doctor_line *line)
 {
     const struct host *host = &doctor->host;
@@ -265,10 +294,13 @@ void doctor_route(const struct doctor *doctor, struct doctor_line *line)
     bool any_routed = false;
 
     say_detour(&doctor->detour, line);
+    check_default_routes(doctor, line);
     for (unsigned i = 0; i < doctor->conf.vip_count; i++) {
         const struct conf_vip *vip = &doctor->conf.vips[i];
         const char *name = doctor_vip_interface(doctor, vip);
 
+        if (doctor_is_candidate(doctor, vip))
+            check_route_interfaces(doctor, vip, line);
         if (conf_is_routed(vip->interface)) {
             any_routed = true;
             continue;

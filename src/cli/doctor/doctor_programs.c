@@ -244,7 +244,7 @@ void doctor_checks(const struct doctor *doctor, struct doctor_line *line)
     unsigned ok = 0;
 
     EACH_CHECK (item, doctor->status)
-        if (item->ok == TRUTH_YES || problems_is_idle_role(item))
+        if (item->ok == TRUTH_YES || problems_is_normal_failure(item))
             ok++;
         else if (item->ok == TRUTH_NO)
             say_failed(doctor, item, line);

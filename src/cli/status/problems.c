@@ -101,21 +101,38 @@ static bool judge_waiting(const struct view *view)
     return true;
 }
 
+/* `detail` is that of the newest result, which passes while the check counts up to `rise`. */
+static void report_failed_check(const struct view *view, const struct snapshot_check *check,
+                                enum status status)
+{
+    const bool is_recovering = check->streak > 0;
+
+    problems_add(view, PROBLEM(status, "check_failed"), "check %s %s on %s: %s", check->name,
+                 is_recovering ? "is recovering" : "failed", view->self, check->detail);
+    if (is_recovering)
+        problems_remedy(view, "wait until it has passed `rise` times in a row");
+    else
+        problems_remedy(view, "repair the checked service; the check recovers by itself%s",
+                        check->weight < 0
+                            ? ". If it fails on purpose, lower this node's priority instead"
+                            : "");
+}
+
 static void judge_check(const struct view *view, const struct snapshot_check *check)
 {
     const int64_t limit_ms =
         check->interval_ms + check->timeout_ms + STALE_MS + pauses_own_tolerance_ms(view->facts);
     const enum status status = problems_status_of_unhealthy(view, view->self, check);
 
+    if (check->decides == TRUTH_NO)
+        return;
     if (check->ok == TRUTH_NO && check->detail == NULL) {
         problems_add(view, PROBLEM(status, "check_no_result"),
                      "check %s has had no result on %s since the start and counts as failed",
                      check->name, view->self);
         problems_remedy(view, "%s", advice_log(view->facts, view->self).text);
-    } else if (check->ok == TRUTH_NO && !problems_is_idle_role(check)) {
-        problems_add(view, PROBLEM(status, "check_failed"), "check %s failed on %s: %s",
-                     check->name, view->self, check->detail);
-        problems_remedy(view, "repair the checked service; the check recovers by itself");
+    } else if (check->ok == TRUTH_NO && !problems_is_normal_failure(check)) {
+        report_failed_check(view, check, status);
     }
     if (check->heard_ms > limit_ms) {
         problems_add(view, WARNING("check_stale"),

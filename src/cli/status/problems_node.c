@@ -419,7 +419,7 @@ static bool is_starting(const struct snapshot_node *node)
 static bool fails_weighted_check(const struct view *view, const struct snapshot_node *node)
 {
     EACH_CHECK (check, view->facts)
-        if (check->weight != 0 && snapshot_equals(check->name, node->failed_check))
+        if (check->weight < 0 && snapshot_equals(check->name, node->failed_check))
             return true;
     return false;
 }

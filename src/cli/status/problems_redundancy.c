@@ -135,6 +135,13 @@ static void judge_standby(const struct view *view, const struct snapshot_vip *vi
                  "VIP %s has no standby: no node could take it from %s", vip->name, vip->holder);
     (void)snprintf(otherwise, sizeof(otherwise), "if that is intended, %s",
                    advise_single_node(view).text);
+    if (snapshot_equals(vip->mode, "quorum") && view->facts->nodes_count == 2) {
+        problems_remedy(view,
+                        "add a witness, a third node with `witness = true`: one of two voters is "
+                        "no majority; %s",
+                        otherwise);
+        return;
+    }
     remedy_shortage(view, vip, otherwise);
     EACH_NODE (node, view->facts) {
         if (!peer_is_live(node) || node->witness || snapshot_equals(node->name, vip->holder))
@@ -171,20 +178,50 @@ static void find_missing_in_swarm(const struct view *view)
                                "pass /tasks");
 }
 
-/* A node that lacks a check would take the VIP although its service is down. */
+/* A node without any check of the service would take the VIP although that is down. Other
+ * differences may be intended, and get a note. */
 static void judge_checks(const struct view *view, const struct snapshot_vip *vip)
 {
-    const struct snapshot_list *others = &vip->other_checks_on;
+    const struct names unchecked = problems_join_names(&vip->unchecked_on);
+    const char *checked = snapshot_has(&vip->unchecked_on, view->self)
+                              ? snapshot_first(&vip->other_checks_on)
+                              : view->self;
 
-    if (others->count == 0)
+    if (vip->unchecked_on.count == 0)
         return;
-    problems_add(view, WARNING("checks_differ"), "VIP %s has other checks on %s than on %s",
-                 vip->name, problems_join_names(others).text, view->self);
+    problems_add(view, WARNING("checks_differ"),
+                 "the service of VIP %s is checked on %s, but not on %s", vip->name, checked,
+                 unchecked.text);
+    problems_remedy(
+        view, "add a check to %s on %s; if only %s needs its checks, give them a `weight`. Then %s",
+        advice_configuration(view->facts), unchecked.text, checked,
+        advice_apply(view->facts, ADVICE_EACH).text);
+}
+
+static void judge_network(const struct view *view, const struct snapshot_vip *vip)
+{
+    const char *address = snapshot_entry(&view->facts->lost_networks, vip->name).text;
+
+    if (address == NULL || vip->link != IPC_LINK_UP)
+        return;
+    problems_add(view, WARNING("network_lost"),
+                 "%s has lost the network of %s, an address of VIP %s", view->self, address,
+                 vip->name);
     problems_remedy(view,
-                    "compare the checks in %s on %s with those here; give every "
-                    "node checks of the same names in %s, and %s",
-                    advice_quote(view->facts, RUN_STATUS, others->items[0]).text, others->items[0],
-                    advice_configuration(view->facts), advice_apply(view->facts, ADVICE_EACH).text);
+                    "give %s an address in that network again; if the network has changed, correct "
+                    "the VIP in %s on every node",
+                    view->self, advice_configuration(view->facts));
+}
+
+static void report_unplugged(const struct view *view, const char *interface)
+{
+    EACH_VIP (vip, view->facts)
+        if (vip->link != 0 && snapshot_equals(vip->interface, interface))
+            return; /* reported as a problem of that VIP */
+    problems_add(view, WARNING("heartbeat_interface_down"),
+                 "heartbeat interface %s of %s is down or has no carrier", interface, view->self);
+    problems_remedy(view, "check its cable and the other end, or run 'ip link set %s up' on %s",
+                    interface, view->self);
 }
 
 void problems_find_weakness(const struct view *view)
@@ -193,6 +230,9 @@ void problems_find_weakness(const struct view *view)
     const struct snapshot_list *missing = &facts->missing_interfaces;
 
     problems_each_vip(view, judge_checks);
+    problems_each_vip(view, judge_network);
+    for (size_t i = 0; i < facts->unplugged_interfaces.count; i++)
+        report_unplugged(view, facts->unplugged_interfaces.items[i]);
     if (facts->abstains_ms > 0 && facts->waits_for == NULL) {
         problems_add(view, WARNING("voter_abstains"),
                      "%s has restarted and does not vote for another %.1f s", view->self,

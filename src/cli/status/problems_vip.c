@@ -33,9 +33,13 @@ static void judge_cloud(const struct view *view, const struct snapshot_vip *vip)
     }
 }
 
-bool problems_is_idle_role(const struct snapshot_check *check)
+bool problems_is_normal_failure(const struct snapshot_check *check)
 {
-    return check->role && check->ok == TRUTH_NO && check->detail != NULL && !check->error;
+    if (check->ok != TRUTH_NO)
+        return false;
+    if (check->decides == TRUTH_NO)
+        return true;
+    return (check->role || check->weight > 0) && check->detail != NULL && !check->error;
 }
 
 static bool applies_to(const struct snapshot_check *check, const char *vip)
@@ -171,7 +175,10 @@ static void report_link(const struct view *view, const struct snapshot_vip *vip,
     } else {
         problems_add(view, PROBLEM(status, "interface_down"), "%s: interface %s is down", head,
                      interface);
-        problems_remedy(view, "run 'ip link set %s up' on %s", interface, view->self);
+        problems_remedy(view,
+                        "run 'ip link set %s up' on %s, and restore its static routes, which the "
+                        "kernel has dropped",
+                        interface, view->self);
     }
 }
 

@@ -388,12 +388,12 @@ static void add_check_state(struct table *table, const struct snapshot_check *ch
 {
     if (check->ok == TRUTH_YES)
         table_add(table, COLOUR_NONE, "ok");
-    else if (problems_is_idle_role(check))
-        table_add(table, COLOUR_NONE, "not here");
-    else if (check->ok == TRUTH_NO)
-        table_add(table, COLOUR_RED, "failed");
+    else if (problems_is_normal_failure(check))
+        table_add(table, COLOUR_NONE, "%s", check->role ? "not here" : "failed");
     else if (check->streak > 0)
         table_add(table, COLOUR_YELLOW, "rising");
+    else if (check->ok == TRUTH_NO)
+        table_add(table, COLOUR_RED, "failed");
     else
         table_add(table, COLOUR_YELLOW, "unknown");
 }
@@ -409,7 +409,9 @@ static void add_check_effect(struct table *table, const struct snapshot_check *c
         (void)snprintf(text, sizeof(text), "no candidate");
     if (check->weight != 0)
         (void)snprintf(text, sizeof(text), "priority %+d", check->weight);
-    if (vip == NULL)
+    if (check->decides == TRUTH_NO)
+        table_add(table, COLOUR_NONE, "nothing");
+    else if (vip == NULL)
         table_add(table, COLOUR_NONE, "%s", text);
     else if (count == 1)
         table_add(table, COLOUR_NONE, "%s for %s", text, vip);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "status_notes.h"
 
+#include "problems_view.h"
 #include "shared/duration.h"
 #include "shared/json_field.h"
 #include "shared/table.h"
@@ -350,6 +351,30 @@ static void print_names(const struct snapshot *facts, FILE *out)
         print_remedy(out, "start that node, or write its name as it is listed above");
 }
 
+static void print_other_checks(const struct snapshot *facts, FILE *out)
+{
+    EACH_NODE (node, facts) {
+        struct snapshot_list vips = {0};
+
+        EACH_VIP (vip, facts)
+            if (snapshot_has(&vip->other_checks_on, node->name) && vip->unchecked_on.count == 0)
+                snapshot_append(&vips, vip->name);
+        if (vips.count > 0)
+            (void)fprintf(out, "Note: %s has other checks than this node for VIP %s.\n", node->name,
+                          problems_join_names(&vips).text);
+    }
+}
+
+/* This is only a note, because a script may remove the route from a standby on purpose. */
+static void print_lost_routes(const struct snapshot *facts, FILE *out)
+{
+    if (facts->lost_default_routes.count == 0 || snapshot_self(facts)->witness)
+        return;
+    (void)fprintf(out, "Note: this host " ADVICE_LOST_ROUTE ".\n",
+                  problems_join_names(&facts->lost_default_routes).text);
+    print_remedy(out, ADVICE_RESTORE_ROUTE);
+}
+
 static void print_notes(const struct snapshot *facts, FILE *out)
 {
     if (facts->is_file_newer) {
@@ -367,6 +392,8 @@ static void print_notes(const struct snapshot *facts, FILE *out)
             "before you add one in another network.\n",
             facts->join.needed_for, snapshot_text_or(facts->node, "this node"));
     print_stalls(facts, out);
+    print_lost_routes(facts, out);
+    print_other_checks(facts, out);
     print_spread_blockers(&facts->spread_waits_for, out);
     print_proxied(facts, out);
     EACH_VIP (vip, facts) {

@@ -283,12 +283,24 @@ void verify_forget(struct core *core, uint8_t node)
     __builtin_memset(report->checks, 0, sizeof report->checks);
 }
 
+/* Earlier releases hash all checks, and would take the other hash for a difference [SPEC F8]. */
+static uint32_t checks_to_report(const struct core *core, uint8_t vip)
+{
+    const struct core_vip *config = &core->config.vips[vip];
+    if (config->checks == config->service_checks)
+        return config->checks;
+    for (uint8_t node = 0; node < core->config.node_count; node++)
+        if (core->members[node].record.seq != 0 && members_protocol(core, node) < PROTOCOL_1_3)
+            return config->checks;
+    return core->phase == PHASE_HELLO ? 0 : config->service_checks;
+}
+
 void verify_compose(const struct core *core, uint8_t vip, struct record_link *link)
 {
     const struct verify *verify = &core->verifies[vip];
     link->reached_holder = verify->result == VERIFIED_YES ? verify->holder : ID_NONE;
     link->unreached_holder = verify->result == VERIFIED_NO ? verify->holder : ID_NONE;
-    link->checks = core->config.vips[vip].checks;
+    link->checks = checks_to_report(core, vip);
 }
 
 enum verified verify_result(const struct core *core, uint8_t vip, uint8_t node)
@@ -339,7 +351,8 @@ void verify_reload(struct core *core, const struct core_config *former,
             core->links[node].verifies[vip] = core->links[node].misses[vip] = ID_NONE;
             core->links[node].checks[vip] = 0;
         }
-        if (!is_new && core->config.vips[vip].checks != former->vips[vip].checks)
+        if (!is_new && (core->config.vips[vip].checks != former->vips[vip].checks ||
+                        core->config.vips[vip].service_checks != former->vips[vip].service_checks))
             own_report_link(core, vip);
     }
 }

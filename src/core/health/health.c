@@ -38,9 +38,19 @@ static bool is_role(const struct core *core, uint8_t check)
     return (core->config.roles & BIT(check)) != 0;
 }
 
-static bool decides_health(const struct core *core, uint8_t check)
+bool health_decides(const struct core *core, uint8_t check)
 {
-    return core->config.checks[check].weight == 0 && !is_role(core, check);
+    for (uint8_t vip = 0; vip < core->config.vip_count; vip++)
+        if ((core->config.vips[vip].candidates & BIT(core->config.self)) != 0 &&
+            applies_to(&core->config.checks[check], vip))
+            return true;
+    return false;
+}
+
+static bool makes_unhealthy(const struct core *core, uint8_t check)
+{
+    return core->config.checks[check].weight == 0 && !is_role(core, check) &&
+           !passes(core, check) && health_decides(core, check);
 }
 
 bool health_swarm_is(const struct core *core, uint8_t vip, enum availability availability)
@@ -88,19 +98,16 @@ struct health_trend health_trend(const struct core *core, uint64_t checks)
 
 bool health_node_is_ok(const struct core *core)
 {
-    for (uint8_t check = 0; check < core->config.check_count; check++) {
-        const struct core_check *config = &core->config.checks[check];
-        if (decides_health(core, check) && config->is_general && !passes(core, check))
+    for (uint8_t check = 0; check < core->config.check_count; check++)
+        if (core->config.checks[check].is_general && makes_unhealthy(core, check))
             return false;
-    }
     return true;
 }
 
 bool health_vip_is_ok(const struct core *core, uint8_t vip)
 {
     EACH_BIT (check, health_checks(core, vip))
-        if (decides_health(core, check) && !core->config.checks[check].is_general &&
-            !passes(core, check))
+        if (!core->config.checks[check].is_general && makes_unhealthy(core, check))
             return false;
     return true;
 }
@@ -230,7 +237,8 @@ uint32_t health_failed_check(const struct core *core)
     struct mono newest = {0};
     for (uint8_t check = 0; check < core->config.check_count; check++) {
         const struct health *health = &core->health[check];
-        if (health->state == CHECK_FAILED && mono_reached(health->since, newest)) {
+        if (health->state == CHECK_FAILED && mono_reached(health->since, newest) &&
+            health_decides(core, check)) {
             id = core->config.checks[check].id;
             newest = health->since;
         }

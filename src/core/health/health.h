@@ -12,6 +12,9 @@ bool health_result(struct core *core, uint8_t check, bool passed, bool is_final)
 void health_timer(struct core *core);
 struct mono health_deadline(const struct core *core);
 
+/* Does the check apply to a VIP that this node may hold? If not, its result counts for nothing: a
+ * witness shares the others' configuration, but need not run their service. */
+bool health_decides(const struct core *core, uint8_t check);
 /* Returns the id of the most recent check to fail that is still failing, or ID_NONE. */
 uint32_t health_failed_check(const struct core *core);
 /* Is any check of the VIP still unknown? The node is not ready for the VIP until then, unless it

@@ -33,18 +33,35 @@ static void convert_candidates(const struct conf *conf, uint8_t self, const stru
     }
 }
 
+/* Returns the checks that keep a VIP from a node whose service is down. The others suit one host:
+ * a weight expresses a preference, and hosts differ in their interfaces and gateways. */
+static uint64_t find_service_checks(const struct conf *conf)
+{
+    uint64_t ret = 0;
+
+    for (unsigned i = 0; i < conf->check_count; i++) {
+        const struct conf_check *check = &conf->checks[i];
+
+        if (check->weight == 0 && check->kind != CONF_CHECK_INTERFACE &&
+            check->kind != CONF_CHECK_GATEWAY)
+            ret |= UINT64_C(1) << i;
+    }
+    return ret;
+}
+
 /* Hashes only the names of a VIP's checks, because their targets may differ by host [SPEC F8]. */
-static uint32_t hash_checks(const struct conf *conf, int vip)
+static uint32_t hash_checks(const struct conf *conf, int vip, uint64_t among)
 {
     uint32_t sum = 0;
 
     for (unsigned i = 0; i < conf->check_count; i++) {
         const struct conf_check *check = &conf->checks[i];
 
-        if (check->name[0] != '\0' && (check->vips == 0 || (check->vips >> vip & 1) != 0))
+        if ((among >> i & 1) != 0 && check->name[0] != '\0' &&
+            (check->vips == 0 || (check->vips >> vip & 1) != 0))
             sum += name_id(check->name);
     }
-    return sum != 0 ? sum : 1;
+    return sum != 0 ? sum : CHECKS_HASH_EMPTY;
 }
 
 static void convert_vip(const struct conf *conf, uint8_t self, uint8_t index, struct core_vip *ret)
@@ -56,7 +73,8 @@ static void convert_vip(const struct conf *conf, uint8_t self, uint8_t index, st
         return; /* an empty slot */
     ret->id = name_id(vip->name);
     ret->addresses = conf_vip_addresses_hash(conf, index);
-    ret->checks = hash_checks(conf, index);
+    ret->checks = hash_checks(conf, index, UINT64_MAX);
+    ret->service_checks = hash_checks(conf, index, find_service_checks(conf));
     ret->address_count = vip->address_count;
     ret->mode = vip->mode == CONF_QUORUM ? VIP_QUORUM : VIP_AVAILABLE;
     ret->fail_open = vip->fail_open == conf->fail_open ? FAIL_OPEN_DEFAULT

@@ -23,6 +23,7 @@ void driver_start(struct engine *engine)
     engine->now = clock_now();
     core_init(engine->core, &engine->core_config, engine->now);
     engine->running = true;
+    impairments_sample_routes(&engine->impairments);
     peering_start(engine);
     for (uint8_t vip = 0; vip < engine->core_config.vip_count; vip++) {
         struct event event = {.type = EVENT_LINK, .link = {.vip = vip, .up = false}};
@@ -256,6 +257,8 @@ static void update_link(struct engine *engine, uint8_t vip, struct ipc_message l
 
 void driver_every_second(struct engine *engine)
 {
+    if (engine->running)
+        impairments_sample_routes(&engine->impairments);
     for (uint8_t vip = 0; vip < engine->conf.vip_count; vip++)
         if (engine->no_network_since[vip].ns != 0)
             update_link(engine, vip, engine->links[vip]);
@@ -274,6 +277,8 @@ void driver_on_keeper(void *arg, const struct ipc_message *message)
         step_end(engine, 0);
         return;
     }
+    if (impairments_on_keeper(&engine->impairments, message))
+        return;
     if (message->type == IPC_SWITCHED) {
         memset(engine->routes, 0, sizeof engine->routes);
         memset(engine->mac_status, 0, sizeof engine->mac_status);

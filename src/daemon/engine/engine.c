@@ -31,6 +31,7 @@
  *   facts_vips        the VIPs in that reply
  *   facts_nodes       the nodes in that reply
  *   facts_pools       the services of pool addresses in that reply
+ *   impairments       faults of this host's network that move no VIP
  *   inventories       fetches the peers' tenants and label mistakes
  *   inventory         their encoding
  *   events            the history for `vipgossip events`

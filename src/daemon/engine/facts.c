@@ -4,8 +4,6 @@
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/socket.h>
-#include <unistd.h>
 
 #include "conf/members.h"
 #include "conf/routed.h"
@@ -91,6 +89,7 @@ static void pack_check(const struct engine *engine, uint8_t index, struct pack *
     pack_key_uint(pack, STATUS_KEY(check, timeout_ms), check->timeout_ns / NS_PER_MS);
     pack_key_int(pack, STATUS_KEY(check, weight), check->weight);
     pack_key_bool(pack, STATUS_KEY(check, role), check->role);
+    pack_key_bool(pack, STATUS_KEY(check, decides), view.decides);
     pack_key_bool(pack, STATUS_KEY(check, error), note->is_error);
     /* empty if the check applies to all VIPs */
     facts_pack_vip_names(engine, pack, STATUS_KEY(check, vips), check->vips);
@@ -171,33 +170,6 @@ static void pack_names(const struct engine *engine, struct pack *pack)
     pack_end(pack);
 }
 
-/* Returns false if no interface has this name. The sandbox allows no ioctl and no netlink socket,
- * but SO_BINDTODEVICE looks a name up too, and does so before it checks for a capability. */
-static bool has_interface(const char *name)
-{
-    const int fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-    bool ret = true;
-
-    if (fd >= 0) {
-        ret = setsockopt(fd, SOL_SOCKET, SO_BINDTODEVICE, name, (socklen_t)strlen(name)) == 0 ||
-              errno != ENODEV;
-        (void)close(fd);
-    }
-    return ret;
-}
-
-static void pack_missing_interfaces(const struct conf *conf, struct pack *pack)
-{
-    pack_key_array(pack, STATUS_KEY(top, missing_interfaces));
-    for (unsigned i = 0; i < conf->heartbeat_interfaces.count; i++) {
-        const char *name = conf->heartbeat_names[i];
-
-        if (!has_interface(name))
-            pack_text(pack, name);
-    }
-    pack_end(pack);
-}
-
 static void pack_host(const struct engine *engine, struct pack *pack)
 {
     const struct evidence *evidence = &engine->evidence;
@@ -213,7 +185,7 @@ static void pack_host(const struct engine *engine, struct pack *pack)
     }
     pack_key_text(pack, STATUS_KEY(top, state_dir), engine->conf.state_dir);
     pack_names(engine, pack);
-    pack_missing_interfaces(&engine->conf, pack);
+    impairments_pack(&engine->impairments, &engine->conf, pack);
     pack_key_bool(pack, STATUS_KEY(top, environment),
                   (engine->deployment & IPC_FROM_ENVIRONMENT) != 0);
     pack_key_bool(pack, STATUS_KEY(top, container), (engine->deployment & IPC_IN_CONTAINER) != 0);

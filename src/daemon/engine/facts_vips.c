@@ -265,6 +265,8 @@ static void pack_vip_evidence(const struct engine *engine, uint8_t vip, struct p
                     core_view_dissenters(engine->core, vip), pack);
     pack_node_names(engine, STATUS_KEY(vip, other_checks_on),
                     core_view_other_checks(engine->core, vip), pack);
+    pack_node_names(engine, STATUS_KEY(vip, unchecked_on), core_view_unchecked(engine->core, vip),
+                    pack);
     pack_dropout(engine, vip, pack);
     pack_key_uint(pack, STATUS_KEY(vip, moves), moves.count);
     pack_key_uint(pack, STATUS_KEY(vip, moves_ms),
@@ -296,6 +298,7 @@ static void pack_vip(const struct engine *engine, uint8_t index, struct pack *pa
     pack_key_text(pack, STATUS_KEY(vip, state), vip_state_name(view.state));
     pack_key_text(pack, STATUS_KEY(vip, holder), text_node(conf, view.holder));
     pack_key_nodes(engine, pack, STATUS_KEY(vip, holders), view.holders);
+    pack_key_nodes(engine, pack, STATUS_KEY(vip, candidates), vip->candidates);
     pack_key_nodes(engine, pack, STATUS_KEY(vip, faults), view.faults);
     pack_key_text(pack, STATUS_KEY(vip, next), text_node(conf, view.next));
     pack_key_text(pack, STATUS_KEY(vip, taken_by), text_node(conf, view.taker));

@@ -15,6 +15,7 @@
 #include "engine/events.h"
 #include "engine/evidence.h"
 #include "engine/hook_event.h"
+#include "engine/impairments.h"
 #include "engine/keeper_link.h"
 #include "engine/notifier.h"
 #include "engine/parent_link.h"
@@ -122,6 +123,7 @@ struct engine {
     /* per route: 0, or -errno if it is missing */
     int32_t routes[CONF_ROUTES_MAX];
     struct mac_status mac_status[VIPS_MAX];
+    struct impairments impairments;
     struct core_config core_config;
     struct wire wire;
     struct events events;

@@ -18,6 +18,7 @@ struct address {
     bool seen;                /* during a dump: seen on the VIP's interface */
     bool foreign_seen;        /* during a dump: seen without our mark */
     bool has_copy;            /* also on another local interface that sends no ARP for it */
+    bool had_network;         /* the host has had an address of its own in its network */
     uint8_t other_interface;  /* 0: on the VIP's interface; otherwise on interfaces[place - 1] */
 };
 

@@ -304,11 +304,13 @@ bool placement_due(struct keeper *keeper)
     if (keeper->updates.networks_changed)
         update_later(keeper);
     keeper->updates.networks_changed = false;
-    if (clock_now_ns() >= search_next_ns(keeper))
+    if (clock_now_ns() >= search_next_ns(keeper)) {
         search_step(keeper);
-    else if (clock_now_ns() >= placement_next_ns(keeper))
+    } else if (clock_now_ns() >= placement_next_ns(keeper)) {
         placement_update(keeper);
-    else
+        inspect_host(keeper);
+    } else {
         return false;
+    }
     return true;
 }

@@ -69,6 +69,8 @@ void settle_report_links(struct keeper *keeper)
 {
     memset(keeper->settle.links, 0, sizeof(keeper->settle.links));
     report_changed_links(keeper);
+    keeper->inspection = (struct inspection){0};
+    inspect_host(keeper);
 }
 
 /* Removes a VIP whose interface is down, because another node may hold it when the link returns. */

@@ -16,6 +16,7 @@
  *   announce       sends gratuitous ARP and neighbour advertisements
  *   services       tells the checker which VIPs are held, and waits for their services to stop
  *   updates        records changes of links and addresses
+ *   inspect        finds faults of the host's network that move no VIP
  *   address_order  computes the scope and position of an IPv4 address
  *   listen         detects other hosts that use a VIP
  *   overhear       forwards beacons that the firewall may drop

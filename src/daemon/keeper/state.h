@@ -36,6 +36,7 @@ struct keeper {
     struct parent_link parent;
     struct settle settle;
     struct placement placement;
+    struct inspection inspection;
     struct deadline deadline;
     struct routes routes;
     struct services services;

@@ -375,17 +375,6 @@ static void note_vip_address(struct keeper *keeper, const struct lookup_entry *e
     note_loss(keeper, entry->vip, entry->index, IPC_LOST_CONFLICT);
 }
 
-/* True if the VIP needs the host's route to its network. With `interface` and an IPv4 prefix it
- * brings its own (routes.c). */
-static bool needs_network(const struct keeper *keeper, unsigned vip)
-{
-    const char *interface = keeper->conf.vips[vip].interface;
-    const struct conf_address *address = conf_first_address(&keeper->conf, vip);
-
-    return interface[0] == '\0' ||
-           (!conf_is_routed(interface) && (address->family != AF_INET || address->prefix == 32));
-}
-
 /* Delays the search, because a network manager often removes an address only to add it again. */
 static void note_network_gone(struct placement *placement, unsigned vip)
 {
@@ -424,7 +413,8 @@ static void note_own_address(struct keeper *keeper, const struct kernel_address 
         const struct interface *interface = interfaces_of_vip(keeper, vip);
 
         if (section->address_count == 0 || interface->ifindex != address->ifindex ||
-            !interface->up || !needs_network(keeper, vip) ||
+            !interface->up ||
+            !inspect_needs_network(section, conf_first_address(&keeper->conf, vip)) ||
             local_find_route(&keeper->conf.addresses[section->address_first], &network, 1) == NULL)
             continue;
         if (gone)
@@ -473,6 +463,8 @@ static void note_message(void *arg, struct nlmsghdr *message)
     case RTM_NEWLINK:
     case RTM_DELLINK:
         virtual_mac_note_link(keeper);
+        if (keeper->conf.heartbeat_interfaces.count > 0)
+            keeper->updates.networks_changed = true;
         if (kernel_link_parse(message, &link)) {
             note_link(keeper, &link, message->nlmsg_type == RTM_DELLINK);
             sibling_note_link(keeper, &link, message->nlmsg_type == RTM_DELLINK);

@@ -24,6 +24,21 @@ int monitor_fd(const struct monitor *monitor);
  * the caller needs a dump. */
 int monitor_read(struct monitor *monitor, netlink_visit *visit, void *arg);
 
+/* --- inspect.c --- */
+
+/* What the engine was last told. */
+struct inspection {
+    uint32_t unplugged;
+    uint16_t lost_networks[VIPS_MAX];
+};
+
+/* Tells the engine of each heartbeat_interface, and each network of a VIP's further addresses, that
+ * has been lost or has returned. */
+void inspect_host(struct keeper *keeper);
+/* True if the VIP's address needs the host's route to its network. With `interface` and an IPv4
+ * prefix it brings its own (routes.c). */
+bool inspect_needs_network(const struct conf_vip *vip, const struct conf_address *address);
+
 /* --- updates.c --- */
 
 /* A lost address, still to be reported to the engine. */
@@ -38,7 +53,7 @@ struct updates {
     struct loss losses[VIPS_MAX];
     bool resync;              /* the state may be stale: compare it with a dump */
     uint32_t address_changes; /* host address changes seen in notifications, not dumps */
-    bool networks_changed;    /* a non-VIP address was added or removed */
+    bool networks_changed;    /* a non-VIP address, or perhaps a heartbeat link, has changed */
     uint32_t remover;         /* netlink port that caused the current message */
 };
 

@@ -21,11 +21,14 @@ enum fail_open {
     FAIL_OPEN_NO,
 };
 
+#define CHECKS_HASH_EMPTY 1U /* the hash of no checks */
+
 struct core_vip {
     uint32_t id;
-    uint32_t addresses;     /* hash of the addresses */
-    uint32_t checks;        /* hash of the names of its checks, for status; 0: not reported */
-    uint16_t address_count; /* at least 1 */
+    uint32_t addresses;      /* hash of the addresses */
+    uint32_t checks;         /* hash of the names of its checks, for status; 0: not reported */
+    uint32_t service_checks; /* the same, of those that every candidate should have [SPEC F8] */
+    uint16_t address_count;  /* at least 1 */
     enum vip_mode mode;
     enum fail_open fail_open;
     bool preempt;

@@ -96,6 +96,7 @@ struct check_view {
     bool has_result;   /* if false, CHECK_FAILED means that the check timed out */
     /* consecutive results that contradict the state; for CHECK_UNKNOWN, consecutive successes */
     uint8_t streak;
+    bool decides; /* it applies to a VIP that this node may hold */
 };
 
 struct core_counters {
@@ -142,6 +143,8 @@ uint64_t core_view_occupied(const struct core *core, uint8_t vip);
 uint64_t core_view_dissenters(const struct core *core, uint8_t vip);
 /* Returns the bitmask of live candidates whose checks for the VIP differ from this candidate's. */
 uint64_t core_view_other_checks(const struct core *core, uint8_t vip);
+/* Returns those of them, or this node, that have no check of the service while the other has. */
+uint64_t core_view_unchecked(const struct core *core, uint8_t vip);
 /* Could this node stop without an outage, other than of its pool addresses? A voter cannot know. */
 bool core_is_dispensable(const struct core *core);
 bool core_is_stopping(const struct core *core);

@@ -80,6 +80,13 @@ int advice_interval_s(const struct snapshot *facts, int64_t rtt_us);
     "current kernels let no unprivileged container rewrite packets: use a privileged container " \
     "or a virtual machine"
 
+/* Status and doctor both tell of a lost default route. */
+#define ADVICE_LOST_ROUTE \
+    "has lost its default route for %s, so it may not reach clients behind a router"
+#define ADVICE_RESTORE_ROUTE                                                                   \
+    "apply the host's network configuration again: the kernel drops static routes when their " \
+    "interface goes down"
+
 /* A problem and its remedy. */
 struct diagnosis {
     struct advice_text problem;

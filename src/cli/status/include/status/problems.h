@@ -46,9 +46,9 @@ void problems_write(const struct problems *problems, json_t *facts);
 
 void problems_deinit(struct problems *problems);
 
-/* Returns whether a role check fails only because this node lacks the role (it is not the
- * database's primary, for example), which is normal. */
-bool problems_is_idle_role(const struct snapshot_check *check);
+/* Returns whether a check fails without anything being wrong: it decides nothing on this node, this
+ * node lacks its role (such as a database's primary), or its failure marks a preferred node. */
+bool problems_is_normal_failure(const struct snapshot_check *check);
 
 /* Returns whether the other host that was using this VIP has stopped replying to probes. */
 bool problems_conflict_is_over(const struct snapshot *facts, const struct snapshot_vip *vip);

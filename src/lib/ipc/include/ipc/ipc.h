@@ -85,6 +85,10 @@ enum ipc_type {
     /* Who replied to the previous IPC_SURVEY: `reason` is an enum reach_level, and `neighbour` that
      * host. `address` has the flags of enum ipc_surveyed. */
     IPC_SURVEYED,
+    IPC_UNPLUGGED, /* the `heartbeat_links` that cannot carry packets; resent like IPC_ROUTE */
+    /* The host has lost the network of the VIP's `address`, or of none if that is 0: IPC_LINK
+     * covers the first address. Resent like IPC_ROUTE. */
+    IPC_NETWORK_LOST,
 };
 
 /* The `reason` of IPC_LOST. */
@@ -147,11 +151,12 @@ struct ipc_message {
             uint8_t mac[6];    /* never a multicast address */
             uint8_t unused[2]; /* zero */
             union {
-                uint32_t epoch;         /* IPC_ADD [SPEC E1] */
-                uint32_t node;          /* IPC_PING, IPC_PINGED: index into conf.nodes */
-                uint32_t peer;          /* IPC_ECHOED */
-                uint32_t neighbour;     /* IPC_SURVEY, IPC_SURVEYED: an IPv4 address, or 0 */
-                uint32_t bypassed_link; /* IPC_MAC: the ifindex; 0 if all heartbeats use it */
+                uint32_t epoch;           /* IPC_ADD [SPEC E1] */
+                uint32_t node;            /* IPC_PING, IPC_PINGED: index into conf.nodes */
+                uint32_t peer;            /* IPC_ECHOED */
+                uint32_t neighbour;       /* IPC_SURVEY, IPC_SURVEYED: an IPv4 address, or 0 */
+                uint32_t bypassed_link;   /* IPC_MAC: the ifindex; 0 if all heartbeats use it */
+                uint32_t heartbeat_links; /* IPC_UNPLUGGED: bit per conf.heartbeat_names */
             };
             uint64_t deadline_ns; /* CLOCK_BOOTTIME */
             uint64_t sequence;    /* repeated in the reply, to recognise stale replies */

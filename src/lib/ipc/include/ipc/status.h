@@ -76,13 +76,13 @@ extern const char *const ipc_mac_faults[IPC_MAC_FAULT_COUNT];
     X(TEXT, move_error) X(TEXT, lookup_error) X(TEXT, assignment) \
     X(ENUM, mac_fault, ipc_mac_fault) X(TEXT, mac_error) X(NUMBER, mac_error_number) \
     X(ENUM, state, snapshot_vip_state) X(FLAG, in_kernel) X(LIST, faults) X(TEXT, error) \
-    X(TEXT, holder) X(LIST, holders) X(NUMBER, tier) X(TEXT, taken_by) \
+    X(TEXT, holder) X(LIST, holders) X(LIST, candidates) X(NUMBER, tier) X(TEXT, taken_by) \
     X(TEXT, next) X(NUMBER, standbys) X(NUMBER, no_standby_ms) X(TEXT, stands_back) \
     X(NUMBER, since_ms) X(TEXT, reason) X(TEXT, reason_code) \
     X(OBJECT, votes, votes) X(TRUTH, sees_majority) \
     X(LIST, verified_by) X(LIST, unverified_by) X(LIST, cut_off) X(NUMBER, verified_ms) \
     X(NUMBER, foreign_removals) X(TEXT, answered_by) X(OBJECT, conflict, conflict) \
-    X(LIST, taken_on) X(LIST, other_addresses_on) X(LIST, other_checks_on) \
+    X(LIST, taken_on) X(LIST, other_addresses_on) X(LIST, other_checks_on) X(LIST, unchecked_on) \
     X(OBJECT, kept_connections, kept) X(NUMBER, kernel_lease_ms) \
     X(OBJECT, fell_silent, silence) X(NUMBER, moves) X(NUMBER, moves_ms)
 
@@ -101,7 +101,7 @@ extern const char *const ipc_mac_faults[IPC_MAC_FAULT_COUNT];
 
 #define STATUS_check(X) \
     X(NAME, name) X(TEXT, kind) X(TRUTH, ok) X(TEXT, detail) X(FLAG, error) \
-    X(NUMBER, since_ms) X(NUMBER, heard_ms) X(NUMBER, streak) \
+    X(NUMBER, since_ms) X(NUMBER, heard_ms) X(NUMBER, streak) X(TRUTH, decides) \
     X(NUMBER, interval_ms) X(NUMBER, timeout_ms) X(SIGNED, weight) X(FLAG, role) X(LIST, vips)
 
 #define STATUS_refusal(X) \
@@ -129,7 +129,8 @@ extern const char *const ipc_mac_faults[IPC_MAC_FAULT_COUNT];
     X(NUMBER, interval_ms) X(NUMBER, port) X(TEXT, key_file) X(TEXT, state_dir) \
     X(TEXT, config_file) X(NUMBER, config_mtime_ms) X(FLAG, environment) X(FLAG, container) \
     X(TEXT, alias_of) X(LIST, unmatched_names) X(LIST, ambiguous_names) \
-    X(LIST, missing_interfaces) \
+    X(LIST, missing_interfaces) X(LIST, unplugged_interfaces) X(MAP, lost_networks) \
+    X(LIST, lost_default_routes) \
     X(AS, stranger_ms, NUMBER, unlisted_ms) X(AS, stalls_lately, NUMBER, recent_stalls) \
     X(FLAG, spread) X(LIST, spread_waits_for) X(NUMBER, min_nodes) \
     X(ARRAY, vips, vip, VIPS_MAX) \

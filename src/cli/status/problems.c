@@ -109,6 +109,8 @@ static void report_failed_check(const struct view *view, const struct snapshot_c
 
     problems_add(view, PROBLEM(status, "check_failed"), "check %s %s on %s: %s", check->name,
                  is_recovering ? "is recovering" : "failed", view->self, check->detail);
+    if (problems_causes_outage(view, check->name))
+        problems_fold(view);
     if (is_recovering)
         problems_remedy(view, "wait until it has passed `rise` times in a row");
     else
@@ -247,6 +249,7 @@ void problems_judge(const struct snapshot *facts, struct problems *ret)
     judge_reload(&view, &facts->reload);
     problems_find_redundancy(&view);
     problems_find_weakness(&view);
+    problems_name_outages(&view);
     merge_equal(ret->critical);
     merge_equal(ret->warnings);
 }
@@ -274,6 +277,7 @@ void problems_write(const struct problems *problems, json_t *facts)
     (void)json_object_set_new(facts, "problem_codes", collect_values(problems, "code"));
     (void)json_object_set_new(facts, "problem_levels", collect_values(problems, "level"));
     (void)json_object_set_new(facts, "problem_remedies", collect_values(problems, "remedy"));
+    (void)json_object_set_new(facts, "problem_folded", collect_values(problems, "folded"));
     (void)json_object_update_missing(facts, rest);
     json_decref(rest);
 }

@@ -16,26 +16,6 @@
 #include <stdio.h>
 #include <string.h>
 
-/* A standby probes an address about every ten seconds, and a host that has it replies. */
-#define PROBED_WITHIN_MS 15000
-/* Extra delay for each other VIP, because a node reports its probe results one VIP at a time. */
-#define GOSSIPED_WITHIN_MS 2000
-
-bool problems_conflict_is_over(const struct snapshot *facts, const struct snapshot_vip *vip)
-{
-    const int64_t last_ms = vip->conflict.last_ms;
-    const int64_t addresses = (int64_t)vip->addresses.count;
-    const int64_t other_vips = (int64_t)snapshot_count_vips(facts) - 1;
-
-    if (last_ms < 0 || vip->holder == NULL)
-        return false;
-    /* The holder probed the vacant address before it claimed it, and got no reply. */
-    if (snapshot_equals(vip->reason_code, "vacant") && last_ms > vip->since_ms)
-        return true;
-    return addresses > 0 && vip->verified_by.count > 0 &&
-           last_ms > addresses * PROBED_WITHIN_MS + other_vips * GOSSIPED_WITHIN_MS;
-}
-
 static bool is_mismatched(const struct snapshot_node *node)
 {
     return peer_state(node) == PEER_OTHER_KEY || peer_state(node) == PEER_OTHER_CLUSTER;
@@ -98,15 +78,6 @@ static void report_mismatched(const struct view *view, const struct snapshot_vip
     "if it runs keepalived, stop keepalived everywhere else first and there last; if it needs " \
     "the address, give the VIP an unused address in %s on every node"
 
-/* Returns whether no peer is heard, although the cluster may have some. */
-static bool is_alone(const struct view *view)
-{
-    EACH_NODE (node, view->facts)
-        if (!node->self && peer_is_live(node))
-            return false;
-    return view->facts->open || view->facts->nodes_count > 1;
-}
-
 void problems_advise_unreachable_peer(const struct view *view)
 {
     const struct snapshot *facts = view->facts;
@@ -131,7 +102,7 @@ void problems_advise_unreachable_peer(const struct view *view)
 
 static void report_foreign(const struct view *view, const struct snapshot_vip *vip)
 {
-    const bool may_be_peer = is_alone(view);
+    const bool may_be_peer = problems_hears_no_peer(view->facts);
 
     problems_add(view, CRITICAL("address_conflict"),
                  "VIP %s is %sused by %sa host outside the cluster (%s, last seen %s ago)",
@@ -168,7 +139,7 @@ bool problems_find_conflict(const struct view *view, const struct snapshot_vip *
     const struct snapshot_conflict *conflict = &vip->conflict;
     const struct snapshot_list mismatched = find_mismatched(view);
 
-    if (!conflict->is_known || problems_conflict_is_over(view->facts, vip))
+    if (!conflict->is_known || conflict->ended)
         return false;
     if (conflict->node != NULL)
         report_unreachable_node(view, vip, conflict->node);
@@ -283,7 +254,8 @@ void problems_find_moves(const struct view *view, const struct snapshot_vip *vip
     else
         (void)snprintf(text, sizeof(text), "VIP %s has moved %" PRId64 " times in %s", vip->name,
                        vip->moves, duration_from_ms(vip->moves_ms).text);
-    if (node != NULL) {
+    /* A node that hears nobody may itself be the one that falls silent. */
+    if (node != NULL && !problems_hears_no_peer(view->facts)) {
         problems_add(view, WARNING("vip_flapping"), "%s, because %s keeps %s", text, node,
                      is_here ? "stalling" : "falling silent");
         problems_remedy(view, "%s, then check its load ('uptime')%s, and %s",

@@ -227,7 +227,9 @@ static void blame_host(struct view *view, const struct silence *silence)
         return;
     }
     view->cut_off.kind = WARNING("isolated");
-    ret->problem = advice_format("%s hears none of the other nodes (%s)", view->self, all.text);
+    ret->problem =
+        advice_format("%s hears none of the other nodes (%s), and cannot tell if they are up",
+                      view->self, all.text);
     ret->remedy = advice_format("check its own network, routes and firewall");
     view->cut_off.purpose = "";
 }
@@ -257,7 +259,8 @@ void problems_find_cut_off(struct view *view)
 static bool affects_a_vip(const struct view *view)
 {
     EACH_VIP (vip, view->facts)
-        if (vip->answered_by != NULL || problems_is_unserved(view, vip) || vip->conflict.is_known)
+        if (vip->answered_by != NULL || problems_is_unserved(view, vip) ||
+            (vip->conflict.is_known && !vip->conflict.ended))
             return true;
     return false;
 }
@@ -327,6 +330,19 @@ static struct advice_text advise_forgetting(const struct view *view,
                          advice_quote(view->facts, RUN_TOOL(arguments.text), ADVICE_HERE).text);
 }
 
+/* Returns whether the silence of the only peer may as well be a fault of this node. An ICMP error
+ * from another host would show that it is not. */
+static bool may_be_deaf(const struct view *view, const struct snapshot_node *node)
+{
+    if (!problems_hears_no_peer(view->facts) || node->refusal == ICMP_IS_PORT_CLOSED ||
+        node->refusal == ICMP_IS_FIREWALL)
+        return false;
+    EACH_VIP (vip, view->facts)
+        if (problems_has_cause(vip, "isolated") || problems_has_cause(vip, "holder_unheard"))
+            return true;
+    return false;
+}
+
 /* Reports a dead node, using any ICMP error to name the cause. A running host without the daemon
  * sends "port unreachable" at once, while a powered-off host causes an error only after its ARP
  * entry expires. So without an ICMP error, the daemon must not be blamed. */
@@ -338,7 +354,13 @@ static void judge_dead(const struct view *view, const struct snapshot_node *node
     const char *state = heard_ms < 0 ? "has not been heard yet" : "is dead";
     const struct advice_text forget = advise_forgetting(view, node);
 
-    if (node->refusal == ICMP_IS_NO_HOST) {
+    if (may_be_deaf(view, node)) {
+        problems_add(view, WARNING("node_dead"),
+                     "%s does not hear %s, and cannot tell which of them is at fault", view->self,
+                     name);
+        problems_remedy(view, "check the network and firewall of both");
+        problems_refer(view, ": ", view->self, "");
+    } else if (node->refusal == ICMP_IS_NO_HOST) {
         problems_add(view, WARNING("host_down"), "node %s %s: its host %s does not answer %s", name,
                      state, address, strchr(address, ':') != NULL ? "neighbour discovery" : "ARP");
         problems_remedy(view, "power on the host, or check its cable and IP address%s",
@@ -458,6 +480,8 @@ void problems_find_health(const struct view *view, const struct snapshot_node *n
                      node->name, text, node->failed_check != NULL ? ": check " : "",
                      snapshot_text_or(node->failed_check, ""),
                      node->failed_check != NULL ? " failed" : "");
+        if (problems_causes_outage(view, node->failed_check))
+            problems_fold(view);
     }
     problems_remedy(view, "%s, and fix the check%s that it names",
                     advice_run(view->facts, RUN_STATUS, node->name).text,

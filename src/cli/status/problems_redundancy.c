@@ -65,15 +65,14 @@ static struct advice_text advise_single_node(const struct view *view)
                          advice_apply(view->facts, view->self).text);
 }
 
-/* Lists the nodes that were shut down. Witnesses are left out if `vip` is given and is not in mode
- * quorum. */
+/* Lists the nodes that were shut down. If `vip` is given, only its candidates and voters count. */
 static struct snapshot_list find_stopped(const struct view *view, const struct snapshot_vip *vip)
 {
     struct snapshot_list ret = {0};
 
     EACH_NODE (node, view->facts)
         if (peer_state(node) == PEER_LEFT &&
-            (vip == NULL || !node->witness || snapshot_equals(vip->mode, "quorum")))
+            (vip == NULL || peer_is_candidate(node, vip) || snapshot_equals(vip->mode, "quorum")))
             snapshot_append(&ret, node->name);
     return ret;
 }
@@ -85,11 +84,8 @@ static void remedy_shortage(const struct view *view, const struct snapshot_vip *
     const struct snapshot *facts = view->facts;
     const struct snapshot_list stopped = find_stopped(view, vip);
 
-    /* The status does not say which nodes are candidates. */
     if (vip != NULL && stopped.count > 1)
-        problems_remedy(view, "%s, or only on those that may hold%s the VIP",
-                        advice_start(facts, problems_join_names(&stopped).text).text,
-                        snapshot_equals(vip->mode, "quorum") ? " or vote for" : "");
+        problems_remedy(view, "%s", advice_start(facts, problems_join_names(&stopped).text).text);
     else if (stopped.count > 0)
         problems_remedy(view, "%s; if it is running already, %s",
                         advice_start(facts, stopped.items[0]).text,
@@ -126,30 +122,25 @@ static void report_too_few(const struct view *view, int live)
 
 static void judge_standby(const struct view *view, const struct snapshot_vip *vip)
 {
-    char otherwise[sizeof(struct advice_text) + 64];
-
     /* A service in a pool may have one replica by design, because Docker Swarm reschedules it. */
     if (vip->pool != NULL || vip->holder == NULL || vip->no_standby_ms < GRACE_MS)
         return;
-    problems_add(view, WARNING("no_standby"),
-                 "VIP %s has no standby: no node could take it from %s", vip->name, vip->holder);
-    (void)snprintf(otherwise, sizeof(otherwise), "if that is intended, %s",
-                   advise_single_node(view).text);
-    if (snapshot_equals(vip->mode, "quorum") && view->facts->nodes_count == 2) {
+    const struct snapshot_node *drained = problems_drained_standby(view, vip);
+    const struct advice_text otherwise =
+        advice_format("if that is intended, %s", advise_single_node(view).text);
+
+    problems_add(view, WARNING("no_standby"), "VIP %s has no standby: %s", vip->name,
+                 snapshot_text_or(vip->verdict_reason, "no node could take it over"));
+    if (problems_has_cause(vip, "no_quorum") && view->facts->nodes_count == 2)
         problems_remedy(view,
-                        "add a witness, a third node with `witness = true`: one of two voters is "
-                        "no majority; %s",
-                        otherwise);
-        return;
-    }
-    remedy_shortage(view, vip, otherwise);
-    EACH_NODE (node, view->facts) {
-        if (!peer_is_live(node) || node->witness || snapshot_equals(node->name, vip->holder))
-            continue;
-        if (peer_is_drained(node, vip->name))
-            problems_remedy(view, "after the maintenance, %s",
-                            advice_undrain(view->facts, node, vip->name).text);
-    }
+                        "add a witness, a third node with `witness = true`, because one of two "
+                        "voters is no majority; %s",
+                        otherwise.text);
+    else if (drained != NULL)
+        problems_remedy(view, "after the maintenance, %s",
+                        advice_undrain(view->facts, drained, vip->name).text);
+    else
+        remedy_shortage(view, vip, otherwise.text);
 }
 
 static void find_missing_in_swarm(const struct view *view)

@@ -2,6 +2,7 @@
 #include "problems_view.h"
 
 #include "shared/json_field.h"
+#include "status/peer.h"
 #include "status/pool.h"
 
 #include <assert.h>
@@ -52,9 +53,10 @@ void problems_add(const struct view *view, struct problem_kind kind, const char 
     va_list arguments;
 
     va_start(arguments, format);
-    json_t *problem = json_pack(
-        "{s:s, s:s, s:o, s:s, s:s?}", "code", kind.code, "level", problems_status_name(kind.status),
-        "text", json_vsprintf(format, arguments), "remedy", "", "vip", problems->vip);
+    json_t *problem =
+        json_pack("{s:s, s:s, s:o, s:s, s:s?, s:b}", "code", kind.code, "level",
+                  problems_status_name(kind.status), "text", json_vsprintf(format, arguments),
+                  "remedy", "", "vip", problems->vip, "folded", false);
     va_end(arguments);
     problems->newest = json_array_append_new(list, problem) == 0 ? problem : NULL;
     if (kind.status > problems->status)
@@ -68,6 +70,16 @@ void problems_remedy(const struct view *view, const char *format, ...)
     va_start(arguments, format);
     (void)json_object_set_new(view->problems->newest, "remedy", json_vsprintf(format, arguments));
     va_end(arguments);
+}
+
+void problems_fold(const struct view *view)
+{
+    (void)json_object_set_new(view->problems->newest, "folded", json_true());
+}
+
+void problems_defer_to_verdict(const struct view *view)
+{
+    (void)json_object_set_new(view->problems->newest, "defers", json_true());
 }
 
 void problems_refer(const struct view *view, const char *glue, const char *node,
@@ -102,8 +114,75 @@ bool problems_is_vacant_too_long(const struct view *view, int64_t vacant_ms)
     return view->facts->interval_ms >= 0 && vacant_ms > VACANT_INTERVALS * view->facts->interval_ms;
 }
 
+bool problems_is_down(const struct snapshot_vip *vip)
+{
+    return snapshot_equals(vip->verdict, "down");
+}
+
+bool problems_has_cause(const struct snapshot_vip *vip, const char *cause)
+{
+    return snapshot_equals(vip->verdict_cause, cause);
+}
+
+bool problems_cannot_tell(const struct snapshot_vip *vip)
+{
+    return snapshot_equals(vip->verdict, "unknown") && !problems_has_cause(vip, "starting") &&
+           !problems_has_cause(vip, "container_starting");
+}
+
+/* A daemon before 1.3 has no verdict, and runs until it is restarted after an upgrade. Monitoring
+ * must not miss an outage meanwhile. */
+static bool older_daemon_shows_outage(const struct view *view, const struct snapshot_vip *vip)
+{
+    if (vip->holder == NULL)
+        return !pool_is_starting(vip) && problems_is_vacant_too_long(view, vip->since_ms);
+    return vip->tier == TIER_UNHEALTHY ||
+           snapshot_node(view->facts, vip->holder)->healthy == TRUTH_NO ||
+           (vip->unverified_by.count > 0 && vip->verified_by.count == 0);
+}
+
+bool problems_may_be_down(const struct view *view, const struct snapshot_vip *vip)
+{
+    if (vip->verdict == NULL)
+        return older_daemon_shows_outage(view, vip);
+    return problems_is_down(vip) || problems_cannot_tell(vip);
+}
+
 bool problems_is_unserved(const struct view *view, const struct snapshot_vip *vip)
 {
-    return vip->holder == NULL && !pool_is_starting(vip) &&
-           (vip->next == NULL || problems_is_vacant_too_long(view, vip->since_ms));
+    return vip->holder == NULL && problems_may_be_down(view, vip);
+}
+
+bool problems_hears_no_peer(const struct snapshot *facts)
+{
+    EACH_NODE (node, facts)
+        if (!node->self && peer_is_live(node))
+            return false;
+    return facts->open || facts->nodes_count > 1;
+}
+
+bool problems_check_applies(const struct snapshot *facts, const struct snapshot_check *check,
+                            const struct snapshot_vip *vip)
+{
+    EACH_CONFIGURED_VIP (other, facts)
+        if ((other == vip || snapshot_equals(other->group, vip->group)) &&
+            snapshot_has(&check->vips, other->name))
+            return true;
+    return check->vips.count == 0;
+}
+
+const struct snapshot_node *problems_drained_standby(const struct view *view,
+                                                     const struct snapshot_vip *vip)
+{
+    const struct snapshot_node *ret = NULL;
+
+    EACH_NODE (node, view->facts) {
+        if (!peer_is_live(node) || !peer_is_candidate(node, vip) ||
+            !peer_is_drained(node, vip->name) || snapshot_equals(node->name, vip->holder))
+            continue;
+        if (ret == NULL ||
+            (peer_is_unhealthy(ret, vip->name) && !peer_is_unhealthy(node, vip->name)))
+            ret = node;
+    }
+    return ret;
 }

@@ -18,6 +18,12 @@ struct problem_kind {
 #define WARNING(code)         PROBLEM(STATUS_WARNING, code)
 #define CRITICAL(code)        PROBLEM(STATUS_CRITICAL, code)
 
+/* The `tier` of a VIP's holder. */
+enum tier {
+    TIER_UNHEALTHY = 1,
+    TIER_DRAINED = 2,
+};
+
 /* The reason why this node hears no peers, or only a minority of them. */
 struct cut_off {
     struct problem_kind kind; /* the code is NULL if this node is not cut off */
@@ -51,6 +57,11 @@ void problems_remedy(const struct view *view, const char *format, ...)
 void problems_refer(const struct view *view, const char *glue, const char *node,
                     const char *purpose);
 
+/* Marks the last problem as one that only repeats the cause of an outage. Programs still get it. */
+void problems_fold(const struct view *view);
+/* Marks the last problem as one that the verdict's reason says better, if its VIP is down. */
+void problems_defer_to_verdict(const struct view *view);
+
 /* Applies a rule to each VIP in use. Equal problems that it finds are later merged. */
 typedef void problems_vip_rule(const struct view *view, const struct snapshot_vip *vip);
 void problems_each_vip(const struct view *view, problems_vip_rule *rule);
@@ -59,8 +70,35 @@ void problems_each_vip(const struct view *view, problems_vip_rule *rule);
  * configuration may be the correct one. */
 bool problems_is_majority(const struct view *view, size_t count);
 
-/* Returns whether a VIP has no holder, ignoring the brief gap during a failover. */
+/* These read the daemon's verdict on a VIP. A start is no reason to doubt it. */
+bool problems_is_down(const struct snapshot_vip *vip);
+bool problems_cannot_tell(const struct snapshot_vip *vip);
+bool problems_has_cause(const struct snapshot_vip *vip, const char *cause);
+/* Returns whether the VIP is down, or this node cannot tell. */
+bool problems_may_be_down(const struct view *view, const struct snapshot_vip *vip);
+/* Returns whether, in addition, no holder is known. */
 bool problems_is_unserved(const struct view *view, const struct snapshot_vip *vip);
+
+/* Returns whether no peer is heard, although the cluster may have some. */
+bool problems_hears_no_peer(const struct snapshot *facts);
+/* Returns whether the check applies to the VIP, or to another VIP of its group. */
+bool problems_check_applies(const struct snapshot *facts, const struct snapshot_check *check,
+                            const struct snapshot_vip *vip);
+/* Returns a live candidate that is drained and does not hold the VIP, if possible a healthy one; or
+ * NULL. */
+const struct snapshot_node *problems_drained_standby(const struct view *view,
+                                                     const struct snapshot_vip *vip);
+
+/* Returns whether the failure of this check is the cause of an outage. `check` may be NULL. */
+bool problems_causes_outage(const struct view *view, const char *check);
+/* Sets the remedy for a VIP that no healthy node takes. */
+void problems_advise_outage(const struct view *view, const struct snapshot_vip *vip);
+/* Reports that this node cannot tell whether the VIP is served. */
+void problems_report_unknown(const struct view *view, const struct snapshot_vip *vip,
+                             enum status status);
+/* Makes "VIP is down: CAUSE" the first problem of each outage. Runs after all other rules. */
+void problems_name_outages(const struct view *view);
+
 /* Sets the remedy for a node that hears no peer while some host answers for a VIP. */
 void problems_advise_unreachable_peer(const struct view *view);
 

@@ -4,6 +4,7 @@
 
 #include "conf/routed.h"
 #include "shared/duration.h"
+#include "status/peer.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -42,58 +43,42 @@ bool problems_is_normal_failure(const struct snapshot_check *check)
     return (check->role || check->weight > 0) && check->detail != NULL && !check->error;
 }
 
-static bool applies_to(const struct snapshot_check *check, const char *vip)
-{
-    return check->vips.count == 0 || snapshot_has(&check->vips, vip);
-}
-
-/* Returns whether the check applies to the VIP, or to another VIP of its group. */
-static bool applies_to_group(const struct view *view, const struct snapshot_check *check,
-                             const struct snapshot_vip *vip)
-{
-    EACH_VIP (other, view->facts)
-        if ((other == vip || (vip->group != NULL && snapshot_equals(other->group, vip->group))) &&
-            applies_to(check, other->name))
-            return true;
-    return false;
-}
-
 /* Returns true, after reporting it, if the VIP's role check passes on no candidate. */
 static bool judge_role(const struct view *view, const struct snapshot_vip *vip)
 {
-    if (view->facts->starting || vip->holder != NULL || vip->next != NULL)
+    const struct snapshot_node *drained = problems_drained_standby(view, vip);
+    struct advice_text undrain = {""};
+
+    if (view->facts->starting || vip->next != NULL)
         return false;
+    if (drained != NULL)
+        undrain = advice_format("; if %s has that role, %s", drained->name,
+                                advice_undrain(view->facts, drained, vip->name).text);
     EACH_CHECK (check, view->facts) {
-        if (!check->role || check->ok != TRUTH_NO || !applies_to_group(view, check, vip))
+        if (!check->role || check->ok != TRUTH_NO ||
+            !problems_check_applies(view->facts, check, vip))
             continue;
         problems_add(view, CRITICAL("role_nowhere"),
                      "VIP %s has no holder: role check %s passes on no candidate", vip->name,
                      check->name);
         problems_remedy(view,
-                        "start or promote the service that the VIP follows (result on %s: %s)",
-                        view->self, snapshot_text_or(check->detail, "none"));
+                        "start or promote the service that the VIP follows (result on %s: %s)%s",
+                        view->self, snapshot_text_or(check->detail, "none"), undrain.text);
+        problems_defer_to_verdict(view);
         return true;
     }
     return false;
 }
 
-enum tier {
-    TIER_UNHEALTHY = 1,
-    TIER_DRAINED = 2,
-};
-
-/* Returns whether the holder keeps the VIP although a check says that it serves no client. The tier
- * of a drained holder does not show that. */
+/* Returns whether an unhealthy holder has kept the VIP for longer than a failover takes. The
+ * verdict has only one cause, which may be another. */
 static bool is_held_unhealthy(const struct view *view, const struct snapshot_vip *vip)
 {
-    const struct snapshot_node *holder = snapshot_node(view->facts, vip->holder);
-
-    if (vip->holder == NULL || (vip->holders.is_known && vip->holders.count == 0))
+    if (vip->holder == NULL || (vip->holders.is_known && vip->holders.count == 0) ||
+        !problems_may_be_down(view, vip))
         return false;
-    return vip->tier == TIER_UNHEALTHY ||
-           (vip->tier == TIER_DRAINED &&
-            (holder->healthy == TRUTH_NO ||
-             (vip->pool == NULL && snapshot_has(&holder->unhealthy_vips, vip->name))));
+    return problems_has_cause(vip, "unhealthy") || vip->tier == TIER_UNHEALTHY ||
+           snapshot_node(view->facts, vip->holder)->healthy == TRUTH_NO;
 }
 
 enum status problems_status_of_unhealthy(const struct view *view, const char *node,
@@ -101,8 +86,8 @@ enum status problems_status_of_unhealthy(const struct view *view, const char *no
 {
     EACH_VIP (vip, view->facts)
         if (snapshot_equals(vip->holder, node) && is_held_unhealthy(view, vip) &&
-            (check == NULL ||
-             (check->weight == 0 && !check->role && applies_to_group(view, check, vip))))
+            (check == NULL || (check->weight == 0 && !check->role &&
+                               problems_check_applies(view->facts, check, vip))))
             return STATUS_CRITICAL;
     return STATUS_WARNING;
 }
@@ -133,9 +118,8 @@ static void report_link(const struct view *view, const struct snapshot_vip *vip,
     const struct advice_text apply = advice_apply(view->facts, view->self);
     char head[256];
 
-    (void)snprintf(head, sizeof(head), "%s cannot %s VIP %s%s", view->self,
-                   vip->state == VIP_IS_HOLDING ? "serve" : "hold", vip->name,
-                   status == STATUS_CRITICAL && vip->holder == NULL ? ", which has no holder" : "");
+    (void)snprintf(head, sizeof(head), "%s cannot %s VIP %s", view->self,
+                   vip->state == VIP_IS_HOLDING ? "serve" : "hold", vip->name);
     if (vip->link == IPC_LINK_NOWHERE) {
         problems_add(view, PROBLEM(status, "no_connected_network"),
                      "%s: no connected network contains %s", head, snapshot_first(&vip->addresses));
@@ -263,7 +247,13 @@ static void judge_vacancy(const struct view *view, const struct snapshot_vip *vi
     const char *name = vip->name;
     const struct duration_text since = duration_from_ms(vip->since_ms);
 
-    if (vip->holder != NULL || !problems_is_vacant_too_long(view, vip->since_ms))
+    if (!problems_is_unserved(view, vip))
+        return;
+    if (problems_cannot_tell(vip)) {
+        problems_report_unknown(view, vip, STATUS_CRITICAL);
+        return;
+    }
+    if (judge_role(view, vip))
         return;
     if (vip->next != NULL) {
         problems_add(view, CRITICAL("no_holder"),
@@ -274,8 +264,9 @@ static void judge_vacancy(const struct view *view, const struct snapshot_vip *vi
     } else {
         problems_add(view, CRITICAL("no_candidate"),
                      "VIP %s has had no holder for %s, and no node can take it", name, since.text);
-        problems_remedy(view, "start a candidate, or fix the failed checks of one that is running");
+        problems_advise_outage(view, vip);
     }
+    problems_defer_to_verdict(view);
 }
 
 /* Reports a failed service. The VIP stays up, so on its holder clients are refused. */
@@ -386,20 +377,38 @@ static bool has_better_successor(const struct view *view, const struct snapshot_
             !snapshot_has(&next->unhealthy_vips, vip->name));
 }
 
+static void report_drained_holder(const struct view *view, const struct snapshot_vip *vip)
+{
+    const struct snapshot_node *holder = snapshot_node(view->facts, vip->holder);
+    const struct snapshot_node *other = problems_drained_standby(view, vip);
+    struct advice_text relief =
+        advice_format("%s", vip->pool != NULL ? "run its service on another node"
+                                              : "start or repair another candidate");
+    struct advice_text reason = {"no other node can take over"};
+
+    if (other != NULL) {
+        reason = advice_format("%s is drained too", other->name);
+        relief = advice_undrain(view->facts, other, vip->name);
+    }
+    problems_add(view, WARNING("holder_drained"), "VIP %s is held by %s, which is drained%s: %s",
+                 vip->name, vip->holder,
+                 holder->availability == SWARM_IS_DRAIN ? " in the swarm" : "", reason.text);
+    problems_remedy(view, "%s, or %s", relief.text,
+                    advice_undrain(view->facts, holder, vip->name).text);
+}
+
 /* Reports an unhealthy or drained holder. It keeps the VIP if no better candidate is alive
  * (fail_open), or while that waits for results that show whether the checks fail on all nodes. */
 static void judge_tier(const struct view *view, const struct snapshot_vip *vip)
 {
     const char *holder = vip->holder;
-    const char *start =
-        vip->pool != NULL ? "run its service on another node" : "start another candidate";
-
-    if (holder == NULL || judge_switchover(view, vip, holder) || vip->tier <= 0)
-        return;
     const bool is_unhealthy = is_held_unhealthy(view, vip);
     const struct problem_kind kind =
         is_unhealthy ? CRITICAL("holder_unhealthy") : WARNING("holder_drained");
 
+    if (holder == NULL || judge_switchover(view, vip, holder) ||
+        (!is_unhealthy && vip->tier != TIER_DRAINED))
+        return;
     if (has_better_successor(view, vip)) {
         problems_add(view, kind, "VIP %s is held by %s, which is %s: %s has not taken over yet",
                      vip->name, holder, is_unhealthy ? "unhealthy" : "drained", vip->next);
@@ -407,26 +416,28 @@ static void judge_tier(const struct view *view, const struct snapshot_vip *vip)
                         vip->next);
     } else if (is_unhealthy) {
         problems_add(view, kind,
-                     "VIP %s is held by %s, which is unhealthy: no healthy candidate is up",
+                     "VIP %s is held by %s, which is unhealthy: no healthy candidate can take over",
                      vip->name, holder);
-        problems_remedy(view, "repair the checked services on %s, or %s", holder, start);
-    } else if (snapshot_node(view->facts, holder)->availability == SWARM_IS_DRAIN) {
-        problems_add(
-            view, kind,
-            "VIP %s is held by %s, which is drained in the swarm: no other candidate is up",
-            vip->name, holder);
-        problems_remedy(view, "%s, or run 'docker node update --availability active %s'", start,
-                        holder);
+        problems_advise_outage(view, vip);
     } else {
-        problems_add(view, kind, "VIP %s is held by %s, which is drained: no other candidate is up",
-                     vip->name, holder);
-        problems_remedy(view, "%s, or %s", start,
-                        advice_run(view->facts, RUN_TOOL("undrain"), holder).text);
+        report_drained_holder(view, vip);
     }
+    problems_defer_to_verdict(view);
 }
 
-/* A restarted standby probes the VIP again within this time. */
-#define PROBE_AFTER_RESTART_MS 15000
+/* Reports failed probes while no standby vouches for the holder: the one that last reached it may
+ * be restarting. Either side may be at fault, so neither should be drained. */
+static void report_failed_probes(const struct view *view, const struct snapshot_vip *vip)
+{
+    const struct names nodes = problems_join_names(&vip->unverified_by);
+
+    problems_add(view, WARNING("standby_cut_off"),
+                 "VIP %s on %s is not reached from %s, and either side may be cut off", vip->name,
+                 vip->holder, nodes.text);
+    problems_remedy(view,
+                    "if clients still reach the VIP, check the network of %s; if not, that of %s",
+                    nodes.text, vip->holder);
+}
 
 /* Reports standbys whose probes get no reply, although the VIP is known to be reachable. Such
  * a node is not proven to be cut off, so it may still take over. */
@@ -468,8 +479,7 @@ static bool judge_cut_off(const struct view *view, const struct snapshot_vip *vi
     return is_holder;
 }
 
-/* Reports a network that carries heartbeats but drops the VIP's traffic. A single standby cannot
- * tell whether its own port or the holder's is at fault, so an outage is assumed. */
+/* Reports a network that carries heartbeats but drops the VIP's traffic. */
 static void judge_reach(const struct view *view, const struct snapshot_vip *vip)
 {
     const char *holder = vip->holder;
@@ -477,10 +487,12 @@ static void judge_reach(const struct view *view, const struct snapshot_vip *vip)
 
     if (judge_cut_off(view, vip) || holder == NULL || unverified->count == 0)
         return;
-    /* The standby that last reached the VIP may be restarting. */
-    if (vip->verified_by.count > 0 ||
-        (vip->verified_ms >= 0 && vip->verified_ms < PROBE_AFTER_RESTART_MS)) {
+    if (vip->verified_by.count > 0) {
         report_cut_off_standbys(view, vip);
+        return;
+    }
+    if (!problems_may_be_down(view, vip)) {
+        report_failed_probes(view, vip);
         return;
     }
     if (conf_is_routed(snapshot_text_or(vip->interface, ""))) {
@@ -496,6 +508,7 @@ static void judge_reach(const struct view *view, const struct snapshot_vip *vip)
     problems_add(view, CRITICAL("vip_unreachable"),
                  "VIP %s is held by %s but unreachable: probes from %s get no reply", vip->name,
                  holder, problems_join_names(unverified).text);
+    problems_defer_to_verdict(view);
     problems_remedy(
         view,
         "if clients still reach the VIP, check the interface and VLAN of %s. If not, check those "
@@ -540,6 +553,8 @@ void problems_find_vip(const struct view *view, const struct snapshot_vip *vip)
             (void)judge_faults(view, vip);
         if (is_held_unhealthy(view, vip))
             judge_tier(view, vip);
+        if (!explained && !lacks_container && problems_is_down(vip) && vip->state != VIP_IS_FAULT)
+            judge_vacancy(view, vip);
         judge_service(view, vip);
         judge_routes(view, vip);
         judge_mac(view, vip);
@@ -565,7 +580,7 @@ void problems_find_vip(const struct view *view, const struct snapshot_vip *vip)
         explained = problems_find_conflict(view, vip);
     explained = (!explained && judge_faults(view, vip)) || explained;
     explained = judge_majority(view, vip) || explained;
-    if (!explained && !lacks_container && vip->answered_by == NULL && !judge_role(view, vip))
+    if (!explained && !lacks_container && vip->answered_by == NULL)
         judge_vacancy(view, vip);
     judge_tier(view, vip);
     judge_service(view, vip);

@@ -14,6 +14,7 @@
  *   problems_egress      rules about the label vipgossip.egress
  *   problems_conflict    rules about conflicts over an address or a name
  *   problems_redundancy  rules about the next failover
+ *   problems_outage      calls an outage one, from the daemon's verdict
  *   problems_view        records a problem; what all rules share
  *   pauses               tolerated pauses, and the settings that tolerate one
  *   advice               remedies that fit how the daemon is run
@@ -22,6 +23,7 @@
  *   snapshot             fetches and parses the daemon's status
  *   snapshot_lookup      lookups in the parsed status
  */
+#include "problems_view.h"
 #include "shared/duration.h"
 #include "shared/json_field.h"
 #include "shared/table.h"
@@ -229,7 +231,7 @@ static void add_placement(struct table *table, const struct snapshot_vip *vip)
     if (pool_lacks_container(vip))
         reason = pool_is_starting(vip) ? "its container is starting" : "no container is ready";
     table_add(table, vip->holder != NULL || pool_is_starting(vip) ? COLOUR_NONE : COLOUR_RED, "%s",
-              snapshot_text_or(vip->holder, "nobody"));
+              snapshot_text_or(vip->holder, problems_cannot_tell(vip) ? "unknown" : "nobody"));
     table_add(table, COLOUR_NONE, "%s", duration_from_ms(vip->since_ms).text);
     table_add(table, vip_state_colour(vip), "%s",
               snapshot_text_or(snapshot_vip_states[vip->state], "-"));
@@ -451,6 +453,8 @@ static void print_problems(const struct style *style, enum status status, const 
     json_array_foreach(list, i, problem)
     {
 
+        if (json_is_true(json_object_get(problem, "folded")))
+            continue;
         print_headline(style, status, json_field_text_or(problem, "text", "?"));
         print_prose(style->out, "  Fix: %s", json_field_text_or(problem, "remedy", "?"));
     }

@@ -215,6 +215,8 @@ static void print_brief_silence(const struct snapshot *facts, const struct snaps
     const char *node = silence->node;
     const int64_t silence_ms = silence->last_ms;
 
+    if (problems_cannot_tell(vip))
+        return;
     if (node == NULL || explains_silence(snapshot_node(facts, node)->wrong_key_ms, silence_ms) ||
         explains_silence(snapshot_node(facts, node)->other_cluster_ms, silence_ms))
         return;
@@ -229,12 +231,11 @@ static void print_brief_silence(const struct snapshot *facts, const struct snaps
                  node, pauses_advise(facts, vip).text);
 }
 
-static void print_past_conflict(const struct snapshot *facts, const struct snapshot_vip *vip,
-                                FILE *out)
+static void print_past_conflict(const struct snapshot_vip *vip, FILE *out)
 {
     const struct snapshot_conflict *conflict = &vip->conflict;
 
-    if (problems_conflict_is_over(facts, vip))
+    if (conflict->ended)
         (void)fprintf(out, "Note: %s stopped answering for VIP %s about %s ago.\n", conflict->mac,
                       vip->name, duration_from_ms(conflict->last_ms).text);
 }
@@ -351,6 +352,36 @@ static void print_names(const struct snapshot *facts, FILE *out)
         print_remedy(out, "start that node, or write its name as it is listed above");
 }
 
+/* Notes that the followed container runs only on the holder. That may be intended, if Docker Swarm
+ * would start another one. */
+static void print_lone_container(const struct snapshot *facts, const struct snapshot_vip *vip,
+                                 FILE *out)
+{
+    if (!snapshot_equals(vip->verdict, "unprotected") || !problems_has_cause(vip, "no_role"))
+        return;
+    EACH_CHECK (check, facts) {
+        if (check->role && snapshot_equals(check->kind, "container") &&
+            problems_check_applies(facts, check, vip)) {
+            (void)fprintf(out,
+                          "Note: VIP %s has no standby, because its container runs only on %s.\n",
+                          vip->name, snapshot_text_or(vip->holder, "?"));
+            return;
+        }
+    }
+}
+
+static void print_unknown(const struct snapshot *facts, FILE *out)
+{
+    struct snapshot_list vips = {0};
+
+    EACH_VIP (vip, facts)
+        if (problems_cannot_tell(vip))
+            snapshot_append(&vips, vip->name);
+    if (vips.count > 0)
+        (void)fprintf(out, "Note: %s cannot tell whether clients are served on VIP %s.\n",
+                      snapshot_text_or(facts->node, "this node"), problems_join_names(&vips).text);
+}
+
 static void print_other_checks(const struct snapshot *facts, FILE *out)
 {
     EACH_NODE (node, facts) {
@@ -384,6 +415,7 @@ static void print_notes(const struct snapshot *facts, FILE *out)
     if (facts->starting && facts->waits_for == NULL)
         (void)fprintf(out, "Note: %s is starting and claims nothing yet.\n",
                       snapshot_text_or(facts->node, "this node"));
+    print_unknown(facts, out);
     print_names(facts, out);
     if (facts->join.needed_for != NULL && facts->nodes_count > 1)
         (void)fprintf(
@@ -398,8 +430,9 @@ static void print_notes(const struct snapshot *facts, FILE *out)
     print_proxied(facts, out);
     EACH_VIP (vip, facts) {
         print_standing_back(facts, vip, out);
+        print_lone_container(facts, vip, out);
         print_brief_silence(facts, vip, out);
-        print_past_conflict(facts, vip, out);
+        print_past_conflict(vip, out);
         print_preserved(facts, vip, out);
         print_unhealthy_tenants(facts, vip, out);
         if (vip->foreign_removals <= 0)

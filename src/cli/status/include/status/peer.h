@@ -36,5 +36,8 @@ enum peer_path peer_path(const struct snapshot_node *node);
 bool peer_is_live(const struct snapshot_node *node);
 /* Returns whether the node is dead or was never heard, whatever the cause. */
 bool peer_is_silent(const struct snapshot_node *node);
+
+bool peer_is_candidate(const struct snapshot_node *node, const struct snapshot_vip *vip);
+bool peer_is_unhealthy(const struct snapshot_node *node, const char *vip);
 /* Returns whether the node is drained for that VIP, by an operator or by its swarm. */
 bool peer_is_drained(const struct snapshot_node *node, const char *vip);

@@ -27,7 +27,8 @@ const char *problems_status_name(enum status status);
 
 struct problems {
     enum status status;
-    /* owned arrays of objects with "code", "level", "text", "remedy", "vip", "remedy_in_doctor" */
+    /* owned arrays of objects with "code", "level", "text", "remedy", "vip", "folded",
+     * and perhaps "remedy_in_doctor" and "defers" */
     json_t *critical;
     json_t *warnings;
     json_t *newest;               /* the problem that was added last */
@@ -49,6 +50,3 @@ void problems_deinit(struct problems *problems);
 /* Returns whether a check fails without anything being wrong: it decides nothing on this node, this
  * node lacks its role (such as a database's primary), or its failure marks a preferred node. */
 bool problems_is_normal_failure(const struct snapshot_check *check);
-
-/* Returns whether the other host that was using this VIP has stopped replying to probes. */
-bool problems_conflict_is_over(const struct snapshot *facts, const struct snapshot_vip *vip);

@@ -55,7 +55,7 @@ def test_the_vip_follows_a_task_from_the_stop_signal_on(following):
     cluster.wait_until(lambda: second.streams, "the events are followed")
     task.kill(signal.SIGTERM)  # and it is listed as running all along
     cluster.wait_holder(None)
-    wait_status(cluster, "n1", 2, "role check proxy passes on no candidate")
+    wait_status(cluster, "n1", 2, "role check proxy passes on no node")
     successor = second.task("proxy", health="starting")
     wait_status(cluster, "n2", 2, "a container of proxy is starting")
     successor.turn("healthy")

@@ -40,7 +40,7 @@ def test_one_vip_follows_the_primary_and_one_the_replica(make_cluster):
     (two / "primary").unlink()
     cluster.wait_holder(None)
     wait_status(cluster, 2)
-    assert "VIP web has no holder: role check primary passes on no candidate" in \
+    assert "web is down: role check primary passes on no node" in \
         cluster["n1"].status()["problems"][0]
     (one / "replica").rename(one / "primary")
     (two / "replica").touch()

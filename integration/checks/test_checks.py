@@ -163,7 +163,8 @@ def test_all_unhealthy_the_best_keeps_the_address_and_status_says_why(make_clust
     cluster.quiet(1, lambda: cluster.holders() == {"n1"})
     done = cluster["n2"].tool("status")
     assert done.returncode == 2
-    assert "held by n1, which is unhealthy" in done.stdout
+    assert done.stdout.startswith("CRITICAL: web is down: check ")
+    assert done.stdout.count("Fix: ") == 1
 
 
 def test_without_fail_open_nobody_holds_when_all_are_unhealthy(make_cluster):

@@ -61,10 +61,11 @@ def test_an_address_that_the_network_swallows_is_critical_on_every_node(make_clu
     cluster.settle("n1", address)
     for name in ("n1", "n2", "n3"):
         wait_verified(cluster, name, (), {"n2", "n3"})
+        cluster.wait_until(lambda: cluster[name].vip()["verdict"] == "down", "the VIP is down")
         status = cluster[name].tool("status")
         assert status.returncode == 2
         problem, = cluster[name].status()["problems"]
-        assert problem.startswith("VIP web is held by n1 but unreachable: probes from n2 and n3")
+        assert problem.startswith("web is down: it is unreachable on n1: probes from n2 and n3")
         assert "allowed-address-pairs" in status.stdout and "source/destination" in status.stdout
     assert [(one["to"], one["node"]) for one in events(cluster, "n2")] == [("unverified", "n1")]
     assert cluster.holders(address) == {"n1"}  # nothing is decided by it

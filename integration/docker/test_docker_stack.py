@@ -280,9 +280,10 @@ def test_the_key_is_rotated_as_the_manual_says(stack, measure):
 def test_a_remedy_runs_on_the_host_as_printed(stack):
     host = next(one for one in stack if not one.holds())
     host.sh(f"docker exec {TASK} vipgossip drain")
-    [fix] = [line for line in host.sh(f"docker exec {TASK} vipgossip status").splitlines()
-             if "undrain" in line]
-    host.sh(fix.split("'")[1])
+    text = host.sh(f"docker exec {TASK} vipgossip status")
+    [fix] = [line for line in text.splitlines() if "undrain" in line]
+    prefix = text[text.index("docker exec"):text.index("\nCluster ")]
+    host.sh(prefix + " " + fix.split("'")[1])
     assert not status(host)["drain"]["node"]
 
 

@@ -51,8 +51,9 @@ def test_a_preferred_node_that_starts_behind_a_blocked_port_takes_nothing(make_c
     assert cluster.changes() == 1
     cluster["n2"].stop_cleanly()
     cluster.settle("n1")  # as the last resort
+    cluster.wait_until(lambda: cluster["n1"].vip()["verdict"] == "down", "the VIP is down")
     assert cluster["n1"].tool("status").stdout.startswith(
-        "CRITICAL: VIP web is held by n1, which is cut off")
+        "CRITICAL: web is down: VIP web is held by n1, which is cut off")
 
 
 @timing.sensitive()

@@ -78,7 +78,7 @@ def test_status_names_the_stop_that_a_drain_waits_for(make_cluster):
     for name in cluster.nodes:
         problems = " ".join(cluster[name].status()["problems"])
         assert "until its service has stopped on n1" in problems
-        assert "no other candidate is up" not in problems
+        assert "no other node can take over" not in problems
     database.assert_n2_waits_for_the_stop()
 
 

@@ -159,26 +159,30 @@ def test_a_node_that_never_started_is_reported_with_the_weakest_vip(make_cluster
 
 
 @timing.sensitive()
-def test_a_service_that_is_down_everywhere_is_critical_and_its_cause_comes_first(make_cluster):
+def test_a_service_that_is_down_everywhere_is_one_outage_with_its_cause(make_cluster):
     cluster = make_cluster(2, check={"web": {"exec": ["/bin/false"], "interval": "100ms"}},
                            vip={"mail": {"address": ["10.77.0.101"]}})
     cluster.start()
     cluster.wait_until(cluster.holders, "a node holds the VIP")
     holder, standby = ("n1", "n2") if cluster.holders() == {"n1"} else ("n2", "n1")
-    wait_codes(cluster, holder, "check_failed", "holder_unhealthy", "node_unhealthy")
-    wait_codes(cluster, standby, "node_unhealthy", "holder_unhealthy", "check_failed")
+    wait_codes(cluster, holder, "holder_unhealthy", "check_failed", "node_unhealthy")
+    wait_codes(cluster, standby, "holder_unhealthy", "node_unhealthy", "check_failed")
     for node in cluster.nodes.values():
         assert node.status()["problem_levels"] == ["critical", "critical", "warning"]
+        assert " is down: check web fails on n1 and n2 (also VIP " in node.status()["problems"][0]
         assert node.tool("status").returncode == 2
 
 
 @timing.sensitive()
-def test_a_heartbeat_interface_is_missed_until_it_exists(make_open):
+def test_a_heartbeat_interface_is_missed_until_it_has_a_carrier(make_open):
     cluster = make_open(1, min_nodes=1, heartbeat_interface=["eth0", "eth7"])
     cluster.start()
     wait_codes(cluster, "n1", "heartbeat_interface_missing")
     assert cluster["n1"].status()["missing_interfaces"] == ["eth7"]
-    cluster.net.hosts["n1"].ns.ip("link add eth7 type bridge")
+    host = cluster.net.hosts["n1"].ns
+    host.ip("link add eth7 up type veth peer name far7")
+    wait_codes(cluster, "n1", "heartbeat_interface_down")
+    host.ip("link set far7 up")
     wait_codes(cluster, "n1")
 
 
@@ -207,3 +211,38 @@ def test_a_drain_without_fail_open_leaves_no_standby_until_the_remedy_is_run(mak
     assert f"would not take VIP web now (reason {code})" in cluster["n2"].tool("status").stdout
     assert cluster["n2"].tool("undrain").returncode == 0
     wait_codes(cluster, "n1")
+
+
+@timing.sensitive()
+def test_checks_that_decide_nothing_or_differ_on_purpose_are_ok(make_cluster):
+    cluster = make_cluster(3, vip={"web": {"nodes": ["n1", "n2"]}})
+    checks = {"n1": {"prefer": {"exec": ["/bin/true"], "weight": -10, "rise": 1}},
+              "n2": {"link-eth0": {"interface": "eth0", "rise": 1}},
+              "n3": {"web": {"exec": ["/bin/false"]}}}
+    for name, check in checks.items():
+        cluster[name].write_config({**cluster.config, "check": check})
+    cluster.start().settle("n1")
+    cluster.wait_until(lambda: "n2" in cluster["n1"].vip()["verified_by"],
+                       "n2 has reported its link, and so its checks", SECONDS)
+    assert cluster["n3"].status()["checks"][0]["ok"] is False
+    for name in checks:
+        wait_codes(cluster, name)
+
+
+@timing.sensitive()
+def test_a_lost_network_or_default_route_is_reported_but_bars_no_failover(make_cluster):
+    cluster = make_cluster(2, vip={"web": {"address": ["10.77.0.100", "fd99::100"]}})
+    host, standby = cluster.net.hosts["n2"].ns, cluster["n2"]
+    host.ip("address add fd99::2/64 dev eth0")
+    host.ip("route add default via 10.77.0.254")
+    cluster.start().settle("n1")
+    wait_codes(cluster, "n1")  # it has never had either
+    assert cluster["n1"].status()["lost_default_routes"] == []
+    host.ip("route del default")
+    assert "has lost its default route for IPv4" in standby.tool("status").stdout
+    host.ip("address del fd99::2/64 dev eth0")
+    wait_codes(cluster, "n2", "network_lost")
+    assert cluster["n1"].tool("drain").returncode == 0
+    cluster.settle("n2")
+    host.ip("address add fd99::2/64 dev eth0")
+    wait_codes(cluster, "n2")

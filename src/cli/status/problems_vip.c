@@ -347,18 +347,19 @@ static bool judge_switchover(const struct view *view, const struct snapshot_vip 
                              const char *holder)
 {
     const struct snapshot_list *holders = &vip->holders;
+    const enum status status = problems_is_down(vip) ? STATUS_CRITICAL : STATUS_WARNING;
 
     if (!holders->is_known || holders->count > 0)
         return vip->state == VIP_IS_CLAIMING;
     if (snapshot_equals(vip->mode, "quorum") && vip->service.is_known) {
-        problems_add(view, WARNING("service_stopping"),
+        problems_add(view, PROBLEM(status, "service_stopping"),
                      "VIP %s is not served until its service has stopped on %s", vip->name, holder);
         problems_remedy(view, "%s on %s; the wait ends after service_stop_timeout",
                         view->facts->container ? "check the service" : "run 'systemctl list-jobs'",
                         holder);
     } else if (vip->tier > 0) {
-        problems_add(view, WARNING("vip_releasing"), "VIP %s is being released by %s", vip->name,
-                     holder);
+        problems_add(view, PROBLEM(status, "vip_releasing"), "VIP %s is being released by %s",
+                     vip->name, holder);
         problems_refer(view, "", holder, " if this persists");
     }
     return true;

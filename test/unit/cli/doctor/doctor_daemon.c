@@ -216,7 +216,7 @@ static void test_problems_are_those_of_the_status_with_their_severity(void **sta
     answer(patient, TWO("\"state\": \"left\", \"crashed\": true"));
     expect(patient, peers, DOCTOR_WARN, "crashed on node two", "journalctl");
     answer(patient, "{\"node\": \"one\", \"swarm_split\": [\"one\", \"two\"], \"vips\": "
-                    "[{\"state\": \"fault\"}]}");
+                    "[{\"state\": \"fault\", \"verdict\": \"unknown\"}]}");
     expect(patient, daemon_line, DOCTOR_FAIL, "held by nobody; warning: one and two",
            "See the other findings; compare");
 }

@@ -230,6 +230,7 @@ static void test_json_begins_with_the_verdict_and_keeps_unknown_keys(void **stat
                                  "  \"problem_codes\": [],\n"
                                  "  \"problem_levels\": [],\n"
                                  "  \"problem_remedies\": [],\n"
+                                 "  \"problem_folded\": [],\n"
                                  "  \"vips\": [\n"
                                  "    {\n"
                                  "      \"since_ms\": 10000,\n"

@@ -47,6 +47,32 @@ static void test_columns_are_as_wide_as_their_widest_cell(void **state)
     table_deinit(&table);
 }
 
+static void test_a_narrow_table_keeps_the_most_useful_columns_that_fit(void **state)
+{
+    static const char *const optional[] = {"WHY", "HOLDER", NULL};
+    static const struct {
+        size_t room;
+        const char *text;
+    } cases[] = {
+        {20, "VIP  HOLDER  WHY\nweb  n1      started\n"},
+        {19, "VIP  WHY\nweb  started\n"},
+        {11, "VIP  HOLDER\nweb  n1\n"},
+        {1, "VIP\nweb\n"},
+    };
+    struct table table;
+    (void)state;
+
+    table_init(&table, headings, 3);
+    add_row(&table, "web", "n1", "started");
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        table_fit(&table, cases[i].room, optional);
+        char *text = printed(&table, false);
+        assert_string_equal(text, cases[i].text);
+        free(text);
+    }
+    table_deinit(&table);
+}
+
 static void test_colour_does_not_move_columns(void **state)
 {
     struct table table;
@@ -133,6 +159,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_columns_are_as_wide_as_their_widest_cell),
+        cmocka_unit_test(test_a_narrow_table_keeps_the_most_useful_columns_that_fit),
         cmocka_unit_test(test_colour_does_not_move_columns),
         cmocka_unit_test(test_a_character_of_two_bytes_is_one_wide),
         cmocka_unit_test(test_a_table_grows_and_a_row_that_is_not_whole_is_left_out),

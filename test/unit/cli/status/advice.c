@@ -221,9 +221,9 @@ static void test_a_better_node_that_waits_is_not_called_missing(void **state)
 {
     static const struct advice cases[] = {
         {WAITS(1), {FIT}, "unhealthy: b has not taken over yet", "no healthy candidate"},
-        {WAITS(2), {FIT}, "drained: b has not taken over yet", "no other candidate"},
+        {WAITS(2), {FIT}, "drained: b has not taken over yet", "no other node"},
         {WAITS(1), {FIT ",'unhealthy_vips':['v']"}, "no healthy candidate", "not taken over"},
-        {WAITS(2), {FIT ",'drained_vips':['v']"}, "no other candidate", "not taken over"},
+        {WAITS(2), {FIT ",'drained_vips':['v']"}, "b is drained too", "not taken over"},
     };
 
     (void)state;
@@ -274,17 +274,11 @@ static void test_a_node_with_another_key_is_not_called_a_foreign_host(void **sta
     assert_advice(cases, sizeof(cases) / sizeof(cases[0]));
 }
 
-#define PROBED  HELD ",'addresses':['::1'],'verified_by':['b'],"
-#define CLAIMED HELD ",'reason_code':'vacant','since_ms':900,"
-
 static void test_a_host_that_has_stopped_answering_is_no_conflict(void **state)
 {
     static const struct advice cases[] = {
-        {PROBED "'conflict':{'last_ms':14000}", {ALIVE, DEAD}, "outside the cluster", "both"},
-        {PROBED "'conflict':{'last_ms':16000}", {ALIVE, DEAD}, "c is dead", "outside the cluster"},
-        {HELD ",'conflict':{'last_ms':50000}", {ALIVE, DEAD}, "outside the cluster", "both"},
-        {CLAIMED "'conflict':{'last_ms':100}", {ALIVE, DEAD}, "outside the cluster", "both"},
-        {CLAIMED "'conflict':{'last_ms':2000}", {ALIVE, DEAD}, "c is dead", "outside the cluster"},
+        {HELD ",'conflict':{'ended':false}", {ALIVE, DEAD}, "outside the cluster", "both"},
+        {HELD ",'conflict':{'ended':true}", {ALIVE, DEAD}, "c is dead", "outside the cluster"},
     };
 
     (void)state;

@@ -134,7 +134,7 @@ static void test_no_standby_names_a_node_that_helps(void **state)
     assert_said(NO_STANDBY("available", WITNESS STOPPED("b")), STATUS_WARNING,
                 "start vipgossipd' on b");
     assert_said(NO_STANDBY("available", WITNESS STOPPED("b") STOPPED("c")), STATUS_WARNING,
-                "run 'systemctl start vipgossipd' on b and c, or only on those that may hold");
+                "run 'systemctl start vipgossipd' on b and c");
 }
 
 static void test_a_silent_host_is_told_from_a_daemon_that_is_down(void **state)
@@ -239,7 +239,7 @@ static void test_a_cause_comes_first_and_equal_problems_are_one(void **state)
     assert_int_equal(json_unpack(facts, "{s:[sss!]}", "problems", &cause, &effect, &other), 0);
     assert_int_equal(json_array_size(problems.critical), 3);
     assert_string_equal(cause, "check web failed on a: refused");
-    assert_non_null(strstr(effect, "is up (also VIP h1, h2, h3 and 15 more)"));
+    assert_non_null(strstr(effect, "can take over (also VIP h1, h2, h3 and 15 more)"));
     assert_non_null(strstr(other, "VIP h19 is held by b"));
     problems_deinit(&problems);
     json_decref(facts);

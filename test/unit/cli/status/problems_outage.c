@@ -1,0 +1,178 @@
+// SPDX-License-Identifier: MIT
+/* What status makes of the daemon's verdict, and of checks. This node is "a". */
+#include "shared/json_field.h"
+#include "status/problems.h"
+#include "tool_support.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+#define VERDICT(value, cause) \
+    "'verdict':'" value "','verdict_cause':'" cause "','verdict_reason':'REASON'"
+#define HELD      "'holder':'a','holders':['a'],"
+#define SERVED    HELD "'verdict':'served'"
+#define UNHEALTHY HELD "'tier':1," VERDICT("down", "unhealthy")
+#define ALIVE     "'state':'alive'"
+#define FAILING   ALIVE ",'healthy':false,'failed_check':'web'"
+#define DRAINED   ALIVE ",'healthy':true,'drained':true"
+#define DEAD      "'state':'dead','last_heard_ms':9000"
+#define FAILED    "'ok':false,'detail':'refused'"
+
+/* The keys of each object, as JSON with ' for ". */
+struct row {
+    const char *vip;
+    const char *a;
+    const char *b;
+    const char *check;
+    const char *codes; /* each followed by a space; "!" marks CRITICAL, and "~" a folded one */
+    const char *first; /* part of "TEXT: REMEDY" */
+};
+
+static void list_codes(const json_t *list, const char *mark, FILE *out)
+{
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        const json_t *problem = json_array_get(list, i);
+
+        (void)fprintf(out, "%s%s%s ", json_field_text(problem, "code"), mark,
+                      json_is_true(json_object_get(problem, "folded")) ? "~" : "");
+    }
+}
+
+static void assert_row(struct row row)
+{
+    char text[2048];
+    char codes[256] = "";
+    FILE *out = fmemopen(codes, sizeof(codes), "w");
+    struct problems problems;
+
+    (void)snprintf(
+        text, sizeof(text),
+        "{'node':'a','interval_ms':200,'vips':[{'name':'v','since_ms':99999,%s}],"
+        "'nodes':[{'name':'a','self':true,%s},{'name':'b',%s}],'checks':[{'name':'web',%s}]}",
+        row.vip, snapshot_text_or(row.a, ALIVE), snapshot_text_or(row.b, ALIVE),
+        snapshot_text_or(row.check, "'ok':true"));
+    json_t *facts = parse_facts(text);
+
+    problems_find(facts, NULL, &problems);
+    list_codes(problems.critical, "!", out);
+    list_codes(problems.warnings, "", out);
+    assert_int_equal(fclose(out), 0);
+    assert_string_equal(codes, row.codes);
+
+    const json_t *first = json_array_get(
+        problems.status == STATUS_CRITICAL ? problems.critical : problems.warnings, 0);
+
+    (void)snprintf(text, sizeof(text), "%s: %s", json_field_text_or(first, "text", ""),
+                   json_field_text_or(first, "remedy", ""));
+    if (row.first != NULL && strstr(text, row.first) == NULL)
+        fail_msg("%s", text);
+    problems_deinit(&problems);
+    json_decref(facts);
+}
+
+#define ROW(...) assert_row((struct row){__VA_ARGS__})
+
+static void test_an_outage_is_named_once_and_keeps_its_codes(void **state)
+{
+    (void)state;
+    ROW(.vip = UNHEALTHY, .a = FAILING, .b = FAILING, .check = FAILED,
+        .codes = "holder_unhealthy! check_failed!~ node_unhealthy~ ",
+        .first = "v is down: REASON: repair the checked service (result on a: refused)");
+    ROW(.vip = VERDICT("down", "not_ready"), .codes = "no_candidate! ",
+        .first = "v is down: REASON");
+    ROW(.vip = HELD "'conflict':{'mac':'MAC'}," VERDICT("down", "address_conflict"),
+        .codes = "address_conflict! ", .first = "(MAC, ");
+}
+
+static void test_different_causes_are_not_folded(void **state)
+{
+    (void)state;
+    ROW(.vip = UNHEALTHY, .a = FAILING, .b = ALIVE ",'healthy':false", .check = FAILED,
+        .codes = "holder_unhealthy! check_failed! node_unhealthy ");
+}
+
+static void test_status_is_never_better_than_the_verdict(void **state)
+{
+    (void)state;
+    ROW(.vip = HELD VERDICT("down", "new"), .codes = "vip_down! ", .first = "v is down: REASON");
+    ROW(.vip = HELD VERDICT("unknown", "new"), .codes = "vip_unknown ");
+}
+
+static void test_a_move_or_a_start_is_no_outage(void **state)
+{
+    (void)state;
+    ROW(.vip = "'verdict':'served'", .codes = "");
+    ROW(.vip = VERDICT("unknown", "starting"), .codes = "");
+    ROW(.vip = SERVED ",'tier':1", .a = FAILING, .check = FAILED, .codes = "check_failed ");
+}
+
+static void test_undrain_is_advised_only_if_it_ends_the_outage(void **state)
+{
+    (void)state;
+    ROW(.vip = UNHEALTHY, .b = DRAINED, .codes = "holder_unhealthy! ",
+        .first = "REASON: run 'vipgossip undrain' on b");
+    ROW(.vip = VERDICT("down", "drained"), .b = ALIVE ",'drained_vips':['v']",
+        .codes = "no_candidate! ", .first = "'vipgossip undrain --vip v' on b");
+    ROW(.vip = UNHEALTHY ",'candidates':['a']", .b = DRAINED, .codes = "holder_unhealthy! ",
+        .first = "REASON: repair");
+    ROW(.vip = UNHEALTHY, .b = ALIVE ",'healthy':false,'drained':true",
+        .codes = "holder_unhealthy! node_unhealthy ", .first = "REASON: repair");
+}
+
+static void test_a_node_that_hears_nobody_blames_nobody(void **state)
+{
+    (void)state;
+    ROW(.vip = VERDICT("unknown", "isolated"), .b = DEAD, .codes = "vip_unknown! node_dead ");
+    ROW(.vip = HELD VERDICT("unknown", "isolated"), .b = DEAD, .codes = "node_dead ",
+        .first = "cannot tell");
+    ROW(.vip = SERVED ",'fell_silent':{'node':'b','count':3},'moves':7", .b = DEAD,
+        .codes = "vip_flapping node_dead ", .first = "'vipgossip events'");
+}
+
+static void test_failed_probes_alone_blame_neither_side(void **state)
+{
+    (void)state;
+    ROW(.vip = SERVED ",'unverified_by':['b']", .codes = "standby_cut_off ",
+        .first = "either side");
+}
+
+static void test_two_voters_are_told_to_add_a_witness(void **state)
+{
+    (void)state;
+    ROW(.vip = HELD "'no_standby_ms':10000," VERDICT("unprotected", "no_quorum"),
+        .codes = "no_standby ", .first = "add a witness");
+}
+
+static void test_a_check_counts_only_where_it_shows_a_fault(void **state)
+{
+    (void)state;
+    ROW(.vip = SERVED, .check = FAILED ",'decides':false", .codes = "");
+    ROW(.vip = SERVED, .check = FAILED ",'weight':5", .codes = "");
+    ROW(.vip = SERVED, .check = FAILED ",'weight':-5", .codes = "check_failed ");
+    ROW(.vip = SERVED, .check = FAILED ",'streak':1", .codes = "check_failed ",
+        .first = "check web is recovering");
+    ROW(.vip = SERVED ",'other_checks_on':['b']", .codes = "");
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_an_outage_is_named_once_and_keeps_its_codes),
+        cmocka_unit_test(test_different_causes_are_not_folded),
+        cmocka_unit_test(test_status_is_never_better_than_the_verdict),
+        cmocka_unit_test(test_a_move_or_a_start_is_no_outage),
+        cmocka_unit_test(test_undrain_is_advised_only_if_it_ends_the_outage),
+        cmocka_unit_test(test_a_node_that_hears_nobody_blames_nobody),
+        cmocka_unit_test(test_failed_probes_alone_blame_neither_side),
+        cmocka_unit_test(test_two_voters_are_told_to_add_a_witness),
+        cmocka_unit_test(test_a_check_counts_only_where_it_shows_a_fault),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -299,10 +299,10 @@ FAULTS = {
         blocked_port, {name: "VIP web cannot fail over to n1: cut off from the VIP's network"
                        for name in ("n1", "n2", "n3")}, "n2", has_second_path=True),
     "a network that drops the VIP": Fault(
-        port_security, {name: "VIP web is held by n1 but unreachable"
+        port_security, {name: "web is down: it is unreachable on n1"
                         for name in ("n1", "n2", "n3")}, "n2", seconds=60),
     "a kernel that does not answer for the VIP": Fault(
-        unreachable_by_sysctl, {"n3": "VIP web is held by n1 but unreachable"}, "n3",
+        unreachable_by_sysctl, {"n3": "web is down: it is unreachable on n1"}, "n3",
         seconds=60),
     "a host outside the cluster that has the VIP": Fault(
         stranger, {"n1": "VIP web is also used by a host outside the cluster",

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /* What a record omits to fit into a datagram [SPEC F6]. */
+#include "trim.h"
 #include "core_support.h"
 #include "health/swarm.h"
-#include "trim.h"
 
 static struct record_vip longest_entry(uint8_t vip, bool has_optional)
 {

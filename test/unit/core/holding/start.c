@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /* The hello of a node, and its clean shutdown [SPEC R40..R43, R66]. */
+#include "holding/start.h"
 #include "base/timing.h"
 #include "core_support.h"
-#include "holding/start.h"
 
 #define DETECTION_NS timing_detection(T_NS)
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
-#include "host/local.h"
 #include "keeper/lookup.h"
+#include "host/local.h"
 
 #include <arpa/inet.h>
 #include <setjmp.h>

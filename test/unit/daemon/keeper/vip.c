@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
-#include "common/clock.h"
 #include "keeper/vip.h"
+#include "common/clock.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

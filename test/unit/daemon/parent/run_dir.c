@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* What the keeper does with processes and sockets that need no privilege. */
-#include "launch/reader.h"
 #include "run_dir.h"
+#include "launch/reader.h"
 #include "systemd.h"
 
 #include <errno.h>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
-#include "host/frame.h"
 #include "host/vrrp.h"
+#include "host/frame.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
-#include "ipc/ipc.h"
 #include "ipc/checker.h"
+#include "ipc/ipc.h"
 #include "ipc/setup.h"
 
 #include <errno.h>

@@ -62,7 +62,7 @@ checked_c() {
             name=${file##*/}
             case $name in
             *.c) echo "$file" ;;
-            *.h) find src test -name "${name%.h}.c" | grep . ||
+            *.h) find "${file%%/*}" -name "${name%.h}.c" | grep . ||
                 grep -rlE "^#include \"(.*/)?$name\"" --include='*.c' src test | sort | head -n 3 ;;
             esac
         done)

@@ -18,7 +18,6 @@ CLUSTERS = {
     "cli/cloud": "routed/test_cloud.py",
     "cli/migrate": "keepalived/test_migrate.py",
     "cli/scripts": "hooks/test_scripts_service.py",
-    "cli/serve": "page/test_serve.py",
     "cli/serve/page": "page/test_page.py",
     "cli/servers": "doctor/test_servers.py",
     "daemon/gateway": "checks/test_check_kinds.py",

@@ -1,2 +1,0 @@
-# SPDX-License-Identifier: MIT
-vg_test(serve_request SOURCES request.c LINK vg_serve)

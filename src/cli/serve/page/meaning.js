@@ -149,7 +149,7 @@ function banner(age) {
       level,
       items: facts.problems
         .map((problem, i) => item(problem, facts.problem_remedies[i], facts.problem_levels[i]))
-        .filter((_, i) => !facts.problem_folded?.[i]),
+        .filter((_, i) => !facts.problem_folded[i]),
       detail: !facts.starting && !facts.waits_for && badge(vipTone, overview()),
     };
   if (facts.starting)

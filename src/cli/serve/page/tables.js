@@ -126,6 +126,8 @@ function pathLines() {
 function checkState(check) {
   if (check.ok) return badge('good', 'ok');
   if (check.ok === null) return badge('idle', check.streak > 0 ? 'rising' : 'unknown');
+  if (check.decides === false) return badge('idle', 'failed, with no effect here');
+  if (check.weight > 0) return badge('idle', 'failed');
   const isIdleRole = check.role && check.detail !== null && !check.error;
   return isIdleRole ? badge('idle', 'not here') : badge('bad', 'failed');
 }

@@ -14,7 +14,7 @@ if(NOT VG_ASAN AND NOT VG_COVERAGE)
     COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/libraries.py ${CMAKE_SOURCE_DIR}
             $<TARGET_FILE:vipgossipd> $<TARGET_FILE:vipgossip> $<TARGET_FILE:vipgossip-engine>
             $<TARGET_FILE:vipgossip-checker> $<TARGET_FILE:vipgossip-serve>
-            $<TARGET_FILE:vipgossip-cloud>)
+            $<TARGET_FILE:vipgossip-cloud> $<TARGET_FILE:vipgossip-webhook>)
   set_tests_properties(package_libraries PROPERTIES TIMEOUT 300 SKIP_RETURN_CODE 77)
   # Two builds of one tree are the same, wherever it lies.
   file(RELATIVE_PATH BUILD ${CMAKE_SOURCE_DIR} ${CMAKE_BINARY_DIR})
@@ -23,6 +23,6 @@ if(NOT VG_ASAN AND NOT VG_COVERAGE)
             -e ${CMAKE_SOURCE_DIR}/src/ -e ${CMAKE_SOURCE_DIR}/${BUILD}
             $<TARGET_FILE:vipgossipd> $<TARGET_FILE:vipgossip> $<TARGET_FILE:vipgossip-engine>
             $<TARGET_FILE:vipgossip-checker> $<TARGET_FILE:vipgossip-serve>
-            $<TARGET_FILE:vipgossip-cloud>)
+            $<TARGET_FILE:vipgossip-cloud> $<TARGET_FILE:vipgossip-webhook>)
   set_tests_properties(package_names_no_build_directory PROPERTIES TIMEOUT 60)
 endif()

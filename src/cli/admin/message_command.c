@@ -1,12 +1,40 @@
 // SPDX-License-Identifier: MIT
-/* `vipgossip message`: makes the daemon call its hook, and prints the result. */
+/* `vipgossip message`: makes the daemon test its webhook and its hook, and prints the results. */
 #include "admin/command.h"
 #include "ipc/control.h"
 #include "shared/json_field.h"
 #include "shared/query.h"
 
-/* Added to hook_timeout, for earlier calls in the queue. */
+/* Added to the timeouts, for earlier calls and messages in the queue. */
 #define QUEUE_WAIT_MS 20000
+
+/* Prints the result of one test, if there is one. Returns false if the test has failed. */
+static bool print_result(const struct invocation *invocation, const char *what, const char *output,
+                         const char *failure)
+{
+    if (output != NULL)
+        (void)fprintf(invocation->streams.out, "the %s has accepted the test message%s%s\n", what,
+                      output[0] != '\0' ? ": " : "", output);
+    if (failure != NULL)
+        cli_error(invocation->streams.err, "the %s failed: %s", what,
+                  failure[0] != '\0' ? failure : "see the daemon's log");
+    return failure == NULL;
+}
+
+static int print_results(const struct invocation *invocation, const json_t *answer)
+{
+    const bool webhook_works =
+        print_result(invocation, "webhook", json_field_text(answer, "webhook_reply"),
+                     json_field_text(answer, "webhook_failure"));
+    const bool hook_works = print_result(invocation, "hook", json_field_text(answer, "output"),
+                                         json_field_text(answer, "failure"));
+    const bool is_pending = json_field_number(answer, "timeout_ms") > 0;
+
+    if (is_pending)
+        cli_error(invocation->streams.err,
+                  "the test message is still waiting; see the daemon's log");
+    return webhook_works && hook_works && !is_pending ? CLI_DONE : CLI_REFUSED;
+}
 
 int message_command(const struct invocation *invocation)
 {
@@ -21,17 +49,8 @@ int message_command(const struct invocation *invocation)
         query_pause_ms(QUERY_POLL_MS);
         code = query_daemon(invocation, CONTROL_TEST_RESULT, &answer);
     }
-    const char *output = json_field_text(answer, "output");
-    const char *failure = json_field_text_or(answer, "failure", "it has not been called yet");
-
-    if (code == CLI_DONE && output != NULL) {
-        (void)fprintf(invocation->streams.out, "the hook has accepted the test message%s%s\n",
-                      output[0] != '\0' ? ": " : "", output);
-    } else if (code == CLI_DONE) {
-        cli_error(invocation->streams.err, "the hook failed: %s",
-                  failure[0] != '\0' ? failure : "see the daemon's log");
-        code = CLI_REFUSED;
-    }
+    if (code == CLI_DONE)
+        code = print_results(invocation, answer);
     json_decref(answer);
     return code;
 }

@@ -249,6 +249,7 @@ void problems_judge(const struct snapshot *facts, struct problems *ret)
     judge_reload(&view, &facts->reload);
     problems_find_redundancy(&view);
     problems_find_weakness(&view);
+    problems_find_webhook(&view);
     problems_name_outages(&view);
     merge_equal(ret->critical);
     merge_equal(ret->warnings);

@@ -145,3 +145,4 @@ enum status problems_status_of_waiting(const struct view *view);
 /* Reports a peer's failed check. This node's own are reported one by one. */
 void problems_find_health(const struct view *view, const struct snapshot_node *node);
 void problems_find_node(const struct view *view, const struct snapshot_node *node);
+void problems_find_webhook(const struct view *view);

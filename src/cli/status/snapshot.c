@@ -143,6 +143,9 @@ FIELDS(refusal, STATUS_refusal(ROW));
 #define OWNER struct snapshot_missing
 FIELDS(missing, STATUS_missing(ROW));
 #undef OWNER
+#define OWNER struct snapshot_webhook
+FIELDS(webhook, STATUS_webhook(ROW));
+#undef OWNER
 #define OWNER struct snapshot_reload
 FIELDS(reload, STATUS_reload(ROW));
 #undef OWNER

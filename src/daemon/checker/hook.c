@@ -61,10 +61,9 @@ static struct sentence describe_event(const struct hook *hook, const struct ipc_
     };
     struct sentence ret;
 
-    (void)snprintf(ret.text, sizeof(ret.text), "%s (cluster %s): %s %s %s: %s%s%s", hook->node,
+    (void)snprintf(ret.text, sizeof(ret.text), "%s (cluster %s): %s %s %s: %s", hook->node,
                    hook->conf->cluster, parts[call->event].kind, parts[call->event].name,
-                   parts[call->event].predicate, call->reason,
-                   call->others[0] != '\0' ? ". The same goes for " : "", call->others);
+                   parts[call->event].predicate, call->reason);
     return ret;
 }
 

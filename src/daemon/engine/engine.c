@@ -13,12 +13,15 @@
  *   sideband          datagrams that bypass the core: parcels, key probes and last wills
  *   drain             drain and undrain requests
  *   take_request      take and release requests
+ *   message_request   requests for a test message
  *   reconcile         keeps cloud addresses on the holder, through the hook
  *   step              passes one event to the core and executes its actions
  *   notifier          schedules the scripts of the notify sections
  *   verdicts          keeps the verdict of each VIP up to date
  *   report            reports changes to the log and the event history
- *   report_hook       calls the hook, and decides what a person is told
+ *   report_hook       calls the hook
+ *   webhook_link      messages to and from the webhook process
+ *   situation         describes the cluster for that process
  *   control           the control socket
  *   state_link        messages to and from the state process
  *   parent_link       messages to and from the parent
@@ -150,6 +153,7 @@ static void on_status(void *arg, struct pack *pack)
 
     engine->now = mono_max(engine->now, clock_now());
     verdicts_update(engine);
+    webhook_link_read(&engine->webhook);
     facts_pack(engine, pack);
 }
 
@@ -180,7 +184,7 @@ static int open_inputs(struct engine *engine, const struct engine_descriptors *d
                                            .reload = reload_request,
                                            .forget = peering_forget,
                                            .keys = keyprobe_request,
-                                           .test = report_test,
+                                           .test = message_request_serve,
                                            .arg = engine};
 
     engine->pools.inventories.send = parcels_send;
@@ -265,7 +269,7 @@ static void on_second(struct engine *engine)
         redundancy_sample(&engine->redundancy, &engine->conf, &engine->members.discovery,
                           clock_now());
         report_absences(engine);
-        report_flush(engine, false);
+        webhook_link_every_second(engine);
     }
     if (engine->running && mono_elapsed(clock_now(), engine->started) >= MISMATCH_AFTER_NS)
         warn_of_key_mismatch(engine);
@@ -288,6 +292,7 @@ static void on_prepare(uv_prepare_t *prepare)
     peering_step_name(engine);
     next = mono_min(next, pools_step(engine));
     next = mono_min(next, verdicts_step(engine));
+    next = mono_min(next, webhook_link_step(engine));
     next = mono_min(next, driver_deadline(engine));
     next = mono_min(next, connections_link_deadline(&engine->connections));
     clock_timer_set(&engine->timer, mono_min(next, mono_add(engine->second_due, SECOND_SLACK_NS)));
@@ -344,7 +349,7 @@ static void close_all(struct engine *engine)
     uv_close((uv_handle_t *)&engine->bind, NULL);
     clock_timer_close(&engine->timer);
     channel_close(&engine->keeper.channel);
-    report_flush(engine, true);
+    webhook_link_close(engine);
     checker_link_close(&engine->checker);
     channel_close(&engine->connections.channel);
     peering_store_tombstones(engine);
@@ -379,6 +384,7 @@ int engine_run(const struct ipc_setup *setup, const struct engine_descriptors *d
     verdicts_reset(engine, UINT32_MAX);
     engine->orphan_until = MONO_NEVER;
     engine->alive_fd = descriptors->own_alive;
+    engine->webhook.fd = descriptors->webhook;
     if (apply_setup(engine, setup, descriptors->parent) == 0) {
         error = open_all(engine, descriptors);
         if (error == 0)

@@ -291,6 +291,30 @@ static void pack_redundancy(const struct redundancy *redundancy, const struct co
     pack_end(pack);
 }
 
+/* The webhook process replies to each situation, unless it has crashed or hangs. */
+#define WEBHOOK_SILENCE_NS (5 * NS_PER_S)
+
+static void pack_webhook(const struct webhook_link *link, struct mono now, struct pack *pack)
+{
+    if (link->situation == NULL) {
+        pack_key_nil(pack, STATUS_KEY(top, webhook));
+        return;
+    }
+    struct mono since = {link->delivery.failing_since_ns};
+    const char *error = since.ns != 0 ? link->delivery.error : NULL;
+
+    if (link->unanswered.ns != 0 && mono_elapsed(now, link->unanswered) > WEBHOOK_SILENCE_NS) {
+        since = link->unanswered;
+        error = "vipgossip-webhook does not respond";
+    }
+    pack_key_map(pack, STATUS_KEY(top, webhook));
+    pack_key_uint(pack, STATUS_KEY(webhook, queued), link->delivery.queued);
+    pack_key_uint(pack, STATUS_KEY(webhook, dropped), link->delivery.dropped);
+    pack_key_text(pack, STATUS_KEY(webhook, error), error);
+    pack_key_age(pack, STATUS_KEY(webhook, failing_ms), since, now);
+    pack_end(pack);
+}
+
 void facts_pack(const struct engine *engine, struct pack *pack)
 {
     const struct conf *conf = &engine->conf;
@@ -326,6 +350,7 @@ void facts_pack(const struct engine *engine, struct pack *pack)
     pack_redundancy(&engine->redundancy, conf, engine->now, pack);
     pack_drain(engine, pack);
     pack_reload(&engine->reload, pack);
+    pack_webhook(&engine->webhook, engine->now, pack);
     pack_counters(engine, pack);
     pack_end(pack);
 }

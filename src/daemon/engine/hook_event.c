@@ -102,45 +102,6 @@ struct ipc_hook_call *hook_event_of_node(enum ipc_hook_event event, const struct
     return call;
 }
 
-/* Returns true if events[later] can be told as part of events[first], without overtaking another
- * message about its VIP. */
-static bool can_merge(struct ipc_hook_call *const *events, unsigned first, unsigned later)
-{
-    const struct ipc_hook_call *call = events[later];
-
-    for (unsigned i = first; i < later; i++)
-        if (strcmp(events[i]->vip, call->vip) == 0)
-            return false;
-    return call->is_routine == 0 && call->event <= IPC_EVENT_REASSERT &&
-           call->event == events[first]->event && strcmp(call->reason, events[first]->reason) == 0;
-}
-
-void hook_event_merge(struct ipc_hook_call *const *events, unsigned count)
-{
-    char name[IPC_HOOK_NAME_MAX];
-
-    for (unsigned first = 0; first < count; first++) {
-        char *list = events[first]->others;
-        size_t used = 0;
-        unsigned more = 0;
-
-        for (unsigned i = first + 1; i < count && events[first]->is_routine == 0; i++) {
-            if (!can_merge(events, first, i))
-                continue;
-            events[i]->is_routine = 1;
-            (void)ipc_hook_call_name(events[i]->vip, events[i]->service, name);
-            if (used + strlen(name) + sizeof ",  and 99 more" > IPC_HOOK_OTHERS_MAX) {
-                more++;
-            } else {
-                used += (size_t)snprintf(list + used, IPC_HOOK_OTHERS_MAX - used, "%s%s",
-                                         used > 0 ? ", " : "", name);
-            }
-        }
-        if (more > 0)
-            (void)snprintf(list + used, IPC_HOOK_OTHERS_MAX - used, " and %u more", more);
-    }
-}
-
 static struct absence *find_absence(struct absences *absences, uint32_t id)
 {
     for (unsigned i = 0; i < NODES_MAX; i++)
@@ -192,7 +153,7 @@ void absences_note_renamed(struct absences *absences, const char *name)
 /* After a pause, a standby is heard again only with its next heartbeat [SPEC R2]. */
 #define STANDBY_BEAT_MAX_NS (5 * NS_PER_S)
 
-static uint64_t absence_delay_ns(const struct conf *conf)
+uint64_t absence_delay_ns(const struct conf *conf)
 {
     return span_max(ABSENCE_DELAY_NS, conf_pause_tolerance_ns(conf) + STANDBY_BEAT_MAX_NS);
 }

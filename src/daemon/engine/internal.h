@@ -24,6 +24,7 @@
 #include "engine/text.h"
 #include "engine/udp.h"
 #include "engine/verdict_text.h"
+#include "engine/webhook_link.h"
 #include "ipc/setup.h"
 #include "ipc/status.h"
 
@@ -65,15 +66,8 @@ struct keyprobe {
     uint64_t use_first; /* bit per node that replied with this node's first key */
 };
 
-#define HOOK_BURST_MAX (2 * VIPS_MAX)
-
 /* State of report_hook.c. */
-struct hook_queue {
-    unsigned count; /* calls that wait in `burst` */
-    struct ipc_hook_call *burst[HOOK_BURST_MAX];
-    uint8_t unexplained[HOOK_BURST_MAX]; /* see call() */
-    struct mono begun;
-    struct mono due;
+struct hook_history {
     uint32_t was_held;                  /* bit per VIP that has lost a holder since the start */
     uint32_t failed_checks[CHECKS_MAX]; /* ids of the checks that were reported as failed */
     struct ipc_hook_result test;        /* of the last test message; `end` is 0 meanwhile */
@@ -101,6 +95,7 @@ struct engine {
     struct mono verdicts_due;
     struct core *core;
     int alive_fd; /* IPC_FD_OWN_ALIVE, or -1 */
+    struct webhook_link webhook;
     struct udp udp;
     struct parent_link parent;
     struct keeper_link keeper;
@@ -133,7 +128,7 @@ struct engine {
     struct verdict_state verdicts[VIPS_MAX];
     char verdict_reasons[VIPS_MAX][VERDICT_TEXT];
     struct absences absences;
-    struct hook_queue hook;
+    struct hook_history hook;
     int64_t saved_ms;                  /* time of the last event in `events`, since 1970 */
     int64_t suspected_ms[NODES_MAX];   /* when each node became suspect, likewise */
     uint32_t unseen_holders[VIPS_MAX]; /* id of the holder when this node was cut off */
@@ -311,6 +306,11 @@ const char *drain_set(void *arg, const struct drain_request *order, int64_t uid)
 /* Implements control_source.take. Must not be called from within step_feed(). */
 void take_request_serve(void *arg, const struct take_request *request, struct pack *pack);
 
+/* --- message_request.c --- */
+
+/* Implements control_source.test. */
+void message_request_serve(void *arg, bool sends, struct pack *pack);
+
 /* --- reconcile.c --- */
 
 /* Calls the hook when a cloud assignment is due. Call every second, outside step_feed(). */
@@ -345,18 +345,16 @@ void notifier_stop(struct engine *engine);
 
 /* --- report_hook.c --- */
 
-/* Calls the hook if the change has an event. `detail` is appended to the cause. */
+/* Passes a change to the webhook, and calls the hook if the change has an event. `detail` is
+ * appended to the cause. */
 void report_to_hook(struct engine *engine, const struct change *change, const struct cause *cause,
                     const char *detail);
 
 /* Calls the hook for nodes that were lost or have returned. Call every second. */
 void report_absences(struct engine *engine);
 
-/* Makes the calls that have waited long enough, or all of them. Call every second, and at exit. */
-void report_flush(struct engine *engine, bool at_once);
-
-/* Implements control_source.test. */
-void report_test(void *arg, bool sends, struct pack *pack);
+/* Calls the hook with the event `test`. Returns false if that is not possible. */
+bool report_test(struct engine *engine);
 
 /* Returns the service for which this node holds a pool address, or else the one that last had it.
  * Returns "" for any other VIP. */
@@ -370,6 +368,28 @@ void verdicts_reset(struct engine *engine, uint32_t vips);
 void verdicts_update(struct engine *engine);
 /* Does so if it is due, and returns the next deadline. Call before the loop waits. */
 struct mono verdicts_step(struct engine *engine);
+
+/* --- webhook_link.c; without a webhook, these do nothing --- */
+
+void webhook_link_note(struct engine *engine, const struct change *change,
+                       const struct cause *cause);
+/* Returns the next deadline. Call before the loop waits. */
+struct mono webhook_link_step(struct engine *engine);
+void webhook_link_every_second(struct engine *engine);
+/* Brings `link->delivery` up to date. */
+void webhook_link_read(struct webhook_link *link);
+/* Requests a test message. Returns false if that is not possible. */
+bool webhook_link_test(struct engine *engine);
+/* Sends the last situation. */
+void webhook_link_close(struct engine *engine);
+
+/* --- situation.c; these need `engine->webhook.situation` --- */
+
+/* Records what the next description could not see any more, such as a move and its return. */
+void situation_note(const struct engine *engine, const struct change *change,
+                    const struct cause *cause);
+/* Fills in all of `message` but `is_last`, `reunions` and `test`. */
+void situation_describe(const struct engine *engine, struct ipc_situation *message);
 
 /* --- report.c --- */
 

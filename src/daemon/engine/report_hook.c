@@ -1,47 +1,13 @@
 // SPDX-License-Identifier: MIT
 /*
- * report_hook: calls the hook. It gets every change, because it may act on each VIP. A person needs
- * one message per cause, so the other calls are marked as routine.
+ * report_hook: calls the hook. It gets every change of this node at once, because it may act on
+ * each VIP. What people are told is up to the webhook process.
  */
 #include "internal.h"
 
 #include <stdio.h>
-#include <string.h>
 
 #include "common/name.h"
-
-/* The VIPs of one cause do not move at the same instant. Calls of the webhook therefore wait for a
- * pause of BURST_GAP_NS, but no longer than BURST_MAX_NS. */
-#define BURST_GAP_NS (500 * NS_PER_MS)
-#define BURST_MAX_NS (5 * NS_PER_S)
-
-void report_flush(struct engine *engine, bool at_once)
-{
-    struct hook_queue *notes = &engine->hook;
-
-    if (notes->count == 0 || (!at_once && !mono_reached(clock_now(), notes->due)))
-        return;
-    hook_event_merge(notes->burst, notes->count);
-    for (unsigned i = 0; i < notes->count; i++)
-        checker_link_send(&engine->checker, notes->burst[i]);
-    notes->count = 0;
-}
-
-/* `unexplained` is the former holder if it gave no reason for the move, or else NODE_NONE. */
-static void queue_call(struct engine *engine, struct ipc_hook_call *call, uint8_t unexplained)
-{
-    struct hook_queue *notes = &engine->hook;
-
-    if (notes->count == 0)
-        notes->begun = clock_now();
-    notes->due =
-        mono_min(mono_add(clock_now(), BURST_GAP_NS), mono_add(notes->begun, BURST_MAX_NS));
-    notes->unexplained[notes->count] = unexplained;
-    notes->burst[notes->count++] = call;
-    if (!engine->conf.hook_is_webhook || call->event == IPC_EVENT_TEST ||
-        notes->count == HOOK_BURST_MAX)
-        report_flush(engine, true);
-}
 
 const char *report_service_name(const struct engine *engine, uint8_t vip, bool holds)
 {
@@ -101,22 +67,11 @@ static void call_for_check(struct engine *engine, const struct change *change, c
         /* A role check fails on all nodes but one, and the move that it causes is reported. */
         call->is_routine = is_first_pass || (engine->conf.checks[change->check].role &&
                                              !engine->checks[change->check].is_error);
-        queue_call(engine, call, NODE_NONE);
+        checker_link_send(&engine->checker, call);
     }
 }
 
-/* A node that shuts down gives up its first VIPs before it says why. Once it has, the calls that
- * wait get that cause too. */
-static void explain_queued_calls(struct hook_queue *notes, uint8_t former,
-                                 const struct ipc_hook_call *call)
-{
-    for (unsigned i = 0; i < notes->count; i++)
-        if (notes->unexplained[i] == former)
-            memcpy(notes->burst[i]->reason, call->reason, sizeof call->reason);
-}
-
-static void call_for_vip(struct engine *engine, const struct change *change, enum reason cause,
-                         const char *reason)
+static void call_for_vip(struct engine *engine, const struct change *change, const char *reason)
 {
     const struct vip_view view = engine_vip(engine, change->vip);
     /* Every node logs an address conflict, but only the holder calls the hook. */
@@ -137,9 +92,7 @@ static void call_for_vip(struct engine *engine, const struct change *change, enu
     } else if (call->event == IPC_EVENT_REASSERT) {
         assignment_reassert(&engine->assignments[change->vip], engine->now);
     }
-    if (cause == REASON_HOLDER_LEFT && change->node != NODE_NONE)
-        explain_queued_calls(&engine->hook, change->node, call);
-    queue_call(engine, call, cause == REASON_HOLDER_NOT_READY ? change->node : NODE_NONE);
+    checker_link_send(&engine->checker, call);
 }
 
 static void note_member(struct engine *engine, uint8_t node);
@@ -150,6 +103,7 @@ void report_to_hook(struct engine *engine, const struct change *change, const st
     char reason[TEXT_MAX / 2];
     char who[TEXT_MAX / 4];
 
+    webhook_link_note(engine, change, cause);
     if (change->type == CHANGE_MEMBER) {
         note_member(engine, change->node);
     } else if (change->type == CHANGE_HOLDER) {
@@ -168,7 +122,7 @@ void report_to_hook(struct engine *engine, const struct change *change, const st
         call_for_check(engine, change, reason);
     else if (change->type == CHANGE_VIP || change->type == CHANGE_SPLIT_BRAIN ||
              change->type == CHANGE_CONFLICT)
-        call_for_vip(engine, change, cause->reason, reason);
+        call_for_vip(engine, change, reason);
 }
 
 /* --- nodes that are lost or back --- */
@@ -211,8 +165,8 @@ static bool is_reporter(const struct engine *engine)
                              : view.next == self || view.next == NODE_NONE;
 }
 
-/* Returns the VIP in use that is closest to an outage, or VIP_NONE. Among equals, it prefers one
- * that the lost node could have held. */
+/* Returns the VIP that is known to be closest to an outage, or VIP_NONE. Among equals, it prefers
+ * one that the lost node could have held. */
 static uint8_t find_weakest_vip(const struct engine *engine, const char *lost)
 {
     const int node = conf_node_index(&engine->conf, lost);
@@ -220,12 +174,13 @@ static uint8_t find_weakest_vip(const struct engine *engine, const char *lost)
     int best_rank = INT32_MAX;
 
     EACH_BIT (vip, conf_vips(&engine->conf)) {
+        const enum verdict verdict = engine->verdicts[vip].value;
         const bool was_candidate =
             node >= 0 && (engine->conf.vips[vip].candidates >> node & 1) != 0;
-        const int able = engine_vip(engine, vip).holders == 0 ? 0 : 1 + count_standbys(engine, vip);
+        const int able = verdict == VERDICT_DOWN ? 0 : 1 + count_standbys(engine, vip);
         const int rank = 2 * able + (was_candidate ? 0 : 1);
 
-        if (rank < best_rank && !is_free_pool_address(engine, vip)) {
+        if (rank < best_rank && (verdict == VERDICT_DOWN || verdict_serves(verdict))) {
             best = vip;
             best_rank = rank;
         }
@@ -248,7 +203,7 @@ static bool call_for_node(struct engine *engine, enum ipc_hook_event event, cons
         return false;
     ipc_text_set(call->peer, sizeof call->peer, node);
     ipc_text_set(call->reason, sizeof call->reason, reason);
-    queue_call(engine, call, NODE_NONE);
+    checker_link_send(&engine->checker, call);
     return true;
 }
 
@@ -267,8 +222,8 @@ static void call_for_loss(struct engine *engine, const struct absence *lost)
 
     (void)ipc_hook_call_name(engine->conf.vips[vip].name, report_service_name(engine, vip, false),
                              name);
-    if (engine_vip(engine, vip).holders == 0) {
-        (void)snprintf(reason, sizeof reason, "%s, and VIP %s has no holder", why, name);
+    if (engine->verdicts[vip].value == VERDICT_DOWN) {
+        (void)snprintf(reason, sizeof reason, "%s, and VIP %s is down", why, name);
     } else {
         (void)snprintf(reason, sizeof reason, "%s, and VIP %s has %d standby%s left", why, name,
                        standbys, standbys == 1 ? "" : "s");
@@ -302,24 +257,8 @@ void report_absences(struct engine *engine)
 
 /* --- the test message --- */
 
-void report_test(void *arg, bool sends, struct pack *pack)
+bool report_test(struct engine *engine)
 {
-    struct engine *engine = arg;
-    struct ipc_hook_result *result = &engine->hook.test;
-
-    pack_map(pack);
-    if (sends)
-        *result = (struct ipc_hook_result){.end = 0};
-    if (engine->conf.hook.count == 0) {
-        pack_key_text(pack, "error", "no hook is configured: set `hook`, or VIPGOSSIP_WEBHOOK");
-    } else if (!engine->running ||
-               (sends && !call_for_node(engine, IPC_EVENT_TEST, "", "requested by an operator"))) {
-        pack_key_text(pack, "error", "this node is not running yet: see 'vipgossip status'");
-    } else if (result->end == 0) {
-        pack_key_uint(pack, "timeout_ms", engine->conf.hook_timeout_ns / NS_PER_MS);
-    } else {
-        pack_key_text(pack, result->end == IPC_HOOK_END_DONE ? "output" : "failure",
-                      result->detail);
-    }
-    pack_end(pack);
+    engine->hook.test = (struct ipc_hook_result){.end = 0};
+    return call_for_node(engine, IPC_EVENT_TEST, "", "requested by an operator");
 }

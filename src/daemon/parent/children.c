@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
-/* children: starts each child with its descriptors and privileges. The engine and the checker are
- * separate programs; the others are plain forks, which share the parent's pages. */
+/* children: starts each child with its descriptors and privileges. The engine, the checker and
+ * the webhook process are separate programs; the others are plain forks, which share the parent's
+ * pages. */
 #include "parent.h"
 
 #include "common/clock.h"
@@ -9,15 +10,18 @@
 #include "gateway/process.h"
 #include "ipc/checker.h"
 #include "ipc/ipc.h"
+#include "ipc/webhook.h"
 #include "keeper/process.h"
 #include "log/log.h"
 #include "state/state.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <limits.h>
 #include <sched.h>
 #include <string.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #define EXIT_NOT_EXECUTED 127
@@ -33,6 +37,7 @@ static const char *const names[CHILD_COUNT] = {
     [CHILD_KEEPER] = "vipgossip-keeper",   [CHILD_ENGINE] = "vipgossip-engine",
     [CHILD_CONNS] = "vipgossip-conns",     [CHILD_STATE] = "vipgossip-state",
     [CHILD_GATEWAY] = "vipgossip-gateway", [CHILD_CHECKER] = "vipgossip-checker",
+    [CHILD_WEBHOOK] = "vipgossip-webhook",
 };
 
 int children_init(struct parent *parent)
@@ -171,10 +176,11 @@ static _Noreturn void exec_engine(struct parent *parent, const char *path)
         AT(IPC_FD_STATE) = parent->channels[CHANNEL_ENGINE_DRAINED][0],
         AT(IPC_FD_PARENT) = child->fd,
         AT(IPC_FD_OWN_ALIVE) = child->alive_fd,
+        AT(IPC_FD_WEBHOOK) = parent->channels[CHANNEL_ENGINE_WEBHOOK][0],
     };
     const size_t count = waits ? IPC_FD_EVENTS - LAUNCH_FD_FIRST : sizeof(fds) / sizeof(fds[0]);
 
-    /* The engine must not see the arguments of checks and hooks. */
+    /* The engine must not see the arguments of checks and hooks, or the webhook's URL. */
     explicit_bzero(parent->setup->conf.words, sizeof(parent->setup->conf.words));
     const int setup = ipc_setup_write(parent->setup);
     fds[IPC_FD_CONF - LAUNCH_FD_FIRST] = setup;
@@ -257,6 +263,52 @@ static int start_checker(struct parent *parent)
     return result < 0 ? -1 : 0;
 }
 
+static int open_ledger(const struct parent *parent)
+{
+    return openat(parent->state_directory, IPC_WEBHOOK_LEDGER,
+                  O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK, 0600);
+}
+
+/* state_dir belongs to root or to the daemon's user, so the ledger is opened as its owner. */
+static _Noreturn void exec_webhook(const struct parent *parent)
+{
+    const struct child *child = &parent->children[CHILD_WEBHOOK];
+    struct stat status;
+    const bool is_owner =
+        fstat(parent->state_directory, &status) == 0 && status.st_uid == geteuid();
+    const int ledger = is_owner ? open_ledger(parent) : -1;
+    const int setup = ipc_setup_write(parent->setup);
+    const int error = setup < 0 ? setup : privilege_drop_engine(&parent->user);
+    const int fds[] = {
+        AT(IPC_WEBHOOK_FD_ENGINE) = parent->channels[CHANNEL_ENGINE_WEBHOOK][1],
+        AT(IPC_WEBHOOK_FD_CONF) = setup,
+        AT(IPC_WEBHOOK_FD_PARENT) = child->fd,
+        AT(IPC_WEBHOOK_FD_ALIVE) = child->alive_fd,
+        AT(IPC_WEBHOOK_FD_LEDGER) = is_owner ? ledger : open_ledger(parent),
+    };
+
+    execute(&(struct launch_program){child->name, child->name, parent->webhook_program, fds,
+                                     sizeof(fds) / sizeof(fds[0])},
+            error);
+}
+
+/* A missing program fails in the child, so that it costs the messages but not the VIPs. */
+static int start_webhook(struct parent *parent)
+{
+    struct child *child = &parent->children[CHILD_WEBHOOK];
+    /* The child may wait for the disk, and must not hold the other sockets open meanwhile. */
+    const struct child_fds inherited = {{parent->channels[CHANNEL_ENGINE_WEBHOOK][1],
+                                         parent->state_directory, parent->webhook_program},
+                                        3};
+    const int result = child_fork(child, &inherited);
+
+    if (result == 0 && parent->webhook_program < 0)
+        execute(&(struct launch_program){.path = child->name}, parent->webhook_program);
+    if (result == 0)
+        exec_webhook(parent);
+    return result < 0 ? -1 : 0;
+}
+
 /* A checker that a reload has told to exit is replaced even if the configuration no longer needs
  * one, because events for the former hook may still be in flight. */
 bool children_is_wanted(const struct parent *parent, enum child_id id)
@@ -265,6 +317,8 @@ bool children_is_wanted(const struct parent *parent, enum child_id id)
 
     if (id == CHILD_CHECKER)
         return conf_needs_checker(conf) || parent->checker_retires;
+    if (id == CHILD_WEBHOOK)
+        return conf->webhook.count > 0;
     return id == CHILD_STATE || (id == CHILD_GATEWAY && gateway_is_needed(conf));
 }
 
@@ -272,6 +326,8 @@ int children_replace(struct parent *parent, enum child_id id)
 {
     if (id == CHILD_STATE)
         return start_state(parent);
+    if (id == CHILD_WEBHOOK)
+        return start_webhook(parent);
     return id == CHILD_GATEWAY ? start_gateway(parent) : start_checker(parent);
 }
 
@@ -279,7 +335,7 @@ int children_replace(struct parent *parent, enum child_id id)
  * end would not see end-of-file when one of them exits. */
 static void close_fixed_ends(struct parent *parent)
 {
-    for (unsigned i = CHANNEL_ENGINE_KEEPER; i <= CHANNEL_ENGINE_CHECKER; i++)
+    for (unsigned i = CHANNEL_ENGINE_KEEPER; i <= CHANNEL_ENGINE_WEBHOOK; i++)
         close_fd(&parent->channels[i][0]);
     close_fd(&parent->channels[CHANNEL_ENGINE_CONNS][1]);
     close_fd(&parent->channels[CHANNEL_CHECKER_CONNS][1]);
@@ -315,6 +371,7 @@ int children_start(struct parent *parent)
     int result = start_keeper(parent); /* first, to remove an earlier run's addresses */
 
     parent->checker_file = launch_open(names[CHILD_CHECKER], path, sizeof(path));
+    parent->webhook_program = launch_open(names[CHILD_WEBHOOK], path, sizeof(path));
     if (result == 0 && !conf_stays_witness(&setup->conf, setup->self))
         result = start_conns(parent);
     for (unsigned id = CHILD_STATE; id < CHILD_COUNT && result == 0; id++)
@@ -395,13 +452,14 @@ static void reconfigure_checker(struct parent *parent, bool fits)
 
 void children_reconfigure(struct parent *parent, bool checker_fits)
 {
-    struct child *const forks[] = {&parent->children[CHILD_CONNS],
-                                   &parent->children[CHILD_GATEWAY]};
+    struct child *const helpers[] = {&parent->children[CHILD_CONNS],
+                                     &parent->children[CHILD_GATEWAY],
+                                     &parent->children[CHILD_WEBHOOK]};
 
     if (!gateway_is_needed(&parent->setup->conf))
         child_close_socket(&parent->children[CHILD_GATEWAY]);
-    for (size_t i = 0; i < sizeof(forks) / sizeof(forks[0]); i++)
-        if (forks[i]->fd >= 0)
-            kill_unless_sent(forks[i], ipc_send(forks[i]->fd, parent->setup));
+    for (size_t i = 0; i < sizeof(helpers) / sizeof(helpers[0]); i++)
+        if (helpers[i]->fd >= 0)
+            kill_unless_sent(helpers[i], ipc_send(helpers[i]->fd, parent->setup));
     reconfigure_checker(parent, checker_fits);
 }

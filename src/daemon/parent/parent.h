@@ -29,6 +29,7 @@ enum child_id {
     CHILD_STATE,
     CHILD_GATEWAY,
     CHILD_CHECKER,
+    CHILD_WEBHOOK,
     CHILD_COUNT,
 };
 
@@ -41,6 +42,7 @@ enum socket_pair {
     CHANNEL_ENGINE_EVENTS,  /* to the state process */
     CHANNEL_ENGINE_DRAINED, /* to the state process */
     CHANNEL_ENGINE_CHECKER,
+    CHANNEL_ENGINE_WEBHOOK,
     CHANNEL_KEEPER_CHECKER,
     CHANNEL_CHECKER_GATEWAY,
     CHANNEL_CHECKER_CONNS,
@@ -115,6 +117,7 @@ struct parent {
     int due_fd;           /* see IPC_FD_DEADLINE */
     int state_directory;  /* a descriptor, or -errno */
     int checker_file;     /* the checker's executable, opened at startup, or -errno */
+    int webhook_program;  /* the webhook process's executable, likewise */
     bool checker_retires; /* the checker is being restarted to change its groups */
 
     uint64_t watchdog_every_ns;

@@ -12,6 +12,7 @@
 #include "common/clock.h"
 #include "conf/pause.h"
 #include "ipc/ipc.h"
+#include "ipc/webhook.h"
 #include "keeper/process.h"
 #include "log/log.h"
 
@@ -40,6 +41,7 @@
 #define QUICK_END_NS   (200 * NS_PER_MS)
 #define CONNS_END_NS   (3 * NS_PER_S)
 #define CHECKER_END_NS (2 * NS_PER_S) /* in addition to the hook's timeout */
+#define WEBHOOK_END_NS (IPC_WEBHOOK_EXIT_MS * NS_PER_MS + QUICK_END_NS)
 #define STATE_END_MS   1000
 
 /* The most messages to read from one child per iteration, so that a flood delays nothing. */
@@ -203,8 +205,8 @@ static void on_end(struct parent *parent, enum child_id id)
     if (id >= CHILD_STATE && child->end.code != 0) {
         schedule_restart(child, text);
     } else if (id >= CHILD_STATE) {
-        const bool was_requested =
-            id == CHILD_GATEWAY || (id == CHILD_CHECKER && parent->checker_retires);
+        const bool was_requested = id == CHILD_GATEWAY || !children_is_wanted(parent, id) ||
+                                   (id == CHILD_CHECKER && parent->checker_retires);
 
         if (!was_requested)
             (void)child_back_off(child); /* gives the parent time to see the engine exit */
@@ -358,6 +360,8 @@ void supervise_finish(struct parent *parent)
     child_close_socket(&parent->children[CHILD_CONNS]);
     child_stop(&parent->children[CHILD_CONNS], is_stopping(parent) ? CONNS_END_NS : QUICK_END_NS);
     finish_checker(parent);
+    child_stop(&parent->children[CHILD_WEBHOOK],
+               has_stopped(parent) ? WEBHOOK_END_NS : QUICK_END_NS);
     child_stop(&parent->children[CHILD_GATEWAY], 0);
     /* The state process is not killed, so that it can save the last events once a slow disk
      * responds. */

@@ -5,7 +5,12 @@ vg_library(conf
           conf_file.c conf_hash.c conf_keepalived.c conf_key.c conf_keywords.c conf_members.c
           conf_notes.c conf_pool.c conf_query.c conf_route.c conf_scan.c conf_section.c
           conf_setting.c conf_summary.c conf_typo.c conf_validate.c conf_value.c conf_variable.c
-          conf_virtual.c conf_pause.c
+          conf_virtual.c conf_pause.c conf_url.c conf_webhook.c
   LINK vg_common vg_log vg_text PkgConfig::SODIUM)
-target_compile_definitions(vg_conf PRIVATE
-  VG_HOOKS_DIR="${CMAKE_INSTALL_FULL_DATADIR}/vipgossip/hooks")
+
+# conf_webhook.c recognizes the shipped script by its digest.
+set(script ${PROJECT_SOURCE_DIR}/scripts/hooks/webhook)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${script})
+file(SHA256 ${script} digest)
+set_source_files_properties(conf_webhook.c PROPERTIES
+                            COMPILE_DEFINITIONS VG_SCRIPT_SHA256="${digest}")

@@ -8,6 +8,7 @@
  *   conf_keepalived   KEEPALIVED_* variables
  *   conf_virtual      the addresses in KEEPALIVED_VIRTUAL_IPS
  *   conf_variable     values and lists in variables, and the checks that variables define
+ *   conf_webhook      the URL in webhook_file, or in a hook that is the shipped script
  *   conf_validate     rules that involve several keys or sections
  *   conf_file         the grammar, and hints for syntax errors
  *   conf_scan         the tokenizer
@@ -30,6 +31,7 @@
  *   conf_pause        the times that follow from pause_tolerance
  *   conf_members      the members of an open cluster, and the settings that their names select
  *   conf_query        lookups and derived values
+ *   conf_url          splits and validates the URL of a webhook
  *   conf_keywords     the table of keys
  *   conf_typo         recognizes values that would be misread
  *   conf_address      compares, formats and converts addresses and routes
@@ -181,7 +183,8 @@ static int read_with(int (*reader)(struct conf_draft *draft), struct conf_draft 
                      const char *self_name, struct conf *ret)
 {
     draft->error->text[0] = '\0';
-    if (reader(draft) < 0 || conf_validate(draft) < 0 || find_self_name(draft, self_name) < 0)
+    if (reader(draft) < 0 || conf_validate(draft) < 0 || conf_webhook_resolve(draft) < 0 ||
+        find_self_name(draft, self_name) < 0)
         return -1;
     conf_draft_finish(draft);
     *ret = draft->conf;

@@ -197,7 +197,8 @@ static const struct variable variables[] = {
     {PREFIX "CHECK_TCP", .set = conf_environment_tcp, .needs_vip = true},
     {PREFIX "CHECK_HTTP", .set = conf_environment_http, .needs_vip = true},
     {PREFIX "CHECK_DNS", .set = conf_environment_dns, .needs_vip = true},
-    {PREFIX "WEBHOOK", .set = conf_environment_webhook},
+    {.name = PREFIX "WEBHOOK"},
+    {.name = PREFIX "WEBHOOK_FILE"},
     {.name = PREFIX "NODE"},
 };
 
@@ -373,7 +374,7 @@ void conf_environment_notes(const char *file, conf_noter *note, void *arg)
 
 void conf_environment_wipe_key(void)
 {
-    static const char *const names[] = {PREFIX "KEY", "KEEPALIVED_PASSWORD",
+    static const char *const names[] = {PREFIX "KEY", PREFIX "WEBHOOK", "KEEPALIVED_PASSWORD",
                                         "KEEPALIVED_AUTH_PASS"};
     for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
         char *value = getenv(names[i]);

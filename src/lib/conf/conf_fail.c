@@ -42,6 +42,43 @@ static void sanitize(struct conf_error *error)
     memcpy(error->text, plain, used + 1);
 }
 
+/* Detects "user:password" whose "@host" did not fit into the message. */
+static bool is_cut_password(const char *start, const char *end)
+{
+    const char *colon = memchr(start, ':', (size_t)(end - start));
+
+    return start[0] != '[' && colon != NULL && colon + strspn(colon, ":0123456789;,") < end;
+}
+
+/* Reduces each URL that a message quotes to its host, because the rest may be a webhook's password.
+ * The examples in `format` stay. */
+static void hide_urls(struct conf_error *error, const char *format)
+{
+    char shown[sizeof(error->text)] = "";
+    const char *rest = error->text;
+
+    for (const char *mark; (mark = strstr(rest, "://")) != NULL;) {
+        const char *start = mark + strlen("://");
+        const size_t length = strcspn(start, " \"");
+        const char *end = start + length;
+        const char *host_end = start + strcspn(start, "/? \"");
+        const bool has_user =
+            memchr(start, '@', length) != NULL || is_cut_password(start, host_end);
+
+        if (memmem(format, strlen(format), mark, (size_t)(end - mark)) != NULL ||
+            (host_end == end && !has_user)) {
+            conf_append(shown, sizeof(shown), "%.*s", (int)(end - rest), rest);
+        } else {
+            conf_append(shown, sizeof(shown), "%.*s" SECRET_HIDDEN "%s",
+                        (int)((has_user ? start : host_end + 1) - rest), rest,
+                        end[-1] == ';' ? ";" : "");
+        }
+        rest = end;
+    }
+    conf_append(shown, sizeof(shown), "%s", rest);
+    memcpy(error->text, shown, sizeof(shown));
+}
+
 int conf_fail(const struct conf_place *place, const char *format, ...)
 {
     char *text = place->error->text;
@@ -60,6 +97,7 @@ int conf_fail(const struct conf_place *place, const char *format, ...)
     va_start(arguments, format);
     (void)vsnprintf(text + length, size - length, format, arguments);
     va_end(arguments);
+    hide_urls(place->error, format);
     secret_hide(text);
     sanitize(place->error);
     return -1;

@@ -175,6 +175,9 @@ static int fail_after_value(const struct conf_place *place, const struct conf_ke
                             const struct conf_token *token)
 {
     const int length = shown_length(token);
+    if (key->type == CONF_TYPE_WEBHOOK) /* the token may be the rest of the URL */
+        return conf_fail(place,
+                         "webhook: unexpected text after the value; write one URL in quotes");
     if (key == conf_keyword(CONF_SECTION_POOL, "address") && token->begin[0] == '-')
         return conf_fail(place, "address: write a range in quotes, such as address = \"A-B\"");
     if ((key->flags & CONF_LIST) != 0)
@@ -263,6 +266,8 @@ static int fail_equals(const struct parser *parser, const struct conf_place *pla
     const int length = shown_length(value);
     if (is_known(parser, value))
         return conf_fail(place, "expected a value or } before %.*s =", length, value->begin);
+    if (strcmp(place->key, "webhook") == 0)
+        return conf_fail(place, "unexpected =; write the URL in quotes");
     return conf_fail(place, "unexpected = after %.*s; quote a value that contains =", length,
                      value->begin);
 }

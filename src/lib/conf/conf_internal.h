@@ -146,6 +146,11 @@ int conf_file_parse(struct conf_draft *draft, const char *text, size_t length);
 int conf_environment_read(struct conf_draft *draft);
 int conf_validate(struct conf_draft *draft);
 
+/* conf_webhook.c */
+
+/* Sets conf.webhook from webhook_file, or in place of a hook that is the shipped script. */
+int conf_webhook_resolve(struct conf_draft *draft);
+
 /* conf_section.c */
 
 void conf_draft_init(struct conf_draft *draft, const char *file, struct conf_error *error);

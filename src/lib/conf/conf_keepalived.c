@@ -87,12 +87,11 @@ static const char *const files[] = {
 };
 
 /* Calls a script with keepalived's arguments: type, name, state and priority. The script sees all
- * VIPs as one instance, so it is called only for the first. Any further words are the webhook. */
+ * VIPs as one instance, so it is called only for the first. */
 static const char notify[] =
     "case $VIPGOSSIP_VIP/$VIPGOSSIP_EVENT in vip-*) state= ;; */holding) state=MASTER ;; "
     "*/standby) state=BACKUP ;; */fault) state=FAULT ;; *) state= ;; esac; "
-    "[ -z \"$state\" ] || \"$0\" INSTANCE VI_1 \"$state\" \"$1\" </dev/null; "
-    "code=$?; shift; \"$@\" && exit $code";
+    "[ -z \"$state\" ] || \"$0\" INSTANCE VI_1 \"$state\" \"$1\" </dev/null";
 
 /* Adds the peers. The list may include the local node, and may contain duplicates. */
 static int set_peers(struct conf_target *target, const struct conf_place *place, const char *text)
@@ -169,16 +168,11 @@ static int set_notify(struct conf_target *target, const struct conf_place *place
     if (script_of(text, script) > CONF_PATH_MAX || access(script, X_OK) != 0)
         return 0; /* note_notify() reports this */
     (void)snprintf(priority, sizeof(priority), "%u", target->draft->conf.self_priority);
-    struct conf *conf = &target->draft->conf;
-    if (conf->hook.count > 2)
+    if (target->draft->conf.hook.count > 2)
         return 0; /* the variable is set under both of its names */
-    const struct conf_words webhook = conf->hook;
-    const char *words[7] = {"/bin/sh", "-c", notify, script, priority};
-    size_t count = 5;
-    for (unsigned i = 0; i < 2 && webhook.count == 2; i++)
-        words[count++] = conf_word(conf, &webhook, i);
-    conf->hook.count = 0;
-    for (size_t i = 0; i < count; i++)
+    target->draft->conf.hook.count = 0;
+    const char *const words[] = {"/bin/sh", "-c", notify, script, priority};
+    for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++)
         if (conf_set(target, place, conf_keyword(CONF_SECTION_TOP, "hook"), words[i]) < 0)
             return -1;
     return 0;

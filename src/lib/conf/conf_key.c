@@ -179,6 +179,9 @@ int conf_keys_read(const struct conf *conf, struct conf_keys *ret, struct conf_e
         result = node_key_read(conf, &keys, error);
     if (result == 0)
         result = own_key_check(conf, &keys, error);
+    if (result == 0 && conf->webhook_file_errno != 0)
+        result = conf_fail_open(&(struct conf_place){conf->webhook_file, 0, "webhook_file", error},
+                                conf->webhook_file_errno);
     if (result == 0)
         *ret = keys;
     sodium_memzero(&keys, sizeof(keys));

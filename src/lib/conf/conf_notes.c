@@ -312,6 +312,9 @@ void conf_notes(const struct conf *conf, void (*note)(void *arg, const char *tex
     add_note(&notes, "this host's key, addresses, interfaces and checks were not verified; run "
                      "'vipgossip doctor' to verify them");
     note_keys(conf, &notes);
+    if (conf->webhook_file_errno != 0)
+        add_note(&notes, "webhook_file %s cannot be read: %s; the daemon needs it to start",
+                 conf->webhook_file, strerror(conf->webhook_file_errno));
     note_likely_typos(conf, &notes);
     note_checks(conf, &notes);
     for (int i = 0; i < conf->vip_count; i++) {

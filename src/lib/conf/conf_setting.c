@@ -7,6 +7,7 @@
 
 #include "common/name.h"
 #include "conf/routed.h"
+#include "conf/url.h"
 #include "log/log.h"
 #include "text/secret.h"
 
@@ -206,11 +207,32 @@ static int parse_hook(struct conf_input *in)
     const char *name = strrchr(in->text, '/');
 
     if (in->conf->hook.count == 0) {
+        if (in->text[0] != '/' && strstr(in->text, "://") != NULL)
+            return conf_fail(in->place, "takes a program; for a URL, write webhook = \"URL\"");
         in->conf->hook_id = name_id(in->text);
         in->conf->hook_is_cloud = name != NULL && strcmp(name, "/vipgossip-cloud") == 0;
-        in->conf->hook_is_webhook = name != NULL && strcmp(name, "/webhook") == 0;
     }
     return parse_program(in);
+}
+
+static int parse_webhook(struct conf_input *in)
+{
+    struct conf_url parts;
+    const char *fault = conf_url_parse(in->text, &parts);
+
+    if (fault != NULL)
+        return conf_fail(in->place,
+                         "the value %s; expected a URL, such as https://ntfy.sh/YOUR-TOPIC", fault);
+    in->conf->webhook.count = 0; /* a variable overrides VIPGOSSIP_CONFIG */
+    return 0;
+}
+
+static int parse_webhook_file(struct conf_input *in)
+{
+    if (strstr(in->text, "://") != NULL)
+        return conf_fail(in->place, "takes the path of a file; for the URL itself, set %s",
+                         in->place->file != NULL ? "webhook" : "VIPGOSSIP_WEBHOOK");
+    return parse_path(in);
 }
 
 static int parse_log_level(struct conf_input *in)
@@ -420,6 +442,8 @@ static conf_parser *const parsers[CONF_TYPE_COUNT] = {
     [CONF_TYPE_HEARTBEAT_INTERFACE] = parse_heartbeat_interface,
     [CONF_TYPE_PAUSE_TOLERANCE] = defer_pause_tolerance,
     [CONF_TYPE_HOOK] = parse_hook,
+    [CONF_TYPE_WEBHOOK] = parse_webhook,
+    [CONF_TYPE_WEBHOOK_FILE] = parse_webhook_file,
     [CONF_TYPE_LOG_LEVEL] = parse_log_level,
     [CONF_TYPE_NODE_ADDRESS] = parse_node_address,
     [CONF_TYPE_NODE_PRIORITY] = parse_node_priority,

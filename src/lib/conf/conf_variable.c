@@ -2,7 +2,6 @@
 /* Values and lists in environment variables, and the checks that variables define. */
 #include "conf_variable.h"
 
-#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -214,34 +213,6 @@ int conf_environment_dns(struct conf_target *target, const struct conf_place *pl
         (at != NULL && set_check_key("server", target, place, at + 1) < 0))
         return -1;
     return conf_section_end(target, place, CONF_SECTION_CHECK);
-}
-
-/* Finds the shipped webhook relative to the executable: in the build tree, or under any prefix. */
-static const char *find_webhook(char ret[static PATH_MAX])
-{
-    static const char *const places[] = {"libexec", "../share/vipgossip/hooks"};
-    char self[PATH_MAX];
-    const char *slash = realpath("/proc/self/exe", self) != NULL ? strrchr(self, '/') : NULL;
-    for (size_t i = 0; slash != NULL && i < sizeof(places) / sizeof(places[0]); i++) {
-        (void)snprintf(ret, PATH_MAX, "%.*s/%s/webhook", (int)(slash - self), self, places[i]);
-        if (access(ret, X_OK) == 0)
-            return ret;
-    }
-    return VG_HOOKS_DIR "/webhook";
-}
-
-int conf_environment_webhook(struct conf_target *target, const struct conf_place *place,
-                             const char *text)
-{
-    const struct conf_keyword *hook = conf_keyword(CONF_SECTION_TOP, "hook");
-    char path[PATH_MAX];
-    if (strncmp(text, "https://", 8) != 0 && strncmp(text, "http://", 7) != 0)
-        return conf_fail(place, "expected a URL, such as https://ntfy.sh/YOUR-TOPIC");
-    if (target->draft->conf.hook.count > 0)
-        return conf_fail(place, "VIPGOSSIP_CONFIG sets a hook too, and there can be only one");
-    return conf_set(target, place, hook, find_webhook(path)) < 0
-               ? -1
-               : conf_set(target, place, hook, text);
 }
 
 /* keepalived's timeout is in seconds. */

@@ -73,7 +73,6 @@ int conf_peer_add(struct conf_target *target, const struct conf_place *place,
                   const struct conf_address *address);
 
 conf_setter conf_environment_pool, conf_environment_priority, conf_environment_docker,
-    conf_environment_follow, conf_environment_tcp, conf_environment_http, conf_environment_dns,
-    conf_environment_webhook;
+    conf_environment_follow, conf_environment_tcp, conf_environment_http, conf_environment_dns;
 /* Adds the checks of KEEPALIVED_CHECK_*. */
 int conf_keepalived_checks(struct conf_target *target);

@@ -9,6 +9,7 @@
 #include "ipc/parent.h"
 #include "ipc/ports.h"
 #include "ipc/state.h"
+#include "ipc/webhook.h"
 #include "text/utf8.h"
 
 #include <netinet/in.h>
@@ -179,7 +180,6 @@ static bool hook_call_is_valid(const void *message)
            text_is_valid(call->vip, sizeof(call->vip)) && (call->vip[0] == '\0') == is_health &&
            text_is_valid(call->holder, sizeof(call->holder)) &&
            text_is_valid(call->peer, sizeof(call->peer)) &&
-           text_is_valid(call->others, sizeof(call->others)) &&
            text_is_valid(call->service, sizeof(call->service)) &&
            text_is_valid(call->check, sizeof(call->check)) && (call->check[0] != '\0') == is_health;
 }
@@ -304,6 +304,36 @@ static bool event_is_valid(const void *message)
     return archive_is_event(event->bytes, event->length);
 }
 
+static bool subject_is_valid(const struct ipc_subject *subject)
+{
+    return subject->kind < SUBJECT_KIND_COUNT && subject->condition < CONDITION_COUNT &&
+           subject->moves.failed_node < NODES_MAX && name_is_valid(subject->name) &&
+           text_is_valid(subject->service, sizeof(subject->service)) &&
+           text_is_valid(subject->holder, sizeof(subject->holder)) &&
+           text_is_valid(subject->reason, sizeof(subject->reason)) &&
+           text_is_valid(subject->moves.reason, sizeof(subject->moves.reason));
+}
+
+static bool situation_is_valid(const void *message)
+{
+    const struct ipc_situation *situation = message;
+
+    if (situation->count > IPC_SUBJECTS_MAX || !name_is_valid(situation->self))
+        return false;
+    for (unsigned i = 0; i < situation->count; i++)
+        if (!subject_is_valid(&situation->subjects[i]))
+            return false;
+    return true;
+}
+
+static bool delivery_is_valid(const void *message)
+{
+    const struct ipc_delivery *delivery = message;
+
+    return text_is_valid(delivery->error, sizeof(delivery->error)) &&
+           text_is_valid(delivery->test.reply, sizeof(delivery->test.reply));
+}
+
 struct rule {
     unsigned directions;
     size_t size;                           /* size of the message, or of its fixed part */
@@ -383,6 +413,11 @@ static const struct rule rules[] = {
     [IPC_STATE_IDENTITY] = FIXED(IPC_ENGINE_TO_STATE, ipc_identity, NULL),
     [IPC_STATE_SAVED] = FIXED(IPC_STATE_TO_ENGINE, ipc_saved, NULL),
     [IPC_STATE_EVENT] = WITH_BYTES(IPC_EVENTS, ipc_event, event_is_valid),
+
+    [IPC_WEBHOOK_SITUATION] = {IPC_ENGINE_TO_WEBHOOK, offsetof(struct ipc_situation, subjects),
+                               situation_is_valid, sizeof(struct ipc_subject),
+                               offsetof(struct ipc_situation, count)},
+    [IPC_WEBHOOK_DELIVERY] = FIXED(IPC_WEBHOOK_TO_ENGINE, ipc_delivery, delivery_is_valid),
 };
 
 static uint16_t uint16_at(const void *message, size_t offset)

@@ -132,33 +132,9 @@ static void test_news_of_another_shape_are_not_valid(void **state)
     assert_false(is_valid_but_for(spoil_family, 0));
 }
 
-static void test_one_message_names_the_vips_of_a_cause(void **unused)
-{
-    struct ipc_hook_call *events[40];
-
-    (void)unused;
-    for (unsigned i = 0; i < 40; i++) {
-        events[i] = calloc(1, ipc_hook_call_size(0));
-        assert_non_null(events[i]);
-        events[i]->event = i == 2 ? IPC_EVENT_STANDBY : IPC_EVENT_HOLDING;
-        (void)snprintf(events[i]->vip, sizeof events[i]->vip, "v%u", i == 3 ? 2 : i);
-        ipc_text_set(events[i]->service, sizeof events[i]->service, "proxy");
-        ipc_text_set(events[i]->reason, sizeof events[i]->reason, i == 4 ? "other" : "same");
-    }
-    hook_event_merge(events, 40);
-    assert_memory_equal(events[0]->others, "v1 (service proxy), v5 (service proxy), ", 40);
-    assert_non_null(strstr(events[0]->others, "v21 (service proxy) and 18 more"));
-    for (unsigned i = 0; i < 40; i++) {
-        /* v2 is lost and then held again, which must stay the last word on it. */
-        assert_int_equal(events[i]->is_routine, i == 1 || i > 4);
-        free(events[i]);
-    }
-}
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_one_message_names_the_vips_of_a_cause),
         cmocka_unit_test(test_each_change_is_the_event_that_is_documented),
         cmocka_unit_test(test_names_and_addresses_are_those_of_the_moment),
         cmocka_unit_test(test_news_of_another_shape_are_not_valid),

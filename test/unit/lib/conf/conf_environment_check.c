@@ -34,21 +34,19 @@ static const char *word(const struct conf_words *words)
     return conf_word(&conf, words, 0);
 }
 
-static void test_the_webhook_becomes_the_hook(void **state)
+static void test_the_webhook_is_independent_of_the_hook(void **state)
 {
     (void)state;
     assert_string_equal(READ(OURS, "VIPGOSSIP_WEBHOOK=https://a/b?c=d"), "");
-    assert_int_equal(conf.hook.count, 2);
-    assert_string_equal(strrchr(word(&conf.hook), '/'), "/webhook");
-    assert_string_equal(conf_word(&conf, &conf.hook, 1), "https://a/b?c=d");
+    assert_int_equal(conf.hook.count, 0);
+    assert_string_equal(word(&conf.webhook), "https://a/b?c=d");
     assert_string_equal(READ(THEIRS, "VIPGOSSIP_WEBHOOK=http://a", "KEEPALIVED_NOTIFY=/bin/true"),
                         "");
-    assert_int_equal(conf.hook.count, 7);
+    assert_int_equal(conf.hook.count, 5);
     assert_string_equal(conf_word(&conf, &conf.hook, 3), "/bin/true");
-    assert_string_equal(conf_word(&conf, &conf.hook, 6), "http://a");
+    assert_string_equal(word(&conf.webhook), "http://a");
     assert_non_null(strstr(READ(OURS, "VIPGOSSIP_WEBHOOK=ntfy.sh/topic"), "expected a URL"));
-    assert_non_null(
-        strstr(READ(TEXT "hook = /bin/true", KEY, "VIPGOSSIP_WEBHOOK=http://a"), "only one"));
+    assert_string_equal(READ(TEXT "hook = /bin/true", KEY, "VIPGOSSIP_WEBHOOK=http://a"), "");
 }
 
 static void test_each_check_variable_makes_one_check(void **state)
@@ -164,7 +162,7 @@ static void test_the_key_that_is_offered_is_kept_for_the_next_start(void **state
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_the_webhook_becomes_the_hook),
+        cmocka_unit_test(test_the_webhook_is_independent_of_the_hook),
         cmocka_unit_test(test_each_check_variable_makes_one_check),
         cmocka_unit_test(test_a_whole_configuration_takes_the_key_and_other_variables_on_top),
         cmocka_unit_test(test_the_checks_of_keepalived_images_are_taken),

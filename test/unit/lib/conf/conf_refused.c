@@ -29,10 +29,11 @@ static void assert_refused(const struct refused *files, size_t count)
 #define COLLISION_1 "n109809"
 #define COLLISION_2 "n139505"
 
-#define TOP_KEYS                                                                            \
-    "cluster, key_file, node_key_file, join, heartbeat_interface, priority, "               \
-    "forget_after, min_nodes, port, interval, pause_tolerance, control_socket, state_dir, " \
-    "fail_open, spread, hook, hook_timeout, realtime, log_level, node, vip, pool, check"
+#define TOP_KEYS                                                                                \
+    "cluster, key_file, node_key_file, join, heartbeat_interface, priority, "                   \
+    "forget_after, min_nodes, port, interval, pause_tolerance, control_socket, state_dir, "     \
+    "fail_open, spread, hook, hook_timeout, webhook, webhook_file, realtime, log_level, node, " \
+    "vip, pool, check"
 
 static void test_what_has_no_end_is_refused_where_it_begins(void **state)
 {
@@ -65,7 +66,7 @@ static void test_a_value_that_needs_quotes_says_so(void **state)
         {"cluster = ${HOME}",
          "f.conf:1: unexpected $: a value that contains ${NAME} needs double quotes"},
         {"check x { http = http://a/b=c }",
-         "f.conf:1: http: unexpected = after http://a/b; quote a value that contains ="},
+         "f.conf:1: http: unexpected = after http://a/(hidden); quote a value that contains ="},
         {"check x { contains = is ready }",
          "f.conf:1: contains: unexpected ready after the value; quote a value that contains "
          "spaces, and put no space between a number and its unit"},

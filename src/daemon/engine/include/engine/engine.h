@@ -18,6 +18,7 @@ struct engine_descriptors {
     int drained;     /* IPC_FD_STATE, or -1 */
     int parent;      /* IPC_FD_PARENT; may be -1 only if `setup->waits` is set */
     int own_alive;   /* IPC_FD_OWN_ALIVE, or -1 */
+    int webhook;     /* IPC_FD_WEBHOOK, or -1 */
 };
 
 /* Runs the engine until the keeper stops it or is lost. Returns the exit code: 0 after a clean

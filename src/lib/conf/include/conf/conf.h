@@ -261,8 +261,10 @@ struct conf {
     struct conf_words hook; /* program and arguments; count 0: none */
     uint32_t hook_id;       /* name_id() of the hook's path, as the engine gets no `words` */
     bool hook_is_cloud;     /* the hook is vipgossip-cloud */
-    bool hook_is_webhook;   /* the hook only sends messages, so its calls may wait */
     uint64_t hook_timeout_ns;
+    struct conf_words webhook; /* the URL, also if it comes from the file; count 0: none */
+    char webhook_file[CONF_PATH_MAX + 1];
+    int32_t webhook_file_errno; /* why that file could not be read, or 0 */
     struct conf_notify notifies[CONF_NOTIFIES_MAX];
     uint8_t check_count;
     uint16_t words_length; /* bytes in use */

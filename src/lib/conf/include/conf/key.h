@@ -19,8 +19,8 @@ struct conf_keys {
 
 /*
  * Reads the cluster keys (key_file or key_text) and the node key. After conf_set_self(), the node
- * key must also match the local node's public_key. Returns 0, or -1 with `error` filled and `ret`
- * untouched.
+ * key must also match the local node's public_key. Also fails if the other secret, webhook_file,
+ * could not be read. Returns 0, or -1 with `error` filled and `ret` untouched.
  */
 int conf_keys_read(const struct conf *conf, struct conf_keys *ret, struct conf_error *error);
 

@@ -24,6 +24,7 @@ enum {
     IPC_TYPES_STATE = 120,
     IPC_TYPES_POOL = 136,
     IPC_TYPES_PORTS = 144,
+    IPC_TYPES_WEBHOOK = 152,
 };
 
 enum ipc_direction {
@@ -42,12 +43,14 @@ enum ipc_direction {
     IPC_PARENT_TO_KEEPER = 1U << 12,
     IPC_KEEPER_TO_PARENT = 1U << 13,
     IPC_PARENT_TO_CHECKER = 1U << 14,
-    IPC_PARENT_TO_HELPER = 1U << 15, /* to the conns or the gateway process */
+    IPC_PARENT_TO_HELPER = 1U << 15, /* to the conns, gateway or webhook process */
     IPC_AT_STARTUP = 1U << 16,       /* once, between the parent and a new child */
     IPC_EVENTS = 1U << 17,           /* between engine and state process, both ways */
     IPC_GATEWAY = 1U << 18,          /* between checker and gateway process, both ways */
     IPC_CHECKER_TO_CONNS = 1U << 19,
     IPC_CONNS_TO_CHECKER = 1U << 20,
+    IPC_ENGINE_TO_WEBHOOK = 1U << 21,
+    IPC_WEBHOOK_TO_ENGINE = 1U << 22,
 };
 
 /* Returns the length of a message that this process has built, or 0 if its type is unknown. */

@@ -174,7 +174,6 @@ enum ipc_hook_event {
 
 #define IPC_HOOK_STATE_MAX  16
 #define IPC_HOOK_REASON_MAX 232
-#define IPC_HOOK_OTHERS_MAX 400
 
 struct ipc_notify {
     uint16_t section; /* index among the VIP's notify sections */
@@ -197,12 +196,10 @@ struct ipc_hook_call {
     char check[CONF_NAME_MAX + 1];    /* for IPC_EVENT_HEALTH and IPC_EVENT_RECHECK */
     char peer[CONF_NAME_MAX + 1];     /* for IPC_EVENT_NODE_LOST and IPC_EVENT_NODE_BACK */
     char service[CONF_NAME_MAX + 1];  /* the service that has a pool address */
-    char others[IPC_HOOK_OTHERS_MAX]; /* further VIPs with the same event and cause */
     struct conf_address addresses[];
 };
 _Static_assert(sizeof(struct ipc_hook_call) == 8 + sizeof(struct ipc_notify) + IPC_HOOK_STATE_MAX +
-                                                   IPC_HOOK_REASON_MAX + IPC_HOOK_OTHERS_MAX +
-                                                   5 * (CONF_NAME_MAX + 1),
+                                                   IPC_HOOK_REASON_MAX + 5 * (CONF_NAME_MAX + 1),
                "no padding");
 _Static_assert(sizeof(struct conf_address) == 18, "no padding");
 

@@ -22,6 +22,7 @@
 #define IPC_FD_STATE       11 /* socket for the other files, see ipc/state.h */
 #define IPC_FD_PARENT      12 /* see ipc/parent.h */
 #define IPC_FD_OWN_ALIVE   13 /* the engine's watchdog timer */
+#define IPC_FD_WEBHOOK     14 /* see ipc/webhook.h */
 
 /* IPC_FD_DEADLINE is a CLOCK_BOOTTIME timer that holds the earliest deadline of all VIPs that the
  * keeper may hold. The engine rearms it with each renewal; unlike a message, this does not wake the

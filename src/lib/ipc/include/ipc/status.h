@@ -110,6 +110,7 @@ extern const char *const ipc_mac_faults[IPC_MAC_FAULT_COUNT];
 
 #define STATUS_missing(X) X(NAME, name) X(NUMBER, since_ms) X(FLAG, has_task)
 #define STATUS_reload(X)  X(NUMBER, number) X(FLAG, pending) X(TEXT, applied) X(TEXT, error)
+#define STATUS_webhook(X) X(NUMBER, queued) X(NUMBER, dropped) X(TEXT, error) X(NUMBER, failing_ms)
 #define STATUS_drain(X)   X(FLAG, node) X(LIST, vips) X(AS, kept, TRUTH, saved) X(TEXT, error)
 
 #define STATUS_join(X) \
@@ -140,12 +141,12 @@ extern const char *const ipc_mac_faults[IPC_MAC_FAULT_COUNT];
     X(OBJECT, refused_by, refusal) X(ARRAY, refuses, refusal, SNAPSHOT_REFUSALS_MAX) \
     X(LIST, swarm_split) X(ARRAY, swarm_missing, missing, NODES_MAX) \
     X(OBJECT, join, join) X(OBJECT, drain, drain) X(OBJECT, reload, reload) \
-    X(OBJECT, counters, counters)
+    X(OBJECT, webhook, webhook) X(OBJECT, counters, counters)
 
 /* The objects that contain no other. */
 #define STATUS_LEAVES(Y) \
     Y(service) Y(route) Y(silence) Y(votes) Y(conflict) Y(kept) Y(tenant) Y(mistake) Y(node) \
-    Y(check) Y(refusal) Y(missing) Y(reload) Y(drain) Y(join) Y(counters)
+    Y(check) Y(refusal) Y(missing) Y(reload) Y(drain) Y(join) Y(webhook) Y(counters)
 
 #define STATUS_FIRST(key, ...)       key
 #define STATUS_KEY_MEMBER(kind, ...) char STATUS_FIRST(__VA_ARGS__, );

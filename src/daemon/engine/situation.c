@@ -1,0 +1,348 @@
+// SPDX-License-Identifier: MIT
+/* situation: describes the VIPs, the nodes and this node's checks for the webhook process. */
+#include "internal.h"
+
+#include <stdio.h>
+#include <string.h>
+
+/* --- what happens between two descriptions --- */
+
+/* Returns the VIP's history, which starts anew if a reload has put another VIP in its slot. */
+static struct move_history *history_of(const struct engine *engine, uint8_t vip)
+{
+    struct move_history *history = &engine->webhook.situation->vips[vip];
+
+    if (history->vip != engine->core_config.vips[vip].id)
+        *history = (struct move_history){.vip = engine->core_config.vips[vip].id,
+                                         .unexplained = NODE_NONE};
+    return history;
+}
+
+static bool is_live(enum member_state state)
+{
+    return state == MEMBER_ALIVE || state == MEMBER_SUSPECT;
+}
+
+static uint64_t peers_of(const struct engine *engine)
+{
+    return conf_nodes(&engine->conf) & ~(UINT64_C(1) << engine->core_config.self);
+}
+
+static bool hears_a_peer(const struct engine *engine)
+{
+    EACH_BIT (node, peers_of(engine))
+        if (is_live(engine_node(engine, node).state))
+            return true;
+    return false;
+}
+
+static bool is_failure(enum reason reason)
+{
+    static const enum reason planned[] = {
+        REASON_HOLDER_LEFT,   REASON_STOPPING,        REASON_HOLDER_DRAINED, REASON_DRAINED,
+        REASON_TAKEN,         REASON_TAKE_ENDED,      REASON_PREFERRED,      REASON_SPREAD,
+        REASON_BETTER_CLAIMS, REASON_HANDED_OVER,     REASON_GROUP,          REASON_RETIRED,
+        REASON_BETTER_HOLDS,  REASON_SPLIT_BRAIN_WON,
+    };
+
+    for (size_t i = 0; i < sizeof planned / sizeof planned[0]; i++)
+        if (reason == planned[i])
+            return false;
+    return true;
+}
+
+static void note_holder(const struct engine *engine, const struct change *change,
+                        const struct cause *cause)
+{
+    struct move_history *history = history_of(engine, change->vip);
+    const bool is_own_link = engine->unseen_holders[change->vip] != ID_NONE;
+
+    if (change->from != NODE_NONE) {
+        history->was_held = true;
+        history->unexplained = cause->reason == REASON_HOLDER_NOT_READY ? change->from : NODE_NONE;
+        if (is_failure(cause->reason) && !is_own_link) {
+            history->moves.failovers++;
+            history->moves.failed_node = change->from;
+        }
+    }
+    if (change->to != NODE_NONE && change->to != engine->core_config.self)
+        history->was_held = true;
+}
+
+static void note_gain(const struct engine *engine, const struct change *change,
+                      const struct cause *cause)
+{
+    struct move_history *history = history_of(engine, change->vip);
+    char text[TEXT_MAX];
+    const char *reason = cause->text;
+
+    if (!history->was_held && change->node == NODE_NONE)
+        return;
+    if (cause->reason == REASON_HOLDER_DEAD && change->node != NODE_NONE && !hears_a_peer(engine)) {
+        (void)snprintf(text, sizeof text, "%s no longer hears %s",
+                       text_node(&engine->conf, engine->core_config.self),
+                       text_node(&engine->conf, change->node));
+        reason = text;
+    }
+    history->moves.gains++;
+    ipc_text_set(history->moves.reason, sizeof history->moves.reason, reason);
+}
+
+static void note_state(const struct engine *engine, const struct change *change,
+                       const struct cause *cause)
+{
+    if (change->to == VIP_HOLDING) {
+        note_gain(engine, change, cause);
+    } else if (change->from == VIP_HOLDING) {
+        struct move_history *history = history_of(engine, change->vip);
+
+        history->was_held = true;
+        if (change->reason == REASON_BETTER_HOLDS || change->reason == REASON_NOT_HEARD)
+            history->moves.yields++;
+    }
+}
+
+/* A node that shuts down gives up its first VIPs before it says why. */
+static void explain_by_shutdown(const struct engine *engine, uint8_t node)
+{
+    char text[TEXT_MAX];
+
+    (void)snprintf(text, sizeof text, "%s shut down cleanly", text_node(&engine->conf, node));
+    EACH_BIT (vip, conf_vips(&engine->conf)) {
+        struct move_history *history = history_of(engine, vip);
+
+        if (history->unexplained == node) {
+            history->unexplained = NODE_NONE;
+            history->moves.failovers--;
+            ipc_text_set(history->moves.reason, sizeof history->moves.reason, text);
+        }
+    }
+}
+
+static void note_member(const struct engine *engine, const struct change *change)
+{
+    struct situation *situation = engine->webhook.situation;
+    const struct node_view view = engine_node(engine, change->node);
+
+    if (change->to == MEMBER_DEAD)
+        situation->dead_incarnations[change->node] = view.incarnation;
+    else if (change->to == MEMBER_LEFT && !view.crashed)
+        explain_by_shutdown(engine, change->node);
+    else if (change->from == MEMBER_DEAD &&
+             situation->dead_incarnations[change->node] == view.incarnation)
+        situation->message.reunions++;
+}
+
+void situation_note(const struct engine *engine, const struct change *change,
+                    const struct cause *cause)
+{
+    if (change->type == CHANGE_HOLDER)
+        note_holder(engine, change, cause);
+    else if (change->type == CHANGE_VIP && change->from != change->to)
+        note_state(engine, change, cause);
+    else if (change->type == CHANGE_MEMBER)
+        note_member(engine, change);
+}
+
+/* --- the description --- */
+
+static struct ipc_subject *add_subject(struct ipc_situation *message, enum subject_kind kind,
+                                       const char *name, enum condition condition)
+{
+    struct ipc_subject *subject = &message->subjects[message->count++];
+
+    *subject = (struct ipc_subject){.kind = (uint8_t)kind, .condition = (uint8_t)condition};
+    ipc_text_set(subject->name, sizeof subject->name, name);
+    return subject;
+}
+
+static void set_reason(struct ipc_subject *subject, const char *reason)
+{
+    ipc_text_set(subject->reason, sizeof subject->reason, reason);
+}
+
+static struct check_view view_of_check(const struct engine *engine, uint8_t check)
+{
+    struct check_view view;
+
+    core_view_check(engine->core, check, engine->now, &view);
+    return view;
+}
+
+static uint64_t vips_of_check(const struct engine *engine, const struct conf_check *check)
+{
+    return check->vips != 0 ? check->vips : conf_vips(&engine->conf);
+}
+
+/* Returns the output of a check that makes this node unhealthy for the VIP, or "". */
+static const char *find_check_output(const struct engine *engine, uint8_t vip)
+{
+    EACH_BIT (index, conf_checks(&engine->conf)) {
+        const struct conf_check *check = &engine->conf.checks[index];
+
+        if (!check->role && check->weight == 0 &&
+            view_of_check(engine, index).state == CHECK_FAILED &&
+            (vips_of_check(engine, check) >> vip & 1) != 0)
+            return engine->checks[index].detail;
+    }
+    return "";
+}
+
+static void describe_vip(const struct engine *engine, uint8_t vip, struct ipc_situation *message)
+{
+    static const enum condition conditions[VERDICT_COUNT] = {
+        [VERDICT_UNKNOWN] = CONDITION_UNKNOWN,      [VERDICT_SERVED] = CONDITION_FINE,
+        [VERDICT_UNPROTECTED] = CONDITION_IMPAIRED, [VERDICT_DOWN] = CONDITION_DOWN,
+        [VERDICT_UNUSED] = CONDITION_UNUSED,
+    };
+    const struct verdict_state *verdict = &engine->verdicts[vip];
+    const uint8_t holder = core_view_holder(engine->core, vip);
+    const char *output = verdict->cause == CAUSE_UNHEALTHY ? find_check_output(engine, vip) : "";
+    struct move_history *history = history_of(engine, vip);
+    struct ipc_subject *subject =
+        add_subject(message, SUBJECT_VIP, engine->conf.vips[vip].name, conditions[verdict->value]);
+    char reason[TEXT_MAX];
+
+    if (verdict->value == VERDICT_UNUSED)
+        history->was_held = false;
+    subject->moves = history->moves;
+    subject->is_muted = verdict->value == VERDICT_UNPROTECTED && verdict->is_intended;
+    subject->is_unreachable =
+        verdict->value == VERDICT_DOWN &&
+        (verdict->cause == CAUSE_UNREACHABLE || verdict->cause == CAUSE_CUT_OFF);
+    ipc_text_set(subject->service, sizeof subject->service,
+                 engine->pools.addresses[vip].last_service);
+    if (holder != NODE_NONE)
+        ipc_text_set(subject->holder, sizeof subject->holder, text_node(&engine->conf, holder));
+    (void)snprintf(reason, sizeof reason, "%s%s%s", engine->verdict_reasons[vip],
+                   output[0] != '\0' ? ": " : "", output);
+    set_reason(subject, reason);
+}
+
+/* Returns true if the verdict of one of these VIPs has this cause. */
+static bool has_cause(const struct engine *engine, uint64_t vips, enum verdict_cause cause)
+{
+    EACH_BIT (vip, vips)
+        if (engine->verdicts[vip].cause == cause)
+            return true;
+    return false;
+}
+
+static void describe_fault(const struct engine *engine, uint8_t vip, struct ipc_situation *message)
+{
+    if (core_view_presence(engine->core, vip).state != VIP_FAULT)
+        return;
+    const struct vip_view view = engine_vip(engine, vip);
+    struct ipc_subject *subject =
+        add_subject(message, SUBJECT_FAULT, engine->conf.vips[vip].name, CONDITION_IMPAIRED);
+
+    subject->is_muted =
+        engine->verdicts[vip].value == VERDICT_DOWN || engine->verdicts[vip].cause == CAUSE_FAULT;
+    set_reason(subject, view.error != 0 ? text_error(view.error) : reason_text(view.reason));
+}
+
+/* A role check fails on all nodes but one, and a check with a positive weight only adds a bonus. So
+ * these count only while they are broken. */
+static void describe_check(const struct engine *engine, uint8_t index,
+                           struct ipc_situation *message)
+{
+    const struct conf_check *check = &engine->conf.checks[index];
+    const struct check_view view = view_of_check(engine, index);
+    const bool may_fail = check->role || check->weight > 0;
+    const bool fails = view.state == CHECK_FAILED && (!may_fail || engine->checks[index].is_error);
+    const bool is_in_verdict = !check->role && check->weight == 0 &&
+                               has_cause(engine, vips_of_check(engine, check), CAUSE_UNHEALTHY);
+
+    if (!view.decides)
+        return;
+    struct ipc_subject *subject = add_subject(message, SUBJECT_CHECK, check->name,
+                                              fails ? CONDITION_IMPAIRED : CONDITION_FINE);
+
+    if (view.state == CHECK_UNKNOWN)
+        subject->condition = CONDITION_UNKNOWN;
+    /* Services are often stopped during the maintenance for which a node was drained. */
+    subject->is_muted = fails && (is_in_verdict || engine->drain.node);
+    set_reason(subject, engine->checks[index].detail);
+}
+
+/* Returns true if this node hears nobody, and the fault may be its own. */
+static bool is_isolated(const struct engine *engine, const struct ipc_situation *message)
+{
+    const uint64_t vips = conf_vips(&engine->conf);
+
+    EACH_BIT (vip, vips) {
+        const struct verdict_state *verdict = &engine->verdicts[vip];
+
+        if (verdict->value == VERDICT_UNKNOWN && verdict->cause != CAUSE_STARTING &&
+            verdict->cause != CAUSE_CONTAINER_STARTING)
+            return message->is_alone != 0;
+    }
+    return false;
+}
+
+static void describe_nodes(const struct engine *engine, struct ipc_situation *message)
+{
+    const bool cannot_tell = is_isolated(engine, message);
+    const enum condition absent =
+        cannot_tell || core_is_starting(engine->core) ? CONDITION_UNKNOWN : CONDITION_IMPAIRED;
+    const enum condition contact = message->is_alone != 0 ? CONDITION_UNKNOWN : CONDITION_FINE;
+    char unheard[TEXT_MAX];
+
+    (void)snprintf(unheard, sizeof unheard, "no reply reaches %s", message->self);
+    (void)add_subject(message, SUBJECT_CONTACT, message->self,
+                      cannot_tell ? CONDITION_IMPAIRED : contact);
+    EACH_BIT (node, peers_of(engine)) {
+        const enum member_state state = engine_node(engine, node).state;
+        struct ipc_subject *subject =
+            add_subject(message, SUBJECT_NODE, text_node(&engine->conf, node),
+                        is_live(state) ? CONDITION_FINE : absent);
+
+        if (is_live(state))
+            set_reason(subject, "it sends heartbeats");
+        else
+            set_reason(subject, state == MEMBER_LEFT ? "the daemon has stopped" : unheard);
+    }
+}
+
+/* A node that stops leaves the news to the others. The last one tells of the outage itself. */
+static void describe_shutdown(const struct engine *engine, struct ipc_situation *message)
+{
+    const bool is_outage = message->is_last != 0 && !hears_a_peer(engine);
+    char reason[TEXT_MAX];
+
+    (void)snprintf(reason, sizeof reason, "the daemon has stopped on %s, which hears no other node",
+                   message->self);
+    for (unsigned i = 0; i < message->count; i++) {
+        struct ipc_subject *subject = &message->subjects[i];
+
+        if (is_outage && subject->kind == SUBJECT_VIP && subject->condition <= CONDITION_DOWN) {
+            subject->condition = CONDITION_DOWN;
+            subject->is_muted = 0;
+            subject->holder[0] = '\0';
+            set_reason(subject, reason);
+        } else {
+            subject->condition = CONDITION_UNKNOWN;
+        }
+    }
+}
+
+void situation_describe(const struct engine *engine, struct ipc_situation *message)
+{
+    const struct conf *conf = &engine->conf;
+
+    message->type = IPC_WEBHOOK_SITUATION;
+    message->count = 0;
+    message->now_ns = clock_now().ns;
+    message->absence_ns = absence_delay_ns(conf);
+    message->is_alone = peers_of(engine) != 0 && !hears_a_peer(engine);
+    ipc_text_set(message->self, sizeof message->self, text_node(conf, engine->core_config.self));
+    EACH_BIT (vip, conf_vips(conf)) {
+        describe_vip(engine, vip, message);
+        describe_fault(engine, vip, message);
+    }
+    EACH_BIT (check, conf_checks(conf))
+        describe_check(engine, check, message);
+    describe_nodes(engine, message);
+    if (message->is_last != 0 || core_is_stopping(engine->core))
+        describe_shutdown(engine, message);
+}

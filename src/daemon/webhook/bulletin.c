@@ -1,0 +1,232 @@
+// SPDX-License-Identifier: MIT
+#include "webhook/bulletin.h"
+
+#include "ipc/checker.h"
+#include "text/utf8.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#define NAMES_BYTES_MAX 300 /* further names in a sentence are only counted */
+#define PREDICATE_MAX   (IPC_REASON_MAX + 3 * CONF_NAME_MAX + 64)
+#define TEST_EVENT      "test"
+
+/* A sentence is the names, a verb and the rest. In the rest, %h is the holder, %n this node, %r a
+ * colon and the reason if there is one, and %f the number of failures. */
+struct wording {
+    const char *event;
+    const char *singular;
+    const char *plural;
+    const char *rest;
+};
+
+static const struct wording wordings[ITEM_KIND_COUNT] = {
+    [ITEM_DOWN] = {"down", "is", "are", "down%r"},
+    [ITEM_SERVED] = {"served", "is", "are", "served again, by %h"},
+    [ITEM_MOVED] = {"holding", "is", "are", "now held by %h%r"},
+    [ITEM_FLAPPING] = {"flapping", "is", "are",
+                       "flapping, so further changes will be summarized%r"},
+    [ITEM_STABLE] = {"stable", "has", "have", "stopped flapping, after %f failures"},
+    [ITEM_NODE_LOST] = {"node_lost", "is", "are", "lost%r"},
+    [ITEM_NODE_BACK] = {"node_back", "is", "are", "back"},
+    [ITEM_NODE_REMOVED] = {"removed", "is", "are", "no longer in the cluster"},
+    [ITEM_ISOLATED] = {"isolated", "hears", "hear",
+                       "no other node, and cannot tell whether the VIPs are served"},
+    [ITEM_CONNECTED] = {"connected", "was", "were",
+                        "cut off from the other nodes, and hears them again"},
+    [ITEM_FAULT] = {"fault", "is", "are", "in fault on %n%r"},
+    [ITEM_FAULT_OVER] = {"standby", "is", "are", "no longer in fault on %n"},
+    [ITEM_CHECK_FAILED] = {"health", "fails", "fail", "on %n%r"},
+    [ITEM_CHECK_PASSES] = {"health", "works", "work", "again on %n"},
+    [ITEM_CHECK_REMOVED] = {"removed", "no longer applies", "no longer apply", "to %n"},
+    [ITEM_UNPROTECTED] = {"unprotected", "is", "are", "served by %h, but unprotected%r"},
+    [ITEM_PROTECTED] = {"protected", "is", "are", "protected again, and served by %h"},
+    [ITEM_AS_INTENDED] = {"served", "is", "are", "back to normal, and served by %h"},
+    [ITEM_UNUSED] = {"unused", "is", "are", "no longer in use"},
+    [ITEM_HELD] = {"served", "is", "are", "served by %h"},
+};
+
+static const struct wording brief_move = {"holding", "is", "are",
+                                          "now held by %h, after a moment on %n%r"};
+
+static const char *const nouns[SUBJECT_KIND_COUNT] = {
+    [SUBJECT_VIP] = "VIP",     [SUBJECT_NODE] = "node", [SUBJECT_CONTACT] = "node",
+    [SUBJECT_CHECK] = "check", [SUBJECT_FAULT] = "VIP",
+};
+
+struct draft {
+    const struct ipc_situation *now;
+    const struct item *items;
+    size_t count;
+    char *text; /* BULLETIN_TEXT_MAX bytes */
+};
+
+/* Appends to a string. A truncated result ends in "...". */
+static void append(char *text, size_t size, const char *more)
+{
+    const size_t used = strlen(text);
+
+    if ((size_t)snprintf(text + used, size - used, "%s", more) >= size - used)
+        memcpy(text + size - sizeof "...", "...", sizeof "...");
+}
+
+static const struct wording *wording_of(const struct draft *draft, const struct item *item)
+{
+    if (item->kind == ITEM_MOVED && strcmp(item->subject->holder, draft->now->self) != 0)
+        return &brief_move;
+    return &wordings[item->kind];
+}
+
+static void write_rest(const struct draft *draft, const struct item *item,
+                       char ret[static PREDICATE_MAX])
+{
+    static const char letters[] = "hnrf";
+    char failures[16];
+    const char *const values[] = {item->subject->holder, draft->now->self, item->reason, failures};
+
+    (void)snprintf(failures, sizeof failures, "%u", item->failures);
+    ret[0] = '\0';
+    for (const char *at = wording_of(draft, item)->rest; *at != '\0'; at++) {
+        if (*at == '%') {
+            at++;
+            if (*at == 'r' && item->reason[0] != '\0')
+                append(ret, PREDICATE_MAX, ": ");
+            append(ret, PREDICATE_MAX, values[strchr(letters, *at) - letters]);
+        } else {
+            append(ret, PREDICATE_MAX, (const char[]){*at, '\0'});
+        }
+    }
+}
+
+static bool share_sentence(const struct draft *draft, const struct item *a, const struct item *b)
+{
+    char rest_a[PREDICATE_MAX];
+    char rest_b[PREDICATE_MAX];
+
+    if (a->kind != b->kind || a->subject->kind != b->subject->kind)
+        return false;
+    write_rest(draft, a, rest_a);
+    write_rest(draft, b, rest_b);
+    return strcmp(rest_a, rest_b) == 0;
+}
+
+static bool starts_sentence(const struct draft *draft, const struct item *item)
+{
+    for (const struct item *earlier = draft->items; earlier < item; earlier++)
+        if (share_sentence(draft, earlier, item))
+            return false;
+    return true;
+}
+
+/* Lists the subjects of the sentence that `first` starts, and returns their number. */
+static unsigned write_names(const struct draft *draft, const struct item *first,
+                            char ret[static BULLETIN_TEXT_MAX])
+{
+    char name[IPC_HOOK_NAME_MAX];
+    unsigned named = 0;
+    unsigned more = 0;
+
+    ret[0] = '\0';
+    for (const struct item *item = first; item < draft->items + draft->count; item++) {
+        if (!share_sentence(draft, first, item))
+            continue;
+        if (strlen(ret) >= NAMES_BYTES_MAX) {
+            more++;
+            continue;
+        }
+        append(ret, BULLETIN_TEXT_MAX, named++ > 0 ? ", " : "");
+        append(ret, BULLETIN_TEXT_MAX,
+               ipc_hook_call_name(item->subject->name, item->subject->service, name));
+    }
+    if (more > 0) {
+        (void)snprintf(name, sizeof name, " and %u more", more);
+        append(ret, BULLETIN_TEXT_MAX, name);
+    }
+    return named + more;
+}
+
+static void write_sentence(const struct draft *draft, const struct item *first)
+{
+    const struct wording *wording = wording_of(draft, first);
+    char names[BULLETIN_TEXT_MAX];
+    char rest[PREDICATE_MAX];
+    char sentence[2 * BULLETIN_TEXT_MAX];
+    const bool is_plural = write_names(draft, first, names) > 1;
+
+    write_rest(draft, first, rest);
+    (void)snprintf(sentence, sizeof sentence, "%s%s%s %s %s %s", draft->text[0] != '\0' ? "; " : "",
+                   nouns[first->subject->kind], is_plural ? "s" : "", names,
+                   is_plural ? wording->plural : wording->singular, rest);
+    append(draft->text, BULLETIN_TEXT_MAX, sentence);
+}
+
+static void describe_vip(const struct ipc_subject *subject, struct bulletin *ret)
+{
+    memcpy(ret->vip, subject->name, sizeof ret->vip);
+    memcpy(ret->service, subject->service, sizeof ret->service);
+    memcpy(ret->holder, subject->holder, sizeof ret->holder);
+    ret->state = strcmp(subject->holder, ret->node) == 0 ? "holding" : "standby";
+}
+
+/* As for the hook, a message about no VIP in particular describes one that is held. */
+static void describe_any_vip(const struct ipc_situation *now, struct bulletin *ret)
+{
+    ret->state = "standby";
+    for (unsigned i = 0; i < now->count && ret->holder[0] == '\0'; i++)
+        if (now->subjects[i].kind == SUBJECT_VIP)
+            describe_vip(&now->subjects[i], ret);
+}
+
+static void describe_item(const struct draft *draft, const struct item *item, struct bulletin *ret)
+{
+    const struct ipc_subject *subject = item->subject;
+
+    ret->event = wording_of(draft, item)->event;
+    ipc_text_set(ret->reason, sizeof ret->reason, item->reason);
+    if (subject->kind == SUBJECT_CHECK) {
+        memcpy(ret->check, subject->name, sizeof ret->check);
+        ret->state = subject->condition == CONDITION_IMPAIRED ? "failed" : "ok";
+    } else if (subject->kind == SUBJECT_NODE || subject->kind == SUBJECT_CONTACT) {
+        memcpy(ret->peer, subject->name, sizeof ret->peer);
+        describe_any_vip(draft->now, ret);
+    } else {
+        describe_vip(subject, ret);
+    }
+    if (item->kind == ITEM_FAULT)
+        ret->state = "fault";
+    if (item->kind == ITEM_FLAPPING)
+        ret->holder[0] = '\0'; /* the next moves get no message */
+}
+
+void bulletin_write(const struct ipc_situation *now, const struct item *items, size_t count,
+                    struct bulletin *ret)
+{
+    const struct draft draft = {now, items, count, ret->text};
+
+    *ret = (struct bulletin){.is_one_sided = now->is_alone != 0};
+    memcpy(ret->node, now->self, sizeof ret->node);
+    for (unsigned kind = 0; kind < ITEM_KIND_COUNT; kind++) {
+        for (const struct item *item = items; item < items + count; item++) {
+            if (item->kind != kind || !starts_sentence(&draft, item))
+                continue;
+            if (ret->event == NULL)
+                describe_item(&draft, item, ret);
+            write_sentence(&draft, item);
+        }
+    }
+    utf8_clean(ret->text); /* truncation may have split a character */
+}
+
+void bulletin_write_test(const struct ipc_situation *now, struct bulletin *ret)
+{
+    *ret = (struct bulletin){.event = TEST_EVENT,
+                             .reason = "requested by an operator",
+                             .text = "this is a test message: requested by an operator"};
+    memcpy(ret->node, now->self, sizeof ret->node);
+    describe_any_vip(now, ret);
+}
+
+bool bulletin_is_test(const struct bulletin *bulletin)
+{
+    return strcmp(bulletin->event, TEST_EVENT) == 0;
+}

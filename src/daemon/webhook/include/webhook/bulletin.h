@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: MIT
+/* bulletin: words the items of news that are due together as one message. */
+#pragma once
+
+#include "ipc/webhook.h"
+
+/* With its frame and escapes, this stays below Discord's limit of 2,000 characters. */
+#define BULLETIN_TEXT_MAX 800
+
+/* In the order in which a message has them. */
+enum item_kind {
+    ITEM_DOWN,
+    ITEM_SERVED, /* the end of an outage */
+    ITEM_MOVED,
+    ITEM_FLAPPING,
+    ITEM_STABLE,
+    ITEM_NODE_LOST,
+    ITEM_NODE_BACK,
+    ITEM_NODE_REMOVED,
+    ITEM_ISOLATED,
+    ITEM_CONNECTED,
+    ITEM_FAULT,
+    ITEM_FAULT_OVER,
+    ITEM_CHECK_FAILED,
+    ITEM_CHECK_PASSES,
+    ITEM_CHECK_REMOVED,
+    ITEM_UNPROTECTED,
+    ITEM_PROTECTED,
+    ITEM_AS_INTENDED, /* still without a standby, but no longer through a failure */
+    ITEM_UNUSED,
+    ITEM_HELD, /* corrects or confirms an earlier message */
+    ITEM_KIND_COUNT,
+};
+
+struct item {
+    enum item_kind kind;
+    unsigned failures; /* for ITEM_FLAPPING and ITEM_STABLE */
+    const struct ipc_subject *subject;
+    const char *reason; /* may be empty */
+};
+
+/* A message. The fields for programs describe its first item, and are empty if they do not apply.
+ */
+struct bulletin {
+    const char *event;
+    const char *state;
+    int64_t wall_ms;   /* set by the caller */
+    bool is_one_sided; /* written while this node heard no other */
+    char node[CONF_NAME_MAX + 1];
+    char vip[CONF_NAME_MAX + 1];
+    char service[CONF_NAME_MAX + 1];
+    char holder[CONF_NAME_MAX + 1];
+    char check[CONF_NAME_MAX + 1];
+    char peer[CONF_NAME_MAX + 1];
+    char reason[IPC_REASON_MAX];
+    char text[BULLETIN_TEXT_MAX];
+};
+
+/* Writes the message for at least one item. Items that differ only in their name share a sentence.
+ */
+void bulletin_write(const struct ipc_situation *now, const struct item *items, size_t count,
+                    struct bulletin *ret);
+void bulletin_write_test(const struct ipc_situation *now, struct bulletin *ret);
+bool bulletin_is_test(const struct bulletin *bulletin);

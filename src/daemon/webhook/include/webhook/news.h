@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: MIT
+/*
+ * news: decides what people are told, when, and by which node. It reads no clock and does no I/O.
+ *
+ * A message states the difference between what is true and what has been told, once that has
+ * lasted. So every incident gets an end, and the last message is true.
+ *
+ * The nodes exchange nothing for this. All follow every incident and pick the same node to tell it;
+ * the others assume that it has. Where their views may differ, the rules prefer a second message to
+ * none.
+ */
+#pragma once
+
+#include "webhook/bulletin.h"
+#include "webhook/topic.h"
+
+/* Subjects that are no longer listed stay until their end has been told. */
+#define NEWS_TOPICS_MAX (2 * IPC_SUBJECTS_MAX)
+
+/* Starts zeroed. */
+struct news {
+    uint64_t started_ns;
+    uint64_t arrival_ns; /* when this node or another last came up */
+    unsigned count;
+    struct topic topics[NEWS_TOPICS_MAX];
+};
+
+/* Returns true, and fills `ret`, if this node has something to tell. */
+bool news_step(struct news *news, const struct ipc_situation *now, struct bulletin *ret);
+
+/* Records that no message waits any more. A late one may have arrived after newer ones from other
+ * nodes, so whatever it said that is no longer true will be corrected. */
+void news_confirm(struct news *news);
+
+/* Records that the one-sided messages were discarded, because it was this node that was cut off. */
+void news_withdraw(struct news *news, uint64_t now_ns);
+
+/* Records that a message was lost, so the state of all that it may have been about is told again.
+ */
+void news_repeat(struct news *news);
+
+/* Finds or adds a topic. Returns NULL if there is no room. */
+struct topic *news_topic(struct news *news, enum subject_kind kind, const char *name);

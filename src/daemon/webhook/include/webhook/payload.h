@@ -1,0 +1,14 @@
+// SPDX-License-Identifier: MIT
+/* payload: a message in the form that the service behind a URL expects. */
+#pragma once
+
+#include "webhook/bulletin.h"
+
+struct payload {
+    const char *const *headers; /* ends with NULL */
+    char *body;                 /* the caller frees it; NULL if out of memory */
+};
+
+/* `conf` supplies the cluster's name and the VIP's addresses. */
+struct payload payload_make(const char *url, const struct conf *conf,
+                            const struct bulletin *bulletin);

@@ -1,0 +1,6 @@
+// SPDX-License-Identifier: MIT
+/* webhook: the process that tells people what happens to the VIPs. */
+#pragma once
+
+/* Runs until the engine exits or a reload removes the webhook. Returns the exit code. */
+int webhook_run(void);

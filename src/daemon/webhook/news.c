@@ -1,0 +1,285 @@
+// SPDX-License-Identifier: MIT
+#include "webhook/news.h"
+
+#include "common/span.h"
+#include "ipc/checker.h"
+#include "reporter.h"
+#include "schedule.h"
+
+#include <string.h>
+
+/* A message also takes along what would be due this soon. */
+#define HORIZON_NS (2500 * NS_PER_MS)
+/* A node that is found absent this soon after its turn to speak may not have spoken. */
+#define DOUBT_NS (3 * NS_PER_S)
+
+#define STORIES_PER_TOPIC 2 /* in one message, such as a move and the end of lost protection */
+#define ITEMS_PER_STORY   2
+
+struct items {
+    size_t count;
+    struct item list[NEWS_TOPICS_MAX * STORIES_PER_TOPIC * ITEMS_PER_STORY];
+};
+
+static bool is_about(const struct ipc_subject *subject, unsigned kind, const char *name)
+{
+    return subject->kind == kind && strcmp(subject->name, name) == 0;
+}
+
+struct topic *news_topic(struct news *news, enum subject_kind kind, const char *name)
+{
+    for (unsigned i = 0; i < news->count; i++)
+        if (is_about(&news->topics[i].subject, kind, name))
+            return &news->topics[i];
+    if (news->count == NEWS_TOPICS_MAX)
+        return NULL;
+    struct topic *topic = &news->topics[news->count++];
+
+    *topic = (struct topic){.subject.kind = (uint8_t)kind, .seen = CONDITION_UNKNOWN};
+    ipc_text_set(topic->subject.name, sizeof topic->subject.name, name);
+    return topic;
+}
+
+/* --- what has happened --- */
+
+static const struct ipc_subject *find_subject(const struct topic *topic,
+                                              const struct ipc_situation *now)
+{
+    for (unsigned i = 0; i < now->count; i++)
+        if (is_about(&now->subjects[i], topic->subject.kind, topic->subject.name))
+            return &now->subjects[i];
+    return NULL;
+}
+
+/* An operator has removed the subject, which is news only if it ends an incident. */
+static void observe_removal(struct topic *topic, const struct ipc_situation *now)
+{
+    struct ipc_subject removed = {.kind = topic->subject.kind, .condition = CONDITION_UNUSED};
+
+    memcpy(removed.name, topic->subject.name, sizeof removed.name);
+    topic->has_counters = false;
+    topic->was_used = false;
+    topic_observe(topic, &removed, now);
+}
+
+/* A node that has been absent may have forgotten its duties, so they pass to the others. */
+static void relieve_absent_nodes(struct topic *topic, const struct ipc_situation *now)
+{
+    if (topic->last_holder[0] != '\0' && reporter_is_absent(topic->last_holder, now))
+        topic->last_holder[0] = '\0';
+    if (topic->author[0] == '\0' || !reporter_is_absent(topic->author, now))
+        return;
+    topic->author[0] = '\0';
+    if (now->now_ns < topic->told_ns + DOUBT_NS && strcmp(reporter_of(topic, now), now->self) == 0)
+        topic->is_owed = true;
+}
+
+static void observe(struct news *news, const struct ipc_situation *now)
+{
+    unsigned kept = 0;
+
+    for (unsigned i = 0; i < now->count; i++)
+        (void)news_topic(news, (enum subject_kind)now->subjects[i].kind, now->subjects[i].name);
+    for (unsigned i = 0; i < news->count; i++) {
+        struct topic *topic = &news->topics[i];
+        const struct ipc_subject *subject = find_subject(topic, now);
+
+        if (subject != NULL) {
+            if (subject->kind == SUBJECT_NODE && subject->condition == CONDITION_FINE &&
+                topic->seen != CONDITION_FINE)
+                news->arrival_ns = now->now_ns;
+            topic_observe(topic, subject, now);
+        } else {
+            observe_removal(topic, now);
+        }
+        relieve_absent_nodes(topic, now);
+        if (subject != NULL || !topic_is_closed(topic) || topic->incidents.count > 0)
+            news->topics[kept++] = *topic;
+    }
+    news->count = kept;
+}
+
+/* --- what is told --- */
+
+/* Returns the item that states the present condition. */
+static enum item_kind state_item(const struct topic *topic)
+{
+    static const enum item_kind items[SUBJECT_KIND_COUNT][CONDITION_COUNT] = {
+        /* fine, impaired, down, unused */
+        [SUBJECT_VIP] = {ITEM_HELD, ITEM_UNPROTECTED, ITEM_DOWN, ITEM_UNUSED},
+        [SUBJECT_NODE] = {ITEM_NODE_BACK, ITEM_NODE_LOST, ITEM_NODE_LOST, ITEM_NODE_REMOVED},
+        [SUBJECT_CONTACT] = {ITEM_CONNECTED, ITEM_ISOLATED, ITEM_ISOLATED, ITEM_CONNECTED},
+        [SUBJECT_CHECK] = {ITEM_CHECK_PASSES, ITEM_CHECK_FAILED, ITEM_CHECK_FAILED,
+                           ITEM_CHECK_REMOVED},
+        [SUBJECT_FAULT] = {ITEM_FAULT_OVER, ITEM_FAULT, ITEM_FAULT, ITEM_FAULT_OVER},
+    };
+    const bool is_unused = topic->subject.condition == CONDITION_UNUSED;
+
+    return items[topic->subject.kind][is_unused ? CONDITION_UNUSED : topic->seen];
+}
+
+static enum item_kind end_item(const struct topic *topic)
+{
+    if (!topic_is_vip(topic))
+        return state_item(topic);
+    if (topic->told != CONDITION_IMPAIRED)
+        return ITEM_SERVED;
+    return topic->subject.condition == CONDITION_FINE ? ITEM_PROTECTED : ITEM_AS_INTENDED;
+}
+
+static void add_item(struct items *items, enum item_kind kind, const struct topic *topic,
+                     const char *reason)
+{
+    items->list[items->count++] =
+        (struct item){kind, topic->incidents.count, &topic->subject, reason};
+}
+
+static void add_story(struct items *items, enum story story, const struct topic *topic)
+{
+    switch (story) {
+    case STORY_ONSET:
+    case STORY_STATE:
+        add_item(items, state_item(topic), topic, topic->subject.reason);
+        break;
+    case STORY_END:
+        add_item(items, end_item(topic), topic, topic->subject.reason);
+        break;
+    case STORY_MOVE:
+        add_item(items, ITEM_MOVED, topic, topic->subject.moves.reason);
+        break;
+    case STORY_FLAPPING:
+        add_item(items, ITEM_FLAPPING, topic, topic->incidents.reason);
+        break;
+    case STORY_SUMMARY:
+        add_item(items, ITEM_STABLE, topic, topic->subject.reason);
+        add_item(items, state_item(topic), topic, topic->subject.reason);
+        break;
+    case STORY_NONE:
+        break;
+    }
+}
+
+/* Records that a story has been told, by this node or another. */
+static void note_told(struct topic *topic, const struct plan *plan, uint64_t now_ns)
+{
+    if (plan->story == STORY_MOVE || plan->story == STORY_FLAPPING) {
+        topic->is_flapping = plan->story == STORY_FLAPPING;
+        topic->gained_ns = 0;
+        return;
+    }
+    if (plan->story == STORY_SUMMARY) {
+        topic->is_flapping = false;
+        topic->summarized = topic->incidents.count;
+        topic->summaries++;
+    }
+    if (plan->story == STORY_SUMMARY || topic->told == CONDITION_DOWN ||
+        topic->told == CONDITION_UNUSED)
+        topic->gained_ns = 0;
+    /* Standbys often recover a little later than the holder, so the lack of one is a new story. */
+    topic->told = plan->story == STORY_END ? CONDITION_FINE : topic->seen;
+    topic->told_ns = now_ns;
+    ipc_text_set(topic->author, sizeof topic->author, plan->speaker);
+}
+
+static void tell(struct topic *topic, const struct plan *plan, const struct ipc_situation *now,
+                 struct items *items)
+{
+    if (now->is_alone != 0 && !topic->is_one_sided) {
+        topic->is_one_sided = true;
+        topic->told_before = topic->told;
+    }
+    add_story(items, plan->story, topic);
+    note_told(topic, plan, now->now_ns);
+    topic->said = topic->told;
+    memcpy(topic->said_holder, topic->subject.holder, sizeof topic->said_holder);
+    topic->is_undelivered = true;
+    topic->is_owed = false;
+}
+
+/* Records what the other nodes are telling. Returns true if this node has a story that is due. */
+static bool follow_others(struct news *news, const struct ipc_situation *now)
+{
+    bool is_due = false;
+
+    for (unsigned i = 0; i < news->count; i++) {
+        const struct plan plan = schedule_next(news, &news->topics[i], now);
+
+        if (plan.due_ns > now->now_ns)
+            continue;
+        if (strcmp(plan.speaker, now->self) == 0)
+            is_due = true;
+        else
+            note_told(&news->topics[i], &plan, now->now_ns);
+    }
+    return is_due;
+}
+
+static void collect(struct news *news, const struct ipc_situation *now, struct items *ret)
+{
+    ret->count = 0;
+    for (unsigned round = 0; round < STORIES_PER_TOPIC; round++) {
+        for (unsigned i = 0; i < news->count; i++) {
+            const struct plan plan = schedule_next(news, &news->topics[i], now);
+
+            if (plan.due_ns <= now->now_ns + HORIZON_NS && strcmp(plan.speaker, now->self) == 0)
+                tell(&news->topics[i], &plan, now, ret);
+        }
+    }
+}
+
+bool news_step(struct news *news, const struct ipc_situation *now, struct bulletin *ret)
+{
+    struct items items;
+
+    if (news->started_ns == 0) {
+        news->started_ns = now->now_ns;
+        news->arrival_ns = now->now_ns;
+    }
+    observe(news, now);
+    if (!follow_others(news, now))
+        return false;
+    collect(news, now, &items);
+    if (items.count > 0)
+        bulletin_write(now, items.list, items.count, ret);
+    return items.count > 0;
+}
+
+/* --- what has become of the messages --- */
+
+void news_confirm(struct news *news)
+{
+    for (unsigned i = 0; i < news->count; i++) {
+        struct topic *topic = &news->topics[i];
+
+        if (topic->is_undelivered && !topic->is_flapping &&
+            (topic->said != topic->told || strcmp(topic->said_holder, topic->subject.holder) != 0))
+            topic->is_owed = true;
+        topic->is_undelivered = false;
+        topic->is_one_sided = false;
+    }
+}
+
+void news_withdraw(struct news *news, uint64_t now_ns)
+{
+    for (unsigned i = 0; i < news->count; i++) {
+        struct topic *topic = &news->topics[i];
+
+        if (topic->is_one_sided) {
+            topic->told = topic->told_before;
+            topic->said = topic->told_before;
+            topic->is_one_sided = false;
+            topic->is_flapping = false;
+            topic->incidents.count = 0;
+            topic->is_owed = topic->is_owed || topic_is_vip(topic);
+        }
+        if (topic->subject.kind == SUBJECT_CONTACT)
+            topic_note_past_incident(topic, now_ns);
+    }
+}
+
+void news_repeat(struct news *news)
+{
+    for (unsigned i = 0; i < news->count; i++)
+        if (news->topics[i].is_undelivered)
+            news->topics[i].is_owed = true;
+}

@@ -1,0 +1,14 @@
+// SPDX-License-Identifier: MIT
+/* reporter: picks the one node that tells of a topic. Nodes with the same view pick the same. */
+#pragma once
+
+#include "webhook/topic.h"
+
+/* Returns the node that tells of a new incident. */
+const char *reporter_of(const struct topic *topic, const struct ipc_situation *now);
+
+/* Returns the live node with the first name, other than `except`; or else this node. */
+const char *reporter_other_than(const char *except, const struct ipc_situation *now);
+
+/* Returns true if `node` is known to be dead, stopped or removed. */
+bool reporter_is_absent(const char *node, const struct ipc_situation *now);

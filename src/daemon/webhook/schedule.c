@@ -1,0 +1,192 @@
+// SPDX-License-Identifier: MIT
+#include "schedule.h"
+
+#include "common/span.h"
+#include "reporter.h"
+
+#include <string.h>
+
+/* The VIPs of one cause do not change at the same instant, and may change back. */
+#define SETTLE_NS     NS_PER_S
+#define SETTLE_MAX_NS (5 * NS_PER_S)
+/* A node that returns may take its VIPs back. The end of its absence should name that holder. */
+#define RECOVERY_NS (2 * NS_PER_S)
+/* Long enough for a failed check to show in a verdict, which then tells of it. */
+#define LOCAL_FAILURE_NS (3 * NS_PER_S)
+/* After a boot, services may start later than the daemon. */
+#define STARTUP_NS (10 * NS_PER_S)
+/* A restarted node is no standby until its checks pass and it may vote. A node that keeps
+ * restarting extends that only up to the limit. */
+#define WARM_UP_NS     (15 * NS_PER_S)
+#define WARM_UP_MAX_NS (20 * NS_PER_S)
+/* A second node repeats an outage this long, as the first may have no working webhook. */
+#define REMINDER_NS (2 * NS_PER_M)
+/* Flapping ends after this long without a change. The time doubles whenever it resumes. */
+#define CALM_NS            (20 * NS_PER_S)
+#define CALM_DOUBLINGS_MAX 3
+/* An outage this long is told in spite of flapping. */
+#define LONG_OUTAGE_NS (10 * NS_PER_S)
+/* The nodes see a change at slightly different times. The others therefore assume an onset later
+ * than it is told, and an end earlier: in doubt, they tell their own moves. */
+#define SKEW_NS (500 * NS_PER_MS)
+
+static const struct plan nothing = {STORY_NONE, UINT64_MAX, ""};
+
+static bool is_served(enum condition condition)
+{
+    return condition == CONDITION_FINE || condition == CONDITION_IMPAIRED;
+}
+
+static uint64_t skew_ns(const char *speaker, const struct ipc_situation *now)
+{
+    return strcmp(speaker, now->self) == 0 ? 0 : SKEW_NS;
+}
+
+static uint64_t onset_ns(const struct news *news, const struct topic *topic,
+                         const struct ipc_situation *now)
+{
+    const uint64_t started_ns = news->started_ns + STARTUP_NS;
+    const uint64_t lasted_ns = topic->seen_ns + now->absence_ns;
+
+    if (topic->seen == CONDITION_DOWN && now->is_last != 0)
+        return now->now_ns;
+    if (topic->seen == CONDITION_DOWN)
+        return span_max(topic->seen_ns + (topic->is_flapping ? LONG_OUTAGE_NS : SETTLE_NS),
+                        topic->was_fine ? 0 : started_ns);
+    if (topic_is_local_failure(topic))
+        return span_max(topic->seen_ns + LOCAL_FAILURE_NS, topic->was_fine ? 0 : started_ns);
+    return span_max(lasted_ns, span_min(news->arrival_ns + WARM_UP_NS, lasted_ns + WARM_UP_MAX_NS));
+}
+
+static struct plan plan_onset(const struct news *news, const struct topic *topic,
+                              const struct ipc_situation *now)
+{
+    const char *speaker = reporter_of(topic, now);
+
+    if (topic->subject.is_muted != 0)
+        return nothing;
+    return (struct plan){STORY_ONSET, onset_ns(news, topic, now) + skew_ns(speaker, now), speaker};
+}
+
+static bool has_troubled_vip(const struct news *news)
+{
+    for (unsigned i = 0; i < news->count; i++) {
+        const struct topic *topic = &news->topics[i];
+
+        if (topic_is_vip(topic) && topic->told == topic->seen &&
+            (topic->told == CONDITION_IMPAIRED || topic->told == CONDITION_DOWN))
+            return true;
+    }
+    return false;
+}
+
+/* The node that told of an incident also ends it, so the two messages arrive in order. */
+static struct plan plan_end(const struct news *news, const struct topic *topic,
+                            const struct ipc_situation *now)
+{
+    const char *speaker = topic->author[0] != '\0' ? topic->author : reporter_of(topic, now);
+    uint64_t delay_ns = topic->told == CONDITION_DOWN ? SETTLE_NS : RECOVERY_NS;
+
+    if (topic->subject.kind == SUBJECT_NODE && has_troubled_vip(news))
+        delay_ns = SETTLE_MAX_NS; /* the VIP's end may follow, and share the message */
+    const uint64_t due_ns = span_min(topic->changed_ns + delay_ns, topic->seen_ns + SETTLE_MAX_NS);
+
+    return (struct plan){STORY_END, due_ns - skew_ns(speaker, now), speaker};
+}
+
+static struct plan plan_condition(const struct news *news, const struct topic *topic,
+                                  const struct ipc_situation *now)
+{
+    const bool is_end =
+        is_served(topic->told) ? topic->seen == CONDITION_FINE : is_served(topic->seen);
+
+    if (topic->seen != topic->told)
+        return is_end ? plan_end(news, topic, now) : plan_onset(news, topic, now);
+    if (topic->told == CONDITION_DOWN && strcmp(topic->author, now->self) != 0 &&
+        strcmp(reporter_other_than(topic->author, now), now->self) == 0)
+        return (struct plan){STORY_STATE, topic->seen_ns + REMINDER_NS, now->self};
+    return nothing;
+}
+
+/* The end of an outage names the holder, so it needs no message about the move. */
+static struct plan plan_move(const struct topic *topic, const struct ipc_situation *now)
+{
+    if (topic->gained_ns == 0 || topic->subject.holder[0] == '\0' ||
+        topic->seen == CONDITION_DOWN ||
+        (!is_served(topic->told) && topic->seen != CONDITION_UNKNOWN))
+        return nothing;
+    return (struct plan){STORY_MOVE,
+                         span_min(topic->changed_ns + SETTLE_NS, topic->gained_ns + SETTLE_MAX_NS),
+                         now->self};
+}
+
+/* Returns true if the messages about a VIP already tell of this check's failures. */
+static bool flaps_with_vip(const struct news *news, const struct topic *topic)
+{
+    for (unsigned i = 0; topic_is_local_failure(topic) && i < news->count; i++)
+        if (topic_is_vip(&news->topics[i]) && news->topics[i].incidents.count > 1 &&
+            topic->told_ns < news->topics[i].incidents.first_ns &&
+            topic->incidents.first_ns <= news->topics[i].incidents.last_ns)
+            return true;
+    return false;
+}
+
+static struct plan plan_flapping(const struct topic *topic, const struct ipc_situation *now)
+{
+    const uint64_t since_ns = topic->gained_ns != 0 ? topic->gained_ns : topic->incidents.last_ns;
+
+    return (struct plan){STORY_FLAPPING, since_ns + SETTLE_NS,
+                         topic->gained_ns != 0 ? now->self : reporter_of(topic, now)};
+}
+
+/* During a move, the verdict still says "served" although there is no holder to name. */
+static bool is_clear(const struct topic *topic)
+{
+    return topic->seen != CONDITION_UNKNOWN &&
+           !(topic_is_vip(topic) && is_served((enum condition)topic->subject.condition) &&
+             topic->subject.holder[0] == '\0');
+}
+
+static struct plan plan_while_flapping(const struct news *news, const struct topic *topic,
+                                       const struct ipc_situation *now)
+{
+    const uint64_t calm_ns = CALM_NS << span_min(topic->summaries, CALM_DOUBLINGS_MAX);
+
+    if (!is_clear(topic))
+        return nothing;
+    if ((topic->seen == CONDITION_DOWN) != (topic->told == CONDITION_DOWN))
+        return plan_condition(news, topic, now);
+    return (struct plan){STORY_SUMMARY, topic->changed_ns + calm_ns, reporter_of(topic, now)};
+}
+
+/* A node that keeps losing its network saves its corrections for the summary. */
+static bool contact_flaps(const struct news *news)
+{
+    for (unsigned i = 0; i < news->count; i++)
+        if (news->topics[i].subject.kind == SUBJECT_CONTACT && news->topics[i].is_flapping)
+            return true;
+    return false;
+}
+
+static struct plan earlier(struct plan a, struct plan b)
+{
+    return b.due_ns < a.due_ns ? b : a;
+}
+
+struct plan schedule_next(const struct news *news, const struct topic *topic,
+                          const struct ipc_situation *now)
+{
+    if (topic->is_flapping)
+        return plan_while_flapping(news, topic, now);
+    if (topic_starts_flapping(topic, now->now_ns) && !flaps_with_vip(news, topic) &&
+        now->is_last == 0)
+        return plan_flapping(topic, now);
+    const struct plan move = plan_move(topic, now);
+
+    if (!is_clear(topic))
+        return move;
+    if (topic->is_owed && topic->seen == topic->told && !contact_flaps(news))
+        return earlier(move,
+                       (struct plan){STORY_STATE, topic->changed_ns + RECOVERY_NS, now->self});
+    return earlier(move, plan_condition(news, topic, now));
+}

@@ -1,0 +1,134 @@
+// SPDX-License-Identifier: MIT
+/*
+ * Finds the webhook's URL if the key `webhook` does not give it: in webhook_file, or as the
+ * argument of the shipped script. No message here quotes the URL, which is a password.
+ */
+#include "conf/url.h"
+#include "conf_internal.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <sodium.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#define CONTENT_MAX 8192 /* more than a URL or the script */
+#define SPACES      " \t\r\n"
+
+/* The SHA-256 of scripts/hooks/webhook in this release, and in 1.2.0. */
+static const char *const script_digests[] = {
+    VG_SCRIPT_SHA256,
+    "752e09278b0abcc01d0886fdf7d1e3d744ba8a1218b7444bec47d3552b5cbc11",
+    NULL,
+};
+
+/* Reads the start of a regular file, and adds a NUL. Returns the length, or -errno. */
+static ssize_t read_content(const char *path, char ret[static CONTENT_MAX + 1])
+{
+    struct stat status;
+
+    ret[0] = '\0';
+    if (stat(path, &status) == 0 && !S_ISREG(status.st_mode))
+        return S_ISDIR(status.st_mode) ? -EISDIR : -EINVAL;
+    const int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
+    if (fd < 0)
+        return -errno;
+    const ssize_t length = read(fd, ret, CONTENT_MAX);
+    const int error = errno;
+
+    (void)close(fd);
+    if (length < 0)
+        return -error;
+    ret[length] = '\0';
+    return length;
+}
+
+static int set_url(struct conf_draft *draft, const struct conf_place *place, const char *url)
+{
+    struct conf_target target = {.draft = draft};
+
+    return conf_set(&target, place, conf_keyword(CONF_SECTION_TOP, "webhook"), url);
+}
+
+/* Removes what editors add: a byte order mark, and white space. */
+static char *trim(char *text)
+{
+    static const char mark[] = "\xef\xbb\xbf";
+
+    if (strncmp(text, mark, strlen(mark)) == 0)
+        text += strlen(mark);
+    text += strspn(text, SPACES);
+    for (char *end = text + strlen(text); end > text && strchr(SPACES, end[-1]) != NULL; end--)
+        end[-1] = '\0';
+    return text;
+}
+
+/* A file that cannot be opened is left to conf_keys_read(), as a key file is. Other users, and
+ * other hosts, must be able to read the configuration without its secrets. */
+static int read_url_file(struct conf_draft *draft)
+{
+    const struct conf_place place = {draft->conf.webhook_file, 0, "webhook_file", draft->error};
+    char content[CONTENT_MAX + 1];
+    const ssize_t length = read_content(place.file, content);
+
+    if (length < 0) {
+        draft->conf.webhook_file_errno = (int32_t)-length;
+        return 0;
+    }
+    if (strlen(content) != (size_t)length)
+        return conf_fail(&place, "contains NUL bytes" CONF_ADVICE "save it as UTF-8");
+    return set_url(draft, &place, trim(content));
+}
+
+/* Goes by the content, so that a site's own program or edited copy always runs. */
+static bool is_shipped_script(const char *path)
+{
+    char content[CONTENT_MAX + 1];
+    uint8_t digest[crypto_hash_sha256_BYTES];
+    char hex[2 * sizeof(digest) + 1];
+    const ssize_t length = read_content(path, content);
+
+    if (length <= 0)
+        return false;
+    (void)crypto_hash_sha256(digest, (const uint8_t *)content, (size_t)length);
+    return conf_is_one_of(sodium_bin2hex(hex, sizeof(hex), digest, sizeof(digest)), script_digests);
+}
+
+/* Reads `hook = {SCRIPT, URL}` as `webhook = URL`. A hook could neither merge messages nor retry
+ * them without delaying other calls, and its arguments show in the process list. */
+static int replace_script(struct conf_draft *draft)
+{
+    const struct conf_place place = {draft->file, 0, "hook", draft->error};
+    struct conf *conf = &draft->conf;
+    char url[CONF_URL_MAX + 2];
+    struct conf_url parts;
+
+    if (conf->hook.count != 2 || !is_shipped_script(conf_word(conf, &conf->hook, 0)))
+        return 0;
+    const char *argument = conf_word(conf, &conf->hook, 1);
+
+    /* The script leaves a missing scheme to curl, which assumes HTTP. */
+    (void)snprintf(url, sizeof(url), "%s%s", strstr(argument, "://") == NULL ? "http://" : "",
+                   argument);
+    if (argument[0] == '-' || conf_url_parse(url, &parts) != NULL)
+        return 0;
+    if (conf->webhook.count > 0 && strcmp(url, conf_word(conf, &conf->webhook, 0)) != 0)
+        return 0; /* a second receiver */
+    conf->hook = (struct conf_words){0};
+    conf->hook_id = 0;
+    return conf->webhook.count > 0 ? 0 : set_url(draft, &place, url);
+}
+
+int conf_webhook_resolve(struct conf_draft *draft)
+{
+    if (draft->conf.webhook_file[0] != '\0') {
+        if (draft->conf.webhook.count > 0)
+            return conf_fail(&(struct conf_place){draft->file, 0, NULL, draft->error},
+                             "set either webhook or webhook_file, not both");
+        if (read_url_file(draft) < 0)
+            return -1;
+    }
+    return replace_script(draft);
+}

@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: MIT
+/* The words of a message about many VIPs. */
+#include "webhook/bulletin.h"
+#include "text/utf8.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+static struct ipc_situation now = {.self = "n1"};
+static struct item items[VIPS_MAX];
+static struct bulletin bulletin;
+
+static int set_up(void **state)
+{
+    (void)state;
+    for (unsigned i = 0; i < VIPS_MAX; i++) {
+        now.subjects[i] = (struct ipc_subject){.holder = "n1", .service = "shop"};
+        (void)snprintf(now.subjects[i].name, sizeof now.subjects[i].name, "v%u", i);
+        items[i] =
+            (struct item){.kind = ITEM_MOVED, .subject = &now.subjects[i], .reason = "100%h"};
+    }
+    return 0;
+}
+
+static void test_an_outage_comes_first_and_equal_moves_share_a_sentence(void **state)
+{
+    (void)state;
+    items[1].kind = ITEM_DOWN;
+    bulletin_write(&now, items, 3, &bulletin);
+    assert_string_equal(bulletin.text,
+                        "VIP v1 (service shop) is down: 100%h; VIPs v0 (service shop), "
+                        "v2 (service shop) are now held by n1: 100%h");
+    assert_string_equal(bulletin.event, "down");
+    assert_string_equal(bulletin.vip, "v1");
+}
+
+static void test_many_names_leave_room_for_the_cause(void **state)
+{
+    (void)state;
+    bulletin_write(&now, items, VIPS_MAX, &bulletin);
+    assert_non_null(strstr(bulletin.text, " and 16 more are now held by n1: 100%h"));
+}
+
+static void test_a_text_that_is_too_long_stays_valid(void **state)
+{
+    (void)state;
+    for (unsigned i = 0; i < VIPS_MAX; i++) {
+        (void)snprintf(now.subjects[i].reason, IPC_REASON_MAX, "%u €€€€€€€€€€€€€€€€€€€€€€€€€€", i);
+        items[i].reason = now.subjects[i].reason;
+    }
+    bulletin_write(&now, items, VIPS_MAX, &bulletin);
+    assert_int_equal(utf8_printable_length(bulletin.text), strlen(bulletin.text));
+    assert_string_equal(bulletin.text + strlen(bulletin.text) - 3, "...");
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test_setup(test_an_outage_comes_first_and_equal_moves_share_a_sentence, set_up),
+        cmocka_unit_test_setup(test_many_names_leave_room_for_the_cause, set_up),
+        cmocka_unit_test_setup(test_a_text_that_is_too_long_stays_valid, set_up),
+    };
+
+    return cmocka_run_group_tests_name("webhook_bulletin", tests, NULL, NULL);
+}

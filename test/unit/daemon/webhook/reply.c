@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: MIT
+/* A receiver's reply, as an operator sees it. */
+#include "webhook/reply.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+static const char *describe(const char *body)
+{
+    static char text[IPC_REPLY_MAX];
+    struct reply reply = {.outcome = "HTTP 404"};
+
+    (void)snprintf(reply.body, sizeof reply.body, "%s", body);
+    reply_describe(&reply, "https://me:pw@chat.example/hooks/k3x9?token=Abcdef123", text);
+    return text;
+}
+
+static void test_a_reply_is_one_printable_line(void **state)
+{
+    (void)state;
+    assert_string_equal(describe(" \r\n"), "HTTP 404");
+    assert_string_equal(describe("no such\r\n  name\x1b[2J\xff\n"), "HTTP 404: no such name?[2J?");
+}
+
+static void test_a_reply_does_not_repeat_the_url(void **state)
+{
+    (void)state;
+    assert_string_equal(
+        describe("Cannot POST /hooks/k3x9?token=Abcdef123 as me:pw"),
+        "HTTP 404: Cannot POST /hooks/(hidden)?token=(hidden) as (hidden):(hidden)");
+    assert_string_equal(describe("next=%2Fk3x9%3DAbcdef1"), "HTTP 404: next=%(hidden)%(hidden)");
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_a_reply_is_one_printable_line),
+        cmocka_unit_test(test_a_reply_does_not_repeat_the_url),
+    };
+
+    return cmocka_run_group_tests_name("webhook_reply", tests, NULL, NULL);
+}

@@ -20,8 +20,11 @@ x-options: &options
   # With a duration such as 3s, a node keeps its addresses through a shorter pause, as for a
   # snapshot. The failover from a dead host then takes that long too.
   VIPGOSSIP_PAUSE_TOLERANCE:
-  # A URL that gets a message when an address moves or a node is lost.
+  # A URL that gets a message for each outage, move or lost node.
   VIPGOSSIP_WEBHOOK:
+  # Or /run/secrets/NAME, which hides the URL from `docker inspect`. Add NAME to both lists of
+  # secrets below.
+  VIPGOSSIP_WEBHOOK_FILE:
 services:
   vipgossip:
     # A swarm tries to pull before it starts a task. For an image from `docker load`, use the name

@@ -32,10 +32,14 @@ vipgossip_pause_tolerance: ""
 vipgossip_open: false
 vipgossip_join: []
 
+# The URL that gets messages about outages and moves. It is a password, so take it from a vault.
+vipgossip_webhook: ""
+
 # Other top-level keys of vipgossip.conf(5): {interval: 100ms, fail_open: false}.
 vipgossip_options: {}
 
-# A list of checks, such as {name: docker, docker: /var/run/docker.sock}. May differ between hosts.
+# A list of checks, such as {name: docker, docker: /var/run/docker.sock}. Use the same names on
+# every host, or status may warn.
 vipgossip_checks: []
 
 # ------------------------------------------------------------------------- this node (host_vars)

@@ -22,7 +22,7 @@
   changed_when: false
   failed_when: false
   no_log: true
-  loop: [cluster.key, vipgossip.conf]
+  loop: [cluster.key, vipgossip.conf, webhook.url]
 
 # The first line of the file is the one that the daemon uses.
 - name: Compare the cluster keys
@@ -66,14 +66,31 @@
       when: vipgossip_node_key is defined
       register: __vipgossip_node_key_written
 
+    - name: Write the webhook's URL
+      ansible.builtin.copy:
+        content: "{{ vipgossip_webhook | trim }}\n"
+        dest: "{{ __vipgossip_directory }}/webhook.url"
+        owner: root
+        group: vipgossip
+        mode: "0640"
+      no_log: true
+      diff: false
+      when: vipgossip_webhook | default('', true) | length > 0
+      register: __vipgossip_webhook_written
+
     - name: Write the configuration
       ansible.builtin.template:
         src: vipgossip.conf.j2
         dest: "{{ __vipgossip_directory }}/vipgossip.conf"
         owner: root
-        group: root
-        mode: "0644"
+        group: "{{ 'vipgossip' if __vipgossip_is_secret | bool else 'root' }}"
+        mode: "{{ '0640' if __vipgossip_is_secret | bool else '0644' }}"
         validate: "{{ __vipgossip_daemon }} -t -c %s"
+      vars:
+        __vipgossip_is_secret: "{{ '://' in vipgossip_options.values() | flatten | join(' ') }}"
+      # A diff would also show a URL that is being removed.
+      diff: "{{ ansible_diff_mode and not __vipgossip_is_secret | bool
+        and __vipgossip_former.results[1].stdout is not search('hook *=.*://') }}"
       register: __vipgossip_conf_written
 
     - name: Reload the daemon
@@ -91,17 +108,20 @@
         - __vipgossip_before | length > 0
         - not __vipgossip_installed
         - __vipgossip_conf_written is changed or __vipgossip_key_written is changed
-          or __vipgossip_node_key_written is changed
+          or __vipgossip_node_key_written is changed or __vipgossip_webhook_written is changed
   rescue:
     - name: Restore the previous files
       ansible.builtin.copy:
         content: "{{ item.stdout }}\n"
         dest: "{{ __vipgossip_directory }}/{{ item.item }}"
         owner: root
-        group: "{{ 'vipgossip' if item.item == 'cluster.key' else 'root' }}"
-        mode: "{{ '0640' if item.item == 'cluster.key' else '0644' }}"
+        group: "{{ 'vipgossip' if __vipgossip_is_secret | bool else 'root' }}"
+        mode: "{{ '0640' if __vipgossip_is_secret | bool else '0644' }}"
       no_log: true
       diff: false
+      vars:
+        __vipgossip_is_secret: "{{ item.item != 'vipgossip.conf'
+          or item.stdout is search('hook *=.*://') }}"
       when: item.rc == 0
       loop: "{{ __vipgossip_former.results }}"
 

@@ -15,6 +15,7 @@
   register: __vipgossip_groups
   changed_when: __vipgossip_groups.stderr | default('') is search('added user|is in group')
   failed_when: false
+  no_log: true # the configuration may contain a URL
 
 - name: Restart the daemon in its new group  # noqa: no-handler
   when: __vipgossip_groups is changed

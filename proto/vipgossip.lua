@@ -1,6 +1,5 @@
 -- SPDX-License-Identifier: MIT
 -- Wireshark dissector of vipgossip's datagrams (UDP port 7112), after proto/spec/wire.md.
---
 --   tshark -X lua_script:vipgossip.lua -i any udp port 7112
 --   tshark -X lua_script:vipgossip.lua -r capture.pcap -V -Y 'vipgossip.vip.state == 2'
 --
@@ -24,7 +23,7 @@ local AVAILABILITIES = {[0] = "unknown", "active", "pause", "drain"}
 local WORDS = {[0] = "none", "part", "whole"}
 local VERDICTS = {[0] = "granted", "promised", "deferred", "abstained", "refused"}
 local MESSAGES = {"offer", "ready", "chunk", "ack", "forwarding", "done", "fetch", "inventory"}
-local VIP_APPENDED = {"kept", "assigned", "service", "waiting_since"}
+local VIP_APPENDED = {"kept", "assigned", "service", "waiting_since", "shortfall"}
 local FLAGS = {
     {"healthy", 0x01}, {"drained", 0x02}, {"witness", 0x04}, {"leaving", 0x08},
     {"sees a majority", 0x10, "majority"},
@@ -119,6 +118,7 @@ field(ProtoField.uint16, "vip.kept", "Connections that it serves for another hol
 field(ProtoField.uint8, "vip.assigned", "Assignment (1 pending, 2 done, 3 failed)")
 id_field("vip.service", "Service that requests the pool address")
 field(ProtoField.uint32, "vip.waiting_since", "Waiting since (0: the service has the address)")
+field(ProtoField.uint32, "vip.shortfall", "Shortfall of the container (less is better)")
 
 field(ProtoField.uint8, "swarm.availability", "Availability in its swarm", base.DEC, AVAILABILITIES)
 field(ProtoField.uint8, "swarm.word", "Word on the others", base.DEC, WORDS)

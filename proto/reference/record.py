@@ -36,7 +36,7 @@ VIP_NUMBERS = (
 )
 # (key, most) of the optional elements, whose default is 0.
 VIP_APPENDED = (("kept", KEPT_MAX), ("assigned", ASSIGNED_MAX), ("service", ID_MAX),
-                ("waiting_since", ID_MAX))
+                ("waiting_since", ID_MAX), ("shortfall", 255))
 UNDERSTANDS_MAX = 255
 STATES = ("standby", "claiming", "holding", "releasing", "fault")
 READINESS = ("no", "only if vacant", "yes")

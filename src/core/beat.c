@@ -162,7 +162,7 @@ static bool is_urgent(const struct record *before, const struct record *now)
             a->unhealthy != b->unhealthy || a->drained != b->drained || a->service != b->service ||
             a->take != b->take || a->waiting_since != b->waiting_since ||
             a->contact.flags != b->contact.flags || a->contact.reach != b->contact.reach ||
-            (a->preserved > 0 && b->preserved == 0) ||
+            a->shortfall != b->shortfall || (a->preserved > 0 && b->preserved == 0) ||
             (a->assigned != b->assigned && b->assigned >= ASSIGNED_YES))
             return true;
     }

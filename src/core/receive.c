@@ -30,7 +30,8 @@ static bool means_the_same(const struct record *a, const struct record *b)
             x->unhealthy != y->unhealthy || x->drained != y->drained || x->take != y->take ||
             x->service != y->service || x->waiting_since != y->waiting_since ||
             x->lease_ms != y->lease_ms || x->released_to != y->released_to ||
-            x->contact.flags != y->contact.flags || (x->preserved > 0) != (y->preserved > 0))
+            x->contact.flags != y->contact.flags || (x->preserved > 0) != (y->preserved > 0) ||
+            x->shortfall != y->shortfall)
             return false;
     }
     return true;

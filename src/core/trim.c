@@ -29,6 +29,7 @@ static void omit_services(struct core *core, bool only_waiting)
             entry->ready = VIP_READY_NO;
         entry->service = ID_NONE;
         entry->waiting_since = 0;
+        entry->shortfall = 0;
     }
 }
 

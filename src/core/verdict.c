@@ -124,11 +124,7 @@ static bool is_unhealthy(const struct core *core, uint8_t vip, uint8_t node)
 {
     const struct record *record =
         node == core->config.self ? &core->draft : &core->members[node].record;
-    /* A container that has had its stop signal still serves, and counts as both. */
-    const bool may_be_stopping =
-        core->config.vips[vip].is_pooled && election_tier(core, vip, node) == TIER_DRAINED;
-    return (record->flags & RECORD_HEALTHY) == 0 ||
-           (members_entry(core, node, vip)->unhealthy != 0 && !may_be_stopping);
+    return (record->flags & RECORD_HEALTHY) == 0 || members_entry(core, node, vip)->unhealthy != 0;
 }
 
 /* Returns why a candidate that is no ready standby cannot serve. */
@@ -245,7 +241,8 @@ static struct finding judge_holder(const struct subject *subject)
         return found(VERDICT_DOWN, CAUSE_MOVE_FAILED, holder);
     if (is_here && subject->facts->service_failed)
         return found(VERDICT_DOWN, CAUSE_SERVICE_FAILED, holder);
-    if (is_unhealthy(core, vip, subject->holder))
+    /* A container that serves while it starts ranks as unhealthy, but nothing is wrong with it. */
+    if (is_unhealthy(core, vip, subject->holder) && !subject->facts->is_starting)
         return judge_unhealthy_holder(subject);
     const uint64_t unanswered = find_unanswered(subject);
     if (unanswered != 0)

@@ -51,14 +51,21 @@ void cluster_survey_containers(struct cluster *cluster, uint8_t node)
 
 static void append(struct tenants *tenants, const struct containers *containers, uint32_t service)
 {
-    tenants->health[tenants->count] = (uint8_t)(CONTAINER_HEALTHY - containers->states[service]);
+    static const uint8_t health[] = {[CONTAINER_UNHEALTHY] = TENANT_DOWN,
+                                     [CONTAINER_REFUSING] = TENANT_REFUSING,
+                                     [CONTAINER_DEGRADED] = TENANT_DEGRADED,
+                                     [CONTAINER_PARTIAL] = TENANT_HEALTHY,
+                                     [CONTAINER_HEALTHY] = TENANT_HEALTHY};
+    tenants->health[tenants->count] = health[containers->states[service]];
     tenants->services[tenants->count++] = service;
 }
 
 static struct tenants list_tenants(const struct containers *containers)
 {
     const enum container first = containers->states[containers->first];
-    struct tenants ret = {.is_ready = first >= CONTAINER_DEGRADED,
+    struct tenants ret = {.is_ready = first >= CONTAINER_REFUSING,
+                          .shortfall = first == CONTAINER_REFUSING ? SHORTFALL_REFUSING
+                                                                   : first == CONTAINER_PARTIAL,
                           .created_s = containers->created_s[containers->first]};
     if (first != CONTAINER_GONE) {
         append(&ret, containers, containers->first);

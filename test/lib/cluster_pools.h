@@ -14,7 +14,9 @@
 enum container {
     CONTAINER_GONE,
     CONTAINER_UNHEALTHY,
+    CONTAINER_REFUSING, /* running, but every port refuses connections */
     CONTAINER_DEGRADED, /* starting or unhealthy, but it accepts connections */
+    CONTAINER_PARTIAL,  /* healthy, but one of its ports refuses connections */
     CONTAINER_HEALTHY,
 };
 

@@ -241,6 +241,8 @@ MUTANTS = {
         "if (is_wide || mono_before(discovery->now, discovery->searches_until) || false)")]},
     "members never time out": {"core/discovery/roster.c": [(
         ">= discovery->forget_after_ns", "== UINT64_MAX")]},
+    "a refused port does not count": {"core/election/election.c": [(
+        "(uint64_t)SHORTFALL_REFUSING - shortfall", "0")]},
     "a newcomer displaces the incumbent": {"core/health/tenancy.c": [(
         "a->waiting_since < b->waiting_since", "a->waiting_since > b->waiting_since")]},
     "a pool address with a standby allows the slow beat": {"core/holding/own.c": [(

@@ -469,6 +469,24 @@ UNITS = {
         "who ran late announces nothing": {"core/core.c": [(
             "            vip_announce_again(core, vip);", "            (void)vip;")]},
     },
+    "core_tenancy_shortfall": {
+        "ports are compared beside an older version": {"core/health/tenancy.c": [(
+            "entry->shortfall != 0 && all_compare_containers(core)", "core != NULL")]},
+        "a doubtful container never yields to an older version": {"core/health/tenancy.c": [(
+            "return !all_compare_containers(core) &&", "return false &&")]},
+        "a refusing container outranks a drained node": {"core/election/election.c": [(
+            "shortfall != SHORTFALL_REFUSING", "true")]},
+        "a refusing container replaces a stopping one": {"core/holding/own.c": [(
+            "tenancy_is_refusing(core, vip)", "false")]},
+        "preempt_delay holds back a better container": {"core/holding/own.c": [(
+            "election_has_better_container(core, vip, core->config.self, holder)", "false")]},
+        "a better container gives way to a take": {"core/election/take.c": [(
+            "election_has_better_container(core, vip, core->config.self, taker)", "false")]},
+        "a change of shortfall waits for the next heartbeat": {"core/beat.c": [(
+            "a->shortfall != b->shortfall", "false")]},
+        "a stop signal withdraws the address despite fail_open": {"core/health/tenancy.c": [(
+            "health_fails_open(core, vip) || preserves", "preserves")]},
+    },
     "core_tenancy": {
         "an incumbent that cannot be served keeps the address": {"core/health/tenancy.c": [(
             "can_hold(core, vip) ? here", "true ? here")]},

@@ -6,6 +6,8 @@
 #include "excuses.h"
 #include "judge.h"
 
+#include "common/bits.h"
+
 #define BIT(index) (UINT64_C(1) << (index))
 
 /* The rendezvous hash that breaks ties [SPEC R52]. */
@@ -84,7 +86,7 @@ static enum container container_of(const struct cluster *cluster, uint8_t node, 
 bool oracle_lacks_role(const struct judge *judge, uint8_t node, uint8_t vip)
 {
     return (judge->nodes[node].check_fails && oracle_follows_role(judge, node, vip)) ||
-           container_of(judge->cluster, node, vip) < CONTAINER_DEGRADED;
+           container_of(judge->cluster, node, vip) < CONTAINER_REFUSING;
 }
 
 /* A drain of one VIP applies to its group. */
@@ -104,7 +106,8 @@ static bool passes_checks(const struct judge *judge, uint8_t node, uint8_t vip)
     const struct judge_node *state = &judge->nodes[node];
     bool fails = state->check_fails && judge->weight_of_check == 0 && !judge->check_is_role &&
                  is_together(judge, node, vip, 0);
-    fails = fails || container_of(judge->cluster, node, vip) == CONTAINER_DEGRADED;
+    const enum container container = container_of(judge->cluster, node, vip);
+    fails = fails || container == CONTAINER_DEGRADED || container == CONTAINER_REFUSING;
     for (uint8_t other = 0; state->broken != 0 && other < cluster_vip_count(judge->cluster);
          other++) {
         fails |= (state->broken & BIT(other)) != 0 && is_together(judge, node, vip, other);
@@ -123,6 +126,26 @@ static unsigned tier(const struct judge *judge, uint8_t node, uint8_t vip)
 bool oracle_is_healthy(const struct judge *judge, uint8_t node, uint8_t vip)
 {
     return passes_checks(judge, node, vip) && !oracle_lacks_role(judge, node, vip);
+}
+
+static bool has_older_node(const struct cluster *cluster)
+{
+    for (uint8_t node = 0; node < cluster_node_count(cluster); node++) {
+        if (cluster_is_alive(cluster, node) && cluster_release(cluster, node) != RELEASE_THIS) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns the tier, refined by the ports of the container. Less is better [SPEC R139]. */
+static unsigned standing(const struct judge *judge, uint8_t node, uint8_t vip)
+{
+    const enum container container = has_older_node(judge->cluster)
+                                         ? CONTAINER_HEALTHY
+                                         : container_of(judge->cluster, node, vip);
+    return (container == CONTAINER_REFUSING ? 100 : 0) + 10 * tier(judge, node, vip) +
+           (container == CONTAINER_PARTIAL ? 1 : 0);
 }
 
 bool oracle_works(const struct judge *judge, uint8_t node, uint8_t vip)
@@ -191,12 +214,33 @@ static uint64_t equals_of(const struct judge *judge, uint8_t vip, uint8_t node)
 {
     uint64_t ret = 0;
     for (uint8_t other = 0; other < cluster_node_count(judge->cluster); other++) {
-        if (is_candidate(judge, other, vip) && tier(judge, other, vip) == tier(judge, node, vip) &&
+        if (is_candidate(judge, other, vip) &&
+            standing(judge, other, vip) == standing(judge, node, vip) &&
             priority(judge, other, vip) == priority(judge, node, vip)) {
             ret |= BIT(other);
         }
     }
     return ret;
+}
+
+static bool are_all_refusing(const struct judge *judge, uint8_t vip, uint64_t nodes)
+{
+    EACH_BIT (node, nodes) {
+        if (container_of(judge->cluster, node, vip) != CONTAINER_REFUSING) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static bool is_outdone(const struct judge *judge, uint8_t node, uint8_t vip)
+{
+    EACH_BIT (other, standing(judge, node, vip) != 0 ? candidates(judge, vip) : 0) {
+        if (standing(judge, other, vip) < standing(judge, node, vip)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* Returns the acceptable final holders without a take: one node, its equals if they share the VIPs
@@ -209,8 +253,8 @@ static uint64_t elected(const struct judge *judge, uint8_t vip)
         if (!is_candidate(judge, node, vip)) {
             continue;
         }
-        unsigned own = tier(judge, node, vip);
-        unsigned other = best == NODE_NONE ? 3 : tier(judge, best, vip);
+        unsigned own = standing(judge, node, vip);
+        unsigned other = best == NODE_NONE ? UINT32_MAX : standing(judge, best, vip);
         if (own < other) {
             same_tier = 0;
         }
@@ -224,6 +268,9 @@ static uint64_t elected(const struct judge *judge, uint8_t vip)
     if (best == NODE_NONE || (judge_is_voted(judge, vip) && !judge_has_majority(judge))) {
         return 0;
     }
+    if (are_all_refusing(judge, vip, same_tier)) {
+        return candidates(judge, vip); /* they replace no holder */
+    }
     bool stays = !judge->preempt || tier(judge, best, vip) != 0;
     bool are_equal = judge->spread || cluster_is_open(judge->cluster);
     return stays ? same_tier : are_equal ? equals_of(judge, vip, best) : BIT(best);
@@ -233,7 +280,8 @@ bool oracle_is_fit(const struct judge *judge, uint8_t node, uint8_t vip)
 {
     bool fails = judge->nodes[node].check_fails &&
                  (judge->weight_of_check != 0 || is_together(judge, node, vip, 0));
-    return is_candidate(judge, node, vip) && tier(judge, node, vip) == 0 && !fails;
+    return is_candidate(judge, node, vip) && tier(judge, node, vip) == 0 && !fails &&
+           !is_outdone(judge, node, vip);
 }
 
 /* Returns the nodes of an earlier release that could keep the VIP from a taker [SPEC R153]. */

@@ -10,7 +10,9 @@ static void set(struct swarm *swarm, uint8_t node, uint8_t vip, uint32_t service
 {
     static const char *const words[] = {[CONTAINER_GONE] = "gone",
                                         [CONTAINER_UNHEALTHY] = "unhealthy",
+                                        [CONTAINER_REFUSING] = "refusing every port",
                                         [CONTAINER_DEGRADED] = "degraded",
+                                        [CONTAINER_PARTIAL] = "refusing one port",
                                         [CONTAINER_HEALTHY] = "healthy"};
     journal_say(swarm->judge.journal, cluster_now(swarm->cluster),
                 "%s: the container of service %u for vip%u is %s",
@@ -30,7 +32,12 @@ static uint8_t draw_address(struct swarm *swarm)
 
 static enum container draw_ready(struct swarm *swarm)
 {
-    return chance(swarm, 25) ? CONTAINER_DEGRADED : CONTAINER_HEALTHY;
+    static const enum container flawed[] = {CONTAINER_REFUSING, CONTAINER_DEGRADED,
+                                            CONTAINER_DEGRADED, CONTAINER_PARTIAL,
+                                            CONTAINER_PARTIAL};
+    const uint64_t count = sizeof flawed / sizeof flawed[0];
+    const uint64_t index = draw(swarm, 2 * count);
+    return index < count ? flawed[index] : CONTAINER_HEALTHY;
 }
 
 /* An update either stops the old container first, or starts the new one first. */

@@ -173,6 +173,8 @@ static void print_vip(const struct decode_text *text, const struct record_vip *v
     else if (vip->service != ID_NONE)
         decode_text_line(text, "", "  service %08" PRIx32 " waits since %" PRIu32, vip->service,
                          vip->waiting_since);
+    if (vip->shortfall != 0)
+        decode_text_line(text, "", "  shortfall %u", (unsigned)vip->shortfall);
 }
 
 static void print_unheard(const struct decode_text *text, const struct record_unheard *unheard)

@@ -104,13 +104,15 @@ static bool is_intruder(const struct core *core, uint8_t vip, const struct recor
 enum criterion {
     BY_PRESENCE = 1,  /* a paused node keeps its VIPs, but no other waits for it */
     BY_SERVICE = 2,   /* in a split brain, the holder that served */
-    BY_TIER = 3,      /* healthy, then unhealthy, then drained */
-    BY_TENURE = 4,    /* the incumbent, if preempt is off or the nodes are not healthy */
-    BY_PRIORITY = 5,  /* the higher priority */
-    BY_SPREAD = 6,    /* the node that the plan names, then its replacement */
-    BY_INCUMBENT = 7, /* the incumbent, unless equal nodes preempt */
-    BY_HASH = 8,      /* the higher rendezvous hash of VIP and node */
-    BY_ID = 9,        /* the higher id */
+    BY_LISTENING = 3, /* a container that does not refuse all its ports */
+    BY_TIER = 4,      /* healthy, then unhealthy, then drained */
+    BY_SHORTFALL = 5, /* the container that refuses fewer ports */
+    BY_TENURE = 6,    /* the incumbent, if preempt is off or the nodes are not healthy */
+    BY_PRIORITY = 7,  /* the higher priority */
+    BY_SPREAD = 8,    /* the node that the plan names, then its replacement */
+    BY_INCUMBENT = 9, /* the incumbent, unless equal nodes preempt */
+    BY_HASH = 10,     /* the higher rendezvous hash of VIP and node */
+    BY_ID = 11,       /* the higher id */
 };
 
 /* How well a node meets each criterion; higher is better. */
@@ -136,10 +138,13 @@ static struct rank rank_of(const struct core *core, uint8_t vip, uint8_t node)
     const struct record_vip *entry = members_entry(core, node, vip);
     const uint8_t tier = tier_of(node_flags(core, node), entry);
     const bool has_vip = is_incumbent(core, vip, node, entry->state);
+    const uint8_t shortfall = tenancy_shortfall(core, entry);
     return (struct rank){{
         [BY_PRESENCE] = has_vip || !members_is_paused(core, node),
         [BY_SERVICE] = !is_intruder(core, vip, entry),
+        [BY_LISTENING] = shortfall != SHORTFALL_REFUSING,
         [BY_TIER] = (uint64_t)TIER_DRAINED - tier,
+        [BY_SHORTFALL] = (uint64_t)SHORTFALL_REFUSING - shortfall,
         [BY_TENURE] = has_vip && (!config->preempt || tier != TIER_HEALTHY),
         [BY_PRIORITY] = entry->priority,
         [BY_SPREAD] = spread_favour(core, vip, node),
@@ -168,6 +173,14 @@ static bool outranks(struct rank a, struct rank b)
 int election_compare(const struct core *core, uint8_t vip, uint8_t a, uint8_t b)
 {
     return compare(rank_of(core, vip, a), rank_of(core, vip, b), BY_SERVICE, BY_PRIORITY);
+}
+
+/* Does `a` rank before `b` because its container is better? Both must list the VIP. [SPEC R139] */
+bool election_has_better_container(const struct core *core, uint8_t vip, uint8_t a, uint8_t b)
+{
+    return tenancy_shortfall(core, members_entry(core, a, vip)) <
+               tenancy_shortfall(core, members_entry(core, b, vip)) &&
+           compare(rank_of(core, vip, a), rank_of(core, vip, b), BY_LISTENING, BY_SHORTFALL) > 0;
 }
 
 /* Does `a` rank before `b`? Both must list the VIP. The order is total. */

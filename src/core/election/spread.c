@@ -14,6 +14,7 @@
 
 #include "election/election.h"
 #include "election/group.h"
+#include "health/tenancy.h"
 #include "membership/members.h"
 
 /* A VIP, or a group of VIPs. */
@@ -295,6 +296,7 @@ static uint64_t hash_inputs(const struct core *core)
             uint32_t word = (uint32_t)(entry->contact.flags << 16 | entry->priority << 8 |
                                        entry->state << 5 | entry->ready << 3 | entry->mode << 2 |
                                        entry->unhealthy << 1 | entry->drained);
+            word |= (uint32_t)tenancy_shortfall(core, entry) << 24;
             hash = election_mix(hash + ((uint64_t)entry->vip << 32 | word));
             hash += (uint64_t)entry->service << 32 | entry->waiting_since;
         }

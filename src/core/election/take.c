@@ -179,6 +179,8 @@ enum vip_ready take_give_way(const struct core *core, uint8_t vip,
     const struct record_vip *entry = members_entry(core, taker, vip);
     if (entry->priority != PRIORITY_TAKEN || entry->ready != VIP_READY_YES)
         return VIP_READY_YES;
+    if (election_has_better_container(core, vip, core->config.self, taker))
+        return VIP_READY_YES;
     /* Once the taker has the VIP, this node is a standby again, so that no failover waits. */
     return !has_vip && entry_claims_or_holds(entry) ? VIP_READY_VACANT : VIP_READY_NO;
 }
@@ -204,6 +206,10 @@ struct take_view core_view_take(const struct core *core, uint8_t vip)
     struct take_view ret = {own->is_able ? REASON_NONE : own->reason, NODE_NONE};
     if (ret.obstacle == REASON_NONE && competes(core, vip, core->config.self))
         ret.obstacle = REASON_NO_CONTAINER;
+    const uint8_t best = election_best(core, vip, 0);
+    if (ret.obstacle == REASON_NONE && best != NODE_NONE &&
+        election_has_better_container(core, vip, best, core->config.self))
+        ret.obstacle = REASON_BETTER_CONTAINER;
     for (uint64_t left = group_vips(core, vip); left != 0 && ret.obstacle == REASON_NONE;
          left &= left - 1) {
         ret.node = find_older_winner(core, (uint8_t)__builtin_ctzll(left));

@@ -245,3 +245,9 @@ uint32_t health_failed_check(const struct core *core)
     }
     return id;
 }
+
+bool health_fails_open(const struct core *core, uint8_t vip)
+{
+    enum fail_open own = core->config.vips[vip].fail_open;
+    return own == FAIL_OPEN_DEFAULT ? core->config.fail_open : own == FAIL_OPEN_YES;
+}

@@ -25,6 +25,8 @@ bool health_node_is_ok(const struct core *core);
 bool health_vip_is_ok(const struct core *core, uint8_t vip);
 /* Does a role check (such as "is the database primary") bar this node from holding the VIP? */
 bool health_lacks_role(const struct core *core, uint8_t vip);
+/* May this node hold the VIP as a last resort while it is unfit? */
+bool health_fails_open(const struct core *core, uint8_t vip);
 /* Returns the priority that results when the checks in the bitmask `failed` fail. */
 uint8_t health_priority(const struct core *core, uint8_t vip, uint64_t failed);
 /* Does this node have `availability` in its swarm, and does the Docker check apply to the VIP? */

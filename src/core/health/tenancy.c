@@ -10,6 +10,7 @@
  */
 #include "health/tenancy.h"
 
+#include "health/health.h"
 #include "membership/members.h"
 
 /* Time for the claims of other nodes to arrive, even from a busy host. */
@@ -32,6 +33,17 @@ static const struct record_vip *peer_entry(const struct core *core, uint8_t node
     return is_named && members_is_live(core, node) ? entry : NULL;
 }
 
+/* Returns how well a ready peer with these record flags can serve. */
+static enum tenant_health health_of(uint8_t flags, const struct record_vip *entry)
+{
+    const bool is_fit = (flags & (RECORD_HEALTHY | RECORD_DRAINED)) == RECORD_HEALTHY;
+    if (entry->shortfall == SHORTFALL_REFUSING)
+        return TENANT_REFUSING;
+    if (!is_fit || entry->unhealthy + entry->drained != 0)
+        return TENANT_DEGRADED;
+    return (entry->shortfall & SHORTFALL_DOUBTFUL) != 0 ? TENANT_DOUBTFUL : TENANT_HEALTHY;
+}
+
 /* Returns how well the peers can serve `service` or, unless `is_same`, any other one. */
 static enum tenant_health health_of_peers(const struct core *core, uint8_t vip, uint32_t service,
                                           bool is_same)
@@ -41,10 +53,8 @@ static enum tenant_health health_of_peers(const struct core *core, uint8_t vip, 
         const struct record_vip *entry = peer_entry(core, node, vip);
         if (entry != NULL && (entry->service == service) == is_same &&
             entry->ready != VIP_READY_NO && members_receiving(core, BIT(node)) != 0) {
-            const uint8_t flags = core->members[node].record.flags;
-            const bool is_fit = (flags & (RECORD_HEALTHY | RECORD_DRAINED)) == RECORD_HEALTHY;
-            best =
-                is_fit && entry->unhealthy + entry->drained == 0 ? TENANT_HEALTHY : TENANT_DEGRADED;
+            const enum tenant_health health = health_of(core->members[node].record.flags, entry);
+            best = health < best ? health : best;
         }
     }
     return best;
@@ -163,6 +173,7 @@ void tenancy_compose(const struct core *core, uint8_t vip, struct record_vip *en
     const struct tenancy *tenancy = &core->tenancies[vip];
     entry->service = ID_NONE;
     entry->waiting_since = 0;
+    entry->shortfall = 0;
     if (!is_pooled(core, vip))
         return;
     if (has_tenant(core, vip, tenancy->incumbent)) {
@@ -172,6 +183,23 @@ void tenancy_compose(const struct core *core, uint8_t vip, struct record_vip *en
         entry->waiting_since = tenancy->here.created_s > 0 ? tenancy->here.created_s : 1;
         entry->waiting_since = tenancy->has_returned ? UINT32_MAX : entry->waiting_since;
     }
+    if (tenancy->here.is_ready && entry->service == tenancy->here.services[0])
+        entry->shortfall = tenancy->here.shortfall;
+}
+
+/* Do all live nodes rank by shortfall? This node too counts by the record that it has sent, as it
+ * does for its peers: a full record looks like that of an older version. */
+static bool all_compare_containers(const struct core *core)
+{
+    EACH_BIT (node, members_live(core))
+        if (members_protocol(core, node) < PROTOCOL_1_3)
+            return false;
+    return core->record.has_pause;
+}
+
+uint8_t tenancy_shortfall(const struct core *core, const struct record_vip *entry)
+{
+    return entry->shortfall != 0 && all_compare_containers(core) ? (uint8_t)entry->shortfall : 0;
 }
 
 /* Is the service a tenant of this node, or named by a live peer? */
@@ -204,6 +232,16 @@ static void make_way(struct core *core, uint8_t vip)
     }
 }
 
+/* A stopping container is no tenant, so its node holds the address without naming a service. */
+static bool is_held_for_stopping(const struct core *core, uint8_t vip)
+{
+    const uint8_t holder = core->arbiters[vip].holder;
+    if (holder == core->config.self)
+        return core->arbiters[vip].state == VIP_HOLDING && tenancy_is_stopping(core, vip);
+    return holder != NODE_NONE &&
+           (members_in_states(core, vip, IN_STATE(VIP_HOLDING)) & BIT(holder)) != 0;
+}
+
 static void step_vip(struct core *core, uint8_t vip)
 {
     const struct arbiter *arbiter = &core->arbiters[vip];
@@ -213,7 +251,7 @@ static void step_vip(struct core *core, uint8_t vip)
 
     /* A container that nothing watches is better than none, but only than none [SPEC R130]. */
     if (tenancy->here.is_stale &&
-        (!holds || health_of_peers(core, vip, tenancy->here.services[0], true) != TENANT_DOWN))
+        (!holds || health_of_peers(core, vip, tenancy->here.services[0], true) < TENANT_REFUSING))
         tenancy->here = (struct tenants){0};
     if (mono_reached(core->now, tenancy->former_until))
         tenancy->former = ID_NONE;
@@ -237,7 +275,7 @@ static void step_vip(struct core *core, uint8_t vip)
     }
     tenancy->incumbent = has_address ? first->service : ID_NONE;
     tenancy->is_held = has_address && first->state == VIP_HOLDING;
-    tenancy->is_used = first != NULL || tenancy->here.is_ready;
+    tenancy->is_used = first != NULL || tenancy->here.is_ready || is_held_for_stopping(core, vip);
 }
 
 void tenancy_step(struct core *core)
@@ -259,10 +297,26 @@ bool tenancy_lacks_container(const struct core *core, uint8_t vip)
            (!is_ready(core, vip) || tenancy->here.services[0] != tenancy_choose(core, vip));
 }
 
-bool tenancy_is_degraded(const struct core *core, uint8_t vip)
+static enum tenant_health ready_health(const struct core *core, uint8_t vip)
 {
     const struct tenants *here = &core->tenancies[vip].here;
-    return here->is_ready && here->health[0] != TENANT_HEALTHY;
+    return here->is_ready ? here->health[0] : TENANT_DOWN;
+}
+
+/* Beside an older version, only the tier can make a doubtful tenant yield [SPEC R139]. */
+bool tenancy_is_degraded(const struct core *core, uint8_t vip)
+{
+    const enum tenant_health health = ready_health(core, vip);
+    const uint32_t service = core->tenancies[vip].here.services[0];
+    if (health == TENANT_DOUBTFUL)
+        return !all_compare_containers(core) &&
+               health_of_peers(core, vip, service, true) == TENANT_HEALTHY;
+    return health == TENANT_DEGRADED || health == TENANT_REFUSING;
+}
+
+bool tenancy_is_refusing(const struct core *core, uint8_t vip)
+{
+    return ready_health(core, vip) == TENANT_REFUSING;
 }
 
 bool tenancy_is_stopping(const struct core *core, uint8_t vip)
@@ -273,8 +327,10 @@ bool tenancy_is_stopping(const struct core *core, uint8_t vip)
 bool tenancy_lingers(const struct core *core, uint8_t vip)
 {
     const struct core_vip *config = &core->config.vips[vip];
-    return tenancy_is_stopping(core, vip) && config->keep_connections_ns != 0 &&
-           !config->preserve_only_on_drain;
+    const bool preserves = config->keep_connections_ns != 0 && !config->preserve_only_on_drain;
+    return tenancy_is_stopping(core, vip) && (health_fails_open(core, vip) || preserves) &&
+           core->arbiters[vip].readiness.reason == REASON_NO_CONTAINER &&
+           !health_lacks_role(core, vip);
 }
 
 bool tenancy_is_lost(const struct core *core, uint8_t vip)
@@ -302,7 +358,10 @@ struct mono tenancy_settled_at(const struct core *core, uint8_t vip)
     const struct arbiter *arbiter = &core->arbiters[vip];
     const uint8_t self = core->config.self;
     if (!is_pooled(core, vip) || core->config.vips[vip].mode == VIP_QUORUM ||
-        arbiter->holder == NODE_NONE || !members_is_live(core, arbiter->holder))
+        arbiter->holder == NODE_NONE)
+        return core->now;
+    /* The holder's death may make several doubtful tenants healthy at once. */
+    if (!members_is_live(core, arbiter->holder) && ready_health(core, vip) != TENANT_DOUBTFUL)
         return core->now;
     const struct record_vip *entry = members_entry(core, arbiter->holder, vip);
     const bool is_named = arbiter->holder != self && entry != NULL &&

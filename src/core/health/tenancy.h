@@ -23,13 +23,17 @@ bool tenancy_competes(const struct record_vip *entry, uint32_t owner);
 bool tenancy_lacks_container(const struct core *core, uint8_t vip);
 /* Is this a pool address whose container here serves, but is starting or unhealthy? */
 bool tenancy_is_degraded(const struct core *core, uint8_t vip);
+/* Is this a pool address whose container here runs, but refuses connections on every port? */
+bool tenancy_is_refusing(const struct core *core, uint8_t vip);
+/* Returns the entry's shortfall, or 0 while a live node would ignore it [SPEC R139]. */
+uint8_t tenancy_shortfall(const struct core *core, const struct record_vip *entry);
 /* Has the last container had its stop signal, and is it finishing its connections? */
 bool tenancy_is_stopping(const struct core *core, uint8_t vip);
 /* May the holder, this node, keep the address for such a container if no other node can take it? */
 bool tenancy_lingers(const struct core *core, uint8_t vip);
 /* Is this a pool address that the holder, this node, must release at once? */
 bool tenancy_is_lost(const struct core *core, uint8_t vip);
-/* Is this a pool address for which no live node reports a service? */
+/* Is this a pool address for which no live node reports a service, and which none holds? */
 bool tenancy_is_unused(const struct core *core, uint8_t vip);
 /* Is this a pool address that must be probed before this node adds it? */
 bool tenancy_needs_probe(const struct core *core, uint8_t vip);

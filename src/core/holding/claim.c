@@ -261,6 +261,8 @@ static enum reason claim_reason(const struct core *core, uint8_t vip)
             return REASON_HOLDER_CUT_OFF;
         if (members_entry(core, holder, vip)->state == VIP_RELEASING)
             return REASON_HANDED_OVER;
+        if (election_has_better_container(core, vip, core->config.self, holder))
+            return REASON_BETTER_CONTAINER;
         if (election_tier(core, vip, holder) <= election_tier(core, vip, core->config.self)) {
             bool is_ready = members_entry(core, holder, vip)->ready != VIP_READY_NO;
             return is_ready ? REASON_PREFERRED : REASON_HOLDER_NOT_READY;

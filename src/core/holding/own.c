@@ -41,12 +41,6 @@ bool own_cannot_send(const struct core *core)
     return false;
 }
 
-static bool fails_open(const struct core_config *config, uint8_t vip)
-{
-    enum fail_open own = config->vips[vip].fail_open;
-    return own == FAIL_OPEN_DEFAULT ? config->fail_open : own == FAIL_OPEN_YES;
-}
-
 /* Does a live 1.0.0 node ignore this node as a candidate? Both would then claim [SPEC R51]. */
 static bool is_ignored_by_old_peer(const struct core *core, uint8_t vip)
 {
@@ -102,6 +96,8 @@ static bool is_delayed(const struct core *core, uint8_t vip, const struct group_
     const uint8_t holder = group->is_delayed ? election_holder(core, vip) : NODE_NONE;
     if (holder == NODE_NONE || holder == core->config.self)
         return group->is_delayed;
+    if (election_has_better_container(core, vip, core->config.self, holder))
+        return false;
     const bool ends = core->config.vips[vip].preempt_delay_ns < DELAY_NEVER_NS;
     return election_tier(core, vip, holder) <= group->tier &&
            !stands_back_cut_off(members_entry(core, holder, vip)) &&
@@ -114,8 +110,7 @@ static struct readiness readiness(const struct core *core, uint8_t vip,
                                   const struct group_fitness *group)
 {
     const struct arbiter *arbiter = &core->arbiters[vip];
-    const enum vip_ready last_resort =
-        fails_open(&core->config, vip) ? VIP_READY_YES : VIP_READY_NO;
+    const enum vip_ready last_resort = health_fails_open(core, vip) ? VIP_READY_YES : VIP_READY_NO;
     const enum vip_ready beside_taker = take_give_way(core, vip, group);
     const bool is_pooled = core->config.vips[vip].is_pooled; /* containers need no such wait */
     const bool gives_way = !group->can_serve && !own_may_hold(core, vip) && !is_pooled;
@@ -153,6 +148,7 @@ static struct readiness readiness(const struct core *core, uint8_t vip,
         {REASON_NO_MAJORITY, VIP_READY_YES,
          lease_is_needed(core, vip) && (core->draft.flags & RECORD_SEES_MAJORITY) == 0},
         /* The rest only keeps this node from replacing a holder [SPEC R68, R79, R93, R153]. */
+        {REASON_UNHEALTHY, VIP_READY_VACANT, tenancy_is_refusing(core, vip)},
         {REASON_NOT_HEARD, VIP_READY_VACANT, arbiter->deaf},
         {REASON_CHECK_FALLING, VIP_READY_VACANT, shared_failure_defers_claim(core, vip, group)},
         {REASON_LEASE_REFUSED, VIP_READY_VACANT,

@@ -255,6 +255,10 @@ static void explain_switchover(const struct conf *conf, uint8_t vip, const struc
             set_cause(cause, REASON_CHECK_FAILED, "check %s failed on %s", check->name, name);
         else
             set_cause(cause, REASON_HOLDER_UNHEALTHY, "%s is unhealthy", name);
+    } else if (next != NULL && next->shortfall < former->shortfall) {
+        set_cause(cause, REASON_BETTER_CONTAINER, "the container on %s %s", name,
+                  (former->shortfall & SHORTFALL_CRASH_LOOP) != 0 ? "keeps exiting"
+                                                                  : "answers on fewer ports");
     } else if (next != NULL && (next->take & TAKE_OWN) != 0) {
         set_cause(cause, REASON_TAKEN, "an operator took the VIP to %s",
                   conf->nodes[move->to].name);
@@ -279,7 +283,8 @@ static bool is_switchover(enum reason reason)
     return reason == REASON_HANDED_OVER || reason == REASON_BETTER_CLAIMS ||
            reason == REASON_PREFERRED || reason == REASON_HOLDER_DRAINED ||
            reason == REASON_HOLDER_UNHEALTHY || reason == REASON_HOLDER_NOT_READY ||
-           reason == REASON_UNHEALTHY || reason == REASON_ROLE_LOST;
+           reason == REASON_UNHEALTHY || reason == REASON_ROLE_LOST ||
+           reason == REASON_BETTER_CONTAINER;
 }
 
 struct cause cause_find(const struct conf *conf, const struct change *change,

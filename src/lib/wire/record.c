@@ -7,7 +7,7 @@
 #define RECORD_ELEMENTS  9
 #define UNHEARD_ELEMENTS (1 + RELAYS_MAX)
 #define VIP_ELEMENTS     7 /* required elements */
-#define VIP_OPTIONAL     4 /* optional: kept, assigned, service, waiting_since */
+#define VIP_OPTIONAL     5 /* optional: kept, assigned, service, waiting_since, shortfall */
 #define SWARM_ELEMENTS   3
 #define LINK_ELEMENTS    3 /* required elements; the others are optional */
 #define LINK_OPTIONAL    4
@@ -119,8 +119,10 @@ static int encode_unheard(msgpack_packer *packer, const struct record_unheard *u
 /* Counts the VIP's optional elements up to the last one that is set [SPEC F4]. */
 static unsigned count_vip_optional(const struct record_vip *vip)
 {
-    if (vip->waiting_since != 0)
+    if (vip->shortfall != 0)
         return VIP_OPTIONAL;
+    if (vip->waiting_since != 0)
+        return 4;
     if (vip->service != ID_NONE)
         return 3;
     return vip->assigned != ASSIGNED_UNKNOWN ? 2 : vip->preserved > 0 ? 1 : 0;
@@ -149,6 +151,8 @@ static int encode_vip(msgpack_packer *packer, const struct record_vip *vip)
         failed |= msgpack_pack_uint32(packer, vip->service);
     if (appended > 3)
         failed |= msgpack_pack_uint32(packer, vip->waiting_since);
+    if (appended > 4)
+        failed |= msgpack_pack_uint16(packer, vip->shortfall);
     return failed;
 }
 
@@ -296,6 +300,9 @@ static void decode_vip(struct cursor *cursor, struct record_vip *ret)
         ret->assigned = (uint8_t)cursor_uint(cursor, (struct cursor_range){0, ASSIGNED_COUNT - 1});
     ret->service = elements > VIP_ELEMENTS + 2 ? (uint32_t)cursor_uint(cursor, any_id) : ID_NONE;
     ret->waiting_since = elements > VIP_ELEMENTS + 3 ? (uint32_t)cursor_uint(cursor, any_u32) : 0;
+    ret->shortfall = 0;
+    if (elements > VIP_ELEMENTS + 4)
+        ret->shortfall = (uint8_t)cursor_uint(cursor, (struct cursor_range){0, UINT8_MAX});
     if (ret->state >= VIP_STATE_COUNT || ret->ready >= VIP_READY_COUNT)
         cursor->failed = true;
     if (elements > VIP_ELEMENTS + VIP_OPTIONAL)

@@ -85,6 +85,8 @@ enum action_type {
     X(UNHEALTHY, "unhealthy", "this node is unhealthy")                                            \
     X(ROLE_LOST, "role_lost", "a role check does not pass on this node")                           \
     X(NO_CONTAINER, "no_container", "no container that requests the address is ready")             \
+    X(BETTER_CONTAINER, "better_container",                                                        \
+      "another container answers on more ports, or crashes less")                                  \
     X(HOLDER_NOT_READY, "holder_not_ready", "the holder can no longer hold the VIP")               \
     X(HOLDER_CUT_OFF, "holder_cut_off", "the holder is cut off from the VIP's network")            \
     X(HOLDER_UNHEALTHY, "holder_unhealthy", "the holder is unhealthy")                             \

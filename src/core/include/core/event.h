@@ -77,6 +77,7 @@ struct tenants {
     bool is_ready;                  /* the first service is not down, and its ports are mapped */
     bool is_stopping;               /* none is ready, but a container is finishing connections */
     bool is_stale;                  /* Docker cannot be read, and these are the last known ones */
+    uint8_t shortfall;              /* of the first service; see enum shortfall */
     uint32_t created_s;             /* Unix time of the first service's oldest container */
     uint32_t services[TENANTS_MAX]; /* ids, never ID_NONE; after the first, from the oldest on */
     uint8_t health[TENANTS_MAX];    /* enum tenant_health */

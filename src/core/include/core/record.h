@@ -113,7 +113,8 @@ struct record_vip {
     uint8_t unhealthy;      /* 1 if a check specific to this VIP fails */
     uint8_t drained;        /* 1 if the author is drained for this VIP */
     uint16_t preserved;     /* connections that the author serves as a former holder */
-    uint32_t assigned;      /* enum assigned; 32 bits wide to avoid padding */
+    uint16_t assigned;      /* enum assigned; 16 bits wide to avoid padding */
+    uint16_t shortfall;     /* of the best container of `service`; see enum shortfall */
     uint32_t service;       /* pool address: id of the author's tenant, or ID_NONE [SPEC R131] */
     uint32_t waiting_since; /* Unix time of its oldest container; 0: it has the address */
     uint32_t take;          /* the latest take that the author knows; 0: none */

@@ -56,6 +56,16 @@ enum reach_level {
 /* How well a service's best container on a node can serve, from best to worst. */
 enum tenant_health {
     TENANT_HEALTHY,
-    TENANT_DEGRADED, /* starting or unhealthy, but it accepts connections */
+    TENANT_DOUBTFUL, /* healthy only if its UDP port works, although that port refuses TCP */
+    TENANT_DEGRADED, /* starting, unhealthy or crashing, but it may serve */
+    TENANT_REFUSING, /* running, but every port refuses connections */
     TENANT_DOWN,
+};
+
+/* A container's shortfall ranks it among those of its service, and less is better. It is the number
+ * of ports that refuse connections, plus these. The values are part of the protocol [SPEC R139]. */
+enum shortfall {
+    SHORTFALL_DOUBTFUL = 64,
+    SHORTFALL_CRASH_LOOP = 128,
+    SHORTFALL_REFUSING = 255, /* in place of the sum */
 };

@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: MIT
+/* Which container of a service gets its pool address [SPEC R133, R139]. */
+#include "tenancy_world.h"
+
+static struct tenants falling_short(uint32_t service, uint8_t shortfall)
+{
+    struct tenants ret = tenant(service, true);
+    ret.shortfall = shortfall;
+    if (shortfall == SHORTFALL_REFUSING) {
+        ret.health[0] = TENANT_REFUSING;
+    } else if ((shortfall & SHORTFALL_DOUBTFUL) != 0) {
+        ret.health[0] = TENANT_DOUBTFUL;
+    }
+    return ret;
+}
+
+static void never_preempt(void *arg, uint8_t self, struct core_config *config)
+{
+    configure(arg, self, config);
+    config->vips[0].preempt_delay_ns = DELAY_NEVER_NS;
+}
+
+static void test_the_container_with_more_ports_wins_at_once(void **state)
+{
+    (void)state;
+    for (enum vip_mode mode = 0; mode < VIP_MODE_COUNT; mode++) {
+        struct world *world =
+            start((struct cluster_config){.mode = mode, .configure = never_preempt});
+        report(world, 0, falling_short(NEW, 2));
+        expect(world, START_NS, ON(0));
+        run(world, 1, OLD); /* the ports of another service are not comparable */
+        report(world, 2, falling_short(NEW, 2));
+        report(world, 3, falling_short(NEW, 2));
+        expect(world, SETTLE_NS, ON(0));
+        report(world, 3, falling_short(NEW, 1));
+        expect(world, T_NS, ON(3));
+        report(world, 0, falling_short(NEW, 3));
+        expect(world, MOVE_NS, ON(3));
+        assert_int_equal(core_view_take(cluster_core(world->cluster, 0), 0).obstacle,
+                         REASON_BETTER_CONTAINER);
+        cluster_crash(world->cluster, 3);
+        expect(world, 5 * T_NS, ON(2));
+    }
+}
+
+static void stay(void *arg, uint8_t self, struct core_config *config)
+{
+    configure(arg, self, config);
+    config->vips[0].preempt = false;
+}
+
+static void test_a_take_does_not_keep_the_address_from_a_better_container(void **state)
+{
+    struct world *world = start((struct cluster_config){.configure = stay});
+    (void)state;
+    run(world, 0, NEW);
+    run(world, 1, NEW);
+    expect(world, SETTLE_NS, ON(0));
+    cluster_take(world->cluster, 1, 1, false);
+    expect(world, SETTLE_NS, ON(1));
+    report(world, 1, falling_short(NEW, 1));
+    expect(world, START_NS, ON(0));
+}
+
+static void test_a_refusing_container_is_the_last_resort(void **state)
+{
+    struct world *world = start((struct cluster_config){0});
+    (void)state;
+    report(world, 0, falling_short(NEW, SHORTFALL_REFUSING));
+    expect(world, START_NS, ON(0));
+    cluster_condition(world->cluster, 1, true, true);
+    run(world, 1, NEW);
+    expect(world, START_NS, ON(1));
+    report(world, 1, (struct tenants){.is_stopping = true});
+    expect(world, SETTLE_NS, ON(1));
+    stop(world, 1);
+    expect(world, START_NS, ON(0));
+    report(world, 2, degraded(OLD));
+    expect(world, START_NS, ON(2));
+}
+
+static void test_the_address_of_a_stopping_container_is_in_use_until_it_exits(void **state)
+{
+    struct world *world = start((struct cluster_config){0});
+    (void)state;
+    run(world, 0, NEW);
+    expect(world, START_NS, ON(0));
+    for (int is_stopping = 1; is_stopping >= 0; is_stopping--) {
+        report(world, 0, (struct tenants){.is_stopping = is_stopping});
+        expect(world, SETTLE_NS, is_stopping ? ON(0) : NOBODY);
+        for (uint8_t node = 0; node < NODES; node++) {
+            assert_int_equal(core_view_tenancy(cluster_core(world->cluster, node), 0).is_used,
+                             is_stopping);
+        }
+    }
+}
+
+static void test_beside_an_older_version_only_a_doubtful_container_yields(void **state)
+{
+    unsigned mixed = 0;
+    (void)state;
+    for (uint64_t seed = 0; seed < SEEDS; seed++) {
+        struct world *world =
+            start((struct cluster_config){.neighbour = RELEASE_1_2, .seed = seed});
+        if (cluster_release(world->cluster, 1) == RELEASE_THIS) {
+            continue;
+        }
+        mixed++;
+        report(world, 0, falling_short(NEW, 1));
+        run(world, 1, NEW);
+        expect(world, SETTLE_NS, ON(0));
+        report(world, 0, falling_short(NEW, SHORTFALL_DOUBTFUL + 1));
+        report(world, 2, falling_short(NEW, SHORTFALL_DOUBTFUL + 1));
+        expect(world, SETTLE_NS, ON(1));
+        cluster_crash(world->cluster, 1);
+        expect(world, SETTLE_NS, ON(0));
+    }
+    assert_int_not_equal(mixed, 0);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_the_container_with_more_ports_wins_at_once),
+        cmocka_unit_test(test_a_take_does_not_keep_the_address_from_a_better_container),
+        cmocka_unit_test(test_a_refusing_container_is_the_last_resort),
+        cmocka_unit_test(test_the_address_of_a_stopping_container_is_in_use_until_it_exits),
+        cmocka_unit_test(test_beside_an_older_version_only_a_doubtful_container_yields),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

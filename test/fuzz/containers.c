@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
  * What a Docker engine may say about containers. Each line of the input is taken as an event, as
- * the facts that are due, as a list and as the services, both for a check and for a pool. An ID is
- * fit for a URL, no event makes a service pass, and what a pool derives is a valid message.
+ * the facts that are due, as a list, as the services and as their tasks, both for a check and for a
+ * pool. An ID is fit for a URL, no event makes a service pass, and what a pool derives is a valid
+ * message.
  */
 #include "docker.h"
 #include "input.h"
@@ -49,8 +50,8 @@ static struct probe_result probe(struct probes *probes, const struct probe_targe
 {
     (void)probes;
     MUST(target->port_count <= IPC_PORTS_MAX);
-    return (struct probe_result){(enum probe_outcome)(target->ports[0] % (PROBE_IMPOSSIBLE + 1)),
-                                 1};
+    return (struct probe_result){(enum probe_outcome)(target->ports[0] % (PROBE_IMPOSSIBLE + 1)), 1,
+                                 target->port_count > 0 ? target->ports[0] & 1U : 0};
 }
 
 static void derive(struct containers *containers, const struct conf *conf,
@@ -70,6 +71,7 @@ static void derive(struct containers *containers, const struct conf *conf,
     outages_note_services(outages, conf, survey.vips, services);
     survey_run(&survey);
     for (unsigned vip = 0; vip < 2; vip++) {
+        outages_note_tasks(&outages[vip], services);
         tenants_derive(&survey, vip, 0, &tenancy);
         tenancy.mapping.type = IPC_PORTS_MAPPING;
         MUST(ipc_is_valid(IPC_CHECKER_TO_ENGINE, &tenancy.report, sizeof(tenancy.report)));

@@ -6,10 +6,12 @@
  *   hook               calls the hook and the notify scripts
  *   services           starts and stops the systemd units of VIPs
  *   pools              reports the containers that request pool addresses
+ *   manager            asks a Swarm manager which services should be running
  *   outages            tests pool addresses that another node serves
  *   tenants            the services that request one address
  *   survey             what the containers request, and their mistakes
  *   probes             connects to the ports of containers
+ *   handshake          tests one TCP port, unseen by its server
  *   ports_link         sends port mappings to the conns process
  *   tasks              the running checks, across reloads
  *   check_container    a service's container runs here
@@ -28,6 +30,7 @@
  *   docker_containers  the table of containers; no I/O
  *   docker_state       a container's state and health
  *   docker_swarm       the swarm's nodes and tasks
+ *   endings            how each service's containers have ended
  *   labels             parses the labels of a container
  *   docker             requests to Docker's API
  *   fetch              the HTTP client

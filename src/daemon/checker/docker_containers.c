@@ -15,8 +15,11 @@
 #define STOP_MARGIN_NS (10 * NS_PER_S)
 #define BACKOFF_MIN_NS (20 * NS_PER_MS)
 #define BACKOFF_MAX_NS (10 * NS_PER_S)
-/* Docker updates its list only after it has sent a network event. */
-#define NETWORK_LAG_NS (100 * NS_PER_MS)
+/* Docker's list usually follows an event within 50 ms. If the state does not show whether it has,
+ * the lookup waits. Otherwise it is repeated, until a lost event is the likelier cause. */
+#define LAG_USUAL_NS     (100 * NS_PER_MS)
+#define LAG_RETRY_MAX_NS (250 * NS_PER_MS)
+#define LAG_MAX_NS       (5 * NS_PER_S)
 
 #define BIT(fact)     (1U << (fact))
 #define NETWORK_FACTS (BIT(CONTAINER_GATEWAY) | BIT(CONTAINER_NETWORKS))
@@ -145,6 +148,7 @@ static void note_restart(struct container *container, uint64_t now_ns)
     container->stops_until_ns = 0;
     container->started_ns = container->seen_ns = now_ns;
     container->has_served = container->has_exited = container->is_refused = false;
+    container->probed = (struct probe_result){.outcome = PROBE_PENDING};
     container->state = CONTAINER_STOPPING;
     json_object_clear(container->left_networks);
     set_fact(container, CONTAINER_GATEWAY, NULL);
@@ -189,18 +193,29 @@ static void apply_entry(const struct containers *containers, struct container *c
         container->outdated_facts |= NETWORK_FACTS;
     set_fact(container, CONTAINER_ENTRY, json_incref(item));
     container->listed_ns = reply->sent_ns;
-    container->retry_ns = 0;
+    container->retry_ns = container->lags_until_ns = 0;
     if (container_due_facts(container) == 0)
         container->unanswered_ns = 0;
     container->state = state;
     if (state_from_list(item) == CONTAINER_STOPPING)
         note_exit(container);
-    if (docker_string_is(item, "State", "restarting") && container->crashes == 0)
-        container->crashes = 1;
+    if (docker_string_is(item, "State", "restarting"))
+        container->has_crashed = true;
+    else if (state != CONTAINER_STOPPING)
+        container->has_crashed = false;
     if (container->state == CONTAINER_RUNNING && container->has_health_check)
         container->outdated_facts |= BIT(CONTAINER_DETAILS); /* the list has omitted its health */
     if (containers->name[0] == '\0')
         copy_image_labels(containers, container);
+}
+
+/* Returns true if a list has yet to catch up with the container's last event. `item` is its entry,
+ * or NULL if the list omits it. */
+static bool is_lagging(const struct container *container, const json_t *item, uint64_t sent_ns)
+{
+    const unsigned state = item != NULL ? BIT(state_from_list(item)) : STATE_UNLISTED;
+
+    return sent_ns < container->lags_until_ns && (container->lagging_states & state) != 0;
 }
 
 static bool has_changed_since(const struct container *container, uint64_t sent_ns)
@@ -257,7 +272,8 @@ bool containers_apply_list(struct containers *containers, const struct container
                 strstr(docker_string(item, "Status"), "Less than a second") == NULL)
                 container->started_ns = 0;
         }
-        if (container != NULL && !has_changed_since(container, reply->sent_ns))
+        if (container != NULL && !has_changed_since(container, reply->sent_ns) &&
+            !is_lagging(container, item, reply->sent_ns))
             apply_entry(containers, container, item, reply);
     }
     json_decref(list);
@@ -272,7 +288,7 @@ void containers_end_listing(struct containers *containers, uint64_t sent_ns)
     while (*at != NULL) {
         struct container *container = *at;
 
-        if (has_changed_since(container, sent_ns)) {
+        if (has_changed_since(container, sent_ns) || sent_ns < container->lags_until_ns) {
             at = &container->next;
             continue;
         }
@@ -328,7 +344,7 @@ static void apply_event(struct container *container, const json_t *event, uint64
         const bool is_ordered = strcmp(action, "kill") == 0 || now_ns < container->stops_until_ns;
 
         state = CONTAINER_STOPPING;
-        container->crashes = is_ordered ? 0 : container->crashes + 1;
+        container->has_crashed = !is_ordered;
         container->stops_until_ns = now_ns + container->stop_timeout_ns + STOP_MARGIN_NS;
         if (strcmp(action, "kill") != 0 || signal == SIGKILL)
             note_exit(container);
@@ -381,16 +397,59 @@ static struct container *find_event_container(struct containers *containers, con
     return container;
 }
 
+/* Tells the service's history what an event has done to one of its containers. */
+static void note_ending(struct endings *endings, const struct container *container,
+                        const json_t *event, uint64_t now_ns)
+{
+    const json_t *attributes = json_object_get(json_object_get(event, "Actor"), "Attributes");
+    const char *action = docker_string(event, "Action");
+    const bool has_died = strcmp(action, "die") == 0 || strcmp(action, "died") == 0;
+    const bool has_stop_signal = now_ns < container->stops_until_ns && !container->has_crashed;
+    const struct container_exit exit = {
+        .labels = &container->labels,
+        .container = container->id,
+        .has_failed = strtol(docker_string(attributes, "exitCode"), NULL, 10) != 0,
+        .started_ns = container->started_ns,
+        .now_ns = now_ns};
+
+    if (has_stop_signal || strcmp(action, "stop") == 0)
+        endings_forget(endings, container->labels.id);
+    else if (has_died && container->labels.address_count > 0)
+        endings_note_exit(endings, &exit);
+}
+
+static void allow_for_lag(struct container *container, const json_t *event, uint64_t now_ns)
+{
+    const unsigned ruled_out = state_ruled_out_by(docker_string(event, "Action"));
+    const bool is_unverifiable =
+        docker_string_is(event, "Type", "network") || docker_string_is(event, "Action", "rename");
+
+    if (ruled_out != 0) {
+        container->lagging_states = ruled_out;
+        container->lags_until_ns = now_ns + LAG_MAX_NS;
+    }
+    container->backoff_ns = 0;
+    container->retry_ns = is_unverifiable ? now_ns + LAG_USUAL_NS : 0;
+}
+
 bool containers_apply_event(struct containers *containers, const json_t *event, uint64_t now_ns)
 {
     struct container *container = find_event_container(containers, event, now_ns);
+    const bool may_be_missed =
+        containers->endings.count > 0 &&
+        (docker_string_is(event, "Action", "destroy") ||
+         docker_string_is(event, "Action", "stop") ||
+         docker_string_is(event, "Action", "remove")); /* Podman's form of "destroy" */
 
+    if (may_be_missed)
+        endings_note_removal(&containers->endings,
+                             docker_string(json_object_get(event, "Actor"), "ID"));
     if (container == NULL)
-        return false;
+        return may_be_missed;
     apply_event(container, event, now_ns);
+    note_ending(&containers->endings, container, event, now_ns);
+    allow_for_lag(container, event, now_ns);
     container->event_ns = now_ns;
-    container->backoff_ns = 0;
-    container->retry_ns = docker_string_is(event, "Type", "network") ? now_ns + NETWORK_LAG_NS : 0;
     container->outdated_facts |= BIT(CONTAINER_ENTRY);
     if (docker_string_is(event, "Action", "health_status"))
         container->outdated_facts |= BIT(CONTAINER_DETAILS);
@@ -400,9 +459,10 @@ bool containers_apply_event(struct containers *containers, const json_t *event, 
 void containers_forget_events(struct containers *containers)
 {
     for (struct container *each = containers->first; each != NULL; each = each->next) {
-        each->stops_until_ns = 0;
+        each->stops_until_ns = each->lags_until_ns = 0;
         json_object_clear(each->left_networks);
     }
+    endings_note_removal(&containers->endings, NULL);
 }
 
 void containers_expire_health(struct containers *containers)
@@ -421,7 +481,7 @@ unsigned container_due_facts(const struct container *container)
         return BIT(CONTAINER_ENTRY);
     if (container->state != CONTAINER_STOPPING)
         return container->outdated_facts & container->wanted_facts;
-    if (container->crashes == 0 || container->facts[CONTAINER_ENTRY] == NULL)
+    if (!container->has_crashed || container->facts[CONTAINER_ENTRY] == NULL)
         return 0;
     return container->outdated_facts & container->wanted_facts & BIT(CONTAINER_IMAGE);
 }
@@ -452,16 +512,18 @@ const char *container_fact_name(enum container_fact fact)
 static void apply_filtered_list(const struct containers *containers, struct container *container,
                                 const json_t *list, const struct containers_reply *reply)
 {
-    json_t *item;
-    size_t i;
+    json_t *item = NULL;
 
-    json_array_foreach(list, i, item)
-    {
-        if (docker_string_is(item, "Id", container->id) && belongs_to_table(containers, item)) {
-            apply_entry(containers, container, item, reply);
-            return;
-        }
+    for (size_t i = 0; item == NULL && i < json_array_size(list); i++)
+        if (docker_string_is(json_array_get(list, i), "Id", container->id))
+            item = json_array_get(list, i);
+    if (is_lagging(container, item, reply->sent_ns))
+        return;
+    if (item != NULL && belongs_to_table(containers, item)) {
+        apply_entry(containers, container, item, reply);
+        return;
     }
+    container->lags_until_ns = 0;
     set_fact(container, CONTAINER_ENTRY, NULL);
     container->outdated_facts &= ~BIT(CONTAINER_ENTRY);
     container->listed_ns = reply->sent_ns;
@@ -497,7 +559,8 @@ static void back_off(struct container *container, uint64_t now_ns)
 {
     const uint64_t wait_ns = 2 * container->backoff_ns + BACKOFF_MIN_NS;
 
-    container->backoff_ns = span_min(wait_ns, BACKOFF_MAX_NS);
+    container->backoff_ns =
+        span_min(wait_ns, now_ns < container->lags_until_ns ? LAG_RETRY_MAX_NS : BACKOFF_MAX_NS);
     container->retry_ns = now_ns + container->backoff_ns;
 }
 
@@ -555,7 +618,9 @@ struct containers_verdict containers_judge(const struct containers *containers, 
         }
         best = state < best ? state : best;
         ret.count += each->facts[CONTAINER_ENTRY] != NULL ? 1 : 0;
-        ret.is_pending = ret.is_pending || container_due_facts(each) != 0;
+        /* A list that lags for one container must not hold back the news of the others. */
+        if (container_due_facts(each) != 0 && (each->lags_until_ns == 0 || each->backoff_ns == 0))
+            ret.is_pending = true;
     }
     ret.serves = best <= CONTAINER_RUNNING;
     if (ret.count > 0)

@@ -2,11 +2,13 @@
 /*
  * Tracks containers on this host from the Docker engine's replies and events. It does no I/O: the
  * caller supplies the JSON and the time. An event can only make a container's state worse, and a
- * reply is ignored if its request is older than the container's last event.
+ * reply is ignored if its request is older than the container's last event. Docker updates its list
+ * only after it has sent an event, so a list that contradicts the event is requested again.
  */
 #pragma once
 
-#include "labels.h"
+#include "endings.h"
+#include "probes.h"
 
 #include "common/span.h"
 #include "ipc/checker.h"
@@ -19,7 +21,6 @@
 /* A container whose ports cannot be tested is assumed to listen this long after its start. */
 #define CONTAINER_SETTLE_NS NS_PER_S
 
-#define CONTAINER_ID_SIZE    65
 #define CONTAINERS_NAME_SIZE 401
 #define CONTAINERS_PATH_SIZE 512
 /* More than the largest list can hold, so that no container crowds out another. */
@@ -55,15 +56,18 @@ struct container {
     unsigned outdated_facts; /* one bit per fact that is missing or may have changed */
     uint64_t retry_ns;       /* no lookup starts before this time */
     uint64_t backoff_ns;
-    uint64_t unanswered_ns; /* since when a lookup has had no reply, or 0 */
-    uint64_t event_ns;      /* time of the last event */
-    uint64_t listed_ns;     /* when the last request for its entry was sent */
-    json_t *left_networks;  /* has a key for each network that it has been disconnected from */
+    uint64_t unanswered_ns;  /* since when a lookup has had no reply, or 0 */
+    uint64_t event_ns;       /* time of the last event */
+    uint64_t listed_ns;      /* when the last request for its entry was sent */
+    unsigned lagging_states; /* one bit per listed state that contradicts the last event */
+    uint64_t
+        lags_until_ns;     /* until then, such a list is taken to lag behind; 0: it has caught up */
+    json_t *left_networks; /* has a key for each network that it has been disconnected from */
 
     enum container_state state;  /* from the list and the events */
     enum container_state health; /* from the details; used if `state` is CONTAINER_RUNNING */
     bool has_exited;             /* since its last known start */
-    unsigned crashes;            /* exits without a stop signal since it was last healthy */
+    bool has_crashed;            /* it has exited without a stop signal, so Docker may restart it */
     bool has_health_check;       /* from the details */
     bool has_fixed_port;         /* from the details: a host port was given, not picked */
     int stop_signal;             /* custom stop signal, or 0 */
@@ -75,10 +79,13 @@ struct container {
     /* For survey.c and tenants.c. */
     struct labels labels;
     uint32_t vips; /* one bit per VIP that it can serve */
+    struct probe_result probed;
     enum tenant_health grade;
-    bool is_starting; /* its grade is expected to improve soon */
-    bool is_refused;  /* its ports could not be mapped */
-    bool has_served;  /* it has taken connections, and has not exited since */
+    uint8_t shortfall; /* see enum shortfall */
+    bool is_crashing;  /* its service keeps failing, and it has yet to outlast that */
+    bool is_starting;  /* its grade is expected to improve soon */
+    bool is_refused;   /* its ports could not be mapped */
+    bool has_served;   /* it has taken connections, and has not exited since */
 };
 
 struct containers {
@@ -87,6 +94,7 @@ struct containers {
     char name[CONTAINERS_NAME_SIZE];
     struct container *first; /* the latest addition */
     unsigned count;
+    struct endings endings;       /* only for pools */
     bool is_listed;               /* at least one listing has ended */
     char similar[IPC_DETAIL_MAX]; /* a local service whose name contains `name` */
 };

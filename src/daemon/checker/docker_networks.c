@@ -152,15 +152,10 @@ const char *networks_unsupported_kind(const struct container *container)
     return NULL;
 }
 
-bool networks_reachable_unmapped(const struct container *container,
-                                 const struct conf_address *address)
+bool networks_has_mesh(const struct container *container)
 {
-    const json_t *ports = ports_of(container);
-    const char *obstacle = networks_unsupported_kind(container);
     json_t *all = container_networks(container);
 
-    if (obstacle != NULL)
-        return strcmp(obstacle, "host") == 0 || strcmp(obstacle, "container") == 0;
     for (void *at = json_object_iter(all); at != NULL; at = json_object_iter_next(all, at)) {
         const char *name = json_object_iter_key(at);
 
@@ -168,6 +163,19 @@ bool networks_reachable_unmapped(const struct container *container,
             json_is_true(json_object_get(find_network(container, name), "Ingress")))
             return true;
     }
+    return false;
+}
+
+bool networks_reachable_unmapped(const struct container *container,
+                                 const struct conf_address *address)
+{
+    const json_t *ports = ports_of(container);
+    const char *obstacle = networks_unsupported_kind(container);
+
+    if (obstacle != NULL)
+        return strcmp(obstacle, "host") == 0 || strcmp(obstacle, "container") == 0;
+    if (networks_has_mesh(container))
+        return true;
     for (size_t i = 0; i < json_array_size(ports); i++) {
         const json_t *each = json_array_get(ports, i);
         const uint16_t public = port_number(each, "PublicPort");

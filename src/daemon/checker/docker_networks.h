@@ -26,6 +26,9 @@ const char *networks_address(const struct container *container, int family,
 const char *networks_bypass_driver(const struct container *container,
                                    const struct conf_address *address);
 
+/* Returns true if the container is behind the routing mesh, whose ports its entry does not list. */
+bool networks_has_mesh(const struct container *container);
+
 /* Returns true if clients may reach the container on `address` without a mapping: in the host's
  * network, through the routing mesh, or on a fixed host port. */
 bool networks_reachable_unmapped(const struct container *container,

@@ -43,6 +43,37 @@ enum container_state state_from_list(const json_t *item)
     return parse_health(docker_string(json_object_get(item, "Health"), "Status"));
 }
 
+unsigned state_ruled_out_by(const char *action)
+{
+    enum {
+        HEALTHY = 1U << CONTAINER_HEALTHY,
+        STARTING = 1U << CONTAINER_STARTING,
+        UNHEALTHY = 1U << CONTAINER_UNHEALTHY,
+        PAUSED = 1U << CONTAINER_PAUSED,
+        DOWN = 1U << CONTAINER_STOPPING,
+        UP = HEALTHY | 1U << CONTAINER_RUNNING | STARTING | UNHEALTHY,
+    };
+    static const struct {
+        const char *action;
+        unsigned states;
+    } events[] = {
+        {"start", DOWN | STATE_UNLISTED},
+        {"pause", UP},
+        {"unpause", PAUSED},
+        {"health_status: healthy", STARTING | UNHEALTHY | PAUSED | DOWN | STATE_UNLISTED},
+        {"health_status: unhealthy", STARTING | HEALTHY},
+        {"die", UP | PAUSED},
+        {"died", UP | PAUSED},
+        {"stop", UP | PAUSED | DOWN},
+        {"destroy", UP | PAUSED | DOWN},
+    };
+
+    for (size_t i = 0; i < sizeof(events) / sizeof(events[0]); i++)
+        if (strcmp(action, events[i].action) == 0)
+            return events[i].states;
+    return 0;
+}
+
 /* Podman 4 reports a container with a disabled health check as "starting" forever. */
 static enum container_state health_from_details(const json_t *details)
 {

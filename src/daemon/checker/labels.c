@@ -136,6 +136,7 @@ static void find_service_name(const json_t *entry, const json_t *inherited, stru
     const char *project = "";
     char whole[512];
 
+    ret->is_of_swarm = name[0] != '\0';
     if (name[0] == '\0') {
         name = uninherited_label(labels, inherited, LABEL_COMPOSE_SERVICE);
         project = name[0] != '\0' ? docker_string(labels, "com.docker.compose.project") : "";

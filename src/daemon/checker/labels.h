@@ -17,6 +17,7 @@
 struct labels {
     char service[CONF_NAME_MAX + 1];
     uint32_t id; /* see struct ipc_tenant */
+    bool is_of_swarm;
     unsigned address_count;
     struct conf_address addresses[2]; /* one of each family */
     uint16_t port_count;

@@ -26,7 +26,6 @@
 /* A new checker's first report waits this long for lookups and mappings, so that it does not
  * withdraw what its predecessor has reported. */
 #define FIRST_REPORT_WAIT_NS NS_PER_S
-#define SERVICES_EVERY_NS    (120 * NS_PER_S)
 /* An update visits every container, so it waits for further changes: 1 ms for each so many
  * containers. That keeps the total cost linear. */
 #define CONTAINERS_PER_MS 16
@@ -75,7 +74,7 @@ static void send_mistakes(struct pools *pools, bool is_forced)
     for (unsigned i = 0; i < 2 * CONF_POOLS_MAX; i++) {
         const struct source *source = &pools->sources[i / 2];
         const struct ipc_mistakes *part =
-            i % 2 == 0 ? &source->container_mistakes : &source->service_mistakes;
+            i % 2 == 0 ? &source->container_mistakes : &source->manager.mistakes;
 
         for (unsigned j = 0; j < part->count; j++)
             labels_add_mistake(&all, (enum ipc_mistake_kind)part->mistakes[j].kind,
@@ -251,7 +250,7 @@ static bool update_trust(struct source *source, uint64_t now_ns)
     if (why != NULL) {
         ipc_text_set(source->why_lost, sizeof(source->why_lost), why);
         source->is_lost = true;
-        source->services_ns = 0;
+        source->manager.asked_ns = 0;
     }
     return why != NULL;
 }
@@ -267,43 +266,6 @@ static void on_change(void *arg, enum view_cause cause)
     if (source->uncertain_ns == 0 && !source->view->has_event_stream &&
         now_ns - source->waiting_ns > TICK_MS * NS_PER_MS)
         (void)uv_timer_start(&source->pools->tick, on_tick, 0, TICK_MS);
-}
-
-static void on_services(void *arg, const struct fetch_reply *reply)
-{
-    struct source *source = arg;
-    json_t *services = docker_parse(reply->body, reply->length);
-
-    source->services = NULL;
-    source->service_mistakes.count = 0;
-    labels_check_services(services, &source->service_mistakes);
-    outages_note_services(source->pools->outages, source->pools->conf, source->vips, services);
-    json_decref(services);
-    update_soon(source->pools);
-}
-
-static bool awaits_task(const struct source *source)
-{
-    EACH_BIT (vip, source->vips)
-        if (source->pools->outages[vip].unserved_ns != 0)
-            return true;
-    return false;
-}
-
-/* Only a manager lists the services. Other nodes reply with an error, which has no mistakes. */
-static void request_services(struct source *source, uint64_t now_ns)
-{
-    const struct fetch_plan plan = {.body_max = VIEW_REPLY_MAX, .done = on_services, .arg = source};
-    /* A service without a task may have been removed, and a proxy may refuse the events. */
-    const uint64_t every_ns = awaits_task(source) ? PING_EVERY_NS : SERVICES_EVERY_NS;
-    const bool is_old = source->services_ns == 0 || now_ns - source->services_ns > every_ns;
-
-    if (!is_old && (!source->view->has_service_event || source->services != NULL))
-        return;
-    source->view->has_service_event = false;
-    source->services_ns = now_ns;
-    fetch_stop(source->services);
-    source->services = docker_get(&source->view->subscriber.watcher->docker, "/services", plan);
 }
 
 /* Returns true if the mistakes may have to change. The known containers keep their addresses. */
@@ -324,10 +286,10 @@ static void refresh_source(struct source *source, uint64_t now_ns)
     struct view *view = source->view;
     const bool is_changed = update_trust(source, now_ns);
 
-    if (find_overdue(source, now_ns) || is_changed || awaits_task(source))
+    if (find_overdue(source, now_ns) || is_changed || manager_awaits_task(&source->manager))
         update_soon(source->pools);
     if (source->uncertain_ns == 0)
-        request_services(source, now_ns);
+        manager_refresh(&source->manager, now_ns);
     if (source->uncertain_ns == 0 && view->has_event_stream &&
         now_ns - source->waiting_ns < PING_EVERY_NS)
         return;
@@ -348,7 +310,7 @@ static void on_tick(uv_timer_t *timer)
 
 static void close_source(struct source *source)
 {
-    fetch_stop(source->services);
+    manager_stop(&source->manager);
     view_close(source->view);
     memset(source, 0, sizeof(*source));
 }
@@ -397,6 +359,19 @@ static uint32_t assign_sources(struct pools *pools, uint32_t vips, bool may_open
     return vips;
 }
 
+static void configure_manager(struct pools *pools, struct source *source)
+{
+    struct manager *manager = &source->manager;
+
+    manager_stop(manager);
+    manager->view = source->view;
+    manager->conf = pools->conf;
+    manager->vips = source->vips;
+    manager->outages = pools->outages;
+    manager->changed = update_soon;
+    manager->arg = pools;
+}
+
 /* A node that can hold no pool address, such as a witness, may well have no Docker. */
 static bool is_candidate(const struct ipc_setup *setup)
 {
@@ -426,13 +401,15 @@ int pools_configure(struct pools *pools, const struct ipc_setup *setup)
         }
     }
     for (unsigned i = 0; i < CONF_POOLS_MAX; i++)
-        pools->sources[i].services_ns = pools->sources[i].vips = 0;
+        pools->sources[i].vips = 0;
     uint32_t rest = assign_sources(pools, vips, false);
 
     for (unsigned i = 0; i < CONF_POOLS_MAX; i++)
         if (pools->sources[i].vips == 0)
             close_source(&pools->sources[i]);
     rest = assign_sources(pools, rest, true);
+    for (unsigned i = 0; i < CONF_POOLS_MAX; i++)
+        configure_manager(pools, &pools->sources[i]);
     update_all(pools);
     if (vips != 0)
         (void)uv_timer_start(&pools->tick, on_tick, 0, TICK_MS);

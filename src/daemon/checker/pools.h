@@ -5,8 +5,7 @@
  */
 #pragma once
 
-#include "docker_view.h"
-#include "outages.h"
+#include "manager.h"
 #include "ports_link.h"
 
 /* A Docker socket, which serves one or more pools. */
@@ -20,9 +19,7 @@ struct source {
     bool is_lost;          /* the doubt has lasted too long, so the tenants are stale or gone */
     const char *overdue;   /* a request that hangs, although Docker replies to pings, or NULL */
     char why_lost[IPC_SUBJECT_MAX];
-    struct fetch *services; /* the request for /services, or NULL */
-    uint64_t services_ns;   /* when it was last sent */
-    struct ipc_mistakes service_mistakes;
+    struct manager manager;
     struct ipc_mistakes container_mistakes;
 };
 

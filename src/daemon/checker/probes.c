@@ -1,29 +1,30 @@
 // SPDX-License-Identifier: MIT
 #include "probes.h"
 
-#include "conf/endpoint.h"
+#include "common/span.h"
 
-#include <errno.h>
-#include <netinet/in.h>
-#include <netinet/tcp.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
-#define TIMEOUT_MS       500
-#define SUCCESS_PAUSE_MS 10000 /* the pause after a success */
-#define RETRY_MIN_MS     20
-#define RETRY_MAX_MS     2000
-#define CONNECTING_MAX   64
+#define TIMEOUT_MS     500
+#define CONNECTING_MAX 64
+/* Regular rounds begin on a whole second, so that many probes share one wake-up. A target with many
+ * ports takes several rounds. */
+#define ROUND_EVERY_MS  10000
+#define ROUND_GRID_MS   1000
+#define ROUND_PORTS_MAX 4
+/* Retries of a container that accepts on no port, and of one that accepts on some. */
+#define RETRY_MIN_MS         20
+#define RETRY_MAX_MS         2000
+#define PARTIAL_RETRY_MIN_MS 100
 /* A service that has worked, or an address that has only just moved, may fail for this long. */
 #define FAILURE_GRACE_MS 2000
-/* The kernel holds back the last packet of the handshake for 200 ms. */
-#define ABORT_WITHIN_MS 150
 
-struct attempt {
-    uv_poll_t poll;
-    int fd;
-    uint64_t began_ms;
+/* What the ports of a target have replied, with one bit per port. */
+struct replies {
+    uint32_t accepted;
+    uint32_t refused;
+    uint32_t silent;
 };
 
 struct probe {
@@ -32,10 +33,16 @@ struct probe {
     struct probe *next;
     struct probe_target target;
     struct probe_result result;
-    struct attempt *attempt; /* NULL between two attempts */
-    unsigned port_index;     /* index of the port to try */
-    unsigned refusals;       /* in this round */
-    uint64_t failing_ms;     /* when the rounds began to fail, or 0 */
+    struct replies reported; /* the basis of `result` */
+    struct replies latest;
+    uint32_t due;        /* one bit per port that this round has yet to test; the lowest is next */
+    unsigned turn;       /* index of the port with which the next regular round begins */
+    int fd;              /* the socket of the attempt, or -1 */
+    uv_poll_t *poll;     /* NULL unless the attempt has to wait */
+    uint64_t began_ms;   /* when the attempt began */
+    uint64_t round_ms;   /* when the next regular round is due */
+    uint64_t changed_ms; /* when the target last started or changed, or 0 */
+    uint64_t failing_ms; /* since when `latest` has been worse than `reported`, or 0 */
     bool is_wanted;
 };
 
@@ -47,126 +54,220 @@ static void on_closed(uv_handle_t *handle)
     free(handle);
 }
 
-/* A service that has seen the connection after all gets an orderly end, rather than an error. */
-static void hang_up(struct probe *probe)
+static uint32_t all_ports(const struct probe *probe)
 {
-    struct attempt *attempt = probe->attempt;
-
-    if (attempt == NULL)
-        return;
-    uv_update_time(probe->all->loop);
-    const struct linger linger = {uv_now(probe->all->loop) - attempt->began_ms < ABORT_WITHIN_MS,
-                                  0};
-
-    uv_close((uv_handle_t *)&attempt->poll, on_closed);
-    (void)setsockopt(attempt->fd, SOL_SOCKET, SO_LINGER, &linger, sizeof(linger));
-    (void)close(attempt->fd);
-    probe->attempt = NULL;
-    probe->all->connecting--;
+    return (uint32_t)((UINT64_C(1) << probe->target.port_count) - 1);
 }
 
-/* Ends a round. A container that has yet to listen is retried quickly, and then ever more slowly.
- */
-static void end_round(struct probe *probe, enum probe_outcome outcome)
+/* --- results --- */
+
+static struct probe_result summarize(const struct probe *probe)
+{
+    const struct replies *latest = &probe->latest;
+    struct probe_result ret = {PROBE_IMPOSSIBLE, probe->target.ports[0], latest->refused};
+
+    if (latest->accepted != 0) {
+        ret.outcome = PROBE_ACCEPTED;
+    } else if (latest->refused == all_ports(probe)) {
+        ret.outcome = PROBE_REFUSED;
+    } else if (latest->silent != 0) {
+        ret.outcome = PROBE_SILENT;
+        ret.port = probe->target.ports[__builtin_ctz(latest->silent)];
+    }
+    return ret;
+}
+
+/* A port that falls silent after a refusal has to stay so too, or a container would look better
+ * while it exits. */
+static bool needs_confirmation(const struct probe *probe)
+{
+    const struct replies *before = &probe->reported;
+    const struct replies *latest = &probe->latest;
+
+    if (probe->target.is_remote != 0)
+        return latest->accepted == 0 &&
+               (before->accepted != 0 || probe->result.outcome == PROBE_PENDING);
+    return (before->accepted & ~latest->accepted) != 0 ||
+           (before->refused & ~(latest->refused | latest->accepted)) != 0;
+}
+
+static void update_result(struct probe *probe)
 {
     const uint64_t now_ms = uv_now(probe->all->loop);
-    const bool has_grace = probe->target.is_remote || probe->result.outcome == PROBE_ACCEPTED;
-    uint64_t wait_ms = SUCCESS_PAUSE_MS;
+    const struct probe_result result = summarize(probe);
 
-    probe->refusals = 0;
-    if (outcome == PROBE_ACCEPTED) {
-        probe->failing_ms = 0;
-    } else {
+    if (needs_confirmation(probe)) {
         probe->failing_ms = probe->failing_ms != 0 ? probe->failing_ms : now_ms;
-        wait_ms = (now_ms - probe->failing_ms) / 16 + (has_grace ? TIMEOUT_MS : RETRY_MIN_MS);
-        /* A firewall may log each probe from another node. */
-        const uint64_t most_ms = probe->target.is_remote ? SUCCESS_PAUSE_MS : RETRY_MAX_MS;
-        wait_ms = wait_ms < most_ms ? wait_ms : most_ms;
+        if (now_ms - probe->failing_ms < FAILURE_GRACE_MS)
+            return;
     }
-    (void)uv_timer_start(&probe->timer, on_timer, wait_ms, 0);
-    if (outcome == probe->result.outcome ||
-        (outcome != PROBE_ACCEPTED && has_grace && now_ms - probe->failing_ms < FAILURE_GRACE_MS))
+    probe->failing_ms = 0;
+    probe->reported = probe->latest;
+    if (result.outcome == probe->result.outcome && result.refused == probe->result.refused)
         return;
-    probe->result = (struct probe_result){
-        outcome, probe->target.ports[outcome == PROBE_SILENT ? probe->port_index : 0]};
+    if (probe->result.outcome != PROBE_PENDING || probe->target.is_new != 0)
+        probe->changed_ms = now_ms;
+    probe->result = result;
     probe->all->changed(probe->all->arg);
+}
+
+/* --- rounds --- */
+
+/* Returns the pause before the ports that do not accept are tried again. It grows from the last
+ * change on, until only the regular rounds are left. */
+static uint64_t retry_pause_ms(const struct probe *probe, uint64_t now_ms)
+{
+    const struct replies *latest = &probe->latest;
+    const uint64_t age_ms = probe->changed_ms != 0 ? now_ms - probe->changed_ms : UINT32_MAX;
+
+    if (probe->failing_ms != 0)
+        return TIMEOUT_MS;
+    if (probe->target.is_remote != 0) /* a firewall may log each probe from another node */
+        return latest->accepted == 0 ? age_ms / 16 + TIMEOUT_MS : ROUND_EVERY_MS;
+    if (latest->accepted != 0)
+        return latest->refused != 0 ? age_ms / 4 + PARTIAL_RETRY_MIN_MS : ROUND_EVERY_MS;
+    if (latest->refused == 0 && age_ms > FAILURE_GRACE_MS)
+        return ROUND_EVERY_MS;
+    return span_min(age_ms / 16 + RETRY_MIN_MS, RETRY_MAX_MS);
+}
+
+static uint32_t take_regular_ports(struct probe *probe)
+{
+    uint32_t ret = 0;
+
+    for (unsigned i = 0; i < ROUND_PORTS_MAX; i++) {
+        ret |= 1U << probe->turn;
+        probe->turn = (probe->turn + 1) % probe->target.port_count;
+    }
+    return ret;
+}
+
+/* Chooses the ports of a round. Another node's address needs only one port that accepts, because
+ * that node tests the others itself. */
+static void begin_round(struct probe *probe)
+{
+    const uint64_t now_ms = uv_now(probe->all->loop);
+    const bool is_regular = now_ms >= probe->round_ms;
+
+    if (is_regular)
+        probe->round_ms = now_ms - now_ms % ROUND_GRID_MS + ROUND_EVERY_MS;
+    if (probe->failing_ms != 0 || probe->latest.accepted == 0)
+        probe->due = all_ports(probe);
+    else if (probe->target.is_remote != 0)
+        probe->due = probe->latest.accepted;
+    else
+        probe->due = is_regular ? take_regular_ports(probe) : probe->latest.refused;
+}
+
+static void end_round(struct probe *probe)
+{
+    const uint64_t now_ms = uv_now(probe->all->loop);
+    const uint64_t left_ms = probe->round_ms > now_ms ? probe->round_ms - now_ms : TIMEOUT_MS;
+
+    update_result(probe);
+    (void)uv_timer_start(&probe->timer, on_timer, span_min(retry_pause_ms(probe, now_ms), left_ms),
+                         0);
+}
+
+/* --- attempts --- */
+
+static void hang_up(struct probe *probe)
+{
+    if (probe->fd < 0)
+        return;
+    if (probe->poll != NULL) {
+        uv_close((uv_handle_t *)probe->poll, on_closed);
+        probe->poll = NULL;
+        probe->all->connecting--;
+    }
+    uv_update_time(probe->all->loop);
+    handshake_end(probe->fd, uv_now(probe->all->loop) - probe->began_ms);
+    probe->fd = -1;
+}
+
+static void set_port(uint32_t *ports, uint32_t port, bool is_set)
+{
+    *ports = is_set ? *ports | port : *ports & ~port;
+}
+
+/* PROBE_PENDING stands for a timeout. More of those may follow, so the result does not wait. */
+static void end_attempt(struct probe *probe, enum probe_outcome outcome)
+{
+    const uint32_t port = 1U << __builtin_ctz(probe->due);
+    const bool has_timed_out = outcome == PROBE_PENDING;
+
+    hang_up(probe);
+    set_port(&probe->latest.accepted, port, outcome == PROBE_ACCEPTED);
+    set_port(&probe->latest.refused, port, outcome == PROBE_REFUSED);
+    set_port(&probe->latest.silent, port, outcome == PROBE_SILENT || has_timed_out);
+    probe->due &= ~port;
+    if (probe->target.is_remote != 0 && (outcome == PROBE_ACCEPTED || has_timed_out))
+        probe->due = 0;
+    if (has_timed_out)
+        update_result(probe);
 }
 
 static void on_connected(uv_poll_t *poll, int status, int events)
 {
     struct probe *probe = poll->data;
-    int error = EIO;
-    socklen_t length = sizeof(error);
 
     (void)status;
     (void)events;
-    (void)getsockopt(probe->attempt->fd, SOL_SOCKET, SO_ERROR, &error, &length);
-    hang_up(probe);
-    if (error != ECONNREFUSED) {
-        end_round(probe, error == 0 ? PROBE_ACCEPTED : PROBE_SILENT);
-        return;
-    }
-    probe->port_index = (probe->port_index + 1) % probe->target.port_count;
-    if (++probe->refusals == probe->target.port_count)
-        end_round(probe, PROBE_REFUSED);
-    else
-        (void)uv_timer_start(&probe->timer, on_timer, 0, 0);
+    on_timer(&probe->timer);
 }
 
-/* Returns a socket that is connecting, or -1. An IPv4 container has to be on a local link. */
-static int open_socket(const struct probe_target *target, uint16_t port)
+static bool await_reply(struct probe *probe)
 {
-    const int is_local = target->is_remote == 0;
-    const int off = 0;
-    const int fd = socket(target->address.family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-    union endpoint to;
-    const socklen_t length = endpoint_fill(&target->address, port, &to);
+    uv_poll_t *poll = malloc(sizeof(*poll));
 
-    if (fd < 0)
-        return -1;
-    (void)setsockopt(fd, SOL_SOCKET, SO_DONTROUTE, &is_local, sizeof(is_local));
-    (void)setsockopt(fd, IPPROTO_TCP, TCP_QUICKACK, &off, sizeof(off));
-    if (connect(fd, &to.any, length) == 0 || errno == EINPROGRESS)
-        return fd;
-    (void)close(fd);
-    return -1;
-}
-
-static bool begin_attempt(struct probe *probe)
-{
-    struct attempt *attempt = malloc(sizeof(*attempt));
-
-    if (attempt == NULL)
-        return false;
-    uv_update_time(probe->all->loop);
-    attempt->began_ms = uv_now(probe->all->loop);
-    attempt->fd = open_socket(&probe->target, probe->target.ports[probe->port_index]);
-    if (attempt->fd < 0 || uv_poll_init(probe->all->loop, &attempt->poll, attempt->fd) != 0) {
-        if (attempt->fd >= 0)
-            (void)close(attempt->fd);
-        free(attempt);
+    if (poll == NULL || uv_poll_init(probe->all->loop, poll, probe->fd) != 0) {
+        free(poll);
         return false;
     }
-    attempt->poll.data = probe;
-    probe->attempt = attempt;
+    poll->data = probe;
+    probe->poll = poll;
     probe->all->connecting++;
-    (void)uv_poll_start(&attempt->poll, UV_WRITABLE, on_connected);
+    (void)uv_poll_start(poll, UV_WRITABLE, on_connected);
     (void)uv_timer_start(&probe->timer, on_timer, TIMEOUT_MS, 0);
     return true;
+}
+
+/* A container on this host has usually replied by the time that connect() returns. */
+static enum probe_outcome begin_attempt(struct probe *probe)
+{
+    const struct probe_target *target = &probe->target;
+
+    uv_update_time(probe->all->loop);
+    probe->began_ms = uv_now(probe->all->loop);
+    probe->fd = handshake_begin(&target->address, target->ports[__builtin_ctz(probe->due)],
+                                target->is_remote == 0);
+    if (probe->fd < 0)
+        return PROBE_IMPOSSIBLE;
+    const enum probe_outcome outcome = handshake_outcome(probe->fd);
+
+    return outcome != PROBE_PENDING || await_reply(probe) ? outcome : PROBE_IMPOSSIBLE;
 }
 
 static void on_timer(uv_timer_t *timer)
 {
     struct probe *probe = timer->data;
 
-    if (probe->attempt != NULL) {
-        hang_up(probe);
-        end_round(probe, PROBE_SILENT);
-    } else if (probe->all->connecting >= CONNECTING_MAX) {
-        (void)uv_timer_start(timer, on_timer, RETRY_MIN_MS, 0);
-    } else if (!begin_attempt(probe)) {
-        end_round(probe, PROBE_IMPOSSIBLE);
+    if (probe->fd >= 0)
+        end_attempt(probe, handshake_outcome(probe->fd));
+    else if (probe->due == 0)
+        begin_round(probe);
+    while (probe->due != 0) {
+        if (probe->all->connecting >= CONNECTING_MAX) {
+            (void)uv_timer_start(timer, on_timer, RETRY_MIN_MS, 0);
+            return;
+        }
+        const enum probe_outcome outcome = begin_attempt(probe);
+
+        if (outcome == PROBE_PENDING)
+            return;
+        end_attempt(probe, outcome);
     }
+    end_round(probe);
 }
 
 struct probe_result probes_request(struct probes *probes, const struct probe_target *target)
@@ -179,8 +280,9 @@ struct probe_result probes_request(struct probes *probes, const struct probe_tar
     if (probe == NULL) {
         probe = target->port_count > 0 ? calloc(1, sizeof(*probe)) : NULL;
         if (probe == NULL)
-            return (struct probe_result){PROBE_IMPOSSIBLE, 0};
+            return (struct probe_result){.outcome = PROBE_IMPOSSIBLE};
         probe->all = probes;
+        probe->fd = -1;
         probe->next = probes->first;
         probe->target = *target;
         probes->first = probe;

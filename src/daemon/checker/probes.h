@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MIT
-/*
- * probes: keeps testing whether hosts accept TCP connections. As in HAProxy's check, the handshake
- * is aborted before its last packet, so the service never sees the connection and logs nothing.
- */
+/* probes: keeps testing on which of their TCP ports hosts accept connections. */
 #pragma once
+
+#include "handshake.h"
 
 #include "ipc/pool.h"
 
@@ -14,26 +13,20 @@ struct probe_target {
     uint64_t id; /* a new one discards the earlier results */
     struct conf_address address;
     uint16_t is_remote; /* 1: a pool address on another node; 0: a container on a local bridge */
-    uint32_t port_count;
+    uint16_t is_new;    /* 1: it has just started, so its ports are expected to open soon */
+    uint16_t port_count;
     uint16_t ports[IPC_PORTS_MAX];
 };
 
-enum probe_outcome {
-    PROBE_PENDING,
-    PROBE_ACCEPTED, /* by one of the ports */
-    PROBE_REFUSED,  /* by all ports */
-    PROBE_SILENT,
-    PROBE_IMPOSSIBLE, /* there is no port, no route or no socket */
-};
-
 struct probe_result {
-    enum probe_outcome outcome;
-    uint16_t port; /* the one that was silent, or else the first */
+    enum probe_outcome outcome; /* accepted by any port, or refused by all */
+    uint16_t port;              /* the first that was silent, or else the first */
+    uint32_t refused; /* one bit per port of the target that has replied with a TCP reset */
 };
 
 struct probes {
     uv_loop_t *loop;
-    void (*changed)(void *arg); /* called from the loop when an outcome has changed */
+    void (*changed)(void *arg); /* called from the loop when a result has changed */
     void *arg;
     struct probe *first;
     unsigned connecting; /* number of open sockets */

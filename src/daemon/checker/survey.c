@@ -4,6 +4,7 @@
 #include "docker.h"
 #include "docker_networks.h"
 
+#include "common/bits.h"
 #include "common/name.h"
 
 #include <netinet/in.h>
@@ -13,6 +14,8 @@
 #define LISTEN_GRACE_NS (10 * NS_PER_S)
 /* Inspection blocks while Docker works on a container. After this long, the list counts. */
 #define DETAILS_WAIT_NS NS_PER_S
+/* A firewall may drop the probes. After this long, a passing health check counts without them. */
+#define PROBE_WAIT_NS (250 * NS_PER_MS)
 
 int survey_find_vip(const struct conf *conf, uint32_t vips, const struct conf_address *address)
 {
@@ -22,7 +25,7 @@ int survey_find_vip(const struct conf *conf, uint32_t vips, const struct conf_ad
     return -1;
 }
 
-static bool time_has_come(struct survey *survey, uint64_t time_ns)
+bool survey_has_reached(struct survey *survey, uint64_t time_ns)
 {
     if (survey->now_ns < time_ns && (survey->next_ns == 0 || time_ns < survey->next_ns))
         survey->next_ns = time_ns;
@@ -162,7 +165,7 @@ static void find_vips(struct survey *survey, struct container *container)
 
     container->has_served = container->has_served && !is_gone;
     if (container->facts[CONTAINER_ENTRY] == NULL ||
-        ((is_gone || is_stopping) && !container->has_served && container->crashes == 0))
+        ((is_gone || is_stopping) && !container->has_served && !container->has_crashed))
         return;
     if (image == NULL) {
         survey->pending |= survey->vips;
@@ -190,10 +193,22 @@ static void find_vips(struct survey *survey, struct container *container)
 
 /* --- the health --- */
 
-/* Tests the mapped TCP ports, or without a mapping the published ones. `*ret_is_all` is true if
- * clients have no other way in. */
-static struct probe_result probe_ports(const struct survey *survey,
-                                       const struct container *container, bool *ret_is_all)
+/* The mapped ports of a container, or without a mapping the published ones. */
+struct service_ports {
+    struct probe_target tcp;
+    bool has_untested;  /* clients have another way in */
+    bool shares_number; /* a TCP port is a UDP port too, so one server probably has both */
+};
+
+static bool has_port(const struct probe_target *target, int port)
+{
+    for (unsigned i = 0; i < target->port_count; i++)
+        if (target->ports[i] == port)
+            return true;
+    return false;
+}
+
+static struct service_ports list_ports(const struct container *container)
 {
     const struct labels *labels = &container->labels;
     const int family = labels->address_count == 1 ? labels->addresses[0].family : AF_INET;
@@ -202,16 +217,59 @@ static struct probe_result probe_ports(const struct survey *survey,
     const struct ipc_port *ports = is_mapped ? labels->ports : published;
     const unsigned count =
         is_mapped ? labels->port_count : networks_list_ports(container, false, published);
-    struct probe_target target = {.id =
-                                      (uint64_t)name_id(container->id) << 32 ^ container->seen_ns};
+    struct service_ports ret = {.has_untested = !is_mapped && networks_has_mesh(container)};
 
-    if (networks_address(container, family, &target.address) != NULL)
-        for (unsigned i = 0; i < count; i++)
-            if (ports[i].protocol == IPPROTO_TCP)
-                target.ports[target.port_count++] = ports[i].target;
-    *ret_is_all = is_mapped && target.port_count == count;
-    // cppcheck-suppress returnDanglingLifetime ; the result has no pointer
-    return survey->probe(survey->probes, &target);
+    if (networks_address(container, family, &ret.tcp.address) == NULL)
+        return ret;
+    for (unsigned i = 0; i < count; i++)
+        if (ports[i].protocol == IPPROTO_TCP)
+            ret.tcp.ports[ret.tcp.port_count++] = ports[i].target;
+    for (unsigned i = 0; i < count; i++) {
+        if (ports[i].protocol != IPPROTO_TCP) {
+            ret.has_untested = true;
+            ret.shares_number |= has_port(&ret.tcp, ports[i].target);
+        }
+    }
+    return ret;
+}
+
+/* A change of health suggests that ports have opened or closed, so it starts a new probe. A
+ * container that has served keeps its last result meanwhile. */
+static void probe_ports(const struct survey *survey, struct container *container,
+                        struct probe_target *target)
+{
+    target->id =
+        ((uint64_t)name_id(container->id) << 32 ^ container->seen_ns) + container_state(container);
+    target->is_new = container->started_ns != 0;
+    const struct probe_result result = survey->probe(survey->probes, target);
+
+    if (result.outcome != PROBE_PENDING || !container->has_served)
+        container->probed = result;
+}
+
+/* Returns true if the port is one of three or more with consecutive numbers. */
+static bool is_in_range(const struct probe_target *target, int port)
+{
+    for (int first = port - 2; first <= port; first++)
+        if (has_port(target, first) && has_port(target, first + 1) && has_port(target, first + 2))
+            return true;
+    return false;
+}
+
+/* Names the first port that refuses connections. A server that works may open the ports of a range
+ * only on demand, as for passive FTP. */
+static void note_closed_port(const struct survey *survey, const struct container *container,
+                             const struct probe_target *target)
+{
+    char text[8];
+
+    EACH_BIT (i, container->probed.refused) {
+        if (container->probed.outcome != PROBE_ACCEPTED || !is_in_range(target, target->ports[i])) {
+            (void)snprintf(text, sizeof(text), "%hu", target->ports[i]);
+            add_mistake(survey, container, IPC_MISTAKE_CLOSED, text);
+            return;
+        }
+    }
 }
 
 /* Podman reports health only in the details. */
@@ -219,65 +277,142 @@ static bool awaits_facts(struct survey *survey, const struct container *containe
 {
     return !knows_networks(container) ||
            (container->state == CONTAINER_RUNNING && container->facts[CONTAINER_DETAILS] == NULL &&
-            !time_has_come(survey, container->seen_ns + DETAILS_WAIT_NS));
+            !survey_has_reached(survey, container->seen_ns + DETAILS_WAIT_NS));
+}
+
+static bool awaits_probe(struct survey *survey, const struct container *container)
+{
+    const uint64_t since_ns = span_max(container->seen_ns, container->event_ns);
+
+    return container->probed.outcome == PROBE_PENDING &&
+           (container_state(container) != CONTAINER_HEALTHY ||
+            !survey_has_reached(survey, since_ns + PROBE_WAIT_NS));
+}
+
+static bool is_past_start(struct survey *survey, const struct container *container)
+{
+    return container_state(container) != CONTAINER_STARTING &&
+           survey_has_reached(survey, container->seen_ns + LISTEN_GRACE_NS);
 }
 
 /* Grades a running container. Only a refusal counts against it: silence may be a firewall between
- * host and container, which clients do not pass. */
-static enum tenant_health grade_container(struct survey *survey, const struct container *container)
+ * host and container, which clients do not pass. So may a refusal, which is why such a container is
+ * still a last resort. `is_suspect` means that it has yet to outlast an exit of its service. */
+static enum tenant_health grade_container(struct survey *survey, const struct container *container,
+                                          const struct service_ports *ports, bool is_suspect)
 {
     const enum container_state state = container_state(container);
-    const uint64_t settle_ns = container->crashes > 0 ? LISTEN_GRACE_NS : CONTAINER_SETTLE_NS;
-    struct probe_result result = {PROBE_PENDING, 0};
-    bool is_all = false;
-    char text[8];
+    const bool is_closed = container->probed.outcome == PROBE_REFUSED;
+
+    if (is_closed && !ports->has_untested) {
+        const bool should_listen = container->has_served || container->started_ns == 0 ||
+                                   state == CONTAINER_HEALTHY || is_past_start(survey, container);
+
+        return should_listen ? TENANT_REFUSING : TENANT_DOWN;
+    }
+    if (state == CONTAINER_HEALTHY || container->probed.outcome == PROBE_ACCEPTED)
+        return state <= CONTAINER_RUNNING ? TENANT_HEALTHY : TENANT_DEGRADED;
+    if (container->started_ns != 0 &&
+        !survey_has_reached(survey, container->started_ns + CONTAINER_SETTLE_NS))
+        return is_closed && !container->has_served ? TENANT_DOWN : TENANT_DEGRADED;
+    if (state != CONTAINER_RUNNING || is_suspect)
+        return TENANT_DEGRADED;
+    return is_closed && ports->shares_number ? TENANT_DOUBTFUL : TENANT_HEALTHY;
+}
+
+static uint8_t shortfall_of(const struct container *container, bool is_looping)
+{
+    if (container->grade == TENANT_REFUSING)
+        return SHORTFALL_REFUSING;
+    return (uint8_t)(__builtin_popcount(container->probed.refused) +
+                     (container->grade == TENANT_DOUBTFUL ? SHORTFALL_DOUBTFUL : 0) +
+                     (is_looping ? SHORTFALL_CRASH_LOOP : 0));
+}
+
+static void survey_running(struct survey *survey, struct container *container)
+{
+    struct endings *endings = &survey->containers->endings;
+
+    endings_note_running(endings, container->labels.id, container->started_ns, survey->now_ns);
+    const struct ending *ending = endings_find(endings, container->labels.id);
+    const bool is_suspect =
+        ending != NULL &&
+        !survey_has_reached(survey, ending_outlasted_at(ending, container->started_ns));
+    const bool is_looping = is_suspect && ending_is_loop(ending);
+    struct service_ports ports = list_ports(container);
 
     if (knows_networks(container))
-        result = probe_ports(survey, container, &is_all);
+        probe_ports(survey, container, &ports.tcp);
     if (!container->has_served &&
-        (awaits_facts(survey, container) ||
-         (result.outcome == PROBE_PENDING && state != CONTAINER_HEALTHY))) {
+        (awaits_facts(survey, container) || awaits_probe(survey, container)))
         survey->pending |= container->vips;
-        return TENANT_DOWN;
-    }
-    if (result.outcome == PROBE_REFUSED && state != CONTAINER_STARTING &&
-        time_has_come(survey, container->seen_ns + LISTEN_GRACE_NS)) {
-        (void)snprintf(text, sizeof(text), "%hu", result.port);
-        add_mistake(survey, container, IPC_MISTAKE_CLOSED, text);
-    }
-    if (state == CONTAINER_HEALTHY || result.outcome == PROBE_ACCEPTED)
-        return state <= CONTAINER_RUNNING ? TENANT_HEALTHY : TENANT_DEGRADED;
-    const bool is_settled =
-        container->started_ns == 0 || time_has_come(survey, container->started_ns + settle_ns);
+    else
+        container->grade = grade_container(survey, container, &ports, is_suspect);
+    container->shortfall = shortfall_of(container, is_looping);
+    container->is_crashing = is_looping && ending->has_failed;
+    container->is_starting = container->grade >= TENANT_DEGRADED && !container->is_crashing &&
+                             container_state(container) != CONTAINER_UNHEALTHY &&
+                             !is_past_start(survey, container);
+    if (container->probed.refused != 0 && is_past_start(survey, container))
+        note_closed_port(survey, container, &ports.tcp);
+}
 
-    if (result.outcome == PROBE_REFUSED)
-        return !is_all && is_settled ? TENANT_DEGRADED : TENANT_DOWN;
-    return state == CONTAINER_RUNNING && is_settled ? TENANT_HEALTHY : TENANT_DEGRADED;
+/* A container that Docker restarts was meant to keep running, whatever its exit code. The exit may
+ * also have come before its labels were known. */
+static void survey_restarting(const struct survey *survey, const struct container *container)
+{
+    struct endings *endings = &survey->containers->endings;
+    struct ending *ending = endings_find(endings, container->labels.id);
+    const struct container_exit exit = {.labels = &container->labels,
+                                        .container = container->id,
+                                        .has_failed = true,
+                                        .started_ns = survey->now_ns,
+                                        .now_ns = survey->now_ns};
+
+    if (ending != NULL)
+        ending->has_failed = true;
+    else
+        endings_note_exit(endings, &exit);
 }
 
 static void survey_container(struct survey *survey, struct container *container)
 {
-    const enum container_state state = container_state(container);
+    const bool is_current = (container->outdated_facts & 1U << CONTAINER_ENTRY) == 0;
 
-    if (container->vips == 0 || state > CONTAINER_UNHEALTHY || networks_are_gone(container))
+    if (container_state(container) <= CONTAINER_UNHEALTHY && !networks_are_gone(container))
+        survey_running(survey, container);
+    else if (is_current &&
+             docker_string_is(container->facts[CONTAINER_ENTRY], "State", "restarting"))
+        survey_restarting(survey, container);
+}
+
+/* Finds the addresses of a service that has failed, and has no container left to request them. */
+static void survey_ending(struct survey *survey, struct ending *ending)
+{
+    ending->vips = 0;
+    if (ending->missed_until_ns != UINT64_MAX &&
+        survey_has_reached(survey, ending->missed_until_ns))
         return;
-    container->grade = grade_container(survey, container);
-    if (container->grade == TENANT_HEALTHY)
-        container->crashes = 0;
-    else if (container->crashes < 2)
-        container->is_starting = state == CONTAINER_STARTING ||
-                                 (state <= CONTAINER_RUNNING &&
-                                  !time_has_come(survey, container->seen_ns + LISTEN_GRACE_NS));
+    for (unsigned i = 0; i < ending->labels.address_count; i++) {
+        const int vip = survey_find_vip(survey->conf, survey->vips, &ending->labels.addresses[i]);
+
+        ending->vips |= vip >= 0 ? 1U << vip : 0;
+    }
 }
 
 void survey_run(struct survey *survey)
 {
+    struct endings *endings = &survey->containers->endings;
+
     for (struct container *each = survey->containers->first; each != NULL; each = each->next) {
         each->wanted_facts = 1U << CONTAINER_IMAGE;
         each->vips = 0;
         each->grade = TENANT_DOWN;
         each->is_starting = false;
         find_vips(survey, each);
-        survey_container(survey, each);
+        if (each->vips != 0)
+            survey_container(survey, each);
     }
+    for (unsigned i = 0; i < endings->count; i++)
+        survey_ending(survey, &endings->services[i]);
 }

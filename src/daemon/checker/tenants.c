@@ -47,20 +47,53 @@ static void set_ports(struct ipc_tenant *tenant, const struct labels *labels)
     memcpy(tenant->ports, labels->ports, sizeof(tenant->ports));
 }
 
-/* Returns the container's grade for this address, which depends on fail_open. */
-static enum tenant_health grade_of(const struct survey *survey, unsigned vip,
-                                   const struct container *container)
-{
-    const bool is_barred =
-        container->grade == TENANT_DEGRADED && !survey->conf->vips[vip].fail_open;
-
-    return is_barred ? TENANT_DOWN : container->grade;
-}
-
 /* Returns true if the container has had its stop signal, and is finishing its connections. */
 static bool is_finishing(const struct container *container)
 {
     return container->state == CONTAINER_STOPPING && container->has_served;
+}
+
+static bool has_finishing(const struct survey *survey, unsigned vip)
+{
+    EACH_CONTAINER (each, survey, vip)
+        if (is_finishing(each))
+            return true;
+    return false;
+}
+
+/* Returns the container's grade for this address. Without fail_open a degraded container cannot
+ * serve at all, which would be too much for one that works after a crash loop. */
+static enum tenant_health grade_of(const struct survey *survey, unsigned vip,
+                                   const struct container *container)
+{
+    const bool fails_open = survey->conf->vips[vip].fail_open;
+
+    if (container->grade < TENANT_DEGRADED)
+        return container->is_crashing && fails_open ? TENANT_DEGRADED : container->grade;
+    return fails_open ? container->grade : TENANT_DOWN;
+}
+
+/* Returns a negative number if the container is better than the tenant's best, and 0 if it is as
+ * good. The election compares nodes in the same way [SPEC R139]. */
+static int compare_to_best(const struct survey *survey, unsigned vip,
+                           const struct container *container, const struct ipc_tenant *tenant)
+{
+    const int order = (int)grade_of(survey, vip, container) - tenant->health;
+
+    return order != 0 ? order : container->shortfall - tenant->shortfall;
+}
+
+/* Appends a tenant that is down. The report must have room. */
+static struct ipc_tenant *append_tenant(struct ipc_tenants *report, const struct labels *labels)
+{
+    struct ipc_tenant *tenant = &report->tenants[report->count++];
+
+    memcpy(tenant->service, labels->service, sizeof(tenant->service));
+    tenant->id = labels->id;
+    tenant->is_of_swarm = labels->is_of_swarm;
+    tenant->health = TENANT_DOWN;
+    set_ports(tenant, labels);
+    return tenant;
 }
 
 /* Appends the service `id`, or for 0 the oldest one that is missing. Returns false if none is. */
@@ -75,22 +108,32 @@ static bool add_tenant(const struct survey *survey, unsigned vip, uint32_t id,
             oldest = each;
     if (oldest == NULL || report->count == TENANTS_MAX)
         return false;
-    struct ipc_tenant *tenant = &report->tenants[report->count++];
+    struct ipc_tenant *tenant = append_tenant(report, &oldest->labels);
 
-    memcpy(tenant->service, oldest->labels.service, sizeof(tenant->service));
-    tenant->id = oldest->labels.id;
     tenant->created_s = created_s(oldest);
-    tenant->health = TENANT_DOWN;
-    set_ports(tenant, &oldest->labels);
     EACH_CONTAINER (each, survey, vip) {
         if (each->labels.id != tenant->id || (each->is_refused && report->count > 1))
             continue;
-        if (grade_of(survey, vip, each) < tenant->health)
-            tenant->health = (uint16_t)grade_of(survey, vip, each);
+        if (compare_to_best(survey, vip, each, tenant) < 0) {
+            tenant->health = (uint8_t)grade_of(survey, vip, each);
+            tenant->shortfall = each->shortfall;
+        }
         tenant->is_starting |= each->is_starting;
     }
-    tenant->is_starting &= tenant->health != TENANT_HEALTHY;
+    if (tenant->health == TENANT_REFUSING && has_finishing(survey, vip))
+        tenant->health = TENANT_DOWN; /* a container that is stopping may well still serve */
+    tenant->is_starting &= tenant->health >= TENANT_DEGRADED;
     return true;
+}
+
+/* Keeps an address whose last container has failed from looking free. */
+static void add_missed_tenant(const struct survey *survey, unsigned vip, struct ipc_tenants *report)
+{
+    const struct endings *endings = &survey->containers->endings;
+
+    for (unsigned i = 0; i < endings->count && report->count == 0; i++)
+        if ((endings->services[i].vips >> vip & 1) != 0)
+            (void)append_tenant(report, &endings->services[i].labels);
 }
 
 /* Returns the container whose label sets the ports: the oldest of the tenant's best ones, and
@@ -102,7 +145,7 @@ static const struct container *find_port_source(const struct survey *survey, uns
 
     EACH_CONTAINER (each, survey, vip)
         if (each->labels.id == tenant->id && tenant->health != TENANT_DOWN &&
-            each->grade == tenant->health &&
+            compare_to_best(survey, vip, each, tenant) == 0 &&
             (lead != NULL && each->has_served != lead->has_served ? each->has_served
                                                                   : is_older(each, lead)))
             lead = each;
@@ -186,7 +229,7 @@ static void build_mapping(const struct survey *survey, unsigned vip, const struc
 
     if (lead->labels.port_count > 0)
         mapping->kind = IPC_MAPPING_PORTS;
-    else if (is_ready)
+    else if (is_ready || is_finishing(lead))
         mapping->kind = IPC_MAPPING_PLAIN;
     mapping->service = lead->labels.id;
     mapping->port_count = lead->labels.port_count;
@@ -194,7 +237,9 @@ static void build_mapping(const struct survey *survey, unsigned vip, const struc
     /* Those that serve come first, as the number of replicas is limited. */
     for (unsigned is_stopping = 0; is_stopping < 2; is_stopping++) {
         EACH_CONTAINER (each, survey, vip) {
-            const bool serves = is_ready ? each->grade == lead->grade : is_finishing(each);
+            const bool serves =
+                is_ready ? compare_to_best(survey, vip, each, &ret->report.tenants[0]) == 0
+                         : is_finishing(each);
 
             if (!is_replica(each, lead) || serves == is_stopping || !(serves || each->has_served))
                 continue;
@@ -216,6 +261,7 @@ void tenants_derive(const struct survey *survey, unsigned vip, uint32_t chosen, 
     (void)add_tenant(survey, vip, chosen, &ret->report);
     while (add_tenant(survey, vip, 0, &ret->report)) {
     }
+    add_missed_tenant(survey, vip, &ret->report);
     const struct container *lead = find_port_source(survey, vip, first);
 
     if (lead != NULL) {
@@ -227,7 +273,7 @@ void tenants_derive(const struct survey *survey, unsigned vip, uint32_t chosen, 
     if (lead != NULL)
         build_mapping(survey, vip, lead, ret);
     for (unsigned i = 0; i < ret->mapping.replica_count && first->is_ready != 0; i++)
-        first->has_egress |= ret->mapping.replicas[i].has_egress;
+        first->has_egress |= ret->mapping.replicas[i].has_egress != 0;
 }
 
 void tenants_note_refusal(const struct survey *survey, unsigned vip, uint32_t id, bool is_refused)

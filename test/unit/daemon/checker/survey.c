@@ -54,8 +54,8 @@ static void test_a_container_that_cannot_be_tested_is_trusted_after_a_second(voi
          "web! 53>53u 172.17.0.2"},
         {WEB PORT_80, PROBE_SILENT, "web? 80>80 172.17.0.2", "web! 80>80 172.17.0.2"},
         {WEB ",'vipgossip.ports':'80,53/udp'", PROBE_REFUSED, "web",
-         "web? 80>80 53>53u 172.17.0.2"},
-        {WEB, PROBE_REFUSED, "web", "web?"},
+         "web! 80>80 53>53u 172.17.0.2"},
+        {WEB, PROBE_REFUSED, "web", "web!"},
     };
     struct host *host = *state;
 
@@ -86,6 +86,9 @@ static void test_with_fail_open_health_ranks_the_replicas_that_accept(void **sta
     EXPECT(V4, "web? 80>80 172.17.0.2");
     set(second, "'Status':'Up (healthy)'");
     list(host);
+    EXPECT(V4, "web? 80>80 172.17.0.2");
+    host->outcomes[3] = PROBE_ACCEPTED;
+    derive(host);
     EXPECT(V4, "web! 80>80 172.17.0.3 (172.17.0.2)");
 }
 
@@ -95,6 +98,7 @@ static void test_a_crash_loop_is_a_tenant_that_is_down_and_not_starting(void **s
     json_t *entry = add(host, "a", WEB PORT_80);
     json_t *ports = json_incref(json_object_get(entry, "Ports"));
 
+    host->exit_code = 1;
     set(entry, "'State':'restarting','Status':'','Ports':[]");
     host->outcomes[2] = PROBE_REFUSED;
     list(host);
@@ -237,7 +241,7 @@ static void test_replies_may_have_huge_numbers_and_nul(void **state)
 static const char *judge_outage(struct host *host, struct outage *outage, uint64_t wait_s)
 {
     host->now_ns += wait_s * NS_PER_S;
-    const struct survey survey = survey_of(host);
+    struct survey survey = survey_of(host);
 
     outages_judge(outage, &survey, V4);
     return describe(host, V4);
@@ -274,6 +278,159 @@ static void test_a_swarm_service_with_replicas_needs_a_ready_task(void **state)
     }
 }
 
+static void test_the_replicas_with_the_most_ports_get_the_clients(void **state)
+{
+    struct host *host = *state;
+
+    (void)add(host, "a", WEB ",'vipgossip.ports':'80,81'");
+    (void)add(host, "b", WEB ",'vipgossip.ports':'80,81'");
+    host->refused[2] = host->refused[3] = 1U << 1;
+    list(host);
+    settle(host, 11000);
+    EXPECT(V4, "web! 80>80 81>81 172.17.0.3 172.17.0.2 closed[81]");
+    assert_int_equal(host->of[V4].report.tenants[0].shortfall, 1);
+    host->refused[3] = 0;
+    derive(host);
+    EXPECT(V4, "web! 80>80 81>81 172.17.0.3 (172.17.0.2) closed[81]");
+    assert_int_equal(host->of[V4].report.tenants[0].shortfall, 0);
+}
+
+static void test_a_refusing_container_keeps_the_address_but_replaces_no_stopping_one(void **state)
+{
+    struct host *host = *state;
+
+    host->conf.vips[V4].fail_open = true;
+    list(host);
+    (void)start(host, "a", WEB PORT_80);
+    host->outcomes[2] = PROBE_REFUSED;
+    derive(host);
+    EXPECT(V4, "web? 80>80 172.17.0.2");
+    (void)start(host, "b", WEB PORT_80);
+    emit(host, "b", "kill");
+    EXPECT(V4, "web 80>80 172.17.0.3 (172.17.0.2)");
+    assert_true(host->of[V4].report.is_stopping);
+}
+
+static void test_a_list_that_lags_behind_an_event_is_requested_again(void **state)
+{
+    static const char *const steps[][3] = {
+        {"pause", "'State':'paused'", "web"},
+        {"unpause", "'State':'running'", "web!"},
+        {"health_status: unhealthy", "'Status':'Up (unhealthy)'", "web"},
+        {"health_status: healthy", "'Status':'Up (healthy)'", "web!"},
+        {"die", "'State':'restarting'", "web"},
+        {"start", "'State':'running'", "web!"},
+    };
+    struct host *host = *state;
+    json_t *entry = add(host, "a", WEB);
+
+    list(host);
+    for (size_t i = 0; i < sizeof(steps) / sizeof(steps[0]); i++) {
+        emit(host, "a", steps[i][0]);
+        list(host);
+        settle(host, 1000);
+        EXPECT(V4, "web");
+        set(entry, steps[i][1]);
+        settle(host, 250);
+        EXPECT(V4, steps[i][2]);
+    }
+    emit(host, "a", "pause"); /* and the next event is lost */
+    settle(host, 5000);
+    EXPECT(V4, "web!");
+}
+
+/* Lets the only container exit without a stop signal. */
+static void end_with(struct host *host, const char *name, int exit_code)
+{
+    host->exit_code = exit_code;
+    assert_int_equal(json_array_clear(host->list), 0);
+    emit(host, name, "die");
+    list(host);
+}
+
+static void test_the_tasks_of_a_crash_loop_are_degraded_until_one_outlasts_them(void **state)
+{
+    static const char *const names[] = {"a", "b", "c", "d"};
+    struct host *host = *state;
+    const struct ipc_tenant *tenant = &host->of[V4].report.tenants[0];
+
+    host->conf.vips[V4].fail_open = true;
+    list(host);
+    for (unsigned run = 0; run < 4; run++) {
+        (void)start(host, names[run], WEB ",'vipgossip.ports':'53/udp'");
+        settle(host, 20000);
+        assert_int_equal(tenant->health, run < 2 ? TENANT_HEALTHY : TENANT_DEGRADED);
+        end_with(host, names[run], 1);
+        EXPECT(V4, run == 0 ? "" : "web");
+    }
+    settle(host, 15000);
+    EXPECT(V4, "");
+    (void)start(host, "e", WEB PORT_80);
+    EXPECT(V4, "web? 80>80 172.17.0.2");
+    assert_false(tenant->is_starting);
+    host->conf.vips[V4].fail_open = false;
+    derive(host);
+    assert_true(tenant->is_ready && tenant->shortfall == SHORTFALL_CRASH_LOOP);
+    settle(host, 31000);
+    assert_int_equal(tenant->shortfall, 0);
+}
+
+static void test_only_a_failed_container_is_missed_until_it_is_removed_or_replaced(void **state)
+{
+    struct host *host = *state;
+    struct outage served = {.order.owner = {.id = 1, .is_ready = 1}};
+
+    list(host);
+    (void)start(host, "finished", AT_V4);
+    end_with(host, "finished", 0);
+    (void)start(host, "stopped", AT_V4);
+    emit(host, "stopped", "kill");
+    end_with(host, "stopped", 143);
+    EXPECT(V4, "");
+    (void)start(host, "removed", AT_V4);
+    end_with(host, "removed", 1);
+    settle(host, 86400000);
+    EXPECT(V4, "removed");
+    emit(host, "removed", "destroy");
+    EXPECT(V4, "");
+    (void)start(host, "replaced", AT_V4);
+    end_with(host, "replaced", 1);
+    for (uint64_t wait_s = 0; wait_s <= 5; wait_s += 5) {
+        (void)judge_outage(host, &served, wait_s);
+        derive(host);
+        EXPECT(V4, wait_s == 0 ? "replaced" : "");
+    }
+}
+
+static void test_the_latest_task_tells_whether_a_service_has_ended_on_purpose(void **state)
+{
+#define TASK(time, desired, actual) \
+    "{'UpdatedAt':'" #time "','DesiredState':'" #desired "','Status':{'State':'" #actual "'}}"
+    static const struct {
+        const char *tasks;
+        bool has_ended;
+    } cases[] = {
+        {"[]", true},
+        {"[" TASK(2, shutdown, complete) "," TASK(1, shutdown, failed) "]", true},
+        {"[" TASK(1, shutdown, shutdown) "]", true},
+        {"[" TASK(1, shutdown, complete) "," TASK(2, shutdown, failed) "]", false},
+        {"[" TASK(2, shutdown, complete) "," TASK(1, ready, ready) "]", false},
+        {"[" TASK(1, running, pending) "]", false},
+        {"[" TASK(1, shutdown, running) "]", false},
+        {"{'message':'forbidden'}", false},
+    };
+    struct outage outage = {.is_global = true};
+
+    (void)state;
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        json_t *tasks = parse("%s", cases[i].tasks);
+
+        outages_note_tasks(&outage, tasks);
+        assert_int_equal(outage.has_ended, cases[i].has_ended);
+        json_decref(tasks);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -289,6 +446,12 @@ int main(void)
         TEST(test_compose_labels_of_an_image_name_no_service),
         TEST(test_replies_may_have_huge_numbers_and_nul),
         TEST(test_a_swarm_service_with_replicas_needs_a_ready_task),
+        TEST(test_the_replicas_with_the_most_ports_get_the_clients),
+        TEST(test_a_refusing_container_keeps_the_address_but_replaces_no_stopping_one),
+        TEST(test_a_list_that_lags_behind_an_event_is_requested_again),
+        TEST(test_the_tasks_of_a_crash_loop_are_degraded_until_one_outlasts_them),
+        TEST(test_only_a_failed_container_is_missed_until_it_is_removed_or_replaced),
+        TEST(test_the_latest_task_tells_whether_a_service_has_ended_on_purpose),
     };
 
     return cmocka_run_group_tests_name("checker_survey", tests, NULL, NULL);

@@ -35,12 +35,14 @@ void take_list(struct host *host, struct containers_reply reply)
 static struct probe_result probe(struct probes *probes, const struct probe_target *target)
 {
     const struct host *host = probes->arg;
+    const uint8_t last = target->address.bytes[target->address.family == AF_INET ? 3 : 15];
+    struct probe_result ret = {host->outcomes[last], target->ports[0], host->refused[last]};
 
     if (target->port_count == 0)
-        return (struct probe_result){PROBE_IMPOSSIBLE, 0};
-    return (struct probe_result){
-        host->outcomes[target->address.bytes[target->address.family == AF_INET ? 3 : 15]],
-        target->ports[0]};
+        return (struct probe_result){.outcome = PROBE_IMPOSSIBLE};
+    if (ret.outcome == PROBE_REFUSED)
+        ret.refused = UINT32_MAX >> (32 - target->port_count);
+    return ret;
 }
 
 struct survey survey_of(struct host *host)
@@ -98,10 +100,10 @@ void list(struct host *host)
 
 void emit(struct host *host, const char *id, const char *action)
 {
-    json_t *event =
-        parse("{'Type':'%s','Action':'%s','Actor':{'ID':'%s','Attributes':"
-              "{'signal':'15','container':'%s','name':'bridge'}}}",
-              strstr(action, "connect") != NULL ? "network" : "container", action, id, id);
+    json_t *event = parse("{'Type':'%s','Action':'%s','Actor':{'ID':'%s','Attributes':"
+                          "{'signal':'15','exitCode':'%d','container':'%s','name':'bridge'}}}",
+                          strstr(action, "connect") != NULL ? "network" : "container", action, id,
+                          host->exit_code, id);
 
     assert_true(containers_apply_event(&host->containers, event, ++host->now_ns));
     json_decref(event);
@@ -135,6 +137,7 @@ void clear(struct host *host)
 {
     containers_free(&host->containers);
     host->containers.is_listed = false;
+    host->containers.endings.count = 0;
     assert_int_equal(json_array_clear(host->list), 0);
 }
 
@@ -157,7 +160,7 @@ const char *describe(struct host *host, unsigned vip)
          each++)
         (void)fprintf(out, "%s%s ", each->service,
                       each->is_ready == 0              ? ""
-                      : each->health == TENANT_HEALTHY ? "!"
+                      : each->health < TENANT_DEGRADED ? "!"
                                                        : "?");
     for (const struct ipc_port *each = mapping->ports; each < mapping->ports + mapping->port_count;
          each++)

@@ -44,6 +44,8 @@ struct host {
     bool is_podman;
     struct probes probes;             /* only leads back to the host */
     enum probe_outcome outcomes[256]; /* by the last byte of the address */
+    uint32_t refused[256]; /* likewise: the ports that refuse, although another accepts */
+    int exit_code;         /* for the events */
     struct tenancy of[PLAIN];
     struct ipc_mistakes mistakes;
     char text[1024];

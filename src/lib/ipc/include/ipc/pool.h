@@ -31,10 +31,12 @@ struct ipc_tenant {
     char service[CONF_NAME_MAX + 1];
     uint32_t id;         /* identifies the service on every node; never 0 */
     uint32_t created_s;  /* Unix time at which its oldest container here was created */
-    uint16_t health;     /* enum tenant_health of its best container here */
+    uint8_t health;      /* enum tenant_health of its best container here */
+    uint8_t shortfall;   /* of that container; see enum shortfall */
     uint8_t is_ready;    /* 1: it is not down, and its ports are mapped */
     uint8_t is_starting; /* 1: a container or the mapping is expected to improve soon */
-    uint16_t has_egress; /* 1: it connects out from the address while this node holds that */
+    uint8_t is_of_swarm; /* 1: the managers know whether it is meant to run */
+    uint8_t has_egress;  /* 1: it connects out from the address while this node holds that */
     uint16_t port_count; /* 0: nothing is mapped, and the address is a plain VIP */
     struct ipc_port ports[IPC_PORTS_MAX];
 };
@@ -70,7 +72,7 @@ enum ipc_mistake_kind {
     IPC_MISTAKE_MANY_REPLICAS, /* more containers than get clients: that limit */
     IPC_MISTAKE_RESERVED,      /* a node's or the gateway's address; the service may be empty */
     IPC_MISTAKE_NO_TASK,       /* the address of a Swarm service that runs nowhere */
-    IPC_MISTAKE_CLOSED,        /* the container refuses all its TCP ports: the first */
+    IPC_MISTAKE_CLOSED,        /* the first TCP port on which a container refuses connections */
     IPC_MISTAKE_UNREACHABLE,   /* this node cannot connect to the holder: the port */
     IPC_MISTAKE_FORWARD_DROP,  /* the firewall drops packets to the container: the address */
     IPC_MISTAKE_INPUT_DROP,    /* the firewall drops packets to docker-proxy: the address */

@@ -111,6 +111,13 @@ static void report_unhealthy(const struct view *view, const struct snapshot_vip 
     EACH_TENANT (tenant, vip)
         if (!tenant->competes)
             snapshot_append(&nodes, tenant->node);
+    if (nodes.count == 0) {
+        problems_add(view, CRITICAL("no_healthy_container"),
+                     "%s has no holder: the last container of service %s was lost with its node",
+                     vip->name, service);
+        problems_remedy(view, "bring that node back, or start %s on another node", service);
+        return;
+    }
     problems_add(view, CRITICAL("no_healthy_container"),
                  "%s has no holder: no container of service %s is healthy", vip->name, service);
     problems_remedy(view,
@@ -379,7 +386,7 @@ static void report_obstacle(const struct view *view, const struct snapshot_mista
                      problems_join_names(&mistake->nodes).text, subject);
         problems_remedy(view,
                         "read its log on %s; the service must listen on that port, and on 0.0.0.0 "
-                        "rather than 127.0.0.1",
+                        "rather than 127.0.0.1. If the port is unused, do not list or publish it",
                         node);
     } else if (mistake->kind == MISTAKE_IS_FORWARD_DROP) {
         problems_add(view, WARNING("port_blocked"),

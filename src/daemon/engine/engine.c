@@ -35,6 +35,7 @@
  *   facts_nodes       the nodes in that reply
  *   facts_pools       the services of pool addresses in that reply
  *   impairments       faults of this host's network that move no VIP
+ *   demand            whether a service wants a pool address, or it is free
  *   inventories       fetches the peers' tenants and label mistakes
  *   inventory         their encoding
  *   events            the history for `vipgossip events`

@@ -4,42 +4,9 @@
 
 #include "conf/slots.h"
 
-#include <string.h>
-
 static const struct inventory *inventory_of(const struct engine *engine, uint8_t node)
 {
     return inventories_of(&engine->pools.inventories, node);
-}
-
-/* Returns a mistake of any node with this kind and subject, or NULL. */
-static const struct ipc_mistake *find_mistake(const struct engine *engine, uint32_t kind,
-                                              const char *subject)
-{
-    for (uint8_t node = 0; node < engine->conf.node_count; node++) {
-        const struct inventory *inventory = inventory_of(engine, node);
-
-        for (unsigned i = 0; i < inventory->mistake_count; i++) {
-            const struct ipc_mistake *mistake = &inventory->mistakes[i];
-
-            if (mistake->kind == kind && strcmp(mistake->subject, subject) == 0)
-                return mistake;
-        }
-    }
-    return NULL;
-}
-
-/* A manager misses the tasks of a service also if they run, but their labels have a mistake. */
-static bool is_shown(const struct engine *engine, const struct ipc_mistake *mistake)
-{
-    for (uint8_t node = 0; mistake->kind == IPC_MISTAKE_NO_TASK && node < NODES_MAX; node++) {
-        const struct inventory *inventory = inventory_of(engine, node);
-
-        for (unsigned i = 0; i < inventory->mistake_count; i++)
-            if (inventory->mistakes[i].kind != IPC_MISTAKE_NO_TASK &&
-                strcmp(inventory->mistakes[i].service, mistake->service) == 0)
-                return false;
-    }
-    return !inventory_is_reservation(mistake);
 }
 
 static void pack_ports(const struct ipc_tenant *tenant, struct pack *pack)
@@ -92,7 +59,8 @@ static void pack_egress(const struct engine *engine, uint8_t vip, uint32_t owner
             own->tenants[i].tenant.id == owner && own->tenants[i].tenant.is_ready != 0)
             tenant = &own->tenants[i].tenant;
     const bool has_egress = tenant != NULL && tenant->has_egress != 0 &&
-                            find_mistake(engine, IPC_MISTAKE_EGRESS_FAILED, name) == NULL;
+                            inventories_find_mistake(&engine->pools.inventories,
+                                                     IPC_MISTAKE_EGRESS_FAILED, name) == NULL;
 
     pack_key_bool_if(pack, STATUS_KEY(pool, egress), tenant != NULL, has_egress);
 }
@@ -100,21 +68,17 @@ static void pack_egress(const struct engine *engine, uint8_t vip, uint32_t owner
 void facts_pack_pool(const struct engine *engine, uint8_t vip, struct pack *pack)
 {
     const struct conf *conf = &engine->conf;
-    const struct pool_service service = inventories_service(
-        &engine->pools.inventories, engine->core, vip, engine->core_config.vips[vip].id);
+    const struct demand demand = demand_find(engine, vip);
+    const struct pool_service service = demand.service;
     const struct mono since = mono_max(engine->pools.addresses[vip].since, engine->started);
     const char *name = conf->vips[vip].name;
-    const struct ipc_mistake *no_task = find_mistake(engine, IPC_MISTAKE_NO_TASK, name);
 
     pack_key_text(pack, STATUS_KEY(vip, pool), conf->pools[conf->vips[vip].pool - 1].name);
-    pack_key_text(pack, STATUS_KEY(pool, service),
-                  service.tenant != NULL                         ? service.tenant->service
-                  : service.id != ID_NONE                        ? "(unknown)"
-                  : no_task != NULL && is_shown(engine, no_task) ? no_task->service
-                                                                 : NULL);
+    pack_key_text(pack, STATUS_KEY(pool, service), demand.name);
     pack_key_uint(pack, STATUS_KEY(pool, service_ms), mono_elapsed(engine->now, since) / NS_PER_MS);
-    pack_key_bool(pack, STATUS_KEY(pool, reserved),
-                  find_mistake(engine, IPC_MISTAKE_RESERVED, name) != NULL);
+    pack_key_bool(
+        pack, STATUS_KEY(pool, reserved),
+        inventories_find_mistake(&engine->pools.inventories, IPC_MISTAKE_RESERVED, name) != NULL);
     pack_ports(service.tenant, pack);
     pack_egress(engine, vip, service.id, pack);
     pack_tenants(engine, vip, service.id, pack);
@@ -148,7 +112,7 @@ void facts_pack_mistakes(const struct engine *engine, struct pack *pack)
         const struct inventory *inventory = inventory_of(engine, node);
 
         for (unsigned i = 0; i < inventory->mistake_count; i++)
-            if (is_shown(engine, &inventory->mistakes[i]))
+            if (inventories_should_show(&engine->pools.inventories, &inventory->mistakes[i]))
                 pack_mistake(engine, node, &inventory->mistakes[i], pack);
     }
     pack_end(pack);

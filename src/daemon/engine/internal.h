@@ -246,6 +246,16 @@ const char *peering_forget(void *arg, const char *name);
  * Call after peering_step(). */
 void peering_step_name(struct engine *engine);
 
+/* --- demand.c --- */
+
+/* Returns who wants a pool address. The result is valid until an inventory changes. */
+struct demand demand_find(const struct engine *engine, uint8_t vip);
+/* Notes the service that the inventories now show for the address. */
+void demand_note_service(struct engine *engine, uint8_t vip, const struct pool_service *service);
+/* Returns true if a container that was lost with its node is no longer missed. Call every second.
+ */
+bool demand_every_second(struct engine *engine);
+
 /* --- pools.c --- */
 
 void pools_on_tenants(void *arg, const struct ipc_tenants *tenants);

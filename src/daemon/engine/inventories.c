@@ -135,10 +135,42 @@ const struct inventory *inventories_of(const struct inventories *all, uint8_t no
     return ret != NULL ? ret : &empty;
 }
 
+const struct ipc_mistake *inventories_find_mistake(const struct inventories *all, uint32_t kind,
+                                                   const char *subject)
+{
+    for (uint8_t node = 0; node < NODES_MAX; node++) {
+        const struct inventory *inventory = inventories_of(all, node);
+
+        for (unsigned i = 0; i < inventory->mistake_count; i++) {
+            const struct ipc_mistake *mistake = &inventory->mistakes[i];
+
+            if (mistake->kind == kind && strcmp(mistake->subject, subject) == 0)
+                return mistake;
+        }
+    }
+    return NULL;
+}
+
+/* A manager misses the tasks of a service also if they run, but their labels have a mistake. */
+bool inventories_should_show(const struct inventories *all, const struct ipc_mistake *mistake)
+{
+    for (uint8_t node = 0; mistake->kind == IPC_MISTAKE_NO_TASK && node < NODES_MAX; node++) {
+        const struct inventory *inventory = inventories_of(all, node);
+
+        for (unsigned i = 0; i < inventory->mistake_count; i++)
+            if (inventory->mistakes[i].kind != IPC_MISTAKE_NO_TASK &&
+                strcmp(inventory->mistakes[i].service, mistake->service) == 0)
+                return false;
+    }
+    return !inventory_is_reservation(mistake);
+}
+
 /* Replicas may have different ports during an update; the holder's are those that clients get. */
 static unsigned tenant_rank(const struct ipc_tenant *tenant, bool is_on_holder)
 {
-    return tenant->is_ready == 0 ? 1 : is_on_holder ? 3 : 2;
+    if (tenant->is_ready == 0)
+        return tenant->is_starting != 0 ? 2 : 1;
+    return is_on_holder ? 4 : 3;
 }
 
 struct pool_service inventories_service(const struct inventories *all, const struct core *core,
@@ -159,7 +191,7 @@ struct pool_service inventories_service(const struct inventories *all, const str
             if (inventory->tenants[i].vip == id && (owner == ID_NONE || tenant->id == owner) &&
                 (rank > best || (rank == best && tenant->id < ret.id))) {
                 best = rank;
-                ret = (struct pool_service){tenant->id, tenant->is_ready != 0, tenant};
+                ret = (struct pool_service){tenant->id, tenant->is_ready != 0, tenant, node};
             }
         }
     }

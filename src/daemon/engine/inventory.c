@@ -13,6 +13,7 @@
 /* Array lengths. Later versions may append elements. */
 #define INVENTORY_ELEMENTS 2U
 #define TENANT_ELEMENTS    5U
+#define TENANT_OPTIONAL    2U
 #define PORT_ELEMENTS      3U
 #define MISTAKE_ELEMENTS   3U
 #define ELEMENTS_MAX       64U
@@ -49,7 +50,7 @@ static void encode_tenant(msgpack_packer *packer, const struct inventory_tenant 
 {
     const struct ipc_tenant *tenant = &item->tenant;
 
-    (void)msgpack_pack_array(packer, TENANT_ELEMENTS + 1);
+    (void)msgpack_pack_array(packer, TENANT_ELEMENTS + TENANT_OPTIONAL);
     (void)msgpack_pack_uint32(packer, item->vip);
     (void)msgpack_pack_uint32(packer, tenant->id);
     encode_text(packer, tenant->service);
@@ -64,6 +65,7 @@ static void encode_tenant(msgpack_packer *packer, const struct inventory_tenant 
         (void)msgpack_pack_uint16(packer, tenant->ports[i].protocol);
     }
     (void)msgpack_pack_uint8(packer, tenant->is_starting != 0);
+    (void)msgpack_pack_uint8(packer, tenant->is_of_swarm != 0);
 }
 
 static uint32_t version_of(const uint8_t *bytes, size_t length)
@@ -150,7 +152,9 @@ static void decode_tenant(struct cursor *cursor, struct inventory_tenant *ret)
         decode_port(cursor, &tenant->ports[i]);
     if (more > 0)
         tenant->is_starting = (uint8_t)decode_number(cursor, 0, 1);
-    cursor_skip(cursor, more > 0 ? more - 1 : 0);
+    if (more > 1)
+        tenant->is_of_swarm = (uint8_t)decode_number(cursor, 0, 1);
+    cursor_skip(cursor, more > TENANT_OPTIONAL ? more - TENANT_OPTIONAL : 0);
 }
 
 static void decode_mistake(struct cursor *cursor, struct ipc_mistake *ret)

@@ -63,6 +63,7 @@ void pools_every_second(struct engine *engine)
 {
     struct pools *pools = &engine->pools;
 
+    pools->is_changed |= demand_every_second(engine);
     if (engine->running && is_candidate(engine) && !pools->is_silent &&
         ++pools->silent_s >= SILENCE_S + conf_pause_tolerance_s(&engine->conf)) {
         pools->is_silent = true;
@@ -98,12 +99,13 @@ static void add_tenants(struct inventory *own, uint32_t vip, const struct ipc_te
     for (unsigned i = 0; i < reported->count; i++) {
         own->tenants[own->tenant_count++] = (struct inventory_tenant){vip, reported->tenants[i]};
         ret->services[i] = reported->tenants[i].id;
-        ret->health[i] = (uint8_t)reported->tenants[i].health;
+        ret->health[i] = reported->tenants[i].health;
     }
     ret->is_stopping = reported->is_stopping != 0;
     if (reported->count > 0) {
         ret->is_ready = reported->tenants[0].is_ready != 0;
         ret->is_stale = reported->is_stale != 0;
+        ret->shortfall = reported->tenants[0].shortfall;
         ret->created_s = reported->tenants[0].created_s;
     }
 }
@@ -182,13 +184,15 @@ static void update_shown_service(struct engine *engine, uint8_t vip, struct tena
     const struct ipc_tenant *tenant = view.is_used ? service.tenant : &nobody;
 
     compose_order(engine, vip, &service);
+    demand_note_service(engine, vip, &service);
     if (address->shown_id != service.id || address->is_ready != service.is_ready) {
         address->shown_id = service.id;
         address->is_ready = service.is_ready;
         address->since = clock_now();
     }
     const bool is_served = view.is_held && service.id == view.incumbent && service.is_ready;
-    if ((!view.is_used || is_served) && !is_announced(&address->announced, tenant)) {
+    const bool is_free = !view.is_used && address->last.missed_s == 0;
+    if ((is_free || is_served) && !is_announced(&address->announced, tenant)) {
         report_tenant(engine, vip, &address->announced, tenant);
         address->announced = *tenant;
         if (view.is_used)

@@ -8,39 +8,19 @@
 /* The changes of one move come in a burst, and the move should not wait for their verdict. */
 #define BURST_NS (20 * NS_PER_MS)
 
-/* Returns a node's report that a service lacks a container for the pool address, or NULL. */
-static const struct ipc_mistake *find_missing_task(const struct engine *engine, uint8_t vip)
-{
-    EACH_BIT (node, conf_nodes(&engine->conf)) {
-        const struct inventory *inventory = inventories_of(&engine->pools.inventories, node);
-
-        for (unsigned i = 0; i < inventory->mistake_count; i++)
-            if (inventory->mistakes[i].kind == IPC_MISTAKE_NO_TASK &&
-                strcmp(inventory->mistakes[i].subject, engine->conf.vips[vip].name) == 0)
-                return &inventory->mistakes[i];
-    }
-    return NULL;
-}
-
 static const char *service_of(const struct engine *engine, uint8_t vip)
 {
-    const struct ipc_mistake *missing = find_missing_task(engine, vip);
+    const char *name = engine->conf.vips[vip].pool != 0 ? demand_find(engine, vip).name : NULL;
 
-    return missing != NULL ? missing->service : engine->pools.addresses[vip].last_service;
+    return name != NULL ? name : "";
 }
 
 static void add_pool_facts(const struct engine *engine, uint8_t vip, struct verdict_facts *facts)
 {
-    if (core_view_holder(engine->core, vip) != NODE_NONE)
-        return;
-    facts->is_wanted = find_missing_task(engine, vip) != NULL;
-    EACH_BIT (node, conf_nodes(&engine->conf)) {
-        const struct inventory *inventory = inventories_of(&engine->pools.inventories, node);
+    const struct demand demand = demand_find(engine, vip);
 
-        for (unsigned i = 0; i < inventory->tenant_count; i++)
-            facts->is_starting |= inventory->tenants[i].vip == engine->core_config.vips[vip].id &&
-                                  inventory->tenants[i].tenant.is_starting != 0;
-    }
+    facts->is_wanted = demand.name != NULL;
+    facts->is_starting = demand.is_starting;
 }
 
 static struct verdict_facts gather_facts(const struct engine *engine, uint8_t vip)

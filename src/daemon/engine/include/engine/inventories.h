@@ -48,11 +48,18 @@ bool inventories_receive(struct inventories *all, const struct ipc_preserve_parc
 /* Returns the inventory of a node, which is empty if none is known. */
 const struct inventory *inventories_of(const struct inventories *all, uint8_t node);
 
+/* Returns a mistake of any node with this kind and subject, or NULL. */
+const struct ipc_mistake *inventories_find_mistake(const struct inventories *all, uint32_t kind,
+                                                   const char *subject);
+/* Returns false for a report that is nobody's mistake, or follows from another. */
+bool inventories_should_show(const struct inventories *all, const struct ipc_mistake *mistake);
+
 /* The service that a pool address belongs to. */
 struct pool_service {
     uint32_t id;                     /* ID_NONE: the address is free */
     bool is_ready;                   /* it has a ready container on some node */
     const struct ipc_tenant *tenant; /* its name and ports; NULL if no inventory lists it */
+    uint8_t node;                    /* whose inventory has `tenant` */
 };
 
 /* Describes the service that has the address or would get it. `id` is the id of the VIP's name. */

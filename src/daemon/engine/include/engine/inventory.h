@@ -15,7 +15,7 @@
 
 struct inventory_tenant {
     uint32_t vip;             /* id of the VIP's name */
-    struct ipc_tenant tenant; /* without `created_s` and `health` */
+    struct ipc_tenant tenant; /* without `created_s`, `health` and `shortfall` */
 };
 
 struct inventory {

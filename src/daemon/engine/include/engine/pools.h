@@ -4,7 +4,22 @@
 
 #include "engine/inventories.h"
 
+/* Who wants a pool address. */
+struct demand {
+    const char *name; /* of the service; NULL if the address is free */
+    struct pool_service service;
+    bool is_starting; /* its best container is expected to improve soon */
+};
+
+/* The last container that an inventory has listed for a pool address. */
+struct last_tenant {
+    struct ipc_tenant tenant; /* its id is 0 if there is none */
+    uint32_t node_id;         /* ID_NONE once that node has reported the container's end */
+    unsigned missed_s;        /* seconds for which it still counts as lost with its node */
+};
+
 struct pool_address {
+    struct last_tenant last;
     struct ipc_tenants reported; /* the checker's last report */
     struct ipc_pool_order order;
     bool is_order_due;

@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: MIT
+/*
+ * demand: tells a pool address that a service wants from one that is free. A service wants its
+ * address while an inventory lists it, while its last container is stopping, while a Swarm manager
+ * misses its tasks, and while the node of its last container is away.
+ */
+#include "internal.h"
+
+/* The time that a returning node gets to report its containers, or a manager to miss them. */
+#define REPORT_S 15U
+
+/* Returns true for a node that is down, and has not been forgotten or removed. */
+static bool is_away(const struct engine *engine, uint32_t node_id)
+{
+    EACH_BIT (node, conf_nodes(&engine->conf)) {
+        struct node_view view;
+
+        if (engine->core_config.nodes[node].id != node_id)
+            continue;
+        core_view_node(engine->core, node, engine->now, &view);
+        return view.state != MEMBER_ALIVE && view.state != MEMBER_SUSPECT;
+    }
+    return false;
+}
+
+void demand_note_service(struct engine *engine, uint8_t vip, const struct pool_service *service)
+{
+    struct last_tenant *last = &engine->pools.addresses[vip].last;
+
+    if (service->tenant != NULL)
+        *last = (struct last_tenant){.tenant = *service->tenant,
+                                     .node_id = engine->core_config.nodes[service->node].id};
+    else if (last->missed_s == 0 && is_away(engine, last->node_id))
+        last->missed_s = REPORT_S;
+    else if (last->missed_s == 0)
+        last->node_id = ID_NONE;
+}
+
+/* A Swarm service can be removed while its node is away, which only a manager knows. */
+static bool has_informant(const struct engine *engine, const struct last_tenant *last)
+{
+    return !is_away(engine, last->node_id) ||
+           (last->tenant.is_of_swarm != 0 && core_view_swarm_reporter(engine->core) != NODE_NONE);
+}
+
+bool demand_every_second(struct engine *engine)
+{
+    bool ret = false;
+
+    for (uint8_t vip = 0; vip < engine->conf.vip_count; vip++) {
+        struct last_tenant *last = &engine->pools.addresses[vip].last;
+
+        if (last->missed_s > 0 && has_informant(engine, last) && --last->missed_s == 0) {
+            last->node_id = ID_NONE;
+            ret = true;
+        }
+    }
+    return ret;
+}
+
+struct demand demand_find(const struct engine *engine, uint8_t vip)
+{
+    const struct inventories *all = &engine->pools.inventories;
+    const struct last_tenant *last = &engine->pools.addresses[vip].last;
+    const bool is_used = core_view_tenancy(engine->core, vip).is_used;
+    struct demand ret = {
+        .service = inventories_service(all, engine->core, vip, engine->core_config.vips[vip].id)};
+
+    if (ret.service.tenant != NULL) {
+        ret.name = ret.service.tenant->service;
+        ret.is_starting = ret.service.tenant->is_starting != 0;
+    } else if (ret.service.id != ID_NONE) {
+        ret.name = "(unknown)";
+    } else if (last->missed_s > 0 || (is_used && last->tenant.id != 0)) {
+        ret.name = last->tenant.service;
+        ret.service.tenant = &last->tenant;
+    } else {
+        const struct ipc_mistake *no_task =
+            inventories_find_mistake(all, IPC_MISTAKE_NO_TASK, engine->conf.vips[vip].name);
+
+        if (no_task != NULL && inventories_should_show(all, no_task))
+            ret.name = no_task->service;
+    }
+    return ret;
+}

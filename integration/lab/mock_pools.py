@@ -74,3 +74,17 @@ def wait_answer(cluster: Any, vip: str, wanted: str, port: str = "80") -> None:
 
 def ruleset(node: daemon.Vipgossip) -> str:
     return node.host.ns.run("nft", "list", "ruleset")
+
+
+def wait_problem(cluster: Any, code: str, text: str = "", node: str = "n1",
+                 seconds: float = 30) -> Any:
+    """Waits until this is the only problem. Returns the status."""
+    def seen() -> Any:
+        status = cluster[node].status() or {}
+        return status.get("problem_codes") == [code] and text in status["problems"][0] and status
+    return cluster.wait_until(seen, f"{node} reports only {code}: {text}", seconds=seconds)
+
+
+def wait_ok(cluster: Any) -> None:
+    for node in cluster.nodes.values():
+        cluster.wait_until(lambda: (node.status() or {}).get("status") == "ok", "status is OK")

@@ -280,6 +280,25 @@ def test_a_mistake_on_a_worker_is_named_on_every_node_with_its_remedy(site, opti
     settle(site)
 
 
+def test_a_udp_service_that_keeps_crashing_is_critical_until_it_is_turned_off(site):
+    manager = site.all[0]
+
+    def stays(word):
+        until(lambda: tool(manager, "status").startswith(word), f"status is {word}")
+        for _ in range(12):
+            time.sleep(1)
+            assert tool(manager, "status").startswith(word)
+
+    manager.sh(f"{CREATE}{LABELS.replace('443', '53/udp')}-p mode=host,target=53,protocol=udp "
+               "--mode global --constraint node.hostname==node-2 --restart-delay 3s "
+               f"--entrypoint busybox {IMAGE} sh -c 'busybox sleep 3; exit 1'")
+    until(lambda: manager.sh("docker service ps extra").count("Failed") >= 2, "two tasks fail")
+    stays("CRITICAL")
+    manager.sh("docker service update -d --no-resolve-image --constraint-add node.labels.on==yes "
+               "extra")
+    stays("OK")
+
+
 def test_the_holders_task_crashes(site, measure):
     """The client's outage includes the time that Docker takes to report the exit."""
     holder, witness = site.holder(WEB), stalls.witness()

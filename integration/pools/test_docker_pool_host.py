@@ -124,12 +124,13 @@ def test_the_address_comes_and_goes_with_the_container(one, capsys):
     came_ms = one.site.changed_ms(WEB, pool.event_ns(one.host, container, "start"), added=True)
     one.sh("docker stop web")
     one.site.wait_free(WEB)
-    went_ms = one.site.changed_ms(WEB, pool.event_ns(one.host, container, "kill"), added=False)
+    exit_ns = pool.event_ns(one.host, container, "die", "disconnect")
+    went_ms = one.site.changed_ms(WEB, exit_ns, added=False)
     with capsys.disabled():
         print(f"\nthe address came {came_ms:.0f} ms after the start, "
-              f"and went {went_ms:.0f} ms after the stop signal")
+              f"and went {went_ms:.0f} ms after the exit")
     one.wait_ok()
-    assert came_ms <= 500 and went_ms <= 100
+    assert came_ms <= 500 and 0 <= went_ms <= 100
 
 
 def test_the_proxy_never_replies_in_place_of_a_service_that_starts_or_stops(one):
@@ -156,6 +157,23 @@ def test_the_address_answers_exactly_if_the_published_port_does(one, options, th
         wanted = "" if code == "no_healthy_container" else "web"
         until(lambda: one.ask(WEB, port).service == one.ask(one.host.address, published).service
               == wanted, f"both ways to port {port} agree")
+
+
+def test_the_address_is_back_at_once_after_a_pause(one):
+    container = one.serve("web", WEB)
+    one.sh("docker pause web")
+    one.site.wait_free(WEB)
+    one.sh("docker unpause web")
+    one.site.wait_served(WEB, "web")
+    assert one.site.changed_ms(WEB, pool.event_ns(one.host, container, "unpause"), True) <= 1000
+
+
+def test_a_container_that_has_failed_is_critical_until_it_is_removed(one):
+    one.serve("web", WEB)
+    one.sh("kill -9 $(docker inspect -f '{{.State.Pid}}' web)")
+    until(lambda: one.node.status()["problem_codes"] == ["no_healthy_container"], "an outage")
+    one.sh("docker rm web")
+    one.wait_ok()
 
 
 def test_a_crash_loop_is_critical_until_it_is_stopped(one):

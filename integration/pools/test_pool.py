@@ -49,7 +49,7 @@ def test_an_address_follows_its_containers(pooled):
     cluster.start().wait_holder("n2", WEB)
     cluster.wait_holder("n2", SIX)
     second.list_seconds = 60  # leaving needs no request
-    old.kill(signal.SIGTERM)
+    old.end()
     cluster.wait_holder(None, WEB)
     cluster.wait_holder(None, SIX)
     new = first.tenant("web", WEB, health="starting")

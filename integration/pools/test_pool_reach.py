@@ -8,7 +8,7 @@ import pytest
 
 from lab import bridges, mock_docker, timing
 from lab.bridges import Connection, Container, name
-from lab.mock_pools import A, A6, B, PORTS, ruleset, run, wait_answer
+from lab.mock_pools import A, A6, B, PORTS, ruleset, run, wait_answer, wait_ok, wait_problem
 
 long = pytest.mark.long
 
@@ -16,19 +16,6 @@ long = pytest.mark.long
 @pytest.fixture(name="pool")
 def pool_fixture(make_pool):
     return make_pool
-
-
-def wait_problem(cluster, code, text="", node="n1", seconds=30):
-    """Waits until this is the only problem. Returns the status."""
-    def seen():
-        status = cluster[node].status() or {}
-        return status.get("problem_codes") == [code] and text in status["problems"][0] and status
-    return cluster.wait_until(seen, f"{node} reports only {code}: {text}", seconds=seconds)
-
-
-def wait_ok(cluster):
-    for node in cluster.nodes.values():
-        cluster.wait_until(lambda: (node.status() or {}).get("status") == "ok", "status is OK")
 
 
 def wait_standby(cluster, vip=A):
@@ -95,8 +82,9 @@ def test_a_stop_signal_moves_the_address_and_keeps_the_connections(pool, keep):
 
 
 @long
-def test_the_only_container_finishes_its_connections_where_they_are_kept(pool):
-    cluster = pool(keep_connections="10m")
+@pytest.mark.parametrize("keys", [{}, {"fail_open": False, "keep_connections": "10m"}])
+def test_the_only_container_finishes_its_connections(pool, keys):
+    cluster = pool(**keys)
     web = run(cluster["n1"], "web", 2, A)
     wait_answer(cluster, A, "web")
     connection = Connection(cluster.outside, A, "80")

@@ -14,7 +14,7 @@ case " $* " in
 esac
 END
 
-CC="sh $work/launcher $3 -DSYS_from_cc=2" "$1" -G "$2" -S "$(dirname "$0")/../.." -B "$work/build" \
+CC="sh $work/launcher $3 -DSYS_from_cc=2" "$1" -G "$2" -S "$(dirname "$0")/.." -B "$work/build" \
     -DVG_TESTS=OFF -DCMAKE_BUILD_TYPE=Debug -DCMAKE_SYSROOT_COMPILE=/ \
     -DCMAKE_C_FLAGS="-pipe -DSYS_from_flags=3"
 for name in from_sysroot from_cc from_flags; do

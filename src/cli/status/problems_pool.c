@@ -500,5 +500,8 @@ static void report_mistake(const struct view *view, const struct snapshot_mistak
 void problems_find_mistakes(const struct view *view)
 {
     EACH_MISTAKE (mistake, view->facts)
-        report_mistake(view, mistake);
+        if (mistake->kind == MISTAKE_IS_MISSPELT && snapshot_equals(mistake->subject, EGRESS_LABEL))
+            problems_report_egress(view, mistake); /* from a release without that label */
+        else
+            report_mistake(view, mistake);
 }

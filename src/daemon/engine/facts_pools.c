@@ -47,10 +47,12 @@ static void pack_tenants(const struct engine *engine, uint8_t vip, uint32_t owne
     pack_end(pack);
 }
 
-/* Inventories do not carry vipgossip.egress, so only a node that runs the service knows of it. */
+/* Inventories do not carry vipgossip.egress, so only a node that runs the service knows of it.
+ * Version 1.2 ignores the label, and reports it as misspelt. */
 static void pack_egress(const struct engine *engine, uint8_t vip, uint32_t owner, struct pack *pack)
 {
-    const struct inventory *own = &engine->pools.inventories.own;
+    const struct inventories *all = &engine->pools.inventories;
+    const struct inventory *own = &all->own;
     const char *name = engine->conf.vips[vip].name;
     const struct ipc_tenant *tenant = NULL;
 
@@ -58,9 +60,10 @@ static void pack_egress(const struct engine *engine, uint8_t vip, uint32_t owner
         if (own->tenants[i].vip == engine->core_config.vips[vip].id &&
             own->tenants[i].tenant.id == owner && own->tenants[i].tenant.is_ready != 0)
             tenant = &own->tenants[i].tenant;
-    const bool has_egress = tenant != NULL && tenant->has_egress != 0 &&
-                            inventories_find_mistake(&engine->pools.inventories,
-                                                     IPC_MISTAKE_EGRESS_FAILED, name) == NULL;
+    const bool has_egress =
+        tenant != NULL && tenant->has_egress != 0 &&
+        inventories_find_mistake(all, IPC_MISTAKE_EGRESS_FAILED, name) == NULL &&
+        inventories_find_mistake(all, IPC_MISTAKE_MISSPELT, "vipgossip.egress") == NULL;
 
     pack_key_bool_if(pack, STATUS_KEY(pool, egress), tenant != NULL, has_egress);
 }

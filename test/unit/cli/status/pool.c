@@ -64,6 +64,7 @@ static const struct row {
     {WITH("misspelt", "vipgossip.adress"), STATUS_WARNING, "label_misspelt", "'vipgossip.address'"},
     {WITH("misspelt", "vipgossip.port"), STATUS_WARNING, "label_misspelt", "'vipgossip.ports'"},
     {WITH("misspelt", "vipgossip.egres"), STATUS_WARNING, "label_misspelt", "'vipgossip.egress'"},
+    {WITH("misspelt", "vipgossip.egress"), STATUS_WARNING, "egress_unavailable", "upgrade"},
     {WITH("bad_egress", "maybe"), STATUS_WARNING, "label_bad_egress", "egress: \"yes\"'"},
     {WITH("egress_alone", "vipgossip.ports"), STATUS_WARNING, "label_bad_egress", "on a bridge"},
     {WITH("egress_routed", "10.0.0.1"), STATUS_WARNING, "egress_unavailable", "remove"},

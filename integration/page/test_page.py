@@ -41,6 +41,19 @@ VERDICT = """return [facts, document.querySelector('#level').innerText,
     document.title, document.querySelector('#problems code').innerText]"""
 DANGERS = "return [...vipFacts(arguments[0]).querySelectorAll('.warn')].map(one => one.textContent)"
 ROW_HEIGHT = "return document.querySelector('#vips li').offsetHeight"
+# These two borrow the page's state within one script, so that no update comes between.
+HISTORY = """const real = events;
+events = arguments[0].map(([at, kind, vip, from, to]) => ({ at, kind, vip, from, to }));
+const seen = [periods({ name: 'a' }, 100).map(one => [one.label, one.from, one.to]),
+              merged(events).map(({ event, vips }) => `${vips} ${event.to}`.trim())];
+events = real;
+return seen"""
+CLIPPED = """const real = facts;
+facts = { ...real, vips: [{ ...real.vips[0], name: arguments[0], holder: arguments[0] }] };
+show();
+facts = real;
+return [...document.querySelectorAll('#vips, #vips *')]
+    .filter(one => one.scrollWidth > one.clientWidth + 1).length"""
 HELD_BY_N1 = r"^10\.77\.0\.100 is held by n1$"
 
 
@@ -92,14 +105,17 @@ def test_a_drain_a_failover_and_the_death_of_the_daemon_are_seen_as_they_happen(
 def test_each_problem_has_its_own_headline_and_a_command_to_copy(three, page):
     three["n1"].kill()
     three.net.hosts["n3"].ns.ip("addr add 10.77.0.100/32 dev eth0")
-    page.wait_text("#vips", "used by another program on n3")
+    page.wait_text("#vips", "down\\s+another program has added the address on n3")
     page.wait_text("#problems", "Node n1 ")
-    # Until n1 stops counting as the holder, the first problem and its command are different ones.
-    page.wait_text("#headline", "so no node claims it$")
+    # Until n1 stops counting as the holder, the remedy is a different one.
+    page.wait_text("#events", "web is no longer held by n1")
+    page.wait_text("#headline", "^web is down$")
     status, level, headlines, title, command = page.run(VERDICT)
     assert level == "CRITICAL"
-    assert len(headlines) == len(status["problems"]) >= 2
-    for headline, problem in zip(headlines, status["problems"]):
+    problems = [problem for problem, is_folded in zip(status["problems"], status["problem_folded"])
+                if not is_folded]
+    assert len(headlines) == len(problems) >= 2
+    for headline, problem in zip(headlines, problems):
         assert problem.lower().startswith(headline.lower())
     assert title.startswith(f"✗ {headlines[0]}")
 
@@ -112,11 +128,12 @@ def test_each_problem_has_its_own_headline_and_a_command_to_copy(three, page):
 @timing.sensitive()
 def test_colour_means_state_and_an_event_has_its_reason_apart(three, page):
     assert {tone for tone, _, _ in page.run(COLOURED)} == {"good"}
-    for wrong, tone in (("service: {state: 'failed'}", "bad"), ("tier: 1", "bad"),
-                        ("link: 'no network'", "bad"), ("tier: 2", "warn"),
-                        ("routes: [{error: 'refused'}]", "warn")):
-        assert page.run(f"return judge({{holder: 'n2', {wrong}}}).tone") == tone
+    for vip, tone in (({"verdict": "down"}, "bad"), ({"verdict": "unprotected"}, "warn"),
+                      ({"verdict": "unprotected", "verdict_intended": True}, "good"),
+                      ({"verdict": "unknown"}, "lost"), ({}, "lost")):
+        assert page.run("return describe(arguments[0]).tone", {"holder": "n2", **vip}) == tone
     assert page.run(DANGERS, {"holder": "n1", "next": "n2", "standbys": 0, "verified_by": ["n3"],
+                              "verdict": "unprotected",
                               "unverified_by": ["n2"]}) == ["n2, not ready", "0", "n2"]
 
     three["n3"].stop_cleanly()
@@ -137,6 +154,35 @@ def test_colour_means_state_and_an_event_has_its_reason_apart(three, page):
         page.width(width)
         assert ["n3 left", "clean shutdown", True] in page.run(EVENTS)
         assert page.run("return document.documentElement.scrollWidth") <= width
+
+
+@timing.sensitive()
+def test_an_outage_is_called_one_and_stays_in_the_timeline(make_cluster, serve, browser):
+    cluster = make_cluster(3, check={"web": {"interface": "lo", "interval": "200ms"}})
+    cluster.start()
+    cluster.wait_holder("n1")
+    browser.open(serve(cluster["n2"]).url)
+    browser.wait_text("#headline", HELD_BY_N1)
+    hosts = [cluster.net.hosts[name].ns for name in ("n3", "n2", "n1")]
+    for host in hosts:
+        host.ip("link set lo down")
+    browser.wait_text("#verdict", r"web is down\s+Check web fails on all 3 nodes")
+    assert "unhealthy" not in browser.text("#verdict")
+    for host in hosts:
+        host.ip("link set lo up")
+    browser.wait_text("#events", "(?s)web is served again.*web is down")
+    assert browser.run("return document.querySelectorAll('#lanes .bad').length") == 1
+
+    lanes, lines = browser.run(HISTORY, [
+        (0, "daemon", None, None, "started"), (10, "holder", "a", None, "n1"),
+        (10, "verdict", "a", "unknown", "served"), (11, "holder", "b", None, "n1"),
+        (20, "holder", "a", "n1", None), (21, "holder", "a", None, "n1"),
+        (30, "verdict", "a", "served", "down"), (40, "verdict", "a", "down", "unknown"),
+        (50, "daemon", None, None, "stopped")])
+    assert lanes == [["n1", 10, 20], ["n1", 21, 30], ["down", 30, 40], ["unknown", 40, 50]]
+    assert lines == ["started", "a,b n1", "a served", "a null", "a n1", "a down", "a unknown",
+                     "stopped"]
+    assert browser.complaints() == []
 
 
 @timing.sensitive()
@@ -184,6 +230,8 @@ def test_it_fits_a_phone_names_everything_and_makes_the_address_prominent(page):
         assert page.run(FONT_SIZE, "#vips h3") > 1.3 * page.run(FONT_SIZE, "#vips .state")
     page.width(360)
     assert page.run(ROW_HEIGHT) < 50 and "Standbys" not in page.text("#vips")
+    assert page.text("#vips .state") == "n1"
+    assert page.run(CLIPPED, "frankfurt-node-1") == page.run(CLIPPED, "n" * 63) == 0
     page.driver.find_element("css selector", "#vips li").click()
     page.wait_text("#vips", "Standbys")
     page.width(1200)

@@ -119,12 +119,17 @@ static bool has_unheard_holder(const struct subject *subject)
 
 /* --- Could a node take over? --- */
 
-/* Unlike the tier, this also shows the health of a drained node. */
-static bool is_unhealthy(const struct core *core, uint8_t vip, uint8_t node)
+static bool fails_general_check(const struct core *core, uint8_t node)
 {
     const struct record *record =
         node == core->config.self ? &core->draft : &core->members[node].record;
-    return (record->flags & RECORD_HEALTHY) == 0 || members_entry(core, node, vip)->unhealthy != 0;
+    return (record->flags & RECORD_HEALTHY) == 0;
+}
+
+/* Unlike the tier, this also shows the health of a drained node. */
+static bool is_unhealthy(const struct core *core, uint8_t vip, uint8_t node)
+{
+    return fails_general_check(core, node) || members_entry(core, node, vip)->unhealthy != 0;
 }
 
 /* Returns why a candidate that is no ready standby cannot serve. */
@@ -174,6 +179,13 @@ static bool lacks_spare_vote(const struct subject *subject)
            (others & core->config.vips[subject->vip].candidates) != 0;
 }
 
+/* Has a node just started whose checks have no result yet? */
+static bool awaits_checks(const struct subject *subject)
+{
+    return subject->core->arbiters[subject->vip].readiness.reason == REASON_CHECK_PENDING ||
+           mono_before(subject->now, own_awaits_checks(subject->core, subject->vip));
+}
+
 static struct finding judge_protection(const struct subject *subject)
 {
     const struct core *core = subject->core;
@@ -187,7 +199,7 @@ static struct finding judge_protection(const struct subject *subject)
     ret.is_intended = ret.cause == CAUSE_NO_ROLE || ret.cause == CAUSE_NO_CONTAINER ||
                       ret.cause == CAUSE_DRAINED || ret.cause == CAUSE_NO_CANDIDATE;
     /* A standby is briefly not ready after a stall, or while its votes are renewed. */
-    ret.may_pass = ret.cause == CAUSE_NOT_READY;
+    ret.may_pass = ret.cause == CAUSE_NOT_READY || awaits_checks(subject);
     return ret;
 }
 
@@ -242,7 +254,8 @@ static struct finding judge_holder(const struct subject *subject)
     if (is_here && subject->facts->service_failed)
         return found(VERDICT_DOWN, CAUSE_SERVICE_FAILED, holder);
     /* A container that serves while it starts ranks as unhealthy, but nothing is wrong with it. */
-    if (is_unhealthy(core, vip, subject->holder) && !subject->facts->is_starting)
+    if (fails_general_check(core, subject->holder) ||
+        (entry->unhealthy != 0 && !subject->facts->is_starting))
         return judge_unhealthy_holder(subject);
     const uint64_t unanswered = find_unanswered(subject);
     if (unanswered != 0)
@@ -260,13 +273,6 @@ static struct finding judge_minority(const struct core *core)
                          core->nodes & ~members_live(core)));
 }
 
-/* Has a node just started whose checks have no result yet? */
-static bool awaits_checks(const struct subject *subject)
-{
-    return subject->core->arbiters[subject->vip].readiness.reason == REASON_CHECK_PENDING ||
-           mono_before(subject->now, own_awaits_checks(subject->core, subject->vip));
-}
-
 static struct finding judge_vacancy(const struct subject *subject)
 {
     const struct core *core = subject->core;
@@ -274,7 +280,7 @@ static struct finding judge_vacancy(const struct subject *subject)
     const uint64_t occupied = core_view_occupied(core, vip);
     const uint8_t next = group_best(core, vip, 0);
 
-    if (has_unheard_holder(subject))
+    if (occupied == 0 && has_unheard_holder(subject))
         return passing(found(VERDICT_UNKNOWN, CAUSE_HOLDER_UNHEARD, 0));
     if (tenancy_is_unused(core, vip) && !subject->facts->is_wanted)
         return found(VERDICT_UNUSED, CAUSE_NOT_REQUESTED, 0);
@@ -337,6 +343,8 @@ static bool is_worse(const struct finding *finding, const struct verdict_state *
     if (finding->value != VERDICT_UNPROTECTED)
         return finding->value != VERDICT_SERVED && finding->value != state->value &&
                (finding->value != VERDICT_UNUSED || state->value != VERDICT_UNKNOWN);
+    if (state->cause == CAUSE_STARTING)
+        return finding->may_pass;
     return state->value == VERDICT_SERVED || (state->is_intended && !finding->is_intended);
 }
 

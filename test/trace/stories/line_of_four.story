@@ -23,11 +23,11 @@ at 33s holders
 = vip0: A
 = vip0: A
 = two holders for 0.000 ms
-[25155.134] B vip0 standby -> claiming (A): the holder stopped responding
-[25155.234] B vip0 claiming -> holding (A): the holder stopped responding
-[25155.234] B vip0 holder A -> B: the holder stopped responding
-[25155.313] C vip0 holder A -> B: the holder stopped responding
-[25155.579] D vip0 holder A -> B: the holder stopped responding
+[25155.174] B vip0 standby -> claiming (A): the holder stopped responding
+[25155.274] B vip0 claiming -> holding (A): the holder stopped responding
+[25155.274] B vip0 holder A -> B: the holder stopped responding
+[25155.353] C vip0 holder A -> B: the holder stopped responding
+[25155.619] D vip0 holder A -> B: the holder stopped responding
 [28000.553] A vip0 holder - -> B: heartbeat received
 [28018.219] A vip0 standby -> claiming (B): this node outranks the holder
 [28018.313] B vip0 holding -> releasing (A): a higher-ranked node claims the VIP

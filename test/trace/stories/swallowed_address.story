@@ -24,7 +24,7 @@ at 81s verified C
 = C sees it verified by B C, unverified by
 # from now on the address is swallowed
 [18547.434] C vip0 verified -> unverified (A): the holder does not reply to probes of the VIP
-[25064.454] B vip0 verified -> unverified (A): the holder does not reply to probes of the VIP
+[22051.069] B vip0 verified -> unverified (A): the holder does not reply to probes of the VIP
 = A sees it verified by, unverified by B C
 = B sees it verified by, unverified by B C
 # a holder that was handed it is asked for again
@@ -39,7 +39,7 @@ at 81s verified C
 [44446.680] C vip0 unknown -> unverified (B): the holder does not reply to probes of the VIP
 [44995.060] A vip0 unknown -> unverified (B): the holder does not reply to probes of the VIP
 = A sees it verified by, unverified by A C
-[58510.495] C vip0 unverified -> verified (B): the holder replies to probes of the VIP
-[66076.303] A vip0 unverified -> verified (B): the holder replies to probes of the VIP
+[56345.653] A vip0 unverified -> verified (B): the holder replies to probes of the VIP
+[61514.635] C vip0 unverified -> verified (B): the holder replies to probes of the VIP
 = A sees it verified by A C, unverified by
 = C sees it verified by A C, unverified by

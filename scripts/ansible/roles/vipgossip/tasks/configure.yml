@@ -93,6 +93,13 @@
         and __vipgossip_former.results[1].stdout is not search('hook *=.*://') }}"
       register: __vipgossip_conf_written
 
+    # An unchanged configuration was not validated above.
+    - name: Validate the webhook's URL  # noqa: no-handler
+      ansible.builtin.command:
+        argv: ["{{ __vipgossip_daemon }}", -t, -c, "{{ __vipgossip_directory }}/vipgossip.conf"]
+      changed_when: false
+      when: __vipgossip_webhook_written is changed
+
     - name: Reload the daemon
       ansible.builtin.command:
         argv: "{{ __vipgossip_ask + ['reload'] }}"

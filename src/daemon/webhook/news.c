@@ -171,9 +171,10 @@ static void note_told(struct topic *topic, const struct plan *plan, uint64_t now
         topic->is_flapping = false;
         topic->summarized = topic->incidents.count;
         topic->summaries++;
+        topic->owes_summary = false;
     }
-    if (plan->story == STORY_SUMMARY || topic->told == CONDITION_DOWN ||
-        topic->told == CONDITION_UNUSED)
+    /* The end of an outage names the holder, but may have been told before a further move. */
+    if (plan->story == STORY_SUMMARY || (!condition_is_served(topic->told) && !topic->has_moved))
         topic->gained_ns = 0;
     /* Standbys often recover a little later than the holder, so the lack of one is a new story. */
     topic->told = plan->story == STORY_END ? CONDITION_FINE : topic->seen;
@@ -190,6 +191,7 @@ static void tell(struct topic *topic, const struct plan *plan, const struct ipc_
     }
     add_story(items, plan->story, topic);
     note_told(topic, plan, now->now_ns);
+    topic->owes_summary |= plan->story == STORY_FLAPPING;
     topic->said = topic->told;
     memcpy(topic->said_holder, topic->subject.holder, sizeof topic->said_holder);
     topic->is_undelivered = true;

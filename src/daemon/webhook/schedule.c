@@ -32,11 +32,6 @@
 
 static const struct plan nothing = {STORY_NONE, UINT64_MAX, ""};
 
-static bool is_served(enum condition condition)
-{
-    return condition == CONDITION_FINE || condition == CONDITION_IMPAIRED;
-}
-
 static uint64_t skew_ns(const char *speaker, const struct ipc_situation *now)
 {
     return strcmp(speaker, now->self) == 0 ? 0 : SKEW_NS;
@@ -94,18 +89,29 @@ static struct plan plan_end(const struct news *news, const struct topic *topic,
     return (struct plan){STORY_END, due_ns - skew_ns(speaker, now), speaker};
 }
 
+/* An outage is told again if it outlasts a restart of its author, whose message may have given the
+ * shutdown as the cause. */
+static struct plan plan_reminder(const struct news *news, const struct topic *topic,
+                                 const struct ipc_situation *now)
+{
+    const bool is_author = strcmp(topic->author, now->self) == 0;
+
+    if (is_author && topic->told_ns < news->started_ns && now->is_last == 0)
+        return (struct plan){STORY_STATE, onset_ns(news, topic, now), now->self};
+    if (!is_author && strcmp(reporter_other_than(topic->author, now), now->self) == 0)
+        return (struct plan){STORY_STATE, topic->seen_ns + REMINDER_NS, now->self};
+    return nothing;
+}
+
 static struct plan plan_condition(const struct news *news, const struct topic *topic,
                                   const struct ipc_situation *now)
 {
-    const bool is_end =
-        is_served(topic->told) ? topic->seen == CONDITION_FINE : is_served(topic->seen);
+    const bool is_end = condition_is_served(topic->told) ? topic->seen == CONDITION_FINE
+                                                         : condition_is_served(topic->seen);
 
     if (topic->seen != topic->told)
         return is_end ? plan_end(news, topic, now) : plan_onset(news, topic, now);
-    if (topic->told == CONDITION_DOWN && strcmp(topic->author, now->self) != 0 &&
-        strcmp(reporter_other_than(topic->author, now), now->self) == 0)
-        return (struct plan){STORY_STATE, topic->seen_ns + REMINDER_NS, now->self};
-    return nothing;
+    return topic->told == CONDITION_DOWN ? plan_reminder(news, topic, now) : nothing;
 }
 
 /* The end of an outage names the holder, so it needs no message about the move. */
@@ -113,7 +119,7 @@ static struct plan plan_move(const struct topic *topic, const struct ipc_situati
 {
     if (topic->gained_ns == 0 || topic->subject.holder[0] == '\0' ||
         topic->seen == CONDITION_DOWN ||
-        (!is_served(topic->told) && topic->seen != CONDITION_UNKNOWN))
+        (!condition_is_served(topic->told) && topic->seen != CONDITION_UNKNOWN))
         return nothing;
     return (struct plan){STORY_MOVE,
                          span_min(topic->changed_ns + SETTLE_NS, topic->gained_ns + SETTLE_MAX_NS),
@@ -143,7 +149,7 @@ static struct plan plan_flapping(const struct topic *topic, const struct ipc_sit
 static bool is_clear(const struct topic *topic)
 {
     return topic->seen != CONDITION_UNKNOWN &&
-           !(topic_is_vip(topic) && is_served((enum condition)topic->subject.condition) &&
+           !(topic_is_vip(topic) && condition_is_served((enum condition)topic->subject.condition) &&
              topic->subject.holder[0] == '\0');
 }
 
@@ -151,12 +157,15 @@ static struct plan plan_while_flapping(const struct news *news, const struct top
                                        const struct ipc_situation *now)
 {
     const uint64_t calm_ns = CALM_NS << span_min(topic->summaries, CALM_DOUBLINGS_MAX);
+    /* A reporter that has been away may have counted too few incidents to know of the flapping. */
+    const bool is_in_doubt = topic->owes_summary && news->arrival_ns > topic->incidents.first_ns;
 
     if (!is_clear(topic))
         return nothing;
     if ((topic->seen == CONDITION_DOWN) != (topic->told == CONDITION_DOWN))
         return plan_condition(news, topic, now);
-    return (struct plan){STORY_SUMMARY, topic->changed_ns + calm_ns, reporter_of(topic, now)};
+    return (struct plan){STORY_SUMMARY, topic->changed_ns + calm_ns,
+                         is_in_doubt ? now->self : reporter_of(topic, now)};
 }
 
 /* A node that keeps losing its network saves its corrections for the summary. */

@@ -101,8 +101,12 @@ void topic_observe(struct topic *topic, const struct ipc_subject *subject,
     }
     if (topic->has_counters)
         observe_moves(topic, &subject->moves, now);
-    if (strcmp(subject->holder, topic->subject.holder) != 0)
+    if (strcmp(subject->holder, topic->subject.holder) != 0) {
         topic->changed_ns = now->now_ns;
+        topic->has_moved |= topic->subject.holder[0] != '\0' && condition_is_served(topic->seen);
+    }
+    if (subject->condition == CONDITION_DOWN || subject->condition == CONDITION_UNUSED)
+        topic->has_moved = false;
     if (subject->holder[0] != '\0') {
         memcpy(topic->last_holder, subject->holder, sizeof topic->last_holder);
         topic->was_used = true;

@@ -123,10 +123,11 @@ static int replace_script(struct conf_draft *draft)
 
 int conf_webhook_resolve(struct conf_draft *draft)
 {
+    const struct conf_place place = {draft->file, 0, NULL, draft->error};
+
     if (draft->conf.webhook_file[0] != '\0') {
         if (draft->conf.webhook.count > 0)
-            return conf_fail(&(struct conf_place){draft->file, 0, NULL, draft->error},
-                             "set either webhook or webhook_file, not both");
+            return conf_fail(&place, "set either webhook or webhook_file, not both");
         if (read_url_file(draft) < 0)
             return -1;
     }

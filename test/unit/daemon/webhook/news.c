@@ -187,14 +187,15 @@ static void test_an_outage_ends_although_its_reporter_has_died(void **state)
     EXPECT(5, "n3: VIP web is served again, by n3\n");
 }
 
-static void test_an_outage_outlasts_a_restart_of_all_nodes(void **state)
+static void test_an_outage_that_outlasts_a_restart_is_told_again_and_ended(void **state)
 {
     (void)state;
     set_web(NOBODY, CONDITION_DOWN);
     EXPECT(9, "n1: VIP web is down\n");
     for (unsigned node = 0; node < NODES; node++)
         restart(node);
-    EXPECT(60, "");
+    EXPECT(9, "");
+    EXPECT(60, "n1: VIP web is down\n");
     set_web(N2, CONDITION_FINE);
     EXPECT(60, "n1: VIP web is served again, by n2\n");
 }
@@ -422,26 +423,32 @@ static void change_at_random(uint32_t *random)
     pass_ms(100 + draw(random, draw(random, 2) == 0 ? 2000 : 20000));
 }
 
+static void try_history(uint32_t seed)
+{
+    const struct bulletin *last = &world.last_about_web;
+    uint32_t random = seed;
+
+    (void)set_up(NULL);
+    world.last_about_web = (struct bulletin){.holder = "n1"};
+    for (unsigned count = 1 + draw(&random, 12); count > 0; count--)
+        change_at_random(&random);
+    pass_ms(200000);
+    const bool is_down = world.web.condition == CONDITION_DOWN;
+
+    if ((strstr(last->text, "is down") != NULL) != is_down ||
+        (!is_down && strcmp(last->holder, world.web.holder) != 0) ||
+        (strstr(last->text, "unprotected") != NULL && world.web.condition == CONDITION_FINE))
+        fail_msg("seed %u: condition %d on %s after\n%s", seed, world.web.condition,
+                 world.web.holder, world.chat);
+}
+
 static void test_the_last_message_is_true_after_any_history(void **state)
 {
     (void)state;
-    for (uint32_t seed = 1; seed <= 100; seed++) {
-        const struct bulletin *last = &world.last_about_web;
-        uint32_t random = seed;
-
-        (void)set_up(NULL);
-        world.last_about_web = (struct bulletin){.holder = "n1"};
-        for (unsigned count = 1 + draw(&random, 12); count > 0; count--)
-            change_at_random(&random);
-        pass_ms(200000);
-        const bool is_down = world.web.condition == CONDITION_DOWN;
-
-        if ((strstr(last->text, "is down") != NULL) != is_down ||
-            (!is_down && strcmp(last->holder, world.web.holder) != 0) ||
-            (strstr(last->text, "unprotected") != NULL && world.web.condition == CONDITION_FINE))
-            fail_msg("seed %u: condition %d on %s after\n%s", seed, world.web.condition,
-                     world.web.holder, world.chat);
-    }
+    try_history(1036); /* a move right after the end of an outage */
+    try_history(1765); /* only one node counts enough incidents for flapping */
+    for (uint32_t seed = 1; seed <= 100; seed++)
+        try_history(seed);
 }
 
 int main(void)
@@ -451,7 +458,8 @@ int main(void)
         cmocka_unit_test_setup(test_a_standby_tells_of_an_unreachable_holder, set_up),
         cmocka_unit_test_setup(test_a_second_node_repeats_a_long_outage_once, set_up),
         cmocka_unit_test_setup(test_an_outage_ends_although_its_reporter_has_died, set_up),
-        cmocka_unit_test_setup(test_an_outage_outlasts_a_restart_of_all_nodes, set_up),
+        cmocka_unit_test_setup(test_an_outage_that_outlasts_a_restart_is_told_again_and_ended,
+                               set_up),
         cmocka_unit_test_setup(test_the_last_node_tells_of_its_shutdown_at_once, set_up),
         cmocka_unit_test_setup(test_a_lost_standby_and_the_lost_protection_share_a_message, set_up),
         cmocka_unit_test_setup(test_restarts_are_no_news_even_if_checks_are_slow_to_pass, set_up),

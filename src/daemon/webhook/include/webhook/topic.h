@@ -26,6 +26,7 @@ struct topic {
     uint64_t gained_ns;  /* when the VIP came to this node, if that is untold; otherwise 0 */
     bool was_used;       /* it has had a holder in this run */
     bool was_fine;       /* it has passed, or been served, in this run */
+    bool has_moved;      /* it has left a working holder since it was last down or free */
     bool is_counted;     /* `incidents` has the present condition */
     char last_holder[CONF_NAME_MAX + 1]; /* empty once that node has been absent */
     struct incidents incidents;
@@ -41,6 +42,7 @@ struct topic {
     /* What this node has told. */
     enum condition said;
     char said_holder[CONF_NAME_MAX + 1];
+    bool owes_summary;
     bool is_undelivered;
     bool is_one_sided;          /* undelivered, and written while this node heard no other */
     enum condition told_before; /* `told` before that */
@@ -59,6 +61,11 @@ bool topic_starts_flapping(const struct topic *topic, uint64_t now_ns);
 
 /* Returns true if forgetting the topic would lose nothing. */
 bool topic_is_closed(const struct topic *topic);
+
+static inline bool condition_is_served(enum condition condition)
+{
+    return condition == CONDITION_FINE || condition == CONDITION_IMPAIRED;
+}
 
 static inline bool topic_is_vip(const struct topic *topic)
 {

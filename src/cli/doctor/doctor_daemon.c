@@ -107,6 +107,9 @@ static void say_problems(const struct doctor *doctor, const char *check, enum st
 
         if (strcmp(check_of(json_field_text_or(problem, "code", "")), check) != 0)
             continue;
+        /* The outage itself is listed under "daemon". Other checks still need their result. */
+        if (json_is_true(json_object_get(problem, "folded")) && strcmp(check, "daemon") == 0)
+            continue;
         doctor_say(line, is_lesser ? line->result : results[status], "%s%s",
                    is_lesser ? "warning: " : "", json_field_text_or(problem, "text", "?"));
         doctor_remedy(line, "%s", remedy[0] != '\0' ? remedy : "See the other findings");

@@ -127,7 +127,7 @@ static void judge_standby(const struct view *view, const struct snapshot_vip *vi
         return;
     const struct snapshot_node *drained = problems_drained_standby(view, vip);
     const struct advice_text otherwise =
-        advice_format("if that is intended, %s", advise_single_node(view).text);
+        advice_format("if no standby is intended, %s", advise_single_node(view).text);
 
     problems_add(view, WARNING("no_standby"), "VIP %s has no standby: %s", vip->name,
                  snapshot_text_or(vip->verdict_reason, "no node could take it over"));

@@ -100,7 +100,8 @@ def test_a_node_waits_for_its_own_address_and_says_so(make_cluster, arguments):
         status = cluster["n1"].status()
         assert status["node"] == ("n1" if arguments else None)
         assert status["status"] == "warning"
-        cluster.quiet(1.5, lambda: cluster["n1"].process.poll() is None)
+        with safety.critical():
+            cluster.quiet(1.5, lambda: cluster["n1"].process.poll() is None)
     cluster.settle("n1")
     assert cluster["n1"].status()["waits_for"] is None
     cluster["n1"].stop_cleanly()

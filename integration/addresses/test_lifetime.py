@@ -34,6 +34,7 @@ def start(make_cluster, many, interval=None, **vip):
     return cluster
 
 
+@safety.critical()
 def wait_gone(cluster, many, since_ns):
     cluster.wait_until(lambda: not any("n1" in cluster.holders(address) for address in many),
                        "n1 has none of them", GONE_SECONDS + 3)

@@ -123,7 +123,8 @@ def test_the_kernel_ends_what_a_killed_keeper_leaves_and_the_next_start_the_rest
     routers.wait_holder("n2", seconds=LIFETIME_SECONDS)
     wait_routed(routers, "n2", (NETWORK, NETWORK6), seconds=LIFETIME_SECONDS)
     assert uses(routers, "n1", PLAIN)  # no address ties it to the VIP
-    routers.wait_until(lambda: not routers["n1"].pids(), "every process has ended", 20)
+    with safety.critical():
+        routers.wait_until(lambda: not routers["n1"].pids(), "every process has ended", 20)
     routers["n2"].stop()
     routers["n2"].start()
     routers.wait_holder("n2", seconds=40)

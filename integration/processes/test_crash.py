@@ -272,7 +272,7 @@ def test_node_whose_parent_and_keeper_were_killed_can_be_started_again_at_once(t
     three.start("n1")
     safety.require(network.wait_gone([orphan]))
     three.settle("n1")
-    assert three["n1"].process.poll() is None
+    safety.require(three["n1"].process.poll() is None, "n1 has exited")
     three.assert_no_overlap()
 
 

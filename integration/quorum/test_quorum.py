@@ -7,7 +7,7 @@ import time
 
 import pytest
 
-from lab import network, timing
+from lab import network, safety, timing
 from lab.cluster import remember
 
 VIP = "10.77.0.100"
@@ -19,15 +19,22 @@ SHORT_LEASE_MS = 250
 
 @pytest.fixture
 def make_quorum(make_cluster):
+    """Checks for two holders even after a failure, so that no retry can hide them."""
+    made = []
+
     def make(nodes, **changes):
         web = {"mode": "quorum", **changes.pop("web", {})}
         cluster = make_cluster(nodes, vip={"web": web}, **changes)
+        made.append(cluster)
         lease = web.get("lease", f"{LEASE_MS * cluster.stretch}ms")
         remember(cluster, int(lease.removesuffix("ms")))
         cluster.start()
         cluster.settle("n1", seconds=30)
         return cluster
-    return make
+
+    yield make
+    for cluster in made:
+        cluster.assert_no_overlap()
 
 
 @pytest.fixture
@@ -39,6 +46,12 @@ def cut(cluster, some, others, both=True):
     for a in some:
         for b in others:
             cluster.net.cut(a, b, both=both)
+
+
+@safety.critical()
+def assert_stays_vacant(cluster, seconds):
+    """No stall excuses a holder without a majority."""
+    cluster.quiet(seconds, lambda: not cluster.holders())
 
 
 def one_at_most(cluster, allowed=None):
@@ -75,7 +88,7 @@ def test_no_part_has_a_majority_and_nobody_holds(five):
     cut(five, ("n1", "n2"), ("n3", "n4", "n5"))
     cut(five, ("n5",), ("n3", "n4"))
     five.wait_holder(None, seconds=30)
-    five.quiet(2, lambda: not five.holders())
+    assert_stays_vacant(five, 2)
     five.net.heal()
     five.settle("n1", seconds=30)
     five.assert_no_overlap()
@@ -203,7 +216,7 @@ def test_three_of_five_frozen_nodes_take_the_majority_and_bring_it_back(five):
     network.kill(frozen, signal.SIGSTOP)
     try:
         five.wait_holder(None, seconds=30)
-        five.quiet(2, lambda: not five.holders())
+        assert_stays_vacant(five, 2)
     finally:
         network.kill(frozen, signal.SIGCONT)
     five.wait_until(lambda: len(five.holders()) == 1, "somebody holds again", 30)
@@ -251,7 +264,7 @@ def test_voter_that_does_not_remember_abstains(make_cluster):
     cluster.wait_until(cluster["n2"].status, "n2 answers")
     assert 0 < cluster["n2"].status()["abstains_ms"] <= 10000
     assert "does not vote for another" in cluster["n2"].tool("status").stdout
-    cluster.quiet(5 / cluster.stretch, lambda: not cluster.holders())  # 10 s at any interval
+    assert_stays_vacant(cluster, 5 / cluster.stretch)  # 10 s at any interval
     cluster.wait_holder("n1", seconds=30)
     assert cluster["n2"].status()["abstains_ms"] == 0
 

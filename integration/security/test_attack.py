@@ -16,7 +16,7 @@ import time
 
 import pytest
 
-from lab import attack, paths, stalls, timing, wire
+from lab import attack, paths, safety, stalls, timing, wire
 
 ATTACKER = "attacker"
 FLOOD_KINDS = ("forged", "replayed", "recorded")
@@ -489,6 +489,6 @@ def test_node_that_lies_about_another_is_not_believed(liar):
         assert cluster.holders() == {"n1"}
         now = cluster["n1"].sees("n2")
         assert now["state"] == "alive" and now["effective_priority"] == seen["effective_priority"]
-    assert cluster["n1"].process.poll() is None  # though somebody spoke of another n1
+    safety.require(cluster["n1"].process.poll() is None, "a lie about another n1 has ended n1")
     cluster.wait_agreed("n1", nodes=["n1", "n2"])
     assert cluster.changes() == before

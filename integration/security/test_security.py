@@ -3,7 +3,7 @@
 import re
 
 from lab import cluster as lab_cluster
-from lab import network, paths, timing, wire
+from lab import network, paths, safety, timing, wire
 
 VIP = "10.77.0.100"
 
@@ -124,7 +124,7 @@ def test_cloned_machine_stops_one_of_the_two_with_a_message(make_cluster):
     stopped = cluster["n1"] if cluster["n1"].process.poll() is not None else clone
     stopped.assert_exit(1)
     assert "n1" in stopped.log_text()
-    assert cluster["n2"].process.poll() is None
+    safety.require(cluster["n2"].process.poll() is None, "n2 has exited")
 
 
 @timing.sensitive()

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""With keep_connections, a planned move of a VIP breaks no connection."""
+"""With keep_connections, a planned move of a VIP breaks no connection [SPEC R70, R71, C4]."""
 import json
 import os
 import re

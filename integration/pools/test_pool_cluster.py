@@ -37,6 +37,7 @@ def service_events(node):
 @pytest.mark.root("rewrite packets")
 @timing.sensitive()
 def test_a_second_service_gets_the_address_only_after_the_first(pooled):
+    """[SPEC R131, R132]"""
     cluster, one, two, three = pooled(3)
     start(cluster)
     first = create(three, "web", ("443", "53/udp"))()

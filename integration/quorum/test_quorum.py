@@ -256,6 +256,7 @@ def test_witness_needs_no_capability(make_cluster):
 
 @timing.sensitive()
 def test_voter_that_does_not_remember_abstains(make_cluster):
+    """[SPEC R99]"""
     cluster = make_cluster(2, vip={"web": {"mode": "quorum"}})
     remember(cluster, LEASE_MS * cluster.stretch)
     for note in cluster.directory.glob("n2/*.voted"):

@@ -68,6 +68,7 @@ def test_broken_copies_of_real_datagrams_change_nothing_and_are_counted(three):
 
 @timing.sensitive()
 def test_replayed_datagrams_change_nothing(three):
+    """[SPEC D4, D5]"""
     captured = wire.capture(three.net, "n1", 30)
     three["n1"].stop_cleanly()
     three.wait_holder("n2")

@@ -1,4 +1,4 @@
-# The holder's node dies: suspected after 1.25 T of silence, asked twelve times, dead after 2 T.
+# The holder's node dies: suspected after 1.25 T of silence, asked twelve times, dead after 1.7 T.
 nodes 200 150 100
 members on
 at 0s start A B C

@@ -113,13 +113,12 @@ static void report_unhealthy(const struct view *view, const struct snapshot_vip 
             snapshot_append(&nodes, tenant->node);
     if (nodes.count == 0) {
         problems_add(view, CRITICAL("no_healthy_container"),
-                     "%s has no holder: the last container of service %s was lost with its node",
-                     vip->name, service);
+                     "the last container of service %s was lost with its node", service);
         problems_remedy(view, "bring that node back, or start %s on another node", service);
         return;
     }
-    problems_add(view, CRITICAL("no_healthy_container"),
-                 "%s has no holder: no container of service %s is healthy", vip->name, service);
+    problems_add(view, CRITICAL("no_healthy_container"), "no container of service %s is healthy",
+                 service);
     problems_remedy(view,
                     "run 'docker ps -a --filter label=" ADDRESS_LABEL "' on %s to find them, then "
                     "read their logs; the address returns once one is healthy",
@@ -129,10 +128,9 @@ static void report_unhealthy(const struct view *view, const struct snapshot_vip 
 bool problems_find_tenants(const struct view *view, const struct snapshot_vip *vip)
 {
     judge_competitors(view, vip);
-    if (!pool_lacks_container(vip))
+    if (!pool_lacks_container(vip) || problems_cannot_tell(vip))
         return false;
-    if (!pool_is_starting(vip) && !is_explained(view, vip->pool_service) &&
-        problems_is_vacant_too_long(view, vip->since_ms))
+    if (problems_is_unserved(view, vip) && !is_explained(view, vip->pool_service))
         report_unhealthy(view, vip);
     return true;
 }
@@ -168,15 +166,18 @@ static void report_docker(const struct view *view, const struct snapshot_mistake
 static void report_not_mapped(const struct view *view, const struct snapshot_mistake *mistake)
 {
     const char *service = snapshot_text_or(mistake->service, "?");
-    enum status status = STATUS_WARNING;
+    const char *vacant = NULL;
 
     EACH_VIP (vip, view->facts)
         if (snapshot_equals(vip->pool_service, service) && pool_lacks_container(vip))
-            status = STATUS_CRITICAL;
+            vacant = vip->name;
+    const enum status status = vacant != NULL ? STATUS_CRITICAL : STATUS_WARNING;
+
     problems_add(view, PROBLEM(status, "ports_not_mapped"),
                  "the ports of service %s cannot be mapped on %s: %s", service,
                  problems_join_names(&mistake->nodes).text,
                  snapshot_text_or(mistake->subject, "no reason given"));
+    problems_attribute(view, vacant);
     problems_remedy(view, "%s", advice_log(view->facts, snapshot_first(&mistake->nodes)).text);
 }
 
@@ -331,7 +332,8 @@ static void report_replicas(const struct view *view, const struct snapshot_mista
 {
     if (mistake->kind == MISTAKE_IS_NO_TASK) {
         problems_add(view, CRITICAL("no_healthy_container"),
-                     "%s has no holder: no task of service %s runs on any node", subject, service);
+                     "no task of service %s runs on any node", service);
+        problems_attribute(view, subject);
         problems_remedy(view, "run 'docker service ps --no-trunc' with that service on %s",
                         snapshot_first(&mistake->nodes));
     } else {

@@ -72,6 +72,12 @@ void problems_remedy(const struct view *view, const char *format, ...)
     va_end(arguments);
 }
 
+void problems_attribute(const struct view *view, const char *vip)
+{
+    if (vip != NULL)
+        (void)json_object_set_new(view->problems->newest, "vip", json_string(vip));
+}
+
 void problems_fold(const struct view *view)
 {
     (void)json_object_set_new(view->problems->newest, "folded", json_true());

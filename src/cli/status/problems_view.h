@@ -57,6 +57,8 @@ void problems_remedy(const struct view *view, const char *format, ...)
 void problems_refer(const struct view *view, const char *glue, const char *node,
                     const char *purpose);
 
+/* Makes the last problem one of that VIP, if any. Only needed outside problems_each_vip(). */
+void problems_attribute(const struct view *view, const char *vip);
 /* Marks the last problem as one that only repeats the cause of an outage. Programs still get it. */
 void problems_fold(const struct view *view);
 /* Marks the last problem as one that the verdict's reason says better, if its VIP is down. */

@@ -76,6 +76,16 @@ static bool is_unreadable(const char *path)
     return path[0] != '\0' && access(path, R_OK) < 0 && errno == EACCES && geteuid() != 0;
 }
 
+/* Returns a file with a secret that this user may not read, or NULL. */
+static const char *find_unreadable_secret(const struct conf *conf)
+{
+    if (conf->key_text[0] == '\0' && is_unreadable(conf->key_file))
+        return conf->key_file;
+    if (is_unreadable(conf->node_key_file))
+        return conf->node_key_file;
+    return is_unreadable(conf->webhook_file) ? conf->webhook_file : NULL;
+}
+
 static void say_bad_key(const struct conf_error *error, struct doctor_line *line)
 {
     const char *advice = error->advice_at == 0
@@ -91,11 +101,12 @@ void doctor_key(const struct doctor *doctor, struct doctor_line *line)
 {
     const struct conf *conf = &doctor->conf;
     const bool in_text = conf->key_text[0] != '\0';
+    const char *unreadable = find_unreadable_secret(conf);
     struct conf_keys keys;
     struct conf_error error = {0};
 
-    if ((!in_text && is_unreadable(conf->key_file)) || is_unreadable(conf->node_key_file)) {
-        doctor_say(line, DOCTOR_SKIP, "no permission to read %s", conf->key_file);
+    if (unreadable != NULL) {
+        doctor_say(line, DOCTOR_SKIP, "no permission to read %s", unreadable);
         doctor_remedy_sudo(doctor, line);
         return;
     }
@@ -111,6 +122,7 @@ void doctor_key(const struct doctor *doctor, struct doctor_line *line)
     if (!in_text)
         check_unit_can_read(doctor, conf->key_file, line);
     check_unit_can_read(doctor, conf->node_key_file, line);
+    check_unit_can_read(doctor, conf->webhook_file, line);
 }
 
 #define LOCAL_MAX 64 /* maximum number of host addresses listed */

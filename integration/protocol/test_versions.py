@@ -336,3 +336,12 @@ def test_a_running_daemon_goes_on_with_its_own_checker_when_the_files_are_replac
     node.start()
     cluster.settle("n1")
     assert lab.VIP in node.tool("status").stdout
+
+
+@pytest.mark.long
+def test_equal_checks_with_a_weight_are_no_difference(mixed, programs):
+    """Since 1.3 such a check is left out of the hash that nodes compare [SPEC F8]."""
+    cluster = mixed(("this", "earlier", "this"),
+                    check={"prefer": {"exec": ["/bin/true"], "weight": -10, "rise": 1}})
+    cluster.quiet(5, lambda: cluster.holders() == {"n1"})
+    all_is_well(cluster, programs)

@@ -112,6 +112,20 @@ static void test_interface_that_cannot_carry_a_vip_is_named(void **state)
     expect(patient, doctor_interface, DOCTOR_SKIP, "", "");
 }
 
+static void test_routes_that_a_holder_would_lack_are_a_warning(void **state)
+{
+    struct patient *patient = *state;
+    struct conf *conf = &patient->doctor.conf;
+
+    conf->vips[0].route_count = 1;
+    conf->routes[0] = (struct conf_route){.network = ipv4("10.9.0.1"), .interface = "eth7"};
+    expect(patient, doctor_route, DOCTOR_WARN, "eth7 does not exist", "Bring eth7 up");
+    (void)strcpy(conf->routes[0].interface, "eth0");
+    expect(patient, doctor_route, DOCTOR_OK, "a connected network", "");
+    snapshot_append(&patient->doctor.status->lost_default_routes, "IPv4");
+    expect(patient, doctor_route, DOCTOR_WARN, "lost its default route", "static routes");
+}
+
 static void test_address_is_ours_by_its_mark_and_else_somebody_is_named(void **state)
 {
     struct patient *patient = *state;
@@ -321,6 +335,7 @@ int main(void)
         cmocka_unit_test(test_names_that_are_no_utf8_and_endless_details_stay_within_the_line),
         CHECKED(test_words_are_found_whole_in_the_files_of_a_directory),
         CHECKED(test_interface_that_cannot_carry_a_vip_is_named),
+        CHECKED(test_routes_that_a_holder_would_lack_are_a_warning),
         CHECKED(test_address_is_ours_by_its_mark_and_else_somebody_is_named),
         CHECKED(test_keepalived_is_a_rival_by_its_configuration),
         CHECKED(test_a_process_that_is_ending_is_no_rival),

@@ -38,8 +38,7 @@ vipgossip_webhook: ""
 # Other top-level keys of vipgossip.conf(5): {interval: 100ms, fail_open: false}.
 vipgossip_options: {}
 
-# A list of checks, such as {name: docker, docker: /var/run/docker.sock}. Use the same names on
-# every host, or status may warn.
+# A list of checks, such as {name: docker, docker: /var/run/docker.sock}. May differ between hosts.
 vipgossip_checks: []
 
 # ------------------------------------------------------------------------- this node (host_vars)

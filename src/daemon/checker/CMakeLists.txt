@@ -11,8 +11,8 @@ vg_library(checker
        PkgConfig::CURL
        PkgConfig::JANSSON PkgConfig::SODIUM)
 
-# vipgossipd starts this program if the configuration needs it. No other process of the daemon
-# links libcurl or jansson.
+# vipgossipd starts this program if the configuration needs it. In the daemon, only it and
+# vipgossip-webhook link libcurl or jansson.
 add_executable(vipgossip-checker main.c)
 target_compile_definitions(vipgossip-checker PRIVATE _GNU_SOURCE)
 target_link_libraries(vipgossip-checker PRIVATE vg_checker)

@@ -205,6 +205,9 @@ static void describe_vip(const struct engine *engine, uint8_t vip, struct ipc_si
 
     if (verdict->value == VERDICT_UNUSED)
         history->was_held = false;
+    /* After a boot, the voters' abstention is part of the start [SPEC R99]. */
+    if (verdict->cause == CAUSE_NO_HOLDER && core_abstains_ns(engine->core) > 0)
+        subject->condition = CONDITION_UNKNOWN;
     subject->moves = history->moves;
     subject->is_muted = verdict->value == VERDICT_UNPROTECTED && verdict->is_intended;
     subject->is_unreachable =

@@ -40,16 +40,16 @@ static uint64_t skew_ns(const char *speaker, const struct ipc_situation *now)
 static uint64_t onset_ns(const struct news *news, const struct topic *topic,
                          const struct ipc_situation *now)
 {
-    const uint64_t started_ns = news->started_ns + STARTUP_NS;
+    const uint64_t patience_ns = topic->was_fine ? 0 : STARTUP_NS;
     const uint64_t lasted_ns = topic->seen_ns + now->absence_ns;
 
     if (topic->seen == CONDITION_DOWN && now->is_last != 0)
         return now->now_ns;
     if (topic->seen == CONDITION_DOWN)
-        return span_max(topic->seen_ns + (topic->is_flapping ? LONG_OUTAGE_NS : SETTLE_NS),
-                        topic->was_fine ? 0 : started_ns);
+        return topic->seen_ns +
+               span_max(topic->is_flapping ? LONG_OUTAGE_NS : SETTLE_NS, patience_ns);
     if (topic_is_local_failure(topic))
-        return span_max(topic->seen_ns + LOCAL_FAILURE_NS, topic->was_fine ? 0 : started_ns);
+        return topic->seen_ns + span_max(LOCAL_FAILURE_NS, patience_ns);
     return span_max(lasted_ns, span_min(news->arrival_ns + WARM_UP_NS, lasted_ns + WARM_UP_MAX_NS));
 }
 

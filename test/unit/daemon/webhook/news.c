@@ -354,8 +354,9 @@ static void test_a_port_that_flaps_is_summarized(void **state)
         cut_off_n3(6000);
         pass_ms(6000);
     }
-    EXPECT(60, "n3: node n3 has stopped flapping, after 9 failures; node n3 was cut off from the "
-               "other nodes, and hears them again; VIP web is served by n1\n");
+    EXPECT(60,
+           "n3: node n3 has stopped flapping, after 9 failures; node n3 had lost contact with the "
+           "other nodes, and hears them again; VIP web is served by n1\n");
 }
 
 static void test_a_check_that_flaps_on_a_standby_is_summarized(void **state)
@@ -376,7 +377,7 @@ static void test_a_node_that_was_cut_off_blames_nobody(void **state)
 {
     (void)state;
     cut_off_n3(30000);
-    EXPECT(60, "n3: node n3 was cut off from the other nodes, and hears them again; "
+    EXPECT(60, "n3: node n3 had lost contact with the other nodes, and hears them again; "
                "VIP web is served by n1\n");
 }
 

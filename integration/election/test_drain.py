@@ -104,7 +104,7 @@ def test_last_resort_keeps_the_vip_and_says_so(make_cluster):
     cluster.wait_holder("n1")
     done = cluster["n1"].tool("drain", "--wait", "300ms")
     assert done.returncode == 1
-    assert "until another candidate is up" in done.stdout
+    assert "until another node can take over" in done.stdout
     assert "after 300 ms" in done.stderr
     assert cluster.holders() == {"n1"}
     status = cluster["n1"].status()

@@ -152,8 +152,8 @@ static void print_vip(const struct snapshot *facts, const struct snapshot_vip *v
     else if (vip->next != NULL)
         (void)fprintf(out, "%s: still here, moving to %s\n", name, vip->next);
     else
-        (void)fprintf(out, "%s: stays here until another candidate is up; see 'vipgossip status'\n",
-                      name);
+        (void)fprintf(
+            out, "%s: stays here until another node can take over; see 'vipgossip status'\n", name);
 }
 
 static void print_state(const struct operation *operation, const struct snapshot *facts)

@@ -109,8 +109,7 @@ static void report_failed_check(const struct view *view, const struct snapshot_c
 
     problems_add(view, PROBLEM(status, "check_failed"), "check %s %s on %s: %s", check->name,
                  is_recovering ? "is recovering" : "failed", view->self, check->detail);
-    if (problems_causes_outage(view, check->name))
-        problems_fold(view);
+    problems_blame_check(view, check->name);
     if (is_recovering)
         problems_remedy(view, "wait until it has passed `rise` times in a row");
     else

@@ -480,8 +480,7 @@ void problems_find_health(const struct view *view, const struct snapshot_node *n
                      node->name, text, node->failed_check != NULL ? ": check " : "",
                      snapshot_text_or(node->failed_check, ""),
                      node->failed_check != NULL ? " failed" : "");
-        if (problems_causes_outage(view, node->failed_check))
-            problems_fold(view);
+        problems_blame_check(view, node->failed_check);
     }
     problems_remedy(view, "%s, and fix the check%s that it names",
                     advice_run(view->facts, RUN_STATUS, node->name).text,

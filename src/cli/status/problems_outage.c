@@ -41,20 +41,9 @@ static const struct snapshot_check *find_blamed_check(const struct view *view,
     return ret;
 }
 
-bool problems_causes_outage(const struct view *view, const char *check)
+static struct advice_text advise_repair(const struct view *view, const struct snapshot_vip *vip,
+                                        const struct snapshot_check *check)
 {
-    EACH_VIP (vip, view->facts) {
-        const struct snapshot_check *blamed = find_blamed_check(view, vip);
-
-        if (blamed != NULL && snapshot_equals(blamed->name, check))
-            return true;
-    }
-    return false;
-}
-
-static struct advice_text advise_repair(const struct view *view, const struct snapshot_vip *vip)
-{
-    const struct snapshot_check *check = find_blamed_check(view, vip);
     const char *node = snapshot_text_or(vip->holder, "a candidate");
 
     if (check != NULL && check->ok == TRUTH_NO && check->decides != TRUTH_NO &&
@@ -81,12 +70,25 @@ static bool could_serve(const struct snapshot_node *node, const struct snapshot_
     return vip->pool == NULL;
 }
 
+/* People need not read of the check once more for each node. Programs still get those problems. */
+static void fold_failures(const json_t *list, const char *check)
+{
+    for (size_t i = 0; i < json_array_size(list); i++)
+        if (json_field_is(json_array_get(list, i), "check", check))
+            (void)json_object_set_new(json_array_get(list, i), "folded", json_true());
+}
+
 /* A drained node ranks below an unhealthy one, so a forgotten drain prolongs the outage. */
 void problems_advise_outage(const struct view *view, const struct snapshot_vip *vip)
 {
     const struct snapshot_node *drained = problems_drained_standby(view, vip);
-    const struct advice_text repair = advise_repair(view, vip);
+    const struct snapshot_check *check = find_blamed_check(view, vip);
+    const struct advice_text repair = advise_repair(view, vip, check);
 
+    if (check != NULL) {
+        fold_failures(view->problems->critical, check->name);
+        fold_failures(view->problems->warnings, check->name);
+    }
     if (drained != NULL && could_serve(drained, vip))
         problems_remedy(view, "%s, unless its maintenance is still under way; otherwise %s",
                         advice_undrain(view->facts, drained, vip->name).text, repair.text);

@@ -78,9 +78,10 @@ void problems_attribute(const struct view *view, const char *vip)
         (void)json_object_set_new(view->problems->newest, "vip", json_string(vip));
 }
 
-void problems_fold(const struct view *view)
+void problems_blame_check(const struct view *view, const char *check)
 {
-    (void)json_object_set_new(view->problems->newest, "folded", json_true());
+    if (check != NULL)
+        (void)json_object_set_new(view->problems->newest, "check", json_string(check));
 }
 
 void problems_defer_to_verdict(const struct view *view)

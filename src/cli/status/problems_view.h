@@ -59,8 +59,8 @@ void problems_refer(const struct view *view, const char *glue, const char *node,
 
 /* Makes the last problem one of that VIP, if any. Only needed outside problems_each_vip(). */
 void problems_attribute(const struct view *view, const char *vip);
-/* Marks the last problem as one that only repeats the cause of an outage. Programs still get it. */
-void problems_fold(const struct view *view);
+/* Records that the last problem is the failure of that check, if any. */
+void problems_blame_check(const struct view *view, const char *check);
 /* Marks the last problem as one that the verdict's reason says better, if its VIP is down. */
 void problems_defer_to_verdict(const struct view *view);
 
@@ -91,9 +91,8 @@ bool problems_check_applies(const struct snapshot *facts, const struct snapshot_
 const struct snapshot_node *problems_drained_standby(const struct view *view,
                                                      const struct snapshot_vip *vip);
 
-/* Returns whether the failure of this check is the cause of an outage. `check` may be NULL. */
-bool problems_causes_outage(const struct view *view, const char *check);
-/* Sets the remedy for a VIP that no healthy node takes. */
+/* Sets the remedy for a VIP that no healthy node takes. If one check is the cause, its failures,
+ * which have been reported before, are folded. */
 void problems_advise_outage(const struct view *view, const struct snapshot_vip *vip);
 /* Reports that this node cannot tell whether the VIP is served. */
 void problems_report_unknown(const struct view *view, const struct snapshot_vip *vip,

@@ -95,6 +95,8 @@ static void test_different_causes_are_not_folded(void **state)
     (void)state;
     ROW(.vip = UNHEALTHY, .a = FAILING, .b = ALIVE ",'healthy':false", .check = FAILED,
         .codes = "holder_unhealthy! check_failed! node_unhealthy ");
+    ROW(.vip = "'pool':'p','service':'s'," VERDICT("down", "unhealthy"), .a = FAILING,
+        .check = FAILED, .codes = "no_healthy_container! check_failed ");
 }
 
 static void test_status_is_never_better_than_the_verdict(void **state)

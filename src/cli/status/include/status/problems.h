@@ -28,7 +28,7 @@ const char *problems_status_name(enum status status);
 struct problems {
     enum status status;
     /* owned arrays of objects with "code", "level", "text", "remedy", "vip", "folded",
-     * and perhaps "remedy_in_doctor" and "defers" */
+     * and perhaps "remedy_in_doctor", "check" and "defers" */
     json_t *critical;
     json_t *warnings;
     json_t *newest;               /* the problem that was added last */

@@ -199,7 +199,8 @@ def test_a_frozen_or_killed_daemon_cuts_nobody_off(site, replicas, signal, reviv
     first.sh(f"docker {signal} vipgossip")
     until(lambda: all(site.holders(one) == site.all[1:] for one in MAIL), "the addresses expire")
     assert sources(replicas[0]) == own(first)
-    assert signal == "pause" or rules(first) == []
+    if signal == "kill":
+        assert (rules(first), flows.sources()) == ([], own(first))
     wait_sources(replicas[1], MAIL)
 
     first.sh(f"docker {revival} vipgossip")

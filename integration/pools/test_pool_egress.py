@@ -8,7 +8,7 @@ import socket
 
 import pytest
 
-from lab import bridges, paths, timing
+from lab import bridges, timing
 from lab.bridges import Connection, Container
 from lab.mock_pools import A, A6
 
@@ -43,6 +43,15 @@ class Site:
         connection = Connection(container.ns, self.address(self.partner), port)
         self.cluster.closers.append(connection.close)
         return connection
+
+    def bind(self, ns, port):
+        with ns.inside():
+            one = socket.socket(socket.AF_INET6 if ":" in self.vip else socket.AF_INET,
+                                socket.SOCK_DGRAM)
+        self.cluster.closers.append(one.close)
+        one.settimeout(bridges.TIMEOUT)
+        one.bind(("", port))
+        return one
 
     def source(self, container):
         return self.connect(container, TCP).ask()
@@ -151,20 +160,56 @@ def test_a_frozen_daemon_lends_the_address_to_no_other_container(make_site, vip)
 @long
 @FAMILIES
 @pytest.mark.root("rewrites packets")
-def test_an_expired_address_is_no_source_although_the_daemon_is_frozen_or_killed(make_site, vip):
+def test_an_expired_address_is_no_source_although_the_daemon_is_frozen(make_site, vip):
     site = make_site(vip, kernel_lease="off")
     n1 = site.cluster["n1"]
     mail, flow = site.serve(n1)
     n1.kill(signal.SIGSTOP)
     n1.host.ns.ip(f"address flush to {vip}")
     site.seen.clear()
-    for number in (signal.SIGSTOP, signal.SIGKILL):
-        n1.kill(number)
-        assert flow.ask(0.2) == "timeout"
-        assert site.source(mail) == site.address(n1.host)
-    assert vip not in site.seen and "vipgossip-egress" not in ruleset(n1)
-    n1.host.ns.run(str(paths.BUILD / "vipgossipd"), "--cleanup")
-    assert flow.ask() == site.address(n1.host)
+    assert flow.ask(0.2) == "timeout"
+    assert site.source(mail) == site.address(n1.host)
+    assert vip not in site.seen
+
+
+@long
+@FAMILIES
+def test_a_killed_daemon_leaves_no_rule_and_no_flow_that_hangs(make_site, vip):
+    site = make_site(vip)
+    n1 = site.cluster["n1"]
+    mail, flow = site.serve(n1)
+    n1.kill(signal.SIGKILL)
+    site.cluster.wait_until(lambda: "hook postrouting" not in ruleset(n1).partition("vipgossip")[2],
+                            "no rule sees outgoing packets")
+    assert flow.ask() == site.source(mail) == site.address(n1.host)
+    site.cluster.start("n1")
+    site.wait_flow(flow, vip)
+
+
+@long
+@FAMILIES
+def test_a_udp_flow_keeps_its_port_and_works_in_both_directions(make_site, vip):
+    """A SIP server registers from its own port, and the partner later calls that port."""
+    site = make_site(vip)
+    n1 = site.cluster["n1"]
+    sip = Container(n1.docker, "sip", 2, [UDP])
+    server, partner = site.bind(sip.ns, 5060), site.bind(site.partner.ns, 5060)
+
+    def register():
+        server.sendto(b"register", (site.address(site.partner), 5060))
+        return partner.recvfrom(100)[1][:2]
+
+    def wait_registered(source):
+        site.cluster.wait_until(lambda: register() == (source, 5060), f"it comes from {source}")
+        partner.sendto(b"invite", (source, 5060))
+        assert server.recv(100) == b"invite"
+
+    wait_registered(site.address(n1.host))
+    sip.request("sip", vip, UDP, labels={"vipgossip.egress": "yes"})
+    wait_registered(vip)
+    assert bridges.name(site.partner.ns, vip, UDP) == "sip"
+    assert n1.stop() == 0
+    wait_registered(site.address(n1.host))
 
 
 @long

@@ -10,6 +10,17 @@
 
 #define BIT(vip) (UINT32_C(1) << (vip))
 
+static uint32_t find_wanted(const struct port_rules *ports)
+{
+    uint32_t vips = 0;
+
+    EACH_BIT (vip, ports->closed)
+        for (unsigned i = 0; i < ports->mappings[vip].replica_count; i++)
+            if (ports->mappings[vip].replicas[i].has_egress)
+                vips |= BIT(vip);
+    return vips;
+}
+
 /* Fills in the zeroed `ret` if the address is on this host. A parked address is not. */
 static void find_source(const struct mapping *mapping, struct netlink *route,
                         struct egress_source *ret)
@@ -50,7 +61,7 @@ static void write_rules(struct egress *egress)
 
     if (result < 0 && egress->failed == 0)
         log_warning("cannot add the nftables rules for vipgossip.egress: %s; they need "
-                    "NF_TABLES_BRIDGE and NF_CONNTRACK_LABELS in the kernel",
+                    "NF_TABLES_BRIDGE, NF_CONNTRACK_LABELS and NF_CONNTRACK_ZONES in the kernel",
                     strerror(-result));
     if (result < 0 || egress->wanted == 0)
         egress_rules_remove(&egress->rules);
@@ -61,7 +72,7 @@ uint32_t egress_update(struct egress *egress, const struct port_rules *ports, st
 {
     const uint32_t before = egress->wanted;
 
-    egress->wanted = port_rules_with_egress(ports);
+    egress->wanted = find_wanted(ports);
     uint32_t changed = before ^ egress->wanted;
 
     EACH_BIT (vip, before | egress->wanted) {

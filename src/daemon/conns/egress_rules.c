@@ -12,8 +12,12 @@
 #define BRIDGE_PREROUTING 0 /* NF_BR_PRE_ROUTING; its header conflicts with netinet/in.h */
 
 #define TAG_PRIORITY   (-200) /* before br_netfilter calls the hooks of family inet */
+#define ZONE_PRIORITY  (-299) /* after the table raw, whose zones and helpers take precedence */
 #define LABEL_PRIORITY (-199) /* right after conntrack */
 #define NAT_PRIORITY   91     /* before Docker's masquerade */
+#define DROP_PRIORITY  101    /* after NAT */
+
+#define CONNTRACK_ZONE 7112
 
 /* Conntrack labels, of which there are 128. Other programs count from 0. */
 #define LABEL_SENDER     112U
@@ -27,6 +31,28 @@ static void write_tag(struct transaction *work, const struct egress_sender *send
     expression_match_ethertype(rule, sender->address.family == AF_INET ? ETH_P_IP : ETH_P_IPV6);
     statement_compare_address(rule, SIDE_SOURCE, NFT_CMP_EQ, &sender->address);
     statement_set_tag(rule, TAG_SENDER);
+}
+
+/* TCP stays in the default zone, or connections that are older than the rule would break. */
+static void write_zone_filter(struct transaction *work)
+{
+    struct nftnl_rule *rule = transaction_add_rule(work, "zones");
+
+    statement_match_tag(rule, NFT_CMP_NEQ, TAG_SENDER);
+    expression_verdict(rule, NF_ACCEPT, NULL);
+    rule = transaction_add_rule(work, "zones");
+    expression_match_protocol(rule, IPPROTO_TCP);
+    expression_verdict(rule, NF_ACCEPT, NULL);
+}
+
+static void write_zone(struct transaction *work, const struct egress_source *source,
+                       const struct egress_sender *sender)
+{
+    struct nftnl_rule *rule = transaction_add_rule(work, "zones");
+
+    statement_match_address(rule, SIDE_SOURCE, &sender->address);
+    statement_match_route(rule, source->interface);
+    statement_set_original_zone(rule, CONNTRACK_ZONE);
 }
 
 static void write_label(struct transaction *work)
@@ -64,6 +90,17 @@ static void write_nat(struct transaction *work, const struct egress_source *sour
     }
 }
 
+/* A frozen daemon deletes no conntrack entries when its address expires. */
+static void write_drop(struct transaction *work)
+{
+    struct nftnl_rule *rule = transaction_add_rule(work, "postrouting");
+
+    statement_match_label(rule, LABEL_TRANSLATED);
+    statement_match_direction(rule, IP_CT_DIR_ORIGINAL);
+    expression_match_local_source(rule, NFT_CMP_NEQ);
+    expression_verdict(rule, NF_DROP, NULL);
+}
+
 static void add_tables(struct transaction *work)
 {
     work->family = NFPROTO_BRIDGE;
@@ -71,8 +108,10 @@ static void add_tables(struct transaction *work)
     transaction_add_chain(work, "prerouting", HOOK(BRIDGE_PREROUTING, TAG_PRIORITY));
     work->family = NFPROTO_INET;
     transaction_add_table(work);
+    transaction_add_chain(work, "zones", HOOK(NF_INET_PRE_ROUTING, ZONE_PRIORITY));
     transaction_add_chain(work, "prerouting", HOOK(NF_INET_PRE_ROUTING, LABEL_PRIORITY));
     transaction_add_nat_chain(work, "nat_post", HOOK(NF_INET_POST_ROUTING, NAT_PRIORITY));
+    transaction_add_chain(work, "postrouting", HOOK(NF_INET_POST_ROUTING, DROP_PRIORITY));
 }
 
 static int replace_tables(const struct egress_rules *rules)
@@ -93,10 +132,15 @@ static int replace_tables(const struct egress_rules *rules)
 
     work.family = NFPROTO_INET;
     transaction_delete_rules(&work);
+    write_zone_filter(&work);
     write_label(&work);
-    for (const struct egress_source *source = rules->sources; source < end; source++)
-        for (unsigned i = 0; i < source->sender_count; i++)
+    write_drop(&work);
+    for (const struct egress_source *source = rules->sources; source < end; source++) {
+        for (unsigned i = 0; i < source->sender_count; i++) {
+            write_zone(&work, source, &source->senders[i]);
             write_nat(&work, source, &source->senders[i], rules->can_rewrite);
+        }
+    }
     return transaction_commit_large(&work, rules->netfilter);
 }
 

@@ -4,13 +4,19 @@
  * is such an address on this host, and R one of its replicas. The tables belong to this process.
  * They are apart from the mapping, so that a kernel that refuses them still serves the ports.
  *
- *   bridge  prerouting  from R, on R's veth:  tag
- *   inet    prerouting  tagged:  remove the tag;  if R opened the connection, label it
- *           nat_post    labelled, from R, leaves by A's interface, A is still local:  snat to A
+ *   bridge  prerouting   from R, on R's veth:  tag
+ *   inet    zones        tagged, not TCP, routed to A's interface:  use a conntrack zone
+ *           prerouting   tagged:  remove the tag;  if R opened the connection, label it
+ *           nat_post     labelled, from R, leaves by A's interface, A is still local:  snat to A
+ *           postrouting  translated to A, which is no longer local:  drop
  *
  * The kernel checks the veth and A for each connection, so the rules do no harm while the daemon is
  * frozen, when Docker may reuse R's address and A may expire. Only the bridge sees the veth, and a
  * tag does not survive routing; hence the label.
+ *
+ * A conntrack entry outlives the rules, and a UDP flow keeps its entry alive for ever. Only these
+ * rules lead to the zone, so the flow starts afresh, from the node's address, if the daemon is
+ * killed.
  */
 #pragma once
 

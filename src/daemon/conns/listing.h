@@ -32,7 +32,7 @@ struct conntrack_entry {
     uint8_t protocol;
     bool is_translated;  /* by DNAT */
     bool is_established; /* TCP, and its handshake is complete */
-    uint32_t labels[4];  /* a bit for each; none outside the default zone */
+    uint32_t labels[4];  /* a bit for each; none if both directions are in a zone */
 };
 
 /* Deletes the conntrack entries for which `is_outdated` returns true. */

@@ -146,7 +146,7 @@ static int remove_guards(struct channels *kernel)
 
         if (!port_rules_find_guard(&kernel->netfilter, name))
             break;
-        listing_purge_conntrack(&kernel->netfilter, is_egress, NULL); /* the guard held them back */
+        listing_purge_conntrack(&kernel->netfilter, is_egress, NULL);
         result = ruleset_remove(kernel, NFPROTO_INET, name);
     }
     return result;

@@ -20,7 +20,6 @@
 
 #define NAT_PRIORITY        (-110) /* before Docker's DNAT */
 #define MASQUERADE_PRIORITY 90
-#define AFTER_NAT_PRIORITY  101
 #define CHECK_PRIORITY      (-10)
 #define GUARD_PRIORITY      (-9)
 #define ENTERED_PRIORITY    (-8)
@@ -313,23 +312,9 @@ static void write_udp_guard(struct transaction *work, const struct mapping *mapp
     }
 }
 
-/* The outgoing flows of a frozen or killed daemon's replicas keep their conntrack entries too. This
- * host must not go on sending from an address that another node holds. */
-static void write_egress_guard(struct transaction *work, const struct mapping *mapping)
-{
-    struct nftnl_rule *rule = transaction_add_rule(work, "postrouting");
-
-    statement_match_address(rule, SIDE_SOURCE, &mapping->address);
-    statement_match_direction(rule, IP_CT_DIR_ORIGINAL);
-    statement_compare_address(rule, SIDE_ORIGINAL_SOURCE, NFT_CMP_NEQ, &mapping->address);
-    expression_match_local_source(rule, NFT_CMP_NEQ);
-    expression_verdict(rule, NF_DROP, NULL);
-}
-
 static void write_guard(struct transaction *work, const struct port_rules *rules, uint32_t life_s)
 {
     const uint64_t end_ns = htobe64(((uint64_t)time(NULL) + life_s) * NS_PER_S);
-    const uint32_t with_egress = port_rules_with_egress(rules);
 
     write_filter(work, rules, GUARD_PRIORITY);
     struct nftnl_rule *rule = transaction_add_rule(work, "closed");
@@ -344,10 +329,6 @@ static void write_guard(struct transaction *work, const struct port_rules *rules
     expression_verdict(rule, NF_ACCEPT, NULL);
     EACH_BIT (vip, rules->closed)
         write_udp_guard(work, &rules->mappings[vip]);
-    if (with_egress != 0)
-        transaction_add_chain(work, "postrouting", HOOK(NF_INET_POST_ROUTING, AFTER_NAT_PRIORITY));
-    EACH_BIT (vip, with_egress)
-        write_egress_guard(work, &rules->mappings[vip]);
     if (life_s != 0) {
         rule = transaction_add_rule(work, "closed");
         expression_load_meta(rule, NFT_META_TIME_NS);
@@ -376,17 +357,6 @@ void port_rules_init(struct port_rules *rules, struct netlink *netfilter, const 
     /* If this fails, a very large mapping is refused. */
     (void)setsockopt(nl_socket_get_fd(netfilter->requests), SOL_SOCKET, SO_SNDBUFFORCE, &bytes,
                      sizeof(bytes));
-}
-
-uint32_t port_rules_with_egress(const struct port_rules *rules)
-{
-    uint32_t vips = 0;
-
-    EACH_BIT (vip, rules->closed)
-        for (unsigned i = 0; i < rules->mappings[vip].replica_count; i++)
-            if (rules->mappings[vip].replicas[i].has_egress)
-                vips |= UINT32_C(1) << vip;
-    return vips;
 }
 
 /* The rules are replaced and the chains stay, because a packet could slip between two hooks. */

@@ -27,7 +27,7 @@
  * The guard, in family inet, outlives the process, as the address may. It rejects what check-N
  * would see but has not tagged, except established TCP connections, so it has no effect while the
  * mapping exists. It expires soon after the address would, which also disarms a copy in a saved
- * ruleset. With vipgossip.egress, it also drops what is translated to A while A is not local.
+ * ruleset.
  */
 #pragma once
 
@@ -52,9 +52,6 @@ struct port_rules {
 
 /* Prepares a zeroed struct. The names of the tables are derived from `cluster`. */
 void port_rules_init(struct port_rules *rules, struct netlink *netfilter, const char *cluster);
-
-/* Returns a bit for each closed VIP with a replica that is to connect out from it. */
-uint32_t port_rules_with_egress(const struct port_rules *rules);
 
 /* Each of these replaces its table atomically, or removes it if no address is closed. */
 int port_rules_write_mapping(struct port_rules *rules);

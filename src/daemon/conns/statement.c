@@ -105,6 +105,25 @@ void statement_match_interface(struct nftnl_rule *rule, uint32_t key, uint32_t o
     expression_compare(rule, operation, name, 16);
 }
 
+void statement_match_route(struct nftnl_rule *rule, const char name[static 16])
+{
+    struct nftnl_expr *one = expression_add(rule, "fib");
+
+    nftnl_expr_set_u32(one, NFTNL_EXPR_FIB_DREG, NFT_REG_1);
+    nftnl_expr_set_u32(one, NFTNL_EXPR_FIB_RESULT, NFT_FIB_RESULT_OIFNAME);
+    nftnl_expr_set_u32(one, NFTNL_EXPR_FIB_FLAGS, NFTA_FIB_F_DADDR);
+    expression_compare(rule, NFT_CMP_EQ, name, 16);
+}
+
+void statement_set_original_zone(struct nftnl_rule *rule, uint16_t zone)
+{
+    expression_load_value(rule, &zone, sizeof(zone));
+    struct nftnl_expr *one = expression_add(rule, "ct");
+    nftnl_expr_set_u32(one, NFTNL_EXPR_CT_KEY, NFT_CT_ZONE);
+    nftnl_expr_set_u8(one, NFTNL_EXPR_CT_DIR, IP_CT_DIR_ORIGINAL);
+    nftnl_expr_set_u32(one, NFTNL_EXPR_CT_SREG, NFT_REG_1);
+}
+
 void statement_match_tag(struct nftnl_rule *rule, uint32_t operation, enum tag tag)
 {
     const uint32_t value = tag;

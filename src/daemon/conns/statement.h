@@ -50,6 +50,11 @@ void statement_match_original_port(struct nftnl_rule *rule, uint16_t port);
 /* Compares the name or kind of an interface, given by NFT_META_*. `name` is padded with NULs. */
 void statement_match_interface(struct nftnl_rule *rule, uint32_t key, uint32_t operation,
                                const char name[static 16]);
+/* Matches a packet whose destination is routed to this interface. `name` is padded with NULs. */
+void statement_match_route(struct nftnl_rule *rule, const char name[static 16]);
+
+/* Chooses the conntrack zone of a client's packet. Replies remain in the default zone. */
+void statement_set_original_zone(struct nftnl_rule *rule, uint16_t zone);
 
 void statement_set_tag(struct nftnl_rule *rule, enum tag tag);
 void statement_match_tag(struct nftnl_rule *rule, uint32_t operation, enum tag tag);

@@ -236,7 +236,6 @@ void transaction_add_addresses(struct transaction *work, const struct conf *conf
     add_family(work, conf, vip, AF_INET6);
 }
 
-/* The kernel rolls back a batch without an end marker. */
 int transaction_commit_large(struct transaction *work, struct netlink *netfilter)
 {
     const int result = transaction_commit(work, netfilter);
@@ -245,6 +244,7 @@ int transaction_commit_large(struct transaction *work, struct netlink *netfilter
     return result;
 }
 
+/* The kernel rolls back a batch without an end marker. */
 int transaction_try(struct transaction *work, struct netlink *netfilter)
 {
     finish_message(work);

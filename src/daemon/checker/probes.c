@@ -8,11 +8,12 @@
 
 #define TIMEOUT_MS     500
 #define CONNECTING_MAX 64
-/* Regular rounds begin on a whole second, so that many probes share one wake-up. A target with many
- * ports takes several rounds. */
-#define ROUND_EVERY_MS  10000
-#define ROUND_GRID_MS   1000
-#define ROUND_PORTS_MAX 4
+/* Regular rounds begin on a whole second, so that many probes share one wake-up. A round tests one
+ * port of each container, and they share a budget for more. That bounds the cost of many ports. */
+#define ROUND_EVERY_MS    10000
+#define ROUND_GRID_MS     1000
+#define ROUND_PORTS_MAX   4
+#define ROUND_EXTRA_PORTS 32
 /* Retries of a container that accepts on no port, and of one that accepts on some. */
 #define RETRY_MIN_MS         20
 #define RETRY_MAX_MS         2000
@@ -133,9 +134,10 @@ static uint64_t retry_pause_ms(const struct probe *probe, uint64_t now_ms)
 
 static uint32_t take_regular_ports(struct probe *probe)
 {
+    const unsigned share = 1 + ROUND_EXTRA_PORTS / probe->all->local_count;
     uint32_t ret = 0;
 
-    for (unsigned i = 0; i < ROUND_PORTS_MAX; i++) {
+    for (unsigned i = 0; i < share && i < ROUND_PORTS_MAX; i++) {
         ret |= 1U << probe->turn;
         probe->turn = (probe->turn + 1) % probe->target.port_count;
     }
@@ -286,6 +288,7 @@ struct probe_result probes_request(struct probes *probes, const struct probe_tar
         probe->next = probes->first;
         probe->target = *target;
         probes->first = probe;
+        probes->local_count += target->is_remote == 0 ? 1 : 0;
         (void)uv_timer_init(probes->loop, &probe->timer);
         probe->timer.data = probe;
         (void)uv_timer_start(&probe->timer, on_timer, target->is_remote ? TIMEOUT_MS : 0, 0);
@@ -307,6 +310,7 @@ void probes_end_unused(struct probes *probes)
             continue;
         }
         *at = probe->next;
+        probes->local_count -= probe->target.is_remote == 0 ? 1 : 0;
         hang_up(probe);
         uv_close((uv_handle_t *)&probe->timer, on_closed);
     }

@@ -29,7 +29,8 @@ struct probes {
     void (*changed)(void *arg); /* called from the loop when a result has changed */
     void *arg;
     struct probe *first;
-    unsigned connecting; /* number of open sockets */
+    unsigned local_count; /* number of probes of containers */
+    unsigned connecting;  /* number of open sockets */
 };
 
 /* Returns the latest result for the target, which is probed from now on. */

@@ -30,7 +30,7 @@
 
 /* How often the host is examined while it holds a closed address. Otherwise that waits for the next
  * regular wake-up. */
-#define REVIEW_EVERY_NS (2 * NS_PER_S)
+#define REVIEW_EVERY_NS (4 * NS_PER_S)
 /* After an address has come or gone, a handover goes first. */
 #define REVIEW_DELAY_NS (250 * NS_PER_MS)
 

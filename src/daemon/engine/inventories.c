@@ -151,6 +151,12 @@ const struct ipc_mistake *inventories_find_mistake(const struct inventories *all
     return NULL;
 }
 
+static bool is_of_container(const struct ipc_mistake *mistake)
+{
+    return mistake->kind != IPC_MISTAKE_NO_TASK && mistake->kind != IPC_MISTAKE_DEPLOY_LABELS &&
+           mistake->kind != IPC_MISTAKE_UNREACHABLE;
+}
+
 /* A manager misses the tasks of a service also if they run, but their labels have a mistake. */
 bool inventories_should_show(const struct inventories *all, const struct ipc_mistake *mistake)
 {
@@ -158,7 +164,7 @@ bool inventories_should_show(const struct inventories *all, const struct ipc_mis
         const struct inventory *inventory = inventories_of(all, node);
 
         for (unsigned i = 0; i < inventory->mistake_count; i++)
-            if (inventory->mistakes[i].kind != IPC_MISTAKE_NO_TASK &&
+            if (is_of_container(&inventory->mistakes[i]) &&
                 strcmp(inventory->mistakes[i].service, mistake->service) == 0)
                 return false;
     }

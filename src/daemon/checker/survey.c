@@ -154,7 +154,8 @@ static void check_unmapped(const struct survey *survey, struct container *contai
         add_mistake(survey, container, IPC_MISTAKE_NO_PORTS, text);
 }
 
-/* A container that has crashed still requests its address, because Docker may restart it. */
+/* A container that has crashed still requests its address, because Docker may restart it. So does
+ * one without networks: Docker 28 removes them before it reports the crash. */
 static void find_vips(struct survey *survey, struct container *container)
 {
     const json_t *image = container->facts[CONTAINER_IMAGE];
@@ -165,7 +166,7 @@ static void find_vips(struct survey *survey, struct container *container)
 
     container->has_served = container->has_served && !is_gone;
     if (container->facts[CONTAINER_ENTRY] == NULL ||
-        ((is_gone || is_stopping) && !container->has_served && !container->has_crashed))
+        (is_stopping && !container->has_served && !container->has_crashed))
         return;
     if (image == NULL) {
         survey->pending |= survey->vips;

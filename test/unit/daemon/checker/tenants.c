@@ -94,7 +94,7 @@ static void test_a_replica_leaves_with_its_event(void **state)
         {"pause", "web 80>80 (172.17.0.2)"},
         {"health_status: unhealthy", "web 80>80 (172.17.0.2)"},
         {"die", "web"},
-        {"disconnect", ""},
+        {"disconnect", "web"},
     };
     struct host *host = *state;
 
@@ -106,7 +106,7 @@ static void test_a_replica_leaves_with_its_event(void **state)
         EXPECT(V4, cases[i][1]);
     }
     list(host); /* Docker still lists the address that it has freed */
-    EXPECT(V4, "");
+    EXPECT(V4, "web");
     emit(host, "a", "connect");
     assert_int_equal(host->of[V4].mapping.replica_count, 0);
     settle(host, 100);

@@ -25,7 +25,8 @@ static bool is_away(const struct engine *engine, uint32_t node_id)
 
 void demand_note_service(struct engine *engine, uint8_t vip, const struct pool_service *service)
 {
-    struct last_tenant *last = &engine->pools.addresses[vip].last;
+    struct pool_address *address = &engine->pools.addresses[vip];
+    struct last_tenant *last = &address->last;
 
     if (service->tenant != NULL)
         *last = (struct last_tenant){.tenant = *service->tenant,
@@ -34,6 +35,11 @@ void demand_note_service(struct engine *engine, uint8_t vip, const struct pool_s
         last->missed_s = REPORT_S;
     else if (last->missed_s == 0)
         last->node_id = ID_NONE;
+    const struct demand demand = demand_find(engine, vip);
+
+    address->is_wanted = demand.name != NULL;
+    address->is_starting = demand.is_starting;
+    engine->verdicts_are_stale = true;
 }
 
 /* A Swarm service can be removed while its node is away, which only a manager knows. */

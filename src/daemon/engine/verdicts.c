@@ -17,10 +17,8 @@ static const char *service_of(const struct engine *engine, uint8_t vip)
 
 static void add_pool_facts(const struct engine *engine, uint8_t vip, struct verdict_facts *facts)
 {
-    const struct demand demand = demand_find(engine, vip);
-
-    facts->is_wanted = demand.name != NULL;
-    facts->is_starting = demand.is_starting;
+    facts->is_wanted = engine->pools.addresses[vip].is_wanted;
+    facts->is_starting = engine->pools.addresses[vip].is_starting;
 }
 
 static struct verdict_facts gather_facts(const struct engine *engine, uint8_t vip)

@@ -20,6 +20,8 @@ struct last_tenant {
 
 struct pool_address {
     struct last_tenant last;
+    bool is_wanted;   /* from the demand, which is too costly to find for every verdict */
+    bool is_starting; /* likewise */
     struct ipc_tenants reported; /* the checker's last report */
     struct ipc_pool_order order;
     bool is_order_due;

@@ -100,6 +100,7 @@ field(ProtoField.uint32, "record.inventory", "Version of its inventory", base.HE
 field(ProtoField.uint32, "record.take", "Take of a VIP (twice its number, plus 1 if own)")
 field(ProtoField.uint32, "record.pause", "Part of X that tolerates a pause (ms)")
 field(ProtoField.uint64, "record.contact", "Contact of a VIP (neighbour, flags, reach)", base.HEX)
+field(ProtoField.uint32, "record.traits", "Traits (1: has a webhook)", base.HEX)
 id_field("unheard.node", "Node")
 id_field("unheard.relay", "Relay that it chose")
 
@@ -477,6 +478,9 @@ local function dissect_record(outer, tree)
         for _ = 1, elements > 18 and cursor:array(0, vips) or 0 do
             add_integer(cursor, subtree, "record.contact")
         end
+        if elements > 19 then
+            add_integer(cursor, subtree, "record.traits")
+        end
         if numbers.node == UInt64(outer.tvb(8, 4):uint())
                 and numbers.incarnation ~= outer.tvb(16, 8):uint64() then
             mark(subtree, "another incarnation than the header's")
@@ -488,7 +492,7 @@ local function dissect_record(outer, tree)
             end
         end
         seq = numbers.seq
-        return said, math.min(elements, 19) - 9
+        return said, math.min(elements, 20) - 9
     end)
     if cursor.at ~= cursor.stop then
         complain("something follows the record")

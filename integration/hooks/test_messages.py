@@ -98,6 +98,31 @@ def test_a_variable_turns_the_messages_on_beside_a_hook(make_cluster, api):
 
 
 @pytest.mark.long
+@pytest.mark.parametrize("equipped", (["n2"], ["n1", "n2"]))
+def test_one_of_the_nodes_with_a_webhook_reports_an_outage(make_cluster, api, equipped):
+    cluster = make_cluster(2)
+    flag = cluster["n1"].directory / "up"
+    flag.touch()
+    config = {**cluster.config, "check": {"up": {"exec": ["/bin/ls", str(flag)]}}}
+    for name in ("n1", "n2"):
+        cluster[name].write_config(config)
+    cluster.start().settle("n1")
+    receivers = [api(cluster, name, ACCEPTS) for name in equipped]
+    for name in equipped:
+        cluster[name].write_config({**config, "webhook": URL})
+        assert cluster[name].tool("reload").returncode == 0
+
+    def count(pattern):
+        return sum(bool(re.search(pattern, text)) for one in receivers for text in texts(one))
+
+    flag.unlink()
+    cluster.wait_until(lambda: count("is down"), "the outage is reported", seconds=40)
+    flag.touch()
+    cluster.wait_until(lambda: count("served again"), "its end is reported", seconds=40)
+    assert count("is down: check up fails on n1 and n2") == 1
+
+
+@pytest.mark.long
 def test_the_end_of_a_service_is_reported_by_its_name(pooled, api):
     cluster, host = pooled(1)
     node = cluster["n1"]

@@ -11,7 +11,7 @@ LONG = 2**64 - 1
 NO_SWARM = [0, 0, []]
 NO_LINK = [0, 0, 0]
 BEFORE_PAUSE = [NO_SWARM, NO_LINK, 0, bytes(12), 0, 0, 0, []]  # elements 9 to 16 of a record
-ALL_OPTIONAL = [*BEFORE_PAUSE, 0, []]
+ALL_OPTIONAL = [*BEFORE_PAUSE, 0, [], 0]
 MAC = 0x02005E1000FF
 SWARM = {"availability": 1, "word": 2, "index": 4711, "exceptions": [7, LONG]}
 
@@ -122,7 +122,7 @@ def growth():
     yield _pass("elements appended to a record", ["F6"],
                 _changed(lambda all_: all_ + ALL_OPTIONAL + tail))
     yield _pass("a record of 64 elements", ["F6"],
-                _changed(lambda all_: all_ + ALL_OPTIONAL + [0] * 45))
+                _changed(lambda all_: all_ + ALL_OPTIONAL + [0] * 44))
     yield _pass("elements appended to what is said of a swarm", ["F6", "F7"],
                 _changed(lambda all_: all_ + [[*NO_SWARM, *tail]]))
     yield _pass("elements appended to what is said of a link", ["F6", "F8"],
@@ -133,7 +133,7 @@ def growth():
     yield _pass("elements appended to a node not heard", ["F6"],
                 _changed(lambda all_: all_[7].append([ID["swarm-3"], 0, 0, *tail])))
     big = pack(records.elements(own_record("swarm-1"))
-               + [*ALL_OPTIONAL, bytes(1214 - len(record) - 9 - 24 - 3)])
+               + [*ALL_OPTIONAL, bytes(1214 - len(record) - 9 - 25 - 3)])
     yield _pass("a record of 1214 bytes", ["I2", "F6"], peer.signed(big))
 
 
@@ -418,6 +418,7 @@ def understanding():
                 _changed(lambda all_: all_ + before + [[2] * (len(all_[8]) + 1)]))
     yield from _pauses()
     yield from _contacts()
+    yield from _traits()
 
 
 def _pauses():
@@ -428,6 +429,16 @@ def _pauses():
         yield _pass(f"a pause of {value} ms within 2860 ms", ["F3"], with_pause(value))
     for value in (2861, 2**32, None, []):
         yield _fail(f"a pause of {value} ms within 2860 ms", ["F3"], with_pause(value))
+
+
+def _traits():
+    def with_traits(value):
+        return _changed(lambda all_: [*all_, *BEFORE_PAUSE, 0, [], value])
+
+    for name, value in (("none", 0), ("a webhook", 1), ("unused bits", 2**32 - 2)):
+        yield _pass(f"traits: {name}", ["F3"], with_traits(value))
+    for value in (2**32, None):
+        yield _fail(f"traits: {value}", ["F3"], with_traits(value))
 
 
 def _contacts():

@@ -14,6 +14,7 @@ MAC_MAX = 2**48 - 1
 MAC_GROUP = 2**40
 CONTACT_MAX = 2**40 - 1
 CONTACT_UNUSED = 0xE0
+TRAIT_WEBHOOK = 1
 
 # (key, least, most), in the order of the elements.
 RECORD_NUMBERS = (
@@ -160,7 +161,9 @@ def decode(data):
         record["pause_ms"] = reader.integer(0, record["next_ms"])
     if count > listed + 9:
         _decode_contacts(reader, record)
-        reader.skip(count - listed - 10)
+    if count > listed + 10:
+        record.update({"has_webhook": 1} if reader.integer(0, ID_MAX) & TRAIT_WEBHOOK else {})
+        reader.skip(count - listed - 11)
     if not reader.at_end():
         raise Malformed("something follows the record")
     if len({vip["vip"] for vip in record["vips"]}) != len(record["vips"]):
@@ -208,6 +211,8 @@ def _appended(record):
     if "pause_ms" in record:
         appended += [_per_vip(record, "take"), record["pause_ms"]]
         contacts = _per_vip(record, "contact")
+        if record.get("has_webhook"):
+            return [*appended, contacts, TRAIT_WEBHOOK]
         return [*appended, contacts] if contacts else appended
     if record.get("has_takes"):
         return [*appended, _per_vip(record, "take")]

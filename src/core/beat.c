@@ -141,6 +141,7 @@ void beat_compose(struct core *core)
     draft->inventory = core->inventory;
     draft->has_takes = true;
     draft->has_pause = true;
+    draft->has_webhook = core->config.has_webhook;
     compose_missing(core);
     conflict_compose(core, draft);
     swarm_compose(core, draft, EXCEPTIONS_MAX);

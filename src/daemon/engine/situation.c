@@ -283,6 +283,18 @@ static bool is_isolated(const struct engine *engine, const struct ipc_situation 
     return false;
 }
 
+/* A full record has no room to say so [SPEC F6]. If this node's is full, so is the peer's, and
+ * doubting it would make every node send every message. */
+static bool has_webhook(const struct engine *engine, uint8_t peer)
+{
+    const struct record *own = engine_node(engine, engine->core_config.self).record;
+    const struct record *record = engine_node(engine, peer).record;
+
+    if (record != NULL && record->has_pause)
+        return record->has_webhook;
+    return own != NULL && !own->has_pause;
+}
+
 static void describe_nodes(const struct engine *engine, struct ipc_situation *message)
 {
     const bool cannot_tell = is_isolated(engine, message);
@@ -300,6 +312,7 @@ static void describe_nodes(const struct engine *engine, struct ipc_situation *me
             add_subject(message, SUBJECT_NODE, text_node(&engine->conf, node),
                         is_live(state) ? CONDITION_FINE : absent);
 
+        subject->lacks_webhook = is_live(state) && !has_webhook(engine, node);
         if (is_live(state))
             set_reason(subject, "it sends heartbeats");
         else

@@ -11,7 +11,8 @@ const char *reporter_other_than(const char *except, const struct ipc_situation *
         const struct ipc_subject *node = &now->subjects[i];
 
         if (node->kind == SUBJECT_NODE && node->condition == CONDITION_FINE &&
-            strcmp(node->name, except) != 0 && (first == NULL || strcmp(node->name, first) < 0))
+            node->lacks_webhook == 0 && strcmp(node->name, except) != 0 &&
+            (first == NULL || strcmp(node->name, first) < 0))
             first = node->name;
     }
     return first != NULL ? first : now->self;
@@ -21,7 +22,8 @@ bool reporter_is_absent(const char *node, const struct ipc_situation *now)
 {
     for (unsigned i = 0; i < now->count; i++)
         if (now->subjects[i].kind == SUBJECT_NODE && strcmp(now->subjects[i].name, node) == 0)
-            return now->subjects[i].condition == CONDITION_IMPAIRED;
+            return now->subjects[i].condition == CONDITION_IMPAIRED ||
+                   now->subjects[i].lacks_webhook != 0;
     return strcmp(node, now->self) != 0;
 }
 
@@ -34,6 +36,7 @@ static const char *reporter_of_nodes(const struct ipc_situation *now)
         const struct ipc_subject *vip = &now->subjects[i];
 
         if (vip->kind == SUBJECT_VIP && vip->holder[0] != '\0' && vip->is_unreachable == 0 &&
+            !reporter_is_absent(vip->holder, now) &&
             (first == NULL || strcmp(vip->name, first->name) < 0))
             first = vip;
     }

@@ -7,8 +7,9 @@
 /* Returns the node that tells of a new incident. */
 const char *reporter_of(const struct topic *topic, const struct ipc_situation *now);
 
-/* Returns the live node with the first name, other than `except`; or else this node. */
+/* Returns the first by name of the live nodes with a webhook, but for `except`; or else this node.
+ */
 const char *reporter_other_than(const char *except, const struct ipc_situation *now);
 
-/* Returns true if `node` is known to be dead, stopped or removed. */
+/* Returns true if `node` is known to be dead, stopped or removed, or to have no webhook. */
 bool reporter_is_absent(const char *node, const struct ipc_situation *now);

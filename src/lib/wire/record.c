@@ -11,7 +11,7 @@
 #define SWARM_ELEMENTS   3
 #define LINK_ELEMENTS    3 /* required elements; the others are optional */
 #define LINK_OPTIONAL    4
-#define RECORD_OPTIONAL  10 /* optional: from swarm to contacts */
+#define RECORD_OPTIONAL  11 /* optional: from swarm to traits */
 
 /* One byte holds a VIP's state, readiness, mode, health and drain, so 32 VIPs fit [SPEC F4]. */
 #define READY_SHIFT    3U
@@ -38,6 +38,9 @@ _Static_assert(VIP_MODE_COUNT <= MODE_MASK + 1U, "a mode has one bit");
 #define NEIGHBOUR_SHIFT     8U
 #define CONTACT_MAX         ((uint64_t)UINT32_MAX << NEIGHBOUR_SHIFT | 0xFFU)
 _Static_assert(REACH_GATEWAY == REACH_MASK, "a reach has two bits");
+
+/* The only trait so far. Bits without a meaning are ignored [SPEC F3]. */
+#define TRAIT_WEBHOOK 1U
 
 static const struct cursor_range any_id = {0, UINT32_MAX};
 static const struct cursor_range nonzero_id = {1, UINT32_MAX};
@@ -78,8 +81,10 @@ static bool has_contacts(const struct record *record)
 /* Counts the optional elements up to the last one that is set [SPEC F6]. */
 static unsigned count_optional(const struct record *record)
 {
+    if (record->has_pause && record->has_webhook)
+        return RECORD_OPTIONAL;
     if (record->has_pause)
-        return has_contacts(record) ? RECORD_OPTIONAL : 9;
+        return has_contacts(record) ? 10 : 9;
     if (record->has_takes)
         return 8;
     if (record->inventory != 0)
@@ -255,6 +260,8 @@ bool record_encode(const struct record *record, struct buffer *buffer)
         failed |= msgpack_pack_uint32(&packer, record->pause_ms);
     if (optional > 9)
         failed |= encode_per_vip(&packer, record, contact_number);
+    if (optional > 10)
+        failed |= msgpack_pack_uint8(&packer, TRAIT_WEBHOOK);
     return failed == 0;
 }
 
@@ -429,6 +436,8 @@ bool record_decode(const uint8_t *bytes, size_t length, struct record *ret)
         ret->pause_ms = (uint32_t)cursor_uint(&cursor, (struct cursor_range){0, ret->next_ms});
     if (elements > RECORD_ELEMENTS + 9)
         decode_contacts(&cursor, ret);
+    ret->has_webhook =
+        elements > RECORD_ELEMENTS + 10 && (cursor_uint(&cursor, any_u32) & TRAIT_WEBHOOK) != 0;
     if (elements > RECORD_ELEMENTS + RECORD_OPTIONAL)
         cursor_skip(&cursor, elements - RECORD_ELEMENTS - RECORD_OPTIONAL);
     return cursor_is_done(&cursor) && vips_are_unique(ret);

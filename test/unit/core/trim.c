@@ -43,6 +43,7 @@ static struct core *longest_draft(uint8_t vips, bool has_optional, uint16_t exce
         .inventory = UINT32_MAX,
         .has_takes = true,
         .has_pause = true,
+        .has_webhook = true,
         .pause_ms = has_optional ? 100000 : 0};
     for (uint8_t i = 0; i < UNHEARD_MAX; i++) {
         draft->unheard[i] = (struct record_unheard){UINT32_MAX, {UINT32_MAX, UINT32_MAX}};

@@ -71,6 +71,7 @@ struct core_config {
     bool fail_open;
     bool spread;                 /* share the VIPs evenly among equal nodes [SPEC R155] */
     bool is_open;                /* any host that has the key may join */
+    bool has_webhook;            /* only published [SPEC F3] */
     uint64_t interval_ns;        /* the heartbeat interval, T */
     uint64_t pause_tolerance_ns; /* the longest pause that costs this node no VIP; 0: not set */
     uint32_t config;             /* hash of the settings that must match on all nodes */

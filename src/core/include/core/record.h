@@ -200,6 +200,7 @@ struct record {
     uint32_t inventory;          /* version of the author's inventory [SPEC R136]; 0: it is empty */
     bool has_takes;              /* vips[].take is sent */
     bool has_pause;              /* `pause_ms` and vips[].contact are sent; requires `has_takes` */
+    bool has_webhook;            /* the author sends messages to people; requires `has_pause` */
     uint32_t pause_ms;           /* the part of `next_ms` that only tolerates a pause [SPEC R2] */
 };
 

@@ -26,6 +26,7 @@ static const char *const names[] = {"n1", "n2", "n3", ""};
 struct node {
     bool is_up;
     bool cannot_deliver;
+    bool lacks_webhook;
     bool check_fails;
     uint8_t gains;
     struct news news;
@@ -68,7 +69,8 @@ static const struct ipc_situation *situation_of(unsigned self)
         world.nodes[self].check_fails && world.web.condition != CONDITION_FINE;
     for (unsigned peer = 0; peer < NODES; peer++) {
         if (peer != self) {
-            (void)add(&now, SUBJECT_NODE, names[peer], world.nodes[peer].is_up);
+            add(&now, SUBJECT_NODE, names[peer], world.nodes[peer].is_up)->lacks_webhook =
+                world.nodes[peer].lacks_webhook;
             now.is_alone = now.is_alone != 0 && !world.nodes[peer].is_up;
         }
     }
@@ -95,7 +97,7 @@ static void pass_ms(unsigned ms)
     for (unsigned passed = 0; passed < ms; passed += 100) {
         world.now_ns += 100 * NS_PER_MS;
         for (unsigned self = 0; self < NODES; self++)
-            if (world.nodes[self].is_up)
+            if (world.nodes[self].is_up && !world.nodes[self].lacks_webhook)
                 step_node(self);
     }
 }
@@ -401,6 +403,20 @@ static void test_the_removal_of_a_vip_ends_its_outage(void **state)
     EXPECT(60, "n1: VIP web is no longer in use\n");
 }
 
+static void test_nothing_is_left_to_a_node_without_a_webhook(void **state)
+{
+    (void)state;
+    world.nodes[N1].lacks_webhook = world.nodes[N2].lacks_webhook = true;
+    set_web(N1, CONDITION_DOWN);
+    EXPECT(2, "n3: VIP web is down\n");
+    EXPECT(600, "");
+    set_web(N1, CONDITION_FINE);
+    EXPECT(2, "n3: VIP web is served again, by n1\n");
+    world.nodes[N2].is_up = false;
+    set_web(N1, CONDITION_IMPAIRED);
+    EXPECT(60, "n3: node n2 is lost; VIP web is served by n1, but unprotected\n");
+}
+
 static unsigned draw(uint32_t *random, unsigned count)
 {
     *random = *random * 1664525U + 1013904223U;
@@ -477,6 +493,7 @@ int main(void)
         cmocka_unit_test_setup(test_a_node_that_was_cut_off_blames_nobody, set_up),
         cmocka_unit_test_setup(test_an_unknown_verdict_neither_begins_nor_ends_an_outage, set_up),
         cmocka_unit_test_setup(test_the_removal_of_a_vip_ends_its_outage, set_up),
+        cmocka_unit_test_setup(test_nothing_is_left_to_a_node_without_a_webhook, set_up),
         cmocka_unit_test_setup(test_the_last_message_is_true_after_any_history, set_up),
     };
 

@@ -262,16 +262,16 @@ static void test_an_empty_slot_is_not_said_and_a_vip_without_an_id_is_refused(vo
 static void test_what_a_later_version_appends_is_stepped_over(void **state)
 {
     (void)state;
-    /* 20 instead of 19 elements: [nil, bytes]; a VIP with a thirteenth element; an
+    /* 21 instead of 20 elements: [nil, bytes]; a VIP with a thirteenth element; an
      * unheard node, and what is said of a swarm, with a fourth; what is said of a link with an
      * eighth. */
     static const uint8_t bytes[] = {
-        0xDC, 0x00, 0x14, 0x01, 0x02, 0x03, 0x0A, 0x00, 0x00, 0x00, 0x91, 0x94, 0x05,
+        0xDC, 0x00, 0x15, 0x01, 0x02, 0x03, 0x0A, 0x00, 0x00, 0x00, 0x91, 0x94, 0x05,
         0x00, 0x00, 0x91, 0xC3, 0x91, 0x9D, 0x06, 0x00, 0x00, 0x01, 0x00, 0x00, 0x00,
         0x07, 0x02, 0x08, 0x09, 0x02, 0xC0, 0x94, 0x03, 0x00, 0x90, 0xC0, 0x98, 0x06,
         0x02, 0x03, 0x05, 0x00, 0x04, 0x0C, 0xC0, 0x01, 0xC4, 12,   1,    2,    3,
         4,    5,    6,    7,    8,    9,    10,   11,   12,   0xCD, 0x01, 0x00, 0x07,
-        0x0B, 0x91, 0x05, 0x00, 0x91, 0x0A, 0x92, 0xC0, 0xC4, 0x02, 0xAA, 0xBB};
+        0x0B, 0x91, 0x05, 0x00, 0x91, 0x0A, 0x03, 0x92, 0xC0, 0xC4, 0x02, 0xAA, 0xBB};
     struct record record;
     assert_true(record_decode(bytes, sizeof(bytes), &record));
     assert_int_equal(record.unheard_count, 1);
@@ -299,6 +299,7 @@ static void test_what_a_later_version_appends_is_stepped_over(void **state)
     assert_int_equal(record.inventory, 11);
     assert_int_equal(record.vips[0].take, 5);
     assert_true(record.has_pause);
+    assert_true(record.has_webhook);
     assert_int_equal(record.vips[0].contact.reach, REACH_HOST);
     assert_int_equal(record.vips[0].contact.flags, CONTACT_CUT_OFF);
     for (size_t part = 0; part < sizeof(bytes); part++)

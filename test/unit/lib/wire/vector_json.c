@@ -157,6 +157,7 @@ void vector_json_read_record(const json_t *json, struct record *ret)
     ret->failed_check = (uint32_t)json_integer_value(json_object_get(json, "failed_check"));
     ret->inventory = (uint32_t)json_integer_value(json_object_get(json, "inventory"));
     ret->has_takes = json_object_get(json, "has_takes") != NULL;
+    ret->has_webhook = json_object_get(json, "has_webhook") != NULL;
     ret->has_pause = json_object_get(json, "pause_ms") != NULL;
     ret->pause_ms = (uint32_t)json_integer_value(json_object_get(json, "pause_ms"));
     if (json_object_get(json, "anchor") != NULL)
@@ -314,7 +315,7 @@ static json_t *write_record(const struct record *record)
     bool has_anchor = memcmp(record->anchor, none, sizeof(none)) != 0;
     return json_pack(
         "{s:o, s:o, s:o, s:i, s:i, s:o, s:i, s:o, s:o, s:o*, s:o*, s:o*, s:o*, s:o*, s:o*, s:o*, "
-        "s:o*, s:o*}",
+        "s:o*, s:o*, s:o*}",
         "node", id(record->node), "incarnation", number(record->incarnation), "seq",
         number(record->seq), "interval_ms", (int)record->interval_ms, "next_ms",
         (int)record->next_ms, "config", id(record->config), "flags", record->flags, "unheard",
@@ -325,7 +326,8 @@ static json_t *write_record(const struct record *record)
         record->failed_check == ID_NONE ? NULL : json_integer(record->failed_check), "inventory",
         record->inventory == 0 ? NULL : json_integer(record->inventory), "has_takes",
         record->has_takes ? json_integer(1) : NULL, "pause_ms",
-        record->has_pause ? json_integer(record->pause_ms) : NULL);
+        record->has_pause ? json_integer(record->pause_ms) : NULL, "has_webhook",
+        record->has_webhook ? json_integer(1) : NULL);
 }
 
 static json_t *write_question(const struct message_probe *probe)

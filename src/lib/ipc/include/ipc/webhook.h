@@ -60,6 +60,7 @@ struct ipc_subject {
     uint8_t condition;      /* enum condition */
     uint8_t is_muted;       /* 1: impaired on purpose, or a VIP's verdict already tells of it */
     uint8_t is_unreachable; /* 1: the holder has lost the network, and may not reach the receiver */
+    uint8_t lacks_webhook;  /* 1: a live peer to which no message can be left */
     struct ipc_moves moves;
     char name[CONF_NAME_MAX + 1];
     char service[CONF_NAME_MAX + 1]; /* of a pool address */

@@ -23,6 +23,7 @@ struct wording {
 static const struct wording wordings[ITEM_KIND_COUNT] = {
     [ITEM_DOWN] = {"down", "is", "are", "down%r"},
     [ITEM_SERVED] = {"served", "is", "are", "served again, by %h"},
+    [ITEM_MAYBE_SERVED] = {"served", "is", "are", "probably served again, by %h%r"},
     [ITEM_MOVED] = {"holding", "is", "are", "now held by %h%r"},
     [ITEM_FLAPPING] = {"flapping", "is", "are",
                        "flapping, so further changes will be summarized%r"},

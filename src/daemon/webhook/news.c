@@ -123,7 +123,7 @@ static enum item_kind end_item(const struct topic *topic)
     if (!topic_is_vip(topic))
         return state_item(topic);
     if (topic->told != CONDITION_IMPAIRED)
-        return ITEM_SERVED;
+        return topic->seen == CONDITION_UNKNOWN ? ITEM_MAYBE_SERVED : ITEM_SERVED;
     return topic->subject.condition == CONDITION_FINE ? ITEM_PROTECTED : ITEM_AS_INTENDED;
 }
 

@@ -177,6 +177,19 @@ static bool contact_flaps(const struct news *news)
     return false;
 }
 
+/* A holder that hears nobody knows that its service has recovered, but not whether clients reach
+ * it. Its peers may stay away for days, and "down" must not remain the last word. */
+static bool has_recovered_alone(const struct topic *topic, const struct ipc_situation *now)
+{
+    if (topic->told != CONDITION_DOWN || topic->seen != CONDITION_UNKNOWN ||
+        strcmp(topic->subject.holder, now->self) != 0)
+        return false;
+    for (unsigned i = 0; i < now->count; i++)
+        if (now->subjects[i].kind == SUBJECT_CONTACT)
+            return now->subjects[i].condition == CONDITION_IMPAIRED;
+    return false;
+}
+
 static struct plan earlier(struct plan a, struct plan b)
 {
     return b.due_ns < a.due_ns ? b : a;
@@ -185,6 +198,8 @@ static struct plan earlier(struct plan a, struct plan b)
 struct plan schedule_next(const struct news *news, const struct topic *topic,
                           const struct ipc_situation *now)
 {
+    if (has_recovered_alone(topic, now))
+        return (struct plan){STORY_END, topic->changed_ns + RECOVERY_NS, now->self};
     if (topic->is_flapping)
         return plan_while_flapping(news, topic, now);
     if (topic_starts_flapping(topic, now->now_ns) && !flaps_with_vip(news, topic) &&

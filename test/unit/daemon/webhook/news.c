@@ -36,6 +36,7 @@ static struct world {
     uint64_t now_ns;
     struct ipc_subject web;
     bool is_last;
+    bool cannot_tell;
     struct node nodes[NODES];
     char chat[1 << 16];
     struct bulletin last_about_web;
@@ -64,7 +65,7 @@ static const struct ipc_situation *situation_of(unsigned self)
     now.count = 1;
     now.subjects[0] = world.web;
     now.subjects[0].moves.gains = world.nodes[self].gains;
-    (void)add(&now, SUBJECT_CONTACT, names[self], true);
+    (void)add(&now, SUBJECT_CONTACT, names[self], !world.cannot_tell);
     add(&now, SUBJECT_CHECK, "app", !world.nodes[self].check_fails)->is_muted =
         world.nodes[self].check_fails && world.web.condition != CONDITION_FINE;
     for (unsigned peer = 0; peer < NODES; peer++) {
@@ -417,6 +418,20 @@ static void test_nothing_is_left_to_a_node_without_a_webhook(void **state)
     EXPECT(60, "n3: node n2 is lost; VIP web is served by n1, but unprotected\n");
 }
 
+static void test_a_holder_that_hears_nobody_ends_its_outage(void **state)
+{
+    (void)state;
+    world.nodes[N2].is_up = world.nodes[N3].is_up = false;
+    set_web(N1, CONDITION_DOWN);
+    EXPECT(60, "n1: VIP web is down\nn1: nodes n2, n3 are lost\n");
+    world.cannot_tell = true;
+    set_web(N1, CONDITION_UNKNOWN);
+    EXPECT(5, "n1: VIP web is probably served again, by n1\n");
+    world.cannot_tell = false;
+    set_web(N1, CONDITION_DOWN);
+    EXPECT(5, "n1: VIP web is down\n");
+}
+
 static unsigned draw(uint32_t *random, unsigned count)
 {
     *random = *random * 1664525U + 1013904223U;
@@ -494,6 +509,7 @@ int main(void)
         cmocka_unit_test_setup(test_an_unknown_verdict_neither_begins_nor_ends_an_outage, set_up),
         cmocka_unit_test_setup(test_the_removal_of_a_vip_ends_its_outage, set_up),
         cmocka_unit_test_setup(test_nothing_is_left_to_a_node_without_a_webhook, set_up),
+        cmocka_unit_test_setup(test_a_holder_that_hears_nobody_ends_its_outage, set_up),
         cmocka_unit_test_setup(test_the_last_message_is_true_after_any_history, set_up),
     };
 

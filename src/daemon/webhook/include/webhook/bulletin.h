@@ -10,7 +10,8 @@
 /* In the order in which a message has them. */
 enum item_kind {
     ITEM_DOWN,
-    ITEM_SERVED, /* the end of an outage */
+    ITEM_SERVED,       /* the end of an outage */
+    ITEM_MAYBE_SERVED, /* the same, as far as a holder that hears nobody can tell */
     ITEM_MOVED,
     ITEM_FLAPPING,
     ITEM_STABLE,

@@ -119,7 +119,7 @@ def test_one_of_the_nodes_with_a_webhook_reports_an_outage(make_cluster, api, eq
     cluster.wait_until(lambda: count("is down"), "the outage is reported", seconds=40)
     flag.touch()
     cluster.wait_until(lambda: count("served again"), "its end is reported", seconds=40)
-    assert count("is down: check up fails on n1 and n2") == 1
+    assert count("is down: check up fails on n1 and n2; result on n[12]: ") == 1
 
 
 @pytest.mark.long

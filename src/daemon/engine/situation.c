@@ -217,9 +217,9 @@ static void describe_vip(const struct engine *engine, uint8_t vip, struct ipc_si
                  engine->pools.addresses[vip].last_service);
     if (holder != NODE_NONE)
         ipc_text_set(subject->holder, sizeof subject->holder, text_node(&engine->conf, holder));
-    (void)snprintf(reason, sizeof reason, "%s%s%s", engine->verdict_reasons[vip],
-                   output[0] != '\0' ? ": " : "", output);
-    set_reason(subject, reason);
+    (void)snprintf(reason, sizeof reason, "%s; result on %s: %s", engine->verdict_reasons[vip],
+                   message->self, output);
+    set_reason(subject, output[0] != '\0' ? reason : engine->verdict_reasons[vip]);
 }
 
 /* Returns true if the verdict of one of these VIPs has this cause. */

@@ -42,7 +42,7 @@ static const struct wording wordings[ITEM_KIND_COUNT] = {
     [ITEM_CHECK_REMOVED] = {"removed", "no longer applies", "no longer apply", "to %n"},
     [ITEM_UNPROTECTED] = {"unprotected", "is", "are", "served by %h, but unprotected%r"},
     [ITEM_PROTECTED] = {"protected", "is", "are", "protected again, and served by %h"},
-    [ITEM_AS_INTENDED] = {"served", "is", "are", "back to normal, and served by %h"},
+    [ITEM_AS_INTENDED] = {"served", "is", "are", "served by %h, as intended%r"},
     [ITEM_UNUSED] = {"unused", "is", "are", "no longer in use"},
     [ITEM_HELD] = {"served", "is", "are", "served by %h"},
 };

@@ -432,6 +432,16 @@ static void test_a_holder_that_hears_nobody_ends_its_outage(void **state)
     EXPECT(5, "n1: VIP web is down\n");
 }
 
+static void test_the_drain_of_a_failed_standby_is_not_called_a_recovery(void **state)
+{
+    (void)state;
+    set_web(N1, CONDITION_IMPAIRED);
+    EXPECT(60, "n1: VIP web is served by n1, but unprotected\n");
+    world.web.is_muted = 1;
+    ipc_text_set(world.web.reason, sizeof world.web.reason, "n2 is drained");
+    EXPECT(60, "n1: VIP web is served by n1, as intended: n2 is drained\n");
+}
+
 static unsigned draw(uint32_t *random, unsigned count)
 {
     *random = *random * 1664525U + 1013904223U;
@@ -510,6 +520,7 @@ int main(void)
         cmocka_unit_test_setup(test_the_removal_of_a_vip_ends_its_outage, set_up),
         cmocka_unit_test_setup(test_nothing_is_left_to_a_node_without_a_webhook, set_up),
         cmocka_unit_test_setup(test_a_holder_that_hears_nobody_ends_its_outage, set_up),
+        cmocka_unit_test_setup(test_the_drain_of_a_failed_standby_is_not_called_a_recovery, set_up),
         cmocka_unit_test_setup(test_the_last_message_is_true_after_any_history, set_up),
     };
 

@@ -25,6 +25,6 @@ def tool(name):
 def missing():
     """The programs that have not been built, of those that every test needs."""
     wanted = [DAEMON, TOOL, BUILD / "libexec" / "vipgossip-engine",
-              BUILD / "libexec" / "vipgossip-checker",
+              BUILD / "libexec" / "vipgossip-checker", BUILD / "libexec" / "vipgossip-webhook",
               *(pathlib.Path(tool(f"vg-{name}")) for name in ("ping", "echo", "watch", "stalls"))]
     return [str(path) for path in wanted if not path.exists()]

@@ -22,7 +22,8 @@ def prefix():
 
 @timing.sensitive()
 def test_the_daemon_finds_its_programs_below_any_prefix(make_cluster, prefix):
-    cluster = make_cluster(1, check={"file": {"exec": ["/bin/true"]}})
+    cluster = make_cluster(1, check={"file": {"exec": ["/bin/true"]}},
+                           webhook="http://127.0.0.1:9100/messages")
     node = cluster["n1"]
     node.programs = prefix / "sbin"
     (prefix / "sbin" / "vipgossip").symlink_to(prefix / "bin" / "vipgossip")
@@ -31,4 +32,4 @@ def test_the_daemon_finds_its_programs_below_any_prefix(make_cluster, prefix):
     programs = {os.readlink(f"/proc/{pid}/exe") for pid in node.pids()}
     assert programs >= {str(prefix / path) for path in (
         "sbin/vipgossipd", "libexec/vipgossip/vipgossip-engine",
-        "libexec/vipgossip/vipgossip-checker")}
+        "libexec/vipgossip/vipgossip-checker", "libexec/vipgossip/vipgossip-webhook")}

@@ -248,6 +248,7 @@ def install_and_fail_over(site):
     site.start("open.conf")
     assert_sandboxed(site)
     assert site.way.run(f"{site.way.prefix}/share/vipgossip/hooks/webhook")[0] == 2, "its usage"
+    assert site.way.run(f"{site.way.prefix}/libexec/vipgossip/vipgossip-webhook")[0] == 2, "loads"
     assert "history" in site.sh("vipgossip-sim --seed 7 --runs 1 --hours 0.001 --cheap-signatures")
     site.cluster.net.isolate("n1")
     site.wait_served("n2")

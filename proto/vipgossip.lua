@@ -44,7 +44,7 @@ local RANGES = {
     ["record.understands"] = {0, 255}, ["record.contact"] = {0, 0xFFFFFFFFFF},
     ["pace.next"] = {1, 100000}, ["vip.priority"] = {1, 255}, ["vip.lease"] = {0, 60000},
     ["vip.kept"] = {0, 65535}, ["vip.assigned"] = {0, 3}, ["item.key_id"] = {0, 255},
-    ["vote.verdict"] = {0, 4}, ["vote.rest"] = {0, 60000},
+    ["vote.verdict"] = {0, 4}, ["vote.rest"] = {0, 60000}, ["vip.shortfall"] = {0, 255},
 }
 for _, name in ipairs({"record.node", "record.incarnation", "record.seq", "unheard.node", "vip.id",
                        "question.id", "question.about", "answer.id", "ask.target", "ask.asker",

@@ -28,10 +28,6 @@
 /* A host that is silent for this long is gone. */
 #define GONE_AFTER_NS (60 * NS_PER_S)
 
-/* How long after its last frame a foreign host is reported to peers: several idle heartbeat
- * intervals. */
-#define REPORT_FOR_NS (20 * NS_PER_S)
-
 /* The minimum time between announcements that defend an address. RFC 5227's 10 s is too long,
  * because neighbours that learnt the wrong MAC cannot reach the holder meanwhile. */
 #define DEFEND_EVERY_NS NS_PER_S
@@ -304,7 +300,7 @@ static bool was_given_up(const struct core *core, uint8_t vip, uint64_t mac)
     struct mono freed = mono_max(core->arbiters[vip].freed, core->conflicts[vip].fell_silent);
     return vip_is_being_freed(core, vip) ||
            (mac == core->conflicts[vip].released_mac && freed.ns != 0 &&
-            mono_elapsed(core->now, freed) < REPORT_FOR_NS);
+            mono_elapsed(core->now, freed) < CONFLICT_REPORT_NS);
 }
 
 void conflict_set_own_mac(struct core *core, uint8_t vip, const uint8_t mac[static 6])
@@ -381,7 +377,8 @@ static uint64_t recently_seen_mac(const struct core *core, uint8_t vip)
     const struct conflict *conflict = &core->conflicts[vip];
     if ((core->links[core->config.self].occupied & BIT(vip)) != 0)
         return own_mac(core, vip);
-    bool lately = conflict->seen.ns != 0 && mono_elapsed(core->now, conflict->seen) < REPORT_FOR_NS;
+    bool lately =
+        conflict->seen.ns != 0 && mono_elapsed(core->now, conflict->seen) < CONFLICT_REPORT_NS;
     return lately ? conflict->mac : MAC_NONE;
 }
 

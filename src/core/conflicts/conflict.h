@@ -4,6 +4,10 @@
 
 #include "state.h"
 
+/* How long after its last frame a foreign host is reported to peers: several idle heartbeat
+ * intervals. */
+#define CONFLICT_REPORT_NS (20 * NS_PER_S)
+
 /* Starts probing a newly detected foreign host. */
 void conflict_probe_start(struct core *core, uint8_t vip);
 /* Notes a frame from the foreign host. */

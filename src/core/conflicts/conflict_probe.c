@@ -96,6 +96,14 @@ static bool would_have_replied(const struct core *core, uint8_t vip, uint64_t si
     return false;
 }
 
+/* A peer that never heard the former holder goes on reporting it after its death [SPEC R83]. */
+static bool was_seen_since(const struct conflict *conflict, struct mono since)
+{
+    const uint64_t age_ns = conflict->node != NODE_NONE ? CONFLICT_REPORT_NS : 0;
+    return mono_reached(conflict->seen, since) ||
+           mono_reached(conflict->last, mono_add(since, age_ns));
+}
+
 bool conflict_lasts(const struct core *core, uint8_t vip, struct mono now)
 {
     const struct conflict *conflict = &core->conflicts[vip];
@@ -104,7 +112,7 @@ bool conflict_lasts(const struct core *core, uint8_t vip, struct mono now)
         return conflict->mac != MAC_NONE;
     /* Before its claim, the holder probed a vacant address or the silent node [SPEC R66, R74]. */
     const bool was_probed = arbiter->reason == REASON_VACANT || conflict->node != NODE_NONE;
-    if (was_probed && mono_before(conflict->last, arbiter->holder_since))
+    if (was_probed && !was_seen_since(conflict, arbiter->holder_since))
         return false;
     return !would_have_replied(core, vip, mono_elapsed(now, conflict->last));
 }

@@ -222,6 +222,25 @@ static void test_a_former_holder_that_is_not_heard_is_no_split_brain(void **stat
     cluster_free(watch.cluster);
 }
 
+static void test_a_stale_report_of_the_former_holder_is_no_split_brain(void **state)
+{
+    (void)state;
+    for (uint64_t seed = 1; seed <= 15; seed += 2) {
+        struct watch watch = begin(seed, 3);
+        drop_heartbeats(watch.cluster, C);
+        cluster_condition(watch.cluster, B, seed % 4 == 1, false);
+        run(&watch, SECONDS(30));
+        cluster_crash(watch.cluster, A);
+        run(&watch, SECONDS(5));
+        cluster_condition(watch.cluster, B, true, false);
+        run(&watch, SECONDS(1));
+        watch.seen[B] = 0;
+        run(&watch, SECONDS(30));
+        assert_false(watch.seen[B] & BIT(VERDICT_DOWN));
+        cluster_free(watch.cluster);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -234,6 +253,7 @@ int main(void)
         cmocka_unit_test(test_voters_that_die_in_turn_cost_the_protection_and_then_the_vip),
         cmocka_unit_test(test_an_unreachable_holder_is_an_outage_soon_after_the_first_miss),
         cmocka_unit_test(test_a_former_holder_that_is_not_heard_is_no_split_brain),
+        cmocka_unit_test(test_a_stale_report_of_the_former_holder_is_no_split_brain),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

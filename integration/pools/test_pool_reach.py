@@ -166,6 +166,7 @@ def test_the_address_of_the_host_or_its_gateway_is_not_free_and_gets_no_rules(po
     run(n1, "web", 2, A)
     cluster.wait_until(lambda: "label_reserved_address" in n1.status()["problem_codes"],
                        "status names the address")
+    cluster.quiet(3, lambda: n1.vip(A)["verdict"] != "down")
     assert "vipgossip" not in ruleset(n1)
     assert name(cluster.outside, A, "22", 0.2) == ("host" if "addr" in command else "timeout")
 

@@ -471,7 +471,9 @@ UNITS = {
     },
     "core_tenancy_shortfall": {
         "ports are compared beside an older version": {"core/health/tenancy.c": [(
-            "entry->shortfall != 0 && all_compare_containers(core)", "core != NULL")]},
+            " || !all_compare_containers(core))", ")")]},
+        "untested ports beat an unused one": {"core/health/tenancy.c": [(
+            "best < SHORTFALL_UNTESTED ?", "false ?")]},
         "a doubtful container never yields to an older version": {"core/health/tenancy.c": [(
             "return !all_compare_containers(core) &&", "return false &&")]},
         "a refusing container outranks a drained node": {"core/election/election.c": [(

@@ -138,7 +138,7 @@ static struct rank rank_of(const struct core *core, uint8_t vip, uint8_t node)
     const struct record_vip *entry = members_entry(core, node, vip);
     const uint8_t tier = tier_of(node_flags(core, node), entry);
     const bool has_vip = is_incumbent(core, vip, node, entry->state);
-    const uint8_t shortfall = tenancy_shortfall(core, entry);
+    const uint8_t shortfall = tenancy_shortfall(core, vip, node);
     return (struct rank){{
         [BY_PRESENCE] = has_vip || !members_is_paused(core, node),
         [BY_SERVICE] = !is_intruder(core, vip, entry),
@@ -178,8 +178,7 @@ int election_compare(const struct core *core, uint8_t vip, uint8_t a, uint8_t b)
 /* Does `a` rank before `b` because its container is better? Both must list the VIP. [SPEC R139] */
 bool election_has_better_container(const struct core *core, uint8_t vip, uint8_t a, uint8_t b)
 {
-    return tenancy_shortfall(core, members_entry(core, a, vip)) <
-               tenancy_shortfall(core, members_entry(core, b, vip)) &&
+    return tenancy_shortfall(core, vip, a) < tenancy_shortfall(core, vip, b) &&
            compare(rank_of(core, vip, a), rank_of(core, vip, b), BY_LISTENING, BY_SHORTFALL) > 0;
 }
 

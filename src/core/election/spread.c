@@ -14,7 +14,6 @@
 
 #include "election/election.h"
 #include "election/group.h"
-#include "health/tenancy.h"
 #include "membership/members.h"
 
 /* A VIP, or a group of VIPs. */
@@ -282,6 +281,7 @@ static void make_plan(struct core *core)
 static uint64_t hash_inputs(const struct core *core)
 {
     uint64_t hash = election_mix(core->config.config + core->returning) + core->searching;
+    hash = election_mix(hash) + core->record.has_pause; /* decides whether shortfalls count */
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++)
         hash = election_mix(hash + core->config.vips[vip].id) + core->config.vips[vip].candidates;
     EACH_BIT (node, members_live(core)) {
@@ -296,7 +296,7 @@ static uint64_t hash_inputs(const struct core *core)
             uint32_t word = (uint32_t)(entry->contact.flags << 16 | entry->priority << 8 |
                                        entry->state << 5 | entry->ready << 3 | entry->mode << 2 |
                                        entry->unhealthy << 1 | entry->drained);
-            word |= (uint32_t)tenancy_shortfall(core, entry) << 24;
+            word |= (uint32_t)entry->shortfall << 24;
             hash = election_mix(hash + ((uint64_t)entry->vip << 32 | word));
             hash += (uint64_t)entry->service << 32 | entry->waiting_since;
         }

@@ -197,9 +197,27 @@ static bool all_compare_containers(const struct core *core)
     return core->record.has_pause;
 }
 
-uint8_t tenancy_shortfall(const struct core *core, const struct record_vip *entry)
+/* Returns the lowest shortfall among the ready nodes whose ports were tested, or 0. */
+static uint8_t best_tested(const struct core *core, uint8_t vip, uint32_t service)
 {
-    return entry->shortfall != 0 && all_compare_containers(core) ? (uint8_t)entry->shortfall : 0;
+    unsigned best = SHORTFALL_UNTESTED;
+    EACH_BIT (node, members_live(core)) {
+        const struct record_vip *entry = members_entry(core, node, vip);
+        if (entry != NULL && entry->service == service && entry->ready != VIP_READY_NO &&
+            entry->shortfall < best)
+            best = entry->shortfall;
+    }
+    return best < SHORTFALL_UNTESTED ? (uint8_t)best : 0;
+}
+
+uint8_t tenancy_shortfall(const struct core *core, uint8_t vip, uint8_t node)
+{
+    const struct record_vip *entry = members_entry(core, node, vip);
+    if (entry->shortfall == 0 || !all_compare_containers(core))
+        return 0;
+    if (entry->shortfall == SHORTFALL_UNTESTED)
+        return best_tested(core, vip, entry->service);
+    return (uint8_t)entry->shortfall;
 }
 
 /* Is the service a tenant of this node, or named by a live peer? */

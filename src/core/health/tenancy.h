@@ -25,8 +25,8 @@ bool tenancy_lacks_container(const struct core *core, uint8_t vip);
 bool tenancy_is_degraded(const struct core *core, uint8_t vip);
 /* Is this a pool address whose container here runs, but refuses connections on every port? */
 bool tenancy_is_refusing(const struct core *core, uint8_t vip);
-/* Returns the entry's shortfall, or 0 while a live node would ignore it [SPEC R139]. */
-uint8_t tenancy_shortfall(const struct core *core, const struct record_vip *entry);
+/* Returns the shortfall by which the node ranks. It must list the VIP [SPEC R139]. */
+uint8_t tenancy_shortfall(const struct core *core, uint8_t vip, uint8_t node);
 /* Has the last container had its stop signal, and is it finishing its connections? */
 bool tenancy_is_stopping(const struct core *core, uint8_t vip);
 /* May the holder, this node, keep the address for such a container if no other node can take it? */

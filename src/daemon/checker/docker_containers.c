@@ -145,7 +145,8 @@ static void copy_image_labels(const struct containers *containers, struct contai
 /* A restarted container may have another address, and is not yet as healthy as it was. */
 static void note_restart(struct container *container, uint64_t now_ns)
 {
-    container->stops_until_ns = 0;
+    container->stops_until_ns = container->interrupted_until_ns = 0;
+    container->is_condemned = false;
     container->started_ns = container->seen_ns = now_ns;
     container->has_served = container->has_exited = container->is_refused = false;
     container->probed = (struct probe_result){.outcome = PROBE_PENDING};
@@ -343,11 +344,15 @@ static void apply_event(struct container *container, const json_t *event, uint64
         (strcmp(action, "kill") == 0 && is_stop_signal(container, signal))) {
         const bool is_ordered = strcmp(action, "kill") == 0 || now_ns < container->stops_until_ns;
 
+        container->is_condemned |=
+            state == CONTAINER_UNHEALTHY && container->labels.is_of_swarm && is_ordered;
         state = CONTAINER_STOPPING;
         container->has_crashed = !is_ordered;
         container->stops_until_ns = now_ns + container->stop_timeout_ns + STOP_MARGIN_NS;
         if (strcmp(action, "kill") != 0 || signal == SIGKILL)
             note_exit(container);
+    } else if (strcmp(action, "kill") == 0 && (signal == SIGINT || signal == SIGQUIT)) {
+        container->interrupted_until_ns = now_ns + container->stop_timeout_ns;
     } else if (strcmp(action, "start") == 0) {
         note_restart(container, now_ns);
     } else if (strcmp(action, "pause") == 0) {
@@ -405,14 +410,17 @@ static void note_ending(struct endings *endings, const struct container *contain
     const char *action = docker_string(event, "Action");
     const bool has_died = strcmp(action, "die") == 0 || strcmp(action, "died") == 0;
     const bool has_stop_signal = now_ns < container->stops_until_ns && !container->has_crashed;
+    const bool is_ordered =
+        has_stop_signal || now_ns < container->interrupted_until_ns || strcmp(action, "stop") == 0;
     const struct container_exit exit = {
         .labels = &container->labels,
         .container = container->id,
-        .has_failed = strtol(docker_string(attributes, "exitCode"), NULL, 10) != 0,
+        .has_failed =
+            container->is_condemned || strtol(docker_string(attributes, "exitCode"), NULL, 10) != 0,
         .started_ns = container->started_ns,
         .now_ns = now_ns};
 
-    if (has_stop_signal || strcmp(action, "stop") == 0)
+    if (is_ordered && !container->is_condemned)
         endings_forget(endings, container->labels.id);
     else if (has_died && container->labels.address_count > 0)
         endings_note_exit(endings, &exit);
@@ -432,14 +440,22 @@ static void allow_for_lag(struct container *container, const json_t *event, uint
     container->retry_ns = is_unverifiable ? now_ns + LAG_USUAL_NS : 0;
 }
 
+/* Returns true if the event shows that nobody wants an exited container back. A swarm also stops
+ * the tasks that it replaces. Podman says "remove" for "destroy". */
+static bool is_dismissal(const json_t *event)
+{
+    const json_t *attributes = json_object_get(json_object_get(event, "Actor"), "Attributes");
+
+    if (docker_string_is(event, "Action", "stop"))
+        return json_object_get(attributes, LABEL_SWARM_SERVICE) == NULL;
+    return docker_string_is(event, "Action", "destroy") ||
+           docker_string_is(event, "Action", "remove");
+}
+
 bool containers_apply_event(struct containers *containers, const json_t *event, uint64_t now_ns)
 {
     struct container *container = find_event_container(containers, event, now_ns);
-    const bool may_be_missed =
-        containers->endings.count > 0 &&
-        (docker_string_is(event, "Action", "destroy") ||
-         docker_string_is(event, "Action", "stop") ||
-         docker_string_is(event, "Action", "remove")); /* Podman's form of "destroy" */
+    const bool may_be_missed = containers->endings.count > 0 && is_dismissal(event);
 
     if (may_be_missed)
         endings_note_removal(&containers->endings,

@@ -68,13 +68,15 @@ struct container {
     enum container_state health; /* from the details; used if `state` is CONTAINER_RUNNING */
     bool has_exited;             /* since its last known start */
     bool has_crashed;            /* it has exited without a stop signal, so Docker may restart it */
-    bool has_health_check;       /* from the details */
-    bool has_fixed_port;         /* from the details: a host port was given, not picked */
-    int stop_signal;             /* custom stop signal, or 0 */
-    uint64_t stop_timeout_ns;    /* from the stop signal to SIGKILL */
-    uint64_t started_ns;         /* 0 if it ran before the first list */
-    uint64_t seen_ns;            /* when it was added to the table or last started */
-    uint64_t stops_until_ns;     /* counts as stopping until then, even if listed as running */
+    bool is_condemned;           /* its swarm is stopping it because it is unhealthy */
+    uint64_t interrupted_until_ns; /* until then, an exit is the result of Ctrl-C */
+    bool has_health_check;         /* from the details */
+    bool has_fixed_port;           /* from the details: a host port was given, not picked */
+    int stop_signal;               /* custom stop signal, or 0 */
+    uint64_t stop_timeout_ns;      /* from the stop signal to SIGKILL */
+    uint64_t started_ns;           /* 0 if it ran before the first list */
+    uint64_t seen_ns;              /* when it was added to the table or last started */
+    uint64_t stops_until_ns;       /* counts as stopping until then, even if listed as running */
 
     /* For survey.c and tenants.c. */
     struct labels labels;

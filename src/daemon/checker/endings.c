@@ -63,7 +63,7 @@ void endings_note_exit(struct endings *endings, const struct container_exit *exi
     }
     ending->labels = *exit->labels;
     (void)snprintf(ending->container, sizeof(ending->container), "%s", exit->container);
-    ending->has_failed = exit->has_failed;
+    ending->has_failed = exit->has_failed || (ending->is_restarted && ending_is_loop(ending));
     ending->last_ns = exit->now_ns;
     ending->missed_until_ns = missed_until(ending);
 }
@@ -76,6 +76,9 @@ void endings_note_running(struct endings *endings, uint32_t service, uint64_t st
     if (ending == NULL || started_ns < ending->last_ns)
         return;
     ending->missed_until_ns = 0;
+    if (ending->labels.is_of_swarm && ending_is_loop(ending) &&
+        started_ns - ending->last_ns < NEXT_TASK_NS)
+        ending->is_restarted = ending->has_failed = true;
     if (now_ns - started_ns >= STABLE_NS || started_ns - ending->last_ns >= MEMORY_NS)
         endings_forget(endings, service);
 }

@@ -15,6 +15,7 @@ struct ending {
     struct labels labels; /* of the container that exited last */
     char container[CONTAINER_ID_SIZE];
     bool has_failed;     /* that container's exit code was not 0, or Docker restarts it */
+    bool is_restarted;   /* its swarm has continued a loop, so even exit code 0 is a failure */
     unsigned short_runs; /* exits in a row that came soon after the start */
     uint64_t run_ns;     /* the length of the last of those runs */
     uint64_t first_ns;   /* time of the first exit */

@@ -95,7 +95,9 @@ static void probe_holder(const struct ipc_pool_order *order, const struct survey
     const struct probe_result result = survey->probe(survey->probes, &target);
 
     (void)snprintf(text, sizeof(text), "%hu", result.port);
-    if (result.outcome == PROBE_REFUSED || result.outcome == PROBE_SILENT)
+    /* A UDP server may leave its TCP ports unused, which the holder reports itself. */
+    if ((result.outcome == PROBE_REFUSED && target.port_count == order->owner.port_count) ||
+        result.outcome == PROBE_SILENT)
         labels_add_mistake(survey->mistakes, IPC_MISTAKE_UNREACHABLE, order->owner.service, text);
 }
 

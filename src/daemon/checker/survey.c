@@ -165,6 +165,11 @@ static void find_vips(struct survey *survey, struct container *container)
     const bool is_gone = container->facts[CONTAINER_ENTRY] == NULL || networks_are_gone(container);
 
     container->has_served = container->has_served && !is_gone;
+    /* Lingering would make each round of a loop of unhealthy tasks look like a recovery. */
+    if (container->is_condemned && container->is_crashing) {
+        container->has_served = false;
+        container->has_crashed = true;
+    }
     if (container->facts[CONTAINER_ENTRY] == NULL ||
         (is_stopping && !container->has_served && !container->has_crashed))
         return;
@@ -316,18 +321,37 @@ static enum tenant_health grade_container(struct survey *survey, const struct co
     if (container->started_ns != 0 &&
         !survey_has_reached(survey, container->started_ns + CONTAINER_SETTLE_NS))
         return is_closed && !container->has_served ? TENANT_DOWN : TENANT_DEGRADED;
-    if (state != CONTAINER_RUNNING || is_suspect)
+    if (state != CONTAINER_RUNNING)
         return TENANT_DEGRADED;
-    return is_closed && ports->shares_number ? TENANT_DOUBTFUL : TENANT_HEALTHY;
+    return is_suspect || (is_closed && ports->shares_number) ? TENANT_DOUBTFUL : TENANT_HEALTHY;
 }
 
-static uint8_t shortfall_of(const struct container *container, bool is_looping)
+/* Ranges count as one port, so that a port that opens on demand moves nothing. */
+static unsigned count_refused(const struct container *container, const struct probe_target *target)
 {
+    unsigned single = 0;
+    unsigned ranges = 0;
+
+    EACH_BIT (i, container->probed.refused)
+        if (is_in_range(target, target->ports[i]))
+            ranges = 1;
+        else
+            single++;
+    return single + ranges;
+}
+
+static uint8_t shortfall_of(const struct container *container, const struct probe_target *target,
+                            bool is_looping)
+{
+    const unsigned sum = count_refused(container, target) +
+                         (container->grade == TENANT_DOUBTFUL ? SHORTFALL_DOUBTFUL : 0) +
+                         (is_looping ? SHORTFALL_CRASH_LOOP : 0);
+
     if (container->grade == TENANT_REFUSING)
         return SHORTFALL_REFUSING;
-    return (uint8_t)(__builtin_popcount(container->probed.refused) +
-                     (container->grade == TENANT_DOUBTFUL ? SHORTFALL_DOUBTFUL : 0) +
-                     (is_looping ? SHORTFALL_CRASH_LOOP : 0));
+    if (sum == 0 && target->port_count > 0 && container->probed.outcome != PROBE_ACCEPTED)
+        return SHORTFALL_UNTESTED;
+    return (uint8_t)sum;
 }
 
 static void survey_running(struct survey *survey, struct container *container)
@@ -349,7 +373,7 @@ static void survey_running(struct survey *survey, struct container *container)
         survey->pending |= container->vips;
     else
         container->grade = grade_container(survey, container, &ports, is_suspect);
-    container->shortfall = shortfall_of(container, is_looping);
+    container->shortfall = shortfall_of(container, &ports.tcp, is_looping);
     container->is_crashing = is_looping && ending->has_failed;
     container->is_starting = container->grade >= TENANT_DEGRADED && !container->is_crashing &&
                              container_state(container) != CONTAINER_UNHEALTHY &&

@@ -83,6 +83,15 @@ static int compare_to_best(const struct survey *survey, unsigned vip,
     return order != 0 ? order : container->shortfall - tenant->shortfall;
 }
 
+/* Untested ports are no evidence, so such a container is as good as the best tested one. */
+static bool is_among_best(const struct survey *survey, unsigned vip,
+                          const struct container *container, const struct ipc_tenant *tenant)
+{
+    if (container->shortfall == SHORTFALL_UNTESTED)
+        return grade_of(survey, vip, container) == tenant->health;
+    return compare_to_best(survey, vip, container, tenant) == 0;
+}
+
 /* Appends a tenant that is down. The report must have room. */
 static struct ipc_tenant *append_tenant(struct ipc_tenants *report, const struct labels *labels)
 {
@@ -145,7 +154,7 @@ static const struct container *find_port_source(const struct survey *survey, uns
 
     EACH_CONTAINER (each, survey, vip)
         if (each->labels.id == tenant->id && tenant->health != TENANT_DOWN &&
-            compare_to_best(survey, vip, each, tenant) == 0 &&
+            is_among_best(survey, vip, each, tenant) &&
             (lead != NULL && each->has_served != lead->has_served ? each->has_served
                                                                   : is_older(each, lead)))
             lead = each;
@@ -237,9 +246,8 @@ static void build_mapping(const struct survey *survey, unsigned vip, const struc
     /* Those that serve come first, as the number of replicas is limited. */
     for (unsigned is_stopping = 0; is_stopping < 2; is_stopping++) {
         EACH_CONTAINER (each, survey, vip) {
-            const bool serves =
-                is_ready ? compare_to_best(survey, vip, each, &ret->report.tenants[0]) == 0
-                         : is_finishing(each);
+            const bool serves = is_ready ? is_among_best(survey, vip, each, &ret->report.tenants[0])
+                                         : is_finishing(each);
 
             if (!is_replica(each, lead) || serves == is_stopping || !(serves || each->has_served))
                 continue;

@@ -37,7 +37,10 @@ void demand_note_service(struct engine *engine, uint8_t vip, const struct pool_s
         last->node_id = ID_NONE;
     const struct demand demand = demand_find(engine, vip);
 
-    address->is_wanted = demand.name != NULL;
+    /* A request for the address of a node or gateway is a mistake in a label, and no outage. */
+    address->is_wanted = demand.name != NULL &&
+                         inventories_find_mistake(&engine->pools.inventories, IPC_MISTAKE_RESERVED,
+                                                  engine->conf.vips[vip].name) == NULL;
     address->is_starting = demand.is_starting;
     engine->verdicts_are_stale = true;
 }

@@ -255,9 +255,11 @@ static void explain_switchover(const struct conf *conf, uint8_t vip, const struc
             set_cause(cause, REASON_CHECK_FAILED, "check %s failed on %s", check->name, name);
         else
             set_cause(cause, REASON_HOLDER_UNHEALTHY, "%s is unhealthy", name);
-    } else if (next != NULL && next->shortfall < former->shortfall) {
+    } else if (next != NULL && next->shortfall < former->shortfall &&
+               former->shortfall != SHORTFALL_UNTESTED) {
         set_cause(cause, REASON_BETTER_CONTAINER, "the container on %s %s", name,
                   (former->shortfall & SHORTFALL_CRASH_LOOP) != 0 ? "keeps exiting"
+                  : former->shortfall == SHORTFALL_DOUBTFUL       ? "has just crashed"
                                                                   : "answers on fewer ports");
     } else if (next != NULL && (next->take & TAKE_OWN) != 0) {
         set_cause(cause, REASON_TAKEN, "an operator took the VIP to %s",

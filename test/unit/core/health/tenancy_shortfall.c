@@ -36,6 +36,9 @@ static void test_the_container_with_more_ports_wins_at_once(void **state)
         expect(world, T_NS, ON(3));
         report(world, 0, falling_short(NEW, 3));
         expect(world, MOVE_NS, ON(3));
+        struct node_view view;
+        cluster_view_node(world->cluster, 2, 0, &view);
+        assert_int_equal(view.record->vips[0].shortfall, 3);
         assert_int_equal(core_view_take(cluster_core(world->cluster, 0), 0).obstacle,
                          REASON_BETTER_CONTAINER);
         cluster_crash(world->cluster, 3);
@@ -118,6 +121,18 @@ static void test_beside_an_older_version_only_a_doubtful_container_yields(void *
     assert_int_not_equal(mixed, 0);
 }
 
+static void test_untested_ports_neither_win_nor_lose(void **state)
+{
+    struct world *world = start((struct cluster_config){0});
+    (void)state;
+    report(world, 1, falling_short(NEW, 1));
+    report(world, 2, falling_short(NEW, SHORTFALL_UNTESTED));
+    expect(world, SETTLE_NS, ON(1));
+    report(world, 0, falling_short(NEW, SHORTFALL_UNTESTED));
+    run(world, 3, NEW);
+    expect(world, SETTLE_NS, ON(0));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -126,6 +141,7 @@ int main(void)
         cmocka_unit_test(test_a_refusing_container_is_the_last_resort),
         cmocka_unit_test(test_the_address_of_a_stopping_container_is_in_use_until_it_exits),
         cmocka_unit_test(test_beside_an_older_version_only_a_doubtful_container_yields),
+        cmocka_unit_test(test_untested_ports_neither_win_nor_lose),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -431,6 +431,56 @@ static void test_the_latest_task_tells_whether_a_service_has_ended_on_purpose(vo
     }
 }
 
+static void test_an_untested_replica_is_as_good_as_the_best_tested_one(void **state)
+{
+    struct host *host = *state;
+
+    (void)add(host, "a", WEB ",'vipgossip.ports':'80,81'");
+    (void)add(host, "b", WEB ",'vipgossip.ports':'80,81'");
+    host->refused[2] = 1U << 1;
+    host->outcomes[3] = PROBE_SILENT;
+    list(host);
+    EXPECT(V4, "web! 80>80 81>81 172.17.0.3 172.17.0.2");
+    assert_int_equal(host->of[V4].report.tenants[0].shortfall, 1);
+}
+
+static void test_tasks_that_a_swarm_keeps_replacing_are_a_crash_loop(void **state)
+{
+    static const char *const names[] = {"a", "b", "c"};
+    struct host *host = *state;
+
+    host->conf.vips[V4].fail_open = true;
+    for (int is_unhealthy = 0; is_unhealthy < 2; is_unhealthy++) {
+        clear(host);
+        list(host);
+        for (unsigned run = 0; run < 3; run++) {
+            (void)start(host, names[run], WEB);
+            EXPECT(V4, run < 2 ? "web!" : "web?");
+            if (is_unhealthy) {
+                emit(host, names[run], "health_status: unhealthy");
+                emit(host, names[run], "kill");
+                EXPECT(V4, run < 2 ? "" : "web");
+            }
+            end_with(host, names[run], 0);
+        }
+        EXPECT(V4, "web");
+    }
+}
+
+static void test_an_exit_after_ctrl_c_is_no_failure(void **state)
+{
+    struct host *host = *state;
+    json_t *event = parse(
+        "{'Type':'container','Action':'kill','Actor':{'ID':'a','Attributes':{'signal':'2'}}}");
+
+    list(host);
+    (void)start(host, "a", AT_V4);
+    assert_true(containers_apply_event(&host->containers, event, ++host->now_ns));
+    json_decref(event);
+    end_with(host, "a", 130);
+    EXPECT(V4, "");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -452,6 +502,9 @@ int main(void)
         TEST(test_the_tasks_of_a_crash_loop_are_degraded_until_one_outlasts_them),
         TEST(test_only_a_failed_container_is_missed_until_it_is_removed_or_replaced),
         TEST(test_the_latest_task_tells_whether_a_service_has_ended_on_purpose),
+        TEST(test_an_untested_replica_is_as_good_as_the_best_tested_one),
+        TEST(test_tasks_that_a_swarm_keeps_replacing_are_a_crash_loop),
+        TEST(test_an_exit_after_ctrl_c_is_no_failure),
     };
 
     return cmocka_run_group_tests_name("checker_survey", tests, NULL, NULL);

@@ -56,7 +56,7 @@ enum reach_level {
 /* How well a service's best container on a node can serve, from best to worst. */
 enum tenant_health {
     TENANT_HEALTHY,
-    TENANT_DOUBTFUL, /* healthy only if its UDP port works, although that port refuses TCP */
+    TENANT_DOUBTFUL, /* it cannot be tested, and has just crashed or refuses TCP on its UDP port */
     TENANT_DEGRADED, /* starting, unhealthy or crashing, but it may serve */
     TENANT_REFUSING, /* running, but every port refuses connections */
     TENANT_DOWN,
@@ -65,6 +65,8 @@ enum tenant_health {
 /* A container's shortfall ranks it among those of its service, and less is better. It is the number
  * of ports that refuse connections, plus these. The values are part of the protocol [SPEC R139]. */
 enum shortfall {
+    SHORTFALL_UNTESTED =
+        63, /* in place of 0, if no TCP port replies: ties with the best below it */
     SHORTFALL_DOUBTFUL = 64,
     SHORTFALL_CRASH_LOOP = 128,
     SHORTFALL_REFUSING = 255, /* in place of the sum */

@@ -417,6 +417,7 @@ static void note_ending(struct endings *endings, const struct container *contain
         .container = container->id,
         .has_failed =
             container->is_condemned || strtol(docker_string(attributes, "exitCode"), NULL, 10) != 0,
+        .never_passed = container->is_condemned && !container->was_healthy,
         .started_ns = container->started_ns,
         .now_ns = now_ns};
 

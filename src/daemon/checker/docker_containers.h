@@ -87,6 +87,7 @@ struct container {
     bool is_crashing;  /* its service keeps failing, and it has yet to outlast that */
     bool is_starting;  /* its grade is expected to improve soon */
     bool is_refused;   /* its ports could not be mapped */
+    bool was_healthy;  /* its health check has passed at some time */
     bool has_served;   /* it has taken connections, and has not exited since */
 };
 

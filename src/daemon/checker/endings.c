@@ -55,7 +55,7 @@ void endings_note_exit(struct endings *endings, const struct container_exit *exi
         ending = make_room(endings);
         *ending = (struct ending){.first_ns = exit->now_ns};
     }
-    if (exit->started_ns == 0 || run_ns >= STABLE_NS) {
+    if (exit->started_ns == 0 || (run_ns >= STABLE_NS && !exit->never_passed)) {
         ending->short_runs = 0;
     } else if (ending->short_runs == 0 || exit->started_ns >= ending->first_ns) {
         ending->short_runs++; /* replicas that fail together count once */
@@ -64,6 +64,7 @@ void endings_note_exit(struct endings *endings, const struct container_exit *exi
     ending->labels = *exit->labels;
     (void)snprintf(ending->container, sizeof(ending->container), "%s", exit->container);
     ending->has_failed = exit->has_failed || (ending->is_restarted && ending_is_loop(ending));
+    ending->never_passed = exit->never_passed;
     ending->last_ns = exit->now_ns;
     ending->missed_until_ns = missed_until(ending);
 }
@@ -79,7 +80,16 @@ void endings_note_running(struct endings *endings, uint32_t service, uint64_t st
     if (ending->labels.is_of_swarm && ending_is_loop(ending) &&
         started_ns - ending->last_ns < NEXT_TASK_NS)
         ending->is_restarted = ending->has_failed = true;
-    if (now_ns - started_ns >= STABLE_NS || started_ns - ending->last_ns >= MEMORY_NS)
+    if ((now_ns - started_ns >= STABLE_NS && !ending->never_passed) ||
+        started_ns - ending->last_ns >= MEMORY_NS)
+        endings_forget(endings, service);
+}
+
+void endings_note_healthy(struct endings *endings, uint32_t service)
+{
+    const struct ending *ending = endings_find(endings, service);
+
+    if (ending != NULL && ending->never_passed)
         endings_forget(endings, service);
 }
 

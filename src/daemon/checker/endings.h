@@ -15,6 +15,7 @@ struct ending {
     struct labels labels; /* of the container that exited last */
     char container[CONTAINER_ID_SIZE];
     bool has_failed;     /* that container's exit code was not 0, or Docker restarts it */
+    bool never_passed;   /* that container was replaced before its health check had passed */
     bool is_restarted;   /* its swarm has continued a loop, so even exit code 0 is a failure */
     unsigned short_runs; /* exits in a row that came soon after the start */
     uint64_t run_ns;     /* the length of the last of those runs */
@@ -33,6 +34,7 @@ struct container_exit {
     const struct labels *labels;
     const char *container; /* its ID */
     bool has_failed;
+    bool never_passed;   /* as in struct ending; such a run counts as short */
     uint64_t started_ns; /* 0 if unknown */
     uint64_t now_ns;
 };
@@ -45,6 +47,8 @@ void endings_note_exit(struct endings *endings, const struct container_exit *exi
 /* Notes that a container of the service runs, and since when. */
 void endings_note_running(struct endings *endings, uint32_t service, uint64_t started_ns,
                           uint64_t now_ns);
+/* Notes that the health check of such a container has passed for the first time. */
+void endings_note_healthy(struct endings *endings, uint32_t service);
 /* Notes that a container has been removed. NULL stands for any, after events have been lost. */
 void endings_note_removal(struct endings *endings, const char *container);
 /* Forgets a service, because it has been stopped on purpose. */

@@ -358,6 +358,10 @@ static void survey_running(struct survey *survey, struct container *container)
 {
     struct endings *endings = &survey->containers->endings;
 
+    if (container_state(container) == CONTAINER_HEALTHY && !container->was_healthy) {
+        container->was_healthy = true;
+        endings_note_healthy(endings, container->labels.id);
+    }
     endings_note_running(endings, container->labels.id, container->started_ns, survey->now_ns);
     const struct ending *ending = endings_find(endings, container->labels.id);
     const bool is_suspect =

@@ -457,6 +457,7 @@ static void test_tasks_that_a_swarm_keeps_replacing_are_a_crash_loop(void **stat
             (void)start(host, names[run], WEB);
             EXPECT(V4, run < 2 ? "web!" : "web?");
             if (is_unhealthy) {
+                settle(host, 90000); /* the default: three checks, 30 s apart */
                 emit(host, names[run], "health_status: unhealthy");
                 emit(host, names[run], "kill");
                 EXPECT(V4, run < 2 ? "" : "web");
@@ -465,6 +466,9 @@ static void test_tasks_that_a_swarm_keeps_replacing_are_a_crash_loop(void **stat
         }
         EXPECT(V4, "web");
     }
+    (void)add(host, "repaired", WEB);
+    list(host);
+    EXPECT(V4, "web!");
 }
 
 static void test_an_exit_after_ctrl_c_is_no_failure(void **state)

@@ -112,7 +112,8 @@ static bool has_unheard_holder(const struct subject *subject)
     const struct arbiter *arbiter = &core->arbiters[subject->vip];
     const struct conflict *conflict = &core->conflicts[subject->vip];
     return why_failover_waits(core, subject->vip) == REASON_HELD_ON_LINK ||
-           leftover_has_replied(&core->leftovers[subject->vip]) ||
+           (leftover_has_replied(&core->leftovers[subject->vip]) &&
+            !tenancy_is_unused(core, subject->vip)) ||
            (arbiter->state == VIP_FAULT && arbiter->reason == REASON_ADDRESS_ANSWERED) ||
            (conflict->mac != MAC_NONE && (conflict->node != NODE_NONE || is_alone(core)));
 }
@@ -241,6 +242,7 @@ static struct finding judge_holder(const struct subject *subject)
     const uint64_t holders = subject->holders | (unheard != NODE_NONE ? BIT(unheard) : 0);
     const uint64_t occupied = core_view_occupied(core, vip);
 
+    ASSERT(entry != NULL);
     if (holders != holder)
         return passing(found(VERDICT_DOWN, CAUSE_SPLIT_BRAIN, holders));
     if (in_conflict || occupied != 0)
@@ -282,8 +284,6 @@ static struct finding judge_vacancy(const struct subject *subject)
 
     if (occupied == 0 && has_unheard_holder(subject))
         return passing(found(VERDICT_UNKNOWN, CAUSE_HOLDER_UNHEARD, 0));
-    if (tenancy_is_unused(core, vip) && !subject->facts->is_wanted)
-        return found(VERDICT_UNUSED, CAUSE_NOT_REQUESTED, 0);
     if (core_is_starting(core))
         return passing(found(VERDICT_UNKNOWN, CAUSE_STARTING, 0));
     if (lease_is_needed(core, vip) && !own_sees_majority(core))
@@ -306,7 +306,9 @@ static struct finding judge(const struct subject *subject)
 {
     const bool is_free =
         tenancy_is_unused(subject->core, subject->vip) && !subject->facts->is_wanted;
-    if (!is_free && is_isolated(subject))
+    if (is_free && subject->holder == NODE_NONE)
+        return found(VERDICT_UNUSED, CAUSE_NOT_REQUESTED, 0);
+    if (is_isolated(subject))
         return passing(found(VERDICT_UNKNOWN, CAUSE_ISOLATED, 0));
     return subject->holder != NODE_NONE ? judge_holder(subject) : judge_vacancy(subject);
 }

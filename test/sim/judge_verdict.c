@@ -3,6 +3,9 @@
  */
 #include "judge_private.h"
 
+/* A sighting is reported for 20 s, and a report remembered for 60 s. */
+#define CONFLICT_MEMORY_NS (80 * NS_PER_S)
+
 /* Unlike judge_reaches_service(), this accepts a drained host. */
 static bool is_served(const struct judge *judge, uint8_t vip)
 {
@@ -78,10 +81,20 @@ static bool can_be_judged(const struct judge *judge, uint8_t vip)
            (holders == 0 || (announcer < NODES_MAX && holders == BIT(announcer)));
 }
 
+/* Returns how long a node may need to learn that the finding's cause has ended [SPEC R83, R86]. */
+static uint64_t memory_ns(const struct judge *judge, const struct finding *finding)
+{
+    if (finding->cause == CAUSE_ADDRESS_CONFLICT || finding->cause == CAUSE_SPLIT_BRAIN ||
+        finding->cause == CAUSE_HOLDER_UNHEARD) {
+        return by_any_clock(judge, CONFLICT_MEMORY_NS);
+    }
+    const bool is_probed =
+        finding->cause == CAUSE_UNREACHABLE || finding->nodes[CAUSE_CUT_OFF] != 0;
+    return is_probed ? judge_verify_ns(judge) : 0;
+}
+
 void judge_verdicts(struct judge *judge, uint8_t vip)
 {
-    /* A standby's probes show only after a while that an earlier fault has ended [SPEC R86]. */
-    const bool is_probed = since(judge, judge->fault_ns) > judge_verify_ns(judge);
     if (!can_be_judged(judge, vip)) {
         return;
     }
@@ -91,10 +104,8 @@ void judge_verdicts(struct judge *judge, uint8_t vip)
             continue;
         }
         const struct finding finding = cluster_verdict(judge->cluster, node, vip);
-        const bool awaits_probe = finding.cause == CAUSE_UNREACHABLE ||
-                                  finding.cause == CAUSE_ADDRESS_CONFLICT ||
-                                  finding.nodes[CAUSE_CUT_OFF] != 0;
-        if (!is_true(judge, vip, finding.value) && (is_probed || !awaits_probe)) {
+        if (!is_true(judge, vip, finding.value) &&
+            since(judge, judge->fault_ns) >= memory_ns(judge, &finding)) {
             journal_say(judge->journal, now_of(judge), "%s says that vip%u is %s (%s), not %s",
                         cluster_node_name(judge->cluster, node), vip, verdict_name(finding.value),
                         verdict_cause_code(finding.cause), verdict_name(true_verdict(judge, vip)));

@@ -91,18 +91,20 @@ static bool is_isolated(const struct subject *subject)
     return (core->mute || core->arbiters[subject->vip].link_down) && is_alone(core);
 }
 
-/* One fault here is likelier than several peers dying at once, unless the VIP's link still works
- * and a holder would have replied on it [SPEC R74]. */
+bool verdict_lost_all_at_once(const struct core *core)
+{
+    const uint64_t silent = is_alone(core) ? find_silence(core).nodes : 0;
+    return (silent & (silent - 1)) != 0;
+}
+
+/* While the VIP's link works, a holder would have replied on it [SPEC R74]. */
 static bool may_be_isolated(const struct subject *subject)
 {
     const struct core *core = subject->core;
-    if (!is_alone(core))
+    if (!verdict_lost_all_at_once(core))
         return false;
-    const struct silence silence = find_silence(core);
-    const bool link_works =
-        linkprobe_is_possible(core, subject->vip) &&
-        mono_elapsed(core->received, silence.since) > core->config.interval_ns / 2;
-    return (silence.nodes & (silence.nodes - 1)) != 0 && !link_works;
+    return !linkprobe_is_possible(core, subject->vip) ||
+           mono_elapsed(core->received, find_silence(core).since) <= core->config.interval_ns / 2;
 }
 
 /* Does a host answer for the VIP that is, or may be, a node whose heartbeats are lost? */

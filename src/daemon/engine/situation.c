@@ -280,7 +280,7 @@ static bool is_isolated(const struct engine *engine, const struct ipc_situation 
             verdict->cause != CAUSE_CONTAINER_STARTING)
             return message->is_alone != 0;
     }
-    return false;
+    return !core_is_starting(engine->core) && verdict_lost_all_at_once(engine->core);
 }
 
 /* A full record has no room to say so [SPEC F6]. If this node's is full, so is the peer's, and

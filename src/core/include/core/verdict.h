@@ -87,6 +87,9 @@ struct verdict_state {
 struct finding verdict_find(const struct core *core, uint8_t vip, const struct verdict_facts *facts,
                             struct mono now);
 
+/* Did several peers, the last ones, fall silent together? One fault here is then likelier. */
+bool verdict_lost_all_at_once(const struct core *core);
+
 struct verdict_state verdict_initial(struct mono now);
 
 /* Makes the finding the verdict: a better one at once, and a worse one once it has outlasted an

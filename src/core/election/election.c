@@ -138,7 +138,7 @@ static struct rank rank_of(const struct core *core, uint8_t vip, uint8_t node)
     const struct record_vip *entry = members_entry(core, node, vip);
     const uint8_t tier = tier_of(node_flags(core, node), entry);
     const bool has_vip = is_incumbent(core, vip, node, entry->state);
-    const uint8_t shortfall = tenancy_shortfall(core, vip, node);
+    const uint8_t shortfall = config->is_pooled ? tenancy_shortfall(core, vip, node) : 0;
     return (struct rank){{
         [BY_PRESENCE] = has_vip || !members_is_paused(core, node),
         [BY_SERVICE] = !is_intruder(core, vip, entry),
@@ -157,6 +157,7 @@ static struct rank rank_of(const struct core *core, uint8_t vip, uint8_t node)
 /* Returns 1 if the criteria rank `a` before `b`, -1 if after it, and otherwise 0. */
 static int compare(struct rank a, struct rank b, enum criterion first, enum criterion last)
 {
+#pragma GCC unroll 16 /* every heartbeat compares all nodes several times */
     for (enum criterion criterion = first; criterion <= last; criterion++)
         if (a.score[criterion] != b.score[criterion])
             return a.score[criterion] > b.score[criterion] ? 1 : -1;

@@ -11,7 +11,8 @@ log=$(mktemp)
 trap 'rm -f "$log"' EXIT
 # Some tests only wait, hence one more job than processors. The tally finds skipped cases in the
 # output of a test that passes, which ctest would cut after 1 KiB.
-ctest --test-dir "$build" --output-on-failure --no-tests=error -j "$(($(nproc) + 1))" "$@" \
+ctest --test-dir "$build" --output-on-failure --no-label-summary --no-tests=error \
+    -j "$(($(nproc) + 1))" "$@" \
     --test-output-size-passed 10000000 --test-output-size-failed 10000000 \
     --output-junit "$junit" >"$log" 2>&1
 code=$?

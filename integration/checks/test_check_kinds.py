@@ -163,8 +163,8 @@ def web(make_cluster, serve, answers, **check):
 
 
 @timing.sensitive()
-def test_http_status_is_judged(make_cluster):
-    cluster, server = web(make_cluster, {"/health": (302, {"Location": "/x"}, b"")})
+def test_http_status_is_judged(make_cluster, serve):
+    cluster, server = web(make_cluster, serve, {"/health": (302, {"Location": "/x"}, b"")})
     assert wait_check(cluster, "n1", True) == "status 302"
     server.answers["/health"] = (503, {}, b"")
     assert wait_check(cluster, "n1", False) == "status 503, expected 200 to 399"
@@ -172,8 +172,8 @@ def test_http_status_is_judged(make_cluster):
 
 
 @timing.sensitive()
-def test_grace_covers_no_response_for_a_while_but_never_a_bad_one(make_cluster):
-    cluster, server = web(make_cluster, {"/health": (200, {}, b"")}, grace="1500ms")
+def test_grace_covers_no_response_for_a_while_but_never_a_bad_one(make_cluster, serve):
+    cluster, server = web(make_cluster, serve, {"/health": (200, {}, b"")}, grace="1500ms")
     wait_check(cluster, "n1", True)
     server.answers["/health"] = (503, {}, b"")
     assert wait_check(cluster, "n1", False) == "status 503, expected 200 to 399"
@@ -187,8 +187,8 @@ def test_grace_covers_no_response_for_a_while_but_never_a_bad_one(make_cluster):
 
 
 @timing.sensitive()
-def test_http_text_and_headers(make_cluster):
-    cluster, server = web(make_cluster, {"/health": (204, {}, b"")}, status="200",
+def test_http_text_and_headers(make_cluster, serve):
+    cluster, server = web(make_cluster, serve, {"/health": (204, {}, b"")}, status="200",
                           contains="ready", header=["Host: web.example", "X-Probe: 1"])
     assert wait_check(cluster, "n1", False) == "status 204, expected 200 to 200"
     server.answers["/health"] = (200, {}, b"x" * 100000 + b"not yet")
@@ -201,8 +201,8 @@ def test_http_text_and_headers(make_cluster):
 
 
 @timing.sensitive()
-def test_an_http_answer_without_end_is_bounded(make_cluster):
-    cluster, _ = web(make_cluster, {"/health": (200, {}, b"y" * 3000000)},
+def test_an_http_answer_without_end_is_bounded(make_cluster, serve):
+    cluster, _ = web(make_cluster, serve, {"/health": (200, {}, b"y" * 3000000)},
                      contains="never", timeout="2s")
     assert wait_check(cluster, "n1", False) == \
         'status 200, but "never" is not in the first MiB of the response'

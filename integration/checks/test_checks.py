@@ -161,6 +161,7 @@ def test_all_unhealthy_the_best_keeps_the_address_and_status_says_why(make_clust
     unfit(cluster, "n1")
     cluster.wait_until(lambda: check_of(cluster["n1"])["ok"] is False, "n1 is unhealthy")
     cluster.quiet(1, lambda: cluster.holders() == {"n1"})
+    cluster.wait_until(lambda: cluster["n2"].vip()["verdict"] == "down", "the outage has lasted")
     done = cluster["n2"].tool("status")
     assert done.returncode == 2
     assert done.stdout.startswith("CRITICAL: web is down: check ")

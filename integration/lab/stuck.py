@@ -7,6 +7,7 @@ copy of the page. That needs no other build of it, and nothing in it that could 
 import contextlib
 import os
 import platform
+import signal
 import time
 
 # "jump to here"
@@ -35,6 +36,11 @@ def ran_s(pid):
         return int(file.read().split()[0]) / 1e9
 
 
+def is_running(pid):
+    with open(f"/proc/{pid}/stat", encoding="ascii") as file:
+        return file.read().rpartition(")")[2].split()[0] == "R"
+
+
 class Loop:
     """Process `pid` is stuck from now on, until end()."""
 
@@ -53,6 +59,12 @@ class Loop:
             time.sleep(0.001)
 
     def end(self):
+        """The write is not atomic, and a running process could execute half of it."""
         with contextlib.suppress(OSError):
-            os.pwrite(self.memory, self.former, self.address)
+            if os.pread(self.memory, 1, self.address):  # empty once the process has ended
+                os.kill(self.pid, signal.SIGSTOP)
+                while is_running(self.pid):
+                    time.sleep(0.001)
+                os.pwrite(self.memory, self.former, self.address)
+                os.kill(self.pid, signal.SIGCONT)
         os.close(self.memory)

@@ -307,7 +307,7 @@ def checker(node):
     """Its process, found by its name, and which file it runs, whatever that is called now. A check
     that has just been started has that name too, but not that parent."""
     for pid in node.pids()[1:]:
-        with contextlib.suppress(FileNotFoundError):  # it has ended meanwhile
+        with contextlib.suppress(FileNotFoundError, ProcessLookupError):  # it has ended meanwhile
             if name_of(pid) == CHECKER and parent(pid) == node.process.pid:
                 return pid, os.stat(f"/proc/{pid}/exe").st_ino
     return None, None

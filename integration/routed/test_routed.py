@@ -172,6 +172,7 @@ def test_a_vip_that_the_router_sends_elsewhere_is_critical(make_cluster, fault):
     wait_verified(cluster, ["n2"], "unverified_by")
     cluster.wait_until(lambda: "through the router" in cluster["n1"].tool("status").stdout,
                        "status says so", 30)
+    cluster.wait_until(lambda: cluster["n1"].vip()["verdict"] == "down", "more probes confirm it")
     assert cluster["n1"].tool("status").returncode == 2
     for address in (VIP, VIP6):
         net.router.ip(f"route del blackhole {address} metric 1" if fault == "blackhole"

@@ -168,6 +168,8 @@ def test_a_service_that_is_down_everywhere_is_one_outage_with_its_cause(make_clu
     wait_codes(cluster, holder, "holder_unhealthy", "check_failed", "node_unhealthy")
     wait_codes(cluster, standby, "holder_unhealthy", "node_unhealthy", "check_failed")
     for node in cluster.nodes.values():
+        cluster.wait_until(lambda: all(vip["verdict"] == "down" for vip in node.status()["vips"]),
+                           "both outages have lasted")
         assert node.status()["problem_levels"] == ["critical", "critical", "warning"]
         assert " is down: check web fails on n1 and n2 (also VIP " in node.status()["problems"][0]
         assert node.tool("status").returncode == 2

@@ -273,6 +273,7 @@ def test_a_network_that_drops_frames_to_the_mac_address_is_noticed(make_cluster,
     cluster.start()
     cluster.wait_until(lambda: (cluster["n1"].vip() or {}).get("unverified_by") == ["n2"],
                        "n2 does not reach the VIP", 40)
+    cluster.wait_until(lambda: cluster["n1"].vip()["verdict"] == "down", "more probes confirm it")
     assert cluster["n1"].tool("status").returncode == 2
 
 

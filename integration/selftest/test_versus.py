@@ -3,10 +3,10 @@
 import pytest
 
 from lab import daemon, timing
-from versus import clients, judge, model, report, situations, steps, testbed
+from versus import clients, judge, model, report, steps, table, testbed
 from versus.model import Score
 
-POWER_CUT = situations.BY_NAME["power-cut"]
+POWER_CUT = table.BY_NAME["power-cut"]
 
 
 def result(pooled, node="n2"):
@@ -15,8 +15,8 @@ def result(pooled, node="n2"):
 
 
 def test_situations_have_distinct_names_that_fit_the_table():
-    assert len(situations.BY_NAME) == len(situations.ALL) >= 30
-    assert max(map(len, situations.BY_NAME)) < report.NAME_WIDTH
+    assert len(table.BY_NAME) == len(table.ALL) >= 30
+    assert max(map(len, table.BY_NAME)) < report.NAME_WIDTH
 
 
 def test_failed_late_and_unanswered_requests_count_as_outage():
@@ -36,7 +36,7 @@ def test_failed_late_and_unanswered_requests_count_as_outage():
     (Score(6.8, 1, "n2"), Score(2.0, 0, None), True),
     (Score(8.0, 0, None), Score(8.0, 0, None), False)])
 def test_a_longer_outage_a_needless_reset_and_a_hang_are_worse(keepalived, vipgossip, is_worse):
-    outcome = report.Outcome(POWER_CUT, result(keepalived), result(vipgossip), 0)
+    outcome = report.Outcome(POWER_CUT, {"keepalived": result(keepalived)}, result(vipgossip), 0)
     row, = report.rows(outcome)
     assert (bool(outcome.problems), "<" in row, "FAILED" in row) == (is_worse,) * 3
 
@@ -45,8 +45,17 @@ def test_a_longer_outage_a_needless_reset_and_a_hang_are_worse(keepalived, vipgo
                                  result(Score(), node=None)])
 def test_a_run_that_breaks_or_ends_on_the_wrong_node_fails_for_either_product(bad):
     good = result(Score(0, 0, "n2"))
-    assert judge.problems(POWER_CUT, bad, good)[0].startswith("keepalived: ")
-    assert judge.problems(POWER_CUT, good, bad)[0].startswith("vipgossip: ")
+    assert judge.problems(POWER_CUT, "keepalived", bad, good)[0].startswith("keepalived: ")
+    assert judge.problems(POWER_CUT, "keepalived", good, bad)[0].startswith("vipgossip: ")
+
+
+def test_serving_worse_than_an_earlier_release_fails_although_keepalived_is_no_better():
+    baselines = {"keepalived": result(Score(3, 1, "n2")), "1.2.0": result(Score(0.2, 1, "n2"))}
+    outcome = report.Outcome(POWER_CUT, baselines, result(Score(2, 1, "n2")), 0)
+    assert outcome.problems == ["pooled TCP: 2.0+1 with vipgossip, 0.2+1 with 1.2.0"]
+    first, second = report.rows(outcome)
+    assert "FAILED" in first and "<" not in first
+    assert second.split()[0] == "1.2.0" and "<" in second
 
 
 @timing.sensitive()

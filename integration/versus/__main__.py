@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: MIT
-"""Runs situations with keepalived and with vipgossip. Fails where vipgossip serves worse."""
+"""Runs situations with vipgossip, keepalived and 1.2.0. Fails where vipgossip serves worse."""
 import argparse
 import concurrent.futures
+import functools
 import os
 import pathlib
 import pickle
@@ -11,10 +12,10 @@ import subprocess
 import sys
 import time
 
-from lab import daemon, earlier, netns, paths, stalls
-from versus import model, report, situations
+from lab import earlier, netns, paths, stalls
+from versus import model, report, table
 
-# Situations mostly wait. Each one is two runs.
+# Situations mostly wait. Each one is two or three runs.
 SITUATIONS_PER_PROCESSOR = 2
 RUN_LIMIT_S = 180
 
@@ -28,7 +29,7 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("--jobs", type=int, metavar="N", help="situations to run at a time",
                         default=SITUATIONS_PER_PROCESSOR * len(os.sched_getaffinity(0)))
     arguments = parser.parse_args()
-    for name in set(arguments.names) - set(situations.BY_NAME):
+    for name in set(arguments.names) - set(table.BY_NAME):
         parser.error(f"no situation is named {name}; see --list")
     if arguments.jobs < 1:
         parser.error("--jobs must be at least 1")
@@ -49,11 +50,13 @@ def run_apart(name: str, product: str) -> model.Result:
 
 
 def compare(name: str) -> report.Outcome:
-    """Runs both products at the same time, so that a busy machine slows both."""
+    """Runs the products at the same time, so that a busy machine slows all of them."""
+    situation = table.BY_NAME[name]
+    products = ("vipgossip", *situation.baselines)
     since_ns = time.monotonic_ns()
-    with concurrent.futures.ThreadPoolExecutor(len(daemon.PRODUCTS)) as both:
-        keepalived, vipgossip = both.map(run_apart, (name, name), ("keepalived", "vipgossip"))
-    return report.Outcome(situations.BY_NAME[name], keepalived, vipgossip,
+    with concurrent.futures.ThreadPoolExecutor(len(products)) as pool:
+        vipgossip, *baselines = pool.map(functools.partial(run_apart, name), products)
+    return report.Outcome(situation, dict(zip(situation.baselines, baselines)), vipgossip,
                           stalls.witness().longest_ms(since_ns, time.monotonic_ns()))
 
 
@@ -66,7 +69,7 @@ def prepare(names: list[str]) -> dict[str, str]:
     stalls.witness()
     skipped = {}
     for name in names:
-        release = situations.BY_NAME[name].release
+        release = table.BY_NAME[name].release
         if release and (reason := earlier.missing(release)):
             skipped[name] = reason
         elif release:
@@ -76,16 +79,16 @@ def prepare(names: list[str]) -> dict[str, str]:
 
 def save_logs(directory: pathlib.Path, outcome: report.Outcome) -> None:
     directory.mkdir(parents=True, exist_ok=True)
-    for label, result in (("keepalived", outcome.keepalived), ("vipgossip", outcome.vipgossip)):
+    for label, result in {**outcome.baselines, "vipgossip": outcome.vipgossip}.items():
         (directory / f"{outcome.situation.name}.{label}.log").write_text(result.logs)
 
 
 def main() -> int:
     arguments = parse_arguments()
-    names = arguments.names or list(situations.BY_NAME)
+    names = arguments.names or list(table.BY_NAME)
     if arguments.list:
         for name in names:
-            print(f"{name:{report.NAME_WIDTH}}{situations.BY_NAME[name].summary}")
+            print(f"{name:{report.NAME_WIDTH}}{table.BY_NAME[name].summary}")
         return 0
     skipped = prepare(names)
     # No further situation starts then; those under way finish and remove their namespaces.

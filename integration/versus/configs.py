@@ -1,12 +1,16 @@
 # SPDX-License-Identifier: MIT
 """A situation as the configuration of keepalived and of vipgossip. Both run with their default
 timers, and with the same priorities and the same health check."""
+import pathlib
 from typing import Any
 
 from lab import config, daemon, network
+from lab.paths import BUILD
 from versus import model, units
 
 SLOW_WEIGHT = -10
+# Earlier releases refuse these keys, and run without them.
+WITHOUT_NEW_KEYS = {"pause_tolerance": None, "webhook": None}
 # vipgossip's default timing for a check, which keepalived is given too.
 KEEPALIVED_CHECK = """vrrp_script {name} {{
     script "/usr/bin/curl -sf --noproxy 127.0.0.1 -o /dev/null {url}"
@@ -58,6 +62,16 @@ def configure_keepalived(node: daemon.Keepalived, situation: model.Situation) ->
     node.file.write_text(text + block("vrrp_instance web", *lines))
 
 
+def docker_socket(directory: pathlib.Path, name: str) -> pathlib.Path:
+    return directory / f"{name}.docker"
+
+
+def as_pool(vip: dict[str, Any], socket: pathlib.Path) -> dict[str, Any]:
+    """Returns the changes that turn the VIP into a pool. Docker's events replace the check."""
+    return {"vip": {"web": None}, "check": None,
+            "pool": {"lan": {**vip, "docker_socket": str(socket)}}}
+
+
 def configure_vipgossip(node: daemon.Vipgossip, situation: model.Situation, key: str,
                         changes: dict[str, Any]) -> None:
     own = network.CABLE_V4 if situation.heartbeat_cable else (
@@ -86,8 +100,14 @@ def configure_vipgossip(node: daemon.Vipgossip, situation: model.Situation, key:
     if situation.slow_check:
         data["check"]["slow"] = {"http": model.SLOW_CHECK_URL, "weight": SLOW_WEIGHT,
                                  "interval": f"{model.SLOW_CHECK_S}s"}
+    data = config.merge(config.merge(data, situation.settings), changes)
+    if situation.pool:
+        socket = docker_socket(node.directory.parent, node.host.name)
+        data = config.merge(data, as_pool(data["vip"]["web"], socket))
+    if node.programs != BUILD:
+        data = config.merge(data, WITHOUT_NEW_KEYS)
     node.write_key(key)
-    node.write_config(config.merge(config.merge(data, situation.settings), changes))
+    node.write_config(data)
 
 
 def configure(node: daemon.Product, situation: model.Situation, key: str,

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""Decides whether a client was served worse by vipgossip than by keepalived."""
+"""Decides whether a client was served worse by vipgossip than by a baseline."""
 from typing import Iterator
 
 from versus import model
@@ -14,10 +14,10 @@ def cost_s(score: model.Score) -> float:
     return score.outage_s + BROKEN_S * score.broken
 
 
-def is_worse(keepalived: model.Score, vipgossip: model.Score) -> bool:
-    if keepalived.served_by is not None and vipgossip.served_by is None:
+def is_worse(baseline: model.Score, vipgossip: model.Score) -> bool:
+    if baseline.served_by is not None and vipgossip.served_by is None:
         return True
-    return cost_s(vipgossip) > cost_s(keepalived) + TOLERANCE_S
+    return cost_s(vipgossip) > cost_s(baseline) + TOLERANCE_S
 
 
 def describe(score: model.Score) -> str:
@@ -31,21 +31,23 @@ def run_problems(situation: model.Situation, product: str, result: model.Result)
     if result.error is not None:
         yield f"{product}: {result.error}"
         return
+    if product == model.V1_2:
+        return  # its faults, which this release has fixed, may leave the VIP anywhere
     node = result.scores[""]["new TCP"].served_by
     if node is None or situation.ends_on not in (None, node):
         yield (f"{product}: {node or 'no node'} serves new connections at the end"
                + (f", expected {situation.ends_on}" if situation.ends_on else ""))
 
 
-def problems(situation: model.Situation, keepalived: model.Result,
+def problems(situation: model.Situation, product: str, baseline: model.Result,
              vipgossip: model.Result) -> list[str]:
-    """Returns why the situation fails; nothing if it passes."""
-    found = [*run_problems(situation, "keepalived", keepalived),
+    """Returns why the situation fails beside that product; nothing if it passes."""
+    found = [*run_problems(situation, product, baseline),
              *run_problems(situation, "vipgossip", vipgossip)]
     for label, scores in vipgossip.scores.items():
-        for kind, theirs in keepalived.scores.get(label, {}).items():
+        for kind, theirs in baseline.scores.get(label, {}).items():
             if is_worse(theirs, scores[kind]):
                 client = f"{kind} ({label})" if label else kind
                 found.append(f"{client}: {describe(scores[kind])} with vipgossip, "
-                             f"{describe(theirs)} with keepalived")
+                             f"{describe(theirs)} with {product}")
     return found

@@ -12,6 +12,9 @@ SLOW_CHECK_S = 10
 VIRTUAL_MAC = "00:00:5e:00:01:33"  # what keepalived derives from router id 51
 # The kinds of client. Each runs on every host that a situation names.
 KINDS = ("UDP", "new TCP", "pooled TCP")
+# The products with which this tree can be compared.
+KEEPALIVED = "keepalived"
+V1_2 = "1.2.0"
 
 Step = Callable[[Any], None]  # acts on the testbed; steps.py has the precise type
 
@@ -54,6 +57,8 @@ class Situation:
     heartbeat_cable: bool = False  # n1 and n2 send heartbeats on a cable of their own
     second_path: bool = False  # vipgossip uses such a cable and the VIP's link; VRRP only the link
     follows: bool = False  # a systemd unit follows the VIP
+    pool: bool = False  # the VIP is a pool address; the service is a container on every node
+    baselines: Sequence[str] = (KEEPALIVED,)  # vipgossip must serve no worse than any of them
     release: str | None = None  # the commit of an earlier vipgossip that a step installs
     # Settings of vipgossip, only where the situation is about them.
     settings: dict[str, Any] = dataclasses.field(default_factory=dict)

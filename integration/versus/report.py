@@ -8,7 +8,7 @@ from versus import judge, model
 
 NAME_WIDTH = 32
 SCORE_WIDTH = 7
-LEGEND = """Seconds without a good reply, with keepalived | with vipgossip.
+LEGEND = """Seconds without a good reply, with keepalived or the named release | with vipgossip.
 +N: N connections broke.  !: still not served at the end.  <: worse with vipgossip.
 """
 
@@ -16,13 +16,15 @@ LEGEND = """Seconds without a good reply, with keepalived | with vipgossip.
 @dataclasses.dataclass
 class Outcome:
     situation: model.Situation
-    keepalived: model.Result
+    baselines: dict[str, model.Result]  # by product
     vipgossip: model.Result
     stall_ms: float  # the machine's longest stall meanwhile
 
     @property
     def problems(self) -> list[str]:
-        return judge.problems(self.situation, self.keepalived, self.vipgossip)
+        found = (problem for product, baseline in self.baselines.items()
+                 for problem in judge.problems(self.situation, product, baseline, self.vipgossip))
+        return list(dict.fromkeys(found))
 
 
 def heading() -> str:
@@ -30,24 +32,31 @@ def heading() -> str:
     return f"{LEGEND}\n{'situation':{NAME_WIDTH}}{titles} result"
 
 
-def cell(keepalived: model.Score | None, vipgossip: model.Score | None) -> str:
-    left, right = (judge.describe(one) if one else "-" for one in (keepalived, vipgossip))
-    if keepalived and vipgossip and judge.is_worse(keepalived, vipgossip):
+def cell(baseline: model.Score | None, vipgossip: model.Score | None) -> str:
+    left, right = (judge.describe(one) if one else "-" for one in (baseline, vipgossip))
+    if baseline and vipgossip and judge.is_worse(baseline, vipgossip):
         right += " <"
     return f"{left:>{SCORE_WIDTH}} | {right:{SCORE_WIDTH + 1}}"
 
 
+def comparisons(outcome: Outcome) -> Iterator[tuple[str, str]]:
+    """Yields a title and the cells for each baseline and each group of clients."""
+    ours = outcome.vipgossip.scores
+    for product, baseline in outcome.baselines.items():
+        theirs = baseline.scores
+        for label in dict.fromkeys(["", *theirs, *ours]):
+            title = label if product == model.KEEPALIVED else f"{product} {label}".rstrip()
+            yield title, "".join(cell(theirs.get(label, {}).get(kind),
+                                      ours.get(label, {}).get(kind)) for kind in model.KINDS)
+
+
 def rows(outcome: Outcome) -> Iterator[str]:
-    """Yields a row for the situation, and one for each further group of clients."""
-    theirs, ours = outcome.keepalived.scores, outcome.vipgossip.scores
-    for label in dict.fromkeys(["", *theirs, *ours]):
-        cells = "".join(cell(theirs.get(label, {}).get(kind), ours.get(label, {}).get(kind))
-                        for kind in model.KINDS)
-        if label:
-            yield f"  {label:{NAME_WIDTH - 2}}{cells}".rstrip()
-        else:
-            verdict = "FAILED" if outcome.problems else "ok"
-            yield f"{outcome.situation.name:{NAME_WIDTH}}{cells} {verdict}"
+    """Yields a row for the situation, and one for each further comparison."""
+    found = dict(comparisons(outcome))
+    cells = found.pop("", cell(None, None) * len(model.KINDS))
+    yield f"{outcome.situation.name:{NAME_WIDTH}}{cells} {'FAILED' if outcome.problems else 'ok'}"
+    for title, cells in found.items():
+        yield f"  {title:{NAME_WIDTH - 2}}{cells}".rstrip()
 
 
 def failure(outcome: Outcome) -> str:

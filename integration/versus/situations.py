@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""The table. In each situation n1 holds the VIP and serves all clients when the story begins."""
+"""Situations beside keepalived. In each, n1 holds the VIP and serves all clients at first."""
 from lab import earlier
 from versus.model import BACKEND, HEALTH_URL, PORT, VIP, Clients, Situation, Step
 from versus.steps import (
@@ -402,4 +402,3 @@ BLOCKED_PORTS = [
 
 ALL = (PLANNED_MOVES + ONE_SERVER + HEALTH_CHECKS + ELECTIONS + ADDRESSES + OPERATIONS
        + WHO_CAN_SERVE + BLOCKED_PORTS)
-BY_NAME = {one.name: one for one in ALL}

@@ -62,6 +62,13 @@ def undrain(bed: Testbed, name: str) -> None:
 
 
 @step
+def take(bed: Testbed, name: str) -> None:
+    """Requests the VIP, which may be refused. keepalived has no such command."""
+    if isinstance(node := bed.daemons[name], daemon.Vipgossip):
+        node.tool("take", "web")
+
+
+@step
 def restart_drained(bed: Testbed, name: str) -> None:
     bed.daemons[name].restart_drained()
 
@@ -96,6 +103,7 @@ def freeze(bed: Testbed, name: str, seconds: float) -> None:
 def downgrade(bed: Testbed, name: str) -> None:
     if isinstance(node := bed.daemons[name], daemon.Vipgossip):
         node.programs = earlier.programs(bed.situation.release)
+        configs.configure(node, bed.situation, bed.key, {})
 
 
 @step
@@ -192,6 +200,24 @@ def connect_from_vip(bed: Testbed) -> None:
     for host in hosts(bed, "nodes"):
         host.ns.sysctl(net__ipv4__ip_nonlocal_bind=1)
         bed.servers[host.name].backend = (bed.situation.vip, bed.net.hosts[model.BACKEND].v4)
+
+
+@step
+def end_container(bed: Testbed, name: str) -> None:
+    bed.servers[name].works = False
+    bed.containers[name].end()
+
+
+@step
+def start_container(bed: Testbed, name: str) -> None:
+    bed.servers[name].works = True
+    bed.containers[name] = bed.containers[name].engine.tenant("web", bed.situation.vip)
+
+
+@step
+def signal_container(bed: Testbed, name: str) -> None:
+    """Sends the stop signal. The container serves until it ends."""
+    bed.containers[name].kill(signal.SIGTERM)
 
 
 # The host.

@@ -7,7 +7,7 @@ import tempfile
 import time
 import traceback
 
-from lab import cluster, daemon, network
+from lab import cluster, daemon, mock_docker, network
 from versus import clients, configs, eventloop, model, server, units
 
 START_S = 20
@@ -36,11 +36,14 @@ class Testbed:
         self.names = [f"n{i}" for i in range(1, situation.nodes + 1)]
         self.daemons: dict[str, daemon.Product] = {}
         self.servers: dict[str, server.Server] = {}
+        self.containers: dict[str, mock_docker.Container] = {}  # the newest of each node
         self.groups: list[clients.Group] = []
         self.clock = 0.0  # the moment that the story has reached
         for name in self.names:
             self.install(name, product)
             self.add_server(name)
+            if situation.pool:
+                self.add_docker(name)
         if situation.heartbeat_cable or situation.second_path:
             self.net.add_cables(self.names)
 
@@ -58,6 +61,11 @@ class Testbed:
         self.cleanup.callback(lambda: self.loop.call(self.servers[name].stop()))
         if self.situation.follows:
             self.servers[name].may_run = functools.partial(self.storage.runs_on, name)
+
+    def add_docker(self, name: str) -> None:
+        engine = mock_docker.Engine(configs.docker_socket(self.directory, name))
+        self.cleanup.callback(engine.close)
+        self.containers[name] = engine.tenant("web", self.situation.vip)
 
     def add_clients(self, spec: model.Clients) -> clients.Group:
         group = clients.Group(spec, self.net.hosts[spec.host].ns,

@@ -4,11 +4,10 @@ import pickle
 import signal
 import sys
 
-from lab import daemon
-from versus import situations, testbed
+from versus import products, table, testbed
 
 if __name__ == "__main__":
     # An exit unwinds the stack, which removes the namespaces.
     signal.signal(signal.SIGTERM, lambda number, _frame: sys.exit(128 + number))
-    result = testbed.run(situations.BY_NAME[sys.argv[1]], daemon.PRODUCTS[sys.argv[2]])
+    result = testbed.run(table.BY_NAME[sys.argv[1]], products.BY_LABEL[sys.argv[2]])
     pickle.dump(result, sys.stdout.buffer)

@@ -1,0 +1,6 @@
+# SPDX-License-Identifier: MIT
+"""All situations, in the order in which they run."""
+from versus import combinations, situations
+
+ALL = situations.ALL + combinations.ALL
+BY_NAME = {one.name: one for one in ALL}

@@ -8,11 +8,6 @@
 #include "health/tenancy.h"
 #include "membership/members.h"
 
-static uint8_t node_flags(const struct core *core, uint8_t node)
-{
-    return node == core->config.self ? core->draft.flags : core->members[node].record.flags;
-}
-
 static uint8_t tier_of(uint8_t flags, const struct record_vip *entry)
 {
     if ((flags & RECORD_DRAINED) != 0 || entry->drained != 0)
@@ -23,7 +18,7 @@ static uint8_t tier_of(uint8_t flags, const struct record_vip *entry)
 
 uint8_t election_tier(const struct core *core, uint8_t vip, uint8_t node)
 {
-    return tier_of(node_flags(core, node), members_entry(core, node, vip));
+    return tier_of(members_flags(core, node), members_entry(core, node, vip));
 }
 
 /* Returns true if no live node outside `excluded` claims, holds or is releasing the VIP. */
@@ -42,6 +37,14 @@ static bool is_incumbent(const struct core *core, uint8_t vip, uint8_t node, enu
              members_receiving(core, members_in_states(core, vip, IN_STATE(VIP_HOLDING))) == 0));
 }
 
+/* Does a live node outside `excluded` claim or hold the VIP? One that is releasing it does not
+ * count, so that all VIPs of a node that shuts down are elected at the same moment. */
+static bool is_wanted_elsewhere(const struct core *core, uint8_t vip, uint64_t excluded)
+{
+    const unsigned states = IN_STATE(VIP_CLAIMING) | IN_STATE(VIP_HOLDING);
+    return members_receiving(core, members_in_states(core, vip, states) & ~excluded) != 0;
+}
+
 /* Is the node a live, ready candidate in the same mode? In quorum mode it must also hear a majority
  * [SPEC R51]. */
 static bool is_eligible(const struct core *core, uint8_t vip, uint8_t node, uint64_t excluded)
@@ -55,10 +58,10 @@ static bool is_eligible(const struct core *core, uint8_t vip, uint8_t node, uint
         return false;
     if (members_receiving(core, BIT(node)) == 0)
         return false;
-    if (config->mode == VIP_QUORUM && (node_flags(core, node) & RECORD_SEES_MAJORITY) == 0)
+    if (config->mode == VIP_QUORUM && (members_flags(core, node) & RECORD_SEES_MAJORITY) == 0)
         return false;
     return entry->ready != VIP_READY_VACANT || is_incumbent(core, vip, node, entry->state) ||
-           election_is_vacant(core, vip, excluded | BIT(node));
+           !is_wanted_elsewhere(core, vip, excluded | BIT(node));
 }
 
 /* Returns the successor that has recently failed to take the VIP from this node, or NODE_NONE. Only
@@ -136,7 +139,7 @@ static struct rank rank_of(const struct core *core, uint8_t vip, uint8_t node)
 {
     const struct core_vip *config = &core->config.vips[vip];
     const struct record_vip *entry = members_entry(core, node, vip);
-    const uint8_t tier = tier_of(node_flags(core, node), entry);
+    const uint8_t tier = tier_of(members_flags(core, node), entry);
     const bool has_vip = is_incumbent(core, vip, node, entry->state);
     const uint8_t shortfall = config->is_pooled ? tenancy_shortfall(core, vip, node) : 0;
     return (struct rank){{

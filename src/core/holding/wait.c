@@ -92,13 +92,6 @@ static struct mono recheck_ends(const struct core *core, uint8_t vip)
     return NO_WAIT;
 }
 
-/* Does a better node only await the end of a release? */
-static bool is_outranked_after_release(const struct core *core, uint8_t vip)
-{
-    const uint64_t releasing = members_in_states(core, vip, IN_STATE(VIP_RELEASING));
-    return releasing != 0 && election_best(core, vip, releasing) != core->config.self;
-}
-
 /* A holder of an older version releases at once, so the claimant waits in its place. */
 static struct mono settled_for_older_holder(const struct core *core, uint8_t vip)
 {
@@ -119,7 +112,6 @@ struct wait wait_for_claim(const struct core *core, uint8_t vip)
         {WAIT_HELLO, as_long_as(core_is_in_hello(core, vip))},
         {WAIT_SILENT_HOLDER, as_long_as(why_failover_waits(core, vip) != REASON_NONE)},
         {WAIT_RELOAD, as_long_as(core->retired != 0 && core->arbiters[vip].holder != NODE_NONE)},
-        {WAIT_RELEASE, as_long_as(is_outranked_after_release(core, vip))},
         {WAIT_SPREAD, spread_awaits_peers(core, vip)},
         {WAIT_LINK_TEST, reach_test_ends(core, vip, holder, tests_began(core, vip))},
         {WAIT_RECHECK, recheck_ends(core, vip)},

@@ -11,7 +11,6 @@ enum wait_reason {
     WAIT_SILENT_HOLDER,
     /* The election may be about to change. */
     WAIT_RELOAD,
-    WAIT_RELEASE,
     WAIT_SPREAD,
     /* The node makes sure that it should replace a live holder. These run side by side. */
     WAIT_LINK_TEST,

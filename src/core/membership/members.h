@@ -47,6 +47,11 @@ void members_set_state(struct core *core, uint8_t node, enum member_state state,
                        enum reason reason);
 /* Returns the VIP's entry in the node's record (core->draft for this node), or NULL. */
 const struct record_vip *members_entry(const struct core *core, uint8_t node, uint8_t vip);
+/* Returns the flags of the node's record (core->draft for this node). */
+static inline uint8_t members_flags(const struct core *core, uint8_t node)
+{
+    return node == core->config.self ? core->draft.flags : core->members[node].record.flags;
+}
 /* Notes that the node's current run (incarnation) has announced that it is ending. */
 void members_end_incarnation(struct core *core, uint8_t node);
 /* Makes `incarnation` the node's current run, in place of the previous one [SPEC R23]. */

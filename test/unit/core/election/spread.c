@@ -547,6 +547,28 @@ static void test_a_returning_node_gets_back_what_it_had(void **state)
     }
 }
 
+static void test_a_shutdown_moves_each_vip_once_although_the_others_are_delayed(void **state)
+{
+    (void)state;
+    for (uint64_t seed = 1; seed <= 119; seed += 2) {
+        struct cluster_config config = spreading(seed);
+        config.node_count = 4;
+        config.vip_count = (uint8_t)(7 + seed % 23);
+        config.preempt_delay_ns = 60 * NS_PER_S;
+        config.configure = seed % 4 == 1 ? group_two_vips : NULL;
+        struct cluster *cluster = start(&config);
+        const uint8_t node = (uint8_t)__builtin_ctzll(cluster_holders(cluster, 0));
+        const uint64_t had = vips_on(cluster, node);
+        cluster_set_conditions(cluster, &(struct cluster_conditions){.delay_spread_ns = NS_PER_MS});
+        cluster_mark(cluster);
+        cluster_stop(cluster, node);
+        settle(cluster);
+        assert_int_equal(cluster_takeovers(cluster), __builtin_popcountll(had));
+        assert_smooth(cluster, T_NS / 4);
+        cluster_free(cluster);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -571,6 +593,7 @@ int main(void)
         cmocka_unit_test(test_a_service_that_fails_and_recovers_moves_only_its_own_vip),
         cmocka_unit_test(test_adding_a_vip_moves_no_other),
         cmocka_unit_test(test_a_returning_node_gets_back_what_it_had),
+        cmocka_unit_test(test_a_shutdown_moves_each_vip_once_although_the_others_are_delayed),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

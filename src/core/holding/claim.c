@@ -276,6 +276,15 @@ static enum reason claim_reason(const struct core *core, uint8_t vip)
     return gone != REASON_NONE ? gone : REASON_VACANT;
 }
 
+/* Has another node claimed the vacant VIP for a whole lease? Each of the two renews promises that
+ * the other needs, so neither may ever get a majority [SPEC R98]. */
+static bool are_votes_split(const struct core *core, uint8_t vip)
+{
+    const struct arbiter *arbiter = &core->arbiters[vip];
+    return arbiter->claimants != 0 &&
+           mono_elapsed(core->now, arbiter->waits_since) >= core->config.vips[vip].lease_ns;
+}
+
 void claim_step(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
@@ -315,7 +324,8 @@ void claim_step(struct core *core, uint8_t vip)
         return;
     }
     if (lease_is_needed(core, vip) && !tally_has_time_to_add(core, vip)) {
-        const enum reason fails = candidate_request_votes(core, vip);
+        const enum reason fails =
+            are_votes_split(core, vip) ? REASON_NO_MAJORITY : candidate_request_votes(core, vip);
         if (fails != REASON_NONE)
             vip_withdraw(core, vip, fails);
         return;

@@ -245,6 +245,26 @@ static void test_a_holder_sees_the_majority_that_votes_for_it(void **unused)
     free(core);
 }
 
+/* Node 1 has released the VIP to this node, and wants it back [SPEC R65]. */
+static void test_a_claimant_gives_up_after_a_lease_of_split_votes(void **unused)
+{
+    (void)unused;
+    struct core *core = claiming_core(3);
+    const struct mono began = core->now;
+    for (uint64_t seq = 2; core->arbiters[0].state == VIP_CLAIMING && seq < 100; seq++) {
+        for (uint8_t node = 1; node < 3; node++) {
+            const struct record record =
+                quorum_record(node, seq, node == 1 ? VIP_CLAIMING : VIP_STANDBY);
+            hear(core, node, &record);
+            refuse_for(core, node, 1, LEASE_NS / NS_PER_MS);
+        }
+        run(core, T_NS / 2);
+    }
+    assert_int_equal(core->arbiters[0].reason, REASON_NO_MAJORITY);
+    assert_in_range(mono_elapsed(core->now, began), LEASE_NS, LEASE_NS + T_NS);
+    free(core);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -261,6 +281,7 @@ int main(void)
         cmocka_unit_test(test_who_is_not_heard_by_a_majority_does_not_claim),
         cmocka_unit_test(test_who_hears_the_majority_through_others_does_not_claim),
         cmocka_unit_test(test_a_holder_sees_the_majority_that_votes_for_it),
+        cmocka_unit_test(test_a_claimant_gives_up_after_a_lease_of_split_votes),
     };
     return cmocka_run_group_tests_name("core_asking", tests, NULL, NULL);
 }

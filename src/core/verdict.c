@@ -124,9 +124,7 @@ static bool has_unheard_holder(const struct subject *subject)
 
 static bool fails_general_check(const struct core *core, uint8_t node)
 {
-    const struct record *record =
-        node == core->config.self ? &core->draft : &core->members[node].record;
-    return (record->flags & RECORD_HEALTHY) == 0;
+    return (members_flags(core, node) & RECORD_HEALTHY) == 0;
 }
 
 /* Unlike the tier, this also shows the health of a drained node. */
@@ -192,15 +190,19 @@ static bool awaits_checks(const struct subject *subject)
 static struct finding judge_protection(const struct subject *subject)
 {
     const struct core *core = subject->core;
-    if (core_view_standbys(core, subject->vip).ready != 0)
+    const struct standby_view standbys = core_view_standbys(core, subject->vip);
+    if (standbys.ready != 0)
         return found(VERDICT_SERVED, CAUSE_NONE, BIT(subject->holder));
     if (may_be_isolated(subject))
         return passing(found(VERDICT_UNKNOWN, CAUSE_ISOLATED, 0));
     if (lacks_spare_vote(subject))
         return found(VERDICT_UNPROTECTED, CAUSE_NO_QUORUM, core->nodes & ~members_live(core));
     struct finding ret = blame_candidates(subject, VERDICT_UNPROTECTED, BIT(subject->holder));
+    /* Without fail_open, a drained node does not take over even as the last resort. */
+    const bool has_last_resort = (ret.nodes[CAUSE_DRAINED] & standbys.excused) != 0;
     ret.is_intended = ret.cause == CAUSE_NO_ROLE || ret.cause == CAUSE_NO_CONTAINER ||
-                      ret.cause == CAUSE_DRAINED || ret.cause == CAUSE_NO_CANDIDATE;
+                      ret.cause == CAUSE_NO_CANDIDATE ||
+                      (ret.cause == CAUSE_DRAINED && has_last_resort);
     /* A standby is briefly not ready after a stall, or while its votes are renewed. */
     ret.may_pass = ret.cause == CAUSE_NOT_READY || awaits_checks(subject);
     return ret;

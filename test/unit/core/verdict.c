@@ -241,6 +241,20 @@ static void test_a_stale_report_of_the_former_holder_is_no_split_brain(void **st
     }
 }
 
+static void test_a_drained_standby_that_would_not_take_over_is_missed(void **state)
+{
+    (void)state;
+    struct cluster_config config = ranked(1);
+    config.node_count = 2;
+    config.fail_open = false;
+    struct watch watch = {.cluster = start(&config)};
+    cluster_condition(watch.cluster, B, true, true);
+    run(&watch, SECONDS(1));
+    expect(&watch, A, "unprotected", "drained");
+    assert_false(watch.verdicts[A].is_intended);
+    cluster_free(watch.cluster);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -254,6 +268,7 @@ int main(void)
         cmocka_unit_test(test_an_unreachable_holder_is_an_outage_soon_after_the_first_miss),
         cmocka_unit_test(test_a_former_holder_that_is_not_heard_is_no_split_brain),
         cmocka_unit_test(test_a_stale_report_of_the_former_holder_is_no_split_brain),
+        cmocka_unit_test(test_a_drained_standby_that_would_not_take_over_is_missed),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -304,6 +304,7 @@ void core_step(struct core *core, const struct event *event, struct actions *ret
     ret->count = 0;
     ret->send = 0;
     ret->is_heartbeat = false;
+    ret->has_news = false;
     core->actions = ret;
     read_clocks(core, event);
     /* A long gap between steps may be a stall, even if no deadline has passed. */

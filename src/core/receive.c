@@ -83,6 +83,7 @@ static void apply_record(struct core *core, const struct message_in *message,
     bool is_new = update->before != NULL && !means_the_same(update->before, &member->record);
     records_note_arrival(core, node, message, update->sent);
     core->dirty |= is_new;
+    core->actions->has_news |= is_new;
     if ((member->record.flags & RECORD_LEAVING) != 0) {
         gossip_pass_on(core, node, peer);
         handle_leave(core, node);

@@ -261,6 +261,7 @@ void step_feed(struct engine *engine, struct event *event)
     event->raw = clock_raw();
     evidence_step(&engine->evidence, engine->now);
     core_step(engine->core, event, &engine->actions);
+    engine->verdicts_are_stale |= engine->actions.has_news;
     const bool sent = execute_actions(engine);
     if (core_epoch(engine->core) != 0) /* only routed VIPs have epochs */
         state_link_store_epoch(&engine->state, core_epoch(engine->core));

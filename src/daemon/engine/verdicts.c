@@ -3,7 +3,6 @@
 #include "internal.h"
 
 #include <stdio.h>
-#include <string.h>
 
 /* The changes of one move come in a burst, and the move should not wait for their verdict. */
 #define BURST_NS (20 * NS_PER_MS)

@@ -251,6 +251,24 @@ static void test_a_node_that_leaves_declares_nobody_dead(void **unused)
     free(core);
 }
 
+static void test_only_a_record_that_says_something_new_is_news(void **unused)
+{
+    (void)unused;
+    struct core *core = new_core();
+    struct record record = record_of(1, 10, VIP_STANDBY);
+    hear(core, 1, &record);
+    record.seq++;
+    hear(core, 1, &record);
+    assert_false(actions.has_news);
+    record.seq++;
+    record.vips[0].drained = 1;
+    hear(core, 1, &record);
+    assert_true(actions.has_news);
+    tick(core, T_NS);
+    assert_false(actions.has_news);
+    free(core);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -267,6 +285,7 @@ int main(void)
         cmocka_unit_test(test_a_renewal_of_another_incarnation_causes_an_ask),
         cmocka_unit_test(test_a_heartbeat_after_the_own_deadline_renews_nothing),
         cmocka_unit_test(test_a_node_that_leaves_declares_nobody_dead),
+        cmocka_unit_test(test_only_a_record_that_says_something_new_is_news),
     };
     return cmocka_run_group_tests_name("core_renewal", tests, NULL, NULL);
 }

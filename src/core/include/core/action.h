@@ -259,6 +259,7 @@ struct action {
 struct actions {
     uint64_t send;     /* bitmask of nodes */
     bool is_heartbeat; /* the step sends a heartbeat; if that fails, report EVENT_MUTE */
+    bool has_news;     /* a peer's record says something new */
     uint32_t count;
     struct action items[ACTIONS_MAX];
     struct message_out out[NODES_MAX];

@@ -45,8 +45,8 @@ def test_a_longer_outage_a_needless_reset_and_a_hang_are_worse(keepalived, vipgo
                                  result(Score(), node=None)])
 def test_a_run_that_breaks_or_ends_on_the_wrong_node_fails_for_either_product(bad):
     good = result(Score(0, 0, "n2"))
-    assert judge.problems(POWER_CUT, "keepalived", bad, good)[0].startswith("keepalived: ")
-    assert judge.problems(POWER_CUT, "keepalived", good, bad)[0].startswith("vipgossip: ")
+    assert judge.problems(POWER_CUT, {"keepalived": bad}, good)[0].startswith("keepalived: ")
+    assert judge.problems(POWER_CUT, {"keepalived": good}, bad)[0].startswith("vipgossip: ")
 
 
 def test_serving_worse_than_an_earlier_release_fails_although_keepalived_is_no_better():

@@ -6,7 +6,7 @@ from lab import earlier
 from versus import model
 from versus.model import BACKEND, KEEPALIVED, V1_2, Step
 from versus.situations import (
-    APP, GATEWAY, KEEPS, LATER_CLIENTS, N1_IS_SHUT_DOWN, PORT_BLOCKS, POWER_CUT, QUORUM, RECOVERY,
+    APP, GATEWAY, KEEPS, N1_IS_SHUT_DOWN, PORT_BLOCKS, POWER_CUT, QUORUM, RECOVERY,
     SWITCHOVER, behind_blocked_port)
 from versus.steps import (
     add_backend, after_check, boot, break_service, carrier, delay_checks, downgrade, drain, edit,
@@ -35,36 +35,37 @@ def spread_among(names: str) -> list[Step]:
             for one in (edit(name, **settings), reload(name), wait(0.7))]
 
 
+# Clients wait for a paused holder, as with keepalived. 1.2.0 failed over, and reset them twice.
+Tolerated = functools.partial(Situation, settings=TOLERANT, baselines=(KEEPALIVED,))
+
 PAUSES = [
-    Situation("pause-with-virtual-mac", "The holder of a VIP with a virtual MAC is paused.",
-              [*snapshot("n1"), wait(5)], "n1", virtual_mac=True, settings=TOLERANT),
-    Situation("pause-with-service", "The holder is paused. A service follows its IPv6 VIP.",
-              [*snapshot("n1"), wait(5)], "n1", follows=True, address="fd77::100",
-              settings=TOLERANT),
-    Situation("pause-with-second-path", "Heartbeats have two paths. The holder is paused twice.",
+    Tolerated("pause-with-virtual-mac", "The holder of a VIP with a virtual MAC is paused.",
+              [*snapshot("n1"), wait(5)], "n1", virtual_mac=True),
+    Tolerated("pause-with-service", "The holder is paused. A service follows its IPv6 VIP.",
+              [*snapshot("n1"), wait(5)], "n1", follows=True, address="fd77::100"),
+    Tolerated("pause-with-second-path", "Heartbeats have two paths. The holder is paused twice.",
               [*snapshot("n1"), wait(1), *snapshot("n1"), wait(5)], "n1", second_path=True,
-              setup=[GATEWAY], settings=TOLERANT),
-    Situation("pause-with-spread", "With spread, each node is paused in turn.",
-              [*spread_among("n1 n2"), *snapshot("n2"), wait(2), *snapshot("n1"), wait(5)], "n1",
-              settings=TOLERANT),
+              setup=[GATEWAY]),
+    Tolerated("pause-with-spread", "With spread, each node is paused in turn.",
+              [*spread_among("n1 n2"), *snapshot("n2"), wait(2), *snapshot("n1"), wait(5)], "n1"),
+    Tolerated("service-fails-in-pause", "The holder's service does not survive a pause.",
+              [after_check("n1"), *snapshot("n1", break_service("n1")), RECOVERY], "n2",
+              check_weight=0),
+    Tolerated("pause-beside-1.2.0", "The standby runs 1.2.0. The holder is paused, then drained.",
+              [*snapshot("n1"), wait(3), *SWITCHOVER], "n2", setup=[downgrade("n2")]),
+    # A node that starts cannot know of the paused holder. Only the recovery is judged.
+    Tolerated("standby-restarts-in-pause", "The standby restarts while the holder is paused.",
+              [*snapshot("n1", stop("n2"), start("n2")), wait(6), forget_arp(), wait(3)], "n1",
+              baselines=()),
     Situation("drain-beside-paused-standby", "The holder is drained while the next node is paused.",
               [*snapshot("n2", drain("n1")), RECOVERY], "n2", nodes=3, settings=TOLERANT),
     Situation("stop-beside-paused-standby", "The holder stops while its only standby is paused.",
               [*snapshot("n2", stop("n1")), RECOVERY], "n2", settings=TOLERANT),
-    Situation("standby-restarts-in-pause", "The standby restarts while the holder is paused.",
-              [*snapshot("n1", stop("n2"), start("n2")), wait(6), forget_arp(), wait(3)], "n1",
-              settings=TOLERANT),
-    Situation("service-fails-in-pause", "The holder's service does not survive a pause.",
-              [after_check("n1"), *snapshot("n1", break_service("n1")), RECOVERY], "n2",
-              check_weight=0, settings=TOLERANT),
     Situation("tolerance-is-removed", "A reload removes pause_tolerance. Then the holder dies.",
               [edit("n1", pause_tolerance=None), reload("n1"), wait(1), *POWER_CUT], "n2",
               settings=TOLERANT),
     Situation("tolerant-daemon-is-killed", "With pause_tolerance, a killed daemon restarts in 1 s.",
               [kill("n1"), wait(1), start("n1"), wait(9)], "n1", settings=TOLERANT),
-    Situation("pause-beside-1.2.0", "The standby runs 1.2.0. The holder is paused, then drained.",
-              [*snapshot("n1"), wait(3), *SWITCHOVER], "n2", setup=[downgrade("n2")],
-              settings=TOLERANT),
 ]
 
 TwoPaths = functools.partial(Situation, second_path=True, setup=[GATEWAY])
@@ -74,9 +75,10 @@ BLOCKED_PORTS = [
              PORT_BLOCKS, "n2", virtual_mac=True),
     TwoPaths("port-blocks-during-delay", "The holder's port blocks in the standby's preempt_delay.",
              PORT_BLOCKS, "n2", preempt_delay_s=60),
+    # keepalived's n1 was master all along, and does not announce the VIP again.
     TwoPaths("port-returns-standby-dies", "n1's port blocks. It returns, and n2 dies at once.",
-             [forwarding("n1", False), wait(6), LATER_CLIENTS, forwarding("n1", True),
-              forwarding("n2-cable", False), power_off("n2"), RECOVERY], "n1"),
+             [forwarding("n1", False), wait(6), forwarding("n1", True),
+              forwarding("n2-cable", False), power_off("n2"), RECOVERY], "n1", baselines=(V1_2,)),
     TwoPaths("drain-beside-blocked-standby", "The next node's port blocks. The holder is drained.",
              [forwarding("n2", False), wait(1), drain("n1"), RECOVERY], "n3", nodes=3),
     TwoPaths("stop-beside-blocked-standby", "The next node's port blocks. The holder stops.",
@@ -93,18 +95,18 @@ BLOCKED_PORTS = [
              [carrier("n1 n2", False), wait(3), carrier("n1 n2", True), wait(12)], "n1"),
     Situation("slow-port-with-virtual-mac", "Without preemption, n1 boots on a slow port.",
               [*N1_IS_SHUT_DOWN, *behind_blocked_port("n1", boot("n1"), wait(2)), RECOVERY], None,
-              preempts=False, virtual_mac=True),
+              preempts=False, virtual_mac=True, baselines=(V1_2,)),
 ]
-
-N1_RECOVERS = [wait(2), after_check("n1"), break_service("n1"), wait(5), LATER_CLIENTS,
-               fix_service("n1"), wait(4)]
 
 CHECKS_AND_MOVES = [
     Situation("holder-dies-after-recovery", "n1 has recovered and waits for its delay. n2 dies.",
-              [*N1_RECOVERS, power_off("n2"), RECOVERY], "n1", check_weight=0, preempt_delay_s=6),
+              [wait(2), after_check("n1"), break_service("n1"), wait(5), fix_service("n1"), wait(4),
+               power_off("n2"), RECOVERY], "n1", check_weight=0, preempt_delay_s=6),
+    # In 1.2.0 a recovery started no delay, so n1 holds the VIP again before n2 fails.
     Situation("weight-fails-after-recovery", "n1 has recovered. A check with a weight fails on n2.",
-              [*N1_RECOVERS, after_check("n2"), break_service("n2"), wait(12)], "n1",
-              check_weight=-150, preempt_delay_s=6),
+              [wait(2), after_check("n1"), break_service("n1"), wait(14), fix_service("n1"),
+               wait(3), after_check("n2"), break_service("n2"), wait(12)], "n1",
+              check_weight=-150, preempt_delay_s=6, baselines=(KEEPALIVED,)),
     Situation("drain-to-busy-standby", "The holder is drained. The standby's check takes 0.7 s.",
               [delay_checks("n2", 0.7), wait(4), *SWITCHOVER], "n2", check_weight=0),
     Situation("drain-is-undone-at-once", "With keep_connections, three drains end after 20 ms.",
@@ -120,9 +122,10 @@ CHECKS_AND_MOVES = [
     Situation("webhook-is-unreachable", "The webhook hangs. A drain, a restart and a power cut.",
               [drain("n1"), wait(2), undrain("n1"), wait(5), stop("n1"), start("n1"), wait(6),
                *POWER_CUT], "n2", settings=DEAD_WEBHOOK),
+    # The last node waits 2 s for the receiver of its report of the outage.
     Situation("last-node-restarts-with-webhook", "The webhook hangs. The last daemon restarts.",
               [stop("n2"), wait(2), stop("n1"), start("n1"), RECOVERY], "n1",
-              settings=DEAD_WEBHOOK),
+              settings=DEAD_WEBHOOK, baselines=(KEEPALIVED,)),
 ]
 
 # keepalived follows the container with a health check.
@@ -130,7 +133,7 @@ Pool = functools.partial(Situation, pool=True, check_weight=0)
 
 POOLS = [
     Pool("pool-holder-is-paused", "The holder of a pool address is paused.",
-         [*snapshot("n1"), wait(5)], "n1", settings=TOLERANT),
+         [*snapshot("n1"), wait(5)], "n1", settings=TOLERANT, baselines=(KEEPALIVED,)),
     Pool("pool-ends-beside-paused-node", "The holder's container ends while n2 is paused.",
          [*snapshot("n2", end_container("n1")), RECOVERY], "n2", nodes=3, settings=TOLERANT),
     Pool("pool-port-blocks", "Heartbeats have two paths. The port of a pool's holder blocks.",

@@ -39,15 +39,21 @@ def run_problems(situation: model.Situation, product: str, result: model.Result)
                + (f", expected {situation.ends_on}" if situation.ends_on else ""))
 
 
-def problems(situation: model.Situation, product: str, baseline: model.Result,
-             vipgossip: model.Result) -> list[str]:
-    """Returns why the situation fails beside that product; nothing if it passes."""
-    found = [*run_problems(situation, product, baseline),
-             *run_problems(situation, "vipgossip", vipgossip)]
+def worse_clients(product: str, baseline: model.Result, vipgossip: model.Result) -> Iterator[str]:
     for label, scores in vipgossip.scores.items():
         for kind, theirs in baseline.scores.get(label, {}).items():
             if is_worse(theirs, scores[kind]):
                 client = f"{kind} ({label})" if label else kind
-                found.append(f"{client}: {describe(scores[kind])} with vipgossip, "
-                             f"{describe(theirs)} with {product}")
+                yield (f"{client}: {describe(scores[kind])} with vipgossip, "
+                       f"{describe(theirs)} with {product}")
+
+
+def problems(situation: model.Situation, baselines: dict[str, model.Result],
+             vipgossip: model.Result) -> list[str]:
+    """Returns why the situation fails; nothing if it passes."""
+    found: list[str] = []
+    for product, result in {**baselines, "vipgossip": vipgossip}.items():
+        found += run_problems(situation, product, result)
+    for product, baseline in baselines.items():
+        found += worse_clients(product, baseline, vipgossip)
     return found

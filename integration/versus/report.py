@@ -22,9 +22,7 @@ class Outcome:
 
     @property
     def problems(self) -> list[str]:
-        found = (problem for product, baseline in self.baselines.items()
-                 for problem in judge.problems(self.situation, product, baseline, self.vipgossip))
-        return list(dict.fromkeys(found))
+        return judge.problems(self.situation, self.baselines, self.vipgossip)
 
 
 def heading() -> str:
@@ -53,7 +51,8 @@ def comparisons(outcome: Outcome) -> Iterator[tuple[str, str]]:
 def rows(outcome: Outcome) -> Iterator[str]:
     """Yields a row for the situation, and one for each further comparison."""
     found = dict(comparisons(outcome))
-    cells = found.pop("", cell(None, None) * len(model.KINDS))
+    own = outcome.vipgossip.scores.get("", {})
+    cells = found.pop("", "".join(cell(None, own.get(kind)) for kind in model.KINDS))
     yield f"{outcome.situation.name:{NAME_WIDTH}}{cells} {'FAILED' if outcome.problems else 'ok'}"
     for title, cells in found.items():
         yield f"  {title:{NAME_WIDTH - 2}}{cells}".rstrip()

@@ -204,13 +204,13 @@ def connect_from_vip(bed: Testbed) -> None:
 
 @step
 def end_container(bed: Testbed, name: str) -> None:
-    bed.servers[name].works = False
+    bed.loop.call(bed.servers[name].stop())
     bed.containers[name].end()
 
 
 @step
 def start_container(bed: Testbed, name: str) -> None:
-    bed.servers[name].works = True
+    bed.loop.call(bed.servers[name].start())
     bed.containers[name] = bed.containers[name].engine.tenant("web", bed.situation.vip)
 
 

@@ -216,6 +216,7 @@ void arbiter_step(struct core *core, uint8_t vip, bool timer)
     renew_lease(core, vip);
     wait_elect(core, vip);
     observe_holder(core, vip);
+    claim_end_fault(core, vip);
 }
 
 /* Returns `at` if it is still to come and precedes `deadline`. */

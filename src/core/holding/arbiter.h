@@ -20,6 +20,7 @@ struct mono claim_successor_deadline(const struct core *core, uint8_t vip);
 void claim_answered(struct core *core, uint8_t vip, uint64_t mac);
 void claim_handle_freed(struct core *core, uint8_t vip);
 void claim_probe_again(struct core *core, uint8_t vip);
+void claim_end_fault(struct core *core, uint8_t vip);
 
 void arbiter_step(struct core *core, uint8_t vip, bool timer);
 struct mono arbiter_deadline(const struct core *core, uint8_t vip);

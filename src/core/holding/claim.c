@@ -208,6 +208,16 @@ void claim_probe_again(struct core *core, uint8_t vip)
         vip_set_state(core, vip, VIP_STANDBY, REASON_RETRY);
 }
 
+/* Ends the fault of an address that answered, once a known holder explains that [SPEC R66]. */
+void claim_end_fault(struct core *core, uint8_t vip)
+{
+    const struct arbiter *arbiter = &core->arbiters[vip];
+    if (arbiter->state == VIP_FAULT && reason_has_mac(arbiter->reason) &&
+        !own_may_hold(core, vip) && election_holder(core, vip) != NODE_NONE &&
+        !must_probe(core, vip))
+        vip_set_state(core, vip, VIP_STANDBY, REASON_RETRY);
+}
+
 /* Restarts the wait when a new claimant appears, because that node may add the address as soon as
  * it sees no holder [SPEC R61]. */
 static void follow_claimants(struct core *core, uint8_t vip)

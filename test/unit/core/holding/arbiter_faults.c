@@ -418,6 +418,25 @@ static void test_a_last_will_of_another_incarnation_changes_nothing(void **state
     free(core);
 }
 
+static void test_the_fault_ends_when_the_host_that_answered_is_heard_as_the_holder(void **unused)
+{
+    (void)unused;
+    struct core *core = new_core();
+    core->arbiters[0].ever_held = false;
+    while (core->arbiters[0].probe_rounds == 0) {
+        tick(core, mono_elapsed(core_deadline(core), core->now));
+    }
+    core->arbiters[0].answered = true;
+    tick(core, 1000);
+    assert_int_equal(core->arbiters[0].state, VIP_FAULT);
+    struct record holder = record_of(1, 1, VIP_HOLDING);
+    holder.vips[0].unhealthy = 1;
+    hear(core, 1, &holder);
+    let_election_settle(core);
+    assert_int_equal(core->arbiters[0].state, VIP_CLAIMING);
+    free(core);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -439,6 +458,7 @@ int main(void)
         cmocka_unit_test(test_a_dead_node_rises_with_an_answer_not_with_a_datagram_held_back),
         cmocka_unit_test(test_putting_back_is_not_told_a_thousand_times),
         cmocka_unit_test(test_the_generator_is_siphash),
+        cmocka_unit_test(test_the_fault_ends_when_the_host_that_answered_is_heard_as_the_holder),
     };
     return cmocka_run_group_tests_name("core_faults", tests, NULL, NULL);
 }

@@ -14,8 +14,8 @@ UNITS = {
             "mono_before(core->now, wait_settled_at(core, vip))", "false")]},
         "a worse node claims before a delayed one has heard": {"core/holding/wait.c": [(
             "timing_claim_spacing(core->config.interval_ns) + round_trip_ns", "0")]},
-        "a worse node claims during a release": {"core/holding/wait.c": [(
-            "return releasing != 0 &&", "return false &&")]},
+        "a worse node claims during a release": {"core/election/election.c": [(
+            "states = IN_STATE(VIP_CLAIMING) | IN_STATE(VIP_HOLDING)", "states = HAS_VIP")]},
     },
     "core_gossip_bridge": {
         "a suspicion asks only some of the relays": {"core/detection/suspicion.c": [(
@@ -148,6 +148,8 @@ UNITS = {
             "(member->dead_announced & BIT(at)) != 0", "incarnation != 0")]},
     },
     "core_candidate": {
+        "split votes last for twelve requests": {"core/holding/claim.c": [(
+            "are_votes_split(core, vip) ?", "false ?")]},
         "who has granted after all stays refused": {"core/quorum/lease.c": [(
             "    lease->refused[voter] = (struct mono){0};\n", "")]},
         "who asks the wire wakes all the time": {"core/quorum/candidate.c": [(
@@ -299,6 +301,8 @@ UNITS = {
             "UNHEARD_MAX")]},
     },
     "core_arbiter_faults": {
+        "a known holder ends no fault": {"core/holding/arbiter.c": [(
+            "    claim_end_fault(core, vip);\n", "")]},
         "a node that cannot be heard claims what others may hold": {"core/holding/claim.c": [(
             " || core->mute;", ";")]},
         "a standby learns after its takeover that it cannot be heard": {
@@ -570,6 +574,7 @@ UNITS = {
             "!(ends && ", "!(")]},
     },
     "core_verdict": {
+        "every drain is intended": {"core/verdict.c": [(" && has_last_resort)", ")")]},
         "a move counts as an outage": {"core/verdict.c": [(
             "if (mono_before(now, state->due))", "if (false)")]},
         "a deaf node states its view as fact": {"core/verdict.c": [(
@@ -600,6 +605,8 @@ UNITS = {
             "members_port_is_closed(member) ? 0", "false ? 0")]},
         "a firewall's rejection voids the pause": {"core/membership/members.c": [(
             "mono_before(member->closed, member->confirmed)", "true")]},
+        "one report closes a port": {"core/membership/members.c": [(
+            "member->heard, member->closed_before)", "member->heard, member->closed)")]},
         "a paused holder is called unreachable": {"core/conflicts/verify.c": [(
             " && !holder_may_have_paused(core, vip)", "")]},
         "a VIP waits for a paused successor": {"core/election/election.c": [(

@@ -147,7 +147,7 @@ enum protocol members_protocol(const struct core *core, uint8_t node)
 
 bool members_port_is_closed(const struct member *member)
 {
-    return mono_before(member->heard, member->closed);
+    return mono_before(member->heard, member->closed_before);
 }
 
 uint64_t members_live(const struct core *core)
@@ -313,8 +313,11 @@ void members_note_closed(struct core *core, uint8_t node)
 {
     /* If this run was heard after an earlier report, a firewall rejects one of its paths. */
     struct member *member = &core->members[node];
-    if (mono_before(member->closed, member->confirmed) || members_port_is_closed(member))
+    if (mono_before(member->closed, member->confirmed) ||
+        mono_before(member->heard, member->closed)) {
+        member->closed_before = member->closed;
         member->closed = core->now;
+    }
 }
 
 void members_reload(struct core *core, const struct core_reload *reload)

@@ -30,7 +30,8 @@ enum reason members_why_holder_is_gone(const struct core *core, uint8_t vip, uin
 bool members_has_crashed(const struct core *core, uint8_t node);
 /* Returns the version that the node speaks; PROTOCOL_FIRST until its first record [SPEC D9]. */
 enum protocol members_protocol(const struct core *core, uint8_t node);
-/* Does the node's host run without its daemon? Its port is then closed [SPEC R49]. */
+/* Does the node's host run without its daemon? Its port then rejects every probe, so a single
+ * report does not count [SPEC R36]. */
 bool members_port_is_closed(const struct member *member);
 bool members_is_live(const struct core *core, uint8_t node);
 /* Is a heartbeat from the node itself, not relayed, overdue? Also true for unknown and dead nodes

@@ -24,6 +24,7 @@ struct member {
     struct mono died;           /* when it was last declared dead */
     struct mono beats_since;    /* start of its gapless run of records [SPEC R38] */
     struct mono closed;         /* last time that ICMP reported its port closed */
+    struct mono closed_before;  /* the report before that one */
     struct mono confirmed;      /* when `incarnation` was confirmed */
     uint64_t challenge;         /* the outstanding challenge; 0: none */
     struct mono challenged[2];  /* when it was last challenged: directly, and by relay */

@@ -142,7 +142,7 @@ static void test_a_death_costs_at_most_the_tolerance_and_an_interval(void **unus
     for_each_trial(check_deaths);
 }
 
-/* The first probe, after the grace period, finds the port closed. */
+/* The first two probes, after the grace period, find the port closed. */
 static void close_port(struct cluster *cluster, uint8_t node)
 {
     cluster_kill(cluster, node);
@@ -152,6 +152,7 @@ static void close_port(struct cluster *cluster, uint8_t node)
         cluster_view_node(cluster, NEXT, node, &view);
     } while (view.state == MEMBER_ALIVE);
     for (uint8_t peer = NEXT; peer < cluster_node_count(cluster); peer++) {
+        cluster_unreachable(cluster, peer, node);
         cluster_unreachable(cluster, peer, node);
     }
 }
@@ -254,6 +255,20 @@ static void test_a_port_that_was_closed_while_the_holder_was_heard_ends_no_wait(
     cluster_freeze(cluster, HOLDER, 2 * NS_PER_S);
     cluster_run(cluster, 2 * T_NS);
     cluster_unreachable(cluster, NEXT, HOLDER);
+    cluster_unreachable(cluster, NEXT, HOLDER);
+    cluster_run(cluster, 3 * NS_PER_S);
+    assert_int_equal(cluster_takeovers(cluster), 0);
+    cluster_free(cluster);
+}
+
+static void test_a_single_report_of_a_closed_port_ends_no_wait(void **unused)
+{
+    (void)unused;
+    struct trial trial = {2, 3 * NS_PER_S, 0, VIP_AVAILABLE};
+    struct cluster *cluster = start(&trial);
+    cluster_stall(cluster, HOLDER, 2 * NS_PER_S);
+    cluster_run(cluster, 2 * T_NS);
+    cluster_unreachable(cluster, NEXT, HOLDER);
     cluster_run(cluster, 3 * NS_PER_S);
     assert_int_equal(cluster_takeovers(cluster), 0);
     cluster_free(cluster);
@@ -269,6 +284,7 @@ int main(void)
         cmocka_unit_test(test_no_vip_waits_for_the_paused_holder_of_another),
         cmocka_unit_test(test_mode_quorum_ignores_the_tolerance),
         cmocka_unit_test(test_a_port_that_was_closed_while_the_holder_was_heard_ends_no_wait),
+        cmocka_unit_test(test_a_single_report_of_a_closed_port_ends_no_wait),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -421,7 +421,7 @@ void judge_stops(struct judge *judge, uint8_t node)
 void judge_starts(struct judge *judge, uint8_t node)
 {
     struct judge_node *state = &judge->nodes[node];
-    state->started_ns = now_of(judge);
+    state->started_ns = state->abstains_since_ns = now_of(judge);
     state->in_order = false;
     state->healthy = true;
     state->drained = false;

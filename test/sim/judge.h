@@ -97,6 +97,7 @@ struct judge_node {
     uint64_t links_down;            /* bitmask of VIP links, plus bit VIPS_MAX for the heartbeats */
     uint64_t relinked_ns[VIPS_MAX]; /* when the VIP's or heartbeat link returned; 0: never */
     uint64_t started_ns;
+    uint64_t abstains_since_ns; /* its start, plus the time suspended while it abstained */
     uint64_t stalled_until_ns;
     uint64_t frozen_until_ns; /* end of the keeper's stall; UINT64_MAX: it has exited */
     uint64_t nodes;           /* bitmasks of the nodes and VIPs in its configuration */
@@ -346,6 +347,9 @@ bool judge_shield(struct judge *judge, uint8_t vip, enum shield shield);
 
 /* Changes or suspends the promise of a running scene. */
 void judge_promise(struct judge *judge, uint8_t vip, enum shield shield);
+
+/* Notes that the host is suspended from now on, which stops the clock of its votes [SPEC R90]. */
+void judge_suspends(struct judge *judge, uint8_t node, uint64_t span_ns);
 
 /* These note the start of a duplicate node, and the end of one of the two. */
 void judge_copied(struct judge *judge, uint8_t node, uint8_t copy);

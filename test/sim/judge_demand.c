@@ -177,7 +177,7 @@ static bool needs_new_voter(const struct judge *judge, uint8_t vip, uint64_t spa
     bool has_new = false;
     for (uint64_t left = judge->vips[vip].side; left != 0; left &= left - 1) {
         const struct judge_node *state = &judge->nodes[__builtin_ctzll(left)];
-        const bool is_new = since(judge, state->started_ns) <= span_ns;
+        const bool is_new = since(judge, state->abstains_since_ns) <= span_ns;
         old_count += !is_new && state->down_since_ns == NEVER && !state->in_order ? 1U : 0U;
         has_new |= is_new;
     }

@@ -214,6 +214,14 @@ bool judge_short_lease_ends(const struct judge *judge, uint8_t vip)
            state->vacant_since_ns - state->shortened_ns <= judge->interval_ns;
 }
 
+void judge_suspends(struct judge *judge, uint8_t node, uint64_t span_ns)
+{
+    struct judge_node *state = &judge->nodes[node];
+    if (since(judge, state->abstains_since_ns) < ABSTAINS_NS) {
+        state->abstains_since_ns += span_ns;
+    }
+}
+
 uint64_t judge_voting_ns(const struct judge *judge)
 {
     if (judge->mode == VIP_AVAILABLE) {

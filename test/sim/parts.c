@@ -119,6 +119,7 @@ static void suspend(struct swarm *swarm, uint8_t node)
                     (double)span_ns / 1e9);
         judge_fault(&swarm->judge);
         cluster_suspend(swarm->cluster, node, span_ns);
+        judge_suspends(&swarm->judge, node, span_ns);
         judge_stalls(&swarm->judge, node, cluster_now(swarm->cluster) + span_ns, true);
     }
 }

@@ -187,6 +187,19 @@ static bool awaits_checks(const struct subject *subject)
            mono_before(subject->now, own_awaits_checks(subject->core, subject->vip));
 }
 
+/* Is the lack of a standby by design? Without fail_open, a drained node is not even a last resort.
+ * A VIP that follows a role or a container never promises a standby. */
+static bool is_intended(const struct subject *subject, const struct finding *finding,
+                        uint64_t excused)
+{
+    if (finding->cause == CAUSE_DRAINED) {
+        return (finding->nodes[CAUSE_DRAINED] & excused) != 0 ||
+               group_follows_role(subject->core, subject->vip);
+    }
+    return finding->cause == CAUSE_NO_ROLE || finding->cause == CAUSE_NO_CONTAINER ||
+           finding->cause == CAUSE_NO_CANDIDATE;
+}
+
 static struct finding judge_protection(const struct subject *subject)
 {
     const struct core *core = subject->core;
@@ -198,11 +211,7 @@ static struct finding judge_protection(const struct subject *subject)
     if (lacks_spare_vote(subject))
         return found(VERDICT_UNPROTECTED, CAUSE_NO_QUORUM, core->nodes & ~members_live(core));
     struct finding ret = blame_candidates(subject, VERDICT_UNPROTECTED, BIT(subject->holder));
-    /* Without fail_open, a drained node does not take over even as the last resort. */
-    const bool has_last_resort = (ret.nodes[CAUSE_DRAINED] & standbys.excused) != 0;
-    ret.is_intended = ret.cause == CAUSE_NO_ROLE || ret.cause == CAUSE_NO_CONTAINER ||
-                      ret.cause == CAUSE_NO_CANDIDATE ||
-                      (ret.cause == CAUSE_DRAINED && has_last_resort);
+    ret.is_intended = is_intended(subject, &ret, standbys.excused);
     /* A standby is briefly not ready after a stall, or while its votes are renewed. */
     ret.may_pass = ret.cause == CAUSE_NOT_READY || awaits_checks(subject);
     return ret;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* The verdict of each node while whole clusters suffer faults [SPEC S9]. */
+#include "cluster_pools.h"
 #include "core_steer.h"
 
 enum {
@@ -255,6 +256,21 @@ static void test_a_drained_standby_that_would_not_take_over_is_missed(void **sta
     cluster_free(watch.cluster);
 }
 
+static void test_draining_a_node_without_a_container_is_intended(void **state)
+{
+    (void)state;
+    struct cluster_config config = ranked(1);
+    config.node_count = 2;
+    config.pooled = 1;
+    struct watch watch = {.cluster = start(&config)};
+    cluster_set_container(watch.cluster, A, 0, 1, CONTAINER_HEALTHY);
+    cluster_condition(watch.cluster, B, true, true);
+    run(&watch, SECONDS(3));
+    expect(&watch, A, "unprotected", "drained");
+    assert_true(watch.verdicts[A].is_intended);
+    cluster_free(watch.cluster);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -269,6 +285,7 @@ int main(void)
         cmocka_unit_test(test_a_former_holder_that_is_not_heard_is_no_split_brain),
         cmocka_unit_test(test_a_stale_report_of_the_former_holder_is_no_split_brain),
         cmocka_unit_test(test_a_drained_standby_that_would_not_take_over_is_missed),
+        cmocka_unit_test(test_draining_a_node_without_a_container_is_intended),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -286,13 +286,17 @@ static enum reason claim_reason(const struct core *core, uint8_t vip)
     return gone != REASON_NONE ? gone : REASON_VACANT;
 }
 
-/* Has another node claimed the vacant VIP for a whole lease? Each of the two renews promises that
- * the other needs, so neither may ever get a majority [SPEC R98]. */
+/* Has another ready node claimed the VIP for a whole lease without a holder? Each of the two renews
+ * promises that the other needs, so neither may ever get a majority [SPEC R98]. */
 static bool are_votes_split(const struct core *core, uint8_t vip)
 {
     const struct arbiter *arbiter = &core->arbiters[vip];
-    return arbiter->claimants != 0 &&
-           mono_elapsed(core->now, arbiter->waits_since) >= core->config.vips[vip].lease_ns;
+    if (mono_elapsed(core->now, arbiter->waits_since) < core->config.vips[vip].lease_ns)
+        return false;
+    EACH_BIT (node, arbiter->claimants)
+        if (members_entry(core, node, vip)->ready != VIP_READY_NO)
+            return true;
+    return false;
 }
 
 void claim_step(struct core *core, uint8_t vip)

@@ -265,6 +265,23 @@ static void test_a_claimant_gives_up_after_a_lease_of_split_votes(void **unused)
     free(core);
 }
 
+/* The voters may have restarted, and then abstain for the claimant too [SPEC R105]. */
+static void test_a_holder_without_fresh_votes_does_not_release_to_a_preferred_node(void **unused)
+{
+    (void)unused;
+    struct core *core = holding_core(3);
+    tick(core, mono_elapsed(core->beat.next, core->now));
+    struct record claimant = quorum_record(1, 2, VIP_CLAIMING);
+    claimant.vips[0].priority = UINT8_MAX;
+    hear(core, 1, &claimant);
+    run(core, T_NS / 4);
+    assert_int_equal(core->arbiters[0].state, VIP_HOLDING);
+    vote_at(core, 2, core->record.seq, VOTE_GRANTED);
+    run(core, NS_PER_MS);
+    assert_int_equal(core->arbiters[0].state, VIP_RELEASING);
+    free(core);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -282,6 +299,7 @@ int main(void)
         cmocka_unit_test(test_who_hears_the_majority_through_others_does_not_claim),
         cmocka_unit_test(test_a_holder_sees_the_majority_that_votes_for_it),
         cmocka_unit_test(test_a_claimant_gives_up_after_a_lease_of_split_votes),
+        cmocka_unit_test(test_a_holder_without_fresh_votes_does_not_release_to_a_preferred_node),
     };
     return cmocka_run_group_tests_name("core_asking", tests, NULL, NULL);
 }

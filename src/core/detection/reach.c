@@ -123,6 +123,15 @@ static bool holds_on_link(const struct core *core, uint8_t first)
     return false;
 }
 
+/* Was this node cut off only for want of a peer's reply, which no live peer's version can send? */
+static bool is_untestable(const struct core *core, const struct reach *reach)
+{
+    EACH_BIT (node, live_peers(core))
+        if (members_protocol(core, node) >= PROTOCOL_1_3)
+            return false;
+    return reach->missed == REACH_PEER && live_peers(core) != 0;
+}
+
 /* Does the last round speak against the verdict? Being cut off ends only with replies. If it ended
  * with the peers' evidence, a failure of the gateway would bring the VIP back. */
 static bool contradicts(const struct core *core, uint8_t first, const struct event *event)
@@ -131,7 +140,7 @@ static bool contradicts(const struct core *core, uint8_t first, const struct eve
     const struct evidence best = best_evidence(core, first);
     const bool is_in_contact = event->reach.has_named || (reach->replied & best.nodes) != 0;
     if (is_cut_off(reach))
-        return is_in_contact || reach->contact.reach >= reach->missed;
+        return is_in_contact || reach->contact.reach >= reach->missed || is_untestable(core, reach);
     /* A host that replies to a single peer may be cut off together with it, as its guests are. That
      * unseats only a holder whose own neighbours have fallen silent. */
     const bool is_weak = best.level == REACH_HOST && (best.nodes & (best.nodes - 1)) == 0;

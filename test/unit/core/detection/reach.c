@@ -210,6 +210,34 @@ static void test_a_block_within_the_tolerated_pause_moves_nothing(void **state)
     }
 }
 
+static void restart_as(struct cluster *cluster, uint8_t node, enum cluster_release release)
+{
+    while (cluster_release(cluster, node) != release) {
+        cluster_kill(cluster, node);
+        cluster_start(cluster, node);
+        settle(cluster);
+    }
+}
+
+static void test_a_node_recovers_although_its_only_witnesses_were_downgraded(void **state)
+{
+    (void)state;
+    struct cluster_config config = two_paths(1);
+    config.has_no_neighbours = true;
+    config.neighbour = RELEASE_1_2;
+    struct cluster *cluster = start(&config);
+    for (uint8_t node = 0; node < NODES; node++) {
+        restart_as(cluster, node, RELEASE_THIS);
+    }
+    block(cluster, A, true, MS(10000));
+    assert_int_equal(cluster_holders(cluster, 0), BIT(B));
+    restart_as(cluster, B, RELEASE_1_2);
+    restart_as(cluster, C, RELEASE_1_2);
+    block(cluster, A, false, MS(10000));
+    assert_int_equal(cluster_holders(cluster, 0), BIT(A));
+    cluster_free(cluster);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -223,6 +251,7 @@ int main(void)
         cmocka_unit_test(test_the_vip_leaves_again_after_the_only_good_node_has_restarted),
         cmocka_unit_test(test_a_vip_on_another_link_moves_only_with_its_group),
         cmocka_unit_test(test_a_block_within_the_tolerated_pause_moves_nothing),
+        cmocka_unit_test(test_a_node_recovers_although_its_only_witnesses_were_downgraded),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

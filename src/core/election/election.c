@@ -37,7 +37,7 @@ static bool is_incumbent(const struct core *core, uint8_t vip, uint8_t node, enu
              members_receiving(core, members_in_states(core, vip, IN_STATE(VIP_HOLDING))) == 0));
 }
 
-/* Does a live node outside `excluded` claim or hold the VIP? One that is releasing it does not
+/* Does a live node outside `excluded` claim or hold the VIP? A releasing node does not
  * count, so that all VIPs of a node that shuts down are elected at the same moment. */
 static bool is_wanted_elsewhere(const struct core *core, uint8_t vip, uint64_t excluded)
 {

@@ -32,6 +32,8 @@ struct take {
 struct spread {
     bool is_active;
     bool holder_wins_tie;     /* so that nothing moves while a new configuration is rolled out */
+    bool was_balanced;        /* the last plan could move VIPs to the nodes that are due */
+    struct mono planned;      /* when the last plan was made */
     uint64_t inputs;          /* hash of everything that the plan was computed from */
     uint8_t first[VIPS_MAX];  /* the node for each VIP, or NODE_NONE */
     uint8_t second[VIPS_MAX]; /* the node that would replace it */

@@ -16,6 +16,9 @@
 #include "election/group.h"
 #include "membership/members.h"
 
+/* Longer than a node that is due tests the link and reruns its checks before it claims. */
+#define DUE_NS (5 * NS_PER_S)
+
 /* A VIP, or a group of VIPs. */
 struct unit {
     uint8_t vip;   /* the VIP that decides; of a group, the leading one */
@@ -176,6 +179,17 @@ static bool is_settled(const struct core *core, const struct plan *plan)
     return true;
 }
 
+/* Ends the turn of the nodes that have left a balanced plan unchanged for a while. Nodes differ in
+ * who is due, so this node's share may wait for a move that another node will never claim. */
+static void expire_due(struct core *core)
+{
+    struct spread *spread = &core->spread;
+    if (!spread->was_balanced || mono_elapsed(core->now, spread->planned) < DUE_NS)
+        return;
+    for (uint8_t vip = 0; vip < core->config.vip_count; vip++)
+        spread->due[vip] &= spread->first[vip] == core->config.self ? BIT(core->config.self) : 0;
+}
+
 /* Notes the nodes that have become equal to a unit's holder. Only they may take it, so no VIP moves
  * because of another one. A second holder means that a partition has healed, which concerns all. */
 static void find_new_equals(struct core *core, const struct plan *plan)
@@ -261,12 +275,17 @@ static void make_plan(struct core *core)
 {
     struct plan plan = {.count = 0};
     find_units(core, &plan);
+    expire_due(core);
     find_new_equals(core, &plan);
+    core->spread.planned = core->now;
+    core->spread.was_balanced = false;
     if (!core->spread.is_active)
         return;
     assign_vacant(core, &plan);
-    if (is_settled(core, &plan))
+    if (is_settled(core, &plan)) {
         balance(core, &plan);
+        core->spread.was_balanced = !core->searching;
+    }
     __builtin_memset(core->spread.first, NODE_NONE, sizeof core->spread.first);
     __builtin_memset(core->spread.second, NODE_NONE, sizeof core->spread.second);
     for (uint8_t i = 0; i < plan.count; i++)

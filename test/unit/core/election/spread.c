@@ -569,6 +569,36 @@ static void test_a_shutdown_moves_each_vip_once_although_the_others_are_delayed(
     }
 }
 
+/* Nodes that meet in different orders disagree on who is due, and some never claim their share. */
+static void test_a_failure_long_after_a_partition_moves_no_other_vip(void **state)
+{
+    (void)state;
+    for (uint64_t seed = 1; seed <= 79; seed += 2) {
+        struct cluster_config config = spreading(seed);
+        config.vip_count = 7;
+        config.has_services = true;
+        config.configure = restrict_two;
+        struct cluster *cluster = start(&config);
+        for (int is_cut = 1; is_cut >= 0; is_cut--) {
+            for (uint8_t a = 0; a < NODES; a++) {
+                cluster_cut(cluster, a, (uint8_t)((a + 1) % NODES), is_cut);
+                cluster_cut(cluster, (uint8_t)((a + 1) % NODES), a, is_cut);
+            }
+            cluster_run(cluster, 3 * SETTLE_NS);
+        }
+        for (uint8_t vip = 0; vip < 5; vip++) {
+            const uint8_t holder = (uint8_t)__builtin_ctzll(cluster_holders(cluster, vip));
+            cluster_mark(cluster);
+            for (unsigned run = 0; run < CLUSTER_SERVICE_RUNS; run++) {
+                cluster_check_service(cluster, holder, vip, false);
+            }
+            settle(cluster);
+            assert_int_equal(cluster_takeovers(cluster), 1);
+        }
+        cluster_free(cluster);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -594,6 +624,7 @@ int main(void)
         cmocka_unit_test(test_adding_a_vip_moves_no_other),
         cmocka_unit_test(test_a_returning_node_gets_back_what_it_had),
         cmocka_unit_test(test_a_shutdown_moves_each_vip_once_although_the_others_are_delayed),
+        cmocka_unit_test(test_a_failure_long_after_a_partition_moves_no_other_vip),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

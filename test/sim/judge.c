@@ -239,9 +239,10 @@ static void follow_successors(struct judge *judge, uint8_t node)
             vip->successor[node] = NODE_NONE;
             continue;
         }
-        /* These two nodes may have a shorter interval than the others, and so a shorter timeout. */
-        uint64_t patience_ns =
-            judge_detection_ns(judge) / (judge->interval_ns / judge->interval_least_ns);
+        /* These two nodes may have a shorter interval than the others, and so a shorter timeout.
+         * A claimant has no pause_tolerance. */
+        uint64_t patience_ns = cluster_lifetime_ns(judge->neighbour, judge->interval_ns) /
+                               (judge->interval_ns / judge->interval_least_ns);
         if (since(judge, vip->released_ns[node]) < patience_ns * 49 / 50) {
             continue;
         }

@@ -45,6 +45,7 @@ UNITS = {
             "        group->is_delayed = false;\n", "")]},
     },
     "core_spread": {
+        "a node stays due for ever": {"core/election/spread.c": [("    expire_due(core);\n", "")]},
         "vacant VIPs ignore the loads": {"core/election/spread.c": [(
             "least_loaded(plan, unit->tied)", "least_loaded(plan, 0) | unit->tied")]},
         "a take moves other VIPs": {"core/election/spread.c": [(
@@ -148,6 +149,8 @@ UNITS = {
             "(member->dead_announced & BIT(at)) != 0", "incarnation != 0")]},
     },
     "core_candidate": {
+        "a holder without fresh votes releases": {"core/holding/arbiter.c": [(
+            " || !tally_is_renewed(core, vip))", ")")]},
         "split votes last for twelve requests": {"core/holding/claim.c": [(
             "are_votes_split(core, vip) ?", "false ?")]},
         "who has granted after all stays refused": {"core/quorum/lease.c": [(
@@ -543,6 +546,8 @@ UNITS = {
             "core->retired != 0 &&", "false &&")]},
     },
     "core_reach": {
+        "a downgrade leaves a node cut off": {"core/detection/reach.c": [(
+            "return reach->missed == REACH_PEER &&", "return false &&")]},
         "a claimant does not test its link": {"core/holding/wait.c": [(
             "reach_test_ends(core, vip, holder, tests_began(core, vip))", "NO_WAIT")]},
         "a node recovers when the evidence goes": {"core/detection/reach.c": [(
@@ -574,7 +579,8 @@ UNITS = {
             "!(ends && ", "!(")]},
     },
     "core_verdict": {
-        "every drain is intended": {"core/verdict.c": [(" && has_last_resort)", ")")]},
+        "every drain is intended": {"core/verdict.c": [(
+            "(finding->nodes[CAUSE_DRAINED] & excused) != 0", "true")]},
         "a move counts as an outage": {"core/verdict.c": [(
             "if (mono_before(now, state->due))", "if (false)")]},
         "a deaf node states its view as fact": {"core/verdict.c": [(

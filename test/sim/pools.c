@@ -107,8 +107,8 @@ void swarm_newcomer(struct swarm *swarm)
     }
     uint8_t vip = draw_address(swarm);
     uint8_t node = (uint8_t)draw(swarm, cluster_node_count(swarm->cluster));
-    if (judge->vips[vip].holders == 0) {
-        return;
+    if (judge->vips[vip].holders == 0 || oracle_is_contested(judge, vip)) {
+        return; /* a service that makes way for another is no incumbent [SPEC R138] */
     }
     uint8_t holder = (uint8_t)__builtin_ctzll(judge->vips[vip].holders);
     if (cluster_container(swarm->cluster, holder, vip,

@@ -44,7 +44,9 @@ void swarm_fail_and_recover(struct swarm *swarm, uint8_t vip)
                        !oracle_is_contested(judge, vip);
     swarm_service(swarm, holder, vip, true);
     swarm_converge(swarm);
-    if (stays && cluster_holders(swarm->cluster, vip) != next) {
+    /* A container that answers on more ports wins without preempt too [SPEC R139]. */
+    if (stays && cluster_holders(swarm->cluster, vip) != next &&
+        oracle_is_fit(judge, (uint8_t)__builtin_ctzll(next), vip)) {
         judge_break(judge, RULE_PREEMPT, holder, vip);
     }
 }

@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: MIT
 """Upgrades from 1.2.0 and back, with pools, and with the new keys on each upgraded node."""
 import json
-import re
 
 import pytest
 
@@ -49,12 +48,12 @@ class Site:
         self.cluster[name].stop_cleanly()
         self.start(name, version)
 
-    def wait_well(self):
+    def wait_ready(self):
         """Waits until n1 serves both addresses, and each node votes and has no problem. 1.2.0
         takes the label for egress for a typing error, and serves the address all the same."""
         has_old = any(node.programs != paths.BUILD for node in self.cluster.nodes.values())
 
-        def is_well(node):
+        def is_ready(node):
             status = node.status()
             return (status and not status["starting"]
                     and all(has_old and "vipgossip.egress" in one for one in status["problems"])
@@ -62,13 +61,13 @@ class Site:
                     and {one["config"] for one in status["nodes"]} == {"same"}
                     and {(one["holder"], one["standbys"]) for one in status["vips"]} == {("n1", 2)})
         client = self.cluster.net.hosts[network.CLIENT].ns
-        self.cluster.wait_until(lambda: all(map(is_well, self.cluster.nodes.values())),
+        self.cluster.wait_until(lambda: all(map(is_ready, self.cluster.nodes.values())),
                                 "both standbys are ready", 30)
         self.cluster.wait_until(lambda: bridges.name(client, ADDRESS, PORT, 0.2) == "n1",
                                 "the container on n1 serves")
 
-    def messages(self):
-        return [json.loads(body)["text"] for one in self.receivers for body in one.bodies]
+    def reported_events(self):
+        return {json.loads(body)["event"] for one in self.receivers for body in one.bodies}
 
 
 @pytest.fixture
@@ -95,19 +94,20 @@ def test_an_upgrade_and_a_downgrade_each_move_the_addresses_once_and_back(make_s
     remember(cluster, LEASE_MS)
     for name in cluster.nodes:
         site.start(name, OLD)
-    site.wait_well()
+    site.wait_ready()
     for version in (NEW, OLD):
         before = {address: cluster.changes(address) for address in (VIP, ADDRESS)}
         for name in order:
             site.change(name, version)
-            site.wait_well()
+            site.wait_ready()
         assert [cluster.changes(address) - count for address, count in before.items()] == [2, 2]
         if version == NEW:
             assert cluster["n1"].vip(ADDRESS)["egress"]
+            assert cluster["n1"].tool("message").returncode == 0
     for address in (VIP, ADDRESS):
         safety.require(cluster.dual_ms(address) == 0)
         assert cluster.max_gap_ms(address) < 500
-    assert not [text for text in site.messages() if re.search("(is|are) (down|unpro)", text)]
+    assert {"test"} <= site.reported_events() <= {"test", "holding"}
 
 
 @pytest.mark.parametrize("first, second", [(OLD, NEW), (NEW, OLD)])

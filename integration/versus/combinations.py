@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: MIT
-"""Situations in which the rules of 1.3 meet older features. They also run with 1.2.0."""
+"""Situations in which the rules of 1.3 meet older features. Each runs beside keepalived and 1.2.0,
+unless a comment says why one of them is no baseline."""
 import functools
 
 from lab import earlier
@@ -93,6 +94,7 @@ BLOCKED_PORTS = [
               wait(4)], "n2", setup=[add_backend(), ip("nodes", f"route add default via {APP}")]),
     TwoPaths("switch-reboots-with-two-paths", "Both nodes lose the carrier of the VIP's link.",
              [carrier("n1 n2", False), wait(3), carrier("n1 n2", True), wait(12)], "n1"),
+    # keepalived's n1 has not claimed by then. With either release, clients lose 0.7 s.
     Situation("slow-port-with-virtual-mac", "Without preemption, n1 boots on a slow port.",
               [*N1_IS_SHUT_DOWN, *behind_blocked_port("n1", boot("n1"), wait(2)), RECOVERY], None,
               preempts=False, virtual_mac=True, baselines=(V1_2,)),
@@ -132,6 +134,7 @@ CHECKS_AND_MOVES = [
 Pool = functools.partial(Situation, pool=True, check_weight=0)
 
 POOLS = [
+    # As with `Tolerated`, 1.2.0 is no baseline.
     Pool("pool-holder-is-paused", "The holder of a pool address is paused.",
          [*snapshot("n1"), wait(5)], "n1", settings=TOLERANT, baselines=(KEEPALIVED,)),
     Pool("pool-ends-beside-paused-node", "The holder's container ends while n2 is paused.",

@@ -569,34 +569,46 @@ static void test_a_shutdown_moves_each_vip_once_although_the_others_are_delayed(
     }
 }
 
-/* Nodes that meet in different orders disagree on who is due, and some never claim their share. */
-static void test_a_failure_long_after_a_partition_moves_no_other_vip(void **state)
+static void share_only_the_first_with_node_1(void *arg, uint8_t self, struct core_config *config)
+{
+    (void)arg;
+    (void)self;
+    for (uint8_t vip = 0; vip < config->vip_count; vip++) {
+        config->vips[vip].candidates = BIT(0) | BIT(vip == 0 ? 1 : 2);
+    }
+}
+
+static void fail_services(struct cluster *cluster, uint8_t node, uint64_t vips)
+{
+    for (unsigned run = 0; run < CLUSTER_SERVICE_RUNS; run++) {
+        for (uint64_t left = vips; left != 0; left &= left - 1) {
+            cluster_check_service(cluster, node, (uint8_t)__builtin_ctzll(left), false);
+        }
+    }
+    settle(cluster);
+}
+
+/* Node 1 starts, and expects node 0 to take more VIPs, which would leave one for node 1. Node 0 is
+ * not due in its own view, and never does. */
+static void test_a_share_that_never_came_is_not_taken_at_a_later_failure(void **state)
 {
     (void)state;
-    for (uint64_t seed = 1; seed <= 79; seed += 2) {
-        struct cluster_config config = spreading(seed);
-        config.vip_count = 7;
-        config.has_services = true;
-        config.configure = restrict_two;
-        struct cluster *cluster = start(&config);
-        for (int is_cut = 1; is_cut >= 0; is_cut--) {
-            for (uint8_t a = 0; a < NODES; a++) {
-                cluster_cut(cluster, a, (uint8_t)((a + 1) % NODES), is_cut);
-                cluster_cut(cluster, (uint8_t)((a + 1) % NODES), a, is_cut);
-            }
-            cluster_run(cluster, 3 * SETTLE_NS);
-        }
-        for (uint8_t vip = 0; vip < 5; vip++) {
-            const uint8_t holder = (uint8_t)__builtin_ctzll(cluster_holders(cluster, vip));
-            cluster_mark(cluster);
-            for (unsigned run = 0; run < CLUSTER_SERVICE_RUNS; run++) {
-                cluster_check_service(cluster, holder, vip, false);
-            }
-            settle(cluster);
-            assert_int_equal(cluster_takeovers(cluster), 1);
-        }
-        cluster_free(cluster);
-    }
+    struct cluster_config config = spreading(1);
+    config.vip_count = 8;
+    config.has_services = true;
+    config.configure = share_only_the_first_with_node_1;
+    struct cluster *cluster = cluster_new(&config);
+    cluster_start(cluster, 0);
+    cluster_start(cluster, 2);
+    settle(cluster);
+    const uint64_t on_last = vips_on(cluster, 2);
+    fail_services(cluster, 0, vips_on(cluster, 0) & ~BIT(0));
+    cluster_start(cluster, 1);
+    cluster_run(cluster, 3 * SETTLE_NS);
+    assert_int_equal(shares(cluster), 107);
+    fail_services(cluster, 2, BIT(__builtin_ctzll(on_last)));
+    assert_int_equal(shares(cluster), 206);
+    cluster_free(cluster);
 }
 
 int main(void)
@@ -624,7 +636,7 @@ int main(void)
         cmocka_unit_test(test_adding_a_vip_moves_no_other),
         cmocka_unit_test(test_a_returning_node_gets_back_what_it_had),
         cmocka_unit_test(test_a_shutdown_moves_each_vip_once_although_the_others_are_delayed),
-        cmocka_unit_test(test_a_failure_long_after_a_partition_moves_no_other_vip),
+        cmocka_unit_test(test_a_share_that_never_came_is_not_taken_at_a_later_failure),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -183,7 +183,9 @@ void cluster_schedule_wake(struct cluster *cluster, uint8_t node)
 {
     const struct host *host = &cluster->hosts[node];
     struct mono deadline = mono_min(core_deadline(host->core), cluster_discovery_deadline(host));
-    if (deadline.ns != MONO_NEVER.ns) {
+    if (cluster->now_ns < host->stalled_until_ns) {
+        cluster_wake_at(cluster, node, host->stalled_until_ns); /* to read what was queued */
+    } else if (deadline.ns != MONO_NEVER.ns) {
         cluster_wake_at(cluster, node, cluster_global(cluster, node, deadline.ns));
     }
 }

@@ -15,6 +15,20 @@ unsigned judge_count_live(const struct judge *judge)
     return (unsigned)__builtin_popcountll(judge_live_nodes(judge));
 }
 
+/* Might a voter refuse the node's lease as too long? [SPEC R92] */
+static bool asks_too_much(const struct judge *judge, uint8_t node, uint8_t vip)
+{
+    const uint64_t lease_ns = cluster_vip_config(judge->cluster, node, vip)->lease_ns;
+    for (uint64_t left = judge_live_nodes(judge); left != 0; left &= left - 1) {
+        const struct core_vip *config =
+            cluster_vip_config(judge->cluster, (uint8_t)__builtin_ctzll(left), vip);
+        if (config != NULL && config->lease_ns < lease_ns) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Could the node hold the VIP, if only as a last resort, and has it run for long enough to know? */
 static bool could_hold(const struct judge *judge, uint8_t node, uint8_t vip, uint64_t steady_ns)
 {
@@ -23,7 +37,8 @@ static bool could_hold(const struct judge *judge, uint8_t node, uint8_t vip, uin
            judge_has_links(judge, node, vip, steady_ns) && !judge_may_back_off(judge, node, 0) &&
            !oracle_lacks_role(judge, node, vip) &&
            (oracle_works(judge, node, vip) || oracle_fails_open(judge, vip)) &&
-           (!judge_is_voted(judge, vip) || judge_hears_majority(judge, node, vip));
+           (!judge_is_voted(judge, vip) ||
+            (judge_hears_majority(judge, node, vip) && !asks_too_much(judge, node, vip)));
 }
 
 /* A node that holds a part of a group counts as unhealthy, so only a working one replaces it

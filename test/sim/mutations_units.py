@@ -87,6 +87,8 @@ UNITS = {
             "a->is_superseded == b->is_superseded", "true")]},
     },
     "core_split_brain": {
+        "a removed VIP hides a release": {"core/holding/split_brain.c": [(
+            "unlisted |= BIT(node);", "")]},
         "a release in missed records goes unnoticed": {"core/holding/split_brain.c": [(
             "missed >= 3 &&", "missed >= 300 &&")]},
     },

@@ -99,6 +99,7 @@ struct arbiter {
     uint8_t contender;          /* the second holder last reported, or NODE_NONE */
     uint64_t yielded;           /* live nodes that report a release to this node */
     uint64_t released;          /* live nodes that report any release */
+    uint64_t unlisted;          /* live nodes whose records do not list the VIP */
     uint64_t seen;              /* live nodes at the last check for a split brain */
     struct mono deaf_since;     /* when the split brain began */
     uint8_t refused;            /* a successor that failed to take the VIP */

@@ -169,24 +169,28 @@ void split_brain_update(struct core *core, uint8_t vip)
     uint64_t seen = 0;
     uint64_t yielded = 0;
     uint64_t released = 0;
+    uint64_t unlisted = 0;
     uint32_t own_id = core->config.nodes[core->config.self].id;
     for (uint8_t node = 0; node < core->config.node_count; node++) {
         const struct record_vip *entry = members_entry(core, node, vip);
         if (node == core->config.self || !members_is_live(core, node))
             continue;
-        seen |= BIT(node); /* even without an entry: a reload may have removed the VIP */
-        if (entry == NULL)
+        seen |= BIT(node);
+        if (entry == NULL) { /* a reload removes the report of a release along with the VIP */
+            unlisted |= BIT(node);
             continue;
+        }
         yielded |= entry->released_to == own_id ? BIT(node) : 0;
         released |= entry->released_to != ID_NONE ? BIT(node) : 0;
     }
     report_split_brain(core, vip, holds, yielded & ~arbiter->yielded);
     bool is_new = contenders != arbiter->contenders || (seen & ~arbiter->seen) != 0 ||
-                  released != arbiter->released;
+                  released != arbiter->released || (unlisted & ~arbiter->unlisted) != 0;
     arbiter->contenders = contenders;
     arbiter->seen = seen;
     arbiter->yielded = yielded;
     arbiter->released = released;
+    arbiter->unlisted = unlisted;
     /* Do not announce while this node may have to yield to a holder that does not hear it. That
      * holder would not announce again, so the clients must stay with it [SPEC R68]. */
     bool may_yield =

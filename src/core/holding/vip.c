@@ -52,6 +52,7 @@ static void forget_nodes(struct arbiter *arbiter, const struct core_reload *relo
     arbiter->released &= ~reload->nodes;
     arbiter->yielded &= ~reload->nodes;
     arbiter->seen &= ~reload->nodes;
+    arbiter->unlisted &= ~reload->nodes;
     arbiter->rejoin.unreached &= ~reload->nodes;
 }
 

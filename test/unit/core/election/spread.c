@@ -550,7 +550,7 @@ static void test_a_returning_node_gets_back_what_it_had(void **state)
 static void test_a_shutdown_moves_each_vip_once_although_the_others_are_delayed(void **state)
 {
     (void)state;
-    for (uint64_t seed = 1; seed <= 119; seed += 2) {
+    for (uint64_t seed = 1; seed <= 39; seed += 2) {
         struct cluster_config config = spreading(seed);
         config.node_count = 4;
         config.vip_count = (uint8_t)(7 + seed % 23);

@@ -218,6 +218,22 @@ static void test_two_are_not_shown_to_each_other_with_every_record(void **unused
     free(core);
 }
 
+/* The node may have held the VIP unseen, and has no entry left in which to report its release. */
+static void test_a_holder_announces_itself_when_a_node_has_removed_the_vip(void **unused)
+{
+    (void)unused;
+    struct core *core = holder();
+    hear_state(core, 1, VIP_STANDBY, ID_NONE);
+    struct record record = record_of(1, 2, VIP_STANDBY);
+    record.vip_count = 0;
+    hear(core, 1, &record);
+    assert_int_equal(count(ACTION_ANNOUNCE), 1);
+    record.seq += 5;
+    hear(core, 1, &record);
+    assert_int_equal(count(ACTION_ANNOUNCE), 0);
+    free(core);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -231,6 +247,7 @@ int main(void)
         cmocka_unit_test(test_a_rival_that_goes_is_forgotten),
         cmocka_unit_test(test_two_that_want_the_same_vip_are_shown_to_each_other),
         cmocka_unit_test(test_two_are_not_shown_to_each_other_with_every_record),
+        cmocka_unit_test(test_a_holder_announces_itself_when_a_node_has_removed_the_vip),
     };
     return cmocka_run_group_tests_name("core_rivals", tests, NULL, NULL);
 }

@@ -264,6 +264,8 @@ UNITS = {
             "                      timing_spacing(core->config.interval_ns));")]},
     },
     "core_arbiter_handover": {
+        "a late claim waits for the back-off": {"core/holding/claim.c": [(
+            "&& arbiter->refused_was_waiting &&", "&& false &&")]},
         "a stalled node claims before it has read": {"core/holding/claim.c": [(
             "if (claim_must_read_first(core, vip))",
             "if (false)")]},

@@ -347,8 +347,8 @@ void claim_step(struct core *core, uint8_t vip)
     request_add(core, vip);
 }
 
-/* Ends the back-off for a successor that had failed to take the VIP, once it holds the VIP [SPEC
- * R65]. */
+/* Ends the back-off for a successor that had failed to take the VIP, once it holds the VIP. One
+ * that was merely slow to claim, as after its start, only has to claim [SPEC R65]. */
 void claim_end_backoff(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
@@ -358,6 +358,9 @@ void claim_end_backoff(struct core *core, uint8_t vip)
     if (entry != NULL && entry->state == VIP_HOLDING) {
         arbiter->refused = NODE_NONE;
         arbiter->refused_count = 0;
+    } else if (entry_claims_or_holds(entry) && arbiter->refused_was_waiting &&
+               arbiter->state == VIP_HOLDING) {
+        arbiter->refused = NODE_NONE;
     }
 }
 
@@ -387,6 +390,8 @@ static void back_off_if_successor_failed(struct core *core, uint8_t vip)
     }
     if (!core->has_backlog && mono_reached(core->now, claim_successor_deadline(core, vip))) {
         arbiter->refused = successor;
+        arbiter->refused_was_waiting = arbiter->reason != REASON_BETTER_CLAIMS &&
+                                       !entry_claims_or_holds(members_entry(core, successor, vip));
         arbiter->refused_count++;
         arbiter->refused_until = mono_add(core->now, timing_backoff(arbiter->refused_count));
         arbiter->released_to = NODE_NONE;

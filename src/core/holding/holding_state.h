@@ -103,6 +103,7 @@ struct arbiter {
     uint64_t seen;              /* live nodes at the last check for a split brain */
     struct mono deaf_since;     /* when the split brain began */
     uint8_t refused;            /* a successor that failed to take the VIP */
+    bool refused_was_waiting;   /* and had not claimed it */
     uint32_t refused_count;
     struct mono refused_until;
     uint32_t foreign_removals;

@@ -482,6 +482,26 @@ static void test_a_holder_without_the_role_releases_even_to_a_deaf_claimant(void
     free(core);
 }
 
+/* A node of an open cluster counts as ready while it waits for its peers [SPEC J10, R65]. */
+static void test_a_successor_that_was_slow_to_claim_waits_for_no_back_off(void **unused)
+{
+    (void)unused;
+    struct core *core = new_core();
+    hold(core);
+    struct record successor = preferred(1, VIP_STANDBY);
+    hear(core, 1, &successor);
+    struct arbiter *arbiter = &core->arbiters[0];
+    arbiter->link_down = true;
+    tick(core, 1000);
+    kernel_says(core, ADDRESS_REMOVED, 0);
+    arbiter->link_down = false;
+    tick(core, DETECTION_NS);
+    assert_int_equal(arbiter->reason, REASON_TAKEN_BACK);
+    kernel_says(core, ADDRESS_ADDED, 0);
+    hand_over(core, 2);
+    free(core);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -506,6 +526,7 @@ int main(void)
         cmocka_unit_test(test_a_claim_goes_on_as_soon_as_the_sockets_are_empty),
         cmocka_unit_test(test_a_heartbeat_goes_with_the_addition),
         cmocka_unit_test(test_a_holder_without_the_role_releases_even_to_a_deaf_claimant),
+        cmocka_unit_test(test_a_successor_that_was_slow_to_claim_waits_for_no_back_off),
     };
     return cmocka_run_group_tests_name("core_handover", tests, NULL, NULL);
 }

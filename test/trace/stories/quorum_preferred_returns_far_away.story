@@ -17,12 +17,12 @@ at 14s gap
 [10060.100] C vip0 holder - -> B: heartbeat received
 [13040.000] A vip0 holder - -> B: heartbeat received
 [13080.000] A vip0 standby -> claiming (B): this node outranks the holder
-[13145.000] B vip0 holding -> releasing (A): a higher-ranked node claims the VIP
-[13145.060] B vip0 releasing -> standby (A): a higher-ranked node claims the VIP
-[13185.160] A vip0 claiming -> holding (B): this node outranks the holder
-[13185.160] A vip0 holder B -> A: the holder handed the VIP over
-[13205.160] B vip0 holder B -> A: a higher-ranked node claims the VIP
-[13205.160] C vip0 holder B -> A: the holder handed the VIP over
+[13180.100] B vip0 holding -> releasing (A): a higher-ranked node claims the VIP
+[13180.160] B vip0 releasing -> standby (A): a higher-ranked node claims the VIP
+[13220.260] A vip0 claiming -> holding (B): this node outranks the holder
+[13220.260] A vip0 holder B -> A: the holder handed the VIP over
+[13240.260] B vip0 holder B -> A: a higher-ranked node claims the VIP
+[13240.260] C vip0 holder B -> A: the holder handed the VIP over
 = vip0: A
 = two holders for 0.000 ms
 = no holder for 40.100 ms at most

@@ -39,14 +39,12 @@ at 25500ms dual
 [14500.344] A vip0 holder - -> B: heartbeat received
 [14500.545] C vip0 holder - -> B: heartbeat received
 [14500.558] A vip0 standby -> claiming (B): this node outranks the holder
-[14506.328] B vip0 holding -> releasing (A): a higher-ranked node claims the VIP
-[14506.388] B vip0 releasing -> standby (A): a higher-ranked node claims the VIP
-[15106.388] B vip0 standby -> claiming: the successor did not take the VIP
+[14723.464] B vip0 holding -> releasing: the quorum was lost
+[14723.524] B vip0 releasing -> standby: the quorum was lost
 = vip0:
 [24500.658] A vip0 claiming -> holding (B): this node outranks the holder
 [24500.658] A vip0 holder B -> A: the holder handed the VIP over
-[24500.727] C vip0 holder B -> A: the holder handed the VIP over
-[24500.861] B vip0 claiming -> standby: another node is elected
-[24500.861] B vip0 holder B -> A: another node is elected
+[24500.847] B vip0 holder B -> A: the quorum was lost
+[24500.872] C vip0 holder B -> A: the holder handed the VIP over
 = vip0: A
 = two holders for 0.000 ms

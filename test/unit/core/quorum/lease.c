@@ -321,6 +321,7 @@ static void test_a_grant_of_before_the_release_is_worth_nothing(void **unused)
     (void)unused;
     struct core *core = holding_core(3);
     uint64_t before = core->record.seq;
+    vote_at(core, 2, before, VOTE_GRANTED);
     struct record better = quorum_record(1, 2, VIP_CLAIMING);
     better.vips[0].priority = 250;
     hear(core, 1, &better);

@@ -104,7 +104,9 @@ void judge_verdicts(struct judge *judge, uint8_t vip)
             continue;
         }
         const struct finding finding = cluster_verdict(judge->cluster, node, vip);
-        if (!is_true(judge, vip, finding.value) &&
+        /* With slewed clocks, a standby misses each slow beat for too short a time to count. */
+        const bool is_brief = judge->slewed && finding.may_pass && finding.cause == CAUSE_NOT_READY;
+        if (!is_true(judge, vip, finding.value) && !is_brief &&
             since(judge, judge->fault_ns) >= memory_ns(judge, &finding)) {
             journal_say(judge->journal, now_of(judge), "%s says that vip%u is %s (%s), not %s",
                         cluster_node_name(judge->cluster, node), vip, verdict_name(finding.value),

@@ -14,4 +14,4 @@ class Vipgossip12(daemon.Vipgossip):
         self.programs = earlier.programs(earlier.V1_2)
 
 
-BY_LABEL = {**daemon.PRODUCTS, Vipgossip12.label: Vipgossip12}
+BY_LABEL: dict[str, type[daemon.Product]] = {**daemon.PRODUCTS, Vipgossip12.label: Vipgossip12}

@@ -248,3 +248,17 @@ def test_a_lost_network_or_default_route_is_reported_but_bars_no_failover(make_c
     cluster.settle("n2")
     host.ip("address add fd99::2/64 dev eth0")
     wait_codes(cluster, "n2")
+
+
+def test_a_default_route_that_came_after_the_start_is_missed_too(make_cluster):
+    cluster = make_cluster(1)
+    host = cluster.net.hosts["n1"].ns
+    cluster.start().settle("n1")
+
+    def is_missed():
+        host.ip("route add default via 10.77.0.254")
+        time.sleep(1)
+        host.ip("route del default")
+        return cluster["n1"].status()["lost_default_routes"] == ["IPv4"]
+
+    cluster.wait_until(is_missed, "n1 misses the route", SECONDS)

@@ -10,7 +10,7 @@
 #include "ipc/status.h"
 
 /* A host that has no default route a minute after the start is taken to need none. */
-#define ROUTE_SAMPLES_MAX 60
+#define ROUTE_WAIT_S 64U
 
 /* Documentation addresses (RFC 5737, RFC 9637), which only a default route covers. Nothing is sent
  * to them. */
@@ -48,11 +48,14 @@ static bool has_default_route(size_t family)
     return endpoint_find_source(&families[family].remote, &source);
 }
 
+/* A sample costs as much CPU time as a heartbeat, so the time between two of them doubles. */
 void impairments_sample_routes(struct impairments *impairments)
 {
-    if (impairments->route_samples == ROUTE_SAMPLES_MAX)
+    if (impairments->uptime_s > ROUTE_WAIT_S)
         return;
-    impairments->route_samples++;
+    const unsigned uptime_s = impairments->uptime_s++;
+    if ((uptime_s & (uptime_s - 1)) != 0)
+        return;
     for (size_t i = 0; i < FAMILY_COUNT; i++)
         if (!impairments->had_default_route[i])
             impairments->had_default_route[i] = has_default_route(i);

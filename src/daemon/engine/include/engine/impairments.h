@@ -10,7 +10,7 @@ struct impairments {
     uint32_t unplugged;               /* bit per heartbeat_interface that cannot carry packets */
     uint16_t lost_networks[VIPS_MAX]; /* the `address` of each VIP's last IPC_NETWORK_LOST */
     bool had_default_route[2];        /* for IPv4 and IPv6 */
-    unsigned route_samples;
+    unsigned uptime_s;                /* counts only while routes are sampled */
 };
 
 /* Sees every message of the keeper. Returns true if it concerns no other module. */

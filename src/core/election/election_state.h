@@ -32,7 +32,7 @@ struct take {
 struct spread {
     bool is_active;
     bool holder_wins_tie;     /* so that nothing moves while a new configuration is rolled out */
-    bool was_balanced;        /* the last plan could move VIPs to the nodes that are due */
+    uint64_t movable;         /* bit per VIP that the last plan could move to a node that is due */
     struct mono planned;      /* when the last plan was made */
     uint64_t inputs;          /* hash of everything that the plan was computed from */
     uint8_t first[VIPS_MAX];  /* the node for each VIP, or NODE_NONE */

@@ -179,14 +179,14 @@ static bool is_settled(const struct core *core, const struct plan *plan)
     return true;
 }
 
-/* Ends the turn of the nodes that have left a balanced plan unchanged for a while. Nodes differ in
+/* Ends the turn of the nodes that have left a movable unit unclaimed for a while. Nodes differ in
  * who is due, so this node's share may wait for a move that another node will never claim. */
 static void expire_due(struct core *core)
 {
     struct spread *spread = &core->spread;
-    if (!spread->was_balanced || mono_elapsed(core->now, spread->planned) < DUE_NS)
+    if (mono_elapsed(core->now, spread->planned) < DUE_NS)
         return;
-    for (uint8_t vip = 0; vip < core->config.vip_count; vip++)
+    EACH_BIT (vip, spread->movable)
         spread->due[vip] &= spread->first[vip] == core->config.self ? BIT(core->config.self) : 0;
 }
 
@@ -243,6 +243,7 @@ static void balance(struct core *core, struct plan *plan)
     }
     EACH_BIT (i, core->searching ? 0 : movable) {
         const uint8_t vip = plan->units[i].vip;
+        core->spread.movable |= BIT(vip);
         core->spread.due[vip] &= (core->returning & BIT(vip)) != 0 ? UINT64_MAX : receivers;
     }
 }
@@ -278,14 +279,12 @@ static void make_plan(struct core *core)
     expire_due(core);
     find_new_equals(core, &plan);
     core->spread.planned = core->now;
-    core->spread.was_balanced = false;
+    core->spread.movable = 0;
     if (!core->spread.is_active)
         return;
     assign_vacant(core, &plan);
-    if (is_settled(core, &plan)) {
+    if (is_settled(core, &plan))
         balance(core, &plan);
-        core->spread.was_balanced = !core->searching;
-    }
     __builtin_memset(core->spread.first, NODE_NONE, sizeof core->spread.first);
     __builtin_memset(core->spread.second, NODE_NONE, sizeof core->spread.second);
     for (uint8_t i = 0; i < plan.count; i++)

@@ -611,6 +611,26 @@ static void test_a_share_that_never_came_is_not_taken_at_a_later_failure(void **
     cluster_free(cluster);
 }
 
+/* Voters that have lost their state abstain at first, so the claims of node 0 take long. */
+static void test_a_node_stays_due_while_the_first_claims_wait_for_votes(void **state)
+{
+    (void)state;
+    struct cluster_config config = spreading(2);
+    config.hosts_remember = false;
+    struct cluster *cluster = cluster_new(&config);
+    cluster_start(cluster, 0);
+    cluster_start(cluster, 1);
+    cluster_condition(cluster, 1, true, true);
+    cluster_run(cluster, NS_PER_S);
+    cluster_condition(cluster, 1, true, false);
+    cluster_start(cluster, 2);
+    cluster_run(cluster, 2 * SETTLE_NS);
+    assert_int_equal(shares(cluster), 0);
+    cluster_run(cluster, 3 * SETTLE_NS);
+    assert_int_equal(shares(cluster), 222);
+    cluster_free(cluster);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -637,6 +657,7 @@ int main(void)
         cmocka_unit_test(test_a_returning_node_gets_back_what_it_had),
         cmocka_unit_test(test_a_shutdown_moves_each_vip_once_although_the_others_are_delayed),
         cmocka_unit_test(test_a_share_that_never_came_is_not_taken_at_a_later_failure),
+        cmocka_unit_test(test_a_node_stays_due_while_the_first_claims_wait_for_votes),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -165,7 +165,7 @@ def test_all_unhealthy_the_best_keeps_the_address_and_status_says_why(make_clust
     done = cluster["n2"].tool("status")
     assert done.returncode == 2
     assert done.stdout.startswith("CRITICAL: web is down: check ")
-    assert done.stdout.count("Fix: ") == 1
+    assert done.stdout.partition("Note: ")[0].count("Fix: ") == 1
 
 
 def test_without_fail_open_nobody_holds_when_all_are_unhealthy(make_cluster):

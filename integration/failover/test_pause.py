@@ -77,7 +77,8 @@ def test_a_tolerated_pause_goes_unnoticed(make_cluster, what, seconds):
     assert "frozen" not in cluster["n1"].log_text()
     for node in cluster.nodes.values():
         assert node.status()["stalls_lately"] == 0
-        assert "Note:" not in node.tool("status").stdout
+        # In a user namespace, every node notes that it cannot keep connections.
+        assert not re.search("Note: (?!a planned move resets)", node.tool("status").stdout)
 
 
 @timing.sensitive()

@@ -33,6 +33,9 @@ def node_events(node, name):
 @timing.sensitive()
 def test_killed_engine_is_followed_by_its_will_and_no_suspicion(make_cluster, nodes):
     cluster = make_cluster(nodes)
+    # A heartbeat may find the port closed before the will is sent, which starts a suspicion too.
+    cluster.net.rules.append("icmp type destination-unreachable drop")
+    cluster.net.apply()
     cluster.start()
     cluster.settle("n1")
     network.kill([cluster["n1"].engine_pid()])

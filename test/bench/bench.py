@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
 """Measures vipgossip and keepalived on the same network, at the same interval, in the same run.
-A full run takes about a quarter of an hour and needs an otherwise idle machine."""
+A full run takes about 25 minutes and needs an otherwise idle machine."""
 import argparse
 import json
 import os

@@ -65,7 +65,6 @@ SECTIONS = [
       ("Two holders when the preferred node returns", "preferred_returns", "dual_ms", "ms"),
       ("Packets lost in the median stop", "planned_moves", "stop_lost_median", ""),
       ("Packets lost in the worst stop", "planned_moves", "stop_lost_most", ""),
-      ("Packets lost in the median start", "planned_moves", "start_lost_median", ""),
       ("Packets lost in the worst start", "planned_moves", "start_lost_most", "")]),
     ("Split brain",
      "How long two hosts have the VIP after a fault on the holder. The benchmark watches for "
@@ -148,7 +147,7 @@ SECTIONS = [
       for kind in ("closed", "open")]),
     ("Forwarded connections",
      "After a planned move, the new holder [forwards existing TCP connections](../CONNECTIONS.md) "
-     "to the old one. Round trips vary more between rounds than forwarding changes them.",
+     "to the old one.",
      [("Round trip, direct", "connections", "answer_us_direct", "µs"),
       ("Round trip, forwarded", "connections", "answer_us_passed_on", "µs"),
       ("Throughput, direct", "connections", "sent_mb_per_s_direct", "MiB/s"),

@@ -290,6 +290,22 @@ static void test_a_witness_and_a_node_without_its_interface_cannot_take(void **s
     cluster_free(cluster);
 }
 
+/* The holder waits for the votes on its last heartbeat, which may be in flight [SPEC R105]. */
+static void test_a_take_in_mode_quorum_is_prompt_at_any_moment_of_the_interval(void **state)
+{
+    (void)state;
+    for (uint64_t offset_ns = 0; offset_ns < 6 * T_NS; offset_ns += T_NS / 10) {
+        const struct cluster_config config = ranked(2);
+        struct cluster *cluster = start(&config);
+        cluster_set_conditions(cluster, &(struct cluster_conditions){.delay_ns = T_NS / 10});
+        cluster_run(cluster, SETTLE_NS + offset_ns);
+        cluster_take(cluster, 2, BIT(0), false);
+        cluster_run(cluster, 3 * T_NS / 2);
+        assert_int_equal(cluster_holders(cluster, 0), BIT(2));
+        cluster_free(cluster);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -302,6 +318,7 @@ int main(void)
         cmocka_unit_test(test_the_former_holder_keeps_its_connections_as_after_a_drain),
         cmocka_unit_test(test_an_earlier_release_follows_a_take_or_is_named),
         cmocka_unit_test(test_a_witness_and_a_node_without_its_interface_cannot_take),
+        cmocka_unit_test(test_a_take_in_mode_quorum_is_prompt_at_any_moment_of_the_interval),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * verify: checks that a VIP is reachable on its holder, for status only. Standbys probe it by ARP
- * or neighbour discovery, or ping a routed VIP, and report the result [SPEC R86, R87, E2]. This
- * reveals a network that passes heartbeats but drops the VIP's traffic, as a cloud's port security
- * does.
+ * verify: checks that a VIP is reachable on its holder. Standbys probe it by ARP or neighbour
+ * discovery, or ping a routed VIP, and report the result [SPEC R86, R87, E2]. This reveals a
+ * network that passes heartbeats but drops the VIP's traffic, as a cloud's port security does. No
+ * result moves a VIP.
  */
 #include "conflicts/verify.h"
 
@@ -11,6 +11,7 @@
 #include "base/random.h"
 #include "election/election.h"
 #include "holding/own.h"
+#include "holding/vip.h"
 #include "membership/macs.h"
 #include "membership/members.h"
 
@@ -256,11 +257,15 @@ void verify_on_record(struct core *core, uint8_t node, uint8_t vip)
 {
     struct link_report *report = &core->links[node];
     const struct record_link *link = &core->members[node].record.link;
+    const uint32_t self = core->config.nodes[core->config.self].id;
     if (report->verifies[vip] != ID_NONE && report->verifies[vip] != link->reached_holder &&
         report->verifies[vip] != link->unreached_holder)
         note_lost(core, vip, report->verifies[vip]);
     if (link->unreached_holder != report->misses[vip])
         give_second_opinion(core, vip, link->unreached_holder);
+    /* What kept the node's probes from this holder may have dropped its announcements too. */
+    if (report->misses[vip] == self && link->reached_holder == self)
+        vip_announce_again(core, vip);
     report->verifies[vip] = link->reached_holder;
     report->misses[vip] = link->unreached_holder;
     report->checks[vip] = link->checks != 0 ? (uint32_t)link->checks : report->checks[vip];

@@ -238,6 +238,26 @@ static void test_a_node_recovers_although_its_only_witnesses_were_downgraded(voi
     cluster_free(cluster);
 }
 
+/* With nobody to replace it, the holder tests no link, and only the standbys see it return. */
+static void test_a_sole_holder_announces_again_when_a_standby_reaches_it_again(void **state)
+{
+    (void)state;
+    struct cluster_config config = two_paths(3);
+    config.fail_open = false;
+    struct cluster *cluster = start(&config);
+    for (uint8_t node = A; node <= C; node++) {
+        cluster_condition(cluster, node, true, true);
+        settle(cluster);
+    }
+    block(cluster, A, true, MS(1000));
+    cluster_condition(cluster, A, true, false);
+    cluster_run(cluster, MS(15000));
+    assert_int_equal(cluster_holders(cluster, 0), BIT(A));
+    block(cluster, A, false, MS(16000));
+    assert_true(cluster_client_is_served(cluster, 0));
+    cluster_free(cluster);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -252,6 +272,7 @@ int main(void)
         cmocka_unit_test(test_a_vip_on_another_link_moves_only_with_its_group),
         cmocka_unit_test(test_a_block_within_the_tolerated_pause_moves_nothing),
         cmocka_unit_test(test_a_node_recovers_although_its_only_witnesses_were_downgraded),
+        cmocka_unit_test(test_a_sole_holder_announces_again_when_a_standby_reaches_it_again),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -8,6 +8,8 @@
 /* A holder counters the announcements of a deaf node at most this often [SPEC R78]. */
 #define COUNTER_NS (20 * NS_PER_MS)
 #define REFRESH_NS (60 * NS_PER_S) /* announce_refresh */
+/* A holder that was isolated listens so long for another one before it announces [SPEC R67]. */
+#define MEETING_NS (3 * NS_PER_S)
 
 /* Has some node served the VIP for so long that it could have announced it? */
 static bool has_steady_server(const struct judge *judge, uint8_t vip, uint64_t span_ns)
@@ -35,8 +37,9 @@ bool judge_followed_unseen(const struct judge *judge, uint8_t vip)
         judge->good_since_ns != NEVER && since(judge, judge->good_since_ns) < span_ns;
     const bool is_beyond = is_node && cluster_is_alive(judge->cluster, cached) &&
                            ((state->side & BIT(cached)) == 0 || has_just_healed);
+    const uint64_t met_ns = span_ns + by_any_clock(judge, MEETING_NS);
     const bool has_gone = cached != NODE_NONE && followed_ns < state->good_since_ns + span_ns &&
-                          (!is_node || !judge_is_steady(judge, cached, span_ns));
+                          (!is_node || !judge_is_steady(judge, cached, met_ns));
     return (has_gone || (is_beyond && followed_ns < state->good_since_ns)) &&
            since(judge, state->unserved_since_ns) < by_any_clock(judge, REFRESH_NS) + span_ns;
 }

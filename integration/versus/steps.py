@@ -13,7 +13,7 @@ import threading
 import time
 from typing import Any, Callable, Concatenate, ParamSpec
 
-from lab import daemon, earlier, network, paths
+from lab import daemon, earlier, network, paths, wire
 from versus import configs, model
 from versus.testbed import Testbed
 
@@ -151,6 +151,13 @@ def after_check(bed: Testbed, name: str) -> None:
     checked.clear()
     if not checked.wait(5):
         raise TimeoutError(f"{name} ran no health check for 5 s")
+    bed.clock = time.monotonic()
+
+
+@step
+def after_heartbeat(bed: Testbed, name: str) -> None:
+    """Waits for the node's next heartbeat over IPv4. The phase is worth a second to keepalived."""
+    wire.wait_beat(bed.net, name)
     bed.clock = time.monotonic()
 
 

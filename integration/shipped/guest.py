@@ -125,13 +125,14 @@ class Arm64(hosts.Host):
 
     def expect(self, pattern: str) -> re.Match[str]:
         assert self.process.stdout is not None
-        text, deadline = "", time.monotonic() + hosts.SECONDS
+        output, text, deadline = b"", "", time.monotonic() + hosts.SECONDS
         while (found := re.search(pattern, text, re.S)) is None:
             ready, _, _ = select.select([self.process.stdout], [], [],
                                         max(0, deadline - time.monotonic()))
             more = os.read(self.process.stdout.fileno(), 65536) if ready else b""
             assert more, f"the guest has ended or hangs; its last output:\n{text[-3000:]}"
-            text += more.decode(errors="replace")
+            output += more
+            text = output.decode(errors="replace")  # a read may end within a character
         return found
 
     def run(self, script: str) -> tuple[int, str]:

@@ -39,7 +39,7 @@
     /* The network works. The limit counts from the second addition, or from the last fault: */    \
     X(AT_ONCE, "S2", introduction_ns, "two nodes claimed at once, and have not met yet")           \
     X(PARTED, "S2", introduction_ns, "the holders lost contact too recently to have noticed")      \
-    X(MEET_LATE, "S2", judge_late_meeting_ns, "two holders meet later under loss or by relay")     \
+    X(MEET_LATE, "S2", judge_late_meeting_ns, "loss, a relay or a duplicate delays the meeting")   \
     /* The network works, and a holder's engine is stalled: */                                     \
     X(TWO_CLOCKS, "S2", drift_ns, "its keeper and its peers use different clocks")                 \
     X(LATE_KEEPER, "S2", late_keeper_ns, "the keeper's timer is late")                             \

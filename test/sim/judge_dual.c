@@ -269,7 +269,9 @@ static void judge_meet(struct judge *judge, uint8_t vip)
     const struct judge_vip *state = &judge->vips[vip];
     uint64_t from_ns =
         longest(longest(state->dual_since_ns, judge->paths_ns), judge->good_since_ns);
-    bool is_late = !judge->direct || judge->conditions.loss_permille > 0;
+    /* A peer that has believed a duplicate ignores the first probe of the real node [SPEC R23]. */
+    bool follows_copy = judge->copy_ended_ns > state->dual_since_ns;
+    bool is_late = !judge->direct || judge->conditions.loss_permille > 0 || follows_copy;
     uint64_t steady_ns = is_late ? judge_late_meeting_ns(judge) : judge_yield_ns(judge);
     if (since(judge, from_ns) > judge_yield_ns(judge) &&
         are_steady(judge, state->holders, steady_ns) &&

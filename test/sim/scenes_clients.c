@@ -154,7 +154,8 @@ void swarm_sole_holder(struct swarm *swarm, uint8_t vip)
     }
     judge_promise(judge, vip, SHIELD_SOLE);
     for (uint64_t left = draw(swarm, 3); left > 0; left--) {
-        cluster_run(cluster, stall(swarm, holder) + 1 + draw(swarm, 3 * judge->interval_ns));
+        const uint64_t stall_ns = stall(swarm, holder);
+        cluster_run(cluster, stall_ns + 1 + draw(swarm, 3 * judge->interval_ns));
     }
     /* A possible successor appears during the last stall. It must wait if it has only just started.
      */

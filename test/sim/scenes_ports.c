@@ -59,7 +59,9 @@ static void returns_blocked(struct swarm *swarm, uint8_t node, uint8_t vip)
 
 static void blocked_standby(struct swarm *swarm, uint8_t holder, uint8_t vip)
 {
-    block(swarm, swarm_other_than(swarm, holder), draw_network(swarm, vip));
+    /* Compilers differ in the order in which they evaluate arguments, and so would the draws. */
+    const uint32_t network = draw_network(swarm, vip);
+    block(swarm, swarm_other_than(swarm, holder), network);
     expect_no_move(swarm, vip, RULE_ATTRACTS);
 }
 

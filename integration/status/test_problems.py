@@ -384,7 +384,9 @@ def test_fault_is_named_and_what_is_printed_ends_it(make_cluster, name):
                            f"{node} says first: {words}", fault.seconds)
     until = time.monotonic() + fault.seconds
     while (sentence := complaint(cluster[fault.reader], fault)) or not is_well(cluster, person):
-        assert time.monotonic() < until, "\n".join([*person.done, sentence, cluster.report()])
+        assert time.monotonic() < until, "\n".join([
+            *person.done, *(str(first_problem(node)) for node in cluster.nodes.values()),
+            cluster.report()])
         person.read(sentence, fault.reader)
         cluster.quiet(3, lambda: True)  # a person waits and looks again
 

@@ -254,6 +254,7 @@ struct judge {
     uint64_t keeper_late_ns; /* maximum lateness of a keeper's timer */
     uint64_t kernel_ns;      /* maximum extra kernel delay for all VIPs */
     uint64_t held_until_ns;  /* a path delays datagrams until then; 0: none */
+    uint64_t stranger_ns;    /* when a foreign host last spoke for a VIP; 0: never */
     uint64_t copied_ns;      /* when a duplicate node started; 0: never */
     uint64_t copy_ended_ns;  /* when it ended; UINT64_MAX: still running */
     uint64_t copy_missed_ns; /* when all peers will have noticed its end */

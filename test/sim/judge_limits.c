@@ -66,7 +66,14 @@ uint64_t judge_overlap_ns(const struct judge *judge)
 /* Each of two clocks may be wrong by 2 %, as in by_any_clock(). */
 static uint64_t drift_ns(const struct judge *judge)
 {
-    return judge_overlap_ns(judge) + judge_detection_ns(judge) / 25;
+    uint64_t span_ns = judge_detection_ns(judge);
+    /* The holder of a pool address without a standby promises the slow beat [SPEC R145]. */
+    for (uint8_t vip = 0; vip < cluster_vip_count(judge->cluster); vip++) {
+        if (cluster_is_pooled(judge->cluster, vip)) {
+            span_ns = judge_detection_ns(judge) + judge_slow_ns(judge);
+        }
+    }
+    return judge_overlap_ns(judge) + span_ns / 25;
 }
 
 static uint64_t late_keeper_ns(const struct judge *judge)

@@ -13,8 +13,9 @@ from lab import cluster as lab_cluster
 from lab import artifacts, config, network, roots, systemd
 
 pytestmark = pytest.mark.long
-# Beside what the package itself depends on.
-SYSTEM = ["systemd", "systemd-sysv", "dbus", "libpam-systemd"]
+# Beside the package's libraries. The hosts reach no mirror, so they need what is recommended too.
+SYSTEM = ["systemd", "systemd-sysv", "dbus", "libpam-systemd", "ca-certificates", "curl",
+          "bash-completion"]
 APT_SECONDS = 120
 # Not the package's: what dpkg, apt and systemd keep about all packages and all that ever ran.
 KEPT = re.compile(r"(proc|sys|dev|run|tmp)/|var/(log|cache|tmp)/|var/lib/(dpkg|apt|systemd|dbus)/"

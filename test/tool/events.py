@@ -42,7 +42,14 @@ class Daemon:
         self.listener = socket.socket(socket.AF_UNIX, socket.SOCK_STREAM)
         self.listener.bind(path)
         self.listener.listen()
-        threading.Thread(target=self.serve, daemon=True).start()
+        self.thread = threading.Thread(target=self.serve, daemon=True)
+        self.thread.start()
+
+    def close(self):
+        """Ends the thread first, or it might accept on the next listener with this descriptor."""
+        self.listener.shutdown(socket.SHUT_RDWR)
+        self.thread.join()
+        self.listener.close()
 
     def serve(self):
         while True:
@@ -80,7 +87,7 @@ class Events(unittest.TestCase):
 
     def command(self, count, *arguments, back=None):
         path = f"{self.directory.name}/{len(os.listdir(self.directory.name))}"
-        self.addCleanup(Daemon(path, count, back).listener.close)
+        self.addCleanup(Daemon(path, count, back).close)
         return [PROGRAM, "events", "--socket", path, *arguments]
 
     def test_terminal_gets_the_newest_and_how_to_get_the_rest(self):
@@ -109,7 +116,7 @@ class Events(unittest.TestCase):
     def test_check_is_named(self):
         path = f"{self.directory.name}/socket"
         daemon = Daemon(path, 0, None)
-        self.addCleanup(daemon.listener.close)
+        self.addCleanup(daemon.close)
         daemon.answer = packed_map({"kind": "check", "vip": None, "node": None, "check": "haproxy",
                                     "from": "ok", "to": "failed"})
         line, = on_terminal([PROGRAM, "events", "--socket", path])
@@ -118,7 +125,7 @@ class Events(unittest.TestCase):
     def test_long_event_fits_a_terminal_and_is_one_line_in_a_pipe(self):
         path = f"{self.directory.name}/socket"
         daemon = Daemon(path, 0, None)
-        self.addCleanup(daemon.listener.close)
+        self.addCleanup(daemon.close)
         command = [PROGRAM, "events", "--socket", path]
         for reason in ("check web fails " * 9, "'an open quote " + "and more " * 9, "\u00e4" * 99,
                        " " * 99, "\x1b[2J\n" * 30, None):

@@ -44,7 +44,7 @@ static void announce_changed(struct core *core, const struct core_config *former
         bool is_changed = core->config.vips[vip].addresses != former->vips[vip].addresses;
         struct mono vetted = is_changed ? conflict_vet_start(core, vip) : core->now;
         if (is_gone || is_changed)
-            vip_announce_at(core, vip, is_gone ? core->now : vetted);
+            vip_announce_at(core, vip, vetted);
     }
 }
 

@@ -111,6 +111,8 @@ UNITS = {
     "core_reconfigure": {
         "a holder that went and may run on is taken for gone": {"core/holding/vip.c": [(
             "    arbiter->ever_held &= reload->nodes == 0;\n", "")]},
+        "a new address is announced while it is probed": {"core/holding/vip.c": [(
+            "mono_max(arbiter->silent_until, arbiter->announce_from)", "arbiter->silent_until")]},
     },
     "wire_reload": {
         "counters of who comes back start over": {"lib/wire/wire.c": [(
@@ -436,7 +438,7 @@ UNITS = {
         "announcements are not countered": {"core/conflicts/linkprobe.c": [(
             "    if (limit && ", "    if (limit && node == NODE_NONE && ")]},
         "a node that was deaf announces at once": {"core/holding/vip.c": [(
-            "if (mono_before(core->now, arbiter->silent_until)) {", "if (false) {")]},
+            "mono_max(arbiter->silent_until, arbiter->announce_from)", "arbiter->announce_from")]},
         "a node that receives again claims without a probe": {"core/conflicts/linkprobe.c": [(
             "probe->next = core->now; /* earlier replies", "(void)0; /* earlier replies")]},
         "an unhealthy holder replies": {"core/conflicts/linkprobe.c": [(

@@ -136,13 +136,10 @@ static void defend(struct core *core, uint8_t vip, bool begins)
     if (mono_before(core->now, conflict->defended_until))
         return; /* conflict_step() defends later */
     conflict->defended_until = mono_add(core->now, DEFEND_EVERY_NS);
-    if (begins) {
+    if (begins)
         vip_announce_again(core, vip);
-    } else {
-        struct action *action = outbox_action(core, ACTION_ANNOUNCE);
-        action->address.vip = vip;
-        action->address.index = conflict->disputed;
-    }
+    else
+        vip_announce_once(core, vip, conflict->disputed);
     conflict->is_disputed = false;
 }
 

@@ -108,7 +108,7 @@ void vip_set_state(struct core *core, uint8_t vip, enum vip_state state, enum re
     if (state != VIP_HOLDING)
         arbiter->assigned = ASSIGNED_UNKNOWN;
     arbiter->state = state;
-    arbiter->silent_until = (struct mono){0};
+    arbiter->silent_until = arbiter->announce_from = (struct mono){0};
     if (state == VIP_CLAIMING || state == VIP_HOLDING)
         own_report_link(core, vip);
     arbiter->contender = NODE_NONE;
@@ -271,13 +271,19 @@ static const uint64_t announce_ns[] = {0, 50 * NS_PER_MS, 200 * NS_PER_MS, NS_PE
 
 #define ANNOUNCE_STEPS (sizeof announce_ns / sizeof announce_ns[0])
 
+/* Returns when the next announcement is allowed. A node that was receiving no traffic would take
+ * the clients from a holder that it has not heard yet, and reset their connections [SPEC R78]. A
+ * new address may be the default gateway's [SPEC R88]. */
+static struct mono may_announce_at(const struct arbiter *arbiter)
+{
+    return mono_max(arbiter->silent_until, arbiter->announce_from);
+}
+
 void vip_announce(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
-    /* A node that was receiving no traffic must wait. Its announcement would take the clients from
-     * a holder that it has not heard yet, and reset their connections [SPEC R78]. */
-    if (mono_before(core->now, arbiter->silent_until)) {
-        arbiter->announce_next = arbiter->silent_until;
+    if (mono_before(core->now, may_announce_at(arbiter))) {
+        arbiter->announce_next = may_announce_at(arbiter);
         return;
     }
     vip_send_request(core, vip, ACTION_ANNOUNCE);
@@ -294,13 +300,27 @@ void vip_announce(struct core *core, uint8_t vip)
     arbiter->announce_next = mono_add(core->now, wait_ns);
 }
 
-/* Like vip_announce_again(), but not before `at`. */
+/* Announces one address, or ALL_ADDRESSES, once. If that must wait, the whole series follows. */
+void vip_announce_once(struct core *core, uint8_t vip, uint16_t index)
+{
+    if (mono_before(core->now, may_announce_at(&core->arbiters[vip]))) {
+        vip_announce_again(core, vip);
+        return;
+    }
+    struct action *action = outbox_action(core, ACTION_ANNOUNCE);
+    action->address.vip = vip;
+    action->address.index = index;
+}
+
+/* Restarts the announcements at `at`, and allows none before then. */
 void vip_announce_at(struct core *core, uint8_t vip, struct mono at)
 {
-    if (core->arbiters[vip].state == VIP_HOLDING) {
-        core->arbiters[vip].vip_announce = 0;
-        core->arbiters[vip].announce_next = at;
-    }
+    struct arbiter *arbiter = &core->arbiters[vip];
+    if (arbiter->state != VIP_HOLDING)
+        return;
+    arbiter->vip_announce = 0;
+    arbiter->announce_from = mono_max(arbiter->announce_from, at);
+    arbiter->announce_next = arbiter->announce_from;
 }
 
 /* Holds all announcements back until then; 0 ends that. */

@@ -27,6 +27,7 @@ void vip_publish_release(struct core *core, uint8_t vip, uint8_t to);
 void vip_release(struct core *core, uint8_t vip, uint8_t to, enum reason reason);
 void vip_fault(struct core *core, uint8_t vip, enum reason reason, int32_t error);
 void vip_announce(struct core *core, uint8_t vip);
+void vip_announce_once(struct core *core, uint8_t vip, uint16_t index);
 void vip_announce_at(struct core *core, uint8_t vip, struct mono at);
 void vip_listen_until(struct core *core, uint8_t vip, struct mono until);
 void vip_announce_again(struct core *core, uint8_t vip);

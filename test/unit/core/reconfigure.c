@@ -393,6 +393,25 @@ static void test_an_ordered_stop_remembers_what_it_released(void **unused)
     free(core);
 }
 
+static void test_nothing_announces_a_new_address_before_the_router_could_reply(void **unused)
+{
+    (void)unused;
+    struct core *core = hold_other_addresses();
+    const struct core_config config = core->config;
+    step(core, 0, (struct event){.type = EVENT_MAC, .frame.mac = {2, 0, 0, 0, 0, 2}});
+    assert_int_equal(count(ACTION_ANNOUNCE), 0);
+    core_reconfigure(core, &config, &(struct core_reload){.nodes = BIT(1)});
+    for (unsigned ms = 0; ms < 490; ms += 2) {
+        hear_host(core, false);
+        assert_int_equal(count(ACTION_ANNOUNCE), 0);
+        tick(core, 2 * NS_PER_MS - 1000);
+        assert_int_equal(count(ACTION_ANNOUNCE), 0);
+    }
+    tick(core, 10 * NS_PER_MS);
+    assert_int_equal(count(ACTION_ANNOUNCE), 1);
+    free(core);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -414,6 +433,7 @@ int main(void)
         cmocka_unit_test(test_a_check_that_is_new_to_a_holder_has_failed_after_fall_results),
         cmocka_unit_test(test_a_failure_of_before_the_reload_counts),
         cmocka_unit_test(test_a_standby_waits_for_a_new_check_and_a_known_one_keeps_its_result),
+        cmocka_unit_test(test_nothing_announces_a_new_address_before_the_router_could_reply),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

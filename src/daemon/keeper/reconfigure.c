@@ -189,6 +189,9 @@ static void read_new_links(struct keeper *keeper, const struct new_tables *table
 /* Adds new addresses to a held VIP, or releases the VIP if that fails. */
 static void add_new_addresses(struct keeper *keeper, unsigned vip)
 {
+    /* A pending announcement was meant for the former addresses. The engine probes the new ones
+     * before it asks for another [SPEC R88]. */
+    sweep_stop(&keeper->vips[vip].announce);
     const int result = holding_add(keeper, vip, keeper->vips[vip].deadline_ns);
 
     if (result == 0)

@@ -129,6 +129,28 @@ static void test_an_address_that_follows_a_new_scope_is_not_lost_even_without_ma
     assert_int_equal(in_kernel(fixture, NULL), 0);
 }
 
+static void test_a_pending_announcement_does_not_cover_an_address_that_a_reload_adds(void **state)
+{
+    struct fixture *fixture = fixture_of(state);
+    struct keeper *keeper = fixture->keeper;
+    struct ipc_reload *offer = calloc(1, sizeof(*offer));
+
+    assert_non_null(offer);
+    offer->setup.conf = keeper->conf;
+    assert_int_equal(inet_pton(AF_INET, "10.9.0.4", offer->setup.conf.addresses[3].bytes), 1);
+    keeper->reload.offer = offer;
+    keeper->parent.fd = -1;
+    for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++) {
+        (void)snprintf(offer->setup.interfaces[vip], sizeof(offer->setup.interfaces[vip]), "lo");
+        assert_int_equal(holding_add(keeper, vip, later()), 0);
+        sweep_start(&keeper->vips[vip].announce);
+    }
+    reconfigure_finish(keeper, 0);
+    assert_int_equal(in_kernel(fixture, NULL), 4);
+    assert_true(keeper->vips[0].announce.active);
+    assert_false(keeper->vips[1].announce.active);
+}
+
 static void test_adding_what_is_there_already_succeeds(void **state)
 {
     struct fixture *fixture = fixture_of(state);
@@ -499,6 +521,7 @@ int main(void)
         IN_NAMESPACE(test_own_doings_are_no_news_even_when_they_are_read_late),
         IN_NAMESPACE(test_a_kernel_without_marks_takes_nothing_of_ours_for_foreign),
         IN_NAMESPACE(test_an_address_that_follows_a_new_scope_is_not_lost_even_without_marks),
+        IN_NAMESPACE(test_a_pending_announcement_does_not_cover_an_address_that_a_reload_adds),
         IN_NAMESPACE(test_adding_what_is_there_already_succeeds),
         IN_NAMESPACE(test_nothing_is_added_after_the_deadline),
         IN_NAMESPACE(test_a_failure_halfway_leaves_nothing),

@@ -42,6 +42,7 @@ struct beat {
     uint8_t missing_next[2];
 };
 
+/* Each heartbeat finds the caches cold, so the fields that it needs come before the tables. */
 struct core {
     /* Written by: any part */
     struct actions *actions; /* output of the current step; NULL between steps */
@@ -49,8 +50,24 @@ struct core {
     bool dirty;          /* an input of the election has changed */
     uint64_t link_first; /* bitmask of VIPs whose struct record_link goes out next */
 
+    /* Written by: conflicts */
+    struct link_turns link_turns;
+    struct mono deaf_since; /* see own_is_deaf() */
+    struct mono received;   /* when anything last arrived, from any host; 0: never */
+
+    /* Written by: holding */
+    enum phase phase;
+    struct phases phases;
+    uint64_t retired;   /* bitmask of VIPs that the next reload removes */
+    uint64_t returning; /* bitmask of VIPs for which this node starts, or is back from an outage */
+    uint32_t epoch;     /* highest epoch seen or used [SPEC E1] */
+
+    /* Written by: membership */
+    uint64_t nodes;  /* bitmask of the slots in use */
+    uint8_t size;    /* the number of nodes */
+    bool peer_heard; /* some peer was confirmed since this node started */
+
     /* Written by: core */
-    struct core_config config;
     uint64_t random_key[2];
     struct mono started_at;
     struct mono now; /* time of the current step */
@@ -73,6 +90,7 @@ struct core {
     bool mute;             /* no datagram of the last heartbeat could be sent */
     struct beat beat;
     struct record record; /* this node's record, as last published */
+    struct core_config config;
 
     /* Written by: core holding health */
     struct record draft; /* this node's record, as it would be published now */
@@ -84,19 +102,11 @@ struct core {
     struct leftover leftovers[VIPS_MAX];
     struct overrides overrides[VIPS_MAX];
     struct link_report links[NODES_MAX];
-    struct link_turns link_turns;
-    struct mono deaf_since; /* see own_is_deaf() */
-    struct mono received;   /* when anything last arrived, from any host; 0: never */
 
     /* Written by: holding */
     struct arbiter arbiters[VIPS_MAX];
     struct preserved preserved[VIPS_MAX];
     struct introduction introductions[NODES_MAX];
-    enum phase phase;
-    struct phases phases;
-    uint64_t retired;   /* bitmask of VIPs that the next reload removes */
-    uint64_t returning; /* bitmask of VIPs for which this node starts, or is back from an outage */
-    uint32_t epoch;     /* highest epoch seen or used [SPEC E1] */
 
     /* Written by: quorum */
     struct lease leases[VIPS_MAX];
@@ -122,9 +132,6 @@ struct core {
 
     /* Written by: membership */
     struct member members[NODES_MAX];
-    uint64_t nodes;  /* bitmask of the slots in use */
-    uint8_t size;    /* the number of nodes */
-    bool peer_heard; /* some peer was confirmed since this node started */
 
     /* Written by: base */
     uint64_t random_count;

@@ -98,6 +98,7 @@ struct engine {
     struct webhook_link webhook;
     struct udp udp;
     struct parent_link parent;
+    struct evidence evidence;
     struct keeper_link keeper;
     struct connections_link connections;
     struct reload reload;
@@ -111,6 +112,7 @@ struct engine {
     struct swarm_report swarm; /* the report last passed to the core */
     uint8_t swarm_check;       /* the check that produced `swarm` */
     struct control control;
+    struct wire wire;
     struct conf conf;
     struct ipc_message links[VIPS_MAX];     /* the last IPC_LINK of each VIP */
     struct mono link_changed[VIPS_MAX];     /* when it last went up or down */
@@ -120,10 +122,8 @@ struct engine {
     struct mac_status mac_status[VIPS_MAX];
     struct impairments impairments;
     struct core_config core_config;
-    struct wire wire;
     struct events events;
     struct state_link state;
-    struct evidence evidence;
     struct redundancy redundancy;
     struct verdict_state verdicts[VIPS_MAX];
     char verdict_reasons[VIPS_MAX][VERDICT_TEXT];
@@ -132,15 +132,15 @@ struct engine {
     int64_t saved_ms;                  /* time of the last event in `events`, since 1970 */
     int64_t suspected_ms[NODES_MAX];   /* when each node became suspect, likewise */
     uint32_t unseen_holders[VIPS_MAX]; /* id of the holder when this node was cut off */
-    struct pools pools;
-    struct cause causes[VIPS_MAX]; /* the cause of each VIP's current state */
-    uint8_t deployment;            /* enum ipc_deployment */
+    struct cause causes[VIPS_MAX];     /* the cause of each VIP's current state */
+    uint8_t deployment;                /* enum ipc_deployment */
     struct {
         bool node;     /* the whole node is drained */
         uint32_t vips; /* bit per drained VIP, independent of `node` */
         int64_t since; /* last drain request, in ms since 1970; 0: unknown */
         int64_t by;    /* uid that requested the drain; -1: unknown */
     } drain;
+    struct pools pools;
     struct members members;
     struct mono yield_next; /* earliest time to repeat IPC_PARENT_YIELD */
     unsigned sent_activity; /* 1 + the enum conf_activity last sent to the parent; 0: none */

@@ -36,10 +36,10 @@ struct pool_address {
 
 struct pools {
     struct pool_address addresses[VIPS_MAX];
+    struct inventories inventories;
     struct ipc_mistakes mistakes; /* the checker's last report */
     unsigned silent_s;            /* seconds since that report, capped */
     bool is_silent;               /* that has lasted too long to trust the report */
     bool is_changed;              /* core and peers have yet to learn of a report */
     uint64_t changes_seen;        /* `inventories.changes` when `shown_id` was last updated */
-    struct inventories inventories;
 };

@@ -205,9 +205,10 @@ def test_a_cut_between_two_versions_moves_nothing_while_another_node_sees_both(m
     assert cluster["n1"].sees("n2")["path"] == "relayed via n3"
     cluster.net.heal()
     cluster.wait_until(lambda: cluster["n2"].sees("n1")["path"] == "direct", "direct again")
-    # A long cut also fails the probes of the VIP, and the next one follows within 15 s.
-    cluster.wait_until(lambda: not any(node.vip()["unverified_by"]
-                                       for node in cluster.nodes.values()), "n2 reaches it", 20)
+    # The cut also drops n2's probes of the VIP, and the last of them times out after it has healed.
+    # The next one follows within 15 s.
+    cluster.wait_until(lambda: all("n2" in node.vip()["verified_by"]
+                                   for node in cluster.nodes.values()), "n2 reaches it", 20)
     all_is_well(cluster, programs)
 
 

@@ -38,6 +38,7 @@ PAUSE_MARGIN_MS = 50  # for stopping and waking the processes
 FOR_EVER_SECONDS = 5  # that two holders for so long will not end by itself
 IDLE_SECONDS = 10
 COPIES = 8  # of each kind of cluster in idle_previous
+STARTUP_SECONDS = 65  # a new daemon looks for a missing default route until then
 ANNOUNCED_SECONDS = 5  # both programs announce an address once more so long after taking it
 POOL_QUIET_SECONDS = 15  # until the nodes have reported on each address of a pool
 QUIET_BEATS = 4  # of a standby, until vipgossip knows the way to all nodes
@@ -513,7 +514,7 @@ def idle_previous(subject_class, _phase):
     classes = [type(kind.__name__, (kind,), {"interval_ms": interval_ms})
                for interval_ms, kind in enumerate(kinds, subject.INTERVAL_MS - len(kinds) // 2)]
     random.shuffle(classes)
-    costs = list(zip(classes, side_by_side(classes, ANNOUNCED_SECONDS + 1)))
+    costs = list(zip(classes, side_by_side(classes, STARTUP_SECONDS)))
 
     def total(figure, wanted):
         return sum(one[f"{figure}_per_s"] for kind, one in costs if kind.__base__ is wanted)

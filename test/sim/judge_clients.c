@@ -43,7 +43,7 @@ bool judge_followed_unseen(const struct judge *judge, uint8_t vip)
     const bool has_gone = cached != NODE_NONE && followed_ns < state->good_since_ns + span_ns &&
                           (!is_node || !judge_is_steady(judge, cached, met_ns));
     const bool may_listen =
-        cluster_is_open(judge->cluster) && judge->stranger_ns > state->unserved_since_ns;
+        cluster_is_open(judge->cluster) && judge->foreign_host_ns > state->unserved_since_ns;
     const uint64_t due_ns = by_any_clock(judge, REFRESH_NS + (may_listen ? LISTENING_NS : 0));
     return (has_gone || (is_beyond && followed_ns < state->good_since_ns)) &&
            since(judge, state->unserved_since_ns) < due_ns + span_ns;

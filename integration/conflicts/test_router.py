@@ -12,6 +12,7 @@ from lab import frames, timing
 from lab.cluster import VIP
 
 VIP6 = "fd77::100"
+VIRTUAL_MAC = "02:00:0a:4d:00:64"
 ETH_P_ARP = 0x0806
 
 
@@ -136,6 +137,22 @@ def test_a_held_vip_that_is_changed_to_an_address_of_the_router_is_given_up(make
     configure(cluster, "web", VIP)
     assert cluster["n1"].tool("reload").returncode == 0
     cluster.wait_holder("n1")
+
+
+@timing.sensitive()
+def test_a_virtual_mac_is_not_announced_for_an_address_of_the_router(make_cluster):
+    cluster = make_cluster(1, interval="500ms")
+    cluster.config["vip"]["web"]["mac"] = VIRTUAL_MAC
+    router = add_router(cluster)
+    client = cluster.net.hosts["client"]
+    cluster.start().settle("n1")
+    frames.ping(client.ns, router.v4)
+    cluster.wait_until(lambda: frames.cached_mac(client.ns, router.v4), "the client knows it")
+    cluster.config["vip"]["web"]["address"] = [router.v4]
+    cluster["n1"].write_config(cluster.config)
+    assert cluster["n1"].tool("reload").returncode == 0
+    wait_conflict(cluster, cluster["n1"], router)
+    assert frames.cached_mac(client.ns, router.v4) == router.mac
 
 
 @timing.sensitive()

@@ -142,6 +142,12 @@ void announce_step(struct keeper *keeper, unsigned vip)
         interfaces_of_address(keeper, vip, section->address_first + sweep->next);
     const unsigned end = batch_end(keeper, vip, interface);
 
+    /* An address that a reload added may be the default gateway's. The engine probes it, and then
+     * asks for an announcement [SPEC R88]. */
+    if (keeper->vips[vip].is_unprobed) {
+        sweep_stop(sweep);
+        return;
+    }
     if (send_batch(keeper, vip, interface, end) == -EAGAIN) {
         sweep->not_before_ns = clock_now_ns() + QUEUE_WAIT_NS;
         return;

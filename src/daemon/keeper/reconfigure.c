@@ -22,6 +22,7 @@ struct new_tables {
     bool stays[CONF_ADDRESSES_MAX]; /* by old address index */
     bool interface_stays[VIPS_MAX]; /* by old interface index */
     bool extended[VIPS_MAX];        /* the VIP has gained addresses */
+    bool is_unprobed[VIPS_MAX];     /* one of them was not configured before */
     bool is_new_link[VIPS_MAX];     /* by new interface index */
 };
 
@@ -85,6 +86,7 @@ static void renumber_vip(const struct keeper *keeper, struct new_tables *tables,
         const unsigned index = section->address_first + i;
         const int former = lookup_in_vip(&keeper->conf, vip, &after->addresses[index]);
 
+        tables->is_unprobed[vip] |= former < 0;
         /* An address has to be added again if `source` or its interface changes. */
         if (former < 0 || section->source != keeper->conf.vips[vip].source ||
             (keeper->addresses[former].other_interface != 0 && section->interface[0] != '\0')) {
@@ -189,9 +191,6 @@ static void read_new_links(struct keeper *keeper, const struct new_tables *table
 /* Adds new addresses to a held VIP, or releases the VIP if that fails. */
 static void add_new_addresses(struct keeper *keeper, unsigned vip)
 {
-    /* A pending announcement was meant for the former addresses. The engine probes the new ones
-     * before it asks for another [SPEC R88]. */
-    sweep_stop(&keeper->vips[vip].announce);
     const int result = holding_add(keeper, vip, keeper->vips[vip].deadline_ns);
 
     if (result == 0)
@@ -214,6 +213,7 @@ static void update_vips(struct keeper *keeper, const struct new_tables *tables)
         vip_set_kernel_lease(state, section->kernel_lease_s, conf_vip_lateness_ns(section));
         state->is_lease_fixed = section->has_kernel_lease;
         state->renewal_max_ns = section->renewal_max_ns;
+        state->is_unprobed |= tables->is_unprobed[vip];
         holding_refresh_deadlines(keeper);
         if (state->phase == VIP_HELD && tables->extended[vip])
             add_new_addresses(keeper, vip);

@@ -50,6 +50,7 @@ static void handle_request(struct keeper *keeper, const struct ipc_message *mess
         holding_set_sole(keeper, message);
         break;
     case IPC_ANNOUNCE:
+        vip->is_unprobed = false;
         if (message->address == ALL_ADDRESSES)
             sweep_start(&vip->announce);
         else

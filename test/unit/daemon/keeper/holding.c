@@ -147,7 +147,9 @@ static void test_a_pending_announcement_does_not_cover_an_address_that_a_reload_
     }
     reconfigure_finish(keeper, 0);
     assert_int_equal(in_kernel(fixture, NULL), 4);
-    assert_true(keeper->vips[0].announce.active);
+    announce_step(keeper, 0);
+    announce_step(keeper, 1);
+    assert_true(keeper->vips[0].announce.to_gateway);
     assert_false(keeper->vips[1].announce.active);
 }
 

@@ -54,6 +54,7 @@ struct vip {
     bool is_lease_fixed;        /* kernel_lease is configured, so is_sole does not extend it */
     bool must_renew;            /* the lifetime is outdated: renew at once */
     bool loss_unreported;       /* VIP_LEAVING: send IPC_LOST once the removal succeeds */
+    bool is_unprobed;           /* has a new address, and no IPC_ANNOUNCE has come since */
     bool check_order;           /* the host's addresses may have changed */
     struct {
         uint64_t renewed_ns;

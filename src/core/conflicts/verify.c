@@ -263,8 +263,10 @@ void verify_on_record(struct core *core, uint8_t node, uint8_t vip)
         note_lost(core, vip, report->verifies[vip]);
     if (link->unreached_holder != report->misses[vip])
         give_second_opinion(core, vip, link->unreached_holder);
-    /* What kept the node's probes from this holder may have dropped its announcements too. */
-    if (report->misses[vip] == self && link->reached_holder == self)
+    /* What kept the node's probes from this holder may have dropped its announcements too. A holder
+     * that may have to yield announces once that is settled [SPEC R68]. */
+    if (report->misses[vip] == self && link->reached_holder == self &&
+        !core->arbiters[vip].may_yield)
         vip_announce_again(core, vip);
     report->verifies[vip] = link->reached_holder;
     report->misses[vip] = link->unreached_holder;

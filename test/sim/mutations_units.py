@@ -268,6 +268,8 @@ UNITS = {
     "core_arbiter_handover": {
         "a late claim waits for the back-off": {"core/holding/claim.c": [(
             "&& arbiter->refused_was_waiting &&", "&& false &&")]},
+        "a restarted successor is blamed for its earlier claim": {"core/holding/claim.c": [(
+            "claimed_by != core->members[successor].record.incarnation", "claimed_by == 0")]},
         "a stalled node claims before it has read": {"core/holding/claim.c": [(
             "if (claim_must_read_first(core, vip))",
             "if (false)")]},

@@ -390,8 +390,8 @@ static void back_off_if_successor_failed(struct core *core, uint8_t vip)
     }
     if (!core->has_backlog && mono_reached(core->now, claim_successor_deadline(core, vip))) {
         arbiter->refused = successor;
-        arbiter->refused_was_waiting = arbiter->reason != REASON_BETTER_CLAIMS &&
-                                       !entry_claims_or_holds(members_entry(core, successor, vip));
+        arbiter->refused_was_waiting =
+            arbiter->claimed_by != core->members[successor].record.incarnation;
         arbiter->refused_count++;
         arbiter->refused_until = mono_add(core->now, timing_backoff(arbiter->refused_count));
         arbiter->released_to = NODE_NONE;

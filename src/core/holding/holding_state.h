@@ -103,8 +103,9 @@ struct arbiter {
     uint64_t unlisted;          /* live nodes whose records do not list the VIP */
     uint64_t seen;              /* live nodes at the last check for a split brain */
     struct mono deaf_since;     /* when the split brain began */
+    uint64_t claimed_by;        /* the successor's incarnation, if its claim preceded the release */
     uint8_t refused;            /* a successor that failed to take the VIP */
-    bool refused_was_waiting;   /* and had not claimed it */
+    bool refused_was_waiting;   /* and had not claimed it before the release */
     uint32_t refused_count;
     struct mono refused_until;
     uint32_t foreign_removals;

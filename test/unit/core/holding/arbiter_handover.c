@@ -502,6 +502,25 @@ static void test_a_successor_that_was_slow_to_claim_waits_for_no_back_off(void *
     free(core);
 }
 
+static void test_a_successor_that_has_restarted_waits_for_no_back_off(void **unused)
+{
+    (void)unused;
+    struct core *core = new_core();
+    hold(core);
+    hand_over(core, 1);
+    struct record successor = preferred(2, VIP_CLAIMING);
+    successor.incarnation++;
+    hear(core, 1, &successor);
+    tick(core, DETECTION_NS);
+    assert_int_equal(core->arbiters[0].reason, REASON_TAKEN_BACK);
+    kernel_says(core, ADDRESS_ADDED, 0);
+    successor.seq++;
+    hear(core, 1, &successor);
+    let_election_settle(core);
+    assert_int_equal(count(ACTION_ADDRESS_REMOVE), 1);
+    free(core);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -527,6 +546,7 @@ int main(void)
         cmocka_unit_test(test_a_heartbeat_goes_with_the_addition),
         cmocka_unit_test(test_a_holder_without_the_role_releases_even_to_a_deaf_claimant),
         cmocka_unit_test(test_a_successor_that_was_slow_to_claim_waits_for_no_back_off),
+        cmocka_unit_test(test_a_successor_that_has_restarted_waits_for_no_back_off),
     };
     return cmocka_run_group_tests_name("core_handover", tests, NULL, NULL);
 }

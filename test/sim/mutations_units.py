@@ -45,6 +45,8 @@ UNITS = {
             "        group->is_delayed = false;\n", "")]},
     },
     "core_spread": {
+        "spreading keeps a premature claim": {"core/holding/wait.c": [(
+            " || core->spread.is_active ?", " ?")]},
         "a node stays due for ever": {"core/election/spread.c": [("    expire_due(core);\n", "")]},
         "vacant VIPs ignore the loads": {"core/election/spread.c": [(
             "least_loaded(plan, unit->tied)", "least_loaded(plan, 0) | unit->tied")]},
@@ -547,7 +549,7 @@ UNITS = {
         "a node that cannot send blames its successor": {"core/holding/claim.c": [(
             "can_judge = !core->mute;", "can_judge = true;")]},
         "nobody waits in place of an older holder": {"core/holding/wait.c": [(
-            "return is_older ?", "return false ?")]},
+            "return is_older ||", "return false ||")]},
         "spread balances while a holder is awaited": {"core/election/spread.c": [(
             " || why_failover_waits(core, vip) != REASON_NONE", "")]},
         "a node claims in the middle of a reload": {"core/holding/wait.c": [(

@@ -92,12 +92,15 @@ static struct mono recheck_ends(const struct core *core, uint8_t vip)
     return NO_WAIT;
 }
 
-/* A holder of an older version releases at once, so the claimant waits in its place. */
-static struct mono settled_for_older_holder(const struct core *core, uint8_t vip)
+/* Usually the holder lets the election settle. One of an older version releases at once, and
+ * spreading counts even a premature claim as done, so the claimant then waits too. */
+static struct mono claim_settled_at(const struct core *core, uint8_t vip)
 {
     const uint8_t holder = holder_to_replace(core, vip);
-    const bool is_older = holder != NODE_NONE && members_protocol(core, holder) < PROTOCOL_1_3;
-    return is_older ? wait_settled_at(core, vip) : NO_WAIT;
+    if (holder == NODE_NONE)
+        return NO_WAIT;
+    const bool is_older = members_protocol(core, holder) < PROTOCOL_1_3;
+    return is_older || core->spread.is_active ? wait_settled_at(core, vip) : NO_WAIT;
 }
 
 static struct mono as_long_as(bool applies)
@@ -115,7 +118,7 @@ struct wait wait_for_claim(const struct core *core, uint8_t vip)
         {WAIT_SPREAD, spread_awaits_peers(core, vip)},
         {WAIT_LINK_TEST, reach_test_ends(core, vip, holder, tests_began(core, vip))},
         {WAIT_RECHECK, recheck_ends(core, vip)},
-        {WAIT_OLDER_HOLDER, settled_for_older_holder(core, vip)},
+        {WAIT_SETTLING, claim_settled_at(core, vip)},
     };
     for (size_t row = 0; row < sizeof table / sizeof table[0]; row++)
         if (mono_before(core->now, table[row].until))

@@ -15,7 +15,7 @@ enum wait_reason {
     /* The node makes sure that it should replace a live holder. These run side by side. */
     WAIT_LINK_TEST,
     WAIT_RECHECK,
-    WAIT_OLDER_HOLDER,
+    WAIT_SETTLING,
 };
 
 struct wait {

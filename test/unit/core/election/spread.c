@@ -631,6 +631,27 @@ static void test_a_node_stays_due_while_the_first_claims_wait_for_votes(void **s
     cluster_free(cluster);
 }
 
+/* At the highest priority the others give way to a taker, and the first to hear of its drain is
+ * briefly the only one that is ready. */
+static void test_the_drain_of_a_taker_moves_each_vip_once(void **state)
+{
+    (void)state;
+    for (uint64_t seed = 1; seed <= 19; seed += 2) {
+        struct cluster_config config = spreading(seed);
+        config.priority[0] = config.priority[1] = config.priority[2] = UINT8_MAX;
+        struct cluster *cluster = start(&config);
+        cluster_take(cluster, 0, ALL, false);
+        settle(cluster);
+        assert_int_equal(shares(cluster), 600);
+        cluster_mark(cluster);
+        cluster_condition(cluster, 0, true, true);
+        settle(cluster);
+        assert_int_equal(shares(cluster), 33);
+        assert_int_equal(cluster_takeovers(cluster), VIPS);
+        cluster_free(cluster);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -658,6 +679,7 @@ int main(void)
         cmocka_unit_test(test_a_shutdown_moves_each_vip_once_although_the_others_are_delayed),
         cmocka_unit_test(test_a_share_that_never_came_is_not_taken_at_a_later_failure),
         cmocka_unit_test(test_a_node_stays_due_while_the_first_claims_wait_for_votes),
+        cmocka_unit_test(test_the_drain_of_a_taker_moves_each_vip_once),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

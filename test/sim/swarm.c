@@ -513,6 +513,15 @@ static void heal(struct swarm *swarm)
     outwait(swarm, has_leftovers);
 }
 
+/* Returns the time until the cluster has converged after the last back-off. */
+static uint64_t back_off_left_ns(const struct swarm *swarm)
+{
+    const struct judge *judge = &swarm->judge;
+    const uint64_t end_ns = judge->backoff_until_ns + judge_convergence_ns(judge);
+    const uint64_t now_ns = cluster_now(swarm->cluster);
+    return judge->backoff_until_ns != 0 && now_ns < end_ns ? end_ns - now_ns : 0;
+}
+
 void swarm_converge(struct swarm *swarm)
 {
     struct judge *judge = &swarm->judge;
@@ -530,14 +539,12 @@ void swarm_converge(struct swarm *swarm)
         }
     }
     /* The end of one back-off may start another, but not for ever. */
-    for (unsigned left = BACK_OFFS_MAX;
-         judge->broken == RULE_NONE && cluster_now(swarm->cluster) < judge->backoff_until_ns;
+    for (unsigned left = BACK_OFFS_MAX; judge->broken == RULE_NONE && back_off_left_ns(swarm) > 0;
          left--) {
         if (left == 0) {
             judge_break(judge, RULE_CONVERGE, 0, 0);
         }
-        uint64_t rest_ns = judge->backoff_until_ns - cluster_now(swarm->cluster);
-        cluster_run(swarm->cluster, rest_ns + judge_convergence_ns(judge));
+        cluster_run(swarm->cluster, back_off_left_ns(swarm));
     }
     oracle_check(judge);
 }

@@ -397,6 +397,8 @@ void oracle_check(struct judge *judge);
 uint64_t oracle_holders(struct judge *judge, uint8_t vip);
 /* Do several services request the pool address on live nodes? */
 bool oracle_is_contested(const struct judge *judge, uint8_t vip);
+/* Does the node have a healthier service for the pool address than the incumbent? [SPEC R131] */
+bool oracle_prefers_other_service(const struct judge *judge, uint8_t node, uint8_t vip);
 /* Must a take by this node succeed, in a cluster that has converged? */
 bool oracle_may_take(const struct judge *judge, uint8_t node, uint8_t vip);
 /* Does spreading apply, with the same healthy nodes for every VIP, among them `node`? The others

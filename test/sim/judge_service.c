@@ -115,6 +115,16 @@ bool judge_is_discovering(const struct judge *judge)
     return ret && since(judge, judge->fault_ns) <= by_any_clock(judge, REFUSAL_NS + DISCOVERY_NS);
 }
 
+/* Does a node that is only drained keep the VIP, because its successor has failed? [SPEC R65] */
+static bool drain_backs_off(const struct judge *judge, uint8_t vip, uint64_t span_ns)
+{
+    const uint8_t host = cluster_announcer(judge->cluster, vip);
+    return host < cluster_node_count(judge->cluster) &&
+           cluster_client_is_served(judge->cluster, vip) && oracle_is_healthy(judge, host, vip) &&
+           judge->vips[vip].refused_count[host] > 0 &&
+           since(judge, judge->backoff_until_ns) <= span_ns;
+}
+
 /* Returns the excuse for a client without a working service since `due_ns`, or EXCUSE_NONE. */
 static enum excuse find_excuse(const struct judge *judge, uint8_t vip, uint64_t due_ns,
                                uint64_t span_ns)
@@ -130,6 +140,7 @@ static enum excuse find_excuse(const struct judge *judge, uint8_t vip, uint64_t 
          is_patient && since(judge, due_ns) <= MISSED_BEATS * judge_slow_ns(judge)},
         {EXCUSE_REJOIN, judge_rejoins_unanswered(judge, vip)},
         {EXCUSE_UNSEEN, judge_followed_unseen(judge, vip)},
+        {EXCUSE_BACK_OFF, drain_backs_off(judge, vip, span_ns)},
     };
     for (unsigned i = 0; i < sizeof excuses / sizeof excuses[0]; i++) {
         if (excuses[i].applies) {

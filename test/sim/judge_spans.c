@@ -36,6 +36,7 @@ static bool could_hold(const struct judge *judge, uint8_t node, uint8_t vip, uin
            cluster_is_candidate(judge->cluster, node, vip) &&
            judge_has_links(judge, node, vip, steady_ns) && !judge_may_back_off(judge, node, 0) &&
            !oracle_lacks_role(judge, node, vip) &&
+           !oracle_prefers_other_service(judge, node, vip) &&
            (oracle_works(judge, node, vip) || oracle_fails_open(judge, vip)) &&
            (!judge_is_voted(judge, vip) ||
             (judge_hears_majority(judge, node, vip) && !asks_too_much(judge, node, vip)));

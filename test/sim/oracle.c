@@ -83,6 +83,18 @@ static enum container container_of(const struct cluster *cluster, uint8_t node, 
     return cluster_container(cluster, node, vip, service);
 }
 
+bool oracle_prefers_other_service(const struct judge *judge, uint8_t node, uint8_t vip)
+{
+    const struct cluster *cluster = judge->cluster;
+    const enum container own = container_of(cluster, node, vip);
+    for (uint32_t service = 1; own < CONTAINER_PARTIAL && service <= CLUSTER_SERVICES; service++) {
+        if (cluster_container(cluster, node, vip, service) > own) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool oracle_lacks_role(const struct judge *judge, uint8_t node, uint8_t vip)
 {
     return (judge->nodes[node].check_fails && oracle_follows_role(judge, node, vip)) ||

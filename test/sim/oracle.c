@@ -329,6 +329,15 @@ static uint8_t leader_of(const struct judge *judge, uint8_t vip)
     return ret;
 }
 
+/* Do the others give way to this taker? A failed check with a positive weight can leave it at the
+ * highest priority [SPEC R153]. */
+static bool take_counts(const struct judge *judge, uint8_t taker, uint8_t vip)
+{
+    return oracle_is_fit(judge, taker, vip) ||
+           (is_candidate(judge, taker, vip) && tier(judge, taker, vip) == 0 &&
+            !is_outdone(judge, taker, vip) && priority(judge, taker, vip) == 255);
+}
+
 uint64_t oracle_holders(struct judge *judge, uint8_t vip)
 {
     uint64_t usual = elected(judge, vip);
@@ -336,7 +345,7 @@ uint64_t oracle_holders(struct judge *judge, uint8_t vip)
         return candidates(judge, vip); /* the best may be making way for another service */
     }
     uint8_t taker = judge_taker(judge, leader_of(judge, vip));
-    if (usual == 0 || taker == NODE_NONE || !oracle_is_fit(judge, taker, vip)) {
+    if (usual == 0 || taker == NODE_NONE || !take_counts(judge, taker, vip)) {
         return usual;
     }
     return BIT(taker) | older_winners(judge, vip);

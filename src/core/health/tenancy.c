@@ -260,6 +260,17 @@ static bool is_held_for_stopping(const struct core *core, uint8_t vip)
            (members_in_states(core, vip, IN_STATE(VIP_HOLDING)) & BIT(holder)) != 0;
 }
 
+/* Does a live peer that is not deaf hold the address for this service? */
+static bool is_held_for(const struct core *core, uint8_t vip, uint32_t service)
+{
+    EACH_BIT (node, members_receiving(core, members_in_states(core, vip, IN_STATE(VIP_HOLDING)))) {
+        const struct record_vip *entry = peer_entry(core, node, vip);
+        if (entry != NULL && entry->service == service && is_incumbent(entry))
+            return true;
+    }
+    return false;
+}
+
 static void step_vip(struct core *core, uint8_t vip)
 {
     const struct arbiter *arbiter = &core->arbiters[vip];
@@ -283,11 +294,17 @@ static void step_vip(struct core *core, uint8_t vip)
         return; /* a second holder is resolved as any split brain is */
     }
     tenancy_compose(core, vip, own);
+    /* A successor may report its service before this node has missed the holder. Every node must
+     * see the incumbent vanish, or it would block that service's return [SPEC R138]. */
+    if (!holds && is_held_for(core, vip, tenancy->incumbent)) {
+        tenancy->is_held = tenancy->is_used = true;
+        return;
+    }
     const struct record_vip *first = first_entry(core, vip, 0);
     const bool has_address =
         first != NULL && (is_incumbent(first) || (holds && first->service == own->service));
     if (tenancy->former == ID_NONE && tenancy->incumbent != ID_NONE &&
-        (first == NULL || !is_incumbent(first)) && !is_present(core, vip, tenancy->incumbent)) {
+        !is_present(core, vip, tenancy->incumbent)) {
         tenancy->former = tenancy->incumbent;
         tenancy->former_until = mono_add(core->now, RESERVED_FOR_NS);
     }

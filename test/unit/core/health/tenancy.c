@@ -504,6 +504,27 @@ static void test_a_service_without_a_majority_keeps_no_other_waiting(void **stat
     cluster_free(cluster);
 }
 
+/* The successor declares the holder dead first, so other nodes briefly see two incumbents. */
+static void test_an_incumbent_returns_although_the_stand_in_was_heard_before_its_death(void **state)
+{
+    (void)state;
+    for (int is_old = 0; is_old <= 1; is_old++) {
+        const uint32_t incumbent = is_old ? OLD : NEW;
+        struct world *world = start((struct cluster_config){0});
+        run(world, 3, incumbent);
+        expect(world, START_NS, ON(3));
+        for (uint8_t node = 0; node < 3; node++)
+            run(world, node, is_old ? NEW : OLD);
+        expect(world, SETTLE_NS, ON(3));
+        cluster_kill(world->cluster, 3);
+        cluster_stall(world->cluster, 1, 2 * T_NS);
+        expect(world, SETTLE_NS, ON(0));
+        cluster_start(world->cluster, 3);
+        run(world, 3, incumbent);
+        expect(world, SETTLE_NS, ON(3));
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -529,6 +550,8 @@ int main(void)
         cmocka_unit_test(test_the_nodes_agree_again_after_loss_and_partitions),
         cmocka_unit_test(test_of_two_incumbents_the_ready_one_gets_a_vacant_address),
         cmocka_unit_test(test_a_service_without_a_majority_keeps_no_other_waiting),
+        cmocka_unit_test(
+            test_an_incumbent_returns_although_the_stand_in_was_heard_before_its_death),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

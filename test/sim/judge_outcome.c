@@ -8,13 +8,16 @@
 /* The longest outage behind a blocked port, at the default interval or a shorter one. */
 #define CUT_OFF_NS (3500 * NS_PER_MS)
 
+#define ECHO_ROUND_NS (250 * NS_PER_MS)
+
 uint64_t judge_cut_off_ns(const struct judge *judge)
 {
     const uint64_t interval_ns = longest(judge->interval_ns, DEFAULT_INTERVAL_NS);
     const uint64_t span_ns =
         CUT_OFF_NS / NS_PER_MS * interval_ns / (DEFAULT_INTERVAL_NS / NS_PER_MS);
-    return by_any_clock(judge, longest(span_ns, judge->pause_tolerance_ns + span_ns / 2) +
-                                   judge->rerun_ns) +
+    /* Half of that time are the echo rounds. A tolerated pause replaces them [SPEC R41]. */
+    const uint64_t rounds_ns = judge->pause_tolerance_ns + 2 * ECHO_ROUND_NS;
+    return by_any_clock(judge, longest(span_ns, rounds_ns + span_ns / 2) + judge->rerun_ns) +
            4 * judge->kernel_ns;
 }
 

@@ -5,7 +5,7 @@ once in its file."""
 MUTANTS = {
     # The faults of 1.1.0 that only a judge of the clients' service finds.
     "a delay holds back a failover": {"core/holding/own.c": [(
-        "election_tier(core, vip, holder) <= group->tier &&", "")]},
+        "election_tier(core, vip, holder) > group->tier ||", "")]},
     "a broken standby is a successor": {"core/election/group.c": [(
         "(election_tier(core, other, node) == TIER_HEALTHY ||", "(true ||")]},
     "a taker that recovers pulls the VIP back": {"core/election/take.c": [(

@@ -8,6 +8,8 @@ UNITS = {
             "        verify->next = MONO_NEVER;")]},
     },
     "core_election_service": {
+        "a node that yielded unheard ignores a failing holder": {"core/holding/own.c": [(
+            "arbiter->deaf && !would_relieve(core, vip, group)", "arbiter->deaf")]},
         "a healthy node waits for a dead daemon": {"core/conflicts/leftover.c": [(
             "return !own.can_serve ||", "return true ||")]},
         "a recovering holder releases part of its group": {"core/holding/arbiter.c": [(
@@ -538,7 +540,7 @@ UNITS = {
         "a standby's guest unseats the holder": {"core/detection/reach.c": [(
             "if (is_weak &&", "if (false &&")]},
         "the delay applies beside a cut-off holder": {"core/holding/own.c": [(
-            "!stands_back_cut_off(members_entry(core, holder, vip))", "true")]},
+            "stands_back_cut_off(members_entry(core, holder, vip))", "false")]},
         "the survivor of a routed pair is isolated": {"core/holding/split_brain.c": [(
             " && own_mac(core, vip) != MAC_NONE", "")]},
         "a foreign host prolongs the isolation": {"core/holding/split_brain.c": [(

@@ -89,19 +89,32 @@ static bool stands_back_cut_off(const struct record_vip *entry)
     return entry->ready == VIP_READY_NO && entry_has_contact(entry, CONTACT_CUT_OFF);
 }
 
+/* Returns the holder, unless that is this node, or NODE_NONE. */
+static uint8_t other_holder(const struct core *core, uint8_t vip)
+{
+    const uint8_t holder = election_holder(core, vip);
+    return holder == core->config.self ? NODE_NONE : holder;
+}
+
+/* Would this node replace the holder for more than a preference, as in a failover or a drain? */
+static bool would_relieve(const struct core *core, uint8_t vip, const struct group_fitness *group)
+{
+    const uint8_t holder = other_holder(core, vip);
+    return holder != NODE_NONE &&
+           (election_has_better_container(core, vip, core->config.self, holder) ||
+            election_tier(core, vip, holder) > group->tier ||
+            stands_back_cut_off(members_entry(core, holder, vip)));
+}
+
 /* A delay chooses among equals. It never holds back a failover or a drain. Only with `never`, as
  * with keepalived's nopreempt, does a weight move nothing [SPEC R53]. */
 static bool is_delayed(const struct core *core, uint8_t vip, const struct group_fitness *group)
 {
-    const uint8_t holder = group->is_delayed ? election_holder(core, vip) : NODE_NONE;
-    if (holder == NODE_NONE || holder == core->config.self)
-        return group->is_delayed;
-    if (election_has_better_container(core, vip, core->config.self, holder))
+    if (!group->is_delayed || would_relieve(core, vip, group))
         return false;
+    const uint8_t holder = other_holder(core, vip);
     const bool ends = core->config.vips[vip].preempt_delay_ns < DELAY_NEVER_NS;
-    return election_tier(core, vip, holder) <= group->tier &&
-           !stands_back_cut_off(members_entry(core, holder, vip)) &&
-           !(ends && has_lost_by_weight(core, vip, holder, group));
+    return holder == NODE_NONE || !(ends && has_lost_by_weight(core, vip, holder, group));
 }
 
 /* Applies the reasons for which a node stands back, from the gravest to mere preferences. The
@@ -149,7 +162,7 @@ static struct readiness readiness(const struct core *core, uint8_t vip,
          lease_is_needed(core, vip) && (core->draft.flags & RECORD_SEES_MAJORITY) == 0},
         /* The rest only keeps this node from replacing a holder [SPEC R68, R79, R93, R153]. */
         {REASON_UNHEALTHY, VIP_READY_VACANT, tenancy_is_refusing(core, vip)},
-        {REASON_NOT_HEARD, VIP_READY_VACANT, arbiter->deaf},
+        {REASON_NOT_HEARD, VIP_READY_VACANT, arbiter->deaf && !would_relieve(core, vip, group)},
         {REASON_CHECK_FALLING, VIP_READY_VACANT, shared_failure_defers_claim(core, vip, group)},
         {REASON_LEASE_REFUSED, VIP_READY_VACANT,
          electorate_would_refuse(core, vip, core->config.self)},

@@ -452,6 +452,27 @@ static void test_a_vacancy_is_as_long_as_the_vip_has_had_no_holder(void **state)
     cluster_free(cluster);
 }
 
+/* The holder hears the node only through a relay, which was down when the node yielded. */
+static void test_a_node_that_yielded_unheard_replaces_a_holder_that_fails(void **state)
+{
+    (void)state;
+    const struct cluster_config config = ranked(1);
+    struct cluster *cluster = start(&config);
+    cluster_cut(cluster, A, B, true);
+    settle(cluster);
+    cluster_crash(cluster, C);
+    settle(cluster);
+    assert_int_equal(view_of(cluster, A).reason, REASON_NOT_HEARD);
+    cluster_start(cluster, C);
+    settle(cluster);
+    assert_int_equal(cluster_holders(cluster, 0), BIT(B));
+    cluster_condition(cluster, C, false, false);
+    cluster_condition(cluster, B, false, false);
+    settle(cluster);
+    assert_int_equal(cluster_holders(cluster, 0), BIT(A));
+    cluster_free(cluster);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -475,6 +496,7 @@ int main(void)
         cmocka_unit_test(test_a_standby_needs_voters_that_vote_and_that_it_hears),
         cmocka_unit_test(test_a_drain_excuses_a_standby_only_with_fail_open),
         cmocka_unit_test(test_a_vacancy_is_as_long_as_the_vip_has_had_no_holder),
+        cmocka_unit_test(test_a_node_that_yielded_unheard_replaces_a_holder_that_fails),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -271,6 +271,17 @@ static bool is_held_for(const struct core *core, uint8_t vip, uint32_t service)
     return false;
 }
 
+/* Has the incumbent vanished, rather than made way for the service of `first`? If its holder has
+ * died, that service is only a successor that was heard early. */
+static bool has_vanished(const struct core *core, uint8_t vip, const struct record_vip *first)
+{
+    const uint32_t incumbent = core->tenancies[vip].incumbent;
+    const uint8_t holder = core->arbiters[vip].holder;
+    const bool has_died = holder != NODE_NONE && !members_is_live(core, holder);
+    return incumbent != ID_NONE && !is_present(core, vip, incumbent) &&
+           (first == NULL || !is_incumbent(first) || has_died);
+}
+
 static void step_vip(struct core *core, uint8_t vip)
 {
     const struct arbiter *arbiter = &core->arbiters[vip];
@@ -303,8 +314,7 @@ static void step_vip(struct core *core, uint8_t vip)
     const struct record_vip *first = first_entry(core, vip, 0);
     const bool has_address =
         first != NULL && (is_incumbent(first) || (holds && first->service == own->service));
-    if (tenancy->former == ID_NONE && tenancy->incumbent != ID_NONE &&
-        !is_present(core, vip, tenancy->incumbent)) {
+    if (tenancy->former == ID_NONE && has_vanished(core, vip, first)) {
         tenancy->former = tenancy->incumbent;
         tenancy->former_until = mono_add(core->now, RESERVED_FOR_NS);
     }

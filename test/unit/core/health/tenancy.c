@@ -525,6 +525,26 @@ static void test_an_incumbent_returns_although_the_stand_in_was_heard_before_its
     }
 }
 
+static void test_a_stand_in_that_has_made_way_is_not_remembered(void **state)
+{
+    struct world *world = start((struct cluster_config){.node_count = 2});
+    (void)state;
+    run(world, 1, NEW);
+    expect(world, START_NS, ON(1));
+    run(world, 0, OLD);
+    cluster_crash(world->cluster, 1);
+    expect(world, SETTLE_NS, ON(0));
+    cluster_start(world->cluster, 1); /* it remembers nothing */
+    stop(world, 1);
+    expect(world, SETTLE_NS, ON(0));
+    run(world, 0, NEW);
+    expect(world, SETTLE_NS, ON(0));
+    run(world, 1, NEW);
+    expect(world, SETTLE_NS, ON(0));
+    run(world, 0, OLD);
+    expect(world, SETTLE_NS, ON(1));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -552,6 +572,7 @@ int main(void)
         cmocka_unit_test(test_a_service_without_a_majority_keeps_no_other_waiting),
         cmocka_unit_test(
             test_an_incumbent_returns_although_the_stand_in_was_heard_before_its_death),
+        cmocka_unit_test(test_a_stand_in_that_has_made_way_is_not_remembered),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -115,7 +115,9 @@ def test_a_service_that_is_deployed_again_and_again_is_not_flapping(pooled):
     cluster.start()
     for done in range(12):  # the number of moves that status warns of
         container = engine.tenant("web", WEB)
-        cluster.wait_holder("n1", WEB)
+        # The kernel has the address before the engine knows, and a hold of no length is no move.
+        cluster.wait_until(lambda: cluster["n1"].log_text().count("nobody -> n1") > done,
+                           "the holder is recorded")
         container.end()
         cluster.wait_until(lambda: cluster["n1"].log_text().count("n1 -> nobody") > done,
                            "the vacancy is recorded")

@@ -152,6 +152,9 @@ static enum verdict_cause obstacle_of(const struct core *core, uint8_t vip, uint
         return CAUSE_DRAINED;
     if (is_unhealthy(core, vip, node))
         return CAUSE_UNHEALTHY;
+    /* A node that reports itself ready has its container or role, and lacks only the votes. */
+    if (entry->ready != VIP_READY_NO && !tenancy_competes(entry, tenancy_owner(core, vip, 0)))
+        return CAUSE_NOT_READY;
     if (core->config.vips[vip].is_pooled)
         return CAUSE_NO_CONTAINER;
     return group_follows_role(core, vip) ? CAUSE_NO_ROLE : CAUSE_NOT_READY;
@@ -213,7 +216,7 @@ static struct finding judge_protection(const struct subject *subject)
     struct finding ret = blame_candidates(subject, VERDICT_UNPROTECTED, BIT(subject->holder));
     ret.is_intended = is_intended(subject, &ret, standbys.excused);
     /* A standby is briefly not ready after a stall, or while its votes are renewed. */
-    ret.may_pass = ret.cause == CAUSE_NOT_READY || awaits_checks(subject);
+    ret.may_pass = ret.nodes[CAUSE_NOT_READY] != 0 || awaits_checks(subject);
     return ret;
 }
 

@@ -271,6 +271,25 @@ static void test_draining_a_node_without_a_container_is_intended(void **state)
     cluster_free(watch.cluster);
 }
 
+static void test_a_standby_that_lacks_only_votes_is_not_said_to_lack_a_container(void **state)
+{
+    (void)state;
+    struct cluster_config config = ranked(2);
+    config.pooled = 1;
+    struct watch watch = {.cluster = start(&config)};
+    for (uint8_t node = A; node <= C; node++) {
+        cluster_set_container(watch.cluster, node, 0, 1, CONTAINER_HEALTHY);
+    }
+    run(&watch, SECONDS(5));
+    expect(&watch, A, "served", "served");
+    cluster_cut(watch.cluster, B, C, true);
+    cluster_cut(watch.cluster, C, B, true);
+    run(&watch, SECONDS(10));
+    expect(&watch, A, "unprotected", "not_ready");
+    assert_false(watch.verdicts[A].is_intended);
+    cluster_free(watch.cluster);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -286,6 +305,7 @@ int main(void)
         cmocka_unit_test(test_a_stale_report_of_the_former_holder_is_no_split_brain),
         cmocka_unit_test(test_a_drained_standby_that_would_not_take_over_is_missed),
         cmocka_unit_test(test_draining_a_node_without_a_container_is_intended),
+        cmocka_unit_test(test_a_standby_that_lacks_only_votes_is_not_said_to_lack_a_container),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

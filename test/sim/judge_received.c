@@ -64,6 +64,14 @@ static bool was_anybody_stalled(const struct judge *judge)
     return lately;
 }
 
+/* Its peers may take an older node for its duplicate, and use renewals that it cannot read. It then
+ * gets the signed record with the age of the last renewal [SPEC R16, R23]. */
+static bool may_miss_renewals(const struct judge *judge, uint8_t node)
+{
+    return cluster_release(judge->cluster, node) == RELEASE_FIRST && judge->copied_ns != 0 &&
+           since(judge, judge->copy_ended_ns) <= judge_convergence_ns(judge);
+}
+
 /* Checks the age of a relayed record against its author's clock, allowing for transit time. Time in
  * a stalled relay's socket is excused [SPEC S3]. */
 static void judge_age(struct judge *judge, uint8_t node, uint8_t other, uint64_t seq)
@@ -85,6 +93,7 @@ static void judge_age(struct judge *judge, uint8_t node, uint8_t other, uint64_t
         view.last_heard_ns + allowed_ns < age_ns &&
         !excused(judge->journal, EXCUSE_OLD_NEWS, was_anybody_stalled(judge)) &&
         !excused(judge->journal, EXCUSE_HELD_BACK, judge->attacker) &&
+        !excused(judge->journal, EXCUSE_BESIDE, may_miss_renewals(judge, node)) &&
         !excused(judge->journal, EXCUSE_SLEWED, judge->slewed)) {
         judge_break(judge, RULE_AGE, node, 0);
     }

@@ -226,6 +226,21 @@ static uint8_t find_stopped(struct swarm *swarm)
     return running(swarm) != 0 ? node : NODE_NONE;
 }
 
+/* Returns the VIPs whose holder is still cut off, because no host on the link could tell it
+ * otherwise. It hands them to the next candidate that starts [SPEC R41]. */
+static uint64_t find_unrecovered(const struct swarm *swarm)
+{
+    uint64_t ret = 0;
+    for (uint8_t vip = 0; vip < cluster_vip_count(swarm->cluster); vip++) {
+        const uint64_t holders = cluster_holders(swarm->cluster, vip) & running(swarm);
+        const struct record_vip *told =
+            holders != 0 ? cluster_told(swarm->cluster, (uint8_t)__builtin_ctzll(holders), vip)
+                         : NULL;
+        ret |= told != NULL && (told->contact.flags & CONTACT_CUT_OFF) != 0 ? BIT(vip) : 0;
+    }
+    return swarm->judge.has_neighbours ? 0 : ret;
+}
+
 /* A host joins. That moves no VIP whose holder is still as good as any. */
 static void join(struct swarm *swarm)
 {
@@ -234,6 +249,7 @@ static void join(struct swarm *swarm)
     if (node == NODE_NONE) {
         return;
     }
+    const uint64_t unrecovered = find_unrecovered(swarm);
     judge_moves_begin(judge);
     cluster_mark(swarm->cluster);
     start_anew(swarm, node);
@@ -243,6 +259,7 @@ static void join(struct swarm *swarm)
         const struct judge_vip *state = &judge->vips[vip];
         /* A former incumbent may return with the host [SPEC R138]. */
         if (state->moves != 0 && !judge->spread && !oracle_is_contested(judge, vip) &&
+            (unrecovered & BIT(vip)) == 0 &&
             (state->moved_from & oracle_holders(judge, vip)) != 0) {
             judge_break(judge, RULE_STILL, node, vip);
         }

@@ -348,8 +348,8 @@ static bool has_standby(const struct judge *judge, uint8_t node, uint8_t vip, bo
         const struct record_vip *told = cluster_told(judge->cluster, other, vip);
         if (told != NULL && told->ready != VIP_READY_NO &&
             (!must_work || works_for_group(judge, other, vip) ||
-             cluster_release(judge->cluster, other) != RELEASE_THIS ||
-             cluster_release(judge->cluster, node) != RELEASE_THIS)) {
+             cluster_release(judge->cluster, other) > RELEASE_1_2 ||
+             cluster_release(judge->cluster, node) > RELEASE_1_2)) {
             return true;
         }
     }

@@ -57,6 +57,14 @@ static bool is_one_barred(const struct cluster *cluster, uint8_t node)
             cluster_discovery(cluster, cluster_node_count(cluster))->barred);
 }
 
+/* Without broadcasts or a running seed, the duplicate may never learn a peer's new address [SPEC
+ * J5]. */
+static bool may_lack_addresses(const struct judge *judge)
+{
+    return cluster_is_open(judge->cluster) && !judge->broadcasts &&
+           !cluster_is_alive(judge->cluster, CLUSTER_SEED);
+}
+
 /* A peer that hears both for long enough must make them meet [SPEC R24]. */
 void judge_meeting(struct judge *judge, uint8_t node)
 {
@@ -66,7 +74,7 @@ void judge_meeting(struct judge *judge, uint8_t node)
         judge->conditions.loss_permille > 0 || judge->held_until_ns != 0 ||
         since(judge, from_ns) <= allowed_ns || !judge_is_steady(judge, node, allowed_ns) ||
         judge_delay_ns(judge) > judge->interval_least_ns / 8 ||
-        is_one_barred(judge->cluster, node)) {
+        is_one_barred(judge->cluster, node) || may_lack_addresses(judge)) {
         return;
     }
     for (uint8_t other = 0; other < cluster_node_count(judge->cluster); other++) {

@@ -10,9 +10,9 @@ from versus.situations import (
     APP, GATEWAY, KEEPS, N1_IS_SHUT_DOWN, PORT_BLOCKS, POWER_CUT, QUORUM, RECOVERY,
     SWITCHOVER, behind_blocked_port)
 from versus.steps import (
-    add_backend, after_check, after_heartbeat, boot, break_service, carrier, delay_checks,
-    downgrade, drain, edit, end_container, fix_service, forget_arp, forwarding, freeze, ip, kill,
-    power_off, reload, signal_container, start, start_container, stop, take, undrain, wait)
+    add_backend, after_check, boot, break_service, carrier, delay_checks, downgrade, drain, edit,
+    end_container, fix_service, forget_arp, forwarding, freeze, ip, kill, power_off, reload,
+    signal_container, start, start_container, stop, take, undrain, wait)
 
 Situation = functools.partial(model.Situation, baselines=(KEEPALIVED, V1_2), release=earlier.V1_2)
 
@@ -140,7 +140,7 @@ POOLS = [
     Pool("pool-ends-beside-paused-node", "The holder's container ends while n2 is paused.",
          [*snapshot("n2", end_container("n1")), RECOVERY], "n2", nodes=3, settings=TOLERANT),
     Pool("pool-port-blocks", "Heartbeats have two paths. The port of a pool's holder blocks.",
-         [after_heartbeat("n1"), *PORT_BLOCKS], "n2", second_path=True, setup=[GATEWAY]),
+         PORT_BLOCKS, "n2", second_path=True, setup=[GATEWAY]),
     Pool("pool-update-in-mode-quorum", "The containers of a quorum pool are replaced in turn.",
          [*[one for name in ("n3", "n2", "n1")
             for one in (signal_container(name), wait(1), end_container(name), wait(1),

@@ -3,12 +3,12 @@
 from lab import earlier
 from versus.model import BACKEND, HEALTH_URL, PORT, VIP, Clients, Situation, Step
 from versus.steps import (
-    add_backend, add_clients, after_check, answers_arp_first, bind_service, boot, break_service,
-    carrier, connect_from_vip, delay_checks, downgrade, drain, edit, fail_slow_check_once,
-    fix_service, forget_arp, forwarding, freeze, idle, install_keepalived, ip, kill, nft,
-    pause_reception, power_off, register, reload, restart_drained, restart_on_every_address,
-    route_to_announcer, start, stop, stop_service, switch_drops, switch_forgets, switch_rewrites,
-    sysctl, undrain, upgrade, wait)
+    add_backend, add_clients, after_check, after_heartbeat, answers_arp_first, bind_service, boot,
+    break_service, carrier, connect_from_vip, delay_checks, downgrade, drain, edit,
+    fail_slow_check_once, fix_service, forget_arp, forwarding, freeze, idle, install_keepalived, ip,
+    kill, nft, pause_reception, power_off, register, reload, restart_drained,
+    restart_on_every_address, route_to_announcer, start, stop, stop_service, switch_drops,
+    switch_forgets, switch_rewrites, sysctl, undrain, upgrade, wait)
 
 # After a failover by keepalived, TCP's backoff delays the pooled client's reset for up to 7 s.
 RECOVERY = wait(8)
@@ -357,22 +357,25 @@ def behind_blocked_port(name: str, *story: Step) -> list[Step]:
 
 
 GATEWAY = ip("nodes", f"route add default via {CLIENT}", "route add default via fd77::200")
-PORT_BLOCKS = [forwarding("n1", False), RECOVERY]
+PORT_BLOCKS = [after_heartbeat("n1"), forwarding("n1", False), RECOVERY]
 N1_IS_SHUT_DOWN = [stop("n1"), wait(1), power_off("n1"), wait(2), LATER_CLIENTS]
 
 BLOCKED_PORTS = [
     Situation("port-blocks", "Heartbeats have two paths. The holder's port stops forwarding.",
               PORT_BLOCKS, "n2", second_path=True, setup=[GATEWAY]),
     Situation("port-blocks-ipv6", "The port of an IPv6 VIP's holder stops forwarding.",
-              PORT_BLOCKS, "n2", second_path=True, setup=[GATEWAY], address="fd77::100"),
+              [forwarding("n1", False), RECOVERY], "n2", second_path=True, setup=[GATEWAY],
+              address="fd77::100"),
     Situation("port-blocks-without-gateway", "The holder's port blocks on a link without a router.",
               PORT_BLOCKS, "n2", second_path=True),
     Situation("port-blocks-in-mode-quorum", "The holder's port blocks, but its votes still arrive.",
               PORT_BLOCKS, "n2", second_path=True, setup=[GATEWAY], nodes=3, settings=QUORUM),
     Situation("port-blocks-one-way", "Heartbeats have two paths. The holder's port only receives.",
-              [switch_drops('iifname "n1"'), RECOVERY], "n2", second_path=True, setup=[GATEWAY]),
+              [after_heartbeat("n1"), switch_drops('iifname "n1"'), RECOVERY], "n2",
+              second_path=True, setup=[GATEWAY]),
     Situation("switch-loses-uplink", "n1 and n2 reach each other, but only n3 reaches the clients.",
-              [switch_drops('iifname { "n1", "n2" } oifname { "n3", "client" }'),
+              [after_heartbeat("n1"),
+               switch_drops('iifname { "n1", "n2" } oifname { "n3", "client" }'),
                switch_drops('iifname { "n3", "client" } oifname { "n1", "n2" }'), RECOVERY], "n3",
               second_path=True, setup=[GATEWAY], nodes=3),
     Situation("restart-beside-blocked-port", "n1's port blocks. Then n2's daemon is restarted.",

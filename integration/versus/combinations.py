@@ -101,10 +101,11 @@ BLOCKED_PORTS = [
 ]
 
 CHECKS_AND_MOVES = [
+    # In 1.2.0 a recovery started no delay, so in these two n1 holds the VIP again before n2 fails.
     Situation("holder-dies-after-recovery", "n1 has recovered and waits for its delay. n2 dies.",
               [wait(2), after_check("n1"), break_service("n1"), wait(5), fix_service("n1"), wait(4),
-               power_off("n2"), RECOVERY], "n1", check_weight=0, preempt_delay_s=6),
-    # In 1.2.0 a recovery started no delay, so n1 holds the VIP again before n2 fails.
+               power_off("n2"), RECOVERY], "n1", check_weight=0, preempt_delay_s=6,
+              baselines=(KEEPALIVED,)),
     Situation("weight-fails-after-recovery", "n1 has recovered. A check with a weight fails on n2.",
               [wait(2), after_check("n1"), break_service("n1"), wait(14), fix_service("n1"),
                wait(3), after_check("n2"), break_service("n2"), wait(12)], "n1",

@@ -102,11 +102,11 @@ SECTIONS = [
       *idle_rows("5 nodes", "idle_5"), *idle_rows("20 nodes", "idle_20"),
       ("20 nodes: memory of the holder", "idle_20", "pss_holder_kb", "MiB")]),
     ("Idle cost beside the previous release",
-     "The previous release is 100 %. Each round runs eight three-node clusters of either version in "
-     "either mode at once, and measures after their first minute. Their intervals differ, from 84 "
-     "to 115 ms, so that their timers do not stay in step. The table gives the mean, whose CPU "
-     "time is accurate to about one point. The tests hold a budget of instructions and wakeups per "
-     "heartbeat instead.",
+     "The previous release is 100 %. Each round runs eight three-node clusters of either version "
+     "in either mode at once, and measures after their first minute. Their intervals differ, from "
+     "84 to 115 ms, so that their timers do not stay in step. The table gives the mean, whose CPU "
+     "time is accurate to about one point. The tests hold a budget of instructions and wakeups "
+     "per heartbeat instead.",
      [(f"{what}, mode {mode}", "idle_previous", f"{figure}_percent_{mode}", "%")
       for what, figure in (("CPU time", "cpu_all_ms"), ("Wakeups", "wakeups_all"))
       for mode in ("available", "quorum")]),

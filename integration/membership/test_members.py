@@ -110,8 +110,10 @@ def test_a_running_node_whose_address_changes_stays_the_same_node(make_open):
     cluster.settle("n1")
     host = cluster.net.hosts["n2"]
     host.ns.ip(f"addr del {host.v4}/16 dev eth0", "addr add 10.77.0.52/16 dev eth0")
-    cluster.wait_until(lambda: listed(cluster["n1"])["n2"]["addresses"] == ["10.77.0.52"],
-                       "n1 has the new address")
+    # If n2 looks between the two commands, it also adopts its IPv6 address.
+    cluster.wait_until(
+        lambda: set(listed(cluster["n1"])["n2"]["addresses"]) - {host.v6} == {"10.77.0.52"},
+        "n1 has the new address")
     cluster.settle("n1")
     cluster["n1"].stop_cleanly()
     cluster.settle("n2")

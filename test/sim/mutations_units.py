@@ -271,9 +271,12 @@ UNITS = {
     },
     "core_arbiter_handover": {
         "a late claim waits for the back-off": {"core/holding/claim.c": [(
-            "&& arbiter->refused_was_waiting &&", "&& false &&")]},
+            "!would_repeat_offer(core, vip)", "(!would_repeat_offer(core, vip) && false)")]},
+        "a back-off holds back a failover": {"core/holding/claim.c": [(
+            "(missed->tier == tier ||", "(true ||")]},
         "a restarted successor is blamed for its earlier claim": {"core/holding/claim.c": [(
-            "claimed_by != core->members[successor].record.incarnation", "claimed_by == 0")]},
+            "incarnation == core->members[arbiter->refused].record.incarnation",
+            "incarnation != 0")]},
         "a stalled node claims before it has read": {"core/holding/claim.c": [(
             "if (claim_must_read_first(core, vip))",
             "if (false)")]},

@@ -347,8 +347,19 @@ void claim_step(struct core *core, uint8_t vip)
     request_add(core, vip);
 }
 
-/* Ends the back-off for a successor that had failed to take the VIP, once it holds the VIP. One
- * that was merely slow to claim, as after its start, only has to claim [SPEC R65]. */
+/* Would a release now only repeat the one that the successor missed? Not if it was merely slow to
+ * claim or has restarted, nor if this node has since failed or been drained. */
+static bool would_repeat_offer(const struct core *core, uint8_t vip)
+{
+    const struct arbiter *arbiter = &core->arbiters[vip];
+    const struct offer *missed = &arbiter->refused_offer;
+    const uint8_t tier = election_tier(core, vip, core->config.self);
+    return missed->incarnation == core->members[arbiter->refused].record.incarnation &&
+           (missed->tier == tier || tier == TIER_HEALTHY);
+}
+
+/* Ends the back-off for a successor that had failed to take the VIP, once it holds the VIP, or
+ * claims it under other circumstances [SPEC R65]. */
 void claim_end_backoff(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
@@ -358,8 +369,8 @@ void claim_end_backoff(struct core *core, uint8_t vip)
     if (entry != NULL && entry->state == VIP_HOLDING) {
         arbiter->refused = NODE_NONE;
         arbiter->refused_count = 0;
-    } else if (entry_claims_or_holds(entry) && arbiter->refused_was_waiting &&
-               arbiter->state == VIP_HOLDING) {
+    } else if (entry_claims_or_holds(entry) && arbiter->state == VIP_HOLDING &&
+               !would_repeat_offer(core, vip)) {
         arbiter->refused = NODE_NONE;
     }
 }
@@ -390,8 +401,7 @@ static void back_off_if_successor_failed(struct core *core, uint8_t vip)
     }
     if (!core->has_backlog && mono_reached(core->now, claim_successor_deadline(core, vip))) {
         arbiter->refused = successor;
-        arbiter->refused_was_waiting =
-            arbiter->claimed_by != core->members[successor].record.incarnation;
+        arbiter->refused_offer = arbiter->offer;
         arbiter->refused_count++;
         arbiter->refused_until = mono_add(core->now, timing_backoff(arbiter->refused_count));
         arbiter->released_to = NODE_NONE;

@@ -43,6 +43,12 @@ struct readiness {
     bool is_able;       /* at most a preference holds this node back */
 };
 
+/* The circumstances of a release to a successor [SPEC R65]. */
+struct offer {
+    uint64_t incarnation; /* the successor's, if it had claimed the VIP; else 0 */
+    uint8_t tier;         /* this node's */
+};
+
 /* The state machine of one VIP. */
 struct arbiter {
     enum vip_state state;
@@ -103,9 +109,9 @@ struct arbiter {
     uint64_t unlisted;          /* live nodes whose records do not list the VIP */
     uint64_t seen;              /* live nodes at the last check for a split brain */
     struct mono deaf_since;     /* when the split brain began */
-    uint64_t claimed_by;        /* the successor's incarnation, if its claim preceded the release */
+    struct offer offer;         /* the last release */
     uint8_t refused;            /* a successor that failed to take the VIP */
-    bool refused_was_waiting;   /* and had not claimed it before the release */
+    struct offer refused_offer; /* the release that it missed */
     uint32_t refused_count;
     struct mono refused_until;
     uint32_t foreign_removals;

@@ -521,6 +521,46 @@ static void test_a_successor_that_has_restarted_waits_for_no_back_off(void **unu
     free(core);
 }
 
+static void test_a_back_off_ends_once_when_the_holder_is_drained(void **unused)
+{
+    (void)unused;
+    struct core *core = new_core();
+    hold(core);
+    hand_over(core, 1);
+    for (uint64_t attempt = 0; attempt < 2; attempt++) {
+        tick(core, DETECTION_NS);
+        assert_int_equal(core->arbiters[0].reason, REASON_TAKEN_BACK);
+        kernel_says(core, ADDRESS_ADDED, 0);
+        const struct record successor = preferred(2 + attempt, VIP_CLAIMING);
+        hear(core, 1, &successor);
+        let_election_settle(core);
+        assert_int_equal(core->arbiters[0].state, VIP_HOLDING);
+        step(core, 0, (struct event){.type = EVENT_DRAIN, .drain = {.all = true}});
+        let_election_settle(core);
+        assert_int_equal(core->arbiters[0].state, attempt == 0 ? VIP_RELEASING : VIP_HOLDING);
+        if (attempt == 0) {
+            kernel_says(core, ADDRESS_REMOVED, 0);
+        }
+    }
+    free(core);
+}
+
+static void test_a_back_off_ends_when_the_successor_is_heard_to_have_restarted(void **unused)
+{
+    (void)unused;
+    struct core *core = new_core();
+    hold(core);
+    hand_over(core, 1);
+    tick(core, DETECTION_NS);
+    kernel_says(core, ADDRESS_ADDED, 0);
+    struct record successor = preferred(2, VIP_CLAIMING);
+    successor.incarnation++;
+    hear(core, 1, &successor);
+    let_election_settle(core);
+    assert_int_equal(count(ACTION_ADDRESS_REMOVE), 1);
+    free(core);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -547,6 +587,8 @@ int main(void)
         cmocka_unit_test(test_a_holder_without_the_role_releases_even_to_a_deaf_claimant),
         cmocka_unit_test(test_a_successor_that_was_slow_to_claim_waits_for_no_back_off),
         cmocka_unit_test(test_a_successor_that_has_restarted_waits_for_no_back_off),
+        cmocka_unit_test(test_a_back_off_ends_once_when_the_holder_is_drained),
+        cmocka_unit_test(test_a_back_off_ends_when_the_successor_is_heard_to_have_restarted),
     };
     return cmocka_run_group_tests_name("core_handover", tests, NULL, NULL);
 }

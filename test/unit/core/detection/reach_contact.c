@@ -350,6 +350,22 @@ static void test_no_claim_begins_while_a_reload_retires_another_vip(void **state
     assert_int_equal(own_vip_state(), VIP_CLAIMING);
 }
 
+/* The other holder was not heard for 4 T, so it has released without a successor [SPEC R68]. */
+static void test_an_isolated_holder_announces_once_the_other_has_released(void **state)
+{
+    (void)state;
+    survive(true);
+    see_other_host(0);
+    play(ROUND_NS);
+    assert_int_equal(scene.announcements, 0);
+    entry_of(1)->state = VIP_STANDBY;
+    entry_of(1)->released_to = scene.peers[1].node;
+    scene.peers[1].seq++;
+    say_own(scene.core, 1, &scene.peers[1])->reply = scene.core->now.ns;
+    deliver(scene.core);
+    assert_int_equal(count(ACTION_ANNOUNCE), 1);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -365,6 +381,7 @@ int main(void)
         cmocka_unit_test(test_the_claimant_waits_in_place_of_an_older_holder),
         cmocka_unit_test(test_spread_does_not_balance_while_a_silent_holder_is_awaited),
         cmocka_unit_test(test_no_claim_begins_while_a_reload_retires_another_vip),
+        cmocka_unit_test(test_an_isolated_holder_announces_once_the_other_has_released),
     };
     const int failed = cmocka_run_group_tests(tests, NULL, NULL);
     free(scene.core);

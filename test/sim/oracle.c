@@ -368,6 +368,17 @@ static bool is_spreading(const struct judge *judge)
     return judge->spread;
 }
 
+/* Ports are compared only once the last node of an older release has gone [SPEC R139]. */
+static bool may_hide_ports(const struct judge *judge, uint8_t node, uint8_t vip)
+{
+    EACH_BIT (other, candidates(judge, vip)) {
+        if (container_of(judge->cluster, other, vip) == CONTAINER_PARTIAL) {
+            return cluster_release(judge->cluster, node) != RELEASE_THIS;
+        }
+    }
+    return false;
+}
+
 bool oracle_is_uniform(const struct judge *judge, uint8_t node)
 {
     uint64_t equals = equals_of(judge, 0, node);
@@ -382,7 +393,7 @@ bool oracle_is_uniform(const struct judge *judge, uint8_t node)
         is_uniform = oracle_is_fit(judge, node, vip) && !oracle_is_contested(judge, vip) &&
                      equals_of(judge, vip, node) == equals &&
                      (cluster_holders(judge->cluster, vip) & equals) != 0 &&
-                     judge->vips[vip].takers == 0;
+                     judge->vips[vip].takers == 0 && !may_hide_ports(judge, node, vip);
     }
     return is_uniform;
 }

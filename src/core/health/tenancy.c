@@ -304,7 +304,7 @@ static void step_vip(struct core *core, uint8_t vip)
         tenancy->is_held = arbiter->state == VIP_HOLDING;
         return; /* a second holder is resolved as any split brain is */
     }
-    tenancy_compose(core, vip, own);
+    tenancy_compose(core, vip, own); /* before any return: readiness reads its shortfall */
     /* A successor may report its service before this node has missed the holder. Every node must
      * see the incumbent vanish, or it would block that service's return [SPEC R138]. */
     if (!holds && is_held_for(core, vip, tenancy->incumbent)) {
@@ -405,12 +405,13 @@ struct mono tenancy_settled_at(const struct core *core, uint8_t vip)
     if (!is_pooled(core, vip) || core->config.vips[vip].mode == VIP_QUORUM ||
         arbiter->holder == NODE_NONE)
         return core->now;
-    /* The holder's death may make several doubtful tenants healthy at once. */
-    if (!members_is_live(core, arbiter->holder) && ready_health(core, vip) != TENANT_DOUBTFUL)
-        return core->now;
     const struct record_vip *entry = members_entry(core, arbiter->holder, vip);
-    const bool is_named = arbiter->holder != self && entry != NULL &&
-                          entry->released_to == core->config.nodes[self].id;
+    const uint32_t successor = entry != NULL ? entry->released_to : ID_NONE;
+    /* The holder's death may make several doubtful tenants healthy at once. */
+    if (!members_is_live(core, arbiter->holder) && successor == ID_NONE &&
+        ready_health(core, vip) != TENANT_DOUBTFUL)
+        return core->now;
+    const bool is_named = arbiter->holder != self && successor == core->config.nodes[self].id;
     return is_named ? core->now : mono_add(arbiter->waits_since, CLAIM_WAIT_NS);
 }
 

@@ -133,6 +133,25 @@ static void test_untested_ports_neither_win_nor_lose(void **state)
     expect(world, SETTLE_NS, ON(0));
 }
 
+/* It names the successor by priority, and the others compare ports as soon as it has left. */
+static void test_the_departure_of_the_last_older_node_causes_no_second_holder(void **state)
+{
+    (void)state;
+    for (uint64_t seed = 0; seed < 5 * SEEDS; seed++) {
+        struct world *world = start((struct cluster_config){
+            .node_count = 3, .vip_count = 4, .neighbour = RELEASE_1_2, .seed = seed});
+        run(world, 0, NEW);
+        expect(world, START_NS, ON(0));
+        report(world, 1, falling_short(NEW, 1));
+        run(world, 2, NEW);
+        expect(world, START_NS, ON(0));
+        cluster_stop(world->cluster, 0);
+        cluster_run(world->cluster, START_NS);
+        assert_int_equal(cluster_dual_ns(world->cluster), 0);
+        assert_int_not_equal(cluster_holders(world->cluster, 0), NOBODY);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -142,6 +161,7 @@ int main(void)
         cmocka_unit_test(test_the_address_of_a_stopping_container_is_in_use_until_it_exits),
         cmocka_unit_test(test_beside_an_older_version_only_a_doubtful_container_yields),
         cmocka_unit_test(test_untested_ports_neither_win_nor_lose),
+        cmocka_unit_test(test_the_departure_of_the_last_older_node_causes_no_second_holder),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -214,6 +214,9 @@ static struct finding judge_protection(const struct subject *subject)
     if (lacks_spare_vote(subject))
         return found(VERDICT_UNPROTECTED, CAUSE_NO_QUORUM, core->nodes & ~members_live(core));
     struct finding ret = blame_candidates(subject, VERDICT_UNPROTECTED, BIT(subject->holder));
+    /* That other nodes have no container or role does not excuse one that has. */
+    if (ret.nodes[CAUSE_NOT_READY] != 0 && is_intended(subject, &ret, standbys.excused))
+        ret.cause = CAUSE_NOT_READY;
     ret.is_intended = is_intended(subject, &ret, standbys.excused);
     /* A standby is briefly not ready after a stall, or while its votes are renewed. */
     ret.may_pass = ret.nodes[CAUSE_NOT_READY] != 0 || awaits_checks(subject);

@@ -287,6 +287,10 @@ static void test_a_standby_that_lacks_only_votes_is_not_said_to_lack_a_container
     run(&watch, SECONDS(10));
     expect(&watch, A, "unprotected", "not_ready");
     assert_false(watch.verdicts[A].is_intended);
+    cluster_set_container(watch.cluster, C, 0, 1, CONTAINER_GONE);
+    run(&watch, SECONDS(5));
+    expect(&watch, A, "unprotected", "not_ready");
+    assert_false(watch.verdicts[A].is_intended);
     cluster_free(watch.cluster);
 }
 

@@ -344,16 +344,21 @@ static bool came_at_once(const struct judge *judge, uint8_t vip)
     return last_ns - first_ns <= judge_delay_ns(judge) + adding_ns(judge);
 }
 
-/* Has a cut since its stall hidden a sole holder from the other one's probes? That is a partition,
- * whose limit judge_two() checks [SPEC R48, R49]. */
-static bool is_sole_behind_cut(const struct judge *judge, uint8_t node, uint8_t vip)
+/* Has a cut since its stall hidden the holder from another one's probes? They alone reveal a sole
+ * holder, or one that the other has never heard. That is a partition, whose limit judge_two()
+ * checks [SPEC R48, R49, R66]. */
+static bool is_stalled_behind_cut(const struct judge *judge, uint8_t node, uint8_t vip)
 {
-    bool is_cut = false;
+    const struct judge_node *state = &judge->nodes[node];
     for (uint64_t left = judge->vips[vip].holders & ~BIT(node); left != 0; left &= left - 1) {
-        is_cut |=
-            judge_pair(judge, node, first_of(left))->cut_ns > judge->nodes[node].down_since_ns;
+        const uint8_t other = first_of(left);
+        const bool is_stranger = cluster_member_incarnation(judge->cluster, other, node) == 0;
+        if (judge_pair(judge, node, other)->cut_ns > state->down_since_ns &&
+            ((state->sole & BIT(vip)) != 0 || is_stranger)) {
+            return true;
+        }
     }
-    return is_cut && (judge->nodes[node].sole & BIT(vip)) != 0;
+    return false;
 }
 
 /* A stalled engine's keeper removes the address at the deadline. Apart from clock drift, that is no
@@ -370,7 +375,7 @@ void judge_deadline(struct judge *judge, uint8_t vip)
         uint8_t node = first_of(left);
         uint64_t stalled_ns = longest(from_ns, judge->nodes[node].down_since_ns);
         bool is_unmet = state->added_with != DUAL_NONE || came_at_once(judge, vip);
-        if (cluster_is_stalled(judge->cluster, node) && !is_sole_behind_cut(judge, node, vip) &&
+        if (cluster_is_stalled(judge->cluster, node) && !is_stalled_behind_cut(judge, node, vip) &&
             !is_excused(judge, DUAL_STALLED, is_unmet, stalled_ns) &&
             !is_excused(judge, DUAL_TWO_CLOCKS, !judge->exact_clocks, from_ns) &&
             !is_excused(judge, DUAL_LATE_KEEPER, judge->keeper_late_ns > 0, from_ns)) {

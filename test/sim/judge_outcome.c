@@ -15,7 +15,7 @@ uint64_t judge_cut_off_ns(const struct judge *judge)
     const uint64_t interval_ns = longest(judge->interval_ns, DEFAULT_INTERVAL_NS);
     const uint64_t span_ns =
         CUT_OFF_NS / NS_PER_MS * interval_ns / (DEFAULT_INTERVAL_NS / NS_PER_MS);
-    /* Half of that time are the echo rounds. A tolerated pause replaces them [SPEC R41]. */
+    /* The echo rounds take half of that time. A tolerated pause replaces them [SPEC R41]. */
     const uint64_t rounds_ns = judge->pause_tolerance_ns + 2 * ECHO_ROUND_NS;
     return by_any_clock(judge, longest(span_ns, rounds_ns + span_ns / 2) + judge->rerun_ns) +
            4 * judge->kernel_ns;

@@ -118,6 +118,8 @@ static void set_result(struct core *core, uint8_t vip, enum verified result)
         note_lost(core, vip, verify->holder);
     verify->result = result;
     own_report_link(core, vip);
+    /* At one VIP per slow beat, peers would report the outage long after its end. */
+    core->link_turns.urgent |= before == VERIFIED_NO ? BIT(vip) : 0;
     if (result == VERIFIED_NO || before == VERIFIED_NO) {
         outbox_change(core, &(struct change){.type = CHANGE_VERIFIED,
                                              .vip = vip,

@@ -285,6 +285,20 @@ static void test_a_word_outlives_a_reload_and_not_a_restart(void **unused)
     free(core);
 }
 
+static void test_the_end_of_a_miss_is_sent_at_once(void **unused)
+{
+    (void)unused;
+    struct core *core = standby_core(1);
+    uint64_t span_ns;
+    while (core->record.link.unreached_holder == ID_NONE) {
+        assert_true(wait_asked(core, 20 * NS_PER_S, &span_ns));
+    }
+    step(core, 1000, frame_of(0, HOLDER_MAC));
+    assert_true(sends_to(1));
+    assert_int_equal(core->record.link.reached_holder, 1001);
+    free(core);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -299,6 +313,7 @@ int main(void)
         cmocka_unit_test(test_the_word_of_others_counts_for_the_holder_that_it_names),
         cmocka_unit_test(test_who_has_no_interface_or_is_no_candidate_does_not_ask),
         cmocka_unit_test(test_a_word_outlives_a_reload_and_not_a_restart),
+        cmocka_unit_test(test_the_end_of_a_miss_is_sent_at_once),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

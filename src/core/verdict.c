@@ -203,6 +203,24 @@ static bool is_intended(const struct subject *subject, const struct finding *fin
            finding->cause == CAUSE_NO_CANDIDATE;
 }
 
+/* Returns the obstacle of a standby that is known to have its container or role, or else the
+ * finding's cause. That other nodes have none does not excuse it. */
+static enum verdict_cause cause_beside_lack(const struct subject *subject,
+                                            const struct finding *finding)
+{
+    static const enum verdict_cause obstacles[] = {CAUSE_FAULT, CAUSE_CUT_OFF, CAUSE_NOT_READY};
+    const uint32_t owner = tenancy_owner(subject->core, subject->vip, 0);
+    for (size_t i = 0; i < sizeof obstacles / sizeof obstacles[0]; i++) {
+        EACH_BIT (node, finding->nodes[obstacles[i]]) {
+            const struct record_vip *entry = members_entry(subject->core, node, subject->vip);
+            if (entry != NULL && (entry->ready != VIP_READY_NO || entry->service != ID_NONE) &&
+                !tenancy_competes(entry, owner))
+                return obstacles[i];
+        }
+    }
+    return finding->cause;
+}
+
 static struct finding judge_protection(const struct subject *subject)
 {
     const struct core *core = subject->core;
@@ -214,9 +232,8 @@ static struct finding judge_protection(const struct subject *subject)
     if (lacks_spare_vote(subject))
         return found(VERDICT_UNPROTECTED, CAUSE_NO_QUORUM, core->nodes & ~members_live(core));
     struct finding ret = blame_candidates(subject, VERDICT_UNPROTECTED, BIT(subject->holder));
-    /* That other nodes have no container or role does not excuse one that has. */
-    if (ret.nodes[CAUSE_NOT_READY] != 0 && is_intended(subject, &ret, standbys.excused))
-        ret.cause = CAUSE_NOT_READY;
+    if (ret.cause == CAUSE_NO_ROLE || ret.cause == CAUSE_NO_CONTAINER)
+        ret.cause = cause_beside_lack(subject, &ret);
     ret.is_intended = is_intended(subject, &ret, standbys.excused);
     /* A standby is briefly not ready after a stall, or while its votes are renewed. */
     ret.may_pass = ret.nodes[CAUSE_NOT_READY] != 0 || awaits_checks(subject);

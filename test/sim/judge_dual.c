@@ -222,6 +222,11 @@ void judge_install(struct judge *judge, uint8_t node, uint8_t vip)
 {
     struct judge_vip *state = &judge->vips[vip];
     uint64_t settle_ns = judge_convergence_ns(judge);
+    state->unprobed[node] = 0;
+    for (uint64_t left = state->holders & ~BIT(node); left != 0; left &= left - 1) {
+        const bool passes = cluster_frames_pass(judge->cluster, vip, node, first_of(left));
+        state->unprobed[node] |= passes ? 0 : BIT(first_of(left));
+    }
     if (judge_is_voted(judge, vip)) {
         judge_leftovers_awaited(judge, node, vip);
     }
@@ -352,7 +357,8 @@ static bool is_stalled_behind_cut(const struct judge *judge, uint8_t node, uint8
     const struct judge_node *state = &judge->nodes[node];
     for (uint64_t left = judge->vips[vip].holders & ~BIT(node); left != 0; left &= left - 1) {
         const uint8_t other = first_of(left);
-        const bool is_stranger = cluster_member_incarnation(judge->cluster, other, node) == 0;
+        const bool is_stranger = cluster_member_incarnation(judge->cluster, other, node) == 0 &&
+                                 (judge->vips[vip].unprobed[other] & BIT(node)) != 0;
         if (judge_pair(judge, node, other)->cut_ns > state->down_since_ns &&
             ((state->sole & BIT(vip)) != 0 || is_stranger)) {
             return true;

@@ -106,7 +106,9 @@ void judge_verdicts(struct judge *judge, uint8_t vip)
         const struct finding finding = cluster_verdict(judge->cluster, node, vip);
         /* With slewed clocks, a standby misses each slow beat for too short a time to count. */
         const bool is_brief =
-            judge->slewed && finding.may_pass && finding.nodes[CAUSE_NOT_READY] != 0;
+            judge->slewed && finding.may_pass &&
+            (finding.cause == CAUSE_NOT_READY ||
+             (finding.value == VERDICT_UNPROTECTED && finding.nodes[CAUSE_NOT_READY] != 0));
         if (!is_true(judge, vip, finding.value) && !is_brief &&
             since(judge, judge->fault_ns) >= memory_ns(judge, &finding)) {
             journal_say(judge->journal, now_of(judge), "%s says that vip%u is %s (%s), not %s",

@@ -273,7 +273,7 @@ UNITS = {
         "a late claim waits for the back-off": {"core/holding/claim.c": [(
             "!would_repeat_offer(core, vip)", "(!would_repeat_offer(core, vip) && false)")]},
         "a back-off holds back a failover": {"core/holding/claim.c": [(
-            "(missed->tier == tier ||", "(true ||")]},
+            "<= missed->tier;", "<= TIER_DRAINED;")]},
         "a restarted successor is blamed for its earlier claim": {"core/holding/claim.c": [(
             "incarnation == core->members[arbiter->refused].record.incarnation",
             "incarnation != 0")]},

@@ -353,9 +353,8 @@ static bool would_repeat_offer(const struct core *core, uint8_t vip)
 {
     const struct arbiter *arbiter = &core->arbiters[vip];
     const struct offer *missed = &arbiter->refused_offer;
-    const uint8_t tier = election_tier(core, vip, core->config.self);
     return missed->incarnation == core->members[arbiter->refused].record.incarnation &&
-           (missed->tier == tier || tier == TIER_HEALTHY);
+           election_tier(core, vip, core->config.self) <= missed->tier;
 }
 
 /* Ends the back-off for a successor that had failed to take the VIP, once it holds the VIP, or
@@ -365,6 +364,8 @@ void claim_end_backoff(struct core *core, uint8_t vip)
     struct arbiter *arbiter = &core->arbiters[vip];
     if (arbiter->refused == NODE_NONE || !members_is_live(core, arbiter->refused))
         return;
+    if (election_tier(core, vip, core->config.self) == TIER_HEALTHY)
+        arbiter->refused_offer.tier = TIER_HEALTHY; /* the next failure is a new one */
     const struct record_vip *entry = members_entry(core, arbiter->refused, vip);
     if (entry != NULL && entry->state == VIP_HOLDING) {
         arbiter->refused = NODE_NONE;

@@ -155,6 +155,14 @@ static void report_split_brain(struct core *core, uint8_t vip, uint64_t holds, u
     arbiter->has_searched = true;
 }
 
+/* Has the node released the VIP without a successor, and does it know of no third holder? */
+static bool has_abandoned(const struct core *core, uint8_t node, const struct record_vip *entry)
+{
+    const uint32_t id = core->config.nodes[node].id;
+    return entry->released_to == id &&
+           (entry->elects == id || entry->elects == core->config.nodes[core->config.self].id);
+}
+
 /*
  * Tracks the other holders of a VIP. Whenever one appears, disappears, releases the VIP or returns,
  * neighbours may have cached its MAC, so this node announces the VIP again. It also does so when a
@@ -168,7 +176,7 @@ void split_brain_update(struct core *core, uint8_t vip)
     uint64_t contenders = holds | (members_in_states(core, vip, IN_STATE(VIP_RELEASING)) & others);
     uint64_t seen = 0;
     uint64_t yielded = 0;
-    uint64_t abandoned = 0; /* released without a successor */
+    uint64_t abandoned = 0;
     uint64_t released = 0;
     uint64_t unlisted = 0;
     uint32_t own_id = core->config.nodes[core->config.self].id;
@@ -182,7 +190,7 @@ void split_brain_update(struct core *core, uint8_t vip)
             continue;
         }
         yielded |= entry->released_to == own_id ? BIT(node) : 0;
-        abandoned |= entry->released_to == core->config.nodes[node].id ? BIT(node) : 0;
+        abandoned |= has_abandoned(core, node, entry) ? BIT(node) : 0;
         released |= entry->released_to != ID_NONE ? BIT(node) : 0;
     }
     report_split_brain(core, vip, holds, yielded & ~arbiter->yielded);

@@ -360,9 +360,15 @@ static void test_an_isolated_holder_announces_once_the_other_has_released(void *
     assert_int_equal(scene.announcements, 0);
     entry_of(1)->state = VIP_STANDBY;
     entry_of(1)->released_to = scene.peers[1].node;
+    entry_of(1)->elects = scene.peers[1].node + 1; /* a holder that this node has yet to hear */
     scene.peers[1].seq++;
     say_own(scene.core, 1, &scene.peers[1])->reply = scene.core->now.ns;
     deliver(scene.core);
+    assert_int_equal(count(ACTION_ANNOUNCE), 0);
+    entry_of(1)->elects = scene.core->record.node;
+    scene.heard = BIT(1);
+    hear_peers();
+    tick(scene.core, 0);
     assert_int_equal(count(ACTION_ANNOUNCE), 1);
 }
 

@@ -521,7 +521,7 @@ static void test_a_successor_that_has_restarted_waits_for_no_back_off(void **unu
     free(core);
 }
 
-static void test_a_back_off_ends_once_when_the_holder_is_drained(void **unused)
+static void test_a_back_off_ends_once_for_each_drain_of_the_holder(void **unused)
 {
     (void)unused;
     struct core *core = new_core();
@@ -542,6 +542,10 @@ static void test_a_back_off_ends_once_when_the_holder_is_drained(void **unused)
             kernel_says(core, ADDRESS_REMOVED, 0);
         }
     }
+    step(core, 0, (struct event){.type = EVENT_DRAIN});
+    step(core, 0, (struct event){.type = EVENT_DRAIN, .drain = {.all = true}});
+    let_election_settle(core);
+    assert_int_equal(core->arbiters[0].state, VIP_RELEASING);
     free(core);
 }
 
@@ -587,7 +591,7 @@ int main(void)
         cmocka_unit_test(test_a_holder_without_the_role_releases_even_to_a_deaf_claimant),
         cmocka_unit_test(test_a_successor_that_was_slow_to_claim_waits_for_no_back_off),
         cmocka_unit_test(test_a_successor_that_has_restarted_waits_for_no_back_off),
-        cmocka_unit_test(test_a_back_off_ends_once_when_the_holder_is_drained),
+        cmocka_unit_test(test_a_back_off_ends_once_for_each_drain_of_the_holder),
         cmocka_unit_test(test_a_back_off_ends_when_the_successor_is_heard_to_have_restarted),
     };
     return cmocka_run_group_tests_name("core_handover", tests, NULL, NULL);

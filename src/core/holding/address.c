@@ -91,10 +91,15 @@ static void handle_add_failed(struct core *core, uint8_t vip, int32_t error)
 {
     if (!core->arbiters[vip].adding)
         return;
+    const bool was_restoring = core->arbiters[vip].state == VIP_HOLDING;
+    if (error == ERRNO_TIME && was_restoring && !lease_is_needed(core, vip)) {
+        handle_overdue(core, vip); /* the previous deadline has passed; the kernel is fine */
+        return;
+    }
     vip_remove_addresses(core, vip);
     /* If the address was being restored, the VIP was held and now has to be released. */
-    core->arbiters[vip].in_kernel = core->arbiters[vip].state == VIP_HOLDING;
-    if (core->arbiters[vip].in_kernel)
+    core->arbiters[vip].in_kernel = was_restoring;
+    if (was_restoring)
         vip_publish_release(core, vip, NODE_NONE);
     if (error == ERRNO_TIME && lease_is_needed(core, vip)) {
         added_too_late(core, vip);

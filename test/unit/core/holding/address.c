@@ -3,6 +3,8 @@
  * The state of a VIP follows the kernel's word [SPEC R64, R69], also when that word comes late, not
  * at all, or against the order.
  */
+#include <errno.h>
+
 #include "base/timing.h"
 #include "core_support.h"
 #include "holding/own.h"
@@ -313,6 +315,20 @@ static void test_the_keeper_may_keep_an_address_for_one_detection_after_a_heartb
     free(core);
 }
 
+static void test_a_deadline_that_passes_during_a_restore_starts_no_back_off(void **unused)
+{
+    (void)unused;
+    struct core *core = new_core();
+    hold(core);
+    kernel_says(core, ADDRESS_LOST_FOREIGN, 0);
+    kernel_says(core, ADDRESS_ADD_FAILED, ETIME);
+    assert_int_equal(count(ACTION_ADDRESS_REMOVE), 1);
+    kernel_says(core, ADDRESS_REMOVED, 0);
+    assert_int_equal(core->arbiters[0].state, VIP_STANDBY);
+    assert_int_equal(core->arbiters[0].reason, REASON_STALLED);
+    free(core);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -332,6 +348,7 @@ int main(void)
         cmocka_unit_test(test_a_late_heartbeat_extends_no_deadline_that_has_passed),
         cmocka_unit_test(
             test_a_removal_that_fails_is_repeated_though_the_address_was_not_confirmed),
+        cmocka_unit_test(test_a_deadline_that_passes_during_a_restore_starts_no_back_off),
     };
     return cmocka_run_group_tests_name("core_address", tests, NULL, NULL);
 }

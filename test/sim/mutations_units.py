@@ -505,7 +505,7 @@ UNITS = {
         "preempt_delay holds back a better container": {"core/holding/own.c": [(
             "election_has_better_container(core, vip, core->config.self, holder)", "false")]},
         "a better container gives way to a take": {"core/election/take.c": [(
-            "election_has_better_container(core, vip, core->config.self, taker)", "false")]},
+            "election_is_fitter(core, vip, core->config.self, taker)", "false")]},
         "a change of shortfall waits for the next heartbeat": {"core/beat.c": [(
             "a->shortfall != b->shortfall", "false")]},
         "a stop signal withdraws the address despite fail_open": {"core/health/tenancy.c": [(

@@ -186,6 +186,13 @@ bool election_has_better_container(const struct core *core, uint8_t vip, uint8_t
            compare(rank_of(core, vip, a), rank_of(core, vip, b), BY_LISTENING, BY_SHORTFALL) > 0;
 }
 
+/* Does `a` rank before `b` whatever their priorities, and whichever holds the VIP? Both must list
+ * the VIP. */
+bool election_is_fitter(const struct core *core, uint8_t vip, uint8_t a, uint8_t b)
+{
+    return compare(rank_of(core, vip, a), rank_of(core, vip, b), BY_PRESENCE, BY_SHORTFALL) > 0;
+}
+
 /* Does `a` rank before `b`? Both must list the VIP. The order is total. */
 bool election_prefers(const struct core *core, uint8_t vip, uint8_t a, uint8_t b)
 {

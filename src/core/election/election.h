@@ -8,6 +8,7 @@ uint64_t election_top(const struct core *core, uint8_t vip, uint64_t excluded, u
 uint64_t election_successors(const struct core *core, uint8_t vip, uint8_t holder, uint8_t count);
 uint64_t election_tied(const struct core *core, uint8_t vip, uint64_t excluded);
 int election_compare(const struct core *core, uint8_t vip, uint8_t a, uint8_t b);
+bool election_is_fitter(const struct core *core, uint8_t vip, uint8_t a, uint8_t b);
 bool election_has_better_container(const struct core *core, uint8_t vip, uint8_t a, uint8_t b);
 bool election_prefers(const struct core *core, uint8_t vip, uint8_t a, uint8_t b);
 bool election_wins_tie(const struct core *core, uint8_t vip, uint8_t a, uint8_t b);

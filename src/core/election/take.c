@@ -179,8 +179,8 @@ enum vip_ready take_give_way(const struct core *core, uint8_t vip,
     const struct record_vip *entry = members_entry(core, taker, vip);
     if (entry->priority != PRIORITY_TAKEN || entry->ready != VIP_READY_YES)
         return VIP_READY_YES;
-    if (election_has_better_container(core, vip, core->config.self, taker))
-        return VIP_READY_YES;
+    if (election_is_fitter(core, vip, core->config.self, taker))
+        return VIP_READY_YES; /* the VIP would go to a third node */
     /* Once the taker has the VIP, this node is a standby again, so that no failover waits. */
     return !has_vip && entry_claims_or_holds(entry) ? VIP_READY_VACANT : VIP_READY_NO;
 }

@@ -372,6 +372,23 @@ static void test_an_isolated_holder_announces_once_the_other_has_released(void *
     assert_int_equal(count(ACTION_ANNOUNCE), 1);
 }
 
+static void test_a_holder_does_not_give_way_to_a_taker_that_was_isolated(void **state)
+{
+    (void)state;
+    struct core_config config = config_of(3);
+    config.vips[0].preempt = false;
+    begin(&config);
+    hold(scene.core);
+    scene.peers[1].has_takes = true;
+    entry_of(1)->state = VIP_HOLDING;
+    entry_of(1)->priority = UINT8_MAX;
+    entry_of(1)->take = 2 | TAKE_OWN;
+    entry_of(1)->contact.flags = CONTACT_ISOLATED;
+    hear_peers();
+    assert_int_equal(scene.core->takes[0].node, 1);
+    assert_int_equal(scene.core->record.vips[0].ready, VIP_READY_YES);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -388,6 +405,7 @@ int main(void)
         cmocka_unit_test(test_spread_does_not_balance_while_a_silent_holder_is_awaited),
         cmocka_unit_test(test_no_claim_begins_while_a_reload_retires_another_vip),
         cmocka_unit_test(test_an_isolated_holder_announces_once_the_other_has_released),
+        cmocka_unit_test(test_a_holder_does_not_give_way_to_a_taker_that_was_isolated),
     };
     const int failed = cmocka_run_group_tests(tests, NULL, NULL);
     free(scene.core);

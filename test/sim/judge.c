@@ -403,6 +403,9 @@ static void judge_truth(struct judge *judge, uint8_t node)
             !cluster_is_untold(judge->cluster, node, vip)) {
             judge_break(judge, RULE_TRUTH, node, vip);
         }
+        if (told != NULL && (told->contact.flags & CONTACT_CUT_OFF) != 0) {
+            judge->vips[vip].cut_off_ns = now_of(judge);
+        }
     }
 }
 

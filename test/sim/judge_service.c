@@ -236,9 +236,20 @@ void judge_fault_of(struct judge *judge, uint64_t vips)
     }
 }
 
+/* A node that was cut off needs several rounds of replies to recover, and then tests the link once
+ * more before it claims [SPEC R41]. */
+static uint64_t at_least_link_tests_ns(const struct judge *judge, uint8_t vip, uint64_t span_ns)
+{
+    const uint64_t tests_ns = judge_cut_off_ns(judge);
+    const bool recovers =
+        judge->vips[vip].cut_off_ns > judge->cut_ns && since(judge, judge->cut_ns) <= tests_ns;
+    return recovers ? longest(span_ns, tests_ns) : span_ns;
+}
+
 void judge_stillness(struct judge *judge, uint8_t node, uint8_t vip)
 {
-    uint64_t span_ns = at_least_probes_ns(judge, judge_convergence_ns(judge));
+    uint64_t span_ns =
+        at_least_link_tests_ns(judge, vip, at_least_probes_ns(judge, judge_convergence_ns(judge)));
     bool patient = judge->patient || judge->patient_ns >= judge->vips[vip].cause_ns;
     uint64_t patience_ns = patient ? MISSED_BEATS * judge_slow_ns(judge) : 0;
     uint64_t quiet_ns = since(judge, judge->vips[vip].cause_ns);

@@ -43,6 +43,7 @@
     /* The network works, and a holder's engine is stalled: */                                     \
     X(TWO_CLOCKS, "S2", drift_ns, "its keeper and its peers use different clocks")                 \
     X(LATE_KEEPER, "S2", late_keeper_ns, "the keeper's timer is late")                             \
+    X(LAST_BEAT, "S2", lost_beat_ns, "its peers missed its last heartbeat")                        \
     X(STALLED, "R64", deadline_ns, "it stalled before the two holders could meet")
 
 #define EXCUSES(X)                                                                                 \

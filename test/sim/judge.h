@@ -263,6 +263,7 @@ struct judge {
     uint64_t voted_twice_ns;  /* when the last duplicate that could vote ended; 0: never */
     bool attacker;            /* an attacker delays datagrams */
     struct cluster_conditions conditions; /* the worst loss and total delay of any path */
+    uint64_t lossy_until_ns;              /* when conditions with loss last ended */
     /* Since when the network meets the conditions of S2; UINT64_MAX: it does not. */
     uint64_t good_since_ns;
     bool direct;               /* all live nodes have heard each other directly for a while */

@@ -367,6 +367,12 @@ static bool is_stalled_behind_cut(const struct judge *judge, uint8_t node, uint8
     return false;
 }
 
+static bool may_have_lost_last_beat(const struct judge *judge, uint8_t node)
+{
+    return judge->conditions.loss_permille > 0 ||
+           judge->lossy_until_ns + judge->interval_ns > judge->nodes[node].down_since_ns;
+}
+
 /* A stalled engine's keeper removes the address at the deadline. Apart from clock drift, that is no
  * later than the peers declare the node dead. */
 void judge_deadline(struct judge *judge, uint8_t vip)
@@ -384,7 +390,8 @@ void judge_deadline(struct judge *judge, uint8_t vip)
         if (cluster_is_stalled(judge->cluster, node) && !is_stalled_behind_cut(judge, node, vip) &&
             !is_excused(judge, DUAL_STALLED, is_unmet, stalled_ns) &&
             !is_excused(judge, DUAL_TWO_CLOCKS, !judge->exact_clocks, from_ns) &&
-            !is_excused(judge, DUAL_LATE_KEEPER, judge->keeper_late_ns > 0, from_ns)) {
+            !is_excused(judge, DUAL_LATE_KEEPER, judge->keeper_late_ns > 0, from_ns) &&
+            !is_excused(judge, DUAL_LAST_BEAT, may_have_lost_last_beat(judge, node), from_ns)) {
             judge_break(judge, RULE_DUAL, node, vip);
         }
     }

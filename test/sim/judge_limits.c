@@ -81,6 +81,11 @@ static uint64_t late_keeper_ns(const struct judge *judge)
     return drift_ns(judge) + judge->keeper_late_ns;
 }
 
+static uint64_t lost_beat_ns(const struct judge *judge)
+{
+    return late_keeper_ns(judge) + judge->interval_ns;
+}
+
 /* A keeper removes the address one lifetime after the last heartbeat [SPEC R64]. */
 static uint64_t deadline_ns(const struct judge *judge)
 {

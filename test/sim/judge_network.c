@@ -169,6 +169,9 @@ void judge_conditions_are(struct judge *judge)
             worst.delay_ns = longest(worst.delay_ns, a == b ? 0 : longest_delay_ns(conditions));
         }
     }
+    if (judge->conditions.loss_permille > 0) {
+        judge->lossy_until_ns = now_of(judge);
+    }
     judge->conditions = worst;
     judge->delay_peak_ns = longest(judge->delay_peak_ns, judge_delay_ns(judge));
     judge_paths(judge);

@@ -47,10 +47,14 @@ static bool is_known_to_standby(const struct judge *judge, uint8_t holder, uint8
     return false;
 }
 
-/* Mode available: a healthy standby that knew the holder does not wait for it [SPEC R49]. */
+/* Mode available: a healthy standby that knew the holder does not wait for it, unless it
+ * has since found that kernel silent, and so takes its replies for another host's [SPEC R49]. */
 static bool may_override(const struct judge *judge, uint8_t holder, uint8_t vip)
 {
-    return !judge_is_voted(judge, vip) && judge->neighbour == RELEASE_THIS &&
+    const bool is_forgotten =
+        judge->vips[vip].hidden_ns[holder] > judge->nodes[holder].down_since_ns &&
+        judge_has_fault(judge, vip);
+    return !judge_is_voted(judge, vip) && judge->neighbour == RELEASE_THIS && !is_forgotten &&
            is_known_to_standby(judge, holder, vip);
 }
 
@@ -84,8 +88,26 @@ static bool is_unattended(const struct judge *judge, uint8_t vip)
     return false;
 }
 
+/* Notes the silent holders whose kernel the probes of some node do not reach. */
+static void follow_hidden(struct judge *judge, uint8_t vip)
+{
+    struct judge_vip *state = &judge->vips[vip];
+    for (uint64_t left = state->holders; left != 0; left &= left - 1) {
+        const uint8_t holder = (uint8_t)__builtin_ctzll(left);
+        const uint64_t probers = judge_is_silent(judge, holder) ? judge_live_nodes(judge) : 0;
+        for (uint64_t rest = probers & ~BIT(holder); rest != 0; rest &= rest - 1) {
+            const uint8_t node = (uint8_t)__builtin_ctzll(rest);
+            if (cluster_has_link(judge->cluster, node, vip) &&
+                !cluster_frames_pass(judge->cluster, vip, node, holder)) {
+                state->hidden_ns[holder] = now_of(judge);
+            }
+        }
+    }
+}
+
 void judge_follow_unattended(struct judge *judge, uint8_t vip)
 {
+    follow_hidden(judge, vip);
     if (is_unattended(judge, vip)) {
         judge->vips[vip].unattended_ns = now_of(judge);
     }

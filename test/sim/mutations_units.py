@@ -13,7 +13,7 @@ UNITS = {
         "a healthy node waits for a dead daemon": {"core/conflicts/leftover.c": [(
             "return !own.can_serve ||", "return true ||")]},
         "a recovering holder releases part of its group": {"core/holding/arbiter.c": [(
-            "mono_before(core->now, wait_settled_at(core, vip))", "false")]},
+            "mono_before(core->now, core->arbiters[vip].settled_at)", "false")]},
         "a worse node claims before a delayed one has heard": {"core/holding/wait.c": [(
             "timing_claim_spacing(core->config.interval_ns) + round_trip_ns", "0")]},
         "a worse node claims during a release": {"core/election/election.c": [(

@@ -97,7 +97,7 @@ static bool move_would_disrupt(const struct core *core, uint8_t vip, uint8_t cla
 static bool is_settling(const struct core *core, uint8_t vip)
 {
     return core->arbiters[vip].elected != core->config.self &&
-           (core->has_backlog || mono_before(core->now, wait_settled_at(core, vip)));
+           (core->has_backlog || mono_before(core->now, core->arbiters[vip].settled_at));
 }
 
 static void step_holding(struct core *core, uint8_t vip)
@@ -265,7 +265,7 @@ struct mono arbiter_deadline(const struct core *core, uint8_t vip)
     case VIP_HOLDING:
         deadline = earlier_if_pending(core, deadline, arbiter->isolated_until);
         if (is_settling(core, vip))
-            deadline = mono_min(deadline, mono_max(core->now, wait_settled_at(core, vip)));
+            deadline = mono_min(deadline, mono_max(core->now, arbiter->settled_at));
         return mono_min(deadline, arbiter->announce_next);
     case VIP_RELEASING:
     case VIP_FAULT:

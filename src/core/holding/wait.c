@@ -30,22 +30,23 @@ static bool has_news(const struct core *core, uint8_t vip)
            was->priority != now->priority || was->take != now->take;
 }
 
+static uint64_t settling_ns(const struct core *core, uint8_t vip)
+{
+    uint64_t round_trip_ns = 0;
+    EACH_BIT (node, members_live(core) & core->config.vips[vip].candidates)
+        round_trip_ns = span_max(round_trip_ns, core->members[node].srtt_ns);
+    return timing_claim_spacing(core->config.interval_ns) + round_trip_ns;
+}
+
+/* The end of the wait is fixed here. A later round-trip sample runs no arbiter, so it must not move
+ * that end into the past. */
 void wait_elect(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
     const uint8_t elected = election_best(core, vip, 0);
     if (elected != arbiter->elected || has_news(core, vip))
-        arbiter->elected_since = core->now;
+        arbiter->settled_at = mono_add(core->now, settling_ns(core, vip));
     arbiter->elected = elected;
-}
-
-struct mono wait_settled_at(const struct core *core, uint8_t vip)
-{
-    uint64_t round_trip_ns = 0;
-    EACH_BIT (node, members_live(core) & core->config.vips[vip].candidates)
-        round_trip_ns = span_max(round_trip_ns, core->members[node].srtt_ns);
-    return mono_add(core->arbiters[vip].elected_since,
-                    timing_claim_spacing(core->config.interval_ns) + round_trip_ns);
 }
 
 /* Returns the holder that a claim would replace, or NODE_NONE. */
@@ -100,7 +101,7 @@ static struct mono claim_settled_at(const struct core *core, uint8_t vip)
     if (holder == NODE_NONE)
         return NO_WAIT;
     const bool is_older = members_protocol(core, holder) < PROTOCOL_1_3;
-    return is_older || core->spread.is_active ? wait_settled_at(core, vip) : NO_WAIT;
+    return is_older || core->spread.is_active ? core->arbiters[vip].settled_at : NO_WAIT;
 }
 
 static struct mono as_long_as(bool applies)

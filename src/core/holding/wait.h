@@ -27,7 +27,5 @@ struct wait {
 struct wait wait_for_claim(const struct core *core, uint8_t vip);
 /* Starts whatever an elected standby has to wait for. Returns true if it may claim the VIP now. */
 bool wait_step(struct core *core, uint8_t vip);
-/* Runs the election, and notes since when its result has stood. */
+/* Runs the election, and notes when a new result will have settled. */
 void wait_elect(struct core *core, uint8_t vip);
-/* Returns when that result has stood long enough for a planned move [SPEC R62]. */
-struct mono wait_settled_at(const struct core *core, uint8_t vip);

@@ -389,6 +389,27 @@ static void test_a_holder_does_not_give_way_to_a_taker_that_was_isolated(void **
     assert_int_equal(scene.core->record.vips[0].ready, VIP_READY_YES);
 }
 
+static void test_a_claim_is_not_forgotten_when_the_round_trip_gets_shorter(void **state)
+{
+    (void)state;
+    const struct core_config config = config_of(2);
+    begin(&config);
+    scene.peers[1].has_pause = false;
+    entry_of(1)->state = VIP_HOLDING;
+    entry_of(1)->priority = 250;
+    hear_peers();
+    tick(scene.core, 0);
+    scene.core->members[1].srtt_ns = T_NS / 2;
+    entry_of(1)->priority = 1;
+    hear_peers();
+    tick(scene.core, T_NS / 4);
+    assert_int_equal(own_vip_state(), VIP_STANDBY);
+    scene.core->members[1].srtt_ns = 0;
+    hear_peers();
+    run(scene.core, T_NS / 3);
+    assert_int_equal(own_vip_state(), VIP_CLAIMING);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -406,6 +427,7 @@ int main(void)
         cmocka_unit_test(test_no_claim_begins_while_a_reload_retires_another_vip),
         cmocka_unit_test(test_an_isolated_holder_announces_once_the_other_has_released),
         cmocka_unit_test(test_a_holder_does_not_give_way_to_a_taker_that_was_isolated),
+        cmocka_unit_test(test_a_claim_is_not_forgotten_when_the_round_trip_gets_shorter),
     };
     const int failed = cmocka_run_group_tests(tests, NULL, NULL);
     free(scene.core);

@@ -385,6 +385,18 @@ struct mono claim_successor_deadline(const struct core *core, uint8_t vip)
     return mono_add(arbiter->released_at, timeout_ns);
 }
 
+/* The clients of an unhealthy holder have little to lose by a second attempt, so a successor's
+ * first failure counts as if that holder had still been healthy. */
+static struct offer offer_to_remember(const struct arbiter *arbiter)
+{
+    struct offer ret = arbiter->offer;
+    const bool is_first =
+        arbiter->refused_count == 0 || arbiter->refused_offer.incarnation != ret.incarnation;
+    if (is_first && ret.tier == TIER_UNHEALTHY)
+        ret.tier = TIER_HEALTHY;
+    return ret;
+}
+
 /* Starts a back-off for a successor that has not taken the VIP within its detection time [SPEC
  * R65]. */
 static void back_off_if_successor_failed(struct core *core, uint8_t vip)
@@ -402,7 +414,7 @@ static void back_off_if_successor_failed(struct core *core, uint8_t vip)
     }
     if (!core->has_backlog && mono_reached(core->now, claim_successor_deadline(core, vip))) {
         arbiter->refused = successor;
-        arbiter->refused_offer = arbiter->offer;
+        arbiter->refused_offer = offer_to_remember(arbiter);
         arbiter->refused_count++;
         arbiter->refused_until = mono_add(core->now, timing_backoff(arbiter->refused_count));
         arbiter->released_to = NODE_NONE;

@@ -565,6 +565,30 @@ static void test_a_back_off_ends_when_the_successor_is_heard_to_have_restarted(v
     free(core);
 }
 
+static void test_an_unhealthy_holder_tries_twice_before_it_backs_off(void **unused)
+{
+    (void)unused;
+    struct core_config config = default_config();
+    config.check_count = 1;
+    config.first_result_ns = NS_PER_S;
+    config.checks[0] = (struct core_check){.rise = 1, .fall = 1, .is_general = true};
+    struct core *core = serve_core(&config);
+    core->health[0].state = CHECK_OK;
+    hold(core);
+    step(core, 1000, (struct event){.type = EVENT_CHECK, .check.passed = false});
+    for (uint64_t attempt = 1; attempt <= 2; attempt++) {
+        hand_over(core, attempt);
+        tick(core, DETECTION_NS);
+        assert_int_equal(core->arbiters[0].reason, REASON_TAKEN_BACK);
+        kernel_says(core, ADDRESS_ADDED, 0);
+    }
+    const struct record successor = preferred(3, VIP_CLAIMING);
+    hear(core, 1, &successor);
+    let_election_settle(core);
+    assert_int_equal(core->arbiters[0].state, VIP_HOLDING);
+    free(core);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -593,6 +617,7 @@ int main(void)
         cmocka_unit_test(test_a_successor_that_has_restarted_waits_for_no_back_off),
         cmocka_unit_test(test_a_back_off_ends_once_for_each_drain_of_the_holder),
         cmocka_unit_test(test_a_back_off_ends_when_the_successor_is_heard_to_have_restarted),
+        cmocka_unit_test(test_an_unhealthy_holder_tries_twice_before_it_backs_off),
     };
     return cmocka_run_group_tests_name("core_handover", tests, NULL, NULL);
 }

@@ -160,7 +160,7 @@ static bool is_calm_for(const struct judge *judge, uint8_t holder, uint8_t vip)
             return false;
         }
         has_successor |= node != holder && oracle_is_fit(judge, node, vip) &&
-                         !judge->nodes[node].refuses && cluster_has_link(cluster, node, vip);
+                         !judge->nodes[node].refuses && judge_has_links(judge, node, vip, span_ns);
     }
     return has_successor && file->node_count > 2;
 }

@@ -48,7 +48,8 @@ uint64_t judge_failover_ns(const struct judge *judge)
 /* A holder that claimed while it heard nobody shares no VIP at first [SPEC R67, R157]. */
 static uint64_t balancing_ns(const struct judge *judge)
 {
-    const uint64_t span_ns = judge_slow_ns(judge) + ISOLATED_NS + judge_detection_ns(judge);
+    const uint64_t span_ns =
+        judge_slow_ns(judge) + ISOLATED_NS + judge_detection_ns(judge) + judge->rerun_ns;
     return judge->spread && judge->preempt ? by_any_clock(judge, span_ns) : 0;
 }
 

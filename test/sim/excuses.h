@@ -54,6 +54,7 @@
     X(REJOIN, "R40", "a node whose link is back waits for a peer that it lost")                    \
     X(LOSS, "S3", "datagrams are lost")                                                            \
     X(WIRE, "R66", "a node that knows no holder probes the link first")                            \
+    X(IN_USE, "R66", "a node that took the holder for another host probes once a second")          \
     X(INDIRECT, "S3", "nodes hear each other only through a relay")                                \
     X(OLD_NEWS, "S3", "a stalled node relays old datagrams from its sockets")                      \
     X(PATIENCE, "R30", "a dead node had reported that it does not hear the waiting node")          \

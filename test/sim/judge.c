@@ -373,6 +373,19 @@ static void judge_pace(struct judge *judge, uint8_t node, const struct record *r
     }
 }
 
+/* Notes the states that a node leaves only after probes at a pace of their own. */
+static void follow_waits(struct judge *judge, uint8_t node, uint8_t vip,
+                         const struct record_vip *told)
+{
+    struct judge_vip *state = &judge->vips[vip];
+    if ((told->contact.flags & CONTACT_CUT_OFF) != 0) {
+        state->cut_off_ns = now_of(judge);
+    }
+    if (told->state == VIP_FAULT && state->faulted_ns[node] == 0) {
+        state->in_use_ns = now_of(judge);
+    }
+}
+
 /* Checks that a node whose record says "holding" has the address [SPEC R64]. */
 static void judge_truth(struct judge *judge, uint8_t node)
 {
@@ -403,8 +416,8 @@ static void judge_truth(struct judge *judge, uint8_t node)
             !cluster_is_untold(judge->cluster, node, vip)) {
             judge_break(judge, RULE_TRUTH, node, vip);
         }
-        if (told != NULL && (told->contact.flags & CONTACT_CUT_OFF) != 0) {
-            judge->vips[vip].cut_off_ns = now_of(judge);
+        if (told != NULL) {
+            follow_waits(judge, node, vip, told);
         }
     }
 }

@@ -27,6 +27,9 @@
 #define ALONE_MAX_NS NS_PER_S           /* and for any packet, without neighbours [SPEC R75] */
 #define ABSTAINS_NS  (10 * NS_PER_S)    /* how long a voter abstains after a reboot */
 
+/* A node that has found the address in use probes again within a second [SPEC R66]. */
+#define PROBES_AGAIN_NS (NS_PER_S + 7 * PROBE_NS)
+
 static inline uint64_t longest(uint64_t a, uint64_t b)
 {
     return a > b ? a : b;

@@ -7,9 +7,6 @@
 
 #include "common/sole.h"
 
-/* A node that has found the address in use probes again within a second [SPEC R66]. */
-#define PROBES_AGAIN_NS (NS_PER_S + 7 * PROBE_NS)
-
 /* A drained host is about to go. A killed daemon takes its service along, as in a container. */
 bool judge_reaches_service(const struct judge *judge, uint8_t vip)
 {
@@ -172,12 +169,13 @@ static enum excuse find_excuse(const struct judge *judge, uint8_t vip, uint64_t 
     return EXCUSE_NONE;
 }
 
-/* A claimant that a cut has kept from the holder probes the link or the address for a second. That
- * does not shrink with the interval [SPEC R41, R66]. */
-static uint64_t at_least_probes_ns(const struct judge *judge, uint64_t span_ns)
+/* A claimant that a cut has kept from the holder, or that took the holder for another host, probes
+ * the link or the address for a second. That does not shrink with the interval [SPEC R41, R66]. */
+static uint64_t at_least_probes_ns(const struct judge *judge, uint8_t vip, uint64_t span_ns)
 {
     const uint64_t probes_ns = by_any_clock(judge, PROBES_AGAIN_NS + judge->rerun_ns);
-    return since(judge, judge->indirect_ns) <= 2 * probes_ns || !judge->direct
+    const uint64_t kept_out_ns = longest(judge->indirect_ns, judge->vips[vip].in_use_ns);
+    return since(judge, kept_out_ns) <= 2 * probes_ns || !judge->direct
                ? longest(span_ns, probes_ns)
                : span_ns;
 }
@@ -186,7 +184,7 @@ static uint64_t at_least_probes_ns(const struct judge *judge, uint64_t span_ns)
 static uint64_t allowed_outage_ns(const struct judge *judge, uint8_t vip, uint64_t span_ns)
 {
     if (!is_switchover(judge, vip, 2 * span_ns)) {
-        return at_least_probes_ns(judge, span_ns);
+        return at_least_probes_ns(judge, vip, span_ns);
     }
     return by_any_clock(judge, judge_detection_ns(judge) + judge->interval_ns + judge->rerun_ns) +
            8 * judge_delay_ns(judge) + 4 * judge->kernel_ns + SLACK_NS;
@@ -270,8 +268,8 @@ static uint64_t at_least_link_tests_ns(const struct judge *judge, uint8_t vip, u
 
 void judge_stillness(struct judge *judge, uint8_t node, uint8_t vip)
 {
-    uint64_t span_ns =
-        at_least_link_tests_ns(judge, vip, at_least_probes_ns(judge, judge_convergence_ns(judge)));
+    uint64_t span_ns = at_least_link_tests_ns(
+        judge, vip, at_least_probes_ns(judge, vip, judge_convergence_ns(judge)));
     bool patient = judge->patient || judge->patient_ns >= judge->vips[vip].cause_ns;
     uint64_t patience_ns = patient ? MISSED_BEATS * judge_slow_ns(judge) : 0;
     uint64_t quiet_ns = since(judge, judge->vips[vip].cause_ns);

@@ -142,6 +142,14 @@ static bool probes_address(const struct judge *judge, uint8_t vip, bool is_delay
     return asks;
 }
 
+/* Was a node waiting for a host that answered when the vacancy began? It says so each slow beat. */
+static bool was_in_use(const struct judge *judge, uint8_t vip)
+{
+    const struct judge_vip *state = &judge->vips[vip];
+    return state->in_use_ns != 0 &&
+           state->in_use_ns + by_any_clock(judge, judge_slow_ns(judge)) > state->vacant_since_ns;
+}
+
 /* Returns `span_ns` if the excuse applies to a vacancy that was due to end at `due_ns`, or 0. */
 static uint64_t extra_ns(const struct judge *judge, uint64_t due_ns, enum excuse excuse, bool is_so,
                          uint64_t span_ns)
@@ -192,6 +200,7 @@ static uint64_t excused_gap_ns(struct judge *judge, uint8_t vip, uint64_t due_ns
         extra_ns(judge, due_ns, EXCUSE_LOSS, judge->conditions.loss_permille > 0, 2 * interval_ns);
     bool probes = starts || probes_address(judge, vip, stalled || silent > 1 || span_ns > 0);
     span_ns += extra_ns(judge, due_ns, EXCUSE_WIRE, probes, 4 * PROBE_NS);
+    span_ns += extra_ns(judge, due_ns, EXCUSE_IN_USE, was_in_use(judge, vip), PROBES_AGAIN_NS);
     span_ns +=
         extra_ns(judge, due_ns, EXCUSE_INDIRECT, !judge->direct, detection_ns + 5 * interval_ns);
     span_ns += extra_ns(judge, due_ns, EXCUSE_OLD_NEWS, stalled, 2 * detection_ns);

@@ -386,7 +386,9 @@ void judge_deadline(struct judge *judge, uint8_t vip)
     for (uint64_t left = judge_contenders(judge, vip); left != 0; left &= left - 1) {
         uint8_t node = first_of(left);
         uint64_t stalled_ns = longest(from_ns, judge->nodes[node].down_since_ns);
-        bool is_unmet = state->added_with != DUAL_NONE || came_at_once(judge, vip);
+        /* The other checks judge a split brain that the stall has not caused. */
+        bool is_unmet = state->added_with != DUAL_NONE || came_at_once(judge, vip) ||
+                        from_ns < judge->nodes[node].down_since_ns;
         if (cluster_is_stalled(judge->cluster, node) && !is_stalled_behind_cut(judge, node, vip) &&
             !is_excused(judge, DUAL_STALLED, is_unmet, stalled_ns) &&
             !is_excused(judge, DUAL_TWO_CLOCKS, !judge->exact_clocks, from_ns) &&

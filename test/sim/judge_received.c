@@ -72,6 +72,19 @@ static bool may_miss_renewals(const struct judge *judge, uint8_t node)
            since(judge, judge->copy_ended_ns) <= judge_convergence_ns(judge);
 }
 
+/* A response that confirms the incarnation may be a later sign of life than the record. The node
+ * that got it passes that on as the record's age. */
+static uint64_t last_response_ns(const struct judge *judge, uint8_t author)
+{
+    uint64_t ret = 0;
+    for (uint8_t node = 0; node < cluster_node_count(judge->cluster); node++) {
+        if (judge->nodes[node].known[author].incarnation != 0) {
+            ret = longest(ret, judge->nodes[node].known[author].confirmed_ns);
+        }
+    }
+    return ret;
+}
+
 /* Checks the age of a relayed record against its author's clock, allowing for transit time. Time in
  * a stalled relay's socket is excused [SPEC S3]. */
 static void judge_age(struct judge *judge, uint8_t node, uint8_t other, uint64_t seq)
@@ -83,9 +96,8 @@ static void judge_age(struct judge *judge, uint8_t node, uint8_t other, uint64_t
                      judge->nodes[node].known[other].incarnation;
     struct node_view view;
     cluster_view_node(judge->cluster, node, other, &view);
-    /* The response that confirmed the incarnation may be a later sign of life than the record. */
-    uint64_t age_ns = since(
-        judge, longest(author->published[at].at_ns, judge->nodes[node].known[other].confirmed_ns));
+    uint64_t age_ns =
+        since(judge, longest(author->published[at].at_ns, last_response_ns(judge, other)));
     /* A record sent within T/32 of being signed counts as new [SPEC R11]. */
     uint64_t allowed_ns =
         age_ns / 40 + judge->interval_ns / 16 + 4 * judge->delay_peak_ns + SLACK_NS;

@@ -268,15 +268,29 @@ static void judge_introduced(struct judge *judge, uint8_t vip)
     }
 }
 
+/* A peer that has believed a duplicate ignores the first probe of the real node, however long a
+ * partition has kept the two apart since [SPEC R23]. */
+static bool follows_copy(const struct judge *judge, uint8_t vip)
+{
+    const struct judge_vip *state = &judge->vips[vip];
+    uint64_t apart_ns = state->dual_since_ns;
+    for (uint64_t left = state->holders; left != 0; left &= left - 1) {
+        for (uint64_t rest = left & (left - 1); rest != 0; rest &= rest - 1) {
+            const struct judge_pair *pair = judge_pair(judge, first_of(left), first_of(rest));
+            apart_ns = shortest(apart_ns, pair->met_ns);
+        }
+    }
+    return judge->copy_ended_ns > apart_ns;
+}
+
 /* Limits a split brain that began under worse conditions. */
 static void judge_meet(struct judge *judge, uint8_t vip)
 {
     const struct judge_vip *state = &judge->vips[vip];
     uint64_t from_ns =
         longest(longest(state->dual_since_ns, judge->paths_ns), judge->good_since_ns);
-    /* A peer that has believed a duplicate ignores the first probe of the real node [SPEC R23]. */
-    bool follows_copy = judge->copy_ended_ns > state->dual_since_ns;
-    bool is_late = !judge->direct || judge->conditions.loss_permille > 0 || follows_copy;
+    bool is_late =
+        !judge->direct || judge->conditions.loss_permille > 0 || follows_copy(judge, vip);
     uint64_t steady_ns = is_late ? judge_late_meeting_ns(judge) : judge_yield_ns(judge);
     if (since(judge, from_ns) > judge_yield_ns(judge) &&
         are_steady(judge, state->holders, steady_ns) &&

@@ -248,6 +248,7 @@ bool judge_is_verifiable(const struct judge *judge, uint8_t node, uint8_t holder
     return judge->good_since_ns != NEVER && since(judge, judge->good_since_ns) > span_ns &&
            since(judge, judge->paths_ns) > span_ns &&
            since(judge, judge->backoff_until_ns) > span_ns && /* a node in fault does not verify */
+           since(judge, judge->vips[vip].claimed_ns[node]) > span_ns && /* nor does a claimant */
            since(judge, judge->vips[vip].installed_ns[holder]) > span_ns &&
            cluster_has_address(judge->cluster, holder, vip) &&
            cluster_has_link(judge->cluster, node, vip) && judge_is_steady(judge, node, span_ns) &&

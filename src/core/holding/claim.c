@@ -382,6 +382,8 @@ struct mono claim_successor_deadline(const struct core *core, uint8_t vip)
     uint64_t timeout_ns = address_lifetime_ns(core, BIT(arbiter->released_to));
     if (lease_is_needed(core, vip))
         timeout_ns += core->config.vips[vip].lease_ns; /* a voter may have missed the release */
+    else if (arbiter->offer.is_contested)
+        timeout_ns *= 2; /* the successor first waits for that claim [SPEC R61] */
     return mono_add(arbiter->released_at, timeout_ns);
 }
 
@@ -412,6 +414,7 @@ static void back_off_if_successor_failed(struct core *core, uint8_t vip)
         arbiter->released_to = NODE_NONE;
         return;
     }
+    arbiter->offer.is_contested |= (other_claimants(core, vip) & ~BIT(successor)) != 0;
     if (!core->has_backlog && mono_reached(core->now, claim_successor_deadline(core, vip))) {
         arbiter->refused = successor;
         arbiter->refused_offer = offer_to_remember(arbiter);

@@ -47,6 +47,7 @@ struct readiness {
 struct offer {
     uint64_t incarnation; /* the successor's, if it had claimed the VIP; else 0 */
     uint8_t tier;         /* this node's */
+    bool is_contested;    /* a third node has claimed the VIP meanwhile */
 };
 
 /* The state machine of one VIP. */

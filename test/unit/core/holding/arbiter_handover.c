@@ -589,6 +589,21 @@ static void test_an_unhealthy_holder_tries_twice_before_it_backs_off(void **unus
     free(core);
 }
 
+static void test_a_successor_is_not_blamed_for_its_wait_for_another_claim(void **unused)
+{
+    (void)unused;
+    struct core *core = new_core();
+    hold(core);
+    hand_over(core, 1);
+    const struct record third = record_of(2, 1, VIP_CLAIMING);
+    hear(core, 2, &third);
+    tick(core, DETECTION_NS + T_NS);
+    assert_int_equal(core->arbiters[0].refused, NODE_NONE);
+    tick(core, T_NS);
+    assert_int_equal(core->arbiters[0].refused, 1);
+    free(core);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -618,6 +633,7 @@ int main(void)
         cmocka_unit_test(test_a_back_off_ends_once_for_each_drain_of_the_holder),
         cmocka_unit_test(test_a_back_off_ends_when_the_successor_is_heard_to_have_restarted),
         cmocka_unit_test(test_an_unhealthy_holder_tries_twice_before_it_backs_off),
+        cmocka_unit_test(test_a_successor_is_not_blamed_for_its_wait_for_another_claim),
     };
     return cmocka_run_group_tests_name("core_handover", tests, NULL, NULL);
 }

@@ -44,14 +44,14 @@ static bool is_known_to_standby(const struct judge *judge, uint8_t holder, uint8
     return false;
 }
 
-/* Mode available: a healthy standby that knew the holder does not wait for it, unless it
- * has since found that kernel silent, and so takes its replies for another host's [SPEC R49]. */
+/* Mode available: a healthy standby that knew the holder does not wait for it. It takes that
+ * kernel for another host if it has since found it silent, or got the VIP only then [SPEC R49]. */
 static bool may_override(const struct judge *judge, uint8_t holder, uint8_t vip)
 {
-    const bool is_forgotten =
-        judge->vips[vip].hidden_ns[holder] > judge->nodes[holder].down_since_ns &&
-        judge_has_fault(judge, vip);
-    return !judge_is_voted(judge, vip) && judge->neighbour == RELEASE_THIS && !is_forgotten &&
+    const bool is_unmarked = longest(judge->vips[vip].hidden_ns[holder], judge->news_ns) >
+                                 judge->nodes[holder].down_since_ns &&
+                             judge_has_fault(judge, vip);
+    return !judge_is_voted(judge, vip) && judge->neighbour == RELEASE_THIS && !is_unmarked &&
            is_known_to_standby(judge, holder, vip);
 }
 

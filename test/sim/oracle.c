@@ -465,6 +465,14 @@ static void check_group(struct judge *judge)
     }
 }
 
+/* A holder that has just met its first peer listens for another holder before it announces. S7
+ * limits that [SPEC R67]. */
+static bool is_listening(const struct judge *judge, uint8_t holder, uint8_t vip)
+{
+    const struct record_vip *told = cluster_told(judge->cluster, holder, vip);
+    return told != NULL && (told->contact.flags & CONTACT_ISOLATED) != 0;
+}
+
 void oracle_check(struct judge *judge)
 {
     check_group(judge);
@@ -489,7 +497,7 @@ void oracle_check(struct judge *judge)
          * that. */
         uint8_t announcer = cluster_announcer(judge->cluster, vip);
         if (holder != NODE_NONE && announcer != holder &&
-            cluster_is_alive(judge->cluster, announcer)) {
+            cluster_is_alive(judge->cluster, announcer) && !is_listening(judge, holder, vip)) {
             judge_break(judge, RULE_ANNOUNCE, holder, vip);
         }
     }

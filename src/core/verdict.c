@@ -10,6 +10,7 @@
 #include "conflicts/linkprobe.h"
 #include "conflicts/verify.h"
 #include "core/view.h"
+#include "detection/reach.h"
 #include "election/election.h"
 #include "election/group.h"
 #include "health/tenancy.h"
@@ -285,6 +286,8 @@ static struct finding judge_holder(const struct subject *subject)
         return found(VERDICT_DOWN, CAUSE_ADDRESS_CONFLICT, occupied);
     if (is_here && subject->facts->link_failed)
         return found(VERDICT_DOWN, CAUSE_INTERFACE, holder);
+    if (reach_cannot_recover(core, vip))
+        return found(VERDICT_UNKNOWN, CAUSE_ISOLATED, 0);
     if (entry_has_contact(entry, CONTACT_CUT_OFF))
         return found(VERDICT_DOWN, CAUSE_CUT_OFF, holder);
     if (entry->assigned == ASSIGNED_NO)

@@ -296,6 +296,14 @@ struct record_contact reach_contact(const struct core *core, uint8_t vip)
     return ret;
 }
 
+bool reach_cannot_recover(const struct core *core, uint8_t vip)
+{
+    if (!is_watched(core, vip))
+        return false;
+    const struct reach *reach = &core->reaches[first_on_link(core, vip)];
+    return is_cut_off(reach) && reach->missed == REACH_PEER && live_peers(core) == 0;
+}
+
 /* Would a node take the VIP that is cut off from no link of its group? If not, some clients may
  * still be better off with this node than with none. */
 static bool has_replacement(const struct core *core, uint8_t vip)

@@ -286,9 +286,7 @@ static struct finding judge_holder(const struct subject *subject)
         return found(VERDICT_DOWN, CAUSE_ADDRESS_CONFLICT, occupied);
     if (is_here && subject->facts->link_failed)
         return found(VERDICT_DOWN, CAUSE_INTERFACE, holder);
-    if (reach_cannot_recover(core, vip))
-        return found(VERDICT_UNKNOWN, CAUSE_ISOLATED, 0);
-    if (entry_has_contact(entry, CONTACT_CUT_OFF))
+    if (entry_has_contact(entry, CONTACT_CUT_OFF) && !reach_cannot_recover(core, vip))
         return found(VERDICT_DOWN, CAUSE_CUT_OFF, holder);
     if (entry->assigned == ASSIGNED_NO)
         return found(VERDICT_DOWN, CAUSE_MOVE_FAILED, holder);
@@ -298,6 +296,8 @@ static struct finding judge_holder(const struct subject *subject)
     if (fails_general_check(core, subject->holder) ||
         (entry->unhealthy != 0 && !subject->facts->is_starting))
         return judge_unhealthy_holder(subject);
+    if (reach_cannot_recover(core, vip))
+        return found(VERDICT_UNKNOWN, CAUSE_ISOLATED, 0);
     const uint64_t unanswered = find_unanswered(subject);
     if (unanswered != 0)
         return passing(found(VERDICT_DOWN, CAUSE_UNREACHABLE, unanswered));

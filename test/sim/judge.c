@@ -382,6 +382,8 @@ static void follow_waits(struct judge *judge, uint8_t node, uint8_t vip,
         state->cut_off_ns = now_of(judge);
     }
     if (told->state == VIP_FAULT && state->faulted_ns[node] == 0) {
+        const bool is_new = since(judge, state->in_use_ns) > 2 * judge_slow_ns(judge);
+        state->in_use_since_ns = is_new ? now_of(judge) : state->in_use_since_ns;
         state->in_use_ns = now_of(judge);
     }
 }

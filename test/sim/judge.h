@@ -176,6 +176,7 @@ struct judge_vip {
     uint64_t unprobed[NODES_MAX];  /* the holders that its frames did not reach at that time */
     uint64_t hidden_ns[NODES_MAX]; /* when probes last missed the silent holder */
     uint64_t in_use_ns;            /* when a node last waited for a host that answered */
+    uint64_t in_use_since_ns;      /* and since when one has */
     uint64_t cut_off_ns;           /* when a node last reported that it is cut off */
     uint64_t removed_ns[NODES_MAX];
     uint64_t linked_ns[NODES_MAX]; /* when the interface came up; UINT64_MAX: it is down */

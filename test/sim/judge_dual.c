@@ -277,7 +277,9 @@ static bool follows_copy(const struct judge *judge, uint8_t vip)
     for (uint64_t left = state->holders; left != 0; left &= left - 1) {
         for (uint64_t rest = left & (left - 1); rest != 0; rest &= rest - 1) {
             const struct judge_pair *pair = judge_pair(judge, first_of(left), first_of(rest));
-            apart_ns = shortest(apart_ns, pair->met_ns);
+            const uint64_t started_ns = shortest(judge->nodes[first_of(left)].started_ns,
+                                                 judge->nodes[first_of(rest)].started_ns);
+            apart_ns = shortest(apart_ns, longest(pair->met_ns, started_ns));
         }
     }
     return judge->copy_ended_ns > apart_ns;

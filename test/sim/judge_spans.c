@@ -146,7 +146,7 @@ static bool probes_address(const struct judge *judge, uint8_t vip, bool is_delay
 static bool was_in_use(const struct judge *judge, uint8_t vip)
 {
     const struct judge_vip *state = &judge->vips[vip];
-    return state->in_use_ns != 0 &&
+    return state->in_use_ns != 0 && state->in_use_since_ns <= state->vacant_since_ns &&
            state->in_use_ns + by_any_clock(judge, judge_slow_ns(judge)) > state->vacant_since_ns;
 }
 

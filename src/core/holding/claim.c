@@ -419,7 +419,9 @@ static void back_off_if_successor_failed(struct core *core, uint8_t vip)
         arbiter->refused = successor;
         arbiter->refused_offer = offer_to_remember(arbiter);
         arbiter->refused_count++;
-        arbiter->refused_until = mono_add(core->now, timing_backoff(arbiter->refused_count));
+        const uint32_t free_attempts = arbiter->offer.tier == TIER_UNHEALTHY ? 1 : 0;
+        arbiter->refused_until =
+            mono_add(core->now, timing_backoff(arbiter->refused_count - free_attempts));
         arbiter->released_to = NODE_NONE;
         wait_elect(core, vip);
     }

@@ -310,6 +310,9 @@ static void test_the_last_node_cannot_tell_whether_it_is_still_cut_off(void **st
     run(&watch, SECONDS(30));
     assert_true(cluster_client_is_served(watch.cluster, 0));
     expect(&watch, A, "unknown", "isolated");
+    cluster_condition(watch.cluster, A, false, false);
+    run(&watch, SECONDS(5));
+    expect(&watch, A, "down", "unhealthy");
     cluster_free(watch.cluster);
 }
 

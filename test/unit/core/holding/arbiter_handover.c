@@ -582,6 +582,7 @@ static void test_an_unhealthy_holder_tries_twice_before_it_backs_off(void **unus
         assert_int_equal(core->arbiters[0].reason, REASON_TAKEN_BACK);
         kernel_says(core, ADDRESS_ADDED, 0);
     }
+    assert_in_range(mono_elapsed(core->arbiters[0].refused_until, core->now), 1, 10 * NS_PER_S);
     const struct record successor = preferred(3, VIP_CLAIMING);
     hear(core, 1, &successor);
     let_election_settle(core);

@@ -24,17 +24,27 @@ static bool has_live_peer(const struct core *core)
     return (members_live(core) & ~BIT(core->config.self)) != 0;
 }
 
-/* Has nothing arrived for as long as it takes to declare a holder dead? Without a link to probe,
- * every survivor of a pair hears nothing, so there only silence since the start counts. */
+/* Has nothing arrived since a dead holder's heartbeat was due, or for as long as it takes to
+ * declare a holder dead? Its last reply on the link may have come after its last heartbeat. */
+static bool has_fallen_silent(const struct core *core, uint8_t vip)
+{
+    const uint64_t lifetime_ns = timing_lifetime(core->config.interval_ns);
+    const uint8_t node = core->arbiters[vip].holder;
+    if (node == NODE_NONE)
+        return mono_elapsed(core->now, core->received) >= lifetime_ns;
+    const struct member *holder = &core->members[node];
+    const struct mono due = mono_add(holder->heard, members_interval(holder));
+    return (holder->state == MEMBER_DEAD && mono_before(core->received, due)) ||
+           mono_elapsed(core->now, core->received) >= lifetime_ns + members_pause_ns(holder);
+}
+
+/* Without a link to probe, every survivor of a pair hears nothing, so there only silence since the
+ * start counts. */
 static bool hears_nobody(const struct core *core, uint8_t vip)
 {
     if (own_is_deaf(core) || core->received.ns == 0)
         return true;
-    const uint8_t holder = core->arbiters[vip].holder;
-    const uint64_t pause_ns = holder != NODE_NONE ? members_pause_ns(&core->members[holder]) : 0;
-    return !has_live_peer(core) && own_mac(core, vip) != MAC_NONE &&
-           mono_elapsed(core->now, core->received) >=
-               timing_lifetime(core->config.interval_ns) + pause_ns;
+    return !has_live_peer(core) && own_mac(core, vip) != MAC_NONE && has_fallen_silent(core, vip);
 }
 
 void split_brain_on_claim(struct core *core, uint8_t vip)

@@ -214,6 +214,17 @@ static void test_the_delay_does_not_apply_beside_a_cut_off_holder(void **state)
     assert_int_equal(own_vip_state(), VIP_CLAIMING);
 }
 
+static void take_over(void)
+{
+    scene.heard = 0;
+    for (unsigned steps = 0; count(ACTION_ADDRESS_ADD) == 0; steps++) {
+        assert_in_range(steps, 0, 1000);
+        tick(scene.core, mono_elapsed(core_deadline(scene.core), scene.core->now));
+    }
+    kernel_says(scene.core, ADDRESS_ADDED, 0);
+    assert_int_equal(own_vip_state(), VIP_HOLDING);
+}
+
 /* The holder of a pair dies, and this node takes over without receiving anything. */
 static void survive(bool has_mac)
 {
@@ -225,13 +236,7 @@ static void survive(bool has_mac)
     if (has_mac) {
         set_link(0, ONE_PATH);
     }
-    scene.heard = 0;
-    for (unsigned steps = 0; count(ACTION_ADDRESS_ADD) == 0; steps++) {
-        assert_in_range(steps, 0, 1000);
-        tick(scene.core, mono_elapsed(core_deadline(scene.core), scene.core->now));
-    }
-    kernel_says(scene.core, ADDRESS_ADDED, 0);
-    assert_int_equal(own_vip_state(), VIP_HOLDING);
+    take_over();
 }
 
 static void test_the_survivor_of_a_pair_without_a_mac_address_is_not_isolated(void **state)
@@ -239,6 +244,23 @@ static void test_the_survivor_of_a_pair_without_a_mac_address_is_not_isolated(vo
     (void)state;
     survive(false);
     assert_false(reports(CONTACT_ISOLATED));
+}
+
+static void test_a_last_reply_on_the_link_does_not_prevent_isolation(void **state)
+{
+    (void)state;
+    struct core_config config = config_of(2);
+    config.interval_ns = NS_PER_S;
+    begin(&config);
+    scene.peers[1].interval_ms = scene.peers[1].next_ms = 1000;
+    entry_of(1)->state = VIP_HOLDING;
+    entry_of(1)->priority = 250;
+    hear_peers();
+    set_link(0, ONE_PATH);
+    run(scene.core, NS_PER_S / 2);
+    see_other_host(0);
+    take_over();
+    assert_true(reports(CONTACT_ISOLATED));
 }
 
 static void test_isolation_ends_although_a_foreign_host_keeps_replying(void **state)
@@ -420,6 +442,7 @@ int main(void)
         cmocka_unit_test(test_a_host_of_one_standby_unseats_no_holder_without_neighbours),
         cmocka_unit_test(test_the_delay_does_not_apply_beside_a_cut_off_holder),
         cmocka_unit_test(test_the_survivor_of_a_pair_without_a_mac_address_is_not_isolated),
+        cmocka_unit_test(test_a_last_reply_on_the_link_does_not_prevent_isolation),
         cmocka_unit_test(test_isolation_ends_although_a_foreign_host_keeps_replying),
         cmocka_unit_test(test_no_successor_is_blamed_while_this_node_cannot_send),
         cmocka_unit_test(test_the_claimant_waits_in_place_of_an_older_holder),

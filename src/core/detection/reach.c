@@ -123,13 +123,15 @@ static bool holds_on_link(const struct core *core, uint8_t first)
     return false;
 }
 
-/* Was this node cut off only for want of a peer's reply, which no live peer's version can send? */
-static bool is_untestable(const struct core *core, const struct reach *reach)
+/* Was this node cut off only for want of a peer's reply, which no live peer can send? Older
+ * versions cannot, nor can a node that has no VIP on the link. */
+static bool is_untestable(const struct core *core, uint8_t first)
 {
-    EACH_BIT (node, live_peers(core))
-        if (members_protocol(core, node) >= PROTOCOL_1_3)
-            return false;
-    return reach->missed == REACH_PEER && live_peers(core) != 0;
+    EACH_BIT (vip, vips_on_link(core, first))
+        EACH_BIT (node, live_peers(core) & core->config.vips[vip].candidates)
+            if (members_protocol(core, node) >= PROTOCOL_1_3)
+                return false;
+    return core->reaches[first].missed == REACH_PEER && live_peers(core) != 0;
 }
 
 /* Does the last round speak against the verdict? Being cut off ends only with replies. If it ended
@@ -140,7 +142,7 @@ static bool contradicts(const struct core *core, uint8_t first, const struct eve
     const struct evidence best = best_evidence(core, first);
     const bool is_in_contact = event->reach.has_named || (reach->replied & best.nodes) != 0;
     if (is_cut_off(reach))
-        return is_in_contact || reach->contact.reach >= reach->missed || is_untestable(core, reach);
+        return is_in_contact || reach->contact.reach >= reach->missed || is_untestable(core, first);
     /* A host that replies to a single peer may be cut off together with it, as its guests are. That
      * unseats only a holder whose own neighbours have fallen silent. */
     const bool is_weak = best.level == REACH_HOST && (best.nodes & (best.nodes - 1)) == 0;

@@ -15,8 +15,8 @@ enum {
 
 struct watch {
     struct cluster *cluster;
-    struct verdict_state verdicts[NODES];
-    uint64_t seen[NODES]; /* bitmask of the verdicts since the cluster came up */
+    struct verdict_state verdicts[NODES_MAX];
+    uint64_t seen[NODES_MAX]; /* bitmask of the verdicts since the cluster came up */
 };
 
 static void run(struct watch *watch, uint64_t span_ns)
@@ -316,6 +316,26 @@ static void test_the_last_node_cannot_tell_whether_it_is_still_cut_off(void **st
     cluster_free(watch.cluster);
 }
 
+static void test_a_witness_keeps_no_node_cut_off(void **state)
+{
+    (void)state;
+    struct cluster_config config = ranked(1);
+    config.node_count = 4;
+    config.witnesses = BIT(3);
+    config.paths = PATHS_APART;
+    config.has_no_neighbours = true;
+    struct watch watch = {.cluster = start(&config)};
+    cluster_block_port(watch.cluster, A, CLUSTER_ALL_VIPS, true);
+    run(&watch, SECONDS(10));
+    assert_int_equal(cluster_holders(watch.cluster, 0), BIT(B));
+    cluster_stop(watch.cluster, C);
+    cluster_stop(watch.cluster, B);
+    cluster_block_port(watch.cluster, A, CLUSTER_ALL_VIPS, false);
+    run(&watch, SECONDS(30));
+    expect(&watch, A, "unprotected", "node_stopped");
+    cluster_free(watch.cluster);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -333,6 +353,7 @@ int main(void)
         cmocka_unit_test(test_draining_a_node_without_a_container_is_intended),
         cmocka_unit_test(test_a_standby_that_lacks_only_votes_is_not_said_to_lack_a_container),
         cmocka_unit_test(test_the_last_node_cannot_tell_whether_it_is_still_cut_off),
+        cmocka_unit_test(test_a_witness_keeps_no_node_cut_off),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -33,9 +33,10 @@ static bool has_fallen_silent(const struct core *core, uint8_t vip)
     if (node == NODE_NONE)
         return mono_elapsed(core->now, core->received) >= lifetime_ns;
     const struct member *holder = &core->members[node];
-    const struct mono due = mono_add(holder->heard, members_interval(holder));
-    return (holder->state == MEMBER_DEAD && mono_before(core->received, due)) ||
-           mono_elapsed(core->now, core->received) >= lifetime_ns + members_pause_ns(holder);
+    if (holder->state == MEMBER_DEAD &&
+        mono_before(core->received, mono_add(holder->heard, members_interval(holder))))
+        return true;
+    return mono_elapsed(core->now, core->received) >= lifetime_ns + members_pause_ns(holder);
 }
 
 /* Without a link to probe, every survivor of a pair hears nothing, so there only silence since the

@@ -48,8 +48,12 @@ static bool is_partly_held(const struct judge *judge, uint8_t vip)
 {
     for (uint64_t left = judge_group(judge, vip) & ~BIT(vip); left != 0; left &= left - 1) {
         const uint64_t holders = judge->vips[__builtin_ctzll(left)].holders;
-        if (holders != 0 &&
-            !cluster_has_link(judge->cluster, (uint8_t)__builtin_ctzll(holders), vip)) {
+        if (holders == 0) {
+            continue;
+        }
+        const uint8_t holder = (uint8_t)__builtin_ctzll(holders);
+        if (!cluster_has_link(judge->cluster, holder, vip) ||
+            judge_may_back_off(judge, holder, 0)) {
             return true;
         }
     }

@@ -128,6 +128,19 @@ static void roll_out(struct swarm *swarm, uint8_t vip, bool has_vip)
     swarm_converge(swarm);
 }
 
+/* Returns a digest of the priorities in use. A reload that failed earlier may have left a new one
+ * in a node's file. */
+static uint64_t priorities_of(const struct cluster *cluster, uint8_t vip)
+{
+    uint64_t ret = 0;
+    for (uint8_t node = 0; node < cluster_node_count(cluster); node++) {
+        const struct core_vip *config =
+            cluster_is_alive(cluster, node) ? cluster_vip_config(cluster, node, vip) : NULL;
+        ret = 257 * ret + (config != NULL ? config->priority : 0);
+    }
+    return ret;
+}
+
 static void remove_and_add(struct swarm *swarm, uint8_t vip)
 {
     struct judge *judge = &swarm->judge;
@@ -135,10 +148,15 @@ static void remove_and_add(struct swarm *swarm, uint8_t vip)
         cluster_vip_count(swarm->cluster) == 1 || cluster_is_pooled(swarm->cluster, vip)) {
         return;
     }
+    const uint8_t kept = vip == 0 ? 1 : 0;
+    const uint64_t priorities = priorities_of(swarm->cluster, kept);
     judge_moves_begin(judge);
     roll_out(swarm, vip, false);
     judge->vips[vip].takers = 0;
     roll_out(swarm, vip, true);
+    if (priorities_of(swarm->cluster, kept) != priorities) {
+        return;
+    }
     for (uint8_t other = 0; other < cluster_vip_count(swarm->cluster); other++) {
         if (other != vip && judge->vips[other].moves != 0) {
             judge_break(judge, RULE_STILL, 0, other);

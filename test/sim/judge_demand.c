@@ -181,7 +181,9 @@ static bool needs_new_voter(const struct judge *judge, uint8_t vip, uint64_t spa
         old_count += !is_new && state->down_since_ns == NEVER && !state->in_order ? 1U : 0U;
         has_new |= is_new;
     }
-    const bool is_direct = judge->indirect_ns < judge->fault_ns;
+    /* A heal must not shorten the limit of an outage that has begun. */
+    const bool is_direct = judge->indirect_ns < judge->fault_ns &&
+                           since(judge, judge->indirect_ns) > span_ns - ABSTAINS_NS;
     return has_new && (!is_direct || 2 * old_count <= cluster_node_count(judge->cluster));
 }
 

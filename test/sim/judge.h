@@ -269,14 +269,15 @@ struct judge {
     uint64_t lossy_until_ns;              /* when conditions with loss last ended */
     /* Since when the network meets the conditions of S2; UINT64_MAX: it does not. */
     uint64_t good_since_ns;
-    bool direct;               /* all live nodes have heard each other directly for a while */
-    uint64_t indirect_ns;      /* when that was last not so */
-    uint64_t delay_peak_ns;    /* the longest delay so far */
-    uint64_t fault_ns;         /* time of the last fault */
-    uint64_t stalled_until_ns; /* when the next stall ends; UINT64_MAX: there is none */
-    uint64_t services_ns;      /* when the services were last judged */
-    uint64_t cut_ns;           /* when a path was last cut, healed or held back */
-    uint64_t paths_ns;         /* last change of the paths */
+    bool direct;                /* all live nodes have heard each other directly for a while */
+    uint64_t indirect_ns;       /* when that was last not so */
+    uint64_t indirect_until_ns; /* when that ended; NEVER while it lasts */
+    uint64_t delay_peak_ns;     /* the longest delay so far */
+    uint64_t fault_ns;          /* time of the last fault */
+    uint64_t stalled_until_ns;  /* when the next stall ends; UINT64_MAX: there is none */
+    uint64_t services_ns;       /* when the services were last judged */
+    uint64_t cut_ns;            /* when a path was last cut, healed or held back */
+    uint64_t paths_ns;          /* last change of the paths */
     /* Per pair, higher index first: since when the two lack direct two-way contact, or
      * UINT64_MAX. */
     uint64_t apart_since_ns[NODES_MAX][NODES_MAX];

@@ -182,8 +182,7 @@ static bool needs_new_voter(const struct judge *judge, uint8_t vip, uint64_t spa
         has_new |= is_new;
     }
     /* A heal must not shorten the limit of an outage that has begun. */
-    const bool is_direct = judge->indirect_ns < judge->fault_ns &&
-                           since(judge, judge->indirect_ns) > span_ns - ABSTAINS_NS;
+    const bool is_direct = since(judge, judge->indirect_until_ns) > span_ns - ABSTAINS_NS;
     return has_new && (!is_direct || 2 * old_count <= cluster_node_count(judge->cluster));
 }
 

@@ -115,11 +115,17 @@ bool judge_is_good_among(const struct judge *judge, uint64_t nodes)
            all_pairs(judge, nodes, are_joined) && all_pairs(judge, nodes, are_named);
 }
 
+static void follow_obstacle(const struct judge *judge, uint64_t *ended_ns, bool lasts)
+{
+    *ended_ns = lasts ? NEVER : shortest(*ended_ns, now_of(judge));
+}
+
 /* Does the network meet the conditions of S2? Also updates `direct`. */
 static bool is_good(struct judge *judge)
 {
     const uint64_t live = judge_live_nodes(judge);
     const bool direct = all_pairs(judge, live, are_direct);
+    follow_obstacle(judge, &judge->indirect_until_ns, !direct);
     if (!direct) {
         judge->indirect_ns = now_of(judge);
     }
@@ -299,11 +305,6 @@ static bool is_bad(const struct judge *judge, uint8_t from, uint8_t to)
     const struct cluster_conditions *conditions = cluster_conditions(judge->cluster, from, to);
     return conditions->loss_permille > LOSS_GOOD ||
            longest_delay_ns(conditions) > judge->interval_least_ns / 8;
-}
-
-static void follow_obstacle(const struct judge *judge, uint64_t *ended_ns, bool lasts)
-{
-    *ended_ns = lasts ? NEVER : shortest(*ended_ns, now_of(judge));
 }
 
 static void follow_obstacles(struct judge *judge, uint8_t a, uint8_t b)

@@ -130,7 +130,10 @@ def test_drained_standbys_replace_a_quorum_holder_that_hangs_and_then_dies(mixed
     cluster.quiet(2, lambda: cluster.holders() == {"n1"})
     cluster["n1"].host.ns.ip("addr flush dev eth0")
     cluster["n1"].kill()
-    cluster.wait_holder("n2", seconds=5 if rest == NEW else 40)  # 1.2.0 stops probing for 30 s
+    if rest == NEW:
+        cluster.wait_holder("n2", seconds=5)
+    else:  # 1.2.0 stops probing for 30 s, and the standby whose wait ends first keeps the VIP
+        cluster.wait_until(lambda: cluster.holders() in ({"n2"}, {"n3"}), "a new holder", 40)
     assert cluster.dual_ms() == 0
 
 

@@ -28,12 +28,12 @@ at 16s gap
 [13500.000] A vip0 holder A -> B: this node stalled and missed its own deadline
 [13500.060] A vip0 releasing -> standby: this node stalled and missed its own deadline
 [13500.270] A vip0 standby -> claiming (B): this node outranks the holder
-[13506.034] B vip0 holding -> releasing (A): a higher-ranked node claims the VIP
-[13506.094] B vip0 releasing -> standby (A): a higher-ranked node claims the VIP
-[13506.383] A vip0 claiming -> holding (B): this node outranks the holder
-[13506.383] A vip0 holder B -> A: the holder handed the VIP over
-[13506.616] B vip0 holder B -> A: a higher-ranked node claims the VIP
-[13506.644] C vip0 holder B -> A: the holder handed the VIP over
+[13506.064] B vip0 holding -> releasing (A): a higher-ranked node claims the VIP
+[13506.124] B vip0 releasing -> standby (A): a higher-ranked node claims the VIP
+[13506.413] A vip0 claiming -> holding (B): this node outranks the holder
+[13506.413] A vip0 holder B -> A: the holder handed the VIP over
+[13506.646] B vip0 holder B -> A: a higher-ranked node claims the VIP
+[13506.674] C vip0 holder B -> A: the holder handed the VIP over
 = vip0: A
 = two holders for 0.000 ms
 = no holder for 71.429 ms at most

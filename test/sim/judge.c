@@ -385,6 +385,9 @@ static void follow_waits(struct judge *judge, uint8_t node, uint8_t vip,
         const bool is_new = since(judge, state->in_use_ns) > 2 * judge_slow_ns(judge);
         state->in_use_since_ns = is_new ? now_of(judge) : state->in_use_since_ns;
         state->in_use_ns = now_of(judge);
+        if (since(judge, judge->nodes[node].stalled_until_ns) <= SLACK_NS) {
+            state->in_use_since_ns = 0; /* a frame that was queued may be of any age */
+        }
     }
 }
 

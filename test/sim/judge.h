@@ -99,6 +99,7 @@ struct judge_node {
     uint64_t started_ns;
     uint64_t abstains_since_ns; /* its start, plus the time suspended while it abstained */
     uint64_t stalled_until_ns;
+    uint64_t suspended_until_ns;
     uint64_t frozen_until_ns; /* end of the keeper's stall; UINT64_MAX: it has exited */
     uint64_t nodes;           /* bitmasks of the nodes and VIPs in its configuration */
     uint64_t vips;

@@ -39,6 +39,15 @@ void judge_follow_renewals(struct judge *judge, uint8_t node, uint8_t vip, bool 
     }
 }
 
+/* Does the address expire within the lease? Its lifetime stops while the host is suspended. */
+static bool expires_within_lease(const struct judge *judge, uint8_t node, uint8_t vip)
+{
+    const uint64_t resumed_ns = judge->nodes[node].suspended_until_ns;
+    const uint64_t removal_ns = judge->kernel_ns + judge->keeper_late_ns + SLACK_NS;
+    return judge_has_long_lease(judge, node, vip) &&
+           (resumed_ns == 0 || judge->vips[vip].unrenewed_ns[node] > resumed_ns + removal_ns);
+}
+
 /* Returns why only the kernel can remove the holder's address, or DUAL_NONE. */
 static enum dual_excuse why_left(const struct judge *judge, uint8_t node, uint8_t vip)
 {
@@ -48,7 +57,7 @@ static enum dual_excuse why_left(const struct judge *judge, uint8_t node, uint8_
         return DUAL_ASLEEP;
     }
     if ((cluster_has_keeper(judge->cluster, node) && (state->kept & BIT(node)) == 0) ||
-        judge_has_long_lease(judge, node, vip)) {
+        expires_within_lease(judge, node, vip)) {
         return DUAL_NONE;
     }
     if (!is_voted && (state->lingers & BIT(node)) != 0 &&

@@ -217,6 +217,7 @@ bool judge_short_lease_ends(const struct judge *judge, uint8_t vip)
 void judge_suspends(struct judge *judge, uint8_t node, uint64_t span_ns)
 {
     struct judge_node *state = &judge->nodes[node];
+    state->suspended_until_ns = now_of(judge) + span_ns;
     if (since(judge, state->abstains_since_ns) < ABSTAINS_NS) {
         state->abstains_since_ns += span_ns;
     }

@@ -206,8 +206,8 @@ static bool is_intended(const struct subject *subject, const struct finding *fin
 
 /* Returns the obstacle of a standby that is known to have its container or role, or else the
  * finding's cause. That other nodes have none does not excuse it. */
-static enum verdict_cause cause_beside_lack(const struct subject *subject,
-                                            const struct finding *finding)
+static enum verdict_cause find_standby_obstacle(const struct subject *subject,
+                                                const struct finding *finding)
 {
     static const enum verdict_cause obstacles[] = {CAUSE_FAULT, CAUSE_CUT_OFF, CAUSE_NOT_READY};
     const uint32_t owner = tenancy_owner(subject->core, subject->vip, 0);
@@ -234,7 +234,7 @@ static struct finding judge_protection(const struct subject *subject)
         return found(VERDICT_UNPROTECTED, CAUSE_NO_QUORUM, core->nodes & ~members_live(core));
     struct finding ret = blame_candidates(subject, VERDICT_UNPROTECTED, BIT(subject->holder));
     if (ret.cause == CAUSE_NO_ROLE || ret.cause == CAUSE_NO_CONTAINER)
-        ret.cause = cause_beside_lack(subject, &ret);
+        ret.cause = find_standby_obstacle(subject, &ret);
     ret.is_intended = is_intended(subject, &ret, standbys.excused);
     /* A standby is briefly not ready after a stall, or while its votes are renewed. */
     ret.may_pass = ret.nodes[CAUSE_NOT_READY] != 0 || awaits_checks(subject);
@@ -278,6 +278,7 @@ static struct finding judge_holder(const struct subject *subject)
     const uint8_t unheard = in_conflict ? core->conflicts[vip].node : NODE_NONE;
     const uint64_t holders = subject->holders | (unheard != NODE_NONE ? BIT(unheard) : 0);
     const uint64_t occupied = core_view_occupied(core, vip);
+    const bool is_untested = reach_is_untested(core, vip, subject->holder);
 
     ASSERT(entry != NULL);
     if (holders != holder)
@@ -286,7 +287,7 @@ static struct finding judge_holder(const struct subject *subject)
         return found(VERDICT_DOWN, CAUSE_ADDRESS_CONFLICT, occupied);
     if (is_here && subject->facts->link_failed)
         return found(VERDICT_DOWN, CAUSE_INTERFACE, holder);
-    if (entry_has_contact(entry, CONTACT_CUT_OFF) && !reach_cannot_recover(core, vip))
+    if (entry_has_contact(entry, CONTACT_CUT_OFF) && !is_untested)
         return found(VERDICT_DOWN, CAUSE_CUT_OFF, holder);
     if (entry->assigned == ASSIGNED_NO)
         return found(VERDICT_DOWN, CAUSE_MOVE_FAILED, holder);
@@ -296,8 +297,8 @@ static struct finding judge_holder(const struct subject *subject)
     if (fails_general_check(core, subject->holder) ||
         (entry->unhealthy != 0 && !subject->facts->is_starting))
         return judge_unhealthy_holder(subject);
-    if (reach_cannot_recover(core, vip))
-        return found(VERDICT_UNKNOWN, CAUSE_ISOLATED, 0);
+    if (is_untested)
+        return found(VERDICT_UNKNOWN, CAUSE_LINK_UNTESTED, holder);
     const uint64_t unanswered = find_unanswered(subject);
     if (unanswered != 0)
         return passing(found(VERDICT_DOWN, CAUSE_UNREACHABLE, unanswered));

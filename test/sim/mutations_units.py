@@ -271,7 +271,7 @@ UNITS = {
     },
     "core_arbiter_handover": {
         "a late claim waits for the back-off": {"core/holding/claim.c": [(
-            "!would_repeat_offer(core, vip)", "(!would_repeat_offer(core, vip) && false)")]},
+            "!would_repeat_release(core, vip)", "(!would_repeat_release(core, vip) && false)")]},
         "a back-off holds back a failover": {"core/holding/claim.c": [(
             "<= missed->tier;", "<= TIER_DRAINED;")]},
         "a restarted successor is blamed for its earlier claim": {"core/holding/claim.c": [(

@@ -466,7 +466,9 @@ static bool judge_cut_off(const struct view *view, const struct snapshot_vip *vi
 
     if (vip->cut_off.count == 0)
         return false;
-    if (is_holder) {
+    if (problems_has_cause(vip, "link_untested")) {
+        problems_report_unknown(view, vip, STATUS_WARNING);
+    } else if (is_holder) {
         problems_add(view, CRITICAL("vip_unreachable"),
                      "VIP %s is held by %s, which is cut off from the VIP's network", vip->name,
                      vip->holder);

@@ -123,15 +123,24 @@ static bool holds_on_link(const struct core *core, uint8_t first)
     return false;
 }
 
-/* Was this node cut off only for want of a peer's reply, which no live peer can send? Older
- * versions cannot, nor can a node that has no VIP on the link. */
-static bool is_untestable(const struct core *core, uint8_t first)
+/* Returns the live nodes other than `node` that have a VIP on the link. A witness has none. */
+static uint64_t others_on_link(const struct core *core, uint64_t vips, uint8_t node)
 {
-    EACH_BIT (vip, vips_on_link(core, first))
-        EACH_BIT (node, live_peers(core) & core->config.vips[vip].candidates)
-            if (members_protocol(core, node) >= PROTOCOL_1_3)
-                return false;
-    return core->reaches[first].missed == REACH_PEER && live_peers(core) != 0;
+    uint64_t candidates = 0;
+    EACH_BIT (vip, vips)
+        candidates |= core->config.vips[vip].candidates;
+    return candidates & members_live(core) & ~BIT(node);
+}
+
+/* Are only older versions left on the link? They send no replies, so they could take any VIP from a
+ * node that stayed cut off, and would keep it. */
+static bool has_only_older_peers(const struct core *core, uint8_t first)
+{
+    const uint64_t peers = others_on_link(core, vips_on_link(core, first), core->config.self);
+    EACH_BIT (node, peers)
+        if (members_protocol(core, node) >= PROTOCOL_1_3)
+            return false;
+    return peers != 0;
 }
 
 /* Does the last round speak against the verdict? Being cut off ends only with replies. If it ended
@@ -141,8 +150,10 @@ static bool contradicts(const struct core *core, uint8_t first, const struct eve
     const struct reach *reach = &core->reaches[first];
     const struct evidence best = best_evidence(core, first);
     const bool is_in_contact = event->reach.has_named || (reach->replied & best.nodes) != 0;
-    if (is_cut_off(reach))
-        return is_in_contact || reach->contact.reach >= reach->missed || is_untestable(core, first);
+    if (is_cut_off(reach)) {
+        return is_in_contact || reach->contact.reach >= reach->missed ||
+               (reach->missed == REACH_PEER && has_only_older_peers(core, first));
+    }
     /* A host that replies to a single peer may be cut off together with it, as its guests are. That
      * unseats only a holder whose own neighbours have fallen silent. */
     const bool is_weak = best.level == REACH_HOST && (best.nodes & (best.nodes - 1)) == 0;
@@ -298,12 +309,14 @@ struct record_contact reach_contact(const struct core *core, uint8_t vip)
     return ret;
 }
 
-bool reach_cannot_recover(const struct core *core, uint8_t vip)
+bool reach_is_untested(const struct core *core, uint8_t vip, uint8_t node)
 {
-    if (!is_watched(core, vip))
+    if (!entry_has_contact(members_entry(core, node, vip), CONTACT_CUT_OFF))
         return false;
-    const struct reach *reach = &core->reaches[first_on_link(core, vip)];
-    return is_cut_off(reach) && reach->missed == REACH_PEER && live_peers(core) == 0;
+    if (node != core->config.self || !is_watched(core, vip))
+        return others_on_link(core, BIT(vip), node) == 0;
+    return core->reaches[first_on_link(core, vip)].missed == REACH_PEER &&
+           others_on_link(core, vips_on_link(core, vip), node) == 0;
 }
 
 /* Would a node take the VIP that is cut off from no link of its group? If not, some clients may

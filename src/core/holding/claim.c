@@ -349,10 +349,10 @@ void claim_step(struct core *core, uint8_t vip)
 
 /* Would a release now only repeat the one that the successor missed? Not if it was merely slow to
  * claim or has restarted, nor if this node has since failed or been drained. */
-static bool would_repeat_offer(const struct core *core, uint8_t vip)
+static bool would_repeat_release(const struct core *core, uint8_t vip)
 {
     const struct arbiter *arbiter = &core->arbiters[vip];
-    const struct offer *missed = &arbiter->refused_offer;
+    const struct release *missed = &arbiter->missed_release;
     return missed->incarnation == core->members[arbiter->refused].record.incarnation &&
            election_tier(core, vip, core->config.self) <= missed->tier;
 }
@@ -365,13 +365,13 @@ void claim_end_backoff(struct core *core, uint8_t vip)
     if (arbiter->refused == NODE_NONE || !members_is_live(core, arbiter->refused))
         return;
     if (election_tier(core, vip, core->config.self) == TIER_HEALTHY)
-        arbiter->refused_offer.tier = TIER_HEALTHY; /* the next failure is a new one */
+        arbiter->missed_release.tier = TIER_HEALTHY; /* the next failure is a new one */
     const struct record_vip *entry = members_entry(core, arbiter->refused, vip);
     if (entry != NULL && entry->state == VIP_HOLDING) {
         arbiter->refused = NODE_NONE;
         arbiter->refused_count = 0;
     } else if (entry_claims_or_holds(entry) && arbiter->state == VIP_HOLDING &&
-               !would_repeat_offer(core, vip)) {
+               !would_repeat_release(core, vip)) {
         arbiter->refused = NODE_NONE;
     }
 }
@@ -382,18 +382,18 @@ struct mono claim_successor_deadline(const struct core *core, uint8_t vip)
     uint64_t timeout_ns = address_lifetime_ns(core, BIT(arbiter->released_to));
     if (lease_is_needed(core, vip))
         timeout_ns += core->config.vips[vip].lease_ns; /* a voter may have missed the release */
-    else if (arbiter->offer.is_contested)
+    else if (arbiter->last_release.is_contested)
         timeout_ns *= 2; /* the successor first waits for that claim [SPEC R61] */
     return mono_add(arbiter->released_at, timeout_ns);
 }
 
 /* The clients of an unhealthy holder have little to lose by a second attempt, so a successor's
  * first failure counts as if that holder had still been healthy. */
-static struct offer offer_to_remember(const struct arbiter *arbiter)
+static struct release release_to_remember(const struct arbiter *arbiter)
 {
-    struct offer ret = arbiter->offer;
+    struct release ret = arbiter->last_release;
     const bool is_first =
-        arbiter->refused_count == 0 || arbiter->refused_offer.incarnation != ret.incarnation;
+        arbiter->refused_count == 0 || arbiter->missed_release.incarnation != ret.incarnation;
     if (is_first && ret.tier == TIER_UNHEALTHY)
         ret.tier = TIER_HEALTHY;
     return ret;
@@ -414,12 +414,12 @@ static void back_off_if_successor_failed(struct core *core, uint8_t vip)
         arbiter->released_to = NODE_NONE;
         return;
     }
-    arbiter->offer.is_contested |= (other_claimants(core, vip) & ~BIT(successor)) != 0;
+    arbiter->last_release.is_contested |= (other_claimants(core, vip) & ~BIT(successor)) != 0;
     if (!core->has_backlog && mono_reached(core->now, claim_successor_deadline(core, vip))) {
         arbiter->refused = successor;
-        arbiter->refused_offer = offer_to_remember(arbiter);
+        arbiter->missed_release = release_to_remember(arbiter);
         arbiter->refused_count++;
-        const uint32_t free_attempts = arbiter->offer.tier == TIER_UNHEALTHY ? 1 : 0;
+        const uint32_t free_attempts = arbiter->last_release.tier == TIER_UNHEALTHY ? 1 : 0;
         arbiter->refused_until =
             mono_add(core->now, timing_backoff(arbiter->refused_count - free_attempts));
         arbiter->released_to = NODE_NONE;

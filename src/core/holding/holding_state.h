@@ -44,7 +44,7 @@ struct readiness {
 };
 
 /* The circumstances of a release to a successor [SPEC R65]. */
-struct offer {
+struct release {
     uint64_t incarnation; /* the successor's, if it had claimed the VIP; else 0 */
     uint8_t tier;         /* this node's */
     bool is_contested;    /* a third node has claimed the VIP meanwhile */
@@ -110,9 +110,9 @@ struct arbiter {
     uint64_t unlisted;          /* live nodes whose records do not list the VIP */
     uint64_t seen;              /* live nodes at the last check for a split brain */
     struct mono deaf_since;     /* when the split brain began */
-    struct offer offer;         /* the last release */
-    uint8_t refused;            /* a successor that failed to take the VIP */
-    struct offer refused_offer; /* the release that it missed */
+    struct release last_release;
+    uint8_t refused;               /* a successor that failed to take the VIP */
+    struct release missed_release; /* the one that it failed to follow */
     uint32_t refused_count;
     struct mono refused_until;
     uint32_t foreign_removals;

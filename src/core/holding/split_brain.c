@@ -167,7 +167,7 @@ static void report_split_brain(struct core *core, uint8_t vip, uint64_t holds, u
 }
 
 /* Has the node released the VIP without a successor, and does it know of no third holder? */
-static bool has_abandoned(const struct core *core, uint8_t node, const struct record_vip *entry)
+static bool has_vacated(const struct core *core, uint8_t node, const struct record_vip *entry)
 {
     const uint32_t id = core->config.nodes[node].id;
     return entry->released_to == id &&
@@ -187,7 +187,7 @@ void split_brain_update(struct core *core, uint8_t vip)
     uint64_t contenders = holds | (members_in_states(core, vip, IN_STATE(VIP_RELEASING)) & others);
     uint64_t seen = 0;
     uint64_t yielded = 0;
-    uint64_t abandoned = 0;
+    uint64_t vacated = 0;
     uint64_t released = 0;
     uint64_t unlisted = 0;
     uint32_t own_id = core->config.nodes[core->config.self].id;
@@ -201,7 +201,7 @@ void split_brain_update(struct core *core, uint8_t vip)
             continue;
         }
         yielded |= entry->released_to == own_id ? BIT(node) : 0;
-        abandoned |= has_abandoned(core, node, entry) ? BIT(node) : 0;
+        vacated |= has_vacated(core, node, entry) ? BIT(node) : 0;
         released |= entry->released_to != ID_NONE ? BIT(node) : 0;
     }
     report_split_brain(core, vip, holds, yielded & ~arbiter->yielded);
@@ -218,7 +218,7 @@ void split_brain_update(struct core *core, uint8_t vip)
         !lease_is_needed(core, vip) && members_not_hearing(core, serving_holders(core, vip)) != 0;
     /* A holder that was receiving no traffic delays its announcements. End the delay once it has
      * heard the other holder and does not have to yield [SPEC R78]. */
-    if ((contenders | yielded | abandoned) != 0 && split_brain_winner(core, vip) == NODE_NONE)
+    if ((contenders | yielded | vacated) != 0 && split_brain_winner(core, vip) == NODE_NONE)
         arbiter->silent_until = (struct mono){0};
     may_yield |= mono_before(core->now, arbiter->silent_until);
     is_new |= arbiter->may_yield && !may_yield;

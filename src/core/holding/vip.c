@@ -261,9 +261,9 @@ void vip_release(struct core *core, uint8_t vip, uint8_t to, enum reason reason)
     if (own_is_isolated(core, vip))
         note_return(core);
     const bool is_claimed = to != NODE_NONE && entry_claims_or_holds(members_entry(core, to, vip));
-    core->arbiters[vip].offer =
-        (struct offer){.incarnation = is_claimed ? core->members[to].record.incarnation : 0,
-                       .tier = election_tier(core, vip, core->config.self)};
+    core->arbiters[vip].last_release =
+        (struct release){.incarnation = is_claimed ? core->members[to].record.incarnation : 0,
+                         .tier = election_tier(core, vip, core->config.self)};
     core->arbiters[vip].released_to = to;
     vip_publish_release(core, vip, to);
     preserve_release(core, vip, reason);

@@ -209,6 +209,8 @@ static const struct {
     [CAUSE_CONTAINER_STARTING] = {.plain = "its container is starting"},
     [CAUSE_ISOLATED] = {.of_self = "hears no other node, so it cannot tell"},
     [CAUSE_HOLDER_UNHEARD] = {.of_self = "gets no heartbeats from the host that answers for it"},
+    [CAUSE_LINK_UNTESTED] = {.of_one =
+                                 "was cut off from its network, and no peer is left to retest"},
     [CAUSE_OTHER_ADDRESSES] = {.of_one = "holds it with other addresses"},
     [CAUSE_NOT_REQUESTED] = {.plain = "no container requests it"},
 };

@@ -309,14 +309,14 @@ static void test_the_last_node_cannot_tell_whether_it_is_still_cut_off(void **st
     cluster_block_port(watch.cluster, A, CLUSTER_ALL_VIPS, false);
     run(&watch, SECONDS(30));
     assert_true(cluster_client_is_served(watch.cluster, 0));
-    expect(&watch, A, "unknown", "isolated");
+    expect(&watch, A, "unknown", "link_untested");
     cluster_condition(watch.cluster, A, false, false);
     run(&watch, SECONDS(5));
     expect(&watch, A, "down", "unhealthy");
     cluster_free(watch.cluster);
 }
 
-static void test_a_witness_keeps_no_node_cut_off(void **state)
+static void test_a_witness_cannot_tell_whether_the_holder_is_still_cut_off(void **state)
 {
     (void)state;
     struct cluster_config config = ranked(1);
@@ -330,9 +330,16 @@ static void test_a_witness_keeps_no_node_cut_off(void **state)
     assert_int_equal(cluster_holders(watch.cluster, 0), BIT(B));
     cluster_stop(watch.cluster, C);
     cluster_stop(watch.cluster, B);
-    cluster_block_port(watch.cluster, A, CLUSTER_ALL_VIPS, false);
+    for (unsigned blocks = 2; blocks-- > 0;) {
+        cluster_block_port(watch.cluster, A, CLUSTER_ALL_VIPS, blocks != 0);
+        run(&watch, SECONDS(30));
+        expect(&watch, A, "unknown", "link_untested");
+        expect(&watch, 3, "unknown", "link_untested");
+    }
+    cluster_start(watch.cluster, B);
     run(&watch, SECONDS(30));
-    expect(&watch, A, "unprotected", "node_stopped");
+    expect(&watch, A, "served", "served");
+    expect(&watch, 3, "served", "served");
     cluster_free(watch.cluster);
 }
 
@@ -353,7 +360,7 @@ int main(void)
         cmocka_unit_test(test_draining_a_node_without_a_container_is_intended),
         cmocka_unit_test(test_a_standby_that_lacks_only_votes_is_not_said_to_lack_a_container),
         cmocka_unit_test(test_the_last_node_cannot_tell_whether_it_is_still_cut_off),
-        cmocka_unit_test(test_a_witness_keeps_no_node_cut_off),
+        cmocka_unit_test(test_a_witness_cannot_tell_whether_the_holder_is_still_cut_off),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

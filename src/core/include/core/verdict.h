@@ -44,6 +44,7 @@ enum verdict {
     X(CONTAINER_STARTING, "container_starting")                              \
     X(ISOLATED, "isolated")                                                  \
     X(HOLDER_UNHEARD, "holder_unheard")                                      \
+    X(LINK_UNTESTED, "link_untested")                                        \
     X(OTHER_ADDRESSES, "other_addresses")                                    \
     X(NOT_REQUESTED, "not_requested")
 

@@ -3,6 +3,8 @@
 #include "cluster_pools.h"
 #include "core_steer.h"
 
+#include <errno.h>
+
 enum {
     A,
     B,
@@ -343,6 +345,22 @@ static void test_a_witness_cannot_tell_whether_the_holder_is_still_cut_off(void 
     cluster_free(watch.cluster);
 }
 
+static void test_a_standby_in_fault_is_not_excused_by_a_node_without_a_container(void **state)
+{
+    (void)state;
+    struct cluster_config config = ranked(2);
+    config.pooled = 1;
+    struct watch watch = {.cluster = start(&config)};
+    cluster_refuse(watch.cluster, A, EPERM);
+    cluster_set_container(watch.cluster, A, 0, 1, CONTAINER_HEALTHY);
+    cluster_set_container(watch.cluster, B, 0, 1, CONTAINER_HEALTHY);
+    run(&watch, SECONDS(5));
+    assert_int_equal(cluster_holders(watch.cluster, 0), BIT(B));
+    expect(&watch, B, "unprotected", "fault");
+    assert_false(watch.verdicts[B].is_intended);
+    cluster_free(watch.cluster);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -361,6 +379,7 @@ int main(void)
         cmocka_unit_test(test_a_standby_that_lacks_only_votes_is_not_said_to_lack_a_container),
         cmocka_unit_test(test_the_last_node_cannot_tell_whether_it_is_still_cut_off),
         cmocka_unit_test(test_a_witness_cannot_tell_whether_the_holder_is_still_cut_off),
+        cmocka_unit_test(test_a_standby_in_fault_is_not_excused_by_a_node_without_a_container),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -137,6 +137,13 @@ static void test_a_node_that_hears_nobody_blames_nobody(void **state)
         .codes = "vip_flapping node_dead ", .first = "'vipgossip events'");
 }
 
+static void test_a_link_that_no_peer_can_test_is_no_outage(void **state)
+{
+    (void)state;
+    ROW(.vip = HELD "'cut_off':['a']," VERDICT("unknown", "link_untested"), .b = DEAD,
+        .codes = "vip_unknown node_dead ");
+}
+
 static void test_failed_probes_alone_blame_neither_side(void **state)
 {
     (void)state;
@@ -171,6 +178,7 @@ int main(void)
         cmocka_unit_test(test_a_move_or_a_start_is_no_outage),
         cmocka_unit_test(test_undrain_is_advised_only_if_it_ends_the_outage),
         cmocka_unit_test(test_a_node_that_hears_nobody_blames_nobody),
+        cmocka_unit_test(test_a_link_that_no_peer_can_test_is_no_outage),
         cmocka_unit_test(test_failed_probes_alone_blame_neither_side),
         cmocka_unit_test(test_two_voters_are_told_to_add_a_witness),
         cmocka_unit_test(test_a_check_counts_only_where_it_shows_a_fault),

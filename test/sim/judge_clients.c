@@ -35,11 +35,11 @@ bool judge_followed_unseen(const struct judge *judge, uint8_t vip)
     /* otherwise it is a duplicate node */
     bool is_node = cached < cluster_node_count(judge->cluster);
     uint64_t followed_ns = is_node ? state->announced_ns[cached] : state->unserved_since_ns;
+    const uint64_t met_ns = span_ns + by_any_clock(judge, MEETING_NS);
     const bool has_just_healed =
-        judge->good_since_ns != NEVER && since(judge, judge->good_since_ns) < span_ns;
+        judge->good_since_ns != NEVER && since(judge, judge->good_since_ns) < met_ns;
     const bool is_beyond = is_node && cluster_is_alive(judge->cluster, cached) &&
                            ((state->side & BIT(cached)) == 0 || has_just_healed);
-    const uint64_t met_ns = span_ns + by_any_clock(judge, MEETING_NS);
     const bool has_gone = cached != NODE_NONE && followed_ns < state->good_since_ns + span_ns &&
                           (!is_node || !judge_is_steady(judge, cached, met_ns));
     const bool may_listen =

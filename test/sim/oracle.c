@@ -51,12 +51,19 @@ bool oracle_is_contested(const struct judge *judge, uint8_t vip)
     return (services & (services - 1)) != 0;
 }
 
+/* Of two services that are named as the incumbent, a ready one wins, else the lower [SPEC R132]. */
+static bool precedes(const struct record_vip *a, const struct record_vip *b)
+{
+    const bool is_ready = a->ready != VIP_READY_NO;
+    return is_ready != (b->ready != VIP_READY_NO) ? is_ready : a->service < b->service;
+}
+
 /* Returns the service for which the address is held, else one that a live node has and names as the
  * incumbent, else ID_NONE. That depends on the order of past events, so the oracle has to ask
  * [SPEC R131, R138]. */
 static uint32_t incumbent_of(const struct cluster *cluster, uint8_t vip)
 {
-    uint32_t ret = ID_NONE;
+    const struct record_vip *first = NULL;
     for (uint8_t node = 0; node < cluster_node_count(cluster); node++) {
         const struct record_vip *told =
             cluster_is_alive(cluster, node) ? cluster_told(cluster, node, vip) : NULL;
@@ -67,9 +74,11 @@ static uint32_t incumbent_of(const struct cluster *cluster, uint8_t vip)
         if (told->state == VIP_HOLDING) {
             return told->service;
         }
-        ret = told->waiting_since == 0 && ret == ID_NONE ? told->service : ret;
+        if (told->waiting_since == 0 && (first == NULL || precedes(told, first))) {
+            first = told;
+        }
     }
-    return ret;
+    return first != NULL ? first->service : ID_NONE;
 }
 
 /* Returns the state of the container with which the node would serve a pool address [SPEC R130]. */

@@ -26,6 +26,18 @@ static bool has_steady_server(const struct judge *judge, uint8_t vip, uint64_t s
     return false;
 }
 
+static bool has_isolated_holder(const struct judge *judge, uint8_t vip)
+{
+    for (uint64_t left = judge_awake_holders(judge, vip); left != 0; left &= left - 1) {
+        const struct record_vip *told =
+            cluster_told(judge->cluster, (uint8_t)__builtin_ctzll(left), vip);
+        if (told != NULL && (told->contact.flags & CONTACT_ISOLATED) != 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* No holder can know of that, and the next periodic announcement corrects it. */
 bool judge_followed_unseen(const struct judge *judge, uint8_t vip)
 {
@@ -37,7 +49,8 @@ bool judge_followed_unseen(const struct judge *judge, uint8_t vip)
     uint64_t followed_ns = is_node ? state->announced_ns[cached] : state->unserved_since_ns;
     const uint64_t met_ns = span_ns + by_any_clock(judge, MEETING_NS);
     const bool has_just_healed =
-        judge->good_since_ns != NEVER && since(judge, judge->good_since_ns) < met_ns;
+        judge->good_since_ns != NEVER &&
+        since(judge, judge->good_since_ns) < (has_isolated_holder(judge, vip) ? met_ns : span_ns);
     const bool is_beyond = is_node && cluster_is_alive(judge->cluster, cached) &&
                            ((state->side & BIT(cached)) == 0 || has_just_healed);
     const bool has_gone = cached != NODE_NONE && followed_ns < state->good_since_ns + span_ns &&

@@ -311,10 +311,12 @@ void judge_history(struct judge *judge, uint8_t node, const struct change *chang
         !judge_is_steady(judge, node, judge_failover_ns(judge))) {
         return;
     }
-    /* The record was true when it was sent, or the address expired while its keeper was frozen. */
+    /* The record was true when it was sent, or the address expired while no keeper could report it.
+     */
     const uint64_t resumed_ns = judge->nodes[to].stalled_until_ns;
     if (since(judge, state->removed_ns[to]) <= judge_delay_ns(judge) ||
-        (cluster_is_alive(judge->cluster, to) && !cluster_has_keeper(judge->cluster, to)) ||
+        (state->removed_ns[to] != 0 && cluster_is_alive(judge->cluster, to) &&
+         !cluster_has_keeper(judge->cluster, to)) ||
         (state->removed_ns[to] != 0 && !cluster_is_stalled(judge->cluster, to) &&
          since(judge, resumed_ns) <= judge_delay_ns(judge) + judge->kernel_ns)) {
         return;

@@ -562,7 +562,7 @@ UNITS = {
     },
     "core_reach": {
         "a downgrade leaves a node cut off": {"core/detection/reach.c": [(
-            "return core->reaches[first].missed == REACH_PEER &&", "return false &&")]},
+            "return peers != 0;", "return false;")]},
         "a claimant does not test its link": {"core/holding/wait.c": [(
             "reach_test_ends(core, vip, holder, tests_began(core, vip))", "NO_WAIT")]},
         "a node recovers when the evidence goes": {"core/detection/reach.c": [(

@@ -338,7 +338,8 @@ static bool may_be_deaf(const struct view *view, const struct snapshot_node *nod
         node->refusal == ICMP_IS_FIREWALL)
         return false;
     EACH_VIP (vip, view->facts)
-        if (problems_has_cause(vip, "isolated") || problems_has_cause(vip, "holder_unheard"))
+        if (problems_has_cause(vip, "isolated") || problems_has_cause(vip, "holder_unheard") ||
+            problems_has_cause(vip, "link_untested"))
             return true;
     return false;
 }

@@ -123,20 +123,20 @@ static bool holds_on_link(const struct core *core, uint8_t first)
     return false;
 }
 
-/* Returns the live nodes other than `node` that have a VIP on the link. A witness has none. */
-static uint64_t others_on_link(const struct core *core, uint64_t vips, uint8_t node)
+/* Returns the live peers that have a VIP on the link. A witness has none. */
+static uint64_t peers_on_link(const struct core *core, uint8_t first)
 {
     uint64_t candidates = 0;
-    EACH_BIT (vip, vips)
+    EACH_BIT (vip, vips_on_link(core, first))
         candidates |= core->config.vips[vip].candidates;
-    return candidates & members_live(core) & ~BIT(node);
+    return candidates & live_peers(core);
 }
 
 /* Are only older versions left on the link? They send no replies, so they could take any VIP from a
  * node that stayed cut off, and would keep it. */
 static bool has_only_older_peers(const struct core *core, uint8_t first)
 {
-    const uint64_t peers = others_on_link(core, vips_on_link(core, first), core->config.self);
+    const uint64_t peers = peers_on_link(core, first);
     EACH_BIT (node, peers)
         if (members_protocol(core, node) >= PROTOCOL_1_3)
             return false;
@@ -306,17 +306,16 @@ struct record_contact reach_contact(const struct core *core, uint8_t vip)
     const uint8_t first = first_on_link(core, vip);
     struct record_contact ret = core->reaches[first].contact;
     ret.neighbour = vip == first ? ret.neighbour : 0; /* once is enough, and saves room */
+    if (is_cut_off(&core->reaches[first]) && core->reaches[first].missed == REACH_PEER &&
+        peers_on_link(core, first) == 0)
+        ret.flags |= CONTACT_IN_DOUBT; /* only a peer's reply could end the verdict */
     return ret;
 }
 
 bool reach_is_untested(const struct core *core, uint8_t vip, uint8_t node)
 {
-    if (!entry_has_contact(members_entry(core, node, vip), CONTACT_CUT_OFF))
-        return false;
-    if (node != core->config.self || !is_watched(core, vip))
-        return others_on_link(core, BIT(vip), node) == 0;
-    return core->reaches[first_on_link(core, vip)].missed == REACH_PEER &&
-           others_on_link(core, vips_on_link(core, vip), node) == 0;
+    const struct record_vip *entry = members_entry(core, node, vip);
+    return entry_has_contact(entry, CONTACT_CUT_OFF) && entry_has_contact(entry, CONTACT_IN_DOUBT);
 }
 
 /* Would a node take the VIP that is cut off from no link of its group? If not, some clients may

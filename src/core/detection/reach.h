@@ -19,7 +19,7 @@ struct mono reach_test_ends(const struct core *core, uint8_t vip, uint8_t holder
 struct record_contact reach_contact(const struct core *core, uint8_t vip);
 /* Returns the live nodes that report being cut off from the VIP's link. */
 uint64_t reach_cut_off_nodes(const struct core *core, uint8_t vip);
-/* May the node be cut off only because no peer is left on the link to reply? */
+/* Does the node report that it stays cut off only because no peer is left to reply? */
 bool reach_is_untested(const struct core *core, uint8_t vip, uint8_t node);
 struct mono reach_deadline(const struct core *core);
 void reach_reload(struct core *core, const struct core_reload *reload);

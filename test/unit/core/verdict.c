@@ -361,6 +361,22 @@ static void test_a_standby_in_fault_is_not_excused_by_a_node_without_a_container
     cluster_free(watch.cluster);
 }
 
+static void test_a_witness_knows_that_the_holder_has_lost_the_gateway(void **state)
+{
+    (void)state;
+    struct cluster_config config = ranked(1);
+    config.witnesses = BIT(C);
+    config.paths = PATHS_APART;
+    struct watch watch = {.cluster = start(&config)};
+    cluster_block_port(watch.cluster, A, CLUSTER_ALL_VIPS, true);
+    run(&watch, SECONDS(10));
+    cluster_stop(watch.cluster, B);
+    run(&watch, SECONDS(30));
+    expect(&watch, A, "down", "cut_off");
+    expect(&watch, C, "down", "cut_off");
+    cluster_free(watch.cluster);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -380,6 +396,7 @@ int main(void)
         cmocka_unit_test(test_the_last_node_cannot_tell_whether_it_is_still_cut_off),
         cmocka_unit_test(test_a_witness_cannot_tell_whether_the_holder_is_still_cut_off),
         cmocka_unit_test(test_a_standby_in_fault_is_not_excused_by_a_node_without_a_container),
+        cmocka_unit_test(test_a_witness_knows_that_the_holder_has_lost_the_gateway),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -13,7 +13,9 @@ const addressOf = vip => vip.addresses[0].split('/')[0];
 
 const isUnprotected = vip => vip.verdict === 'unprotected';
 const isFree = vip => vip.verdict === 'unused';
-const isCutOff = vip => CUT_OFF_CAUSES.includes(vip.verdict_cause);
+const hearsNoPeer = () => !facts.nodes.some(node => !node.self && isLive(node));
+const isCutOff = vip => CUT_OFF_CAUSES.includes(vip.verdict_cause) ||
+  (vip.verdict_cause === 'link_untested' && hearsNoPeer());
 const inUse = () => facts.vips.filter(vip => !isFree(vip));
 const serviceOf = vip => (vip.pool && vip.service) || null;
 const nameOf = vip => serviceOf(vip) || vip.name;

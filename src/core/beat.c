@@ -102,7 +102,7 @@ static void list_missing_node(struct core *core, uint8_t node)
 
 /* Adds nodes that are not heard directly (live or dead ones, according to `live`) until the record
  * lists `most`. Resumes where the last heartbeat stopped. */
-static void list_missing(struct core *core, bool live, uint8_t most)
+static HOT void list_missing(struct core *core, bool live, uint8_t most)
 {
     uint8_t count = core->config.node_count;
     uint8_t first = core->beat.missing_first[live];
@@ -130,7 +130,7 @@ static void compose_missing(struct core *core)
 }
 
 /* Composes the parts of the record that the election does not read. */
-void beat_compose(struct core *core)
+HOT void beat_compose(struct core *core)
 {
     struct record *draft = &core->draft;
     draft->capabilities =
@@ -315,7 +315,7 @@ static bool begins_to_add(const struct core *core)
     return false;
 }
 
-void beat_finish(struct core *core, bool beats)
+HOT void beat_finish(struct core *core, bool beats)
 {
     if (core->phase == PHASE_STOPPED)
         return;
@@ -342,8 +342,9 @@ void beat_finish(struct core *core, bool beats)
     if (core->actions->send == 0 && !due && !urgent)
         return; /* a heartbeat is published even without peers, for this node's own vote */
     uint64_t fresh_ns = core->config.interval_ns / 32;
-    if (due || urgent || changed || unheard_changed(published, draft) ||
-        mono_elapsed(core->now, core->beat.signed_at) >= fresh_ns) {
+    const bool is_new = urgent || changed || unheard_changed(published, draft);
+    core->changed = is_new ? core->now : core->changed;
+    if (due || is_new || mono_elapsed(core->now, core->beat.signed_at) >= fresh_ns) {
         draft->seq++;
         *published = *draft;
         core->beat.signed_at = core->now;

@@ -130,6 +130,7 @@ void core_init(struct core *core, const struct core_config *config, struct mono 
     core->now = now;
     core->judged = now;
     core->started_at = now;
+    core->changed = now;
     core->record.node = config->nodes[config->self].id;
     core->record.incarnation = config->incarnation;
     core->record.seq = 1;
@@ -172,7 +173,7 @@ static void read_clocks(struct core *core, const struct event *event)
 
 /* Detects a stall, and then announces the VIPs again, in case a peer announced them during the
  * stall [SPEC R37]. */
-static void measure_lateness(struct core *core)
+static HOT void measure_lateness(struct core *core)
 {
     uint64_t late_ns = mono_elapsed(core->now, mono_max(core->due, core->late_measured));
     core->late_measured = core->now;
@@ -189,7 +190,7 @@ static void measure_lateness(struct core *core)
 #define TIMER_GAP_NS UINT64_C(100000)
 
 /* Returns the next deadline other than for heartbeats and failure detection. */
-static struct mono other_deadline(const struct core *core)
+static HOT struct mono other_deadline(const struct core *core)
 {
     struct mono deadline = mono_min(start_deadline(core), health_deadline(core));
     deadline = mono_min(deadline, electorate_deadline(core));
@@ -255,15 +256,25 @@ static bool fast_receive(struct core *core, const struct event *event)
     return true;
 }
 
-/* Fast path for a heartbeat that is due before any other deadline. The arbiters still run once per
- * idle heartbeat interval. */
+/* Every state that lasts longer than this after a change has a deadline of its own. */
+#define SETTLED_NS           (30 * NS_PER_S)
+#define SETTLED_DECIDE_EVERY 4U /* idle heartbeat intervals */
+
+/* Returns how long the arbiters may go without running, although no event or deadline needs them.
+ */
+static uint64_t decide_within_ns(const struct core *core)
+{
+    const uint64_t slow_ns = timing_idle_interval(core->config.interval_ns, core->size);
+    const bool is_settled = mono_elapsed(core->now, core->changed) >= SETTLED_NS;
+    return is_settled ? SETTLED_DECIDE_EVERY * slow_ns : slow_ns;
+}
+
+/* Fast path for a heartbeat that is due before any other deadline. */
 static bool fast_heartbeat(struct core *core, const struct event *event)
 {
     struct mono other = mono_min(core->due_other, core->due_silence);
     if (event->type != EVENT_BEAT || !is_idle_until(core, other) ||
-        mono_elapsed(core->now, core->decided) >=
-            timing_idle_interval(core->config.interval_ns, core->size) ||
-        !beat_is_steady(core))
+        mono_elapsed(core->now, core->decided) >= decide_within_ns(core) || !beat_is_steady(core))
         return false;
     measure_lateness(core);
     conflict_step(core); /* tracks holders that have reported no MAC */
@@ -296,7 +307,7 @@ static void run_timers(struct core *core)
     health_timer(core);
 }
 
-void core_step(struct core *core, const struct event *event, struct actions *ret)
+HOT void core_step(struct core *core, const struct event *event, struct actions *ret)
 {
     ASSERT(!mono_before(event->now, core->now));
     bool timer = event->type == EVENT_TIMER;

@@ -84,6 +84,7 @@ static void apply_record(struct core *core, const struct message_in *message,
     records_note_arrival(core, node, message, update->sent);
     core->dirty |= is_new;
     core->actions->has_news |= is_new;
+    core->changed = is_new ? core->now : core->changed;
     if ((member->record.flags & RECORD_LEAVING) != 0) {
         gossip_pass_on(core, node, peer);
         handle_leave(core, node);
@@ -135,7 +136,7 @@ static void handle_renewal(struct core *core, const struct message_in *message)
 }
 
 /* Handles the reply, the votes and the probe in a datagram from a confirmed peer. */
-static void handle_exchange(struct core *core, const struct message_in *message)
+static HOT void handle_exchange(struct core *core, const struct message_in *message)
 {
     records_note_reply(core, message);
     if (message->grant.vote_count > 0)
@@ -237,7 +238,7 @@ static bool is_calm(const struct core *core, uint8_t node)
            !may_need_relay(core, node) && !split_brain_exists(core);
 }
 
-bool receive_bare_renewal(struct core *core, const struct message_in *message)
+HOT bool receive_bare_renewal(struct core *core, const struct message_in *message)
 {
     if (!is_routine(core, message) || !is_calm(core, message->peer))
         return false;

@@ -64,6 +64,8 @@
 
 /* The periodic work may be this late, so that it can share a wakeup with other work. */
 #define SECOND_SLACK_NS (NS_PER_S / 4)
+/* The longest time between two reviews. */
+#define REVIEW_NS (5 * NS_PER_S)
 /* Retry interval for bind(): the engine of a killed keeper may still own the port. */
 #define BIND_RETRY_MS 100U
 /* Uptime after which warn_of_key_mismatch() warns about peers that this node has never heard from.
@@ -250,6 +252,23 @@ static void warn_of_key_mismatch(struct engine *engine)
     }
 }
 
+/* Updates what is derived from the core's state. While all is well, routine heartbeats change none
+ * of it, and a review every second would take 2 % of an idle cluster's CPU time. */
+static void review(struct engine *engine)
+{
+    const bool is_well = core_record(engine->core)->unheard_count == 0 && verdicts_are_good(engine);
+    const bool is_due =
+        engine->has_input || !is_well || mono_reached(clock_now(), engine->review_due);
+
+    if (is_due || engine->conf.is_open)
+        peering_review(engine);
+    if (!is_due)
+        return;
+    engine->has_input = false;
+    engine->review_due = mono_add(clock_now(), REVIEW_NS);
+    verdicts_update(engine);
+}
+
 static void on_second(struct engine *engine)
 {
     engine->second_due = mono_add(clock_now(), NS_PER_S);
@@ -266,7 +285,7 @@ static void on_second(struct engine *engine)
     evidence_excuse_stalls(&engine->evidence, &engine->conf, engine->core);
     evidence_sample(&engine->evidence, &engine->wire, engine->core, clock_now());
     if (engine->running) {
-        verdicts_update(engine);
+        review(engine);
         redundancy_sample(&engine->redundancy, &engine->conf, &engine->members.discovery,
                           clock_now());
         report_absences(engine);
@@ -277,7 +296,7 @@ static void on_second(struct engine *engine)
 }
 
 /* Runs before each wait. This is the only place that sets the timer or stops the loop. */
-static void on_prepare(uv_prepare_t *prepare)
+static HOT void on_prepare(uv_prepare_t *prepare)
 {
     struct engine *engine = prepare->data;
 

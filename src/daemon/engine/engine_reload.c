@@ -198,7 +198,7 @@ static void switch_configuration(struct engine *engine)
     }
 }
 
-void reload_advance(struct engine *engine)
+HOT void reload_advance(struct engine *engine)
 {
     struct reload *reload = &engine->reload;
 

@@ -6,6 +6,7 @@
 #pragma once
 
 #include "core/discovery.h"
+#include "core/hot.h"
 #include "core/view.h"
 #include "engine/assignment.h"
 #include "engine/checker_link.h"
@@ -92,6 +93,8 @@ struct engine {
     bool orphaned;            /* the keeper is lost; see orphan.c */
     bool cannot_send;         /* the last heartbeat could not be sent to any node */
     bool verdicts_are_stale;  /* something has changed since their last update */
+    bool has_input;           /* more than routine heartbeats has arrived since the last review */
+    struct mono review_due;   /* the next review, even without that */
     struct mono verdicts_due;
     struct core *core;
     int alive_fd; /* IPC_FD_OWN_ALIVE, or -1 */
@@ -229,6 +232,8 @@ void peering_on_overheard(void *arg, const uint8_t *bytes, size_t length);
 /* Runs discovery's timers, and returns the next deadline. */
 struct mono peering_step(struct engine *engine);
 void peering_every_second(struct engine *engine);
+/* Lets discovery expire what it remembers, and send a round that is due. */
+void peering_review(struct engine *engine);
 
 /* Saves the list of forgotten nodes if it has changed. Call every second, and at shutdown. */
 void peering_store_tombstones(struct engine *engine);
@@ -376,6 +381,8 @@ const char *report_service_name(const struct engine *engine, uint8_t vip, bool h
 void verdicts_reset(struct engine *engine, uint32_t vips);
 /* Judges all VIPs now. Call every second, and before the verdicts are shown. */
 void verdicts_update(struct engine *engine);
+/* Returns true if every VIP is served with a standby, or is unused. */
+bool verdicts_are_good(const struct engine *engine);
 /* Does so if it is due, and returns the next deadline. Call before the loop waits. */
 struct mono verdicts_step(struct engine *engine);
 

@@ -314,6 +314,10 @@ void peering_every_second(struct engine *engine)
     if (is_due && finds_own_addresses(engine) && udp_has_lost_address(&engine->udp))
         parent_link_request(&engine->parent, IPC_PARENT_RESCAN);
     peering_store_tombstones(engine);
+}
+
+void peering_review(struct engine *engine)
+{
     feed_discovery(engine, (struct discovery_event){.type = DISCOVERY_TIMER});
 }
 

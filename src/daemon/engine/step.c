@@ -122,14 +122,11 @@ static bool execute_sends(struct engine *engine)
     uint64_t sent = 0;
     uint64_t refused = 0;
 
-    for (uint8_t peer = 0; peer < engine->core_config.node_count; peer++) {
-        enum udp_sent best = UDP_REFUSED;
-        unsigned count;
-
-        if ((actions->send >> peer & 1) == 0)
-            continue;
-        count =
+    EACH_BIT (peer, actions->send) {
+        const unsigned count =
             wire_egress(&engine->wire, engine->core, peer, &actions->out[peer], engine->datagrams);
+        enum udp_sent best = UDP_REFUSED;
+
         for (unsigned i = 0; i < count; i++) {
             enum udp_sent result = udp_send(&engine->udp, peer, &engine->datagrams[i]);
 
@@ -162,7 +159,7 @@ static void end_as_duplicate(struct engine *engine)
     step_end(engine, IPC_EXIT_DUPLICATE);
 }
 
-static void execute_action(struct engine *engine, const struct action *action)
+static HOT void execute_action(struct engine *engine, const struct action *action)
 {
     struct keeper_link *keeper = &engine->keeper;
     const uint8_t vip = action->address.vip;
@@ -226,7 +223,7 @@ static void execute_action(struct engine *engine, const struct action *action)
 }
 
 /* Executes the actions for one event. Returns false if no datagram could be sent. */
-static bool execute_actions(struct engine *engine)
+static HOT bool execute_actions(struct engine *engine)
 {
     const struct actions *actions = &engine->actions;
 
@@ -250,7 +247,20 @@ static bool execute_actions(struct engine *engine)
     return sent;
 }
 
-void step_feed(struct engine *engine, struct event *event)
+/* Is this a heartbeat to send, or a datagram without a full record or a refused vote? */
+static bool is_routine(const struct event *event)
+{
+    if (event->type != EVENT_MESSAGE)
+        return event->type == EVENT_BEAT;
+    const struct grant *grant = &event->message->grant;
+
+    for (uint8_t i = 0; i < grant->vote_count; i++)
+        if (grant->votes[i].verdict != VOTE_GRANTED)
+            return false;
+    return event->message->record_count == 0;
+}
+
+HOT void step_feed(struct engine *engine, struct event *event)
 {
     struct event mute = {.type = EVENT_MUTE};
 
@@ -262,6 +272,7 @@ void step_feed(struct engine *engine, struct event *event)
     evidence_step(&engine->evidence, engine->now);
     core_step(engine->core, event, &engine->actions);
     engine->verdicts_are_stale |= engine->actions.has_news;
+    engine->has_input |= !is_routine(event);
     const bool sent = execute_actions(engine);
     if (core_epoch(engine->core) != 0) /* only routed VIPs have epochs */
         state_link_store_epoch(&engine->state, core_epoch(engine->core));

@@ -10,6 +10,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "core/hot.h"
 #include "log/log.h"
 #include "wire/beacon.h"
 
@@ -74,6 +75,10 @@ void udp_init(struct udp *udp, uv_loop_t *loop, const struct conf *conf, uint8_t
     for (unsigned i = 0; i < CONF_PATHS_MAX; i++)
         udp->sockets[i] = (struct udp_socket){.udp = udp, .fd = -1};
     udp->listeners[0] = udp->listeners[1] = udp->sockets[0];
+    for (unsigned i = 0; i < UDP_BATCH; i++) {
+        udp->parts[i] = (struct iovec){udp->buffers[i], sizeof udp->buffers[i]};
+        udp->messages[i].msg_hdr = (struct msghdr){.msg_iov = &udp->parts[i], .msg_iovlen = 1};
+    }
     udp_reconfigure(udp, self);
 }
 
@@ -142,22 +147,15 @@ static void drain_errors(struct udp_socket *self)
 }
 
 /* Reads one batch into the buffers, and returns the number of datagrams. */
-static unsigned receive_batch(struct udp_socket *self, struct mmsghdr messages[static UDP_BATCH])
+static unsigned receive_batch(struct udp_socket *self)
 {
     struct udp *udp = self->udp;
-    struct iovec parts[UDP_BATCH];
+    int count = recvmmsg(self->fd, udp->messages, UDP_BATCH, MSG_DONTWAIT, NULL);
 
-    memset(messages, 0, UDP_BATCH * sizeof messages[0]);
-    for (unsigned i = 0; i < UDP_BATCH; i++) {
-        parts[i] = (struct iovec){udp->buffers[i], sizeof udp->buffers[i]};
-        messages[i].msg_hdr.msg_iov = &parts[i];
-        messages[i].msg_hdr.msg_iovlen = 1;
-    }
-    int count = recvmmsg(self->fd, messages, UDP_BATCH, MSG_DONTWAIT, NULL);
     if (count < 0 && errno != EAGAIN) {
         /* A pending ICMP error is returned once, instead of the data. */
         drain_errors(self);
-        count = recvmmsg(self->fd, messages, UDP_BATCH, MSG_DONTWAIT, NULL);
+        count = recvmmsg(self->fd, udp->messages, UDP_BATCH, MSG_DONTWAIT, NULL);
         if (count < 0 && errno != EAGAIN)
             udp->counters.receive_errors++;
     }
@@ -165,24 +163,25 @@ static unsigned receive_batch(struct udp_socket *self, struct mmsghdr messages[s
 }
 
 /* Reads until the socket is empty, or has delivered at least `max` datagrams. */
-static void read_socket(struct udp_socket *self, unsigned max)
+static HOT void read_socket(struct udp_socket *self, unsigned max)
 {
     struct udp *udp = self->udp;
-    struct mmsghdr messages[UDP_BATCH];
     unsigned total = 0;
     unsigned count;
 
     do {
-        count = receive_batch(self, messages);
+        count = receive_batch(self);
         for (unsigned i = 0; i < count; i++) {
-            udp->counters.received += wire_is_beacon(udp->buffers[i], messages[i].msg_len) ? 0 : 1;
-            udp->handlers.datagram(udp->handlers.arg, udp->buffers[i], messages[i].msg_len);
+            const size_t length = udp->messages[i].msg_len;
+
+            udp->counters.received += wire_is_beacon(udp->buffers[i], length) ? 0 : 1;
+            udp->handlers.datagram(udp->handlers.arg, udp->buffers[i], length);
         }
         total += count;
     } while (count == UDP_BATCH && total < max);
 }
 
-static void on_socket(uv_poll_t *poll, int status, int events)
+static HOT void on_socket(uv_poll_t *poll, int status, int events)
 {
     struct udp_socket *self = poll->data;
 
@@ -473,7 +472,7 @@ static enum udp_sent send_path(struct udp *udp, const struct path *path,
     return length == datagram->length ? UDP_SENT : UDP_REFUSED;
 }
 
-enum udp_sent udp_send(struct udp *udp, uint8_t peer, const struct datagram *datagram)
+HOT enum udp_sent udp_send(struct udp *udp, uint8_t peer, const struct datagram *datagram)
 {
     enum udp_sent best = UDP_REFUSED;
 

@@ -97,6 +97,17 @@ void verdicts_update(struct engine *engine)
     }
 }
 
+bool verdicts_are_good(const struct engine *engine)
+{
+    EACH_BIT (vip, conf_vips(&engine->conf)) {
+        const enum verdict value = engine->verdicts[vip].value;
+
+        if (value != VERDICT_SERVED && value != VERDICT_UNUSED)
+            return false;
+    }
+    return true;
+}
+
 struct mono verdicts_step(struct engine *engine)
 {
     if (engine->verdicts_are_stale)

@@ -54,11 +54,11 @@ static uint32_t interfaces_of(struct keeper *keeper, unsigned vip)
 static uint32_t hash_settings(struct keeper *keeper, unsigned vip)
 {
     const struct conf_vip *section = &keeper->conf.vips[vip];
-    const uint64_t hold_ms = mac_rules_hold_ms(&keeper->conf, vip);
     uint32_t left = interfaces_of(keeper, vip);
 
     if (left == 0)
         return 0;
+    const uint64_t hold_ms = mac_rules_hold_ms(&keeper->conf, vip);
     uint32_t hash = fnv_add(FNV_START, section->name, strlen(section->name));
     hash = fnv_add(hash, section->mac, sizeof(section->mac));
     hash = fnv_add(hash, &section->kernel_lease_s, sizeof(section->kernel_lease_s));

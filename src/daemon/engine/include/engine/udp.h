@@ -12,6 +12,7 @@
  */
 #pragma once
 
+#include <sys/socket.h>
 #include <uv.h>
 
 #include "conf/endpoint.h"
@@ -97,6 +98,8 @@ struct udp {
     struct udp_socket listeners[2]; /* IPv4 and IPv6; see udp_beacon.c */
     /* whether nodes could join by discovery when the listeners were bound */
     bool is_open;
+    struct mmsghdr messages[UDP_BATCH]; /* these and `parts` lead recvmmsg() to `buffers` */
+    struct iovec parts[UDP_BATCH];
     uint8_t buffers[UDP_BATCH][DATAGRAM_MAX + 1]; /* an extra byte reveals an overlong datagram */
 };
 

@@ -246,7 +246,7 @@ bool judge_is_verifiable(const struct judge *judge, uint8_t node, uint8_t holder
 {
     uint64_t span_ns = judge_verify_ns(judge);
     return judge->good_since_ns != NEVER && since(judge, judge->good_since_ns) > span_ns &&
-           since(judge, judge->paths_ns) > span_ns &&
+           since(judge, longest(judge->paths_ns, judge->probes_lost_ns)) > span_ns &&
            since(judge, judge->backoff_until_ns) > span_ns && /* a node in fault does not verify */
            since(judge, judge->vips[vip].claimed_ns[node]) > span_ns && /* nor does a claimant */
            since(judge, judge->vips[vip].installed_ns[holder]) > span_ns &&

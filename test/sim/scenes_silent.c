@@ -58,6 +58,9 @@ static void lose_probes(struct swarm *swarm, unsigned count)
 {
     journal_say(swarm->judge.journal, cluster_now(swarm->cluster),
                 "the next %u probes of each node are lost", count);
+    if (count > 0 || swarm->judge.probes_lost_ns == UINT64_MAX) {
+        swarm->judge.probes_lost_ns = count > 0 ? UINT64_MAX : cluster_now(swarm->cluster);
+    }
     for (uint8_t node = 0; node < cluster_node_count(swarm->cluster); node++) {
         cluster_lose_probes(swarm->cluster, node, count);
     }

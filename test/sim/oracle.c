@@ -339,12 +339,13 @@ static uint8_t leader_of(const struct judge *judge, uint8_t vip)
 }
 
 /* Do the others give way to this taker? A failed check with a positive weight can leave it at the
- * highest priority [SPEC R153]. */
+ * highest priority, but subjects it to preempt_delay again [SPEC R152, R153]. */
 static bool take_counts(const struct judge *judge, uint8_t taker, uint8_t vip)
 {
     return oracle_is_fit(judge, taker, vip) ||
            (is_candidate(judge, taker, vip) && tier(judge, taker, vip) == 0 &&
-            !is_outdone(judge, taker, vip) && priority(judge, taker, vip) == 255);
+            !judge->never_preempts && !is_outdone(judge, taker, vip) &&
+            priority(judge, taker, vip) == 255);
 }
 
 uint64_t oracle_holders(struct judge *judge, uint8_t vip)

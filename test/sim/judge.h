@@ -264,6 +264,7 @@ struct judge {
     uint64_t copied_ns;       /* when a duplicate node started; 0: never */
     uint64_t copy_ended_ns;   /* when it ended; UINT64_MAX: still running */
     uint64_t copy_missed_ns;  /* when all peers will have noticed its end */
+    uint64_t copy_astray_ns;  /* when the duplicate last lacked the address of a live peer */
     uint64_t voted_twice_ns;  /* when the last duplicate that could vote ended; 0: never */
     bool attacker;            /* an attacker delays datagrams */
     struct cluster_conditions conditions; /* the worst loss and total delay of any path */

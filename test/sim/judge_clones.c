@@ -57,24 +57,33 @@ static bool is_one_barred(const struct cluster *cluster, uint8_t node)
             cluster_discovery(cluster, cluster_node_count(cluster))->barred);
 }
 
-/* Without broadcasts or a running seed, the duplicate may never learn a peer's new address [SPEC
- * J5]. */
-static bool may_lack_addresses(const struct judge *judge)
+/* Without broadcasts, the duplicate may learn a peer's new address late or never [SPEC J5]. */
+static void follow_addresses(struct judge *judge, uint8_t node)
 {
-    return cluster_is_open(judge->cluster) && !judge->broadcasts &&
-           !cluster_is_alive(judge->cluster, CLUSTER_SEED);
+    const struct cluster *cluster = judge->cluster;
+    const uint8_t copy = cluster_node_count(cluster);
+    if (!cluster_is_open(cluster) || judge->broadcasts) {
+        return;
+    }
+    for (uint8_t other = 0; other < copy; other++) {
+        if (other != node && cluster_is_alive(cluster, other) &&
+            !cluster_has_member(cluster, copy, other)) {
+            judge->copy_astray_ns = now_of(judge);
+        }
+    }
 }
 
 /* A peer that hears both for long enough must make them meet [SPEC R24]. */
 void judge_meeting(struct judge *judge, uint8_t node)
 {
+    follow_addresses(judge, node);
     uint64_t allowed_ns = judge_meeting_ns(judge);
-    uint64_t from_ns = longest(judge->copied_ns, judge->fault_ns);
+    uint64_t from_ns = longest(longest(judge->copied_ns, judge->copy_astray_ns), judge->fault_ns);
     if (cluster_copied(judge->cluster) != node || !cluster_is_alive(judge->cluster, node) ||
         judge->conditions.loss_permille > 0 || judge->held_until_ns != 0 ||
         since(judge, from_ns) <= allowed_ns || !judge_is_steady(judge, node, allowed_ns) ||
         judge_delay_ns(judge) > judge->interval_least_ns / 8 ||
-        is_one_barred(judge->cluster, node) || may_lack_addresses(judge)) {
+        is_one_barred(judge->cluster, node)) {
         return;
     }
     for (uint8_t other = 0; other < cluster_node_count(judge->cluster); other++) {

@@ -136,6 +136,7 @@ def test_connections_live_on_over_drain_and_return_and_on_to_a_third_node(lab):
             move(name, holder)
             talks.append(lab.talk_through(holder))
             assert mesh.lost(talks) == []
+            assert chatter.wrong == [], f"{move.__name__} of {name}, with {len(talks)} connections"
     finally:
         wrong = chatter.stop()
     assert wrong == []

@@ -73,7 +73,8 @@ static uint8_t healthiest(const struct tenants *here)
 static bool can_hold(const struct core *core, uint8_t vip)
 {
     const struct arbiter *own = &core->arbiters[vip];
-    return !own->link_down && (own->state != VIP_FAULT || own->fault_count + own->sole.retries < 2);
+    return !own->link_down && !health_lacks_role(core, vip) &&
+           (own->state != VIP_FAULT || own->fault_count + own->sole.retries < 2);
 }
 
 /* Is the service a tenant of this node, and is no other one healthier on any node? [SPEC R131] */

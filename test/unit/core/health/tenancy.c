@@ -545,6 +545,31 @@ static void test_a_stand_in_that_has_made_way_is_not_remembered(void **state)
     expect(world, SETTLE_NS, ON(1));
 }
 
+static void configure_role(void *arg, uint8_t self, struct core_config *config)
+{
+    configure(arg, self, config);
+    config->roles = 1;
+    config->check_count = 1;
+    config->first_result_ns = NS_PER_S;
+    config->checks[0] = (struct core_check){.rise = 1, .fall = 1, .vips = 1};
+}
+
+static void test_an_incumbent_on_a_node_without_the_role_keeps_no_address_vacant(void **state)
+{
+    (void)state;
+    struct world *world = start((struct cluster_config){.configure = configure_role});
+    for (uint8_t node = 0; node < NODES; node++) {
+        cluster_check(world->cluster, node, true);
+    }
+    run(world, 0, OLD);
+    expect(world, SETTLE_NS, ON(0));
+    run(world, 2, NEW);
+    cluster_check(world->cluster, 0, false);
+    expect(world, SETTLE_NS, ON(2));
+    cluster_check(world->cluster, 0, true);
+    expect(world, SETTLE_NS, ON(0));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -573,6 +598,7 @@ int main(void)
         cmocka_unit_test(
             test_an_incumbent_returns_although_the_stand_in_was_heard_before_its_death),
         cmocka_unit_test(test_a_stand_in_that_has_made_way_is_not_remembered),
+        cmocka_unit_test(test_an_incumbent_on_a_node_without_the_role_keeps_no_address_vacant),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -27,7 +27,7 @@ static void handle_frame(struct core *core, const struct event *event)
     if (is_received)
         linkprobe_on_packet(core, core->now);
     conflict_on_frame(core, event);
-    if (is_received)
+    if (is_received && !event->frame.is_virtual)
         linkprobe_on_frame(core, event->frame.vip, event->frame.mac);
 }
 
@@ -42,6 +42,7 @@ static void handle_sighting(struct core *core, const struct event *event)
     } else if (event->type == EVENT_MAC) {
         conflict_set_own_mac(core, event->frame.vip, event->frame.mac);
         reach_set_link(core, event->frame.vip, event->frame.bypassed_link);
+        verify_set_untested(core, event->frame.vip, event->frame.is_untested);
     } else {
         conflict_add_other_mac(core, event->frame.mac);
     }

@@ -233,7 +233,7 @@ void conflict_on_frame(struct core *core, const struct event *event)
     if (number == MAC_NONE || (number & MAC_GROUP) != 0 || number == own_mac(core, vip))
         return;
     /* The mark outlasts the last container that asked for a pool address [SPEC R49]. */
-    const bool is_disregarded = !event->frame.is_gateway && leftover_on_frame(core, vip, number);
+    const bool is_disregarded = !event->frame.is_gateway && leftover_on_frame(core, event, number);
     if (tenancy_is_unused(core, vip))
         return;
     verify_on_frame(core, event, number);
@@ -243,7 +243,7 @@ void conflict_on_frame(struct core *core, const struct event *event)
         claim_answered(core, vip, number);
         split_brain_on_frame(core, vip);
     }
-    if (is_known_mac(core, number) || vip_is_being_freed(core, vip))
+    if (event->frame.is_virtual || is_known_mac(core, number) || vip_is_being_freed(core, vip))
         return;
     if (event->frame.is_router) {
         conflict->router = number;

@@ -9,6 +9,7 @@ struct linkprobe {
     bool has_neighbours; /* the keeper had a neighbour to probe */
     uint8_t holder;
     uint8_t unanswered;   /* probes since the start, or since the holder's last reply */
+    uint8_t round;        /* the round of a suspicion in which the last probe was sent */
     enum reason waits;    /* why the takeover is delayed, or REASON_NONE */
     struct mono since;    /* time of the first probe */
     struct mono received; /* first packet received after `since`; 0: none */
@@ -19,10 +20,12 @@ struct linkprobe {
 
 /* The mark that a silent node's kernel may still have a VIP's addresses [SPEC R49]. */
 struct leftover {
-    uint64_t nodes;    /* bitmask of those nodes; 0: the mark is not set */
-    struct mono heard; /* when the link last delivered a frame; 0 until one of them replies */
-    enum reason waits; /* why this node does not claim the VIP meanwhile, or REASON_NONE */
-    uint8_t misses;    /* probes since the last reply */
+    uint64_t nodes;     /* bitmask of those nodes; 0: the mark is not set */
+    struct mono heard;  /* when the link last delivered a frame; 0 until one of them replies */
+    enum reason waits;  /* why this node does not claim the VIP meanwhile, or REASON_NONE */
+    uint8_t misses;     /* probes since the last reply whose silence counts */
+    uint8_t doubts;     /* consecutive attempts in which no other host replied either */
+    bool probes_passed; /* probes were known to pass when the mark was set */
     struct mono next;
 };
 
@@ -83,11 +86,12 @@ struct conflict {
 struct verify {
     uint32_t holder; /* id of the holder being verified, or ID_NONE */
     enum verified result;
-    bool waits;      /* waiting for a reply until `next` */
-    bool is_proxied; /* the reply came from what may be an ARP proxy */
-    uint8_t pings;   /* routed VIP: bitmask of enum ping_result since the last probe */
-    uint8_t misses;  /* consecutive probes without a reply */
-    uint16_t turn;   /* index of the address being probed */
+    bool is_untested; /* event.frame.is_untested */
+    bool waits;       /* waiting for a reply until `next` */
+    bool is_proxied;  /* the reply came from what may be an ARP proxy */
+    uint8_t pings;    /* routed VIP: bitmask of enum ping_result since the last probe */
+    uint8_t misses;   /* consecutive probes without a reply */
+    uint16_t turn;    /* index of the address being probed */
     struct mono next;
     uint64_t pingable;    /* routed VIP: addresses (modulo 64) that a ping has ever reached */
     uint32_t lost_holder; /* id of the holder that replied until `lost`, or ID_NONE */

@@ -11,6 +11,7 @@
 #include "base/timing.h"
 #include "common/sole.h"
 #include "conflicts/linkprobe.h"
+#include "conflicts/verify.h"
 #include "detection/suspicion.h"
 #include "election/election.h"
 #include "election/group.h"
@@ -20,15 +21,18 @@
 #include "membership/members.h"
 
 /* The unanswered probes that clear the mark. The first number applies if the kernel has never
- * replied. A suspicion has time for more than that, so a dead host delays no failover. */
+ * replied. A suspicion has time for that many, so a dead host delays no failover. */
 #define MISSES_OF_DEAD_HOST 4U
 #define MISSES_AFTER_REPLY  8U
 
-/* The keeper reports a host's frames at a limited rate. */
-#define AFTER_REPLY_MIN_NS (50 * NS_PER_MS)
+/* The time between probes while the kernel replies, or while silence would prove nothing. */
+#define SLOW_SPACING_NS (NS_PER_S / 3)
 
-/* The keeper reports a neighbour's reply only with the next probe, and dates it back by one. */
-#define REPORT_LAG 3U
+/* Probes become slow after this many attempts in which no other host replied either. */
+#define DOUBTS_MAX 6U
+
+/* The keeper reports a neighbour's reply only when it is asked again. */
+#define REPORT_LAG 2U
 
 /* In available mode, an address without a lifetime counts for this long. */
 #define UNLIMITED_NS NS_PER_M
@@ -59,6 +63,24 @@ static struct mono lifetime_ends(const struct core *core, uint8_t vip, uint8_t n
     if (was_sole(core, vip, node))
         lifetime_ns = span_max(lifetime_ns, SOLE_NS);
     return mono_add(core->members[node].died, lifetime_ns + lifetime_ns / 8 + NS_PER_S);
+}
+
+/*
+ * Might the kernel have the addresses in quorum mode, although it has never replied? A closed port
+ * shows that its host runs, and the probes may be lost on the way. The lifetime then clears the
+ * mark, so an address without one has to rely on the probes.
+ */
+static bool silence_proves_nothing(const struct core *core, uint8_t vip)
+{
+    const struct leftover *mark = &core->leftovers[vip];
+    if (!lease_is_needed(core, vip) || leftover_has_replied(mark) ||
+        core->config.vips[vip].kernel_lease_ns == 0)
+        return false;
+    EACH_BIT (node, mark->nodes)
+        if (members_port_is_closed(&core->members[node]))
+            return true;
+    const struct record_vip *own = members_entry(core, core->config.self, vip);
+    return !mark->probes_passed || entry_has_contact(own, CONTACT_IN_DOUBT | CONTACT_CUT_OFF);
 }
 
 static bool probes_went_unanswered(const struct leftover *mark)
@@ -130,57 +152,100 @@ static void update_wait(struct core *core, uint8_t vip)
         return;
     mark->waits = waits;
     core->dirty = true;
-    if (leftover_has_replied(mark) && waits != REASON_NONE &&
+    if ((leftover_has_replied(mark) || silence_proves_nothing(core, vip)) && waits != REASON_NONE &&
         why_failover_waits(core, vip) == waits)
         vip_report_wait(core, vip, awaited, waits);
 }
 
-/* Asks other hosts for a reply, and returns whether the last requests got any. Heartbeats prove
- * nothing if they have another path. */
-static bool test_reception(struct core *core, uint8_t vip, uint8_t node)
+/* Probes the marked node. Where only its kernel matters, the probe is a unicast, which no switch
+ * answers from its cache. */
+static void probe_kernel(struct core *core, uint8_t vip, uint8_t node)
 {
-    if (core->reaches[vip].link == 0) {
-        suspicion_probe_relays(core, node);
-        return mono_reached(core->received, core->linkprobes[vip].sent);
+    const bool is_unicast = core->leftovers[vip].nodes == BIT(node) &&
+                            (lease_is_needed(core, vip) || !members_is_live(core, node));
+    linkprobe_send(core, vip, is_unicast ? core->links[node].macs[vip] : MAC_NONE);
+}
+
+/* Probes the node and two peers. Returns whether anything has arrived since the last probe. */
+static bool probe_with_peers(struct core *core, uint8_t vip, uint8_t node)
+{
+    const bool has_received = mono_reached(core->received, core->linkprobes[vip].sent);
+    suspicion_probe_relays(core, node);
+    probe_kernel(core, vip, node);
+    return has_received;
+}
+
+/* Probes the node, but pauses halfway until another host on the link has replied: an outage that
+ * covers all probes covers that moment too. Returns false during the pause. */
+static bool probe_with_neighbours(struct core *core, uint8_t vip, uint8_t node)
+{
+    const struct leftover *mark = &core->leftovers[vip];
+    const struct mono sent = core->linkprobes[vip].sent;
+    if (mark->misses != MISSES_AFTER_REPLY / 2 || mono_reached(mark->heard, sent)) {
+        probe_kernel(core, vip, node);
+        return true;
     }
-    if (core->leftovers[vip].misses == 0)
-        return true; /* the neighbours need no probe while the kernel replies */
-    outbox_action(core, ACTION_PROBE_NEIGHBOURS)->link.vip = vip;
-    struct action *echo = outbox_action(core, ACTION_LINK_TEST);
-    echo->test.vip = vip;
-    echo->test.probes_peers = true;
-    return mono_elapsed(core->now, core->leftovers[vip].heard) <
-           REPORT_LAG * linkprobe_spacing_ns(&core->members[node]);
+    linkprobe_ask_neighbours(core, vip, sent);
+    if (mark->doubts == REPORT_LAG || mark->doubts == DOUBTS_MAX) {
+        struct action *echo = outbox_action(core, ACTION_LINK_TEST);
+        echo->test.vip = vip;
+        echo->test.probes_peers = true;
+    }
+    return false;
 }
 
 /* In quorum mode, replies that cease count only while other hosts still reply. Otherwise a short
- * outage of this node's own port would clear the mark. If nobody replies, the lifetime clears it,
- * so an address without one has to do without that proof. */
-static void send_probe(struct core *core, uint8_t vip)
+ * outage of this node's own port would clear the mark. Heartbeats prove nothing if they have
+ * another path. If nobody replies, the lifetime clears the mark, so an address without one has to
+ * do without that proof. */
+static void send_probe(struct core *core, uint8_t vip, uint8_t node)
 {
     struct leftover *mark = &core->leftovers[vip];
-    const uint8_t node = (uint8_t)__builtin_ctzll(mark->nodes);
-    const bool needs_proof =
-        lease_is_needed(core, vip) && leftover_has_replied(mark) &&
-        (core->reaches[vip].link == 0 || core->config.vips[vip].kernel_lease_ns != 0);
-    if (!needs_proof || test_reception(core, vip, node))
+    const bool needs_proof = lease_is_needed(core, vip) && leftover_has_replied(mark);
+    bool counts = true;
+    if (needs_proof && core->reaches[vip].link == 0)
+        counts = probe_with_peers(core, vip, node);
+    else if (needs_proof && core->config.vips[vip].kernel_lease_ns != 0)
+        counts = probe_with_neighbours(core, vip, node);
+    else
+        probe_kernel(core, vip, node);
+    if (counts)
         mark->misses = (uint8_t)span_min(mark->misses + 1U, MISSES_AFTER_REPLY);
-    linkprobe_send(core, vip);
-    mark->next = mono_add(core->now, linkprobe_spacing_ns(&core->members[node]));
+    mark->doubts = counts ? 0 : (uint8_t)span_min(mark->doubts + 1U, DOUBTS_MAX);
+    const uint64_t spacing_ns = linkprobe_spacing_ns(&core->members[node]);
+    mark->next = mono_add(core->now, mark->doubts == DOUBTS_MAX ? SLOW_SPACING_NS : spacing_ns);
+}
+
+static struct mono next_probe(const struct core *core, uint8_t vip)
+{
+    if (silence_proves_nothing(core, vip))
+        return mono_add(core->linkprobes[vip].sent, SLOW_SPACING_NS);
+    return core->leftovers[vip].next;
+}
+
+static void probe_if_due(struct core *core, uint8_t vip)
+{
+    const struct leftover *mark = &core->leftovers[vip];
+    const uint8_t node = (uint8_t)__builtin_ctzll(mark->nodes);
+    const bool follows_rounds = !leftover_has_replied(mark) && dead_nodes(core, mark->nodes) == 0;
+    if (follows_rounds ? linkprobe_take_turn(core, vip, node)
+                       : mono_reached(core->now, next_probe(core, vip)))
+        send_probe(core, vip, node);
 }
 
 static void step_vip(struct core *core, uint8_t vip)
 {
     struct leftover *mark = &core->leftovers[vip];
-    if (mark->nodes != 0 && !should_probe(core, vip))
+    if (mark->nodes != 0 && (!should_probe(core, vip) || silence_proves_nothing(core, vip)))
         mark->misses = 0;
     const uint64_t nodes = marked_nodes(core, vip);
     if (mark->nodes == 0 && nodes != 0)
-        *mark = (struct leftover){.next = core->now};
+        *mark =
+            (struct leftover){.probes_passed = verify_probes_pass(core, vip), .next = core->now};
     mark->nodes = nodes;
     update_wait(core, vip);
-    if (nodes != 0 && should_probe(core, vip) && mono_reached(core->now, mark->next))
-        send_probe(core, vip);
+    if (nodes != 0 && should_probe(core, vip))
+        probe_if_due(core, vip);
 }
 
 void leftover_step(struct core *core)
@@ -196,15 +261,15 @@ static bool may_be_from(const struct core *core, uint8_t vip, uint8_t node, uint
            ((core->links[node].vips & BIT(vip)) == 0 && macs_owner(core, mac) == NODE_NONE);
 }
 
-bool leftover_on_frame(struct core *core, uint8_t vip, uint64_t mac)
+bool leftover_on_frame(struct core *core, const struct event *event, uint64_t mac)
 {
+    const uint8_t vip = event->frame.vip;
     struct leftover *mark = &core->leftovers[vip];
     EACH_BIT (node, mark->nodes) {
-        if (may_be_from(core, vip, node, mac)) {
+        if (event->frame.is_virtual || may_be_from(core, vip, node, mac)) {
             mark->misses = 0;
             mark->heard = core->now;
-            mark->next =
-                mono_add(core->now, span_max(core->config.interval_ns, AFTER_REPLY_MIN_NS));
+            mark->next = mono_add(core->now, span_max(core->config.interval_ns, SLOW_SPACING_NS));
             return !core->mute && !defers_to(core, vip, node);
         }
     }
@@ -222,12 +287,15 @@ struct mono leftover_deadline(const struct core *core)
 {
     struct mono deadline = MONO_NEVER;
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
-        const struct leftover *mark = &core->leftovers[vip];
         /* Until a node's death, the failure detector's timer also triggers the probes. */
-        if (dead_nodes(core, mark->nodes) != 0 && should_probe(core, vip))
-            deadline = mono_min(deadline, mono_max(core->now, mark->next));
+        const uint64_t dead = dead_nodes(core, core->leftovers[vip].nodes);
+        if (dead == 0 || !should_probe(core, vip))
+            continue;
+        deadline = mono_min(deadline, next_probe(core, vip));
+        EACH_BIT (node, dead)
+            deadline = mono_min(deadline, lifetime_ends(core, vip, node));
     }
-    return deadline;
+    return mono_max(core->now, deadline);
 }
 
 void leftover_reload(struct core *core, const struct core_reload *reload)

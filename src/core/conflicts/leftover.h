@@ -5,7 +5,7 @@
 
 /* Notes that `mac` answers for the VIP. Returns true if that is a silent holder's kernel which this
  * node does not wait for. */
-bool leftover_on_frame(struct core *core, uint8_t vip, uint64_t mac);
+bool leftover_on_frame(struct core *core, const struct event *event, uint64_t mac);
 /* Notes that a frame arrived on the VIP's link at `at` or later. */
 void leftover_on_reception(struct core *core, uint8_t vip, struct mono at);
 /* Marks silent holders, probes them, and decides which claims must wait. */

@@ -21,6 +21,8 @@
 
 /* The round of a suspicion in which link probes start. One lost heartbeat needs only the first. */
 #define FIRST_ROUND 2U
+/* The round of the last link probe, whose reply has time to arrive before the death. */
+#define LAST_ROUND (SUSPICION_ROUNDS - 1U)
 
 /* The number of unanswered link probes before a failover. A count is used instead of a timeout, so
  * that a stall of this node skips no probe. */
@@ -37,6 +39,9 @@
 /* The probe intervals while waiting to receive any traffic, and while holding the VIP. */
 #define WAITING_SPACING_NS (50 * NS_PER_MS)
 #define HOLDING_SPACING_NS NS_PER_S
+
+/* The shortest time between the link probes of a node that hears nobody. */
+#define UNHEARD_SPACING_NS (250 * NS_PER_MS)
 
 /* How long before an announcement a holder that hears nobody probes for another holder. */
 #define BEFORE_ANNOUNCING_NS (25 * NS_PER_MS)
@@ -96,19 +101,38 @@ static bool has_successor(const struct core *core, uint8_t vip, uint8_t node)
     return election_best(core, vip, BIT(core->config.self) | BIT(node)) != NODE_NONE;
 }
 
-void linkprobe_send(struct core *core, uint8_t vip)
+void linkprobe_send(struct core *core, uint8_t vip, uint64_t mac)
 {
     if (core->linkprobes[vip].sent.ns == core->now.ns)
         return;
     struct action *action = outbox_action(core, ACTION_LINK_PROBE);
     action->link.vip = vip;
     action->link.rank = own_rank(core, vip);
+    macs_to_bytes(mac, action->link.mac);
     core->linkprobes[vip].sent = core->now;
 }
 
-static void probe_neighbours(struct core *core, uint8_t vip)
+/* Rounds are counted instead of timed, so that late rounds add no probes. Mode quorum probes no
+ * neighbour, which leaves room for a fifth probe below a switch's limit on ARP packets. */
+bool linkprobe_take_turn(struct core *core, uint8_t vip, uint8_t node)
 {
-    outbox_action(core, ACTION_PROBE_NEIGHBOURS)->link.vip = vip;
+    struct linkprobe *probe = &core->linkprobes[vip];
+    const struct suspicion *suspicion = &core->suspicions[node];
+    const unsigned every = lease_is_needed(core, vip) ? 2 : 3;
+    const bool is_taken = probe->round == suspicion->rounds &&
+                          mono_reached(probe->sent, suspicion->started) &&
+                          mono_before(probe->sent, core->now);
+    if (is_taken || suspicion->rounds % every != LAST_ROUND % every)
+        return false;
+    probe->round = suspicion->rounds;
+    return true;
+}
+
+void linkprobe_ask_neighbours(struct core *core, uint8_t vip, struct mono since)
+{
+    struct action *action = outbox_action(core, ACTION_PROBE_NEIGHBOURS);
+    action->link.vip = vip;
+    action->link.since = since;
 }
 
 bool linkprobe_is_silent(const struct core *core, uint8_t node)
@@ -200,7 +224,7 @@ void linkprobe_on_frame(struct core *core, uint8_t vip, const uint8_t mac[static
     if (!is_seen && mono_before(core->now, core->overrides[vip].stalemate))
         return;
     if (!is_seen && mono_elapsed(core->now, probe->sent) >= HOLDING_SPACING_NS)
-        linkprobe_send(core, vip);
+        linkprobe_send(core, vip, MAC_NONE);
     bool limit = is_seen ? split_brain_is_deaf(core, node) : own_rank(core, vip) != 0;
     if (limit && may_override(core, &core->overrides[vip]))
         vip_announce_again(core, vip);
@@ -307,13 +331,25 @@ static void stop_probing(struct core *core, uint8_t vip)
 {
     struct linkprobe *probe = &core->linkprobes[vip];
     set_waits(core, vip, REASON_NONE);
-    *probe = (struct linkprobe){.sent = probe->sent};
+    *probe = (struct linkprobe){.round = probe->round, .sent = probe->sent};
+}
+
+/* A node that receives nothing would miss the holder's reply too. Its link probes are slow, and
+ * slower if it has neighbours to probe instead. */
+static bool is_worth_probing(const struct core *core, const struct linkprobe *probe)
+{
+    const uint64_t slow_ns = probe->has_neighbours ? NS_PER_S : UNHEARD_SPACING_NS;
+    return probe->waits != REASON_NO_RECEPTION || probe->received.ns != 0 ||
+           mono_elapsed(core->now, probe->sent) >= slow_ns;
 }
 
 static void probe_if_due(struct core *core, uint8_t vip)
 {
     struct linkprobe *probe = &core->linkprobes[vip];
     const struct member *member = &core->members[probe->holder];
+    const bool follows_rounds = probe->replied.ns == 0 && linkprobe_is_silent(core, probe->holder);
+    if (follows_rounds && linkprobe_take_turn(core, vip, probe->holder))
+        linkprobe_send(core, vip, MAC_NONE);
     if (!mono_reached(core->now, probe->next))
         return;
     if (probe->unanswered == 0) {
@@ -323,8 +359,9 @@ static void probe_if_due(struct core *core, uint8_t vip)
     /* The neighbours need no probe as long as the holder replies promptly. */
     bool is_routine = probe->replied.ns != 0 && probe->unanswered == 0;
     if (probe->received.ns == 0 && !is_routine)
-        probe_neighbours(core, vip);
-    linkprobe_send(core, vip);
+        linkprobe_ask_neighbours(core, vip, probe->since);
+    if (!follows_rounds && is_worth_probing(core, probe))
+        linkprobe_send(core, vip, MAC_NONE);
     probe->unanswered = (uint8_t)(probe->unanswered + (probe->unanswered < UINT8_MAX ? 1 : 0));
     uint64_t spacing_ns = linkprobe_spacing_ns(member);
     if (probe->unanswered > SUSPICION_ROUNDS && spacing_ns < WAITING_SPACING_NS)
@@ -374,7 +411,8 @@ static struct mono holder_probes_at(const struct core *core, uint8_t vip)
     const struct mono sent = core->linkprobes[vip].sent;
     const struct mono regular = mono_add(sent, HOLDING_SPACING_NS);
     const struct mono ahead = mono_sub(core->arbiters[vip].announce_next, BEFORE_ANNOUNCING_NS);
-    return mono_max(core->now, mono_before(sent, ahead) ? mono_min(regular, ahead) : regular);
+    const bool is_stale = mono_before(mono_add(sent, UNHEARD_SPACING_NS), ahead);
+    return mono_max(core->now, is_stale ? mono_min(regular, ahead) : regular);
 }
 
 static void step_vip(struct core *core, uint8_t vip)
@@ -382,8 +420,8 @@ static void step_vip(struct core *core, uint8_t vip)
     const struct arbiter *arbiter = &core->arbiters[vip];
     struct linkprobe *probe = &core->linkprobes[vip];
     if (mono_reached(core->now, holder_probes_at(core, vip))) {
-        probe_neighbours(core, vip);
-        linkprobe_send(core, vip);
+        linkprobe_ask_neighbours(core, vip, core->now);
+        linkprobe_send(core, vip, MAC_NONE);
     }
     uint64_t others =
         members_in_states(core, vip, IN_STATE(VIP_HOLDING) | IN_STATE(VIP_RELEASING)) &

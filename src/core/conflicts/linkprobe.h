@@ -8,8 +8,13 @@ bool linkprobe_is_possible(const struct core *core, uint8_t vip);
 bool linkprobe_is_silent(const struct core *core, uint8_t node);
 /* Returns the time between unanswered probes for that node. */
 uint64_t linkprobe_spacing_ns(const struct member *member);
-/* Sends a link probe, once per step. A holder's kernel replies to it, and so does its daemon. */
-void linkprobe_send(struct core *core, uint8_t vip);
+/* Sends a link probe to `mac`, or to all if that is MAC_NONE, once per step. A holder's kernel
+ * replies to it, and so does its daemon. */
+void linkprobe_send(struct core *core, uint8_t vip, uint64_t mac);
+/* Does a link probe go out in this step, by the rounds of the suspicion of `node`? [SPEC R74] */
+bool linkprobe_take_turn(struct core *core, uint8_t vip, uint8_t node);
+/* Probes the gateway or other hosts, unless the link has delivered a frame since `since`. */
+void linkprobe_ask_neighbours(struct core *core, uint8_t vip, struct mono since);
 
 /* Notes that a packet reached this node at `at` or later: a datagram, an ICMP error or a frame. */
 void linkprobe_on_packet(struct core *core, struct mono at);

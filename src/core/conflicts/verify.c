@@ -15,7 +15,8 @@
 #include "membership/macs.h"
 #include "membership/members.h"
 
-/* The delay before the first probe. A new holder has sent four announcements by then [SPEC R80]. */
+/* The delay before the first probe. A new holder has sent three announcements by then [SPEC R80].
+ */
 #define FIRST_PROBE_NS NS_PER_S
 
 /* The timeout for a reply on the link, which allows for busy machines. */
@@ -220,11 +221,24 @@ void verify_on_frame(struct core *core, const struct event *event, uint64_t mac)
     uint8_t holder = core_node_index(core, verify->holder);
     if (!verify->waits || holder == NODE_NONE || event->frame.address != verify->turn)
         return;
-    if (macs_is_reported(core, holder, mac)) {
+    if (event->frame.is_virtual || macs_is_reported(core, holder, mac)) {
         finish_probe(core, vip, VERIFIED_YES);
     } else if (event->frame.is_gateway || (core->links[holder].vips & BIT(vip)) == 0) {
         verify->is_proxied = true;
     } /* any other MAC is left to conflict.c [SPEC R82] */
+}
+
+void verify_set_untested(struct core *core, uint8_t vip, bool is_untested)
+{
+    core->verifies[vip].is_untested = is_untested;
+}
+
+bool verify_probes_pass(const struct core *core, uint8_t vip)
+{
+    const struct verify *verify = &core->verifies[vip];
+    if (verify->result == VERIFIED_UNKNOWN)
+        return !verify->is_untested;
+    return verify->result == VERIFIED_YES;
 }
 
 void verify_on_ping(struct core *core, const struct event *event)

@@ -272,9 +272,13 @@ void vip_release(struct core *core, uint8_t vip, uint8_t to, enum reason reason)
 }
 
 /* The schedule of announcements after a failover, a conflict or a stall [SPEC R80]. */
-static const uint64_t announce_ns[] = {0, 50 * NS_PER_MS, 200 * NS_PER_MS, NS_PER_S, 5 * NS_PER_S};
+static const uint64_t announce_ns[] = {0, 50 * NS_PER_MS, 200 * NS_PER_MS, 1100 * NS_PER_MS,
+                                       5 * NS_PER_S};
 
 #define ANNOUNCE_STEPS (sizeof announce_ns / sizeof announce_ns[0])
+
+/* The steps that share a second with the first. Switches count ARP packets per second. */
+#define QUICK_REPEATS 2U
 
 /* Returns when the next announcement is allowed. A node that was receiving no traffic would take
  * the clients from a holder that it has not heard yet, and reset their connections [SPEC R78]. A
@@ -284,6 +288,14 @@ static struct mono may_announce_at(const struct arbiter *arbiter)
     return mono_max(arbiter->silent_until, arbiter->announce_from);
 }
 
+static void send_announcement(struct core *core, uint8_t vip, uint16_t index, bool is_repeat)
+{
+    struct action *action = outbox_action(core, ACTION_ANNOUNCE);
+    action->address.vip = vip;
+    action->address.index = index;
+    action->address.is_repeat = is_repeat;
+}
+
 void vip_announce(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
@@ -291,7 +303,8 @@ void vip_announce(struct core *core, uint8_t vip)
         arbiter->announce_next = may_announce_at(arbiter);
         return;
     }
-    vip_send_request(core, vip, ACTION_ANNOUNCE);
+    send_announcement(core, vip, ALL_ADDRESSES,
+                      arbiter->vip_announce > 0 && arbiter->vip_announce <= QUICK_REPEATS);
     uint64_t wait_ns = core->config.vips[vip].announce_refresh_ns;
     arbiter->vip_announce++;
     if (arbiter->vip_announce < ANNOUNCE_STEPS)
@@ -312,9 +325,7 @@ void vip_announce_once(struct core *core, uint8_t vip, uint16_t index)
         vip_announce_again(core, vip);
         return;
     }
-    struct action *action = outbox_action(core, ACTION_ANNOUNCE);
-    action->address.vip = vip;
-    action->address.index = index;
+    send_announcement(core, vip, index, false);
 }
 
 /* Restarts the announcements at `at`, and allows none before then. */

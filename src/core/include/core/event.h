@@ -111,6 +111,8 @@ struct event {
             uint16_t address; /* EVENT_FRAME: index into the VIP's addresses */
             bool is_gateway;  /* EVENT_FRAME: from the default gateway, which may be a proxy */
             bool is_router;   /* EVENT_FRAME: the default gateway has the address itself */
+            bool is_virtual;  /* EVENT_FRAME: a reply from the VIP's own MAC, which names no host */
+            bool is_untested; /* EVENT_MAC: no probe has been seen to pass the port [SPEC R161] */
             uint8_t here;     /* EVENT_FRAME: enum frame_origin */
             uint8_t mac[6];   /* EVENT_MAC: all zero if the interface has no MAC */
             /* EVENT_MAC: a number that identifies the interface, or 0 if all heartbeats use it */

@@ -13,6 +13,7 @@
 #include "conf/conf.h"
 #include "host/host.h"
 #include "host/proxy.h"
+#include "host/sender.h"
 #include "host/vrrp.h"
 #include "status/advice.h"
 #include "status/problems.h"
@@ -91,7 +92,8 @@ struct doctor_scan {
     bool listened; /* a packet socket could be opened */
     unsigned vrrp_router_count;
     unsigned answer_count;
-    unsigned probed_count; /* number of IPv4 addresses probed */
+    unsigned probed_count;              /* number of IPv4 addresses probed */
+    uint16_t probed[DOCTOR_PROBED_MAX]; /* their indexes in conf.addresses */
     struct vrrp_advert vrrp_routers[DOCTOR_VRRP_ROUTERS_MAX];
     struct doctor_answer answers[DOCTOR_ANSWERS_MAX];
     enum doctor_reach reach[NODES_MAX][CONF_PATHS_MAX];
@@ -249,6 +251,16 @@ const char *doctor_plural(unsigned count);
 
 /* Probes the network and listens to it for about two seconds. */
 void doctor_scan_network(struct doctor *doctor);
+
+/* Sends an ARP request through the packet socket `fd`, and returns whether it could. Another host
+ * is asked only from an address in its network. `link` may be NULL. */
+bool doctor_arp_send(const struct doctor *doctor, int fd, const struct kernel_link *link,
+                     struct sender_probe probe);
+/* Adds the hosts to scan.answers that have a VIP, but whose probes port security has dropped. */
+void doctor_arp_look_past_filter(struct doctor *doctor, int fd);
+/* Chooses addresses in the VIP's network that nothing is known to use. */
+struct proxy_samples doctor_proxy_samples(const struct doctor *doctor,
+                                          const struct conf_address *vip);
 /* Looks up the routes to the other nodes and to the networks of the VIPs. */
 void doctor_find_detour(struct doctor *doctor);
 /* Tests whether the kernel accepts the rules that preserve connections across a switchover. */

@@ -191,6 +191,19 @@ static const char *foreign_mac(const struct doctor *doctor, const struct conf_vi
     return conflict->is_known && conflict->node == NULL ? conflict->mac : NULL;
 }
 
+struct proxy_samples doctor_proxy_samples(const struct doctor *doctor,
+                                          const struct conf_address *vip)
+{
+    const struct local_route *route =
+        local_find_route(vip, doctor->host.routes, doctor->host.route_count);
+    struct proxy_samples ret = {0};
+
+    /* A host with several VIPs in a row must not be taken for a proxy. */
+    if (route != NULL)
+        proxy_add_distant(&ret, (struct proxy_network){route, is_configured, doctor}, vip, 16);
+    return ret;
+}
+
 const struct conf_address *doctor_proxy_choose(struct doctor *doctor)
 {
     const struct conf *conf = &doctor->conf;
@@ -200,17 +213,10 @@ const struct conf_address *doctor_proxy_choose(struct doctor *doctor)
 
         for (unsigned j = 0; foreign_mac(doctor, vip) != NULL && j < vip->address_count; j++) {
             const struct conf_address *address = &conf->addresses[vip->address_first + j];
-            const struct local_route *route =
-                local_find_route(address, doctor->host.routes, doctor->host.route_count);
 
             if (address->family != AF_INET)
                 continue;
-            doctor->scan.unused.count = 0;
-            /* A host with several VIPs in a row must not be taken for a proxy. */
-            if (route != NULL)
-                proxy_add_distant(&doctor->scan.unused,
-                                  (struct proxy_network){route, is_configured, doctor}, address,
-                                  16);
+            doctor->scan.unused = doctor_proxy_samples(doctor, address);
             return address;
         }
     }

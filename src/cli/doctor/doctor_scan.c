@@ -3,13 +3,14 @@
  * The doctor's network tests, which take about two seconds. They send an empty UDP packet to each
  * peer's port to detect ICMP errors, an ARP probe for each VIP, and an ARP request for each silent
  * peer, and they listen for VRRP and CARP. None of this affects other hosts: a peer drops the empty
- * packet as too short, and an ARP probe has no sender address.
+ * packet as too short, and no ARP packet names a VIP as its sender.
  */
 #include "doctor.h"
 
 #include "common/clock.h"
 #include "conf/endpoint.h"
 #include "host/packet.h"
+#include "host/sender.h"
 
 #include <errno.h>
 #include <linux/errqueue.h>
@@ -254,18 +255,11 @@ static void open_listeners(struct session *session)
     session->doctor->scan.listened = fds[LISTENER_ARP] >= 0 && fds[LISTENER_VRRP_IPV4] >= 0;
 }
 
-/* Sends an ARP request from `sender`, or a probe if that is NULL. */
-static void send_arp(const struct session *session, const struct kernel_link *link,
-                     const struct conf_address *address, const struct conf_address *sender)
+static bool send_arp(const struct session *session, const struct kernel_link *link,
+                     const struct conf_address *address, enum sender_purpose purpose)
 {
-    struct frame frame;
-
-    if (link == NULL || !link->ethernet || !link->up || session->fds[LISTENER_ARP].fd < 0)
-        return;
-    frame_probe(link->mac, address, &frame);
-    if (sender != NULL)
-        frame_set_arp_sender(&frame, sender->bytes);
-    (void)packet_send(session->fds[LISTENER_ARP].fd, link->ifindex, &frame, 1);
+    return doctor_arp_send(session->doctor, session->fds[LISTENER_ARP].fd, link,
+                           (struct sender_probe){purpose, address, NULL});
 }
 
 /* Probes this node's IPv4 addresses, which no other host should have. */
@@ -278,8 +272,8 @@ static void probe_own_addresses(const struct session *session)
 
         if (address->address.family == AF_INET &&
             conf_node_has_address(&doctor->conf.nodes[doctor->self], &address->address))
-            send_arp(session, host_find_link(&doctor->host, address->ifindex), &address->address,
-                     NULL);
+            (void)send_arp(session, host_find_link(&doctor->host, address->ifindex),
+                           &address->address, SENDER_ANONYMOUS);
     }
 }
 
@@ -299,14 +293,7 @@ static void resolve_peers(struct session *session, bool is_first)
         if (peer->family != AF_INET || link == NULL || !link->ethernet || link->isolated ||
             !(is_first || probe->awaits_arp))
             continue;
-        for (size_t j = 0; j < host->address_count; j++)
-            if (host->addresses[j].ifindex == link->ifindex &&
-                local_find_route(&host->addresses[j].address, route, 1) != NULL &&
-                doctor_find_vip(session->doctor, &host->addresses[j].address) == NULL) {
-                send_arp(session, link, peer, &host->addresses[j].address);
-                probe->awaits_arp = true;
-                break;
-            }
+        probe->awaits_arp = send_arp(session, link, peer, SENDER_FOR_HOST);
     }
 }
 
@@ -325,8 +312,9 @@ static void probe_vips(struct session *session)
 
             if (address->family != AF_INET)
                 continue;
-            send_arp(session, host_find_link_named(&session->doctor->host, name), address, NULL);
-            count++;
+            (void)send_arp(session, host_find_link_named(&session->doctor->host, name), address,
+                           SENDER_FOR_VIP);
+            session->doctor->scan.probed[count++] = (uint16_t)(vip->address_first + j);
             if (conf->vip_count > 1)
                 break;
         }
@@ -466,18 +454,13 @@ static void detect_proxy(struct session *session)
     const struct conf_address *vip = doctor_proxy_choose(doctor);
     const struct local_route *route =
         vip != NULL ? local_find_route(vip, host->routes, host->route_count) : NULL;
-    const struct conf_address *own = NULL;
+    bool has_asked = false;
 
-    for (size_t i = 0; route != NULL && doctor->self >= 0 && i < host->address_count; i++)
-        if (local_find_route(&host->addresses[i].address, route, 1) != NULL &&
-            conf_node_has_address(&doctor->conf.nodes[doctor->self], &host->addresses[i].address))
-            own = &host->addresses[i].address;
-    if (own == NULL)
-        return;
-    for (unsigned i = 0; i < doctor->scan.unused.count; i++)
-        send_arp(session, host_find_link(host, route->ifindex), &doctor->scan.unused.addresses[i],
-                 own);
-    wait_until(session, clock_now_ms() + PROXY_REPLY_MS);
+    for (unsigned i = 0; route != NULL && i < doctor->scan.unused.count; i++)
+        has_asked |= send_arp(session, host_find_link(host, route->ifindex),
+                              &doctor->scan.unused.addresses[i], SENDER_FOR_HOST);
+    if (has_asked)
+        wait_until(session, clock_now_ms() + PROXY_REPLY_MS);
 }
 
 void doctor_scan_network(struct doctor *doctor)
@@ -504,6 +487,7 @@ void doctor_scan_network(struct doctor *doctor)
     }
     mark_absent_peers(&session);
     detect_proxy(&session);
+    doctor_arp_look_past_filter(doctor, session.fds[LISTENER_ARP].fd);
     for (unsigned i = 0; i < LISTENER_COUNT + session.probe_count; i++)
         if (session.fds[i].fd >= 0)
             (void)close(session.fds[i].fd);

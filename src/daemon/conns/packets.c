@@ -214,13 +214,16 @@ void probe_send_ping(int fd, const struct vip_link *link, struct vip_ref vip,
 void probe_send_arp(int fd, const struct vip_link *link, const struct transfer_host *to)
 {
     static const uint8_t none[4];
+    struct conf_address target = {.family = AF_INET, .prefix = 32};
     struct frame frame;
 
     if (memcmp(to->ipv4, none, sizeof(none)) == 0)
         return;
-    frame_arp_probe(link->host.mac, to->ipv4, &frame);
-    frame_set_destination(&frame, to->mac);
-    (void)packet_send(fd, link->device.ifindex, &frame, 1);
+    memcpy(target.bytes, to->ipv4, sizeof(to->ipv4));
+    const unsigned count = sender_build(
+        &link->sender, (struct sender_probe){SENDER_FOR_HOST, &target, to->mac}, &frame);
+
+    (void)packet_send(fd, link->device.ifindex, &frame, count);
 }
 
 static int classify(const uint8_t *frame, struct vip_ref vip, uint8_t family)
@@ -314,9 +317,9 @@ static void send_tickles(int fd, const struct flow *flow)
 void tickle_step(struct tickle *tickle, const struct vip_link *link, struct vip_ref vip,
                  uint64_t now_ns)
 {
+    const bool announces = tickle->round == 0 && tickle->next == 0 && link->device.ethernet;
     /* Closing a packet socket takes many milliseconds, so the sockets are closed last. */
-    const int fds[] = {open_raw(AF_INET), open_raw(AF_INET6),
-                       tickle->next == 0 && link->device.ethernet ? packet_open() : -1};
+    const int fds[] = {open_raw(AF_INET), open_raw(AF_INET6), announces ? packet_open() : -1};
 
     if (fds[2] >= 0)
         announce(fds[2], link, vip);

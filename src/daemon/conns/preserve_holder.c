@@ -18,8 +18,7 @@
 /* How long to wait for the next chunk of the connection list before forwarding stops. */
 #define CHUNK_WAIT_NS (2 * NS_PER_S)
 
-/* Every round sends an ARP probe. Pings are less frequent, because firewalls often rate-limit
- * them. */
+/* Firewalls limit pings, and switches limit ARP, so not every round sends a probe. */
 #define PROBE_EVERY_NS       (100 * NS_PER_MS)
 #define PING_EVERY_ROUNDS    3
 #define CONFIRM_EVERY_ROUNDS 10
@@ -313,6 +312,22 @@ static void count_probe(struct owner *owner, enum probe_kind kind)
         owner->misses[kind]++;
 }
 
+static bool is_overdue(const struct owner *owner, enum probe_kind kind)
+{
+    return owner->has_replied[kind] && owner->misses[kind] > 0;
+}
+
+/* ARP is needed where pings are dropped, and to learn quickly whether a missed probe was an
+ * accident. */
+static bool needs_arp(const struct owner *owner, bool pings)
+{
+    if (!owner->has_replied[PROBE_ARP])
+        return pings;
+    if (is_overdue(owner, PROBE_ARP))
+        return true;
+    return owner->has_replied[PROBE_PING] ? is_overdue(owner, PROBE_PING) : pings;
+}
+
 static void probe_owners(struct preserve_vip *state)
 {
     struct holder *holder = &state->holder;
@@ -329,7 +344,10 @@ static void probe_owners(struct preserve_vip *state)
         preserve_read_link(state) == 0)
         (void)abort_on_error(state, preserve_write_table(state));
     EACH_BIT (node, holder->forwards_to) {
-        count_probe(&holder->owners[node], PROBE_ARP);
+        const bool asks = needs_arp(&holder->owners[node], pings);
+
+        if (asks)
+            count_probe(&holder->owners[node], PROBE_ARP);
         if (pings)
             count_probe(&holder->owners[node], PROBE_PING);
         if (has_failed(&holder->owners[node])) {
@@ -337,7 +355,8 @@ static void probe_owners(struct preserve_vip *state)
             holder_drop(state, NODE_BIT(node));
             continue;
         }
-        probe_send_arp(state->probe_fd, &state->link, &holder->hosts[node]);
+        if (asks)
+            probe_send_arp(state->probe_fd, &state->link, &holder->hosts[node]);
         if (pings)
             probe_send_ping(state->probe_fd, &state->link, state->vip, &holder->hosts[node]);
         if (confirms)

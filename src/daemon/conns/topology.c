@@ -40,6 +40,7 @@ static void note_address(void *arg, struct nlmsghdr *answer)
     if (!is_here || (found.flags & IFA_F_TENTATIVE) != 0 ||
         conf_has_vip_address(search->vip.conf, address))
         return;
+    sender_add(&link->sender, search->vip.conf, &found);
     if (address->family == AF_INET && memcmp(link->host.ipv4, none, sizeof(none)) == 0)
         memcpy(link->host.ipv4, address->bytes, sizeof(link->host.ipv4));
     if (link->source.family == 0 && address->family == vip_ref_address(search->vip, 0)->family)
@@ -60,6 +61,7 @@ int vip_link_read(struct netlink *route, struct vip_ref vip, const char *name, s
     if (result < 0)
         return result;
     memcpy(ret->host.mac, ret->device.mac, sizeof(ret->host.mac));
+    memcpy(ret->sender.mac, ret->device.mac, sizeof(ret->sender.mac));
     return rtnetlink_dump_addresses(
         route, AF_UNSPEC, (struct netlink_visitor){note_address, &search, forget_addresses});
 }

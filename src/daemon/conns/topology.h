@@ -7,12 +7,14 @@
 #include "transfer.h"
 
 #include "host/kernel.h"
+#include "host/sender.h"
 
 #define HOST_ADDRESSES_MAX 128
 
 struct vip_link {
     struct kernel_link device;
     struct transfer_host host;
+    struct sender sender;
     struct conf_address source;           /* source address for pings, or zero */
     bool has_address[CONF_ADDRESSES_MAX]; /* which of the VIP's addresses are on the link */
     bool has_duplicate;                   /* one of them is also on another interface */

@@ -452,6 +452,7 @@ bool keeper_link_to_event(const struct keeper_link *link, const struct ipc_messa
     case IPC_FRAME:
         ret->frame.is_gateway = message->reason == IPC_FRAME_GATEWAY;
         ret->frame.is_router = message->reason == IPC_FRAME_ROUTER;
+        ret->frame.is_virtual = message->reason == IPC_FRAME_VIRTUAL;
         return frame_event(message, EVENT_FRAME, ret);
     case IPC_FOREIGN:
         ret->frame.here = message->reason == IPC_FOREIGN_ADDED ? FRAME_HERE : FRAME_HERE_GONE;
@@ -473,6 +474,7 @@ bool keeper_link_to_event(const struct keeper_link *link, const struct ipc_messa
         return frame_event(message, EVENT_FREED, ret);
     case IPC_MAC:
         ret->frame.bypassed_link = message->bypassed_link;
+        ret->frame.is_untested = message->reason == IPC_PORT_UNTESTED;
         return frame_event(message, EVENT_MAC, ret);
     case IPC_OTHER_MAC:
         return frame_event(message, EVENT_OTHER_MAC, ret);

@@ -41,11 +41,23 @@ static void send_preserve_order(struct engine *engine, const struct preserve_ord
 static void request_link_frame(struct keeper_link *keeper, uint16_t type,
                                const struct action *action)
 {
-    struct ipc_message message = {
-        .type = type, .vip = action->link.vip, .address = action->link.rank};
+    struct ipc_message message = {.type = type,
+                                  .vip = action->link.vip,
+                                  .address = action->link.rank,
+                                  .deadline_ns = action->link.since.ns};
 
     memcpy(message.mac, action->link.mac, sizeof message.mac);
     keeper_link_try_send(keeper, &message);
+}
+
+static void request_announcement(struct keeper_link *keeper, const struct action *action)
+{
+    const uint8_t vip = action->address.vip;
+
+    if (action->address.is_repeat)
+        keeper_link_try_send(keeper, &(struct ipc_message){.type = IPC_REPEAT, .vip = vip});
+    else
+        keeper_link_announce(keeper, vip, action->address.index);
 }
 
 /* The survey goes first, so that the result of the last round precedes the replies to this one. */
@@ -175,7 +187,7 @@ static HOT void execute_action(struct engine *engine, const struct action *actio
             keeper_link_remove(keeper, vip);
         break;
     case ACTION_ANNOUNCE:
-        keeper_link_announce(keeper, vip, action->address.index);
+        request_announcement(keeper, action);
         break;
     case ACTION_PRESERVE:
         send_preserve_order(engine, &action->preserve);

@@ -4,6 +4,8 @@
 #include "common/clock.h"
 #include "host/host.h"
 #include "host/packet.h"
+#include "host/resolver.h"
+#include "host/sender.h"
 
 #include "ipc/checker.h"
 #include "ipc/loop.h"
@@ -18,11 +20,23 @@
 /* Limit per loop iteration, so that a flood cannot starve other work. */
 #define READS_MAX 64
 
+/* How long after a unicast a frame is taken for its reply. */
+#define REPLY_NS (100 * NS_PER_MS)
+
+/* A switch may answer a broadcast from its cache, so each reply to one is followed by a unicast.
+ * Once a gateway has answered that, replies to broadcasts no longer count. */
+struct target {
+    struct resolver resolver;
+    uint64_t unicast_ns; /* when such a unicast was last sent */
+    bool answers_unicast;
+};
+
 struct prober {
     const struct conf *conf;
     int checker_fd;
     int send_fd;
     int listen_fds[2]; /* IPv4, IPv6; any interface */
+    struct target targets[CHECKS_MAX];
 };
 
 bool gateway_is_needed(const struct conf *conf)
@@ -34,11 +48,25 @@ bool gateway_is_needed(const struct conf *conf)
     return is_needed;
 }
 
-/* Sends one probe. Returns 0 or -errno. */
-static int probe(const struct prober *prober, const struct conf_address *address)
+/* Builds the probe. Nothing is known about the port here, so a gateway outside this host's networks
+ * is asked in both forms. Returns the number of frames. */
+static unsigned build_probes(const struct sender *sender, struct sender_probe probe,
+                             struct frame ret[static 2])
+{
+    const unsigned count = sender_build(sender, probe, &ret[0]);
+
+    if (sender_choose(sender, probe.purpose, probe.target) ==
+        sender_choose(sender, SENDER_PAST_FILTER, probe.target))
+        return count;
+    probe.purpose = SENDER_PAST_FILTER;
+    return count + sender_build(sender, probe, &ret[count]);
+}
+
+/* Probes the gateway at the MAC address `to`, or by broadcast. Returns 0 or -errno. */
+static int send_probe(const struct prober *prober, const struct conf_address *address,
+                      const uint8_t *to)
 {
     struct host host;
-    struct frame frame;
     int result = host_read(&host);
     const struct kernel_link *link =
         host_find_link(&host, local_find_interface(address, host.routes, host.route_count));
@@ -47,8 +75,13 @@ static int probe(const struct prober *prober, const struct conf_address *address
         log_error("cannot list this host's interfaces, addresses and routes: %s",
                   strerror(-result));
     } else if (link != NULL && link->ethernet) {
-        frame_probe(link->mac, address, &frame);
-        result = packet_send(prober->send_fd, link->ifindex, &frame, 1);
+        const struct sender sender = sender_of_link(prober->conf, &host, link);
+        struct frame frames[2];
+        const unsigned count =
+            build_probes(&sender, (struct sender_probe){SENDER_FOR_HOST, address, to}, frames);
+
+        result =
+            count > 0 ? packet_send(prober->send_fd, link->ifindex, frames, count) : -EADDRNOTAVAIL;
     } else {
         result = link == NULL ? -ENETUNREACH : -EAFNOSUPPORT;
     }
@@ -56,18 +89,55 @@ static int probe(const struct prober *prober, const struct conf_address *address
     return result;
 }
 
-/* True if a gateway check is configured for this address. */
-static bool is_gateway(const struct prober *prober, const struct conf_address *address)
+/* Returns the state for the address, or NULL unless a gateway check is configured for it. */
+static struct target *find_target(struct prober *prober, const struct conf_address *address)
 {
     struct conf_address gateway;
 
-    for (unsigned i = 0; i < prober->conf->check_count; i++)
-        if (conf_check_gateway(prober->conf, i, &gateway) && conf_address_equal(&gateway, address))
-            return true;
-    return false;
+    for (unsigned i = 0; i < prober->conf->check_count; i++) {
+        struct target *target = &prober->targets[i];
+
+        if (!conf_check_gateway(prober->conf, i, &gateway) ||
+            !conf_address_equal(&gateway, address))
+            continue;
+        if (!conf_address_equal(&target->resolver.address, address))
+            *target = (struct target){.resolver.address = *address};
+        return target;
+    }
+    return NULL;
 }
 
-static void read_requests(const struct prober *prober)
+/* Starts one run of a check. Returns 0 or -errno. */
+static int start_check(struct prober *prober, const struct conf_address *address)
+{
+    struct target *target = find_target(prober, address);
+
+    if (target == NULL)
+        return -EINVAL;
+    target->resolver.has_mac &= target->answers_unicast;
+    return send_probe(prober, address, resolver_next(&target->resolver));
+}
+
+/* Handles a received frame, and returns true if it passes a check. */
+static bool handle_frame(struct prober *prober, const struct frame_binding *binding)
+{
+    struct target *target = find_target(prober, &binding->address);
+
+    if (target == NULL)
+        return false;
+    const bool counts = resolver_note(&target->resolver, binding);
+
+    if (target->resolver.was_broadcast) {
+        target->answers_unicast &= !counts; /* another router may have taken over */
+        target->unicast_ns = clock_now_ns();
+        (void)send_probe(prober, &binding->address, resolver_next(&target->resolver));
+    } else if (binding->is_solicited && clock_now_ns() - target->unicast_ns < REPLY_NS) {
+        target->answers_unicast = true;
+    }
+    return counts;
+}
+
+static void read_requests(struct prober *prober)
 {
     for (int n = 0; n < READS_MAX; n++) {
         struct ipc_neighbour request;
@@ -75,14 +145,14 @@ static void read_requests(const struct prober *prober)
 
         if (ipc_receive(prober->checker_fd, IPC_GATEWAY, &request, sizeof(request)) < 0)
             return;
-        result = is_gateway(prober, &request.address) ? probe(prober, &request.address) : -EINVAL;
+        result = start_check(prober, &request.address);
         request.error = (int16_t)-result;
         if (result < 0)
             (void)ipc_send(prober->checker_fd, &request);
     }
 }
 
-static void read_replies(const struct prober *prober, int frames)
+static void read_replies(struct prober *prober, int frames)
 {
     uint8_t bytes[256];
 
@@ -94,7 +164,7 @@ static void read_replies(const struct prober *prober, int frames)
         if (length == -EAGAIN || (length < 0 && length != -EINTR && length != -ENETDOWN))
             return;
         if (length <= 0 || !frame_parse(bytes, (size_t)length, &binding) ||
-            !is_gateway(prober, &binding.address))
+            !handle_frame(prober, &binding))
             continue;
         answer.address = binding.address;
         memcpy(answer.mac, binding.mac, sizeof(answer.mac));
@@ -103,7 +173,7 @@ static void read_replies(const struct prober *prober, int frames)
 }
 
 /* Runs one loop iteration. Returns false once the parent has closed its socket. */
-static bool run_iteration(const struct prober *prober, const struct gateway_setup *setup)
+static bool run_iteration(struct prober *prober, const struct gateway_setup *setup)
 {
     struct loop loop;
 
@@ -128,7 +198,7 @@ static bool run_iteration(const struct prober *prober, const struct gateway_setu
 
 int gateway_main(const struct gateway_setup *setup)
 {
-    const struct prober prober = {
+    struct prober prober = {
         .conf = &setup->setup->conf,
         .checker_fd = setup->checker_fd,
         .send_fd = packet_open(),

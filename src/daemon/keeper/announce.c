@@ -2,7 +2,8 @@
 /*
  * announce: sends gratuitous ARP and neighbour advertisements, first by broadcast and then by
  * unicast to the default gateway. Each batch is sent only while this node may hold the VIP, because
- * a late one would override the next holder's announcement.
+ * a late one would override the next holder's announcement. Repeats and unicasts only guard against
+ * loss, so their ARP packets are omitted while the port has no room for them [SPEC R162].
  */
 #include "state.h"
 
@@ -60,6 +61,20 @@ static unsigned batch_end(struct keeper *keeper, unsigned vip, const struct inte
     return next;
 }
 
+/* Returns how many ARP packets to send for each address: the request and the reply, only the
+ * request, or none. */
+static unsigned count_arp(struct keeper *keeper, struct interface *interface,
+                          const struct sweep *sweep)
+{
+    if (!sweep->is_repeat && !sweep->to_gateway)
+        return 2;
+    if (sweep->is_repeat && sweep->to_gateway)
+        return 0;
+    if (port_has_room(keeper, interface, sweep->to_gateway ? PORT_ROUTINE_ROOM : 2))
+        return 2;
+    return port_has_room(keeper, interface, 1) ? 1 : 0;
+}
+
 /* Builds the frames for the next addresses, up to `end`. */
 static void fill_batch(struct keeper *keeper, unsigned vip, unsigned end, struct batch *batch)
 {
@@ -67,6 +82,7 @@ static void fill_batch(struct keeper *keeper, unsigned vip, unsigned end, struct
     const struct sweep *sweep = &keeper->vips[vip].announce;
     struct interface *interface =
         interfaces_of_address(keeper, vip, section->address_first + sweep->next);
+    const unsigned arp_count = count_arp(keeper, interface, sweep);
     bool is_router_known = false;
     bool router = false;
 
@@ -77,6 +93,8 @@ static void fill_batch(struct keeper *keeper, unsigned vip, unsigned end, struct
         const unsigned first = batch->count;
         struct gateway *gateway = &interface->gateways[address->family == AF_INET ? 0 : 1];
 
+        if (address->family == AF_INET && arp_count == 0)
+            continue;
         if (sweep->to_gateway) {
             neighbours_refresh_gateway(gateway, &keeper->netlink, address->family,
                                        interface->ifindex);
@@ -89,6 +107,8 @@ static void fill_batch(struct keeper *keeper, unsigned vip, unsigned end, struct
             is_router_known = true;
         }
         batch_add(batch, interface, address, router);
+        if (address->family == AF_INET)
+            batch->count = first + arp_count;
         for (unsigned i = first; sweep->to_gateway && i < batch->count; i++)
             frame_set_destination(&batch->frames[i], gateway->mac);
     }
@@ -112,7 +132,7 @@ static bool lacks_local_route(struct keeper *keeper, unsigned vip,
 }
 
 /* Returns 0, or -EAGAIN if the batch must be retried later. */
-static int send_batch(struct keeper *keeper, unsigned vip, const struct interface *interface,
+static int send_batch(struct keeper *keeper, unsigned vip, struct interface *interface,
                       unsigned end)
 {
     const char *name = keeper->conf.vips[vip].name;
@@ -127,8 +147,7 @@ static int send_batch(struct keeper *keeper, unsigned vip, const struct interfac
     fill_batch(keeper, vip, end, &batch);
     if (!vip_may_announce(&keeper->vips[vip], clock_now_ns()))
         return 0;
-    const int result =
-        packet_send(keeper->packet_fd, interface->ifindex, batch.frames, batch.count);
+    const int result = port_send(keeper, interface, batch.frames, batch.count);
     if (result < 0 && result != -EAGAIN)
         log_debug("vip %s: cannot announce on %s: %s", name, interface->name, strerror(-result));
     return result == -EAGAIN ? result : 0;
@@ -138,7 +157,7 @@ void announce_step(struct keeper *keeper, unsigned vip)
 {
     const struct conf_vip *section = &keeper->conf.vips[vip];
     struct sweep *sweep = &keeper->vips[vip].announce;
-    const struct interface *interface =
+    struct interface *interface =
         interfaces_of_address(keeper, vip, section->address_first + sweep->next);
     const unsigned end = batch_end(keeper, vip, interface);
 

@@ -65,6 +65,7 @@ static void run_timers(struct keeper *keeper)
     services_step(keeper);
     handover_step(keeper);
     copies_step(keeper);
+    link_frames_test_ports(keeper);
     if (now_ns >= keeper->stop_end_ns) {
         log_error("the engine did not stop within %u s",
                   (unsigned)((KEEPER_STOP_TIMEOUT_NS + services_stop_wait_ns(keeper)) / NS_PER_S));
@@ -108,6 +109,7 @@ static void watch_all(const struct keeper *keeper, struct loop *loop)
     loop_wake_at(loop, services_next_ns(keeper));
     loop_wake_at(loop, copies_next_ns(&keeper->copies));
     loop_wake_at(loop, handover_next_ns(keeper));
+    loop_wake_at(loop, link_frames_next_ns(keeper));
     if (settle_is_pending(keeper))
         loop_wake_at(loop, loop->now_ns + PENDING_WAIT_MS * NS_PER_MS);
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++) {

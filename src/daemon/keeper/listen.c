@@ -3,7 +3,7 @@
  * listen: detects other hosts that use a VIP's address. Each interface has a socket per family,
  * filtered for ARP packets and neighbour advertisements about its VIPs. The engine gets
  * rate-limited reports of the sender, never the frame itself. The ARP socket also receives the
- * probes that daemons send each other (probe.c), for both IPv4 and IPv6 VIPs.
+ * frames that daemons send each other (link_frames.c), for both IPv4 and IPv6 VIPs.
  */
 #include "state.h"
 
@@ -50,8 +50,6 @@ static void collect_addresses(const struct keeper *keeper, const struct interfac
             &keeper->interfaces[keeper->interface_of[entry->vip]] == interface)
             ret->words[ret->count++] = packet_address_tail(&entry->address);
     }
-    if (family == AF_INET && ret->count < CONF_ADDRESSES_MAX && carries_vip(keeper, interface))
-        ret->words[ret->count++] = 0; /* ARP probes have the sender address 0.0.0.0 */
 }
 
 /* Hashes the filters of both families. */
@@ -81,7 +79,7 @@ static void open_socket(struct keeper *keeper, struct interface *interface, unsi
     struct packet_wanted wanted;
 
     collect_addresses(keeper, interface, KEEPER_FAMILY(family), &wanted);
-    if (wanted.count == 0)
+    if (wanted.count == 0 && (KEEPER_FAMILY(family) != AF_INET || !carries_vip(keeper, interface)))
         return;
     const int fd = packet_listen(interface->ifindex, KEEPER_FAMILY(family), &wanted);
     interface->listen_fds[family] = fd < 0 ? -1 : fd;
@@ -172,22 +170,29 @@ static bool may_report(struct conflict_report slots[static LISTEN_SLOTS], const 
     return true;
 }
 
-/*
- * Returns the MAC address of the host that uses the VIP, or NULL to ignore the frame. A virtual MAC
- * address identifies no host, so the Ethernet source is used instead. Nodes send announcements and
- * probe replies from their own MAC address; one sent from the virtual address comes from
- * keepalived.
- */
+/* Does the frame name no host? A holder with a virtual MAC address sends its announcements, and its
+ * replies to anonymous probes, from its own. One sent from the virtual address is keepalived's. */
+static bool is_virtual(const struct conf_vip *section, const struct frame_binding *binding)
+{
+    return section->has_mac && memcmp(binding->mac, section->mac, FRAME_MAC_BYTES) == 0 &&
+           memcmp(binding->source, section->mac, FRAME_MAC_BYTES) == 0 &&
+           !binding->may_answer_probe;
+}
+
+/* Returns the MAC address of the host that uses the VIP, or NULL to ignore the frame. A frame that
+ * names no host counts only as the reply to a standby's probe. */
 static const uint8_t *find_host(struct keeper *keeper, const struct lookup_entry *entry,
                                 const struct frame_binding *binding)
 {
     const struct conf_vip *section = &keeper->conf.vips[entry->vip];
+    const bool is_awaited = binding->is_solicited && probe_is_pending(keeper, entry->vip) &&
+                            keeper->vips[entry->vip].phase == VIP_ABSENT;
 
-    if (!section->has_mac || memcmp(binding->mac, section->mac, FRAME_MAC_BYTES) != 0)
-        return binding->mac;
-    if (memcmp(binding->source, section->mac, FRAME_MAC_BYTES) == 0)
-        return binding->may_answer_probe ? binding->source : NULL;
-    return probe_virtual_mac(keeper, entry) ? NULL : binding->source;
+    if ((is_virtual(section, binding) && !is_awaited) || probe_confirm(keeper, entry, binding))
+        return NULL;
+    if (section->has_mac && memcmp(binding->mac, section->mac, FRAME_MAC_BYTES) == 0)
+        return binding->source;
+    return binding->mac;
 }
 
 static void handle_binding(struct keeper *keeper, struct interface *interface,
@@ -201,15 +206,20 @@ static void handle_binding(struct keeper *keeper, struct interface *interface,
         interfaces_of_vip(keeper, entry->vip) != interface)
         return;
     const uint8_t *mac = find_host(keeper, entry, binding);
-    if (mac == NULL || is_ignored_mac(keeper, mac) ||
-        !may_report(keeper->listen.conflicts[entry->vip], mac, entry->index))
+    if (mac == NULL || is_ignored_mac(keeper, mac))
+        return;
+    if (binding->is_solicited || binding->may_answer_probe)
+        probe_note_reply(keeper, entry->vip);
+    if (!may_report(keeper->listen.conflicts[entry->vip], mac, entry->index))
         return;
     message.vip = entry->vip;
     message.address = entry->index;
     if (entry->index == keeper->conf.vips[entry->vip].address_first &&
         keeper->probes.verified_address[entry->vip] != 0)
         message.address = keeper->probes.verified_address[entry->vip];
-    message.reason = (uint16_t)neighbours_classify(keeper, entry->vip, binding, mac);
+    message.reason = is_virtual(&keeper->conf.vips[entry->vip], binding)
+                         ? IPC_FRAME_VIRTUAL
+                         : (uint16_t)proxy_arp_classify(keeper, entry->vip, binding, mac);
     memcpy(message.mac, mac, sizeof(message.mac));
     if (message.reason != IPC_FRAME_GATEWAY)
         vip_note_conflict(&keeper->vips[entry->vip]);
@@ -234,7 +244,8 @@ static void read_frames(struct keeper *keeper, struct interface *interface, unsi
         }
         if (length > 0 && frame_parse_link(bytes, (size_t)length, &link)) {
             if (!is_ignored_mac(keeper, link.mac))
-                probe_handle_frame(keeper, interface, &link);
+                link_frames_handle(keeper, interface, &link);
+            listen_report_macs(keeper); /* the frame may have ended the test of the port */
         } else if (length > 0 && frame_parse(bytes, (size_t)length, &binding)) {
             handle_binding(keeper, interface, &binding);
         }
@@ -276,12 +287,16 @@ void listen_report_macs(struct keeper *keeper)
         if (interface->ifindex != 0 && interface->ethernet && (interface->mac[0] & 1) == 0) {
             memcpy(message.mac, interface->mac, FRAME_MAC_BYTES);
             message.bypassed_link = is_bypassed(keeper, interface) ? interface->ifindex : 0;
+            message.reason =
+                interface->port.test.result == SENDER_PORT_UNTESTED ? IPC_PORT_UNTESTED : 0;
         }
         if (keeper->conf.vips[vip].address_count == 0 ||
             (memcmp(message.mac, keeper->listen.reported_macs[vip], sizeof(message.mac)) == 0 &&
-             message.bypassed_link == keeper->listen.reported_links[vip]))
+             message.bypassed_link == keeper->listen.reported_links[vip] &&
+             message.reason == keeper->listen.reported_ports[vip]))
             continue;
         keeper->listen.reported_links[vip] = message.bypassed_link;
+        keeper->listen.reported_ports[vip] = message.reason;
         memcpy(keeper->listen.reported_macs[vip], message.mac, sizeof(message.mac));
         engine_link_send(keeper, &message);
     }
@@ -295,6 +310,7 @@ void listen_reconfigure(struct keeper *keeper)
         if (interface->listen_fingerprint != hash_filters(keeper, interface))
             listen_close_interface(interface);
     }
+    port_forget_addresses(keeper); /* one of them may have become a VIP */
     memset(keeper->listen.conflicts, 0, sizeof(keeper->listen.conflicts));
     memset(keeper->listen.reported_macs, 0xff,
            sizeof(keeper->listen.reported_macs)); /* forces a new report */

@@ -4,6 +4,7 @@
 
 #include "host/frame.h"
 #include "host/proxy.h"
+#include "host/resolver.h"
 #include "host/rtnetlink.h"
 #include "ipc/ipc.h"
 
@@ -25,18 +26,23 @@ struct neighbour {
 struct link_survey {
     uint64_t sent_ns;
     uint32_t named;         /* the IPv4 address that the engine asked for, or 0 */
-    bool has_named;         /* that host has replied */
+    uint32_t host;          /* the known host that was asked, or 0 */
+    bool has_named;         /* `named` has replied */
     enum reach_level level; /* the best host that has replied */
     uint32_t neighbour;     /* its IPv4 address, or 0 */
 };
 
 struct neighbours {
     struct link_survey survey;
+    struct resolver named; /* for survey.named */
+    unsigned survey_turn;  /* counts the hosts that surveys have tried */
+    uint64_t tried_ns;     /* when the last of them was tried */
     bool is_open;
     int fds[KEEPER_FAMILIES]; /* collect all ARP and neighbour advertisements; never polled */
     uint64_t read_ns;         /* when the sockets were last drained */
     uint64_t received_ns;     /* a frame arrived after this time; 0: none yet */
     uint64_t probed_ns;
+    unsigned unanswered; /* probes of neighbours_probe() since a frame arrived */
     unsigned count;
     struct neighbour hosts[NEIGHBOURS_MAX]; /* newest first */
 };
@@ -49,15 +55,17 @@ void neighbours_read(struct keeper *keeper, struct interface *interface);
 /* Remembers a host, unless it is a node or has the address of a VIP. */
 void neighbours_add(const struct keeper *keeper, struct interface *interface,
                     const struct frame_binding *host);
+void neighbours_forget(struct interface *interface, const uint8_t *mac);
 /* Probes silent hosts and forgets those that do not reply, because a failover would wait for them.
  * Call it only while this host is known to be receiving. */
 void neighbours_check(struct keeper *keeper, struct interface *interface);
 /* True if there is a gateway or another host to probe. */
 bool neighbours_exist(struct keeper *keeper, struct interface *interface);
-/* Tells the engine whether anything was received, and probes the neighbours [SPEC R75]. */
-void neighbours_probe(struct keeper *keeper, unsigned vip);
+/* Tells the engine whether anything was received, and probes some neighbours unless a frame has
+ * arrived since `since_ns` [SPEC R75]. */
+void neighbours_probe(struct keeper *keeper, unsigned vip, uint64_t since_ns);
 
-/* Tells the engine who replied to the last survey, and probes the neighbours and `named`. */
+/* Tells the engine who replied to the last survey, and probes some neighbours and `named`. */
 void neighbours_survey(struct keeper *keeper, unsigned vip, uint32_t named);
 
 /* The state of proxy ARP detection for one MAC address. */
@@ -75,6 +83,8 @@ struct gateway {
     struct conf_address address;
     uint64_t looked_up_ns; /* 0: never */
     uint8_t mac[FRAME_MAC_BYTES];
+    struct resolver resolver; /* what the keeper itself has seen */
+    uint64_t asked_ns;        /* by neighbours_resolve_gateway() */
     struct gateway_proxy proxy;
 };
 
@@ -82,7 +92,5 @@ struct gateway {
 void neighbours_refresh_gateway(struct gateway *gateway, struct netlink *netlink, uint8_t family,
                                 unsigned ifindex);
 
-/* Classifies the host `mac`, which claims a VIP's address in `binding`. May send probes that help
- * classify the gateway's next frame. */
-enum ipc_frame neighbours_classify(struct keeper *keeper, unsigned vip,
-                                   const struct frame_binding *binding, const uint8_t *mac);
+/* Asks the IPv4 gateway for its MAC address, unless that is known. */
+void neighbours_resolve_gateway(struct keeper *keeper, struct interface *interface);

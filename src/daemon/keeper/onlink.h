@@ -30,6 +30,7 @@ struct listen {
     struct conflict_report conflicts[VIPS_MAX][LISTEN_SLOTS];
     uint8_t reported_macs[VIPS_MAX][FRAME_MAC_BYTES]; /* interface MACs as last reported */
     uint32_t reported_links[VIPS_MAX];
+    uint16_t reported_ports[VIPS_MAX];
 };
 
 /* Opens any missing sockets on interfaces that are up. */
@@ -42,7 +43,7 @@ void listen_reconfigure(struct keeper *keeper);
 void listen_watch(const struct keeper *keeper, struct loop *loop);
 /* Reads received frames, and tells the engine which other hosts use a VIP. */
 void listen_read(struct keeper *keeper, const struct loop *loop);
-/* Reports changed MAC addresses of the VIPs' interfaces to the engine. */
+/* Reports changes of the VIPs' interfaces to the engine; see IPC_MAC. */
 void listen_report_macs(struct keeper *keeper);
 
 /* --- probe.c --- */
@@ -50,19 +51,15 @@ void listen_report_macs(struct keeper *keeper);
 /* How long after a probe a frame can still be its reply. */
 #define PROBE_REPLY_NS (500 * NS_PER_MS)
 
-/* Rate limit: counts the frames from other daemons that were accepted since `since_ns`. */
-struct link_budget {
-    uint64_t since_ns;
-    unsigned used;
-};
-
 struct probes {
-    struct link_budget budgets[VIPS_MAX];
     /* Index of the address that the engine asked to verify, if the VIP's first address was probed
      * in its place; otherwise 0. */
     uint16_t verified_address[VIPS_MAX];
-    uint64_t began_ns[VIPS_MAX];      /* time of the oldest outstanding probe */
-    uint64_t verify_end_ns[VIPS_MAX]; /* when the pending verification times out */
+    uint64_t began_ns[VIPS_MAX];            /* time of the oldest outstanding probe */
+    uint64_t reply_end_ns[VIPS_MAX];        /* when the newest probe times out */
+    bool is_unanswered[VIPS_MAX];           /* the last verification */
+    bool tries_second_form[VIPS_MAX];       /* the last verification did [SPEC R160] */
+    bool needs_unicast[CONF_ADDRESSES_MAX]; /* see probe_confirm() */
 };
 
 /* Starts probing all addresses of the VIP. */
@@ -72,21 +69,50 @@ void probe_start_one(struct keeper *keeper, unsigned vip, uint16_t index);
 /* Sends the next batch of probes. */
 void probe_step(struct keeper *keeper, unsigned vip);
 
-/* Repeats a verification probe by unicast to the virtual MAC address that replied, because a
- * network may pass the reply yet drop frames to that address. Returns false if no verification was
- * pending. */
-bool probe_virtual_mac(struct keeper *keeper, const struct lookup_entry *entry);
+/* Sends a link probe to `mac`, or to all hosts if that is zero. The daemon of the VIP's holder
+ * answers it, and so does its kernel [SPEC R74]. */
+void probe_link(struct keeper *keeper, unsigned vip, uint8_t rank, const uint8_t *mac);
 
-/* Broadcasts a link probe, an ARP frame that the daemon of the VIP's holder answers [SPEC R74]. */
-void probe_link(struct keeper *keeper, unsigned vip, uint8_t rank);
+/* True while a frame can be the reply to a probe for the VIP. */
+bool probe_is_pending(const struct keeper *keeper, unsigned vip);
+/*
+ * Repeats a probe by unicast if its first reply proves too little, and then returns true. A network
+ * may pass the reply from a virtual MAC address, yet drop frames to it. And a switch may answer an
+ * ordinary duplicate test from its cache, which would keep a free address from being claimed.
+ */
+bool probe_confirm(struct keeper *keeper, const struct lookup_entry *entry,
+                   const struct frame_binding *reply);
+/* Notes that some host has answered for the VIP. */
+void probe_note_reply(struct keeper *keeper, unsigned vip);
+
+/* --- link_frames.c --- */
+
+/* Rate limit: counts the frames from other daemons that were accepted since `since_ns`. */
+struct link_budget {
+    uint64_t since_ns;
+    unsigned used;
+};
+
+/* Sends `link` to `to`, or broadcasts it if `to` is NULL. */
+void link_frames_send(struct keeper *keeper, unsigned vip, struct frame_link link,
+                      const uint8_t *to);
 /* Replies to the link probe of `mac`, if this node may hold the VIP. */
-void probe_reply(struct keeper *keeper, unsigned vip, const uint8_t *mac);
+void link_frames_reply(struct keeper *keeper, unsigned vip, const uint8_t *mac);
 /* Broadcasts an echo request, which every node that has a VIP on this link answers. */
-void probe_echo(struct keeper *keeper, unsigned vip);
-
-/* Handles an ARP frame that another node's daemon has sent to this one. */
-void probe_handle_frame(struct keeper *keeper, struct interface *interface,
+void link_frames_echo(struct keeper *keeper, unsigned vip);
+/* Sends the echo requests that are due to test the ports [SPEC R161]. */
+void link_frames_test_ports(struct keeper *keeper);
+uint64_t link_frames_next_ns(const struct keeper *keeper);
+/* Handles a frame from another node's daemon. */
+void link_frames_handle(struct keeper *keeper, struct interface *interface,
                         const struct frame_link *link);
+
+/* --- proxy_arp.c --- */
+
+/* Classifies the host `mac`, which claims a VIP's address in `binding`. May send probes that help
+ * classify the gateway's next frame. */
+enum ipc_frame proxy_arp_classify(struct keeper *keeper, unsigned vip,
+                                  const struct frame_binding *binding, const uint8_t *mac);
 
 /* --- sibling.c --- */
 

@@ -56,6 +56,9 @@ static void handle_request(struct keeper *keeper, const struct ipc_message *mess
         else
             sweep_start_one(&vip->announce, message->address);
         break;
+    case IPC_REPEAT:
+        sweep_start_repeat(&vip->announce);
+        break;
     case IPC_PROBE:
         probe_start(keeper, message->vip);
         break;
@@ -66,16 +69,16 @@ static void handle_request(struct keeper *keeper, const struct ipc_message *mess
         pinger_send(keeper, message);
         break;
     case IPC_LINK_PROBE:
-        probe_link(keeper, message->vip, (uint8_t)message->address);
+        probe_link(keeper, message->vip, (uint8_t)message->address, message->mac);
         break;
     case IPC_LINK_REPLY:
-        probe_reply(keeper, message->vip, message->mac);
+        link_frames_reply(keeper, message->vip, message->mac);
         break;
     case IPC_PROBE_NEIGHBOURS:
-        neighbours_probe(keeper, message->vip);
+        neighbours_probe(keeper, message->vip, message->deadline_ns);
         break;
     case IPC_ECHO:
-        probe_echo(keeper, message->vip);
+        link_frames_echo(keeper, message->vip);
         break;
     case IPC_SURVEY:
         neighbours_survey(keeper, message->vip, message->neighbour);

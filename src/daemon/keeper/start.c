@@ -20,13 +20,18 @@
  *   address_order  computes the scope and position of an IPv4 address
  *   listen         detects other hosts that use a VIP
  *   overhear       forwards beacons that the firewall may drop
- *   probe          probes addresses, and the daemons of other nodes
+ *   probe          probes the addresses of VIPs
+ *   link_frames    exchanges frames with the daemons of other nodes
  *   pinger         verifies routed VIPs through the router
+ *   proxy_arp      tells a gateway that has a VIP from one that answers for other hosts
  *   neighbours     the gateway and other hosts on the link of a VIP
  *   sibling        other interfaces of this host on that link
  *   vrrp_watch     detects that keepalived releases an address
  *   virtual_mac    a follower: the MAC address that moves with a VIP
  *   mac_rules      the nftables tables for that MAC address
+ *   port           sends probes and announcements, within a budget
+ *   port_test      whether the switch port drops ARP from 0.0.0.0; pure
+ *   pace           counts the ARP packets of the last second; pure
  *   interfaces     the table of interfaces
  *   engine_link    sends messages to the engine
  *   monitor        the socket for netlink notifications

@@ -46,6 +46,7 @@ struct keeper {
     struct listen listen;
     struct overhear overhear;
     struct probes probes;
+    struct link_budget link_budgets[VIPS_MAX];
     struct route_metrics metrics;
     struct pinger pinger;
     struct siblings siblings;

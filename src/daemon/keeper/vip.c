@@ -241,11 +241,21 @@ void sweep_start_one(struct sweep *sweep, uint16_t index)
         sweep_begin(sweep, end, false);
     else if (sweep->end != 0)
         sweep_begin(sweep, sweep->end == end ? end : 0, false);
+    sweep->is_repeat = false;
+}
+
+void sweep_start_repeat(struct sweep *sweep)
+{
+    if (!sweep->active)
+        *sweep = (struct sweep){.active = true, .is_repeat = true};
 }
 
 void sweep_start_to_gateway(struct sweep *sweep)
 {
+    const bool is_repeat = sweep->is_repeat;
+
     sweep_begin(sweep, sweep->end, true);
+    sweep->is_repeat = is_repeat;
 }
 
 uint16_t sweep_end(const struct sweep *sweep, uint16_t address_count)

@@ -130,10 +130,17 @@ static const struct sock_filter target_code[] = {
     REQUIRE(BPF_W, (uint32_t)(SKF_AD_OFF + SKF_AD_PKTTYPE), PACKET_BROADCAST),
     BPF_STMT(BPF_LD | BPF_W | BPF_ABS, 38),
 };
+/* Accepts the daemons' link frames from any sender. This code comes last, because the load rejects
+ * a frame without padding. */
+static const struct sock_filter link_code[] = {
+    REQUIRE(BPF_H, FRAME_LINK_MAGIC_AT, FRAME_LINK_MAGIC),
+    BPF_STMT(BPF_RET | BPF_K, CAPTURE_BYTES),
+};
+#define LINK_CODE_LENGTH   (sizeof(link_code) / sizeof(link_code[0]))
 #define TARGET_CODE_LENGTH (sizeof(target_code) / sizeof(target_code[0]))
 #define HEAD_CODE_LENGTH   (sizeof(arp_code) / sizeof(arp_code[0]))
 _Static_assert(sizeof(arp_code) == sizeof(advertisement_code), "the same shape");
-#define CODE_MAX (HEAD_CODE_LENGTH + TARGET_CODE_LENGTH + 2 * CONF_ADDRESSES_MAX + 1)
+#define CODE_MAX (HEAD_CODE_LENGTH + TARGET_CODE_LENGTH + 2 * CONF_ADDRESSES_MAX + LINK_CODE_LENGTH)
 _Static_assert(CODE_MAX <= BPF_MAXINSNS, "a filter for every address");
 
 uint32_t packet_address_tail(const struct conf_address *address)
@@ -161,7 +168,12 @@ static int listen_for(unsigned ifindex, uint8_t family, bool by_target,
         code[program.len++] = compare;
         code[program.len++] = accept;
     }
-    code[program.len++] = wanted == NULL ? accept : refuse;
+    if (wanted != NULL && family == AF_INET && !by_target) {
+        memcpy(code + program.len, link_code, sizeof(link_code));
+        program.len += LINK_CODE_LENGTH;
+    } else {
+        code[program.len++] = wanted == NULL ? accept : refuse;
+    }
     return packet_open_filtered(SOCK_RAW, family == AF_INET ? ETH_P_ARP : ETH_P_IPV6, ifindex,
                                 program);
 }

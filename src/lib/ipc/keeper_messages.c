@@ -23,6 +23,7 @@ enum field {
     FIELD_NUMBER = 1U << 15,         /* `epoch` or an alias; the receiver checks the range */
     FIELD_PINGED = 1U << 16,         /* `reason` holds an enum ping_result */
     FIELD_REACH = 1U << 17,          /* `reason` holds an enum reach_level, `address` flags */
+    FIELD_UNTESTED = 1U << 18,       /* `reason` may be IPC_PORT_UNTESTED */
 };
 
 struct shape {
@@ -40,14 +41,15 @@ static const struct shape shapes[] = {
     {IPC_STOPPED, 0},
     {IPC_AWAKE, 0},
     {IPC_SWITCH, FIELD_ERROR},
-    {IPC_LINK_PROBE, FIELD_VIP | FIELD_RANK},
+    {IPC_LINK_PROBE, FIELD_VIP | FIELD_RANK | FIELD_MAC_OR_NONE},
     {IPC_LINK_REPLY, FIELD_VIP | FIELD_MAC},
-    {IPC_PROBE_NEIGHBOURS, FIELD_VIP},
+    {IPC_PROBE_NEIGHBOURS, FIELD_VIP | FIELD_DEADLINE},
     {IPC_PING, FIELD_VIP | FIELD_ADDRESS_OF_VIP | FIELD_NUMBER},
     {IPC_SOLE, FIELD_VIP},
     {IPC_SOLE_END, FIELD_VIP | FIELD_SEQUENCE},
     {IPC_ECHO, FIELD_VIP},
     {IPC_SURVEY, FIELD_VIP | FIELD_NUMBER},
+    {IPC_REPEAT, FIELD_VIP},
 
     {IPC_ADDED, FIELD_VIP | FIELD_ERROR | FIELD_SEQUENCE},
     {IPC_REMOVED, FIELD_VIP | FIELD_ERROR | FIELD_SEQUENCE},
@@ -55,7 +57,7 @@ static const struct shape shapes[] = {
     {IPC_FRAME, FIELD_VIP | FIELD_ADDRESS | FIELD_MAC | FIELD_FRAME},
     {IPC_STOP, 0},
     {IPC_LINK, FIELD_VIP | FIELD_LINK},
-    {IPC_MAC, FIELD_VIP | FIELD_MAC_OR_NONE | FIELD_NUMBER},
+    {IPC_MAC, FIELD_VIP | FIELD_MAC_OR_NONE | FIELD_NUMBER | FIELD_UNTESTED},
     {IPC_OTHER_MAC, FIELD_MAC},
     {IPC_SWITCHED, 0},
     {IPC_FOREIGN, FIELD_VIP | FIELD_FOREIGN},
@@ -100,7 +102,9 @@ static bool reason_is_valid(const struct ipc_message *message, unsigned fields)
     if (fields & FIELD_LINK)
         return message->reason >= IPC_LINK_DOWN && message->reason < IPC_LINK_COUNT;
     if (fields & FIELD_FRAME)
-        return message->reason >= IPC_FRAME_HOST && message->reason <= IPC_FRAME_ROUTER;
+        return message->reason >= IPC_FRAME_HOST && message->reason <= IPC_FRAME_VIRTUAL;
+    if (fields & FIELD_UNTESTED)
+        return message->reason <= IPC_PORT_UNTESTED;
     if (fields & FIELD_PINGED)
         return message->reason >= PING_VIP_REPLIED && message->reason <= PING_NODE_REPLIED;
     if (fields & FIELD_REACH)

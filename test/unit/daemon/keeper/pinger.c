@@ -123,7 +123,7 @@ static void test_a_standby_answers_an_echo_request_with_its_id(void **state)
     struct frame_link link;
 
     memcpy(cable.keeper->conf.nodes[0].name, "n1", sizeof("n1"));
-    probe_echo(cable.keeper, 1);
+    link_frames_echo(cable.keeper, 1);
     struct frame frame = next_frame(&cable);
     assert_true(frame_parse_link(frame.bytes, frame.length, &link));
     assert_int_equal(link.kind, FRAME_LINK_ECHO_REQUEST);
@@ -131,19 +131,19 @@ static void test_a_standby_answers_an_echo_request_with_its_id(void **state)
     assert_int_equal(bytes_get32(link.target), 0); /* so no kernel replies */
 
     memcpy(link.mac, far_mac, sizeof(far_mac));
-    probe_handle_frame(cable.keeper, cable.near, &link);
+    link_frames_handle(cable.keeper, cable.near, &link);
     expect_silence(cable.fixture);
     frame = next_frame(&cable);
     assert_memory_equal(frame.bytes, far_mac, sizeof(far_mac));
     assert_true(frame_parse_link(frame.bytes, frame.length, &link));
 
-    probe_handle_frame(cable.keeper, cable.near, &link);
+    link_frames_handle(cable.keeper, cable.near, &link);
     const struct ipc_message message = next_message(&cable, IPC_ECHOED);
     assert_int_equal(message.vip, 0); /* the first on the link */
     assert_int_equal(message.peer, name_id("n1"));
 
     link.vip = name_id("another cluster");
-    probe_handle_frame(cable.keeper, cable.near, &link);
+    link_frames_handle(cable.keeper, cable.near, &link);
     expect_silence(cable.fixture);
     unplug(&cable);
 }

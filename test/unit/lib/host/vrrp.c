@@ -118,7 +118,7 @@ static void test_arp_answers_name_a_mac_and_our_own_probe_names_nobody(void **st
     assert_memory_equal(frame.bytes + 38, wanted, sizeof(wanted));
     assert_true(frame_parse(frame.bytes, frame.length, &found));
     assert_memory_equal(found.address.bytes, nobody, sizeof(nobody));
-    frame_set_arp_sender(&frame, wanted);
+    frame_arp_request(mac, wanted, &frame);
     assert_true(frame_parse(frame.bytes, frame.length, &found));
     assert_memory_equal(found.address.bytes, wanted, sizeof(wanted));
     assert_memory_equal(found.mac, mac, sizeof(mac));

@@ -33,6 +33,7 @@ enum vip_due {
 struct sweep {
     bool active;
     bool to_gateway;        /* announcements: second pass, to the gateway only */
+    bool is_repeat;         /* announcements: a quick repeat of the last one */
     uint16_t next;          /* index among the VIP's addresses */
     uint16_t end;           /* index after the last address; 0: all addresses */
     uint64_t not_before_ns; /* resume time after a full transmit queue */
@@ -133,6 +134,8 @@ void sweep_start(struct sweep *sweep);
 /* Starts a sweep of one address. A running full sweep continues; sweeps of two different addresses
  * become a full one. */
 void sweep_start_one(struct sweep *sweep, uint16_t index);
+/* Starts a repeat of the last announcement, unless a sweep is running. */
+void sweep_start_repeat(struct sweep *sweep);
 /* Starts the second pass of an announcement, which is sent by unicast to the gateway. */
 void sweep_start_to_gateway(struct sweep *sweep);
 /* Returns the index after the sweep's last address. */

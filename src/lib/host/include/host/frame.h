@@ -43,12 +43,22 @@ void frame_solicitation(const uint8_t mac[static FRAME_MAC_BYTES], const uint8_t
 void frame_probe(const uint8_t mac[static FRAME_MAC_BYTES], const struct conf_address *address,
                  struct frame *ret);
 
+/* An ordinary ARP request or neighbour solicitation, as the kernel sends it. */
+struct frame_request {
+    const uint8_t *mac;
+    const struct conf_address *sender;
+    const struct conf_address *target;
+    const uint8_t *to;     /* the target's MAC address, or NULL to ask all hosts */
+    bool is_for_all_nodes; /* IPv6: the IP destination is ff02::1 */
+};
+
+void frame_request(const struct frame_request *request, struct frame *ret);
+
+bool frame_is_arp(const struct frame *frame);
+
 /* Makes the frame unicast. RFC 6085 allows that for multicast IPv6 packets too. */
 void frame_set_destination(struct frame *frame, const uint8_t mac[static FRAME_MAC_BYTES]);
 void frame_set_source(struct frame *frame, const uint8_t mac[static FRAME_MAC_BYTES]);
-
-/* Turns an ARP probe into an ordinary request from `address`. */
-void frame_set_arp_sender(struct frame *frame, const uint8_t address[static 4]);
 
 /* Builds a broadcast RARP request, as hypervisors do: hosts ignore it, but switches learn the port
  * of `mac`. The padding carries `tag` and the interface's `own` MAC address, at these offsets from
@@ -70,7 +80,8 @@ enum frame_link_kind {
 
 struct frame_link {
     enum frame_link_kind kind;
-    uint8_t rank;                 /* only for FRAME_LINK_PROBE */
+    uint8_t rank;                 /* of a probe; in an echo reply, 1 if the request had a sender */
+    uint8_t sender[4];            /* the node's own IPv4 address, or zero */
     uint32_t vip;                 /* name_id() of the VIP; in an echo, of the cluster */
     uint8_t mac[FRAME_MAC_BYTES]; /* the sender's MAC address */
     uint8_t target[4];            /* an IPv4 address of the VIP, or zero */
@@ -78,7 +89,11 @@ struct frame_link {
     uint8_t neighbour_mac[FRAME_MAC_BYTES];
 };
 
-/* Builds a broadcast ARP probe whose padding carries `link`. Other hosts ignore the padding. */
+/* The two bytes that mark such a message, and their offset in the frame. */
+#define FRAME_LINK_MAGIC    0x7667 /* "vg" */
+#define FRAME_LINK_MAGIC_AT 42
+
+/* Builds a broadcast ARP request whose padding carries `link`. Other hosts ignore the padding. */
 void frame_link(const struct frame_link *link, struct frame *ret);
 
 /* Parses a frame built by frame_link(). Returns false for other frames and unknown kinds. */
@@ -90,6 +105,7 @@ struct frame_binding {
     uint8_t mac[FRAME_MAC_BYTES];
     uint8_t source[FRAME_MAC_BYTES]; /* Ethernet source address */
     bool may_answer_probe;           /* addressed like a reply to a probe */
+    bool is_solicited;               /* a reply that was sent to this host alone */
     bool is_by_proxy;                /* IPv6: the override flag is clear [RFC 4861 7.2.8] */
 };
 

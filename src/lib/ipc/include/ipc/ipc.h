@@ -45,17 +45,20 @@ enum ipc_type {
     /* Accepts an ipc_reload (reply: IPC_SWITCHED), or refuses it with `error`. Later messages use
      * the accepted configuration. */
     IPC_SWITCH,
-    IPC_AWAKE,            /* the engine has seen IPC_LOST_DEADLINE */
-    IPC_LINK_PROBE,       /* send a link probe; `address` carries the rank [SPEC R74] */
-    IPC_LINK_REPLY,       /* reply to the link probe from `mac`, if the VIP is here */
-    IPC_PROBE_NEIGHBOURS, /* probe neighbours; replies: IPC_RECEIVED, IPC_NEIGHBOURS_PROBED */
-    IPC_PING,             /* verify a routed VIP that `node` holds; replies: IPC_PINGED */
+    IPC_AWAKE,      /* the engine has seen IPC_LOST_DEADLINE */
+    IPC_LINK_PROBE, /* probe `mac`, or all if zero; `address` is the rank [SPEC R74] */
+    IPC_LINK_REPLY, /* reply to the link probe from `mac`, if the VIP is here */
+    /* Probe neighbours, unless a frame has arrived since `deadline_ns`. Replies: IPC_RECEIVED,
+     * IPC_NEIGHBOURS_PROBED. */
+    IPC_PROBE_NEIGHBOURS,
+    IPC_PING, /* verify a routed VIP that `node` holds; replies: IPC_PINGED */
     /* No other node could take the VIP (available mode), so extend its deadline and kernel_lease by
      * SOLE_NS until it is removed [SPEC R48]. */
     IPC_SOLE,
     IPC_SOLE_END, /* end IPC_SOLE; reply: IPC_SHORTENED, if the VIP is still here */
     IPC_ECHO,     /* send an echo request on the VIP's link; replies: IPC_ECHOED [SPEC R41] */
     IPC_SURVEY,   /* probe the hosts on that link, and `neighbour`; reply: IPC_SURVEYED */
+    IPC_REPEAT,   /* repeat the last IPC_ANNOUNCE, if the port has room for that [SPEC R162] */
 
     /* Keeper to engine. */
     IPC_ADDED = 32, /* after an `error`, the keeper cleans up and sends IPC_REMOVED */
@@ -118,7 +121,11 @@ enum ipc_frame {
     IPC_FRAME_HOST = 1,
     IPC_FRAME_GATEWAY, /* the default gateway, perhaps using proxy ARP */
     IPC_FRAME_ROUTER,  /* the default gateway, which has the address itself */
+    IPC_FRAME_VIRTUAL, /* a reply from the VIP's virtual MAC address, which names no host */
 };
+
+/* The `reason` of IPC_MAC while no probe has been seen to pass the port; otherwise it is 0. */
+#define IPC_PORT_UNTESTED 1
 
 enum ipc_surveyed {
     IPC_SURVEYED_NAMED = 1U << 0,      /* the host that the request named has replied */

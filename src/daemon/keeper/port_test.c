@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: MIT
+#include "keeper/port_test.h"
+
+#include "common/clock.h"
+
+/* The wait after each unanswered attempt. The last one repeats. */
+static const uint16_t waits_ms[] = {125, 1000, 4000, 30000};
+
+#define LAST_WAIT (sizeof(waits_ms) / sizeof(waits_ms[0]) - 1)
+
+#define PROMPT_SPACING_NS (2 * NS_PER_S)
+
+bool port_test_attempt(struct port_test *test, uint64_t now_ns)
+{
+    test->awaits_ordinary = test->misses > 0 && test->result != SENDER_PORT_FILTERED;
+    test->next_ns = now_ns + waits_ms[test->misses] * NS_PER_MS;
+    test->misses += test->misses < LAST_WAIT;
+    return test->awaits_ordinary;
+}
+
+/* Mere loss may leave only the ordinary request answered. So an open port is first tested anew,
+ * and a filtered one goes on trying the anonymous form. */
+void port_test_note_reply(struct port_test *test, bool was_ordinary, uint64_t now_ns)
+{
+    if (!was_ordinary) {
+        test->result = SENDER_PORT_OPEN;
+        port_test_reassure(test);
+    } else if (test->awaits_ordinary) {
+        const bool was_open = test->result == SENDER_PORT_OPEN;
+
+        test->result = was_open ? SENDER_PORT_UNTESTED : SENDER_PORT_FILTERED;
+        test->misses = 1;
+        test->awaits_ordinary = false;
+        test->next_ns = now_ns + waits_ms[0] * NS_PER_MS;
+    }
+}
+
+void port_test_prompt(struct port_test *test, uint64_t at_ns)
+{
+    if (test->prompted_ns != 0)
+        at_ns = span_max(at_ns, test->prompted_ns + PROMPT_SPACING_NS);
+    if (test->result != SENDER_PORT_FILTERED && at_ns < test->next_ns)
+        test->next_ns = test->prompted_ns = at_ns;
+}
+
+void port_test_reassure(struct port_test *test)
+{
+    if (test->result != SENDER_PORT_OPEN)
+        return;
+    if (test->prompted_ns == test->next_ns)
+        test->prompted_ns = 0; /* that attempt is not made */
+    test->misses = 0;
+    test->awaits_ordinary = false;
+    test->next_ns = CLOCK_NEVER_NS;
+}

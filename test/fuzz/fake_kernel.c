@@ -436,14 +436,15 @@ static bool is_zero(const struct conf_address *address)
     return memcmp(address->bytes, zero, sizeof(zero)) == 0;
 }
 
-/* Announcements are only for addresses of the configuration, and only while they are there. */
+/* A frame speaks only for an address of the configuration, or for the host's own. */
 static void check_frame(const struct frame *frame)
 {
     struct frame_binding binding;
     MUST(frame->length >= 42 && frame->length <= FRAME_BYTES_MAX);
     if (!frame_parse(frame->bytes, frame->length, &binding) || is_zero(&binding.address))
         return; /* a question */
-    MUST(is_configured(&binding.address));
+    MUST(is_configured(&binding.address) ||
+         conf_address_equal(&binding.address, &FAKE_HOST_ADDRESS));
 }
 
 int packet_send(int fd, unsigned ifindex, struct frame *frames, unsigned count)
@@ -458,8 +459,7 @@ int packet_send(int fd, unsigned ifindex, struct frame *frames, unsigned count)
 
 int packet_listen(unsigned ifindex, uint8_t family, const struct packet_wanted *wanted)
 {
-    (void)family;
-    MUST(wanted == NULL || wanted->count > 0);
+    MUST(wanted == NULL || wanted->count > 0 || family == AF_INET); /* for link frames */
     const int fd = link_exists(ifindex) ? eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK) : -1;
     return fd < 0 ? -ENODEV : fd;
 }

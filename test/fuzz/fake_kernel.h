@@ -17,6 +17,9 @@
 #define FAKE_NEWS_MAX      64U
 #define FAKE_FRAME_BYTES   128U
 
+/* The only address of the host that is no VIP. */
+#define FAKE_HOST_ADDRESS ((struct conf_address){AF_INET, 24, {192, 168, 1, 1}})
+
 struct fake_address {
     struct conf_address address;
     unsigned ifindex;

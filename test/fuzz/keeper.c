@@ -107,7 +107,7 @@ static void meddle(struct lab *lab)
     if (index < lab->keeper.conf.address_count)
         address.address = lab->keeper.conf.addresses[index];
     else
-        address.address = (struct conf_address){AF_INET, 24, {192, 168, 1, 1}};
+        address.address = FAKE_HOST_ADDRESS;
     switch (bits >> 3 & 3U) {
     case 0:
         fake_kernel_delete(kernel, &address.address, address.ifindex);

@@ -149,7 +149,8 @@ static void handle_offer(struct preserve_vip *state, uint8_t node, const struct 
     if (state->former.preserves && state->former.phase == FORMER_LISTING)
         return;
     memcpy(&host, offer->body, sizeof(host));
-    if (node != holder->offer_node || offer->serial != holder->offer_serial) {
+    const bool is_new = node != holder->offer_node || offer->serial != holder->offer_serial;
+    if (is_new) {
         holder->offer_result = prepare_forwarding(state, node, &host);
         holder->offer_node = node;
         holder->offer_serial = offer->serial;
@@ -160,7 +161,8 @@ static void handle_offer(struct preserve_vip *state, uint8_t node, const struct 
         probe_send_foreign(state->probe_fd, &state->link, state->vip,
                            (struct probe_path){&host, offer->total});
         probe_send_ping(state->probe_fd, &state->link, state->vip, &host);
-        probe_send_arp(state->probe_fd, &state->link, &host);
+        if (is_new)
+            probe_send_arp(state->probe_fd, &state->link, &host);
     }
     preserve_send(state, node,
                   (struct message){.type = MESSAGE_READY,

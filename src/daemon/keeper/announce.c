@@ -15,7 +15,7 @@
 #include <string.h>
 #include <sys/socket.h>
 
-/* Addresses per batch; each IPv4 address needs two frames. */
+/* Addresses per batch; an address needs up to two frames. */
 #define BATCH_ADDRESSES 16U
 _Static_assert(2 * BATCH_ADDRESSES <= PACKET_FRAMES_MAX, "a batch is sent at once");
 
@@ -42,6 +42,11 @@ static void batch_add(struct batch *batch, const struct interface *interface,
         frame_arp_request(mac, address->bytes, &batch->frames[batch->count++]);
         frame_arp_reply(mac, address->bytes, &batch->frames[batch->count++]);
     } else {
+        /* Port security drops that last frame, and RARP. Switches then learn the virtual MAC
+         * address from this solicitation, which no other host answers. */
+        if (batch->virtual_mac != NULL && interface->port.test.result != SENDER_PORT_OPEN)
+            frame_request(&(struct frame_request){.mac = mac, .sender = address, .target = address},
+                          &batch->frames[batch->count++]);
         frame_advertisement(mac, address->bytes, router, &batch->frames[batch->count++]);
     }
     frame_set_source(&batch->frames[batch->count - 1], interface->mac);
@@ -151,6 +156,27 @@ static int send_batch(struct keeper *keeper, unsigned vip, struct interface *int
     if (result < 0 && result != -EAGAIN)
         log_debug("vip %s: cannot announce on %s: %s", name, interface->name, strerror(-result));
     return result == -EAGAIN ? result : 0;
+}
+
+void announce_start(struct vip *vip, uint16_t index)
+{
+    vip->is_unprobed = false;
+    if (index == ALL_ADDRESSES) {
+        vip->is_contradicted = false;
+        sweep_start(&vip->announce);
+    } else {
+        sweep_start_one(&vip->announce, index);
+    }
+}
+
+/* If another host has had the last word, the clients depend on this repeat. */
+void announce_repeat(struct vip *vip)
+{
+    if (vip->is_contradicted)
+        sweep_start(&vip->announce);
+    else
+        sweep_start_repeat(&vip->announce);
+    vip->is_contradicted = false;
 }
 
 void announce_step(struct keeper *keeper, unsigned vip)

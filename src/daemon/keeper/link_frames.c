@@ -56,26 +56,10 @@ void link_frames_send(struct keeper *keeper, unsigned vip, struct frame_link lin
     send_in(keeper, vip, link, (struct envelope){SENDER_FOR_VIP, to});
 }
 
-/* Adds a copy in the ordinary form, if this host has an address for that. */
-static void send_copy(struct keeper *keeper, unsigned vip, struct frame_link link,
-                      const uint8_t *to)
-{
-    if (port_sender(keeper, interfaces_of_vip(keeper, vip))->ipv4_count > 0)
-        send_in(keeper, vip, link, (struct envelope){SENDER_PAST_FILTER, to});
-}
-
-static void send_reply(struct keeper *keeper, unsigned vip, struct frame_link link,
-                       const uint8_t *to)
-{
-    link_frames_send(keeper, vip, link, to);
-    if (interfaces_of_vip(keeper, vip)->port.test.result == SENDER_PORT_UNTESTED)
-        send_copy(keeper, vip, link, to);
-}
-
 void link_frames_reply(struct keeper *keeper, unsigned vip, const uint8_t *mac)
 {
     if (vip_may_announce(&keeper->vips[vip], clock_now_ns()))
-        send_reply(keeper, vip, (struct frame_link){.kind = FRAME_LINK_REPLY}, mac);
+        link_frames_send(keeper, vip, (struct frame_link){.kind = FRAME_LINK_REPLY}, mac);
 }
 
 /* Reads the neighbours' frames too, which echoes would otherwise crowd out. */
@@ -91,8 +75,8 @@ void link_frames_echo(struct keeper *keeper, unsigned vip)
 static uint64_t next_test_ns(const struct keeper *keeper, unsigned vip)
 {
     const struct interface *interface = &keeper->interfaces[keeper->interface_of[vip]];
-    const bool can_test =
-        keeper->conf.vips[vip].address_count > 0 && interface->up && interface->listen_fds[0] >= 0;
+    const bool can_test = port_may_have_peer(keeper) && keeper->conf.vips[vip].address_count > 0 &&
+                          interface->up && interface->listen_fds[0] >= 0;
 
     return can_test ? interface->port.test.next_ns : CLOCK_NEVER_NS;
 }
@@ -112,8 +96,9 @@ void link_frames_test_ports(struct keeper *keeper)
             continue;
         }
         send_in(keeper, vip, echo, (struct envelope){SENDER_ANONYMOUS, NULL});
-        if (port_test_attempt(&interface->port.test, now_ns))
-            send_copy(keeper, vip, echo, NULL);
+        if (port_test_attempt(&interface->port.test, now_ns) &&
+            port_sender(keeper, interface)->ipv4_count > 0)
+            send_in(keeper, vip, echo, (struct envelope){SENDER_PAST_FILTER, NULL});
     }
 }
 
@@ -139,7 +124,7 @@ static void reply_to_echo(struct keeper *keeper, unsigned vip, const struct fram
     if (is_ordinary)
         send_in(keeper, vip, link, (struct envelope){SENDER_PAST_FILTER, request->mac});
     else
-        send_reply(keeper, vip, link, request->mac);
+        link_frames_send(keeper, vip, link, request->mac);
     if (is_ordinary || test->result == SENDER_PORT_UNTESTED)
         port_test_prompt(test, clock_now_ns());
 }
@@ -190,7 +175,7 @@ static void share_neighbour(struct keeper *keeper, unsigned vip, const uint8_t *
     if (interface->neighbours.count > 0 && host->misses == 0) {
         memcpy(link.neighbour, host->binding.address.bytes, sizeof(link.neighbour));
         memcpy(link.neighbour_mac, host->binding.mac, FRAME_MAC_BYTES);
-        send_reply(keeper, vip, link, to);
+        link_frames_send(keeper, vip, link, to);
     }
     neighbours_check(keeper, interface);
 }

@@ -83,6 +83,8 @@ static void open_socket(struct keeper *keeper, struct interface *interface, unsi
         return;
     const int fd = packet_listen(interface->ifindex, KEEPER_FAMILY(family), &wanted);
     interface->listen_fds[family] = fd < 0 ? -1 : fd;
+    if (interface->listen_ifindex != interface->ifindex)
+        port_note_start(keeper, interface);
     interface->listen_ifindex = interface->ifindex;
     /* Replies to earlier probes were missed while the socket was closed. */
     memset(keeper->probes.began_ns, 0, sizeof(keeper->probes.began_ns));
@@ -208,6 +210,7 @@ static void handle_binding(struct keeper *keeper, struct interface *interface,
     const uint8_t *mac = find_host(keeper, entry, binding);
     if (mac == NULL || is_ignored_mac(keeper, mac))
         return;
+    keeper->vips[entry->vip].is_contradicted = true;
     if (binding->is_solicited || binding->may_answer_probe)
         probe_note_reply(keeper, entry->vip);
     if (!may_report(keeper->listen.conflicts[entry->vip], mac, entry->index))

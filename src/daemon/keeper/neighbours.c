@@ -92,7 +92,6 @@ void neighbours_open(struct interface *interface)
 
     if (neighbours->is_open || interface->listen_fds[0] < 0)
         return;
-    port_note_start(interface);
     neighbours->is_open = true;
     neighbours->read_ns = clock_now_ns();
     for (unsigned family = 0; family < KEEPER_FAMILIES; family++) {

@@ -8,9 +8,14 @@
 #include "host/kernel.h"
 #include "ipc/loop.h"
 #include "keeper/lookup.h"
+#include "keeper/vip.h"
 
 /* --- announce.c --- */
 
+/* Starts an announcement of one address, or of ALL_ADDRESSES. */
+void announce_start(struct vip *vip, uint16_t index);
+/* Starts a quick repeat of the last announcement. */
+void announce_repeat(struct vip *vip);
 /* Sends the next batch of announcements. */
 void announce_step(struct keeper *keeper, unsigned vip);
 

@@ -12,7 +12,7 @@
 #define BUDGET_PACKETS 13U
 
 /* An estimate of the kernel's own requests and replies as the nodes meet. */
-#define START_PACKETS 2U
+#define START_PACKETS 3U
 
 struct address_search {
     const struct conf *conf;
@@ -52,9 +52,15 @@ void port_forget_addresses(struct keeper *keeper)
         keeper->interfaces[i].port.sender_ifindex = 0;
 }
 
-void port_note_start(struct interface *interface)
+bool port_may_have_peer(const struct keeper *keeper)
 {
-    pace_add(&interface->port.pace, clock_now_ns(), START_PACKETS);
+    return keeper->conf.node_count > 1 || keeper->conf.is_open;
+}
+
+void port_note_start(const struct keeper *keeper, struct interface *interface)
+{
+    if (port_may_have_peer(keeper))
+        pace_add(&interface->port.pace, clock_now_ns(), START_PACKETS);
 }
 
 int port_send(const struct keeper *keeper, struct interface *interface, struct frame *frames,

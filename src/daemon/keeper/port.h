@@ -24,8 +24,11 @@ const struct sender *port_sender(struct keeper *keeper, struct interface *interf
 /* Notes that the host's own addresses have changed on some interface. */
 void port_forget_addresses(struct keeper *keeper);
 
+/* False for the only node of a closed cluster. */
+bool port_may_have_peer(const struct keeper *keeper);
+
 /* Notes that the daemon begins to use the interface, so that the kernel will resolve its peers. */
-void port_note_start(struct interface *interface);
+void port_note_start(const struct keeper *keeper, struct interface *interface);
 
 /* Sends frames, and counts the ARP packets among them. Returns like packet_send(). */
 int port_send(const struct keeper *keeper, struct interface *interface, struct frame *frames,

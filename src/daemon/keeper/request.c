@@ -50,14 +50,10 @@ static void handle_request(struct keeper *keeper, const struct ipc_message *mess
         holding_set_sole(keeper, message);
         break;
     case IPC_ANNOUNCE:
-        vip->is_unprobed = false;
-        if (message->address == ALL_ADDRESSES)
-            sweep_start(&vip->announce);
-        else
-            sweep_start_one(&vip->announce, message->address);
+        announce_start(vip, message->address);
         break;
     case IPC_REPEAT:
-        sweep_start_repeat(&vip->announce);
+        announce_repeat(vip);
         break;
     case IPC_PROBE:
         probe_start(keeper, message->vip);

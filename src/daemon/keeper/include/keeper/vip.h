@@ -56,6 +56,7 @@ struct vip {
     bool must_renew;            /* the lifetime is outdated: renew at once */
     bool loss_unreported;       /* VIP_LEAVING: send IPC_LOST once the removal succeeds */
     bool is_unprobed;           /* has a new address, and no IPC_ANNOUNCE has come since */
+    bool is_contradicted;       /* another host has used an address since the last announcement */
     bool check_order;           /* the host's addresses may have changed */
     struct {
         uint64_t renewed_ns;

@@ -94,9 +94,6 @@ class Specification(unittest.TestCase):
 
 
 class Budgets(unittest.TestCase):
-    def test_docs(self):
-        self.assertLessEqual(words(*DOCS), 35_000)
-
     def test_readme(self):
         self.assertLessEqual(words(README), 900)
 

@@ -15,6 +15,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).parent))
 
 from lab import cluster as lab_cluster  # noqa: E402
 from lab import again, earlier, netns, paths, safety, stalls, web  # noqa: E402
+from lab.profiles import names as profile_names  # noqa: E402
 
 pytest_plugins = ("lab.doctor", "lab.hooks", "lab.members", "lab.mock_pools")
 
@@ -42,6 +43,20 @@ def reset_environment():
             del os.environ[name]
     os.unsetenv("COLUMNS")  # pytest loads readline, which sets it behind the back of os.environ
     os.umask(0o022)
+
+
+def pytest_addoption(parser):
+    parser.addoption("--network", default=os.environ.get("VG_NETWORK", "plain"),
+                     metavar="NAME[+NAME]",
+                     help="the network of each cluster whose test names none (also VG_NETWORK): "
+                          + ", ".join(profile_names.PROFILES))
+
+
+def pytest_configure(config):
+    try:
+        profile_names.parse(config.getoption("--network"))
+    except ValueError as error:
+        raise pytest.UsageError(error) from error
 
 
 def pytest_runtest_setup(item):
@@ -162,21 +177,30 @@ def pytest_runtest_makereport(item, call):
 @pytest.fixture
 def make_cluster(request):
     """Makes clusters (see lab.cluster.Cluster), and takes each away at the end of the test. The
-    logs of a failed test are printed before they go. Long tests run at 100 ms."""
+    logs of a failed test are printed before they go. Long tests run at 100 ms. Harm that a profile
+    of the network has seen fails the test."""
     made = []
 
     def make(*arguments, **changes):
         stretch = 1 if "interval" in changes or is_long(request.node) else STRETCH
         changes.setdefault("interval", f"{100 * stretch}ms")
+        changes.setdefault("profiles", profile_names.parse(request.config.getoption("--network")))
+        for profile in changes["profiles"]:
+            if reason := profile.missing():
+                pytest.skip(reason)
         made.append(lab_cluster.Cluster(*arguments, **changes))
         made[-1].stretch = stretch
         return made[-1]
 
     yield make
-    for one in reversed(made):
-        if getattr(request.node, "has_failed", False):
-            print(one.report())
-        one.close()
+    with contextlib.ExitStack() as cleanup:
+        for one in made:
+            cleanup.callback(one.close)
+        harm = [text for one in made for text in one.net.harm()]
+        if harm or getattr(request.node, "has_failed", False):
+            for one in made:
+                print(one.report())
+    safety.require(not harm, "\n".join(harm))
 
 
 @pytest.fixture

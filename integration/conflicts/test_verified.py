@@ -1,17 +1,14 @@
 # SPDX-License-Identifier: MIT
 """Is the VIP where its holder says that it is? Standbys ask the wire."""
-import ipaddress
 import json
 
 import pytest
 
 from lab import frames, network, timing
+from lab.profiles import port_security
 
 VIP = "10.77.0.100"
 VIP6 = "fd77::100"
-# Neighbour advertisements with that target, as bytes: nft learnt the name `taddr` after Debian 12.
-VIP6_BYTES = int(ipaddress.ip_address(VIP6))
-ADVERTISES_VIP6 = f"icmpv6 type nd-neighbor-advert @th,64,128 0x{VIP6_BYTES:032x}"
 
 
 def wait_verified(cluster, asked, verified, unverified=(), timeout=40):
@@ -20,17 +17,6 @@ def wait_verified(cluster, asked, verified, unverified=(), timeout=40):
         return (set(vip.get("verified_by", [])) == set(verified) and
                 set(vip.get("unverified_by", [])) == set(unverified))
     cluster.wait_until(told, f"{asked}: verified by {verified}, not by {unverified}", timeout)
-
-
-def swallow(cluster, name):
-    """Port security, as an OpenStack port has it: what speaks for an address that the port was not
-    given is dropped where it leaves, ARP, neighbour advertisements and IP alike."""
-    cluster.net.rules += [
-        f'iifname "{name}" arp saddr ip {VIP} drop',
-        f'iifname "{name}" ip saddr {VIP} drop',
-        f'iifname "{name}" ip6 saddr {VIP6} drop',
-        f'iifname "{name}" {ADVERTISES_VIP6} drop']
-    cluster.net.apply()
 
 
 def events(cluster, name):
@@ -54,9 +40,8 @@ def test_every_standby_verifies_the_holder_and_every_node_knows(make_cluster, ad
 @pytest.mark.parametrize("address", [VIP, VIP6])
 @timing.sensitive()
 def test_an_address_that_the_network_swallows_is_critical_on_every_node(make_cluster, address):
-    cluster = make_cluster(3, vip={"web": {"address": [address]}})
-    for name in ("n1", "n2", "n3"):
-        swallow(cluster, name)
+    ports = port_security.PortSecurity(forbidden=[address])
+    cluster = make_cluster(3, profiles=[ports], vip={"web": {"address": [address]}})
     cluster.start()
     cluster.settle("n1", address)
     for name in ("n1", "n2", "n3"):
@@ -69,7 +54,7 @@ def test_an_address_that_the_network_swallows_is_critical_on_every_node(make_clu
         assert "allowed-address-pairs" in status.stdout and "source/destination" in status.stdout
     assert [(one["to"], one["node"]) for one in events(cluster, "n2")] == [("unverified", "n1")]
     assert cluster.holders(address) == {"n1"}  # nothing is decided by it
-    cluster.net.heal()
+    ports.forbid([])
     for name in ("n1", "n2", "n3"):
         wait_verified(cluster, name, {"n2", "n3"})
         assert cluster[name].tool("status").returncode == 0
@@ -77,9 +62,8 @@ def test_an_address_that_the_network_swallows_is_critical_on_every_node(make_clu
 
 
 def test_one_of_two_addresses_that_is_swallowed_is_found(make_cluster):
-    cluster = make_cluster(2, vip={"web": {"address": [VIP, VIP6]}})
-    cluster.net.rules.append(f'iifname "n1" {ADVERTISES_VIP6} drop')
-    cluster.net.apply()
+    cluster = make_cluster(2, profiles=[port_security.PortSecurity(["n1"], forbidden=[VIP6])],
+                           vip={"web": {"address": [VIP, VIP6]}})
     cluster.start()
     cluster.settle("n1")
     wait_verified(cluster, "n1", (), {"n2"}, timeout=60)

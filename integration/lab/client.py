@@ -35,12 +35,12 @@ class Services:
 
 
 class Client:
-    """Runs vg-ping from the client's host until stop(), which returns what it saw."""
+    """Runs vg-ping from the client's host or `ns` until stop(), which returns what it saw."""
 
-    def __init__(self, net, address, seconds=600, per_ms=1):
-        host = net.hosts[network.CLIENT]
+    def __init__(self, net, address, seconds=600, per_ms=1, ns=None):
+        ns = ns or net.hosts[network.CLIENT].ns
         self.process = subprocess.Popen(
-            host.ns.command(paths.tool("vg-ping"), address, str(PORT), str(seconds), str(per_ms)),
+            ns.command(paths.tool("vg-ping"), address, str(PORT), str(seconds), str(per_ms)),
             text=True, stdout=subprocess.PIPE, start_new_session=True)
 
     def stop(self):

@@ -48,11 +48,11 @@ def is_settled(view, holder, running):
 class Cluster:
     """Nodes n1..nN with the same file. Nothing runs before start()."""
 
-    def __init__(self, nodes=3, services=False, **changes):
+    def __init__(self, nodes=3, services=False, profiles=(), **changes):
         self.directory = pathlib.Path(tempfile.mkdtemp(prefix="vg-lab-"))
         self.closers = [lambda: shutil.rmtree(self.directory, ignore_errors=True)]
         try:
-            self.net = network.Network(nodes)
+            self.net = network.Network(nodes, profiles=profiles)
             self.closers.append(self.net.close)
             self.watch = watch.Watch(self.net)
             self.closers.append(self.watch.close)
@@ -71,6 +71,7 @@ class Cluster:
 
     def add_node(self, name, host=None):
         node = daemon.Vipgossip(host or self.net.hosts[name], self.directory / name)
+        node.allow_vips = lambda vips: self.net.allow(node.host.name, vips)
         node.write_key(self.key)
         node.write_config(self.config)
         self.nodes[name] = node
@@ -97,8 +98,8 @@ class Cluster:
             except Exception as error:  # the rest has to go all the same
                 print(f"cluster: closing: {error}")
 
-    def client(self, address=VIP):
-        one = client.Client(self.net, address)
+    def client(self, address=VIP, ns=None):
+        one = client.Client(self.net, address, ns=ns)
         self.closers.append(one.close)
         return one
 

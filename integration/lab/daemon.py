@@ -103,6 +103,7 @@ class Vipgossip(Daemon):
         self.socket = self.directory / "control.sock"
         self.state = self.directory / "state"
         self.programs = paths.BUILD  # where vipgossipd and vipgossip are
+        self.allow_vips = lambda _vips: None  # on the host's switch port
 
     def write_key(self, text):
         self.key.touch(mode=0o600)
@@ -114,6 +115,7 @@ class Vipgossip(Daemon):
         own = {"key_file": str(self.key), "control_socket": str(self.socket),
                "state_dir": str(self.state)}
         self.file.write_text(config.text(config.merge(data, own)))
+        self.allow_vips(data.get("vip", {}))
         again.note_timers(data)
 
     def command(self):

@@ -15,6 +15,7 @@ OLDEST = "04a0ba4bde30f3d9effdd3dbc3513e0ebc5aef17"  # the oldest release that i
 V1_0 = "b1648183c2ce189b2993d4fc75f2cc4db3a901be"
 V1_1 = "4bc9ba3e9959c66e786728fdf939be94b2691d52"
 V1_2 = "1670e8b307ea229cefe2a611f15dd5bcbff29382"  # the last release without pause_tolerance
+V1_3 = "fb901ba5de429f2329d6806d6c905e3e851c595f"  # the last that probes only from 0.0.0.0 and ::
 PROGRAMS = ("vipgossipd", "vipgossip", "libexec/vipgossip-engine", "libexec/vipgossip-checker")
 BUILD_SECONDS = 600
 

@@ -7,7 +7,8 @@
              client     10.77.0.200, fd77::200
 
 Loss and cuts are nftables rules on the bridge: netem is missing from many kernels, and carrier
-stays up as it does behind a switch.
+stays up as it does behind a switch. The bridge passes every frame, unless the network has profiles
+(lab/profiles).
 """
 import contextlib
 import itertools
@@ -69,17 +70,25 @@ def plug(switch, spaces):
 class Network:
     """A bridge with hosts n1..nN and, unless told otherwise, a client."""
 
-    def __init__(self, nodes, client=True):
+    def __init__(self, nodes, client=True, profiles=()):
         netns.adopt_orphans()
         self.prefix = f"vg-{os.getpid()}-{next(COUNTER)}"
         self.hosts = {}
         self.rules = []
         self.isolated = set()
+        self.profiles = []
         self.switch, = netns.make([f"{self.prefix}-sw"])
         self.switch.ip("link add br0 type bridge mcast_snooping 0 forward_delay 0",
                        "link set br0 up")
         self.add_hosts({f"n{number}": number for number in range(1, nodes + 1)}
                        | ({CLIENT: CLIENT_NUMBER} if client else {}))
+        try:
+            for profile in profiles:
+                self.profiles.append(profile)
+                profile.attach(self)
+        except BaseException:
+            self.close()
+            raise
 
     def add_hosts(self, numbers):
         """By name; the number is in the addresses."""
@@ -87,6 +96,8 @@ class Network:
         plug(self.switch, spaces)
         for name, number in numbers.items():
             self.hosts[name] = Host(self.switch, spaces[name], name, number)
+            for profile in self.profiles:
+                profile.plug(self.hosts[name])
 
     def add_host(self, name, number):
         self.add_hosts({name: number})
@@ -101,9 +112,22 @@ class Network:
                            f"netns {ns.name}")
             ns.ip(f"addr add {CABLE_V4.format(name[1:])}/24 dev {CABLE}", f"link set {CABLE} up")
 
+    def allow(self, name, vips):
+        """Tells the network which VIPs a host may hold: sections `vip` of a configuration."""
+        for profile in self.profiles:
+            profile.allow(name, vips)
+
+    def harm(self):
+        """Describes the damage that the profiles have seen, such as a port that was shut."""
+        return [text for profile in self.profiles for text in profile.harm()]
+
     def close(self):
-        netns.remove([self.switch.name, *(host.ns.name for host in self.hosts.values())])
-        netns.collect_orphans()
+        try:
+            while self.profiles:
+                self.profiles.pop().close()
+        finally:
+            netns.remove([self.switch.name, *(host.ns.name for host in self.hosts.values())])
+            netns.collect_orphans()
 
     # Faults, until heal() takes them all away.
 
@@ -150,6 +174,8 @@ class Network:
 
     def apply(self):
         rules = "".join(f"add rule bridge vg forward {rule}\n" for rule in self.rules)
+        for profile in self.profiles:
+            rules = profile.adapt_rules(rules)
         self.switch.run("nft", "-f", "-", stdin=(
             "add table bridge vg\n"
             "add chain bridge vg forward { type filter hook forward priority 0; }\n"

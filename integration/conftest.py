@@ -17,7 +17,7 @@ from lab import cluster as lab_cluster  # noqa: E402
 from lab import again, earlier, netns, paths, safety, stalls, web  # noqa: E402
 from lab.profiles import names as profile_names  # noqa: E402
 
-pytest_plugins = ("lab.doctor", "lab.hooks", "lab.members", "lab.mock_pools")
+pytest_plugins = ("lab.doctor", "lab.hooks", "lab.members", "lab.mock_pools", "lab.sites")
 
 TEST_SECONDS = 90
 # The lab's times are written for an interval of 100 ms. A holder survives a stall of 0.7 intervals,

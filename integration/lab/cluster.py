@@ -78,12 +78,14 @@ class Cluster:
         self.closers.append(node.close)
         return node
 
-    def add_second_path(self):
-        """Gives the heartbeats a second network, and makes the client the gateway of the first."""
+    def add_second_path(self, via_client=True):
+        """Gives the heartbeats a second network. With `via_client`, the client becomes the gateway
+        of the first."""
         self.net.add_cables(self.nodes)
         for name, node in self.nodes.items():
             self.config["node"][name]["address"].append(network.CABLE_V4.format(name[1:]))
-            node.host.ns.ip(f"route add default via {self.net.hosts[network.CLIENT].v4}")
+            if via_client:
+                node.host.ns.ip(f"route add default via {self.net.hosts[network.CLIENT].v4}")
         for node in self.nodes.values():
             node.write_config(self.config)
 

@@ -110,11 +110,13 @@ class Vipgossip(Daemon):
         self.key.chmod(0o600)
         self.key.write_text(text)
 
+    def own_paths(self):
+        return {"key_file": str(self.key), "control_socket": str(self.socket),
+                "state_dir": str(self.state)}
+
     def write_config(self, data):
         """The cluster's file; only the paths are this host's own."""
-        own = {"key_file": str(self.key), "control_socket": str(self.socket),
-               "state_dir": str(self.state)}
-        self.file.write_text(config.text(config.merge(data, own)))
+        self.file.write_text(config.text(config.merge(data, self.own_paths())))
         self.allow_vips(data.get("vip", {}))
         again.note_timers(data)
 

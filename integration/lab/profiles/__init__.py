@@ -4,5 +4,13 @@
     make_cluster(2, profiles=[port_security.PortSecurity(ports=["n1"]), cache.Cache()])
     pytest --network port-security+cache failover      # for each cluster that names none
 
-names.py lists the profiles, and base.py has their interface.
+    port-security   passes only a port's own addresses and its node's VIPs, by OVN's rules
+    arp-limit       shuts a port above 15 ARP packets in a second
+    cache           answers broadcast ARP and multicast solicitations itself, even for a dead host
+    router          adds a Linux gateway, and a client behind it
+    late-router     the same, but the gateway boots after 3 s and tests its addresses
+    ovn             real OVN with port security, on one host
+
+VG_NETWORK sets the default of --network. A filter knows only the sections `vip`, so a test with
+pools or with addresses of its own fails behind it. base.py has the interface of a profile.
 """

@@ -63,6 +63,8 @@ class Ovn(base.AllowList):
         self.spawn("ovs-vswitchd", "--disable-system")
         self.run("ovn-nbctl", "init", "ls-add lan")
         self.spawn("ovn-northd")
+        # ovn-controller 23.03 can die if it starts before ovn-northd has filled the database.
+        self.run("ovn-nbctl", "--wait=sb", "sync")
         self.spawn("ovn-controller")
 
     def start_database(self, path: pathlib.Path, schema: str) -> None:
@@ -153,8 +155,11 @@ class Ovn(base.AllowList):
 
     def run(self, program: str, *commands: str) -> str:
         """Runs commands of ovs-vsctl or ovn-nbctl as one transaction."""
-        return netns.run(*self.command(program, "-vsyslog:off", f"--timeout={START_SECONDS}",
-                                       *shlex.split(" -- ".join(commands))))
+        try:
+            return netns.run(*self.command(program, "-vsyslog:off", f"--timeout={START_SECONDS}",
+                                           *shlex.split(" -- ".join(commands))))
+        except RuntimeError as error:
+            raise RuntimeError(f"{error}\n{(self.directory / 'log').read_text()}") from None
 
     def configure(self, *commands: str) -> None:
         """Changes the logical network, and waits until the switch has the new flows."""

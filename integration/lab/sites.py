@@ -14,7 +14,7 @@ from typing import Any, Callable, Iterator
 
 import pytest
 
-from lab import client, config, earlier, frames, netns, network, timing
+from lab import client, config, discovery, earlier, netns, network, timing
 from lab.cluster import VIP, Cluster, remember
 from lab.profiles import base, bystanders, names, ovn, router
 
@@ -93,12 +93,14 @@ class Site:
     # Events.
 
     def meet_neighbours(self, count: int) -> None:
-        """Adds hosts that have talked to both nodes, so that the nodes can probe them."""
+        """Adds hosts that have looked up both nodes, so that the nodes can probe them. After any
+        other traffic, the nodes' kernels would confirm all of them in one burst."""
         numbers = {f"h{number}": 210 + number for number in range(count)}
         self.net.add_hosts(numbers)
         for name in numbers:
-            for node in ("n1", "n2"):
-                frames.ping(self.net.hosts[name].ns, self.net.hosts[node].v4)
+            host = self.net.hosts[name]
+            discovery.send(host, *(discovery.request(host.mac, host.v4, self.net.hosts[node].v4)
+                                   for node in ("n1", "n2")))
 
     def power_off(self, name: str) -> None:
         self.net.isolate(name)

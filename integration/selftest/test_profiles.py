@@ -191,6 +191,7 @@ def test_ovn_routes_obeys_the_faults_and_leaves_nothing_behind(make_link):
     assert not reaches(link.n1.ns, link.n2.v4)
     assert reaches(far, link.n1.v4) and reaches(far, link.n2.v6)
     link.net.heal()
+    link.net.flush_neighbours("n1")  # or its next ARP request could be a second away
     assert reaches(link.n1.ns, link.n2.v4)
     link.net.rules.append("meta l4proto icmp drop")
     link.net.apply()

@@ -10,7 +10,7 @@ from lab import frames, netns, network, timing, wire
 
 VIP = "10.77.0.100"
 VIP6 = "fd77::100"
-SERIES_MS = (0, 50, 200, 1000, 5000)
+SERIES_MS = (0, 50, 200, 1100, 5000)
 GATEWAY = "gateway"
 BEHIND = "behind"
 pytestmark = pytest.mark.skipif(shutil.which("tshark") is None, reason="tshark is not installed")
@@ -97,8 +97,10 @@ def test_takeover_is_announced_five_times_by_arp_request_and_reply_also_to_the_g
             # Of replies Linux takes only those with the sender in place of the target at once.
             assert operation == "1" or target_mac == n1.mac
     alone = [frame for frame in announcements(direct.stop(), n1) if frame.target == gateway.mac]
+    # The two quick repeats are only broadcast, to stay below a switch's limit.
+    assert_series(frames.rounds(alone), groups[0][0].at_ms, (0, 1100, 5000))
     assert [sorted(frame.arp[0] for frame in group) for group in frames.rounds(alone)] \
-        == [["1", "2"]] * len(SERIES_MS)
+        == [["1", "2"]] * 3
 
 
 @timing.sensitive()

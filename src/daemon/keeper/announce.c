@@ -103,6 +103,8 @@ static void fill_batch(struct keeper *keeper, unsigned vip, unsigned end, struct
         if (sweep->to_gateway) {
             neighbours_refresh_gateway(gateway, &keeper->netlink, address->family,
                                        interface->ifindex);
+            if (gateway->exists && !gateway->known && address->family == AF_INET)
+                port_charge(interface, 1); /* the kernel is about to ask for it */
             if (!gateway->known)
                 continue;
         }

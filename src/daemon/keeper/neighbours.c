@@ -78,6 +78,9 @@ static void note_sample_reply(struct gateway *gateway, const struct frame_bindin
 #define PROBE_BURST     7U
 #define PROBE_SLOWLY_NS (500 * NS_PER_MS)
 
+/* Retries are a sign of loss, so this many do not take the room of repeated announcements. */
+#define FREE_RETRIES 2U
+
 /* How often a survey tries one more host, beside a silent gateway or named host. */
 #define TRY_EVERY_NS NS_PER_S
 
@@ -320,8 +323,14 @@ void neighbours_probe(struct keeper *keeper, unsigned vip, uint64_t since_ns)
     if (neighbours->received_ns >= since_ns)
         return;
     for (unsigned left = probes_due(neighbours, count); left > 0; left--) {
+        const unsigned retry = neighbours->unanswered++;
+        struct frame *frame = &frames[retry % count];
+
         neighbours->probed_ns = neighbours->read_ns;
-        (void)port_send(keeper, interface, &frames[neighbours->unanswered++ % count], 1);
+        if (retry > 0 && retry <= FREE_RETRIES)
+            (void)packet_send(keeper->packet_fd, interface->ifindex, frame, 1);
+        else
+            (void)port_send(keeper, interface, frame, 1);
     }
 }
 

@@ -9,10 +9,10 @@
 
 /* ARP packets a second for each VIP address. Dynamic ARP inspection shuts a port above 15 by
  * default, and the kernel sends some too. */
-#define BUDGET_PACKETS 13U
+#define BUDGET_PACKETS 12U
 
 /* An estimate of the kernel's own requests and replies as the nodes meet. */
-#define START_PACKETS 3U
+#define START_PACKETS 2U
 
 struct address_search {
     const struct conf *conf;
@@ -52,6 +52,11 @@ void port_forget_addresses(struct keeper *keeper)
         keeper->interfaces[i].port.sender_ifindex = 0;
 }
 
+void port_charge(struct interface *interface, unsigned packets)
+{
+    pace_add(&interface->port.pace, clock_now_ns(), packets);
+}
+
 bool port_may_have_peer(const struct keeper *keeper)
 {
     return keeper->conf.node_count > 1 || keeper->conf.is_open;
@@ -60,7 +65,7 @@ bool port_may_have_peer(const struct keeper *keeper)
 void port_note_start(const struct keeper *keeper, struct interface *interface)
 {
     if (port_may_have_peer(keeper))
-        pace_add(&interface->port.pace, clock_now_ns(), START_PACKETS);
+        port_charge(interface, START_PACKETS);
 }
 
 int port_send(const struct keeper *keeper, struct interface *interface, struct frame *frames,
@@ -71,7 +76,7 @@ int port_send(const struct keeper *keeper, struct interface *interface, struct f
 
     for (unsigned i = 0; result == 0 && i < count; i++)
         packets += frame_is_arp(&frames[i]);
-    pace_add(&interface->port.pace, clock_now_ns(), packets);
+    port_charge(interface, packets);
     return result;
 }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* port: an interface as its switch sees it. All probes and announcements leave through here. */
+/* port: an interface as its switch sees it. Sends probes and announcements, and counts them. */
 #pragma once
 
 #include "keeper/pace.h"
@@ -9,7 +9,7 @@ struct interface;
 struct keeper;
 
 /* The room that packets of little urgency need, so that two announcements still fit after them. */
-#define PORT_ROUTINE_ROOM 7U
+#define PORT_ROUTINE_ROOM 6U
 
 struct port {
     struct port_test test;
@@ -23,6 +23,9 @@ const struct sender *port_sender(struct keeper *keeper, struct interface *interf
 
 /* Notes that the host's own addresses have changed on some interface. */
 void port_forget_addresses(struct keeper *keeper);
+
+/* Counts ARP packets against the port's budget. */
+void port_charge(struct interface *interface, unsigned packets);
 
 /* False for the only node of a closed cluster. */
 bool port_may_have_peer(const struct keeper *keeper);

@@ -561,6 +561,10 @@ UNITS = {
             "core->retired != 0 &&", "false &&")]},
     },
     "core_reach": {
+        "a healthy node stands back for a broken one": {"core/election/group.c": [(
+            "return fails_checks(", "return false && fails_checks(")]},
+        "a broken node stands back for no broken one": {"core/election/group.c": [(
+            " || !group_fitness(core, vip).passes_checks", "")]},
         "a downgrade leaves a node cut off": {"core/detection/reach.c": [(
             "return peers != 0;", "return false;")]},
         "a claimant does not test its link": {"core/holding/wait.c": [(

@@ -318,12 +318,12 @@ bool reach_is_untested(const struct core *core, uint8_t vip, uint8_t node)
     return entry_has_contact(entry, CONTACT_CUT_OFF) && entry_has_contact(entry, CONTACT_IN_DOUBT);
 }
 
-/* Would a node take the VIP that is cut off from no link of its group? If not, some clients may
+/* Would a node serve the VIP that is cut off from no link of its group? If not, some clients may
  * still be better off with this node than with none. */
 static bool has_replacement(const struct core *core, uint8_t vip)
 {
     const uint64_t cut_off = nodes_with(core, group_vips(core, vip), CONTACT_CUT_OFF);
-    return group_best(core, vip, cut_off | BIT(core->config.self)) != NODE_NONE;
+    return group_replacement(core, vip, cut_off) != NODE_NONE;
 }
 
 void reach_judge(struct core *core)

@@ -85,8 +85,9 @@ struct group_fitness group_fitness(const struct core *core, uint8_t vip)
         sum.is_complete &= other == vip || could_hold(core, other);
         checks |= health_checks(core, other);
     }
+    sum.passes_checks = sum.is_healthy && health_node_is_ok(core);
     sum.is_healthy &= sum.is_complete;
-    sum.can_serve = sum.is_healthy && health_node_is_ok(core);
+    sum.can_serve = sum.is_healthy && sum.passes_checks;
     sum.tier = sum.can_serve ? TIER_HEALTHY : TIER_UNHEALTHY;
     sum.tier = core->drained || sum.is_drained || sum.is_drained_in_swarm ? TIER_DRAINED : sum.tier;
     sum.checks = health_trend(core, checks);
@@ -165,4 +166,22 @@ uint8_t group_best(const struct core *core, uint8_t vip, uint64_t excluded)
 {
     uint8_t first = leading_vip(core, vip, excluded);
     return election_best(core, first == VIP_NONE ? vip : first, excluded);
+}
+
+/* An entry also says "unhealthy" if the node merely lacks another VIP of the group. */
+static bool fails_checks(const struct core *core, uint8_t vip, uint8_t node)
+{
+    const struct record *record = &core->members[node].record;
+    const struct record_vip *entry = members_entry(core, node, vip);
+    return (record->flags & RECORD_HEALTHY) == 0 ||
+           (entry != NULL && entry->unhealthy != 0 &&
+            (core->config.vips[vip].group == ID_NONE || record->failed_check != ID_NONE));
+}
+
+uint8_t group_replacement(const struct core *core, uint8_t vip, uint64_t excluded)
+{
+    const uint8_t node = group_best(core, vip, excluded | BIT(core->config.self));
+    if (node == NODE_NONE || !group_fitness(core, vip).passes_checks)
+        return node;
+    return fails_checks(core, vip, node) ? NODE_NONE : node;
 }

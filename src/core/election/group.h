@@ -5,14 +5,15 @@
 
 /* This node's fitness to hold a group of VIPs, or a single VIP that is in no group. */
 struct group_fitness {
-    bool is_pending;  /* a check has no result yet */
-    bool is_falling;  /* a check is ok, but its newest result is a failure */
-    bool is_complete; /* no link failure or fault blocks the group's other VIPs */
-    bool is_healthy;  /* the VIPs' own checks pass, and `is_complete` */
-    bool can_serve;   /* the node's checks pass too */
-    bool lacks_role;  /* a role check does not pass, or a pool address has no container */
-    bool has_failed;  /* some check has failed, even a weighted or role check */
-    bool is_drained;  /* an operator has drained one of the VIPs */
+    bool is_pending;    /* a check has no result yet */
+    bool is_falling;    /* a check is ok, but its newest result is a failure */
+    bool is_complete;   /* no link failure or fault blocks the group's other VIPs */
+    bool is_healthy;    /* the VIPs' own checks pass, and `is_complete` */
+    bool can_serve;     /* the node's checks pass too */
+    bool passes_checks; /* like `can_serve`, but regardless of `is_complete` */
+    bool lacks_role;    /* a role check does not pass, or a pool address has no container */
+    bool has_failed;    /* some check has failed, even a weighted or role check */
+    bool is_drained;    /* an operator has drained one of the VIPs */
     bool is_drained_in_swarm;
     bool is_delayed; /* preempt_delay is running */
     uint8_t tier;
@@ -32,3 +33,6 @@ bool group_is_elsewhere(const struct core *core, uint8_t vip);
 bool group_is_successor(const struct core *core, uint8_t vip, uint8_t node);
 /* Returns the node elected for the VIP's group, ignoring `excluded`, or NODE_NONE. */
 uint8_t group_best(const struct core *core, uint8_t vip, uint64_t excluded);
+/* Returns the peer outside `excluded` that would get the group if this node stood back. Returns
+ * NODE_NONE if there is none, or if its checks fail while this node's pass [SPEC R51]. */
+uint8_t group_replacement(const struct core *core, uint8_t vip, uint64_t excluded);

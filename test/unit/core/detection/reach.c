@@ -258,6 +258,59 @@ static void test_a_sole_holder_announces_again_when_a_standby_reaches_it_again(v
     cluster_free(cluster);
 }
 
+/* Sets the result of the node's own check, or of the check of its first VIP. */
+static void set_health(struct cluster *cluster, uint8_t node, bool is_of_vip, bool passes)
+{
+    if (!is_of_vip) {
+        cluster_condition(cluster, node, passes, false);
+    }
+    for (unsigned run = 0; is_of_vip && run < CLUSTER_SERVICE_RUNS; run++) {
+        cluster_check_service(cluster, node, 0, passes);
+    }
+    settle(cluster);
+}
+
+/* The drained node C is no replacement either, because B would be elected. */
+static void test_a_healthy_node_does_not_stand_back_for_one_whose_check_fails(void **state)
+{
+    (void)state;
+    for (uint64_t seed = 1; seed <= 16; seed++) {
+        const bool is_of_vip = seed / 4 % 2 == 1;
+        struct cluster_config config = two_paths(seed);
+        config.has_services = true;
+        config.vip_count = seed > 8 ? 2 : 1;
+        config.configure = seed > 8 ? group_two_vips : NULL;
+        const uint64_t vips = config.vip_count;
+        struct cluster *cluster = start_marked(&config);
+        cluster_condition(cluster, C, true, true);
+        set_health(cluster, B, is_of_vip, false);
+        block(cluster, A, true, MS(20000));
+        expect(cluster, A, 0);
+        set_health(cluster, B, is_of_vip, true);
+        expect(cluster, B, vips);
+        set_health(cluster, B, is_of_vip, false);
+        expect(cluster, A, 2 * vips);
+        cluster_free(cluster);
+    }
+}
+
+static void test_a_node_stands_back_for_a_drained_one_that_is_as_healthy(void **state)
+{
+    (void)state;
+    for (unsigned failing = 0; failing < 4; failing++) {
+        const bool stays = failing == BIT(B);
+        struct cluster_config config = two_paths(1);
+        config.node_count = 2;
+        struct cluster *cluster = start_marked(&config);
+        cluster_condition(cluster, B, (failing & BIT(B)) == 0, true);
+        settle(cluster);
+        set_health(cluster, A, false, (failing & BIT(A)) == 0);
+        block(cluster, A, true, MS(20000));
+        expect(cluster, stays ? A : B, stays ? 0 : 1);
+        cluster_free(cluster);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -273,6 +326,8 @@ int main(void)
         cmocka_unit_test(test_a_block_within_the_tolerated_pause_moves_nothing),
         cmocka_unit_test(test_a_node_recovers_although_its_only_witnesses_were_downgraded),
         cmocka_unit_test(test_a_sole_holder_announces_again_when_a_standby_reaches_it_again),
+        cmocka_unit_test(test_a_healthy_node_does_not_stand_back_for_one_whose_check_fails),
+        cmocka_unit_test(test_a_node_stands_back_for_a_drained_one_that_is_as_healthy),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

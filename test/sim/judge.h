@@ -255,18 +255,17 @@ struct judge {
     uint64_t moves_began_ns;
     bool has_check;
     bool check_is_role;
-    bool first_vip_differs;   /* the first VIP has the opposite fail_open */
-    int16_t weight_of_check;  /* 0: it makes the node unhealthy for the first VIP */
-    uint64_t keeper_late_ns;  /* maximum lateness of a keeper's timer */
-    uint64_t kernel_ns;       /* maximum extra kernel delay for all VIPs */
-    uint64_t held_until_ns;   /* a path delays datagrams until then; 0: none */
-    uint64_t foreign_host_ns; /* when a foreign host last spoke for a VIP; 0: never */
-    uint64_t copied_ns;       /* when a duplicate node started; 0: never */
-    uint64_t copy_ended_ns;   /* when it ended; UINT64_MAX: still running */
-    uint64_t copy_missed_ns;  /* when all peers will have noticed its end */
-    uint64_t copy_astray_ns;  /* when the duplicate last lacked the address of a live peer */
-    uint64_t voted_twice_ns;  /* when the last duplicate that could vote ended; 0: never */
-    bool attacker;            /* an attacker delays datagrams */
+    bool first_vip_differs;  /* the first VIP has the opposite fail_open */
+    int16_t weight_of_check; /* 0: it makes the node unhealthy for the first VIP */
+    uint64_t keeper_late_ns; /* maximum lateness of a keeper's timer */
+    uint64_t kernel_ns;      /* maximum extra kernel delay for all VIPs */
+    uint64_t held_until_ns;  /* a path delays datagrams until then; 0: none */
+    uint64_t copied_ns;      /* when a duplicate node started; 0: never */
+    uint64_t copy_ended_ns;  /* when it ended; UINT64_MAX: still running */
+    uint64_t copy_missed_ns; /* when all peers will have noticed its end */
+    uint64_t copy_astray_ns; /* when the duplicate last lacked the address of a live peer */
+    uint64_t voted_twice_ns; /* when the last duplicate that could vote ended; 0: never */
+    bool attacker;           /* an attacker delays datagrams */
     struct cluster_conditions conditions; /* the worst loss and total delay of any path */
     uint64_t lossy_until_ns;              /* when conditions with loss last ended */
     /* Since when the network meets the conditions of S2; UINT64_MAX: it does not. */

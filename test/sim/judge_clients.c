@@ -10,8 +10,6 @@
 #define REFRESH_NS (60 * NS_PER_S) /* announce_refresh */
 /* A holder that was isolated listens so long for another one before it announces [SPEC R67]. */
 #define MEETING_NS (3 * NS_PER_S)
-/* In an open cluster, it listens so long once another host has spoken for the VIP [SPEC R67]. */
-#define LISTENING_NS (45 * NS_PER_S)
 
 /* Has some node served the VIP for so long that it could have announced it? */
 static bool has_steady_server(const struct judge *judge, uint8_t vip, uint64_t span_ns)
@@ -55,11 +53,8 @@ bool judge_followed_unseen(const struct judge *judge, uint8_t vip)
                            ((state->side & BIT(cached)) == 0 || has_just_healed);
     const bool has_gone = cached != NODE_NONE && followed_ns < state->good_since_ns + span_ns &&
                           (!is_node || !judge_is_steady(judge, cached, met_ns));
-    const bool may_listen =
-        cluster_is_open(judge->cluster) && judge->foreign_host_ns > state->unserved_since_ns;
-    const uint64_t due_ns = by_any_clock(judge, REFRESH_NS + (may_listen ? LISTENING_NS : 0));
     return (has_gone || (is_beyond && followed_ns < state->good_since_ns)) &&
-           since(judge, state->unserved_since_ns) < due_ns + span_ns;
+           since(judge, state->unserved_since_ns) < by_any_clock(judge, REFRESH_NS) + span_ns;
 }
 
 static void judge_client(struct judge *judge, uint8_t vip)

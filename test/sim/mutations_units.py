@@ -547,10 +547,9 @@ UNITS = {
         "the survivor of a routed pair is isolated": {"core/holding/split_brain.c": [(
             " && own_mac(core, vip) != MAC_NONE", "")]},
         "a foreign host prolongs the isolation": {"core/holding/split_brain.c": [(
-            "!mono_before(meeting_ends(core), arbiter->isolated_until))",
-            "(arbiter->isolated_until = MONO_NEVER, false))")]},
+            "arbiter->isolated_until.ns != MONO_NEVER.ns", "!own_is_isolated(core, vip)")]},
         "an isolated holder announces beside another": {"core/holding/split_brain.c": [(
-            "    vip_listen_until(core, vip, arbiter->isolated_until);\n", "")]},
+            "vip_listen_until(core, vip, core->arbiters[vip].isolated_until);", "return;")]},
         "a node that cannot send blames its successor": {"core/holding/claim.c": [(
             "can_judge = !core->mute;", "can_judge = true;")]},
         "nobody waits in place of an older holder": {"core/holding/wait.c": [(
@@ -608,6 +607,8 @@ UNITS = {
             " || !hears(core, voter, node)", "")]},
     },
     "core_linkprobe_isolation": {
+        "an isolation ends without an announcement": {"core/holding/split_brain.c": [(
+            "is_new = true;", "")]},
         "the link's winner is not told": {"core/conflicts/linkprobe.c": [(
             "vip_publish_release(core, vip, node);", "")]},
         "an isolated holder wins by rank": {"core/election/election.c": [(

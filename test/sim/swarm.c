@@ -347,7 +347,6 @@ static void show_foreign_host(struct swarm *swarm, uint8_t node)
     cluster_view_vip(swarm->cluster, node, 0, &view);
     /* A node that probes the address would rightly leave it to that host [SPEC R66, R133]. */
     if (view.ever_held && (view.holder != NODE_NONE || !cluster_is_pooled(swarm->cluster, 0))) {
-        swarm->judge.foreign_host_ns = cluster_now(swarm->cluster);
         cluster_foreign_frame(swarm->cluster, node, 0, node & 1);
     }
 }

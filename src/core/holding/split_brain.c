@@ -12,12 +12,9 @@
 #include "membership/gossip.h"
 #include "membership/members.h"
 
-/* Once a port forwards, two nodes meet within this time: the kernel repeats an ARP request only
- * once a second, and one may be lost. */
+/* Once a port forwards, two nodes meet within this time. The kernel repeats an ARP request only
+ * once a second, and one may be lost. A round of discovery takes 2 s [SPEC J5]. */
 #define MEETING_NS (3 * NS_PER_S)
-
-/* Nodes of an open cluster that do not know each other need a round of discovery [SPEC J5]. */
-#define DISCOVERY_NS (45 * NS_PER_S)
 
 static bool has_live_peer(const struct core *core)
 {
@@ -63,23 +60,17 @@ static struct mono meeting_ends(const struct core *core)
 void split_brain_on_packet(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
-    if (!own_is_isolated(core, vip) || !mono_before(meeting_ends(core), arbiter->isolated_until))
+    if (arbiter->isolated_until.ns != MONO_NEVER.ns)
         return;
-    if (arbiter->isolated_until.ns == MONO_NEVER.ns || has_live_peer(core)) {
-        arbiter->isolated_until = meeting_ends(core);
-        arbiter->silent_until = mono_min(arbiter->silent_until, arbiter->isolated_until);
-        core->dirty = true;
-    }
+    arbiter->isolated_until = meeting_ends(core);
+    arbiter->silent_until = mono_min(arbiter->silent_until, arbiter->isolated_until);
+    core->dirty = true;
 }
 
 void split_brain_on_frame(struct core *core, uint8_t vip)
 {
-    struct arbiter *arbiter = &core->arbiters[vip];
-    if (!own_is_isolated(core, vip) || arbiter->silent_until.ns == arbiter->isolated_until.ns)
-        return;
-    if (core->config.is_open && !has_live_peer(core))
-        arbiter->isolated_until = mono_add(core->now, DISCOVERY_NS);
-    vip_listen_until(core, vip, arbiter->isolated_until);
+    if (own_is_isolated(core, vip))
+        vip_listen_until(core, vip, core->arbiters[vip].isolated_until);
 }
 
 /* Does `node` hear no live node at all, while some third node hears this node? */
@@ -212,6 +203,10 @@ void split_brain_update(struct core *core, uint8_t vip)
     arbiter->yielded = yielded;
     arbiter->released = released;
     arbiter->unlisted = unlisted;
+    if (arbiter->isolated_until.ns != 0 && !own_is_isolated(core, vip)) {
+        arbiter->isolated_until = (struct mono){0};
+        is_new = true; /* no client may have heard the announcements so far */
+    }
     /* Do not announce while this node may have to yield to a holder that does not hear it. That
      * holder would not announce again, so the clients must stay with it [SPEC R68]. */
     bool may_yield =

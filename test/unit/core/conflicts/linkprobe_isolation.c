@@ -161,6 +161,43 @@ static void test_the_winner_learns_of_a_split_brain_that_the_link_resolved(void 
     cluster_free(cluster);
 }
 
+/* The kernel of a killed daemon still answers for the VIP when the port forwards again. */
+static void test_the_last_node_announces_when_its_isolation_ends(void **state)
+{
+    (void)state;
+    for (uint64_t seed = 1; seed <= 8; seed += 2) {
+        struct cluster_config config = ranked(seed);
+        config.node_count = 2;
+        config.is_open = seed > 4;
+        config.forget_after_ns = 60 * NS_PER_M;
+        struct cluster *cluster = start(&config);
+        cluster_block_port(cluster, B, CLUSTER_ALL_VIPS, true);
+        cluster_run(cluster, MS(13000));
+        (seed % 4 == 1 ? cluster_stop : cluster_kill_both)(cluster, A);
+        cluster_block_port(cluster, B, CLUSTER_ALL_VIPS, false);
+        cluster_run(cluster, MS(4100));
+        assert_int_equal(cluster_announcer(cluster, 0), B);
+        cluster_free(cluster);
+    }
+}
+
+static void test_a_new_node_meets_the_holder_before_its_isolation_ends(void **state)
+{
+    (void)state;
+    for (uint64_t seed = 1; seed <= 40; seed += 2) {
+        struct cluster_config config = ranked(seed);
+        config.preempt = false;
+        config.is_open = true;
+        config.forget_after_ns = 60 * NS_PER_M;
+        struct cluster *cluster = cluster_new(&config);
+        cluster_start(cluster, B);
+        cluster_run(cluster, MS(10000));
+        boot_behind_slow_port(cluster, A, MS(10000 + 50 * seed));
+        assert_b_serves_for(cluster, MS(6000));
+        cluster_free(cluster);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -170,6 +207,8 @@ int main(void)
         cmocka_unit_test(test_a_standby_that_was_cut_off_gives_the_vip_back),
         cmocka_unit_test(test_with_spread_the_node_returns_with_its_own_vips),
         cmocka_unit_test(test_the_winner_learns_of_a_split_brain_that_the_link_resolved),
+        cmocka_unit_test(test_the_last_node_announces_when_its_isolation_ends),
+        cmocka_unit_test(test_a_new_node_meets_the_holder_before_its_isolation_ends),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

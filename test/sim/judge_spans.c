@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MIT
 #include "judge_private.h"
 
+#include "common/bits.h"
+
 uint64_t judge_live_nodes(const struct judge *judge)
 {
     uint64_t live = 0;
@@ -42,18 +44,21 @@ static bool could_hold(const struct judge *judge, uint8_t node, uint8_t vip, uin
             (judge_hears_majority(judge, node, vip) && !asks_too_much(judge, node, vip)));
 }
 
-/* A node that holds a part of a group counts as unhealthy, so only a working one replaces it
- * [SPEC R54]. */
-static bool is_partly_held(const struct judge *judge, uint8_t vip)
+/* Does the holder of the group's other VIPs keep them from a node whose check fails? Half of a
+ * working service is better than all of a broken one [SPEC R51, R54]. */
+static bool is_kept_from_broken_node(const struct judge *judge, uint8_t vip)
 {
-    for (uint64_t left = judge_group(judge, vip) & ~BIT(vip); left != 0; left &= left - 1) {
-        const uint64_t holders = judge->vips[__builtin_ctzll(left)].holders;
-        if (holders == 0) {
-            continue;
+    uint64_t partial = 0;
+    EACH_BIT (other, judge_group(judge, vip)) {
+        EACH_BIT (holder, judge->vips[other].holders) {
+            if (!cluster_has_link(judge->cluster, holder, vip) ||
+                judge_may_back_off(judge, holder, 0)) {
+                partial |= BIT(holder);
+            }
         }
-        const uint8_t holder = (uint8_t)__builtin_ctzll(holders);
-        if (!cluster_has_link(judge->cluster, holder, vip) ||
-            judge_may_back_off(judge, holder, 0)) {
+    }
+    EACH_BIT (node, partial != 0 ? judge_live_nodes(judge) & ~partial : 0) {
+        if (!oracle_is_healthy(judge, node, vip)) {
             return true;
         }
     }
@@ -67,7 +72,7 @@ static bool has_candidate(const struct judge *judge, uint8_t vip, uint64_t stead
     }
     for (uint8_t node = 0; node < cluster_node_count(judge->cluster); node++) {
         if (could_hold(judge, node, vip, steady_ns) &&
-            (oracle_works(judge, node, vip) || !is_partly_held(judge, vip))) {
+            (oracle_works(judge, node, vip) || !is_kept_from_broken_node(judge, vip))) {
             return true;
         }
     }

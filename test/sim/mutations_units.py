@@ -394,6 +394,14 @@ UNITS = {
         "a VIP is taken from its group's place": {"core/holding/own.c": [(
             "        if (group_is_elsewhere(core, vip)) {", "        if (vip == VIP_NONE) {")]},
     },
+    "core_group_part": {
+        "a part of a group outranks a drained node": {"core/holding/own.c": [(
+            "group_needs_last_resort(core, vip)", "false")]},
+        "a hello moves a group to a drained node": {"core/election/group.c": [(
+            "if (is_blocked(core, other))", "if (!could_hold(core, other))")]},
+        "a missing link counts as a failed check": {"core/election/group.c": [(
+            "record->failed_check != ID_NONE", "true")]},
+    },
     "core_timing": {
         "a node of the first release gets fast rounds": {"core/base/timing.c": [(
             ">= PROTOCOL_0_1",

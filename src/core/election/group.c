@@ -15,12 +15,17 @@
 #include "health/tenancy.h"
 #include "membership/members.h"
 
+/* Does a link failure or a fault keep the VIP from this node? */
+static bool is_blocked(const struct core *core, uint8_t vip)
+{
+    const struct arbiter *arbiter = &core->arbiters[vip];
+    return arbiter->link_down || own_is_cut_off(core, vip) || arbiter->state == VIP_FAULT;
+}
+
 /* Could this node hold the VIP now, ignoring its checks? */
 static bool could_hold(const struct core *core, uint8_t vip)
 {
-    const struct arbiter *arbiter = &core->arbiters[vip];
-    return !arbiter->link_down && !own_is_cut_off(core, vip) && arbiter->state != VIP_FAULT &&
-           !arbiter->vip_hello.runs;
+    return !is_blocked(core, vip) && !core->arbiters[vip].vip_hello.runs;
 }
 
 uint64_t group_vips(const struct core *core, uint8_t vip)
@@ -184,4 +189,32 @@ uint8_t group_replacement(const struct core *core, uint8_t vip, uint64_t exclude
     if (node == NODE_NONE || !group_fitness(core, vip).passes_checks)
         return node;
     return fails_checks(core, vip, node) ? NODE_NONE : node;
+}
+
+/* Returns the live nodes whose records do not show that they could hold all of `vips`. */
+static uint64_t incomplete_nodes(const struct core *core, uint64_t vips)
+{
+    uint64_t ret = 0;
+    EACH_BIT (node, members_live(core)) {
+        EACH_BIT (vip, vips) {
+            const struct record_vip *entry = members_entry(core, node, vip);
+            if (entry == NULL || entry->unhealthy != 0 || entry_has_contact(entry, CONTACT_CUT_OFF))
+                ret |= BIT(node);
+        }
+    }
+    return ret;
+}
+
+/* A hello is too short to be worth two moves. A healthy peer wins by its rank, and in its own time
+ * [SPEC R79]. */
+bool group_needs_last_resort(const struct core *core, uint8_t vip)
+{
+    const uint64_t vips = vips_of(core, vip);
+    EACH_BIT (other, vips & ~BIT(vip)) {
+        if (is_blocked(core, other)) {
+            const uint8_t node = group_replacement(core, vip, incomplete_nodes(core, vips));
+            return node != NODE_NONE && election_tier(core, vip, node) != TIER_HEALTHY;
+        }
+    }
+    return false;
 }

@@ -29,7 +29,7 @@ vg_units(
   detection/reach.c
   discovery/discovery_new_address.c
   election/dissent.c election/election_service.c election/group.c election/group_drain.c
-  election/shared_failure.c election/spread.c election/take.c
+  election/group_part.c election/shared_failure.c election/spread.c election/take.c
   health/tenancy.c
   health/tenancy_shortfall.c
   holding/sole.c holding/start_rejoin.c holding/start_stall.c holding/vip_pause.c holding/wait.c

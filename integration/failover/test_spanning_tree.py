@@ -5,7 +5,7 @@ import time
 
 import pytest
 
-from lab import timing
+from lab import client, network, timing
 
 
 def come_back_behind_a_silent_port(cluster):
@@ -36,6 +36,27 @@ def test_port_that_forwards_late_makes_no_holder_in_mode_quorum(make_cluster):
     cluster.net.heal()
     cluster.settle("n1")
     cluster.assert_no_overlap()
+
+
+@pytest.mark.long
+@timing.sensitive()
+def test_a_new_node_whose_port_forwards_late_takes_no_client_from_the_holder(make_open):
+    """The two have never met, so they must discover each other before the isolation ends."""
+    cluster = make_open(2, vip={"web": {"preempt": False}})
+    for node in cluster.nodes.values():
+        node.host.ns.ip(f"route add default via {cluster.net.hosts[network.CLIENT].v4}")
+    cluster.start("n2").wait_holder("n2")
+    cluster.net.isolate("n1")
+    cluster.start("n1")
+    cluster.wait_until(lambda: cluster.holders() == {"n1", "n2"}, "n1 has claimed in isolation")
+    cluster.quiet(6, lambda: cluster.holders() == {"n1", "n2"})  # its announcements go unheard
+    services = client.Services(cluster.net)
+    cluster.closers.append(services.close)
+    user = cluster.client()
+    cluster.net.heal()
+    cluster.settle("n2")
+    cluster.quiet(4, lambda: cluster.holders() == {"n2"})
+    assert user.stop().answered_by() == ["n2"]
 
 
 def set_interface(cluster, up):

@@ -279,6 +279,7 @@ struct judge {
     uint64_t services_ns;       /* when the services were last judged */
     uint64_t cut_ns;            /* when a path was last cut, healed or held back */
     uint64_t paths_ns;          /* last change of the paths */
+    uint64_t isolated_until_ns; /* a node that has returned alone announces by then */
     uint64_t probes_lost_ns;    /* until when a scene dropped probes; UINT64_MAX: it still does */
     /* Per pair, higher index first: since when the two lack direct two-way contact, or
      * UINT64_MAX. */

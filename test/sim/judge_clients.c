@@ -36,9 +36,13 @@ static bool has_isolated_holder(const struct judge *judge, uint8_t vip)
     return false;
 }
 
-/* No holder can know of that, and the next periodic announcement corrects it. */
+/* Only an isolated holder can know of that. Any other corrects it with its periodic announcement.
+ */
 bool judge_followed_unseen(const struct judge *judge, uint8_t vip)
 {
+    if (now_of(judge) <= judge->isolated_until_ns) {
+        return true;
+    }
     const struct judge_vip *state = &judge->vips[vip];
     uint8_t cached = cluster_announcer(judge->cluster, vip);
     uint64_t span_ns = judge_convergence_ns(judge);

@@ -5,6 +5,9 @@
  */
 #include "swarm_private.h"
 
+/* An isolated holder probes every second, and then waits 3 s for another holder. */
+#define ISOLATION_NS MS(4000)
+
 void swarm_cut_off(struct swarm *swarm, uint8_t node, bool is_cut_off)
 {
     journal_say(swarm->judge.journal, cluster_now(swarm->cluster), "%s: %s",
@@ -28,6 +31,23 @@ static bool may_preempt(const struct swarm *swarm, uint8_t node)
            !(oracle_is_uniform(judge, node) && swarm_has_even_shares(swarm));
 }
 
+/* No peer is left to meet, but the gateway's replies show the node that its port forwards again.
+ * So the excuse UNSEEN ends with its isolation. */
+static void returns_alone(struct swarm *swarm, uint8_t node, uint8_t vip)
+{
+    struct judge *judge = &swarm->judge;
+    for (uint8_t other = 0; other < cluster_node_count(swarm->cluster); other++) {
+        if (other != node) {
+            (chance(swarm, 50) ? swarm_die : swarm_kill_both)(swarm, other);
+        }
+    }
+    swarm_cut_off(swarm, node, false);
+    const uint64_t span_ns = judge_takeover_ns(judge, ISOLATION_NS + judge_detection_ns(judge));
+    judge->isolated_until_ns = cluster_now(swarm->cluster) + span_ns;
+    cluster_run(swarm->cluster, span_ns);
+    judge_expect_service(judge, vip, RULE_CLIENT);
+}
+
 void swarm_unseen_claimant(struct swarm *swarm, uint8_t holder, uint8_t vip)
 {
     struct judge *judge = &swarm->judge;
@@ -45,6 +65,10 @@ void swarm_unseen_claimant(struct swarm *swarm, uint8_t holder, uint8_t vip)
     cluster_run(swarm->cluster, judge_failover_ns(judge) + draw(swarm, MS(5000)));
     if (cluster_has_address(swarm->cluster, node, vip)) {
         swarm_exercise(swarm, FEATURE_UNSEEN_CLAIM);
+        if (judge->has_neighbours && oracle_works(judge, node, vip) && chance(swarm, 25)) {
+            returns_alone(swarm, node, vip);
+            return;
+        }
     }
     swarm_cut_off(swarm, node, false);
     swarm_converge(swarm);

@@ -15,8 +15,7 @@
 #include "membership/macs.h"
 #include "membership/members.h"
 
-/* The delay before the first probe. A new holder has sent three announcements by then [SPEC R80].
- */
+/* The delay before the first probe. A new holder has announced three times by then [SPEC R80]. */
 #define FIRST_PROBE_NS NS_PER_S
 
 /* The timeout for a reply on the link, which allows for busy machines. */
@@ -368,8 +367,9 @@ void verify_reload(struct core *core, const struct core_config *former,
 {
     for (uint8_t vip = 0; vip < VIPS_MAX; vip++) {
         bool is_new = (reload->vips & BIT(vip)) != 0;
+        struct verify *verify = &core->verifies[vip];
         if (is_new || core->config.vips[vip].addresses != former->vips[vip].addresses)
-            core->verifies[vip] = (struct verify){.holder = ID_NONE};
+            *verify = (struct verify){.holder = ID_NONE, .is_untested = verify->is_untested};
         for (uint8_t node = 0; is_new && node < NODES_MAX; node++) {
             core->links[node].verifies[vip] = core->links[node].misses[vip] = ID_NONE;
             core->links[node].checks[vip] = 0;

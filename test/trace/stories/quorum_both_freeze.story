@@ -20,8 +20,8 @@ at 25s holders
 [10000.906] A vip0 holder - -> A: the VIP had no holder
 [10000.966] B vip0 holder - -> A: heartbeat received
 [10001.214] C vip0 holder - -> A: heartbeat received
-[12071.106] B vip0 standby -> standby (A): the former holder's kernel still has the address
-[12071.241] C vip0 standby -> standby (A): the former holder's kernel still has the address
+[12071.106] B vip0 standby -> standby (A): the former holder's kernel may have the address
+[12071.241] C vip0 standby -> standby (A): the former holder's kernel may have the address
 [13873.916] B vip0 standby -> claiming (A): the holder stopped responding
 [14902.675] B vip0 claiming -> holding (A): the holder stopped responding
 [14902.675] B vip0 holder A -> B: the holder stopped responding

@@ -117,7 +117,7 @@ enum action_type {
     X(FAULT, "fault", "this node could not add the address")                                       \
     X(CHECK_PENDING, "check_pending", "a check has no result yet")                                 \
     X(PEER_PENDING, "peer_check_pending", "a check of a node that has started has no result yet")  \
-    X(ADDRESS_REMAINS, "address_remains", "the former holder's kernel still has the address")      \
+    X(ADDRESS_REMAINS, "address_remains", "the former holder's kernel may have the address")       \
     X(HOLDER_STALLED, "holder_stalled", "the holder has stalled, and this node cannot serve")      \
     X(DIFFERS, "configured_differently", "the VIP is configured differently on this node")         \
     X(DRAINED, "drained", "this node is drained")                                                  \

@@ -518,6 +518,7 @@ static void news(struct world *world)
             event.type = flag ? EVENT_OTHER_MAC : EVENT_FREED;
         event.frame.mac[0] = 2; /* a node's, or a stranger's */
         event.frame.mac[5] = bits >> 3 & 15U;
+        event.frame.is_virtual = event.frame.is_untested = (bits >> 3 & 3U) == 3;
         event.frame.bypassed_link = bits >> 4 & 3U;
         break;
     case 1:

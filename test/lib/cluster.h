@@ -122,6 +122,7 @@ struct cluster_config {
     uint8_t priority[NODES_MAX];
     enum cluster_release neighbour; /* of about every second start of a node */
     enum cluster_paths paths;
+    uint64_t filtered; /* bit per node whose switch ports drop ARP from 0.0.0.0 */
     uint64_t seed;
     FILE *trace; /* one line for each change, NULL: none */
     bool trace_members;
@@ -270,6 +271,8 @@ uint8_t cluster_copied(const struct cluster *cluster);
 uint8_t cluster_vip_count(const struct cluster *cluster);
 /* Returns the lifetime of an address that is not extended. "Off" counts as a year. */
 uint64_t cluster_kernel_lease_ns(const struct cluster *cluster);
+/* Is kernel_lease not off? */
+bool cluster_has_lifetimes(const struct cluster *cluster);
 /* The longest time between two renewals of that lifetime. */
 uint64_t cluster_renewal_ns(const struct cluster *cluster);
 /* Returns by how much the kernel may overrun that lifetime [SPEC R46]. */
@@ -288,6 +291,10 @@ bool cluster_has_keeper(const struct cluster *cluster, uint8_t node);
 bool cluster_has_link(const struct cluster *cluster, uint8_t node, uint8_t vip);
 /* Is it up, and its switch port not blocked? */
 bool cluster_port_forwards(const struct cluster *cluster, uint8_t node, uint8_t vip);
+/* Has the node's keeper found out which probes pass its port? [SPEC R161] */
+bool cluster_port_is_tested(const struct cluster *cluster, uint8_t node, uint8_t vip);
+/* Are the node's probes lost, because its keeper does not know of the filter on its port? */
+bool cluster_filters_probes(const struct cluster *cluster, uint8_t node, uint8_t vip);
 /* If a heartbeat of `from` reaches `to` now, does a copy of it arrive on the VIP's interface? */
 bool cluster_beats_on_link(const struct cluster *cluster, uint8_t vip, uint8_t from, uint8_t to);
 /* Can a datagram of `from` come to `to`: both alive, links up, no cut, nothing kept back, and no

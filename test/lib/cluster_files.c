@@ -407,13 +407,6 @@ void cluster_make_wire(struct cluster *cluster, uint8_t node)
     host->wire->incarnation = host->config.incarnation;
 }
 
-void cluster_tell_link(struct cluster *cluster, uint8_t node, uint8_t vip)
-{
-    struct event event = {.type = EVENT_MAC, .frame = {.vip = vip, .mac = {2, [5] = node}}};
-    event.frame.bypassed_link = cluster->config.paths != PATHS_SHARED ? vip + 1U : 0;
-    cluster_deliver(cluster, node, event, NULL);
-}
-
 /* --- a reload --- */
 
 /* What the keeper of the daemon does before it hands the configuration on: may it be taken, and

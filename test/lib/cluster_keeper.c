@@ -173,17 +173,21 @@ static void probe(struct cluster *cluster, uint8_t node, uint8_t vip)
 /* The kernel of whoever has the address answers, whether anything else of that node runs or not. */
 static void ask_who_has(struct cluster *cluster, uint8_t node, const struct action *action)
 {
-    uint8_t vip = action->address.vip;
+    const uint8_t vip = action->address.vip;
+    const bool is_link_probe = action->type == ACTION_LINK_PROBE;
+    const struct action broadcast = {.type = ACTION_LINK_PROBE, .link.vip = vip};
+    const uint16_t index = is_link_probe ? 0 : action->address.index;
+    cluster_test_port(cluster, node, vip);
     if (cluster->hosts[node].probes_to_lose > 0) {
         cluster->hosts[node].probes_to_lose--;
         return;
     }
     for (uint8_t other = 0; other < cluster_machines(cluster); other++) {
-        struct event event = {
-            .type = EVENT_FRAME,
-            .frame = {.vip = vip, .address = action->address.index, .mac = {2, [5] = other}}};
+        struct event event = {.type = EVENT_FRAME,
+                              .frame = {.vip = vip, .address = index, .mac = {2, [5] = other}}};
         if (cluster->hosts[other].vips[vip].present &&
-            cluster_frames_pass(cluster, vip, node, other)) {
+            cluster_link_frame_arrives(cluster, node, other, is_link_probe ? action : &broadcast) &&
+            cluster_frame_arrives(cluster, vip, other, node)) {
             cluster_tell_frame(cluster, node, event);
         }
     }
@@ -226,7 +230,7 @@ void cluster_obey(struct cluster *cluster, uint8_t node, const struct action *ac
         break;
     case ACTION_LINK_PROBE: /* which is an ARP probe too */
         if (cluster_has_keeper(cluster, node)) {
-            ask_who_has(cluster, node, &(struct action){.address.vip = vip});
+            ask_who_has(cluster, node, action);
         }
         cluster_obey_on_link(cluster, node, action);
         break;

@@ -65,6 +65,17 @@ static void ask_neighbours(struct cluster *cluster, uint8_t node, uint8_t vip)
     }
 }
 
+bool cluster_link_frame_arrives(const struct cluster *cluster, uint8_t from, uint8_t to,
+                                const struct action *action)
+{
+    const bool is_broadcast = action->link.mac[0] == 0;
+    /* An untested port sends its replies in both forms. */
+    const bool is_filtered = action->type == ACTION_LINK_PROBE &&
+                             cluster_filters_probes(cluster, from, action->link.vip);
+    return (is_broadcast || action->link.mac[5] == to) && !is_filtered &&
+           cluster_frame_arrives(cluster, action->link.vip, from, to);
+}
+
 void cluster_obey_on_link(struct cluster *cluster, uint8_t node, const struct action *action)
 {
     uint8_t vip = action->link.vip;
@@ -82,9 +93,8 @@ void cluster_obey_on_link(struct cluster *cluster, uint8_t node, const struct ac
         return;
     }
     for (uint8_t other = 0; other < cluster_machines(cluster); other++) {
-        bool is_meant =
-            is_probe ? cluster->hosts[other].vips[vip].present : other == action->link.mac[5];
-        if (is_meant && cluster_frame_arrives(cluster, vip, node, other) &&
+        const bool is_meant = !is_probe || cluster->hosts[other].vips[vip].present;
+        if (is_meant && cluster_link_frame_arrives(cluster, node, other, action) &&
             cluster_knows_link_probes(cluster, node) && cluster_knows_link_probes(cluster, other)) {
             cluster_tell_frame(cluster, other, event);
         }
@@ -107,19 +117,26 @@ static bool can_test_link(const struct cluster *cluster, uint8_t node)
     return cluster_has_keeper(cluster, node) && cluster_release(cluster, node) == RELEASE_THIS;
 }
 
+bool cluster_echoes(const struct cluster *cluster, uint8_t vip, uint8_t from, uint8_t to)
+{
+    return can_test_link(cluster, from) && can_test_link(cluster, to) &&
+           cluster_is_candidate(cluster, to, vip) && cluster_frames_pass(cluster, vip, from, to);
+}
+
 void cluster_test_link(struct cluster *cluster, uint8_t node, const struct action *action)
 {
     const uint8_t vip = action->test.vip;
     if (!can_test_link(cluster, node)) {
         return;
     }
+    cluster_test_port(cluster, node, vip);
     if (action->test.probes_hosts) {
         survey(cluster, node, vip);
     }
     for (uint8_t other = 0; action->test.probes_peers && other < cluster->config.node_count;
          other++) {
-        if (can_test_link(cluster, other) && cluster_is_candidate(cluster, other, vip) &&
-            cluster_frames_pass(cluster, vip, node, other)) {
+        if (cluster_echoes(cluster, vip, node, other) &&
+            !cluster_filters_probes(cluster, node, vip)) {
             const struct event reply = {.type = EVENT_REACH,
                                         .reach = {.vip = vip, .peer = cluster->node_ids[other]}};
             cluster_tell_frame(cluster, node, reply);

@@ -180,6 +180,7 @@ struct host {
     bool remembers;           /* what it may have promised: the host has not been booted since */
     uint64_t noted_lease_ns;  /* of its last start; 0: there was none */
     uint64_t abstained_until_ns;
+    uint64_t tested_ns[VIPS_MAX]; /* when the test of the VIP's port succeeds; 0: not known */
     unsigned probes_to_lose;
     int refuses;
     int keeps;
@@ -283,11 +284,20 @@ void cluster_receive(struct cluster *cluster, const struct packet *packet);
 bool cluster_frame_arrives(const struct cluster *cluster, uint8_t vip, uint8_t from, uint8_t to);
 /* The keeper of `node` reads a frame in a moment, and passes it on as this event. */
 void cluster_tell_frame(struct cluster *cluster, uint8_t node, struct event event);
+/* Does that link probe or reply of `from` reach the kernel of `to`? */
+bool cluster_link_frame_arrives(const struct cluster *cluster, uint8_t from, uint8_t to,
+                                const struct action *action);
+/* Would the keeper of `to` get an echo request that passes the port of `from`, and reply? */
+bool cluster_echoes(const struct cluster *cluster, uint8_t vip, uint8_t from, uint8_t to);
 void cluster_announce_on_link(struct cluster *cluster, uint8_t node, uint8_t vip);
 void cluster_test_link(struct cluster *cluster, uint8_t node, const struct action *action);
 void cluster_obey_on_link(struct cluster *cluster, uint8_t node, const struct action *action);
 
 /* cluster_ports.c */
+/* The keeper opens the VIP's interface, reports it, and tests its port. */
+void cluster_tell_link(struct cluster *cluster, uint8_t node, uint8_t vip);
+/* The keeper tests its port unless it knows the result. So do the keepers that reply. */
+void cluster_test_port(struct cluster *cluster, uint8_t node, uint8_t vip);
 /* Does the switch of the VIP's link forward between the ports of the two machines? */
 bool cluster_switch_joins(const struct cluster *cluster, uint8_t vip, uint8_t a, uint8_t b);
 /* Do the switches leave the heartbeats any path? */
@@ -383,8 +393,6 @@ void cluster_begin_files(struct cluster *cluster, uint8_t node);
 /* What is needed to start the node with the file that is written for it. */
 void cluster_read_file(struct cluster *cluster, uint8_t node);
 void cluster_make_wire(struct cluster *cluster, uint8_t node);
-/* How the interface of the VIP is; the keeper says so when it starts, and of what is new. */
-void cluster_tell_link(struct cluster *cluster, uint8_t node, uint8_t vip);
 /* Reloads with the present members, and with the file that is in use. */
 void cluster_reload_members(struct cluster *cluster, uint8_t node, bool is_routine);
 /* A step is over: does a reload wait for what it did? */

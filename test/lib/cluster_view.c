@@ -57,6 +57,11 @@ uint64_t cluster_kernel_late_ns(const struct cluster *cluster)
     return lease_ns > 10 * NS_PER_S ? lease_ns / 8 : KERNEL_LATE_NS;
 }
 
+bool cluster_has_lifetimes(const struct cluster *cluster)
+{
+    return cluster->config.kernel_lease_s != CLUSTER_KERNEL_LEASE_OFF;
+}
+
 bool cluster_extends_lifetimes(const struct cluster *cluster)
 {
     return cluster->config.kernel_lease_s == 0;

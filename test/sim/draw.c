@@ -116,6 +116,10 @@ static void describe(struct journal *journal, const struct cluster_config *confi
         journal_say(journal, 0, "heartbeats use another network %s",
                     config->paths == PATHS_BOTH ? "too" : "only");
     }
+    if (config->filtered != 0) {
+        journal_say(journal, 0, "the ports of the nodes %#llx drop ARP from 0.0.0.0",
+                    (unsigned long long)config->filtered);
+    }
     if (config->has_no_neighbours) {
         journal_say(journal, 0, "the links have no neighbours");
     }

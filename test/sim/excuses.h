@@ -61,6 +61,7 @@
     X(SLOW_BEFORE, "S3", "round-trip estimates still reflect slower paths")                        \
     X(VOTES, "S3", "the votes for a former holder must expire first")                              \
     X(ABSTENTION, "R99", "a voter abstains just after it starts")                                  \
+    X(UNPROVEN, "R49", "probes were being lost, so the voters wait 9/8 kernel_lease + 1 s")        \
     /* An unserved client: */                                                                      \
     X(UNSEEN, "S7", "a second holder came and went behind a partition; keepalived does no better") \
     X(UNATTENDED, "S8", "an address that no daemon can remove has not expired yet")                \

@@ -151,6 +151,12 @@ void swarm_draw_features(struct swarm *swarm, bool is_open, struct cluster_confi
         !swarm->files.paces) {
         draw_pause_tolerance(swarm, config);
     }
+    /* Earlier releases do not work behind a filter. */
+    if (chance(swarm, 30) && config->neighbour == RELEASE_THIS) {
+        config->filtered =
+            chance(swarm, 70) ? UINT64_MAX : UINT64_C(1) << draw(swarm, config->node_count);
+        swarm->features.drawn |= FLAG(FILTER);
+    }
     swarm->features.drawn |= FLAG(UNSEEN_CLAIM) | FLAG(SILENT_HOLDER) |
                              (swarm->is_small ? FLAG(SMALL) : 0) |
                              (config->keep_connections_ns != 0 ? FLAG(DRAIN) : 0);
@@ -176,7 +182,7 @@ void swarm_watch(void *arg, const struct cluster_news *news)
     struct swarm *swarm = arg;
     uint32_t *exercised = &swarm->features.exercised;
     if (news->type == NEWS_INSTALLED) {
-        *exercised |= FLAG(SMALL) | FLAG(NO_NEIGHBOURS) |
+        *exercised |= FLAG(SMALL) | FLAG(FILTER) | FLAG(NO_NEIGHBOURS) |
                       exercised_by_holder(swarm->cluster, news->node, news->vip);
     } else if (news->type == NEWS_CHANGE && news->change->reason == REASON_HOLDER_UNHEALTHY) {
         *exercised |= FLAG(SERVICES) | FLAG(NEVER) | FLAG(SLOW_RERUN);

@@ -22,6 +22,7 @@
     X(NO_NEIGHBOURS, "no-neighbours")       /* likewise */                                \
     X(SLOW_RERUN, "slow-rerun")             /* a node replaces an unhealthy holder */     \
     X(SECOND_PATH, "second-path")           /* the VIP's network fails alone */           \
+    X(FILTER, "filtered-ports")             /* a VIP is held */                           \
     X(DRAIN, "keep_connections")            /* a drain has to preserve a connection */    \
     X(UNSEEN_CLAIM, "scene/unseen-claim")   /* a node that is cut off adds the address */ \
     X(SILENT_HOLDER, "scene/silent-holder") /* such a scene is played */                  \

@@ -372,6 +372,9 @@ void judge_meeting(struct judge *judge, uint8_t node);
 bool judge_has_majority(const struct judge *judge);
 /* Is the VIP in quorum mode? */
 bool judge_is_voted(const struct judge *judge, uint8_t vip);
+/* Is the VIP vacant while its voters may be waiting out the lifetime of a silent holder's address,
+ * because their last probes of that holder were lost? [SPEC R49] */
+bool judge_awaits_lifetime(const struct judge *judge, uint8_t vip);
 /* Is some node waiting three slow beats for a dead or stalled peer, because that peer had reported
  * not hearing it? [SPEC R30] */
 bool judge_is_patient(const struct judge *judge);

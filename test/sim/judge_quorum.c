@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MIT
 #include "judge_private.h"
 
+#include "common/bits.h"
+
 bool judge_is_voted(const struct judge *judge, uint8_t vip)
 {
     return judge->mode == VIP_QUORUM && (judge->available >> vip & 1) == 0;
@@ -105,6 +107,40 @@ void judge_follow_kept(struct judge *judge)
             vip->excused &= stays ? UINT64_MAX : ~BIT(n);
         }
     }
+}
+
+/* Returns until when the probes of some running node did not reach the holder, or 0. */
+static uint64_t unprobed_until_ns(const struct judge *judge, uint8_t holder, uint8_t vip)
+{
+    uint64_t ret = judge->probes_lost_ns;
+    EACH_BIT (node, judge_live_nodes(judge) & ~BIT(holder)) {
+        if (cluster_release(judge->cluster, node) == RELEASE_THIS) {
+            const bool is_tested = cluster_port_is_tested(judge->cluster, node, vip);
+            ret = longest(ret, is_tested ? judge_pair(judge, node, holder)->cut_ns : NEVER);
+        }
+    }
+    return ret;
+}
+
+bool judge_awaits_lifetime(const struct judge *judge, uint8_t vip)
+{
+    if (!judge_is_voted(judge, vip) || !cluster_has_lifetimes(judge->cluster) ||
+        judge->vips[vip].holders != 0) {
+        return false;
+    }
+    const uint64_t wait_ns = cluster_kernel_lease_ns(judge->cluster) / 8 * 9 + NS_PER_S;
+    const uint64_t limit_ns =
+        judge_takeover_ns(judge, wait_ns + (MISSED_BEATS + 1) * judge_detection_ns(judge));
+    for (uint8_t node = 0; node < cluster_node_count(judge->cluster); node++) {
+        const uint64_t down_ns = judge->nodes[node].down_since_ns;
+        if (down_ns != 0 && judge->vips[vip].removed_ns[node] >= down_ns &&
+            since(judge, down_ns) <= limit_ns &&
+            unprobed_until_ns(judge, node, vip) >
+                down_ns - shortest(down_ns, judge_verify_ns(judge))) {
+            return true;
+        }
+    }
+    return false;
 }
 
 void judge_keeps(struct judge *judge, uint8_t node, uint8_t vip)

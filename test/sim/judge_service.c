@@ -154,6 +154,7 @@ static enum excuse find_excuse(const struct judge *judge, uint8_t vip, uint64_t 
         bool applies;
     } excuses[] = {
         {EXCUSE_UNATTENDED, judge_awaited_expiry(judge, vip, span_ns)},
+        {EXCUSE_UNPROVEN, judge_awaits_lifetime(judge, vip)},
         {EXCUSE_DISCOVERY, judge_is_discovering(judge)},
         {EXCUSE_PATIENCE,
          is_patient && since(judge, due_ns) <= MISSED_BEATS * judge_slow_ns(judge)},

@@ -238,7 +238,9 @@ static void judge_gap(struct judge *judge, uint8_t vip)
     uint64_t patience = patience_ns(judge);
     uint64_t due_ns = now_of(judge) - lasts_ns + allowed_ns;
     if (lasts_ns > allowed_ns &&
-        lasts_ns > allowed_ns + excused_gap_ns(judge, vip, due_ns, patience)) {
+        lasts_ns > allowed_ns + excused_gap_ns(judge, vip, due_ns, patience) &&
+        !excused_since(judge->journal, EXCUSE_UNPROVEN, judge_awaits_lifetime(judge, vip), due_ns,
+                       now_of(judge))) {
         judge_break(judge, RULE_GAP, 0, vip);
     }
 }

@@ -260,6 +260,8 @@ MUTANTS = {
 
 # Mutants of quorum mode, caught with --mode quorum.
 QUORUM = {
+    "lost probes prove that a host is dead": {"core/conflicts/leftover.c": [(
+        "if (!lease_is_needed(core, vip) || ", "if (true || ")]},
     "a majority does not wait for the old kernel": {"core/conflicts/leftover.c": [(
         "(lease_is_needed(core, vip) || was_sole(", "(was_sole(")]},
     "the lease is shortened beside 1.0.0": {"core/quorum/candidate.c": [(

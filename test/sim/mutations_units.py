@@ -583,11 +583,41 @@ UNITS = {
         "link tests tolerate no pause": {"core/detection/reach.c": [(
             "timing_tolerated_pause(core) / ROUND_NS + 2", "0")]},
     },
+    "core_leftover_probes": {
+        "silence counts beside a closed port": {"core/conflicts/leftover.c": [(
+            "if (members_port_is_closed(", "if (false && members_port_is_closed(")]},
+        "silence counts on an untested port": {"core/conflicts/verify.c": [(
+            "return !verify->is_untested;", "return true;")]},
+        "silence counts after failed verifications": {"core/conflicts/verify.c": [(
+            "return verify->result == VERIFIED_YES;", "return true;")]},
+        "silence counts on a node that is cut off": {"core/conflicts/leftover.c": [(
+            " | CONTACT_CUT_OFF", "")]},
+        "silence never counts after a reply": {"core/conflicts/leftover.c": [(
+            " || leftover_has_replied(mark) ||", " ||")]},
+        "silence never counts without a lifetime": {"core/conflicts/leftover.c": [(
+            "core->config.vips[vip].kernel_lease_ns == 0", "false")]},
+        "mode available distrusts silence": {"core/conflicts/leftover.c": [(
+            "if (!lease_is_needed(core, vip) || ", "if (")]},
+        "a reload makes a port tested": {"core/conflicts/verify.c": [(
+            ", .is_untested = verify->is_untested", "")]},
+        "a kernel is probed by broadcast": {"core/conflicts/leftover.c": [(
+            "is_unicast ? ", "false ? ")]},
+        "a virtual MAC address renews no mark": {"core/conflicts/leftover.c": [(
+            "event->frame.is_virtual || ", "")]},
+        "a virtual MAC address verifies nothing": {"core/conflicts/verify.c": [(
+            "event->frame.is_virtual || ", "")]},
+        "probes do not pause for a neighbour": {"core/conflicts/leftover.c": [(
+            "mark->misses != MISSES_AFTER_REPLY / 2", "true")]},
+        "a round has several link probes": {"core/conflicts/linkprobe.c": [(
+            "is_taken || ", "")]},
+        "the first announcement may be omitted": {"core/holding/vip.c": [(
+            "arbiter->vip_announce > 0 && ", "")]},
+    },
     "core_leftover": {
         "probes from a blocked port clear the mark": {"core/conflicts/leftover.c": [(
-            "if (!needs_proof ||", "if (true ||")]},
+            "if (counts)", "if (true)")]},
         "heartbeats on a second path prove reception": {"core/conflicts/leftover.c": [(
-            "if (core->reaches[vip].link == 0) {", "if (true) {")]},
+            " && core->reaches[vip].link == 0", "")]},
         "only the lifetime clears the mark": {"core/conflicts/leftover.c": [(
             "!probes_went_unanswered(mark) && ", "")]},
         "a pool address gets no mark": {"core/conflicts/leftover.c": [(

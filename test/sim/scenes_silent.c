@@ -3,6 +3,8 @@
  * Scenes in which the holder's daemon falls silent, while its kernel may keep the address. They
  * promise nothing of their own: S1, S3 and S8 apply.
  */
+#include <limits.h>
+
 #include "swarm_private.h"
 
 #define LOST_PROBES_MAX 3U
@@ -81,10 +83,33 @@ static void wait_is_disturbed(struct swarm *swarm, uint8_t holder)
     lose_probes(swarm, 0);
 }
 
+/* No probe gets a reply, as behind a filter that no keeper can detect. A killed daemon's closed
+ * port shows that its host runs. Beside a frozen one, only the failed verifications are a warning.
+ */
+static void probes_never_pass(struct swarm *swarm, uint8_t holder)
+{
+    const struct judge *judge = &swarm->judge;
+    const uint64_t span_ns = judge_failover_ns(judge);
+    lose_probes(swarm, UINT_MAX);
+    if (chance(swarm, 50)) {
+        swarm_kill_both(swarm, holder);
+    } else {
+        cluster_run(swarm->cluster, judge_verify_ns(judge));
+        swarm_stall(swarm, holder, span_ns, true);
+    }
+    cluster_run(swarm->cluster, span_ns);
+    lose_probes(swarm, 0);
+    swarm_repair(swarm, holder);
+    cluster_run(swarm->cluster, judge_verify_ns(judge)); /* the failed verifications are replaced */
+}
+
 void swarm_silent_holder(struct swarm *swarm, uint8_t holder, uint8_t vip)
 {
     if (!judge_is_voted(&swarm->judge, vip)) {
         hangs_and_fails(swarm, holder);
+    } else if (chance(swarm, 30) && cluster_has_lifetimes(swarm->cluster) &&
+               swarm->judge.available == 0) {
+        probes_never_pass(swarm, holder);
     } else if (chance(swarm, 40)) {
         hangs_beside_unfit_voters(swarm, holder);
     } else {

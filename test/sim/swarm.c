@@ -533,7 +533,9 @@ void swarm_converge(struct swarm *swarm)
     }
     for (uint8_t vip = 0; vip < cluster_vip_count(swarm->cluster); vip++) {
         /* A stalled node may have learnt of its link's return only just now [SPEC S3]. */
-        while (judge->broken == RULE_NONE && judge_rejoins_unanswered(judge, vip)) {
+        while (judge->broken == RULE_NONE &&
+               (judge_rejoins_unanswered(judge, vip) ||
+                (judge_awaits_lifetime(judge, vip) && oracle_holders(judge, vip) != 0))) {
             cluster_run(swarm->cluster, judge_convergence_ns(judge));
         }
     }

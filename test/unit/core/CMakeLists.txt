@@ -18,7 +18,9 @@ vg_units(
   membership/gossip.c membership/incarnation.c
   quorum/electorate.c quorum/tally.c
   LINK core_support)
-vg_units(quorum/candidate.c quorum/lease.c quorum/lease_removal.c quorum/voter.c
+vg_units(
+  conflicts/leftover_probes.c
+  quorum/candidate.c quorum/lease.c quorum/lease_removal.c quorum/voter.c
   LINK core_quorum core_support)
 
 # Simulated clusters.

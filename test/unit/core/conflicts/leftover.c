@@ -70,7 +70,7 @@ static void test_a_drained_voter_notices_that_a_frozen_host_dies(void **state)
     settle(cluster);
     assert_int_equal(cluster_holders(cluster, 0), BIT(A));
     cluster_crash(cluster, A);
-    cluster_run(cluster, 2 * T_NS);
+    cluster_run(cluster, NS_PER_S / 3 + T_NS);
     assert_int_equal(cluster_holders(cluster, 0), BIT(B));
     cluster_free(cluster);
 }
@@ -112,6 +112,26 @@ static void test_a_rescheduled_container_does_not_wait_for_a_killed_holder(void 
     cluster_free(cluster);
 }
 
+static void test_filtered_ports_hide_no_kernel_and_delay_no_failover(void **state)
+{
+    (void)state;
+    for (uint64_t seed = 2; seed <= 6; seed += 2) {
+        struct cluster_config config = ranked(seed);
+        config.filtered = BIT(A) | BIT(B) | BIT(C);
+        struct cluster *cluster = start(&config);
+        if (seed == 2) {
+            cluster_kill_both(cluster, A);
+        } else if (seed == 4) {
+            cluster_freeze(cluster, A, NS_PER_M);
+        } else {
+            cluster_crash(cluster, A);
+            cluster_run(cluster, 3 * T_NS);
+            assert_int_equal(cluster_holders(cluster, 0), BIT(B));
+        }
+        expect_successor_only_after_the_lifetime(cluster);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -120,6 +140,7 @@ int main(void)
         cmocka_unit_test(test_a_drained_voter_notices_that_a_frozen_host_dies),
         cmocka_unit_test(test_the_mark_covers_the_pool_address_of_a_killed_holder),
         cmocka_unit_test(test_a_rescheduled_container_does_not_wait_for_a_killed_holder),
+        cmocka_unit_test(test_filtered_ports_hide_no_kernel_and_delay_no_failover),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

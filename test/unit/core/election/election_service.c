@@ -310,7 +310,7 @@ static void test_quorum_waits_for_the_old_kernel_and_no_longer(void **state)
         }
         assert_int_equal(cluster_holders(cluster, 0), BIT(B));
         assert_int_equal(cluster_takeovers(cluster), 1);
-        assert_in_range(cluster_unserved_ns(cluster, 0), 0, 3 * T_NS / 2);
+        assert_in_range(cluster_unserved_ns(cluster, 0), 0, NS_PER_S / 3 + T_NS / 2);
         cluster_free(cluster);
     }
 }

@@ -1,0 +1,244 @@
+// SPDX-License-Identifier: MIT
+/* One standby beside a holder that falls silent: which probes it sends, and what it concludes from
+ * their silence [SPEC R49, R74, R80]. */
+#include "base/timing.h"
+#include "quorum/core_quorum.h"
+
+#define HOLDER      1U
+#define VOTER       2U
+#define HOLDER_MAC  UINT64_C(0x020000000001)
+#define LIFETIME_NS (2 * NS_PER_S)
+#define DEATH_NS    (2 * T_NS)
+#define EXPIRY_NS   (LIFETIME_NS / 8 * 9 + NS_PER_S)
+
+static struct scene {
+    struct core *core;
+    struct record peers[3];
+    uint64_t late_ns; /* of every timer */
+    unsigned unicasts;
+    unsigned broadcasts;
+} scene;
+
+static void count_probes(void)
+{
+    for (uint32_t i = 0; i < actions.count; i++) {
+        if (actions.items[i].type == ACTION_LINK_PROBE) {
+            scene.unicasts += actions.items[i].link.mac[5] == HOLDER;
+            scene.broadcasts += actions.items[i].link.mac[0] == 0;
+        }
+    }
+}
+
+/* Runs for at least that long, in which the heartbeats of these peers arrive. */
+static void play(uint64_t heard, uint64_t span_ns)
+{
+    const struct mono end = mono_add(scene.core->now, span_ns);
+    while (mono_before(scene.core->now, end)) {
+        EACH_BIT (node, heard) {
+            scene.peers[node].seq++;
+            hear(scene.core, node, &scene.peers[node]);
+            count_probes();
+        }
+        const struct mono next = mono_min(end, core_deadline(scene.core));
+        tick(scene.core, span_min(mono_elapsed(next, scene.core->now), T_NS / 2) + scene.late_ns);
+        count_probes();
+    }
+}
+
+static void set_port(bool is_untested, uint32_t link)
+{
+    step(scene.core, 0,
+         (struct event){.type = EVENT_MAC,
+                        .frame = {.mac = {2}, .is_untested = is_untested, .bypassed_link = link}});
+}
+
+static void begin(enum vip_mode mode, uint64_t lifetime_ns)
+{
+    struct core_config config = quorum_config(3);
+    config.vips[0].mode = mode;
+    config.vips[0].kernel_lease_ns = lifetime_ns;
+    free(scene.core);
+    scene = (struct scene){.core = serve_core(&config)};
+    for (uint8_t node = HOLDER; node <= VOTER; node++) {
+        scene.peers[node] = (mode == VIP_QUORUM ? quorum_record : record_of)(
+            node, 0, node == HOLDER ? VIP_HOLDING : VIP_STANDBY);
+        scene.peers[node].capabilities = RECORD_CAPABILITIES_ALL;
+    }
+    scene.peers[HOLDER].vips[0].priority = 250;
+    scene.peers[HOLDER].next_ms = T_NS / NS_PER_MS;
+    scene.peers[HOLDER].link = (struct record_link){.vip = VIP_ID, .own_mac = HOLDER_MAC};
+    play(BIT(HOLDER) | BIT(VOTER), T_NS);
+    set_port(false, 0);
+}
+
+static bool is_marked_after(uint64_t span_ns)
+{
+    play(BIT(VOTER), span_ns);
+    return scene.core->leftovers[0].nodes == BIT(HOLDER);
+}
+
+static void await_mark(void)
+{
+    for (unsigned ms = 0; !is_marked_after(NS_PER_MS); ms++) {
+        assert_in_range(ms, 0, 1000);
+    }
+}
+
+static void expect_wait_for_expiry(void)
+{
+    await_mark();
+    assert_true(is_marked_after(T_NS));
+    scene.unicasts = 0;
+    assert_true(is_marked_after(EXPIRY_NS - DEATH_NS));
+    assert_in_range(scene.unicasts, 8, 10);
+    assert_false(is_marked_after(DEATH_NS));
+}
+
+static void reply_from_virtual_mac(void)
+{
+    step(scene.core, 0,
+         (struct event){.type = EVENT_FRAME,
+                        .frame = {.mac = {0, 0, 0x5E, 0, 1, 1}, .is_virtual = true}});
+}
+
+static void test_a_dead_host_gets_the_same_few_probes_however_late_the_timers_are(void **state)
+{
+    (void)state;
+    for (unsigned run = 0; run < 8; run++) {
+        const bool is_quorum = run % 2 == 0;
+        begin(is_quorum ? VIP_QUORUM : VIP_AVAILABLE, LIFETIME_NS);
+        scene.late_ns = run / 2 * NS_PER_MS;
+        assert_false(is_marked_after(DEATH_NS + SUSPICION_ROUNDS * scene.late_ns));
+        assert_int_equal(scene.unicasts, is_quorum ? 5 : 0);
+        assert_int_equal(scene.broadcasts, is_quorum ? 0 : 4);
+    }
+}
+
+static void test_silence_proves_nothing_beside_a_closed_port(void **state)
+{
+    (void)state;
+    begin(VIP_QUORUM, LIFETIME_NS);
+    scene.core->members[HOLDER].confirmed = scene.core->now;
+    await_mark();
+    for (unsigned report = 0; report < 2; report++) {
+        step(scene.core, 1, (struct event){.type = EVENT_UNREACHABLE, .unreachable.peer = HOLDER});
+    }
+    expect_wait_for_expiry();
+}
+
+static void test_silence_proves_nothing_on_an_untested_port_even_after_a_reload(void **state)
+{
+    (void)state;
+    begin(VIP_QUORUM, LIFETIME_NS);
+    set_port(true, 0);
+    struct core_config config = scene.core->config;
+    config.vips[0].addresses++;
+    core_reconfigure(scene.core, &config, &(struct core_reload){0});
+    expect_wait_for_expiry();
+}
+
+static void test_silence_proves_nothing_after_failed_verifications(void **state)
+{
+    (void)state;
+    begin(VIP_QUORUM, LIFETIME_NS);
+    play(BIT(HOLDER) | BIT(VOTER), 6 * NS_PER_S);
+    expect_wait_for_expiry();
+}
+
+static void test_silence_proves_nothing_to_a_node_that_is_cut_off(void **state)
+{
+    (void)state;
+    begin(VIP_QUORUM, LIFETIME_NS);
+    set_port(false, 1);
+    scene.core->reaches[0].contact.flags = CONTACT_CUT_OFF;
+    expect_wait_for_expiry();
+}
+
+static void test_silence_has_to_do_in_mode_available_or_without_a_lifetime(void **state)
+{
+    (void)state;
+    for (int is_quorum = 0; is_quorum <= 1; is_quorum++) {
+        begin(is_quorum ? VIP_QUORUM : VIP_AVAILABLE, is_quorum ? 0 : LIFETIME_NS);
+        set_port(true, 0);
+        assert_false(is_marked_after(DEATH_NS));
+    }
+}
+
+static void test_a_reply_from_the_virtual_mac_shows_that_probes_pass(void **state)
+{
+    (void)state;
+    begin(VIP_QUORUM, LIFETIME_NS);
+    set_port(true, 0);
+    for (unsigned beat = 0; !scene.core->verifies[0].waits; beat++) {
+        assert_in_range(beat, 0, 20);
+        play(BIT(HOLDER) | BIT(VOTER), T_NS);
+    }
+    reply_from_virtual_mac();
+    assert_int_equal(scene.core->conflicts[0].unknown_mac, MAC_NONE);
+    assert_false(is_marked_after(DEATH_NS));
+}
+
+static void test_silence_counts_once_the_kernel_has_replied(void **state)
+{
+    (void)state;
+    begin(VIP_QUORUM, LIFETIME_NS);
+    set_port(true, 0);
+    await_mark();
+    reply_from_virtual_mac();
+    assert_true(is_marked_after(NS_PER_S / 3));
+    assert_false(is_marked_after(T_NS));
+}
+
+static void test_with_a_second_path_the_probes_pause_until_a_neighbour_replies(void **state)
+{
+    (void)state;
+    begin(VIP_QUORUM, LIFETIME_NS);
+    set_port(false, 1);
+    await_mark();
+    reply_from_virtual_mac();
+    scene.unicasts = 0;
+    assert_true(is_marked_after(NS_PER_S));
+    assert_int_equal(scene.unicasts, 4);
+    step(scene.core, 0,
+         (struct event){.type = EVENT_LINK_PROBE,
+                        .probe = {.result = LINK_RECEIVED, .since = scene.core->now}});
+    assert_false(is_marked_after(NS_PER_S / 2));
+    assert_int_equal(scene.unicasts, 8);
+}
+
+static void test_only_the_second_and_third_announcements_may_be_omitted(void **state)
+{
+    (void)state;
+    struct core *core = new_core();
+    hold(core);
+    for (unsigned steps = 0, sent = 0; sent < 5; steps++) {
+        assert_in_range(steps, 0, 1000);
+        for (uint32_t i = 0; i < actions.count; i++) {
+            if (actions.items[i].type == ACTION_ANNOUNCE) {
+                sent++;
+                assert_int_equal(actions.items[i].address.is_repeat, sent == 2 || sent == 3);
+            }
+        }
+        tick(core, mono_elapsed(core_deadline(core), core->now));
+    }
+    free(core);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_a_dead_host_gets_the_same_few_probes_however_late_the_timers_are),
+        cmocka_unit_test(test_silence_proves_nothing_beside_a_closed_port),
+        cmocka_unit_test(test_silence_proves_nothing_on_an_untested_port_even_after_a_reload),
+        cmocka_unit_test(test_silence_proves_nothing_after_failed_verifications),
+        cmocka_unit_test(test_silence_proves_nothing_to_a_node_that_is_cut_off),
+        cmocka_unit_test(test_silence_has_to_do_in_mode_available_or_without_a_lifetime),
+        cmocka_unit_test(test_a_reply_from_the_virtual_mac_shows_that_probes_pass),
+        cmocka_unit_test(test_silence_counts_once_the_kernel_has_replied),
+        cmocka_unit_test(test_with_a_second_path_the_probes_pause_until_a_neighbour_replies),
+        cmocka_unit_test(test_only_the_second_and_third_announcements_may_be_omitted),
+    };
+    const int failed = cmocka_run_group_tests(tests, NULL, NULL);
+    free(scene.core);
+    return failed;
+}

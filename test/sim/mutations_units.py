@@ -396,9 +396,7 @@ UNITS = {
     },
     "core_group_part": {
         "a part of a group outranks a drained node": {"core/holding/own.c": [(
-            "group_needs_last_resort(core, vip)", "false")]},
-        "a hello moves a group to a drained node": {"core/election/group.c": [(
-            "if (is_blocked(core, other))", "if (!could_hold(core, other))")]},
+            "group_has_last_resort(core, vip)", "false")]},
         "a missing link counts as a failed check": {"core/election/group.c": [(
             "record->failed_check != ID_NONE", "true")]},
     },

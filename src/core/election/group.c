@@ -15,17 +15,12 @@
 #include "health/tenancy.h"
 #include "membership/members.h"
 
-/* Does a link failure or a fault keep the VIP from this node? */
-static bool is_blocked(const struct core *core, uint8_t vip)
-{
-    const struct arbiter *arbiter = &core->arbiters[vip];
-    return arbiter->link_down || own_is_cut_off(core, vip) || arbiter->state == VIP_FAULT;
-}
-
 /* Could this node hold the VIP now, ignoring its checks? */
 static bool could_hold(const struct core *core, uint8_t vip)
 {
-    return !is_blocked(core, vip) && !core->arbiters[vip].vip_hello.runs;
+    const struct arbiter *arbiter = &core->arbiters[vip];
+    return !arbiter->link_down && !own_is_cut_off(core, vip) && arbiter->state != VIP_FAULT &&
+           !arbiter->vip_hello.runs;
 }
 
 uint64_t group_vips(const struct core *core, uint8_t vip)
@@ -205,16 +200,9 @@ static uint64_t incomplete_nodes(const struct core *core, uint64_t vips)
     return ret;
 }
 
-/* A hello is too short to be worth two moves. A healthy peer wins by its rank, and in its own time
- * [SPEC R79]. */
-bool group_needs_last_resort(const struct core *core, uint8_t vip)
+/* A healthy peer wins by its rank, and in its own time [SPEC R79]. */
+bool group_has_last_resort(const struct core *core, uint8_t vip)
 {
-    const uint64_t vips = vips_of(core, vip);
-    EACH_BIT (other, vips & ~BIT(vip)) {
-        if (is_blocked(core, other)) {
-            const uint8_t node = group_replacement(core, vip, incomplete_nodes(core, vips));
-            return node != NODE_NONE && election_tier(core, vip, node) != TIER_HEALTHY;
-        }
-    }
-    return false;
+    const uint8_t node = group_replacement(core, vip, incomplete_nodes(core, vips_of(core, vip)));
+    return node != NODE_NONE && election_tier(core, vip, node) != TIER_HEALTHY;
 }

@@ -36,6 +36,6 @@ uint8_t group_best(const struct core *core, uint8_t vip, uint64_t excluded);
 /* Returns the peer outside `excluded` that would get the group if this node stood back. Returns
  * NODE_NONE if there is none, or if its checks fail while this node's pass [SPEC R51]. */
 uint8_t group_replacement(const struct core *core, uint8_t vip, uint64_t excluded);
-/* Can this node hold only a part of the group, and a drained or unhealthy replacement all of it?
- * That peer does not outrank this node, which therefore has to stand back [SPEC R54]. */
-bool group_needs_last_resort(const struct core *core, uint8_t vip);
+/* Could a drained or unhealthy replacement hold the whole group? That peer does not outrank a node
+ * that can hold only a part, so such a node has to stand back [SPEC R54]. */
+bool group_has_last_resort(const struct core *core, uint8_t vip);

@@ -172,8 +172,11 @@ static void test_the_last_node_announces_when_its_isolation_ends(void **state)
         config.forget_after_ns = 60 * NS_PER_M;
         struct cluster *cluster = start(&config);
         cluster_block_port(cluster, B, CLUSTER_ALL_VIPS, true);
+        cluster_crash(cluster, B);
+        cluster_start(cluster, B);
         cluster_run(cluster, MS(13000));
         (seed % 4 == 1 ? cluster_stop : cluster_kill_both)(cluster, A);
+        cluster_run(cluster, MS(1000));
         cluster_block_port(cluster, B, CLUSTER_ALL_VIPS, false);
         cluster_run(cluster, MS(4100));
         assert_int_equal(cluster_announcer(cluster, 0), B);

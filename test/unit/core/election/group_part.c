@@ -108,7 +108,7 @@ enum handicap {
     HANDICAP_COUNT,
 };
 
-static void test_the_part_stays_if_the_standby_would_serve_nothing(void **state)
+static void test_the_part_stays_if_the_standby_would_serve_no_more(void **state)
 {
     (void)state;
     for (enum handicap handicap = 0; handicap < HANDICAP_COUNT; handicap++) {
@@ -120,35 +120,12 @@ static void test_the_part_stays_if_the_standby_would_serve_nothing(void **state)
         for (unsigned run = 0; run < CLUSTER_SERVICE_RUNS; run++) {
             cluster_check_service(cluster, B, 0, handicap != VIP_CHECK_FAILS);
         }
-        cluster_block_port(cluster, B, CLUSTER_ALL_VIPS, handicap >= CUT_OFF);
+        cluster_block_port(cluster, B, ~(1U << later_vip(cluster)), handicap >= CUT_OFF);
         expect(cluster, A, BOTH, 0);
         cluster_link_vip(cluster, A, later_vip(cluster), false);
         expect(cluster, A, config.fail_open ? BOTH & ~BIT(later_vip(cluster)) : 0, 0);
         cluster_free(cluster);
     }
-}
-
-static void reload_with(struct cluster *cluster, uint8_t vip_count)
-{
-    struct cluster_file file = *cluster_file(cluster, A);
-    file.vip_count = vip_count;
-    file.vips[1] = later_vip(cluster);
-    file.vips[0] = 1 - file.vips[1];
-    cluster_write_file(cluster, A, &file);
-    assert_true(cluster_reload(cluster, A));
-}
-
-static void test_a_reload_that_adds_a_vip_moves_nothing_to_a_drained_node(void **state)
-{
-    (void)state;
-    const struct cluster_config config = grouped(1);
-    struct cluster *cluster = start_drained(&config);
-    cluster_crash(cluster, C); /* so that a hello takes its full time */
-    reload_with(cluster, 1);
-    settle(cluster);
-    reload_with(cluster, 2);
-    expect(cluster, A, BOTH, 1);
-    cluster_free(cluster);
 }
 
 int main(void)
@@ -158,8 +135,7 @@ int main(void)
         cmocka_unit_test(test_a_drained_node_holds_the_group_while_the_holder_is_cut_off),
         cmocka_unit_test(test_two_nodes_that_lack_a_link_both_stand_back),
         cmocka_unit_test(test_the_whole_group_is_held_if_a_check_fails_on_all_nodes),
-        cmocka_unit_test(test_the_part_stays_if_the_standby_would_serve_nothing),
-        cmocka_unit_test(test_a_reload_that_adds_a_vip_moves_nothing_to_a_drained_node),
+        cmocka_unit_test(test_the_part_stays_if_the_standby_would_serve_no_more),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -164,7 +164,9 @@ static void configure_vips(const struct cluster *cluster, const struct host *hos
                                            .mode = mode,
                                            .lease_ns = lease_ns,
                                            .shortens_lease = file->lease_ns == 0,
-                                           .kernel_lease_ns = cluster_kernel_lease_ns(cluster),
+                                           .kernel_lease_ns = cluster_has_lifetimes(cluster)
+                                                                  ? cluster_kernel_lease_ns(cluster)
+                                                                  : 0,
                                            .min_lease_left_ns = least_ns(cluster, mode, lease_ns),
                                            .preempt = config->preempt,
                                            .holder_wins_tie = config->is_open,

@@ -36,7 +36,8 @@ void cluster_tell_frame(struct cluster *cluster, uint8_t node, struct event even
 
 void cluster_announce_on_link(struct cluster *cluster, uint8_t node, uint8_t vip)
 {
-    struct event event = {.type = EVENT_FRAME, .frame = {.vip = vip, .mac = {2, [5] = node}}};
+    struct event event = {.type = EVENT_FRAME,
+                          .frame = {.vip = vip, .is_unasked = true, .mac = {2, [5] = node}}};
     for (uint8_t other = 0; other < cluster->config.node_count; other++) {
         if (node < cluster->config.node_count && cluster_frame_arrives(cluster, vip, node, other)) {
             cluster_tell_frame(cluster, other, event);

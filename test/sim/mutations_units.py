@@ -582,6 +582,8 @@ UNITS = {
             "timing_tolerated_pause(core) / ROUND_NS + 2", "0")]},
     },
     "core_leftover_probes": {
+        "an announcement shows that probes pass": {"core/conflicts/verify.c": [(
+            "if (event->frame.is_unasked)", "if (false)")]},
         "silence counts beside a closed port": {"core/conflicts/leftover.c": [(
             "if (members_port_is_closed(", "if (false && members_port_is_closed(")]},
         "silence counts on an untested port": {"core/conflicts/verify.c": [(

@@ -220,6 +220,8 @@ void verify_on_frame(struct core *core, const struct event *event, uint64_t mac)
     uint8_t holder = core_node_index(core, verify->holder);
     if (!verify->waits || holder == NODE_NONE || event->frame.address != verify->turn)
         return;
+    if (event->frame.is_unasked)
+        return; /* it arrives even if the probe was lost */
     if (event->frame.is_virtual || macs_is_reported(core, holder, mac)) {
         finish_probe(core, vip, VERIFIED_YES);
     } else if (event->frame.is_gateway || (core->links[holder].vips & BIT(vip)) == 0) {

@@ -112,6 +112,7 @@ struct event {
             bool is_gateway;  /* EVENT_FRAME: from the default gateway, which may be a proxy */
             bool is_router;   /* EVENT_FRAME: the default gateway has the address itself */
             bool is_virtual;  /* EVENT_FRAME: a reply from the VIP's own MAC, which names no host */
+            bool is_unasked;  /* EVENT_FRAME: an announcement or a request, not a reply */
             bool is_untested; /* EVENT_MAC: no probe has been seen to pass the port [SPEC R161] */
             uint8_t here;     /* EVENT_FRAME: enum frame_origin */
             uint8_t mac[6];   /* EVENT_MAC: all zero if the interface has no MAC */

@@ -142,6 +142,10 @@ static void test_silence_proves_nothing_after_failed_verifications(void **state)
     (void)state;
     begin(VIP_QUORUM, LIFETIME_NS);
     play(BIT(HOLDER) | BIT(VOTER), 6 * NS_PER_S);
+    /* An announcement does not pass for the reply that is still awaited. */
+    step(scene.core, 0,
+         (struct event){.type = EVENT_FRAME,
+                        .frame = {.mac = {2, [5] = HOLDER}, .is_unasked = true}});
     expect_wait_for_expiry();
 }
 

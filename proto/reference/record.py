@@ -13,7 +13,7 @@ ASSIGNED_MAX = 3
 MAC_MAX = 2**48 - 1
 MAC_GROUP = 2**40
 CONTACT_MAX = 2**40 - 1
-CONTACT_UNUSED = 0xE0
+CONTACT_UNUSED = 0x80
 TRAIT_WEBHOOK = 1
 
 # (key, least, most), in the order of the elements.

@@ -593,7 +593,9 @@ UNITS = {
         "silence counts on a node that is cut off": {"core/conflicts/leftover.c": [(
             " | CONTACT_CUT_OFF", "")]},
         "silence never counts after a reply": {"core/conflicts/leftover.c": [(
-            " || leftover_has_replied(mark) ||", " ||")]},
+            "return mark->is_virtual;", "return true;")]},
+        "a virtual MAC address that falls silent is gone": {"core/conflicts/leftover.c": [(
+            "return mark->is_virtual;", "return false;")]},
         "silence never counts without a lifetime": {"core/conflicts/leftover.c": [(
             "core->config.vips[vip].kernel_lease_ns == 0", "false")]},
         "mode available distrusts silence": {"core/conflicts/leftover.c": [(

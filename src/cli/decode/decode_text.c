@@ -250,8 +250,8 @@ static void print_contact(const struct decode_text *text, const struct record_vi
     if (contact->neighbour != 0)
         (void)inet_ntop(AF_INET, &address, neighbour, sizeof(neighbour));
     decode_text_line(text, "", "contact of VIP %08" PRIx32 ": %s%s%s%s%s%s", vip->vip,
-                     reaches[contact->reach], contact->neighbour != 0 ? " at " : "", neighbour,
-                     (contact->flags & CONTACT_IN_DOUBT) != 0 ? ", in doubt" : "",
+                     reaches[record_reach(contact)], contact->neighbour != 0 ? " at " : "",
+                     neighbour, (contact->flags & CONTACT_IN_DOUBT) != 0 ? ", in doubt" : "",
                      (contact->flags & CONTACT_CUT_OFF) != 0 ? ", cut off" : "",
                      (contact->flags & CONTACT_ISOLATED) != 0 ? ", taken in isolation" : "");
 }

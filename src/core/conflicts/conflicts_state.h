@@ -25,6 +25,7 @@ struct leftover {
     enum reason waits;  /* why this node does not claim the VIP meanwhile, or REASON_NONE */
     uint8_t misses;     /* probes since the last reply whose silence counts */
     uint8_t doubts;     /* consecutive attempts in which no other host replied either */
+    bool is_virtual;    /* a virtual MAC has replied after the lease */
     bool probes_passed; /* probes were known to pass when the mark was set */
     struct mono next;
 };

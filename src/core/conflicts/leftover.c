@@ -26,7 +26,10 @@
 #define MISSES_AFTER_REPLY  8U
 
 /* The time between probes while the kernel replies, or while silence would prove nothing. */
-#define SLOW_SPACING_NS (NS_PER_S / 3)
+#define SLOW_SPACING_NS (500 * NS_PER_MS)
+
+/* The keeper reports a host's frames at a limited rate. */
+#define AFTER_REPLY_MIN_NS (50 * NS_PER_MS)
 
 /* Probes become slow after this many attempts in which no other host replied either. */
 #define DOUBTS_MAX 6U
@@ -66,16 +69,18 @@ static struct mono lifetime_ends(const struct core *core, uint8_t vip, uint8_t n
 }
 
 /*
- * Might the kernel have the addresses in quorum mode, although it has never replied? A closed port
- * shows that its host runs, and the probes may be lost on the way. The lifetime then clears the
- * mark, so an address without one has to rely on the probes.
+ * Might a silent kernel have the addresses in quorum mode? With a virtual MAC, it stops replying
+ * before they expire [SPEC R89]. If it has never replied, a closed port shows that its host runs,
+ * or the probes may be lost on the way. The lifetime then clears the mark, so an address without
+ * one has to rely on the probes.
  */
 static bool silence_proves_nothing(const struct core *core, uint8_t vip)
 {
     const struct leftover *mark = &core->leftovers[vip];
-    if (!lease_is_needed(core, vip) || leftover_has_replied(mark) ||
-        core->config.vips[vip].kernel_lease_ns == 0)
+    if (!lease_is_needed(core, vip) || core->config.vips[vip].kernel_lease_ns == 0)
         return false;
+    if (leftover_has_replied(mark))
+        return mark->is_virtual;
     EACH_BIT (node, mark->nodes)
         if (members_port_is_closed(&core->members[node]))
             return true;
@@ -158,10 +163,11 @@ static void update_wait(struct core *core, uint8_t vip)
 }
 
 /* Probes the marked node. Where only its kernel matters, the probe is a unicast, which no switch
- * answers from its cache. */
+ * answers from its cache. But on an untested port, only such a cache may ever have replied. */
 static void probe_kernel(struct core *core, uint8_t vip, uint8_t node)
 {
     const bool is_unicast = core->leftovers[vip].nodes == BIT(node) &&
+                            !core->verifies[vip].is_untested &&
                             (lease_is_needed(core, vip) || !members_is_live(core, node));
     linkprobe_send(core, vip, is_unicast ? core->links[node].macs[vip] : MAC_NONE);
 }
@@ -261,15 +267,30 @@ static bool may_be_from(const struct core *core, uint8_t vip, uint8_t node, uint
            ((core->links[node].vips & BIT(vip)) == 0 && macs_owner(core, mac) == NODE_NONE);
 }
 
-bool leftover_on_frame(struct core *core, const struct event *event, uint64_t mac)
+/* In quorum mode, if only its engine hangs, the node's keeper removes the addresses within the
+ * lease, and clients then wait for the next probe. Otherwise the addresses stay for seconds, and
+ * slow probes leave room for the announcements. */
+static void note_reply(struct core *core, const struct event *event, const struct member *member)
 {
     const uint8_t vip = event->frame.vip;
     struct leftover *mark = &core->leftovers[vip];
-    EACH_BIT (node, mark->nodes) {
+    const bool may_go_soon =
+        !lease_is_needed(core, vip) ||
+        (!members_port_is_closed(member) &&
+         mono_elapsed(core->now, member->heard) < core->config.vips[vip].lease_ns);
+    const uint64_t least_ns = may_go_soon ? AFTER_REPLY_MIN_NS : SLOW_SPACING_NS;
+    mark->misses = 0;
+    mark->heard = core->now;
+    mark->is_virtual |= event->frame.is_virtual && !may_go_soon;
+    mark->next = mono_add(core->now, span_max(core->config.interval_ns, least_ns));
+}
+
+bool leftover_on_frame(struct core *core, const struct event *event, uint64_t mac)
+{
+    const uint8_t vip = event->frame.vip;
+    EACH_BIT (node, core->leftovers[vip].nodes) {
         if (event->frame.is_virtual || may_be_from(core, vip, node, mac)) {
-            mark->misses = 0;
-            mark->heard = core->now;
-            mark->next = mono_add(core->now, span_max(core->config.interval_ns, SLOW_SPACING_NS));
+            note_reply(core, event, &core->members[node]);
             return !core->mute && !defers_to(core, vip, node);
         }
     }

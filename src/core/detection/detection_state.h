@@ -33,4 +33,5 @@ struct reach {
     uint8_t results;               /* results since hosts are probed too; capped */
     uint8_t streak;                /* consecutive results that contradict CONTACT_CUT_OFF */
     uint8_t missed;                /* the enum reach_level for want of which it was cut off */
+    bool is_past_filter;           /* event.reach.is_past_filter */
 };

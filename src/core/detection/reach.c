@@ -88,9 +88,10 @@ struct evidence {
 
 static void add_evidence(struct evidence *best, uint8_t node, const struct record_contact *contact)
 {
-    if (contact->reach > best->level)
-        *best = (struct evidence){.level = contact->reach};
-    if (contact->reach == best->level) {
+    const uint16_t level = record_reach(contact);
+    if (level > best->level)
+        *best = (struct evidence){.level = level};
+    if (level == best->level) {
         best->nodes |= BIT(node);
         best->neighbour = best->neighbour != 0 ? best->neighbour : contact->neighbour;
     }
@@ -169,6 +170,7 @@ static bool end_round(struct core *core, uint8_t first, const struct event *even
     const bool has_only_peers = event->reach.level == REACH_NOTHING && reach->replied != 0;
     reach->contact.reach = (uint16_t)(has_only_peers ? REACH_PEER : event->reach.level);
     reach->contact.neighbour = event->reach.neighbour;
+    reach->is_past_filter = event->reach.is_past_filter;
     reach->streak = contradicts(core, first, event) ? reach->streak + 1 : 0;
     if (reach->streak < (is_cut_off(reach) ? ROUNDS_TO_RECOVER : rounds_to_cut_off(core)))
         return false;
@@ -309,6 +311,11 @@ struct record_contact reach_contact(const struct core *core, uint8_t vip)
     if (is_cut_off(&core->reaches[first]) && core->reaches[first].missed == REACH_PEER &&
         peers_on_link(core, first) == 0)
         ret.flags |= CONTACT_IN_DOUBT; /* only a peer's reply could end the verdict */
+    /* Behind the same filter, version 1.3.0 reaches nothing, and would take itself for cut off. */
+    if (core->reaches[first].is_past_filter) {
+        ret.flags |= (uint16_t)(ret.reach << CONTACT_REACH_SHIFT);
+        ret.reach = REACH_NOTHING;
+    }
     return ret;
 }
 

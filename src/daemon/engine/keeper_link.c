@@ -418,6 +418,7 @@ static bool reach_event(const struct ipc_message *message, struct event *ret)
     ret->reach.neighbour = message->neighbour;
     ret->reach.has_named = (message->address & IPC_SURVEYED_NAMED) != 0;
     ret->reach.has_neighbours = (message->address & IPC_SURVEYED_NEIGHBOURS) != 0;
+    ret->reach.is_past_filter = (message->address & IPC_SURVEYED_PAST_FILTER) != 0;
     return true;
 }
 
@@ -453,6 +454,7 @@ bool keeper_link_to_event(const struct keeper_link *link, const struct ipc_messa
         ret->frame.is_gateway = message->reason == IPC_FRAME_GATEWAY;
         ret->frame.is_router = message->reason == IPC_FRAME_ROUTER;
         ret->frame.is_virtual = message->reason == IPC_FRAME_VIRTUAL;
+        ret->frame.is_unasked = message->reason == IPC_FRAME_UNASKED;
         return frame_event(message, EVENT_FRAME, ret);
     case IPC_FOREIGN:
         ret->frame.here = message->reason == IPC_FOREIGN_ADDED ? FRAME_HERE : FRAME_HERE_GONE;

@@ -111,8 +111,17 @@ uint64_t link_frames_next_ns(const struct keeper *keeper)
     return next_ns;
 }
 
+static bool holds_any(const struct keeper *keeper)
+{
+    for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++)
+        if (keeper->vips[vip].phase == VIP_HELD)
+            return true;
+    return false;
+}
+
 /* A request shows that a peer could answer this node's test. An ordinary one also shows that the
- * peer suspects a filter, which this port may have too. */
+ * peer suspects a filter, which this port may have too. Only a holder needs that hint, as it
+ * verifies nothing; if all nodes took it, each would have to answer all others at once. */
 static void reply_to_echo(struct keeper *keeper, unsigned vip, const struct frame_link *request)
 {
     struct port_test *test = &interfaces_of_vip(keeper, vip)->port.test;
@@ -125,7 +134,7 @@ static void reply_to_echo(struct keeper *keeper, unsigned vip, const struct fram
         send_in(keeper, vip, link, (struct envelope){SENDER_PAST_FILTER, request->mac});
     else
         link_frames_send(keeper, vip, link, request->mac);
-    if (is_ordinary || test->result == SENDER_PORT_UNTESTED)
+    if ((is_ordinary && holds_any(keeper)) || test->result == SENDER_PORT_UNTESTED)
         port_test_prompt(test, clock_now_ns());
 }
 

@@ -197,6 +197,16 @@ static const uint8_t *find_host(struct keeper *keeper, const struct lookup_entry
     return binding->mac;
 }
 
+static enum ipc_frame classify(struct keeper *keeper, unsigned vip,
+                               const struct frame_binding *binding, const uint8_t *mac)
+{
+    if (is_virtual(&keeper->conf.vips[vip], binding))
+        return IPC_FRAME_VIRTUAL;
+    const enum ipc_frame kind = proxy_arp_classify(keeper, vip, binding, mac);
+
+    return kind == IPC_FRAME_HOST && !frame_may_be_reply(binding) ? IPC_FRAME_UNASKED : kind;
+}
+
 static void handle_binding(struct keeper *keeper, struct interface *interface,
                            const struct frame_binding *binding)
 {
@@ -211,7 +221,7 @@ static void handle_binding(struct keeper *keeper, struct interface *interface,
     if (mac == NULL || is_ignored_mac(keeper, mac))
         return;
     keeper->vips[entry->vip].is_contradicted = true;
-    if (binding->is_solicited || binding->may_answer_probe)
+    if (frame_may_be_reply(binding))
         probe_note_reply(keeper, entry->vip);
     if (!may_report(keeper->listen.conflicts[entry->vip], mac, entry->index))
         return;
@@ -220,9 +230,7 @@ static void handle_binding(struct keeper *keeper, struct interface *interface,
     if (entry->index == keeper->conf.vips[entry->vip].address_first &&
         keeper->probes.verified_address[entry->vip] != 0)
         message.address = keeper->probes.verified_address[entry->vip];
-    message.reason = is_virtual(&keeper->conf.vips[entry->vip], binding)
-                         ? IPC_FRAME_VIRTUAL
-                         : (uint16_t)proxy_arp_classify(keeper, entry->vip, binding, mac);
+    message.reason = (uint16_t)classify(keeper, entry->vip, binding, mac);
     memcpy(message.mac, mac, sizeof(message.mac));
     if (message.reason != IPC_FRAME_GATEWAY)
         vip_note_conflict(&keeper->vips[entry->vip]);

@@ -164,8 +164,7 @@ static void note_survey_reply(const struct keeper *keeper, struct interface *int
     const bool was_asked = is_gateway || is_named || (address != 0 && address == survey->host);
     const enum reach_level level = is_gateway ? REACH_GATEWAY : REACH_HOST;
 
-    if (!was_asked || !(host->is_solicited || host->may_answer_probe) ||
-        is_cluster_address(keeper, &host->address))
+    if (!was_asked || !frame_may_be_reply(host) || is_cluster_address(keeper, &host->address))
         return;
     survey->has_named |= address != 0 && address == survey->named;
     if (level > survey->level) {
@@ -392,8 +391,10 @@ void neighbours_survey(struct keeper *keeper, unsigned vip, uint32_t named)
         return;
     const bool has_neighbours = neighbours_exist(keeper, interface); /* reads the replies too */
     const struct link_survey last = neighbours->survey;
+    const bool is_open = interface->port.test.result == SENDER_PORT_OPEN;
     const unsigned flags = (last.has_named ? IPC_SURVEYED_NAMED : 0U) |
-                           (has_neighbours ? IPC_SURVEYED_NEIGHBOURS : 0U);
+                           (has_neighbours ? IPC_SURVEYED_NEIGHBOURS : 0U) |
+                           (is_open ? 0U : IPC_SURVEYED_PAST_FILTER);
     engine_link_send(keeper, &(struct ipc_message){.type = IPC_SURVEYED,
                                                    .vip = (uint16_t)vip,
                                                    .address = (uint16_t)flags,

@@ -61,14 +61,13 @@ void probe_link(struct keeper *keeper, unsigned vip, uint8_t rank, const uint8_t
     const struct conf_address *address = &keeper->conf.addresses[section->address_first];
     struct interface *interface = interfaces_of_vip(keeper, vip);
     const uint8_t *to = memcmp(mac, all, sizeof(all)) != 0 ? mac : NULL;
-    const bool is_for_kernel = section->mode == CONF_QUORUM && to != NULL;
     struct frame_link link = {.kind = FRAME_LINK_PROBE, .rank = rank};
 
     if (section->address_count == 0 || !can_probe(keeper, vip))
         return;
     keeper->probes.needs_unicast[section->address_first] = false;
     keeper->probes.reply_end_ns[vip] = clock_now_ns() + PROBE_REPLY_NS;
-    if (is_for_kernel && has_second_form(section, address)) {
+    if (section->mode == CONF_QUORUM && has_second_form(section, address)) {
         port_probe(keeper, interface, (struct sender_probe){SENDER_FOR_HOLDER, address, to});
         if (address->family == AF_INET6)
             port_probe(keeper, interface, (struct sender_probe){SENDER_FOR_VIP, address, to});

@@ -88,7 +88,8 @@ static bool index_is_valid(const struct ipc_message *message, unsigned fields, s
     if (fields & FIELD_ADDRESS_OF_VIP)
         return true;
     if (fields & FIELD_REACH)
-        return message->address <= (IPC_SURVEYED_NAMED | IPC_SURVEYED_NEIGHBOURS);
+        return message->address <=
+               (IPC_SURVEYED_NAMED | IPC_SURVEYED_NEIGHBOURS | IPC_SURVEYED_PAST_FILTER);
     if (fields & FIELD_RANK)
         return message->address <= UINT8_MAX;
     return (fields & FIELD_ADDRESS) ? message->address < limits.address_count
@@ -102,7 +103,7 @@ static bool reason_is_valid(const struct ipc_message *message, unsigned fields)
     if (fields & FIELD_LINK)
         return message->reason >= IPC_LINK_DOWN && message->reason < IPC_LINK_COUNT;
     if (fields & FIELD_FRAME)
-        return message->reason >= IPC_FRAME_HOST && message->reason <= IPC_FRAME_VIRTUAL;
+        return message->reason >= IPC_FRAME_HOST && message->reason <= IPC_FRAME_UNASKED;
     if (fields & FIELD_UNTESTED)
         return message->reason <= IPC_PORT_UNTESTED;
     if (fields & FIELD_PINGED)

@@ -22,13 +22,13 @@ at 25s holders
 [10001.214] C vip0 holder - -> A: heartbeat received
 [12071.106] B vip0 standby -> standby (A): the former holder's kernel may have the address
 [12071.241] C vip0 standby -> standby (A): the former holder's kernel may have the address
-[13873.916] B vip0 standby -> claiming (A): the holder stopped responding
-[14902.675] B vip0 claiming -> holding (A): the holder stopped responding
-[14902.675] B vip0 holder A -> B: the holder stopped responding
-[14903.020] C vip0 holder A -> B: the holder stopped responding
+[13877.365] B vip0 standby -> claiming (A): the holder stopped responding
+[14902.124] B vip0 claiming -> holding (A): the holder stopped responding
+[14902.124] B vip0 holder A -> B: the holder stopped responding
+[14902.468] C vip0 holder A -> B: the holder stopped responding
 = vip0: B
 = two holders for 0.000 ms
-= no holder for 2902.675 ms at most
+= no holder for 2902.124 ms at most
 [20000.000] A vip0 holding -> releasing: this node stalled and missed its own deadline
 [20000.000] A vip0 holder A -> B: this node stalled and missed its own deadline
 [20000.060] A vip0 releasing -> standby: this node stalled and missed its own deadline

@@ -92,13 +92,21 @@ enum contact_flag {
     CONTACT_CUT_OFF = 1U << 1,  /* another node reaches the link, and the author does not */
     CONTACT_ISOLATED = 1U << 2, /* the author took the VIP while it heard nobody */
 };
-#define CONTACT_FLAGS_ALL 0x07U
+/* The next two bits replace `reach` where version 1.3.0 must not see it [SPEC R41]. */
+#define CONTACT_REACH_SHIFT 3U
+#define CONTACT_FLAGS_ALL   0x1FU
 
 struct record_contact {
     uint16_t flags;     /* enum contact_flag */
     uint16_t reach;     /* enum reach_level */
     uint32_t neighbour; /* IPv4 address of the gateway or host that replies, or 0 */
 };
+
+/* Returns the enum reach_level that the contact reports in either way. */
+static inline uint16_t record_reach(const struct record_contact *contact)
+{
+    return contact->reach != 0 ? contact->reach : (uint16_t)(contact->flags >> CONTACT_REACH_SHIFT);
+}
 
 struct record_vip {
     uint32_t vip;       /* name_id() of the VIP; ID_NONE marks an empty local slot */

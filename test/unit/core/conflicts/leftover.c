@@ -70,7 +70,7 @@ static void test_a_drained_voter_notices_that_a_frozen_host_dies(void **state)
     settle(cluster);
     assert_int_equal(cluster_holders(cluster, 0), BIT(A));
     cluster_crash(cluster, A);
-    cluster_run(cluster, NS_PER_S / 3 + T_NS);
+    cluster_run(cluster, MS(500) + T_NS);
     assert_int_equal(cluster_holders(cluster, 0), BIT(B));
     cluster_free(cluster);
 }

@@ -88,9 +88,9 @@ static void expect_wait_for_expiry(void)
 {
     await_mark();
     assert_true(is_marked_after(T_NS));
-    scene.unicasts = 0;
+    scene.unicasts = scene.broadcasts = 0;
     assert_true(is_marked_after(EXPIRY_NS - DEATH_NS));
-    assert_in_range(scene.unicasts, 8, 10);
+    assert_in_range(scene.core->verifies[0].is_untested ? scene.broadcasts : scene.unicasts, 5, 7);
     assert_false(is_marked_after(DEATH_NS));
 }
 
@@ -189,8 +189,21 @@ static void test_silence_counts_once_the_kernel_has_replied(void **state)
     set_port(true, 0);
     await_mark();
     reply_from_virtual_mac();
-    assert_true(is_marked_after(NS_PER_S / 3));
+    assert_true(is_marked_after(T_NS));
     assert_false(is_marked_after(T_NS));
+}
+
+static void test_a_virtual_mac_that_outlasts_the_lease_is_waited_out(void **state)
+{
+    (void)state;
+    begin(VIP_QUORUM, LIFETIME_NS);
+    await_mark();
+    for (unsigned i = 0; i < 5; i++) {
+        reply_from_virtual_mac();
+        assert_true(is_marked_after(T_NS));
+    }
+    assert_true(is_marked_after(LIFETIME_NS));
+    assert_false(is_marked_after(NS_PER_S));
 }
 
 static void test_with_a_second_path_the_probes_pause_until_a_neighbour_replies(void **state)
@@ -238,6 +251,7 @@ int main(void)
         cmocka_unit_test(test_silence_proves_nothing_to_a_node_that_is_cut_off),
         cmocka_unit_test(test_silence_has_to_do_in_mode_available_or_without_a_lifetime),
         cmocka_unit_test(test_a_reply_from_the_virtual_mac_shows_that_probes_pass),
+        cmocka_unit_test(test_a_virtual_mac_that_outlasts_the_lease_is_waited_out),
         cmocka_unit_test(test_silence_counts_once_the_kernel_has_replied),
         cmocka_unit_test(test_with_a_second_path_the_probes_pause_until_a_neighbour_replies),
         cmocka_unit_test(test_only_the_second_and_third_announcements_may_be_omitted),

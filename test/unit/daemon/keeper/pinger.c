@@ -47,6 +47,7 @@ static struct cable plug(void **state)
     settle_all(keeper);
     keeper->packet_fd = packet_open();
     keeper->vrrp_watch = (struct vrrp_watch){{-1, -1}};
+    keeper->interfaces[0].port.test.result = SENDER_PORT_OPEN;
     listen_open_sockets(keeper);
     listen_report_macs(keeper);
     forget_told(fixture);

@@ -104,7 +104,7 @@ static const struct validity_case cases[] = {
      {.type = IPC_SURVEYED, .reason = REACH_GATEWAY + 1},
      false,
      false},
-    {"surveyed with a bad flag", {.type = IPC_SURVEYED, .address = 4}, false, false},
+    {"surveyed with a bad flag", {.type = IPC_SURVEYED, .address = 8}, false, false},
     {"no mac", {.type = IPC_MAC, .vip = 2}, false, true},
     {"mac of a group",
      {.type = IPC_MAC, .mac = {0xff, 0xff, 0xff, 0xff, 0xff, 0xff}},

@@ -109,6 +109,11 @@ struct frame_binding {
     bool is_by_proxy;                /* IPv6: the override flag is clear [RFC 4861 7.2.8] */
 };
 
+static inline bool frame_may_be_reply(const struct frame_binding *binding)
+{
+    return binding->is_solicited || binding->may_answer_probe;
+}
+
 /* Extracts the sender of an ARP packet [RFC 5227 2.1.1] or the target of a neighbour advertisement.
  * Returns false for other or malformed frames. */
 bool frame_parse(const uint8_t *bytes, size_t length, struct frame_binding *ret);

@@ -122,14 +122,16 @@ enum ipc_frame {
     IPC_FRAME_GATEWAY, /* the default gateway, perhaps using proxy ARP */
     IPC_FRAME_ROUTER,  /* the default gateway, which has the address itself */
     IPC_FRAME_VIRTUAL, /* a reply from the VIP's virtual MAC address, which names no host */
+    IPC_FRAME_UNASKED, /* like IPC_FRAME_HOST, but certainly not the reply to a probe */
 };
 
 /* The `reason` of IPC_MAC while no probe has been seen to pass the port; otherwise it is 0. */
 #define IPC_PORT_UNTESTED 1
 
 enum ipc_surveyed {
-    IPC_SURVEYED_NAMED = 1U << 0,      /* the host that the request named has replied */
-    IPC_SURVEYED_NEIGHBOURS = 1U << 1, /* the keeper knows a gateway or host of its own */
+    IPC_SURVEYED_NAMED = 1U << 0,       /* the host that the request named has replied */
+    IPC_SURVEYED_NEIGHBOURS = 1U << 1,  /* the keeper knows a gateway or host of its own */
+    IPC_SURVEYED_PAST_FILTER = 1U << 2, /* the port is not known to pass ARP from 0.0.0.0 */
 };
 
 enum ipc_mac_fault {

@@ -385,6 +385,7 @@ void neighbours_survey(struct keeper *keeper, unsigned vip, uint32_t named)
 {
     struct interface *interface = interfaces_of_vip(keeper, vip);
     struct neighbours *neighbours = &interface->neighbours;
+    const bool is_first = clock_now_ns() - neighbours->survey.sent_ns >= TRY_EVERY_NS;
     bool has_gateway = false;
 
     if (!neighbours->is_open || clock_now_ns() - neighbours->survey.sent_ns < SURVEY_MIN_NS)
@@ -411,6 +412,8 @@ void neighbours_survey(struct keeper *keeper, unsigned vip, uint32_t named)
     if (last.level == REACH_GATEWAY)
         return; /* other hosts would add nothing, so leave them alone */
     survey_named(keeper, interface, named);
+    if (has_gateway && is_first)
+        return; /* the gateway will most likely reply */
     if (!last.has_named || named != last.named)
         survey_host(keeper, interface, last.neighbour, !has_gateway && named == 0);
 }

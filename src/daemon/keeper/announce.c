@@ -71,14 +71,11 @@ static unsigned batch_end(struct keeper *keeper, unsigned vip, const struct inte
 static unsigned count_arp(struct keeper *keeper, struct interface *interface,
                           const struct sweep *sweep)
 {
-    if (sweep->to_gateway) {
-        if (sweep->is_repeat || !port_has_room(keeper, interface, 2))
-            return 0;
-        return port_has_room(keeper, interface, PORT_ROUTINE_ROOM) ? 2 : 1;
-    }
-    if (!sweep->is_repeat || port_has_room(keeper, interface, 2))
+    if (!sweep->is_repeat && !sweep->to_gateway)
         return 2;
-    return port_has_room(keeper, interface, 1) ? 1 : 0;
+    if ((sweep->is_repeat && sweep->to_gateway) || !port_has_room(keeper, interface, 2))
+        return 0;
+    return sweep->is_repeat || port_has_room(keeper, interface, PORT_ROUTINE_ROOM) ? 2 : 1;
 }
 
 /* Builds the frames for the next addresses, up to `end`. */

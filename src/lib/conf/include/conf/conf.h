@@ -265,6 +265,7 @@ struct conf {
     struct conf_words webhook; /* the URL, also if it comes from the file; count 0: none */
     char webhook_file[CONF_PATH_MAX + 1];
     int32_t webhook_file_errno; /* why that file could not be read, or 0 */
+    struct conf_words webhook_proxy;
     struct conf_notify notifies[CONF_NOTIFIES_MAX];
     uint8_t check_count;
     uint16_t words_length; /* bytes in use */

@@ -10,6 +10,7 @@
 #include "common/clock.h"
 #include "conf/pause.h"
 #include "conf/slots.h"
+#include "conf/url.h"
 #include "host/identity.h"
 #include "host/locate.h"
 #include "log/log.h"
@@ -358,6 +359,7 @@ static void log_note(void *arg, const char *text)
 void reload_log_notes(const struct conf *conf)
 {
     conf_pause_notes(conf, log_note, NULL);
+    conf_notes_urls(conf, log_note, NULL);
 }
 
 /* Completes a reload after the keeper and the engine have switched. */

@@ -31,7 +31,7 @@
  *   conf_pause        the times that follow from pause_tolerance
  *   conf_members      the members of an open cluster, and the settings that their names select
  *   conf_query        lookups and derived values
- *   conf_url          splits and validates the URL of a webhook
+ *   conf_url          splits and validates URLs
  *   conf_keywords     the table of keys
  *   conf_typo         recognizes values that would be misread
  *   conf_address      compares, formats and converts addresses and routes

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* Parsers for the values of check keys. */
+#include "conf/url.h"
 #include "conf_internal.h"
 
 #include "common/name.h"
@@ -106,17 +107,20 @@ static int fail_url(const struct conf_place *place, const char *text)
                      at != NULL ? "..." : "", length < 64 ? (int)length : 64, shown);
 }
 
+/* More lenient than conf_url_parse(), because checks have always been: a URL that libcurl refuses
+ * fails its check, and does not stop the daemon. */
 static int parse_url(struct conf_input *in)
 {
     const bool is_http =
         strncmp(in->text, "http://", 7) == 0 || strncmp(in->text, "https://", 8) == 0;
-    const char *host = is_http ? strchr(in->text, '/') + 2 : "";
-    if (host[0] == '\0' || strchr(in->text, ' ') != NULL || has_control_characters(in->text))
+    const struct conf_url url = conf_url_split(in->text);
+    if (!is_http || url.authority[0] == '\0' || strchr(in->text, ' ') != NULL ||
+        has_control_characters(in->text))
         return fail_url(in->place, in->text);
-    const char *end = host + strcspn(host, "/?#");
-    if (conf_typo_is_other_port(in->text, end) && memchr(host, ':', (size_t)(end - host)) == NULL)
+    if (conf_typo_is_other_port(in->text, url.path) &&
+        memchr(url.authority, ':', (size_t)(url.path - url.authority)) == NULL)
         return conf_fail(in->place, "a URL has its port after a colon, not after #");
-    return check_host(in->place, host);
+    return check_host(in->place, url.authority);
 }
 
 /* Accepts "200" or "200-399". */

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
 #include "conf/circular.h"
+#include "conf/url.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -8,20 +9,17 @@
 /* Copies the host of [SCHEME://][USER@]HOST[:PORT][/PATH], or a bare IPv6 address. */
 static void copy_host(const char *text, char ret[static CONF_HOST_MAX + 1])
 {
-    const char *scheme_end = strstr(text, "://");
-    const char *host = scheme_end != NULL ? scheme_end + strlen("://") : text;
-    const char *user_end = memrchr(host, '@', strcspn(host, "/?#"));
-    const char *ends = ":/?#";
+    const struct conf_url url = conf_url_split(text);
+    const char *host = url.host;
+    size_t length = url.host_length;
     struct conf_address address;
-    if (user_end != NULL)
-        host = user_end + 1;
     if (host[0] == '[') {
         host++;
-        ends = "]%";
+        length = strcspn(host, "]%");
     } else if (conf_address_parse(host, &address)) {
-        ends = "";
+        length = strlen(host);
     }
-    (void)snprintf(ret, CONF_HOST_MAX + 1, "%.*s", (int)strcspn(host, ends), host);
+    (void)snprintf(ret, CONF_HOST_MAX + 1, "%.*s", (int)length, host);
 }
 
 bool conf_circular_host(const struct conf *conf, const struct conf_check *check,

@@ -146,6 +146,10 @@ int conf_file_parse(struct conf_draft *draft, const char *text, size_t length);
 int conf_environment_read(struct conf_draft *draft);
 int conf_validate(struct conf_draft *draft);
 
+/* conf_url.c */
+
+#define CONF_PASSWORD_HINT "(in a password, write # as %23, / as %2F and ? as %3F)"
+
 /* conf_webhook.c */
 
 /* Sets conf.webhook from webhook_file, or in place of a hook that is the shipped script. */

@@ -5,6 +5,7 @@
 #include "conf/circular.h"
 #include "conf/pause.h"
 #include "conf/routed.h"
+#include "conf/url.h"
 #include "text/utf8.h"
 
 #include <ctype.h>
@@ -305,6 +306,27 @@ static bool enter_section(const struct conf *conf, int index, struct notes *note
     return !conf_vip_repeats_pool(conf, index);
 }
 
+static void note_url(const struct notes *notes, const char *owner, const char *url)
+{
+    const char *warning = conf_url_warning(url);
+    if (warning != NULL)
+        add_note(notes, "%s: the URL %s", owner, warning);
+}
+
+void conf_notes_urls(const struct conf *conf, void (*note)(void *arg, const char *text), void *arg)
+{
+    const struct notes notes = {.note = note, .arg = arg};
+    note_url(&notes, "webhook", conf_word(conf, &conf->webhook, 0));
+    for (int i = 0; i < conf->check_count; i++) {
+        const struct conf_check *check = &conf->checks[i];
+        char owner[CONF_NAME_MAX + sizeof("check \"\"")];
+        if (check->kind != CONF_CHECK_HTTP)
+            continue;
+        (void)snprintf(owner, sizeof(owner), "check \"%s\"", check->name);
+        note_url(&notes, owner, conf_word(conf, &check->target, 0));
+    }
+}
+
 void conf_notes(const struct conf *conf, void (*note)(void *arg, const char *text), void *arg)
 {
     struct notes notes = {.note = note, .arg = arg};
@@ -316,6 +338,7 @@ void conf_notes(const struct conf *conf, void (*note)(void *arg, const char *tex
         add_note(&notes, "webhook_file %s cannot be read: %s; the daemon needs it to start",
                  conf->webhook_file, strerror(conf->webhook_file_errno));
     note_likely_typos(conf, &notes);
+    conf_notes_urls(conf, note, arg);
     note_checks(conf, &notes);
     for (int i = 0; i < conf->vip_count; i++) {
         if (enter_section(conf, i, &notes))

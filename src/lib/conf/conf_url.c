@@ -8,12 +8,32 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Returns the length of "http://" or "https://" at the start of `text`, or 0. */
-static size_t scheme_length(const char *text)
+struct conf_url conf_url_split(const char *text)
 {
-    if (strncasecmp(text, "http://", strlen("http://")) == 0)
-        return strlen("http://");
-    return strncasecmp(text, "https://", strlen("https://")) == 0 ? strlen("https://") : 0;
+    const char *slash = text + strcspn(text, "/?#");
+    const bool has_scheme = slash > text && strncmp(slash - 1, "://", strlen("://")) == 0;
+    const char *authority = has_scheme ? slash + strlen("//") : text;
+    const char *path = authority + strcspn(authority, "/?#");
+    const char *path_end = path + strcspn(path, "?#");
+    const char *at_sign = memrchr(authority, '@', (size_t)(path - authority));
+    const char *host = at_sign != NULL ? at_sign + 1 : authority;
+    const char *bracket = host[0] == '[' ? host + strcspn(host, "]/?#") : host;
+    const char *port = bracket + strcspn(bracket, ":/?#");
+
+    return (struct conf_url){.authority = authority,
+                             .host = host,
+                             .host_length = (size_t)(port - host),
+                             .port = port,
+                             .path = path,
+                             .path_length = (size_t)(path_end - path),
+                             .query = path_end[0] == '?' ? path_end : "",
+                             .fragment = path_end + strcspn(path_end, "#")};
+}
+
+static bool is_http(const char *text)
+{
+    return strncasecmp(text, "http://", strlen("http://")) == 0 ||
+           strncasecmp(text, "https://", strlen("https://")) == 0;
 }
 
 static bool has_blank(const char *text)
@@ -30,65 +50,83 @@ static bool has_blank(const char *text)
     return false;
 }
 
-/* Detects a list. A URL after "=" or "/" is a parameter, as relays take it. */
-static bool has_second_url(const char *text)
+/* Detects a list. A URL in the query, or after "=" or "/", is a parameter. */
+static bool has_second_url(const struct conf_url *url)
 {
-    for (const char *at = text + 1; *at != '\0'; at++)
-        if (scheme_length(at) > 0 && at[-1] != '=' && at[-1] != '/')
+    for (const char *at = url->authority; at < url->path + url->path_length; at++)
+        if (is_http(at) && at[-1] != '=' && at[-1] != '/')
             return true;
     return false;
 }
 
-/* Returns the length of the host name or bracketed IPv6 address that starts `text`, or 0. */
-static size_t host_length(const char *text)
+static bool is_ascii(char byte)
 {
-    char inside[CONF_ADDRESS_TEXT];
-    struct conf_address address;
-    size_t length = 0;
-
-    if (text[0] == '[') {
-        length = strcspn(text, "]/?");
-        (void)snprintf(inside, sizeof(inside), "%.*s", (int)strcspn(text + 1, "%]"), text + 1);
-        return text[length] == ']' && conf_address_parse(inside, &address) ? length + 1 : 0;
-    }
-    /* libcurl converts an international name. */
-    while ((unsigned char)text[length] >= 0x80 ||
-           (text[length] != '\0' && strchr(CONF_ALPHANUMERIC "._-", text[length]) != NULL))
-        length++;
-    return text[0] != '.' && memmem(text, length, "..", 2) == NULL ? length : 0;
+    return (unsigned char)byte < 0x80;
 }
 
-static bool is_port(const char *text, const char *end)
+static bool has_valid_host(const struct conf_url *url)
 {
-    const unsigned long port = strtoul(text, NULL, 10);
+    const char *host = url->host;
 
-    return text + strspn(text, "0123456789") == end && port >= 1 && port <= UINT16_MAX;
+    if (host[0] == '[') {
+        char inside[CONF_ADDRESS_TEXT];
+        struct conf_address address;
+
+        (void)snprintf(inside, sizeof(inside), "%.*s", (int)strcspn(host + 1, "%]"), host + 1);
+        return strchr(host, ']') == url->port - 1 && conf_address_parse(inside, &address);
+    }
+    for (size_t i = 0; i < url->host_length; i++)
+        if (is_ascii(host[i]) && strchr(CONF_ALPHANUMERIC "._-", host[i]) == NULL)
+            return false;
+    return url->host_length > 0 && host[0] != '.' &&
+           memmem(host, url->host_length, "..", 2) == NULL;
+}
+
+static bool has_valid_port(const struct conf_url *url)
+{
+    if (url->port == url->path)
+        return true;
+    const char *digits = url->port + 1;
+    const unsigned long port = strtoul(digits, NULL, 10);
+
+    return digits + strspn(digits, "0123456789") == url->path && port >= 1 && port <= UINT16_MAX;
 }
 
 const char *conf_url_parse(const char *text, struct conf_url *ret)
 {
-    const char *authority = text + scheme_length(text);
-    const char *path = authority + strcspn(authority, "/?#");
-    const char *at_sign = memrchr(authority, '@', (size_t)(path - authority));
-    const char *host = at_sign != NULL ? at_sign + 1 : authority;
-    const char *host_end = host + host_length(host);
+    const struct conf_url url = conf_url_split(text);
 
-    if (authority == text)
+    if (!is_http(text))
         return "does not begin with http:// or https://";
     if (strlen(text) > CONF_URL_MAX)
         return "is longer than 2047 bytes";
-    if (has_second_url(text))
+    if (has_second_url(&url))
         return "contains a second URL";
     if (has_blank(text))
         return "contains a space, a line break or an invisible character";
-    if (host_end == host || (host_end != path && *host_end != ':'))
+    if (!has_valid_host(&url))
         return "has no valid host name";
-    if (host_end != path && !is_port(host_end + 1, path))
-        return "has no valid port";
-    *ret = (struct conf_url){.host = host,
-                             .host_length = (size_t)(host_end - host),
-                             .path = path,
-                             .path_length = strcspn(path, "?#"),
-                             .query = path + strcspn(path, "?")};
+    if (!has_valid_port(&url))
+        return strchr(url.path, '@') != NULL ? "has no valid port " CONF_PASSWORD_HINT
+                                             : "has no valid port";
+    *ret = url;
+    return NULL;
+}
+
+const char *conf_url_warning(const char *text)
+{
+    const struct conf_url url = conf_url_split(text);
+
+    if (url.host > url.authority && strchr(url.authority, '@') != url.host - 1)
+        return "has a second @, so requests fail; write an @ in the user name or password as %40";
+    if (url.fragment[0] != '\0')
+        return "is sent only up to its #; write the # as %23, or remove it and what follows";
+    if (url.host[0] == '[' && memchr(url.host, ':', url.host_length) == NULL)
+        return "has brackets around a host that is not an IPv6 address; remove them";
+    /* libcurl converts such a name only in a UTF-8 locale, which a host or image may lack. */
+    for (size_t i = 0; i < url.host_length; i++)
+        if (!is_ascii(url.host[i]))
+            return "has an international host name, so requests fail; write the name in Punycode "
+                   "(xn--...), as 'idn2 NAME' prints it";
     return NULL;
 }

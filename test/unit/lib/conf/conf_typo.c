@@ -96,7 +96,7 @@ static void test_what_worked_as_meant_loads_with_a_note_if_it_is_doubtful(void *
         {GOOD "join = {a, fd00::1, 10.0.1.lan}", ""},
         {OPEN "join = lb1", ""},
         {GOOD "check c { http = https://a.org#443\n}", "line 5: the #"},
-        {GOOD "check c { http = \"https://a.org#443\" }", ""},
+        {GOOD "check c { http = \"https://a.org#443\" }", "only up to its #"},
         {GOOD "node w { address = 192.168.4.9 witness = true } check c { docker = /d.sock }",
          "the swarm report of a witness does not count"},
         {OPEN "node w { witness = true } check c { docker = /d.sock }", "of a witness"},
@@ -107,7 +107,7 @@ static void test_what_worked_as_meant_loads_with_a_note_if_it_is_doubtful(void *
         {GOOD "check c { exec = {/bin/a, \"&&\", /bin/b} }", "/bin/a gets && as an argument"},
         {GOOD "join = {10.5.0.1.nip.io, 10.5.0.1.lan, no.example, web.1}", ""},
         {GOOD "check c { tcp = 127.1:80 } check d { tcp = 10.0.0.001:80 }", ""},
-        {GOOD "check c { http = \"http://a/#1\" }", ""},
+        {GOOD "check c { http = \"http://a/#1\" }", "only up to its #"},
         {GOOD "vip w { address = 10.0.0.4 group = none }", ""},
         {GOOD "key_file = /var/lib/docker/volumes/" TOKEN "/key", ""},
     };

@@ -3,6 +3,7 @@
  * Finds the webhook's URL if the key `webhook` does not give it: in webhook_file, or as the
  * argument of the shipped script. No message here quotes the URL, which is a password.
  */
+#include "conf/key.h"
 #include "conf/url.h"
 #include "conf_internal.h"
 
@@ -52,17 +53,26 @@ static int set_url(struct conf_draft *draft, const struct conf_place *place, con
     return conf_set(&target, place, conf_keyword(CONF_SECTION_TOP, "webhook"), url);
 }
 
-/* Removes what editors add: a byte order mark, and white space. */
-static char *trim(char *text)
+/* Skips the same text around the URL as around a key. Unlike a key, a URL may contain commas,
+ * quotes and #, so only white space or its closing quote ends it. */
+static int parse_url_file(struct conf_draft *draft, const struct conf_place *place, char *content)
 {
-    static const char mark[] = "\xef\xbb\xbf";
+    size_t length;
+    int line = 1;
+    const size_t start = (size_t)(conf_key_next(content, &length, &line) - content);
+    const int before = start > 0 ? content[start - 1] : ' ';
+    const char *ends = before == '"' ? SPACES "\"" : before == '\'' ? SPACES "'" : SPACES;
+    const size_t end = start + strcspn(content + start, ends);
 
-    if (strncmp(text, mark, strlen(mark)) == 0)
-        text += strlen(mark);
-    text += strspn(text, SPACES);
-    for (char *end = text + strlen(text); end > text && strchr(SPACES, end[-1]) != NULL; end--)
-        end[-1] = '\0';
-    return text;
+    if (end == CONTENT_MAX)
+        return conf_fail(place, "too large; the limit is %d bytes", CONTENT_MAX - 1);
+    if (end == start)
+        return conf_fail(place, "contains no URL");
+    if (*conf_key_next(content + end, &length, &line) != '\0')
+        return conf_fail(place, "contains more than one word" CONF_ADVICE
+                                "write one URL without spaces, and start comments with #");
+    content[end] = '\0';
+    return set_url(draft, place, content + start);
 }
 
 /* A file that cannot be opened is left to conf_keys_read(), as a key file is. Other users, and
@@ -79,7 +89,7 @@ static int read_url_file(struct conf_draft *draft)
     }
     if (strlen(content) != (size_t)length)
         return conf_fail(&place, "contains NUL bytes" CONF_ADVICE "save it as UTF-8");
-    return set_url(draft, &place, trim(content));
+    return parse_url_file(draft, &place, content);
 }
 
 /* Goes by the content, so that a site's own program or edited copy always runs. */

@@ -102,6 +102,29 @@ static void test_a_file_holds_exactly_one_url(void **state)
     assert_int_not_equal(conf.webhook_file_errno, 0);
 }
 
+static void test_a_file_may_have_what_a_key_file_may_have(void **state)
+{
+    (void)state;
+    static const char *const contents[] = {
+        "# the team's channel\n" URL "\n",
+        "\"" URL "\"\r\n",
+        "'" URL "',# it's new",
+        "\n\t" URL " # new\n#https://old.example/\n",
+    };
+    char cut_off[8300];
+
+    for (size_t i = 0; i < sizeof contents / sizeof contents[0]; i++) {
+        assert_true(accepts_file(contents[i]));
+        assert_string_equal(conf_word(&conf, &conf.webhook, 0), URL);
+    }
+    assert_true(accepts_file(URL "?a=\"b\",'c'#d"));
+    assert_string_equal(conf_word(&conf, &conf.webhook, 0), URL "?a=\"b\",'c'#d");
+    assert_false(accepts_file("# " URL));
+    assert_non_null(strstr(error.text, "contains no URL"));
+    (void)snprintf(cut_off, sizeof cut_off, "%8194s", URL);
+    assert_false(accepts_file(cut_off));
+}
+
 static void test_only_the_shipped_script_with_a_url_becomes_the_webhook(void **state)
 {
     (void)state;
@@ -120,6 +143,7 @@ int main(void)
         cmocka_unit_test(test_unusual_urls_are_accepted),
         cmocka_unit_test(test_a_mistake_is_refused_without_the_url),
         cmocka_unit_test(test_a_file_holds_exactly_one_url),
+        cmocka_unit_test(test_a_file_may_have_what_a_key_file_may_have),
         cmocka_unit_test(test_only_the_shipped_script_with_a_url_becomes_the_webhook),
     };
 

@@ -1,12 +1,13 @@
 # SPDX-License-Identifier: MIT
 """The check `dns`, and `http` with a private CA or a client certificate."""
+import shutil
 import socket
 import ssl
 import struct
-import subprocess
 import threading
 
 from lab import answering, timing
+from lab.tls import certificate, serve_tls
 
 FAST = {"interval": "100ms", "timeout": "2s", "rise": 1, "fall": 1}
 A, AAAA = 1, 28
@@ -75,17 +76,6 @@ def test_dns_passes_with_an_address_and_names_each_other_outcome(make_cluster):
         server.close()
 
 
-def certificate(directory, name):
-    """Makes a self-signed one, which the checker may read; returns its path and its key's."""
-    files = directory / f"{name}.crt", directory / f"{name}.key"
-    subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt",
-                    "ec_paramgen_curve:prime256v1", "-nodes", "-days", "2", "-subj", f"/CN={name}",
-                    "-addext", "subjectAltName=IP:127.0.0.1", "-out", files[0], "-keyout",
-                    files[1]], check=True, capture_output=True)
-    files[1].chmod(0o644)
-    return tuple(map(str, files))
-
-
 @timing.sensitive()
 def test_https_with_a_private_ca_and_a_client_certificate(make_cluster):
     cluster = make_cluster(1)
@@ -115,6 +105,37 @@ def test_https_with_a_private_ca_and_a_client_certificate(make_cluster):
         "closed": (False, "closed.key: Permission denied")})
     assert {name for name, one in found.items() if one["error"]} == {
         "other-ca", "missing", "closed", "swapped"}
+
+
+@timing.sensitive()
+def test_a_changed_ca_file_counts_without_a_reload(make_cluster):
+    cluster = make_cluster(1)
+    node = cluster["n1"]
+    own, other = (certificate(node.directory, name) for name in ("server", "other"))
+    web = answering.Answering(8443, {"/": (200, {}, b"")}, ns=node.host.ns)
+    cluster.closers.append(web.close)
+    serve_tls(web, own)
+    link = node.directory / "ca.pem"
+    link.symlink_to(shutil.copy(own[0], node.directory / "copy.crt"))
+    expect(cluster, {"site": {"http": "https://127.0.0.1:8443/", "ca_file": str(link)}},
+           {"site": (True, "status 200")})
+
+    def wait_until_cached():
+        count = len(web.asked)
+        cluster.wait_until(lambda: len(web.asked) > count + 15, "the check has passed for a while")
+
+    def wait_until_refused():
+        cluster.wait_until(lambda: "signed certificate" in node.status()["checks"][0]["detail"],
+                           "the server is no longer trusted")
+
+    wait_until_cached()
+    shutil.copy(other[0], link)
+    wait_until_refused()
+    shutil.copy(own[0], link)
+    wait_until_cached()
+    link.unlink()
+    link.symlink_to(other[0])  # a file that is older than the cache
+    wait_until_refused()
 
 
 @timing.sensitive()

@@ -7,6 +7,7 @@
 
 #include "common/span.h"
 #include "text/secret.h"
+#include "tls/trust.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -18,6 +19,7 @@
 
 struct http_check {
     uint64_t passed_ns; /* time of the last response, if it was good; else 0 */
+    struct trust_watch ca;
 };
 
 static bool is_within_grace(const struct task *task, uint64_t at_ns)
@@ -89,20 +91,22 @@ static bool fail_if_unreadable(struct task *task, const char *key, const char *p
 static void start(struct task *task)
 {
     const struct conf_check *check = task->check;
+    struct http_check *http = task->state;
+    const char *ca_file = word_or_null(task, &check->ca_file);
     const struct fetch_plan plan = {
         .url = task_target(task),
         .socket = word_or_null(task, &check->socket),
         .conf = task->conf,
         .headers = &check->headers,
-        .tls = {.ca_file = word_or_null(task, &check->ca_file),
+        .tls = {.ca_file = ca_file,
                 .cert_file = word_or_null(task, &check->cert_file),
                 .key_file = word_or_null(task, &check->cert_key_file),
+                .ca_unchanged_s = trust_unchanged_s(&http->ca, ca_file, task->started_ns),
                 .insecure = check->insecure},
         .body_max = check->contains.count > 0 ? FETCH_BODY_MAX : 0,
         .done = on_done,
         .arg = task,
     };
-    const struct http_check *http = task->state;
     const uint64_t late_ns = task->started_ns + check->timeout_ns;
 
     if (fail_if_unreadable(task, "ca_file", plan.tls.ca_file) ||

@@ -306,6 +306,7 @@ static void set_tls(CURL *easy, const struct fetch_tls *tls)
     } else {
         trust_system_certificates(easy);
     }
+    trust_limit_caches(easy, tls->ca_unchanged_s);
     (void)curl_easy_setopt(easy, CURLOPT_SSL_VERIFYPEER, tls->insecure ? 0L : 1L);
     (void)curl_easy_setopt(easy, CURLOPT_SSL_VERIFYHOST, tls->insecure ? 0L : 2L);
     (void)curl_easy_setopt(easy, CURLOPT_SSLCERT, tls->cert_file);

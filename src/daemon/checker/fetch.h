@@ -38,6 +38,7 @@ struct fetch_tls {
     const char *ca_file; /* trusted in place of the system's certificates */
     const char *cert_file;
     const char *key_file;
+    unsigned ca_unchanged_s; /* CA certificates that were read longer ago are read again */
     bool insecure;
 };
 

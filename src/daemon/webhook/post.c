@@ -47,6 +47,8 @@ static void set_options(struct post *post)
     CURL *easy = post->easy;
 
     trust_system_certificates(easy);
+    trust_limit_caches(easy, 0);
+    (void)curl_easy_setopt(easy, CURLOPT_DNS_CACHE_TIMEOUT, 0L);
     (void)curl_easy_setopt(easy, CURLOPT_PROXY, "");
     (void)curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
     (void)curl_easy_setopt(easy, CURLOPT_TIMEOUT_MS, (long)IPC_WEBHOOK_TIMEOUT_MS);

@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: MIT
-vg_library(tls SOURCES trust.c LINK PkgConfig::CURL)
+vg_library(tls SOURCES trust.c LINK vg_common PkgConfig::CURL)

@@ -25,6 +25,8 @@ x-options: &options
   # Or /run/secrets/NAME, which hides the URL from `docker inspect`. Add NAME to both lists of
   # secrets below.
   VIPGOSSIP_WEBHOOK_FILE:
+  # The proxy through which that URL is reached, such as http://proxy.example:3128.
+  VIPGOSSIP_WEBHOOK_PROXY:
 services:
   vipgossip:
     # A swarm tries to pull before it starts a task. For an image from `docker load`, use the name

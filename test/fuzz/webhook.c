@@ -19,7 +19,7 @@ static void try_reply(const char *url, const char *body)
     char line[IPC_REPLY_MAX];
 
     (void)snprintf(reply.body, sizeof reply.body, "%s", body);
-    reply_describe(&reply, url, line);
+    reply_describe(&reply, url, "", line);
     MUST(line[utf8_printable_length(line)] == '\0');
 }
 

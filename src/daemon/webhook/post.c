@@ -49,7 +49,6 @@ static void set_options(struct post *post)
     trust_system_certificates(easy);
     trust_limit_caches(easy, 0);
     (void)curl_easy_setopt(easy, CURLOPT_DNS_CACHE_TIMEOUT, 0L);
-    (void)curl_easy_setopt(easy, CURLOPT_PROXY, "");
     (void)curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
     (void)curl_easy_setopt(easy, CURLOPT_TIMEOUT_MS, (long)IPC_WEBHOOK_TIMEOUT_MS);
 #if LIBCURL_VERSION_NUM >= 0x075700
@@ -61,6 +60,16 @@ static void set_options(struct post *post)
     (void)curl_easy_setopt(easy, CURLOPT_HTTPHEADER, post->headers);
     (void)curl_easy_setopt(easy, CURLOPT_WRITEFUNCTION, on_body);
     (void)curl_easy_setopt(easy, CURLOPT_WRITEDATA, post);
+}
+
+/* Both texts are always set, so that libcurl ignores http_proxy, no_proxy and the like. */
+static bool set_proxy(CURL *easy, const char *proxy)
+{
+    /* For a URL without a port, libcurl would use 1080. */
+    if (strncasecmp(proxy, "http:", strlen("http:")) == 0)
+        (void)curl_easy_setopt(easy, CURLOPT_PROXYPORT, 80L);
+    return curl_easy_setopt(easy, CURLOPT_PROXY, proxy) == CURLE_OK &&
+           curl_easy_setopt(easy, CURLOPT_NOPROXY, "") == CURLE_OK;
 }
 
 static bool prepare(struct post *post, const char *url, const struct payload *payload)
@@ -78,10 +87,13 @@ static bool prepare(struct post *post, const char *url, const struct payload *pa
            curl_multi_add_handle(post->multi, post->easy) == CURLM_OK;
 }
 
-bool post_start(struct post *post, const char *url, const struct payload *payload)
+bool post_start(struct post *post, const char *url, const char *proxy,
+                const struct payload *payload)
 {
-    *post = (struct post){.multi = post->multi, .easy = curl_easy_init()};
-    if (post->easy != NULL && payload->body != NULL && prepare(post, url, payload))
+    *post = (struct post){
+        .multi = post->multi, .easy = curl_easy_init(), .has_proxy = proxy[0] != '\0'};
+    if (post->easy != NULL && payload->body != NULL && set_proxy(post->easy, proxy) &&
+        prepare(post, url, payload))
         return true;
     post_cancel(post);
     return false;
@@ -98,25 +110,40 @@ void post_wait(struct post *post, const int fds[static 2], int timeout_ms)
     (void)curl_multi_poll(post->multi, inputs, count, timeout_ms, NULL);
 }
 
-/* libcurl's detailed error text is not used, because it may quote the URL. */
-static void complete_reply(CURL *easy, CURLcode code, struct reply *reply)
+/* Says why there is no HTTP reply. libcurl's detailed text is not shown, as it may quote a URL. */
+static void describe_failure(struct post *post, CURLcode code, int os_error)
 {
+    struct reply *reply = &post->reply;
+    const char *cause = curl_easy_strerror(code);
+    long tunnel_status = 0;
+
+    (void)curl_easy_getinfo(post->easy, CURLINFO_HTTP_CONNECTCODE, &tunnel_status);
+    if (tunnel_status >= 300) {
+        (void)snprintf(reply->outcome, sizeof reply->outcome, "proxy: HTTP %ld", tunnel_status);
+        return;
+    }
+    if (code == CURLE_COULDNT_CONNECT && os_error != 0)
+        cause = strerror(os_error);
+    (void)snprintf(reply->outcome, sizeof reply->outcome, "%s%s",
+                   post->has_proxy && tunnel_status == 0 ? "proxy: " : "", cause);
+}
+
+static void complete_reply(struct post *post, CURLcode code)
+{
+    struct reply *reply = &post->reply;
     curl_off_t retry_after_s = 0;
     long os_error = 0;
 
-    (void)curl_easy_getinfo(easy, CURLINFO_RESPONSE_CODE, &reply->status);
-    (void)curl_easy_getinfo(easy, CURLINFO_RETRY_AFTER, &retry_after_s);
-    (void)curl_easy_getinfo(easy, CURLINFO_OS_ERRNO, &os_error);
+    (void)curl_easy_getinfo(post->easy, CURLINFO_RESPONSE_CODE, &reply->status);
+    (void)curl_easy_getinfo(post->easy, CURLINFO_RETRY_AFTER, &retry_after_s);
+    (void)curl_easy_getinfo(post->easy, CURLINFO_OS_ERRNO, &os_error);
     reply->retry_after_s = retry_after_s > 0 ? (uint64_t)retry_after_s : 0;
     reply->was_reached = reply->status != 0 || os_error == ECONNREFUSED;
-    if (reply->status != 0) {
+    if (reply->status != 0)
         (void)snprintf(reply->outcome, sizeof reply->outcome, "HTTP %ld%s", reply->status,
                        reply->status / 100 == 3 ? " (a redirect)" : "");
-    } else {
-        (void)snprintf(reply->outcome, sizeof reply->outcome, "%s",
-                       code == CURLE_COULDNT_CONNECT && os_error != 0 ? strerror((int)os_error)
-                                                                      : curl_easy_strerror(code));
-    }
+    else
+        describe_failure(post, code, (int)os_error);
 }
 
 const struct reply *post_step(struct post *post)
@@ -130,7 +157,7 @@ const struct reply *post_step(struct post *post)
 
     if (message == NULL)
         return NULL;
-    complete_reply(post->easy, message->data.result, &post->reply);
+    complete_reply(post, message->data.result);
     post_cancel(post);
     return &post->reply;
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* post: one HTTP request at a time, without blocking. It uses no proxy and follows no redirect. */
+/* post: one HTTP request at a time, without blocking. It follows no redirect. */
 #pragma once
 
 #include "webhook/payload.h"
@@ -11,13 +11,15 @@ struct post {
     CURLM *multi;
     CURL *easy; /* the request in progress, or NULL */
     struct curl_slist *headers;
+    bool has_proxy;
     struct reply reply;
     size_t body_length;
 };
 
-/* These two return false if out of memory. */
+/* These two return false if out of memory. `proxy` is "" for a direct connection. */
 bool post_open(struct post *post);
-bool post_start(struct post *post, const char *url, const struct payload *payload);
+bool post_start(struct post *post, const char *url, const char *proxy,
+                const struct payload *payload);
 
 void post_close(struct post *post);
 /* Abandons the request, if there is one. */

@@ -63,7 +63,8 @@ static bool is_from_url(const char *word, size_t length, const char *url)
     return false;
 }
 
-void reply_describe(const struct reply *reply, const char *url, char ret[static IPC_REPLY_MAX])
+void reply_describe(const struct reply *reply, const char *url, const char *proxy,
+                    char ret[static IPC_REPLY_MAX])
 {
     char line[IPC_REPLY_MAX];
     size_t used = (size_t)snprintf(line, sizeof line, "%s", reply->outcome);
@@ -74,7 +75,7 @@ void reply_describe(const struct reply *reply, const char *url, char ret[static 
         const size_t length = word_length(at) > 0 ? word_length(at) : 1;
         const size_t spaces = strspn(at + length, " \t\r\n");
 
-        if (is_from_url(at, length, url))
+        if (is_from_url(at, length, url) || is_from_url(at, length, proxy))
             used += (size_t)snprintf(line + used, sizeof line - used, "%s" SECRET_HIDDEN, gap);
         else
             used +=

@@ -45,6 +45,7 @@ struct webhook {
     int ledger_fd;
     uint64_t exit_ns; /* when to give up the waiting messages, or CLOCK_NEVER_NS */
     char url[CONF_URL_MAX + 1];
+    char proxy[CONF_URL_MAX + 1];
     struct post post;
     struct reply reply; /* the last one */
     bool was_reached;   /* the receiver's host has responded to the waiting messages */
@@ -111,7 +112,7 @@ static void answer_test(struct webhook *webhook)
         return;
     result->number = webhook->test;
     result->is_delivered = reply_is_success(&webhook->reply) ? 1 : 0;
-    reply_describe(&webhook->reply, webhook->url, result->reply);
+    reply_describe(&webhook->reply, webhook->url, webhook->proxy, result->reply);
 }
 
 static void on_spool_empty(struct webhook *webhook)
@@ -151,7 +152,7 @@ static void deliver(struct webhook *webhook)
         const struct payload payload =
             payload_make(webhook->url, &webhook->setup.conf, &webhook->spool.entries[0].bulletin);
 
-        if (!post_start(&webhook->post, webhook->url, &payload))
+        if (!post_start(&webhook->post, webhook->url, webhook->proxy, &payload))
             on_reply(webhook, &(struct reply){.outcome = "out of memory"});
         free(payload.body);
     }
@@ -234,16 +235,19 @@ static void read_engine(struct webhook *webhook)
     }
 }
 
-/* Waiting messages go to a new URL, which is usually the correction of the old one. */
+/* Waiting messages go to a new URL or proxy, which is usually the correction of the old one. */
 static void apply_setup(struct webhook *webhook)
 {
     const struct conf *conf = &webhook->setup.conf;
+    const char *url = conf_word(conf, &conf->webhook, 0);
+    const char *proxy = conf_word(conf, &conf->webhook_proxy, 0);
 
     log_set_level(webhook->setup.verbose != 0 ? LOG_LEVEL_DEBUG : (enum log_level)conf->log_level);
     if (conf->webhook.count == 0) {
         webhook->exit_ns = 0;
-    } else if (strcmp(webhook->url, conf_word(conf, &conf->webhook, 0)) != 0) {
-        (void)snprintf(webhook->url, sizeof webhook->url, "%s", conf_word(conf, &conf->webhook, 0));
+    } else if (strcmp(webhook->url, url) != 0 || strcmp(webhook->proxy, proxy) != 0) {
+        (void)snprintf(webhook->url, sizeof webhook->url, "%s", url);
+        (void)snprintf(webhook->proxy, sizeof webhook->proxy, "%s", proxy);
         post_cancel(&webhook->post);
         spool_change_receiver(&webhook->spool);
     }

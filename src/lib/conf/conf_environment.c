@@ -199,6 +199,7 @@ static const struct variable variables[] = {
     {PREFIX "CHECK_DNS", .set = conf_environment_dns, .needs_vip = true},
     {.name = PREFIX "WEBHOOK"},
     {.name = PREFIX "WEBHOOK_FILE"},
+    {.name = PREFIX "WEBHOOK_PROXY"},
     {.name = PREFIX "NODE"},
 };
 
@@ -374,8 +375,8 @@ void conf_environment_notes(const char *file, conf_noter *note, void *arg)
 
 void conf_environment_wipe_key(void)
 {
-    static const char *const names[] = {PREFIX "KEY", PREFIX "WEBHOOK", "KEEPALIVED_PASSWORD",
-                                        "KEEPALIVED_AUTH_PASS"};
+    static const char *const names[] = {PREFIX "KEY", PREFIX "WEBHOOK", PREFIX "WEBHOOK_PROXY",
+                                        "KEEPALIVED_PASSWORD", "KEEPALIVED_AUTH_PASS"};
     for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
         char *value = getenv(names[i]);
         if (value != NULL)

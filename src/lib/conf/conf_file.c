@@ -171,13 +171,18 @@ static int fail_unknown(const struct conf_place *place, enum conf_section sectio
     return fail_with_names(place, section, word);
 }
 
+static bool takes_secret_url(const char *key)
+{
+    return strcmp(key, "webhook") == 0 || strcmp(key, "webhook_proxy") == 0;
+}
+
 static int fail_after_value(const struct conf_place *place, const struct conf_keyword *key,
                             const struct conf_token *token)
 {
     const int length = shown_length(token);
-    if (key->type == CONF_TYPE_WEBHOOK) /* the token may be the rest of the URL */
-        return conf_fail(place,
-                         "webhook: unexpected text after the value; write one URL in quotes");
+    if (takes_secret_url(key->name)) /* the token may be the rest of the URL */
+        return conf_fail(place, "%s: unexpected text after the value; write one URL in quotes",
+                         key->name);
     if (key == conf_keyword(CONF_SECTION_POOL, "address") && token->begin[0] == '-')
         return conf_fail(place, "address: write a range in quotes, such as address = \"A-B\"");
     if ((key->flags & CONF_LIST) != 0)
@@ -266,7 +271,7 @@ static int fail_equals(const struct parser *parser, const struct conf_place *pla
     const int length = shown_length(value);
     if (is_known(parser, value))
         return conf_fail(place, "expected a value or } before %.*s =", length, value->begin);
-    if (strcmp(place->key, "webhook") == 0)
+    if (takes_secret_url(place->key))
         return conf_fail(place, "unexpected =; write the URL in quotes");
     return conf_fail(place, "unexpected = after %.*s; quote a value that contains =", length,
                      value->begin);

@@ -68,6 +68,8 @@ const struct conf_keyword conf_keywords[] = {
     {"webhook", TOP(webhook), .type = CONF_TYPE_WEBHOOK, .variable = "VIPGOSSIP_WEBHOOK"},
     {"webhook_file", TOP(webhook_file), .type = CONF_TYPE_WEBHOOK_FILE, .range = {1, CONF_PATH_MAX},
      .variable = "VIPGOSSIP_WEBHOOK_FILE"},
+    {"webhook_proxy", TOP(webhook_proxy), .type = CONF_TYPE_WEBHOOK_PROXY,
+     .variable = "VIPGOSSIP_WEBHOOK_PROXY"},
     {"realtime", TOP(realtime), .type = CONF_TYPE_BOOLEAN, .flags = CONF_SHOW | CONF_RESTART},
     {"log_level", TOP(log_level), .type = CONF_TYPE_LOG_LEVEL, .flags = CONF_SHOW, .preset = "info",
      .variable = "VIPGOSSIP_LOG_LEVEL"},

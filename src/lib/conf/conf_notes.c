@@ -317,6 +317,7 @@ void conf_notes_urls(const struct conf *conf, void (*note)(void *arg, const char
 {
     const struct notes notes = {.note = note, .arg = arg};
     note_url(&notes, "webhook", conf_word(conf, &conf->webhook, 0));
+    note_url(&notes, "webhook_proxy", conf_word(conf, &conf->webhook_proxy, 0));
     for (int i = 0; i < conf->check_count; i++) {
         const struct conf_check *check = &conf->checks[i];
         char owner[CONF_NAME_MAX + sizeof("check \"\"")];
@@ -337,6 +338,8 @@ void conf_notes(const struct conf *conf, void (*note)(void *arg, const char *tex
     if (conf->webhook_file_errno != 0)
         add_note(&notes, "webhook_file %s cannot be read: %s; the daemon needs it to start",
                  conf->webhook_file, strerror(conf->webhook_file_errno));
+    else if (conf->webhook_proxy.count > 0 && conf->webhook.count == 0)
+        add_note(&notes, "webhook_proxy has no effect without webhook or webhook_file");
     note_likely_typos(conf, &notes);
     conf_notes_urls(conf, note, arg);
     note_checks(conf, &notes);

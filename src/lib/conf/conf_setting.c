@@ -235,6 +235,20 @@ static int parse_webhook_file(struct conf_input *in)
     return parse_path(in);
 }
 
+static int parse_webhook_proxy(struct conf_input *in)
+{
+    struct conf_url parts;
+    const char *fault = conf_url_parse(in->text, &parts);
+
+    if (fault == NULL && parts.path[0] != '\0' && strcmp(parts.path, "/") != 0)
+        fault = "has text after the host and port " CONF_PASSWORD_HINT;
+    if (fault != NULL)
+        return conf_fail(in->place,
+                         "the value %s; expected a URL, such as http://proxy.example:3128", fault);
+    in->conf->webhook_proxy.count = 0; /* a variable overrides VIPGOSSIP_CONFIG */
+    return 0;
+}
+
 static int parse_log_level(struct conf_input *in)
 {
     int level = log_level_parse(strcasecmp(in->text, "warn") == 0  ? "warning"
@@ -444,6 +458,7 @@ static conf_parser *const parsers[CONF_TYPE_COUNT] = {
     [CONF_TYPE_HOOK] = parse_hook,
     [CONF_TYPE_WEBHOOK] = parse_webhook,
     [CONF_TYPE_WEBHOOK_FILE] = parse_webhook_file,
+    [CONF_TYPE_WEBHOOK_PROXY] = parse_webhook_proxy,
     [CONF_TYPE_LOG_LEVEL] = parse_log_level,
     [CONF_TYPE_NODE_ADDRESS] = parse_node_address,
     [CONF_TYPE_NODE_PRIORITY] = parse_node_priority,

@@ -34,6 +34,7 @@ void trust_system_certificates(CURL *easy)
     if (bundle == curl_version_info(CURLVERSION_NOW)->cainfo)
         return;
     (void)curl_easy_setopt(easy, CURLOPT_CAINFO, bundle);
+    (void)curl_easy_setopt(easy, CURLOPT_PROXY_CAINFO, bundle);
 }
 
 static bool is_same_version(const struct stat *a, const struct stat *b)

@@ -16,7 +16,8 @@ static const char *describe(const char *body)
     struct reply reply = {.outcome = "HTTP 404"};
 
     (void)snprintf(reply.body, sizeof reply.body, "%s", body);
-    reply_describe(&reply, "https://me:pw@chat.example/hooks/k3x9?token=Abcdef123", text);
+    reply_describe(&reply, "https://me:pw@chat.example/hooks/k3x9?token=Abcdef123",
+                   "http://squid:w7q2@gate:3128", text);
     return text;
 }
 
@@ -33,6 +34,7 @@ static void test_a_reply_does_not_repeat_the_url(void **state)
     assert_string_equal(
         describe("Cannot POST /hooks/k3x9?token=Abcdef123 as me:pw"),
         "HTTP 404: Cannot POST /hooks/(hidden)?token=(hidden) as (hidden):(hidden)");
+    assert_string_equal(describe("w7q2 is wrong"), "HTTP 404: (hidden) is wrong");
     assert_string_equal(describe("next=%2Fk3x9%3DAbcdef1"), "HTTP 404: next=%(hidden)%(hidden)");
 }
 

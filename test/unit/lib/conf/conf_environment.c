@@ -269,8 +269,8 @@ static void test_bad_variables_are_refused_with_their_name(void **state)
          "KEY_FILE, PORT, INTERVAL, LOG_LEVEL, MIN_NODES, "
          "PEERS, JOIN, PRIORITY, PRIORITIES, VIRTUAL_IPS, POOL, "
          "INTERFACE, MODE, KEEP_CONNECTIONS, TICKLE, PREEMPT, PREEMPT_DELAY, DOCKER, FOLLOW, "
-         "CHECK_TCP, CHECK_HTTP, CHECK_DNS, WEBHOOK, WEBHOOK_FILE, NODE, PAUSE_TOLERANCE, SPREAD, "
-         "KERNEL_LEASE"},
+         "CHECK_TCP, CHECK_HTTP, CHECK_DNS, WEBHOOK, WEBHOOK_FILE, WEBHOOK_PROXY, NODE, "
+         "PAUSE_TOLERANCE, SPREAD, KERNEL_LEASE"},
         {{BASE, KEY, {"PRIO", "7"}},
          "VIPGOSSIP_PRIO: unknown variable; did you mean VIPGOSSIP_PRIORITY? Valid names after "
          "VIPGOSSIP_: CONFIG, CLUSTER, KEY, KEY_FILE, PORT, INTERVAL, LOG_LEVEL, MIN_NODES, "
@@ -278,7 +278,7 @@ static void test_bad_variables_are_refused_with_their_name(void **state)
          "PRIORITY, PRIORITIES, VIRTUAL_IPS, POOL, "
          "INTERFACE, MODE, KEEP_CONNECTIONS, TICKLE, PREEMPT, "
          "PREEMPT_DELAY, DOCKER, FOLLOW, CHECK_TCP, CHECK_HTTP, CHECK_DNS, WEBHOOK, WEBHOOK_FILE, "
-         "NODE, "
+         "WEBHOOK_PROXY, NODE, "
          "PAUSE_TOLERANCE, SPREAD, KERNEL_LEASE"},
         {{BASE, KEY, {"CLUSTER", "''"}}, "VIPGOSSIP_CLUSTER: empty; give it a value or unset it"},
         {{BASE, KEY, {"DOCKER", "docker.sock"}},

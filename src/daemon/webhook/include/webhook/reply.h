@@ -19,6 +19,7 @@ bool reply_is_success(const struct reply *reply);
 /* Returns true if the receiver refuses this message, but might accept the next. */
 bool reply_is_rejection(const struct reply *reply);
 
-/* Writes the outcome and the body as one printable line. Hides the words of `url`, which many
- * servers repeat. */
-void reply_describe(const struct reply *reply, const char *url, char ret[static IPC_REPLY_MAX]);
+/* Writes the outcome and the body as one printable line. Hides the words of `url` and `proxy`,
+ * which many servers repeat. */
+void reply_describe(const struct reply *reply, const char *url, const char *proxy,
+                    char ret[static IPC_REPLY_MAX]);

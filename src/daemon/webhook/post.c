@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "post.h"
 
+#include "tls/refusal.h"
 #include "tls/trust.h"
 
 #include <errno.h>
@@ -58,6 +59,7 @@ static void set_options(struct post *post)
     (void)curl_easy_setopt(easy, CURLOPT_FORBID_REUSE, 1L);
     (void)curl_easy_setopt(easy, CURLOPT_USERAGENT, "vipgossip");
     (void)curl_easy_setopt(easy, CURLOPT_HTTPHEADER, post->headers);
+    (void)curl_easy_setopt(easy, CURLOPT_ERRORBUFFER, post->error);
     (void)curl_easy_setopt(easy, CURLOPT_WRITEFUNCTION, on_body);
     (void)curl_easy_setopt(easy, CURLOPT_WRITEDATA, post);
 }
@@ -122,8 +124,14 @@ static void describe_failure(struct post *post, CURLcode code, int os_error)
         (void)snprintf(reply->outcome, sizeof reply->outcome, "proxy: HTTP %ld", tunnel_status);
         return;
     }
-    if (code == CURLE_COULDNT_CONNECT && os_error != 0)
+    if (code == CURLE_COULDNT_CONNECT && os_error != 0) {
         cause = strerror(os_error);
+    } else if (code == CURLE_PEER_FAILED_VERIFICATION) {
+        const struct refusal refusal = refusal_explain(post->error);
+
+        cause = refusal.cause;
+        reply->remedy = refusal.remedy;
+    }
     (void)snprintf(reply->outcome, sizeof reply->outcome, "%s%s",
                    post->has_proxy && tunnel_status == 0 ? "proxy: " : "", cause);
 }

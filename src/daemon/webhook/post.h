@@ -12,6 +12,7 @@ struct post {
     CURL *easy; /* the request in progress, or NULL */
     struct curl_slist *headers;
     bool has_proxy;
+    char error[CURL_ERROR_SIZE]; /* may quote a URL */
     struct reply reply;
     size_t body_length;
 };

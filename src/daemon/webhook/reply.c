@@ -67,7 +67,9 @@ void reply_describe(const struct reply *reply, const char *url, const char *prox
                     char ret[static IPC_REPLY_MAX])
 {
     char line[IPC_REPLY_MAX];
-    size_t used = (size_t)snprintf(line, sizeof line, "%s", reply->outcome);
+    size_t used = (size_t)snprintf(line, sizeof line, "%s%s%s", reply->outcome,
+                                   reply->remedy != NULL ? "; " : "",
+                                   reply->remedy != NULL ? reply->remedy : "");
     const char *gap = ": ";
     const char *at = reply->body + strspn(reply->body, " \t\r\n");
 

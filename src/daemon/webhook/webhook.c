@@ -133,7 +133,8 @@ static void on_reply(struct webhook *webhook, const struct reply *reply)
     if (reply_is_success(reply))
         log_info("webhook: delivered: %s", sent->text);
     else if (strcmp(reply->outcome, webhook->reply.outcome) != 0)
-        log_warning("webhook: cannot deliver a message: %s; retrying", reply->outcome);
+        log_warning("webhook: cannot deliver a message: %s; %s", reply->outcome,
+                    reply->remedy != NULL ? reply->remedy : "retrying");
     webhook->reply = *reply;
     webhook->was_reached = reply->was_reached;
     if (bulletin_is_test(sent) || !(reply_is_success(reply) || reply_is_rejection(reply)))

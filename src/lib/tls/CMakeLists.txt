@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: MIT
-vg_library(tls SOURCES trust.c LINK vg_common PkgConfig::CURL)
+vg_library(tls SOURCES refusal.c trust.c LINK vg_common PkgConfig::CURL)

@@ -11,6 +11,7 @@ struct reply {
     bool was_reached;       /* the receiver's host responded, if only by refusing to connect */
     uint64_t retry_after_s; /* 0: not given */
     char outcome[IPC_OUTCOME_TEXT_MAX]; /* such as "HTTP 404"; safe for the log */
+    const char *remedy;                 /* a constant, or NULL */
     char body[REPLY_BODY_MAX];          /* its start, as received */
 };
 
@@ -19,7 +20,7 @@ bool reply_is_success(const struct reply *reply);
 /* Returns true if the receiver refuses this message, but might accept the next. */
 bool reply_is_rejection(const struct reply *reply);
 
-/* Writes the outcome and the body as one printable line. Hides the words of `url` and `proxy`,
+/* Writes the outcome, remedy and body as one printable line. Hides the words of `url` and `proxy`,
  * which many servers repeat. */
 void reply_describe(const struct reply *reply, const char *url, const char *proxy,
                     char ret[static IPC_REPLY_MAX]);

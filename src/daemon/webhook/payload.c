@@ -124,6 +124,7 @@ static void write_line(const struct conf *conf, const struct bulletin *bulletin,
     char when[TIME_MAX] = "";
     struct tm local;
 
+    tzset(); /* localtime_r() alone would not notice a new time zone */
     if (localtime_r(&seconds, &local) != NULL)
         (void)strftime(when, sizeof when, "%Y-%m-%d %H:%M:%S %Z", &local);
     (void)snprintf(ret, LINE_MAX_BYTES, "%s (cluster %s): %s (%s)", bulletin->node, conf->cluster,

@@ -2,6 +2,8 @@
 """vipgossip doctor on real hosts: healthy ones, and each way in which one is not."""
 import json
 import os
+import re
+import shlex
 import shutil
 import socket
 import struct
@@ -96,6 +98,17 @@ def test_text_has_what_is_wrong_and_a_count_and_with_verbose_every_check(make_cl
     lines = run_doctor(cluster["n1"], "--verbose", "-c", cluster["n1"].file).stdout.splitlines()
     listed = [line.split()[1] for line in lines[:-2] if not line.startswith(" ")]
     assert listed == list(doctor(cluster["n1"]))[:-2]  # without the overall result and node
+
+
+def test_text_fits_a_terminal_and_breaks_no_command(make_cluster):
+    node = make_cluster(2)["n1"]
+    piped = run_doctor(node, "--verbose", "-c", node.file).stdout
+    wrapped = run_doctor(node, "--verbose", "-c", node.file, env={"COLUMNS": "80"}).stdout
+    assert max(map(len, piped.splitlines())) > 80
+    for line in wrapped.splitlines():
+        assert len(line) <= 80 or len(shlex.split(line)) == 1, line
+    commands = re.findall(r" ('.*?')", piped)
+    assert commands and all(command in wrapped for command in commands)
 
 
 def test_each_finding_has_a_line_of_its_own_and_its_remedy_follows(make_cluster):

@@ -342,10 +342,13 @@ static void print_findings(const char *name, const struct doctor_line *line, FIL
     for (unsigned i = 0; i < line->finding_count; i++) {
         const struct doctor_span detail = line->findings[i].detail;
         const struct doctor_span remedy = line->findings[i].remedy;
+        char text[sizeof(line->detail) + sizeof("  .")];
 
+        (void)snprintf(text, sizeof(text), "  %.*s.", (int)(detail.end - detail.start),
+                       line->detail + detail.start);
         print_result(line->result, out);
-        (void)fprintf(out, "%-*s  %.*s.\n", NAME_WIDTH, name, (int)(detail.end - detail.start),
-                      line->detail + detail.start);
+        (void)fprintf(out, "%-*s", NAME_WIDTH, name);
+        wrap_hanging(out, RESULT_WIDTH + NAME_WIDTH, text);
         if (line->remedy[0] != '\0' && remedy.start < remedy.end)
             print_remedy(line->remedy + remedy.start, remedy.end - remedy.start, out);
     }

@@ -164,24 +164,50 @@ void wrap_print(FILE *out, const char *text)
     wrap_continue(out, 0, text);
 }
 
+/* Returns the indent of a line that starts with a word of this length. A long command or path moves
+ * to the left if that makes it fit. */
+static size_t indent_for(struct wrap_layout layout, size_t length)
+{
+    return length < layout.columns && layout.indent + length > layout.columns
+               ? layout.columns - length
+               : layout.indent;
+}
+
+/* Prints `text` up to the end of its line, and returns that end. */
+static const char *wrap_line(FILE *out, struct wrap_layout layout, size_t used, const char *text)
+{
+    for (size_t length; (length = word_length(text)) > 0; text += length) {
+        const size_t spaces = strspn(text, " ");
+        const size_t indent = indent_for(layout, length - spaces);
+        const size_t skip = used > indent && used + length >= layout.columns ? spaces : 0;
+
+        if (skip > 0)
+            (void)fprintf(out, "\n%*s", (int)indent, "");
+        (void)fwrite(text + skip, 1, length - skip, out);
+        used = (skip > 0 ? indent : used) + length - skip;
+    }
+    return text;
+}
+
 void wrap_continue(FILE *out, size_t used, const char *text)
 {
-    const size_t columns = wrap_columns(out);
+    struct wrap_layout layout = {.columns = wrap_columns(out)};
 
     for (; *text != '\0'; used = 0) {
-        const size_t indent = strspn(text, " ") + WRAP_INDENT;
-
-        for (size_t length; (length = word_length(text)) > 0; text += length) {
-            const size_t skip = used > indent && used + length >= columns ? strspn(text, " ") : 0;
-
-            if (skip > 0)
-                (void)fprintf(out, "\n%*s", (int)indent, "");
-            (void)fwrite(text + skip, 1, length - skip, out);
-            used = (skip > 0 ? indent : used) + length - skip;
-        }
+        layout.indent = strspn(text, " ") + WRAP_INDENT;
+        text = wrap_line(out, layout, used, text);
         if (*text == '\n')
             (void)fputc(*text++, out);
     }
+}
+
+void wrap_hanging(FILE *out, size_t used, const char *text)
+{
+    const struct wrap_layout layout = {.indent = used + strspn(text, " "),
+                                       .columns = wrap_columns(out)};
+
+    (void)wrap_line(out, layout, used, text);
+    (void)fputc('\n', out);
 }
 
 /* Returns how many bytes of `text` go on a line with room for `room`. A quotation or a word is

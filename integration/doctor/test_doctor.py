@@ -111,6 +111,18 @@ def test_text_fits_a_terminal_and_breaks_no_command(make_cluster):
     assert commands and all(command in wrapped for command in commands)
 
 
+@timing.sensitive()
+def test_text_omits_a_finding_that_only_points_to_the_others(make_cluster):
+    cluster = make_cluster(2)
+    node = cluster["n1"]
+    cluster.start("n1").wait_holder("n1")
+    cluster.wait_until(lambda: doctor(node)["daemon"]["detail"] == "the status is warning",
+                       "the absent peer is the only problem")
+    done = run_doctor(node, "-c", node.file)
+    assert done.returncode == 1 and "warn  peers" in done.stdout
+    assert "other findings" not in done.stdout
+
+
 def test_each_finding_has_a_line_of_its_own_and_its_remedy_follows(make_cluster):
     cluster = make_cluster(3)
     filter_on(cluster, "n2", "input", "reject with icmpx admin-prohibited")

@@ -367,6 +367,14 @@ static enum doctor_result worst_of(const struct doctor_line *lines)
     return worst;
 }
 
+static bool is_redundant(const struct doctor_line *line, const struct doctor_line *lines)
+{
+    for (size_t i = 0; line->is_summary && i < CHECK_COUNT; i++)
+        if (!lines[i].is_summary && lines[i].result >= line->result)
+            return true;
+    return false;
+}
+
 /* Prints the findings. A skipped check is shown if its remedy tells the user how to make it run. */
 static void print_text(const struct doctor *doctor, const struct doctor_line *lines, bool verbose,
                        FILE *out)
@@ -379,6 +387,8 @@ static void print_text(const struct doctor *doctor, const struct doctor_line *li
     for (size_t i = 0; i < CHECK_COUNT; i++) {
         const struct doctor_line *line = &lines[i];
 
+        if (!verbose && is_redundant(line, lines))
+            continue;
         counts[line->result]++;
         if (!verbose && line->result <= DOCTOR_OK && line->remedy[0] == '\0')
             continue;

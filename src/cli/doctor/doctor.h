@@ -46,6 +46,7 @@ struct doctor_line {
     enum doctor_result result;
     bool is_last_shown; /* the last finding was recorded, so record its remedy too */
     bool only_warns;    /* failures are downgraded to warnings */
+    bool is_summary;    /* only repeats the result of other checks */
     char detail[4096];
     char remedy[8192]; /* empty: nothing to do */
     unsigned finding_count;

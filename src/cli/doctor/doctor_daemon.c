@@ -137,6 +137,7 @@ void doctor_daemon(const struct doctor *doctor, struct doctor_line *line)
     } else if (line->result < results[status]) {
         doctor_say(line, results[status], "the status is %s", problems_status_name(status));
         doctor_remedy(line, "See the other findings");
+        line->is_summary = true;
     }
 }
 

@@ -137,6 +137,21 @@ class Events(unittest.TestCase):
             self.assertEqual("".join(lines).replace(" ", ""), piped.replace(" ", ""))
             self.assertNotIn("\x1b", piped)
 
+    def test_long_names_keep_the_columns(self):
+        path = f"{self.directory.name}/socket"
+        daemon = Daemon(path, 0, None)
+        self.addCleanup(daemon.close)
+        daemon.answer = b"".join(
+            packed_map({"time": "2026-01-01T10:00:00.000Z", "kind": "node", "node": name,
+                        "from": "alive", "to": "dead", "reason": "no reply to 12 probes"})
+            for name in ("n1", "frankfurt-balancer-01", "n2"))
+        for options in ([], ["--follow"]):
+            command = [PROGRAM, "events", "--socket", path, *options]
+            piped = subprocess.run(command, capture_output=True, text=True, check=False)
+            self.assertEqual(piped.returncode, 3 if options else 0)  # the stream has ended
+            for lines in (on_terminal(command), piped.stdout.splitlines()):
+                self.assertEqual([line.find("node") for line in lines if "->" in line], [48] * 3)
+
     def test_pipe_gets_all(self):
         done = subprocess.run(self.command(200), capture_output=True, text=True, check=True)
         self.assertEqual((len(done.stdout.splitlines()), done.stderr), (200, ""))

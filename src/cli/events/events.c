@@ -19,9 +19,11 @@
 #include <time.h>
 #include <unistd.h>
 
-#define NEWEST_COUNT 50 /* events shown on a terminal */
-#define TIME_WIDTH   25 /* with the gap that follows the time */
-#define GAP          "  "
+#define NEWEST_COUNT      50 /* events shown on a terminal */
+#define TIME_WIDTH        25 /* with the gap that follows the time */
+#define SUBJECT_WIDTH_MIN 12
+#define KIND_WIDTH        8
+#define GAP               "  "
 
 struct local_time {
     char text[40];
@@ -32,6 +34,7 @@ struct view {
     int64_t since_ms; /* since 1970 */
     size_t skip;      /* number of leading events to omit */
     size_t seen;
+    size_t subject_width;
     bool newest_only;
     bool json;
 };
@@ -58,7 +61,24 @@ static struct local_time to_local_time(const char *rfc3339)
     return ret;
 }
 
-/* Prints what changed, such as "ingress holder swarm-1 -> swarm-2". */
+static const char *subject_of(const json_t *event)
+{
+    const char *node = json_field_text_or(event, "node", "-");
+
+    return json_field_text_or(event, "vip", json_field_text_or(event, "check", node));
+}
+
+/* Widens the subjects' column for this event, unless the next column would leave the terminal. */
+static void make_room(struct view *view, const json_t *event)
+{
+    const size_t width = strnlen(subject_of(event), CONF_NAME_MAX);
+
+    if (width > view->subject_width &&
+        TIME_WIDTH + width + strlen(GAP) + KIND_WIDTH <= wrap_columns(view->out))
+        view->subject_width = width;
+}
+
+/* Prints what changed, such as "holder swarm-1 -> swarm-2". */
 static void print_change(const json_t *event, FILE *out)
 {
     const char *nothing =
@@ -67,11 +87,8 @@ static void print_change(const json_t *event, FILE *out)
                                                                                        : "-";
     const char *label =
         json_field_is(event, "kind", "state") ? "here" : json_field_text_or(event, "kind", "-");
-    const char *subject = json_field_text(event, "vip");
 
-    if (subject == NULL)
-        subject = json_field_text_or(event, "check", json_field_text_or(event, "node", "-"));
-    (void)fprintf(out, "%-12s  %-8s ", subject, label);
+    (void)fprintf(out, "%-*s ", KIND_WIDTH, label);
     if (!json_field_is(event, "kind", "daemon") &&
         !json_field_is(event, "kind", "drain")) /* these have no "from" */
         (void)fprintf(out, "%s -> ", json_field_text_or(event, "from", nothing));
@@ -117,29 +134,35 @@ static char *capture(void (*print)(const json_t *, FILE *), const json_t *event)
 }
 
 /* Prints one line if it fits, as it always does in a pipe. Otherwise the reason goes below. */
-static void print_lines(const char *when, const char *change, const char *reason, FILE *out)
+static void print_lines(const char *when, const char *what, const char *reason, FILE *out)
 {
     const struct wrap_layout layout = {.label_width = TIME_WIDTH, .columns = wrap_columns(out)};
     const struct wrap_layout below = {.label_width = TIME_WIDTH + strlen(GAP),
                                       .columns = layout.columns};
 
-    if (TIME_WIDTH + strlen(change) + strlen(GAP) + strlen(reason) <= layout.columns) {
-        (void)fprintf(out, "%s" GAP "%s" GAP "%s\n", when, change, reason);
+    if (TIME_WIDTH + strlen(what) + strlen(GAP) + strlen(reason) <= layout.columns) {
+        (void)fprintf(out, "%s" GAP "%s" GAP "%s\n", when, what, reason);
         return;
     }
-    wrap_item(out, layout, when, change);
+    wrap_item(out, layout, when, what);
     if (reason[0] != '\0')
         wrap_item(out, below, "", reason);
 }
 
-static void print_event(const json_t *event, FILE *out)
+static void print_event(const struct view *view, const json_t *event)
 {
     const struct local_time when = to_local_time(json_field_text_or(event, "time", "-"));
     char *change = capture(print_change, event);
     char *reason = capture(print_reason, event);
+    char *what = NULL;
 
-    if (change != NULL && reason != NULL)
-        print_lines(when.text, change, reason, out);
+    if (change != NULL && reason != NULL &&
+        asprintf(&what, "%-*s" GAP "%s", (int)view->subject_width, subject_of(event), change) >=
+            0) {
+        utf8_clean(what);
+        print_lines(when.text, what, reason, view->out);
+        free(what);
+    }
     free(change);
     free(reason);
 }
@@ -155,7 +178,8 @@ static void show_event(struct view *view, const json_t *event)
     if (event_ms >= 0 && event_ms < view->since_ms)
         return;
     if (!view->json) {
-        print_event(event, view->out);
+        make_room(view, event);
+        print_event(view, event);
         return;
     }
     (void)json_dumpf(event, view->out, JSON_COMPACT | JSON_PRESERVE_ORDER);
@@ -180,6 +204,30 @@ static bool find_state_dir(const struct invocation *invocation, char ret[static 
     return is_meant;
 }
 
+/* Chooses which of these events to omit, and columns that suit them all. */
+static void plan_view(struct view *view, const json_t *events)
+{
+    const size_t count = json_array_size(events);
+
+    view->skip = view->newest_only && count > NEWEST_COUNT ? count - NEWEST_COUNT : 0;
+    for (size_t i = 0; i < count; i++)
+        make_room(view, json_array_get(events, i));
+}
+
+static void show_events(struct view *view, const json_t *events)
+{
+    plan_view(view, events);
+    for (size_t i = 0; i < json_array_size(events); i++)
+        show_event(view, json_array_get(events, i));
+}
+
+static void mention_omitted(const struct invocation *invocation, const struct view *view)
+{
+    if (view->skip > 0 && fflush(view->out) == 0)
+        cli_error(invocation->streams.err,
+                  "%zu earlier events are not shown: use '--since 1d', or a pager", view->skip);
+}
+
 static void show_stored(const struct invocation *invocation, struct view *view)
 {
     char state_dir[CONF_PATH_MAX + 1];
@@ -187,89 +235,94 @@ static void show_stored(const struct invocation *invocation, struct view *view)
     if (!find_state_dir(invocation, state_dir))
         return;
     json_t *events = stored_events(state_dir);
-    const size_t count = json_array_size(events);
 
-    if (view->newest_only)
-        view->skip = count > NEWEST_COUNT ? count - NEWEST_COUNT : 0;
-    for (size_t i = 0; i < count; i++)
-        show_event(view, json_array_get(events, i));
-    json_decref(events);
-    if (count > 0 && fflush(view->out) == 0)
+    show_events(view, events);
+    if (json_array_size(events) > 0 && fflush(view->out) == 0)
         cli_error(invocation->streams.err, "these events are from %s/" ARCHIVE_FILE, state_dir);
+    json_decref(events);
 }
 
-static int show_all(const struct invocation *invocation, struct view *view)
+/* Sets `ret` to a new array of the daemon's events, or to NULL if there is no daemon. Returns
+ * false, and fills `error`, unless all of them have arrived. */
+static bool fetch_events(const char *socket, json_t **ret, struct client_error *error)
 {
-    const bool follow = (invocation->flags & FLAG_FOLLOW) != 0;
+    struct client client;
+    json_t *event;
+    int result;
+
+    *ret = NULL;
+    if (client_open(socket, CONTROL_EVENTS, false, &client, error) != 0)
+        return false;
+    *ret = json_array();
+    while ((result = client_next(&client, &event, error)) == 1)
+        (void)json_array_append_new(*ret, event);
+    client_close(&client);
+    return result == 0;
+}
+
+static int show_past(const struct invocation *invocation, struct view *view)
+{
+    struct client_error error;
+    json_t *events;
+    const bool is_complete = fetch_events(invocation->socket, &events, &error);
+
+    if (events != NULL)
+        show_events(view, events);
+    else
+        show_stored(invocation, view);
+    json_decref(events);
+    mention_omitted(invocation, view);
+    return is_complete ? CLI_DONE
+                       : CLI_FAIL(CLI_NO_DAEMON, invocation->streams.err, "%s", error.text);
+}
+
+/* The stream does not mark where the past events end, so they are fetched separately. */
+static void plan_stream(const struct invocation *invocation, struct view *view)
+{
+    struct client_error error;
+    json_t *events;
+
+    (void)fetch_events(invocation->socket, &events, &error);
+    plan_view(view, events);
+    json_decref(events);
+    mention_omitted(invocation, view);
+}
+
+static int show_stream(const struct invocation *invocation, struct view *view)
+{
     struct client_error error = {.text = "vipgossipd closed the connection: it stopped or is "
                                          "restarting, or this client read too slowly"};
     struct client client;
     json_t *event;
-    int result = client_open(invocation->socket, follow ? CONTROL_EVENTS_FOLLOW : CONTROL_EVENTS,
-                             follow, &client, &error);
+    bool has_reader = true;
 
-    if (result == 0) {
-        while ((result = client_next(&client, &event, &error)) == 1) {
+    if (!view->json)
+        plan_stream(invocation, view);
+    if (client_open(invocation->socket, CONTROL_EVENTS_FOLLOW, true, &client, &error) == 0) {
+        while (has_reader && client_next(&client, &event, &error) == 1) {
             show_event(view, event);
             json_decref(event);
-            /* With --follow each line is written as it happens, also into a pipe. */
-            if (follow && fflush(view->out) != 0)
-                break;
-        }
-        client_close(&client);
-    } else if (!follow) {
-        show_stored(invocation, view);
-    }
-    if (result == 1 || (result == 0 && !follow))
-        return CLI_DONE;
-    return CLI_FAIL(CLI_NO_DAEMON, invocation->streams.err, "%s", error.text);
-}
-
-/* Returns how many events to skip so that NEWEST_COUNT remain; 0 if no daemon replies. */
-static size_t count_older_events(const struct invocation *invocation)
-{
-    size_t count = 0;
-    struct client_error error;
-    struct client client;
-    json_t *event;
-
-    if (client_open(invocation->socket, CONTROL_EVENTS, false, &client, &error) == 0) {
-        while (client_next(&client, &event, &error) == 1) {
-            count++;
-            json_decref(event);
+            has_reader = fflush(view->out) == 0; /* a pipe, too, gets each line at once */
         }
         client_close(&client);
     }
-    return count > NEWEST_COUNT ? count - NEWEST_COUNT : 0;
-}
-
-/* Shows only the newest events on a terminal, and says how to get the others. */
-static int show_newest(const struct invocation *invocation, struct view *view)
-{
-    const bool follow = (invocation->flags & FLAG_FOLLOW) != 0;
-    int code = CLI_DONE;
-
-    view->newest_only = true;
-    view->skip = count_older_events(invocation);
-    if (!follow)
-        code = show_all(invocation, view);
-    if (view->skip > 0 && fflush(view->out) == 0)
-        cli_error(invocation->streams.err,
-                  "%zu earlier events are not shown: use '--since 1d', or a pager", view->skip);
-    return follow ? show_all(invocation, view) : code;
+    return has_reader ? CLI_FAIL(CLI_NO_DAEMON, invocation->streams.err, "%s", error.text)
+                      : CLI_DONE;
 }
 
 int events_command(const struct invocation *invocation)
 {
     struct view view = {.out = invocation->streams.out,
+                        .subject_width = SUBJECT_WIDTH_MIN,
                         .json = (invocation->flags & FLAG_JSON) != 0};
 
     if (invocation->since != NULL)
         view.since_ms = since_parse_ms(invocation->since, clock_wall_ms());
-    else if (!view.json && isatty(fileno(view.out)) == 1)
-        return show_newest(invocation, &view);
-    if (view.since_ms >= 0)
-        return show_all(invocation, &view);
-    return CLI_FAIL(CLI_USAGE, invocation->streams.err,
-                    "--since '%.60s' is not a time: use " SINCE_FORMS, invocation->since);
+    else
+        view.newest_only = !view.json && isatty(fileno(view.out)) == 1;
+    if (view.since_ms < 0)
+        return CLI_FAIL(CLI_USAGE, invocation->streams.err,
+                        "--since '%.60s' is not a time: use " SINCE_FORMS, invocation->since);
+    return (invocation->flags & FLAG_FOLLOW) != 0 ? show_stream(invocation, &view)
+                                                  : show_past(invocation, &view);
 }

@@ -349,8 +349,8 @@ static void test_following_ends_with_3_when_the_daemon_goes(void **state)
     (void)state;
 
     pack_events(&events);
-    struct run run =
-        run_against((const char *const[4]){"events", "--follow"}, &events.buffer, "events follow");
+    struct run run = run_against((const char *const[4]){"events", "--follow", "--json"},
+                                 &events.buffer, "events follow");
     assert_int_equal(run.code, CLI_NO_DAEMON);
     assert_said(run.out, "its holder died");
     assert_said(run.err, "it stopped or is restarting");

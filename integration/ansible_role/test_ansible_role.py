@@ -30,6 +30,7 @@ EVERYTHING = {"vipgossip": {
             {"name": "web", "address": "10.0.0.9", "mode": "quorum", "lease": "2500ms",
              "kernel_lease": "1s", "preempt": False, "priorities": {"b": 250}},
             {"name": "two", "address": ["10.0.0.10/24", "fd00::9"], "nodes": ["a", "b"]}],
+        "vipgossip_webhook_proxy": "http://me:pa$$@10.0.0.8:3128\n",
         "vipgossip_spread": True,
         "vipgossip_pause_tolerance": "3s",
         "vipgossip_pools": [{"name": "lan", "address": "10.0.0.20-10.0.0.29",
@@ -41,6 +42,7 @@ EVERYTHING = {"vipgossip": {
 RENDERED = """cluster = "lab"
 key_file = "/etc/vipgossip/cluster.key"
 node_key_file = "/etc/vipgossip/node.key"
+webhook_proxy = 'http://me:pa$$@10.0.0.8:3128'
 spread = true
 pause_tolerance = "3s"
 fail_open = false

@@ -34,6 +34,8 @@ vipgossip_join: []
 
 # The URL that gets messages about outages and moves. It is a password, so take it from a vault.
 vipgossip_webhook: ""
+# The proxy through which it is reached: http://[USER:PASSWORD@]HOST:PORT. Just as secret.
+vipgossip_webhook_proxy: ""
 
 # Other top-level keys of vipgossip.conf(5): {interval: 100ms, fail_open: false}.
 vipgossip_options: {}

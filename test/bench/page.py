@@ -59,12 +59,14 @@ SECTIONS = [
       ("Announcing it, until the client gets a reply", "takeover_parts", "announcing_ms", "ms")]),
     ("Planned moves",
      f"In `planned_moves`, the preferred node is stopped and started {scenarios.MOVES // 2} "
-     "times while the client sends 10 packets per millisecond.",
+     "times while the client sends 10 packets per millisecond. The worst stop and start vary "
+     "from run to run.",
      [("Outage at a clean shutdown", "ordered_stop", "outage_ms", "ms"),
       ("Packets lost when the preferred node returns", "preferred_returns", "lost", ""),
       ("Two holders when the preferred node returns", "preferred_returns", "dual_ms", "ms"),
       ("Packets lost in the median stop", "planned_moves", "stop_lost_median", ""),
       ("Packets lost in the worst stop", "planned_moves", "stop_lost_most", ""),
+      ("Packets lost in the median start", "planned_moves", "start_lost_median", ""),
       ("Packets lost in the worst start", "planned_moves", "start_lost_most", "")]),
     ("Split brain",
      "How long two hosts have the VIP after a fault on the holder. The benchmark watches for "
@@ -76,7 +78,7 @@ SECTIONS = [
     ("Unreliable networks and busy hosts",
      "The holder stays alive in these scenarios. The result of `busy` depends on the machine: "
      "if its hypervisor pauses it under load, that looks like a dead holder. The last row counts "
-     "only the rounds with a failover, and keepalived's differ widely.",
+     "only the rounds with a failover, and keepalived's outage varies widely between them.",
      [*((f"Failovers in {scenarios.LOSS_SECONDS} s of {percent} % packet loss",
          f"loss_{percent}", "takeovers", "") for percent in (20, 30, 40)),
       (f"Failovers in {scenarios.BUSY_SECONDS} s with 15 busy processes per CPU", "busy",
@@ -101,15 +103,6 @@ SECTIONS = [
       *idle_rows("3 nodes, 1000 connections, `tickle`", "idle_tickle"),
       *idle_rows("5 nodes", "idle_5"), *idle_rows("20 nodes", "idle_20"),
       ("20 nodes: memory of the holder", "idle_20", "pss_holder_kb", "MiB")]),
-    ("Idle cost beside the previous release",
-     "The previous release is 100 %. Each round runs eight three-node clusters of either version "
-     "in either mode at once, and measures after their first minute. Their intervals differ, from "
-     "84 to 115 ms, so that their timers do not stay in step. The table gives the mean, whose CPU "
-     "time is accurate to about one point. The tests hold a budget of instructions and wakeups "
-     "per heartbeat instead.",
-     [(f"{what}, mode {mode}", "idle_previous", f"{figure}_percent_{mode}", "%")
-      for what, figure in (("CPU time", "cpu_all_ms"), ("Wakeups", "wakeups_all"))
-      for mode in ("available", "quorum")]),
     ("Idle cost of a pool",
      "Four clusters of three nodes are measured at the same time. The pools have "
      f"{len(subject.POOL)} addresses, and {subject.SERVICES} services with one mapped port each "
@@ -140,14 +133,13 @@ SECTIONS = [
      "One node holds the VIP, and 63 more start on the same machine. The CPU time is that of all "
      "daemons, from their start until 4 s after each has listed all nodes as alive. Starting "
      "them at once saturates the machine, and on a slow one the holder can miss its deadline.",
-     [(f"{how}, {kind}: {label}", scenario, f"{figure}_{kind}", unit)
-      for how, scenario in (("At once", "forming_at_once"), ("Every 200 ms", "forming_one_by_one"))
+     [(f"At once, {kind}: {label}", "forming_at_once", f"{figure}_{kind}", unit)
       for label, figure, unit in (("time", "formed_s", "s"), ("CPU time", "cpu_all_ms", "ms"),
                                   ("longest vacancy of the VIP", "vacant_ms", "ms"))
       for kind in ("closed", "open")]),
     ("Forwarded connections",
      "After a planned move, the new holder [forwards existing TCP connections](../CONNECTIONS.md) "
-     "to the old one.",
+     "to the old one. Round trips vary more between rounds than forwarding changes them.",
      [("Round trip, direct", "connections", "answer_us_direct", "µs"),
       ("Round trip, forwarded", "connections", "answer_us_passed_on", "µs"),
       ("Throughput, direct", "connections", "sent_mb_per_s_direct", "MiB/s"),

@@ -18,7 +18,7 @@ SCALES = {"kB/s": 1000, "MiB": 1024}
 
 # The page is not written without these scenarios.
 REQUIRED = {"node_dies", "node_dies_quorum", "ordered_stop", "worker_killed", "loss_30", "idle_3",
-            "idle_3_quorum", "longest_pause", "same_tolerance"}
+            "idle_3_quorum", "longest_pause", "same_tolerance", "service_dies"}
 
 
 def idle_rows(label, scenario):
@@ -50,6 +50,13 @@ SECTIONS = [
       ("The part of it beyond the tolerated pause", "same_tolerance", "beyond_ms", "ms"),
       (f"Pauses of {subject.TOLERATED_MS - scenarios.PAUSE_MARGIN_MS} ms without a failover",
        "same_tolerance", "survived_percent", "%")]),
+    ("A dead service at the same check settings",
+     "Both products run the same script once a second to test the service's port, and send "
+     "heartbeats at their default intervals. The rounds spread the service's death evenly between "
+     "two runs. Once the check has failed, vipgossip hands the VIP over. keepalived's backup first "
+     "waits for VRRP's skew time, which shrinks with a higher priority or a shorter `advert_int`.",
+     [("Outage with `fall = 1`, keepalived's default", "service_dies", "outage_ms", "ms"),
+      ("Outage with `fall = 3`, vipgossip's default", "service_dies_fall_3", "outage_ms", "ms")]),
     ("Phases of a failover",
      "The clock starts when the holder's heartbeat is due, and is accurate to 0.5 ms. "
      "[ARCHITECTURE.md](ARCHITECTURE.md) explains each phase.",

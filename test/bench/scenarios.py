@@ -251,6 +251,27 @@ def same_tolerance(subject_class, phase):
             "beyond_ms": figures["outage_ms"] - subject.TOLERATED_MS, **figures}
 
 
+def service_dies(subject_class, phase, fall=1):
+    """The holder's service dies. Both programs have the same check, with keepalived's default
+    `fall`."""
+    is_ours = subject_class is subject.Vipgossip
+    checked = subject.VipgossipChecked if is_ours else subject.KeepalivedChecked
+    with running(checked, fall=fall) as cluster:
+        client = cluster.client()
+        time.sleep(WARM_UP_SECONDS)
+        cluster.kill_service(phase)
+        died_ns = time.monotonic_ns()
+        cluster.wait(lambda: cluster.taken_ns("n2", died_ns), "n2 takes over")
+        time.sleep(AFTER_SECONDS)
+        report = client.stop()
+        return {"outage_ms": report.outage_ms_in(died_ns), **machine(report)}
+
+
+def service_dies_fall_3(subject_class, phase):
+    """The same with vipgossip's default `fall`."""
+    return service_dies(subject_class, phase, 3)
+
+
 def wait_served(subject, healed_ns):
     """Until the client's own kernel knows n1's MAC again, or it has waited long enough."""
     host = subject.net.hosts[network.CLIENT]

@@ -27,6 +27,8 @@ TABLE = [Entry(*row) for row in [
     ("longest_pause", PAIR, 3, True),
     ("longest_pause_quorum", PAIR, 3, True),
     ("same_tolerance", PAIR, None, True),
+    ("service_dies", PAIR, None, True),
+    ("service_dies_fall_3", PAIR, None, True),
     ("idle_3", PAIR, None, True),
     ("idle_3_quorum", PAIR, 3, True),
     ("idle_pool", ALONE, 3, True),

@@ -5,6 +5,7 @@ import json
 import pathlib
 import shutil
 import signal
+import socket
 import tempfile
 import time
 
@@ -19,6 +20,15 @@ PRIORITIES = (200, 100, *range(90, 28, -1))
 # The pause that keepalived survives by default: it waits three intervals and a skew that depends on
 # the standby's priority [RFC 5798 6.1], and one interval may have passed already.
 TOLERATED_MS = 2000 + 1000 * (256 - PRIORITIES[1]) // 256
+CHECK_SECONDS = 1  # the default interval of both programs
+CHECK_SCRIPT = f"</dev/tcp/127.0.0.1/{client.PORT}"
+KEEPALIVED_CHECK = """vrrp_script service {{
+    script "/bin/bash -c '{script}'"
+    interval {seconds}
+    timeout {seconds}
+    fall {fall}
+}}
+"""
 SETTLE_SECONDS = 20
 NS_PER_MS = 1e6
 
@@ -39,7 +49,8 @@ class Subject:
             self.stack.callback(self.net.close)
             self.watch = watch.Watch(self.net)
             self.stack.callback(self.watch.close)
-            self.stack.callback(client.Services(self.net).close)
+            self.services = client.Services(self.net)
+            self.stack.callback(self.services.close)
             self.nodes = {f"n{i}": self.make_node(f"n{i}", i - 1, nodes)
                           for i in range(1, nodes + 1)}
             for node in self.nodes.values():
@@ -180,6 +191,54 @@ class VipgossipTolerant(VipgossipDefault):
 
     def changes(self, _node, _index):
         return {"pause_tolerance": f"{TOLERATED_MS}ms"}
+
+
+class Checked(Subject):
+    """Each node's service also has a TCP port, which a check tests."""
+
+    def __init__(self, fall):
+        self.fall = fall
+        self.ports = {}
+        super().__init__()
+
+    def make_node(self, name, index, count):
+        with self.net.hosts[name].ns.inside():
+            self.ports[name] = self.stack.enter_context(
+                socket.create_server(("127.0.0.1", client.PORT)))
+        return super().make_node(name, index, count)
+
+    def kill_service(self, phase):
+        """Ends n1's service that part (0 to 1) of an interval after a run of its check."""
+        port = self.ports["n1"]
+        port.setblocking(False)
+        with contextlib.suppress(BlockingIOError):
+            while True:  # the connections of earlier runs
+                port.accept()[0].close()
+        port.settimeout(SETTLE_SECONDS)
+        port.accept()[0].close()
+        time.sleep(phase * CHECK_SECONDS)
+        port.close()
+        self.services.processes[0].kill()
+
+
+class KeepalivedChecked(Checked, KeepalivedDefault):
+    """Tracks the service with a script."""
+
+    def make_node(self, name, index, count):
+        node = super().make_node(name, index, count)
+        check = KEEPALIVED_CHECK.format(script=CHECK_SCRIPT, seconds=CHECK_SECONDS, fall=self.fall)
+        unclosed = node.file.read_text().rpartition("}")[0]  # the instance is the last section
+        node.file.write_text(check + unclosed + "    track_script {\n        service\n    }\n}\n")
+        return node
+
+
+class VipgossipChecked(Checked, VipgossipDefault):
+    """Runs the same script with the same settings."""
+
+    def changes(self, _node, _index):
+        return {"check": {"service": {
+            "exec": ["/bin/bash", "-c", CHECK_SCRIPT], "interval": f"{CHECK_SECONDS}s",
+            "timeout": f"{CHECK_SECONDS}s", "fall": self.fall}}}
 
 
 class VipgossipTickle(Vipgossip):

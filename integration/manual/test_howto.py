@@ -14,7 +14,7 @@ import time
 import psycopg2
 import pytest
 
-from lab import netns
+from lab import answering, netns
 from lab.howto import ADDRESSES, CLIENT, NODES, PATIENCE, REPLICA, Site, VIP
 
 pytestmark = pytest.mark.long
@@ -57,6 +57,12 @@ def test_an_haproxy_pair(site):
     assert is_served()
     pair.hosts[holder].ns.ip("route flush type unreachable")
     holder, other = pair.roles()
+    for line in pair.block("vipgossip drain").splitlines():
+        done = pair.cluster[holder].tool(*line.partition("#")[0].split()[1:])
+        assert done.returncode == 0, done.stderr
+        assert is_served()
+    assert pair.roles() == [other, holder]
+    holder, other = other, holder
     proxies[holder].kill(signal.SIGSTOP)
     pair.cluster.wait_holder(other, VIP)
     assert is_served()
@@ -73,6 +79,30 @@ def test_a_dns_pair(site):
     servers[holder].kill(signal.SIGSTOP)
     pair.cluster.wait_holder(other, VIP)
     assert pair.ask("busybox", "nslookup", "-type=a", "pi.hole", VIP).endswith(ADDRESSES[other])
+
+
+def test_a_dns_pair_reports_its_own_outage_through_the_second_resolver(site):
+    pair = site("dns", "dnsmasq")
+    dnsmasq = ("dnsmasq", "-k", "-C", "/dev/null", "--no-resolv", "--pid-file=", "--local=/test/",
+               "--host-record=pi.hole,receiver.test,127.0.0.1")
+    pair.client.add_address("192.168.4.254/24")
+    servers = {name: pair.spawn(name, *dnsmasq) for name in ADDRESSES}
+    file = pair.cluster.directory / "resolv.conf"
+    file.write_text(pair.block("# /etc/resolv.conf"))
+    for node in pair.cluster.nodes.values():
+        words = ["unshare", "--mount", "sh", "-c",
+                 f'mount --bind {file} /etc/resolv.conf && exec "$@"', "sh", *node.command()]
+        node.command = lambda words=words: words
+    receivers = [answering.Answering(9100, {"/": (200, {}, b"")}, ns=pair.hosts[name].ns)
+                 for name in NODES]
+    pair.cluster.closers.extend(one.close for one in receivers)
+    pair.start('webhook = "http://receiver.test:9100/"\n')
+    pair.roles()
+    for name in NODES:
+        servers[name].kill(signal.SIGSTOP)
+    pair.cluster.wait_until(
+        lambda: any(b"dns is down" in body for one in receivers for body in one.bodies),
+        "the outage is reported while it lasts")
 
 
 def test_a_dns_pair_whose_upstream_server_dies_behind_the_cache(site):

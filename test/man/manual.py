@@ -43,8 +43,8 @@ def blocks_run_by(test):
 
 def configurations(page):
     """The code blocks that are a vipgossip.conf or a part of one."""
-    return [block for block in blocks(page)
-            if re.match(r'(#.*\n)* *((cluster|hook|join) =|(vip|node|check|pool) ")', block)]
+    start = r'(#.*\n)* *((cluster|hook|join|pause_tolerance|webhook) =|(vip|node|check|pool) ")'
+    return [block for block in blocks(page) if re.match(start, block)]
 
 
 def completed(part):

@@ -22,3 +22,5 @@ add_test(NAME tool_help COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/help.py
   $<TARGET_FILE:vipgossip> $<TARGET_FILE:vipgossipd> $<TARGET_FILE:vipgossip-cloud>
   $<TARGET_FILE:vipgossip-sim>)
 vg_limit(60 tool_help)
+add_test(NAME tool_hints
+  COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/hints.py $<TARGET_FILE:vipgossipd>)

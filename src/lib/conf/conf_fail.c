@@ -182,14 +182,26 @@ static unsigned edit_distance(const char *a, const char *b)
     return row[length];
 }
 
+static unsigned count_errors(const char *word, const char *candidate)
+{
+    const size_t length = strlen(candidate);
+
+    /* By its letters, webhook_url is closer to webhook_file than to webhook. */
+    if (strncmp(word, candidate, length) == 0 &&
+        (strcasecmp(word + length, "_url") == 0 || strcasecmp(word + length, "_uri") == 0))
+        return 1;
+    /* An abbreviation, such as "prio" for priority, counts as one error. */
+    if (strlen(word) > 1 && strncmp(word, candidate, strlen(word)) == 0)
+        return 1;
+    return edit_distance(word, candidate);
+}
+
 void conf_nearest_try(struct conf_nearest *nearest, const char *word, const char *candidate)
 {
     const size_t length = strlen(word);
     if (length > LENGTH_MAX || strlen(candidate) > LENGTH_MAX)
         return;
-    /* An abbreviation, such as "prio" for priority, counts as one error. */
-    const bool is_short = length > 1 && strncmp(word, candidate, length) == 0;
-    const unsigned errors = is_short ? 1 : edit_distance(word, candidate);
+    const unsigned errors = count_errors(word, candidate);
     /* With a higher limit on typos, any short word would match any other. */
     if (errors > (length + 2) / 4 + 1 || errors >= length)
         return;

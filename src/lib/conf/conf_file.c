@@ -123,6 +123,10 @@ static void append_hint(enum conf_section section, const char *word, char *text,
         conf_append(
             text, size,
             "this is a keepalived keyword: see vipgossip.conf(5) for its equivalent; valid");
+    else if (strcmp(word, "port") == 0 && section != CONF_SECTION_NODE) /* not the heartbeats' */
+        conf_append(text, size,
+                    "a service's port is part of a check's target, such as "
+                    "tcp = \"127.0.0.1:80\"; valid");
     else if (home->name != NULL && home->section == CONF_SECTION_TOP)
         conf_append(text, size, "it belongs at the top level; valid");
     else if (home->name != NULL)

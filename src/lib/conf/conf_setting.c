@@ -325,8 +325,14 @@ static int parse_preempt_delay(struct conf_input *in)
 static int parse_lease(struct conf_input *in)
 {
     struct conf_vip *vip = in->record;
+    struct conf_range range = in->key->range;
+    const uint64_t least_ns = 3 * in->conf->interval_ns;
+
     vip->has_lease = true;
-    return parse_duration(in);
+    /* A bare number is refused anyway. Offer no unit for it that mode quorum would refuse next. */
+    if (in->text[strspn(in->text, "0123456789")] == '\0' && least_ns <= range.max)
+        range.min = least_ns;
+    return conf_value_duration(in->place, in->text, range, in->field);
 }
 
 /* Accepts only whole seconds, the unit of address lifetimes in the kernel. */

@@ -108,6 +108,39 @@ static void duration_text(uint64_t ns, char *text, size_t size)
         (void)snprintf(text, size, "%" PRIu64 "ms", ns / NS_PER_MS);
 }
 
+static bool is_in_range(int64_t ms, struct conf_range range)
+{
+    return ms >= 0 && (uint64_t)ms <= range.max / NS_PER_MS &&
+           (uint64_t)ms * NS_PER_MS >= range.min;
+}
+
+/* Reports a duration without a unit, and offers the first two units with which it is in range. */
+static int fail_unit(const struct conf_place *place, const char *text, struct conf_range range)
+{
+    static const char *const units[] = {"ms", "s", "m", "h"};
+    char min[32], max[32], offers[96] = "";
+    unsigned count = 0;
+
+    duration_text(range.min, min, sizeof(min));
+    duration_text(range.max, max, sizeof(max));
+    for (size_t i = 0; i < sizeof(units) / sizeof(units[0]) && count < 2; i++) {
+        char offer[40];
+
+        (void)snprintf(offer, sizeof(offer), "%.32s%s", text, units[i]);
+        const int64_t ms = span_parse_ms(offer);
+        /* A range that begins at a second may allow only whole seconds. */
+        if (is_in_range(ms, range) && (range.min != NS_PER_S || ms % 1000 == 0))
+            conf_append(offers, sizeof(offers), "%s%s", count++ > 0 ? " or " : "", offer);
+    }
+    if (count == 0)
+        return conf_fail(place,
+                         "\"%.32s\" has no unit, and is out of range; write %s to %s, or "
+                         "remove the setting for the default",
+                         text, min, max);
+    return conf_fail(place, "\"%.32s\" has no unit; write %s (the range is %s to %s)", text, offers,
+                     min, max);
+}
+
 int conf_value_duration(const struct conf_place *place, const char *text, struct conf_range range,
                         uint64_t *ret)
 {
@@ -118,15 +151,13 @@ int conf_value_duration(const struct conf_place *place, const char *text, struct
     size_t length = digits_parse(text, &number);
     int64_t ms = span_parse_ms(text);
     if (length > 0 && text[length] == '\0')
-        return conf_fail(place,
-                         "\"%.32s\" has no unit; write %.32sms or %.32ss (the range is %s to %s)",
-                         text, text, text, min, max);
+        return fail_unit(place, text, range);
     if (ms < 0)
         return conf_fail(place,
                          "\"%.64s\" is not a duration (a whole number directly followed by ms, s, "
                          "m or h); expected %s to %s",
                          text, min, max);
-    if ((uint64_t)ms > range.max / NS_PER_MS || (uint64_t)ms * NS_PER_MS < range.min)
+    if (!is_in_range(ms, range))
         return conf_fail(place, "%.64s is out of range; expected %s to %s", text, min, max);
     *ret = (uint64_t)ms * NS_PER_MS;
     return 0;

@@ -75,7 +75,7 @@ static void test_top_keys_at_both_ends(void **state)
         {"interval", "10001ms", "10001ms" OUT "10ms to 10s"},
         {"interval", "1m", "1m" OUT "10ms to 10s"},
         {"interval", "999999999999999999999s", "999999999999999999999s" OUT "10ms to 10s"},
-        {"interval", "100", "\"100\" has no unit; write 100ms or 100s (the range is 10ms to 10s)"},
+        {"interval", "100", "\"100\" has no unit; write 100ms (the range is 10ms to 10s)"},
         {"interval", "100 ms", "\"100 ms\"" NO_SPAN "10ms to 10s"},
         {"interval", "0100ms", "\"0100ms\"" NO_SPAN "10ms to 10s"},
         {"interval", "0.1s", "\"0.1s\"" NO_SPAN "10ms to 10s"},

@@ -362,6 +362,14 @@ class Layouts(unittest.TestCase):
             self.assertIn('cluster = "keepalived"', said)
             self.assertEqual(vips_of(said)["10.1.0.9"], "eth0")
 
+    def test_dont_track_primary_is_a_difference_only_on_the_interface_of_a_vip(self):
+        keyword = "dont_track_primary"
+        self.assertIn('check "', self.convert(0, instance("10.1.0.9 dev eth0", "eth1")))
+        self.assertNotRegex(self.convert(0, instance("10.1.0.9 dev eth0", "eth1", inside=keyword)),
+                            f'check "|{keyword}')
+        self.assertIn(f"{keyword}: not converted",
+                      self.convert(1, instance("10.1.0.9", inside=keyword)))
+
     def test_what_lo_cannot_do_is_a_difference(self):
         self.assertIn("the whole network", self.convert(1, instance("10.1.0.9/29 dev lo")))
         self.assertIn("Set join", self.convert(1, instance("10.1.0.9", "lo")))

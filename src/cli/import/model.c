@@ -135,7 +135,7 @@ static struct instance read_instance(struct arena *arena, const struct statement
         .router_id_text = find_text(section, "virtual_router_id"),
         .priority_text = find_text(section, "priority"),
         .nopreempt = find_last(section, "nopreempt") != NULL,
-        .tracks_primary = find_last(section, "dont_track_primary") == NULL,
+        .dont_track_primary = find_last(section, "dont_track_primary"),
         .has_vmac_addr = find_last(section, "use_vmac_addr") != NULL,
         .preempt_delay_ms = value_ms(arena, find_text(section, "preempt_delay"), 0),
         .advert_ms = value_ms(arena, find_text(section, "advert_int"), ADVERT_DEFAULT_MS),

@@ -61,13 +61,13 @@ struct instance {
     int priority; /* before any weight */
     bool starts_as_master;
     bool nopreempt;
-    bool tracks_primary;
     bool has_vmac_addr;
     int64_t preempt_delay_ms;
     int64_t advert_ms;
     const char *refresh;
     const char *unicast_source;
     const char *multicast_source;
+    const struct statement *dont_track_primary;
     const struct statement *vmac; /* the use_vmac line, or NULL */
     const char *virtual_device;   /* argument of use_vmac or use_ipvlan; NULL: neither is set */
     const struct member *addresses;

@@ -415,11 +415,16 @@ static void track_primary(struct collection *all, struct track track,
     for (unsigned i = 0; i < all->plan->vip_count; i++) {
         const struct plan_vip *vip = &all->plan->vips[i];
 
-        if (vip->instances[track.node] == instance &&
-            strcmp(vip->devices[track.node], track.member.text) == 0)
-            return;
+        if (vip->instances[track.node] != instance ||
+            strcmp(vip->devices[track.node], track.member.text) != 0)
+            continue;
+        if (instance->dont_track_primary != NULL)
+            note_add(all->plan->notes, REVIEW_AT(instance->dont_track_primary->place),
+                     "dont_track_primary: not converted. A node never holds a VIP whose own "
+                     "interface has no carrier.");
+        return;
     }
-    if (track.member.text[0] != '\0' && instance->tracks_primary)
+    if (track.member.text[0] != '\0' && instance->dont_track_primary == NULL)
         convert_track_entry(all, track, &instance->unit);
 }
 

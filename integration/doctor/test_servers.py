@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 """Real servers that watch the host's addresses. Each either works on a VIP, or import and doctor
 name it with a remedy that works. Run by `scripts/test --long howto`."""
+import ipaddress
 import json
 import re
 import shutil
@@ -69,8 +70,8 @@ class Pair(Site):
         for address in addresses:
             self.cluster.wait_holder("n1", address.split("/")[0])
 
-    def reply(self, address, port, request):
-        with self.client.ns.inside():
+    def reply(self, address, port, request, source=None):
+        with (source or self.client).ns.inside():
             udp = socket.socket(socket.AF_INET6 if ":" in address else socket.AF_INET,
                                 socket.SOCK_DGRAM)
         with udp:
@@ -162,6 +163,49 @@ def test_dnsmasq_advertises_the_prefix_with_the_advised_address(pair, start):
     pair.hosts["n1"].add_address("fd04::1/64")
     pair.cluster.wait_until(has_prefix, "the client has an address in the prefix")
     pair.assert_no_warning()
+
+
+@pytest.mark.parametrize("net, prefix, choice", [
+    ("192.168.5.", 24, "address"), ("192.168.5.", 24, "interface"), ("fd05::", 64, "address")])
+def test_dnsmasq_with_local_service_answers_after_either_remedy(pair, net, prefix, choice):
+    def is_answered():
+        return pair.reply(f"{net}3", 53, dns_query("pi.hole"))
+
+    pair.client.add_address(f"{net}77/{prefix}")
+    server = pair.serve("n1", "dnsmasq", "local-service", 53)
+    pair.hold(f"{net}3/{prefix}")
+    pair.cluster.wait_until(lambda: not is_answered() and "non-local network" in server.log_text(),
+                            "dnsmasq ignores the client")
+    remedy = pair.remedy("local-service", f"{net}3/{prefix}")
+    assert ("interface=" in remedy) == (prefix == 24)
+    if choice == "address":
+        network = ipaddress.ip_network(re.search(r"address in (\S+/\d+)", remedy)[1])
+        pair.hosts["n1"].add_address(f"{network[1]}/{network.prefixlen}")
+    else:
+        server.stop()
+        pair.serve("n1", "dnsmasq", "local-service\n" + re.search(r"interface=\S+", remedy)[0], 53)
+    pair.cluster.wait_until(is_answered, "dnsmasq answers the client")
+    pair.assert_no_warning()
+
+
+@pytest.mark.parametrize("binding", ["", "bind-dynamic"])
+def test_dnsmasq_on_a_label_answers_with_the_advised_lines(pair, binding):
+    query = dns_query("pi.hole")
+    server = pair.serve("n1", "dnsmasq", f"{binding}\ninterface=eth0:0", 53)
+    pair.hold(VIP)
+    assert not pair.reply(VIP, 53, query)
+    remedy = pair.remedy("label", f"{VIP}/24 label eth0:0")
+    _, *advised = re.findall(r"[\w-]+=[\w.:]+", remedy)
+    server.stop()
+    for name in NODES:
+        pair.serve(name, "dnsmasq", "\n".join([binding, *advised]), 53)
+    pair.assert_no_warning()
+    for holder in NODES:
+        pair.cluster.wait_holder(holder, VIP)
+        pair.cluster.wait_until(lambda: pair.reply(VIP, 53, query), f"{holder} answers")
+        assert pair.reply("127.0.0.1", 53, query, source=pair.hosts[holder])
+        assert not pair.reply(ADDRESSES[holder], 53, query)
+        pair.cluster[holder].stop()
 
 
 def test_ntpd_answers_with_the_advised_kernel_lease(pair):

@@ -283,10 +283,11 @@ static void convert_address(struct plan *plan, struct source *source, const stru
     else
         place_address(plan, source, member);
     if (member->label != NULL)
-        note_add(
-            plan->notes, INFO_AT(what.place),
-            "label %.32s: the address gets no label. 'ip address' lists it; ifconfig does not.",
-            member->label);
+        note_add(plan->notes, INFO_AT(what.place),
+                 "label %.32s: the address gets no label, so ifconfig does not list it. A server "
+                 "that listens on the label, such as dnsmasq with interface=%.32s, must listen on "
+                 "the address instead.",
+                 member->label, member->label);
 }
 
 static void convert_addresses(struct plan *plan, struct source *source)

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: MIT
 /*
  * Any user can call a process dnsmasq, and thus choose the files that root reads here. So only
- * regular files are opened, their number and size are limited, and their text is never printed.
+ * regular files are opened, their number and size are limited, and only addresses and
+ * address labels from them are printed.
  */
 #include "dnsmasq_options.h"
 
 #include <dirent.h>
+#include <fnmatch.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -126,6 +128,22 @@ static void add_interfaces(struct reader *reader, const struct fields *fields)
                        fields->all[i]);
 }
 
+static void add_local_service(struct reader *reader, const struct fields *fields)
+{
+    reader->options->has_local_service = strcmp(field_at(fields, 0), "host") != 0;
+}
+
+static void add_access_rule(struct reader *reader, const struct fields *fields)
+{
+    (void)fields;
+    reader->options->has_other_access_rule = true;
+}
+
+static void add_port(struct reader *reader, const struct fields *fields)
+{
+    reader->options->is_dns_off = strcmp(field_at(fields, 0), "0") == 0;
+}
+
 static void queue_file(struct reader *reader, const char *path)
 {
     for (unsigned i = 0; i < reader->file_count; i++)
@@ -188,12 +206,19 @@ static void add_directory(struct reader *reader, const struct fields *fields)
 
 static const struct known_option {
     const char *name;
-    char letter;
+    char letter; /* 0: none */
+    bool needs_value;
     void (*add)(struct reader *reader, const struct fields *fields);
 } known[] = {
-    {"dhcp-range", 'F', add_range},     {"listen-address", 'a', add_listen_addresses},
-    {"interface", 'i', add_interfaces}, {"conf-file", 'C', add_file},
-    {"conf-dir", '7', add_directory},
+    {"dhcp-range", 'F', true, add_range},
+    {"listen-address", 'a', true, add_listen_addresses},
+    {"interface", 'i', true, add_interfaces},
+    {"except-interface", 'I', true, add_access_rule},
+    {"auth-server", 0, true, add_access_rule},
+    {"local-service", 0, false, add_local_service},
+    {"port", 'p', true, add_port},
+    {"conf-file", 'C', true, add_file},
+    {"conf-dir", '7', true, add_directory},
 };
 #define KNOWN_COUNT (sizeof(known) / sizeof(known[0]))
 
@@ -229,7 +254,7 @@ static void read_line(struct reader *reader, char *line)
     line[strcspn(line, "#\r\n")] = '\0';
     const struct known_option *option = find_by_name(trim(strsep(&line, "=")));
 
-    if (option != NULL && line != NULL)
+    if (option != NULL && (line != NULL || !option->needs_value))
         apply_option(reader, option, line);
 }
 
@@ -267,7 +292,7 @@ static const struct known_option *read_argument(struct reader *reader, char *wor
     const struct known_option *option =
         is_long ? find_by_name(strsep(&value, "=")) : find_by_letter(word[1]);
 
-    if (option == NULL || value == NULL || (!is_long && value[0] == '\0'))
+    if (option == NULL || (value == NULL && option->needs_value) || (!is_long && value[0] == '\0'))
         return option;
     apply_option(reader, option, value);
     return NULL;
@@ -330,4 +355,30 @@ void dnsmasq_options_read_installed(const char *root, struct dnsmasq_options *re
     queue_file(&reader, DEFAULT_FILE);
     add_directory(&reader, &directory);
     read_queued_files(&reader);
+}
+
+/* --- queries --- */
+
+bool dnsmasq_options_have_address(const struct dnsmasq_options *options,
+                                  const struct conf_address *address)
+{
+    for (unsigned i = 0; i < options->listen_count; i++)
+        if (conf_address_equal(&options->listen_addresses[i], address))
+            return true;
+    return false;
+}
+
+bool dnsmasq_options_have_interface(const struct dnsmasq_options *options, const char *name)
+{
+    for (unsigned i = 0; i < options->interface_count; i++)
+        if (fnmatch(options->interfaces[i], name, 0) == 0)
+            return true;
+    return false;
+}
+
+bool dnsmasq_options_are_local_only(const struct dnsmasq_options *options)
+{
+    /* local-service is only a default: any other rule of access turns it off. */
+    return options->has_local_service && !options->is_dns_off && !options->has_other_access_rule &&
+           options->interface_count == 0 && options->listen_count == 0;
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* dnsmasq_options: reads from dnsmasq's command line and files where it serves DHCP. */
+/* dnsmasq_options: reads from dnsmasq's command line and files where it serves. */
 #pragma once
 
 #include "conf/conf.h"
@@ -17,6 +17,9 @@ struct dnsmasq_range {
 };
 
 struct dnsmasq_options {
+    bool has_local_service;
+    bool has_other_access_rule; /* except-interface or auth-server */
+    bool is_dns_off;
     unsigned range_count;
     unsigned listen_count;
     unsigned interface_count;
@@ -31,3 +34,13 @@ void dnsmasq_options_read_process(const char *root, long pid, const char *name,
 
 /* Reads the options with which the distribution's service would start. */
 void dnsmasq_options_read_installed(const char *root, struct dnsmasq_options *ret);
+
+/* Returns true if a listen-address option names the address. */
+bool dnsmasq_options_have_address(const struct dnsmasq_options *options,
+                                  const struct conf_address *address);
+
+/* Returns true if an interface option matches the name. */
+bool dnsmasq_options_have_interface(const struct dnsmasq_options *options, const char *name);
+
+/* Returns true if dnsmasq answers only DNS clients in the networks of the host's addresses. */
+bool dnsmasq_options_are_local_only(const struct dnsmasq_options *options);

@@ -57,10 +57,8 @@ bool kernel_address_parse(struct nlmsghdr *message, struct kernel_address *ret)
     found.metric = netlink_get_u32(attributes[IFA_RT_PRIORITY]);
     found.valid_s = info.ifa_valid;
     if (attributes[IFA_LABEL] != NULL) {
-        char label[IFNAMSIZ];
-
-        (void)nla_strlcpy(label, attributes[IFA_LABEL], sizeof(label));
-        found.is_parked = kernel_name_is_parking(label);
+        (void)nla_strlcpy(found.label, attributes[IFA_LABEL], sizeof(found.label));
+        found.is_parked = kernel_name_is_parking(found.label);
     }
     *ret = found;
     return true;

@@ -90,6 +90,46 @@ static void test_dnsmasq_needs_an_own_address_in_an_ipv6_prefix(void **state)
     expect_for_options(patient, "dhcp-range=fd00::,ra-only", "");
 }
 
+static void test_local_service_needs_an_own_address_in_the_network(void **state)
+{
+    struct patient *patient = in_network(state);
+
+    (void)snprintf(patient->doctor.conf.vips[0].interface, sizeof("eth0"), "eth0");
+    patient->doctor.conf.addresses[0] = with_prefix("10.0.0.100", 24);
+    expect_for_options(patient, "local-service", "");
+    patient->doctor.conf.addresses[0] = with_prefix("10.7.0.100", 32);
+    expect_for_options(patient, "local-service", "");
+    patient->doctor.conf.addresses[0].prefix = 24;
+    expect_for_options(patient, "local-service", "address in 10.7.0.0/24");
+    expect_for_options(patient, "local-service=net", "address in 10.7.0.0/24");
+    expect_for_options(patient, "local-service=host", "");
+    expect_for_options(patient, "local-service\nport=0", "");
+    expect_for_options(patient, "local-service\ninterface=eth0", "");
+    expect_for_options(patient, "local-service\nexcept-interface=eth1", "");
+    expect_for_options(patient, "local-service\nlisten-address=10.7.0.100", "");
+    expect_for_options(patient, "#local-service", "");
+    lay(patient, "/proc/7/comm", "dnsmasq\n");
+    lay(patient, "/proc/7/cmdline", "--local-service");
+    expect_remedy(patient, "address in 10.7.0.0/24");
+}
+
+static void test_dnsmasq_cannot_listen_on_the_label_of_a_vip(void **state)
+{
+    struct patient *patient = in_network(state);
+    struct kernel_address *labelled = &patient->addresses[0];
+
+    expect_for_options(patient, "interface=eth0:0", "listen-address=10.0.0.100");
+    expect_for_options(patient, "interface=eth0:\033[2J", "interface=LABEL");
+    expect_for_options(patient, "interface=eth0:0,eth0", "");
+    expect_for_options(patient, ON_VIP "interface=eth0:0", "");
+    expect_for_options(patient, "interface=eth1:0", "");
+    (void)snprintf(labelled->label, sizeof(labelled->label), "eth0:0");
+    expect_for_options(patient, "interface=eth0:0", "");
+    /* keepalived still holds the VIP. */
+    labelled->address = patient->doctor.conf.addresses[0];
+    expect_for_options(patient, "interface=eth0:0", "listen-address=10.0.0.100");
+}
+
 static void test_included_files_are_read_inside_the_container(void **state)
 {
     const struct patient *patient = in_network(state);
@@ -148,6 +188,8 @@ int main(void)
         CHECKED(test_dnsmasq_needs_a_netmask_if_it_listens_only_on_the_vip),
         CHECKED(test_dnsmasq_needs_a_netmask_if_the_vip_is_alone_in_its_network),
         CHECKED(test_dnsmasq_needs_an_own_address_in_an_ipv6_prefix),
+        CHECKED(test_local_service_needs_an_own_address_in_the_network),
+        CHECKED(test_dnsmasq_cannot_listen_on_the_label_of_a_vip),
         CHECKED(test_included_files_are_read_inside_the_container),
         CHECKED(test_ntpd_needs_rarer_renewals_if_it_listens_on_the_network),
         CHECKED(test_mode_quorum_is_not_advised_a_longer_lifetime),

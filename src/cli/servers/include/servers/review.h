@@ -20,7 +20,7 @@ struct review {
     void *arg;
 };
 
-/* Reports each dhcp-range for which dnsmasq would need the VIP's netmask or prefix. */
+/* Reports each setting for which dnsmasq would need a VIP's prefix or label. */
 void dnsmasq_review(const struct review *review);
 
 /* Reports an ntpd that the renewals would keep from finding a VIP. */

@@ -33,6 +33,7 @@ struct kernel_address {
     uint32_t metric;  /* 0: none */
     uint32_t valid_s; /* lifetime; UINT32_MAX: unlimited */
     bool is_parked;   /* on a device named KERNEL_PARKING_PREFIX... */
+    char label[16];   /* IPv4: the name of its interface, or an alias such as eth0:1 */
 };
 
 struct kernel_link {

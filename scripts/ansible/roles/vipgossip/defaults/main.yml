@@ -96,6 +96,7 @@ vipgossip_libraries:
   - libmnl0
   - libnftnl11
   - libmicrohttpd12
+  - libyaml-0-2
   - ^libc-?ares2$
 
 # -------------------------------------------------------------------------------------- the host

@@ -46,7 +46,8 @@ def test_the_folder_has_each_artifact_its_checksum_and_the_licences(folder):
         with tarfile.open(folder / f"vipgossip-{version}-image-{name}.tar.gz") as image:
             assert image.getmember("layer.tar").size < 30_000_000
     licences = (folder / "THIRD-PARTY-LICENSES.txt").read_text()
-    for package in ("libc6", "libsodium23", "libssl3", "busybox-static", "ca-certificates"):
+    for package in ("libc6", "libsodium23", "libssl3", "libyaml-0-2", "busybox-static",
+                    "ca-certificates"):
         assert f"\n{package}, from the source " in licences
     with tarfile.open(folder / "THIRD-PARTY-SOURCES.tar") as archive:
         shipped = {pathlib.PurePath(name).name for name in archive.getnames()}

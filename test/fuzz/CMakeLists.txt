@@ -65,6 +65,7 @@ vg_fuzzer(link LENGTH 1024 SOURCES link.c core_guard.c core_guard_votes.c LINK v
 vg_fuzzer(control LENGTH 1024 SOURCES control.c LINK vg_engine vg_parent vg_shared
           PRIVATE daemon/engine daemon/parent)
 vg_fuzzer(import LENGTH 4096 SOURCES import.c LINK vg_import)
+vg_fuzzer(compose LENGTH 2048 SOURCES compose.c LINK vg_import PRIVATE cli/import)
 vg_fuzzer(script LENGTH 256 SOURCES script.c LINK vg_script)
 vg_fuzzer(ping LENGTH 128 SOURCES ping.c LINK vg_host)
 vg_fuzzer(archive LENGTH 992 SOURCES archive.c LINK vg_ipc vg_shared vg_msgpack)

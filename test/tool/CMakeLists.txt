@@ -15,6 +15,12 @@ add_test(NAME tool_import
   COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/import.py ${CMAKE_BINARY_DIR})
 vg_limit(300 tool_import)
 set_tests_properties(tool_import PROPERTIES ENVIRONMENT PYTHONDONTWRITEBYTECODE=1)
+if(TARGET PkgConfig::YAML)
+  add_test(NAME tool_compose
+    COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/compose.py $<TARGET_FILE:vipgossip>)
+else()
+  vg_skipped(tool_compose "built without libyaml")
+endif()
 add_test(NAME tool_codes
   COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/codes.py ${PROJECT_SOURCE_DIR})
 vg_limit(60 tool_codes)

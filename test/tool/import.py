@@ -68,6 +68,8 @@ class Situations(unittest.TestCase):
         for situation in SITUATIONS:
             with self.subTest(situation.name):
                 done = run(*files_of(situation), cwd=situation)
+                if b"built without libyaml" in done.stderr:
+                    self.skipTest("built without libyaml")
                 self.compare(situation / "result.conf", done.stdout)
                 self.compare(situation / "result.txt",
                              done.stderr + f"exit {done.returncode}\n".encode())

@@ -448,7 +448,7 @@ static void read_file(struct expand *expand, const char *path)
         expand->included = entry;
     }
     if (text != NULL)
-        expand_read(expand, path, text);
+        expand_read(expand, path, source_clean(expand->notes->arena, text));
     else
         note_add(expand->notes, REVIEW_AT({path, 0}), "%s", error);
 }

@@ -43,5 +43,5 @@ struct expand {
 
 void expand_init(struct expand *expand, struct notes *notes, const char *id);
 
-/* Parses `text`, which source_read() returned for the file `name`. */
+/* Parses `text`, which source_clean() returned for the file `name`. */
 void expand_read(struct expand *expand, const char *name, const char *text);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "import/command.h"
 
+#include "container.h"
 #include "expand.h"
 #include "plan.h"
 #include "result_notes.h"
@@ -77,38 +78,39 @@ static void read_configuration(const struct reading *reading, const char *file, 
         host_add(reading, file, text, "", false);
 }
 
-/* Adds a host for each container: a compose file or a script may describe several. */
-static void read_containers(const struct reading *reading, const char *file, const char *text)
+/* Adds a host for each container. Returns NULL, or the limit that the file exceeds. */
+static const char *read_containers(const struct reading *reading, const char *file,
+                                   const char *text, const char *bytes)
 {
     struct plan *plan = reading->plan;
-    const char *at = text;
-    const char *skipped = "";
-    const char *configuration;
+    struct containers all = {.notes = plan->notes, .place = {file, 0}};
+    const unsigned hosts_before = plan->host_count;
+    const char *error = container_read_file(&all, text, bytes);
 
-    while ((configuration = container_next(plan->arena, &at, &skipped)) != NULL)
-        host_add(reading, file, configuration, "", true);
-    for (const char *name = skipped; (name = strstr(name, "KEEPALIVED_")) != NULL; name++)
-        note_add(plan->notes, REVIEW_AT({file, 0}), "%.*s is not converted.",
-                 (int)strcspn(name, ","), name);
-    if (container_mounts_conf(text))
+    if (error != NULL)
+        return error;
+    for (const struct container *one = all.first; one != NULL; one = one->next) {
+        const char *configuration = container_conf(&all, one);
+
+        if (configuration != NULL)
+            host_add(reading, file, configuration, "", true);
+    }
+    if (all.is_compose && all.has_unresolved)
+        note_add(plan->notes, REVIEW_AT({file, 0}),
+                 "To let Compose fill in its variables and files, run: "
+                 "docker compose config | vipgossip import -");
+    if (container_mounts_conf(plan->arena, text))
         note_add(plan->notes, REVIEW_AT({file, 0}),
                  "Only the variables are converted, so checks and other settings in the mounted "
                  "file are missing. Pass the keepalived.conf that this container mounts instead.");
+    else if (plan->host_count == hosts_before)
+        note_add(
+            plan->notes, REVIEW_AT({file, 0}),
+            "Skipped, because no container sets KEEPALIVED_VIRTUAL_IPS or a similar variable.");
     else
         note_add(plan->notes, REVIEW_AT({file, 0}),
                  "The vipgossip image reads these variables itself, so you may not need this "
                  "file. Defaults of the keepalived image are not converted.");
-}
-
-static const char *read_text(struct arena *arena, const struct import_file *file,
-                             const char **ret_error)
-{
-    const char *text = file->stream != NULL ? source_read_stream(arena, file->stream, ret_error)
-                                            : source_read(arena, file->name, ret_error);
-
-    if (text == NULL || text[strspn(text, " \t\n")] != '\0')
-        return text;
-    *ret_error = "the file is empty";
     return NULL;
 }
 
@@ -116,13 +118,34 @@ static const char *read_text(struct arena *arena, const struct import_file *file
 static bool is_not_configuration(struct plan *plan, const char *file, const char *text)
 {
     const bool is_program = strncmp(text, "#!", 2) == 0 && strstr(text, "vrrp_instance") == NULL;
+    const bool mounts_conf = container_mounts_conf(plan->arena, text);
 
     if (is_program)
         note_add(plan->notes, INFO_AT({file, 0}), "Skipped, because it is a script.");
-    else if (container_mounts_conf(text))
+    else if (mounts_conf)
         note_add(plan->notes, INFO_AT({file, 0}),
                  "Skipped. Pass the keepalived.conf that this container mounts.");
-    return is_program || container_mounts_conf(text);
+    return is_program || mounts_conf;
+}
+
+/* Returns NULL, or why the file cannot be read. */
+static const char *read_file(const struct reading *reading, const struct import_file *file)
+{
+    struct arena *arena = reading->plan->arena;
+    const char *error = NULL;
+    const char *bytes = file->stream != NULL ? source_read_stream(arena, file->stream, &error)
+                                             : source_read(arena, file->name, &error);
+
+    if (bytes == NULL)
+        return error != NULL ? error : "out of memory";
+    const char *text = source_clean(arena, bytes);
+    if (text[strspn(text, " \t\n")] == '\0')
+        return arena->is_full ? "out of memory" : "the file is empty";
+    if (container_is_described(arena, text))
+        return read_containers(reading, file->name, text, bytes);
+    if (!is_not_configuration(reading->plan, file->name, text))
+        read_configuration(reading, file->name, text);
+    return NULL;
 }
 
 /* Fills plan->hosts. Returns false, after a message to `err`, if a file cannot be read. */
@@ -133,16 +156,11 @@ static bool hosts_read(struct plan *plan, const struct import_file *files, size_
     for (size_t i = 0; i < count && i < HOSTS_MAX; i++)
         reading.names[reading.count++] = files[i].name;
     for (size_t i = 0; i < reading.count; i++) {
-        const char *error = NULL;
         if (value_is_among(reading.names, (unsigned)i, reading.names[i]))
             continue;
-        const char *text = read_text(plan->arena, &files[i], &error);
-        if (text == NULL)
+        const char *error = read_file(&reading, &files[i]);
+        if (error != NULL)
             return CLI_FAIL(false, err, "%s: %s", files[i].name, error);
-        if (container_is_described(text))
-            read_containers(&reading, files[i].name, text);
-        else if (!is_not_configuration(plan, files[i].name, text))
-            read_configuration(&reading, files[i].name, text);
     }
     return true;
 }

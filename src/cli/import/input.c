@@ -52,18 +52,21 @@ static size_t clean_character(const char *at, char **ret)
     return length;
 }
 
-static const char *clean_text(struct arena *arena, const char *bytes, size_t length)
+const char *source_clean(struct arena *arena, const char *bytes)
 {
     static const char mark[] = "\xef\xbb\xbf"; /* U+FEFF, the byte order mark */
+    const size_t length = strlen(bytes);
     const bool has_newline = strchr(bytes, '\n') != NULL;
     char *ret = arena_alloc(arena, 2 * length + 1);
     char *end = ret;
 
     if (ret == NULL)
-        return NULL;
+        return "";
     for (size_t at = strncmp(bytes, mark, strlen(mark)) == 0 ? strlen(mark) : 0; at < length;) {
         const char byte = bytes[at];
-        if (byte == '\r' || (byte > '\0' && byte < ' ' && byte != '\n')) {
+        if (byte == '\r' && bytes[at + 1] == '\n') {
+            at++;
+        } else if (byte == '\r' || (byte > '\0' && byte < ' ' && byte != '\n')) {
             *end++ = byte == '\r' && !has_newline ? '\n' : ' ';
             at++;
         } else {
@@ -92,9 +95,9 @@ const char *source_read_stream(struct arena *arena, FILE *stream, const char **r
     else if (memchr(bytes, '\0', length) != NULL)
         *ret_error = "not a text file";
     else
-        ret = clean_text(arena, bytes, length);
+        ret = arena_text(arena, bytes, length);
     free(bytes);
-    return ret;
+    return arena->is_full ? NULL : ret;
 }
 
 /* Opens a regular file or a pipe. Returns the descriptor, or -1 with a message in `ret_error`. */
@@ -233,208 +236,4 @@ bool include_is_same(const char *path, const char *const *given, size_t count)
         if (stat(given[i], &one) == 0 && one.st_dev == wanted.st_dev && one.st_ino == wanted.st_ino)
             return true;
     return false;
-}
-
-static const char prefix[] = "KEEPALIVED_";
-
-enum part {
-    PART_INSTANCE,
-    PART_CHECK_PORT,
-    PART_CHECK_HOST,
-    PART_CHECK,
-    PART_COUNT
-};
-
-/* The variables that are converted, with the keepalived.conf text that surrounds their value. */
-static const struct {
-    const char *name; /* may be followed by _NUMBER */
-    const char *before;
-    const char *after;
-    enum part part;
-} variables[] = {
-    {"INTERFACE", "interface ", "\n", PART_INSTANCE},
-    {"STATE", "state ", "\n", PART_INSTANCE},
-    {"PRIORITY", "priority ", "\n", PART_INSTANCE},
-    {"ROUTER_ID", "virtual_router_id ", "\n", PART_INSTANCE},
-    {"VIRTUAL_ROUTER_ID", "virtual_router_id ", "\n", PART_INSTANCE},
-    {"VRID", "virtual_router_id ", "\n", PART_INSTANCE},
-    {"ADVERT_INT", "advert_int ", "\n", PART_INSTANCE},
-    {"UNICAST_SRC_IP", "unicast_src_ip ", "\n", PART_INSTANCE},
-    {"UNICAST_PEERS", "unicast_peer {\n", "\n}\n", PART_INSTANCE},
-    {"UNICAST_PEER", "unicast_peer {\n", "\n}\n", PART_INSTANCE},
-    {"VIRTUAL_IPS", "virtual_ipaddress {\n", "\n}\n", PART_INSTANCE},
-    {"VIRTUAL_IP", "virtual_ipaddress {\n", "\n}\n", PART_INSTANCE},
-    {"VIRTUAL_IPADDRESS", "virtual_ipaddress {\n", "\n}\n", PART_INSTANCE},
-    {"VIRTUAL_IPADDRESS_EXCLUDED", "virtual_ipaddress {\n", "\n}\n", PART_INSTANCE},
-    {"TRACK_INTERFACE", "track_interface {\n", "\n}\n", PART_INSTANCE},
-    {"NOTIFY", "notify \"", "\"\n", PART_INSTANCE},
-    {"NOTIFY_SCRIPT", "notify \"", "\"\n", PART_INSTANCE},
-    {"CHECK_PORT", "", "", PART_CHECK_PORT},
-    {"CHECK_IP", "", "", PART_CHECK_HOST},
-    {"CHECK_INTERVAL", "interval ", "\n", PART_CHECK},
-    {"CHECK_TIMEOUT", "timeout ", "\n", PART_CHECK},
-    {"CHECK_RISE", "rise ", "\n", PART_CHECK},
-    {"CHECK_FALL", "fall ", "\n", PART_CHECK},
-    {"CHECK_WEIGHT", "weight ", "\n", PART_CHECK},
-};
-#define VARIABLE_COUNT (sizeof(variables) / sizeof(variables[0]))
-
-bool container_is_described(const char *text)
-{
-    return strstr(text, "vrrp_instance") == NULL && strstr(text, "KEEPALIVED_VIRTUAL_IP") != NULL;
-}
-
-/* Returns true if the path at `at` is keepalived.conf, or a directory where an image reads it. */
-static bool is_conf_path(const char *at)
-{
-    static const char file[] = "keepalived.conf";
-    static const char *const directories[] = {"/etc/keepalived", "/keepalived/assets",
-                                              "/keepalived-conf/assets/confs"};
-
-    for (size_t i = 0; i < sizeof(directories) / sizeof(directories[0]); i++) {
-        if (strncmp(at, directories[i], strlen(directories[i])) != 0)
-            continue;
-        const char *rest = at + strlen(directories[i]);
-
-        /* A longer path names another file there, such as a notify script. */
-        return strchr(":,\"' \t\r\n]}", rest[strspn(rest, "/")]) != NULL;
-    }
-    return strncmp(at, file, strlen(file)) == 0;
-}
-
-/* Returns true if `text` has such a path outside of comments. */
-static bool has_conf_path(const char *text)
-{
-    bool is_comment = false;
-
-    for (const char *at = text; *at != '\0'; at++)
-        if (*at == '\n')
-            is_comment = false;
-        else if (*at == '#' && (at == text || strchr(" \t\n", at[-1]) != NULL))
-            is_comment = true;
-        else if (!is_comment && is_conf_path(at))
-            return true;
-    return false;
-}
-
-bool container_mounts_conf(const char *text)
-{
-    const bool starts_container =
-        container_is_described(text) || strstr(text, "services:") != NULL ||
-        strstr(text, "docker run") != NULL || strstr(text, "podman run") != NULL;
-
-    return starts_container && strstr(text, "vrrp_instance") == NULL && has_conf_path(text);
-}
-
-static const char *skip_number(const char *at)
-{
-    const size_t digits = *at == '_' ? strspn(at + 1, "0123456789") : 0;
-
-    return digits > 0 ? at + 1 + digits : at;
-}
-
-/* Looks up the name at `at`, which follows KEEPALIVED_. Returns its index, or VARIABLE_COUNT. */
-static size_t find_variable(const char *at)
-{
-    for (size_t i = 0; i < VARIABLE_COUNT; i++) {
-        const size_t length = strlen(variables[i].name);
-        if (strncmp(at, variables[i].name, length) == 0 &&
-            strchr("=:\"' \t", *skip_number(at + length)) != NULL)
-            return i;
-    }
-    return VARIABLE_COUNT;
-}
-
-/* Returns true if the variable follows -e or --env, in which case a blank ends its value. */
-static bool is_argument(const char *text, const char *name)
-{
-    while (name > text && strchr("\"' =", name[-1]) != NULL)
-        name--;
-    return name - text >= 2 && (memcmp(name - 2, "-e", 2) == 0 || memcmp(name - 2, "nv", 2) == 0);
-}
-
-/* Returns the length of a quoted string, a [list], or the rest of the line or argument. */
-static size_t value_length(const char *value, bool is_argument)
-{
-    const char *ends = is_argument ? " \t\n\"'" : "\n\"'";
-    const char quote = *value;
-
-    if (quote == '"' || quote == '\'')
-        return 1 + strcspn(value + 1, quote == '"' ? "\"\n" : "'\n");
-    if (value[strcspn(value, "[ \t\n")] == '[')
-        return strcspn(value, "]\n");
-    return strcspn(value, ends);
-}
-
-/* Copies a value without list syntax: quotes, brackets, commas and "#PYTHON2BASH:". */
-static const char *clean_value(struct arena *arena, const char *value, size_t length)
-{
-    static const char mark[] = "#PYTHON2BASH:";
-    char *ret = arena_alloc(arena, length + 1);
-
-    if (ret == NULL)
-        return "";
-    memcpy(ret, value, length);
-    char *list = strstr(ret, mark);
-    if (list != NULL)
-        memset(list, ' ', strlen(mark));
-    for (char *at = ret; *at != '\0'; at++)
-        if (strchr("\"'[],{}", *at) != NULL)
-            *at = ' ';
-    return ret + strspn(ret, " ");
-}
-
-/* Returns true if the variable at `name` already occurs earlier in `text`. */
-static bool is_repeated(const char *text, const char *name, size_t length)
-{
-    for (const char *at = strstr(text, prefix); at < name; at = strstr(at + 1, prefix))
-        if (strncmp(at, name, length) == 0 && strchr("=:\"' \t", at[length]) != NULL)
-            return true;
-    return false;
-}
-
-/* Returns the sections for the parts of one container, or NULL if it has no instance. */
-static const char *compose_sections(struct arena *arena, const char *const parts[static PART_COUNT])
-{
-    const char *host = parts[PART_CHECK_HOST];
-
-    if (parts[PART_INSTANCE][0] == '\0')
-        return NULL;
-    if (parts[PART_CHECK_PORT][0] == '\0')
-        return arena_format(arena, "vrrp_instance vip {\n%s}\n", parts[PART_INSTANCE]);
-    if (host[0] == '\0' || strncasecmp(host, "any", 3) == 0)
-        host = "127.0.0.1";
-    return arena_format(arena,
-                        "vrrp_script port {\nscript \"nc -z %s %s\"\n%s}\n"
-                        "vrrp_instance vip {\n%strack_script {\nport\n}\n}\n",
-                        host, parts[PART_CHECK_PORT], parts[PART_CHECK], parts[PART_INSTANCE]);
-}
-
-const char *container_next(struct arena *arena, const char **at, const char **skipped)
-{
-    const char *text = *at;
-    const char *parts[PART_COUNT] = {"", "", "", ""};
-    const char *of_check = ""; /* the variables that have no effect without a port */
-    const char *name;
-
-    while ((name = strstr(*at, prefix)) != NULL) {
-        const size_t variable = find_variable(name + strlen(prefix));
-        const size_t length = strcspn(name, "=:\"' \t\n}");
-        const char **names = variable < VARIABLE_COUNT ? &of_check : skipped;
-        if (is_repeated(text, name, length))
-            break; /* the next container begins here */
-        *at = name + length;
-        *at += strspn(*at, "=: \t");
-        const size_t size = value_length(*at, is_argument(text, name));
-        if (variable == VARIABLE_COUNT || variables[variable].part > PART_CHECK_PORT)
-            *names = arena_format(arena, "%s, %.*s", *names, (int)length, name);
-        if (variable < VARIABLE_COUNT)
-            parts[variables[variable].part] = arena_format(
-                arena, "%s%s%s%s", parts[variables[variable].part], variables[variable].before,
-                clean_value(arena, *at, size), variables[variable].after);
-        *at += size;
-    }
-    if (parts[PART_CHECK_PORT][0] == '\0')
-        *skipped = arena_format(arena, "%s%s", *skipped, of_check);
-    return compose_sections(arena, parts);
 }

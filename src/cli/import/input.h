@@ -1,11 +1,5 @@
 // SPDX-License-Identifier: MIT
-/*
- * input: reads files, finds included files, and translates the variables of keepalived containers
- * into a keepalived.conf.
- *
- * The returned text is normalised to UTF-8, with Unix line endings and ASCII blanks, quotes and
- * hyphens.
- */
+/* input: reads files, normalises their text, and finds included files. */
 #pragma once
 
 #include "arena.h"
@@ -20,6 +14,9 @@ const char *source_read(struct arena *arena, const char *path, const char **ret_
 
 /* Like source_read(), for an open stream. The caller closes the stream. */
 const char *source_read_stream(struct arena *arena, FILE *stream, const char **ret_error);
+
+/* Returns the text as UTF-8, with Unix line endings and ASCII blanks, quotes and hyphens. */
+const char *source_clean(struct arena *arena, const char *bytes);
 
 #define INCLUDE_FILES_MAX 256
 
@@ -51,14 +48,3 @@ bool include_is_given(const char *pattern, const char *file, const char *const *
 
 /* Returns true if `path` is the same file as one of `given`. */
 bool include_is_same(const char *path, const char *const *given, size_t count);
-
-/* Returns true if `text` is a compose file, script or env file with KEEPALIVED_* variables. */
-bool container_is_described(const char *text);
-
-/* Returns true if `text` starts a container that mounts a separate keepalived.conf. */
-bool container_mounts_conf(const char *text);
-
-/* Returns the variables of the next container at `*at` as a keepalived.conf, and advances `*at`.
- * Appends ", NAME" to `*skipped` for each variable that is not converted. Returns NULL if there is
- * no further container. */
-const char *container_next(struct arena *arena, const char **at, const char **skipped);

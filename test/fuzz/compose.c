@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: MIT
+/*
+ * A Compose file or script of any bytes: its YAML tree stays within the limits, and no value breaks
+ * out of its statement in the keepalived.conf that is written for it.
+ */
+#include "container.h"
+#include "expand.h"
+
+#include <string.h>
+
+#include "input.h"
+
+static size_t count_nodes(const struct document_node *first, unsigned depth)
+{
+    size_t ret = 0;
+
+    for (const struct document_node *one = first; one != NULL; one = one->next) {
+        MUST(depth <= DOCUMENT_DEPTH_MAX && one->key != NULL && one->text != NULL);
+        MUST(strcmp(one->key, "<<") != 0);
+        ret += 1 + count_nodes(one->child, depth + 1);
+    }
+    return ret;
+}
+
+static void check_conf(struct notes *notes, const char *text)
+{
+    static struct expand expand;
+
+    expand_init(&expand, notes, "");
+    expand_read(&expand, "-", text);
+    MUST(expand.id_count == 0 && expand.included == NULL);
+    MUST(notes->arena->is_full || expand.tree.depth == 0);
+}
+
+int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
+{
+    struct arena arena = {0};
+    struct notes notes = {.arena = &arena};
+    struct containers all = {.notes = &notes, .place = {"-", 0}};
+    /* Outside the arena, so that AddressSanitizer sees a read beyond the end. */
+    char *text = strndup((const char *)bytes, length);
+
+    MUST(text != NULL);
+    const struct document document = document_read(&arena, text);
+    MUST(document.error == NULL || document.roots == NULL);
+    MUST(count_nodes(document.roots, 0) <= DOCUMENT_NODES_MAX);
+    MUST(strlen(container_strip_comments(&arena, text)) == strlen(text));
+    if (container_read_file(&all, source_clean(&arena, text), text) == NULL) {
+        for (const struct container *one = all.first; one != NULL; one = one->next) {
+            const char *conf = container_conf(&all, one);
+
+            if (conf != NULL)
+                check_conf(&notes, conf);
+        }
+    }
+    free(text);
+    arena_clear(&arena);
+    return 0;
+}

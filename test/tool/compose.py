@@ -1,0 +1,134 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: MIT
+"""compose.py VIPGOSSIP: `vipgossip import` on the variables of containers. Every file in the folder
+compose describes the same container, in another notation."""
+import pathlib
+import re
+import resource
+import subprocess
+import sys
+import unittest
+
+SAMPLES = sorted(pathlib.Path(__file__).with_suffix("").iterdir())
+VIP = "KEEPALIVED_VIRTUAL_IPS: 10.1.0.9"
+TOOL = None
+
+
+def run(text):
+    """Imports the text. The limit on processor time catches a quadratic reader."""
+    return subprocess.run([TOOL, "import", "-"], input=text, encoding="utf-8", env={},
+                          preexec_fn=lambda: resource.setrlimit(resource.RLIMIT_CPU, (10, 10)),
+                          capture_output=True, timeout=120, check=False)
+
+
+def settings(done):
+    return re.findall(r"^ *((?:join|priority|address|interface|tcp|exec) = .*)", done.stdout, re.M)
+
+
+def service(*variables, more=""):
+    lines = "".join(f"      {line}\n" for line in variables)
+    return f"services:\n  vip:\n    environment:\n{lines}    {more}\n"
+
+
+class Notations(unittest.TestCase):
+    def test_each_sample_gives_the_same_settings(self):
+        self.assertGreaterEqual(len(SAMPLES), 10)
+        for sample in SAMPLES:
+            text = sample.read_text(encoding="utf-8")
+            for saved in (text, "\ufeff" + text.replace("\n", "\r\n")):
+                with self.subTest(sample.name):
+                    done = run(saved)
+                    self.assertEqual(settings(done), [
+                        'join = {"10.1.0.1", "10.1.0.2"}', "priority = 150",
+                        'address = {"10.1.0.8", "10.1.0.9"}', 'interface = "eth1"'], done.stderr)
+                    self.assertEqual("searched as text" in done.stderr, sample.suffix == ".j2")
+
+    def test_each_container_keeps_its_own_variables(self):
+        first = ["KEEPALIVED_VIRTUAL_IPS=10.1.0.9", "KEEPALIVED_UNICAST_SRC_IP=10.1.0.1"]
+        second = ["KEEPALIVED_PRIORITY=50", first[0], "KEEPALIVED_UNICAST_SRC_IP=10.1.0.2"]
+        services = f" a:\n  environment: {first}\n b:\n  environment: {second}\n"
+        commands = "".join(f"docker run -e {' -e '.join(one)} image\n" for one in (first, second))
+        for text in ("services:\n" + services, services, commands):
+            self.assertEqual(re.findall(r"priority = (\d+)", run(text).stdout), ["100", "50"], text)
+
+    def test_variables_in_a_command_or_an_embedded_file_are_found(self):
+        for text in (service(more="command: docker run -e KEEPALIVED_VIRTUAL_IPS=10.1.0.9 image"),
+                     service() + f"configs:\n  env:\n    content: |\n      {VIP}\n",
+                     '[{"Config": {"Env": ["KEEPALIVED_VIRTUAL_IPS=10.1.0.9"]}}]'):
+            self.assertEqual(settings(run(text)), settings(run(VIP)), text)
+
+    def test_a_value_in_text_ends_where_its_list_does(self):
+        for rest in ('="10.1.0.8 10.1.0.9" ./run 10.1.0.7', '="10.1.0.8", "10.1.0.9"',
+                     ' = "10.1.0.8,10.1.0.9", dns = "10.1.0.7"', "=10.1.0.8;10.1.0.9; a 10.1.0.7",
+                     "=10.1.0.8,\n10.1.0.9\nDNS=10.1.0.7", " 10.1.0.8/$BITS 10.1.0.9"):
+            self.assertIn('address = {"10.1.0.8", "10.1.0.9"}',
+                          run("KEEPALIVED_VIRTUAL_IPS" + rest).stdout, rest)
+
+
+class Unresolved(unittest.TestCase):
+    def test_what_is_missing_is_named_and_not_guessed(self):
+        for text, name in (
+                (service(VIP, "KEEPALIVED_INTERFACE: $NIC"), "$NIC"),
+                (service(VIP, "KEEPALIVED_INTERFACE: '{{ nic }}'"), "{{ nic }}"),
+                (service(VIP, "KEEPALIVED_INTERFACE:"), "KEEPALIVED_INTERFACE"),
+                (service(VIP, "KEEPALIVED_INTERFACE: {a: b}"), "KEEPALIVED_INTERFACE"),
+                (service(VIP, "KEEPALIVED_INTERFACE: *nic"), "*nic"),
+                (service(VIP, "KEEPALIVED_PRIORITY: 1${RANK:?}"), "${RANK:?}"),
+                (service(VIP, "KEEPALIVED_CHECK_PORT: ${PORT}"), "${PORT}"),
+                (service(VIP + ",10.1.0.1${LAST}"), "${LAST}"),
+                (service(VIP, "KEEPALIVED_UNICAST_PEERS: " + "10.1.0.1 " * 1000), "8 KiB"),
+                (service(VIP, more="env_file: [a.env, {path: b.env}]"), "env_file b.env"),
+                (service(VIP, more="extends: {file: base.yml, service: a}"), "extends base.yml"),
+                (service(VIP, more="volumes: [./a:/container/environment/a]"), "/environment"),
+                (service(VIP) + "include: [more.yml]", "include more.yml"),
+                ("docker run --env-file a.env -e KEEPALIVED_VIRTUAL_IPS=10.1.0.9 image", "a.env")):
+            with self.subTest(name):
+                done = run(text)
+                self.assertIn(name, done.stderr)
+                self.assertEqual(settings(done), ["priority = 100", 'address = {"10.1.0.9"}'])
+
+    def test_a_file_without_an_address_is_refused_with_the_cause(self):
+        for text, cause in ((service(more="env_file: a.env"), "env_file a.env"),
+                            ("#!/bin/sh\ndocker run --env-file=a.env osixia/keepalived", "a.env"),
+                            (service("- KEEPALIVED_VIRTUAL_IPS"), "has no value"),
+                            (service("KEEPALIVED_VIRTUAL_IPS: ${VIP}"), "${VIP}"),
+                            (service("# " + VIP), "no container sets")):
+            done = run(text)
+            self.assertEqual(done.returncode, 2)
+            self.assertIn(cause, done.stderr)
+
+    def test_no_part_of_a_password_is_shown(self):
+        done = run(service(VIP, "KEEPALIVED_PASSWORD: a$hidden"))
+        self.assertNotIn("hidden", done.stdout + done.stderr)
+
+
+class Limits(unittest.TestCase):
+    def test_yaml_is_read_up_to_each_limit_and_refused_beyond_it(self):
+        def chain(count, width):
+            return "a: &a [x]\n" + f"a: &a [{'*a,' * width}]\n" * count
+
+        for make, most, limit in (
+                (lambda n: "a: " + "[" * n + "]" * n, 63, "64 levels"),
+                (lambda n: chain(n, 1), 62, "64 levels"),
+                (lambda n: f"a: [{'x,' * n}]", 99995, "100,000 items"),
+                (lambda n: chain(n, 10), 4, "100,000 items"),
+                (lambda n: f"a: &a {'x' * 100000}\nb: [{'*a,' * n}]", 40, "4 MiB"),
+                (lambda n: "".join(f"KEEPALIVED_{i}: 1\n" for i in range(n)), 4095, "4,096")):
+            with self.subTest(limit):
+                self.assertEqual(run(f"{VIP}\n{make(most)}").returncode, 1)
+                done = run(f"{VIP}\n{make(most + 1)}")
+                self.assertEqual(done.returncode, 2)
+                self.assertIn(limit, done.stderr)
+
+    def test_a_circular_alias_is_named(self):
+        self.assertIn("*a is undefined or circular", run(f"{VIP}\na: &a {{<<: *a}}").stderr)
+
+    def test_a_large_repetitive_file_ends_quickly(self):
+        for start in ("KEEPALIVED_VIRTUAL_IPS=", "KEEPALIVED_VIRTUAL_IPS: "):
+            for piece in ("[", "${A:-", "{{", "'", " ", "\n", " {#", "KEEPALIVED_", "\\\""):
+                self.assertEqual(run(start + piece * (200000 // len(piece))).returncode, 2, piece)
+
+
+if __name__ == "__main__":
+    TOOL = sys.argv.pop(1)
+    unittest.main(verbosity=2)

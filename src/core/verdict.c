@@ -196,12 +196,13 @@ static bool awaits_checks(const struct subject *subject)
 static bool is_intended(const struct subject *subject, const struct finding *finding,
                         uint64_t excused)
 {
+    if (subject->facts->needs_no_standby)
+        return true;
     if (finding->cause == CAUSE_DRAINED) {
         return (finding->nodes[CAUSE_DRAINED] & excused) != 0 ||
                group_follows_role(subject->core, subject->vip);
     }
-    return finding->cause == CAUSE_NO_ROLE || finding->cause == CAUSE_NO_CONTAINER ||
-           finding->cause == CAUSE_NO_CANDIDATE;
+    return finding->cause == CAUSE_NO_ROLE || finding->cause == CAUSE_NO_CONTAINER;
 }
 
 /* Returns the obstacle of a standby that is known to have its container or role, or else the

@@ -122,8 +122,7 @@ static void report_too_few(const struct view *view, int live)
 
 static void judge_standby(const struct view *view, const struct snapshot_vip *vip)
 {
-    /* A service in a pool may have one replica by design, because Docker Swarm reschedules it. */
-    if (vip->pool != NULL || vip->holder == NULL || vip->no_standby_ms < GRACE_MS)
+    if (vip->verdict_intended || vip->holder == NULL || vip->no_standby_ms < GRACE_MS)
         return;
     const struct snapshot_node *drained = problems_drained_standby(view, vip);
     const struct advice_text otherwise =

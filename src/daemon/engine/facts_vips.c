@@ -178,24 +178,14 @@ static void pack_routes(const struct engine *engine, const struct conf_vip *vip,
     pack_end(pack);
 }
 
-/* Does the configuration ask for a standby? */
-static bool wants_standby(const struct conf *conf, const struct conf_vip *vip)
-{
-    const uint64_t named = conf->is_open ? vip->named_candidates : vip->candidates;
-    const bool has_several = (conf->is_open && !vip->is_restricted) || (named & (named - 1)) != 0;
-
-    return conf->min_nodes > 1 && has_several;
-}
-
 static void pack_standbys(const struct engine *engine, uint8_t vip, struct pack *pack)
 {
     const struct standby_view view = core_view_standbys(engine->core, vip);
     const struct verdict_state *verdict = &engine->verdicts[vip];
-    const bool is_missed = verdict->value != VERDICT_SERVED && (view.ready | view.excused) == 0 &&
-                           wants_standby(&engine->conf, &engine->conf.vips[vip]);
+    const bool is_unexplained = verdict_misses_standby(verdict) && (view.ready | view.excused) == 0;
 
     pack_key_uint(pack, STATUS_KEY(vip, standbys), (uint64_t)__builtin_popcountll(view.ready));
-    pack_key_uint_if(pack, STATUS_KEY(vip, no_standby_ms), is_missed,
+    pack_key_uint_if(pack, STATUS_KEY(vip, no_standby_ms), is_unexplained,
                      mono_elapsed(engine->now, verdict->since) / NS_PER_MS);
 }
 

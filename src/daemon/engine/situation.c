@@ -209,7 +209,10 @@ static void describe_vip(const struct engine *engine, uint8_t vip, struct ipc_si
     if (verdict->cause == CAUSE_NO_HOLDER && core_abstains_ns(engine->core) > 0)
         subject->condition = CONDITION_UNKNOWN;
     subject->moves = history->moves;
-    subject->is_muted = verdict->value == VERDICT_UNPROTECTED && verdict->is_intended;
+    subject->is_intended = verdict->is_intended;
+    /* The first node of a new cluster has lost nothing. */
+    subject->is_muted =
+        verdict->value == VERDICT_UNPROTECTED && verdict->cause == CAUSE_NO_CANDIDATE;
     subject->is_unreachable =
         verdict->value == VERDICT_DOWN &&
         (verdict->cause == CAUSE_UNREACHABLE || verdict->cause == CAUSE_CUT_OFF);
@@ -226,7 +229,7 @@ static void describe_vip(const struct engine *engine, uint8_t vip, struct ipc_si
 static bool has_cause(const struct engine *engine, uint64_t vips, enum verdict_cause cause)
 {
     EACH_BIT (vip, vips)
-        if (engine->verdicts[vip].cause == cause)
+        if (engine->verdicts[vip].cause == cause && !engine->verdicts[vip].is_intended)
             return true;
     return false;
 }
@@ -239,8 +242,8 @@ static void describe_fault(const struct engine *engine, uint8_t vip, struct ipc_
     struct ipc_subject *subject =
         add_subject(message, SUBJECT_FAULT, engine->conf.vips[vip].name, CONDITION_IMPAIRED);
 
-    subject->is_muted =
-        engine->verdicts[vip].value == VERDICT_DOWN || engine->verdicts[vip].cause == CAUSE_FAULT;
+    subject->is_muted = engine->verdicts[vip].value == VERDICT_DOWN ||
+                        has_cause(engine, UINT64_C(1) << vip, CAUSE_FAULT);
     set_reason(subject, view.error != 0 ? text_error(view.error) : reason_text(view.reason));
 }
 
@@ -334,6 +337,7 @@ static void describe_shutdown(const struct engine *engine, struct ipc_situation 
         if (is_outage && subject->kind == SUBJECT_VIP && subject->condition <= CONDITION_DOWN) {
             subject->condition = CONDITION_DOWN;
             subject->is_muted = 0;
+            subject->is_intended = 0;
             subject->holder[0] = '\0';
             set_reason(subject, reason);
         } else {

@@ -20,6 +20,15 @@ static void add_pool_facts(const struct engine *engine, uint8_t vip, struct verd
     facts->is_starting = engine->pools.addresses[vip].is_starting;
 }
 
+/* Does the configuration ask for a standby? */
+static bool wants_standby(const struct conf *conf, const struct conf_vip *vip)
+{
+    const uint64_t named = conf->is_open ? vip->named_candidates : vip->candidates;
+    const bool has_several = (conf->is_open && !vip->is_restricted) || (named & (named - 1)) != 0;
+
+    return conf->min_nodes > 1 && has_several;
+}
+
 static struct verdict_facts gather_facts(const struct engine *engine, uint8_t vip)
 {
     const struct service_status *service = &engine->services[vip];
@@ -28,6 +37,7 @@ static struct verdict_facts gather_facts(const struct engine *engine, uint8_t vi
         .service_failed = service->state == IPC_SERVICE_FAILED &&
                           service->vip == engine->core_config.vips[vip].id,
         .link_failed = link != 0 && link != IPC_LINK_UP,
+        .needs_no_standby = !wants_standby(&engine->conf, &engine->conf.vips[vip]),
     };
 
     if (engine->conf.vips[vip].pool != 0)

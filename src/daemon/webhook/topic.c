@@ -53,7 +53,7 @@ static enum condition relevant_condition(const struct topic *topic)
         return topic_is_vip(topic) && (topic->was_used || topic->told != CONDITION_FINE)
                    ? CONDITION_UNUSED
                    : CONDITION_FINE;
-    if (topic_is_vip(topic) && subject->is_muted != 0)
+    if (subject->is_intended != 0)
         return CONDITION_FINE;
     return (enum condition)subject->condition;
 }

@@ -57,10 +57,11 @@ enum verdict_cause {
 
 /* What the verdict needs to know, and only the engine does. */
 struct verdict_facts {
-    bool is_wanted;      /* pool address: a service should have it, even without a container */
-    bool is_starting;    /* pool address: a container that requests it is not ready yet */
-    bool service_failed; /* the VIP's `service` has failed on this node */
-    bool link_failed;    /* the VIP's interface on this node is unusable */
+    bool is_wanted;        /* pool address: a service should have it, even without a container */
+    bool is_starting;      /* pool address: a container that requests it is not ready yet */
+    bool service_failed;   /* the VIP's `service` has failed on this node */
+    bool link_failed;      /* the VIP's interface on this node is unusable */
+    bool needs_no_standby; /* the configuration asks for none, as with min_nodes = 1 */
 };
 
 /* The state of a VIP at one instant. */
@@ -105,4 +106,9 @@ const char *verdict_cause_code(enum verdict_cause cause);
 static inline bool verdict_serves(enum verdict verdict)
 {
     return verdict == VERDICT_SERVED || verdict == VERDICT_UNPROTECTED;
+}
+
+static inline bool verdict_misses_standby(const struct verdict_state *state)
+{
+    return state->value == VERDICT_UNPROTECTED && !state->is_intended;
 }

@@ -245,10 +245,10 @@ static void test_drains_are_moves_and_never_flapping(void **state)
 {
     (void)state;
     for (unsigned round = 0; round < 5; round++) {
-        world.web.is_muted = 1;
+        world.web.is_intended = 1;
         set_web(N2, CONDITION_IMPAIRED);
         EXPECT(40, "n2: VIP web is now held by n2\n");
-        world.web.is_muted = 0;
+        world.web.is_intended = 0;
         set_web(N1, CONDITION_FINE);
         EXPECT(2, "n1: VIP web is now held by n1\n");
     }
@@ -437,7 +437,7 @@ static void test_the_drain_of_a_failed_standby_is_not_called_a_recovery(void **s
     (void)state;
     set_web(N1, CONDITION_IMPAIRED);
     EXPECT(60, "n1: VIP web is served by n1, but unprotected\n");
-    world.web.is_muted = 1;
+    world.web.is_intended = 1;
     ipc_text_set(world.web.reason, sizeof world.web.reason, "n2 is drained");
     EXPECT(60, "n1: VIP web is served by n1, as intended: n2 is drained\n");
 }

@@ -56,9 +56,10 @@ struct ipc_moves {
 
 /* Something that people may have to be told about. */
 struct ipc_subject {
-    uint8_t kind;           /* enum subject_kind */
-    uint8_t condition;      /* enum condition */
-    uint8_t is_muted;       /* 1: impaired on purpose, or a VIP's verdict already tells of it */
+    uint8_t kind;        /* enum subject_kind */
+    uint8_t condition;   /* enum condition */
+    uint8_t is_intended; /* 1: a VIP is unprotected on purpose */
+    uint8_t is_muted;    /* 1: the condition is no news, or a VIP's verdict already tells of it */
     uint8_t is_unreachable; /* 1: the holder has lost the network, and may not reach the receiver */
     uint8_t lacks_webhook;  /* 1: a live peer to which no message can be left */
     struct ipc_moves moves;

@@ -8,37 +8,15 @@
 #include "shared/json_field.h"
 #include "status/peer.h"
 
-/* Returns a check that makes the node unhealthy for the VIP, or NULL. A peer names only one. */
-static const struct snapshot_check *find_failed_check(const struct view *view,
-                                                      const struct snapshot_vip *vip,
-                                                      const struct snapshot_node *node)
-{
-    EACH_CHECK (check, view->facts)
-        if (check->weight == 0 && !check->role && problems_check_applies(view->facts, check, vip) &&
-            snapshot_equals(check->name, node->failed_check))
-            return check;
-    return NULL;
-}
-
-/* Returns the one check because of which the VIP is down, or NULL. */
+/* Returns the check because of which the VIP is down, or NULL. */
 static const struct snapshot_check *find_blamed_check(const struct view *view,
                                                       const struct snapshot_vip *vip)
 {
-    const struct snapshot_check *ret = NULL;
-
-    if (!problems_is_down(vip) || !problems_has_cause(vip, "unhealthy"))
-        return NULL;
-    EACH_NODE (node, view->facts) {
-        if (!peer_is_live(node) || !peer_is_candidate(node, vip) ||
-            !peer_is_unhealthy(node, vip->name))
-            continue;
-        const struct snapshot_check *check = find_failed_check(view, vip, node);
-
-        if (check == NULL || (ret != NULL && check != ret))
-            return NULL;
-        ret = check;
-    }
-    return ret;
+    EACH_CHECK (check, view->facts)
+        if (problems_has_cause(vip, "unhealthy") &&
+            snapshot_equals(check->name, vip->verdict_check))
+            return check;
+    return NULL;
 }
 
 static struct advice_text advise_repair(const struct view *view, const struct snapshot_vip *vip,

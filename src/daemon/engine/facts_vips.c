@@ -193,12 +193,15 @@ static void pack_verdict(const struct engine *engine, uint8_t vip, struct pack *
 {
     const struct verdict_state *verdict = &engine->verdicts[vip];
     const bool has_cause = verdict->value != VERDICT_SERVED;
+    const uint8_t check = engine->verdict_checks[vip];
 
     pack_key_text(pack, STATUS_KEY(vip, verdict), verdict_name(verdict->value));
     pack_key_text(pack, STATUS_KEY(vip, verdict_cause),
                   has_cause ? verdict_cause_code(verdict->cause) : NULL);
     pack_key_text(pack, STATUS_KEY(vip, verdict_reason),
                   has_cause ? engine->verdict_reasons[vip] : NULL);
+    pack_key_text(pack, STATUS_KEY(vip, verdict_check),
+                  check != VERDICT_NO_CHECK ? engine->conf.checks[check].name : NULL);
     pack_key_bool(pack, STATUS_KEY(vip, verdict_intended), verdict->is_intended);
     pack_key_uint(pack, STATUS_KEY(vip, verdict_since_ms),
                   mono_elapsed(engine->now, verdict->since) / NS_PER_MS);

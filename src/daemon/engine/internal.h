@@ -80,6 +80,8 @@ struct mac_status {
     int32_t error;
 };
 
+#define VERDICT_NO_CHECK UINT8_MAX
+
 /* Each heartbeat finds the caches cold, so the fields that it needs are close together. */
 struct engine {
     uv_loop_t loop;
@@ -130,6 +132,7 @@ struct engine {
     struct redundancy redundancy;
     struct verdict_state verdicts[VIPS_MAX];
     char verdict_reasons[VIPS_MAX][VERDICT_TEXT];
+    uint8_t verdict_checks[VIPS_MAX]; /* the check that each reason names, or VERDICT_NO_CHECK */
     struct absences absences;
     struct hook_history hook;
     int64_t saved_ms;                  /* time of the last event in `events`, since 1970 */
@@ -173,6 +176,14 @@ static inline struct vip_view engine_vip(const struct engine *engine, uint8_t vi
     struct vip_view view;
 
     core_view_vip(engine->core, vip, engine->now, &view);
+    return view;
+}
+
+static inline struct check_view engine_check(const struct engine *engine, uint8_t check)
+{
+    struct check_view view;
+
+    core_view_check(engine->core, check, engine->now, &view);
     return view;
 }
 

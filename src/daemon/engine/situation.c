@@ -161,31 +161,28 @@ static void set_reason(struct ipc_subject *subject, const char *reason)
     ipc_text_set(subject->reason, sizeof subject->reason, reason);
 }
 
-static struct check_view view_of_check(const struct engine *engine, uint8_t check)
-{
-    struct check_view view;
-
-    core_view_check(engine->core, check, engine->now, &view);
-    return view;
-}
-
 static uint64_t vips_of_check(const struct engine *engine, const struct conf_check *check)
 {
     return check->vips != 0 ? check->vips : conf_vips(&engine->conf);
 }
 
-/* Returns the output of a check that makes this node unhealthy for the VIP, or "". */
-static const char *find_check_output(const struct engine *engine, uint8_t vip)
+/* Gives the verdict's reason, and this node's result of the check that it names. */
+static void explain_verdict(const struct engine *engine, uint8_t vip, struct ipc_subject *subject)
 {
-    EACH_BIT (index, conf_checks(&engine->conf)) {
-        const struct conf_check *check = &engine->conf.checks[index];
+    const uint8_t check = engine->verdict_checks[vip];
+    char reason[TEXT_MAX];
 
-        if (!check->role && check->weight == 0 &&
-            view_of_check(engine, index).state == CHECK_FAILED &&
-            (vips_of_check(engine, check) >> vip & 1) != 0)
-            return engine->checks[index].detail;
-    }
-    return "";
+    set_reason(subject, engine->verdict_reasons[vip]);
+    if (check == VERDICT_NO_CHECK)
+        return;
+    ipc_text_set(subject->check, sizeof subject->check, engine->conf.checks[check].name);
+    if (engine_check(engine, check).state != CHECK_FAILED ||
+        engine->checks[check].detail[0] == '\0')
+        return;
+    (void)snprintf(reason, sizeof reason, "%s; result on %s: %s", engine->verdict_reasons[vip],
+                   text_node(&engine->conf, engine->core_config.self),
+                   engine->checks[check].detail);
+    set_reason(subject, reason);
 }
 
 static void describe_vip(const struct engine *engine, uint8_t vip, struct ipc_situation *message)
@@ -197,11 +194,9 @@ static void describe_vip(const struct engine *engine, uint8_t vip, struct ipc_si
     };
     const struct verdict_state *verdict = &engine->verdicts[vip];
     const uint8_t holder = core_view_holder(engine->core, vip);
-    const char *output = verdict->cause == CAUSE_UNHEALTHY ? find_check_output(engine, vip) : "";
     struct move_history *history = history_of(engine, vip);
     struct ipc_subject *subject =
         add_subject(message, SUBJECT_VIP, engine->conf.vips[vip].name, conditions[verdict->value]);
-    char reason[TEXT_MAX];
 
     if (verdict->value == VERDICT_UNUSED)
         history->was_held = false;
@@ -220,9 +215,7 @@ static void describe_vip(const struct engine *engine, uint8_t vip, struct ipc_si
                  engine->pools.addresses[vip].last_service);
     if (holder != NODE_NONE)
         ipc_text_set(subject->holder, sizeof subject->holder, text_node(&engine->conf, holder));
-    (void)snprintf(reason, sizeof reason, "%s; result on %s: %s", engine->verdict_reasons[vip],
-                   message->self, output);
-    set_reason(subject, output[0] != '\0' ? reason : engine->verdict_reasons[vip]);
+    explain_verdict(engine, vip, subject);
 }
 
 /* Returns true if the verdict of one of these VIPs has this cause. */
@@ -253,7 +246,7 @@ static void describe_check(const struct engine *engine, uint8_t index,
                            struct ipc_situation *message)
 {
     const struct conf_check *check = &engine->conf.checks[index];
-    const struct check_view view = view_of_check(engine, index);
+    const struct check_view view = engine_check(engine, index);
     const bool may_fail = check->role || check->weight > 0;
     const bool fails = view.state == CHECK_FAILED && (!may_fail || engine->checks[index].is_error);
     const bool is_in_verdict = !check->role && check->weight == 0 &&

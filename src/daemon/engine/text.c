@@ -203,6 +203,11 @@ const struct conf_check *cause_failed_check(const struct conf *conf, const struc
     return NULL;
 }
 
+bool cause_check_applies(const struct conf *conf, const struct conf_check *check, uint8_t vip)
+{
+    return check->vips == 0 || (check->vips & conf_vip_group(conf, vip)) != 0;
+}
+
 __attribute__((format(printf, 3, 4))) static void set_cause(struct cause *cause, enum reason reason,
                                                             const char *format, ...)
 {
@@ -233,8 +238,7 @@ static void explain_switchover(const struct conf *conf, uint8_t vip, const struc
     const struct record_vip *next = find_record_vip(move->to_record, name_id(conf->vips[vip].name));
     const struct conf_check *check = cause_failed_check(conf, record);
     const char *name = conf->nodes[move->from].name;
-    const bool has_check =
-        check != NULL && (check->vips == 0 || (check->vips & conf_vip_group(conf, vip)) != 0);
+    const bool has_check = check != NULL && cause_check_applies(conf, check, vip);
 
     if (record != NULL && (record->flags & RECORD_LEAVING) != 0) {
         set_cause(cause, REASON_HOLDER_LEFT, "%s shut down cleanly", name);

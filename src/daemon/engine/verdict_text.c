@@ -6,7 +6,6 @@
 #include <string.h>
 
 #include "common/bits.h"
-#include "core/view.h"
 #include "engine/text.h"
 
 #define NAMES_SHOWN_MAX 3
@@ -60,34 +59,10 @@ static void say_of(const struct writer *out, uint64_t nodes, const char *one, co
            (nodes & (nodes - 1)) == 0 ? one : several);
 }
 
-static bool applies(const struct verdict_subject *subject, const struct conf_check *check)
-{
-    return check->vips == 0 || (check->vips & conf_vip_group(subject->conf, subject->vip)) != 0;
-}
-
-/* Returns the check that makes all these nodes unhealthy, or NULL. */
-static const struct conf_check *find_failed_check(const struct verdict_subject *subject,
-                                                  uint64_t nodes)
-{
-    const struct conf_check *ret = NULL;
-
-    EACH_BIT (node, nodes) {
-        struct node_view view;
-
-        core_view_node(subject->core, node, (struct mono){0}, &view);
-        const struct conf_check *check = cause_failed_check(subject->conf, view.record);
-        if (check == NULL || check->role || check->weight != 0 || !applies(subject, check) ||
-            (ret != NULL && check != ret))
-            return NULL;
-        ret = check;
-    }
-    return ret;
-}
-
 static void say_unhealthy(const struct writer *out, uint64_t nodes)
 {
     const struct verdict_subject *subject = out->subject;
-    const struct conf_check *check = find_failed_check(subject, nodes);
+    const struct conf_check *check = subject->check;
     const struct names names = name_nodes(subject->conf, nodes);
 
     if (check != NULL)
@@ -110,7 +85,8 @@ static void say_no_role(const struct writer *out)
     unsigned count = 0;
 
     for (unsigned i = 0; i < conf->check_count; i++) {
-        if (conf->checks[i].role && applies(out->subject, &conf->checks[i])) {
+        if (conf->checks[i].role &&
+            cause_check_applies(conf, &conf->checks[i], out->subject->vip)) {
             name = conf->checks[i].name;
             count++;
         }

@@ -45,19 +45,51 @@ static struct verdict_facts gather_facts(const struct engine *engine, uint8_t vi
     return ret;
 }
 
+/* A peer names only the check that failed last. */
+static bool fails_on_all(const struct engine *engine, uint8_t check, uint64_t nodes)
+{
+    EACH_BIT (node, nodes) {
+        const bool fails =
+            node == engine->core_config.self
+                ? engine_check(engine, check).state == CHECK_FAILED
+                : cause_failed_check(&engine->conf, engine_node(engine, node).record) ==
+                      &engine->conf.checks[check];
+
+        if (!fails)
+            return false;
+    }
+    return nodes != 0;
+}
+
+/* Returns a check that makes all these nodes unhealthy for the VIP, or VERDICT_NO_CHECK. */
+static uint8_t find_failed_check(const struct engine *engine, uint8_t vip, uint64_t nodes)
+{
+    EACH_BIT (index, conf_checks(&engine->conf)) {
+        const struct conf_check *check = &engine->conf.checks[index];
+
+        if (!check->role && check->weight == 0 && cause_check_applies(&engine->conf, check, vip) &&
+            fails_on_all(engine, index, nodes))
+            return index;
+    }
+    return VERDICT_NO_CHECK;
+}
+
 static void describe(struct engine *engine, uint8_t vip, const struct finding *finding,
                      bool link_failed)
 {
     char link[TEXT_MAX / 2] = "";
-    const struct verdict_subject subject = {.conf = &engine->conf,
-                                            .core = engine->core,
-                                            .self = engine->core_config.self,
-                                            .vip = vip,
-                                            .service = service_of(engine, vip),
-                                            .link = link};
+    const uint8_t check = find_failed_check(engine, vip, finding->nodes[CAUSE_UNHEALTHY]);
+    const struct verdict_subject subject = {
+        .conf = &engine->conf,
+        .check = check != VERDICT_NO_CHECK ? &engine->conf.checks[check] : NULL,
+        .self = engine->core_config.self,
+        .vip = vip,
+        .service = service_of(engine, vip),
+        .link = link};
 
     if (link_failed)
         text_link(&engine->links[vip], link);
+    engine->verdict_checks[vip] = check;
     verdict_text(&subject, finding, engine->verdict_reasons[vip]);
 }
 
@@ -89,6 +121,7 @@ void verdicts_reset(struct engine *engine, uint32_t vips)
 {
     EACH_BIT (vip, vips) {
         engine->verdicts[vip] = verdict_initial(clock_now());
+        engine->verdict_checks[vip] = VERDICT_NO_CHECK;
         (void)snprintf(engine->verdict_reasons[vip], VERDICT_TEXT, "this node is starting");
     }
     engine->verdicts_are_stale = true;

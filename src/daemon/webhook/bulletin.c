@@ -192,6 +192,7 @@ static void describe_item(const struct draft *draft, const struct item *item, st
         describe_any_vip(draft->now, ret);
     } else {
         describe_vip(subject, ret);
+        memcpy(ret->check, subject->check, sizeof ret->check);
     }
     if (item->kind == ITEM_FAULT)
         ret->state = "fault";

@@ -81,7 +81,7 @@ static void assert_row(struct row row)
 static void test_an_outage_is_named_once_and_keeps_its_codes(void **state)
 {
     (void)state;
-    ROW(.vip = UNHEALTHY, .a = FAILING, .b = FAILING, .check = FAILED,
+    ROW(.vip = UNHEALTHY ",'verdict_check':'web'", .a = FAILING, .b = FAILING, .check = FAILED,
         .codes = "holder_unhealthy! check_failed!~ node_unhealthy~ ",
         .first = "v is down: REASON: repair the checked service (result on a: refused)");
     ROW(.vip = VERDICT("down", "not_ready"), .codes = "no_candidate! ",

@@ -69,3 +69,6 @@ struct cause cause_find(const struct conf *conf, const struct change *change,
 
 /* Returns the check that the record reports as failed, or NULL if it is not configured here. */
 const struct conf_check *cause_failed_check(const struct conf *conf, const struct record *record);
+
+/* Returns true if the check applies to the VIP, or to another VIP of its group. */
+bool cause_check_applies(const struct conf *conf, const struct conf_check *check, uint8_t vip);

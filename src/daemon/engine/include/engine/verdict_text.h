@@ -9,7 +9,7 @@
 
 struct verdict_subject {
     const struct conf *conf;
-    const struct core *core;
+    const struct conf_check *check; /* that makes the unhealthy nodes so, or NULL */
     uint8_t self;
     uint8_t vip;
     const char *service; /* that has or last had a pool address, or "" */

@@ -70,7 +70,7 @@ extern const char *const ipc_mac_faults[IPC_MAC_FAULT_COUNT];
 #define STATUS_vip(X) \
     X(NAME, name) X(LIST, addresses) X(TEXT, pool) X(TEXT, group) X(TEXT, mode) \
     X(TEXT, verdict) X(TEXT, verdict_cause) X(TEXT, verdict_reason) X(FLAG, verdict_intended) \
-    X(NUMBER, verdict_since_ms) \
+    X(NUMBER, verdict_since_ms) X(TEXT, verdict_check)                                             \
     X(TEXT, interface) X(ENUM, link, ipc_link) X(TEXT, port_of) \
     X(OBJECT, service, service) X(ARRAY, routes, route, CONF_ROUTES_MAX) \
     X(TEXT, move_error) X(TEXT, lookup_error) X(TEXT, assignment) \

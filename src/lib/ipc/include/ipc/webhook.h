@@ -66,7 +66,8 @@ struct ipc_subject {
     char name[CONF_NAME_MAX + 1];
     char service[CONF_NAME_MAX + 1]; /* of a pool address */
     char holder[CONF_NAME_MAX + 1];
-    char reason[IPC_REASON_MAX]; /* of the condition */
+    char check[CONF_NAME_MAX + 1]; /* the failed check behind the condition of a VIP */
+    char reason[IPC_REASON_MAX];   /* of the condition */
 };
 
 #define IPC_SUBJECTS_MAX (2 * VIPS_MAX + NODES_MAX + CHECKS_MAX)

@@ -16,16 +16,25 @@ groups:
             * on (job, instance) group_left (cluster) vipgossip_build_info
           )
 
+      # Releases before 1.4 do not say whether they are isolated, but then have no verdict.
+      - record: instance:vipgossip_isolated:bool
+        expr: |
+          vipgossip_isolated * on (job, instance) group_left (cluster) vipgossip_build_info
+          or on (job, instance)
+          (0 * vipgossip_build_info and on (job, instance) vipgossip_vip_served)
+          or on (job, instance)
+          instance:vipgossip_nodes_alive:sum == 1
+
       # A node that hears fewer nodes than another one does is probably the one at fault. So is
-      # one that hears nobody and has no verdict, while another node has one.
+      # one that is isolated, while another node is not.
       - record: instance:vipgossip_trusted:info
         expr: |
           vipgossip_build_info unless on (job, instance) (
             instance:vipgossip_nodes_alive:sum
             < on (cluster) group_left () max by (cluster) (instance:vipgossip_nodes_alive:sum)
             or
-            (instance:vipgossip_nodes_alive:sum == 1 unless on (job, instance) vipgossip_vip_served)
-            and on (cluster) (vipgossip_build_info and on (job, instance) vipgossip_vip_served)
+            instance:vipgossip_isolated:bool == 1
+            and on (cluster) instance:vipgossip_isolated:bool == 0
           )
 
       - record: cluster_node:vipgossip_node_alive:max

@@ -108,6 +108,15 @@ static bool may_be_isolated(const struct subject *subject)
            mono_elapsed(core->received, find_silence(core).since) <= core->config.interval_ns / 2;
 }
 
+/* A node that has never met the standby that it expects may just not hear it. */
+static bool may_be_a_peer(const struct subject *subject, const struct conflict *conflict)
+{
+    const struct core *core = subject->core;
+    return conflict->node != NODE_NONE || is_alone(core) ||
+           (core->nodes == BIT(core->config.self) && !subject->facts->needs_no_standby &&
+            conflict->mac != conflict->router);
+}
+
 /* Does a host answer for the VIP that is, or may be, a node whose heartbeats are lost? */
 static bool has_unheard_holder(const struct subject *subject)
 {
@@ -118,7 +127,7 @@ static bool has_unheard_holder(const struct subject *subject)
            (leftover_has_replied(&core->leftovers[subject->vip]) &&
             !tenancy_is_unused(core, subject->vip)) ||
            (arbiter->state == VIP_FAULT && arbiter->reason == REASON_ADDRESS_ANSWERED) ||
-           (conflict->mac != MAC_NONE && (conflict->node != NODE_NONE || is_alone(core)));
+           (conflict->mac != MAC_NONE && may_be_a_peer(subject, conflict));
 }
 
 /* --- Could a node take over? --- */

@@ -44,6 +44,8 @@ static const struct family daemon_families[] = {
     {"starting", "1 while the node is looking for its peers and claims no VIP.",
      FACT(top, starting), UNIT_PLAIN},
     {"mute", "1 if the last heartbeat could not be sent to any node.", FACT(top, mute), UNIT_PLAIN},
+    {"isolated", "1 if this node hears no other, and the fault may be its own.",
+     FACT(top, isolated), UNIT_PLAIN},
     {0},
 };
 

@@ -213,8 +213,8 @@ static void blame_key_or_name(struct view *view, const struct silence *silence)
     advise_mismatch(view, mismatch, ret);
 }
 
-/* Reports this host as the cause, because all other nodes are silent at once. */
-static void blame_host(struct view *view, const struct silence *silence)
+/* Reports the silence of all other nodes as one problem. */
+static void report_silence_of_all(struct view *view, const struct silence *silence)
 {
     const struct names all = problems_join_names(&silence->names);
     struct diagnosis *ret = &view->cut_off.text;
@@ -230,7 +230,9 @@ static void blame_host(struct view *view, const struct silence *silence)
     ret->problem =
         advice_format("%s hears none of the other nodes (%s), and cannot tell if they are up",
                       view->self, all.text);
-    ret->remedy = advice_format("check its own network, routes and firewall");
+    ret->remedy =
+        advice_format("check %sits own network, routes and firewall",
+                      view->facts->isolated ? "" : "that those hosts are running, and then ");
     view->cut_off.purpose = "";
 }
 
@@ -252,7 +254,7 @@ void problems_find_cut_off(struct view *view)
     if (silence.wrong_key.count + silence.other_cluster.count > 0)
         blame_key_or_name(view, &silence);
     else if (silence.names.count > 1 && silence.silent == silence.names.count)
-        blame_host(view, &silence);
+        report_silence_of_all(view, &silence);
 }
 
 /* Returns whether a VIP is unserved, or in use on an unknown host. */
@@ -330,20 +332,6 @@ static struct advice_text advise_forgetting(const struct view *view,
                          advice_quote(view->facts, RUN_TOOL(arguments.text), ADVICE_HERE).text);
 }
 
-/* Returns whether the silence of the only peer may as well be a fault of this node. An ICMP error
- * from another host would show that it is not. */
-static bool may_be_deaf(const struct view *view, const struct snapshot_node *node)
-{
-    if (!problems_hears_no_peer(view->facts) || node->refusal == ICMP_IS_PORT_CLOSED ||
-        node->refusal == ICMP_IS_FIREWALL)
-        return false;
-    EACH_VIP (vip, view->facts)
-        if (problems_has_cause(vip, "isolated") || problems_has_cause(vip, "holder_unheard") ||
-            problems_has_cause(vip, "link_untested"))
-            return true;
-    return false;
-}
-
 /* Reports a dead node, using any ICMP error to name the cause. A running host without the daemon
  * sends "port unreachable" at once, while a powered-off host causes an error only after its ARP
  * entry expires. So without an ICMP error, the daemon must not be blamed. */
@@ -354,8 +342,10 @@ static void judge_dead(const struct view *view, const struct snapshot_node *node
     const int64_t heard_ms = node->last_heard_ms;
     const char *state = heard_ms < 0 ? "has not been heard yet" : "is dead";
     const struct advice_text forget = advise_forgetting(view, node);
+    const bool has_replied =
+        node->refusal == ICMP_IS_PORT_CLOSED || node->refusal == ICMP_IS_FIREWALL;
 
-    if (may_be_deaf(view, node)) {
+    if (view->facts->isolated && !has_replied) {
         problems_add(view, WARNING("node_dead"),
                      "%s does not hear %s, and cannot tell which of them is at fault", view->self,
                      name);

@@ -338,6 +338,7 @@ void facts_pack(const struct engine *engine, struct pack *pack)
     pack_key_uint(pack, STATUS_KEY(top, abstains_ms),
                   (core_abstains_ns(engine->core) + NS_PER_MS - 1) / NS_PER_MS);
     pack_key_bool(pack, STATUS_KEY(top, mute), engine->cannot_send);
+    pack_key_bool(pack, STATUS_KEY(top, isolated), isolation_is_possible(engine));
     pack_host(engine, pack);
     facts_pack_vips(engine, pack);
     facts_pack_nodes(engine, pack);

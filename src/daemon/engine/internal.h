@@ -197,6 +197,18 @@ static inline struct node_view engine_node(const struct engine *engine, uint8_t 
     return view;
 }
 
+static inline uint64_t engine_peers(const struct engine *engine)
+{
+    return conf_nodes(&engine->conf) & ~(UINT64_C(1) << engine->core_config.self);
+}
+
+static inline bool engine_is_live(const struct engine *engine, uint8_t node)
+{
+    const enum member_state state = engine_node(engine, node).state;
+
+    return state == MEMBER_ALIVE || state == MEMBER_SUSPECT;
+}
+
 /* --- driver.c --- */
 
 /* Starts the core, and with it the heartbeats. */
@@ -451,6 +463,20 @@ void facts_pack_mistakes(const struct engine *engine, struct pack *pack);
 /* Packs the names of a set of VIPs, in configuration order. */
 void facts_pack_vip_names(const struct engine *engine, struct pack *pack, const char *key,
                           uint32_t vips);
+
+/* --- isolation.c --- */
+
+enum own_fault {
+    OWN_FAULT_NO,
+    OWN_FAULT_POSSIBLE,
+    OWN_FAULT_CERTAIN,
+};
+
+bool isolation_hears_a_peer(const struct engine *engine);
+/* Returns true if this node hears no other, and the fault may be its own. */
+bool isolation_is_possible(const struct engine *engine);
+/* Answers the same for a CHANGE_HOLDER as it happens, before any verdict has settled. */
+enum own_fault isolation_explains(const struct engine *engine, const struct change *move);
 
 /* --- confine.c --- */
 

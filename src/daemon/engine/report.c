@@ -104,16 +104,6 @@ static struct cause find_cause(struct engine *engine, const struct change *chang
     return cause;
 }
 
-/* Returns true if this node's own network has been down since it last heard the VIP's holder. */
-static bool was_cut_off(const struct engine *engine, uint8_t vip, uint8_t holder)
-{
-    const unsigned link = engine->links[vip].reason;
-
-    return engine->cannot_send || link == IPC_LINK_DOWN || link == IPC_LINK_NO_CARRIER ||
-           mono_elapsed(engine->now, engine->link_changed[vip]) <
-               engine_node(engine, holder).last_heard_ns;
-}
-
 /* Returns true if the holder only seems to go or to return, as this node's own cable does. Corrects
  * the cause. */
 static bool blame_own_link(struct engine *engine, const struct change *change, struct cause *cause)
@@ -124,8 +114,7 @@ static bool blame_own_link(struct engine *engine, const struct change *change, s
     const uint32_t before = *unseen;
 
     *unseen = ID_NONE;
-    if (change->reason == REASON_HOLDER_DEAD && change->from != NODE_NONE &&
-        was_cut_off(engine, change->vip, change->from)) {
+    if (isolation_explains(engine, change) == OWN_FAULT_CERTAIN) {
         *unseen = engine->core_config.nodes[change->from].id;
         cause->reason = engine->cannot_send ? REASON_MUTE : REASON_LINK;
         (void)snprintf(cause->text, sizeof cause->text,
@@ -202,8 +191,7 @@ static void note_silence(struct engine *engine, const struct change *change)
  */
 static void note_own_isolation(struct engine *engine, const struct change *change)
 {
-    if (change->type == CHANGE_HOLDER && change->from != NODE_NONE &&
-        change->from != engine->core_config.self && engine_vip(engine, change->vip).heard_nobody)
+    if (change->type == CHANGE_HOLDER && isolation_explains(engine, change) == OWN_FAULT_POSSIBLE)
         evidence_doubt(&engine->evidence, change->vip, change->from);
     if (change->type != CHANGE_MEMBER || change->from != MEMBER_DEAD || change->to != MEMBER_ALIVE)
         return;

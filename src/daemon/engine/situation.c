@@ -18,24 +18,6 @@ static struct move_history *history_of(const struct engine *engine, uint8_t vip)
     return history;
 }
 
-static bool is_live(enum member_state state)
-{
-    return state == MEMBER_ALIVE || state == MEMBER_SUSPECT;
-}
-
-static uint64_t peers_of(const struct engine *engine)
-{
-    return conf_nodes(&engine->conf) & ~(UINT64_C(1) << engine->core_config.self);
-}
-
-static bool hears_a_peer(const struct engine *engine)
-{
-    EACH_BIT (node, peers_of(engine))
-        if (is_live(engine_node(engine, node).state))
-            return true;
-    return false;
-}
-
 static bool is_failure(enum reason reason)
 {
     static const enum reason planned[] = {
@@ -78,7 +60,8 @@ static void note_gain(const struct engine *engine, const struct change *change,
 
     if (!history->was_held && change->node == NODE_NONE)
         return;
-    if (cause->reason == REASON_HOLDER_DEAD && change->node != NODE_NONE && !hears_a_peer(engine)) {
+    if (cause->reason == REASON_HOLDER_DEAD && change->node != NODE_NONE &&
+        !isolation_hears_a_peer(engine)) {
         (void)snprintf(text, sizeof text, "%s no longer hears %s",
                        text_node(&engine->conf, engine->core_config.self),
                        text_node(&engine->conf, change->node));
@@ -264,21 +247,6 @@ static void describe_check(const struct engine *engine, uint8_t index,
     set_reason(subject, engine->checks[index].detail);
 }
 
-/* Returns true if this node hears nobody, and the fault may be its own. */
-static bool is_isolated(const struct engine *engine, const struct ipc_situation *message)
-{
-    const uint64_t vips = conf_vips(&engine->conf);
-
-    EACH_BIT (vip, vips) {
-        const struct verdict_state *verdict = &engine->verdicts[vip];
-
-        if (verdict->value == VERDICT_UNKNOWN && verdict->cause != CAUSE_STARTING &&
-            verdict->cause != CAUSE_CONTAINER_STARTING)
-            return message->is_alone != 0;
-    }
-    return !core_is_starting(engine->core) && verdict_lost_all_at_once(engine->core);
-}
-
 /* A full record has no room to say so [SPEC F6]. If this node's is full, so is the peer's, and
  * doubting it would make every node send every message. */
 static bool has_webhook(const struct engine *engine, uint8_t peer)
@@ -291,25 +259,33 @@ static bool has_webhook(const struct engine *engine, uint8_t peer)
     return own != NULL && !own->has_pause;
 }
 
+static enum condition describe_contact(const struct engine *engine)
+{
+    if (isolation_is_possible(engine))
+        return CONDITION_IMPAIRED;
+    if (engine_peers(engine) == 0)
+        return CONDITION_UNUSED;
+    return isolation_hears_a_peer(engine) ? CONDITION_FINE : CONDITION_UNKNOWN;
+}
+
 static void describe_nodes(const struct engine *engine, struct ipc_situation *message)
 {
-    const bool cannot_tell = is_isolated(engine, message);
+    const bool cannot_tell = isolation_is_possible(engine);
     const enum condition absent =
         cannot_tell || core_is_starting(engine->core) ? CONDITION_UNKNOWN : CONDITION_IMPAIRED;
-    const enum condition contact = message->is_alone != 0 ? CONDITION_UNKNOWN : CONDITION_FINE;
     char unheard[TEXT_MAX];
 
     (void)snprintf(unheard, sizeof unheard, "no reply reaches %s", message->self);
-    (void)add_subject(message, SUBJECT_CONTACT, message->self,
-                      cannot_tell ? CONDITION_IMPAIRED : contact);
-    EACH_BIT (node, peers_of(engine)) {
+    (void)add_subject(message, SUBJECT_CONTACT, message->self, describe_contact(engine));
+    EACH_BIT (node, engine_peers(engine)) {
         const enum member_state state = engine_node(engine, node).state;
+        const bool is_live = engine_is_live(engine, node);
         struct ipc_subject *subject =
             add_subject(message, SUBJECT_NODE, text_node(&engine->conf, node),
-                        is_live(state) ? CONDITION_FINE : absent);
+                        is_live ? CONDITION_FINE : absent);
 
-        subject->lacks_webhook = is_live(state) && !has_webhook(engine, node);
-        if (is_live(state))
+        subject->lacks_webhook = is_live && !has_webhook(engine, node);
+        if (is_live)
             set_reason(subject, "it sends heartbeats");
         else
             set_reason(subject, state == MEMBER_LEFT ? "the daemon has stopped" : unheard);
@@ -319,7 +295,7 @@ static void describe_nodes(const struct engine *engine, struct ipc_situation *me
 /* A node that stops leaves the news to the others. The last one tells of the outage itself. */
 static void describe_shutdown(const struct engine *engine, struct ipc_situation *message)
 {
-    const bool is_outage = message->is_last != 0 && !hears_a_peer(engine);
+    const bool is_outage = message->is_last != 0 && !isolation_hears_a_peer(engine);
     char reason[TEXT_MAX];
 
     (void)snprintf(reason, sizeof reason, "the daemon has stopped on %s, which hears no other node",
@@ -347,7 +323,7 @@ void situation_describe(const struct engine *engine, struct ipc_situation *messa
     message->count = 0;
     message->now_ns = clock_now().ns;
     message->absence_ns = absence_delay_ns(conf);
-    message->is_alone = peers_of(engine) != 0 && !hears_a_peer(engine);
+    message->is_alone = engine_peers(engine) != 0 && !isolation_hears_a_peer(engine);
     ipc_text_set(message->self, sizeof message->self, text_node(conf, engine->core_config.self));
     EACH_BIT (vip, conf_vips(conf)) {
         describe_vip(engine, vip, message);

@@ -35,6 +35,7 @@ static const struct wording wordings[ITEM_KIND_COUNT] = {
                        "no other node, and cannot tell whether the VIPs are served"},
     [ITEM_CONNECTED] = {"connected", "had", "had",
                         "lost contact with the other nodes, and hears them again"},
+    [ITEM_SINGLE] = {"connected", "is", "are", "now the only node of its cluster"},
     [ITEM_FAULT] = {"fault", "is", "are", "in fault on %n%r"},
     [ITEM_FAULT_OVER] = {"standby", "is", "are", "no longer in fault on %n"},
     [ITEM_CHECK_FAILED] = {"health", "fails", "fail", "on %n%r"},

@@ -2,8 +2,6 @@
 /* Puts the status into words: each VIP, node and network path, and the banner. Whether a VIP is
  * served is the daemon's verdict; the page never works that out. */
 const LOSS_PERCENT = 10; // from here on `vipgossip status` prints a note too
-/* With these causes, the silence of other nodes may be this node's own fault. */
-const CUT_OFF_CAUSES = ['isolated', 'holder_unheard'];
 
 const here = () => (facts && facts.node) || 'this host';
 const holdersOf = vip => ((vip.holders || []).length > 1 ? vip.holders : present([vip.holder]));
@@ -13,9 +11,6 @@ const addressOf = vip => vip.addresses[0].split('/')[0];
 
 const isUnprotected = vip => vip.verdict === 'unprotected';
 const isFree = vip => vip.verdict === 'unused';
-const hearsNoPeer = () => !facts.nodes.some(node => !node.self && isLive(node));
-const isCutOff = vip => CUT_OFF_CAUSES.includes(vip.verdict_cause) ||
-  (vip.verdict_cause === 'link_untested' && hearsNoPeer());
 const inUse = () => facts.vips.filter(vip => !isFree(vip));
 const serviceOf = vip => (vip.pool && vip.service) || null;
 const nameOf = vip => serviceOf(vip) || vip.name;
@@ -57,7 +52,7 @@ function sorted(vips) {
 
 /* Returns the tone of a node, and its state in the words of `vipgossip status`. */
 function judgeNode(node) {
-  if (node.state === 'dead' && facts.vips.some(isCutOff))
+  if (node.state === 'dead' && facts.isolated)
     return { tone: 'lost', words: 'not heard' };
   if (!isLive(node))
     return { tone: { dead: 'bad', left: 'idle' }[node.state] || 'warn', words: node.state };

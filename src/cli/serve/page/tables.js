@@ -83,7 +83,7 @@ function vipRow(vip, age) {
       note(about.join(' · ')),
     ),
     make('div', null, vipState(vip, age)),
-    !isCutOff(vip) && vipFacts(vip),
+    !(facts.isolated && vip.verdict === 'unknown') && vipFacts(vip),
   );
 }
 

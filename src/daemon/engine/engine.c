@@ -34,6 +34,7 @@
  *   facts_vips        the VIPs in that reply
  *   facts_nodes       the nodes in that reply
  *   facts_pools       the services of pool addresses in that reply
+ *   moves             the cause of a change, and whether a move was planned
  *   isolation         whether the silence of others may be this node's own fault
  *   impairments       faults of this host's network that move no VIP
  *   demand            whether a service wants a pool address, or it is free

@@ -252,6 +252,7 @@ static void pack_dropout(const struct engine *engine, uint8_t vip, struct pack *
 static void pack_vip_evidence(const struct engine *engine, uint8_t vip, struct pack *pack)
 {
     const struct episode moves = evidence_moves(&engine->evidence, vip, engine->now);
+    const enum move_kind last = engine->moves[vip].kind;
 
     pack_node_names(engine, STATUS_KEY(vip, taken_on), core_view_occupied(engine->core, vip), pack);
     pack_node_names(engine, STATUS_KEY(vip, other_addresses_on),
@@ -261,6 +262,8 @@ static void pack_vip_evidence(const struct engine *engine, uint8_t vip, struct p
     pack_node_names(engine, STATUS_KEY(vip, unchecked_on), core_view_unchecked(engine->core, vip),
                     pack);
     pack_dropout(engine, vip, pack);
+    pack_key_bool_if(pack, STATUS_KEY(vip, move_planned),
+                     last != MOVE_NONE && last != MOVE_APPARENT, last != MOVE_FAILOVER);
     pack_key_uint(pack, STATUS_KEY(vip, moves), moves.count);
     pack_key_uint(pack, STATUS_KEY(vip, moves_ms),
                   mono_elapsed(moves.last, moves.begun) / NS_PER_MS);

@@ -18,6 +18,7 @@
 #include "engine/hook_event.h"
 #include "engine/impairments.h"
 #include "engine/keeper_link.h"
+#include "engine/moves.h"
 #include "engine/notifier.h"
 #include "engine/parent_link.h"
 #include "engine/pools.h"
@@ -69,7 +70,6 @@ struct keyprobe {
 
 /* State of report_hook.c. */
 struct hook_history {
-    uint32_t was_held;                  /* bit per VIP that has lost a holder since the start */
     uint32_t failed_checks[CHECKS_MAX]; /* ids of the checks that were reported as failed */
     struct ipc_hook_result test;        /* of the last test message; `end` is 0 meanwhile */
 };
@@ -135,11 +135,11 @@ struct engine {
     uint8_t verdict_checks[VIPS_MAX]; /* the check that each reason names, or VERDICT_NO_CHECK */
     struct absences absences;
     struct hook_history hook;
-    int64_t saved_ms;                  /* time of the last event in `events`, since 1970 */
-    int64_t suspected_ms[NODES_MAX];   /* when each node became suspect, likewise */
-    uint32_t unseen_holders[VIPS_MAX]; /* id of the holder when this node was cut off */
-    struct cause causes[VIPS_MAX];     /* the cause of each VIP's current state */
-    uint8_t deployment;                /* enum ipc_deployment */
+    int64_t saved_ms;                /* time of the last event in `events`, since 1970 */
+    int64_t suspected_ms[NODES_MAX]; /* when each node became suspect, likewise */
+    struct move moves[VIPS_MAX];
+    struct cause causes[VIPS_MAX]; /* the cause of each VIP's current state */
+    uint8_t deployment;            /* enum ipc_deployment */
     struct {
         bool node;     /* the whole node is drained */
         uint32_t vips; /* bit per drained VIP, independent of `node` */
@@ -411,8 +411,7 @@ struct mono verdicts_step(struct engine *engine);
 
 /* --- webhook_link.c; without a webhook, these do nothing --- */
 
-void webhook_link_note(struct engine *engine, const struct change *change,
-                       const struct cause *cause);
+void webhook_link_note(struct engine *engine, const struct change *change);
 /* Returns the next deadline. Call before the loop waits. */
 struct mono webhook_link_step(struct engine *engine);
 void webhook_link_every_second(struct engine *engine);
@@ -425,9 +424,8 @@ void webhook_link_close(struct engine *engine);
 
 /* --- situation.c; these need `engine->webhook.situation` --- */
 
-/* Records what the next description could not see any more, such as a move and its return. */
-void situation_note(const struct engine *engine, const struct change *change,
-                    const struct cause *cause);
+/* Records what the next description could not see any more, such as a peer's return. */
+void situation_note(const struct engine *engine, const struct change *change);
 /* Fills in all of `message` but `is_last`, `reunions` and `test`. */
 void situation_describe(const struct engine *engine, struct ipc_situation *message);
 
@@ -463,6 +461,11 @@ void facts_pack_mistakes(const struct engine *engine, struct pack *pack);
 /* Packs the names of a set of VIPs, in configuration order. */
 void facts_pack_vip_names(const struct engine *engine, struct pack *pack, const char *key,
                           uint32_t vips);
+
+/* --- moves.c --- */
+
+/* Records a change of the core, and returns its cause. */
+struct cause moves_note(struct engine *engine, const struct change *change);
 
 /* --- isolation.c --- */
 

@@ -45,21 +45,6 @@ static void write_log(const struct engine *engine, const struct change *change, 
                detail[0] != '\0' ? ": " : "", detail);
 }
 
-/* Returns true for a move caused by a drain, a take or a clean shutdown, which is not flapping. */
-static bool is_planned(const struct engine *engine, const struct change *change)
-{
-    if (change->type != CHANGE_HOLDER || change->from == NODE_NONE)
-        return false;
-    if (change->to != NODE_NONE && change->to == engine_vip(engine, change->vip).taker)
-        return true;
-    const struct node_view former = engine_node(engine, change->from);
-    const struct record_vip *entry =
-        find_record_vip(former.record, engine->core_config.vips[change->vip].id);
-    return former.state == MEMBER_LEFT || (entry != NULL && entry->drained != 0) ||
-           (former.record != NULL &&
-            (former.record->flags & (RECORD_LEAVING | RECORD_DRAINED)) != 0);
-}
-
 static const char *count_prefix(uint16_t count)
 {
     return count == IPC_COUNT_CAPPED ? "at least " : "";
@@ -85,50 +70,6 @@ static void describe_preserved(const struct engine *engine, const struct change 
                            text_node(&engine->conf, node));
         }
     }
-}
-
-/* Finds the cause of a change, and stores it for the status if it explains the VIP's state. */
-static struct cause find_cause(struct engine *engine, const struct change *change)
-{
-    struct cause_move move = cause_move_of(change, engine->core_config.self);
-
-    move.from_record = engine_node(engine, move.from).record;
-    move.to_record = engine_node(engine, move.to).record;
-    move.service = change->type == CHANGE_VIP || change->type == CHANGE_HOLDER
-                       ? report_service_name(engine, change->vip, false)
-                       : "";
-    struct cause cause = cause_find(&engine->conf, change, &move);
-    if ((change->type == CHANGE_VIP || change->type == CHANGE_HOLDER) &&
-        engine_vip(engine, change->vip).reason == change->reason)
-        engine->causes[change->vip] = cause;
-    return cause;
-}
-
-/* Returns true if the holder only seems to go or to return, as this node's own cable does. Corrects
- * the cause. */
-static bool blame_own_link(struct engine *engine, const struct change *change, struct cause *cause)
-{
-    if (change->type != CHANGE_HOLDER)
-        return false;
-    uint32_t *unseen = &engine->unseen_holders[change->vip];
-    const uint32_t before = *unseen;
-
-    *unseen = ID_NONE;
-    if (isolation_explains(engine, change) == OWN_FAULT_CERTAIN) {
-        *unseen = engine->core_config.nodes[change->from].id;
-        cause->reason = engine->cannot_send ? REASON_MUTE : REASON_LINK;
-        (void)snprintf(cause->text, sizeof cause->text,
-                       "this node's own network went down, so it cannot hear the holder");
-    } else if (change->from == NODE_NONE && change->to != NODE_NONE &&
-               engine->core_config.nodes[change->to].id == before) {
-        cause->reason = REASON_HEARD;
-        (void)snprintf(cause->text, sizeof cause->text, "this node hears the holder again");
-    } else {
-        return false;
-    }
-    cause->reported = engine_vip(engine, change->vip).reason;
-    engine->causes[change->vip] = *cause;
-    return true;
 }
 
 /* Writes a change to the log and the history. */
@@ -168,7 +109,8 @@ static bool defer_suspicion(struct engine *engine, const struct change *change)
                                                 .from = MEMBER_ALIVE,
                                                 .to = MEMBER_SUSPECT,
                                                 .reason = REASON_SILENT}};
-        const struct cause cause = find_cause(engine, &entry.change);
+        const struct cause cause = cause_find(
+            &engine->conf, &entry.change, &(struct cause_move){.from = NODE_NONE, .to = NODE_NONE});
 
         entry.cause = &cause;
         record_change(engine, &entry, "");
@@ -176,38 +118,9 @@ static bool defer_suspicion(struct engine *engine, const struct change *change)
     return false;
 }
 
-/* Notes when a node that is declared dead was last heard, to measure its silence if it returns. */
-static void note_silence(struct engine *engine, const struct change *change)
-{
-    if (change->type != CHANGE_MEMBER || change->to != MEMBER_DEAD)
-        return;
-    const uint64_t age_ns = engine_node(engine, change->node).last_heard_ns;
-
-    engine->evidence.nodes[change->node].silent_since =
-        (struct mono){engine->now.ns - span_min(age_ns, engine->now.ns)};
-}
-
-/* A holder that goes while this node hears nobody, and returns with its VIP, never lost that VIP.
- */
-static void note_own_isolation(struct engine *engine, const struct change *change)
-{
-    if (change->type == CHANGE_HOLDER && isolation_explains(engine, change) == OWN_FAULT_POSSIBLE)
-        evidence_doubt(&engine->evidence, change->vip, change->from);
-    if (change->type != CHANGE_MEMBER || change->from != MEMBER_DEAD || change->to != MEMBER_ALIVE)
-        return;
-    const struct record *record = engine_node(engine, change->node).record;
-
-    EACH_BIT (vip, conf_vips(&engine->conf)) {
-        const struct record_vip *entry = find_record_vip(record, engine->core_config.vips[vip].id);
-
-        evidence_resolve_doubt(&engine->evidence, vip, change->node,
-                               entry != NULL && entry->state == VIP_HOLDING);
-    }
-}
-
 void report_change(struct engine *engine, const struct change *change)
 {
-    struct cause cause = find_cause(engine, change);
+    const struct cause cause = moves_note(engine, change);
     struct events_entry entry = {.wall_ms = clock_wall_ms(), .change = *change, .cause = &cause};
     char text[TEXT_MAX / 2] = "";
     const char *detail = change->type == CHANGE_CHECK ? engine->checks[change->check].detail : text;
@@ -219,10 +132,6 @@ void report_change(struct engine *engine, const struct change *change)
     else if (change->reason == REASON_SERVICE_FAILED)
         detail = engine->services[change->vip].detail;
     engine->verdicts_are_stale = true;
-    note_silence(engine, change);
-    note_own_isolation(engine, change);
-    if (!blame_own_link(engine, change, &cause) && !is_planned(engine, change))
-        evidence_change(&engine->evidence, change, engine->now);
     report_to_hook(engine, change, &cause, detail);
     if (!defer_suspicion(engine, change))
         record_change(engine, &entry, detail);

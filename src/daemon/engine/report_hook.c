@@ -37,7 +37,7 @@ static bool is_routine(const struct engine *engine, const struct change *change,
     if (event == IPC_EVENT_STANDBY)
         return change->from == VIP_FAULT || has_successor(engine, change->vip);
     return event == IPC_EVENT_HOLDING && change->reason == REASON_VACANT &&
-           (engine->hook.was_held >> change->vip & 1) == 0;
+           engine->moves[change->vip].kind == MOVE_NONE;
 }
 
 /* Returns true if the result is a failure or a recovery. A first pass is neither, unless a reload
@@ -103,13 +103,11 @@ void report_to_hook(struct engine *engine, const struct change *change, const st
     char reason[TEXT_MAX / 2];
     char who[TEXT_MAX / 4];
 
-    webhook_link_note(engine, change, cause);
-    if (change->type == CHANGE_MEMBER) {
+    webhook_link_note(engine, change);
+    if (change->type == CHANGE_MEMBER)
         note_member(engine, change->node);
-    } else if (change->type == CHANGE_HOLDER) {
-        engine->hook.was_held |= (uint32_t)(change->from != NODE_NONE) << change->vip;
+    else if (change->type == CHANGE_HOLDER)
         report_absences(engine); /* this node may be responsible only for a moment */
-    }
     if (engine->conf.hook.count == 0)
         return;
     if (change->type == CHANGE_CONFLICT && change->node != NODE_NONE) {

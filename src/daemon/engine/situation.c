@@ -5,129 +5,20 @@
 #include <stdio.h>
 #include <string.h>
 
-/* --- what happens between two descriptions --- */
-
-/* Returns the VIP's history, which starts anew if a reload has put another VIP in its slot. */
-static struct move_history *history_of(const struct engine *engine, uint8_t vip)
-{
-    struct move_history *history = &engine->webhook.situation->vips[vip];
-
-    if (history->vip != engine->core_config.vips[vip].id)
-        *history = (struct move_history){.vip = engine->core_config.vips[vip].id,
-                                         .unexplained = NODE_NONE};
-    return history;
-}
-
-static bool is_failure(enum reason reason)
-{
-    static const enum reason planned[] = {
-        REASON_HOLDER_LEFT,   REASON_STOPPING,        REASON_HOLDER_DRAINED, REASON_DRAINED,
-        REASON_TAKEN,         REASON_TAKE_ENDED,      REASON_PREFERRED,      REASON_SPREAD,
-        REASON_BETTER_CLAIMS, REASON_HANDED_OVER,     REASON_GROUP,          REASON_RETIRED,
-        REASON_BETTER_HOLDS,  REASON_SPLIT_BRAIN_WON,
-    };
-
-    for (size_t i = 0; i < sizeof planned / sizeof planned[0]; i++)
-        if (reason == planned[i])
-            return false;
-    return true;
-}
-
-static void note_holder(const struct engine *engine, const struct change *change,
-                        const struct cause *cause)
-{
-    struct move_history *history = history_of(engine, change->vip);
-    const bool is_own_link = engine->unseen_holders[change->vip] != ID_NONE;
-
-    if (change->from != NODE_NONE) {
-        history->was_held = true;
-        history->unexplained = cause->reason == REASON_HOLDER_NOT_READY ? change->from : NODE_NONE;
-        if (is_failure(cause->reason) && !is_own_link) {
-            history->moves.failovers++;
-            history->moves.failed_node = change->from;
-        }
-    }
-    if (change->to != NODE_NONE && change->to != engine->core_config.self)
-        history->was_held = true;
-}
-
-static void note_gain(const struct engine *engine, const struct change *change,
-                      const struct cause *cause)
-{
-    struct move_history *history = history_of(engine, change->vip);
-    char text[TEXT_MAX];
-    const char *reason = cause->text;
-
-    if (!history->was_held && change->node == NODE_NONE)
-        return;
-    if (cause->reason == REASON_HOLDER_DEAD && change->node != NODE_NONE &&
-        !isolation_hears_a_peer(engine)) {
-        (void)snprintf(text, sizeof text, "%s no longer hears %s",
-                       text_node(&engine->conf, engine->core_config.self),
-                       text_node(&engine->conf, change->node));
-        reason = text;
-    }
-    history->moves.gains++;
-    ipc_text_set(history->moves.reason, sizeof history->moves.reason, reason);
-}
-
-static void note_state(const struct engine *engine, const struct change *change,
-                       const struct cause *cause)
-{
-    if (change->to == VIP_HOLDING) {
-        note_gain(engine, change, cause);
-    } else if (change->from == VIP_HOLDING) {
-        struct move_history *history = history_of(engine, change->vip);
-
-        history->was_held = true;
-        if (change->reason == REASON_BETTER_HOLDS || change->reason == REASON_NOT_HEARD)
-            history->moves.yields++;
-    }
-}
-
-/* A node that shuts down gives up its first VIPs before it says why. */
-static void explain_by_shutdown(const struct engine *engine, uint8_t node)
-{
-    char text[TEXT_MAX];
-
-    (void)snprintf(text, sizeof text, "%s shut down cleanly", text_node(&engine->conf, node));
-    EACH_BIT (vip, conf_vips(&engine->conf)) {
-        struct move_history *history = history_of(engine, vip);
-
-        if (history->unexplained == node) {
-            history->unexplained = NODE_NONE;
-            history->moves.failovers--;
-            ipc_text_set(history->moves.reason, sizeof history->moves.reason, text);
-        }
-    }
-}
-
-static void note_member(const struct engine *engine, const struct change *change)
+void situation_note(const struct engine *engine, const struct change *change)
 {
     struct situation *situation = engine->webhook.situation;
-    const struct node_view view = engine_node(engine, change->node);
+
+    if (change->type != CHANGE_MEMBER)
+        return;
+    const uint64_t incarnation = engine_node(engine, change->node).incarnation;
 
     if (change->to == MEMBER_DEAD)
-        situation->dead_incarnations[change->node] = view.incarnation;
-    else if (change->to == MEMBER_LEFT && !view.crashed)
-        explain_by_shutdown(engine, change->node);
-    else if (change->from == MEMBER_DEAD &&
-             situation->dead_incarnations[change->node] == view.incarnation)
+        situation->dead_incarnations[change->node] = incarnation;
+    else if (change->from == MEMBER_DEAD && change->to != MEMBER_LEFT &&
+             situation->dead_incarnations[change->node] == incarnation)
         situation->message.reunions++;
 }
-
-void situation_note(const struct engine *engine, const struct change *change,
-                    const struct cause *cause)
-{
-    if (change->type == CHANGE_HOLDER)
-        note_holder(engine, change, cause);
-    else if (change->type == CHANGE_VIP && change->from != change->to)
-        note_state(engine, change, cause);
-    else if (change->type == CHANGE_MEMBER)
-        note_member(engine, change);
-}
-
-/* --- the description --- */
 
 static struct ipc_subject *add_subject(struct ipc_situation *message, enum subject_kind kind,
                                        const char *name, enum condition condition)
@@ -168,6 +59,17 @@ static void explain_verdict(const struct engine *engine, uint8_t vip, struct ipc
     set_reason(subject, reason);
 }
 
+static void describe_moves(const struct engine *engine, uint8_t vip, struct ipc_moves *ret)
+{
+    const struct move *move = &engine->moves[vip];
+
+    ret->failovers = move->failovers;
+    ret->failed_node = core_node_index(engine->core, move->former) % NODES_MAX;
+    ret->gains = move->gains;
+    ret->yields = move->yields;
+    ipc_text_set(ret->reason, sizeof ret->reason, move->reason);
+}
+
 static void describe_vip(const struct engine *engine, uint8_t vip, struct ipc_situation *message)
 {
     static const enum condition conditions[VERDICT_COUNT] = {
@@ -177,16 +79,13 @@ static void describe_vip(const struct engine *engine, uint8_t vip, struct ipc_si
     };
     const struct verdict_state *verdict = &engine->verdicts[vip];
     const uint8_t holder = core_view_holder(engine->core, vip);
-    struct move_history *history = history_of(engine, vip);
     struct ipc_subject *subject =
         add_subject(message, SUBJECT_VIP, engine->conf.vips[vip].name, conditions[verdict->value]);
 
-    if (verdict->value == VERDICT_UNUSED)
-        history->was_held = false;
     /* After a boot, the voters' abstention is part of the start [SPEC R99]. */
     if (verdict->cause == CAUSE_NO_HOLDER && core_abstains_ns(engine->core) > 0)
         subject->condition = CONDITION_UNKNOWN;
-    subject->moves = history->moves;
+    describe_moves(engine, vip, &subject->moves);
     subject->is_intended = verdict->is_intended;
     /* The first node of a new cluster has lost nothing. */
     subject->is_muted =

@@ -113,6 +113,8 @@ static void update_vip(struct engine *engine, uint8_t vip)
     const bool has_cause = state->value != VERDICT_SERVED && state->value != VERDICT_UNUSED;
     if (has_cause || state->value != before.value)
         describe(engine, vip, &finding, facts.link_failed);
+    if (state->value == VERDICT_UNUSED)
+        engine->moves[vip].was_held = false;
     if (is_news(&before, state))
         report_verdict(engine, vip, before.value);
 }
@@ -121,6 +123,8 @@ void verdicts_reset(struct engine *engine, uint32_t vips)
 {
     EACH_BIT (vip, vips) {
         engine->verdicts[vip] = verdict_initial(clock_now());
+        engine->moves[vip].kind = MOVE_NONE;
+        engine->moves[vip].was_held = false;
         engine->verdict_checks[vip] = VERDICT_NO_CHECK;
         (void)snprintf(engine->verdict_reasons[vip], VERDICT_TEXT, "this node is starting");
     }

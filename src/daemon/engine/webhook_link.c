@@ -53,14 +53,13 @@ static bool follow_configuration(struct engine *engine)
     return link->situation != NULL;
 }
 
-void webhook_link_note(struct engine *engine, const struct change *change,
-                       const struct cause *cause)
+void webhook_link_note(struct engine *engine, const struct change *change)
 {
     struct webhook_link *link = &engine->webhook;
 
     if (!follow_configuration(engine))
         return;
-    situation_note(engine, change, cause);
+    situation_note(engine, change);
     if (mono_reached(link->sent, link->busy_until))
         link->sent = engine->now;
     link->busy_until = mono_add(engine->now, BUSY_NS);

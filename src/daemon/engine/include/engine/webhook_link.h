@@ -5,16 +5,8 @@
 #include "core/mono.h"
 #include "ipc/webhook.h"
 
-struct move_history {
-    uint32_t vip;        /* its id */
-    bool was_held;       /* since the start, or since the address was last free */
-    uint8_t unexplained; /* the former holder if it gave no reason for the move, or NODE_NONE */
-    struct ipc_moves moves;
-};
-
 /* State of situation.c. */
 struct situation {
-    struct move_history vips[VIPS_MAX];
     uint64_t dead_incarnations[NODES_MAX]; /* of each peer, when it was last declared dead */
     struct ipc_situation message;
 };

@@ -84,7 +84,7 @@ extern const char *const ipc_mac_faults[IPC_MAC_FAULT_COUNT];
     X(NUMBER, foreign_removals) X(TEXT, answered_by) X(OBJECT, conflict, conflict) \
     X(LIST, taken_on) X(LIST, other_addresses_on) X(LIST, other_checks_on) X(LIST, unchecked_on) \
     X(OBJECT, kept_connections, kept) X(NUMBER, kernel_lease_ms) \
-    X(OBJECT, fell_silent, silence) X(NUMBER, moves) X(NUMBER, moves_ms)
+    X(OBJECT, fell_silent, silence) X(NUMBER, moves) X(NUMBER, moves_ms) X(TRUTH, move_planned)
 
 #define STATUS_node(X) \
     X(NAME, name) X(LIST, addresses) X(FLAG, witness) X(FLAG, joined) X(FLAG, self) \

@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: MIT
+/* moves: what kind of move each VIP made last, and why. */
+#pragma once
+
+#include "core/mono.h"
+#include "engine/text.h"
+
+enum move_kind {
+    MOVE_NONE,      /* the VIP has lost no holder since the start */
+    MOVE_REQUESTED, /* by a drain, a take or a clean shutdown */
+    MOVE_PREFERRED, /* from a working holder to a node that ranks higher */
+    MOVE_FAILOVER,
+    MOVE_APPARENT, /* this node lost its own network, and with it sight of the holder */
+};
+
+struct move {
+    enum move_kind kind;
+    uint32_t former;        /* id of the node that lost the VIP */
+    struct mono open_until; /* until then a failover may turn out to be a clean shutdown */
+    bool was_held;          /* since the start, or since the address was last free */
+    uint8_t gains;          /* see struct ipc_moves */
+    uint8_t yields;
+    uint8_t failovers;
+    char reason[CAUSE_TEXT]; /* why the VIP last came to this node */
+};

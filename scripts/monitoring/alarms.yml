@@ -228,12 +228,13 @@ groups:
           description: >-
             Run `vipgossip status` on any node to see which node differs and how to fix it.
 
+      # Releases before 1.4 only count the moves.
       - alert: VipgossipVipFlaps
         expr: |
           max by (cluster, vip) (
-            vipgossip_vip_moves
+            (vipgossip_vip_flapping or vipgossip_vip_moves >= bool 12)
             * on (job, instance) group_left (cluster) instance:vipgossip_trusted:info
-          ) >= 12
+          ) == 1
         labels:
           severity: warning
         annotations:

@@ -61,7 +61,7 @@ static const struct {
     const char *check;
     const char *codes; /* each surrounded by spaces */
 } topics[] = {
-    {"checks", " check_failed check_no_result check_stale "},
+    {"checks", " check_failed check_no_result check_stale check_flapping "},
     {"agreement", " config_mismatch checks_differ other_addresses reload_failed "},
     {"members", " join_refused join_unanswered join_missing too_few_nodes swarm_node_missing "
                 "ambiguous_name "},
@@ -69,7 +69,7 @@ static const struct {
      " node_starting node_suspect node_dead host_down daemon_down node_firewalled node_crashed "
      "node_isolated isolated no_peer_listens cannot_send path_relayed path_one_way "
      "interval_too_short key_mismatch cluster_name_mismatch heartbeat_interface_missing "
-     "heartbeat_interface_down "},
+     "heartbeat_interface_down node_flapping "},
     {"route", " network_lost "},
 };
 

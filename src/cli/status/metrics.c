@@ -83,6 +83,7 @@ static const struct family vip_families[] = {
     {"vip_taken", "Number of nodes on which another program has added the VIP.",
      FACT(vip, taken_on), UNIT_PLAIN},
     {"vip_moves", "Number of holder changes in the current episode.", FACT(vip, moves), UNIT_PLAIN},
+    {"vip_flapping", "1 while the VIP fails again and again.", FACT(vip, flapping), UNIT_PLAIN},
     {"vip_foreign_removals", "Times that an address was restored after another program removed it.",
      FACT(vip, foreign_removals), UNIT_TOTAL},
     {0},

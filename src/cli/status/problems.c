@@ -134,6 +134,11 @@ static void judge_check(const struct view *view, const struct snapshot_check *ch
         problems_remedy(view, "%s", advice_log(view->facts, view->self).text);
     } else if (check->ok == TRUTH_NO && !problems_is_normal_failure(check)) {
         report_failed_check(view, check, status);
+    } else if (check->flapping) {
+        problems_add(view, WARNING("check_flapping"), "check %s is flapping on %s", check->name,
+                     view->self);
+        problems_remedy(view, "%s to see each failure",
+                        advice_run(view->facts, RUN_TOOL("events"), view->self).text);
     }
     if (check->heard_ms > limit_ms) {
         problems_add(view, WARNING("check_stale"),

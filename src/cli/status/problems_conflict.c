@@ -152,12 +152,8 @@ bool problems_find_conflict(const struct view *view, const struct snapshot_vip *
     return snapshot_equals(vip->reason_code, "address_in_use") && vip->holder == NULL;
 }
 
-/* This many moves count as flapping; a rolling restart causes fewer. */
-#define MOVES_MANY 12
 /* A node that has stopped responding this many times is reported as the cause of the moves. */
 #define SILENCES_MANY 3
-/* A VIP also counts as flapping after this many failovers from a holder that went silent. */
-#define FAILOVERS_MANY 3
 
 #define ADVICE_OWN_ADDRESS "if %s needs that address for itself, give the VIP an unused address"
 
@@ -239,23 +235,21 @@ static const char *find_unstable_node(const struct view *view)
 void problems_find_moves(const struct view *view, const struct snapshot_vip *vip)
 {
     const struct snapshot_silence *silence = &vip->fell_silent;
-    const bool is_known = silence->count >= FAILOVERS_MANY;
+    const bool is_known = silence->count >= SILENCES_MANY;
     const bool is_here = view->facts->recent_stalls >= SILENCES_MANY;
+    const bool has_moved = vip->moves >= SILENCES_MANY;
     const char *node = is_here ? view->self : is_known ? silence->node : find_unstable_node(view);
     char text[256];
 
-    if (vip->moves < MOVES_MANY && !is_known)
+    if (!vip->flapping)
         return;
-    /* All moves and failovers from a silent holder are counted over separate periods, so `moves`
-     * may have been reset already. */
-    if (vip->moves < FAILOVERS_MANY)
-        (void)snprintf(text, sizeof(text), "VIP %s has left %s %" PRId64 " times", vip->name,
-                       snapshot_text_or(silence->node, "?"), silence->count);
-    else
+    if (has_moved)
         (void)snprintf(text, sizeof(text), "VIP %s has moved %" PRId64 " times in %s", vip->name,
                        vip->moves, duration_from_ms(vip->moves_ms).text);
+    else
+        (void)snprintf(text, sizeof(text), "VIP %s is flapping", vip->name);
     /* A node that hears nobody may itself be the one that falls silent. */
-    if (node != NULL && !problems_hears_no_peer(view->facts)) {
+    if (node != NULL && (has_moved || is_known) && !problems_hears_no_peer(view->facts)) {
         problems_add(view, WARNING("vip_flapping"), "%s, because %s keeps %s", text, node,
                      is_here ? "stalling" : "falling silent");
         problems_remedy(view, "%s, then check its load ('uptime')%s, and %s",
@@ -263,7 +257,7 @@ void problems_find_moves(const struct view *view, const struct snapshot_vip *vip
                         is_here ? "" : " and network", pauses_advise(view->facts, vip).text);
     } else {
         problems_add(view, WARNING("vip_flapping"), "%s", text);
-        problems_remedy(view, "%s to see the reason for each move",
+        problems_remedy(view, "%s to see the reason for each change",
                         advice_run(view->facts, RUN_TOOL("events"), view->self).text);
     }
 }

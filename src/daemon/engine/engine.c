@@ -35,7 +35,9 @@
  *   facts_nodes       the nodes in that reply
  *   facts_pools       the services of pool addresses in that reply
  *   moves             the cause of a change, and whether a move was planned
+ *   failures          what counts as a failure of a VIP, a node or a check
  *   isolation         whether the silence of others may be this node's own fault
+ *   flapping          whether something fails too often
  *   impairments       faults of this host's network that move no VIP
  *   demand            whether a service wants a pool address, or it is free
  *   inventories       fetches the peers' tenants and label mistakes

@@ -175,6 +175,7 @@ static void switch_configuration(struct engine *engine)
     engine->reload.phase = RELOAD_SWITCHING;
     keeper_link_switch(&engine->keeper, &setup->conf, &next->change);
     evidence_forget(&engine->evidence, &next->change);
+    failures_forget(&engine->failures, &next->change);
     verdicts_reset(engine, next->change.vips);
     keyring_inherit(&engine->parent.keyring, &engine->wire.keyring);
     wire_reconfigure(&engine->wire, &engine->parent.keyring, next->change.nodes);

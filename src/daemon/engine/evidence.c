@@ -13,10 +13,9 @@
 #define GAP_MIN_NS        (10 * NS_PER_S)
 #define GAP_MAX_NS        (600 * NS_PER_S)
 
-/* A VIP is flapping after this many episodes of moves, each within FLAPPING_NS of the previous one.
- * A single episode expires sooner, so that the warning clears soon after a fix. */
-#define FLAPPING_EPISODES 3U
-#define FLAPPING_NS       (900 * NS_PER_S)
+/* This many episodes of moves count as one series, if each follows within SERIES_GAP_NS. */
+#define SERIES_EPISODES 3U
+#define SERIES_GAP_NS   (900 * NS_PER_S)
 
 /* A gap is remembered until the next sample, and until the keeper has reported its consequences. */
 #define OWN_PAUSE_LIFE_NS (2 * NS_PER_S)
@@ -179,42 +178,37 @@ static void note_dropout(struct evidence *evidence, const struct change *change,
     }
 }
 
-static void add_flap(struct flapping *flapping, bool begins_episode, struct mono now)
+static void extend_series(struct move_series *series, bool begins_episode, struct mono now)
 {
-    if (flapping->moves.count == 0 || mono_elapsed(now, flapping->moves.last) > FLAPPING_NS)
-        *flapping = (struct flapping){.moves.begun = now};
-    flapping->moves.last = now;
-    flapping->moves.count++;
-    flapping->episodes += begins_episode ? 1 : 0;
+    if (series->moves.count == 0 || mono_elapsed(now, series->moves.last) > SERIES_GAP_NS)
+        *series = (struct move_series){.moves.begun = now};
+    series->moves.last = now;
+    series->moves.count++;
+    series->episodes += begins_episode ? 1 : 0;
 }
 
-/* Counts a move as flapping, unless it undoes a planned move. Planned moves are not recorded, so
- * the VIP then appears to move to the node that already holds it. A move back to a node that had
- * crashed does count. */
-static void note_flapping(struct evidence *evidence, const struct change *change, struct mono now)
+/* Adds a move to the series, unless it undoes a requested move. Those are not recorded, so the VIP
+ * then appears to move to the node that already holds it. */
+static void note_series(struct evidence *evidence, const struct change *change, struct mono now)
 {
-    if (change->type == CHANGE_HOLDER) {
-        struct flapping *flapping = &evidence->flapping[change->vip];
+    if (change->type != CHANGE_HOLDER)
+        return;
+    struct move_series *series = &evidence->series[change->vip];
 
-        if (change->to != NODE_NONE && change->to != flapping->holder)
-            add_flap(flapping, episode_count(&evidence->moves[change->vip], now) == 0, now);
-        flapping->holder = change->to;
-    } else if (change->type == CHANGE_MEMBER && change->reason == REASON_ENDED) {
-        for (unsigned vip = 0; vip < VIPS_MAX; vip++)
-            if (evidence->flapping[vip].holder == change->node)
-                evidence->flapping[vip].holder = NODE_NONE;
-    }
+    if (change->to != NODE_NONE && change->to != series->holder)
+        extend_series(series, episode_count(&evidence->moves[change->vip], now) == 0, now);
+    series->holder = change->to;
 }
 
 struct episode evidence_moves(const struct evidence *evidence, uint8_t vip, struct mono now)
 {
-    const struct flapping *flapping = &evidence->flapping[vip];
-    bool lasts = flapping->episodes >= FLAPPING_EPISODES &&
-                 mono_elapsed(now, flapping->moves.last) <= FLAPPING_NS;
+    const struct move_series *series = &evidence->series[vip];
+    bool lasts = series->episodes >= SERIES_EPISODES &&
+                 mono_elapsed(now, series->moves.last) <= SERIES_GAP_NS;
     struct episode moves = evidence->moves[vip];
 
     moves.count = episode_count(&moves, now);
-    return lasts && flapping->moves.count > moves.count ? flapping->moves : moves;
+    return lasts && series->moves.count > moves.count ? series->moves : moves;
 }
 
 void evidence_doubt(struct evidence *evidence, uint8_t vip, uint8_t holder)
@@ -222,7 +216,7 @@ void evidence_doubt(struct evidence *evidence, uint8_t vip, uint8_t holder)
     evidence->doubts[vip] = (struct doubt){.state = DOUBT_OPEN,
                                            .holder = holder,
                                            .moves = evidence->moves[vip],
-                                           .flapping = evidence->flapping[vip],
+                                           .series = evidence->series[vip],
                                            .dropout = evidence->dropouts[vip]};
 }
 
@@ -235,7 +229,7 @@ void evidence_resolve_doubt(struct evidence *evidence, uint8_t vip, uint8_t node
     doubt->state = still_holds ? DOUBT_CONFIRMED : DOUBT_NONE;
     if (still_holds) {
         evidence->moves[vip] = doubt->moves;
-        evidence->flapping[vip] = doubt->flapping;
+        evidence->series[vip] = doubt->series;
         evidence->dropouts[vip] = doubt->dropout;
     }
 }
@@ -255,7 +249,7 @@ void evidence_change(struct evidence *evidence, const struct change *change, str
     if (ends_doubt(evidence, change))
         return;
     note_dropout(evidence, change, now);
-    note_flapping(evidence, change, now);
+    note_series(evidence, change, now);
     if (change->type == CHANGE_MEMBER && change->to == MEMBER_ALIVE &&
         change->from != MEMBER_SUSPECT)
         evidence->nodes[change->node].alive = now;
@@ -274,7 +268,7 @@ void evidence_forget(struct evidence *evidence, const struct conf_change *reload
         evidence->nodes[n] = (struct evidence_node){.mac_failures = 0};
     EACH_BIT (vip, reload->vips) {
         evidence->moves[vip] = (struct episode){.count = 0};
-        evidence->flapping[vip] = (struct flapping){.episodes = 0};
+        evidence->series[vip] = (struct move_series){.episodes = 0};
         evidence->dropouts[vip] = (struct dropout){.node = 0};
         evidence->doubts[vip].state = DOUBT_NONE;
     }

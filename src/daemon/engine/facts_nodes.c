@@ -267,6 +267,8 @@ static void pack_node_evidence(const struct engine *engine, uint8_t node,
                   episode_count(&evidence->duplicate, engine->now) >= DUPLICATE_SECONDS &&
                       mono_elapsed(engine->now, evidence->duplicate.last) < DUPLICATE_GONE_NS);
     pack_key_uint(pack, STATUS_KEY(node, lapses), episode_count(&evidence->silences, engine->now));
+    pack_key_bool(pack, STATUS_KEY(node, flapping),
+                  flapping_lasts(&engine->failures.nodes[node].flapping, engine->now));
     pack_unheard(engine, node, record, pack);
     if (record == NULL) {
         pack_key_nil(pack, STATUS_KEY(node, config_hash));

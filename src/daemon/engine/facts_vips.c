@@ -253,6 +253,7 @@ static void pack_vip_evidence(const struct engine *engine, uint8_t vip, struct p
 {
     const struct episode moves = evidence_moves(&engine->evidence, vip, engine->now);
     const enum move_kind last = engine->moves[vip].kind;
+    const struct vip_failures *failures = &engine->failures.vips[vip];
 
     pack_node_names(engine, STATUS_KEY(vip, taken_on), core_view_occupied(engine->core, vip), pack);
     pack_node_names(engine, STATUS_KEY(vip, other_addresses_on),
@@ -262,6 +263,9 @@ static void pack_vip_evidence(const struct engine *engine, uint8_t vip, struct p
     pack_node_names(engine, STATUS_KEY(vip, unchecked_on), core_view_unchecked(engine->core, vip),
                     pack);
     pack_dropout(engine, vip, pack);
+    pack_key_bool(pack, STATUS_KEY(vip, flapping),
+                  flapping_lasts(&failures->flapping, engine->now) ||
+                      flapping_lasts(&failures->faults, engine->now));
     pack_key_bool_if(pack, STATUS_KEY(vip, move_planned),
                      last != MOVE_NONE && last != MOVE_APPARENT, last != MOVE_FAILOVER);
     pack_key_uint(pack, STATUS_KEY(vip, moves), moves.count);

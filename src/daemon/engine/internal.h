@@ -15,6 +15,7 @@
 #include "engine/control.h"
 #include "engine/events.h"
 #include "engine/evidence.h"
+#include "engine/failures.h"
 #include "engine/hook_event.h"
 #include "engine/impairments.h"
 #include "engine/keeper_link.h"
@@ -138,6 +139,7 @@ struct engine {
     int64_t saved_ms;                /* time of the last event in `events`, since 1970 */
     int64_t suspected_ms[NODES_MAX]; /* when each node became suspect, likewise */
     struct move moves[VIPS_MAX];
+    struct recent_failures failures;
     struct cause causes[VIPS_MAX]; /* the cause of each VIP's current state */
     uint8_t deployment;            /* enum ipc_deployment */
     struct {
@@ -466,6 +468,17 @@ void facts_pack_vip_names(const struct engine *engine, struct pack *pack, const 
 
 /* Records a change of the core, and returns its cause. */
 struct cause moves_note(struct engine *engine, const struct change *change);
+
+/* --- failures.c --- */
+
+/* Counts the failures that have begun. Call after each update of the verdicts. */
+void failures_observe(struct engine *engine);
+/* Returns true if the check fails on this node, and that means that something is wrong. */
+bool failures_include_check(const struct engine *engine, uint8_t index);
+/* Returns true if this node is drained for the check's VIPs, as services then often restart. */
+bool failures_are_expected(const struct engine *engine, uint8_t check);
+/* Forgets the VIPs, nodes and checks that a reload has changed. */
+void failures_forget(struct recent_failures *failures, const struct conf_change *reload);
 
 /* --- isolation.c --- */
 

@@ -45,6 +45,17 @@ static enum move_kind classify(const struct engine *engine, const struct change 
     return kinds[reason] != MOVE_NONE ? kinds[reason] : MOVE_FAILOVER;
 }
 
+/* A pool address may go with its only container. If that is an outage, the verdict counts it. */
+static void count_failover(struct engine *engine, const struct change *change)
+{
+    struct vip_failures *vip = &engine->failures.vips[change->vip];
+
+    vip->before_failover = vip->flapping;
+    if (change->to != NODE_NONE || engine->conf.vips[change->vip].pool == 0)
+        flapping_add(&vip->flapping, (struct failures){.holders = UINT64_C(1) << change->from},
+                     engine->now);
+}
+
 static void note_loss(struct engine *engine, const struct change *change, struct cause *cause)
 {
     struct move *move = &engine->moves[change->vip];
@@ -59,7 +70,7 @@ static void note_loss(struct engine *engine, const struct change *change, struct
                        "this node's own network went down, so it cannot hear the holder");
     }
     if (move->kind == MOVE_FAILOVER)
-        move->failovers++;
+        count_failover(engine, change);
 }
 
 /* Returns true if the holder has really changed, and not at an operator's request. */
@@ -68,6 +79,7 @@ static bool note_holder(struct engine *engine, const struct change *change, stru
     struct move *move = &engine->moves[change->vip];
 
     move->was_held |= change->from != NODE_NONE || change->to != engine->core_config.self;
+    flapping_prolong(&engine->failures.vips[change->vip].flapping, engine->now);
     if (isolation_explains(engine, change) == OWN_FAULT_POSSIBLE)
         evidence_doubt(&engine->evidence, change->vip, change->from);
     if (change->from != NODE_NONE) {
@@ -113,8 +125,9 @@ static void note_state(struct engine *engine, const struct change *change,
     }
 }
 
-static void explain_by_shutdown(struct engine *engine, uint8_t node)
+static void note_shutdown(struct engine *engine, uint8_t node)
 {
+    engine->failures.nodes[node].incarnation = 0;
     EACH_BIT (vip, conf_vips(&engine->conf)) {
         struct move *move = &engine->moves[vip];
 
@@ -122,7 +135,7 @@ static void explain_by_shutdown(struct engine *engine, uint8_t node)
             mono_reached(engine->now, move->open_until))
             continue;
         move->kind = MOVE_REQUESTED;
-        move->failovers--;
+        engine->failures.vips[vip].flapping = engine->failures.vips[vip].before_failover;
         (void)snprintf(move->reason, sizeof move->reason, "%s shut down cleanly",
                        text_node(&engine->conf, node));
     }
@@ -147,7 +160,7 @@ static void note_member(struct engine *engine, const struct change *change)
         engine->evidence.nodes[change->node].silent_since =
             (struct mono){engine->now.ns - span_min(view.last_heard_ns, engine->now.ns)};
     else if (change->to == MEMBER_LEFT && !view.crashed)
-        explain_by_shutdown(engine, change->node);
+        note_shutdown(engine, change->node);
     else if (change->from == MEMBER_DEAD && change->to == MEMBER_ALIVE)
         resolve_doubts(engine, change->node, view.record);
 }

@@ -35,6 +35,15 @@ static void set_reason(struct ipc_subject *subject, const char *reason)
     ipc_text_set(subject->reason, sizeof subject->reason, reason);
 }
 
+static struct ipc_incidents describe_incidents(const struct engine *engine,
+                                               const struct flapping *flapping)
+{
+    return (struct ipc_incidents){.first_ns = flapping->first.ns,
+                                  .last_ns = flapping->last.ns,
+                                  .count = flapping->count,
+                                  .is_flapping = flapping_lasts(flapping, engine->now)};
+}
+
 static uint64_t vips_of_check(const struct engine *engine, const struct conf_check *check)
 {
     return check->vips != 0 ? check->vips : conf_vips(&engine->conf);
@@ -63,8 +72,6 @@ static void describe_moves(const struct engine *engine, uint8_t vip, struct ipc_
 {
     const struct move *move = &engine->moves[vip];
 
-    ret->failovers = move->failovers;
-    ret->failed_node = core_node_index(engine->core, move->former) % NODES_MAX;
     ret->gains = move->gains;
     ret->yields = move->yields;
     ipc_text_set(ret->reason, sizeof ret->reason, move->reason);
@@ -86,6 +93,7 @@ static void describe_vip(const struct engine *engine, uint8_t vip, struct ipc_si
     if (verdict->cause == CAUSE_NO_HOLDER && core_abstains_ns(engine->core) > 0)
         subject->condition = CONDITION_UNKNOWN;
     describe_moves(engine, vip, &subject->moves);
+    subject->incidents = describe_incidents(engine, &engine->failures.vips[vip].flapping);
     subject->is_intended = verdict->is_intended;
     /* The first node of a new cluster has lost nothing. */
     subject->is_muted =
@@ -111,26 +119,27 @@ static bool has_cause(const struct engine *engine, uint64_t vips, enum verdict_c
 
 static void describe_fault(const struct engine *engine, uint8_t vip, struct ipc_situation *message)
 {
-    if (core_view_presence(engine->core, vip).state != VIP_FAULT)
+    const struct flapping *faults = &engine->failures.vips[vip].faults;
+    const bool is_in_fault = core_view_presence(engine->core, vip).state == VIP_FAULT;
+
+    if (!is_in_fault && !flapping_lasts(faults, engine->now))
         return;
     const struct vip_view view = engine_vip(engine, vip);
-    struct ipc_subject *subject =
-        add_subject(message, SUBJECT_FAULT, engine->conf.vips[vip].name, CONDITION_IMPAIRED);
+    struct ipc_subject *subject = add_subject(message, SUBJECT_FAULT, engine->conf.vips[vip].name,
+                                              is_in_fault ? CONDITION_IMPAIRED : CONDITION_FINE);
 
+    subject->incidents = describe_incidents(engine, faults);
     subject->is_muted = engine->verdicts[vip].value == VERDICT_DOWN ||
                         has_cause(engine, UINT64_C(1) << vip, CAUSE_FAULT);
     set_reason(subject, view.error != 0 ? text_error(view.error) : reason_text(view.reason));
 }
 
-/* A role check fails on all nodes but one, and a check with a positive weight only adds a bonus. So
- * these count only while they are broken. */
 static void describe_check(const struct engine *engine, uint8_t index,
                            struct ipc_situation *message)
 {
     const struct conf_check *check = &engine->conf.checks[index];
     const struct check_view view = engine_check(engine, index);
-    const bool may_fail = check->role || check->weight > 0;
-    const bool fails = view.state == CHECK_FAILED && (!may_fail || engine->checks[index].is_error);
+    const bool fails = failures_include_check(engine, index);
     const bool is_in_verdict = !check->role && check->weight == 0 &&
                                has_cause(engine, vips_of_check(engine, check), CAUSE_UNHEALTHY);
 
@@ -141,8 +150,8 @@ static void describe_check(const struct engine *engine, uint8_t index,
 
     if (view.state == CHECK_UNKNOWN)
         subject->condition = CONDITION_UNKNOWN;
-    /* Services are often stopped during the maintenance for which a node was drained. */
-    subject->is_muted = fails && (is_in_verdict || engine->drain.node);
+    subject->incidents = describe_incidents(engine, &engine->failures.checks[index]);
+    subject->is_muted = fails && (is_in_verdict || failures_are_expected(engine, index));
     set_reason(subject, engine->checks[index].detail);
 }
 
@@ -172,10 +181,13 @@ static void describe_nodes(const struct engine *engine, struct ipc_situation *me
     const bool cannot_tell = isolation_is_possible(engine);
     const enum condition absent =
         cannot_tell || core_is_starting(engine->core) ? CONDITION_UNKNOWN : CONDITION_IMPAIRED;
+    struct ipc_subject *contact =
+        add_subject(message, SUBJECT_CONTACT, message->self, describe_contact(engine));
     char unheard[TEXT_MAX];
 
     (void)snprintf(unheard, sizeof unheard, "no reply reaches %s", message->self);
-    (void)add_subject(message, SUBJECT_CONTACT, message->self, describe_contact(engine));
+    contact->incidents =
+        describe_incidents(engine, &engine->failures.nodes[engine->core_config.self].flapping);
     EACH_BIT (node, engine_peers(engine)) {
         const enum member_state state = engine_node(engine, node).state;
         const bool is_live = engine_is_live(engine, node);
@@ -183,6 +195,7 @@ static void describe_nodes(const struct engine *engine, struct ipc_situation *me
             add_subject(message, SUBJECT_NODE, text_node(&engine->conf, node),
                         is_live ? CONDITION_FINE : absent);
 
+        subject->incidents = describe_incidents(engine, &engine->failures.nodes[node].flapping);
         subject->lacks_webhook = is_live && !has_webhook(engine, node);
         if (is_live)
             set_reason(subject, "it sends heartbeats");

@@ -89,6 +89,7 @@ static void describe(struct engine *engine, uint8_t vip, const struct finding *f
 
     if (link_failed)
         text_link(&engine->links[vip], link);
+    engine->failures.vips[vip].unfit = finding->nodes[finding->cause];
     engine->verdict_checks[vip] = check;
     verdict_text(&subject, finding, engine->verdict_reasons[vip]);
 }
@@ -142,6 +143,7 @@ void verdicts_update(struct engine *engine)
         update_vip(engine, vip);
         engine->verdicts_due = mono_min(engine->verdicts_due, engine->verdicts[vip].due);
     }
+    failures_observe(engine);
 }
 
 bool verdicts_are_good(const struct engine *engine)

@@ -54,7 +54,9 @@ static const struct ipc_subject *find_subject(const struct topic *topic,
 /* An operator has removed the subject, which is news only if it ends an incident. */
 static void observe_removal(struct topic *topic, const struct ipc_situation *now)
 {
-    struct ipc_subject removed = {.kind = topic->subject.kind, .condition = CONDITION_UNUSED};
+    struct ipc_subject removed = {.kind = topic->subject.kind,
+                                  .condition = CONDITION_UNUSED,
+                                  .incidents.count = topic->subject.incidents.count};
 
     memcpy(removed.name, topic->subject.name, sizeof removed.name);
     topic->has_counters = false;
@@ -93,7 +95,7 @@ static void observe(struct news *news, const struct ipc_situation *now)
             observe_removal(topic, now);
         }
         relieve_absent_nodes(topic, now);
-        if (subject != NULL || !topic_is_closed(topic) || topic->incidents.count > 0)
+        if (subject != NULL || !topic_is_closed(topic))
             news->topics[kept++] = *topic;
     }
     news->count = kept;
@@ -131,7 +133,7 @@ static void add_item(struct items *items, enum item_kind kind, const struct topi
                      const char *reason)
 {
     items->list[items->count++] =
-        (struct item){kind, topic->incidents.count, &topic->subject, reason};
+        (struct item){kind, topic->subject.incidents.count, &topic->subject, reason};
 }
 
 static void add_story(struct items *items, enum story story, const struct topic *topic)
@@ -148,7 +150,7 @@ static void add_story(struct items *items, enum story story, const struct topic 
         add_item(items, ITEM_MOVED, topic, topic->subject.moves.reason);
         break;
     case STORY_FLAPPING:
-        add_item(items, ITEM_FLAPPING, topic, topic->incidents.reason);
+        add_item(items, ITEM_FLAPPING, topic, topic->failure);
         break;
     case STORY_SUMMARY:
         add_item(items, ITEM_STABLE, topic, topic->subject.reason);
@@ -169,8 +171,6 @@ static void note_told(struct topic *topic, const struct plan *plan, uint64_t now
     }
     if (plan->story == STORY_SUMMARY) {
         topic->is_flapping = false;
-        topic->summarized = topic->incidents.count;
-        topic->summaries++;
         topic->owes_summary = false;
     }
     /* The end of an outage names the holder, but may have been told before a further move. */
@@ -271,11 +271,12 @@ void news_withdraw(struct news *news, uint64_t now_ns)
             topic->said = topic->told_before;
             topic->is_one_sided = false;
             topic->is_flapping = false;
-            topic->incidents.count = 0;
             topic->is_owed = topic->is_owed || topic_is_vip(topic);
         }
-        if (topic->subject.kind == SUBJECT_CONTACT)
-            topic_note_past_incident(topic, now_ns);
+        if (topic->subject.kind == SUBJECT_CONTACT) {
+            topic->changed_ns = now_ns;
+            topic->is_owed = true;
+        }
     }
 }
 

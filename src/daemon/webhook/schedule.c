@@ -15,16 +15,13 @@
 #define LOCAL_FAILURE_NS (3 * NS_PER_S)
 /* After a boot, services may start later than the daemon. */
 #define STARTUP_NS (10 * NS_PER_S)
-/* A restarted node is no standby until its checks pass and it may vote. A node that keeps
- * restarting extends that only up to the limit. */
-#define WARM_UP_NS     (15 * NS_PER_S)
+/* A node that keeps restarting extends its warm-up only up to the limit. */
+#define WARM_UP_NS     (IPC_WARM_UP_MS * NS_PER_MS)
 #define WARM_UP_MAX_NS (20 * NS_PER_S)
 /* A second node repeats an outage this long, as the first may have no working webhook. */
 #define REMINDER_NS (2 * NS_PER_M)
-/* Flapping ends after this long without a change. The time doubles whenever it resumes. */
-#define CALM_NS            (20 * NS_PER_S)
-#define CALM_DOUBLINGS_MAX 3
-/* An outage this long is told in spite of flapping. */
+/* An outage this long is told in spite of flapping, and so is any other state after a while. */
+#define LONG_STATE_NS  (3 * NS_PER_M)
 #define LONG_OUTAGE_NS (10 * NS_PER_S)
 /* The nodes see a change at slightly different times. The others therefore assume an onset later
  * than it is told, and an end earlier: in doubt, they tell their own moves. */
@@ -126,20 +123,23 @@ static struct plan plan_move(const struct topic *topic, const struct ipc_situati
                          now->self};
 }
 
-/* Returns true if the messages about a VIP already tell of this check's failures. */
+/* Returns true if the messages about a VIP already tell of this check's or node's failures. */
 static bool flaps_with_vip(const struct news *news, const struct topic *topic)
 {
-    for (unsigned i = 0; topic_is_local_failure(topic) && i < news->count; i++)
-        if (topic_is_vip(&news->topics[i]) && news->topics[i].incidents.count > 1 &&
-            topic->told_ns < news->topics[i].incidents.first_ns &&
-            topic->incidents.first_ns <= news->topics[i].incidents.last_ns)
+    for (unsigned i = 0; !topic_is_vip(topic) && i < news->count; i++) {
+        const struct ipc_incidents *vip = &news->topics[i].subject.incidents;
+
+        if (topic_is_vip(&news->topics[i]) && vip->count > 1 && topic->told_ns < vip->first_ns &&
+            topic->subject.incidents.first_ns <= vip->last_ns)
             return true;
+    }
     return false;
 }
 
 static struct plan plan_flapping(const struct topic *topic, const struct ipc_situation *now)
 {
-    const uint64_t since_ns = topic->gained_ns != 0 ? topic->gained_ns : topic->incidents.last_ns;
+    const uint64_t since_ns =
+        topic->gained_ns != 0 ? topic->gained_ns : topic->subject.incidents.last_ns;
 
     return (struct plan){STORY_FLAPPING, since_ns + SETTLE_NS,
                          topic->gained_ns != 0 ? now->self : reporter_of(topic, now)};
@@ -156,15 +156,18 @@ static bool is_clear(const struct topic *topic)
 static struct plan plan_while_flapping(const struct news *news, const struct topic *topic,
                                        const struct ipc_situation *now)
 {
-    const uint64_t calm_ns = CALM_NS << span_min(topic->summaries, CALM_DOUBLINGS_MAX);
     /* A reporter that has been away may have counted too few incidents to know of the flapping. */
-    const bool is_in_doubt = topic->owes_summary && news->arrival_ns > topic->incidents.first_ns;
+    const bool is_in_doubt =
+        topic->owes_summary && news->arrival_ns > topic->subject.incidents.first_ns;
 
     if (!is_clear(topic))
         return nothing;
     if ((topic->seen == CONDITION_DOWN) != (topic->told == CONDITION_DOWN))
         return plan_condition(news, topic, now);
-    return (struct plan){STORY_SUMMARY, topic->changed_ns + calm_ns,
+    if (topic->subject.incidents.is_flapping != 0)
+        return now->now_ns >= topic->changed_ns + LONG_STATE_NS ? plan_condition(news, topic, now)
+                                                                : nothing;
+    return (struct plan){STORY_SUMMARY, span_max(topic->changed_ns, topic->flapped_ns) + SETTLE_NS,
                          is_in_doubt ? now->self : reporter_of(topic, now)};
 }
 
@@ -202,7 +205,7 @@ struct plan schedule_next(const struct news *news, const struct topic *topic,
         return (struct plan){STORY_END, topic->changed_ns + RECOVERY_NS, now->self};
     if (topic->is_flapping)
         return plan_while_flapping(news, topic, now);
-    if (topic_starts_flapping(topic, now->now_ns) && !flaps_with_vip(news, topic) &&
+    if (topic->subject.incidents.is_flapping != 0 && !flaps_with_vip(news, topic) &&
         now->is_last == 0)
         return plan_flapping(topic, now);
     const struct plan move = plan_move(topic, now);

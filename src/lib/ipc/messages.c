@@ -307,7 +307,7 @@ static bool event_is_valid(const void *message)
 static bool subject_is_valid(const struct ipc_subject *subject)
 {
     return subject->kind < SUBJECT_KIND_COUNT && subject->condition < CONDITION_COUNT &&
-           subject->moves.failed_node < NODES_MAX && name_is_valid(subject->name) &&
+           name_is_valid(subject->name) &&
            text_is_valid(subject->service, sizeof(subject->service)) &&
            text_is_valid(subject->holder, sizeof(subject->holder)) &&
            text_is_valid(subject->check, sizeof(subject->check)) &&

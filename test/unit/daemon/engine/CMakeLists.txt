@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 vg_units(assignment.c connections_link.c control.c control_request.c events.c evidence.c
-  verdict_text.c
+  flapping.c verdict_text.c
   hook_event.c hook_event_absences.c inventories.c keeper_link.c keeper_link_reach.c recall.c
   state_link.c udp_paths.c)
 vg_units(confine.c LINK confine_support)

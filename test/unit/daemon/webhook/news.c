@@ -2,6 +2,7 @@
 /* What a cluster of three nodes tells people, all nodes taken together. */
 #include "webhook/news.h"
 #include "common/span.h"
+#include "engine/flapping.h"
 #include "ipc/checker.h"
 #include "webhook/ledger.h"
 
@@ -29,6 +30,8 @@ struct node {
     bool lacks_webhook;
     bool check_fails;
     uint8_t gains;
+    struct flapping web;
+    struct flapping check;
     struct news news;
 };
 
@@ -53,6 +56,15 @@ static struct ipc_subject *add(struct ipc_situation *now, enum subject_kind kind
     return subject;
 }
 
+static struct ipc_incidents observe(struct flapping *flapping, bool is_failing)
+{
+    const struct mono now = {world.now_ns};
+
+    flapping_observe(flapping, is_failing, now);
+    return (struct ipc_incidents){flapping->first.ns, flapping->last.ns, flapping->count,
+                                  flapping_lasts(flapping, now)};
+}
+
 static const struct ipc_situation *situation_of(unsigned self)
 {
     static struct ipc_situation now;
@@ -68,6 +80,9 @@ static const struct ipc_situation *situation_of(unsigned self)
     (void)add(&now, SUBJECT_CONTACT, names[self], !world.cannot_tell);
     add(&now, SUBJECT_CHECK, "app", !world.nodes[self].check_fails)->is_muted =
         world.nodes[self].check_fails && world.web.condition != CONDITION_FINE;
+    now.subjects[0].incidents =
+        observe(&world.nodes[self].web, world.web.condition == CONDITION_DOWN);
+    now.subjects[2].incidents = observe(&world.nodes[self].check, world.nodes[self].check_fails);
     for (unsigned peer = 0; peer < NODES; peer++) {
         if (peer != self) {
             add(&now, SUBJECT_NODE, names[peer], world.nodes[peer].is_up)->lacks_webhook =
@@ -121,8 +136,9 @@ static void set_web(unsigned holder, enum condition condition)
 
 static void fail_over(unsigned from, unsigned to)
 {
-    world.web.moves.failovers++;
-    world.web.moves.failed_node = (uint8_t)from;
+    for (unsigned node = 0; node < NODES; node++)
+        flapping_add(&world.nodes[node].web, (struct failures){.holders = 1U << from},
+                     (struct mono){world.now_ns});
     set_web(to, CONDITION_FINE);
 }
 

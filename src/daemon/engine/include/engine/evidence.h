@@ -55,8 +55,8 @@ struct dropout {
     bool is_open;           /* the node has not returned yet */
 };
 
-/* Unplanned moves of a VIP across episodes, to detect a VIP that flaps every few minutes. */
-struct flapping {
+/* Unplanned moves of a VIP across episodes, such as there and back every few minutes. */
+struct move_series {
     struct episode moves;
     uint32_t episodes; /* number of episodes among these moves */
     uint8_t holder;    /* the holder after the last unplanned move */
@@ -71,7 +71,7 @@ struct doubt {
     } state;
     uint8_t holder;
     struct episode moves;
-    struct flapping flapping;
+    struct move_series series;
     struct dropout dropout;
 };
 
@@ -86,7 +86,7 @@ struct evidence {
     struct evidence_node nodes[NODES_MAX];
     struct dropout dropouts[VIPS_MAX];
     struct episode moves[VIPS_MAX]; /* holder changes of each VIP */
-    struct flapping flapping[VIPS_MAX];
+    struct move_series series[VIPS_MAX];
     struct doubt doubts[VIPS_MAX];
     struct episode stalls; /* stalls of this host longer than half an interval */
     uint64_t stalls_counted;

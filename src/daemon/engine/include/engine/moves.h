@@ -20,6 +20,5 @@ struct move {
     bool was_held;          /* since the start, or since the address was last free */
     uint8_t gains;          /* see struct ipc_moves */
     uint8_t yields;
-    uint8_t failovers;
     char reason[CAUSE_TEXT]; /* why the VIP last came to this node */
 };

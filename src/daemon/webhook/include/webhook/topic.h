@@ -4,17 +4,6 @@
 
 #include "ipc/webhook.h"
 
-/* One incident can take down several holders in turn, and then the VIP. Another incident begins
- * only when one of those failures happens again. */
-struct incidents {
-    unsigned count; /* starts anew after five quiet minutes */
-    uint64_t first_ns;
-    uint64_t last_ns;
-    uint64_t holders;    /* bit per node that has failed as the holder in the last incident */
-    unsigned conditions; /* bit per condition that it has brought */
-    char reason[IPC_REASON_MAX];
-};
-
 struct topic {
     struct ipc_subject subject; /* as last listed */
     bool has_counters;          /* `subject.moves` is from this run */
@@ -23,21 +12,19 @@ struct topic {
     enum condition seen;
     uint64_t seen_ns;    /* since when */
     uint64_t changed_ns; /* the last change of condition or holder */
+    uint64_t flapped_ns; /* when the engine last called it flapping */
     uint64_t gained_ns;  /* when the VIP came to this node, if that is untold; otherwise 0 */
     bool was_used;       /* it has had a holder in this run */
     bool was_fine;       /* it has passed, or been served, in this run */
     bool has_moved;      /* it has left a working holder since it was last down or free */
-    bool is_counted;     /* `incidents` has the present condition */
     char last_holder[CONF_NAME_MAX + 1]; /* empty once that node has been absent */
-    struct incidents incidents;
+    char failure[IPC_REASON_MAX]; /* the reason of the last incident, if this node knows it */
 
     /* What any node has told, as far as this one can infer. */
     enum condition told;
     uint64_t told_ns;
     char author[CONF_NAME_MAX + 1]; /* empty once that node has been absent */
     bool is_flapping;
-    unsigned summarized; /* incidents that a summary has covered */
-    unsigned summaries;
 
     /* What this node has told. */
     enum condition said;
@@ -52,12 +39,6 @@ struct topic {
 /* Records the present state of the topic's subject. */
 void topic_observe(struct topic *topic, const struct ipc_subject *subject,
                    const struct ipc_situation *now);
-
-/* Records an incident that is over by the time that it is known. */
-void topic_note_past_incident(struct topic *topic, uint64_t now_ns);
-
-/* Returns true if the topic has had too many incidents to tell them one by one. */
-bool topic_starts_flapping(const struct topic *topic, uint64_t now_ns);
 
 /* Returns true if forgetting the topic would lose nothing. */
 bool topic_is_closed(const struct topic *topic);

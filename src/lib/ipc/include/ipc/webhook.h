@@ -20,6 +20,9 @@
 #define IPC_WEBHOOK_TIMEOUT_MS 10000 /* for one request */
 #define IPC_WEBHOOK_EXIT_MS    2000  /* for the last messages, after the engine has exited */
 
+/* A restarted node is no standby until its checks pass and it may vote. */
+#define IPC_WARM_UP_MS 15000
+
 enum ipc_webhook_type {
     IPC_WEBHOOK_SITUATION = IPC_TYPES_WEBHOOK,
     IPC_WEBHOOK_DELIVERY,
@@ -30,7 +33,7 @@ enum subject_kind {
     SUBJECT_NODE,    /* a peer; impaired while it is absent */
     SUBJECT_CONTACT, /* this node; impaired while it hears nobody and has no verdict */
     SUBJECT_CHECK,   /* a check on this node */
-    SUBJECT_FAULT,   /* a VIP that this node cannot add; listed only while that lasts */
+    SUBJECT_FAULT,   /* a VIP that this node cannot add; listed while that lasts or flaps */
     SUBJECT_KIND_COUNT,
 };
 
@@ -47,11 +50,17 @@ enum condition {
 
 /* What has happened to a VIP's holder. The counters may wrap. */
 struct ipc_moves {
-    uint8_t gains;       /* times that the VIP came to this node, other than at its first use */
-    uint8_t failovers;   /* times that any holder lost it to a failure; may fall back by one */
-    uint8_t failed_node; /* slot of the last such holder */
-    uint8_t yields;      /* times that this node left it to a second holder */
+    uint8_t gains;  /* times that the VIP came to this node, other than at its first use */
+    uint8_t yields; /* times that this node left it to a second holder */
     char reason[IPC_REASON_MAX]; /* of the last gain */
+};
+
+/* The present series of a subject's failures. */
+struct ipc_incidents {
+    uint64_t first_ns;
+    uint64_t last_ns;
+    uint32_t count;
+    uint32_t is_flapping;
 };
 
 /* Something that people may have to be told about. */
@@ -63,6 +72,7 @@ struct ipc_subject {
     uint8_t is_unreachable; /* 1: the holder has lost the network, and may not reach the receiver */
     uint8_t lacks_webhook;  /* 1: a live peer to which no message can be left */
     struct ipc_moves moves;
+    struct ipc_incidents incidents;
     char name[CONF_NAME_MAX + 1];
     char service[CONF_NAME_MAX + 1]; /* of a pool address */
     char holder[CONF_NAME_MAX + 1];

@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: MIT
+#include "internal.h"
+
+/* A role check fails on all nodes but one, and a positive weight only adds a bonus. So these count
+ * only while they are broken. */
+bool failures_include_check(const struct engine *engine, uint8_t index)
+{
+    const struct conf_check *check = &engine->conf.checks[index];
+    const struct check_view view = engine_check(engine, index);
+
+    if (!view.decides || view.state != CHECK_FAILED)
+        return false;
+    if (engine->checks[index].is_error)
+        return true;
+    return !check->role && check->weight <= 0;
+}
+
+/* A standby may be missing for as long as a restart takes. */
+static bool has_lost_protection(const struct engine *engine, const struct verdict_state *verdict)
+{
+    return verdict_misses_standby(verdict) &&
+           mono_elapsed(engine->now, verdict->since) >= absence_delay_ns(&engine->conf) &&
+           mono_elapsed(engine->now, engine->failures.arrival) >= IPC_WARM_UP_MS * NS_PER_MS;
+}
+
+static void observe_vip(struct engine *engine, uint8_t index)
+{
+    const struct verdict_state *verdict = &engine->verdicts[index];
+    struct vip_failures *vip = &engine->failures.vips[index];
+
+    if (verdict->value != VERDICT_UNKNOWN)
+        flapping_observe(&vip->flapping, verdict->value == VERDICT_DOWN, engine->now);
+    if (has_lost_protection(engine, verdict) && vip->counted.ns != verdict->since.ns) {
+        vip->counted = verdict->since;
+        flapping_add(&vip->flapping, (struct failures){.standbys = vip->unfit}, engine->now);
+    }
+    flapping_observe(&vip->faults, core_view_presence(engine->core, index).state == VIP_FAULT,
+                     engine->now);
+}
+
+static void observe_absence(const struct engine *engine, struct node_failures *node, bool is_absent)
+{
+    if (!is_absent)
+        node->absent_since.ns = 0;
+    else if (node->absent_since.ns == 0)
+        node->absent_since = engine->now;
+    flapping_observe(&node->flapping,
+                     is_absent && mono_elapsed(engine->now, node->absent_since) >=
+                                      absence_delay_ns(&engine->conf),
+                     engine->now);
+}
+
+/* A daemon that crashes may be back before anyone has missed it. */
+static void observe_peer(struct engine *engine, uint8_t index)
+{
+    struct node_failures *node = &engine->failures.nodes[index];
+    const bool is_live = engine_is_live(engine, index);
+    const uint64_t incarnation = engine_node(engine, index).incarnation;
+
+    if (is_live && incarnation != node->incarnation) {
+        if (node->incarnation != 0)
+            flapping_observe(&node->flapping, true, engine->now);
+        node->incarnation = incarnation;
+        engine->failures.arrival = engine->now;
+    }
+    observe_absence(engine, node, !is_live);
+}
+
+void failures_observe(struct engine *engine)
+{
+    const bool is_isolated = isolation_is_possible(engine);
+
+    observe_absence(engine, &engine->failures.nodes[engine->core_config.self], is_isolated);
+    EACH_BIT (node, is_isolated ? 0 : engine_peers(engine))
+        observe_peer(engine, node);
+    EACH_BIT (vip, conf_vips(&engine->conf))
+        observe_vip(engine, vip);
+    EACH_BIT (check, conf_checks(&engine->conf))
+        flapping_observe(&engine->failures.checks[check],
+                         failures_include_check(engine, check) &&
+                             !failures_are_expected(engine, check),
+                         engine->now);
+}
+
+bool failures_are_expected(const struct engine *engine, uint8_t check)
+{
+    const struct record *own = core_record(engine->core);
+    const uint64_t named = engine->conf.checks[check].vips;
+    const uint64_t vips = named != 0 ? named : conf_vips(&engine->conf);
+
+    return (own->flags & RECORD_DRAINED) != 0 || (vips & ~(uint64_t)engine->drain.vips) == 0;
+}
+
+void failures_forget(struct recent_failures *failures, const struct conf_change *reload)
+{
+    EACH_BIT (vip, reload->vips)
+        failures->vips[vip] = (struct vip_failures){0};
+    EACH_BIT (node, reload->nodes)
+        failures->nodes[node] = (struct node_failures){0};
+    EACH_BIT (check, reload->checks)
+        failures->checks[check] = (struct flapping){0};
+}

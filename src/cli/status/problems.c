@@ -254,7 +254,7 @@ void problems_judge(const struct snapshot *facts, struct problems *ret)
     problems_find_redundancy(&view);
     problems_find_weakness(&view);
     problems_find_webhook(&view);
-    problems_name_outages(&view);
+    problems_each_vip(&view, problems_find_unexplained);
     merge_equal(ret->critical);
     merge_equal(ret->warnings);
 }

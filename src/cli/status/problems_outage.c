@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: MIT
-/*
- * Calls each outage one, once, with its cause. The daemon's verdict says that a VIP is down, and
- * the other rules supply the code and the remedy, so that programs get the codes that they know.
- */
+/* The remedies for a VIP that is down, and the verdicts that no other rule explains. */
 #include "problems_view.h"
 
 #include "shared/json_field.h"
@@ -74,24 +71,9 @@ void problems_advise_outage(const struct view *view, const struct snapshot_vip *
         problems_remedy(view, "%s", repair.text);
 }
 
-/* Returns the index of the VIP's first problem in the list, or the size of the list. */
-static size_t find_problem(const json_t *list, const struct snapshot_vip *vip)
+void problems_find_unexplained(const struct view *view, const struct snapshot_vip *vip)
 {
-    size_t i = 0;
-
-    while (i < json_array_size(list) && !json_field_is(json_array_get(list, i), "vip", vip->name))
-        i++;
-    return i;
-}
-
-/* Makes sure that status is never better than the verdict, whatever the other rules have found. */
-static void report_unexplained(const struct view *view, const struct snapshot_vip *vip)
-{
-    const json_t *critical = view->problems->critical;
-
-    if (problems_is_down(vip) && find_problem(critical, vip) == json_array_size(critical)) {
-        problems_add(view, CRITICAL("vip_down"), "%s is down", vip->name);
-        problems_defer_to_verdict(view);
+    if (problems_add_outage(view, CRITICAL("vip_down"))) {
         problems_remedy(view, "fix the other problems");
         problems_refer(view, ", or ", snapshot_text_or(vip->holder, view->self), "");
     } else if (problems_cannot_tell(vip) && view->problems->status == STATUS_OK) {
@@ -107,32 +89,4 @@ void problems_report_unknown(const struct view *view, const struct snapshot_vip 
     problems_remedy(view, "compare with %s on another node",
                     advice_quote(view->facts, RUN_STATUS, ADVICE_EACH).text);
     problems_refer(view, ", and ", view->self, "");
-}
-
-/* A problem keeps its own sentence if that has details, such as a MAC address or an error. */
-static void write_headline(json_t *problem, const struct snapshot_vip *vip)
-{
-    const char *cause = json_field_text_or(problem, "text", "?");
-
-    if (json_is_true(json_object_get(problem, "defers")))
-        cause = snapshot_text_or(vip->verdict_reason, cause);
-    (void)json_object_set_new(problem, "text", json_sprintf("%s is down: %s", vip->name, cause));
-}
-
-void problems_name_outages(const struct view *view)
-{
-    json_t *critical = view->problems->critical;
-    size_t named = 0;
-
-    problems_each_vip(view, report_unexplained);
-    EACH_VIP (vip, view->facts) {
-        const size_t index = find_problem(critical, vip);
-        json_t *problem = json_array_get(critical, index);
-
-        if (!problems_is_down(vip) || problem == NULL)
-            continue;
-        write_headline(problem, vip);
-        if (index >= named && json_array_insert(critical, named++, problem) == 0)
-            (void)json_array_remove(critical, index + 1);
-    }
 }

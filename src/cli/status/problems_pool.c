@@ -173,11 +173,12 @@ static void report_not_mapped(const struct view *view, const struct snapshot_mis
             vacant = vip->name;
     const enum status status = vacant != NULL ? STATUS_CRITICAL : STATUS_WARNING;
 
+    problems_select_vip(view, vacant);
     problems_add(view, PROBLEM(status, "ports_not_mapped"),
                  "the ports of service %s cannot be mapped on %s: %s", service,
                  problems_join_names(&mistake->nodes).text,
                  snapshot_text_or(mistake->subject, "no reason given"));
-    problems_attribute(view, vacant);
+    problems_select_vip(view, NULL);
     problems_remedy(view, "%s", advice_log(view->facts, snapshot_first(&mistake->nodes)).text);
 }
 
@@ -331,9 +332,10 @@ static void report_replicas(const struct view *view, const struct snapshot_mista
                             const char *service, const char *subject)
 {
     if (mistake->kind == MISTAKE_IS_NO_TASK) {
+        problems_select_vip(view, subject);
         problems_add(view, CRITICAL("no_healthy_container"),
                      "no task of service %s runs on any node", service);
-        problems_attribute(view, subject);
+        problems_select_vip(view, NULL);
         problems_remedy(view, "run 'docker service ps --no-trunc' with that service on %s",
                         snapshot_first(&mistake->nodes));
     } else {

@@ -46,21 +46,44 @@ struct names problems_join_names(const struct snapshot_list *list)
     return ret;
 }
 
+/* Returns whether the rules are running for a VIP that is down, and none has said so yet. */
+static bool is_outage_unnamed(const struct problems *problems)
+{
+    return problems->vip != NULL && problems_is_down(problems->vip) &&
+           !snapshot_has(&problems->outages, problems->vip->name);
+}
+
 void problems_add(const struct view *view, struct problem_kind kind, const char *format, ...)
 {
     struct problems *problems = view->problems;
+    const char *vip = problems->vip != NULL ? problems->vip->name : NULL;
+    const bool is_outage = kind.status == STATUS_CRITICAL && is_outage_unnamed(problems);
     json_t *list = kind.status == STATUS_CRITICAL ? problems->critical : problems->warnings;
+    const size_t place = is_outage ? problems->outages.count : json_array_size(list);
     va_list arguments;
 
     va_start(arguments, format);
-    json_t *problem =
-        json_pack("{s:s, s:s, s:o, s:s, s:s?, s:b}", "code", kind.code, "level",
-                  problems_status_name(kind.status), "text", json_vsprintf(format, arguments),
-                  "remedy", "", "vip", problems->vip, "folded", false);
+    json_t *sentence = json_vsprintf(format, arguments);
     va_end(arguments);
-    problems->newest = json_array_append_new(list, problem) == 0 ? problem : NULL;
+    json_t *problem = json_pack("{s:s, s:s, s:s++, s:s, s:s?, s:b}", "code", kind.code, "level",
+                                problems_status_name(kind.status), "text", is_outage ? vip : "",
+                                is_outage ? " is down: " : "", json_string_value(sentence),
+                                "remedy", "", "vip", vip, "folded", false);
+
+    json_decref(sentence);
+    problems->newest = json_array_insert_new(list, place, problem) == 0 ? problem : NULL;
+    if (is_outage && problems->newest != NULL)
+        snapshot_append(&problems->outages, vip);
     if (kind.status > problems->status)
         problems->status = kind.status;
+}
+
+bool problems_add_outage(const struct view *view, struct problem_kind kind)
+{
+    if (kind.status != STATUS_CRITICAL || !is_outage_unnamed(view->problems))
+        return false;
+    problems_add(view, kind, "%s", snapshot_text_or(view->problems->vip->verdict_reason, "?"));
+    return true;
 }
 
 void problems_remedy(const struct view *view, const char *format, ...)
@@ -72,21 +95,18 @@ void problems_remedy(const struct view *view, const char *format, ...)
     va_end(arguments);
 }
 
-void problems_attribute(const struct view *view, const char *vip)
+void problems_select_vip(const struct view *view, const char *name)
 {
-    if (vip != NULL)
-        (void)json_object_set_new(view->problems->newest, "vip", json_string(vip));
+    view->problems->vip = NULL;
+    EACH_VIP (vip, view->facts)
+        if (snapshot_equals(vip->name, name))
+            view->problems->vip = vip;
 }
 
 void problems_blame_check(const struct view *view, const char *check)
 {
     if (check != NULL)
         (void)json_object_set_new(view->problems->newest, "check", json_string(check));
-}
-
-void problems_defer_to_verdict(const struct view *view)
-{
-    (void)json_object_set_new(view->problems->newest, "defers", json_true());
 }
 
 void problems_refer(const struct view *view, const char *glue, const char *node,
@@ -105,7 +125,7 @@ void problems_refer(const struct view *view, const char *glue, const char *node,
 void problems_each_vip(const struct view *view, problems_vip_rule *rule)
 {
     EACH_VIP (vip, view->facts) {
-        view->problems->vip = vip->name;
+        view->problems->vip = vip;
         rule(view, vip);
     }
     view->problems->vip = NULL;

@@ -46,9 +46,12 @@ struct names {
 struct names problems_join_names(const struct snapshot_list *list);
 
 /* Adds a problem: one short line that says what is wrong, and where. Only this function raises the
- * status. */
+ * status. The first critical problem of a VIP that is down is listed as the cause of its outage. */
 void problems_add(const struct view *view, struct problem_kind kind, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
+/* Adds the outage of the VIP in the words of its verdict. Returns false, and adds nothing, if the
+ * VIP is not down or another problem has said so. */
+bool problems_add_outage(const struct view *view, struct problem_kind kind);
 /* Sets the remedy of the problem that was added last. */
 void problems_remedy(const struct view *view, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
@@ -57,12 +60,10 @@ void problems_remedy(const struct view *view, const char *format, ...)
 void problems_refer(const struct view *view, const char *glue, const char *node,
                     const char *purpose);
 
-/* Makes the last problem one of that VIP, if any. Only needed outside problems_each_vip(). */
-void problems_attribute(const struct view *view, const char *vip);
+/* Makes the next problems those of that VIP, or of none. Needed outside problems_each_vip(). */
+void problems_select_vip(const struct view *view, const char *name);
 /* Records that the last problem is the failure of that check, if any. */
 void problems_blame_check(const struct view *view, const char *check);
-/* Marks the last problem as one that the verdict's reason says better, if its VIP is down. */
-void problems_defer_to_verdict(const struct view *view);
 
 /* Applies a rule to each VIP in use. Equal problems that it finds are later merged. */
 typedef void problems_vip_rule(const struct view *view, const struct snapshot_vip *vip);
@@ -97,8 +98,8 @@ void problems_advise_outage(const struct view *view, const struct snapshot_vip *
 /* Reports that this node cannot tell whether the VIP is served. */
 void problems_report_unknown(const struct view *view, const struct snapshot_vip *vip,
                              enum status status);
-/* Makes "VIP is down: CAUSE" the first problem of each outage. Runs after all other rules. */
-void problems_name_outages(const struct view *view);
+/* Makes sure that status is never better than the verdict. Runs after all other rules. */
+void problems_find_unexplained(const struct view *view, const struct snapshot_vip *vip);
 
 /* Sets the remedy for a node that hears no peer while some host answers for a VIP. */
 void problems_advise_unreachable_peer(const struct view *view);

@@ -58,13 +58,13 @@ static bool judge_role(const struct view *view, const struct snapshot_vip *vip)
         if (!check->role || check->ok != TRUTH_NO ||
             !problems_check_applies(view->facts, check, vip))
             continue;
-        problems_add(view, CRITICAL("role_nowhere"),
-                     "VIP %s has no holder: role check %s passes on no candidate", vip->name,
-                     check->name);
+        if (!problems_add_outage(view, CRITICAL("role_nowhere")))
+            problems_add(view, CRITICAL("role_nowhere"),
+                         "VIP %s has no holder: role check %s passes on no candidate", vip->name,
+                         check->name);
         problems_remedy(view,
                         "start or promote the service that the VIP follows (result on %s: %s)%s",
                         view->self, snapshot_text_or(check->detail, "none"), undrain.text);
-        problems_defer_to_verdict(view);
         return true;
     }
     return false;
@@ -256,17 +256,19 @@ static void judge_vacancy(const struct view *view, const struct snapshot_vip *vi
     if (judge_role(view, vip))
         return;
     if (vip->next != NULL) {
-        problems_add(view, CRITICAL("no_holder"),
-                     "VIP %s has had no holder for %s, although %s should take it", name,
-                     since.text, vip->next);
+        if (!problems_add_outage(view, CRITICAL("no_holder")))
+            problems_add(view, CRITICAL("no_holder"),
+                         "VIP %s has had no holder for %s, although %s should take it", name,
+                         since.text, vip->next);
         problems_remedy(view, "%s to see why it does not",
                         advice_run(view->facts, RUN_STATUS, vip->next).text);
     } else {
-        problems_add(view, CRITICAL("no_candidate"),
-                     "VIP %s has had no holder for %s, and no node can take it", name, since.text);
+        if (!problems_add_outage(view, CRITICAL("no_candidate")))
+            problems_add(view, CRITICAL("no_candidate"),
+                         "VIP %s has had no holder for %s, and no node can take it", name,
+                         since.text);
         problems_advise_outage(view, vip);
     }
-    problems_defer_to_verdict(view);
 }
 
 /* Reports a failed service. The VIP stays up, so on its holder clients are refused. */
@@ -411,19 +413,21 @@ static void judge_tier(const struct view *view, const struct snapshot_vip *vip)
         (!is_unhealthy && vip->tier != TIER_DRAINED))
         return;
     if (has_better_successor(view, vip)) {
-        problems_add(view, kind, "VIP %s is held by %s, which is %s: %s has not taken over yet",
-                     vip->name, holder, is_unhealthy ? "unhealthy" : "drained", vip->next);
+        if (!problems_add_outage(view, kind))
+            problems_add(view, kind, "VIP %s is held by %s, which is %s: %s has not taken over yet",
+                         vip->name, holder, is_unhealthy ? "unhealthy" : "drained", vip->next);
         problems_remedy(view, "wait for the next results of the checks on %s and %s", holder,
                         vip->next);
     } else if (is_unhealthy) {
-        problems_add(view, kind,
-                     "VIP %s is held by %s, which is unhealthy: no healthy candidate can take over",
-                     vip->name, holder);
+        if (!problems_add_outage(view, kind))
+            problems_add(
+                view, kind,
+                "VIP %s is held by %s, which is unhealthy: no healthy candidate can take over",
+                vip->name, holder);
         problems_advise_outage(view, vip);
     } else {
         report_drained_holder(view, vip);
     }
-    problems_defer_to_verdict(view);
 }
 
 /* Reports failed probes while no standby vouches for the holder: the one that last reached it may
@@ -508,10 +512,10 @@ static void judge_reach(const struct view *view, const struct snapshot_vip *vip)
                         holder);
         return;
     }
-    problems_add(view, CRITICAL("vip_unreachable"),
-                 "VIP %s is held by %s but unreachable: probes from %s get no reply", vip->name,
-                 holder, problems_join_names(unverified).text);
-    problems_defer_to_verdict(view);
+    if (!problems_add_outage(view, CRITICAL("vip_unreachable")))
+        problems_add(view, CRITICAL("vip_unreachable"),
+                     "VIP %s is held by %s but unreachable: probes from %s get no reply", vip->name,
+                     holder, problems_join_names(unverified).text);
     problems_remedy(
         view,
         "if clients still reach the VIP, check the interface and VLAN of %s. If not, check those "

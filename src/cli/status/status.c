@@ -15,7 +15,7 @@
  *   problems_conflict    rules about conflicts over an address or a name
  *   problems_redundancy  rules about the next failover
  *   problems_webhook     the rule about undelivered messages
- *   problems_outage      calls an outage one, from the daemon's verdict
+ *   problems_outage      remedies for an outage; verdicts that no rule explains
  *   problems_view        records a problem; what all rules share
  *   pauses               tolerated pauses, and the settings that tolerate one
  *   advice               remedies that fit how the daemon is run

@@ -28,12 +28,13 @@ const char *problems_status_name(enum status status);
 struct problems {
     enum status status;
     /* owned arrays of objects with "code", "level", "text", "remedy", "vip", "folded",
-     * and perhaps "remedy_in_doctor", "check" and "defers" */
+     * and perhaps "remedy_in_doctor" and "check" */
     json_t *critical;
     json_t *warnings;
-    json_t *newest;               /* the problem that was added last */
-    const char *vip;              /* the VIP whose rules are running, or NULL */
-    struct snapshot_list offered; /* the free addresses that remedies have suggested */
+    json_t *newest;                 /* the problem that was added last */
+    const struct snapshot_vip *vip; /* the VIP whose rules are running, or NULL */
+    struct snapshot_list outages;   /* the VIPs that the first critical problems call down */
+    struct snapshot_list offered;   /* the free addresses that remedies have suggested */
 };
 
 /* Finds the problems. Unknown values never count as problems. Free `ret` with problems_deinit(). */

@@ -249,4 +249,10 @@ void doctor_checks(const struct doctor *doctor, struct doctor_line *line)
         else if (item->ok == TRUTH_NO)
             say_failed(doctor, item, line);
     doctor_say(line, DOCTOR_OK, "%u of %u passing", ok, (unsigned)doctor->status->checks_count);
+    EACH_CHECK (item, doctor->status)
+        if (item->weight > 0)
+            doctor_say(line, DOCTOR_OK,
+                       "check %s has weight = %d, which draws the VIP to a node where it fails; "
+                       "keepalived's positive weight corresponds to weight = -%d",
+                       item->name, (int)item->weight, (int)item->weight);
 }

@@ -112,6 +112,11 @@ static void report_failed_check(const struct view *view, const struct snapshot_c
     problems_blame_check(view, check->name);
     if (is_recovering)
         problems_remedy(view, "wait until it has passed `rise` times in a row");
+    else if (check->weight > 0)
+        problems_remedy(view,
+                        "repair the checked service. This failure raises the priority of %s; if it "
+                        "should lower it, as in keepalived, set weight = -%d on every node",
+                        view->self, (int)check->weight);
     else
         problems_remedy(view, "repair the checked service; the check recovers by itself%s",
                         check->weight < 0

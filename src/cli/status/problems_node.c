@@ -429,12 +429,24 @@ static bool is_starting(const struct snapshot_node *node)
            (is_unhealthy || peer_path(node) != PEER_PATH_BOTH);
 }
 
-static bool fails_weighted_check(const struct view *view, const struct snapshot_node *node)
+static bool holds_checked_vip(const struct view *view, const struct snapshot_node *node,
+                              const struct snapshot_check *check)
 {
-    EACH_CHECK (check, view->facts)
-        if (check->weight < 0 && snapshot_equals(check->name, node->failed_check))
+    EACH_VIP (vip, view->facts)
+        if (snapshot_equals(vip->holder, node->name) &&
+            problems_check_applies(view->facts, check, vip))
             return true;
     return false;
+}
+
+/* Returns the weight of the node's failed check, or 0. A standby's bonus is no problem. */
+static int64_t find_failed_weight(const struct view *view, const struct snapshot_node *node)
+{
+    EACH_CHECK (check, view->facts)
+        if (snapshot_equals(check->name, node->failed_check) &&
+            (check->weight < 0 || holds_checked_vip(view, node, check)))
+            return check->weight;
+    return 0;
 }
 
 /* A node that is cut off from one VIP's network reports the rest of that group as unhealthy. */
@@ -461,11 +473,13 @@ void problems_find_health(const struct view *view, const struct snapshot_node *n
     if (!is_general && vips->count > 0)
         (void)snprintf(text, sizeof(text), " for VIP %s", problems_join_names(vips).text);
     if (!is_general && (vips->count == 0 || has_unhealthy_containers(view, node))) {
-        if (!fails_weighted_check(view, node))
+        const int64_t weight = find_failed_weight(view, node);
+
+        if (weight == 0)
             return;
         problems_add(view, WARNING("node_unhealthy"),
-                     "check %s failed on node %s, and lowers its priority", node->failed_check,
-                     node->name);
+                     "check %s failed on node %s, and %s its priority", node->failed_check,
+                     node->name, weight < 0 ? "lowers" : "raises");
     } else {
         problems_add(view, PROBLEM(status, "node_unhealthy"), "node %s is unhealthy%s%s%s%s",
                      node->name, text, node->failed_check != NULL ? ": check " : "",

@@ -40,7 +40,8 @@ bool problems_is_normal_failure(const struct snapshot_check *check)
         return false;
     if (check->decides == TRUTH_NO)
         return true;
-    return (check->role || check->weight > 0) && check->detail != NULL && !check->error;
+    return (check->role || (check->weight > 0 && !check->on_holder)) && check->detail != NULL &&
+           !check->error;
 }
 
 /* Returns true, after reporting it, if the VIP's role check passes on no candidate. */

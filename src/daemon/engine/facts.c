@@ -90,6 +90,7 @@ static void pack_check(const struct engine *engine, uint8_t index, struct pack *
     pack_key_int(pack, STATUS_KEY(check, weight), check->weight);
     pack_key_bool(pack, STATUS_KEY(check, role), check->role);
     pack_key_bool(pack, STATUS_KEY(check, decides), view.decides);
+    pack_key_bool(pack, STATUS_KEY(check, on_holder), failures_affect_holder(engine, index));
     pack_key_bool(pack, STATUS_KEY(check, flapping),
                   flapping_lasts(&engine->failures.checks[index], engine->now));
     pack_key_bool(pack, STATUS_KEY(check, error), note->is_error);

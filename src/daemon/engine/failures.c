@@ -1,8 +1,17 @@
 // SPDX-License-Identifier: MIT
 #include "internal.h"
 
-/* A role check fails on all nodes but one, and a positive weight only adds a bonus. So these count
- * only while they are broken. */
+bool failures_affect_holder(const struct engine *engine, uint8_t check)
+{
+    EACH_BIT (vip, conf_vips(&engine->conf))
+        if (core_view_holder(engine->core, vip) == engine->core_config.self &&
+            cause_check_applies(&engine->conf, &engine->conf.checks[check], vip))
+            return true;
+    return false;
+}
+
+/* A role check fails on all nodes but one. A positive weight is a bonus, but may have drawn the VIP
+ * to a dead service. */
 bool failures_include_check(const struct engine *engine, uint8_t index)
 {
     const struct conf_check *check = &engine->conf.checks[index];
@@ -12,7 +21,7 @@ bool failures_include_check(const struct engine *engine, uint8_t index)
         return false;
     if (engine->checks[index].is_error)
         return true;
-    return !check->role && check->weight <= 0;
+    return !check->role && (check->weight <= 0 || failures_affect_holder(engine, index));
 }
 
 /* A standby may be missing for as long as a restart takes. */

@@ -473,6 +473,8 @@ struct cause moves_note(struct engine *engine, const struct change *change);
 
 /* Counts the failures that have begun. Call after each update of the verdicts. */
 void failures_observe(struct engine *engine);
+/* Returns true if this node holds a VIP to which the check applies. */
+bool failures_affect_holder(const struct engine *engine, uint8_t check);
 /* Returns true if the check fails on this node, and that means that something is wrong. */
 bool failures_include_check(const struct engine *engine, uint8_t index);
 /* Returns true if this node is drained for the check's VIPs, as services then often restart. */

@@ -143,7 +143,7 @@ static void describe_check(const struct engine *engine, uint8_t index,
     const bool is_in_verdict = !check->role && check->weight == 0 &&
                                has_cause(engine, vips_of_check(engine, check), CAUSE_UNHEALTHY);
 
-    if (!view.decides)
+    if (!view.decides || (view.state == CHECK_FAILED && !fails && !check->role))
         return;
     struct ipc_subject *subject = add_subject(message, SUBJECT_CHECK, check->name,
                                               fails ? CONDITION_IMPAIRED : CONDITION_FINE);

@@ -49,5 +49,5 @@ void problems_write(const struct problems *problems, json_t *facts);
 void problems_deinit(struct problems *problems);
 
 /* Returns whether a check fails without anything being wrong: it decides nothing on this node, this
- * node lacks its role (such as a database's primary), or its failure marks a preferred node. */
+ * node lacks its role (such as a database's primary), or its failure marks a preferred standby. */
 bool problems_is_normal_failure(const struct snapshot_check *check);

@@ -101,7 +101,7 @@ extern const char *const ipc_mac_faults[IPC_MAC_FAULT_COUNT];
 
 #define STATUS_check(X) \
     X(NAME, name) X(TEXT, kind) X(TRUTH, ok) X(TEXT, detail) X(FLAG, error) X(FLAG, flapping)      \
-    X(NUMBER, since_ms) X(NUMBER, heard_ms) X(NUMBER, streak) X(TRUTH, decides) \
+    X(NUMBER, since_ms) X(NUMBER, heard_ms) X(NUMBER, streak) X(TRUTH, decides) X(FLAG, on_holder) \
     X(NUMBER, interval_ms) X(NUMBER, timeout_ms) X(SIGNED, weight) X(FLAG, role) X(LIST, vips)
 
 #define STATUS_refusal(X) \

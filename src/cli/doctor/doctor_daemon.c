@@ -69,7 +69,7 @@ static const struct {
      " node_starting node_suspect node_dead host_down daemon_down node_firewalled node_crashed "
      "node_isolated isolated no_peer_listens cannot_send path_relayed path_one_way "
      "interval_too_short key_mismatch cluster_name_mismatch heartbeat_interface_missing "
-     "heartbeat_interface_down node_flapping "},
+     "heartbeat_interface_down node_flapping packet_loss "},
     {"route", " network_lost "},
 };
 

@@ -556,6 +556,16 @@ static void judge_round_trip(const struct view *view, const struct snapshot_node
     }
 }
 
+/* Heartbeats tolerate heavy loss, but the clients' connections do not. */
+static void judge_loss(const struct view *view, const struct snapshot_node *node)
+{
+    if (!node->lossy)
+        return;
+    problems_add(view, WARNING("packet_loss"), "%.0f %% of the packets from %s to %s are lost",
+                 node->loss_percent, node->name, view->self);
+    problems_remedy(view, "check the link; 'ip -s link' on both shows errors and drops");
+}
+
 static void report_flapping(const struct view *view, const struct snapshot_node *node)
 {
     problems_add(view, WARNING("node_flapping"),
@@ -581,4 +591,5 @@ void problems_find_node(const struct view *view, const struct snapshot_node *nod
         problems_remedy(view, "wait a few seconds");
     }
     judge_round_trip(view, node);
+    judge_loss(view, node);
 }

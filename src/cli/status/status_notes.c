@@ -179,11 +179,30 @@ static void print_broken_paths(const struct snapshot *facts, const struct snapsh
 /* Notes packet loss, which heartbeats tolerate but which hurts connections. */
 static void print_loss(const struct snapshot *facts, const struct snapshot_node *node, FILE *out)
 {
-    if (node->loss_percent >= LOSS_PERCENT && node->state == NODE_IS_ALIVE) {
+    if (node->loss_percent >= LOSS_PERCENT && !node->lossy && node->state == NODE_IS_ALIVE) {
         (void)fprintf(out, "Note: %.0f %% of the packets from %s to %s are lost.\n",
                       node->loss_percent, node->name, snapshot_text_or(facts->node, "?"));
         print_remedy(out, "check the link; 'ip -s link' on both shows errors and drops");
     }
+}
+
+/* Only a surviving node can report a death, and only the new holder a move. */
+static void print_missing_webhooks(const struct snapshot *facts, FILE *out)
+{
+    struct snapshot_list without = {0};
+    bool is_used = false;
+
+    EACH_NODE (node, facts) {
+        is_used |= node->webhook == TRUTH_YES;
+        if (node->webhook == TRUTH_NO && peer_is_live(node))
+            snapshot_append(&without, node->name);
+    }
+    if (!is_used || without.count == 0)
+        return;
+    (void)fprintf(out, "Note: no webhook is set on %s, so a failure may go unreported.\n",
+                  problems_join_names(&without).text);
+    print_remedy(out, "set the same %s on every node",
+                 facts->environment ? "VIPGOSSIP_WEBHOOK" : "`webhook`");
 }
 
 static void print_stalls(const struct snapshot *facts, FILE *out)
@@ -424,6 +443,7 @@ static void print_notes(const struct snapshot *facts, FILE *out)
             "before you add one in another network.\n",
             facts->join.needed_for, snapshot_text_or(facts->node, "this node"));
     print_stalls(facts, out);
+    print_missing_webhooks(facts, out);
     print_lost_routes(facts, out);
     print_other_checks(facts, out);
     print_spread_blockers(&facts->spread_waits_for, out);

@@ -17,6 +17,10 @@
 #define SERIES_EPISODES 3U
 #define SERIES_GAP_NS   (900 * NS_PER_S)
 
+/* Loss from which connections suffer badly, and the seconds with new loss that make it lasting. */
+#define HEAVY_LOSS_PERMILLE 150
+#define LOSSY_SECONDS       8U
+
 /* A gap is remembered until the next sample, and until the keeper has reported its consequences. */
 #define OWN_PAUSE_LIFE_NS (2 * NS_PER_S)
 
@@ -100,6 +104,20 @@ void evidence_excuse_stalls(struct evidence *evidence, const struct conf *conf,
         evidence->stalls_counted = core_counters(core)->stalls;
 }
 
+static void sample_loss(struct evidence_node *node, int loss_permille, struct mono now)
+{
+    if (loss_permille > 0 && loss_permille > node->loss_permille)
+        episode_add(&node->losses, now);
+    node->loss_permille = loss_permille;
+}
+
+/* The rate alone would outlast a repair by minutes, as it covers hundreds of packets. */
+bool evidence_is_lossy(const struct evidence_node *node, struct mono now)
+{
+    return node->loss_permille >= HEAVY_LOSS_PERMILLE &&
+           episode_count(&node->losses, now) >= LOSSY_SECONDS;
+}
+
 void evidence_sample(struct evidence *evidence, const struct wire *wire, const struct core *core,
                      struct mono now)
 {
@@ -115,6 +133,7 @@ void evidence_sample(struct evidence *evidence, const struct wire *wire, const s
         if (wire->peers[n].ended > node->ended)
             episode_add(&node->duplicate, now);
         node->ended = wire->peers[n].ended;
+        sample_loss(node, wire_loss_permille(wire, n), now);
         core_view_node(core, n, now, &view);
         track_condition(&node->drained, view.record != NULL && is_drained(view.record), now);
     }

@@ -267,6 +267,7 @@ static void pack_node_evidence(const struct engine *engine, uint8_t node,
                   episode_count(&evidence->duplicate, engine->now) >= DUPLICATE_SECONDS &&
                       mono_elapsed(engine->now, evidence->duplicate.last) < DUPLICATE_GONE_NS);
     pack_key_uint(pack, STATUS_KEY(node, lapses), episode_count(&evidence->silences, engine->now));
+    pack_key_bool(pack, STATUS_KEY(node, lossy), evidence_is_lossy(evidence, engine->now));
     pack_key_bool(pack, STATUS_KEY(node, flapping),
                   flapping_lasts(&engine->failures.nodes[node].flapping, engine->now));
     pack_unheard(engine, node, record, pack);
@@ -318,6 +319,9 @@ static void pack_node(const struct engine *engine, uint8_t index, struct pack *p
     pack_key_text(pack, STATUS_KEY(node, state),
                   member_state_name(engine->status_only ? MEMBER_UNKNOWN : view.state));
     pack_key_bool(pack, STATUS_KEY(node, crashed), view.crashed);
+    pack_key_bool_if(pack, STATUS_KEY(node, webhook),
+                     view.record != NULL && record_protocol(view.record) >= PROTOCOL_1_3,
+                     view.record != NULL && view.record->has_webhook);
     pack_pause_tolerance(engine, index, view.record, pack);
     pack_key_uint(pack, STATUS_KEY(node, priority), node->priority);
     pack_priorities(&entries, pack);

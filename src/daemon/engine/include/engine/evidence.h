@@ -45,6 +45,8 @@ struct evidence_node {
     uint64_t ended;           /* wire_peer.ended at the last sample */
     struct episode duplicate; /* one count per second with datagrams from a duplicate node */
     struct mono drained;      /* when the peer was first seen drained */
+    int loss_permille;        /* at the last sample */
+    struct episode losses;    /* one count per second in which that has risen */
 };
 
 /* A holder that lost the VIP while it was running, because its host stalled or was unreachable. */
@@ -114,6 +116,8 @@ void evidence_resolve_doubt(struct evidence *evidence, uint8_t vip, uint8_t node
 /* Returns the moves of a VIP in the current episode, or in a run of closely spaced episodes. The
  * count is 0 once the VIP is stable. */
 struct episode evidence_moves(const struct evidence *evidence, uint8_t vip, struct mono now);
+/* Returns true if many of the peer's packets have been lost for a while, and still are. */
+bool evidence_is_lossy(const struct evidence_node *node, struct mono now);
 /* Forgets the nodes and VIPs that a reload has changed. */
 void evidence_forget(struct evidence *evidence, const struct conf_change *reload);
 

@@ -90,7 +90,7 @@ extern const char *const ipc_mac_faults[IPC_MAC_FAULT_COUNT];
     X(NAME, name) X(LIST, addresses) X(FLAG, witness) X(FLAG, joined) X(FLAG, self) \
     X(ENUM, state, snapshot_node_state) X(NUMBER, alive_ms) X(FLAG, crashed) \
     X(AS, doubled, FLAG, duplicate) X(NUMBER, pause_tolerance_ms) X(FLAG, flapping)                \
-    X(NUMBER, priority) X(MAP, effective_priority) X(MAP, elects) \
+    X(NUMBER, priority) X(MAP, effective_priority) X(MAP, elects) X(FLAG, lossy) X(TRUTH, webhook) \
     X(TRUTH, healthy) X(LIST, unhealthy_vips) X(TEXT, failed_check) \
     X(TRUTH, drained) X(LIST, drained_vips) X(NUMBER, drained_ms) X(NUMBER, drained_by) \
     X(ENUM, availability, snapshot_swarm_state) X(TEXT, availability_by) \

@@ -110,8 +110,8 @@ static void print_headline(const struct style *style, enum status status, const 
 }
 
 /* The columns that a narrow terminal may lose, the most useful first. */
-static const char *const optional_of_vips[] = {"ADDRESSES",  "SERVICE", "STANDBYS", "PORTS",
-                                               "VERIFIED",   "NEXT",    "SINCE",    "WHY",
+static const char *const optional_of_vips[] = {"ADDRESSES",  "SERVICE", "VERIFIED", "STANDBYS",
+                                               "PORTS",      "NEXT",    "SINCE",    "WHY",
                                                "STATE HERE", NULL};
 static const char *const optional_of_nodes[] = {"ADDRESS", "PRIORITY", "HEARD",  "PATH",
                                                 "LOSS",    "RTT",      "CONFIG", NULL};
@@ -204,13 +204,15 @@ static enum colour vip_state_colour(const struct snapshot_vip *vip)
 }
 
 /* Adds a cell with the number of standbys whose probes reach the VIP: "by 2", "by 1, not by 1", or
- * "-" before the first probe. */
+ * "-" before the first probe. A reply to a probe says nothing if the VIP is down. */
 static void add_reach(struct table *table, const struct snapshot_vip *vip)
 {
     const size_t reached = vip->verified_by.count;
     const size_t missed = vip->unverified_by.count;
 
-    if (reached > 0 && missed > 0)
+    if (problems_is_down(vip))
+        table_add(table, COLOUR_RED, "VIP down");
+    else if (reached > 0 && missed > 0)
         table_add(table, COLOUR_YELLOW, "by %zu, not by %zu", reached, missed);
     else if (missed > 0)
         table_add(table, COLOUR_RED, "not by %zu", missed);

@@ -4,6 +4,7 @@
 
 #include "common/name.h"
 #include "conf/slots.h"
+#include "engine/convert.h"
 #include "ipc/connections.h"
 
 /* How long status reports that a holder lost a VIP because it stopped responding. */
@@ -207,13 +208,42 @@ static void pack_verdict(const struct engine *engine, uint8_t vip, struct pack *
                   mono_elapsed(engine->now, verdict->since) / NS_PER_MS);
 }
 
-static void pack_reason(const struct engine *engine, uint8_t vip, enum reason reason,
+/* Returns the priority of a live node for the VIP, or 0. */
+static unsigned priority_of(const struct engine *engine, uint8_t vip, uint8_t node)
+{
+    const struct record_vip *entry =
+        find_record_vip(engine_node(engine, node).record, engine->core_config.vips[vip].id);
+
+    return entry != NULL && engine_is_live(engine, node) ? entry->priority : 0;
+}
+
+/* Says why a node holds the VIP, if no move has brought it there. */
+static const char *explain_first_holder(const struct engine *engine, uint8_t vip,
+                                        const struct vip_view *view)
+{
+    static const char first[] = "it held the VIP first";
+    const uint64_t others = engine->conf.vips[vip].candidates & conf_nodes(&engine->conf) &
+                            ~(UINT64_C(1) << view->holder);
+
+    if (view->taker == view->holder)
+        return reason_text(REASON_TAKEN);
+    EACH_BIT (node, others)
+        if (priority_of(engine, vip, node) >= priority_of(engine, vip, view->holder))
+            return first;
+    return view->next != NODE_NONE ? "it has the highest priority" : first;
+}
+
+static void pack_reason(const struct engine *engine, uint8_t vip, const struct vip_view *view,
                         struct pack *pack)
 {
+    const enum reason reason = view->reason;
     const struct cause *cause =
         engine->causes[vip].reported == reason ? &engine->causes[vip] : NULL;
+    const char *text = cause != NULL ? cause->text : reason_text(reason);
 
-    pack_key_text(pack, STATUS_KEY(vip, reason), cause != NULL ? cause->text : reason_text(reason));
+    if (view->holder != NODE_NONE && reason == REASON_HEARD)
+        text = explain_first_holder(engine, vip, view);
+    pack_key_text(pack, STATUS_KEY(vip, reason), text);
     pack_key_text(pack, STATUS_KEY(vip, reason_code),
                   reason_code(cause != NULL ? cause->reason : reason));
 }
@@ -304,7 +334,7 @@ static void pack_vip(const struct engine *engine, uint8_t index, struct pack *pa
     pack_key_text(pack, STATUS_KEY(vip, taken_by), text_node(conf, view.taker));
     pack_standbys(engine, index, pack);
     pack_key_uint(pack, STATUS_KEY(vip, since_ms), view.since_ns / NS_PER_MS);
-    pack_reason(engine, index, view.reason, pack);
+    pack_reason(engine, index, &view, pack);
     pack_key_text(pack, STATUS_KEY(vip, stands_back),
                   view.stands_back != REASON_NONE ? reason_code(view.stands_back) : NULL);
     pack_key_text(pack, STATUS_KEY(vip, error), view.error != 0 ? text_error(view.error) : NULL);

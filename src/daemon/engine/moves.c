@@ -87,7 +87,8 @@ static bool note_holder(struct engine *engine, const struct change *change, stru
     } else if (move->kind == MOVE_APPARENT && change->to != NODE_NONE &&
                engine->core_config.nodes[change->to].id == move->former) {
         cause->reason = REASON_HEARD;
-        (void)snprintf(cause->text, sizeof cause->text, "this node hears the holder again");
+        (void)snprintf(cause->text, sizeof cause->text, "%s has kept the VIP, and is heard again",
+                       text_node(&engine->conf, change->to));
     } else {
         return true;
     }

@@ -299,6 +299,8 @@ struct cause cause_find(const struct conf *conf, const struct change *change,
     struct cause ret = {.reported = change->reason};
 
     set_cause(&ret, change->reason, "%s", reason_text(change->reason));
+    if (change->reason == REASON_HEARD && move->to != NODE_NONE)
+        set_cause(&ret, change->reason, "%s already held the VIP", conf->nodes[move->to].name);
     if (move->from == NODE_NONE)
         return ret;
     if (change->reason == REASON_HOLDER_DEAD)

@@ -168,7 +168,7 @@ void core_view_node(const struct core *core, uint8_t node, struct mono now, stru
         .state = member->state,
         .incarnation = member->incarnation,
         .last_heard_ns = known ? mono_elapsed(now, member->heard) : VIEW_UNKNOWN_NS,
-        .rtt_ns = member->samples > 0 ? member->raw_rtt_ns : VIEW_UNKNOWN_NS,
+        .rtt_ns = member->raw_samples > 0 ? member->raw_rtt_ns : VIEW_UNKNOWN_NS,
         .direct = !members_is_missing(core, node, now),
         .via = member->via,
         .hears_me = known && member->hears_me,

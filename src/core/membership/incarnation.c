@@ -189,7 +189,8 @@ static bool confirm(struct core *core, uint8_t node, const struct response *proo
     member->via = peer == node ? NODE_NONE : peer;
     member->direct = peer == node ? core->now : (struct mono){0};
     member->srtt_ns = member->rttvar_ns = 0;
-    member->samples = 0;
+    member->samples = member->raw_samples = 0;
+    member->slow_since.ns = 0;
     member->next_ns = 0;
     member->hears_me = true;
     core->peer_heard = true;

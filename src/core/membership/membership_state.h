@@ -38,6 +38,8 @@ struct member {
     struct mono sent_to_duplicate; /* when its record was last sent to a duplicate node */
     struct mono answered;          /* when the newest probe that it replied to was sent */
     uint64_t raw_rtt_ns;           /* smoothed round trip, uncapped, for status only */
+    struct mono slow_since;        /* the first of a run of replies slower than T, or 0 */
+    uint8_t raw_samples;
     uint64_t srtt_ns;
     uint64_t rttvar_ns;
     struct record record;

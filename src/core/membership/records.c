@@ -169,13 +169,29 @@ void records_prefer_relay(struct core *core, uint8_t node, uint8_t peer)
 static uint64_t smooth_rtt(const struct member *member, uint64_t rtt_ns)
 {
     uint64_t before_ns = member->raw_rtt_ns;
-    if (member->samples == 0)
+    if (member->raw_samples == 0)
         return rtt_ns;
-    if (member->samples < TIMING_SAMPLES_FEW)
+    if (member->raw_samples < TIMING_SAMPLES_FEW)
         return span_min(before_ns, rtt_ns);
     if (rtt_ns < before_ns / 2)
         return (before_ns + rtt_ns) / 2;
     return (7 * before_ns + span_min(rtt_ns, 4 * before_ns + OUTLIER_NS)) / 8;
+}
+
+/* One outage delays the replies to all probes that wait meanwhile. A round trip above T therefore
+ * counts only if its probe was sent after another slow reply had arrived. */
+static void sample_raw_rtt(const struct core *core, struct member *member, struct mono sent)
+{
+    const uint64_t rtt_ns = mono_elapsed(core->now, sent);
+    if (rtt_ns <= core->config.interval_ns)
+        member->slow_since.ns = 0;
+    else if (member->slow_since.ns == 0)
+        member->slow_since = core->now;
+    if (mono_before(sent, member->slow_since))
+        return;
+    member->raw_rtt_ns = smooth_rtt(member, rtt_ns);
+    if (member->raw_samples < TIMING_SAMPLES_FEW)
+        member->raw_samples++;
 }
 
 /*
@@ -185,7 +201,6 @@ static uint64_t smooth_rtt(const struct member *member, uint64_t rtt_ns)
  */
 void records_sample_rtt(struct member *member, uint64_t rtt_ns, uint64_t interval_ns)
 {
-    member->raw_rtt_ns = smooth_rtt(member, rtt_ns);
     rtt_ns = span_min(rtt_ns, interval_ns);
     if (member->samples < TIMING_SAMPLES_FEW) {
         bool first = member->samples == 0;
@@ -216,8 +231,10 @@ void records_note_reply(struct core *core, const struct message_in *message)
      * unreachable host. Skip both kinds. */
     const uint64_t rtt_ns = core->now.ns - message->reply;
     if (message->reply > member->died.ns &&
-        (message->reply >= member->beats_since.ns || rtt_ns <= core->config.interval_ns))
+        (message->reply >= member->beats_since.ns || rtt_ns <= core->config.interval_ns)) {
         records_sample_rtt(member, rtt_ns, core->config.interval_ns);
+        sample_raw_rtt(core, member, member->answered);
+    }
 }
 
 /* May heartbeats omit an unchanged record? Every node must support that, even an unreachable one:

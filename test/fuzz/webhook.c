@@ -26,7 +26,7 @@ static void try_reply(const char *url, const char *body)
 static void try_payload(const char *url, const char *output)
 {
     static const struct conf conf;
-    struct bulletin bulletin = {.event = "down", .state = "standby"};
+    struct bulletin bulletin = {.first = {.event = "down", .state = "standby"}};
 
     ipc_text_set(bulletin.text, sizeof bulletin.text, output);
     const struct payload payload = payload_make(url, &conf, &bulletin);
@@ -46,8 +46,10 @@ static void try_ledger(const char *text)
     ledger_parse(text, &news);
     ledger_format(&news, again);
     for (now.now_ns = 1; now.now_ns < 3 * NS_PER_M; now.now_ns += NS_PER_M)
-        if (news_step(&news, &now, &bulletin))
+        if (news_step(&news, &now, &bulletin)) {
             MUST(bulletin.text[utf8_printable_length(bulletin.text)] == '\0');
+            bulletin_free(&bulletin);
+        }
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)

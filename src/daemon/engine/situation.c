@@ -55,6 +55,7 @@ static void explain_verdict(const struct engine *engine, uint8_t vip, struct ipc
     const uint8_t check = engine->verdict_checks[vip];
     char reason[TEXT_MAX];
 
+    subject->cause = (uint16_t)(engine->verdicts[vip].cause * (UINT8_MAX + 1U) + check);
     set_reason(subject, engine->verdict_reasons[vip]);
     if (check == VERDICT_NO_CHECK)
         return;

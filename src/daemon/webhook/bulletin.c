@@ -5,9 +5,10 @@
 #include "text/utf8.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
-#define NAMES_BYTES_MAX 300 /* further names in a sentence are only counted */
+#define NAMES_SHOWN_MAX 3 /* further names in a sentence are only counted */
 #define PREDICATE_MAX   (IPC_REASON_MAX + 3 * CONF_NAME_MAX + 64)
 #define TEST_EVENT      "test"
 
@@ -22,6 +23,7 @@ struct wording {
 
 static const struct wording wordings[ITEM_KIND_COUNT] = {
     [ITEM_DOWN] = {"down", "is", "are", "down%r"},
+    [ITEM_STILL_DOWN] = {"down", "is", "are", "still down%r"},
     [ITEM_SERVED] = {"served", "is", "are", "served again, by %h"},
     [ITEM_MAYBE_SERVED] = {"served", "is", "are", "probably served again, by %h%r"},
     [ITEM_MOVED] = {"holding", "is", "are", "now held by %h%r"},
@@ -33,15 +35,16 @@ static const struct wording wordings[ITEM_KIND_COUNT] = {
     [ITEM_NODE_REMOVED] = {"removed", "is", "are", "no longer in the cluster"},
     [ITEM_ISOLATED] = {"isolated", "hears", "hear",
                        "no other node, and cannot tell whether the VIPs are served"},
-    [ITEM_CONNECTED] = {"connected", "had", "had",
-                        "lost contact with the other nodes, and hears them again"},
+    [ITEM_CONNECTED] = {"connected", "hears", "hear", "the other nodes again"},
     [ITEM_SINGLE] = {"connected", "is", "are", "now the only node of its cluster"},
     [ITEM_FAULT] = {"fault", "is", "are", "in fault on %n%r"},
     [ITEM_FAULT_OVER] = {"standby", "is", "are", "no longer in fault on %n"},
     [ITEM_CHECK_FAILED] = {"health", "fails", "fail", "on %n%r"},
     [ITEM_CHECK_PASSES] = {"health", "works", "work", "again on %n"},
     [ITEM_CHECK_REMOVED] = {"removed", "no longer applies", "no longer apply", "to %n"},
-    [ITEM_UNPROTECTED] = {"unprotected", "is", "are", "served by %h, but unprotected%r"},
+    [ITEM_UNPROTECTED] = {"unprotected", "is", "are", "unprotected, but served by %h%r"},
+    [ITEM_STILL_UNPROTECTED] = {"unprotected", "is", "are",
+                                "still unprotected, but served by %h%r"},
     [ITEM_PROTECTED] = {"protected", "is", "are", "protected again, and served by %h"},
     [ITEM_AS_INTENDED] = {"served", "is", "are", "served by %h, as intended%r"},
     [ITEM_UNUSED] = {"unused", "is", "are", "no longer in use"},
@@ -132,7 +135,7 @@ static unsigned write_names(const struct draft *draft, const struct item *first,
     for (const struct item *item = first; item < draft->items + draft->count; item++) {
         if (!share_sentence(draft, first, item))
             continue;
-        if (strlen(ret) >= NAMES_BYTES_MAX) {
+        if (named == NAMES_SHOWN_MAX) {
             more++;
             continue;
         }
@@ -162,24 +165,36 @@ static void write_sentence(const struct draft *draft, const struct item *first)
     append(draft->text, BULLETIN_TEXT_MAX, sentence);
 }
 
-static void describe_vip(const struct ipc_subject *subject, struct bulletin *ret)
+/* A phone shows only the beginning, so what clients notice comes before its cause. */
+static void write_sentences(const struct draft *draft, bool of_vips)
+{
+    for (unsigned kind = 0; kind < ITEM_KIND_COUNT; kind++) {
+        for (const struct item *item = draft->items; item < draft->items + draft->count; item++)
+            if (item->kind == kind && (item->subject->kind == SUBJECT_VIP) == of_vips &&
+                starts_sentence(draft, item))
+                write_sentence(draft, item);
+    }
+}
+
+static void describe_vip(const struct ipc_situation *now, const struct ipc_subject *subject,
+                         struct fact *ret)
 {
     memcpy(ret->vip, subject->name, sizeof ret->vip);
     memcpy(ret->service, subject->service, sizeof ret->service);
     memcpy(ret->holder, subject->holder, sizeof ret->holder);
-    ret->state = strcmp(subject->holder, ret->node) == 0 ? "holding" : "standby";
+    ret->state = strcmp(subject->holder, now->self) == 0 ? "holding" : "standby";
 }
 
 /* As for the hook, a message about no VIP in particular describes one that is held. */
-static void describe_any_vip(const struct ipc_situation *now, struct bulletin *ret)
+static void describe_any_vip(const struct ipc_situation *now, struct fact *ret)
 {
     ret->state = "standby";
     for (unsigned i = 0; i < now->count && ret->holder[0] == '\0'; i++)
         if (now->subjects[i].kind == SUBJECT_VIP)
-            describe_vip(&now->subjects[i], ret);
+            describe_vip(now, &now->subjects[i], ret);
 }
 
-static void describe_item(const struct draft *draft, const struct item *item, struct bulletin *ret)
+static void describe_item(const struct draft *draft, const struct item *item, struct fact *ret)
 {
     const struct ipc_subject *subject = item->subject;
 
@@ -192,7 +207,7 @@ static void describe_item(const struct draft *draft, const struct item *item, st
         memcpy(ret->peer, subject->name, sizeof ret->peer);
         describe_any_vip(draft->now, ret);
     } else {
-        describe_vip(subject, ret);
+        describe_vip(draft->now, subject, ret);
         memcpy(ret->check, subject->check, sizeof ret->check);
     }
     if (item->kind == ITEM_FAULT)
@@ -201,35 +216,67 @@ static void describe_item(const struct draft *draft, const struct item *item, st
         ret->holder[0] = '\0'; /* the next moves get no message */
 }
 
+static void add_fact(const struct draft *draft, const struct item *item, struct bulletin *ret)
+{
+    if (ret->first.event == NULL)
+        describe_item(draft, item, &ret->first);
+    else if (ret->others != NULL)
+        describe_item(draft, item, &ret->others[ret->other_count++]);
+    /* A move has happened, whichever node was cut off. */
+    if (item->kind == ITEM_MOVED || item->kind == ITEM_FLAPPING)
+        ret->is_one_sided = false;
+}
+
 void bulletin_write(const struct ipc_situation *now, const struct item *items, size_t count,
                     struct bulletin *ret)
 {
     const struct draft draft = {now, items, count, ret->text};
 
-    *ret = (struct bulletin){.is_one_sided = now->is_alone != 0};
+    *ret = (struct bulletin){.is_one_sided = now->is_alone != 0,
+                             .others = count > 1 ? calloc(count - 1, sizeof *ret->others) : NULL};
     memcpy(ret->node, now->self, sizeof ret->node);
-    for (unsigned kind = 0; kind < ITEM_KIND_COUNT; kind++) {
-        for (const struct item *item = items; item < items + count; item++) {
-            if (item->kind != kind || !starts_sentence(&draft, item))
-                continue;
-            if (ret->event == NULL)
-                describe_item(&draft, item, ret);
-            write_sentence(&draft, item);
-        }
-    }
+    for (unsigned kind = 0; kind < ITEM_KIND_COUNT; kind++)
+        for (const struct item *item = items; item < items + count; item++)
+            if (item->kind == kind)
+                add_fact(&draft, item, ret);
+    write_sentences(&draft, true);
+    write_sentences(&draft, false);
     utf8_clean(ret->text); /* truncation may have split a character */
 }
 
 void bulletin_write_test(const struct ipc_situation *now, struct bulletin *ret)
 {
-    *ret = (struct bulletin){.event = TEST_EVENT,
-                             .reason = "requested by an operator",
+    *ret = (struct bulletin){.first = {.event = TEST_EVENT, .reason = "requested by an operator"},
                              .text = "this is a test message: requested by an operator"};
     memcpy(ret->node, now->self, sizeof ret->node);
-    describe_any_vip(now, ret);
+    describe_any_vip(now, &ret->first);
 }
 
 bool bulletin_is_test(const struct bulletin *bulletin)
 {
-    return strcmp(bulletin->event, TEST_EVENT) == 0;
+    return strcmp(bulletin->first.event, TEST_EVENT) == 0;
+}
+
+static void update_fact(struct fact *fact, const struct ipc_situation *now)
+{
+    const struct ipc_subject *vip = ipc_find_subject(now, SUBJECT_VIP, fact->vip);
+
+    if (strcmp(fact->event, "holding") == 0 && vip != NULL && strcmp(vip->holder, now->self) != 0)
+        fact->event = "held";
+}
+
+void bulletin_update(struct bulletin *bulletin, const struct ipc_situation *now)
+{
+    if (!bulletin->is_overdue)
+        return;
+    update_fact(&bulletin->first, now);
+    for (size_t i = 0; i < bulletin->other_count; i++)
+        update_fact(&bulletin->others[i], now);
+}
+
+void bulletin_free(struct bulletin *bulletin)
+{
+    free(bulletin->others);
+    bulletin->others = NULL;
+    bulletin->other_count = 0;
 }

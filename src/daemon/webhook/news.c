@@ -42,15 +42,6 @@ struct topic *news_topic(struct news *news, enum subject_kind kind, const char *
 
 /* --- what has happened --- */
 
-static const struct ipc_subject *find_subject(const struct topic *topic,
-                                              const struct ipc_situation *now)
-{
-    for (unsigned i = 0; i < now->count; i++)
-        if (is_about(&now->subjects[i], topic->subject.kind, topic->subject.name))
-            return &now->subjects[i];
-    return NULL;
-}
-
 /* An operator has removed the subject, which is news only if it ends an incident. */
 static void observe_removal(struct topic *topic, const struct ipc_situation *now)
 {
@@ -84,7 +75,8 @@ static void observe(struct news *news, const struct ipc_situation *now)
         (void)news_topic(news, (enum subject_kind)now->subjects[i].kind, now->subjects[i].name);
     for (unsigned i = 0; i < news->count; i++) {
         struct topic *topic = &news->topics[i];
-        const struct ipc_subject *subject = find_subject(topic, now);
+        const struct ipc_subject *subject =
+            ipc_find_subject(now, (enum subject_kind)topic->subject.kind, topic->subject.name);
 
         if (subject != NULL) {
             if (subject->kind == SUBJECT_NODE && subject->condition == CONDITION_FINE &&
@@ -143,6 +135,11 @@ static void add_story(struct items *items, enum story story, const struct topic 
     case STORY_STATE:
         add_item(items, state_item(topic), topic, topic->subject.reason);
         break;
+    case STORY_REMINDER:
+    case STORY_CAUSE:
+        add_item(items, topic->seen == CONDITION_DOWN ? ITEM_STILL_DOWN : ITEM_STILL_UNPROTECTED,
+                 topic, topic->subject.reason);
+        break;
     case STORY_END:
         add_item(items, end_item(topic), topic, topic->subject.reason);
         break;
@@ -169,6 +166,10 @@ static void note_told(struct topic *topic, const struct plan *plan, uint64_t now
         topic->gained_ns = 0;
         return;
     }
+    topic->told_cause = topic->subject.cause;
+    topic->causes = plan->story == STORY_CAUSE ? topic->causes + 1 : 0;
+    if (plan->story == STORY_CAUSE)
+        return; /* its author still ends the outage */
     if (plan->story == STORY_SUMMARY) {
         topic->is_flapping = false;
         topic->owes_summary = false;
@@ -185,7 +186,8 @@ static void note_told(struct topic *topic, const struct plan *plan, uint64_t now
 static void tell(struct topic *topic, const struct plan *plan, const struct ipc_situation *now,
                  struct items *items)
 {
-    if (now->is_alone != 0 && !topic->is_one_sided) {
+    if (now->is_alone != 0 && !topic->is_one_sided && plan->story != STORY_MOVE &&
+        plan->story != STORY_FLAPPING) {
         topic->is_one_sided = true;
         topic->told_before = topic->told;
     }
@@ -241,9 +243,13 @@ bool news_step(struct news *news, const struct ipc_situation *now, struct bullet
     if (!follow_others(news, now))
         return false;
     collect(news, now, &items);
-    if (items.count > 0)
-        bulletin_write(now, items.list, items.count, ret);
-    return items.count > 0;
+    if (items.count == 0)
+        return false;
+    bulletin_write(now, items.list, items.count, ret);
+    for (unsigned i = 0; i < news->count; i++)
+        if (news->topics[i].told_ns == now->now_ns && !ret->is_one_sided)
+            news->topics[i].is_one_sided = false;
+    return true;
 }
 
 /* --- what has become of the messages --- */
@@ -270,7 +276,6 @@ void news_withdraw(struct news *news, uint64_t now_ns)
             topic->told = topic->told_before;
             topic->said = topic->told_before;
             topic->is_one_sided = false;
-            topic->is_flapping = false;
             topic->is_owed = topic->is_owed || topic_is_vip(topic);
         }
         if (topic->subject.kind == SUBJECT_CONTACT) {

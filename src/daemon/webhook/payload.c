@@ -3,6 +3,7 @@
 
 #include "conf/url.h"
 
+#include <ctype.h>
 #include <jansson.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -16,6 +17,8 @@
 
 #define ZERO_WIDTH_SPACE        "\u200b"
 #define DISCORD_SUPPRESS_EMBEDS 4
+/* Gotify's app is silent below 4, and pops up from 8. */
+#define GOTIFY_OUTAGE_PRIORITY 8
 
 enum receiver {
     RECEIVER_OTHER,
@@ -71,12 +74,18 @@ static bool path_ends_with(const struct conf_url *url, const char *end)
            strncasecmp(url->path + url->path_length - length, end, length) == 0;
 }
 
-static bool has_parameter(const struct conf_url *url, const char *name)
+/* Returns the start of the parameter's value, or NULL. */
+static const char *find_parameter(const struct conf_url *url, const char *name)
 {
     for (const char *at = url->query; at != NULL && *at != '\0'; at = strchr(at + 1, '&'))
         if (strncmp(at + 1, name, strlen(name)) == 0 && at[1 + strlen(name)] == '=')
-            return true;
-    return false;
+            return at + 2 + strlen(name);
+    return NULL;
+}
+
+static bool has_parameter(const struct conf_url *url, const char *name)
+{
+    return find_parameter(url, name) != NULL;
 }
 
 static enum receiver find_receiver(const char *text)
@@ -127,8 +136,8 @@ static void write_line(const struct conf *conf, const struct bulletin *bulletin,
     tzset(); /* localtime_r() alone would not notice a new time zone */
     if (localtime_r(&seconds, &local) != NULL)
         (void)strftime(when, sizeof when, "%Y-%m-%d %H:%M:%S %Z", &local);
-    (void)snprintf(ret, LINE_MAX_BYTES, "%s (cluster %s): %s (%s)", bulletin->node, conf->cluster,
-                   bulletin->text, when);
+    (void)snprintf(ret, LINE_MAX_BYTES, "%s (from %s, cluster %s, %s)", bulletin->text,
+                   bulletin->node, conf->cluster, when);
 }
 
 /* Returns the time as `vipgossip events --json` has it. */
@@ -161,31 +170,55 @@ static const char *or_null(const char *text)
     return text[0] != '\0' ? text : NULL;
 }
 
-/* Returns an object with the keys of the hook's input, and the time. Takes over `text`. */
-static json_t *make_event(const struct conf *conf, const struct bulletin *bulletin, json_t *text)
-{
-    // clang-format off
-    return json_pack("{s:s, s:o, s:s?, s:o, s:s, s:s?, s:s, s:s, s:s, s:s?, s:s?, s:o, s:s*}",
-                     "event", bulletin->event,
-                     "time", make_time(bulletin->wall_ms),
-                     "vip", or_null(bulletin->vip),
-                     "addresses", make_addresses(conf, bulletin->vip),
-                     "state", bulletin->state,
-                     "holder", or_null(bulletin->holder),
-                     "reason", bulletin->reason,
-                     "node", bulletin->node,
-                     "cluster", conf->cluster,
-                     "check", or_null(bulletin->check),
-                     "peer", or_null(bulletin->peer),
-                     "text", text,
-                     "service", or_null(bulletin->service));
-    // clang-format on
-}
-
 static json_t *with_key(json_t *object, const char *key, json_t *value)
 {
     (void)json_object_set_new(object, key, value);
     return object;
+}
+
+static json_t *make_fact(const struct conf *conf, const struct fact *fact)
+{
+    // clang-format off
+    return json_pack("{s:s, s:s?, s:o, s:s, s:s?, s:s, s:s?, s:s?, s:s*}",
+                     "event", fact->event,
+                     "vip", or_null(fact->vip),
+                     "addresses", make_addresses(conf, fact->vip),
+                     "state", fact->state,
+                     "holder", or_null(fact->holder),
+                     "reason", fact->reason,
+                     "check", or_null(fact->check),
+                     "peer", or_null(fact->peer),
+                     "service", or_null(fact->service));
+    // clang-format on
+}
+
+/* Returns an object with the keys of the hook's input, the time and all facts. Takes over `text`.
+ */
+static json_t *make_event(const struct conf *conf, const struct bulletin *bulletin, json_t *text)
+{
+    json_t *event = make_fact(conf, &bulletin->first);
+    json_t *facts = json_pack("[o]", json_copy(event));
+
+    for (size_t i = 0; i < bulletin->other_count; i++)
+        (void)json_array_append_new(facts, make_fact(conf, &bulletin->others[i]));
+    (void)json_object_set_new(event, "time", make_time(bulletin->wall_ms));
+    (void)json_object_set_new(event, "node", json_string(bulletin->node));
+    (void)json_object_set_new(event, "cluster", json_string(conf->cluster));
+    return with_key(with_key(event, "text", text), "facts", facts);
+}
+
+/* Gotify ignores the URL's parameters beside JSON. Without a priority, that of the application
+ * applies, which is 0 unless someone has changed it. */
+static void set_priority(json_t *object, const char *text, const struct bulletin *bulletin)
+{
+    struct conf_url url;
+    const char *chosen =
+        conf_url_parse(text, &url) == NULL ? find_parameter(&url, "priority") : NULL;
+
+    if (chosen != NULL && isdigit((unsigned char)chosen[0]))
+        (void)json_object_set_new(object, "priority", json_integer(strtol(chosen, NULL, 10)));
+    else if (strcmp(bulletin->first.event, "down") == 0)
+        (void)json_object_set_new(object, "priority", json_integer(GOTIFY_OUTAGE_PRIORITY));
 }
 
 static json_t *make_object(enum receiver receiver, const struct conf *conf,
@@ -224,6 +257,9 @@ struct payload payload_make(const char *url, const struct conf *conf,
     if (receiver == RECEIVER_NTFY)
         return (struct payload){plain_headers, strdup(line)};
     json_t *object = make_object(receiver, conf, bulletin, line);
+
+    if (receiver == RECEIVER_GOTIFY)
+        set_priority(object, url, bulletin);
     char *body = json_dumps(object, JSON_COMPACT);
 
     json_decref(object);

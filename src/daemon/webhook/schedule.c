@@ -18,8 +18,11 @@
 /* A node that keeps restarting extends its warm-up only up to the limit. */
 #define WARM_UP_NS     (IPC_WARM_UP_MS * NS_PER_MS)
 #define WARM_UP_MAX_NS (20 * NS_PER_S)
-/* A second node repeats an outage this long, as the first may have no working webhook. */
+/* A second node repeats a VIP's incident this long, as the first may not reach the receiver. */
 #define REMINDER_NS (2 * NS_PER_M)
+/* A new cause of an outage is told after this long. The time doubles, as causes may alternate. */
+#define CAUSE_NS            (5 * NS_PER_S)
+#define CAUSE_DOUBLINGS_MAX 7
 /* An outage this long is told in spite of flapping, and so is any other state after a while. */
 #define LONG_STATE_NS  (3 * NS_PER_M)
 #define LONG_OUTAGE_NS (10 * NS_PER_S)
@@ -28,6 +31,11 @@
 #define SKEW_NS (500 * NS_PER_MS)
 
 static const struct plan nothing = {STORY_NONE, UINT64_MAX, ""};
+
+static struct plan earlier(struct plan a, struct plan b)
+{
+    return b.due_ns < a.due_ns ? b : a;
+}
 
 static uint64_t skew_ns(const char *speaker, const struct ipc_situation *now)
 {
@@ -93,11 +101,21 @@ static struct plan plan_reminder(const struct news *news, const struct topic *to
 {
     const bool is_author = strcmp(topic->author, now->self) == 0;
 
-    if (is_author && topic->told_ns < news->started_ns && now->is_last == 0)
-        return (struct plan){STORY_STATE, onset_ns(news, topic, now), now->self};
+    if (is_author && topic->told == CONDITION_DOWN && topic->told_ns < news->started_ns &&
+        now->is_last == 0)
+        return (struct plan){STORY_REMINDER, onset_ns(news, topic, now), now->self};
     if (!is_author && strcmp(reporter_other_than(topic->author, now), now->self) == 0)
-        return (struct plan){STORY_STATE, topic->seen_ns + REMINDER_NS, now->self};
+        return (struct plan){STORY_REMINDER, topic->seen_ns + REMINDER_NS, now->self};
     return nothing;
+}
+
+static struct plan plan_cause(const struct topic *topic, const struct ipc_situation *now)
+{
+    const uint64_t delay_ns = CAUSE_NS << span_min(topic->causes, CAUSE_DOUBLINGS_MAX);
+
+    if (topic->told_cause == 0 || topic->told_cause == topic->subject.cause)
+        return nothing;
+    return (struct plan){STORY_CAUSE, topic->cause_ns + delay_ns, reporter_of(topic, now)};
 }
 
 static struct plan plan_condition(const struct news *news, const struct topic *topic,
@@ -108,7 +126,11 @@ static struct plan plan_condition(const struct news *news, const struct topic *t
 
     if (topic->seen != topic->told)
         return is_end ? plan_end(news, topic, now) : plan_onset(news, topic, now);
-    return topic->told == CONDITION_DOWN ? plan_reminder(news, topic, now) : nothing;
+    if (topic->told == CONDITION_DOWN)
+        return earlier(plan_reminder(news, topic, now), plan_cause(topic, now));
+    if (topic->told == CONDITION_IMPAIRED && topic_is_vip(topic))
+        return plan_reminder(news, topic, now);
+    return nothing;
 }
 
 /* The end of an outage names the holder, so it needs no message about the move. */
@@ -191,11 +213,6 @@ static bool has_recovered_alone(const struct topic *topic, const struct ipc_situ
         if (now->subjects[i].kind == SUBJECT_CONTACT)
             return now->subjects[i].condition == CONDITION_IMPAIRED;
     return false;
-}
-
-static struct plan earlier(struct plan a, struct plan b)
-{
-    return b.due_ns < a.due_ns ? b : a;
 }
 
 struct plan schedule_next(const struct news *news, const struct topic *topic,

@@ -8,6 +8,8 @@ enum story {
     STORY_NONE,
     STORY_ONSET,    /* an incident has begun, or has become worse */
     STORY_END,      /* it is over */
+    STORY_REMINDER, /* it goes on */
+    STORY_CAUSE,    /* an outage goes on, for another reason */
     STORY_MOVE,     /* a VIP has come to this node */
     STORY_STATE,    /* the present state, whatever has been told */
     STORY_FLAPPING, /* changes are no longer told one by one */

@@ -11,6 +11,7 @@
 
 static void remove_at(struct spool *spool, unsigned index)
 {
+    bulletin_free(&spool->entries[index].bulletin);
     spool->count--;
     memmove(&spool->entries[index], &spool->entries[index + 1],
             (spool->count - index) * sizeof spool->entries[0]);
@@ -81,4 +82,10 @@ bool spool_remove(struct spool *spool, bool (*matches)(const struct bulletin *bu
         if (matches(&spool->entries[i - 1].bulletin))
             remove_at(spool, i - 1);
     return spool->count < before;
+}
+
+void spool_clear(struct spool *spool)
+{
+    while (spool->count > 0)
+        remove_at(spool, spool->count - 1);
 }

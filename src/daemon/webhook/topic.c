@@ -60,6 +60,8 @@ void topic_observe(struct topic *topic, const struct ipc_subject *subject,
                      strcmp(subject->holder, now->self) == 0 ? subject->moves.reason : "");
     if (subject->incidents.is_flapping != 0)
         topic->flapped_ns = now->now_ns;
+    if (subject->cause != topic->subject.cause)
+        topic->cause_ns = now->now_ns;
     if (topic->has_counters)
         observe_moves(topic, &subject->moves, now);
     if (strcmp(subject->holder, topic->subject.holder) != 0) {

@@ -150,6 +150,7 @@ static void on_reply(struct webhook *webhook, const struct reply *reply)
 static void deliver(struct webhook *webhook)
 {
     if (webhook->post.easy == NULL && clock_now_ns() >= spool_due_ns(&webhook->spool)) {
+        bulletin_update(&webhook->spool.entries[0].bulletin, &webhook->situation);
         const struct payload payload =
             payload_make(webhook->url, &webhook->setup.conf, &webhook->spool.entries[0].bulletin);
 
@@ -198,13 +199,18 @@ static bool is_one_sided(const struct bulletin *bulletin)
     return bulletin->is_one_sided;
 }
 
-/* A peer was running while this node reached neither it nor the receiver. So this node was the one
- * that was cut off, and what it wrote meanwhile blames the wrong nodes. */
+/* A peer was running while this node reached neither it nor the receiver. So this node may have
+ * been the one that was cut off, and what it wrote about the others may be wrong. */
 static void on_reunion(struct webhook *webhook)
 {
-    if (!webhook->was_reached && discard(webhook, is_one_sided))
-        news_withdraw(&webhook->news, webhook->situation.now_ns);
     spool_hurry(&webhook->spool);
+    if (webhook->was_reached)
+        return;
+    if (discard(webhook, is_one_sided))
+        news_withdraw(&webhook->news, webhook->situation.now_ns);
+    post_cancel(&webhook->post);
+    for (unsigned i = 0; i < webhook->spool.count; i++)
+        webhook->spool.entries[i].bulletin.is_overdue = true;
 }
 
 static void on_situation(struct webhook *webhook)
@@ -301,6 +307,7 @@ static void run(struct webhook *webhook)
     }
     if (webhook->spool.count > 0)
         log_warning("webhook: undelivered messages at exit: %u", webhook->spool.count);
+    spool_clear(&webhook->spool);
 }
 
 int webhook_run(void)

@@ -466,6 +466,15 @@ void ipc_text_set(char *ret, size_t size, const char *text)
     memset(ret + length, 0, size - length);
 }
 
+const struct ipc_subject *ipc_find_subject(const struct ipc_situation *situation,
+                                           enum subject_kind kind, const char *name)
+{
+    for (unsigned i = 0; i < situation->count; i++)
+        if (situation->subjects[i].kind == kind && strcmp(situation->subjects[i].name, name) == 0)
+            return &situation->subjects[i];
+    return NULL;
+}
+
 static const char *const event_names[] = {
     [IPC_EVENT_HOLDING] = "holding",     [IPC_EVENT_STANDBY] = "standby",
     [IPC_EVENT_FAULT] = "fault",         [IPC_EVENT_CONFLICT] = "conflict",

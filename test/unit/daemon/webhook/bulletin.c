@@ -18,6 +18,7 @@ static struct bulletin bulletin;
 static int set_up(void **state)
 {
     (void)state;
+    bulletin_free(&bulletin);
     for (unsigned i = 0; i < VIPS_MAX; i++) {
         now.subjects[i] = (struct ipc_subject){.holder = "n1", .service = "shop"};
         (void)snprintf(now.subjects[i].name, sizeof now.subjects[i].name, "v%u", i);
@@ -35,15 +36,18 @@ static void test_an_outage_comes_first_and_equal_moves_share_a_sentence(void **s
     assert_string_equal(bulletin.text,
                         "VIP v1 (service shop) is down: 100%h; VIPs v0 (service shop), "
                         "v2 (service shop) are now held by n1: 100%h");
-    assert_string_equal(bulletin.event, "down");
-    assert_string_equal(bulletin.vip, "v1");
+    assert_string_equal(bulletin.first.event, "down");
+    assert_string_equal(bulletin.first.vip, "v1");
+    assert_int_equal(bulletin.other_count, 2);
+    assert_string_equal(bulletin.others[1].event, "holding");
+    assert_string_equal(bulletin.others[1].vip, "v2");
 }
 
 static void test_many_names_leave_room_for_the_cause(void **state)
 {
     (void)state;
     bulletin_write(&now, items, VIPS_MAX, &bulletin);
-    assert_non_null(strstr(bulletin.text, " and 16 more are now held by n1: 100%h"));
+    assert_non_null(strstr(bulletin.text, " and 29 more are now held by n1: 100%h"));
 }
 
 static void test_a_text_that_is_too_long_stays_valid(void **state)
@@ -58,12 +62,28 @@ static void test_a_text_that_is_too_long_stays_valid(void **state)
     assert_string_equal(bulletin.text + strlen(bulletin.text) - 3, "...");
 }
 
+static void test_a_move_is_never_withdrawn_but_renamed_if_it_is_outdated(void **state)
+{
+    (void)state;
+    now.is_alone = 1;
+    now.count = 2;
+    bulletin_write(&now, items, 2, &bulletin);
+    assert_false(bulletin.is_one_sided);
+    now.subjects[1].holder[1] = '2';
+    bulletin.is_overdue = true;
+    bulletin_update(&bulletin, &now);
+    assert_string_equal(bulletin.first.event, "holding");
+    assert_string_equal(bulletin.others[0].event, "held");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup(test_an_outage_comes_first_and_equal_moves_share_a_sentence, set_up),
         cmocka_unit_test_setup(test_many_names_leave_room_for_the_cause, set_up),
         cmocka_unit_test_setup(test_a_text_that_is_too_long_stays_valid, set_up),
+        cmocka_unit_test_setup(test_a_move_is_never_withdrawn_but_renamed_if_it_is_outdated,
+                               set_up),
     };
 
     return cmocka_run_group_tests_name("webhook_bulletin", tests, NULL, NULL);

@@ -99,7 +99,10 @@ static void step_node(unsigned self)
     const size_t used = strlen(world.chat);
     struct bulletin bulletin;
 
-    if (!news_step(&node->news, situation_of(self), &bulletin) || node->cannot_deliver)
+    if (!news_step(&node->news, situation_of(self), &bulletin))
+        return;
+    bulletin_free(&bulletin);
+    if (node->cannot_deliver)
         return;
     (void)snprintf(world.chat + used, sizeof world.chat - used, "%s: %s\n", bulletin.node,
                    bulletin.text);
@@ -191,7 +194,7 @@ static void test_a_second_node_repeats_a_long_outage_once(void **state)
     (void)state;
     world.nodes[N1].cannot_deliver = true;
     set_web(NOBODY, CONDITION_DOWN);
-    EXPECT(900, "n2: VIP web is down\n");
+    EXPECT(900, "n2: VIP web is still down\n");
     set_web(N1, CONDITION_FINE);
     EXPECT(60, "n2: VIP web is served again, by n1\n");
 }
@@ -214,7 +217,7 @@ static void test_an_outage_that_outlasts_a_restart_is_told_again_and_ended(void 
     for (unsigned node = 0; node < NODES; node++)
         restart(node);
     EXPECT(9, "");
-    EXPECT(60, "n1: VIP web is down\n");
+    EXPECT(60, "n1: VIP web is still down\n");
     set_web(N2, CONDITION_FINE);
     EXPECT(60, "n1: VIP web is served again, by n2\n");
 }
@@ -235,12 +238,12 @@ static void test_a_lost_standby_and_the_lost_protection_share_a_message(void **s
     world.nodes[N2].is_up = world.nodes[N3].is_up = false;
     pass_ms(2000);
     set_web(N1, CONDITION_IMPAIRED);
-    EXPECT(60, "n1: nodes n2, n3 are lost; VIP web is served by n1, but unprotected\n");
+    EXPECT(60, "n1: VIP web is unprotected, but served by n1; nodes n2, n3 are lost\n");
     restart(N2);
     restart(N3);
     pass_ms(3000);
     set_web(N1, CONDITION_FINE);
-    EXPECT(60, "n1: nodes n2, n3 are back; VIP web is protected again, and served by n1\n");
+    EXPECT(60, "n1: VIP web is protected again, and served by n1; nodes n2, n3 are back\n");
 }
 
 static void test_restarts_are_no_news_even_if_checks_are_slow_to_pass(void **state)
@@ -361,7 +364,28 @@ static void cut_off_n3(unsigned ms)
     world.nodes[N3].cannot_deliver = false;
     world.nodes[N1].is_up = world.nodes[N2].is_up = true;
     world.web = (struct ipc_subject){.name = "web", .holder = "n1"};
-    news_withdraw(&world.nodes[N3].news, world.now_ns);
+}
+
+static void test_a_second_node_repeats_the_loss_of_a_standby_once(void **state)
+{
+    (void)state;
+    world.nodes[N1].cannot_deliver = true;
+    set_web(N1, CONDITION_IMPAIRED);
+    EXPECT(900, "n2: VIP web is still unprotected, but served by n1\n");
+}
+
+static void test_an_outage_is_told_again_when_its_cause_changes_for_good(void **state)
+{
+    (void)state;
+    world.web.cause = 1;
+    set_web(N1, CONDITION_DOWN);
+    EXPECT(9, "n1: VIP web is down\n");
+    world.web.cause = 2;
+    EXPECT(2, "");
+    world.web.cause = 3;
+    EXPECT(60, "n1: VIP web is still down\n");
+    set_web(N1, CONDITION_FINE);
+    EXPECT(600, "n1: VIP web is served again, by n1\n");
 }
 
 static void test_a_port_that_flaps_is_summarized(void **state)
@@ -370,12 +394,13 @@ static void test_a_port_that_flaps_is_summarized(void **state)
     for (unsigned round = 0; round < 9; round++) {
         if (round == 3)
             world.chat[0] = '\0';
+        flapping_add(&world.nodes[N3].web, (struct failures){.holders = 1},
+                     (struct mono){world.now_ns});
         cut_off_n3(6000);
+        news_confirm(&world.nodes[N3].news);
         pass_ms(6000);
     }
-    EXPECT(60,
-           "n3: node n3 has stopped flapping, after 9 failures; node n3 had lost contact with the "
-           "other nodes, and hears them again; VIP web is served by n1\n");
+    EXPECT(60, "n3: VIP web has stopped flapping, after 9 failures; VIP web is served by n1\n");
 }
 
 static void test_a_check_that_flaps_on_a_standby_is_summarized(void **state)
@@ -396,8 +421,8 @@ static void test_a_node_that_was_cut_off_blames_nobody(void **state)
 {
     (void)state;
     cut_off_n3(30000);
-    EXPECT(60, "n3: node n3 had lost contact with the other nodes, and hears them again; "
-               "VIP web is served by n1\n");
+    news_withdraw(&world.nodes[N3].news, world.now_ns);
+    EXPECT(60, "n3: VIP web is served by n1; node n3 hears the other nodes again\n");
 }
 
 static void test_an_unknown_verdict_neither_begins_nor_ends_an_outage(void **state)
@@ -431,7 +456,7 @@ static void test_nothing_is_left_to_a_node_without_a_webhook(void **state)
     EXPECT(2, "n3: VIP web is served again, by n1\n");
     world.nodes[N2].is_up = false;
     set_web(N1, CONDITION_IMPAIRED);
-    EXPECT(60, "n3: node n2 is lost; VIP web is served by n1, but unprotected\n");
+    EXPECT(60, "n3: VIP web is unprotected, but served by n1; node n2 is lost\n");
 }
 
 static void test_a_holder_that_hears_nobody_ends_its_outage(void **state)
@@ -452,7 +477,7 @@ static void test_the_drain_of_a_failed_standby_is_not_called_a_recovery(void **s
 {
     (void)state;
     set_web(N1, CONDITION_IMPAIRED);
-    EXPECT(60, "n1: VIP web is served by n1, but unprotected\n");
+    EXPECT(60, "n1: VIP web is unprotected, but served by n1\n");
     world.web.is_intended = 1;
     ipc_text_set(world.web.reason, sizeof world.web.reason, "n2 is drained");
     EXPECT(60, "n1: VIP web is served by n1, as intended: n2 is drained\n");
@@ -487,14 +512,14 @@ static void try_history(uint32_t seed)
     uint32_t random = seed;
 
     (void)set_up(NULL);
-    world.last_about_web = (struct bulletin){.holder = "n1"};
+    world.last_about_web = (struct bulletin){.first.holder = "n1"};
     for (unsigned count = 1 + draw(&random, 12); count > 0; count--)
         change_at_random(&random);
     pass_ms(200000);
     const bool is_down = world.web.condition == CONDITION_DOWN;
 
-    if ((strstr(last->text, "is down") != NULL) != is_down ||
-        (!is_down && strcmp(last->holder, world.web.holder) != 0) ||
+    if ((strstr(last->text, " down") != NULL) != is_down ||
+        (!is_down && strcmp(last->first.holder, world.web.holder) != 0) ||
         (strstr(last->text, "unprotected") != NULL && world.web.condition == CONDITION_FINE))
         fail_msg("seed %u: condition %d on %s after\n%s", seed, world.web.condition,
                  world.web.holder, world.chat);
@@ -530,6 +555,9 @@ int main(void)
         cmocka_unit_test_setup(test_a_late_message_is_followed_by_the_present_state, set_up),
         cmocka_unit_test_setup(test_what_was_undelivered_at_a_restart_is_told_afterwards, set_up),
         cmocka_unit_test_setup(test_a_port_that_flaps_is_summarized, set_up),
+        cmocka_unit_test_setup(test_a_second_node_repeats_the_loss_of_a_standby_once, set_up),
+        cmocka_unit_test_setup(test_an_outage_is_told_again_when_its_cause_changes_for_good,
+                               set_up),
         cmocka_unit_test_setup(test_a_check_that_flaps_on_a_standby_is_summarized, set_up),
         cmocka_unit_test_setup(test_a_node_that_was_cut_off_blames_nobody, set_up),
         cmocka_unit_test_setup(test_an_unknown_verdict_neither_begins_nor_ends_an_outage, set_up),

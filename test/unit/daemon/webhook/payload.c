@@ -10,13 +10,15 @@
 
 #include <cmocka.h>
 
-#define LINE(text) "n1 (cluster c): " text " (1970-01-02 00:00:00 UTC)"
+#define LINE(text) text " (from n1, cluster c, 1970-01-02 00:00:00 UTC)"
 #define MARKUP     "<!all> @x [a](b) *&"
 #define DEFUSED    "\u2039!all\u203a @\u200bx [a]\u200b(b) \u2217&"
 
 static const struct conf conf = {.cluster = "c"};
-static const struct bulletin outage = {
-    .event = "down", .state = "standby", .wall_ms = 86400007, .node = "n1", .text = MARKUP};
+static const struct bulletin outage = {.first = {.event = "down", .state = "standby"},
+                                       .wall_ms = 86400007,
+                                       .node = "n1",
+                                       .text = MARKUP};
 
 static int set_up(void **state)
 {
@@ -33,8 +35,11 @@ static void test_each_service_gets_text_that_stays_text(void **state)
     } cases[] = {
         {"https://ntfy.example/topic", LINE(MARKUP)},
         {"https://push.example/message?token=A", "\"message\":\"" LINE(MARKUP) "\""},
-        {"https://hooks.slack.com/services/T/B/x",
-         LINE("&lt;!all&gt; @x [a](b) *&amp;") "\",\"mrkdwn\":false"},
+        {"https://hooks.slack.com/services/T/B/x", LINE("&lt;!all&gt; @x [a](b) *&amp;")},
+        {"https://hooks.slack.com/services/T/B/x", "\"mrkdwn\":false"},
+        {"https://push.example/message?token=A", "\"priority\":8}"},
+        {"https://push.example/message?priority=0&token=A", "\"priority\":0}"},
+        {"https://program.example/", "\"facts\":[{\"event\":\"down\","},
         {"https://discord.com/api/webhooks/1/x",
          "{\"content\":\"" LINE("\\\\<!all\\\\> @x \\\\[a\\\\](b) \\\\*&")},
         {"https://discord.com/api/webhooks/1/x", "\"allowed_mentions\":{\"parse\":[]}"},
@@ -43,8 +48,7 @@ static void test_each_service_gets_text_that_stays_text(void **state)
         {"https://api.telegram.org/bot1:x/sendMessage?chat_id=2",
          "{\"text\":\"" LINE("<!all> @\u200bx [a](b) *&")},
         {"https://ntfy:word@chat.example/to-ntfy", "\"text\":\"" LINE(DEFUSED)},
-        {"https://ntfy.example/a?x=1&tpl=own",
-         "{\"event\":\"down\",\"time\":\"1970-01-02T00:00:00.007Z\""},
+        {"https://ntfy.example/a?x=1&tpl=own", "\"time\":\"1970-01-02T00:00:00.007Z\""},
     };
 
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {

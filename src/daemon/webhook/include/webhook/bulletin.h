@@ -7,9 +7,10 @@
 /* With its frame and escapes, this stays below Discord's limit of 2,000 characters. */
 #define BULLETIN_TEXT_MAX 800
 
-/* In the order in which a message has them. */
+/* In the order of a message's facts. Programs rely on it, as the first fact names the event. */
 enum item_kind {
     ITEM_DOWN,
+    ITEM_STILL_DOWN,
     ITEM_SERVED,       /* the end of an outage */
     ITEM_MAYBE_SERVED, /* the same, as far as a holder that hears nobody can tell */
     ITEM_MOVED,
@@ -27,6 +28,7 @@ enum item_kind {
     ITEM_CHECK_PASSES,
     ITEM_CHECK_REMOVED,
     ITEM_UNPROTECTED,
+    ITEM_STILL_UNPROTECTED,
     ITEM_PROTECTED,
     ITEM_AS_INTENDED, /* still without a standby, but no longer through a failure */
     ITEM_UNUSED,
@@ -41,21 +43,28 @@ struct item {
     const char *reason; /* may be empty */
 };
 
-/* A message. The fields for programs describe its first item, and are empty if they do not apply.
- */
-struct bulletin {
+/* An item as data for programs. A text is empty if it does not apply. */
+struct fact {
     const char *event;
     const char *state;
-    int64_t wall_ms;   /* set by the caller */
-    bool is_one_sided; /* written while this node heard no other */
-    char node[CONF_NAME_MAX + 1];
     char vip[CONF_NAME_MAX + 1];
     char service[CONF_NAME_MAX + 1];
     char holder[CONF_NAME_MAX + 1];
     char check[CONF_NAME_MAX + 1];
     char peer[CONF_NAME_MAX + 1];
     char reason[IPC_REASON_MAX];
+};
+
+/* A message. Release it with bulletin_free(). */
+struct bulletin {
+    int64_t wall_ms;   /* set by the caller */
+    bool is_one_sided; /* may blame the wrong nodes, as this one heard no other */
+    bool is_overdue;   /* it waited while this node was cut off from a running peer */
+    char node[CONF_NAME_MAX + 1];
     char text[BULLETIN_TEXT_MAX];
+    struct fact first;
+    struct fact *others; /* NULL if there are none, or if memory ran out */
+    size_t other_count;
 };
 
 /* Writes the message for at least one item. Items that differ only in their name share a sentence.
@@ -64,3 +73,9 @@ void bulletin_write(const struct ipc_situation *now, const struct item *items, s
                     struct bulletin *ret);
 void bulletin_write_test(const struct ipc_situation *now, struct bulletin *ret);
 bool bulletin_is_test(const struct bulletin *bulletin);
+
+/* Renames an overdue `holding` to `held` if the VIP is elsewhere by now. A program that follows the
+ * sender of `holding` would otherwise end up with the wrong node. */
+void bulletin_update(struct bulletin *bulletin, const struct ipc_situation *now);
+
+void bulletin_free(struct bulletin *bulletin);

@@ -32,7 +32,7 @@ bool news_step(struct news *news, const struct ipc_situation *now, struct bullet
  * nodes, so whatever it said that is no longer true will be corrected. */
 void news_confirm(struct news *news);
 
-/* Records that the one-sided messages were discarded, because it was this node that was cut off. */
+/* Records that the one-sided messages were discarded, because this node may have been cut off. */
 void news_withdraw(struct news *news, uint64_t now_ns);
 
 /* Records that a message was lost, so the state of all that it may have been about is told again.

@@ -23,7 +23,7 @@ struct spool {
     } entries[SPOOL_MAX];
 };
 
-/* Appends a message. A full spool drops its second, because the first may be on its way. */
+/* Takes over a message. A full spool drops its second, because the first may be on its way. */
 void spool_add(struct spool *spool, const struct bulletin *bulletin, uint64_t now_ns);
 
 /* Returns when to send the first message, or UINT64_MAX if there is none. */
@@ -41,3 +41,5 @@ void spool_change_receiver(struct spool *spool);
 
 /* Removes the messages that match. Returns true if there were any. */
 bool spool_remove(struct spool *spool, bool (*matches)(const struct bulletin *bulletin));
+
+void spool_clear(struct spool *spool);

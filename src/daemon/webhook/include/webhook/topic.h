@@ -12,6 +12,7 @@ struct topic {
     enum condition seen;
     uint64_t seen_ns;    /* since when */
     uint64_t changed_ns; /* the last change of condition or holder */
+    uint64_t cause_ns;   /* the last change of `subject.cause` */
     uint64_t flapped_ns; /* when the engine last called it flapping */
     uint64_t gained_ns;  /* when the VIP came to this node, if that is untold; otherwise 0 */
     bool was_used;       /* it has had a holder in this run */
@@ -23,6 +24,8 @@ struct topic {
     /* What any node has told, as far as this one can infer. */
     enum condition told;
     uint64_t told_ns;
+    uint16_t told_cause;            /* 0: unknown */
+    unsigned causes;                /* further causes of this outage that have been told */
     char author[CONF_NAME_MAX + 1]; /* empty once that node has been absent */
     bool is_flapping;
 

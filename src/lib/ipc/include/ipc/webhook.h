@@ -67,6 +67,7 @@ struct ipc_incidents {
 struct ipc_subject {
     uint8_t kind;        /* enum subject_kind */
     uint8_t condition;   /* enum condition */
+    uint16_t cause;      /* of an outage: never 0, and changes when the cause does */
     uint8_t is_intended; /* 1: a VIP is unprotected on purpose */
     uint8_t is_muted;    /* 1: the condition is no news, or a VIP's verdict already tells of it */
     uint8_t is_unreachable; /* 1: the holder has lost the network, and may not reach the receiver */
@@ -95,6 +96,10 @@ struct ipc_situation {
     char self[CONF_NAME_MAX + 1];
     struct ipc_subject subjects[IPC_SUBJECTS_MAX];
 };
+
+/* Returns NULL if the subject is not listed. */
+const struct ipc_subject *ipc_find_subject(const struct ipc_situation *situation,
+                                           enum subject_kind kind, const char *name);
 
 #define IPC_OUTCOME_TEXT_MAX 128
 #define IPC_REPLY_MAX        400

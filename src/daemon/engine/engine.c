@@ -289,6 +289,9 @@ static void on_second(struct engine *engine)
     evidence_excuse_stalls(&engine->evidence, &engine->conf, engine->core);
     evidence_sample(&engine->evidence, &engine->wire, engine->core, clock_now());
     if (engine->running) {
+        if (recall_has_crash(&engine->state.recall))
+            report_daemon(engine, REASON_ENDED,
+                          "the previous run ended uncleanly, as in a power cut or a crash");
         review(engine);
         redundancy_sample(&engine->redundancy, &engine->conf, &engine->members.discovery,
                           clock_now());

@@ -443,7 +443,8 @@ void report_tenant(struct engine *engine, uint8_t vip, const struct ipc_tenant *
 
 void report_forgotten(struct engine *engine, const char *node, const char *why);
 
-/* Reports the daemon's start (REASON_STARTED) or shutdown (REASON_LEFT). */
+/* Reports the daemon's start (REASON_STARTED) or shutdown (REASON_LEFT), or the unclean end of its
+ * previous run (REASON_ENDED). */
 void report_daemon(struct engine *engine, enum reason reason, const char *text);
 
 /* Reports a drain or undrain by user `uid`. `vip` is NULL for the whole node. */

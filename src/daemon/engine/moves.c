@@ -103,6 +103,8 @@ static void note_gain(struct engine *engine, const struct change *change, const 
 
     if (move->was_held || change->node != NODE_NONE)
         move->gains++;
+    else if (move->kind == MOVE_NONE)
+        move->was_first = true;
     if (cause->reason == REASON_HOLDER_DEAD && change->node != NODE_NONE &&
         !isolation_hears_a_peer(engine))
         (void)snprintf(move->reason, sizeof move->reason, "%s no longer hears %s",

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "engine/recall.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #include "common/cursor.h"
@@ -37,10 +38,38 @@ static void read_holder(struct recall *recall, struct cursor event)
 
     if (vip < 0 || text[0] == '\0')
         return;
+    recall->in_use |= UINT32_C(1) << vip;
     if (strcmp(find_field(event, "from", text), self) == 0 || recall->held[vip] == UINT32_MAX)
         recall->held[vip] = recall->count; /* a reload that removes a VIP records no move */
     if (strcmp(find_field(event, "to", text), self) == 0)
         recall->held[vip] = UINT32_MAX; /* until the run ended */
+}
+
+static void read_verdict(struct recall *recall, struct cursor event)
+{
+    char text[FIELD_MAX];
+    char time[FIELD_MAX];
+    const int vip = conf_vip_index(recall->conf, find_field(event, "vip", text));
+
+    if (vip < 0 || text[0] == '\0')
+        return;
+    if (strcmp(find_field(event, "to", text), "unused") == 0)
+        recall->in_use &= ~(UINT32_C(1) << vip);
+    if (strcmp(text, "down") == 0)
+        (void)snprintf(recall->outages[vip], RECALL_OUTAGE_TEXT, "down since %.19sZ: %.190s",
+                       find_field(event, "time", time), find_field(event, "reason", text));
+    else
+        recall->outages[vip][0] = '\0';
+    recall->was_running = true; /* the start itself may have been overwritten */
+}
+
+static void read_daemon(struct recall *recall, struct cursor event)
+{
+    char text[FIELD_MAX];
+
+    recall->was_running = strcmp(find_field(event, "to", text), "stopped") != 0;
+    for (unsigned vip = 0; vip < VIPS_MAX && strcmp(text, "started") == 0; vip++)
+        recall->held[vip] = recall->held[vip] == UINT32_MAX ? recall->count : recall->held[vip];
 }
 
 void recall_read(struct recall *recall, const char *event, size_t length)
@@ -52,9 +81,19 @@ void recall_read(struct recall *recall, const char *event, size_t length)
     recall->unsent = conf_vips(recall->conf);
     if (strcmp(find_field(cursor, "kind", text), "holder") == 0)
         read_holder(recall, cursor);
-    else if (strcmp(text, "daemon") == 0 && strcmp(find_field(cursor, "to", text), "started") == 0)
-        for (unsigned vip = 0; vip < VIPS_MAX; vip++)
-            recall->held[vip] = recall->held[vip] == UINT32_MAX ? recall->count : recall->held[vip];
+    else if (strcmp(text, "verdict") == 0)
+        read_verdict(recall, cursor);
+    else if (strcmp(text, "daemon") == 0)
+        read_daemon(recall, cursor);
+}
+
+bool recall_has_crash(struct recall *recall)
+{
+    const bool has_crash = recall->was_running && recall->reported == recall->count;
+
+    if (recall->reported != UINT32_MAX)
+        recall->reported = has_crash ? UINT32_MAX : recall->count;
+    return has_crash;
 }
 
 bool recall_next(struct recall *recall, struct event *ret)

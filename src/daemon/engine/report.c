@@ -169,9 +169,11 @@ void report_verdict(struct engine *engine, uint8_t vip, enum verdict from)
 
 void report_daemon(struct engine *engine, enum reason reason, const char *text)
 {
+    static const char *const states[] = {
+        [REASON_STARTED] = "started", [REASON_LEFT] = "stopped", [REASON_ENDED] = "recovered"};
     const struct events_fields fields = {.kind = "daemon",
                                          .node = engine->conf.nodes[engine->core_config.self].name,
-                                         .to = reason == REASON_STARTED ? "started" : "stopped",
+                                         .to = states[reason],
                                          .reason = text,
                                          .reason_code = reason_code(reason)};
 

@@ -69,11 +69,15 @@ static void explain_verdict(const struct engine *engine, uint8_t vip, struct ipc
     set_reason(subject, reason);
 }
 
+/* The first holder is news if an earlier run knew the VIP, as its messages may name another. */
 static void describe_moves(const struct engine *engine, uint8_t vip, struct ipc_moves *ret)
 {
     const struct move *move = &engine->moves[vip];
+    const struct recall *recall = &engine->state.recall;
+    const bool has_resumed = move->was_first && (recall->in_use >> vip & 1) != 0;
 
-    ret->gains = move->gains;
+    ret->gains = (uint8_t)(move->gains + (has_resumed ? 1 : 0));
+    ret->ends_crash = has_resumed && recall->was_running;
     ret->yields = move->yields;
     ipc_text_set(ret->reason, sizeof ret->reason, move->reason);
 }
@@ -94,6 +98,8 @@ static void describe_vip(const struct engine *engine, uint8_t vip, struct ipc_si
     if (verdict->cause == CAUSE_NO_HOLDER && core_abstains_ns(engine->core) > 0)
         subject->condition = CONDITION_UNKNOWN;
     describe_moves(engine, vip, &subject->moves);
+    ipc_text_set(subject->past_outage, sizeof subject->past_outage,
+                 engine->state.recall.outages[vip]);
     subject->incidents = describe_incidents(engine, &engine->failures.vips[vip].flapping);
     subject->is_intended = verdict->is_intended;
     /* The first node of a new cluster has lost nothing. */

@@ -9,7 +9,7 @@
 #include <string.h>
 
 #define NAMES_SHOWN_MAX 3 /* further names in a sentence are only counted */
-#define PREDICATE_MAX   (IPC_REASON_MAX + 3 * CONF_NAME_MAX + 64)
+#define PREDICATE_MAX   (2 * IPC_REASON_MAX + 3 * CONF_NAME_MAX + 64)
 #define TEST_EVENT      "test"
 
 /* A sentence is the names, a verb and the rest. In the rest, %h is the holder, %n this node, %r a
@@ -100,6 +100,11 @@ static void write_rest(const struct draft *draft, const struct item *item,
         } else {
             append(ret, PREDICATE_MAX, (const char[]){*at, '\0'});
         }
+    }
+    if (item->remark != NULL) {
+        append(ret, PREDICATE_MAX, " (");
+        append(ret, PREDICATE_MAX, item->remark);
+        append(ret, PREDICATE_MAX, ")");
     }
 }
 

@@ -121,11 +121,22 @@ static enum item_kind end_item(const struct topic *topic)
     return topic->subject.condition == CONDITION_FINE ? ITEM_PROTECTED : ITEM_AS_INTENDED;
 }
 
+/* Returns what the previous run could not tell, for the first message of this one; or NULL. */
+static const char *find_remark(const struct topic *topic)
+{
+    if (topic->has_spoken)
+        return NULL;
+    if (topic->is_owed && topic->told == CONDITION_DOWN && topic->subject.past_outage[0] != '\0')
+        return topic->subject.past_outage;
+    return topic->subject.moves.ends_crash != 0 ? "after an unclean shutdown, such as a power cut"
+                                                : NULL;
+}
+
 static void add_item(struct items *items, enum item_kind kind, const struct topic *topic,
                      const char *reason)
 {
-    items->list[items->count++] =
-        (struct item){kind, topic->subject.incidents.count, &topic->subject, reason};
+    items->list[items->count++] = (struct item){kind, topic->subject.incidents.count,
+                                                &topic->subject, reason, find_remark(topic)};
 }
 
 static void add_story(struct items *items, enum story story, const struct topic *topic)
@@ -195,6 +206,7 @@ static void tell(struct topic *topic, const struct plan *plan, const struct ipc_
     note_told(topic, plan, now->now_ns);
     topic->owes_summary |= plan->story == STORY_FLAPPING;
     topic->said = topic->told;
+    topic->has_spoken = true;
     memcpy(topic->said_holder, topic->subject.holder, sizeof topic->said_holder);
     topic->is_undelivered = true;
     topic->is_owed = false;

@@ -310,6 +310,7 @@ static bool subject_is_valid(const struct ipc_subject *subject)
            name_is_valid(subject->name) &&
            text_is_valid(subject->service, sizeof(subject->service)) &&
            text_is_valid(subject->holder, sizeof(subject->holder)) &&
+           text_is_valid(subject->past_outage, sizeof(subject->past_outage)) &&
            text_is_valid(subject->check, sizeof(subject->check)) &&
            text_is_valid(subject->reason, sizeof(subject->reason)) &&
            text_is_valid(subject->moves.reason, sizeof(subject->moves.reason));

@@ -41,6 +41,7 @@ struct item {
     unsigned failures; /* for ITEM_FLAPPING and ITEM_STABLE */
     const struct ipc_subject *subject;
     const char *reason; /* may be empty */
+    const char *remark; /* about the previous run, or NULL */
 };
 
 /* An item as data for programs. A text is empty if it does not apply. */

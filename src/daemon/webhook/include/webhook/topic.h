@@ -33,6 +33,7 @@ struct topic {
     enum condition said;
     char said_holder[CONF_NAME_MAX + 1];
     bool owes_summary;
+    bool has_spoken; /* in this run */
     bool is_undelivered;
     bool is_one_sided;          /* undelivered, and written while this node heard no other */
     enum condition told_before; /* `told` before that */

@@ -50,8 +50,9 @@ enum condition {
 
 /* What has happened to a VIP's holder. The counters may wrap. */
 struct ipc_moves {
-    uint8_t gains;  /* times that the VIP came to this node, other than at its first use */
-    uint8_t yields; /* times that this node left it to a second holder */
+    uint8_t gains;      /* times that the VIP came to this node, other than at its first use */
+    uint8_t yields;     /* times that this node left it to a second holder */
+    uint8_t ends_crash; /* 1: this node is the first holder after its unclean shutdown */
     char reason[IPC_REASON_MAX]; /* of the last gain */
 };
 
@@ -77,8 +78,9 @@ struct ipc_subject {
     char name[CONF_NAME_MAX + 1];
     char service[CONF_NAME_MAX + 1]; /* of a pool address */
     char holder[CONF_NAME_MAX + 1];
-    char check[CONF_NAME_MAX + 1]; /* the failed check behind the condition of a VIP */
-    char reason[IPC_REASON_MAX];   /* of the condition */
+    char check[CONF_NAME_MAX + 1];    /* the failed check behind the condition of a VIP */
+    char reason[IPC_REASON_MAX];      /* of the condition */
+    char past_outage[IPC_REASON_MAX]; /* one that the previous run did not see end */
 };
 
 #define IPC_SUBJECTS_MAX (2 * VIPS_MAX + NODES_MAX + CHECKS_MAX)

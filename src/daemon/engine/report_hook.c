@@ -6,6 +6,7 @@
 #include "internal.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 
 #include "common/name.h"
 
@@ -20,6 +21,23 @@ const char *report_service_name(const struct engine *engine, uint8_t vip, bool h
 static int count_standbys(const struct engine *engine, uint8_t vip)
 {
     return __builtin_popcountll(core_view_standbys(engine->core, vip).ready);
+}
+
+static bool has_receiver(const struct engine *engine)
+{
+    return engine->conf.hook.count > 0 || engine->conf.webhook_is_hook;
+}
+
+/* Takes over `call`. */
+static void send_call(struct engine *engine, struct ipc_hook_call *call)
+{
+    call->type = IPC_CHECKER_HOOK_CALL;
+    if (engine->conf.webhook_is_hook && call->is_routine == 0)
+        (void)ipc_send(engine->webhook.fd, call);
+    if (engine->conf.hook.count > 0)
+        checker_link_send(&engine->checker, call);
+    else
+        free(call);
 }
 
 /* --- changes of VIPs and checks --- */
@@ -67,13 +85,14 @@ static void call_for_check(struct engine *engine, const struct change *change, c
         /* A role check fails on all nodes but one, and the move that it causes is reported. */
         call->is_routine = is_first_pass || (engine->conf.checks[change->check].role &&
                                              !engine->checks[change->check].is_error);
-        checker_link_send(&engine->checker, call);
+        send_call(engine, call);
     }
 }
 
 static void call_for_vip(struct engine *engine, const struct change *change, const char *reason)
 {
     const struct vip_view view = engine_vip(engine, change->vip);
+    const bool has_hook = engine->conf.hook.count > 0;
     /* Every node logs an address conflict, but only the holder calls the hook. */
     struct ipc_hook_call *call =
         change->type != CHANGE_CONFLICT || view.state == VIP_HOLDING
@@ -85,14 +104,14 @@ static void call_for_vip(struct engine *engine, const struct change *change, con
     call->is_routine = is_routine(engine, change, (enum ipc_hook_event)call->event);
     ipc_text_set(call->service, sizeof call->service,
                  report_service_name(engine, change->vip, view.state == VIP_HOLDING));
-    if (call->event == IPC_EVENT_HOLDING) {
+    if (has_hook && call->event == IPC_EVENT_HOLDING) {
         assignment_begin(&engine->assignments[change->vip],
                          assignment_subject(&engine->conf, &engine->core_config, change->vip),
                          engine->now);
-    } else if (call->event == IPC_EVENT_REASSERT) {
+    } else if (has_hook && call->event == IPC_EVENT_REASSERT) {
         assignment_reassert(&engine->assignments[change->vip], engine->now);
     }
-    checker_link_send(&engine->checker, call);
+    send_call(engine, call);
 }
 
 static void note_member(struct engine *engine, uint8_t node);
@@ -108,7 +127,7 @@ void report_to_hook(struct engine *engine, const struct change *change, const st
         note_member(engine, change->node);
     else if (change->type == CHANGE_HOLDER)
         report_absences(engine); /* this node may be responsible only for a moment */
-    if (engine->conf.hook.count == 0)
+    if (!has_receiver(engine))
         return;
     if (change->type == CHANGE_CONFLICT && change->node != NODE_NONE) {
         (void)snprintf(who, sizeof who, "%s, %s", text_node(&engine->conf, change->node),
@@ -190,7 +209,7 @@ static uint8_t find_weakest_vip(const struct engine *engine, const char *lost)
 static bool call_for_node(struct engine *engine, enum ipc_hook_event event, const char *node,
                           const char *reason)
 {
-    const uint8_t vip = engine->conf.hook.count > 0 ? find_lowest_vip(engine) : VIP_NONE;
+    const uint8_t vip = has_receiver(engine) ? find_lowest_vip(engine) : VIP_NONE;
 
     if (vip == VIP_NONE)
         return false;
@@ -201,7 +220,7 @@ static bool call_for_node(struct engine *engine, enum ipc_hook_event event, cons
         return false;
     ipc_text_set(call->peer, sizeof call->peer, node);
     ipc_text_set(call->reason, sizeof call->reason, reason);
-    checker_link_send(&engine->checker, call);
+    send_call(engine, call);
     return true;
 }
 
@@ -243,8 +262,7 @@ void report_absences(struct engine *engine)
 {
     const struct absence *lost;
 
-    if (engine->conf.hook.count == 0 || core_is_starting(engine->core) ||
-        core_is_stopping(engine->core))
+    if (!has_receiver(engine) || core_is_starting(engine->core) || core_is_stopping(engine->core))
         return;
     EACH_BIT (node, conf_nodes(&engine->conf))
         note_member(engine, node);

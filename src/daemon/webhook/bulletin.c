@@ -49,6 +49,10 @@ static const struct wording wordings[ITEM_KIND_COUNT] = {
     [ITEM_AS_INTENDED] = {"served", "is", "are", "served by %h, as intended%r"},
     [ITEM_UNUSED] = {"unused", "is", "are", "no longer in use"},
     [ITEM_HELD] = {"served", "is", "are", "served by %h"},
+    [ITEM_GAINED] = {"holding", "is", "are", "now held by %n%r"},
+    [ITEM_RELEASED] = {"standby", "is", "are", "no longer held by %n%r"},
+    [ITEM_CONFLICT] = {"conflict", "has", "have", "an address conflict%r"},
+    [ITEM_REASSERTED] = {"reassert", "is", "are", "still held by %n%r"},
 };
 
 static const struct wording brief_move = {"holding", "is", "are",
@@ -181,19 +185,41 @@ static void write_sentences(const struct draft *draft, bool of_vips)
     }
 }
 
+static void set_state(struct fact *fact, const char *state)
+{
+    ipc_text_set(fact->state, sizeof fact->state, state);
+}
+
+static void describe_call(const struct ipc_hook_call *call, struct fact *ret)
+{
+    const size_t size = call->address_count * sizeof call->addresses[0];
+
+    set_state(ret, call->state);
+    memcpy(ret->vip, call->vip, sizeof ret->vip);
+    memcpy(ret->service, call->service, sizeof ret->service);
+    memcpy(ret->holder, call->holder, sizeof ret->holder);
+    memcpy(ret->check, call->check, sizeof ret->check);
+    memcpy(ret->peer, call->peer, sizeof ret->peer);
+    ret->addresses = size > 0 ? malloc(size) : NULL;
+    if (ret->addresses != NULL) {
+        memcpy(ret->addresses, call->addresses, size);
+        ret->address_count = call->address_count;
+    }
+}
+
 static void describe_vip(const struct ipc_situation *now, const struct ipc_subject *subject,
                          struct fact *ret)
 {
     memcpy(ret->vip, subject->name, sizeof ret->vip);
     memcpy(ret->service, subject->service, sizeof ret->service);
     memcpy(ret->holder, subject->holder, sizeof ret->holder);
-    ret->state = strcmp(subject->holder, now->self) == 0 ? "holding" : "standby";
+    set_state(ret, strcmp(subject->holder, now->self) == 0 ? "holding" : "standby");
 }
 
 /* As for the hook, a message about no VIP in particular describes one that is held. */
 static void describe_any_vip(const struct ipc_situation *now, struct fact *ret)
 {
-    ret->state = "standby";
+    set_state(ret, "standby");
     for (unsigned i = 0; i < now->count && ret->holder[0] == '\0'; i++)
         if (now->subjects[i].kind == SUBJECT_VIP)
             describe_vip(now, &now->subjects[i], ret);
@@ -205,9 +231,11 @@ static void describe_item(const struct draft *draft, const struct item *item, st
 
     ret->event = wording_of(draft, item)->event;
     ipc_text_set(ret->reason, sizeof ret->reason, item->reason);
-    if (subject->kind == SUBJECT_CHECK) {
+    if (item->call != NULL) {
+        describe_call(item->call, ret);
+    } else if (subject->kind == SUBJECT_CHECK) {
         memcpy(ret->check, subject->name, sizeof ret->check);
-        ret->state = subject->condition == CONDITION_IMPAIRED ? "failed" : "ok";
+        set_state(ret, subject->condition == CONDITION_IMPAIRED ? "failed" : "ok");
     } else if (subject->kind == SUBJECT_NODE || subject->kind == SUBJECT_CONTACT) {
         memcpy(ret->peer, subject->name, sizeof ret->peer);
         describe_any_vip(draft->now, ret);
@@ -216,7 +244,7 @@ static void describe_item(const struct draft *draft, const struct item *item, st
         memcpy(ret->check, subject->check, sizeof ret->check);
     }
     if (item->kind == ITEM_FAULT)
-        ret->state = "fault";
+        set_state(ret, "fault");
     if (item->kind == ITEM_FLAPPING)
         ret->holder[0] = '\0'; /* the next moves get no message */
 }
@@ -281,6 +309,10 @@ void bulletin_update(struct bulletin *bulletin, const struct ipc_situation *now)
 
 void bulletin_free(struct bulletin *bulletin)
 {
+    free(bulletin->first.addresses);
+    bulletin->first.addresses = NULL;
+    for (size_t i = 0; i < bulletin->other_count; i++)
+        free(bulletin->others[i].addresses);
     free(bulletin->others);
     bulletin->others = NULL;
     bulletin->other_count = 0;

@@ -132,14 +132,30 @@ static const char *find_remark(const struct topic *topic)
                                                 : NULL;
 }
 
-static void add_item(struct items *items, enum item_kind kind, const struct topic *topic,
-                     const char *reason)
+_Static_assert(ITEM_KIND_COUNT <= 32, "topic.posted has a bit for each");
+
+void news_note_posted(struct news *news, const struct item *item)
 {
-    items->list[items->count++] = (struct item){kind, topic->subject.incidents.count,
-                                                &topic->subject, reason, find_remark(topic)};
+    struct topic *topic =
+        news_topic(news, (enum subject_kind)item->subject->kind, item->subject->name);
+
+    if (topic != NULL)
+        topic->posted |= UINT32_C(1) << (item->kind == ITEM_GAINED ? ITEM_MOVED : item->kind);
 }
 
-static void add_story(struct items *items, enum story story, const struct topic *topic)
+static void add_item(struct items *items, enum item_kind kind, struct topic *topic,
+                     const char *reason)
+{
+    if ((topic->posted >> kind & 1) == 0)
+        items->list[items->count++] = (struct item){.kind = kind,
+                                                    .failures = topic->subject.incidents.count,
+                                                    .subject = &topic->subject,
+                                                    .reason = reason,
+                                                    .remark = find_remark(topic)};
+    topic->posted &= ~(UINT32_C(1) << kind);
+}
+
+static void add_story(struct items *items, enum story story, struct topic *topic)
 {
     switch (story) {
     case STORY_ONSET:
@@ -299,7 +315,8 @@ void news_withdraw(struct news *news, uint64_t now_ns)
 
 void news_repeat(struct news *news)
 {
-    for (unsigned i = 0; i < news->count; i++)
-        if (news->topics[i].is_undelivered)
-            news->topics[i].is_owed = true;
+    for (unsigned i = 0; i < news->count; i++) {
+        news->topics[i].is_owed |= news->topics[i].is_undelivered;
+        news->topics[i].posted = 0;
+    }
 }

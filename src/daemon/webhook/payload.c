@@ -15,13 +15,16 @@
 #define ESCAPE_MAX     5 /* bytes of the longest replacement */
 #define ASCII_COUNT    128
 
-#define ZERO_WIDTH_SPACE        "\u200b"
-#define DISCORD_SUPPRESS_EMBEDS 4
+#define ZERO_WIDTH_SPACE         "\u200b"
+#define DISCORD_SUPPRESS_EMBEDS  4
+#define MATTERMOST_KEY_LENGTH    26
+#define ROCKET_CHAT_TOKEN_LENGTH 48
 /* Gotify's app is silent below 4, and pops up from 8. */
 #define GOTIFY_OUTAGE_PRIORITY 8
 
 enum receiver {
     RECEIVER_OTHER,
+    RECEIVER_CHAT,     /* Mattermost and others that show the key "text" */
     RECEIVER_TEMPLATE, /* ntfy, with the user's own template for the JSON */
     RECEIVER_NTFY,
     RECEIVER_GOTIFY,
@@ -88,6 +91,24 @@ static bool has_parameter(const struct conf_url *url, const char *name)
     return find_parameter(url, name) != NULL;
 }
 
+/* Self-hosted chats have any name, and programs use /hooks/NAME too. But Mattermost's paths end in
+ * a key of fixed length, and Rocket.Chat's in an id and such a token. */
+static bool has_chat_hook(const struct conf_url *url)
+{
+    static const char hooks[] = "/hooks/";
+    static const char letters[] = "0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
+    const char *key = memmem(url->path, url->path_length, hooks, strlen(hooks));
+
+    if (key == NULL)
+        return false;
+    key += strlen(hooks);
+    const size_t length = strspn(key, letters);
+
+    if (key + length == url->path + url->path_length)
+        return length == MATTERMOST_KEY_LENGTH;
+    return key[length] == '/' && strspn(key + length + 1, letters) == ROCKET_CHAT_TOKEN_LENGTH;
+}
+
 static enum receiver find_receiver(const char *text)
 {
     struct conf_url url;
@@ -103,10 +124,17 @@ static enum receiver find_receiver(const char *text)
     if (host_has(&url, "ntfy"))
         return RECEIVER_NTFY;
     if (host_has(&url, "discord.com") || host_has(&url, "discordapp.com"))
-        return path_ends_with(&url, "/slack") ? RECEIVER_OTHER : RECEIVER_DISCORD;
+        return path_ends_with(&url, "/slack") ? RECEIVER_CHAT : RECEIVER_DISCORD;
     if (host_has(&url, "chat.googleapis.com"))
         return RECEIVER_GOOGLE_CHAT;
+    if (host_has(&url, "mattermost") || host_has(&url, "webhook.office.com") || has_chat_hook(&url))
+        return RECEIVER_CHAT;
     return host_has(&url, "hooks.slack") ? RECEIVER_SLACK : RECEIVER_OTHER;
+}
+
+bool payload_is_for_program(const char *url)
+{
+    return find_receiver(url) == RECEIVER_OTHER;
 }
 
 static json_t *escape(const char *line, escapes table)
@@ -152,17 +180,25 @@ static json_t *make_time(int64_t wall_ms)
     return json_sprintf("%s.%03dZ", when, (int)(wall_ms % 1000));
 }
 
-static json_t *make_addresses(const struct conf *conf, const char *name)
+static json_t *list_addresses(const struct conf_address *addresses, unsigned count)
 {
-    const int vip = name[0] != '\0' ? conf_vip_index(conf, name) : -1;
     json_t *list = json_array();
 
-    for (unsigned i = 0; vip >= 0 && i < conf->vips[vip].address_count; i++) {
-        const struct conf_address *address = &conf->addresses[conf->vips[vip].address_first + i];
-
-        (void)json_array_append_new(list, json_string(CONF_NETWORK_STRING(address)));
-    }
+    for (unsigned i = 0; i < count; i++)
+        (void)json_array_append_new(list, json_string(CONF_NETWORK_STRING(&addresses[i])));
     return list;
+}
+
+static json_t *make_addresses(const struct conf *conf, const struct fact *fact)
+{
+    const int vip = fact->vip[0] != '\0' ? conf_vip_index(conf, fact->vip) : -1;
+
+    if (fact->addresses != NULL)
+        return list_addresses(fact->addresses, fact->address_count);
+    if (vip < 0)
+        return json_array();
+    return list_addresses(&conf->addresses[conf->vips[vip].address_first],
+                          conf->vips[vip].address_count);
 }
 
 static const char *or_null(const char *text)
@@ -182,7 +218,7 @@ static json_t *make_fact(const struct conf *conf, const struct fact *fact)
     return json_pack("{s:s, s:s?, s:o, s:s, s:s?, s:s, s:s?, s:s?, s:s*}",
                      "event", fact->event,
                      "vip", or_null(fact->vip),
-                     "addresses", make_addresses(conf, fact->vip),
+                     "addresses", make_addresses(conf, fact),
                      "state", fact->state,
                      "holder", or_null(fact->holder),
                      "reason", fact->reason,
@@ -241,6 +277,7 @@ static json_t *make_object(enum receiver receiver, const struct conf *conf,
                          "link_preview_options", "is_disabled", true);
     case RECEIVER_NTFY:
     case RECEIVER_TEMPLATE:
+    case RECEIVER_CHAT:
     case RECEIVER_OTHER:
         break;
     }

@@ -9,6 +9,7 @@
  *   spool     the messages that wait, and their retries
  *   reply     how a request ended, without the URL
  *   ledger    the open incidents, for the next run
+ *   feed      the hook's events, for programs
  *   news      what people are told
  *   schedule  when they are told
  *   reporter  which node tells them
@@ -18,6 +19,7 @@
 #include "webhook/webhook.h"
 
 #include "post.h"
+#include "webhook/feed.h"
 #include "webhook/ledger.h"
 #include "webhook/spool.h"
 
@@ -55,10 +57,14 @@ struct webhook {
     struct ipc_delivery delivery;
     struct spool spool;
     struct news news;
+    struct feed feed;
     struct ipc_setup setup;
     struct ipc_situation situation;
-    char ledger[LEDGER_MAX]; /* as in the file */
+    struct ipc_situation inbox; /* or a struct ipc_hook_call */
+    char ledger[LEDGER_MAX];    /* as in the file */
 };
+
+_Static_assert(IPC_HOOK_BYTES_MAX <= sizeof(struct ipc_situation), "the inbox takes both");
 
 /* --- the ledger's file --- */
 
@@ -213,6 +219,22 @@ static void on_reunion(struct webhook *webhook)
         webhook->spool.entries[i].bulletin.is_overdue = true;
 }
 
+static void enqueue_events(struct webhook *webhook)
+{
+    struct bulletin bulletin;
+
+    while (feed_next(&webhook->feed, &webhook->situation, &bulletin))
+        enqueue(webhook, &bulletin);
+}
+
+static void on_event(struct webhook *webhook, const struct ipc_hook_call *call)
+{
+    if (webhook->feed.count == FEED_MAX)
+        enqueue_events(webhook);
+    if (payload_is_for_program(webhook->url))
+        feed_add(&webhook->feed, &webhook->news, call, clock_now_ns());
+}
+
 static void on_situation(struct webhook *webhook)
 {
     const struct ipc_situation *situation = &webhook->situation;
@@ -221,8 +243,14 @@ static void on_situation(struct webhook *webhook)
     if (situation->reunions != webhook->reunions)
         on_reunion(webhook);
     webhook->reunions = situation->reunions;
-    if (news_step(&webhook->news, situation, &bulletin))
+    const bool has_news = news_step(&webhook->news, situation, &bulletin);
+
+    if (has_news || feed_is_due(&webhook->feed, situation->now_ns))
+        enqueue_events(webhook);
+    if (has_news)
         enqueue(webhook, &bulletin);
+    if (webhook->spool.count == 0)
+        news_confirm(&webhook->news); /* events may have told all of it */
     if (situation->test != 0 && situation->test != webhook->test)
         begin_test(webhook);
     report_delivery(webhook);
@@ -230,12 +258,17 @@ static void on_situation(struct webhook *webhook)
 
 static void read_engine(struct webhook *webhook)
 {
-    const int result = ipc_receive(webhook->engine_fd, IPC_ENGINE_TO_WEBHOOK, &webhook->situation,
-                                   sizeof webhook->situation);
+    const int result = ipc_receive(webhook->engine_fd, IPC_ENGINE_TO_WEBHOOK, &webhook->inbox,
+                                   sizeof webhook->inbox);
 
-    if (result > 0 && clock_now_ns() < webhook->situation.now_ns + STALE_NS) {
-        on_situation(webhook);
+    if (result > 0 && webhook->inbox.type == IPC_CHECKER_HOOK_CALL) {
+        on_event(webhook, (const void *)&webhook->inbox);
+    } else if (result > 0) {
+        memcpy(&webhook->situation, &webhook->inbox, ipc_length(&webhook->inbox));
+        if (clock_now_ns() < webhook->situation.now_ns + STALE_NS)
+            on_situation(webhook);
     } else if (result == -EPIPE) {
+        enqueue_events(webhook);
         webhook->engine_fd = -1;
         webhook->exit_ns = clock_now_ns() + IPC_WEBHOOK_EXIT_MS * NS_PER_MS;
         spool_hurry(&webhook->spool);
@@ -305,6 +338,7 @@ static void run(struct webhook *webhook)
         deliver(webhook);
         save_ledger(webhook);
     }
+    enqueue_events(webhook);
     if (webhook->spool.count > 0)
         log_warning("webhook: undelivered messages at exit: %u", webhook->spool.count);
     spool_clear(&webhook->spool);

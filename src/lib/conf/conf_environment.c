@@ -168,6 +168,12 @@ static int set_virtual_ip(struct conf_target *target, const struct conf_place *p
     return conf_set(target, place, conf_keyword(CONF_SECTION_VIP, "address"), text);
 }
 
+static int set_webhook(struct conf_target *target, const struct conf_place *place, const char *text)
+{
+    target->draft->conf.webhook_is_hook = true;
+    return conf_set(target, place, conf_keyword(CONF_SECTION_TOP, "webhook"), text);
+}
+
 /* The variables are applied and listed in this order, because a VIP's defaults depend on the
  * interval and the nodes. Other variables in conf_keywords come last. conf.c reads NODE. */
 static const struct variable variables[] = {
@@ -197,7 +203,7 @@ static const struct variable variables[] = {
     {PREFIX "CHECK_TCP", .set = conf_environment_tcp, .needs_vip = true},
     {PREFIX "CHECK_HTTP", .set = conf_environment_http, .needs_vip = true},
     {PREFIX "CHECK_DNS", .set = conf_environment_dns, .needs_vip = true},
-    {.name = PREFIX "WEBHOOK"},
+    {PREFIX "WEBHOOK", .set = set_webhook},
     {.name = PREFIX "WEBHOOK_FILE"},
     {.name = PREFIX "WEBHOOK_PROXY"},
     {.name = PREFIX "NODE"},

@@ -60,10 +60,22 @@ static void test_each_service_gets_text_that_stays_text(void **state)
     }
 }
 
+static void test_a_chat_is_told_from_a_program_by_its_url(void **state)
+{
+    (void)state;
+    assert_false(payload_is_for_program("https://a.example/hooks/8kq3xw9c7fbyzr1nmt5hdg6aeo"));
+    assert_false(
+        payload_is_for_program("https://a.example/mm/hooks/8kq3xw9c7fbyzr1nmt5hdg6aeo?a=b"));
+    assert_false(payload_is_for_program("https://discord.com/api/webhooks/1/x/slack"));
+    assert_true(payload_is_for_program("https://a.example/hooks/update-the-record-of-a-vip"));
+    assert_true(payload_is_for_program("https://a.example/hooks/"));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup(test_each_service_gets_text_that_stays_text, set_up),
+        cmocka_unit_test(test_a_chat_is_told_from_a_program_by_its_url),
     };
 
     return cmocka_run_group_tests_name("webhook_payload", tests, NULL, NULL);

@@ -2,6 +2,7 @@
 /* bulletin: words the items of news that are due together as one message. */
 #pragma once
 
+#include "ipc/checker.h"
 #include "ipc/webhook.h"
 
 /* With its frame and escapes, this stays below Discord's limit of 2,000 characters. */
@@ -33,6 +34,11 @@ enum item_kind {
     ITEM_AS_INTENDED, /* still without a standby, but no longer through a failure */
     ITEM_UNUSED,
     ITEM_HELD, /* corrects or confirms an earlier message */
+    /* Only among the hook's events. */
+    ITEM_GAINED,
+    ITEM_RELEASED,
+    ITEM_CONFLICT,
+    ITEM_REASSERTED,
     ITEM_KIND_COUNT,
 };
 
@@ -40,20 +46,24 @@ struct item {
     enum item_kind kind;
     unsigned failures; /* for ITEM_FLAPPING and ITEM_STABLE */
     const struct ipc_subject *subject;
-    const char *reason; /* may be empty */
-    const char *remark; /* about the previous run, or NULL */
+    const char *reason;               /* may be empty */
+    const char *remark;               /* about the previous run, or NULL */
+    const struct ipc_hook_call *call; /* the hook's event, if the item is one */
 };
 
 /* An item as data for programs. A text is empty if it does not apply. */
 struct fact {
     const char *event;
-    const char *state;
+    char state[IPC_HOOK_STATE_MAX];
     char vip[CONF_NAME_MAX + 1];
     char service[CONF_NAME_MAX + 1];
     char holder[CONF_NAME_MAX + 1];
     char check[CONF_NAME_MAX + 1];
     char peer[CONF_NAME_MAX + 1];
     char reason[IPC_REASON_MAX];
+    struct conf_address
+        *addresses; /* NULL: those in the configuration, which a VIP may have left */
+    unsigned address_count;
 };
 
 /* A message. Release it with bulletin_free(). */

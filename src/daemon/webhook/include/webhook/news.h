@@ -28,6 +28,9 @@ struct news {
 /* Returns true, and fills `ret`, if this node has something to tell. */
 bool news_step(struct news *news, const struct ipc_situation *now, struct bulletin *ret);
 
+/* Records that an event of the hook has told this item, so that the next message leaves it out. */
+void news_note_posted(struct news *news, const struct item *item);
+
 /* Records that no message waits any more. A late one may have arrived after newer ones from other
  * nodes, so whatever it said that is no longer true will be corrected. */
 void news_confirm(struct news *news);

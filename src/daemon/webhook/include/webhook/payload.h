@@ -12,3 +12,6 @@ struct payload {
 /* `conf` supplies the cluster's name and the VIP's addresses. */
 struct payload payload_make(const char *url, const struct conf *conf,
                             const struct bulletin *bulletin);
+
+/* Returns false if the URL is known to be a chat's. */
+bool payload_is_for_program(const char *url);

@@ -6,7 +6,7 @@
 #include "webhook/bulletin.h"
 #include "webhook/reply.h"
 
-#define SPOOL_MAX         32
+#define SPOOL_MAX         64
 #define SPOOL_LIFETIME_NS (15 * NS_PER_M)
 
 /* Starts zeroed. */

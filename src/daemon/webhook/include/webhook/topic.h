@@ -34,6 +34,7 @@ struct topic {
     char said_holder[CONF_NAME_MAX + 1];
     bool owes_summary;
     bool has_spoken; /* in this run */
+    uint32_t posted; /* bit per enum item_kind that an event of the hook has told already */
     bool is_undelivered;
     bool is_one_sided;          /* undelivered, and written while this node heard no other */
     enum condition told_before; /* `told` before that */

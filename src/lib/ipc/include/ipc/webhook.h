@@ -3,6 +3,8 @@
  * webhook: the messages between the engine and vipgossip-webhook. The engine describes the present,
  * at least once a second, and the webhook process works out what is news. Each message replaces the
  * previous one, so none needs to be queued or repeated. Texts are set with ipc_text_set().
+ *
+ * With conf.webhook_is_hook, the engine also sends each ipc_hook_call that is not routine.
  */
 #pragma once
 

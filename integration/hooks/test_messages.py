@@ -18,7 +18,7 @@ PATH = "/topic-k3x9"
 URL = f"http://127.0.0.1:9100{PATH}"
 HOOK = [example("webhook"), URL]
 ACCEPTS = {PATH: (204, {}, b"")}
-FRAME = re.compile(r"n\d \(cluster \S+\): (.*) \(\d{4}-\d\d-\d\d \d\d:\d\d:\d\d \S+\)")
+FRAME = re.compile(r"(.*) \(from n\d, cluster \S+, \d{4}-\d\d-\d\d \d\d:\d\d:\d\d \S+\)")
 
 
 def texts(receiver):
@@ -34,7 +34,7 @@ def told(cluster, receiver, count):
 @timing.sensitive()
 def test_a_move_and_an_outage_of_many_vips_are_one_message_each(make_cluster, api):
     vips = {f"v{n}": {"address": [f"10.77.0.{110 + n}"]} for n in range(3)}
-    cluster = make_cluster(2, hook=HOOK, vip=vips, check={"up": {"exec": ["/bin/true"]}})
+    cluster = make_cluster(2, webhook=URL, vip=vips, check={"up": {"exec": ["/bin/true"]}})
     n1, n2 = cluster["n1"], cluster["n2"]
     first, second = (api(cluster, name, ACCEPTS) for name in ("n1", "n2"))
     cluster.start("n1").wait_holder("n1")
@@ -46,10 +46,11 @@ def test_a_move_and_an_outage_of_many_vips_are_one_message_each(make_cluster, ap
     assert len(second.bodies) == 2, "the last node tells of the outage before it exits"
     cluster.start("n2")
     told(cluster, second, 3)
-    assert [text.removeprefix("VIPs web, v0, v1, v2 are ") for text in texts(second)] == [
+    assert [text.removeprefix("VIPs web, v0, v1 and 1 more are ") for text in texts(second)] == [
         "now held by n2: n1 shut down cleanly",
         "down: the daemon has stopped on n2, which hears no other node",
         "served again, by n2"]
+    assert [fact["vip"] for fact in json.loads(second.bodies[0])["facts"]] == ["web", *vips]
     assert texts(first) == []
 
 

@@ -74,8 +74,10 @@ def build(target, which, is_optimized):
     run("cmake", "-S", source, "-B", made, *(["-G", "Ninja"] if shutil.which("ninja") else []),
         f"-DCMAKE_BUILD_TYPE={'RelWithDebInfo' if is_optimized else 'Debug'}",
         "-DCMAKE_C_FLAGS_DEBUG=-O0 -DNDEBUG", "-DVG_TESTS=OFF")
-    run("cmake", "--build", made, "--target", *(pathlib.Path(name).name for name in PROGRAMS))
-    for name in PROGRAMS:
+    has_webhook = (source / "src/daemon/webhook").exists()
+    wanted = (*PROGRAMS, "libexec/vipgossip-webhook") if has_webhook else PROGRAMS
+    run("cmake", "--build", made, "--target", *(pathlib.Path(name).name for name in wanted))
+    for name in wanted:
         (kept / name).parent.mkdir(parents=True, exist_ok=True)
         shutil.copy2(made / name, kept / name)
     # The laboratory's daemons give up their rights; they have to reach their programs.

@@ -129,6 +129,26 @@ static void test_a_probe_that_waited_for_the_link_is_no_round_trip(void **unused
     free(core);
 }
 
+static void test_a_slow_round_trip_counts_only_when_a_later_probe_confirms_it(void **unused)
+{
+    (void)unused;
+    struct core *core = new_core();
+    struct record other = record_of(1, 1, VIP_STANDBY);
+    other.next_ms = 5000;
+    hear(core, 1, &other);
+    for (unsigned round = 0; round < 2; round++) {
+        assert_true(view_of_node(core, 1).rtt_ns == VIEW_UNKNOWN_NS);
+        const uint64_t sent_ns = core->now.ns;
+        step(core, 2 * core->config.interval_ns, (struct event){.type = EVENT_TIMER});
+        for (unsigned probe = 0; probe < 12; probe++) {
+            say(1)->reply = sent_ns + probe;
+            deliver(core);
+        }
+    }
+    assert_int_equal(view_of_node(core, 1).rtt_ns / core->config.interval_ns, 2);
+    free(core);
+}
+
 static void test_a_node_is_shown_as_far_as_it_is_known(void **unused)
 {
     (void)unused;
@@ -268,6 +288,7 @@ int main(void)
         cmocka_unit_test(test_who_answers_for_the_address_is_shown_by_its_mac),
         cmocka_unit_test(test_a_probe_that_waited_for_the_link_is_no_round_trip),
         cmocka_unit_test(test_a_node_is_shown_as_far_as_it_is_known),
+        cmocka_unit_test(test_a_slow_round_trip_counts_only_when_a_later_probe_confirms_it),
         cmocka_unit_test(test_a_node_that_has_only_proved_to_run_is_alive_and_no_more_is_known),
         cmocka_unit_test(test_a_node_that_ended_without_a_stop_is_shown_so),
         cmocka_unit_test(test_a_standby_is_live_ready_healthy_and_not_drained),

@@ -1,0 +1,74 @@
+# SPDX-License-Identifier: MIT
+"""Compares what 1.2.0, 1.3.0 and this tree post to the shipped script's URL."""
+import collections
+import time
+
+import pytest
+
+from lab import chat, earlier, paths, timing
+
+KEYS = ("event", "node", "vip", "addresses", "state", "holder", "check", "peer")
+QUIET_SECONDS = 4  # longer than any post waits for related changes
+
+pytestmark = pytest.mark.long
+
+
+def outage_ends_elsewhere(cluster, room):
+    for name, works in (("n1", False), ("n2", False), ("n1", True), ("n2", True)):
+        room.serve(name, works)
+        time.sleep(QUIET_SECONDS + 1)
+    cluster.wait_holder("n1")
+
+
+def holder_is_away(cluster, room):
+    cluster["n1"].stop_cleanly()
+    room.wait(event="node_lost")
+    cluster.start("n1").wait_holder("n1")
+
+
+def split_brain(cluster, room):
+    cluster.net.isolate("n2")
+    room.wait(event="holding", node="n2")
+    cluster.net.heal()
+    cluster.settle("n1")
+
+
+def record(make_cluster, api, commit, situation, path=chat.PATH):
+    cluster = make_cluster(2, interval="400ms")
+    script = cluster["n1"].directory / "webhook"
+    script.write_bytes(earlier.git("show", f"{earlier.V1_2}:scripts/hooks/webhook").stdout)
+    script.chmod(0o755)
+    cluster.config["hook"] = [str(script), chat.URL.replace(chat.PATH, path)]
+    room = chat.Chat(cluster, api)
+    for node in cluster.nodes.values():
+        node.programs = earlier.programs(commit) if commit else paths.BUILD
+    cluster.start("n1").wait_holder("n1")
+    cluster.start("n2").settle("n1")
+    time.sleep(QUIET_SECONDS)
+    situation(cluster, room)
+    time.sleep(2 * QUIET_SECONDS)
+    return room.posts()
+
+
+def count(posts, keys):
+    return collections.Counter(tuple(str(post[key]) for key in keys) for post in posts)
+
+
+@timing.sensitive()
+@pytest.mark.parametrize("situation", (outage_ends_elsewhere, holder_is_away, split_brain))
+def test_a_program_gets_the_posts_of_both_releases_once(make_cluster, api, situation):
+    first, second, this = (record(make_cluster, api, commit, situation)
+                           for commit in (earlier.V1_2, earlier.V1_3, None))
+    names = ("event", "node", "vip", "peer")
+    assert first and not count(first, KEYS) - count(this, KEYS)
+    assert second and not count(second, names) - count(this, names)
+    assert all(old.keys() <= new.keys() for old in first + second for new in this)
+    for kind, times in count(first, names).items():
+        assert count(this, names)[kind] == times
+
+
+@timing.sensitive()
+def test_a_chat_gets_no_more_messages_than_before(make_cluster, api):
+    before, this = (record(make_cluster, api, commit, outage_ends_elsewhere, chat.MATTERMOST)
+                    for commit in (earlier.V1_3, None))
+    assert [post["event"] for post in this] == [post["event"] for post in before]

@@ -29,16 +29,20 @@ static void begin_incident(struct flapping *flapping, uint64_t gap_ns, struct mo
         return;
     if (!flapping_lasts(flapping, now))
         flapping->calm_ns = CALM_NS << span_min(flapping->rounds++, CALM_DOUBLINGS_MAX);
-    if (flapping->count >= SERIES_INCIDENTS)
-        flapping->calm_ns = span_max(flapping->calm_ns, span_min(2 * gap_ns, SERIES_GAP_NS));
+    if (flapping->count >= SERIES_INCIDENTS) {
+        const uint64_t mean_gap_ns = mono_elapsed(now, flapping->first) / (flapping->count - 1);
+
+        flapping->calm_ns = span_max(flapping->calm_ns, span_min(2 * mean_gap_ns, SERIES_GAP_NS));
+    }
     flapping->until = mono_add(now, flapping->calm_ns);
 }
 
 void flapping_add(struct flapping *flapping, struct failures failure, struct mono now)
 {
     const uint64_t gap_ns = mono_elapsed(now, flapping->last);
+    const bool has_calmed = flapping->rounds > 0 && !flapping_lasts(flapping, now);
 
-    if (flapping->count == 0 || gap_ns > SERIES_GAP_NS)
+    if (flapping->count == 0 || gap_ns > (has_calmed ? CLOSE_GAP_NS : SERIES_GAP_NS))
         *flapping = (struct flapping){.first = now, .is_failing = flapping->is_failing};
     if (flapping->count == 0 || repeats(flapping->incident, failure))
         begin_incident(flapping, gap_ns, now);

@@ -176,10 +176,10 @@ static bool has_webhook(const struct engine *engine, uint8_t peer)
 
 static enum condition describe_contact(const struct engine *engine)
 {
-    if (isolation_is_possible(engine))
-        return CONDITION_IMPAIRED;
     if (engine_peers(engine) == 0)
         return CONDITION_UNUSED;
+    if (isolation_is_possible(engine))
+        return CONDITION_IMPAIRED;
     return isolation_hears_a_peer(engine) ? CONDITION_FINE : CONDITION_UNKNOWN;
 }
 

@@ -15,8 +15,9 @@
 
 #define FREE(name) "{'name':'" name "','pool':'lan','since_ms':99999,'link':'no network'}"
 #define WEB(rest)  "{'name':'10.0.0.1','pool':'lan','service':'web','since_ms':99999," rest "}"
-#define HELD(tenants)                                                            \
-    WEB("'holder':'a','holders':['a'],'no_standby_ms':99999,'ports':['443','53/" \
+#define HELD(tenants)                                                                           \
+    WEB("'holder':'a','holders':['a'],'verdict_intended':true,'no_standby_ms':99999,'ports':['" \
+        "443','53/"                                                                             \
         "udp'],'tenants':[" READY tenants "]")
 #define VACANT(ms, tenants) WEB("'service_ms':" #ms ",'tenants':[" tenants "]")
 #define READY               "{'node':'a','service':'web','ready':true}"

@@ -30,6 +30,7 @@ struct row {
     const char *a;
     const char *b;
     const char *check;
+    bool is_isolated;
     const char *codes; /* each followed by a space; "!" marks CRITICAL, and "~" a folded one */
     const char *first; /* part of "TEXT: REMEDY" */
 };
@@ -53,10 +54,10 @@ static void assert_row(struct row row)
 
     (void)snprintf(
         text, sizeof(text),
-        "{'node':'a','interval_ms':200,'vips':[{'name':'v','since_ms':99999,%s}],"
+        "{'node':'a','isolated':%s,'interval_ms':200,'vips':[{'name':'v','since_ms':99999,%s}],"
         "'nodes':[{'name':'a','self':true,%s},{'name':'b',%s}],'checks':[{'name':'web',%s}]}",
-        row.vip, snapshot_text_or(row.a, ALIVE), snapshot_text_or(row.b, ALIVE),
-        snapshot_text_or(row.check, "'ok':true"));
+        row.is_isolated ? "true" : "false", row.vip, snapshot_text_or(row.a, ALIVE),
+        snapshot_text_or(row.b, ALIVE), snapshot_text_or(row.check, "'ok':true"));
     json_t *facts = parse_facts(text);
 
     problems_find(facts, NULL, &problems);
@@ -132,8 +133,8 @@ static void test_a_node_that_hears_nobody_blames_nobody(void **state)
     (void)state;
     ROW(.vip = VERDICT("unknown", "isolated"), .b = DEAD, .codes = "vip_unknown! node_dead ");
     ROW(.vip = HELD VERDICT("unknown", "isolated"), .b = DEAD, .codes = "node_dead ",
-        .first = "cannot tell");
-    ROW(.vip = SERVED ",'fell_silent':{'node':'b','count':3},'moves':7", .b = DEAD,
+        .is_isolated = true, .first = "cannot tell");
+    ROW(.vip = SERVED ",'fell_silent':{'node':'b','count':3},'flapping':true", .b = DEAD,
         .codes = "vip_flapping node_dead ", .first = "'vipgossip events'");
 }
 
@@ -141,7 +142,7 @@ static void test_a_link_that_no_peer_can_test_is_no_outage(void **state)
 {
     (void)state;
     ROW(.vip = HELD "'cut_off':['a']," VERDICT("unknown", "link_untested"), .b = DEAD,
-        .codes = "vip_unknown node_dead ");
+        .is_isolated = true, .codes = "vip_unknown node_dead ");
 }
 
 static void test_failed_probes_alone_blame_neither_side(void **state)

@@ -106,18 +106,21 @@ static void test_silence_of_all_others_points_at_this_host(void **state)
 static void test_a_vip_that_moves_again_and_again_names_who_causes_it(void **state)
 {
     (void)state;
-    assert_said("{'node':'a','vips':[{'name':'v','holder':'b','moves':44,'moves_ms':30000}],'nodes'"
+    assert_said("{'node':'a','vips':[{'name':'v','holder':'b','flapping':true,'moves':44,'moves_ms'"
+                ":30000}],'nodes'"
                 ":[{'name':'b','state':'alive','lapses':22}]}",
                 STATUS_WARNING,
                 "VIP v has moved 44 times in 30 s, because b keeps falling silent: run 'vipgossip "
                 "drain' on b");
     /* Six moves are a restart of some nodes, unless it is known that they are none. */
-    assert_said("{'node':'a','vips':[{'name':'v','holder':'b','moves':6,'moves_ms':30000,'fell_"
+    assert_said("{'node':'a','vips':[{'name':'v','holder':'b','flapping':true,'moves':6,'moves_ms':"
+                "30000,'fell_"
                 "silent':{'node':'b','count':3,'last_ms':9}}],'nodes':[]}",
                 STATUS_WARNING, "VIP v has moved 6 times in 30 s, because b keeps falling silent");
-    assert_said("{'node':'a','vips':[{'name':'v','holder':'b','moves':1,'moves_ms':0,"
-                "'fell_silent':{'node':'b','count':3,'last_ms':9}}],'nodes':[]}",
-                STATUS_WARNING, "VIP v has left b 3 times, because b keeps falling silent");
+    assert_said(
+        "{'node':'a','vips':[{'name':'v','holder':'b','flapping':true,'moves':1,'moves_ms':0,"
+        "'fell_silent':{'node':'b','count':3,'last_ms':9}}],'nodes':[]}",
+        STATUS_WARNING, "VIP v is flapping, because b keeps falling silent");
 }
 
 #define NO_STANDBY(mode, nodes)                                  \
@@ -149,8 +152,9 @@ static void test_a_silent_host_is_told_from_a_daemon_that_is_down(void **state)
         STATUS_WARNING, "nothing listens on UDP port 7: run 'systemctl restart vipgossipd' on b");
 }
 
-#define STALLS(more) \
-    "{'node':'a','stalls_lately':3,'vips':[{'name':'v','holder':'a','moves':12," more "}]}"
+#define STALLS(more)                                                                          \
+    "{'node':'a','stalls_lately':3,'vips':[{'name':'v','holder':'a','flapping':true,'moves':" \
+    "12," more "}]}"
 
 static void test_no_remedy_advises_a_reload_that_is_refused(void **state)
 {
@@ -172,7 +176,7 @@ static void test_no_remedy_advises_a_reload_that_is_refused(void **state)
 
 #define PAUSED(top, mode, length_ms)                                                           \
     "{'node':'a','interval_ms':200," top "'vips':[{'name':'v','holder':'a','mode':'" mode "'," \
-    "'fell_silent':{'node':'b','count':9,'length_ms':" #length_ms "}}]}"
+    "'flapping':true,'fell_silent':{'node':'b','count':9,'length_ms':" #length_ms "}}]}"
 
 static void test_a_failover_for_a_pause_gets_a_setting_and_its_price(void **state)
 {
@@ -186,7 +190,7 @@ static void test_a_failover_for_a_pause_gets_a_setting_and_its_price(void **stat
         {PAUSED("'nodes':[{'name':'a','pause_tolerance_ms':5000}],", "available", 2000), "5000ms"},
         {PAUSED("'nodes':[{'name':'b','state':'alive'}],", "available", 2000), "upgrade all nodes"},
         {"{'node':'a','interval_ms':200,'vips':[{'name':'v','holder':'a','kernel_lease_ms':2000,"
-         "'fell_silent':{'node':'b','count':9,'length_ms':2000}}]}",
+         "'flapping':true,'fell_silent':{'node':'b','count':9,'length_ms':2000}}]}",
          "remove kernel_lease, set"},
         {PAUSED("", "quorum", 2600), "`lease = \"3500ms\"` and `kernel_lease = \"6s\"` in VIP v"},
     };

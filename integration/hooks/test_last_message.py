@@ -85,6 +85,14 @@ def test_min_nodes_decides_whether_a_standby_is_missed(make_cluster, min_nodes, 
     assert f'standby_missing{{vip="web"}} {missing}' in cluster["n1"].tool("metrics").stdout
 
 
+@timing.sensitive()
+def test_min_nodes_also_excuses_a_pair_in_mode_quorum(make_cluster):
+    cluster = make_cluster(2, min_nodes=1, vip={"web": {"mode": "quorum"}})
+    cluster.start().settle("n1")
+    cluster.wait_until(lambda: cluster["n1"].vip()["verdict_cause"] == "no_quorum", "a verdict")
+    assert 'standby_missing{vip="web"} 0' in cluster["n1"].tool("metrics").stdout
+
+
 @pytest.mark.long
 @timing.sensitive()
 def test_status_and_the_metric_show_the_flapping_that_is_told(make_cluster, api):

@@ -113,8 +113,8 @@ static bool may_be_a_peer(const struct subject *subject, const struct conflict *
 {
     const struct core *core = subject->core;
     return conflict->node != NODE_NONE || is_alone(core) ||
-           (core->nodes == BIT(core->config.self) && !subject->facts->needs_no_standby &&
-            conflict->mac != conflict->router);
+           (core->nodes == BIT(core->config.self) && !core->arbiters[subject->vip].ever_held &&
+            !subject->facts->needs_no_standby && conflict->mac != conflict->router);
 }
 
 /* Does a host answer for the VIP that is, or may be, a node whose heartbeats are lost? */
@@ -200,12 +200,21 @@ static bool awaits_checks(const struct subject *subject)
            mono_before(subject->now, own_awaits_checks(subject->core, subject->vip));
 }
 
+static bool is_failure(const struct core *core, const struct finding *finding)
+{
+    EACH_BIT (node, finding->nodes[CAUSE_NO_QUORUM])
+        if (core->members[node].state != MEMBER_LEFT || members_has_crashed(core, node))
+            return true;
+    return finding->cause == CAUSE_FAULT || finding->cause == CAUSE_CUT_OFF ||
+           finding->cause == CAUSE_UNHEALTHY || finding->cause == CAUSE_NODE_LOST;
+}
+
 /* Is the lack of a standby by design? Without fail_open, a drained node is not even a last resort.
  * A VIP that follows a role or a container never promises a standby. */
 static bool is_intended(const struct subject *subject, const struct finding *finding,
                         uint64_t excused)
 {
-    if (subject->facts->needs_no_standby)
+    if (subject->facts->needs_no_standby && !is_failure(subject->core, finding))
         return true;
     if (finding->cause == CAUSE_DRAINED) {
         return (finding->nodes[CAUSE_DRAINED] & excused) != 0 ||
@@ -240,8 +249,12 @@ static struct finding judge_protection(const struct subject *subject)
         return found(VERDICT_SERVED, CAUSE_NONE, BIT(subject->holder));
     if (may_be_isolated(subject))
         return passing(found(VERDICT_UNKNOWN, CAUSE_ISOLATED, 0));
-    if (lacks_spare_vote(subject))
-        return found(VERDICT_UNPROTECTED, CAUSE_NO_QUORUM, core->nodes & ~members_live(core));
+    if (lacks_spare_vote(subject)) {
+        struct finding ret =
+            found(VERDICT_UNPROTECTED, CAUSE_NO_QUORUM, core->nodes & ~members_live(core));
+        ret.is_intended = is_intended(subject, &ret, standbys.excused);
+        return ret;
+    }
     struct finding ret = blame_candidates(subject, VERDICT_UNPROTECTED, BIT(subject->holder));
     if (ret.cause == CAUSE_NO_ROLE || ret.cause == CAUSE_NO_CONTAINER)
         ret.cause = find_standby_obstacle(subject, &ret);

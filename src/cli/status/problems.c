@@ -114,8 +114,9 @@ static void report_failed_check(const struct view *view, const struct snapshot_c
         problems_remedy(view, "wait until it has passed `rise` times in a row");
     else if (check->weight > 0)
         problems_remedy(view,
-                        "repair the checked service. This failure raises the priority of %s; if it "
-                        "should lower it, as in keepalived, set weight = -%d on every node",
+                        "repair the checked service. Its failure raises the priority of %s; if it "
+                        "should lower it, set weight = -%d on every node. If it fails on purpose, "
+                        "raise this node's priority instead",
                         view->self, (int)check->weight);
     else
         problems_remedy(view, "repair the checked service; the check recovers by itself%s",

@@ -569,7 +569,7 @@ static void judge_loss(const struct view *view, const struct snapshot_node *node
 static void report_flapping(const struct view *view, const struct snapshot_node *node)
 {
     problems_add(view, WARNING("node_flapping"),
-                 "node %s is flapping: it keeps crashing or losing contact", node->name);
+                 "node %s is flapping: it keeps going away and coming back", node->name);
     problems_remedy(view, "%s for the cause", advice_log(view->facts, node->name).text);
 }
 

@@ -24,6 +24,20 @@ bool failures_include_check(const struct engine *engine, uint8_t index)
     return !check->role && (check->weight <= 0 || failures_affect_holder(engine, index));
 }
 
+/* Returns those of the nodes that have been heard, and are not drained for maintenance. */
+static uint64_t in_service(const struct engine *engine, uint64_t nodes)
+{
+    uint64_t ret = 0;
+
+    EACH_BIT (node, nodes & conf_nodes(&engine->conf)) {
+        const struct record *record = engine_node(engine, node).record;
+
+        if (record != NULL && (record->flags & RECORD_DRAINED) == 0)
+            ret |= UINT64_C(1) << node;
+    }
+    return ret;
+}
+
 /* A standby may be missing for as long as a restart takes. */
 static bool has_lost_protection(const struct engine *engine, const struct verdict_state *verdict)
 {
@@ -39,7 +53,8 @@ static void observe_vip(struct engine *engine, uint8_t index)
 
     if (verdict->value != VERDICT_UNKNOWN)
         flapping_observe(&vip->flapping, verdict->value == VERDICT_DOWN, engine->now);
-    if (has_lost_protection(engine, verdict) && vip->counted.ns != verdict->since.ns) {
+    if (has_lost_protection(engine, verdict) && in_service(engine, vip->unfit) != 0 &&
+        vip->counted.ns != verdict->since.ns) {
         vip->counted = verdict->since;
         flapping_add(&vip->flapping, (struct failures){.standbys = vip->unfit}, engine->now);
     }
@@ -72,7 +87,7 @@ static void observe_peer(struct engine *engine, uint8_t index)
         node->incarnation = incarnation;
         engine->failures.arrival = engine->now;
     }
-    observe_absence(engine, node, !is_live);
+    observe_absence(engine, node, !is_live && in_service(engine, UINT64_C(1) << index) != 0);
 }
 
 void failures_observe(struct engine *engine)

@@ -45,13 +45,14 @@ static enum move_kind classify(const struct engine *engine, const struct change 
     return kinds[reason] != MOVE_NONE ? kinds[reason] : MOVE_FAILOVER;
 }
 
-/* A pool address may go with its only container. If that is an outage, the verdict counts it. */
-static void count_failover(struct engine *engine, const struct change *change)
+/* A pool address follows its containers through each update. The verdict counts any outage. */
+static void count_failover(struct engine *engine, const struct change *change, enum reason reason)
 {
     struct vip_failures *vip = &engine->failures.vips[change->vip];
 
     vip->before_failover = vip->flapping;
-    if (change->to != NODE_NONE || engine->conf.vips[change->vip].pool == 0)
+    if (engine->conf.vips[change->vip].pool == 0 ||
+        (change->to != NODE_NONE && reason != REASON_NO_CONTAINER))
         flapping_add(&vip->flapping, (struct failures){.holders = UINT64_C(1) << change->from},
                      engine->now);
 }
@@ -70,7 +71,7 @@ static void note_loss(struct engine *engine, const struct change *change, struct
                        "this node's own network went down, so it cannot hear the holder");
     }
     if (move->kind == MOVE_FAILOVER)
-        count_failover(engine, change);
+        count_failover(engine, change, cause->reason);
 }
 
 /* Returns true if the holder has really changed, and not at an operator's request. */
@@ -178,6 +179,8 @@ struct cause moves_note(struct engine *engine, const struct change *change)
     move.service = is_of_vip ? engine->pools.addresses[change->vip].last_service : "";
     struct cause cause = cause_find(&engine->conf, change, &move);
 
+    if (is_of_vip && engine->moves[change->vip].vip != engine->core_config.vips[change->vip].id)
+        engine->moves[change->vip] = (struct move){.vip = engine->core_config.vips[change->vip].id};
     if (change->type == CHANGE_MEMBER)
         note_member(engine, change);
     else if (change->type == CHANGE_VIP && change->from != change->to)

@@ -5,6 +5,9 @@
 #include <stdio.h>
 #include <string.h>
 
+/* For this long after the start, the end of the previous run is worth a remark. */
+#define RECENT_START_NS (10 * NS_PER_M)
+
 void situation_note(const struct engine *engine, const struct change *change)
 {
     struct situation *situation = engine->webhook.situation;
@@ -69,6 +72,11 @@ static void explain_verdict(const struct engine *engine, uint8_t vip, struct ipc
     set_reason(subject, reason);
 }
 
+static bool has_just_started(const struct engine *engine)
+{
+    return mono_elapsed(engine->now, engine->started) < RECENT_START_NS;
+}
+
 /* The first holder is news if an earlier run knew the VIP, as its messages may name another. */
 static void describe_moves(const struct engine *engine, uint8_t vip, struct ipc_moves *ret)
 {
@@ -76,8 +84,10 @@ static void describe_moves(const struct engine *engine, uint8_t vip, struct ipc_
     const struct recall *recall = &engine->state.recall;
     const bool has_resumed = move->was_first && (recall->in_use >> vip & 1) != 0;
 
+    if (move->vip != engine->core_config.vips[vip].id)
+        return;
     ret->gains = (uint8_t)(move->gains + (has_resumed ? 1 : 0));
-    ret->ends_crash = has_resumed && recall->was_running;
+    ret->ends_crash = has_resumed && recall->was_running && has_just_started(engine);
     ret->yields = move->yields;
     ipc_text_set(ret->reason, sizeof ret->reason, move->reason);
 }
@@ -98,8 +108,9 @@ static void describe_vip(const struct engine *engine, uint8_t vip, struct ipc_si
     if (verdict->cause == CAUSE_NO_HOLDER && core_abstains_ns(engine->core) > 0)
         subject->condition = CONDITION_UNKNOWN;
     describe_moves(engine, vip, &subject->moves);
-    ipc_text_set(subject->past_outage, sizeof subject->past_outage,
-                 engine->state.recall.outages[vip]);
+    if (has_just_started(engine))
+        ipc_text_set(subject->past_outage, sizeof subject->past_outage,
+                     engine->state.recall.outages[vip]);
     subject->incidents = describe_incidents(engine, &engine->failures.vips[vip].flapping);
     subject->is_intended = verdict->is_intended;
     /* The first node of a new cluster has lost nothing. */

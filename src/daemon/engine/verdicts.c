@@ -124,8 +124,6 @@ void verdicts_reset(struct engine *engine, uint32_t vips)
 {
     EACH_BIT (vip, vips) {
         engine->verdicts[vip] = verdict_initial(clock_now());
-        engine->moves[vip].kind = MOVE_NONE;
-        engine->moves[vip].was_held = false;
         engine->verdict_checks[vip] = VERDICT_NO_CHECK;
         (void)snprintf(engine->verdict_reasons[vip], VERDICT_TEXT, "this node is starting");
     }

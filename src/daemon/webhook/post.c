@@ -20,6 +20,14 @@ void post_close(struct post *post)
     (void)curl_multi_cleanup(post->multi);
 }
 
+bool post_has_connected(const struct post *post)
+{
+    long sent = 0;
+
+    return post->easy != NULL &&
+           curl_easy_getinfo(post->easy, CURLINFO_REQUEST_SIZE, &sent) == CURLE_OK && sent > 0;
+}
+
 void post_cancel(struct post *post)
 {
     if (post->easy == NULL)

@@ -23,6 +23,8 @@ bool post_start(struct post *post, const char *url, const char *proxy,
                 const struct payload *payload);
 
 void post_close(struct post *post);
+/* Returns true if a request is under way, and may have reached the receiver. */
+bool post_has_connected(const struct post *post);
 /* Abandons the request, if there is one. */
 void post_cancel(struct post *post);
 

@@ -87,3 +87,8 @@ void reply_describe(const struct reply *reply, const char *url, const char *prox
     }
     ipc_text_set(ret, IPC_REPLY_MAX, line);
 }
+
+bool reply_is_from_ntfy(const struct reply *reply)
+{
+    return strstr(reply->body, "\"event\":\"message\",\"topic\":") != NULL;
+}

@@ -51,6 +51,7 @@ struct webhook {
     struct post post;
     struct reply reply; /* the last one */
     bool was_reached;   /* the receiver's host has responded to the waiting messages */
+    bool is_ntfy;       /* as a reply has shown, whatever the URL */
     uint32_t test;      /* the number of the last test message */
     uint32_t dropped;   /* spool.dropped when the spool was last empty */
     uint8_t reunions;   /* of the last situation */
@@ -142,6 +143,7 @@ static void on_reply(struct webhook *webhook, const struct reply *reply)
         log_warning("webhook: cannot deliver a message: %s; %s", reply->outcome,
                     reply->remedy != NULL ? reply->remedy : "retrying");
     webhook->reply = *reply;
+    webhook->is_ntfy |= reply_is_from_ntfy(reply);
     webhook->was_reached = reply->was_reached;
     if (bulletin_is_test(sent) || !(reply_is_success(reply) || reply_is_rejection(reply)))
         answer_test(webhook);
@@ -210,7 +212,7 @@ static bool is_one_sided(const struct bulletin *bulletin)
 static void on_reunion(struct webhook *webhook)
 {
     spool_hurry(&webhook->spool);
-    if (webhook->was_reached)
+    if (webhook->was_reached || post_has_connected(&webhook->post))
         return;
     if (discard(webhook, is_one_sided))
         news_withdraw(&webhook->news, webhook->situation.now_ns);
@@ -231,7 +233,7 @@ static void on_event(struct webhook *webhook, const struct ipc_hook_call *call)
 {
     if (webhook->feed.count == FEED_MAX)
         enqueue_events(webhook);
-    if (payload_is_for_program(webhook->url))
+    if (payload_is_for_program(webhook->url) && !webhook->is_ntfy)
         feed_add(&webhook->feed, &webhook->news, call, clock_now_ns());
 }
 
@@ -290,6 +292,7 @@ static void apply_setup(struct webhook *webhook)
         (void)snprintf(webhook->proxy, sizeof webhook->proxy, "%s", proxy);
         post_cancel(&webhook->post);
         spool_change_receiver(&webhook->spool);
+        webhook->is_ntfy = false;
     }
 }
 

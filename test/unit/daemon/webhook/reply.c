@@ -38,9 +38,18 @@ static void test_a_reply_does_not_repeat_the_url(void **state)
     assert_string_equal(describe("next=%2Fk3x9%3DAbcdef1"), "HTTP 404: next=%(hidden)%(hidden)");
 }
 
+static void test_ntfy_is_recognised_by_its_receipt(void **state)
+{
+    (void)state;
+    assert_true(reply_is_from_ntfy(&(struct reply){
+        .body = "{\"id\":\"a\",\"time\":1,\"event\":\"message\",\"topic\":\"t\"}"}));
+    assert_false(reply_is_from_ntfy(&(struct reply){.body = "{\"event\":\"holding\"}"}));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_ntfy_is_recognised_by_its_receipt),
         cmocka_unit_test(test_a_reply_is_one_printable_line),
         cmocka_unit_test(test_a_reply_does_not_repeat_the_url),
     };

@@ -14,6 +14,7 @@ enum move_kind {
 };
 
 struct move {
+    uint32_t vip; /* its id, as a reload may put another VIP in the slot */
     enum move_kind kind;
     uint32_t former;        /* id of the node that lost the VIP */
     struct mono open_until; /* until then a failover may turn out to be a clean shutdown */

@@ -24,3 +24,6 @@ bool reply_is_rejection(const struct reply *reply);
  * which many servers repeat. */
 void reply_describe(const struct reply *reply, const char *url, const char *proxy,
                     char ret[static IPC_REPLY_MAX]);
+
+/* Returns true for the receipt with which ntfy confirms a message. */
+bool reply_is_from_ntfy(const struct reply *reply);

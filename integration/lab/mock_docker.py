@@ -132,9 +132,9 @@ class Handler(http.server.BaseHTTPRequestHandler):
         self.end_headers()
         self.wfile.write(body)
 
-    def stream(self, filters: dict[str, list[str]]) -> None:
-        events: queue.Queue[Optional[dict[str, Any]]] = queue.Queue()
-        self.server.streams.append(events)
+    def stream(self, query: dict[str, list[str]]) -> None:
+        filters = json.loads(query["filters"][0])
+        events = self.server.subscribe(float(query.get("since", ["inf"])[0]))
         self.send_response(200)
         self.send_header("Transfer-Encoding", "chunked")
         self.end_headers()
@@ -165,7 +165,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
         elif path == "/nodes" and not engine.swarm["ControlAvailable"]:
             self.reply(503, b'{"message":"This node is not a swarm manager."}')
         elif path == "/events":
-            self.stream(json.loads(urllib.parse.parse_qs(url.query)["filters"][0]))
+            self.stream(urllib.parse.parse_qs(url.query))
         elif path == "/containers/json":
             filters = json.loads(urllib.parse.parse_qs(url.query).get("filters", ["{}"])[0])
             chosen = [one.listed() for one in engine.containers
@@ -199,6 +199,8 @@ class Engine(socketserver.ThreadingUnixStreamServer):
         self.asked: list[str] = []  # each request, with its version and query
         self.containers: list[Container] = []
         self.streams: list[queue.Queue[Optional[dict[str, Any]]]] = []
+        self.history: list[tuple[float, dict[str, Any]]] = []  # each event, after its Unix time
+        self.history_lock = threading.Lock()
         self.requests: collections.Counter[str] = collections.Counter()
         self.overrides: dict[str, tuple[int, bytes]] = {}  # by path, with or without its query
         self.hanging: set[str] = set()  # the paths that get no reply
@@ -297,10 +299,23 @@ class Engine(socketserver.ThreadingUnixStreamServer):
         images = {f"/images/{image}/json": labels for image, labels in self.images.items()}
         return {"Config": {"Labels": images[path]}} if path in images else None
 
+    def subscribe(self, since: float) -> queue.Queue[Optional[dict[str, Any]]]:
+        """Opens a stream, which begins with the events since that Unix time."""
+        stream: queue.Queue[Optional[dict[str, Any]]] = queue.Queue()
+        with self.history_lock:
+            for at, event in self.history:
+                if at >= since:
+                    stream.put(event)
+            self.streams.append(stream)
+        return stream
+
     def emit(self, event: Optional[dict[str, Any]]) -> None:
         """None ends every stream."""
-        for stream in self.streams:
-            stream.put(event)
+        with self.history_lock:
+            if event is not None:
+                self.history.append((time.time(), event))
+            for stream in self.streams:
+                stream.put(event)
 
     def close(self) -> None:
         self.awake.set()

@@ -51,9 +51,11 @@ return seen"""
 CLIPPED = """const real = facts;
 facts = { ...real, vips: [{ ...real.vips[0], name: arguments[0], holder: arguments[0] }] };
 show();
+const clipped = [...document.querySelectorAll('#vips, #vips *')]
+    .filter(one => one.scrollWidth > one.clientWidth + 1).length;
 facts = real;
-return [...document.querySelectorAll('#vips, #vips *')]
-    .filter(one => one.scrollWidth > one.clientWidth + 1).length"""
+show();
+return clipped"""
 HELD_BY_N1 = r"^10\.77\.0\.100 is held by n1$"
 
 

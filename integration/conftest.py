@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: MIT
 """Fixtures of the integration tests. `make_cluster` is the one that nearly every test asks for."""
 import contextlib
-import math
 import os
 import pathlib
 import signal
@@ -14,12 +13,13 @@ from _pytest import runner
 sys.path.insert(0, str(pathlib.Path(__file__).parent))
 
 from lab import cluster as lab_cluster  # noqa: E402
-from lab import again, earlier, netns, paths, safety, stalls, web  # noqa: E402
+from lab import again, audit, earlier, netns, paths, safety, stalls, timing, web  # noqa: E402
 from lab.profiles import names as profile_names  # noqa: E402
 
 pytest_plugins = ("lab.doctor", "lab.hooks", "lab.members", "lab.mock_pools", "lab.sites")
 
-TEST_SECONDS = 90
+# Only ends a test that hangs: the waits have limits of their own.
+TEST_SECONDS = 300
 # The lab's times are written for an interval of 100 ms. A holder survives a stall of 0.7 intervals,
 # so at twice that interval a pause of 100 ms moves no VIP.
 STRETCH = 2
@@ -60,8 +60,27 @@ def pytest_configure(config):
 
 
 def pytest_runtest_setup(item):
+    item.has_failed, item.audit_errors = False, []
+    safety.OBSERVED.holders = 0
+    again.TIMERS_MS.clear()
+    timing.begin_wait()
+    audit.begin()
     if PRIVILEGES != "all" and (marker := item.get_closest_marker("root")):
         pytest.skip(f"needs the host's root to {marker.args[0]}")
+
+
+def end_audit(item):
+    """Returns the crashes and the overlaps that the test has not declared."""
+    item.audit_errors += audit.end([marker.args[0] for marker in item.iter_markers("crash")],
+                                   item.get_closest_marker("two_holders") is not None)
+    return item.audit_errors
+
+
+@pytest.hookimpl(trylast=True)
+def pytest_runtest_call(item):
+    """Runs after a test that has passed. One that has failed is audited with its report."""
+    if errors := end_audit(item):
+        raise errors[0]
 
 
 def pytest_collection_modifyitems(config, items):
@@ -106,16 +125,9 @@ def pytest_runtest_protocol(item, nextitem):
     """As pytest's own, but see lab/again.py; long runs judge the machine's stalls themselves."""
     if is_long(item):
         return None
-    witness = stalls.witness()
-    witness.forget(time.monotonic_ns())
-
-    def run_once():
-        item.has_failed = False
-        safety.OBSERVED.clear()
-        return runner.runtestprotocol(item, log=False, nextitem=nextitem)
-
+    stalls.witness().forget(time.monotonic_ns())
     item.ihook.pytest_runtest_logstart(nodeid=item.nodeid, location=item.location)
-    for report in again.run(run_once, witness.longest_ms,
+    for report in again.run(lambda: runner.runtestprotocol(item, log=False, nextitem=nextitem),
                             lambda text: item.user_properties.append((again.PROPERTY, text))):
         item.ihook.pytest_runtest_logreport(report=report)
     item.ihook.pytest_runtest_logfinish(nodeid=item.nodeid, location=item.location)
@@ -165,13 +177,15 @@ def pytest_runtest_makereport(item, call):
         item.has_failed = report.failed
     if not report.failed:
         return
-    report.at_ns, report.stall_needed_ms = time.monotonic_ns(), math.inf
-    if call.excinfo and call.when != "teardown":
-        report.stall_needed_ms = again.stall_needed_ms(call.excinfo.value)
-    if report.stall_needed_ms < math.inf:
-        report.sections.append(("stall needed for a retry", f"{report.stall_needed_ms:.0f} ms"))
-    elif not is_long(item):
-        report.sections.append(("not retried", safety.violation() or "no failure of timing"))
+    report.stall_ms = 0
+    if call.when == "teardown" or not call.excinfo:
+        return
+    if errors := end_audit(item):
+        report.sections.append(("not declared by the test", "\n".join(map(str, errors))))
+    if not is_long(item):
+        report.stall_ms, why = min(again.explain(error, stalls.witness())
+                                   for error in (call.excinfo.value, *errors))
+        report.sections.append(("retry", why))
 
 
 @pytest.fixture
@@ -197,7 +211,7 @@ def make_cluster(request):
         for one in made:
             cleanup.callback(one.close)
         harm = [text for one in made for text in one.net.harm()]
-        if harm or getattr(request.node, "has_failed", False):
+        if harm or request.node.has_failed:
             for one in made:
                 print(one.report())
     safety.require(not harm, "\n".join(harm))

@@ -74,6 +74,7 @@ def test_address_is_renewed_without_a_gap(two):
     assert all(event.added for event in renewals)
 
 
+@pytest.mark.two_holders("the kernel of a host without power")
 @timing.sensitive()
 def test_ipv6_vip_between_ipv6_nodes(make_cluster):
     nodes = {f"n{i}": {"address": [f"fd77::{i}"]} for i in (1, 2, 3)}
@@ -170,6 +171,7 @@ def test_address_that_another_program_holds_is_a_fault_and_stays(make_cluster):
     assert len(cluster.watch.of(VIP)) == 1  # never touched, not even renewed
 
 
+@pytest.mark.two_holders("an address added by hand")
 def test_fault_of_the_best_node_lets_the_next_hold(make_cluster):
     cluster = make_cluster(3)
     cluster.net.hosts["n1"].ns.ip(f"addr add {VIP}/32 dev eth0")

@@ -173,6 +173,7 @@ def test_a_link_that_comes_back_is_announced_on(make_cluster):
 
 
 @pytest.mark.parametrize("address", [VIP, VIP6])
+@pytest.mark.two_holders("a partition")
 @timing.sensitive()
 def test_caches_of_client_and_gateway_have_the_holder_within_a_second_of_two_holders(
         with_gateway, address):

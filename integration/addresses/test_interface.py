@@ -227,6 +227,7 @@ def test_an_interface_that_is_deleted_and_made_anew_is_the_same_to_the_vip(make,
     assert cluster["n2"].vip()["conflict"] is None
 
 
+@pytest.mark.two_holders("the kernel of a killed holder")
 def test_a_standby_whose_interface_was_made_anew_takes_over_as_ever(make):
     cluster = make()
     again = recreate(cluster, "n2")
@@ -248,6 +249,7 @@ def back(cluster, *names):
     cluster.net.switch.ip(*(f"link set {name} master br0" for name in names))
 
 
+@pytest.mark.two_holders("a partition")
 def test_a_holder_that_was_moved_to_another_bridge_keeps_the_vip_there_until_it_is_back(make):
     """As any cut: in mode available each side has its holder. One of them goes when they meet."""
     cluster = make()
@@ -384,6 +386,7 @@ def two_networks(make_cluster):
     return cluster
 
 
+@pytest.mark.two_holders("the kernel of a killed holder")
 @timing.sensitive()
 def test_each_address_is_on_the_interface_of_its_network_and_they_move_together(two_networks):
     cluster = two_networks

@@ -46,6 +46,7 @@ def wait_gone(cluster, many, since_ns):
     ("v4", 1, signal.SIGKILL), ("v6", 1, signal.SIGSTOP),
     ("v4", 500, signal.SIGSTOP), ("v6", 500, signal.SIGKILL)])
 @pytest.mark.root("enlarge socket buffers")
+@pytest.mark.two_holders("the kernel of a killed or frozen holder")
 @timing.sensitive(stall_ms=100)
 def test_both_processes_at_once_and_the_kernel_removes_all(make_cluster, family, count, number):
     many = addresses(family, count)
@@ -56,6 +57,7 @@ def test_both_processes_at_once_and_the_kernel_removes_all(make_cluster, family,
     wait_gone(cluster, many, since_ns)
 
 
+@pytest.mark.two_holders("the kernel of a killed holder")
 @timing.sensitive(stall_ms=100)
 def test_both_families_of_one_vip_go_and_another_node_serves_them(make_cluster):
     many = [VIP, "fd77::100"]
@@ -68,6 +70,7 @@ def test_both_families_of_one_vip_go_and_another_node_serves_them(make_cluster):
         cluster.assert_no_overlap(address, beyond_ms=GONE_SECONDS * 1000)
 
 
+@pytest.mark.two_holders("the kernel of a killed holder")
 @safety.critical()
 def test_container_that_is_removed_by_force_leaves_nothing(make_cluster):
     """The daemon is the first process of a pid namespace; the kernel ends the rest with it."""

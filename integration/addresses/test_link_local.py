@@ -33,6 +33,7 @@ def wait_places(cluster, lan, guests):
 
 @pytest.mark.parametrize("settings", ({}, {"mac": "02:00:5e:00:02:01"}), ids=("plain", "mac"))
 @pytest.mark.root("rewrite packets")
+@pytest.mark.two_holders("one address on two networks")
 @timing.sensitive()
 def test_each_network_has_its_own_holder(make_cluster, settings):
     cluster = make_routers(make_cluster, **settings).start()
@@ -49,6 +50,7 @@ def test_each_network_has_its_own_holder(make_cluster, settings):
 
 
 @pytest.mark.long
+@pytest.mark.two_holders("one address on two networks")
 def test_a_foreign_host_on_one_network_blocks_only_that_vip(make_cluster):
     """It is there from the start, because only a first claim probes the address [SPEC R66]."""
     cluster = make_routers(make_cluster)

@@ -56,6 +56,7 @@ def served_by(cluster, address):
 @pytest.mark.parametrize("device, address, where", [
     ("kube-ipvs0", VIP, "all"), ("lo", VIP, "eth0"), ("empty0", VIP, "all"),
     ("dummy0", VIP6, None), ("lo", VIP6, None)])
+@pytest.mark.two_holders("an address added by hand")
 @timing.sensitive()
 def test_clients_are_served_although_every_node_has_a_silent_copy(make_cluster, device, address,
                                                                   where):

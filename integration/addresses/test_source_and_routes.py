@@ -112,6 +112,7 @@ def test_a_killed_engine_leaves_no_route(routers):
 
 
 @pytest.mark.parametrize("all_of_them", [False, True])
+@pytest.mark.two_holders("the kernel of a killed holder")
 @timing.sensitive()
 def test_the_kernel_ends_what_a_killed_keeper_leaves_and_the_next_start_the_rest(routers,
                                                                                  all_of_them):
@@ -135,6 +136,7 @@ def test_the_kernel_ends_what_a_killed_keeper_leaves_and_the_next_start_the_rest
     wait_routed(routers, "n1")
 
 
+@pytest.mark.two_holders("the kernel of a frozen holder")
 def test_a_frozen_daemon_has_no_route_from_the_vip(routers):
     wait_routed(routers, "n1")
     routers["n1"].kill(signal.SIGSTOP)

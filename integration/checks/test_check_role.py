@@ -79,6 +79,7 @@ def test_a_vip_has_a_fail_open_of_its_own(make_cluster):
     cluster.quiet(0.5, lambda: not cluster.holders(PRIMARY))
 
 
+@pytest.mark.two_holders("the kernel of a killed holder")
 def test_a_promoted_replica_does_not_wait_for_a_primary_whose_daemon_was_killed(make_cluster):
     cluster = flagged(make_cluster, {"primary": {"role": True}})
     (cluster["n1"].directory / "primary").touch()

@@ -233,6 +233,7 @@ HOSTILE = {
 }
 
 
+@pytest.mark.crash("check dies: ")
 @timing.sensitive()
 def test_whatever_checks_do_they_fail_and_are_ended(make_cluster):
     cluster = make_cluster(1, check={

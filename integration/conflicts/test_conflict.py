@@ -141,11 +141,12 @@ def test_defence_is_rate_limited_however_often_the_foreign_host_speaks(make_clus
         while time.monotonic() < end:
             sender.send(frames.claim(foreign.mac, VIP))
             time.sleep(0.002)
-    sent = [frame for frame in tap.stop().read() if frame.source == n1.mac
+    tap.stop()
+    conflict = cluster["n1"].vip()["conflict"]  # it may expire while tshark decodes
+    sent = [frame for frame in tap.read() if frame.source == n1.mac
             and frame.address == VIP and frame.target == frames.BROADCAST]
     rounds = frames.rounds(sent)
     assert 5 <= len(rounds) <= 5 + 6, rounds
-    conflict = cluster["n1"].vip()["conflict"]
     assert conflict["mac"] == foreign.mac and conflict["count"] > 10
     assert cluster.holders() == {"n1"}
 
@@ -166,6 +167,7 @@ def test_before_the_first_claim_the_wire_is_asked_and_a_foreign_host_is_left_alo
     cluster.wait_until(lambda: cluster.holders() == {"n1"}, "n1 holds", 20)
 
 
+@pytest.mark.two_holders("a partition")
 @timing.sensitive()
 def test_no_node_takes_another_for_a_stranger_whoever_holds(three):
     for name in ("n1", "n2"):
@@ -217,6 +219,7 @@ def test_a_second_interface_of_the_holder_is_no_stranger(make_cluster, when):
     assert cluster.changes() == 1
 
 
+@pytest.mark.two_holders("a partition")
 @timing.sensitive()
 def test_a_node_behind_a_firewall_is_told_by_its_name_and_not_as_a_stranger(make_cluster):
     vip = {"address": [VIP], "announce_refresh": "1s"}

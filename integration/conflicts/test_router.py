@@ -207,6 +207,7 @@ def test_a_gateway_with_proxy_ndp_is_no_conflict(make_cluster):
     assert has_no_conflict(cluster)
 
 
+@pytest.mark.two_holders("the kernel of a killed holder")
 @timing.sensitive()
 def test_the_cluster_can_be_the_gateway_of_its_own_standby(make_cluster):
     cluster = make_cluster(2)

@@ -249,6 +249,7 @@ def test_a_new_client_on_the_former_holder_reaches_the_new_holder(moves):
     assert lost(talks + own) == []
 
 
+@pytest.mark.two_holders("the kernel of a host without power")
 @timing.sensitive()
 def test_tickle_resets_waiting_clients_when_the_host_of_the_holder_dies(make_moves):
     moves = make_moves(tickle=True)

@@ -194,6 +194,7 @@ def test_a_thousand_connections_that_are_idle_for_minutes_live_on(served):
         assert [answer for one in talks if (answer := one.ask()) != "n1"] == []
 
 
+@pytest.mark.two_holders("a partition")
 def test_clients_of_a_former_holder_that_dies_are_told_so(served):
     with contextlib.closing(Sessions(served)) as sessions:
         drain(served, "n1", "n2")

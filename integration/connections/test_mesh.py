@@ -55,6 +55,7 @@ def test_the_former_holder_counts_them_until_they_end(moves):
     assert mesh.lost(talks) == []
 
 
+@pytest.mark.two_holders("a partition")
 def test_when_the_former_holder_dies_its_clients_are_reset_and_others_are_not(moves):
     first = talk(moves)
     moves.move("n2")

@@ -142,6 +142,7 @@ def test_connections_live_on_over_drain_and_return_and_on_to_a_third_node(lab):
     assert wrong == []
 
 
+@pytest.mark.two_holders("a partition")
 def test_when_a_former_holder_dies_its_clients_are_reset_and_others_are_not(lab):
     talk = lab.talk_through("n1")
     lab.drain("n1", "n2")

@@ -50,6 +50,7 @@ def forward_port(moves, source=None):
 
 
 @pytest.mark.parametrize("source", (None, "vip"))
+@pytest.mark.two_holders("a partition")
 @timing.sensitive()
 def test_a_connection_that_is_routed_to_another_host_outlives_its_router(moves, source):
     forward_port(moves, source)

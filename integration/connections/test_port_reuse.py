@@ -41,6 +41,7 @@ def stalled(pid):
 
 
 @pytest.mark.parametrize("cause", FAILBACKS)
+@pytest.mark.two_holders("the kernel of a killed holder")
 @timing.sensitive()
 def test_a_client_that_reuses_its_port_is_served_after_a_failback(make_cluster, cause):
     moves = lab.Moves(make_cluster, nodes=2, tickle=True)

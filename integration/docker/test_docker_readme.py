@@ -13,7 +13,7 @@ import subprocess
 import pytest
 
 from lab import (artifacts, chroot, docker_hosts, http_client, pages, paths, pool, quick_start,
-                 registry, roots)
+                 registry, roots, watch)
 from lab.docker_hosts import until
 from lab.quick_start import VIP
 from shipped import ways
@@ -81,6 +81,7 @@ def site(request, tmp_path):
     suite = pool.SUITES[getattr(request, "param", "docker20")]
     packages = ["docker-compose", *quick_start.SSH]
     with contextlib.closing(docker_hosts.Hosts(4, packages, suite)) as hosts, \
+            contextlib.closing(watch.Watch(hosts.net)), \
             contextlib.closing(Site(hosts, tmp_path)) as one:
         yield one
 
@@ -97,6 +98,7 @@ def assert_pushed(site, digest):
 
 
 @pytest.mark.parametrize("site", pool.SUITES, indirect=True)
+@pytest.mark.two_holders("the kernel of a host without power")
 def test_a_published_stack_gives_a_vip_that_fails_over_in_two_minutes(site, capsys):
     digest = site.publish()
     assert_pushed(site, digest)

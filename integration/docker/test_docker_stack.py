@@ -211,6 +211,7 @@ def test_a_restart_of_docker_on_the_holder(swarm, stack, measure):
     assert measure(lambda: (holder.sh("systemctl restart docker"), settle(stack))) <= 0.5
 
 
+@pytest.mark.two_holders("the kernel of a killed holder")
 def test_the_holders_task_is_killed(swarm, stack, measure):
     holder = swarm.holder()
 
@@ -319,6 +320,7 @@ def test_a_node_joins_and_a_standby_leaves(swarm, stack, measure):
     assert measure(leave) == 0
 
 
+@pytest.mark.two_holders("the kernel of a host without power")
 def test_the_holders_host_dies(swarm, stack, measure):
     holder = swarm.holder()
     assert measure(lambda: (holder.power_off(), swarm.holder()), DUAL_MS) <= 0.5

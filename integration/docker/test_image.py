@@ -251,6 +251,7 @@ def test_a_dead_node_makes_nobody_unhealthy(three):
 
 
 @pytest.mark.parametrize("how", (("stop",), ("kill",), ("rm", "-f"), ("pause",)))
+@pytest.mark.two_holders("the kernel of a killed or frozen holder")
 def test_a_container_that_ends_or_stands_still_loses_the_vip(three, how):
     three.docker("n1", *how, "vipgossip")
     three.wait_holder("n2")
@@ -275,6 +276,7 @@ def test_in_mode_quorum_with_a_long_lease_there_are_never_two_holders(empty, how
     assert empty.dual_ms() == 0
 
 
+@pytest.mark.two_holders("the kernel of a killed holder")
 def test_an_engine_that_is_restarted_gives_the_vip_away_and_takes_it_back(three):
     three.engines["n1"].restart()
     three.wait_holder("n1")
@@ -282,6 +284,7 @@ def test_an_engine_that_is_restarted_gives_the_vip_away_and_takes_it_back(three)
     assert three.dual_ms() < DUAL_MS
 
 
+@pytest.mark.two_holders("the kernel of a killed holder")
 def test_an_engine_that_is_killed_leaves_one_holder_and_starts_the_container_anew(three):
     three.engines["n1"].kill()
     three.cluster.quiet(2, lambda: three.cluster.holders(VIP) == {"n1"})

@@ -59,6 +59,7 @@ def test_a_manager_that_is_drained_sees_it_itself(swarm):
     cluster.wait_holder("n3")
 
 
+@pytest.mark.two_holders("the kernel of a killed holder")
 def test_a_paused_node_comes_after_the_active_ones(swarm):
     cluster, engines = swarm
     engines["n3"].list_nodes(7, n1="pause")

@@ -422,6 +422,7 @@ def test_one_direction_that_is_cut_is_named_from_both_ends(three):
     assert_line(found["peers"], "warn", "n1 does not hear n2 directly", "7112 from n2 to n1,")
 
 
+@pytest.mark.two_holders("nodes with different keys start together")
 @timing.sensitive()
 def test_dead_peer_and_wrong_key_are_told_apart(make_cluster):
     cluster = make_cluster(3)
@@ -440,6 +441,7 @@ def test_dead_peer_and_wrong_key_are_told_apart(make_cluster):
     assert_line(line, "warn", "systemctl start vipgossipd")
 
 
+@pytest.mark.two_holders("an address added by hand")
 @timing.sensitive()
 def test_address_that_two_machines_answer_for_fails_on_holder_and_standby(two):
     two.net.hosts["client"].add_address(f"{VIP}/32")

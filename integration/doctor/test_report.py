@@ -4,6 +4,8 @@ import os
 import re
 import subprocess
 
+import pytest
+
 from lab import daemon, paths, timing
 
 SECRETS = ("hunter2", "swordfish", "bearer-of-news", "letmein1", "open-", "sesame")
@@ -36,6 +38,7 @@ def test_report_has_everything_but_secrets(make_cluster):
         assert secret not in done.stdout, secret
 
 
+@pytest.mark.two_holders("the kernel of a killed holder")
 @timing.sensitive()
 def test_report_has_what_the_other_nodes_say_of_themselves_and_how_old_it_is(make_cluster):
     cluster = make_cluster(3)

@@ -56,6 +56,7 @@ def test_a_preferred_node_that_starts_behind_a_blocked_port_takes_nothing(make_c
         "CRITICAL: web is down: VIP web is held by n1, which is cut off")
 
 
+@pytest.mark.two_holders("a partition")
 @timing.sensitive()
 def test_with_one_path_the_node_that_served_wins_and_nobody_tests_the_link(make_cluster):
     cluster = make_cluster(2, vip={"web": {"preempt": False}})
@@ -115,6 +116,7 @@ def test_ports_that_are_isolated_from_each_other_move_only_what_is_planned(make_
 
 @pytest.mark.long
 @pytest.mark.parametrize("name", ("n1", "n2", "n3"))
+@pytest.mark.two_holders("a partition")
 def test_with_spread_a_node_that_was_cut_off_gets_its_own_vips_back(make_cluster, name):
     cluster = make_cluster(3, interval="200ms", spread=True,
                            node={f"n{i}": {"priority": 100} for i in (1, 2, 3)},

@@ -32,6 +32,7 @@ def reasons(node):
 
 
 @pytest.mark.parametrize("nodes", [2, 3])
+@pytest.mark.two_holders("a partition")
 @timing.sensitive()
 def test_standby_that_receives_nothing_leaves_the_client_with_the_holder(make_cluster, nodes):
     cluster, client = serving(make_cluster, nodes)
@@ -58,6 +59,7 @@ def test_pauses_in_reception_move_nothing(make_cluster):
     assert "failover is delayed" in reasons(cluster["n2"])
 
 
+@pytest.mark.two_holders("a partition")
 def test_reply_of_a_client_shows_the_standby_that_it_receives(make_cluster):
     cluster, client = serving(make_cluster, 2)
     cluster.net.isolate("n1")
@@ -65,6 +67,7 @@ def test_reply_of_a_client_shows_the_standby_that_it_receives(make_cluster):
     timing.assert_below(client.stop().outage_ms, 2000)  # the wait for reception would be 2.5 s
 
 
+@pytest.mark.two_holders("a partition")
 @timing.sensitive()
 def test_reply_of_the_gateway_shows_the_standby_that_it_receives(make_cluster):
     cluster = make_cluster(2, interval="200ms")
@@ -75,6 +78,7 @@ def test_reply_of_the_gateway_shows_the_standby_that_it_receives(make_cluster):
     assert "failover is delayed" not in reasons(cluster["n2"])
 
 
+@pytest.mark.two_holders("a partition")
 @timing.sensitive()
 def test_standby_that_started_later_learns_a_client_from_the_holder(make_cluster):
     cluster, _ = serving(make_cluster, 2, interval="200ms")
@@ -88,6 +92,7 @@ def test_standby_that_started_later_learns_a_client_from_the_holder(make_cluster
 
 
 @pytest.mark.parametrize("address", [VIP, VIP6])
+@pytest.mark.two_holders("a partition")
 @timing.sensitive()
 def test_holder_keeps_the_vip_while_only_heartbeats_are_cut(make_cluster, address):
     cluster, client = serving(make_cluster, 2, address, vip={"web": {"address": address}})
@@ -104,6 +109,7 @@ def test_holder_keeps_the_vip_while_only_heartbeats_are_cut(make_cluster, addres
     timing.assert_below(report.served_after_ms(died_ns), 2000)
 
 
+@pytest.mark.two_holders("a partition")
 @timing.sensitive()
 def test_one_way_link_leaves_one_holder_after_a_partition(two):
     two.net.cut("n1", "n2")

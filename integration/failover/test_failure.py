@@ -25,6 +25,7 @@ def wait_taken(cluster, name):
 
 
 @pytest.mark.parametrize("nodes", [2, 3])
+@pytest.mark.two_holders("the kernel of a host without power")
 def test_next_node_takes_over_when_the_holders_host_dies(make_cluster, nodes):
     cluster = make_cluster(nodes)
     cluster.start()
@@ -39,6 +40,7 @@ def test_next_node_takes_over_when_the_holders_host_dies(make_cluster, nodes):
     cluster.wait_alive("n2", "n1", state="dead")
 
 
+@pytest.mark.two_holders("the kernel of a host without power")
 def test_third_node_takes_over_when_both_before_it_die_at_once(three):
     three.net.isolate("n1")
     three.net.isolate("n2")
@@ -106,11 +108,13 @@ def test_engine_frozen_for_a_moment_gets_the_address_back(three):
     three.settle("n1")
 
 
+@pytest.mark.two_holders("the kernel of a killed holder")
 def test_both_processes_killed_the_kernel_removes_the_address(two):
     two["n1"].kill()
     two.wait_holder("n2", seconds=KERNEL_SECONDS)
 
 
+@pytest.mark.two_holders("the kernel of a frozen holder")
 def test_both_processes_frozen_the_kernel_removes_the_address(two):
     two["n1"].kill(signal.SIGSTOP)
     two.wait_holder("n2", seconds=KERNEL_SECONDS)
@@ -138,6 +142,7 @@ def test_start_after_a_crash_removes_what_the_crash_left(two):
     assert removed_ns - killed_ns < 1e9
 
 
+@pytest.mark.two_holders("the kernel of a killed holder")
 def test_crashed_node_that_comes_back_takes_the_address_back(three):
     three["n1"].kill()
     three.wait_holder("n2", seconds=KERNEL_SECONDS)
@@ -145,6 +150,7 @@ def test_crashed_node_that_comes_back_takes_the_address_back(three):
     three.settle("n1")
 
 
+@pytest.mark.two_holders("the kernel of a host without power")
 @timing.sensitive()
 def test_client_is_served_again_soon_after_the_holders_host_died(make_cluster):
     cluster = make_cluster(3, services=True)

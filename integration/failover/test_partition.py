@@ -2,6 +2,8 @@
 """Networks that break in part, lose datagrams, and heal."""
 import time
 
+import pytest
+
 from lab import timing
 
 VIP = "10.77.0.100"
@@ -44,6 +46,7 @@ def test_handover_works_through_the_third_node(three):
     three.assert_no_overlap(beyond_ms=5)
 
 
+@pytest.mark.two_holders("a partition")
 def test_two_halves_each_hold_and_one_holds_again_when_the_cut_heals(two):
     two.net.cut("n1", "n2")
     two.wait_until(lambda: two.holders() == {"n1", "n2"}, "both halves hold")
@@ -51,6 +54,7 @@ def test_two_halves_each_hold_and_one_holds_again_when_the_cut_heals(two):
     two.settle("n1")
 
 
+@pytest.mark.two_holders("a partition")
 def test_isolated_holder_is_replaced_and_holds_again_after_the_heal(three):
     three.net.isolate("n1")
     three.wait_until(lambda: "n2" in three.holders(), "n2 holds too")
@@ -58,6 +62,7 @@ def test_isolated_holder_is_replaced_and_holds_again_after_the_heal(three):
     three.settle("n1")
 
 
+@pytest.mark.two_holders("a partition")
 def test_one_way_cut_between_two_nodes_leaves_the_one_holder_that_the_other_hears(two):
     two.net.cut("n1", "n2", both=False)  # n2 no longer hears n1, but n1 hears n2
     two.wait_until(lambda: "n2" in two.holders(), "n2 claims")
@@ -67,6 +72,7 @@ def test_one_way_cut_between_two_nodes_leaves_the_one_holder_that_the_other_hear
     two.settle("n1")
 
 
+@pytest.mark.two_holders("a partition")
 @timing.sensitive()
 def test_client_is_served_soon_after_a_false_takeover_heals(make_cluster):
     cluster = make_cluster(3, services=True)

@@ -81,6 +81,7 @@ def test_a_tolerated_pause_goes_unnoticed(make_cluster, what, seconds):
         assert not re.search("Note: (?!a planned move resets)", node.tool("status").stdout)
 
 
+@pytest.mark.two_holders("the kernel of a frozen holder")
 @timing.sensitive()
 def test_the_advice_after_a_pause_prevents_the_next_failover(two):
     with paused(two, "daemon"):
@@ -123,6 +124,7 @@ def test_the_kernel_serves_clients_while_the_daemon_pauses(make_cluster, setting
 
 @pytest.mark.long
 @pytest.mark.parametrize("fault", ["engine", "daemon", "drain"])
+@pytest.mark.two_holders("the kernel of a killed holder")
 def test_a_crash_or_a_drain_does_not_wait(make_cluster, fault):
     cluster = started(make_cluster(2, pause_tolerance="10s"))
     node = cluster["n1"]
@@ -135,6 +137,8 @@ def test_a_crash_or_a_drain_does_not_wait(make_cluster, fault):
 @pytest.mark.root("rewrite packets")
 @pytest.mark.parametrize("number, keys", [(signal.SIGKILL, {}), (signal.SIGKILL, {"mac": MAC}),
                                           (signal.SIGSTOP, {})])
+@pytest.mark.two_holders("the kernel of a holder without its keeper")
+@pytest.mark.crash("n1: the daemon exited with code 1")
 def test_clients_do_not_wait_out_the_tolerance_for_a_lost_keeper(make_cluster, number, keys):
     cluster = started(make_cluster(2, services=True, pause_tolerance="10s", vip={"web": keys}))
     client = cluster.client()
@@ -147,6 +151,7 @@ def test_clients_do_not_wait_out_the_tolerance_for_a_lost_keeper(make_cluster, n
 
 
 @pytest.mark.long
+@pytest.mark.two_holders("the kernel of a host without power")
 def test_a_standby_of_an_earlier_release_waits_too(make_cluster):
     if reason := earlier.missing(earlier.V1_2):
         pytest.skip(reason)

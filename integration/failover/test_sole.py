@@ -71,6 +71,7 @@ def test_the_parent_leaves_the_stalled_engine_of_a_single_node_alone(make_cluste
     assert cluster.changes() == 1
 
 
+@pytest.mark.two_holders("the kernel of a frozen holder")
 @safety.critical()
 def test_a_standby_leaves_a_frozen_holder_its_address_only_while_it_is_drained(make_cluster):
     cluster = make_cluster(2)
@@ -110,6 +111,7 @@ def test_a_node_that_starts_leaves_the_vip_to_a_holder_whose_firewall_rejects_it
     cluster.quiet(3.5, lambda: cluster.holders() == {"n1"})
 
 
+@pytest.mark.two_holders("a partition")
 @safety.critical()
 def test_the_keeper_of_a_stalled_engine_yields_when_a_partition_heals(make_cluster):
     cluster = make_cluster(2, interval="200ms")

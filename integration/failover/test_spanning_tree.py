@@ -16,6 +16,7 @@ def come_back_behind_a_silent_port(cluster):
     cluster.net.link("n1", True)
 
 
+@pytest.mark.two_holders("a partition")
 @timing.sensitive()
 def test_port_that_forwards_late_makes_two_holders_until_it_does(three):
     come_back_behind_a_silent_port(three)
@@ -39,6 +40,7 @@ def test_port_that_forwards_late_makes_no_holder_in_mode_quorum(make_cluster):
 
 
 @pytest.mark.long
+@pytest.mark.two_holders("a partition")
 @timing.sensitive()
 def test_a_new_node_whose_port_forwards_late_takes_no_client_from_the_holder(make_open):
     """The two have never met, so they must discover each other before the isolation ends."""

@@ -152,6 +152,7 @@ def test_a_follower_that_is_stopped_right_after_the_daemon_still_says_standby(ma
     assert (follower.wait(30), events(log)) == (0, ["holding", "standby"])
 
 
+@pytest.mark.two_holders("the kernel of a killed holder")
 @timing.sensitive()
 def test_a_program_with_rights_follows_the_vip(make_cluster):
     cluster = make_cluster(2, interval="1s")

@@ -65,6 +65,7 @@ def test_the_hook_is_told_of_faults_and_of_checks(make_cluster):
     cluster.wait_until(lambda: "fault" in hook.events(), "the fault is told")
 
 
+@pytest.mark.two_holders("a partition")
 @timing.sensitive()
 def test_two_holders_are_a_conflict_and_the_survivor_asserts_itself_again(make_cluster):
     cluster, hooks = with_hooks(make_cluster)
@@ -85,6 +86,7 @@ def test_two_holders_are_a_conflict_and_the_survivor_asserts_itself_again(make_c
     assert found[-1] == ("n2", None)
 
 
+@pytest.mark.two_holders("the kernel of a killed holder")
 @timing.sensitive()
 def test_a_hook_that_hangs_delays_no_takeover_and_is_killed(make_cluster):
     cluster, hooks = with_hooks(make_cluster, recipe="sleep 1000", hook_timeout="500ms")
@@ -399,6 +401,7 @@ def write_hooks(cluster):
         node.write_config({**cluster.config, "hook_timeout": "30s", "hook": str(hook)})
 
 
+@pytest.mark.two_holders("the kernel of a killed holder")
 @timing.sensitive()
 def test_the_example_takes_an_address_off_a_dead_node_where_the_api_wants_that(make_cluster):
     cluster = make_cluster(2)

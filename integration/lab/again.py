@@ -1,11 +1,10 @@
 # SPDX-License-Identifier: MIT
 """Retries a test, with new hosts, if a stall of the machine can explain its failure.
 
-Only a timing.TimingError is retried, and only if the measured stall was long enough for it. The
-summary names and counts every retry."""
+Only a timing.TimingError is retried, and only if a measured stall fell into the wait that failed
+and was long enough to cause it. The summary names and counts every retry."""
 import math
 import re
-import time
 
 from lab import safety, timing
 
@@ -36,10 +35,20 @@ def note_timers(config):
 
 
 def stall_needed_ms(error):
-    """Returns the shortest stall that can explain the error."""
-    if not isinstance(error, timing.TimingError) or safety.violation():
-        return math.inf
-    return min([error.stall_ms, *TIMERS_MS])
+    """Returns the shortest stall that can explain a TimingError."""
+    timers_ms = TIMERS_MS if isinstance(error, timing.Disturbance) else []
+    return min([error.stall_ms, *timers_ms])
+
+
+def explain(error, witness):
+    """Returns the length of the stall that explains the error, or 0, and a sentence about it."""
+    if not isinstance(error, timing.TimingError):
+        return 0, "no failure of timing"
+    if safety.OBSERVED.holders > 1:
+        return 0, "two hosts had the address at the last look"
+    stall_ms, needed_ms = witness.longest_ms(error.since_ns, error.until_ns), stall_needed_ms(error)
+    return (stall_ms if stall_ms >= needed_ms else 0,
+            f"needs a stall of {needed_ms:.0f} ms; the longest at that time was {stall_ms:.0f} ms")
 
 
 def first_line(report):
@@ -47,22 +56,15 @@ def first_line(report):
     return (text or str(report.longrepr)).partition("\n")[0]
 
 
-def run(run_once, longest_ms, note):
-    """The reports of the last run. `run_once()` makes those of one, `longest_ms(since_ns,
-    until_ns)` is the machine's longest stall, and `note(text)` takes why there is another run.
-    A failed report has the attributes `at_ns` and `stall_needed_ms`."""
+def run(run_once, note):
+    """The reports of the last run. `run_once()` makes those of one, and `note(text)` takes why
+    there is another run. A failed report has the attribute `stall_ms`, from explain()."""
     for left in reversed(range(RUNS)):
-        TIMERS_MS.clear()
-        since_ns = time.monotonic_ns()
         reports = run_once()
         failures = [one for one in reports if one.failed]
-        if not failures or left == 0:
+        if not failures or left == 0 or not all(one.stall_ms for one in failures):
             return reports
-        stall_ms = longest_ms(since_ns, failures[0].at_ns)
-        if stall_ms == 0 or any(stall_ms < one.stall_needed_ms for one in failures):
-            failures[0].sections.append(("longest stall", f"{stall_ms:.0f} ms"))
-            return reports
-        note(f"the machine stalled for {stall_ms:.0f} ms: {first_line(failures[0])}")
+        note(f"the machine stalled for {failures[0].stall_ms:.0f} ms: {first_line(failures[0])}")
     raise AssertionError("no run was asked for")
 
 

@@ -6,7 +6,7 @@ import subprocess
 import tempfile
 import time
 
-from lab import again, client, config, daemon, network, paths, safety, stalls, timing, watch
+from lab import again, audit, client, config, daemon, network, paths, safety, stalls, timing, watch
 
 VIP = "10.77.0.100"
 PRIORITIES = (200, 150, 100, 80, 60, 50, 40, 30, *range(20, 0, -1), *[1] * 36)
@@ -16,7 +16,6 @@ POLL_SECONDS = 0.05
 PATIENCE_SECONDS = 25
 # A machine that runs nothing for so long makes nodes miss each other's heartbeats.
 STALL_MS = 100
-NOTICE_NS = 1_000_000_000  # and what follows from it comes so much later at most
 # A well-formed key that no cluster uses.
 KEY_EXAMPLE = "dmlwZ29zc2lwIHRlc3Qga2V5LCBub3QgYSBzZWNyZXQ="
 BOOT_ID = pathlib.Path("/proc/sys/kernel/random/boot_id").read_text(encoding="ascii").strip()
@@ -94,6 +93,8 @@ class Cluster:
 
     def close(self):
         """Takes everything away, whatever happened; the last thing made goes first."""
+        if hasattr(self, "watch"):
+            audit.release(self.watch.overlaps)  # killing the nodes in turn makes two holders
         while self.closers:
             try:
                 self.closers.pop()()
@@ -115,15 +116,13 @@ class Cluster:
 
     def wait_until(self, predicate, what, seconds=PATIENCE_SECONDS):
         """Until the predicate is true; looks again at each change of an address, or soon."""
-        deadline = time.monotonic() + seconds
-        while True:
-            result = predicate()
-            if result:
-                safety.OBSERVED.holders = 0
-                return result
-            if time.monotonic() > deadline:
-                raise timing.TimingError(f"after {seconds} s still not: {what}\n{self.report()}")
-            self.watch.wait(POLL_SECONDS * self.stretch)
+        result = timing.wait(predicate, seconds, self.await_change,
+                             lambda: f"after {seconds} s still not: {what}\n{self.report()}")
+        safety.OBSERVED.holders = 0
+        return result
+
+    def await_change(self):
+        self.watch.wait(POLL_SECONDS * self.stretch)
 
     def wait_holder(self, name, address=VIP, seconds=PATIENCE_SECONDS):
         """Until that node, and nobody else, has the address in its kernel; None: nobody has."""
@@ -182,12 +181,13 @@ class Cluster:
     def quiet(self, seconds, check):
         """For so long, at every look, the check holds: for what must not happen. The time is
         stretched with the interval (conftest.py), so that it covers as many heartbeats."""
-        deadline = time.monotonic() + seconds * self.stretch
-        while time.monotonic() < deadline:
-            with timing.sensitive():
-                assert check(), self.report()
+        since_ns = timing.begin_wait()
+        while time.monotonic_ns() < since_ns + seconds * self.stretch * 1e9:
+            if not check():
+                raise timing.Disturbance(f"not quiet for {seconds} s\n{self.report()}",
+                                         since_ns=since_ns)
             safety.OBSERVED.holders = 0
-            self.watch.wait(POLL_SECONDS * self.stretch)
+            self.await_change()
 
     def undisturbed(self, action, address=VIP, runs=3):
         """Runs `action`, during which the address has to stay where it is: for tests that are about
@@ -197,20 +197,21 @@ class Cluster:
         witness = self.stalls or stalls.witness()
         holders = self.holders(address)
         for left in reversed(range(runs)):
-            changes, since_ns, failure = self.changes(address), time.monotonic_ns(), None
+            changes, since_ns, failure = self.changes(address), timing.begin_wait(), None
             try:
                 with timing.sensitive():
                     result = action()
             except timing.TimingError as error:
                 failure = error
-                if safety.violation():
+                if safety.OBSERVED.holders > 1:
                     raise
             if (self.holders(address), self.changes(address)) != (holders, changes):
-                failure = failure or timing.TimingError(f"{address} moved\n{self.report()}")
+                failure = failure or timing.Disturbance(f"{address} moved\n{self.report()}",
+                                                        since_ns=since_ns)
             if failure is None:
                 return result
-            stall_ms = witness.longest_ms(since_ns - NOTICE_NS, time.monotonic_ns())
-            if left == 0 or stall_ms < again.stall_needed_ms(failure):
+            stall_ms, _ = again.explain(failure, witness)
+            if left == 0 or not stall_ms:
                 raise failure
             reason = str(failure).partition("\n")[0]
             again.INNER.append(f"the machine stalled for {stall_ms:.0f} ms: {reason}")

@@ -3,12 +3,15 @@
 import json
 import os
 import pathlib
+import re
 import signal
 import subprocess
+import time
 
-from lab import again, config, memory, network, paths, safety
+from lab import again, audit, config, memory, network, paths, safety
 
 STOP_SECONDS = 20
+REST_SECONDS = 0.5
 # Without a file a daemon keeps things in /run and /var/lib: each test has its own.
 PRIVATE = ("unshare", "--mount", "sh", "-c",
            'mount -t tmpfs tmpfs /run && mount -t tmpfs tmpfs /var/lib && exec "$@"', "sh")
@@ -29,6 +32,8 @@ class Daemon:
         self.directory.mkdir(parents=True, exist_ok=True)
         self.log = self.directory / "log"
         self.process = None
+        self.unaudited = []  # one process for each start
+        self.logged_crashes = audit.Log(self.directory.name, self.log_text)
 
     def command(self):
         raise NotImplementedError
@@ -45,7 +50,8 @@ class Daemon:
             self.process = subprocess.Popen(
                 self.host.ns.command(*self.command(), *extra), stdin=subprocess.DEVNULL,
                 stdout=log, stderr=log, start_new_session=True, env=env)
-        safety.OBSERVED.daemons.append((self.process, self.log))
+        self.unaudited.append(self.process)
+        audit.enroll(self.crashes)
         return self
 
     def pids(self):
@@ -86,7 +92,35 @@ class Daemon:
     def log_text(self):
         return self.log.read_text(errors="replace") if self.log.exists() else ""
 
+    def wait_at_rest(self):
+        """Gives a process that is dying the time to do so, and its parent the time to log it."""
+        deadline = time.monotonic() + REST_SECONDS
+        while time.monotonic() < deadline and any(
+                network.state(pid) in "RDZ" for pid in reversed(self.pids())):
+            time.sleep(0.002)
+
+    def was_killed_by_test(self):
+        """The daemon itself sends SIGKILL only to a child that misbehaves, and says so."""
+        log = self.log_text()
+        return "killed by signal 9" in log and not re.search("killing it|still unresponsive", log)
+
+    def crashes(self):
+        """Reports each crash once. An exit with an error counts too, unless the test has waited for
+        it or has killed one of the daemon's processes."""
+        self.wait_at_rest()
+        yield from self.logged_crashes()
+        for process in list(self.unaudited):
+            was_awaited = process.returncode is not None
+            if (code := process.poll()) is None:
+                continue
+            self.unaudited.remove(process)
+            if -code in safety.CRASH_SIGNALS:
+                yield audit.Crash(f"{self.directory.name}: the daemon was killed by signal {-code}")
+            elif code > 0 and not was_awaited and not self.was_killed_by_test():
+                yield audit.Crash(f"{self.directory.name}: the daemon exited with code {code}")
+
     def close(self):
+        audit.release(self.crashes)
         if self.process is not None:
             self.kill()
 
@@ -119,6 +153,7 @@ class Vipgossip(Daemon):
         self.file.write_text(config.text(config.merge(data, self.own_paths())))
         self.allow_vips(data.get("vip", {}))
         again.note_timers(data)
+        audit.note_modes(data.get("vip", {}))
 
     def command(self):
         return [str(self.programs / "vipgossipd"), "-c", str(self.file)]

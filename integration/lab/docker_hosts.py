@@ -11,7 +11,7 @@ import tempfile
 import time
 from typing import Callable, Optional, Sequence, TypeVar
 
-from lab import artifacts, network, roots
+from lab import artifacts, audit, network, roots
 
 VIP = "192.168.4.3"
 CLIENT_ADDRESS = "192.168.4.200"
@@ -80,6 +80,7 @@ class Host:
         self.host, self.name, self.address, self.at, self.lower = host, name, address, at, lower
         self.group = (cgroups() or at) / host.ns.name
         self.process: Optional[subprocess.Popen[bytes]] = None
+        self.crashes = audit.container_logs(name, at / "docker")
         host.ns.ip("address flush dev eth0 scope global", f"address add {address}/24 dev eth0")
         for part in ("upper", "work", "root", "docker"):
             (at / part).mkdir(parents=True)
@@ -94,6 +95,7 @@ class Host:
                 env={**os.environ, "SYSTEMD_NSPAWN_API_VFS_WRITABLE": "network"})
         until(lambda: self.sh("systemctl is-active docker", check=False) == "active",
               f"Docker runs on {self.name}")
+        audit.enroll(self.crashes)
 
     def init(self) -> int:
         assert self.process is not None and self.process.poll() is None, \
@@ -128,6 +130,7 @@ class Host:
         """Ends every process at once, without a word on the network."""
         if self.process is None:
             return
+        audit.release(self.crashes)
         self.host.ns.ip("link set eth0 down")
         (self.group / "cgroup.kill").write_text("1")
         self.process.wait(30)

@@ -9,7 +9,7 @@ import subprocess
 import tempfile
 import time
 
-from lab import netns, network
+from lab import audit, netns, network
 
 # Debian's own: a newer command line does not speak to an older engine in every case.
 DOCKERD, DOCKER = "/usr/sbin/dockerd", "/usr/bin/docker"
@@ -36,6 +36,8 @@ class Engine:
         netns.run("mount", "-t", "tmpfs", "none", str(self.directory))
         self.socket = self.directory / "s"
         self.process = None
+        self.crashes = audit.container_logs(host.name, self.directory / "data")
+        audit.enroll(self.crashes)
 
     def start(self, publishes=False):
         """With `publishes`, containers have a network of their own and published ports."""
@@ -107,6 +109,7 @@ class Engine:
         network.reap([pid])
 
     def close(self):
+        audit.release(self.crashes)
         if self.process is not None and self.process.poll() is None:
             with contextlib.suppress(ProcessLookupError):
                 self.signal(signal.SIGCONT)

@@ -221,13 +221,18 @@ def reap(pids):
             os.waitpid(pid, 0)
 
 
-def gone(pid):
-    """True once the process is a zombie or less."""
+def state(pid):
+    """The letter of proc(5): R for running, Z for a zombie, X if the process does not exist."""
     try:
         with open(f"/proc/{pid}/stat", encoding="ascii", errors="replace") as file:
-            return file.read().rpartition(")")[2].split()[0] in ("Z", "X")
+            return file.read().rpartition(")")[2].split()[0]
     except OSError:
-        return True
+        return "X"
+
+
+def gone(pid):
+    """True once the process is a zombie or less."""
+    return state(pid) in "ZX"
 
 
 def wait_gone(pids, timeout=20):

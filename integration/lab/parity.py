@@ -74,8 +74,8 @@ class Side:
             host.ns.ip("link add eth1 type veth peer name cable", "link set eth1 up",
                        "link set cable up")
         self.watch = watch.Watch(self.net)
-        stack.callback(self.watch.close)
         stack.callback(lambda: [one.close() for one in self.daemons.values()])
+        stack.callback(self.watch.close)
 
     def lay_out(self) -> None:
         if self.setup.layout in ("private", "unaddressed", "link-local"):

@@ -6,29 +6,23 @@ is exactly what provokes them.
 """
 import contextlib
 import dataclasses
-import pathlib
 import re
 import signal
-import subprocess
 from typing import Iterator
 
 CRASH_SIGNALS = {signal.SIGABRT, signal.SIGBUS, signal.SIGFPE, signal.SIGILL, signal.SIGSEGV,
                  signal.SIGSYS}
+CRASH_NUMBERS = "|".join(str(int(one)) for one in CRASH_SIGNALS)
+# The last alternative is systemd's.
 CRASH_LOG = re.compile(r"Assertion .* failed|Sanitizer|runtime error:|sandbox does not allow"
-                       rf"|signal ({'|'.join(str(int(one)) for one in CRASH_SIGNALS)})\b")
+                       rf"|(signal |code=(killed|dumped), status=)({CRASH_NUMBERS})\b")
 
 
 @dataclasses.dataclass
 class Observed:
     """What the lab has seen during the current test."""
 
-    daemons: list[tuple["subprocess.Popen[bytes]", pathlib.Path]] = dataclasses.field(
-        default_factory=list)
     holders: int = 0  # at the most recent look, unless a wait has accepted that look
-
-    def clear(self) -> None:
-        self.daemons.clear()
-        self.holders = 0
 
 
 OBSERVED = Observed()
@@ -50,21 +44,3 @@ def critical() -> Iterator[None]:
         yield
     except Exception as error:
         raise SafetyError(f"{type(error).__name__}: {error}") from error
-
-
-def has_crashed(process: "subprocess.Popen[bytes]", log: pathlib.Path) -> bool:
-    """Tells whether a daemon crashed, or exited with an error that no test was waiting for."""
-    was_collected = process.returncode is not None
-    code = process.poll()
-    if code and (-code in CRASH_SIGNALS or not was_collected):
-        return True
-    return log.exists() and CRASH_LOG.search(log.read_text(errors="replace")) is not None
-
-
-def violation() -> str | None:
-    """Returns what forbids any retry of this test, or None. Call it while the daemons run."""
-    if OBSERVED.holders > 1:
-        return "two hosts had the address"
-    if any(has_crashed(process, log) for process, log in OBSERVED.daemons):
-        return "a daemon crashed"
-    return None

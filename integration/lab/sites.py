@@ -129,12 +129,10 @@ class Site:
                     and standby in status["vips"][0]["verified_by"])
 
         nodes = self.cluster.nodes.values()
-        deadline = time.monotonic() + VERIFY_SECONDS
-        while not all(is_ok(node.status()) for node in nodes):
-            if time.monotonic() > deadline:
-                raise timing.TimingError("\n".join(["the status is not OK and verified:", *(
-                    node.tool("status").stdout for node in nodes)]))
-            time.sleep(0.25)
+        timing.wait(lambda: all(is_ok(node.status()) for node in nodes), VERIFY_SECONDS,
+                    lambda: time.sleep(0.25),
+                    lambda: "\n".join(["the status is not OK and verified:",
+                                       *(node.tool("status").stdout for node in nodes)]))
 
     def passes_checks(self, name: str) -> bool:
         return all(check["ok"] for check in self.cluster[name].status()["checks"])

@@ -10,7 +10,7 @@ import subprocess
 import tempfile
 import time
 
-from lab import netns, network, paths
+from lab import audit, netns, network, paths
 
 CGROUP = pathlib.Path("/sys/fs/cgroup")
 STOP_SIGNAL = signal.SIGRTMIN + 4
@@ -49,6 +49,7 @@ class Machine:
                         if (CGROUP / kind).is_dir()] or [CGROUP / self.directory.name]
         self.process = None
         self.init = None
+        self.crashes = audit.Log(host.name, self.journal)
         netns.run("mount", "-t", "tmpfs", "none", str(self.directory))
         for name in ("u", "w", "m"):
             (self.directory / name).mkdir()
@@ -98,6 +99,7 @@ class Machine:
             if time.monotonic() > deadline:
                 raise TimeoutError(self.journal() or (self.directory / "log").read_text())
             time.sleep(0.1)
+        audit.enroll(self.crashes)
 
     def is_ready(self):
         self.init = next(network.children(self.process.pid), None)
@@ -149,6 +151,7 @@ class Machine:
 
     def stop(self):
         """In order, or by force: its init outlives a killed nspawn."""
+        audit.release(self.crashes)
         init = next(network.children(self.process.pid), None)
         if init is not None:
             os.kill(init, STOP_SIGNAL)

@@ -1,12 +1,15 @@
 # SPDX-License-Identifier: MIT
 """Who holds an address, as the kernels say: never as the daemons say."""
+import collections
+import itertools
 import subprocess
 import threading
 import time
 
-from lab import paths, safety
+from lab import audit, paths, safety
 
 NS_PER_MS = 1e6
+MARK = 0x76  # KERNEL_MARK of host/kernel.h
 
 
 class Event:
@@ -20,6 +23,10 @@ class Event:
         self.address, _, prefix = fields[3].partition("/")
         self.prefix = int(prefix)
         self.valid_s, self.scope, self.proto = (int(f.partition("=")[2]) for f in fields[4:7])
+
+    def is_ours(self):
+        """Linux before 5.18 stores no mark, but the lab's other addresses do not expire."""
+        return self.proto == MARK or self.valid_s >= 0
 
 
 class Watch:
@@ -37,6 +44,7 @@ class Watch:
             self.events.append(Event(line, names))
         self.thread = threading.Thread(target=self.follow, args=(names,), daemon=True)
         self.thread.start()
+        audit.enroll(self.overlaps)
 
     def follow(self, names):
         for line in self.process.stdout:
@@ -45,6 +53,7 @@ class Watch:
                 self.changed.notify_all()
 
     def close(self):
+        audit.release(self.overlaps)
         self.process.stdin.close()
         self.process.wait(5)
         self.thread.join(5)
@@ -108,6 +117,26 @@ class Watch:
         """How long more than one host had the address, in all."""
         return sum(end - start for start, end, level in self.levels(address, since_ns)
                    if level > 1) / NS_PER_MS
+
+    def overlaps(self):
+        """Each span in which several hosts had an address that vipgossip has held."""
+        events = self.snapshot()
+        vips = {event.address for event in events if event.is_ours()}
+        holders, since_ns = collections.defaultdict(set), {}
+        # Events of one time have no order, so only their result counts.
+        for at_ns, together in itertools.groupby(events, lambda event: event.at_ns):
+            changed = set()
+            for event in together:
+                hosts = holders[event.address]
+                (hosts.add if event.added else hosts.discard)(event.host)
+                changed.add(event.address)
+            for address in changed & vips:
+                if len(holders[address]) > 1:
+                    since_ns.setdefault(address, at_ns)
+                elif address in since_ns:
+                    yield audit.Overlap(address, since_ns.pop(address), at_ns)
+        for address, start_ns in since_ns.items():
+            yield audit.Overlap(address, start_ns, None)
 
     def max_gap_ms(self, address, since_ns=0):
         """The longest time in which no host had it, between two holdings or until now."""

@@ -89,11 +89,9 @@ class Browser:
         return self.run("return document.querySelector(arguments[0]).innerText", selector)
 
     def wait_text(self, selector, pattern, seconds=20):
-        deadline = time.monotonic() + seconds
-        while not re.search(pattern, self.text(selector)):
-            if time.monotonic() > deadline:
-                raise timing.TimingError(f"{selector} says no '{pattern}':\n{self.text()}")
-            time.sleep(0.05)
+        timing.wait(lambda: re.search(pattern, self.text(selector)), seconds,
+                    lambda: time.sleep(0.05),
+                    lambda: f"{selector} says no '{pattern}':\n{self.text()}")
 
     def width(self, pixels):
         self.driver.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", {

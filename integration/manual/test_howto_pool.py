@@ -106,6 +106,7 @@ def test_traefik_is_updated_unnoticed(site, capsys):
     assert seconds <= 0.1
 
 
+@pytest.mark.two_holders("the kernel of a host without power")
 def test_pihole_fails_over(site):
     site.holder(PIHOLE).power_off()
     site.wait_served(PIHOLE, "pihole")

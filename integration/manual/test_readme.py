@@ -9,7 +9,7 @@ import time
 
 import pytest
 
-from lab import artifacts, chroot, client, network, paths, quick_start, roots, systemd
+from lab import artifacts, chroot, client, network, paths, quick_start, roots, systemd, watch
 from lab.quick_start import VIP
 
 pytestmark = pytest.mark.long
@@ -91,6 +91,7 @@ def site(tmp_path):
         net = stack.enter_context(contextlib.closing(network.Network(2)))
         net.hosts[network.CLIENT].add_address(f"{CLIENT}/24")
         stack.enter_context(contextlib.closing(client.Services(net)))
+        stack.enter_context(contextlib.closing(watch.Watch(net)))  # for the audit
         machines = []
         for (name, suite), host in zip(SUITES.items(), net.hosts.values()):
             root = roots.debian(HOST, suite)

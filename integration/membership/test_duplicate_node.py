@@ -24,6 +24,7 @@ def fixture_twins(make_cluster):
     return cluster, *pair
 
 
+@pytest.mark.two_holders("two hosts run as one node")
 @timing.sensitive()
 def test_a_twin_that_is_started_again_disturbs_nobody_until_the_name_is_free(twins):
     cluster, stays, ended = twins
@@ -55,6 +56,7 @@ def ask_late(node, end):
         return b"".join(iter(lambda: client.recv(65536), b""))
 
 
+@pytest.mark.two_holders("two hosts run as one node")
 @timing.sensitive()
 def test_an_engine_that_ends_answers_the_clients_that_it_has_accepted(twins):
     cluster, stays, ended = twins
@@ -65,6 +67,7 @@ def test_an_engine_that_ends_answers_the_clients_that_it_has_accepted(twins):
         node.assert_exit(0)
 
 
+@pytest.mark.two_holders("two hosts run as one node")
 @timing.sensitive()
 def test_who_restarts_a_twin_that_waits_need_not_wait(twins):
     cluster, stays, ended = twins

@@ -234,6 +234,7 @@ def test_a_disk_that_moves_to_another_machine_keeps_its_name(make_hosts):
     assert cluster["n3"].status()["node"] == "a"
 
 
+@pytest.mark.two_holders("the kernel of a killed holder")
 @timing.sensitive()
 def test_a_staging_copy_takes_nothing_and_leaves_when_told_how(make_hosts):
     cluster = make_hosts("a", "b", "staging", node={"staging": {"priority": 250}})

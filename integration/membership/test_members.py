@@ -13,6 +13,7 @@ from lab.members import FAST, listed, name_host, wait_listed, wait_problem
 VIP = lab_cluster.VIP
 
 
+@pytest.mark.two_holders("the kernel of a killed holder")
 @timing.sensitive()
 def test_hosts_that_start_together_have_one_holder_and_fail_over(make_open):
     cluster = make_open(3).start()
@@ -96,6 +97,7 @@ def test_a_seed_may_be_a_name_that_resolves_late_to_any_address_of_a_node(make_o
     cluster.assert_no_overlap()
 
 
+@pytest.mark.two_holders("a partition")
 def test_groups_that_formed_apart_merge(make_open):
     cluster = make_open(2)
     cluster.net.isolate("n2")

@@ -36,6 +36,7 @@ def blocked_standby(site):
 @pytest.mark.parametrize("event", [failover, long(drain), long(blocked_standby)])
 @pytest.mark.parametrize("paths", [1, long(2)], ids=["one-path", "two-paths"])
 @pytest.mark.parametrize("net", ["router", long("plain"), long("port-security+router")])
+@pytest.mark.two_holders("a host without power, or a partition")
 @timing.sensitive()
 def test_an_ordinary_event_stays_under_the_limit(make_site, net, paths, event):
     counter = arp_limit.ArpLimit(arp_limit.NO_LIMIT)
@@ -55,6 +56,7 @@ def test_an_ordinary_event_stays_under_the_limit(make_site, net, paths, event):
 @pytest.mark.long
 @pytest.mark.parametrize("ignored", ["request", "reply"])
 @pytest.mark.parametrize("is_planned", [False, True], ids=["failover", "drain"])
+@pytest.mark.two_holders("the kernel of a host without power")
 def test_hosts_that_ignore_one_kind_of_announcement_learn_a_move(make_site, ignored, is_planned):
     site = make_site("router").start()
     site.wait_ok()

@@ -34,6 +34,7 @@ def test_a_gateway_check_survives_a_reboot_of_the_router(site, gateway):
 
 @pytest.mark.long
 @pytest.mark.parametrize("via", [router.V6, router.LINK_LOCAL], ids=["global", "link-local"])
+@pytest.mark.two_holders("a partition")
 def test_clients_are_served_when_the_switch_boots_last_after_a_power_cut(site, gateway, via):
     """The nodes have a carrier all the time, as virtual machines do."""
     gateway.power_off()

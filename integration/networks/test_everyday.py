@@ -13,6 +13,7 @@ pytestmark = [pytest.mark.long, sites.both_families, sites.both_modes,
               pytest.mark.parametrize("net", NETWORKS)]
 
 
+@pytest.mark.two_holders("the kernel of a host without power")
 def test_a_cluster_starts_healthy_and_fails_over(make_site, net, address, mode, keys):
     site = make_site(net, address, mode=mode, **keys).start()
     site.wait_ok()
@@ -51,6 +52,7 @@ def test_a_drain_keeps_connections_or_resets_them_behind_a_filter(make_site, net
     assert {talk.at for talk in connect()} == {"n2"}
 
 
+@pytest.mark.two_holders("the kernel of a killed holder")
 def test_a_killed_daemon_is_replaced(make_site, net, address, mode, keys):
     site = make_site(net, address, mode=mode, **keys).start()
     site.assert_stays("n1", 2)

@@ -20,6 +20,7 @@ def assert_stays_ok(site, holder):
             assert node.status()["problems"] == []
 
 
+@pytest.mark.two_holders("the kernel of a host without power")
 @timing.sensitive()
 def test_a_pair_behind_port_security_is_ok_and_fails_over(make_site):
     site = make_site("port-security+router").start()
@@ -36,6 +37,7 @@ def test_mode_quorum_waits_for_the_address_of_a_frozen_daemon_behind_port_securi
 
 @pytest.mark.long
 @pytest.mark.parametrize("virtual_ports", [True, False], ids=["virtual-port", "only-allowed"])
+@pytest.mark.two_holders("the kernel of a host without power")
 def test_the_readme_configuration_is_ok_on_ovn_and_fails_over_in_400_ms(make_site, virtual_ports):
     site = make_site([ovn.Ovn(virtual_ports=virtual_ports)])
     cluster = site.cluster
@@ -125,6 +127,7 @@ def test_mode_quorum_never_has_two_holders(make_site, net, address, number, afte
 @pytest.mark.long
 @pytest.mark.parametrize("net", ["cache", "port-security", "port-security+cache", "ovn"])
 @sites.both_families
+@pytest.mark.two_holders("the kernel of a host without power")
 def test_mode_quorum_replaces_a_dead_host_long_before_its_kernel_lease_ends(make_site, net,
                                                                             address):
     site = make_site(net, address, mode="quorum", kernel_lease="10s").start()

@@ -63,6 +63,7 @@ def fail_over_and_back(cluster):
 
 
 @pytest.mark.parametrize("theirs", ["n1", "n2"])
+@pytest.mark.two_holders("the kernel of a killed holder")
 def test_its_daemon_and_ours_take_over_from_each_other(make_cluster, installed, theirs):
     cluster = make_cluster(3, check={"file": {"exec": ["/bin/true"]}})
     run_in(installed, cluster, theirs)
@@ -81,6 +82,7 @@ def test_its_server_answers_within_its_filter(two, installed):
     assert (codes, code) == ([200, 200, 200, 404], 0), server.log_text()
 
 
+@pytest.mark.two_holders("the kernel of a killed holder")
 def test_programs_that_were_built_here_run_with_the_libraries_there(make_cluster, release):
     """One .deb serves all releases, so it may need no library that has another name there."""
     cluster = make_cluster(3, check={"file": {"exec": ["/bin/true"]}})

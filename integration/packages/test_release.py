@@ -293,6 +293,7 @@ def upgrade_with_stored_state(site, which):
 
 
 @pytest.mark.parametrize(("host", "way"), CASES, ids=named)
+@pytest.mark.two_holders("a partition")
 def test_it_is_installed_fails_over_upgrades_and_leaves_nothing(boot, host, way):
     site = boot(host, way)
     install_and_fail_over(site)

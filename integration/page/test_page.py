@@ -75,6 +75,7 @@ def page(three, serve, browser):
     assert browser.complaints() == []
 
 
+@pytest.mark.two_holders("a partition")
 @timing.sensitive()
 def test_a_drain_a_failover_and_the_death_of_the_daemon_are_seen_as_they_happen(three, page):
     assert "If n1 fails, n2 takes over." in page.text("#verdict")
@@ -103,6 +104,7 @@ def test_a_drain_a_failover_and_the_death_of_the_daemon_are_seen_as_they_happen(
     assert page.run(FILTER) == "none"
 
 
+@pytest.mark.two_holders("the kernel of a killed holder")
 @timing.sensitive()
 def test_each_problem_has_its_own_headline_and_a_command_to_copy(three, page):
     three["n1"].kill()
@@ -127,6 +129,7 @@ def test_each_problem_has_its_own_headline_and_a_command_to_copy(three, page):
     assert page.run("return window.taken") == command
 
 
+@pytest.mark.two_holders("a partition")
 @timing.sensitive()
 def test_colour_means_state_and_an_event_has_its_reason_apart(three, page):
     assert {tone for tone, _, _ in page.run(COLOURED)} == {"good"}

@@ -135,6 +135,7 @@ def test_it_has_no_right_that_it_does_not_need(two, serve):
 
 
 @pytest.mark.skipif(shutil.which("promtool") is None, reason="no Prometheus here")
+@pytest.mark.two_holders("the kernel of a killed holder")
 @timing.sensitive()
 def test_prometheus_takes_both_formats_and_scrapes_it(two, serve):
     server = serve(two["n1"])

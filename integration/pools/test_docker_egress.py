@@ -192,6 +192,7 @@ def test_open_flows_follow_a_move(site, replicas):
 
 
 @pytest.mark.parametrize("signal, revival", [("pause", "unpause"), ("kill", "start")])
+@pytest.mark.two_holders("the kernel of a killed or frozen holder")
 def test_a_frozen_or_killed_daemon_cuts_nobody_off(site, replicas, signal, revival):
     first = site.all[0]
     flows = Flows(replicas[0], UDP)

@@ -315,6 +315,7 @@ def test_the_holders_task_crashes(site, measure):
     assert measure(crash) - stalled_ms[0] <= 500
 
 
+@pytest.mark.two_holders("the kernel of a killed holder")
 def test_the_holders_vipgossip_is_killed(site, measure):
     holder = site.holder(WEB)
 
@@ -332,6 +333,7 @@ def test_a_restart_of_docker_on_the_holder(site, measure):
     assert measure(lambda: (holder.sh("systemctl restart docker"), settle(site))) <= 500
 
 
+@pytest.mark.two_holders("the kernel of a host without power")
 def test_the_holders_host_dies(site, measure):
     """Runs last: the host stays off."""
     holder = site.holder(WEB)

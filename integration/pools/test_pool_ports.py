@@ -337,6 +337,7 @@ def test_kept_connections_outlive_the_daemon_and_see_their_end(make_pool, vip):
 
 
 @long
+@pytest.mark.two_holders("a partition")
 def test_tickle_wakes_the_idle_clients_of_a_mapped_port(make_pool):
     cluster = make_pool(2, tickle=True)
     n1 = cluster["n1"]

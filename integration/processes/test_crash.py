@@ -55,6 +55,7 @@ def test_killed_engine_is_followed_by_its_will_and_no_suspicion(make_cluster, no
 
 
 @pytest.mark.parametrize("number", [signal.SIGSEGV, signal.SIGABRT, signal.SIGKILL])
+@pytest.mark.crash("n1: .*engine was killed by signal")
 @timing.sensitive()
 def test_will_is_sent_in_whatever_way_the_engine_ends(two, number):
     network.kill([two["n1"].engine_pid()], number)
@@ -250,6 +251,7 @@ def test_node_whose_keeper_is_frozen_leaves_when_the_kernel_has_let_go(three):
     three.quiet(1, lambda: three.holders() == {"n2"})
 
 
+@pytest.mark.crash("n2: the daemon exited with code 1")
 def test_frozen_keeper_of_a_standby_is_noticed_too(three):
     """Else it would claim after the holder's end, and never hold."""
     network.kill([three["n2"].keeper_pid()], signal.SIGSTOP)
@@ -279,6 +281,7 @@ def test_node_whose_parent_and_keeper_were_killed_can_be_started_again_at_once(t
     three.assert_no_overlap()
 
 
+@pytest.mark.two_holders("the kernel of a killed holder")
 @timing.sensitive()
 def test_without_a_kernel_lease_the_address_stays_until_the_next_start(make_cluster):
     cluster = make_cluster(2, vip={"web": {"kernel_lease": "off"}})

@@ -109,6 +109,7 @@ def test_rolling_change_of_the_version_moves_the_vip_once_and_back(mixed, progra
 
 @pytest.mark.parametrize("mode", MODES)
 @pytest.mark.parametrize("version", VERSIONS)
+@pytest.mark.two_holders("the kernel of a killed or frozen holder")
 @timing.sensitive()
 def test_a_holder_that_ends_in_any_way_is_followed_by_the_other_version(mixed, programs, mode,
                                                                         version):

@@ -79,6 +79,7 @@ def test_a_drain_moves_every_vip_and_no_connection_hangs(mixed, first, keys, old
 
 
 @pytest.mark.parametrize("late, serving", [("n1", "n2"), ("n2", "n1")])
+@pytest.mark.two_holders("a partition")
 def test_a_split_brain_after_a_slow_port_ends_with_one_holder(mixed, first, rest, late, serving):
     cluster = mixed(2, web={"preempt": False})
     assert cluster[late].stop() == 0
@@ -137,6 +138,7 @@ def test_drained_standbys_replace_a_quorum_holder_that_hangs_and_then_dies(mixed
     assert cluster.dual_ms() == 0
 
 
+@pytest.mark.two_holders("the kernel of a frozen holder")
 def test_a_hung_sole_holder_keeps_its_clients_beside_a_drained_standby(mixed, rest):
     cluster = mixed(2)
     assert cluster["n2"].tool("drain").returncode == 0

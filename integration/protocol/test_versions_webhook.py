@@ -56,6 +56,7 @@ def count(posts, keys):
 
 @timing.sensitive()
 @pytest.mark.parametrize("situation", (outage_ends_elsewhere, holder_is_away, split_brain))
+@pytest.mark.two_holders("a partition")
 def test_a_program_gets_the_posts_of_both_releases_once(make_cluster, api, situation):
     first, second, this = (record(make_cluster, api, commit, situation)
                            for commit in (earlier.V1_2, earlier.V1_3, None))

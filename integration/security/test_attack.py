@@ -145,6 +145,7 @@ RESTARTED = {"the sender": ["n1"], "the receiver": ["n2"], "both": ["n1", "n2"]}
 
 
 @pytest.mark.parametrize("restarted", RESTARTED)
+@pytest.mark.two_holders("the kernel of a host without power")
 @timing.sensitive()
 def test_replay_of_what_was_recorded_before_a_restart_changes_nothing(attacked, restarted):
     cluster, said = record_fast(attacked, seconds=2)
@@ -155,6 +156,7 @@ def test_replay_of_what_was_recorded_before_a_restart_changes_nothing(attacked, 
 
 @pytest.mark.long
 @pytest.mark.parametrize("restarted", RESTARTED)
+@pytest.mark.two_holders("the kernel of a host without power")
 def test_replay_of_hours_changes_nothing(attacked, restarted):
     """A minute at an interval of 10 ms is as many datagrams as twenty minutes by default; hours
     more are made with the cluster's key, of a node that restarted every half hour."""

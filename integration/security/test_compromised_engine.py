@@ -106,6 +106,7 @@ def test_a_flood_of_messages_neither_grows_the_keeper_nor_stops_it(host):
     host.assert_untouched()
 
 
+@pytest.mark.crash("engine was killed by signal 31")
 def test_death_by_the_sandbox_is_named_as_such(host):
     host.start("die_of_a_forbidden_call")
     host.assert_ended("killed by signal 31 (Bad system call): a forbidden system call")

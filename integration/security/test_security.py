@@ -2,6 +2,8 @@
 """Keys, forged and broken datagrams, cloned machines, privileges."""
 import re
 
+import pytest
+
 from lab import cluster as lab_cluster
 from lab import network, paths, safety, timing, wire
 
@@ -29,6 +31,7 @@ def test_node_with_a_wrong_key_disturbs_nobody_and_claims_nothing(make_cluster):
     assert "key" in " ".join(cluster["n2"].status()["problems"])
 
 
+@pytest.mark.two_holders("the kernel of a host without power")
 def test_wrong_key_among_three_leaves_the_other_two_a_working_cluster(make_cluster):
     cluster = make_cluster(3)
     cluster["n1"].write_key(lab_cluster.keygen())

@@ -111,7 +111,7 @@ def test_what_a_stall_of_the_machine_has_disturbed_is_run_again(make_cluster, st
 
 
 @pytest.mark.parametrize("results,stall_ms,runs", (
-    ("fp", 500, 2), ("fffp", 500, 3), ("fp", 0, 1), ("fp", 139, 1), ("pf", 500, 1)))
+    ("fp", 500, 2), ("fffp", 500, 3), ("fp", 0, 1), ("pf", 500, 1)))
 def test_only_a_failure_beside_a_stall_of_the_machine_is_run_again(results, stall_ms, runs):
     left, notes = list(results), []
 
@@ -119,9 +119,9 @@ def test_only_a_failure_beside_a_stall_of_the_machine_is_run_again(results, stal
         failed = left.pop(0) == "f"
         return [types.SimpleNamespace(failed=False),
                 types.SimpleNamespace(failed=failed, longrepr="it moved\nfar" if failed else None,
-                                      at_ns=0, stall_needed_ms=140, sections=[])]
+                                      stall_ms=stall_ms)]
 
-    reports = again.run(run_once, lambda since_ns, until_ns: stall_ms, notes.append)
+    reports = again.run(run_once, notes.append)
     assert reports[1].failed == (results[runs - 1] == "f")
     assert len(left) == len(results) - runs
     assert notes == ["the machine stalled for 500 ms: it moved"] * (runs - 1)

@@ -1,15 +1,17 @@
 # SPDX-License-Identifier: MIT
 """Which failures are retried after a stall, and how the summary counts them. Runs a nested pytest
-with the real conftest.py, on a machine that always seems to stall."""
+with the real conftest.py, and a witness that reports staged stalls."""
 import shutil
 import subprocess
 import sys
+
+import pytest
 
 from lab import paths
 
 # Each test fails in its first run only.
 PRELUDE = '''
-import collections, pathlib, signal, types
+import collections, json, os, pathlib, signal, time, types
 import pytest
 from lab import cluster, daemon, safety, stalls, timing, watch
 
@@ -129,6 +131,94 @@ def untidy(first):
 def test_cleanup(untidy):
     pass
 '''
+# On real clusters. The only stalls are those that a test reports with stall().
+PLANTED = '''
+WITNESS = stalls.Stalls(os.devnull)
+stalls.witness = lambda: WITNESS
+
+def stall(length_ms, after_ms=0):
+    start_ns = time.monotonic_ns() + after_ms * 10**6
+    WITNESS.seen.append((start_ns, start_ns + length_ms * 10**6))
+
+@pytest.fixture
+def pair(make_cluster):
+    """n2 runs no daemon, so a real stall moves nothing."""
+    WITNESS.seen.clear()
+    one = make_cluster(2, check={"up": {"interface": "eth0"}}).start("n1")
+    one.wait_holder("n1")
+    return one
+
+def hold_twice(pair, seconds):
+    pair["n2"].host.ns.ip("link add spare type bridge", f"addr add {cluster.VIP}/32 dev spare")
+    time.sleep(seconds)
+    pair["n2"].host.ns.ip("link del spare")
+    pair.wait_holder("n1")
+'''
+FAULTS = '''
+@timing.sensitive(stall_ms=100)
+def test_no_failover(first, pair):
+    stall(100, after_ms=500)
+    pair.wait_holder("n2" if first else "n1")
+
+@timing.sensitive()
+def test_invalid_json(first, pair):
+    stall(100)
+    json.loads("{" if first else "{}")
+
+@timing.sensitive()
+def test_two_holders_and_an_assertion(first, pair):
+    if first:
+        stall(100, after_ms=500)
+        hold_twice(pair, 1)
+        stall(100)
+    assert not first
+
+def test_segfault_of_the_checker(pair):
+    os.kill(pair["n1"].pid_of("checker"), signal.SIGSEGV)
+'''
+DECLARATIONS = '''
+def test_undeclared(pair):
+    hold_twice(pair, 0.2)
+    pair.close()
+
+@pytest.mark.two_holders("planted")
+def test_declared(pair):
+    hold_twice(pair, 0.2)
+
+@pytest.mark.parametrize("mode", ["available", "quorum"])
+def test_stalled_holder(first, pair, mode):
+    pair["n2"].write_config({"vip": {"web": {"address": [cluster.VIP], "mode": mode}}})
+    if first:
+        stall(60_000)
+        hold_twice(pair, 0.2)
+
+@pytest.mark.crash("checker was killed by signal 11")
+@pytest.mark.parametrize("name", ["SIGSEGV", "SIGABRT"])
+def test_crash(pair, name):
+    os.kill(pair["n1"].pid_of("checker"), signal.Signals[name])
+'''
+WAITS = '''
+@pytest.fixture(params=["before", "during"])
+def stalled(request):
+    WITNESS.seen.clear()
+    stall(60_000, after_ms=-62_000 if request.param == "before" else 0)
+
+def test_late(first, stalled):
+    looks = iter([not first, True])
+    timing.wait(lambda: next(looks), 0, None, lambda: "late")
+
+@timing.sensitive(stall_ms=100)
+def test_assertion(first, stalled):
+    assert not first
+
+@timing.sensitive(stall_ms=100)
+def test_earlier_wait(first):
+    WITNESS.seen.clear()
+    stall(100)
+    time.sleep(1.2)
+    timing.wait(lambda: True, 1, None, None)
+    assert not first
+'''
 RETRIED = {"test_time_limit", "test_wrong_holder", "test_clean_exit", "test_inner_time_limit"}
 FAILED = {"test_overlap", "test_both_hold", "test_inner_overlap", "test_crash[signal]",
           "test_crash[exit]", "test_crash[child]", "test_plain_assertion", "test_marked",
@@ -151,7 +241,7 @@ def tally_of(tmp_path, tests, stall_ms):
         [sys.executable, "-m", "pytest", "-q", f"--junitxml={junit}",
          f"--basetemp={junit.parent}/nested"], cwd=copy, text=True,
         env={"VG_BUILD": str(paths.BUILD), "PATH": "/usr/sbin:/usr/bin:/sbin:/bin"},
-        capture_output=True, timeout=80, check=False)
+        capture_output=True, timeout=250, check=False)
     tally = subprocess.run([sys.executable, paths.ROOT / "test/tally.py", junit], text=True,
                            capture_output=True, timeout=30, check=False)
     return tally.stdout.splitlines(), tally.returncode, nested.stdout
@@ -171,3 +261,31 @@ def test_a_stall_earns_a_retry_only_if_it_can_explain_the_failure(tmp_path):
         "test_limit[130]", "test_timer[60ms-2s]", "test_timer[1s-30ms]"}, output
     assert names(lines, "FAILED") == {
         "test_limit[132]", "test_timer[100ms-2s]", "test_count", "test_inner"}, output
+
+
+@pytest.fixture
+def namespaces(make_cluster):
+    """Skips the test where the nested run could make no cluster."""
+    make_cluster(1).close()
+
+
+def test_planted_faults_fail_although_the_machine_stalls(tmp_path, namespaces):
+    lines, _, output = tally_of(tmp_path, PLANTED + FAULTS, 0)
+    assert lines[-1] == "0 passed, 4 failed, 0 skipped, 0 retries", output
+    for cause in ("after 25 s still not: 10.77.0.100 held by n2", "JSONDecodeError",
+                  "two hosts had 10.77.0.100", "a process crashed: n1"):
+        assert cause in output
+
+
+def test_a_test_may_have_only_the_crash_or_the_two_holders_that_it_declares(tmp_path, namespaces):
+    lines, _, output = tally_of(tmp_path, PLANTED + DECLARATIONS, 0)
+    assert names(lines, "RETRIED") == {"test_stalled_holder[available]"}, output
+    assert names(lines, "FAILED") == {
+        "test_undeclared", "test_stalled_holder[quorum]", "test_crash[SIGABRT]"}, output
+
+
+def test_a_stall_outside_the_failed_wait_earns_no_retry(tmp_path):
+    lines, _, output = tally_of(tmp_path, PLANTED + WAITS, 0)
+    assert names(lines, "RETRIED") == {"test_late[during]", "test_assertion[during]"}, output
+    assert names(lines, "FAILED") == {
+        "test_late[before]", "test_assertion[before]", "test_earlier_wait"}, output

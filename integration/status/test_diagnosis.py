@@ -80,6 +80,7 @@ def test_a_holder_with_another_key_is_not_blamed_on_the_network(three):
 
 
 @pytest.mark.long
+@pytest.mark.two_holders("two hosts run as one node")
 def test_the_alarm_ends_soon_after_a_clone_is_switched_off(three):
     clone = daemon.Vipgossip(three.net.add_host("clone", 1), three.directory / "clone")
     clone.write_key(three.key)
@@ -102,6 +103,7 @@ def announce(host):
 
 
 @pytest.mark.parametrize("count", [pytest.param(1, marks=pytest.mark.long), 3])
+@pytest.mark.two_holders("an address added by hand")
 @timing.sensitive()
 def test_a_conflict_ends_within_seconds_after_the_foreign_host_has_gone(make_cluster, count):
     cluster = make_cluster(count)
@@ -161,6 +163,7 @@ def test_a_host_that_is_switched_off_is_never_said_to_be_up(three, is_clean):
 
 
 @pytest.mark.long
+@pytest.mark.two_holders("a partition")
 def test_no_loss_is_reported_after_a_cable_is_plugged_in_again(three):
     three.quiet(10, lambda: True)  # enough heartbeats for a percentage
     three.net.isolate("n3")

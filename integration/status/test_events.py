@@ -8,6 +8,8 @@ import resource
 import signal
 import socket
 
+import pytest
+
 from lab import timing
 
 
@@ -30,6 +32,7 @@ def restart(cluster, name, *last):
                        f"{name} remembers its former run")
 
 
+@pytest.mark.two_holders("the kernel of a killed holder")
 @timing.sensitive()
 def test_events_of_this_node_and_of_others_outlive_a_restart(three):
     three["n1"].kill()
@@ -100,6 +103,7 @@ def test_since_leaves_out_what_was_before(two):
     assert done.returncode == 2 and "--since 'three'" in done.stderr
 
 
+@pytest.mark.two_holders("a partition")
 @timing.sensitive()
 def test_a_suspicion_is_recorded_only_if_the_node_does_not_reply(make_cluster):
     cluster = make_cluster(2, interval="400ms")

@@ -366,8 +366,17 @@ def is_well(cluster, person):
             and all(first_problem(node)[0] == 0 for node in nodes.values()))
 
 
+def marks(name, fault):
+    if not fault.quick:
+        yield pytest.mark.long
+    if fault.inject in (added_address, cloned, far_away, running_keepalived, stalling, stranger):
+        yield pytest.mark.two_holders(name)
+    if fault.inject is open_key:
+        yield pytest.mark.crash("n3: the daemon exited with code 2")
+
+
 @pytest.mark.parametrize("name", [
-    pytest.param(name, marks=() if fault.quick else pytest.mark.long)
+    pytest.param(name, marks=list(marks(name, fault)))
     for name, fault in FAULTS.items()])
 @timing.sensitive()
 def test_fault_is_named_and_what_is_printed_ends_it(make_cluster, name):
@@ -478,6 +487,7 @@ def test_host_with_proxy_arp_is_told_from_one_that_has_the_vip(three):
     assert "duplicate" not in {line["name"] for line in remedy.doctor(three["n2"])}
 
 
+@pytest.mark.two_holders("the kernel of a frozen holder")
 def test_holder_that_stood_still_for_a_moment_is_named_as_the_reason_of_the_move(three):
     three["n1"].kill(signal.SIGSTOP)
     three.wait_holder("n2")

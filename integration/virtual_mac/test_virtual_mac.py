@@ -92,6 +92,7 @@ def assert_no_conflict(cluster, *names):
         assert "outside the cluster" not in cluster[name].log_text()
 
 
+@pytest.mark.two_holders("the kernel of a host without power")
 @timing.sensitive()
 def test_a_router_that_pins_the_mac_address_follows_moves_and_a_failover(make_cluster):
     moves = lab.Moves(make_cluster, mac=MAC)
@@ -128,6 +129,7 @@ def test_the_holders_own_requests_name_the_virtual_mac_address(make_cluster):
     assert known_as(moves.ns(), moves.net.hosts["n1"].v4) == [moves.net.hosts["n1"].mac]
 
 
+@pytest.mark.two_holders("the kernel of a frozen holder")
 @timing.sensitive()
 def test_a_frozen_holder_stops_accepting_the_mac_address(make_cluster):
     """A former holder that forwards packets would duplicate all that the switch floods."""
@@ -154,6 +156,7 @@ def test_a_killed_keeper_leaves_nothing_of_the_mac_address(make_cluster):
 
 
 @pytest.mark.parametrize("victim", ["all", "keeper", "engine", "conns", "parent"])
+@pytest.mark.two_holders("the kernel of a killed holder")
 @timing.sensitive()
 def test_no_router_learns_the_real_mac_address_of_a_killed_holder(make_cluster, victim):
     moves = lab.Moves(make_cluster, nodes=2, mac=MAC)
@@ -197,6 +200,7 @@ def test_a_killed_holders_addresses_are_silent_until_a_restart_or_a_cleanup(make
     assert not tables(ns) and not moves.on_link("n1")
 
 
+@pytest.mark.two_holders("the kernel of a frozen holder")
 @timing.sensitive()
 def test_a_frozen_holder_is_silent_while_its_addresses_outlive_the_mac_address(make_cluster):
     moves = lab.Moves(make_cluster, nodes=2, mac=MAC, kernel_lease="20s")

@@ -129,6 +129,7 @@ def has_overheard(ear):
 
 
 @pytest.mark.parametrize("layout", LAYOUTS)
+@pytest.mark.two_holders("the kernel of a killed holder")
 @timing.sensitive()
 def test_everyone_reaches_each_holder_and_no_guest_overhears(make_cluster, layout):
     site = Hypervisors(make_cluster, LAYOUTS[layout])

@@ -1,14 +1,17 @@
 # SPDX-License-Identifier: MIT
 """Compares what 1.2.0, 1.3.0 and this tree post to the shipped script's URL."""
 import collections
+import subprocess
 import time
 
 import pytest
 
 from lab import chat, earlier, paths, timing
+from lab.cluster import keygen
 
 KEYS = ("event", "node", "vip", "addresses", "state", "holder", "check", "peer")
 QUIET_SECONDS = 4  # longer than any post waits for related changes
+LONGEST_DELAY_SECONDS = 30  # of the message about a lost standby
 
 pytestmark = pytest.mark.long
 
@@ -73,3 +76,29 @@ def test_a_chat_gets_no_more_messages_than_before(make_cluster, api):
     before, this = (record(make_cluster, api, commit, outage_ends_elsewhere, chat.MATTERMOST)
                     for commit in (earlier.V1_3, None))
     assert [post["event"] for post in this] == [post["event"] for post in before]
+
+
+@timing.sensitive()
+def test_an_upgrade_and_other_routine_work_raise_no_alarm(make_cluster, api):
+    cluster = make_cluster(3, interval="400ms", webhook=chat.URL)
+    room, nodes, key = chat.Chat(cluster, api), cluster.nodes.values(), keygen()
+    for node in nodes:
+        node.programs = earlier.programs(earlier.V1_3)
+    cluster.start().settle("n1")
+    for name in ("n3", "n2", "n1") * 4:
+        cluster[name].stop_cleanly()
+        cluster[name].programs = paths.BUILD
+        cluster.start(name).settle("n1")
+    for phase in ("add", "switch", "remove"):
+        for node in nodes:
+            subprocess.run([paths.TOOL, "rotate", phase, "--socket", node.socket], input=key,
+                           text=True, timeout=20, check=True)
+    for _ in range(4):
+        cluster["n1"].drain()
+        cluster.wait_holder("n2")
+        cluster["n1"].undrain()
+        cluster.wait_holder("n1")
+    time.sleep(QUIET_SECONDS)
+    assert [node.status()["problems"] for node in nodes] == [[], [], []]
+    time.sleep(LONGEST_DELAY_SECONDS)
+    assert {post["event"] for post in room.posts()} - {"served"} == {"holding"}

@@ -143,10 +143,15 @@ void news_note_posted(struct news *news, const struct item *item)
         topic->posted |= UINT32_C(1) << (item->kind == ITEM_GAINED ? ITEM_MOVED : item->kind);
 }
 
+static bool is_posted(const struct topic *topic, enum item_kind kind)
+{
+    return (topic->posted >> kind & 1) != 0;
+}
+
 static void add_item(struct items *items, enum item_kind kind, struct topic *topic,
                      const char *reason)
 {
-    if ((topic->posted >> kind & 1) == 0)
+    if (!is_posted(topic, kind))
         items->list[items->count++] = (struct item){.kind = kind,
                                                     .failures = topic->subject.incidents.count,
                                                     .subject = &topic->subject,
@@ -218,6 +223,10 @@ static void tell(struct topic *topic, const struct plan *plan, const struct ipc_
         topic->is_one_sided = true;
         topic->told_before = topic->told;
     }
+    /* The hook's event has named this node, which had the VIP only for a moment. */
+    if (plan->story == STORY_MOVE && is_posted(topic, ITEM_MOVED) &&
+        strcmp(topic->subject.holder, now->self) != 0)
+        add_item(items, ITEM_HELD, topic, topic->subject.reason);
     add_story(items, plan->story, topic);
     note_told(topic, plan, now->now_ns);
     topic->owes_summary |= plan->story == STORY_FLAPPING;

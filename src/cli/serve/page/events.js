@@ -2,11 +2,22 @@
 /* The events of the last hour, each with a title and a reason. */
 const EVENTS_SHOWN = 10;
 const START_UP_MS = 5000;
+const VERDICT_WITHIN_MS = 15000; // how long a verdict may follow its cause
 const TOGETHER_MS = 2000; // the same change of several VIPs within this time takes one line
 
 /* A daemon that has just started discovers all of its peers, which is not worth showing. */
 const isStartUp = time =>
   events.some(one => one.to === 'started' && time >= one.at && time < one.at + START_UP_MS);
+
+/* The history has no `isolated`, but it has the verdicts from which the daemon derives that. */
+const CUT_OFF_CAUSES = ['isolated', 'holder_unheard'];
+const wasCutOff = time =>
+  events.some(
+    one =>
+      one.kind === 'verdict' &&
+      CUT_OFF_CAUSES.includes(one.reason_code) &&
+      Math.abs(one.at - time) < VERDICT_WITHIN_MS,
+  );
 
 /* For each kind of event: its tone and title, or null if the page omits it. `vip` may name several
  * VIPs, and `is` is the verb for their number. */
@@ -29,9 +40,9 @@ const TITLES = {
   node({ node, from, to, at: time }) {
     if (from === 'unknown' && to === 'alive' && isStartUp(time)) return null;
     if (to === 'suspect' || (from === 'suspect' && to === 'alive')) return null;
-    if (to === 'dead') return ['bad', `${here()} no longer hears ${node}`];
+    if (to === 'dead' && wasCutOff(time)) return ['lost', `${here()} no longer hears ${node}`];
     if (to === 'left') return ['idle', `${node} left`];
-    return [to === 'alive' ? 'good' : 'idle', `${node} is ${to}`];
+    return [{ dead: 'bad', alive: 'good' }[to] || 'idle', `${node} is ${to}`];
   },
   check({ check, to }) {
     const [tone, verb] = { ok: ['good', 'passed'], failed: ['bad', 'failed'] }[to] || ['idle'];

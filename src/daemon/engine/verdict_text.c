@@ -67,6 +67,9 @@ static void say_unhealthy(const struct writer *out, uint64_t nodes)
 
     if (check != NULL)
         append(out->text, "check %s fails on %s", check->name, names.text);
+    else if (subject->has_restarted)
+        append(out->text, "service %s has restarted twice or more on %s, and is not yet stable",
+               subject->service, names.text);
     else if (subject->service[0] != '\0')
         append(out->text, "service %s is not healthy on %s", subject->service, names.text);
     else

@@ -4,6 +4,8 @@
 
 #include <stdio.h>
 
+#include "engine/convert.h"
+
 /* The changes of one move come in a burst, and the move should not wait for their verdict. */
 #define BURST_NS (20 * NS_PER_MS)
 
@@ -74,6 +76,20 @@ static uint8_t find_failed_check(const struct engine *engine, uint8_t vip, uint6
     return VERDICT_NO_CHECK;
 }
 
+/* Returns true if the containers on all these nodes serve, but have yet to outlast a crash loop. */
+static bool have_restarted(const struct engine *engine, uint8_t vip, uint64_t nodes)
+{
+    EACH_BIT (node, nodes) {
+        const struct record_vip *entry =
+            find_record_vip(engine_node(engine, node).record, engine->core_config.vips[vip].id);
+
+        if (entry == NULL || entry->shortfall < SHORTFALL_CRASH_LOOP ||
+            entry->shortfall == SHORTFALL_REFUSING)
+            return false;
+    }
+    return nodes != 0;
+}
+
 static void describe(struct engine *engine, uint8_t vip, const struct finding *finding,
                      bool link_failed)
 {
@@ -82,6 +98,7 @@ static void describe(struct engine *engine, uint8_t vip, const struct finding *f
     const struct verdict_subject subject = {
         .conf = &engine->conf,
         .check = check != VERDICT_NO_CHECK ? &engine->conf.checks[check] : NULL,
+        .has_restarted = have_restarted(engine, vip, finding->nodes[CAUSE_UNHEALTHY]),
         .self = engine->core_config.self,
         .vip = vip,
         .service = service_of(engine, vip),

@@ -10,6 +10,7 @@
 struct verdict_subject {
     const struct conf *conf;
     const struct conf_check *check; /* that makes the unhealthy nodes so, or NULL */
+    bool has_restarted;             /* their containers have yet to outlast a crash loop */
     uint8_t self;
     uint8_t vip;
     const char *service; /* that has or last had a pool address, or "" */

@@ -53,6 +53,18 @@ def test_a_worker_that_is_drained_serves_last_until_it_is_active_again(swarm):
     assert not is_drained(cluster, "n1")
 
 
+def test_a_node_whose_daemon_stays_away_is_drained_no_longer_than_in_the_swarm(swarm):
+    cluster, engines = swarm
+    engines["n2"].list_nodes(7, n1="drain", n2="active")
+    cluster.wait_holder("n2")
+    assert cluster["n1"].stop() == 0
+    assert is_drained(cluster, "n1", seen_by="n3")
+    engines["n2"].list_nodes(9, n1="active", n2="active")
+    for name in ("n2", "n3"):
+        cluster.wait_until(lambda: not is_drained(cluster, "n1", seen_by=name), f"{name} knows")
+        assert not cluster[name].sees("n1")["drained"]
+
+
 def test_a_manager_that_is_drained_sees_it_itself(swarm):
     cluster, engines = swarm
     engines["n2"].list_nodes(7, n1="drain", n2="drain")

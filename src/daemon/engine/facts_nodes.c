@@ -178,14 +178,33 @@ static const char *config_text(const struct engine *engine, const struct node_vi
 }
 
 /* Packs the node's swarm availability, and the manager that reported it last. */
-static void pack_availability(const struct engine *engine, const struct node_view *view,
-                              struct pack *pack)
+/* Returns true if the node left with a swarm's drain that has ended since, which its last record
+ * cannot say. Only a manager knows the active nodes by name. */
+static bool is_reactivated(const struct engine *engine, uint8_t index, const struct node_view *view)
 {
-    const bool is_known =
-        view->record != NULL && view->record->swarm.availability != AVAILABILITY_UNKNOWN;
+    const struct ipc_stack *active = &engine->redundancy.stack;
+    const struct record *manager =
+        engine_node(engine, core_view_swarm_reporter(engine->core)).record;
 
-    pack_key_text(pack, STATUS_KEY(node, availability),
-                  is_known ? availability_name(view->record->swarm.availability) : NULL);
+    if (view->state == MEMBER_ALIVE || view->record == NULL ||
+        view->record->swarm.availability != AVAILABILITY_DRAINED)
+        return false;
+    for (unsigned i = 0; i < active->count; i++)
+        if (strcmp(active->nodes[i].name, engine->conf.nodes[index].name) == 0)
+            return true;
+    return manager != NULL && manager->swarm.coverage == SWARM_REPORT_WHOLE &&
+           manager->swarm.exception_count == 0;
+}
+
+static void pack_availability(const struct engine *engine, uint8_t index,
+                              const struct node_view *view, struct pack *pack)
+{
+    const enum availability last =
+        view->record != NULL ? view->record->swarm.availability : AVAILABILITY_UNKNOWN;
+    const enum availability now = is_reactivated(engine, index, view) ? AVAILABILITY_ACTIVE : last;
+    const bool is_known = now != AVAILABILITY_UNKNOWN;
+
+    pack_key_text(pack, STATUS_KEY(node, availability), is_known ? availability_name(now) : NULL);
     pack_key_text(pack, STATUS_KEY(node, availability_by),
                   is_known ? text_node(&engine->conf, core_view_swarm_reporter(engine->core))
                            : NULL);
@@ -328,9 +347,9 @@ static void pack_node(const struct engine *engine, uint8_t index, struct pack *p
     pack_key_bool_if(pack, STATUS_KEY(node, healthy), view.record != NULL,
                      (flags & RECORD_HEALTHY) != 0);
     pack_key_bool_if(pack, STATUS_KEY(node, drained), view.record != NULL,
-                     (flags & RECORD_DRAINED) != 0);
+                     (flags & RECORD_DRAINED) != 0 && !is_reactivated(engine, index, &view));
     facts_pack_vip_names(engine, pack, STATUS_KEY(node, drained_vips), entries.drained);
-    pack_availability(engine, &view, pack);
+    pack_availability(engine, index, &view, pack);
     pack_link(engine, index, &view, pack);
     pack_key_text(pack, STATUS_KEY(node, config), config_text(engine, &view));
     pack_elected(engine, &entries, pack);

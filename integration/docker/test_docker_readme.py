@@ -153,6 +153,20 @@ def test_a_loaded_image_needs_no_registry_and_a_deploy_without_variables_is_undo
     assert "VIPGOSSIP_VIRTUAL_IPS" in site.paste("docker service logs vipgossip_vipgossip\n")
 
 
+def test_the_quick_start_and_the_upgrade_work_when_pasted_at_once(site):
+    site.make_swarm()
+    load, name = pages.block(INSTALL, "docker load").splitlines(True)
+    for host in site.nodes:
+        quick_start.paste(host.init(), load)
+    setup, status = quick_start.blocks(HEADING)
+    assert "as seen by node-1" in site.paste(f"{name}{setup}{status.rstrip()} || test $? = 1\n")
+    until(site.is_complete, "status OK with three nodes")
+    upgrade = (f"{name}export VIPGOSSIP_KEEP_CONNECTIONS=1m\n" + setup.partition("\n")[2]
+               + pages.block(INSTALL, "while sleep"))
+    outage = http_client.longest_outage(site.hosts.client, VIP, lambda: site.paste(upgrade))
+    assert outage <= FAILOVER_SECONDS
+
+
 def test_a_clone_is_enough_for_a_swarm(site, tmp_path):
     """The hosts reach no mirror, so the base image has the build tools already."""
     site.make_swarm()
@@ -186,8 +200,7 @@ def test_the_manual_removes_all_that_the_quick_start_made(site):
               "both services run")
     site.paste(pages.block(INSTALL, "docker stack rm"))
     for host in site.nodes:
-        until(lambda: not host.sh("docker ps -aqf name=vipgossip"), "they are gone")
-        host.sh(pages.block(INSTALL, "docker volume rm"))
+        host.sh(pages.block(INSTALL, "while docker ps"))
     assert [inventory(host) for host in site.nodes] == before
 
 

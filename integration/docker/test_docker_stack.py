@@ -248,7 +248,7 @@ def test_an_update_of_vipgossip_itself(stack, measure):
 
     def update_all():
         # The commands return after the first node.
-        stack[0].sh(pages.block("docs/INSTALL.md", "docker service update"))
+        stack[0].sh(pages.block("docs/INSTALL.md", "while sleep"))
         until(lambda: stack[0].sh(state).count('"State":"completed"') == 2, "all nodes are updated")
         settle(stack)
 

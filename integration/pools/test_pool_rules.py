@@ -12,9 +12,9 @@ from lab.mock_pools import A, A6, wait_answer, wait_ok, wait_problem
 long = pytest.mark.long
 
 
-def run(node, title, listening, closed, health=None):
+def run(node, title, listening, closed, health=None, number=2):
     """Starts a container of the service dns, whose label also lists ports without a server."""
-    container = Container(node.docker, title, 2, listening)
+    container = Container(node.docker, title, number, listening)
     for port in closed:
         container.publish(port, next(node.docker.engine.host_ports))
     return container.request("dns", A, ",".join(listening + closed), health)
@@ -58,6 +58,19 @@ def test_the_address_leaves_a_container_whose_port_closes(make_pool):
     cluster.wait_holder("n2", A, seconds=20)
     wait_problem(cluster, "port_closed", "n1 refuses connections to its port 53")
     assert "the container on n1 answers on fewer ports" in cluster["n2"].log_text()
+
+
+@long
+@pytest.mark.parametrize("node, seconds", [("n1", 12), ("n2", 4)])
+def test_a_udp_port_does_not_let_a_successor_win_before_it_listens(make_pool, node, seconds):
+    cluster = make_pool(2)
+    old = run(cluster["n1"], "old", ["53/udp", "80"], [])
+    wait_answer(cluster, A, "old")
+    new = run(cluster[node], "new", ["53/udp"], ["80"], number=3)
+    old.mock.kill(signal.SIGTERM)
+    cluster.quiet(seconds, lambda: name(cluster.outside, A, "80") == "old")
+    new.servers.listen("80", bridges.signed("new"))
+    wait_answer(cluster, A, "new")
 
 
 @long
@@ -136,4 +149,7 @@ def test_a_crash_loop_loses_to_a_standby_and_is_an_outage_without_one(make_pool)
     standby.end()
     cluster.wait_holder("n1", A)
     wait_verdict(cluster, "down")
+    for node in cluster.nodes:
+        wait_verdict(cluster, "down", node)
+        assert "web has restarted twice or more on n1" in cluster[node].vip(A)["verdict_reason"]
     wait_verdict(cluster, "unprotected")

@@ -301,6 +301,15 @@ static bool is_past_start(struct survey *survey, const struct container *contain
            survey_has_reached(survey, container->seen_ns + LISTEN_GRACE_NS);
 }
 
+/* Returns true for a new container that has mapped UDP ports, and may still open its TCP ports. As
+ * a last resort it serves UDP at once, but displaces nobody. That rank needs fail_open. */
+static bool may_yet_listen(struct survey *survey, const struct container *container)
+{
+    return container->labels.port_count > 0 && container->started_ns != 0 &&
+           survey->conf->vips[__builtin_ctz(container->vips)].fail_open &&
+           !is_past_start(survey, container);
+}
+
 /* Grades a running container. Only a refusal counts against it: silence may be a firewall between
  * host and container, which clients do not pass. So may a refusal, which is why such a container is
  * still a last resort. `is_suspect` means that it has yet to outlast an exit of its service. */
@@ -321,6 +330,8 @@ static enum tenant_health grade_container(struct survey *survey, const struct co
     if (container->started_ns != 0 &&
         !survey_has_reached(survey, container->started_ns + CONTAINER_SETTLE_NS))
         return is_closed && !container->has_served ? TENANT_DOWN : TENANT_DEGRADED;
+    if (is_closed && may_yet_listen(survey, container))
+        return TENANT_REFUSING;
     if (state != CONTAINER_RUNNING)
         return TENANT_DEGRADED;
     return is_suspect || (is_closed && ports->shares_number) ? TENANT_DOUBTFUL : TENANT_HEALTHY;

@@ -61,6 +61,23 @@ static bool has_finishing(const struct survey *survey, unsigned vip)
     return false;
 }
 
+/* Returns true if a finishing container listened on TCP, and its successors do not yet. Their grade
+ * does not show that if they also have a UDP port. */
+static bool awaits_listener(const struct survey *survey, unsigned vip, uint32_t service)
+{
+    bool has_listened = false;
+
+    EACH_CONTAINER (each, survey, vip) {
+        if (each->labels.id != service)
+            continue;
+        if (is_finishing(each))
+            has_listened |= each->probed.outcome == PROBE_ACCEPTED;
+        else if (each->grade != TENANT_DOWN && each->probed.outcome != PROBE_REFUSED)
+            return false;
+    }
+    return has_listened && survey->conf->vips[vip].fail_open;
+}
+
 /* Returns the container's grade for this address. Without fail_open a degraded container cannot
  * serve at all, which would be too much for one that works after a crash loop. */
 static enum tenant_health grade_of(const struct survey *survey, unsigned vip,
@@ -129,7 +146,8 @@ static bool add_tenant(const struct survey *survey, unsigned vip, uint32_t id,
         }
         tenant->is_starting |= each->is_starting;
     }
-    if (tenant->health == TENANT_REFUSING && has_finishing(survey, vip))
+    if ((tenant->health == TENANT_REFUSING && has_finishing(survey, vip)) ||
+        awaits_listener(survey, vip, tenant->id))
         tenant->health = TENANT_DOWN; /* a container that is stopping may well still serve */
     tenant->is_starting &= tenant->health >= TENANT_DEGRADED;
     return true;

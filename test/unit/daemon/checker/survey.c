@@ -54,7 +54,7 @@ static void test_a_container_that_cannot_be_tested_is_trusted_after_a_second(voi
          "web! 53>53u 172.17.0.2"},
         {WEB PORT_80, PROBE_SILENT, "web? 80>80 172.17.0.2", "web! 80>80 172.17.0.2"},
         {WEB ",'vipgossip.ports':'80,53/udp'", PROBE_REFUSED, "web",
-         "web! 80>80 53>53u 172.17.0.2"},
+         "web? 80>80 53>53u 172.17.0.2"}, /* it may yet open its TCP port */
         {WEB, PROBE_REFUSED, "web", "web!"},
     };
     struct host *host = *state;

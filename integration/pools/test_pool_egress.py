@@ -5,10 +5,11 @@ import json
 import re
 import signal
 import socket
+import time
 
 import pytest
 
-from lab import bridges, timing
+from lab import bridges, paths, safety, timing
 from lab.bridges import Connection, Container
 from lab.mock_pools import A, A6
 
@@ -54,7 +55,17 @@ class Site:
         return one
 
     def source(self, container):
-        return self.connect(container, TCP).ask()
+        return bridges.ask(container.ns, self.address(self.partner), TCP)
+
+    def subscribe(self, container):
+        """Returns an idle TCP connection from the pool address."""
+        connection = self.connect(container, TCP)
+        assert connection.ask() == self.vip
+        return connection
+
+    def wait_holders(self, *names):
+        self.cluster.wait_until(lambda: self.cluster.holders(self.vip) == set(names),
+                                f"the holders are {names}")
 
     def wait_flow(self, flow, source):
         self.cluster.wait_until(lambda: flow.ask(0.2) == source, f"the flow comes from {source}")
@@ -80,6 +91,13 @@ def make_site(make_pool):
     return lambda vip, nodes=1, **keys: Site(make_pool(nodes, address=[vip], **keys), vip)
 
 
+def assert_reset(connection, seconds=bridges.TIMEOUT):
+    """The container learns of the end although it only receives."""
+    connection.socket.settimeout(seconds)
+    with pytest.raises(ConnectionResetError):
+        connection.socket.recv(1)
+
+
 def ruleset(node):
     return node.host.ns.run("nft", "list", "ruleset")
 
@@ -103,7 +121,9 @@ def test_only_the_replica_on_the_holder_has_the_address(make_site, vip, filters_
     assert n1.tool("drain").returncode == 0
     site.wait_flow(second_udp, vip)
     site.wait_flow(first_udp, site.address(n1.host))
-    assert (first_tcp.ask(), second_tcp.ask()) == ("refused", site.address(n2.host))
+    assert_reset(first_tcp)
+    assert second_tcp.ask() == site.address(n2.host)
+    assert [node.vip(vip)["egress_bypassing"] for node in (n1, n2)] == [None, 1]
     assert (site.source(first), site.source(second)) == (site.address(n1.host), vip)
     assert "snat" not in ruleset(n1)
 
@@ -133,16 +153,154 @@ def test_a_former_holder_keeps_its_clients_and_answers_the_new_one(make_site, vi
 
 @long
 @FAMILIES
-def test_a_stopping_replica_finishes_its_tcp_connections(make_site, vip):
+def test_a_stopping_replica_keeps_the_address_but_not_its_udp_port(make_site, vip):
     site = make_site(vip)
     n1 = site.cluster["n1"]
-    old, old_udp = site.serve(n1)
-    old_tcp = site.connect(old, TCP)
-    assert old_tcp.ask() == vip
-    _, new_udp = site.serve(n1, 3)
+    (old, _), (new, _) = site.serve(n1), site.serve(n1, 3)
+    old_tcp = site.subscribe(old)
+    old_udp, new_udp, partner = (site.bind(one.ns, 5060) for one in (old, new, site.partner))
+
+    def have_own_port():
+        for one in (old_udp, new_udp):
+            one.sendto(b"register", (site.address(site.partner), 5060))
+            address, port, *_ = partner.recvfrom(100)[1]
+            assert address == vip
+            yield port == 5060
+
+    assert list(have_own_port()) == [True, False]
     old.mock.kill(signal.SIGTERM)
-    site.wait_flow(old_udp, site.address(n1.host))
-    assert old_tcp.ask() == new_udp.ask() == vip
+    site.cluster.wait_until(lambda: list(have_own_port()) == [False, True], "the port is passed on")
+    assert old_tcp.ask() == site.source(old) == vip
+
+
+@pytest.mark.parametrize("vip", [A, pytest.param(A6, marks=long)])
+@timing.sensitive()
+def test_a_connection_survives_a_restart(make_site, vip):
+    site = make_site(vip)
+    n1 = site.cluster["n1"]
+    connection = site.subscribe(site.serve(n1)[0])
+    assert n1.stop() == 0
+    site.seen.clear()
+    assert connection.ask(0.1) == "timeout"
+    safety.require(not site.seen, "nothing leaves with an absent address")
+    site.cluster.start("n1")
+    connection.socket.settimeout(10)
+    assert connection.socket.recv(100).decode() == vip
+
+
+@long
+@FAMILIES
+def test_a_shutdown_with_a_successor_resets_the_container(make_site, vip):
+    site = make_site(vip, 2)
+    n1, n2 = site.cluster["n1"], site.cluster["n2"]
+    connection = site.subscribe(site.serve(n1)[0])
+    site.run(n2)
+    site.cluster.wait_until(lambda: n1.vip(vip)["standbys"] == 1, "n2 stands by")
+    assert n1.stop() == 0
+    assert_reset(connection)
+    assert "guard-out" not in ruleset(n1)
+
+
+@long
+@FAMILIES
+def test_a_killed_holder_is_silent_and_resets_the_container_when_it_returns(make_site, vip):
+    site = make_site(vip, 2, preempt=False)
+    n1, n2 = site.cluster["n1"], site.cluster["n2"]
+    mail, _ = site.serve(n1)
+    busy, idle = site.subscribe(mail), site.subscribe(mail)
+    site.run(n2)
+    n1.host.ns.run("nft", "flush", "ruleset")
+    n1.docker.write_firewall()
+    site.cluster.wait_until(lambda: n1.vip(vip)["standbys"] == 1 and "guard-out" in ruleset(n1),
+                            "n2 stands by, and the guard is back")
+    n1.kill(signal.SIGKILL)
+    site.wait_holders("n2")
+    site.seen.clear()
+    assert (busy.ask(0.5), site.seen) == ("timeout", [])
+    site.cluster.start("n1")
+    assert_reset(idle, 5)
+    assert_reset(busy)
+
+
+@long
+@FAMILIES
+def test_a_container_learns_that_its_partner_gave_up_in_the_meantime(make_site, vip):
+    site = make_site(vip)
+    n1 = site.cluster["n1"]
+    connection = site.subscribe(site.serve(n1)[0])
+    n1.host.ns.run("nft", "add table inet loss; add chain inet loss in { type filter hook "
+                   "prerouting priority raw; }; add rule inet loss in tcp sport 25 drop")
+    assert n1.stop() == 0
+    site.partner.ns.run("ss", "-Kt", "sport", "=", TCP)
+    n1.host.ns.run("nft", "delete table inet loss")
+    site.cluster.start("n1")
+    site.wait_holders("n1")
+    assert_reset(connection, 4)
+
+
+@long
+def test_only_a_container_that_could_reconnect_is_reset_after_20_seconds(make_site):
+    site = make_site(A, fail_open=False)
+    mail, _ = site.serve(site.cluster["n1"])
+    connection = site.subscribe(mail)
+    mail.mock.pause()
+    site.wait_holders()
+    time.sleep(23)
+    mail.mock.unpause()
+    site.wait_holders("n1")
+    assert connection.ask() == A
+    mail.mock.turn("unhealthy")
+    assert_reset(connection, 23)
+
+
+@long
+@FAMILIES
+def test_connections_end_although_the_daemon_does_not_return(make_site, vip):
+    site = make_site(vip)
+    n1 = site.cluster["n1"]
+    mail, _ = site.serve(n1)
+    busy, idle = site.subscribe(mail), site.subscribe(mail)
+    assert n1.stop() == 0
+    n1.host.ns.run("nft", "-f", "-", stdin="flush ruleset\n" + ruleset(n1))
+    time.sleep(21)
+    assert busy.ask() == "refused"
+    n1.host.ns.run(paths.DAEMON, "--cleanup")
+    assert_reset(idle)
+    assert "vipgossip" not in ruleset(n1)
+
+
+@long
+def test_another_service_does_not_share_the_address_with_the_former_one(make_site):
+    site = make_site(A)
+    n1 = site.cluster["n1"]
+    mail, _ = site.serve(n1)
+    connection = site.subscribe(mail)
+    Container(n1.docker, "web", 3, [TCP]).request("web", A, TCP)
+    mail.mock.turn("unhealthy")
+    assert_reset(connection, 5)
+
+
+@long
+def test_every_node_reports_the_egress_of_the_holder(make_site):
+    site = make_site(A, 3)
+    n1, n2, n3 = site.cluster.nodes.values()
+
+    def wait_line(text):
+        for node in (n1, n2, n3):
+            site.cluster.wait_until(lambda: text in node.tool("status").stdout, text)
+
+    plain = Container(n1.docker, "mail", 2, [TCP]).request("mail", A, TCP)
+    site.wait_holders("n1")
+    older = site.connect(site.run(n2), TCP)
+    assert older.ask() == n2.host.v4
+    wait_line(f"Egress: not in force for mail: it lacks the label on n1, which holds {A}")
+    assert not n2.vip(A)["egress"]
+    plain.end()
+    wait_line(f"Egress: mail connects out from {A} on n2 (IPv4 only); ")
+    assert "; 1 connection bypasses it" in n2.tool("status").stdout
+    assert "may bypass it" in n2.tool("status", "--no-count").stdout
+    older.close()
+    site.cluster.wait_until(lambda: n2.vip(A)["egress_bypassing"] == 0, "none is left")
 
 
 @long
@@ -174,13 +332,12 @@ def test_an_expired_address_is_no_source_although_the_daemon_is_frozen(make_site
 
 @long
 @FAMILIES
-def test_a_killed_daemon_leaves_no_rule_and_no_flow_that_hangs(make_site, vip):
+def test_a_killed_daemon_leaves_no_flow_that_hangs(make_site, vip):
     site = make_site(vip)
     n1 = site.cluster["n1"]
     mail, flow = site.serve(n1)
     n1.kill(signal.SIGKILL)
-    site.cluster.wait_until(lambda: "hook postrouting" not in ruleset(n1).partition("vipgossip")[2],
-                            "no rule sees outgoing packets")
+    site.cluster.wait_until(lambda: "vipgossip-egress" not in ruleset(n1), "the rules are gone")
     assert flow.ask() == site.source(mail) == site.address(n1.host)
     site.cluster.start("n1")
     site.wait_flow(flow, vip)

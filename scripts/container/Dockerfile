@@ -23,6 +23,6 @@ COPY --from=build /image/ /
 # Only the daemon that does not answer is unhealthy. A warning or a critical state is about the
 # cluster: a swarm ends unhealthy tasks, and must not end every one because some node is dead.
 HEALTHCHECK --interval=10s --timeout=10s --start-period=10s \
-    CMD ["sh", "-c", "vipgossip status; test $? -ne 3"]
+    CMD ["sh", "-c", "vipgossip status --no-count; test $? -ne 3"]
 ENTRYPOINT ["/usr/libexec/vipgossip/entrypoint"]
 CMD ["vipgossipd"]

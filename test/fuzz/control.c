@@ -52,6 +52,12 @@ static void on_status(void *arg, struct pack *pack)
     facts_pack(&lab->engine, pack);
 }
 
+static bool on_count(void *arg)
+{
+    (void)arg;
+    return false;
+}
+
 static void on_events(void *arg, struct pack *pack)
 {
     const struct lab *lab = arg;
@@ -148,6 +154,7 @@ static void on_keys(void *arg, const char *which, struct pack *pack)
 static void open_server(struct lab *lab)
 {
     const struct control_source source = {.status = on_status,
+                                          .count = on_count,
                                           .events = on_events,
                                           .drain = on_drain,
                                           .reload = on_reload,

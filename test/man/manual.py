@@ -118,7 +118,7 @@ class Statements(unittest.TestCase):
         self.assertEqual([check for check in checks if 'timeout = "1s"' not in check], [])
 
     def test_the_daemon_accepts_the_configuration_in_a_variable(self):
-        [block] = [one for one in blocks("docs/UPGRADE.md") if "VIPGOSSIP_CONFIG: |" in one]
+        [block] = [one for one in blocks("docs/POOLS.md") if "VIPGOSSIP_CONFIG: |" in one]
         done = examples.check_file(DAEMON, block.partition("|")[2])
         self.assertEqual(done.returncode, 0, done.stderr)
 

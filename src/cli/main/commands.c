@@ -26,6 +26,7 @@ const struct option_row option_rows[] = {
     {FLAG_JSON, "json", 0, NULL, NULL, "print JSON"},
     {FLAG_WATCH, "watch", 0, NULL, NULL, "refresh every second, until Ctrl-C"},
     {FLAG_PERFDATA, "perfdata", 0, NULL, NULL, "append performance data for Icinga and Nagios"},
+    {FLAG_NO_COUNT, "no-count", 0, NULL, NULL, "do not count the connections that bypass egress"},
     {FLAG_FOLLOW, "follow", 0, NULL, NULL, "keep printing new events, until Ctrl-C"},
     {FLAG_SINCE, "since", 0, "TIME", "10m 1h 1d 03:00", "start at TIME: " SINCE_FORMS},
     {FLAG_VIP, "vip", 0, "NAME", NULL, "apply to this VIP only"},
@@ -105,10 +106,10 @@ const struct command command_rows[] = {
         .heading = "Monitoring",
         .name = "status",
         .run = status_command,
-        .usage = "status [--json] [--watch] [--perfdata]",
+        .usage = "status [--json] [--watch] [--perfdata] [--no-count]",
         .help = "show each VIP's holder, each node's state, and any problems;\n"
                 "exits with 0 OK, 1 WARNING, 2 CRITICAL, 3 UNKNOWN (the daemon does not respond)",
-        .flags = FLAG_JSON | FLAG_WATCH | FLAG_PERFDATA,
+        .flags = FLAG_JSON | FLAG_WATCH | FLAG_PERFDATA | FLAG_NO_COUNT,
         .is_plugin = true,
     },
     {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "status/pool.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -70,10 +71,72 @@ struct pool_text pool_ports(const struct snapshot_vip *vip)
     return ret;
 }
 
+static bool has_egress(const struct snapshot_vip *vip)
+{
+    return snapshot_equals(vip->egress_state, "active");
+}
+
+bool pool_has_egress_here(const struct snapshot *facts)
+{
+    EACH_VIP (vip, facts)
+        if (has_egress(vip) && snapshot_equals(vip->holder, facts->node))
+            return true;
+    return false;
+}
+
+static int ip_version(const struct snapshot_vip *vip)
+{
+    return strchr(vip->name, ':') != NULL ? 6 : 4;
+}
+
+static bool covers_both_families(const struct snapshot *facts, const struct snapshot_vip *vip)
+{
+    EACH_VIP (other, facts)
+        if (has_egress(other) && ip_version(other) != ip_version(vip) &&
+            snapshot_equals(other->pool_service, snapshot_text_or(vip->pool_service, "")) &&
+            snapshot_equals(other->holder, snapshot_text_or(vip->holder, "")))
+            return true;
+    return false;
+}
+
+static void print_bypassing(const struct snapshot *facts, const struct snapshot_vip *vip, FILE *out)
+{
+    if (vip->egress_bypassing >= 0)
+        (void)fprintf(out, "; %" PRId64 " %s it\n", vip->egress_bypassing,
+                      vip->egress_bypassing == 1 ? "connection bypasses" : "connections bypass");
+    else if (snapshot_equals(vip->holder, facts->node))
+        (void)fputs("; older connections may bypass it\n", out);
+    else
+        (void)fputs("; status there counts what bypasses it\n", out);
+}
+
+static void print_egress(const struct snapshot *facts, const struct snapshot_vip *vip, FILE *out)
+{
+    const char *service = snapshot_text_or(vip->pool_service, "?");
+    const char *holder = snapshot_text_or(vip->holder, "?");
+
+    if (has_egress(vip)) {
+        (void)fprintf(out, "Egress: %s connects out from %s on %s (IPv%d%s)", service, vip->name,
+                      holder, ip_version(vip), covers_both_families(facts, vip) ? "" : " only");
+        print_bypassing(facts, vip, out);
+    } else if (snapshot_equals(vip->egress_state, "no_holder")) {
+        (void)fprintf(out, "Egress: not in force for %s: no node holds %s\n", service, vip->name);
+    } else if (snapshot_equals(vip->egress_state, "no_label")) {
+        (void)fprintf(out,
+                      "Egress: not in force for %s: it lacks the label on %s, which holds %s\n",
+                      service, holder, vip->name);
+    } else if (snapshot_equals(vip->egress_state, "unavailable")) {
+        (void)fprintf(out, "Egress: not in force for %s over IPv%d: it cannot send from %s on %s\n",
+                      service, ip_version(vip), vip->name, holder);
+    } else {
+        (void)fprintf(out, "Egress: unknown for %s: %s, which holds %s, does not report it\n",
+                      service, holder, vip->name);
+    }
+}
+
 void pool_print_egress(const struct snapshot *facts, FILE *out)
 {
     EACH_VIP (vip, facts)
-        if (vip->egress && vip->holder != NULL)
-            (void)fprintf(out, "Egress: %s connects out from %s\n",
-                          snapshot_text_or(vip->pool_service, "?"), vip->name);
+        if (vip->egress_state != NULL || (vip->egress && vip->holder != NULL))
+            print_egress(facts, vip, out);
 }

@@ -103,6 +103,15 @@ static bool is_explained(const struct view *view, const char *service)
            has_mistake(view, service, MISTAKE_IS_NO_TASK);
 }
 
+/* Returns the end of the remedy for a service without a working container. */
+static const char *egress_hint(const struct snapshot_vip *vip)
+{
+    if (vip->egress_state == NULL)
+        return "";
+    return ". " EGRESS_LABEL " acts only once a container has the address: if the service needs a "
+           "partner to start, make it retry, or let the partner admit the nodes' addresses too";
+}
+
 static void report_unhealthy(const struct view *view, const struct snapshot_vip *vip)
 {
     const char *service = snapshot_text_or(vip->pool_service, "?");
@@ -121,8 +130,8 @@ static void report_unhealthy(const struct view *view, const struct snapshot_vip 
                  service);
     problems_remedy(view,
                     "run 'docker ps -a --filter label=" ADDRESS_LABEL "' on %s to find them, then "
-                    "read their logs; the address returns once one is healthy",
-                    problems_join_names(&nodes).text);
+                    "read their logs; the address returns once one is healthy%s",
+                    problems_join_names(&nodes).text, egress_hint(vip));
 }
 
 bool problems_find_tenants(const struct view *view, const struct snapshot_vip *vip)
@@ -334,10 +343,11 @@ static void report_replicas(const struct view *view, const struct snapshot_mista
     if (mistake->kind == MISTAKE_IS_NO_TASK) {
         problems_select_vip(view, subject);
         problems_add(view, CRITICAL("no_healthy_container"),
-                     "no task of service %s runs on any node", service);
+                     "no task of service %s runs on a node with vipgossip", service);
         problems_select_vip(view, NULL);
-        problems_remedy(view, "run 'docker service ps --no-trunc' with that service on %s",
-                        snapshot_first(&mistake->nodes));
+        problems_remedy(view, "run 'docker service ps --no-trunc' with that service on %s%s",
+                        snapshot_first(&mistake->nodes),
+                        egress_hint(snapshot_vip(view->facts, subject)));
     } else {
         problems_add(
             view, WARNING("too_many_replicas"),

@@ -317,10 +317,11 @@ struct snapshot *snapshot_parse(const json_t *json)
     return ret;
 }
 
-static int fetch(const char *socket, struct snapshot **ret, struct client_error *error)
+static int fetch(const char *socket, const char *request, struct snapshot **ret,
+                 struct client_error *error)
 {
     json_t *json = NULL;
-    const int code = client_query(socket, CONTROL_STATUS, &json, error);
+    const int code = client_query(socket, request, &json, error);
 
     *ret = code == CLI_DONE ? snapshot_parse(json) : NULL;
     json_decref(json);
@@ -338,14 +339,25 @@ struct snapshot *snapshot_fetch(const char *socket, struct client_error *error)
 {
     struct snapshot *ret;
 
-    (void)fetch(socket, &ret, error);
+    (void)fetch(socket, CONTROL_STATUS, &ret, error);
     return ret;
+}
+
+void snapshot_add_counts(struct snapshot **snapshot)
+{
+    struct client_error unused;
+    struct snapshot *counted;
+
+    if (fetch((*snapshot)->socket, CONTROL_STATUS_COUNT, &counted, &unused) != CLI_DONE)
+        return;
+    snapshot_free(*snapshot);
+    *snapshot = counted;
 }
 
 int snapshot_query(const struct invocation *invocation, struct snapshot **ret)
 {
     struct client_error error = {CLIENT_CLOSED};
-    const int code = fetch(invocation->socket, ret, &error);
+    const int code = fetch(invocation->socket, CONTROL_STATUS, ret, &error);
 
     if (code != CLI_DONE)
         cli_error(invocation->streams.err, "%s", error.text);

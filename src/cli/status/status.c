@@ -53,6 +53,7 @@ struct style {
     bool coloured;
     bool json;
     bool watch;
+    bool counts;
     bool perfdata;
     bool redraw; /* --watch on a terminal: each block replaces the last */
 };
@@ -511,6 +512,8 @@ static int show(const char *socket, const struct style *style, FILE *err)
                    "vipgossipd at %s closed the connection without a reply: see its log", socket);
     struct snapshot *facts = snapshot_fetch(socket, &error);
 
+    if (facts != NULL && style->counts && pool_has_egress_here(facts))
+        snapshot_add_counts(&facts);
     if (style->redraw)
         (void)fputs("\033[H\033[2J", style->out); /* cursor home, clear the screen */
     if (facts == NULL && style->json)
@@ -548,6 +551,7 @@ int status_command(const struct invocation *invocation)
         .coloured = colour_is_wanted(out),
         .json = json,
         .watch = watch,
+        .counts = (invocation->flags & FLAG_NO_COUNT) == 0,
         .perfdata = (invocation->flags & FLAG_PERFDATA) != 0,
         .redraw = watch && !json && isatty(fileno(out)) == 1,
     };

@@ -149,6 +149,7 @@ static void note_restart(struct container *container, uint64_t now_ns)
     container->is_condemned = false;
     container->started_ns = container->seen_ns = now_ns;
     container->has_served = container->has_exited = container->is_refused = false;
+    container->egress_vips = 0;
     container->probed = (struct probe_result){.outcome = PROBE_PENDING};
     container->state = CONTAINER_STOPPING;
     json_object_clear(container->left_networks);

@@ -80,7 +80,8 @@ struct container {
 
     /* For survey.c and tenants.c. */
     struct labels labels;
-    uint32_t vips; /* one bit per VIP that it can serve */
+    uint32_t vips;        /* one bit per VIP that it can serve */
+    uint32_t egress_vips; /* one bit per VIP that it has been a sender of */
     struct probe_result probed;
     enum tenant_health grade;
     uint8_t shortfall; /* see enum shortfall */

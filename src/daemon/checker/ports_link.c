@@ -136,11 +136,21 @@ static bool has_same_replicas(const struct ipc_mapping *a, const struct ipc_mapp
         const struct ipc_replica *other = &b->replicas[i];
 
         if (one->id != other->id || one->is_stopping != other->is_stopping ||
-            one->has_egress != other->has_egress ||
             !conf_address_equal(&one->address, &other->address) ||
             memcmp(one->host_ports, other->host_ports, sizeof(one->host_ports)) != 0)
             return false;
     }
+    return true;
+}
+
+static bool has_same_senders(const struct ipc_mapping *a, const struct ipc_mapping *b)
+{
+    if (a->sender_count != b->sender_count)
+        return false;
+    for (unsigned i = 0; i < a->sender_count; i++)
+        if (a->senders[i].id != b->senders[i].id || a->senders[i].state != b->senders[i].state ||
+            !conf_address_equal(&a->senders[i].address, &b->senders[i].address))
+            return false;
     return true;
 }
 
@@ -157,7 +167,8 @@ void ports_link_set(struct ports_link *link, unsigned vip, const struct ipc_mapp
     struct ports_entry *entry = &link->entries[vip];
     const bool is_similar = entry->wanted.type != 0 && has_same_ports(&entry->wanted, mapping);
 
-    if (is_similar && has_same_replicas(&entry->wanted, mapping))
+    if (is_similar && has_same_replicas(&entry->wanted, mapping) &&
+        has_same_senders(&entry->wanted, mapping))
         return;
     if (!is_similar || !accepts_connections(&entry->wanted))
         entry->state = PORTS_PENDING;

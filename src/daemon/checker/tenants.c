@@ -118,6 +118,7 @@ static struct ipc_tenant *append_tenant(struct ipc_tenants *report, const struct
     tenant->id = labels->id;
     tenant->is_of_swarm = labels->is_of_swarm;
     tenant->health = TENANT_DOWN;
+    tenant->egress = labels->wants_egress ? IPC_EGRESS_WANTED : IPC_EGRESS_OFF;
     set_ports(tenant, labels);
     return tenant;
 }
@@ -188,27 +189,9 @@ static const struct container *find_stopping(const struct survey *survey, unsign
     return NULL;
 }
 
-/* Returns true if the container asks to connect out from `address`, and can. One that has a pool
- * address of each family, but sends in only one, makes no mistake: all its traffic is covered. */
-static bool grant_egress(const struct survey *survey, const struct container *container,
-                         const struct conf_address *address, uint8_t own_family)
+static uint64_t run_id(const struct container *container, const char *endpoint)
 {
-    const struct labels *labels = &container->labels;
-    const int vip = survey_find_vip(survey->conf, survey->vips, address);
-
-    if (!labels->wants_egress || vip < 0)
-        return false;
-    const struct conf_vip *section = &survey->conf->vips[vip];
-
-    if (conf_is_routed(section->interface)) {
-        labels_add_mistake(survey->mistakes, IPC_MISTAKE_EGRESS_ROUTED, labels->service,
-                           section->name);
-        return false;
-    }
-    if (own_family != address->family && labels->address_count == 1)
-        labels_add_mistake(survey->mistakes, IPC_MISTAKE_EGRESS_FAMILY, labels->service,
-                           section->name);
-    return own_family == address->family;
+    return (uint64_t)name_id(container->id) << 32 | name_id(endpoint);
 }
 
 /* Podman only reserves its host ports, so it has no docker-proxy to send clients to. */
@@ -231,10 +214,8 @@ static void add_replica(const struct survey *survey, struct ipc_mapping *mapping
     if (endpoint == NULL)
         return;
     mapping->replica_count++;
-    replica->id = (uint64_t)name_id(container->id) << 32 | name_id(endpoint);
+    replica->id = run_id(container, endpoint);
     replica->is_stopping = is_stopping;
-    replica->has_egress =
-        !is_stopping && grant_egress(survey, container, &mapping->address, replica->address.family);
     for (unsigned i = 0; i < mapping->port_count && !survey->is_podman; i++)
         replica->host_ports[i] = networks_host_port(container, &mapping->ports[i], family);
 }
@@ -276,6 +257,63 @@ static void build_mapping(const struct survey *survey, unsigned vip, const struc
     }
 }
 
+/* Returns true if the container asks to connect out from the VIP. A stop signal ends the request
+ * for the address of one that has never served, but it may still have to talk to its partners. */
+static bool wants_egress(const struct container *container, unsigned vip)
+{
+    const uint32_t kept = container->state == CONTAINER_STOPPING ? container->egress_vips : 0;
+
+    return container->labels.wants_egress && container->labels.port_count > 0 &&
+           ((container->vips | kept) >> vip & 1) != 0 && !container->has_exited;
+}
+
+/* Returns false, and names the mistake, if the container cannot connect out from the VIP. One that
+ * has a pool address of each family, but sends in only one, makes none: all its traffic is covered.
+ */
+static bool can_send(const struct survey *survey, unsigned vip, const struct labels *labels,
+                     uint8_t own_family)
+{
+    const struct conf_vip *section = &survey->conf->vips[vip];
+    const bool has_family = own_family == conf_first_address(survey->conf, vip)->family;
+
+    if (conf_is_routed(section->interface)) {
+        labels_add_mistake(survey->mistakes, IPC_MISTAKE_EGRESS_ROUTED, labels->service,
+                           section->name);
+        return false;
+    }
+    if (!has_family && labels->address_count == 1)
+        labels_add_mistake(survey->mistakes, IPC_MISTAKE_EGRESS_FAMILY, labels->service,
+                           section->name);
+    return has_family;
+}
+
+/* Grants egress to the running containers of the mapped service, healthy or not: a health check may
+ * need the partner. Those that have served come first, as the number of senders is limited. */
+static void add_senders(const struct survey *survey, unsigned vip, bool have_served,
+                        struct tenancy *ret)
+{
+    struct ipc_mapping *mapping = &ret->mapping;
+
+    for (struct container *each = survey->containers->first; each != NULL; each = each->next) {
+        struct ipc_sender sender = {.state = IPC_SENDER_RUNNING};
+
+        if (each->labels.id != mapping->service || each->has_served != have_served ||
+            !wants_egress(each, vip) || mapping->sender_count == IPC_SENDERS_MAX)
+            continue;
+        const char *endpoint = networks_address(each, mapping->address.family, &sender.address);
+
+        if (endpoint == NULL || !can_send(survey, vip, &each->labels, sender.address.family))
+            continue;
+        sender.id = run_id(each, endpoint);
+        if (each->state == CONTAINER_PAUSED)
+            sender.state = IPC_SENDER_PAUSED;
+        else if (each->state == CONTAINER_STOPPING && ret->report.tenants[0].is_ready != 0)
+            sender.state = IPC_SENDER_REPLACED;
+        each->egress_vips |= 1U << vip;
+        mapping->senders[mapping->sender_count++] = sender;
+    }
+}
+
 void tenants_derive(const struct survey *survey, unsigned vip, uint32_t chosen, struct tenancy *ret)
 {
     struct ipc_tenant *first = &ret->report.tenants[0];
@@ -298,8 +336,12 @@ void tenants_derive(const struct survey *survey, unsigned vip, uint32_t chosen, 
     }
     if (lead != NULL)
         build_mapping(survey, vip, lead, ret);
-    for (unsigned i = 0; i < ret->mapping.replica_count && first->is_ready != 0; i++)
-        first->has_egress |= ret->mapping.replicas[i].has_egress != 0;
+    if (ret->mapping.kind == IPC_MAPPING_PORTS) {
+        add_senders(survey, vip, true, ret);
+        add_senders(survey, vip, false, ret);
+    }
+    if (ret->mapping.sender_count > 0 && first->id == ret->mapping.service)
+        first->egress = IPC_EGRESS_READY;
 }
 
 void tenants_note_refusal(const struct survey *survey, unsigned vip, uint32_t id, bool is_refused)

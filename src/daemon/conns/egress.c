@@ -5,7 +5,6 @@
 #include "log/log.h"
 
 #include <linux/rtnetlink.h>
-#include <netinet/in.h>
 #include <string.h>
 
 #define BIT(vip) (UINT32_C(1) << (vip))
@@ -15,9 +14,8 @@ static uint32_t find_wanted(const struct port_rules *ports)
     uint32_t vips = 0;
 
     EACH_BIT (vip, ports->closed)
-        for (unsigned i = 0; i < ports->mappings[vip].replica_count; i++)
-            if (ports->mappings[vip].replicas[i].has_egress)
-                vips |= BIT(vip);
+        if (ports->mappings[vip].sender_count > 0)
+            vips |= BIT(vip);
     return vips;
 }
 
@@ -34,23 +32,38 @@ static void find_source(const struct mapping *mapping, struct netlink *route,
     ret->address = mapping->address;
     ret->ifindex = path.ifindex;
     memcpy(ret->interface, link.name, sizeof(ret->interface));
-    for (unsigned i = 0; i < mapping->replica_count; i++) {
-        const struct replica *replica = &mapping->replicas[i];
+    ret->sender_count = mapping->sender_count;
+    memcpy(ret->senders, mapping->senders, sizeof(ret->senders));
+}
 
-        if (!replica->has_egress)
-            continue;
-        struct egress_sender *sender = &ret->senders[ret->sender_count++];
+const struct mapping_sender *egress_find_sender(const struct egress_source *source,
+                                                const struct conf_address *address)
+{
+    for (unsigned i = 0; i < source->sender_count; i++)
+        if (conf_address_equal(&source->senders[i].address, address))
+            return &source->senders[i];
+    return NULL;
+}
 
-        sender->address = replica->address;
-        memcpy(sender->veth, replica->veth, sizeof(sender->veth));
+/* Returns true if each sender of `before` has the same rules in `after`. */
+static bool keeps_senders(const struct egress_source *before, const struct egress_source *after)
+{
+    for (unsigned i = 0; i < before->sender_count; i++) {
+        const struct mapping_sender *was = &before->senders[i];
+        const struct mapping_sender *is = egress_find_sender(after, &was->address);
+
+        if (is == NULL || strcmp(is->veth, was->veth) != 0 ||
+            (is->state == IPC_SENDER_REPLACED) != (was->state == IPC_SENDER_REPLACED))
+            return false;
     }
+    return true;
 }
 
 static bool is_same_source(const struct egress_source *a, const struct egress_source *b)
 {
     return conf_address_equal(&a->address, &b->address) && a->ifindex == b->ifindex &&
            strcmp(a->interface, b->interface) == 0 && a->sender_count == b->sender_count &&
-           memcmp(a->senders, b->senders, a->sender_count * sizeof(*a->senders)) == 0;
+           keeps_senders(a, b);
 }
 
 /* A standby has the tables too, with nothing to translate. It thus learns before a failover whether
@@ -68,12 +81,13 @@ static void write_rules(struct egress *egress)
     egress->failed = result < 0 ? egress->wanted : 0;
 }
 
-uint32_t egress_update(struct egress *egress, const struct port_rules *ports, struct netlink *route)
+struct egress_change egress_update(struct egress *egress, const struct port_rules *ports,
+                                   struct netlink *route)
 {
     const uint32_t before = egress->wanted;
 
     egress->wanted = find_wanted(ports);
-    uint32_t changed = before ^ egress->wanted;
+    struct egress_change change = {.rules = before ^ egress->wanted};
 
     EACH_BIT (vip, before | egress->wanted) {
         struct egress_source source = {.sender_count = 0};
@@ -81,28 +95,14 @@ uint32_t egress_update(struct egress *egress, const struct port_rules *ports, st
         if ((egress->wanted & BIT(vip)) != 0)
             find_source(&ports->mappings[vip], route, &source);
         if (!is_same_source(&source, &egress->rules.sources[vip]))
-            changed |= BIT(vip);
+            change.rules |= BIT(vip);
+        if (source.sender_count > 0 && !keeps_senders(&egress->rules.sources[vip], &source))
+            change.freed_ports |= BIT(vip);
         egress->rules.sources[vip] = source;
     }
-    if (changed != 0)
+    if (change.rules != 0)
         write_rules(egress);
-    return changed;
-}
-
-static bool has_sender(const struct egress_source *source, const struct conf_address *address)
-{
-    for (unsigned i = 0; i < source->sender_count; i++)
-        if (conf_address_equal(&source->senders[i].address, address))
-            return true;
-    return false;
-}
-
-/* A stopping replica may finish its TCP connections. Other flows never end by themselves, and its
- * successor may need their ports. */
-bool egress_keeps(const struct egress *egress, unsigned vip, const struct conntrack_entry *entry)
-{
-    return entry->protocol == IPPROTO_TCP ||
-           has_sender(&egress->rules.sources[vip], &entry->client);
+    return change;
 }
 
 static unsigned find_outgoing_link(struct netlink *route, const struct conntrack_entry *entry)
@@ -114,18 +114,16 @@ static unsigned find_outgoing_link(struct netlink *route, const struct conntrack
     return path.type == RTN_UNICAST ? path.ifindex : 0;
 }
 
-/* A TCP connection would not survive a change of its source, so it keeps the node's address. */
-bool egress_is_bypassed(const struct egress *egress, struct netlink *route,
-                        const struct conntrack_entry *entry)
+unsigned egress_find_bypassed(const struct egress *egress, struct netlink *route,
+                              const struct conntrack_entry *entry)
 {
-    if (entry->protocol == IPPROTO_TCP)
-        return false;
     EACH_BIT (vip, egress->wanted & ~egress->failed) {
         const struct egress_source *source = &egress->rules.sources[vip];
 
-        if (has_sender(source, &entry->client))
-            return !conf_address_equal(&entry->source, &source->address) &&
-                   find_outgoing_link(route, entry) == source->ifindex;
+        if (egress_find_sender(source, &entry->client) != NULL &&
+            !conf_address_equal(&entry->source, &source->address) &&
+            find_outgoing_link(route, entry) == source->ifindex)
+            return vip;
     }
-    return false;
+    return VIPS_MAX;
 }

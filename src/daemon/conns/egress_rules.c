@@ -14,16 +14,13 @@
 #define TAG_PRIORITY   (-200) /* before br_netfilter calls the hooks of family inet */
 #define ZONE_PRIORITY  (-299) /* after the table raw, whose zones and helpers take precedence */
 #define LABEL_PRIORITY (-199) /* right after conntrack */
+#define RESET_PRIORITY (-10)  /* before the host's firewall */
 #define NAT_PRIORITY   91     /* before Docker's masquerade */
 #define DROP_PRIORITY  101    /* after NAT */
 
 #define CONNTRACK_ZONE 7112
 
-/* Conntrack labels, of which there are 128. Other programs count from 0. */
-#define LABEL_SENDER     112U
-#define LABEL_TRANSLATED 113U
-
-static void write_tag(struct transaction *work, const struct egress_sender *sender)
+static void write_tag(struct transaction *work, const struct mapping_sender *sender)
 {
     struct nftnl_rule *rule = transaction_add_rule(work, "prerouting");
 
@@ -46,7 +43,7 @@ static void write_zone_filter(struct transaction *work)
 }
 
 static void write_zone(struct transaction *work, const struct egress_source *source,
-                       const struct egress_sender *sender)
+                       const struct mapping_sender *sender)
 {
     struct nftnl_rule *rule = transaction_add_rule(work, "zones");
 
@@ -68,7 +65,7 @@ static void write_label(struct transaction *work)
 /* nftables can look up only an address that is in the packet. So the connection's first packet has
  * the pool address as its source during the lookup. If that fails, a second rule restores it. */
 static void write_nat(struct transaction *work, const struct egress_source *source,
-                      const struct egress_sender *sender, bool can_rewrite)
+                      const struct mapping_sender *sender, bool can_rewrite)
 {
     struct nftnl_rule *rule = transaction_add_rule(work, "nat_post");
 
@@ -81,7 +78,7 @@ static void write_nat(struct transaction *work, const struct egress_source *sour
         statement_overwrite_source(rule, &sender->address);
     }
     statement_add_label(rule, LABEL_TRANSLATED);
-    statement_translate_source(rule, &source->address);
+    statement_translate_source(rule, &source->address, sender->state != IPC_SENDER_REPLACED);
     if (can_rewrite) {
         rule = transaction_add_rule(work, "nat_post");
         statement_match_address(rule, SIDE_SOURCE, &source->address);
@@ -90,7 +87,18 @@ static void write_nat(struct transaction *work, const struct egress_source *sour
     }
 }
 
-/* A frozen daemon deletes no conntrack entries when its address expires. */
+static void write_reset(struct transaction *work, enum egress_label label, uint32_t delay_s)
+{
+    struct nftnl_rule *rule = transaction_add_rule(work, "forward");
+
+    statement_match_label(rule, label);
+    statement_match_label(rule, LABEL_TRANSLATED);
+    statement_match_direction(rule, IP_CT_DIR_ORIGINAL);
+    if (delay_s != 0)
+        statement_match_after(rule, delay_s);
+    statement_reset(rule);
+}
+
 static void write_drop(struct transaction *work)
 {
     struct nftnl_rule *rule = transaction_add_rule(work, "postrouting");
@@ -111,7 +119,6 @@ static void add_tables(struct transaction *work)
     transaction_add_chain(work, "zones", HOOK(NF_INET_PRE_ROUTING, ZONE_PRIORITY));
     transaction_add_chain(work, "prerouting", HOOK(NF_INET_PRE_ROUTING, LABEL_PRIORITY));
     transaction_add_nat_chain(work, "nat_post", HOOK(NF_INET_POST_ROUTING, NAT_PRIORITY));
-    transaction_add_chain(work, "postrouting", HOOK(NF_INET_POST_ROUTING, DROP_PRIORITY));
 }
 
 static int replace_tables(const struct egress_rules *rules)
@@ -134,7 +141,6 @@ static int replace_tables(const struct egress_rules *rules)
     transaction_delete_rules(&work);
     write_zone_filter(&work);
     write_label(&work);
-    write_drop(&work);
     for (const struct egress_source *source = rules->sources; source < end; source++) {
         for (unsigned i = 0; i < source->sender_count; i++) {
             write_zone(&work, source, &source->senders[i]);
@@ -150,12 +156,17 @@ void egress_rules_init(struct egress_rules *rules, struct netlink *netfilter, co
     rules->can_rewrite = true;
     /* port_rules_init() explains the trailing space. */
     (void)snprintf(rules->name, sizeof(rules->name), "vipgossip-egress-%08x ", name_id(cluster));
+    (void)snprintf(rules->guard_name, sizeof(rules->guard_name), GUARD_PREFIX "out-%08x",
+                   name_id(cluster));
 }
 
 int egress_rules_write(struct egress_rules *rules)
 {
-    int result = replace_tables(rules);
+    int result = rules->has_guard ? 0 : egress_rules_write_guard(rules, 0);
 
+    if (result < 0)
+        return result;
+    result = replace_tables(rules);
     if (result == -EPERM && rules->can_rewrite) {
         rules->can_rewrite = false;
         result = replace_tables(rules);
@@ -176,7 +187,35 @@ void egress_rules_remove(struct egress_rules *rules)
     rules->has_tables = transaction_commit_large(&work, rules->netfilter) < 0;
 }
 
-bool egress_rules_have_translated(const struct conntrack_entry *entry)
+int egress_rules_write_guard(struct egress_rules *rules, uint32_t orphan_s)
 {
-    return (entry->labels[LABEL_TRANSLATED / 32] >> LABEL_TRANSLATED % 32 & 1) != 0;
+    struct transaction work;
+
+    if (!transaction_begin_large(&work, rules->guard_name, NFPROTO_INET))
+        return -ENOMEM;
+    transaction_ensure_table(&work);
+    transaction_delete_rules(&work);
+    transaction_add_chain(&work, "forward", HOOK(NF_INET_FORWARD, RESET_PRIORITY));
+    /* This empty chain keeps NAT working where Docker has no such chain. */
+    transaction_add_nat_chain(&work, "nat_post", HOOK(NF_INET_POST_ROUTING, NAT_PRIORITY));
+    transaction_add_chain(&work, "postrouting", HOOK(NF_INET_POST_ROUTING, DROP_PRIORITY));
+    write_reset(&work, LABEL_ENDED, 0);
+    if (orphan_s != 0)
+        write_reset(&work, LABEL_ORPHANED, orphan_s);
+    write_drop(&work);
+    const int result = transaction_commit_large(&work, rules->netfilter);
+
+    rules->has_guard |= result == 0;
+    return result;
+}
+
+void egress_rules_remove_guard(struct egress_rules *rules)
+{
+    struct transaction work;
+
+    if (!rules->has_guard || !transaction_begin_large(&work, rules->guard_name, NFPROTO_INET))
+        return;
+    transaction_ensure_table(&work);
+    transaction_delete_table(&work, NFPROTO_INET);
+    rules->has_guard = transaction_commit_large(&work, rules->netfilter) < 0;
 }

@@ -205,15 +205,20 @@ void listing_abort_all(struct netlink *diag, struct vip_ref vip, uint64_t idle_m
  * conntrack table has more entries than this. */
 #define PREVIEW_ENTRIES_MAX 20000
 
-static bool is_established(struct nlattr *info)
+/* Returns one of TCP_CONNTRACK_*, which is NONE for other protocols. */
+static uint8_t tcp_state_of(struct nlattr *info)
 {
     const struct netlink_attributes protocol = netlink_parse_nested(info);
     const struct netlink_attributes tcp = netlink_parse_nested(protocol.by_type[CTA_PROTOINFO_TCP]);
     const struct nlattr *state = tcp.by_type[CTA_PROTOINFO_TCP_STATE];
 
-    /* The range also includes SYN_RECV, ESTABLISHED, FIN_WAIT and CLOSE_WAIT. */
-    return state != NULL && nla_get_u8(state) >= TCP_CONNTRACK_SYN_SENT &&
-           nla_get_u8(state) <= TCP_CONNTRACK_LAST_ACK;
+    return state != NULL ? nla_get_u8(state) : TCP_CONNTRACK_NONE;
+}
+
+/* The range also includes SYN_RECV, ESTABLISHED, FIN_WAIT and CLOSE_WAIT. */
+static bool is_open(uint8_t state)
+{
+    return state >= TCP_CONNTRACK_SYN_SENT && state <= TCP_CONNTRACK_LAST_ACK;
 }
 
 struct search {
@@ -228,6 +233,7 @@ struct tuple {
     uint16_t source_port;
     uint16_t destination_port;
     uint8_t protocol;
+    bool has_zone;
 };
 
 static bool read_tuple(struct nlattr *attribute, uint8_t family, struct tuple *ret)
@@ -238,7 +244,9 @@ static bool read_tuple(struct nlattr *attribute, uint8_t family, struct tuple *r
     const bool ipv4 = family == AF_INET;
     const size_t bytes = conf_family_bytes(family);
 
-    *ret = (struct tuple){.source.family = family, .destination.family = family};
+    *ret = (struct tuple){.source.family = family,
+                          .destination.family = family,
+                          .has_zone = tuple.by_type[CTA_TUPLE_ZONE] != NULL};
     (void)netlink_get(ports.by_type[CTA_PROTO_SRC_PORT], &ret->source_port, sizeof(uint16_t));
     (void)netlink_get(ports.by_type[CTA_PROTO_DST_PORT], &ret->destination_port, sizeof(uint16_t));
     return netlink_get(addresses.by_type[ipv4 ? CTA_IP_V4_SRC : CTA_IP_V6_SRC], ret->source.bytes,
@@ -285,7 +293,7 @@ static void visit_conntrack(void *arg, struct nlmsghdr *answer)
     struct tuple request;
     struct tuple reply;
 
-    if ((status & IPS_NAT_MASK) == 0 || !is_established(all.by_type[CTA_PROTOINFO]) ||
+    if ((status & IPS_NAT_MASK) == 0 || !is_open(tcp_state_of(all.by_type[CTA_PROTOINFO])) ||
         !read_tuple(all.by_type[CTA_TUPLE_ORIG], header->nfgen_family, &request) ||
         !read_tuple(all.by_type[CTA_TUPLE_REPLY], header->nfgen_family, &reply))
         return;
@@ -370,17 +378,23 @@ static void visit_outdated(void *arg, struct nlmsghdr *answer)
     if (!read_tuple(all.by_type[CTA_TUPLE_ORIG], header->nfgen_family, &request) ||
         !read_tuple(all.by_type[CTA_TUPLE_REPLY], header->nfgen_family, &reply))
         return;
+    const uint8_t state = tcp_state_of(all.by_type[CTA_PROTOINFO]);
     struct conntrack_entry entry = {.client = request.source,
                                     .source = reply.destination,
                                     .address = request.destination,
                                     .target = reply.source,
                                     .client_port = ntohs(request.source_port),
+                                    .source_port = ntohs(reply.destination_port),
                                     .port = ntohs(request.destination_port),
                                     .target_port = ntohs(reply.source_port),
                                     .protocol = request.protocol,
                                     .is_translated = (status & IPS_DST_NAT) != 0,
                                     .is_established = request.protocol == IPPROTO_TCP &&
-                                                      (status & IPS_ASSURED) != 0};
+                                                      (status & IPS_ASSURED) != 0,
+                                    .is_connecting = state == TCP_CONNTRACK_SYN_SENT,
+                                    .is_open = is_open(state),
+                                    .has_zone = request.has_zone,
+                                    .key = all.by_type[CTA_TUPLE_ORIG]};
 
     /* Open vSwitch stores arbitrary numbers in the labels of its zones. */
     if (all.by_type[CTA_ZONE] == NULL)
@@ -406,4 +420,23 @@ void listing_purge_conntrack(struct netlink *netfilter,
     if (count_conntrack(netfilter) > 0)
         (void)netlink_query(netfilter, conntrack_request(IPCTNL_MSG_CT_GET, NLM_F_DUMP, AF_UNSPEC),
                             NETLINK_VISITOR(visit_outdated, &purge));
+}
+
+void listing_add_label(struct netlink *netfilter, const struct conntrack_entry *entry,
+                       unsigned label)
+{
+    struct nl_msg *change = conntrack_request(IPCTNL_MSG_CT_NEW, 0, entry->client.family);
+    uint32_t bit[sizeof(entry->labels) / sizeof(entry->labels[0])] = {0};
+
+    bit[label / 32] = UINT32_C(1) << label % 32;
+    netlink_put(change, CTA_TUPLE_ORIG | NLA_F_NESTED, nla_data(entry->key),
+                (size_t)nla_len(entry->key));
+    netlink_put(change, CTA_LABELS, bit, sizeof(bit));
+    netlink_put(change, CTA_LABELS_MASK, bit, sizeof(bit));
+    (void)netlink_command(netfilter, change);
+}
+
+bool listing_has_label(const struct conntrack_entry *entry, unsigned label)
+{
+    return (entry->labels[label / 32] >> label % 32 & 1) != 0;
 }

@@ -27,18 +27,28 @@ struct conntrack_entry {
     struct conf_address address; /* the destination that the client chose */
     struct conf_address target;  /* the destination after NAT */
     uint16_t client_port;
+    uint16_t source_port;
     uint16_t port;
     uint16_t target_port;
     uint8_t protocol;
-    bool is_translated;  /* by DNAT */
-    bool is_established; /* TCP, and its handshake is complete */
-    uint32_t labels[4];  /* a bit for each; none if both directions are in a zone */
+    bool is_translated;       /* by DNAT */
+    bool is_established;      /* TCP, and its handshake is complete */
+    bool is_connecting;       /* TCP, and its SYN has had no reply */
+    bool is_open;             /* TCP, and neither closed nor reset */
+    bool has_zone;            /* in the client's direction only */
+    uint32_t labels[4];       /* a bit for each; none if both directions are in a zone */
+    const struct nlattr *key; /* identifies it to the kernel */
 };
 
 /* Deletes the conntrack entries for which `is_outdated` returns true. */
 void listing_purge_conntrack(struct netlink *netfilter,
                              bool (*is_outdated)(void *arg, const struct conntrack_entry *entry),
                              void *arg);
+
+/* Adds a label, from 0 to 127, to an entry that has labels. Call it from `is_outdated`. */
+void listing_add_label(struct netlink *netfilter, const struct conntrack_entry *entry,
+                       unsigned label);
+bool listing_has_label(const struct conntrack_entry *entry, unsigned label);
 
 /* Aborts a connection's socket, if the kernel supports that (CONFIG_INET_DIAG_DESTROY). */
 void listing_abort_socket(struct netlink *diag, const struct flow *flow);

@@ -111,6 +111,26 @@ static bool find_replica(const struct mapping *mapping, struct routing_targets *
     return find_container(targets, replica);
 }
 
+/* Fills in the sender's veth. A known sender keeps it, as a replica does. */
+static bool find_sender(const struct mapping *mapping, struct routing_targets *targets,
+                        struct mapping_sender *sender)
+{
+    struct replica found = {.address = sender->address};
+
+    for (unsigned i = 0; i < mapping->sender_count; i++) {
+        const struct mapping_sender *known = &mapping->senders[i];
+
+        if (known->id == sender->id && conf_address_equal(&known->address, &sender->address)) {
+            memcpy(sender->veth, known->veth, sizeof(sender->veth));
+            return true;
+        }
+    }
+    if (!find_container(targets, &found))
+        return false;
+    memcpy(sender->veth, found.veth, sizeof(sender->veth));
+    return true;
+}
+
 /* Takes over the host ports that are safe to use, and returns true if all are. Nothing proves that
  * docker-proxy is what listens on one, so no other port may lead to a privileged one such as 22. */
 static bool copy_host_ports(struct replica *replica, const struct ipc_mapping *wanted,
@@ -148,7 +168,6 @@ const char *mapping_update(struct mapping *mapping, const struct ipc_mapping *wa
         else if (!copy_host_ports(&replica, wanted, one->host_ports) && is_proxied)
             fault = "the container has no address of this family, and docker-proxy cannot be used";
         replica.is_stopping = one->is_stopping != 0;
-        replica.has_egress = one->has_egress != 0 && !is_proxied;
         if (fault != NULL) {
             reason = replica.is_stopping ? reason : fault;
             continue;
@@ -158,8 +177,22 @@ const char *mapping_update(struct mapping *mapping, const struct ipc_mapping *wa
         serves |= !replica.is_stopping;
         next.replicas[next.replica_count++] = replica;
     }
+    for (unsigned i = 0; i < wanted->sender_count; i++) {
+        const struct ipc_sender *one = &wanted->senders[i];
+        struct mapping_sender sender = {
+            .id = one->id, .address = one->address, .state = one->state};
+
+        if (find_sender(mapping, &targets, &sender))
+            next.senders[next.sender_count++] = sender;
+    }
     *mapping = next;
     return serves ? NULL : reason;
+}
+
+void mapping_remove_containers(struct mapping *mapping)
+{
+    mapping->replica_count = 0;
+    mapping->sender_count = 0;
 }
 
 bool mapping_has_udp(const struct mapping *mapping)

@@ -15,8 +15,15 @@ struct replica {
     char veth[16];               /* its port of the bridge; Docker gives each a new random name */
     bool has_proxy;              /* docker-proxy serves its published ports */
     bool is_stopping;
-    bool has_egress; /* connects out from the pool address, whose family it has */
     uint16_t host_ports[IPC_PORTS_MAX]; /* of docker-proxy; 0: not usable */
+};
+
+/* A container that connects out from the pool address. */
+struct mapping_sender {
+    uint64_t id;
+    struct conf_address address;
+    char veth[16];
+    enum ipc_sender_state state;
 };
 
 struct mapping {
@@ -26,12 +33,16 @@ struct mapping {
     unsigned replica_count;
     struct ipc_port ports[IPC_PORTS_MAX];
     struct replica replicas[IPC_REPLICAS_MAX];
+    unsigned sender_count;
+    struct mapping_sender senders[IPC_SENDERS_MAX];
 };
 
 /* Replaces `*mapping` with the part of `wanted` that passes the checks. Returns NULL, or the reason
  * why none of the replicas that should get connections can. */
 const char *mapping_update(struct mapping *mapping, const struct ipc_mapping *wanted,
                            struct netlink *route, const struct conf *conf);
+
+void mapping_remove_containers(struct mapping *mapping);
 
 bool mapping_has_udp(const struct mapping *mapping);
 

@@ -300,18 +300,24 @@ static int open_raw(uint8_t family)
     return fd;
 }
 
-static void send_tickles(int fd, const struct flow *flow)
+static void send_segment(int fd, const struct segment_ends *ends, uint8_t flags)
 {
-    const uint8_t flags[] = {TH_ACK, TH_SYN | TH_ACK};
-    const struct segment_ends ends = {flow->family,   flow->vip,         flow->client,
-                                      flow->vip_port, flow->client_port, 0};
-    const struct conf_address client = flow_address(flow, flow->client);
+    struct conf_address destination = {.family = ends->family};
     union endpoint to;
     uint8_t packet[SEGMENT_BYTES_MAX];
 
-    (void)endpoint_fill(&client, 0, &to);
-    for (size_t i = 0; i < sizeof(flags); i++)
-        (void)sendto(fd, packet, segment_tcp(&ends, flags[i], packet), 0, &to.any, sizeof(to));
+    memcpy(destination.bytes, ends->destination, conf_family_bytes(ends->family));
+    (void)endpoint_fill(&destination, 0, &to);
+    (void)sendto(fd, packet, segment_tcp(ends, flags, packet), 0, &to.any, sizeof(to));
+}
+
+static void send_tickles(int fd, const struct flow *flow)
+{
+    const struct segment_ends ends = {flow->family,   flow->vip,         flow->client,
+                                      flow->vip_port, flow->client_port, 0};
+
+    send_segment(fd, &ends, TH_ACK);
+    send_segment(fd, &ends, TH_SYN | TH_ACK);
 }
 
 void tickle_step(struct tickle *tickle, const struct vip_link *link, struct vip_ref vip,
@@ -337,4 +343,21 @@ void tickle_step(struct tickle *tickle, const struct vip_link *link, struct vip_
     tickle->due_ns = now_ns + PAUSE_NS;
     if (++tickle->round == TICKLE_ROUNDS)
         flows_clear(&tickle->flows);
+}
+
+/* Conntrack ignores both kinds of segment. It would take a bare ACK for a new connection that
+ * clashes with the real one, and change its port. */
+void tickle_container(const struct conntrack_entry *entry, bool is_final)
+{
+    const struct segment_ends ends = {.family = entry->client.family,
+                                      .source = entry->address.bytes,
+                                      .destination = entry->client.bytes,
+                                      .source_port = htons(entry->port),
+                                      .destination_port = htons(entry->client_port)};
+    const int fd = open_raw(ends.family);
+
+    if (fd < 0)
+        return;
+    send_segment(fd, &ends, TH_ACK | (is_final ? TH_FIN : TH_SYN));
+    (void)close(fd);
 }

@@ -12,6 +12,7 @@
  */
 #pragma once
 
+#include "listing.h"
 #include "topology.h"
 
 #define PROBE_PING_ID 0x7667
@@ -57,3 +58,7 @@ void tickle_restart(struct tickle *tickle);
 /* Sends the next batch, and clears the list after the last round. This host must hold the VIP. */
 void tickle_step(struct tickle *tickle, const struct vip_link *link, struct vip_ref vip,
                  uint64_t now_ns);
+
+/* Makes the container that has opened this TCP connection send an ACK to its partner. Linux does so
+ * at most twice a second, unless `is_final`, which is for a connection that is being reset. */
+void tickle_container(const struct conntrack_entry *entry, bool is_final);

@@ -6,7 +6,7 @@
  */
 #include "parking.h"
 
-#include "egress_rules.h"
+#include "outgoing.h"
 #include "port_rules.h"
 #include "ruleset.h"
 
@@ -131,12 +131,6 @@ void parking_remove_legacy(struct channels *kernel, const struct conf *conf)
         (void)ruleset_remove(kernel, found.tables[i].family, found.tables[i].name);
 }
 
-static bool is_egress(void *arg, const struct conntrack_entry *entry)
-{
-    (void)arg;
-    return egress_rules_have_translated(entry);
-}
-
 static int remove_guards(struct channels *kernel)
 {
     int result = 0;
@@ -146,7 +140,7 @@ static int remove_guards(struct channels *kernel)
 
         if (!port_rules_find_guard(&kernel->netfilter, name))
             break;
-        listing_purge_conntrack(&kernel->netfilter, is_egress, NULL);
+        outgoing_clean_up(&kernel->netfilter);
         result = ruleset_remove(kernel, NFPROTO_INET, name);
     }
     return result;

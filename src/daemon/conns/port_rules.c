@@ -4,19 +4,14 @@
 #include "statement.h"
 
 #include "common/name.h"
-#include "common/span.h"
 #include "nftables/transaction.h"
 
-#include <endian.h>
 #include <errno.h>
 #include <libnftnl/expr.h>
 #include <linux/if_ether.h>
 #include <linux/netfilter/nfnetlink.h>
 #include <netinet/tcp.h>
 #include <string.h>
-#include <time.h>
-
-#define GUARD_PREFIX "vipgossip-guard-"
 
 #define NAT_PRIORITY        (-110) /* before Docker's DNAT */
 #define MASQUERADE_PRIORITY 90
@@ -47,10 +42,7 @@ static struct range closed_range(const struct port_rules *rules, uint8_t family)
 
 static void write_refuse(struct transaction *work)
 {
-    struct nftnl_rule *rule = transaction_add_rule(work, "refuse");
-
-    expression_match_protocol(rule, IPPROTO_TCP);
-    nftnl_expr_set_u32(expression_add(rule, "reject"), NFTNL_EXPR_REJECT_TYPE, NFT_REJECT_TCP_RST);
+    statement_reset(transaction_add_rule(work, "refuse"));
     struct nftnl_expr *one = expression_add(transaction_add_rule(work, "refuse"), "reject");
     nftnl_expr_set_u32(one, NFTNL_EXPR_REJECT_TYPE, NFT_REJECT_ICMPX_UNREACH);
     nftnl_expr_set_u8(one, NFTNL_EXPR_REJECT_CODE, NFT_REJECT_ICMPX_PORT_UNREACH);
@@ -314,8 +306,6 @@ static void write_udp_guard(struct transaction *work, const struct mapping *mapp
 
 static void write_guard(struct transaction *work, const struct port_rules *rules, uint32_t life_s)
 {
-    const uint64_t end_ns = htobe64(((uint64_t)time(NULL) + life_s) * NS_PER_S);
-
     write_filter(work, rules, GUARD_PRIORITY);
     struct nftnl_rule *rule = transaction_add_rule(work, "closed");
     statement_match_tag(rule, NFT_CMP_EQ, TAG_APPROVED);
@@ -331,9 +321,7 @@ static void write_guard(struct transaction *work, const struct port_rules *rules
         write_udp_guard(work, &rules->mappings[vip]);
     if (life_s != 0) {
         rule = transaction_add_rule(work, "closed");
-        expression_load_meta(rule, NFT_META_TIME_NS);
-        expression_to_network_order(rule, sizeof(end_ns));
-        expression_compare(rule, NFT_CMP_GT, &end_ns, sizeof(end_ns));
+        statement_match_after(rule, life_s);
         expression_verdict(rule, NF_ACCEPT, NULL);
     }
     EACH_BIT (vip, rules->closed) {

@@ -34,6 +34,7 @@
 #include "mapping.h"
 
 #define PORT_RULES_NAME_MAX 32
+#define GUARD_PREFIX        "vipgossip-guard-"
 
 /* Each pair of a port and a replica takes four rules, which must fit a large transaction. */
 #define PORT_RULES_PAIRS_MAX 2300

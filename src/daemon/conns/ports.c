@@ -71,8 +71,9 @@ static void abort_local_client(struct netlink *diag, const struct conntrack_entr
     listing_abort_socket(diag, &flow);
 }
 
-static bool is_outdated_incoming(const struct sweep *sweep, const struct conntrack_entry *entry)
+static bool is_outdated(void *arg, const struct conntrack_entry *entry)
 {
+    const struct sweep *sweep = arg;
     const struct ports *ports = sweep->ports;
     const unsigned vip = find_vip(ports->conf, ports->needs_sweep, &entry->address);
 
@@ -92,31 +93,6 @@ static bool is_outdated_incoming(const struct sweep *sweep, const struct conntra
     return verdict == MAPPING_OUTDATED;
 }
 
-/* A connection from a pool address ends with the mapping at the latest, because nothing would
- * delete its entry when the address leaves later. */
-static bool is_outdated_outgoing(const struct sweep *sweep, const struct conntrack_entry *entry)
-{
-    const struct ports *ports = sweep->ports;
-    const uint32_t mapped = ports->rules.has_mapping ? sweep->local & ~sweep->cut : 0;
-
-    if (!egress_rules_have_translated(entry))
-        return egress_is_bypassed(&ports->egress, &ports->kernel->route, entry);
-    const unsigned vip = find_vip(ports->conf, ports->needs_sweep, &entry->source);
-
-    return vip < VIPS_MAX &&
-           ((mapped & BIT(vip)) == 0 || !egress_keeps(&ports->egress, vip, entry));
-}
-
-static bool is_outdated(void *arg, const struct conntrack_entry *entry)
-{
-    return is_outdated_incoming(arg, entry) || is_outdated_outgoing(arg, entry);
-}
-
-static void update_egress(struct ports *ports)
-{
-    ports->needs_sweep |= egress_update(&ports->egress, &ports->rules, &ports->kernel->route);
-}
-
 /* Deletes outdated conntrack entries. The rules already reject their packets; now the next packet
  * of a UDP client finds the new container or holder. */
 static void sweep_conntrack(struct ports *ports, uint32_t cut)
@@ -125,7 +101,6 @@ static void sweep_conntrack(struct ports *ports, uint32_t cut)
 
     if (ports->needs_sweep == 0)
         return;
-    update_egress(ports); /* or an old rule could bring an entry back */
     EACH_BIT (vip, ports->needs_sweep)
         if (rtnetlink_is_local(&ports->kernel->route, conf_first_address(ports->conf, vip), 0))
             sweep.local |= BIT(vip);
@@ -192,8 +167,15 @@ static void note_table(struct ports *ports, struct nlmsghdr *message)
         message == NULL ? NULL : nlmsg_find_attr(message, sizeof(struct nfgenmsg), NFTA_TABLE_NAME);
 
     if (message == NULL || (message->nlmsg_pid != ports->kernel->netfilter.port && name != NULL &&
-                            nla_strcmp(name, ports->rules.guard_name) == 0))
+                            (nla_strcmp(name, ports->rules.guard_name) == 0 ||
+                             nla_strcmp(name, ports->outgoing.egress.rules.guard_name) == 0)))
         ports->is_guard_damaged = true;
+}
+
+static void note_moves(struct ports *ports, uint32_t vips)
+{
+    ports->needs_sweep |= vips;
+    outgoing_note_moves(&ports->outgoing, vips);
 }
 
 static void note_route(struct ports *ports, struct nlmsghdr *message)
@@ -204,7 +186,7 @@ static void note_route(struct ports *ports, struct nlmsghdr *message)
         ports->review_ns = clock_now_ns() + REVIEW_DELAY_NS;
     ports->has_new_route = true;
     if (message == NULL) {
-        ports->needs_sweep |= ports->rules.closed;
+        note_moves(ports, ports->rules.closed);
         return;
     }
     address.family = ((const struct rtmsg *)nlmsg_data(message))->rtm_family;
@@ -212,7 +194,7 @@ static void note_route(struct ports *ports, struct nlmsghdr *message)
                       conf_family_bytes(address.family));
     const unsigned vip = find_vip(ports->conf, ports->rules.closed, &address);
     if (vip < VIPS_MAX)
-        ports->needs_sweep |= BIT(vip);
+        note_moves(ports, BIT(vip));
 }
 
 /* Passes each notification to `note`, or NULL if some were lost. */
@@ -256,6 +238,10 @@ static uint32_t guard_life_s(const struct ports *ports)
 
 static int write_guard(struct ports *ports)
 {
+    struct egress_rules *egress = &ports->outgoing.egress.rules;
+
+    if (ports->is_guard_damaged && egress->has_guard)
+        (void)egress_rules_write_guard(egress, 0);
     ports->guarded_ns = clock_now_ns();
     ports->is_guard_damaged = false;
     return port_rules_write_guard(&ports->rules, guard_life_s(ports));
@@ -286,10 +272,11 @@ static int open_addresses(struct ports *ports, uint32_t vips)
     if (vips == 0)
         return 0;
     EACH_BIT (vip, vips)
-        ports->rules.mappings[vip].replica_count = 0;
+        mapping_remove_containers(&ports->rules.mappings[vip]);
     (void)port_rules_write_mapping(&ports->rules);
     ports->needs_sweep |= vips;
     sweep_conntrack(ports, vips);
+    outgoing_end(&ports->outgoing, vips);
     ports->rules.closed &= ~vips;
     const int result = write_rules(ports);
     if (result < 0)
@@ -379,7 +366,7 @@ static void finish(struct ports *ports, const struct batch *batch)
 
     if (result < 0) {
         EACH_BIT (vip, changed) {
-            ports->rules.mappings[vip].replica_count = 0;
+            mapping_remove_containers(&ports->rules.mappings[vip]);
             ipc_text_set(ports->results[vip].refusal, IPC_SUBJECT_MAX, explain(result));
         }
         ports->rules.closed &= batch->closed;
@@ -388,7 +375,7 @@ static void finish(struct ports *ports, const struct batch *batch)
     ports->needs_sweep |= changed & ports->rules.closed;
     ports->held |= changed & ports->rules.closed; /* until the next review knows better */
     update_monitors(ports, ports->conf);
-    update_egress(ports);
+    outgoing_update(&ports->outgoing);
     EACH_BIT (vip, batch->received)
         (void)ipc_send(ports->checker_fd, &ports->results[vip]);
 }
@@ -426,7 +413,7 @@ static void review_host(struct ports *ports, uint64_t now_ns)
 
     (void)open_addresses(ports, lost);
     update_host_address(ports);
-    update_egress(ports);
+    outgoing_update(&ports->outgoing);
     ports->held = 0;
     EACH_BIT (vip, ports->rules.closed)
         ports->held |=
@@ -440,7 +427,7 @@ static void review_host(struct ports *ports, uint64_t now_ns)
         if ((ports->held & BIT(vip)) != 0)
             next.obstacle =
                 obstacles_judge(&ports->obstacles, route, &ports->rules.mappings[vip], vip);
-        if (next.obstacle == 0 && (ports->egress.failed & BIT(vip)) != 0)
+        if (next.obstacle == 0 && (ports->outgoing.egress.failed & BIT(vip)) != 0)
             next.obstacle = IPC_MISTAKE_EGRESS_FAILED;
         if ((lost & BIT(vip)) != 0)
             ipc_text_set(next.refusal, sizeof(next.refusal), RESERVED_TEXT);
@@ -484,9 +471,14 @@ int ports_open(struct ports *ports)
         return result;
     filter_monitors(ports);
     port_rules_init(&ports->rules, &ports->kernel->netfilter, ports->conf->cluster);
-    egress_rules_init(&ports->egress.rules, &ports->kernel->netfilter, ports->conf->cluster);
+    const bool was_killed =
+        port_rules_find_guard(&ports->kernel->netfilter, ports->rules.guard_name);
+
+    ports->outgoing.kernel = ports->kernel;
+    ports->outgoing.ports = &ports->rules;
+    outgoing_open(&ports->outgoing, ports->conf, was_killed);
     /* The keeper has already removed the addresses of the earlier run. */
-    if (port_rules_find_guard(&ports->kernel->netfilter, ports->rules.guard_name)) {
+    if (was_killed) {
         ports->needs_sweep = conf_pool_vips(ports->conf);
         sweep_conntrack(ports, 0);
         (void)write_guard(ports);
@@ -506,6 +498,7 @@ void ports_watch(const struct ports *ports, struct loop *loop)
         loop_wake_at(loop, ports->review_ns);
     if (ports->is_guard_damaged)
         loop_wake_at(loop, ports->guarded_ns + GUARD_REPAIR_NS);
+    outgoing_watch(&ports->outgoing, loop);
 }
 
 void ports_step(struct ports *ports, const struct loop *loop)
@@ -518,7 +511,7 @@ void ports_step(struct ports *ports, const struct loop *loop)
         read_monitor(ports, ports->tables_fd, note_table);
     if (loop_events(loop, ports->routes_fd) != 0) {
         read_monitor(ports, ports->routes_fd, note_route);
-        update_egress(ports);
+        outgoing_update(&ports->outgoing);
     }
     if ((ports->conf->pool_count > 0 || ports->held != 0 || ports->has_new_route) &&
         clock_now_ns() >= ports->review_ns)
@@ -531,6 +524,7 @@ void ports_step(struct ports *ports, const struct loop *loop)
         ports->sweep_ns = clock_now_ns() + SWEEP_DELAY_NS;
     else if (clock_now_ns() >= ports->sweep_ns)
         sweep_conntrack(ports, 0);
+    outgoing_step(&ports->outgoing);
 }
 
 void ports_reconfigure(struct ports *ports, const struct conf *next)
@@ -549,7 +543,7 @@ void ports_reconfigure(struct ports *ports, const struct conf *next)
     update_monitors(ports, next);
 }
 
-void ports_close(struct ports *ports)
+static void close_mappings(struct ports *ports)
 {
     const uint32_t closed = ports->rules.closed;
 
@@ -561,7 +555,7 @@ void ports_close(struct ports *ports)
     EACH_BIT (vip, closed) {
         struct parking parking;
 
-        ports->rules.mappings[vip].replica_count = 0;
+        mapping_remove_containers(&ports->rules.mappings[vip]);
         if (rtnetlink_is_local(&ports->kernel->route, conf_first_address(ports->conf, vip), 0) ||
             parking_find(ports->kernel, (struct vip_ref){ports->conf, vip}, &parking) > 0)
             ports->rules.closed |= BIT(vip);
@@ -569,4 +563,10 @@ void ports_close(struct ports *ports)
     ports->needs_sweep = closed;
     sweep_conntrack(ports, 0);
     (void)write_guard(ports);
+}
+
+void ports_close(struct ports *ports)
+{
+    close_mappings(ports);
+    outgoing_close(&ports->outgoing);
 }

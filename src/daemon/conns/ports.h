@@ -2,13 +2,13 @@
 /*
  * ports: maps the ports of pool addresses to containers, as the checker requests (ipc/ports.h). A
  * mapping acts only while its address is on this host, so a failover does not change it. This
- * module keeps the rules (port_rules.h, egress.h) and the conntrack table in line with the
+ * module keeps the rules (port_rules.h, outgoing.h) and the conntrack table in line with the
  * mappings.
  */
 #pragma once
 
-#include "egress.h"
 #include "obstacles.h"
+#include "outgoing.h"
 
 #include "ipc/loop.h"
 
@@ -34,7 +34,7 @@ struct ports {
     bool has_new_route; /* a local route has changed since the last review */
     struct obstacles obstacles;
     struct port_rules rules;
-    struct egress egress;
+    struct outgoing outgoing;
 };
 
 /* Opens the sockets, and removes what a killed daemon has left. Returns 0 or -errno. */

@@ -9,8 +9,9 @@
  *   preserve_common    what both roles need
  *   ports              the ports of pool addresses: requests and notifications
  *   obstacles          what on this host keeps a pool address from working
- *   egress             which replicas connect out from their pool address
  *   parking_cleanup    removes what a daemon has left in the kernel
+ *   outgoing           the open connections from pool addresses
+ *   egress             which containers connect out from their pool address
  *   egress_rules       the nftables rules of outgoing connections
  *   port_rules         the nftables rules of mapped ports
  *   statement          the parts of those rules
@@ -92,6 +93,16 @@ static bool read_parent(struct process *process)
     return type == IPC_PARENT_SETUP || type == -EPIPE || type == -EAGAIN;
 }
 
+static void on_egress_order(struct process *process, const struct ipc_egress_order *order)
+{
+    outgoing_note_elsewhere(&process->ports.outgoing, order->elsewhere);
+    if (order->wants_counts != 0) {
+        const struct ipc_egress_counts counts = outgoing_count(&process->ports.outgoing);
+
+        (void)ipc_send(process->engine_fd, &counts);
+    }
+}
+
 /* Cleans up if the engine has exited. Returns false if the engine sent an invalid message. */
 static bool read_engine(struct process *process)
 {
@@ -113,6 +124,8 @@ static bool read_engine(struct process *process)
         process->now_ns = clock_now_ns();
         if (type == IPC_PRESERVE_ORDER)
             preserve_on_order(process, &message.order);
+        else if (type == IPC_EGRESS_ORDER)
+            on_egress_order(process, &message.egress);
         else
             preserve_on_parcel(process, &message.parcel);
     }

@@ -1,7 +1,12 @@
 // SPDX-License-Identifier: MIT
 #include "statement.h"
 
+#include "common/span.h"
+
+#include <endian.h>
 #include <linux/netfilter/nf_conntrack_common.h>
+#include <linux/netfilter/nf_nat.h>
+#include <time.h>
 
 #define LABEL_WORDS 4
 
@@ -164,6 +169,21 @@ void statement_match_label(struct nftnl_rule *rule, unsigned label)
     expression_compare(rule, NFT_CMP_NEQ, none, sizeof(none));
 }
 
+void statement_match_after(struct nftnl_rule *rule, uint32_t delay_s)
+{
+    const uint64_t end_ns = htobe64(((uint64_t)time(NULL) + delay_s) * NS_PER_S);
+
+    expression_load_meta(rule, NFT_META_TIME_NS);
+    expression_to_network_order(rule, sizeof(end_ns));
+    expression_compare(rule, NFT_CMP_GT, &end_ns, sizeof(end_ns));
+}
+
+void statement_reset(struct nftnl_rule *rule)
+{
+    expression_match_protocol(rule, IPPROTO_TCP);
+    nftnl_expr_set_u32(expression_add(rule, "reject"), NFTNL_EXPR_REJECT_TYPE, NFT_REJECT_TCP_RST);
+}
+
 void statement_match_every_nth(struct nftnl_rule *rule, uint32_t count)
 {
     const uint32_t zero = 0;
@@ -202,9 +222,13 @@ void statement_translate(struct nftnl_rule *rule, const struct conf_address *add
     nftnl_expr_set_u32(one, NFTNL_EXPR_NAT_REG_PROTO_MIN, NFT_REG_2);
 }
 
-void statement_translate_source(struct nftnl_rule *rule, const struct conf_address *address)
+void statement_translate_source(struct nftnl_rule *rule, const struct conf_address *address,
+                                bool keeps_port)
 {
-    (void)add_nat(rule, NFT_NAT_SNAT, address);
+    struct nftnl_expr *one = add_nat(rule, NFT_NAT_SNAT, address);
+
+    if (!keeps_port)
+        nftnl_expr_set_u32(one, NFTNL_EXPR_NAT_FLAGS, NF_NAT_RANGE_PROTO_RANDOM_FULLY);
 }
 
 void statement_overwrite_source(struct nftnl_rule *rule, const struct conf_address *address)

@@ -63,12 +63,18 @@ void statement_match_tag(struct nftnl_rule *rule, uint32_t operation, enum tag t
 void statement_add_label(struct nftnl_rule *rule, unsigned label);
 void statement_match_label(struct nftnl_rule *rule, unsigned label);
 
+/* Matches once `delay_s` have passed on the wall clock. */
+void statement_match_after(struct nftnl_rule *rule, uint32_t delay_s);
+/* Matches a TCP segment, drops it and replies with a reset. */
+void statement_reset(struct nftnl_rule *rule);
+
 /* Matches the first of every `count` packets. */
 void statement_match_every_nth(struct nftnl_rule *rule, uint32_t count);
 /* Changes the destination. If `address` is NULL, it becomes that of the incoming interface. */
 void statement_translate(struct nftnl_rule *rule, const struct conf_address *address,
                          uint16_t port);
-/* Changes the connection's source, and keeps its port if that is free. */
-void statement_translate_source(struct nftnl_rule *rule, const struct conf_address *address);
+/* Changes the connection's source. With `keeps_port`, the port stays if it is free. */
+void statement_translate_source(struct nftnl_rule *rule, const struct conf_address *address,
+                                bool keeps_port);
 /* Writes the source of this packet only. The checksums stay, so the rules must undo the change. */
 void statement_overwrite_source(struct nftnl_rule *rule, const struct conf_address *address);

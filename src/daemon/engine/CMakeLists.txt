@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: MIT
 vg_library(engine
   SOURCES assignment.c checker_link.c clock.c confine.c connections_link.c control.c convert.c
-          demand.c drain.c driver.c engine.c engine_reload.c events.c evidence.c facts.c
-          facts_nodes.c facts_pools.c facts_vips.c hook_event.c impairments.c inventories.c
+          demand.c drain.c driver.c egress_link.c engine.c engine_reload.c events.c evidence.c
+          facts.c facts_nodes.c facts_pools.c facts_vips.c hook_event.c impairments.c inventories.c
           inventory.c keeper_link.c message_request.c notifier.c orphan.c pack.c parent_link.c
           peering.c pools.c recall.c reconcile.c report.c report_hook.c sideband.c situation.c
           state_link.c step.c take_request.c text.c udp.c udp_beacon.c verdict_text.c verdicts.c

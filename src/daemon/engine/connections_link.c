@@ -53,6 +53,8 @@ static bool on_message(void *arg)
 
     if (link->inbox.type == IPC_PRESERVE_REPORT)
         handle_report(link, &link->inbox.report);
+    else if (link->inbox.type == IPC_EGRESS_COUNTS)
+        link->handlers.counts(link->handlers.arg, &link->inbox.counts);
     else
         link->handlers.parcel(link->handlers.arg, &link->inbox.parcel);
     return true;

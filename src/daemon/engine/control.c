@@ -18,6 +18,7 @@ static const struct {
     bool has_name; /* may be followed by a space and an argument */
 } requests[] = {
     {CONTROL_STATUS, REQUEST_STATUS, false},
+    {CONTROL_STATUS_COUNT, REQUEST_STATUS_COUNT, false},
     {CONTROL_EVENTS, REQUEST_EVENTS, false},
     {CONTROL_EVENTS_FOLLOW, REQUEST_EVENTS_FOLLOW, false},
     {CONTROL_DRAIN, REQUEST_DRAIN, true},
@@ -82,6 +83,7 @@ bool request_read_drain(enum request request, const char *name, struct drain_req
 
 enum client_state {
     CLIENT_READING,   /* the request is not complete yet */
+    CLIENT_COUNTING,  /* waits for control_end_count() */
     CLIENT_ANSWERED,  /* closed as soon as the reply is written */
     CLIENT_FOLLOWING, /* receives events until it disconnects */
 };
@@ -256,6 +258,7 @@ static void pack_reply(struct control_client *client, enum request request, cons
 
     switch (request) {
     case REQUEST_STATUS:
+    case REQUEST_STATUS_COUNT:
         source->status(source->arg, pack);
         break;
     case REQUEST_EVENTS_FOLLOW:
@@ -302,8 +305,8 @@ static void pack_reply(struct control_client *client, enum request request, cons
 
 static bool is_read_only(enum request request)
 {
-    return request == REQUEST_STATUS || request == REQUEST_EVENTS ||
-           request == REQUEST_EVENTS_FOLLOW;
+    return request == REQUEST_STATUS || request == REQUEST_STATUS_COUNT ||
+           request == REQUEST_EVENTS || request == REQUEST_EVENTS_FOLLOW;
 }
 
 static void send_reply(struct control_client *client, enum request request, const char *name)
@@ -321,6 +324,39 @@ static void send_reply(struct control_client *client, enum request request, cons
     else if (pack.length > 0 || pack.failed)
         send_bytes(client, &pack);
     pack_free(&pack);
+}
+
+static void stop_counting(uv_timer_t *timeout)
+{
+    (void)uv_timer_start(timeout, on_timeout, CONTROL_TIMEOUT_MS, 0);
+    send_reply(timeout->data, REQUEST_STATUS, "");
+}
+
+static bool is_counting(const struct control_client *client)
+{
+    return client != NULL && client->state == CLIENT_COUNTING;
+}
+
+/* Clients share a count that is under way. Returns false if there can be none. */
+static bool start_counting(struct control_client *client)
+{
+    const struct control *control = client->control;
+    bool is_under_way = false;
+
+    for (unsigned i = 0; i < CONTROL_CLIENTS_MAX; i++)
+        is_under_way |= is_counting(control->clients[i]);
+    if (control->is_finishing || !(is_under_way || control->source.count(control->source.arg)))
+        return false;
+    client->state = CLIENT_COUNTING;
+    (void)uv_timer_start(&client->timeout, stop_counting, CONTROL_COUNT_MS, 0);
+    return true;
+}
+
+void control_end_count(struct control *control)
+{
+    for (unsigned i = 0; i < CONTROL_CLIENTS_MAX; i++)
+        if (is_counting(control->clients[i]))
+            stop_counting(&control->clients[i]->timeout);
 }
 
 static void on_allocate(uv_handle_t *handle, size_t suggested, uv_buf_t *ret)
@@ -345,7 +381,7 @@ static void on_read(uv_stream_t *stream, ssize_t length, const uv_buf_t *buffer)
     if (length < 0) {
         /* The client may have closed only its sending side, and still expect the reply. */
         (void)uv_read_stop(stream);
-        if (client->state != CLIENT_ANSWERED)
+        if (client->state != CLIENT_ANSWERED && !is_counting(client))
             close_client(client);
         return;
     }
@@ -353,6 +389,8 @@ static void on_read(uv_stream_t *stream, ssize_t length, const uv_buf_t *buffer)
         return;
     client->length += (size_t)length;
     const enum request request = request_parse(client->request, client->length, name);
+    if (request == REQUEST_STATUS_COUNT && start_counting(client))
+        return;
     if (request != REQUEST_PARTIAL)
         send_reply(client, request, name);
 }
@@ -503,6 +541,7 @@ void control_finish(struct control *control)
 
     control_stop_listening(control);
     control->is_finishing = true;
+    control_end_count(control);
     uv_update_time(loop);
     for (unsigned i = 0; i < CONTROL_CLIENTS_MAX; i++)
         if (control->clients[i] != NULL)

@@ -11,6 +11,7 @@
  *   pools             passes the containers' requests for addresses to the core and the peers
  *   orphan            shuts down after the keeper has died or stalled
  *   sideband          datagrams that bypass the core: parcels, key probes and last wills
+ *   egress_link       messages to and from the conns process about outgoing connections
  *   drain             drain and undrain requests
  *   take_request      take and release requests
  *   message_request   requests for a test message
@@ -185,6 +186,7 @@ static int open_inputs(struct engine *engine, const struct engine_descriptors *d
         reconcile_on_hook, pools_on_tenants, pools_on_mistakes,
         on_checker_gone,   on_socket_gone,   engine};
     const struct control_source control = {.status = on_status,
+                                           .count = egress_link_request_counts,
                                            .events = on_events,
                                            .drain = drain_set,
                                            .take = take_request_serve,

@@ -2,6 +2,8 @@
 /* facts_pools: packs the services of pool addresses, and the mistakes in their labels. */
 #include "internal.h"
 
+#include <string.h>
+
 #include "conf/slots.h"
 
 static const struct inventory *inventory_of(const struct engine *engine, uint8_t node)
@@ -47,25 +49,84 @@ static void pack_tenants(const struct engine *engine, uint8_t vip, uint32_t owne
     pack_end(pack);
 }
 
-/* Inventories do not carry vipgossip.egress, so only a node that runs the service knows of it.
- * Version 1.2 ignores the label, and reports it as misspelt. */
-static void pack_egress(const struct engine *engine, uint8_t vip, uint32_t owner, struct pack *pack)
+/* Returns the node's tenant of that service, or NULL. Accepts NODE_NONE. */
+static const struct ipc_tenant *find_tenant(const struct engine *engine, uint8_t node, uint8_t vip,
+                                            uint32_t service)
 {
-    const struct inventories *all = &engine->pools.inventories;
-    const struct inventory *own = &all->own;
-    const char *name = engine->conf.vips[vip].name;
-    const struct ipc_tenant *tenant = NULL;
+    if (node == NODE_NONE)
+        return NULL;
+    const struct inventory *inventory = inventory_of(engine, node);
 
-    for (unsigned i = 0; i < own->tenant_count; i++)
-        if (own->tenants[i].vip == engine->core_config.vips[vip].id &&
-            own->tenants[i].tenant.id == owner && own->tenants[i].tenant.is_ready != 0)
-            tenant = &own->tenants[i].tenant;
-    const bool has_egress =
-        tenant != NULL && tenant->has_egress != 0 &&
-        inventories_find_mistake(all, IPC_MISTAKE_EGRESS_FAILED, name) == NULL &&
-        inventories_find_mistake(all, IPC_MISTAKE_MISSPELT, "vipgossip.egress") == NULL;
+    for (unsigned i = 0; i < inventory->tenant_count; i++)
+        if (inventory->tenants[i].vip == engine->core_config.vips[vip].id &&
+            inventory->tenants[i].tenant.id == service)
+            return &inventory->tenants[i].tenant;
+    return NULL;
+}
 
-    pack_key_bool_if(pack, STATUS_KEY(pool, egress), tenant != NULL, has_egress);
+/* Returns true if a container of the service has vipgossip.egress, or the last one had. */
+static bool wants_egress(const struct engine *engine, uint8_t vip, const struct demand *demand)
+{
+    const struct ipc_tenant *last = &engine->pools.addresses[vip].last.tenant;
+
+    if (demand->name == NULL)
+        return false;
+    for (uint8_t node = 0; node < engine->conf.node_count; node++) {
+        const struct ipc_tenant *tenant = find_tenant(engine, node, vip, demand->service.id);
+
+        if (tenant != NULL && tenant->egress > IPC_EGRESS_OFF)
+            return true;
+    }
+    return last->egress > IPC_EGRESS_OFF && strcmp(last->service, demand->name) == 0;
+}
+
+/* Returns the state of vipgossip.egress on a node, which may be NODE_NONE. */
+static enum ipc_egress egress_on(const struct engine *engine, uint8_t node, uint8_t vip,
+                                 uint32_t service)
+{
+    const struct ipc_tenant *tenant = find_tenant(engine, node, vip, service);
+    struct ipc_mistake failure = {.kind = IPC_MISTAKE_EGRESS_FAILED};
+
+    if (tenant == NULL)
+        return IPC_EGRESS_UNKNOWN;
+    ipc_text_set(failure.service, sizeof failure.service, tenant->service);
+    ipc_text_set(failure.subject, sizeof failure.subject, engine->conf.vips[vip].name);
+    if (inventory_has_mistake(inventory_of(engine, node), &failure))
+        return IPC_EGRESS_WANTED;
+    return (enum ipc_egress)tenant->egress;
+}
+
+/* Version 1.2 ignores vipgossip.egress, and reports it as misspelt. */
+static bool has_egress_mistake(const struct inventories *all, const char *address)
+{
+    return inventories_find_mistake(all, IPC_MISTAKE_EGRESS_FAILED, address) != NULL ||
+           inventories_find_mistake(all, IPC_MISTAKE_MISSPELT, "vipgossip.egress") != NULL;
+}
+
+static void pack_egress(const struct engine *engine, uint8_t vip, const struct demand *demand,
+                        struct pack *pack)
+{
+    static const char *const states[] = {[IPC_EGRESS_UNKNOWN] = "unknown",
+                                         [IPC_EGRESS_OFF] = "no_label",
+                                         [IPC_EGRESS_WANTED] = "unavailable",
+                                         [IPC_EGRESS_READY] = "active"};
+    const uint8_t self = engine->core_config.self;
+    const uint8_t holder = core_view_holder(engine->core, vip);
+    const enum ipc_egress held = egress_on(engine, holder, vip, demand->service.id);
+    const char *state = holder != NODE_NONE ? states[held] : "no_holder";
+    const struct ipc_tenant *own = find_tenant(engine, self, vip, demand->service.id);
+    const bool is_ready = own != NULL && own->is_ready != 0;
+    const struct ipc_egress_counts *counts = engine->pools.egress.counts;
+    const bool is_counted = counts != NULL && holder == self && held == IPC_EGRESS_READY;
+
+    pack_key_bool_if(
+        pack, STATUS_KEY(pool, egress), is_ready,
+        is_ready && (held != IPC_EGRESS_UNKNOWN ? held : own->egress) == IPC_EGRESS_READY &&
+            !has_egress_mistake(&engine->pools.inventories, engine->conf.vips[vip].name));
+    pack_key_text(pack, STATUS_KEY(pool, egress_state),
+                  wants_egress(engine, vip, demand) ? state : NULL);
+    pack_key_uint_if(pack, STATUS_KEY(pool, egress_bypassing), is_counted,
+                     is_counted ? counts->bypassing[vip] : 0);
 }
 
 void facts_pack_pool(const struct engine *engine, uint8_t vip, struct pack *pack)
@@ -83,7 +144,7 @@ void facts_pack_pool(const struct engine *engine, uint8_t vip, struct pack *pack
         pack, STATUS_KEY(pool, reserved),
         inventories_find_mistake(&engine->pools.inventories, IPC_MISTAKE_RESERVED, name) != NULL);
     pack_ports(service.tenant, pack);
-    pack_egress(engine, vip, service.id, pack);
+    pack_egress(engine, vip, &demand, pack);
     pack_tenants(engine, vip, service.id, pack);
 }
 

@@ -298,6 +298,14 @@ void pools_reconfigure(struct engine *engine, uint64_t vips);
  * waits. */
 struct mono pools_step(struct engine *engine);
 
+/* --- egress_link.c --- */
+
+/* Call before the loop waits, also during the shutdown. */
+void egress_link_step(struct engine *engine);
+/* Implements control_source.count. */
+bool egress_link_request_counts(void *arg);
+void egress_link_on_counts(void *arg, const struct ipc_egress_counts *counts);
+
 /* --- orphan.c --- */
 
 /* Starts the shutdown after the keeper is lost. The node keeps reporting itself as the holder until

@@ -13,7 +13,7 @@
 /* Array lengths. Later versions may append elements. */
 #define INVENTORY_ELEMENTS 2U
 #define TENANT_ELEMENTS    5U
-#define TENANT_OPTIONAL    2U
+#define TENANT_OPTIONAL    3U
 #define PORT_ELEMENTS      3U
 #define MISTAKE_ELEMENTS   3U
 #define ELEMENTS_MAX       64U
@@ -66,6 +66,7 @@ static void encode_tenant(msgpack_packer *packer, const struct inventory_tenant 
     }
     (void)msgpack_pack_uint8(packer, tenant->is_starting != 0);
     (void)msgpack_pack_uint8(packer, tenant->is_of_swarm != 0);
+    (void)msgpack_pack_uint8(packer, tenant->egress);
 }
 
 static uint32_t version_of(const uint8_t *bytes, size_t length)
@@ -154,6 +155,8 @@ static void decode_tenant(struct cursor *cursor, struct inventory_tenant *ret)
         tenant->is_starting = (uint8_t)decode_number(cursor, 0, 1);
     if (more > 1)
         tenant->is_of_swarm = (uint8_t)decode_number(cursor, 0, 1);
+    if (more > 2)
+        tenant->egress = (uint8_t)decode_number(cursor, 0, IPC_EGRESS_READY);
     cursor_skip(cursor, more > TENANT_OPTIONAL ? more - TENANT_OPTIONAL : 0);
 }
 

@@ -29,6 +29,8 @@ void pools_on_tenants(void *arg, const struct ipc_tenants *tenants)
         engine->pools.addresses[vip].reported = *tenants;
         engine->pools.addresses[vip].is_order_due = true; /* the checker may be a new one */
         engine->pools.is_changed = true;
+        if (tenants->count > 0 && tenants->tenants[0].egress > IPC_EGRESS_OFF)
+            engine->pools.egress.vips |= UINT32_C(1) << vip;
     }
 }
 
@@ -82,6 +84,7 @@ void pools_reconfigure(struct engine *engine, uint64_t vips)
             pools->addresses[vip] = (struct pool_address){.since = engine->now};
         else if (!is_candidate_for(engine, vip))
             pools->addresses[vip].reported = (struct ipc_tenants){.count = 0}; /* no more reports */
+    pools->egress.vips &= conf_pool_vips(&engine->conf);
     if (!is_candidate(engine)) {
         pools->mistakes.count = 0;
         pools->silent_s = 0;
@@ -211,6 +214,8 @@ struct mono pools_step(struct engine *engine)
     struct pools *pools = &engine->pools;
     struct mono next = MONO_NEVER;
 
+    if (engine->running && engine->conf.pool_count > 0)
+        egress_link_step(engine);
     if (!engine->running || engine->ending)
         return next;
     if (pools->is_changed)

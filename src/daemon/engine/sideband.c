@@ -40,7 +40,8 @@ static void on_invalid(void *arg)
 
 int parcels_open(struct engine *engine, int fd)
 {
-    const struct connections_link_handlers handlers = {on_report, parcels_send, on_invalid, engine};
+    const struct connections_link_handlers handlers = {on_report, parcels_send,
+                                                       egress_link_on_counts, on_invalid, engine};
 
     return connections_link_open(&engine->connections, &engine->loop, fd, &handlers);
 }

@@ -119,7 +119,8 @@ static bool ports_are_valid(const struct ipc_port *ports, unsigned count)
 static bool tenant_is_valid(const struct ipc_tenant *tenant, bool is_first)
 {
     if (!name_is_valid(tenant->service) || tenant->id == 0 || tenant->is_ready > is_first ||
-        tenant->health > TENANT_DOWN || tenant->port_count > IPC_PORTS_MAX)
+        tenant->health > TENANT_DOWN || tenant->egress > IPC_EGRESS_READY ||
+        tenant->port_count > IPC_PORTS_MAX)
         return false;
     return ports_are_valid(tenant->ports, tenant->port_count);
 }
@@ -224,11 +225,15 @@ static bool mapping_is_valid(const void *message)
 
     if (mapping->kind > IPC_MAPPING_PORTS || !has_family(&mapping->address) ||
         mapping->port_count > (has_ports ? IPC_PORTS_MAX : 0) ||
-        mapping->replica_count > (has_ports ? IPC_REPLICAS_MAX : 0))
+        mapping->replica_count > (has_ports ? IPC_REPLICAS_MAX : 0) ||
+        mapping->sender_count > (has_ports ? IPC_SENDERS_MAX : 0))
         return false;
     for (unsigned i = 0; i < mapping->replica_count; i++)
-        if (!has_family(&mapping->replicas[i].address) || mapping->replicas[i].is_stopping > 1 ||
-            mapping->replicas[i].has_egress > 1)
+        if (!has_family(&mapping->replicas[i].address) || mapping->replicas[i].is_stopping > 1)
+            return false;
+    for (unsigned i = 0; i < mapping->sender_count; i++)
+        if (mapping->senders[i].address.family != mapping->address.family ||
+            mapping->senders[i].state > IPC_SENDER_REPLACED)
             return false;
     return ports_are_valid(mapping->ports, mapping->port_count);
 }
@@ -387,6 +392,8 @@ static const struct rule rules[] = {
         FIXED(IPC_CONNS_TO_ENGINE, ipc_preserve_report, preserve_report_is_valid),
     [IPC_PRESERVE_PARCEL] =
         WITH_BYTES(IPC_ENGINE_TO_CONNS | IPC_CONNS_TO_ENGINE, ipc_preserve_parcel, parcel_is_valid),
+    [IPC_EGRESS_ORDER] = FIXED(IPC_ENGINE_TO_CONNS, ipc_egress_order, NULL),
+    [IPC_EGRESS_COUNTS] = FIXED(IPC_CONNS_TO_ENGINE, ipc_egress_counts, NULL),
 
     [IPC_PORTS_MAPPING] = FIXED(IPC_CHECKER_TO_CONNS, ipc_mapping, mapping_is_valid),
     [IPC_PORTS_RESULT] = FIXED(IPC_CONNS_TO_CHECKER, ipc_mapping_result, mapping_result_is_valid),

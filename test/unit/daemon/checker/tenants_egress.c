@@ -14,8 +14,8 @@ static void expect_mistake(const struct host *host, uint32_t kind)
 static void expect_served(const struct host *host, unsigned vip, bool has_egress)
 {
     assert_true(host->of[vip].report.tenants[0].is_ready);
-    assert_int_equal(host->of[vip].report.tenants[0].has_egress, has_egress);
-    assert_int_equal(host->of[vip].mapping.replicas[0].has_egress, has_egress);
+    assert_int_equal(host->of[vip].report.tenants[0].egress == IPC_EGRESS_READY, has_egress);
+    assert_int_equal(host->of[vip].mapping.sender_count, has_egress);
 }
 
 static void test_no_form_of_the_label_costs_the_address(void **state)
@@ -78,9 +78,29 @@ static void test_an_update_adds_the_label_replica_by_replica(void **state)
     (void)add(host, "new", WEB PORT_80 EGRESS("yes"));
     list(host);
     assert_int_equal(mapping->replica_count, 2);
-    for (unsigned i = 0; i < 2; i++)
-        assert_int_equal(mapping->replicas[i].has_egress,
-                         mapping->replicas[i].address.bytes[3] == 3);
+    assert_int_equal(mapping->sender_count, 1);
+    assert_int_equal(mapping->senders[0].address.bytes[3], 3);
+}
+
+static void test_a_container_is_a_sender_from_its_start_to_its_exit(void **state)
+{
+    struct host *host = *state;
+    const struct ipc_mapping *mapping = &host->of[V4].mapping;
+
+    (void)add(host, "a", WEB PORT_80 EGRESS("yes"));
+    list(host);
+    set(add(host, "b", WEB PORT_80 EGRESS("yes")), "'Status':'Up 1 second (health: starting)'");
+    (void)add(host, "c", AT_V4 PORT_80 EGRESS("yes")); /* another service */
+    list(host);
+    assert_int_equal(mapping->replica_count, 1);
+    assert_int_equal(mapping->sender_count, 2);
+    assert_int_equal(mapping->senders[1].address.bytes[3], 3);
+    assert_int_equal(mapping->senders[1].state, IPC_SENDER_RUNNING);
+    emit(host, "b", "kill");
+    assert_int_equal(mapping->sender_count, 2);
+    assert_int_equal(mapping->senders[1].state, IPC_SENDER_REPLACED);
+    emit(host, "b", "die");
+    assert_int_equal(mapping->sender_count, 1);
 }
 
 static void test_a_container_without_ipv6_needs_only_its_ipv4_address(void **state)
@@ -101,6 +121,7 @@ int main(void)
         TEST(test_the_label_alone_is_a_mistake),
         TEST(test_an_image_cannot_turn_egress_on),
         TEST(test_an_update_adds_the_label_replica_by_replica),
+        TEST(test_a_container_is_a_sender_from_its_start_to_its_exit),
         TEST(test_a_container_without_ipv6_needs_only_its_ipv4_address),
     };
 

@@ -29,10 +29,10 @@ static struct ipc_mapping web(void)
 
 static void test_every_field_of_a_mapping_has_a_range(void **state)
 {
-    struct ipc_mapping all[12];
+    struct ipc_mapping all[15];
 
     (void)state;
-    for (unsigned i = 0; i < 12; i++)
+    for (unsigned i = 0; i < 15; i++)
         all[i] = web();
     all[1].kind = IPC_MAPPING_PORTS + 1;
     all[2].kind = IPC_MAPPING_PLAIN;
@@ -45,7 +45,11 @@ static void test_every_field_of_a_mapping_has_a_range(void **state)
     all[9].ports[0].protocol = IPPROTO_ICMP;
     all[10].replicas[0].address.family = 0;
     all[11].replicas[0].is_stopping = 2;
-    for (unsigned i = 0; i < 12; i++)
+    all[12].sender_count = IPC_SENDERS_MAX + 1;
+    all[13].sender_count = all[14].sender_count = 1;
+    all[13].senders[0].address.family = AF_INET6;
+    all[14].senders[0] = (struct ipc_sender){1, ADDRESS(2), IPC_SENDER_REPLACED + 1};
+    for (unsigned i = 0; i < 15; i++)
         assert_int_equal(ipc_is_valid(IPC_CHECKER_TO_CONNS, &all[i], sizeof(*all)), i == 0);
     assert_false(ipc_is_valid(IPC_CHECKER_TO_CONNS, all, sizeof(*all) - 1));
     assert_false(ipc_is_valid(IPC_ENGINE_TO_CONNS, all, sizeof(*all)));

@@ -54,7 +54,8 @@ static void on_invalid(void *arg)
 static int set_up(void **state)
 {
     struct pair *pair = calloc(1, sizeof *pair);
-    const struct connections_link_handlers handlers = {on_report, on_parcel, on_invalid, pair};
+    const struct connections_link_handlers handlers = {on_report, on_parcel, NULL, on_invalid,
+                                                       pair};
     int fds[2];
 
     assert_non_null(pair);

@@ -23,6 +23,7 @@ struct server {
     char directory[64];
     struct sockaddr_un address;
     size_t status_bytes; /* of the answer to `status` */
+    unsigned counts;     /* that were started */
     bool drained;
     char drained_name[32];
 };
@@ -43,6 +44,12 @@ static void on_status(void *arg, struct pack *pack)
     const struct server *server = arg;
 
     pack_filler(pack, server->status_bytes);
+}
+
+static bool on_count(void *arg)
+{
+    ((struct server *)arg)->counts++;
+    return true;
 }
 
 static void on_events(void *arg, struct pack *pack)
@@ -74,6 +81,7 @@ static uint64_t on_reload(void *arg)
 static void open_server(struct server *server)
 {
     const struct control_source source = {.status = on_status,
+                                          .count = on_count,
                                           .events = on_events,
                                           .drain = on_drain,
                                           .reload = on_reload,
@@ -422,6 +430,35 @@ static void close_all(const int *fds, int count)
     }
 }
 
+static void test_clients_share_a_count_and_do_not_wait_for_ever(void **state)
+{
+    struct server server;
+    char bytes[64];
+    bool ended;
+    int fds[2];
+
+    (void)state;
+    open_server(&server);
+    server.counts = 0;
+    assert_answered(&server);
+    for (unsigned round = 1; round <= 2; round++) {
+        connect_all(&server, fds, 2, "status-count\n");
+        turn(&server, 10);
+        assert_int_equal(server.counts, round);
+        assert_int_equal(recv(fds[0], bytes, sizeof bytes, 0), -1);
+        if (round == 1) {
+            control_end_count(&server.control);
+        } else {
+            uv_sleep(CONTROL_COUNT_MS + 10);
+        }
+        for (unsigned i = 0; i < 2; i++) {
+            assert_is_text(bytes, read_answer(&server, fds[i], bytes, sizeof bytes, &ended), "sss");
+        }
+        close_all(fds, 2);
+    }
+    close_server(&server);
+}
+
 static void test_one_client_too_many_is_told_so(void **state)
 {
     struct server server;
@@ -558,6 +595,7 @@ int main(void)
         cmocka_unit_test(test_a_follower_that_does_not_read_is_dropped),
         cmocka_unit_test(test_a_large_answer_arrives_whole),
         cmocka_unit_test(test_an_answer_that_does_not_fit_closes_the_connection),
+        cmocka_unit_test(test_clients_share_a_count_and_do_not_wait_for_ever),
         cmocka_unit_test(test_one_client_too_many_is_told_so),
         cmocka_unit_test(test_followers_take_no_place_of_those_who_ask),
         cmocka_unit_test(test_who_asks_nothing_or_does_not_read_gives_way),

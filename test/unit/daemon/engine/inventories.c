@@ -153,9 +153,9 @@ static void test_an_unreachable_peer_is_asked_rarely_but_for_ever(void **state)
 
 static void test_text_is_cleaned_and_later_elements_are_skipped(void **state)
 {
-    static const uint8_t bytes[] = {0x93, 0x91, 0x98, 1,    2,  0xC4, 3,    'a',  0x1B, 0xFF,
-                                    2,    0x91, 0x94, 53,   54, 17,   0xC0, 1,    1,    0xC0,
-                                    0x91, 0x94, 99,   0xC4, 0,  0xC4, 1,    '\n', 7,    0x90};
+    static const uint8_t bytes[] = {0x93, 0x91, 0x99, 1,  2,    0xC4, 3,    'a', 0x1B, 0xFF, 2,
+                                    0x91, 0x94, 53,   54, 17,   0xC0, 1,    1,   3,    0xC0, 0x91,
+                                    0x94, 99,   0xC4, 0,  0xC4, 1,    '\n', 7,   0x90};
     struct inventory *read = &((struct pair *)*state)->nodes[READER].own;
     char text[INVENTORY_PORT_TEXT];
     assert_true(inventory_decode(bytes, sizeof bytes, read));
@@ -164,6 +164,7 @@ static void test_text_is_cleaned_and_later_elements_are_skipped(void **state)
     assert_string_equal(inventory_port_text(&read->tenants[0].tenant.ports[0], text), "53:54/udp");
     assert_true(read->tenants[0].tenant.is_ready && read->tenants[0].tenant.is_starting);
     assert_true(read->tenants[0].tenant.is_of_swarm);
+    assert_int_equal(read->tenants[0].tenant.egress, IPC_EGRESS_READY);
     assert_int_equal(read->mistakes[0].kind, 99);
     assert_string_equal(read->mistakes[0].subject, "?");
     for (size_t part = 0; part < sizeof bytes; part++) {

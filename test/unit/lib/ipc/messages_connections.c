@@ -82,7 +82,7 @@ static void test_an_unknown_type_is_not_valid(void **state)
 {
     (void)state;
     expect(&(union ipc_preserve_message){.parcel = {.type = 0}}, 0, false);
-    expect(&(union ipc_preserve_message){.parcel = {.type = IPC_PRESERVE_PARCEL + 1}}, 0, false);
+    expect(&(union ipc_preserve_message){.parcel = {.type = IPC_EGRESS_COUNTS + 1}}, 0, false);
 }
 
 int main(void)

@@ -37,6 +37,7 @@ enum command_flag {
     FLAG_ALLOW_HOST = 1U << 11,
     FLAG_FORCE = 1U << 12,
     FLAG_RELEASE = 1U << 13,
+    FLAG_NO_COUNT = 1U << 14,
 };
 
 #define OPERANDS_MAX 64

@@ -29,5 +29,7 @@ struct pool_text pool_free_ranges(const struct snapshot *facts);
 /* Returns the mapped ports as the label has them: "443,53/udp", or "". */
 struct pool_text pool_ports(const struct snapshot_vip *vip);
 
-/* Prints a line for each held address that its service is known to connect out from. */
+/* Returns true if a service on this node connects out from its address. */
+bool pool_has_egress_here(const struct snapshot *facts);
+/* Prints a line for each address whose service has EGRESS_LABEL. */
 void pool_print_egress(const struct snapshot *facts, FILE *out);

@@ -189,6 +189,8 @@ struct snapshot *snapshot_parse(const json_t *json);
 /* Fetches the status from the daemon at `socket`. On failure returns NULL, and sets `error` as
  * client_query() does. */
 struct snapshot *snapshot_fetch(const char *socket, struct client_error *error);
+/* Replaces a fetched snapshot with one that has `egress_bypassing`, if the daemon replies. */
+void snapshot_add_counts(struct snapshot **snapshot);
 /* Fetches the status. Returns CLI_DONE, or prints an error, sets `ret` to NULL and returns an exit
  * code. */
 int snapshot_query(const struct invocation *invocation, struct snapshot **ret);

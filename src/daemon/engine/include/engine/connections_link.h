@@ -17,6 +17,7 @@
 struct connections_link_handlers {
     void (*report)(void *arg, struct event *event);
     void (*parcel)(void *arg, const struct ipc_preserve_parcel *parcel);
+    void (*counts)(void *arg, const struct ipc_egress_counts *counts);
     void (*invalid)(void *arg); /* called when an invalid message has ended the link */
     void *arg;
 };

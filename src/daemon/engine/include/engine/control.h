@@ -17,6 +17,7 @@ enum request {
     REQUEST_PARTIAL, /* the line is not complete yet */
     REQUEST_UNKNOWN, /* an unknown or overlong line */
     REQUEST_STATUS,
+    REQUEST_STATUS_COUNT,
     REQUEST_EVENTS,
     REQUEST_EVENTS_FOLLOW,
     REQUEST_DRAIN,
@@ -56,11 +57,15 @@ struct take_request {
 #define CONTROL_TIMEOUT_MS 5000U
 /* Shorter timeout that applies when another client needs the slot. */
 #define CONTROL_EVICT_MS 1000U
+/* Time allowed for a count. The client then gets the status without it. */
+#define CONTROL_COUNT_MS 900U
 /* Timeout at shutdown. The parent waits only one second for an idle engine to exit. */
 #define CONTROL_FINISH_MS 500U
 
 struct control_source {
     void (*status)(void *arg, struct pack *pack);
+    /* Starts a count that leads to control_end_count(). Returns false if that is not possible. */
+    bool (*count)(void *arg);
     void (*events)(void *arg, struct pack *pack);
     /* Drains or undrains for user `uid` (-1: unknown). Returns NULL or an error message. */
     const char *(*drain)(void *arg, const struct drain_request *order, int64_t uid);
@@ -100,6 +105,9 @@ int control_open(struct control *control, uv_loop_t *loop, int fd,
 
 /* Sends `pack` to every client that follows the events. */
 void control_publish(struct control *control, const struct pack *pack);
+
+/* Sends the status to every client that waits for a count. */
+void control_end_count(struct control *control);
 
 bool control_is_followed(const struct control *control);
 

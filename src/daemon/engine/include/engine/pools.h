@@ -2,6 +2,7 @@
 /* pools: what the engine knows about the services that request pool addresses. */
 #pragma once
 
+#include "engine/egress_link.h"
 #include "engine/inventories.h"
 
 /* Who wants a pool address. */
@@ -37,6 +38,7 @@ struct pool_address {
 struct pools {
     struct pool_address addresses[VIPS_MAX];
     struct inventories inventories;
+    struct egress_link egress;
     struct ipc_mistakes mistakes; /* the checker's last report */
     unsigned silent_s;            /* seconds since that report, capped */
     bool is_silent;               /* that has lasted too long to trust the report */

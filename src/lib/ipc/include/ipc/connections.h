@@ -16,6 +16,8 @@ enum ipc_connections_type {
     IPC_PRESERVE_ORDER = IPC_TYPES_CONNS,
     IPC_PRESERVE_REPORT,
     IPC_PRESERVE_PARCEL,
+    IPC_EGRESS_ORDER,
+    IPC_EGRESS_COUNTS,
 };
 
 /* The wanted state of one VIP; struct preserve_order in core/preserve_order.h explains the fields.
@@ -68,6 +70,19 @@ struct ipc_preserve_parcel {
     uint8_t bytes[IPC_PARCEL_MAX];
 };
 
+/* What the conns process cannot see about the addresses with vipgossip.egress. */
+struct ipc_egress_order {
+    uint16_t type;
+    uint16_t wants_counts; /* not 0: reply with IPC_EGRESS_COUNTS */
+    uint32_t elsewhere;    /* a bit for each VIP that another node holds */
+};
+
+struct ipc_egress_counts {
+    uint16_t type;
+    uint16_t unused;
+    uint32_t bypassing[VIPS_MAX]; /* the senders' connections that have another source address */
+};
+
 _Static_assert(sizeof(struct ipc_preserve_order) == 64 &&
                    sizeof(struct ipc_preserve_report) == 32 + 2 * NODES_MAX,
                "no padding is left to the compiler");
@@ -77,4 +92,6 @@ union ipc_preserve_message {
     struct ipc_preserve_order order;
     struct ipc_preserve_report report;
     struct ipc_preserve_parcel parcel;
+    struct ipc_egress_order egress;
+    struct ipc_egress_counts counts;
 };

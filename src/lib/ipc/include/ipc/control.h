@@ -6,6 +6,7 @@
  * the overall status and the JSON.
  *
  *   status               one map with the keys listed in docs/reference/STATUS.md
+ *   status-count         the same with "egress_bypassing", which may take a second
  *   events               one map per stored event, oldest first
  *   events follow        the same, then each new event until the client closes
  *   drain [VIP]          an empty map; "drain" in the status shows whether it is saved
@@ -25,6 +26,7 @@
 #pragma once
 
 #define CONTROL_STATUS        "status"
+#define CONTROL_STATUS_COUNT  "status-count"
 #define CONTROL_EVENTS        "events"
 #define CONTROL_EVENTS_FOLLOW "events follow"
 

@@ -26,6 +26,14 @@ struct ipc_port {
     uint16_t protocol; /* IPPROTO_TCP or IPPROTO_UDP */
 };
 
+/* The state of vipgossip.egress on one node. The values travel between nodes [SPEC R137]. */
+enum ipc_egress {
+    IPC_EGRESS_UNKNOWN, /* the node runs a release before 1.4 */
+    IPC_EGRESS_OFF,
+    IPC_EGRESS_WANTED, /* a container has the label, but none could connect out from the address */
+    IPC_EGRESS_READY,  /* one does so while the node holds the address */
+};
+
 /* A service whose containers on this node request an address. */
 struct ipc_tenant {
     char service[CONF_NAME_MAX + 1];
@@ -36,7 +44,7 @@ struct ipc_tenant {
     uint8_t is_ready;    /* 1: it is not down, and its ports are mapped */
     uint8_t is_starting; /* 1: a container or the mapping is expected to improve soon */
     uint8_t is_of_swarm; /* 1: the managers know whether it is meant to run */
-    uint8_t has_egress;  /* 1: it connects out from the address while this node holds that */
+    uint8_t egress;      /* enum ipc_egress */
     uint16_t port_count; /* 0: nothing is mapped, and the address is a plain VIP */
     struct ipc_port ports[IPC_PORTS_MAX];
 };

@@ -7,7 +7,8 @@
 
 #include "ipc/pool.h"
 
-#define IPC_REPLICAS_MAX 16 /* containers per address and node */
+#define IPC_REPLICAS_MAX 16                     /* containers per address and node */
+#define IPC_SENDERS_MAX  (2 * IPC_REPLICAS_MAX) /* an update may run two sets of them */
 
 enum ipc_ports_type {
     IPC_PORTS_MAPPING = IPC_TYPES_PORTS,
@@ -21,10 +22,22 @@ struct ipc_replica {
      * ignored. If its family is not that of the pool address, all clients go through host_ports. */
     struct conf_address address;
     uint16_t is_stopping; /* 1: keeps its open connections, but gets no new ones */
-    uint16_t has_egress;  /* 1: connects out from the pool address while this host holds that */
     /* For each port of the mapping: where Docker publishes it on the wildcard address of the pool
      * address's family, or 0. */
     uint16_t host_ports[IPC_PORTS_MAX];
+};
+
+enum ipc_sender_state {
+    IPC_SENDER_RUNNING,
+    IPC_SENDER_PAUSED,
+    IPC_SENDER_REPLACED, /* it is stopping, and its successor needs its UDP source ports */
+};
+
+/* A container that connects out from an address while this host holds that. */
+struct ipc_sender {
+    uint64_t id;                 /* as in struct ipc_replica */
+    struct conf_address address; /* likewise, but always in the family of the pool address */
+    uint16_t state;              /* enum ipc_sender_state */
 };
 
 enum ipc_mapping_kind {
@@ -46,6 +59,8 @@ struct ipc_mapping {
     struct conf_address address; /* the pool address; the prefix is ignored */
     struct ipc_port ports[IPC_PORTS_MAX];
     struct ipc_replica replicas[IPC_REPLICAS_MAX];
+    uint16_t sender_count;
+    struct ipc_sender senders[IPC_SENDERS_MAX];
 };
 
 /* Conns to checker: the reply to a mapping. It is sent again when it changes. */

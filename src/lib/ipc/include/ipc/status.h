@@ -65,7 +65,8 @@ extern const char *const ipc_mac_faults[IPC_MAC_FAULT_COUNT];
 /* The further keys of a VIP that is a pool's address. Its "service" is a string. */
 #define STATUS_pool(X) \
     X(AS, service, TEXT, pool_service) X(NUMBER, service_ms) X(FLAG, reserved) X(LIST, ports) \
-    X(FLAG, egress) X(ARRAY, tenants, tenant, SNAPSHOT_TENANTS_MAX)
+    X(FLAG, egress) X(TEXT, egress_state) X(NUMBER, egress_bypassing) \
+    X(ARRAY, tenants, tenant, SNAPSHOT_TENANTS_MAX)
 
 #define STATUS_vip(X) \
     X(NAME, name) X(LIST, addresses) X(TEXT, pool) X(TEXT, group) X(TEXT, mode) \

@@ -1,0 +1,11 @@
+// SPDX-License-Identifier: MIT
+/* egress_link: what the engine and the conns process tell each other about vipgossip.egress. */
+#pragma once
+
+#include "ipc/connections.h"
+
+struct egress_link {
+    uint32_t vips;      /* bit per VIP for which a container on this node has had the label */
+    uint32_t elsewhere; /* those of them that another node holds, as last sent */
+    const struct ipc_egress_counts *counts; /* only while a status with them is being packed */
+};

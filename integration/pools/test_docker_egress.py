@@ -8,7 +8,7 @@ import time
 
 import pytest
 
-from lab import cluster, netns, paths, pool
+from lab import cluster, netns, partners, paths, pool
 from lab.pool import IMAGE, until
 
 pytestmark = pytest.mark.docker
@@ -278,6 +278,97 @@ def test_a_label_that_does_not_work_leaves_the_address_served(site, options, cod
     until(lambda: [one for one in status(second)["problem_codes"] if one.startswith("label")]
           == [code] * bool(code), f"the other node reports {code}")
     assert not any(vip["egress"] for vip in status(first)["vips"])
+
+
+@pytest.fixture(scope="module")
+def with_partners(booted):
+    if reason := partners.missing():
+        pytest.skip(reason)
+    partners.load_image(booted.all[0])
+    with partners.serving(booted.client, MAIL):
+        yield
+
+
+@pytest.fixture
+def clients(site, with_partners):
+    """Mosquitto's and PostgreSQL's clients in each family: with the label, and then without."""
+    host = site.all[0]
+    for name, options in (("mail", labels(MAIL)), ("sip", labels(SIP, egress="no"))):
+        host.sh(f"docker run -d -l test --name {name} -p 25 {options} {partners.IMAGE} "
+                f"vg-answer {name} 25")
+    wait_sources(pool.inside(host, "mail"), MAIL)
+    return [partners.Clients(host, name, one) for name in ("mail", "sip") for one in PARTNER]
+
+
+def reboot_switch(site):
+    net = site.hosts.net
+    net.switch.ip(*(f"link set {port} down" for port in net.hosts))
+    time.sleep(5)
+    net.switch.ip(*(f"link set {port} up" for port in net.hosts))
+
+
+ABSENCES = {
+    "restart": lambda site: site.all[0].sh("docker restart vipgossip"),
+    "kill": lambda site: site.all[0].sh("docker kill vipgossip; sleep 6; docker start vipgossip"),
+    "pause": lambda site: site.all[0].sh("docker pause mail sip; sleep 5; docker unpause mail sip"),
+    "switch": reboot_switch,
+}
+
+
+@pytest.mark.parametrize("absence", ABSENCES)
+def test_long_connections_survive_a_short_absence_of_the_address(site, clients, absence):
+    began_ns = time.monotonic_ns()
+    ABSENCES[absence](site)
+    for address in MAIL:
+        site.wait_served(address, "mail", TCP)
+        assert site.changed_ms(address, began_ns, added=True) > 0
+    for one in clients:
+        one.wait_progress()
+    assert [one.lost() for one in clients] == [0] * 4
+    assert [one.sessions() for one in clients] == [[one] for one in (*MAIL, *own(site.all[0]))]
+    assert tool(site.all[0], "status").count("; 0 connections bypass it") == 2
+
+
+@pytest.mark.parametrize("move", ["exec vipgossip vipgossip drain", "stop vipgossip"])
+def test_long_connections_are_renewed_at_once_after_a_move(site, clients, move):
+    first, second = site.all
+    run(second, "mail", labels(MAIL))
+    until(lambda: [vip["standbys"] for vip in status(first)["vips"] if vip["name"] in MAIL]
+          == [1, 1], "the second host stands by")
+    first.sh(f"docker {move}", check=False)
+    wait_sources(pool.inside(second, "mail"), MAIL)
+    for one in clients:
+        one.wait_progress()
+    assert [one.sessions() for one in clients] == \
+        [*map(list, zip(MAIL, own(first))), *([one] for one in own(first))]
+    # mosquitto_sub waits a second before it reconnects. The limit is 3 s.
+    assert all(one.lost() <= limit for one, limit in zip(clients, (12, 12, 0, 0)))
+
+
+def test_a_service_that_needs_its_partner_gets_a_hint_and_starts_if_it_retries(site, with_partners):
+    host, login = site.all[0], partners.login(PARTNER[0])
+    start = f"docker run -d -l test --restart=always --name mail -p 25 {labels(MAIL)}"
+    host.sh(f"{start} {partners.IMAGE} sh -c '{login} && exec vg-answer mail 25'")
+    for one in site.all:
+        until(lambda: "make it retry" in str(status(one)["problem_remedies"]), "status has a hint")
+    host.sh(f"docker rm -f mail; {start} {partners.IMAGE} "
+            f"sh -c 'until {login}; do busybox sleep 1; done; exec vg-answer mail 25'")
+    site.wait_served(MAIL[0], "mail", TCP)
+
+
+def test_a_start_first_update_passes_a_health_check_that_needs_the_partner(site, with_partners,
+                                                                           request):
+    host = site.all[0]
+    site.hosts.join(host)
+    request.addfinalizer(lambda: host.sh("docker swarm leave --force"))
+    host.sh("timeout 60 docker service create -q --no-resolve-image --name mail "
+            f"{labels(MAIL, '--container-label')} --publish mode=host,target=25 "
+            f"--health-cmd '{' && '.join(map(partners.login, PARTNER))}' --health-interval 2s "
+            f"{partners.IMAGE} vg-answer mail 25")
+    old = site.wait_served(MAIL[0], "mail", TCP).hostname
+    host.sh("timeout 60 docker service update -q --no-resolve-image --force "
+            "--update-order start-first mail")
+    assert site.wait_served(MAIL[0], "mail", TCP).hostname != old
 
 
 def test_a_swarm_task_connects_out_from_its_address_also_after_an_update(site, request):

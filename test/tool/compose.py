@@ -57,6 +57,11 @@ class Notations(unittest.TestCase):
                      '[{"Config": {"Env": ["KEEPALIVED_VIRTUAL_IPS=10.1.0.9"]}}]'):
             self.assertEqual(settings(run(text)), settings(run(VIP)), text)
 
+    def test_a_name_with_a_prefix_counts_only_in_a_file_of_variables(self):
+        old = "OLD_KEEPALIVED_VIRTUAL_IPS: 10.1.0.7"
+        for text in ("LB_" + VIP, f"{VIP}\n{old}", service(VIP, old)):
+            self.assertEqual(settings(run(text)), settings(run(VIP)), text)
+
     def test_a_value_in_text_ends_where_its_list_does(self):
         for rest in ('="10.1.0.8 10.1.0.9" ./run 10.1.0.7', '="10.1.0.8", "10.1.0.9"',
                      ' = "10.1.0.8,10.1.0.9", dns = "10.1.0.7"', "=10.1.0.8;10.1.0.9; a 10.1.0.7",

@@ -93,6 +93,20 @@ static bool read_variable(struct containers *all, const struct document_node *no
     return true;
 }
 
+/* A file of variables for a template may give the names a prefix, as in LB_KEEPALIVED_PRIORITY.
+ * Returns true if a member of the map was such a variable. */
+static bool read_prefixed(struct containers *all, const struct document_node *map,
+                          const struct document_node *node)
+{
+    const char *name = strstr(node->key, CONTAINER_PREFIX);
+
+    if (all->is_compose || name == NULL || !is_name(name, '\0') ||
+        member(map, name)->kind != DOCUMENT_NULL)
+        return false;
+    set_to_node(all, name, node);
+    return true;
+}
+
 static void note_reference(struct containers *all, const char *kind,
                            const struct document_node *node)
 {
@@ -118,7 +132,7 @@ static void search(struct containers *all, const struct document_node *node)
     if (!all->is_compose && value_is_in("env_file envFrom extends ", node->key))
         note_reference(all, node->key, node);
     for (const struct document_node *one = node->child; one != NULL; one = one->next)
-        if (!read_variable(all, one))
+        if (!read_variable(all, one) && !read_prefixed(all, node, one))
             search(all, one);
     container_end_group(all);
     all->group = outer;

@@ -64,7 +64,7 @@ else()
   add_link_options(-pie -Wl,-z,relro,-z,now -Wl,-z,noexecstack)
   # A heartbeat finds the caches cold, so each call across files costs. The programs that wake for
   # it link with VG_WHOLE_PROGRAM; all others use the plain code of the same objects, and link fast.
-  if(CMAKE_C_COMPILER_ID STREQUAL "GNU" AND NOT CMAKE_BUILD_TYPE STREQUAL "Debug")
+  if(VG_LTO AND CMAKE_C_COMPILER_ID STREQUAL "GNU" AND NOT CMAKE_BUILD_TYPE STREQUAL "Debug")
     check_c_compiler_flag("-flto -ffat-lto-objects -fno-plt -Werror" VG_HAS_LTO)
     if(VG_HAS_LTO)
       add_compile_options(-flto -ffat-lto-objects -fno-plt)

@@ -1,13 +1,17 @@
 # SPDX-License-Identifier: MIT
 pkg_check_modules(CMOCKA REQUIRED IMPORTED_TARGET cmocka)
 
-# vg_limit(SECONDS test...): how long each may take at most. Code that is not optimised and counts
-# what it executes (scripts/coverage) takes its time, the more on a busy machine.
-function(vg_limit SECONDS)
-  if(VG_COVERAGE)
-    math(EXPR SECONDS "10 * ${SECONDS}")
+# vg_strict_only(TEST...): leaves these tests to `scripts/test --strict`. It is for a test that
+# is among the slowest, or needs a package beyond `scripts/install-deps quick`.
+function(vg_strict_only)
+  set_property(TEST ${ARGN} APPEND PROPERTY LABELS strict)
+endfunction()
+
+# vg_compile_quickly(TARGET): a test's own code takes longer to optimise than to run.
+function(vg_compile_quickly TARGET)
+  if(CMAKE_C_COMPILER_ID STREQUAL "GNU" AND NOT VG_ASAN AND NOT VG_COVERAGE)
+    target_compile_options(${TARGET} PRIVATE -Og -fno-lto)
   endif()
-  set_tests_properties(${ARGN} PROPERTIES TIMEOUT ${SECONDS})
 endfunction()
 
 # vg_test_options(TARGET): how code that uses cmocka is compiled.
@@ -16,10 +20,7 @@ function(vg_test_options TARGET)
   target_compile_definitions(${TARGET} PRIVATE _GNU_SOURCE VG_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
   # cmocka's own macros cast qualifiers and pointers away.
   target_compile_options(${TARGET} PRIVATE -Wno-cast-qual)
-  # A test's own code takes longer to optimise than to run.
-  if(VG_WHOLE_PROGRAM)
-    target_compile_options(${TARGET} PRIVATE -Og -fno-lto)
-  endif()
+  vg_compile_quickly(${TARGET})
 endfunction()
 
 # vg_test(NAME SOURCES file... LINK library...): one program of cmocka tests, run by ctest.
@@ -29,7 +30,6 @@ function(vg_test NAME)
   target_link_libraries(test_${NAME} PRIVATE ${ARG_LINK})
   vg_test_options(test_${NAME})
   add_test(NAME ${NAME} COMMAND test_${NAME})
-  vg_limit(300 ${NAME})
 endfunction()
 
 # vg_skipped(NAME REASON): stands in for a test that cannot run here, so that it is counted.
@@ -56,31 +56,31 @@ add_subdirectory(systemd)
 if(CMAKE_C_COMPILER_ID STREQUAL "GNU")
   add_test(NAME model COMMAND python3 ${CMAKE_SOURCE_DIR}/proto/model/check.py
                               progress-bound half-is-enough)
-  set_tests_properties(model PROPERTIES TIMEOUT 1800 LABELS model SKIP_RETURN_CODE 77)
+  set_tests_properties(model PROPERTIES LABELS model SKIP_RETURN_CODE 77)
+  vg_strict_only(model)
 endif()
 
 add_test(NAME compiler_flags COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/compiler_flags.sh ${CMAKE_COMMAND}
   ${CMAKE_GENERATOR} "${CMAKE_C_COMPILER} ${CMAKE_C_COMPILER_ARG1}")
-set_tests_properties(compiler_flags PROPERTIES TIMEOUT 120)
 
 add_test(NAME of_source COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/of_source_test.py)
 add_test(NAME tally COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/tally_test.py
                             $<TARGET_FILE:skipping> ${CMAKE_CTEST_COMMAND})
-set_tests_properties(tally PROPERTIES TIMEOUT 60)
 if(CMAKE_C_COMPILER_ID STREQUAL "GNU")
   add_test(NAME proof COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/proof_test.py)
-  set_tests_properties(proof PROPERTIES TIMEOUT 300 ENVIRONMENT PYTHONDONTWRITEBYTECODE=1)
+  set_tests_properties(proof PROPERTIES ENVIRONMENT PYTHONDONTWRITEBYTECODE=1)
+  vg_strict_only(proof)
 endif()
 
 # The tree's own rules, and what clang and its tools see that gcc does not.
 add_test(NAME tidy COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/tidy.py ${CMAKE_SOURCE_DIR})
 add_test(NAME core_parts COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/parts.py ${CMAKE_C_COMPILER}
   ${CMAKE_SOURCE_DIR})
-set_tests_properties(tidy PROPERTIES TIMEOUT 60 LABELS lint)
+set_tests_properties(tidy PROPERTIES LABELS lint)
 if(CMAKE_C_COMPILER_ID MATCHES "Clang")
   foreach(CHECK format cppcheck clang-tidy shellcheck flake8 mypy)
     add_test(NAME lint_${CHECK}
              COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/lint.sh ${CHECK} ${CMAKE_BINARY_DIR})
-    set_tests_properties(lint_${CHECK} PROPERTIES TIMEOUT 1800 LABELS lint SKIP_RETURN_CODE 77)
+    set_tests_properties(lint_${CHECK} PROPERTIES LABELS lint SKIP_RETURN_CODE 77)
   endforeach()
 endif()

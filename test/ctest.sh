@@ -10,9 +10,10 @@ shift 2
 log=$(mktemp)
 trap 'rm -f "$log"' EXIT
 # Some tests only wait, hence one more job than processors. The tally finds skipped cases in the
-# output of a test that passes, which ctest would cut after 1 KiB.
+# output of a test that passes, which ctest would cut after 1 KiB. The time limit only ends a test
+# that hangs, so it is far beyond what the slowest needs on a busy machine.
 ctest --test-dir "$build" --output-on-failure --no-label-summary --no-tests=error \
-    -j "$(($(nproc) + 1))" "$@" \
+    -j "$(($(nproc) + 1))" --timeout 1800 "$@" \
     --test-output-size-passed 10000000 --test-output-size-failed 10000000 \
     --output-junit "$junit" >"$log" 2>&1
 code=$?

@@ -32,6 +32,6 @@ if(CMAKE_C_COMPILER_ID STREQUAL "GNU" AND NOT VG_ASAN AND NOT VG_COVERAGE)
   else()
     add_test(NAME instructions
       COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/instructions.py $<TARGET_FILE:bench_steps>)
-    set_tests_properties(instructions PROPERTIES TIMEOUT 400)
   endif()
+  vg_strict_only(instructions)
 endif()

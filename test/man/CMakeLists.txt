@@ -5,24 +5,19 @@ foreach(PAGE vipgossip.8 vipgossip-sim.8 vipgossipd.8 vipgossip.conf.5)
   if(MANDOC)
     add_test(NAME man_${PAGE} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/lint.sh ${PAGE}
              WORKING_DIRECTORY ${MAN})
-    set_tests_properties(man_${PAGE} PROPERTIES TIMEOUT 60 LABELS lint)
   else()
     vg_skipped(man_${PAGE} "mandoc is not installed")
   endif()
+  set_tests_properties(man_${PAGE} PROPERTIES LABELS lint)
 endforeach()
 add_test(NAME man_keys COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/keys.py ${CMAKE_SOURCE_DIR})
-set_tests_properties(man_keys PROPERTIES TIMEOUT 60)
 add_test(NAME man_examples
          COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/examples.py ${MAN}/vipgossip.conf.5
                  $<TARGET_FILE:vipgossipd>)
-set_tests_properties(man_examples PROPERTIES TIMEOUT 60)
 add_test(NAME man_options
          COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/options.py ${MAN}
                  $<TARGET_FILE:vipgossipd> $<TARGET_FILE:vipgossip>)
-set_tests_properties(man_options PROPERTIES TIMEOUT 60)
 add_test(NAME man_links COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/links.py ${CMAKE_SOURCE_DIR})
-set_tests_properties(man_links PROPERTIES TIMEOUT 60)
 add_test(NAME man_manual
          COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/manual.py ${CMAKE_SOURCE_DIR}
                  $<TARGET_FILE:vipgossipd>)
-set_tests_properties(man_manual PROPERTIES TIMEOUT 60)

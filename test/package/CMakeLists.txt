@@ -2,12 +2,9 @@
 # scripts/test --long deb builds and installs the package.
 add_test(NAME package_control
   COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/control.py ${CMAKE_SOURCE_DIR})
-set_tests_properties(package_control PROPERTIES TIMEOUT 60)
 add_test(NAME package_context
   COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/context.py ${CMAKE_SOURCE_DIR} ${CMAKE_BINARY_DIR})
-set_tests_properties(package_context PROPERTIES TIMEOUT 60)
 add_test(NAME package_install_deps COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/install_deps.py)
-set_tests_properties(package_install_deps PROPERTIES TIMEOUT 60)
 # Sanitizers bring libraries of their own.
 if(NOT VG_ASAN AND NOT VG_COVERAGE)
   add_test(NAME package_libraries
@@ -15,7 +12,7 @@ if(NOT VG_ASAN AND NOT VG_COVERAGE)
             $<TARGET_FILE:vipgossipd> $<TARGET_FILE:vipgossip> $<TARGET_FILE:vipgossip-engine>
             $<TARGET_FILE:vipgossip-checker> $<TARGET_FILE:vipgossip-serve>
             $<TARGET_FILE:vipgossip-cloud> $<TARGET_FILE:vipgossip-webhook>)
-  set_tests_properties(package_libraries PROPERTIES TIMEOUT 300 SKIP_RETURN_CODE 77)
+  set_tests_properties(package_libraries PROPERTIES SKIP_RETURN_CODE 77)
   # Two builds of one tree are the same, wherever it lies.
   file(RELATIVE_PATH BUILD ${CMAKE_SOURCE_DIR} ${CMAKE_BINARY_DIR})
   add_test(NAME package_names_no_build_directory
@@ -24,5 +21,4 @@ if(NOT VG_ASAN AND NOT VG_COVERAGE)
             $<TARGET_FILE:vipgossipd> $<TARGET_FILE:vipgossip> $<TARGET_FILE:vipgossip-engine>
             $<TARGET_FILE:vipgossip-checker> $<TARGET_FILE:vipgossip-serve>
             $<TARGET_FILE:vipgossip-cloud> $<TARGET_FILE:vipgossip-webhook>)
-  set_tests_properties(package_names_no_build_directory PROPERTIES TIMEOUT 60)
 endif()

@@ -20,7 +20,7 @@ def run(*arguments, **stubs):
             stub.write_text(f"#!/bin/sh\n{text}\n")
             stub.chmod(0o755)
         return subprocess.run([SCRIPT, *arguments], env={"PATH": directory}, text=True,
-                              capture_output=True, timeout=50, check=False)
+                              capture_output=True, check=False)
 
 
 def apt(installed, known):

@@ -43,7 +43,7 @@ add_test(NAME sim_campaign_quorum
 add_test(NAME sim_open COMMAND vipgossip-sim --open --runs 6 --hours 0.05 --cheap-signatures)
 add_test(NAME sim_usage
   COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/usage.py $<TARGET_FILE:vipgossip-sim>)
-set_tests_properties(sim_campaign sim_campaign_quorum sim_open sim_usage PROPERTIES TIMEOUT 300)
+vg_strict_only(sim_usage)
 
 # The settings that mutants.py needs to link a mutated file.
 set(LIBRARIES "")
@@ -68,7 +68,6 @@ file(GENERATE OUTPUT ${CMAKE_CURRENT_BINARY_DIR}/mutants.json CONTENT "{
 add_test(NAME sim_mutants
   COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/mutants.py ${CMAKE_CURRENT_BINARY_DIR}/mutants.json
           --runs 60 --only "one round is enough,seq is not compared,the deadline is never moved")
-set_tests_properties(sim_mutants PROPERTIES TIMEOUT 300)
 add_test(NAME sim_mutants_control
   COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/mutants_test.py
           ${CMAKE_CURRENT_BINARY_DIR}/mutants.json)

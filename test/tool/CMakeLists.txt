@@ -4,16 +4,13 @@ add_test(NAME tool_decode
   COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/decode.py $<TARGET_FILE:vipgossip>)
 add_test(NAME tool_events
   COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/events.py $<TARGET_FILE:vipgossip>)
-vg_limit(60 tool_events)
 set_tests_properties(tool_events PROPERTIES ENVIRONMENT PYTHONDONTWRITEBYTECODE=1)
 add_test(NAME tool_completion
   COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/completion.py ${CMAKE_BINARY_DIR})
-set_tests_properties(tool_completion PROPERTIES TIMEOUT 120 ENVIRONMENT PYTHONDONTWRITEBYTECODE=1)
-vg_limit(300 tool_decode)
+set_tests_properties(tool_completion PROPERTIES ENVIRONMENT PYTHONDONTWRITEBYTECODE=1)
 set_tests_properties(tool_decode PROPERTIES ENVIRONMENT PYTHONDONTWRITEBYTECODE=1)
 add_test(NAME tool_import
   COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/import.py ${CMAKE_BINARY_DIR})
-vg_limit(300 tool_import)
 set_tests_properties(tool_import PROPERTIES ENVIRONMENT PYTHONDONTWRITEBYTECODE=1)
 if(TARGET PkgConfig::YAML)
   add_test(NAME tool_compose
@@ -23,10 +20,9 @@ else()
 endif()
 add_test(NAME tool_codes
   COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/codes.py ${PROJECT_SOURCE_DIR})
-vg_limit(60 tool_codes)
 add_test(NAME tool_help COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/help.py
   $<TARGET_FILE:vipgossip> $<TARGET_FILE:vipgossipd> $<TARGET_FILE:vipgossip-cloud>
   $<TARGET_FILE:vipgossip-sim>)
-vg_limit(60 tool_help)
 add_test(NAME tool_hints
   COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/hints.py $<TARGET_FILE:vipgossipd>)
+vg_strict_only(tool_completion tool_decode)

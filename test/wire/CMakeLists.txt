@@ -14,12 +14,12 @@ file(GLOB VECTORS CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/proto/vectors/*.json)
 function(proto_test NAME SCRIPT)
   add_test(NAME ${NAME} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/with_packages.sh
            ${VG_PYTHON} ${SCRIPT} ${ARGN})
-  vg_limit(120 ${NAME})
   set_tests_properties(${NAME} PROPERTIES SKIP_RETURN_CODE 77
     ENVIRONMENT PYTHONDONTWRITEBYTECODE=1)
 endfunction()
 proto_test(wire_differential ${CMAKE_CURRENT_SOURCE_DIR}/differential.py
            $<TARGET_FILE:wire_judge>)
+vg_strict_only(wire_differential)
 # These run nothing of the build.
 if(NOT VG_ASAN)
   proto_test(reference_unit ${REFERENCE}/test_reference.py)
@@ -27,4 +27,5 @@ if(NOT VG_ASAN)
   proto_test(beacons ${CMAKE_CURRENT_SOURCE_DIR}/beacons.py $<TARGET_FILE:vipgossip>)
   proto_test(reference_vectors_current ${REFERENCE}/make_vectors.py --check)
   proto_test(wire_dissector ${CMAKE_CURRENT_SOURCE_DIR}/dissector.py)
+  vg_strict_only(beacons wire_dissector)
 endif()

@@ -47,7 +47,7 @@ def tshark(datagrams, *options):
         path.write_bytes(pcap.capture([("192.0.2.1", "192.0.2.2", data) for data in datagrams]))
         done = subprocess.run(
             [f"{ROOT}/test/wire/tshark.sh", path, "-X", "lua_script:vipgossip.lua", *options],
-            capture_output=True, text=True, timeout=100, check=True)
+            capture_output=True, text=True, check=True)
     if "Lua Error" in done.stdout + done.stderr:
         raise AssertionError(done.stdout + done.stderr)
     return done.stdout

@@ -37,13 +37,15 @@ vg_units(
   holding/sole.c holding/start_rejoin.c holding/start_stall.c holding/vip_pause.c holding/wait.c
   membership/incarnation_clones.c
   quorum/candidate_short_lease.c quorum/electorate_faults.c
-  LINK vg_cluster)
+  LINK cheap_hash vg_cluster)
 # Of long simulations a sanitizer sees in a few runs what it sees in all.
 if(VG_ASAN)
   set_tests_properties(core_chaos PROPERTIES ENVIRONMENT VG_RUNS=50)
 else()
-  vg_units(membership/gossip_bridge.c LINK vg_cluster)
+  vg_units(membership/gossip_bridge.c LINK cheap_hash vg_cluster)
+  vg_strict_only(core_gossip_bridge)
 endif()
+vg_strict_only(core_chaos core_spread core_start_rejoin)
 
 vg_layers(core.c)
 if(NOT VG_ASAN AND NOT VG_COVERAGE)

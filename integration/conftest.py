@@ -84,8 +84,8 @@ def pytest_runtest_call(item):
 
 
 def pytest_collection_modifyitems(config, items):
-    """Tests marked long, docker or mesh run only when asked for by -m."""
-    if config.getoption("-m"):
+    """Tests marked long, docker or mesh run only when asked for by -m, and never as a main path."""
+    if config.getoption("-m") not in ("", "main_path"):
         return
     chosen = [item for item in items if not is_long(item)]
     config.hook.pytest_deselected(items=[item for item in items if item not in chosen])
@@ -94,10 +94,11 @@ def pytest_collection_modifyitems(config, items):
 
 def pytest_collection_finish(session):
     """Builds the previous release now, so that no test spends its time limit on that. Only long
-    tests may ask for an older one."""
+    tests may ask for an older one, and a main path for none."""
     if PRIVILEGES == "none":
         return
-    if any(hasattr(item.module, "earlier") for item in session.items) and not earlier.missing():
+    modules = {item.module for item in session.items if not item.get_closest_marker("main_path")}
+    if any(hasattr(module, "earlier") for module in modules) and not earlier.missing():
         # The tests that need it fail with the same error; the others run.
         with contextlib.suppress(RuntimeError):
             earlier.programs()

@@ -19,9 +19,11 @@ COPIED = ("scripts/test", "scripts/lib", "test/allowed-skips.txt", "test/ctest.s
           "test/lint.sh", "test/tally.py", "test/proof")
 ALL_PRIVILEGES = "find_namespaces() { as_root=(); }; is_in_user_namespace() { false; }"
 NO_PRIVILEGES = "find_namespaces() { obstacle=denied; false; }"
-# Configures a build whose only test runs src/NAME.
+# Configures a build with a test that runs src/NAME, and one that the plain command leaves out.
 BUILD = '''cd "$(dirname "$0")/.." && mkdir -p "$1" &&
-echo "add_test(lint_$1 sh $PWD/src/$1)" >"$1/CTestTestfile.cmake"'''
+echo "add_test(lint_$1 sh $PWD/src/$1)
+add_test(slow true)
+set_tests_properties(slow PROPERTIES LABELS strict)" >"$1/CTestTestfile.cmake"'''
 JUNIT = """echo "<testsuite>%s</testsuite>" >"$VG_JUNIT"; """
 
 
@@ -52,7 +54,7 @@ class Tree(unittest.TestCase):
 
     def script(self, name, text):
         path = self.root / name
-        path.parent.mkdir(exist_ok=True)
+        path.parent.mkdir(parents=True, exist_ok=True)
         path.write_text(f"#!/bin/sh\n{text}\n")
         path.chmod(0o755)
 
@@ -280,13 +282,23 @@ class RegularSuite(Tree):
         self.clusters("pass")
 
     def clusters(self, statement):
-        self.script("integration/test_it.py",
-                    f"import os\ndef test_first(): pass\ndef test_second(): {statement}")
+        self.script("integration/feature/test_it.py",
+                    "import os, pytest\ndef test_detail(): pass\n"
+                    "@pytest.mark.main_path\ndef test_first(): pass\n"
+                    f"@pytest.mark.main_path\ndef test_second(): {statement}")
 
     def assert_tally(self, done, passed, failed):
         self.assertEqual(done.stdout.splitlines()[-2],
                          f"{passed} passed, {failed} failed, 0 skipped", done.stdout + done.stderr)
         self.assertEqual(done.returncode, int(failed > 0))
+
+    def test_the_plain_command_installs_and_runs_only_its_share_and_names_the_rest(self):
+        self.script("scripts/install-deps", f'[ "$1" = --missing ] || echo "$*" >{self.root}/ran')
+        done = self.run_script()
+        self.assert_tally(done, 3, 0)
+        self.assertEqual((self.root / "ran").read_text(), "quick\n")
+        self.assertIn("scripts/test --strict", done.stdout.splitlines()[-3])
+        self.assert_tally(self.run_script("--full"), 6, 0)
 
     def test_killed_runs_are_failures_in_the_tally(self):
         self.script("src/build", "kill -KILL $PPID")
@@ -306,22 +318,22 @@ class RegularSuite(Tree):
         self.addCleanup(os.umask, os.umask(0o077))
         self.script("src/build",
                     '[ "$VIPGOSSIP_BUILD$http_proxy$LC_ALL $(umask)" = "C.UTF-8 0022" ]')
-        self.assert_tally(self.run_script(), 4, 0)
+        self.assert_tally(self.run_script(), 3, 0)
 
     def test_a_skip_has_its_reason_and_remedy_and_fails_a_strict_run(self):
-        self.script("scripts/install-deps", 'case $* in --missing\\ [ct]*) echo nftables; esac')
+        self.script("scripts/install-deps", 'case $* in --missing\\ [acq]*) echo nftables; esac')
         done = self.run_script()
         self.assertEqual(done.returncode, 0)
-        self.assertRegex(done.stdout, r"SKIPPED .*nftables\n.*--privileged.*\n.*install-deps all")
+        self.assertRegex(done.stdout, r"SKIPPED .*nftables\n.*--privileged.*\n.*install-deps quick")
         self.assertEqual(self.run_script("--strict").returncode, 2)
         self.pretend(ALL_PRIVILEGES)
-        self.assert_tally(self.run_script("--strict"), 2, 1)
+        self.assert_tally(self.run_script("--strict"), 3, 1)
 
     def test_a_fresh_run_has_only_committed_files_and_an_empty_cache(self):
         self.clusters("assert not os.path.exists(os.environ['VG_ROOTS'])")
         self.commit()
         self.script("src/build", "exit 1")
-        self.assert_tally(self.run_script("--fresh"), 4, 0)
+        self.assert_tally(self.run_script("--fresh"), 3, 0)
 
 
 class Linters(Tree):

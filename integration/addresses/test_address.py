@@ -15,6 +15,7 @@ def own_event(cluster, address, name="n1"):
     return cluster.watch.latest(address)[name]
 
 
+@pytest.mark.main_path
 @timing.sensitive()
 def test_ipv4_address_is_alone_in_its_prefix_and_ends_by_itself(two):
     event = own_event(two, VIP)
@@ -75,6 +76,7 @@ def test_address_is_renewed_without_a_gap(two):
 
 
 @pytest.mark.two_holders("the kernel of a host without power")
+@pytest.mark.main_path
 @timing.sensitive()
 def test_ipv6_vip_between_ipv6_nodes(make_cluster):
     nodes = {f"n{i}": {"address": [f"fd77::{i}"]} for i in (1, 2, 3)}

@@ -387,6 +387,7 @@ def two_networks(make_cluster):
 
 
 @pytest.mark.two_holders("the kernel of a killed holder")
+@pytest.mark.main_path
 @timing.sensitive()
 def test_each_address_is_on_the_interface_of_its_network_and_they_move_together(two_networks):
     cluster = two_networks

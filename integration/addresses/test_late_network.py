@@ -40,6 +40,7 @@ def test_a_vip_waits_for_its_network_and_the_others_do_not(make_cluster, mode):
     assert cluster.changes() == 1
 
 
+@pytest.mark.main_path
 def test_a_vip_waits_for_an_interface_that_is_not_there_yet(make_cluster):
     """A VPN, a USB network card."""
     cluster = make_cluster(1, vip=late_vip(interface="tun7"))

@@ -58,6 +58,7 @@ def test_both_processes_at_once_and_the_kernel_removes_all(make_cluster, family,
 
 
 @pytest.mark.two_holders("the kernel of a killed holder")
+@pytest.mark.main_path
 @timing.sensitive(stall_ms=100)
 def test_both_families_of_one_vip_go_and_another_node_serves_them(make_cluster):
     many = [VIP, "fd77::100"]

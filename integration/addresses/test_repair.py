@@ -2,11 +2,14 @@
 """What others do to the interface of a VIP, and what becomes of the VIP."""
 import re
 
+import pytest
+
 from lab import frames, network, timing
 
 VIP = "10.77.0.100"
 
 
+@pytest.mark.main_path
 @timing.sensitive()
 def test_all_addresses_flushed_are_put_back_at_once_and_counted(make_cluster):
     """ip(8) flushes in rounds until nothing is left; it may find the VIP again, and give up."""

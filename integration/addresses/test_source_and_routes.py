@@ -80,6 +80,7 @@ def test_the_kernel_chooses_a_vip_as_source_only_where_it_may(make_cluster):
         assert cluster["n1"].vip()["state"] == "holding"
 
 
+@pytest.mark.main_path
 @timing.sensitive()
 def test_the_routes_of_a_source_lead_out_from_it(make_cluster):
     cluster = make_cluster(1, interval="1s", vip={"web": {
@@ -92,6 +93,7 @@ def test_the_routes_of_a_source_lead_out_from_it(make_cluster):
 # Routes.
 
 
+@pytest.mark.main_path
 @timing.sensitive()
 def test_routes_come_and_go_with_the_vip(routers):
     wait_routed(routers, "n1")

@@ -46,6 +46,7 @@ def start_held(cluster, engine):
     cluster.wait_until(lambda: engine.streams, "the events are followed")
 
 
+@pytest.mark.main_path
 def test_the_vip_follows_a_task_from_the_stop_signal_on(following):
     cluster, first, second = following(2, **NEVER)
     task = first.task("proxy")

@@ -6,6 +6,8 @@ import ssl
 import struct
 import threading
 
+import pytest
+
 from lab import answering, timing
 from lab.tls import certificate, serve_tls
 
@@ -50,6 +52,7 @@ def serve_dns(server):
             server.sendto(reply, client)
 
 
+@pytest.mark.main_path
 def test_dns_passes_with_an_address_and_names_each_other_outcome(make_cluster):
     cluster = make_cluster(1)
     with cluster.net.hosts["n1"].ns.inside():
@@ -76,6 +79,7 @@ def test_dns_passes_with_an_address_and_names_each_other_outcome(make_cluster):
         server.close()
 
 
+@pytest.mark.main_path
 @timing.sensitive()
 def test_https_with_a_private_ca_and_a_client_certificate(make_cluster):
     cluster = make_cluster(1)

@@ -83,6 +83,7 @@ def test_dockers_are_asked_for_the_cheap_answers_with_their_version(make_cluster
     assert {path for path in asked if not path.startswith(f"/v{api}/")} == {"/_ping"}
 
 
+@pytest.mark.main_path
 def test_a_docker_that_is_down_or_hangs_moves_the_vip(make_cluster):
     cluster = dockers(make_cluster)
     first = start_engine(cluster, "n1").join()

@@ -27,6 +27,7 @@ def wait_status(cluster, code):
                        == {code}, f"status exits with {code} on all nodes")
 
 
+@pytest.mark.main_path
 @timing.sensitive()
 def test_one_vip_follows_the_primary_and_one_the_replica(make_cluster):
     cluster = flagged(make_cluster, {"primary": {"role": True, "vip": ["web"]},

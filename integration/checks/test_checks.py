@@ -51,6 +51,7 @@ def checker_pid(node):
     return None
 
 
+@pytest.mark.main_path
 @timing.sensitive()
 def test_a_failed_check_moves_the_vip_and_a_good_one_brings_it_back(make_cluster):
     cluster = with_flags(make_cluster).start()
@@ -205,6 +206,7 @@ def test_a_check_for_one_vip_moves_no_other(make_cluster):
     assert "unhealthy for VIP web" in cluster["n2"].tool("status").stdout
 
 
+@pytest.mark.main_path
 @timing.sensitive()
 def test_tcp_follows_a_listener(make_cluster):
     cluster = make_cluster(2, check={"port": flag_check(tcp="127.0.0.1:8080")})

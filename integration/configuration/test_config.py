@@ -57,6 +57,7 @@ def test_bad_configuration_exits_2_and_names_file_and_line(tmp_path, what, text,
 
 @pytest.mark.parametrize("text", [GOOD.rstrip().removesuffix("}"), "", "node {", "\0\xff\xfe"],
                          ids=["missing brace", "empty", "no title", "no text at all"])
+@pytest.mark.main_path
 def test_broken_file_exits_2(tmp_path, text):
     path = tmp_path / "vipgossip.conf"
     path.write_text(text, encoding="latin-1")

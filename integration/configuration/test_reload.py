@@ -6,6 +6,8 @@ import os
 import signal
 import time
 
+import pytest
+
 from lab import safety, timing
 from lab import cluster as lab
 
@@ -40,6 +42,7 @@ def agree(cluster, seconds=10):
     cluster.wait_until(same, "the configuration is the same everywhere", seconds)
 
 
+@pytest.mark.main_path
 @timing.sensitive()
 def test_a_file_that_did_not_change_changes_nothing(three):
     before = removals(three)
@@ -62,6 +65,7 @@ def test_the_quiet_before_a_reload_is_no_stall(make_cluster):
     assert cluster["n1"].status()["counters"]["stalls"] == 0
 
 
+@pytest.mark.main_path
 @timing.sensitive()
 def test_vips_come_and_go_beside_one_that_stays(three):
     three.config["vip"]["other"] = {"address": [OTHER], "node": {"n2": {"priority": 255}}}

@@ -67,6 +67,7 @@ def test_a_foreign_host_is_named_by_its_mac_on_every_node_and_the_holder_stays(m
     assert cluster["n1"].vip()["holder"] == "n1"
 
 
+@pytest.mark.main_path
 @timing.sensitive()
 def test_the_hook_of_the_holder_hears_of_a_foreign_host(make_cluster):
     cluster = make_cluster(2)

@@ -105,6 +105,7 @@ def test_an_address_of_the_router_is_left_alone(make_cluster, nodes, address):
     assert takers(cluster, address) == set()
 
 
+@pytest.mark.main_path
 @timing.sensitive()
 def test_a_reload_does_not_take_an_address_of_the_router(make_cluster):
     cluster = make_cluster(1)

@@ -25,6 +25,7 @@ def events(cluster, name):
 
 
 @pytest.mark.parametrize("address", [VIP, VIP6])
+@pytest.mark.main_path
 @timing.sensitive()
 def test_every_standby_verifies_the_holder_and_every_node_knows(make_cluster, address):
     cluster = make_cluster(3, vip={"web": {"address": [address]}})

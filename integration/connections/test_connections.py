@@ -26,6 +26,7 @@ def moves(make_moves):
     return make_moves()
 
 
+@pytest.mark.main_path
 @timing.sensitive()
 def test_connections_live_on_there_and_back_and_on_to_a_third_node(moves):
     chatter = lab.Chatter([moves.talk(vip) for vip in lab.VIPS for _ in range(3)])
@@ -250,6 +251,7 @@ def test_a_new_client_on_the_former_holder_reaches_the_new_holder(moves):
 
 
 @pytest.mark.two_holders("the kernel of a host without power")
+@pytest.mark.main_path
 @timing.sensitive()
 def test_tickle_resets_waiting_clients_when_the_host_of_the_holder_dies(make_moves):
     moves = make_moves(tickle=True)

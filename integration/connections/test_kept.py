@@ -67,6 +67,7 @@ def undrain(cluster, name):
     cluster.settle(name)
 
 
+@pytest.mark.main_path
 @timing.sensitive()
 def test_connections_live_on_over_drain_stop_and_start(served):
     talks = [talk(served) for _ in range(3)]

@@ -65,6 +65,7 @@ def wait_clean(moves, name):
                              f"nothing is left on {name}", 5)
 
 
+@pytest.mark.main_path
 @timing.sensitive()
 def test_a_plain_move_parks_nothing_and_clients_reach_only_the_holder(moves):
     with watching(moves.ns("n1")) as first, watching(moves.ns("n2")) as second:

@@ -31,6 +31,7 @@ def is_drained(cluster, name, seen_by="n1"):
     return cluster[seen_by].sees(name)["availability"] == "drain"
 
 
+@pytest.mark.main_path
 @timing.sensitive()
 def test_a_worker_that_is_drained_serves_last_until_it_is_active_again(swarm):
     cluster, engines = swarm

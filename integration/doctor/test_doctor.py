@@ -61,6 +61,7 @@ def vrrp(version, *addresses, router=51, priority=100):
 
 
 @pytest.mark.root("rewrite packets")
+@pytest.mark.main_path
 @timing.sensitive()
 def test_healthy_cluster_is_well_on_every_node(three):
     for name in ("n1", "n2"):
@@ -74,6 +75,7 @@ def test_healthy_cluster_is_well_on_every_node(three):
 
 
 @pytest.mark.root("rewrite packets")
+@pytest.mark.main_path
 def test_before_the_first_start_only_the_daemon_is_missing(make_cluster):
     cluster = make_cluster(2)
     found = doctor(cluster["n1"])

@@ -17,6 +17,7 @@ def report(node, *arguments, env=None):
         capture_output=True, text=True, timeout=30, check=False, env={**os.environ, **(env or {})})
 
 
+@pytest.mark.main_path
 @timing.sensitive()
 def test_report_has_everything_but_secrets(make_cluster):
     cluster = make_cluster(3, check={

@@ -7,6 +7,8 @@ import signal
 import subprocess
 import time
 
+import pytest
+
 from lab import cluster as lab
 from lab import paths, timing
 
@@ -17,6 +19,7 @@ def drained(node):
     return node.status()["drain"]
 
 
+@pytest.mark.main_path
 @timing.sensitive()
 def test_drain_moves_the_vip_and_undrain_brings_it_back(three):
     done = three["n1"].tool("drain", "--wait", "5s")
@@ -58,6 +61,7 @@ def test_a_service_that_is_down_everywhere_blocks_no_drain(make_cluster):
         assert cluster[name].tool("undrain").returncode == 0
 
 
+@pytest.mark.main_path
 @timing.sensitive()
 def test_drain_outlives_a_restart_and_a_crash(three):
     assert three["n1"].tool("drain", "--wait", "5s").returncode == 0

@@ -10,6 +10,7 @@ VIP = "10.77.0.100"
 
 
 @pytest.mark.parametrize("nodes", [2, 3])
+@pytest.mark.main_path
 @timing.sensitive()
 def test_highest_priority_holds_and_all_agree(make_cluster, nodes):
     cluster = make_cluster(nodes)
@@ -25,6 +26,7 @@ def test_node_that_is_alone_holds(make_cluster):
     cluster.wait_holder("n3")
 
 
+@pytest.mark.main_path
 def test_preferred_node_takes_the_address_back_when_it_returns(three):
     three["n1"].stop_cleanly()
     three.wait_holder("n2")

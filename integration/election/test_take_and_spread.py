@@ -2,11 +2,14 @@
 """vipgossip take, and spread = true: VIPs go where the operator wants them."""
 import json
 
+import pytest
+
 from lab import safety, timing
 
 ADDRESSES = [f"10.77.0.{101 + number}" for number in range(5)]
 
 
+@pytest.mark.main_path
 @timing.sensitive()
 def test_take_moves_the_vip_until_a_later_take_or_a_release(three):
     done = three["n3"].tool("take", "--wait", "5s")
@@ -34,6 +37,7 @@ def test_take_moves_the_vip_until_a_later_take_or_a_release(three):
     assert three.holders() == {"n1"}
 
 
+@pytest.mark.main_path
 @timing.sensitive()
 def test_spread_shares_the_vips_and_moves_only_those_of_a_lost_node(make_cluster):
     names = ("n1", "n2", "n3")

@@ -40,6 +40,7 @@ def test_with_a_second_path_the_vip_avoids_a_blocked_port_until_it_forwards(make
     cluster.assert_no_overlap(beyond_ms=5)
 
 
+@pytest.mark.main_path
 @timing.sensitive()
 def test_a_preferred_node_that_starts_behind_a_blocked_port_takes_nothing(make_cluster):
     cluster = make_cluster(2)

@@ -26,6 +26,7 @@ def wait_taken(cluster, name):
 
 @pytest.mark.parametrize("nodes", [2, 3])
 @pytest.mark.two_holders("the kernel of a host without power")
+@pytest.mark.main_path
 def test_next_node_takes_over_when_the_holders_host_dies(make_cluster, nodes):
     cluster = make_cluster(nodes)
     cluster.start()
@@ -50,6 +51,7 @@ def test_third_node_takes_over_when_both_before_it_die_at_once(three):
     three.assert_no_overlap(beyond_ms=3500)
 
 
+@pytest.mark.main_path
 def test_next_node_takes_over_when_the_holders_link_goes_down(three):
     three.net.link("n1", up=False)
     wait_taken(three, "n2")
@@ -57,6 +59,7 @@ def test_next_node_takes_over_when_the_holders_link_goes_down(three):
 
 
 @pytest.mark.parametrize("nodes", [2, 3])
+@pytest.mark.main_path
 def test_ordered_stop_exits_0_and_hands_over_without_two_holders(make_cluster, nodes):
     cluster = make_cluster(nodes)
     cluster.start()
@@ -151,6 +154,7 @@ def test_crashed_node_that_comes_back_takes_the_address_back(three):
 
 
 @pytest.mark.two_holders("the kernel of a host without power")
+@pytest.mark.main_path
 @timing.sensitive()
 def test_client_is_served_again_soon_after_the_holders_host_died(make_cluster):
     cluster = make_cluster(3, services=True)

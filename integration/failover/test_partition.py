@@ -37,6 +37,7 @@ def test_cut_in_one_direction_makes_no_second_holder_while_a_third_sees_both(thr
     assert three.changes() == 1
 
 
+@pytest.mark.main_path
 def test_handover_works_through_the_third_node(three):
     three.net.cut("n1", "n2")
     three.wait_until(lambda: three["n2"].sees("n1")["path"] == "relayed via n3",
@@ -47,6 +48,7 @@ def test_handover_works_through_the_third_node(three):
 
 
 @pytest.mark.two_holders("a partition")
+@pytest.mark.main_path
 def test_two_halves_each_hold_and_one_holds_again_when_the_cut_heals(two):
     two.net.cut("n1", "n2")
     two.wait_until(lambda: two.holders() == {"n1", "n2"}, "both halves hold")

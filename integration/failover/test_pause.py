@@ -82,6 +82,7 @@ def test_a_tolerated_pause_goes_unnoticed(make_cluster, what, seconds):
 
 
 @pytest.mark.two_holders("the kernel of a frozen holder")
+@pytest.mark.main_path
 @timing.sensitive()
 def test_the_advice_after_a_pause_prevents_the_next_failover(two):
     with paused(two, "daemon"):

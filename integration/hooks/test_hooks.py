@@ -15,6 +15,7 @@ from lab.daemon import PASSWD
 from lab.hooks import Hook, RECORDER, example, with_hooks
 
 
+@pytest.mark.main_path
 @timing.sensitive()
 def test_the_hook_is_told_of_holding_and_of_standby(make_cluster):
     cluster, hooks = with_hooks(make_cluster, vip={"web": {"address": ["10.77.0.100",

@@ -31,6 +31,7 @@ def told(cluster, receiver, count):
     return texts(receiver)
 
 
+@pytest.mark.main_path
 @timing.sensitive()
 def test_a_move_and_an_outage_of_many_vips_are_one_message_each(make_cluster, api):
     vips = {f"v{n}": {"address": [f"10.77.0.{110 + n}"]} for n in range(3)}

@@ -60,6 +60,7 @@ def service(tmp_path):
     one.process.wait(5)
 
 
+@pytest.mark.main_path
 def test_only_listed_commands_run_and_only_as_their_user(service):
     uid = ("/bin/sh", "-c", "exit $(($(id -u) % 100))")
     assert service.run("nobody", "n1", *uid) == 65534 % 100

@@ -76,6 +76,7 @@ def test_an_interface_of_vrrp_with_only_a_link_local_address_is_reported(node):
 
 
 @pytest.mark.parametrize("device", ("eth0", "lo"))
+@pytest.mark.main_path
 @timing.sensitive()
 def test_hosts_meet_on_the_interface_of_vrrp(make_cluster, device):
     cluster = make_cluster(2)

@@ -42,6 +42,7 @@ def wait_well(run, nodes):
         assert "differs" not in node.status().stdout
 
 
+@pytest.mark.main_path
 @timing.sensitive()
 def test_a_compose_file_works_as_it_is(run):
     nodes = [run("n1", "--loglevel", "debug", KEEPALIVED_PRIORITY="200"),

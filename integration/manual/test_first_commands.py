@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 """scripts/demo and scripts/test, run from an archive on a minimal Debian 12 and 13. The tests of
-one release share its packages and builds, so the first two depend on their order. Run by the long
+one release share its packages and builds, so the first four depend on their order. Run by the long
 parts `bookworm` and `distributions`."""
 import contextlib
 import re
@@ -64,7 +64,7 @@ def without_warnings(text):
 
 
 def assert_green(run, passed_min):
-    text = output(run("VG_WERROR=ON scripts/test"))
+    text = output(run("VG_WERROR=ON scripts/test --full"))
     assert int(re.search(r"(\d+) passed, 0 failed, .*\n\Z", text)[1]) >= passed_min
     return text[text.rindex(" s  done\n"):]
 
@@ -88,6 +88,11 @@ def test_the_demo_as_root(system):
     text = output(system.as_root("scripts/demo"))
     assert_real(text)
     assert "The download from n1 continues" in text
+
+
+def test_the_plain_command_installs_all_that_its_tests_need(system):
+    text = output(system.as_root("VG_WERROR=ON scripts/test"))
+    assert not re.search(r"SKIPPED .*(not installed|is missing)", text)
 
 
 def test_the_demo_as_a_user(equipped):

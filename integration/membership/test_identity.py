@@ -59,6 +59,7 @@ def start_clone(cluster):
     wait_stored(cluster.start("n3"), "n3", "refused")
 
 
+@pytest.mark.main_path
 @timing.sensitive()
 def test_names_match_a_host_with_a_domain_and_a_misspelt_one_is_reported(make_hosts):
     cluster = make_hosts("a.example.org", "B.example.org", "w.example.org",

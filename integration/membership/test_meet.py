@@ -62,6 +62,7 @@ def add_private_network(cluster):
 
 
 @pytest.mark.parametrize("names", [["n1"], ["n1", "n2", "n3"]], ids=("holder", "all"))
+@pytest.mark.main_path
 def test_nodes_meet_through_stateful_firewalls(make_open, names):
     cluster = make_open(3)
     firewall(cluster, *names)

@@ -14,6 +14,7 @@ VIP = lab_cluster.VIP
 
 
 @pytest.mark.two_holders("the kernel of a killed holder")
+@pytest.mark.main_path
 @timing.sensitive()
 def test_hosts_that_start_together_have_one_holder_and_fail_over(make_open):
     cluster = make_open(3).start()
@@ -29,6 +30,7 @@ def test_hosts_that_start_together_have_one_holder_and_fail_over(make_open):
     cluster.wait_until(lambda: cluster.holders() - {"n1"}, "another node holds")
 
 
+@pytest.mark.main_path
 def test_a_host_that_joins_moves_nothing_unless_it_is_preferred(make_open):
     cluster = make_open(4).start("n2")
     cluster.settle("n2")

@@ -21,6 +21,7 @@ def wait_booted(site, gateway):
     safety.require(not gateway.harm(), gateway.harm())
 
 
+@pytest.mark.main_path
 def test_a_gateway_check_survives_a_reboot_of_the_router(site, gateway):
     site.configure(check={"router": {"gateway": router.V6, "interval": "300ms", "timeout": "300ms",
                                      "rise": 1, "fall": 2}})

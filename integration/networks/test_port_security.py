@@ -21,6 +21,7 @@ def assert_stays_ok(site, holder):
 
 
 @pytest.mark.two_holders("the kernel of a host without power")
+@pytest.mark.main_path
 @timing.sensitive()
 def test_a_pair_behind_port_security_is_ok_and_fails_over(make_site):
     site = make_site("port-security+router").start()

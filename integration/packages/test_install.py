@@ -20,6 +20,7 @@ def prefix():
         yield pathlib.Path(directory)
 
 
+@pytest.mark.main_path
 @timing.sensitive()
 def test_the_daemon_finds_its_programs_below_any_prefix(make_cluster, prefix):
     cluster = make_cluster(1, check={"file": {"exec": ["/bin/true"]}},

@@ -21,6 +21,7 @@ scrape_configs: [{{job_name: vipgossip, static_configs: [{{targets: ["127.0.0.1:
 """
 
 
+@pytest.mark.main_path
 @timing.sensitive()
 def test_status_and_metrics_and_events_are_those_of_the_tool(two, serve):
     node = two["n2"]

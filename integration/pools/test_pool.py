@@ -42,6 +42,7 @@ def wait_mistakes(cluster, name, expected):
     cluster.wait_until(seen, f"{name} reports the mistakes {expected}")
 
 
+@pytest.mark.main_path
 @timing.sensitive()
 def test_an_address_follows_its_containers(pooled):
     cluster, first, second = pooled(2)

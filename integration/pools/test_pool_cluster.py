@@ -35,6 +35,7 @@ def service_events(node):
 
 
 @pytest.mark.root("rewrite packets")
+@pytest.mark.main_path
 @timing.sensitive()
 def test_a_second_service_gets_the_address_only_after_the_first(pooled):
     """[SPEC R131, R132]"""

@@ -104,6 +104,7 @@ def ruleset(node):
 
 @pytest.mark.parametrize("vip, filters_bridges", [
     (A, True), (A6, False), pytest.param(A, False, marks=long), pytest.param(A6, True, marks=long)])
+@pytest.mark.main_path
 @timing.sensitive()
 def test_only_the_replica_on_the_holder_has_the_address(make_site, vip, filters_bridges):
     site = make_site(vip, 2, docker={"filters_bridges": filters_bridges})

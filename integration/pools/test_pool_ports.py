@@ -50,6 +50,7 @@ class Hammer:
 
 
 @pytest.mark.parametrize("filters_bridges", [True, pytest.param(False, marks=long)])
+@pytest.mark.main_path
 @timing.sensitive()
 def test_every_client_reaches_the_service_of_its_address(make_pool, filters_bridges):
     cluster = make_pool(2, docker={"filters_bridges": filters_bridges})

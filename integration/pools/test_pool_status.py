@@ -38,6 +38,7 @@ def wait_status(cluster, code, text):
     return outputs[-1]
 
 
+@pytest.mark.main_path
 @timing.sensitive()
 def test_every_command_follows_a_service_from_its_start_to_its_end(pooled):
     cluster, first, _ = pooled

@@ -30,6 +30,7 @@ def node_events(node, name):
 
 
 @pytest.mark.parametrize("nodes", [2, 3])
+@pytest.mark.main_path
 @timing.sensitive()
 def test_killed_engine_is_followed_by_its_will_and_no_suspicion(make_cluster, nodes):
     cluster = make_cluster(nodes)

@@ -51,6 +51,7 @@ needs_systemctl = pytest.mark.skipif(not os.path.exists("/usr/bin/systemctl"),
                                      reason="there is no systemctl to stand in for")
 
 
+@pytest.mark.main_path
 @timing.sensitive()
 def test_every_process_is_a_child_of_the_parent_and_has_its_name(make_cluster):
     cluster = make_cluster(2, check={"router": {"gateway": "10.77.0.2"}})

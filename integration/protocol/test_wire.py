@@ -45,6 +45,7 @@ def reference_of(cluster, name):
     return Receiver(ring, Knowledge(NAMES))
 
 
+@pytest.mark.main_path
 @timing.sensitive()
 def test_reference_verifies_and_decodes_what_daemons_send(three):
     reader = reference_of(three, "n2")

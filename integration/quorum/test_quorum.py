@@ -60,6 +60,7 @@ def one_at_most(cluster, allowed=None):
     return len(holders) <= 1 and (allowed is None or holders <= set(allowed))
 
 
+@pytest.mark.main_path
 @timing.sensitive()
 def test_holder_in_the_smaller_part_gives_up_before_the_larger_one_takes_over(five):
     cut(five, ("n1", "n2"), ("n3", "n4", "n5"))
@@ -84,6 +85,7 @@ def test_holder_in_the_larger_part_stays(five):
     five.assert_no_overlap()
 
 
+@pytest.mark.main_path
 def test_no_part_has_a_majority_and_nobody_holds(five):
     cut(five, ("n1", "n2"), ("n3", "n4", "n5"))
     cut(five, ("n5",), ("n3", "n4"))

@@ -169,6 +169,7 @@ def test_next_change_waits_until_the_former_one_is_everywhere_or_is_taken_back(m
     cluster.assert_no_overlap()
 
 
+@pytest.mark.main_path
 @timing.sensitive()
 def test_voter_that_is_dead_is_taken_out(make_voters):
     cluster = make_voters(4)

@@ -73,6 +73,7 @@ def hook(holder):
 
 
 @every_cloud
+@pytest.mark.main_path
 @timing.sensitive()
 def test_addresses_are_taken_from_a_dead_holder_and_the_hook_waits_for_that(hook, kind):
     owners = {V4: DEAD, "203.0.113.8" if kind is Aws else V6: None}

@@ -90,6 +90,7 @@ class Way:
         self.node.assert_exit(1)
 
 
+@pytest.mark.main_path
 def test_plain_root_leaves_two_capabilities_to_the_keeper_and_none_to_the_engine(make_cluster):
     way = Way(make_cluster).start()
     way.assert_users(0, 0)

@@ -74,6 +74,7 @@ def test_a_client_loses_nothing_while_each_phase_runs_twice(make_cluster, mode, 
     cluster.start("n3").settle("n1")
 
 
+@pytest.mark.main_path
 @timing.sensitive()
 def test_a_phase_is_refused_until_the_other_nodes_are_ready(three):
     n1, n2, n3 = three.nodes.values()

@@ -119,6 +119,7 @@ def test_engine_keeps_only_keys_that_it_uses_locked_and_out_of_core_files(verbos
             assert "dd" in area.flags, f"{area.name}: would be in a core file"
 
 
+@pytest.mark.main_path
 def test_no_key_is_in_a_log_or_in_an_answer(verbose):
     node = verbose["n1"]
     told = [node.log_text(), node.tool("status", "--json").stdout, node.tool("status").stdout,

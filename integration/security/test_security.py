@@ -14,6 +14,7 @@ def total_drops(node):
     return sum(node.drops().values())
 
 
+@pytest.mark.main_path
 @timing.sensitive()
 def test_node_with_a_wrong_key_disturbs_nobody_and_claims_nothing(make_cluster):
     cluster = make_cluster(2)
@@ -57,6 +58,7 @@ def assert_nothing_comes_of(three, datagrams):
     three.settle("n1")
 
 
+@pytest.mark.main_path
 def test_noise_changes_nothing_and_is_counted(three):
     assert_nothing_comes_of(three, wire.noise(1000))
 

@@ -69,6 +69,7 @@ def reaches(lab, source, target):
         "ping", "-c", "1", "-W", "1", lab.hosts[target].v4, check=False)
 
 
+@pytest.mark.main_path
 @timing.sensitive(stall_ms=100)
 def test_watch_measures_two_holders_and_the_gap_between_holders(lab, watched):
     add(lab, "n1")

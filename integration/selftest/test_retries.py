@@ -277,6 +277,7 @@ def test_planted_faults_fail_although_the_machine_stalls(tmp_path, namespaces):
         assert cause in output
 
 
+@pytest.mark.main_path
 def test_a_test_may_have_only_the_crash_or_the_two_holders_that_it_declares(tmp_path, namespaces):
     lines, _, output = tally_of(tmp_path, PLANTED + DECLARATIONS, 0)
     assert names(lines, "RETRIED") == {"test_stalled_holder[available]"}, output

@@ -31,6 +31,7 @@ def wait_codes(cluster, name, codes, seconds=15):
                        f"{name} reports {codes}", seconds)
 
 
+@pytest.mark.main_path
 @timing.sensitive()
 def test_every_node_names_the_cause_of_a_move(make_cluster):
     cluster = make_cluster(3, check={

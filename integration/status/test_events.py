@@ -33,6 +33,7 @@ def restart(cluster, name, *last):
 
 
 @pytest.mark.two_holders("the kernel of a killed holder")
+@pytest.mark.main_path
 @timing.sensitive()
 def test_events_of_this_node_and_of_others_outlive_a_restart(three):
     three["n1"].kill()

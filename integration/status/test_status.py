@@ -4,6 +4,8 @@ import json
 import re
 import time
 
+import pytest
+
 from lab import timing
 
 VIP = "10.77.0.100"
@@ -16,6 +18,7 @@ NODE_KEYS = {"name", "self", "state", "addresses", "priority", "effective_priori
              "elects"}
 
 
+@pytest.mark.main_path
 @timing.sensitive()
 def test_status_of_a_whole_cluster_is_ok_and_exits_0(three):
     three.wait_stable()
@@ -25,6 +28,7 @@ def test_status_of_a_whole_cluster_is_ok_and_exits_0(three):
     assert "\x1b" not in done.stdout  # no colours into a pipe
 
 
+@pytest.mark.main_path
 @timing.sensitive()
 def test_status_with_a_dead_node_is_a_warning_and_exits_1(three):
     three.net.isolate("n3")  # before: an engine whose keeper is killed first may say that it leaves
@@ -43,6 +47,7 @@ def test_status_of_a_node_that_left_is_ok_and_names_it(three):
     assert "left" in three["n1"].tool("status").stdout
 
 
+@pytest.mark.main_path
 @timing.sensitive()
 def test_status_of_a_vip_without_a_holder_is_critical_and_exits_2(make_cluster):
     cluster = make_cluster(2, vip={"web": {"nodes": ["n2"]}})

@@ -93,6 +93,7 @@ def assert_no_conflict(cluster, *names):
 
 
 @pytest.mark.two_holders("the kernel of a host without power")
+@pytest.mark.main_path
 @timing.sensitive()
 def test_a_router_that_pins_the_mac_address_follows_moves_and_a_failover(make_cluster):
     moves = lab.Moves(make_cluster, mac=MAC)

@@ -299,10 +299,10 @@ static void assert_invariants(const struct core *core)
 
 static void run_timers(struct core *core)
 {
-    const struct verdicts verdicts = suspicion_timer(core);
-    EACH_BIT (node, verdicts.died)
+    const struct suspicion_outcome outcome = suspicion_timer(core);
+    EACH_BIT (node, outcome.died)
         verify_on_node_lost(core, node);
-    if (verdicts.must_beat)
+    if (outcome.must_beat)
         core->beat.next = core->now;
     health_timer(core);
 }

@@ -188,7 +188,7 @@ static bool only_extends(const struct core *core, const struct message_in *messa
     for (uint8_t i = 0; i < grant->vote_count; i++) {
         uint8_t vip = vip_by_id(core, grant->votes[i].vip);
         if (vip == core->config.vip_count || core->arbiters[vip].state != VIP_HOLDING ||
-            grant->votes[i].verdict != VOTE_GRANTED ||
+            grant->votes[i].answer != VOTE_GRANTED ||
             grant->voters != core->voting.votes_in[message->peer])
             return false;
     }

@@ -357,7 +357,7 @@ static void add_grant(struct world *world)
     for (uint8_t i = 0; i < grant->vote_count; i++) {
         const uint8_t word = (bits & 32U) != 0 ? input_u8(&world->input) : 0;
         grant->votes[i] = (struct vote){.vip = 1000U + i + (bits >> 7),
-                                        .verdict = word % VOTE_VERDICT_COUNT,
+                                        .answer = word % VOTE_ANSWER_COUNT,
                                         .holder = (word & 8U) != 0 ? some_id(world) : ID_NONE,
                                         .rest_ms = (word >> 4) * 50U};
     }

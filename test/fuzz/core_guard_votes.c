@@ -92,7 +92,7 @@ static void take_grant(struct core_guard *guard, const struct message_in *messag
         return;
     for (uint8_t i = 0; i < grant->vote_count; i++) {
         const uint8_t vip = vip_index(guard, grant->votes[i].vip);
-        if (vip == guard->config->vip_count || grant->votes[i].verdict != VOTE_GRANTED)
+        if (vip == guard->config->vip_count || grant->votes[i].answer != VOTE_GRANTED)
             continue;
         struct core_guard_votes *votes = &guard->votes[vip];
         const uint64_t sent_ns = guard->sent[seq % SENT_KEPT].claim_ns;
@@ -288,8 +288,8 @@ static void check_grant(struct core_guard *guard, const struct event *event, uin
         const uint8_t vip = vip_index(guard, vote->vip);
         MUST(vip < guard->config->vip_count && has_quorum(guard, vip) && (said >> vip & 1) == 0);
         said |= UINT64_C(1) << vip;
-        MUST(vote->verdict < VOTE_VERDICT_COUNT && vote->rest_ms <= 60000);
-        if (vote->verdict == VOTE_GRANTED)
+        MUST(vote->answer < VOTE_ANSWER_COUNT && vote->rest_ms <= 60000);
+        if (vote->answer == VOTE_GRANTED)
             check_promise(guard, event, peer, vip);
     }
 }

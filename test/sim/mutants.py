@@ -35,7 +35,7 @@ KILLS = pathlib.Path(__file__).with_name("kills.json")
 SEEDED = {"available": MUTANTS, "quorum": QUORUM, "voters": VOTERS}
 
 
-class NoVerdict(Exception):
+class Undecided(Exception):
     """The program could not be built, or its run shows neither a pass nor a detected fault."""
 
 
@@ -74,7 +74,7 @@ def execute(command, directory, seconds, environment=None):
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
                               errors="replace", timeout=seconds, check=False)
     except subprocess.TimeoutExpired:
-        raise NoVerdict(f"does not end within {seconds} s") from None
+        raise Undecided(f"does not end within {seconds} s") from None
     return done.returncode, done.stdout
 
 
@@ -90,7 +90,7 @@ class Builder:
     def tool(self, command):
         code, output = execute(command, self.build, 300)
         if code != 0:
-            raise NoVerdict(f"cannot be built:\n{output}")
+            raise Undecided(f"cannot be built:\n{output}")
         return output
 
     def break_file(self, name, replacements):
@@ -99,7 +99,7 @@ class Builder:
         text = source.read_text(encoding="utf-8")
         for before, after in replacements:
             if text.count(before) != 1:
-                raise NoVerdict(f"{name} has this {text.count(before)} times, not once:\n{before}")
+                raise Undecided(f"{name} has this {text.count(before)} times, not once:\n{before}")
             text = text.replace(before, after)
         return source, text
 
@@ -156,7 +156,7 @@ def first_failure(program, test, seeds, seconds):
         return seeds[0], found[1].replace("_", " ")
     if -code in CRASHES and len(seeds) == 1:
         return seeds[0], signal.Signals(-code).name
-    raise NoVerdict(f"exit code {code} without a failed test:\n{output[-2000:]}")
+    raise Undecided(f"exit code {code} without a failed test:\n{output[-2000:]}")
 
 
 class Trials:
@@ -183,7 +183,7 @@ class Trials:
                 directory = pathlib.Path(tempfile.mkdtemp(dir=self.scratch))
                 self.programs[test] = self.builder.program(test, {}, directory)
             failure = first_failure(self.programs[test], test, range(seed, seed + 1), self.seconds)
-        except NoVerdict as error:
+        except Undecided as error:
             return str(error)
         return failure and failure[1]
 
@@ -217,8 +217,8 @@ class Trials:
                 if not killed:
                     runs = self.runs if mutant.test in SEEDED else 1
                     killed, text = self.hunt(program, mutant, range(1, 1 + runs))
-            except NoVerdict as error:
-                killed, text = False, f"NO VERDICT: {error}"
+            except Undecided as error:
+                killed, text = False, f"UNDECIDED: {error}"
         return Result(mutant.test, mutant.name, killed, text, time.monotonic() - began)
 
 
@@ -267,7 +267,7 @@ def check(builder, mutants):
         try:
             for name, replacements in mutant.changes.items():
                 builder.break_file(name, replacements)
-        except NoVerdict as error:
+        except Undecided as error:
             print(f"{mutant.name}: {error}")
             code = 1
     return code

@@ -81,7 +81,7 @@ class Kills(unittest.TestCase):
         for test in ("available", "unit"):
             found = failures(Scripts("true"), test, "exec sleep 60", "exit 2", "kill -KILL $$",
                              seconds=0.2)
-            self.assertEqual([text[:10] for text in found.values()], ["NO VERDICT"] * 3)
+            self.assertEqual([text[:10] for text in found.values()], ["UNDECIDED:"] * 3)
 
     def test_a_mutant_that_cannot_be_built_is_no_kill(self):
         found = failures(mutants.Builder(SETTINGS), "available",

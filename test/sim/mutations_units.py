@@ -325,7 +325,7 @@ UNITS = {
             " || core->mute;", ";")]},
         "a standby learns after its takeover that it cannot be heard": {
             "core/detection/suspicion.c": [(
-                "verdicts->must_beat = true;",
+                "outcome->must_beat = true;",
                 "")]},
         "a claimant that was not run adds before it has read": {"core/holding/claim.c": [(
             "mono_before(core->judged, core->now) ? PROBE_RUNS : PROBE_CLEAN", "PROBE_CLEAN")]},

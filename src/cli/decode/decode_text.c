@@ -336,7 +336,7 @@ static void print_response(const struct decode_text *text, const struct response
 
 static void print_grant(const struct decode_text *text, const struct grant *grant)
 {
-    static const char *const verdicts[VOTE_VERDICT_COUNT] = {
+    static const char *const answers[VOTE_ANSWER_COUNT] = {
         [VOTE_GRANTED] = "granted",   [VOTE_PROMISED] = "promised to another node",
         [VOTE_DEFERRED] = "deferred", [VOTE_ABSTAINED] = "abstained",
         [VOTE_REFUSED] = "refused",
@@ -348,8 +348,7 @@ static void print_grant(const struct decode_text *text, const struct grant *gran
     for (unsigned i = 0; i < grant->vote_count; i++) {
         const struct vote *vote = &grant->votes[i];
         decode_text_line(text, "", "vip %s %s: %s, %" PRIu32 " ms", vip_name(text, vote->vip).text,
-                         verdicts[vote->verdict], node_name(text, vote->holder).text,
-                         vote->rest_ms);
+                         answers[vote->answer], node_name(text, vote->holder).text, vote->rest_ms);
     }
 }
 

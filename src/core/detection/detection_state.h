@@ -4,7 +4,7 @@
 #include "core/core.h"
 
 /* The round that is repeated while a pause of the suspect is tolerated. The remaining rounds come
- * just before the verdict, so that a pause that ends at the last moment is noticed. */
+ * just before the decision, so that a pause that ends at the last moment is noticed. */
 #define PAUSE_ROUND 6U
 
 enum suspicion_kind {
@@ -20,7 +20,7 @@ struct suspicion {
     uint8_t parts_left; /* of this round, after the next probe is due */
     uint8_t holder;     /* SUSPICION_LINKED: the suspected holder; otherwise NODE_NONE */
     struct mono started;
-    struct mono next; /* time of the next round or, after the last one, of the verdict */
+    struct mono next; /* time of the next round or, after the last one, of the decision */
 };
 
 /* Whether clients can reach this node on one link. The link's first VIP has it [SPEC R41]. */

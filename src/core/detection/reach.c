@@ -144,7 +144,7 @@ static bool has_only_older_peers(const struct core *core, uint8_t first)
     return peers != 0;
 }
 
-/* Does the last round speak against the verdict? Being cut off ends only with replies. If it ended
+/* Does the last round speak against this state? Being cut off ends only with replies. If it ended
  * with the peers' evidence, a failure of the gateway would bring the VIP back. */
 static bool contradicts(const struct core *core, uint8_t first, const struct event *event)
 {
@@ -295,8 +295,8 @@ struct mono reach_test_ends(const struct core *core, uint8_t vip, uint8_t holder
         return (struct mono){0};
     const struct reach *reach = &core->reaches[first_on_link(core, vip)];
     const bool has_reply = mono_reached(reach->sent, began) && (reach->awaited & BIT(holder)) == 0;
-    const bool has_verdict = reach->results == RESULTS_TO_COMPARE && reach->streak == 0;
-    if (has_reply || has_verdict || is_cut_off(reach))
+    const bool is_decided = reach->results == RESULTS_TO_COMPARE && reach->streak == 0;
+    if (has_reply || is_decided || is_cut_off(reach))
         return (struct mono){0};
     return mono_add(began, (RESULTS_TO_COMPARE + rounds_to_cut_off(core)) * ROUND_NS);
 }
@@ -310,7 +310,7 @@ struct record_contact reach_contact(const struct core *core, uint8_t vip)
     ret.neighbour = vip == first ? ret.neighbour : 0; /* once is enough, and saves room */
     if (is_cut_off(&core->reaches[first]) && core->reaches[first].missed == REACH_PEER &&
         peers_on_link(core, first) == 0)
-        ret.flags |= CONTACT_IN_DOUBT; /* only a peer's reply could end the verdict */
+        ret.flags |= CONTACT_IN_DOUBT; /* only a peer's reply could end this state */
     /* Behind the same filter, version 1.3.0 reaches nothing, and would take itself for cut off. */
     if (core->reaches[first].is_past_filter) {
         ret.flags |= (uint16_t)(ret.reach << CONTACT_REACH_SHIFT);

@@ -288,7 +288,7 @@ static uint64_t patience_ns(const struct core *core, uint8_t node)
     return mono_elapsed(earliest_death(core, node), mono_add(core->now, rest_ns));
 }
 
-static void advance_suspicion(struct core *core, uint8_t node, struct verdicts *verdicts)
+static void advance_suspicion(struct core *core, uint8_t node, struct suspicion_outcome *outcome)
 {
     const struct member *member = &core->members[node];
     struct suspicion *suspicion = &core->suspicions[node];
@@ -299,7 +299,7 @@ static void advance_suspicion(struct core *core, uint8_t node, struct verdicts *
     if (suspicion->rounds == SUSPICION_ROUNDS) {
         suspicion->kind = SUSPICION_NONE;
         members_set_state(core, node, MEMBER_DEAD, REASON_NO_ANSWER);
-        verdicts->died |= BIT(node);
+        outcome->died |= BIT(node);
         return;
     }
     if (suspicion->parts_left > 0) {
@@ -319,7 +319,7 @@ static void advance_suspicion(struct core *core, uint8_t node, struct verdicts *
     if (suspicion->rounds == HEARTBEAT_ROUND && members_busy_vips(core, node) != 0) {
         /* This node may be the one that is cut off. Only a heartbeat that fails to send reveals
          * that, and the next scheduled one would come after the failover [SPEC R66]. */
-        verdicts->must_beat = true;
+        outcome->must_beat = true;
     }
     if (suspicion->rounds < SUSPICION_ROUNDS) {
         suspicion->parts_left = ROUND_PARTS;
@@ -361,9 +361,9 @@ static void suspect_if_overdue(struct core *core, uint8_t node)
 }
 
 /* Runs the failure detector. Call it only on a timer, with all sockets empty [SPEC R31]. */
-struct verdicts suspicion_timer(struct core *core)
+struct suspicion_outcome suspicion_timer(struct core *core)
 {
-    struct verdicts ret = {0};
+    struct suspicion_outcome ret = {0};
     for (uint8_t node = 0; node < core->config.node_count; node++)
         if (is_watched(core, node))
             suspect_if_overdue(core, node);

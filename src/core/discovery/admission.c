@@ -278,14 +278,14 @@ static void contact_name_user(struct discovery *discovery, const struct ip_addre
 }
 
 static void handle_fresh(struct discovery *discovery, const struct beacon *beacon,
-                         const struct discovery_refusal *verdict)
+                         const struct discovery_refusal *refusal)
 {
     note_refusal(discovery, beacon);
-    note_refused(discovery, verdict);
+    note_refused(discovery, refusal);
     update_yielding(discovery, beacon);
     if (beacon->refusal == REFUSAL_NAME && beacon->sender.id != discovery->self.id)
         contact_name_user(discovery, &beacon->name_user);
-    if (!discovery->is_open || beacon->refusal != REFUSAL_NONE || verdict->why != REFUSAL_NONE ||
+    if (!discovery->is_open || beacon->refusal != REFUSAL_NONE || refusal->why != REFUSAL_NONE ||
         beacon->sender.id == discovery->self.id || discovery->yields ||
         (beacon->flags & BEACON_YIELDS) != 0)
         return;
@@ -332,10 +332,10 @@ void admission_handle_beacon(struct discovery *discovery, const struct beacon *b
             discovery->superior_heard = discovery->now;
         return; /* two hosts that both gave up the name would reply to each other forever */
     }
-    const struct discovery_refusal verdict = decide_refusal(discovery, beacon);
+    const struct discovery_refusal refusal = decide_refusal(discovery, beacon);
     bool fresh = is_fresh(discovery, beacon);
     if (fresh)
-        handle_fresh(discovery, beacon, &verdict);
+        handle_fresh(discovery, beacon, &refusal);
     /* Version 1.0.0 ignores BEACON_YIELDS, and would admit this node while the name's owner is
      * down. */
     if (discovery->yields && fresh && beacon->refusal != REFUSAL_NAME)
@@ -348,9 +348,9 @@ void admission_handle_beacon(struct discovery *discovery, const struct beacon *b
     reply->reply_nonce = discovery->yields && beacon->refusal != REFUSAL_NAME ? 0 : beacon->nonce;
     reply->wants_reply = asks;
     reply->lists_members =
-        verdict.why == REFUSAL_NONE && beacon->digest != roster_digest(discovery);
-    reply->refusal = (uint8_t)verdict.why;
-    reply->name_user = verdict.name_user;
+        refusal.why == REFUSAL_NONE && beacon->digest != roster_digest(discovery);
+    reply->refusal = (uint8_t)refusal.why;
+    reply->name_user = refusal.name_user;
 }
 
 /*

@@ -406,7 +406,7 @@ unsigned discovery_members(const struct discovery *discovery,
     return count;
 }
 
-enum forget_verdict discovery_may_forget(const struct discovery *discovery, uint32_t id)
+enum forget_answer discovery_may_forget(const struct discovery *discovery, uint32_t id)
 {
     int at = roster_find(discovery, id);
     if (!discovery->is_open)

@@ -17,7 +17,7 @@
 #include "membership/members.h"
 #include "quorum/quorum.h"
 
-/* The time that a node needs from its start to the first verdict of its checks. */
+/* The time that a node needs from its start to the first result of its checks. */
 #define FIRST_RESULTS_NS (5 * NS_PER_S)
 
 bool own_is_candidate(const struct core *core, uint8_t vip)

@@ -259,16 +259,16 @@ static void handle_vote(struct core *core, const struct ballot *ballot, const st
     uint8_t voter = ballot->voter;
     uint8_t vip = vip_by_id(core, vote->vip);
     struct lease *lease = &core->leases[vip];
-    if (vote->verdict == VOTE_GRANTED) {
+    if (vote->answer == VOTE_GRANTED) {
         electorate_grant(core, lease, ballot);
         return;
     }
     if (mono_before(ballot->sent, lease_granted(lease, voter)))
         return; /* the voter has since granted a newer claim */
-    if (vote->verdict == VOTE_PROMISED && forward_release(core, vip, voter, vote->holder))
+    if (vote->answer == VOTE_PROMISED && forward_release(core, vip, voter, vote->holder))
         return;
     lease->rejected &= ~BIT(voter);
-    lease->rejected |= vote->verdict == VOTE_REFUSED ? BIT(voter) : 0;
+    lease->rejected |= vote->answer == VOTE_REFUSED ? BIT(voter) : 0;
     lease->refused[voter] = mono_add(core->now, vote->rest_ms * NS_PER_MS);
     lease->request_next = mono_max(lease->request_next, majority_free_at(core, vip));
 }

@@ -151,7 +151,7 @@ static bool needs_former_votes(const struct core *core, const struct core_config
     return false;
 }
 
-enum voters_verdict core_may_change_voters(const struct core *core, const struct core_config *next)
+enum voters_change core_may_change_voters(const struct core *core, const struct core_config *next)
 {
     uint32_t hash = hash_of(next);
     if (hash == core->voters.hash || !lease_is_used(core))

@@ -39,15 +39,15 @@ static struct claim claim_of(const struct core *core, uint8_t vip, uint8_t node)
     };
 }
 
-static struct vote vote_of(const struct core *core, uint8_t vip, enum vote_verdict verdict,
+static struct vote vote_of(const struct core *core, uint8_t vip, enum vote_answer answer,
                            uint64_t rest_ns)
 {
     return (struct vote){.vip = core->config.vips[vip].id,
-                         .verdict = (uint8_t)verdict,
+                         .answer = (uint8_t)answer,
                          .rest_ms = (uint32_t)((rest_ns + NS_PER_MS - 1) / NS_PER_MS)};
 }
 
-/* Promises the vote to the node if possible, and returns the verdict [SPEC R92]. */
+/* Promises the vote to the node if possible, and returns the answer [SPEC R92]. */
 static HOT struct vote vote_for(struct core *core, uint8_t vip, uint8_t node)
 {
     struct promise *promise = &core->leases[vip].promise;
@@ -111,7 +111,7 @@ void voter_grant_own(struct core *core, uint8_t vip)
     if (core->record.seq < lease->first_seq)
         return;
     struct vote vote = vote_for(core, vip, self);
-    if (vote.verdict == VOTE_GRANTED) {
+    if (vote.answer == VOTE_GRANTED) {
         const struct ballot own = {.voter = self,
                                    .voters = electorate_set_for(core, self),
                                    .sent = lease_sent_at(core, core->record.seq)};
@@ -143,7 +143,7 @@ static void pass_vote_on(struct core *core, uint8_t vip)
         !entry_claims_or_holds(members_entry(core, next, vip)))
         return;
     struct vote vote = vote_for(core, vip, next);
-    if (vote.verdict == VOTE_GRANTED)
+    if (vote.answer == VOTE_GRANTED)
         add_vote(core, next, &vote);
 }
 

@@ -367,7 +367,7 @@ const char *peering_forget(void *arg, const char *name)
 
     if (!is_active(engine))
         return "this node is not active in the cluster: run the command on another node";
-    const enum forget_verdict answer =
+    const enum forget_answer answer =
         discovery_may_forget(&engine->members.discovery, name_id(name));
     if (answer == FORGET_ALLOWED)
         feed_discovery(engine,

@@ -267,7 +267,7 @@ static bool is_routine(const struct event *event)
     const struct grant *grant = &event->message->grant;
 
     for (uint8_t i = 0; i < grant->vote_count; i++)
-        if (grant->votes[i].verdict != VOTE_GRANTED)
+        if (grant->votes[i].answer != VOTE_GRANTED)
             return false;
     return event->message->record_count == 0;
 }

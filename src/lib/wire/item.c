@@ -132,7 +132,7 @@ bool item_put_grant(struct buffer *buffer, const struct grant *grant)
         const struct vote *vote = &grant->votes[i];
         failed |= msgpack_pack_array(&packer, VOTE_ELEMENTS);
         failed |= msgpack_pack_uint32(&packer, vote->vip);
-        failed |= msgpack_pack_uint8(&packer, vote->verdict);
+        failed |= msgpack_pack_uint8(&packer, vote->answer);
         failed |= msgpack_pack_uint32(&packer, vote->holder);
         failed |= msgpack_pack_uint32(&packer, vote->rest_ms);
     }
@@ -285,7 +285,7 @@ static void decode_vote(struct cursor *cursor, struct vote *ret)
 {
     uint32_t elements = cursor_array(cursor, (struct cursor_range){VOTE_ELEMENTS, ELEMENTS_LIMIT});
     ret->vip = (uint32_t)cursor_uint(cursor, nonzero_id);
-    ret->verdict = (uint8_t)cursor_uint(cursor, (struct cursor_range){0, VOTE_VERDICT_COUNT - 1});
+    ret->answer = (uint8_t)cursor_uint(cursor, (struct cursor_range){0, VOTE_ANSWER_COUNT - 1});
     ret->holder = (uint32_t)cursor_uint(cursor, any_id);
     ret->rest_ms = (uint32_t)cursor_uint(cursor, (struct cursor_range){0, ITEM_REST_MS_MAX});
     cursor_skip(cursor, elements - VOTE_ELEMENTS);

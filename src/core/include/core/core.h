@@ -88,7 +88,7 @@ struct core_config {
     uint64_t roles;            /* bitmask of role checks, which have no weight */
     uint64_t rise_at_once;     /* bitmask of checks that ignore `rise` at startup */
     uint64_t swarm_max_age_ns; /* the maximum age of a manager's swarm report */
-    bool (*record_fits)(const struct record *record); /* the encoder's verdict; a pure function */
+    bool (*record_fits)(const struct record *record); /* asks the encoder; a pure function */
 };
 
 struct core; /* opaque; defined in state.h */
@@ -118,13 +118,13 @@ void core_reconfigure(struct core *core, const struct core_config *config,
 
 /* Whether a reload may change the voters. In quorum mode they change by one node at a time, and
  * only after the previous change has completed [SPEC R103]. */
-enum voters_verdict {
+enum voters_change {
     VOTERS_ALLOWED,
     VOTERS_CHANGING, /* the previous change is still in progress */
     VOTERS_LAG,      /* some voters that the holder needs are still in that change */
     VOTERS_DIFFER,   /* a live node has neither the current nor the new configuration */
 };
-enum voters_verdict core_may_change_voters(const struct core *core, const struct core_config *next);
+enum voters_change core_may_change_voters(const struct core *core, const struct core_config *next);
 
 /* Returns true if no VIP in the bitmask can still be in the kernel. */
 bool core_is_free_of(const struct core *core, uint64_t vips);

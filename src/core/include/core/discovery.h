@@ -236,11 +236,11 @@ unsigned discovery_members(const struct discovery *discovery,
 uint8_t discovery_tombstones(const struct discovery *discovery,
                              struct tombstone ret[static TOMBSTONES_MAX]);
 
-enum forget_verdict {
+enum forget_answer {
     FORGET_ALLOWED,
     FORGET_CLOSED,
     FORGET_UNKNOWN,
     FORGET_LISTED,
     FORGET_ALIVE,
 };
-enum forget_verdict discovery_may_forget(const struct discovery *discovery, uint32_t id);
+enum forget_answer discovery_may_forget(const struct discovery *discovery, uint32_t id);

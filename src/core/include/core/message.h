@@ -43,20 +43,20 @@ struct response {
 };
 
 /* A voter's reply to a claim in quorum mode. The values are part of the protocol. */
-enum vote_verdict {
+enum vote_answer {
     VOTE_GRANTED,
     VOTE_PROMISED,  /* the vote is promised to `holder` for `rest_ms` */
     VOTE_DEFERRED,  /* only from other versions: the voter prefers `holder` */
     VOTE_ABSTAINED, /* the voter has restarted, and may have promised its vote */
     VOTE_REFUSED,   /* the lease is too long, or the voter has another mode */
-    VOTE_VERDICT_COUNT,
+    VOTE_ANSWER_COUNT,
 };
 
 struct vote {
     uint32_t vip;
     uint32_t holder; /* node id, or ID_NONE */
     uint32_t rest_ms;
-    uint8_t verdict; /* enum vote_verdict */
+    uint8_t answer; /* enum vote_answer */
 };
 
 /* A voter's reply to all claims in one record. */

@@ -18,7 +18,7 @@ static void refuse_for(struct core *core, uint8_t voter, uint8_t holder, uint32_
     message->grant = (struct grant){
         .incarnation = 1, .seq = core->record.seq, .voters = core->voters.hash, .vote_count = 1};
     message->grant.votes[0] = (struct vote){
-        .vip = VIP_ID, .verdict = VOTE_PROMISED, .holder = 1000U + holder, .rest_ms = rest_ms};
+        .vip = VIP_ID, .answer = VOTE_PROMISED, .holder = 1000U + holder, .rest_ms = rest_ms};
     deliver(core);
 }
 
@@ -102,7 +102,7 @@ static void test_a_refusal_that_a_grant_overtook_is_out_of_date(void **unused)
     message->grant = (struct grant){
         .incarnation = 1, .seq = before, .voters = core->voters.hash, .vote_count = 1};
     message->grant.votes[0] =
-        (struct vote){.vip = VIP_ID, .verdict = VOTE_PROMISED, .holder = 1009, .rest_ms = 300};
+        (struct vote){.vip = VIP_ID, .answer = VOTE_PROMISED, .holder = 1009, .rest_ms = 300};
     deliver(core);
     assert_int_equal(core->leases[0].refused[1].ns, 0);
     free(core);

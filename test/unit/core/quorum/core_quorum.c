@@ -58,20 +58,20 @@ const struct vote *asked(struct core *core, const struct record *record)
     return &grant->votes[0];
 }
 
-void assert_verdict(const struct vote *vote, enum vote_verdict verdict)
+void assert_answer(const struct vote *vote, enum vote_answer answer)
 {
     assert_non_null(vote);
     assert_int_equal(vote->vip, VIP_ID);
-    assert_int_equal(vote->verdict, verdict);
+    assert_int_equal(vote->answer, answer);
 }
 
 /* A voter that was told of a record says this, a microsecond later. */
-void vote_at(struct core *core, uint8_t voter, uint64_t seq, enum vote_verdict verdict)
+void vote_at(struct core *core, uint8_t voter, uint64_t seq, enum vote_answer answer)
 {
     struct message_in *message = say(voter);
     message->grant =
         (struct grant){.incarnation = 1, .seq = seq, .voters = core->voters.hash, .vote_count = 1};
-    message->grant.votes[0] = (struct vote){.vip = VIP_ID, .verdict = (uint8_t)verdict};
+    message->grant.votes[0] = (struct vote){.vip = VIP_ID, .answer = (uint8_t)answer};
     deliver(core);
 }
 

@@ -19,9 +19,9 @@ struct record quorum_record(uint8_t node, uint64_t seq, enum vip_state state);
 void meet(struct core *core);
 /* A node asks, with a record of its own; what it is told, or NULL. */
 const struct vote *asked(struct core *core, const struct record *record);
-void assert_verdict(const struct vote *vote, enum vote_verdict verdict);
+void assert_answer(const struct vote *vote, enum vote_answer answer);
 /* A voter that was told of a record says this, a microsecond later. */
-void vote_at(struct core *core, uint8_t voter, uint64_t seq, enum vote_verdict verdict);
+void vote_at(struct core *core, uint8_t voter, uint64_t seq, enum vote_answer answer);
 /* It claims: its own vote is the first. */
 struct core *claiming_core(uint8_t nodes);
 struct core *holding_core(uint8_t nodes);

@@ -70,7 +70,7 @@ static void reload(struct core *core, uint8_t nodes, uint32_t hash)
     reload_with(core, nodes, hash, 0);
 }
 
-static enum voters_verdict may_have(const struct core *core, uint8_t nodes, uint32_t hash)
+static enum voters_change may_have(const struct core *core, uint8_t nodes, uint32_t hash)
 {
     struct core_config config = config_of(nodes, hash);
     return core_may_change_voters(core, &config);
@@ -274,13 +274,13 @@ static void test_what_was_promised_to_a_node_that_goes_stays_promised(void **unu
 {
     (void)unused;
     struct core *core = core_with(4);
-    assert_int_equal(vote_for(core, 3, 5).verdict, VOTE_GRANTED);
+    assert_int_equal(vote_for(core, 3, 5).answer, VOTE_GRANTED);
     reload(core, 3, OWN);
     struct vote vote = vote_for(core, 1, 5);
-    assert_int_equal(vote.verdict, VOTE_PROMISED);
+    assert_int_equal(vote.answer, VOTE_PROMISED);
     assert_int_equal(vote.holder, 1003);
     tick(core, vote.rest_ms * NS_PER_MS);
-    assert_int_equal(vote_for(core, 1, 6).verdict, VOTE_GRANTED);
+    assert_int_equal(vote_for(core, 1, 6).answer, VOTE_GRANTED);
     free(core);
 }
 
@@ -289,7 +289,7 @@ static void test_a_promise_is_renewed_by_a_node_that_came_back(void **unused)
 {
     (void)unused;
     struct core *core = core_with(4);
-    assert_int_equal(vote_for(core, 3, 5).verdict, VOTE_GRANTED);
+    assert_int_equal(vote_for(core, 3, 5).answer, VOTE_GRANTED);
     reload(core, 3, OWN);
     struct core_config config = config_of(5, FORMER);
     config.nodes[3].id = ID_NONE;

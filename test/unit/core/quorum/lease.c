@@ -18,15 +18,15 @@ static void test_a_voter_promises_its_vote_once_and_says_to_whom(void **unused)
     meet(core);
     struct record first = quorum_record(1, 2, VIP_CLAIMING);
     struct record second = quorum_record(2, 2, VIP_CLAIMING);
-    assert_verdict(asked(core, &first), VOTE_GRANTED);
+    assert_answer(asked(core, &first), VOTE_GRANTED);
     const struct vote *vote = asked(core, &second);
-    assert_verdict(vote, VOTE_PROMISED);
+    assert_answer(vote, VOTE_PROMISED);
     assert_int_equal(vote->holder, 1001);
     assert_in_range(vote->rest_ms, 399, 400);
     /* The first one may have more of it, from now on. */
     first.seq = 3;
     step(core, 100 * NS_PER_MS, (struct event){.type = EVENT_TIMER});
-    assert_verdict(asked(core, &first), VOTE_GRANTED);
+    assert_answer(asked(core, &first), VOTE_GRANTED);
     second.seq = 3;
     assert_in_range(asked(core, &second)->rest_ms, 399, 400);
     free(core);
@@ -40,13 +40,13 @@ static void test_a_promise_ends_with_the_lease_that_the_claim_names(void **unuse
     struct record first = quorum_record(1, 2, VIP_HOLDING);
     struct record second = quorum_record(2, 2, VIP_CLAIMING);
     first.vips[0].lease_ms = 100;
-    assert_verdict(asked(core, &first), VOTE_GRANTED);
+    assert_answer(asked(core, &first), VOTE_GRANTED);
     core->members[1].state = MEMBER_DEAD; /* which is no reason to vote for another one */
     step(core, 99 * NS_PER_MS, (struct event){.type = EVENT_FRAME});
-    assert_verdict(asked(core, &second), VOTE_PROMISED);
+    assert_answer(asked(core, &second), VOTE_PROMISED);
     step(core, NS_PER_MS, (struct event){.type = EVENT_FRAME});
     second.seq = 3;
-    assert_verdict(asked(core, &second), VOTE_GRANTED);
+    assert_answer(asked(core, &second), VOTE_GRANTED);
     free(core);
 }
 
@@ -90,18 +90,18 @@ static void test_a_fault_frees_the_vote_and_a_restart_does_not(void **unused)
     meet(core);
     struct record first = quorum_record(1, 2, VIP_HOLDING);
     struct record second = quorum_record(2, 2, VIP_CLAIMING);
-    assert_verdict(asked(core, &first), VOTE_GRANTED);
+    assert_answer(asked(core, &first), VOTE_GRANTED);
     first = quorum_record(1, 3, VIP_RELEASING); /* what is told until the kernel has confirmed it */
     hear(core, 1, &first);
-    assert_verdict(asked(core, &second), VOTE_PROMISED);
+    assert_answer(asked(core, &second), VOTE_PROMISED);
     first = quorum_record(1, 4, VIP_FAULT);
     hear(core, 1, &first);
     second.seq = 3;
-    assert_verdict(asked(core, &second), VOTE_GRANTED);
+    assert_answer(asked(core, &second), VOTE_GRANTED);
     /* A machine that was cloned must not have what the first one holds. */
     second = quorum_record(2, 10, VIP_CLAIMING);
     second.incarnation = 4711;
-    assert_verdict(asked(core, &second), VOTE_PROMISED);
+    assert_answer(asked(core, &second), VOTE_PROMISED);
     free(core);
 }
 
@@ -115,11 +115,11 @@ static void test_who_is_in_fault_gives_its_vote_away(void **unused)
     kernel_says(core, ADDRESS_ADD_FAILED, 12);
     assert_int_equal(core->arbiters[0].state, VIP_FAULT);
     struct record other = quorum_record(1, 2, VIP_CLAIMING);
-    assert_verdict(asked(core, &other), VOTE_PROMISED); /* a part of it may be there */
+    assert_answer(asked(core, &other), VOTE_PROMISED); /* a part of it may be there */
     kernel_says(core, ADDRESS_REMOVED, 0);
     assert_int_equal(core->record.vips[0].state, VIP_FAULT);
     assert_true(sends_to(1));
-    assert_verdict(&actions.out[1].grant.votes[0], VOTE_GRANTED);
+    assert_answer(&actions.out[1].grant.votes[0], VOTE_GRANTED);
     assert_int_equal(actions.out[1].grant.vote_count, 1);
     free(core);
 }
@@ -151,13 +151,13 @@ static void test_who_is_elected_gets_the_vote_with_the_release(void **unused)
     struct record second = quorum_record(1, 2, VIP_CLAIMING);
     first.vips[0].priority = 240;
     second.vips[0].priority = 250;
-    assert_verdict(asked(core, &first), VOTE_GRANTED);
-    assert_verdict(asked(core, &second), VOTE_PROMISED);
+    assert_answer(asked(core, &first), VOTE_GRANTED);
+    assert_answer(asked(core, &second), VOTE_PROMISED);
     first = quorum_record(2, 3, VIP_STANDBY);
     hear(core, 2, &first);
     assert_true(sends_to(1));
     assert_int_equal(actions.out[1].grant.vote_count, 1);
-    assert_verdict(&actions.out[1].grant.votes[0], VOTE_GRANTED);
+    assert_answer(&actions.out[1].grant.votes[0], VOTE_GRANTED);
     assert_int_equal(actions.out[1].grant.seq, 2);
     free(core);
 }
@@ -168,7 +168,7 @@ static void test_who_leaves_frees_the_vote(void **unused)
     struct core *core = voting_core();
     meet(core);
     struct record first = quorum_record(1, 2, VIP_HOLDING);
-    assert_verdict(asked(core, &first), VOTE_GRANTED);
+    assert_answer(asked(core, &first), VOTE_GRANTED);
     first.seq = UINT64_MAX; /* as a last will has it */
     first.flags |= RECORD_LEAVING;
     first.vip_count = 0;
@@ -187,13 +187,13 @@ static void test_a_restarted_voter_abstains(void **unused)
     meet(core);
     struct record record = quorum_record(1, 2, VIP_CLAIMING);
     const struct vote *vote = asked(core, &record);
-    assert_verdict(vote, VOTE_ABSTAINED);
+    assert_answer(vote, VOTE_ABSTAINED);
     assert_in_range(vote->rest_ms, 999, 1000);
     assert_in_range(core_abstains_ns(core), 999 * NS_PER_MS, NS_PER_S);
     step(core, NS_PER_S, (struct event){.type = EVENT_FRAME});
     assert_int_equal(core_abstains_ns(core), 0);
     record.seq = 3;
-    assert_verdict(asked(core, &record), VOTE_GRANTED);
+    assert_answer(asked(core, &record), VOTE_GRANTED);
     free(core);
 }
 
@@ -204,13 +204,13 @@ static void test_a_lease_that_is_too_long_or_another_mode_is_refused(void **unus
     meet(core);
     struct record record = quorum_record(1, 2, VIP_CLAIMING);
     record.vips[0].lease_ms = 401;
-    assert_verdict(asked(core, &record), VOTE_REFUSED);
+    assert_answer(asked(core, &record), VOTE_REFUSED);
     record = quorum_record(1, 3, VIP_CLAIMING);
     record.vips[0].lease_ms = 0;
-    assert_verdict(asked(core, &record), VOTE_REFUSED);
+    assert_answer(asked(core, &record), VOTE_REFUSED);
     record = quorum_record(1, 4, VIP_CLAIMING);
     record.vips[0].mode = VIP_AVAILABLE;
-    assert_verdict(asked(core, &record), VOTE_REFUSED);
+    assert_answer(asked(core, &record), VOTE_REFUSED);
     free(core);
 }
 
@@ -231,7 +231,7 @@ static void test_the_lease_of_a_vip_in_mode_available_allows_no_longer_promise(v
     meet(core);
     struct record record = quorum_record(1, 2, VIP_CLAIMING);
     record.vips[0].lease_ms = 2 * LEASE_NS / NS_PER_MS;
-    assert_verdict(asked(core, &record), VOTE_REFUSED);
+    assert_answer(asked(core, &record), VOTE_REFUSED);
     free(core);
 }
 
@@ -329,7 +329,7 @@ static void test_a_grant_of_before_the_release_is_worth_nothing(void **unused)
     kernel_says(core, ADDRESS_REMOVED, 0);
     assert_int_equal(core->arbiters[0].state, VIP_STANDBY);
     assert_true(sends_to(1)); /* its own vote goes with the release */
-    assert_verdict(&actions.out[1].grant.votes[0], VOTE_GRANTED);
+    assert_answer(&actions.out[1].grant.votes[0], VOTE_GRANTED);
     better = quorum_record(1, 3, VIP_STANDBY);
     better.vips[0].ready = VIP_READY_NO;
     hear(core, 1, &better);
@@ -424,7 +424,7 @@ static void test_a_released_vip_is_taken_with_its_own_vote_at_once(void **unused
     (void)unused;
     struct core *core = quorum_core(2);
     struct record holder = quorum_record(1, 1, VIP_HOLDING);
-    assert_verdict(asked(core, &holder), VOTE_GRANTED);
+    assert_answer(asked(core, &holder), VOTE_GRANTED);
     tick(core, 1000);
     let_election_settle(core);
     assert_int_equal(core->arbiters[0].state, VIP_CLAIMING);
@@ -451,7 +451,7 @@ static void test_a_refused_claimant_asks_again_when_the_promise_has_ended(void *
                                         .voters = core->voters.hash,
                                         .vote_count = 1};
         message->grant.votes[0] = (struct vote){
-            .vip = VIP_ID, .verdict = VOTE_PROMISED, .holder = 1019, .rest_ms = 77 + voter};
+            .vip = VIP_ID, .answer = VOTE_PROMISED, .holder = 1019, .rest_ms = 77 + voter};
         deliver(core);
     }
     uint64_t refused_ns = core->now.ns - 1000;
@@ -472,7 +472,7 @@ static void test_a_voter_is_not_shown_a_release_for_ever(void **unused)
                                         .voters = core->voters.hash,
                                         .vote_count = 1};
         message->grant.votes[0] = (struct vote){.vip = VIP_ID,
-                                                .verdict = VOTE_PROMISED,
+                                                .answer = VOTE_PROMISED,
                                                 .holder = core->config.nodes[2].id,
                                                 .rest_ms = 300};
         deliver(core);
@@ -492,7 +492,7 @@ static void test_a_dead_voter_is_not_waited_for(void **unused)
     message->grant = (struct grant){
         .incarnation = 1, .seq = core->record.seq, .voters = core->voters.hash, .vote_count = 1};
     message->grant.votes[0] =
-        (struct vote){.vip = VIP_ID, .verdict = VOTE_PROMISED, .holder = 1002, .rest_ms = 150};
+        (struct vote){.vip = VIP_ID, .answer = VOTE_PROMISED, .holder = 1002, .rest_ms = 150};
     deliver(core);
     /* Its twelve questions are not used up before the only one that can answer is free. */
     assert_int_equal(core->leases[0].request_next.ns, core->now.ns + 150 * NS_PER_MS);

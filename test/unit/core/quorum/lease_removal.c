@@ -62,14 +62,14 @@ static void test_no_vote_is_free_while_the_kernel_keeps_what_came_too_late(void 
         /* Its own promise has ended, and it asks the others for theirs. */
         run(core, 2 * LEASE_NS);
         assert_false(lease_is_promised(&core->leases[0].promise, core->vote_now));
-        assert_verdict(asked(core, &rival), VOTE_PROMISED);
+        assert_answer(asked(core, &rival), VOTE_PROMISED);
         tick(core, mono_elapsed(core->beat.next, core->now));
         assert_true(sends_to(2));
         assert_int_not_equal(actions.out[2].probe.id, 0);
         step(core, 1000, (struct event){.type = EVENT_LINK, .link = {.vip = 0, .up = false}});
         kernel_says(core, ADDRESS_REMOVED, 0);
         rival = quorum_record(1, 3, VIP_CLAIMING);
-        assert_verdict(asked(core, &rival), VOTE_GRANTED);
+        assert_answer(asked(core, &rival), VOTE_GRANTED);
         free(core);
     }
 }

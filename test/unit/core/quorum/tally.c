@@ -48,7 +48,7 @@ static void grant(struct core *core, uint8_t voter, uint64_t seq)
     struct message_in *message = say(voter);
     message->grant =
         (struct grant){.incarnation = 1, .seq = seq, .voters = core->voters.hash, .vote_count = 1};
-    message->grant.votes[0] = (struct vote){.vip = VIP_ID, .verdict = VOTE_GRANTED};
+    message->grant.votes[0] = (struct vote){.vip = VIP_ID, .answer = VOTE_GRANTED};
     deliver(core);
 }
 

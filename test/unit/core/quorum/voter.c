@@ -21,12 +21,12 @@ static void test_a_renewal_with_a_shorter_lease_shortens_no_promise(void **unuse
     meet(core);
     struct record holder = quorum_record(1, 2, VIP_HOLDING);
     struct record next = quorum_record(2, 2, VIP_CLAIMING);
-    assert_verdict(asked(core, &holder), VOTE_GRANTED);
+    assert_answer(asked(core, &holder), VOTE_GRANTED);
     holder.seq = 3; /* the answer may be lost: what it counts on is the longer one */
     holder.vips[0].lease_ms = 100;
-    assert_verdict(asked(core, &holder), VOTE_GRANTED);
+    assert_answer(asked(core, &holder), VOTE_GRANTED);
     const struct vote *vote = asked(core, &next);
-    assert_verdict(vote, VOTE_PROMISED);
+    assert_answer(vote, VOTE_PROMISED);
     assert_in_range(vote->rest_ms, 399, 400);
     free(core);
 }
@@ -38,13 +38,13 @@ static void test_a_promise_ends_by_the_slower_clock(void **unused)
     meet(core);
     struct record holder = quorum_record(2, 2, VIP_HOLDING);
     struct record next = quorum_record(1, 2, VIP_CLAIMING);
-    assert_verdict(asked(core, &holder), VOTE_GRANTED);
+    assert_answer(asked(core, &holder), VOTE_GRANTED);
     pass(core, LEASE_NS, LEASE_NS / 10 * 9);
-    assert_verdict(asked(core, &next), VOTE_PROMISED);
+    assert_answer(asked(core, &next), VOTE_PROMISED);
     /* It is made by that clock, too, which is behind by now. */
     pass(core, LEASE_NS / 10, LEASE_NS / 10);
     next.seq = 3;
-    assert_verdict(asked(core, &next), VOTE_GRANTED);
+    assert_answer(asked(core, &next), VOTE_GRANTED);
     holder.seq = 3;
     assert_in_range(asked(core, &holder)->rest_ms, 399, 400);
     free(core);
@@ -60,10 +60,10 @@ static void test_an_abstention_ends_by_the_slower_clock(void **unused)
     meet(core);
     pass(core, NS_PER_S, NS_PER_S / 10 * 9);
     struct record record = quorum_record(1, 2, VIP_CLAIMING);
-    assert_verdict(asked(core, &record), VOTE_ABSTAINED);
+    assert_answer(asked(core, &record), VOTE_ABSTAINED);
     pass(core, NS_PER_S / 10, NS_PER_S / 10);
     record.seq = 3;
-    assert_verdict(asked(core, &record), VOTE_GRANTED);
+    assert_answer(asked(core, &record), VOTE_GRANTED);
     free(core);
 }
 
@@ -93,12 +93,12 @@ static void test_who_is_releasing_keeps_the_vote(void **unused)
     meet(core);
     struct record holder = quorum_record(1, 2, VIP_HOLDING);
     struct record next = quorum_record(2, 2, VIP_CLAIMING);
-    assert_verdict(asked(core, &holder), VOTE_GRANTED);
+    assert_answer(asked(core, &holder), VOTE_GRANTED);
     holder = quorum_record(1, 3, VIP_RELEASING);
     step(core, LEASE_NS - T_NS, (struct event){.type = EVENT_FRAME});
-    assert_verdict(asked(core, &holder), VOTE_GRANTED);
+    assert_answer(asked(core, &holder), VOTE_GRANTED);
     step(core, LEASE_NS - T_NS, (struct event){.type = EVENT_FRAME});
-    assert_verdict(asked(core, &next), VOTE_PROMISED);
+    assert_answer(asked(core, &next), VOTE_PROMISED);
     free(core);
 }
 
@@ -110,7 +110,7 @@ static void test_another_incarnation_frees_no_vote(void **unused)
     meet(core);
     struct record holder = quorum_record(1, 2, VIP_HOLDING);
     struct record next = quorum_record(2, 2, VIP_CLAIMING);
-    assert_verdict(asked(core, &holder), VOTE_GRANTED);
+    assert_answer(asked(core, &holder), VOTE_GRANTED);
     struct message_in *message = say(1);
     message->incarnation = 4711;
     message->record_count = 1;
@@ -128,7 +128,7 @@ static void test_another_incarnation_frees_no_vote(void **unused)
                                               .challenge = core->members[1].challenge};
     deliver(core);
     assert_int_equal(core->members[1].incarnation, 4711);
-    assert_verdict(asked(core, &next), VOTE_PROMISED);
+    assert_answer(asked(core, &next), VOTE_PROMISED);
     free(core);
 }
 

@@ -208,7 +208,7 @@ static void read_grant(const json_t *json, struct grant *ret)
             .vip = id_of(vote, "vip"),
             .holder = id_of(vote, "holder"),
             .rest_ms = (uint32_t)json_integer_value(json_object_get(vote, "rest_ms")),
-            .verdict = byte_of(vote, "verdict"),
+            .answer = byte_of(vote, "verdict"),
         };
     }
 }
@@ -354,7 +354,7 @@ static json_t *write_grant(const struct grant *grant)
     for (uint8_t i = 0; i < grant->vote_count; i++) {
         const struct vote *vote = &grant->votes[i];
         (void)json_array_append_new(
-            votes, json_pack("{s:o, s:i, s:o, s:i}", "vip", id(vote->vip), "verdict", vote->verdict,
+            votes, json_pack("{s:o, s:i, s:o, s:i}", "vip", id(vote->vip), "verdict", vote->answer,
                              "holder", id(vote->holder), "rest_ms", (int)vote->rest_ms));
     }
     return json_pack("{s:o, s:o, s:o, s:o}", "incarnation", number(grant->incarnation), "seq",

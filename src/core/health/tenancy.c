@@ -195,7 +195,7 @@ static bool all_compare_containers(const struct core *core)
     EACH_BIT (node, members_live(core))
         if (members_protocol(core, node) < PROTOCOL_1_3)
             return false;
-    return core->record.has_pause;
+    return record_protocol(&core->record) >= PROTOCOL_1_3;
 }
 
 /* Returns the lowest shortfall among the ready nodes whose ports were tested, or 0. */

@@ -343,7 +343,6 @@ HOT void beat_finish(struct core *core, bool beats)
         return; /* a heartbeat is published even without peers, for this node's own vote */
     uint64_t fresh_ns = core->config.interval_ns / 32;
     const bool is_new = urgent || changed || unheard_changed(published, draft);
-    core->changed = is_new ? core->now : core->changed;
     if (due || is_new || mono_elapsed(core->now, core->beat.signed_at) >= fresh_ns) {
         draft->seq++;
         *published = *draft;

@@ -130,7 +130,6 @@ void core_init(struct core *core, const struct core_config *config, struct mono 
     core->now = now;
     core->judged = now;
     core->started_at = now;
-    core->changed = now;
     core->record.node = config->nodes[config->self].id;
     core->record.incarnation = config->incarnation;
     core->record.seq = 1;
@@ -256,25 +255,12 @@ static bool fast_receive(struct core *core, const struct event *event)
     return true;
 }
 
-/* Every state that lasts longer than this after a change has a deadline of its own. */
-#define SETTLED_NS           (30 * NS_PER_S)
-#define SETTLED_DECIDE_EVERY 4U /* idle heartbeat intervals */
-
-/* Returns how long the arbiters may go without running, although no event or deadline needs them.
- */
-static uint64_t decide_within_ns(const struct core *core)
-{
-    const uint64_t slow_ns = timing_idle_interval(core->config.interval_ns, core->size);
-    const bool is_settled = mono_elapsed(core->now, core->changed) >= SETTLED_NS;
-    return is_settled ? SETTLED_DECIDE_EVERY * slow_ns : slow_ns;
-}
-
 /* Fast path for a heartbeat that is due before any other deadline. */
 static bool fast_heartbeat(struct core *core, const struct event *event)
 {
     struct mono other = mono_min(core->due_other, core->due_silence);
     if (event->type != EVENT_BEAT || !is_idle_until(core, other) ||
-        mono_elapsed(core->now, core->decided) >= decide_within_ns(core) || !beat_is_steady(core))
+        mono_elapsed(core->now, core->decided) >= timing_fallback(core) || !beat_is_steady(core))
         return false;
     measure_lateness(core);
     conflict_step(core); /* tracks holders that have reported no MAC */

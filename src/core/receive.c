@@ -84,7 +84,6 @@ static void apply_record(struct core *core, const struct message_in *message,
     records_note_arrival(core, node, message, update->sent);
     core->dirty |= is_new;
     core->actions->has_news |= is_new;
-    core->changed = is_new ? core->now : core->changed;
     if ((member->record.flags & RECORD_LEAVING) != 0) {
         gossip_pass_on(core, node, peer);
         handle_leave(core, node);

@@ -118,7 +118,6 @@ void core_reconfigure(struct core *core, const struct core_config *config,
     if (adds_vip_or_node(core, reload))
         start_probe_new_nodes(core, reload);
     core->dirty = true;
-    core->changed = core->now;
     own_compose(core);
     core->beat.next = core->beat.early = core->now;
     core->due = core->now;

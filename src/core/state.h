@@ -83,7 +83,6 @@ struct core {
     struct mono due_silence;   /* next deadline of failure detection */
     struct mono due_other;     /* earliest other deadline, not counting heartbeats */
     struct mono decided;       /* when the VIP state machines last ran */
-    struct mono changed;       /* when any record last said something new */
     struct mono late_measured; /* timer delays have been measured up to this time */
     bool drained;
     uint64_t drained_vips; /* bitmask of VIPs drained individually */

@@ -2,8 +2,9 @@
 add_library(vg_cluster STATIC cluster.c cluster_clock.c cluster_faults.c cluster_files.c
   cluster_connections.c cluster_keeper.c cluster_network.c cluster_orphan.c cluster_places.c
   cluster_link.c cluster_open.c cluster_pools.c cluster_releases.c cluster_signature.c
-  cluster_ports.c cluster_view.c scenario.c scenario_actions.c)
-target_include_directories(vg_cluster PUBLIC . PRIVATE ${CMAKE_SOURCE_DIR}/src/core)
+  cluster_fallback.c cluster_ports.c cluster_view.c scenario.c scenario_actions.c)
+target_include_directories(vg_cluster PUBLIC .
+  PRIVATE ${CMAKE_SOURCE_DIR}/src/core ${CMAKE_SOURCE_DIR}/src/lib/wire)
 target_link_libraries(vg_cluster PUBLIC vg_wire vg_core vg_conf)
 target_compile_definitions(vg_cluster PRIVATE _GNU_SOURCE)
 # Assertions are checks of the tests, so they stay in every type of build.

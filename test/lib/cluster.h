@@ -45,6 +45,7 @@ enum cluster_news_type {
     NEWS_CLONED,
     NEWS_SILENCED,  /* the engine of `node` has ended without its keeper, and without a word */
     NEWS_DISCOVERY, /* `discovery` on `node`; NULL: it begins or ceases to wait, or to be barred */
+    NEWS_FALLBACK,  /* the fallback run of `node` has changed something */
 };
 
 /* Where a datagram comes from. */

@@ -420,8 +420,9 @@ void cluster_stop_raw(struct cluster *cluster, uint8_t node, uint64_t until_ns);
 uint64_t cluster_global(const struct cluster *cluster, uint8_t node, uint64_t local_ns);
 
 /* cluster_releases.c */
-void cluster_step_as_release(const struct cluster *cluster, const struct host *host,
-                             const struct event *event);
+void cluster_step_as_release(struct cluster *cluster, uint8_t node, const struct event *event);
+/* Calls core_step(), and reports NEWS_FALLBACK if that applies. */
+void cluster_step_checked(struct cluster *cluster, uint8_t node, const struct event *event);
 /* Takes out what the release of the host would not hear, or that of an author not say. */
 void cluster_hear_as_release(const struct cluster *cluster, const struct host *host,
                              struct message_in *message);

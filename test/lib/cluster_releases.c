@@ -129,11 +129,10 @@ static void skip_pause_and_contacts(struct record *record)
     }
 }
 
-void cluster_step_as_release(const struct cluster *cluster, const struct host *host,
-                             const struct event *event)
+void cluster_step_as_release(struct cluster *cluster, uint8_t node, const struct event *event)
 {
-    stepping = release_of(cluster, host->config.incarnation);
-    core_step(host->core, event, host->actions);
+    stepping = cluster_release(cluster, node);
+    cluster_step_checked(cluster, node, event);
     stepping = RELEASE_THIS;
 }
 

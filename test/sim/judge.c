@@ -575,6 +575,9 @@ void judge_watch(void *arg, const struct cluster_news *news)
     case NEWS_DISCOVERY:
         discovered(judge, news);
         return;
+    case NEWS_FALLBACK:
+        judge_break(judge, RULE_FALLBACK, news->node, 0);
+        return;
     case NEWS_SILENCED:
         journal_say(judge->journal, now_of(judge), "%s has fallen silent",
                     cluster_node_name(judge->cluster, news->node));

@@ -71,6 +71,7 @@
     X(JOIN, "J13", "a running node is unknown, or listed at the wrong address")             \
     X(FORGET, "J11", "a node that should be forgotten is listed")                           \
     X(REFUSED, "J9", "a duplicate or a 65th node is not told why it cannot join")           \
+    X(FALLBACK, "S3", "the fallback run changed something, so the core lacks a deadline")   \
     X(ASSERTED, "R69", "an assertion failed in the core")
 
 enum rule {

@@ -3,6 +3,8 @@
 once in its file."""
 
 MUTANTS = {
+    "preempt_delay has no deadline": {"core/holding/arbiter.c": [(
+        "    deadline = earlier_if_pending(core, deadline, arbiter->ready_at);\n", "")]},
     # The faults of 1.1.0 that only a judge of the clients' service finds.
     "a delay holds back a failover": {"core/holding/own.c": [(
         "election_tier(core, vip, holder) > group->tier ||", "")]},
@@ -260,6 +262,8 @@ MUTANTS = {
 
 # Mutants of quorum mode, caught with --mode quorum.
 QUORUM = {
+    "preempt_delay has no deadline at a voter": {"core/holding/arbiter.c": [(
+        "    deadline = earlier_if_pending(core, deadline, arbiter->ready_at);\n", "")]},
     "lost probes prove that a host is dead": {"core/conflicts/leftover.c": [(
         "if (!lease_is_needed(core, vip) || ", "if (true || ")]},
     "a majority does not wait for the old kernel": {"core/conflicts/leftover.c": [(

@@ -17,6 +17,7 @@ uint64_t timing_lifetime(uint64_t interval_ns);
 uint64_t timing_tolerated_pause(const struct core *core);
 uint64_t timing_detection(uint64_t interval_ns);
 uint64_t timing_idle_interval(uint64_t interval_ns, uint8_t node_count);
+uint64_t timing_fallback(const struct core *core);
 uint64_t timing_claim_spacing(uint64_t interval_ns);
 uint64_t timing_vote_spacing(uint64_t interval_ns);
 uint64_t timing_backoff(uint32_t count);

@@ -97,6 +97,8 @@ UNITS = {
             "missed >= 3 &&", "missed >= 300 &&")]},
     },
     "core_sole": {
+        "a link probe expires without a deadline": {"core/holding/arbiter.c": [(
+            "deadline, arbiter->sole.probed_until);", "deadline, MONO_NEVER);")]},
         "a sole claimant's address is not probed": {"core/conflicts/leftover.c": [(
             "mono_before(arbiter->holder_since, core->members[node].heard)", "false")]},
         "the end of a fault displaces a claimant": {"core/holding/claim.c": [(

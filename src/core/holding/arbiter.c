@@ -236,6 +236,10 @@ struct mono arbiter_deadline(const struct core *core, uint8_t vip)
     if (arbiter->deaf_since.ns != MONO_NEVER.ns && arbiter->state == VIP_HOLDING)
         deadline = mono_min(deadline, mono_add(arbiter->deaf_since, 4 * core->config.interval_ns));
     deadline = earlier_if_pending(core, deadline, arbiter->ready_at);
+    deadline = earlier_if_pending(core, deadline, arbiter->sole.probed_until);
+    deadline = earlier_if_pending(core, deadline, core->dissents[vip].awaits_mate);
+    if (core->tenancies[vip].has_returned)
+        deadline = earlier_if_pending(core, deadline, core->tenancies[vip].former_until);
     if (arbiter->refused != NODE_NONE)
         deadline = earlier_if_pending(core, deadline, arbiter->refused_until);
     if (arbiter->holder != NODE_NONE && arbiter->vacant_since.ns != MONO_NEVER.ns)

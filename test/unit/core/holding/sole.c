@@ -342,6 +342,20 @@ static void test_a_standby_that_only_probes_the_link_is_a_standby(void **unused)
     expect(cluster, B, 0, MS(3000));
 }
 
+static void test_a_holder_is_sole_as_soon_as_the_link_probes_have_stopped(void **unused)
+{
+    (void)unused;
+    struct cluster *cluster = start_pair();
+    cluster_cut_beats(cluster, A, B);
+    cluster_cut_beats(cluster, B, A);
+    cluster_run(cluster, MS(10000));
+    cluster_crash(cluster, B);
+    cluster_run(cluster, MS(810)); /* two detection times */
+    cluster_freeze(cluster, A, MS(20000));
+    cluster_run(cluster, MS(21000));
+    expect(cluster, A, 0, 0);
+}
+
 static void make_group(void *arg, uint8_t self, struct core_config *ret)
 {
     (void)arg;
@@ -467,6 +481,7 @@ int main(void)
         cmocka_unit_test(test_a_candidate_of_an_earlier_release_becomes_no_second_holder),
         cmocka_unit_test(test_the_keeper_yields_when_a_partition_heals_during_a_stall),
         cmocka_unit_test(test_a_standby_that_only_probes_the_link_is_a_standby),
+        cmocka_unit_test(test_a_holder_is_sole_as_soon_as_the_link_probes_have_stopped),
         cmocka_unit_test(test_a_standby_counts_for_every_vip_of_a_group),
         cmocka_unit_test(test_being_sole_for_one_vip_slows_no_failover_of_another),
         cmocka_unit_test(test_a_frozen_keeper_does_not_keep_another_vip_from_its_standby),

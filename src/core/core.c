@@ -170,19 +170,27 @@ static void read_clocks(struct core *core, const struct event *event)
     core->raw = event->raw;
 }
 
+static uint64_t lateness_ns(const struct core *core)
+{
+    return mono_elapsed(core->now, mono_max(core->due, core->late_measured));
+}
+
+static bool has_stalled(const struct core *core)
+{
+    return lateness_ns(core) > core->config.interval_ns / 2;
+}
+
 /* Detects a stall, and then announces the VIPs again, in case a peer announced them during the
  * stall [SPEC R37]. */
 static HOT void measure_lateness(struct core *core)
 {
-    uint64_t late_ns = mono_elapsed(core->now, mono_max(core->due, core->late_measured));
-    core->late_measured = core->now;
-    if (late_ns > core->counters.lateness_max_ns)
-        core->counters.lateness_max_ns = late_ns;
-    if (late_ns > core->config.interval_ns / 2) {
+    core->counters.lateness_max_ns = span_max(core->counters.lateness_max_ns, lateness_ns(core));
+    if (has_stalled(core)) {
         core->counters.stalls++;
         for (uint8_t vip = 0; vip < core->config.vip_count; vip++)
             vip_announce_again(core, vip);
     }
+    core->late_measured = core->now;
 }
 
 /* The minimum time between timers, so that a deadline in the past cannot make the loop spin. */
@@ -259,7 +267,7 @@ static bool fast_receive(struct core *core, const struct event *event)
 static bool fast_heartbeat(struct core *core, const struct event *event)
 {
     struct mono other = mono_min(core->due_other, core->due_silence);
-    if (event->type != EVENT_BEAT || !is_idle_until(core, other) ||
+    if (event->type != EVENT_BEAT || !is_idle_until(core, other) || has_stalled(core) ||
         mono_elapsed(core->now, core->decided) >= timing_fallback(core) || !beat_is_steady(core))
         return false;
     measure_lateness(core);

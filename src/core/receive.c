@@ -231,8 +231,8 @@ static bool is_calm(const struct core *core, uint8_t node)
 {
     const struct member *member = &core->members[node];
     return member->state == MEMBER_ALIVE && core->suspicions[node].kind == SUSPICION_NONE &&
-           !members_is_missing(core, node, core->judged) && core->draft.unheard_count == 0 &&
-           !core->mute && !core->voters.changing &&
+           member->via == NODE_NONE && !members_is_missing(core, node, core->judged) &&
+           core->draft.unheard_count == 0 && !core->mute && !core->voters.changing &&
            mono_elapsed(core->now, member->evaluated) < evaluate_within_ns(core, member) &&
            !may_need_relay(core, node) && !split_brain_exists(core);
 }

@@ -97,6 +97,7 @@ UNITS = {
             "missed >= 3 &&", "missed >= 300 &&")]},
     },
     "core_sole": {
+        "a stall takes the fast path": {"core/core.c": [(" || has_stalled(core) ||", " ||")]},
         "a link probe expires without a deadline": {"core/holding/arbiter.c": [(
             "deadline, arbiter->sole.probed_until);", "deadline, MONO_NEVER);")]},
         "a sole claimant's address is not probed": {"core/conflicts/leftover.c": [(

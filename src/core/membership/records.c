@@ -132,7 +132,6 @@ void records_renew_bare(struct core *core, const struct message_in *message)
         member->record.seq = member->seq = message->renewed;
         member->heard = core->now;
         member->next_ns = message->next_ms * NS_PER_MS;
-        member->via = NODE_NONE;
     }
 }
 
@@ -148,6 +147,7 @@ void records_note_arrival(struct core *core, uint8_t node, const struct message_
     member->heard = mono_max(member->heard, sent);
     member->evaluated = core->now;
     member->next_ns = peer == node ? message->next_ms * NS_PER_MS : member->next_ns;
+    core->dirty |= (member->via == NODE_NONE) != (peer == node); /* see group_is_successor() */
     member->via = peer == node ? NODE_NONE : peer;
     bool heard_me = member->hears_me;
     member->hears_me = hears_me(core, &member->record, heard_me);

@@ -356,6 +356,18 @@ static void test_a_holder_is_sole_as_soon_as_the_link_probes_have_stopped(void *
     expect(cluster, A, 0, 0);
 }
 
+static void test_the_announcements_after_a_stall_are_repeated_in_time(void **unused)
+{
+    (void)unused;
+    struct cluster *cluster = start_sole(UNCONFIGURED);
+    cluster_run(cluster, MS(30000));
+    const uint64_t before = cluster_announcements(cluster, A);
+    cluster_stall(cluster, A, MS(400));
+    cluster_run(cluster, MS(1400));
+    assert_true(cluster_announcements(cluster, A) >= before + 3);
+    expect(cluster, A, 0, 0);
+}
+
 static void make_group(void *arg, uint8_t self, struct core_config *ret)
 {
     (void)arg;
@@ -482,6 +494,7 @@ int main(void)
         cmocka_unit_test(test_the_keeper_yields_when_a_partition_heals_during_a_stall),
         cmocka_unit_test(test_a_standby_that_only_probes_the_link_is_a_standby),
         cmocka_unit_test(test_a_holder_is_sole_as_soon_as_the_link_probes_have_stopped),
+        cmocka_unit_test(test_the_announcements_after_a_stall_are_repeated_in_time),
         cmocka_unit_test(test_a_standby_counts_for_every_vip_of_a_group),
         cmocka_unit_test(test_being_sole_for_one_vip_slows_no_failover_of_another),
         cmocka_unit_test(test_a_frozen_keeper_does_not_keep_another_vip_from_its_standby),

@@ -30,9 +30,10 @@ static struct advice_text advise_repair(const struct view *view, const struct sn
                              advice_run(view->facts, RUN_STATUS, node).text);
     if (vip->holder == NULL)
         return advice_format("start a candidate, or fix the failed checks of one that is running");
-    return advice_format("repair the checked services on %s, or %s", node,
-                         vip->pool != NULL ? "run its service on another node"
-                                           : "start another candidate");
+    if (vip->pool != NULL)
+        return advice_format(
+            "read the log of the container on %s, or run its service on another node", node);
+    return advice_format("repair the checked services on %s, or start another candidate", node);
 }
 
 static bool could_serve(const struct snapshot_node *node, const struct snapshot_vip *vip)

@@ -204,6 +204,7 @@ def test_a_shutdown_with_a_successor_resets_the_container(make_site, vip):
 
 @long
 @FAMILIES
+@pytest.mark.two_holders("a killed holder keeps the address until it expires")
 def test_a_killed_holder_is_silent_and_resets_the_container_when_it_returns(make_site, vip):
     site = make_site(vip, 2, preempt=False)
     n1, n2 = site.cluster["n1"], site.cluster["n2"]

@@ -275,4 +275,5 @@ def test_the_daemon_exits_if_its_mount_of_the_socket_is_outdated(pool):
     os.unlink(n1.docker.engine.path)
     wait_problem(cluster, "docker_unreadable", "replaced its socket")
     cluster.wait_until(lambda: not n1.pids(), "the daemon exits", seconds=30)
+    n1.assert_exit(1)
     assert "mount of Docker's socket is outdated" in n1.log_text()

@@ -102,7 +102,7 @@ static void list_missing_node(struct core *core, uint8_t node)
 
 /* Adds nodes that are not heard directly (live or dead ones, according to `live`) until the record
  * lists `most`. Resumes where the last heartbeat stopped. */
-static HOT void list_missing(struct core *core, bool live, uint8_t most)
+static void list_missing(struct core *core, bool live, uint8_t most)
 {
     uint8_t count = core->config.node_count;
     uint8_t first = core->beat.missing_first[live];
@@ -130,7 +130,7 @@ static void compose_missing(struct core *core)
 }
 
 /* Composes the parts of the record that the election does not read. */
-HOT void beat_compose(struct core *core)
+void beat_compose(struct core *core)
 {
     struct record *draft = &core->draft;
     draft->capabilities =
@@ -315,7 +315,7 @@ static bool begins_to_add(const struct core *core)
     return false;
 }
 
-HOT void beat_finish(struct core *core, bool beats)
+void beat_finish(struct core *core, bool beats)
 {
     if (core->phase == PHASE_STOPPED)
         return;

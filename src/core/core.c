@@ -182,7 +182,7 @@ static bool has_stalled(const struct core *core)
 
 /* Detects a stall, and then announces the VIPs again, in case a peer announced them during the
  * stall [SPEC R37]. */
-static HOT void measure_lateness(struct core *core)
+static void measure_lateness(struct core *core)
 {
     core->counters.lateness_max_ns = span_max(core->counters.lateness_max_ns, lateness_ns(core));
     if (has_stalled(core)) {
@@ -197,7 +197,7 @@ static HOT void measure_lateness(struct core *core)
 #define TIMER_GAP_NS UINT64_C(100000)
 
 /* Returns the next deadline other than for heartbeats and failure detection. */
-static HOT struct mono other_deadline(const struct core *core)
+static struct mono other_deadline(const struct core *core)
 {
     struct mono deadline = mono_min(start_deadline(core), health_deadline(core));
     deadline = mono_min(deadline, electorate_deadline(core));
@@ -301,7 +301,7 @@ static void run_timers(struct core *core)
     health_timer(core);
 }
 
-HOT void core_step(struct core *core, const struct event *event, struct actions *ret)
+void core_step(struct core *core, const struct event *event, struct actions *ret)
 {
     ASSERT(!mono_before(event->now, core->now));
     bool timer = event->type == EVENT_TIMER;

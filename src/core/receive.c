@@ -135,7 +135,7 @@ static void handle_renewal(struct core *core, const struct message_in *message)
 }
 
 /* Handles the reply, the votes and the probe in a datagram from a confirmed peer. */
-static HOT void handle_exchange(struct core *core, const struct message_in *message)
+static void handle_exchange(struct core *core, const struct message_in *message)
 {
     records_note_reply(core, message);
     if (message->grant.vote_count > 0)
@@ -237,7 +237,7 @@ static bool is_calm(const struct core *core, uint8_t node)
            !may_need_relay(core, node) && !split_brain_exists(core);
 }
 
-HOT bool receive_bare_renewal(struct core *core, const struct message_in *message)
+bool receive_bare_renewal(struct core *core, const struct message_in *message)
 {
     if (!is_routine(core, message) || !is_calm(core, message->peer))
         return false;

@@ -9,7 +9,6 @@
 
 #include "common/bits.h"
 #include "conflicts/conflicts_state.h"
-#include "core/hot.h"
 #include "detection/detection_state.h"
 #include "election/election_state.h"
 #include "health/health_state.h"

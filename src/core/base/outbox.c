@@ -20,7 +20,7 @@ uint32_t outbox_next_ms(const struct core *core, uint8_t peer)
     return (core->beat.far & BIT(peer)) != 0 ? FAR_PEERS_EVERY * core->record.interval_ms : 0;
 }
 
-HOT struct message_out *outbox_to(struct core *core, uint8_t peer)
+struct message_out *outbox_to(struct core *core, uint8_t peer)
 {
     ASSERT((core->nodes & BIT(peer)) != 0 && peer != core->config.self);
     struct message_out *out = &core->actions->out[peer];

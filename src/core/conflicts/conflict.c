@@ -172,7 +172,7 @@ static bool can_track_mac(const struct core *core, uint8_t vip, uint64_t mac)
 }
 
 /* Decides whether an unknown MAC is foreign, after waiting for a record that might report it. */
-static HOT void judge_unknown_mac(struct core *core, uint8_t vip)
+static void judge_unknown_mac(struct core *core, uint8_t vip)
 {
     struct conflict *conflict = &core->conflicts[vip];
     uint64_t waited_ns = mono_elapsed(core->now, conflict->unknown_since);
@@ -369,7 +369,7 @@ void conflict_on_record(struct core *core, uint8_t node)
 
 /* Returns the MAC of a foreign host that this node itself saw recently. Peers' reports are not
  * repeated, or they would circulate forever. */
-static HOT uint64_t recently_seen_mac(const struct core *core, uint8_t vip)
+static uint64_t recently_seen_mac(const struct core *core, uint8_t vip)
 {
     const struct conflict *conflict = &core->conflicts[vip];
     if ((core->links[core->config.self].occupied & BIT(vip)) != 0)
@@ -387,7 +387,7 @@ static bool has_turn(const struct core *core, uint8_t vip)
 }
 
 /* Returns the VIP whose MACs go into the next record: changed VIPs first, then each in turn. */
-static HOT uint8_t next_vip(const struct core *core)
+static uint8_t next_vip(const struct core *core)
 {
     uint64_t first = core->link_turns.urgent != 0 ? core->link_turns.urgent : core->link_first;
     uint8_t count = core->config.vip_count;
@@ -438,7 +438,7 @@ void conflict_on_published(struct core *core)
     core->link_first &= ~reported;
 }
 
-HOT void conflict_step(struct core *core)
+void conflict_step(struct core *core)
 {
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
         struct conflict *conflict = &core->conflicts[vip];

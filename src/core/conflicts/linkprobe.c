@@ -147,7 +147,7 @@ uint64_t linkprobe_spacing_ns(const struct member *member)
     return 7 * timing_round(members_interval(member), member) / 4;
 }
 
-HOT void linkprobe_on_packet(struct core *core, struct mono at)
+void linkprobe_on_packet(struct core *core, struct mono at)
 {
     core->received = mono_max(core->received, at);
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {

@@ -61,7 +61,7 @@ static bool has_relay(const struct core *core, uint8_t node)
 }
 
 /* Returns when a silent live member becomes suspect [SPEC R30]. */
-static HOT struct mono suspect_at(const struct core *core, uint8_t node)
+static struct mono suspect_at(const struct core *core, uint8_t node)
 {
     const struct member *member = &core->members[node];
     uint64_t grace_ns = timing_grace(members_interval(member), member);
@@ -373,7 +373,7 @@ struct suspicion_outcome suspicion_timer(struct core *core)
     return ret;
 }
 
-HOT struct mono suspicion_deadline(const struct core *core)
+struct mono suspicion_deadline(const struct core *core)
 {
     struct mono deadline = MONO_NEVER;
     for (uint8_t node = 0; node < core->config.node_count; node++) {

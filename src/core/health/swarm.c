@@ -178,7 +178,7 @@ void swarm_step(struct core *core)
         set_availability(core, availability, manager);
 }
 
-HOT void swarm_compose(struct core *core, struct record *draft, uint16_t most)
+void swarm_compose(struct core *core, struct record *draft, uint16_t most)
 {
     struct swarm *swarm = &core->swarm;
     const struct swarm_report *report = &swarm->report;

@@ -275,7 +275,7 @@ static void introduce_again(struct core *core, uint8_t node)
         core->introductions[other].sent_to &= ~BIT(node);
 }
 
-HOT uint64_t split_brain_contenders(const struct core *core, uint8_t node)
+uint64_t split_brain_contenders(const struct core *core, uint8_t node)
 {
     uint64_t ret = 0;
     for (uint8_t vip = 0; members_is_live(core, node) && vip < core->config.vip_count; vip++) {

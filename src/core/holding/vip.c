@@ -174,7 +174,7 @@ void vip_extend_deadline(struct core *core, uint8_t vip)
 }
 
 /* Extends the addresses' deadlines according to the votes received in this step. */
-HOT void vip_extend_leases(struct core *core)
+void vip_extend_leases(struct core *core)
 {
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++)
         if (candidate_only_extends(core, vip))

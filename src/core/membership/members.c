@@ -55,7 +55,7 @@ static uint8_t find_dead(const struct member *member, uint64_t incarnation)
 
 /* Has this run of the node's daemon ended? One that was replaced without announcing its end may
  * still be running, and can be confirmed again once its replacement is gone [SPEC R24]. */
-HOT bool core_incarnation_is_dead(const struct core *core, uint8_t node, uint64_t incarnation)
+bool core_incarnation_is_dead(const struct core *core, uint8_t node, uint64_t incarnation)
 {
     const struct member *member = &core->members[node];
     uint8_t at = find_dead(member, incarnation);
@@ -201,7 +201,7 @@ bool members_is_paused(const struct core *core, uint8_t node)
            core->suspicions[node].rounds >= PAUSE_ROUND;
 }
 
-HOT bool members_is_missing(const struct core *core, uint8_t node, struct mono now)
+bool members_is_missing(const struct core *core, uint8_t node, struct mono now)
 {
     const struct member *member = &core->members[node];
     if (!members_is_peer(core, node))
@@ -222,7 +222,7 @@ const struct record_vip *members_entry(const struct core *core, uint8_t node, ui
     return &member->record.vips[member->entry[vip]];
 }
 
-HOT uint64_t members_in_states(const struct core *core, uint8_t vip, unsigned states)
+uint64_t members_in_states(const struct core *core, uint8_t vip, unsigned states)
 {
     uint64_t ret = 0;
     for (uint8_t node = 0; node < core->config.node_count; node++) {

@@ -116,7 +116,7 @@ static bool suits_all_peers(const struct core *core, uint64_t margin_ns)
 
 /* Returns the shortened lease of 2.5 T for a holder, or 0 if it needs the configured one [SPEC
  * R140]. */
-static HOT uint64_t short_lease_ns(const struct core *core, uint8_t vip)
+static uint64_t short_lease_ns(const struct core *core, uint8_t vip)
 {
     const struct core_vip *config = &core->config.vips[vip];
     uint64_t lease_ns = core->config.interval_ns / NS_PER_MS * 5 / 2 * NS_PER_MS;

@@ -271,7 +271,7 @@ bool electorate_is_known(const struct core *core, uint32_t hash)
     return hash == voters->hash || (voters->former_count > 0 && hash == voters->former_hash);
 }
 
-HOT struct mono electorate_sent(const struct core *core, const struct lease *lease)
+struct mono electorate_sent(const struct core *core, const struct lease *lease)
 {
     const struct voters *voters = &core->voters;
     struct mono own = lease_sent(lease, core->size);

@@ -88,7 +88,7 @@ static struct mono nth_newest(const struct mono *points, uint8_t count, uint8_t 
     return (struct mono){0};
 }
 
-HOT struct mono lease_sent(const struct lease *lease, uint8_t voters)
+struct mono lease_sent(const struct lease *lease, uint8_t voters)
 {
     struct mono points[NODES_MAX];
     uint8_t count = 0;

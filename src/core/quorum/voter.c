@@ -48,7 +48,7 @@ static struct vote vote_of(const struct core *core, uint8_t vip, enum vote_answe
 }
 
 /* Promises the vote to the node if possible, and returns the answer [SPEC R92]. */
-static HOT struct vote vote_for(struct core *core, uint8_t vip, uint8_t node)
+static struct vote vote_for(struct core *core, uint8_t vip, uint8_t node)
 {
     struct promise *promise = &core->leases[vip].promise;
     const struct record_vip *entry = members_entry(core, node, vip);

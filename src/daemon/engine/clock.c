@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: MIT
 #include "engine/clock.h"
 
-#include "core/hot.h"
-
 #include <errno.h>
 #include <sys/timerfd.h>
 #include <time.h>
@@ -18,7 +16,7 @@ struct mono clock_raw(void)
     return (struct mono){clock_read_ns(CLOCK_MONOTONIC_RAW)};
 }
 
-static HOT void on_expired(uv_poll_t *poll, int status, int events)
+static void on_expired(uv_poll_t *poll, int status, int events)
 {
     struct clock_timer *timer = poll->data;
 

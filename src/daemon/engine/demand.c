@@ -42,7 +42,7 @@ void demand_note_service(struct engine *engine, uint8_t vip, const struct pool_s
                          inventories_find_mistake(&engine->pools.inventories, IPC_MISTAKE_RESERVED,
                                                   engine->conf.vips[vip].name) == NULL;
     address->is_starting = demand.is_starting;
-    engine->verdicts_are_stale = true;
+    engine->has_changed = true;
 }
 
 /* A Swarm service can be removed while its node is away, which only a manager knows. */

@@ -53,7 +53,7 @@ void driver_start(struct engine *engine)
     drain_start(engine);
 }
 
-HOT struct mono driver_deadline(const struct engine *engine)
+struct mono driver_deadline(const struct engine *engine)
 {
     if (!engine->running || engine->ending)
         return MONO_NEVER;
@@ -63,7 +63,7 @@ HOT struct mono driver_deadline(const struct engine *engine)
 
 /* Sends a due heartbeat before the next datagram is processed, so that a flood cannot delay it
  * [SPEC R10]. */
-static HOT void send_due_heartbeat(struct engine *engine)
+static void send_due_heartbeat(struct engine *engine)
 {
     struct event event = {.type = EVENT_BEAT};
 
@@ -73,7 +73,7 @@ static HOT void send_due_heartbeat(struct engine *engine)
 
 /* Reads all queued datagrams before any peer can time out, and processes only the deadlines that
  * had passed before reading [SPEC R31]. A heartbeat that is due is sent first. */
-HOT void driver_on_timer(void *arg)
+void driver_on_timer(void *arg)
 {
     struct engine *engine = arg;
     struct mono reached = clock_now();
@@ -95,7 +95,7 @@ HOT void driver_on_timer(void *arg)
     }
 }
 
-HOT void driver_on_datagram(void *arg, const uint8_t *bytes, size_t length)
+void driver_on_datagram(void *arg, const uint8_t *bytes, size_t length)
 {
     struct engine *engine = arg;
     struct event event = {.type = EVENT_MESSAGE, .message = &engine->message};
@@ -241,7 +241,7 @@ static void update_link(struct engine *engine, uint8_t vip, struct ipc_message l
     struct event event = {.type = EVENT_LINK, .link = {.vip = vip}};
 
     engine->links[vip] = link;
-    engine->has_input = true;
+    engine->has_changed = true;
     *stranded = was_up && holds_without_network(engine, vip, since) ? since : (struct mono){0};
     event.link.up = is_up(&link) || stranded->ns != 0;
     if (event.link.up == was_up)

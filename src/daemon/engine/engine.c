@@ -69,8 +69,6 @@
 
 /* The periodic work may be this late, so that it can share a wakeup with other work. */
 #define SECOND_SLACK_NS (NS_PER_S / 4)
-/* The longest time between two reviews. */
-#define REVIEW_NS (5 * NS_PER_S)
 /* Retry interval for bind(): the engine of a killed keeper may still own the port. */
 #define BIND_RETRY_MS 100U
 /* Uptime after which warn_of_key_mismatch() warns about peers that this node has never heard from.
@@ -258,23 +256,6 @@ static void warn_of_key_mismatch(struct engine *engine)
     }
 }
 
-/* Updates what is derived from the core's state. While all is well, routine heartbeats change none
- * of it, and a review every second would take 2 % of an idle cluster's CPU time. */
-static void review(struct engine *engine)
-{
-    const bool is_well = core_record(engine->core)->unheard_count == 0 && verdicts_are_good(engine);
-    const bool is_due =
-        engine->has_input || !is_well || mono_reached(clock_now(), engine->review_due);
-
-    if (is_due || engine->conf.is_open)
-        peering_review(engine);
-    if (!is_due)
-        return;
-    engine->has_input = false;
-    engine->review_due = mono_add(clock_now(), REVIEW_NS);
-    verdicts_update(engine);
-}
-
 static void on_second(struct engine *engine)
 {
     engine->second_due = mono_add(clock_now(), NS_PER_S);
@@ -294,7 +275,8 @@ static void on_second(struct engine *engine)
         if (recall_has_crash(&engine->state.recall))
             report_daemon(engine, REASON_ENDED,
                           "the previous run ended uncleanly, as in a power cut or a crash");
-        review(engine);
+        peering_review(engine);
+        verdicts_update(engine);
         redundancy_sample(&engine->redundancy, &engine->conf, &engine->members.discovery,
                           clock_now());
         report_absences(engine);
@@ -305,7 +287,7 @@ static void on_second(struct engine *engine)
 }
 
 /* Runs before each wait. This is the only place that sets the timer or stops the loop. */
-static HOT void on_prepare(uv_prepare_t *prepare)
+static void on_prepare(uv_prepare_t *prepare)
 {
     struct engine *engine = prepare->data;
 

@@ -199,7 +199,7 @@ static void switch_configuration(struct engine *engine)
     }
 }
 
-HOT void reload_advance(struct engine *engine)
+void reload_advance(struct engine *engine)
 {
     struct reload *reload = &engine->reload;
 

@@ -6,7 +6,6 @@
 #pragma once
 
 #include "core/discovery.h"
-#include "core/hot.h"
 #include "core/view.h"
 #include "engine/assignment.h"
 #include "engine/checker_link.h"
@@ -83,7 +82,6 @@ struct mac_status {
 
 #define VERDICT_NO_CHECK UINT8_MAX
 
-/* Each heartbeat finds the caches cold, so the fields that it needs are close together. */
 struct engine {
     uv_loop_t loop;
     uv_prepare_t prepare;     /* arms `timer` before the loop waits */
@@ -95,9 +93,7 @@ struct engine {
     bool ending;              /* shutting down: the core gets no more events */
     bool orphaned;            /* the keeper is lost; see orphan.c */
     bool cannot_send;         /* the last heartbeat could not be sent to any node */
-    bool verdicts_are_stale;  /* something has changed since their last update */
-    bool has_input;           /* more than routine heartbeats has arrived since the last review */
-    struct mono review_due;   /* the next review, even without that */
+    bool has_changed;         /* something has changed since the last review */
     struct mono verdicts_due;
     struct core *core;
     int alive_fd; /* IPC_FD_OWN_ALIVE, or -1 */
@@ -414,8 +410,6 @@ const char *report_service_name(const struct engine *engine, uint8_t vip, bool h
 void verdicts_reset(struct engine *engine, uint32_t vips);
 /* Judges all VIPs now. Call every second, and before the verdicts are shown. */
 void verdicts_update(struct engine *engine);
-/* Returns true if every VIP is served with a standby, or is unused. */
-bool verdicts_are_good(const struct engine *engine);
 /* Does so if it is due, and returns the next deadline. Call before the loop waits. */
 struct mono verdicts_step(struct engine *engine);
 

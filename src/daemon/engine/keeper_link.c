@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 #include "engine/keeper_link.h"
 
-#include "core/hot.h"
 #include "ipc/alive.h"
 
 #include <errno.h>
@@ -123,7 +122,7 @@ static uint64_t earliest_ns(const struct keeper_link *link)
 
 /* The keeper extends every VIP that it holds to the timer's expiry, so the timer gets the earliest
  * deadline. Later ones are sent first: the timer may have been all that the keeper knew of them. */
-HOT void keeper_link_share_deadlines(struct keeper_link *link)
+void keeper_link_share_deadlines(struct keeper_link *link)
 {
     const uint64_t due_ns = earliest_ns(link);
     const struct itimerspec at = {

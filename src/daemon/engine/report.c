@@ -131,7 +131,7 @@ void report_change(struct engine *engine, const struct change *change)
         describe_preserved(engine, change, text);
     else if (change->reason == REASON_SERVICE_FAILED)
         detail = engine->services[change->vip].detail;
-    engine->verdicts_are_stale = true;
+    engine->has_changed = true;
     report_to_hook(engine, change, &cause, detail);
     if (!defer_suspicion(engine, change))
         record_change(engine, &entry, detail);

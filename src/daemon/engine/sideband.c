@@ -46,7 +46,7 @@ int parcels_open(struct engine *engine, int fd)
     return connections_link_open(&engine->connections, &engine->loop, fd, &handlers);
 }
 
-HOT bool parcels_receive(struct engine *engine, const uint8_t *bytes, size_t length)
+bool parcels_receive(struct engine *engine, const uint8_t *bytes, size_t length)
 {
     const struct keyring_span datagram = {bytes, length};
     struct wire_parcel opened;

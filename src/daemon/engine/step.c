@@ -171,7 +171,7 @@ static void end_as_duplicate(struct engine *engine)
     step_end(engine, IPC_EXIT_DUPLICATE);
 }
 
-static HOT void execute_action(struct engine *engine, const struct action *action)
+static void execute_action(struct engine *engine, const struct action *action)
 {
     struct keeper_link *keeper = &engine->keeper;
     const uint8_t vip = action->address.vip;
@@ -235,7 +235,7 @@ static HOT void execute_action(struct engine *engine, const struct action *actio
 }
 
 /* Executes the actions for one event. Returns false if no datagram could be sent. */
-static HOT bool execute_actions(struct engine *engine)
+static bool execute_actions(struct engine *engine)
 {
     const struct actions *actions = &engine->actions;
 
@@ -259,20 +259,7 @@ static HOT bool execute_actions(struct engine *engine)
     return sent;
 }
 
-/* Is this a heartbeat to send, or a datagram without a full record or a refused vote? */
-static bool is_routine(const struct event *event)
-{
-    if (event->type != EVENT_MESSAGE)
-        return event->type == EVENT_BEAT;
-    const struct grant *grant = &event->message->grant;
-
-    for (uint8_t i = 0; i < grant->vote_count; i++)
-        if (grant->votes[i].answer != VOTE_GRANTED)
-            return false;
-    return event->message->record_count == 0;
-}
-
-HOT void step_feed(struct engine *engine, struct event *event)
+void step_feed(struct engine *engine, struct event *event)
 {
     struct event mute = {.type = EVENT_MUTE};
 
@@ -283,8 +270,7 @@ HOT void step_feed(struct engine *engine, struct event *event)
     event->raw = clock_raw();
     evidence_step(&engine->evidence, engine->now);
     core_step(engine->core, event, &engine->actions);
-    engine->verdicts_are_stale |= engine->actions.has_news;
-    engine->has_input |= !is_routine(event);
+    engine->has_changed |= engine->actions.has_news;
     const bool sent = execute_actions(engine);
     if (core_epoch(engine->core) != 0) /* only routed VIPs have epochs */
         state_link_store_epoch(&engine->state, core_epoch(engine->core));

@@ -10,7 +10,6 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "core/hot.h"
 #include "log/log.h"
 #include "wire/beacon.h"
 
@@ -163,7 +162,7 @@ static unsigned receive_batch(struct udp_socket *self)
 }
 
 /* Reads until the socket is empty, or has delivered at least `max` datagrams. */
-static HOT void read_socket(struct udp_socket *self, unsigned max)
+static void read_socket(struct udp_socket *self, unsigned max)
 {
     struct udp *udp = self->udp;
     unsigned total = 0;
@@ -181,7 +180,7 @@ static HOT void read_socket(struct udp_socket *self, unsigned max)
     } while (count == UDP_BATCH && total < max);
 }
 
-static HOT void on_socket(uv_poll_t *poll, int status, int events)
+static void on_socket(uv_poll_t *poll, int status, int events)
 {
     struct udp_socket *self = poll->data;
 
@@ -472,7 +471,7 @@ static enum udp_sent send_path(struct udp *udp, const struct path *path,
     return length == datagram->length ? UDP_SENT : UDP_REFUSED;
 }
 
-HOT enum udp_sent udp_send(struct udp *udp, uint8_t peer, const struct datagram *datagram)
+enum udp_sent udp_send(struct udp *udp, uint8_t peer, const struct datagram *datagram)
 {
     enum udp_sent best = UDP_REFUSED;
 

@@ -144,12 +144,12 @@ void verdicts_reset(struct engine *engine, uint32_t vips)
         engine->verdict_checks[vip] = VERDICT_NO_CHECK;
         (void)snprintf(engine->verdict_reasons[vip], VERDICT_TEXT, "this node is starting");
     }
-    engine->verdicts_are_stale = true;
+    engine->has_changed = true;
 }
 
 void verdicts_update(struct engine *engine)
 {
-    engine->verdicts_are_stale = false;
+    engine->has_changed = false;
     engine->verdicts_due = MONO_NEVER;
     if (!engine->running || engine->ending)
         return;
@@ -161,20 +161,9 @@ void verdicts_update(struct engine *engine)
     failures_observe(engine);
 }
 
-bool verdicts_are_good(const struct engine *engine)
-{
-    EACH_BIT (vip, conf_vips(&engine->conf)) {
-        const enum verdict value = engine->verdicts[vip].value;
-
-        if (value != VERDICT_SERVED && value != VERDICT_UNUSED)
-            return false;
-    }
-    return true;
-}
-
 struct mono verdicts_step(struct engine *engine)
 {
-    if (engine->verdicts_are_stale)
+    if (engine->has_changed)
         engine->verdicts_due = mono_min(engine->verdicts_due, mono_add(clock_now(), BURST_NS));
     if (engine->verdicts_due.ns != MONO_NEVER.ns && mono_reached(clock_now(), engine->verdicts_due))
         verdicts_update(engine);

@@ -7,6 +7,12 @@ vg_library(engine
           peering.c pools.c recall.c reconcile.c report.c report_hook.c sideband.c situation.c
           state_link.c step.c take_request.c text.c udp.c udp_beacon.c verdict_text.c verdicts.c
           webhook_link.c flapping.c failures.c moves.c isolation.c
+          from_checker.c
+          from_keeper.c
+          keyprobe.c
+          tenant_event.c
+          changes.c
+          review.c
   LINK vg_core vg_wire vg_conf vg_ipc_uv vg_log vg_sandbox PkgConfig::UV vg_msgpack
        PkgConfig::SODIUM)
 target_compile_definitions(vg_engine PRIVATE VG_VERSION="${PROJECT_VERSION}")

@@ -30,6 +30,14 @@ void drain_start(struct engine *engine)
         feed_core(engine, 0, 0);
 }
 
+void drain_reconfigure(struct engine *engine, uint32_t replaced)
+{
+    if (!engine->drain.node && engine->drain.vips == 0)
+        return;
+    engine->drain.vips &= ~replaced;
+    state_link_store_drained(&engine->state, &engine->conf, engine->drain.node, engine->drain.vips);
+}
+
 /* Returns why the request is refused, or NULL. `vip` is -1 if `name` is empty or unknown. */
 static const char *find_refusal(const struct engine *engine, bool drained, const char *name,
                                 int vip)

@@ -5,18 +5,24 @@
  * The modules of the engine. Each calls only the layers below it, which test/layers.sh checks:
  *
  *   engine            startup, shutdown and periodic work
+ *   review            updates the diagnosis after a change
  *   driver            turns datagrams, timers and messages into events for the core
+ *   from_keeper       the keeper's reports
+ *   from_checker      the checker's results
  *   engine_reload     applies a new configuration
  *   peering           connects discovery to the sockets, the parent and the log
  *   pools             passes the containers' requests for addresses to the core and the peers
+ *   tenant_event      the event for a new tenant
  *   orphan            shuts down after the keeper has died or stalled
  *   sideband          datagrams that bypass the core: parcels, key probes and last wills
+ *   keyprobe          which keys the peers accept
  *   egress_link       messages to and from the conns process about outgoing connections
  *   drain             drain and undrain requests
  *   take_request      take and release requests
  *   message_request   requests for a test message
  *   reconcile         keeps cloud addresses on the holder, through the hook
  *   step              passes one event to the core and executes its actions
+ *   changes           hands on each change
  *   notifier          schedules the scripts of the notify sections
  *   verdicts          keeps the verdict of each VIP up to date
  *   report            reports changes to the log and the event history
@@ -139,7 +145,7 @@ static void on_checker_gone(void *arg, const char *why)
 {
     struct engine *engine = arg;
 
-    driver_lose_swarm(engine);
+    from_checker_lose_swarm(engine);
     log_error("lost the checker: %s; exiting so that the daemon can be restarted", why);
     parent_link_request(&engine->parent, IPC_PARENT_RESTART);
 }
@@ -158,7 +164,7 @@ static void on_status(void *arg, struct pack *pack)
     struct engine *engine = arg;
 
     engine->now = mono_max(engine->now, clock_now());
-    verdicts_update(engine);
+    review_run(engine);
     webhook_link_read(&engine->webhook);
     facts_pack(engine, pack);
 }
@@ -172,7 +178,7 @@ static void on_events(void *arg, struct pack *pack)
 
 static int open_inputs(struct engine *engine, const struct engine_descriptors *descriptors)
 {
-    const struct keeper_link_handlers keeper = {.message = driver_on_keeper,
+    const struct keeper_link_handlers keeper = {.message = from_keeper_message,
                                                 .gone = on_keeper_gone,
                                                 .will = will_compose,
                                                 .overheard = peering_on_overheard,
@@ -180,9 +186,9 @@ static int open_inputs(struct engine *engine, const struct engine_descriptors *d
     const struct parent_link_handlers parent = {reload_on_configuration, reload_on_failure,
                                                 peering_on_seeds, engine};
     const struct checker_link_handlers checker = {
-        driver_on_result,  driver_on_swarm,  driver_on_service,
-        reconcile_on_hook, pools_on_tenants, pools_on_mistakes,
-        on_checker_gone,   on_socket_gone,   engine};
+        from_checker_result, from_checker_swarm, from_checker_service,
+        reconcile_on_hook,   pools_on_tenants,   pools_on_mistakes,
+        on_checker_gone,     on_socket_gone,     engine};
     const struct control_source control = {.status = on_status,
                                            .count = egress_link_request_counts,
                                            .events = on_events,
@@ -268,7 +274,7 @@ static void on_second(struct engine *engine)
     bind_addresses(engine);
     peering_every_second(engine);
     pools_every_second(engine);
-    driver_every_second(engine);
+    from_keeper_every_second(engine);
     evidence_excuse_stalls(&engine->evidence, &engine->conf, engine->core);
     evidence_sample(&engine->evidence, &engine->wire, engine->core, clock_now());
     if (engine->running) {
@@ -276,7 +282,7 @@ static void on_second(struct engine *engine)
             report_daemon(engine, REASON_ENDED,
                           "the previous run ended uncleanly, as in a power cut or a crash");
         peering_review(engine);
-        verdicts_update(engine);
+        review_run(engine);
         redundancy_sample(&engine->redundancy, &engine->conf, &engine->members.discovery,
                           clock_now());
         report_absences(engine);
@@ -302,7 +308,7 @@ static void on_prepare(uv_prepare_t *prepare)
     struct mono next = peering_step(engine);
     peering_step_name(engine);
     next = mono_min(next, pools_step(engine));
-    next = mono_min(next, verdicts_step(engine));
+    next = mono_min(next, review_step(engine));
     next = mono_min(next, webhook_link_step(engine));
     next = mono_min(next, driver_deadline(engine));
     next = mono_min(next, connections_link_deadline(&engine->connections));

@@ -170,7 +170,6 @@ static void switch_configuration(struct engine *engine)
 {
     const struct ipc_reload *next = &engine->reload.next;
     const struct ipc_setup *setup = &next->setup;
-    bool had_drain = engine->drain.node || engine->drain.vips != 0;
 
     engine->reload.phase = RELOAD_SWITCHING;
     keeper_link_switch(&engine->keeper, &setup->conf, &next->change);
@@ -180,23 +179,18 @@ static void switch_configuration(struct engine *engine)
     keyring_inherit(&engine->parent.keyring, &engine->wire.keyring);
     wire_reconfigure(&engine->wire, &engine->parent.keyring, next->change.nodes);
     keyring_wipe(&engine->parent.keyring);
-    engine->drain.vips &= ~next->change.vips;
     reset_changed_links(engine);
     engine->warned_of_key &= next->is_automatic != 0 ? ~next->change.nodes : 0;
     reset_changed_checks(engine);
     engine->conf = setup->conf;
-    if (engine->conf.notify_count == 0)
-        memset(engine->vrrp_states, 0, sizeof engine->vrrp_states);
+    drain_reconfigure(engine, next->change.vips);
+    notifier_reconfigure(engine);
     switch_core(engine);
     pools_reconfigure(engine, next->change.vips);
     udp_reconfigure(&engine->udp, setup->self);
     log_set_level(setup->verbose != 0 ? LOG_LEVEL_DEBUG : (enum log_level)setup->conf.log_level);
     will_refresh(engine, next->is_automatic != 0 ? next->change.nodes : UINT64_MAX);
     peering_reconfigure(engine);
-    if (had_drain) {
-        state_link_store_drained(&engine->state, &engine->conf, engine->drain.node,
-                                 engine->drain.vips);
-    }
 }
 
 void reload_advance(struct engine *engine)

@@ -1,6 +1,16 @@
 // SPDX-License-Identifier: MIT
 #include "internal.h"
 
+#include "conf/pause.h"
+
+/* After a pause, a standby is heard again only with its next heartbeat [SPEC R2]. */
+#define STANDBY_BEAT_MAX_NS (5 * NS_PER_S)
+
+uint64_t absence_delay_ns(const struct conf *conf)
+{
+    return span_max(ABSENCE_DELAY_NS, conf_pause_tolerance_ns(conf) + STANDBY_BEAT_MAX_NS);
+}
+
 bool failures_affect_holder(const struct engine *engine, uint8_t check)
 {
     EACH_BIT (vip, conf_vips(&engine->conf))

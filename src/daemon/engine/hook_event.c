@@ -6,7 +6,6 @@
 #include <string.h>
 
 #include "common/name.h"
-#include "conf/pause.h"
 
 /* Returns the hook event for a change of VIP state, or 0 if there is none. */
 static unsigned event_of_state(const struct change *change)
@@ -148,14 +147,6 @@ void absences_note_renamed(struct absences *absences, const char *name)
 
     if (absence != NULL)
         absence->state = MEMBER_LEFT;
-}
-
-/* After a pause, a standby is heard again only with its next heartbeat [SPEC R2]. */
-#define STANDBY_BEAT_MAX_NS (5 * NS_PER_S)
-
-uint64_t absence_delay_ns(const struct conf *conf)
-{
-    return span_max(ABSENCE_DELAY_NS, conf_pause_tolerance_ns(conf) + STANDBY_BEAT_MAX_NS);
 }
 
 const struct absence *absences_next_lost(struct absences *absences, const struct conf *conf,

@@ -94,7 +94,7 @@ struct engine {
     bool orphaned;            /* the keeper is lost; see orphan.c */
     bool cannot_send;         /* the last heartbeat could not be sent to any node */
     bool has_changed;         /* something has changed since the last review */
-    struct mono verdicts_due;
+    struct mono review_due;
     struct core *core;
     int alive_fd; /* IPC_FD_OWN_ALIVE, or -1 */
     struct webhook_link webhook;
@@ -214,16 +214,24 @@ void driver_start(struct engine *engine);
 /* Returns the time of the next timeout, or MONO_NEVER. */
 struct mono driver_deadline(const struct engine *engine);
 
-void driver_every_second(struct engine *engine);
 void driver_on_timer(void *arg);
 void driver_on_datagram(void *arg, const uint8_t *bytes, size_t length);
 void driver_on_unreachable(void *arg, uint8_t peer, enum udp_refusal why);
-void driver_on_result(void *arg, const struct ipc_result *result);
-void driver_on_swarm(void *arg, const struct ipc_swarm *swarm);
-void driver_on_service(void *arg, const struct ipc_service *service);
+
+/* --- from_checker.c --- */
+
+void from_checker_result(void *arg, const struct ipc_result *result);
+void from_checker_swarm(void *arg, const struct ipc_swarm *swarm);
+void from_checker_service(void *arg, const struct ipc_service *service);
 /* Withdraws this node's swarm report after the checker has been lost. */
-void driver_lose_swarm(struct engine *engine);
-void driver_on_keeper(void *arg, const struct ipc_message *message);
+void from_checker_lose_swarm(struct engine *engine);
+
+/* --- from_keeper.c --- */
+
+/* Tells a new core what the keeper has reported before its start. */
+void from_keeper_start(struct engine *engine);
+void from_keeper_every_second(struct engine *engine);
+void from_keeper_message(void *arg, const struct ipc_message *message);
 
 /* --- engine_reload.c --- */
 
@@ -302,6 +310,12 @@ void egress_link_step(struct engine *engine);
 bool egress_link_request_counts(void *arg);
 void egress_link_on_counts(void *arg, const struct ipc_egress_counts *counts);
 
+/* --- tenant_event.c --- */
+
+/* Reports that a pool address goes to another service or ports. An `id` of 0 means no service. */
+void tenant_event_report(struct engine *engine, uint8_t vip, const struct ipc_tenant *from,
+                         const struct ipc_tenant *to);
+
 /* --- orphan.c --- */
 
 /* Starts the shutdown after the keeper is lost. The node keeps reporting itself as the holder until
@@ -326,22 +340,26 @@ bool parcels_receive(struct engine *engine, const uint8_t *bytes, size_t length)
 /* Requests the deferred address removals that are due. Call before the loop waits. */
 void parcels_step(struct engine *engine);
 
+/* Gives the keeper a new last will [SPEC R44] for each peer in the set `nodes`. */
+void will_refresh(struct engine *engine, uint64_t nodes);
+/* Implements keeper_link_handlers.will. */
+void will_compose(void *arg, uint8_t node, struct ipc_will *ret);
+
+/* --- keyprobe.c --- */
+
 /* Serves the "keys" request. If `which` is "first" or "second", probes the peers with that key. */
 void keyprobe_request(void *arg, const char *which, struct pack *pack);
 
 /* Records a reply to a key probe. `engine->message` must have been decoded from this datagram. */
 void keyprobe_receive(struct engine *engine, const uint8_t *bytes, size_t length);
 
-/* Gives the keeper a new last will [SPEC R44] for each peer in the set `nodes`. */
-void will_refresh(struct engine *engine, uint64_t nodes);
-/* Implements keeper_link_handlers.will. */
-void will_compose(void *arg, uint8_t node, struct ipc_will *ret);
-
 /* --- drain.c --- */
 
 /* Loads the saved drain state. drain_start() passes it to the core. */
 void drain_begin(struct engine *engine, const struct ipc_setup *setup);
 void drain_start(struct engine *engine);
+/* Ends the drain of the VIPs that a reload has replaced. */
+void drain_reconfigure(struct engine *engine, uint32_t replaced);
 /* Implements control_source.drain. Must not be called from within step_feed(). */
 const char *drain_set(void *arg, const struct drain_request *order, int64_t uid);
 
@@ -376,11 +394,19 @@ void step_end(struct engine *engine, int exit_code);
  * VIPs, so that it keeps them through a stall. */
 void step_reset_watchdog(const struct engine *engine);
 
+/* --- changes.c --- */
+
+/* Finds the cause of a change, and passes both to the webhook, the hook and the history. */
+void changes_publish(struct engine *engine, const struct change *change);
+
 /* --- notifier.c --- */
 
 /* Reports changed VRRP states to the notify scripts. Call after each core step and at the
  * deadline. */
 void notifier_step(struct engine *engine);
+
+/* Forgets the states if a reload has removed the last notify section. */
+void notifier_reconfigure(struct engine *engine);
 
 struct mono notifier_deadline(const struct engine *engine);
 
@@ -389,8 +415,7 @@ void notifier_stop(struct engine *engine);
 
 /* --- report_hook.c --- */
 
-/* Passes a change to the webhook, and calls the hook if the change has an event. `detail` is
- * appended to the cause. */
+/* Calls the hook if the change has an event. `detail` is appended to the cause. */
 void report_to_hook(struct engine *engine, const struct change *change, const struct cause *cause,
                     const char *detail);
 
@@ -400,18 +425,19 @@ void report_absences(struct engine *engine);
 /* Calls the hook with the event `test`. Returns false if that is not possible. */
 bool report_test(struct engine *engine);
 
-/* Returns the service for which this node holds a pool address, or else the one that last had it.
- * Returns "" for any other VIP. */
-const char *report_service_name(const struct engine *engine, uint8_t vip, bool holds);
-
 /* --- verdicts.c --- */
 
 /* Starts over for the slots in `vips`, at startup or after a reload has changed them. */
 void verdicts_reset(struct engine *engine, uint32_t vips);
+/* Updates one verdict. `service` is the one that wants a pool address, or "". */
+void verdicts_judge(struct engine *engine, uint8_t vip, const char *service);
+
+/* --- review.c --- */
+
 /* Judges all VIPs now. Call every second, and before the verdicts are shown. */
-void verdicts_update(struct engine *engine);
+void review_run(struct engine *engine);
 /* Does so if it is due, and returns the next deadline. Call before the loop waits. */
-struct mono verdicts_step(struct engine *engine);
+struct mono review_step(struct engine *engine);
 
 /* --- webhook_link.c; without a webhook, these do nothing --- */
 
@@ -435,13 +461,13 @@ void situation_describe(const struct engine *engine, struct ipc_situation *messa
 
 /* --- report.c --- */
 
-void report_change(struct engine *engine, const struct change *change);
+void report_change(struct engine *engine, const struct change *change, const struct cause *cause,
+                   const char *detail);
+
+/* Saves and publishes any other event. The caller logs it. */
+void report_fields(struct engine *engine, const struct events_fields *fields);
 
 void report_verdict(struct engine *engine, uint8_t vip, enum verdict from);
-
-/* Reports that a pool address goes to another service or ports. An `id` of 0 means no service. */
-void report_tenant(struct engine *engine, uint8_t vip, const struct ipc_tenant *from,
-                   const struct ipc_tenant *to);
 
 void report_forgotten(struct engine *engine, const char *node, const char *why);
 

@@ -137,6 +137,12 @@ void notifier_step(struct engine *engine)
     }
 }
 
+void notifier_reconfigure(struct engine *engine)
+{
+    for (unsigned vip = 0; engine->conf.notify_count == 0 && vip < VIPS_MAX; vip++)
+        engine->vrrp_states[vip] = (struct vrrp_state){0};
+}
+
 struct mono notifier_deadline(const struct engine *engine)
 {
     struct mono ret = MONO_NEVER;

@@ -196,7 +196,7 @@ static void update_shown_service(struct engine *engine, uint8_t vip, struct tena
     const bool is_served = view.is_held && service.id == view.incumbent && service.is_ready;
     const bool is_free = !view.is_used && address->last.missed_s == 0;
     if ((is_free || is_served) && !is_announced(&address->announced, tenant)) {
-        report_tenant(engine, vip, &address->announced, tenant);
+        tenant_event_report(engine, vip, &address->announced, tenant);
         address->announced = *tenant;
         if (view.is_used)
             memcpy(address->last_service, tenant->service, sizeof address->last_service);

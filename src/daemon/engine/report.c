@@ -5,7 +5,6 @@
 #include <string.h>
 
 #include "common/name.h"
-#include "engine/convert.h"
 #include "log/log.h"
 
 /* Saves and publishes an event, and frees `pack`. */
@@ -43,33 +42,6 @@ static void write_log(const struct engine *engine, const struct change *change, 
     (void)text_change(&engine->conf, change, is_implied ? "" : why, text);
     log_fields(is_bad ? LOG_LEVEL_WARNING : LOG_LEVEL_NOTICE, journal, "%s%s%s", text,
                detail[0] != '\0' ? ": " : "", detail);
-}
-
-static const char *count_prefix(uint16_t count)
-{
-    return count == IPC_COUNT_CAPPED ? "at least " : "";
-}
-
-/* Describes where connections are preserved, such as "3 on swarm-1, 1 on swarm-3", cut to fit. */
-static void describe_preserved(const struct engine *engine, const struct change *change,
-                               char text[static TEXT_MAX / 2])
-{
-    const struct vip_view view = engine_vip(engine, change->vip);
-
-    if (change->to == PRESERVE_SERVING) {
-        (void)snprintf(text, TEXT_MAX / 2, "%s%d here", count_prefix(view.preserved),
-                       view.preserved);
-        return;
-    }
-    for (uint8_t node = 0; node < engine->conf.node_count; node++) {
-        const size_t used = strlen(text);
-
-        if (view.preserved_by[node] != 0) {
-            (void)snprintf(text + used, TEXT_MAX / 2 - used, "%s%s%d on %s", used > 0 ? ", " : "",
-                           count_prefix(view.preserved_by[node]), view.preserved_by[node],
-                           text_node(&engine->conf, node));
-        }
-    }
 }
 
 /* Writes a change to the log and the history. */
@@ -118,26 +90,16 @@ static bool defer_suspicion(struct engine *engine, const struct change *change)
     return false;
 }
 
-void report_change(struct engine *engine, const struct change *change)
+void report_change(struct engine *engine, const struct change *change, const struct cause *cause,
+                   const char *detail)
 {
-    const struct cause cause = moves_note(engine, change);
-    struct events_entry entry = {.wall_ms = clock_wall_ms(), .change = *change, .cause = &cause};
-    char text[TEXT_MAX / 2] = "";
-    const char *detail = change->type == CHANGE_CHECK ? engine->checks[change->check].detail : text;
+    struct events_entry entry = {.wall_ms = clock_wall_ms(), .change = *change, .cause = cause};
 
-    if (change->type == CHANGE_VIP && change->reason == REASON_LINK)
-        text_link(&engine->links[change->vip], text);
-    else if (change->type == CHANGE_PRESERVED && change->to != PRESERVE_NONE)
-        describe_preserved(engine, change, text);
-    else if (change->reason == REASON_SERVICE_FAILED)
-        detail = engine->services[change->vip].detail;
-    engine->has_changed = true;
-    report_to_hook(engine, change, &cause, detail);
     if (!defer_suspicion(engine, change))
         record_change(engine, &entry, detail);
 }
 
-static void save_fields(struct engine *engine, const struct events_fields *fields)
+void report_fields(struct engine *engine, const struct events_fields *fields)
 {
     const int64_t wall_ms = clock_wall_ms();
     struct pack pack;
@@ -164,7 +126,7 @@ void report_verdict(struct engine *engine, uint8_t vip, enum verdict from)
 
     log_fields(verdict->value == VERDICT_DOWN ? LOG_LEVEL_WARNING : LOG_LEVEL_NOTICE, journal,
                "%s is %s: %s", fields.vip, fields.to, fields.reason);
-    save_fields(engine, &fields);
+    report_fields(engine, &fields);
 }
 
 void report_daemon(struct engine *engine, enum reason reason, const char *text)
@@ -177,51 +139,7 @@ void report_daemon(struct engine *engine, enum reason reason, const char *text)
                                          .reason = text,
                                          .reason_code = reason_code(reason)};
 
-    save_fields(engine, &fields);
-}
-
-/* Lists a tenant's ports, such as "443, 53/udp", cut to fit. */
-static void describe_ports(const struct ipc_tenant *tenant, char text[static TEXT_MAX / 2])
-{
-    char port[INVENTORY_PORT_TEXT];
-
-    text[0] = '\0';
-    for (unsigned i = 0; i < tenant->port_count; i++) {
-        const size_t used = strlen(text);
-
-        (void)snprintf(text + used, TEXT_MAX / 2 - used, "%s%s", i > 0 ? ", " : "",
-                       inventory_port_text(&tenant->ports[i], port));
-    }
-}
-
-void report_tenant(struct engine *engine, uint8_t vip, const struct ipc_tenant *from,
-                   const struct ipc_tenant *to)
-{
-    char reason[TEXT_MAX];
-    char ports[TEXT_MAX / 2];
-    const struct events_fields fields = {.kind = "service",
-                                         .vip = engine->conf.vips[vip].name,
-                                         .from = from->id != ID_NONE ? from->service : NULL,
-                                         .to = to->id != ID_NONE ? to->service : NULL,
-                                         .reason = reason,
-                                         .reason_code = to->id != ID_NONE ? "address_assigned"
-                                                                          : "address_free",
-                                         .detail = to->port_count > 0 ? ports : NULL};
-
-    describe_ports(to, ports);
-    if (to->id == ID_NONE) {
-        (void)snprintf(reason, sizeof reason, "%s is free again", fields.vip);
-        /* An address that comes and goes with its only container is not flapping. */
-        evidence_forget(&engine->evidence, &(struct conf_change){.vips = UINT32_C(1) << vip});
-    } else {
-        (void)snprintf(reason, sizeof reason, "%s goes to service %s%s%s", fields.vip, to->service,
-                       to->port_count > 1   ? ", ports "
-                       : to->port_count > 0 ? ", port "
-                                            : "",
-                       ports);
-    }
-    log_notice("%s", reason);
-    save_fields(engine, &fields);
+    report_fields(engine, &fields);
 }
 
 void report_forgotten(struct engine *engine, const char *node, const char *why)
@@ -234,7 +152,7 @@ void report_forgotten(struct engine *engine, const char *node, const char *why)
                                          .reason = why,
                                          .reason_code = "forgotten"};
     log_notice("forgot node %s: %s", node, why);
-    save_fields(engine, &fields);
+    report_fields(engine, &fields);
 }
 
 void report_drain(struct engine *engine, bool drained, const char *vip, int64_t uid)
@@ -252,5 +170,5 @@ void report_drain(struct engine *engine, bool drained, const char *vip, int64_t 
     (void)snprintf(reason, sizeof reason, "requested by %s", user);
     log_notice("%s %s this node%s%s", user, fields.to, vip != NULL ? " for VIP " : "",
                vip != NULL ? vip : "");
-    save_fields(engine, &fields);
+    report_fields(engine, &fields);
 }

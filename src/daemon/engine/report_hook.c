@@ -10,7 +10,9 @@
 
 #include "common/name.h"
 
-const char *report_service_name(const struct engine *engine, uint8_t vip, bool holds)
+/* Returns the service for which this node holds a pool address, or else the one that last had it.
+ */
+static const char *service_of(const struct engine *engine, uint8_t vip, bool holds)
 {
     const struct pool_address *address = &engine->pools.addresses[vip];
 
@@ -103,7 +105,7 @@ static void call_for_vip(struct engine *engine, const struct change *change, con
         return;
     call->is_routine = is_routine(engine, change, (enum ipc_hook_event)call->event);
     ipc_text_set(call->service, sizeof call->service,
-                 report_service_name(engine, change->vip, view.state == VIP_HOLDING));
+                 service_of(engine, change->vip, view.state == VIP_HOLDING));
     if (has_hook && call->event == IPC_EVENT_HOLDING) {
         assignment_begin(&engine->assignments[change->vip],
                          assignment_subject(&engine->conf, &engine->core_config, change->vip),
@@ -122,7 +124,6 @@ void report_to_hook(struct engine *engine, const struct change *change, const st
     char reason[TEXT_MAX / 2];
     char who[TEXT_MAX / 4];
 
-    webhook_link_note(engine, change);
     if (change->type == CHANGE_MEMBER)
         note_member(engine, change->node);
     else if (change->type == CHANGE_HOLDER)
@@ -237,8 +238,7 @@ static void call_for_loss(struct engine *engine, const struct absence *lost)
     }
     const int standbys = count_standbys(engine, vip);
 
-    (void)ipc_hook_call_name(engine->conf.vips[vip].name, report_service_name(engine, vip, false),
-                             name);
+    (void)ipc_hook_call_name(engine->conf.vips[vip].name, service_of(engine, vip, false), name);
     if (engine->verdicts[vip].value == VERDICT_DOWN) {
         (void)snprintf(reason, sizeof reason, "%s, and VIP %s is down", why, name);
     } else {

@@ -78,69 +78,6 @@ void parcels_step(struct engine *engine)
         keeper_link_remove(&engine->keeper, vip);
 }
 
-/* Returns the id for this round of key probes. The core uses timestamps as ids for its own probes,
- * so it ignores replies with these huge values. */
-static uint64_t probe_id(const struct keyprobe *keyprobe)
-{
-    return UINT64_MAX - keyprobe->round;
-}
-
-static uint64_t peer_mask(const struct engine *engine)
-{
-    return conf_nodes(&engine->conf) & ~(UINT64_C(1) << engine->core_config.self);
-}
-
-static void begin_round(struct engine *engine, bool with_second)
-{
-    engine->keyprobe = (struct keyprobe){.round = engine->keyprobe.round + 1};
-    if (!engine->running || engine->ending || (with_second && engine->wire.keyring.generations < 2))
-        return;
-    EACH_BIT (node, peer_mask(engine)) {
-        const struct wire_key_probe probe = {
-            .peer = node, .with_second = with_second, .id = probe_id(&engine->keyprobe)};
-        struct datagram datagram = {0};
-
-        wire_seal_key_probe(&engine->wire, &probe, &datagram);
-        (void)udp_send(&engine->udp, probe.peer, &datagram);
-    }
-}
-
-void keyprobe_request(void *arg, const char *which, struct pack *pack)
-{
-    struct engine *engine = arg;
-    const struct keyring *keyring = &engine->wire.keyring;
-    const bool with_second = strcmp(which, CONTROL_KEY_SECOND) == 0;
-
-    if (with_second || strcmp(which, CONTROL_KEY_FIRST) == 0)
-        begin_round(engine, with_second);
-    pack_map(pack);
-    pack_key_map(pack, "ids");
-    for (unsigned i = 0; i < keyring->generations; i++)
-        pack_key_uint(pack, i == 0 ? CONTROL_KEY_FIRST : CONTROL_KEY_SECOND, keyring->key_id[i]);
-    pack_end(pack);
-    pack_key_map(pack, "replies");
-    EACH_BIT (node, engine->keyprobe.replied & peer_mask(engine)) {
-        const bool uses_first = (engine->keyprobe.use_first >> node & 1) != 0;
-
-        pack_key_text(pack, engine->conf.nodes[node].name,
-                      uses_first ? CONTROL_KEY_FIRST : CONTROL_KEY_SECOND);
-    }
-    pack_end(pack);
-    pack_end(pack);
-}
-
-void keyprobe_receive(struct engine *engine, const uint8_t *bytes, size_t length)
-{
-    struct keyprobe *keyprobe = &engine->keyprobe;
-    const uint8_t peer = engine->message.peer;
-
-    if (engine->message.reply != probe_id(keyprobe))
-        return;
-    keyprobe->replied |= UINT64_C(1) << peer;
-    if (wire_used_first_key(&engine->wire, peer, (struct keyring_span){bytes, length}))
-        keyprobe->use_first |= UINT64_C(1) << peer;
-}
-
 _Static_assert(WIRE_WILL_MAX <= IPC_WILL_BYTES_MAX, "a last will fits into its message");
 
 void will_compose(void *arg, uint8_t node, struct ipc_will *ret)
@@ -157,5 +94,5 @@ void will_compose(void *arg, uint8_t node, struct ipc_will *ret)
 
 void will_refresh(struct engine *engine, uint64_t nodes)
 {
-    keeper_link_send_wills(&engine->keeper, nodes & peer_mask(engine));
+    keeper_link_send_wills(&engine->keeper, nodes & engine_peers(engine));
 }

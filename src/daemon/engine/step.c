@@ -220,7 +220,7 @@ static void execute_action(struct engine *engine, const struct action *action)
         request_recheck(engine, action->recheck.check);
         break;
     case ACTION_CHANGE:
-        report_change(engine, &action->change);
+        changes_publish(engine, &action->change);
         break;
     case ACTION_STOPPED:
         notifier_stop(engine);

@@ -1,20 +1,10 @@
 // SPDX-License-Identifier: MIT
-/* verdicts: keeps the verdict of each VIP up to date, and reports its changes. */
+/* verdicts: keeps the verdict of each VIP up to date. */
 #include "internal.h"
 
 #include <stdio.h>
 
 #include "engine/convert.h"
-
-/* The changes of one move come in a burst, and the move should not wait for their verdict. */
-#define BURST_NS (20 * NS_PER_MS)
-
-static const char *service_of(const struct engine *engine, uint8_t vip)
-{
-    const char *name = engine->conf.vips[vip].pool != 0 ? demand_find(engine, vip).name : NULL;
-
-    return name != NULL ? name : "";
-}
 
 static void add_pool_facts(const struct engine *engine, uint8_t vip, struct verdict_facts *facts)
 {
@@ -31,14 +21,18 @@ static bool wants_standby(const struct conf *conf, const struct conf_vip *vip)
     return conf->min_nodes > 1 && has_several;
 }
 
+static bool has_failed_link(const struct engine *engine, uint8_t vip)
+{
+    return engine->links[vip].reason != 0 && engine->links[vip].reason != IPC_LINK_UP;
+}
+
 static struct verdict_facts gather_facts(const struct engine *engine, uint8_t vip)
 {
     const struct service_status *service = &engine->services[vip];
-    const unsigned link = engine->links[vip].reason;
     struct verdict_facts ret = {
         .service_failed = service->state == IPC_SERVICE_FAILED &&
                           service->vip == engine->core_config.vips[vip].id,
-        .link_failed = link != 0 && link != IPC_LINK_UP,
+        .link_failed = has_failed_link(engine, vip),
         .needs_no_standby = !wants_standby(&engine->conf, &engine->conf.vips[vip]),
     };
 
@@ -91,7 +85,7 @@ static bool have_restarted(const struct engine *engine, uint8_t vip, uint64_t no
 }
 
 static void describe(struct engine *engine, uint8_t vip, const struct finding *finding,
-                     bool link_failed)
+                     const char *service)
 {
     char link[TEXT_MAX / 2] = "";
     const uint8_t check = find_failed_check(engine, vip, finding->nodes[CAUSE_UNHEALTHY]);
@@ -101,25 +95,17 @@ static void describe(struct engine *engine, uint8_t vip, const struct finding *f
         .has_restarted = have_restarted(engine, vip, finding->nodes[CAUSE_UNHEALTHY]),
         .self = engine->core_config.self,
         .vip = vip,
-        .service = service_of(engine, vip),
+        .service = service,
         .link = link};
 
-    if (link_failed)
+    if (has_failed_link(engine, vip))
         text_link(&engine->links[vip], link);
     engine->failures.vips[vip].unfit = finding->nodes[finding->cause];
     engine->verdict_checks[vip] = check;
     verdict_text(&subject, finding, engine->verdict_reasons[vip]);
 }
 
-/* A pool address that is free at startup is no news. */
-static bool is_news(const struct verdict_state *before, const struct verdict_state *after)
-{
-    if (before->cause == CAUSE_STARTING && after->value == VERDICT_UNUSED)
-        return false;
-    return before->value != after->value || before->is_intended != after->is_intended;
-}
-
-static void update_vip(struct engine *engine, uint8_t vip)
+void verdicts_judge(struct engine *engine, uint8_t vip, const char *service)
 {
     struct verdict_state *state = &engine->verdicts[vip];
     const struct verdict_state before = *state;
@@ -130,11 +116,9 @@ static void update_vip(struct engine *engine, uint8_t vip)
         return;
     const bool has_cause = state->value != VERDICT_SERVED && state->value != VERDICT_UNUSED;
     if (has_cause || state->value != before.value)
-        describe(engine, vip, &finding, facts.link_failed);
+        describe(engine, vip, &finding, service);
     if (state->value == VERDICT_UNUSED)
         engine->moves[vip].was_held = false;
-    if (is_news(&before, state))
-        report_verdict(engine, vip, before.value);
 }
 
 void verdicts_reset(struct engine *engine, uint32_t vips)
@@ -145,27 +129,4 @@ void verdicts_reset(struct engine *engine, uint32_t vips)
         (void)snprintf(engine->verdict_reasons[vip], VERDICT_TEXT, "this node is starting");
     }
     engine->has_changed = true;
-}
-
-void verdicts_update(struct engine *engine)
-{
-    engine->has_changed = false;
-    engine->verdicts_due = MONO_NEVER;
-    if (!engine->running || engine->ending)
-        return;
-    engine->now = mono_max(engine->now, clock_now());
-    EACH_BIT (vip, conf_vips(&engine->conf)) {
-        update_vip(engine, vip);
-        engine->verdicts_due = mono_min(engine->verdicts_due, engine->verdicts[vip].due);
-    }
-    failures_observe(engine);
-}
-
-struct mono verdicts_step(struct engine *engine)
-{
-    if (engine->has_changed)
-        engine->verdicts_due = mono_min(engine->verdicts_due, mono_add(clock_now(), BURST_NS));
-    if (engine->verdicts_due.ns != MONO_NEVER.ns && mono_reached(clock_now(), engine->verdicts_due))
-        verdicts_update(engine);
-    return engine->verdicts_due;
 }

@@ -2,8 +2,14 @@
 /* failures: what counts as a failure of each VIP, node and check, and their recent ones. */
 #pragma once
 
-#include "common/cluster.h"
+#include "conf/conf.h"
 #include "engine/flapping.h"
+
+/* A node counts as lost after this long, so that a restart of its daemon is not reported. */
+#define ABSENCE_DELAY_NS (10 * NS_PER_S)
+
+/* Returns ABSENCE_DELAY_NS, or more if long pauses are tolerated. */
+uint64_t absence_delay_ns(const struct conf *conf);
 
 struct vip_failures {
     struct flapping flapping;

@@ -5,6 +5,7 @@
 #include "conf/conf.h"
 #include "core/action.h"
 #include "core/view.h"
+#include "engine/failures.h"
 #include "ipc/checker.h"
 
 /* Returns the hook event for `change`, which the caller frees; NULL if the change has none or
@@ -18,14 +19,9 @@ struct ipc_hook_call *hook_event_of_change(const struct change *change, const st
 struct ipc_hook_call *hook_event_of_node(enum ipc_hook_event event, const struct conf *conf,
                                          uint8_t vip, const struct vip_view *view);
 
-/* A node counts as lost after this long, so that a restart of its daemon is not reported. */
-#define ABSENCE_DELAY_NS (10 * NS_PER_S)
-/* A node that becomes responsible within this time after that reports the loss too. Its
+/* A node that becomes responsible within this time after ABSENCE_DELAY_NS reports the loss too. Its
  * predecessor may have gone before its own delay was over. */
 #define ABSENCE_HANDOVER_NS (15 * NS_PER_S)
-
-/* Returns ABSENCE_DELAY_NS, or more if long pauses are tolerated. */
-uint64_t absence_delay_ns(const struct conf *conf);
 
 struct absence {
     uint32_t id; /* ID_NONE: unused entry */

@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: MIT
+/* changes: hands each change of the core to those who explain it, act on it and record it. */
+#include "internal.h"
+
+#include <stdio.h>
+#include <string.h>
+
+static const char *count_prefix(uint16_t count)
+{
+    return count == IPC_COUNT_CAPPED ? "at least " : "";
+}
+
+/* Describes where connections are preserved, such as "3 on swarm-1, 1 on swarm-3", cut to fit. */
+static void describe_preserved(const struct engine *engine, const struct change *change,
+                               char text[static TEXT_MAX / 2])
+{
+    const struct vip_view view = engine_vip(engine, change->vip);
+
+    if (change->to == PRESERVE_SERVING) {
+        (void)snprintf(text, TEXT_MAX / 2, "%s%d here", count_prefix(view.preserved),
+                       view.preserved);
+        return;
+    }
+    for (uint8_t node = 0; node < engine->conf.node_count; node++) {
+        const size_t used = strlen(text);
+
+        if (view.preserved_by[node] != 0) {
+            (void)snprintf(text + used, TEXT_MAX / 2 - used, "%s%s%d on %s", used > 0 ? ", " : "",
+                           count_prefix(view.preserved_by[node]), view.preserved_by[node],
+                           text_node(&engine->conf, node));
+        }
+    }
+}
+
+void changes_publish(struct engine *engine, const struct change *change)
+{
+    const struct cause cause = moves_note(engine, change);
+    char text[TEXT_MAX / 2] = "";
+    const char *detail = change->type == CHANGE_CHECK ? engine->checks[change->check].detail : text;
+
+    if (change->type == CHANGE_VIP && change->reason == REASON_LINK)
+        text_link(&engine->links[change->vip], text);
+    else if (change->type == CHANGE_PRESERVED && change->to != PRESERVE_NONE)
+        describe_preserved(engine, change, text);
+    else if (change->reason == REASON_SERVICE_FAILED)
+        detail = engine->services[change->vip].detail;
+    engine->has_changed = true;
+    webhook_link_note(engine, change);
+    report_to_hook(engine, change, &cause, detail);
+    report_change(engine, change, &cause, detail);
+}

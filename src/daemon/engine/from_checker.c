@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: MIT
+/* from_checker: the results of checks, reports on the swarm, and the states of services. */
+#include "internal.h"
+
+#include <string.h>
+
+#include "common/name.h"
+
+/* Finds the check that a message refers to. Returns false if a reload has since replaced it. */
+static bool find_check(const struct engine *engine, const char *name, uint32_t generation,
+                       uint8_t *ret)
+{
+    const int check = conf_check_index(&engine->conf, name);
+
+    *ret = (uint8_t)check;
+    return check >= 0 && generation >= engine->checks[check].since;
+}
+
+void from_checker_result(void *arg, const struct ipc_result *result)
+{
+    struct engine *engine = arg;
+    struct event event = {.type = EVENT_CHECK,
+                          .check = {.passed = result->outcome == IPC_OUTCOME_OK,
+                                    .is_final = result->outcome == IPC_OUTCOME_GONE}};
+
+    if (!find_check(engine, result->check, result->generation, &event.check.check))
+        return;
+    struct check_status *note = &engine->checks[event.check.check];
+    note->heard = true;
+    note->is_error = result->outcome == IPC_OUTCOME_ERROR;
+    note->heard_at = clock_now();
+    memcpy(note->detail, result->detail, sizeof note->detail);
+    if (result->outcome != IPC_OUTCOME_UNKNOWN)
+        step_feed(engine, &event);
+}
+
+static void feed_swarm(struct engine *engine)
+{
+    struct event event = {.type = EVENT_SWARM,
+                          .swarm = {.check = engine->swarm_check, .report = &engine->swarm}};
+
+    step_feed(engine, &event);
+}
+
+void from_checker_swarm(void *arg, const struct ipc_swarm *swarm)
+{
+    struct engine *engine = arg;
+    uint8_t check;
+
+    if (!find_check(engine, swarm->check, swarm->generation, &check))
+        return;
+    engine->swarm_check = check;
+    engine->swarm = (struct swarm_report){.own_key = swarm->own_key,
+                                          .is_current = swarm->is_current != 0,
+                                          .index = swarm->index,
+                                          .count = (uint16_t)swarm->count};
+    memcpy(engine->swarm.exceptions, swarm->exceptions, sizeof engine->swarm.exceptions);
+    feed_swarm(engine);
+    peering_on_swarm(engine, swarm);
+    redundancy_set_stack(&engine->redundancy, &swarm->stack);
+}
+
+/* Reports a change of a VIP's service. The core does not act on such changes. */
+static void report_service(struct engine *engine, uint8_t vip, enum reason reason)
+{
+    const struct vip_view view = engine_vip(engine, vip);
+
+    changes_publish(engine, &(struct change){.type = CHANGE_VIP,
+                                             .vip = vip,
+                                             .node = NODE_NONE,
+                                             .from = (uint8_t)view.state,
+                                             .to = (uint8_t)view.state,
+                                             .reason = reason});
+}
+
+void from_checker_service(void *arg, const struct ipc_service *service)
+{
+    struct engine *engine = arg;
+    const uint32_t id = name_id(service->vip);
+    const int vip = conf_vip_index(&engine->conf, service->vip);
+
+    if (vip < 0 || !engine->running)
+        return;
+    struct service_status *note = &engine->services[vip];
+    const bool failed = note->vip == id && note->state == IPC_SERVICE_FAILED;
+    *note = (struct service_status){.vip = id, .state = service->state};
+    memcpy(note->detail, service->detail, sizeof note->detail);
+    if (service->state == IPC_SERVICE_FAILED && !failed)
+        report_service(engine, (uint8_t)vip, REASON_SERVICE_FAILED);
+    else if (service->state == IPC_SERVICE_STARTING && failed)
+        note->state = IPC_SERVICE_FAILED; /* a retry counts as failed until it succeeds */
+    else if (service->state == IPC_SERVICE_STARTED && failed)
+        report_service(engine, (uint8_t)vip, REASON_SERVICE_STARTED);
+}
+
+void from_checker_lose_swarm(struct engine *engine)
+{
+    if (engine->swarm.is_current) {
+        engine->swarm = (struct swarm_report){.own_key = engine->swarm.own_key};
+        feed_swarm(engine);
+    }
+}

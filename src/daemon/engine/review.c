@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: MIT
+/* review: brings the diagnosis up to date soon after a change, and reports the new verdicts. */
+#include "internal.h"
+
+/* The changes of one move come in a burst, and the move should not wait for their verdict. */
+#define BURST_NS (20 * NS_PER_MS)
+
+static const char *service_of(const struct engine *engine, uint8_t vip)
+{
+    const char *name = engine->conf.vips[vip].pool != 0 ? demand_find(engine, vip).name : NULL;
+
+    return name != NULL ? name : "";
+}
+
+/* A pool address that is free at startup is no news. */
+static bool is_news(const struct verdict_state *before, const struct verdict_state *after)
+{
+    if (before->cause == CAUSE_STARTING && after->value == VERDICT_UNUSED)
+        return false;
+    return before->value != after->value || before->is_intended != after->is_intended;
+}
+
+void review_run(struct engine *engine)
+{
+    engine->has_changed = false;
+    engine->review_due = MONO_NEVER;
+    if (!engine->running || engine->ending)
+        return;
+    engine->now = mono_max(engine->now, clock_now());
+    EACH_BIT (vip, conf_vips(&engine->conf)) {
+        const struct verdict_state before = engine->verdicts[vip];
+
+        verdicts_judge(engine, vip, service_of(engine, vip));
+        if (is_news(&before, &engine->verdicts[vip]))
+            report_verdict(engine, vip, before.value);
+        engine->review_due = mono_min(engine->review_due, engine->verdicts[vip].due);
+    }
+    failures_observe(engine);
+}
+
+struct mono review_step(struct engine *engine)
+{
+    if (engine->has_changed)
+        engine->review_due = mono_min(engine->review_due, mono_add(clock_now(), BURST_NS));
+    if (engine->review_due.ns != MONO_NEVER.ns && mono_reached(clock_now(), engine->review_due))
+        review_run(engine);
+    return engine->review_due;
+}

@@ -386,7 +386,7 @@ def test_what_is_built_is_installed_and_then_upgraded(tmp_path, way):
         fleet.inventory = fleet.vary(vipgossip_install=way, vipgossip_source=str(source),
                                      vipgossip_force=True)
         play("deploy")
-        replace(source / "src/daemon/engine/facts.c", "version), VG_VERSION",
+        replace(source / "src/daemon/engine/status/status_reply.c", "version), VG_VERSION",
                 'version), VG_VERSION "+1"')
         play("upgrade")
         assert fleet.hosts["n1"].status()["version"].endswith("+1")

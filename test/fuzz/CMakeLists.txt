@@ -61,7 +61,7 @@ vg_fuzzer(keeper LENGTH 1024 SOURCES keeper.c fake_kernel.c quiet_log.c LINK vg_
 set_source_files_properties(keeper.c fake_kernel.c sealed.c PROPERTIES
   COMPILE_OPTIONS "$<$<C_COMPILER_ID:Clang>:-Wno-reserved-identifier>")
 vg_fuzzer(link LENGTH 1024 SOURCES link.c core_guard.c core_guard_votes.c LINK vg_engine vg_wire
-          PRIVATE lib/wire)
+          PRIVATE lib/wire daemon/engine)
 vg_fuzzer(control LENGTH 1024 SOURCES control.c LINK vg_engine vg_parent vg_shared
           PRIVATE daemon/engine daemon/parent)
 vg_fuzzer(import LENGTH 4096 SOURCES import.c LINK vg_import)
@@ -69,7 +69,8 @@ vg_fuzzer(compose LENGTH 2048 SOURCES compose.c LINK vg_import PRIVATE cli/impor
 vg_fuzzer(script LENGTH 256 SOURCES script.c LINK vg_script)
 vg_fuzzer(ping LENGTH 128 SOURCES ping.c LINK vg_host)
 vg_fuzzer(archive LENGTH 992 SOURCES archive.c LINK vg_ipc vg_shared vg_msgpack)
-vg_fuzzer(inventory LENGTH 2048 SOURCES inventory.c LINK vg_engine)
+vg_fuzzer(inventory LENGTH 2048 SOURCES inventory.c LINK vg_engine
+          PRIVATE daemon/engine)
 vg_fuzzer(parcel LENGTH 1400 SOURCES parcel.c LINK vg_conns PRIVATE daemon/conns)
 vg_fuzzer(containers LENGTH 2048 SOURCES containers.c LINK vg_checker PRIVATE daemon/checker)
 vg_fuzzer(webhook LENGTH 2048 SOURCES webhook.c LINK vg_webhook)

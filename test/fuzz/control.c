@@ -12,12 +12,12 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-#include "engine/control.h"
 #include "engine/convert.h"
-#include "engine/events.h"
+#include "history/events.h"
 #include "input.h"
 #include "internal.h"
 #include "keys.h"
+#include "links/control.h"
 #include "shared/convert.h"
 
 #define CLIENTS    20U /* some more than the server takes that ask */

@@ -3,8 +3,8 @@
  * What the engine of another node may send about its tenants. Each input is read as an inventory,
  * and as a series of messages: what is accepted is within its bounds, and its texts are printable.
  */
-#include "engine/inventories.h"
 #include "input.h"
+#include "pools/inventories.h"
 #include "text/utf8.h"
 
 #include <string.h>

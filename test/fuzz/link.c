@@ -12,10 +12,10 @@
 #include <unistd.h>
 
 #include "core_guard.h"
-#include "engine/checker_link.h"
-#include "engine/hook_event.h"
-#include "engine/keeper_link.h"
+#include "hooks/hook_event.h"
 #include "input.h"
+#include "links/checker_link.h"
+#include "links/keeper_link.h"
 
 #define VIPS      2U
 #define CHECKS    2U

@@ -123,7 +123,7 @@ class Statements(unittest.TestCase):
         self.assertEqual(done.returncode, 0, done.stderr)
 
     def test_every_kind_of_change_is_listed_as_an_event(self):
-        kinds = re.findall(r'\[CHANGE_\w+\] = \{"(\w+)"', read("src/daemon/engine/text.c"))
+        kinds = re.findall(r'\[CHANGE_\w+\] = \{"(\w+)"', read("src/daemon/engine/base/text.c"))
         table = read("docs/reference/STATUS.md").partition("| `kind` | event |")[2].split("\n\n")[0]
         self.assertIn("holder", kinds)
         self.assertEqual([kind for kind in kinds if f"\n| `{kind}` |" not in table], [])

@@ -388,8 +388,9 @@ UNITS = {
             "now->mode != CONF_QUORUM")]},
     },
     "engine_convert": {
-        "an address is added for less than the kernel counts in": {"daemon/engine/convert.c": [(
-            "lateness_ns == 0 ? 0 : lateness_ns + NS_PER_S", "lateness_ns")]},
+        "an address is added for less than the kernel counts in": {
+            "daemon/engine/base/convert.c": [(
+                "lateness_ns == 0 ? 0 : lateness_ns + NS_PER_S", "lateness_ns")]},
     },
     "core_group": {
         "what keeps one VIP of a group away keeps no other": {"core/election/group.c": [(

@@ -1,18 +1,23 @@
 # SPDX-License-Identifier: MIT
 vg_library(engine
-  SOURCES assignment.c checker_link.c clock.c confine.c connections_link.c control.c convert.c
-          demand.c drain.c driver.c egress_link.c engine.c engine_reload.c events.c evidence.c
-          facts.c facts_nodes.c facts_pools.c facts_vips.c hook_event.c impairments.c inventories.c
-          inventory.c keeper_link.c message_request.c notifier.c orphan.c pack.c parent_link.c
-          peering.c pools.c recall.c reconcile.c report.c report_hook.c sideband.c situation.c
-          state_link.c step.c take_request.c text.c udp.c udp_beacon.c verdict_text.c verdicts.c
-          webhook_link.c flapping.c failures.c moves.c isolation.c
-          from_checker.c
-          from_keeper.c
-          keyprobe.c
-          tenant_event.c
-          changes.c
-          review.c
+  SOURCES confine.c engine.c review.c
+          status/status_nodes.c status/status_pools.c status/status_reply.c status/status_vips.c
+          inputs/cloud_hook.c inputs/driver.c inputs/from_checker.c inputs/from_keeper.c
+          inputs/orphan.c inputs/reload.c
+          requests/drain.c requests/keyprobe.c requests/message_request.c requests/take_request.c
+          peers/peering.c peers/sideband.c
+          pools/demand.c pools/egress_link.c pools/inventories.c pools/inventory.c pools/pools.c
+          pools/tenant_event.c
+          step/changes.c step/step.c
+          hooks/assignment.c hooks/hook_calls.c hooks/hook_event.c hooks/notify_scripts.c
+          report/event_log.c report/webhook_link.c report/webhook_view.c
+          diagnosis/failures.c diagnosis/flapping.c diagnosis/host_faults.c diagnosis/isolation.c
+          diagnosis/moves.c diagnosis/symptoms.c diagnosis/verdict_text.c diagnosis/verdicts.c
+          links/checker_link.c links/connections_link.c links/control.c links/keeper_link.c
+          links/parent_link.c links/state_link.c
+          history/earlier_runs.c history/events.c
+          network/udp.c network/udp_beacon.c
+          base/clock.c base/convert.c base/pack.c base/text.c
   LINK vg_core vg_wire vg_conf vg_ipc_uv vg_log vg_sandbox PkgConfig::UV vg_msgpack
        PkgConfig::SODIUM)
 target_compile_definitions(vg_engine PRIVATE VG_VERSION="${PROJECT_VERSION}")

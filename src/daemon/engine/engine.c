@@ -2,64 +2,91 @@
 /*
  * engine: opens the descriptors, confines the process and runs the libuv loop.
  *
- * The modules of the engine. Each calls only the layers below it, which test/layers.sh checks:
+ * The modules of the engine, by part. Each calls only those below it, which test/layers.sh checks.
  *
+ * ./: runs the loop
  *   engine            startup, shutdown and periodic work
  *   review            updates the diagnosis after a change
- *   driver            turns datagrams, timers and messages into events for the core
+ *   confine           the seccomp filter
+ *
+ * status/: builds the reply to `vipgossip status`, and changes nothing
+ *   status_reply      the reply, and this host
+ *   status_vips       its VIPs
+ *   status_nodes      its nodes
+ *   status_pools      the services of pool addresses
+ *
+ * inputs/: turns what arrives into events for the core
+ *   driver            datagrams and timers
  *   from_keeper       the keeper's reports
  *   from_checker      the checker's results
- *   engine_reload     applies a new configuration
+ *   reload            a new configuration
+ *   cloud_hook        the hook's results; keeps cloud addresses on the holder
+ *   orphan            the loss of the keeper
+ *
+ * requests/: serves the operator's commands
+ *   drain             drain and undrain
+ *   take_request      take and release
+ *   message_request   a test message
+ *   keyprobe          which keys the peers accept, for a rotation
+ *
+ * peers/: what nodes exchange besides heartbeats
  *   peering           connects discovery to the sockets, the parent and the log
- *   pools             passes the containers' requests for addresses to the core and the peers
- *   tenant_event      the event for a new tenant
- *   orphan            shuts down after the keeper has died or stalled
- *   sideband          datagrams that bypass the core: parcels, key probes and last wills
- *   keyprobe          which keys the peers accept
- *   egress_link       messages to and from the conns process about outgoing connections
- *   drain             drain and undrain requests
- *   take_request      take and release requests
- *   message_request   requests for a test message
- *   reconcile         keeps cloud addresses on the holder, through the hook
- *   step              passes one event to the core and executes its actions
- *   changes           hands on each change
- *   notifier          schedules the scripts of the notify sections
- *   verdicts          keeps the verdict of each VIP up to date
- *   report            reports changes to the log and the event history
- *   report_hook       calls the hook
- *   webhook_link      messages to and from the webhook process
- *   situation         describes the cluster for that process
- *   control           the control socket
- *   state_link        messages to and from the state process
- *   parent_link       messages to and from the parent
- *   keeper_link       messages to and from the keeper
- *   connections_link  messages to and from the conns process
- *   checker_link      messages to and from the checker
- *   udp               sockets for heartbeats
- *   udp_beacon        sockets for beacons
- *   facts             the reply to `vipgossip status`
- *   facts_vips        the VIPs in that reply
- *   facts_nodes       the nodes in that reply
- *   facts_pools       the services of pool addresses in that reply
- *   moves             the cause of a change, and whether a move was planned
- *   failures          what counts as a failure of a VIP, a node or a check
- *   isolation         whether the silence of others may be this node's own fault
- *   flapping          whether something fails too often
- *   impairments       faults of this host's network that move no VIP
- *   demand            whether a service wants a pool address, or it is free
+ *   sideband          datagrams that bypass the core: parcels and last wills
+ *
+ * pools/: which services request the addresses of pools
+ *   pools             passes the containers' requests to the core and the peers
+ *   egress_link       tells the conns process which addresses with egress are elsewhere
+ *   tenant_event      the event for an address that goes to another service
+ *   demand            whether a service wants an address, or it is free
  *   inventories       fetches the peers' tenants and label mistakes
  *   inventory         their encoding
- *   events            the history for `vipgossip events`
- *   recall            which VIPs this node had in earlier runs
- *   evidence          history that lets status explain silence, flapping and missing standbys
- *   hook_event        events for the hook
+ *
+ * step/: runs the core
+ *   step              passes one event to the core, and executes its actions
+ *   changes           hands each change to the three parts below
+ *
+ * hooks/: decides when the operator's programs are called
+ *   hook_calls        the hook
+ *   notify_scripts    the notify sections, with keepalived's states
+ *   hook_event        the hook's events
  *   assignment        whether the hook has moved a cloud VIP, and when to call it again
- *   verdict_text      describes the cause of a verdict
+ *
+ * report/: tells what has happened; the webhook process decides on the messages
+ *   event_log         writes to the log and the history
+ *   webhook_link      messages to and from the webhook process
+ *   webhook_view      describes the cluster for that process
+ *
+ * diagnosis/: answers once what status, the metrics and the messages ask
+ *   verdicts          is a VIP served, is a standby missed, and which check failed
+ *   verdict_text      the cause of a verdict in words
+ *   moves             was a move planned
+ *   failures          what counts as a failure of a VIP, a node or a check
+ *   flapping          does it fail too often
+ *   isolation         may the fault be this node's own
+ *   symptoms          counts silences, stalls, losses and moves
+ *   host_faults       faults of this host's network that move no VIP
+ *
+ * links/: the channels to the other processes
+ *   control           the control socket, for the command
+ *   state_link        the state process
+ *   parent_link       the parent
+ *   keeper_link       the keeper
+ *   connections_link  the conns process
+ *   checker_link      the checker
+ *
+ * history/: the events of this run and of earlier ones
+ *   events            the history for `vipgossip events`
+ *   earlier_runs      which VIPs this node had, and how its last run ended
+ *
+ * network/: the UDP sockets
+ *   udp               for heartbeats
+ *   udp_beacon        for beacons
+ *
+ * base/: what all parts use
  *   text              describes changes and their causes
  *   convert           converts the configuration for the core and for discovery
  *   pack              writes msgpack for the control socket
  *   clock             the clocks and the core's timer
- *   confine           the seccomp filter
  */
 #include "engine/engine.h"
 

@@ -16,7 +16,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "engine/clock.h"
+#include "base/clock.h"
 #include "engine/engine.h"
 #include "ipc/ipc.h"
 #include "ipc/parent.h"

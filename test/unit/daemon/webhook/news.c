@@ -2,7 +2,7 @@
 /* What a cluster of three nodes tells people, all nodes taken together. */
 #include "webhook/news.h"
 #include "common/span.h"
-#include "engine/flapping.h"
+#include "diagnosis/flapping.h"
 #include "ipc/checker.h"
 #include "webhook/ledger.h"
 

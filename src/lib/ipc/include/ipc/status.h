@@ -2,7 +2,7 @@
 /*
  * status: the schema of the daemon's status, which STATUS.md describes. The engine names its
  * keys with STATUS_KEY(), and the command derives its structs and its parser from the same rows
- * (status/snapshot.h). A new fact is a row here, and the line in engine/facts*.c that packs it.
+ * (status/snapshot.h). A new fact is a row here, and the line in engine/status/ that packs it.
  *
  * A row is X(kind, key, ...). A missing or null value reads as shown:
  *

@@ -1,0 +1,315 @@
+// SPDX-License-Identifier: MIT
+#include "base/text.h"
+
+#include <inttypes.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "common/name.h"
+#include "engine/convert.h"
+#include "ipc/status.h"
+
+const char *text_node(const struct conf *conf, uint8_t node)
+{
+    return node == NODE_NONE ? NULL : conf->nodes[node].name;
+}
+
+const char *text_user(int64_t uid, char text[static TEXT_USER_MAX])
+{
+    (void)snprintf(text, TEXT_USER_MAX, "uid %" PRId64, uid);
+    return uid > 0 ? text : uid == 0 ? "root" : "an operator";
+}
+
+static const struct {
+    const char *kind;
+    const char *what; /* names the value that has changed in a log line; empty for a state */
+} changes[] = {
+    [CHANGE_VIP] = {"state", ""},
+    [CHANGE_HOLDER] = {"holder", "holder "},
+    [CHANGE_MEMBER] = {"node", ""},
+    [CHANGE_CHECK] = {"check", ""},
+    [CHANGE_SPLIT_BRAIN] = {"conflict", "second holder "},
+    [CHANGE_AVAILABILITY] = {"swarm", ""},
+    [CHANGE_CONFLICT] = {"conflict", ""},
+    [CHANGE_VERIFIED] = {"verified", ""},
+    [CHANGE_PRESERVED] = {"kept", "kept connections "},
+    [CHANGE_TAKE] = {"take", "taken by "},
+};
+
+const char *text_change_kind(enum change_type type)
+{
+    return changes[type].kind;
+}
+
+const char *text_change_value(const struct conf *conf, enum change_type type, uint8_t value)
+{
+    switch (type) {
+    case CHANGE_VIP:
+        return vip_state_name((enum vip_state)value);
+    case CHANGE_HOLDER:
+    case CHANGE_SPLIT_BRAIN:
+    case CHANGE_TAKE:
+        return text_node(conf, value);
+    case CHANGE_CONFLICT: /* the other host is identified by its MAC address */
+        break;
+    case CHANGE_MEMBER:
+        return member_state_name((enum member_state)value);
+    case CHANGE_CHECK:
+        return check_state_name((enum check_state)value);
+    case CHANGE_VERIFIED:
+        return verified_name((enum verified)value);
+    case CHANGE_AVAILABILITY:
+        return availability_name((enum availability)value);
+    case CHANGE_PRESERVED:
+        return preserve_role_name((enum preserve_role)value);
+    }
+    return NULL;
+}
+
+const char *text_link_state(const struct ipc_message *link)
+{
+    return link->reason < IPC_LINK_COUNT ? ipc_links[link->reason] : NULL;
+}
+
+void text_link(const struct ipc_message *link, char text[static TEXT_MAX / 2])
+{
+    const char *state = text_link_state(link);
+
+    if (link->reason == IPC_LINK_PORT) {
+        (void)snprintf(text, TEXT_MAX / 2, "%s is a port of %s", link->interface, link->port_of);
+    } else if (link->reason == IPC_LINK_NO_CARRIER) {
+        (void)snprintf(text, TEXT_MAX / 2, "%s has no carrier", link->interface);
+    } else if (link->reason == IPC_LINK_NO_IPV6) {
+        (void)snprintf(text, TEXT_MAX / 2, "IPv6 is disabled on %s", link->interface);
+    } else if (link->reason == IPC_LINK_NOWHERE) {
+        (void)snprintf(text, TEXT_MAX / 2, "no connected network contains the VIP");
+    } else {
+        (void)snprintf(text, TEXT_MAX / 2, "%s is %s", link->interface,
+                       state != NULL ? state : "in an unknown state");
+    }
+}
+
+const char *text_error(int32_t error)
+{
+    const char *text = strerrordesc_np(error);
+
+    return text != NULL ? text : "unknown error";
+}
+
+void text_reason(const struct change *change, const char *why, const char *detail,
+                 char text[static TEXT_MAX / 2])
+{
+    char mac[CONF_MAC_TEXT] = "";
+
+    if (detail[0] == '\0' && change->error != 0)
+        detail = text_error(change->error);
+    else if (detail[0] == '\0' && reason_has_mac(change->reason))
+        detail = conf_mac_text(change->mac, mac);
+    (void)snprintf(text, TEXT_MAX / 2, "%s%s%s", why, detail[0] != '\0' ? ": " : "", detail);
+}
+
+static const char *or_nobody(const char *name)
+{
+    return name != NULL ? name : "nobody";
+}
+
+struct subject {
+    const char *kind;
+    const char *name;
+};
+
+static struct subject subject_of(const struct conf *conf, const struct change *change)
+{
+    switch (change->type) {
+    case CHANGE_MEMBER:
+        return (struct subject){"node", conf->nodes[change->node].name};
+    case CHANGE_CHECK:
+        return (struct subject){"check", conf->checks[change->check].name};
+    case CHANGE_AVAILABILITY:
+        return (struct subject){"this", "node"};
+    case CHANGE_VIP:
+    case CHANGE_HOLDER:
+    case CHANGE_SPLIT_BRAIN:
+    case CHANGE_CONFLICT:
+    case CHANGE_VERIFIED:
+    case CHANGE_PRESERVED:
+    case CHANGE_TAKE:
+        break;
+    }
+    return (struct subject){"vip", conf->vips[change->vip].name};
+}
+
+/* Returns the text that precedes the other node's name in a log line, such as " (next holder: ". */
+static const char *other_node_label(const struct change *change)
+{
+    const bool gives_away = change->type == CHANGE_VIP &&
+                            (change->from == VIP_HOLDING || change->from == VIP_RELEASING) &&
+                            (change->to == VIP_RELEASING || change->to == VIP_STANDBY);
+
+    if (change->type == CHANGE_AVAILABILITY)
+        return " (reported by ";
+    return gives_away ? " (next holder: " : " (";
+}
+
+const char *text_change(const struct conf *conf, const struct change *change, const char *why,
+                        char text[static TEXT_MAX])
+{
+    const struct subject subject = subject_of(conf, change);
+    const bool has_other = change->type == CHANGE_VIP || change->type == CHANGE_VERIFIED ||
+                           change->type == CHANGE_AVAILABILITY;
+    const char *other = has_other ? text_node(conf, change->node) : NULL;
+    char reason[TEXT_MAX / 2];
+
+    text_reason(change, why, "", reason);
+    if (other != NULL && strcmp(why, reason_text(change->reason)) != 0 &&
+        strstr(why, other) != NULL)
+        other = NULL; /* the reason already names that node */
+    if (change->type == CHANGE_CONFLICT) {
+        other = text_node(conf, change->node);
+        (void)snprintf(text, TEXT_MAX, "%s %s: %s%s%s%s", subject.kind, subject.name, reason,
+                       other != NULL ? " (" : "", other != NULL ? other : "",
+                       other != NULL ? ")" : "");
+        return text;
+    }
+    (void)snprintf(
+        text, TEXT_MAX, "%s %s: %s%s -> %s%s%s%s%s%s", subject.kind, subject.name,
+        changes[change->type].what, or_nobody(text_change_value(conf, change->type, change->from)),
+        or_nobody(text_change_value(conf, change->type, change->to)), reason[0] != '\0' ? ": " : "",
+        reason, other != NULL ? other_node_label(change) : "", other != NULL ? other : "",
+        other != NULL ? ")" : "");
+    return text;
+}
+
+struct cause_move cause_move_of(const struct change *change, uint8_t self)
+{
+    if (change->type == CHANGE_HOLDER)
+        return (struct cause_move){.from = change->from, .to = change->to};
+    if (change->type == CHANGE_VIP && (change->to == VIP_CLAIMING || change->to == VIP_HOLDING))
+        return (struct cause_move){.from = change->node, .to = self};
+    if (change->type == CHANGE_VIP &&
+        (change->from == VIP_HOLDING || change->from == VIP_RELEASING))
+        return (struct cause_move){.from = self, .to = change->node};
+    return (struct cause_move){.from = NODE_NONE, .to = NODE_NONE};
+}
+
+const struct conf_check *cause_failed_check(const struct conf *conf, const struct record *record)
+{
+    for (unsigned i = 0; record != NULL && record->failed_check != ID_NONE && i < conf->check_count;
+         i++)
+        if (conf->checks[i].name[0] != '\0' &&
+            name_id(conf->checks[i].name) == record->failed_check)
+            return &conf->checks[i];
+    return NULL;
+}
+
+bool cause_check_applies(const struct conf *conf, const struct conf_check *check, uint8_t vip)
+{
+    return check->vips == 0 || (check->vips & conf_vip_group(conf, vip)) != 0;
+}
+
+__attribute__((format(printf, 3, 4))) static void set_cause(struct cause *cause, enum reason reason,
+                                                            const char *format, ...)
+{
+    va_list arguments;
+
+    cause->reason = reason;
+    va_start(arguments, format);
+    (void)vsnprintf(cause->text, sizeof cause->text, format, arguments);
+    va_end(arguments);
+}
+
+/* Did a pool address leave its holder for lack of a container? An unhealthy container is known only
+ * to that node; to the others, the node is just not ready. */
+static bool lacks_container(const struct cause *cause, const struct record_vip *former,
+                            const struct record_vip *next)
+{
+    return cause->reported == REASON_ROLE_LOST || former->service == ID_NONE ||
+           (next != NULL && next->service != ID_NONE && next->service != former->service);
+}
+
+/* Explains why a VIP moved away from a live node, using that node's record. Leaves `cause`
+ * unchanged if the record gives no reason. */
+static void explain_switchover(const struct conf *conf, uint8_t vip, const struct cause_move *move,
+                               struct cause *cause)
+{
+    const struct record *record = move->from_record;
+    const struct record_vip *former = find_record_vip(record, name_id(conf->vips[vip].name));
+    const struct record_vip *next = find_record_vip(move->to_record, name_id(conf->vips[vip].name));
+    const struct conf_check *check = cause_failed_check(conf, record);
+    const char *name = conf->nodes[move->from].name;
+    const bool has_check = check != NULL && cause_check_applies(conf, check, vip);
+
+    if (record != NULL && (record->flags & RECORD_LEAVING) != 0) {
+        set_cause(cause, REASON_HOLDER_LEFT, "%s shut down cleanly", name);
+    } else if (record == NULL || former == NULL) {
+        return;
+    } else if (conf->vips[vip].pool != 0 && !(has_check && check->role) &&
+               lacks_container(cause, former, next)) {
+        set_cause(cause, REASON_NO_CONTAINER, "no container%s%s is ready on %s",
+                  move->service[0] != '\0' ? " of service " : "", move->service, name);
+    } else if (has_check && check->role) {
+        set_cause(cause, REASON_ROLE_LOST, "role check %s no longer passes on %s", check->name,
+                  name);
+    } else if ((record->flags & RECORD_DRAINED) != 0 || former->drained != 0) {
+        set_cause(cause, REASON_HOLDER_DRAINED, "%s was drained%s", name,
+                  record->swarm.availability == AVAILABILITY_DRAINED ? " in the swarm" : "");
+    } else if ((record->flags & RECORD_HEALTHY) == 0 || former->unhealthy != 0) {
+        if (has_check && check->weight == 0)
+            set_cause(cause, REASON_CHECK_FAILED, "check %s failed on %s", check->name, name);
+        else
+            set_cause(cause, REASON_HOLDER_UNHEALTHY, "%s is unhealthy", name);
+    } else if (next != NULL && next->shortfall < former->shortfall &&
+               former->shortfall != SHORTFALL_UNTESTED) {
+        set_cause(cause, REASON_BETTER_CONTAINER, "the container on %s %s", name,
+                  (former->shortfall & SHORTFALL_CRASH_LOOP) != 0 ? "keeps exiting"
+                  : former->shortfall == SHORTFALL_DOUBTFUL       ? "has just crashed"
+                                                                  : "answers on fewer ports");
+    } else if (next != NULL && (next->take & TAKE_OWN) != 0) {
+        set_cause(cause, REASON_TAKEN, "an operator took the VIP to %s",
+                  conf->nodes[move->to].name);
+    } else if (former->ready == VIP_READY_NO) {
+        set_cause(cause, REASON_HOLDER_NOT_READY, "%s can no longer hold the VIP", name);
+    } else if (next != NULL && next->priority == former->priority && conf->spread) {
+        set_cause(cause, REASON_SPREAD, "%s had more than its share of the VIPs", name);
+    } else if (next == NULL || next->priority <= former->priority) {
+        return;
+    } else if (has_check && check->weight < 0 &&
+               former->priority - check->weight >= next->priority) {
+        set_cause(cause, REASON_CHECK_FAILED, "check %s failed on %s and lowered its priority",
+                  check->name, name);
+    } else {
+        set_cause(cause, REASON_PREFERRED, "%s has a higher priority than %s",
+                  conf->nodes[move->to].name, name);
+    }
+}
+
+static bool is_switchover(enum reason reason)
+{
+    return reason == REASON_HANDED_OVER || reason == REASON_BETTER_CLAIMS ||
+           reason == REASON_PREFERRED || reason == REASON_HOLDER_DRAINED ||
+           reason == REASON_HOLDER_UNHEALTHY || reason == REASON_HOLDER_NOT_READY ||
+           reason == REASON_UNHEALTHY || reason == REASON_ROLE_LOST ||
+           reason == REASON_BETTER_CONTAINER;
+}
+
+struct cause cause_find(const struct conf *conf, const struct change *change,
+                        const struct cause_move *move)
+{
+    struct cause ret = {.reported = change->reason};
+
+    set_cause(&ret, change->reason, "%s", reason_text(change->reason));
+    if (change->reason == REASON_HEARD && move->to != NODE_NONE)
+        set_cause(&ret, change->reason, "%s already held the VIP", conf->nodes[move->to].name);
+    if (move->from == NODE_NONE)
+        return ret;
+    if (change->reason == REASON_HOLDER_DEAD)
+        set_cause(&ret, change->reason, "%s stopped responding", conf->nodes[move->from].name);
+    else if (change->reason == REASON_HOLDER_LEFT)
+        set_cause(&ret, change->reason, "%s shut down cleanly", conf->nodes[move->from].name);
+    else if (change->reason == REASON_HOLDER_ENDED)
+        set_cause(&ret, change->reason, "the daemon crashed on %s", conf->nodes[move->from].name);
+    else if (is_switchover(change->reason))
+        explain_switchover(conf, change->vip, move, &ret);
+    return ret;
+}

@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: MIT
+/* failures: what counts as a failure of each VIP, node and check, and their recent ones. */
+#pragma once
+
+#include "conf/conf.h"
+#include "diagnosis/flapping.h"
+
+/* A node counts as lost after this long, so that a restart of its daemon is not reported. */
+#define ABSENCE_DELAY_NS (10 * NS_PER_S)
+
+/* Returns ABSENCE_DELAY_NS, or more if long pauses are tolerated. */
+uint64_t absence_delay_ns(const struct conf *conf);
+
+struct vip_failures {
+    struct flapping flapping;
+    struct flapping before_failover; /* to take back one that turns out to be a clean shutdown */
+    struct flapping faults;          /* this node cannot add the address */
+    uint64_t unfit;                  /* bit per node to which the verdict's cause applies */
+    struct mono counted; /* when the last verdict "unprotected" began that has counted */
+};
+
+/* This node itself fails when it is isolated. */
+struct node_failures {
+    struct flapping flapping;
+    struct mono absent_since; /* 0 while it is present */
+    uint64_t incarnation;     /* of its daemon; 0 after a clean shutdown */
+};
+
+struct recent_failures {
+    struct vip_failures vips[VIPS_MAX];
+    struct node_failures nodes[NODES_MAX];
+    struct flapping checks[CHECKS_MAX];
+    struct mono arrival; /* when a peer last came up */
+};

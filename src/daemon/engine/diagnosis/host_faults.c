@@ -1,0 +1,146 @@
+// SPDX-License-Identifier: MIT
+#include "diagnosis/host_faults.h"
+
+#include <errno.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include "conf/endpoint.h"
+#include "ipc/status.h"
+
+/* A host that has no default route a minute after the start is taken to need none. */
+#define ROUTE_WAIT_S 64U
+
+/* Documentation addresses (RFC 5737, RFC 9637), which only a default route covers. Nothing is sent
+ * to them. */
+static const struct {
+    const char *name;
+    struct conf_address remote;
+} families[] = {
+    {"IPv4", {AF_INET, 32, {203, 0, 113, 1}}},
+    {"IPv6", {AF_INET6, 128, {0x3f, 0xff, [15] = 1}}},
+};
+#define FAMILY_COUNT (sizeof families / sizeof families[0])
+
+bool impairments_on_keeper(struct impairments *impairments, const struct ipc_message *message)
+{
+    switch (message->type) {
+    case IPC_UNPLUGGED:
+        impairments->unplugged = message->heartbeat_links;
+        return true;
+    case IPC_NETWORK_LOST:
+        impairments->lost_networks[message->vip] = message->address;
+        return true;
+    case IPC_SWITCHED: /* the keeper reports them again, with the new indexes */
+        impairments->unplugged = 0;
+        memset(impairments->lost_networks, 0, sizeof impairments->lost_networks);
+        return false;
+    default:
+        return false;
+    }
+}
+
+static bool has_default_route(size_t family)
+{
+    struct conf_address source;
+
+    return endpoint_find_source(&families[family].remote, &source);
+}
+
+/* A sample costs as much CPU time as a heartbeat, so the time between two of them doubles. */
+void impairments_sample_routes(struct impairments *impairments)
+{
+    if (impairments->uptime_s > ROUTE_WAIT_S)
+        return;
+    const unsigned uptime_s = impairments->uptime_s++;
+    if ((uptime_s & (uptime_s - 1)) != 0)
+        return;
+    for (size_t i = 0; i < FAMILY_COUNT; i++)
+        if (!impairments->had_default_route[i])
+            impairments->had_default_route[i] = has_default_route(i);
+}
+
+/* Returns whether a VIP has this family, and none brings a default route of its own. */
+static bool needs_default_route(const struct conf *conf, uint8_t family)
+{
+    for (unsigned i = 0; i < conf->route_count; i++)
+        if (conf->routes[i].network.family == family && conf->routes[i].network.prefix == 0)
+            return false;
+    for (unsigned i = 0; i < conf->address_count; i++)
+        if (conf->addresses[i].family == family)
+            return true;
+    return false;
+}
+
+static void pack_default_routes(const struct impairments *impairments, const struct conf *conf,
+                                struct pack *pack)
+{
+    pack_key_array(pack, STATUS_KEY(top, lost_default_routes));
+    for (size_t i = 0; i < FAMILY_COUNT; i++)
+        if (impairments->had_default_route[i] &&
+            needs_default_route(conf, families[i].remote.family) && !has_default_route(i))
+            pack_text(pack, families[i].name);
+    pack_end(pack);
+}
+
+/* Returns false if no interface has this name. The sandbox allows no ioctl and no netlink socket,
+ * but SO_BINDTODEVICE looks a name up too, and does so before it checks for a capability. */
+static bool has_interface(const char *name)
+{
+    const int fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+    bool ret = true;
+
+    if (fd >= 0) {
+        ret = setsockopt(fd, SOL_SOCKET, SO_BINDTODEVICE, name, (socklen_t)strlen(name)) == 0 ||
+              errno != ENODEV;
+        (void)close(fd);
+    }
+    return ret;
+}
+
+static void pack_missing_interfaces(const struct conf *conf, struct pack *pack)
+{
+    pack_key_array(pack, STATUS_KEY(top, missing_interfaces));
+    for (unsigned i = 0; i < conf->heartbeat_interfaces.count; i++) {
+        const char *name = conf->heartbeat_names[i];
+
+        if (!has_interface(name))
+            pack_text(pack, name);
+    }
+    pack_end(pack);
+}
+
+static void pack_unplugged_interfaces(const struct impairments *impairments,
+                                      const struct conf *conf, struct pack *pack)
+{
+    pack_key_array(pack, STATUS_KEY(top, unplugged_interfaces));
+    for (unsigned i = 0; i < conf->heartbeat_interfaces.count; i++)
+        if ((impairments->unplugged >> i & 1) != 0)
+            pack_text(pack, conf->heartbeat_names[i]);
+    pack_end(pack);
+}
+
+static void pack_lost_networks(const struct impairments *impairments, const struct conf *conf,
+                               struct pack *pack)
+{
+    pack_key_map(pack, STATUS_KEY(top, lost_networks));
+    for (unsigned i = 0; i < conf->vip_count; i++) {
+        const struct conf_vip *vip = &conf->vips[i];
+        const unsigned lost = impairments->lost_networks[i];
+
+        if (lost != 0 && lost < vip->address_count)
+            pack_key_text(pack, vip->name,
+                          CONF_ADDRESS_STRING(&conf->addresses[vip->address_first + lost]));
+    }
+    pack_end(pack);
+}
+
+void impairments_pack(const struct impairments *impairments, const struct conf *conf,
+                      struct pack *pack)
+{
+    pack_missing_interfaces(conf, pack);
+    pack_unplugged_interfaces(impairments, conf, pack);
+    pack_lost_networks(impairments, conf, pack);
+    pack_default_routes(impairments, conf, pack);
+}

@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: MIT
+#include "links/checker_link.h"
+
+#include <errno.h>
+#include <stdlib.h>
+
+#include "log/log.h"
+
+/* The most messages to read in one loop iteration: a result for every check, and as many others. */
+#define RESULTS_MAX (2U * CHECKS_MAX)
+
+static void drop_oldest(struct checker_link *link)
+{
+    free(link->call[link->first]);
+    link->first = (link->first + 1) % CHECKER_CALLS_MAX;
+    link->count--;
+}
+
+static void flush(void *arg)
+{
+    struct checker_link *link = arg;
+
+    while (link->count > 0) {
+        const int error = channel_send(&link->channel, link->call[link->first]);
+
+        if (error == -EAGAIN || error == -ENOBUFS)
+            return;
+        drop_oldest(link); /* if the checker is gone, reading will find the end of file */
+    }
+}
+
+void checker_link_send(struct checker_link *link, struct ipc_hook_call *call)
+{
+    if (link->count == CHECKER_CALLS_MAX) {
+        drop_oldest(link);
+        log_warning("the hook is too slow: %d calls are queued; dropping the oldest",
+                    CHECKER_CALLS_MAX);
+    }
+    call->type = IPC_CHECKER_HOOK_CALL;
+    link->call[(link->first + link->count++) % CHECKER_CALLS_MAX] = call;
+    flush(link);
+}
+
+static bool on_message(void *arg)
+{
+    const struct checker_link *link = arg;
+    const union ipc_checker_report *report = &link->inbox;
+
+    if (report->type == IPC_CHECKER_RESULT)
+        link->handlers.result(link->handlers.arg, &report->result);
+    else if (report->type == IPC_CHECKER_SERVICE)
+        link->handlers.service(link->handlers.arg, &report->service);
+    else if (report->type == IPC_CHECKER_HOOK_RESULT)
+        link->handlers.hook(link->handlers.arg, &report->hook);
+    else if (report->type == IPC_POOL_TENANTS)
+        link->handlers.tenants(link->handlers.arg, &report->tenants);
+    else if (report->type == IPC_POOL_MISTAKES)
+        link->handlers.mistakes(link->handlers.arg, &report->mistakes);
+    else if (report->type == IPC_POOL_SOCKET_DELETED)
+        link->handlers.socket_gone(link->handlers.arg);
+    else
+        link->handlers.swarm(link->handlers.arg, &report->swarm);
+    return true;
+}
+
+static void on_end(void *arg, int error)
+{
+    struct checker_link *link = arg;
+
+    link->is_lost = true;
+    link->handlers.gone(link->handlers.arg,
+                        error == -EBADMSG ? "it sent an invalid message" : "it has exited");
+}
+
+int checker_link_open(struct checker_link *link, uv_loop_t *loop, int fd,
+                      const struct checker_link_handlers *handlers)
+{
+    link->handlers = *handlers;
+    link->channel = (struct channel){.fd = fd,
+                                     .direction = IPC_CHECKER_TO_ENGINE,
+                                     .batch = RESULTS_MAX,
+                                     .inbox = {&link->inbox, sizeof link->inbox},
+                                     .on_message = on_message,
+                                     .on_writable = flush,
+                                     .on_end = on_end,
+                                     .arg = link};
+    return channel_open(&link->channel, loop);
+}
+
+void checker_link_close(struct checker_link *link)
+{
+    while (link->count > 0)
+        drop_oldest(link);
+    channel_close(&link->channel);
+}

@@ -1,0 +1,122 @@
+// SPDX-License-Identifier: MIT
+/*
+ * control: serves the control socket (ipc/control.h), with replies from a control_source. Limits on
+ * connections, time and queued data keep a slow client from delaying the engine or other clients.
+ */
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <uv.h>
+
+#include "base/pack.h"
+#include "ipc/control.h"
+
+enum request {
+    REQUEST_PARTIAL, /* the line is not complete yet */
+    REQUEST_UNKNOWN, /* an unknown or overlong line */
+    REQUEST_STATUS,
+    REQUEST_STATUS_COUNT,
+    REQUEST_EVENTS,
+    REQUEST_EVENTS_FOLLOW,
+    REQUEST_DRAIN,
+    REQUEST_DRAIN_FOR,
+    REQUEST_UNDRAIN,
+    REQUEST_TAKE,
+    REQUEST_TAKE_RELEASE,
+    REQUEST_RELOAD,
+    REQUEST_FORGET,
+    REQUEST_KEYS,
+    REQUEST_TEST,
+    REQUEST_TEST_RESULT,
+};
+
+/* Parses the first line of `bytes`. `ret_name` (CONTROL_REQUEST_MAX bytes) receives the argument,
+ * or "" if there is none. */
+enum request request_parse(const char *bytes, size_t length, char *ret_name);
+
+#define CONTROL_NO_SUCH_VIP "no such VIP; 'vipgossip status' lists the VIPs"
+
+struct drain_request {
+    bool drained;
+    const char *vip;      /* empty: the whole node */
+    uint64_t preserve_ms; /* how long to preserve connections if keep_connections is not set */
+};
+
+/* Parses a drain or undrain request; `ret->vip` points into `name`. Returns false if malformed. */
+bool request_read_drain(enum request request, const char *name, struct drain_request *ret);
+
+struct take_request {
+    bool releases;
+    const char *vip; /* empty: all */
+    int64_t uid;     /* of the client; -1: unknown */
+};
+
+/* Time allowed for a client to send its request and read the reply. */
+#define CONTROL_TIMEOUT_MS 5000U
+/* Shorter timeout that applies when another client needs the slot. */
+#define CONTROL_EVICT_MS 1000U
+/* Time allowed for a count. The client then gets the status without it. */
+#define CONTROL_COUNT_MS 900U
+/* Timeout at shutdown. The parent waits only one second for an idle engine to exit. */
+#define CONTROL_FINISH_MS 500U
+
+struct control_source {
+    void (*status)(void *arg, struct pack *pack);
+    /* Starts a count that leads to control_end_count(). Returns false if that is not possible. */
+    bool (*count)(void *arg);
+    void (*events)(void *arg, struct pack *pack);
+    /* Drains or undrains for user `uid` (-1: unknown). Returns NULL or an error message. */
+    const char *(*drain)(void *arg, const struct drain_request *order, int64_t uid);
+    /* Takes VIPs to this node or releases them, and packs their names or an error. */
+    void (*take)(void *arg, const struct take_request *request, struct pack *pack);
+    /* Starts a reload. Returns its number, which the status shows as reload.number when done. */
+    uint64_t (*reload)(void *arg);
+    /* Removes a node that has joined by discovery. Returns NULL or an error message. */
+    const char *(*forget)(void *arg, const char *name);
+    /* Reports which keys the peers use, and probes them if `which` names a key. */
+    void (*keys)(void *arg, const char *which, struct pack *pack);
+    /* Calls the hook with a test message if `sends`, and packs the state of that call. */
+    void (*test)(void *arg, bool sends, struct pack *pack);
+    void *arg;
+};
+
+struct control_client;
+
+#define CONTROL_CLIENTS_MAX (2 * CONTROL_SLOTS_MAX) /* for requests and for event streams */
+
+struct control {
+    /* Owns `fd`. libuv opens a file for its first stream, which must precede the sandbox. */
+    uv_pipe_t listener;
+    int fd;
+    uv_poll_t poll;
+    uv_timer_t pause;
+    bool is_starved; /* the last accept() failed */
+    struct control_source source;
+    struct control_client *clients[CONTROL_CLIENTS_MAX];
+    bool is_finishing; /* only read-only requests are served */
+};
+
+/* Takes ownership of the listening socket `fd`, and serves it. Returns 0 or -errno. `control` must
+ * stay valid until the loop has run after control_close(). */
+int control_open(struct control *control, uv_loop_t *loop, int fd,
+                 const struct control_source *source);
+
+/* Sends `pack` to every client that follows the events. */
+void control_publish(struct control *control, const struct pack *pack);
+
+/* Sends the status to every client that waits for a count. */
+void control_end_count(struct control *control);
+
+bool control_is_followed(const struct control *control);
+
+/* Stops listening, so that another daemon can start. Existing clients stay connected. */
+void control_stop_listening(struct control *control);
+
+/* Stops listening, and runs the loop until every accepted client has its reply, for at most
+ * CONTROL_FINISH_MS. Only read-only requests are served. Connections not yet accepted stay queued
+ * for the next engine. Close the loop's other handles first. */
+void control_finish(struct control *control);
+
+void control_close(struct control *control);

@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: MIT
+/* Notify sections: how they are written, and which states they are told. */
+#include "conf_support.h"
+
+#include "hooks/notify_scripts.h"
+
+#include <string.h>
+
+#define HOLDS    ((struct vrrp_facts){.holds = true, .has_stop = true})
+#define STANDBY  ((struct vrrp_facts){.has_stop = true})
+#define FAULTY   ((struct vrrp_facts){.is_faulty = true})
+#define FOREIGN  ((struct vrrp_facts){.is_faulty = true, .is_foreign = true, .has_stop = true})
+#define STARTING ((struct vrrp_facts){.is_undecided = true})
+
+/* Returns the initials of the states that are reported at that time. */
+static const char *told(struct vrrp_state *state, struct vrrp_facts facts, uint64_t ms)
+{
+    static char initials[4];
+    enum conf_notify_when next;
+
+    memset(initials, 0, sizeof(initials));
+    while ((next = vrrp_state_next(state, &facts, (struct mono){ms * NS_PER_MS})) !=
+           CONF_NOTIFY_NONE) {
+        assert_true(strlen(initials) + 1 < sizeof(initials));
+        initials[strlen(initials)] = conf_notify_state_name(next)[0];
+    }
+    return initials;
+}
+
+static void test_each_state_is_told_once_and_a_fault_ends_in_backup(void **unused)
+{
+    struct vrrp_state state = {0};
+
+    (void)unused;
+    assert_string_equal(told(&state, STARTING, 1), "");
+    assert_string_equal(told(&state, STANDBY, 2), "B");
+    assert_string_equal(told(&state, STANDBY, 3), "");
+    assert_string_equal(told(&state, HOLDS, 4), "M");
+    assert_string_equal(told(&state, FAULTY, 5), "F");
+    assert_string_equal(told(&state, HOLDS, 6), "BM");
+}
+
+static void test_nothing_is_told_until_the_stop_script_of_keepalived_has_ended(void **unused)
+{
+    struct vrrp_state state = {0};
+
+    (void)unused;
+    assert_string_equal(told(&state, FOREIGN, 1), "");
+    assert_string_equal(told(&state, STANDBY, 1000), "");
+    assert_string_equal(told(&state, HOLDS, 2499), "");
+    assert_string_equal(told(&state, HOLDS, 2500), "M");
+    /* What this node has started as master must still be stopped. */
+    assert_string_equal(told(&state, FOREIGN, 3000), "F");
+}
+
+static void test_without_a_stop_script_nothing_waits(void **unused)
+{
+    struct vrrp_state state = {0};
+
+    (void)unused;
+    assert_string_equal(told(&state, (struct vrrp_facts){.is_foreign = true}, 1), "");
+    assert_string_equal(told(&state, (struct vrrp_facts){.holds = true}, 2), "M");
+}
+
+static void test_a_node_that_may_not_hold_the_vip_is_told_nothing(void **unused)
+{
+    const struct vrrp_facts excluded = {.is_excluded = true};
+    struct vrrp_state state = {0};
+
+    (void)unused;
+    assert_string_equal(told(&state, excluded, 1), "");
+    assert_string_equal(
+        told(&state, (struct vrrp_facts){.is_excluded = true, .is_faulty = true}, 2), "");
+    assert_int_equal(state.reported, CONF_NOTIFY_NONE); /* so no STOP follows */
+    assert_string_equal(told(&state, STANDBY, 3), "B");
+    assert_string_equal(told(&state, HOLDS, 4), "M");
+    assert_string_equal(told(&state, (struct vrrp_facts){.is_excluded = true, .holds = true}, 5),
+                        "");
+    assert_string_equal(told(&state, excluded, 6), "B");
+    assert_string_equal(told(&state, excluded, 7), "");
+}
+
+static void test_each_vip_has_its_own_sections(void **unused)
+{
+    static struct conf conf;
+
+    (void)unused;
+    read_good(GOOD "vip w { address = 192.168.4.4  notify master { exec = /a  user = root }\n"
+                   "        notify master { exec = {/b, c} }  preempt_delay = never }\n"
+                   "vip x { address = 192.168.4.5  notify any { exec = /d } }\n",
+              &conf);
+    assert_int_equal(conf.vips[0].notify_count, 0);
+    assert_int_equal(conf.vips[1].notify_count, 2);
+    assert_int_equal(conf.vips[1].preempt_delay_ns, DELAY_NEVER_NS);
+    assert_string_equal(conf_word(&conf, &conf.notifies[0].user, 0), "root");
+    assert_string_equal(conf_word(&conf, &conf.notifies[1].exec, 1), "c");
+    assert_int_equal(conf.notifies[conf.vips[2].notify_first].when, CONF_NOTIFY_ANY);
+}
+
+static void test_mistakes_are_named(void **unused)
+{
+    static const char *const cases[][2] = {
+        {GOOD "vip w { address = 192.168.4.4  notify up { exec = /a } }", "is not a state"},
+        {GOOD "vip w { address = 192.168.4.4  notify stop { user = root } }", "exec"},
+        {GOOD "vip w { address = 192.168.4.4  notify stop { exec = a } }", "absolute path"},
+        {GOOD "check c { process = a  user = root }", "only to exec checks"},
+    };
+    struct conf_error error;
+
+    (void)unused;
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        read_bad(cases[i][0], &error);
+        assert_non_null(strstr(error.text, cases[i][1]));
+    }
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_each_state_is_told_once_and_a_fault_ends_in_backup),
+        cmocka_unit_test(test_nothing_is_told_until_the_stop_script_of_keepalived_has_ended),
+        cmocka_unit_test(test_without_a_stop_script_nothing_waits),
+        cmocka_unit_test(test_a_node_that_may_not_hold_the_vip_is_told_nothing),
+        cmocka_unit_test(test_each_vip_has_its_own_sections),
+        cmocka_unit_test(test_mistakes_are_named),
+    };
+
+    return cmocka_run_group_tests(tests, directory_enter, directory_leave);
+}

@@ -49,7 +49,7 @@ static void on_status(void *arg, struct pack *pack)
     struct lab *lab = arg;
     lab->engine.started.ns = NS_PER_S;
     lab->engine.now.ns = 2 * NS_PER_S;
-    facts_pack(&lab->engine, pack);
+    status_reply_pack(&lab->engine, pack);
 }
 
 static bool on_count(void *arg)

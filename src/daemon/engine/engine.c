@@ -193,7 +193,7 @@ static void on_status(void *arg, struct pack *pack)
     engine->now = mono_max(engine->now, clock_now());
     review_run(engine);
     webhook_link_read(&engine->webhook);
-    facts_pack(engine, pack);
+    status_reply_pack(engine, pack);
 }
 
 static void on_events(void *arg, struct pack *pack)
@@ -213,9 +213,9 @@ static int open_inputs(struct engine *engine, const struct engine_descriptors *d
     const struct parent_link_handlers parent = {reload_on_configuration, reload_on_failure,
                                                 peering_on_seeds, engine};
     const struct checker_link_handlers checker = {
-        from_checker_result, from_checker_swarm, from_checker_service,
-        reconcile_on_hook,   pools_on_tenants,   pools_on_mistakes,
-        on_checker_gone,     on_socket_gone,     engine};
+        from_checker_result,  from_checker_swarm, from_checker_service,
+        cloud_hook_on_result, pools_on_tenants,   pools_on_mistakes,
+        on_checker_gone,      on_socket_gone,     engine};
     const struct control_source control = {.status = on_status,
                                            .count = egress_link_request_counts,
                                            .events = on_events,
@@ -238,7 +238,7 @@ static int open_inputs(struct engine *engine, const struct engine_descriptors *d
         (struct state_link){.events_fd = descriptors->events,
                             .drained_fd = descriptors->drained,
                             .events = &engine->events,
-                            .recall = {.conf = &engine->conf, .self = engine->core_config.self},
+                            .runs = {.conf = &engine->conf, .self = engine->core_config.self},
                             .path = engine->conf.state_dir};
     engine->state.epoch = engine->state.epoch_sent = engine->core_config.epoch;
     int error = keeper_link_open(&engine->keeper, &engine->loop, descriptors->keeper, &keeper);
@@ -297,22 +297,22 @@ static void on_second(struct engine *engine)
         return;
     state_link_send_events(&engine->state);
     orphan_watch(engine);
-    reconcile_step(engine);
+    cloud_hook_step(engine);
     bind_addresses(engine);
     peering_every_second(engine);
     pools_every_second(engine);
     from_keeper_every_second(engine);
-    evidence_excuse_stalls(&engine->evidence, &engine->conf, engine->core);
-    evidence_sample(&engine->evidence, &engine->wire, engine->core, clock_now());
+    symptoms_excuse_stalls(&engine->symptoms, &engine->conf, engine->core);
+    symptoms_sample(&engine->symptoms, &engine->wire, engine->core, clock_now());
     if (engine->running) {
-        if (recall_has_crash(&engine->state.recall))
-            report_daemon(engine, REASON_ENDED,
-                          "the previous run ended uncleanly, as in a power cut or a crash");
+        if (earlier_runs_has_crash(&engine->state.runs))
+            event_log_daemon(engine, REASON_ENDED,
+                             "the previous run ended uncleanly, as in a power cut or a crash");
         peering_review(engine);
         review_run(engine);
         redundancy_sample(&engine->redundancy, &engine->conf, &engine->members.discovery,
                           clock_now());
-        report_absences(engine);
+        hook_calls_absences(engine);
         webhook_link_every_second(engine);
     }
     if (engine->running && mono_elapsed(clock_now(), engine->started) >= MISMATCH_AFTER_NS)
@@ -328,7 +328,7 @@ static void on_prepare(uv_prepare_t *prepare)
         on_second(engine);
     if (engine->keeper.ended && !engine->orphaned && !engine->ending)
         orphan_begin(engine);
-    for (struct event event; engine->running && recall_next(&engine->state.recall, &event);)
+    for (struct event event; engine->running && earlier_runs_next(&engine->state.runs, &event);)
         step_feed(engine, &event);
     parcels_step(engine);
     reload_advance(engine);
@@ -437,7 +437,7 @@ int engine_run(const struct ipc_setup *setup, const struct engine_descriptors *d
             log_error("cannot start the engine: %s", uv_strerror(error));
         } else {
             if (!engine->status_only)
-                report_daemon(engine, REASON_STARTED, "version " VG_VERSION);
+                event_log_daemon(engine, REASON_STARTED, "version " VG_VERSION);
             on_second(engine);
             (void)uv_run(&engine->loop, UV_RUN_DEFAULT);
             exit_code = engine->exit_code;

@@ -68,7 +68,7 @@ struct keyprobe {
     uint64_t use_first; /* bit per node that replied with this node's first key */
 };
 
-/* State of report_hook.c. */
+/* State of hook_calls.c. */
 struct hook_history {
     uint32_t failed_checks[CHECKS_MAX]; /* ids of the checks that were reported as failed */
     struct ipc_hook_result test;        /* of the last test message; `end` is 0 meanwhile */
@@ -100,7 +100,7 @@ struct engine {
     struct webhook_link webhook;
     struct udp udp;
     struct parent_link parent;
-    struct evidence evidence;
+    struct symptoms symptoms;
     struct keeper_link keeper;
     struct connections_link connections;
     struct reload reload;
@@ -122,7 +122,7 @@ struct engine {
     /* per route: 0, or -errno if it is missing */
     int32_t routes[CONF_ROUTES_MAX];
     struct mac_status mac_status[VIPS_MAX];
-    struct impairments impairments;
+    struct host_faults host_faults;
     struct core_config core_config;
     struct events events;
     struct state_link state;
@@ -233,7 +233,7 @@ void from_keeper_start(struct engine *engine);
 void from_keeper_every_second(struct engine *engine);
 void from_keeper_message(void *arg, const struct ipc_message *message);
 
-/* --- engine_reload.c --- */
+/* --- reload.c --- */
 
 /* Implements control_source.reload. */
 uint64_t reload_request(void *arg);
@@ -373,13 +373,13 @@ void take_request_serve(void *arg, const struct take_request *request, struct pa
 /* Implements control_source.test. */
 void message_request_serve(void *arg, bool sends, struct pack *pack);
 
-/* --- reconcile.c --- */
+/* --- cloud_hook.c --- */
 
 /* Calls the hook when a cloud assignment is due. Call every second, outside step_feed(). */
-void reconcile_step(struct engine *engine);
+void cloud_hook_step(struct engine *engine);
 
 /* Processes the result of a hook call. */
-void reconcile_on_hook(void *arg, const struct ipc_hook_result *result);
+void cloud_hook_on_result(void *arg, const struct ipc_hook_result *result);
 
 /* --- step.c --- */
 
@@ -399,31 +399,31 @@ void step_reset_watchdog(const struct engine *engine);
 /* Finds the cause of a change, and passes both to the webhook, the hook and the history. */
 void changes_publish(struct engine *engine, const struct change *change);
 
-/* --- notifier.c --- */
+/* --- notify_scripts.c --- */
 
 /* Reports changed VRRP states to the notify scripts. Call after each core step and at the
  * deadline. */
-void notifier_step(struct engine *engine);
+void notify_scripts_step(struct engine *engine);
 
 /* Forgets the states if a reload has removed the last notify section. */
-void notifier_reconfigure(struct engine *engine);
+void notify_scripts_reconfigure(struct engine *engine);
 
-struct mono notifier_deadline(const struct engine *engine);
+struct mono notify_scripts_deadline(const struct engine *engine);
 
 /* Reports STOP to the notify scripts at a clean shutdown. */
-void notifier_stop(struct engine *engine);
+void notify_scripts_stop(struct engine *engine);
 
-/* --- report_hook.c --- */
+/* --- hook_calls.c --- */
 
 /* Calls the hook if the change has an event. `detail` is appended to the cause. */
-void report_to_hook(struct engine *engine, const struct change *change, const struct cause *cause,
-                    const char *detail);
+void hook_calls_change(struct engine *engine, const struct change *change,
+                       const struct cause *cause, const char *detail);
 
 /* Calls the hook for nodes that were lost or have returned. Call every second. */
-void report_absences(struct engine *engine);
+void hook_calls_absences(struct engine *engine);
 
 /* Calls the hook with the event `test`. Returns false if that is not possible. */
-bool report_test(struct engine *engine);
+bool hook_calls_test(struct engine *engine);
 
 /* --- verdicts.c --- */
 
@@ -452,46 +452,46 @@ bool webhook_link_test(struct engine *engine);
 /* Sends the last situation. */
 void webhook_link_close(struct engine *engine);
 
-/* --- situation.c; these need `engine->webhook.situation` --- */
+/* --- webhook_view.c; these need `engine->webhook.situation` --- */
 
 /* Records what the next description could not see any more, such as a peer's return. */
-void situation_note(const struct engine *engine, const struct change *change);
+void webhook_view_note(const struct engine *engine, const struct change *change);
 /* Fills in all of `message` but `is_last`, `reunions` and `test`. */
-void situation_describe(const struct engine *engine, struct ipc_situation *message);
+void webhook_view_describe(const struct engine *engine, struct ipc_situation *message);
 
-/* --- report.c --- */
+/* --- event_log.c --- */
 
-void report_change(struct engine *engine, const struct change *change, const struct cause *cause,
-                   const char *detail);
+void event_log_change(struct engine *engine, const struct change *change, const struct cause *cause,
+                      const char *detail);
 
 /* Saves and publishes any other event. The caller logs it. */
-void report_fields(struct engine *engine, const struct events_fields *fields);
+void event_log_fields(struct engine *engine, const struct events_fields *fields);
 
-void report_verdict(struct engine *engine, uint8_t vip, enum verdict from);
+void event_log_verdict(struct engine *engine, uint8_t vip, enum verdict from);
 
-void report_forgotten(struct engine *engine, const char *node, const char *why);
+void event_log_forgotten(struct engine *engine, const char *node, const char *why);
 
 /* Reports the daemon's start (REASON_STARTED) or shutdown (REASON_LEFT), or the unclean end of its
  * previous run (REASON_ENDED). */
-void report_daemon(struct engine *engine, enum reason reason, const char *text);
+void event_log_daemon(struct engine *engine, enum reason reason, const char *text);
 
 /* Reports a drain or undrain by user `uid`. `vip` is NULL for the whole node. */
-void report_drain(struct engine *engine, bool drained, const char *vip, int64_t uid);
+void event_log_drain(struct engine *engine, bool drained, const char *vip, int64_t uid);
 
-/* --- facts.c, facts_vips.c, facts_nodes.c, facts_pools.c --- */
+/* --- status_reply.c, status_vips.c, status_nodes.c, status_pools.c --- */
 
 /* Packs the status map that STATUS.md describes, as of `engine->now`. The command-line tool, not
  * the engine, derives problems from it. */
-void facts_pack(const struct engine *engine, struct pack *pack);
+void status_reply_pack(const struct engine *engine, struct pack *pack);
 
-void facts_pack_vips(const struct engine *engine, struct pack *pack);
-void facts_pack_nodes(const struct engine *engine, struct pack *pack);
+void status_pack_vips(const struct engine *engine, struct pack *pack);
+void status_pack_nodes(const struct engine *engine, struct pack *pack);
 /* Packs the keys that only a pool address has, and its "service". */
-void facts_pack_pool(const struct engine *engine, uint8_t vip, struct pack *pack);
-void facts_pack_mistakes(const struct engine *engine, struct pack *pack);
+void status_pack_pool(const struct engine *engine, uint8_t vip, struct pack *pack);
+void status_pack_mistakes(const struct engine *engine, struct pack *pack);
 /* Packs the names of a set of VIPs, in configuration order. */
-void facts_pack_vip_names(const struct engine *engine, struct pack *pack, const char *key,
-                          uint32_t vips);
+void status_pack_vip_names(const struct engine *engine, struct pack *pack, const char *key,
+                           uint32_t vips);
 
 /* --- moves.c --- */
 

@@ -32,7 +32,7 @@ void review_run(struct engine *engine)
 
         verdicts_judge(engine, vip, service_of(engine, vip));
         if (is_news(&before, &engine->verdicts[vip]))
-            report_verdict(engine, vip, before.value);
+            event_log_verdict(engine, vip, before.value);
         engine->review_due = mono_min(engine->review_due, engine->verdicts[vip].due);
     }
     failures_observe(engine);

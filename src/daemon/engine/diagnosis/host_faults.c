@@ -23,18 +23,18 @@ static const struct {
 };
 #define FAMILY_COUNT (sizeof families / sizeof families[0])
 
-bool impairments_on_keeper(struct impairments *impairments, const struct ipc_message *message)
+bool host_faults_on_keeper(struct host_faults *host_faults, const struct ipc_message *message)
 {
     switch (message->type) {
     case IPC_UNPLUGGED:
-        impairments->unplugged = message->heartbeat_links;
+        host_faults->unplugged = message->heartbeat_links;
         return true;
     case IPC_NETWORK_LOST:
-        impairments->lost_networks[message->vip] = message->address;
+        host_faults->lost_networks[message->vip] = message->address;
         return true;
     case IPC_SWITCHED: /* the keeper reports them again, with the new indexes */
-        impairments->unplugged = 0;
-        memset(impairments->lost_networks, 0, sizeof impairments->lost_networks);
+        host_faults->unplugged = 0;
+        memset(host_faults->lost_networks, 0, sizeof host_faults->lost_networks);
         return false;
     default:
         return false;
@@ -49,16 +49,16 @@ static bool has_default_route(size_t family)
 }
 
 /* A sample costs as much CPU time as a heartbeat, so the time between two of them doubles. */
-void impairments_sample_routes(struct impairments *impairments)
+void host_faults_sample_routes(struct host_faults *host_faults)
 {
-    if (impairments->uptime_s > ROUTE_WAIT_S)
+    if (host_faults->uptime_s > ROUTE_WAIT_S)
         return;
-    const unsigned uptime_s = impairments->uptime_s++;
+    const unsigned uptime_s = host_faults->uptime_s++;
     if ((uptime_s & (uptime_s - 1)) != 0)
         return;
     for (size_t i = 0; i < FAMILY_COUNT; i++)
-        if (!impairments->had_default_route[i])
-            impairments->had_default_route[i] = has_default_route(i);
+        if (!host_faults->had_default_route[i])
+            host_faults->had_default_route[i] = has_default_route(i);
 }
 
 /* Returns whether a VIP has this family, and none brings a default route of its own. */
@@ -73,12 +73,12 @@ static bool needs_default_route(const struct conf *conf, uint8_t family)
     return false;
 }
 
-static void pack_default_routes(const struct impairments *impairments, const struct conf *conf,
+static void pack_default_routes(const struct host_faults *host_faults, const struct conf *conf,
                                 struct pack *pack)
 {
     pack_key_array(pack, STATUS_KEY(top, lost_default_routes));
     for (size_t i = 0; i < FAMILY_COUNT; i++)
-        if (impairments->had_default_route[i] &&
+        if (host_faults->had_default_route[i] &&
             needs_default_route(conf, families[i].remote.family) && !has_default_route(i))
             pack_text(pack, families[i].name);
     pack_end(pack);
@@ -111,23 +111,23 @@ static void pack_missing_interfaces(const struct conf *conf, struct pack *pack)
     pack_end(pack);
 }
 
-static void pack_unplugged_interfaces(const struct impairments *impairments,
+static void pack_unplugged_interfaces(const struct host_faults *host_faults,
                                       const struct conf *conf, struct pack *pack)
 {
     pack_key_array(pack, STATUS_KEY(top, unplugged_interfaces));
     for (unsigned i = 0; i < conf->heartbeat_interfaces.count; i++)
-        if ((impairments->unplugged >> i & 1) != 0)
+        if ((host_faults->unplugged >> i & 1) != 0)
             pack_text(pack, conf->heartbeat_names[i]);
     pack_end(pack);
 }
 
-static void pack_lost_networks(const struct impairments *impairments, const struct conf *conf,
+static void pack_lost_networks(const struct host_faults *host_faults, const struct conf *conf,
                                struct pack *pack)
 {
     pack_key_map(pack, STATUS_KEY(top, lost_networks));
     for (unsigned i = 0; i < conf->vip_count; i++) {
         const struct conf_vip *vip = &conf->vips[i];
-        const unsigned lost = impairments->lost_networks[i];
+        const unsigned lost = host_faults->lost_networks[i];
 
         if (lost != 0 && lost < vip->address_count)
             pack_key_text(pack, vip->name,
@@ -136,11 +136,11 @@ static void pack_lost_networks(const struct impairments *impairments, const stru
     pack_end(pack);
 }
 
-void impairments_pack(const struct impairments *impairments, const struct conf *conf,
+void host_faults_pack(const struct host_faults *host_faults, const struct conf *conf,
                       struct pack *pack)
 {
     pack_missing_interfaces(conf, pack);
-    pack_unplugged_interfaces(impairments, conf, pack);
-    pack_lost_networks(impairments, conf, pack);
-    pack_default_routes(impairments, conf, pack);
+    pack_unplugged_interfaces(host_faults, conf, pack);
+    pack_lost_networks(host_faults, conf, pack);
+    pack_default_routes(host_faults, conf, pack);
 }

@@ -82,7 +82,7 @@ static bool note_holder(struct engine *engine, const struct change *change, stru
     move->was_held |= change->from != NODE_NONE || change->to != engine->core_config.self;
     flapping_prolong(&engine->failures.vips[change->vip].flapping, engine->now);
     if (isolation_explains(engine, change) == OWN_FAULT_POSSIBLE)
-        evidence_doubt(&engine->evidence, change->vip, change->from);
+        symptoms_doubt(&engine->symptoms, change->vip, change->from);
     if (change->from != NODE_NONE) {
         note_loss(engine, change, cause);
     } else if (move->kind == MOVE_APPARENT && change->to != NODE_NONE &&
@@ -151,7 +151,7 @@ static void resolve_doubts(struct engine *engine, uint8_t node, const struct rec
     EACH_BIT (vip, conf_vips(&engine->conf)) {
         const struct record_vip *entry = find_record_vip(record, engine->core_config.vips[vip].id);
 
-        evidence_resolve_doubt(&engine->evidence, vip, node,
+        symptoms_resolve_doubt(&engine->symptoms, vip, node,
                                entry != NULL && entry->state == VIP_HOLDING);
     }
 }
@@ -161,7 +161,7 @@ static void note_member(struct engine *engine, const struct change *change)
     const struct node_view view = engine_node(engine, change->node);
 
     if (change->to == MEMBER_DEAD)
-        engine->evidence.nodes[change->node].silent_since =
+        engine->symptoms.nodes[change->node].silent_since =
             (struct mono){engine->now.ns - span_min(view.last_heard_ns, engine->now.ns)};
     else if (change->to == MEMBER_LEFT && !view.crashed)
         note_shutdown(engine, change->node);
@@ -186,7 +186,7 @@ struct cause moves_note(struct engine *engine, const struct change *change)
     else if (change->type == CHANGE_VIP && change->from != change->to)
         note_state(engine, change, &cause);
     if (change->type != CHANGE_HOLDER || note_holder(engine, change, &cause))
-        evidence_change(&engine->evidence, change, engine->now);
+        symptoms_change(&engine->symptoms, change, engine->now);
     if (is_of_vip && engine_vip(engine, change->vip).reason == cause.reported)
         engine->causes[change->vip] = cause;
     return cause;

@@ -49,11 +49,11 @@ void episode_add(struct episode *episode, struct mono now)
     episode->count++;
 }
 
-void evidence_refused(struct evidence *evidence, uint8_t node, enum udp_refusal why,
+void symptoms_refused(struct symptoms *symptoms, uint8_t node, enum udp_refusal why,
                       struct mono now)
 {
-    evidence->nodes[node].refusal = why;
-    evidence->nodes[node].refused = now;
+    symptoms->nodes[node].refusal = why;
+    symptoms->nodes[node].refused = now;
 }
 
 /* Sets `*ret` to `now` if the counter has increased since the last sample. */
@@ -83,9 +83,9 @@ static void track_condition(struct mono *since, bool applies, struct mono now)
         *since = now;
 }
 
-void evidence_step(struct evidence *evidence, struct mono now)
+void symptoms_step(struct symptoms *symptoms, struct mono now)
 {
-    struct gap *gap = &evidence->gap;
+    struct gap *gap = &symptoms->gap;
     const uint64_t length_ns = gap->last_step.ns != 0 ? mono_elapsed(now, gap->last_step) : 0;
 
     gap->last_step = now;
@@ -95,16 +95,16 @@ void evidence_step(struct evidence *evidence, struct mono now)
     }
 }
 
-void evidence_excuse_stalls(struct evidence *evidence, const struct conf *conf,
+void symptoms_excuse_stalls(struct symptoms *symptoms, const struct conf *conf,
                             const struct core *core)
 {
     const uint64_t tolerance_ns = conf_pause_tolerance_ns(conf);
 
-    if (tolerance_ns != 0 && evidence->gap.length_ns < tolerance_ns + conf->interval_ns)
-        evidence->stalls_counted = core_counters(core)->stalls;
+    if (tolerance_ns != 0 && symptoms->gap.length_ns < tolerance_ns + conf->interval_ns)
+        symptoms->stalls_counted = core_counters(core)->stalls;
 }
 
-static void sample_loss(struct evidence_node *node, int loss_permille, struct mono now)
+static void sample_loss(struct symptoms_node *node, int loss_permille, struct mono now)
 {
     if (loss_permille > 0 && loss_permille > node->loss_permille)
         episode_add(&node->losses, now);
@@ -112,19 +112,19 @@ static void sample_loss(struct evidence_node *node, int loss_permille, struct mo
 }
 
 /* The rate alone would outlast a repair by minutes, as it covers hundreds of packets. */
-bool evidence_is_lossy(const struct evidence_node *node, struct mono now)
+bool symptoms_is_lossy(const struct symptoms_node *node, struct mono now)
 {
     return node->loss_permille >= HEAVY_LOSS_PERMILLE &&
            episode_count(&node->losses, now) >= LOSSY_SECONDS;
 }
 
-void evidence_sample(struct evidence *evidence, const struct wire *wire, const struct core *core,
+void symptoms_sample(struct symptoms *symptoms, const struct wire *wire, const struct core *core,
                      struct mono now)
 {
     uint64_t stalls = core_counters(core)->stalls;
 
     for (uint8_t n = 0; n < wire->keyring.node_count; n++) {
-        struct evidence_node *node = &evidence->nodes[n];
+        struct symptoms_node *node = &symptoms->nodes[n];
         struct node_view view;
 
         stamp_if_increased(&node->mac_failures, wire->peers[n].mac_failures, &node->wrong_key, now);
@@ -137,10 +137,10 @@ void evidence_sample(struct evidence *evidence, const struct wire *wire, const s
         core_view_node(core, n, now, &view);
         track_condition(&node->drained, view.record != NULL && is_drained(view.record), now);
     }
-    stamp_if_increased(&evidence->unknown_senders, wire->drops[DROP_SENDER],
-                       &evidence->unknown_sender, now);
-    for (; evidence->stalls_counted < stalls; evidence->stalls_counted++)
-        episode_add(&evidence->stalls, now);
+    stamp_if_increased(&symptoms->unknown_senders, wire->drops[DROP_SENDER],
+                       &symptoms->unknown_sender, now);
+    for (; symptoms->stalls_counted < stalls; symptoms->stalls_counted++)
+        episode_add(&symptoms->stalls, now);
 }
 
 static void open_dropout(struct dropout *dropout, uint8_t node)
@@ -162,9 +162,9 @@ static void confirm_dropout(struct dropout *dropout, uint64_t length_ns, struct 
 }
 
 /* Tracks dead nodes. One that returns without having restarted was only stalled or unreachable. */
-static void note_member(struct evidence *evidence, const struct change *change, struct mono now)
+static void note_member(struct symptoms *symptoms, const struct change *change, struct mono now)
 {
-    struct evidence_node *node = &evidence->nodes[change->node];
+    struct symptoms_node *node = &symptoms->nodes[change->node];
 
     if (change->to == MEMBER_DEAD) {
         node->dead = change->reason == REASON_NO_ANSWER;
@@ -172,7 +172,7 @@ static void note_member(struct evidence *evidence, const struct change *change, 
     }
     node->dead = false;
     for (unsigned vip = 0; vip < VIPS_MAX && change->to == MEMBER_ALIVE; vip++) {
-        struct dropout *dropout = &evidence->dropouts[vip];
+        struct dropout *dropout = &symptoms->dropouts[vip];
 
         if (!dropout->is_open || dropout->node != change->node)
             continue;
@@ -183,17 +183,17 @@ static void note_member(struct evidence *evidence, const struct change *change, 
     }
 }
 
-static void note_dropout(struct evidence *evidence, const struct change *change, struct mono now)
+static void note_dropout(struct symptoms *symptoms, const struct change *change, struct mono now)
 {
     if (change->type == CHANGE_MEMBER) {
-        note_member(evidence, change, now);
+        note_member(symptoms, change, now);
     } else if (change->type == CHANGE_HOLDER && change->from != NODE_NONE &&
-               evidence->nodes[change->from].dead) {
-        open_dropout(&evidence->dropouts[change->vip], change->from);
+               symptoms->nodes[change->from].dead) {
+        open_dropout(&symptoms->dropouts[change->vip], change->from);
     } else if (change->type == CHANGE_VIP && change->from == VIP_HOLDING &&
                change->reason == REASON_STALLED) {
-        open_dropout(&evidence->dropouts[change->vip], NODE_NONE);
-        confirm_dropout(&evidence->dropouts[change->vip], evidence->gap.length_ns, now);
+        open_dropout(&symptoms->dropouts[change->vip], NODE_NONE);
+        confirm_dropout(&symptoms->dropouts[change->vip], symptoms->gap.length_ns, now);
     }
 }
 
@@ -208,88 +208,88 @@ static void extend_series(struct move_series *series, bool begins_episode, struc
 
 /* Adds a move to the series, unless it undoes a requested move. Those are not recorded, so the VIP
  * then appears to move to the node that already holds it. */
-static void note_series(struct evidence *evidence, const struct change *change, struct mono now)
+static void note_series(struct symptoms *symptoms, const struct change *change, struct mono now)
 {
     if (change->type != CHANGE_HOLDER)
         return;
-    struct move_series *series = &evidence->series[change->vip];
+    struct move_series *series = &symptoms->series[change->vip];
 
     if (change->to != NODE_NONE && change->to != series->holder)
-        extend_series(series, episode_count(&evidence->moves[change->vip], now) == 0, now);
+        extend_series(series, episode_count(&symptoms->moves[change->vip], now) == 0, now);
     series->holder = change->to;
 }
 
-struct episode evidence_moves(const struct evidence *evidence, uint8_t vip, struct mono now)
+struct episode symptoms_moves(const struct symptoms *symptoms, uint8_t vip, struct mono now)
 {
-    const struct move_series *series = &evidence->series[vip];
+    const struct move_series *series = &symptoms->series[vip];
     bool lasts = series->episodes >= SERIES_EPISODES &&
                  mono_elapsed(now, series->moves.last) <= SERIES_GAP_NS;
-    struct episode moves = evidence->moves[vip];
+    struct episode moves = symptoms->moves[vip];
 
     moves.count = episode_count(&moves, now);
     return lasts && series->moves.count > moves.count ? series->moves : moves;
 }
 
-void evidence_doubt(struct evidence *evidence, uint8_t vip, uint8_t holder)
+void symptoms_doubt(struct symptoms *symptoms, uint8_t vip, uint8_t holder)
 {
-    evidence->doubts[vip] = (struct doubt){.state = DOUBT_OPEN,
+    symptoms->doubts[vip] = (struct doubt){.state = DOUBT_OPEN,
                                            .holder = holder,
-                                           .moves = evidence->moves[vip],
-                                           .series = evidence->series[vip],
-                                           .dropout = evidence->dropouts[vip]};
+                                           .moves = symptoms->moves[vip],
+                                           .series = symptoms->series[vip],
+                                           .dropout = symptoms->dropouts[vip]};
 }
 
-void evidence_resolve_doubt(struct evidence *evidence, uint8_t vip, uint8_t node, bool still_holds)
+void symptoms_resolve_doubt(struct symptoms *symptoms, uint8_t vip, uint8_t node, bool still_holds)
 {
-    struct doubt *doubt = &evidence->doubts[vip];
+    struct doubt *doubt = &symptoms->doubts[vip];
 
     if (doubt->state != DOUBT_OPEN || doubt->holder != node)
         return;
     doubt->state = still_holds ? DOUBT_CONFIRMED : DOUBT_NONE;
     if (still_holds) {
-        evidence->moves[vip] = doubt->moves;
-        evidence->series[vip] = doubt->series;
-        evidence->dropouts[vip] = doubt->dropout;
+        symptoms->moves[vip] = doubt->moves;
+        symptoms->series[vip] = doubt->series;
+        symptoms->dropouts[vip] = doubt->dropout;
     }
 }
 
 /* Returns true, once, for the move back to a holder that had the VIP all along. */
-static bool ends_doubt(struct evidence *evidence, const struct change *change)
+static bool ends_doubt(struct symptoms *symptoms, const struct change *change)
 {
     if (change->type != CHANGE_HOLDER || change->to == NODE_NONE ||
-        evidence->doubts[change->vip].state != DOUBT_CONFIRMED)
+        symptoms->doubts[change->vip].state != DOUBT_CONFIRMED)
         return false;
-    evidence->doubts[change->vip].state = DOUBT_NONE;
-    return change->to == evidence->doubts[change->vip].holder;
+    symptoms->doubts[change->vip].state = DOUBT_NONE;
+    return change->to == symptoms->doubts[change->vip].holder;
 }
 
-void evidence_change(struct evidence *evidence, const struct change *change, struct mono now)
+void symptoms_change(struct symptoms *symptoms, const struct change *change, struct mono now)
 {
-    if (ends_doubt(evidence, change))
+    if (ends_doubt(symptoms, change))
         return;
-    note_dropout(evidence, change, now);
-    note_series(evidence, change, now);
+    note_dropout(symptoms, change, now);
+    note_series(symptoms, change, now);
     if (change->type == CHANGE_MEMBER && change->to == MEMBER_ALIVE &&
         change->from != MEMBER_SUSPECT)
-        evidence->nodes[change->node].alive = now;
+        symptoms->nodes[change->node].alive = now;
     if (change->type == CHANGE_MEMBER && change->to == MEMBER_ALIVE)
-        evidence->nodes[change->node].appeared = now;
+        symptoms->nodes[change->node].appeared = now;
     if (change->type == CHANGE_HOLDER && change->to != NODE_NONE)
-        episode_add(&evidence->moves[change->vip], now);
+        episode_add(&symptoms->moves[change->vip], now);
     else if (change->type == CHANGE_MEMBER && change->from == MEMBER_ALIVE &&
              (change->to == MEMBER_SUSPECT || change->to == MEMBER_DEAD))
-        episode_add(&evidence->nodes[change->node].silences, now);
+        episode_add(&symptoms->nodes[change->node].silences, now);
 }
 
-void evidence_forget(struct evidence *evidence, const struct conf_change *reload)
+void symptoms_forget(struct symptoms *symptoms, const struct conf_change *reload)
 {
     EACH_BIT (n, reload->nodes)
-        evidence->nodes[n] = (struct evidence_node){.mac_failures = 0};
+        symptoms->nodes[n] = (struct symptoms_node){.mac_failures = 0};
     EACH_BIT (vip, reload->vips) {
-        evidence->moves[vip] = (struct episode){.count = 0};
-        evidence->series[vip] = (struct move_series){.episodes = 0};
-        evidence->dropouts[vip] = (struct dropout){.node = 0};
-        evidence->doubts[vip].state = DOUBT_NONE;
+        symptoms->moves[vip] = (struct episode){.count = 0};
+        symptoms->series[vip] = (struct move_series){.episodes = 0};
+        symptoms->dropouts[vip] = (struct dropout){.node = 0};
+        symptoms->doubts[vip].state = DOUBT_NONE;
     }
 }
 

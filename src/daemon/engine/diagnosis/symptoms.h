@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * evidence: history that lets `vipgossip status` explain a silent node, a flapping VIP or missing
+ * symptoms: history that lets `vipgossip status` explain a silent node, a flapping VIP or missing
  * redundancy. No decision depends on it.
  */
 #pragma once
@@ -30,7 +30,7 @@ void episode_add(struct episode *episode, struct mono now);
 uint32_t episode_count(const struct episode *episode, struct mono now);
 
 /* Observations about one peer. A time of 0 means never. */
-struct evidence_node {
+struct symptoms_node {
     struct mono alive;     /* when the node last started or came back */
     struct mono appeared;  /* likewise, or when it ended a suspicion */
     uint64_t mac_failures; /* this and the next: values of the counters at the last sample */
@@ -84,8 +84,8 @@ struct gap {
     struct mono last_step;
 };
 
-struct evidence {
-    struct evidence_node nodes[NODES_MAX];
+struct symptoms {
+    struct symptoms_node nodes[NODES_MAX];
     struct dropout dropouts[VIPS_MAX];
     struct episode moves[VIPS_MAX]; /* holder changes of each VIP */
     struct move_series series[VIPS_MAX];
@@ -98,28 +98,28 @@ struct evidence {
 };
 
 /* Measures this node's pauses. Call before each step of the core. */
-void evidence_step(struct evidence *evidence, struct mono now);
-/* Skips the new stalls if pause_tolerance covers them. Call before evidence_sample(). */
-void evidence_excuse_stalls(struct evidence *evidence, const struct conf *conf,
+void symptoms_step(struct symptoms *symptoms, struct mono now);
+/* Skips the new stalls if pause_tolerance covers them. Call before symptoms_sample(). */
+void symptoms_excuse_stalls(struct symptoms *symptoms, const struct conf *conf,
                             const struct core *core);
 /* Samples the counters. Call every second. */
-void evidence_sample(struct evidence *evidence, const struct wire *wire, const struct core *core,
+void symptoms_sample(struct symptoms *symptoms, const struct wire *wire, const struct core *core,
                      struct mono now);
-void evidence_refused(struct evidence *evidence, uint8_t node, enum udp_refusal why,
+void symptoms_refused(struct symptoms *symptoms, uint8_t node, enum udp_refusal why,
                       struct mono now);
 /* Records a change. The caller must omit moves caused by a drain or a clean shutdown. */
-void evidence_change(struct evidence *evidence, const struct change *change, struct mono now);
-/* Notes that this node lost the holder while it heard nobody. Call before evidence_change(). */
-void evidence_doubt(struct evidence *evidence, uint8_t vip, uint8_t holder);
+void symptoms_change(struct symptoms *symptoms, const struct change *change, struct mono now);
+/* Notes that this node lost the holder while it heard nobody. Call before symptoms_change(). */
+void symptoms_doubt(struct symptoms *symptoms, uint8_t vip, uint8_t holder);
 /* Notes a node's return. If that holder `still_holds`, the moves since then are taken back. */
-void evidence_resolve_doubt(struct evidence *evidence, uint8_t vip, uint8_t node, bool still_holds);
+void symptoms_resolve_doubt(struct symptoms *symptoms, uint8_t vip, uint8_t node, bool still_holds);
 /* Returns the moves of a VIP in the current episode, or in a run of closely spaced episodes. The
  * count is 0 once the VIP is stable. */
-struct episode evidence_moves(const struct evidence *evidence, uint8_t vip, struct mono now);
+struct episode symptoms_moves(const struct symptoms *symptoms, uint8_t vip, struct mono now);
 /* Returns true if many of the peer's packets have been lost for a while, and still are. */
-bool evidence_is_lossy(const struct evidence_node *node, struct mono now);
+bool symptoms_is_lossy(const struct symptoms_node *node, struct mono now);
 /* Forgets the nodes and VIPs that a reload has changed. */
-void evidence_forget(struct evidence *evidence, const struct conf_change *reload);
+void symptoms_forget(struct symptoms *symptoms, const struct conf_change *reload);
 
 /* Tracks since when swarm nodes have had no daemon; 0 if they have one. `vipgossip status` decides
  * when that has lasted too long. */

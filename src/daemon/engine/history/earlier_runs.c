@@ -30,80 +30,80 @@ static const char *find_field(struct cursor cursor, const char *key, char ret[st
     return ret;
 }
 
-static void read_holder(struct recall *recall, struct cursor event)
+static void read_holder(struct earlier_runs *runs, struct cursor event)
 {
-    const char *self = recall->conf->nodes[recall->self].name;
+    const char *self = runs->conf->nodes[runs->self].name;
     char text[FIELD_MAX];
-    const int vip = conf_vip_index(recall->conf, find_field(event, "vip", text));
+    const int vip = conf_vip_index(runs->conf, find_field(event, "vip", text));
 
     if (vip < 0 || text[0] == '\0')
         return;
-    recall->in_use |= UINT32_C(1) << vip;
-    if (strcmp(find_field(event, "from", text), self) == 0 || recall->held[vip] == UINT32_MAX)
-        recall->held[vip] = recall->count; /* a reload that removes a VIP records no move */
+    runs->in_use |= UINT32_C(1) << vip;
+    if (strcmp(find_field(event, "from", text), self) == 0 || runs->held[vip] == UINT32_MAX)
+        runs->held[vip] = runs->count; /* a reload that removes a VIP records no move */
     if (strcmp(find_field(event, "to", text), self) == 0)
-        recall->held[vip] = UINT32_MAX; /* until the run ended */
+        runs->held[vip] = UINT32_MAX; /* until the run ended */
 }
 
-static void read_verdict(struct recall *recall, struct cursor event)
+static void read_verdict(struct earlier_runs *runs, struct cursor event)
 {
     char text[FIELD_MAX];
     char time[FIELD_MAX];
-    const int vip = conf_vip_index(recall->conf, find_field(event, "vip", text));
+    const int vip = conf_vip_index(runs->conf, find_field(event, "vip", text));
 
     if (vip < 0 || text[0] == '\0')
         return;
     if (strcmp(find_field(event, "to", text), "unused") == 0)
-        recall->in_use &= ~(UINT32_C(1) << vip);
+        runs->in_use &= ~(UINT32_C(1) << vip);
     if (strcmp(text, "down") == 0)
-        (void)snprintf(recall->outages[vip], RECALL_OUTAGE_TEXT, "down since %.19sZ: %.190s",
+        (void)snprintf(runs->outages[vip], EARLIER_OUTAGE_TEXT, "down since %.19sZ: %.190s",
                        find_field(event, "time", time), find_field(event, "reason", text));
     else
-        recall->outages[vip][0] = '\0';
-    recall->was_running = true; /* the start itself may have been overwritten */
+        runs->outages[vip][0] = '\0';
+    runs->was_running = true; /* the start itself may have been overwritten */
 }
 
-static void read_daemon(struct recall *recall, struct cursor event)
+static void read_daemon(struct earlier_runs *runs, struct cursor event)
 {
     char text[FIELD_MAX];
 
-    recall->was_running = strcmp(find_field(event, "to", text), "stopped") != 0;
+    runs->was_running = strcmp(find_field(event, "to", text), "stopped") != 0;
     for (unsigned vip = 0; vip < VIPS_MAX && strcmp(text, "started") == 0; vip++)
-        recall->held[vip] = recall->held[vip] == UINT32_MAX ? recall->count : recall->held[vip];
+        runs->held[vip] = runs->held[vip] == UINT32_MAX ? runs->count : runs->held[vip];
 }
 
-void recall_read(struct recall *recall, const char *event, size_t length)
+void earlier_runs_read(struct earlier_runs *runs, const char *event, size_t length)
 {
     const struct cursor cursor = cursor_of((const uint8_t *)event, length);
     char text[FIELD_MAX];
 
-    recall->count++;
-    recall->unsent = conf_vips(recall->conf);
+    runs->count++;
+    runs->unsent = conf_vips(runs->conf);
     if (strcmp(find_field(cursor, "kind", text), "holder") == 0)
-        read_holder(recall, cursor);
+        read_holder(runs, cursor);
     else if (strcmp(text, "verdict") == 0)
-        read_verdict(recall, cursor);
+        read_verdict(runs, cursor);
     else if (strcmp(text, "daemon") == 0)
-        read_daemon(recall, cursor);
+        read_daemon(runs, cursor);
 }
 
-bool recall_has_crash(struct recall *recall)
+bool earlier_runs_has_crash(struct earlier_runs *runs)
 {
-    const bool has_crash = recall->was_running && recall->reported == recall->count;
+    const bool has_crash = runs->was_running && runs->reported == runs->count;
 
-    if (recall->reported != UINT32_MAX)
-        recall->reported = has_crash ? UINT32_MAX : recall->count;
+    if (runs->reported != UINT32_MAX)
+        runs->reported = has_crash ? UINT32_MAX : runs->count;
     return has_crash;
 }
 
-bool recall_next(struct recall *recall, struct event *ret)
+bool earlier_runs_next(struct earlier_runs *runs, struct event *ret)
 {
     /* This runs in every loop iteration, so it usually leaves the configuration unread. */
-    if (recall->unsent == 0 || (recall->unsent &= conf_vips(recall->conf)) == 0)
+    if (runs->unsent == 0 || (runs->unsent &= conf_vips(runs->conf)) == 0)
         return false;
-    const uint8_t vip = (uint8_t)__builtin_ctzll(recall->unsent);
+    const uint8_t vip = (uint8_t)__builtin_ctzll(runs->unsent);
 
-    recall->unsent &= recall->unsent - 1;
-    *ret = (struct event){.type = EVENT_RECALL, .recall = {.vip = vip, .held = recall->held[vip]}};
+    runs->unsent &= runs->unsent - 1;
+    *ret = (struct event){.type = EVENT_RECALL, .recall = {.vip = vip, .held = runs->held[vip]}};
     return true;
 }

@@ -1,31 +1,32 @@
 // SPDX-License-Identifier: MIT
 /*
- * recall: reads from the events of earlier runs which VIPs this node had, so that spreading gives
- * it the same ones again [SPEC R157]. It also reads how the last run ended, for the messages.
+ * earlier_runs: reads from the events of earlier runs which VIPs this node had, so that spreading
+ * gives it the same ones again [SPEC R157]. It also reads how the last run ended, for the messages.
  */
 #pragma once
 
 #include "conf/conf.h"
 #include "core/event.h"
 
-#define RECALL_OUTAGE_TEXT 232
+#define EARLIER_OUTAGE_TEXT 232
 
-struct recall {
+struct earlier_runs {
     const struct conf *conf;
     uint8_t self;
     uint32_t count;  /* events read */
     uint64_t unsent; /* bitmask of the VIPs that the core has yet to hear of */
     uint32_t held[VIPS_MAX];
-    uint32_t in_use;   /* bit per VIP that has had a holder, and has not been free since */
-    bool was_running;  /* the last run has no clean shutdown */
-    uint32_t reported; /* `count` at the last recall_has_crash(), or UINT32_MAX once it was true */
-    char outages[VIPS_MAX][RECALL_OUTAGE_TEXT]; /* the time and cause of one that had not ended */
+    uint32_t in_use;  /* bit per VIP that has had a holder, and has not been free since */
+    bool was_running; /* the last run has no clean shutdown */
+    uint32_t
+        reported; /* `count` at the last earlier_runs_has_crash(), or UINT32_MAX once it was true */
+    char outages[VIPS_MAX][EARLIER_OUTAGE_TEXT]; /* the time and cause of one that had not ended */
 };
 
 /* Reads one stored event, oldest first. Ignores what it does not understand. */
-void recall_read(struct recall *recall, const char *event, size_t length);
+void earlier_runs_read(struct earlier_runs *runs, const char *event, size_t length);
 /* Returns false if the core knows all that was read. */
-bool recall_next(struct recall *recall, struct event *ret);
+bool earlier_runs_next(struct earlier_runs *runs, struct event *ret);
 /* Returns true, once, if the last run ended uncleanly. Call every second: the events have all
  * arrived when a second has brought none. */
-bool recall_has_crash(struct recall *recall);
+bool earlier_runs_has_crash(struct earlier_runs *runs);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * report_hook: calls the hook. It gets every change of this node at once, because it may act on
+ * hook_calls: calls the hook. It gets every change of this node at once, because it may act on
  * each VIP. What people are told is up to the webhook process.
  */
 #include "internal.h"
@@ -118,8 +118,8 @@ static void call_for_vip(struct engine *engine, const struct change *change, con
 
 static void note_member(struct engine *engine, uint8_t node);
 
-void report_to_hook(struct engine *engine, const struct change *change, const struct cause *cause,
-                    const char *detail)
+void hook_calls_change(struct engine *engine, const struct change *change,
+                       const struct cause *cause, const char *detail)
 {
     char reason[TEXT_MAX / 2];
     char who[TEXT_MAX / 4];
@@ -127,7 +127,7 @@ void report_to_hook(struct engine *engine, const struct change *change, const st
     if (change->type == CHANGE_MEMBER)
         note_member(engine, change->node);
     else if (change->type == CHANGE_HOLDER)
-        report_absences(engine); /* this node may be responsible only for a moment */
+        hook_calls_absences(engine); /* this node may be responsible only for a moment */
     if (!has_receiver(engine))
         return;
     if (change->type == CHANGE_CONFLICT && change->node != NODE_NONE) {
@@ -258,7 +258,7 @@ static void note_member(struct engine *engine, uint8_t node)
         (void)call_for_node(engine, IPC_EVENT_NODE_BACK, name, "it sends heartbeats again");
 }
 
-void report_absences(struct engine *engine)
+void hook_calls_absences(struct engine *engine)
 {
     const struct absence *lost;
 
@@ -273,7 +273,7 @@ void report_absences(struct engine *engine)
 
 /* --- the test message --- */
 
-bool report_test(struct engine *engine)
+bool hook_calls_test(struct engine *engine)
 {
     engine->hook.test = (struct ipc_hook_result){.end = 0};
     return call_for_node(engine, IPC_EVENT_TEST, "", "requested by an operator");

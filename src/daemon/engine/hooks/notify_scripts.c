@@ -118,7 +118,7 @@ static struct vrrp_facts gather_facts(const struct engine *engine, uint8_t vip)
     return ret;
 }
 
-void notifier_step(struct engine *engine)
+void notify_scripts_step(struct engine *engine)
 {
     if (engine->conf.notify_count == 0)
         return;
@@ -137,13 +137,13 @@ void notifier_step(struct engine *engine)
     }
 }
 
-void notifier_reconfigure(struct engine *engine)
+void notify_scripts_reconfigure(struct engine *engine)
 {
     for (unsigned vip = 0; engine->conf.notify_count == 0 && vip < VIPS_MAX; vip++)
         engine->vrrp_states[vip] = (struct vrrp_state){0};
 }
 
-struct mono notifier_deadline(const struct engine *engine)
+struct mono notify_scripts_deadline(const struct engine *engine)
 {
     struct mono ret = MONO_NEVER;
 
@@ -153,7 +153,7 @@ struct mono notifier_deadline(const struct engine *engine)
     return ret;
 }
 
-void notifier_stop(struct engine *engine)
+void notify_scripts_stop(struct engine *engine)
 {
     for (uint8_t vip = 0; vip < engine->conf.vip_count; vip++)
         if (engine->vrrp_states[vip].reported != CONF_NOTIFY_NONE)

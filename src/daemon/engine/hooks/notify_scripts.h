@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* notifier: derives the states that keepalived would report for a VIP, for the notify sections. */
+/* notify_scripts: derives the states that keepalived would report for a VIP, for the notify
+ * sections. */
 #pragma once
 
 #include "conf/conf.h"

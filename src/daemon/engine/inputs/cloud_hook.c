@@ -82,7 +82,7 @@ static void call_due_hook(struct engine *engine, struct mono now)
     }
 }
 
-void reconcile_step(struct engine *engine)
+void cloud_hook_step(struct engine *engine)
 {
     const struct mono now = clock_now();
 
@@ -94,7 +94,7 @@ void reconcile_step(struct engine *engine)
     call_due_hook(engine, now);
 }
 
-void reconcile_on_hook(void *arg, const struct ipc_hook_result *result)
+void cloud_hook_on_result(void *arg, const struct ipc_hook_result *result)
 {
     struct engine *engine = arg;
     const int vip = conf_vip_index(&engine->conf, result->vip);
@@ -113,5 +113,5 @@ void reconcile_on_hook(void *arg, const struct ipc_hook_result *result)
                           clock_now()); /* this node may just have released the VIP */
         assignment_note_result(&engine->assignments[vip], result, &cluster, clock_now());
     }
-    reconcile_step(engine);
+    cloud_hook_step(engine);
 }

@@ -11,7 +11,7 @@ void driver_start(struct engine *engine)
     engine->now = clock_now();
     core_init(engine->core, &engine->core_config, engine->now);
     engine->running = true;
-    impairments_sample_routes(&engine->impairments);
+    host_faults_sample_routes(&engine->host_faults);
     peering_start(engine);
     from_keeper_start(engine);
     drain_start(engine);
@@ -22,7 +22,7 @@ struct mono driver_deadline(const struct engine *engine)
     if (!engine->running || engine->ending)
         return MONO_NEVER;
     return mono_min(core_deadline(engine->core),
-                    mono_min(engine->orphan_until, notifier_deadline(engine)));
+                    mono_min(engine->orphan_until, notify_scripts_deadline(engine)));
 }
 
 /* Sends a due heartbeat before the next datagram is processed, so that a flood cannot delay it
@@ -49,7 +49,7 @@ void driver_on_timer(void *arg)
     udp_read_all(&engine->udp, READ_MAX);
     orphan_step(engine, reached);
     engine->now = mono_max(engine->now, reached);
-    notifier_step(engine);
+    notify_scripts_step(engine);
     for (unsigned n = 0; n < TIMERS_MAX && engine->running && !engine->ending &&
                          mono_reached(reached, core_deadline(engine->core));
          n++) {
@@ -78,7 +78,7 @@ void driver_on_unreachable(void *arg, uint8_t peer, enum udp_refusal why)
     struct engine *engine = arg;
     struct event event = {.type = EVENT_UNREACHABLE, .unreachable = {.peer = peer}};
 
-    evidence_refused(&engine->evidence, peer, why, clock_now());
+    symptoms_refused(&engine->symptoms, peer, why, clock_now());
     if (why == UDP_REFUSAL_PORT)
         step_feed(engine, &event);
 }

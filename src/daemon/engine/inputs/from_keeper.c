@@ -79,7 +79,7 @@ static void update_link(struct engine *engine, uint8_t vip, struct ipc_message l
         peering_on_link(engine);
     } else {
         /* The kernel may report a lost carrier a second late, after the holder seemed dead. */
-        engine->evidence.dropouts[vip].is_open = false;
+        engine->symptoms.dropouts[vip].is_open = false;
     }
     step_feed(engine, &event);
 }
@@ -87,7 +87,7 @@ static void update_link(struct engine *engine, uint8_t vip, struct ipc_message l
 void from_keeper_every_second(struct engine *engine)
 {
     if (engine->running)
-        impairments_sample_routes(&engine->impairments);
+        host_faults_sample_routes(&engine->host_faults);
     for (uint8_t vip = 0; vip < engine->conf.vip_count; vip++)
         if (engine->no_network_since[vip].ns != 0)
             update_link(engine, vip, engine->links[vip]);
@@ -106,7 +106,7 @@ void from_keeper_message(void *arg, const struct ipc_message *message)
         step_end(engine, 0);
         return;
     }
-    if (impairments_on_keeper(&engine->impairments, message))
+    if (host_faults_on_keeper(&engine->host_faults, message))
         return;
     if (message->type == IPC_SWITCHED) {
         memset(engine->routes, 0, sizeof engine->routes);

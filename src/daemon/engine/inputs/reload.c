@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * engine_reload: applies a configuration that the parent has validated. Removed VIPs are released
+ * reload: applies a configuration that the parent has validated. Removed VIPs are released
  * first, while all nodes still know them. Then all modules switch at once, between two events.
  */
 #include "internal.h"
@@ -173,7 +173,7 @@ static void switch_configuration(struct engine *engine)
 
     engine->reload.phase = RELOAD_SWITCHING;
     keeper_link_switch(&engine->keeper, &setup->conf, &next->change);
-    evidence_forget(&engine->evidence, &next->change);
+    symptoms_forget(&engine->symptoms, &next->change);
     failures_forget(&engine->failures, &next->change);
     verdicts_reset(engine, next->change.vips);
     keyring_inherit(&engine->parent.keyring, &engine->wire.keyring);
@@ -184,7 +184,7 @@ static void switch_configuration(struct engine *engine)
     reset_changed_checks(engine);
     engine->conf = setup->conf;
     drain_reconfigure(engine, next->change.vips);
-    notifier_reconfigure(engine);
+    notify_scripts_reconfigure(engine);
     switch_core(engine);
     pools_reconfigure(engine, next->change.vips);
     udp_reconfigure(&engine->udp, setup->self);

@@ -18,7 +18,7 @@ static bool on_event(void *arg)
     struct state_link *link = arg;
 
     events_restore(link->events, link->event.bytes, link->event.length);
-    recall_read(&link->recall, link->event.bytes, link->event.length);
+    earlier_runs_read(&link->runs, link->event.bytes, link->event.length);
     return true;
 }
 

@@ -20,7 +20,7 @@ struct state_link {
     int events_fd; /* -1 if there is no state process */
     int drained_fd;
     struct events *events;
-    struct recall recall;
+    struct earlier_runs runs;
     const char *path;         /* the state directory, for log messages */
     struct ipc_drained drain; /* the newest value to save */
     uint64_t sent;            /* sequence number of the drain state being saved, or 0 */

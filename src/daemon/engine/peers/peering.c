@@ -93,7 +93,7 @@ static void log_discovery(struct engine *engine, const struct discovery_notice *
     } else {
         if (notice->kind == NOTICE_FORGOT_REPLACED)
             absences_note_renamed(&engine->absences, name);
-        report_forgotten(engine, name, reasons[notice->kind]);
+        event_log_forgotten(engine, name, reasons[notice->kind]);
     }
 }
 

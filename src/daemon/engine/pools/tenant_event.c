@@ -39,7 +39,7 @@ void tenant_event_report(struct engine *engine, uint8_t vip, const struct ipc_te
     if (to->id == ID_NONE) {
         (void)snprintf(reason, sizeof reason, "%s is free again", fields.vip);
         /* An address that comes and goes with its only container is not flapping. */
-        evidence_forget(&engine->evidence, &(struct conf_change){.vips = UINT32_C(1) << vip});
+        symptoms_forget(&engine->symptoms, &(struct conf_change){.vips = UINT32_C(1) << vip});
     } else {
         (void)snprintf(reason, sizeof reason, "%s goes to service %s%s%s", fields.vip, to->service,
                        to->port_count > 1   ? ", ports "
@@ -48,5 +48,5 @@ void tenant_event_report(struct engine *engine, uint8_t vip, const struct ipc_te
                        ports);
     }
     log_notice("%s", reason);
-    report_fields(engine, &fields);
+    event_log_fields(engine, &fields);
 }

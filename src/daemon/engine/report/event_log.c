@@ -90,8 +90,8 @@ static bool defer_suspicion(struct engine *engine, const struct change *change)
     return false;
 }
 
-void report_change(struct engine *engine, const struct change *change, const struct cause *cause,
-                   const char *detail)
+void event_log_change(struct engine *engine, const struct change *change, const struct cause *cause,
+                      const char *detail)
 {
     struct events_entry entry = {.wall_ms = clock_wall_ms(), .change = *change, .cause = cause};
 
@@ -99,7 +99,7 @@ void report_change(struct engine *engine, const struct change *change, const str
         record_change(engine, &entry, detail);
 }
 
-void report_fields(struct engine *engine, const struct events_fields *fields)
+void event_log_fields(struct engine *engine, const struct events_fields *fields)
 {
     const int64_t wall_ms = clock_wall_ms();
     struct pack pack;
@@ -109,7 +109,7 @@ void report_fields(struct engine *engine, const struct events_fields *fields)
     save_event(engine, &pack, wall_ms);
 }
 
-void report_verdict(struct engine *engine, uint8_t vip, enum verdict from)
+void event_log_verdict(struct engine *engine, uint8_t vip, enum verdict from)
 {
     const struct verdict_state *verdict = &engine->verdicts[vip];
     const struct events_fields fields = {.kind = "verdict",
@@ -126,10 +126,10 @@ void report_verdict(struct engine *engine, uint8_t vip, enum verdict from)
 
     log_fields(verdict->value == VERDICT_DOWN ? LOG_LEVEL_WARNING : LOG_LEVEL_NOTICE, journal,
                "%s is %s: %s", fields.vip, fields.to, fields.reason);
-    report_fields(engine, &fields);
+    event_log_fields(engine, &fields);
 }
 
-void report_daemon(struct engine *engine, enum reason reason, const char *text)
+void event_log_daemon(struct engine *engine, enum reason reason, const char *text)
 {
     static const char *const states[] = {
         [REASON_STARTED] = "started", [REASON_LEFT] = "stopped", [REASON_ENDED] = "recovered"};
@@ -139,10 +139,10 @@ void report_daemon(struct engine *engine, enum reason reason, const char *text)
                                          .reason = text,
                                          .reason_code = reason_code(reason)};
 
-    report_fields(engine, &fields);
+    event_log_fields(engine, &fields);
 }
 
-void report_forgotten(struct engine *engine, const char *node, const char *why)
+void event_log_forgotten(struct engine *engine, const char *node, const char *why)
 {
     const struct node_view view = engine_node(engine, core_node_index(engine->core, name_id(node)));
     const struct events_fields fields = {.kind = text_change_kind(CHANGE_MEMBER),
@@ -152,10 +152,10 @@ void report_forgotten(struct engine *engine, const char *node, const char *why)
                                          .reason = why,
                                          .reason_code = "forgotten"};
     log_notice("forgot node %s: %s", node, why);
-    report_fields(engine, &fields);
+    event_log_fields(engine, &fields);
 }
 
-void report_drain(struct engine *engine, bool drained, const char *vip, int64_t uid)
+void event_log_drain(struct engine *engine, bool drained, const char *vip, int64_t uid)
 {
     char text[TEXT_USER_MAX];
     const char *user = text_user(uid, text);
@@ -170,5 +170,5 @@ void report_drain(struct engine *engine, bool drained, const char *vip, int64_t 
     (void)snprintf(reason, sizeof reason, "requested by %s", user);
     log_notice("%s %s this node%s%s", user, fields.to, vip != NULL ? " for VIP " : "",
                vip != NULL ? vip : "");
-    report_fields(engine, &fields);
+    event_log_fields(engine, &fields);
 }

@@ -30,7 +30,7 @@ static void send_situation(struct engine *engine)
     struct webhook_link *link = &engine->webhook;
 
     webhook_link_read(link);
-    situation_describe(engine, &link->situation->message);
+    webhook_view_describe(engine, &link->situation->message);
     (void)ipc_send(link->fd, &link->situation->message);
     link->sent = clock_now();
     if (link->unanswered.ns == 0)
@@ -59,7 +59,7 @@ void webhook_link_note(struct engine *engine, const struct change *change)
 
     if (!follow_configuration(engine))
         return;
-    situation_note(engine, change);
+    webhook_view_note(engine, change);
     if (mono_reached(link->sent, link->busy_until))
         link->sent = engine->now;
     link->busy_until = mono_add(engine->now, BUSY_NS);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* situation: describes the VIPs, the nodes and this node's checks for the webhook process. */
+/* webhook_view: describes the VIPs, the nodes and this node's checks for the webhook process. */
 #include "internal.h"
 
 #include <stdio.h>
@@ -8,9 +8,9 @@
 /* For this long after the start, the end of the previous run is worth a remark. */
 #define RECENT_START_NS (10 * NS_PER_M)
 
-void situation_note(const struct engine *engine, const struct change *change)
+void webhook_view_note(const struct engine *engine, const struct change *change)
 {
-    struct situation *situation = engine->webhook.situation;
+    struct webhook_view *situation = engine->webhook.situation;
 
     if (change->type != CHANGE_MEMBER)
         return;
@@ -81,13 +81,13 @@ static bool has_just_started(const struct engine *engine)
 static void describe_moves(const struct engine *engine, uint8_t vip, struct ipc_moves *ret)
 {
     const struct move *move = &engine->moves[vip];
-    const struct recall *recall = &engine->state.recall;
-    const bool has_resumed = move->was_first && (recall->in_use >> vip & 1) != 0;
+    const struct earlier_runs *runs = &engine->state.runs;
+    const bool has_resumed = move->was_first && (runs->in_use >> vip & 1) != 0;
 
     if (move->vip != engine->core_config.vips[vip].id)
         return;
     ret->gains = (uint8_t)(move->gains + (has_resumed ? 1 : 0));
-    ret->ends_crash = has_resumed && recall->was_running && has_just_started(engine);
+    ret->ends_crash = has_resumed && runs->was_running && has_just_started(engine);
     ret->yields = move->yields;
     ipc_text_set(ret->reason, sizeof ret->reason, move->reason);
 }
@@ -110,7 +110,7 @@ static void describe_vip(const struct engine *engine, uint8_t vip, struct ipc_si
     describe_moves(engine, vip, &subject->moves);
     if (has_just_started(engine))
         ipc_text_set(subject->past_outage, sizeof subject->past_outage,
-                     engine->state.recall.outages[vip]);
+                     engine->state.runs.outages[vip]);
     subject->incidents = describe_incidents(engine, &engine->failures.vips[vip].flapping);
     subject->is_intended = verdict->is_intended;
     /* The first node of a new cluster has lost nothing. */
@@ -245,7 +245,7 @@ static void describe_shutdown(const struct engine *engine, struct ipc_situation 
     }
 }
 
-void situation_describe(const struct engine *engine, struct ipc_situation *message)
+void webhook_view_describe(const struct engine *engine, struct ipc_situation *message)
 {
     const struct conf *conf = &engine->conf;
 

@@ -82,7 +82,7 @@ const char *drain_set(void *arg, const struct drain_request *request, int64_t ui
         engine->drain.by = uid;
     }
     set_drained(engine, drained, vip);
-    report_drain(engine, drained, vip >= 0 ? name : NULL, uid);
+    event_log_drain(engine, drained, vip >= 0 ? name : NULL, uid);
     state_link_store_drained(&engine->state, &engine->conf, engine->drain.node, engine->drain.vips);
     if (engine->running) {
         const uint64_t named = vip < 0 ? UINT64_MAX : UINT64_C(1) << vip;

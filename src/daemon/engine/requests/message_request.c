@@ -4,7 +4,7 @@
 
 static bool start_tests(struct engine *engine)
 {
-    return (engine->conf.hook.count == 0 || report_test(engine)) &&
+    return (engine->conf.hook.count == 0 || hook_calls_test(engine)) &&
            (engine->conf.webhook.count == 0 || webhook_link_test(engine));
 }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* facts_nodes: packs the "nodes" array of the status reply. */
+/* status_nodes: packs the "nodes" array of the status reply. */
 #include "internal.h"
 
 #include <stdio.h>
@@ -60,8 +60,8 @@ static enum overlap overlap_of(const struct conf *conf, const struct core_config
     return shared == own && shared == record->vip_count ? OVERLAP_DIFFERS : OVERLAP_SAME;
 }
 
-void facts_pack_vip_names(const struct engine *engine, struct pack *pack, const char *key,
-                          uint32_t vips)
+void status_pack_vip_names(const struct engine *engine, struct pack *pack, const char *key,
+                           uint32_t vips)
 {
     uint8_t slots[VIPS_MAX];
     unsigned count = conf_slots_of_vips(&engine->conf, slots);
@@ -218,7 +218,7 @@ static const char *refusal_text(const struct engine *engine, uint8_t index)
         [UDP_REFUSAL_HOST] = "no host",
         [UDP_REFUSAL_FIREWALL] = "firewall",
     };
-    const struct evidence_node *node = &engine->evidence.nodes[index];
+    const struct symptoms_node *node = &engine->symptoms.nodes[index];
     uint64_t age_ns = mono_elapsed(engine->now, node->refused);
     const struct node_view view = engine_node(engine, index);
 
@@ -230,7 +230,7 @@ static const char *refusal_text(const struct engine *engine, uint8_t index)
 static bool predates(const struct engine *engine, uint8_t peer, uint8_t node)
 {
     const struct mono appeared =
-        mono_max(engine->evidence.nodes[peer].appeared, engine->evidence.nodes[node].appeared);
+        mono_max(engine->symptoms.nodes[peer].appeared, engine->symptoms.nodes[node].appeared);
 
     return peer != engine->core_config.self && node != engine->core_config.self &&
            engine_node(engine, node).state == MEMBER_ALIVE &&
@@ -262,31 +262,31 @@ static void pack_drained(const struct engine *engine, uint8_t node, struct pack 
     if (is_here && age_ms >= 0) {
         pack_key_uint(pack, STATUS_KEY(node, drained_ms), (uint64_t)age_ms);
     } else {
-        pack_key_age(pack, STATUS_KEY(node, drained_ms), engine->evidence.nodes[node].drained,
+        pack_key_age(pack, STATUS_KEY(node, drained_ms), engine->symptoms.nodes[node].drained,
                      engine->now);
     }
     pack_key_uint_if(pack, STATUS_KEY(node, drained_by), is_here && engine->drain.by >= 0,
                      (uint64_t)engine->drain.by);
 }
 
-static void pack_node_evidence(const struct engine *engine, uint8_t node,
+static void pack_node_symptoms(const struct engine *engine, uint8_t node,
                                const struct record *record, struct pack *pack)
 {
-    const struct evidence_node *evidence = &engine->evidence.nodes[node];
+    const struct symptoms_node *symptoms = &engine->symptoms.nodes[node];
     const struct conf_check *failed = cause_failed_check(&engine->conf, record);
     char hash[16];
 
     pack_key_text(pack, STATUS_KEY(node, failed_check), failed != NULL ? failed->name : NULL);
     pack_key_text(pack, STATUS_KEY(node, refusal), refusal_text(engine, node));
-    pack_key_age(pack, STATUS_KEY(node, wrong_key_ms), evidence->wrong_key, engine->now);
-    pack_key_age(pack, STATUS_KEY(node, other_cluster_ms), evidence->other_cluster, engine->now);
-    pack_key_age(pack, STATUS_KEY(node, alive_ms), evidence->alive, engine->now);
+    pack_key_age(pack, STATUS_KEY(node, wrong_key_ms), symptoms->wrong_key, engine->now);
+    pack_key_age(pack, STATUS_KEY(node, other_cluster_ms), symptoms->other_cluster, engine->now);
+    pack_key_age(pack, STATUS_KEY(node, alive_ms), symptoms->alive, engine->now);
     pack_drained(engine, node, pack);
     pack_key_bool(pack, STATUS_KEY(node, doubled),
-                  episode_count(&evidence->duplicate, engine->now) >= DUPLICATE_SECONDS &&
-                      mono_elapsed(engine->now, evidence->duplicate.last) < DUPLICATE_GONE_NS);
-    pack_key_uint(pack, STATUS_KEY(node, lapses), episode_count(&evidence->silences, engine->now));
-    pack_key_bool(pack, STATUS_KEY(node, lossy), evidence_is_lossy(evidence, engine->now));
+                  episode_count(&symptoms->duplicate, engine->now) >= DUPLICATE_SECONDS &&
+                      mono_elapsed(engine->now, symptoms->duplicate.last) < DUPLICATE_GONE_NS);
+    pack_key_uint(pack, STATUS_KEY(node, lapses), episode_count(&symptoms->silences, engine->now));
+    pack_key_bool(pack, STATUS_KEY(node, lossy), symptoms_is_lossy(symptoms, engine->now));
     pack_key_bool(pack, STATUS_KEY(node, flapping),
                   flapping_lasts(&engine->failures.nodes[node].flapping, engine->now));
     pack_unheard(engine, node, record, pack);
@@ -348,19 +348,19 @@ static void pack_node(const struct engine *engine, uint8_t index, struct pack *p
                      (flags & RECORD_HEALTHY) != 0);
     pack_key_bool_if(pack, STATUS_KEY(node, drained), view.record != NULL,
                      (flags & RECORD_DRAINED) != 0 && !is_reactivated(engine, index, &view));
-    facts_pack_vip_names(engine, pack, STATUS_KEY(node, drained_vips), entries.drained);
+    status_pack_vip_names(engine, pack, STATUS_KEY(node, drained_vips), entries.drained);
     pack_availability(engine, index, &view, pack);
     pack_link(engine, index, &view, pack);
     pack_key_text(pack, STATUS_KEY(node, config), config_text(engine, &view));
     pack_elected(engine, &entries, pack);
     pack_key_uint(pack, STATUS_KEY(node, mac_failures), engine->wire.peers[index].mac_failures);
-    facts_pack_vip_names(engine, pack, STATUS_KEY(node, unhealthy_vips), entries.unhealthy);
-    pack_node_evidence(engine, index, view.record, pack);
-    facts_pack_vip_names(engine, pack, STATUS_KEY(node, config_vips), entries.differing);
+    status_pack_vip_names(engine, pack, STATUS_KEY(node, unhealthy_vips), entries.unhealthy);
+    pack_node_symptoms(engine, index, view.record, pack);
+    status_pack_vip_names(engine, pack, STATUS_KEY(node, config_vips), entries.differing);
     pack_end(pack);
 }
 
-void facts_pack_nodes(const struct engine *engine, struct pack *pack)
+void status_pack_nodes(const struct engine *engine, struct pack *pack)
 {
     uint8_t slots[NODES_MAX];
     unsigned count = conf_slots_of_nodes(&engine->conf, slots);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* facts_pools: packs the services of pool addresses, and the mistakes in their labels. */
+/* status_pools: packs the services of pool addresses, and the mistakes in their labels. */
 #include "internal.h"
 
 #include <string.h>
@@ -129,7 +129,7 @@ static void pack_egress(const struct engine *engine, uint8_t vip, const struct d
                      is_counted ? counts->bypassing[vip] : 0);
 }
 
-void facts_pack_pool(const struct engine *engine, uint8_t vip, struct pack *pack)
+void status_pack_pool(const struct engine *engine, uint8_t vip, struct pack *pack)
 {
     const struct conf *conf = &engine->conf;
     const struct demand demand = demand_find(engine, vip);
@@ -169,7 +169,7 @@ static void pack_mistake(const struct engine *engine, uint8_t node,
     pack_end(pack);
 }
 
-void facts_pack_mistakes(const struct engine *engine, struct pack *pack)
+void status_pack_mistakes(const struct engine *engine, struct pack *pack)
 {
     pack_key_array(pack, STATUS_KEY(top, label_mistakes));
     for (uint8_t node = 0; engine->conf.pool_count > 0 && node < engine->conf.node_count; node++) {

@@ -95,7 +95,7 @@ static void pack_check(const struct engine *engine, uint8_t index, struct pack *
                   flapping_lasts(&engine->failures.checks[index], engine->now));
     pack_key_bool(pack, STATUS_KEY(check, error), note->is_error);
     /* empty if the check applies to all VIPs */
-    facts_pack_vip_names(engine, pack, STATUS_KEY(check, vips), check->vips);
+    status_pack_vip_names(engine, pack, STATUS_KEY(check, vips), check->vips);
     pack_end(pack);
 }
 
@@ -121,7 +121,7 @@ static void pack_drain(const struct engine *engine, struct pack *pack)
 
     pack_key_map(pack, STATUS_KEY(top, drain));
     pack_key_bool(pack, STATUS_KEY(drain, node), engine->drain.node);
-    facts_pack_vip_names(engine, pack, STATUS_KEY(drain, vips), engine->drain.vips);
+    status_pack_vip_names(engine, pack, STATUS_KEY(drain, vips), engine->drain.vips);
     pack_key_bool_if(pack, STATUS_KEY(drain, kept), !engine->state.is_pending, !failed);
     pack_key_text(pack, STATUS_KEY(drain, error),
                   failed ? why_not_saved(engine->state.error) : NULL);
@@ -175,7 +175,7 @@ static void pack_names(const struct engine *engine, struct pack *pack)
 
 static void pack_host(const struct engine *engine, struct pack *pack)
 {
-    const struct evidence *evidence = &engine->evidence;
+    const struct symptoms *symptoms = &engine->symptoms;
 
     pack_key_uint(pack, STATUS_KEY(top, port), engine->conf.port);
     pack_key_text(pack, STATUS_KEY(top, key_file), engine->conf.key_file);
@@ -188,13 +188,13 @@ static void pack_host(const struct engine *engine, struct pack *pack)
     }
     pack_key_text(pack, STATUS_KEY(top, state_dir), engine->conf.state_dir);
     pack_names(engine, pack);
-    impairments_pack(&engine->impairments, &engine->conf, pack);
+    host_faults_pack(&engine->host_faults, &engine->conf, pack);
     pack_key_bool(pack, STATUS_KEY(top, environment),
                   (engine->deployment & IPC_FROM_ENVIRONMENT) != 0);
     pack_key_bool(pack, STATUS_KEY(top, container), (engine->deployment & IPC_IN_CONTAINER) != 0);
-    pack_key_age(pack, STATUS_KEY(top, stranger_ms), evidence->unknown_sender, engine->now);
+    pack_key_age(pack, STATUS_KEY(top, stranger_ms), symptoms->unknown_sender, engine->now);
     pack_key_uint(pack, STATUS_KEY(top, stalls_lately),
-                  episode_count(&evidence->stalls, engine->now));
+                  episode_count(&symptoms->stalls, engine->now));
 }
 
 static void pack_address(const struct ip_address *ip, struct pack *pack)
@@ -318,7 +318,7 @@ static void pack_webhook(const struct webhook_link *link, struct mono now, struc
     pack_end(pack);
 }
 
-void facts_pack(const struct engine *engine, struct pack *pack)
+void status_reply_pack(const struct engine *engine, struct pack *pack)
 {
     const struct conf *conf = &engine->conf;
     const struct discovery *discovery = engine->running ? &engine->members.discovery : NULL;
@@ -343,13 +343,13 @@ void facts_pack(const struct engine *engine, struct pack *pack)
     pack_key_bool(pack, STATUS_KEY(top, mute), engine->cannot_send);
     pack_key_bool(pack, STATUS_KEY(top, isolated), isolation_is_possible(engine));
     pack_host(engine, pack);
-    facts_pack_vips(engine, pack);
-    facts_pack_nodes(engine, pack);
+    status_pack_vips(engine, pack);
+    status_pack_nodes(engine, pack);
     pack_refusals(discovery, pack);
     pack_join(discovery, conf, pack);
     pack_checks(engine, pack);
     pack_key_bool(pack, STATUS_KEY(top, checker_lost), engine->checker.is_lost);
-    facts_pack_mistakes(engine, pack);
+    status_pack_mistakes(engine, pack);
     pack_swarm(engine, pack);
     pack_redundancy(&engine->redundancy, conf, engine->now, pack);
     pack_drain(engine, pack);

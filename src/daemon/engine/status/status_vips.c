@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* facts_vips: packs the "vips" array of the status reply. */
+/* status_vips: packs the "vips" array of the status reply. */
 #include "internal.h"
 
 #include "common/name.h"
@@ -260,7 +260,7 @@ static void pack_node_names(const struct engine *engine, const char *key, uint64
 /* Packs the last holder that lost the VIP because it stopped responding while still running. */
 static void pack_dropout(const struct engine *engine, uint8_t vip, struct pack *pack)
 {
-    const struct dropout *dropout = &engine->evidence.dropouts[vip];
+    const struct dropout *dropout = &engine->symptoms.dropouts[vip];
     uint64_t age_ns = mono_elapsed(engine->now, dropout->episode.last);
     uint8_t node = dropout->node == NODE_NONE ? engine->core_config.self : dropout->node;
 
@@ -279,9 +279,9 @@ static void pack_dropout(const struct engine *engine, uint8_t vip, struct pack *
     pack_end(pack);
 }
 
-static void pack_vip_evidence(const struct engine *engine, uint8_t vip, struct pack *pack)
+static void pack_vip_symptoms(const struct engine *engine, uint8_t vip, struct pack *pack)
 {
-    const struct episode moves = evidence_moves(&engine->evidence, vip, engine->now);
+    const struct episode moves = symptoms_moves(&engine->symptoms, vip, engine->now);
     const enum move_kind last = engine->moves[vip].kind;
     const struct vip_failures *failures = &engine->failures.vips[vip];
 
@@ -315,7 +315,7 @@ static void pack_vip(const struct engine *engine, uint8_t index, struct pack *pa
     pack_verdict(engine, index, pack);
     pack_interface(engine, index, pack);
     if (vip->pool != 0) {
-        facts_pack_pool(engine, index, pack);
+        status_pack_pool(engine, index, pack);
     } else {
         pack_key_nil(pack, STATUS_KEY(vip, pool));
         pack_service(engine, index, pack);
@@ -354,11 +354,11 @@ static void pack_vip(const struct engine *engine, uint8_t index, struct pack *pa
     pack_key_duration(pack, STATUS_KEY(vip, verified_ms), view.verified_ns, NS_PER_MS);
     pack_conflict(engine, &view, pack);
     pack_preserved(engine, &view, pack);
-    pack_vip_evidence(engine, index, pack);
+    pack_vip_symptoms(engine, index, pack);
     pack_end(pack);
 }
 
-void facts_pack_vips(const struct engine *engine, struct pack *pack)
+void status_pack_vips(const struct engine *engine, struct pack *pack)
 {
     uint8_t slots[VIPS_MAX];
     unsigned count = conf_slots_of_vips(&engine->conf, slots);

@@ -46,6 +46,6 @@ void changes_publish(struct engine *engine, const struct change *change)
         detail = engine->services[change->vip].detail;
     engine->has_changed = true;
     webhook_link_note(engine, change);
-    report_to_hook(engine, change, &cause, detail);
-    report_change(engine, change, &cause, detail);
+    hook_calls_change(engine, change, &cause, detail);
+    event_log_change(engine, change, &cause, detail);
 }

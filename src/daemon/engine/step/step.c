@@ -223,8 +223,8 @@ static void execute_action(struct engine *engine, const struct action *action)
         changes_publish(engine, &action->change);
         break;
     case ACTION_STOPPED:
-        notifier_stop(engine);
-        report_daemon(engine, REASON_LEFT, reason_text(REASON_LEFT));
+        notify_scripts_stop(engine);
+        event_log_daemon(engine, REASON_LEFT, reason_text(REASON_LEFT));
         keeper_link_stopped(keeper);
         step_end(engine, engine->orphaned ? 1 : 0);
         break;
@@ -268,13 +268,13 @@ void step_feed(struct engine *engine, struct event *event)
     engine->now = mono_max(engine->now, clock_now());
     event->now = engine->now;
     event->raw = clock_raw();
-    evidence_step(&engine->evidence, engine->now);
+    symptoms_step(&engine->symptoms, engine->now);
     core_step(engine->core, event, &engine->actions);
     engine->has_changed |= engine->actions.has_news;
     const bool sent = execute_actions(engine);
     if (core_epoch(engine->core) != 0) /* only routed VIPs have epochs */
         state_link_store_epoch(&engine->state, core_epoch(engine->core));
-    notifier_step(engine);
+    notify_scripts_step(engine);
     if (!engine->actions.is_heartbeat || sent != engine->cannot_send || engine->ending)
         return;
     engine->cannot_send = !sent;

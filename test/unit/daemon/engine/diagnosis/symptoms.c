@@ -48,26 +48,26 @@ static void test_moves_and_lapses_are_counted_and_forgotten_with_a_reload(void *
         .type = CHANGE_MEMBER, .node = 3, .from = MEMBER_ALIVE, .to = MEMBER_SUSPECT};
     static const struct change back = {
         .type = CHANGE_MEMBER, .node = 3, .from = MEMBER_SUSPECT, .to = MEMBER_ALIVE};
-    static struct evidence evidence;
+    static struct symptoms symptoms;
 
     (void)state;
-    evidence_change(&evidence, &moved, at(10));
-    evidence_change(&evidence, &vacant, at(10));
-    evidence_change(&evidence, &silent, at(10));
-    evidence_change(&evidence, &back, at(10));
-    assert_int_equal(episode_count(&evidence.moves[2], at(11)), 1);
-    assert_int_equal(episode_count(&evidence.nodes[3].silences, at(11)), 1);
-    evidence_forget(&evidence, &(struct conf_change){.nodes = 1U << 3, .vips = 1U << 2});
-    assert_int_equal(episode_count(&evidence.moves[2], at(11)), 0);
-    assert_int_equal(episode_count(&evidence.nodes[3].silences, at(11)), 0);
+    symptoms_change(&symptoms, &moved, at(10));
+    symptoms_change(&symptoms, &vacant, at(10));
+    symptoms_change(&symptoms, &silent, at(10));
+    symptoms_change(&symptoms, &back, at(10));
+    assert_int_equal(episode_count(&symptoms.moves[2], at(11)), 1);
+    assert_int_equal(episode_count(&symptoms.nodes[3].silences, at(11)), 1);
+    symptoms_forget(&symptoms, &(struct conf_change){.nodes = 1U << 3, .vips = 1U << 2});
+    assert_int_equal(episode_count(&symptoms.moves[2], at(11)), 0);
+    assert_int_equal(episode_count(&symptoms.nodes[3].silences, at(11)), 0);
 }
 
-static void hear(struct evidence *evidence, enum member_state state, enum reason reason)
+static void hear(struct symptoms *symptoms, enum member_state state, enum reason reason)
 {
     const struct change change = {
         .type = CHANGE_MEMBER, .node = 3, .to = (uint8_t)state, .reason = reason};
 
-    evidence_change(evidence, &change, at(10));
+    symptoms_change(symptoms, &change, at(10));
 }
 
 static void test_a_holder_that_ran_all_the_time_is_told_from_one_that_was_gone(void **state)
@@ -76,24 +76,24 @@ static void test_a_holder_that_ran_all_the_time_is_told_from_one_that_was_gone(v
         .type = CHANGE_HOLDER, .vip = 2, .from = 3, .to = 1, .reason = REASON_HOLDER_DEAD};
     static const struct change stalled = {
         .type = CHANGE_VIP, .vip = 2, .from = VIP_HOLDING, .reason = REASON_STALLED};
-    static struct evidence evidence;
-    const struct dropout *dropout = &evidence.dropouts[2];
+    static struct symptoms symptoms;
+    const struct dropout *dropout = &symptoms.dropouts[2];
 
     (void)state;
-    evidence_change(&evidence, &lost, at(10)); /* it has handed it over */
-    hear(&evidence, MEMBER_ALIVE, REASON_HEARD);
+    symptoms_change(&symptoms, &lost, at(10)); /* it has handed it over */
+    hear(&symptoms, MEMBER_ALIVE, REASON_HEARD);
     assert_int_equal(dropout->episode.count, 0);
-    hear(&evidence, MEMBER_DEAD, REASON_NO_ANSWER);
-    evidence_change(&evidence, &lost, at(10));
-    hear(&evidence, MEMBER_ALIVE, REASON_RESTARTED);
+    hear(&symptoms, MEMBER_DEAD, REASON_NO_ANSWER);
+    symptoms_change(&symptoms, &lost, at(10));
+    hear(&symptoms, MEMBER_ALIVE, REASON_RESTARTED);
     assert_int_equal(dropout->episode.count, 0);
-    hear(&evidence, MEMBER_DEAD, REASON_NO_ANSWER);
-    evidence_change(&evidence, &lost, at(10));
+    hear(&symptoms, MEMBER_DEAD, REASON_NO_ANSWER);
+    symptoms_change(&symptoms, &lost, at(10));
     assert_int_equal(dropout->episode.count, 0);
-    hear(&evidence, MEMBER_ALIVE, REASON_HEARD);
+    hear(&symptoms, MEMBER_ALIVE, REASON_HEARD);
     assert_int_equal(dropout->episode.count, 1);
     assert_int_equal(dropout->node, 3);
-    evidence_change(&evidence, &stalled, at(11));
+    symptoms_change(&symptoms, &stalled, at(11));
     assert_int_equal(dropout->episode.count, 1);
     assert_int_equal(dropout->node, NODE_NONE);
 }
@@ -102,63 +102,63 @@ static void test_a_holder_that_returns_with_its_vip_is_not_blamed_by_an_isolated
 {
     static const struct change lost = {.type = CHANGE_HOLDER, .vip = 2, .from = 3, .to = 1};
     static const struct change back = {.type = CHANGE_HOLDER, .vip = 2, .from = 1, .to = 3};
-    static struct evidence evidence;
+    static struct symptoms symptoms;
 
     (void)state;
     for (unsigned has_lost = 0; has_lost <= 1; has_lost++) {
-        hear(&evidence, MEMBER_DEAD, REASON_NO_ANSWER);
-        evidence_doubt(&evidence, 2, 3);
-        evidence_change(&evidence, &lost, at(10));
-        evidence_resolve_doubt(&evidence, 2, 3, has_lost == 0);
-        hear(&evidence, MEMBER_ALIVE, REASON_HEARD);
-        evidence_change(&evidence, &back, at(10));
-        assert_int_equal(evidence.dropouts[2].episode.count, has_lost);
-        assert_int_equal(evidence_moves(&evidence, 2, at(11)).count, 2 * has_lost);
+        hear(&symptoms, MEMBER_DEAD, REASON_NO_ANSWER);
+        symptoms_doubt(&symptoms, 2, 3);
+        symptoms_change(&symptoms, &lost, at(10));
+        symptoms_resolve_doubt(&symptoms, 2, 3, has_lost == 0);
+        hear(&symptoms, MEMBER_ALIVE, REASON_HEARD);
+        symptoms_change(&symptoms, &back, at(10));
+        assert_int_equal(symptoms.dropouts[2].episode.count, has_lost);
+        assert_int_equal(symptoms_moves(&symptoms, 2, at(11)).count, 2 * has_lost);
     }
 }
 
-static void move(struct evidence *evidence, uint8_t to, uint64_t seconds)
+static void move(struct symptoms *symptoms, uint8_t to, uint64_t seconds)
 {
     const struct change change = {.type = CHANGE_HOLDER, .from = to == 1 ? 2 : 1, .to = to};
 
-    evidence_change(evidence, &change, at(seconds));
+    symptoms_change(symptoms, &change, at(seconds));
 }
 
 static void test_there_and_back_every_three_minutes_adds_up(void **state)
 {
-    static struct evidence evidence;
+    static struct symptoms symptoms;
 
     (void)state;
     for (uint64_t s = 100; s <= 1000; s += 180) {
-        move(&evidence, 2, s);
-        move(&evidence, 1, s + 1);
+        move(&symptoms, 2, s);
+        move(&symptoms, 1, s + 1);
     }
-    assert_int_equal(evidence_moves(&evidence, 0, at(1901)).count, 12);
-    assert_int_equal(evidence_moves(&evidence, 0, at(1901)).begun.ns, at(100).ns);
-    assert_int_equal(evidence_moves(&evidence, 0, at(1902)).count, 0);
-    move(&evidence, 2, 1902);
-    assert_int_equal(evidence_moves(&evidence, 0, at(1902)).count, 1);
+    assert_int_equal(symptoms_moves(&symptoms, 0, at(1901)).count, 12);
+    assert_int_equal(symptoms_moves(&symptoms, 0, at(1901)).begun.ns, at(100).ns);
+    assert_int_equal(symptoms_moves(&symptoms, 0, at(1902)).count, 0);
+    move(&symptoms, 2, 1902);
+    assert_int_equal(symptoms_moves(&symptoms, 0, at(1902)).count, 1);
 }
 
 static void test_bursts_add_up_from_the_third_one(void **state)
 {
-    static struct evidence evidence;
+    static struct symptoms symptoms;
 
     (void)state;
     for (uint64_t s = 100; s <= 130; s += 15) {
-        assert_int_equal(evidence_moves(&evidence, 0, at(s)).count, 0);
+        assert_int_equal(symptoms_moves(&symptoms, 0, at(s)).count, 0);
         for (unsigned i = 0; i < 2; i++) {
-            move(&evidence, 2, s);
-            move(&evidence, 1, s);
+            move(&symptoms, 2, s);
+            move(&symptoms, 1, s);
         }
     }
-    assert_int_equal(evidence_moves(&evidence, 0, at(145)).count, 12);
+    assert_int_equal(symptoms_moves(&symptoms, 0, at(145)).count, 12);
 }
 
 static void test_returns_add_up_after_crashes_and_not_after_drains(void **state)
 {
-    static struct evidence drained;
-    static struct evidence crashed;
+    static struct symptoms drained;
+    static struct symptoms crashed;
 
     (void)state;
     for (uint64_t s = 100; s <= 1000; s += 180) {
@@ -166,8 +166,8 @@ static void test_returns_add_up_after_crashes_and_not_after_drains(void **state)
         move(&crashed, 2, s);
         move(&crashed, 1, s);
     }
-    assert_int_equal(evidence_moves(&drained, 0, at(1000)).count, 1);
-    assert_int_equal(evidence_moves(&crashed, 0, at(1000)).count, 12);
+    assert_int_equal(symptoms_moves(&drained, 0, at(1000)).count, 1);
+    assert_int_equal(symptoms_moves(&crashed, 0, at(1000)).count, 12);
 }
 
 int main(void)

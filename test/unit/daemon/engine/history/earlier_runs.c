@@ -21,18 +21,18 @@ static const struct conf conf = {
              {.name = "dns", .address_count = 1}},
 };
 
-static void store(struct recall *recall, struct events_fields fields, int64_t age_s)
+static void store(struct earlier_runs *runs, struct events_fields fields, int64_t age_s)
 {
     struct pack pack;
 
     pack_init(&pack);
     events_pack_fields(&fields, NOW_MS - 1000 * age_s, &pack);
     for (size_t length = 0; length < pack.length; length++) {
-        struct recall cut = *recall;
+        struct earlier_runs cut = *runs;
 
-        recall_read(&cut, pack.bytes, length); /* the sanitizers judge this */
+        earlier_runs_read(&cut, pack.bytes, length); /* the sanitizers judge this */
     }
-    recall_read(recall, pack.bytes, pack.length);
+    earlier_runs_read(runs, pack.bytes, pack.length);
     pack_free(&pack);
 }
 
@@ -46,45 +46,45 @@ static struct events_fields daemon_has(const char *what)
     return (struct events_fields){.kind = "daemon", .node = "b", .to = what};
 }
 
-static void read_all(struct recall *recall, struct event ret[static 3])
+static void read_all(struct earlier_runs *runs, struct event ret[static 3])
 {
     for (uint8_t vip = 0; vip < 3; vip++) {
-        assert_true(recall_next(recall, &ret[vip]));
+        assert_true(earlier_runs_next(runs, &ret[vip]));
         assert_int_equal(ret[vip].recall.vip, vip);
     }
-    assert_false(recall_next(recall, &(struct event){0}));
+    assert_false(earlier_runs_next(runs, &(struct event){0}));
 }
 
 static void test_vips_are_ordered_by_when_this_node_last_held_them(void **state)
 {
     (void)state;
-    struct recall recall = {.conf = &conf, .self = 1};
+    struct earlier_runs runs = {.conf = &conf, .self = 1};
     struct event events[3];
 
-    store(&recall, move("web", NULL, "b"), 900);
-    store(&recall, move("db", NULL, "b"), 900);
-    store(&recall, move("db", "b", "a"), 800);
-    read_all(&recall, events);
+    store(&runs, move("web", NULL, "b"), 900);
+    store(&runs, move("db", NULL, "b"), 900);
+    store(&runs, move("db", "b", "a"), 800);
+    read_all(&runs, events);
     assert_true(events[0].recall.held > events[1].recall.held && events[1].recall.held > 0);
     assert_int_equal(events[2].recall.held, 0);
-    store(&recall, daemon_has("started"), 700);
-    store(&recall, move("dns", "a", "b"), 600);
-    store(&recall, move("dns", "b", "a"), 500);
-    read_all(&recall, events);
+    store(&runs, daemon_has("started"), 700);
+    store(&runs, move("dns", "a", "b"), 600);
+    store(&runs, move("dns", "b", "a"), 500);
+    read_all(&runs, events);
     assert_true(events[2].recall.held > events[0].recall.held);
 }
 
 static void test_a_vip_that_another_node_got_was_not_held_to_the_end(void **state)
 {
     (void)state;
-    struct recall recall = {.conf = &conf, .self = 1};
+    struct earlier_runs runs = {.conf = &conf, .self = 1};
     struct event events[3];
 
-    store(&recall, move("web", NULL, "b"), 900);
-    store(&recall, move("web", NULL, "a"), 800); /* removed and added again */
-    store(&recall, move("db", "a", "b"), 700);
-    store(&recall, move("db", "b", "a"), 600);
-    read_all(&recall, events);
+    store(&runs, move("web", NULL, "b"), 900);
+    store(&runs, move("web", NULL, "a"), 800); /* removed and added again */
+    store(&runs, move("db", "a", "b"), 700);
+    store(&runs, move("db", "b", "a"), 600);
+    read_all(&runs, events);
     assert_true(events[1].recall.held > events[0].recall.held);
 }
 

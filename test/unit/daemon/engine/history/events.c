@@ -216,7 +216,7 @@ static void add(struct events *events, int64_t wall_ms)
 }
 
 /* As the state process sends them. */
-static void recall(struct events *events, int64_t wall_ms)
+static void runs(struct events *events, int64_t wall_ms)
 {
     const struct events_entry entry = {.wall_ms = wall_ms, .change = member};
     struct pack pack;
@@ -279,10 +279,10 @@ static void test_events_of_earlier_runs_stand_before_those_of_this_one(void **st
 
     (void)state;
     add(&events, 500);
-    recall(&events, 1);
-    recall(&events, 2);
+    runs(&events, 1);
+    runs(&events, 2);
     add(&events, 501);
-    recall(&events, 3);
+    runs(&events, 3);
     assert_int_equal(list(&events, times), 5);
     assert_int_equal(times[0], 1);
     assert_int_equal(times[1], 2);
@@ -298,10 +298,10 @@ static void test_the_state_process_is_told_each_event_of_this_run_once(void **st
 
     (void)state;
     assert_null(events_unsent(&events, &length));
-    recall(&events, 1);
+    runs(&events, 1);
     assert_null(events_unsent(&events, &length));
     add(&events, 500);
-    recall(&events, 2);
+    runs(&events, 2);
     assert_non_null(events_unsent(&events, &length));
     assert_true(archive_is_event(events_unsent(&events, &length), length));
     events_mark_sent(&events);

@@ -192,7 +192,7 @@ static void pack_of(struct cluster *cluster, int node, struct pack *pack)
     engine.started.ns = NS_PER_S;
     engine.now = cluster->now;
     pack_init(pack);
-    facts_pack(&engine, pack);
+    status_reply_pack(&engine, pack);
     assert_false(pack->failed);
 }
 

@@ -74,8 +74,11 @@ endif()
 
 # The tree's own rules, and what clang and its tools see that gcc does not.
 add_test(NAME tidy COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/tidy.py ${CMAKE_SOURCE_DIR})
-add_test(NAME core_parts COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/parts.py ${CMAKE_C_COMPILER}
-  ${CMAKE_SOURCE_DIR})
+foreach(library core engine)
+  add_test(NAME ${library}_parts COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/parts.py
+    ${CMAKE_C_COMPILER} $<TARGET_PROPERTY:vg_${library},SOURCE_DIR>
+    "$<TARGET_PROPERTY:vg_${library},INCLUDE_DIRECTORIES>" COMMAND_EXPAND_LISTS)
+endforeach()
 set_tests_properties(tidy PROPERTIES LABELS lint)
 if(CMAKE_C_COMPILER_ID MATCHES "Clang")
   foreach(CHECK format cppcheck clang-tidy shellcheck flake8 mypy)

@@ -15,10 +15,10 @@
 #include "engine/convert.h"
 #include "history/events.h"
 #include "input.h"
-#include "internal.h"
 #include "keys.h"
 #include "links/control.h"
 #include "shared/convert.h"
+#include "state.h"
 
 #define CLIENTS    20U /* some more than the server takes that ask */
 #define OPS_MAX    120U
@@ -110,7 +110,7 @@ static void prepare(struct lab *lab)
     keys_describe(conf, &keys, 0, &keyring);
     struct keyring derived;
     MUST(keyring_init(&derived, &keyring) == 0);
-    wire_init(&lab->engine.wire, &derived, 1);
+    wire_init(&lab->engine.network.wire, &derived, 1);
     lab->engine.core = malloc(core_size());
     MUST(lab->engine.core != NULL);
     core_init(lab->engine.core, &lab->engine.core_config, (struct mono){NS_PER_S});

@@ -4,7 +4,7 @@
  * starts a program or signals another process. Only UDP sockets can be created, which rules out
  * packet sockets, netlink and connections to Unix sockets.
  */
-#include "internal.h"
+#include "confine.h"
 
 #include "log/log.h"
 #include "sandbox/sandbox.h"

@@ -95,10 +95,12 @@
 #include <string.h>
 #include <sys/socket.h>
 
+#include "confine.h"
 #include "engine/convert.h"
-#include "internal.h"
 #include "log/log.h"
+#include "review.h"
 #include "sandbox/sandbox.h"
+#include "state.h"
 
 /* The periodic work may be this late, so that it can share a wakeup with other work. */
 #define SECOND_SLACK_NS (NS_PER_S / 4)
@@ -111,10 +113,12 @@
 /* Keeps the keys out of swap and core dumps, where the system allows it. */
 static void lock_keys(struct engine *engine)
 {
-    int error = sandbox_lock_secret(&engine->wire.keyring, sizeof engine->wire.keyring);
+    int error =
+        sandbox_lock_secret(&engine->network.wire.keyring, sizeof engine->network.wire.keyring);
 
     if (error == 0)
-        error = sandbox_lock_secret(&engine->parent.keyring, sizeof engine->parent.keyring);
+        error =
+            sandbox_lock_secret(&engine->links.parent.keyring, sizeof engine->links.parent.keyring);
     if (error != 0) {
         log_warning("cannot lock the keys in memory: %s; they may be swapped out. Raise the locked "
                     "memory limit (ulimit -l, LimitMEMLOCK=) or encrypt swap",
@@ -128,7 +132,7 @@ static int apply_setup(struct engine *engine, const struct ipc_setup *setup, int
     uint64_t incarnation = 0;
 
     engine->conf = setup->conf;
-    convert_links(setup, engine->links);
+    convert_links(setup, engine->inputs.interfaces);
     convert_to_core(&engine->conf, setup->self, &engine->core_config);
     drain_begin(engine, setup);
     while (incarnation == 0)
@@ -138,21 +142,21 @@ static int apply_setup(struct engine *engine, const struct ipc_setup *setup, int
     engine->core_config.epoch = setup->epoch;
     randombytes_buf(&engine->core_config.seed, sizeof engine->core_config.seed);
     lock_keys(engine);
-    engine->members.forgotten = setup->forgotten;
+    engine->peers.forgotten = setup->forgotten;
     engine->deployment = setup->deployment;
     engine->status_only = setup->waits != 0;
     engine->own_address_is_vip = setup->own_address_is_vip != 0;
     engine->retry.ns = setup->retry_ns;
     if (engine->status_only)
         return 0; /* no keys are needed */
-    const int error = parent_link_await_keyring(&engine->parent, parent_fd);
+    const int error = parent_link_await_keyring(&engine->links.parent, parent_fd);
     if (error == 0) {
-        wire_init(&engine->wire, &engine->parent.keyring, incarnation);
+        wire_init(&engine->network.wire, &engine->links.parent.keyring, incarnation);
     } else {
         log_error("the engine received no keys from the parent process: %s",
                   strerrordesc_np(-error));
     }
-    keyring_wipe(&engine->parent.keyring);
+    keyring_wipe(&engine->links.parent.keyring);
     return error;
 }
 
@@ -160,7 +164,7 @@ static void on_keeper_gone(void *arg, const char *why)
 {
     struct engine *engine = arg;
 
-    if (!engine->keeper.ended) {
+    if (!engine->links.keeper.ended) {
         log_error("lost the keeper: %s; the engine is exiting", why);
         step_end(engine, 1);
     }
@@ -174,7 +178,7 @@ static void on_checker_gone(void *arg, const char *why)
 
     from_checker_lose_swarm(engine);
     log_error("lost the checker: %s; exiting so that the daemon can be restarted", why);
-    parent_link_request(&engine->parent, IPC_PARENT_RESTART);
+    parent_link_request(&engine->links.parent, IPC_PARENT_RESTART);
 }
 
 /* Only Docker can start the container again, and it may still be down. */
@@ -192,7 +196,7 @@ static void on_status(void *arg, struct pack *pack)
 
     engine->now = mono_max(engine->now, clock_now());
     review_run(engine);
-    webhook_link_read(&engine->webhook);
+    webhook_link_read(&engine->report.webhook);
     status_reply_pack(engine, pack);
 }
 
@@ -200,7 +204,7 @@ static void on_events(void *arg, struct pack *pack)
 {
     struct engine *engine = arg;
 
-    events_pack(&engine->events, pack);
+    events_pack(&engine->history.events, pack);
 }
 
 static int open_inputs(struct engine *engine, const struct engine_descriptors *descriptors)
@@ -230,28 +234,31 @@ static int open_inputs(struct engine *engine, const struct engine_descriptors *d
     engine->pools.inventories.send = parcels_send;
     engine->pools.inventories.arg = engine;
     engine->pools.inventories.self = engine->core_config.self;
-    engine->keeper.vip_count = engine->conf.vip_count;
-    engine->keeper.address_count = engine->conf.address_count;
-    engine->keeper.due_fd = descriptors->due;
-    engine->keeper.alive_fd = descriptors->alive;
-    engine->state =
-        (struct state_link){.events_fd = descriptors->events,
-                            .drained_fd = descriptors->drained,
-                            .events = &engine->events,
-                            .runs = {.conf = &engine->conf, .self = engine->core_config.self},
-                            .path = engine->conf.state_dir};
-    engine->state.epoch = engine->state.epoch_sent = engine->core_config.epoch;
-    int error = keeper_link_open(&engine->keeper, &engine->loop, descriptors->keeper, &keeper);
+    engine->links.keeper.vip_count = engine->conf.vip_count;
+    engine->links.keeper.address_count = engine->conf.address_count;
+    engine->links.keeper.due_fd = descriptors->due;
+    engine->links.keeper.alive_fd = descriptors->alive;
+    engine->history.runs.conf = &engine->conf;
+    engine->history.runs.self = engine->core_config.self;
+    engine->links.state = (struct state_link){.events_fd = descriptors->events,
+                                              .drained_fd = descriptors->drained,
+                                              .history = &engine->history,
+                                              .path = engine->conf.state_dir};
+    engine->links.state.epoch = engine->links.state.epoch_sent = engine->core_config.epoch;
+    int error =
+        keeper_link_open(&engine->links.keeper, &engine->loop, descriptors->keeper, &keeper);
     if (error == 0)
-        error = checker_link_open(&engine->checker, &engine->loop, descriptors->checker, &checker);
+        error = checker_link_open(&engine->links.checker, &engine->loop, descriptors->checker,
+                                  &checker);
     if (error == 0)
         error = parcels_open(engine, descriptors->connections);
     if (error == 0)
-        error = state_link_open(&engine->state, &engine->loop);
+        error = state_link_open(&engine->links.state, &engine->loop);
     if (error == 0)
-        error = parent_link_open(&engine->parent, &engine->loop, descriptors->parent, &parent);
+        error =
+            parent_link_open(&engine->links.parent, &engine->loop, descriptors->parent, &parent);
     if (error == 0)
-        error = control_open(&engine->control, &engine->loop, descriptors->control, &control);
+        error = control_open(&engine->links.control, &engine->loop, descriptors->control, &control);
     if (error != 0)
         return error;
     return clock_timer_open(&engine->timer, &engine->loop, driver_on_timer, engine);
@@ -259,7 +266,7 @@ static int open_inputs(struct engine *engine, const struct engine_descriptors *d
 
 static void bind_addresses(struct engine *engine)
 {
-    if (!engine->status_only && udp_bind(&engine->udp) > 0 && !engine->running)
+    if (!engine->status_only && udp_bind(&engine->network.udp) > 0 && !engine->running)
         driver_start(engine);
 }
 
@@ -274,14 +281,15 @@ static void warn_of_key_mismatch(struct engine *engine)
             engine_node(engine, n).state != MEMBER_UNKNOWN)
             continue;
         any_silent = true;
-        if (engine->wire.peers[n].mac_failures > 0 && (engine->warned_of_key >> n & 1) == 0) {
+        if (engine->network.wire.peers[n].mac_failures > 0 &&
+            (engine->warned_of_key >> n & 1) == 0) {
             engine->warned_of_key |= UINT64_C(1) << n;
             log_warning("packets from %s fail authentication; check that it has the same cluster "
                         "key and cluster name",
                         engine->conf.nodes[n].name);
         }
     }
-    if (any_silent && !engine->warned_of_cluster && engine->wire.drops[DROP_CLUSTER] > 0) {
+    if (any_silent && !engine->warned_of_cluster && engine->network.wire.drops[DROP_CLUSTER] > 0) {
         engine->warned_of_cluster = true;
         log_warning("packets from another cluster are arriving on port %u; check that the cluster "
                     "name is the same on every node",
@@ -293,24 +301,24 @@ static void on_second(struct engine *engine)
 {
     engine->second_due = mono_add(clock_now(), NS_PER_S);
     step_reset_watchdog(engine);
-    if (engine->ending)
+    if (engine->step.ending)
         return;
-    state_link_send_events(&engine->state);
+    state_link_send_events(&engine->links.state);
     orphan_watch(engine);
     cloud_hook_step(engine);
     bind_addresses(engine);
     peering_every_second(engine);
     pools_every_second(engine);
     from_keeper_every_second(engine);
-    symptoms_excuse_stalls(&engine->symptoms, &engine->conf, engine->core);
-    symptoms_sample(&engine->symptoms, &engine->wire, engine->core, clock_now());
+    symptoms_excuse_stalls(&engine->diagnosis.symptoms, &engine->conf, engine->core);
+    symptoms_sample(&engine->diagnosis.symptoms, &engine->network.wire, engine->core, clock_now());
     if (engine->running) {
-        if (earlier_runs_has_crash(&engine->state.runs))
+        if (earlier_runs_has_crash(&engine->history.runs))
             event_log_daemon(engine, REASON_ENDED,
                              "the previous run ended uncleanly, as in a power cut or a crash");
         peering_review(engine);
         review_run(engine);
-        redundancy_sample(&engine->redundancy, &engine->conf, &engine->members.discovery,
+        redundancy_sample(&engine->diagnosis.redundancy, &engine->conf, &engine->peers.discovery,
                           clock_now());
         hook_calls_absences(engine);
         webhook_link_every_second(engine);
@@ -326,9 +334,9 @@ static void on_prepare(uv_prepare_t *prepare)
 
     if (mono_reached(clock_now(), engine->second_due))
         on_second(engine);
-    if (engine->keeper.ended && !engine->orphaned && !engine->ending)
+    if (engine->links.keeper.ended && !engine->inputs.orphaned && !engine->step.ending)
         orphan_begin(engine);
-    for (struct event event; engine->running && earlier_runs_next(&engine->state.runs, &event);)
+    for (struct event event; engine->running && earlier_runs_next(&engine->history.runs, &event);)
         step_feed(engine, &event);
     parcels_step(engine);
     reload_advance(engine);
@@ -338,11 +346,11 @@ static void on_prepare(uv_prepare_t *prepare)
     next = mono_min(next, review_step(engine));
     next = mono_min(next, webhook_link_step(engine));
     next = mono_min(next, driver_deadline(engine));
-    next = mono_min(next, connections_link_deadline(&engine->connections));
+    next = mono_min(next, connections_link_deadline(&engine->links.connections));
     clock_timer_set(&engine->timer, mono_min(next, mono_add(engine->second_due, SECOND_SLACK_NS)));
-    if (engine->ending &&
-        (engine->keeper.channel.gone || keeper_link_is_flushed(&engine->keeper)) &&
-        !connections_link_is_busy(&engine->connections, clock_now()))
+    if (engine->step.ending &&
+        (engine->links.keeper.channel.gone || keeper_link_is_flushed(&engine->links.keeper)) &&
+        !connections_link_is_busy(&engine->links.connections, clock_now()))
         uv_stop(&engine->loop);
 }
 
@@ -350,7 +358,7 @@ static void on_bind(uv_timer_t *timer)
 {
     struct engine *engine = timer->data;
 
-    if (engine->running || engine->ending)
+    if (engine->running || engine->step.ending)
         (void)uv_timer_stop(timer); /* on_second() binds addresses that appear later */
     else
         bind_addresses(engine);
@@ -371,7 +379,7 @@ static int open_all(struct engine *engine, const struct engine_descriptors *desc
     /* A status request needs the core even before an address is bound. driver_start() resets it. */
     engine->now = engine->started;
     core_init(engine->core, &engine->core_config, engine->now);
-    udp_init(&engine->udp, &engine->loop, &engine->conf, engine->core_config.self, &udp);
+    udp_init(&engine->network.udp, &engine->loop, &engine->conf, engine->core_config.self, &udp);
     error = open_inputs(engine, descriptors);
     if (error != 0)
         return error;
@@ -392,18 +400,18 @@ static void close_all(struct engine *engine)
     uv_close((uv_handle_t *)&engine->prepare, NULL);
     uv_close((uv_handle_t *)&engine->bind, NULL);
     clock_timer_close(&engine->timer);
-    channel_close(&engine->keeper.channel);
+    channel_close(&engine->links.keeper.channel);
     webhook_link_close(engine);
-    checker_link_close(&engine->checker);
-    channel_close(&engine->connections.channel);
+    checker_link_close(&engine->links.checker);
+    channel_close(&engine->links.connections.channel);
     peering_store_tombstones(engine);
-    state_link_close(&engine->state);
-    channel_close(&engine->parent.channel);
-    udp_close(&engine->udp);
+    state_link_close(&engine->links.state);
+    channel_close(&engine->links.parent.channel);
+    udp_close(&engine->network.udp);
     /* Notify the keeper now: a slow client must not delay the removal of addresses. */
-    (void)shutdown(engine->keeper.channel.fd, SHUT_RDWR);
-    control_finish(&engine->control);
-    control_close(&engine->control);
+    (void)shutdown(engine->links.keeper.channel.fd, SHUT_RDWR);
+    control_finish(&engine->links.control);
+    control_close(&engine->links.control);
     /* Runs the close callbacks, which free the clients. */
     (void)uv_run(&engine->loop, UV_RUN_NOWAIT);
     (void)uv_loop_close(&engine->loop);
@@ -426,9 +434,9 @@ int engine_run(const struct ipc_setup *setup, const struct engine_descriptors *d
     }
     engine->started = clock_now();
     verdicts_reset(engine, UINT32_MAX);
-    engine->orphan_until = MONO_NEVER;
+    engine->inputs.orphan_until = MONO_NEVER;
     engine->alive_fd = descriptors->own_alive;
-    engine->webhook.fd = descriptors->webhook;
+    engine->report.webhook.fd = descriptors->webhook;
     if (apply_setup(engine, setup, descriptors->parent) == 0) {
         error = open_all(engine, descriptors);
         if (error == 0)
@@ -440,12 +448,12 @@ int engine_run(const struct ipc_setup *setup, const struct engine_descriptors *d
                 event_log_daemon(engine, REASON_STARTED, "version " VG_VERSION);
             on_second(engine);
             (void)uv_run(&engine->loop, UV_RUN_DEFAULT);
-            exit_code = engine->exit_code;
+            exit_code = engine->step.exit_code;
             close_all(engine);
         }
     }
-    wire_wipe(&engine->wire);
-    keyring_wipe(&engine->parent.keyring);
+    wire_wipe(&engine->network.wire);
+    keyring_wipe(&engine->links.parent.keyring);
     inventories_free(&engine->pools.inventories);
     free(engine->core);
     free(engine);

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MIT
 /* review: brings the diagnosis up to date soon after a change, and reports the new verdicts. */
-#include "internal.h"
+#include "review.h"
+
+#include "state.h"
 
 /* The changes of one move come in a burst, and the move should not wait for their verdict. */
 #define BURST_NS (20 * NS_PER_MS)
@@ -24,16 +26,16 @@ void review_run(struct engine *engine)
 {
     engine->has_changed = false;
     engine->review_due = MONO_NEVER;
-    if (!engine->running || engine->ending)
+    if (!engine->running || engine->step.ending)
         return;
     engine->now = mono_max(engine->now, clock_now());
     EACH_BIT (vip, conf_vips(&engine->conf)) {
-        const struct verdict_state before = engine->verdicts[vip];
+        const struct verdict_state before = engine->diagnosis.verdicts[vip];
 
         verdicts_judge(engine, vip, service_of(engine, vip));
-        if (is_news(&before, &engine->verdicts[vip]))
+        if (is_news(&before, &engine->diagnosis.verdicts[vip]))
             event_log_verdict(engine, vip, before.value);
-        engine->review_due = mono_min(engine->review_due, engine->verdicts[vip].due);
+        engine->review_due = mono_min(engine->review_due, engine->diagnosis.verdicts[vip].due);
     }
     failures_observe(engine);
 }

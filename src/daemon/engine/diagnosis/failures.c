@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "internal.h"
+#include "state.h"
 
 #include "conf/pause.h"
 
@@ -29,7 +29,7 @@ bool failures_include_check(const struct engine *engine, uint8_t index)
 
     if (!view.decides || view.state != CHECK_FAILED)
         return false;
-    if (engine->checks[index].is_error)
+    if (engine->inputs.checks[index].is_error)
         return true;
     return !check->role && (check->weight <= 0 || failures_affect_holder(engine, index));
 }
@@ -53,13 +53,14 @@ static bool has_lost_protection(const struct engine *engine, const struct verdic
 {
     return verdict_misses_standby(verdict) &&
            mono_elapsed(engine->now, verdict->since) >= absence_delay_ns(&engine->conf) &&
-           mono_elapsed(engine->now, engine->failures.arrival) >= IPC_WARM_UP_MS * NS_PER_MS;
+           mono_elapsed(engine->now, engine->diagnosis.failures.arrival) >=
+               IPC_WARM_UP_MS * NS_PER_MS;
 }
 
 static void observe_vip(struct engine *engine, uint8_t index)
 {
-    const struct verdict_state *verdict = &engine->verdicts[index];
-    struct vip_failures *vip = &engine->failures.vips[index];
+    const struct verdict_state *verdict = &engine->diagnosis.verdicts[index];
+    struct vip_failures *vip = &engine->diagnosis.failures.vips[index];
 
     if (verdict->value != VERDICT_UNKNOWN)
         flapping_observe(&vip->flapping, verdict->value == VERDICT_DOWN, engine->now);
@@ -87,7 +88,7 @@ static void observe_absence(const struct engine *engine, struct node_failures *n
 /* A daemon that crashes may be back before anyone has missed it. */
 static void observe_peer(struct engine *engine, uint8_t index)
 {
-    struct node_failures *node = &engine->failures.nodes[index];
+    struct node_failures *node = &engine->diagnosis.failures.nodes[index];
     const bool is_live = engine_is_live(engine, index);
     const uint64_t incarnation = engine_node(engine, index).incarnation;
 
@@ -95,7 +96,7 @@ static void observe_peer(struct engine *engine, uint8_t index)
         if (node->incarnation != 0)
             flapping_observe(&node->flapping, true, engine->now);
         node->incarnation = incarnation;
-        engine->failures.arrival = engine->now;
+        engine->diagnosis.failures.arrival = engine->now;
     }
     observe_absence(engine, node, !is_live && in_service(engine, UINT64_C(1) << index) != 0);
 }
@@ -104,13 +105,14 @@ void failures_observe(struct engine *engine)
 {
     const bool is_isolated = isolation_is_possible(engine);
 
-    observe_absence(engine, &engine->failures.nodes[engine->core_config.self], is_isolated);
+    observe_absence(engine, &engine->diagnosis.failures.nodes[engine->core_config.self],
+                    is_isolated);
     EACH_BIT (node, is_isolated ? 0 : engine_peers(engine))
         observe_peer(engine, node);
     EACH_BIT (vip, conf_vips(&engine->conf))
         observe_vip(engine, vip);
     EACH_BIT (check, conf_checks(&engine->conf))
-        flapping_observe(&engine->failures.checks[check],
+        flapping_observe(&engine->diagnosis.failures.checks[check],
                          failures_include_check(engine, check) &&
                              !failures_are_expected(engine, check),
                          engine->now);
@@ -122,7 +124,8 @@ bool failures_are_expected(const struct engine *engine, uint8_t check)
     const uint64_t named = engine->conf.checks[check].vips;
     const uint64_t vips = named != 0 ? named : conf_vips(&engine->conf);
 
-    return (own->flags & RECORD_DRAINED) != 0 || (vips & ~(uint64_t)engine->drain.vips) == 0;
+    return (own->flags & RECORD_DRAINED) != 0 ||
+           (vips & ~(uint64_t)engine->requests.drain.vips) == 0;
 }
 
 void failures_forget(struct recent_failures *failures, const struct conf_change *reload)

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* isolation: decides whether the silence of other nodes may be this node's own fault. */
-#include "internal.h"
+#include "state.h"
 
 bool isolation_hears_a_peer(const struct engine *engine)
 {
@@ -21,7 +21,7 @@ bool isolation_is_possible(const struct engine *engine)
     if (!engine->running || isolation_hears_a_peer(engine))
         return false;
     EACH_BIT (vip, conf_vips(&engine->conf))
-        if (cannot_tell(&engine->verdicts[vip]))
+        if (cannot_tell(&engine->diagnosis.verdicts[vip]))
             return true;
     return !core_is_starting(engine->core) && verdict_lost_all_at_once(engine->core);
 }
@@ -29,10 +29,10 @@ bool isolation_is_possible(const struct engine *engine)
 /* Returns true if this node's own network has been down since it last heard the VIP's holder. */
 static bool was_unplugged(const struct engine *engine, uint8_t vip, uint8_t holder)
 {
-    const unsigned link = engine->links[vip].reason;
+    const unsigned link = engine->inputs.interfaces[vip].reason;
 
-    return engine->cannot_send || link == IPC_LINK_DOWN || link == IPC_LINK_NO_CARRIER ||
-           mono_elapsed(engine->now, engine->link_changed[vip]) <
+    return engine->step.cannot_send || link == IPC_LINK_DOWN || link == IPC_LINK_NO_CARRIER ||
+           mono_elapsed(engine->now, engine->inputs.link_changed[vip]) <
                engine_node(engine, holder).last_heard_ns;
 }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* moves: finds the cause of each change, and decides whether a move was planned. */
-#include "internal.h"
+#include "state.h"
 
 #include <stdio.h>
 
@@ -48,7 +48,7 @@ static enum move_kind classify(const struct engine *engine, const struct change 
 /* A pool address follows its containers through each update. The verdict counts any outage. */
 static void count_failover(struct engine *engine, const struct change *change, enum reason reason)
 {
-    struct vip_failures *vip = &engine->failures.vips[change->vip];
+    struct vip_failures *vip = &engine->diagnosis.failures.vips[change->vip];
 
     vip->before_failover = vip->flapping;
     if (engine->conf.vips[change->vip].pool == 0 ||
@@ -59,14 +59,14 @@ static void count_failover(struct engine *engine, const struct change *change, e
 
 static void note_loss(struct engine *engine, const struct change *change, struct cause *cause)
 {
-    struct move *move = &engine->moves[change->vip];
+    struct move *move = &engine->diagnosis.moves[change->vip];
 
     move->kind = classify(engine, change, cause->reason);
     move->former = engine->core_config.nodes[change->from].id;
     move->open_until =
         mono_add(engine->now, cause->reason == REASON_HOLDER_NOT_READY ? SHUTDOWN_NS : 0);
     if (move->kind == MOVE_APPARENT) {
-        cause->reason = engine->cannot_send ? REASON_MUTE : REASON_LINK;
+        cause->reason = engine->step.cannot_send ? REASON_MUTE : REASON_LINK;
         (void)snprintf(cause->text, sizeof cause->text,
                        "this node's own network went down, so it cannot hear the holder");
     }
@@ -77,12 +77,12 @@ static void note_loss(struct engine *engine, const struct change *change, struct
 /* Returns true if the holder has really changed, and not at an operator's request. */
 static bool note_holder(struct engine *engine, const struct change *change, struct cause *cause)
 {
-    struct move *move = &engine->moves[change->vip];
+    struct move *move = &engine->diagnosis.moves[change->vip];
 
     move->was_held |= change->from != NODE_NONE || change->to != engine->core_config.self;
-    flapping_prolong(&engine->failures.vips[change->vip].flapping, engine->now);
+    flapping_prolong(&engine->diagnosis.failures.vips[change->vip].flapping, engine->now);
     if (isolation_explains(engine, change) == OWN_FAULT_POSSIBLE)
-        symptoms_doubt(&engine->symptoms, change->vip, change->from);
+        symptoms_doubt(&engine->diagnosis.symptoms, change->vip, change->from);
     if (change->from != NODE_NONE) {
         note_loss(engine, change, cause);
     } else if (move->kind == MOVE_APPARENT && change->to != NODE_NONE &&
@@ -100,7 +100,7 @@ static bool note_holder(struct engine *engine, const struct change *change, stru
 
 static void note_gain(struct engine *engine, const struct change *change, const struct cause *cause)
 {
-    struct move *move = &engine->moves[change->vip];
+    struct move *move = &engine->diagnosis.moves[change->vip];
 
     if (move->was_held || change->node != NODE_NONE)
         move->gains++;
@@ -118,7 +118,7 @@ static void note_gain(struct engine *engine, const struct change *change, const 
 static void note_state(struct engine *engine, const struct change *change,
                        const struct cause *cause)
 {
-    struct move *move = &engine->moves[change->vip];
+    struct move *move = &engine->diagnosis.moves[change->vip];
 
     if (change->to == VIP_HOLDING) {
         note_gain(engine, change, cause);
@@ -131,15 +131,16 @@ static void note_state(struct engine *engine, const struct change *change,
 
 static void note_shutdown(struct engine *engine, uint8_t node)
 {
-    engine->failures.nodes[node].incarnation = 0;
+    engine->diagnosis.failures.nodes[node].incarnation = 0;
     EACH_BIT (vip, conf_vips(&engine->conf)) {
-        struct move *move = &engine->moves[vip];
+        struct move *move = &engine->diagnosis.moves[vip];
 
         if (move->kind != MOVE_FAILOVER || move->former != engine->core_config.nodes[node].id ||
             mono_reached(engine->now, move->open_until))
             continue;
         move->kind = MOVE_REQUESTED;
-        engine->failures.vips[vip].flapping = engine->failures.vips[vip].before_failover;
+        engine->diagnosis.failures.vips[vip].flapping =
+            engine->diagnosis.failures.vips[vip].before_failover;
         (void)snprintf(move->reason, sizeof move->reason, "%s shut down cleanly",
                        text_node(&engine->conf, node));
     }
@@ -151,7 +152,7 @@ static void resolve_doubts(struct engine *engine, uint8_t node, const struct rec
     EACH_BIT (vip, conf_vips(&engine->conf)) {
         const struct record_vip *entry = find_record_vip(record, engine->core_config.vips[vip].id);
 
-        symptoms_resolve_doubt(&engine->symptoms, vip, node,
+        symptoms_resolve_doubt(&engine->diagnosis.symptoms, vip, node,
                                entry != NULL && entry->state == VIP_HOLDING);
     }
 }
@@ -161,7 +162,7 @@ static void note_member(struct engine *engine, const struct change *change)
     const struct node_view view = engine_node(engine, change->node);
 
     if (change->to == MEMBER_DEAD)
-        engine->symptoms.nodes[change->node].silent_since =
+        engine->diagnosis.symptoms.nodes[change->node].silent_since =
             (struct mono){engine->now.ns - span_min(view.last_heard_ns, engine->now.ns)};
     else if (change->to == MEMBER_LEFT && !view.crashed)
         note_shutdown(engine, change->node);
@@ -179,15 +180,17 @@ struct cause moves_note(struct engine *engine, const struct change *change)
     move.service = is_of_vip ? engine->pools.addresses[change->vip].last_service : "";
     struct cause cause = cause_find(&engine->conf, change, &move);
 
-    if (is_of_vip && engine->moves[change->vip].vip != engine->core_config.vips[change->vip].id)
-        engine->moves[change->vip] = (struct move){.vip = engine->core_config.vips[change->vip].id};
+    if (is_of_vip &&
+        engine->diagnosis.moves[change->vip].vip != engine->core_config.vips[change->vip].id)
+        engine->diagnosis.moves[change->vip] =
+            (struct move){.vip = engine->core_config.vips[change->vip].id};
     if (change->type == CHANGE_MEMBER)
         note_member(engine, change);
     else if (change->type == CHANGE_VIP && change->from != change->to)
         note_state(engine, change, &cause);
     if (change->type != CHANGE_HOLDER || note_holder(engine, change, &cause))
-        symptoms_change(&engine->symptoms, change, engine->now);
+        symptoms_change(&engine->diagnosis.symptoms, change, engine->now);
     if (is_of_vip && engine_vip(engine, change->vip).reason == cause.reported)
-        engine->causes[change->vip] = cause;
+        engine->diagnosis.causes[change->vip] = cause;
     return cause;
 }

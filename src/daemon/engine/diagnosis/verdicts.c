@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* verdicts: keeps the verdict of each VIP up to date. */
-#include "internal.h"
+#include "state.h"
 
 #include <stdio.h>
 
@@ -23,12 +23,13 @@ static bool wants_standby(const struct conf *conf, const struct conf_vip *vip)
 
 static bool has_failed_link(const struct engine *engine, uint8_t vip)
 {
-    return engine->links[vip].reason != 0 && engine->links[vip].reason != IPC_LINK_UP;
+    return engine->inputs.interfaces[vip].reason != 0 &&
+           engine->inputs.interfaces[vip].reason != IPC_LINK_UP;
 }
 
 static struct verdict_facts gather_facts(const struct engine *engine, uint8_t vip)
 {
-    const struct service_status *service = &engine->services[vip];
+    const struct service_status *service = &engine->inputs.services[vip];
     struct verdict_facts ret = {
         .service_failed = service->state == IPC_SERVICE_FAILED &&
                           service->vip == engine->core_config.vips[vip].id,
@@ -99,15 +100,15 @@ static void describe(struct engine *engine, uint8_t vip, const struct finding *f
         .link = link};
 
     if (has_failed_link(engine, vip))
-        text_link(&engine->links[vip], link);
-    engine->failures.vips[vip].unfit = finding->nodes[finding->cause];
-    engine->verdict_checks[vip] = check;
-    verdict_text(&subject, finding, engine->verdict_reasons[vip]);
+        text_link(&engine->inputs.interfaces[vip], link);
+    engine->diagnosis.failures.vips[vip].unfit = finding->nodes[finding->cause];
+    engine->diagnosis.verdict_checks[vip] = check;
+    verdict_text(&subject, finding, engine->diagnosis.verdict_reasons[vip]);
 }
 
 void verdicts_judge(struct engine *engine, uint8_t vip, const char *service)
 {
-    struct verdict_state *state = &engine->verdicts[vip];
+    struct verdict_state *state = &engine->diagnosis.verdicts[vip];
     const struct verdict_state before = *state;
     const struct verdict_facts facts = gather_facts(engine, vip);
     const struct finding finding = verdict_find(engine->core, vip, &facts, engine->now);
@@ -118,15 +119,16 @@ void verdicts_judge(struct engine *engine, uint8_t vip, const char *service)
     if (has_cause || state->value != before.value)
         describe(engine, vip, &finding, service);
     if (state->value == VERDICT_UNUSED)
-        engine->moves[vip].was_held = false;
+        engine->diagnosis.moves[vip].was_held = false;
 }
 
 void verdicts_reset(struct engine *engine, uint32_t vips)
 {
     EACH_BIT (vip, vips) {
-        engine->verdicts[vip] = verdict_initial(clock_now());
-        engine->verdict_checks[vip] = VERDICT_NO_CHECK;
-        (void)snprintf(engine->verdict_reasons[vip], VERDICT_TEXT, "this node is starting");
+        engine->diagnosis.verdicts[vip] = verdict_initial(clock_now());
+        engine->diagnosis.verdict_checks[vip] = VERDICT_NO_CHECK;
+        (void)snprintf(engine->diagnosis.verdict_reasons[vip], VERDICT_TEXT,
+                       "this node is starting");
     }
     engine->has_changed = true;
 }

@@ -3,7 +3,7 @@
  * hook_calls: calls the hook. It gets every change of this node at once, because it may act on
  * each VIP. What people are told is up to the webhook process.
  */
-#include "internal.h"
+#include "state.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -35,9 +35,9 @@ static void send_call(struct engine *engine, struct ipc_hook_call *call)
 {
     call->type = IPC_CHECKER_HOOK_CALL;
     if (engine->conf.webhook_is_hook && call->is_routine == 0)
-        (void)ipc_send(engine->webhook.fd, call);
+        (void)ipc_send(engine->report.webhook.fd, call);
     if (engine->conf.hook.count > 0)
-        checker_link_send(&engine->checker, call);
+        checker_link_send(&engine->links.checker, call);
     else
         free(call);
 }
@@ -57,7 +57,7 @@ static bool is_routine(const struct engine *engine, const struct change *change,
     if (event == IPC_EVENT_STANDBY)
         return change->from == VIP_FAULT || has_successor(engine, change->vip);
     return event == IPC_EVENT_HOLDING && change->reason == REASON_VACANT &&
-           engine->moves[change->vip].kind == MOVE_NONE;
+           engine->diagnosis.moves[change->vip].kind == MOVE_NONE;
 }
 
 /* Returns true if the result is a failure or a recovery. A first pass is neither, unless a reload
@@ -68,13 +68,13 @@ static bool note_check(struct engine *engine, const struct change *change)
     bool has_failed = change->from == CHECK_FAILED;
 
     for (unsigned i = 0; i < CHECKS_MAX; i++) {
-        if (engine->hook.failed_checks[i] == id) {
-            engine->hook.failed_checks[i] = ID_NONE;
+        if (engine->hooks.failed_checks[i] == id) {
+            engine->hooks.failed_checks[i] = ID_NONE;
             has_failed = true;
         }
     }
     if (change->to != CHECK_OK)
-        engine->hook.failed_checks[change->check] = id;
+        engine->hooks.failed_checks[change->check] = id;
     return has_failed || change->to != CHECK_OK;
 }
 
@@ -86,7 +86,7 @@ static void call_for_check(struct engine *engine, const struct change *change, c
     if (call != NULL) {
         /* A role check fails on all nodes but one, and the move that it causes is reported. */
         call->is_routine = is_first_pass || (engine->conf.checks[change->check].role &&
-                                             !engine->checks[change->check].is_error);
+                                             !engine->inputs.checks[change->check].is_error);
         send_call(engine, call);
     }
 }
@@ -107,11 +107,11 @@ static void call_for_vip(struct engine *engine, const struct change *change, con
     ipc_text_set(call->service, sizeof call->service,
                  service_of(engine, change->vip, view.state == VIP_HOLDING));
     if (has_hook && call->event == IPC_EVENT_HOLDING) {
-        assignment_begin(&engine->assignments[change->vip],
+        assignment_begin(&engine->hooks.assignments[change->vip],
                          assignment_subject(&engine->conf, &engine->core_config, change->vip),
                          engine->now);
     } else if (has_hook && call->event == IPC_EVENT_REASSERT) {
-        assignment_reassert(&engine->assignments[change->vip], engine->now);
+        assignment_reassert(&engine->hooks.assignments[change->vip], engine->now);
     }
     send_call(engine, call);
 }
@@ -192,7 +192,7 @@ static uint8_t find_weakest_vip(const struct engine *engine, const char *lost)
     int best_rank = INT32_MAX;
 
     EACH_BIT (vip, conf_vips(&engine->conf)) {
-        const enum verdict verdict = engine->verdicts[vip].value;
+        const enum verdict verdict = engine->diagnosis.verdicts[vip].value;
         const bool was_candidate =
             node >= 0 && (engine->conf.vips[vip].candidates >> node & 1) != 0;
         const int able = verdict == VERDICT_DOWN ? 0 : 1 + count_standbys(engine, vip);
@@ -239,7 +239,7 @@ static void call_for_loss(struct engine *engine, const struct absence *lost)
     const int standbys = count_standbys(engine, vip);
 
     (void)ipc_hook_call_name(engine->conf.vips[vip].name, service_of(engine, vip, false), name);
-    if (engine->verdicts[vip].value == VERDICT_DOWN) {
+    if (engine->diagnosis.verdicts[vip].value == VERDICT_DOWN) {
         (void)snprintf(reason, sizeof reason, "%s, and VIP %s is down", why, name);
     } else {
         (void)snprintf(reason, sizeof reason, "%s, and VIP %s has %d standby%s left", why, name,
@@ -254,7 +254,7 @@ static void note_member(struct engine *engine, uint8_t node)
 {
     const char *name = engine->conf.nodes[node].name;
 
-    if (absences_note(&engine->absences, name, engine_node(engine, node).state, clock_now()))
+    if (absences_note(&engine->hooks.absences, name, engine_node(engine, node).state, clock_now()))
         (void)call_for_node(engine, IPC_EVENT_NODE_BACK, name, "it sends heartbeats again");
 }
 
@@ -267,7 +267,7 @@ void hook_calls_absences(struct engine *engine)
     EACH_BIT (node, conf_nodes(&engine->conf))
         note_member(engine, node);
     while (is_reporter(engine) &&
-           (lost = absences_next_lost(&engine->absences, &engine->conf, clock_now())) != NULL)
+           (lost = absences_next_lost(&engine->hooks.absences, &engine->conf, clock_now())) != NULL)
         call_for_loss(engine, lost);
 }
 
@@ -275,6 +275,6 @@ void hook_calls_absences(struct engine *engine)
 
 bool hook_calls_test(struct engine *engine)
 {
-    engine->hook.test = (struct ipc_hook_result){.end = 0};
+    engine->hooks.test = (struct ipc_hook_result){.end = 0};
     return call_for_node(engine, IPC_EVENT_TEST, "", "requested by an operator");
 }

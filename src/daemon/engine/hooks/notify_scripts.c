@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "internal.h"
+#include "state.h"
 
 #include <stdlib.h>
 
@@ -77,7 +77,7 @@ static void run_scripts(struct engine *engine, uint8_t vip, enum conf_notify_whe
         call->notify = (struct ipc_notify){
             .section = i, .state = (uint8_t)state, .priority = priority_of(engine, vip)};
         ipc_text_set(call->vip, sizeof call->vip, section->name);
-        checker_link_send(&engine->checker, call);
+        checker_link_send(&engine->links.checker, call);
     }
 }
 
@@ -93,7 +93,7 @@ static void add_health(const struct engine *engine, uint8_t vip, struct vrrp_fac
         facts->is_faulty |= state == CHECK_FAILED && check->weight == 0 && !check->role;
     }
     for (uint8_t i = 0; i < engine->conf.vip_count; i++) {
-        const unsigned reason = engine->links[i].reason;
+        const unsigned reason = engine->inputs.interfaces[i].reason;
 
         facts->is_faulty |= (group >> i & 1) != 0 && reason != 0 && reason != IPC_LINK_UP;
     }
@@ -122,8 +122,8 @@ void notify_scripts_step(struct engine *engine)
 {
     if (engine->conf.notify_count == 0)
         return;
-    for (uint8_t vip = 0; vip < engine->conf.vip_count && !engine->ending; vip++) {
-        struct vrrp_state *state = &engine->vrrp_states[vip];
+    for (uint8_t vip = 0; vip < engine->conf.vip_count && !engine->step.ending; vip++) {
+        struct vrrp_state *state = &engine->hooks.vrrp_states[vip];
         const uint32_t id = engine->core_config.vips[vip].id;
         enum conf_notify_when next;
 
@@ -140,7 +140,7 @@ void notify_scripts_step(struct engine *engine)
 void notify_scripts_reconfigure(struct engine *engine)
 {
     for (unsigned vip = 0; engine->conf.notify_count == 0 && vip < VIPS_MAX; vip++)
-        engine->vrrp_states[vip] = (struct vrrp_state){0};
+        engine->hooks.vrrp_states[vip] = (struct vrrp_state){0};
 }
 
 struct mono notify_scripts_deadline(const struct engine *engine)
@@ -148,14 +148,14 @@ struct mono notify_scripts_deadline(const struct engine *engine)
     struct mono ret = MONO_NEVER;
 
     for (uint8_t vip = 0; engine->conf.notify_count > 0 && vip < engine->conf.vip_count; vip++)
-        if (engine->vrrp_states[vip].quiet_until.ns != 0)
-            ret = mono_min(ret, engine->vrrp_states[vip].quiet_until);
+        if (engine->hooks.vrrp_states[vip].quiet_until.ns != 0)
+            ret = mono_min(ret, engine->hooks.vrrp_states[vip].quiet_until);
     return ret;
 }
 
 void notify_scripts_stop(struct engine *engine)
 {
     for (uint8_t vip = 0; vip < engine->conf.vip_count; vip++)
-        if (engine->vrrp_states[vip].reported != CONF_NOTIFY_NONE)
+        if (engine->hooks.vrrp_states[vip].reported != CONF_NOTIFY_NONE)
             run_scripts(engine, vip, CONF_NOTIFY_STOP);
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "internal.h"
+#include "state.h"
 
 /* Counts addresses and nodes. Returns a fingerprint that changes when a node dies, leaves, returns
  * or restarts. */
@@ -9,7 +9,7 @@ static uint64_t count_cluster(const struct engine *engine, struct assignment_clu
 
     *ret = (struct assignment_cluster){.address_count = engine->conf.address_count};
     for (uint8_t vip = 0; vip < engine->conf.vip_count; vip++)
-        if (assignment_is_unused(&engine->assignments[vip]))
+        if (assignment_is_unused(&engine->hooks.assignments[vip]))
             ret->address_count -= engine->conf.vips[vip].address_count;
     for (uint8_t node = 0; node < engine->core_config.node_count; node++) {
         const struct node_view view = engine_node(engine, node);
@@ -30,17 +30,17 @@ static void watch_peers(struct engine *engine)
     const uint64_t peers = count_cluster(engine, &cluster);
     const uint64_t deaths = core_counters(engine->core)->deaths;
 
-    if (peers == engine->peers_seen && deaths == engine->deaths_seen)
+    if (peers == engine->inputs.peers_seen && deaths == engine->inputs.deaths_seen)
         return;
     for (uint8_t vip = 0; vip < engine->conf.vip_count; vip++)
-        assignment_recheck(&engine->assignments[vip], deaths != engine->deaths_seen);
-    engine->peers_seen = peers;
-    engine->deaths_seen = deaths;
+        assignment_recheck(&engine->hooks.assignments[vip], deaths != engine->inputs.deaths_seen);
+    engine->inputs.peers_seen = peers;
+    engine->inputs.deaths_seen = deaths;
 }
 
 static void update_assignment(struct engine *engine, uint8_t vip, struct mono now)
 {
-    struct assignment *assignment = &engine->assignments[vip];
+    struct assignment *assignment = &engine->hooks.assignments[vip];
     const struct assignment_subject subject =
         assignment_subject(&engine->conf, &engine->core_config, vip);
 
@@ -62,7 +62,7 @@ static void call_due_hook(struct engine *engine, struct mono now)
     struct mono first = MONO_NEVER;
 
     for (uint8_t vip = 0; vip < engine->conf.vip_count; vip++) {
-        const struct assignment *assignment = &engine->assignments[vip];
+        const struct assignment *assignment = &engine->hooks.assignments[vip];
 
         if (assignment->is_calling)
             return;
@@ -75,10 +75,10 @@ static void call_due_hook(struct engine *engine, struct mono now)
         return;
     struct ipc_hook_call *call =
         hook_event_of_change(&reassert, &engine->conf, engine->core_config.self,
-                             assignment_begin_call(&engine->assignments[reassert.vip], now));
+                             assignment_begin_call(&engine->hooks.assignments[reassert.vip], now));
     if (call != NULL) {
         call->is_routine = 1;
-        checker_link_send(&engine->checker, call);
+        checker_link_send(&engine->links.checker, call);
     }
 }
 
@@ -86,7 +86,7 @@ void cloud_hook_step(struct engine *engine)
 {
     const struct mono now = clock_now();
 
-    if (!engine->running || engine->ending)
+    if (!engine->running || engine->step.ending)
         return;
     for (uint8_t vip = 0; vip < engine->conf.vip_count; vip++)
         update_assignment(engine, vip, now);
@@ -101,7 +101,7 @@ void cloud_hook_on_result(void *arg, const struct ipc_hook_result *result)
     struct assignment_cluster cluster;
 
     if (result->vip[0] == '\0') {
-        engine->hook.test = *result;
+        engine->hooks.test = *result;
         return;
     }
     if (!engine->running)
@@ -111,7 +111,7 @@ void cloud_hook_on_result(void *arg, const struct ipc_hook_result *result)
     if (vip >= 0) {
         update_assignment(engine, (uint8_t)vip,
                           clock_now()); /* this node may just have released the VIP */
-        assignment_note_result(&engine->assignments[vip], result, &cluster, clock_now());
+        assignment_note_result(&engine->hooks.assignments[vip], result, &cluster, clock_now());
     }
     cloud_hook_step(engine);
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "internal.h"
+#include "state.h"
 
 /* Limit on datagrams read before timeouts are processed; more than a receive buffer holds. */
 #define READ_MAX 4096U
@@ -11,7 +11,7 @@ void driver_start(struct engine *engine)
     engine->now = clock_now();
     core_init(engine->core, &engine->core_config, engine->now);
     engine->running = true;
-    host_faults_sample_routes(&engine->host_faults);
+    host_faults_sample_routes(&engine->diagnosis.host_faults);
     peering_start(engine);
     from_keeper_start(engine);
     drain_start(engine);
@@ -19,10 +19,10 @@ void driver_start(struct engine *engine)
 
 struct mono driver_deadline(const struct engine *engine)
 {
-    if (!engine->running || engine->ending)
+    if (!engine->running || engine->step.ending)
         return MONO_NEVER;
     return mono_min(core_deadline(engine->core),
-                    mono_min(engine->orphan_until, notify_scripts_deadline(engine)));
+                    mono_min(engine->inputs.orphan_until, notify_scripts_deadline(engine)));
 }
 
 /* Sends a due heartbeat before the next datagram is processed, so that a flood cannot delay it
@@ -45,12 +45,12 @@ void driver_on_timer(void *arg)
     send_due_heartbeat(engine);
     if (!mono_reached(reached, driver_deadline(engine)))
         return; /* woken only for the heartbeat or the periodic work */
-    keeper_link_read_all(&engine->keeper);
-    udp_read_all(&engine->udp, READ_MAX);
+    keeper_link_read_all(&engine->links.keeper);
+    udp_read_all(&engine->network.udp, READ_MAX);
     orphan_step(engine, reached);
     engine->now = mono_max(engine->now, reached);
     notify_scripts_step(engine);
-    for (unsigned n = 0; n < TIMERS_MAX && engine->running && !engine->ending &&
+    for (unsigned n = 0; n < TIMERS_MAX && engine->running && !engine->step.ending &&
                          mono_reached(reached, core_deadline(engine->core));
          n++) {
         struct event event = {.type = EVENT_TIMER};
@@ -62,12 +62,13 @@ void driver_on_timer(void *arg)
 void driver_on_datagram(void *arg, const uint8_t *bytes, size_t length)
 {
     struct engine *engine = arg;
-    struct event event = {.type = EVENT_MESSAGE, .message = &engine->message};
+    struct event event = {.type = EVENT_MESSAGE, .message = &engine->inputs.message};
 
     send_due_heartbeat(engine);
     if (!peering_receive(engine, bytes, length) && !parcels_receive(engine, bytes, length) &&
-        engine->running && !engine->ending &&
-        wire_ingress(&engine->wire, engine->core, bytes, length, &engine->message) == DROP_NONE) {
+        engine->running && !engine->step.ending &&
+        wire_ingress(&engine->network.wire, engine->core, bytes, length, &engine->inputs.message) ==
+            DROP_NONE) {
         keyprobe_receive(engine, bytes, length);
         step_feed(engine, &event);
     }
@@ -78,7 +79,7 @@ void driver_on_unreachable(void *arg, uint8_t peer, enum udp_refusal why)
     struct engine *engine = arg;
     struct event event = {.type = EVENT_UNREACHABLE, .unreachable = {.peer = peer}};
 
-    symptoms_refused(&engine->symptoms, peer, why, clock_now());
+    symptoms_refused(&engine->diagnosis.symptoms, peer, why, clock_now());
     if (why == UDP_REFUSAL_PORT)
         step_feed(engine, &event);
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* from_checker: the results of checks, reports on the swarm, and the states of services. */
-#include "internal.h"
+#include "state.h"
 
 #include <string.h>
 
@@ -13,7 +13,7 @@ static bool find_check(const struct engine *engine, const char *name, uint32_t g
     const int check = conf_check_index(&engine->conf, name);
 
     *ret = (uint8_t)check;
-    return check >= 0 && generation >= engine->checks[check].since;
+    return check >= 0 && generation >= engine->inputs.checks[check].since;
 }
 
 void from_checker_result(void *arg, const struct ipc_result *result)
@@ -25,7 +25,7 @@ void from_checker_result(void *arg, const struct ipc_result *result)
 
     if (!find_check(engine, result->check, result->generation, &event.check.check))
         return;
-    struct check_status *note = &engine->checks[event.check.check];
+    struct check_status *note = &engine->inputs.checks[event.check.check];
     note->heard = true;
     note->is_error = result->outcome == IPC_OUTCOME_ERROR;
     note->heard_at = clock_now();
@@ -36,8 +36,9 @@ void from_checker_result(void *arg, const struct ipc_result *result)
 
 static void feed_swarm(struct engine *engine)
 {
-    struct event event = {.type = EVENT_SWARM,
-                          .swarm = {.check = engine->swarm_check, .report = &engine->swarm}};
+    struct event event = {
+        .type = EVENT_SWARM,
+        .swarm = {.check = engine->inputs.swarm_check, .report = &engine->inputs.swarm}};
 
     step_feed(engine, &event);
 }
@@ -49,15 +50,16 @@ void from_checker_swarm(void *arg, const struct ipc_swarm *swarm)
 
     if (!find_check(engine, swarm->check, swarm->generation, &check))
         return;
-    engine->swarm_check = check;
-    engine->swarm = (struct swarm_report){.own_key = swarm->own_key,
-                                          .is_current = swarm->is_current != 0,
-                                          .index = swarm->index,
-                                          .count = (uint16_t)swarm->count};
-    memcpy(engine->swarm.exceptions, swarm->exceptions, sizeof engine->swarm.exceptions);
+    engine->inputs.swarm_check = check;
+    engine->inputs.swarm = (struct swarm_report){.own_key = swarm->own_key,
+                                                 .is_current = swarm->is_current != 0,
+                                                 .index = swarm->index,
+                                                 .count = (uint16_t)swarm->count};
+    memcpy(engine->inputs.swarm.exceptions, swarm->exceptions,
+           sizeof engine->inputs.swarm.exceptions);
     feed_swarm(engine);
     peering_on_swarm(engine, swarm);
-    redundancy_set_stack(&engine->redundancy, &swarm->stack);
+    redundancy_set_stack(&engine->diagnosis.redundancy, &swarm->stack);
 }
 
 /* Reports a change of a VIP's service. The core does not act on such changes. */
@@ -81,7 +83,7 @@ void from_checker_service(void *arg, const struct ipc_service *service)
 
     if (vip < 0 || !engine->running)
         return;
-    struct service_status *note = &engine->services[vip];
+    struct service_status *note = &engine->inputs.services[vip];
     const bool failed = note->vip == id && note->state == IPC_SERVICE_FAILED;
     *note = (struct service_status){.vip = id, .state = service->state};
     memcpy(note->detail, service->detail, sizeof note->detail);
@@ -95,8 +97,8 @@ void from_checker_service(void *arg, const struct ipc_service *service)
 
 void from_checker_lose_swarm(struct engine *engine)
 {
-    if (engine->swarm.is_current) {
-        engine->swarm = (struct swarm_report){.own_key = engine->swarm.own_key};
+    if (engine->inputs.swarm.is_current) {
+        engine->inputs.swarm = (struct swarm_report){.own_key = engine->inputs.swarm.own_key};
         feed_swarm(engine);
     }
 }

@@ -12,7 +12,7 @@
  * without announcing a release. So does a holder that has no standby, whose addresses have a long
  * lifetime: its last record has warned the peers, and the daemon can restart sooner [SPEC R48].
  */
-#include "internal.h"
+#include "state.h"
 
 #include <errno.h>
 
@@ -72,7 +72,7 @@ void orphan_watch(struct engine *engine)
     }
     if (count_in_kernel(engine, true) > 0 && count_in_kernel(engine, false) == 0)
         timeout_s = SOLE_S - 1; /* no address expires sooner [SPEC R48] */
-    keeper_link_check_alive(&engine->keeper, timeout_s + 1);
+    keeper_link_check_alive(&engine->links.keeper, timeout_s + 1);
 }
 
 /* Tells the next holder not to forward connections here: that needs the keeper [SPEC R72]. */
@@ -90,18 +90,18 @@ static void cancel_preserving(struct engine *engine)
  * virtual MAC address disappears with the keeper. */
 static uint64_t awaited_lifetime_ns(const struct engine *engine, const struct conf_vip *vip)
 {
-    if (!vip->has_kernel_lease && (engine->keeper.is_stalled || vip->has_mac))
+    if (!vip->has_kernel_lease && (engine->links.keeper.is_stalled || vip->has_mac))
         return CONF_KERNEL_LEASE_USUAL_S * NS_PER_S;
     return vip->kernel_lease_s * NS_PER_S;
 }
 
 void orphan_begin(struct engine *engine)
 {
-    const char *why = engine->keeper.is_stalled ? "has stalled" : "has exited";
+    const char *why = engine->links.keeper.is_stalled ? "has stalled" : "has exited";
     struct event stop = {.type = EVENT_STOP};
     uint64_t lease_ns = 0;
 
-    engine->orphaned = true;
+    engine->inputs.orphaned = true;
     if (!engine->running) {
         log_error("the keeper %s; the engine is exiting", why);
         step_end(engine, 1);
@@ -114,15 +114,15 @@ void orphan_begin(struct engine *engine)
             uint64_t gone_ns = ns + KERNEL_LATE_NS + (ns > SHORT_LIFETIME_NS ? ns / 8 : 0);
 
             lease_ns = span_max(gone_ns, lease_ns);
-            engine->orphan_never_expires = engine->orphan_never_expires || ns == 0;
+            engine->inputs.orphan_never_expires = engine->inputs.orphan_never_expires || ns == 0;
         }
     }
-    engine->orphan_until = mono_add(clock_now(), lease_ns);
+    engine->inputs.orphan_until = mono_add(clock_now(), lease_ns);
     log_error("the keeper %s, so addresses cannot be removed: this node keeps its VIPs until the "
               "kernel expires them (kernel_lease), then exits",
               why);
-    if (!engine->keeper.is_stalled)
-        control_stop_listening(&engine->control); /* lets the next daemon start at once */
+    if (!engine->links.keeper.is_stalled)
+        control_stop_listening(&engine->links.control); /* lets the next daemon start at once */
     cancel_preserving(engine); /* for earlier moves; a standby exits on EVENT_STOP */
     step_feed(engine, &stop);
     cancel_preserving(engine); /* for the VIPs that were just released */
@@ -130,10 +130,10 @@ void orphan_begin(struct engine *engine)
 
 void orphan_step(struct engine *engine, struct mono now)
 {
-    if (!mono_reached(now, engine->orphan_until))
+    if (!mono_reached(now, engine->inputs.orphan_until))
         return;
-    engine->orphan_until = MONO_NEVER;
-    if (engine->orphan_never_expires) {
+    engine->inputs.orphan_until = MONO_NEVER;
+    if (engine->inputs.orphan_never_expires) {
         log_error(
             "kernel_lease is off: an address stays on this host until vipgossipd is restarted");
         step_end(engine, 1);

@@ -3,7 +3,7 @@
  * reload: applies a configuration that the parent has validated. Removed VIPs are released
  * first, while all nodes still know them. Then all modules switch at once, between two events.
  */
-#include "internal.h"
+#include "state.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -17,7 +17,7 @@
 
 static void record_result(struct engine *engine, uint64_t number, bool failed, const char *text)
 {
-    struct reload *reload = &engine->reload;
+    struct reload *reload = &engine->inputs.reload;
 
     reload->phase = RELOAD_IDLE;
     reload->number = number;
@@ -29,10 +29,10 @@ static void record_result(struct engine *engine, uint64_t number, bool failed, c
 uint64_t reload_request(void *arg)
 {
     struct engine *engine = arg;
-    const uint64_t number = ++engine->reload.requests;
+    const uint64_t number = ++engine->inputs.reload.requests;
 
     if (!engine->status_only)
-        parent_link_request_reload(&engine->parent, number);
+        parent_link_request_reload(&engine->links.parent, number);
     else if (engine->retry.ns != 0)
         record_result(
             engine, number, true,
@@ -48,8 +48,8 @@ void reload_on_failure(void *arg, const struct ipc_failure *failure)
 {
     struct engine *engine = arg;
 
-    keeper_link_read_all(&engine->keeper); /* the last reload's IPC_SWITCHED may be unread */
-    if (engine->reload.phase == RELOAD_IDLE)
+    keeper_link_read_all(&engine->links.keeper); /* the last reload's IPC_SWITCHED may be unread */
+    if (engine->inputs.reload.phase == RELOAD_IDLE)
         record_result(engine, failure->sequence, true, failure->text);
 }
 
@@ -57,8 +57,8 @@ void reload_on_failure(void *arg, const struct ipc_failure *failure)
 static void refuse_offer(struct engine *engine, uint64_t number, const char *why)
 {
     log_error("reload: %s; keeping the running configuration", why);
-    keyring_wipe(&engine->parent.keyring);
-    keeper_link_refuse(&engine->keeper, -EINVAL);
+    keyring_wipe(&engine->links.parent.keyring);
+    keeper_link_refuse(&engine->links.keeper, -EINVAL);
     record_result(engine, number, true, why);
 }
 
@@ -95,12 +95,12 @@ static const char *find_voter_obstacle(const struct engine *engine, const struct
 void reload_on_configuration(void *arg, const struct ipc_reload *from)
 {
     struct engine *engine = arg;
-    struct reload *reload = &engine->reload;
+    struct reload *reload = &engine->inputs.reload;
 
-    keeper_link_read_all(&engine->keeper); /* the last reload's IPC_SWITCHED may be unread */
-    if (engine->ending || reload->phase != RELOAD_IDLE) {
-        keyring_wipe(&engine->parent.keyring);
-        keeper_link_refuse(&engine->keeper, -EBUSY);
+    keeper_link_read_all(&engine->links.keeper); /* the last reload's IPC_SWITCHED may be unread */
+    if (engine->step.ending || reload->phase != RELOAD_IDLE) {
+        keyring_wipe(&engine->links.parent.keyring);
+        keeper_link_refuse(&engine->links.keeper, -EBUSY);
         return;
     }
     const char *obstacle = find_voter_obstacle(engine, &from->setup);
@@ -123,25 +123,25 @@ void reload_on_configuration(void *arg, const struct ipc_reload *from)
 /* Resets the interface state of the changed VIPs; the keeper reports it again. */
 static void reset_changed_links(struct engine *engine)
 {
-    const struct ipc_reload *next = &engine->reload.next;
+    const struct ipc_reload *next = &engine->inputs.reload.next;
     struct ipc_message links[VIPS_MAX];
 
     convert_links(&next->setup, links);
     EACH_BIT (vip, next->change.vips) {
-        engine->links[vip] = links[vip];
-        engine->no_network_since[vip] = (struct mono){0};
+        engine->inputs.interfaces[vip] = links[vip];
+        engine->inputs.no_network_since[vip] = (struct mono){0};
     }
 }
 
 static void reset_changed_checks(struct engine *engine)
 {
-    const struct ipc_reload *next = &engine->reload.next;
+    const struct ipc_reload *next = &engine->inputs.reload.next;
 
     EACH_BIT (check, next->change.checks)
-        engine->checks[check] = (struct check_status){.since = next->generation};
-    if ((next->change.checks >> engine->swarm_check & 1) != 0) {
+        engine->inputs.checks[check] = (struct check_status){.since = next->generation};
+    if ((next->change.checks >> engine->inputs.swarm_check & 1) != 0) {
         /* the Docker check was reconfigured */
-        engine->swarm = (struct swarm_report){.is_current = false};
+        engine->inputs.swarm = (struct swarm_report){.is_current = false};
     }
 }
 
@@ -149,7 +149,7 @@ static void switch_core(struct engine *engine)
 {
     struct core_config *config = &engine->core_config;
     const struct core_config former = *config;
-    const struct ipc_reload *next = &engine->reload.next;
+    const struct ipc_reload *next = &engine->inputs.reload.next;
     const struct core_reload change = {.nodes = next->change.nodes,
                                        .vips = next->change.vips,
                                        .checks = next->change.checks,
@@ -168,17 +168,17 @@ static void switch_core(struct engine *engine)
 
 static void switch_configuration(struct engine *engine)
 {
-    const struct ipc_reload *next = &engine->reload.next;
+    const struct ipc_reload *next = &engine->inputs.reload.next;
     const struct ipc_setup *setup = &next->setup;
 
-    engine->reload.phase = RELOAD_SWITCHING;
-    keeper_link_switch(&engine->keeper, &setup->conf, &next->change);
-    symptoms_forget(&engine->symptoms, &next->change);
-    failures_forget(&engine->failures, &next->change);
+    engine->inputs.reload.phase = RELOAD_SWITCHING;
+    keeper_link_switch(&engine->links.keeper, &setup->conf, &next->change);
+    symptoms_forget(&engine->diagnosis.symptoms, &next->change);
+    failures_forget(&engine->diagnosis.failures, &next->change);
     verdicts_reset(engine, next->change.vips);
-    keyring_inherit(&engine->parent.keyring, &engine->wire.keyring);
-    wire_reconfigure(&engine->wire, &engine->parent.keyring, next->change.nodes);
-    keyring_wipe(&engine->parent.keyring);
+    keyring_inherit(&engine->links.parent.keyring, &engine->network.wire.keyring);
+    wire_reconfigure(&engine->network.wire, &engine->links.parent.keyring, next->change.nodes);
+    keyring_wipe(&engine->links.parent.keyring);
     reset_changed_links(engine);
     engine->warned_of_key &= next->is_automatic != 0 ? ~next->change.nodes : 0;
     reset_changed_checks(engine);
@@ -187,7 +187,7 @@ static void switch_configuration(struct engine *engine)
     notify_scripts_reconfigure(engine);
     switch_core(engine);
     pools_reconfigure(engine, next->change.vips);
-    udp_reconfigure(&engine->udp, setup->self);
+    udp_reconfigure(&engine->network.udp, setup->self);
     log_set_level(setup->verbose != 0 ? LOG_LEVEL_DEBUG : (enum log_level)setup->conf.log_level);
     will_refresh(engine, next->is_automatic != 0 ? next->change.nodes : UINT64_MAX);
     peering_reconfigure(engine);
@@ -195,9 +195,9 @@ static void switch_configuration(struct engine *engine)
 
 void reload_advance(struct engine *engine)
 {
-    struct reload *reload = &engine->reload;
+    struct reload *reload = &engine->inputs.reload;
 
-    if (reload->phase != RELOAD_RELEASING || engine->ending)
+    if (reload->phase != RELOAD_RELEASING || engine->step.ending)
         return;
     if (!engine->running || core_is_free_of(engine->core, reload->retired)) {
         switch_configuration(engine);
@@ -212,8 +212,10 @@ void reload_advance(struct engine *engine)
 
 void reload_on_switched(struct engine *engine)
 {
-    if (engine->reload.phase == RELOAD_SWITCHING && engine->reload.next.is_automatic != 0)
-        engine->reload.phase = RELOAD_IDLE;
-    else if (engine->reload.phase == RELOAD_SWITCHING)
-        record_result(engine, engine->reload.next.sequence, false, engine->reload.next.text);
+    if (engine->inputs.reload.phase == RELOAD_SWITCHING &&
+        engine->inputs.reload.next.is_automatic != 0)
+        engine->inputs.reload.phase = RELOAD_IDLE;
+    else if (engine->inputs.reload.phase == RELOAD_SWITCHING)
+        record_result(engine, engine->inputs.reload.next.sequence, false,
+                      engine->inputs.reload.next.text);
 }

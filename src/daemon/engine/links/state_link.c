@@ -17,8 +17,8 @@ static bool on_event(void *arg)
 {
     struct state_link *link = arg;
 
-    events_restore(link->events, link->event.bytes, link->event.length);
-    earlier_runs_read(&link->runs, link->event.bytes, link->event.length);
+    events_restore(&link->history->events, link->event.bytes, link->event.length);
+    earlier_runs_read(&link->history->runs, link->event.bytes, link->event.length);
     return true;
 }
 
@@ -38,9 +38,9 @@ void state_link_send_events(struct state_link *link)
     size_t length;
     const char *event;
 
-    while ((event = events_unsent(link->events, &length)) != NULL &&
+    while ((event = events_unsent(&link->history->events, &length)) != NULL &&
            send_event(link, event, length))
-        events_mark_sent(link->events);
+        events_mark_sent(&link->history->events);
 }
 
 static void finish_drain_save(struct state_link *link, int error)

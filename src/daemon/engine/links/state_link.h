@@ -6,8 +6,7 @@
  */
 #pragma once
 
-#include "history/earlier_runs.h"
-#include "history/events.h"
+#include "history/history.h"
 #include "ipc/channel_uv.h"
 #include "ipc/state.h"
 
@@ -19,8 +18,7 @@ struct state_link {
     uv_timer_t save_timer;
     int events_fd; /* -1 if there is no state process */
     int drained_fd;
-    struct events *events;
-    struct earlier_runs runs;
+    struct history *history;
     const char *path;         /* the state directory, for log messages */
     struct ipc_drained drain; /* the newest value to save */
     uint64_t sent;            /* sequence number of the drain state being saved, or 0 */
@@ -35,7 +33,7 @@ struct state_link {
     struct conf_identity identity;    /* the identity last sent */
 };
 
-/* Starts receiving the events of earlier runs. First set `events`, `path` and the descriptors,
+/* Starts receiving the events of earlier runs. First set `history`, `path` and the descriptors,
  * which the caller still owns. Returns 0 or -errno. */
 int state_link_open(struct state_link *link, uv_loop_t *loop);
 /* Sends any unsent requests before closing. */

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "internal.h"
+#include "state.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -53,7 +53,7 @@ static void log_refused_other(const struct engine *engine, const struct discover
 
 static void log_refused_self(const struct engine *engine, const struct discovery_notice *notice)
 {
-    const struct discovery *discovery = &engine->members.discovery;
+    const struct discovery *discovery = &engine->peers.discovery;
     const char *self = discovery->self.name;
     char remedy[TEXT_MAX / 2];
 
@@ -92,7 +92,7 @@ static void log_discovery(struct engine *engine, const struct discovery_notice *
         log_refused_self(engine, notice);
     } else {
         if (notice->kind == NOTICE_FORGOT_REPLACED)
-            absences_note_renamed(&engine->absences, name);
+            absences_note_renamed(&engine->hooks.absences, name);
         event_log_forgotten(engine, name, reasons[notice->kind]);
     }
 }
@@ -102,29 +102,29 @@ static void send_beacons(struct engine *engine, const struct discovery_send *sen
     struct datagram datagram;
     struct beacon beacon;
 
-    for (unsigned at = 0; discovery_beacon(&engine->members.discovery, send, &at, &beacon);) {
-        wire_seal_beacon(&engine->wire.keyring, &beacon, &datagram);
+    for (unsigned at = 0; discovery_beacon(&engine->peers.discovery, send, &at, &beacon);) {
+        wire_seal_beacon(&engine->network.wire.keyring, &beacon, &datagram);
         if (send->address_count == 0)
-            udp_broadcast(&engine->udp, &datagram);
+            udp_broadcast(&engine->network.udp, &datagram);
         for (unsigned i = 0; i < send->address_count; i++) {
             const struct conf_address address = convert_from_ip(&send->addresses[i]);
 
             if (send->stays_on_link)
-                udp_send_on_link(&engine->udp, &address, &datagram);
+                udp_send_on_link(&engine->network.udp, &address, &datagram);
             else
-                udp_send_beacon(&engine->udp, &address, &datagram);
+                udp_send_beacon(&engine->network.udp, &address, &datagram);
         }
     }
 }
 
 static bool is_active(const struct engine *engine)
 {
-    return engine->running && !engine->ending && !core_is_stopping(engine->core);
+    return engine->running && !engine->step.ending && !core_is_stopping(engine->core);
 }
 
 static void feed_discovery(struct engine *engine, struct discovery_event event)
 {
-    struct members *members = &engine->members;
+    struct peers *members = &engine->peers;
     struct discovery_actions *actions = &members->actions;
 
     if (!is_active(engine))
@@ -137,7 +137,7 @@ static void feed_discovery(struct engine *engine, struct discovery_event event)
         struct ipc_members message = {.type = IPC_PARENT_MEMBERS};
 
         convert_members(&members->discovery, &message.members);
-        parent_link_send_members(&engine->parent, &message);
+        parent_link_send_members(&engine->links.parent, &message);
     }
     if (actions->has_event)
         step_feed(engine, &actions->event);
@@ -147,7 +147,7 @@ static void feed_discovery(struct engine *engine, struct discovery_event event)
 
 static void feed_seeds(struct engine *engine)
 {
-    const struct members *members = &engine->members;
+    const struct peers *members = &engine->peers;
     struct ip_address seeds[DISCOVERY_SEEDS_MAX];
     uint8_t count = 0;
 
@@ -165,7 +165,7 @@ static void feed_seeds(struct engine *engine)
  * survives a reboot; if it has gone backwards, a node counts as just forgotten. */
 static void load_forgotten(struct engine *engine)
 {
-    const struct ipc_forgotten forgotten = engine->members.forgotten;
+    const struct ipc_forgotten forgotten = engine->peers.forgotten;
     const uint32_t now_s = (uint32_t)(clock_wall_ms() / 1000);
 
     for (unsigned i = 0; i < forgotten.count && i < TOMBSTONES_MAX; i++) {
@@ -182,7 +182,7 @@ static struct ipc_forgotten list_forgotten(const struct engine *engine)
     const uint32_t now_s = (uint32_t)(clock_wall_ms() / 1000);
     struct tombstone tombstones[TOMBSTONES_MAX];
     struct ipc_forgotten ret = {.count =
-                                    discovery_tombstones(&engine->members.discovery, tombstones)};
+                                    discovery_tombstones(&engine->peers.discovery, tombstones)};
 
     for (unsigned i = 0; i < ret.count; i++) {
         ret.ids[i] = tombstones[i].id;
@@ -196,7 +196,7 @@ void peering_start(struct engine *engine)
     struct discovery_config config;
 
     convert_to_discovery(&engine->conf, engine->core_config.self, &config);
-    discovery_init(&engine->members.discovery, engine->core, &config, engine->now);
+    discovery_init(&engine->peers.discovery, engine->core, &config, engine->now);
     load_forgotten(engine);
     feed_seeds(engine);
 }
@@ -207,27 +207,27 @@ static void save_members(struct engine *engine)
     const struct conf *conf = &engine->conf;
     /* Until the core runs, discovery has not loaded the forgotten nodes, so keep the saved list. */
     struct ipc_saved_members saved = {.forgotten = engine->running ? list_forgotten(engine)
-                                                                   : engine->members.forgotten};
+                                                                   : engine->peers.forgotten};
 
     conf_members_get(conf, conf_members_joined(conf, engine->core_config.self), &saved.members);
-    engine->members.forgotten = saved.forgotten;
-    state_link_store_members(&engine->state, &saved);
+    engine->peers.forgotten = saved.forgotten;
+    state_link_store_members(&engine->links.state, &saved);
 }
 
 /* Saving at each reload is not enough: forgetting a node that is not a member causes no reload. */
 void peering_store_tombstones(struct engine *engine)
 {
-    if (!engine->members.discovery.is_open)
+    if (!engine->peers.discovery.is_open)
         return;
     const struct ipc_forgotten present = list_forgotten(engine);
 
-    if (memcmp(present.ids, engine->members.forgotten.ids, sizeof present.ids) != 0)
+    if (memcmp(present.ids, engine->peers.forgotten.ids, sizeof present.ids) != 0)
         save_members(engine);
 }
 
 void peering_reconfigure(struct engine *engine)
 {
-    const bool was_open = engine->members.discovery.is_open;
+    const bool was_open = engine->peers.discovery.is_open;
     struct discovery_config config;
 
     convert_to_discovery(&engine->conf, engine->core_config.self, &config);
@@ -250,13 +250,13 @@ static bool is_paused(struct engine *engine)
     const struct mono now = clock_now();
 
     if (turn_ns >= SLOW_LOOP_NS)
-        engine->members.paused_until = mono_add(now, span_min(pause_ns, PAUSE_MAX_NS));
-    return mono_before(now, engine->members.paused_until);
+        engine->peers.paused_until = mono_add(now, span_min(pause_ns, PAUSE_MAX_NS));
+    return mono_before(now, engine->peers.paused_until);
 }
 
 bool peering_receive(struct engine *engine, const uint8_t *bytes, size_t length)
 {
-    struct members *members = &engine->members;
+    struct peers *members = &engine->peers;
     struct beacon beacon;
 
     if (!wire_is_beacon(bytes, length))
@@ -264,8 +264,8 @@ bool peering_receive(struct engine *engine, const uint8_t *bytes, size_t length)
     if (is_paused(engine))
         return true;
     /* Invalid beacons are counted separately, because other clusters may well share the link. */
-    if (wire_open_beacon(&engine->wire.keyring, (struct keyring_span){bytes, length}, &beacon) ==
-        DROP_NONE)
+    if (wire_open_beacon(&engine->network.wire.keyring, (struct keyring_span){bytes, length},
+                         &beacon) == DROP_NONE)
         feed_discovery(engine,
                        (struct discovery_event){.type = DISCOVERY_BEACON, .beacon = &beacon});
     else
@@ -279,8 +279,8 @@ void peering_on_overheard(void *arg, const uint8_t *bytes, size_t length)
     struct beacon beacon;
 
     if (engine->running && !is_paused(engine) && wire_is_beacon(bytes, length) &&
-        wire_open_beacon(&engine->wire.keyring, (struct keyring_span){bytes, length}, &beacon) ==
-            DROP_NONE)
+        wire_open_beacon(&engine->network.wire.keyring, (struct keyring_span){bytes, length},
+                         &beacon) == DROP_NONE)
         feed_discovery(engine,
                        (struct discovery_event){.type = DISCOVERY_OVERHEARD, .beacon = &beacon});
 }
@@ -292,13 +292,13 @@ static bool finds_own_addresses(const struct engine *engine)
 
 struct mono peering_step(struct engine *engine)
 {
-    struct members *members = &engine->members;
+    struct peers *members = &engine->peers;
 
     if (!is_active(engine))
         return MONO_NEVER;
-    if (engine->cannot_send && !members->could_not_send && finds_own_addresses(engine))
-        parent_link_request(&engine->parent, IPC_PARENT_RESCAN);
-    members->could_not_send = engine->cannot_send;
+    if (engine->step.cannot_send && !members->could_not_send && finds_own_addresses(engine))
+        parent_link_request(&engine->links.parent, IPC_PARENT_RESCAN);
+    members->could_not_send = engine->step.cannot_send;
     if (mono_reached(clock_now(), discovery_deadline(&members->discovery)))
         feed_discovery(engine, (struct discovery_event){.type = DISCOVERY_TIMER});
     return discovery_deadline(&members->discovery);
@@ -309,10 +309,10 @@ void peering_every_second(struct engine *engine)
     /* Sends fail when this node loses an IPv4 address, but not when it loses an IPv6 address, so
      * also check periodically. */
     const uint64_t uptime_s = mono_elapsed(clock_now(), engine->started) / NS_PER_S;
-    const bool is_due = engine->cannot_send || uptime_s % ADDRESSES_EVERY_S == 0;
+    const bool is_due = engine->step.cannot_send || uptime_s % ADDRESSES_EVERY_S == 0;
 
-    if (is_due && finds_own_addresses(engine) && udp_has_lost_address(&engine->udp))
-        parent_link_request(&engine->parent, IPC_PARENT_RESCAN);
+    if (is_due && finds_own_addresses(engine) && udp_has_lost_address(&engine->network.udp))
+        parent_link_request(&engine->links.parent, IPC_PARENT_RESCAN);
     peering_store_tombstones(engine);
 }
 
@@ -324,7 +324,7 @@ void peering_review(struct engine *engine)
 void peering_on_link(struct engine *engine)
 {
     if (finds_own_addresses(engine))
-        parent_link_request(&engine->parent, IPC_PARENT_RESCAN);
+        parent_link_request(&engine->links.parent, IPC_PARENT_RESCAN);
     feed_discovery(engine, (struct discovery_event){.type = DISCOVERY_LINK});
 }
 
@@ -332,13 +332,13 @@ void peering_on_seeds(void *arg, const struct ipc_seeds *seeds)
 {
     struct engine *engine = arg;
 
-    engine->members.seeds = *seeds;
+    engine->peers.seeds = *seeds;
     feed_seeds(engine);
 }
 
 void peering_on_swarm(struct engine *engine, const struct ipc_swarm *swarm)
 {
-    struct members *members = &engine->members;
+    struct peers *members = &engine->peers;
 
     if (!engine->conf.is_open)
         return;
@@ -367,8 +367,7 @@ const char *peering_forget(void *arg, const char *name)
 
     if (!is_active(engine))
         return "this node is not active in the cluster: run the command on another node";
-    const enum forget_answer answer =
-        discovery_may_forget(&engine->members.discovery, name_id(name));
+    const enum forget_answer answer = discovery_may_forget(&engine->peers.discovery, name_id(name));
     if (answer == FORGET_ALLOWED)
         feed_discovery(engine,
                        (struct discovery_event){.type = DISCOVERY_FORGET, .forget = name_id(name)});
@@ -388,24 +387,24 @@ static void send_activity(struct engine *engine)
     enum conf_activity activity = CONF_HOLDS;
 
     if (core_is_free_of(engine->core, UINT64_MAX))
-        activity = engine->members.discovery.barred ? CONF_REFUSED : CONF_IDLE;
-    if (engine->sent_activity != activity + 1U &&
-        parent_link_send_activity(&engine->parent, activity))
-        engine->sent_activity = activity + 1U;
+        activity = engine->peers.discovery.barred ? CONF_REFUSED : CONF_IDLE;
+    if (engine->peers.sent_activity != activity + 1U &&
+        parent_link_send_activity(&engine->links.parent, activity))
+        engine->peers.sent_activity = activity + 1U;
 }
 
 void peering_step_name(struct engine *engine)
 {
     if (!engine->running || engine->conf.identity.name[0] == '\0')
         return;
-    const bool yields = engine->members.discovery.yields;
+    const bool yields = engine->peers.discovery.yields;
     struct conf_identity identity = engine->conf.identity;
 
     send_activity(engine);
-    if (yields && engine->reload.phase == RELOAD_IDLE &&
-        mono_reached(engine->now, engine->yield_next)) {
-        engine->yield_next = mono_add(engine->now, NS_PER_S);
-        parent_link_request(&engine->parent, IPC_PARENT_YIELD);
+    if (yields && engine->inputs.reload.phase == RELOAD_IDLE &&
+        mono_reached(engine->now, engine->peers.yield_next)) {
+        engine->peers.yield_next = mono_add(engine->now, NS_PER_S);
+        parent_link_request(&engine->links.parent, IPC_PARENT_YIELD);
     }
     if (yields && !conf_may_use_alias(&engine->conf, engine->core_config.self))
         identity.name_status = CONF_NAME_REFUSED;
@@ -413,5 +412,5 @@ void peering_step_name(struct engine *engine)
         identity.name_status = CONF_NAME_OWN;
     /* A cloned host does not overwrite the saved identity until the cluster has accepted it. */
     if (!identity.is_cloned || yields || has_live_peer(engine))
-        state_link_store_identity(&engine->state, &identity);
+        state_link_store_identity(&engine->links.state, &identity);
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "internal.h"
+#include "state.h"
 
 #include <string.h>
 
@@ -15,7 +15,7 @@ static void on_report(void *arg, struct event *event)
 
     /* A reload may have removed the VIP that the report is about. */
     if (vip < engine->core_config.vip_count &&
-        engine->core_config.vips[vip].id == engine->connections.orders[vip].vip_id)
+        engine->core_config.vips[vip].id == engine->links.connections.orders[vip].vip_id)
         step_feed(engine, event);
 }
 
@@ -25,8 +25,9 @@ void parcels_send(void *arg, const struct ipc_preserve_parcel *parcel)
     const struct wire_parcel contents = {parcel->node, {parcel->bytes, parcel->length}};
     struct datagram datagram;
 
-    if (engine->running && wire_seal_parcel(&engine->wire, engine->core, &contents, &datagram))
-        (void)udp_send(&engine->udp, parcel->node, &datagram);
+    if (engine->running &&
+        wire_seal_parcel(&engine->network.wire, engine->core, &contents, &datagram))
+        (void)udp_send(&engine->network.udp, parcel->node, &datagram);
 }
 
 static void on_invalid(void *arg)
@@ -35,7 +36,7 @@ static void on_invalid(void *arg)
 
     log_error(
         "invalid message from the conns process; exiting so that the daemon can be restarted");
-    parent_link_request(&engine->parent, IPC_PARENT_RESTART);
+    parent_link_request(&engine->links.parent, IPC_PARENT_RESTART);
 }
 
 int parcels_open(struct engine *engine, int fd)
@@ -43,7 +44,7 @@ int parcels_open(struct engine *engine, int fd)
     const struct connections_link_handlers handlers = {on_report, parcels_send,
                                                        egress_link_on_counts, on_invalid, engine};
 
-    return connections_link_open(&engine->connections, &engine->loop, fd, &handlers);
+    return connections_link_open(&engine->links.connections, &engine->loop, fd, &handlers);
 }
 
 bool parcels_receive(struct engine *engine, const uint8_t *bytes, size_t length)
@@ -55,7 +56,7 @@ bool parcels_receive(struct engine *engine, const uint8_t *bytes, size_t length)
     if (!wire_is_parcel(bytes, length))
         return false;
     if (engine->running &&
-        wire_open_parcel(&engine->wire, engine->core, datagram, &opened) == DROP_NONE &&
+        wire_open_parcel(&engine->network.wire, engine->core, datagram, &opened) == DROP_NONE &&
         opened.contents.length <= sizeof parcel.bytes) {
         parcel.type = IPC_PRESERVE_PARCEL;
         parcel.node = opened.peer;
@@ -63,19 +64,19 @@ bool parcels_receive(struct engine *engine, const uint8_t *bytes, size_t length)
         parcel.length = (uint16_t)opened.contents.length;
         memcpy(parcel.bytes, opened.contents.bytes, opened.contents.length);
         if (!inventories_receive(&engine->pools.inventories, &parcel))
-            connections_link_parcel(&engine->connections, &parcel);
+            connections_link_parcel(&engine->links.connections, &parcel);
     }
     return true;
 }
 
 void parcels_step(struct engine *engine)
 {
-    struct connections_link *link = &engine->connections;
+    struct connections_link *link = &engine->links.connections;
 
     if ((link->deferred | link->unsent) == 0)
         return;
     EACH_BIT (vip, connections_link_due(link, clock_now()))
-        keeper_link_remove(&engine->keeper, vip);
+        keeper_link_remove(&engine->links.keeper, vip);
 }
 
 _Static_assert(WIRE_WILL_MAX <= IPC_WILL_BYTES_MAX, "a last will fits into its message");
@@ -87,12 +88,12 @@ void will_compose(void *arg, uint8_t node, struct ipc_will *ret)
     struct datagram datagram;
 
     core_will(engine->core, &record);
-    wire_will(&engine->wire, &record, node, &datagram);
+    wire_will(&engine->network.wire, &record, node, &datagram);
     ret->length = datagram.length;
     memcpy(ret->bytes, datagram.bytes, datagram.length);
 }
 
 void will_refresh(struct engine *engine, uint64_t nodes)
 {
-    keeper_link_send_wills(&engine->keeper, nodes & engine_peers(engine));
+    keeper_link_send_wills(&engine->links.keeper, nodes & engine_peers(engine));
 }

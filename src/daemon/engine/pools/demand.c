@@ -4,7 +4,7 @@
  * address while an inventory lists it, while its last container is stopping, while a Swarm manager
  * misses its tasks, and while the node of its last container is away.
  */
-#include "internal.h"
+#include "state.h"
 
 /* The time that a returning node gets to report its containers, or a manager to miss them. */
 #define REPORT_S 15U

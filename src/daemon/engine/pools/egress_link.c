@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* egress_link: tells the conns process when another node holds an address with vipgossip.egress,
  * and has it count the connections that bypass such addresses. */
-#include "internal.h"
+#include "state.h"
 
 #include "engine/convert.h"
 
@@ -9,7 +9,7 @@ static bool send_order(struct engine *engine, uint32_t elsewhere, bool wants_cou
 {
     const struct ipc_egress_order order = {IPC_EGRESS_ORDER, wants_counts, elsewhere};
 
-    return channel_send(&engine->connections.channel, &order) == 0;
+    return channel_send(&engine->links.connections.channel, &order) == 0;
 }
 
 /* A node that shuts down does not wait until its successor holds the address. */
@@ -20,7 +20,8 @@ static bool is_elsewhere(const struct engine *engine, uint8_t vip)
         find_record_vip(core_record(engine->core), engine->core_config.vips[vip].id);
     const uint32_t successor = own != NULL ? own->released_to : ID_NONE;
 
-    if (engine->ending && successor != ID_NONE && successor != engine->core_config.nodes[self].id)
+    if (engine->step.ending && successor != ID_NONE &&
+        successor != engine->core_config.nodes[self].id)
         return true;
     return (engine_vip(engine, vip).holders & ~(UINT64_C(1) << self)) != 0;
 }
@@ -48,6 +49,6 @@ void egress_link_on_counts(void *arg, const struct ipc_egress_counts *counts)
     struct engine *engine = arg;
 
     engine->pools.egress.counts = counts;
-    control_end_count(&engine->control);
+    control_end_count(&engine->links.control);
     engine->pools.egress.counts = NULL;
 }

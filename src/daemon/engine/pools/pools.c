@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* pools: passes the checker's reports on containers to the core and to the peers, and reports which
  * service each pool address goes to. */
-#include "internal.h"
+#include "state.h"
 
 #include <string.h>
 
@@ -216,7 +216,7 @@ struct mono pools_step(struct engine *engine)
 
     if (engine->running && engine->conf.pool_count > 0)
         egress_link_step(engine);
-    if (!engine->running || engine->ending)
+    if (!engine->running || engine->step.ending)
         return next;
     if (pools->is_changed)
         publish_inventory(engine);
@@ -239,7 +239,8 @@ struct mono pools_step(struct engine *engine)
             update_shown_service(engine, vip, view);
         }
         if (address->is_order_due && is_candidate_for(engine, vip))
-            address->is_order_due = channel_send(&engine->checker.channel, &address->order) != 0;
+            address->is_order_due =
+                channel_send(&engine->links.checker.channel, &address->order) != 0;
         if (address->reported.is_stale != 0 && view.chosen == ID_NONE) {
             address->reported =
                 (struct ipc_tenants){.count = 0}; /* the inventory follows the core */

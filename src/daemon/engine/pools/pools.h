@@ -45,3 +45,41 @@ struct pools {
     bool is_changed;              /* core and peers have yet to learn of a report */
     uint64_t changes_seen;        /* `inventories.changes` when `shown_id` was last updated */
 };
+
+struct engine;
+
+/* --- pools.c --- */
+
+void pools_on_tenants(void *arg, const struct ipc_tenants *tenants);
+void pools_on_mistakes(void *arg, const struct ipc_mistakes *mistakes);
+/* Notices when the checker no longer watches the containers. Call every second. */
+void pools_every_second(struct engine *engine);
+/* Forgets the tenants of the slots in `vips`, after a reload has changed them. */
+void pools_reconfigure(struct engine *engine, uint64_t vips);
+/* Acts on all changes since the last call, and returns the next deadline. Call before the loop
+ * waits. */
+struct mono pools_step(struct engine *engine);
+
+/* --- egress_link.c --- */
+
+/* Call before the loop waits, also during the shutdown. */
+void egress_link_step(struct engine *engine);
+/* Implements control_source.count. */
+bool egress_link_request_counts(void *arg);
+void egress_link_on_counts(void *arg, const struct ipc_egress_counts *counts);
+
+/* --- tenant_event.c --- */
+
+/* Reports that a pool address goes to another service or ports. An `id` of 0 means no service. */
+void tenant_event_report(struct engine *engine, uint8_t vip, const struct ipc_tenant *from,
+                         const struct ipc_tenant *to);
+
+/* --- demand.c --- */
+
+/* Returns who wants a pool address. The result is valid until an inventory changes. */
+struct demand demand_find(const struct engine *engine, uint8_t vip);
+/* Notes the service that the inventories now show for the address. */
+void demand_note_service(struct engine *engine, uint8_t vip, const struct pool_service *service);
+/* Returns true if a container that was lost with its node is no longer missed. Call every second.
+ */
+bool demand_every_second(struct engine *engine);

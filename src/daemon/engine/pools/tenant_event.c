@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* tenant_event: the event for a pool address that goes to another service, or is free again. */
-#include "internal.h"
+#include "state.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -39,7 +39,8 @@ void tenant_event_report(struct engine *engine, uint8_t vip, const struct ipc_te
     if (to->id == ID_NONE) {
         (void)snprintf(reason, sizeof reason, "%s is free again", fields.vip);
         /* An address that comes and goes with its only container is not flapping. */
-        symptoms_forget(&engine->symptoms, &(struct conf_change){.vips = UINT32_C(1) << vip});
+        symptoms_forget(&engine->diagnosis.symptoms,
+                        &(struct conf_change){.vips = UINT32_C(1) << vip});
     } else {
         (void)snprintf(reason, sizeof reason, "%s goes to service %s%s%s", fields.vip, to->service,
                        to->port_count > 1   ? ", ports "

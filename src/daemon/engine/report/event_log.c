@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "internal.h"
+#include "state.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -10,11 +10,11 @@
 /* Saves and publishes an event, and frees `pack`. */
 static void save_event(struct engine *engine, struct pack *pack, int64_t wall_ms)
 {
-    engine->saved_ms = wall_ms;
-    events_add(&engine->events, pack);
-    state_link_send_events(&engine->state);
-    if (control_is_followed(&engine->control))
-        control_publish(&engine->control, pack);
+    engine->report.saved_ms = wall_ms;
+    events_add(&engine->history.events, pack);
+    state_link_send_events(&engine->links.state);
+    if (control_is_followed(&engine->links.control))
+        control_publish(&engine->links.control, pack);
     pack_free(pack);
 }
 
@@ -28,11 +28,11 @@ static void write_log(const struct engine *engine, const struct change *change, 
         {"VIPGOSSIP_FROM", fields.from}, {"VIPGOSSIP_TO", fields.to},
         {"VIPGOSSIP_REASON", why},       {NULL, NULL},
     };
-    const bool is_bad =
-        (change->type == CHANGE_VIP && change->to == VIP_FAULT) ||
-        (change->type == CHANGE_VERIFIED && change->to == VERIFIED_NO) ||
-        (change->type == CHANGE_CHECK && change->to == CHECK_FAILED &&
-         (!engine->conf.checks[change->check].role || engine->checks[change->check].is_error));
+    const bool is_bad = (change->type == CHANGE_VIP && change->to == VIP_FAULT) ||
+                        (change->type == CHANGE_VERIFIED && change->to == VERIFIED_NO) ||
+                        (change->type == CHANGE_CHECK && change->to == CHECK_FAILED &&
+                         (!engine->conf.checks[change->check].role ||
+                          engine->inputs.checks[change->check].is_error));
     /* In "ok -> failed: exit code 1", the reason "the check failed" would be redundant. */
     const bool is_implied =
         change->type == CHANGE_CHECK && detail[0] != '\0' &&
@@ -67,15 +67,15 @@ static bool defer_suspicion(struct engine *engine, const struct change *change)
         return false;
     if (change->to == MEMBER_SUSPECT ||
         (change->from == MEMBER_SUSPECT && change->reason == REASON_HEARD)) {
-        engine->suspected_ms[change->node] = clock_wall_ms();
+        engine->report.suspected_ms[change->node] = clock_wall_ms();
         log_debug("%s", text_change(&engine->conf, change, reason_text(change->reason), text));
         return true;
     }
     if (change->from == MEMBER_SUSPECT) {
-        const int64_t since_ms = engine->suspected_ms[change->node];
-        struct events_entry entry = {.wall_ms = since_ms > engine->saved_ms
+        const int64_t since_ms = engine->report.suspected_ms[change->node];
+        struct events_entry entry = {.wall_ms = since_ms > engine->report.saved_ms
                                                     ? since_ms
-                                                    : engine->saved_ms, /* stay in order */
+                                                    : engine->report.saved_ms, /* stay in order */
                                      .change = {.type = CHANGE_MEMBER,
                                                 .node = change->node,
                                                 .from = MEMBER_ALIVE,
@@ -111,12 +111,12 @@ void event_log_fields(struct engine *engine, const struct events_fields *fields)
 
 void event_log_verdict(struct engine *engine, uint8_t vip, enum verdict from)
 {
-    const struct verdict_state *verdict = &engine->verdicts[vip];
+    const struct verdict_state *verdict = &engine->diagnosis.verdicts[vip];
     const struct events_fields fields = {.kind = "verdict",
                                          .vip = engine->conf.vips[vip].name,
                                          .from = verdict_name(from),
                                          .to = verdict_name(verdict->value),
-                                         .reason = engine->verdict_reasons[vip],
+                                         .reason = engine->diagnosis.verdict_reasons[vip],
                                          .reason_code = verdict_cause_code(verdict->cause)};
     const struct log_field journal[] = {
         {"VIPGOSSIP_KIND", fields.kind},     {"VIPGOSSIP_VIP", fields.vip},

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* webhook_link: sends the situation to the webhook process, and reads how delivery goes. */
-#include "internal.h"
+#include "state.h"
 
 #include <stdlib.h>
 
@@ -27,7 +27,7 @@ void webhook_link_read(struct webhook_link *link)
 
 static void send_situation(struct engine *engine)
 {
-    struct webhook_link *link = &engine->webhook;
+    struct webhook_link *link = &engine->report.webhook;
 
     webhook_link_read(link);
     webhook_view_describe(engine, &link->situation->message);
@@ -41,7 +41,7 @@ static void send_situation(struct engine *engine)
  * in use. */
 static bool follow_configuration(struct engine *engine)
 {
-    struct webhook_link *link = &engine->webhook;
+    struct webhook_link *link = &engine->report.webhook;
     const bool is_wanted = engine->running && engine->conf.webhook.count > 0;
 
     if (is_wanted && link->situation == NULL) {
@@ -55,7 +55,7 @@ static bool follow_configuration(struct engine *engine)
 
 void webhook_link_note(struct engine *engine, const struct change *change)
 {
-    struct webhook_link *link = &engine->webhook;
+    struct webhook_link *link = &engine->report.webhook;
 
     if (!follow_configuration(engine))
         return;
@@ -67,7 +67,7 @@ void webhook_link_note(struct engine *engine, const struct change *change)
 
 struct mono webhook_link_step(struct engine *engine)
 {
-    const struct webhook_link *link = &engine->webhook;
+    const struct webhook_link *link = &engine->report.webhook;
 
     if (mono_reached(link->sent, link->busy_until))
         return MONO_NEVER;
@@ -86,19 +86,19 @@ bool webhook_link_test(struct engine *engine)
 {
     if (!follow_configuration(engine))
         return false;
-    engine->webhook.situation->message.test = ++engine->webhook.test;
+    engine->report.webhook.situation->message.test = ++engine->report.webhook.test;
     send_situation(engine);
     return true;
 }
 
 void webhook_link_close(struct engine *engine)
 {
-    struct webhook_link *link = &engine->webhook;
+    struct webhook_link *link = &engine->report.webhook;
 
     if (link->situation == NULL)
         return;
     /* A duplicate node leaves the VIPs to the other host of its name. */
-    link->situation->message.is_last = engine->exit_code != IPC_EXIT_DUPLICATE;
+    link->situation->message.is_last = engine->step.exit_code != IPC_EXIT_DUPLICATE;
     send_situation(engine);
     free(link->situation);
     *link = (struct webhook_link){.fd = -1};

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* webhook_view: describes the VIPs, the nodes and this node's checks for the webhook process. */
-#include "internal.h"
+#include "state.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -10,7 +10,7 @@
 
 void webhook_view_note(const struct engine *engine, const struct change *change)
 {
-    struct webhook_view *situation = engine->webhook.situation;
+    struct webhook_view *situation = engine->report.webhook.situation;
 
     if (change->type != CHANGE_MEMBER)
         return;
@@ -55,20 +55,20 @@ static uint64_t vips_of_check(const struct engine *engine, const struct conf_che
 /* Gives the verdict's reason, and this node's result of the check that it names. */
 static void explain_verdict(const struct engine *engine, uint8_t vip, struct ipc_subject *subject)
 {
-    const uint8_t check = engine->verdict_checks[vip];
+    const uint8_t check = engine->diagnosis.verdict_checks[vip];
     char reason[TEXT_MAX];
 
-    subject->cause = (uint16_t)(engine->verdicts[vip].cause * (UINT8_MAX + 1U) + check);
-    set_reason(subject, engine->verdict_reasons[vip]);
+    subject->cause = (uint16_t)(engine->diagnosis.verdicts[vip].cause * (UINT8_MAX + 1U) + check);
+    set_reason(subject, engine->diagnosis.verdict_reasons[vip]);
     if (check == VERDICT_NO_CHECK)
         return;
     ipc_text_set(subject->check, sizeof subject->check, engine->conf.checks[check].name);
     if (engine_check(engine, check).state != CHECK_FAILED ||
-        engine->checks[check].detail[0] == '\0')
+        engine->inputs.checks[check].detail[0] == '\0')
         return;
-    (void)snprintf(reason, sizeof reason, "%s; result on %s: %s", engine->verdict_reasons[vip],
-                   text_node(&engine->conf, engine->core_config.self),
-                   engine->checks[check].detail);
+    (void)snprintf(
+        reason, sizeof reason, "%s; result on %s: %s", engine->diagnosis.verdict_reasons[vip],
+        text_node(&engine->conf, engine->core_config.self), engine->inputs.checks[check].detail);
     set_reason(subject, reason);
 }
 
@@ -80,8 +80,8 @@ static bool has_just_started(const struct engine *engine)
 /* The first holder is news if an earlier run knew the VIP, as its messages may name another. */
 static void describe_moves(const struct engine *engine, uint8_t vip, struct ipc_moves *ret)
 {
-    const struct move *move = &engine->moves[vip];
-    const struct earlier_runs *runs = &engine->state.runs;
+    const struct move *move = &engine->diagnosis.moves[vip];
+    const struct earlier_runs *runs = &engine->history.runs;
     const bool has_resumed = move->was_first && (runs->in_use >> vip & 1) != 0;
 
     if (move->vip != engine->core_config.vips[vip].id)
@@ -99,7 +99,7 @@ static void describe_vip(const struct engine *engine, uint8_t vip, struct ipc_si
         [VERDICT_UNPROTECTED] = CONDITION_IMPAIRED, [VERDICT_DOWN] = CONDITION_DOWN,
         [VERDICT_UNUSED] = CONDITION_UNUSED,
     };
-    const struct verdict_state *verdict = &engine->verdicts[vip];
+    const struct verdict_state *verdict = &engine->diagnosis.verdicts[vip];
     const uint8_t holder = core_view_holder(engine->core, vip);
     struct ipc_subject *subject =
         add_subject(message, SUBJECT_VIP, engine->conf.vips[vip].name, conditions[verdict->value]);
@@ -110,8 +110,8 @@ static void describe_vip(const struct engine *engine, uint8_t vip, struct ipc_si
     describe_moves(engine, vip, &subject->moves);
     if (has_just_started(engine))
         ipc_text_set(subject->past_outage, sizeof subject->past_outage,
-                     engine->state.runs.outages[vip]);
-    subject->incidents = describe_incidents(engine, &engine->failures.vips[vip].flapping);
+                     engine->history.runs.outages[vip]);
+    subject->incidents = describe_incidents(engine, &engine->diagnosis.failures.vips[vip].flapping);
     subject->is_intended = verdict->is_intended;
     /* The first node of a new cluster has lost nothing. */
     subject->is_muted =
@@ -130,14 +130,15 @@ static void describe_vip(const struct engine *engine, uint8_t vip, struct ipc_si
 static bool has_cause(const struct engine *engine, uint64_t vips, enum verdict_cause cause)
 {
     EACH_BIT (vip, vips)
-        if (engine->verdicts[vip].cause == cause && !engine->verdicts[vip].is_intended)
+        if (engine->diagnosis.verdicts[vip].cause == cause &&
+            !engine->diagnosis.verdicts[vip].is_intended)
             return true;
     return false;
 }
 
 static void describe_fault(const struct engine *engine, uint8_t vip, struct ipc_situation *message)
 {
-    const struct flapping *faults = &engine->failures.vips[vip].faults;
+    const struct flapping *faults = &engine->diagnosis.failures.vips[vip].faults;
     const bool is_in_fault = core_view_presence(engine->core, vip).state == VIP_FAULT;
 
     if (!is_in_fault && !flapping_lasts(faults, engine->now))
@@ -147,7 +148,7 @@ static void describe_fault(const struct engine *engine, uint8_t vip, struct ipc_
                                               is_in_fault ? CONDITION_IMPAIRED : CONDITION_FINE);
 
     subject->incidents = describe_incidents(engine, faults);
-    subject->is_muted = engine->verdicts[vip].value == VERDICT_DOWN ||
+    subject->is_muted = engine->diagnosis.verdicts[vip].value == VERDICT_DOWN ||
                         has_cause(engine, UINT64_C(1) << vip, CAUSE_FAULT);
     set_reason(subject, view.error != 0 ? text_error(view.error) : reason_text(view.reason));
 }
@@ -168,9 +169,9 @@ static void describe_check(const struct engine *engine, uint8_t index,
 
     if (view.state == CHECK_UNKNOWN)
         subject->condition = CONDITION_UNKNOWN;
-    subject->incidents = describe_incidents(engine, &engine->failures.checks[index]);
+    subject->incidents = describe_incidents(engine, &engine->diagnosis.failures.checks[index]);
     subject->is_muted = fails && (is_in_verdict || failures_are_expected(engine, index));
-    set_reason(subject, engine->checks[index].detail);
+    set_reason(subject, engine->inputs.checks[index].detail);
 }
 
 /* A full record has no room to say so [SPEC F6]. If this node's is full, so is the peer's, and
@@ -204,8 +205,8 @@ static void describe_nodes(const struct engine *engine, struct ipc_situation *me
     char unheard[TEXT_MAX];
 
     (void)snprintf(unheard, sizeof unheard, "no reply reaches %s", message->self);
-    contact->incidents =
-        describe_incidents(engine, &engine->failures.nodes[engine->core_config.self].flapping);
+    contact->incidents = describe_incidents(
+        engine, &engine->diagnosis.failures.nodes[engine->core_config.self].flapping);
     EACH_BIT (node, engine_peers(engine)) {
         const enum member_state state = engine_node(engine, node).state;
         const bool is_live = engine_is_live(engine, node);
@@ -213,7 +214,8 @@ static void describe_nodes(const struct engine *engine, struct ipc_situation *me
             add_subject(message, SUBJECT_NODE, text_node(&engine->conf, node),
                         is_live ? CONDITION_FINE : absent);
 
-        subject->incidents = describe_incidents(engine, &engine->failures.nodes[node].flapping);
+        subject->incidents =
+            describe_incidents(engine, &engine->diagnosis.failures.nodes[node].flapping);
         subject->lacks_webhook = is_live && !has_webhook(engine, node);
         if (is_live)
             set_reason(subject, "it sends heartbeats");

@@ -3,13 +3,13 @@
  * drain: handles an operator's drain and undrain requests. A request takes effect at once, and the
  * state process saves it for the next start.
  */
-#include "internal.h"
+#include "state.h"
 
 static void feed_core(struct engine *engine, uint64_t ordered, uint64_t preserve_ms)
 {
     struct event event = {.type = EVENT_DRAIN,
-                          .drain = {.all = engine->drain.node,
-                                    .vips = engine->drain.vips,
+                          .drain = {.all = engine->requests.drain.node,
+                                    .vips = engine->requests.drain.vips,
                                     .ordered = ordered,
                                     .preserve_ns = preserve_ms * NS_PER_MS}};
 
@@ -18,24 +18,25 @@ static void feed_core(struct engine *engine, uint64_t ordered, uint64_t preserve
 
 void drain_begin(struct engine *engine, const struct ipc_setup *setup)
 {
-    engine->drain.node = setup->drained != 0;
-    engine->drain.vips = setup->drained_vips;
-    engine->drain.since = setup->drained_since_ms;
-    engine->drain.by = -1;
+    engine->requests.drain.node = setup->drained != 0;
+    engine->requests.drain.vips = setup->drained_vips;
+    engine->requests.drain.since = setup->drained_since_ms;
+    engine->requests.drain.by = -1;
 }
 
 void drain_start(struct engine *engine)
 {
-    if (engine->drain.node || engine->drain.vips != 0)
+    if (engine->requests.drain.node || engine->requests.drain.vips != 0)
         feed_core(engine, 0, 0);
 }
 
 void drain_reconfigure(struct engine *engine, uint32_t replaced)
 {
-    if (!engine->drain.node && engine->drain.vips == 0)
+    if (!engine->requests.drain.node && engine->requests.drain.vips == 0)
         return;
-    engine->drain.vips &= ~replaced;
-    state_link_store_drained(&engine->state, &engine->conf, engine->drain.node, engine->drain.vips);
+    engine->requests.drain.vips &= ~replaced;
+    state_link_store_drained(&engine->links.state, &engine->conf, engine->requests.drain.node,
+                             engine->requests.drain.vips);
 }
 
 /* Returns why the request is refused, or NULL. `vip` is -1 if `name` is empty or unknown. */
@@ -50,7 +51,7 @@ static const char *find_refusal(const struct engine *engine, bool drained, const
         return "nothing to drain: this host has no node address yet; see 'vipgossip status'";
     if (name[0] != '\0' && vip < 0)
         return CONTROL_NO_SUCH_VIP;
-    if (name[0] != '\0' && !drained && engine->drain.node)
+    if (name[0] != '\0' && !drained && engine->requests.drain.node)
         return "the whole node is drained: undrain it without naming a VIP";
     return NULL;
 }
@@ -58,12 +59,12 @@ static const char *find_refusal(const struct engine *engine, bool drained, const
 static void set_drained(struct engine *engine, bool drained, int vip)
 {
     if (vip < 0) {
-        engine->drain.node = drained;
-        engine->drain.vips = drained ? engine->drain.vips : 0;
+        engine->requests.drain.node = drained;
+        engine->requests.drain.vips = drained ? engine->requests.drain.vips : 0;
     } else if (drained) {
-        engine->drain.vips |= UINT32_C(1) << vip;
+        engine->requests.drain.vips |= UINT32_C(1) << vip;
     } else {
-        engine->drain.vips &= ~(UINT32_C(1) << vip);
+        engine->requests.drain.vips &= ~(UINT32_C(1) << vip);
     }
 }
 
@@ -77,13 +78,15 @@ const char *drain_set(void *arg, const struct drain_request *request, int64_t ui
 
     if (refusal != NULL)
         return refusal;
-    if (drained && !engine->drain.node && (vip < 0 || (engine->drain.vips >> vip & 1) == 0)) {
-        engine->drain.since = clock_wall_ms();
-        engine->drain.by = uid;
+    if (drained && !engine->requests.drain.node &&
+        (vip < 0 || (engine->requests.drain.vips >> vip & 1) == 0)) {
+        engine->requests.drain.since = clock_wall_ms();
+        engine->requests.drain.by = uid;
     }
     set_drained(engine, drained, vip);
     event_log_drain(engine, drained, vip >= 0 ? name : NULL, uid);
-    state_link_store_drained(&engine->state, &engine->conf, engine->drain.node, engine->drain.vips);
+    state_link_store_drained(&engine->links.state, &engine->conf, engine->requests.drain.node,
+                             engine->requests.drain.vips);
     if (engine->running) {
         const uint64_t named = vip < 0 ? UINT64_MAX : UINT64_C(1) << vip;
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* keyprobe: tests which keys the peers accept, for `vipgossip rotate`. */
-#include "internal.h"
+#include "state.h"
 
 #include <string.h>
 
@@ -13,23 +13,24 @@ static uint64_t probe_id(const struct keyprobe *keyprobe)
 
 static void begin_round(struct engine *engine, bool with_second)
 {
-    engine->keyprobe = (struct keyprobe){.round = engine->keyprobe.round + 1};
-    if (!engine->running || engine->ending || (with_second && engine->wire.keyring.generations < 2))
+    engine->requests.keyprobe = (struct keyprobe){.round = engine->requests.keyprobe.round + 1};
+    if (!engine->running || engine->step.ending ||
+        (with_second && engine->network.wire.keyring.generations < 2))
         return;
     EACH_BIT (node, engine_peers(engine)) {
         const struct wire_key_probe probe = {
-            .peer = node, .with_second = with_second, .id = probe_id(&engine->keyprobe)};
+            .peer = node, .with_second = with_second, .id = probe_id(&engine->requests.keyprobe)};
         struct datagram datagram = {0};
 
-        wire_seal_key_probe(&engine->wire, &probe, &datagram);
-        (void)udp_send(&engine->udp, probe.peer, &datagram);
+        wire_seal_key_probe(&engine->network.wire, &probe, &datagram);
+        (void)udp_send(&engine->network.udp, probe.peer, &datagram);
     }
 }
 
 void keyprobe_request(void *arg, const char *which, struct pack *pack)
 {
     struct engine *engine = arg;
-    const struct keyring *keyring = &engine->wire.keyring;
+    const struct keyring *keyring = &engine->network.wire.keyring;
     const bool with_second = strcmp(which, CONTROL_KEY_SECOND) == 0;
 
     if (with_second || strcmp(which, CONTROL_KEY_FIRST) == 0)
@@ -40,8 +41,8 @@ void keyprobe_request(void *arg, const char *which, struct pack *pack)
         pack_key_uint(pack, i == 0 ? CONTROL_KEY_FIRST : CONTROL_KEY_SECOND, keyring->key_id[i]);
     pack_end(pack);
     pack_key_map(pack, "replies");
-    EACH_BIT (node, engine->keyprobe.replied & engine_peers(engine)) {
-        const bool uses_first = (engine->keyprobe.use_first >> node & 1) != 0;
+    EACH_BIT (node, engine->requests.keyprobe.replied & engine_peers(engine)) {
+        const bool uses_first = (engine->requests.keyprobe.use_first >> node & 1) != 0;
 
         pack_key_text(pack, engine->conf.nodes[node].name,
                       uses_first ? CONTROL_KEY_FIRST : CONTROL_KEY_SECOND);
@@ -52,12 +53,12 @@ void keyprobe_request(void *arg, const char *which, struct pack *pack)
 
 void keyprobe_receive(struct engine *engine, const uint8_t *bytes, size_t length)
 {
-    struct keyprobe *keyprobe = &engine->keyprobe;
-    const uint8_t peer = engine->message.peer;
+    struct keyprobe *keyprobe = &engine->requests.keyprobe;
+    const uint8_t peer = engine->inputs.message.peer;
 
-    if (engine->message.reply != probe_id(keyprobe))
+    if (engine->inputs.message.reply != probe_id(keyprobe))
         return;
     keyprobe->replied |= UINT64_C(1) << peer;
-    if (wire_used_first_key(&engine->wire, peer, (struct keyring_span){bytes, length}))
+    if (wire_used_first_key(&engine->network.wire, peer, (struct keyring_span){bytes, length}))
         keyprobe->use_first |= UINT64_C(1) << peer;
 }

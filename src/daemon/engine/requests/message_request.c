@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* message_request: `vipgossip message`, which tests the hook and the webhook. */
-#include "internal.h"
+#include "state.h"
 
 static bool start_tests(struct engine *engine)
 {
@@ -11,8 +11,8 @@ static bool start_tests(struct engine *engine)
 /* Packs the results that have arrived, and how long the others may take. */
 static void pack_results(const struct engine *engine, struct pack *pack)
 {
-    const struct ipc_hook_result *hook = &engine->hook.test;
-    const struct ipc_test_result *webhook = &engine->webhook.delivery.test;
+    const struct ipc_hook_result *hook = &engine->hooks.test;
+    const struct ipc_test_result *webhook = &engine->report.webhook.delivery.test;
     uint64_t timeout_ms = 0;
 
     if (engine->conf.hook.count > 0) {
@@ -23,7 +23,7 @@ static void pack_results(const struct engine *engine, struct pack *pack)
                           hook->detail);
     }
     if (engine->conf.webhook.count > 0) {
-        if (webhook->number != engine->webhook.test)
+        if (webhook->number != engine->report.webhook.test)
             timeout_ms += IPC_WEBHOOK_TIMEOUT_MS;
         else
             pack_key_text(pack, webhook->is_delivered != 0 ? "webhook_reply" : "webhook_failure",
@@ -37,7 +37,7 @@ void message_request_serve(void *arg, bool sends, struct pack *pack)
 {
     struct engine *engine = arg;
 
-    webhook_link_read(&engine->webhook);
+    webhook_link_read(&engine->report.webhook);
     pack_map(pack);
     if (engine->conf.hook.count == 0 && engine->conf.webhook.count == 0)
         pack_key_text(pack, "error",

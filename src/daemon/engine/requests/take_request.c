@@ -3,7 +3,7 @@
  * take_request: handles an operator's requests to take VIPs to this node and to release them. The
  * core alone remembers a take, so a reload keeps it and a restart ends it.
  */
-#include "internal.h"
+#include "state.h"
 
 #include <stdio.h>
 

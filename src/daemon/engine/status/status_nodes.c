@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* status_nodes: packs the "nodes" array of the status reply. */
-#include "internal.h"
+#include "state.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -147,7 +147,7 @@ static void pack_path(const struct engine *engine, const struct node_view *view,
 static void pack_link(const struct engine *engine, uint8_t index, const struct node_view *view,
                       struct pack *pack)
 {
-    int loss_permille = engine->status_only ? -1 : wire_loss_permille(&engine->wire, index);
+    int loss_permille = engine->status_only ? -1 : wire_loss_permille(&engine->network.wire, index);
 
     if (index == engine->core_config.self || engine->status_only) {
         pack_key_nil(pack, STATUS_KEY(node, last_heard_ms));
@@ -182,7 +182,7 @@ static const char *config_text(const struct engine *engine, const struct node_vi
  * cannot say. Only a manager knows the active nodes by name. */
 static bool is_reactivated(const struct engine *engine, uint8_t index, const struct node_view *view)
 {
-    const struct ipc_stack *active = &engine->redundancy.stack;
+    const struct ipc_stack *active = &engine->diagnosis.redundancy.stack;
     const struct record *manager =
         engine_node(engine, core_view_swarm_reporter(engine->core)).record;
 
@@ -218,7 +218,7 @@ static const char *refusal_text(const struct engine *engine, uint8_t index)
         [UDP_REFUSAL_HOST] = "no host",
         [UDP_REFUSAL_FIREWALL] = "firewall",
     };
-    const struct symptoms_node *node = &engine->symptoms.nodes[index];
+    const struct symptoms_node *node = &engine->diagnosis.symptoms.nodes[index];
     uint64_t age_ns = mono_elapsed(engine->now, node->refused);
     const struct node_view view = engine_node(engine, index);
 
@@ -229,8 +229,8 @@ static const char *refusal_text(const struct engine *engine, uint8_t index)
  * since, and a standby tells the others only with its next heartbeat. */
 static bool predates(const struct engine *engine, uint8_t peer, uint8_t node)
 {
-    const struct mono appeared =
-        mono_max(engine->symptoms.nodes[peer].appeared, engine->symptoms.nodes[node].appeared);
+    const struct mono appeared = mono_max(engine->diagnosis.symptoms.nodes[peer].appeared,
+                                          engine->diagnosis.symptoms.nodes[node].appeared);
 
     return peer != engine->core_config.self && node != engine->core_config.self &&
            engine_node(engine, node).state == MEMBER_ALIVE &&
@@ -255,24 +255,25 @@ static void pack_unheard(const struct engine *engine, uint8_t peer, const struct
 /* Packs when and by whom a node was drained. For this node the time survives a restart. */
 static void pack_drained(const struct engine *engine, uint8_t node, struct pack *pack)
 {
-    const bool is_here =
-        node == engine->core_config.self && (engine->drain.node || engine->drain.vips != 0);
-    const int64_t age_ms = engine->drain.since != 0 ? clock_wall_ms() - engine->drain.since : -1;
+    const bool is_here = node == engine->core_config.self &&
+                         (engine->requests.drain.node || engine->requests.drain.vips != 0);
+    const int64_t age_ms =
+        engine->requests.drain.since != 0 ? clock_wall_ms() - engine->requests.drain.since : -1;
 
     if (is_here && age_ms >= 0) {
         pack_key_uint(pack, STATUS_KEY(node, drained_ms), (uint64_t)age_ms);
     } else {
-        pack_key_age(pack, STATUS_KEY(node, drained_ms), engine->symptoms.nodes[node].drained,
-                     engine->now);
+        pack_key_age(pack, STATUS_KEY(node, drained_ms),
+                     engine->diagnosis.symptoms.nodes[node].drained, engine->now);
     }
-    pack_key_uint_if(pack, STATUS_KEY(node, drained_by), is_here && engine->drain.by >= 0,
-                     (uint64_t)engine->drain.by);
+    pack_key_uint_if(pack, STATUS_KEY(node, drained_by), is_here && engine->requests.drain.by >= 0,
+                     (uint64_t)engine->requests.drain.by);
 }
 
 static void pack_node_symptoms(const struct engine *engine, uint8_t node,
                                const struct record *record, struct pack *pack)
 {
-    const struct symptoms_node *symptoms = &engine->symptoms.nodes[node];
+    const struct symptoms_node *symptoms = &engine->diagnosis.symptoms.nodes[node];
     const struct conf_check *failed = cause_failed_check(&engine->conf, record);
     char hash[16];
 
@@ -288,7 +289,7 @@ static void pack_node_symptoms(const struct engine *engine, uint8_t node,
     pack_key_uint(pack, STATUS_KEY(node, lapses), episode_count(&symptoms->silences, engine->now));
     pack_key_bool(pack, STATUS_KEY(node, lossy), symptoms_is_lossy(symptoms, engine->now));
     pack_key_bool(pack, STATUS_KEY(node, flapping),
-                  flapping_lasts(&engine->failures.nodes[node].flapping, engine->now));
+                  flapping_lasts(&engine->diagnosis.failures.nodes[node].flapping, engine->now));
     pack_unheard(engine, node, record, pack);
     if (record == NULL) {
         pack_key_nil(pack, STATUS_KEY(node, config_hash));
@@ -353,7 +354,8 @@ static void pack_node(const struct engine *engine, uint8_t index, struct pack *p
     pack_link(engine, index, &view, pack);
     pack_key_text(pack, STATUS_KEY(node, config), config_text(engine, &view));
     pack_elected(engine, &entries, pack);
-    pack_key_uint(pack, STATUS_KEY(node, mac_failures), engine->wire.peers[index].mac_failures);
+    pack_key_uint(pack, STATUS_KEY(node, mac_failures),
+                  engine->network.wire.peers[index].mac_failures);
     status_pack_vip_names(engine, pack, STATUS_KEY(node, unhealthy_vips), entries.unhealthy);
     pack_node_symptoms(engine, index, view.record, pack);
     status_pack_vip_names(engine, pack, STATUS_KEY(node, config_vips), entries.differing);

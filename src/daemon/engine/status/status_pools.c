@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* status_pools: packs the services of pool addresses, and the mistakes in their labels. */
-#include "internal.h"
+#include "state.h"
 
 #include <string.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "internal.h"
+#include "state.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -70,7 +70,7 @@ static void pack_waits_for(const struct engine *engine, struct pack *pack)
 static void pack_check(const struct engine *engine, uint8_t index, struct pack *pack)
 {
     const struct conf_check *check = &engine->conf.checks[index];
-    const struct check_status *note = &engine->checks[index];
+    const struct check_status *note = &engine->inputs.checks[index];
     struct check_view view;
 
     core_view_check(engine->core, index, engine->now, &view);
@@ -92,7 +92,7 @@ static void pack_check(const struct engine *engine, uint8_t index, struct pack *
     pack_key_bool(pack, STATUS_KEY(check, decides), view.decides);
     pack_key_bool(pack, STATUS_KEY(check, on_holder), failures_affect_holder(engine, index));
     pack_key_bool(pack, STATUS_KEY(check, flapping),
-                  flapping_lasts(&engine->failures.checks[index], engine->now));
+                  flapping_lasts(&engine->diagnosis.failures.checks[index], engine->now));
     pack_key_bool(pack, STATUS_KEY(check, error), note->is_error);
     /* empty if the check applies to all VIPs */
     status_pack_vip_names(engine, pack, STATUS_KEY(check, vips), check->vips);
@@ -117,26 +117,26 @@ static const char *why_not_saved(int error)
 
 static void pack_drain(const struct engine *engine, struct pack *pack)
 {
-    bool failed = engine->state.error != 0;
+    bool failed = engine->links.state.error != 0;
 
     pack_key_map(pack, STATUS_KEY(top, drain));
-    pack_key_bool(pack, STATUS_KEY(drain, node), engine->drain.node);
-    status_pack_vip_names(engine, pack, STATUS_KEY(drain, vips), engine->drain.vips);
-    pack_key_bool_if(pack, STATUS_KEY(drain, kept), !engine->state.is_pending, !failed);
+    pack_key_bool(pack, STATUS_KEY(drain, node), engine->requests.drain.node);
+    status_pack_vip_names(engine, pack, STATUS_KEY(drain, vips), engine->requests.drain.vips);
+    pack_key_bool_if(pack, STATUS_KEY(drain, kept), !engine->links.state.is_pending, !failed);
     pack_key_text(pack, STATUS_KEY(drain, error),
-                  failed ? why_not_saved(engine->state.error) : NULL);
+                  failed ? why_not_saved(engine->links.state.error) : NULL);
     pack_end(pack);
 }
 
 static void pack_counters(const struct engine *engine, struct pack *pack)
 {
     const struct core_counters *core = core_counters(engine->core);
-    const struct udp_counters *udp = &engine->udp.counters;
+    const struct udp_counters *udp = &engine->network.udp.counters;
 
     pack_key_map(pack, STATUS_KEY(top, counters));
     pack_key_uint(pack, STATUS_KEY(counters, received), udp->received);
     pack_key_uint(pack, STATUS_KEY(counters, receive_errors), udp->receive_errors);
-    pack_key_uint(pack, STATUS_KEY(counters, beacons_dropped), engine->members.dropped);
+    pack_key_uint(pack, STATUS_KEY(counters, beacons_dropped), engine->peers.dropped);
     pack_key_uint(pack, STATUS_KEY(counters, sent), udp->sent);
     pack_key_uint(pack, STATUS_KEY(counters, send_errors), udp->send_errors);
     pack_key_uint(pack, STATUS_KEY(counters, takeovers), core->takeovers);
@@ -148,7 +148,7 @@ static void pack_counters(const struct engine *engine, struct pack *pack)
     pack_key_uint(pack, STATUS_KEY(counters, conflicts), core->conflicts);
     pack_key_map(pack, STATUS_KEY(counters, drops));
     for (unsigned d = DROP_NONE + 1; d < DROP_COUNT; d++)
-        pack_key_uint(pack, drop_name((enum drop)d), engine->wire.drops[d]);
+        pack_key_uint(pack, drop_name((enum drop)d), engine->network.wire.drops[d]);
     pack_end(pack);
     pack_end(pack);
 }
@@ -175,7 +175,7 @@ static void pack_names(const struct engine *engine, struct pack *pack)
 
 static void pack_host(const struct engine *engine, struct pack *pack)
 {
-    const struct symptoms *symptoms = &engine->symptoms;
+    const struct symptoms *symptoms = &engine->diagnosis.symptoms;
 
     pack_key_uint(pack, STATUS_KEY(top, port), engine->conf.port);
     pack_key_text(pack, STATUS_KEY(top, key_file), engine->conf.key_file);
@@ -188,7 +188,7 @@ static void pack_host(const struct engine *engine, struct pack *pack)
     }
     pack_key_text(pack, STATUS_KEY(top, state_dir), engine->conf.state_dir);
     pack_names(engine, pack);
-    host_faults_pack(&engine->host_faults, &engine->conf, pack);
+    host_faults_pack(&engine->diagnosis.host_faults, &engine->conf, pack);
     pack_key_bool(pack, STATUS_KEY(top, environment),
                   (engine->deployment & IPC_FROM_ENVIRONMENT) != 0);
     pack_key_bool(pack, STATUS_KEY(top, container), (engine->deployment & IPC_IN_CONTAINER) != 0);
@@ -321,7 +321,7 @@ static void pack_webhook(const struct webhook_link *link, struct mono now, struc
 void status_reply_pack(const struct engine *engine, struct pack *pack)
 {
     const struct conf *conf = &engine->conf;
-    const struct discovery *discovery = engine->running ? &engine->members.discovery : NULL;
+    const struct discovery *discovery = engine->running ? &engine->peers.discovery : NULL;
 
     pack_map(pack);
     pack_key_text(pack, STATUS_KEY(top, version), VG_VERSION);
@@ -340,7 +340,7 @@ void status_reply_pack(const struct engine *engine, struct pack *pack)
     pack_key_bool(pack, STATUS_KEY(top, starting), core_is_starting(engine->core));
     pack_key_uint(pack, STATUS_KEY(top, abstains_ms),
                   (core_abstains_ns(engine->core) + NS_PER_MS - 1) / NS_PER_MS);
-    pack_key_bool(pack, STATUS_KEY(top, mute), engine->cannot_send);
+    pack_key_bool(pack, STATUS_KEY(top, mute), engine->step.cannot_send);
     pack_key_bool(pack, STATUS_KEY(top, isolated), isolation_is_possible(engine));
     pack_host(engine, pack);
     status_pack_vips(engine, pack);
@@ -348,13 +348,13 @@ void status_reply_pack(const struct engine *engine, struct pack *pack)
     pack_refusals(discovery, pack);
     pack_join(discovery, conf, pack);
     pack_checks(engine, pack);
-    pack_key_bool(pack, STATUS_KEY(top, checker_lost), engine->checker.is_lost);
+    pack_key_bool(pack, STATUS_KEY(top, checker_lost), engine->links.checker.is_lost);
     status_pack_mistakes(engine, pack);
     pack_swarm(engine, pack);
-    pack_redundancy(&engine->redundancy, conf, engine->now, pack);
+    pack_redundancy(&engine->diagnosis.redundancy, conf, engine->now, pack);
     pack_drain(engine, pack);
-    pack_reload(&engine->reload, pack);
-    pack_webhook(&engine->webhook, engine->now, pack);
+    pack_reload(&engine->inputs.reload, pack);
+    pack_webhook(&engine->report.webhook, engine->now, pack);
     pack_counters(engine, pack);
     pack_end(pack);
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* status_vips: packs the "vips" array of the status reply. */
-#include "internal.h"
+#include "state.h"
 
 #include "common/name.h"
 #include "conf/slots.h"
@@ -63,7 +63,7 @@ static const char *text_or_nil(const char *text)
 /* Packs the interface of a VIP, and its state if this node is a candidate. */
 static void pack_interface(const struct engine *engine, uint8_t index, struct pack *pack)
 {
-    const struct ipc_message *link = &engine->links[index];
+    const struct ipc_message *link = &engine->inputs.interfaces[index];
     const bool is_candidate =
         (engine->conf.vips[index].candidates >> engine->core_config.self & 1) != 0;
 
@@ -131,7 +131,7 @@ static void pack_service(const struct engine *engine, uint8_t index, struct pack
         pack_key_nil(pack, STATUS_KEY(vip, service));
         return;
     }
-    const struct service_status *note = &engine->services[index];
+    const struct service_status *note = &engine->inputs.services[index];
     const bool is_heard = note->vip == name_id(vip->name);
     pack_key_map(pack, STATUS_KEY(vip, service));
     pack_key_text(pack, STATUS_KEY(service, state),
@@ -154,7 +154,7 @@ static void pack_assignment(const struct assignment *assignment, const struct vi
 
 static void pack_mac(const struct engine *engine, uint8_t index, struct pack *pack)
 {
-    const struct mac_status note = engine->mac_status[index];
+    const struct mac_status note = engine->inputs.mac_status[index];
 
     pack_key_text(pack, STATUS_KEY(vip, mac_fault), ipc_mac_faults[note.fault]);
     pack_key_text(pack, STATUS_KEY(vip, mac_error),
@@ -168,7 +168,7 @@ static void pack_routes(const struct engine *engine, const struct conf_vip *vip,
     pack_key_array(pack, STATUS_KEY(vip, routes));
     for (unsigned i = 0; i < vip->route_count; i++) {
         const unsigned index = vip->route_first + i;
-        const int32_t error = engine->routes[index];
+        const int32_t error = engine->inputs.routes[index];
 
         pack_map(pack);
         pack_key_text(pack, STATUS_KEY(route, route),
@@ -182,7 +182,7 @@ static void pack_routes(const struct engine *engine, const struct conf_vip *vip,
 static void pack_standbys(const struct engine *engine, uint8_t vip, struct pack *pack)
 {
     const struct standby_view view = core_view_standbys(engine->core, vip);
-    const struct verdict_state *verdict = &engine->verdicts[vip];
+    const struct verdict_state *verdict = &engine->diagnosis.verdicts[vip];
     const bool is_unexplained = verdict_misses_standby(verdict) && (view.ready | view.excused) == 0;
 
     pack_key_uint(pack, STATUS_KEY(vip, standbys), (uint64_t)__builtin_popcountll(view.ready));
@@ -192,15 +192,15 @@ static void pack_standbys(const struct engine *engine, uint8_t vip, struct pack 
 
 static void pack_verdict(const struct engine *engine, uint8_t vip, struct pack *pack)
 {
-    const struct verdict_state *verdict = &engine->verdicts[vip];
+    const struct verdict_state *verdict = &engine->diagnosis.verdicts[vip];
     const bool has_cause = verdict->value != VERDICT_SERVED;
-    const uint8_t check = engine->verdict_checks[vip];
+    const uint8_t check = engine->diagnosis.verdict_checks[vip];
 
     pack_key_text(pack, STATUS_KEY(vip, verdict), verdict_name(verdict->value));
     pack_key_text(pack, STATUS_KEY(vip, verdict_cause),
                   has_cause ? verdict_cause_code(verdict->cause) : NULL);
     pack_key_text(pack, STATUS_KEY(vip, verdict_reason),
-                  has_cause ? engine->verdict_reasons[vip] : NULL);
+                  has_cause ? engine->diagnosis.verdict_reasons[vip] : NULL);
     pack_key_text(pack, STATUS_KEY(vip, verdict_check),
                   check != VERDICT_NO_CHECK ? engine->conf.checks[check].name : NULL);
     pack_key_bool(pack, STATUS_KEY(vip, verdict_intended), verdict->is_intended);
@@ -238,7 +238,7 @@ static void pack_reason(const struct engine *engine, uint8_t vip, const struct v
 {
     const enum reason reason = view->reason;
     const struct cause *cause =
-        engine->causes[vip].reported == reason ? &engine->causes[vip] : NULL;
+        engine->diagnosis.causes[vip].reported == reason ? &engine->diagnosis.causes[vip] : NULL;
     const char *text = cause != NULL ? cause->text : reason_text(reason);
 
     if (view->holder != NODE_NONE && reason == REASON_HEARD)
@@ -260,7 +260,7 @@ static void pack_node_names(const struct engine *engine, const char *key, uint64
 /* Packs the last holder that lost the VIP because it stopped responding while still running. */
 static void pack_dropout(const struct engine *engine, uint8_t vip, struct pack *pack)
 {
-    const struct dropout *dropout = &engine->symptoms.dropouts[vip];
+    const struct dropout *dropout = &engine->diagnosis.symptoms.dropouts[vip];
     uint64_t age_ns = mono_elapsed(engine->now, dropout->episode.last);
     uint8_t node = dropout->node == NODE_NONE ? engine->core_config.self : dropout->node;
 
@@ -281,9 +281,9 @@ static void pack_dropout(const struct engine *engine, uint8_t vip, struct pack *
 
 static void pack_vip_symptoms(const struct engine *engine, uint8_t vip, struct pack *pack)
 {
-    const struct episode moves = symptoms_moves(&engine->symptoms, vip, engine->now);
-    const enum move_kind last = engine->moves[vip].kind;
-    const struct vip_failures *failures = &engine->failures.vips[vip];
+    const struct episode moves = symptoms_moves(&engine->diagnosis.symptoms, vip, engine->now);
+    const enum move_kind last = engine->diagnosis.moves[vip].kind;
+    const struct vip_failures *failures = &engine->diagnosis.failures.vips[vip];
 
     pack_node_names(engine, STATUS_KEY(vip, taken_on), core_view_occupied(engine->core, vip), pack);
     pack_node_names(engine, STATUS_KEY(vip, other_addresses_on),
@@ -321,7 +321,7 @@ static void pack_vip(const struct engine *engine, uint8_t index, struct pack *pa
         pack_service(engine, index, pack);
     }
     pack_routes(engine, vip, pack);
-    pack_assignment(&engine->assignments[index], &view, pack);
+    pack_assignment(&engine->hooks.assignments[index], &view, pack);
     pack_mac(engine, index, pack);
     pack_key_text(pack, STATUS_KEY(vip, group), text_or_nil(vip->group));
     pack_key_text(pack, STATUS_KEY(vip, mode), vip->mode == CONF_QUORUM ? "quorum" : "available");

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* changes: hands each change of the core to those who explain it, act on it and record it. */
-#include "internal.h"
+#include "state.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -36,14 +36,15 @@ void changes_publish(struct engine *engine, const struct change *change)
 {
     const struct cause cause = moves_note(engine, change);
     char text[TEXT_MAX / 2] = "";
-    const char *detail = change->type == CHANGE_CHECK ? engine->checks[change->check].detail : text;
+    const char *detail =
+        change->type == CHANGE_CHECK ? engine->inputs.checks[change->check].detail : text;
 
     if (change->type == CHANGE_VIP && change->reason == REASON_LINK)
-        text_link(&engine->links[change->vip], text);
+        text_link(&engine->inputs.interfaces[change->vip], text);
     else if (change->type == CHANGE_PRESERVED && change->to != PRESERVE_NONE)
         describe_preserved(engine, change, text);
     else if (change->reason == REASON_SERVICE_FAILED)
-        detail = engine->services[change->vip].detail;
+        detail = engine->inputs.services[change->vip].detail;
     engine->has_changed = true;
     webhook_link_note(engine, change);
     hook_calls_change(engine, change, &cause, detail);

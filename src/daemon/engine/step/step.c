@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "internal.h"
+#include "state.h"
 
 #include "common/sole.h"
 #include "ipc/alive.h"
@@ -10,9 +10,9 @@
 
 void step_end(struct engine *engine, int exit_code)
 {
-    if (!engine->ending) {
-        engine->ending = true;
-        engine->exit_code = exit_code;
+    if (!engine->step.ending) {
+        engine->step.ending = true;
+        engine->step.exit_code = exit_code;
     }
 }
 
@@ -33,9 +33,9 @@ void step_reset_watchdog(const struct engine *engine)
 static void send_preserve_order(struct engine *engine, const struct preserve_order *order)
 {
     const struct connections_link_vip vip = {engine->core_config.vips[order->vip].id,
-                                             engine->links[order->vip].interface};
+                                             engine->inputs.interfaces[order->vip].interface};
 
-    connections_link_order(&engine->connections, order, vip, engine->now);
+    connections_link_order(&engine->links.connections, order, vip, engine->now);
 }
 
 static void request_link_frame(struct keeper_link *keeper, uint16_t type,
@@ -81,16 +81,16 @@ static void request_verify(struct engine *engine, const struct action *action)
                                      .node = action->address.holder};
 
     if (engine->core_config.vips[action->address.vip].routed)
-        keeper_link_try_send(&engine->keeper, &ping);
+        keeper_link_try_send(&engine->links.keeper, &ping);
     else
-        keeper_link_verify(&engine->keeper, action->address.vip, action->address.index);
+        keeper_link_verify(&engine->links.keeper, action->address.vip, action->address.index);
 }
 
 /* Passes on all deadlines of a step together, because equal ones need no message. The keeper is
  * woken only for a VIP whose address lifetime it must derive from the deadline. */
 static void send_deadlines(struct engine *engine)
 {
-    const struct actions *actions = &engine->actions;
+    const struct actions *actions = &engine->step.actions;
     bool any = false;
 
     for (uint32_t i = 0; i < actions->count; i++) {
@@ -99,13 +99,13 @@ static void send_deadlines(struct engine *engine)
         if (action->type == ACTION_DEADLINE) {
             const uint8_t vip = action->address.vip;
 
-            keeper_link_deadline(&engine->keeper, vip, action->address.until,
+            keeper_link_deadline(&engine->links.keeper, vip, action->address.until,
                                  conf_vip_lateness_ns(&engine->conf.vips[vip]) != 0);
             any = true;
         }
     }
     if (any)
-        keeper_link_share_deadlines(&engine->keeper);
+        keeper_link_share_deadlines(&engine->links.keeper);
 }
 
 /* Returns true if the datagrams just sent have left this host. If any peer is alive, only live
@@ -113,7 +113,7 @@ static void send_deadlines(struct engine *engine)
  * down. */
 static bool has_sent_any(const struct engine *engine, uint64_t sent, uint64_t refused)
 {
-    uint64_t wanted = engine->actions.send;
+    uint64_t wanted = engine->step.actions.send;
     uint64_t live = 0;
 
     if (sent == wanted)
@@ -130,17 +130,17 @@ static bool has_sent_any(const struct engine *engine, uint64_t sent, uint64_t re
 /* Sends the datagrams that the core has requested. Returns false if none could be sent. */
 static bool execute_sends(struct engine *engine)
 {
-    const struct actions *actions = &engine->actions;
+    const struct actions *actions = &engine->step.actions;
     uint64_t sent = 0;
     uint64_t refused = 0;
 
     EACH_BIT (peer, actions->send) {
-        const unsigned count =
-            wire_egress(&engine->wire, engine->core, peer, &actions->out[peer], engine->datagrams);
+        const unsigned count = wire_egress(&engine->network.wire, engine->core, peer,
+                                           &actions->out[peer], engine->step.datagrams);
         enum udp_sent best = UDP_REFUSED;
 
         for (unsigned i = 0; i < count; i++) {
-            enum udp_sent result = udp_send(&engine->udp, peer, &engine->datagrams[i]);
+            enum udp_sent result = udp_send(&engine->network.udp, peer, &engine->step.datagrams[i]);
 
             best = result > best ? result : best;
         }
@@ -158,7 +158,7 @@ static void request_recheck(struct engine *engine, uint8_t check)
     if (call != NULL) {
         call->event = IPC_EVENT_RECHECK;
         ipc_text_set(call->check, sizeof call->check, engine->conf.checks[check].name);
-        checker_link_send(&engine->checker, call);
+        checker_link_send(&engine->links.checker, call);
     }
 }
 
@@ -173,17 +173,17 @@ static void end_as_duplicate(struct engine *engine)
 
 static void execute_action(struct engine *engine, const struct action *action)
 {
-    struct keeper_link *keeper = &engine->keeper;
+    struct keeper_link *keeper = &engine->links.keeper;
     const uint8_t vip = action->address.vip;
 
     switch (action->type) {
     case ACTION_ADDRESS_ADD:
-        connections_link_cancel(&engine->connections, vip);
+        connections_link_cancel(&engine->links.connections, vip);
         keeper->epochs[vip] = action->address.epoch;
         keeper_link_add(keeper, vip, action->address.until);
         break;
     case ACTION_ADDRESS_REMOVE:
-        if (!connections_link_defers_removal(&engine->connections, vip))
+        if (!connections_link_defers_removal(&engine->links.connections, vip))
             keeper_link_remove(keeper, vip);
         break;
     case ACTION_ANNOUNCE:
@@ -226,7 +226,7 @@ static void execute_action(struct engine *engine, const struct action *action)
         notify_scripts_stop(engine);
         event_log_daemon(engine, REASON_LEFT, reason_text(REASON_LEFT));
         keeper_link_stopped(keeper);
-        step_end(engine, engine->orphaned ? 1 : 0);
+        step_end(engine, engine->inputs.orphaned ? 1 : 0);
         break;
     case ACTION_DUPLICATE:
         end_as_duplicate(engine);
@@ -237,7 +237,7 @@ static void execute_action(struct engine *engine, const struct action *action)
 /* Executes the actions for one event. Returns false if no datagram could be sent. */
 static bool execute_actions(struct engine *engine)
 {
-    const struct actions *actions = &engine->actions;
+    const struct actions *actions = &engine->step.actions;
 
     for (uint32_t i = 0; i < actions->count; i++) {
         const struct action *action = &actions->items[i];
@@ -246,12 +246,12 @@ static bool execute_actions(struct engine *engine)
             execute_action(engine, action);
         } else if (action->type == ACTION_DEADLINE) {
             /* Peers may act on an earlier deadline as soon as they hear of it [SPEC R145]. */
-            keeper_link_shorten_deadline(&engine->keeper, action->address.vip,
+            keeper_link_shorten_deadline(&engine->links.keeper, action->address.vip,
                                          action->address.until);
         }
     }
     const bool sent = execute_sends(engine);
-    if (sent || engine->cannot_send) /* if `mute`, the core already knows that sends fail */
+    if (sent || engine->step.cannot_send) /* if `mute`, the core already knows that sends fail */
         send_deadlines(engine);
     for (uint32_t i = 0; i < actions->count; i++)
         if (actions->items[i].type > ACTION_VERIFY)
@@ -263,22 +263,23 @@ void step_feed(struct engine *engine, struct event *event)
 {
     struct event mute = {.type = EVENT_MUTE};
 
-    if (!engine->running || engine->ending)
+    if (!engine->running || engine->step.ending)
         return;
     engine->now = mono_max(engine->now, clock_now());
     event->now = engine->now;
     event->raw = clock_raw();
-    symptoms_step(&engine->symptoms, engine->now);
-    core_step(engine->core, event, &engine->actions);
-    engine->has_changed |= engine->actions.has_news;
+    symptoms_step(&engine->diagnosis.symptoms, engine->now);
+    core_step(engine->core, event, &engine->step.actions);
+    engine->has_changed |= engine->step.actions.has_news;
     const bool sent = execute_actions(engine);
     if (core_epoch(engine->core) != 0) /* only routed VIPs have epochs */
-        state_link_store_epoch(&engine->state, core_epoch(engine->core));
+        state_link_store_epoch(&engine->links.state, core_epoch(engine->core));
     notify_scripts_step(engine);
-    if (!engine->actions.is_heartbeat || sent != engine->cannot_send || engine->ending)
+    if (!engine->step.actions.is_heartbeat || sent != engine->step.cannot_send ||
+        engine->step.ending)
         return;
-    engine->cannot_send = !sent;
-    if (engine->cannot_send) {
+    engine->step.cannot_send = !sent;
+    if (engine->step.cannot_send) {
         log_warning("cannot send heartbeats to any node; check this node's address, interface and "
                     "firewall");
     } else {
@@ -286,7 +287,7 @@ void step_feed(struct engine *engine, struct event *event)
     }
     mute.now = engine->now;
     mute.raw = event->raw;
-    mute.mute.mute = engine->cannot_send;
-    core_step(engine->core, &mute, &engine->actions);
+    mute.mute.mute = engine->step.cannot_send;
+    core_step(engine->core, &mute, &engine->step.actions);
     (void)execute_actions(engine);
 }

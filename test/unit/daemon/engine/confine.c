@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* What a taken-over engine may try. */
-#include "internal.h"
+#include "confine.h"
 
 #include "confine_support.h"
 

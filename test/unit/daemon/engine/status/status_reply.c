@@ -12,8 +12,8 @@
 #include <stdlib.h>
 
 #include "engine/convert.h"
-#include "internal.h"
 #include "keys.h"
+#include "state.h"
 
 #define NODES     3
 #define STEPS_MAX 20000
@@ -182,13 +182,13 @@ static void pack_of(struct cluster *cluster, int node, struct pack *pack)
     engine.conf = cluster->conf;
     engine.core_config = cluster->peers[node].config;
     engine.core = cluster->peers[node].core;
-    engine.wire = cluster->peers[node].wire;
-    engine.links[0] =
+    engine.network.wire = cluster->peers[node].wire;
+    engine.inputs.interfaces[0] =
         (struct ipc_message){.reason = IPC_LINK_PORT, .interface = "eth0", .port_of = "br0"};
-    engine.udp.counters = (struct udp_counters){.received = 5, .sent = 6, .send_errors = 7};
-    engine.checks[0] =
+    engine.network.udp.counters = (struct udp_counters){.received = 5, .sent = 6, .send_errors = 7};
+    engine.inputs.checks[0] =
         (struct check_status){.heard = true, .heard_at = {NS_PER_S}, .detail = "exit code 0"};
-    engine.routes[1] = -ENETDOWN;
+    engine.inputs.routes[1] = -ENETDOWN;
     engine.started.ns = NS_PER_S;
     engine.now = cluster->now;
     pack_init(pack);

@@ -1,0 +1,7 @@
+// SPDX-License-Identifier: MIT
+/* base: what all parts use. */
+#pragma once
+
+#include "base/clock.h"
+#include "base/pack.h"
+#include "base/text.h"

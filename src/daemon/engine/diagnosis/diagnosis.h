@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: MIT
+/* diagnosis: answers once what status, the metrics and the messages ask. */
+#pragma once
+
+#include "diagnosis/failures.h"
+#include "diagnosis/host_faults.h"
+#include "diagnosis/moves.h"
+#include "diagnosis/symptoms.h"
+#include "diagnosis/verdict_text.h"
+
+struct engine;
+
+#define VERDICT_NO_CHECK UINT8_MAX
+
+struct diagnosis {
+    struct verdict_state verdicts[VIPS_MAX];
+    char verdict_reasons[VIPS_MAX][VERDICT_TEXT];
+    uint8_t verdict_checks[VIPS_MAX]; /* the check that each reason names, or VERDICT_NO_CHECK */
+    struct move moves[VIPS_MAX];
+    struct cause causes[VIPS_MAX]; /* the cause of each VIP's current state */
+    struct recent_failures failures;
+    struct symptoms symptoms;
+    struct redundancy redundancy;
+    struct host_faults host_faults;
+};
+
+/* --- verdicts.c --- */
+
+/* Starts over for the slots in `vips`, at startup or after a reload has changed them. */
+void verdicts_reset(struct engine *engine, uint32_t vips);
+/* Updates one verdict. `service` is the one that wants a pool address, or "". */
+void verdicts_judge(struct engine *engine, uint8_t vip, const char *service);
+
+/* --- moves.c --- */
+
+/* Records a change of the core, and returns its cause. */
+struct cause moves_note(struct engine *engine, const struct change *change);
+
+/* --- failures.c --- */
+
+/* Counts the failures that have begun. Call after each update of the verdicts. */
+void failures_observe(struct engine *engine);
+/* Returns true if this node holds a VIP to which the check applies. */
+bool failures_affect_holder(const struct engine *engine, uint8_t check);
+/* Returns true if the check fails on this node, and that means that something is wrong. */
+bool failures_include_check(const struct engine *engine, uint8_t index);
+/* Returns true if this node is drained for the check's VIPs, as services then often restart. */
+bool failures_are_expected(const struct engine *engine, uint8_t check);
+/* Forgets the VIPs, nodes and checks that a reload has changed. */
+void failures_forget(struct recent_failures *failures, const struct conf_change *reload);
+
+/* --- isolation.c --- */
+
+enum own_fault {
+    OWN_FAULT_NO,
+    OWN_FAULT_POSSIBLE,
+    OWN_FAULT_CERTAIN,
+};
+
+bool isolation_hears_a_peer(const struct engine *engine);
+/* Returns true if this node hears no other, and the fault may be its own. */
+bool isolation_is_possible(const struct engine *engine);
+/* Answers the same for a CHANGE_HOLDER as it happens, before any verdict has settled. */
+enum own_fault isolation_explains(const struct engine *engine, const struct change *move);

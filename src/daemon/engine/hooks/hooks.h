@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: MIT
+/* hooks: decides when the operator's programs are called. */
+#pragma once
+
+#include "base/text.h"
+#include "hooks/assignment.h"
+#include "hooks/hook_event.h"
+#include "hooks/notify_scripts.h"
+
+struct engine;
+
+struct hooks {
+    struct vrrp_state vrrp_states[VIPS_MAX];
+    struct assignment assignments[VIPS_MAX];
+    struct absences absences;
+    uint32_t failed_checks[CHECKS_MAX]; /* ids of the checks that were reported as failed */
+    struct ipc_hook_result test;        /* of the last test message; `end` is 0 meanwhile */
+};
+
+/* --- hook_calls.c --- */
+
+/* Calls the hook if the change has an event. `detail` is appended to the cause. */
+void hook_calls_change(struct engine *engine, const struct change *change,
+                       const struct cause *cause, const char *detail);
+
+/* Calls the hook for nodes that were lost or have returned. Call every second. */
+void hook_calls_absences(struct engine *engine);
+
+/* Calls the hook with the event `test`. Returns false if that is not possible. */
+bool hook_calls_test(struct engine *engine);
+
+/* --- notify_scripts.c --- */
+
+/* Reports changed VRRP states to the notify scripts. Call after each core step and at the
+ * deadline. */
+void notify_scripts_step(struct engine *engine);
+
+/* Forgets the states if a reload has removed the last notify section. */
+void notify_scripts_reconfigure(struct engine *engine);
+
+struct mono notify_scripts_deadline(const struct engine *engine);
+
+/* Reports STOP to the notify scripts at a clean shutdown. */
+void notify_scripts_stop(struct engine *engine);

@@ -105,7 +105,7 @@ def test_a_docker_that_is_down_or_hangs_moves_the_vip(make_cluster):
 @pytest.mark.parametrize("api", ["1.41", "1.43"])
 @timing.sensitive()
 def test_a_docker_whose_swarm_is_not_active_fails_with_the_remedy(make_cluster, api):
-    """test/unit/daemon/checker/check_docker.c has all states."""
+    """test/unit/daemon/checker/checks/check_docker.c has all states."""
     cluster = dockers(make_cluster, nodes=1)
     start_engine(cluster, "n1", api).join(LocalNodeState="locked")
     cluster.start()

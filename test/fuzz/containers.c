@@ -5,10 +5,10 @@
  * pool. An ID is fit for a URL, no event makes a service pass, and what a pool derives is a valid
  * message.
  */
-#include "docker.h"
+#include "docker/docker.h"
 #include "input.h"
-#include "outages.h"
-#include "tenants.h"
+#include "pools/outages.h"
+#include "pools/tenants.h"
 
 #include "common/span.h"
 

@@ -2,11 +2,17 @@
 pkg_check_modules(CARES REQUIRED IMPORTED_TARGET libcares)
 
 vg_library(checker
-  SOURCES check_container.c check_dns.c check_docker.c check_exec.c check_gateway.c check_http.c
-          check_interface.c check_process.c check_tcp.c checker.c docker.c
-          docker_containers.c docker_networks.c docker_state.c docker_swarm.c docker_view.c
-          docker_watch.c endings.c fetch.c handshake.c hook.c labels.c manager.c outages.c pools.c
-          ports_link.c probes.c services.c spawn.c survey.c task.c tasks.c tenants.c
+  SOURCES checker.c
+          programs/hook.c programs/services.c
+          pools/manager.c pools/outages.c pools/pools.c pools/ports_link.c pools/survey.c
+          pools/tenants.c
+          checks/check_container.c checks/check_dns.c checks/check_docker.c checks/check_exec.c
+          checks/check_gateway.c checks/check_http.c checks/check_interface.c checks/check_process.c
+          checks/check_tcp.c checks/task.c checks/tasks.c
+          docker/docker.c docker/docker_containers.c docker/docker_networks.c docker/docker_state.c
+          docker/docker_swarm.c docker/docker_view.c docker/docker_watch.c docker/endings.c
+          docker/labels.c
+          base/fetch.c base/handshake.c base/probes.c base/spawn.c
   LINK vg_script vg_conf vg_host vg_ipc_uv vg_launch vg_log vg_tls PkgConfig::UV PkgConfig::CARES
        PkgConfig::CURL
        PkgConfig::JANSSON PkgConfig::SODIUM)

@@ -1,18 +1,23 @@
 // SPDX-License-Identifier: MIT
 /*
- * The modules of the checker. Each calls only the layers below it, which test/layers.sh checks:
+ * The modules of the checker, by part. Each calls only those below it, which test/layers.sh checks.
  *
+ * ./: runs the loop
  *   checker            the loop, and the channels to the other processes
+ *
+ * programs/: runs the operator's programs
  *   hook               calls the hook and the notify scripts
  *   services           starts and stops the systemd units of VIPs
+ *
+ * pools/: finds the containers that request pool addresses
  *   pools              reports the containers that request pool addresses
  *   manager            asks a Swarm manager which services should be running
  *   outages            tests pool addresses that another node serves
  *   tenants            the services that request one address
  *   survey             what the containers request, and their mistakes
- *   probes             connects to the ports of containers
- *   handshake          tests one TCP port, unseen by its server
  *   ports_link         sends port mappings to the conns process
+ *
+ * checks/: runs the health checks
  *   tasks              the running checks, across reloads
  *   check_container    a service's container runs here
  *   check_dns          a server resolves a name
@@ -24,6 +29,8 @@
  *   check_process      a process runs
  *   check_tcp          a port accepts connections
  *   task               runs one check periodically
+ *
+ * docker/: reads Docker's events, containers and swarm
  *   docker_view        keeps a table of containers up to date
  *   docker_watch       shares the events and pings of a Docker socket
  *   docker_networks    a container's addresses and published ports
@@ -33,16 +40,20 @@
  *   endings            how each service's containers have ended
  *   labels             parses the labels of a container
  *   docker             requests to Docker's API
+ *
+ * base/: what several parts use
+ *   probes             connects to the ports of containers
+ *   handshake          tests one TCP port, unseen by its server
  *   fetch              the HTTP client
  *   spawn              runs a program, and collects its output
  */
 #include "checker/checker.h"
 
-#include "fetch.h"
-#include "hook.h"
-#include "pools.h"
-#include "services.h"
-#include "task.h"
+#include "base/fetch.h"
+#include "checks/task.h"
+#include "pools/pools.h"
+#include "programs/hook.h"
+#include "programs/services.h"
 
 #include "ipc/alive.h"
 #include "ipc/channel_uv.h"

@@ -1,16 +1,16 @@
 # SPDX-License-Identifier: MIT
 vg_unit_helper(checker_support checker_support.c LINK vg_checker)
 vg_unit_helper(fake_docker fake_docker.c LINK vg_checker)
-vg_unit_helper(tenants_support tenants_support.c LINK vg_checker)
+vg_unit_helper(tenants_support pools/tenants_support.c LINK vg_checker)
 
-vg_units(hook.c)
+vg_units(programs/hook.c)
 vg_units(checker.c LINK checker_support)
-vg_units(check_docker.c LINK checker_support fake_docker)
-vg_units(survey.c tenants.c tenants_egress.c LINK tenants_support)
-vg_units(fetch.c LINK fake_docker)
+vg_units(checks/check_docker.c LINK checker_support fake_docker)
+vg_units(pools/survey.c pools/tenants.c pools/tenants_egress.c LINK tenants_support)
+vg_units(base/fetch.c LINK fake_docker)
 vg_layers(checker.c)
 
-vg_test(checker_fetch_old SOURCES fetch.c ${CMAKE_SOURCE_DIR}/src/daemon/checker/fetch.c
+vg_test(checker_fetch_old SOURCES base/fetch.c ${CMAKE_SOURCE_DIR}/src/daemon/checker/base/fetch.c
   LINK fake_docker)
 vg_unit_includes(test_checker_fetch_old)
 target_compile_definitions(test_checker_fetch_old PRIVATE FETCH_CURL_VERSION=0x074a00)

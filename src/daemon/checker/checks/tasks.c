@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: MIT
+#include "checks/task.h"
+
+#include "conf/change.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+
+static const struct task_kind *const kinds[CONF_CHECK_KIND_COUNT] = {
+    [CONF_CHECK_DOCKER] = &check_docker,   [CONF_CHECK_HTTP] = &check_http,
+    [CONF_CHECK_TCP] = &check_tcp,         [CONF_CHECK_EXEC] = &check_exec,
+    [CONF_CHECK_PROCESS] = &check_process, [CONF_CHECK_INTERFACE] = &check_interface,
+    [CONF_CHECK_GATEWAY] = &check_gateway, [CONF_CHECK_CONTAINER] = &check_container,
+    [CONF_CHECK_DNS] = &check_dns,
+};
+
+static void on_closed(uv_handle_t *timer)
+{
+    struct task *task = timer->data;
+
+    task->open_timers--;
+}
+
+/* Removes and returns the task that already runs this check, or returns NULL. */
+static struct task *detach_task(struct tasks *tasks, const struct conf *conf, unsigned check)
+{
+    struct conf_reload reload = {.after = conf};
+
+    for (unsigned i = 0; i < CHECKS_MAX; i++) {
+        struct task *task = tasks->running[i];
+
+        if (task == NULL)
+            continue;
+        reload.before = task->conf;
+        if (conf_change_is_same_check(&reload, i, check)) {
+            tasks->running[i] = NULL;
+            return task;
+        }
+    }
+    return NULL;
+}
+
+void tasks_free(struct tasks *tasks)
+{
+    struct task **at = &tasks->ended;
+
+    while (*at != NULL) {
+        struct task *task = *at;
+
+        if (task->open_timers > 0 || task->lingering > 0) {
+            at = &task->next;
+        } else {
+            *at = task->next;
+            free(task);
+        }
+    }
+}
+
+void tasks_end(struct tasks *tasks)
+{
+    for (unsigned i = 0; i < CHECKS_MAX; i++) {
+        struct task *task = tasks->running[i];
+
+        if (task == NULL)
+            continue;
+        if (task->running && task->kind->stop != NULL)
+            task->kind->stop(task);
+        task->running = false;
+        if (task->kind->end != NULL)
+            task->kind->end(task);
+        uv_close((uv_handle_t *)&task->due, on_closed);
+        uv_close((uv_handle_t *)&task->timeout, on_closed);
+        task->next = tasks->ended;
+        tasks->ended = task;
+        tasks->running[i] = NULL;
+    }
+}
+
+static void configure(const struct tasks *tasks, struct task *task, const struct ipc_setup *setup,
+                      unsigned check)
+{
+    task->conf = &setup->conf;
+    task->check = &setup->conf.checks[check];
+    task->node = setup->conf.nodes[setup->self].name;
+    task->generation = setup->generation;
+    task->all = tasks;
+    if (task->kind->configure != NULL)
+        task->kind->configure(task);
+}
+
+int tasks_configure(struct tasks *tasks, const struct ipc_setup *setup)
+{
+    struct task *unchanged[CHECKS_MAX] = {NULL};
+    bool has_docker = false;
+    int result = 0;
+
+    tasks_free(tasks);
+    for (unsigned i = 0; i < setup->conf.check_count; i++)
+        unchanged[i] = detach_task(tasks, &setup->conf, i);
+    tasks_end(tasks);
+    for (unsigned i = 0; i < setup->conf.check_count; i++) {
+        const struct conf_check *check = &setup->conf.checks[i];
+        struct task *task;
+
+        if (check->kind == CONF_CHECK_NONE)
+            continue; /* a reload can leave empty slots */
+        task = unchanged[i] != NULL ? unchanged[i] : task_new(tasks->loop, kinds[check->kind]);
+        tasks->running[i] = task;
+        if (task == NULL) {
+            result = -ENOMEM;
+            continue;
+        }
+        configure(tasks, task, setup, i);
+        /* Only the first docker check reports the swarm, because a node can be in only one. */
+        task->reports_swarm = !has_docker;
+        has_docker = has_docker || check->kind == CONF_CHECK_DOCKER;
+        if (unchanged[i] != NULL && !task->running)
+            task_schedule_next(task);
+    }
+    return result;
+}
+
+void tasks_run_now(struct tasks *tasks, const char *name)
+{
+    for (unsigned i = 0; i < CHECKS_MAX; i++)
+        if (tasks->running[i] != NULL && strcmp(tasks->running[i]->check->name, name) == 0)
+            task_run_now(tasks->running[i]);
+}
+
+void tasks_pass_reply(struct tasks *tasks, const struct ipc_neighbour *answer)
+{
+    for (unsigned i = 0; i < CHECKS_MAX; i++)
+        if (tasks->running[i] != NULL)
+            gateway_on_reply(tasks->running[i], answer);
+}

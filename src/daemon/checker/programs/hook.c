@@ -1,0 +1,386 @@
+// SPDX-License-Identifier: MIT
+#include "programs/hook.h"
+
+#include "base/spawn.h"
+
+#include "common/span.h"
+#include "log/log.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <jansson.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define LINGERING_POLL_MS 1000
+#define VARIABLES_MAX     15
+#define VARIABLE_TEXT     1152
+#define ADDRESS_TEXT      ((size_t)CONF_ADDRESSES_MAX * CONF_ADDRESS_TEXT + 32)
+
+struct environment {
+    char texts[VARIABLES_MAX][VARIABLE_TEXT];
+    char addresses[ADDRESS_TEXT];
+    const char *list[VARIABLES_MAX + 2];
+};
+
+/* Writes the VIP's addresses, separated by spaces and without prefix lengths. */
+static void write_addresses(const struct ipc_hook_call *call, char *text, size_t size)
+{
+    size_t length = (size_t)snprintf(text, size, "VIPGOSSIP_ADDRESSES=");
+
+    for (unsigned i = 0; i < call->address_count && length < size; i++)
+        length += (size_t)snprintf(text + length, size - length, "%s%s", i > 0 ? " " : "",
+                                   CONF_ADDRESS_STRING(&call->addresses[i]));
+}
+
+struct sentence {
+    char text[VARIABLE_TEXT - 32];
+};
+
+/* Describes the event in one sentence, for example for a chat notification. */
+static struct sentence describe_event(const struct hook *hook, const struct ipc_hook_call *call)
+{
+    char name[IPC_HOOK_NAME_MAX];
+    const char *vip = ipc_hook_call_name(call->vip, call->service, name);
+    const struct {
+        const char *kind;
+        const char *name;
+        const char *predicate;
+    } parts[] = {
+        [IPC_EVENT_HOLDING] = {"VIP", vip, "is now held by this node"},
+        [IPC_EVENT_STANDBY] = {"VIP", vip, "is not held by this node"},
+        [IPC_EVENT_FAULT] = {"VIP", vip, "is in fault"},
+        [IPC_EVENT_CONFLICT] = {"VIP", vip, "has an address conflict"},
+        [IPC_EVENT_REASSERT] = {"VIP", vip, "is still held by this node"},
+        [IPC_EVENT_NODE_LOST] = {"node", call->peer, "is lost"},
+        [IPC_EVENT_NODE_BACK] = {"node", call->peer, "is back"},
+        [IPC_EVENT_TEST] = {"this", "is", "a test message"},
+        [IPC_EVENT_HEALTH] = {"check", call->check,
+                              strcmp(call->state, "ok") == 0 ? "passes again" : "failed"},
+    };
+    struct sentence ret;
+
+    (void)snprintf(ret.text, sizeof(ret.text), "%s (cluster %s): %s %s %s: %s", hook->node,
+                   hook->conf->cluster, parts[call->event].kind, parts[call->event].name,
+                   parts[call->event].predicate, call->reason);
+    return ret;
+}
+
+static void make_environment(const struct hook *hook, const struct ipc_hook_call *call,
+                             struct environment *environment)
+{
+    const struct sentence sentence = describe_event(hook, call);
+    const unsigned count = call->service[0] != '\0' ? VARIABLES_MAX : VARIABLES_MAX - 1;
+    char timeout_ms[24];
+    const struct {
+        const char *name;
+        const char *value;
+    } variables[VARIABLES_MAX] = {
+        {"PATH", SCRIPT_PATH},
+        {"VIPGOSSIP_EVENT", hook->event},
+        {"VIPGOSSIP_VIP", call->vip},
+        {"VIPGOSSIP_STATE", call->state},
+        {"VIPGOSSIP_HOLDER", call->holder},
+        {"VIPGOSSIP_REASON", call->reason},
+        {"VIPGOSSIP_NODE", hook->node},
+        {"VIPGOSSIP_CLUSTER", hook->conf->cluster},
+        {"VIPGOSSIP_CHECK", call->check},
+        {"VIPGOSSIP_PEER", call->peer},
+        {"VIPGOSSIP_TEXT", sentence.text},
+        {"HOOK_SOCKET", hook->conf->control_socket},
+        {"HOOK_TIMEOUT_MS", timeout_ms},
+        {"HOOK_ROUTINE", call->is_routine != 0 ? "1" : ""},
+        {"VIPGOSSIP_SERVICE", call->service}, /* last, as it is left out if empty */
+    };
+
+    (void)snprintf(timeout_ms, sizeof(timeout_ms), "%" PRIu64, hook->timeout_ms);
+    for (unsigned i = 0; i < count; i++) {
+        (void)snprintf(environment->texts[i], VARIABLE_TEXT, "%s=%s", variables[i].name,
+                       variables[i].value);
+        environment->list[i] = environment->texts[i];
+    }
+    write_addresses(call, environment->addresses, sizeof(environment->addresses));
+    environment->list[count] = environment->addresses;
+    environment->list[count + 1] = NULL;
+}
+
+static json_t *text_or_null(const char *text)
+{
+    return text[0] != '\0' ? json_string(text) : json_null();
+}
+
+static json_t *list_addresses(const struct ipc_hook_call *call)
+{
+    json_t *list = json_array();
+
+    for (unsigned i = 0; i < call->address_count; i++)
+        (void)json_array_append_new(list, json_string(CONF_NETWORK_STRING(&call->addresses[i])));
+    return list;
+}
+
+/* Returns the event as one line of JSON, which the caller frees, or NULL if out of memory. */
+static char *make_input(const struct hook *hook, const struct ipc_hook_call *call)
+{
+    json_t *object = json_pack(
+        "{s:s, s:o, s:o, s:s, s:o, s:s, s:s, s:s, s:o, s:o, s:s, s:s*}", "event", hook->event,
+        "vip", text_or_null(call->vip), "addresses", list_addresses(call), "state", call->state,
+        "holder", text_or_null(call->holder), "reason", call->reason, "node", hook->node, "cluster",
+        hook->conf->cluster, "check", text_or_null(call->check), "peer", text_or_null(call->peer),
+        "text", describe_event(hook, call).text, "service",
+        call->service[0] != '\0' ? call->service : NULL);
+    char *text = object != NULL ? json_dumps(object, JSON_COMPACT) : NULL;
+    char *line = NULL;
+
+    if (text != NULL && asprintf(&line, "%s\n", text) < 0)
+        line = NULL;
+    free(text);
+    json_decref(object);
+    return line;
+}
+
+/* Waits until enough killed calls have exited for the hook to be called again. */
+static void poll_lingering(uv_timer_t *timer)
+{
+    struct hook *hook = timer->data;
+
+    if (hook_state(hook) == HOOK_HANGS)
+        (void)uv_timer_start(timer, poll_lingering, LINGERING_POLL_MS, 0);
+    else
+        hook->changed(hook->arg);
+}
+
+/* Parses and skips the prefix of a hook's output line that says where the hook found the
+ * addresses. */
+static enum ipc_hook_found parse_found_prefix(const char **line)
+{
+    static const char *const marks[] = {[IPC_HOOK_FOUND_UNKNOWN] = IPC_HOOK_UNKNOWN,
+                                        [IPC_HOOK_FOUND_HERE] = IPC_HOOK_HERE,
+                                        [IPC_HOOK_FOUND_ELSEWHERE] = IPC_HOOK_ELSEWHERE};
+
+    for (unsigned i = IPC_HOOK_FOUND_UNKNOWN; i <= IPC_HOOK_FOUND_ELSEWHERE; i++) {
+        if (strncmp(*line, marks[i], strlen(marks[i])) == 0) {
+            *line += strlen(marks[i]);
+            return (enum ipc_hook_found)i;
+        }
+    }
+    return IPC_HOOK_FOUND_UNSPECIFIED;
+}
+
+/* Reports the result to the engine for a test, and if the hook may have moved addresses. */
+static void report_result(const struct hook *hook, enum ipc_hook_end end, const char *line)
+{
+    struct ipc_hook_result result = {.type = IPC_CHECKER_HOOK_RESULT, .end = (uint16_t)end};
+
+    if (hook->vip[0] == '\0' && strcmp(hook->event, ipc_hook_event_name(IPC_EVENT_TEST)) != 0)
+        return;
+    if (end == IPC_HOOK_END_NOT_MOVED && strncmp(line, IPC_HOOK_WAIT, strlen(IPC_HOOK_WAIT)) == 0) {
+        char *rest;
+        const unsigned long wait_s = strtoul(line + strlen(IPC_HOOK_WAIT), &rest, 10);
+
+        result.wait_s = wait_s < IPC_HOOK_WAIT_MAX_S ? (uint32_t)wait_s : IPC_HOOK_WAIT_MAX_S;
+        line = rest + strspn(rest, " ");
+    }
+    result.found = (uint16_t)parse_found_prefix(&line);
+    ipc_text_set(result.vip, sizeof(result.vip), hook->vip);
+    ipc_text_set(result.detail, sizeof(result.detail), line);
+    hook->ended(hook->arg, &result);
+}
+
+static enum ipc_hook_end classify_exit(const struct hook *hook, int code)
+{
+    if (code == 0)
+        return IPC_HOOK_END_DONE;
+    if (hook->vip[0] != '\0' && code == IPC_HOOK_MOVED)
+        return IPC_HOOK_END_MOVED;
+    return code == IPC_HOOK_NOT_MOVED ? IPC_HOOK_END_NOT_MOVED : IPC_HOOK_END_FAILED;
+}
+
+static void end_call(struct hook *hook, enum ipc_hook_end end, const char *line)
+{
+    hook->spawn = NULL;
+    (void)uv_timer_stop(&hook->timer);
+    report_result(hook, end, line);
+    if (hook_state(hook) == HOOK_HANGS) {
+        log_warning(
+            "hook %s: further calls are delayed: %u killed runs have not exited; they may be "
+            "stuck on an unresponsive file system",
+            hook->program, hook->lingering);
+        (void)uv_timer_start(&hook->timer, poll_lingering, LINGERING_POLL_MS, 0);
+    }
+    hook->changed(hook->arg);
+}
+
+static void on_timeout(uv_timer_t *timer)
+{
+    struct hook *hook = timer->data;
+
+    log_warning("hook %s, %s: timed out after %" PRIu64 " ms (hook_timeout) and was killed",
+                hook->program, hook->event, hook->timeout_ms);
+    spawn_kill(hook->spawn);
+    end_call(hook, IPC_HOOK_END_FAILED, "timed out (hook_timeout)");
+}
+
+/* Returns true for a `reassert` call that had nothing to fix. Such calls occur twice a minute. */
+static bool is_idle_reassert(const struct hook *hook, enum ipc_hook_end end, const char *line)
+{
+    return end == IPC_HOOK_END_MOVED && parse_found_prefix(&line) != IPC_HOOK_FOUND_ELSEWHERE &&
+           strcmp(hook->event, ipc_hook_event_name(IPC_EVENT_REASSERT)) == 0;
+}
+
+static void on_ended(void *arg, enum spawn_end end, int number, const char *line)
+{
+    struct hook *hook = arg;
+    const char *colon = line[0] != '\0' ? ": " : "";
+    const enum ipc_hook_end how =
+        end == SPAWN_EXITED ? classify_exit(hook, number) : IPC_HOOK_END_FAILED;
+
+    if (end == SPAWN_FLOODED)
+        log_warning("hook %s, %s: killed after printing more than %d KiB", hook->program,
+                    hook->event, SPAWN_OUTPUT_MAX / 1024);
+    else if (end == SPAWN_SIGNALED)
+        log_warning("hook %s, %s: killed by signal %d (%s)%s%s", hook->program, hook->event, number,
+                    strsignal(number), colon, line);
+    else if (how != IPC_HOOK_END_DONE && how != IPC_HOOK_END_MOVED)
+        log_warning("hook %s, %s: exit code %d%s%s", hook->program, hook->event, number, colon,
+                    line);
+    else if (is_idle_reassert(hook, how, line))
+        log_debug("hook %s, %s: done%s%s", hook->program, hook->event, colon, line);
+    else
+        log_info("hook %s, %s: done%s%s", hook->program, hook->event, colon, line);
+    end_call(hook, how, line);
+}
+
+static void prepare_call(struct hook *hook, const char *event, const struct conf_words *command)
+{
+    hook->event = event;
+    hook->vip[0] = '\0';
+    hook->timeout_ms = hook->conf->hook_timeout_ns / NS_PER_MS;
+    (void)snprintf(hook->program, sizeof(hook->program), "%s", conf_word(hook->conf, command, 0));
+}
+
+/* Completes the plan, then starts the program and its timeout. Returns 0 or -errno. */
+static int start_program(struct hook *hook, struct spawn_plan *plan)
+{
+    plan->spares_descendants = true;
+    plan->lingering = &hook->lingering;
+    plan->ended = on_ended;
+    plan->arg = hook;
+    const int error = spawn_start(hook->loop, plan, &hook->spawn);
+
+    if (error == 0)
+        (void)uv_timer_start(&hook->timer, on_timeout, hook->timeout_ms, 0);
+    return error;
+}
+
+static int start_hook(struct hook *hook, const struct ipc_hook_call *call)
+{
+    const char *arguments[CONF_ARGUMENTS_MAX + 1] = {NULL};
+    struct environment environment;
+    char *input = make_input(hook, call);
+    struct spawn_plan plan = {
+        .arguments = arguments, .environment = environment.list, .input = input};
+
+    (void)spawn_arguments(hook->conf, &hook->conf->hook, arguments);
+    make_environment(hook, call, &environment);
+    const int error = input != NULL ? start_program(hook, &plan) : -ENOMEM;
+
+    free(input);
+    return error;
+}
+
+static const struct conf_notify *find_notify(const struct conf *conf,
+                                             const struct ipc_hook_call *call)
+{
+    for (unsigned i = 0; i < conf->vip_count; i++) {
+        const struct conf_vip *vip = &conf->vips[i];
+
+        if (strcmp(vip->name, call->vip) == 0 && call->notify.section < vip->notify_count)
+            return &conf->notifies[vip->notify_first + call->notify.section];
+    }
+    return NULL;
+}
+
+static int start_notify(struct hook *hook, const struct conf_notify *notify,
+                        const struct ipc_hook_call *call)
+{
+    struct script_request request = {.user = conf_word(hook->conf, &notify->user, 0),
+                                     .node = hook->node};
+    char node[VARIABLE_TEXT];
+    char priority[sizeof("255")];
+    struct spawn_plan plan = {.environment =
+                                  (const char *const[]){"PATH=" SCRIPT_PATH, node, NULL}};
+    const unsigned count = spawn_arguments(hook->conf, &notify->exec, request.arguments);
+
+    (void)snprintf(node, sizeof(node), "VIPGOSSIP_NODE=%s", hook->node);
+    (void)snprintf(priority, sizeof(priority), "%d",
+                   notify->when == CONF_NOTIFY_GROUP ? 0 : call->notify.priority);
+    if (notify->when > CONF_NOTIFY_STOP) {
+        request.arguments[count] = hook->event;
+        request.arguments[count + 1] = priority;
+    }
+    if (notify->user.count > 0 && !delegate_is_enabled())
+        log_warning(
+            "notify %s runs without privileges, not as %s; on a systemd host, run '" SCRIPT_ENABLE
+            "'",
+            hook->program, request.user);
+    delegate_prepare(&request, &plan);
+    return start_program(hook, &plan);
+}
+
+/* Checks the notify section again, because a reload may have changed it since the event was
+ * sent. */
+static void call_notify(struct hook *hook, const struct ipc_hook_call *call)
+{
+    const struct conf_notify *notify = find_notify(hook->conf, call);
+    const enum conf_notify_when state = (enum conf_notify_when)call->notify.state;
+
+    if (notify == NULL || !conf_notify_is_for(notify, state))
+        return;
+    prepare_call(hook, conf_notify_state_name(state), &notify->exec);
+    const int error = start_notify(hook, notify, call);
+    if (error != 0)
+        log_warning("notify %s, %s: cannot run the command: %s", hook->program, hook->event,
+                    strerror(-error));
+}
+
+void hook_open(struct hook *hook)
+{
+    (void)uv_timer_init(hook->loop, &hook->timer);
+    hook->timer.data = hook;
+}
+
+void hook_close(struct hook *hook)
+{
+    spawn_kill(hook->spawn);
+    hook->spawn = NULL;
+    uv_close((uv_handle_t *)&hook->timer, NULL);
+}
+
+enum hook_state hook_state(const struct hook *hook)
+{
+    if (hook->spawn != NULL)
+        return HOOK_RUNS;
+    return hook->lingering < SPAWN_LINGERING_MAX ? HOOK_IDLE : HOOK_HANGS;
+}
+
+void hook_call(struct hook *hook, const struct ipc_hook_call *call)
+{
+    const bool may_move = call->event == IPC_EVENT_HOLDING || call->event == IPC_EVENT_REASSERT;
+
+    if (call->event == IPC_EVENT_NOTIFY) {
+        call_notify(hook, call);
+        return;
+    }
+    if (hook->conf->hook.count == 0)
+        return; /* a reload has removed the hook since the event was sent */
+    prepare_call(hook, ipc_hook_event_name((enum ipc_hook_event)call->event), &hook->conf->hook);
+    if (may_move)
+        ipc_text_set(hook->vip, sizeof(hook->vip), call->vip);
+    const int error = start_hook(hook, call);
+    if (error == 0)
+        return;
+    log_warning("hook %s, %s: cannot run the command: %s", hook->program, hook->event,
+                strerror(-error));
+    report_result(hook, IPC_HOOK_END_FAILED, strerror(-error));
+}

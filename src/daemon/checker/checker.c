@@ -50,10 +50,9 @@
 #include "checker/checker.h"
 
 #include "base/fetch.h"
-#include "checks/task.h"
+#include "checks/checks.h"
 #include "pools/pools.h"
-#include "programs/hook.h"
-#include "programs/services.h"
+#include "programs/programs.h"
 
 #include "ipc/alive.h"
 #include "ipc/channel_uv.h"
@@ -79,8 +78,7 @@ struct checker {
     struct watchers watchers;
     struct tasks tasks;
     struct pools pools;
-    struct hook hook;
-    struct services services;
+    struct programs programs;
     struct ipc_held stale_held; /* the keeper's last message to the previous checker */
     bool engine_done;           /* the engine has exited, and all its events have been handled */
     bool keeper_done;           /* the keeper has exited, so no more VIPs are added or removed */
@@ -106,7 +104,8 @@ static void exit_when_done(void *arg)
 {
     struct checker *checker = arg;
 
-    if (checker->engine_done && services_are_done(&checker->services, checker->keeper_done))
+    if (checker->engine_done &&
+        services_are_done(&checker->programs.services, checker->keeper_done))
         uv_stop(&checker->loop);
 }
 
@@ -115,8 +114,8 @@ static void exit_when_done(void *arg)
 static void report_stops(const struct checker *checker)
 {
     const struct ipc_stops stops = {.type = IPC_CHECKER_STOPS,
-                                    .serial = checker->services.held.serial,
-                                    .pending = services_pending(&checker->services)};
+                                    .serial = checker->programs.services.held.serial,
+                                    .pending = services_pending(&checker->programs.services)};
 
     (void)ipc_send(checker->descriptors.keeper, &stops);
 }
@@ -143,8 +142,8 @@ static bool on_engine_message(void *arg)
     else if (call->event == IPC_EVENT_RECHECK)
         tasks_run_now(&checker->tasks, call->check);
     else
-        hook_call(&checker->hook, call);
-    channel_pause(&checker->engine, hook_state(&checker->hook) != HOOK_IDLE);
+        hook_call(&checker->programs.hook, call);
+    channel_pause(&checker->engine, hook_state(&checker->programs.hook) != HOOK_IDLE);
     return true;
 }
 
@@ -164,7 +163,7 @@ static void on_engine_end(void *arg, int error)
 static void pause_while_hook_runs(void *arg)
 {
     struct checker *checker = arg;
-    const enum hook_state state = hook_state(&checker->hook);
+    const enum hook_state state = hook_state(&checker->programs.hook);
 
     if (checker->engine_done)
         exit_when_done(checker);
@@ -186,10 +185,10 @@ static void apply_setup(struct checker *checker, int fd)
         error = tasks_configure(&checker->tasks, setup);
         error = error != 0 ? error : pools_configure(&checker->pools, setup);
         checker->setup = setup;
-        services_apply(&checker->services, setup);
+        services_apply(&checker->programs.services, setup);
         report_stops(checker);
-        checker->hook.conf = &setup->conf;
-        checker->hook.node = setup->conf.nodes[setup->self].name;
+        checker->programs.hook.conf = &setup->conf;
+        checker->programs.hook.node = setup->conf.nodes[setup->self].name;
         log_set_level(setup->verbose ? LOG_LEVEL_DEBUG : (enum log_level)setup->conf.log_level);
         free(former);
     } else {
@@ -207,7 +206,7 @@ static bool on_held_vips(void *arg)
 {
     struct checker *checker = arg;
 
-    services_set_held(&checker->services, &checker->held);
+    services_set_held(&checker->programs.services, &checker->held);
     return true;
 }
 
@@ -217,15 +216,15 @@ static void on_keeper_end(void *arg, int error)
 
     (void)error;
     checker->keeper_done = true;
-    if (checker->services.held.serial == 0) /* the keeper has exited without replying */
-        services_set_held(&checker->services, &checker->stale_held);
+    if (checker->programs.services.held.serial == 0) /* the keeper has exited without replying */
+        services_set_held(&checker->programs.services, &checker->stale_held);
 }
 
 static void update_services(void *arg)
 {
     struct checker *checker = arg;
 
-    services_apply(&checker->services, checker->setup);
+    services_apply(&checker->programs.services, checker->setup);
     on_service_idle(checker);
 }
 
@@ -325,14 +324,14 @@ static int open_all(struct checker *checker)
                                     .fetcher = checker->fetcher,
                                     .engine = checker->descriptors.engine,
                                     .gateway = checker->descriptors.gateway};
-    checker->hook = (struct hook){
+    checker->programs.hook = (struct hook){
         .loop = loop, .changed = pause_while_hook_runs, .ended = on_hook_result, .arg = checker};
-    hook_open(&checker->hook);
-    checker->services = (struct services){.loop = loop,
-                                          .engine = checker->descriptors.engine,
-                                          .idle = on_service_idle,
-                                          .arg = checker};
-    services_open(&checker->services);
+    hook_open(&checker->programs.hook);
+    checker->programs.services = (struct services){.loop = loop,
+                                                   .engine = checker->descriptors.engine,
+                                                   .idle = on_service_idle,
+                                                   .arg = checker};
+    services_open(&checker->programs.services);
     (void)uv_timer_init(loop, &checker->alive);
     checker->alive.data = checker;
     return uv_timer_start(&checker->alive, on_watchdog_timer, 0, (uint64_t)IPC_ALIVE_S * 1000);
@@ -342,8 +341,8 @@ static void close_all(struct checker *checker)
 {
     tasks_end(&checker->tasks);
     pools_close(&checker->pools);
-    hook_close(&checker->hook);
-    services_close(&checker->services);
+    hook_close(&checker->programs.hook);
+    services_close(&checker->programs.services);
     fetcher_close(checker->fetcher);
     channel_close(&checker->engine);
     channel_close(&checker->parent);

@@ -5,6 +5,8 @@
  */
 #pragma once
 
+#include "ipc/checker.h"
+
 #include "conf/conf.h"
 
 #include <stdbool.h>
@@ -66,3 +68,6 @@ struct fetch *fetch_start(struct fetcher *fetcher, const struct fetch_plan *plan
 void fetch_stop(struct fetch *fetch);
 /* Returns the value of a reply header, or NULL. May be called only from `done`. */
 const char *fetch_header(const struct fetch *fetch, const char *name);
+
+/* The message for EACCES on a Unix socket. `vipgossip doctor` looks for this text. */
+#define FETCH_DENIED IPC_DETAIL_DENIED "%s: run 'vipgossip doctor'"

@@ -36,7 +36,7 @@ static bool report_failure(struct task *task, const struct fetch_reply *reply)
     const char *text = conf_word(task->conf, &check->contains, 0);
 
     if (reply->os_error == EACCES && check->socket.count > 0)
-        task_done(task, IPC_OUTCOME_ERROR, TASK_DENIED, conf_word(task->conf, &check->socket, 0));
+        task_done(task, IPC_OUTCOME_ERROR, FETCH_DENIED, conf_word(task->conf, &check->socket, 0));
     else if (reply->error != NULL)
         task_done(task, reply->is_tls_error ? IPC_OUTCOME_ERROR : IPC_OUTCOME_FAILED, "%s",
                   reply->error);

@@ -6,16 +6,9 @@
  */
 #pragma once
 
-#include "conf/conf.h"
-#include "ipc/checker.h"
+#include "checks/checks.h"
 
 #include <stdbool.h>
-#include <uv.h>
-
-struct fetcher;
-struct task;
-struct tasks;
-struct watchers;
 
 /* A kind of check. Only `start` is required. */
 struct task_kind {
@@ -79,36 +72,8 @@ void task_report(struct task *task, enum ipc_outcome outcome, const char *detail
 void task_set_timeout_result(struct task *task, enum ipc_outcome outcome, const char *detail, ...)
     __attribute__((format(printf, 3, 4)));
 
-/* The message for EACCES on a Unix socket. `vipgossip doctor` looks for this text. */
-#define TASK_DENIED IPC_DETAIL_DENIED "%s: run 'vipgossip doctor'"
-
 extern const struct task_kind check_container, check_dns, check_docker, check_exec, check_gateway,
     check_http, check_interface, check_process, check_tcp;
 
 /* Completes a gateway check if it is waiting for this reply from the gateway process. */
 void gateway_on_reply(struct task *task, const struct ipc_neighbour *answer);
-
-struct tasks {
-    uv_loop_t *loop;
-    struct fetcher *fetcher;
-    struct watchers *watchers;
-    int engine;                       /* socket to the engine */
-    int gateway;                      /* socket to the gateway process */
-    struct task *running[CHECKS_MAX]; /* indexed like `conf.checks` */
-    struct task *ended;               /* list of tasks that are waiting to be freed */
-};
-
-/* Ends the tasks of removed checks and starts those of new ones; unchanged checks keep their
- * schedule and state. `setup` must stay valid until the next call returns. Returns 0 or -ENOMEM. */
-int tasks_configure(struct tasks *tasks, const struct ipc_setup *setup);
-
-/* Passes a reply from the gateway process to the gateway checks. */
-void tasks_pass_reply(struct tasks *tasks, const struct ipc_neighbour *answer);
-
-/* Runs the named check now, unless a run is in progress. */
-void tasks_run_now(struct tasks *tasks, const char *name);
-
-void tasks_end(struct tasks *tasks);
-/* Frees the ended tasks that are no longer in use. Once the loop has drained, that is all of
- * them. */
-void tasks_free(struct tasks *tasks);

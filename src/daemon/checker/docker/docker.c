@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: MIT
 #include "docker/docker.h"
 
-#include "checks/task.h"
-
 #include <ctype.h>
 #include <errno.h>
 #include <stdio.h>
@@ -48,7 +46,7 @@ static struct docker_text explain_silence(const struct docker *docker,
                        docker->endpoint,
                        reply->os_error != 0 ? strerror(reply->os_error) : reply->error);
     else if (reply->os_error == EACCES)
-        (void)snprintf(ret.text, sizeof(ret.text), TASK_DENIED, docker->endpoint);
+        (void)snprintf(ret.text, sizeof(ret.text), FETCH_DENIED, docker->endpoint);
     else
         (void)snprintf(ret.text, sizeof(ret.text), "%s", why);
     return ret;

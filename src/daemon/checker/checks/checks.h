@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: MIT
+/* checks: runs the configured checks, one task for each. task.h is for the kinds of checks. */
+#pragma once
+
+#include "conf/conf.h"
+#include "ipc/checker.h"
+
+#include <uv.h>
+
+struct fetcher;
+struct task;
+struct watchers;
+
+struct tasks {
+    uv_loop_t *loop;
+    struct fetcher *fetcher;
+    struct watchers *watchers;
+    int engine;                       /* socket to the engine */
+    int gateway;                      /* socket to the gateway process */
+    struct task *running[CHECKS_MAX]; /* indexed like `conf.checks` */
+    struct task *ended;               /* list of tasks that are waiting to be freed */
+};
+
+/* Ends the tasks of removed checks and starts those of new ones; unchanged checks keep their
+ * schedule and state. `setup` must stay valid until the next call returns. Returns 0 or -ENOMEM. */
+int tasks_configure(struct tasks *tasks, const struct ipc_setup *setup);
+
+/* Passes a reply from the gateway process to the gateway checks. */
+void tasks_pass_reply(struct tasks *tasks, const struct ipc_neighbour *answer);
+
+/* Runs the named check now, unless a run is in progress. */
+void tasks_run_now(struct tasks *tasks, const char *name);
+
+void tasks_end(struct tasks *tasks);
+/* Frees the ended tasks that are no longer in use. Once the loop has drained, that is all of
+ * them. */
+void tasks_free(struct tasks *tasks);

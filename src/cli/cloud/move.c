@@ -161,13 +161,14 @@ static void put_back(struct call *call, const struct move *move, bool is_retried
 
 /* The error that a failed call reports. A permanent error is more informative than a transient one,
  * so it is never overwritten. */
-struct verdict {
+struct conclusion {
     enum outcome outcome;
     char text[INET6_ADDRSTRLEN + sizeof(((struct call *)NULL)->error) + 2];
 };
 
 /* Returns true if an address needs another round. */
-static bool run_round(struct call *call, struct move *moves, size_t count, struct verdict *verdict)
+static bool run_round(struct call *call, struct move *moves, size_t count,
+                      struct conclusion *conclusion)
 {
     bool goes_on = false;
 
@@ -178,10 +179,11 @@ static bool run_round(struct call *call, struct move *moves, size_t count, struc
             return true;
         move->outcome = advance(call, move);
         goes_on = goes_on || move->outcome == OUTCOME_RETRY;
-        if (move->outcome == OUTCOME_DONE || verdict->outcome == OUTCOME_REFUSED)
+        if (move->outcome == OUTCOME_DONE || conclusion->outcome == OUTCOME_REFUSED)
             continue;
-        verdict->outcome = move->outcome;
-        (void)snprintf(verdict->text, sizeof(verdict->text), "%s: %s", move->address, call->error);
+        conclusion->outcome = move->outcome;
+        (void)snprintf(conclusion->text, sizeof(conclusion->text), "%s: %s", move->address,
+                       call->error);
     }
     return goes_on;
 }
@@ -204,8 +206,9 @@ static bool has_only_failed_lookups(const struct call *call, const struct move *
     return call->is_reassert && !was_elsewhere(moves, count);
 }
 
-/* Returns the exit code. With IPC_HOOK_NOT_MOVED, `verdict` says why. */
-static int run_rounds(struct call *call, struct move *moves, size_t count, struct verdict *verdict)
+/* Returns the exit code. With IPC_HOOK_NOT_MOVED, `conclusion` says why. */
+static int run_rounds(struct call *call, struct move *moves, size_t count,
+                      struct conclusion *conclusion)
 {
     int64_t pause_ms = PAUSE_FIRST_MS;
 
@@ -216,11 +219,11 @@ static int run_rounds(struct call *call, struct move *moves, size_t count, struc
         if (hold == HOLD_NO)
             return 0;
         if (hold == HOLD_UNKNOWN) {
-            (void)snprintf(verdict->text, sizeof(verdict->text), "%s", call->error);
+            (void)snprintf(conclusion->text, sizeof(conclusion->text), "%s", call->error);
             return IPC_HOOK_NOT_MOVED;
         }
-        if (!run_round(call, moves, count, verdict))
-            return verdict->outcome == OUTCOME_REFUSED ? IPC_HOOK_NOT_MOVED : IPC_HOOK_MOVED;
+        if (!run_round(call, moves, count, conclusion))
+            return conclusion->outcome == OUTCOME_REFUSED ? IPC_HOOK_NOT_MOVED : IPC_HOOK_MOVED;
         wait_ms = call->throttled_ms - clock_now_ms();
         if (wait_ms < pause_ms)
             wait_ms = pause_ms;
@@ -234,10 +237,10 @@ static int run_rounds(struct call *call, struct move *moves, size_t count, struc
 
 int move_all(struct call *call, struct move *moves, size_t count)
 {
-    struct verdict verdict = {.outcome = OUTCOME_DONE};
+    struct conclusion conclusion = {.outcome = OUTCOME_DONE};
 
     call->is_routed = is_local(moves, IFF_LOOPBACK);
-    const int code = run_rounds(call, moves, count, &verdict);
+    const int code = run_rounds(call, moves, count, &conclusion);
     call->deadline_ms += call->timeout_ms / 12; /* extra time for put_back(), before the alarm */
     for (size_t i = 0; i < count; i++)
         put_back(call, &moves[i], code == IPC_HOOK_NOT_MOVED);
@@ -255,6 +258,6 @@ int move_all(struct call *call, struct move *moves, size_t count)
     if (code == IPC_HOOK_MOVED)
         (void)printf("%s is assigned to %s%s\n", call->vip, moves[0].target, call->warning);
     else
-        (void)puts(verdict.text);
+        (void)puts(conclusion.text);
     return code;
 }

@@ -12,11 +12,11 @@
 
 #define DEPTH_MAX 16 /* nested jumps, as in the kernel */
 
-enum verdict {
-    VERDICT_NONE, /* the next rule decides */
-    VERDICT_RETURN,
-    VERDICT_ACCEPT,
-    VERDICT_DROP,
+enum decision {
+    DECISION_NONE, /* the next rule decides */
+    DECISION_RETURN,
+    DECISION_ACCEPT,
+    DECISION_DROP,
 };
 
 /* Whether a condition matches. The order makes the AND of several conditions their minimum. */
@@ -42,7 +42,7 @@ struct walk {
     const json_t *dropping_rule;
 };
 
-static enum verdict run_chain(struct walk *walk, const char *name, unsigned depth);
+static enum decision run_chain(struct walk *walk, const char *name, unsigned depth);
 
 /* Returns the next rule of the chain `name`, or the set or map of that name, in the same table. */
 static const json_t *find_next(const struct walk *walk, const char *kind, const char *name,
@@ -178,7 +178,7 @@ static enum match match_of(const struct walk *walk, const json_t *match)
     return holds ? MATCH_YES : MATCH_NO;
 }
 
-/* Returns the verdict that a verdict map has for the packet, or NULL. */
+/* Returns the decision that a decision map has for the packet, or NULL. */
 static const json_t *look_up(const struct walk *walk, const json_t *vmap, enum match *match)
 {
     const struct value value = value_of(walk->packet, json_object_get(vmap, "key"));
@@ -196,29 +196,29 @@ static const json_t *look_up(const struct walk *walk, const json_t *vmap, enum m
     return NULL;
 }
 
-static enum verdict run_statement(struct walk *walk, const json_t *rule, const json_t *statement,
-                                  unsigned depth)
+static enum decision run_statement(struct walk *walk, const json_t *rule, const json_t *statement,
+                                   unsigned depth)
 {
     const char *jump = json_field_text(json_object_get(statement, "jump"), "target");
     const char *go_to = json_field_text(json_object_get(statement, "goto"), "target");
 
     if (json_object_get(statement, "accept") != NULL)
-        return VERDICT_ACCEPT;
+        return DECISION_ACCEPT;
     if (json_object_get(statement, "return") != NULL)
-        return VERDICT_RETURN;
+        return DECISION_RETURN;
     if (json_object_get(statement, "drop") != NULL ||
         json_object_get(statement, "reject") != NULL) {
         walk->dropping_rule = rule;
-        return VERDICT_DROP;
+        return DECISION_DROP;
     }
-    /* The verdict of a queue, or of a verdict map on a field that is unknown here, cannot be
+    /* The decision of a queue, or of a decision map on a field that is unknown here, cannot be
      * predicted. */
     if (json_object_get(statement, "queue") != NULL || json_object_get(statement, "key") != NULL)
-        return walk->is_optimistic ? VERDICT_ACCEPT : VERDICT_DROP;
+        return walk->is_optimistic ? DECISION_ACCEPT : DECISION_DROP;
     if ((jump == NULL && go_to == NULL) || depth == DEPTH_MAX)
-        return VERDICT_NONE;
-    const enum verdict verdict = run_chain(walk, jump != NULL ? jump : go_to, depth + 1);
-    return verdict == VERDICT_NONE && go_to != NULL ? VERDICT_RETURN : verdict;
+        return DECISION_NONE;
+    const enum decision decision = run_chain(walk, jump != NULL ? jump : go_to, depth + 1);
+    return decision == DECISION_NONE && go_to != NULL ? DECISION_RETURN : decision;
 }
 
 static bool is_opaque(const json_t *statement)
@@ -231,13 +231,13 @@ static bool is_opaque(const json_t *statement)
     return false;
 }
 
-static enum verdict run_rule(struct walk *walk, const json_t *rule, unsigned depth)
+static enum decision run_rule(struct walk *walk, const json_t *rule, unsigned depth)
 {
     const json_t *statements = json_object_get(rule, "expr");
-    enum verdict verdict = VERDICT_NONE;
+    enum decision decision = DECISION_NONE;
     enum match match = MATCH_YES;
 
-    for (size_t i = 0; i < json_array_size(statements) && verdict == VERDICT_NONE; i++) {
+    for (size_t i = 0; i < json_array_size(statements) && decision == DECISION_NONE; i++) {
         const json_t *statement = json_array_get(statements, i);
         const json_t *condition = json_object_get(statement, "match");
         const enum match one = condition != NULL      ? match_of(walk, condition)
@@ -246,34 +246,34 @@ static enum verdict run_rule(struct walk *walk, const json_t *rule, unsigned dep
 
         match = one < match ? one : match;
         if (match == MATCH_NO)
-            return VERDICT_NONE;
+            return DECISION_NONE;
         if (json_object_get(statement, "vmap") != NULL)
             statement = look_up(walk, json_object_get(statement, "vmap"), &match);
-        verdict = run_statement(walk, rule, statement, depth);
+        decision = run_statement(walk, rule, statement, depth);
     }
-    return match == MATCH_YES || (verdict != VERDICT_DROP) == walk->is_optimistic ? verdict
-                                                                                  : VERDICT_NONE;
+    return match == MATCH_YES || (decision != DECISION_DROP) == walk->is_optimistic ? decision
+                                                                                    : DECISION_NONE;
 }
 
-static enum verdict run_chain(struct walk *walk, const char *name, unsigned depth)
+static enum decision run_chain(struct walk *walk, const char *name, unsigned depth)
 {
-    enum verdict verdict = VERDICT_NONE;
+    enum decision decision = DECISION_NONE;
     const json_t *rule;
     size_t at = 0;
 
-    while (verdict == VERDICT_NONE && (rule = find_next(walk, "rule", name, &at)) != NULL)
-        verdict = run_rule(walk, rule, depth);
-    return verdict == VERDICT_RETURN ? VERDICT_NONE : verdict;
+    while (decision == DECISION_NONE && (rule = find_next(walk, "rule", name, &at)) != NULL)
+        decision = run_rule(walk, rule, depth);
+    return decision == DECISION_RETURN ? DECISION_NONE : decision;
 }
 
 static bool is_dropped(struct walk *walk)
 {
-    const enum verdict verdict = run_chain(walk, json_field_text_or(walk->base, "name", ""), 0);
+    const enum decision decision = run_chain(walk, json_field_text_or(walk->base, "name", ""), 0);
 
-    if (verdict != VERDICT_DROP)
+    if (decision != DECISION_DROP)
         walk->dropping_rule = NULL;
-    return verdict == VERDICT_NONE ? json_field_is(walk->base, "policy", "drop")
-                                   : verdict == VERDICT_DROP;
+    return decision == DECISION_NONE ? json_field_is(walk->base, "policy", "drop")
+                                     : decision == DECISION_DROP;
 }
 
 enum ruleset_fate ruleset_evaluate(const json_t *rules, const json_t *chain,

@@ -205,11 +205,11 @@ bool mapping_has_udp(const struct mapping *mapping)
 
 /* A UDP flow never ends by itself, so it may not stay with a stopping replica or a former holder.
  */
-enum mapping_verdict mapping_judge(const struct mapping *mapping,
-                                   const struct conntrack_entry *entry, bool is_local)
+enum mapping_fate mapping_judge(const struct mapping *mapping, const struct conntrack_entry *entry,
+                                bool is_local)
 {
     const bool is_udp = entry->protocol == IPPROTO_UDP;
-    enum mapping_verdict verdict = MAPPING_OUTDATED;
+    enum mapping_fate fate = MAPPING_OUTDATED;
     unsigned index = 0;
 
     if (!entry->is_translated)
@@ -231,7 +231,7 @@ enum mapping_verdict mapping_judge(const struct mapping *mapping,
             entry->target_port == mapping->ports[index].target)
             return MAPPING_VALID;
         if (entry->target_port == replica->host_ports[index])
-            verdict = MAPPING_VALID_IF_HOST;
+            fate = MAPPING_VALID_IF_HOST;
     }
-    return verdict;
+    return fate;
 }

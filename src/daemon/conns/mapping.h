@@ -46,12 +46,12 @@ void mapping_remove_containers(struct mapping *mapping);
 
 bool mapping_has_udp(const struct mapping *mapping);
 
-enum mapping_verdict {
+enum mapping_fate {
     MAPPING_VALID,
     MAPPING_VALID_IF_HOST, /* leads to docker-proxy, if its target is an address of this host */
     MAPPING_OUTDATED,      /* would bypass the mapping */
 };
 
 /* Judges a conntrack entry for the address. `is_local` says whether this host has the address. */
-enum mapping_verdict mapping_judge(const struct mapping *mapping,
-                                   const struct conntrack_entry *entry, bool is_local);
+enum mapping_fate mapping_judge(const struct mapping *mapping, const struct conntrack_entry *entry,
+                                bool is_local);

@@ -80,17 +80,16 @@ static bool is_outdated(void *arg, const struct conntrack_entry *entry)
     if (vip == VIPS_MAX || entry->port == 0)
         return false;
     const bool is_local = (sweep->local & BIT(vip)) != 0;
-    const enum mapping_verdict verdict =
-        mapping_judge(&ports->rules.mappings[vip], entry, is_local);
+    const enum mapping_fate fate = mapping_judge(&ports->rules.mappings[vip], entry, is_local);
 
     if (!is_local && entry->protocol == IPPROTO_TCP &&
         conf_address_equal(&entry->client, &entry->address))
         abort_local_client(&ports->kernel->diag, entry);
     if (entry->is_translated && (sweep->cut & BIT(vip)) != 0)
         return true;
-    if (verdict == MAPPING_VALID_IF_HOST)
+    if (fate == MAPPING_VALID_IF_HOST)
         return !rtnetlink_is_local(&ports->kernel->route, &entry->target, 0);
-    return verdict == MAPPING_OUTDATED;
+    return fate == MAPPING_OUTDATED;
 }
 
 /* Deletes outdated conntrack entries. The rules already reject their packets; now the next packet

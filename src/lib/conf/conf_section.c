@@ -7,7 +7,7 @@
 #include <string.h>
 
 /* A check's default timeout is its interval, within these limits. Runs never overlap, so a timeout
- * above the interval would delay the verdict on a service that hangs. */
+ * above the interval would delay the detection of a service that hangs. */
 #define CHECK_TIMEOUT_MIN_NS (500 * NS_PER_MS)
 #define CHECK_TIMEOUT_MAX_NS NS_PER_S
 

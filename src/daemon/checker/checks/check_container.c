@@ -12,30 +12,30 @@
 
 struct container_check {
     struct view *view;
-    struct containers_verdict reported;
+    struct containers_summary reported;
     uint64_t name_search_ns; /* time of the last search for a similar name, or 0 */
 };
 
-static enum ipc_outcome outcome_of(const struct containers_verdict *verdict)
+static enum ipc_outcome outcome_of(const struct containers_summary *summary)
 {
-    return verdict->serves ? IPC_OUTCOME_OK : IPC_OUTCOME_GONE;
+    return summary->serves ? IPC_OUTCOME_OK : IPC_OUTCOME_GONE;
 }
 
-/* Reports the verdict, and ends the current run if `ends_run`. */
-static void report_verdict(struct task *task, bool ends_run)
+/* Reports the summary, and ends the current run if `ends_run`. */
+static void report_summary(struct task *task, bool ends_run)
 {
     struct container_check *check_state = task->state;
     const struct view *view = check_state->view;
-    const struct containers_verdict verdict = containers_judge(&view->containers, uv_hrtime());
+    const struct containers_summary summary = containers_judge(&view->containers, uv_hrtime());
 
-    check_state->reported = verdict;
+    check_state->reported = summary;
     if (ends_run)
-        task_done(task, outcome_of(&verdict), "%s%s", verdict.detail,
+        task_done(task, outcome_of(&summary), "%s%s", summary.detail,
                   view->subscriber.watcher->is_refused ? " (polling: Docker refuses /events)" : "");
     else
-        task_report(task, outcome_of(&verdict), verdict.detail);
-    if (!task->running && !verdict.serves && verdict.wait_ns > 0)
-        task_run_within(task, verdict.wait_ns);
+        task_report(task, outcome_of(&summary), summary.detail);
+    if (!task->running && !summary.serves && summary.wait_ns > 0)
+        task_run_within(task, summary.wait_ns);
 }
 
 static void on_similar_names(void *arg, const struct fetch_reply *reply)
@@ -44,26 +44,26 @@ static void on_similar_names(void *arg, const struct fetch_reply *reply)
     const struct container_check *check_state = task->state;
 
     containers_find_similar(&check_state->view->containers, reply->body, reply->length);
-    report_verdict(task, true);
+    report_summary(task, true);
 }
 
 /* Ends a run. If nothing matches, first looks for a similar name to suggest, since the configured
  * name may just lack the Swarm stack's prefix. */
-static void end_run(struct task *task, const struct containers_verdict *verdict)
+static void end_run(struct task *task, const struct containers_summary *summary)
 {
     struct container_check *check_state = task->state;
     const struct fetch_plan plan = {
         .body_max = VIEW_REPLY_MAX, .done = on_similar_names, .arg = task};
     char path[CONTAINERS_PATH_SIZE];
 
-    if (verdict->count == 0 && (check_state->name_search_ns == 0 ||
+    if (summary->count == 0 && (check_state->name_search_ns == 0 ||
                                 uv_hrtime() - check_state->name_search_ns > VIEW_LIST_EVERY_NS)) {
         check_state->name_search_ns = uv_hrtime();
         containers_query_path(CONTAINERS_SIMILAR, task_target(task), path);
         task->run = docker_get(&check_state->view->subscriber.watcher->docker, path, plan);
     }
     if (task->run == NULL)
-        report_verdict(task, true);
+        report_summary(task, true);
 }
 
 static void on_change(void *arg, enum view_cause cause)
@@ -71,9 +71,9 @@ static void on_change(void *arg, enum view_cause cause)
     struct task *task = arg;
     const struct container_check *check_state = task->state;
     const struct view *view = check_state->view;
-    const struct containers_verdict verdict = containers_judge(&view->containers, uv_hrtime());
+    const struct containers_summary summary = containers_judge(&view->containers, uv_hrtime());
     const bool is_awaited = task->running && !view->subscriber.is_waiting;
-    const bool is_known = view->is_listed && view->error[0] == '\0' && !verdict.is_pending;
+    const bool is_known = view->is_listed && view->error[0] == '\0' && !summary.is_pending;
 
     if (is_awaited && task->run == NULL && view->error[0] != '\0') {
         task_done(task, IPC_OUTCOME_ERROR, "%s", view->error);
@@ -81,17 +81,17 @@ static void on_change(void *arg, enum view_cause cause)
     }
     /* Inspection blocks while Docker works on a container. If it times out, the list counts. */
     if (is_awaited && view->is_listed)
-        task_set_timeout_result(task, outcome_of(&verdict), "%s", verdict.detail);
+        task_set_timeout_result(task, outcome_of(&summary), "%s", summary.detail);
     else if (is_awaited)
         task_set_timeout_result(
             task, IPC_OUTCOME_ERROR,
             "Docker replies to /_ping, but has not listed the containers within %" PRIu64 " ms",
             task_timeout_ms(task));
     if (is_awaited && task->run == NULL && is_known)
-        end_run(task, &verdict);
-    else if (is_known ? strcmp(verdict.detail, check_state->reported.detail) != 0
-                      : check_state->reported.serves && !verdict.serves)
-        report_verdict(task, false);
+        end_run(task, &summary);
+    else if (is_known ? strcmp(summary.detail, check_state->reported.detail) != 0
+                      : check_state->reported.serves && !summary.serves)
+        report_summary(task, false);
     /* An event shows that Docker works again, so do not wait for the interval. */
     if (cause == VIEW_EVENT && (!view->is_listed || view->error[0] != '\0'))
         task_run_now(task);

@@ -23,20 +23,20 @@
 #define PID_TEXT_MAX  24
 #define PATH_TEXT_MAX 64
 
-enum verdict {
+enum presence {
     RUNNING = 0, /* the child's exit codes */
     NOT_RUNNING = 1,
 };
 
-/* Prints the concatenated words, and returns `verdict`. */
-static enum verdict print_result(enum verdict verdict, const char *const words[])
+/* Prints the concatenated words, and returns `presence`. */
+static enum presence print_result(enum presence presence, const char *const words[])
 {
     for (size_t i = 0; words[i] != NULL; i++)
         (void)!write(STDOUT_FILENO, words[i], strlen(words[i]));
-    return verdict;
+    return presence;
 }
 
-#define RESULT(verdict, ...) print_result(verdict, (const char *const[]){__VA_ARGS__, NULL})
+#define RESULT(presence, ...) print_result(presence, (const char *const[]){__VA_ARGS__, NULL})
 
 /* Reads up to `size` - 1 bytes of a regular file and appends a NUL. Returns the length or
  * -errno. */
@@ -106,7 +106,7 @@ static bool has_name(const char *pid, const char *comm, const char *wanted)
 
 struct search {
     const char *wanted;
-    enum verdict verdict;
+    enum presence presence;
 };
 
 static bool visit_process(void *arg, const char *pid)
@@ -115,18 +115,18 @@ static bool visit_process(void *arg, const char *pid)
     char comm[COMM_MAX + 1];
 
     if (is_running(pid, comm) && has_name(pid, comm, search->wanted))
-        search->verdict = RESULT(RUNNING, search->wanted, " is running as process ", pid);
-    return search->verdict != RUNNING;
+        search->presence = RESULT(RUNNING, search->wanted, " is running as process ", pid);
+    return search->presence != RUNNING;
 }
 
-static enum verdict find_by_name(const char *wanted)
+static enum presence find_by_name(const char *wanted)
 {
     struct search search = {wanted, NOT_RUNNING};
     const int result = proc_walk("/proc", visit_process, &search);
 
     if (result < 0)
         return RESULT(NOT_RUNNING, "/proc: ", strerrordesc_np(-result));
-    return search.verdict == RUNNING ? RUNNING : RESULT(NOT_RUNNING, "no process named ", wanted);
+    return search.presence == RUNNING ? RUNNING : RESULT(NOT_RUNNING, "no process named ", wanted);
 }
 
 /* Truncates `text` after its leading number and returns the digits, or "" if the number is missing
@@ -139,7 +139,7 @@ static const char *cut_leading_number(char *text)
     return begin;
 }
 
-static enum verdict find_by_pidfile(const char *path)
+static enum presence find_by_pidfile(const char *path)
 {
     char text[PID_TEXT_MAX];
     char comm[COMM_MAX + 1];

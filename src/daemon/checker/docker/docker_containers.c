@@ -615,14 +615,14 @@ enum container_state container_state(const struct container *container)
     return container->state == CONTAINER_RUNNING ? container->health : container->state;
 }
 
-struct containers_verdict containers_judge(const struct containers *containers, uint64_t now_ns)
+struct containers_summary containers_judge(const struct containers *containers, uint64_t now_ns)
 {
     static const char *const words[] = {
         [CONTAINER_HEALTHY] = "is healthy",   [CONTAINER_RUNNING] = "is running",
         [CONTAINER_STARTING] = "is starting", [CONTAINER_UNHEALTHY] = "is unhealthy",
         [CONTAINER_PAUSED] = "is paused",     [CONTAINER_STOPPING] = "is stopping or has exited",
     };
-    struct containers_verdict ret = {.serves = false};
+    struct containers_summary ret = {.serves = false};
     const char *name = containers->name;
     enum container_state best = CONTAINER_STOPPING;
 

@@ -160,12 +160,12 @@ json_t *container_networks(const struct container *container);
 /* Returns the state, including the health from the details. */
 enum container_state container_state(const struct container *container);
 
-struct containers_verdict {
+struct containers_summary {
     bool serves;
-    bool is_pending;  /* facts are due, which may change the verdict */
+    bool is_pending;  /* facts are due, which may change the summary */
     unsigned count;   /* of the service's containers */
     uint64_t wait_ns; /* time until a new container counts as ready; 0 if there is none */
     char detail[2 * IPC_DETAIL_MAX];
 };
 /* Judges the table of a container check. */
-struct containers_verdict containers_judge(const struct containers *containers, uint64_t now_ns);
+struct containers_summary containers_judge(const struct containers *containers, uint64_t now_ns);

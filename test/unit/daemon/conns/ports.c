@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* The port mapping without a kernel: its messages, the checker's end of the channel, and the
- * verdicts on conntrack entries. */
+ * fates on conntrack entries. */
 #include "mapping.h"
 #include "ports_link.h"
 
@@ -217,7 +217,7 @@ static void test_conntrack_entries_are_kept_only_if_they_follow_the_mapping(void
         uint16_t port;
         uint8_t target; /* 1: not translated */
         uint16_t target_port;
-        enum mapping_verdict here, elsewhere;
+        enum mapping_fate here, elsewhere;
     } cases[] = {
         {IPPROTO_TCP, 443, 2, 8443, MAPPING_VALID, MAPPING_VALID},
         {IPPROTO_TCP, 443, 3, 8443, MAPPING_VALID, MAPPING_VALID}, /* a stopping replica */

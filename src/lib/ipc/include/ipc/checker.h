@@ -39,7 +39,7 @@ enum ipc_outcome {
     IPC_OUTCOME_FAILED,
     IPC_OUTCOME_GONE,    /* a failure that counts at once, regardless of `fall` */
     IPC_OUTCOME_ERROR,   /* the check itself is broken; reported even for a role check */
-    IPC_OUTCOME_UNKNOWN, /* no verdict; the previous state stays */
+    IPC_OUTCOME_UNKNOWN, /* no result; the previous state stays */
 };
 
 /* Checker to engine: the result of a check. The check is identified by name, because a reload may

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
 """scripts/test and its record, in a small repository with parts and tests of its own."""
+import json
 import os
 import pathlib
 import re
@@ -12,7 +13,7 @@ import time
 import unittest
 import unittest.mock
 
-from proof import parts, record
+from proof import changes, parts, record, search
 
 ROOT = pathlib.Path(__file__).resolve().parents[1]
 COPIED = ("scripts/test", "scripts/lib", "test/allowed-skips.txt", "test/ctest.sh",
@@ -229,16 +230,23 @@ class LongParts(Tree):
         self.script("integration/earlier-version", second)
         self.assert_refused("one has not passed since the last release")
 
-    def test_one_commit_records_several_parts_but_no_failed_seed_may_remain(self):
+    def test_one_commit_records_several_parts_and_the_search_must_be_whole_and_explained(self):
+        with unittest.mock.patch.object(changes, "ROOT", self.root):
+            state = search.Search([], 1, search.sources(), histories=10_000)
         self.part("other")
-        self.part("sim", f"rm {self.root}/{parts.FAILED_SEEDS}")
-        self.script(parts.FAILED_SEEDS, "7 --hours 0.1")
+        self.part("sim")
+        (self.root / "docs").mkdir()
+        self.script(search.MANUAL, state.summary())
+        self.script(parts.FAILED_SEEDS, "")
         self.commit()
         self.assertEqual(self.ran("--all"), ["other", "sim"])
+        (self.root / parts.SEARCH).write_text(json.dumps(vars(state) | {"histories": 9_999}))
+        self.assert_refused("sim has searched 9,999 of 10,000 histories")
+        (self.root / parts.SEARCH).write_text(json.dumps(vars(state)))
         self.commit()
         self.assertEqual(self.proof("check").returncode, 0)
-        self.script(parts.FAILED_SEEDS, "7 --hours 0.1")
-        self.assert_refused("sim has a seed left")
+        self.script(parts.FAILED_SEEDS, "7 S8 unexplained - text")
+        self.assert_refused(f"sim is blocked by {parts.FAILED_SEEDS}: seed 7 needs a cause")
 
     def test_only_a_passed_analysis_spares_the_unchanged_files(self):
         self.part("analyzer")

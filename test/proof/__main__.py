@@ -7,7 +7,7 @@ import sys
 import time
 
 import tally
-from proof import changes, gate, parts, record, run
+from proof import changes, gate, parts, record, run, search
 
 
 def expected_seconds(part: parts.Part) -> int:
@@ -48,6 +48,8 @@ def list_due(arguments: argparse.Namespace) -> int:
 
 
 def check_release(_: argparse.Namespace) -> int:
+    if state := search.read():
+        print(f"{parts.SEARCH}: {state.summary()}")
     due = gate.due()
     for part, reason in due.items():
         print(f"{parts.RECORD}: {part.name} {reason}")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""How the working tree differs from a commit. Writes nothing below .git, because root runs it."""
+"""The working tree, and how it differs from a commit. Root runs this, so .git is only read."""
 import hashlib
 import os
 import pathlib
@@ -8,6 +8,22 @@ from typing import Callable, Iterable
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 NO_COMMIT = "00000000"
+
+
+def entries_of(name: str) -> list[str]:
+    """Returns the lines of a file, without comments. A missing file has none."""
+    path = ROOT / name
+    lines = path.read_text("utf-8").splitlines() if path.exists() else []
+    return [line for line in map(str.strip, lines) if line and not line.startswith("#")]
+
+
+def replace(name: str, text: str) -> None:
+    """Writes a file atomically. Root runs the tests, but the owner of the tree commits the file."""
+    draft = (ROOT / name).with_suffix(".draft")
+    draft.write_text(text, "utf-8")
+    owner = draft.parent.stat()
+    os.chown(draft, owner.st_uid, owner.st_gid)
+    draft.replace(ROOT / name)
 
 
 def git(*arguments: str) -> str | None:

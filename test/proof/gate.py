@@ -1,33 +1,24 @@
 # SPDX-License-Identifier: MIT
 """Decides which parts are due. scripts/test --all runs these, and a release must have none."""
-from proof import changes, parts, record
-
-EARLIER_VERSION = "integration/earlier-version"
-
-
-def entries_of(name: str) -> list[str]:
-    """Returns the lines of a file, without comments. A missing file has none."""
-    path = changes.ROOT / name
-    lines = path.read_text("utf-8").splitlines() if path.exists() else []
-    return [line for line in map(str.strip, lines) if line and not line.startswith("#")]
+from proof import changes, parts, record, search
 
 
 def earlier_releases() -> list[str]:
     """Lists the releases before this tree. A clone may lack the tags, so the file counts too."""
     tags = changes.git("tag", "--list", "v[0-9]*", "--merged", "HEAD", "--no-contains", "HEAD")
-    return [*(tags or "").split(), *entries_of(EARLIER_VERSION)]
+    return [*(tags or "").split(), *changes.entries_of(parts.EARLIER_VERSION)]
 
 
 def why_due(part: parts.Part, entry: record.Entry) -> str | None:
     """Returns why the entry proves nothing about this tree, or None if it is a valid pass."""
+    if part.name == "sim" and (reason := search.why_due()):
+        return reason
     if not entry.has_run:
         return "has not run"
     if entry.result != "passed":
         return "has failed" if entry.result == "failed" else "was skipped"
     if entry.changes == parts.SHORT:
         return "was shortened"
-    if part.name == "sim" and entries_of(parts.FAILED_SEEDS):
-        return f"has a seed left in {parts.FAILED_SEEDS}"
     digest = part.changes_since(entry.commit)
     if digest is None:
         return f"passed on {entry.commit}, which is not in this repository"

@@ -18,9 +18,11 @@ from proof import changes
 
 DIRECTORY = changes.ROOT / "scripts" / "long"
 RECORD = "test/proof.txt"
+EARLIER_VERSION = "integration/earlier-version"
+SEARCH = "test/sim/search.json"
 FAILED_SEEDS = "test/sim/failed.txt"
 # What a run writes is no part's input, so that one commit can record any number of parts.
-OUTPUTS = (RECORD, "test/proof.draft", FAILED_SEEDS)
+OUTPUTS = (RECORD, "test/proof.draft", SEARCH, FAILED_SEEDS, "test/sim/*.draft")
 MINUTES_DEFAULT = 10
 MINUTES_MAX = 30
 UNCHANGED = "-"

@@ -62,9 +62,5 @@ def update(entry: Entry) -> None:
         stack.callback(os.close, directory)
         fcntl.flock(directory, fcntl.LOCK_EX)
         entries = read() | {entry.part: entry}
-        draft = FILE.with_suffix(".draft")
-        draft.write_text(HEADER + "".join(f"{one.line()}\n" for one in entries.values()), "utf-8")
-        # Root runs the tests, and the owner of the tree commits the record.
-        owner = os.fstat(directory)
-        os.chown(draft, owner.st_uid, owner.st_gid)
-        draft.replace(FILE)
+        lines = "".join(f"{one.line()}\n" for one in entries.values())
+        changes.replace(parts.RECORD, HEADER + lines)

@@ -34,6 +34,8 @@ set_target_properties(sim_fast PROPERTIES EXPORT_COMPILE_COMMANDS OFF VG_SIMULAT
 
 vg_test(sim_judge SOURCES judge_test.c LINK vg_sim)
 add_test(NAME sim_baselines COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/campaign_test.py)
+add_test(NAME sim_search COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/search_test.py)
+set_tests_properties(sim_search PROPERTIES ENVIRONMENT PYTHONPATH=${CMAKE_SOURCE_DIR}/test)
 
 # A short campaign in each mode; scripts/test --long sim runs a long one.
 add_test(NAME sim_campaign

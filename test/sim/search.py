@@ -1,161 +1,144 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
-"""Searches for violations with fresh seeds, on every processor.
+"""Continues the release's search for violations, on every processor.
 
-Usage: search.py VIPGOSSIP-SIM MINUTES [JUNIT-FILE]
-Goes on after a violation, and then exits with 1. So it does if no run exercised some feature.
-VG_SEED sets the first seed. A failed run is kept in failed.txt, and repeated until it passes.
+Usage: PYTHONPATH=test search.py VIPGOSSIP-SIM MINUTES [JUNIT-FILE]
+A release has one range of seeds, which starts over when the sources change. search.json records the
+progress, and each violation gets a line in failed.txt. Exit 1 if that list blocks the release or no
+history exercised some feature, or else 77 while seeds remain.
 """
 import collections
 import concurrent.futures
-import dataclasses
-import itertools
-import json
 import os
-import pathlib
 import re
 import subprocess
 import sys
-import threading
 import time
 from xml.etree import ElementTree
 
+from proof import changes, parts, run, search
 
-@dataclasses.dataclass
-class Campaign:
-    options: str
-    percent: int  # of the time
-    batch: int  # runs for each start of the simulator
-    is_small: bool = False  # an even seed draws 2 to 4 nodes at the default interval
-    seconds: float = 0.0
-    running: int = 0
-    runs: int = 0
-    hours: float = 0.0
-    failures: list[str] = dataclasses.field(default_factory=list)
-    failed_seeds: list[int] = dataclasses.field(default_factory=list)
-
-    @property
-    def name(self) -> str:
-        return self.options + (" (small)" if self.is_small else "")
-
-    def progress(self) -> float:
-        """Returns the time used for each percent. A batch that still runs counts as 10 s."""
-        return (self.seconds + 10 * self.running) / self.percent
+# Of every 1,000 seeds. In the first four, an even seed draws 2 to 4 nodes at the default interval.
+CAMPAIGNS = {
+    "--hours 0.1 --cheap-signatures": 520,
+    "--hours 0.1 --cheap-signatures --open": 150,
+    "--hours 0.1 --cheap-signatures --mode quorum": 319,
+    "--hours 0.05": 6,
+    "--hours 0.05 --cheap-signatures --nodes 16": 4,
+    "--hours 0.01 --cheap-signatures --open --nodes 64": 1,
+}
+SLOTS = [options for options, count in CAMPAIGNS.items() for _ in range(count)]
+STRIDE = 387  # coprime to the number of slots, so that neighbouring seeds differ in their campaigns
+QUEUED_PER_WORKER = 16  # keeps the other workers busy during a long history
 
 
-CAMPAIGNS = [
-    Campaign("--hours 0.1 --cheap-signatures", 18, 40),
-    Campaign("--hours 0.1 --cheap-signatures --open", 9, 20),
-    Campaign("--hours 0.05 --cheap-signatures --mode quorum", 13, 20),
-    Campaign("--hours 0.05", 2, 3),
-    Campaign("--hours 0.05 --cheap-signatures --nodes 16", 3, 3),
-    Campaign("--hours 0.01 --cheap-signatures --open --nodes 64", 5, 1),
-    Campaign("--hours 0.1 --cheap-signatures", 32, 1, is_small=True),
-    Campaign("--hours 0.1 --cheap-signatures --mode quorum", 18, 1, is_small=True),
-]
-SEEDS_PER_BATCH = max(campaign.batch for campaign in CAMPAIGNS)
-FAILED = pathlib.Path(__file__).with_name("failed.txt")
-LOCK = threading.Lock()
-# By feature, the number of runs that exercised it.
-EXERCISED: collections.Counter[str] = collections.Counter()
-# By reason, the simulated seconds in which the judge demanded service, or did not.
-DEMANDS: dict[str, float] = collections.defaultdict(float)
-UNUSED_EXCUSES = set(re.findall(
-    r"^ +X\((\w+),", pathlib.Path(__file__).with_name("excuses.h").read_text("utf-8"), re.M))
+def arguments_of(seed: int) -> str:
+    return f"--seed {seed} --runs 1 {SLOTS[seed * STRIDE % len(SLOTS)]}"
 
 
-def run_batch(program: str, campaign: Campaign, seed: int, count: int) -> None:
-    done = subprocess.run([program, *campaign.options.split(), "--seed", str(seed), "--runs",
-                           str(count)], stdout=subprocess.PIPE, text=True, check=False)
-    lines = done.stdout.splitlines()
-    with LOCK:
-        if lines and lines[-1].startswith("{"):
-            summary = json.loads(lines[-1])
-            campaign.runs += summary["runs"]
-            campaign.hours += summary["simulated_hours"]
-        for name, runs in re.findall(r"^feature (\S+) .* exercised in (\d+)$", done.stdout, re.M):
-            EXERCISED[name] += int(runs)
-        for name, percent, total in re.findall(r"^demand (\w+) +(\S+) % of (\d+)", done.stdout,
-                                               re.M):
-            DEMANDS[name] += float(percent) / 100 * int(total)
-        UNUSED_EXCUSES.difference_update(re.findall(r"^excuse (\w+)", done.stdout, re.M))
-        if done.returncode != 0:
-            print(done.stdout, flush=True)
-            found = re.search(r"^VIOLATION .*\(seed (\d+)\).*", done.stdout, re.M)
-            campaign.failures.append(found[0] if found else f"exit code {done.returncode}")
-            campaign.failed_seeds.append(int(found[1]) if found else seed)
-            keep_failed()
+def simulate(program: str, seed: int) -> str:
+    """Returns the output. Exits if the history was not judged, for example after a kill."""
+    done = subprocess.run([program, *arguments_of(seed).split()], stdout=subprocess.PIPE, text=True,
+                          check=False)
+    if f'"violations":{done.returncode},' not in done.stdout:
+        sys.exit(f"{program} {arguments_of(seed)}: exit code {done.returncode} without a result")
+    return done.stdout
 
 
-def run_next(program: str, seed: int) -> None:
-    """Runs a batch of the campaign that is furthest behind its share of the time."""
-    with LOCK:
-        campaign = min(CAMPAIGNS, key=Campaign.progress)
-        campaign.running += 1
-    began = time.monotonic()
-    run_batch(program, campaign, seed + seed % 2 if campaign.is_small else seed, campaign.batch)
-    with LOCK:
-        campaign.running -= 1
-        campaign.seconds += time.monotonic() - began
+def resume() -> search.Search:
+    sources = search.sources()
+    state = search.read()
+    if state is None:
+        return search.Search(changes.entries_of(parts.EARLIER_VERSION), int(time.time()) * 1000,
+                             sources)
+    if state.sources != sources:
+        return search.Search(state.after, state.first_seed, sources, state.found)
+    return state
 
 
-def keep_failed() -> None:
-    FAILED.write_text("".join(f"{seed} {campaign.options}\n" for campaign in CAMPAIGNS
-                              for seed in campaign.failed_seeds), "utf-8")
+def note_violation(state: search.Search, seed: int, rule: str) -> None:
+    violation = f"{seed} {rule}"
+    state.failing.append(violation)
+    if violation not in state.found:
+        state.found.append(violation)
+    if violation not in search.listed():
+        lines = (changes.ROOT / parts.FAILED_SEEDS).read_text("utf-8").splitlines()
+        lines.append(f"{violation} {search.UNEXPLAINED} - vipgossip-sim {arguments_of(seed)}")
+        changes.replace(parts.FAILED_SEEDS, "\n".join(lines) + "\n")
 
 
-def repeat_failed(program: str) -> None:
-    if not FAILED.exists():
-        return
-    for line in FAILED.read_text("utf-8").splitlines():
-        seed, options = line.split(maxsplit=1)
-        campaign = next(one for one in CAMPAIGNS if one.options == options)
-        run_batch(program, campaign, int(seed), 1)
-    if not any(campaign.failures for campaign in CAMPAIGNS):
-        FAILED.unlink()
+def note_history(state: search.Search, output: str) -> None:
+    if found := re.search(r"^VIOLATION of (\w+) \(seed (\d+)\): (.*)", output, re.M):
+        print(output, flush=True)
+        is_crash = found[3].startswith("an assertion failed")
+        note_violation(state, int(found[2]), search.CRASH if is_crash else found[1])
+    for name, runs in re.findall(r"^feature (\S+) .* exercised in (\d+)$", output, re.M):
+        state.features[name] = state.features.get(name, 0) + int(runs)
+    for name in sorted(set(re.findall(r"^excuse (\w+)", output, re.M))):
+        state.excuses[name] = state.excuses.get(name, 0) + 1
+    for name, percent, total in re.findall(r"^demand (\w+) +(\S+) % of (\d+)", output, re.M):
+        seconds = round(float(percent) / 100 * int(total))
+        state.demand_seconds[name] = state.demand_seconds.get(name, 0) + seconds
+    state.histories += 1
 
 
-def write_junit(path: str) -> None:
+def advance(state: search.Search, program: str, seconds: float) -> None:
+    """Records the histories in the order of their seeds, so that one count says where to resume."""
+    end = time.monotonic() + seconds
+    workers = len(os.sched_getaffinity(0))
+    queue: collections.deque[concurrent.futures.Future[str]] = collections.deque()
+    pool = concurrent.futures.ThreadPoolExecutor(workers)
+    try:
+        while state.histories < search.HISTORIES:
+            while len(queue) < min(workers * QUEUED_PER_WORKER, search.HISTORIES - state.histories):
+                seed = state.first_seed + state.histories + len(queue)
+                queue.append(pool.submit(simulate, program, seed))
+            note_history(state, queue.popleft().result())
+            search.write(state)
+            if time.monotonic() >= end:
+                break
+    finally:
+        pool.shutdown(cancel_futures=True)
+
+
+def report(state: search.Search) -> None:
+    for name, count in state.features.items():
+        print(f"feature {name:24} {count:6} histories")
+    excuses = (changes.ROOT / "test/sim/excuses.h").read_text("utf-8")
+    for name in re.findall(r"^ +X\((\w+),", excuses, re.M):
+        print(f"excuse {name:25} {state.excuses.get(name, 0):6} histories")
+    total = sum(state.demand_seconds.values())
+    for name, seconds in state.demand_seconds.items():
+        print(f"demand {name:25} {100 * seconds / total:6.1f} % of the time")
+    print(state.summary())
+
+
+def write_junit(path: str, state: search.Search, failures: list[str]) -> None:
     suite = ElementTree.Element("testsuite", name="sim")
-    for campaign in CAMPAIGNS:
-        case = ElementTree.SubElement(suite, "testcase", classname="sim", name=campaign.name)
-        for failure in campaign.failures:
-            ElementTree.SubElement(case, "failure", message=failure)
-    for name, runs in EXERCISED.items():
-        case = ElementTree.SubElement(suite, "testcase", classname="sim", name=name)
-        if runs == 0:
-            ElementTree.SubElement(case, "failure", message="no run exercised this feature")
+    case = ElementTree.SubElement(suite, "testcase", classname="sim", name=state.summary())
+    if failures:
+        ElementTree.SubElement(case, "failure", message="; ".join(failures))
+    elif state.histories < search.HISTORIES:
+        ElementTree.SubElement(case, "skipped", message="seeds remain; run the part again")
     ElementTree.ElementTree(suite).write(path, encoding="utf-8")
 
 
-def main() -> int:
-    program, minutes, *junit = sys.argv[1:]
-    first = int(os.environ.get("VG_SEED", int(time.time()) * 1000))
-    end = time.monotonic() + 60 * float(minutes)
-    batches = itertools.count()
-
-    def work(_: int) -> None:
-        # Each campaign runs at least once, however slow the machine.
-        while (batch := next(batches)) < len(CAMPAIGNS) or time.monotonic() < end:
-            run_next(program, first + batch * SEEDS_PER_BATCH)
-
-    repeat_failed(program)
-    print(f"first seed {first}", flush=True)
-    workers = len(os.sched_getaffinity(0))
-    with concurrent.futures.ThreadPoolExecutor(workers) as pool:
-        list(pool.map(work, range(workers)))
-    for campaign in CAMPAIGNS:
-        print(f"{campaign.name:54} {campaign.runs:6} runs {campaign.hours:7.1f} h",
-              *campaign.failures, sep="\n    ")
-    for name, runs in EXERCISED.items():
-        print(f"{name:54} {runs:6} runs")
-    for name, seconds in DEMANDS.items():
-        print(f"demand {name:47} {100 * seconds / sum(DEMANDS.values()):6.1f} % of the time")
-    print("excuses that no run needed:", *sorted(UNUSED_EXCUSES))
+def main(program: str, minutes: str, junit: str | None = None) -> int:
+    state = resume()
+    advance(state, program, 60 * float(minutes))
+    report(state)
+    is_complete = state.histories >= search.HISTORIES
+    failures = [f"{parts.FAILED_SEEDS}: {objection}" for objection in search.objections(state)]
+    failures += [f"no history exercised {name}" for name, count in state.features.items()
+                 if is_complete and count == 0]
+    for failure in failures:
+        print(failure)
     if junit:
-        write_junit(junit[0])
-    return 0 if all(EXERCISED.values()) and not any(one.failures for one in CAMPAIGNS) else 1
+        write_junit(junit, state, failures)
+    if failures:
+        return 1
+    return 0 if is_complete else run.SKIPPED
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    sys.exit(main(*sys.argv[1:]))

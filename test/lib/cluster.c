@@ -309,6 +309,8 @@ void cluster_step(struct cluster *cluster, uint8_t node, struct event event)
         cluster_report_connections(cluster, node, &event);
     } else if (event.type == EVENT_TENANTS && event.tenants.vips == NULL) {
         cluster_report_tenants(cluster, node, &event);
+    } else if (event.type == EVENT_FRAME) {
+        cluster_note_frame(cluster, node, event.frame.vip);
     }
     if (!cluster_event_to_core(cluster, node, &event)) {
         return;

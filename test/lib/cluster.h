@@ -339,6 +339,8 @@ struct cluster_refusals {
     uint64_t last_ns;
 };
 struct cluster_refusals cluster_refusals(const struct cluster *cluster, uint8_t node);
+/* Returns when another host last answered the node's probe before a claim, or 0 [SPEC R66]. */
+uint64_t cluster_answered_ns(const struct cluster *cluster, uint8_t node, uint8_t vip);
 bool cluster_is_deaf(const struct cluster *cluster, uint8_t node);
 /* Do frames pass both ways between the two on the VIP's link? */
 bool cluster_frames_pass(const struct cluster *cluster, uint8_t vip, uint8_t a, uint8_t b);

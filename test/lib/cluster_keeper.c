@@ -165,6 +165,7 @@ static void probe(struct cluster *cluster, uint8_t node, uint8_t vip)
     item.event.frame.vip = vip;
     item.event.frame.mac[0] = 2;
     item.event.frame.mac[4] = 1;
+    cluster->hosts[node].vips[vip].probed_ns = cluster->now_ns;
     if (cluster->foreign_answers && cluster_port_forwards(cluster, node, vip)) {
         cluster_push(cluster, item);
     }

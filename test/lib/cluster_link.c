@@ -5,6 +5,9 @@
  */
 #include "cluster_private.h"
 
+/* A frame counts as the answer to a probe for 50 ms, by any clock [SPEC R66]. */
+#define ANSWER_NS (60 * NS_PER_MS)
+
 /* The machine's port for the VIP forwards, and its kernel runs and receives. */
 static bool receives(const struct cluster *cluster, uint8_t node, uint8_t vip)
 {
@@ -32,6 +35,22 @@ void cluster_tell_frame(struct cluster *cluster, uint8_t node, struct event even
                                         .node = node,
                                         .life = cluster->hosts[node].life,
                                         .event = event});
+}
+
+void cluster_note_frame(struct cluster *cluster, uint8_t node, uint8_t vip)
+{
+    struct host *host = &cluster->hosts[node];
+    const uint64_t probed_ns = host->vips[vip].probed_ns;
+    const uint64_t waits_from_ns =
+        probed_ns > host->stalled_until_ns ? probed_ns : host->stalled_until_ns;
+    if (probed_ns != 0 && cluster->now_ns <= waits_from_ns + ANSWER_NS) {
+        host->vips[vip].answered_ns = cluster_now(cluster);
+    }
+}
+
+uint64_t cluster_answered_ns(const struct cluster *cluster, uint8_t node, uint8_t vip)
+{
+    return cluster->hosts[node].vips[vip].answered_ns;
 }
 
 void cluster_announce_on_link(struct cluster *cluster, uint8_t node, uint8_t vip)

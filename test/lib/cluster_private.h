@@ -71,6 +71,8 @@ struct vip_host {
     bool lingers;    /* the kernel has the extended lifetime */
     bool wants_sole; /* by the newest ACTION_SOLE */
     uint64_t sole_sequence;
+    uint64_t probed_ns;    /* when the host last probed for the address before a claim */
+    uint64_t answered_ns;  /* see cluster_answered_ns() */
     uint64_t contested_ns; /* the deadline when another host last used the address */
     uint64_t probe_ns;     /* the keeper looks for such a host again */
     uint64_t expires_ns;   /* since the keeper stopped renewing it */
@@ -282,6 +284,8 @@ void cluster_receive(struct cluster *cluster, const struct packet *packet);
 
 /* cluster_link.c */
 bool cluster_frame_arrives(const struct cluster *cluster, uint8_t vip, uint8_t from, uint8_t to);
+/* Notes that the node reads a frame in which another host uses the address of the VIP. */
+void cluster_note_frame(struct cluster *cluster, uint8_t node, uint8_t vip);
 /* The keeper of `node` reads a frame in a moment, and passes it on as this event. */
 void cluster_tell_frame(struct cluster *cluster, uint8_t node, struct event event);
 /* Does that link probe or reply of `from` reach the kernel of `to`? */

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MIT
 add_library(vg_sim STATIC swarm.c scenes.c scenes_clients.c files.c parts.c clones.c
   steer.c judge.c judge_files.c judge_clones.c judge_clients.c judge_steer.c
-  judge_dual.c judge_limits.c judge_service.c scenes_service.c
+  judge_causes.c judge_dual.c judge_limits.c judge_service.c scenes_service.c
   demand.c judge_demand.c judge_outcome.c judge_verdict.c repair.c
   scenes_calm.c scenes_drain.c scenes_pause.c scenes_ports.c scenes_silent.c scenes_split.c
   judge_network.c judge_spans.c judge_quorum.c judge_duties.c judge_received.c oracle.c excuses.c

@@ -7,14 +7,12 @@ static const struct {
     const char *reason;
 } excuses[] = {
 #define X(name, rule, limit, reason) {#name, rule, reason},
-    DUAL_EXCUSES(X)
-#undef X
-#define X(name, rule, reason) {#name, rule, reason},
-        EXCUSES(X)
+    DUAL_EXCUSES(X) EXCUSES(X)
 #undef X
 };
 #define EXCUSE_COUNT (sizeof excuses / sizeof excuses[0])
 _Static_assert(EXCUSE_COUNT <= JOURNAL_TALLIES, "a tally for each");
+_Static_assert(EXCUSE_NONE <= 64, "a bit of journal.used for each");
 
 static unsigned index_of(enum excuse excuse)
 {
@@ -26,14 +24,13 @@ void excuses_next_episode(struct journal *journal)
     journal->used = 0;
 }
 
-bool excused(struct journal *journal, enum excuse excuse, bool is_so)
+void excuses_count_episode(struct journal *journal, enum excuse excuse)
 {
     uint64_t bit = UINT64_C(1) << excuse;
-    if (is_so && (journal->used & bit) == 0) {
+    if ((journal->used & bit) == 0) {
         journal->used |= bit;
         journal->tallies[index_of(excuse)].episodes++;
     }
-    return is_so;
 }
 
 /* The judge looks at every event and every VIP, but each moment counts once. */
@@ -45,13 +42,12 @@ static void count_time(struct tally *tally, uint64_t from_ns, uint64_t now_ns, u
     tally->longest_ns = span_ns > tally->longest_ns ? span_ns : tally->longest_ns;
 }
 
-bool excused_since(struct journal *journal, enum excuse excuse, bool is_so, uint64_t from_ns,
-                   uint64_t now_ns)
+void excuses_count_time(struct journal *journal, enum excuse excuse, uint64_t from_ns,
+                        uint64_t now_ns)
 {
-    if (is_so && from_ns < now_ns) {
+    if (from_ns < now_ns) {
         count_time(&journal->tallies[index_of(excuse)], from_ns, now_ns, now_ns - from_ns);
     }
-    return is_so;
 }
 
 void excuses_count_dual(struct journal *journal, enum dual_excuse excuse, uint64_t from_ns,

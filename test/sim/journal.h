@@ -13,7 +13,7 @@
 
 #define JOURNAL_LINES   60U
 #define JOURNAL_WIDTH   160U
-#define JOURNAL_TALLIES 64U
+#define JOURNAL_TALLIES 96U
 
 /* How much an excuse has covered, over all runs; see excuses.h. */
 struct tally {

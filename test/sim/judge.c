@@ -84,6 +84,7 @@ static void installed(struct judge *judge, uint8_t node, uint8_t vip)
         judge_stillness(judge, node, vip);
     }
     judge_install(judge, node, vip);
+    judge_begin_isolation(judge, node, vip);
     state->foreign_ns[node] = 0;
     judge_count_holders(judge, vip);
 }
@@ -96,7 +97,7 @@ static void removed(struct judge *judge, uint8_t node, uint8_t vip)
         judge->vips[vip].cause_ns = now_of(judge); /* the nodes that waited may claim now */
     }
     /* A node in fault may be waiting for what a killed daemon has left [SPEC R49, R66]. */
-    bool is_awaited = !cluster_is_alive(judge->cluster, node) && judge_has_fault(judge, vip);
+    bool is_awaited = !cluster_is_alive(judge->cluster, node) && judge_is_in_use(judge, vip);
     if ((judge->vips[vip].kept & BIT(node)) != 0 || is_awaited) {
         judge_fault(judge); /* other nodes can only take over from now on */
     }
@@ -151,7 +152,9 @@ static void follow_vip(struct judge *judge, uint8_t node, const struct change *c
         vip->fault_count[node]++;
         uint64_t until_ns =
             now_of(judge) + by_any_clock(judge, judge_backoff_ns(vip->fault_count[node]));
-        judge->backoff_until_ns = longest(judge->backoff_until_ns, until_ns);
+        if (judge_may_be_in_fault(judge, node, change->vip)) {
+            judge->backoff_until_ns = longest(judge->backoff_until_ns, until_ns);
+        }
     } else if (change->from == VIP_FAULT && vip->faulted_ns[node] != 0) {
         /* A back-off that ends early does not count [SPEC R69]. */
         uint64_t backoff_ns = judge_backoff_ns(vip->fault_count[node]);
@@ -172,30 +175,26 @@ static void follow_vip(struct judge *judge, uint8_t node, const struct change *c
     }
 }
 
-/* A node that died recently may still count as a holder for the claimant. */
-static bool died_anybody_lately(const struct judge *judge)
+/* Returns when a node last died or returned. A dead one may still count as a holder for the
+ * successor, and a better one may have returned since the holder heard the claim [SPEC R51]. */
+static uint64_t another_ns(const struct judge *judge, uint8_t successor, uint8_t vip)
 {
-    bool lately = false;
+    const struct record_vip *told = cluster_told(judge->cluster, successor, vip);
+    const bool elects_itself =
+        told == NULL || told->elects == cluster_node_id(judge->cluster, successor);
+    uint64_t ret = elects_itself ? 0 : longest(judge->fault_ns, judge->backoff_until_ns);
     for (uint8_t node = 0; node < cluster_node_count(judge->cluster); node++) {
-        uint64_t down_since_ns = judge->nodes[node].down_since_ns;
-        lately |= down_since_ns != NEVER &&
-                  since(judge, down_since_ns) <= 6 * judge_convergence_ns(judge);
+        const uint64_t down_since_ns = judge->nodes[node].down_since_ns;
+        ret = longest(ret, down_since_ns != NEVER ? down_since_ns : 0);
     }
-    return lately;
+    return ret;
 }
 
-/* A better node may have returned since the holder heard the claim [SPEC R51]. */
-static bool elects_another(const struct judge *judge, uint8_t node, uint8_t vip)
+/* Returns until when the node's kernel refused addresses, or its interface was down. */
+static uint64_t unfit_ns(const struct judge *judge, uint8_t node, uint8_t vip)
 {
-    const struct record_vip *told = cluster_told(judge->cluster, node, vip);
-    return told != NULL && told->elects != cluster_node_id(judge->cluster, node);
-}
-
-/* Has the node's kernel refused addresses, or its interface been down recently? */
-static bool is_unfit(const struct judge *judge, uint8_t node, uint8_t vip)
-{
-    return judge->nodes[node].refuses ||
-           since(judge, judge->vips[vip].linked_ns[node]) <= judge_convergence_ns(judge);
+    return longest(cluster_refusals(judge->cluster, node).last_ns,
+                   judge->vips[vip].linked_ns[node]);
 }
 
 /* Checks that the successor has the address soon after the release. It probes the holder
@@ -216,9 +215,8 @@ static void judge_handover(struct judge *judge, uint8_t node, uint8_t v)
         judge_is_settled(judge) && judge->direct && judge->conditions.loss_permille == 0 &&
         !judge->slewed && judge->fault_ns <= vip->releasing_ns[node] &&
         judge_is_steady(judge, successor, judge_convergence_ns(judge)) &&
-        !excused(judge->journal, EXCUSE_UNFIT, is_unfit(judge, successor, v)) &&
-        !excused(judge->journal, EXCUSE_ANOTHER,
-                 died_anybody_lately(judge) || elects_another(judge, successor, v))) {
+        !judge_excuses(judge, EXCUSE_UNFIT, unfit_ns(judge, successor, v)) &&
+        !judge_excuses(judge, EXCUSE_ANOTHER, another_ns(judge, successor, v))) {
         judge_break(judge, RULE_HANDOVER, successor, v);
     }
 }
@@ -246,7 +244,13 @@ static void follow_successors(struct judge *judge, uint8_t node)
         if (since(judge, vip->released_ns[node]) < patience_ns * 49 / 50) {
             continue;
         }
+        const uint8_t successor = vip->successor[node];
         vip->successor[node] = NODE_NONE;
+        if ((vip->holders & BIT(successor)) != 0 &&
+            since(judge, vip->installed_ns[successor]) > patience_ns / 2 &&
+            since(judge, judge_unheard_ns(judge, successor, node)) > judge_convergence_ns(judge)) {
+            continue; /* the switchover has worked, and the node must know that */
+        }
         vip->refused_count[node]++;
         uint64_t until_ns =
             now_of(judge) + by_any_clock(judge, judge_backoff_ns(vip->refused_count[node]));
@@ -314,6 +318,9 @@ static void discovered(struct judge *judge, const struct cluster_news *news)
                 discovery->barred  ? "is barred"
                 : discovery->waits ? "waits for peers"
                                    : "may claim");
+    if (!judge_excuses(judge, EXCUSE_DISCOVERY, judge_newcomer_ns(judge, news->node))) {
+        return;
+    }
     for (uint8_t vip = 0; vip < cluster_vip_count(judge->cluster); vip++) {
         judge_disturb(judge, vip);
     }
@@ -324,13 +331,22 @@ static void discovered(struct judge *judge, const struct cluster_news *news)
 static bool works_for_group(const struct judge *judge, uint8_t node, uint8_t vip)
 {
     for (uint8_t other = 0; other < cluster_vip_count(judge->cluster); other++) {
-        const struct record_vip *told = cluster_told(judge->cluster, node, other);
-        if ((judge_group(judge, vip) & BIT(other)) != 0 && told != NULL &&
-            (!cluster_has_link(judge->cluster, node, other) || told->state == VIP_FAULT)) {
+
+        if ((judge_group(judge, vip) & BIT(other)) != 0 &&
+            cluster_names_vip(judge->cluster, node, other) &&
+            judge_may_be_in_fault(judge, node, other)) {
             return false;
         }
     }
     return oracle_works(judge, node, vip);
+}
+
+static bool must_be_ready(const struct judge *judge, uint8_t node, uint8_t vip)
+{
+    return vip >= judge->grouped && !judge_is_voted(judge, vip) &&
+           !oracle_is_contested(judge, vip) &&
+           since(judge, judge->off_link_ns) > judge_cut_off_ns(judge) && judge_is_settled(judge) &&
+           judge_is_able(judge, node, vip, 0) && !judge_may_be_in_fault(judge, node, vip);
 }
 
 /* Must the node know of another that is ready for the VIP? If that one must also work, the node is
@@ -346,7 +362,7 @@ static bool has_standby(const struct judge *judge, uint8_t node, uint8_t vip, bo
             continue;
         }
         const struct record_vip *told = cluster_told(judge->cluster, other, vip);
-        if (told != NULL && told->ready != VIP_READY_NO &&
+        if (told != NULL && (told->ready != VIP_READY_NO || must_be_ready(judge, other, vip)) &&
             (!must_work || works_for_group(judge, other, vip) ||
              cluster_release(judge->cluster, other) > RELEASE_1_2 ||
              cluster_release(judge->cluster, node) > RELEASE_1_2)) {
@@ -373,33 +389,12 @@ static void judge_pace(struct judge *judge, uint8_t node, const struct record *r
     }
 }
 
-/* Notes the states that a node leaves only after probes at a pace of their own. */
-static void follow_waits(struct judge *judge, uint8_t node, uint8_t vip,
-                         const struct record_vip *told)
-{
-    struct judge_vip *state = &judge->vips[vip];
-    if ((told->contact.flags & CONTACT_CUT_OFF) != 0) {
-        state->cut_off_ns = now_of(judge);
-    }
-    if (told->state == VIP_FAULT && state->faulted_ns[node] == 0) {
-        const bool is_new = since(judge, state->in_use_ns) > 2 * judge_slow_ns(judge);
-        state->in_use_since_ns = is_new ? now_of(judge) : state->in_use_since_ns;
-        state->in_use_ns = now_of(judge);
-        if (since(judge, judge->nodes[node].stalled_until_ns) <= SLACK_NS) {
-            state->in_use_since_ns = 0; /* a frame that was queued may be of any age */
-        }
-    }
-}
-
 /* Checks that a node whose record says "holding" has the address [SPEC R64]. */
 static void judge_truth(struct judge *judge, uint8_t node)
 {
     const struct record *record = core_record(cluster_core(judge->cluster, node));
     struct judge_node *state = &judge->nodes[node];
     unsigned at = (unsigned)(record->seq % PUBLISHED_MAX);
-    bool is_deaf = (record->capabilities & RECORD_DEAF) != 0;
-    state->heard_ns = state->is_deaf && !is_deaf ? now_of(judge) : state->heard_ns;
-    state->is_deaf = is_deaf;
     judge_pace(judge, node, record);
     state->sole = 0;
     for (uint8_t vip = 0;
@@ -420,9 +415,6 @@ static void judge_truth(struct judge *judge, uint8_t node)
             !cluster_has_address(judge->cluster, node, vip) &&
             !cluster_is_untold(judge->cluster, node, vip)) {
             judge_break(judge, RULE_TRUTH, node, vip);
-        }
-        if (told != NULL) {
-            follow_waits(judge, node, vip, told);
         }
     }
 }
@@ -488,6 +480,7 @@ void judge_init(struct judge *judge, struct journal *journal, const struct clust
     judge->preempt = config->preempt && !judge->never_preempts;
     judge->spread = config->spread;
     judge->has_neighbours = !config->has_no_neighbours;
+    judge->tests_links = config->paths != PATHS_SHARED;
     judge->rerun_ns = shortest(config->rerun_ns, RERUN_MAX_NS);
     judge->pause_tolerance_ns = config->pause_tolerance_ns;
     judge->fail_open = config->fail_open;

@@ -121,8 +121,7 @@ struct judge_node {
     bool unheard;
     uint64_t unheard_ns;
     bool beats_slowly; /* although it holds a pool address, by its newest record [SPEC R145] */
-    bool is_deaf;      /* by its newest record [SPEC R78] */
-    uint64_t heard_ns; /* when it last stopped being deaf; 0: never */
+    uint64_t alone_ns; /* until when it could hear no peer; UINT64_MAX: it still cannot */
     /* The publication times of its newest records. */
     struct {
         uint64_t seq;
@@ -177,9 +176,8 @@ struct judge_vip {
     uint64_t installed_ns[NODES_MAX];
     uint64_t unprobed[NODES_MAX];  /* the holders that its frames did not reach at that time */
     uint64_t hidden_ns[NODES_MAX]; /* when probes last missed the silent holder */
-    uint64_t in_use_ns;            /* when a node last waited for a host that answered */
-    uint64_t in_use_since_ns;      /* and since when one has */
-    uint64_t cut_off_ns;           /* when a node last reported that it is cut off */
+    /* Since when a holder that may have claimed in isolation can receive; UINT64_MAX: it cannot. */
+    uint64_t isolated_ns[NODES_MAX];
     uint64_t removed_ns[NODES_MAX];
     uint64_t linked_ns[NODES_MAX]; /* when the interface came up; UINT64_MAX: it is down */
     uint64_t announced_ns[NODES_MAX];
@@ -250,6 +248,7 @@ struct judge {
     bool spreads;        /* a node's priorities differ from VIP to VIP */
     uint8_t grouped;     /* the first `grouped` VIPs form one group */
     bool has_neighbours; /* a gateway replies to probes on each link */
+    bool tests_links;    /* heartbeats have another path than the VIPs' links [SPEC R41] */
     bool ports_fail;     /* a scene blocks or isolates switch ports */
     uint64_t pause_tolerance_ns;
     uint64_t rerun_ns; /* how long a claim waits for the rerun of a check [SPEC R79] */
@@ -280,7 +279,7 @@ struct judge {
     uint64_t services_ns;       /* when the services were last judged */
     uint64_t cut_ns;            /* when a path was last cut, healed or held back */
     uint64_t paths_ns;          /* last change of the paths */
-    uint64_t isolated_until_ns; /* a node that has returned alone announces by then */
+    uint64_t off_link_ns;       /* until when a path was cut or a port failed */
     uint64_t probes_lost_ns;    /* until when a scene dropped probes; UINT64_MAX: it still does */
     /* Per pair, higher index first: since when the two lack direct two-way contact, or
      * UINT64_MAX. */
@@ -373,21 +372,28 @@ void judge_meeting(struct judge *judge, uint8_t node);
 bool judge_has_majority(const struct judge *judge);
 /* Is the VIP in quorum mode? */
 bool judge_is_voted(const struct judge *judge, uint8_t vip);
-/* Is the VIP vacant while its voters may be waiting out the lifetime of a silent holder's address,
- * because their last probes of that holder were lost? [SPEC R49] */
-bool judge_awaits_lifetime(const struct judge *judge, uint8_t vip);
 /* Is some node waiting three slow beats for a dead or stalled peer, because that peer had reported
  * not hearing it? [SPEC R30] */
 bool judge_is_patient(const struct judge *judge);
-bool judge_rejoins_unanswered(const struct judge *judge, uint8_t vip);
 void judge_break(struct judge *judge, enum rule rule, uint8_t node, uint8_t vip);
+
+/* Does the excuse apply now? `cause_ns` is the moment from which its limit counts, UINT64_MAX if
+ * the cause lasts, or 0 without a cause. Counts the episode, so call it last. */
+bool judge_excuses(const struct judge *judge, enum excuse excuse, uint64_t cause_ns);
+/* These return `cause_ns` for the excuse of the same name. */
+uint64_t judge_unproven_ns(const struct judge *judge, uint8_t vip);
+uint64_t judge_rejoin_ns(const struct judge *judge, uint8_t vip);
+uint64_t judge_isolated_ns(const struct judge *judge, uint8_t vip);
+uint64_t judge_unshared_ns(const struct judge *judge);
+/* May the node have been cut off, with no host left whose reply could end that? [SPEC R41] */
+bool judge_may_stay_cut_off(const struct judge *judge, uint8_t node);
 
 /* Durations, computed independently of the core [SPEC R3]. */
 uint64_t judge_detection_ns(const struct judge *judge);
 uint64_t judge_slow_ns(const struct judge *judge);
 /* Returns the time within which every standby verifies a working holder [SPEC R86]. */
 uint64_t judge_verify_ns(const struct judge *judge);
-/* Has the node had enough time to verify that holder? */
+/* Must the node have verified that holder by now? Call it only if it has not. */
 bool judge_is_verifiable(const struct judge *judge, uint8_t node, uint8_t holder, uint8_t vip);
 uint64_t judge_backoff_ns(unsigned count);
 /* Returns the time within which a duplicate node must be detected [SPEC R24]. */

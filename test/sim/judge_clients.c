@@ -7,9 +7,6 @@
 
 /* A holder counters the announcements of a deaf node at most this often [SPEC R78]. */
 #define COUNTER_NS (20 * NS_PER_MS)
-#define REFRESH_NS (60 * NS_PER_S) /* announce_refresh */
-/* A holder that was isolated listens so long for another one before it announces [SPEC R67]. */
-#define MEETING_NS (3 * NS_PER_S)
 
 /* Has some node served the VIP for so long that it could have announced it? */
 static bool has_steady_server(const struct judge *judge, uint8_t vip, uint64_t span_ns)
@@ -24,41 +21,25 @@ static bool has_steady_server(const struct judge *judge, uint8_t vip, uint64_t s
     return false;
 }
 
-static bool has_isolated_holder(const struct judge *judge, uint8_t vip)
+/* The holder cannot know of that, and corrects it with its periodic announcement. */
+uint64_t judge_unseen_ns(const struct judge *judge, uint8_t vip)
 {
-    for (uint64_t left = judge_awake_holders(judge, vip); left != 0; left &= left - 1) {
-        const struct record_vip *told =
-            cluster_told(judge->cluster, (uint8_t)__builtin_ctzll(left), vip);
-        if (told != NULL && (told->contact.flags & CONTACT_ISOLATED) != 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* Only an isolated holder can know of that. Any other corrects it with its periodic announcement.
- */
-bool judge_followed_unseen(const struct judge *judge, uint8_t vip)
-{
-    if (now_of(judge) <= judge->isolated_until_ns) {
-        return true;
-    }
     const struct judge_vip *state = &judge->vips[vip];
     uint8_t cached = cluster_announcer(judge->cluster, vip);
     uint64_t span_ns = judge_convergence_ns(judge);
     /* otherwise it is a duplicate node */
     bool is_node = cached < cluster_node_count(judge->cluster);
     uint64_t followed_ns = is_node ? state->announced_ns[cached] : state->unserved_since_ns;
-    const uint64_t met_ns = span_ns + by_any_clock(judge, MEETING_NS);
     const bool has_just_healed =
-        judge->good_since_ns != NEVER &&
-        since(judge, judge->good_since_ns) < (has_isolated_holder(judge, vip) ? met_ns : span_ns);
+        judge->good_since_ns != NEVER && since(judge, judge->good_since_ns) < span_ns;
     const bool is_beyond = is_node && cluster_is_alive(judge->cluster, cached) &&
                            ((state->side & BIT(cached)) == 0 || has_just_healed);
     const bool has_gone = cached != NODE_NONE && followed_ns < state->good_since_ns + span_ns &&
-                          (!is_node || !judge_is_steady(judge, cached, met_ns));
-    return (has_gone || (is_beyond && followed_ns < state->good_since_ns)) &&
-           since(judge, state->unserved_since_ns) < by_any_clock(judge, REFRESH_NS) + span_ns;
+                          (!is_node || !judge_is_steady(judge, cached, span_ns));
+    if (!has_gone && !(is_beyond && followed_ns < state->good_since_ns)) {
+        return 0;
+    }
+    return state->unserved_since_ns != NEVER ? state->unserved_since_ns : state->good_since_ns;
 }
 
 static void judge_client(struct judge *judge, uint8_t vip)
@@ -83,8 +64,10 @@ static void judge_client(struct judge *judge, uint8_t vip)
         }
     } else if (!is_served && lasts_ns > allowed_ns && judge_is_settled(judge) &&
                has_steady_server(judge, vip, allowed_ns) &&
-               !excused_since(judge->journal, EXCUSE_UNSEEN, judge_followed_unseen(judge, vip),
-                              state->unserved_since_ns + allowed_ns, now_of(judge))) {
+               !judge_excuses_since(judge, EXCUSE_ISOLATED, judge_isolated_ns(judge, vip),
+                                    state->unserved_since_ns + allowed_ns) &&
+               !judge_excuses_since(judge, EXCUSE_UNSEEN, judge_unseen_ns(judge, vip),
+                                    state->unserved_since_ns + allowed_ns)) {
         uint8_t cached = cluster_announcer(judge->cluster, vip);
         journal_say(judge->journal, state->unserved_since_ns, "the client lost vip%u at this point",
                     vip);

@@ -78,7 +78,7 @@ void judge_meeting(struct judge *judge, uint8_t node)
 {
     follow_addresses(judge, node);
     uint64_t allowed_ns = judge_meeting_ns(judge);
-    uint64_t from_ns = longest(longest(judge->copied_ns, judge->copy_astray_ns), judge->fault_ns);
+    uint64_t from_ns = longest(judge->copied_ns, judge->fault_ns);
     if (cluster_copied(judge->cluster) != node || !cluster_is_alive(judge->cluster, node) ||
         judge->conditions.loss_permille > 0 || judge->held_until_ns != 0 ||
         since(judge, from_ns) <= allowed_ns || !judge_is_steady(judge, node, allowed_ns) ||
@@ -92,7 +92,8 @@ void judge_meeting(struct judge *judge, uint8_t node)
             cluster_names_node(judge->cluster, node, other) &&
             cluster_names_node(judge->cluster, cluster_node_count(judge->cluster), other) &&
             cluster_is_joined(judge->cluster, node, other) &&
-            cluster_is_joined(judge->cluster, other, node)) {
+            cluster_is_joined(judge->cluster, other, node) &&
+            !judge_excuses(judge, EXCUSE_ASTRAY, judge->copy_astray_ns)) {
             judge_break(judge, RULE_CLONES, node, 0);
         }
     }

@@ -73,13 +73,6 @@ static enum dual_excuse why_left(const struct judge *judge, uint8_t node, uint8_
     return (state->excused & BIT(node)) != 0 ? DUAL_UNHEARD : DUAL_NONE;
 }
 
-bool judge_awaits_kernel(const struct judge *judge, uint8_t vip)
-{
-    const uint64_t holders = judge->vips[vip].holders;
-    return judge_is_voted(judge, vip) && holders != 0 &&
-           why_left(judge, first_of(holders), vip) == DUAL_BOTH_STAND;
-}
-
 uint64_t judge_contenders(const struct judge *judge, uint8_t vip)
 {
     uint64_t holders = judge->vips[vip].holders;
@@ -345,12 +338,13 @@ static void judge_deaf(struct judge *judge, uint8_t vip)
     if (!cluster_serves(judge->cluster, a, vip) || !cluster_serves(judge->cluster, b, vip)) {
         return; /* the node that can receive must keep the VIP [SPEC R78] */
     }
-    if (!judge->has_neighbours && cluster_node_count(judge->cluster) > 2) {
-        return; /* a node that hears no peer receives nothing at all, so R78 applies too */
-    }
+    /* A node that hears no peer then receives nothing at all, so R78 applies too. */
+    const bool is_one_way = !judge->has_neighbours && cluster_node_count(judge->cluster) > 2 &&
+                            judge_hears(judge, a, b) != judge_hears(judge, b, a);
     uint64_t cut_ns = are_unconfirmed(judge, a, b) ? judge_pair(judge, a, b)->cut_ns : 0;
     if ((judge_hears(judge, a, b) || judge_hears(judge, b, a)) &&
         are_steady(judge, holders, allowed_ns) &&
+        !judge_excuses_dual(judge, DUAL_ONE_WAY, as_long_as(is_one_way), from_ns) &&
         !judge_excuses_dual(judge, DUAL_UNCONFIRMED, cut_ns, from_ns) &&
         !judge_excuses_dual(judge, DUAL_DUPLICATE, judge->copy_ended_ns == NEVER ? NEVER : 0,
                             from_ns)) {
@@ -375,8 +369,7 @@ static bool came_at_once(const struct judge *judge, uint8_t vip)
 }
 
 /* Has a cut since its stall hidden the holder from another one's probes? They alone reveal a sole
- * holder, or one that the other has never heard. That is a partition, whose limit judge_two()
- * checks [SPEC R48, R49, R66]. */
+ * holder, or one that the other has never heard [SPEC R48, R49, R66]. */
 static bool is_stalled_behind_cut(const struct judge *judge, uint8_t node, uint8_t vip)
 {
     const struct judge_node *state = &judge->nodes[node];
@@ -414,7 +407,8 @@ void judge_deadline(struct judge *judge, uint8_t vip)
         /* The other checks judge a split brain that the stall has not caused. */
         bool is_unmet = state->added_with != DUAL_NONE || came_at_once(judge, vip) ||
                         from_ns < judge->nodes[node].down_since_ns;
-        if (cluster_is_stalled(judge->cluster, node) && !is_stalled_behind_cut(judge, node, vip) &&
+        if (cluster_is_stalled(judge->cluster, node) &&
+            !is_excused(judge, DUAL_HIDDEN, is_stalled_behind_cut(judge, node, vip), stalled_ns) &&
             !is_excused(judge, DUAL_STALLED, is_unmet, stalled_ns) &&
             !is_excused(judge, DUAL_TWO_CLOCKS, !judge->exact_clocks, from_ns) &&
             !is_excused(judge, DUAL_LATE_KEEPER, judge->keeper_late_ns > 0, from_ns) &&

@@ -160,40 +160,28 @@ static bool holds_on(const struct judge *judge, uint8_t node, uint8_t vip)
            !cluster_is_overdue(judge->cluster, node, vip);
 }
 
-/* Does the node see a holder that does not hear it? It then leaves the clients there [SPEC R68]. */
-static bool may_yield(const struct judge *judge, uint8_t node, uint8_t vip)
+/* Returns until when another holder had reason not to hear the node, which then leaves the clients
+ * there [SPEC R68]. */
+static uint64_t may_yield_ns(const struct judge *judge, uint8_t node, uint8_t vip)
 {
+    uint64_t ret = 0;
     struct vip_view view;
     cluster_view_vip(judge->cluster, node, vip, &view);
     for (uint64_t left = view.holders & ~BIT(node); left != 0; left &= left - 1) {
+        const uint8_t other = (uint8_t)__builtin_ctzll(left);
         struct node_view holder;
-        cluster_view_node(judge->cluster, node, (uint8_t)__builtin_ctzll(left), &holder);
-        if (!holder.hears_me) {
-            return true;
-        }
+        cluster_view_node(judge->cluster, node, other, &holder);
+        ret = longest(ret, holder.hears_me ? 0 : judge_unheard_ns(judge, node, other));
     }
-    return false;
+    return ret;
 }
 
-/* A holder that was deaf a moment ago postpones its announcements until it hears the other holder.
- * The client's judge checks that they follow [SPEC R78]. */
-static bool listens(const struct judge *judge, uint8_t node)
+/* A holder that was deaf or isolated postpones its announcements until it hears another holder.
+ * The client's judge checks that they follow [SPEC R67, R78]. */
+static bool may_listen(const struct judge *judge, uint8_t node, uint8_t vip)
 {
-    uint64_t heard_ns = judge->nodes[node].heard_ns;
-    uint64_t detection_ns = cluster_lifetime_ns(RELEASE_FIRST, judge->interval_ns);
-    return heard_ns != 0 && since(judge, heard_ns) <= by_any_clock(judge, detection_ns);
-}
-
-/* So does a holder that claimed while it heard nobody, until it meets another holder [SPEC R67]. */
-static uint32_t isolated_vips(const struct judge *judge, uint8_t node)
-{
-    uint32_t vips = 0;
-    for (uint8_t vip = 0; vip < cluster_vip_count(judge->cluster); vip++) {
-        const struct record_vip *told = cluster_told(judge->cluster, node, vip);
-        vips |=
-            told != NULL && (told->contact.flags & CONTACT_ISOLATED) != 0 ? (uint32_t)BIT(vip) : 0;
-    }
-    return vips;
+    return judge_excuses(judge, EXCUSE_ISOLATED, judge->vips[vip].isolated_ns[node]) ||
+           judge_excuses(judge, EXCUSE_WAS_DEAF, judge->nodes[node].alone_ns);
 }
 
 void judge_contender(struct judge *judge, uint8_t node, uint8_t other)
@@ -201,8 +189,7 @@ void judge_contender(struct judge *judge, uint8_t node, uint8_t other)
     struct judge_node *state = &judge->nodes[node];
     struct node_view view;
     cluster_view_node(judge->cluster, node, other, &view);
-    if (!view.hears_me && judge_is_silent(judge, other) &&
-        (view.state == MEMBER_ALIVE || view.state == MEMBER_SUSPECT)) {
+    if (judge_waits_for(judge, node, other)) {
         judge->patient_ns = now_of(judge); /* its last record is only being read now */
     }
     bool live = view.record != NULL && (view.state == MEMBER_ALIVE || view.state == MEMBER_SUSPECT);
@@ -220,15 +207,14 @@ void judge_contender(struct judge *judge, uint8_t node, uint8_t other)
     uint32_t news =
         (contends ^ state->known[other].contends) | (released ^ state->known[other].released);
     news = live && state->known[other].live ? news & listed : 0;
-    news &= listens(judge, node) ? contends : news;
-    news &= contends | ~isolated_vips(judge, node);
     state->known[other].contends = contends;
     state->known[other].released = released;
     state->known[other].live = live;
     for (uint8_t vip = 0; vip < cluster_vip_count(judge->cluster); vip++) {
         if ((news >> vip & 1) != 0 && !judge_is_voted(judge, vip) &&
             judge->vips[vip].announced_ns[node] != now_of(judge) && holds_on(judge, node, vip) &&
-            !may_yield(judge, node, vip)) {
+            !judge_excuses(judge, EXCUSE_MAY_YIELD, may_yield_ns(judge, node, vip)) &&
+            ((contends >> vip & 1) != 0 || !may_listen(judge, node, vip))) {
             judge_break(judge, RULE_RIVAL, node, vip);
         }
     }
@@ -245,16 +231,19 @@ uint64_t judge_verify_ns(const struct judge *judge)
 bool judge_is_verifiable(const struct judge *judge, uint8_t node, uint8_t holder, uint8_t vip)
 {
     uint64_t span_ns = judge_verify_ns(judge);
+    /* A claim has no cause once the cluster must have converged. */
+    const uint64_t claimed_ns =
+        shortest(judge->vips[vip].claimed_ns[node],
+                 longest(judge->fault_ns, judge->backoff_until_ns) + judge_convergence_ns(judge));
     return judge->good_since_ns != NEVER && since(judge, judge->good_since_ns) > span_ns &&
            since(judge, longest(judge->paths_ns, judge->probes_lost_ns)) > span_ns &&
-           since(judge, judge->backoff_until_ns) > span_ns && /* a node in fault does not verify */
-           since(judge, judge->vips[vip].claimed_ns[node]) > span_ns && /* nor does a claimant */
            since(judge, judge->vips[vip].installed_ns[holder]) > span_ns &&
            cluster_has_address(judge->cluster, holder, vip) &&
            cluster_has_link(judge->cluster, node, vip) && judge_is_steady(judge, node, span_ns) &&
            judge_is_steady(judge, holder, span_ns) &&
            cluster_is_joined(judge->cluster, node, holder) &&
-           cluster_is_joined(judge->cluster, holder, node);
+           cluster_is_joined(judge->cluster, holder, node) &&
+           !judge_excuses(judge, EXCUSE_NO_STANDBY, longest(claimed_ns, judge->backoff_until_ns));
 }
 
 void judge_unverified(struct judge *judge, uint8_t node, const struct change *change)

@@ -45,18 +45,9 @@ uint64_t judge_failover_ns(const struct judge *judge)
            8 * judge_delay_ns(judge) + 4 * judge->kernel_ns;
 }
 
-/* A holder that claimed while it heard nobody shares no VIP at first [SPEC R67, R157]. */
-static uint64_t balancing_ns(const struct judge *judge)
-{
-    const uint64_t span_ns =
-        judge_slow_ns(judge) + ISOLATED_NS + judge_detection_ns(judge) + judge->rerun_ns;
-    return judge->spread && judge->preempt ? by_any_clock(judge, span_ns) : 0;
-}
-
 uint64_t judge_convergence_ns(const struct judge *judge)
 {
-    return longest(judge_failover_ns(judge), balancing_ns(judge)) +
-           by_any_clock(judge, judge->preempt_delay_ns);
+    return judge_failover_ns(judge) + by_any_clock(judge, judge->preempt_delay_ns);
 }
 
 /* Do two nodes hear each other through at most one relay? A stopping node does not relay. */
@@ -115,7 +106,7 @@ bool judge_is_good_among(const struct judge *judge, uint64_t nodes)
            all_pairs(judge, nodes, are_joined) && all_pairs(judge, nodes, are_named);
 }
 
-static void follow_obstacle(const struct judge *judge, uint64_t *ended_ns, bool lasts)
+void judge_follow_obstacle(const struct judge *judge, uint64_t *ended_ns, bool lasts)
 {
     *ended_ns = lasts ? NEVER : shortest(*ended_ns, now_of(judge));
 }
@@ -125,7 +116,8 @@ static bool is_good(struct judge *judge)
 {
     const uint64_t live = judge_live_nodes(judge);
     const bool direct = all_pairs(judge, live, are_direct);
-    follow_obstacle(judge, &judge->indirect_until_ns, !direct);
+    judge_follow_obstacle(judge, &judge->indirect_until_ns, !direct);
+    judge_follow_obstacle(judge, &judge->off_link_ns, !direct || judge->ports_fail);
     if (!direct) {
         judge->indirect_ns = now_of(judge);
     }
@@ -236,31 +228,32 @@ static void follow_links(struct judge *judge, uint8_t node)
 }
 
 /* A group waits for each of its VIPs [SPEC R54]. */
-static bool relinked_lately(const struct judge *judge, const struct judge_node *state, uint8_t vip)
+static uint64_t relinked_ns(const struct judge *judge, const struct judge_node *state, uint8_t vip)
 {
-    uint64_t span_ns = by_any_clock(judge, RESOLVE_NS) + judge_convergence_ns(judge);
+    uint64_t ret = 0;
     for (uint8_t other = 0; other < cluster_vip_count(judge->cluster); other++) {
         bool counts = other == vip || (other < judge->grouped && vip < judge->grouped);
         uint64_t back_ns = state->relinked_ns[other];
-        if (counts && !judge_is_voted(judge, other) && back_ns != 0 &&
-            back_ns >= state->started_ns && since(judge, back_ns) < span_ns) {
-            return true;
+        if (counts && !judge_is_voted(judge, other) && back_ns >= state->started_ns) {
+            ret = longest(ret, back_ns);
         }
     }
-    return false;
+    return ret;
 }
 
-/* Has a link of the VIP returned recently, while some node cannot reply? [SPEC R40] */
-bool judge_rejoins_unanswered(const struct judge *judge, uint8_t vip)
+/* A link of the VIP has returned, while some node cannot reply [SPEC R40]. */
+uint64_t judge_rejoin_ns(const struct judge *judge, uint8_t vip)
 {
     bool all_answer = judge->direct;
-    bool lately = false;
+    uint64_t back_ns = 0;
     for (uint8_t node = 0; node < cluster_node_count(judge->cluster); node++) {
         const struct judge_node *state = &judge->nodes[node];
         all_answer &= state->down_since_ns == NEVER;
-        lately |= cluster_is_alive(judge->cluster, node) && relinked_lately(judge, state, vip);
+        if (cluster_is_alive(judge->cluster, node)) {
+            back_ns = longest(back_ns, relinked_ns(judge, state, vip));
+        }
     }
-    return lately && !all_answer;
+    return all_answer ? 0 : after(back_ns, judge_convergence_ns(judge));
 }
 
 /* Returns the longest time until a holder is heard again after a path has healed. */
@@ -315,9 +308,9 @@ static void follow_obstacles(struct judge *judge, uint8_t a, uint8_t b)
     bool joined = cluster_is_joined(cluster, a, b) && cluster_is_joined(cluster, b, a);
     bool named = cluster_names_node(cluster, a, b) && cluster_names_node(cluster, b, a);
     pair->met_ns = judge_are_acquainted(judge, a, b) ? now_of(judge) : pair->met_ns;
-    follow_obstacle(judge, &pair->cut_ns, live && !joined);
-    follow_obstacle(judge, &pair->unnamed_ns, live && !named);
-    follow_obstacle(judge, &pair->bad_path_ns, is_bad(judge, a, b) || is_bad(judge, b, a));
+    judge_follow_obstacle(judge, &pair->cut_ns, live && !joined);
+    judge_follow_obstacle(judge, &pair->unnamed_ns, live && !named);
+    judge_follow_obstacle(judge, &pair->bad_path_ns, is_bad(judge, a, b) || is_bad(judge, b, a));
 }
 
 static void follow_pairs(struct judge *judge)
@@ -355,18 +348,6 @@ bool judge_parted_lately(const struct judge *judge, uint8_t a, uint8_t b)
     return since_ns != NEVER && since(judge, since_ns) <= noticed_ns && !met;
 }
 
-bool judge_has_fault(const struct judge *judge, uint8_t vip)
-{
-    for (uint8_t node = 0; node < cluster_node_count(judge->cluster); node++) {
-        bool lives = cluster_is_alive(judge->cluster, node);
-        const struct record_vip *told = lives ? cluster_told(judge->cluster, node, vip) : NULL;
-        if (told != NULL && told->state == VIP_FAULT) {
-            return true;
-        }
-    }
-    return false;
-}
-
 static void follow_keeper(struct judge *judge, uint8_t node, bool anew)
 {
     for (uint8_t vip = 0; vip < cluster_vip_count(judge->cluster); vip++) {
@@ -394,6 +375,7 @@ void judge_fault(struct judge *judge)
             judge->stalled_until_ns = shortest(judge->stalled_until_ns, node->frozen_until_ns);
         }
         follow_links(judge, n);
+        judge_follow_isolation(judge, n);
         follow_keeper(judge, n, false);
         bool up = is_run(judge->cluster, n) && has_link(judge->cluster, n);
         if (up && node->down_since_ns != NEVER) {
@@ -410,8 +392,8 @@ void judge_fault(struct judge *judge)
         judge->vips[vip].cause_ns = now_ns;
         judge_count_holders(judge, vip);
         judge_follow_demand(judge, vip);
-        if (judge_has_fault(judge, vip)) { /* the node probes again within a second [SPEC R66] */
-            uint64_t until_ns = now_ns + by_any_clock(judge, NS_PER_S + 7 * PROBE_NS);
+        if (judge_is_in_use(judge, vip)) { /* the node probes again within a second [SPEC R66] */
+            uint64_t until_ns = now_ns + judge_limit_ns(judge, EXCUSE_IN_USE);
             judge->backoff_until_ns = longest(judge->backoff_until_ns, until_ns);
         }
     }

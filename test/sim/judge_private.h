@@ -4,7 +4,8 @@
  * judge_dual.c checks two holders, judge_spans.c checks vacancies, judge_received.c checks received
  * datagrams, judge_duties.c checks what each node must do regardless of its peers,
  * judge_demand.c decides when the clients must be served, judge_service.c checks what they get, and
- * judge_outcome.c checks the outcome of a scene.
+ * judge_outcome.c checks the outcome of a scene. judge_causes.c and judge_limits.c decide when an
+ * excuse begins and ends.
  */
 #ifndef SIM_JUDGE_PRIVATE_H
 #define SIM_JUDGE_PRIVATE_H
@@ -17,18 +18,17 @@
 #define BIT(index) (UINT64_C(1) << (index))
 /* the highest loss (permille) on direct paths that S2 allows */
 #define LOSS_GOOD    50U
-#define PROBE_NS     (50 * NS_PER_MS)   /* between two address probes [SPEC R66] */
-#define RESOLVE_NS   (2200 * NS_PER_MS) /* neighbour resolution after a link returns [SPEC R40] */
-#define WAIT_NS      (500 * NS_PER_MS)  /* the shortest wait for members [SPEC J10] */
-#define DISCOVERY_NS (3500 * NS_PER_MS) /* the longest wait for members [SPEC J10] */
-#define REFUSAL_NS   (7 * NS_PER_S)     /* how long a refused node is barred [SPEC J9] */
-#define ISOLATED_NS  (3 * NS_PER_S)     /* how long isolation outlasts its cause [SPEC R67] */
-#define RERUN_MAX_NS NS_PER_S           /* the longest wait for the rerun of a check [SPEC R79] */
-#define ALONE_MAX_NS NS_PER_S           /* and for any packet, without neighbours [SPEC R75] */
-#define ABSTAINS_NS  (10 * NS_PER_S)    /* how long a voter abstains after a reboot */
+#define PROBE_NS     (50 * NS_PER_MS)  /* between two address probes [SPEC R66] */
+#define WAIT_NS      (500 * NS_PER_MS) /* the shortest wait for members [SPEC J10] */
+#define RERUN_MAX_NS NS_PER_S          /* the longest wait for the rerun of a check [SPEC R79] */
+#define ALONE_MAX_NS NS_PER_S          /* and for any packet, without neighbours [SPEC R75] */
+#define ABSTAINS_NS  (10 * NS_PER_S)   /* how long a voter abstains after a reboot */
 
-/* A node that has found the address in use probes again within a second [SPEC R66]. */
-#define PROBES_AGAIN_NS (NS_PER_S + 7 * PROBE_NS)
+/* An excuse, and the time of its cause as for judge_excuses(). */
+struct plea {
+    enum excuse excuse;
+    uint64_t cause_ns;
+};
 
 static inline uint64_t longest(uint64_t a, uint64_t b)
 {
@@ -57,6 +57,47 @@ static inline uint64_t since(const struct judge *judge, uint64_t then_ns)
     return then_ns < now_ns ? now_ns - then_ns : 0;
 }
 
+/* Returns the time of a cause that counts only while it lasts. */
+static inline uint64_t as_long_as(bool lasts)
+{
+    return lasts ? NEVER : 0;
+}
+
+/* Moves the time of a cause, for an excuse whose limit adds to the `span_ns` of a rule. */
+static inline uint64_t after(uint64_t cause_ns, uint64_t span_ns)
+{
+    return cause_ns == 0 || cause_ns == NEVER ? cause_ns : cause_ns + span_ns;
+}
+
+uint64_t judge_limit_ns(const struct judge *judge, enum excuse excuse);
+/* Like judge_excuses(), but counts nothing. */
+bool judge_covers(const struct judge *judge, enum excuse excuse, uint64_t cause_ns);
+/* Like judge_excuses(), but counts the time since `from_ns`. */
+bool judge_excuses_since(const struct judge *judge, enum excuse excuse, uint64_t cause_ns,
+                         uint64_t from_ns);
+/* Returns how much of `wanted_ns` the excuse adds to a time that ended at `due_ns`. Counts it. */
+uint64_t judge_extra_ns(const struct judge *judge, enum excuse excuse, uint64_t wanted_ns,
+                        uint64_t due_ns);
+
+/* Updates the time at which a cause has ended. It is NEVER while the cause lasts. */
+void judge_follow_obstacle(const struct judge *judge, uint64_t *ended_ns, bool lasts);
+/* Notes whether the node can receive anything. Call it after any fault. */
+void judge_follow_isolation(struct judge *judge, uint8_t node);
+/* Notes whether the node may have heard nobody when it added the address [SPEC R67]. */
+void judge_begin_isolation(struct judge *judge, uint8_t node, uint8_t vip);
+/* Returns until when `other` had reason to miss the node's heartbeats. */
+uint64_t judge_unheard_ns(const struct judge *judge, uint8_t node, uint8_t other);
+/* Returns when a host last answered the probe of a node that wants the address [SPEC R66]. */
+uint64_t judge_in_use_ns(const struct judge *judge, uint8_t vip);
+/* Was that too recently for the node to have probed again? */
+bool judge_is_in_use(const struct judge *judge, uint8_t vip);
+/* Has its kernel, keeper or link failed lately, or has another host answered for the address? */
+bool judge_may_be_in_fault(const struct judge *judge, uint8_t node, uint8_t vip);
+/* Returns until when the node had reason to wait for members, or to be refused [SPEC J9, J10]. */
+uint64_t judge_newcomer_ns(const struct judge *judge, uint8_t node);
+/* Returns the latest such time among the nodes that do wait. */
+uint64_t judge_discovering_ns(const struct judge *judge);
+
 /* Have conditions been good for long enough that earlier faults have no effect? */
 bool judge_is_settled(const struct judge *judge);
 /* Has the node been running, with a link, for `span_ns`? */
@@ -67,8 +108,6 @@ uint64_t judge_round_ns(uint64_t interval_ns);
 bool judge_parted_lately(const struct judge *judge, uint8_t a, uint8_t b);
 /* Returns the nodes that have the address and are not frozen. */
 uint64_t judge_awake_holders(const struct judge *judge, uint8_t vip);
-/* Is a live node in fault for the VIP? */
-bool judge_has_fault(const struct judge *judge, uint8_t vip);
 /* Notes a clean shutdown. */
 void judge_has_left(struct judge *judge, uint8_t node);
 /* Notes that a delayed datagram arrived, which restarts the period of good conditions. */
@@ -96,6 +135,8 @@ bool judge_hears_majority(const struct judge *judge, uint8_t node, uint8_t vip);
 uint64_t judge_voting_ns(const struct judge *judge);
 /* Checks a standby's report that the holder does not reply. */
 void judge_unverified(struct judge *judge, uint8_t node, const struct change *change);
+/* Is the node waiting for a silent peer that did not hear it, and had reason not to? [SPEC R30] */
+bool judge_waits_for(const struct judge *judge, uint8_t node, uint8_t other);
 /* Is the node dead or stalled? */
 bool judge_is_silent(const struct judge *judge, uint8_t node);
 uint64_t judge_live_nodes(const struct judge *judge);
@@ -120,8 +161,6 @@ uint64_t judge_overlap_ns(const struct judge *judge);
 void judge_follow_renewals(struct judge *judge, uint8_t node, uint8_t vip, bool anew);
 /* Returns the holders whose address is not merely left to the kernel. */
 uint64_t judge_contenders(const struct judge *judge, uint8_t vip);
-/* Quorum mode: does a killed or frozen daemon's kernel still have the address? [SPEC R49] */
-bool judge_awaits_kernel(const struct judge *judge, uint8_t vip);
 /* Checks a node that has added the address. */
 void judge_install(struct judge *judge, uint8_t node, uint8_t vip);
 /* Checks the time for which each VIP has had two holders. Call it before any change of holders. */
@@ -155,18 +194,17 @@ uint64_t judge_outage_ns(const struct judge *judge, uint8_t vip);
 enum demand judge_demand(const struct judge *judge, uint8_t vip, uint64_t span_ns);
 /* Notes whether the nodes have to wait for an address to expire. Call it before a removal too. */
 void judge_follow_unattended(struct judge *judge, uint8_t vip);
-/* Did the nodes have to wait for an address of the VIP's group to expire, until `span_ns` ago? */
-bool judge_awaited_expiry(const struct judge *judge, uint8_t vip, uint64_t span_ns);
-/* Does a node of an open cluster wait for members, or for a refusal to end? [SPEC J9, J10] */
-bool judge_is_discovering(const struct judge *judge);
+/* Returns the excuse of nodes that had to wait for an address of the VIP's group to expire, until
+ * `span_ns` ago. */
+struct plea judge_awaited_expiry(const struct judge *judge, uint8_t vip, uint64_t span_ns);
 /* Returns false if the VIP has been removed from all running nodes. */
 bool judge_is_configured(const struct judge *judge, uint8_t vip);
 bool judge_reaches_service(const struct judge *judge, uint8_t vip);
 
 /* Checks that the clients reach the VIPs. */
 void judge_clients(struct judge *judge);
-/* Did the client follow a second holder that came and went during a partition? */
-bool judge_followed_unseen(const struct judge *judge, uint8_t vip);
+/* Returns since when the client follows a second holder that came and went unseen, or 0. */
+uint64_t judge_unseen_ns(const struct judge *judge, uint8_t vip);
 /* Checks that the clients reach working services. */
 void judge_services(struct judge *judge);
 /* Checks that the node has a cause to add or remove the address. */

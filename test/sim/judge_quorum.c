@@ -122,25 +122,23 @@ static uint64_t unprobed_until_ns(const struct judge *judge, uint8_t holder, uin
     return ret;
 }
 
-bool judge_awaits_lifetime(const struct judge *judge, uint8_t vip)
+/* The VIP is vacant, and the voters' last probes of its silent holder were lost [SPEC R49]. */
+uint64_t judge_unproven_ns(const struct judge *judge, uint8_t vip)
 {
     if (!judge_is_voted(judge, vip) || !cluster_has_lifetimes(judge->cluster) ||
         judge->vips[vip].holders != 0) {
-        return false;
+        return 0;
     }
-    const uint64_t wait_ns = cluster_kernel_lease_ns(judge->cluster) / 8 * 9 + NS_PER_S;
-    const uint64_t limit_ns =
-        judge_takeover_ns(judge, wait_ns + (MISSED_BEATS + 1) * judge_detection_ns(judge));
+    uint64_t ret = 0;
     for (uint8_t node = 0; node < cluster_node_count(judge->cluster); node++) {
         const uint64_t down_ns = judge->nodes[node].down_since_ns;
-        if (down_ns != 0 && judge->vips[vip].removed_ns[node] >= down_ns &&
-            since(judge, down_ns) <= limit_ns &&
+        if (down_ns > ret && judge->vips[vip].removed_ns[node] >= down_ns &&
             unprobed_until_ns(judge, node, vip) >
                 down_ns - shortest(down_ns, judge_verify_ns(judge))) {
-            return true;
+            ret = down_ns;
         }
     }
-    return false;
+    return ret;
 }
 
 void judge_keeps(struct judge *judge, uint8_t node, uint8_t vip)

@@ -42,9 +42,10 @@ static void judge_confirmed(struct judge *judge, uint8_t node, uint8_t other,
     const struct judge_node *state = &judge->nodes[other];
     uint64_t incarnation = cluster_member_incarnation(judge->cluster, node, other);
     unsigned life = find_life(state, incarnation);
-    bool backwards = former != 0 && life < find_life(state, former) &&
-                     !excused(judge->journal, EXCUSE_BESIDE,
-                              incarnation == state->copy || former == state->copy);
+    const bool is_copy = incarnation == state->copy || former == state->copy;
+    bool backwards =
+        former != 0 && life < find_life(state, former) &&
+        !(is_copy && judge_excuses(judge, EXCUSE_BESIDE, judge_unheard_ns(judge, other, node)));
     uint64_t ended_ns = life == 0 ? 0 : state->lives[(life - 1) % LIVES_MAX].ended_ns;
     uint64_t allowed_ns = 4 * judge->delay_peak_ns + judge_detection_ns(judge) + 3 * NS_PER_S;
     bool late = origin == ORIGIN_LATE ? ended_ns < judge->nodes[node].started_ns
@@ -55,21 +56,20 @@ static void judge_confirmed(struct judge *judge, uint8_t node, uint8_t other,
     }
 }
 
-static bool was_anybody_stalled(const struct judge *judge)
+static uint64_t last_stall_ns(const struct judge *judge)
 {
-    bool lately = false;
+    uint64_t ret = 0;
     for (uint8_t node = 0; node < cluster_node_count(judge->cluster); node++) {
-        lately |= since(judge, judge->nodes[node].stalled_until_ns) <= 30 * NS_PER_S;
+        ret = longest(ret, judge->nodes[node].stalled_until_ns);
     }
-    return lately;
+    return ret;
 }
 
 /* Its peers may take an older node for its duplicate, and use renewals that it cannot read. It then
  * gets the signed record with the age of the last renewal [SPEC R16, R23]. */
-static bool may_miss_renewals(const struct judge *judge, uint8_t node)
+static uint64_t missed_renewals_ns(const struct judge *judge, uint8_t node)
 {
-    return cluster_release(judge->cluster, node) == RELEASE_FIRST && judge->copied_ns != 0 &&
-           since(judge, judge->copy_ended_ns) <= judge_convergence_ns(judge);
+    return cluster_release(judge->cluster, node) == RELEASE_FIRST ? judge->copy_ended_ns : 0;
 }
 
 /* A response that confirms the incarnation may be a later sign of life than the record. The node
@@ -103,10 +103,10 @@ static void judge_age(struct judge *judge, uint8_t node, uint8_t other, uint64_t
         age_ns / 40 + judge->interval_ns / 16 + 4 * judge->delay_peak_ns + SLACK_NS;
     if (known && view.last_heard_ns != VIEW_UNKNOWN_NS &&
         view.last_heard_ns + allowed_ns < age_ns &&
-        !excused(judge->journal, EXCUSE_OLD_NEWS, was_anybody_stalled(judge)) &&
-        !excused(judge->journal, EXCUSE_HELD_BACK, judge->attacker) &&
-        !excused(judge->journal, EXCUSE_BESIDE, may_miss_renewals(judge, node)) &&
-        !excused(judge->journal, EXCUSE_SLEWED, judge->slewed)) {
+        !judge_excuses(judge, EXCUSE_QUEUED, last_stall_ns(judge)) &&
+        !judge_excuses(judge, EXCUSE_HELD_BACK, as_long_as(judge->attacker)) &&
+        !judge_excuses(judge, EXCUSE_BESIDE, missed_renewals_ns(judge, node)) &&
+        !judge_excuses(judge, EXCUSE_SLEWED, as_long_as(judge->slewed))) {
         judge_break(judge, RULE_AGE, node, 0);
     }
 }
@@ -193,7 +193,7 @@ static enum cluster_origin judge_replay(struct judge *judge, const struct cluste
     if (news->drop != DROP_NONE || news->taken_ns == 0 || (!confirmed && !other)) {
         return news->origin;
     }
-    if (excused(judge->journal, EXCUSE_WINDOW, news->taken_ns <= window_ns)) {
+    if (judge_excuses(judge, EXCUSE_WINDOW, as_long_as(news->taken_ns <= window_ns))) {
         return ORIGIN_LATE;
     }
     judge_break(judge, RULE_REPLAYED, news->node, 0);

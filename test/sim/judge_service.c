@@ -5,7 +5,7 @@
  */
 #include "judge_private.h"
 
-#include "common/sole.h"
+#include "common/bits.h"
 
 /* A drained host is about to go. A killed daemon takes its service along, as in a container. */
 bool judge_reaches_service(const struct judge *judge, uint8_t vip)
@@ -44,45 +44,46 @@ static bool is_known_to_standby(const struct judge *judge, uint8_t holder, uint8
     return false;
 }
 
-/* Mode available: a healthy standby that knew the holder does not wait for it. It takes that
- * kernel for another host if it has since found it silent, or got the VIP only then [SPEC R49]. */
-static bool may_override(const struct judge *judge, uint8_t holder, uint8_t vip)
-{
-    const bool is_unmarked = longest(judge->vips[vip].hidden_ns[holder], judge->news_ns) >
-                                 judge->nodes[holder].down_since_ns &&
-                             judge_has_fault(judge, vip);
-    return !judge_is_voted(judge, vip) && judge->neighbour == RELEASE_THIS && !is_unmarked &&
-           is_known_to_standby(judge, holder, vip);
-}
-
-/* Returns how long an address may stay on a host whose daemon does not attend to it. */
-static uint64_t lifetime_ns(const struct judge *judge, uint8_t vip)
-{
-    const uint64_t sole_ns = judge_is_voted(judge, vip) ? judge->lease_ns : SOLE_NS;
-    return by_any_clock(judge, longest(sole_ns, cluster_kernel_lease_ns(judge->cluster)) +
-                                   cluster_kernel_late_ns(judge->cluster) +
-                                   judge_detection_ns(judge));
-}
-
-/* Must the able nodes wait for an address to expire, whose daemon is silent or cannot remove it? */
-static bool is_unattended(const struct judge *judge, uint8_t vip)
+/* Returns why the able nodes leave the address to the holder's kernel, or EXCUSE_NONE. In mode
+ * available, a healthy standby that knew the holder does not. It takes that kernel for a foreign
+ * host, however, if it has since found it silent, or got the VIP only then [SPEC R49]. */
+static enum excuse why_awaited(const struct judge *judge, uint8_t holder, uint8_t vip)
 {
     const struct judge_vip *state = &judge->vips[vip];
-    for (uint64_t left = state->holders; left != 0; left &= left - 1) {
-        const uint8_t holder = (uint8_t)__builtin_ctzll(left);
-        const bool is_silent = judge_is_silent(judge, holder);
-        const bool is_awaited =
-            (state->kept & BIT(holder)) != 0 || (is_silent && !may_override(judge, holder, vip));
-        const uint64_t left_ns = state->unrenewed_ns[holder] != 0
-                                     ? state->unrenewed_ns[holder]
-                                     : judge->nodes[holder].down_since_ns;
-        const uint64_t span_ns = since(judge, left_ns); /* 0 if the address dies with its host */
-        if (is_awaited && span_ns <= lifetime_ns(judge, vip) &&
-            (span_ns > 0 || !is_known_to_standby(judge, holder, vip))) {
-            return true;
+    const bool is_kept = (state->kept & BIT(holder)) != 0;
+    if (!is_kept && !judge_is_silent(judge, holder)) {
+        return EXCUSE_NONE;
+    }
+    if (judge_is_voted(judge, vip)) {
+        return EXCUSE_UNEXPIRED;
+    }
+    if (is_kept || judge->neighbour != RELEASE_THIS || !is_known_to_standby(judge, holder, vip)) {
+        return EXCUSE_UNATTENDED;
+    }
+    const bool is_unmarked =
+        longest(state->hidden_ns[holder], judge->news_ns) > judge->nodes[holder].down_since_ns;
+    return is_unmarked && judge_is_in_use(judge, vip) ? EXCUSE_UNMARKED : EXCUSE_NONE;
+}
+
+static uint64_t left_since_ns(const struct judge *judge, uint8_t holder, uint8_t vip)
+{
+    const uint64_t unrenewed_ns = judge->vips[vip].unrenewed_ns[holder];
+    return unrenewed_ns != 0 ? unrenewed_ns : judge->nodes[holder].down_since_ns;
+}
+
+/* Finds an address that has to expire, because its daemon is silent or cannot remove it. */
+static struct plea find_unattended(const struct judge *judge, uint8_t vip)
+{
+    EACH_BIT (holder, judge->vips[vip].holders) {
+        const struct plea plea = {why_awaited(judge, holder, vip),
+                                  left_since_ns(judge, holder, vip)};
+        const bool dies_with_host = since(judge, plea.cause_ns) == 0;
+        if (plea.excuse != EXCUSE_NONE && judge_covers(judge, plea.excuse, plea.cause_ns) &&
+            !(dies_with_host && is_known_to_standby(judge, holder, vip))) {
+            return plea;
         }
     }
-    return false;
+    return (struct plea){EXCUSE_NONE, 0};
 }
 
 /* Notes the silent holders whose kernel the probes of some node do not reach. */
@@ -105,33 +106,22 @@ static void follow_hidden(struct judge *judge, uint8_t vip)
 void judge_follow_unattended(struct judge *judge, uint8_t vip)
 {
     follow_hidden(judge, vip);
-    if (is_unattended(judge, vip)) {
+    if (find_unattended(judge, vip).excuse != EXCUSE_NONE) {
         judge->vips[vip].unattended_ns = now_of(judge);
     }
 }
 
-bool judge_awaited_expiry(const struct judge *judge, uint8_t vip, uint64_t span_ns)
+struct plea judge_awaited_expiry(const struct judge *judge, uint8_t vip, uint64_t span_ns)
 {
-    for (uint64_t left = judge_group(judge, vip); left != 0; left &= left - 1) {
-        const uint64_t unattended_ns = judge->vips[__builtin_ctzll(left)].unattended_ns;
-        if (unattended_ns != 0 &&
-            since(judge, unattended_ns) <= by_any_clock(judge, PROBES_AGAIN_NS) + span_ns) {
-            return true;
+    uint64_t expired_ns = 0;
+    EACH_BIT (each, judge_group(judge, vip)) {
+        const struct plea plea = find_unattended(judge, each);
+        if (plea.excuse != EXCUSE_NONE) {
+            return plea;
         }
+        expired_ns = longest(expired_ns, judge->vips[each].unattended_ns);
     }
-    return false;
-}
-
-bool judge_is_discovering(const struct judge *judge)
-{
-    bool ret = false;
-    for (uint8_t node = 0; node < cluster_node_count(judge->cluster); node++) {
-        if (cluster_is_open(judge->cluster) && cluster_is_alive(judge->cluster, node)) {
-            const struct discovery *discovery = cluster_discovery(judge->cluster, node);
-            ret |= discovery->waits || discovery->barred;
-        }
-    }
-    return ret && since(judge, judge->fault_ns) <= by_any_clock(judge, REFUSAL_NS + DISCOVERY_NS);
+    return (struct plea){EXCUSE_EXPIRED, after(expired_ns, span_ns)};
 }
 
 /* Does a node that is only drained keep the VIP, because its successor has failed? [SPEC R65] */
@@ -144,48 +134,45 @@ static bool drain_backs_off(const struct judge *judge, uint8_t vip, uint64_t spa
            since(judge, judge->backoff_until_ns) <= span_ns;
 }
 
-/* Returns the excuse for a client without a working service since `due_ns`, or EXCUSE_NONE. */
-static enum excuse find_excuse(const struct judge *judge, uint8_t vip, uint64_t due_ns,
-                               uint64_t span_ns)
+/* Has a cut just kept a claimant from the holder, or has a host answered for the address? The
+ * probes that follow do not shrink with the interval [SPEC R41, R66]. */
+static bool was_kept_out(const struct judge *judge, uint8_t vip)
 {
-    const bool is_patient = judge->patient || judge->patient_ns >= judge->vips[vip].disturbed_ns;
-    const struct {
-        enum excuse excuse;
-        bool applies;
-    } excuses[] = {
-        {EXCUSE_UNATTENDED, judge_awaited_expiry(judge, vip, span_ns)},
-        {EXCUSE_UNPROVEN, judge_awaits_lifetime(judge, vip)},
-        {EXCUSE_DISCOVERY, judge_is_discovering(judge)},
-        {EXCUSE_PATIENCE,
-         is_patient && since(judge, due_ns) <= MISSED_BEATS * judge_slow_ns(judge)},
-        {EXCUSE_REJOIN, judge_rejoins_unanswered(judge, vip)},
-        {EXCUSE_UNSEEN, judge_followed_unseen(judge, vip)},
-        {EXCUSE_BACK_OFF, drain_backs_off(judge, vip, span_ns)},
-    };
-    for (unsigned i = 0; i < sizeof excuses / sizeof excuses[0]; i++) {
-        if (excuses[i].applies) {
-            return excuses[i].excuse;
-        }
-    }
-    return EXCUSE_NONE;
+    const uint64_t until_ns = longest(judge->indirect_ns, judge_in_use_ns(judge, vip));
+    return !judge->direct || since(judge, until_ns) <= 2 * judge_limit_ns(judge, EXCUSE_KEPT_OUT);
 }
 
-/* A claimant that a cut has kept from the holder, or that took the holder for another host, probes
- * the link or the address for a second. That does not shrink with the interval [SPEC R41, R66]. */
-static uint64_t at_least_probes_ns(const struct judge *judge, uint8_t vip, uint64_t span_ns)
+/* Returns the excuse for an outage that began at `from_ns`, and had to end at `due_ns`. */
+static struct plea find_excuse(const struct judge *judge, uint8_t vip, uint64_t from_ns,
+                               uint64_t due_ns)
 {
-    const uint64_t probes_ns = by_any_clock(judge, PROBES_AGAIN_NS + judge->rerun_ns);
-    const uint64_t kept_out_ns = longest(judge->indirect_ns, judge->vips[vip].in_use_ns);
-    return since(judge, kept_out_ns) <= 2 * probes_ns || !judge->direct
-               ? longest(span_ns, probes_ns)
-               : span_ns;
+    const uint64_t span_ns = judge_outage_ns(judge, vip);
+    const bool is_patient = judge->patient || judge->patient_ns >= judge->vips[vip].disturbed_ns;
+    const bool is_failover = due_ns - from_ns == span_ns;
+    const struct plea pleas[] = {
+        {EXCUSE_KEPT_OUT, is_failover && was_kept_out(judge, vip) ? from_ns : 0},
+        judge_awaited_expiry(judge, vip, span_ns),
+        {EXCUSE_UNPROVEN, judge_unproven_ns(judge, vip)},
+        {EXCUSE_DISCOVERY, judge_discovering_ns(judge)},
+        {EXCUSE_SLOW_DEATH, is_patient ? due_ns : 0},
+        {EXCUSE_REJOIN, judge_rejoin_ns(judge, vip)},
+        {EXCUSE_ISOLATED, judge_isolated_ns(judge, vip)},
+        {EXCUSE_UNSEEN, judge_unseen_ns(judge, vip)},
+        {EXCUSE_BACK_OFF, drain_backs_off(judge, vip, span_ns) ? judge->backoff_until_ns : 0},
+    };
+    for (unsigned i = 0; i < sizeof pleas / sizeof pleas[0]; i++) {
+        if (judge_covers(judge, pleas[i].excuse, pleas[i].cause_ns)) {
+            return pleas[i];
+        }
+    }
+    return (struct plea){EXCUSE_NONE, 0};
 }
 
 /* No preference may lengthen these times, so they do not contain preempt_delay. */
 static uint64_t allowed_outage_ns(const struct judge *judge, uint8_t vip, uint64_t span_ns)
 {
     if (!is_switchover(judge, vip, 2 * span_ns)) {
-        return at_least_probes_ns(judge, vip, span_ns);
+        return span_ns;
     }
     return by_any_clock(judge, judge_detection_ns(judge) + judge->interval_ns + judge->rerun_ns) +
            8 * judge_delay_ns(judge) + 4 * judge->kernel_ns + SLACK_NS;
@@ -212,12 +199,11 @@ static enum demand judge_service(struct judge *judge, uint8_t vip)
     if (now_ns <= due_ns) {
         return DEMAND_FAILOVER;
     }
-    const enum excuse excuse = find_excuse(judge, vip, due_ns, span_ns);
-    if (!is_served &&
-        !excused_since(judge->journal, excuse, excuse != EXCUSE_NONE, due_ns, now_ns)) {
+    const struct plea plea = find_excuse(judge, vip, from_ns, due_ns);
+    if (!is_served && !judge_excuses_since(judge, plea.excuse, plea.cause_ns, due_ns)) {
         judge_break(judge, RULE_SERVICE, 0, vip);
     }
-    return excuse == EXCUSE_NONE ? DEMAND_SERVICE : DEMAND_EXCUSED;
+    return plea.excuse == EXCUSE_NONE ? DEMAND_SERVICE : DEMAND_EXCUSED;
 }
 
 void judge_services(struct judge *judge)
@@ -257,45 +243,58 @@ void judge_fault_of(struct judge *judge, uint64_t vips)
     }
 }
 
-/* A node that was cut off needs several rounds of replies to recover, and then tests the link once
- * more before it claims [SPEC R41]. */
-static uint64_t at_least_link_tests_ns(const struct judge *judge, uint8_t vip, uint64_t span_ns)
+/* Is there an excuse for a move after the time to converge? */
+static bool is_late_move_excused(const struct judge *judge, uint8_t node, uint8_t vip)
 {
-    const uint64_t tests_ns = judge_cut_off_ns(judge);
-    const bool recovers =
-        judge->vips[vip].cut_off_ns > judge->cut_ns && since(judge, judge->cut_ns) <= tests_ns;
-    return recovers ? longest(span_ns, tests_ns) : span_ns;
+    const uint64_t cause_ns = judge->vips[vip].cause_ns;
+    const uint64_t due_ns =
+        longest(cause_ns, judge->backoff_until_ns) + judge_convergence_ns(judge);
+    const bool is_patient = judge->patient || judge->patient_ns >= cause_ns;
+    const bool is_dead = !cluster_is_alive(judge->cluster, node);
+    const uint64_t healed_ns = shortest(judge->off_link_ns, judge->cut_ns);
+    return judge_excuses(judge, EXCUSE_KEPT_OUT, was_kept_out(judge, vip) ? cause_ns : 0) ||
+           judge_excuses(judge, EXCUSE_RECOVERS, judge->tests_links ? healed_ns : 0) ||
+           judge_excuses(judge, EXCUSE_UNSHARED, judge_unshared_ns(judge)) ||
+           judge_excuses(judge, EXCUSE_BACK_OFF, judge->backoff_until_ns) ||
+           judge_excuses(judge, EXCUSE_SLOW_DEATH, is_patient ? due_ns : 0) ||
+           judge_excuses(judge, EXCUSE_REJOIN, judge_rejoin_ns(judge, vip)) ||
+           judge_excuses(judge, EXCUSE_LEFT_BEHIND, is_dead ? left_since_ns(judge, node, vip) : 0);
 }
 
 void judge_stillness(struct judge *judge, uint8_t node, uint8_t vip)
 {
-    uint64_t span_ns = at_least_link_tests_ns(
-        judge, vip, at_least_probes_ns(judge, vip, judge_convergence_ns(judge)));
-    bool patient = judge->patient || judge->patient_ns >= judge->vips[vip].cause_ns;
-    uint64_t patience_ns = patient ? MISSED_BEATS * judge_slow_ns(judge) : 0;
-    uint64_t quiet_ns = since(judge, judge->vips[vip].cause_ns);
-    uint64_t waited_ns = since(judge, judge->backoff_until_ns);
-    if (judge_is_settled(judge) && judge->conditions.loss_permille == 0 && quiet_ns > span_ns &&
-        !excused(judge->journal, EXCUSE_PATIENCE, quiet_ns <= span_ns + patience_ns) &&
-        !excused(judge->journal, EXCUSE_BACK_OFF, waited_ns <= span_ns + patience_ns) &&
-        !excused(judge->journal, EXCUSE_REJOIN, judge_rejoins_unanswered(judge, vip)) &&
-        !excused(judge->journal, EXCUSE_LEFT_BEHIND, !cluster_is_alive(judge->cluster, node))) {
+    if (judge_is_settled(judge) && judge->conditions.loss_permille == 0 &&
+        since(judge, judge->vips[vip].cause_ns) > judge_convergence_ns(judge) &&
+        !is_late_move_excused(judge, node, vip)) {
         judge_break(judge, RULE_STILL, node, vip);
     }
 }
 
-/* Has a node just resumed whose queue held the last heartbeats of `dead`? It cannot tell their age,
- * and relays them as new. A guess that is too old could cause two holders [SPEC S3]. */
-static bool is_relayed_late(const struct judge *judge, uint8_t dead)
+/* Returns when a node resumed whose queue held the last heartbeats of `dead`. It cannot tell their
+ * age, and relays them as new. A guess that is too old could cause two holders [SPEC S3]. */
+static uint64_t relayed_late_ns(const struct judge *judge, uint8_t dead)
 {
+    uint64_t ret = 0;
     for (uint8_t node = 0; node < cluster_node_count(judge->cluster); node++) {
         const uint64_t resumed_ns = judge->nodes[node].stalled_until_ns;
         if (judge->nodes[dead].down_since_ns < resumed_ns && resumed_ns <= now_of(judge) &&
-            since(judge, resumed_ns) <= judge_detection_ns(judge) && node != dead) {
-            return true;
+            node != dead) {
+            ret = longest(ret, resumed_ns);
         }
     }
-    return false;
+    return ret;
+}
+
+/* Returns until when the node could not learn that its address has expired. */
+static uint64_t unreported_ns(const struct judge *judge, uint8_t node, uint8_t vip)
+{
+    if (judge->vips[vip].removed_ns[node] == 0) {
+        return 0;
+    }
+    if (cluster_is_alive(judge->cluster, node) && !cluster_has_keeper(judge->cluster, node)) {
+        return NEVER;
+    }
+    return cluster_is_stalled(judge->cluster, node) ? 0 : judge->nodes[node].stalled_until_ns;
 }
 
 void judge_history(struct judge *judge, uint8_t node, const struct change *change)
@@ -312,22 +311,16 @@ void judge_history(struct judge *judge, uint8_t node, const struct change *chang
         !judge_is_steady(judge, node, judge_failover_ns(judge))) {
         return;
     }
-    /* The record was true when it was sent, or the address expired while no keeper could report it.
-     */
-    const uint64_t resumed_ns = judge->nodes[to].stalled_until_ns;
-    if (since(judge, state->removed_ns[to]) <= judge_delay_ns(judge) ||
-        (state->removed_ns[to] != 0 && cluster_is_alive(judge->cluster, to) &&
-         !cluster_has_keeper(judge->cluster, to)) ||
-        (state->removed_ns[to] != 0 && !cluster_is_stalled(judge->cluster, to) &&
-         since(judge, resumed_ns) <= judge_delay_ns(judge) + judge->kernel_ns)) {
-        return;
+    if (since(judge, state->removed_ns[to]) <= judge_delay_ns(judge)) {
+        return; /* the record was true when it was sent */
     }
     const bool has_stayed = from != NODE_NONE && (state->holders & BIT(from)) != 0 &&
                             judge_is_steady(judge, from, since(judge, before_ns)) &&
                             state->installed_ns[from] <= before_ns &&
                             state->installed_ns[to] < state->installed_ns[from];
     if ((has_stayed || state->installed_ns[to] == 0) &&
-        !excused(judge->journal, EXCUSE_OLD_NEWS, is_relayed_late(judge, to))) {
+        !judge_excuses(judge, EXCUSE_UNREPORTED, unreported_ns(judge, to, change->vip)) &&
+        !judge_excuses(judge, EXCUSE_OLD_NEWS, relayed_late_ns(judge, to))) {
         judge_break(judge, RULE_HISTORY, node, change->vip);
     }
 }

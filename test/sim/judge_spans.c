@@ -36,12 +36,9 @@ static bool could_hold(const struct judge *judge, uint8_t node, uint8_t vip, uin
 {
     return judge_is_steady(judge, node, steady_ns) && !judge->nodes[node].in_order &&
            cluster_is_candidate(judge->cluster, node, vip) &&
-           judge_has_links(judge, node, vip, steady_ns) && !judge_may_back_off(judge, node, 0) &&
-           !oracle_lacks_role(judge, node, vip) &&
-           !oracle_prefers_other_service(judge, node, vip) &&
+           judge_has_links(judge, node, vip, steady_ns) && !oracle_lacks_role(judge, node, vip) &&
            (oracle_works(judge, node, vip) || oracle_fails_open(judge, vip)) &&
-           (!judge_is_voted(judge, vip) ||
-            (judge_hears_majority(judge, node, vip) && !asks_too_much(judge, node, vip)));
+           (!judge_is_voted(judge, vip) || judge_hears_majority(judge, node, vip));
 }
 
 /* Does the holder of the group's other VIPs keep them from a node whose check fails? Half of a
@@ -65,17 +62,42 @@ static bool is_kept_from_broken_node(const struct judge *judge, uint8_t vip)
     return false;
 }
 
-static bool has_candidate(const struct judge *judge, uint8_t vip, uint64_t steady_ns)
+/* Returns why a node that could hold the VIP must not. */
+static struct plea why_stands_back(const struct judge *judge, uint8_t node, uint8_t vip)
 {
     if (vip < judge->grouped && !judge_configurations_agree(judge, vip)) {
-        return false; /* a group is not split, even if its holder lacks one VIP [SPEC R54] */
+        return (struct plea){EXCUSE_GROUP_DIFFERS, NEVER};
     }
+    if (judge_may_back_off(judge, node, 0)) {
+        return (struct plea){EXCUSE_REFUSED, cluster_refusals(judge->cluster, node).last_ns};
+    }
+    if (oracle_prefers_other_service(judge, node, vip)) {
+        return (struct plea){EXCUSE_OTHER_SERVICE, NEVER};
+    }
+    if (judge_is_voted(judge, vip) && asks_too_much(judge, node, vip)) {
+        return (struct plea){EXCUSE_LEASE_DIFFERS, NEVER};
+    }
+    if (!oracle_works(judge, node, vip) && is_kept_from_broken_node(judge, vip)) {
+        return (struct plea){EXCUSE_PARTLY_HELD, NEVER};
+    }
+    return judge_awaited_expiry(judge, vip, 0);
+}
+
+/* Is there a node that could hold the vacant VIP, and has no excuse? */
+static bool has_candidate(const struct judge *judge, uint8_t vip)
+{
+    struct plea plea = {EXCUSE_NONE, 0};
     for (uint8_t node = 0; node < cluster_node_count(judge->cluster); node++) {
-        if (could_hold(judge, node, vip, steady_ns) &&
-            (oracle_works(judge, node, vip) || !is_kept_from_broken_node(judge, vip))) {
-            return true;
+        if (could_hold(judge, node, vip, judge_convergence_ns(judge))) {
+            plea = why_stands_back(judge, node, vip);
+            if (!judge_covers(judge, plea.excuse, plea.cause_ns)) {
+                return true;
+            }
         }
     }
+    const uint64_t from_ns = longest(judge->vips[vip].vacant_since_ns, judge->fault_ns);
+    (void)judge_excuses_since(judge, plea.excuse, plea.cause_ns,
+                              longest(from_ns, plea.cause_ns != NEVER ? plea.cause_ns : 0));
     return false;
 }
 
@@ -84,17 +106,23 @@ bool judge_is_silent(const struct judge *judge, uint8_t node)
     return !cluster_is_alive(judge->cluster, node) || cluster_is_stalled(judge->cluster, node);
 }
 
+bool judge_waits_for(const struct judge *judge, uint8_t node, uint8_t other)
+{
+    if (!judge_is_silent(judge, other) ||
+        after(judge_unheard_ns(judge, node, other), judge_convergence_ns(judge)) <
+            shortest(judge->nodes[other].down_since_ns, now_of(judge))) {
+        return false;
+    }
+    struct node_view view;
+    cluster_view_node(judge->cluster, node, other, &view);
+    return !view.hears_me && (view.state == MEMBER_ALIVE || view.state == MEMBER_SUSPECT);
+}
+
 bool judge_is_patient(const struct judge *judge)
 {
-    const struct cluster *cluster = judge->cluster;
-    for (uint8_t a = 0; a < cluster_node_count(cluster); a++) {
-        for (uint8_t b = 0; b < cluster_node_count(cluster); b++) {
-            struct node_view view;
-            if (a == b || !cluster_is_alive(cluster, a) || !judge_is_silent(judge, b)) {
-                continue;
-            }
-            cluster_view_node(cluster, a, b, &view);
-            if (!view.hears_me && (view.state == MEMBER_ALIVE || view.state == MEMBER_SUSPECT)) {
+    EACH_BIT (node, judge_live_nodes(judge)) {
+        for (uint8_t other = 0; other < cluster_node_count(judge->cluster); other++) {
+            if (other != node && judge_waits_for(judge, node, other)) {
                 return true;
             }
         }
@@ -102,15 +130,13 @@ bool judge_is_patient(const struct judge *judge)
     return false;
 }
 
-/* Returns the wait for missed heartbeats, plus the time to act on the result. */
-static uint64_t patience_ns(struct judge *judge)
+/* Has a node waited for missed heartbeats, too recently to have acted on the result? */
+static bool follow_patience(struct judge *judge)
 {
     if (judge_is_patient(judge)) {
         judge->patient_ns = now_of(judge);
     }
-    bool lately =
-        judge->patient_ns != 0 && since(judge, judge->patient_ns) < judge_detection_ns(judge);
-    return lately ? (MISSED_BEATS - 1) * judge->interval_ns : 0;
+    return judge->patient_ns != 0 && since(judge, judge->patient_ns) < judge_detection_ns(judge);
 }
 
 /* Allows for round-trip estimates left by slower paths, which lengthen the waits [SPEC R3]. */
@@ -125,10 +151,22 @@ static uint64_t round_trips_ns(const struct judge *judge)
                 continue;
             }
             cluster_view_node(cluster, a, b, &view);
-            most_ns = longest(most_ns, view.rtt_ns == VIEW_UNKNOWN_NS ? 0 : 4 * view.rtt_ns);
+            /* The view omits an estimate that rests on one slow reply. */
+            const uint64_t unknown_ns = view.state == MEMBER_UNKNOWN ? 0 : NEVER;
+            most_ns =
+                longest(most_ns, view.rtt_ns == VIEW_UNKNOWN_NS ? unknown_ns : 4 * view.rtt_ns);
         }
     }
-    return shortest(most_ns, 8 * judge->delay_peak_ns);
+    return most_ns;
+}
+
+static bool may_know_no_holder(const struct judge *judge, uint8_t node, uint8_t vip)
+{
+    const uint64_t new_ns =
+        longest(longest(judge->good_since_ns, judge->news_ns), judge->vips[vip].linked_ns[node]);
+    const uint64_t span_ns =
+        since(judge, judge->vips[vip].vacant_since_ns) + judge_convergence_ns(judge);
+    return since(judge, new_ns) <= span_ns || !judge_is_steady(judge, node, span_ns);
 }
 
 /* A node probes the address first if it has never seen a holder, or hears no peer [SPEC R66], or if
@@ -143,7 +181,7 @@ static bool probes_address(const struct judge *judge, uint8_t vip, bool is_delay
         judge_count_live(judge) == 1 || (cluster_is_pooled(judge->cluster, vip) && is_delayed);
     for (uint8_t node = 0; node < cluster_node_count(judge->cluster); node++) {
         struct vip_view view;
-        if (cluster_is_alive(judge->cluster, node)) {
+        if (cluster_is_alive(judge->cluster, node) && may_know_no_holder(judge, node, vip)) {
             cluster_view_vip(judge->cluster, node, vip, &view);
             asks |= !view.ever_held;
         }
@@ -151,25 +189,21 @@ static bool probes_address(const struct judge *judge, uint8_t vip, bool is_delay
     return asks;
 }
 
-/* Was a node waiting for a host that answered when the vacancy began? It says so each slow beat. */
+/* Was a node waiting for a host that answered when the vacancy began, or later? */
 static bool was_in_use(const struct judge *judge, uint8_t vip)
 {
-    const struct judge_vip *state = &judge->vips[vip];
-    return state->in_use_ns != 0 && state->in_use_since_ns <= state->vacant_since_ns &&
-           state->in_use_ns + by_any_clock(judge, judge_slow_ns(judge)) > state->vacant_since_ns;
+    return after(judge_in_use_ns(judge, vip), judge_limit_ns(judge, EXCUSE_IN_USE)) >
+           judge->vips[vip].vacant_since_ns;
 }
 
-/* Returns `span_ns` if the excuse applies to a vacancy that was due to end at `due_ns`, or 0. */
-static uint64_t extra_ns(const struct judge *judge, uint64_t due_ns, enum excuse excuse, bool is_so,
-                         uint64_t span_ns)
+/* Returns the limit of the excuse if it applies to a vacancy that had to end at `due_ns`, or 0. */
+static uint64_t extra_ns(const struct judge *judge, uint64_t due_ns, enum excuse excuse, bool is_so)
 {
-    uint64_t until_ns = shortest(now_of(judge), due_ns + span_ns);
-    return excused_since(judge->journal, excuse, is_so, due_ns, until_ns) ? span_ns : 0;
+    return is_so ? judge_extra_ns(judge, excuse, NEVER, due_ns) : 0;
 }
 
 /* Returns the extra time allowed for a takeover after one or several deaths [SPEC S3]. */
-static uint64_t excused_gap_ns(struct judge *judge, uint8_t vip, uint64_t due_ns,
-                               uint64_t patience_ns)
+static uint64_t excused_gap_ns(struct judge *judge, uint8_t vip, uint64_t due_ns, bool is_patient)
 {
     if (judge_short_lease_ends(judge, vip)) {
         /* With the 2.2 T of failure detection, this makes 2.5 T [SPEC R140]. */
@@ -183,7 +217,7 @@ static uint64_t excused_gap_ns(struct judge *judge, uint8_t vip, uint64_t due_ns
     bool starts = judge->news_ns != 0 && since(judge, judge->news_ns) < memory_ns;
     bool stalled = false;
     bool slow = false;
-    uint64_t slow_ns = (patience_ns != 0 ? MISSED_BEATS : 1) * judge_slow_ns(judge);
+    uint64_t slow_ns = (is_patient ? MISSED_BEATS : 1) * judge_slow_ns(judge);
     for (uint8_t node = 0; node < cluster_node_count(judge->cluster); node++) {
         const struct judge_node *state = &judge->nodes[node];
         bool down = state->down_since_ns != NEVER;
@@ -196,36 +230,30 @@ static uint64_t excused_gap_ns(struct judge *judge, uint8_t vip, uint64_t due_ns
         starts |= since(judge, state->started_ns) < memory_ns;
         stalled |= since(judge, state->stalled_until_ns) < memory_ns;
     }
-    uint64_t interval_ns = judge->interval_ns;
-    uint64_t detection_ns = judge_detection_ns(judge);
-    bool votes = judge_is_voted(judge, vip);
-    uint64_t span_ns = extra_ns(judge, due_ns, EXCUSE_HELLO, starts, detection_ns);
-    span_ns += extra_ns(judge, due_ns, EXCUSE_SLOW_BEAT, slow, slow_ns);
-    span_ns += extra_ns(judge, due_ns, EXCUSE_DISCOVERY, judge_is_discovering(judge),
-                        REFUSAL_NS + DISCOVERY_NS);
-    span_ns +=
-        extra_ns(judge, due_ns, EXCUSE_REJOIN, judge_rejoins_unanswered(judge, vip), RESOLVE_NS);
-    span_ns +=
-        extra_ns(judge, due_ns, EXCUSE_LOSS, judge->conditions.loss_permille > 0, 2 * interval_ns);
+    const bool votes = judge_is_voted(judge, vip);
+    const bool discovers = judge_covers(judge, EXCUSE_DISCOVERY, judge_discovering_ns(judge));
+    const bool rejoins = judge_covers(judge, EXCUSE_REJOIN, judge_rejoin_ns(judge, vip));
+    uint64_t span_ns = extra_ns(judge, due_ns, EXCUSE_HELLO, starts);
+    span_ns += judge_extra_ns(judge, EXCUSE_SLOW_BEAT, slow ? slow_ns : 0, due_ns);
+    span_ns += extra_ns(judge, due_ns, EXCUSE_DISCOVERY, discovers);
+    span_ns += extra_ns(judge, due_ns, EXCUSE_REJOIN, rejoins);
+    span_ns += extra_ns(judge, due_ns, EXCUSE_LOSS, judge->conditions.loss_permille > 0);
     bool probes = starts || probes_address(judge, vip, stalled || silent > 1 || span_ns > 0);
-    span_ns += extra_ns(judge, due_ns, EXCUSE_WIRE, probes, 4 * PROBE_NS);
-    span_ns += extra_ns(judge, due_ns, EXCUSE_IN_USE, was_in_use(judge, vip), PROBES_AGAIN_NS);
-    span_ns +=
-        extra_ns(judge, due_ns, EXCUSE_INDIRECT, !judge->direct, detection_ns + 5 * interval_ns);
-    span_ns += extra_ns(judge, due_ns, EXCUSE_OLD_NEWS, stalled, 2 * detection_ns);
-    span_ns += extra_ns(judge, due_ns, EXCUSE_PATIENCE, true, patience_ns);
-    span_ns += extra_ns(judge, due_ns, EXCUSE_SLOW_BEFORE, true, round_trips_ns(judge));
-    span_ns += extra_ns(judge, due_ns, EXCUSE_VOTES, votes, 4 * judge->lease_ns + 2 * interval_ns);
-    span_ns += extra_ns(judge, due_ns, EXCUSE_ABSTENTION, votes && starts, judge_voting_ns(judge));
+    span_ns += extra_ns(judge, due_ns, EXCUSE_WIRE, probes);
+    span_ns += extra_ns(judge, due_ns, EXCUSE_IN_USE, was_in_use(judge, vip));
+    span_ns += extra_ns(judge, due_ns, EXCUSE_INDIRECT, !judge->direct);
+    span_ns += extra_ns(judge, due_ns, EXCUSE_OLD_NEWS, stalled);
+    span_ns += extra_ns(judge, due_ns, EXCUSE_PATIENCE, is_patient);
+    span_ns += judge_extra_ns(judge, EXCUSE_SLOW_BEFORE, round_trips_ns(judge), due_ns);
+    span_ns += extra_ns(judge, due_ns, EXCUSE_VOTES, votes);
+    span_ns += extra_ns(judge, due_ns, EXCUSE_ABSTENTION, votes && starts);
     return by_any_clock(judge, span_ns);
 }
 
 static void judge_gap(struct judge *judge, uint8_t vip)
 {
     struct judge_vip *state = &judge->vips[vip];
-    if (!judge_is_settled(judge) || judge_awaits_kernel(judge, vip) ||
-        judge_awaited_expiry(judge, vip, 0) ||
-        !has_candidate(judge, vip, judge_convergence_ns(judge))) {
+    if (!judge_is_settled(judge) || !has_candidate(judge, vip)) {
         state->candidate_since_ns = NEVER;
         return;
     }
@@ -233,14 +261,15 @@ static void judge_gap(struct judge *judge, uint8_t vip)
     uint64_t from_ns = longest(state->vacant_since_ns, judge->fault_ns);
     uint64_t lasts_ns = since(judge, longest(from_ns, state->candidate_since_ns));
     uint64_t allowed_ns = by_any_clock(judge, judge_detection_ns(judge) + judge->interval_ns / 2 +
-                                                  2 * judge->kernel_ns + judge_alone_ns(judge)) +
+                                                  2 * judge->kernel_ns) +
                           8 * judge_delay_ns(judge) + SLACK_NS;
-    uint64_t patience = patience_ns(judge);
+    const bool is_patient = follow_patience(judge);
+    allowed_ns += by_any_clock(judge, extra_ns(judge, now_of(judge) - lasts_ns + allowed_ns,
+                                               EXCUSE_ALONE, !judge->has_neighbours));
     uint64_t due_ns = now_of(judge) - lasts_ns + allowed_ns;
     if (lasts_ns > allowed_ns &&
-        lasts_ns > allowed_ns + excused_gap_ns(judge, vip, due_ns, patience) &&
-        !excused_since(judge->journal, EXCUSE_UNPROVEN, judge_awaits_lifetime(judge, vip), due_ns,
-                       now_of(judge))) {
+        lasts_ns > allowed_ns + excused_gap_ns(judge, vip, due_ns, is_patient) &&
+        !judge_excuses_since(judge, EXCUSE_UNPROVEN, judge_unproven_ns(judge, vip), due_ns)) {
         judge_break(judge, RULE_GAP, 0, vip);
     }
 }

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * Tests that the judge tolerates two holders only with a cause, and only for a limited time. The
- * cluster is correct, so the tests hide from the judge that A has removed its address.
+ * Tests that the judge excuses nothing without a cause, and only for a limited time. The cluster is
+ * correct, so the tests hide from the judge that A has removed its address, or hide a fault.
  */
+#include <errno.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -120,13 +121,63 @@ static void every_excuse_needs_a_cause_and_ends(void **state)
     run(10000);
     uint64_t now_ns = now_of(&judge);
     for (enum dual_excuse excuse = 0; excuse < DUAL_NONE; excuse++) {
-        uint64_t old_ns = now_ns - MS(excuse == DUAL_SOLE_LEFT      ? 32000U
-                                      : excuse == DUAL_UNDISCOVERED ? 8600U
-                                                                    : 3100U);
+        uint64_t old_ns = now_ns - MS(excuse == DUAL_SOLE_LEFT || excuse == DUAL_HIDDEN ? 32000U
+                                      : excuse == DUAL_UNDISCOVERED                     ? 8600U
+                                                                                        : 3100U);
         assert_true(judge_excuses_dual(&judge, excuse, now_ns, now_ns));
         assert_false(judge_excuses_dual(&judge, excuse, 0, now_ns));
         assert_false(judge_excuses_dual(&judge, excuse, old_ns, now_ns));
     }
+}
+
+static void every_other_excuse_needs_a_cause_ends_and_is_counted(void **state)
+{
+    (void)state;
+    begin(VIP_AVAILABLE);
+    run(300000);
+    memset(&journal, 0, sizeof journal);
+    for (enum excuse excuse = 0; excuse < EXCUSE_NONE; excuse++) {
+        const struct tally *tally = &journal.tallies[DUAL_NONE + (unsigned)excuse];
+        const uint64_t limit_ns = judge_limit_ns(&judge, excuse);
+        assert_in_range(limit_ns, 0, MS(excuse == EXCUSE_REFUSED ? 307000U : 82000U));
+        assert_false(judge_excuses(&judge, excuse, 0));
+        assert_false(judge_excuses(&judge, excuse, now_of(&judge) - limit_ns - 1));
+        assert_int_equal(tally->episodes, 0);
+        assert_true(judge_excuses(&judge, excuse, now_of(&judge) - limit_ns));
+        assert_int_equal(tally->episodes, 1);
+        assert_int_equal(judge_extra_ns(&judge, excuse, NEVER, 0), limit_ns);
+        assert_int_equal(tally->total_ns, limit_ns);
+    }
+}
+
+static void a_reported_fault_earns_a_back_off_only_with_a_cause(void **state)
+{
+    (void)state;
+    const struct change fault = {
+        .type = CHANGE_VIP, .to = VIP_FAULT, .reason = REASON_KERNEL_REFUSED};
+    const struct cluster_news news = {.type = NEWS_CHANGE, .node = B, .change = &fault};
+    begin(VIP_AVAILABLE);
+    judge_watch(&judge, &news);
+    assert_false(judge_covers(&judge, EXCUSE_BACK_OFF, judge.backoff_until_ns));
+    cluster_refuse(cluster, B, EPERM);
+    judge_watch(&judge, &news);
+    assert_true(judge_covers(&judge, EXCUSE_BACK_OFF, judge.backoff_until_ns));
+}
+
+static void an_isolation_ends_soon_after_the_port_forwards(void **state)
+{
+    (void)state;
+    begin(VIP_AVAILABLE);
+    cluster_block_port(cluster, B, CLUSTER_ALL_VIPS, true);
+    isolate(B);
+    assert_tolerates(20000);
+    assert_false(judge_covers(&judge, EXCUSE_ISOLATED, judge.vips[0].isolated_ns[A]));
+    cluster_block_port(cluster, B, CLUSTER_ALL_VIPS, false);
+    judge_paths(&judge);
+    run(4000);
+    assert_true(judge_covers(&judge, EXCUSE_ISOLATED, judge.vips[0].isolated_ns[B]));
+    run(500);
+    assert_false(judge_covers(&judge, EXCUSE_ISOLATED, judge.vips[0].isolated_ns[B]));
 }
 
 static void a_killed_holder_keeps_its_address_for_the_kernel_lease(void **state)
@@ -227,6 +278,9 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_teardown(every_excuse_needs_a_cause_and_ends, end),
+        cmocka_unit_test_teardown(every_other_excuse_needs_a_cause_ends_and_is_counted, end),
+        cmocka_unit_test_teardown(a_reported_fault_earns_a_back_off_only_with_a_cause, end),
+        cmocka_unit_test_teardown(an_isolation_ends_soon_after_the_port_forwards, end),
         cmocka_unit_test_teardown(a_killed_holder_keeps_its_address_for_the_kernel_lease, end),
         cmocka_unit_test_teardown(so_it_does_in_mode_quorum, end),
         cmocka_unit_test_teardown(a_killed_sole_holder_keeps_its_address_for_30_s, end),

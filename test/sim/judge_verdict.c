@@ -3,9 +3,6 @@
  */
 #include "judge_private.h"
 
-/* A sighting is reported for 20 s, and a report remembered for 60 s. */
-#define CONFLICT_MEMORY_NS (80 * NS_PER_S)
-
 /* Unlike judge_reaches_service(), this accepts a drained host. */
 static bool is_served(const struct judge *judge, uint8_t vip)
 {
@@ -72,45 +69,45 @@ static bool is_true(const struct judge *judge, uint8_t vip, enum verdict verdict
     return verdict == true_verdict(judge, vip);
 }
 
-/* The client's cache may still lead to a host that died unseen; S7 judges that. */
-static bool can_be_judged(const struct judge *judge, uint8_t vip)
+/* Returns since when the client's cache leads to a former holder, or 0. S7 judges that. */
+static uint64_t misled_ns(const struct judge *judge, uint8_t vip)
 {
     const uint64_t holders = cluster_holders(judge->cluster, vip);
     const uint8_t announcer = cluster_announcer(judge->cluster, vip);
-    return !oracle_is_contested(judge, vip) &&
-           (holders == 0 || (announcer < NODES_MAX && holders == BIT(announcer)));
+    const bool is_right = holders == 0 || (announcer < NODES_MAX && holders == BIT(announcer));
+    return is_right ? 0 : judge->fault_ns;
 }
 
-/* Returns how long a node may need to learn that the finding's cause has ended [SPEC R83, R86]. */
-static uint64_t memory_ns(const struct judge *judge, const struct finding *finding)
+/* A node needs time to learn that the cause of its finding has ended [SPEC R83, R86]. */
+static bool is_excused(const struct judge *judge, uint8_t vip, const struct finding *finding)
 {
-    if (finding->cause == CAUSE_ADDRESS_CONFLICT || finding->cause == CAUSE_SPLIT_BRAIN ||
-        finding->cause == CAUSE_HOLDER_UNHEARD) {
-        return by_any_clock(judge, CONFLICT_MEMORY_NS);
-    }
+    const bool is_conflict = finding->cause == CAUSE_ADDRESS_CONFLICT ||
+                             finding->cause == CAUSE_SPLIT_BRAIN ||
+                             finding->cause == CAUSE_HOLDER_UNHEARD;
     const bool is_probed =
         finding->cause == CAUSE_UNREACHABLE || finding->nodes[CAUSE_CUT_OFF] != 0;
-    return is_probed ? judge_verify_ns(judge) : 0;
+    /* With slewed clocks, a standby misses each slow beat for too short a time to count. */
+    const bool is_brief =
+        finding->may_pass &&
+        (finding->cause == CAUSE_NOT_READY ||
+         (finding->value == VERDICT_UNPROTECTED && finding->nodes[CAUSE_NOT_READY] != 0));
+    return judge_excuses(judge, EXCUSE_CONTESTED, as_long_as(oracle_is_contested(judge, vip))) ||
+           judge_excuses(judge, EXCUSE_MISLED, misled_ns(judge, vip)) ||
+           (is_conflict && judge_excuses(judge, EXCUSE_OLD_CONFLICT, judge->fault_ns)) ||
+           (is_probed && judge_excuses(judge, EXCUSE_OLD_PROBE, judge->fault_ns)) ||
+           (is_brief && judge_excuses(judge, EXCUSE_SLEWED, as_long_as(judge->slewed)));
 }
 
 void judge_verdicts(struct judge *judge, uint8_t vip)
 {
-    if (!can_be_judged(judge, vip)) {
-        return;
-    }
+
     for (uint8_t node = 0; node < cluster_node_count(judge->cluster); node++) {
         if (!cluster_is_alive(judge->cluster, node) ||
             !cluster_names_vip(judge->cluster, node, vip)) {
             continue;
         }
         const struct finding finding = cluster_verdict(judge->cluster, node, vip);
-        /* With slewed clocks, a standby misses each slow beat for too short a time to count. */
-        const bool is_brief =
-            judge->slewed && finding.may_pass &&
-            (finding.cause == CAUSE_NOT_READY ||
-             (finding.value == VERDICT_UNPROTECTED && finding.nodes[CAUSE_NOT_READY] != 0));
-        if (!is_true(judge, vip, finding.value) && !is_brief &&
-            since(judge, judge->fault_ns) >= memory_ns(judge, &finding)) {
+        if (!is_true(judge, vip, finding.value) && !is_excused(judge, vip, &finding)) {
             journal_say(judge->journal, now_of(judge), "%s says that vip%u is %s (%s), not %s",
                         cluster_node_name(judge->cluster, node), vip, verdict_name(finding.value),
                         verdict_cause_code(finding.cause), verdict_name(true_verdict(judge, vip)));

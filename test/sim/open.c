@@ -226,19 +226,16 @@ static uint8_t find_stopped(struct swarm *swarm)
     return running(swarm) != 0 ? node : NODE_NONE;
 }
 
-/* Returns the VIPs whose holder is still cut off, because no host on the link could tell it
- * otherwise. It hands them to the next candidate that starts [SPEC R41]. */
-static uint64_t find_unrecovered(const struct swarm *swarm)
+/* Excuses the VIP's moves if the last of them came soon enough after the scene began. */
+static bool is_recovery_excused(const struct judge *judge, uint8_t vip)
 {
-    uint64_t ret = 0;
-    for (uint8_t vip = 0; vip < cluster_vip_count(swarm->cluster); vip++) {
-        const uint64_t holders = cluster_holders(swarm->cluster, vip) & running(swarm);
-        const struct record_vip *told =
-            holders != 0 ? cluster_told(swarm->cluster, (uint8_t)__builtin_ctzll(holders), vip)
-                         : NULL;
-        ret |= told != NULL && (told->contact.flags & CONTACT_CUT_OFF) != 0 ? BIT(vip) : 0;
+    const struct judge_vip *state = &judge->vips[vip];
+    if (state->holders == 0) {
+        return false;
     }
-    return swarm->judge.has_neighbours ? 0 : ret;
+    const uint64_t took_ns =
+        state->installed_ns[__builtin_ctzll(state->holders)] - judge->moves_began_ns;
+    return judge_excuses(judge, EXCUSE_UNRECOVERED, cluster_now(judge->cluster) - took_ns);
 }
 
 /* A host joins. That moves no VIP whose holder is still as good as any. */
@@ -249,7 +246,7 @@ static void join(struct swarm *swarm)
     if (node == NODE_NONE) {
         return;
     }
-    const uint64_t unrecovered = find_unrecovered(swarm);
+    const bool is_cut_off = judge_may_stay_cut_off(judge, (uint8_t)__builtin_ctzll(running(swarm)));
     judge_moves_begin(judge);
     cluster_mark(swarm->cluster);
     start_anew(swarm, node);
@@ -259,8 +256,8 @@ static void join(struct swarm *swarm)
         const struct judge_vip *state = &judge->vips[vip];
         /* A former incumbent may return with the host [SPEC R138]. */
         if (state->moves != 0 && !judge->spread && !oracle_is_contested(judge, vip) &&
-            (unrecovered & BIT(vip)) == 0 &&
-            (state->moved_from & oracle_holders(judge, vip)) != 0) {
+            (state->moved_from & oracle_holders(judge, vip)) != 0 &&
+            !(is_cut_off && is_recovery_excused(judge, vip))) {
             judge_break(judge, RULE_STILL, node, vip);
         }
     }

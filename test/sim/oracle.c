@@ -430,11 +430,12 @@ static void check_verified(struct judge *judge, uint8_t vip, uint8_t holder)
         struct vip_view view;
         bool asks = node != holder && cluster_is_alive(judge->cluster, node) &&
                     cluster_is_candidate(judge->cluster, node, vip);
-        if (!asks || !judge_is_verifiable(judge, node, holder, vip)) {
+        if (!asks) {
             continue;
         }
         cluster_view_vip(judge->cluster, node, vip, &view);
-        if (view.state == VIP_STANDBY && (view.verified >> node & 1) == 0) {
+        if (view.state == VIP_STANDBY && (view.verified >> node & 1) == 0 &&
+            judge_is_verifiable(judge, node, holder, vip)) {
             judge_break(judge, RULE_UNVERIFIED, node, vip);
         }
     }
@@ -475,14 +476,6 @@ static void check_group(struct judge *judge)
     }
 }
 
-/* A holder that has just met its first peer listens for another holder before it announces. S7
- * limits that [SPEC R67]. */
-static bool is_listening(const struct judge *judge, uint8_t holder, uint8_t vip)
-{
-    const struct record_vip *told = cluster_told(judge->cluster, holder, vip);
-    return told != NULL && (told->contact.flags & CONTACT_ISOLATED) != 0;
-}
-
 void oracle_check(struct judge *judge)
 {
     check_group(judge);
@@ -507,7 +500,8 @@ void oracle_check(struct judge *judge)
          * that. */
         uint8_t announcer = cluster_announcer(judge->cluster, vip);
         if (holder != NODE_NONE && announcer != holder &&
-            cluster_is_alive(judge->cluster, announcer) && !is_listening(judge, holder, vip)) {
+            cluster_is_alive(judge->cluster, announcer) &&
+            !judge_excuses(judge, EXCUSE_ISOLATED, judge_isolated_ns(judge, vip))) {
             judge_break(judge, RULE_ANNOUNCE, holder, vip);
         }
     }

@@ -31,8 +31,7 @@ static bool may_preempt(const struct swarm *swarm, uint8_t node)
            !(oracle_is_uniform(judge, node) && swarm_has_even_shares(swarm));
 }
 
-/* No peer is left to meet, but the gateway's replies show the node that its port forwards again.
- * So the excuse UNSEEN ends with its isolation. */
+/* No peer is left to meet, but the gateway's replies show the node that its port forwards again. */
 static void returns_alone(struct swarm *swarm, uint8_t node, uint8_t vip)
 {
     struct judge *judge = &swarm->judge;
@@ -43,7 +42,6 @@ static void returns_alone(struct swarm *swarm, uint8_t node, uint8_t vip)
     }
     swarm_cut_off(swarm, node, false);
     const uint64_t span_ns = judge_takeover_ns(judge, ISOLATION_NS + judge_detection_ns(judge));
-    judge->isolated_until_ns = cluster_now(swarm->cluster) + span_ns;
     cluster_run(swarm->cluster, span_ns);
     judge_expect_service(judge, vip, RULE_CLIENT);
 }

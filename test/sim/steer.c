@@ -98,8 +98,11 @@ static bool is_intact(const struct swarm *swarm)
 
 static void converge(struct swarm *swarm)
 {
+    const struct judge *judge = &swarm->judge;
     swarm_await_members(swarm);
-    cluster_run(swarm->cluster, judge_convergence_ns(&swarm->judge));
+    do {
+        cluster_run(swarm->cluster, judge_convergence_ns(judge));
+    } while (is_intact(swarm) && judge_excuses(judge, EXCUSE_UNSHARED, judge_unshared_ns(judge)));
     if (is_intact(swarm)) {
         oracle_check(&swarm->judge);
     }

@@ -521,26 +521,34 @@ static uint64_t back_off_left_ns(const struct swarm *swarm)
     return judge->backoff_until_ns != 0 && now_ns < end_ns ? end_ns - now_ns : 0;
 }
 
+static bool may_converge_later(struct judge *judge, uint8_t vip)
+{
+    return judge_excuses(judge, EXCUSE_REJOIN, judge_rejoin_ns(judge, vip)) ||
+           judge_excuses(judge, EXCUSE_UNSHARED, judge_unshared_ns(judge)) ||
+           (judge_excuses(judge, EXCUSE_UNPROVEN, judge_unproven_ns(judge, vip)) &&
+            oracle_holders(judge, vip) != 0);
+}
+
 void swarm_converge(struct swarm *swarm)
 {
     struct judge *judge = &swarm->judge;
     swarm_await_members(swarm);
     cluster_run(swarm->cluster, judge_convergence_ns(judge));
-    if (judge->broken == RULE_NONE && judge_is_patient(judge)) {
+    if (judge->broken == RULE_NONE && judge_is_patient(judge) &&
+        judge_excuses(judge, EXCUSE_SLOW_DEATH, cluster_now(swarm->cluster))) {
         cluster_run(swarm->cluster, MISSED_BEATS * judge_slow_ns(judge));
         judge_fault(judge);
         cluster_run(swarm->cluster, judge_convergence_ns(judge));
     }
     for (uint8_t vip = 0; vip < cluster_vip_count(swarm->cluster); vip++) {
-        /* A stalled node may have learnt of its link's return only just now [SPEC S3]. */
-        while (judge->broken == RULE_NONE &&
-               (judge_rejoins_unanswered(judge, vip) ||
-                (judge_awaits_lifetime(judge, vip) && oracle_holders(judge, vip) != 0))) {
+        while (judge->broken == RULE_NONE && may_converge_later(judge, vip)) {
             cluster_run(swarm->cluster, judge_convergence_ns(judge));
         }
     }
     /* The end of one back-off may start another, but not for ever. */
-    for (unsigned left = BACK_OFFS_MAX; judge->broken == RULE_NONE && back_off_left_ns(swarm) > 0;
+    for (unsigned left = BACK_OFFS_MAX;
+         judge->broken == RULE_NONE && back_off_left_ns(swarm) > 0 &&
+         judge_excuses(judge, EXCUSE_BACK_OFF, judge->backoff_until_ns);
          left--) {
         if (left == 0) {
             judge_break(judge, RULE_CONVERGE, 0, 0);

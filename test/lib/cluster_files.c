@@ -214,7 +214,7 @@ static void configure_all(const struct cluster *cluster, uint8_t self,
     if (config->is_checked) {
         assert(ret->check_count < CHECKS_MAX);
         ret->checks[ret->check_count++] =
-            (struct core_check){.rise = 1, .fall = 1, .is_general = true};
+            (struct core_check){.rise = 1, .fall = 1, .is_general = true, .id = UINT32_MAX};
     }
 }
 

@@ -3,6 +3,7 @@
 """Tests that the baselines of campaign.py notice more excused time, and ignore other seeds."""
 import json
 import random
+import re
 import unittest
 
 import campaign
@@ -48,6 +49,14 @@ class Baselines(unittest.TestCase):
     def test_an_excuse_without_a_baseline_may_only_be_rare(self):
         self.assertFalse(campaign.compare([{"X seconds": 9.0}] * 3 + [{}] * (RUNS - 3), {}))
         self.assertTrue(campaign.compare([{"X seconds": 0.1}] * 4 + [{}] * (RUNS - 4), {}))
+
+
+class Manual(unittest.TestCase):
+    def test_the_rare_cases_name_each_excuse_that_clients_notice(self):
+        noticed, _ = campaign.EXCUSES.read_text("utf-8").split("No client notices these")
+        page = (campaign.EXCUSES.parents[2] / "docs/reference/RARE.md").read_text("utf-8")
+        self.assertEqual([name for name in re.findall(r"^ +X\((\w+),", noticed, re.M)
+                          if f"`{name}`" not in page], [])
 
 
 if __name__ == "__main__":

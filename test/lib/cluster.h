@@ -227,6 +227,8 @@ void cluster_take(struct cluster *cluster, uint8_t node, uint64_t vips, bool rel
 enum reason cluster_take_obstacle(const struct cluster *cluster, uint8_t node, uint8_t vip);
 /* From the next start, or reload, of the node on. */
 void cluster_set_priority(struct cluster *cluster, uint8_t node, uint8_t priority);
+/* Changes the first VIP's priority in the core without an event, to provoke NEWS_FALLBACK. */
+void cluster_change_priority_unnoticed(struct cluster *cluster, uint8_t node);
 /* The Docker engine of that node has said so; its check is the first one (configure()). */
 void cluster_swarm(struct cluster *cluster, uint8_t node, const struct swarm_report *news);
 /* The check of that node (configure() makes it the first one) has a result. */

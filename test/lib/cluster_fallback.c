@@ -45,3 +45,8 @@ void cluster_step_checked(struct cluster *cluster, uint8_t node, const struct ev
         cluster_tell(cluster, (struct cluster_news){.type = NEWS_FALLBACK, .node = node});
     }
 }
+
+void cluster_change_priority_unnoticed(struct cluster *cluster, uint8_t node)
+{
+    cluster->hosts[node].core->config.vips[0].priority++;
+}

@@ -274,6 +274,31 @@ static void a_duplicate_that_never_voted_is_no_excuse(void **state)
     assert_int_equal(judge.broken, RULE_TWO);
 }
 
+static void assert_fallback_is_checked(enum vip_mode mode)
+{
+    begin(mode);
+    run(20000);
+    assert_int_equal(judge.broken, RULE_NONE);
+    /* Some event may run the arbiters first, and so hide a change. */
+    for (unsigned i = 0; i < 20 && judge.broken == RULE_NONE; i++) {
+        cluster_change_priority_unnoticed(cluster, A);
+        run(4200);
+    }
+    assert_int_equal(judge.broken, RULE_FALLBACK);
+}
+
+static void a_decision_without_an_event_is_a_violation(void **state)
+{
+    (void)state;
+    assert_fallback_is_checked(VIP_AVAILABLE);
+}
+
+static void a_decision_without_an_event_is_a_violation_in_mode_quorum(void **state)
+{
+    (void)state;
+    assert_fallback_is_checked(VIP_QUORUM);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -288,6 +313,8 @@ int main(void)
         cmocka_unit_test_teardown(a_partition_counts_only_between_the_holders, end),
         cmocka_unit_test_teardown(a_configuration_counts_only_between_the_holders, end),
         cmocka_unit_test_teardown(a_duplicate_that_never_voted_is_no_excuse, end),
+        cmocka_unit_test_teardown(a_decision_without_an_event_is_a_violation, end),
+        cmocka_unit_test_teardown(a_decision_without_an_event_is_a_violation_in_mode_quorum, end),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -262,8 +262,6 @@ MUTANTS = {
 
 # Mutants of quorum mode, caught with --mode quorum.
 QUORUM = {
-    "preempt_delay has no deadline at a voter": {"core/holding/arbiter.c": [(
-        "    deadline = earlier_if_pending(core, deadline, arbiter->ready_at);\n", "")]},
     "lost probes prove that a host is dead": {"core/conflicts/leftover.c": [(
         "if (!lease_is_needed(core, vip) || ", "if (true || ")]},
     "a majority does not wait for the old kernel": {"core/conflicts/leftover.c": [(

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* Stands in for engine/peering.c, and for the parent that turns discovered members into reloads. */
+/* Stands in for peers/peering.c, and for the parent that turns discovered members into reloads. */
 #include "cluster_private.h"
 #include "common/name.h"
 #include "wire/beacon.h"

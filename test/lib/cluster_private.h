@@ -146,7 +146,7 @@ struct peering {
     struct mono second; /* the engine's next tick */
 };
 
-/* What the stored events tell the next daemon, as engine/recall.c reads them. */
+/* What the stored events tell the next daemon, as engine/history/earlier_runs.c reads them. */
 struct history {
     uint32_t count;
     uint32_t held[VIPS_MAX];

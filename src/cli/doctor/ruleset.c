@@ -178,7 +178,7 @@ static enum match match_of(const struct walk *walk, const json_t *match)
     return holds ? MATCH_YES : MATCH_NO;
 }
 
-/* Returns the decision that a decision map has for the packet, or NULL. */
+/* Returns the decision that a verdict map has for the packet, or NULL. */
 static const json_t *look_up(const struct walk *walk, const json_t *vmap, enum match *match)
 {
     const struct value value = value_of(walk->packet, json_object_get(vmap, "key"));
@@ -211,7 +211,7 @@ static enum decision run_statement(struct walk *walk, const json_t *rule, const 
         walk->dropping_rule = rule;
         return DECISION_DROP;
     }
-    /* The decision of a queue, or of a decision map on a field that is unknown here, cannot be
+    /* The decision of a queue, or of a verdict map on a field that is unknown here, cannot be
      * predicted. */
     if (json_object_get(statement, "queue") != NULL || json_object_get(statement, "key") != NULL)
         return walk->is_optimistic ? DECISION_ACCEPT : DECISION_DROP;

@@ -16,10 +16,9 @@ struct earlier_runs {
     uint32_t count;  /* events read */
     uint64_t unsent; /* bitmask of the VIPs that the core has yet to hear of */
     uint32_t held[VIPS_MAX];
-    uint32_t in_use;  /* bit per VIP that has had a holder, and has not been free since */
-    bool was_running; /* the last run has no clean shutdown */
-    uint32_t
-        reported; /* `count` at the last earlier_runs_has_crash(), or UINT32_MAX once it was true */
+    uint32_t in_use;   /* bit per VIP that has had a holder, and has not been free since */
+    bool was_running;  /* the last run has no clean shutdown */
+    uint32_t reported; /* `count` a second ago, or UINT32_MAX once a crash has been reported */
     char outages[VIPS_MAX][EARLIER_OUTAGE_TEXT]; /* the time and cause of one that had not ended */
 };
 

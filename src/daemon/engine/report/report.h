@@ -46,7 +46,7 @@ bool webhook_link_test(struct engine *engine);
 /* Sends the last situation. */
 void webhook_link_close(struct engine *engine);
 
-/* --- webhook_view.c; these need `engine->webhook.situation` --- */
+/* --- webhook_view.c; these need `engine->report.webhook.situation` --- */
 
 /* Records what the next description could not see any more, such as a peer's return. */
 void webhook_view_note(const struct engine *engine, const struct change *change);

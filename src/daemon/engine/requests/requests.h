@@ -49,5 +49,6 @@ void message_request_serve(void *arg, bool sends, struct pack *pack);
 /* Serves the "keys" request. If `which` is "first" or "second", probes the peers with that key. */
 void keyprobe_request(void *arg, const char *which, struct pack *pack);
 
-/* Records a reply to a key probe. `engine->message` must have been decoded from this datagram. */
+/* Records a reply to a key probe. `engine->inputs.message` must have been decoded from this
+ * datagram. */
 void keyprobe_receive(struct engine *engine, const uint8_t *bytes, size_t length);

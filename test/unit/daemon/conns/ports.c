@@ -2,7 +2,7 @@
 /* The port mapping without a kernel: its messages, the checker's end of the channel, and the
  * fates on conntrack entries. */
 #include "mapping.h"
-#include "ports_link.h"
+#include "pools/ports_link.h"
 
 #include <netinet/in.h>
 #include <setjmp.h>

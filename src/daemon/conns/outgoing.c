@@ -5,6 +5,7 @@
 
 #include "common/clock.h"
 #include "common/span.h"
+#include "log/log.h"
 
 #include <netinet/in.h>
 #include <time.h>
@@ -18,8 +19,9 @@
 /* A handover goes first, and so does the sweep of incoming flows, which may free a UDP port. */
 #define SWEEP_DELAY_NS (20 * NS_PER_MS)
 #define REPEAT_NS      NS_PER_S
-/* A test may be lost while the network learns where the address is. */
-#define TESTS 3U
+/* A test may be lost while the network learns where the address is, or until a switch port
+ * forwards. The pauses between tests double, so they span a minute. */
+#define TESTS 7U
 /* A busy flow may return before the first sweep has reached the entry that blocks its port. */
 #define RECLAIMS 2U
 
@@ -95,12 +97,17 @@ struct sweep {
 };
 
 /* Has the guard reset the container. Returns true if the entry is no longer needed for that. */
-static bool reset_connection(struct netlink *netfilter, const struct conntrack_entry *entry)
+static bool reset_connection(struct netlink *netfilter, const struct conntrack_entry *entry,
+                             bool *has_warned)
 {
     if (!entry->is_open || !entry->is_established)
         return true;
     listing_add_label(netfilter, entry, LABEL_ENDED);
-    tickle_container(entry, true);
+    if (!tickle_container(entry, true) && !*has_warned) {
+        *has_warned = true;
+        log_warning("cannot reset a container's connection, which may hang: the firewall drops the "
+                    "packet; accept all output to Docker's bridges");
+    }
     return listing_has_label(entry, LABEL_ENDED); /* by the previous sweep */
 }
 
@@ -113,7 +120,8 @@ static void await_resets(void)
 /* This function and those that call it return true if the entry is to be deleted. */
 static bool end_entry(struct sweep *sweep, const struct conntrack_entry *entry)
 {
-    const bool is_done = reset_connection(&sweep->outgoing->kernel->netfilter, entry);
+    const bool is_done =
+        reset_connection(&sweep->outgoing->kernel->netfilter, entry, &sweep->outgoing->has_warned);
 
     sweep->is_ending |= !is_done;
     return is_done;
@@ -129,7 +137,7 @@ static bool visit_tcp(struct sweep *sweep, unsigned vip, const struct conntrack_
         if (egress_find_sender(source, &entry->client) == NULL)
             return end_entry(sweep, entry); /* the address is back for another container */
         if (entry->is_open && entry->is_established)
-            tickle_container(entry, false);
+            (void)tickle_container(entry, false);
     }
     if (sweep->is_last)
         listing_add_label(&sweep->outgoing->kernel->netfilter, entry, LABEL_ORPHANED);
@@ -190,8 +198,10 @@ static void sweep_within(struct outgoing *outgoing, uint64_t delay_ns)
 static void plan_next_sweep(const struct sweep *sweep)
 {
     struct outgoing *outgoing = sweep->outgoing;
-    bool repeats = sweep->is_ending;
 
+    outgoing->sweep_ns = CLOCK_NEVER_NS;
+    if (sweep->is_ending)
+        sweep_within(outgoing, REPEAT_NS);
     outgoing->suspended = 0;
     EACH_BIT (vip, outgoing->watched) {
         struct outgoing_address *one = &outgoing->addresses[vip];
@@ -202,11 +212,13 @@ static void plan_next_sweep(const struct sweep *sweep)
             one->tests_left = one->reclaims_left = 0;
         one->tests_left -= one->tests_left > 0;
         one->reclaims_left -= one->reclaims_left > 0;
-        repeats |= one->tests_left > 0 || one->reclaims_left > 0;
+        if (one->tests_left > 0)
+            sweep_within(outgoing, REPEAT_NS << (TESTS - 1 - one->tests_left));
+        if (one->reclaims_left > 0)
+            sweep_within(outgoing, REPEAT_NS);
         outgoing->suspended |= is_suspended ? BIT(vip) : 0;
     }
     outgoing->watched = outgoing->egress.wanted | sweep->used;
-    outgoing->sweep_ns = repeats ? clock_now_ns() + REPEAT_NS : CLOCK_NEVER_NS;
 }
 
 /* Set the first four fields of `sweep`, and zero the rest. Returns it with the findings. */
@@ -350,7 +362,10 @@ void outgoing_close(struct outgoing *outgoing)
 
 static bool end_leftover(void *netfilter, const struct conntrack_entry *entry)
 {
-    return listing_has_label(entry, LABEL_TRANSLATED) && reset_connection(netfilter, entry);
+    bool has_warned = false;
+
+    return listing_has_label(entry, LABEL_TRANSLATED) &&
+           reset_connection(netfilter, entry, &has_warned);
 }
 
 void outgoing_clean_up(struct netlink *netfilter)

@@ -42,6 +42,7 @@ struct outgoing {
     uint32_t suspended; /* a bit for each VIP whose connections await its return */
     uint64_t sweep_ns;  /* when to go through the conntrack table */
     uint64_t review_ns; /* when to look at the suspended VIPs */
+    bool has_warned;    /* of a firewall that drops the tickles */
     struct outgoing_address addresses[VIPS_MAX];
     struct egress egress;
 };

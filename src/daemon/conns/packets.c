@@ -300,7 +300,7 @@ static int open_raw(uint8_t family)
     return fd;
 }
 
-static void send_segment(int fd, const struct segment_ends *ends, uint8_t flags)
+static bool send_segment(int fd, const struct segment_ends *ends, uint8_t flags)
 {
     struct conf_address destination = {.family = ends->family};
     union endpoint to;
@@ -308,7 +308,7 @@ static void send_segment(int fd, const struct segment_ends *ends, uint8_t flags)
 
     memcpy(destination.bytes, ends->destination, conf_family_bytes(ends->family));
     (void)endpoint_fill(&destination, 0, &to);
-    (void)sendto(fd, packet, segment_tcp(ends, flags, packet), 0, &to.any, sizeof(to));
+    return sendto(fd, packet, segment_tcp(ends, flags, packet), 0, &to.any, sizeof(to)) >= 0;
 }
 
 static void send_tickles(int fd, const struct flow *flow)
@@ -316,8 +316,8 @@ static void send_tickles(int fd, const struct flow *flow)
     const struct segment_ends ends = {flow->family,   flow->vip,         flow->client,
                                       flow->vip_port, flow->client_port, 0};
 
-    send_segment(fd, &ends, TH_ACK);
-    send_segment(fd, &ends, TH_SYN | TH_ACK);
+    (void)send_segment(fd, &ends, TH_ACK);
+    (void)send_segment(fd, &ends, TH_SYN | TH_ACK);
 }
 
 void tickle_step(struct tickle *tickle, const struct vip_link *link, struct vip_ref vip,
@@ -347,7 +347,7 @@ void tickle_step(struct tickle *tickle, const struct vip_link *link, struct vip_
 
 /* Conntrack ignores both kinds of segment. It would take a bare ACK for a new connection that
  * clashes with the real one, and change its port. */
-void tickle_container(const struct conntrack_entry *entry, bool is_final)
+bool tickle_container(const struct conntrack_entry *entry, bool is_final)
 {
     const struct segment_ends ends = {.family = entry->client.family,
                                       .source = entry->address.bytes,
@@ -357,7 +357,10 @@ void tickle_container(const struct conntrack_entry *entry, bool is_final)
     const int fd = open_raw(ends.family);
 
     if (fd < 0)
-        return;
-    send_segment(fd, &ends, TH_ACK | (is_final ? TH_FIN : TH_SYN));
+        return true;
+    const bool is_dropped =
+        !send_segment(fd, &ends, TH_ACK | (is_final ? TH_FIN : TH_SYN)) && errno == EPERM;
+
     (void)close(fd);
+    return !is_dropped;
 }

@@ -60,5 +60,6 @@ void tickle_step(struct tickle *tickle, const struct vip_link *link, struct vip_
                  uint64_t now_ns);
 
 /* Makes the container that has opened this TCP connection send an ACK to its partner. Linux does so
- * at most twice a second, unless `is_final`, which is for a connection that is being reset. */
-void tickle_container(const struct conntrack_entry *entry, bool is_final);
+ * at most twice a second, unless `is_final`, which is for a connection that is being reset. Returns
+ * false if this host's firewall has dropped the segment. */
+bool tickle_container(const struct conntrack_entry *entry, bool is_final);

@@ -287,6 +287,15 @@ static bool can_send(const struct survey *survey, unsigned vip, const struct lab
     return has_family;
 }
 
+/* Returns true if the container has lost its clients to another one, which needs its UDP ports. */
+static bool is_replaced(const struct survey *survey, unsigned vip,
+                        const struct container *container, const struct ipc_tenant *tenant)
+{
+    return tenant->is_ready != 0 &&
+           (container->state == CONTAINER_STOPPING ||
+            (container->has_served && !is_among_best(survey, vip, container, tenant)));
+}
+
 /* Grants egress to the running containers of the mapped service, healthy or not: a health check may
  * need the partner. Those that have served come first, as the number of senders is limited. */
 static void add_senders(const struct survey *survey, unsigned vip, bool have_served,
@@ -305,10 +314,10 @@ static void add_senders(const struct survey *survey, unsigned vip, bool have_ser
         if (endpoint == NULL || !can_send(survey, vip, &each->labels, sender.address.family))
             continue;
         sender.id = run_id(each, endpoint);
-        if (each->state == CONTAINER_PAUSED)
-            sender.state = IPC_SENDER_PAUSED;
-        else if (each->state == CONTAINER_STOPPING && ret->report.tenants[0].is_ready != 0)
+        if (is_replaced(survey, vip, each, &ret->report.tenants[0]))
             sender.state = IPC_SENDER_REPLACED;
+        else if (each->state == CONTAINER_PAUSED)
+            sender.state = IPC_SENDER_PAUSED;
         each->egress_vips |= 1U << vip;
         mapping->senders[mapping->sender_count++] = sender;
     }
@@ -341,7 +350,8 @@ void tenants_derive(const struct survey *survey, unsigned vip, uint32_t chosen, 
         add_senders(survey, vip, false, ret);
     }
     if (ret->mapping.sender_count > 0 && first->id == ret->mapping.service)
-        first->egress = IPC_EGRESS_READY;
+        first->egress =
+            lead != NULL && lead->labels.wants_egress ? IPC_EGRESS_READY : IPC_EGRESS_WANTED;
 }
 
 void tenants_note_refusal(const struct survey *survey, unsigned vip, uint32_t id, bool is_refused)

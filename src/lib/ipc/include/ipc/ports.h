@@ -30,7 +30,7 @@ struct ipc_replica {
 enum ipc_sender_state {
     IPC_SENDER_RUNNING,
     IPC_SENDER_PAUSED,
-    IPC_SENDER_REPLACED, /* it is stopping, and its successor needs its UDP source ports */
+    IPC_SENDER_REPLACED, /* another container has its clients, and needs its UDP source ports */
 };
 
 /* A container that connects out from an address while this host holds that. */

@@ -80,6 +80,7 @@ static void test_an_update_adds_the_label_replica_by_replica(void **state)
     assert_int_equal(mapping->replica_count, 2);
     assert_int_equal(mapping->sender_count, 1);
     assert_int_equal(mapping->senders[0].address.bytes[3], 3);
+    assert_int_equal(host->of[V4].report.tenants[0].egress, IPC_EGRESS_WANTED);
 }
 
 static void test_a_container_is_a_sender_from_its_start_to_its_exit(void **state)
@@ -103,6 +104,20 @@ static void test_a_container_is_a_sender_from_its_start_to_its_exit(void **state
     assert_int_equal(mapping->sender_count, 1);
 }
 
+static void test_an_unhealthy_replica_leaves_its_udp_ports_to_a_healthy_one(void **state)
+{
+    struct host *host = *state;
+    const struct ipc_sender *senders = host->of[V4].mapping.senders;
+
+    (void)add(host, "a", WEB PORT_80 EGRESS("yes"));
+    (void)add(host, "b", WEB PORT_80 EGRESS("yes"));
+    list(host);
+    emit(host, "b", "health_status: unhealthy");
+    assert_int_equal(host->of[V4].mapping.sender_count, 2);
+    for (unsigned i = 0; i < 2; i++)
+        assert_int_equal(senders[i].state == IPC_SENDER_REPLACED, senders[i].address.bytes[3] == 3);
+}
+
 static void test_a_container_without_ipv6_needs_only_its_ipv4_address(void **state)
 {
     struct host *host = *state;
@@ -122,6 +137,7 @@ int main(void)
         TEST(test_an_image_cannot_turn_egress_on),
         TEST(test_an_update_adds_the_label_replica_by_replica),
         TEST(test_a_container_is_a_sender_from_its_start_to_its_exit),
+        TEST(test_an_unhealthy_replica_leaves_its_udp_ports_to_a_healthy_one),
         TEST(test_a_container_without_ipv6_needs_only_its_ipv4_address),
     };
 

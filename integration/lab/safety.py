@@ -15,6 +15,7 @@ CRASH_SIGNALS = {signal.SIGABRT, signal.SIGBUS, signal.SIGFPE, signal.SIGILL, si
 CRASH_NUMBERS = "|".join(str(int(one)) for one in CRASH_SIGNALS)
 # The last alternative is systemd's.
 CRASH_LOG = re.compile(r"Assertion .* failed|Sanitizer|runtime error:|sandbox does not allow"
+                       r"|exited with code [1-9]\d*; restarting it"
                        rf"|(signal |code=(killed|dumped), status=)({CRASH_NUMBERS})\b")
 
 

@@ -73,6 +73,16 @@ checked_c() {
         find src test -name '*.c' | sort | grep -F "$wanted" | grep -vxFf test/c-exempt.txt
 }
 
+# run_cppcheck OPTION...: checks the files named on standard input.
+run_cppcheck() {
+    for include in src/core/include src/*/*/include; do
+        set -- "$@" -I "$include"
+    done
+    xargs -r cppcheck --quiet --std=c11 --error-exitcode=1 --inline-suppr \
+        --max-configs=4 -j "$(nproc)" --enable=warning,performance,portability \
+        --suppress=missingIncludeSystem "$@"
+}
+
 case $check in
 format)
     need clang-format 14
@@ -81,13 +91,9 @@ format)
 cppcheck)
     need cppcheck 2.10
     find_changes
-    set --
-    for include in src/core src/core/include src/*/*/include; do
-        set -- "$@" -I "$include"
-    done
-    checked_c | xargs -r cppcheck --quiet --std=c11 --error-exitcode=1 --inline-suppr \
-        --max-configs=4 -j "$(nproc)" --enable=warning,performance,portability \
-        --suppress=missingIncludeSystem "$@"
+    # The core and the engine both have a state.h.
+    checked_c | grep -v /daemon/engine/ | run_cppcheck -I src/core -I src/daemon/checker &&
+        checked_c | grep /daemon/engine/ | run_cppcheck -I src/daemon/engine
     ;;
 clang-tidy)
     need clang-tidy 14

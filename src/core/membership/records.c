@@ -189,6 +189,9 @@ static void sample_raw_rtt(const struct core *core, struct member *member, struc
         member->slow_since = core->now;
     if (mono_before(sent, member->slow_since))
         return;
+    /* Samples are seconds apart, so smoothing would take minutes to follow a changed path. */
+    if ((rtt_ns > core->config.interval_ns) != (member->raw_rtt_ns > core->config.interval_ns))
+        member->raw_samples = 0;
     member->raw_rtt_ns = smooth_rtt(member, rtt_ns);
     if (member->raw_samples < TIMING_SAMPLES_FEW)
         member->raw_samples++;

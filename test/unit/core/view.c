@@ -146,6 +146,9 @@ static void test_a_slow_round_trip_counts_only_when_a_later_probe_confirms_it(vo
         }
     }
     assert_int_equal(view_of_node(core, 1).rtt_ns / core->config.interval_ns, 2);
+    say(1)->reply = core->now.ns;
+    deliver(core);
+    assert_int_equal(view_of_node(core, 1).rtt_ns, 1000);
     free(core);
 }
 

@@ -251,7 +251,8 @@ def test_flood_moves_nothing_grows_nothing_and_keeps_the_beat(attacked, name):
     kinds = corpora(cluster, name, hours=0.1)
     mixed = [one for three in zip(*(itertools.islice(itertools.cycle(kind), 3000)
                                     for kind in kinds.values())) for one in three]
-    judge_flood(cluster, name, mixed, rate=20000, seconds=3, short=True)
+    # Each phase needs two heartbeats to measure a gap, and those of a standby are 2 s apart.
+    judge_flood(cluster, name, mixed, rate=20000, seconds=3 if name == "n1" else 5, short=True)
 
 
 @pytest.mark.long

@@ -115,6 +115,7 @@ def test_missing_key_is_refused_and_the_message_names_keygen(make_cluster):
     assert "keygen" in cluster["n1"].log_text()
 
 
+@pytest.mark.two_holders("the holder is cloned")
 @timing.sensitive()
 def test_cloned_machine_stops_one_of_the_two_with_a_message(make_cluster):
     """n1 has two addresses in the file; the original has the first, its clone the second."""

@@ -112,6 +112,12 @@ def test_scripts_package_builds_a_package_with_the_files_of_the_release(packages
     assert ("-rwxr-xr-x", "./usr/sbin/vipgossipd") in contents(built)
 
 
+@pytest.mark.parametrize("command", ("vipgossip", "vipgossipd", "vipgossip-sim"))
+def test_each_command_has_its_completion(packages, command):
+    assert (("-rw-r--r--", f"./usr/share/bash-completion/completions/{command}")
+            in contents(packages[0]))
+
+
 def test_lintian_has_nothing_to_say(packages):
     if shutil.which("lintian") is None:
         pytest.skip("lintian is not installed")

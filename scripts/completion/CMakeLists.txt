@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MIT
 # bash-completion looks for a file with the name of the command.
 set(COMMANDS vipgossip vipgossipd)
-if(VG_TESTS)
+if(VG_TESTS OR VG_SIM)
   list(APPEND COMMANDS vipgossip-sim)
 endif()
 foreach(COMMAND ${COMMANDS})

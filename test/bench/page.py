@@ -18,7 +18,8 @@ SCALES = {"kB/s": 1000, "MiB": 1024}
 
 # The page is not written without these scenarios.
 REQUIRED = {"node_dies", "node_dies_quorum", "ordered_stop", "worker_killed", "loss_30", "idle_3",
-            "idle_3_quorum", "longest_pause", "same_tolerance", "service_dies"}
+            "idle_3_quorum", "longest_pause", "same_tolerance", "service_dies",
+            "node_dies_filtered", "arp_packets"}
 
 
 def idle_rows(label, scenario):
@@ -32,10 +33,14 @@ SECTIONS = [
      "To simulate a dead host, the benchmark disables its bridge port and then kills its "
      "processes. The protocol process is vipgossip's engine or keepalived's VRRP child. The "
      "price of a fast failover is that a shorter pause causes one. To find the longest "
-     "pause, the holder's processes are stopped just before a heartbeat is due.",
+     "pause, the holder's processes are stopped just before a heartbeat is due. Port security is "
+     "a filter on the bridge with the rules of OVN.",
      [("Outage when the holder's host dies", "node_dies", "outage_ms", "ms"),
       ("The same, in an open cluster (no node list)", "node_dies_open", "outage_ms", "ms"),
       ("The same, in mode quorum", "node_dies_quorum", "outage_ms", "ms"),
+      ("The same, behind port security", "node_dies_filtered", "outage_ms", "ms"),
+      ("The same, behind port security in mode quorum", "node_dies_filtered_quorum", "outage_ms",
+       "ms"),
       ("Longest pause of the holder that causes no failover", "longest_pause", "pause_ms", "ms"),
       ("The same, in mode quorum", "longest_pause_quorum", "pause_ms", "ms"),
       ("Outage when the protocol process is killed", "worker_killed", "outage_ms", "ms"),
@@ -54,7 +59,8 @@ SECTIONS = [
      "Both products run the same script once a second to test the service's port, and send "
      "heartbeats at their default intervals. The rounds spread the service's death evenly between "
      "two runs. Once the check has failed, vipgossip hands the VIP over. keepalived's backup first "
-     "waits for VRRP's skew time, which shrinks with a higher priority or a shorter `advert_int`.",
+     "waits for VRRP's skew time, which shrinks with a higher priority or a shorter `advert_int`. "
+     "Each further failed run that `fall` demands adds a second to both.",
      [("Outage with `fall = 1`, keepalived's default", "service_dies", "outage_ms", "ms"),
       ("Outage with `fall = 3`, vipgossip's default", "service_dies_fall_3", "outage_ms", "ms")]),
     ("Phases of a failover",
@@ -75,6 +81,15 @@ SECTIONS = [
       ("Packets lost in the worst stop", "planned_moves", "stop_lost_most", ""),
       ("Packets lost in the median start", "planned_moves", "start_lost_median", ""),
       ("Packets lost in the worst start", "planned_moves", "start_lost_most", "")]),
+    ("ARP packets",
+     "The most ARP packets that one node sends in any second, including those of its kernel. The "
+     "cluster has one VIP and a gateway. Some switches "
+     "[limit this rate](../NETWORK.md#limits-on-arp-packets).",
+     [(label + mode, scenario, figure, "")
+      for mode, scenario in (("", "arp_packets"), (", mode quorum", "arp_packets_quorum"))
+      for label, figure in (("All nodes start", "start"),
+                            ("The holder's daemon stops and returns", "switchover"),
+                            ("The holder's host dies", "failover"))]),
     ("Split brain",
      "How long two hosts have the VIP after a fault on the holder. The benchmark watches for "
      f"{scenarios.FOR_EVER_SECONDS} s, so a figure close to that means that it did not end.",

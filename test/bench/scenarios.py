@@ -18,6 +18,7 @@ import time
 import forming
 import subject
 from lab import moves, network, wire
+from lab.profiles import arp_limit, port_security, router
 
 NS_PER_MS = 1e6
 NS_PER_US = 1e3
@@ -85,9 +86,9 @@ def lose_holder(subject, phase):
     return {"outage_ms": report.outage_ms_in(died_ns), **machine(report)}
 
 
-def node_dies(subject_class, phase, nodes=3):
+def node_dies(subject_class, phase, **options):
     """The holder's host dies: all its traffic stops, then its processes."""
-    with running(subject_class, nodes=nodes) as subject:
+    with running(subject_class, **options) as subject:
         return lose_holder(subject, phase)
 
 
@@ -152,11 +153,11 @@ def forming_one_by_one(subject_class, _phase):
     return forming.compare(subject_class, forming.ONE_BY_ONE_SECONDS)
 
 
-def node_dies_quorum(subject_class, phase):
+def node_dies_quorum(subject_class, phase, **options):
     """The holder's host dies, with vipgossip in mode quorum."""
     if subject_class is subject.Vipgossip:
         subject_class = subject.VipgossipQuorum
-    return node_dies(subject_class, phase)
+    return node_dies(subject_class, phase, **options)
 
 
 def node_dies_open(subject_class, phase):
@@ -164,6 +165,44 @@ def node_dies_open(subject_class, phase):
     if subject_class is subject.Vipgossip:
         subject_class = subject.VipgossipOpen
     return node_dies(subject_class, phase)
+
+
+def node_dies_filtered(subject_class, phase):
+    """The holder's host dies behind port security."""
+    return node_dies(subject_class, phase, profiles=[port_security.PortSecurity()])
+
+
+def node_dies_filtered_quorum(subject_class, phase):
+    """The same, with vipgossip in mode quorum."""
+    return node_dies_quorum(subject_class, phase, profiles=[port_security.PortSecurity()])
+
+
+def arp_packets(subject_class, phase):
+    """The most ARP packets that any node's port receives from its host in a second: at the start,
+    in a switchover and back, and in a failover."""
+    switch = arp_limit.ArpLimit(arp_limit.NO_LIMIT)
+    with running(subject_class, profiles=[router.Router(), switch]) as cluster:
+        def peak():
+            time.sleep(ANNOUNCED_SECONDS + AFTER_SECONDS)
+            most = max(map(switch.peak, cluster.nodes))
+            switch.reset_peaks()
+            return most
+
+        start = peak()
+        cluster.nodes["n1"].stop()
+        cluster.settle("n2")
+        cluster.start("n1")
+        cluster.settle()
+        switchover = peak()
+        lose_holder(cluster, phase)
+        return {"start": start, "switchover": switchover, "failover": peak()}
+
+
+def arp_packets_quorum(subject_class, phase):
+    """The same, with vipgossip in mode quorum."""
+    if subject_class is subject.Vipgossip:
+        subject_class = subject.VipgossipQuorum
+    return arp_packets(subject_class, phase)
 
 
 def ordered_stop(subject_class, phase):

@@ -22,6 +22,8 @@ Entry = collections.namedtuple("Entry", "name company rounds default")
 TABLE = [Entry(*row) for row in [
     ("node_dies", ALONE, None, True),
     ("node_dies_quorum", ALONE, None, True),
+    ("node_dies_filtered", ALONE, None, True),
+    ("node_dies_filtered_quorum", ALONE, None, True),
     ("ordered_stop", ALONE, None, True),
     ("worker_killed", ALONE, None, True),
     ("longest_pause", PAIR, 3, True),
@@ -36,6 +38,8 @@ TABLE = [Entry(*row) for row in [
     ("loss_20", SHARED, 1, False),
     ("loss_40", SHARED, 1, False),
     ("false_takeover", SHARED, None, True),
+    ("arp_packets", SHARED, None, True),
+    ("arp_packets_quorum", SHARED, 3, True),
     ("worker_frozen", SHARED, 3, True),
     ("all_killed", SHARED, 1, True),
     ("all_frozen", SHARED, 1, True),

@@ -38,14 +38,14 @@ class Subject:
 
     interval_ms = INTERVAL_MS
 
-    def __init__(self, nodes=3, addresses=(VIP,)):
+    def __init__(self, nodes=3, addresses=(VIP,), profiles=()):
         self.addresses = list(addresses)
         self.directory = pathlib.Path(tempfile.mkdtemp(prefix="vg-bench-"))
         self.stack = contextlib.ExitStack()
         self.stack.callback(shutil.rmtree, self.directory, ignore_errors=True)
         with contextlib.ExitStack() as failing:
             failing.callback(self.close)
-            self.net = network.Network(nodes)
+            self.net = network.Network(nodes, profiles=profiles)
             self.stack.callback(self.net.close)
             self.watch = watch.Watch(self.net)
             self.stack.callback(self.watch.close)
@@ -53,8 +53,9 @@ class Subject:
             self.stack.callback(self.services.close)
             self.nodes = {f"n{i}": self.make_node(f"n{i}", i - 1, nodes)
                           for i in range(1, nodes + 1)}
-            for node in self.nodes.values():
+            for name, node in self.nodes.items():
                 self.stack.callback(node.close)
+                self.net.allow(name, {"web": {"address": self.addresses}})
             failing.pop_all()
 
     def make_node(self, name, index, count):

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 """A cluster mixed with 1.2.0 is as safe as 1.2.0, where the two decide by different rules. Each
-test also runs with either release alone: 1.2.0 is the baseline, and this release promises more."""
+test also runs with either release alone: 1.2.0 is the baseline, and later releases promise more.
+A cluster mixed with 1.3.0 keeps all of those promises."""
 import signal
 import time
 
@@ -10,21 +11,24 @@ from lab import cluster as lab
 from lab import earlier, moves, network, paths
 from lab.cluster import remember, wait_sole
 
-OLD, NEW = "1.2.0", "this"
+OLD, PREVIOUS, NEW = "1.2.0", "1.3.0", "this"
+COMMITS = {OLD: earlier.V1_2, PREVIOUS: earlier.V1_3}
 OTHER_VIP = "10.77.0.101"
 LEASE_MS = 800
 
 # `first` is the release of n1, the preferred node, and `rest` that of the others.
-pytestmark = [pytest.mark.long, pytest.mark.parametrize("rest", (OLD, NEW)),
-              pytest.mark.parametrize("first", (OLD, NEW))]
+pytestmark = [pytest.mark.long, pytest.mark.parametrize("first, rest", [
+    (OLD, OLD), (OLD, NEW), (NEW, OLD), (PREVIOUS, NEW), (NEW, PREVIOUS), (NEW, NEW)])]
 
 
 @pytest.fixture
 def mixed(make_cluster, first, rest):
     """Makes a running cluster with a server on each node. n1 holds the VIPs."""
-    if reason := earlier.missing(earlier.V1_2):
-        pytest.skip(reason)
-    programs = {OLD: earlier.programs(earlier.V1_2), NEW: paths.BUILD}
+    programs = {NEW: paths.BUILD}
+    for release in {first, rest} - {NEW}:
+        if reason := earlier.missing(COMMITS[release]):
+            pytest.skip(reason)
+        programs[release] = earlier.programs(COMMITS[release])
 
     def make(nodes, has_second_path=False, **vips):
         cluster = make_cluster(nodes, interval="200ms", vip=vips)
@@ -70,7 +74,7 @@ def test_a_drain_moves_every_vip_and_no_connection_hangs(mixed, first, keys, old
     talks = {address: connect(cluster, address) for address in (lab.VIP, OTHER_VIP)}
     assert cluster["n1"].tool("drain").returncode == 0
     assert_serves_alone(cluster, "n2")
-    must_preserve = first == NEW or old_holder_preserves
+    must_preserve = first != OLD or old_holder_preserves
     for address, talk in talks.items():
         assert connect(cluster, address).at == "n2"
         assert talk.ask() in (["n1"] if must_preserve else ["n1", "ConnectionResetError"])
@@ -91,7 +95,7 @@ def test_a_split_brain_after_a_slow_port_ends_with_one_holder(mixed, first, rest
     cluster.net.heal()
     winner = cluster.wait_stable()["web"]
     assert_serves_alone(cluster, winner)
-    assert winner in ([serving] if first == rest == NEW else [serving, "n1"])
+    assert winner in ([serving] if OLD not in (first, rest) else [serving, "n1"])
     assert cluster.max_gap_ms(since_ns=since) < 5, "both have yielded"
     assert cluster.dual_ms(since_ns=since) < 3000
 
@@ -100,7 +104,7 @@ def test_a_split_brain_after_a_slow_port_ends_with_one_holder(mixed, first, rest
 def test_a_blocked_port_beside_a_second_path_leaves_one_holder(mixed, first, rest, blocked):
     """1.2.0 answers no test of the link, and its silence is no evidence."""
     cluster = mixed(2, has_second_path=True)
-    fails_over = first == rest == NEW and blocked == "n1"
+    fails_over = OLD not in (first, rest) and blocked == "n1"
     cluster.net.isolate(blocked)
     if fails_over:
         assert_serves_alone(cluster, "n2")
@@ -115,7 +119,7 @@ def test_a_blocked_port_beside_a_second_path_leaves_one_holder(mixed, first, res
 def test_the_successor_of_a_killed_quorum_holder_waits_for_its_kernel(mixed, rest):
     cluster = mixed(3, web={"mode": "quorum", "kernel_lease": "6s"})
     cluster["n1"].kill()
-    if rest == NEW:  # 1.2.0 forgets that kernel when a standby restarts
+    if rest != OLD:  # 1.2.0 forgets that kernel when a standby restarts
         cluster.wait_alive("n3", "n1", "dead")
         assert cluster["n2"].stop() == 0
         cluster.start("n2")
@@ -131,7 +135,7 @@ def test_drained_standbys_replace_a_quorum_holder_that_hangs_and_then_dies(mixed
     cluster.quiet(2, lambda: cluster.holders() == {"n1"})
     cluster["n1"].host.ns.ip("addr flush dev eth0")
     cluster["n1"].kill()
-    if rest == NEW:
+    if rest != OLD:
         cluster.wait_holder("n2", seconds=5)
     else:  # 1.2.0 stops probing for 30 s, and the standby whose wait ends first keeps the VIP
         cluster.wait_until(lambda: cluster.holders() in ({"n2"}, {"n3"}), "a new holder", 40)
@@ -147,7 +151,7 @@ def test_a_hung_sole_holder_keeps_its_clients_beside_a_drained_standby(mixed, re
     cluster["n1"].kill(signal.SIGSTOP)
     cluster.quiet(4, lambda: cluster.holders() == {"n1"} and talk.ask() == "n1")
     assert cluster["n2"].tool("undrain").returncode == 0
-    if rest == NEW:
+    if rest != OLD:
         cluster.wait_until(lambda: connect(cluster).at == "n2", "n2 serves", 5)
     cluster["n1"].kill(signal.SIGCONT)
     assert_serves_alone(cluster, "n1")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""Upgrades from 1.2.0 and back, with pools, and with the new keys on each upgraded node."""
+"""Upgrades from 1.2.0 and 1.3.0 and back, with pools, and with all keys that a node knows."""
 import json
 
 import pytest
@@ -8,7 +8,7 @@ from lab import bridges, config, earlier, mock_docker, network, paths, safety, t
 from lab.cluster import VIP, remember
 from lab.mock_pools import ADDRESS
 
-OLD, NEW = "1.2.0", "this"
+OLD, NEW = "earlier", "this"
 LEASE_MS = 800
 PORT = "25"
 PATH = "/topic"
@@ -18,13 +18,17 @@ pytestmark = pytest.mark.long
 
 
 class Site:
-    """A cluster whose nodes get the new keys with an upgrade, and lose them with a downgrade."""
+    """A cluster whose nodes have the new keys, unless they run 1.2.0."""
 
-    def __init__(self, cluster, api):
+    def __init__(self, cluster, api, commit):
         self.cluster = cluster
-        self.programs = {OLD: earlier.programs(earlier.V1_2), NEW: paths.BUILD}
+        self.programs = {OLD: earlier.programs(commit), NEW: paths.BUILD}
+        self.commit = commit
         self.own = {name: {} for name in cluster.nodes}
         self.receivers = [api(cluster, name, {PATH: (204, {}, b"")}) for name in cluster.nodes]
+
+    def runs_1_2(self, node):
+        return self.commit == earlier.V1_2 and node.programs != paths.BUILD
 
     def add_pool(self, mode):
         """Runs a container with a mapped port and the label for egress on each node."""
@@ -41,7 +45,7 @@ class Site:
         node = self.cluster[name]
         node.programs = self.programs[version]
         settings = config.merge(self.cluster.config, self.own[name])
-        node.write_config(config.merge(settings, NEW_KEYS if version == NEW else {}))
+        node.write_config(config.merge(settings, {} if self.runs_1_2(node) else NEW_KEYS))
         node.start("-n", name)
 
     def change(self, name, version):
@@ -51,7 +55,7 @@ class Site:
     def wait_ready(self):
         """Waits until n1 serves both addresses, and each node votes and has no problem. 1.2.0
         takes the label for egress for a typing error, and serves the address all the same."""
-        has_old = any(node.programs != paths.BUILD for node in self.cluster.nodes.values())
+        has_old = any(map(self.runs_1_2, self.cluster.nodes.values()))
 
         def is_ready(node):
             status = node.status()
@@ -70,11 +74,12 @@ class Site:
         return {json.loads(body)["event"] for one in self.receivers for body in one.bodies}
 
 
-@pytest.fixture
-def make_site(make_cluster, api):
-    if reason := earlier.missing(earlier.V1_2):
+@pytest.fixture(params=[earlier.V1_2, earlier.V1_3], ids=["1.2.0", "1.3.0"])
+def make_site(make_cluster, api, request):
+    commit = request.param
+    if reason := earlier.missing(commit):
         pytest.skip(reason)
-    return lambda nodes, **keys: Site(make_cluster(nodes, interval="200ms", **keys), api)
+    return lambda nodes, **keys: Site(make_cluster(nodes, interval="200ms", **keys), api, commit)
 
 
 def events(node):
@@ -124,7 +129,7 @@ def test_the_state_of_an_open_cluster_survives_a_change_of_version_and_back(make
     cluster["n1"].stop_cleanly()  # from now on, only the stored list names n1
     for version in (second, first):
         cluster.wait_holder("n2")
-        if node.programs == paths.BUILD:
+        if not site.runs_1_2(node):
             cluster.wait_until(lambda: node.vip()["verdict"] == "unprotected", "n2 has a verdict")
         history = [(one["time"], one["kind"], one["reason"]) for one in events(node)]
         site.change("n2", version)
@@ -135,3 +140,24 @@ def test_the_state_of_an_open_cluster_survives_a_change_of_version_and_back(make
                 for one in events(node)][:len(history)] == history
     assert {"drain", "holder", "verdict"} <= {one["kind"] for one in events(node)}
     assert (node.state / "incidents").exists()
+
+
+@timing.sensitive()
+def test_a_history_with_an_unclean_end_survives_a_downgrade(make_site):
+    site = make_site(2)
+    cluster, node = site.cluster, site.cluster["n2"]
+    site.start("n1", NEW)
+    site.start("n2", NEW)
+    cluster.settle("n1")
+    stored = node.state / "events"
+    cluster.wait_until(lambda: stored.exists() and stored.read_bytes(), "the history is stored")
+    node.kill()
+    cluster.wait_alive("n1", "n2", "dead")
+    site.start("n2", NEW)
+    cluster.wait_until(node.status, "n2 runs")
+    cluster.wait_until(lambda: any(one["to"] == "recovered" for one in events(node)),
+                       "n2 has noticed the unclean end")
+    history = [(one["time"], one["kind"], one["to"]) for one in events(node)]
+    site.change("n2", OLD)
+    cluster.wait_until(node.status, "n2 runs")
+    assert [(one["time"], one["kind"], one["to"]) for one in events(node)][:len(history)] == history

@@ -102,3 +102,27 @@ def test_an_upgrade_and_other_routine_work_raise_no_alarm(make_cluster, api):
     assert [node.status()["problems"] for node in nodes] == [[], [], []]
     time.sleep(LONGEST_DELAY_SECONDS)
     assert {post["event"] for post in room.posts()} - {"served"} == {"holding"}
+
+
+@timing.sensitive()
+@pytest.mark.parametrize("is_upgrade", (True, False), ids=("upgrade", "downgrade"))
+def test_an_outage_that_one_release_has_stored_is_ended_by_the_other(make_cluster, api, is_upgrade):
+    releases = [earlier.programs(earlier.V1_3), paths.BUILD]
+    before, after = releases if is_upgrade else reversed(releases)
+    cluster = make_cluster(2, interval="400ms", webhook=chat.URL)
+    room = chat.Chat(cluster, api)
+    for node in cluster.nodes.values():
+        node.programs = before
+    cluster.start().settle("n1")
+    for name in ("n2", "n1"):
+        room.serve(name, False)
+    room.wait(event="down")
+    time.sleep(QUIET_SECONDS)
+    for name in ("n2", "n1"):
+        cluster[name].stop_cleanly()
+        cluster[name].programs = after
+    for name in cluster.nodes:
+        room.serve(name, True)
+    cluster.start().settle("n1")
+    room.wait(event="served")
+    assert [post["event"] for post in room.posts()].count("down") == 1

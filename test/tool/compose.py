@@ -51,6 +51,23 @@ class Notations(unittest.TestCase):
         for text in ("services:\n" + services, services, commands):
             self.assertEqual(re.findall(r"priority = (\d+)", run(text).stdout), ["100", "50"], text)
 
+    def test_an_override_file_adds_to_the_service_of_its_name(self):
+        override = service("KEEPALIVED_PRIORITY: 150", more="env_file: a.env")
+        for glue in ("", "---\n", "  web:\n    image: nginx\n---\n"):
+            done = run(service(VIP) + glue + override)
+            self.assertEqual(settings(done), ["priority = 150", 'address = {"10.1.0.9"}'])
+            self.assertIn("env_file a.env", done.stderr)
+            other = run(service(VIP) + glue + override.replace("vip:", "other:"))
+            self.assertEqual(settings(other), settings(run(VIP)))
+
+    def test_the_files_of_two_hosts_are_two_nodes(self):
+        text = "---\n".join(service(VIP, f"KEEPALIVED_PRIORITY: {one}") for one in (150, 50))
+        self.assertEqual(re.findall(r"priority = (\d+)", run(text).stdout), ["150", "50"])
+
+    def test_an_address_that_an_env_file_repeats_is_named(self):
+        done = run("KEEPALIVED_VIRTUAL_IPS=10.1.0.8\nKEEPALIVED_VIRTUAL_IPS=10.1.0.9\n")
+        self.assertIn("KEEPALIVED_VIRTUAL_IPS is set more than once", done.stderr)
+
     def test_variables_in_a_command_or_an_embedded_file_are_found(self):
         for text in (service(more="command: docker run -e KEEPALIVED_VIRTUAL_IPS=10.1.0.9 image"),
                      service() + f"configs:\n  env:\n    content: |\n      {VIP}\n",

@@ -90,6 +90,12 @@ void container_end(struct containers *all)
         all->last->is_complete = true;
 }
 
+void container_resume(struct containers *all, const char *service)
+{
+    if (all->last != NULL && all->last->service != NULL && strcmp(all->last->service, service) == 0)
+        all->last->is_complete = false;
+}
+
 void container_note_unread(struct containers *all, const char *kind, const char *name)
 {
     all->has_unresolved = true;

@@ -27,7 +27,8 @@ struct container_variable {
 struct container {
     struct container *next;
     struct container_variable *variables;
-    bool is_complete; /* no further group may join it */
+    const char *service; /* its name in a Compose file, or NULL */
+    bool is_complete;    /* no further group may join it */
 };
 
 /* The containers of one file. A reader adds variables in groups, such as a map or a command. */
@@ -99,6 +100,9 @@ void container_end_group(struct containers *all);
 
 /* Ends the current group and its container. */
 void container_end(struct containers *all);
+
+/* Lets further groups join the last container if it is that of this service. */
+void container_resume(struct containers *all, const char *service);
 
 /* Reports a source of variables that import does not follow, such as an env_file. */
 void container_note_unread(struct containers *all, const char *kind, const char *name);

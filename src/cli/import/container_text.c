@@ -222,6 +222,12 @@ static void add_variable(struct containers *all, const char *name, const char *v
     /* A script may set a variable first, and then pass it on with -e NAME or -e NAME=$NAME. */
     if (is_known && (value == NULL || strstr(value, name) != NULL))
         return;
+    /* One env file with an outdated line looks like the files of two hosts. */
+    if (is_repeated && strstr(name, CONTAINER_ADDRESS_PREFIX) == name)
+        note_add(all->notes, REVIEW_AT(all->place),
+                 "%.64s is set more than once, so the result has a node for each value. If this is "
+                 "one container, keep only the last value and import again.",
+                 name);
     if (is_repeated)
         container_end_group(all);
     container_set(all, name, value);

@@ -153,7 +153,9 @@ static void note_sources(struct containers *all, const struct document_node *ser
 static void read_service(struct containers *all, const struct document_node *service)
 {
     const struct container *previous = all->last;
+    const unsigned count = all->variable_count;
 
+    container_resume(all, service->key); /* an override file may follow the main one */
     for (const struct document_node *one = service->child; one != NULL; one = one->next)
         if (strcmp(one->key, "environment") == 0)
             search(all, one);
@@ -164,7 +166,9 @@ static void read_service(struct containers *all, const struct document_node *ser
                 !is_extension(one) && !read_variable(all, one))
                 search(all, one);
     container_end_group(all);
-    if (all->last != previous || strstr(member(service, "image")->text, "keepalived") != NULL)
+    if (all->last != previous)
+        all->last->service = service->key;
+    if (all->variable_count > count || strstr(member(service, "image")->text, "keepalived") != NULL)
         note_sources(all, service);
 }
 

@@ -191,7 +191,7 @@ static void add_story(struct items *items, enum story story, struct topic *topic
 }
 
 /* Records that a story has been told, by this node or another. */
-static void note_told(struct topic *topic, const struct plan *plan, uint64_t now_ns)
+static void note_told(struct topic *topic, const struct plan *plan, const struct ipc_situation *now)
 {
     if (plan->story == STORY_MOVE || plan->story == STORY_FLAPPING) {
         topic->is_flapping = plan->story == STORY_FLAPPING;
@@ -200,8 +200,9 @@ static void note_told(struct topic *topic, const struct plan *plan, uint64_t now
     }
     topic->told_cause = topic->subject.cause;
     topic->causes = plan->story == STORY_CAUSE ? topic->causes + 1 : 0;
-    if (plan->story == STORY_CAUSE)
-        return; /* its author still ends the outage */
+    /* Each node that has told of an outage ends it, as only one may reach the receiver. */
+    if (plan->story == STORY_CAUSE && strcmp(plan->speaker, now->self) != 0)
+        return;
     if (plan->story == STORY_SUMMARY) {
         topic->is_flapping = false;
         topic->owes_summary = false;
@@ -211,7 +212,7 @@ static void note_told(struct topic *topic, const struct plan *plan, uint64_t now
         topic->gained_ns = 0;
     /* Standbys often recover a little later than the holder, so the lack of one is a new story. */
     topic->told = plan->story == STORY_END ? CONDITION_FINE : topic->seen;
-    topic->told_ns = now_ns;
+    topic->told_ns = now->now_ns;
     ipc_text_set(topic->author, sizeof topic->author, plan->speaker);
 }
 
@@ -228,7 +229,7 @@ static void tell(struct topic *topic, const struct plan *plan, const struct ipc_
         strcmp(topic->subject.holder, now->self) != 0)
         add_item(items, ITEM_HELD, topic, topic->subject.reason);
     add_story(items, plan->story, topic);
-    note_told(topic, plan, now->now_ns);
+    note_told(topic, plan, now);
     topic->owes_summary |= plan->story == STORY_FLAPPING;
     topic->said = topic->told;
     topic->has_spoken = true;
@@ -250,7 +251,7 @@ static bool follow_others(struct news *news, const struct ipc_situation *now)
         if (strcmp(plan.speaker, now->self) == 0)
             is_due = true;
         else
-            note_told(&news->topics[i], &plan, now->now_ns);
+            note_told(&news->topics[i], &plan, now);
     }
     return is_due;
 }

@@ -388,6 +388,20 @@ static void test_an_outage_is_told_again_when_its_cause_changes_for_good(void **
     EXPECT(600, "n1: VIP web is served again, by n1\n");
 }
 
+static void test_each_node_that_told_of_an_outage_ends_it(void **state)
+{
+    (void)state;
+    world.web.cause = 1;
+    set_web(N1, CONDITION_DOWN);
+    EXPECT(9, "n1: VIP web is down\n");
+    world.web.cause = 2;
+    set_web(N2, CONDITION_DOWN);
+    EXPECT(600, "n2: VIP web is still down\n");
+    set_web(N2, CONDITION_FINE);
+    EXPECT(600, "n1: VIP web is served again, by n2\n"
+                "n2: VIP web is served again, by n2\n");
+}
+
 static void test_a_port_that_flaps_is_summarized(void **state)
 {
     (void)state;
@@ -554,6 +568,7 @@ int main(void)
         cmocka_unit_test_setup(test_a_check_that_changes_no_verdict_is_told_by_its_node, set_up),
         cmocka_unit_test_setup(test_a_late_message_is_followed_by_the_present_state, set_up),
         cmocka_unit_test_setup(test_what_was_undelivered_at_a_restart_is_told_afterwards, set_up),
+        cmocka_unit_test_setup(test_each_node_that_told_of_an_outage_ends_it, set_up),
         cmocka_unit_test_setup(test_a_port_that_flaps_is_summarized, set_up),
         cmocka_unit_test_setup(test_a_second_node_repeats_the_loss_of_a_standby_once, set_up),
         cmocka_unit_test_setup(test_an_outage_is_told_again_when_its_cause_changes_for_good,

@@ -145,14 +145,18 @@ static struct plan plan_move(const struct topic *topic, const struct ipc_situati
                          now->self};
 }
 
-/* Returns true if the messages about a VIP already tell of this check's or node's failures. */
+/* Returns true if the messages about a VIP already tell of this check's or node's failures. A
+ * node's failure may be counted just before its VIP's, but any further lead shows another cause. */
 static bool flaps_with_vip(const struct news *news, const struct topic *topic)
 {
+    const struct ipc_incidents *own = &topic->subject.incidents;
+
     for (unsigned i = 0; !topic_is_vip(topic) && i < news->count; i++) {
         const struct ipc_incidents *vip = &news->topics[i].subject.incidents;
 
         if (topic_is_vip(&news->topics[i]) && vip->count > 1 && topic->told_ns < vip->first_ns &&
-            topic->subject.incidents.first_ns <= vip->last_ns)
+            own->first_ns <= vip->last_ns &&
+            (topic_is_local_failure(topic) || own->count <= vip->count + 1))
             return true;
     }
     return false;

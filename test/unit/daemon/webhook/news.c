@@ -32,6 +32,7 @@ struct node {
     uint8_t gains;
     struct flapping web;
     struct flapping check;
+    struct flapping crashes; /* as its peers count them */
     struct news news;
 };
 
@@ -85,8 +86,11 @@ static const struct ipc_situation *situation_of(unsigned self)
     now.subjects[2].incidents = observe(&world.nodes[self].check, world.nodes[self].check_fails);
     for (unsigned peer = 0; peer < NODES; peer++) {
         if (peer != self) {
-            add(&now, SUBJECT_NODE, names[peer], world.nodes[peer].is_up)->lacks_webhook =
-                world.nodes[peer].lacks_webhook;
+            struct ipc_subject *node =
+                add(&now, SUBJECT_NODE, names[peer], world.nodes[peer].is_up);
+
+            node->lacks_webhook = world.nodes[peer].lacks_webhook;
+            node->incidents = observe(&world.nodes[peer].crashes, false);
             now.is_alone = now.is_alone != 0 && !world.nodes[peer].is_up;
         }
     }
@@ -402,6 +406,36 @@ static void test_each_node_that_told_of_an_outage_ends_it(void **state)
                 "n2: VIP web is served again, by n2\n");
 }
 
+/* The daemon is back before anyone has missed it. */
+static void crash(unsigned node)
+{
+    (void)observe(&world.nodes[node].crashes, true);
+    pass_ms(2000);
+}
+
+static void test_unrelated_failovers_do_not_hide_a_flapping_node(void **state)
+{
+    (void)state;
+    crash(N3);
+    flap(2);
+    world.chat[0] = '\0';
+    for (unsigned round = 0; round < 3; round++)
+        crash(N3);
+    EXPECT(1, "n1: node n3 is flapping, so further changes will be summarized\n");
+}
+
+static void test_a_holder_that_keeps_crashing_is_told_only_as_its_vip(void **state)
+{
+    (void)state;
+    for (unsigned round = 0; round < 9; round++) {
+        crash(N1);
+        flap(1);
+    }
+    pass_ms(600000);
+    assert_non_null(strstr(world.chat, "VIP web is flapping"));
+    assert_null(strstr(world.chat, "node n1"));
+}
+
 static void test_a_port_that_flaps_is_summarized(void **state)
 {
     (void)state;
@@ -569,6 +603,8 @@ int main(void)
         cmocka_unit_test_setup(test_a_late_message_is_followed_by_the_present_state, set_up),
         cmocka_unit_test_setup(test_what_was_undelivered_at_a_restart_is_told_afterwards, set_up),
         cmocka_unit_test_setup(test_each_node_that_told_of_an_outage_ends_it, set_up),
+        cmocka_unit_test_setup(test_unrelated_failovers_do_not_hide_a_flapping_node, set_up),
+        cmocka_unit_test_setup(test_a_holder_that_keeps_crashing_is_told_only_as_its_vip, set_up),
         cmocka_unit_test_setup(test_a_port_that_flaps_is_summarized, set_up),
         cmocka_unit_test_setup(test_a_second_node_repeats_the_loss_of_a_standby_once, set_up),
         cmocka_unit_test_setup(test_an_outage_is_told_again_when_its_cause_changes_for_good,

@@ -47,11 +47,6 @@ static struct ipc_incidents describe_incidents(const struct engine *engine,
                                   .is_flapping = flapping_lasts(flapping, engine->now)};
 }
 
-static uint64_t vips_of_check(const struct engine *engine, const struct conf_check *check)
-{
-    return check->vips != 0 ? check->vips : conf_vips(&engine->conf);
-}
-
 /* Gives the verdict's reason, and this node's result of the check that it names. */
 static void explain_verdict(const struct engine *engine, uint8_t vip, struct ipc_subject *subject)
 {
@@ -159,8 +154,9 @@ static void describe_check(const struct engine *engine, uint8_t index,
     const struct conf_check *check = &engine->conf.checks[index];
     const struct check_view view = engine_check(engine, index);
     const bool fails = failures_include_check(engine, index);
-    const bool is_in_verdict = !check->role && check->weight == 0 &&
-                               has_cause(engine, vips_of_check(engine, check), CAUSE_UNHEALTHY);
+    const bool is_in_verdict =
+        !check->role && check->weight == 0 &&
+        has_cause(engine, failures_checked_vips(engine, index), CAUSE_UNHEALTHY);
 
     if (!view.decides || (view.state == CHECK_FAILED && !fails && !check->role))
         return;

@@ -39,6 +39,20 @@ def test_the_script_posts_each_check_and_move_to_a_program(make_cluster, api):
     assert len(room.posts(event="holding")) == 2
 
 
+@pytest.mark.long
+@timing.sensitive()
+def test_only_one_of_two_holders_posts_a_lost_node_to_a_program(make_cluster, api):
+    """The names of these VIPs and their ids are in opposite order."""
+    cluster = make_cluster(3, hook=[example("webhook"), URL], vip={
+        "www": {"address": ["10.77.0.101"], "node": {"n2": {"priority": 250}}}})
+    room = Chat(cluster, api)
+    cluster.start().settle("n1")
+    cluster.wait_holder("n2", "10.77.0.101")
+    cluster["n3"].stop_cleanly()
+    room.wait(event="node_lost", node="n1")
+    cluster.quiet(8, lambda: len(room.posts(event="node_lost")) == 1)
+
+
 @timing.sensitive()
 def test_the_holder_and_the_unclean_end_are_told_after_a_power_cut(make_cluster, api):
     cluster = make_cluster(1, webhook=URL)

@@ -7,6 +7,7 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "common/name.h"
 
@@ -150,18 +151,26 @@ static bool is_free_pool_address(const struct engine *engine, uint8_t vip)
     return engine->conf.vips[vip].pool != 0 && !core_view_tenancy(engine->core, vip).is_used;
 }
 
-/* Returns the held VIP with the lowest id, or else any, preferring those in use; or VIP_NONE. */
+/* Hooks go by the id. The webhook process goes by the name (reporter.c), and would repeat the loss
+ * of a node that another holder has posted. */
+static bool is_lower(const struct engine *engine, uint8_t vip, uint8_t other)
+{
+    if (engine->conf.hook.count > 0)
+        return engine->core_config.vips[vip].id < engine->core_config.vips[other].id;
+    return strcmp(engine->conf.vips[vip].name, engine->conf.vips[other].name) < 0;
+}
+
+/* Returns the lowest held VIP, or else any, preferring those in use; or VIP_NONE. */
 static uint8_t find_lowest_vip(const struct engine *engine)
 {
     uint8_t best = VIP_NONE;
-    uint64_t best_rank = UINT64_MAX;
+    int best_rank = INT32_MAX;
 
     EACH_BIT (vip, conf_vips(&engine->conf)) {
-        const uint64_t rank = (uint64_t)(engine_vip(engine, vip).holders == 0) << 33 |
-                              (uint64_t)is_free_pool_address(engine, vip) << 32 |
-                              engine->core_config.vips[vip].id;
+        const int rank = (engine_vip(engine, vip).holders == 0 ? 2 : 0) +
+                         (is_free_pool_address(engine, vip) ? 1 : 0);
 
-        if (rank < best_rank) {
+        if (rank < best_rank || (rank == best_rank && is_lower(engine, vip, best))) {
             best = vip;
             best_rank = rank;
         }

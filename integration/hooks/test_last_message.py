@@ -80,6 +80,25 @@ def test_a_positive_weight_warns_only_on_the_holder(make_cluster, api):
 
 
 @timing.sensitive()
+def test_status_says_whether_the_last_move_was_planned(make_cluster, api):
+    cluster = make_cluster(2)
+    room = Chat(cluster, api)
+
+    def planned(holder):
+        cluster.settle(holder)
+        return [node.vip()["move_planned"] for node in cluster.nodes.values()]
+
+    start(cluster)
+    assert planned("n1") == [None, None]
+    cluster["n1"].drain()
+    assert planned("n2") == [True, True]
+    cluster["n1"].undrain()
+    assert planned("n1") == [True, True]
+    room.serve("n1", False)
+    assert planned("n2") == [False, False]
+
+
+@timing.sensitive()
 def test_status_names_a_node_without_a_webhook(make_cluster):
     cluster = make_cluster(2)
     cluster["n1"].write_config({**cluster.config, "webhook": URL})

@@ -191,6 +191,20 @@ def test_a_connection_survives_a_restart(make_site, vip):
 
 @long
 @FAMILIES
+def test_the_guard_of_another_cluster_spares_a_connection_that_has_a_daemon(make_site, vip):
+    site = make_site(vip)
+    n1 = site.cluster["n1"]
+    connection = site.subscribe(site.serve(n1)[0])
+    n1.stop_cleanly()
+    n1.write_config({**n1.settings, "cluster": "renamed"})
+    site.cluster.start("n1")
+    site.wait_holders("n1")
+    time.sleep(21)
+    assert connection.ask() == vip
+
+
+@long
+@FAMILIES
 def test_a_shutdown_with_a_successor_resets_the_container(make_site, vip):
     site = make_site(vip, 2)
     n1, n2 = site.cluster["n1"], site.cluster["n2"]

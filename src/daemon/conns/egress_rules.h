@@ -31,7 +31,7 @@ enum egress_label {
     LABEL_SENDER = 112,
     LABEL_TRANSLATED, /* by the rules of any daemon */
     LABEL_ENDED,
-    LABEL_ORPHANED, /* it was open when a daemon shut down */
+    LABEL_ORPHANED, /* its daemon has shut down, and no other looks after it yet */
 };
 
 /* The rules of one pool address. All zero unless it is on this host and has senders. */

@@ -422,16 +422,17 @@ void listing_purge_conntrack(struct netlink *netfilter,
                             NETLINK_VISITOR(visit_outdated, &purge));
 }
 
-void listing_add_label(struct netlink *netfilter, const struct conntrack_entry *entry,
-                       unsigned label)
+void listing_set_label(struct netlink *netfilter, const struct conntrack_entry *entry,
+                       unsigned label, bool is_set)
 {
     struct nl_msg *change = conntrack_request(IPCTNL_MSG_CT_NEW, 0, entry->client.family);
     uint32_t bit[sizeof(entry->labels) / sizeof(entry->labels[0])] = {0};
+    const uint32_t none[sizeof(bit) / sizeof(bit[0])] = {0};
 
     bit[label / 32] = UINT32_C(1) << label % 32;
     netlink_put(change, CTA_TUPLE_ORIG | NLA_F_NESTED, nla_data(entry->key),
                 (size_t)nla_len(entry->key));
-    netlink_put(change, CTA_LABELS, bit, sizeof(bit));
+    netlink_put(change, CTA_LABELS, is_set ? bit : none, sizeof(bit));
     netlink_put(change, CTA_LABELS_MASK, bit, sizeof(bit));
     (void)netlink_command(netfilter, change);
 }

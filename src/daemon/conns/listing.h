@@ -45,9 +45,10 @@ void listing_purge_conntrack(struct netlink *netfilter,
                              bool (*is_outdated)(void *arg, const struct conntrack_entry *entry),
                              void *arg);
 
-/* Adds a label, from 0 to 127, to an entry that has labels. Call it from `is_outdated`. */
-void listing_add_label(struct netlink *netfilter, const struct conntrack_entry *entry,
-                       unsigned label);
+/* Sets or clears a label, from 0 to 127, of an entry that has labels. Call it from `is_outdated`.
+ */
+void listing_set_label(struct netlink *netfilter, const struct conntrack_entry *entry,
+                       unsigned label, bool is_set);
 bool listing_has_label(const struct conntrack_entry *entry, unsigned label);
 
 /* Aborts a connection's socket, if the kernel supports that (CONFIG_INET_DIAG_DESTROY). */

@@ -102,7 +102,7 @@ static bool reset_connection(struct netlink *netfilter, const struct conntrack_e
 {
     if (!entry->is_open || !entry->is_established)
         return true;
-    listing_add_label(netfilter, entry, LABEL_ENDED);
+    listing_set_label(netfilter, entry, LABEL_ENDED, true);
     if (!tickle_container(entry, true) && !*has_warned) {
         *has_warned = true;
         log_warning("cannot reset a container's connection, which may hang: the firewall drops the "
@@ -133,14 +133,16 @@ static bool visit_tcp(struct sweep *sweep, unsigned vip, const struct conntrack_
 
     if (sweep->fates[vip] == FATE_SUSPEND && !entry->is_open)
         return true;
+    /* The guard of any stopped cluster resets orphans, so the next daemon clears the label. */
+    if (listing_has_label(entry, LABEL_ORPHANED) != sweep->is_last)
+        listing_set_label(&sweep->outgoing->kernel->netfilter, entry, LABEL_ORPHANED,
+                          sweep->is_last);
     if (sweep->fates[vip] == FATE_TEST) {
         if (egress_find_sender(source, &entry->client) == NULL)
             return end_entry(sweep, entry); /* the address is back for another container */
         if (entry->is_open && entry->is_established)
             (void)tickle_container(entry, false);
     }
-    if (sweep->is_last)
-        listing_add_label(&sweep->outgoing->kernel->netfilter, entry, LABEL_ORPHANED);
     sweep->has_tcp = true;
     return false;
 }

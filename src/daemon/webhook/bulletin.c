@@ -255,9 +255,16 @@ static void add_fact(const struct draft *draft, const struct item *item, struct 
         describe_item(draft, item, &ret->first);
     else if (ret->others != NULL)
         describe_item(draft, item, &ret->others[ret->other_count++]);
-    /* A move has happened, whichever node was cut off. */
-    if (item->kind == ITEM_MOVED || item->kind == ITEM_FLAPPING)
-        ret->is_one_sided = false;
+}
+
+bool bulletin_is_one_sided(const struct ipc_situation *now, const struct item *items, size_t count)
+{
+    /* A move has happened, whichever node was cut off, and so has this node's own event. */
+    for (const struct item *item = items; item < items + count; item++)
+        if (item->kind == ITEM_MOVED || item->kind == ITEM_FLAPPING ||
+            (item->call != NULL && item->kind != ITEM_NODE_LOST))
+            return false;
+    return now->is_alone != 0;
 }
 
 void bulletin_write(const struct ipc_situation *now, const struct item *items, size_t count,
@@ -265,7 +272,7 @@ void bulletin_write(const struct ipc_situation *now, const struct item *items, s
 {
     const struct draft draft = {now, items, count, ret->text};
 
-    *ret = (struct bulletin){.is_one_sided = now->is_alone != 0,
+    *ret = (struct bulletin){.is_one_sided = bulletin_is_one_sided(now, items, count),
                              .others = count > 1 ? calloc(count - 1, sizeof *ret->others) : NULL};
     memcpy(ret->node, now->self, sizeof ret->node);
     for (unsigned kind = 0; kind < ITEM_KIND_COUNT; kind++)

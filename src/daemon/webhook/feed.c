@@ -115,7 +115,6 @@ bool feed_next(struct feed *feed, const struct ipc_situation *now, struct bullet
     if (count == 0)
         return false;
     bulletin_write(now, items, count, ret);
-    ret->is_one_sided = ret->is_one_sided && items[0].kind == ITEM_NODE_LOST;
     for (unsigned i = 0; i < count; i++)
         free(posted[i]);
     *feed = rest;

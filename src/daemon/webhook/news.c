@@ -219,11 +219,6 @@ static void note_told(struct topic *topic, const struct plan *plan, const struct
 static void tell(struct topic *topic, const struct plan *plan, const struct ipc_situation *now,
                  struct items *items)
 {
-    if (now->is_alone != 0 && !topic->is_one_sided && plan->story != STORY_MOVE &&
-        plan->story != STORY_FLAPPING) {
-        topic->is_one_sided = true;
-        topic->told_before = topic->told;
-    }
     /* The hook's event has named this node, which had the VIP only for a moment. */
     if (plan->story == STORY_MOVE && is_posted(topic, ITEM_MOVED) &&
         strcmp(topic->subject.holder, now->self) != 0)
@@ -280,13 +275,16 @@ bool news_step(struct news *news, const struct ipc_situation *now, struct bullet
     observe(news, now);
     if (!follow_others(news, now))
         return false;
+    for (unsigned i = 0; i < news->count; i++)
+        if (!news->topics[i].is_one_sided)
+            news->topics[i].told_before = news->topics[i].told;
     collect(news, now, &items);
+    for (unsigned i = 0; i < news->count; i++)
+        if (news->topics[i].told_ns == now->now_ns)
+            news->topics[i].is_one_sided = bulletin_is_one_sided(now, items.list, items.count);
     if (items.count == 0)
         return false;
     bulletin_write(now, items.list, items.count, ret);
-    for (unsigned i = 0; i < news->count; i++)
-        if (news->topics[i].told_ns == now->now_ns && !ret->is_one_sided)
-            news->topics[i].is_one_sided = false;
     return true;
 }
 

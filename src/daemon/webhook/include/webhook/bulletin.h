@@ -78,6 +78,9 @@ struct bulletin {
     size_t other_count;
 };
 
+/* Returns true if a message with these items may blame the wrong nodes, and can be withdrawn. */
+bool bulletin_is_one_sided(const struct ipc_situation *now, const struct item *items, size_t count);
+
 /* Writes the message for at least one item. Items that differ only in their name share a sentence.
  */
 void bulletin_write(const struct ipc_situation *now, const struct item *items, size_t count,

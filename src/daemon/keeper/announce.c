@@ -73,9 +73,9 @@ static unsigned count_arp(struct keeper *keeper, struct interface *interface,
 {
     if (!sweep->is_repeat && !sweep->to_gateway)
         return 2;
-    if ((sweep->is_repeat && sweep->to_gateway) || !port_has_room(keeper, interface, 2))
+    if ((sweep->is_repeat && sweep->to_gateway) || !port_has_room(keeper, interface, 1))
         return 0;
-    return sweep->is_repeat || port_has_room(keeper, interface, PORT_ROUTINE_ROOM) ? 2 : 1;
+    return port_has_room(keeper, interface, 2) ? 2 : 1;
 }
 
 /* Builds the frames for the next addresses, up to `end`. */

@@ -24,10 +24,11 @@
 #define REPLY_NS (100 * NS_PER_MS)
 
 /* A switch may answer a broadcast from its cache, so each reply to one is followed by a unicast.
- * Once a gateway has answered that, replies to broadcasts no longer count. */
+ * Once a gateway has answered that, a reply to a broadcast counts only for a new MAC address. */
 struct target {
     struct resolver resolver;
     uint64_t unicast_ns; /* when such a unicast was last sent */
+    uint64_t search_ns;  /* when to broadcast if a run's unicast stays unanswered; 0: never */
     bool answers_unicast;
 };
 
@@ -107,6 +108,14 @@ static struct target *find_target(struct prober *prober, const struct conf_addre
     return NULL;
 }
 
+/* Broadcasts a probe, because another router may have taken over without announcing itself. */
+static int search(const struct prober *prober, struct target *target)
+{
+    target->search_ns = 0;
+    resolver_note_broadcast(&target->resolver);
+    return send_probe(prober, &target->resolver.address, NULL);
+}
+
 /* Starts one run of a check. Returns 0 or -errno. */
 static int start_check(struct prober *prober, const struct conf_address *address)
 {
@@ -115,6 +124,9 @@ static int start_check(struct prober *prober, const struct conf_address *address
     if (target == NULL)
         return -EINVAL;
     target->resolver.has_mac &= target->answers_unicast;
+    if (!target->resolver.has_mac || target->resolver.misses > 0)
+        return search(prober, target);
+    target->search_ns = clock_now_ns() + REPLY_NS;
     return send_probe(prober, address, resolver_next(&target->resolver));
 }
 
@@ -127,6 +139,7 @@ static bool handle_frame(struct prober *prober, const struct frame_binding *bind
         return false;
     const bool counts = resolver_note(&target->resolver, binding);
 
+    target->search_ns = 0;
     if (target->resolver.was_broadcast) {
         target->answers_unicast &= !counts; /* another router may have taken over */
         target->unicast_ns = clock_now_ns();
@@ -172,12 +185,26 @@ static void read_replies(struct prober *prober, int frames)
     }
 }
 
+/* Searches for the gateways whose replies are overdue, and sets the timer for the others. */
+static void search_overdue(struct prober *prober, struct loop *loop)
+{
+    for (unsigned i = 0; i < prober->conf->check_count; i++) {
+        struct target *target = &prober->targets[i];
+
+        if (target->search_ns > loop->now_ns)
+            loop_wake_at(loop, target->search_ns);
+        else if (target->search_ns != 0)
+            (void)search(prober, target);
+    }
+}
+
 /* Runs one loop iteration. Returns false once the parent has closed its socket. */
 static bool run_iteration(struct prober *prober, const struct gateway_setup *setup)
 {
     struct loop loop;
 
     loop_begin(&loop, clock_now_ns());
+    search_overdue(prober, &loop);
     loop_watch(&loop, setup->parent_fd, POLLIN);
     loop_watch(&loop, prober->checker_fd, POLLIN);
     loop_watch(&loop, prober->listen_fds[0], POLLIN);

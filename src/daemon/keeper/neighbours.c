@@ -381,6 +381,18 @@ static void survey_host(struct keeper *keeper, struct interface *interface, uint
     port_probe(keeper, interface, probe_for(host));
 }
 
+/* A gateway that answers only broadcasts may be a switch's cache. It ranks below one that answers
+ * for itself, but still shows that the port forwards. */
+static enum reach_level surveyed_level(const struct interface *interface)
+{
+    const enum reach_level level = interface->neighbours.survey.level;
+
+    for (unsigned family = 0; level < REACH_HOST && family < KEEPER_FAMILIES; family++)
+        if (interface->gateways[family].resolver.answers_only_broadcast)
+            return REACH_HOST;
+    return level;
+}
+
 void neighbours_survey(struct keeper *keeper, unsigned vip, uint32_t named)
 {
     struct interface *interface = interfaces_of_vip(keeper, vip);
@@ -399,7 +411,7 @@ void neighbours_survey(struct keeper *keeper, unsigned vip, uint32_t named)
     engine_link_send(keeper, &(struct ipc_message){.type = IPC_SURVEYED,
                                                    .vip = (uint16_t)vip,
                                                    .address = (uint16_t)flags,
-                                                   .reason = (uint16_t)last.level,
+                                                   .reason = (uint16_t)surveyed_level(interface),
                                                    .neighbour = last.neighbour});
     neighbours->survey = (struct link_survey){.sent_ns = clock_now_ns(), .named = named};
     for (unsigned family = 0; family < KEEPER_FAMILIES; family++) {

@@ -15,10 +15,18 @@ void resolver_aim(struct resolver *resolver, const struct conf_address *address,
         memcpy(resolver->mac, mac, FRAME_MAC_BYTES);
 }
 
+void resolver_note_broadcast(struct resolver *resolver)
+{
+    resolver->was_broadcast = true;
+    resolver->answers_only_broadcast = false;
+}
+
 const uint8_t *resolver_next(struct resolver *resolver)
 {
     resolver->misses++;
-    resolver->was_broadcast = !resolver->has_mac || resolver->misses % BROADCAST_EVERY == 0;
+    resolver->was_broadcast = false;
+    if (!resolver->has_mac || resolver->misses % BROADCAST_EVERY == 0)
+        resolver_note_broadcast(resolver);
     return resolver->was_broadcast ? NULL : resolver->mac;
 }
 
@@ -31,6 +39,9 @@ bool resolver_note(struct resolver *resolver, const struct frame_binding *bindin
 
     memcpy(resolver->mac, binding->mac, FRAME_MAC_BYTES);
     resolver->has_mac = true;
-    resolver->misses = 0;
+    if (is_new || frame_may_be_reply(binding)) {
+        resolver->misses = 0;
+        resolver->answers_only_broadcast = resolver->was_broadcast && !is_new;
+    }
     return is_new || !resolver->was_broadcast;
 }

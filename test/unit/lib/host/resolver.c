@@ -10,7 +10,9 @@
 #include <cmocka.h>
 
 static const struct frame_binding router = {
-    .address = {.family = AF_INET, .prefix = 32, .bytes = {10, 0, 0, 1}}, .mac = {2, [5] = 1}};
+    .address = {.family = AF_INET, .prefix = 32, .bytes = {10, 0, 0, 1}},
+    .mac = {2, [5] = 1},
+    .is_solicited = true};
 
 /* Returns a resolver whose two unicasts went unanswered, and which has just broadcast. */
 static struct resolver after_silence(void)
@@ -45,6 +47,24 @@ static void test_a_reply_that_may_come_from_a_cache_does_not_count(void **state)
     assert_non_null(resolver_next(&resolver));
 }
 
+static void test_a_host_answers_only_broadcasts_until_one_is_unanswered(void **state)
+{
+    (void)state;
+    struct resolver resolver = after_silence();
+    struct frame_binding request = router;
+
+    request.is_solicited = false;
+    (void)resolver_note(&resolver, &router);
+    for (unsigned i = 0; i < 2; i++) {
+        assert_non_null(resolver_next(&resolver));
+        (void)resolver_note(&resolver, &request); /* a port that only receives gets these too */
+        assert_true(resolver.answers_only_broadcast);
+    }
+    assert_null(resolver_next(&resolver));
+    (void)resolver_note(&resolver, &request);
+    assert_false(resolver.answers_only_broadcast);
+}
+
 static void test_a_replaced_router_is_found(void **state)
 {
     (void)state;
@@ -63,6 +83,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_a_host_that_replies_gets_one_broadcast_and_then_unicasts),
         cmocka_unit_test(test_a_reply_that_may_come_from_a_cache_does_not_count),
+        cmocka_unit_test(test_a_host_answers_only_broadcasts_until_one_is_unanswered),
         cmocka_unit_test(test_a_replaced_router_is_found),
     };
 

@@ -12,8 +12,9 @@ struct resolver {
     struct conf_address address;
     uint8_t mac[FRAME_MAC_BYTES];
     bool has_mac;
-    bool was_broadcast; /* the last probe */
-    unsigned misses;    /* consecutive unanswered probes */
+    bool was_broadcast;          /* the last probe */
+    bool answers_only_broadcast; /* unicasts went unanswered, but the last broadcast did not */
+    unsigned misses;             /* consecutive unanswered probes */
 };
 
 /* Sets the host to probe. If it is a new one, `mac` is its MAC address, or NULL if unknown. */
@@ -22,6 +23,9 @@ void resolver_aim(struct resolver *resolver, const struct conf_address *address,
 
 /* Counts a probe, and returns its destination, or NULL for a broadcast. */
 const uint8_t *resolver_next(struct resolver *resolver);
+
+/* Notes that the caller broadcasts a probe out of turn. */
+void resolver_note_broadcast(struct resolver *resolver);
 
 /* Notes any received frame. Returns false unless it is the host's, and no mere confirmation of the
  * known MAC address after a broadcast. */

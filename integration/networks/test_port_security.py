@@ -94,6 +94,7 @@ def test_the_only_filtered_node_is_not_taken_for_cut_off(make_site, ports, filte
 @pytest.mark.long
 @pytest.mark.parametrize("net", ["port-security+router", "ovn"])
 @pytest.mark.parametrize("gateway", [router.V4, router.V6], ids=["v4", "v6"])
+@pytest.mark.two_holders("a partition")
 def test_a_gateway_check_passes_until_the_port_blocks(make_site, net, gateway):
     site = make_site(net)
     site.configure(check={"router": {"gateway": gateway}})

@@ -58,6 +58,12 @@ def test_serving_worse_than_an_earlier_release_fails_although_keepalived_is_no_b
     assert second.split()[0] == "1.2.0" and "<" in second
 
 
+def test_harm_to_the_network_fails_although_the_clients_are_served():
+    run = result(Score(0, 0, "n2"))
+    run.effects = model.Effects(16, ["a port was shut"], [])
+    assert judge.problems(POWER_CUT, {}, run) == ["a port was shut"]
+
+
 @timing.sensitive()
 def test_real_clients_measure_errors_and_a_broken_connection():
     story = [steps.break_service("n1"), steps.wait(1), steps.fix_service("n1"),

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""Runs situations with vipgossip, keepalived and 1.2.0. Fails where vipgossip serves worse."""
+"""Runs situations beside keepalived and the previous release. Fails where either serves better."""
 import argparse
 import concurrent.futures
 import functools
@@ -13,6 +13,7 @@ import sys
 import time
 
 from lab import earlier, netns, paths, stalls
+from lab.profiles import names as profiles
 from versus import model, report, table
 
 # Situations mostly wait. Each one is two or three runs.
@@ -67,12 +68,16 @@ def prepare(names: list[str]) -> dict[str, str]:
         sys.exit(f"versus: needs {', '.join(absent) or 'root'}; try scripts/test --long versus")
     netns.sweep()
     stalls.witness()
-    skipped = {}
+    skipped: dict[str, str] = {}
     for name in names:
-        release = table.BY_NAME[name].release
-        if release and (reason := earlier.missing(release)):
+        situation = table.BY_NAME[name]
+        releases = {situation.release, earlier.commit()} if situation.release else set()
+        reasons = [*map(earlier.missing, releases),
+                   *(one.missing() for one in profiles.parse(situation.network or "plain"))]
+        if reason := next(filter(None, reasons), None):
             skipped[name] = reason
-        elif release:
+            continue
+        for release in releases:
             earlier.programs(release)  # builds them the first time
     return skipped
 

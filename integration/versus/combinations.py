@@ -1,20 +1,21 @@
 # SPDX-License-Identifier: MIT
-"""Situations in which the rules of 1.3 meet older features. Each runs beside keepalived and 1.2.0,
-unless a comment says why one of them is no baseline."""
+"""Situations in which the rules of 1.3 meet older features. Each runs beside keepalived and the
+previous release, unless a comment says why one of them is no baseline."""
 import functools
 
 from lab import earlier
 from versus import model
-from versus.model import BACKEND, KEEPALIVED, V1_2, Step
+from versus.model import BACKEND, KEEPALIVED, PREVIOUS, Step
 from versus.situations import (
     APP, GATEWAY, KEEPS, N1_IS_SHUT_DOWN, PORT_BLOCKS, POWER_CUT, QUORUM, RECOVERY,
     SWITCHOVER, behind_blocked_port)
 from versus.steps import (
     add_backend, after_check, boot, break_service, carrier, delay_checks, downgrade, drain, edit,
-    end_container, fix_service, forget_arp, forwarding, freeze, ip, kill, power_off, reload,
-    signal_container, start, start_container, stop, take, undrain, wait)
+    end_container, fix_service, forget_arp, forwarding, freeze, from_now, ip, kill, power_off,
+    reload, signal_container, start, start_container, stop, take, undrain, wait)
 
-Situation = functools.partial(model.Situation, baselines=(KEEPALIVED, V1_2), release=earlier.V1_2)
+Situation = functools.partial(model.Situation, baselines=(KEEPALIVED, PREVIOUS),
+                              release=earlier.commit())
 
 # What keepalived tolerates with its default timers.
 TOLERANT = {"pause_tolerance": "2600ms"}
@@ -36,7 +37,7 @@ def spread_among(names: str) -> list[Step]:
             for one in (edit(name, **settings), reload(name), wait(0.7))]
 
 
-# Clients wait for a paused holder, as with keepalived. 1.2.0 failed over, and reset them twice.
+# Clients wait for a paused holder. Between two releases, only the phase of TCP's backoff differs.
 Tolerated = functools.partial(Situation, settings=TOLERANT, baselines=(KEEPALIVED,))
 
 PAUSES = [
@@ -53,7 +54,8 @@ PAUSES = [
               [after_check("n1"), *snapshot("n1", break_service("n1")), RECOVERY], "n2",
               check_weight=0),
     Tolerated("pause-beside-1.2.0", "The standby runs 1.2.0. The holder is paused, then drained.",
-              [*snapshot("n1"), wait(3), *SWITCHOVER], "n2", setup=[downgrade("n2")]),
+              [*snapshot("n1"), wait(3), *SWITCHOVER], "n2", setup=[downgrade("n2")],
+              release=earlier.V1_2),
     # A node that starts cannot know of the paused holder. Only the recovery is judged.
     Tolerated("standby-restarts-in-pause", "The standby restarts while the holder is paused.",
               [*snapshot("n1", stop("n2"), start("n2")), wait(6), forget_arp(), wait(3)], "n1",
@@ -79,7 +81,8 @@ BLOCKED_PORTS = [
     # keepalived's n1 was master all along, and does not announce the VIP again.
     TwoPaths("port-returns-standby-dies", "n1's port blocks. It returns, and n2 dies at once.",
              [forwarding("n1", False), wait(6), forwarding("n1", True),
-              forwarding("n2-cable", False), power_off("n2"), RECOVERY], "n1", baselines=(V1_2,)),
+              forwarding("n2-cable", False), power_off("n2"), RECOVERY], "n1",
+             baselines=(PREVIOUS,)),
     TwoPaths("drain-beside-blocked-standby", "The next node's port blocks. The holder is drained.",
              [forwarding("n2", False), wait(1), drain("n1"), RECOVERY], "n3", nodes=3),
     TwoPaths("stop-beside-blocked-standby", "The next node's port blocks. The holder stops.",
@@ -94,22 +97,20 @@ BLOCKED_PORTS = [
               wait(4)], "n2", setup=[add_backend(), ip("nodes", f"route add default via {APP}")]),
     TwoPaths("switch-reboots-with-two-paths", "Both nodes lose the carrier of the VIP's link.",
              [carrier("n1 n2", False), wait(3), carrier("n1 n2", True), wait(12)], "n1"),
-    # keepalived's n1 has not claimed by then. With either release, clients lose 0.7 s.
+    # keepalived's n1 has not claimed by then. With either release, clients lose a second.
     Situation("slow-port-with-virtual-mac", "Without preemption, n1 boots on a slow port.",
-              [*N1_IS_SHUT_DOWN, *behind_blocked_port("n1", boot("n1"), wait(2)), RECOVERY], None,
-              preempts=False, virtual_mac=True, baselines=(V1_2,)),
+              [*N1_IS_SHUT_DOWN, *behind_blocked_port("n1", boot("n1"), from_now(), wait(1.5)),
+               RECOVERY], None, preempts=False, virtual_mac=True, baselines=(PREVIOUS,)),
 ]
 
 CHECKS_AND_MOVES = [
-    # In 1.2.0 a recovery started no delay, so in these two n1 holds the VIP again before n2 fails.
     Situation("holder-dies-after-recovery", "n1 has recovered and waits for its delay. n2 dies.",
               [wait(2), after_check("n1"), break_service("n1"), wait(5), fix_service("n1"), wait(4),
-               power_off("n2"), RECOVERY], "n1", check_weight=0, preempt_delay_s=6,
-              baselines=(KEEPALIVED,)),
+               power_off("n2"), RECOVERY], "n1", check_weight=0, preempt_delay_s=6),
     Situation("weight-fails-after-recovery", "n1 has recovered. A check with a weight fails on n2.",
               [wait(2), after_check("n1"), break_service("n1"), wait(14), fix_service("n1"),
                wait(3), after_check("n2"), break_service("n2"), wait(12)], "n1",
-              check_weight=-150, preempt_delay_s=6, baselines=(KEEPALIVED,)),
+              check_weight=-150, preempt_delay_s=6),
     Situation("drain-to-busy-standby", "The holder is drained. The standby's check takes 0.7 s.",
               [delay_checks("n2", 0.7), wait(4), *SWITCHOVER], "n2", check_weight=0),
     Situation("drain-is-undone-at-once", "With keep_connections, three drains end after 20 ms.",
@@ -125,17 +126,16 @@ CHECKS_AND_MOVES = [
     Situation("webhook-is-unreachable", "The webhook hangs. A drain, a restart and a power cut.",
               [drain("n1"), wait(2), undrain("n1"), wait(5), stop("n1"), start("n1"), wait(6),
                *POWER_CUT], "n2", settings=DEAD_WEBHOOK),
-    # The last node waits 2 s for the receiver of its report of the outage.
     Situation("last-node-restarts-with-webhook", "The webhook hangs. The last daemon restarts.",
               [stop("n2"), wait(2), stop("n1"), start("n1"), RECOVERY], "n1",
-              settings=DEAD_WEBHOOK, baselines=(KEEPALIVED,)),
+              settings=DEAD_WEBHOOK),
 ]
 
 # keepalived follows the container with a health check.
 Pool = functools.partial(Situation, pool=True, check_weight=0)
 
 POOLS = [
-    # As with `Tolerated`, 1.2.0 is no baseline.
+    # As with `Tolerated`, the previous release is no baseline.
     Pool("pool-holder-is-paused", "The holder of a pool address is paused.",
          [*snapshot("n1"), wait(5)], "n1", settings=TOLERANT, baselines=(KEEPALIVED,)),
     Pool("pool-ends-beside-paused-node", "The holder's container ends while n2 is paused.",
@@ -151,7 +151,7 @@ POOLS = [
           undrain("n2"), RECOVERY], "n2"),
     Pool("pool-update-beside-1.2.0", "The standby runs 1.2.0. The holder's container is replaced.",
          [signal_container("n1"), wait(1), end_container("n1"), wait(1), start_container("n1"),
-          RECOVERY], "n1", setup=[downgrade("n2")]),
+          RECOVERY], "n1", setup=[downgrade("n2")], release=earlier.V1_2),
 ]
 
 ALL = PAUSES + BLOCKED_PORTS + CHECKS_AND_MOVES + POOLS

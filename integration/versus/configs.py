@@ -4,12 +4,12 @@ timers, and with the same priorities and the same health check."""
 import pathlib
 from typing import Any
 
-from lab import config, daemon, network
+from lab import config, daemon, earlier, network
 from lab.paths import BUILD
 from versus import model, units
 
 SLOW_WEIGHT = -10
-# Earlier releases refuse these keys, and run without them.
+# Releases before 1.3.0 refuse these keys, and run without them.
 WITHOUT_NEW_KEYS = {"pause_tolerance": None, "webhook": None}
 # vipgossip's default timing for a check, which keepalived is given too.
 KEEPALIVED_CHECK = """vrrp_script {name} {{
@@ -100,11 +100,13 @@ def configure_vipgossip(node: daemon.Vipgossip, situation: model.Situation, key:
     if situation.slow_check:
         data["check"]["slow"] = {"http": model.SLOW_CHECK_URL, "weight": SLOW_WEIGHT,
                                  "interval": f"{model.SLOW_CHECK_S}s"}
+    if situation.network:
+        data["webhook"] = f"http://127.0.0.1:{model.WEBHOOK_PORT}/"
     data = config.merge(config.merge(data, situation.settings), changes)
     if situation.pool:
         socket = docker_socket(node.directory.parent, node.host.name)
         data = config.merge(data, as_pool(data["vip"]["web"], socket))
-    if node.programs != BUILD:
+    if node.programs not in (BUILD, earlier.directory()):
         data = config.merge(data, WITHOUT_NEW_KEYS)
     node.write_key(key)
     node.write_config(data)

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: MIT
 """Decides whether a client was served worse by vipgossip than by a baseline."""
+import re
 from typing import Iterator
 
 from versus import model
@@ -31,7 +32,7 @@ def run_problems(situation: model.Situation, product: str, result: model.Result)
     if result.error is not None:
         yield f"{product}: {result.error}"
         return
-    if product == model.V1_2:
+    if product == model.PREVIOUS:
         return  # its faults, which this release has fixed, may leave the VIP anywhere
     node = result.scores[""]["new TCP"].served_by
     if node is None or situation.ends_on not in (None, node):
@@ -56,4 +57,7 @@ def problems(situation: model.Situation, baselines: dict[str, model.Result],
         found += run_problems(situation, product, result)
     for product, baseline in baselines.items():
         found += worse_clients(product, baseline, vipgossip)
+    for harm in vipgossip.effects.harm if vipgossip.effects else ():
+        if not (situation.expected_harm and re.search(situation.expected_harm, harm)):
+            found.append(harm)
     return found

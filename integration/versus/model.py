@@ -5,6 +5,7 @@ from typing import Any, Callable, Sequence
 
 VIP = "10.77.0.100"
 PORT = 9000
+WEBHOOK_PORT = 9100
 HEALTH_URL = "http://127.0.0.1:8080/"
 BACKEND = "app"  # a host behind the nodes; where they only route, it answers from start to end
 SLOW_CHECK_URL = HEALTH_URL + "slow"
@@ -14,7 +15,7 @@ VIRTUAL_MAC = "00:00:5e:00:01:33"  # what keepalived derives from router id 51
 KINDS = ("UDP", "new TCP", "pooled TCP")
 # The products with which this tree can be compared.
 KEEPALIVED = "keepalived"
-V1_2 = "1.2.0"
+PREVIOUS = "previous"  # the release in integration/earlier-version
 
 Step = Callable[[Any], None]  # acts on the testbed; steps.py has the precise type
 
@@ -44,6 +45,8 @@ class Situation:
     setup: Sequence[Step] = ()  # runs before the daemons start
     clients: Sequence[Clients] = ()  # in addition to those on the host "client"
     nodes: int = 2
+    network: str | None = None  # names from lab/profiles; the run then has `effects`
+    expected_harm: str | None = None  # a regular expression for the harm that the story causes
     address: str = VIP  # may have a prefix length
     interface: str | None = None
     port: int = PORT  # to which the clients connect
@@ -78,10 +81,20 @@ class Score:
 
 
 @dataclasses.dataclass
+class Effects:
+    """What a run did to others than the clients."""
+
+    arp_peak: int  # the most ARP packets that a node sent in a second
+    harm: list[str]  # to the switch, the router and other hosts
+    events: list[str]  # that the webhook posted
+
+
+@dataclasses.dataclass
 class Result:
     """One run of a situation with one product."""
 
     # By label of the clients, then by kind.
     scores: dict[str, dict[str, Score]] = dataclasses.field(default_factory=dict)
+    effects: Effects | None = None
     error: str | None = None  # why the run did not finish
     logs: str = ""

@@ -6,12 +6,12 @@ from lab import daemon, earlier, network
 from versus import model
 
 
-class Vipgossip12(daemon.Vipgossip):
-    label = model.V1_2
+class Previous(daemon.Vipgossip):
+    label = model.PREVIOUS
 
     def __init__(self, host: network.Host, directory: pathlib.Path) -> None:
         super().__init__(host, directory)
-        self.programs = earlier.programs(earlier.V1_2)
+        self.programs = earlier.programs()
 
 
-BY_LABEL: dict[str, type[daemon.Product]] = {**daemon.PRODUCTS, Vipgossip12.label: Vipgossip12}
+BY_LABEL: dict[str, type[daemon.Product]] = {**daemon.PRODUCTS, Previous.label: Previous}

@@ -8,7 +8,7 @@ from versus import judge, model
 
 NAME_WIDTH = 32
 SCORE_WIDTH = 7
-LEGEND = """Seconds without a good reply, with keepalived or the named release | with vipgossip.
+LEGEND = """Seconds without a good reply, with keepalived or the previous release | with vipgossip.
 +N: N connections broke.  !: still not served at the end.  <: worse with vipgossip.
 """
 
@@ -56,6 +56,11 @@ def rows(outcome: Outcome) -> Iterator[str]:
     yield f"{outcome.situation.name:{NAME_WIDTH}}{cells} {'FAILED' if outcome.problems else 'ok'}"
     for title, cells in found.items():
         yield f"  {title:{NAME_WIDTH - 2}}{cells}".rstrip()
+    for product, result in {**outcome.baselines, "vipgossip": outcome.vipgossip}.items():
+        if effects := result.effects:
+            yield (f"  {product}: {effects.arp_peak} ARP packets in a second, "
+                   f"{'harm' if effects.harm else 'no harm'}, "
+                   f"posts: {' '.join(effects.events) or 'none'}")
 
 
 def failure(outcome: Outcome) -> str:

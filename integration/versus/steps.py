@@ -14,6 +14,7 @@ import time
 from typing import Any, Callable, Concatenate, ParamSpec
 
 from lab import daemon, earlier, network, paths, wire
+from lab.profiles import router
 from versus import configs, model
 from versus.testbed import Testbed
 
@@ -36,6 +37,12 @@ def hosts(bed: Testbed, names: str) -> list[network.Host]:
 @step
 def wait(bed: Testbed, seconds: float) -> None:
     bed.wait(seconds)
+
+
+@step
+def from_now(bed: Testbed) -> None:
+    """Makes the next wait count from here, however long the previous step took."""
+    bed.clock = time.monotonic()
 
 
 # The daemon.
@@ -103,13 +110,14 @@ def freeze(bed: Testbed, name: str, seconds: float) -> None:
 def downgrade(bed: Testbed, name: str) -> None:
     if isinstance(node := bed.daemons[name], daemon.Vipgossip):
         node.programs = earlier.programs(bed.situation.release)
+        bed.observers.bystanders.earlier_releases.add(name)
         configs.configure(node, bed.situation, bed.key, {})
 
 
 @step
 def upgrade(bed: Testbed, name: str) -> None:
     if isinstance(node := bed.daemons[name], daemon.Vipgossip):
-        node.programs = paths.BUILD
+        node.programs = earlier.programs() if node.label == model.PREVIOUS else paths.BUILD
 
 
 @step
@@ -275,6 +283,26 @@ def nft(bed: Testbed, names: str, text: str) -> None:
 
 
 # The network.
+
+
+@step
+def limit_arp(bed: Testbed, packets: int) -> None:
+    """Makes the switch shut a port that sends more in a second."""
+    bed.observers.counter.limit = packets
+
+
+@step
+def change_mac(bed: Testbed, name: str) -> None:
+    """Gives the host another MAC address, which it does not announce."""
+    host = bed.net.hosts[name]
+    host.mac = "02:00:00:00:77:01"
+    host.ns.ip(f"link set eth0 address {host.mac}")
+
+
+@step
+def knows_router(bed: Testbed, names: str) -> None:
+    for host in hosts(bed, names):
+        host.ns.run("ping", "-c1", "-W5", router.V4)
 
 
 @step

@@ -8,7 +8,8 @@ import time
 import traceback
 
 from lab import cluster, daemon, mock_docker, network
-from versus import clients, configs, eventloop, model, server, units
+from lab.profiles import names, router
+from versus import clients, configs, eventloop, model, observers, server, units
 
 START_S = 20
 # The story begins when n1 has served for this long, which lets the standbys settle too.
@@ -27,7 +28,10 @@ class Testbed:
         self.directory = pathlib.Path(
             cleanup.enter_context(tempfile.TemporaryDirectory(prefix="vg-versus-")))
         self.directory.chmod(0o755)
-        self.net = network.Network(situation.nodes)
+        self.observers = observers.Observers()
+        self.net = network.Network(situation.nodes, profiles=(
+            [*names.parse(situation.network), *self.observers.profiles]
+            if situation.network else []))
         cleanup.callback(self.net.close)
         self.loop = eventloop.EventLoop()
         cleanup.callback(self.loop.close)
@@ -44,6 +48,10 @@ class Testbed:
             self.add_server(name)
             if situation.pool:
                 self.add_docker(name)
+            if situation.network:
+                self.net.allow(name, {**situation.settings.get("vip", {}),
+                                      "web": {"address": situation.address}})
+                self.observers.add_receiver(self.net.hosts[name], cleanup)
         if situation.heartbeat_cable or situation.second_path:
             self.net.add_cables(self.names)
 
@@ -68,8 +76,9 @@ class Testbed:
         self.containers[name] = engine.tenant("web", self.situation.vip)
 
     def add_clients(self, spec: model.Clients) -> clients.Group:
-        group = clients.Group(spec, self.net.hosts[spec.host].ns,
-                              spec.address or self.situation.vip)
+        spaces = {name: host.ns for name, host in self.net.hosts.items()} | {
+            router.FAR: one.far for one in self.net.profiles if isinstance(one, router.Router)}
+        group = clients.Group(spec, spaces[spec.host], spec.address or self.situation.vip)
         self.loop.call(group.start())
         self.cleanup.callback(lambda: self.loop.call(group.stop()))
         self.groups.append(group)
@@ -103,6 +112,7 @@ class Testbed:
         time.sleep(0.5)
 
     def play(self) -> dict[str, dict[str, model.Score]]:
+        self.observers.begin()
         since = self.clock = time.monotonic()
         for step in self.situation.story:
             step(self)
@@ -124,6 +134,8 @@ def run(situation: model.Situation, product: type[daemon.Product]) -> model.Resu
             bed = Testbed(situation, product, cleanup)
             bed.begin()
             result.scores = bed.play()
+            if situation.network:
+                result.effects = bed.observers.effects(bed.names)
         except Exception as error:
             result.error = str(error).strip() or repr(error)
             result.logs = traceback.format_exc()

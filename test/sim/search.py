@@ -29,7 +29,7 @@ CAMPAIGNS = {
 }
 SLOTS = [options for options, count in CAMPAIGNS.items() for _ in range(count)]
 STRIDE = 387  # coprime to the number of slots, so that neighbouring seeds differ in their campaigns
-QUEUED_PER_WORKER = 16  # keeps the other workers busy during a long history
+QUEUED_PER_WORKER = 128  # keeps the other workers busy during a long history
 
 
 def arguments_of(seed: int) -> str:

@@ -115,6 +115,16 @@ UNITS = {
         "quick retries double the back-off": {"core/holding/arbiter.c": [(
             "        arbiter->fault_count--;\n", "")]},
     },
+    "core_triggers": {
+        "a new relay prompts no decision": {"core/membership/records.c": [(
+            "(member->via == NODE_NONE) != (peer == node);", "false;")]},
+        "the end of a relay takes the fast path": {"core/receive.c": [(
+            "member->via == NODE_NONE && ", "")]},
+        "the wait for the same addresses has no deadline": {"core/holding/arbiter.c": [(
+            "core->dissents[vip].awaits_mate", "MONO_NEVER")]},
+        "a reservation has no deadline": {"core/holding/arbiter.c": [(
+            "core->tenancies[vip].former_until", "MONO_NEVER")]},
+    },
     "core_reconfigure": {
         "a holder that went and may run on is taken for gone": {"core/holding/vip.c": [(
             "    arbiter->ever_held &= reload->nodes == 0;\n", "")]},

@@ -7,7 +7,8 @@ vg_units(discovery/discovery.c LINK vg_engine vg_wire)
 
 # One core, an event at a time.
 vg_units(
-  beat_pace.c beat_renewal.c core_triggers.c reconfigure.c reconfigure_slots.c trim.c view.c
+  beat_pace.c beat_renewal.c core_triggers.c reconfigure.c reconfigure_slots.c trim.c
+  verdict_causes.c view.c
   conflicts/conflict.c conflicts/conflict_freed.c conflicts/conflict_local.c conflicts/verify.c
   conflicts/verify_routed.c
   detection/reach_contact.c detection/suspicion.c

@@ -1,0 +1,189 @@
+// SPDX-License-Identifier: MIT
+/* The cause that one node finds, given its peers' records and its engine's facts [SPEC S9]. */
+#include "core/verdict.h"
+#include "core_support.h"
+
+static const struct verdict_facts no_facts;
+static const struct verdict_facts needs_no_standby = {.needs_no_standby = true};
+
+static struct core *first_of(uint8_t nodes)
+{
+    struct core_config config = default_config();
+    config.node_count = nodes;
+    return serve_core(&config);
+}
+
+static struct finding expect(const struct core *core, struct verdict_facts facts,
+                             const char *verdict, const char *cause)
+{
+    const struct finding ret = verdict_find(core, 0, &facts, core->now);
+    assert_string_equal(verdict_cause_code(ret.cause), cause);
+    assert_string_equal(verdict_name(ret.value), verdict);
+    return ret;
+}
+
+static void see_foreign_host(struct core *core)
+{
+    step(core, NS_PER_MS, (struct event){.type = EVENT_FRAME, .frame.mac = {2, [5] = 9}});
+}
+
+static void test_a_local_failure_is_an_outage_only_on_the_holder(void **unused)
+{
+    (void)unused;
+    struct core *core = first_of(2);
+    hold(core);
+    hear_standby(core);
+    expect(core, no_facts, "served", "served");
+    expect(core, (struct verdict_facts){.link_failed = true}, "down", "interface");
+    expect(core, (struct verdict_facts){.service_failed = true}, "down", "service_failed");
+    free(core);
+
+    core = first_of(2);
+    const struct record holder = record_of(1, 1, VIP_HOLDING);
+    hear(core, 1, &holder);
+    expect(core, (struct verdict_facts){.link_failed = true, .service_failed = true}, "served",
+           "served");
+    free(core);
+}
+
+static void test_a_standby_knows_the_failures_that_the_holder_reports(void **unused)
+{
+    (void)unused;
+    struct core *core = first_of(2);
+    struct record holder = record_of(1, 1, VIP_HOLDING);
+    holder.vips[0].unhealthy = 1;
+    hear(core, 1, &holder);
+    assert_true(expect(core, no_facts, "down", "unhealthy").may_pass);
+    expect(core, (struct verdict_facts){.is_starting = true}, "served", "served");
+
+    holder.seq++;
+    holder.vips[0].assigned = ASSIGNED_NO;
+    hear(core, 1, &holder);
+    expect(core, no_facts, "down", "move_failed");
+    free(core);
+}
+
+static void test_a_failed_standby_is_missed_even_if_none_is_needed(void **unused)
+{
+    static const struct {
+        const char *cause;
+        struct record_vip entry;
+        uint8_t flags;
+        bool is_intended;
+    } standbys[] = {
+        {"fault", {.vip = VIP_ID, .state = VIP_FAULT}, RECORD_HEALTHY, false},
+        {"cut_off", {.vip = VIP_ID, .contact.flags = CONTACT_CUT_OFF}, RECORD_HEALTHY, false},
+        {"unhealthy", {.vip = VIP_ID, .unhealthy = 1}, RECORD_HEALTHY, false},
+        {"not_ready", {.vip = VIP_ID + 1}, RECORD_HEALTHY, true},
+        {"node_stopped", {.vip = VIP_ID}, RECORD_HEALTHY | RECORD_LEAVING, true},
+    };
+    (void)unused;
+    for (size_t i = 0; i < sizeof standbys / sizeof standbys[0]; i++) {
+        struct core *core = first_of(2);
+        struct record record = record_of(1, 1, VIP_STANDBY);
+        record.vips[0] = standbys[i].entry;
+        record.flags = standbys[i].flags;
+        hold(core);
+        hear(core, 1, &record);
+        const char *cause = standbys[i].cause;
+        assert_false(expect(core, no_facts, "unprotected", cause).is_intended);
+        assert_int_equal(expect(core, needs_no_standby, "unprotected", cause).is_intended,
+                         standbys[i].is_intended);
+        free(core);
+    }
+}
+
+static void test_a_crashed_standby_is_lost_rather_than_stopped(void **unused)
+{
+    (void)unused;
+    struct core *core = first_of(2);
+    struct record will = record_of(1, RECORD_SEQ_WILL, VIP_STANDBY);
+    will.flags |= RECORD_LEAVING;
+    will.vip_count = 0;
+    hold(core);
+    hear_standby(core);
+    hear(core, 1, &will);
+    assert_false(expect(core, needs_no_standby, "unprotected", "node_lost").is_intended);
+    free(core);
+}
+
+static void test_a_foreign_host_may_be_the_standby_that_a_node_has_never_met(void **unused)
+{
+    (void)unused;
+    struct core_config config = default_config();
+    config.node_count = 1;
+    struct core *core = start_core(&config);
+    run(core, 3 * T_NS / 4);
+    see_foreign_host(core);
+    run(core, 5 * T_NS);
+    see_foreign_host(core);
+    expect(core, no_facts, "unknown", "holder_unheard");
+    expect(core, needs_no_standby, "down", "address_conflict");
+    free(core);
+}
+
+static void test_a_pool_address_without_a_container_is_down_only_if_wanted(void **unused)
+{
+    (void)unused;
+    struct core_config config = default_config();
+    config.node_count = 1;
+    config.vips[0].is_pooled = true;
+    struct core *core = serve_core(&config);
+    run(core, NS_PER_S);
+    expect(core, no_facts, "unused", "not_requested");
+    expect(core, (struct verdict_facts){.is_wanted = true}, "down", "no_container");
+    expect(core, (struct verdict_facts){.is_wanted = true, .is_starting = true}, "unknown",
+           "container_starting");
+    free(core);
+}
+
+static void test_a_container_that_starts_does_not_end_an_outage(void **unused)
+{
+    (void)unused;
+    struct verdict_state state = {.value = VERDICT_DOWN, .due = MONO_NEVER};
+    const struct finding starting = {.value = VERDICT_UNKNOWN, .cause = CAUSE_CONTAINER_STARTING};
+    assert_false(verdict_settle(&state, &starting, T_NS, (struct mono){NS_PER_S}));
+    assert_false(verdict_settle(&state, &starting, T_NS, (struct mono){NS_PER_M}));
+    assert_int_equal(state.value, VERDICT_DOWN);
+}
+
+static void test_an_address_is_unused_at_once_only_at_startup(void **unused)
+{
+    (void)unused;
+    const struct mono now = {NS_PER_S};
+    const struct finding is_free = {.value = VERDICT_UNUSED, .cause = CAUSE_NOT_REQUESTED};
+    struct verdict_state state = verdict_initial(now);
+    assert_true(verdict_settle(&state, &is_free, T_NS, now));
+    assert_true(verdict_settle(&state, &(struct finding){.value = VERDICT_SERVED}, T_NS, now));
+    assert_false(verdict_settle(&state, &is_free, T_NS, now));
+    assert_true(verdict_settle(&state, &is_free, T_NS, mono_add(now, 2 * T_NS)));
+}
+
+static void test_a_standby_is_missed_soon_after_its_absence_ceases_to_be_intended(void **unused)
+{
+    (void)unused;
+    const struct mono now = {NS_PER_S};
+    const struct finding lost = {.value = VERDICT_UNPROTECTED, .cause = CAUSE_NODE_LOST};
+    struct verdict_state state = {
+        .value = VERDICT_UNPROTECTED, .is_intended = true, .due = MONO_NEVER};
+    assert_false(verdict_settle(&state, &lost, T_NS, now));
+    assert_false(verdict_misses_standby(&state));
+    assert_true(verdict_settle(&state, &lost, T_NS, mono_add(now, 2 * T_NS)));
+    assert_true(verdict_misses_standby(&state));
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_a_local_failure_is_an_outage_only_on_the_holder),
+        cmocka_unit_test(test_a_standby_knows_the_failures_that_the_holder_reports),
+        cmocka_unit_test(test_a_failed_standby_is_missed_even_if_none_is_needed),
+        cmocka_unit_test(test_a_crashed_standby_is_lost_rather_than_stopped),
+        cmocka_unit_test(test_a_foreign_host_may_be_the_standby_that_a_node_has_never_met),
+        cmocka_unit_test(test_a_pool_address_without_a_container_is_down_only_if_wanted),
+        cmocka_unit_test(test_a_container_that_starts_does_not_end_an_outage),
+        cmocka_unit_test(test_an_address_is_unused_at_once_only_at_startup),
+        cmocka_unit_test(test_a_standby_is_missed_soon_after_its_absence_ceases_to_be_intended),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -147,6 +147,7 @@ def first_failure(program, test, seeds, seconds):
     else:
         assert len(seeds) == 1
         environment = {"VG_SEED": str(seeds[0])} if test == "voters" else {}
+        environment["CMOCKA_TEST_ABORT"] = "1"  # the first failure is enough
         code, output = execute([program], program.parent, seconds, environment)
     if code == 0:
         return None
@@ -155,7 +156,8 @@ def first_failure(program, test, seeds, seconds):
     if found := re.search(r"^\[  FAILED  \] (?:test_)?(\w+)$", output, re.MULTILINE):
         return seeds[0], found[1].replace("_", " ")
     if -code in CRASHES and len(seeds) == 1:
-        return seeds[0], signal.Signals(-code).name
+        begun = re.findall(r"^\[ RUN      \] (?:test_)?(\w+)$", output, re.MULTILINE)
+        return seeds[0], begun[-1].replace("_", " ") if begun else signal.Signals(-code).name
     raise Undecided(f"exit code {code} without a failed test:\n{output[-2000:]}")
 
 

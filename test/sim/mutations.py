@@ -19,14 +19,6 @@ MUTANTS = {
         "(core->spread.due[unit->vip] & BIT(to)) != 0;", "true;")]},
     "a returning node gets other VIPs": {"core/election/spread.c": [(
         "? 1 : -1) * core->spread.held", "? 0 : 0) * core->spread.held")]},
-    "a stale record counts as a move": {
-        "core/election/election.c": [(
-            "left = members_receiving(core, members_in_states(core, vip, IN_STATE(VIP_H",
-            "left = members_receiving(core, members_in_states(core, vip,\n"
-            "    IN_STATE(VIP_RELEASING) | IN_STATE(VIP_H")],
-        "core/holding/arbiter.c": [(
-            "    if (holder != NODE_NONE &&\n        (holders == 0 ||",
-            "    if (false &&\n        (holders == 0 ||")]},
     "a sole holder's deadlines are not extended": {"core/holding/sole.c": [(
         "    sole->is_sole = is_sole;", "    sole->is_sole = false;")]},
     "every holder takes itself for a sole one": {"core/holding/sole.c": [(
@@ -112,10 +104,6 @@ MUTANTS = {
     "a relay forgets to pass on": {"core/membership/gossip.c": [(
         "if (node != peer && node != core->config.self && members_is_live(core, node))",
         "if (node == NODE_NONE && members_is_live(core, node))")]},
-    "nobody is named as not heard": {"core/beat.c": [(
-        "        if (members_is_live(core, node) == live && "
-        "members_is_missing(core, node, core->judged)) {",
-        "        if (node == NODE_NONE && live) {")]},
     "the deadline is never moved": {"core/beat.c": [(
         "if (wanted && !lease_is_needed(core, vip) && !own_cannot_send(core))",
         "if (wanted && core->random_key[0] == 0)")]},

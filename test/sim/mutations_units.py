@@ -91,13 +91,20 @@ UNITS = {
             "a->is_superseded == b->is_superseded", "true")]},
     },
     "core_split_brain": {
+        "a stale record counts as a move": {
+            "core/election/election.c": [(
+                "left = members_receiving(core, members_in_states(core, vip, IN_STATE(VIP_H",
+                "left = members_receiving(core, members_in_states(core, vip,\n"
+                "    IN_STATE(VIP_RELEASING) | IN_STATE(VIP_H")],
+            "core/holding/arbiter.c": [(
+                "    if (holder != NODE_NONE &&\n        (holders == 0 ||",
+                "    if (false &&\n        (holders == 0 ||")]},
         "a removed VIP hides a release": {"core/holding/split_brain.c": [(
             "unlisted |= BIT(node);", "")]},
         "a release in missed records goes unnoticed": {"core/holding/split_brain.c": [(
             "missed >= 3 &&", "missed >= 300 &&")]},
     },
     "core_sole": {
-        "a stall takes the fast path": {"core/core.c": [(" || has_stalled(core) ||", " ||")]},
         "a link probe expires without a deadline": {"core/holding/arbiter.c": [(
             "deadline, arbiter->sole.probed_until);", "deadline, MONO_NEVER);")]},
         "a sole claimant's address is not probed": {"core/conflicts/leftover.c": [(
@@ -116,6 +123,7 @@ UNITS = {
             "        arbiter->fault_count--;\n", "")]},
     },
     "core_triggers": {
+        "a stall takes the fast path": {"core/core.c": [(" || has_stalled(core) ||", " ||")]},
         "a new relay prompts no decision": {"core/membership/records.c": [(
             "(member->via == NODE_NONE) != (peer == node);", "false;")]},
         "the end of a relay takes the fast path": {"core/receive.c": [(
@@ -325,6 +333,10 @@ UNITS = {
             "return is_first ?", "return true ?")]},
     },
     "core_gossip": {
+        "nobody is named as not heard": {"core/beat.c": [(
+            "        if (members_is_live(core, node) == live && "
+            "members_is_missing(core, node, core->judged)) {",
+            "        if (node == NODE_NONE && live) {")]},
         "a node that a relay vouches for is told nothing": {"core/membership/records.c": [(
             "(void)outbox_to(core, node); /* announce that", "; /* announce that")]},
         "who is unknown waits for those that live": {"core/beat.c": [(

@@ -20,6 +20,25 @@ static void idle(struct core *core, uint64_t span_ns)
     core->now = end;
 }
 
+static void test_a_late_heartbeat_schedules_the_repeat_of_its_announcement(void **unused)
+{
+    (void)unused;
+    struct core_config config = default_config();
+    config.node_count = 1;
+    struct core *core = serve_core(&config);
+    hold(core);
+    idle(core, 10 * NS_PER_S);
+    tick(core, 0); /* postpones the fallback run */
+
+    /* Late enough for a stall, but within the address's deadline. */
+    const struct mono late = mono_add(core_beat_deadline(core), T_NS / 2 + NS_PER_MS);
+    step(core, mono_elapsed(late, core->now), (struct event){.type = EVENT_BEAT});
+    assert_int_equal(count(ACTION_ANNOUNCE), 1);
+    idle(core, 50 * NS_PER_MS);
+    assert_int_equal(core->arbiters[0].vip_announce, 2);
+    free(core);
+}
+
 static struct record unhealthy_standby(uint8_t node)
 {
     struct record ret = record_of(node, 1, VIP_STANDBY);
@@ -116,6 +135,7 @@ static void test_a_service_ranks_last_only_until_the_reservation_ends(void **unu
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_a_late_heartbeat_schedules_the_repeat_of_its_announcement),
         cmocka_unit_test(test_a_holder_is_not_sole_while_a_standby_needs_a_relay),
         cmocka_unit_test(test_the_wait_for_a_peer_with_the_same_addresses_lasts_one_interval),
         cmocka_unit_test(test_a_service_ranks_last_only_until_the_reservation_ends),

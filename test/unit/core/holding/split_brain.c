@@ -234,6 +234,20 @@ static void test_a_holder_announces_itself_when_a_node_has_removed_the_vip(void 
     free(core);
 }
 
+/* A preferred node resumes after a stall, and still reports the VIP that it has lost. */
+static void test_a_stale_record_is_no_change_of_holder(void **unused)
+{
+    (void)unused;
+    struct core *core = new_core();
+    const struct record successor = record_of(2, 1, VIP_HOLDING);
+    hear(core, 2, &successor);
+    hear_state(core, 1, VIP_HOLDING, ID_NONE);
+    assert_int_equal(core->arbiters[0].holder, 2);
+    hear_state(core, 2, VIP_RELEASING, ID_NONE);
+    assert_int_equal(core->arbiters[0].holder, 2);
+    free(core);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -248,6 +262,7 @@ int main(void)
         cmocka_unit_test(test_two_that_want_the_same_vip_are_shown_to_each_other),
         cmocka_unit_test(test_two_are_not_shown_to_each_other_with_every_record),
         cmocka_unit_test(test_a_holder_announces_itself_when_a_node_has_removed_the_vip),
+        cmocka_unit_test(test_a_stale_record_is_no_change_of_holder),
     };
     return cmocka_run_group_tests_name("core_rivals", tests, NULL, NULL);
 }

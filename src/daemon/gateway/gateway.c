@@ -23,13 +23,16 @@
 /* How long after a unicast a frame is taken for its reply. */
 #define REPLY_NS (100 * NS_PER_MS)
 
+/* One such frame proves nothing: it may answer a broadcast of the kernel. */
+#define CONFIRMATIONS_NEEDED 4
+
 /* A switch may answer a broadcast from its cache, so each reply to one is followed by a unicast.
- * Once a gateway has answered that, a reply to a broadcast counts only for a new MAC address. */
+ * Once a gateway answers those, a reply to a broadcast counts only for a new MAC address. */
 struct target {
     struct resolver resolver;
-    uint64_t unicast_ns; /* when such a unicast was last sent */
-    uint64_t search_ns;  /* when to broadcast if a run's unicast stays unanswered; 0: never */
-    bool answers_unicast;
+    uint64_t unicast_ns;    /* when such a unicast was last sent; 0 once it is answered */
+    uint64_t search_ns;     /* when to broadcast if a run's unicast stays unanswered; 0: never */
+    unsigned confirmations; /* consecutive answers to such unicasts */
 };
 
 struct prober {
@@ -108,6 +111,11 @@ static struct target *find_target(struct prober *prober, const struct conf_addre
     return NULL;
 }
 
+static bool answers_unicast(const struct target *target)
+{
+    return target->confirmations >= CONFIRMATIONS_NEEDED;
+}
+
 /* Broadcasts a probe, because another router may have taken over without announcing itself. */
 static int search(const struct prober *prober, struct target *target)
 {
@@ -123,7 +131,7 @@ static int start_check(struct prober *prober, const struct conf_address *address
 
     if (target == NULL)
         return -EINVAL;
-    target->resolver.has_mac &= target->answers_unicast;
+    target->resolver.has_mac &= answers_unicast(target);
     if (!target->resolver.has_mac || target->resolver.misses > 0)
         return search(prober, target);
     target->search_ns = clock_now_ns() + REPLY_NS;
@@ -141,11 +149,16 @@ static bool handle_frame(struct prober *prober, const struct frame_binding *bind
 
     target->search_ns = 0;
     if (target->resolver.was_broadcast) {
-        target->answers_unicast &= !counts; /* another router may have taken over */
+        const bool is_new_router = answers_unicast(target) && counts;
+        const bool has_missed = !answers_unicast(target) && target->unicast_ns != 0;
+
+        if (is_new_router || has_missed)
+            target->confirmations = 0;
         target->unicast_ns = clock_now_ns();
         (void)send_probe(prober, &binding->address, resolver_next(&target->resolver));
     } else if (binding->is_solicited && clock_now_ns() - target->unicast_ns < REPLY_NS) {
-        target->answers_unicast = true;
+        target->unicast_ns = 0;
+        target->confirmations++;
     }
     return counts;
 }

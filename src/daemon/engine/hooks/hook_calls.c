@@ -151,11 +151,11 @@ static bool is_free_pool_address(const struct engine *engine, uint8_t vip)
     return engine->conf.vips[vip].pool != 0 && !core_view_tenancy(engine->core, vip).is_used;
 }
 
-/* Hooks go by the id. The webhook process goes by the name (reporter.c), and would repeat the loss
- * of a node that another holder has posted. */
+/* Hooks go by the id. If the webhook process posts their events, they go by the name as it does
+ * (reporter.c), or it would repeat the loss of a node that another holder has posted. */
 static bool is_lower(const struct engine *engine, uint8_t vip, uint8_t other)
 {
-    if (engine->conf.hook.count > 0)
+    if (!engine->conf.webhook_is_hook)
         return engine->core_config.vips[vip].id < engine->core_config.vips[other].id;
     return strcmp(engine->conf.vips[vip].name, engine->conf.vips[other].name) < 0;
 }

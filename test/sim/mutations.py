@@ -19,6 +19,14 @@ MUTANTS = {
         "(core->spread.due[unit->vip] & BIT(to)) != 0;", "true;")]},
     "a returning node gets other VIPs": {"core/election/spread.c": [(
         "? 1 : -1) * core->spread.held", "? 0 : 0) * core->spread.held")]},
+    "a stale record counts as a move": {
+        "core/election/election.c": [(
+            "left = members_receiving(core, members_in_states(core, vip, IN_STATE(VIP_H",
+            "left = members_receiving(core, members_in_states(core, vip,\n"
+            "    IN_STATE(VIP_RELEASING) | IN_STATE(VIP_H")],
+        "core/holding/arbiter.c": [(
+            "    if (holder != NODE_NONE &&\n        (holders == 0 ||",
+            "    if (false &&\n        (holders == 0 ||")]},
     "a sole holder's deadlines are not extended": {"core/holding/sole.c": [(
         "    sole->is_sole = is_sole;", "    sole->is_sole = false;")]},
     "every holder takes itself for a sole one": {"core/holding/sole.c": [(

@@ -92,14 +92,6 @@ UNITS = QUORUM_UNITS | {
             "a->is_superseded == b->is_superseded", "true")]},
     },
     "core_split_brain": {
-        "a stale record counts as a move": {
-            "core/election/election.c": [(
-                "left = members_receiving(core, members_in_states(core, vip, IN_STATE(VIP_H",
-                "left = members_receiving(core, members_in_states(core, vip,\n"
-                "    IN_STATE(VIP_RELEASING) | IN_STATE(VIP_H")],
-            "core/holding/arbiter.c": [(
-                "    if (holder != NODE_NONE &&\n        (holders == 0 ||",
-                "    if (false &&\n        (holders == 0 ||")]},
         "a removed VIP hides a release": {"core/holding/split_brain.c": [(
             "unlisted |= BIT(node);", "")]},
         "a release in missed records goes unnoticed": {"core/holding/split_brain.c": [(

@@ -12,6 +12,8 @@ from shipped import release
 pytestmark = pytest.mark.long
 # Debian's name, that of its compiler, and that of qemu.
 PROCESSORS = {"arm64": ("aarch64-linux-gnu", "aarch64"), "armhf": ("arm-linux-gnueabihf", "arm")}
+# Pointer authentication with Arm's own cipher makes the emulation five times slower.
+EMULATOR_OPTIONS = {"arm64": ["-cpu", "max,pauth-impdef=on"], "armhf": []}
 # Three nodes, because the cost grows with the square of their number.
 HISTORY = ["--seed", "7", "--runs", "8", "--nodes", "3", "--hours", "0.01", "--cheap-signatures"]
 # The tests of what depends on word size, alignment or the sign of char. A new test is not emulated
@@ -37,11 +39,11 @@ FLAGS = ["-DCMAKE_BUILD_TYPE=Debug", "-DCMAKE_C_FLAGS_DEBUG=-Og"]
 class Cross:
     def __init__(self, root, name):
         self.triplet, self.processor = PROCESSORS[name]
-        self.emulator = f"qemu-{self.processor}-static"
+        self.emulator = [f"/usr/bin/qemu-{self.processor}-static", *EMULATOR_OPTIONS[name]]
         self.root = root
 
     def run(self, *command, **options):
-        return self.root.call(self.emulator, *command, **options)
+        return self.root.call(*self.emulator, *command, **options)
 
 
 def programs(root):
@@ -65,7 +67,7 @@ def cross(request):
                   "-DCMAKE_SYSTEM_NAME=Linux", f"-DCMAKE_SYSTEM_PROCESSOR={one.processor}",
                   f"-DCMAKE_C_COMPILER={one.triplet}-gcc",
                   f"-DPKG_CONFIG_EXECUTABLE=/usr/bin/{one.triplet}-pkg-config",
-                  f"-DCMAKE_CROSSCOMPILING_EMULATOR=/usr/bin/{one.emulator}")
+                  f"-DCMAKE_CROSSCOMPILING_EMULATOR={';'.join(one.emulator)}")
         root.call("cmake", "--build", "/b", "--target", "vipgossip-sim", *programs(root))
         yield one
     finally:

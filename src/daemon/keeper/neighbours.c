@@ -180,13 +180,14 @@ static void read_frames(struct keeper *keeper, struct interface *interface, int 
     for (int reads = 0; fd >= 0 && reads < READS_MAX; reads++) {
         const long length = packet_receive(fd, interface->listen_ifindex, bytes, sizeof(bytes));
         struct frame_binding host;
+        struct frame_link link;
 
         if (length < 0 && length != -EINTR)
             return;
         if (length > 0 && frame_parse(bytes, (size_t)length, &host)) {
             interface->neighbours.received_ns = interface->neighbours.read_ns;
             interface->neighbours.unanswered = 0;
-            if (frame_parse_link(bytes, (size_t)length, &(struct frame_link){0}))
+            if (frame_parse_link(bytes, (size_t)length, &link))
                 continue; /* a node is no neighbour */
             neighbours_add(keeper, interface, &host);
             note_survey_reply(keeper, interface, &host);

@@ -285,7 +285,7 @@ def test_the_manual_installs_a_build_under_any_prefix(make_cluster, prefix):
     assert machine.run("is-enabled", "vipgossipd") == "enabled\n"
 
 
-@pytest.mark.crash("status=6/ABRT")
+@pytest.mark.two_holders("the kernel of a killed holder")
 def test_watchdog_ends_a_daemon_that_stands_still_and_starts_it_again(make_machine):
     """The parent alone is frozen, which nothing else notices."""
     machine = make_machine()

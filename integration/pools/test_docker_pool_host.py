@@ -102,6 +102,9 @@ def one(booted, request):
               " xargs -r docker rm -f")
     for address in (WEB, DNS, OTHER, WEB6):
         booted.site.wait_free(address)
+    # The outages of several tests would add up to flapping.
+    if " is down: " in booted.node.log_text()[logged:] and booted.node.pids():
+        booted.node.stop_cleanly()
 
 
 def test_unused_addresses_cause_no_warning_and_no_traffic(one):

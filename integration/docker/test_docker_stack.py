@@ -106,7 +106,7 @@ def test_a_docker_run_line_outlasts_a_restart_of_docker(swarm, measure, line):
         assert measure(restart) <= 0.5
     finally:
         for host in pair:
-            host.sh(f"docker rm -f {name}; docker volume rm -f vipgossip")
+            host.sh(f"docker stop {name}; docker rm -f {name}; docker volume rm -f vipgossip")
 
 
 def test_a_line_without_a_key_offers_the_same_one_at_each_restart(swarm):

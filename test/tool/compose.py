@@ -14,9 +14,9 @@ VIP = "KEEPALIVED_VIRTUAL_IPS: 10.1.0.9"
 TOOL = None
 
 
-def run(text):
+def run(text, **environment):
     """Imports the text. The limit on processor time catches a quadratic reader."""
-    return subprocess.run([TOOL, "import", "-"], input=text, encoding="utf-8", env={},
+    return subprocess.run([TOOL, "import", "-"], input=text, encoding="utf-8", env=environment,
                           preexec_fn=lambda: resource.setrlimit(resource.RLIMIT_CPU, (10, 10)),
                           capture_output=True, timeout=120, check=False)
 
@@ -146,9 +146,11 @@ class Limits(unittest.TestCase):
         self.assertIn("*a is undefined or circular", run(f"{VIP}\na: &a {{<<: *a}}").stderr)
 
     def test_a_large_repetitive_file_ends_quickly(self):
+        """AddressSanitizer's own strstr() measures the whole text in each call."""
         for start in ("KEEPALIVED_VIRTUAL_IPS=", "KEEPALIVED_VIRTUAL_IPS: "):
             for piece in ("[", "${A:-", "{{", "'", " ", "\n", " {#", "KEEPALIVED_", "\\\""):
-                self.assertEqual(run(start + piece * (200000 // len(piece))).returncode, 2, piece)
+                text = start + piece * (200000 // len(piece))
+                self.assertEqual(run(text, ASAN_OPTIONS="intercept_strstr=0").returncode, 2, piece)
 
 
 if __name__ == "__main__":

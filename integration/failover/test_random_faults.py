@@ -186,14 +186,14 @@ def test_a_thousand_starts_and_stops_leave_nothing(make_cluster):
         else:
             time.sleep(generator.uniform(0, 0.5))
         code = node.stop()
+        # A signal that comes before it is waited for ends the program at once, harmlessly.
+        assert code in (0, -15), f"round {number}:\n{node.log_text()[-3000:]}"
         codes[code] = codes.get(code, 0) + 1
         left = leftovers.wait_none(node, before)
         assert not left, f"round {number}: {left}"
         cluster.wait_holder("n2")
         cluster.watch.forget()
     print(codes)
-    # A signal that comes before it is waited for ends the program at once; nothing is there yet.
-    assert set(codes) <= {0, -15}
     log = node.log_text()
     assert "Sanitizer" not in log and "runtime error" not in log, log
     netns.collect_orphans()

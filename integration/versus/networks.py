@@ -105,8 +105,10 @@ PACING = [
     Filtered("first-announcements-are-lost", "The holder dies, and four broadcasts are lost.",
              [switch_drops(f'iifname "n2" oifname "client" arp saddr ip {VIP} '
                            "numgen inc mod 1000 < 4"), *POWER_CUT], "n2"),
+    # After POWER_CUT, the pooled client would retransmit just as the standby's 2.5 s end (R75).
     Filtered("failover-without-the-router", "The router and the holder lose power together.",
-             [carrier(router.NAME, False), *POWER_CUT], "n2", clients=()),
+             [carrier(router.NAME, False), idle(4), wait(0.3), power_off("n1"), RECOVERY], "n2",
+             clients=()),
 ]
 
 BLOCKED_PORTS = [

@@ -17,6 +17,9 @@
 /* How long an engine that has closed its socket may take to exit before it is killed. */
 #define END_WAIT_MS 200
 
+/* The same after a clean shutdown, when no failover waits for it. */
+#define STOPPED_END_WAIT_MS 2000
+
 /* A killed engine may have to be swapped in before it can exit. */
 #define KILLED_END_MS 5000
 
@@ -193,8 +196,9 @@ static void send_will(struct keeper *keeper, bool removed, bool ended)
 static bool end_engine(const struct keeper *keeper)
 {
     struct pollfd end = {.fd = keeper->engine.pidfd, .events = POLLIN};
+    const int wait_ms = keeper->engine.has_stopped ? STOPPED_END_WAIT_MS : END_WAIT_MS;
 
-    if (poll(&end, 1, keeper->engine.is_gone ? END_WAIT_MS : 0) == 1)
+    if (poll(&end, 1, keeper->engine.is_gone ? wait_ms : 0) == 1)
         return true;
     if (pidfd_send_signal(keeper->engine.pidfd, SIGKILL, NULL, 0) == 0)
         log_error("killed the engine");

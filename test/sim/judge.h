@@ -288,6 +288,7 @@ struct judge {
     uint64_t apart_until_ns[NODES_MAX][NODES_MAX]; /* NEVER: still apart, or never were */
     struct judge_pair pairs[NODES_MAX][NODES_MAX];
     uint64_t backoff_until_ns;
+    uint64_t shared_check_ns; /* when a check that fails or recovers everywhere last ran */
     struct judge_node nodes[NODES_MAX];
     struct judge_vip vips[VIPS_MAX];
     struct vip_view before[VIPS_MAX]; /* a node's view before a hostile datagram */

@@ -232,9 +232,10 @@ bool judge_is_verifiable(const struct judge *judge, uint8_t node, uint8_t holder
 {
     uint64_t span_ns = judge_verify_ns(judge);
     /* A claim has no cause once the cluster must have converged. */
+    const uint64_t cause_ns =
+        longest(longest(judge->fault_ns, judge->backoff_until_ns), judge->shared_check_ns);
     const uint64_t claimed_ns =
-        shortest(judge->vips[vip].claimed_ns[node],
-                 longest(judge->fault_ns, judge->backoff_until_ns) + judge_convergence_ns(judge));
+        shortest(judge->vips[vip].claimed_ns[node], cause_ns + judge_convergence_ns(judge));
     return judge->good_since_ns != NEVER && since(judge, judge->good_since_ns) > span_ns &&
            since(judge, longest(judge->paths_ns, judge->probes_lost_ns)) > span_ns &&
            since(judge, judge->vips[vip].installed_ns[holder]) > span_ns &&

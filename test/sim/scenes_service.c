@@ -60,6 +60,7 @@ static void check_everywhere(struct swarm *swarm, bool works)
         for (uint8_t vip = 0; vip < cluster_vip_count(swarm->cluster); vip++) {
             cluster_check_service(swarm->cluster, (uint8_t)((first + i) % count), vip, works);
         }
+        swarm->judge.shared_check_ns = cluster_now(swarm->cluster);
         cluster_run(swarm->cluster, MS(5) + draw(swarm, MS(900) / count - MS(5)));
     }
 }

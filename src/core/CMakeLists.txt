@@ -7,7 +7,8 @@ vg_library(core
           holding/address.c holding/arbiter.c holding/claim.c holding/preserve.c holding/own.c
           holding/sole.c holding/split_brain.c holding/start.c holding/stop.c holding/vip.c
           holding/wait.c
-          quorum/candidate.c quorum/electorate.c quorum/lease.c quorum/tally.c quorum/voter.c
+          quorum/candidate.c quorum/electorate.c quorum/lease.c quorum/prospect.c
+          quorum/tally.c quorum/voter.c
           detection/reach.c detection/suspicion.c
           election/dissent.c election/election.c election/group.c election/shared_failure.c
           election/spread.c election/take.c

@@ -45,6 +45,7 @@
  *   candidate       requests votes
  *   voter           promises this node's vote
  *   tally           until when the collected votes are valid
+ *   prospect        foresees that a claim would get no majority
  *   electorate      whose votes count while the set of voters changes
  *   lease           the arithmetic of promises and grants
  *

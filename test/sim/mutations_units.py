@@ -380,8 +380,10 @@ UNITS = QUORUM_UNITS | {
         "a reload lowers what a voter grants": {"core/quorum/voter.c": [(
             "span_max(lease_ns, core->voting.promisable_ns)",
             "lease_ns")]},
-        "a holder releases to other voters": {"core/quorum/electorate.c": [(
-            "    return agreeing != live && ", "    return false && agreeing != live && ")]},
+        "a holder releases to other voters": {"core/quorum/prospect.c": [(
+            "return agreeing != ", "return false && agreeing != ")]},
+        "a voter counts without contact": {"core/quorum/prospect.c": [(
+            "in_contact(core, agreeing, claimant)", "agreeing")]},
         "a refused claimant goes on": {"core/quorum/candidate.c": [(
             "    return rejected != 0 && !electorate", "    return false && !electorate")]},
     },

@@ -87,9 +87,9 @@ static bool move_would_disrupt(const struct core *core, uint8_t vip, uint8_t cla
     bool is_recovering = is_ready && shared_failure_defers_release(core, vip, claimant);
     bool may_lose = is_ready && tier <= election_tier(core, vip, claimant) &&
                     lease_is_needed(core, vip) &&
-                    (electorate_is_divided(core, claimant) || !tally_is_renewed(core, vip));
+                    (prospect_is_divided(core, vip, claimant) || !tally_is_renewed(core, vip));
     return is_recovering || may_lose || split_brain_is_deaf(core, claimant) ||
-           electorate_would_refuse(core, vip, claimant);
+           prospect_is_refused(core, vip, claimant);
 }
 
 /* Is a planned move due, but the election too fresh to act on? After a stall the peers' reactions

@@ -107,12 +107,17 @@ uint64_t members_not_hearing(const struct core *core, uint64_t nodes)
     return ret;
 }
 
-bool members_may_miss(const struct core *core, const struct record *record, uint8_t node)
+bool members_is_unheard(const struct core *core, const struct record *record, uint8_t node)
 {
     for (uint8_t i = 0; i < record->unheard_count; i++)
         if (record->unheard[i].node == core->config.nodes[node].id)
             return true;
-    return record->unheard_count == UNHEARD_MAX;
+    return false;
+}
+
+bool members_may_miss(const struct core *core, const struct record *record, uint8_t node)
+{
+    return record->unheard_count == UNHEARD_MAX || members_is_unheard(core, record, node);
 }
 
 static void init_node(struct core *core, uint8_t node)

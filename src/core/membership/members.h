@@ -63,3 +63,5 @@ uint64_t members_receiving(const struct core *core, uint64_t nodes);
 uint64_t members_not_hearing(const struct core *core, uint64_t nodes);
 /* Does the record list `node` as missing, or is its list too full to tell? */
 bool members_may_miss(const struct core *core, const struct record *record, uint8_t node);
+/* Does the record list the node as not heard directly? [SPEC R14] */
+bool members_is_unheard(const struct core *core, const struct record *record, uint8_t node);

@@ -16,9 +16,8 @@
  * omit this node, returns the previous value `before` [SPEC R14]. */
 static bool hears_me(const struct core *core, const struct record *record, bool before)
 {
-    for (uint8_t i = 0; i < record->unheard_count; i++)
-        if (record->unheard[i].node == core->config.nodes[core->config.self].id)
-            return false;
+    if (members_is_unheard(core, record, core->config.self))
+        return false;
     return record->unheard_count < UNHEARD_MAX || before;
 }
 

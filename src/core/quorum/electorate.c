@@ -283,58 +283,6 @@ struct mono electorate_sent(const struct core *core, const struct lease *lease)
     return voters->changing ? both : mono_max(own, both);
 }
 
-/* Returns the longest lease in the voter's record. After a reload, it may grant longer ones too. */
-static uint64_t longest_reported_ns(const struct core *core, uint8_t voter)
-{
-    const struct record *record = &core->members[voter].record;
-    uint64_t longest_ms = 0;
-    if (voter == core->config.self)
-        return core->voting.promisable_ns;
-    for (uint8_t i = 0; i < record->vip_count; i++)
-        if (record->vips[i].mode == VIP_QUORUM && record->vips[i].lease_ms > longest_ms)
-            longest_ms = record->vips[i].lease_ms;
-    return longest_ms * NS_PER_MS;
-}
-
-bool electorate_would_refuse(const struct core *core, uint8_t vip, uint8_t node)
-{
-    uint64_t willing = 0;
-    if (!lease_is_needed(core, vip))
-        return false;
-    uint64_t lease_ns = node == core->config.self
-                            ? core->config.vips[vip].lease_ns
-                            : members_entry(core, node, vip)->lease_ms * NS_PER_MS;
-    uint64_t live = members_live(core);
-    EACH_BIT (voter, live)
-        willing |= longest_reported_ns(core, voter) >= lease_ns ? BIT(voter) : 0;
-    return willing != live && !electorate_is_majority(core, willing);
-}
-
-/* Returns the set of voters that the node last voted in, or else the one that its configuration
- * implies; 0: unknown. */
-static uint32_t votes_in(const struct core *core, uint8_t node)
-{
-    const struct member *member = &core->members[node];
-    if (core->voting.votes_in[node] != 0)
-        return core->voting.votes_in[node];
-    return member->record.config == core->config.config ? core->voters.hash : 0;
-}
-
-bool electorate_is_divided(const struct core *core, uint8_t claimant)
-{
-    uint32_t set = votes_in(core, claimant);
-    uint64_t live = members_live(core);
-    uint64_t agreeing = 0;
-    for (uint8_t voter = 0; voter < core->config.node_count; voter++) {
-        if (members_is_live(core, voter)) {
-            bool is_self = voter == core->config.self;
-            uint32_t own = is_self ? electorate_set_for(core, claimant) : votes_in(core, voter);
-            agreeing |= own == set && own != 0 ? BIT(voter) : 0;
-        }
-    }
-    return agreeing != live && !electorate_is_majority(core, agreeing);
-}
-
 void electorate_forget(struct core *core, uint8_t node)
 {
     core->voting.votes_in[node] = 0;

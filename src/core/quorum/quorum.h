@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* Quorum mode: lease.c, electorate.c, tally.c, voter.c and candidate.c [SPEC R90..R105]. */
+/* Quorum mode: the interface of every file in this folder [SPEC R90..R105]. */
 #pragma once
 
 #include "state.h"
@@ -57,12 +57,13 @@ uint8_t electorate_former_needed(const struct core *core);
 uint8_t electorate_needed(const struct core *core);
 /* Would the votes of these nodes be enough? */
 bool electorate_is_majority(const struct core *core, uint64_t nodes);
-/* Would a majority refuse the lease that `node` claims for the VIP? Judged by the leases in the
- * records of the live voters [SPEC R93]. */
-bool electorate_would_refuse(const struct core *core, uint8_t vip, uint8_t node);
-/* Might `claimant` fail to get a majority because the other nodes use a different voter set? Judged
- * by the votes that this node receives as the holder [SPEC R105]. */
-bool electorate_is_divided(const struct core *core, uint8_t claimant);
+
+/* Would `claimant` fail to get a majority because voters refuse its lease? Judged by the records of
+ * the live voters [SPEC R93]. */
+bool prospect_is_refused(const struct core *core, uint8_t vip, uint8_t claimant);
+/* Might `claimant` fail to get a majority because the voters that it reaches use another voter set
+ * or lease? Judged also by the votes that this node receives as the holder [SPEC R105]. */
+bool prospect_is_divided(const struct core *core, uint8_t vip, uint8_t claimant);
 
 /* Returns how long before the keeper's deadline a holder gives the VIP up. */
 uint64_t tally_early_ns(const struct core *core, uint8_t vip);

@@ -465,6 +465,40 @@ static void test_a_longer_lease_takes_effect_once_a_majority_has_it(void **unuse
     expect(cluster, A, 2, LEASE_NS + MS(5));
 }
 
+/* A and B hear a majority, and a majority accepts their lease, but not the same one. */
+static void test_a_node_that_reaches_only_a_refusing_voter_does_not_preempt(void **unused)
+{
+    (void)unused;
+    for (unsigned is_reversed = 0; is_reversed < 2; is_reversed++) {
+        struct cluster *cluster =
+            start((struct cluster_config){.mode = VIP_QUORUM, .lease_ns = LEASE_NS});
+        restart(cluster, C, LEASE_NS / 2);
+        cluster_cut_beats(cluster, is_reversed ? A : B, is_reversed ? B : A);
+        cluster_run(cluster, MS(10000));
+        assert_int_equal(cluster_holders(cluster, 0), 1U << C);
+        cluster_mark(cluster);
+        cluster_run(cluster, MS(60000));
+        cluster_cut(cluster, is_reversed ? A : B, is_reversed ? B : A, false);
+        cluster_run(cluster, MS(10000));
+        assert_int_equal(cluster_holders(cluster, 0), 1U << A);
+        assert_in_range(cluster_unserved_ns(cluster, 0), 0, MS(4));
+        cluster_free(cluster);
+    }
+}
+
+static void test_a_cut_path_does_not_block_a_drain_while_leases_differ(void **unused)
+{
+    (void)unused;
+    struct cluster *cluster = start_quorum();
+    write_lease(cluster, A, LEASE_NS / 2);
+    assert_true(cluster_reload(cluster, A));
+    cluster_cut_beats(cluster, B, C);
+    cluster_run(cluster, MS(10000));
+    cluster_condition(cluster, A, true, true);
+    cluster_run(cluster, MOVE_NS);
+    expect(cluster, B, 1, MS(2));
+}
+
 /* --- voters --- */
 
 /* A is restarted with a configuration from which C was removed; the others still list C. */
@@ -527,6 +561,8 @@ int main(void)
         cmocka_unit_test(test_a_node_with_a_longer_lease_does_not_preempt),
         cmocka_unit_test(test_a_node_with_a_longer_lease_does_not_block_a_vacant_vip),
         cmocka_unit_test(test_a_longer_lease_takes_effect_once_a_majority_has_it),
+        cmocka_unit_test(test_a_node_that_reaches_only_a_refusing_voter_does_not_preempt),
+        cmocka_unit_test(test_a_cut_path_does_not_block_a_drain_while_leases_differ),
         cmocka_unit_test(test_a_node_that_cannot_count_the_votes_does_not_preempt),
         cmocka_unit_test(test_a_node_preempts_once_the_others_have_its_voters),
         cmocka_unit_test(test_a_node_that_cannot_count_the_votes_does_not_block_a_drain),

@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: MIT
+/*
+ * prospect: foresees that a claim would fail because the voters' configurations differ. A holder
+ * that released the VIP to such a claimant would leave it vacant at every attempt [SPEC R93, R105].
+ */
+#include "membership/members.h"
+#include "quorum/quorum.h"
+
+static const struct record *record_of(const struct core *core, uint8_t node)
+{
+    return node == core->config.self ? &core->draft : &core->members[node].record;
+}
+
+/* Returns the longest lease in the voter's record. After a reload, it may grant longer ones too. */
+static uint64_t longest_reported_ns(const struct core *core, uint8_t voter)
+{
+    const struct record *record = &core->members[voter].record;
+    uint64_t longest_ms = 0;
+    if (voter == core->config.self)
+        return core->voting.promisable_ns;
+    for (uint8_t i = 0; i < record->vip_count; i++)
+        if (record->vips[i].mode == VIP_QUORUM && record->vips[i].lease_ms > longest_ms)
+            longest_ms = record->vips[i].lease_ms;
+    return longest_ms * NS_PER_MS;
+}
+
+static bool accepts_lease(const struct core *core, uint8_t vip, uint8_t voter, uint8_t claimant)
+{
+    /* The record of a holder, of any VIP, may name a shortened lease [SPEC R140]. */
+    if (record_of(core, voter)->config == record_of(core, claimant)->config)
+        return true;
+    const struct record_vip *entry = members_entry(core, voter, vip);
+    const uint64_t lease_ns = claimant == core->config.self
+                                  ? core->config.vips[vip].lease_ns
+                                  : members_entry(core, claimant, vip)->lease_ms * NS_PER_MS;
+    return entry != NULL && entry->mode == VIP_QUORUM &&
+           longest_reported_ns(core, voter) >= lease_ns;
+}
+
+static uint64_t accepting_voters(const struct core *core, uint8_t vip, uint8_t claimant)
+{
+    uint64_t ret = 0;
+    EACH_BIT (voter, members_live(core))
+        ret |= accepts_lease(core, vip, voter, claimant) ? BIT(voter) : 0;
+    return ret;
+}
+
+bool prospect_is_refused(const struct core *core, uint8_t vip, uint8_t claimant)
+{
+    if (!lease_is_needed(core, vip))
+        return false;
+    const uint64_t accepting = accepting_voters(core, vip, claimant);
+    return accepting != members_live(core) && !electorate_is_majority(core, accepting);
+}
+
+/* Returns the voters that are in direct contact with the claimant: votes are not relayed. */
+static uint64_t in_contact(const struct core *core, uint64_t voters, uint8_t claimant)
+{
+    uint64_t ret = 0;
+    EACH_BIT (voter, voters)
+        if (!members_is_unheard(core, record_of(core, claimant), voter) &&
+            !members_is_unheard(core, record_of(core, voter), claimant))
+            ret |= BIT(voter);
+    return ret;
+}
+
+/* Returns the set of voters that the node last voted in, or else the one that its configuration
+ * implies; 0: unknown. */
+static uint32_t votes_in(const struct core *core, uint8_t node)
+{
+    const struct member *member = &core->members[node];
+    if (core->voting.votes_in[node] != 0)
+        return core->voting.votes_in[node];
+    return member->record.config == core->config.config ? core->voters.hash : 0;
+}
+
+bool prospect_is_divided(const struct core *core, uint8_t vip, uint8_t claimant)
+{
+    const uint32_t set = votes_in(core, claimant);
+    uint64_t agreeing = 0;
+    EACH_BIT (voter, accepting_voters(core, vip, claimant)) {
+        const bool is_self = voter == core->config.self;
+        const uint32_t own = is_self ? electorate_set_for(core, claimant) : votes_in(core, voter);
+        agreeing |= own == set && own != 0 ? BIT(voter) : 0;
+    }
+    /* If all agree, the claimant has judged its contacts itself [SPEC R98]. */
+    return agreeing != members_live(core) &&
+           !electorate_is_majority(core, in_contact(core, agreeing, claimant));
+}

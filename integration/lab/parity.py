@@ -9,7 +9,7 @@ import tempfile
 import time
 from typing import Iterator
 
-from lab import cluster, daemon, frames, network, paths, setups, watch
+from lab import audit, cluster, daemon, frames, network, paths, safety, setups, watch
 
 # All hosts share the file system, so a script tells its host by a sysctl of the namespace.
 # The shell reads only its first digit.
@@ -20,6 +20,8 @@ NOTIFY = 'IFS=\'\t\'\nprintf \'%s\\n\' "$*" >>"${0%/*}/calls.$tag"\n'
 # Two results of a script, and VRRP's master down interval, fit into this.
 SETTLE_SECONDS = 4.5
 PATIENCE_SECONDS = 15
+# Without heartbeats, a failed holder yields only when it sees its successor on the link.
+YIELD_MS = 50
 
 Calls = dict[str, list[tuple[str, ...]]]
 
@@ -74,6 +76,9 @@ class Side:
             host.ns.ip("link add eth1 type veth peer name cable", "link set eth1 up",
                        "link set cable up")
         self.watch = watch.Watch(self.net)
+        # The audit knows nothing of YIELD_MS, and takes fe80::1 on two links for one address.
+        if setup.layout in ("private", "link-local"):
+            audit.release(self.watch.overlaps)
         stack.callback(lambda: [one.close() for one in self.daemons.values()])
         stack.callback(self.watch.close)
 
@@ -251,6 +256,12 @@ def verify_no_mismatch(side: Side) -> None:
         assert {node["config"] for node in one.status()["nodes"]} == {"same"}, one.tool("status")
 
 
+def verify_holders_yield(side: Side) -> None:
+    for overlap in side.watch.overlaps():
+        length_ms = ((overlap.end_ns or time.monotonic_ns()) - overlap.start_ns) / watch.NS_PER_MS
+        safety.require(length_ms <= YIELD_MS, f"{overlap}\n{side.logs()}")
+
+
 def compare(seed: int, event_count: int) -> None:
     """Asserts that after each event both have the same holders and made the same calls."""
     with contextlib.ExitStack() as stack:
@@ -281,3 +292,5 @@ def compare(seed: int, event_count: int) -> None:
                     side.apply(event, event in failed)
             story += f" {event.host} {event.thing} {'down' if event in failed else 'up'},"
             compare_step(old, new, event.host if starts else "", story)
+        if setup.layout == "private":
+            verify_holders_yield(new)

@@ -482,7 +482,9 @@ UNITS = QUORUM_UNITS | {
         "an announcement shows that probes pass": {"core/conflicts/verify.c": [(
             "if (event->frame.is_unasked)", "if (false)")]},
         "silence counts beside a closed port": {"core/conflicts/leftover.c": [(
-            "if (members_port_is_closed(", "if (false && members_port_is_closed(")]},
+            "if (members_port_may_be_closed(", "if (false && members_port_may_be_closed(")]},
+        "an old rejection hides a closed port": {"core/conflicts/leftover.c": [(
+            "if (members_port_may_be_closed(", "if (members_port_is_closed(")]},
         "silence counts on an untested port": {"core/conflicts/verify.c": [(
             "return !verify->is_untested;", "return true;")]},
         "silence counts after failed verifications": {"core/conflicts/verify.c": [(
@@ -567,7 +569,7 @@ UNITS = QUORUM_UNITS | {
         "a closed port is taken for a pause": {"core/membership/members.c": [(
             "members_port_is_closed(member) ? 0", "false ? 0")]},
         "a firewall's rejection voids the pause": {"core/membership/members.c": [(
-            "mono_before(member->closed, member->confirmed)", "true")]},
+            " && !member->has_rejected_path", "")]},
         "one report closes a port": {"core/membership/members.c": [(
             "member->heard, member->closed_before)", "member->heard, member->closed)")]},
         "a paused holder is called unreachable": {"core/conflicts/verify.c": [(

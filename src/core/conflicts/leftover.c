@@ -82,7 +82,7 @@ static bool silence_proves_nothing(const struct core *core, uint8_t vip)
     if (leftover_has_replied(mark))
         return mark->is_virtual;
     EACH_BIT (node, mark->nodes)
-        if (members_port_is_closed(&core->members[node]))
+        if (members_port_may_be_closed(&core->members[node]))
             return true;
     const struct record_vip *own = members_entry(core, core->config.self, vip);
     return !mark->probes_passed || entry_has_contact(own, CONTACT_IN_DOUBT | CONTACT_CUT_OFF);

@@ -90,6 +90,7 @@ void members_replace(struct core *core, uint8_t node, uint64_t incarnation)
         member->dead[at] = 0;
     member->incarnation = incarnation;
     member->confirmed = core->now;
+    member->has_rejected_path = false;
 }
 
 uint64_t members_receiving(const struct core *core, uint64_t nodes)
@@ -150,9 +151,14 @@ enum protocol members_protocol(const struct core *core, uint8_t node)
     return node == core->config.self ? PROTOCOL_1_3 : record_protocol(&core->members[node].record);
 }
 
-bool members_port_is_closed(const struct member *member)
+bool members_port_may_be_closed(const struct member *member)
 {
     return mono_before(member->heard, member->closed_before);
+}
+
+bool members_port_is_closed(const struct member *member)
+{
+    return members_port_may_be_closed(member) && !member->has_rejected_path;
 }
 
 uint64_t members_live(const struct core *core)
@@ -318,11 +324,10 @@ void members_note_closed(struct core *core, uint8_t node)
 {
     /* If this run was heard after an earlier report, a firewall rejects one of its paths. */
     struct member *member = &core->members[node];
-    if (mono_before(member->closed, member->confirmed) ||
-        mono_before(member->heard, member->closed)) {
-        member->closed_before = member->closed;
-        member->closed = core->now;
-    }
+    member->has_rejected_path |= mono_reached(member->closed, member->confirmed) &&
+                                 mono_reached(member->heard, member->closed);
+    member->closed_before = member->closed;
+    member->closed = core->now;
 }
 
 void members_reload(struct core *core, const struct core_reload *reload)

@@ -8,6 +8,7 @@ struct member {
     enum member_state state;
     bool hears_me;              /* its records do not list this node as missing */
     bool is_challenged;         /* being challenged because another incarnation appeared */
+    bool has_rejected_path;     /* this run was heard after a report of a closed port */
     uint8_t samples;            /* round-trip samples, capped at TIMING_SAMPLES_FEW */
     uint8_t via;                /* node that relayed its newest record, or NODE_NONE */
     uint8_t relays[RELAYS_MAX]; /* nodes chosen to relay its records */

@@ -114,16 +114,26 @@ static void test_a_dead_host_gets_the_same_few_probes_however_late_the_timers_ar
     }
 }
 
+static void report_closed_port(void)
+{
+    step(scene.core, 1, (struct event){.type = EVENT_UNREACHABLE, .unreachable.peer = HOLDER});
+}
+
 static void test_silence_proves_nothing_beside_a_closed_port(void **state)
 {
     (void)state;
-    begin(VIP_QUORUM, LIFETIME_NS);
-    scene.core->members[HOLDER].confirmed = scene.core->now;
-    await_mark();
-    for (unsigned report = 0; report < 2; report++) {
-        step(scene.core, 1, (struct event){.type = EVENT_UNREACHABLE, .unreachable.peer = HOLDER});
+    for (unsigned was_rejected_before = 0; was_rejected_before < 2; was_rejected_before++) {
+        begin(VIP_QUORUM, LIFETIME_NS);
+        scene.core->members[HOLDER].confirmed = scene.core->now;
+        if (was_rejected_before) {
+            report_closed_port();
+            play(BIT(HOLDER) | BIT(VOTER), T_NS);
+        }
+        await_mark();
+        report_closed_port();
+        report_closed_port();
+        expect_wait_for_expiry();
     }
-    expect_wait_for_expiry();
 }
 
 static void test_silence_proves_nothing_on_an_untested_port_even_after_a_reload(void **state)

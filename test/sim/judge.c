@@ -221,6 +221,19 @@ static void judge_handover(struct judge *judge, uint8_t node, uint8_t v)
     }
 }
 
+/* Does any of `others` receive traffic, by the record that `node` has of it? */
+static bool has_receiving_node(const struct judge *judge, uint8_t node, uint64_t others)
+{
+    EACH_BIT (other, others) {
+        struct node_view view;
+        cluster_view_node(judge->cluster, node, other, &view);
+        if (view.record == NULL || (view.record->capabilities & RECORD_DEAF) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void follow_successors(struct judge *judge, uint8_t node)
 {
     for (uint8_t v = 0; v < cluster_vip_count(judge->cluster); v++) {
@@ -231,7 +244,8 @@ static void follow_successors(struct judge *judge, uint8_t node)
         judge_handover(judge, node, v);
         struct vip_view view;
         cluster_view_vip(judge->cluster, node, v, &view);
-        if (view.holders != 0) { /* the node has heard of a new holder */
+        /* The node has heard of a new holder. It disregards a deaf one [SPEC R78]. */
+        if (has_receiving_node(judge, node, view.holders)) {
             bool is_taken = (view.holders & BIT(vip->successor[node])) != 0;
             vip->refused_count[node] = is_taken ? 0 : vip->refused_count[node];
             vip->successor[node] = NODE_NONE;

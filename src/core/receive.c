@@ -180,13 +180,15 @@ void receive_message(struct core *core, const struct message_in *message)
     handle_exchange(core, message);
 }
 
-/* Do the votes only extend leases that this node holds, as the voter's previous ones did? */
+/* Do the votes only extend leases that this node holds, as the voter's previous ones did? A
+ * holder that is not elected may have put its release off until they arrive [SPEC R105]. */
 static bool only_extends(const struct core *core, const struct message_in *message)
 {
     const struct grant *grant = &message->grant;
     for (uint8_t i = 0; i < grant->vote_count; i++) {
         uint8_t vip = vip_by_id(core, grant->votes[i].vip);
         if (vip == core->config.vip_count || core->arbiters[vip].state != VIP_HOLDING ||
+            core->arbiters[vip].elected != core->config.self ||
             grant->votes[i].answer != VOTE_GRANTED ||
             grant->voters != core->voting.votes_in[message->peer])
             return false;

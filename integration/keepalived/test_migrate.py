@@ -51,6 +51,10 @@ class Host(systemd.Machine):
         (self.root / "etc/hostname").write_text(f"{host.name}\n")
         (self.root / "etc/systemd/system/vg.target").write_text(
             systemd.TARGET.format("basic.target"))
+        # With Debian's unit, systemd's SIGTERM can also hit the notify_stop that it has caused.
+        drop_in = self.root / "etc/systemd/system/keepalived.service.d"
+        drop_in.mkdir()
+        (drop_in / "kill.conf").write_text("[Service]\nKillMode=mixed\n")
         for name, line in PROGRAMS.items():
             (self.keepalived / name).write_text(f"#!/bin/sh\n{line}\n")
             (self.keepalived / name).chmod(0o755)

@@ -384,8 +384,6 @@ UNITS = QUORUM_UNITS | {
             "return agreeing != ", "return false && agreeing != ")]},
         "a voter counts without contact": {"core/quorum/prospect.c": [(
             "in_contact(core, agreeing, claimant)", "agreeing")]},
-        "late votes bring no release": {"core/receive.c": [(
-            "core->arbiters[vip].elected != core->config.self", "false")]},
         "a refused claimant goes on": {"core/quorum/candidate.c": [(
             "    return rejected != 0 && !electorate", "    return false && !electorate")]},
     },

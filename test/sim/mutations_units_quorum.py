@@ -123,6 +123,8 @@ QUORUM_UNITS = {
             "    if (!lease_is_used(core)) {", "    if (core == NULL) {")]},
     },
     "core_tally": {
+        "late votes bring no release": {"core/receive.c": [(
+            "core->arbiters[vip].elected != core->config.self", "false")]},
         "a vote for whatever set counts": {"core/quorum/candidate.c": [(
             "!electorate_is_known(core, grant->voters)", "false")]},
     },

@@ -499,25 +499,6 @@ static void test_a_cut_path_does_not_block_a_drain_while_leases_differ(void **un
     expect(cluster, B, 1, MS(2));
 }
 
-static void test_a_release_that_waits_for_votes_follows_them_at_once(void **unused)
-{
-    (void)unused;
-    for (unsigned phase_ms = 0; phase_ms < 200; phase_ms += 10) {
-        struct cluster *cluster = start_quorum();
-        cluster_condition(cluster, A, true, true);
-        cluster_run(cluster, MS(5000 + phase_ms));
-        cluster_cut_beats(cluster, B, A);
-        cluster_cut_beats(cluster, B, C);
-        cluster_run(cluster, MS(20));
-        cluster_condition(cluster, A, true, false);
-        cluster_run(cluster, MS(15));
-        cluster_cut(cluster, B, A, false);
-        cluster_cut(cluster, B, C, false);
-        cluster_run(cluster, MS(100));
-        expect(cluster, A, 2, MS(40));
-    }
-}
-
 /* --- voters --- */
 
 /* A is restarted with a configuration from which C was removed; the others still list C. */
@@ -582,7 +563,6 @@ int main(void)
         cmocka_unit_test(test_a_longer_lease_takes_effect_once_a_majority_has_it),
         cmocka_unit_test(test_a_node_that_reaches_only_a_refusing_voter_does_not_preempt),
         cmocka_unit_test(test_a_cut_path_does_not_block_a_drain_while_leases_differ),
-        cmocka_unit_test(test_a_release_that_waits_for_votes_follows_them_at_once),
         cmocka_unit_test(test_a_node_that_cannot_count_the_votes_does_not_preempt),
         cmocka_unit_test(test_a_node_preempts_once_the_others_have_its_voters),
         cmocka_unit_test(test_a_node_that_cannot_count_the_votes_does_not_block_a_drain),

@@ -229,6 +229,22 @@ static void test_who_is_in_fault_asks_for_no_votes(void **unused)
     free(core);
 }
 
+static void test_a_release_that_waits_for_votes_follows_them_at_once(void **unused)
+{
+    (void)unused;
+    struct core *core = holding_core(0);
+    grant(core, 2, core->record.seq);
+    run(core, T_NS);
+    struct record claim = quorum_record(1, 2, VIP_CLAIMING);
+    claim.vips[0].priority = 250;
+    hear(core, 1, &claim);
+    let_election_settle(core);
+    assert_int_equal(core->arbiters[0].state, VIP_HOLDING);
+    grant(core, 2, core->record.seq);
+    assert_int_equal(core->arbiters[0].state, VIP_RELEASING);
+    free(core);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -243,6 +259,7 @@ int main(void)
         cmocka_unit_test(test_a_vote_for_a_third_set_is_worth_nothing),
         cmocka_unit_test(test_without_a_vip_in_mode_quorum_any_set_of_nodes_may_follow),
         cmocka_unit_test(test_a_grant_names_the_former_set_for_whom_has_the_former_file),
+        cmocka_unit_test(test_a_release_that_waits_for_votes_follows_them_at_once),
     };
     return cmocka_run_group_tests_name("core_votes", tests, NULL, NULL);
 }

@@ -381,9 +381,13 @@ UNITS = QUORUM_UNITS | {
             "span_max(lease_ns, core->voting.promisable_ns)",
             "lease_ns")]},
         "a holder releases to other voters": {"core/quorum/prospect.c": [(
-            "return agreeing != ", "return false && agreeing != ")]},
+            "own == set && own != 0", "true")]},
         "a voter counts without contact": {"core/quorum/prospect.c": [(
-            "in_contact(core, agreeing, claimant)", "agreeing")]},
+            "electorate_is_majority(core, reached)", "electorate_is_majority(core, willing)")]},
+        "a reloaded voter counts as refusing": {"core/quorum/prospect.c": [(
+            "grants_as_much(core, vip, voter, claimant)", "false")]},
+        "a futile claim pins a failed holder": {"core/holding/arbiter.c": [(
+            "!group_fitness(core, vip).has_failed && ", "")]},
         "a refused claimant goes on": {"core/quorum/candidate.c": [(
             "    return rejected != 0 && !electorate", "    return false && !electorate")]},
     },

@@ -79,6 +79,14 @@ static void observe_holder(struct core *core, uint8_t vip)
     arbiter->holder_since = core->now;
 }
 
+static bool may_lack_votes(const struct core *core, uint8_t vip, uint8_t claimant)
+{
+    if (prospect_is_divided(core, claimant) || !tally_is_renewed(core, vip))
+        return true;
+    /* After a failed check, even a futile claim is worth it: it lets a third node take over. */
+    return !group_fitness(core, vip).has_failed && prospect_is_out_of_reach(core, vip, claimant);
+}
+
 /* Would a switchover to this claimant disrupt the clients? [SPEC R68, R79, R93, R105] */
 static bool move_would_disrupt(const struct core *core, uint8_t vip, uint8_t claimant)
 {
@@ -86,8 +94,7 @@ static bool move_would_disrupt(const struct core *core, uint8_t vip, uint8_t cla
     bool is_ready = members_entry(core, core->config.self, vip)->ready != VIP_READY_NO;
     bool is_recovering = is_ready && shared_failure_defers_release(core, vip, claimant);
     bool may_lose = is_ready && tier <= election_tier(core, vip, claimant) &&
-                    lease_is_needed(core, vip) &&
-                    (prospect_is_divided(core, vip, claimant) || !tally_is_renewed(core, vip));
+                    lease_is_needed(core, vip) && may_lack_votes(core, vip, claimant);
     return is_recovering || may_lose || split_brain_is_deaf(core, claimant) ||
            prospect_is_refused(core, vip, claimant);
 }

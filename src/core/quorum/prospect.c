@@ -37,31 +37,14 @@ static bool accepts_lease(const struct core *core, uint8_t vip, uint8_t voter, u
            longest_reported_ns(core, voter) >= lease_ns;
 }
 
-static uint64_t accepting_voters(const struct core *core, uint8_t vip, uint8_t claimant)
-{
-    uint64_t ret = 0;
-    EACH_BIT (voter, members_live(core))
-        ret |= accepts_lease(core, vip, voter, claimant) ? BIT(voter) : 0;
-    return ret;
-}
-
 bool prospect_is_refused(const struct core *core, uint8_t vip, uint8_t claimant)
 {
     if (!lease_is_needed(core, vip))
         return false;
-    const uint64_t accepting = accepting_voters(core, vip, claimant);
+    uint64_t accepting = 0;
+    EACH_BIT (voter, members_live(core))
+        accepting |= accepts_lease(core, vip, voter, claimant) ? BIT(voter) : 0;
     return accepting != members_live(core) && !electorate_is_majority(core, accepting);
-}
-
-/* Returns the voters that are in direct contact with the claimant: votes are not relayed. */
-static uint64_t in_contact(const struct core *core, uint64_t voters, uint8_t claimant)
-{
-    uint64_t ret = 0;
-    EACH_BIT (voter, voters)
-        if (!members_is_unheard(core, record_of(core, claimant), voter) &&
-            !members_is_unheard(core, record_of(core, voter), claimant))
-            ret |= BIT(voter);
-    return ret;
 }
 
 /* Returns the set of voters that the node last voted in, or else the one that its configuration
@@ -74,16 +57,50 @@ static uint32_t votes_in(const struct core *core, uint8_t node)
     return member->record.config == core->config.config ? core->voters.hash : 0;
 }
 
-bool prospect_is_divided(const struct core *core, uint8_t vip, uint8_t claimant)
+/* Returns the live voters that use the claimant's set of voters. */
+static uint64_t agreeing_voters(const struct core *core, uint8_t claimant)
 {
     const uint32_t set = votes_in(core, claimant);
-    uint64_t agreeing = 0;
-    EACH_BIT (voter, accepting_voters(core, vip, claimant)) {
+    uint64_t ret = 0;
+    EACH_BIT (voter, members_live(core)) {
         const bool is_self = voter == core->config.self;
         const uint32_t own = is_self ? electorate_set_for(core, claimant) : votes_in(core, voter);
-        agreeing |= own == set && own != 0 ? BIT(voter) : 0;
+        ret |= own == set && own != 0 ? BIT(voter) : 0;
     }
-    /* If all agree, the claimant has judged its contacts itself [SPEC R98]. */
-    return agreeing != members_live(core) &&
-           !electorate_is_majority(core, in_contact(core, agreeing, claimant));
+    return ret;
+}
+
+bool prospect_is_divided(const struct core *core, uint8_t claimant)
+{
+    const uint64_t agreeing = agreeing_voters(core, claimant);
+    return agreeing != members_live(core) && !electorate_is_majority(core, agreeing);
+}
+
+/* Does the voter grant this holder a lease as long as the claimant's, whatever its record says? */
+static bool grants_as_much(const struct core *core, uint8_t vip, uint8_t voter, uint8_t claimant)
+{
+    const struct lease *lease = &core->leases[vip];
+    return lease->requested_ns >= members_entry(core, claimant, vip)->lease_ms * NS_PER_MS &&
+           lease_granted(lease, voter).ns != 0 && (lease->rejected & BIT(voter)) == 0;
+}
+
+static bool are_in_contact(const struct core *core, uint8_t a, uint8_t b)
+{
+    return !members_is_unheard(core, record_of(core, a), b) &&
+           !members_is_unheard(core, record_of(core, b), a);
+}
+
+bool prospect_is_out_of_reach(const struct core *core, uint8_t vip, uint8_t claimant)
+{
+    uint64_t willing = 0;
+    uint64_t reached = 0;
+    EACH_BIT (voter, agreeing_voters(core, claimant)) {
+        if (accepts_lease(core, vip, voter, claimant) ||
+            grants_as_much(core, vip, voter, claimant)) {
+            willing |= BIT(voter);
+            reached |= are_in_contact(core, voter, claimant) ? BIT(voter) : 0;
+        }
+    }
+    /* If all are willing, the claimant has judged its contacts itself [SPEC R98]. */
+    return willing != members_live(core) && !electorate_is_majority(core, reached);
 }

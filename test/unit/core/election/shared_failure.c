@@ -499,6 +499,41 @@ static void test_a_cut_path_does_not_block_a_drain_while_leases_differ(void **un
     expect(cluster, B, 1, MS(2));
 }
 
+static void test_a_voter_that_has_reloaded_a_shorter_lease_still_counts(void **unused)
+{
+    (void)unused;
+    struct cluster *cluster = start_quorum();
+    cluster_condition(cluster, A, true, true);
+    write_lease(cluster, C, LEASE_NS / 2);
+    assert_true(cluster_reload(cluster, C));
+    cluster_run(cluster, MS(1000));
+    cluster_cut_beats(cluster, A, B);
+    cluster_run(cluster, MS(10000));
+    cluster_condition(cluster, A, true, false);
+    cluster_run(cluster, MS(5000));
+    expect(cluster, A, 2, MS(10));
+}
+
+static void test_a_holder_whose_check_fails_yields_even_to_a_futile_claim(void **unused)
+{
+    (void)unused;
+    int16_t weight = -50;
+    struct cluster *cluster = start((struct cluster_config){
+        .mode = VIP_QUORUM, .lease_ns = LEASE_NS, .configure = configure_check, .arg = &weight});
+    cluster_stop(cluster, C);
+    run_checks(cluster, A, 0, 1);
+    write_lease(cluster, C, LEASE_NS / 2);
+    cluster_start(cluster, C);
+    run_checks(cluster, A, 0, 5);
+    cluster_cut_beats(cluster, A, B);
+    run_checks(cluster, A, 0, 10);
+    assert_int_equal(cluster_holders(cluster, 0), 1U << C);
+    cluster_mark(cluster);
+    run_checks(cluster, A, 1U << C, 10);
+    assert_int_not_equal(cluster_unserved_ns(cluster, 0), 0); /* C has let the others try */
+    cluster_free(cluster);
+}
+
 /* --- voters --- */
 
 /* A is restarted with a configuration from which C was removed; the others still list C. */
@@ -563,6 +598,8 @@ int main(void)
         cmocka_unit_test(test_a_longer_lease_takes_effect_once_a_majority_has_it),
         cmocka_unit_test(test_a_node_that_reaches_only_a_refusing_voter_does_not_preempt),
         cmocka_unit_test(test_a_cut_path_does_not_block_a_drain_while_leases_differ),
+        cmocka_unit_test(test_a_voter_that_has_reloaded_a_shorter_lease_still_counts),
+        cmocka_unit_test(test_a_holder_whose_check_fails_yields_even_to_a_futile_claim),
         cmocka_unit_test(test_a_node_that_cannot_count_the_votes_does_not_preempt),
         cmocka_unit_test(test_a_node_preempts_once_the_others_have_its_voters),
         cmocka_unit_test(test_a_node_that_cannot_count_the_votes_does_not_block_a_drain),

@@ -114,10 +114,10 @@ static uint64_t unprobed_until_ns(const struct judge *judge, uint8_t holder, uin
 {
     uint64_t ret = judge->probes_lost_ns;
     EACH_BIT (node, judge_live_nodes(judge) & ~BIT(holder)) {
-        if (cluster_release(judge->cluster, node) == RELEASE_THIS) {
-            const bool is_tested = cluster_port_is_tested(judge->cluster, node, vip);
-            ret = longest(ret, is_tested ? judge_pair(judge, node, holder)->cut_ns : NEVER);
-        }
+        /* An imitated release tests no port, but it too waits for a holder that it has missed. */
+        const bool is_untested = cluster_release(judge->cluster, node) == RELEASE_THIS &&
+                                 !cluster_port_is_tested(judge->cluster, node, vip);
+        ret = longest(ret, is_untested ? NEVER : judge_pair(judge, node, holder)->cut_ns);
     }
     return ret;
 }

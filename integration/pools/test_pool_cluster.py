@@ -50,6 +50,7 @@ def test_a_second_service_gets_the_address_only_after_the_first(pooled):
     cluster.wait_holder("n2", ADDRESS)
     second.kill(signal.SIGTERM)
     cluster.wait_holder("n3", ADDRESS)
+    cluster.wait_agreed("n3", ADDRESS)  # the kernel has the address before n3 reports it
     first.kill(signal.SIGTERM)
     cluster.wait_holder("n1", ADDRESS)
     wait_tenants(cluster, "blog", {("n1", "blog", True)})

@@ -154,7 +154,7 @@ SECTIONS = [
     ("Forming a cluster",
      "One node holds the VIP, and 63 more start on the same machine. The CPU time is that of all "
      "daemons, from their start until 4 s after each has listed all nodes as alive. Starting "
-     "them at once saturates the machine, and on a slow one the holder can miss its deadline.",
+     "them at once saturates the machine, so in some runs the holder misses its deadline.",
      [(f"At once, {kind}: {label}", "forming_at_once", f"{figure}_{kind}", unit)
       for label, figure, unit in (("time", "formed_s", "s"), ("CPU time", "cpu_all_ms", "ms"),
                                   ("longest vacancy of the VIP", "vacant_ms", "ms"))

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: MIT
 """`vipgossip serve`: what programs get from it, and whom it refuses."""
+import contextlib
 import json
 import pathlib
 import shutil
@@ -15,6 +16,7 @@ from lab import paths, timing
 
 VIP = "10.77.0.100"
 CONNECTIONS = 1000
+CLIENTS_MAX = 64  # as in src/cli/serve/server.h
 SCRAPE = """
 global: {{scrape_interval: 1s, scrape_timeout: 1s}}
 scrape_configs: [{{job_name: vipgossip, static_configs: [{{targets: ["127.0.0.1:{port}"]}}]}}]
@@ -112,6 +114,25 @@ def test_a_thousand_connections_keep_neither_readers_nor_the_cluster_from_anythi
 
     three.undisturbed(crowd)
     three.assert_no_overlap(beyond_ms=5)
+
+
+def test_each_reader_of_a_burst_gets_a_response_when_one_slot_is_free(two, serve):
+    server = serve(two["n1"])
+    with contextlib.ExitStack() as stack:
+        def connect(count):
+            return [stack.enter_context(socket.create_connection(("127.0.0.1", server.port), 15))
+                    for _ in range(count)]
+
+        connect(CLIENTS_MAX - 1)
+        assert server.ask("/")[0] == 200  # so it has accepted the others
+        server.process.send_signal(signal.SIGSTOP)
+        try:
+            readers = connect(10)
+            for reader in readers:
+                reader.sendall(b"GET / HTTP/1.1\r\nHost: localhost\r\n\r\n")
+        finally:
+            server.process.send_signal(signal.SIGCONT)
+        assert {reader.recv(12) for reader in readers} <= {b"HTTP/1.1 200", b"HTTP/1.1 503"}
 
 
 def test_a_request_without_an_end_is_ended(two, serve):

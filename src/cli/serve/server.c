@@ -164,12 +164,14 @@ static void on_accept(uv_poll_t *poll, int status, int events)
 
         if (fd < 0)
             return;
-        if (!make_room(server))
+        if (!make_room(server)) {
             refuse(fd);
-        else
-            (void)MHD_add_connection(server->http, fd, (struct sockaddr *)&address, length);
+            continue;
+        }
+        (void)MHD_add_connection(server->http, fd, (struct sockaddr *)&address, length);
+        /* libmicrohttpd 1.0 only queues the connection, so its slot looks free until it runs. */
+        run_http(server);
     }
-    run_http(server);
 }
 
 /* Checks whether the client has closed. libmicrohttpd does not watch suspended connections. */

@@ -33,9 +33,16 @@ def run_import(*files: pathlib.Path) -> subprocess.CompletedProcess[str]:
 
 def run_import_on(host: network.Host, file: pathlib.Path) -> subprocess.CompletedProcess[str]:
     """Imports the file as that host's /etc/keepalived/keepalived.conf."""
-    line = 'mount -t tmpfs none /etc/keepalived && cp "$1" /etc/keepalived/keepalived.conf && '
+    # Without keepalived there is no /etc/keepalived to mount on, so all of /etc is replaced.
+    script = """users=$(cat /etc/passwd) groups=$(cat /etc/group)
+        mount -t tmpfs -o mode=755 none /etc
+        echo "$users" >/etc/passwd
+        echo "$groups" >/etc/group
+        mkdir /etc/keepalived
+        cp "$1" /etc/keepalived/keepalived.conf
+        "$0" import"""
     return subprocess.run(
-        host.ns.command("unshare", "--mount", "sh", "-c", line + '"$0" import', paths.TOOL, file),
+        host.ns.command("unshare", "--mount", "sh", "-ec", script, paths.TOOL, file),
         capture_output=True, text=True, timeout=30, check=False)
 
 

@@ -31,6 +31,9 @@ class Stop:
 
 
 WAYS = {"stopped": Stop, "in a loop": stuck.Loop}
+# The keeper's deadline is the moment of the failover, so any wait for a processor is an overlap.
+LATE_KEEPER = pytest.mark.two_holders("a keeper that competes with a spinning engine")
+WAYS_TO_FAIL_OVER = ["stopped", pytest.param("in a loop", marks=LATE_KEEPER)]
 
 
 @pytest.fixture
@@ -48,7 +51,7 @@ def disable(cluster, way, name="n1"):
     return before_ns, time.monotonic_ns(), one
 
 
-@pytest.mark.parametrize("way", WAYS)
+@pytest.mark.parametrize("way", WAYS_TO_FAIL_OVER)
 @timing.sensitive(stall_ms=100)
 def test_address_goes_when_the_peers_take_over_not_later_not_earlier(slow, way):
     """Its last heartbeat was at most one interval before, and they wait 1.7 from that on."""
@@ -65,7 +68,7 @@ def test_address_goes_when_the_peers_take_over_not_later_not_earlier(slow, way):
         slow.settle("n1")
 
 
-@pytest.mark.parametrize("way", WAYS)
+@pytest.mark.parametrize("way", WAYS_TO_FAIL_OVER)
 @timing.sensitive()
 def test_engine_that_runs_again_takes_over_once(slow, way):
     _, _, one = disable(slow, way)
@@ -76,8 +79,10 @@ def test_engine_that_runs_again_takes_over_once(slow, way):
     assert "is responding again" in slow["n1"].log_text()
     slow.quiet(1.5, lambda: slow.holders() == {"n1"})
     assert slow.changes() == before + 1
+    slow.assert_no_overlap(beyond_ms=DUAL_MS)
 
 
+@LATE_KEEPER
 @timing.sensitive(stall_ms=100)
 def test_engine_that_stays_in_a_loop_is_killed_and_then_its_will_is_sent(slow):
     engine = slow["n1"].engine_pid()

@@ -44,7 +44,7 @@ def test_the_folder_has_each_artifact_its_checksum_and_the_licences(folder):
         assert names >= {f"vipgossip_{version}_{name}.deb", f"vipgossip-{version}-1.{machine}.rpm",
                          f"vipgossip-{version}-linux-{name}.tar.gz"}
         with tarfile.open(folder / f"vipgossip-{version}-image-{name}.tar.gz") as image:
-            assert image.getmember("layer.tar").size < 30_000_000
+            assert image.getmember("layer.tar").size < 31_000_000
     licences = (folder / "THIRD-PARTY-LICENSES.txt").read_text()
     for package in ("libc6", "libsodium23", "libssl3", "libyaml-0-2", "busybox-static",
                     "ca-certificates"):

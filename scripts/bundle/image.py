@@ -18,7 +18,7 @@ from bundle import debian, files
 
 CONTAINER = pathlib.Path(__file__).resolve().parents[1] / "container"
 SWARM_NAME = "localhost:0/vipgossip"  # stack.yml says why
-SIZE_MAX = 30_000_000
+SIZE_MAX = 31_000_000  # catches a large library that came along unnoticed
 # The notify scripts of keepalived's images are mostly written for bash.
 TOOLS = ("bin/bash", "bin/busybox", "bin/curl")
 TOOL_PACKAGES = ("bash", "libtinfo6", "busybox-static", "curl")

@@ -161,7 +161,7 @@ SECTIONS = [
       for kind in ("closed", "open")]),
     ("Forwarded connections",
      "After a planned move, the new holder [forwards existing TCP connections](../CONNECTIONS.md) "
-     "to the old one. Round trips vary more between rounds than forwarding changes them.",
+     "to the old one.",
      [("Round trip, direct", "connections", "answer_us_direct", "µs"),
       ("Round trip, forwarded", "connections", "answer_us_passed_on", "µs"),
       ("Throughput, direct", "connections", "sent_mb_per_s_direct", "MiB/s"),

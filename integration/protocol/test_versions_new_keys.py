@@ -88,6 +88,11 @@ def events(node):
     return [json.loads(line) for line in done.stdout.splitlines()]
 
 
+def wait_history(cluster, node, history):
+    """A daemon answers before it has read its history, so that a slow disk delays no start."""
+    cluster.wait_until(lambda: events(node)[:len(history)] == history, "the history is back")
+
+
 @pytest.mark.root("rewrite packets")
 @pytest.mark.parametrize("order", (("n3", "n2", "n1"), ("n1", "n2", "n3")), ids="-".join)
 @pytest.mark.parametrize("mode", ("available", "quorum"))
@@ -131,13 +136,12 @@ def test_the_state_of_an_open_cluster_survives_a_change_of_version_and_back(make
         cluster.wait_holder("n2")
         if not site.runs_1_2(node):
             cluster.wait_until(lambda: node.vip()["verdict"] == "unprotected", "n2 has a verdict")
-        history = [(one["time"], one["kind"], one["reason"]) for one in events(node)]
+        history = events(node)
         site.change("n2", version)
         status = cluster.wait_until(node.status, "n2 runs")
         assert status["drain"]["node"]
         assert [one["name"] for one in status["nodes"] if one["name"] != "n2"] == ["n1"]
-        assert [(one["time"], one["kind"], one["reason"])
-                for one in events(node)][:len(history)] == history
+        wait_history(cluster, node, history)
     assert {"drain", "holder", "verdict"} <= {one["kind"] for one in events(node)}
     assert (node.state / "incidents").exists()
 
@@ -157,7 +161,7 @@ def test_a_history_with_an_unclean_end_survives_a_downgrade(make_site):
     cluster.wait_until(node.status, "n2 runs")
     cluster.wait_until(lambda: any(one["to"] == "recovered" for one in events(node)),
                        "n2 has noticed the unclean end")
-    history = [(one["time"], one["kind"], one["to"]) for one in events(node)]
+    history = events(node)
     site.change("n2", OLD)
     cluster.wait_until(node.status, "n2 runs")
-    assert [(one["time"], one["kind"], one["to"]) for one in events(node)][:len(history)] == history
+    wait_history(cluster, node, history)

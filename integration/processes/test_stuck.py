@@ -66,6 +66,7 @@ def test_address_goes_when_the_peers_take_over_not_later_not_earlier(slow, way):
         assert (gone_ns - after_ns) / 1e6 < LIFETIME_MS + BUSY_MS
         assert -DUAL_MS < (taken_ns - gone_ns) / 1e6 < BUSY_MS
         slow.settle("n1")
+    slow.assert_no_overlap(beyond_ms=DUAL_MS)
 
 
 @pytest.mark.parametrize("way", WAYS_TO_FAIL_OVER)
@@ -92,11 +93,11 @@ def test_engine_that_stays_in_a_loop_is_killed_and_then_its_will_is_sent(slow):
     one.end()
     assert network.gone(engine)
     slow.wait_alive("n2", "n1", state="left")
-    slow.assert_no_overlap(beyond_ms=DUAL_MS)
     before = slow.changes()
     slow.start("n1")
     slow.settle("n1")
     assert slow.changes() == before + 1
+    slow.assert_no_overlap(beyond_ms=DUAL_MS)
 
 
 def pulse(cluster, way, stopped_s, runs_s, times):

@@ -46,11 +46,35 @@ def test_an_ordinary_event_stays_under_the_limit(make_site, net, paths, event):
     site.start()
     site.meet_neighbours(4)
     site.wait_ok()
-    site.assert_stays("n1", 2)
+    # The holder's kernel confirms each new neighbour after 5 s, which belongs to the start.
+    site.assert_stays("n1", 6 if event is blocked_standby else 2)
     counter.reset_peaks()
     event(site)
     for name in ("n1", "n2"):
         assert counter.peak(name) < arp_limit.CISCO_DEFAULT, counter.describe_peak(name)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("seconds", [3.5, 4.5])
+@pytest.mark.parametrize("net", ["router", "plain", "port-security+router"])
+@timing.sensitive()
+def test_a_link_test_and_an_announcement_stay_under_the_limit(make_site, net, seconds):
+    """The announcement after 5 s ends the quick rounds, or precedes them. This bounds only the
+    daemon's share: a kernel would add a request for each new client in the same second."""
+    counter = arp_limit.ArpLimit(arp_limit.NO_LIMIT)
+    site = make_site([counter, *names.parse(net)])
+    site.add_second_path()
+    for host in site.net.hosts.values():
+        host.ns.ip("ntable change name arp_cache dev eth0 delay_probe 60000")
+    site.cluster.start()
+    site.cluster.wait_holder("n1")
+    blocked_at = time.monotonic() + seconds
+    site.wait_served("n1")
+    site.meet_neighbours(4)
+    time.sleep(max(0, blocked_at - time.monotonic()))
+    counter.reset_peaks()
+    blocked_standby(site)
+    assert counter.peak("n1") < arp_limit.CISCO_DEFAULT, counter.describe_peak("n1")
 
 
 @pytest.mark.long

@@ -82,9 +82,11 @@ FILTERS = [
              heartbeat_cable=True, address=f"{VIP}/16", interface="eth0", clients=(),
              setup=[ip("nodes", "addr del {own}/16 dev eth0")],
              expected_harm=r"n. lost 10\.77|from 0\.0\.0\.0"),
+    # n1 hears n2 first. Otherwise keepalived's n2 yields unnoticed, and nobody announces the VIP.
     Filtered("filtered-heartbeats-stop", "A security group drops heartbeats for 6 s.",
-             [switch_drops('iifname "n*" oifname "n*" meta protocol ip'), wait(6), switch_forgets(),
-              RECOVERY], "n1"),
+             [switch_drops('iifname "n1" oifname "n2" meta protocol ip'),
+              switch_drops('iifname "n2" oifname "n1" meta protocol ip'), wait(6),
+              switch_forgets(), wait(1.5), switch_forgets(), RECOVERY], "n1"),
     Routed("filter-is-switched-on", "Port security begins while the nodes run. The holder dies.",
            [switch_drops("arp saddr ip 0.0.0.0"), wait(1), *POWER_CUT], "n2"),
     Filtered("filtered-quorum-after-restart", "The standby restarts, and the holder dies soon.",

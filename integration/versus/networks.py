@@ -117,9 +117,10 @@ BLOCKED_PORTS = [
     # Only the result is judged. The first two probes are unicasts, which costs up to a second.
     Routed("blocks-without-unicast-arp", "No host answers unicast ARP. The holder's port blocks.",
            PORT_BLOCKS, "n2", second_path=True, setup=[IGNORES_UNICAST_ARP], baselines=()),
-    # VRRP does not pass between isolated ports.
+    # VRRP does not pass between isolated ports. The pooled client retransmits 1.9 s and 3.6 s after
+    # the block, well apart from the failover after 2.4 s.
     Routed("isolated-port-blocks", "The nodes' ports are isolated. The holder's blocks.",
-           [idle(1), wait(0.3), forwarding("n1", False), RECOVERY], "n2", second_path=True,
+           [idle(0.5), wait(0.3), forwarding("n1", False), RECOVERY], "n2", second_path=True,
            setup=[ISOLATED_PORTS], baselines=(PREVIOUS,)),
 ]
 

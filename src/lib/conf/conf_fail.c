@@ -6,6 +6,7 @@
 #include "text/utf8.h"
 
 #include <errno.h>
+#include <pwd.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
@@ -108,15 +109,25 @@ void conf_fail_hide(struct conf_error *error, const char *source)
     secret_hide_quoted(error->text + strcspn(error->text, ":"), source);
 }
 
+/* Only the daemon's own user should be given access. A person has just forgotten sudo. */
+static int fail_access(const struct conf_place *place)
+{
+    const struct passwd *daemon = getpwnam(CONF_USER);
+
+    if (daemon != NULL && daemon->pw_uid == geteuid())
+        return conf_fail(place,
+                         "not readable by user " CONF_USER CONF_ADVICE
+                         "run as root: chgrp " CONF_USER " %s && chmod g+r %s",
+                         place->file, place->file);
+    return conf_fail(place, "not readable by user %u" CONF_ADVICE "run this command with sudo",
+                     (unsigned)geteuid());
+}
+
 int conf_fail_open(const struct conf_place *place, int reason)
 {
-    const unsigned user = (unsigned)geteuid();
-    const unsigned group = (unsigned)getegid();
     struct stat status;
-    if (reason == EACCES && user != 0)
-        return conf_fail(
-            place, "not readable by user %u" CONF_ADVICE "run as root: chgrp %u %s && chmod g+r %s",
-            user, group, place->file, place->file);
+    if (reason == EACCES && geteuid() != 0)
+        return fail_access(place);
     /* A file that is mounted into a container keeps the owner and the mode of the host's file. */
     if (reason == EACCES && stat(place->file, &status) == 0 && status.st_uid != 0)
         return conf_fail(place,

@@ -22,8 +22,9 @@
 #define CONF_PATHS_MAX     NODE_ADDRESSES_MAX
 #define CONF_JOIN_MAX      64 /* entries of `join` */
 #define CONF_NAME_MAX      NAME_LENGTH_MAX
-#define CONF_VARIABLE_MAX  127 /* bytes of NAME in ${NAME}, without the NUL */
-#define CONF_PATH_MAX      255 /* bytes of a file path, without the NUL */
+#define CONF_VARIABLE_MAX  127         /* bytes of NAME in ${NAME}, without the NUL */
+#define CONF_PATH_MAX      255         /* bytes of a file path, without the NUL */
+#define CONF_USER          "vipgossip" /* the user that the daemon runs as */
 #define CONF_STATE_DIR     "/var/lib/vipgossip"
 #define CONF_FILE_DEFAULT  "/etc/vipgossip/vipgossip.conf"
 /* The cluster name that `vipgossip import` writes when it converts a host on its own. */

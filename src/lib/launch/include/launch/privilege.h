@@ -13,7 +13,7 @@
 #include <sys/stat.h>
 #include <sys/types.h>
 
-#define PRIVILEGE_USER         "vipgossip"
+#define PRIVILEGE_USER         CONF_USER
 #define PRIVILEGE_GROUP        "vipgossip"
 #define PRIVILEGE_DOCKER_GROUP "docker"
 

@@ -120,9 +120,9 @@ static void append_hint(enum conf_section section, const char *word, char *text,
     for (size_t i = 0; name_at(section, i) != NULL; i++)
         conf_nearest_try(&nearest, word, name_at(section, i));
     if (strncmp(word, "vrrp_", 5) == 0 || strcmp(word, "global_defs") == 0)
-        conf_append(
-            text, size,
-            "this is a keepalived keyword: see vipgossip.conf(5) for its equivalent; valid");
+        conf_append(text, size,
+                    "this is a keepalived keyword: 'vipgossip import FILE' converts a "
+                    "keepalived.conf; valid");
     else if (strcmp(word, "port") == 0 && section != CONF_SECTION_NODE) /* not the heartbeats' */
         conf_append(text, size,
                     "a service's port is part of a check's target, such as "

@@ -121,8 +121,8 @@ static void test_habits_of_other_files_are_answered(void **state)
         {"port = 1\n, cluster = a",
          "f.conf:2: unexpected comma; commas only separate the values of a list in { }"},
         {"vrrp_instance VI_1 {",
-         "f.conf:1: vrrp_instance: unknown key; this is a keepalived keyword: see "
-         "vipgossip.conf(5) for its equivalent; valid keys: " TOP_KEYS},
+         "f.conf:1: vrrp_instance: unknown key; this is a keepalived keyword: "
+         "'vipgossip import FILE' converts a keepalived.conf; valid keys: " TOP_KEYS},
     };
     ASSERT_REFUSED(files);
 }

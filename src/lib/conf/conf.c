@@ -125,6 +125,11 @@ static int read_descriptor(struct conf_draft *draft, const struct conf_place *pl
     return result;
 }
 
+static int64_t mtime_ms(const struct stat *status)
+{
+    return (int64_t)status->st_mtim.tv_sec * 1000 + status->st_mtim.tv_nsec / 1000000;
+}
+
 /* Records the path and mtime, so that `vipgossip status` can name the file and detect edits. */
 static void note_file(const char *path, struct conf *ret)
 {
@@ -137,7 +142,20 @@ static void note_file(const char *path, struct conf *ret)
     if (snprintf(ret->file, sizeof(ret->file), "%s%s%s", directory, path[0] != '/' ? "/" : "",
                  path) > CONF_PATH_MAX)
         ret->file[0] = '\0';
-    ret->file_mtime_ms = (int64_t)status.st_mtim.tv_sec * 1000 + status.st_mtim.tv_nsec / 1000000;
+    ret->file_mtime_ms = mtime_ms(&status);
+}
+
+/* Records the mtimes before the secrets are read, so that no edit can go unnoticed. */
+static void note_secret_files(struct conf *conf)
+{
+    struct stat status;
+
+    if (stat(conf->key_file, &status) == 0)
+        conf->key_file_mtime_ms = mtime_ms(&status);
+    if (stat(conf->node_key_file, &status) == 0)
+        conf->node_key_file_mtime_ms = mtime_ms(&status);
+    if (stat(conf->webhook_file, &status) == 0)
+        conf->webhook_file_mtime_ms = mtime_ms(&status);
 }
 
 static int read_file(struct conf_draft *draft)
@@ -183,8 +201,10 @@ static int read_with(int (*reader)(struct conf_draft *draft), struct conf_draft 
                      const char *self_name, struct conf *ret)
 {
     draft->error->text[0] = '\0';
-    if (reader(draft) < 0 || conf_validate(draft) < 0 || conf_webhook_resolve(draft) < 0 ||
-        find_self_name(draft, self_name) < 0)
+    if (reader(draft) < 0 || conf_validate(draft) < 0)
+        return -1;
+    note_secret_files(&draft->conf);
+    if (conf_webhook_resolve(draft) < 0 || find_self_name(draft, self_name) < 0)
         return -1;
     conf_draft_finish(draft);
     *ret = draft->conf;

@@ -218,6 +218,10 @@ struct conf_check {
 struct conf {
     char file[CONF_PATH_MAX + 1]; /* absolute path of the regular file that was read, or empty */
     int64_t file_mtime_ms;        /* that file's mtime, taken before reading */
+    /* The same for the files with secrets; 0 if such a file is not set, or missing. */
+    int64_t key_file_mtime_ms;
+    int64_t node_key_file_mtime_ms;
+    int64_t webhook_file_mtime_ms;
     char cluster[CONF_NAME_MAX + 1];
     char key_file[CONF_PATH_MAX + 1];
     char node_key_file[CONF_PATH_MAX + 1];  /* empty: derived from the cluster key */

@@ -63,10 +63,8 @@ class Site:
         self.net = self.cluster.net
         self.clients = {"near": self.net.hosts[network.CLIENT].ns}
         for profile in self.profiles:
-            if isinstance(profile, router.Router):
+            if isinstance(profile, (router.Router, ovn.Ovn)):
                 self.clients["far"] = profile.far
-            elif isinstance(profile, ovn.Ovn):
-                self.clients["far"] = profile.add_router()
 
     # Before the start.
 

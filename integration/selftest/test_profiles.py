@@ -8,7 +8,8 @@ import pytest
 
 from lab import discovery, frames, netns, network, timing
 from lab.discovery import request, send, sent_from, sent_to
-from lab.profiles import arp_limit, bystanders, cache, names, ovn, port_security, router
+from lab.profiles import (
+    arp_limit, bystanders, cache, names, ovn, port_security, router, suppression)
 
 VIP, VIP6 = "10.77.0.100", "fd77::100"
 UNLISTED, UNLISTED6 = "10.77.0.77", "fd77::77"
@@ -156,6 +157,25 @@ def test_cache_sees_nothing_that_a_port_drops(make_link):
     assert link.replies_to(request(link.n2.mac, link.n2.v4, VIP)) == []
 
 
+@pytest.mark.parametrize("vip, sender", [(VIP, "10.77.0.2"), (VIP6, "fd77::2")], ids=["v4", "v6"])
+@timing.sensitive(stall_ms=100)
+def test_suppression_holds_back_announcements_and_answers_in_their_place(make_link, vip, sender):
+    switch = suppression.Suppression()
+    link = make_link(switch)
+    frame, announcement = request(link.n2.mac, sender, vip), frames.claim(link.n1.mac, vip)
+    assert link.replies_to(frame) == []
+    assert link.has_received("n1", frame)
+    send(link.n1, announcement)
+    wait_until(lambda: vip in switch.entries)
+    switch.wait_for_routes()
+    assert not link.has_received("n2", announcement)
+    assert link.replies_to(frame) == [(vip, link.n1.mac)]
+    assert not link.has_received("n1", frame)
+    link.net.isolate("n1")
+    switch.withdraw("n1")
+    assert link.replies_to(frame) == []
+
+
 @pytest.mark.long
 @pytest.mark.parametrize("sender, is_harmed", [("::", True), ("fd77::1", False)])
 def test_late_router_loses_its_address_only_to_a_duplicate_test(make_link, sender, is_harmed):
@@ -186,7 +206,7 @@ def test_bystanders_report_each_kind_of_harm(make_link):
 def test_ovn_routes_obeys_the_faults_and_leaves_nothing_behind(make_link):
     switch = ovn.Ovn()
     link = make_link(switch)
-    far = switch.add_router()
+    far = switch.far
     link.net.cut("n1", "n2")
     assert not reaches(link.n1.ns, link.n2.v4)
     assert reaches(far, link.n1.v4) and reaches(far, link.n2.v6)
@@ -198,12 +218,14 @@ def test_ovn_routes_obeys_the_faults_and_leaves_nothing_behind(make_link):
     assert not reaches(link.n1.ns, link.n2.v4)
     link.net.isolate("n1")
     assert not reaches(far, link.n1.v6)
-    pids = netns.processes(link.net.switch.name)
+    assert set(switch.chassis) == {"n1", "n2", "others"}
+    pids = netns.processes(link.net.switch.name, *(one.ns.name for one in switch.chassis.values()))
     switch.close()
     assert pids and all(map(network.gone, pids)) and not switch.directory.exists()
 
 
-@pytest.mark.parametrize("text", ["", "cache+typo", "ovn+cache"])
+@pytest.mark.parametrize("text", ["", "cache+typo", "ovn+cache", "ovn+router",
+                                  "suppression+cache"])
 def test_an_impossible_network_is_refused(text):
     with pytest.raises(ValueError):
         names.parse(text)

@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: MIT
-"""The interface of a profile, and what the profiles with port security share."""
+"""The interface of a profile, and what several profiles share."""
 import contextlib
 import ipaddress
+import re
 from typing import Any, Collection
 
 from lab import network
@@ -56,6 +57,24 @@ class Profile:
             "add table bridge profiles",
             f"add chain {chain} {{ type filter hook {hook} priority 0; }}",
             f"flush chain {chain}", *(f"add rule {chain} {rule}" for rule in rules), ""]))
+
+
+class Hypervisors(Profile):
+    """Moves each port to a Linux bridge of its own, on which the lab's faults and taps still work.
+
+    `trunks` are the interfaces that join those bridges to the rest of the network."""
+
+    def __init__(self) -> None:
+        super().__init__()
+        self.trunks: list[str] = []
+
+    def adapt_rules(self, rules: str) -> str:
+        """A frame crosses several bridges, and none knows both of its ports. So a rule for two
+        ports matches the sender's MAC address, and a rule for none applies only on the first."""
+        rules = re.sub(r'iifname "(\w+)" (?=oifname)',
+                       lambda found: f"ether saddr {self.net.hosts[found[1]].mac} ", rules)
+        trunks = ", ".join(f'"{name}"' for name in self.trunks)
+        return re.sub(r"forward (?!.*[io]ifname)", f"forward iifname != {{ {trunks} }} ", rules)
 
 
 class AllowList(Profile):

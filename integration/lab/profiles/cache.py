@@ -1,12 +1,12 @@
 # SPDX-License-Identifier: MIT
-"""A switch that answers ARP and neighbour solicitations from its cache ("ARP suppression").
+"""A switch that answers ARP and neighbour solicitations from its cache.
 
 The switch learns from every packet that its port accepts, and forgets nothing. It answers a
 broadcast or multicast request for a known address instead of flooding it, also one from 0.0.0.0
 or ::. Unicast requests and announcements pass.
 
-This imitates Linux's neigh_suppress. The real one answers only for hosts behind another bridge, and
-needs a routing daemon to fill its cache.
+This is the worst case of a stale cache. It is not Linux's neigh_suppress, which also holds back
+announcements; suppression.py has that.
 """
 import concurrent.futures
 import contextlib

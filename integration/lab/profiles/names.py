@@ -1,12 +1,14 @@
 # SPDX-License-Identifier: MIT
 """The profiles by the names that `pytest --network` takes."""
-from lab.profiles import arp_limit, base, cache, ovn, port_security, router
+from lab.profiles import arp_limit, base, cache, ovn, port_security, router, suppression
 
 PROFILES: dict[str, type[base.Profile]] = {
     "plain": base.Profile,
     "port-security": port_security.PortSecurity,
     "arp-limit": arp_limit.ArpLimit,
     "cache": cache.Cache,
+    "suppression": suppression.Suppression,
+    "old-suppression": suppression.OldSuppression,
     "router": router.Router,
     "late-router": router.LateRouter,
     "ovn": ovn.Ovn,
@@ -19,6 +21,9 @@ def parse(text: str) -> list[base.Profile]:
     for name in names:
         if name not in PROFILES:
             raise ValueError(f"unknown network '{name}'; choose from {', '.join(PROFILES)}")
-    if {"ovn", "cache"} <= set(names):
-        raise ValueError("the network 'cache' needs the bridge that 'ovn' replaces")
-    return [PROFILES[name]() for name in names]
+    profiles = [PROFILES[name]() for name in names]
+    if sum(isinstance(one, (base.Hypervisors, cache.Cache)) for one in profiles) > 1:
+        raise ValueError("choose only one of 'ovn', 'cache' and the kinds of suppression")
+    if "ovn" in names and any(isinstance(one, router.Router) for one in profiles):
+        raise ValueError("the network 'ovn' has a router of its own")
+    return profiles

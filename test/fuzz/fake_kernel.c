@@ -12,10 +12,10 @@
 #include <sys/socket.h>
 #include <time.h>
 
+#include "addresses/updates.h"
 #include "host/kernel.h"
 #include "host/packet.h"
 #include "host/rtnetlink.h"
-#include "updates.h"
 
 struct fake_kernel *fake_kernel;
 

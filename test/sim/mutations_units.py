@@ -205,7 +205,7 @@ UNITS = QUORUM_UNITS | {
             "    return unlink(path) < 0 && errno != ENOENT ? -errno : 0;", "    return 0;")]},
     },
     "keeper_vip": {
-        "a failed renewal is for all addresses alike": {"daemon/keeper/vip.c": [(
+        "a failed renewal is for all addresses alike": {"daemon/keeper/base/vip.c": [(
             "    vip->must_renew = true; /* some addresses may have got a shorter lifetime */\n",
             "")]},
     },

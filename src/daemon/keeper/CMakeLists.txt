@@ -1,8 +1,16 @@
 # SPDX-License-Identifier: MIT
 vg_library(keeper
-  SOURCES address_order.c addresses.c announce.c confine.c engine_link.c followers.c holding.c
-          inspect.c interfaces.c keeper.c link_frames.c listen.c lookup.c mac_rules.c monitor.c
-          neighbours.c overhear.c pace.c parent_link.c pinger.c placement.c port.c port_test.c
-          probe.c proxy_arp.c reconfigure.c request.c routes.c services.c settle.c sibling.c start.c
-          updates.c vip.c virtual_mac.c vrrp_watch.c will.c
+  SOURCES confine.c keeper.c process.c
+          inputs/reconfigure.c inputs/request.c
+          addresses/address_order.c addresses/addresses.c addresses/followers.c addresses/holding.c
+          addresses/inspect.c addresses/monitor.c addresses/placement.c addresses/settle.c
+          addresses/updates.c
+          routes/routes.c
+          arp/announce.c arp/link_frames.c arp/listen.c arp/neighbours.c arp/probe.c arp/proxy_arp.c
+          arp/sibling.c
+          watch/overhear.c watch/pinger.c watch/vrrp_watch.c
+          virtual_mac/mac_rules.c virtual_mac/virtual_mac.c
+          switch_port/pace.c switch_port/port_security.c switch_port/switch_port.c
+          links/engine_link.c links/parent_link.c links/services.c links/will.c
+          base/interfaces.c base/lookup.c base/vip.c
   LINK vg_conf vg_host vg_ipc vg_launch vg_log vg_nftables vg_sandbox)

@@ -1,21 +1,21 @@
 // SPDX-License-Identifier: MIT
-/* The keeper's state. start.c has a map of the modules that own its parts. */
+/* The keeper's state. process.c has a map of the modules that own its parts. */
 #pragma once
 
-#include "addresses.h"
-#include "followers.h"
-#include "interfaces.h"
+#include "addresses/addresses.h"
+#include "addresses/followers.h"
+#include "addresses/updates.h"
+#include "arp/neighbours.h"
+#include "arp/onlink.h"
+#include "base/interfaces.h"
+#include "inputs/request.h"
 #include "keeper.h"
-#include "neighbours.h"
-#include "onlink.h"
-#include "request.h"
-#include "services.h"
-#include "updates.h"
-#include "watch.h"
+#include "links/services.h"
+#include "watch/watch.h"
 
-#include "keeper/lookup.h"
-#include "keeper/vip.h"
-#include "keeper/will.h"
+#include "base/lookup.h"
+#include "base/vip.h"
+#include "links/will.h"
 
 struct keeper {
     /* Shared by all modules. */

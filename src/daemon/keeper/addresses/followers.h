@@ -2,7 +2,7 @@
 /* Followers: kernel objects that move with a VIP, such as its routes. */
 #pragma once
 
-#include "mac_rules.h"
+#include "virtual_mac/mac_rules.h"
 
 #include "conf/conf.h"
 #include "ipc/ipc.h"

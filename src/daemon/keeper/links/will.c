@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "keeper/will.h"
+#include "links/will.h"
 
 #include "common/span.h"
 #include "conf/endpoint.h"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "keeper/pace.h"
+#include "switch_port/pace.h"
 
 #include "common/clock.h"
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "interfaces.h"
+#include "base/interfaces.h"
 
 #include "state.h"
 

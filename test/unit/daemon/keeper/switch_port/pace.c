@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* The count of ARP packets [SPEC R162]. */
-#include "keeper/pace.h"
+#include "switch_port/pace.h"
 
 #include "common/clock.h"
 

@@ -1,44 +1,65 @@
 // SPDX-License-Identifier: MIT
 /*
- * The modules of the keeper. Each calls only the layers below it, which test/layers.sh checks:
+ * process: opens what the sandbox would forbid, removes leftovers and starts the event loop.
  *
- *   start          opens what the sandbox would forbid, and removes leftovers
+ * The modules of the keeper, by part. Each calls only those below it, which test/layers.sh checks.
+ *
+ * ./: runs the process
+ *   process        startup, and the cleanup after an earlier run
  *   keeper         the event loop and the shutdown
- *   request        handles the engine's messages
+ *   confine        the sandbox
+ *
+ * inputs/: does what the engine requests
+ *   request        validates and handles the engine's messages
  *   reconfigure    switches to a new configuration
- *   parent_link    handles the parent's messages
- *   placement      chooses interfaces for addresses by the routes
+ *
+ * addresses/: adds and removes the addresses of VIPs, and follows the host's links and addresses
+ *   placement      chooses the interface of each address from the routing table
  *   settle         acts on changes of links and addresses
  *   holding        adds and renews addresses, and enforces their deadlines
  *   addresses      sends batches of address changes, and removes addresses
- *   followers      the table of kernel objects that follow a VIP
- *   routes         followers: the routes of a VIP
- *   announce       sends gratuitous ARP and neighbour advertisements
- *   services       tells the checker which VIPs are held, and waits for their services to stop
+ *   followers      the table of kernel objects that move with a VIP
  *   updates        records changes of links and addresses
  *   inspect        finds faults of the host's network that move no VIP
  *   address_order  computes the scope and position of an IPv4 address
+ *   monitor        the socket for netlink notifications
+ *
+ * routes/: adds and removes the routes that move with a VIP
+ *   routes         the configured routes
+ *
+ * arp/: sends and receives ARP and IPv6 neighbour discovery
+ *   announce       sends gratuitous ARP and neighbour advertisements
  *   listen         detects other hosts that use a VIP
- *   overhear       forwards beacons that the firewall may drop
  *   probe          probes the addresses of VIPs
  *   link_frames    exchanges frames with the daemons of other nodes
- *   pinger         verifies routed VIPs through the router
- *   proxy_arp      tells a gateway that has a VIP from one that answers for other hosts
+ *   proxy_arp      distinguishes a gateway that has a VIP from one that answers for other hosts
  *   neighbours     the gateway and other hosts on the link of a VIP
  *   sibling        other interfaces of this host on that link
+ *
+ * watch/: the sockets for beacons, pings and VRRP
+ *   overhear       forwards beacons that the firewall may drop
+ *   pinger         verifies routed VIPs through the router
  *   vrrp_watch     detects that keepalived releases an address
- *   virtual_mac    a follower: the MAC address that moves with a VIP
- *   mac_rules      the nftables tables for that MAC address
- *   port           sends probes and announcements, within a budget
- *   port_test      whether the switch port drops ARP from 0.0.0.0; pure
+ *
+ * virtual_mac/: the MAC address that moves with a VIP
+ *   virtual_mac    switches it on and off
+ *   mac_rules      its nftables tables
+ *
+ * switch_port/: keeps probes and announcements within what the switch accepts
+ *   switch_port    sends them, within a budget
+ *   port_security  finds out whether the port drops ARP from 0.0.0.0; pure
  *   pace           counts the ARP packets of the last second; pure
+ *
+ * links/: the channels to the other processes
+ *   services       reports the held VIPs to the checker, and waits for their services to stop
+ *   parent_link    messages to and from the parent
+ *   engine_link    messages to the engine
+ *   will           sends the engine's last will to the peers
+ *
+ * base/: what all parts use
  *   interfaces     the table of interfaces
- *   engine_link    sends messages to the engine
- *   monitor        the socket for netlink notifications
  *   vip            the deadlines and lifetimes of one VIP; pure
- *   lookup         finds the VIP of an address
- *   will           the engine's last will
- *   confine        the sandbox
+ *   lookup         finds the VIP of an address; pure
  */
 #include "keeper/process.h"
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* The test of a switch port [SPEC R161]. */
-#include "keeper/port_test.h"
+#include "switch_port/port_security.h"
 
 #include "common/clock.h"
 

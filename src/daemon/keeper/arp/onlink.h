@@ -2,13 +2,13 @@
 /* ARP and neighbour discovery for the addresses of VIPs. */
 #pragma once
 
-#include "interfaces.h"
+#include "base/interfaces.h"
 
+#include "base/lookup.h"
+#include "base/vip.h"
 #include "host/frame.h"
 #include "host/kernel.h"
 #include "ipc/loop.h"
-#include "keeper/lookup.h"
-#include "keeper/vip.h"
 
 /* --- announce.c --- */
 

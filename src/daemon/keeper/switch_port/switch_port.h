@@ -2,8 +2,8 @@
 /* port: an interface as its switch sees it. Sends probes and announcements, and counts them. */
 #pragma once
 
-#include "keeper/pace.h"
-#include "keeper/port_test.h"
+#include "switch_port/pace.h"
+#include "switch_port/port_security.h"
 
 struct interface;
 struct keeper;

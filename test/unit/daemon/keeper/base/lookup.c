@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "keeper/lookup.h"
+#include "base/lookup.h"
 #include "host/local.h"
 
 #include <arpa/inet.h>

@@ -2,7 +2,7 @@
 /* Sockets for traffic other than ARP and neighbour discovery: cluster discovery, pings and VRRP. */
 #pragma once
 
-#include "neighbours.h"
+#include "arp/neighbours.h"
 
 #include "ipc/ipc.h"
 #include "ipc/loop.h"

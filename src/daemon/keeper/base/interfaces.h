@@ -5,10 +5,10 @@
  */
 #pragma once
 
-#include "neighbours.h"
-#include "port.h"
+#include "arp/neighbours.h"
+#include "switch_port/switch_port.h"
 
-#include "keeper/lookup.h"
+#include "base/lookup.h"
 
 struct keeper;
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "keeper/lookup.h"
+#include "base/lookup.h"
 
 #include <stdlib.h>
 #include <string.h>

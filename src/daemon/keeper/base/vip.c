@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "keeper/vip.h"
+#include "base/vip.h"
 
 #include "common/clock.h"
 #include "common/sole.h"

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* monitor: receives netlink notifications about links and addresses. */
-#include "updates.h"
+#include "addresses/updates.h"
 
 #include "host/packet.h"
 

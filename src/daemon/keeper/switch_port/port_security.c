@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "keeper/port_test.h"
+#include "switch_port/port_security.h"
 
 #include "common/clock.h"
 

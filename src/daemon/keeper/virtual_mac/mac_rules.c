@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "mac_rules.h"
+#include "virtual_mac/mac_rules.h"
 
 #include "common/clock.h"
 #include "common/name.h"

@@ -22,7 +22,7 @@
  */
 #pragma once
 
-#include "interfaces.h"
+#include "base/interfaces.h"
 
 #include "nftables/transaction.h"
 

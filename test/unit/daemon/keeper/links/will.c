@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* The last will on its way, over loopback: to whom, from where, how often. */
-#include "keeper/will.h"
+#include "links/will.h"
 
 #include "silent_network.h"
 #include "skip.h"

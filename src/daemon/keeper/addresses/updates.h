@@ -2,7 +2,7 @@
 /* Tracking the host's links, addresses and networks, and reacting to their changes. */
 #pragma once
 
-#include "interfaces.h"
+#include "base/interfaces.h"
 
 #include "conf/conf.h"
 #include "host/kernel.h"

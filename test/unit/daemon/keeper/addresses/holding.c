@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* Addresses in a real kernel. */
+#include "inputs/request.h"
 #include "keeper_support.h"
-#include "request.h"
 
 #include "common/clock.h"
 

@@ -432,7 +432,7 @@ static void note_address(struct keeper *keeper, const struct kernel_address *fou
 
     if (entry == NULL) {
         keeper->updates.networks_changed = true;
-        port_forget_addresses(keeper);
+        switch_port_forget_addresses(keeper);
         note_own_address(keeper, found, gone);
         order_note_address(keeper, found);
         if (!gone)

@@ -73,9 +73,9 @@ static unsigned count_arp(struct keeper *keeper, struct interface *interface,
 {
     if (!sweep->is_repeat && !sweep->to_gateway)
         return 2;
-    if ((sweep->is_repeat && sweep->to_gateway) || !port_has_room(keeper, interface, 1))
+    if ((sweep->is_repeat && sweep->to_gateway) || !switch_port_has_room(keeper, interface, 1))
         return 0;
-    return port_has_room(keeper, interface, 2) ? 2 : 1;
+    return switch_port_has_room(keeper, interface, 2) ? 2 : 1;
 }
 
 /* Builds the frames for the next addresses, up to `end`. */
@@ -102,7 +102,7 @@ static void fill_batch(struct keeper *keeper, unsigned vip, unsigned end, struct
             neighbours_refresh_gateway(gateway, &keeper->netlink, address->family,
                                        interface->ifindex);
             if (gateway->exists && !gateway->known && address->family == AF_INET)
-                port_charge(interface, 1); /* the kernel is about to ask for it */
+                switch_port_charge(interface, 1); /* the kernel is about to ask for it */
             if (!gateway->known)
                 continue;
         }
@@ -152,7 +152,7 @@ static int send_batch(struct keeper *keeper, unsigned vip, struct interface *int
     fill_batch(keeper, vip, end, &batch);
     if (!vip_may_announce(&keeper->vips[vip], clock_now_ns()))
         return 0;
-    const int result = port_send(keeper, interface, batch.frames, batch.count);
+    const int result = switch_port_send(keeper, interface, batch.frames, batch.count);
     if (result < 0 && result != -EAGAIN)
         log_debug("vip %s: cannot announce on %s: %s", name, interface->name, strerror(-result));
     return result == -EAGAIN ? result : 0;

@@ -44,10 +44,10 @@ static void send_in(struct keeper *keeper, unsigned vip, struct frame_link link,
     if (!interface->ethernet || interface->ifindex == 0)
         return;
     link.vip = subject_of(keeper, vip, link.kind);
-    sender_build_link(port_sender(keeper, interface), envelope.purpose, link, &frame);
+    sender_build_link(switch_port_sender(keeper, interface), envelope.purpose, link, &frame);
     if (envelope.to != NULL)
         frame_set_destination(&frame, envelope.to);
-    (void)port_send(keeper, interface, &frame, 1);
+    (void)switch_port_send(keeper, interface, &frame, 1);
 }
 
 void link_frames_send(struct keeper *keeper, unsigned vip, struct frame_link link,
@@ -69,14 +69,15 @@ void link_frames_echo(struct keeper *keeper, unsigned vip)
 
     neighbours_read(keeper, interface);
     link_frames_send(keeper, vip, (struct frame_link){.kind = FRAME_LINK_ECHO_REQUEST}, NULL);
-    port_test_prompt(&interface->port.test, clock_now_ns() + PROBE_REPLY_NS);
+    port_security_prompt(&interface->port.test, clock_now_ns() + PROBE_REPLY_NS);
 }
 
 static uint64_t next_test_ns(const struct keeper *keeper, unsigned vip)
 {
     const struct interface *interface = &keeper->interfaces[keeper->interface_of[vip]];
-    const bool can_test = port_may_have_peer(keeper) && keeper->conf.vips[vip].address_count > 0 &&
-                          interface->up && interface->listen_fds[0] >= 0;
+    const bool can_test = switch_port_may_have_peer(keeper) &&
+                          keeper->conf.vips[vip].address_count > 0 && interface->up &&
+                          interface->listen_fds[0] >= 0;
 
     return can_test ? interface->port.test.next_ns : CLOCK_NEVER_NS;
 }
@@ -91,13 +92,13 @@ void link_frames_test_ports(struct keeper *keeper)
 
         if (now_ns < next_test_ns(keeper, vip))
             continue;
-        if (!port_has_room(keeper, interface, PORT_ROUTINE_ROOM)) {
+        if (!switch_port_has_room(keeper, interface, SWITCH_PORT_ROUTINE_ROOM)) {
             interface->port.test.next_ns = now_ns + TEST_RETRY_NS;
             continue;
         }
         send_in(keeper, vip, echo, (struct envelope){SENDER_ANONYMOUS, NULL});
-        if (port_test_attempt(&interface->port.test, now_ns) &&
-            port_sender(keeper, interface)->ipv4_count > 0)
+        if (port_security_attempt(&interface->port.test, now_ns) &&
+            switch_port_sender(keeper, interface)->ipv4_count > 0)
             send_in(keeper, vip, echo, (struct envelope){SENDER_PAST_FILTER, NULL});
     }
 }
@@ -124,7 +125,7 @@ static bool holds_any(const struct keeper *keeper)
  * verifies nothing; if all nodes took it, each would have to answer all others at once. */
 static void reply_to_echo(struct keeper *keeper, unsigned vip, const struct frame_link *request)
 {
-    struct port_test *test = &interfaces_of_vip(keeper, vip)->port.test;
+    struct port_security *test = &interfaces_of_vip(keeper, vip)->port.test;
     const bool is_ordinary = bytes_get32(request->sender) != 0;
     struct frame_link link = {.kind = FRAME_LINK_ECHO_REPLY, .rank = is_ordinary};
 
@@ -135,7 +136,7 @@ static void reply_to_echo(struct keeper *keeper, unsigned vip, const struct fram
     else
         link_frames_send(keeper, vip, link, request->mac);
     if ((is_ordinary && holds_any(keeper)) || test->result == SENDER_PORT_UNTESTED)
-        port_test_prompt(test, clock_now_ns());
+        port_security_prompt(test, clock_now_ns());
 }
 
 static void handle_echo_reply(struct keeper *keeper, unsigned vip, const struct frame_link *link)
@@ -143,7 +144,7 @@ static void handle_echo_reply(struct keeper *keeper, unsigned vip, const struct 
     struct interface *interface = interfaces_of_vip(keeper, vip);
     const bool was_filtered = interface->port.test.result == SENDER_PORT_FILTERED;
 
-    port_test_note_reply(&interface->port.test, link->rank != 0, clock_now_ns());
+    port_security_note_reply(&interface->port.test, link->rank != 0, clock_now_ns());
     if (was_filtered != (interface->port.test.result == SENDER_PORT_FILTERED))
         log_info("%s: the network %s ARP probes from 0.0.0.0%s", interface->name,
                  was_filtered ? "passes" : "drops",

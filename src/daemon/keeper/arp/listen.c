@@ -84,7 +84,7 @@ static void open_socket(struct keeper *keeper, struct interface *interface, unsi
     const int fd = packet_listen(interface->ifindex, KEEPER_FAMILY(family), &wanted);
     interface->listen_fds[family] = fd < 0 ? -1 : fd;
     if (interface->listen_ifindex != interface->ifindex)
-        port_note_start(keeper, interface);
+        switch_port_note_start(keeper, interface);
     interface->listen_ifindex = interface->ifindex;
     /* Replies to earlier probes were missed while the socket was closed. */
     memset(keeper->probes.began_ns, 0, sizeof(keeper->probes.began_ns));
@@ -321,7 +321,7 @@ void listen_reconfigure(struct keeper *keeper)
         if (interface->listen_fingerprint != hash_filters(keeper, interface))
             listen_close_interface(interface);
     }
-    port_forget_addresses(keeper); /* one of them may have become a VIP */
+    switch_port_forget_addresses(keeper); /* one of them may have become a VIP */
     memset(keeper->listen.conflicts, 0, sizeof(keeper->listen.conflicts));
     memset(keeper->listen.reported_macs, 0xff,
            sizeof(keeper->listen.reported_macs)); /* forces a new report */

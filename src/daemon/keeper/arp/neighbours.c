@@ -221,11 +221,11 @@ void neighbours_check(struct keeper *keeper, struct interface *interface)
         struct neighbour host = neighbours->hosts[i];
 
         if (neighbours->read_ns >= host.check_ns &&
-            port_has_room(keeper, interface, PORT_ROUTINE_ROOM)) {
+            switch_port_has_room(keeper, interface, SWITCH_PORT_ROUTINE_ROOM)) {
             if (host.misses++ == MISSES_MAX)
                 continue;
             host.check_ns = neighbours->read_ns + RECHECK_NS;
-            port_probe(keeper, interface, probe_for(&host));
+            switch_port_probe(keeper, interface, probe_for(&host));
         }
         neighbours->hosts[count++] = host;
     }
@@ -254,8 +254,8 @@ void neighbours_resolve_gateway(struct keeper *keeper, struct interface *interfa
     gateway->asked_ns = clock_now_ns();
     neighbours_read(keeper, interface);
     if (!gateway->resolver.has_mac)
-        port_probe(keeper, interface,
-                   (struct sender_probe){SENDER_FOR_HOST, &gateway->address, NULL});
+        switch_port_probe(keeper, interface,
+                          (struct sender_probe){SENDER_FOR_HOST, &gateway->address, NULL});
 }
 
 /* Builds a probe for each gateway and known host. Returns the number of frames. */
@@ -267,7 +267,7 @@ static unsigned fill_probes(struct keeper *keeper, struct interface *interface,
 
     if (!neighbours->is_open)
         return 0;
-    const struct sender *sender = port_sender(keeper, interface);
+    const struct sender *sender = switch_port_sender(keeper, interface);
 
     for (unsigned family = 0; family < KEEPER_FAMILIES; family++) {
         const struct gateway *gateway = find_gateway(keeper, interface, family);
@@ -330,15 +330,16 @@ void neighbours_probe(struct keeper *keeper, unsigned vip, uint64_t since_ns)
         if (retry > 0 && retry <= FREE_RETRIES)
             (void)packet_send(keeper->packet_fd, interface->ifindex, frame, 1);
         else
-            (void)port_send(keeper, interface, frame, 1);
+            (void)switch_port_send(keeper, interface, frame, 1);
     }
 }
 
 static void probe_itself(struct keeper *keeper, struct interface *interface,
                          struct resolver *resolver)
 {
-    port_probe(keeper, interface,
-               (struct sender_probe){SENDER_FOR_HOST, &resolver->address, resolver_next(resolver)});
+    switch_port_probe(
+        keeper, interface,
+        (struct sender_probe){SENDER_FOR_HOST, &resolver->address, resolver_next(resolver)});
 }
 
 /* Returns the known host with that IPv4 address, or NULL. */
@@ -379,7 +380,7 @@ static void survey_host(struct keeper *keeper, struct interface *interface, uint
         conf_address_equal(&host->binding.address, &interface->gateways[0].address))
         return;
     neighbours->survey.host = bytes_get32(host->binding.address.bytes);
-    port_probe(keeper, interface, probe_for(host));
+    switch_port_probe(keeper, interface, probe_for(host));
 }
 
 /* A gateway that answers only broadcasts may be a switch's cache. It ranks below one that answers

@@ -68,16 +68,17 @@ void probe_link(struct keeper *keeper, unsigned vip, uint8_t rank, const uint8_t
     keeper->probes.needs_unicast[section->address_first] = false;
     keeper->probes.reply_end_ns[vip] = clock_now_ns() + PROBE_REPLY_NS;
     if (section->mode == CONF_QUORUM && has_second_form(section, address)) {
-        port_probe(keeper, interface, (struct sender_probe){SENDER_FOR_HOLDER, address, to});
+        switch_port_probe(keeper, interface, (struct sender_probe){SENDER_FOR_HOLDER, address, to});
         if (address->family == AF_INET6)
-            port_probe(keeper, interface, (struct sender_probe){SENDER_FOR_VIP, address, to});
+            switch_port_probe(keeper, interface,
+                              (struct sender_probe){SENDER_FOR_VIP, address, to});
         return;
     }
     if (address->family == AF_INET)
         memcpy(link.target, address->bytes, sizeof(link.target));
     else
-        port_probe(keeper, interface,
-                   (struct sender_probe){holder_purpose(keeper, vip, address), address, to});
+        switch_port_probe(keeper, interface,
+                          (struct sender_probe){holder_purpose(keeper, vip, address), address, to});
     link_frames_send(keeper, vip, link, to);
 }
 
@@ -88,7 +89,8 @@ static void expect_reply(struct keeper *keeper, unsigned vip)
 
     probes->tries_second_form[vip] = probes->is_unanswered[vip] && !probes->tries_second_form[vip];
     probes->is_unanswered[vip] = true;
-    port_test_prompt(&interfaces_of_vip(keeper, vip)->port.test, clock_now_ns() + PROBE_REPLY_NS);
+    port_security_prompt(&interfaces_of_vip(keeper, vip)->port.test,
+                         clock_now_ns() + PROBE_REPLY_NS);
 }
 
 /* If the address is on another interface than the VIP's first address, the first is probed instead,
@@ -131,15 +133,15 @@ bool probe_confirm(struct keeper *keeper, const struct lookup_entry *entry,
         !(is_virtual || may_be_cached))
         return false;
     keeper->probes.needs_unicast[entry->index] = false;
-    port_probe(keeper, interfaces_of_vip(keeper, entry->vip),
-               (struct sender_probe){purpose, &entry->address, reply->mac});
+    switch_port_probe(keeper, interfaces_of_vip(keeper, entry->vip),
+                      (struct sender_probe){purpose, &entry->address, reply->mac});
     return true;
 }
 
 void probe_note_reply(struct keeper *keeper, unsigned vip)
 {
     if (keeper->probes.is_unanswered[vip])
-        port_test_reassure(&interfaces_of_vip(keeper, vip)->port.test);
+        port_security_reassure(&interfaces_of_vip(keeper, vip)->port.test);
     keeper->probes.is_unanswered[vip] = false;
 }
 
@@ -147,7 +149,7 @@ void probe_note_reply(struct keeper *keeper, unsigned vip)
 static unsigned build_probe(struct keeper *keeper, unsigned vip, unsigned index, struct frame *ret)
 {
     const struct conf_vip *section = &keeper->conf.vips[vip];
-    const struct sender *sender = port_sender(keeper, interfaces_of_vip(keeper, vip));
+    const struct sender *sender = switch_port_sender(keeper, interfaces_of_vip(keeper, vip));
     const bool is_verification = keeper->vips[vip].probe.end != 0;
     struct sender_probe probe = {SENDER_FOR_VIP, &keeper->conf.addresses[index], NULL};
 
@@ -178,7 +180,7 @@ void probe_step(struct keeper *keeper, unsigned vip)
     keeper->probes.reply_end_ns[vip] = clock_now_ns() + PROBE_REPLY_NS;
     if (clock_now_ns() - keeper->probes.began_ns[vip] >= PROBE_REPLY_NS)
         keeper->probes.began_ns[vip] = clock_now_ns();
-    const int result = port_send(keeper, interface, frames, count);
+    const int result = switch_port_send(keeper, interface, frames, count);
     if (result == -EAGAIN) {
         sweep->not_before_ns = clock_now_ns() + NS_PER_MS;
         return;

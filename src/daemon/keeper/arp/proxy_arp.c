@@ -106,9 +106,9 @@ static void probe_samples(struct keeper *keeper, unsigned vip, struct gateway *g
     proxy->samples = choose_samples(&(struct sampling){keeper, gateway}, &network, address);
     for (unsigned i = 0; i < proxy->samples.count; i++) {
         probe.target = &proxy->samples.addresses[i];
-        count += sender_build(port_sender(keeper, interface), probe, &frames[count]);
+        count += sender_build(switch_port_sender(keeper, interface), probe, &frames[count]);
     }
-    if (count == 0 || port_send(keeper, interface, frames, count) < 0)
+    if (count == 0 || switch_port_send(keeper, interface, frames, count) < 0)
         return;
     proxy->probed_ns = clock_now_ns();
     if (proxy->due_ns == 0)

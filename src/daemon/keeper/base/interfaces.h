@@ -38,7 +38,7 @@ struct interface {
     unsigned scope_ifindex; /* ifindex for which widest_scope is valid; 0: none */
     struct gateway gateways[KEEPER_FAMILIES];
     struct neighbours neighbours;
-    struct port port;
+    struct switch_port port;
     int listen_fds[KEEPER_FAMILIES]; /* -1: not listening */
     unsigned listen_ifindex;         /* interface that listen_fds are bound to */
     unsigned vrrp_ifindex;           /* interface on which the VRRP groups were joined */

@@ -10,7 +10,7 @@ static const uint16_t waits_ms[] = {125, 1000, 4000, 30000};
 
 #define PROMPT_SPACING_NS (2 * NS_PER_S)
 
-bool port_test_attempt(struct port_test *test, uint64_t now_ns)
+bool port_security_attempt(struct port_security *test, uint64_t now_ns)
 {
     test->awaits_ordinary = test->misses > 0 && test->result != SENDER_PORT_FILTERED;
     test->next_ns = now_ns + waits_ms[test->misses] * NS_PER_MS;
@@ -20,11 +20,11 @@ bool port_test_attempt(struct port_test *test, uint64_t now_ns)
 
 /* Mere loss may leave only the ordinary request answered. So an open port is first tested anew,
  * and a filtered one goes on trying the anonymous form. */
-void port_test_note_reply(struct port_test *test, bool was_ordinary, uint64_t now_ns)
+void port_security_note_reply(struct port_security *test, bool was_ordinary, uint64_t now_ns)
 {
     if (!was_ordinary) {
         test->result = SENDER_PORT_OPEN;
-        port_test_reassure(test);
+        port_security_reassure(test);
     } else if (test->awaits_ordinary) {
         const bool was_open = test->result == SENDER_PORT_OPEN;
 
@@ -35,7 +35,7 @@ void port_test_note_reply(struct port_test *test, bool was_ordinary, uint64_t no
     }
 }
 
-void port_test_prompt(struct port_test *test, uint64_t at_ns)
+void port_security_prompt(struct port_security *test, uint64_t at_ns)
 {
     if (test->prompted_ns != 0)
         at_ns = span_max(at_ns, test->prompted_ns + PROMPT_SPACING_NS);
@@ -43,7 +43,7 @@ void port_test_prompt(struct port_test *test, uint64_t at_ns)
         test->next_ns = test->prompted_ns = at_ns;
 }
 
-void port_test_reassure(struct port_test *test)
+void port_security_reassure(struct port_security *test)
 {
     if (test->result != SENDER_PORT_OPEN)
         return;

@@ -29,9 +29,9 @@ static void visit_address(void *arg, struct nlmsghdr *message)
         sender_add(&search->found, search->conf, &own);
 }
 
-const struct sender *port_sender(struct keeper *keeper, struct interface *interface)
+const struct sender *switch_port_sender(struct keeper *keeper, struct interface *interface)
 {
-    struct port *port = &interface->port;
+    struct switch_port *port = &interface->port;
 
     if (port->sender_ifindex != interface->ifindex) {
         struct address_search search = {.conf = &keeper->conf, .ifindex = interface->ifindex};
@@ -46,46 +46,47 @@ const struct sender *port_sender(struct keeper *keeper, struct interface *interf
     return &port->sender;
 }
 
-void port_forget_addresses(struct keeper *keeper)
+void switch_port_forget_addresses(struct keeper *keeper)
 {
     for (unsigned i = 0; i < keeper->interface_count; i++)
         keeper->interfaces[i].port.sender_ifindex = 0;
 }
 
-void port_charge(struct interface *interface, unsigned packets)
+void switch_port_charge(struct interface *interface, unsigned packets)
 {
     pace_add(&interface->port.pace, clock_now_ns(), packets);
 }
 
-bool port_may_have_peer(const struct keeper *keeper)
+bool switch_port_may_have_peer(const struct keeper *keeper)
 {
     return keeper->conf.node_count > 1 || keeper->conf.is_open;
 }
 
-void port_note_start(const struct keeper *keeper, struct interface *interface)
+void switch_port_note_start(const struct keeper *keeper, struct interface *interface)
 {
-    if (port_may_have_peer(keeper))
-        port_charge(interface, START_PACKETS);
+    if (switch_port_may_have_peer(keeper))
+        switch_port_charge(interface, START_PACKETS);
 }
 
-int port_send(const struct keeper *keeper, struct interface *interface, struct frame *frames,
-              unsigned count)
+int switch_port_send(const struct keeper *keeper, struct interface *interface, struct frame *frames,
+                     unsigned count)
 {
     const int result = packet_send(keeper->packet_fd, interface->ifindex, frames, count);
     unsigned packets = 0;
 
     for (unsigned i = 0; result == 0 && i < count; i++)
         packets += frame_is_arp(&frames[i]);
-    port_charge(interface, packets);
+    switch_port_charge(interface, packets);
     return result;
 }
 
-void port_probe(struct keeper *keeper, struct interface *interface, struct sender_probe probe)
+void switch_port_probe(struct keeper *keeper, struct interface *interface,
+                       struct sender_probe probe)
 {
     struct frame frame;
-    const unsigned count = sender_build(port_sender(keeper, interface), probe, &frame);
+    const unsigned count = sender_build(switch_port_sender(keeper, interface), probe, &frame);
 
-    (void)port_send(keeper, interface, &frame, count);
+    (void)switch_port_send(keeper, interface, &frame, count);
 }
 
 /* A VIP without an IPv4 address on the interface counts as one, for its link frames. */
@@ -106,7 +107,7 @@ static unsigned budget_of(struct keeper *keeper, const struct interface *interfa
     return shares * BUDGET_PACKETS;
 }
 
-bool port_has_room(struct keeper *keeper, struct interface *interface, unsigned packets)
+bool switch_port_has_room(struct keeper *keeper, struct interface *interface, unsigned packets)
 {
     return pace_recent(&interface->port.pace, clock_now_ns()) + packets <=
            budget_of(keeper, interface);

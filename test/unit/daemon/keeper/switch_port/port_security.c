@@ -17,25 +17,25 @@ enum network {
 };
 
 /* Makes the next attempt beside two peers, and returns its time. */
-static uint64_t attempt(struct port_test *test, enum network network)
+static uint64_t attempt(struct port_security *test, enum network network)
 {
     const uint64_t now_ns = test->next_ns;
 
     assert_int_not_equal(now_ns, CLOCK_NEVER_NS);
-    const bool has_ordinary = port_test_attempt(test, now_ns);
+    const bool has_ordinary = port_security_attempt(test, now_ns);
 
     for (unsigned peer = 0; peer < 2; peer++) {
         if (network == PASSES_ALL)
-            port_test_note_reply(test, false, now_ns);
+            port_security_note_reply(test, false, now_ns);
         if (network != DROPS_ALL && has_ordinary)
-            port_test_note_reply(test, true, now_ns);
+            port_security_note_reply(test, true, now_ns);
     }
     return now_ns;
 }
 
-static struct port_test open_port(void)
+static struct port_security open_port(void)
 {
-    struct port_test test = {0};
+    struct port_security test = {0};
 
     (void)attempt(&test, PASSES_ALL);
     return test;
@@ -44,7 +44,7 @@ static struct port_test open_port(void)
 static void test_one_packet_shows_that_a_port_is_open(void **state)
 {
     (void)state;
-    assert_false(port_test_attempt(&(struct port_test){0}, 0));
+    assert_false(port_security_attempt(&(struct port_security){0}, 0));
     assert_int_equal(open_port().result, SENDER_PORT_OPEN);
     assert_int_equal(open_port().next_ns, CLOCK_NEVER_NS);
 }
@@ -52,7 +52,7 @@ static void test_one_packet_shows_that_a_port_is_open(void **state)
 static void test_a_filter_is_found_quickly_and_so_is_its_end(void **state)
 {
     (void)state;
-    struct port_test test = {0};
+    struct port_security test = {0};
 
     (void)attempt(&test, DROPS_ANONYMOUS);
     assert_int_equal(attempt(&test, DROPS_ANONYMOUS), 125 * NS_PER_MS);
@@ -66,9 +66,9 @@ static void test_a_filter_is_found_quickly_and_so_is_its_end(void **state)
 static void test_silence_changes_no_result_and_slows_the_attempts(void **state)
 {
     (void)state;
-    struct port_test tests[] = {{0}, open_port()};
+    struct port_security tests[] = {{0}, open_port()};
 
-    port_test_prompt(&tests[1], NS_PER_S);
+    port_security_prompt(&tests[1], NS_PER_S);
     for (unsigned i = 0; i < 5; i++) {
         (void)attempt(&tests[0], DROPS_ALL);
         (void)attempt(&tests[1], DROPS_ALL);
@@ -81,9 +81,9 @@ static void test_silence_changes_no_result_and_slows_the_attempts(void **state)
 static void test_an_open_port_counts_as_filtered_only_after_three_losses(void **state)
 {
     (void)state;
-    struct port_test test = open_port();
+    struct port_security test = open_port();
 
-    port_test_prompt(&test, NS_PER_S);
+    port_security_prompt(&test, NS_PER_S);
     for (unsigned i = 0; i < 3; i++) {
         assert_int_not_equal(test.result, SENDER_PORT_FILTERED);
         (void)attempt(&test, DROPS_ANONYMOUS);
@@ -94,13 +94,13 @@ static void test_an_open_port_counts_as_filtered_only_after_three_losses(void **
 static void test_an_answered_probe_cancels_a_test_but_replaces_none(void **state)
 {
     (void)state;
-    struct port_test open = open_port();
-    struct port_test untested = {0};
+    struct port_security open = open_port();
+    struct port_security untested = {0};
 
-    port_test_prompt(&open, NS_PER_S);
-    port_test_reassure(&open);
+    port_security_prompt(&open, NS_PER_S);
+    port_security_reassure(&open);
     assert_int_equal(open.next_ns, CLOCK_NEVER_NS);
-    port_test_reassure(&untested);
+    port_security_reassure(&untested);
     assert_int_equal(untested.result, SENDER_PORT_UNTESTED);
     assert_int_equal(untested.next_ns, 0);
 }
@@ -108,10 +108,10 @@ static void test_an_answered_probe_cancels_a_test_but_replaces_none(void **state
 static void test_prompts_cause_an_attempt_every_two_seconds_at_most(void **state)
 {
     (void)state;
-    struct port_test test = open_port();
+    struct port_security test = open_port();
 
-    port_test_prompt(&test, NS_PER_S);
-    port_test_prompt(&test, attempt(&test, PASSES_ALL));
+    port_security_prompt(&test, NS_PER_S);
+    port_security_prompt(&test, attempt(&test, PASSES_ALL));
     assert_int_equal(test.next_ns, 3 * NS_PER_S);
 }
 

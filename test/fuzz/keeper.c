@@ -20,6 +20,7 @@
 #include <sys/timerfd.h>
 #include <unistd.h>
 
+#include "addresses/addresses.h"
 #include "common/clock.h"
 #include "fake_kernel.h"
 #include "ipc/checker.h"

@@ -6,7 +6,6 @@
 #include "confine.h"
 
 #include "launch/privilege.h"
-
 #include "log/log.h"
 #include "sandbox/sandbox.h"
 

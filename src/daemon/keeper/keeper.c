@@ -1,10 +1,31 @@
 // SPDX-License-Identifier: MIT
 #include "keeper.h"
 
+#include "addresses/addresses.h"
+#include "addresses/followers.h"
+#include "addresses/holding.h"
+#include "addresses/monitor.h"
+#include "addresses/placement.h"
+#include "addresses/settle.h"
+#include "addresses/updates.h"
+#include "arp/announce.h"
+#include "arp/link_frames.h"
+#include "arp/listen.h"
+#include "arp/probe.h"
+#include "arp/sibling.h"
+#include "base/vip.h"
+#include "inputs/request.h"
+#include "keeper/process.h"
+#include "links/engine_link.h"
+#include "links/parent_link.h"
+#include "links/services.h"
+#include "links/will.h"
 #include "state.h"
+#include "watch/overhear.h"
+#include "watch/pinger.h"
+#include "watch/vrrp_watch.h"
 
 #include "common/clock.h"
-#include "keeper/process.h"
 #include "log/log.h"
 
 #include <errno.h>

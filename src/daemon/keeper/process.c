@@ -63,9 +63,25 @@
  */
 #include "keeper/process.h"
 
+#include "addresses/addresses.h"
+#include "addresses/followers.h"
+#include "addresses/monitor.h"
+#include "addresses/placement.h"
+#include "addresses/settle.h"
+#include "addresses/updates.h"
+#include "arp/listen.h"
+#include "arp/sibling.h"
+#include "base/interfaces.h"
+#include "base/lookup.h"
+#include "base/vip.h"
 #include "confine.h"
 #include "keeper.h"
+#include "links/parent_link.h"
+#include "links/will.h"
 #include "state.h"
+#include "virtual_mac/mac_rules.h"
+#include "watch/pinger.h"
+#include "watch/vrrp_watch.h"
 
 #include "common/clock.h"
 #include "conf/members.h"
@@ -215,4 +231,9 @@ int keeper_clean_up(const struct conf *conf)
     if (result < 0)
         log_error("cannot clean up after an earlier run: %s", strerror(-result));
     return result;
+}
+
+int keeper_remove_guards(void)
+{
+    return mac_rules_remove_guards();
 }

@@ -2,20 +2,28 @@
 /* The keeper's state. process.c has a map of the modules that own its parts. */
 #pragma once
 
-#include "addresses/addresses.h"
-#include "addresses/followers.h"
+#include "addresses/holding.h"
+#include "addresses/inspect.h"
+#include "addresses/placement.h"
+#include "addresses/settle.h"
 #include "addresses/updates.h"
-#include "arp/neighbours.h"
-#include "arp/onlink.h"
+#include "arp/link_frames.h"
+#include "arp/listen.h"
+#include "arp/probe.h"
+#include "arp/sibling.h"
 #include "base/interfaces.h"
-#include "inputs/request.h"
-#include "keeper.h"
-#include "links/services.h"
-#include "watch/watch.h"
-
 #include "base/lookup.h"
 #include "base/vip.h"
+#include "inputs/reconfigure.h"
+#include "links/engine_link.h"
+#include "links/parent_link.h"
+#include "links/services.h"
 #include "links/will.h"
+#include "routes/routes.h"
+#include "virtual_mac/virtual_mac.h"
+#include "watch/overhear.h"
+#include "watch/pinger.h"
+#include "watch/vrrp_watch.h"
 
 struct keeper {
     /* Shared by all modules. */

@@ -10,6 +10,10 @@
  *
  * IPv6 needs none of this: a deprecated address is not chosen as a source.
  */
+#include "addresses/address_order.h"
+
+#include "base/interfaces.h"
+#include "base/lookup.h"
 #include "state.h"
 
 #include <linux/rtnetlink.h>

@@ -3,6 +3,14 @@
  * addresses: sends address changes to the kernel in batches. Also removes VIPs, and addresses left
  * by an earlier run.
  */
+#include "addresses/addresses.h"
+
+#include "addresses/followers.h"
+#include "base/interfaces.h"
+#include "base/lookup.h"
+#include "base/vip.h"
+#include "links/engine_link.h"
+#include "links/services.h"
 #include "state.h"
 
 #include "common/clock.h"

@@ -3,11 +3,13 @@
  * followers: kernel objects that move with a VIP, such as its routes. They are added after the
  * addresses and removed before them. A follower never fails the VIP: it logs the error and retries.
  */
-#include "state.h"
+#include "addresses/followers.h"
 
-#include "common/span.h"
+#include "routes/routes.h"
+#include "virtual_mac/virtual_mac.h"
 
 #include "common/clock.h"
+#include "common/span.h"
 
 /* The hooks behind the followers_*() functions. All but `add` may be NULL. */
 struct follower {

@@ -7,6 +7,17 @@
  * only when the engine is late. Later deadlines arrive in messages, and so do those from which an
  * address lifetime is derived.
  */
+#include "addresses/holding.h"
+
+#include "addresses/address_order.h"
+#include "addresses/addresses.h"
+#include "addresses/followers.h"
+#include "addresses/updates.h"
+#include "arp/probe.h"
+#include "base/interfaces.h"
+#include "base/vip.h"
+#include "links/engine_link.h"
+#include "links/services.h"
 #include "state.h"
 
 #include "common/clock.h"

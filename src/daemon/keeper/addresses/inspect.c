@@ -4,6 +4,9 @@
  * may withdraw an IPv6 prefix from all nodes at once, and the IPv4 address of the same VIP must
  * then still fail over.
  */
+#include "addresses/inspect.h"
+
+#include "links/engine_link.h"
 #include "state.h"
 
 #include "conf/routed.h"

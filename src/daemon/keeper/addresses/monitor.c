@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* monitor: receives netlink notifications about links and addresses. */
-#include "addresses/updates.h"
+#include "addresses/monitor.h"
 
 #include "host/packet.h"
 

@@ -6,6 +6,13 @@
  *
  * Peers know one MAC address per VIP, so conflicts are detected only on the first interface.
  */
+#include "addresses/placement.h"
+
+#include "addresses/inspect.h"
+#include "addresses/settle.h"
+#include "addresses/updates.h"
+#include "arp/listen.h"
+#include "base/interfaces.h"
 #include "state.h"
 
 #include "common/clock.h"

@@ -3,6 +3,18 @@
  * settle: acts on the changes that updates.c has recorded. Removes VIPs whose interface is down,
  * restores the order of addresses, and reports link states and lost addresses to the engine.
  */
+#include "addresses/settle.h"
+
+#include "addresses/address_order.h"
+#include "addresses/addresses.h"
+#include "addresses/holding.h"
+#include "addresses/inspect.h"
+#include "addresses/updates.h"
+#include "arp/listen.h"
+#include "arp/sibling.h"
+#include "base/interfaces.h"
+#include "base/vip.h"
+#include "links/engine_link.h"
 #include "state.h"
 
 #include "common/clock.h"

@@ -10,7 +10,18 @@
  * Interfaces are identified by name, so one that is deleted and recreated counts as the same. An
  * interface that was found by its route, rather than configured, is also tracked across a rename.
  */
+#include "addresses/updates.h"
+
+#include "addresses/address_order.h"
+#include "addresses/inspect.h"
+#include "addresses/monitor.h"
+#include "arp/listen.h"
+#include "arp/sibling.h"
+#include "base/interfaces.h"
+#include "base/lookup.h"
 #include "state.h"
+#include "switch_port/switch_port.h"
+#include "virtual_mac/virtual_mac.h"
 
 #include "common/clock.h"
 #include "conf/routed.h"

@@ -5,7 +5,14 @@
  * a late one would override the next holder's announcement. Repeats and unicasts only guard against
  * loss, so their ARP packets are omitted while the port has no room for them [SPEC R162].
  */
+#include "arp/announce.h"
+
+#include "arp/neighbours.h"
+#include "base/interfaces.h"
+#include "base/vip.h"
 #include "state.h"
+#include "switch_port/switch_port.h"
+#include "virtual_mac/virtual_mac.h"
 
 #include "common/clock.h"
 #include "host/packet.h"

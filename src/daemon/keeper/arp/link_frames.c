@@ -3,7 +3,15 @@
  * link_frames: the messages that daemons exchange on a VIP's link, in the padding of ARP requests
  * [SPEC R74]. A link probe is answered only while the holder's engine runs, an echo by any keeper.
  */
+#include "arp/link_frames.h"
+
+#include "arp/neighbours.h"
+#include "base/interfaces.h"
+#include "base/vip.h"
+#include "links/engine_link.h"
 #include "state.h"
+#include "switch_port/port_security.h"
+#include "switch_port/switch_port.h"
 
 #include "common/bytes.h"
 #include "common/clock.h"

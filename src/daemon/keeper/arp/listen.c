@@ -5,7 +5,19 @@
  * rate-limited reports of the sender, never the frame itself. The ARP socket also receives the
  * frames that daemons send each other (link_frames.c), for both IPv4 and IPv6 VIPs.
  */
+#include "arp/listen.h"
+
+#include "arp/link_frames.h"
+#include "arp/neighbours.h"
+#include "arp/probe.h"
+#include "arp/proxy_arp.h"
+#include "arp/sibling.h"
+#include "base/interfaces.h"
+#include "base/vip.h"
+#include "links/engine_link.h"
 #include "state.h"
+#include "switch_port/switch_port.h"
+#include "watch/vrrp_watch.h"
 
 #include "common/clock.h"
 #include "common/fnv.h"

@@ -6,7 +6,13 @@
  * any ARP packet or neighbour advertisement that arrives counts. These frames queue in small
  * sockets that are read only on demand, so a busy link never wakes the keeper.
  */
+#include "arp/neighbours.h"
+
+#include "base/interfaces.h"
+#include "base/lookup.h"
+#include "links/engine_link.h"
 #include "state.h"
+#include "switch_port/switch_port.h"
 
 #include "common/bytes.h"
 #include "common/clock.h"

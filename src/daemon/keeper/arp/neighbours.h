@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MIT
-/* The gateway and other hosts on the link of a VIP. */
+/* neighbours: the gateway and the other hosts on the link of a VIP. */
 #pragma once
+
+#include "base/family.h"
 
 #include "host/frame.h"
 #include "host/proxy.h"
@@ -10,9 +12,6 @@
 
 struct interface;
 struct keeper;
-
-#define KEEPER_FAMILIES      2 /* index 0: IPv4, 1: IPv6 */
-#define KEEPER_FAMILY(index) ((index) == 0 ? AF_INET : AF_INET6)
 
 #define NEIGHBOURS_MAX 4
 

@@ -1,6 +1,14 @@
 // SPDX-License-Identifier: MIT
 /* probe: finds out which host has a VIP's addresses; listen.c reads the replies. */
+#include "arp/probe.h"
+
+#include "arp/link_frames.h"
+#include "arp/neighbours.h"
+#include "base/interfaces.h"
+#include "base/vip.h"
 #include "state.h"
+#include "switch_port/port_security.h"
+#include "switch_port/switch_port.h"
 
 #include "common/clock.h"
 #include "host/packet.h"

@@ -5,7 +5,13 @@
  * When in doubt the gateway counts as a proxy, because a false conflict would keep the VIP from
  * being served.
  */
+#include "arp/proxy_arp.h"
+
+#include "arp/neighbours.h"
+#include "base/interfaces.h"
+#include "base/lookup.h"
 #include "state.h"
+#include "switch_port/switch_port.h"
 
 #include "common/clock.h"
 #include "host/local.h"

@@ -6,6 +6,9 @@
  * an address in such a network, those that receive an ARP broadcast about a VIP, and the ports of a
  * balance-alb bond, which replies with their MAC addresses.
  */
+#include "arp/sibling.h"
+
+#include "links/engine_link.h"
 #include "state.h"
 
 #include "common/clock.h"

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "base/interfaces.h"
 
+#include "base/lookup.h"
 #include "state.h"
 
 #include <stdio.h>

@@ -4,6 +4,23 @@
  * engine. The engine releases the removed VIPs and reports that it has switched. The keeper then
  * switches too, and touches only addresses that were added or removed.
  */
+#include "inputs/reconfigure.h"
+
+#include "addresses/addresses.h"
+#include "addresses/followers.h"
+#include "addresses/holding.h"
+#include "addresses/placement.h"
+#include "addresses/settle.h"
+#include "addresses/updates.h"
+#include "arp/listen.h"
+#include "arp/sibling.h"
+#include "base/interfaces.h"
+#include "base/lookup.h"
+#include "base/vip.h"
+#include "links/engine_link.h"
+#include "links/parent_link.h"
+#include "links/services.h"
+#include "links/will.h"
 #include "state.h"
 
 #include "log/log.h"

@@ -3,7 +3,22 @@
  * request: validates and handles the engine's messages. An invalid one stops the daemon, because
  * the engine is faulty or compromised.
  */
+#include "inputs/request.h"
+
+#include "addresses/addresses.h"
+#include "addresses/holding.h"
+#include "arp/announce.h"
+#include "arp/link_frames.h"
+#include "arp/neighbours.h"
+#include "arp/probe.h"
+#include "base/vip.h"
+#include "inputs/reconfigure.h"
+#include "links/engine_link.h"
+#include "links/services.h"
+#include "links/will.h"
+#include "routes/routes.h"
 #include "state.h"
+#include "watch/pinger.h"
 
 #include "common/clock.h"
 #include "log/log.h"

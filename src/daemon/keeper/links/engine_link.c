@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: MIT
+#include "links/engine_link.h"
+
 #include "state.h"
 
 #include "ipc/alive.h"

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: MIT
+#include "links/parent_link.h"
+
 #include "state.h"
 
 #include "log/log.h"

@@ -12,6 +12,10 @@
  * stopped, or for service_stop_timeout. Meanwhile the node advertises "releasing" and keeps its
  * votes, so no peer takes the VIP.
  */
+#include "links/services.h"
+
+#include "base/interfaces.h"
+#include "links/engine_link.h"
 #include "state.h"
 
 #include "common/clock.h"

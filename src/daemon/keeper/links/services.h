@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* The keeper's side of the services that follow a VIP. */
+/* services: the keeper's side of the services that follow a VIP. */
 #pragma once
 
 #include "conf/conf.h"

@@ -11,6 +11,11 @@
  * expires, and an IPv4 route with the VIP as source disappears with the address. Other IPv4 routes
  * stay until the next start.
  */
+#include "routes/routes.h"
+
+#include "base/interfaces.h"
+#include "base/lookup.h"
+#include "links/engine_link.h"
 #include "state.h"
 
 #include "common/clock.h"

@@ -1,5 +1,9 @@
 // SPDX-License-Identifier: MIT
+#include "switch_port/switch_port.h"
+
+#include "base/interfaces.h"
 #include "state.h"
+#include "switch_port/pace.h"
 
 #include "common/clock.h"
 #include "host/packet.h"

@@ -7,7 +7,6 @@
 #include "conf/pause.h"
 #include "host/frame.h"
 #include "host/rtnetlink.h"
-#include "keeper/process.h"
 #include "nftables/expression.h"
 
 #include <errno.h>
@@ -502,7 +501,7 @@ static bool find_guard(struct leftovers *found)
     return found->guard[0] != '\0';
 }
 
-int keeper_remove_guards(void)
+int mac_rules_remove_guards(void)
 {
     struct leftovers *found = calloc(1, sizeof(*found));
     struct utsname system;

@@ -62,3 +62,6 @@ uint32_t mac_rules_tag(uint32_t id, enum mac_command command);
 void mac_rules_put_link(struct transaction *work, const struct mac_plan *plan);
 void mac_rules_put_bridge(struct transaction *work, const struct mac_plan *plan);
 void mac_rules_put_guard(struct transaction *work, const struct mac_plan *plan);
+
+/* Implements keeper_remove_guards(). Returns 0 or -errno. */
+int mac_rules_remove_guards(void);

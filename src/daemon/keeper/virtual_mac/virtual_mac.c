@@ -8,7 +8,13 @@
  * hold for seconds, and the MAC address expires if the keeper stalls. The "hold" frame also updates
  * the MAC tables of network switches.
  */
+#include "virtual_mac/virtual_mac.h"
+
+#include "base/interfaces.h"
+#include "base/vip.h"
+#include "links/engine_link.h"
 #include "state.h"
+#include "virtual_mac/mac_rules.h"
 
 #include "common/clock.h"
 #include "common/fnv.h"

@@ -4,6 +4,8 @@
  * host's firewall can drop them [SPEC J14]. The keeper only strips the IP and UDP headers; the
  * engine validates the rest.
  */
+#include "watch/overhear.h"
+
 #include "state.h"
 
 #include "common/clock.h"

@@ -4,6 +4,9 @@
  * holder, and reports the replies to its engine. The holder confirms each ping to its VIP, but only
  * to a configured node address.
  */
+#include "watch/pinger.h"
+
+#include "links/engine_link.h"
 #include "state.h"
 
 #include "common/clock.h"

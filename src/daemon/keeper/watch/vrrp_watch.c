@@ -4,6 +4,10 @@
  * signals with an advertisement of priority 0 [RFC 5798 5.2.4]. The engine is told at once, so that
  * a migration from keepalived need not wait for probes.
  */
+#include "watch/vrrp_watch.h"
+
+#include "base/lookup.h"
+#include "links/engine_link.h"
 #include "state.h"
 
 #include "host/packet.h"

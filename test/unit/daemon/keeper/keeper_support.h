@@ -6,6 +6,8 @@
 #ifndef KEEPER_SUPPORT_H
 #define KEEPER_SUPPORT_H
 
+#include "addresses/addresses.h"
+#include "addresses/followers.h"
 #include "state.h"
 
 #include <setjmp.h>

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* Addresses in a real kernel. */
+#include "arp/announce.h"
 #include "inputs/request.h"
 #include "keeper_support.h"
 

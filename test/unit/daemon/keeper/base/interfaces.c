@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* What becomes of VIPs whose interface is renamed, goes, or becomes a port of a bridge. */
+#include "inputs/request.h"
 #include "keeper_support.h"
 #include "skip.h"
 

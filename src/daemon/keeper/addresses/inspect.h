@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: MIT
+/* inspect: finds faults of the host's network that move no VIP. */
+#pragma once
+
+#include "conf/conf.h"
+
+struct keeper;
+
+/* What the engine was last told. */
+struct inspection {
+    uint32_t unplugged;
+    uint16_t lost_networks[VIPS_MAX];
+};
+
+/* Tells the engine of each heartbeat_interface, and each network of a VIP's further addresses, that
+ * has been lost or has returned. */
+void inspect_host(struct keeper *keeper);
+/* True if the VIP's address needs the host's route to its network. With `interface` and an IPv4
+ * prefix it brings its own (routes.c). */
+bool inspect_needs_network(const struct conf_vip *vip, const struct conf_address *address);

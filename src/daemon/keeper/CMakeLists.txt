@@ -5,7 +5,7 @@ vg_library(keeper
           addresses/address_order.c addresses/addresses.c addresses/followers.c addresses/holding.c
           addresses/inspect.c addresses/monitor.c addresses/placement.c addresses/settle.c
           addresses/updates.c
-          routes/routes.c
+          routes/network_route.c routes/route_metric.c routes/routes.c
           arp/announce.c arp/link_frames.c arp/listen.c arp/neighbours.c arp/probe.c arp/proxy_arp.c
           arp/sibling.c
           watch/overhear.c watch/pinger.c watch/vrrp_watch.c

@@ -26,6 +26,8 @@
  *
  * routes/: adds and removes the routes that move with a VIP
  *   routes         the configured routes
+ *   network_route  the route to the VIP's network, if the host has none
+ *   route_metric   the routes that carry a routed VIP's metric to a routing daemon
  *
  * arp/: sends and receives ARP and IPv6 neighbour discovery
  *   announce       sends gratuitous ARP and neighbour advertisements

@@ -19,6 +19,7 @@
 #include "links/parent_link.h"
 #include "links/services.h"
 #include "links/will.h"
+#include "routes/route_metric.h"
 #include "routes/routes.h"
 #include "virtual_mac/virtual_mac.h"
 #include "watch/overhear.h"

@@ -5,6 +5,8 @@
  */
 #include "addresses/followers.h"
 
+#include "routes/network_route.h"
+#include "routes/route_metric.h"
 #include "routes/routes.h"
 #include "virtual_mac/virtual_mac.h"
 
@@ -35,7 +37,7 @@ static const struct follower followers[] = {
      .after_reload = virtual_mac_after_reload,
      .next_ns = virtual_mac_next_ns,
      .step = virtual_mac_step},
-    {.add = routes_add_network},
+    {.add = network_route_add},
     {.remove_leftovers = routes_remove_leftovers,
      .add = routes_add,
      .remove = routes_remove,
@@ -43,12 +45,12 @@ static const struct follower followers[] = {
      .after_reload = routes_after_reload,
      .next_ns = routes_next_ns,
      .step = routes_step},
-    {.remove_leftovers = metric_remove_leftovers,
-     .add = metric_add,
-     .remove = metric_remove,
-     .before_reload = metric_before_reload,
-     .next_ns = metric_next_ns,
-     .step = metric_step},
+    {.remove_leftovers = route_metric_remove_leftovers,
+     .add = route_metric_add,
+     .remove = route_metric_remove,
+     .before_reload = route_metric_before_reload,
+     .next_ns = route_metric_next_ns,
+     .step = route_metric_step},
 };
 
 #define FOLLOWER_COUNT (sizeof(followers) / sizeof(followers[0]))

@@ -16,7 +16,7 @@
 #include "links/engine_link.h"
 #include "links/services.h"
 #include "links/will.h"
-#include "routes/routes.h"
+#include "routes/route_metric.h"
 #include "state.h"
 #include "watch/pinger.h"
 
@@ -46,7 +46,7 @@ static void handle_request(struct keeper *keeper, const struct ipc_message *mess
 
     switch (message->type) {
     case IPC_ADD:
-        routes_set_metric(keeper, message->vip, message->epoch);
+        route_metric_set(keeper, message->vip, message->epoch);
         result = holding_add(keeper, message->vip, message->deadline_ns);
         log_debug("vip %s: add: %s", name, strerror(-result));
         reply(keeper, message, IPC_ADDED, result);

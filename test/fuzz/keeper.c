@@ -413,7 +413,7 @@ int __wrap_poll(struct pollfd *sources, nfds_t count, int timeout_ms)
 unsigned __wrap_will_send(const struct will *will)
 {
     (void)will;
-    MUST(running->keeper.ended && running->turns % 3 != 2);
+    MUST(running->keeper.engine.has_ended && running->turns % 3 != 2);
     check(running, true);
     return 1;
 }

@@ -60,7 +60,15 @@ static void begin_shutdown(struct keeper *keeper)
 
     keeper->stopping = true;
     keeper->stop_end_ns = clock_now_ns() + KEEPER_STOP_TIMEOUT_NS + services_stop_wait_ns(keeper);
-    engine_link_send(keeper, &message);
+    engine_link_send(&keeper->engine, &message);
+}
+
+static bool has_vip(const struct keeper *keeper)
+{
+    for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++)
+        if (keeper->vips[vip].phase != VIP_ABSENT)
+            return true;
+    return false;
 }
 
 static void run_sweeps(struct keeper *keeper)
@@ -82,7 +90,8 @@ static void run_timers(struct keeper *keeper)
 {
     const uint64_t now_ns = clock_now_ns();
 
-    engine_link_reset_watchdog(keeper, now_ns); /* on every wakeup, to avoid extra wakeups */
+    /* Resetting it on every wakeup avoids extra wakeups. */
+    engine_link_reset_watchdog(&keeper->engine, now_ns, has_vip(keeper));
     if (placement_due(keeper))
         request_meet_deadlines(keeper);
     followers_step(keeper);
@@ -93,12 +102,12 @@ static void run_timers(struct keeper *keeper)
     if (now_ns >= keeper->stop_end_ns) {
         log_error("the engine did not stop within %u s",
                   (unsigned)((KEEPER_STOP_TIMEOUT_NS + services_stop_wait_ns(keeper)) / NS_PER_S));
-        engine_link_fail(keeper);
+        engine_link_fail(&keeper->engine);
     }
     if (now_ns >= keeper->engine.silent_end_ns) {
         log_error("the engine is still unresponsive %u s after its deadline",
                   (unsigned)(DEADLINE_SILENCE_NS / NS_PER_S));
-        engine_link_fail(keeper);
+        engine_link_fail(&keeper->engine);
     }
 }
 
@@ -149,24 +158,24 @@ static void run_iteration(struct keeper *keeper)
     struct loop loop;
 
     listen_open_sockets(keeper);
-    overhear_update(keeper);
+    overhear_update(&keeper->overhear, &keeper->conf, keeper->self, keeper->packet_fd >= 0);
     parent_link_report(keeper);
     watch_all(keeper, &loop);
     const int error = loop_wait_exactly(&loop, keeper->timer_fd);
     if (error < 0) {
         if (error != -EINTR) {
             log_error("the keeper's poll() failed: %s", strerror(-error));
-            engine_link_fail(keeper);
+            engine_link_fail(&keeper->engine);
         }
         return;
     }
     /* The pending requests of a dead engine no longer matter. */
     if ((loop_events(&loop, keeper->engine.fd) & (POLLHUP | POLLERR)) ||
         loop_events(&loop, keeper->engine.pidfd) != 0) {
-        engine_link_lose(keeper);
+        engine_link_lose(&keeper->engine);
         return;
     }
-    engine_link_flush(keeper);
+    engine_link_flush(&keeper->engine);
     if (loop_events(&loop, keeper->parent.fd) != 0)
         parent_link_receive(keeper);
     if (loop_events(&loop, keeper->engine.fd) & POLLIN)
@@ -175,26 +184,26 @@ static void run_iteration(struct keeper *keeper)
         services_read(keeper);
     if (loop_events(&loop, keeper->vrrp_watch.fds[0]) != 0 ||
         loop_events(&loop, keeper->vrrp_watch.fds[1]) != 0)
-        vrrp_watch_read(keeper);
+        vrrp_watch_read(&keeper->vrrp_watch, &keeper->lookup, &keeper->engine);
     if (keeper->stop_wanted && !keeper->stopping)
         begin_shutdown(keeper);
     if (loop_events(&loop, monitor_fd(&keeper->updates.monitor)) != 0)
         updates_read(keeper);
     if (keeper->siblings.socket.is_open && loop_events(&loop, keeper->siblings.socket.fd) != 0)
         sibling_read(keeper);
-    if (keeper->ended)
+    if (keeper->engine.has_ended)
         return;
     /* Deadlines come before netlink messages, so that an expired address is not mistaken for one
      * that another program removed. */
     request_meet_deadlines(keeper);
-    if (keeper->ended)
+    if (keeper->engine.has_ended)
         return;
     settle_all(keeper);
     run_timers(keeper);
     listen_read(keeper, &loop);
     pinger_read(keeper, &loop);
-    overhear_read(keeper, &loop);
-    if (!keeper->ended)
+    overhear_read(&keeper->overhear, &loop, &keeper->engine);
+    if (!keeper->engine.has_ended)
         run_sweeps(keeper);
 }
 
@@ -249,7 +258,7 @@ static int finish(struct keeper *keeper, bool removed)
 int keeper_run(struct keeper *keeper)
 {
     keeper->netlink.dump_tries = DUMP_TRIES;
-    while (!keeper->ended)
+    while (!keeper->engine.has_ended)
         run_iteration(keeper);
     bool removed = addresses_remove_all(keeper) == 0;
     for (unsigned tries = 0; !removed && tries < REMOVE_TRIES_MAX; tries++) {

@@ -69,5 +69,4 @@ struct keeper {
     bool stop_wanted; /* the parent ordered a stop, or exited */
     bool stopping;
     uint64_t stop_end_ns; /* shutdown deadline; CLOCK_NEVER_NS: not stopping */
-    bool ended;
 };

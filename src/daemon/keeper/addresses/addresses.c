@@ -132,10 +132,11 @@ int addresses_remove_vip(struct keeper *keeper, unsigned vip)
 
 void addresses_report_loss(struct keeper *keeper, unsigned vip, enum ipc_lost reason)
 {
-    engine_link_send(keeper, &(struct ipc_message){.type = IPC_LOST,
-                                                   .vip = (uint16_t)vip,
-                                                   .address = keeper->conf.vips[vip].address_first,
-                                                   .reason = (uint16_t)reason});
+    engine_link_send(&keeper->engine,
+                     &(struct ipc_message){.type = IPC_LOST,
+                                           .vip = (uint16_t)vip,
+                                           .address = keeper->conf.vips[vip].address_first,
+                                           .reason = (uint16_t)reason});
 }
 
 void addresses_remove_one(struct keeper *keeper, unsigned vip, unsigned index)

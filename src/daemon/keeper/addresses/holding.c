@@ -284,7 +284,7 @@ static void confirm_sole_end(struct keeper *keeper, unsigned vip)
     if (state->sole_end_sequence == 0 || state->must_renew)
         return;
     state->sole_end_sequence = 0;
-    engine_link_send(keeper, &message);
+    engine_link_send(&keeper->engine, &message);
 }
 
 bool holding_renew(struct keeper *keeper, unsigned vip)

@@ -32,7 +32,7 @@ static void inspect_heartbeat_links(struct keeper *keeper)
         if (is_unplugged(keeper, keeper->conf.heartbeat_names[i]))
             message.heartbeat_links |= UINT32_C(1) << i;
     if (message.heartbeat_links != keeper->inspection.unplugged)
-        engine_link_send(keeper, &message);
+        engine_link_send(&keeper->engine, &message);
     keeper->inspection.unplugged = message.heartbeat_links;
 }
 
@@ -74,7 +74,7 @@ static void inspect_networks(struct keeper *keeper, unsigned vip, const struct s
             message.address = (uint16_t)i;
     }
     if (message.address != keeper->inspection.lost_networks[vip])
-        engine_link_send(keeper, &message);
+        engine_link_send(&keeper->engine, &message);
     keeper->inspection.lost_networks[vip] = message.address;
 }
 

@@ -43,7 +43,7 @@ static void report_link(struct keeper *keeper, unsigned vip, const struct interf
         log_warning("vip %s: %s has %s", keeper->conf.vips[vip].name, interface->name,
                     state == IPC_LINK_NOWHERE ? "lost the VIP's network" : "IPv6 disabled");
     keeper->settle.links[vip] = message;
-    engine_link_send(keeper, &message);
+    engine_link_send(&keeper->engine, &message);
 }
 
 /* Returns the interface on which an IPv6 address of the VIP cannot be added, or NULL. */
@@ -298,7 +298,7 @@ static void settle_loss(struct keeper *keeper, unsigned vip)
     if (loss.reason == IPC_LOST_FOREIGN)
         log_warning("vip %s: another program removed %s%s", keeper->conf.vips[vip].name,
                     CONF_NETWORK_STRING(&keeper->conf.addresses[loss.address]), remover);
-    engine_link_send(keeper, &message);
+    engine_link_send(&keeper->engine, &message);
 }
 
 /* Tells the engine which VIP addresses another program has added on this host. The engine warns the
@@ -314,7 +314,7 @@ static void report_foreign(struct keeper *keeper)
         if (keeper->settle.foreign_logged[vip] == keeper->settle.foreign_reported[vip])
             continue;
         keeper->settle.foreign_reported[vip] = keeper->settle.foreign_logged[vip];
-        engine_link_send(keeper, &message);
+        engine_link_send(&keeper->engine, &message);
     }
 }
 

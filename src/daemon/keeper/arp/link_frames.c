@@ -157,9 +157,10 @@ static void handle_echo_reply(struct keeper *keeper, unsigned vip, const struct 
         log_info("%s: the network %s ARP probes from 0.0.0.0%s", interface->name,
                  was_filtered ? "passes" : "drops",
                  was_filtered ? " again" : "; probing from this host's address");
-    engine_link_try_send(keeper, &(struct ipc_message){.type = IPC_ECHOED,
-                                                       .vip = (uint16_t)vip,
-                                                       .peer = bytes_get32(link->neighbour)});
+    engine_link_try_send(&keeper->engine,
+                         &(struct ipc_message){.type = IPC_ECHOED,
+                                               .vip = (uint16_t)vip,
+                                               .peer = bytes_get32(link->neighbour)});
 }
 
 static bool has_budget(struct link_budget *budget)
@@ -179,7 +180,7 @@ static void report_link_frame(struct keeper *keeper, unsigned vip, const struct 
                                   .address = is_probe ? link->rank : 0};
 
     memcpy(message.mac, link->mac, sizeof(message.mac));
-    engine_link_try_send(keeper, &message);
+    engine_link_try_send(&keeper->engine, &message);
 }
 
 /* Tells a standby about one host on the link that it can probe. The holder has seen the VIP's

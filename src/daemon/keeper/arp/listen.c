@@ -246,7 +246,7 @@ static void handle_binding(struct keeper *keeper, struct interface *interface,
     memcpy(message.mac, mac, sizeof(message.mac));
     if (message.reason != IPC_FRAME_GATEWAY)
         vip_note_conflict(&keeper->vips[entry->vip]);
-    engine_link_try_send(keeper, &message);
+    engine_link_try_send(&keeper->engine, &message);
 }
 
 static void read_frames(struct keeper *keeper, struct interface *interface, unsigned family)
@@ -321,7 +321,7 @@ void listen_report_macs(struct keeper *keeper)
         keeper->listen.reported_links[vip] = message.bypassed_link;
         keeper->listen.reported_ports[vip] = message.reason;
         memcpy(keeper->listen.reported_macs[vip], message.mac, sizeof(message.mac));
-        engine_link_send(keeper, &message);
+        engine_link_send(&keeper->engine, &message);
     }
 }
 

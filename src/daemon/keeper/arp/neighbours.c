@@ -318,13 +318,14 @@ void neighbours_probe(struct keeper *keeper, unsigned vip, uint64_t since_ns)
 
     neighbours_read(keeper, interface);
     if (neighbours->received_ns != 0)
-        engine_link_send(keeper, &(struct ipc_message){.type = IPC_RECEIVED,
-                                                       .vip = (uint16_t)vip,
-                                                       .deadline_ns = neighbours->received_ns});
+        engine_link_send(&keeper->engine,
+                         &(struct ipc_message){.type = IPC_RECEIVED,
+                                               .vip = (uint16_t)vip,
+                                               .deadline_ns = neighbours->received_ns});
     const unsigned count = fill_probes(keeper, interface, frames);
     if (count == 0)
         return;
-    engine_link_send(keeper,
+    engine_link_send(&keeper->engine,
                      &(struct ipc_message){.type = IPC_NEIGHBOURS_PROBED, .vip = (uint16_t)vip});
     if (neighbours->received_ns >= since_ns)
         return;
@@ -416,11 +417,12 @@ void neighbours_survey(struct keeper *keeper, unsigned vip, uint32_t named)
     const unsigned flags = (last.has_named ? IPC_SURVEYED_NAMED : 0U) |
                            (has_neighbours ? IPC_SURVEYED_NEIGHBOURS : 0U) |
                            (is_open ? 0U : IPC_SURVEYED_PAST_FILTER);
-    engine_link_send(keeper, &(struct ipc_message){.type = IPC_SURVEYED,
-                                                   .vip = (uint16_t)vip,
-                                                   .address = (uint16_t)flags,
-                                                   .reason = (uint16_t)surveyed_level(interface),
-                                                   .neighbour = last.neighbour});
+    engine_link_send(&keeper->engine,
+                     &(struct ipc_message){.type = IPC_SURVEYED,
+                                           .vip = (uint16_t)vip,
+                                           .address = (uint16_t)flags,
+                                           .reason = (uint16_t)surveyed_level(interface),
+                                           .neighbour = last.neighbour});
     neighbours->survey = (struct link_survey){.sent_ns = clock_now_ns(), .named = named};
     for (unsigned family = 0; family < KEEPER_FAMILIES; family++) {
         struct gateway *gateway = find_gateway(keeper, interface, family);

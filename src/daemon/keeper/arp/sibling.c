@@ -159,7 +159,7 @@ static void report_mac(struct keeper *keeper, const uint8_t *mac, uint8_t *repor
         return;
     memcpy(reported, mac, FRAME_MAC_BYTES);
     memcpy(message.mac, mac, FRAME_MAC_BYTES);
-    engine_link_send(keeper, &message);
+    engine_link_send(&keeper->engine, &message);
 }
 
 /* Reports virtual MAC addresses as this host's, so that even versions without the `mac` setting

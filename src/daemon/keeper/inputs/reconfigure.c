@@ -261,7 +261,7 @@ static void switch_conf(struct keeper *keeper, struct new_tables *tables)
     install_tables(keeper, tables);
     listen_reconfigure(keeper);
     sibling_open(keeper);
-    engine_link_send(keeper, &switched);
+    engine_link_send(&keeper->engine, &switched);
     read_new_links(keeper, tables);
     settle_report_links(keeper);
     listen_report_macs(keeper);
@@ -276,7 +276,7 @@ static void apply_offer(struct keeper *keeper)
 
     if (tables == NULL) {
         log_error("out of memory");
-        engine_link_fail(keeper);
+        engine_link_fail(&keeper->engine);
         return;
     }
     switch_conf(keeper, tables);

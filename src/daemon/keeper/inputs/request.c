@@ -35,7 +35,7 @@ static void reply(struct keeper *keeper, const struct ipc_message *request, enum
     const struct ipc_message message = {
         .type = (uint16_t)type, .vip = request->vip, .error = error, .sequence = request->sequence};
 
-    engine_link_send(keeper, &message);
+    engine_link_send(&keeper->engine, &message);
 }
 
 static void handle_request(struct keeper *keeper, const struct ipc_message *message)
@@ -117,21 +117,21 @@ static bool is_valid(const struct keeper *keeper, const union ipc_from_engine *r
 
 void request_read(struct keeper *keeper)
 {
-    for (int i = 0; i < MESSAGES_MAX && !keeper->ended; i++) {
+    for (int i = 0; i < MESSAGES_MAX && !keeper->engine.has_ended; i++) {
         union ipc_from_engine request = {0};
         const long length = ipc_receive_raw(keeper->engine.fd, &request, sizeof(request));
 
         if (length == -EAGAIN || length == -EINTR)
             return;
         if (length <= 0) {
-            engine_link_lose(keeper);
+            engine_link_lose(&keeper->engine);
             return;
         }
         if (!is_valid(keeper, &request, (size_t)length)) {
             log_error("the keeper received an invalid message from the engine (%ld bytes, type %u) "
                       "and no longer trusts it",
                       length, (unsigned)request.type);
-            engine_link_fail(keeper);
+            engine_link_fail(&keeper->engine);
             return;
         }
         keeper->engine.silent_end_ns = CLOCK_NEVER_NS;
@@ -161,6 +161,6 @@ void request_meet_deadlines(struct keeper *keeper)
 {
     if (holding_is_overdue(keeper))
         request_read(keeper);
-    if (!keeper->ended)
+    if (!keeper->engine.has_ended)
         holding_enforce_deadlines(keeper);
 }

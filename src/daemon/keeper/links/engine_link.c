@@ -1,27 +1,25 @@
 // SPDX-License-Identifier: MIT
 #include "links/engine_link.h"
 
-#include "state.h"
-
+#include "common/span.h"
 #include "ipc/alive.h"
 #include "log/log.h"
 
 #include <errno.h>
 
-void engine_link_fail(struct keeper *keeper)
+void engine_link_fail(struct engine_link *link)
 {
-    keeper->ended = true;
+    link->has_ended = true;
 }
 
-void engine_link_lose(struct keeper *keeper)
+void engine_link_lose(struct engine_link *link)
 {
-    keeper->engine.is_gone = true;
-    keeper->ended = true;
+    link->is_gone = true;
+    link->has_ended = true;
 }
 
-void engine_link_flush(struct keeper *keeper)
+void engine_link_flush(struct engine_link *link)
 {
-    struct engine_link *link = &keeper->engine;
     int error = 0;
 
     while (link->unsent > 0 && (error = ipc_send(link->fd, &link->backlog[link->first])) == 0) {
@@ -29,36 +27,31 @@ void engine_link_flush(struct keeper *keeper)
         link->unsent--;
     }
     if (error < 0 && error != -EAGAIN)
-        engine_link_lose(keeper);
+        engine_link_lose(link);
 }
 
-void engine_link_send(struct keeper *keeper, const struct ipc_message *message)
+void engine_link_send(struct engine_link *link, const struct ipc_message *message)
 {
-    struct engine_link *link = &keeper->engine;
-
-    engine_link_flush(keeper);
+    engine_link_flush(link);
     if (link->unsent < ENGINE_BACKLOG_MAX) {
         link->backlog[(link->first + link->unsent++) % ENGINE_BACKLOG_MAX] = *message;
-        engine_link_flush(keeper);
+        engine_link_flush(link);
     } else if (!link->is_gone) {
         log_error("the engine has stopped reading the keeper's messages");
-        engine_link_fail(keeper);
+        engine_link_fail(link);
     }
 }
 
-void engine_link_try_send(struct keeper *keeper, const struct ipc_message *message)
+void engine_link_try_send(struct engine_link *link, const struct ipc_message *message)
 {
-    if (keeper->engine.unsent < ENGINE_BACKLOG_MAX / 2)
-        engine_link_send(keeper, message);
+    if (link->unsent < ENGINE_BACKLOG_MAX / 2)
+        engine_link_send(link, message);
 }
 
-void engine_link_reset_watchdog(struct keeper *keeper, uint64_t now_ns)
+void engine_link_reset_watchdog(struct engine_link *link, uint64_t now_ns, bool has_vip)
 {
-    unsigned next_s = IPC_ALIVE_IDLE_S;
+    const unsigned next_s = has_vip ? IPC_ALIVE_S : IPC_ALIVE_IDLE_S;
 
-    for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++)
-        if (keeper->vips[vip].phase != VIP_ABSENT)
-            next_s = IPC_ALIVE_S;
-    keeper->engine.alive_ns = now_ns + next_s * NS_PER_S;
-    ipc_alive_reset(keeper->engine.alive_fd, next_s);
+    link->alive_ns = now_ns + next_s * NS_PER_S;
+    ipc_alive_reset(link->alive_fd, next_s);
 }

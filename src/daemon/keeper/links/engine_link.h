@@ -4,8 +4,6 @@
 
 #include "ipc/ipc.h"
 
-struct keeper;
-
 /* The socket itself holds a few hundred messages. An engine that falls behind by this many more has
  * failed. */
 #define ENGINE_BACKLOG_MAX 256
@@ -23,20 +21,21 @@ struct engine_link {
     uint64_t silent_end_ns;
     bool has_stopped; /* the engine has reported a clean shutdown */
     bool is_gone;     /* the engine exited by itself and need not be killed */
+    bool has_ended;   /* the keeper no longer serves this engine, and leaves its event loop */
 };
 
 /* Sends or queues a message. Ends the loop if neither is possible. */
-void engine_link_send(struct keeper *keeper, const struct ipc_message *message);
+void engine_link_send(struct engine_link *link, const struct ipc_message *message);
 /* Sends a message about a received frame, unless the engine is far behind. */
-void engine_link_try_send(struct keeper *keeper, const struct ipc_message *message);
+void engine_link_try_send(struct engine_link *link, const struct ipc_message *message);
 /* Sends as much of the backlog as the socket accepts. Ends the loop on an error. */
-void engine_link_flush(struct keeper *keeper);
+void engine_link_flush(struct engine_link *link);
 
 /* Resets the keeper's watchdog timer. Without it, an engine whose keeper is frozen would keep
- * claiming addresses that have expired. */
-void engine_link_reset_watchdog(struct keeper *keeper, uint64_t now_ns);
+ * claiming addresses that have expired. The timer runs longer while the keeper has no VIP. */
+void engine_link_reset_watchdog(struct engine_link *link, uint64_t now_ns, bool has_vip);
 
-/* Ends the loop after this iteration, because the engine is faulty. */
-void engine_link_fail(struct keeper *keeper);
+/* Ends the loop after this iteration, because the engine is faulty or the parent aborts. */
+void engine_link_fail(struct engine_link *link);
 /* Ends the loop after this iteration, because the engine has closed its socket or exited. */
-void engine_link_lose(struct keeper *keeper);
+void engine_link_lose(struct engine_link *link);

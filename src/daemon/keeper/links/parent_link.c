@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "links/parent_link.h"
 
+#include "links/engine_link.h"
 #include "state.h"
 
 #include "log/log.h"
@@ -52,7 +53,7 @@ static bool read_message(struct keeper *keeper)
     if (type == IPC_PARENT_STOP) {
         keeper->stop_wanted = true;
     } else if (type == IPC_PARENT_ABORT) {
-        keeper->ended = true;
+        engine_link_fail(&keeper->engine);
     } else if (type != -EAGAIN) {
         log_error("the parent process %s; handing the VIPs over and exiting",
                   type == -EPIPE ? "has exited" : "sent an invalid message");

@@ -111,7 +111,7 @@ static void end_wait(struct keeper *keeper, unsigned vip)
         .type = IPC_REMOVED, .vip = (uint16_t)vip, .sequence = handover->vips[vip].sequence};
 
     if (handover->vips[vip].is_owed)
-        engine_link_send(keeper, &removed);
+        engine_link_send(&keeper->engine, &removed);
     handover->vips[vip].until_ns = 0;
     handover->vips[vip].is_owed = false;
 }

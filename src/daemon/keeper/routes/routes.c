@@ -75,7 +75,7 @@ static void report_route(struct keeper *keeper, unsigned vip, unsigned index)
                                             (uint16_t)(index - keeper->conf.vips[vip].route_first),
                                         .error = keeper->routes.all[index].error};
 
-    engine_link_send(keeper, &message);
+    engine_link_send(&keeper->engine, &message);
 }
 
 /* Records the result, and logs and reports it if it changed. */

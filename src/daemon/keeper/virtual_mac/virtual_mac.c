@@ -467,10 +467,10 @@ static void report_faults(struct keeper *keeper)
         const struct virtual_mac_fault fault = macs->vips[vip].fault;
 
         if (fault.kind != macs->reported[vip].kind || fault.error != macs->reported[vip].error)
-            engine_link_send(keeper, &(struct ipc_message){.type = IPC_VIRTUAL_MAC,
-                                                           .vip = vip,
-                                                           .reason = (uint16_t)fault.kind,
-                                                           .error = fault.error});
+            engine_link_send(&keeper->engine, &(struct ipc_message){.type = IPC_VIRTUAL_MAC,
+                                                                    .vip = vip,
+                                                                    .reason = (uint16_t)fault.kind,
+                                                                    .error = fault.error});
         macs->reported[vip] = fault;
     }
 }

@@ -6,8 +6,6 @@
  */
 #include "watch/overhear.h"
 
-#include "state.h"
-
 #include "common/clock.h"
 #include "common/name.h"
 #include "host/packet.h"
@@ -20,14 +18,12 @@
 #define READS_MAX 16U
 #define WINDOW_NS (50 * NS_PER_MS)
 
-static bool is_needed(const struct keeper *keeper, uint8_t family)
+static bool has_family(const struct conf_node *node, uint8_t family)
 {
-    const struct conf_node *own = &keeper->conf.nodes[keeper->self];
-    bool has_family = false;
-
-    for (unsigned i = 0; i < own->address_count; i++)
-        has_family |= own->addresses[i].family == family;
-    return has_family && keeper->conf.is_open && keeper->packet_fd >= 0;
+    for (unsigned i = 0; i < node->address_count; i++)
+        if (node->addresses[i].family == family)
+            return true;
+    return false;
 }
 
 static void close_socket(struct overhear *overhear, unsigned index)
@@ -37,15 +33,14 @@ static void close_socket(struct overhear *overhear, unsigned index)
     overhear->is_wanted[index] = false;
 }
 
-void overhear_update(struct keeper *keeper)
+void overhear_update(struct overhear *overhear, const struct conf *conf, unsigned self,
+                     bool may_listen)
 {
-    const struct conf *conf = &keeper->conf;
-    struct overhear *overhear = &keeper->overhear;
-
     for (unsigned i = 0; i < KEEPER_FAMILIES; i++) {
         if (!conf->is_open)
             close_socket(overhear, i);
-        if (overhear->is_wanted[i] || !is_needed(keeper, KEEPER_FAMILY(i)))
+        if (overhear->is_wanted[i] || !conf->is_open || !may_listen ||
+            !has_family(&conf->nodes[self], KEEPER_FAMILY(i)))
             continue;
         overhear->is_wanted[i] = true;
         overhear->fds[i] =
@@ -72,23 +67,23 @@ void overhear_watch(const struct overhear *overhear, struct loop *loop)
 }
 
 /* Returns false if there was nothing to read. */
-static bool forward_beacon(struct keeper *keeper, unsigned index)
+static bool forward_beacon(const struct overhear *overhear, unsigned index,
+                           const struct engine_link *engine)
 {
     struct ipc_overheard message = {.type = IPC_OVERHEARD};
-    const long length = packet_receive_beacon(keeper->overhear.fds[index], KEEPER_FAMILY(index),
+    const long length = packet_receive_beacon(overhear->fds[index], KEEPER_FAMILY(index),
                                               message.bytes, sizeof(message.bytes));
 
     message.length = (uint16_t)length;
     /* Queued messages have priority over beacons. A dead engine is detected elsewhere. */
-    if (length > 0 && keeper->engine.unsent == 0)
-        (void)ipc_send(keeper->engine.fd, &message);
+    if (length > 0 && engine->unsent == 0)
+        (void)ipc_send(engine->fd, &message);
     return length >= 0;
 }
 
-void overhear_read(struct keeper *keeper, const struct loop *loop)
+void overhear_read(struct overhear *overhear, const struct loop *loop,
+                   const struct engine_link *engine)
 {
-    struct overhear *overhear = &keeper->overhear;
-
     for (unsigned i = 0; i < KEEPER_FAMILIES; i++) {
         if (!overhear->is_wanted[i] || loop_events(loop, overhear->fds[i]) == 0)
             continue;
@@ -96,7 +91,7 @@ void overhear_read(struct keeper *keeper, const struct loop *loop)
             overhear->window_end_ns = clock_now_ns() + WINDOW_NS;
             overhear->reads = 0;
         }
-        while (overhear->reads < READS_MAX && forward_beacon(keeper, i))
+        while (overhear->reads < READS_MAX && forward_beacon(overhear, i, engine))
             overhear->reads++;
     }
 }

@@ -127,7 +127,7 @@ static void handle_ping(struct keeper *keeper, const struct ping *ping, uint8_t 
         keeper->vips[vip].phase == VIP_HELD)
         send_confirmation(keeper, &keeper->conf.nodes[standby], family, *ping);
     else if (standby == keeper->self && message.reason != 0)
-        engine_link_try_send(keeper, &message);
+        engine_link_try_send(&keeper->engine, &message);
 }
 
 void pinger_watch(const struct pinger *pinger, struct loop *loop)

@@ -8,8 +8,8 @@
 
 #include "base/lookup.h"
 #include "links/engine_link.h"
-#include "state.h"
 
+#include "common/bits.h"
 #include "host/packet.h"
 #include "host/vrrp.h"
 #include "log/log.h"
@@ -63,18 +63,19 @@ void vrrp_watch_join(const struct vrrp_watch *watch, unsigned ifindex)
 }
 
 /* Returns a bit mask of the VIPs that own any of the addresses. */
-static uint32_t find_vips(const struct keeper *keeper, const struct vrrp_advert *advert)
+static uint32_t find_vips(const struct lookup *lookup, const struct vrrp_advert *advert)
 {
     uint32_t vips = 0;
 
     for (unsigned i = 0; i < advert->address_count; i++)
-        for (const struct lookup_entry *entry = lookup_find(&keeper->lookup, &advert->addresses[i]);
-             entry != NULL; entry = lookup_next(&keeper->lookup, entry))
+        for (const struct lookup_entry *entry = lookup_find(lookup, &advert->addresses[i]);
+             entry != NULL; entry = lookup_next(lookup, entry))
             vips |= UINT32_C(1) << entry->vip;
     return vips;
 }
 
-static void read_adverts(struct keeper *keeper, int fd, uint8_t family)
+static void read_adverts(int fd, uint8_t family, const struct lookup *lookup,
+                         struct engine_link *engine)
 {
     uint8_t bytes[2048];
 
@@ -87,17 +88,18 @@ static void read_adverts(struct keeper *keeper, int fd, uint8_t family)
         if (!vrrp_parse_raw(bytes, (size_t)length, family, &advert) ||
             advert.priority != PRIORITY_RELEASE)
             continue;
-        EACH_BIT (vip, find_vips(keeper, &advert)) {
+        EACH_BIT (vip, find_vips(lookup, &advert)) {
             const struct ipc_message message = {.type = IPC_VRRP_RELEASED, .vip = vip};
 
-            engine_link_try_send(keeper, &message);
+            engine_link_try_send(engine, &message);
         }
     }
 }
 
-void vrrp_watch_read(struct keeper *keeper)
+void vrrp_watch_read(const struct vrrp_watch *watch, const struct lookup *lookup,
+                     struct engine_link *engine)
 {
     for (unsigned i = 0; i < KEEPER_FAMILIES; i++)
-        if (keeper->vrrp_watch.fds[i] >= 0)
-            read_adverts(keeper, keeper->vrrp_watch.fds[i], KEEPER_FAMILY(i));
+        if (watch->fds[i] >= 0)
+            read_adverts(watch->fds[i], KEEPER_FAMILY(i), lookup, engine);
 }

@@ -4,7 +4,8 @@
 
 #include "base/family.h"
 
-struct keeper;
+struct engine_link;
+struct lookup;
 
 struct vrrp_watch {
     int fds[KEEPER_FAMILIES]; /* -1: not listening */
@@ -17,4 +18,5 @@ void vrrp_watch_open(struct vrrp_watch *watch);
 void vrrp_watch_join(const struct vrrp_watch *watch, unsigned ifindex);
 
 /* Reads pending advertisements, and reports the released VIPs to the engine. */
-void vrrp_watch_read(struct keeper *keeper);
+void vrrp_watch_read(const struct vrrp_watch *watch, const struct lookup *lookup,
+                     struct engine_link *engine);

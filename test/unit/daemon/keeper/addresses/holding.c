@@ -497,22 +497,22 @@ static void test_messages_wait_for_an_engine_that_does_not_read_and_keep_their_o
     uint64_t sent;
 
     forget_told(fixture);
-    while (message.sequence < 100000 && !keeper->ended) {
+    while (message.sequence < 100000 && !keeper->engine.has_ended) {
         message.sequence++;
-        engine_link_send(keeper, &message);
+        engine_link_send(&keeper->engine, &message);
     }
     sent = message.sequence - 1;
-    assert_true(keeper->ended && !keeper->engine.is_gone);
+    assert_true(keeper->engine.has_ended && !keeper->engine.is_gone);
     assert_int_equal(keeper->engine.unsent, ENGINE_BACKLOG_MAX);
     while (ipc_receive(fixture->engine, IPC_KEEPER_TO_ENGINE, &message, sizeof(message)) > 0) {
         assert_int_equal(message.sequence, ++received);
-        engine_link_flush(keeper);
+        engine_link_flush(&keeper->engine);
     }
     assert_int_equal(received, sent);
     assert_int_equal(keeper->engine.unsent, 0);
     assert_false(keeper->engine.is_gone);
     assert_int_equal(shutdown(fixture->engine, SHUT_RDWR), 0);
-    engine_link_send(keeper, &message);
+    engine_link_send(&keeper->engine, &message);
     assert_true(keeper->engine.is_gone);
 }
 

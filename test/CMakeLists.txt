@@ -74,7 +74,7 @@ endif()
 
 # The tree's own rules, and what clang and its tools see that gcc does not.
 add_test(NAME tidy COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/tidy.py ${CMAKE_SOURCE_DIR})
-foreach(library core engine)
+foreach(library core engine keeper)
   add_test(NAME ${library}_parts COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/parts.py
     ${CMAKE_C_COMPILER} $<TARGET_PROPERTY:vg_${library},SOURCE_DIR>
     "$<TARGET_PROPERTY:vg_${library},INCLUDE_DIRECTORIES>" COMMAND_EXPAND_LISTS)

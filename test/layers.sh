@@ -1,28 +1,81 @@
 #!/bin/sh
 # SPDX-License-Identifier: MIT
-# The modules of a library, which are its files, form layers: each calls only those below it in the
-# map on top of the highest one. Usage: layers.sh libvg_core.a core.c
+# Checks a library against the map of its modules, which is the first comment of one of its sources:
+#
+#    * The modules of the core, by part. ...
+#    *
+#    * FOLDER/: what this part does
+#    *   MODULE   what this file does
+#
+# The map must list each module once, under its folder; "./" is the folder of that source, and needs
+# no heading. A module may call only those below it. A line "ONE/ and OTHER/ never call each
+# other." forbids the calls between two folders. With --own-headers, each function must also be
+# declared in the header that has the name of its module.
+#
+# Usage: layers.sh libvg_core.a src/core/core.c [--own-headers]
 set -eu
 
-modules=$(awk '/^ \* The modules of / { map = 1 }
-               /^ \*\// { exit } map && /^ \*   / { print $2 }' "$2")
-nm -A -P "$1" | sed 's/.*\[\(.*\)\.c\.o\]: /\1 /' | awk -v modules="$modules" \
-    -v map="${2##*/}" '
-    BEGIN { count = split(modules, module); for (i = 1; i <= count; i++) layer[module[i]] = i }
-    { there[$1] }
-    !($1 in layer) { print map " does not list the module " $1; layer[$1] = 0; bad = 1 }
-    $3 == "T" { home[$2] = $1 }
-    $3 == "U" { uses[$1 " " $2] }
+archive=$1
+map=$2
+option=${3:-}
+top=$(dirname "$map")
+
+# Each of these prints one fact per line, for the program at the end.
+listed() {
+    awk 'BEGIN { folder = "./" }
+         /^ \* The modules of / { in_map = 1 }
+         /^ \*\// { exit }
+         in_map && /^ \* [^ ]*\/:/ { folder = $2; sub(/:$/, "", folder) }
+         in_map && /^ \* [^ ]* and [^ ]* never call each other/ { print "apart", $2, $4 }
+         in_map && /^ \*   [^ ]/ { print "listed", $2, folder }' "$map"
+}
+
+symbols() {
+    nm -A -P "$archive" | sed 's/.*\[\(.*\)\.c\.o\]: /symbol \1 /'
+}
+
+declared() {
+    find "$top" -name '*.h' -exec grep -HoE '[a-z0-9_]+\(' {} + |
+        sed 's|.*/\(.*\)\.h:\(.*\)(|declared \1 \2|'
+}
+
+sources() {
+    (cd "$top" && find . -name '*.c') | sed 's|\(.*/\)\(.*\)\.c|source \2 \1|; s| \./\(.\)| \1|'
+}
+
+{ listed; symbols; declared; sources; } | awk -v map="${map##*/}" -v option="$option" '
+    function fail(text) { print text; failed = 1 }
+
+    $1 == "listed" && ($2 in layer) { fail(map " lists two modules named " $2) }
+    $1 == "listed" { layer[$2] = NR; folder[$2] = $3 }
+    $1 == "apart" { apart[$2, $3]; apart[$3, $2] }
+    $1 == "symbol" { built[$2] }
+    $1 == "symbol" && $4 == "T" { home[$3] = $2 }
+    $1 == "symbol" && $4 == "U" { uses[$2, $3] }
+    $1 == "declared" { declares[$2, $3] }
+    $1 == "source" && ($2 in built) && ($2 in layer) && folder[$2] != $3 {
+        fail(map " lists " $2 " under " folder[$2] ", but it is in " $3)
+    }
     END {
-        for (name in layer) {
-            if (!(name in there)) { print map " lists " name ", which is not there"; bad = 1 }
-        }
+        for (module in built)
+            if (!(module in layer))
+                fail(map " does not list the module " module)
+        for (module in layer)
+            if (!(module in built))
+                fail(map " lists " module ", which is not there")
         for (use in uses) {
-            split(use, of)
-            if (of[2] in home && layer[home[of[2]]] < layer[of[1]]) {
-                print of[1] ".c calls " of[2] "() above it, in " home[of[2]] ".c"
-                bad = 1
-            }
+            split(use, pair, SUBSEP)
+            caller = pair[1]
+            name = pair[2]
+            if (!(name in home))
+                continue
+            if (layer[home[name]] < layer[caller])
+                fail(caller ".c calls " name "() above it, in " home[name] ".c")
+            else if ((folder[caller], folder[home[name]]) in apart)
+                fail(caller ".c calls " name "() in " folder[home[name]] ", which it must not")
         }
-        exit bad
+        for (name in home)
+            if (option == "--own-headers" && !((home[name], name) in declares))
+                fail(name "() is not declared in " home[name] ".h")
+        exit failed
     }'

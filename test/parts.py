@@ -1,10 +1,9 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
-"""Checks that each part of the core or the engine, which is a folder, writes only its own state.
+"""Checks that each part of a library, which is a folder, writes only its own state.
 
 Usage: parts.py COMPILER FOLDER INCLUDE... Compiles each part against a struct in which the members
-that state.h lists under other names are const. Also checks that the map in the top file lists each
-module under its folder, so that test/layers.sh holds for the parts too.
+that state.h lists under other names are const.
 """
 import pathlib
 import re
@@ -29,14 +28,6 @@ def as_seen_by(part: str, state: str) -> str:
     return "\n".join(lines) + "\n"
 
 
-def mapped(top: pathlib.Path) -> set[pathlib.Path]:
-    """Returns the files that the map lists."""
-    sections = re.findall(r"^ \* (\S+)/: .*\n((?: \*   .*\n)+)",
-                          (top / f"{top.name}.c").read_text(), re.MULTILINE)
-    return {top / folder / f"{line.split()[1]}.c"
-            for folder, modules in sections for line in modules.splitlines()}
-
-
 def compiles(compiler: str, includes: list, files: list) -> bool:
     command = [compiler, "-std=c11", "-fsyntax-only", "-Werror", "-Wcast-qual", "-D_GNU_SOURCE",
                '-DVG_VERSION=""', *(f"-I{path}" for path in includes), *files]
@@ -49,8 +40,7 @@ def main() -> int:
         top = pathlib.Path(shutil.copytree(source, f"{scratch}/{source.name}"))
         state = (top / "state.h").read_text()
         sources = set(top.rglob("*.c")) - {top / "main.c"}
-        faults = [f"the map in {top.name}.c is wrong about {path.relative_to(top)}"
-                  for path in sources ^ mapped(top)]
+        faults = []
         for folder in sorted({path.parent for path in sources}):
             seen = as_seen_by(folder.name, state)
             assert seen != state, "state.h names no writers"

@@ -34,11 +34,12 @@ function(vg_units)
   endforeach()
 endfunction()
 
-# vg_layers(FILE): checks the calls inside LIBRARY against the map at the top of that source.
+# vg_layers(FILE [--own-headers]): checks the folders and calls inside LIBRARY against the map at
+# the top of that source. See test/layers.sh.
 function(vg_layers FILE)
   if(NOT VG_ASAN AND NOT VG_COVERAGE)
     add_test(NAME ${LIBRARY}_layers COMMAND ${CMAKE_SOURCE_DIR}/test/layers.sh
-      $<TARGET_FILE:vg_${LIBRARY}> ${CMAKE_SOURCE_DIR}/src/${FOLDER}/${FILE})
+      $<TARGET_FILE:vg_${LIBRARY}> ${CMAKE_SOURCE_DIR}/src/${FOLDER}/${FILE} ${ARGN})
   endif()
 endfunction()
 

@@ -1,5 +1,9 @@
 // SPDX-License-Identifier: MIT
-/* The keeper's state. process.c has a map of the modules that own its parts. */
+/*
+ * state: joins the states of the keeper's parts, of which process.c has a map. Every part may read
+ * all of it. test/parts.py checks that a member is changed, or passed to a function that changes
+ * it, only by the parts named above it.
+ */
 #pragma once
 
 #include "addresses/holding.h"
@@ -27,46 +31,65 @@
 #include "watch/vrrp_watch.h"
 
 struct keeper {
-    /* Shared by all modules. */
+    /* Written by: any part */
+    struct netlink netlink;
+    struct engine_link engine;
+    struct interface interfaces[VIPS_MAX];
+
+    /* Written by: keeper */
+    int packet_fd; /* for sending frames; -1 on a witness */
+    bool kernel_has_mark;
+    int timer_fd;
+    bool stopping;
+    uint64_t stop_end_ns; /* shutdown deadline; CLOCK_NEVER_NS: not stopping */
+    struct overhear overhear;
+    struct vrrp_watch vrrp_watch;
+
+    /* Written by: keeper inputs */
     struct conf conf;
     uint8_t self;
     struct lookup lookup;
-    struct netlink netlink;
-    int packet_fd; /* for sending frames; -1 on a witness */
-    bool kernel_has_mark;
+    struct will will;
+
+    /* Written by: keeper inputs addresses arp virtual_mac */
     struct vip vips[VIPS_MAX];
+
+    /* Written by: keeper inputs addresses */
     struct address addresses[CONF_ADDRESSES_MAX];
-    struct interface interfaces[VIPS_MAX];
     unsigned interface_count;
     uint8_t interface_of[VIPS_MAX];
     bool has_misplaced; /* after a rename, our addresses may be on the wrong interface */
-
-    struct reload reload;
-    struct parent_link parent;
-    struct settle settle;
     struct placement placement;
-    struct inspection inspection;
-    struct deadline deadline;
-    struct routes routes;
-    struct services services;
-    struct handover handover;
+    struct settle settle;
     struct updates updates;
+
+    /* Written by: keeper addresses */
+    struct deadline deadline;
     struct copies copies;
+    struct inspection inspection;
+
+    /* Written by: routes */
+    struct routes routes;
+    struct route_metrics metrics;
+
+    /* Written by: arp */
     struct listen listen;
-    struct overhear overhear;
     struct probes probes;
     struct link_budget link_budgets[VIPS_MAX];
-    struct route_metrics metrics;
-    struct pinger pinger;
     struct siblings siblings;
-    struct vrrp_watch vrrp_watch;
-    struct virtual_macs virtual_macs;
-    struct engine_link engine;
-    struct will will;
 
-    /* The event loop. */
-    int timer_fd;
+    /* Written by: keeper watch */
+    struct pinger pinger;
+
+    /* Written by: virtual_mac */
+    struct virtual_macs virtual_macs;
+
+    /* Written by: keeper inputs links */
+    struct reload reload;
+    struct services services;
+
+    /* Written by: keeper links */
+    struct parent_link parent;
+    struct handover handover;
     bool stop_wanted; /* the parent ordered a stop, or exited */
-    bool stopping;
-    uint64_t stop_end_ns; /* shutdown deadline; CLOCK_NEVER_NS: not stopping */
 };

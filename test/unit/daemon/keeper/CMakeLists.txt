@@ -5,4 +5,4 @@ vg_units(confine.c LINK confine_support)
 vg_units(links/will.c LINK namespace)
 vg_units(addresses/holding.c arp/sibling.c base/interfaces.c routes/routes.c watch/pinger.c
   LINK keeper_support namespace)
-vg_layers(process.c)
+vg_layers(process.c --own-headers)

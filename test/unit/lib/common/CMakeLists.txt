@@ -1,3 +1,3 @@
 # SPDX-License-Identifier: MIT
-vg_units(name.c)
+vg_units(name.c number.c)
 vg_units(cursor.c LINK wire_fixture)

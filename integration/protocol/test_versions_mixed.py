@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MIT
 """A cluster mixed with 1.2.0 is as safe as 1.2.0, where the two decide by different rules. Each
 test also runs with either release alone: 1.2.0 is the baseline, and later releases promise more.
-A cluster mixed with 1.3.0 keeps all of those promises."""
+A cluster mixed with 1.3.0 or 1.4.0 keeps all of those promises."""
 import signal
 import time
 
@@ -11,14 +11,15 @@ from lab import cluster as lab
 from lab import earlier, moves, network, paths
 from lab.cluster import remember, wait_sole
 
-OLD, PREVIOUS, NEW = "1.2.0", "1.3.0", "this"
-COMMITS = {OLD: earlier.V1_2, PREVIOUS: earlier.V1_3}
+OLD, NEW = "1.2.0", "this"
+COMMITS = {OLD: earlier.V1_2, "1.3.0": earlier.V1_3, "1.4.0": earlier.V1_4}
 OTHER_VIP = "10.77.0.101"
 LEASE_MS = 800
 
 # `first` is the release of n1, the preferred node, and `rest` that of the others.
 pytestmark = [pytest.mark.long, pytest.mark.parametrize("first, rest", [
-    (OLD, OLD), (OLD, NEW), (NEW, OLD), (PREVIOUS, NEW), (NEW, PREVIOUS), (NEW, NEW)])]
+    (OLD, OLD), *((release, NEW) for release in COMMITS), *((NEW, release) for release in COMMITS),
+    (NEW, NEW)])]
 
 
 @pytest.fixture

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""Upgrades from 1.2.0 and 1.3.0 and back, with pools, and with all keys that a node knows."""
+"""Upgrades from 1.2.0 or later and back, with pools, and with all keys that a node knows."""
 import json
 
 import pytest
@@ -74,7 +74,7 @@ class Site:
         return {json.loads(body)["event"] for one in self.receivers for body in one.bodies}
 
 
-@pytest.fixture(params=[earlier.V1_2, earlier.V1_3], ids=["1.2.0", "1.3.0"])
+@pytest.fixture(params=[earlier.V1_2, earlier.V1_3, earlier.V1_4], ids=["1.2.0", "1.3.0", "1.4.0"])
 def make_site(make_cluster, api, request):
     commit = request.param
     if reason := earlier.missing(commit):

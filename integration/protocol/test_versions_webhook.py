@@ -14,6 +14,8 @@ QUIET_SECONDS = 4  # longer than any post waits for related changes
 LONGEST_DELAY_SECONDS = 30  # of the message about a lost standby
 
 pytestmark = pytest.mark.long
+releases_with_webhook = pytest.mark.parametrize("commit", (earlier.V1_3, earlier.V1_4),
+                                                ids=("1.3.0", "1.4.0"))
 
 
 def outage_ends_elsewhere(cluster, room):
@@ -79,11 +81,12 @@ def test_a_chat_gets_no_more_messages_than_before(make_cluster, api):
 
 
 @timing.sensitive()
-def test_an_upgrade_and_other_routine_work_raise_no_alarm(make_cluster, api):
+@releases_with_webhook
+def test_an_upgrade_and_other_routine_work_raise_no_alarm(make_cluster, api, commit):
     cluster = make_cluster(3, interval="400ms", webhook=chat.URL)
     room, nodes, key = chat.Chat(cluster, api), cluster.nodes.values(), keygen()
     for node in nodes:
-        node.programs = earlier.programs(earlier.V1_3)
+        node.programs = earlier.programs(commit)
     cluster.start().settle("n1")
     for name in ("n3", "n2", "n1") * 4:
         cluster[name].stop_cleanly()
@@ -106,8 +109,10 @@ def test_an_upgrade_and_other_routine_work_raise_no_alarm(make_cluster, api):
 
 @timing.sensitive()
 @pytest.mark.parametrize("is_upgrade", (True, False), ids=("upgrade", "downgrade"))
-def test_an_outage_that_one_release_has_stored_is_ended_by_the_other(make_cluster, api, is_upgrade):
-    releases = [earlier.programs(earlier.V1_3), paths.BUILD]
+@releases_with_webhook
+def test_an_outage_that_one_release_has_stored_is_ended_by_the_other(make_cluster, api, commit,
+                                                                     is_upgrade):
+    releases = [earlier.programs(commit), paths.BUILD]
     before, after = releases if is_upgrade else reversed(releases)
     cluster = make_cluster(2, interval="400ms", webhook=chat.URL)
     room = chat.Chat(cluster, api)

@@ -29,12 +29,25 @@ struct segment_ends {
     const uint8_t *destination;
     uint16_t source_port; /* network byte order */
     uint16_t destination_port;
-    uint16_t length; /* total size to pad a TCP packet to; 0 for no padding */
+    uint16_t length; /* total size to pad a TCP or UDP packet to; 0 for no padding */
+};
+
+/* A packet without its padding. */
+struct segment {
+    uint8_t family;
+    size_t length; /* including the padding */
+    uint8_t bytes[SEGMENT_BYTES_MAX];
 };
 
 #define TCP_BYTES         20
+#define UDP_BYTES         8
 #define PING_HEADER_BYTES 8
 #define HOP_LIMIT         64
+
+static size_t ip_header_bytes(const struct segment_ends *ends)
+{
+    return ends->family == AF_INET ? 20 : 40;
+}
 
 static uint32_t pseudo_header(const struct segment_ends *ends, uint8_t protocol, uint16_t length)
 {
@@ -43,37 +56,47 @@ static uint32_t pseudo_header(const struct segment_ends *ends, uint8_t protocol,
     return bytes_sum(ends->source, bytes) + bytes_sum(ends->destination, bytes) + protocol + length;
 }
 
-/* Writes the IP header, and returns the start of the zeroed payload. */
+/* Writes the IP header for a payload of `length` zeros, and returns the start of that payload. */
 static uint8_t *put_header(const struct segment_ends *ends, uint8_t protocol, uint16_t length,
-                           uint8_t *ret)
+                           struct segment *ret)
 {
-    memset(ret, 0, SEGMENT_BYTES_MAX);
+    uint8_t *ip = ret->bytes;
+
+    *ret = (struct segment){.family = ends->family, .length = ip_header_bytes(ends) + length};
     if (ends->family == AF_INET6) {
-        ret[0] = 0x60;
-        bytes_put(ret + 4, 2, length);
-        ret[6] = protocol;
-        ret[7] = HOP_LIMIT;
-        memcpy(ret + 8, ends->source, 16);
-        memcpy(ret + 24, ends->destination, 16);
-        return ret + 40;
+        ip[0] = 0x60;
+        bytes_put(ip + 4, 2, length);
+        ip[6] = protocol;
+        ip[7] = HOP_LIMIT;
+        memcpy(ip + 8, ends->source, 16);
+        memcpy(ip + 24, ends->destination, 16);
+    } else {
+        ip[0] = 0x45;
+        bytes_put(ip + 2, 2, ret->length);
+        ip[8] = HOP_LIMIT;
+        ip[9] = protocol;
+        memcpy(ip + 12, ends->source, 4);
+        memcpy(ip + 16, ends->destination, 4);
+        bytes_put_checksum(ip + 10, bytes_sum(ip, 20));
     }
-    ret[0] = 0x45;
-    bytes_put(ret + 2, 2, 20U + length);
-    ret[8] = HOP_LIMIT;
-    ret[9] = protocol;
-    memcpy(ret + 12, ends->source, 4);
-    memcpy(ret + 16, ends->destination, 4);
-    bytes_put_checksum(ret + 10, bytes_sum(ret, 20));
-    return ret + 20;
+    return ip + ip_header_bytes(ends);
 }
 
-/* Writes the headers of a TCP segment whose sequence numbers are 0, and returns their length. The
- * caller appends zeros up to `ends->length`. */
-static size_t segment_tcp(const struct segment_ends *ends, uint8_t flags, uint8_t *ret)
+/* Returns the length of a TCP or UDP header together with its padding. */
+static uint16_t padded_length(const struct segment_ends *ends, uint16_t header_bytes)
 {
-    const int room = ends->length - (ends->family == AF_INET ? 20 : 40);
-    const uint16_t length = (uint16_t)(room > TCP_BYTES ? room : TCP_BYTES);
-    uint8_t *tcp = put_header(ends, IPPROTO_TCP, length, ret);
+    const size_t ip_bytes = ip_header_bytes(ends);
+
+    return ends->length > ip_bytes + header_bytes ? (uint16_t)(ends->length - ip_bytes)
+                                                  : header_bytes;
+}
+
+/* Builds a TCP segment whose sequence numbers are 0. */
+static struct segment segment_tcp(const struct segment_ends *ends, uint8_t flags)
+{
+    const uint16_t length = padded_length(ends, TCP_BYTES);
+    struct segment ret;
+    uint8_t *tcp = put_header(ends, IPPROTO_TCP, length, &ret);
 
     memcpy(tcp, &ends->source_port, 2);
     memcpy(tcp + 2, &ends->destination_port, 2);
@@ -82,21 +105,38 @@ static size_t segment_tcp(const struct segment_ends *ends, uint8_t flags, uint8_
     tcp[14] = 4; /* window size 1024 */
     bytes_put_checksum(tcp + 16,
                        pseudo_header(ends, IPPROTO_TCP, length) + bytes_sum(tcp, TCP_BYTES));
-    return (size_t)(tcp - ret) + TCP_BYTES;
+    return ret;
 }
 
-/* Writes an ICMP echo request whose identifier is the source port. Returns its length. */
-static size_t segment_ping(const struct segment_ends *ends, uint8_t *ret)
+static struct segment segment_udp(const struct segment_ends *ends)
+{
+    const uint16_t length = padded_length(ends, UDP_BYTES);
+    struct segment ret;
+    uint8_t *udp = put_header(ends, IPPROTO_UDP, length, &ret);
+
+    memcpy(udp, &ends->source_port, 2);
+    memcpy(udp + 2, &ends->destination_port, 2);
+    bytes_put(udp + 4, 2, length);
+    bytes_put_checksum(udp + 6,
+                       pseudo_header(ends, IPPROTO_UDP, length) + bytes_sum(udp, UDP_BYTES));
+    if (bytes_get16(udp + 6) == 0)
+        bytes_put(udp + 6, 2, UINT16_MAX); /* 0 would mean that there is no checksum [RFC 768] */
+    return ret;
+}
+
+/* Builds an ICMP echo request whose identifier is the source port. */
+static struct segment segment_ping(const struct segment_ends *ends)
 {
     const bool ipv4 = ends->family == AF_INET;
-    uint8_t *echo = put_header(ends, ipv4 ? IPPROTO_ICMP : IPPROTO_ICMPV6, PING_HEADER_BYTES, ret);
+    struct segment ret;
+    uint8_t *echo = put_header(ends, ipv4 ? IPPROTO_ICMP : IPPROTO_ICMPV6, PING_HEADER_BYTES, &ret);
 
     echo[0] = ipv4 ? ICMP_ECHO : ICMP6_ECHO_REQUEST;
     memcpy(echo + 4, &ends->source_port, 2);
     bytes_put_checksum(echo + 2,
                        (ipv4 ? 0 : pseudo_header(ends, IPPROTO_ICMPV6, PING_HEADER_BYTES)) +
                            bytes_sum(echo, PING_HEADER_BYTES));
-    return (size_t)(echo - ret) + PING_HEADER_BYTES;
+    return ret;
 }
 
 /* --- probes --- */
@@ -115,14 +155,19 @@ static size_t segment_ping(const struct segment_ends *ends, uint8_t *ret)
 #define IPV6_ICMP_AT   54
 #define ICMP_ID_AT     4
 
-/* Sources that no host uses: the dummy address of RFC 7600, and the discard prefix of RFC 6666. */
-static const uint8_t foreign_ipv4[4] = {192, 0, 0, 8};
-static const uint8_t foreign_ipv6[16] = {0x01, 0x00, [15] = 1};
+/* No host uses these: the dummy address of RFC 7600, and the discard prefix of RFC 6666. */
+const uint8_t *probe_foreign_source(uint8_t family)
+{
+    static const uint8_t ipv4[4] = {192, 0, 0, 8};
+    static const uint8_t ipv6[16] = {0x01, 0x00, [15] = 1};
+
+    return family == AF_INET ? ipv4 : ipv6;
+}
 
 #define LOAD(size, at)             BPF_STMT(BPF_LD | (size) | BPF_ABS, at)
 #define EQUAL(value, then, differ) BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, value, then, differ)
 
-/* Accepts ARP replies, packets from foreign_ipv4 or foreign_ipv6, and ICMP with PROBE_PING_ID. */
+/* Accepts ARP replies, packets from probe_foreign_source(), and ICMP with PROBE_PING_ID. */
 static const struct sock_filter filter[] = {
     LOAD(BPF_H, TYPE_AT),
     EQUAL(ETH_P_ARP, 0, 2),
@@ -162,22 +207,23 @@ int probe_open(uint32_t ifindex)
 /* Sends a probe. The kernel refuses one that exceeds this host's MTU, which is intended: forwarded
  * packets of that size would be lost too. */
 static void send_packet(int fd, const struct vip_link *link, const struct transfer_host *to,
-                        const struct segment_ends *ends)
+                        struct segment segment)
 {
-    uint8_t *frame = calloc(1, ETH_HLEN + SEGMENT_BYTES_MAX + (size_t)ends->length);
+    uint8_t *frame = calloc(1, ETH_HLEN + sizeof(segment.bytes) + segment.length);
 
     if (frame == NULL)
         return;
-    /* The TCP probe is a reset, because no host replies to one. */
-    const size_t length = ends->destination_port == 0 ? segment_ping(ends, frame + ETH_HLEN)
-                                                      : segment_tcp(ends, TH_RST, frame + ETH_HLEN);
     memcpy(frame, to->mac, ETH_ALEN);
     memcpy(frame + ETH_ALEN, link->host.mac, ETH_ALEN);
-    bytes_put(frame + TYPE_AT, 2, ends->family == AF_INET ? ETH_P_IP : ETH_P_IPV6);
-    (void)send(fd, frame, ETH_HLEN + (length > ends->length ? length : ends->length), MSG_DONTWAIT);
+    bytes_put(frame + TYPE_AT, 2, segment.family == AF_INET ? ETH_P_IP : ETH_P_IPV6);
+    memcpy(frame + ETH_HLEN, segment.bytes, sizeof(segment.bytes));
+    (void)send(fd, frame, ETH_HLEN + segment.length, MSG_DONTWAIT);
     free(frame);
 }
 
+/* Sends the probe in two forms, of which one has to arrive. A stateful firewall between the nodes
+ * drops the TCP reset as invalid, but must admit UDP to the cluster's port. A stateless one may
+ * admit that port only from the nodes. */
 void probe_send_foreign(int fd, const struct vip_link *link, struct vip_ref vip,
                         struct probe_path path)
 {
@@ -187,13 +233,19 @@ void probe_send_foreign(int fd, const struct vip_link *link, struct vip_ref vip,
     for (unsigned i = 0; i < vip_ref_count(vip); i++) {
         const struct conf_address *address = vip_ref_address(vip, i);
         const bool ipv4 = address->family == AF_INET;
-        const struct segment_ends ends = {address->family,     ipv4 ? foreign_ipv4 : foreign_ipv6,
-                                          address->bytes,      htons(DISCARD_PORT),
-                                          htons(DISCARD_PORT), length};
+        struct segment_ends ends = {.family = address->family,
+                                    .source = probe_foreign_source(address->family),
+                                    .destination = address->bytes,
+                                    .source_port = htons(DISCARD_PORT),
+                                    .destination_port = htons(DISCARD_PORT),
+                                    .length = length};
 
-        if (!is_sent[ipv4])
-            send_packet(fd, link, path.to, &ends);
+        if (is_sent[ipv4])
+            continue;
         is_sent[ipv4] = true;
+        send_packet(fd, link, path.to, segment_tcp(&ends, TH_RST));
+        ends.destination_port = htons(vip.conf->port);
+        send_packet(fd, link, path.to, segment_udp(&ends));
     }
 }
 
@@ -208,7 +260,7 @@ void probe_send_ping(int fd, const struct vip_link *link, struct vip_ref vip,
                                       0};
 
     if (link->source.family != 0)
-        send_packet(fd, link, to, &ends);
+        send_packet(fd, link, to, segment_ping(&ends));
 }
 
 void probe_send_arp(int fd, const struct vip_link *link, const struct transfer_host *to)
@@ -234,7 +286,7 @@ static int classify(const uint8_t *frame, struct vip_ref vip, uint8_t family)
 
     if (vip_ref_find(vip, family, source) >= 0)
         return PROBE_PING;
-    if (memcmp(source, ipv4 ? foreign_ipv4 : foreign_ipv6, bytes) != 0 ||
+    if (memcmp(source, probe_foreign_source(family), bytes) != 0 ||
         vip_ref_find(vip, family, source + bytes) < 0)
         return PROBE_NONE;
     return ipv4 ? PROBE_FOREIGN_IPV4 : PROBE_FOREIGN_IPV6;
@@ -300,15 +352,16 @@ static int open_raw(uint8_t family)
     return fd;
 }
 
+/* Sends a TCP segment without padding. */
 static bool send_segment(int fd, const struct segment_ends *ends, uint8_t flags)
 {
     struct conf_address destination = {.family = ends->family};
     union endpoint to;
-    uint8_t packet[SEGMENT_BYTES_MAX];
+    const struct segment segment = segment_tcp(ends, flags);
 
     memcpy(destination.bytes, ends->destination, conf_family_bytes(ends->family));
     (void)endpoint_fill(&destination, 0, &to);
-    return sendto(fd, packet, segment_tcp(ends, flags, packet), 0, &to.any, sizeof(to)) >= 0;
+    return sendto(fd, segment.bytes, segment.length, 0, &to.any, sizeof(to)) >= 0;
 }
 
 static void send_tickles(int fd, const struct flow *flow)

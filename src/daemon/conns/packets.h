@@ -28,6 +28,9 @@ enum probe_kind {
 };
 #define PROBE_REPLY_KINDS 2
 
+/* Returns the source address of the PROBE_FOREIGN_* probe of that family. */
+const uint8_t *probe_foreign_source(uint8_t family);
+
 /* Opens a socket for sending and receiving probes. Returns it, or -errno. */
 int probe_open(uint32_t ifindex);
 

@@ -118,7 +118,7 @@ void preserve_note_obstacle(struct preserve_vip *state, uint8_t node,
     static const char *const causes[OBSTACLE_OLD_RELEASE] = {
         [OBSTACLE_NO_REPLY] = "it did not reply in time",
         [OBSTACLE_REFUSED] = "its host cannot keep them",
-        [OBSTACLE_FILTERED] = "the network drops forwarded packets, or the MTUs differ",
+        [OBSTACLE_FILTERED] = "a firewall or filter drops forwarded packets, or the MTUs differ",
         [OBSTACLE_UNREACHABLE] = "it stopped replying to probes",
     };
 

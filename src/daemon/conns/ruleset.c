@@ -225,6 +225,13 @@ static void write_ingress(const struct rules *rules, const struct rules_family *
     const uint16_t id = htons(PROBE_PING_ID);
     struct nftnl_rule *rule;
 
+    /* The probe socket has seen the probe. The stack would reply to it or pass it to the engine. */
+    rule = add_rule(rules, RULES_CHAIN_INGRESS);
+    match_vip(rule, family, family->destination);
+    expression_match(rule, FIELD_NETWORK(family->source, conf_family_bytes(family->af)), NFT_CMP_EQ,
+                     probe_foreign_source(family->af));
+    expression_match_protocol(rule, IPPROTO_UDP);
+    expression_verdict(rule, NF_DROP, NULL);
     if (rules->relays) {
         rule = add_rule(rules, RULES_CHAIN_INGRESS);
         match_vip(rule, family, family->destination);

@@ -6,7 +6,8 @@
  *
  * The IPv4 chains, with T for "ip saddr . ip daddr . tcp sport . tcp dport":
  *
- *   ingress  to the VIP:  RELAY                         (after a move that keeps nothing)
+ *   ingress  to the VIP:  drop the next holder's UDP probe
+ *            to the VIP:  RELAY                         (after a move that keeps nothing)
  *            to the VIP:  tcp goto tcp4;  "too big" goto icmp
  *            drop the replies to the holder's pings, whose source is a local address
  *   tcp4     syn  goto open4

@@ -143,6 +143,7 @@ static struct segment segment_ping(const struct segment_ends *ends)
 
 #define DISCARD_PORT  9
 #define CAPTURE_BYTES 96
+#define FAMILIES      2
 
 /* Offsets in an Ethernet frame. */
 #define TYPE_AT        12
@@ -221,31 +222,57 @@ static void send_packet(int fd, const struct vip_link *link, const struct transf
     free(frame);
 }
 
+/* Fills in the ends of a TCP probe for each address family of the VIP. Returns their number. */
+static unsigned find_foreign_ends(struct vip_ref vip, struct segment_ends ret[static FAMILIES])
+{
+    unsigned count = 0;
+
+    for (unsigned i = 0; i < vip_ref_count(vip) && count < FAMILIES; i++) {
+        const struct conf_address *address = vip_ref_address(vip, i);
+
+        if (count == 0 || address->family != ret[0].family)
+            ret[count++] = (struct segment_ends){.family = address->family,
+                                                 .source = probe_foreign_source(address->family),
+                                                 .destination = address->bytes,
+                                                 .source_port = htons(DISCARD_PORT),
+                                                 .destination_port = htons(DISCARD_PORT)};
+    }
+    return count;
+}
+
 /* Sends the probe in two forms, of which one has to arrive. A stateful firewall between the nodes
  * drops the TCP reset as invalid, but must admit UDP to the cluster's port. A stateless one may
  * admit that port only from the nodes. */
 void probe_send_foreign(int fd, const struct vip_link *link, struct vip_ref vip,
                         struct probe_path path)
 {
-    const uint16_t length = path.mtu < UINT16_MAX ? (uint16_t)path.mtu : UINT16_MAX;
-    bool is_sent[2] = {false, false};
+    struct segment_ends ends[FAMILIES];
+    const unsigned count = find_foreign_ends(vip, ends);
 
-    for (unsigned i = 0; i < vip_ref_count(vip); i++) {
-        const struct conf_address *address = vip_ref_address(vip, i);
-        const bool ipv4 = address->family == AF_INET;
-        struct segment_ends ends = {.family = address->family,
-                                    .source = probe_foreign_source(address->family),
-                                    .destination = address->bytes,
-                                    .source_port = htons(DISCARD_PORT),
-                                    .destination_port = htons(DISCARD_PORT),
-                                    .length = length};
+    for (unsigned i = 0; i < count; i++) {
+        ends[i].length = path.mtu < UINT16_MAX ? (uint16_t)path.mtu : UINT16_MAX;
+        send_packet(fd, link, path.to, segment_tcp(&ends[i], TH_RST));
+        ends[i].destination_port = htons(vip.conf->port);
+        send_packet(fd, link, path.to, segment_udp(&ends[i]));
+    }
+}
 
-        if (is_sent[ipv4])
-            continue;
-        is_sent[ipv4] = true;
-        send_packet(fd, link, path.to, segment_tcp(&ends, TH_RST));
-        ends.destination_port = htons(vip.conf->port);
-        send_packet(fd, link, path.to, segment_udp(&ends));
+/* A source filter on this host's port drops the SYN, and the SYN+ACK alone is invalid, so the test
+ * still fails there as it should. The frames go to a MAC address that no host has [RFC 7042 2.1.2],
+ * which switches flood. A Linux bridge would track a broadcast even if its filter dropped it. */
+void probe_send_handshake(int fd, const struct vip_link *link, struct vip_ref vip)
+{
+    static const struct transfer_host nobody = {.mac = {0x00, 0x00, 0x5e, 0x00, 0x53, 0x09}};
+    struct segment_ends ends[FAMILIES];
+    const unsigned count = find_foreign_ends(vip, ends);
+
+    for (unsigned i = 0; i < count; i++) {
+        struct segment_ends back = ends[i];
+
+        back.source = ends[i].destination;
+        back.destination = ends[i].source;
+        send_packet(fd, link, &nobody, segment_tcp(&ends[i], TH_SYN));
+        send_packet(fd, link, &nobody, segment_tcp(&back, TH_SYN | TH_ACK));
     }
 }
 

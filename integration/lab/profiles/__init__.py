@@ -12,6 +12,9 @@
     router          adds a Linux gateway, and a client behind it
     late-router     the same, but the gateway boots after 3 s and tests its addresses
     ovn             real OVN with port security, a chassis for each node, and a router
+    proxmox         a hypervisor for each host, with the rules of Proxmox's datacenter firewall
+    proxmox-guests  the same, and each node has a firewall that admits only the lab's ports
+    proxmox-filter  the same, and each node has Proxmox's IP filter
 
 VG_NETWORK sets the default of --network. A filter knows only the sections `vip`, so a test with
 pools or with addresses of its own fails behind it. base.py has the interface of a profile.

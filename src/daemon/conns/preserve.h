@@ -142,7 +142,8 @@ int preserve_write_table(struct preserve_vip *state);
 /* Are idle connections left alone when their time ends, as in a plain move? The VIP may return. */
 bool preserve_spares_idle(const struct preserve_vip *state);
 
-/* Records that this host cannot preserve connections, and logs that once. */
+/* Records that this host cannot preserve connections, and logs that once. It is a warning only if
+ * `keep_connections` is set. */
 void preserve_fail(struct preserve_vip *state, int error);
 void preserve_note_obstacle(struct preserve_vip *state, uint8_t node,
                             enum preserve_obstacle obstacle);

@@ -105,10 +105,15 @@ bool preserve_spares_idle(const struct preserve_vip *state)
 
 void preserve_fail(struct preserve_vip *state, int error)
 {
-    if (state->error == 0)
+    const struct conf_vip *section = vip_ref_section(state->vip);
+
+    if (state->error == 0 && section->preserve_only_on_drain)
+        log_info("vip %s: a drain keeps no connections on this host: %s", section->name,
+                 strerror(-error));
+    else if (state->error == 0)
         log_warning(
             "vip %s: a switchover will reset open connections: the kernel cannot keep them: %s",
-            vip_ref_section(state->vip)->name, strerror(-error));
+            section->name, strerror(-error));
     state->error = error;
 }
 

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 """What docs/howto/proxmox.md says about Proxmox's firewall and IP filter."""
 import contextlib
+import socket
 import time
 
 import pytest
@@ -104,6 +105,19 @@ def test_guests_with_ipv4_addresses_keep_connections_without_a_rule_for_ping(mak
     assert drain(make_guests(firewall, address)) == {"n1"}
 
 
+@pytest.mark.parametrize("allow_invalid", [False, True])
+def test_the_end_of_an_idle_connection_arrives_if_invalid_packets_pass(make_guests, allow_invalid):
+    """The new holder's hypervisor has not seen the connection, and does not track one from FIN."""
+    site = make_guests(proxmox.GuestFirewall(allow_invalid=allow_invalid))
+    idle = connect(site)
+    site.cluster["n1"].drain()
+    site.wait_served("n2")
+    moves.outlast_window()
+    for talk in idle:
+        talk.socket.shutdown(socket.SHUT_WR)
+    assert moves.waiting(idle, 3) == [b"" if allow_invalid else "nothing"] * len(idle)
+
+
 def heartbeats_only_from_the_link():
     return [f"ip saddr {network.V4.format(0)}/16 {proxmox.HEARTBEATS}",
             f"ip6 saddr {network.V6.format(0)}/64 {proxmox.HEARTBEATS}"]
@@ -115,6 +129,33 @@ def test_status_names_a_firewall_that_drops_the_test(make_guests, address):
     site = make_guests(firewall, address)
     assert drain(site) == {moves.RESET}
     assert obstacles(site) == {"n2": "filtered"}
+
+
+@sites.both_families
+def test_a_rule_for_the_source_of_the_test_is_enough(make_guests, address):
+    sources = [f"ip saddr 192.0.0.8 {proxmox.HEARTBEATS}", f"ip6 saddr 100::1 {proxmox.HEARTBEATS}"]
+    firewall = proxmox.GuestFirewall(
+        admits=[*heartbeats_only_from_the_link(), *sources, proxmox.SERVICE])
+    assert drain(make_guests(firewall, address)) == {"n1"}
+
+
+def test_guests_without_ipv4_keep_connections(make_cluster):
+    cluster = make_cluster(2, profiles=[proxmox.GuestFirewall()],
+                           vip={"web": {"address": [sites.VIP6]}})
+    for name in NODES:
+        host = cluster.net.hosts[name]
+        host.ns.run("ip", "-4", "addr", "flush", "dev", "eth0")
+        cluster.config["node"][name]["address"] = [host.v6]
+        cluster.closers.append(moves.Server(host.ns, name, moves.PORT).close)
+    for node in cluster.nodes.values():
+        node.write_config(cluster.config)
+    cluster.start()
+    cluster.settle("n1", sites.VIP6)
+    with contextlib.closing(moves.Talk(cluster.net.hosts[network.CLIENT].ns, sites.VIP6)) as talk:
+        cluster["n1"].drain()
+        cluster.wait_agreed("n2", nodes=["n2"])
+        assert moves.waiting([talk], 4) == ["nothing"]  # unanswered probes would reset it by now
+        assert talk.ask() == "n1"
 
 
 @sites.both_families

@@ -13,7 +13,7 @@ MUTANTS = {
     "a taker that recovers pulls the VIP back": {"core/election/take.c": [(
         "take->has_held |= holds;", "")]},
     "a claim outlives the holder's recovery": {"core/election/election.c": [(
-        "(members_protocol(core, node) < PROTOCOL_1_2 ||",
+        "(!members_can(core, node, CAN_WITHDRAW_CLAIM) ||",
         "(true ||")]},
     "spreading moves any VIP": {"core/election/spread.c": [(
         "(core->spread.due[unit->vip] & BIT(to)) != 0;", "true;")]},
@@ -124,7 +124,7 @@ MUTANTS = {
     "a node of an earlier release is hurried": {"core/base/timing.c": [(
         "(struct pace){16, 75}", "(struct pace){29, 45}")]},
     "a node of an earlier release is sent renewals": {"core/membership/records.c": [(
-        "record_protocol(record) < PROTOCOL_0_1",
+        "!record_can(record, CAN_ACCEPT_RENEWALS)",
         "false")]},
     "a change is told with the next beat only": {"core/beat.c": [(
         "if (before->flags != now->flags ||",
@@ -263,7 +263,7 @@ QUORUM = {
     "a majority does not wait for the old kernel": {"core/conflicts/leftover.c": [(
         "(lease_is_needed(core, vip) || was_sole(", "(was_sole(")]},
     "the lease is shortened beside 1.0.0": {"core/quorum/candidate.c": [(
-        "record_protocol(&member->record) >= PROTOCOL_1_1;",
+        "record_can(&member->record, CAN_EXPECT_SHORT_LEASE);",
         "true;")]},
     "M1: a grant counts from its receipt": {"core/quorum/candidate.c": [(
         "        electorate_grant(core, lease, ballot);",

@@ -110,7 +110,7 @@ UNITS = QUORUM_UNITS | {
             "EACH_BIT (other, group_vips(core, vip)) {\n        const",
             "EACH_BIT (other, BIT(vip)) {\n        const")]},
         "an earlier release is trusted to wait": {"core/holding/sole.c": [(
-            "members_protocol(core, node) < PROTOCOL_1_1",
+            "!members_can(core, node, CAN_WAIT_FOR_SOLE_HOLDER)",
             "false")]},
         "quick retries double the back-off": {"core/holding/arbiter.c": [(
             "        arbiter->fault_count--;\n", "")]},
@@ -311,8 +311,8 @@ UNITS = QUORUM_UNITS | {
     },
     "core_timing": {
         "a node of the first release gets fast rounds": {"core/base/timing.c": [(
-            ">= PROTOCOL_0_1",
-            ">= PROTOCOL_FIRST")]},
+            "record_can(&member->record, CAN_EXPIRE_FAST)",
+            "true")]},
     },
     "core_beat_renewal": {
         "a heartbeat alone overlooks the own deadline": {"core/beat.c": [(
@@ -460,7 +460,7 @@ UNITS = QUORUM_UNITS | {
         "a node that cannot send blames its successor": {"core/holding/claim.c": [(
             "can_judge = !core->mute;", "can_judge = true;")]},
         "nobody waits in place of an older holder": {"core/holding/wait.c": [(
-            "return is_older ||", "return false ||")]},
+            "return releases_at_once ||", "return false ||")]},
         "spread balances while a holder is awaited": {"core/election/spread.c": [(
             " || why_failover_waits(core, vip) != REASON_NONE", "")]},
         "a node claims in the middle of a reload": {"core/holding/wait.c": [(

@@ -35,7 +35,7 @@ struct pace {
  * node's addresses, whose lifetime depends on its software version [SPEC D9]. */
 static struct pace pace_of(const struct member *member)
 {
-    const bool is_fast = member == NULL || record_protocol(&member->record) >= PROTOCOL_0_1;
+    const bool is_fast = member == NULL || record_can(&member->record, CAN_EXPIRE_FAST);
     return is_fast ? (struct pace){29, 45} : (struct pace){16, 75};
 }
 

@@ -139,7 +139,7 @@ static bool has_only_older_peers(const struct core *core, uint8_t first)
 {
     const uint64_t peers = peers_on_link(core, first);
     EACH_BIT (node, peers)
-        if (members_protocol(core, node) >= PROTOCOL_1_3)
+        if (members_can(core, node, CAN_REPLY_TO_ECHO))
             return false;
     return peers != 0;
 }
@@ -213,7 +213,7 @@ uint64_t reach_handle(struct core *core, const struct event *event)
 /* Does the peer reply to echo requests, as far as is known? */
 static bool should_reply(const struct core *core, uint8_t vip, uint8_t node)
 {
-    return members_protocol(core, node) >= PROTOCOL_1_3 &&
+    return members_can(core, node, CAN_REPLY_TO_ECHO) &&
            !entry_has_contact(members_entry(core, node, vip), CONTACT_CUT_OFF);
 }
 

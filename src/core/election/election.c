@@ -33,7 +33,7 @@ static bool is_incumbent(const struct core *core, uint8_t vip, uint8_t node, enu
 {
     return state == VIP_HOLDING ||
            (state == VIP_CLAIMING &&
-            (members_protocol(core, node) < PROTOCOL_1_2 ||
+            (!members_can(core, node, CAN_WITHDRAW_CLAIM) ||
              members_receiving(core, members_in_states(core, vip, IN_STATE(VIP_HOLDING))) == 0));
 }
 
@@ -98,7 +98,7 @@ static bool is_intruder(const struct core *core, uint8_t vip, const struct recor
         return false;
     EACH_BIT (holder, members_receiving(core, members_in_states(core, vip, IN_STATE(VIP_HOLDING))))
         if (!entry_has_contact(members_entry(core, holder, vip), CONTACT_ISOLATED) &&
-            members_protocol(core, holder) >= PROTOCOL_1_3)
+            members_can(core, holder, CAN_REPORT_CONTACT))
             return true;
     return false;
 }

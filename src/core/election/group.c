@@ -145,7 +145,7 @@ bool group_is_elsewhere(const struct core *core, uint8_t vip)
 static bool defers(const struct core *core, uint8_t vip, uint8_t node)
 {
     const struct member *member = &core->members[node];
-    return members_protocol(core, node) >= PROTOCOL_1_2 && member->hears_me &&
+    return members_can(core, node, CAN_DEFER_TO_HOLDER) && member->hears_me &&
            member->via == NODE_NONE && election_tier(core, vip, core->config.self) == TIER_HEALTHY;
 }
 

@@ -336,7 +336,7 @@ uint64_t core_view_spread_blockers(const struct core *core)
 static bool has_older_peer(const struct core *core)
 {
     EACH_BIT (node, members_live(core))
-        if (members_protocol(core, node) < PROTOCOL_1_1)
+        if (!members_can(core, node, CAN_SPREAD))
             return true;
     return false;
 }

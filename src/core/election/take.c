@@ -189,7 +189,7 @@ enum vip_ready take_give_way(const struct core *core, uint8_t vip,
 static uint8_t find_older_winner(const struct core *core, uint8_t vip)
 {
     for (uint8_t node = 0; node < core->config.node_count; node++) {
-        if (!members_is_peer(core, node) || members_protocol(core, node) >= PROTOCOL_1_1 ||
+        if (!members_is_peer(core, node) || members_can(core, node, CAN_YIELD_TO_TAKE) ||
             !can_hold(core, vip, node))
             continue;
         const struct record_vip *entry = members_entry(core, node, vip);

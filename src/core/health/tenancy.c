@@ -193,9 +193,9 @@ void tenancy_compose(const struct core *core, uint8_t vip, struct record_vip *en
 static bool all_compare_containers(const struct core *core)
 {
     EACH_BIT (node, members_live(core))
-        if (members_protocol(core, node) < PROTOCOL_1_3)
+        if (!members_can(core, node, CAN_RANK_BY_SHORTFALL))
             return false;
-    return record_protocol(&core->record) >= PROTOCOL_1_3;
+    return record_can(&core->record, CAN_RANK_BY_SHORTFALL);
 }
 
 /* Returns the lowest shortfall among the ready nodes whose ports were tested, or 0. */

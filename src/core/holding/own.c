@@ -48,8 +48,7 @@ static bool is_ignored_by_old_peer(const struct core *core, uint8_t vip)
         return false;
     for (uint8_t node = 0; node < core->config.node_count; node++) {
         const struct record_vip *entry = members_entry(core, node, vip);
-        const enum protocol protocol = members_protocol(core, node);
-        if (protocol > PROTOCOL_FIRST && protocol < PROTOCOL_1_1 && entry != NULL &&
+        if (!members_can(core, node, CAN_ELECT_DISPUTED) && entry != NULL &&
             entry->ready != VIP_READY_NO && members_is_live(core, node))
             return true;
     }
@@ -61,7 +60,7 @@ struct mono own_awaits_checks(const struct core *core, uint8_t vip)
     struct mono ret = {0};
     EACH_BIT (node, members_in_states(core, vip, IN_STATE(VIP_STANDBY))) {
         const struct member *member = &core->members[node];
-        if (record_protocol(&member->record) >= PROTOCOL_1_1 &&
+        if (record_can(&member->record, CAN_SHOW_PENDING_CHECKS) &&
             member->record.failed_check == ID_NONE &&
             (core->config.vips[vip].candidates & BIT(node)) != 0 &&
             members_entry(core, node, vip)->ready == VIP_READY_NO &&

@@ -40,7 +40,7 @@ static bool is_enabled(const struct core *core, uint8_t vip)
 /* Can the node exchange connection lists? Older versions cannot. */
 static bool preserves_connections(const struct core *core, uint8_t node)
 {
-    return node != NODE_NONE && members_protocol(core, node) >= PROTOCOL_1_0;
+    return node != NODE_NONE && members_can(core, node, CAN_PRESERVE_CONNECTIONS);
 }
 
 /* Returns the peers that may still serve connections. A host keeps serving after a clean shutdown

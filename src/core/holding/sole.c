@@ -24,7 +24,7 @@ static bool would_not_wait(const struct core *core, uint8_t vip, uint8_t node)
 {
     const struct core_vip *config = &core->config.vips[vip];
     return (config->candidates & BIT(node)) != 0 && members_is_live(core, node) &&
-           (members_protocol(core, node) < PROTOCOL_1_1 || config->routed ||
+           (!members_can(core, node, CAN_WAIT_FOR_SOLE_HOLDER) || config->routed ||
             group_follows_role(core, vip));
 }
 

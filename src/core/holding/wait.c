@@ -100,8 +100,8 @@ static struct mono claim_settled_at(const struct core *core, uint8_t vip)
     const uint8_t holder = holder_to_replace(core, vip);
     if (holder == NODE_NONE)
         return NO_WAIT;
-    const bool is_older = members_protocol(core, holder) < PROTOCOL_1_3;
-    return is_older || core->spread.is_active ? core->arbiters[vip].settled_at : NO_WAIT;
+    const bool releases_at_once = !members_can(core, holder, CAN_SETTLE_BEFORE_RELEASE);
+    return releases_at_once || core->spread.is_active ? core->arbiters[vip].settled_at : NO_WAIT;
 }
 
 static struct mono as_long_as(bool applies)

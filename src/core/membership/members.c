@@ -148,7 +148,13 @@ bool members_has_crashed(const struct core *core, uint8_t node)
 
 enum protocol members_protocol(const struct core *core, uint8_t node)
 {
-    return node == core->config.self ? PROTOCOL_1_3 : record_protocol(&core->members[node].record);
+    return node == core->config.self ? PROTOCOL_CURRENT
+                                     : record_protocol(&core->members[node].record);
+}
+
+bool members_can(const struct core *core, uint8_t node, enum capability capability)
+{
+    return protocol_can(members_protocol(core, node), capability);
 }
 
 bool members_port_may_be_closed(const struct member *member)

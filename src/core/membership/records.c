@@ -247,7 +247,7 @@ bool core_may_send_renewals(const struct core *core)
     for (uint8_t node = 0; node < core->config.node_count; node++) {
         const struct record *record = &core->members[node].record;
         if (members_is_peer(core, node) &&
-            (record_protocol(record) < PROTOCOL_0_1 || record->config != core->config.config))
+            (!record_can(record, CAN_ACCEPT_RENEWALS) || record->config != core->config.config))
             return false;
     }
     return true;

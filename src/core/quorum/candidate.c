@@ -94,7 +94,7 @@ static uint64_t direct_voters(const struct core *core, uint8_t vip)
 static bool expects_short(const struct core *core, const struct member *member)
 {
     return member->record.config == core->config.config &&
-           record_protocol(&member->record) >= PROTOCOL_1_1;
+           record_can(&member->record, CAN_EXPECT_SHORT_LEASE);
 }
 
 /* Does every live peer expect a shortened lease, and is it near enough to reply to the last of

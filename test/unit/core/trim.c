@@ -124,7 +124,9 @@ static void test_the_capabilities_of_each_release_give_its_version(void **unused
         record.capabilities |= RECORD_DEAF | RECORD_SOLE;
         assert_int_equal(record_protocol(&record), version);
     }
-    assert_int_equal(RECORD_CAPABILITIES_ALL, sent[PROTOCOL_1_3]);
+    assert_int_equal(RECORD_CAPABILITIES_ALL, sent[PROTOCOL_CURRENT]);
+    for (enum capability capability = 0; capability < CAPABILITY_COUNT; capability++)
+        assert_true(protocol_can(PROTOCOL_CURRENT, capability));
 }
 
 int main(void)

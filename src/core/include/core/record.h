@@ -14,6 +14,7 @@
 
 #include "common/cluster.h"
 #include "core/limits.h"
+#include "core/protocol.h"
 
 #define ID_NONE 0U
 
@@ -26,7 +27,7 @@ enum record_flag {
 };
 #define RECORD_FLAGS_ALL 0x1FU
 
-/* Capabilities of a node. The bits are part of the protocol; record_protocol() reads them. */
+/* The bits from which record_protocol() derives a node's level. They are part of the protocol. */
 enum record_capability {
     RECORD_RENEWAL = 1U << 0, /* accepts renewals without a new signature [SPEC R16] */
     RECORD_DEFERS = 1U << 1,  /* defers to a healthier holder [SPEC R48, R52] */
@@ -218,17 +219,8 @@ static inline uint32_t record_beat_ms(const struct record *record)
     return record->next_ms - record->pause_ms;
 }
 
-/* The versions of the protocol, named after the release that introduced each [SPEC F3]. */
-enum protocol {
-    PROTOCOL_FIRST,
-    PROTOCOL_0_1, /* renewals, pacing, addresses that expire after 1.7 T */
-    PROTOCOL_1_0, /* lists of connections */
-    PROTOCOL_1_1, /* sole holders, shortened leases, takes, spreading */
-    PROTOCOL_1_2, /* leaves a VIP to a healthier holder that has stalled or recovered */
-    PROTOCOL_1_3, /* lets an election settle before a release; reports its contact with clients */
-};
-
-/* Returns the newest version whose capabilities the record's author has. */
+/* Returns the protocol level of the record's author. Two records look older than their author is:
+ * a zeroed one, before the first has arrived, and a full one, which omits fields [SPEC F6]. */
 static inline enum protocol record_protocol(const struct record *record)
 {
     const unsigned lacks = ~(unsigned)record->capabilities;
@@ -241,4 +233,9 @@ static inline enum protocol record_protocol(const struct record *record)
     if ((lacks & RECORD_DEFERS) != 0)
         return PROTOCOL_1_1;
     return record->has_pause ? PROTOCOL_1_3 : PROTOCOL_1_2;
+}
+
+static inline bool record_can(const struct record *record, enum capability capability)
+{
+    return protocol_can(record_protocol(record), capability);
 }

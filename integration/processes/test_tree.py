@@ -66,6 +66,24 @@ def test_every_process_is_a_child_of_the_parent_and_has_its_name(make_cluster):
         assert (memory.status(pid)["Name"], memory.status(pid)["PPid"]) == (title[:15], str(parent))
 
 
+@pytest.mark.crash("was killed by signal 11")
+@pytest.mark.parametrize("name", ["conns", "checker", "webhook", "state"])
+@timing.sensitive()
+def test_a_child_that_crashes_during_a_shutdown_is_logged(make_cluster, name):
+    cluster = make_cluster(1, webhook="http://127.0.0.1:9/", check={"up": {"exec": ["/bin/true"]}})
+    node = cluster.start()["n1"]
+    cluster.wait_holder("n1")
+    victim = cluster.wait_until(lambda: node.pid_of(name), f"{name} runs")
+    supervised = [node.keeper_pid(), node.engine_pid()]
+    network.kill([victim], signal.SIGSTOP)
+    node.process.terminate()
+    cluster.wait_until(lambda: not set(supervised) & set(node.pids()), "keeper and engine exit")
+    network.kill([victim], signal.SIGSEGV)
+    network.kill([victim], signal.SIGCONT)
+    node.assert_exit(0)
+    assert node.log_text().count(f"vipgossip-{name} was killed by signal 11") == 1
+
+
 @needs_systemctl
 @timing.sensitive()
 def test_killed_helpers_are_replaced_and_service_and_drain_work(make_cluster):

@@ -151,11 +151,34 @@ void child_kill(struct child *child)
     child->check_ns = clock_now_ns() + CHECK_NS;
 }
 
-void child_stop(struct child *child, uint64_t timeout_ns)
+bool child_has_crashed(const struct child *child)
+{
+    return !child_is_running(child) && child->end.code < 0 && child->end.signal != SIGKILL;
+}
+
+static void log_crash(const struct child *child)
+{
+    char text[128];
+
+    if (child_has_crashed(child))
+        log_error("%s %s", child->name, child_describe_end(child, text, sizeof(text)));
+}
+
+void child_wait(struct child *child, uint64_t timeout_ns)
 {
     if (child_is_running(child) &&
-        !launch_stop(&child->process, (int)(timeout_ns / NS_PER_MS), &child->end))
-        (void)abandon_process(child);
+        launch_reap(&child->process, (int)(timeout_ns / NS_PER_MS), &child->end))
+        log_crash(child);
+}
+
+void child_stop(struct child *child, uint64_t timeout_ns)
+{
+    if (child_is_running(child)) {
+        if (launch_stop(&child->process, (int)(timeout_ns / NS_PER_MS), &child->end))
+            log_crash(child);
+        else
+            (void)abandon_process(child);
+    }
     child_close_socket(child);
 }
 

@@ -52,7 +52,13 @@ bool child_update(struct child *child, const struct loop *loop);
 void child_close_socket(struct child *child);
 void child_kill(struct child *child);
 
-/* Waits up to `timeout_ns` for the child to exit, then kills it. */
+/* Returns true if a signal has ended the child, other than the SIGKILL that the parent sends. */
+bool child_has_crashed(const struct child *child);
+
+/* Waits up to `timeout_ns` for the child to exit. Logs a crash. */
+void child_wait(struct child *child, uint64_t timeout_ns);
+
+/* Like child_wait(), but then kills the child and closes its socket. */
 void child_stop(struct child *child, uint64_t timeout_ns);
 
 /* Schedules the restart with a delay that doubles from 1 s to 30 s. Returns the delay. */

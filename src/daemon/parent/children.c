@@ -126,7 +126,8 @@ static int start_conns(struct parent *parent)
     if (child_await(child, IPC_AT_STARTUP, &ready, sizeof(ready)) ||
         (!child_is_running(child) && child->end.code == 0))
         return 0;
-    log_error("%s %s", child->name, child_describe_end(child, text, sizeof(text)));
+    if (!child_has_crashed(child)) /* child_await() has logged a crash */
+        log_error("%s %s", child->name, child_describe_end(child, text, sizeof(text)));
     return -1;
 }
 

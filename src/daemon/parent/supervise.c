@@ -42,7 +42,7 @@
 #define CONNS_END_NS   (3 * NS_PER_S)
 #define CHECKER_END_NS (2 * NS_PER_S) /* in addition to the hook's timeout */
 #define WEBHOOK_END_NS (IPC_WEBHOOK_EXIT_MS * NS_PER_MS + QUICK_END_NS)
-#define STATE_END_MS   1000
+#define STATE_END_NS   NS_PER_S
 
 /* The most messages to read from one child per iteration, so that a flood delays nothing. */
 #define READS_MAX 64
@@ -349,8 +349,6 @@ static void finish_checker(struct parent *parent)
 
 void supervise_finish(struct parent *parent)
 {
-    struct child *state = &parent->children[CHILD_STATE];
-
     seeds_end(parent);
     /* These two are still running only after a failed start. */
     child_stop(&parent->children[CHILD_ENGINE], 0);
@@ -365,7 +363,6 @@ void supervise_finish(struct parent *parent)
     child_stop(&parent->children[CHILD_GATEWAY], 0);
     /* The state process is not killed, so that it can save the last events once a slow disk
      * responds. */
-    if (child_is_running(state))
-        (void)launch_reap(&state->process, STATE_END_MS, &state->end);
+    child_wait(&parent->children[CHILD_STATE], STATE_END_NS);
     reload_close(parent);
 }

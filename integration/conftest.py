@@ -8,7 +8,7 @@ import sys
 import time
 
 import pytest
-from _pytest import runner
+from _pytest import junitxml, runner
 
 sys.path.insert(0, str(pathlib.Path(__file__).parent))
 
@@ -83,11 +83,20 @@ def pytest_runtest_call(item):
         raise errors[0]
 
 
+def name_in_tally(item):
+    *folders, name = junitxml.mangle_test_address(item.nodeid)
+    return f"{'.'.join(folders)}: {name}"
+
+
 def pytest_collection_modifyitems(config, items):
-    """Tests marked long, docker or mesh run only when asked for by -m, and never as a main path."""
-    if config.getoption("-m") not in ("", "main_path"):
+    """Tests marked long, docker or mesh run only when asked for by -m, and never as a main path.
+    VG_ONLY selects one test of a long part, by its name in the tally."""
+    if only := os.environ.get("VG_ONLY"):
+        chosen = [item for item in items if name_in_tally(item) == only]
+    elif config.getoption("-m") in ("", "main_path"):
+        chosen = [item for item in items if not is_long(item)]
+    else:
         return
-    chosen = [item for item in items if not is_long(item)]
     config.hook.pytest_deselected(items=[item for item in items if item not in chosen])
     items[:] = chosen
 

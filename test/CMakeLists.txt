@@ -67,9 +67,9 @@ add_test(NAME of_source COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/of_source
 add_test(NAME tally COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/tally_test.py
                             $<TARGET_FILE:skipping> ${CMAKE_CTEST_COMMAND})
 if(CMAKE_C_COMPILER_ID STREQUAL "GNU")
-  add_test(NAME proof COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/proof_test.py)
-  set_tests_properties(proof PROPERTIES ENVIRONMENT PYTHONDONTWRITEBYTECODE=1)
-  vg_strict_only(proof)
+  add_test(NAME runner COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/runner_test.py)
+  set_tests_properties(runner PROPERTIES ENVIRONMENT PYTHONDONTWRITEBYTECODE=1)
+  vg_strict_only(runner)
 endif()
 
 # The tree's own rules, and what clang and its tools see that gcc does not.

@@ -3,7 +3,8 @@
 # lint.sh CHECK BUILD [--all]: one static check over the tree, for ctest. CHECK is format,
 # cppcheck, clang-tidy, shellcheck, flake8 or mypy; BUILD holds compile_commands.json of a build
 # with clang. cppcheck and clang-tidy are slow, so they read only the files that have changed since
-# scripts/long/analyzer passed. With --all they read every file, at the analyzer's full depth.
+# the previous release, and have not passed on this machine since. With --all they read every file,
+# at the analyzer's full depth.
 # Exit 77 (ctest: skipped) where the tool is not installed, where git cannot tell what has changed,
 # or where a tool of another version than CI's has findings.
 set -eu
@@ -36,11 +37,20 @@ report_findings() {
         "'test/lint.sh $check ${build#"$PWD"/}' shows them"
 }
 
+# Sets `cache` to the list of the contents that have passed this check with these options.
+find_cache() {
+    directory=${VG_ROOTS:-/var/cache/vipgossip-test}
+    options=$({ "$tool" --version; cat .clang-tidy test/lint.sh; } | cksum)
+    cache=$directory/analyzed-$check-${options%% *}
+    { mkdir -p "$directory" && touch "$cache"; } 2>/dev/null || cache=/dev/null
+}
+
 # Sets `changed` to the files that need analysis, or to "all".
 find_changes() {
+    find_cache
     changed=all
     [ -z "$all" ] || return 0
-    changed=$(PYTHONPATH="test" /usr/bin/python3 -B -m proof unanalyzed) && return 0
+    changed=$(PYTHONPATH="test" /usr/bin/python3 -B -m runner unanalyzed "$cache") && return 0
     [ $? -ne 77 ] || skip "the git history is missing, which tells what needs analysis"
     changed=all
 }
@@ -73,14 +83,28 @@ checked_c() {
         find src test -name '*.c' | sort | grep -F "$wanted" | grep -vxFf test/c-exempt.txt
 }
 
+# analyze COMMAND...: runs it on each file named on standard input, and notes those that pass. The
+# largest go first, or one processor would wait for another at the end.
+analyze() {
+    # shellcheck disable=SC2016 # the inner shell expands these
+    xargs -r ls -S | xargs -r -P "$(nproc)" -I FILE sh -c '
+        content=$(git hash-object "$0" 2>/dev/null) cache=$1
+        shift
+        "$@" "$0" && echo "$content" >>"$cache"' FILE "$cache" "$@"
+}
+
+# A changed header has passed once all files have.
+note_headers() {
+    echo "$changed" | grep '\.h$' | xargs -r git hash-object >>"$cache"
+}
+
 # run_cppcheck OPTION...: checks the files named on standard input.
 run_cppcheck() {
     for include in src/core/include src/*/*/include; do
         set -- "$@" -I "$include"
     done
-    xargs -r cppcheck --quiet --std=c11 --error-exitcode=1 --inline-suppr \
-        --max-configs=4 -j "$(nproc)" --enable=warning,performance,portability \
-        --suppress=missingIncludeSystem "$@"
+    analyze cppcheck --quiet --std=c11 --error-exitcode=1 --inline-suppr --max-configs=4 \
+        --enable=warning,performance,portability --suppress=missingIncludeSystem "$@"
 }
 
 case $check in
@@ -93,16 +117,14 @@ cppcheck)
     find_changes
     # The core and the engine both have a state.h.
     checked_c | grep -v /daemon/engine/ | run_cppcheck -I src/core -I src/daemon/checker &&
-        checked_c | grep /daemon/engine/ | run_cppcheck -I src/daemon/engine
+        checked_c | grep /daemon/engine/ | run_cppcheck -I src/daemon/engine && note_headers
     ;;
 clang-tidy)
     need clang-tidy 14
     find_changes
-    # The largest first: else one processor waits for another at the end.
-    checked_c | xargs -r ls -S |
-        xargs -r -n 1 -P "$(nproc)" clang-tidy -p "$build" --quiet --warnings-as-errors='*' \
-            --extra-arg=-Xclang --extra-arg=-analyzer-config \
-            --extra-arg=-Xclang "--extra-arg=max-nodes=$nodes"
+    checked_c | analyze clang-tidy -p "$build" --quiet --warnings-as-errors='*' \
+        --extra-arg=-Xclang --extra-arg=-analyzer-config \
+        --extra-arg=-Xclang "--extra-arg=max-nodes=$nodes" && note_headers
     ;;
 shellcheck)
     need shellcheck 0.9

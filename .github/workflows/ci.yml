@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MIT
 # Runs the regular suite and the sanitizers for each change, and every long part each night. For a
-# tag vVERSION it then checks test/proof.txt, and publishes the release folder as a GitHub release,
-# and one image for all processors in the repository's container registry. It attests both.
+# tag vVERSION it then publishes the release folder as a GitHub release, and one image for all
+# processors in the repository's container registry. It attests both.
 name: ci
 
 "on":
@@ -74,21 +74,9 @@ jobs:
           persist-credentials: false
       - run: .ci/run --long ${{ matrix.part }}
 
-  record:
-    if: github.event_name == 'push' && github.ref_type == 'tag'
-    runs-on: ubuntu-24.04
-    timeout-minutes: 5
-    steps:
-      - uses: actions/checkout@v7
-        with:
-          # The check compares each part's inputs with the commit on which it passed.
-          fetch-depth: 0
-          persist-credentials: false
-      - name: Check that no part in test/proof.txt is due
-        run: PYTHONPATH="test" python3 -m proof check
-
   build:
-    needs: [test, long, record]
+    if: github.event_name == 'push' && github.ref_type == 'tag'
+    needs: [test, long]
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     container: debian:12
@@ -142,6 +130,28 @@ jobs:
           path: build-release
       - run: sha256sum --check SHA256SUMS
         working-directory: build-release
+      - name: Install the package on Ubuntu
+        run: |
+          sudo apt-get update
+          sudo apt-get install -y ./build-release/vipgossip_*_amd64.deb
+          vipgossip --version | grep -F "${GITHUB_REF_NAME#v}"
+      - name: Let its daemon hold a VIP, on a link that leads nowhere
+        shell: sudo bash -e {0}
+        run: |
+          trap 'journalctl -u vipgossipd --no-pager' EXIT
+          ip link add trial up type veth peer name trial-peer
+          ip link set trial-peer up
+          ip address add 192.0.2.1/24 dev trial
+          vipgossip keygen /etc/vipgossip/cluster.key
+          cat >/etc/vipgossip/vipgossip.conf <<END
+          cluster = "trial"
+          node "a" { address = "192.0.2.1" }
+          vip "web" { address = "192.0.2.100" }
+          END
+          systemctl start vipgossipd
+          timeout 30 sh -c 'until ip address show trial | grep -F 192.0.2.100/; do sleep 1; done'
+          vipgossip status --json
+          systemctl stop vipgossipd
       - name: Push the image
         id: push
         run: |

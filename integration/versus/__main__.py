@@ -30,6 +30,8 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("--jobs", type=int, metavar="N", help="situations to run at a time",
                         default=SITUATIONS_PER_PROCESSOR * len(os.sched_getaffinity(0)))
     arguments = parser.parse_args()
+    if only := os.environ.get("VG_ONLY"):  # a name from the tally of scripts/test
+        arguments.names = [only.removeprefix("versus: ")]
     for name in set(arguments.names) - set(table.BY_NAME):
         parser.error(f"no situation is named {name}; see --list")
     if arguments.jobs < 1:

@@ -3,9 +3,9 @@
 """Continues the release's search for violations, on every processor.
 
 Usage: PYTHONPATH=test search.py VIPGOSSIP-SIM MINUTES [JUNIT-FILE]
-A release has one range of seeds, which starts over when the sources change. search.json records the
-progress, and each violation gets a line in failed.txt. Exit 1 if that list blocks the release or no
-history exercised some feature, or else 77 while seeds remain.
+A release has one range of seeds. Each run first repeats the seeds that have failed, and then goes
+on where the last one stopped. Each violation gets a line in failed.txt. Exit 1 if that list blocks
+the release, or if no history of a complete search exercised some feature.
 """
 import collections
 import concurrent.futures
@@ -16,7 +16,7 @@ import sys
 import time
 from xml.etree import ElementTree
 
-from proof import changes, parts, run, search
+from runner import search, tree
 
 # Of every 1,000 seeds. In the first four, an even seed draws 2 to 4 nodes at the default interval.
 CAMPAIGNS = {
@@ -46,32 +46,39 @@ def simulate(program: str, seed: int) -> str:
 
 
 def resume() -> search.Search:
-    sources = search.sources()
-    state = search.read()
-    if state is None:
-        return search.Search(changes.entries_of(parts.EARLIER_VERSION), int(time.time()) * 1000,
-                             sources)
-    if state.sources != sources:
-        return search.Search(state.after, state.first_seed, sources, state.found)
-    return state
+    return search.read() or search.Search(tree.previous_release(), int(time.time()) * 1000,
+                                          search.HISTORIES)
 
 
-def note_violation(state: search.Search, seed: int, rule: str) -> None:
-    violation = f"{seed} {rule}"
+def note_violation(state: search.Search, output: str) -> None:
+    found = re.search(r"^VIOLATION of (\w+) \(seed (\d+)\): (.*)", output, re.M)
+    if not found:
+        return
+    print(output, flush=True)
+    seed, rule = int(found[2]), found[1]
+    violation = f"{seed} {search.CRASH if found[3].startswith('an assertion failed') else rule}"
     state.failing.append(violation)
     if violation not in state.found:
         state.found.append(violation)
     if violation not in search.listed():
-        lines = (changes.ROOT / parts.FAILED_SEEDS).read_text("utf-8").splitlines()
+        path = tree.ROOT / search.FAILED_SEEDS
+        lines = path.read_text("utf-8").splitlines()
         lines.append(f"{violation} {search.UNEXPLAINED} - vipgossip-sim {arguments_of(seed)}")
-        changes.replace(parts.FAILED_SEEDS, "\n".join(lines) + "\n")
+        tree.replace(path, "\n".join(lines) + "\n")
+
+
+def repeat_failing(state: search.Search, program: str) -> None:
+    """A seed that now passes shows that the code has changed, so new seeds test that change."""
+    before, state.failing = state.failing, []
+    for violation in before:
+        note_violation(state, simulate(program, int(violation.split()[0])))
+    if set(before) - set(state.failing):
+        state.wanted = max(state.wanted, state.histories + search.HISTORIES_AFTER_A_FIX)
+    search.write(state)
 
 
 def note_history(state: search.Search, output: str) -> None:
-    if found := re.search(r"^VIOLATION of (\w+) \(seed (\d+)\): (.*)", output, re.M):
-        print(output, flush=True)
-        is_crash = found[3].startswith("an assertion failed")
-        note_violation(state, int(found[2]), search.CRASH if is_crash else found[1])
+    note_violation(state, output)
     for name, runs in re.findall(r"^feature (\S+) .* exercised in (\d+)$", output, re.M):
         state.features[name] = state.features.get(name, 0) + int(runs)
     for name in sorted(set(re.findall(r"^excuse (\w+)", output, re.M))):
@@ -89,8 +96,8 @@ def advance(state: search.Search, program: str, seconds: float) -> None:
     queue: collections.deque[concurrent.futures.Future[str]] = collections.deque()
     pool = concurrent.futures.ThreadPoolExecutor(workers)
     try:
-        while state.histories < search.HISTORIES:
-            while len(queue) < min(workers * QUEUED_PER_WORKER, search.HISTORIES - state.histories):
+        while state.histories < state.wanted:
+            while len(queue) < min(workers * QUEUED_PER_WORKER, state.wanted - state.histories):
                 seed = state.first_seed + state.histories + len(queue)
                 queue.append(pool.submit(simulate, program, seed))
             note_history(state, queue.popleft().result())
@@ -104,7 +111,7 @@ def advance(state: search.Search, program: str, seconds: float) -> None:
 def report(state: search.Search) -> None:
     for name, count in state.features.items():
         print(f"feature {name:24} {count:6} histories")
-    excuses = (changes.ROOT / "test/sim/excuses.h").read_text("utf-8")
+    excuses = (tree.ROOT / "test/sim/excuses.h").read_text("utf-8")
     for name in re.findall(r"^ +X\((\w+),", excuses, re.M):
         print(f"excuse {name:25} {state.excuses.get(name, 0):6} histories")
     total = sum(state.demand_seconds.values())
@@ -118,26 +125,23 @@ def write_junit(path: str, state: search.Search, failures: list[str]) -> None:
     case = ElementTree.SubElement(suite, "testcase", classname="sim", name=state.summary())
     if failures:
         ElementTree.SubElement(case, "failure", message="; ".join(failures))
-    elif state.histories < search.HISTORIES:
-        ElementTree.SubElement(case, "skipped", message="seeds remain; run the part again")
     ElementTree.ElementTree(suite).write(path, encoding="utf-8")
 
 
 def main(program: str, minutes: str, junit: str | None = None) -> int:
     state = resume()
+    repeat_failing(state, program)
     advance(state, program, 60 * float(minutes))
     report(state)
-    is_complete = state.histories >= search.HISTORIES
-    failures = [f"{parts.FAILED_SEEDS}: {objection}" for objection in search.objections(state)]
+    is_complete = state.histories >= state.wanted
+    failures = [f"{search.FAILED_SEEDS}: {objection}" for objection in search.objections(state)]
     failures += [f"no history exercised {name}" for name, count in state.features.items()
                  if is_complete and count == 0]
     for failure in failures:
         print(failure)
     if junit:
         write_junit(junit, state, failures)
-    if failures:
-        return 1
-    return 0 if is_complete else run.SKIPPED
+    return 1 if failures else 0
 
 
 if __name__ == "__main__":

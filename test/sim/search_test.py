@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
-"""The release's search and its gate, in a small tree with a scripted simulator."""
+"""The release's search, in a small tree with a scripted simulator."""
 import collections
 import contextlib
 import io
@@ -10,7 +10,7 @@ import unittest
 from unittest import mock
 
 import search as runner
-from proof import changes, parts, search
+from runner import search, tree
 
 FIRST = 7000
 # A file named after a seed holds the violation of that seed.
@@ -29,11 +29,12 @@ class Search(unittest.TestCase):
         stack = contextlib.ExitStack()
         self.addCleanup(stack.close)
         self.root = pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory()))
-        stack.enter_context(mock.patch.object(changes, "ROOT", self.root))
+        stack.enter_context(mock.patch.object(tree, "ROOT", self.root))
         stack.enter_context(mock.patch.object(search, "HISTORIES", 4))
+        stack.enter_context(mock.patch.object(search, "HISTORIES_AFTER_A_FIX", 2))
         self.clock = stack.enter_context(mock.patch("time.time", return_value=FIRST / 1000))
         stack.enter_context(contextlib.redirect_stdout(io.StringIO()))
-        for name in (parts.FAILED_SEEDS, "test/sim/excuses.h", "test/unit/new.c", "features"):
+        for name in (search.FAILED_SEEDS, "test/sim/excuses.h", "test/unit/new.c", "features"):
             self.write(name, "")
         self.write("sim", SIMULATOR).chmod(0o755)
 
@@ -46,7 +47,6 @@ class Search(unittest.TestCase):
     def search(self, minutes="10"):
         self.write("ran", "")
         code = runner.main(str(self.root / "sim"), minutes, str(self.root / "junit.xml"))
-        self.write(search.MANUAL, search.read().summary())
         self.clock.return_value += 1
         return code
 
@@ -59,44 +59,49 @@ class Search(unittest.TestCase):
 
     def fix(self):
         (self.root / str(FIRST)).unlink()
-        self.write("src/core/core.c", "fixed")
 
     def explain(self, text):
-        self.write(parts.FAILED_SEEDS, f"{FIRST} {text}\n")
-        return search.why_due()
+        self.write(search.FAILED_SEEDS, f"{FIRST} {text}\n")
+        return self.objections()
+
+    def objections(self):
+        return "; ".join(search.objections(search.read()))
 
     def test_pieces_add_up_to_the_count(self):
-        self.assertIn("has not begun", search.why_due())
-        self.assertEqual(self.search("0"), 77)
-        self.assertEqual(search.why_due(), "has searched 1 of 4 histories")
+        self.assertEqual(self.search("0"), 0)
+        self.assertFalse(search.is_complete())
         self.assertEqual((self.search(), self.ran()), (0, [1, 2, 3]))
-        self.assertIsNone(search.why_due())
+        self.assertTrue(search.is_complete())
         self.assertEqual((self.search(), self.ran()), (0, []))
 
     def test_a_killed_history_does_not_count(self):
         self.write(f"kill-{FIRST + 2}", "")
         self.assertRaises(SystemExit, self.search)
-        self.assertEqual(search.why_due(), "has searched 2 of 4 histories")
+        self.assertEqual(search.read().histories, 2)
 
-    def test_only_a_new_release_gets_new_seeds(self):
+    def test_only_a_new_release_gets_a_new_search(self):
         self.search()
-        self.write("src/cli/main/main.c", "not simulated")
-        self.assertIsNone(search.why_due())
-        self.write("src/core/holding/claim.c", "simulated")
-        self.assertIn("run its seeds again", search.why_due())
-        self.assertEqual((self.search(), self.ran()), (0, [0, 1, 2, 3]))
-        self.write(parts.EARLIER_VERSION, "12345678")
-        self.assertIn("has not begun", search.why_due())
+        self.write("src/core/holding/claim.c", "a new comment")
+        self.assertEqual((self.search(), self.ran()), (0, []))
+        self.write(tree.EARLIER_VERSION, "12345678")
+        self.assertFalse(search.is_complete())
         self.assertEqual((self.search(), self.ran()), (0, [2000, 2001, 2002, 2003]))
+
+    def test_a_fix_costs_the_failing_seeds_and_a_few_new_ones(self):
+        self.violate("S8")
+        self.explain("S8 outage test/unit/new.c a cause")
+        self.assertEqual((self.search(), self.ran()), (1, [0]))
+        self.fix()
+        self.assertEqual((self.search(), self.ran()), (0, [0, 4, 5]))
 
     def test_a_small_violation_may_stay_once_it_is_explained(self):
         self.violate("S6")
         self.assertEqual(self.ran(), [0, 1, 2, 3])
-        self.assertIn("needs a cause", search.why_due())
+        self.assertIn("needs a cause", self.objections())
         self.assertIn("expected SEED", self.explain("S6 minor -"))
         self.assertIn("is not listed", self.explain("S8 minor - another rule"))
-        self.assertIsNone(self.explain("S6 minor - a cause"))
-        self.assertIsNone(self.explain("S6 judge - a cause"))
+        self.assertFalse(self.explain("S6 minor - a cause"))
+        self.assertFalse(self.explain("S6 judge - a cause"))
         self.assertEqual(self.search(), 0)
 
     def test_a_serious_violation_needs_a_fix_and_a_test(self):
@@ -105,15 +110,15 @@ class Search(unittest.TestCase):
             self.assertIn("is not fixed", self.explain(f"S8 {kind} test/unit/new.c a cause"))
         self.fix()
         self.assertEqual(self.search(), 0)
-        self.assertIsNone(search.why_due())
+        self.assertFalse(self.objections())
         self.assertIn("names no file", self.explain("S8 outage - a cause"))
 
     def test_a_violation_that_vanishes_still_needs_its_cause(self):
         self.violate("S8")
         self.fix()
-        self.write(parts.FAILED_SEEDS, "")
+        self.write(search.FAILED_SEEDS, "")
         self.assertEqual(self.search(), 1)
-        self.assertIn("is not listed", search.why_due())
+        self.assertIn("is not listed", self.objections())
 
     def test_two_holders_in_mode_quorum_are_never_minor(self):
         self.violate("S1")
@@ -124,14 +129,9 @@ class Search(unittest.TestCase):
         self.violate(*rules.partition("X(ASSERTED,")[2].split('"')[1:4:2])
         self.assertIn("classes crash", self.explain("crash judge - a cause"))
 
-    def test_the_manual_states_the_result(self):
-        self.search()
-        self.write(search.MANUAL, "All is well.")
-        self.assertIn("4 histories from seed 7000; violations found: 0", search.why_due())
-
     def test_a_feature_that_no_history_exercised_fails(self):
         self.write("features", "feature pools drawn in 1, exercised in 0\n")
-        self.assertEqual((self.search("0"), self.search()), (77, 1))
+        self.assertEqual((self.search("0"), self.search()), (0, 1))
 
     def test_each_campaign_gets_its_share(self):
         drawn = (runner.arguments_of(seed).split(maxsplit=4)[4] for seed in range(1000))

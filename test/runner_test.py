@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
-"""scripts/test and its record, in a small repository with parts and tests of its own."""
+"""scripts/test and its runner, in a small repository with parts and tests of its own."""
 import json
 import os
 import pathlib
@@ -13,11 +13,11 @@ import time
 import unittest
 import unittest.mock
 
-from proof import changes, parts, record, search
+from runner import parts, results, search, tree
 
 ROOT = pathlib.Path(__file__).resolve().parents[1]
 COPIED = ("scripts/test", "scripts/lib", "test/allowed-skips.txt", "test/ctest.sh",
-          "test/lint.sh", "test/tally.py", "test/proof")
+          "test/lint.sh", "test/tally.py", "test/runner")
 ALL_PRIVILEGES = "find_namespaces() { as_root=(); }; is_in_user_namespace() { false; }"
 NO_PRIVILEGES = "find_namespaces() { obstacle=denied; false; }"
 # Configures a build with a test that runs src/NAME, and one that the plain command leaves out.
@@ -83,86 +83,62 @@ class Tree(unittest.TestCase):
         self.run_script(*arguments)
         return (self.root / "ran").read_text().split()
 
-    def record(self):
-        lines = (self.root / parts.RECORD).read_text().splitlines()
-        return {line.split()[0]: line.split()[1:3] for line in lines if not line.startswith("#")}
+    def table(self, *arguments):
+        """Returns the exit code, and the outcome of each part in the closing table."""
+        done = self.run_script(*arguments)
+        rows = re.findall(r"(?m)^([a-z]+) +(passed|failed|skipped|not run)\b", done.stdout)
+        return done.returncode, dict(rows)
 
-    def proof(self, command):
-        return subprocess.run(["python3", "-m", "proof", command], cwd=self.root / "test",
-                              capture_output=True, text=True, timeout=60, check=False)
+    def release(self):
+        """Makes the present files the previous release."""
+        (self.root / "integration").mkdir(exist_ok=True)
+        (self.root / tree.EARLIER_VERSION).write_text(self.commit())
 
-
-class LongParts(Tree):
-    def test_a_failure_hides_nothing_and_only_what_has_not_passed_runs_again(self):
-        self.part("bad", "exit 1")
-        self.part("good")
-        self.part("killed", "kill -KILL $$")
-        self.part("unfit", "exit 77")
-        head = self.commit()
-        done = self.run_script("--all")
-        self.assertEqual(done.returncode, 1)
-        self.assertEqual(done.stdout.splitlines()[-1], "parts: 1 passed, 2 failed, 1 skipped")
-        self.assertEqual(self.record(), {"bad": ["failed", head], "good": ["passed", head],
-                                         "killed": ["failed", head], "unfit": ["skipped", head]})
-        self.commit()
-        self.assertEqual(self.ran("--all"), ["bad", "killed", "unfit"])
-
-    def test_a_part_stays_due_after_a_shortened_run(self):
-        self.part("one")
-        self.commit()
-        self.assertEqual(self.ran("--long", "one", "--minutes", "1"), ["one"])
-        self.assertEqual(self.ran("--all"), ["one"])
-        self.assertEqual(self.ran("--all"), [])
-
-    def test_a_change_to_the_sources_makes_a_part_due_even_before_its_commit(self):
-        self.part("code", "# inputs: src")
-        self.part("manual", "# inputs: src\n# inputs: docs")
-        self.commit()
-        self.assertEqual(self.ran("--all"), ["code", "manual"])
-        self.script("docs/page", "")
-        self.assertEqual(self.ran("--all"), ["manual"])
-        self.script("src/new", "")
-        self.assertEqual(self.ran("--all"), ["code", "manual"])
-        self.commit()
-        self.assertEqual(self.ran("--all"), [])
-        self.git("rm", "-q", "src/new")
-        self.assertEqual(self.ran("--all"), ["code", "manual"])
-
-    def test_the_oldest_part_runs_first_and_none_starts_that_would_overrun(self):
-        for name, minutes in (("new", 1), ("old", 1), ("older", 20), ("unrun", 1)):
-            self.part(name, minutes=minutes)
-        self.commit()
-        (self.root / parts.RECORD).write_text("".join(
-            f"{name} passed 12345678 {year}-01-01T00:00:00Z 60 -\n"
-            for name, year in (("gone", 2019), ("new", 2022), ("old", 2021), ("older", 2020))))
-        self.assertEqual(self.ran("--all", "--for", "0"), [])
-        self.assertEqual(self.ran("--all", "--for", "10"), ["unrun", "old", "new"])
-        self.assertEqual(self.ran("--all"), ["older"])
-        self.assertEqual(list(self.record()), ["new", "old", "older", "unrun"])
-
-    def test_an_interrupted_part_is_ended_and_the_next_run_resumes_with_it(self):
-        self.part("first")
-        self.part("second", f"cd {self.root}/build; [ ! -e pid ] || exit 0\n"
-                            "sleep 100 & echo $! >draft; mv draft pid; wait")
-        self.commit()
+    def interrupt(self, name, *arguments):
+        """Ends a run during that part, which passes from then on."""
+        self.part(name, f"cd {self.root}/build; [ ! -e pid ] || exit 0\n"
+                        "sleep 100 & echo $! >draft; mv draft pid; wait")
         pid = self.root / "build/pid"
-        with subprocess.Popen([self.root / "scripts/test", "--all"],
+        with subprocess.Popen([self.root / "scripts/test", *arguments],
                               stdout=subprocess.DEVNULL) as process:
             while not pid.exists() and process.poll() is None:
                 time.sleep(0.02)
             process.terminate()
         self.assertEqual(process.returncode, 128 + signal.SIGTERM)
         self.assertFalse(pathlib.Path(f"/proc/{int(pid.read_text())}/exe").exists())
-        self.assertEqual(self.ran("--all"), ["second"])
+
+
+class LongParts(Tree):
+    def test_a_failure_hides_nothing(self):
+        self.part("bad", "exit 1")
+        self.part("good")
+        self.part("killed", "kill -KILL $$")
+        self.part("unfit", "exit 77")
+        self.assertEqual(self.table("--all"), (1, {"bad": "failed", "good": "passed",
+                                                   "killed": "failed", "unfit": "skipped"}))
+
+    def test_the_least_recent_part_runs_first_and_none_starts_that_would_overrun(self):
+        for name, minutes in (("new", 1), ("old", 1), ("older", 20), ("unrun", 1)):
+            self.part(name, minutes=minutes)
+        for name in ("older", "old", "new"):
+            self.run_script("--long", name)
+        self.assertEqual(self.ran("--all", "--for", "0"), [])
+        self.assertEqual(self.ran("--all", "--for", "10"), ["unrun", "old", "new"])
+        self.assertEqual(self.ran("--all"), ["older", "unrun", "old", "new"])
+
+    def test_an_interrupted_part_is_ended_and_the_next_run_begins_with_it(self):
+        self.part("first")
+        self.interrupt("second", "--all")
+        self.assertEqual(self.ran("--all"), ["second", "first"])
 
     def test_the_tests_of_a_part_count_as_well_as_its_exit_code(self):
         self.part("hidden", JUNIT % "<testcase name='a'><failure/></testcase>")
         self.part("late", JUNIT % "<testcase name='a'/>" + "exit 1")
         self.part("nothing", JUNIT % "<testcase name='a'><skipped/></testcase>")
-        self.commit()
-        for name, result in (("hidden", "failed"), ("late", "failed"), ("nothing", "skipped")):
+        outcomes = {"hidden": "failed", "late": "failed", "nothing": "skipped"}
+        self.assertEqual(self.table("--all"), (1, outcomes))
+        for name in outcomes:
             self.assertEqual(self.run_script("--long", name).returncode, 1)
-            self.assertEqual(self.record()[name][0], result)
 
     def test_a_strict_run_accepts_only_the_listed_skips(self):
         self.script("test/allowed-skips.txt", "sky: *: no moon")
@@ -172,113 +148,99 @@ class LongParts(Tree):
             self.assertEqual(self.run_script("--long", "one").returncode, 0)
             self.assertEqual(self.run_script("--strict", "--long", "one").returncode, code)
 
-    def test_a_release_needs_a_line_for_each_part_and_no_failure(self):
-        self.part("one", f"test -e {self.root}/src/fix")
-        self.commit()
-        self.assertIn("one has not run", self.proof("check").stdout)
-        self.run_script("--long", "one")
-        self.assertIn("one has failed", self.proof("check").stdout)
-        self.script("src/fix", "")
-        self.run_script("--long", "one")
-        self.assertEqual(self.proof("check").returncode, 0)
-        self.part("two")
-        self.assertEqual(self.proof("check").returncode, 1)
-
-    def assert_refused(self, reason):
-        """Whatever the gate refuses, --all runs again."""
-        done = self.proof("check")
-        self.assertEqual(done.returncode, 1)
-        self.assertIn(reason, done.stdout)
-        self.assertIn(reason.split()[0], self.proof("due").stdout.split())
-
-    def test_only_a_change_to_its_inputs_makes_a_part_due(self):
-        self.part("one", "# inputs: src/*.c docs !docs/notes\n: vips/test_it.py")
-        self.commit()
-        self.run_script("--all")
-        for name in ("src/a.h", "src/deep/a.c", "docs/notes", "docs2/page"):
-            self.script(name, "")
-        self.assertEqual(self.proof("check").returncode, 0)
-        (self.root / "integration").mkdir()
-        for name in ("src/a.c", "docs/page", "integration/vips/test_it.py", "scripts/long/one"):
-            self.script(name, "# inputs: nothing")
-            self.assert_refused("one has inputs that changed")
-            (self.root / name).unlink()
-
-    def test_a_release_needs_whole_runs_on_known_commits(self):
+    def test_wrong_arguments_and_damaged_results_run_nothing(self):
         self.part("one")
-        self.part("unfit", "exit 77")
-        self.commit()
-        with unittest.mock.patch.dict(os.environ, VG_ROUNDS="1"):
-            self.run_script("--all")
-        self.assert_refused("one was shortened")
-        self.assert_refused("unfit was skipped")
-        (self.root / parts.RECORD).write_text("one passed 12345678\n")
-        self.assert_refused("one passed on 12345678, which is not in this repository")
-
-    def test_each_release_needs_its_own_pass(self):
-        self.part("one", "# inputs: src")
-        self.commit()
-        self.run_script("--all")
-        self.commit()
-        self.git("tag", "--no-sign", "v1.0.0")
-        self.assertEqual(self.proof("check").returncode, 0)
-        self.script("docs/page", "")
-        second = self.commit()
-        self.assert_refused("one has not passed since the last release")
-        self.run_script("--all")
-        self.assertEqual(self.proof("check").returncode, 0)
-        self.script("integration/earlier-version", second)
-        self.assert_refused("one has not passed since the last release")
-
-    def test_one_commit_records_several_parts_and_the_search_must_be_whole_and_explained(self):
-        with unittest.mock.patch.object(changes, "ROOT", self.root):
-            state = search.Search([], 1, search.sources(), histories=10_000)
-        self.part("other")
-        self.part("sim")
-        (self.root / "docs").mkdir()
-        self.script(search.MANUAL, state.summary())
-        self.script(parts.FAILED_SEEDS, "")
-        self.commit()
-        self.assertEqual(self.ran("--all"), ["other", "sim"])
-        (self.root / parts.SEARCH).write_text(json.dumps(vars(state) | {"histories": 9_999}))
-        self.assert_refused("sim has searched 9,999 of 10,000 histories")
-        (self.root / parts.SEARCH).write_text(json.dumps(vars(state)))
-        self.commit()
-        self.assertEqual(self.proof("check").returncode, 0)
-        self.script(parts.FAILED_SEEDS, "7 S8 unexplained - text")
-        self.assert_refused(f"sim is blocked by {parts.FAILED_SEEDS}: seed 7 needs a cause")
-
-    def test_only_a_passed_analysis_spares_the_unchanged_files(self):
-        self.part("analyzer")
-        self.commit()
-        self.assertEqual(self.proof("unanalyzed").returncode, 1)
-        self.run_script("--long", "analyzer")
-        self.script("src/new.c", "new")
-        self.assertEqual(self.proof("unanalyzed").stdout.split(), ["src/new.c", parts.RECORD])
-        self.script(".clang-tidy", "")
-        self.assertEqual(self.proof("unanalyzed").returncode, 1)
-
-    def test_a_moved_file_stays_analyzed_unless_it_was_exempt(self):
-        self.part("analyzer")
-        self.script("src/checked.c", "one")
-        self.script("src/exempt.c", "two")
-        self.script("test/c-exempt.txt", "src/exempt.c")
-        self.commit()
-        self.run_script("--long", "analyzer")
-        self.git("mv", "src/checked.c", "src/exempt.c", "test")
-        self.assertEqual(self.proof("unanalyzed").stdout.split(), ["test/exempt.c", parts.RECORD])
-
-    def test_wrong_arguments_and_a_damaged_record_run_nothing(self):
-        self.part("one")
-        self.commit()
         for arguments in ("--for 5", "--all --for", "--all --for -1", "--all --minutes 5", "--long",
                           "--long two", "--long ../test", "--all --long one", "--fresh --all",
-                          "--long one --minutes 0"):
+                          "--long one --minutes 0", "--release --all", "--release --minutes 5",
+                          "--release --for 5"):
             done = self.run_script(*arguments.split())
             self.assertEqual((done.returncode, done.stdout), (2, ""), arguments)
-        (self.root / parts.RECORD).write_text("<<<<<<< HEAD\n")
-        self.assertIn(f"{parts.RECORD}:1:", self.run_script("--all").stderr)
+        self.script(results.FILE, "")
+        self.assertIn(f"{results.FILE} is damaged", self.run_script("--all").stderr)
         self.assertEqual(self.ran("--long", "one"), [])
+
+
+class Release(Tree):
+    PASSED = dict.fromkeys(parts.RELEASE, "passed")
+
+    def setUp(self):
+        super().setUp()
+        for name in (*parts.RELEASE, parts.SEARCH, "other"):
+            self.part(name)
+        for folder in parts.SEARCHED:
+            self.script(f"{folder}/file.c", "")
+        self.release()
+
+    def red_test(self, alone="", message="late", code=1):
+        """The part `docker` has a test that fails among others. `alone` is what it gives alone."""
+        self.part("docker", 'if [ "$VG_ONLY" = "a: red" ]; then '
+                  + JUNIT % f"<testcase classname='a' name='red'>{alone}</testcase>"
+                  + f"exit {int('failure' in alone)}; fi\n"
+                  + JUNIT % ("<testcase classname='a' name='green'/><testcase classname='a' "
+                             f"name='red'><failure message='{message}'/></testcase>")
+                  + f"exit {code}")
+
+    def test_each_part_runs_once_and_leaves_nothing_to_commit(self):
+        self.commit()
+        self.assertEqual(self.ran("--release"), list(parts.RELEASE))
+        self.assertEqual(self.git("status", "--porcelain"), "")
+        self.script("src/daemon/fix.c", "")
+        self.assertEqual(self.table("--release"), (0, self.PASSED))
+        self.assertEqual((self.root / "ran").read_text(), "")
+
+    def test_earlier_runs_and_those_of_the_previous_release_do_not_count(self):
+        self.run_script("--long", "docker")
+        self.assertEqual(self.ran("--release"), list(parts.RELEASE))
+        self.release()
+        self.assertEqual(self.ran("--release"), list(parts.RELEASE))
+
+    def test_a_run_resumes_where_it_stopped_before_it_repeats_a_failure(self):
+        self.part("versus", "exit 1")
+        self.interrupt("distributions", "--release")
+        self.assertEqual(self.ran("--release"), ["distributions", "artifacts", "versus"])
+
+    def test_after_a_fix_only_a_whole_run_of_the_part_that_failed_is_needed(self):
+        self.part("pools", f"test -e {self.root}/src/fix")
+        self.assertEqual(self.table("--release"), (1, self.PASSED | {"pools": "failed"}))
+        self.script("src/fix", "")
+        self.run_script("--long", "pools", "--minutes", "1")
+        with unittest.mock.patch.dict(os.environ, VG_ONLY="a: test"):
+            self.run_script("--long", "pools")
+        self.assertIn('"failed",', (self.root / results.FILE).read_text())
+        self.run_script("--long", "pools")
+        self.assertEqual(self.ran("--release"), [])
+
+    def test_a_skipped_part_or_test_fails_the_run(self):
+        self.part("pools", "exit 77")
+        self.part("egress", JUNIT % "<testcase name='a'/><testcase name='b'><skipped/></testcase>")
+        self.assertEqual(self.table("--release"),
+                         (1, self.PASSED | {"pools": "failed", "egress": "failed"}))
+
+    def test_a_red_test_that_passes_alone_is_named_as_flaky(self):
+        self.red_test()
+        for _ in range(2):
+            done = self.run_script("--release")
+            self.assertEqual(done.returncode, 0)
+            self.assertIn("FLAKY in docker: a: red\n", done.stdout)
+
+    def test_a_red_test_stays_red_unless_only_timing_can_explain_it(self):
+        for changes in ({"alone": "<failure/>"}, {"alone": "<skipped/>"}, {"code": 2},
+                        {"message": "lab.safety.SafetyError: two hosts had the VIP"}):
+            self.red_test(**changes)
+            done = self.run_script("--release")
+            self.assertEqual(done.returncode, 1, changes)
+            self.assertIn("FAILED in docker: a: red\n", done.stdout)
+
+    def test_a_change_of_the_core_or_the_wire_format_adds_the_whole_search(self):
+        for folder in parts.SEARCHED:
+            self.script(f"{folder}/new.c", "")
+            self.assertEqual(self.table("--release"), (1, self.PASSED | {"sim": "not run"}))
+            (self.root / folder / "new.c").unlink()
+        self.script("src/core/file.c", "changed")
+        state = search.Search(self.git("rev-parse", "--short=8", "HEAD"), 1, 5, histories=5)
+        (self.root / search.FILE).write_text(json.dumps(vars(state)))
+        self.assertEqual(self.table("--release"), (0, self.PASSED | {"sim": "passed"}))
 
 
 class RegularSuite(Tree):
@@ -345,9 +307,54 @@ class RegularSuite(Tree):
 
 
 class Linters(Tree):
+    def setUp(self):
+        super().setUp()
+        os.environ["VG_ROOTS"] = str(self.root / "build/cache")
+        self.part("analyzer")
+        self.script(".clang-tidy", "")
+        self.script("test/c-exempt.txt", "src/exempt.c")
+        self.script("bin/clang-tidy", 'for file; do :; done; [ "$file" != --version ] || exec echo '
+                    f'14.0.6\necho "$file" >>{self.root}/ran; ! grep -q finding "$file"')
+
     def lint(self, check):
         return subprocess.run([self.root / "test/lint.sh", check, "build"], capture_output=True,
                               timeout=60, check=False).returncode
+
+    def analyzed(self, code=0):
+        (self.root / "ran").write_text("")
+        self.assertEqual(self.lint("clang-tidy"), code)
+        return sorted((self.root / "ran").read_text().split())
+
+    def test_only_new_code_is_analyzed_and_only_until_it_has_passed(self):
+        for name in ("old.c", "old.h", "other.c"):
+            self.script(f"src/{name}", name)
+        self.release()
+        self.assertEqual(self.analyzed(), [])
+        self.script("src/good.c", "good")
+        self.script("src/bad.c", "finding")
+        self.commit()
+        self.assertEqual(self.analyzed(1), ["src/bad.c", "src/good.c"])
+        self.assertEqual(self.analyzed(1), ["src/bad.c"])
+        self.script("src/bad.c", "fixed")
+        self.script("src/old.h", "changed")
+        self.assertEqual(self.analyzed(), ["src/bad.c", "src/old.c"])
+        self.assertEqual(self.analyzed(), [])
+        self.script(".clang-tidy", "other checks")
+        self.assertEqual(len(self.analyzed()), 4)
+
+    def test_a_tag_is_a_release_too(self):
+        self.release()
+        self.script("src/new.c", "new")
+        self.commit()
+        self.git("tag", "--no-sign", "v1.0.0")
+        self.assertEqual(self.analyzed(), [])
+
+    def test_a_moved_file_stays_analyzed_unless_it_was_exempt(self):
+        self.script("src/checked.c", "one")
+        self.script("src/exempt.c", "two")
+        self.release()
+        self.git("mv", "src/checked.c", "src/exempt.c", "test")
+        self.assertEqual(self.analyzed(), ["test/exempt.c"])
 
     def test_only_the_findings_of_the_version_in_ci_fail(self):
         for version, findings, code in (("14.0.6", 0, 0), ("14.0.6", 1, 1), ("19.1.7", 0, 0),
@@ -356,9 +363,7 @@ class Linters(Tree):
             self.assertEqual(self.lint("format"), code, version)
 
     def test_a_tree_without_its_history_is_not_analyzed(self):
-        self.part("analyzer")
         self.script("src/new.c", "")
-        self.script("test/c-exempt.txt", "# none")
         self.script("bin/cppcheck", "echo Cppcheck 2.10; exit 1")
         self.commit()
         self.assertEqual(self.lint("cppcheck"), 1)
@@ -369,28 +374,15 @@ class Linters(Tree):
 
 
 class ThisTree(unittest.TestCase):
-    def test_each_part_says_how_long_it_takes_and_has_a_line_in_the_record(self):
+    def test_each_part_says_how_long_it_takes(self):
         for part in parts.by_name().values():
             self.assertRegex(part.program.read_text(), r"(?m)^# minutes: \d+$", part.name)
             self.assertLessEqual(part.minutes, parts.MINUTES_MAX, part.name)
-        self.assertEqual(re.findall(r"(?m)^[a-z]+", record.FILE.read_text()),
-                         sorted(os.listdir(parts.DIRECTORY)))
 
-    def test_each_part_names_inputs_that_exist(self):
-        for part in parts.by_name().values():
-            self.assertNotIn("*", part.inputs, part.name)
-            for pattern in part.inputs + part.excluded:
-                self.assertTrue(any(ROOT.glob(pattern)), f"{part.name}: {pattern}")
-
-    def test_a_fix_in_the_core_costs_about_an_hour_and_a_sentence_nothing(self):
-        def readers(*paths):
-            return {part.name: part.minutes for part in parts.by_name().values()
-                    if any(map(part.reads, paths))}
-
-        self.assertLessEqual({"sim", "mutants", "versus", "faults", "versions"},
-                             readers("src/anything").keys())
-        self.assertLessEqual(sum(readers("src/core/core.c", "test/unit/core/new.c").values()), 70)
-        self.assertEqual(readers("CHANGELOG.md", "proto/SPEC.md", "docs/internals/BENCH.md"), {})
+    def test_the_parts_of_a_release_exist_and_take_three_hours_at_most(self):
+        self.assertLessEqual(sum(parts.by_name()[name].minutes for name in parts.RELEASE), 180)
+        for folder in parts.SEARCHED:
+            self.assertTrue((ROOT / folder).is_dir(), folder)
 
     def test_each_file_with_long_tests_belongs_to_a_part(self):
         named = re.findall(r"\w+/test_[\w*]+\.py", " ".join(

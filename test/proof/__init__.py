@@ -1,2 +1,0 @@
-# SPDX-License-Identifier: MIT
-"""Runs the long parts for scripts/test, and keeps their record."""

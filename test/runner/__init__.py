@@ -1,0 +1,2 @@
+# SPDX-License-Identifier: MIT
+"""Runs the long parts for scripts/test."""

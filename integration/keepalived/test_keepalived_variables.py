@@ -1,9 +1,12 @@
 # SPDX-License-Identifier: MIT
 """Lines of docker run and compose files for keepalived, with the name of our image in them."""
+import subprocess
+import sys
+
 import pytest
 
 from lab import cluster as lab_cluster
-from lab import container, timing
+from lab import container, earlier, timing
 
 VIP = "10.77.0.100"
 COMPOSE = {
@@ -112,6 +115,89 @@ def test_a_check_script_moves_the_vip(run):
     run.cluster.wait_holder("n1")
     flag.unlink()
     run.cluster.wait_holder("n2")
+
+
+def listen(run, name):
+    """Starts a TCP server on port 53 of a host. Returns its process."""
+    server = subprocess.Popen(run.cluster.net.hosts[name].ns.command(
+        sys.executable, "-c", "import socket\ns = socket.create_server(('', 53))\n"
+                              "while True: s.accept()[0].close()"))
+    run.cluster.closers.append(lambda: (server.kill(), server.wait()))
+    return server
+
+
+@pytest.mark.parametrize("is_late", (False, True), ids=("at once", "late network"))
+@timing.sensitive()
+def test_check_ip_that_names_the_other_host_checks_this_one(run, is_late):
+    """The variable names the peer on a second network, which only a host's own address reveals."""
+    hosts = run.cluster.net.hosts
+    hosts["n1"].add_interface("eth1", "10.88.0.1")
+    hosts["n2"].add_interface("eth1", "10.88.0.2")
+    if is_late:
+        hosts["n1"].ns.ip("addr flush dev eth0")
+        hosts["n1"].ns.ip("addr flush dev eth1")
+    servers = {name: listen(run, name) for name in ("n1", "n2")}
+    nodes = [run("n1", KEEPALIVED_PRIORITY="200", KEEPALIVED_CHECK_PORT="53",
+                 KEEPALIVED_CHECK_IP="10.88.0.2")]
+    if is_late:
+        run.cluster.wait_until(lambda: "waiting for one" in nodes[0].log_text(), "the wait")
+        hosts["n1"].ns.ip("addr add 10.88.0.1/16 dev eth1")
+        run.cluster.wait_until(lambda: "checked instead" in nodes[0].log_text(), "the correction")
+        hosts["n1"].add_address(f"{hosts['n1'].v4}/16")
+    nodes.append(run("n2", KEEPALIVED_PRIORITY="100", KEEPALIVED_CHECK_PORT="53",
+                     KEEPALIVED_CHECK_IP="10.88.0.1"))
+    run.cluster.wait_holder("n1")
+    wait_well(run, nodes)
+    assert "127.0.0.1:53 is checked instead" in nodes[0].log_text()
+    assert "VIPGOSSIP_CHECK_TCP=10.88.0.2:53" in nodes[0].log_text()
+    servers["n1"].kill()
+    run.cluster.wait_holder("n2")
+
+
+@pytest.mark.parametrize("address", ("10.77.0.1", "172.17.0.2"), ids=("own", "container"))
+def test_check_ip_on_this_host_is_checked(run, address):
+    host = run.cluster.net.hosts["n1"]
+    host.ns.ip("link add docker0 up type bridge")
+    host.ns.ip("addr add 172.17.0.1/16 dev docker0")
+    node = run("n1", KEEPALIVED_CHECK_PORT="53", KEEPALIVED_CHECK_IP=address)
+    run.cluster.wait_until(lambda: f"{address}:53" in node.status().stdout, "the failed check")
+    assert "KEEPALIVED_CHECK_IP" not in node.log_text()
+
+
+@timing.sensitive()
+def test_a_tracked_interface_that_goes_down_moves_the_vip(run):
+    host = run.cluster.net.hosts["n1"]
+    host.add_interface("eth1", "10.88.0.1")
+    nodes = [run("n1", KEEPALIVED_PRIORITY="200", KEEPALIVED_TRACK_INTERFACE_1="eth0",
+                 KEEPALIVED_TRACK_INTERFACE_2="eth1", VIPGOSSIP_PREEMPT_DELAY="0s"),
+             run("n2", KEEPALIVED_PRIORITY="100")]
+    run.cluster.wait_holder("n1")
+    wait_well(run, nodes)
+    host.ns.ip("link set eth1 down")
+    run.cluster.wait_holder("n2")
+
+
+@pytest.mark.parametrize("master, backup", (("n1", "n2"), ("n2", "n1")))
+@pytest.mark.parametrize("old", (None, "MASTER", "BACKUP"), ids="previous release: {}".format)
+@pytest.mark.parametrize("name", ("VIRTUAL_IPS", "VIRTUAL_IPADDRESS_1"))
+@timing.sensitive()
+def test_master_wins_against_backup_without_priorities(run, name, old, master, backup):
+    """With equal priorities a hash decides, which favours one of the two assignments."""
+    if old and (reason := earlier.missing()):
+        pytest.skip(reason)
+
+    def start(host, state):
+        path = f"{earlier.programs()}:" if state == old else ""
+        return run(host, PATH=path + container.PATH, KEEPALIVED_STATE=state,
+                   KEEPALIVED_PASSWORD=None, VIPGOSSIP_KEY=lab_cluster.KEY_EXAMPLE,
+                   VIPGOSSIP_PREEMPT_DELAY="0s",
+                   **{"KEEPALIVED_VIRTUAL_IPS": None, f"KEEPALIVED_{name}": VIP})
+
+    nodes = [start(backup, "BACKUP")]
+    run.cluster.wait_holder(backup)
+    nodes.append(start(master, "MASTER"))
+    run.cluster.wait_holder(master)
+    wait_well(run, nodes)
 
 
 @timing.sensitive()

@@ -5,7 +5,8 @@ vg_library(conf
           conf_file.c conf_hash.c conf_keepalived.c conf_key.c conf_keywords.c conf_members.c
           conf_notes.c conf_pool.c conf_query.c conf_route.c conf_scan.c conf_section.c
           conf_setting.c conf_summary.c conf_typo.c conf_validate.c conf_value.c conf_variable.c
-          conf_virtual.c conf_pause.c conf_url.c conf_webhook.c
+          conf_virtual.c conf_pause.c conf_url.c conf_webhook.c conf_image.c conf_image_port.c
+          conf_keepalived_check.c conf_keepalived_hook.c conf_list.c
   LINK vg_common vg_log vg_text PkgConfig::SODIUM)
 
 # conf_webhook.c recognizes the shipped script by its digest.

@@ -6,8 +6,13 @@
  *   conf              entry points: reads a file or the environment, and identifies this node
  *   conf_environment  VIPGOSSIP_* variables
  *   conf_keepalived   KEEPALIVED_* variables
+ *   conf_keepalived_check  their checks
+ *   conf_keepalived_hook   their notify script
  *   conf_virtual      the addresses in KEEPALIVED_VIRTUAL_IPS
- *   conf_variable     values and lists in variables, and the checks that variables define
+ *   conf_variable     values of variables, and the checks that VIPGOSSIP_* variables define
+ *   conf_image_port   the address that KEEPALIVED_CHECK_IP selects; import uses it too
+ *   conf_image        what each KEEPALIVED_* variable means; import uses it too
+ *   conf_list         lists in variables
  *   conf_webhook      the URL in webhook_file, or in a hook that is the shipped script
  *   conf_validate     rules that involve several keys or sections
  *   conf_file         the grammar, and hints for syntax errors

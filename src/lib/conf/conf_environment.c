@@ -72,11 +72,11 @@ static int set_named_priority(struct conf_target *target, const struct conf_plac
 
 struct variable {
     const char *name;
-    conf_setter *set;        /* NULL: set the key that names this variable in conf_keywords */
-    enum conf_role fallback; /* the KEEPALIVED_* variables that apply if this one is not set */
-    bool is_list;            /* `set` is called for each item */
-    bool needs_vip;          /* it adds a check that does not apply to a pool */
-    const char *required;    /* an example of the value, if it is needed without CONFIG and POOL */
+    conf_setter *set;         /* NULL: set the key that names this variable in conf_keywords */
+    enum image_role fallback; /* the KEEPALIVED_* variables that apply if this one is not set */
+    bool is_list;             /* `set` is called for each item */
+    bool needs_vip;           /* it adds a check that does not apply to a pool */
+    const char *required;     /* an example of the value, if it is needed without CONFIG and POOL */
 };
 
 /* Parses VIPGOSSIP_CONFIG. Other variables override its settings, but those that would affect its
@@ -179,20 +179,20 @@ static int set_webhook(struct conf_target *target, const struct conf_place *plac
 static const struct variable variables[] = {
     {PREFIX "CONFIG", .set = set_config},
     {.name = PREFIX "CLUSTER"},
-    {PREFIX "KEY", .set = set_key, .fallback = CONF_ROLE_KEY},
+    {PREFIX "KEY", .set = set_key, .fallback = IMAGE_PASSWORD},
     {PREFIX "KEY_FILE", .set = set_key_file},
-    {PREFIX "PORT", .set = set_port, .fallback = CONF_ROLE_PORT},
+    {PREFIX "PORT", .set = set_port, .fallback = IMAGE_ROUTER_ID},
     {.name = PREFIX "INTERVAL"},
     {.name = PREFIX "LOG_LEVEL"},
     {.name = PREFIX "MIN_NODES"},
-    {PREFIX "PEERS", .set = set_peer, .is_list = true, .fallback = CONF_ROLE_PEERS},
+    {PREFIX "PEERS", .set = set_peer, .is_list = true, .fallback = IMAGE_PEERS},
     {PREFIX "JOIN", .is_list = true},
-    {PREFIX "PRIORITY", .set = conf_environment_priority, .fallback = CONF_ROLE_PRIORITY},
+    {PREFIX "PRIORITY", .set = conf_environment_priority, .fallback = IMAGE_PRIORITY},
     {PREFIX "PRIORITIES", .set = set_named_priority, .is_list = true},
-    {PREFIX "VIRTUAL_IPS", .set = set_virtual_ip, .is_list = true,
-     .fallback = CONF_ROLE_VIRTUAL_IPS, .required = "192.168.4.3"},
+    {PREFIX "VIRTUAL_IPS", .set = set_virtual_ip, .is_list = true, .fallback = IMAGE_ADDRESSES,
+     .required = "192.168.4.3"},
     {PREFIX "POOL", .set = conf_environment_pool},
-    {PREFIX "INTERFACE", .fallback = CONF_ROLE_INTERFACE},
+    {PREFIX "INTERFACE", .fallback = IMAGE_INTERFACE},
     {.name = PREFIX "MODE"},
     {.name = PREFIX "KEEP_CONNECTIONS"},
     {.name = PREFIX "TICKLE"},
@@ -246,7 +246,7 @@ static int apply_variable(const struct variable *variable, struct conf_target *t
 {
     const struct conf_place place = {NULL, 0, variable->name, target->draft->error};
     if (getenv(variable->name) == NULL) {
-        if (variable->fallback != CONF_ROLE_NONE && conf_keepalived_is_set())
+        if (variable->fallback != IMAGE_UNUSED && conf_keepalived_is_set())
             return conf_keepalived_apply(variable->fallback, target);
         if (variable->required != NULL && getenv(PREFIX "CONFIG") == NULL &&
             getenv(PREFIX "POOL") == NULL)
@@ -358,6 +358,12 @@ bool conf_environment_guesses_interface(void)
 {
     return getenv(PREFIX "INTERFACE") == NULL && conf_keepalived_is_set() &&
            conf_environment_is_source();
+}
+
+void conf_environment_adapt(struct conf *conf)
+{
+    if (conf_keepalived_is_set() && conf_environment_is_source())
+        conf_keepalived_adapt(conf);
 }
 
 void conf_environment_notes(const char *file, conf_noter *note, void *arg)

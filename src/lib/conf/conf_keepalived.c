@@ -1,82 +1,29 @@
 // SPDX-License-Identifier: MIT
 /*
- * Reads KEEPALIVED_*, the variables of the common keepalived images, in place of the VIPGOSSIP_*
- * variables that are not set. Several images take lists in Python or JSON syntax, after the prefix
- * "#PYTHON2BASH:" or "#JSON2BASH:".
+ * Applies KEEPALIVED_*, the variables of the common keepalived images, in place of the VIPGOSSIP_*
+ * variables that are not set. conf/image.h says what they mean.
  */
 #include "conf_variable.h"
 
+#include "conf_keepalived_check.h"
+#include "conf_keepalived_hook.h"
+
+#include <assert.h>
 #include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
-#define PREFIX     "KEEPALIVED_"
 #define NAME_BYTES 64
-
-/* The default priority of the keepalived images. */
-#define PRIORITY_DEFAULT 150
 
 /* The default router id of the osixia image. It maps to the default port. */
 #define ROUTER_ID_DEFAULT 51
 #define ROUTER_PORT_BASE  7200
 
-/* The keepalived images use nopreempt. Without a check, vipgossip cannot tell when the other
- * containers are ready after Docker restarts, so it delays preemption. A swarm needs 5 to 10 s. */
-#define PREEMPT_DELAY_NS (15 * NS_PER_S)
-
 /* Argon2 parameters that fit a 50 MB container, and take about 1 s on a single-board computer. */
 #define PASSWORD_MEMORY (16 * 1024 * 1024)
 #define PASSWORD_ROUNDS 8
-
-struct known_variable {
-    const char *name; /* without the prefix; a trailing # matches any number */
-    enum conf_role role;
-    const char *why; /* why the variable is not needed; NULL if it is used */
-};
-
-static const struct known_variable known[] = {
-    {"UNICAST_PEERS", CONF_ROLE_PEERS, NULL},
-    {"UNICAST_PEER_#", CONF_ROLE_PEERS, NULL},
-    {"UNICAST_SRC_IP", CONF_ROLE_PEERS, NULL}, /* the local node */
-    {"VIRTUAL_IPS", CONF_ROLE_VIRTUAL_IPS, NULL},
-    {"VIRTUAL_IP", CONF_ROLE_VIRTUAL_IPS, NULL},
-    {"VIRTUAL_IPADDRESS_#", CONF_ROLE_VIRTUAL_IPS, NULL},
-    {"VIRTUAL_IPADDRESS_EXCLUDED_#", CONF_ROLE_VIRTUAL_IPS, NULL},
-    {"PRIORITY", CONF_ROLE_PRIORITY, NULL},
-    {"INTERFACE", CONF_ROLE_INTERFACE, NULL},
-    {"PASSWORD", CONF_ROLE_KEY, NULL},
-    {"AUTH_PASS", CONF_ROLE_KEY, NULL},
-    {"NOTIFY", CONF_ROLE_HOOK, NULL},
-    {"NOTIFY_SCRIPT", CONF_ROLE_HOOK, NULL},
-    {"CHECK_SCRIPT", CONF_ROLE_CHECK, NULL},
-    {"CHECK_PORT", CONF_ROLE_CHECK, NULL},
-    {"CHECK_IP", CONF_ROLE_CHECK, NULL},
-    {"CHECK_INTERVAL", CONF_ROLE_CHECK, NULL},
-    {"CHECK_TIMEOUT", CONF_ROLE_CHECK, NULL},
-    {"CHECK_RISE", CONF_ROLE_CHECK, NULL},
-    {"CHECK_FALL", CONF_ROLE_CHECK, NULL},
-    {"CHECK_WEIGHT", CONF_ROLE_CHECK, NULL},
-    {"STATE", CONF_ROLE_NONE, "the live node with the highest priority holds the address"},
-    {"ROUTER_ID", CONF_ROLE_PORT, NULL},
-    {"VIRTUAL_ROUTER_ID", CONF_ROLE_PORT, NULL},
-    {"VRID", CONF_ROLE_PORT, NULL},
-    {"VIRTUAL_MASK", CONF_ROLE_NONE, "the address of a VIP needs no prefix"},
-    {"TRACK_INTERFACE_#", CONF_ROLE_NONE, "the interface of the VIP is always monitored"},
-    {"ADVERT_INT", CONF_ROLE_NONE,
-     "VIPGOSSIP_INTERVAL sets the heartbeat interval, and VIPGOSSIP_PAUSE_TOLERANCE=2800ms "
-     "tolerates the pauses that keepalived does by default"},
-    {"COMMAND_LINE_ARGUMENTS", CONF_ROLE_NONE, "this image does not run keepalived"},
-    {"CMD", CONF_ROLE_NONE, "this image does not run keepalived"},
-    {"DEBUG", CONF_ROLE_NONE, "VIPGOSSIP_LOG_LEVEL=debug logs everything"},
-    {"AUTOCONF", CONF_ROLE_NONE, "this image does not use keepalived.conf"},
-    {"CUSTOM_CONFIG", CONF_ROLE_NONE, "this image does not use keepalived.conf"},
-    {"CONF", CONF_ROLE_NONE, "this image does not use keepalived.conf"},
-    {"CONF_TEMPLATE", CONF_ROLE_NONE, "this image does not use keepalived.conf"},
-    {"CONF_RELOAD_SCRIPT", CONF_ROLE_NONE, "this image does not use keepalived.conf"},
-};
-#define KNOWN_COUNT (sizeof(known) / sizeof(known[0]))
 
 /* The usual paths of keepalived.conf or its template, in container images and on hosts. */
 static const char *const files[] = {
@@ -86,19 +33,102 @@ static const char *const files[] = {
     "/etc/keepalived/keepalived.conf",
 };
 
-/* Calls a script with keepalived's arguments: type, name, state and priority. The script sees all
- * VIPs as one instance, so it is called only for the first. */
-static const char notify[] =
-    "case $VIPGOSSIP_VIP/$VIPGOSSIP_EVENT in vip-*) state= ;; */holding) state=MASTER ;; "
-    "*/standby) state=BACKUP ;; */fault) state=FAULT ;; *) state= ;; esac; "
-    "[ -z \"$state\" ] || \"$0\" INSTANCE VI_1 \"$state\" \"$1\" </dev/null";
+/* --- the environment --- */
+
+/* A variable with its own copies of the name and the value. */
+struct copy {
+    struct image_variable variable;
+    char name[NAME_BYTES];
+    char text[];
+};
+
+/* Returns the length of the name if `entry` is a KEEPALIVED_* variable with a value, or else 0. */
+static size_t name_length(const char *entry)
+{
+    const size_t length = strcspn(entry, "=");
+
+    if (strncmp(entry, IMAGE_PREFIX, strlen(IMAGE_PREFIX)) != 0 || length >= NAME_BYTES)
+        return 0;
+    return entry[length] == '=' && entry[length + 1] != '\0' ? length : 0;
+}
+
+static void free_variables(struct image_variable *all)
+{
+    while (all != NULL) {
+        struct copy *copy = (struct copy *)all;
+
+        all = all->next;
+        explicit_bzero(copy->text, strlen(copy->text)); /* may be a password */
+        free(copy);
+    }
+}
+
+/* Returns the variables in the order of the environment. NULL: none, or out of memory. */
+static struct image_variable *read_variables(void)
+{
+    struct image_variable *ret = NULL, **end = &ret;
+
+    for (char *const *entry = environ; entry != NULL && *entry != NULL; entry++) {
+        const size_t length = name_length(*entry);
+        if (length == 0)
+            continue;
+        const char *text = *entry + length + 1;
+        const size_t text_length = image_trim(&text);
+        struct copy *copy = calloc(1, sizeof(*copy) + text_length + 1);
+        if (copy == NULL) {
+            free_variables(ret);
+            return NULL;
+        }
+        memcpy(copy->name, *entry, length);
+        memcpy(copy->text, text, text_length);
+        copy->variable = (struct image_variable){
+            .row = image_find(*entry, length), .name = copy->name, .text = copy->text};
+        *end = &copy->variable;
+        end = &copy->variable.next;
+    }
+    return ret;
+}
+
+bool conf_keepalived_is_set(void)
+{
+    if (getenv("VIPGOSSIP_CONFIG") != NULL)
+        return false;
+    for (char *const *entry = environ; entry != NULL && *entry != NULL; entry++) {
+        const enum image_role role = image_find(*entry, name_length(*entry))->role;
+
+        if (role == IMAGE_PEERS || role == IMAGE_SOURCE || role == IMAGE_ADDRESSES)
+            return true;
+    }
+    return false;
+}
+
+const char *conf_keepalived_file(void)
+{
+    const char *named = getenv(IMAGE_PREFIX "CONF");
+    if (named != NULL && named[0] == '/' && access(named, F_OK) == 0)
+        return named;
+    for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++)
+        if (access(files[i], F_OK) == 0)
+            return files[i];
+    return NULL;
+}
+
+/* --- the settings --- */
+
+/* Passes the value of a variable to `set`, unless the variable is NULL. */
+static int apply(const struct image_variable *one, conf_setter *set, struct conf_target *target)
+{
+    if (one == NULL)
+        return 0;
+    return set(target, &(struct conf_place){NULL, 0, one->name, target->draft->error}, one->text);
+}
 
 /* Adds the peers. The list may include the local node, and may contain duplicates. */
 static int set_peers(struct conf_target *target, const struct conf_place *place, const char *text)
 {
     struct conf_address address;
     char item[CONF_ITEM_MAX + 1];
-    while (conf_keepalived_next(&text, item)) {
+    while (image_next_item(&text, item)) {
         if (conf_value_node_address(place, item, &address) < 0)
             return -1;
         if (conf_node_index(&target->draft->conf, CONF_ADDRESS_STRING(&address)) < 0 &&
@@ -106,6 +136,67 @@ static int set_peers(struct conf_target *target, const struct conf_place *place,
             return -1;
     }
     return 0;
+}
+
+static bool lists_nodes(const struct image_variable *one)
+{
+    return one->row->role == IMAGE_PEERS || one->row->role == IMAGE_SOURCE;
+}
+
+/* Without peers, keepalived uses multicast; the equivalent is an open cluster. */
+static int find_nodes(const struct image_variable *all, struct conf_target *target)
+{
+    struct conf *conf = &target->draft->conf;
+    for (const struct image_variable *one = all; one != NULL; one = one->next)
+        if (lists_nodes(one) && apply(one, set_peers, target) < 0)
+            return -1;
+    if (conf->node_count > 0)
+        return conf_variable_apply("VIPGOSSIP_NODE", set_peers, target);
+    /* Several groups on one link may share a password; their router ids tell them apart. */
+    if (image_router_id(all) != 0 && getenv("VIPGOSSIP_CLUSTER") == NULL)
+        (void)snprintf(conf->cluster, sizeof(conf->cluster), "vrid-%u", image_router_id(all));
+    return 0;
+}
+
+static int find_virtual_ips(const struct image_variable *all, struct conf_target *target)
+{
+    const struct conf_place place = {NULL, 0, IMAGE_PREFIX "VIRTUAL_IPS", target->draft->error};
+    struct conf_virtuals list = {.interface = image_text(all, IMAGE_INTERFACE, "")};
+    EACH_VARIABLE (one, all, IMAGE_ADDRESSES) {
+        const struct conf_place own = {NULL, 0, one->name, place.error};
+        if (conf_virtual_read(&list, &own, one->text) < 0)
+            return -1;
+    }
+    if (list.count == 0 && getenv("VIPGOSSIP_POOL") != NULL)
+        return 0;
+    return list.count > 0 ? conf_virtual_apply(&list, target, &place)
+                          : conf_fail(&place, "not set; example: 192.168.4.3");
+}
+
+/* The nodes of VIPGOSSIP_PEERS have vipgossip's default priority, and the state breaks the tie.
+ * Returns 0 to leave the priority as it is. */
+static uint8_t listed_node_priority(enum image_state state)
+{
+    if (state == IMAGE_NO_STATE || getenv("VIPGOSSIP_PRIORITIES") != NULL)
+        return 0;
+    return state == IMAGE_MASTER ? CONF_PRIORITY_DEFAULT + 1 : CONF_PRIORITY_DEFAULT - 1;
+}
+
+/* Returns true if VIPGOSSIP_PEERS sets priorities, as in ADDRESS=PRIORITY. */
+static bool is_priority_listed(void)
+{
+    const char *peers = getenv("VIPGOSSIP_PEERS");
+    return peers != NULL && strchr(peers, '=') != NULL;
+}
+
+static int find_priority(const struct image_variable *all, struct conf_target *target)
+{
+    if (is_priority_listed())
+        return 0;
+    target->draft->conf.self_priority = getenv("VIPGOSSIP_PEERS") != NULL
+                                            ? listed_node_priority(image_state(all))
+                                            : image_default_priority(all);
+    return apply(image_get(all, IMAGE_PRIORITY), conf_environment_priority, target);
 }
 
 /* Sets the interface of the VIPs whose addresses have no "dev". */
@@ -151,301 +242,171 @@ static int set_password(struct conf_target *target, const struct conf_place *pla
     return 0;
 }
 
-/* Extracts the path from a value such as 'notify "/script"', truncated to CONF_PATH_MAX. Returns
- * its full length. */
-static size_t script_of(const char *text, char ret[static CONF_PATH_MAX + 1])
+static int find_key(const struct image_variable *all, struct conf_target *target)
 {
-    const char *path = text + strcspn(text, "/");
-    const size_t length = strcspn(path, " \"'");
-    (void)snprintf(ret, CONF_PATH_MAX + 1, "%.*s", (int)length, path);
-    return length;
-}
-
-static int set_notify(struct conf_target *target, const struct conf_place *place, const char *text)
-{
-    char script[CONF_PATH_MAX + 1];
-    char priority[8];
-    if (script_of(text, script) > CONF_PATH_MAX || access(script, X_OK) != 0)
-        return 0; /* note_notify() reports this */
-    (void)snprintf(priority, sizeof(priority), "%u", target->draft->conf.self_priority);
-    if (target->draft->conf.hook.count > 2)
-        return 0; /* the variable is set under both of its names */
-    target->draft->conf.hook.count = 0;
-    const char *const words[] = {"/bin/sh", "-c", notify, script, priority};
-    for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++)
-        if (conf_set(target, place, conf_keyword(CONF_SECTION_TOP, "hook"), words[i]) < 0)
+    if (getenv("VIPGOSSIP_KEY_FILE") != NULL)
+        return 0;
+    EACH_VARIABLE (one, all, IMAGE_PASSWORD)
+        if (apply(one, set_password, target) < 0)
             return -1;
     return 0;
 }
 
-/* Matches `text`, which is NAME=VALUE, against `name`, in which # stands for any number. */
-static bool matches_name(const char *text, const char *name)
+static bool lists_peers(const struct image_variable *all)
 {
-    const size_t length = strcspn(name, "#");
-    if (strncmp(text, name, length) != 0)
-        return false;
-    text += length;
-    return name[length] == '#' ? *text != '=' && text[strspn(text, "0123456789")] == '='
-                               : *text == '=';
-}
-
-static const struct known_variable *find_known(const char *entry)
-{
-    for (size_t i = 0; i < KNOWN_COUNT; i++)
-        if (matches_name(entry + strlen(PREFIX), known[i].name))
-            return &known[i];
-    return NULL;
-}
-
-/* Advances `*entry` to the next non-empty KEEPALIVED_* variable, and copies its name. */
-static bool next_variable(char *const **entry, char name[static NAME_BYTES])
-{
-    for (; *entry != NULL && **entry != NULL; (*entry)++) {
-        const size_t length = strcspn(**entry, "=");
-        if (strncmp(**entry, PREFIX, strlen(PREFIX)) != 0 || length >= NAME_BYTES ||
-            (**entry)[length] == '\0' || (**entry)[length + 1] == '\0')
-            continue;
-        memcpy(name, **entry, length);
-        name[length] = '\0';
-        return true;
-    }
-    return false;
-}
-
-/* Like next_variable(), but only for variables with the given role. */
-static bool next_with_role(char *const **entry, enum conf_role role, char name[static NAME_BYTES])
-{
-    while (next_variable(entry, name)) {
-        const struct known_variable *one = find_known(**entry);
-        if (one != NULL && one->role == role)
-            return true;
-        (*entry)++;
-    }
-    return false;
-}
-
-static bool has_role(enum conf_role role)
-{
-    char name[NAME_BYTES];
-    char *const *entry = environ;
-    return next_with_role(&entry, role, name);
-}
-
-bool conf_keepalived_is_set(void)
-{
-    return getenv("VIPGOSSIP_CONFIG") == NULL &&
-           (has_role(CONF_ROLE_PEERS) || has_role(CONF_ROLE_VIRTUAL_IPS));
-}
-
-const char *conf_keepalived_file(void)
-{
-    const char *named = getenv(PREFIX "CONF");
-    if (named != NULL && named[0] == '/' && access(named, F_OK) == 0)
-        return named;
-    for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++)
-        if (access(files[i], F_OK) == 0)
-            return files[i];
-    return NULL;
-}
-
-static int apply_role(enum conf_role role, conf_setter *set, struct conf_target *target)
-{
-    char name[NAME_BYTES];
-    for (char *const *entry = environ; next_with_role(&entry, role, name); entry++)
-        if (conf_variable_apply(name, set, target) < 0)
-            return -1;
-    return 0;
-}
-
-/* Returns the virtual router id, or 0. In some images ROUTER_ID is the name of the host instead. */
-static unsigned router_id(void)
-{
-    static const char *const names[] = {PREFIX "VIRTUAL_ROUTER_ID", PREFIX "VRID",
-                                        PREFIX "ROUTER_ID"};
-    struct conf_error unused;
-    const struct conf_place quiet = {NULL, 0, NULL, &unused};
-    uint64_t id = 0;
-    for (size_t i = 0; id == 0 && i < sizeof(names) / sizeof(names[0]); i++) {
-        char *text = conf_environment_value(names[i]);
-        if (text != NULL && conf_value_number(&quiet, text, (struct conf_range){1, 255}, &id) < 0)
-            id = 0;
-        free(text);
-    }
-    return (unsigned)id;
-}
-
-static bool lists_peers(void)
-{
-    return has_role(CONF_ROLE_PEERS) || getenv("VIPGOSSIP_PEERS") != NULL;
+    return image_next(all, IMAGE_PEERS) != NULL || image_next(all, IMAGE_SOURCE) != NULL ||
+           getenv("VIPGOSSIP_PEERS") != NULL;
 }
 
 /* Derives a port from the router id, as two containers on one host need different ports. Returns 0
  * for the default port. A cluster with a peer list keeps the default, so that an upgraded node
  * still reaches nodes that run an earlier release. */
-static uint16_t router_port(void)
+static uint16_t router_port(const struct image_variable *all)
 {
-    const unsigned id = lists_peers() ? 0 : router_id();
+    const unsigned id = lists_peers(all) ? 0 : image_router_id(all);
     return id == 0 || id == ROUTER_ID_DEFAULT ? 0 : (uint16_t)(ROUTER_PORT_BASE + id);
 }
 
-/* Without peers, keepalived uses multicast; the equivalent is an open cluster. */
-static int find_nodes(struct conf_target *target)
+static int find_interface(const struct image_variable *all, struct conf_target *target)
 {
-    struct conf *conf = &target->draft->conf;
-    if (apply_role(CONF_ROLE_PEERS, set_peers, target) < 0)
-        return -1;
-    if (conf->node_count > 0)
-        return conf_variable_apply("VIPGOSSIP_NODE", set_peers, target);
-    /* Several groups on one link may share a password; their router ids tell them apart. */
-    if (router_id() != 0 && getenv("VIPGOSSIP_CLUSTER") == NULL)
-        (void)snprintf(conf->cluster, sizeof(conf->cluster), "vrid-%u", router_id());
+    return apply(image_interface(all), set_interface, target);
+}
+
+static int find_port(const struct image_variable *all, struct conf_target *target)
+{
+    if (router_port(all) != 0)
+        target->draft->conf.port = router_port(all);
     return 0;
 }
 
-static int find_virtual_ips(struct conf_target *target)
+typedef int finder(const struct image_variable *all, struct conf_target *target);
+
+static int run_finder(finder *find, struct conf_target *target)
 {
-    const struct conf_place place = {NULL, 0, PREFIX "VIRTUAL_IPS", target->draft->error};
-    struct conf_virtuals list = {0};
-    char name[NAME_BYTES];
-    for (char *const *entry = environ; next_with_role(&entry, CONF_ROLE_VIRTUAL_IPS, name);
-         entry++) {
-        const struct conf_place own = {NULL, 0, name, place.error};
-        char *text = conf_environment_value(name);
-        const int result =
-            text != NULL ? conf_virtual_read(&list, &own, text) : conf_fail(&own, "out of memory");
-        free(text);
-        if (result < 0)
-            return -1;
-    }
-    if (list.count == 0 && getenv("VIPGOSSIP_POOL") != NULL)
+    const struct conf_place place = {.error = target->draft->error};
+    struct image_variable *all = read_variables();
+    const int result = all != NULL ? find(all, target) : conf_fail(&place, "out of memory");
+
+    free_variables(all);
+    return result;
+}
+
+int conf_keepalived_apply(enum image_role role, struct conf_target *target)
+{
+    static finder *const finders[IMAGE_ROLES] = {
+        [IMAGE_PEERS] = find_nodes,         [IMAGE_ADDRESSES] = find_virtual_ips,
+        [IMAGE_PRIORITY] = find_priority,   [IMAGE_PASSWORD] = find_key,
+        [IMAGE_INTERFACE] = find_interface, [IMAGE_ROUTER_ID] = find_port,
+    };
+
+    assert(finders[role] != NULL);
+    return run_finder(finders[role], target);
+}
+
+/* Returns true if a check shows when the service is ready. Those of Docker and of an interface pass
+ * before the containers are running. */
+static bool sees_service(const struct conf *conf)
+{
+    for (unsigned i = 0; i < conf->check_count; i++)
+        if (conf->checks[i].kind != CONF_CHECK_DOCKER &&
+            conf->checks[i].kind != CONF_CHECK_INTERFACE)
+            return true;
+    return false;
+}
+
+static int finish(const struct image_variable *all, struct conf_target *target)
+{
+    struct conf *conf = &target->draft->conf;
+    if (keepalived_hook_add(all, target) < 0 || keepalived_check_add(all, target) < 0)
+        return -1;
+    if (sees_service(conf) || getenv("VIPGOSSIP_PREEMPT_DELAY") != NULL)
         return 0;
-    return list.count > 0 ? conf_virtual_apply(&list, target, &place)
-                          : conf_fail(&place, "not set; example: 192.168.4.3");
-}
-
-/* Returns true if VIPGOSSIP_PEERS sets priorities, as in ADDRESS=PRIORITY. */
-static bool is_priority_listed(void)
-{
-    const char *peers = getenv("VIPGOSSIP_PEERS");
-    return peers != NULL && strchr(peers, '=') != NULL;
-}
-
-int conf_keepalived_apply(enum conf_role role, struct conf_target *target)
-{
-    switch (role) {
-    case CONF_ROLE_PEERS:
-        return find_nodes(target);
-    case CONF_ROLE_VIRTUAL_IPS:
-        return find_virtual_ips(target);
-    case CONF_ROLE_PRIORITY:
-        if (getenv("VIPGOSSIP_PEERS") == NULL)
-            target->draft->conf.self_priority = PRIORITY_DEFAULT;
-        return is_priority_listed() ? 0 : apply_role(role, conf_environment_priority, target);
-    case CONF_ROLE_KEY:
-        return getenv("VIPGOSSIP_KEY_FILE") != NULL ? 0 : apply_role(role, set_password, target);
-    case CONF_ROLE_INTERFACE:
-        return apply_role(role, set_interface, target);
-    case CONF_ROLE_PORT:
-        if (router_port() != 0)
-            target->draft->conf.port = router_port();
-        break;
-    case CONF_ROLE_HOOK: /* see conf_keepalived_finish() */
-    case CONF_ROLE_CHECK:
-    case CONF_ROLE_NONE:
-        break;
-    }
+    for (int i = 0; i < conf->vip_count; i++)
+        if (conf->vips[i].preempt && conf->vips[i].pool == 0)
+            conf->vips[i].preempt_delay_ns = IMAGE_PREEMPT_DELAY_S * NS_PER_S;
     return 0;
 }
 
 int conf_keepalived_finish(struct conf_target *target)
 {
-    struct conf *conf = &target->draft->conf;
-    if (apply_role(CONF_ROLE_HOOK, set_notify, target) < 0 || conf_keepalived_checks(target) < 0)
-        return -1;
-    /* Ignore the docker check here: it passes before the containers are running. */
-    const bool sees_service = conf->check_count > (getenv("VIPGOSSIP_DOCKER") != NULL ? 1 : 0);
-    if (sees_service || getenv("VIPGOSSIP_PREEMPT_DELAY") != NULL)
-        return 0;
-    for (int i = 0; i < conf->vip_count; i++)
-        if (conf->vips[i].preempt && conf->vips[i].pool == 0)
-            conf->vips[i].preempt_delay_ns = PREEMPT_DELAY_NS;
-    return 0;
+    return run_finder(finish, target);
+}
+
+void conf_keepalived_adapt(struct conf *conf)
+{
+    struct image_variable *all = read_variables();
+
+    keepalived_check_adapt(all, conf);
+    free_variables(all);
+}
+
+static bool uses_password(const struct image_variable *all)
+{
+    const struct image_variable *password = image_next(all, IMAGE_PASSWORD);
+
+    return getenv("VIPGOSSIP_KEY") == NULL && getenv("VIPGOSSIP_KEY_FILE") == NULL &&
+           password != NULL && !is_default_password(password->text);
 }
 
 bool conf_keepalived_has_password(void)
 {
-    char name[NAME_BYTES];
-    char *const *entry = environ;
-    if (getenv("VIPGOSSIP_KEY") != NULL || getenv("VIPGOSSIP_KEY_FILE") != NULL ||
-        !next_with_role(&entry, CONF_ROLE_KEY, name))
-        return false;
-    char *text = conf_environment_value(name);
-    const bool result = text != NULL && !is_default_password(text);
-    free(text);
+    struct image_variable *all = read_variables();
+    const bool result = uses_password(all);
+
+    free_variables(all);
     return result;
 }
 
-/* Reports whether the notify script will run. It may be missing, because the keepalived images'
- * default script, which only prints a line, is not shipped with vipgossip. */
-static void note_notify(const char *name, conf_noter *note, void *arg)
+/* --- notes --- */
+
+/* Returns why a known variable is not needed, or NULL if it is used. */
+static const char *why_not_needed(const struct image_variable *all,
+                                  const struct image_variable *one)
 {
-    char text[CONF_PATH_MAX + 160];
-    char *value = conf_environment_value(name);
-    char script[CONF_PATH_MAX + 1];
-    (void)script_of(value != NULL ? value : "", script);
-    if (access(script, X_OK) == 0)
-        (void)snprintf(text, sizeof(text), "%s: %s runs as user vipgossip, without root privileges",
-                       name, script);
-    else
-        (void)snprintf(text, sizeof(text), "%s is ignored: %s is missing or not executable", name,
-                       script);
-    note(arg, text);
-    free(value);
+    const bool has_priority = image_get(all, IMAGE_PRIORITY) != NULL ||
+                              getenv("VIPGOSSIP_PRIORITY") != NULL || is_priority_listed();
+
+    if (one->row->role == IMAGE_STATE && has_priority)
+        return "the live node with the highest priority holds the address";
+    if (image_is_idle(all, one))
+        return IMAGE_PREFIX "CHECK_PORT is not set";
+    return one->row->why;
 }
 
-static void note_variable(const char *entry, const char *name, conf_noter *note, void *arg)
+static void note_variable(const struct image_variable *all, const struct image_variable *one,
+                          conf_noter *note, void *arg)
 {
     char text[256];
-    const struct known_variable *one = find_known(entry);
-    if (one != NULL && one->role == CONF_ROLE_HOOK)
-        note_notify(name, note, arg);
-    if (one != NULL && one->why == NULL)
-        return;
-    if (one != NULL)
-        (void)snprintf(text, sizeof(text), "%s is not needed: %s", name, one->why);
-    else
+    if (one->row->name == NULL)
         (void)snprintf(
             text, sizeof(text),
-            "%s is ignored: vipgossip has no equivalent variable (see man vipgossip.conf)", name);
+            "%s is ignored: vipgossip has no equivalent variable (see man vipgossip.conf)",
+            one->name);
+    else if (why_not_needed(all, one) != NULL)
+        (void)snprintf(text, sizeof(text), "%s is not needed: %s", one->name,
+                       why_not_needed(all, one));
+    else
+        return;
     note(arg, text);
 }
 
-static void note_router_id(conf_noter *note, void *arg)
+static void note_router_id(const struct image_variable *all, conf_noter *note, void *arg)
 {
     char text[64];
-    if (lists_peers()) {
+    if (lists_peers(all)) {
         note(arg, "with a peer list, the router id does not select a port; give a second container "
                   "on this host its own VIPGOSSIP_PORT, the same on all its nodes");
-    } else if (router_port() != 0) {
-        (void)snprintf(text, sizeof(text), "router id %u selects UDP port %u", router_id(),
-                       router_port());
+    } else if (router_port(all) != 0) {
+        (void)snprintf(text, sizeof(text), "router id %u selects UDP port %u", image_router_id(all),
+                       router_port(all));
         note(arg, text);
     }
 }
 
-void conf_keepalived_notes(conf_noter *note, void *arg)
+static void note_file(conf_noter *note, void *arg)
 {
-    char name[NAME_BYTES];
     char text[CONF_PATH_MAX * 2 + 160];
     const char *file = conf_keepalived_file();
-    for (char *const *entry = environ; next_variable(&entry, name); entry++)
-        note_variable(*entry, name, note, arg);
-    if (router_id() != 0 && getenv("VIPGOSSIP_PORT") == NULL)
-        note_router_id(note, arg);
-    if (conf_keepalived_has_password())
-        note(arg, "the key is derived from the keepalived password, which keepalived sent in clear "
-                  "text; for a secret key, run 'vipgossip keygen' once and set VIPGOSSIP_KEY to "
-                  "its output on every node");
     if (file == NULL)
         return;
     (void)snprintf(text, sizeof(text),
@@ -453,4 +414,22 @@ void conf_keepalived_notes(conf_noter *note, void *arg)
                    "'vipgossip import %s'",
                    file, file);
     note(arg, text);
+}
+
+void conf_keepalived_notes(conf_noter *note, void *arg)
+{
+    struct image_variable *all = read_variables();
+
+    for (const struct image_variable *one = all; one != NULL; one = one->next)
+        note_variable(all, one, note, arg);
+    keepalived_hook_notes(all, note, arg);
+    keepalived_check_notes(all, note, arg);
+    if (image_router_id(all) != 0 && getenv("VIPGOSSIP_PORT") == NULL)
+        note_router_id(all, note, arg);
+    if (uses_password(all))
+        note(arg, "the key is derived from the keepalived password, which keepalived sent in clear "
+                  "text; for a secret key, run 'vipgossip keygen' once and set VIPGOSSIP_KEY to "
+                  "its output on every node");
+    note_file(note, arg);
+    free_variables(all);
 }

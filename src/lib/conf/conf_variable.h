@@ -4,30 +4,18 @@
 
 #include "conf/environment.h"
 #include "conf_internal.h"
-
-#define CONF_ITEM_MAX 127 /* bytes in one item of a list */
+#include "conf_list.h"
 
 /* conf_keepalived.c */
-
-/* The setting that a KEEPALIVED_* variable provides. */
-enum conf_role {
-    CONF_ROLE_NONE,
-    CONF_ROLE_PEERS,
-    CONF_ROLE_VIRTUAL_IPS,
-    CONF_ROLE_PRIORITY,
-    CONF_ROLE_INTERFACE,
-    CONF_ROLE_KEY,
-    CONF_ROLE_HOOK,
-    CONF_ROLE_PORT,
-    CONF_ROLE_CHECK,
-};
 
 /* Returns true if KEEPALIVED_* variables are in use, that is, if they list peers or addresses. */
 bool conf_keepalived_is_set(void);
 /* Applies the KEEPALIVED_* variables, if any, that provide the setting `role`. */
-int conf_keepalived_apply(enum conf_role role, struct conf_target *target);
+int conf_keepalived_apply(enum image_role role, struct conf_target *target);
 /* Adds the hook and the checks. Call it after all other variables have been applied. */
 int conf_keepalived_finish(struct conf_target *target);
+/* Updates the settings that depend on this host's addresses. */
+void conf_keepalived_adapt(struct conf *conf);
 /* Returns true if the cluster key is derived from a keepalived password. */
 bool conf_keepalived_has_password(void);
 /* Returns the path of an existing keepalived.conf or its template, or NULL. */
@@ -43,6 +31,7 @@ struct conf_virtual {
 };
 
 struct conf_virtuals {
+    const char *interface; /* the value of KEEPALIVED_INTERFACE, or "" */
     unsigned count;
     struct conf_virtual all[CONF_ADDRESSES_MAX];
 };
@@ -60,12 +49,6 @@ int conf_virtual_apply(struct conf_virtuals *list, struct conf_target *target,
 char *conf_environment_value(const char *name);
 /* Passes the value of a variable, if it is set, to `set`, and then wipes the copy of the value. */
 int conf_variable_apply(const char *name, conf_setter *set, struct conf_target *target);
-/* Copies the next item of a list separated by commas or spaces, truncated to CONF_ITEM_MAX, and
- * advances `*text`. Returns the item's full length, or 0 at the end. */
-size_t conf_list_next(const char **text, char ret[static CONF_ITEM_MAX + 1]);
-/* Like conf_list_next(), but skips a "#PYTHON2BASH:" prefix, the u of a Python 2 string, and
- * dashes. Returns false at the end. */
-bool conf_keepalived_next(const char **text, char ret[static CONF_ITEM_MAX + 1]);
 int conf_set_all_vips(struct conf_target *target, const struct conf_place *place,
                       const struct conf_keyword *key, const char *text);
 /* Adds a node that is named after its only address. */
@@ -74,5 +57,3 @@ int conf_peer_add(struct conf_target *target, const struct conf_place *place,
 
 conf_setter conf_environment_pool, conf_environment_priority, conf_environment_docker,
     conf_environment_follow, conf_environment_tcp, conf_environment_http, conf_environment_dns;
-/* Adds the checks of KEEPALIVED_CHECK_*. */
-int conf_keepalived_checks(struct conf_target *target);

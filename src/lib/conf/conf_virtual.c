@@ -12,23 +12,20 @@
 #include <sys/socket.h>
 
 /* Returns true if `device` is the one in KEEPALIVED_INTERFACE, or if VIPGOSSIP_INTERFACE is set. */
-static bool is_common_device(const char *device)
+static bool is_common_device(const struct conf_virtuals *list, const char *device)
 {
-    char *common = conf_environment_value("KEEPALIVED_INTERFACE");
-    const bool is_common = common != NULL && strcmp(common, device) == 0;
-    free(common);
-    return is_common || getenv("VIPGOSSIP_INTERFACE") != NULL;
+    return strcmp(list->interface, device) == 0 || getenv("VIPGOSSIP_INTERFACE") != NULL;
 }
 
 static int read_device(struct conf_virtuals *list, const struct conf_place *place,
                        const char **text)
 {
     char device[CONF_ITEM_MAX + 1];
-    if (list->count == 0 || !conf_keepalived_next(text, device))
+    if (list->count == 0 || !image_next_item(text, device))
         return conf_fail(
             place,
             "dev must be between an address and its interface, such as 192.168.4.3/24 dev eth0");
-    return is_common_device(device)
+    return is_common_device(list, device)
                ? 0
                : conf_value_interface(place, device, list->all[list->count - 1].device);
 }
@@ -61,11 +58,11 @@ int conf_virtual_read(struct conf_virtuals *list, const struct conf_place *place
     static const char *const flags[] = {"home", "nodad", "noprefixroute", "no_track", NULL};
     char item[CONF_ITEM_MAX + 1];
     int result = 0;
-    while (result == 0 && conf_keepalived_next(&text, item))
+    while (result == 0 && image_next_item(&text, item))
         if (strcmp(item, "dev") == 0)
             result = read_device(list, place, &text);
         else if (is_listed(item, with_value))
-            (void)conf_keepalived_next(&text, item);
+            (void)image_next_item(&text, item);
         else if (!is_listed(item, flags))
             result = read_address(list, place, item);
     return result;

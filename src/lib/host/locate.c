@@ -260,6 +260,7 @@ void locate_adapt_conf(struct conf *conf)
 {
     struct host host;
 
+    conf_environment_adapt(conf);
     if (!conf_environment_may_lack_self() && !conf_environment_guesses_interface())
         return;
     if (host_read(&host) < 0)

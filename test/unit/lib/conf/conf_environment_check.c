@@ -96,9 +96,9 @@ static void test_the_checks_of_keepalived_images_are_taken(void **state)
     (void)state;
     assert_string_equal(READ(THEIRS, "KEEPALIVED_CHECK_PORT=53", "KEEPALIVED_CHECK_IP=any"), "");
     assert_string_equal(word(&conf.checks[0].target), "127.0.0.1:53");
-    assert_string_equal(READ(THEIRS, "KEEPALIVED_CHECK_PORT=53", "KEEPALIVED_CHECK_IP=fd00::1"),
+    assert_string_equal(READ(THEIRS, "KEEPALIVED_CHECK_PORT=53", "KEEPALIVED_CHECK_IP=2001:db8::1"),
                         "");
-    assert_string_equal(word(&conf.checks[0].target), "[fd00::1]:53");
+    assert_string_equal(word(&conf.checks[0].target), "[2001:db8::1]:53");
     assert_string_equal(READ(THEIRS, "KEEPALIVED_CHECK_SCRIPT=a || b",
                              "KEEPALIVED_CHECK_PORT=", "KEEPALIVED_CHECK_INTERVAL=5",
                              "KEEPALIVED_CHECK_FALL=4", "KEEPALIVED_CHECK_WEIGHT=10"),

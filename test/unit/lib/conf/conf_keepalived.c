@@ -185,6 +185,21 @@ static void test_nodes_without_a_priority_have_that_of_the_images(void **state)
     assert_int_equal(conf.self_priority, 150);
 }
 
+static void test_the_state_breaks_the_tie_in_our_own_list_of_peers(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *variable;
+        int priority;
+    } cases[] = {{"KEEPALIVED_STATE=MASTER", 101}, {"KEEPALIVED_STATE=BACKUP", 99}, {NULL, 0}};
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        read_good_environment(
+            (const char *const[]){"VIPGOSSIP_KEY=" KEY, "VIPGOSSIP_PEERS=10.0.0.1",
+                                  "KEEPALIVED_VIRTUAL_IPS=10.0.0.9", cases[i].variable, NULL});
+        assert_int_equal(conf.self_priority, cases[i].priority);
+    }
+}
+
 static void test_a_script_is_called_as_keepalived_does(void **state)
 {
     (void)state;
@@ -280,6 +295,24 @@ static void test_every_variable_is_taken_or_named(void **state)
         assert_null(strstr(notes, taken[i]));
 }
 
+static void test_a_tracked_interface_that_no_check_can_express_is_reported(void **state)
+{
+    (void)state;
+    static const char *const variables[] = {"VIPGOSSIP_KEY=" KEY,
+                                            "KEEPALIVED_VIRTUAL_IPS=10.0.0.9",
+                                            "KEEPALIVED_TRACK_INTERFACE_1=eth0:1",
+                                            "KEEPALIVED_TRACK_INTERFACE_2=eth2 reverse",
+                                            "KEEPALIVED_TRACK_INTERFACE_3=eth3 weight 999",
+                                            NULL};
+    char notes[8192] = "";
+    read_good_environment(variables);
+    assert_int_equal(conf.check_count, 0);
+    conf_environment_notes(NULL, collect, notes);
+    assert_non_null(strstr(notes, "_1: \"eth0:1\" is not monitored"));
+    assert_non_null(strstr(notes, "_2: \"eth2\" is not monitored"));
+    assert_non_null(strstr(notes, "_3: \"eth3\" is not monitored"));
+}
+
 static void test_the_password_does_not_stay_in_the_environment(void **state)
 {
     (void)state;
@@ -356,10 +389,12 @@ int main(void)
         cmocka_unit_test(test_nodes_that_list_each_other_agree_once_each_has_added_itself),
         cmocka_unit_test(test_our_own_names_win),
         cmocka_unit_test(test_nodes_without_a_priority_have_that_of_the_images),
+        cmocka_unit_test(test_the_state_breaks_the_tie_in_our_own_list_of_peers),
         cmocka_unit_test(test_a_script_is_called_as_keepalived_does),
         cmocka_unit_test(test_what_cannot_be_is_refused_with_the_remedy),
         cmocka_unit_test(test_a_missing_key_is_offered_anew_without_a_directory),
         cmocka_unit_test(test_every_variable_is_taken_or_named),
+        cmocka_unit_test(test_a_tracked_interface_that_no_check_can_express_is_reported),
         cmocka_unit_test(test_the_password_does_not_stay_in_the_environment),
         cmocka_unit_test(test_a_mounted_keepalived_conf_is_named_with_what_to_do),
         cmocka_unit_test(test_addresses_on_two_interfaces_are_a_group_of_vips),

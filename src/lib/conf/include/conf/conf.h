@@ -4,7 +4,7 @@
  *
  * `struct conf` contains no pointers, so processes can pass it to each other as bytes. Every limit
  * of the cluster is enforced when the configuration is read, so later code cannot exceed one. This
- * library reads files and the environment; it does not use sockets or interfaces.
+ * library reads files and the environment; it sends nothing, and changes no interface.
  */
 #pragma once
 

@@ -18,6 +18,10 @@ bool conf_environment_may_lack_self(void);
  * default. */
 bool conf_environment_guesses_interface(void);
 
+/* Updates the check of KEEPALIVED_CHECK_IP, which depends on this host's addresses, and logs a
+ * change. Call it while the daemon waits for the network. */
+void conf_environment_adapt(struct conf *conf);
+
 /* Receives a message without a trailing newline. */
 typedef void conf_noter(void *arg, const char *text);
 

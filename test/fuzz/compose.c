@@ -3,7 +3,7 @@
  * A Compose file or script of any bytes: its YAML tree stays within the limits, and no value breaks
  * out of its statement in the keepalived.conf that is written for it.
  */
-#include "container.h"
+#include "container_hosts.h"
 #include "expand.h"
 
 #include <string.h>
@@ -46,12 +46,11 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
     MUST(count_nodes(document.roots, 0) <= DOCUMENT_NODES_MAX);
     MUST(strlen(container_strip_comments(&arena, text)) == strlen(text));
     if (container_read_file(&all, source_clean(&arena, text), text) == NULL) {
-        for (const struct container *one = all.first; one != NULL; one = one->next) {
-            const char *conf = container_conf(&all, one);
+        struct container_hosts hosts;
 
-            if (conf != NULL)
-                check_conf(&notes, conf);
-        }
+        container_hosts_find(&all, false, &hosts);
+        for (unsigned i = 0; i < hosts.count; i++)
+            check_conf(&notes, hosts.confs[i]);
     }
     free(text);
     arena_clear(&arena);

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: MIT
 """compose.py VIPGOSSIP: `vipgossip import` on the variables of containers. Every file in the folder
 compose describes the same container, in another notation."""
+import itertools
 import pathlib
 import re
 import resource
@@ -49,13 +50,13 @@ class Notations(unittest.TestCase):
         services = f" a:\n  environment: {first}\n b:\n  environment: {second}\n"
         commands = "".join(f"docker run -e {' -e '.join(one)} image\n" for one in (first, second))
         for text in ("services:\n" + services, services, commands):
-            self.assertEqual(re.findall(r"priority = (\d+)", run(text).stdout), ["100", "50"], text)
+            self.assertEqual(re.findall(r"priority = (\d+)", run(text).stdout), ["150", "50"], text)
 
     def test_an_override_file_adds_to_the_service_of_its_name(self):
-        override = service("KEEPALIVED_PRIORITY: 150", more="env_file: a.env")
+        override = service("KEEPALIVED_PRIORITY: 140", more="env_file: a.env")
         for glue in ("", "---\n", "  web:\n    image: nginx\n---\n"):
             done = run(service(VIP) + glue + override)
-            self.assertEqual(settings(done), ["priority = 150", 'address = {"10.1.0.9"}'])
+            self.assertEqual(settings(done), ["priority = 140", 'address = {"10.1.0.9"}'])
             self.assertIn("env_file a.env", done.stderr)
             other = run(service(VIP) + glue + override.replace("vip:", "other:"))
             self.assertEqual(settings(other), settings(run(VIP)))
@@ -79,12 +80,94 @@ class Notations(unittest.TestCase):
         for text in ("LB_" + VIP, f"{VIP}\n{old}", service(VIP, old)):
             self.assertEqual(settings(run(text)), settings(run(VIP)), text)
 
+    def test_a_spelling_that_only_import_accepts_is_reported(self):
+        done = run(services({"VIRTUAL_IP_1": "10.1.0.9", "UNICAST_PEER": "10.1.0.1"}))
+        self.assertLessEqual({'join = {"10.1.0.1"}', 'address = {"10.1.0.9"}'}, set(settings(done)))
+        self.assertEqual(done.stderr.count("ignores this spelling"), 2)
+
     def test_a_value_in_text_ends_where_its_list_does(self):
         for rest in ('="10.1.0.8 10.1.0.9" ./run 10.1.0.7', '="10.1.0.8", "10.1.0.9"',
                      ' = "10.1.0.8,10.1.0.9", dns = "10.1.0.7"', "=10.1.0.8;10.1.0.9; a 10.1.0.7",
                      "=10.1.0.8,\n10.1.0.9\nDNS=10.1.0.7", " 10.1.0.8/$BITS 10.1.0.9"):
             self.assertIn('address = {"10.1.0.8", "10.1.0.9"}',
                           run("KEEPALIVED_VIRTUAL_IPS" + rest).stdout, rest)
+
+
+def services(*containers):
+    """Each container is a dictionary of variables without their prefix."""
+    return "services:\n" + "".join(
+        f"  s{index}:\n    environment:\n" +
+        "".join(f"      KEEPALIVED_{name}: {value}\n" for name, value in variables.items())
+        for index, variables in enumerate(containers))
+
+
+def sections(done, kind):
+    return dict(re.findall(rf'^{kind} "(.*?)" {{\n(.*?)^}}', done.stdout, re.M | re.S))
+
+
+class Hosts(unittest.TestCase):
+    def test_containers_with_different_vips_are_one_host(self):
+        done = run(services({"VIRTUAL_IPS": "10.1.0.8", "PRIORITY": 200, "CHECK_PORT": 53},
+                            {"VIRTUAL_IPS": "10.1.0.9", "PRIORITY": 90, "CHECK_PORT": 80}))
+        vips, checks = sections(done, "vip"), sections(done, "check")
+        self.assertNotIn("node-", done.stdout + done.stderr)
+        self.assertNotIn("group =", done.stdout)
+        for address, priority, port in (("10.1.0.8", 200, 53), ("10.1.0.9", 90, 80)):
+            self.assertIn(f"priority = {priority}", vips[address])
+            self.assertIn(f'tcp = "127.0.0.1:{port}"', checks[f"port-{address}"])
+            self.assertIn(f'vip = {{"{address}"}}', checks[f"port-{address}"])
+
+    def test_different_source_addresses_alone_make_no_second_node(self):
+        done = run(services({"VIRTUAL_IPS": "10.1.0.9", "UNICAST_SRC_IP": "10.1.0.1"},
+                            {"VIRTUAL_IPS": "10.2.0.9", "UNICAST_SRC_IP": "10.2.0.1"}))
+        self.assertEqual((len(sections(done, "vip")), sections(done, "node")), (2, {}))
+
+    def test_a_link_local_address_on_two_interfaces_is_two_vips_of_one_host(self):
+        done = run(services({"VIRTUAL_IPS": "fe80::1", "INTERFACE": "eth0", "ROUTER_ID": 1},
+                            {"VIRTUAL_IPS": "fe80::1/64 dev eth1", "ROUTER_ID": 2}))
+        self.assertEqual((len(sections(done, "vip")), sections(done, "node")), (2, {}))
+
+    def test_two_pairs_in_any_order_are_two_nodes(self):
+        containers = [{"VIRTUAL_IPS": vip, "UNICAST_SRC_IP": f"10.1.0.{own}",
+                       "UNICAST_PEERS": f"10.1.0.{3 - own}", "PRIORITY": 100 + own}
+                      for vip in ("10.1.0.8", "10.1.0.9") for own in (1, 2)]
+        for order in itertools.permutations(containers):
+            done = run(services(*order))
+            nodes = sections(done, "node")
+            self.assertEqual(sorted(nodes), ["10.1.0.1", "10.1.0.2"], done.stdout)
+            self.assertIn("priority = 102", nodes["10.1.0.2"])
+            self.assertEqual(len(sections(done, "vip")), 2)
+            self.assertNotIn("cannot fail over", done.stderr)
+
+    def test_containers_beyond_the_limit_are_reported(self):
+        for count in (128, 129):
+            done = run(services(*[{"VIRTUAL_IPS": f"10.1.0.{i + 1}"} for i in range(count)]))
+            self.assertEqual("first 128 containers" in done.stderr, count == 129)
+
+
+class Commands(unittest.TestCase):
+    def test_a_check_script_arrives_unchanged_from_each_notation(self):
+        name, vip = "KEEPALIVED_CHECK_SCRIPT", "KEEPALIVED_VIRTUAL_IPS=10.1.0.9"
+        for text in (f'{vip}\n{name}=grep "a b" /f; test ! -e /g\n',
+                     f"""export {vip}\nexport {name}='grep "a b" /f; test ! -e /g'\n""",
+                     f"""docker run -e {name}='grep "a b" /f; test ! -e /g' -e {vip} image""",
+                     f"""docker run -e '{name}=grep "a b" /f; test ! -e /g' -e {vip} image""",
+                     f'docker run -e "{name}=grep \\"a b\\" /f; test ! -e /g" -e {vip} image',
+                     service(f"- {vip}", f'- {name}=grep "a b" /f; test ! -e /g'),
+                     service(VIP, f"{name}: |", '  grep "a b" /f; test ! -e /g')):
+            self.assertIn(r'exec = {"/bin/sh", "-c", "grep \"a b\" /f; test ! -e /g"}',
+                          run(text).stdout, text)
+
+    def test_compose_leaves_a_doubled_dollar_sign_to_the_shell(self):
+        done = run(service(VIP, 'KEEPALIVED_CHECK_SCRIPT: test -n "$$(pidof a)"'))
+        self.assertIn(r'"test -n \"$(pidof a)\""', done.stdout)
+
+    def test_a_script_that_is_known_only_in_part_is_not_converted(self):
+        for lines, cause in ((["KEEPALIVED_CHECK_SCRIPT: pidof ${NAME}"], "${NAME}"),
+                             (["KEEPALIVED_CHECK_SCRIPT: |", "  a", "  b"], "several lines")):
+            done = run(service(VIP, *lines))
+            self.assertEqual(sections(done, "check"), {})
+            self.assertIn(cause, done.stderr)
 
 
 class Unresolved(unittest.TestCase):
@@ -107,7 +190,7 @@ class Unresolved(unittest.TestCase):
             with self.subTest(name):
                 done = run(text)
                 self.assertIn(name, done.stderr)
-                self.assertEqual(settings(done), ["priority = 100", 'address = {"10.1.0.9"}'])
+                self.assertEqual(settings(done), ["priority = 150", 'address = {"10.1.0.9"}'])
 
     def test_a_file_without_an_address_is_refused_with_the_cause(self):
         for text, cause in ((service(more="env_file: a.env"), "env_file a.env"),

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 vg_library(import
   SOURCES arena.c container.c container_conf.c container_file.c container_text.c container_value.c
+          container_hosts.c container_setup.c
           container_yaml.c document.c expand.c import.c input.c keyword.c local_host.c model.c
           note.c plan.c plan_check.c plan_election.c plan_network.c plan_node.c plan_notify.c
           plan_route.c plan_vip.c plan_write.c program.c reliance.c result_notes.c tree.c value.c

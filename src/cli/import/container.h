@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: MIT
 /*
- * container: turns the KEEPALIVED_* variables of containers into a keepalived.conf for each.
+ * container: turns the KEEPALIVED_* variables of containers into a keepalived.conf per host.
  *
  *   container_file   recognizes a file that describes containers, and chooses its reader
  *   container_yaml   finds the variables in Compose files and other YAML
  *   container_text   finds them in scripts, env files and templates
+ *   container_hosts  assigns the containers to hosts
  *   container_conf   writes the keepalived.conf
+ *   container_setup  looks up what the variables mean
  *   container_value  reduces a value to words, and reports its placeholders
  *   container        sorts the variables into containers
  */
@@ -14,8 +16,9 @@
 #include "document.h"
 #include "note.h"
 
-#define CONTAINER_PREFIX         "KEEPALIVED_"
-#define CONTAINER_ADDRESS_PREFIX CONTAINER_PREFIX "VIRTUAL_IP"
+#include "conf/image.h"
+
+#define CONTAINER_ADDRESS_PREFIX IMAGE_PREFIX "VIRTUAL_IP"
 #define CONTAINER_VARIABLES_MAX  4096 /* per file; bounds the quadratic search for names */
 
 struct container_variable {
@@ -67,18 +70,16 @@ void container_read_text(struct containers *all, const char *text);
 /* Returns a copy of `text` with blanks in place of its comments. */
 const char *container_strip_comments(struct arena *arena, const char *text);
 
-/* container_conf.c */
-
-/* Returns the keepalived.conf, or NULL if the container has no address. Adds a note for each
- * variable that is not converted. */
-const char *container_conf(struct containers *all, const struct container *container);
-
 /* container_value.c */
 
 /* Sets `*ret` to the words of the value, without quotes and list syntax. Each placeholder gets a
  * note, and is replaced by its default. Returns false if a part of the value remains unknown. */
 bool container_value(struct containers *all, const struct container_variable *variable,
                      const char **ret);
+
+/* Like container_value(), but for a command, which keeps its inner quotes and punctuation. */
+bool container_command(struct containers *all, const struct container_variable *variable,
+                       const char **ret);
 
 /* Returns the length of the "#PYTHON2BASH:" or "#JSON2BASH:" at `at`, or 0. */
 size_t container_list_mark_length(const char *at);

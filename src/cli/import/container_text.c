@@ -165,6 +165,7 @@ struct assignment {
     const char *rest; /* what follows the name */
     size_t column;
     bool is_argument; /* it follows -e or --env */
+    bool is_command;  /* the value is a command, in which ; and quotes end nothing */
     bool is_item;     /* it follows the dash of a list */
 };
 
@@ -184,13 +185,19 @@ static const char *read_value(struct arena *arena, const struct assignment *foun
     const char *end =
         skip_value(has_quote && !is_name_quoted ? found->text : value, found->is_argument);
 
+    if (found->is_command && !found->is_argument && !has_quote && strchr("\"'", *value) == NULL)
+        end = value + strcspn(value, "\n");
     if (*sign == ':')
         end = skip_continuation(end, found->column, end == value);
     else if (found->is_item)
         end = skip_continuation(end, found->column - 1, false);
     if (end <= value)
         return *sign == '=' ? "" : NULL;
-    return arena_text(arena, value, (size_t)(end - value));
+    const char *ret = arena_text(arena, value, (size_t)(end - value));
+    /* In "NAME=VALUE", the opening quote belongs to the value too. */
+    return found->is_command && has_quote && !is_name_quoted && end[-1] == found->text[0]
+               ? arena_format(arena, "%c%s", found->text[0], ret)
+               : ret;
 }
 
 /* --- variables --- */
@@ -200,7 +207,7 @@ static const char *find_name(const char *text, const char *at)
 {
     const char *name;
 
-    while ((name = strstr(at, CONTAINER_PREFIX)) != NULL) {
+    while ((name = strstr(at, IMAGE_PREFIX)) != NULL) {
         at = name + container_name_length(name);
         while (name > text && container_name_length((char[]){name[-1], '\0'}) > 0)
             name--;
@@ -208,7 +215,7 @@ static const char *find_name(const char *text, const char *at)
                             follows(text, name, "${") || follows(text, name, "{{");
 
         if (!is_use || *at == '=' || strncmp(at, ":=", 2) == 0)
-            return strstr(name, CONTAINER_PREFIX);
+            return strstr(name, IMAGE_PREFIX);
     }
     return at + strlen(at);
 }
@@ -225,7 +232,7 @@ static void add_variable(struct containers *all, const char *name, const char *v
     /* One env file with an outdated line looks like the files of two hosts. */
     if (is_repeated && strstr(name, CONTAINER_ADDRESS_PREFIX) == name)
         note_add(all->notes, REVIEW_AT(all->place),
-                 "%.64s is set more than once, so the result has a node for each value. If this is "
+                 "%.64s is set more than once, so each value counts as a container. If this is "
                  "one container, keep only the last value and import again.",
                  name);
     if (is_repeated)
@@ -264,11 +271,13 @@ void container_read_text(struct containers *all, const char *text)
 
         next = find_name(code, name + length);
         line = newline != NULL ? newline + 1 : line;
+        const enum image_role role = image_find(name, length)->role;
         struct assignment found = {
             .text = arena_text(arena, begin, (size_t)(next - begin)),
             .column = (size_t)(begin - line),
             .is_argument = follows(code, name, "-e") ||
                            (follows(code, name, "env") && !follows(code, name, "setenv")),
+            .is_command = role == IMAGE_CHECK_SCRIPT || role == IMAGE_NOTIFY,
             .is_item = follows(code, name, "-")};
 
         if (arena->is_full || all->variable_count > CONTAINER_VARIABLES_MAX)

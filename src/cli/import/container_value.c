@@ -16,6 +16,7 @@
 struct words {
     struct containers *all;
     const char *name;
+    bool is_command; /* quotes, blanks and punctuation are part of the value */
     bool has_unknown;
     size_t length; /* includes what did not fit */
     char text[VALUE_BYTES_MAX];
@@ -131,6 +132,10 @@ static size_t add_literal(struct words *words, const char *at)
     const bool is_marker =
         is_between_words(words) && (strncmp(at, "- ", 2) == 0 || strncmp(at, "u'", 2) == 0);
 
+    if (words->is_command) {
+        put(words, at, 1);
+        return 1;
+    }
     if (container_list_mark_length(at) > 0)
         return container_list_mark_length(at);
     if (*at == '#' || *at == '!') {
@@ -189,29 +194,75 @@ static void add_text(struct words *words, const char *text, unsigned depth)
     }
 }
 
+static bool has_value(struct containers *all, const struct container_variable *variable)
+{
+    if (variable->value != NULL)
+        return true;
+    all->has_unresolved = true;
+    note_add(all->notes, REVIEW_AT(all->place),
+             "%.64s is not converted, because it has no value in this file. In YAML, a value that "
+             "begins with # needs quotes.",
+             variable->name);
+    return false;
+}
+
+static bool finish(struct words *words, const char **ret)
+{
+    struct containers *all = words->all;
+
+    end_word(words);
+    if (words->length > sizeof(words->text)) {
+        note_add(all->notes, REVIEW_AT(all->place),
+                 "%.64s is not converted, because it is longer than 8 KiB.", words->name);
+        return false;
+    }
+    if (words->length > 0)
+        *ret = arena_text(all->notes->arena, words->text, words->length - 1);
+    return !words->has_unknown;
+}
+
 bool container_value(struct containers *all, const struct container_variable *variable,
                      const char **ret)
 {
-    struct arena *arena = all->notes->arena;
     struct words words = {.all = all, .name = variable->name};
 
     *ret = "";
-    if (variable->value == NULL) {
-        all->has_unresolved = true;
-        note_add(all->notes, REVIEW_AT(all->place),
-                 "%.64s is not converted, because it has no value in this file. In YAML, a value "
-                 "that begins with # needs quotes.",
-                 variable->name);
+    if (!has_value(all, variable))
         return false;
-    }
-    add_text(&words, source_clean(arena, variable->value), 0);
-    end_word(&words);
-    if (words.length > sizeof(words.text)) {
-        note_add(all->notes, REVIEW_AT(all->place),
-                 "%.64s is not converted, because it is longer than 8 KiB.", variable->name);
+    add_text(&words, source_clean(all->notes->arena, variable->value), 0);
+    return finish(&words, ret);
+}
+
+/* Removes the backslashes that protect a character between double quotes. */
+static const char *unescape(struct arena *arena, const char *text)
+{
+    char *ret = arena_alloc(arena, strlen(text) + 1);
+
+    for (char *end = ret; ret != NULL && *text != '\0'; *end++ = *text++)
+        if (text[0] == '\\' && (text[1] == '"' || text[1] == '\\'))
+            text++;
+    return ret != NULL ? ret : "";
+}
+
+bool container_command(struct containers *all, const struct container_variable *variable,
+                       const char **ret)
+{
+    struct arena *arena = all->notes->arena;
+    struct words words = {.all = all, .name = variable->name, .is_command = true};
+
+    *ret = "";
+    if (!has_value(all, variable))
         return false;
-    }
-    if (words.length > 0)
-        *ret = arena_text(arena, words.text, words.length - 1);
-    return !words.has_unknown;
+    const char *value = source_clean(arena, variable->value);
+    const char *inner = value;
+    const size_t length = image_trim(&inner);
+    const char *text = arena_text(arena, inner, length);
+    const char quote = (char)(inner > value ? inner[-1] : ' ');
+
+    /* A shell expands nothing between single quotes. Compose does, and a template anywhere. */
+    if (quote == '\'' && !all->is_compose && strstr(text, "{{") == NULL)
+        put(&words, text, strlen(text));
+    else
+        add_text(&words, quote == '"' ? unescape(arena, text) : text, 0);
+    return finish(&words, ret);
 }

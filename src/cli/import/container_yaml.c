@@ -65,7 +65,7 @@ static void set_to_node(struct containers *all, const char *name, const struct d
 /* Returns true if `text` begins with the name of a variable, followed by `end`. */
 static bool is_name(const char *text, char end)
 {
-    return strncmp(text, CONTAINER_PREFIX, strlen(CONTAINER_PREFIX)) == 0 &&
+    return strncmp(text, IMAGE_PREFIX, strlen(IMAGE_PREFIX)) == 0 &&
            text[container_name_length(text)] == end;
 }
 
@@ -82,8 +82,7 @@ static bool read_variable(struct containers *all, const struct document_node *no
                     &(struct document_node){.kind = DOCUMENT_MAP, .text = ""});
     else if (is_item && is_name(node->text, '\0'))
         container_set(all, node->text, NULL);
-    else if (is_item && is_name(node->text, '=') &&
-             strstr(node->text, "\n" CONTAINER_PREFIX) == NULL)
+    else if (is_item && is_name(node->text, '=') && strstr(node->text, "\n" IMAGE_PREFIX) == NULL)
         container_set(all, arena_text(all->notes->arena, node->text, length),
                       node->text + length + 1);
     else if (is_item && is_name(member(node, "name")->text, '\0'))
@@ -98,7 +97,7 @@ static bool read_variable(struct containers *all, const struct document_node *no
 static bool read_prefixed(struct containers *all, const struct document_node *map,
                           const struct document_node *node)
 {
-    const char *name = strstr(node->key, CONTAINER_PREFIX);
+    const char *name = strstr(node->key, IMAGE_PREFIX);
 
     if (all->is_compose || name == NULL || !is_name(name, '\0') ||
         member(map, name)->kind != DOCUMENT_NULL)
@@ -127,7 +126,7 @@ static void search(struct containers *all, const struct document_node *node)
     const struct container outer = all->group;
 
     all->group = (struct container){0};
-    if (strstr(node->text, CONTAINER_PREFIX) != NULL)
+    if (strstr(node->text, IMAGE_PREFIX) != NULL)
         container_read_text(all, node->text);
     if (!all->is_compose && value_is_in("env_file envFrom extends ", node->key))
         note_reference(all, node->key, node);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "import/command.h"
 
-#include "container.h"
+#include "container_hosts.h"
 #include "expand.h"
 #include "plan.h"
 #include "result_notes.h"
@@ -52,8 +52,13 @@ static void host_add(const struct reading *reading, const char *file, const char
         section->parent = root;
     if (expand.is_local && plan->local_addresses == NULL)
         plan->local_addresses = local_addresses(plan->arena);
-    plan->hosts[plan->host_count++] = (struct host){
-        file, id, root, .node = -1, .included = expand.included, .is_local = expand.is_local};
+    plan->hosts[plan->host_count++] = (struct host){file,
+                                                    id,
+                                                    root,
+                                                    .node = -1,
+                                                    .included = expand.included,
+                                                    .is_local = expand.is_local,
+                                                    .is_container = is_container};
     model_read(plan->arena, &plan->hosts[plan->host_count - 1]);
 }
 
@@ -78,23 +83,21 @@ static void read_configuration(const struct reading *reading, const char *file, 
         host_add(reading, file, text, "", false);
 }
 
-/* Adds a host for each container. Returns NULL, or the limit that the file exceeds. */
+/* Adds the hosts on which the containers run. Returns NULL, or the limit that the file exceeds. */
 static const char *read_containers(const struct reading *reading, const char *file,
                                    const char *text, const char *bytes)
 {
     struct plan *plan = reading->plan;
     struct containers all = {.notes = plan->notes, .place = {file, 0}};
+    struct container_hosts hosts;
     const unsigned hosts_before = plan->host_count;
     const char *error = container_read_file(&all, text, bytes);
 
     if (error != NULL)
         return error;
-    for (const struct container *one = all.first; one != NULL; one = one->next) {
-        const char *configuration = container_conf(&all, one);
-
-        if (configuration != NULL)
-            host_add(reading, file, configuration, "", true);
-    }
+    container_hosts_find(&all, reading->count == 1, &hosts);
+    for (unsigned i = 0; i < hosts.count; i++)
+        host_add(reading, file, hosts.confs[i], "", true);
     if (all.is_compose && all.has_unresolved)
         note_add(plan->notes, REVIEW_AT({file, 0}),
                  "To let Compose fill in its variables and files, run: "
@@ -110,7 +113,7 @@ static const char *read_containers(const struct reading *reading, const char *fi
     else
         note_add(plan->notes, REVIEW_AT({file, 0}),
                  "The vipgossip image reads these variables itself, so you may not need this "
-                 "file. Defaults of the keepalived image are not converted.");
+                 "file. Of the keepalived image's defaults, only the priority is converted.");
     return NULL;
 }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MIT
 #include "model.h"
 
+#include "conf/image.h"
+
 #include <string.h>
 
 #define PRIORITY_DEFAULT 100
@@ -114,6 +116,7 @@ static struct unit read_unit(struct arena *arena, const struct statement *sectio
 {
     struct unit ret = {.section = section, .name = tree_word(section, 1)};
 
+    ret.notify_name = ret.name;
     for (size_t i = 0; i < TRACK_KINDS; i++)
         ret.tracks[i] = read_members(arena, section, model_track_keywords[i]);
     /* keepalived uses the first of several identical notify keywords. */
@@ -217,6 +220,8 @@ void model_read(struct arena *arena, struct host *host)
             if (instance == NULL)
                 return;
             *instance = read_instance(arena, one);
+            if (host->is_container)
+                instance->unit.notify_name = IMAGE_INSTANCE;
             *instances = instance;
             instances = &instance->next;
         } else if (strcmp(one->words[0], "vrrp_sync_group") == 0) {

@@ -39,6 +39,7 @@ struct member {
 struct unit {
     const struct statement *section;
     const char *name;
+    const char *notify_name; /* the name that its notify script gets */
     const struct member *tracks[TRACK_KINDS];
     const struct statement *notifies[NOTIFY_KINDS];
 };
@@ -109,7 +110,8 @@ struct host {
     struct statement *root;
     int node; /* index into plan->nodes; -1: no instance, so all nodes share the file */
     const struct included *included;
-    bool is_local; /* import is running on this host */
+    bool is_local;     /* import is running on this host */
+    bool is_container; /* the file was written from the variables of containers */
     struct globals globals;
     const struct instance *instances;
     const struct sync_group *groups;

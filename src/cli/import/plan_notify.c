@@ -48,9 +48,9 @@ static struct plan_notify read_slot(struct plan *plan, const struct slot *slot, 
     ret.exec = program.exec;
     if (ret.when == NULL) {
         ret.when = slot->is_of_group ? "group" : "any";
-        ret.exec = plan_concat(
-            plan, program.exec,
-            (const char *const[]){slot->is_of_group ? "GROUP" : "INSTANCE", section->name, NULL});
+        ret.exec = plan_concat(plan, program.exec,
+                               (const char *const[]){slot->is_of_group ? "GROUP" : "INSTANCE",
+                                                     section->notify_name, NULL});
     }
     return ret;
 }

@@ -298,10 +298,13 @@ static bool set_endpoint(struct arena *arena, const char *host, const char *port
 {
     char unused_host[CONF_HOST_MAX + 1];
     uint16_t unused_port;
+    struct conf_address address;
+    const bool is_v6 = conf_address_parse(host, &address) && address.family == AF_INET6;
 
     ret->key = "tcp";
-    ret->value = arena_format(arena, "%s:%s", host, port);
-    return is_name(host) && conf_split_host_port(ret->value, unused_host, &unused_port);
+    ret->value = is_v6 ? arena_format(arena, "[%s]:%s", host, port)
+                       : arena_format(arena, "%s:%s", host, port);
+    return (is_v6 || is_name(host)) && conf_split_host_port(ret->value, unused_host, &unused_port);
 }
 
 /* Recognises "</dev/tcp/HOST/PORT". */

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* Import in a build without libyaml. */
-#include "container.h"
+#include "container_hosts.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -14,11 +14,13 @@ static void expect_address(const char *text, bool has_note)
     struct arena arena = {0};
     struct notes notes = {.arena = &arena};
     struct containers all = {.notes = &notes};
+    struct container_hosts hosts;
 
     assert_null(container_read_file(&all, text, text));
-    assert_non_null(all.first);
-    assert_string_equal(container_conf(&all, all.first),
-                        "vrrp_instance vip {\nvirtual_ipaddress { 10.1.0.9 }\n}\n");
+    container_hosts_find(&all, false, &hosts);
+    assert_int_equal(hosts.count, 1);
+    assert_string_equal(hosts.confs[0], "vrrp_instance vip {\nstate BACKUP\npriority 150\n"
+                                        "preempt_delay 15\nvirtual_ipaddress { 10.1.0.9 }\n}\n");
     assert_int_equal(notes.count, has_note);
     for (const struct note *one = notes.first; one != NULL; one = one->next)
         assert_non_null(strstr(one->text, "built without libyaml"));

@@ -1,0 +1,339 @@
+// SPDX-License-Identifier: MIT
+/*
+ * The daemon and import give the variables of the keepalived images the same meaning. Each example
+ * follows the manual of an image. Both readers get it, and their configurations are compared in all
+ * that the variables decide.
+ */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include "common/array.h"
+#include "common/span.h"
+#include "conf/environment.h"
+#include "import/command.h"
+#include "text/buffer.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <unistd.h>
+
+#define TEXT_BYTES 4096
+#define KEY        "AQIDBAUGBwgJCgsMDQ4PEBESExQVFhcYGRobHB0eHyA="
+
+struct example {
+    const char *variables[12]; /* without their prefix */
+    const char *meaning;
+    const char *note; /* what both readers must report, or NULL */
+};
+
+struct reading {
+    struct conf conf;
+    char notes[TEXT_BYTES];
+};
+
+static struct reading reading;
+
+static void collect(void *arg, const char *text)
+{
+    (void)buffer_append(arg, TEXT_BYTES, "%s\n", text);
+}
+
+static void read_as_daemon(const struct example *example)
+{
+    struct conf_error error;
+
+    assert_int_equal(clearenv(), 0);
+    assert_int_equal(setenv("VIPGOSSIP_KEY", KEY, 1), 0);
+    for (const char *const *one = example->variables; *one != NULL; one++) {
+        char name[64] = "";
+
+        (void)buffer_append(name, sizeof(name), "KEEPALIVED_%.*s", (int)strcspn(*one, "="), *one);
+        assert_int_equal(setenv(name, strchr(*one, '=') + 1, 1), 0);
+    }
+    if (conf_read_environment(NULL, &reading.conf, &error) < 0)
+        fail_msg("%s", error.text);
+    reading.notes[0] = '\0';
+    conf_environment_notes(NULL, collect, reading.notes);
+    assert_int_equal(clearenv(), 0);
+}
+
+static void read_by_import(const struct example *example)
+{
+    char text[TEXT_BYTES] = "", path[32] = "";
+    const int fd = memfd_create("vipgossip.conf", MFD_CLOEXEC);
+    struct conf_error error;
+
+    for (const char *const *one = example->variables; *one != NULL; one++)
+        (void)buffer_append(text, sizeof(text), "KEEPALIVED_%s\n", *one);
+    const struct import_file file = {"-", fmemopen(text, strlen(text), "r")};
+    FILE *out = fdopen(fd, "w");
+    FILE *err = fmemopen(reading.notes, sizeof(reading.notes), "w");
+    assert_true(file.stream != NULL && out != NULL && err != NULL);
+    const enum import_result result = import_files(&file, 1, out, err);
+    assert_int_equal(fclose(err) | fclose(file.stream) | fflush(out), 0);
+    if (result == IMPORT_FAILED)
+        fail_msg("%s", reading.notes);
+    (void)buffer_append(path, sizeof(path), "/proc/self/fd/%d", fd);
+    if (conf_read_file(path, NULL, &reading.conf, &error) < 0)
+        fail_msg("%s", error.text);
+    assert_int_equal(fclose(out), 0);
+}
+
+/* --- a configuration as text --- */
+
+#define ADD(...) (void)buffer_append(ret, TEXT_BYTES, __VA_ARGS__)
+
+static void describe_words(const struct conf *conf, const struct conf_words *words, char *ret)
+{
+    for (unsigned i = 0; i < words->count; i++)
+        ADD(" %s", conf_word(conf, words, i));
+}
+
+static void describe_vips(const struct conf *conf, char *ret)
+{
+    for (const struct conf_vip *vip = conf->vips; vip < conf->vips + conf->vip_count; vip++) {
+        ADD("; vip");
+        for (unsigned i = 0; i < vip->address_count; i++)
+            ADD(" %s", CONF_ADDRESS_STRING(&conf->addresses[vip->address_first + i]));
+        ADD("%s%s%s", vip->interface[0] != '\0' ? " on " : "", vip->interface,
+            vip->group[0] != '\0' ? " grouped" : "");
+        ADD(" after %us", (unsigned)(vip->preempt_delay_ns / NS_PER_S));
+    }
+}
+
+/* Import checks the link of one VIP for the others in its group, which changes nothing. */
+static bool checks_link_of_vip(const struct conf *conf, const struct conf_check *check)
+{
+    for (unsigned i = 0; i < conf->vip_count && check->kind == CONF_CHECK_INTERFACE; i++)
+        if (strcmp(conf->vips[i].interface, conf_word(conf, &check->target, 0)) == 0)
+            return true;
+    return false;
+}
+
+static void describe_checks(const struct conf *conf, char *ret)
+{
+    for (const struct conf_check *one = conf->checks; one < conf->checks + conf->check_count;
+         one++) {
+        if (checks_link_of_vip(conf, one))
+            continue;
+        ADD("; check %s", one->name);
+        describe_words(conf, &one->target, ret);
+        if (one->kind != CONF_CHECK_INTERFACE)
+            ADD(" every %us within %us", (unsigned)(one->interval_ns / NS_PER_S),
+                (unsigned)(one->timeout_ns / NS_PER_S));
+        ADD(" rise %u fall %u weight %d", one->rise, one->fall, one->weight);
+    }
+}
+
+/* Runs the daemon's hook for a new holder. The examples' script is echo. */
+static void describe_hook(const struct conf *conf, char *ret)
+{
+    char command[TEXT_BYTES] = "VIPGOSSIP_VIP=vip VIPGOSSIP_EVENT=holding", line[256] = "";
+
+    for (unsigned i = 0; i < conf->hook.count; i++)
+        (void)buffer_append(command, sizeof(command), " '%s'", conf_word(conf, &conf->hook, i));
+    FILE *output = popen(command, "r"); /* NOLINT(cert-env33-c): the hook is a shell line */
+    assert_non_null(output);
+    if (fgets(line, sizeof(line), output) != NULL)
+        ADD("; master runs %s %.*s", conf_word(conf, &conf->hook, 3), (int)strcspn(line, "\n"),
+            line);
+    assert_int_equal(pclose(output), 0);
+}
+
+static void describe_notifies(const struct conf *conf, unsigned priority, char *ret)
+{
+    for (unsigned i = 0; i < conf->notify_count; i++) {
+        const struct conf_notify *notify = &conf->notifies[i];
+
+        if (notify->when != CONF_NOTIFY_ANY && notify->when != CONF_NOTIFY_MASTER)
+            continue;
+        ADD("; master runs");
+        describe_words(conf, &notify->exec, ret);
+        if (notify->when == CONF_NOTIFY_ANY)
+            ADD(" MASTER %u", priority);
+    }
+}
+
+/* The daemon lists the peers as nodes, and import in `join`. */
+static void describe(const struct conf *conf, char *ret)
+{
+    const unsigned priority = conf->self_priority != 0 ? conf->self_priority : conf->own_priority;
+
+    ADD("priority %u%s", priority, conf->node_count + conf->join.count > 0 ? "; peers" : "");
+    for (unsigned i = 0; i < conf->node_count; i++)
+        ADD(" %s", conf->nodes[i].name);
+    describe_words(conf, &conf->join, ret);
+    describe_vips(conf, ret);
+    describe_checks(conf, ret);
+    if (conf->hook.count > 0)
+        describe_hook(conf, ret);
+    describe_notifies(conf, priority, ret);
+}
+
+static void assert_reading(const struct example *example, const char *reader)
+{
+    char found[TEXT_BYTES] = "";
+
+    describe(&reading.conf, found);
+    if (strcmp(found, example->meaning) != 0)
+        fail_msg("%s reads\n  %s\nand not\n  %s", reader, found, example->meaning);
+    if (example->note != NULL && strstr(reading.notes, example->note) == NULL)
+        fail_msg("%s does not report \"%s\":\n%s", reader, example->note, reading.notes);
+}
+
+static void assert_both_readers(const struct example *examples, size_t count)
+{
+    for (size_t i = 0; i < count; i++) {
+        read_as_daemon(&examples[i]);
+        assert_reading(&examples[i], "the daemon");
+        read_by_import(&examples[i]);
+        assert_reading(&examples[i], "import");
+    }
+}
+
+/* --- the images --- */
+
+static void test_the_examples_of_osixia(void **state)
+{
+    static const struct example examples[] = {
+        {{"INTERFACE=ens3", "PASSWORD=wh1sper", "PRIORITY=90", "ROUTER_ID=17", "STATE=MASTER",
+          "UNICAST_PEERS=#PYTHON2BASH:['198.51.100.1', '198.51.100.2']",
+          "VIRTUAL_IPS=#PYTHON2BASH:['198.51.100.8', '198.51.100.9']", "NOTIFY=/bin/echo",
+          "COMMAND_LINE_ARGUMENTS=--log-detail"},
+         "priority 90; peers 198.51.100.1 198.51.100.2; vip 198.51.100.8 198.51.100.9 on ens3 "
+         "after 15s; master runs /bin/echo INSTANCE VI_1 MASTER 90",
+         "KEEPALIVED_COMMAND_LINE_ARGUMENTS is not"},
+        {{"UNICAST_PEERS=\"198.51.100.1 198.51.100.2\"", "VIRTUAL_IPS=\"198.51.100.9\"",
+          "NOTIFY_SCRIPT=\"/bin/echo web\""},
+         .meaning = "priority 150; peers 198.51.100.1 198.51.100.2; vip 198.51.100.9 after 15s; "
+                    "master runs /bin/echo web INSTANCE VI_1 MASTER 150"},
+        {{"VIRTUAL_IPS=198.51.100.9", "STATE=MASTER"},
+         .meaning = "priority 151; vip 198.51.100.9 after 15s"},
+        {{"VIRTUAL_IPS=198.51.100.9", "STATE=BACKUP"},
+         .meaning = "priority 149; vip 198.51.100.9 after 15s"},
+    };
+
+    (void)state;
+    assert_both_readers(examples, ARRAY_SIZE(examples));
+}
+
+#define ARCTS                                                                                \
+    "AUTOCONF=true", "INTERFACE=ens3", "VIRTUAL_ROUTER_ID=7", "UNICAST_SRC_IP=198.51.100.1", \
+        "UNICAST_PEER_0=198.51.100.2", "VIRTUAL_IPADDRESS_1=\"198.51.100.9/24 dev ens3\""
+#define ARCTS_MEANING "; peers 198.51.100.1 198.51.100.2; vip 198.51.100.9 on ens3"
+
+static void test_the_examples_of_arcts(void **state)
+{
+    static const struct example examples[] = {
+        {{ARCTS, "STATE=MASTER", "TRACK_INTERFACE_1=ens3", "TRACK_INTERFACE_2=ens4",
+          "VIRTUAL_IPADDRESS_EXCLUDED_1=\"203.0.113.9/24 dev ens4\""},
+         .meaning = "priority 200" ARCTS_MEANING
+                    " grouped after 15s; vip 203.0.113.9 on ens4 grouped after 15s"},
+        {{ARCTS, "STATE=backup", "TRACK_INTERFACE_1=ens3", "TRACK_INTERFACE_2=ens4"},
+         .meaning = "priority 100" ARCTS_MEANING
+                    " after 15s; check link-ens4 ens4 rise 1 fall 1 weight 0"},
+        {{ARCTS, "TRACK_INTERFACE_1=ens4 weight 20", "TRACK_INTERFACE_2=ens5 weight -5 reverse"},
+         .meaning = "priority 200" ARCTS_MEANING " after 15s; check link-ens4 ens4 rise 1 fall 1 "
+                    "weight -20; check link-ens5 ens5 rise 1 fall 1 weight 5"},
+        {{ARCTS, "PRIORITY=180", "KUBE_APISERVER_CHECK=true"},
+         "priority 180" ARCTS_MEANING " after 15s",
+         "KEEPALIVED_KUBE_APISERVER_CHECK is "},
+    };
+
+    (void)state;
+    assert_both_readers(examples, ARRAY_SIZE(examples));
+}
+
+#define SPOTS                                                                                     \
+    "INTERFACE=ens3", "STATE=BACKUP", "ROUTER_ID=30", "PRIORITY=120", "VIRTUAL_IPS=198.51.100.9", \
+        "UNICAST_PEERS=198.51.100.1 - 198.51.100.2"
+#define SPOTS_MEANING \
+    "priority 120; peers 198.51.100.1 198.51.100.2; vip 198.51.100.9 on ens3 after 15s"
+
+static void test_the_examples_of_visibilityspots(void **state)
+{
+    static const struct example examples[] = {
+        {{SPOTS, "NOTIFY=notify \"/bin/echo\"", "VIRTUAL_ROUTES=198.51.100.0/24 dev ens3"},
+         SPOTS_MEANING "; master runs /bin/echo INSTANCE VI_1 MASTER 120",
+         "KEEPALIVED_VIRTUAL_ROUTES is "},
+        {{SPOTS, "NOTIFY='notify /bin/echo root'"},
+         .meaning = SPOTS_MEANING "; master runs /bin/echo INSTANCE VI_1 MASTER 120"},
+        {{SPOTS, "NOTIFY=notify_master \"/bin/echo 'a b' c\""},
+         .meaning = SPOTS_MEANING "; master runs /bin/echo a b c"},
+        {{SPOTS, "NOTIFY=notify_backup \"/bin/echo\""}, .meaning = SPOTS_MEANING},
+        {{SPOTS, "NOTIFY=notify_stop \"/bin/echo\""}, .meaning = SPOTS_MEANING},
+    };
+
+    (void)state;
+    assert_both_readers(examples, ARRAY_SIZE(examples));
+}
+
+#define SHAWLY            "VIRTUAL_IP=198.51.100.9", "VIRTUAL_MASK=24", "VRID=40"
+#define TIMING            " every 1s within 1s rise 2 fall 3 weight 0"
+#define PORT_AT(endpoint) "priority 100; vip 198.51.100.9 after 0s; check port " endpoint TIMING
+
+static void test_the_examples_of_shawly(void **state)
+{
+    static const struct example examples[] = {
+        {{SHAWLY, "CHECK_PORT=8443"}, .meaning = PORT_AT("127.0.0.1:8443")},
+        {{SHAWLY, "CHECK_IP=any", "CHECK_PORT=81", "INTERFACE=ens3", "AUTH_TYPE=PASS",
+          "AUTH_PASS=wh1sper"},
+         .meaning =
+             "priority 100; vip 198.51.100.9 on ens3 after 0s; check port 127.0.0.1:81" TIMING},
+        {{SHAWLY, "INTERFACE=auto", "STATE=MASTER", "CHECK_IP=any", "CHECK_PORT=", "CHECK_SCRIPT="},
+         "priority 151; vip 198.51.100.9 after 15s",
+         "KEEPALIVED_CHECK_IP is not"},
+        {{SHAWLY, "CHECK_SCRIPT=test ! -e '/a b' && grep -q \"x\\{2\\}#\" /c; exit 0",
+          "CHECK_INTERVAL=4", "CHECK_FALL=2", "CHECK_WEIGHT=30"},
+         .meaning = "priority 100; vip 198.51.100.9 after 0s; check script /bin/sh -c test ! -e "
+                    "'/a b' && grep -q \"x\\{2\\}#\" /c; exit 0 every 4s within 4s rise 2 fall 2 "
+                    "weight -30"},
+    };
+
+    (void)state;
+    assert_both_readers(examples, ARRAY_SIZE(examples));
+}
+
+static void test_check_ip_never_selects_another_host_on_the_network(void **state)
+{
+    static const struct example examples[] = {
+        {{SHAWLY, "CHECK_PORT=53", "CHECK_IP=198.51.100.2"},
+         PORT_AT("127.0.0.1:53"),
+         "198.51.100.2 is not known to be this host, so 127.0.0.1:53 is checked instead"},
+        {{SHAWLY, "CHECK_PORT=53", "CHECK_IP=198.51.100.9"},
+         PORT_AT("127.0.0.1:53"),
+         "tests only the holder"},
+        {{SHAWLY, "CHECK_PORT=53", "CHECK_IP=127.0.0.53"}, .meaning = PORT_AT("127.0.0.53:53")},
+        {{SHAWLY, "CHECK_PORT=53", "CHECK_IP=203.0.113.2"},
+         PORT_AT("203.0.113.2:53"),
+         "if that is another node, remove the variable"},
+        {{SHAWLY, "CHECK_PORT=53", "CHECK_IP=203.0.113.2", "UNICAST_PEERS=203.0.113.2"},
+         "priority 100; peers 203.0.113.2; vip 198.51.100.9 after 0s; check port "
+         "127.0.0.1:53" TIMING,
+         "on purpose"},
+        {{"VIRTUAL_IP=2001:db8::9", "CHECK_PORT=53", "CHECK_IP=2001:db8::2"},
+         "priority 100; vip 2001:db8::9 after 0s; check port [::1]:53" TIMING,
+         "[2001:db8::2]:53"},
+    };
+
+    (void)state;
+    assert_both_readers(examples, ARRAY_SIZE(examples));
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_the_examples_of_osixia),
+        cmocka_unit_test(test_the_examples_of_arcts),
+        cmocka_unit_test(test_the_examples_of_visibilityspots),
+        cmocka_unit_test(test_the_examples_of_shawly),
+        cmocka_unit_test(test_check_ip_never_selects_another_host_on_the_network),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

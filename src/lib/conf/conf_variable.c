@@ -122,8 +122,10 @@ int conf_environment_docker(struct conf_target *target, const struct conf_place 
 
     if (add_check("docker", target, place, text) < 0)
         return -1;
-    conf->checks[conf->check_count - 1].is_swarm_optional =
-        is_set("VIPGOSSIP_POOL") || is_set("VIPGOSSIP_FOLLOW");
+    struct conf_check *check = &conf->checks[conf->check_count - 1];
+    check->is_swarm_optional = is_set("VIPGOSSIP_POOL") || is_set("VIPGOSSIP_FOLLOW");
+    /* A second reply from Docker proves nothing new, and clients without a standby wait for it. */
+    check->rise_at_start = false;
     return 0;
 }
 

@@ -71,6 +71,7 @@ static void test_each_check_variable_makes_one_check(void **state)
     assert_true(conf.checks[0].is_swarm_optional);
     assert_string_equal(READ(OURS, "VIPGOSSIP_DOCKER=/d.sock"), "");
     assert_false(conf.checks[0].is_swarm_optional);
+    assert_false(conf.checks[0].rise_at_start);
     assert_non_null(strstr(READ(OURS, "VIPGOSSIP_CHECK_TCP=web"),
                            "VIPGOSSIP_CHECK_TCP: \"web\" is not HOST:PORT"));
 }

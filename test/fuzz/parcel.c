@@ -5,7 +5,7 @@
  */
 #include "input.h"
 #include "ipc/parcel_message.h"
-#include "transfer.h"
+#include "preserve/transfer.h"
 
 #include <string.h>
 

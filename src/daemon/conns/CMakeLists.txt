@@ -1,7 +1,9 @@
 # SPDX-License-Identifier: MIT
 vg_library(conns
-  SOURCES channel.c egress.c egress_rules.c flows.c listing.c mapping.c obstacles.c outgoing.c
-          packets.c parking.c parking_cleanup.c port_rules.c ports.c preserve_common.c
-          preserve_dispatch.c preserve_former.c preserve_holder.c process.c ruleset.c statement.c
-          topology.c transfer.c
+  SOURCES cleanup.c connections.c
+          preserve/former.c preserve/forward_rules.c preserve/holder.c preserve/preserve.c
+          preserve/preserve_vip.c preserve/transfer.c
+          pools/egress.c pools/egress_rules.c pools/mapping.c pools/obstacles.c pools/outgoing.c
+          pools/port_rules.c pools/ports.c pools/statement.c
+          base/channel.c base/flows.c base/listing.c base/packets.c base/parking.c base/topology.c
   LINK vg_conf vg_host vg_ipc vg_launch vg_log vg_nftables vg_sandbox)

@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: MIT
+#include "base/channel.h"
+
+#include <errno.h>
+#include <stdlib.h>
+
+int channels_open(struct channels *channels)
+{
+    *channels = (struct channels){
+        .batch = {.bytes = malloc(NETLINK_SEND_BYTES), .size = NETLINK_SEND_BYTES}};
+    int result = channels->batch.bytes == NULL ? -ENOMEM : 0;
+    if (result == 0)
+        result = netlink_open(&channels->route, NETLINK_ROUTE);
+    if (result == 0)
+        result = netlink_open(&channels->netfilter, NETLINK_NETFILTER);
+    return result == 0 ? netlink_open(&channels->diag, NETLINK_SOCK_DIAG) : result;
+}
+
+void channels_close(struct channels *channels)
+{
+    netlink_close(&channels->netfilter);
+    netlink_close(&channels->route);
+    netlink_close(&channels->diag);
+    free(channels->batch.bytes);
+}

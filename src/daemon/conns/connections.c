@@ -1,0 +1,252 @@
+// SPDX-License-Identifier: MIT
+/*
+ * connections: opens the sockets, confines the process and runs the event loop.
+ *
+ * The modules of conns, by part. Each calls only those below it, which test/layers.sh checks.
+ * preserve/ and pools/ never call each other.
+ *
+ * ./: runs the process
+ *   connections    startup, the sandbox and the event loop
+ *   cleanup        removes what a stopped daemon has left in the kernel
+ *
+ * preserve/: keeps a VIP's TCP connections across a switchover, or resets them
+ *   preserve       handles the engine's orders and the peers' messages, and reports to the engine
+ *   former         the former holder, which serves the connections
+ *   holder         the holder, which forwards them
+ *   preserve_vip   one VIP's state, and what both roles do with it
+ *   forward_rules  the nftables rules that forward connections
+ *   transfer       encodes and sends lists of connections
+ *
+ * pools/: connects the addresses of pools to containers
+ *   ports          handles the checker's requests and the kernel's notifications
+ *   obstacles      finds what on this host keeps a pool address from working
+ *   outgoing       the open connections from pool addresses
+ *   egress         decides which containers connect out from their pool address
+ *   egress_rules   the nftables rules of outgoing connections
+ *   port_rules     the nftables rules of mapped ports
+ *   statement      the parts of those rules
+ *   mapping        finds the containers behind the ports
+ *
+ * base/: what both parts need from the kernel
+ *   parking        keeps a released address local
+ *   packets        probes, and segments that make clients reconnect
+ *   listing        reads sockets and conntrack entries
+ *   topology       reads interfaces and routes
+ *   flows          sets of connections
+ *   channel        the netlink sockets
+ */
+#include "conns/connections.h"
+
+#include "preserve/preserve.h"
+
+#include "ipc/loop.h"
+#include "ipc/parent.h"
+#include "log/log.h"
+#include "sandbox/sandbox.h"
+
+#include <errno.h>
+#include <netinet/in.h>
+#include <seccomp.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+/* How often to look for expired leftovers of earlier runs, while any remain. */
+#define SWEEP_NS (10 * NS_PER_S)
+
+/* The most messages to read from the engine in one loop iteration. */
+#define MESSAGES_MAX 32
+
+/* The system calls allowed in the sandbox. Only packet and raw IP sockets (packets.h) may be
+ * opened. */
+static const struct sandbox_call calls[] = {
+    {SCMP_SYS(socket), {{0, SANDBOX_INT_MASK, AF_PACKET}}},
+    {SCMP_SYS(socket), {{0, SANDBOX_INT_MASK, AF_INET}, {2, SANDBOX_INT_MASK, IPPROTO_RAW}}},
+    {SCMP_SYS(socket), {{0, SANDBOX_INT_MASK, AF_INET6}, {2, SANDBOX_INT_MASK, IPPROTO_RAW}}},
+    {SCMP_SYS(bind), {{0}}},
+    {SCMP_SYS(sendmmsg), {{0}}},
+};
+
+static int confine(const struct privilege_user *user)
+{
+    const struct sandbox_list list = {calls, sizeof(calls) / sizeof(calls[0]),
+                                      .uses_sockets = true};
+    int result = privilege_retain_network(user);
+
+    if (result < 0)
+        return result;
+    sandbox_forbid_dumps(); /* a change of user may have made the process dumpable */
+    sandbox_try_forbid_files(NULL, "conns process");
+    result = sandbox_filter_calls(&list);
+    return result == -ENOSYS ? 0 : result;
+}
+
+/* Reads a message from the parent. If the parent exits, this process continues, because the engine
+ * is about to hand over the VIPs. Returns false if a new configuration was lost, because VIP and
+ * node indexes may then be wrong. */
+static bool read_parent(struct process *process)
+{
+    struct ipc_setup *setup = malloc(sizeof(*setup));
+    const int type = setup == NULL ? -ENOMEM
+                                   : ipc_receive(process->parent_fd, IPC_PARENT_TO_HELPER, setup,
+                                                 sizeof(*setup));
+
+    if (type == IPC_PARENT_SETUP) {
+        preserve_reconfigure(process, &setup->conf);
+        ports_reconfigure(&process->ports, &setup->conf);
+        process->conf = setup->conf;
+        process->self = setup->self;
+    } else if (type == -EPIPE) {
+        process->parent_fd = -1;
+    }
+    free(setup);
+    return type == IPC_PARENT_SETUP || type == -EPIPE || type == -EAGAIN;
+}
+
+static void on_egress_order(struct process *process, const struct ipc_egress_order *order)
+{
+    outgoing_note_elsewhere(&process->ports.outgoing, order->elsewhere);
+    if (order->wants_counts != 0) {
+        const struct ipc_egress_counts counts = outgoing_count(&process->ports.outgoing);
+
+        (void)ipc_send(process->engine_fd, &counts);
+    }
+}
+
+/* Cleans up if the engine has exited. Returns false if the engine sent an invalid message. */
+static bool read_engine(struct process *process)
+{
+    for (unsigned i = 0; i < MESSAGES_MAX; i++) {
+        union ipc_preserve_message message;
+        const int type =
+            ipc_receive(process->engine_fd, IPC_ENGINE_TO_CONNS, &message, sizeof(message));
+
+        if (type == -EAGAIN)
+            return true;
+        if (type < 0) {
+            if (type == -EBADMSG)
+                log_error("the conns process received an invalid message from the engine");
+            preserve_end_all(process);
+            (void)close(process->engine_fd);
+            process->engine_fd = -1;
+            return type != -EBADMSG;
+        }
+        process->now_ns = clock_now_ns();
+        if (type == IPC_PRESERVE_ORDER)
+            preserve_on_order(process, &message.order);
+        else if (type == IPC_EGRESS_ORDER)
+            on_egress_order(process, &message.egress);
+        else
+            preserve_on_parcel(process, &message.parcel);
+    }
+    return true;
+}
+
+static void run_due_work(struct process *process)
+{
+    const uint64_t now_ns = clock_now_ns();
+
+    if (now_ns >= process->sweep_ns)
+        process->sweep_ns =
+            parking_sweep(&process->kernel, false) > 0 ? now_ns + SWEEP_NS : CLOCK_NEVER_NS;
+    process->now_ns = clock_now_ns();
+    process->wake_ns = process->sweep_ns;
+    preserve_step_all(process);
+}
+
+/* The main loop. Reads from the parent first, because a command from the engine may refer to a new
+ * configuration. Returns false after an invalid message. */
+static bool run(struct process *process, int alive_fd)
+{
+    while (process->parent_fd >= 0 || process->engine_fd >= 0) {
+        struct loop loop;
+
+        run_due_work(process);
+        loop_begin(&loop, clock_now_ns());
+        loop_watch(&loop, process->parent_fd, POLLIN);
+        loop_watch(&loop, process->engine_fd, POLLIN);
+        for (unsigned vip = 0; vip < VIPS_MAX; vip++)
+            if (process->vips[vip] != NULL)
+                loop_watch(&loop, process->vips[vip]->probe_fd, POLLIN);
+        ports_watch(&process->ports, &loop);
+        loop_wake_at(&loop, process->wake_ns);
+        loop_reset_watchdog(&loop, alive_fd);
+        (void)loop_wait(&loop);
+        process->now_ns = clock_now_ns();
+        for (unsigned vip = 0; vip < VIPS_MAX; vip++)
+            if (process->vips[vip] != NULL && loop_events(&loop, process->vips[vip]->probe_fd) != 0)
+                preserve_read_probes(process->vips[vip]);
+        if (loop_events(&loop, process->parent_fd) != 0 && !read_parent(process))
+            return false;
+        if (loop_events(&loop, process->engine_fd) != 0 && !read_engine(process))
+            return false;
+        ports_step(&process->ports, &loop);
+    }
+    return true;
+}
+
+/* Removes the addresses that an earlier daemon parked for VIPs that now preserve no connections, or
+ * keep them only during a drain. The engine would never request their removal. */
+static void remove_leftovers(struct process *process)
+{
+    parking_remove_legacy(&process->kernel, &process->conf);
+    for (unsigned index = 0; index < process->conf.vip_count; index++) {
+        const struct vip_ref vip = {&process->conf, index};
+        const struct conf_vip *section = &process->conf.vips[index];
+
+        if (vip_ref_count(vip) > 0 &&
+            (section->keep_connections_ns == 0 || section->preserve_only_on_drain))
+            parking_remove(&process->kernel, parking_tag(vip));
+    }
+}
+
+/* Returns true if the kernel lacks a netlink family or a host policy forbids it, so that a restart
+ * would not help. */
+static bool is_unsupported(int error)
+{
+    return error == -EPROTONOSUPPORT || error == -EAFNOSUPPORT || error == -EPERM ||
+           error == -EACCES;
+}
+
+int connections_main(const struct connections_setup *setup)
+{
+    struct process *process = calloc(1, sizeof(*process));
+    int result = -ENOMEM;
+
+    if (process != NULL) {
+        process->parent_fd = setup->parent_fd;
+        process->engine_fd = setup->engine_fd;
+        process->conf = setup->setup->conf;
+        process->self = setup->setup->self;
+        process->kernel_error = 1;
+        process->ports.checker_fd = setup->checker_fd;
+        process->ports.kernel = &process->kernel;
+        process->ports.conf = &process->conf;
+        /* Start from the clock, to avoid the serial numbers that an earlier daemon used. */
+        process->serial = (uint32_t)(clock_now_ns() / 1000);
+        result = channels_open(&process->kernel);
+    }
+    if (is_unsupported(result)) {
+        log_warning("connections will break when a VIP moves: cannot open a netlink socket for "
+                    "nftables or sock_diag: %s",
+                    strerror(-result));
+        channels_close(&process->kernel);
+        free(process);
+        return 0;
+    }
+    if (result == 0) {
+        remove_leftovers(process);
+        result = ports_open(&process->ports);
+    }
+    if (result == 0)
+        result = confine(&setup->user);
+    if (result == 0) {
+        (void)ipc_send(setup->parent_fd, &(struct ipc_order){.type = IPC_PARENT_READY});
+        result = run(process, setup->alive_fd) ? 0 : -EBADMSG;
+        ports_close(&process->ports);
+    } else {
+        log_error("cannot start the conns process: %s", strerror(-result));
+    }
+    free(process);
+    return result == 0 ? 0 : 1;
+}

@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: MIT
+/*
+ * egress: decides which containers connect out from their pool address: the senders of its mapping,
+ * while the address is on this host. That covers new connections; outgoing.h has the open ones.
+ */
+#pragma once
+
+#include "pools/egress_rules.h"
+
+struct egress {
+    uint32_t wanted; /* a bit for each VIP with a sender, held or not */
+    uint32_t failed; /* those of them whose rules the kernel has refused */
+    struct egress_rules rules;
+};
+
+/* Each field has a bit for each VIP. */
+struct egress_change {
+    uint32_t rules;       /* its rules have changed */
+    uint32_t freed_ports; /* a sender has gone or has been replaced */
+};
+
+/* Brings the rules in line with the mappings and with this host's addresses. Refused rules are
+ * tried again at the next change. */
+struct egress_change egress_update(struct egress *egress, const struct port_rules *ports,
+                                   struct netlink *route);
+
+/* Returns the sender that has this address, or NULL. */
+const struct mapping_sender *egress_find_sender(const struct egress_source *source,
+                                                const struct conf_address *address);
+
+/* Returns the VIP that the connection would come from if it were not older than its sender's rule,
+ * or VIPS_MAX. */
+unsigned egress_find_bypassed(const struct egress *egress, struct netlink *route,
+                              const struct conntrack_entry *entry);

@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: MIT
+/*
+ * ports: maps the ports of pool addresses to containers, as the checker requests (ipc/ports.h). A
+ * mapping acts only while its address is on this host, so a failover does not change it. This
+ * module keeps the rules (port_rules.h, outgoing.h) and the conntrack table in line with the
+ * mappings.
+ */
+#pragma once
+
+#include "pools/obstacles.h"
+#include "pools/outgoing.h"
+
+#include "ipc/loop.h"
+
+struct ports {
+    /* Set these three before ports_open(), and zero the rest. */
+    int checker_fd;
+    struct channels *kernel;
+    const struct conf *conf;
+
+    /* Two netlink sockets for notifications, which are turned on only while they matter. */
+    int tables_fd;        /* another program may remove or restore the guard */
+    int routes_fd;        /* an address comes or goes */
+    uint32_t needs_sweep; /* a bit for each VIP whose conntrack entries may be outdated */
+    uint64_t sweep_ns;    /* when to delete those entries */
+    uint64_t guarded_ns;  /* when the guard was last written */
+    bool is_guard_damaged;
+    bool has_warned;
+    uint32_t services[VIPS_MAX];                 /* whom each address was last mapped for, or 0 */
+    struct ipc_mapping_result results[VIPS_MAX]; /* as last sent; the type is 0 before that */
+    uint32_t reserved;                           /* a bit for each VIP that must get no rules */
+    uint32_t held;      /* a bit for each closed VIP that was on this host at the last review */
+    uint64_t review_ns; /* when to examine the host again */
+    bool has_new_route; /* a local route has changed since the last review */
+    struct obstacles obstacles;
+    struct port_rules rules;
+    struct outgoing outgoing;
+};
+
+/* Opens the sockets, and removes what a killed daemon has left. Returns 0 or -errno. */
+int ports_open(struct ports *ports);
+
+void ports_watch(const struct ports *ports, struct loop *loop);
+/* Handles what loop_wait() has reported, and does the work that is due. */
+void ports_step(struct ports *ports, const struct loop *loop);
+
+/* Ends the mappings of the addresses that are in no pool of `next`. Call it before replacing the
+ * configuration. */
+void ports_reconfigure(struct ports *ports, const struct conf *next);
+
+/* Ends all mappings, but not their established TCP connections. The guard stays for addresses that
+ * this host still receives packets for. */
+void ports_close(struct ports *ports);

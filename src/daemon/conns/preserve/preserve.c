@@ -1,0 +1,309 @@
+// SPDX-License-Identifier: MIT
+/* Dispatches the engine's commands, the peers' messages and timeouts to former.c and
+ * holder.c, and reports the result to the engine. */
+#include "preserve/preserve.h"
+
+#include "base/listing.h"
+
+#include "common/name.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+/* Limits on concurrent transfers, and on frames read per loop iteration. */
+#define TRANSFERS_MAX 2
+#define FRAMES_MAX    64
+
+#define REPORT_AGAIN_NS (10 * NS_PER_MS)
+
+static bool is_vip(const struct conf *conf, unsigned vip, uint32_t id)
+{
+    return vip < conf->vip_count && conf->vips[vip].address_count > 0 &&
+           name_id(conf->vips[vip].name) == id;
+}
+
+static bool is_peer(const struct process *process, uint8_t node)
+{
+    return node < NODES_MAX && node != process->self &&
+           (conf_nodes(&process->conf) >> node & 1) != 0;
+}
+
+static struct preserve_vip *open_state(struct process *process, unsigned vip)
+{
+    struct preserve_vip *state = process->vips[vip];
+
+    if (state != NULL)
+        return state;
+    state = calloc(1, sizeof(*state));
+    if (state == NULL)
+        return NULL;
+    state->process = process;
+    state->vip = (struct vip_ref){&process->conf, vip};
+    state->id = name_id(process->conf.vips[vip].name);
+    state->order.standby = NODE_NONE;
+    state->probe_fd = -1;
+    state->list_ns = CLOCK_NEVER_NS;
+    process->vips[vip] = state;
+    return state;
+}
+
+/* Tests the nftables rules in advance. This also loads the kernel modules, which would take too
+ * long during a switchover. */
+static void test_kernel_rules(struct preserve_vip *state)
+{
+    struct process *process = state->process;
+
+    if (vip_ref_section(state->vip)->keep_connections_ns == 0)
+        return;
+    if (process->kernel_error > 0)
+        process->kernel_error = ruleset_try(&process->kernel, state->vip);
+    if (process->kernel_error < 0)
+        preserve_fail(state, process->kernel_error);
+}
+
+void preserve_on_order(struct process *process, const struct ipc_preserve_order *order)
+{
+    struct preserve_vip *state =
+        is_vip(&process->conf, order->vip, order->vip_id) ? open_state(process, order->vip) : NULL;
+
+    if (state == NULL) {
+        const struct ipc_preserve_report none = {
+            .type = IPC_PRESERVE_REPORT, .vip = order->vip, .sequence = order->sequence};
+
+        (void)ipc_send(process->engine_fd, &none);
+        return;
+    }
+    state->order = *order;
+    if (!is_peer(process, order->successor))
+        state->order.successor = NODE_NONE;
+    if (!is_peer(process, order->standby))
+        state->order.standby = NODE_NONE;
+    if (process->conf.vips[order->vip].keep_connections_ns == 0)
+        holder_drop(state, UINT64_MAX);
+    test_kernel_rules(state);
+    former_on_order(state);
+}
+
+static void end_transfer(struct preserve_vip *state, bool has_arrived)
+{
+    transfer_out_end(&state->out);
+    if (state->former.phase == FORMER_SENDING)
+        former_on_sent(state, has_arrived);
+    else if (!has_arrived)
+        state->holder.refresh_ns = 0;
+}
+
+void preserve_on_parcel(struct process *process, const struct ipc_preserve_parcel *parcel)
+{
+    struct preserve_vip *state = NULL;
+    struct message message;
+
+    if (!is_peer(process, parcel->node) || !message_decode(parcel, &message) ||
+        message.type > MESSAGE_DONE)
+        return;
+    for (unsigned vip = 0; vip < process->conf.vip_count && state == NULL; vip++)
+        if (is_vip(&process->conf, vip, message.vip))
+            state = open_state(process, vip);
+    if (state == NULL)
+        return;
+    if (message.type == MESSAGE_READY || message.type == MESSAGE_FORWARDING)
+        former_on_message(state, parcel->node, &message);
+    else if (message.type != MESSAGE_ACK)
+        holder_on_message(state, parcel->node, &message);
+    else if (parcel->node == state->out.node &&
+             transfer_out_ack(&state->out, &message, process->now_ns))
+        end_transfer(state, true);
+}
+
+void preserve_read_probes(struct preserve_vip *state)
+{
+    for (unsigned i = 0; i < FRAMES_MAX; i++) {
+        uint8_t mac[KERNEL_MAC_BYTES];
+        const int kind = probe_receive(state->probe_fd, state->vip, mac);
+
+        if (kind < 0)
+            return;
+        if (kind < PROBE_REPLY_KINDS)
+            holder_on_probe_reply(state, mac, (enum probe_kind)kind);
+        else
+            state->former.arrived_probes |= 1U << kind;
+    }
+}
+
+static void list_connections(struct process *process, uint32_t vips, bool is_preview)
+{
+    struct listing listing = {.conf = &process->conf, .vips = vips, .is_nat_only = is_preview};
+    const uint64_t begin_ns = clock_read_ns(CLOCK_PROCESS_CPUTIME_ID);
+    const int result = listing_run(&process->kernel, &listing);
+
+    process->list_cost_ns = clock_read_ns(CLOCK_PROCESS_CPUTIME_ID) - begin_ns;
+    process->now_ns = clock_now_ns();
+    EACH_BIT (slot, vips) {
+        struct preserve_vip *state = process->vips[slot];
+        struct flows *found = &listing.flows[state->vip.index];
+
+        state->list_ns = CLOCK_NEVER_NS;
+        flows_sort(found);
+        if (result < 0) {
+            preserve_fail(state, result);
+            former_end(state);
+        } else if (state->former.phase == FORMER_IDLE) {
+            holder_on_listed(state, found);
+        } else {
+            former_on_listed(state, found);
+        }
+        flows_clear(found);
+    }
+    process->wake_ns = process->now_ns;
+}
+
+/* A transfer that is waiting for its turn still sends an occasional chunk, to avoid a timeout. */
+static void step_transfer(struct preserve_vip *state, bool has_turn)
+{
+    const uint64_t now_ns = state->process->now_ns;
+    struct message chunk;
+
+    if (state->in.bytes != NULL && preserve_is_due(state, state->in.give_up_ns))
+        transfer_in_end(&state->in);
+    if (state->out.bytes == NULL)
+        return;
+    if (preserve_is_due(state, state->out.give_up_ns)) {
+        end_transfer(state, false);
+        state->process->wake_ns = now_ns;
+        return;
+    }
+    while ((has_turn || now_ns >= state->out.resend_ns) &&
+           transfer_out_next(&state->out, now_ns, &chunk))
+        preserve_send(state, state->out.node, chunk);
+    (void)preserve_is_due(state, state->out.resend_ns);
+}
+
+static uint16_t cap_count(size_t count)
+{
+    return count < PRESERVED_UNKNOWN ? (uint16_t)count : PRESERVED_UNKNOWN - 1;
+}
+
+static void report_state(struct preserve_vip *state)
+{
+    const struct former *former = &state->former;
+    struct ipc_preserve_report now = {
+        .type = IPC_PRESERVE_REPORT,
+        .vip = (uint8_t)state->vip.index,
+        .serves = former->is_parked,
+        .is_preparing = former->phase == FORMER_OFFERING,
+        .is_busy = state->order.is_last != 0 && former_is_busy(state),
+        .obstacle = state->obstacle,
+        .obstacle_node = state->obstacle_node,
+        .needs_vip = former->needs_vip,
+        .count = former->count == FORMER_UNCOUNTED ? PRESERVED_UNKNOWN : cap_count(former->count),
+        .sequence = state->order.sequence,
+        .error = state->error,
+        .until_ns = former->until_ns};
+
+    EACH_BIT (node, state->holder.forwards_to)
+        now.forwarded[node] = cap_count(state->holder.owners[node].count);
+    if (state->order.type == 0 || memcmp(&now, &state->reported, sizeof(now)) == 0)
+        return;
+    if (ipc_send(state->process->engine_fd, &now) == 0)
+        state->reported = now;
+    else
+        (void)preserve_is_due(state, state->process->now_ns + REPORT_AGAIN_NS);
+}
+
+static void close_probes(struct preserve_vip *state)
+{
+    if (state->probe_fd >= 0)
+        (void)close(state->probe_fd);
+    state->probe_fd = -1;
+}
+
+void preserve_step_all(struct process *process)
+{
+    unsigned transfers = 0;
+    uint32_t due = 0;
+    uint32_t offering = 0;
+
+    for (unsigned vip = 0; vip < VIPS_MAX; vip++) {
+        struct preserve_vip *state = process->vips[vip];
+
+        if (state == NULL)
+            continue;
+        holder_step(state);
+        former_step(state);
+        step_transfer(state, transfers < TRANSFERS_MAX);
+        transfers += state->out.bytes != NULL;
+        report_state(state);
+        due |= (uint32_t)preserve_is_due(state, state->list_ns) << vip;
+        offering |= (uint32_t)(state->former.phase == FORMER_OFFERING) << vip;
+        /* Closing a packet socket takes many milliseconds, so avoid it during a handover. */
+        if (state->holder.forwards_to == 0 && !state->former.is_parked &&
+            state->former.phase == FORMER_IDLE)
+            close_probes(state);
+    }
+    if ((due & offering) != 0)
+        list_connections(process, due & offering, true);
+    else if (due != 0)
+        list_connections(process, due, false);
+}
+
+static void close_state(struct process *process, unsigned vip)
+{
+    struct preserve_vip *state = process->vips[vip];
+
+    if (state == NULL)
+        return;
+    holder_drop(state, UINT64_MAX);
+    if (!former_outlives_daemon(state))
+        former_end(state);
+    close_probes(state);
+    transfer_out_end(&state->out);
+    transfer_in_end(&state->in);
+    flows_clear(&state->former.flows);
+    flows_clear(&state->former.opening_flows);
+    flows_clear(&state->holder.tickle.flows);
+    flows_clear(&state->holder.aborted.flows);
+    free(state);
+    process->vips[vip] = NULL;
+}
+
+static bool has_same_addresses(struct vip_ref before, struct vip_ref after)
+{
+    if (vip_ref_count(before) != vip_ref_count(after))
+        return false;
+    for (unsigned i = 0; i < vip_ref_count(before); i++)
+        if (!conf_address_equal(vip_ref_address(before, i), vip_ref_address(after, i)))
+            return false;
+    return true;
+}
+
+void preserve_reconfigure(struct process *process, const struct conf *next)
+{
+    uint64_t changed = 0;
+
+    for (unsigned node = 0; node < process->conf.node_count; node++)
+        if (node >= next->node_count ||
+            strcmp(process->conf.nodes[node].name, next->nodes[node].name) != 0)
+            changed |= UINT64_C(1) << node;
+    for (unsigned vip = 0; vip < VIPS_MAX; vip++) {
+        struct preserve_vip *state = process->vips[vip];
+
+        if (state == NULL)
+            continue;
+        if (!is_vip(next, vip, state->id)) {
+            close_state(process, vip);
+        } else if (!has_same_addresses(state->vip, (struct vip_ref){next, vip})) {
+            holder_drop(state, UINT64_MAX);
+            former_end(state);
+        } else {
+            holder_drop(state, changed);
+            state->obstacle = (changed >> state->obstacle_node & 1) != 0 ? 0 : state->obstacle;
+        }
+    }
+}
+
+void preserve_end_all(struct process *process)
+{
+    for (unsigned vip = 0; vip < VIPS_MAX; vip++)
+        close_state(process, vip);
+}

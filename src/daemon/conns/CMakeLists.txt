@@ -2,8 +2,9 @@
 vg_library(conns
   SOURCES cleanup.c connections.c
           preserve/former.c preserve/forward_rules.c preserve/holder.c preserve/preserve.c
-          preserve/preserve_vip.c preserve/transfer.c
+          preserve/preserve_vip.c preserve/probe.c preserve/transfer.c
           pools/egress.c pools/egress_rules.c pools/mapping.c pools/obstacles.c pools/outgoing.c
           pools/port_rules.c pools/ports.c pools/statement.c
-          base/channel.c base/flows.c base/listing.c base/packets.c base/parking.c base/topology.c
+          base/channel.c base/flows.c base/listing.c base/parking.c base/segment.c
+          base/tickle.c base/topology.c
   LINK vg_conf vg_host vg_ipc vg_launch vg_log vg_nftables vg_sandbox)

@@ -15,6 +15,7 @@
  *   holder         the holder, which forwards them
  *   preserve_vip   one VIP's state, and what both roles do with it
  *   forward_rules  the nftables rules that forward connections
+ *   probe          tests the path from the holder to a former holder
  *   transfer       encodes and sends lists of connections
  *
  * pools/: connects the addresses of pools to containers
@@ -29,7 +30,8 @@
  *
  * base/: what both parts need from the kernel
  *   parking        keeps a released address local
- *   packets        probes, and segments that make clients reconnect
+ *   tickle         sends the segments that make clients reconnect
+ *   segment        builds IP packets
  *   listing        reads sockets and conntrack entries
  *   topology       reads interfaces and routes
  *   flows          sets of connections
@@ -57,8 +59,8 @@
 /* The most messages to read from the engine in one loop iteration. */
 #define MESSAGES_MAX 32
 
-/* The system calls allowed in the sandbox. Only packet and raw IP sockets (packets.h) may be
- * opened. */
+/* The system calls allowed in the sandbox. Only packet and raw IP sockets (probe.h, tickle.h) may
+ * be opened. */
 static const struct sandbox_call calls[] = {
     {SCMP_SYS(socket), {{0, SANDBOX_INT_MASK, AF_PACKET}}},
     {SCMP_SYS(socket), {{0, SANDBOX_INT_MASK, AF_INET}, {2, SANDBOX_INT_MASK, IPPROTO_RAW}}},

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "pools/outgoing.h"
 
-#include "base/packets.h"
+#include "base/tickle.h"
 
 #include "common/clock.h"
 #include "common/span.h"

@@ -10,7 +10,7 @@
  *   on another node            ended
  *   back on this host          tested, because the partner may have given up meanwhile
  *
- * A reset needs the right sequence number, which only the two ends know. So a tickle (packets.h)
+ * A reset needs the right sequence number, which only the two ends know. So a tickle (tickle.h)
  * makes the container send an ACK. The guard replies to that with a reset if the connection has
  * been ended, and the partner does if it has lost the connection.
  *

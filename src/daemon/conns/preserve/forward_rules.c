@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "preserve/forward_rules.h"
 
-#include "base/packets.h"
+#include "preserve/probe.h"
 
 #include "conns/trial.h"
 #include "nftables/expression.h"

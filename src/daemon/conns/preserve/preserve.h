@@ -6,10 +6,11 @@
  */
 #pragma once
 
-#include "base/packets.h"
 #include "base/parking.h"
+#include "base/tickle.h"
 #include "pools/ports.h"
 #include "preserve/forward_rules.h"
+#include "preserve/probe.h"
 #include "preserve/transfer.h"
 
 #include "common/clock.h"

@@ -1,18 +1,10 @@
 // SPDX-License-Identifier: MIT
 /*
- * The packets that the conns process builds itself.
- *
- * Probes test the path from a holder to a former holder [SPEC C5]. The former holder's kernel
- * replies to them, so they work even while its daemon is stopped.
- *
- * Tickles are TCP segments that make clients notice that their connection is gone [SPEC C6]. A
- * client answers a segment with wrong sequence numbers with an ACK that has the right ones (RFC
- * 5961), and this host's stack replies to that with a reset. Many NAT gateways drop a bare ACK and
- * strict firewalls drop a SYN+ACK, so each client gets both.
+ * probe: tests the path from a holder to a former holder [SPEC C4, C5]. The former holder's kernel
+ * sends the replies, so they come even while its daemon is stopped.
  */
 #pragma once
 
-#include "base/listing.h"
 #include "base/topology.h"
 
 #define PROBE_PING_ID 0x7667
@@ -50,22 +42,3 @@ void probe_send_arp(int fd, const struct vip_link *link, const struct transfer_h
 
 /* Receives one frame and stores its source MAC address. Returns an enum probe_kind, or -errno. */
 int probe_receive(int fd, struct vip_ref vip, uint8_t ret_mac[static KERNEL_MAC_BYTES]);
-
-struct tickle {
-    struct flows flows;
-    size_t next; /* index of the next flow in this round */
-    unsigned round;
-    uint64_t due_ns;
-};
-
-/* Starts again with the first round. */
-void tickle_restart(struct tickle *tickle);
-
-/* Sends the next batch, and clears the list after the last round. This host must hold the VIP. */
-void tickle_step(struct tickle *tickle, const struct vip_link *link, struct vip_ref vip,
-                 uint64_t now_ns);
-
-/* Makes the container that has opened this TCP connection send an ACK to its partner. Linux does so
- * at most twice a second, unless `is_final`, which is for a connection that is being reset. Returns
- * false if this host's firewall has dropped the segment. */
-bool tickle_container(const struct conntrack_entry *entry, bool is_final);

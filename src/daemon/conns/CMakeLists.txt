@@ -1,8 +1,9 @@
 # SPDX-License-Identifier: MIT
 vg_library(conns
-  SOURCES cleanup.c connections.c
-          preserve/former.c preserve/forward_rules.c preserve/holder.c preserve/preserve.c
-          preserve/preserve_vip.c preserve/probe.c preserve/transfer.c
+  SOURCES connections.c
+          preserve/former.c preserve/forward_rules.c preserve/holder.c preserve/legacy_parking.c
+          preserve/preserve.c preserve/preserve_vip.c preserve/probe.c preserve/transfer.c
+          preserve/trial.c
           pools/egress.c pools/egress_rules.c pools/mapping.c pools/obstacles.c pools/outgoing.c
           pools/port_rules.c pools/ports.c pools/statement.c
           base/channel.c base/flows.c base/listing.c base/parking.c base/segment.c

@@ -6,39 +6,43 @@
  * preserve/ and pools/ never call each other.
  *
  * ./: runs the process
- *   connections    startup, the sandbox and the event loop
- *   cleanup        removes what a stopped daemon has left in the kernel
+ *   connections     startup, the sandbox, the event loop, and the cleanup after a daemon
  *
  * preserve/: keeps a VIP's TCP connections across a switchover, or resets them
- *   preserve       handles the engine's orders and the peers' messages, and reports to the engine
- *   former         the former holder, which serves the connections
- *   holder         the holder, which forwards them
- *   preserve_vip   one VIP's state, and what both roles do with it
- *   forward_rules  the nftables rules that forward connections
- *   probe          tests the path from the holder to a former holder
- *   transfer       encodes and sends lists of connections
+ *   preserve        handles the engine's orders and the peers' messages, and reports to the engine
+ *   former          the former holder, which serves the connections
+ *   holder          the holder, which forwards them
+ *   preserve_vip    one VIP's state, and what both roles do with it
+ *   legacy_parking  removes what version 0.1.0 has left
+ *   trial           asks the kernel whether it accepts the rules, for doctor
+ *   forward_rules   the nftables rules that forward connections
+ *   probe           tests the path from the holder to a former holder
+ *   transfer        encodes and sends lists of connections
  *
  * pools/: connects the addresses of pools to containers
- *   ports          handles the checker's requests and the kernel's notifications
- *   obstacles      finds what on this host keeps a pool address from working
- *   outgoing       the open connections from pool addresses
- *   egress         decides which containers connect out from their pool address
- *   egress_rules   the nftables rules of outgoing connections
- *   port_rules     the nftables rules of mapped ports
- *   statement      the parts of those rules
- *   mapping        finds the containers behind the ports
+ *   ports           handles the checker's requests and the kernel's notifications
+ *   obstacles       finds what on this host keeps a pool address from working
+ *   outgoing        the open connections from pool addresses
+ *   egress          decides which containers connect out from their pool address
+ *   egress_rules    the nftables rules of outgoing connections
+ *   port_rules      the nftables rules of mapped ports
+ *   statement       the parts of those rules
+ *   mapping         finds the containers behind the ports
  *
  * base/: what both parts need from the kernel
- *   parking        keeps a released address local
- *   tickle         sends the segments that make clients reconnect
- *   segment        builds IP packets
- *   listing        reads sockets and conntrack entries
- *   topology       reads interfaces and routes
- *   flows          sets of connections
- *   channel        the netlink sockets
+ *   parking         keeps a released address local
+ *   tickle          sends the segments that make clients reconnect
+ *   segment         builds IP packets
+ *   listing         reads sockets and conntrack entries
+ *   topology        reads interfaces and routes
+ *   flows           sets of connections
+ *   channel         the netlink sockets
  */
 #include "conns/connections.h"
 
+#include "base/parking.h"
+#include "pools/ports.h"
+#include "preserve/legacy_parking.h"
 #include "preserve/preserve.h"
 
 #include "ipc/loop.h"
@@ -47,6 +51,7 @@
 #include "sandbox/sandbox.h"
 
 #include <errno.h>
+#include <linux/netfilter.h>
 #include <netinet/in.h>
 #include <seccomp.h>
 #include <stdlib.h>
@@ -191,7 +196,7 @@ static bool run(struct process *process, int alive_fd)
  * keep them only during a drain. The engine would never request their removal. */
 static void remove_leftovers(struct process *process)
 {
-    parking_remove_legacy(&process->kernel, &process->conf);
+    legacy_parking_remove(&process->kernel, &process->conf);
     for (unsigned index = 0; index < process->conf.vip_count; index++) {
         const struct vip_ref vip = {&process->conf, index};
         const struct conf_vip *section = &process->conf.vips[index];
@@ -251,4 +256,39 @@ int connections_main(const struct connections_setup *setup)
     }
     free(process);
     return result == 0 ? 0 : 1;
+}
+
+/* --- the cleanup after a daemon has stopped --- */
+
+static int remove_guards(struct channels *kernel)
+{
+    int result = 0;
+
+    while (result == 0) {
+        char name[PORT_RULES_NAME_MAX] = "";
+
+        if (!port_rules_find_guard(&kernel->netfilter, name))
+            break;
+        outgoing_clean_up(&kernel->netfilter);
+        result = channels_remove_table(kernel, NFPROTO_INET, name);
+    }
+    return result;
+}
+
+int connections_clean_up(void)
+{
+    struct channels kernel;
+    int result = channels_open(&kernel);
+
+    if (result == 0)
+        result = remove_guards(&kernel);
+    if (result == 0) {
+        legacy_parking_remove(&kernel, NULL);
+        result = parking_sweep(&kernel, true);
+    }
+    /* Anything that a second sweep still finds could not be removed. */
+    if (result == 0)
+        result = parking_sweep(&kernel, false);
+    channels_close(&kernel);
+    return result > 0 ? -EPERM : result;
 }

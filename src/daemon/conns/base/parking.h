@@ -37,7 +37,3 @@ void parking_remove(struct channels *kernel, uint32_t tag);
 /* Removes the devices and rules of every VIP, configured or not, whose parked addresses have
  * expired, or of all VIPs if `all` is set. Returns how many remain, or -errno. */
 int parking_sweep(struct channels *kernel, bool all);
-
-/* Removes the nftables tables of version 0.1.0, and the addresses that it left on lo if those
- * tables or `conf` (may be NULL) list them. */
-void parking_remove_legacy(struct channels *kernel, const struct conf *conf);

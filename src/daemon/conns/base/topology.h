@@ -4,16 +4,21 @@
 
 #include "base/channel.h"
 #include "base/flows.h"
-#include "preserve/transfer.h"
 
 #include "host/kernel.h"
 #include "host/sender.h"
 
 #define HOST_ADDRESSES_MAX 128
 
+/* How to reach a node on the VIP's link. */
+struct link_host {
+    uint8_t mac[6];
+    uint8_t ipv4[4]; /* zero if the node has no IPv4 address there */
+};
+
 struct vip_link {
     struct kernel_link device;
-    struct transfer_host host;
+    struct link_host host;
     struct sender sender;
     struct conf_address source;           /* source address for pings, or zero */
     bool has_address[CONF_ADDRESSES_MAX]; /* which of the VIP's addresses are on the link */

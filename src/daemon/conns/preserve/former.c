@@ -1,11 +1,5 @@
 // SPDX-License-Identifier: MIT
-/*
- * The role of the node that releases a VIP [SPEC C4, C7]. It keeps the addresses usable for
- * existing connections ("parking", see parking.h), asks the next holder to forward those
- * connections (the "offer"), sends their list once the VIP is removed, and serves them until the
- * last one ends. If no connections are preserved, it only relays the packets in flight [SPEC C8].
- */
-#include "preserve/preserve.h"
+#include "preserve/former.h"
 
 #include "base/listing.h"
 #include "base/topology.h"
@@ -302,7 +296,7 @@ static int park(struct preserve_vip *state)
     if (result == 0)
         result = preserve_write_table(state);
     return result < 0 ? result
-                      : ruleset_empty(&state->process->kernel, &state->table, RULES_RELAYED);
+                      : forward_rules_empty(&state->process->kernel, &state->table, RULES_RELAYED);
 }
 
 static void begin_offer(struct preserve_vip *state)
@@ -606,8 +600,8 @@ static void relay_routed_flows(struct preserve_vip *state, const struct flows *f
     for (size_t i = 0; i < found->count; i++)
         if (found->items[i].kind == FLOW_ROUTED)
             (void)flows_add(&routed, &found->items[i]);
-    (void)ruleset_insert(&state->process->kernel, &state->table, &routed,
-                         (struct table_set){.set = RULES_RELAYED});
+    (void)forward_rules_insert(&state->process->kernel, &state->table, &routed,
+                               (struct table_set){.set = RULES_RELAYED});
     flows_clear(&routed);
 }
 

@@ -3,7 +3,6 @@
 
 #include "preserve/probe.h"
 
-#include "conns/trial.h"
 #include "nftables/expression.h"
 
 #include <arpa/inet.h>
@@ -407,8 +406,8 @@ static void create_table(struct transaction *work, struct vip_ref vip, const cha
     }
 }
 
-int ruleset_create(struct channels *kernel, struct vip_ref vip, const char *interface,
-                   struct table *ret)
+int forward_rules_create(struct channels *kernel, struct vip_ref vip, const char *interface,
+                         struct table *ret)
 {
     struct transaction work = transaction_begin(kernel->batch.bytes, ret->name);
 
@@ -437,7 +436,8 @@ static void put_rules(struct transaction *work, const struct rules *wanted)
     }
 }
 
-int ruleset_write(struct channels *kernel, const struct table *table, const struct rules *rules)
+int forward_rules_write(struct channels *kernel, const struct table *table,
+                        const struct rules *rules)
 {
     struct transaction work = transaction_begin(kernel->batch.bytes, table->name);
 
@@ -447,8 +447,7 @@ int ruleset_write(struct channels *kernel, const struct table *table, const stru
 }
 
 /* Each part of the key is padded to a multiple of 32 bits. */
-static void add_flow(struct nftnl_set *set, const struct flow *flow,
-                     const struct transfer_host *hosts)
+static void add_flow(struct nftnl_set *set, const struct flow *flow, const struct link_host *hosts)
 {
     const size_t bytes = conf_family_bytes(flow->family);
     uint8_t key[40] = {0};
@@ -462,8 +461,8 @@ static void add_flow(struct nftnl_set *set, const struct flow *flow,
         nftnl_set_elem_set(element, NFTNL_SET_ELEM_DATA, hosts[flow->owner].mac, KERNEL_MAC_BYTES);
 }
 
-int ruleset_insert(struct channels *kernel, const struct table *table, const struct flows *flows,
-                   struct table_set to)
+int forward_rules_insert(struct channels *kernel, const struct table *table,
+                         const struct flows *flows, struct table_set to)
 {
     int result = 0;
 
@@ -489,7 +488,7 @@ int ruleset_insert(struct channels *kernel, const struct table *table, const str
     return result;
 }
 
-int ruleset_empty(struct channels *kernel, const struct table *table, enum rules_set set)
+int forward_rules_empty(struct channels *kernel, const struct table *table, enum rules_set set)
 {
     struct transaction work = transaction_begin(kernel->batch.bytes, table->name);
 
@@ -498,15 +497,7 @@ int ruleset_empty(struct channels *kernel, const struct table *table, enum rules
     return transaction_commit(&work, &kernel->netfilter);
 }
 
-int ruleset_remove(struct channels *kernel, uint8_t family, const char *name)
-{
-    struct transaction work = transaction_begin(kernel->batch.bytes, name);
-
-    transaction_delete_table(&work, family);
-    return transaction_commit(&work, &kernel->netfilter);
-}
-
-int ruleset_try(struct channels *kernel, struct vip_ref vip)
+int forward_rules_try(struct channels *kernel, struct vip_ref vip)
 {
     static const uint8_t mac[KERNEL_MAC_BYTES];
     const struct rules rules = {.ifindex = KERNEL_LOOPBACK,
@@ -519,15 +510,4 @@ int ruleset_try(struct channels *kernel, struct vip_ref vip)
     create_table(&work, vip, "lo");
     put_rules(&work, &rules);
     return transaction_try(&work, &kernel->netfilter);
-}
-
-int trial_check_rules(const struct conf *conf, unsigned vip)
-{
-    struct channels kernel;
-    int result = channels_open(&kernel);
-
-    if (result == 0)
-        result = ruleset_try(&kernel, (struct vip_ref){conf, vip});
-    channels_close(&kernel);
-    return result;
 }

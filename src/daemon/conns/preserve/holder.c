@@ -1,11 +1,5 @@
 // SPDX-License-Identifier: MIT
-/*
- * The role of the node that takes over a VIP [SPEC C4, C5, C6]. It forwards each listed connection
- * to the former holder that serves it (its "owner") as long as that node replies to probes, and
- * resets all other connections. In the "window" between the former holder's offer and the arrival
- * of its connection list, it forwards every connection whose SYN it did not see.
- */
-#include "preserve/preserve.h"
+#include "preserve/holder.h"
 
 #include "common/fnv.h"
 #include "common/name.h"
@@ -94,7 +88,7 @@ void holder_drop(struct preserve_vip *state, uint64_t nodes)
     drop_owners(state, nodes, true);
 }
 
-static void add_owner(struct preserve_vip *state, uint8_t node, const struct transfer_host *host)
+static void add_owner(struct preserve_vip *state, uint8_t node, const struct link_host *host)
 {
     struct holder *holder = &state->holder;
 
@@ -109,7 +103,7 @@ static void add_owner(struct preserve_vip *state, uint8_t node, const struct tra
 /* Sets up forwarding to the node that is about to release the VIP. Unknown connections are not
  * forwarded if this node already has the VIP, because they would include its own. */
 static int prepare_forwarding(struct preserve_vip *state, uint8_t node,
-                              const struct transfer_host *host)
+                              const struct link_host *host)
 {
     struct holder *holder = &state->holder;
     struct channels *kernel = &state->process->kernel;
@@ -126,12 +120,12 @@ static int prepare_forwarding(struct preserve_vip *state, uint8_t node,
     holder->offer_ns = state->process->now_ns + CHUNK_WAIT_NS;
     result = preserve_open_probes(state);
     if (result == 0 && state->table.name[0] != '\0')
-        result = ruleset_empty(kernel, &state->table, RULES_LOCAL);
+        result = forward_rules_empty(kernel, &state->table, RULES_LOCAL);
     if (result == 0 && state->table.name[0] != '\0')
-        result = ruleset_empty(kernel, &state->table, RULES_FORWARDED);
+        result = forward_rules_empty(kernel, &state->table, RULES_FORWARDED);
     if (result == 0 && state->table.name[0] != '\0')
-        result = ruleset_insert(kernel, &state->table, &state->former.flows,
-                                (struct table_set){.set = RULES_LOCAL});
+        result = forward_rules_insert(kernel, &state->table, &state->former.flows,
+                                      (struct table_set){.set = RULES_LOCAL});
     /* Loading many connections takes time, and the VIP may have arrived meanwhile. */
     if (result == 0 && state->former.flows.count > 0)
         result = preserve_read_link(state);
@@ -142,7 +136,7 @@ static int prepare_forwarding(struct preserve_vip *state, uint8_t node,
 static void handle_offer(struct preserve_vip *state, uint8_t node, const struct message *offer)
 {
     struct holder *holder = &state->holder;
-    struct transfer_host host;
+    struct link_host host;
 
     /* The VIP is returning before this host has listed its connections. Wait for a repeated
      * offer. */
@@ -219,8 +213,8 @@ static void handle_handover(struct preserve_vip *state, uint8_t node, struct tra
     holder->forwards_all = false;
     holder->offer_ns = 0;
     holder->forwards_to = used;
-    const int result = ruleset_insert(&state->process->kernel, &state->table, &holder->flows,
-                                      (struct table_set){RULES_FORWARDED, holder->hosts});
+    const int result = forward_rules_insert(&state->process->kernel, &state->table, &holder->flows,
+                                            (struct table_set){RULES_FORWARDED, holder->hosts});
     if (abort_on_error(state, result < 0 ? result : preserve_write_table(state)) == 0 && used != 0)
         state->error = 0;
 }

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MIT
-/* Dispatches the engine's commands, the peers' messages and timeouts to former.c and
- * holder.c, and reports the result to the engine. */
 #include "preserve/preserve.h"
 
 #include "base/listing.h"
+#include "preserve/former.h"
+#include "preserve/holder.h"
 
 #include "common/name.h"
 
@@ -57,7 +57,7 @@ static void test_kernel_rules(struct preserve_vip *state)
     if (vip_ref_section(state->vip)->keep_connections_ns == 0)
         return;
     if (process->kernel_error > 0)
-        process->kernel_error = ruleset_try(&process->kernel, state->vip);
+        process->kernel_error = forward_rules_try(&process->kernel, state->vip);
     if (process->kernel_error < 0)
         preserve_fail(state, process->kernel_error);
 }

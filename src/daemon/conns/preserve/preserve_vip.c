@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* Operations on a VIP that both the holder and the former holder need. */
-#include "preserve/preserve.h"
+#include "preserve/preserve_vip.h"
 
 #include "common/span.h"
 #include "log/log.h"
@@ -63,7 +62,7 @@ int preserve_open_probes(struct preserve_vip *state)
 static void remove_table(struct preserve_vip *state)
 {
     if (state->table.name[0] != '\0')
-        (void)ruleset_remove(&state->process->kernel, NFPROTO_NETDEV, state->table.name);
+        (void)channels_remove_table(&state->process->kernel, NFPROTO_NETDEV, state->table.name);
     state->table.name[0] = '\0';
 }
 
@@ -87,10 +86,10 @@ int preserve_write_table(struct preserve_vip *state)
     if (holder->forwards_all)
         rules.default_mac = holder->hosts[holder->offer_node].mac;
     if (state->table.name[0] == '\0')
-        result = ruleset_create(kernel, state->vip, state->link.device.name, &state->table);
+        result = forward_rules_create(kernel, state->vip, state->link.device.name, &state->table);
     state->table.ifindex = rules.ifindex;
     if (result == 0)
-        result = ruleset_write(kernel, &state->table, &rules);
+        result = forward_rules_write(kernel, &state->table, &rules);
     if (result < 0)
         remove_table(state); /* stale rules would forward to the wrong hosts */
     return result;

@@ -82,7 +82,7 @@ int probe_open(uint32_t ifindex)
 
 /* Sends a probe. The kernel refuses one that exceeds this host's MTU, which is intended: forwarded
  * packets of that size would be lost too. */
-static void send_packet(int fd, const struct vip_link *link, const struct transfer_host *to,
+static void send_packet(int fd, const struct vip_link *link, const struct link_host *to,
                         struct segment segment)
 {
     uint8_t *frame = calloc(1, ETH_HLEN + sizeof(segment.bytes) + segment.length);
@@ -137,7 +137,7 @@ void probe_send_foreign(int fd, const struct vip_link *link, struct vip_ref vip,
  * which switches flood. A Linux bridge would track a broadcast even if its filter dropped it. */
 void probe_send_handshake(int fd, const struct vip_link *link, struct vip_ref vip)
 {
-    static const struct transfer_host nobody = {.mac = {0x00, 0x00, 0x5e, 0x00, 0x53, 0x09}};
+    static const struct link_host nobody = {.mac = {0x00, 0x00, 0x5e, 0x00, 0x53, 0x09}};
     struct segment_ends ends[FAMILIES];
     const unsigned count = find_foreign_ends(vip, ends);
 
@@ -152,7 +152,7 @@ void probe_send_handshake(int fd, const struct vip_link *link, struct vip_ref vi
 }
 
 void probe_send_ping(int fd, const struct vip_link *link, struct vip_ref vip,
-                     const struct transfer_host *to)
+                     const struct link_host *to)
 {
     const struct segment_ends ends = {link->source.family,
                                       link->source.bytes,
@@ -165,7 +165,7 @@ void probe_send_ping(int fd, const struct vip_link *link, struct vip_ref vip,
         send_packet(fd, link, to, segment_ping(&ends));
 }
 
-void probe_send_arp(int fd, const struct vip_link *link, const struct transfer_host *to)
+void probe_send_arp(int fd, const struct vip_link *link, const struct link_host *to)
 {
     static const uint8_t none[4];
     struct conf_address target = {.family = AF_INET, .prefix = 32};

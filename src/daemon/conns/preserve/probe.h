@@ -27,7 +27,7 @@ const uint8_t *probe_foreign_source(uint8_t family);
 int probe_open(uint32_t ifindex);
 
 struct probe_path {
-    const struct transfer_host *to;
+    const struct link_host *to;
     uint32_t mtu; /* the MTU of `to`, and thus the size of the probe; 0 if unknown */
 };
 
@@ -37,8 +37,8 @@ void probe_send_foreign(int fd, const struct vip_link *link, struct vip_ref vip,
  * that stateful firewalls pass it. Nodes up to 1.4.0 send the probe only in that form. */
 void probe_send_handshake(int fd, const struct vip_link *link, struct vip_ref vip);
 void probe_send_ping(int fd, const struct vip_link *link, struct vip_ref vip,
-                     const struct transfer_host *to);
-void probe_send_arp(int fd, const struct vip_link *link, const struct transfer_host *to);
+                     const struct link_host *to);
+void probe_send_arp(int fd, const struct vip_link *link, const struct link_host *to);
 
 /* Receives one frame and stores its source MAC address. Returns an enum probe_kind, or -errno. */
 int probe_receive(int fd, struct vip_ref vip, uint8_t ret_mac[static KERNEL_MAC_BYTES]);

@@ -43,7 +43,7 @@ uint8_t *transfer_encode(const struct transfer_list *list, size_t *ret_length)
     for (unsigned i = 0; i < list->owner_count; i++, at += OWNER_BYTES) {
         bytes_put(at, 4, list->owners[i].id);
         bytes_put(at + 4, 4, list->owners[i].left_ms);
-        memcpy(at + 8, &list->owners[i].host, sizeof(struct transfer_host));
+        memcpy(at + 8, &list->owners[i].host, sizeof(struct link_host));
     }
     for (size_t i = 0; i < list->flows.count; i++) {
         encode_flow(at, &list->flows.items[i]);
@@ -87,7 +87,7 @@ bool transfer_decode(const uint8_t *bytes, size_t length, struct transfer_list *
     for (unsigned i = 0; i < ret->owner_count; i++, at += OWNER_BYTES) {
         ret->owners[i].id = bytes_get32(bytes + at);
         ret->owners[i].left_ms = bytes_get32(bytes + at + 4);
-        memcpy(&ret->owners[i].host, bytes + at + 8, sizeof(struct transfer_host));
+        memcpy(&ret->owners[i].host, bytes + at + 8, sizeof(struct link_host));
     }
     while (at < length) {
         const size_t used = decode_flow(bytes + at, length - at, ret);

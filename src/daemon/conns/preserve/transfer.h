@@ -10,6 +10,7 @@
 #pragma once
 
 #include "base/flows.h"
+#include "base/topology.h"
 
 #include "ipc/parcel_message.h"
 
@@ -20,16 +21,10 @@ enum transfer_kind {
     TRANSFER_STANDBY,  /* connections for the receiver to reset if it takes over from the sender */
 };
 
-/* How to reach a node on the VIP's link. */
-struct transfer_host {
-    uint8_t mac[6];
-    uint8_t ipv4[4]; /* zero if the node has no IPv4 address there */
-};
-
 struct transfer_owner {
     uint32_t id;
     uint32_t left_ms;
-    struct transfer_host host;
+    struct link_host host;
 };
 
 struct transfer_list {

@@ -1,18 +1,8 @@
 // SPDX-License-Identifier: MIT
-/*
- * Removes what was set up to preserve connections, including the leftovers of version 0.1.0. That
- * version put the VIP on lo and suppressed ARP for it with nftables. Both outlive its daemon, so an
- * upgraded host may still have them, and would then hold the VIP without answering ARP.
- */
-#include "base/parking.h"
+#include "preserve/legacy_parking.h"
 
-#include "pools/outgoing.h"
-#include "pools/port_rules.h"
 #include "preserve/forward_rules.h"
 
-#include "conns/connections.h"
-
-#include <errno.h>
 #include <libnftnl/set.h>
 #include <linux/netfilter.h>
 #include <linux/netfilter/nf_tables.h>
@@ -107,7 +97,7 @@ static void remove_address(struct netlink *route, const struct conf_address *add
 }
 
 /* Removes the addresses first, because without the tables the host would answer ARP for them. */
-void parking_remove_legacy(struct channels *kernel, const struct conf *conf)
+void legacy_parking_remove(struct channels *kernel, const struct conf *conf)
 {
     struct leftovers found = {.conf = conf};
 
@@ -128,38 +118,5 @@ void parking_remove_legacy(struct channels *kernel, const struct conf *conf)
         if (found.is_vip[i])
             remove_address(&kernel->route, &found.addresses[i]);
     for (unsigned i = 0; i < found.table_count; i++)
-        (void)ruleset_remove(kernel, found.tables[i].family, found.tables[i].name);
-}
-
-static int remove_guards(struct channels *kernel)
-{
-    int result = 0;
-
-    while (result == 0) {
-        char name[PORT_RULES_NAME_MAX] = "";
-
-        if (!port_rules_find_guard(&kernel->netfilter, name))
-            break;
-        outgoing_clean_up(&kernel->netfilter);
-        result = ruleset_remove(kernel, NFPROTO_INET, name);
-    }
-    return result;
-}
-
-int connections_clean_up(void)
-{
-    struct channels kernel;
-    int result = channels_open(&kernel);
-
-    if (result == 0)
-        result = remove_guards(&kernel);
-    if (result == 0) {
-        parking_remove_legacy(&kernel, NULL);
-        result = parking_sweep(&kernel, true);
-    }
-    /* Anything that a second sweep still finds could not be removed. */
-    if (result == 0)
-        result = parking_sweep(&kernel, false);
-    channels_close(&kernel);
-    return result > 0 ? -EPERM : result;
+        (void)channels_remove_table(kernel, found.tables[i].family, found.tables[i].name);
 }

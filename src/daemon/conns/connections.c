@@ -64,6 +64,16 @@
 /* The most messages to read from the engine in one loop iteration. */
 #define MESSAGES_MAX 32
 
+struct process {
+    int parent_fd; /* -1 once the parent has exited */
+    int engine_fd; /* likewise */
+    struct conf conf;
+    struct channels kernel;
+    uint64_t sweep_ns; /* when to look for expired parked addresses */
+    struct preserve_context preserve;
+    struct ports ports;
+};
+
 /* The system calls allowed in the sandbox. Only packet and raw IP sockets (probe.h, tickle.h) may
  * be opened. */
 static const struct sandbox_call calls[] = {
@@ -99,10 +109,10 @@ static bool read_parent(struct process *process)
                                                  sizeof(*setup));
 
     if (type == IPC_PARENT_SETUP) {
-        preserve_reconfigure(process, &setup->conf);
+        preserve_reconfigure(&process->preserve, &setup->conf);
         ports_reconfigure(&process->ports, &setup->conf);
         process->conf = setup->conf;
-        process->self = setup->self;
+        process->preserve.self = setup->self;
     } else if (type == -EPIPE) {
         process->parent_fd = -1;
     }
@@ -133,18 +143,18 @@ static bool read_engine(struct process *process)
         if (type < 0) {
             if (type == -EBADMSG)
                 log_error("the conns process received an invalid message from the engine");
-            preserve_end_all(process);
+            preserve_end_all(&process->preserve);
             (void)close(process->engine_fd);
             process->engine_fd = -1;
+            process->preserve.engine_fd = -1;
             return type != -EBADMSG;
         }
-        process->now_ns = clock_now_ns();
         if (type == IPC_PRESERVE_ORDER)
-            preserve_on_order(process, &message.order);
+            preserve_on_order(&process->preserve, &message.order);
         else if (type == IPC_EGRESS_ORDER)
             on_egress_order(process, &message.egress);
         else
-            preserve_on_parcel(process, &message.parcel);
+            preserve_on_parcel(&process->preserve, &message.parcel);
     }
     return true;
 }
@@ -156,9 +166,7 @@ static void run_due_work(struct process *process)
     if (now_ns >= process->sweep_ns)
         process->sweep_ns =
             parking_sweep(&process->kernel, false) > 0 ? now_ns + SWEEP_NS : CLOCK_NEVER_NS;
-    process->now_ns = clock_now_ns();
-    process->wake_ns = process->sweep_ns;
-    preserve_step_all(process);
+    preserve_step_all(&process->preserve);
 }
 
 /* The main loop. Reads from the parent first, because a command from the engine may refer to a new
@@ -172,17 +180,12 @@ static bool run(struct process *process, int alive_fd)
         loop_begin(&loop, clock_now_ns());
         loop_watch(&loop, process->parent_fd, POLLIN);
         loop_watch(&loop, process->engine_fd, POLLIN);
-        for (unsigned vip = 0; vip < VIPS_MAX; vip++)
-            if (process->vips[vip] != NULL)
-                loop_watch(&loop, process->vips[vip]->probe_fd, POLLIN);
+        preserve_watch(&process->preserve, &loop);
         ports_watch(&process->ports, &loop);
-        loop_wake_at(&loop, process->wake_ns);
+        loop_wake_at(&loop, process->sweep_ns);
         loop_reset_watchdog(&loop, alive_fd);
         (void)loop_wait(&loop);
-        process->now_ns = clock_now_ns();
-        for (unsigned vip = 0; vip < VIPS_MAX; vip++)
-            if (process->vips[vip] != NULL && loop_events(&loop, process->vips[vip]->probe_fd) != 0)
-                preserve_read_probes(process->vips[vip]);
+        preserve_read_probes(&process->preserve, &loop);
         if (loop_events(&loop, process->parent_fd) != 0 && !read_parent(process))
             return false;
         if (loop_events(&loop, process->engine_fd) != 0 && !read_engine(process))
@@ -215,22 +218,28 @@ static bool is_unsupported(int error)
            error == -EACCES;
 }
 
+static void init_process(struct process *process, const struct connections_setup *setup)
+{
+    process->parent_fd = setup->parent_fd;
+    process->engine_fd = setup->engine_fd;
+    process->conf = setup->setup->conf;
+    process->preserve = (struct preserve_context){.engine_fd = setup->engine_fd,
+                                                  .kernel = &process->kernel,
+                                                  .conf = &process->conf,
+                                                  .self = setup->setup->self};
+    preserve_context_init(&process->preserve);
+    process->ports.checker_fd = setup->checker_fd;
+    process->ports.kernel = &process->kernel;
+    process->ports.conf = &process->conf;
+}
+
 int connections_main(const struct connections_setup *setup)
 {
     struct process *process = calloc(1, sizeof(*process));
     int result = -ENOMEM;
 
     if (process != NULL) {
-        process->parent_fd = setup->parent_fd;
-        process->engine_fd = setup->engine_fd;
-        process->conf = setup->setup->conf;
-        process->self = setup->setup->self;
-        process->kernel_error = 1;
-        process->ports.checker_fd = setup->checker_fd;
-        process->ports.kernel = &process->kernel;
-        process->ports.conf = &process->conf;
-        /* Start from the clock, to avoid the serial numbers that an earlier daemon used. */
-        process->serial = (uint32_t)(clock_now_ns() / 1000);
+        init_process(process, setup);
         result = channels_open(&process->kernel);
     }
     if (is_unsupported(result)) {

@@ -23,7 +23,7 @@ static bool is_on_successor(const struct preserve_vip *state, const struct flow 
 {
     const struct conf_address client = flow_address(flow, flow->client);
 
-    return conf_node_has_address(&state->process->conf.nodes[state->former.peer], &client);
+    return conf_node_has_address(&state->context->conf->nodes[state->former.peer], &client);
 }
 
 static bool may_serve(const struct preserve_vip *state, const struct flow *flow)
@@ -39,10 +39,10 @@ static bool may_serve(const struct preserve_vip *state, const struct flow *flow)
 static void handover_select(struct preserve_vip *state, const struct flows *found)
 {
     struct former *former = &state->former;
-    struct routing_check check = {.route = &state->process->kernel.route,
+    struct routing_check check = {.route = &state->context->kernel->route,
                                   .link = &state->link,
                                   .vip = state->vip,
-                                  .end_ns = state->process->now_ns + ROUTING_MAX_NS};
+                                  .end_ns = state->context->now_ns + ROUTING_MAX_NS};
     size_t unroutable = 0;
 
     for (size_t i = 0; i < found->count && former->preserves; i++) {
@@ -64,12 +64,12 @@ static void handover_select(struct preserve_vip *state, const struct flows *foun
 static uint8_t add_owner(struct preserve_vip *state, struct transfer_list *list, unsigned node,
                          uint64_t until_ns)
 {
-    const uint64_t now_ns = state->process->now_ns;
+    const uint64_t now_ns = state->context->now_ns;
 
     list->owners[list->owner_count] = (struct transfer_owner){
-        .id = name_id(state->process->conf.nodes[node].name),
+        .id = name_id(state->context->conf->nodes[node].name),
         .left_ms = until_ns > now_ns ? (uint32_t)((until_ns - now_ns) / NS_PER_MS) : 0,
-        .host = node == state->process->self ? state->link.host : state->holder.hosts[node]};
+        .host = node == state->context->self ? state->link.host : state->holder.hosts[node]};
     return list->owner_count++;
 }
 
@@ -102,7 +102,7 @@ static uint64_t promised_until_ns(const struct preserve_vip *state)
 {
     const struct conf_vip *vip = vip_ref_section(state->vip);
 
-    return vip->preserve_only_on_drain ? state->process->now_ns + vip->keep_connections_ns
+    return vip->preserve_only_on_drain ? state->context->now_ns + vip->keep_connections_ns
                                        : state->former.until_ns;
 }
 
@@ -112,7 +112,7 @@ static void handover_list(struct preserve_vip *state, const struct flows *found,
                           struct transfer_list *ret)
 {
     if (state->former.preserves)
-        (void)add_owner(state, ret, state->process->self, promised_until_ns(state));
+        (void)add_owner(state, ret, state->context->self, promised_until_ns(state));
     for (size_t i = 0; i < found->count; i++) {
         struct flow flow = found->items[i];
 
@@ -121,7 +121,7 @@ static void handover_list(struct preserve_vip *state, const struct flows *found,
         /* Local traffic never reaches the next holder, which therefore cannot reset this
          * connection. */
         if (vip_link_has_client(&state->link, state->vip, &flow)) {
-            listing_abort_socket(&state->process->kernel.diag, &flow);
+            listing_abort_socket(&state->context->kernel->diag, &flow);
             continue;
         }
         flow.owner = flows_contain(&state->former.flows, &flow) ? 0 : FLOW_RESET;
@@ -155,7 +155,7 @@ static void abort_stale_sockets(struct preserve_vip *state)
     /* If the VIP is back already, sockets that were active since the order are not stale. */
     const uint64_t late_ms = (clock_now_ns() - state->order.issued_ns) / NS_PER_MS;
 
-    listing_abort_all(&state->process->kernel.diag, state->vip,
+    listing_abort_all(&state->context->kernel->diag, state->vip,
                       state->link.has_address[0] ? late_ms : 0, &state->former.flows,
                       &state->holder.aborted.flows);
     tickle_restart(&state->holder.aborted);
@@ -201,7 +201,7 @@ static void step_stale_sockets(struct preserve_vip *state)
  * holder is assumed to have this node's tolerance. */
 static uint64_t beyond_pause_ns(const struct preserve_vip *state, uint64_t timeout_ns)
 {
-    return timeout_ns + conf_pause_tolerance_ns(&state->process->conf);
+    return timeout_ns + conf_pause_tolerance_ns(state->context->conf);
 }
 
 bool former_outlives_daemon(const struct preserve_vip *state)
@@ -212,7 +212,7 @@ bool former_outlives_daemon(const struct preserve_vip *state)
 static int renew_parking(struct preserve_vip *state)
 {
     struct former *former = &state->former;
-    const uint64_t now_ns = state->process->now_ns;
+    const uint64_t now_ns = state->context->now_ns;
     const uint64_t left_ns = former->until_ns > now_ns ? former->until_ns - now_ns : 0;
     const uint64_t most_ns = beyond_pause_ns(state, PARKING_LIFE_NS);
     const uint64_t life_ns = former_outlives_daemon(state) || left_ns < most_ns ? left_ns : most_ns;
@@ -220,7 +220,7 @@ static int renew_parking(struct preserve_vip *state)
     former->renew_ns = now_ns + RENEW_NS;
     memcpy(former->parking.interface, state->link.device.name, sizeof(former->parking.interface));
     former->parking.ifindex = state->link.device.ifindex;
-    return parking_set(&state->process->kernel, state->vip, &former->parking,
+    return parking_set(state->context->kernel, state->vip, &former->parking,
                        (uint32_t)(life_ns / NS_PER_S) + 1);
 }
 
@@ -250,7 +250,7 @@ static void unpark(struct preserve_vip *state)
     if (!former->is_parked)
         return;
     former->is_parked = false;
-    parking_remove(&state->process->kernel, former->tag);
+    parking_remove(state->context->kernel, former->tag);
     (void)preserve_write_table(state);
 }
 
@@ -277,13 +277,13 @@ void former_end(struct preserve_vip *state)
 static void schedule_unpark(struct preserve_vip *state)
 {
     stop_preserving(&state->former);
-    state->former.unpark_ns = state->process->now_ns + LATE_PACKETS_NS;
+    state->former.unpark_ns = state->context->now_ns + LATE_PACKETS_NS;
 }
 
 static void enter_phase(struct preserve_vip *state, enum former_phase phase, uint64_t timeout_ns)
 {
     state->former.phase = phase;
-    state->former.phase_ns = state->process->now_ns + timeout_ns;
+    state->former.phase_ns = state->context->now_ns + timeout_ns;
 }
 
 static int park(struct preserve_vip *state)
@@ -296,7 +296,7 @@ static int park(struct preserve_vip *state)
     if (result == 0)
         result = preserve_write_table(state);
     return result < 0 ? result
-                      : forward_rules_empty(&state->process->kernel, &state->table, RULES_RELAYED);
+                      : forward_rules_empty(state->context->kernel, &state->table, RULES_RELAYED);
 }
 
 static void begin_offer(struct preserve_vip *state)
@@ -304,10 +304,10 @@ static void begin_offer(struct preserve_vip *state)
     struct former *former = &state->former;
 
     state->error = 0;
-    state->list_ns = state->process->now_ns;
+    state->list_ns = state->context->now_ns;
     former->preserves = true;
     former->count = FORMER_UNCOUNTED;
-    former->serial = ++state->process->serial;
+    former->serial = ++state->context->serial;
     former->replies = 0;
     former->needs_handshake = false;
     former->arrived_probes = 0;
@@ -322,7 +322,7 @@ static void begin_move(struct preserve_vip *state)
     int result = preserve_read_link(state);
     /* If the addresses are already gone, the engine's command came too late. */
     const bool is_able =
-        result == 0 && state->link.has_address[0] && state->process->kernel_error >= 0;
+        result == 0 && state->link.has_address[0] && state->context->kernel_error >= 0;
 
     stop_preserving(former);
     transfer_out_end(&state->out);
@@ -335,7 +335,7 @@ static void begin_move(struct preserve_vip *state)
     former->until_ns = state->order.until_ns;
     enter_phase(state, FORMER_LISTING, REMOVAL_MAX_NS);
     if (is_able)
-        routing_flush_neighbours(&state->process->kernel, &state->link, state->vip);
+        routing_flush_neighbours(state->context->kernel, &state->link, state->vip);
     relay_until(state, is_able && state->order.relays != 0 ? former->phase_ns : 0);
     if (!is_able || state->order.serves == 0) {
         unpark(state);
@@ -362,8 +362,8 @@ static void begin_move(struct preserve_vip *state)
 static void adopt_parking(struct preserve_vip *state)
 {
     struct former *former = &state->former;
-    const uint64_t now_ns = state->process->now_ns;
-    const uint32_t left_s = parking_find(&state->process->kernel, state->vip, &former->parking);
+    const uint64_t now_ns = state->context->now_ns;
+    const uint32_t left_s = parking_find(state->context->kernel, state->vip, &former->parking);
 
     if (left_s == 0)
         return;
@@ -371,7 +371,7 @@ static void adopt_parking(struct preserve_vip *state)
     former->preserves = true;
     former->is_adopted = true;
     former->count = FORMER_UNCOUNTED;
-    former->peer = (uint8_t)state->process->self;
+    former->peer = (uint8_t)state->context->self;
     former->confirmed_ns = now_ns;
     former->phase = FORMER_SERVING;
     state->list_ns = now_ns;
@@ -413,7 +413,7 @@ void former_on_order(struct preserve_vip *state)
         former->renew_ns = 0;
     }
     if (order->holds == 0 && former->released_ns == 0) {
-        former->released_ns = state->process->now_ns;
+        former->released_ns = state->context->now_ns;
         if (former->relay_ns != 0)
             relay_until(state, former->released_ns + RELAY_NS);
     }
@@ -450,7 +450,7 @@ void former_on_message(struct preserve_vip *state, uint8_t node, const struct me
     struct former *former = &state->former;
 
     if (message->type == MESSAGE_FORWARDING && former->phase == FORMER_SERVING) {
-        former->confirmed_ns = state->process->now_ns;
+        former->confirmed_ns = state->context->now_ns;
         former->peer = node;
     }
     if (message->type != MESSAGE_READY || former->phase != FORMER_OFFERING ||
@@ -521,7 +521,7 @@ void former_on_sent(struct preserve_vip *state, bool has_arrived)
         return;
     }
     former->phase = FORMER_SERVING;
-    former->confirmed_ns = state->process->now_ns;
+    former->confirmed_ns = state->context->now_ns;
     former->renew_ns = state->order.is_last != 0 ? 0 : former->renew_ns;
     preserve_list_later(state, COUNT_EVERY_NS, COUNT_CPU_SHARE);
 }
@@ -534,7 +534,7 @@ static bool needs_second_listing(struct preserve_vip *state, size_t count)
 
     state->former.found_none = count == 0;
     if (is_first)
-        state->list_ns = state->process->now_ns;
+        state->list_ns = state->context->now_ns;
     return is_first;
 }
 
@@ -558,7 +558,7 @@ static void prune_flows(struct flows *flows, const struct flows *found)
 static void abandon(struct preserve_vip *state)
 {
     for (size_t i = 0; i < state->former.flows.count; i++)
-        listing_abort_socket(&state->process->kernel.diag, &state->former.flows.items[i]);
+        listing_abort_socket(&state->context->kernel->diag, &state->former.flows.items[i]);
     unpark(state);
 }
 
@@ -600,7 +600,7 @@ static void relay_routed_flows(struct preserve_vip *state, const struct flows *f
     for (size_t i = 0; i < found->count; i++)
         if (found->items[i].kind == FLOW_ROUTED)
             (void)flows_add(&routed, &found->items[i]);
-    (void)forward_rules_insert(&state->process->kernel, &state->table, &routed,
+    (void)forward_rules_insert(state->context->kernel, &state->table, &routed,
                                (struct table_set){.set = RULES_RELAYED});
     flows_clear(&routed);
 }

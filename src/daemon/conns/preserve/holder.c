@@ -38,7 +38,7 @@ static void reset_later(struct preserve_vip *state, const struct flow *flow)
 
     (void)flows_add(&holder->tickle.flows, flow);
     tickle_restart(&holder->tickle);
-    holder->tickle_ns = state->process->now_ns + HANDOVER_LIFE_NS;
+    holder->tickle_ns = state->context->now_ns + HANDOVER_LIFE_NS;
 }
 
 static void forget_flows(struct preserve_vip *state, uint64_t nodes, bool resets)
@@ -94,10 +94,10 @@ static void add_owner(struct preserve_vip *state, uint8_t node, const struct lin
 
     if ((holder->forwards_to & NODE_BIT(node)) == 0)
         holder->owners[node] =
-            (struct owner){.since_ns = state->process->now_ns, .until_ns = CLOCK_NEVER_NS};
+            (struct owner){.since_ns = state->context->now_ns, .until_ns = CLOCK_NEVER_NS};
     holder->forwards_to |= NODE_BIT(node);
     holder->hosts[node] = *host;
-    holder->idle_ns = state->process->now_ns + HANDOVER_LIFE_NS;
+    holder->idle_ns = state->context->now_ns + HANDOVER_LIFE_NS;
 }
 
 /* Sets up forwarding to the node that is about to release the VIP. Unknown connections are not
@@ -106,9 +106,9 @@ static int prepare_forwarding(struct preserve_vip *state, uint8_t node,
                               const struct link_host *host)
 {
     struct holder *holder = &state->holder;
-    struct channels *kernel = &state->process->kernel;
+    struct channels *kernel = state->context->kernel;
     int result =
-        state->process->kernel_error < 0 ? state->process->kernel_error : preserve_read_link(state);
+        state->context->kernel_error < 0 ? state->context->kernel_error : preserve_read_link(state);
 
     if (result < 0 || !state->link.device.ethernet || state->link.has_duplicate ||
         vip_ref_section(state->vip)->keep_connections_ns == 0)
@@ -117,7 +117,7 @@ static int prepare_forwarding(struct preserve_vip *state, uint8_t node,
     flows_clear(&holder->tickle.flows);
     add_owner(state, node, host);
     holder->offer_node = node;
-    holder->offer_ns = state->process->now_ns + CHUNK_WAIT_NS;
+    holder->offer_ns = state->context->now_ns + CHUNK_WAIT_NS;
     result = preserve_open_probes(state);
     if (result == 0 && state->table.name[0] != '\0')
         result = forward_rules_empty(kernel, &state->table, RULES_LOCAL);
@@ -174,11 +174,11 @@ static uint8_t register_owner(struct preserve_vip *state, const struct transfer_
     const uint64_t left_ns = owner->left_ms * NS_PER_MS;
 
     for (uint8_t node = 0; node < conf->node_count; node++) {
-        if (node == state->process->self || (conf_nodes(conf) & NODE_BIT(node)) == 0 ||
+        if (node == state->context->self || (conf_nodes(conf) & NODE_BIT(node)) == 0 ||
             name_id(conf->nodes[node].name) != owner->id)
             continue;
         add_owner(state, node, &owner->host);
-        state->holder.owners[node].until_ns = state->process->now_ns + span_min(left_ns, span_ns);
+        state->holder.owners[node].until_ns = state->context->now_ns + span_min(left_ns, span_ns);
         return node;
     }
     return FLOW_RESET;
@@ -213,7 +213,7 @@ static void handle_handover(struct preserve_vip *state, uint8_t node, struct tra
     holder->forwards_all = false;
     holder->offer_ns = 0;
     holder->forwards_to = used;
-    const int result = forward_rules_insert(&state->process->kernel, &state->table, &holder->flows,
+    const int result = forward_rules_insert(state->context->kernel, &state->table, &holder->flows,
                                             (struct table_set){RULES_FORWARDED, holder->hosts});
     if (abort_on_error(state, result < 0 ? result : preserve_write_table(state)) == 0 && used != 0)
         state->error = 0;
@@ -246,7 +246,7 @@ static void handle_list(struct preserve_vip *state, uint8_t node)
         holder->tickle.flows = list.flows;
         list.flows = (struct flows){0};
         tickle_restart(&holder->tickle);
-        holder->tickle_ns = state->process->now_ns + STANDBY_LIST_LIFE_NS;
+        holder->tickle_ns = state->context->now_ns + STANDBY_LIST_LIFE_NS;
     }
     flows_clear(&list.flows);
 }
@@ -254,8 +254,8 @@ static void handle_list(struct preserve_vip *state, uint8_t node)
 static void handle_chunk(struct preserve_vip *state, uint8_t node, const struct message *chunk)
 {
     if (state->holder.offer_ns != 0 && node == state->holder.offer_node)
-        state->holder.offer_ns = state->process->now_ns + CHUNK_WAIT_NS;
-    if (transfer_in_add(&state->in, node, chunk, state->process->now_ns)) {
+        state->holder.offer_ns = state->context->now_ns + CHUNK_WAIT_NS;
+    if (transfer_in_add(&state->in, node, chunk, state->context->now_ns)) {
         handle_list(state, node);
         transfer_in_end(&state->in);
     }
@@ -332,10 +332,10 @@ static void probe_owners(struct preserve_vip *state)
     const bool confirms = holder->round++ % CONFIRM_EVERY_ROUNDS == 0;
     struct kernel_link link;
 
-    holder->probe_ns = state->process->now_ns + PROBE_EVERY_NS;
+    holder->probe_ns = state->context->now_ns + PROBE_EVERY_NS;
     /* A bond changes its MAC address when it fails over. */
     if (confirms &&
-        rtnetlink_get_link_named(&state->process->kernel.route, state->order.interface, &link) ==
+        rtnetlink_get_link_named(&state->context->kernel->route, state->order.interface, &link) ==
             0 &&
         memcmp(link.mac, state->link.host.mac, sizeof(link.mac)) != 0 &&
         preserve_read_link(state) == 0)
@@ -366,7 +366,7 @@ static void watch_owners(struct preserve_vip *state)
     struct holder *holder = &state->holder;
     uint64_t over = 0;
 
-    holder->idle_ns = state->process->now_ns + HANDOVER_LIFE_NS;
+    holder->idle_ns = state->context->now_ns + HANDOVER_LIFE_NS;
     EACH_BIT (node, holder->forwards_to) {
         const struct owner *owner = &holder->owners[node];
         const bool is_awaited = holder->offer_ns != 0 && node == holder->offer_node;
@@ -390,8 +390,8 @@ static void send_tickles(struct preserve_vip *state, struct tickle *tickle)
     if (tickle->next == 0 && (preserve_read_link(state) < 0 || !state->link.has_address[0]))
         flows_clear(&tickle->flows);
     else
-        tickle_step(tickle, &state->link, state->vip, state->process->now_ns);
-    state->process->wake_ns = state->process->now_ns;
+        tickle_step(tickle, &state->link, state->vip, state->context->now_ns);
+    state->context->wake_ns = state->context->now_ns;
 }
 
 static void step_tickles(struct preserve_vip *state)
@@ -447,9 +447,9 @@ void holder_on_listed(struct preserve_vip *state, const struct flows *found)
     add_for_reset(&list.flows, &holder->flows);
     const uint32_t hash = fnv_add(FNV_START ^ state->order.sequence, list.flows.items,
                                   list.flows.count * sizeof(struct flow));
-    if (hash != holder->sent_hash || state->process->now_ns >= holder->refresh_ns) {
+    if (hash != holder->sent_hash || state->context->now_ns >= holder->refresh_ns) {
         holder->sent_hash = hash;
-        holder->refresh_ns = state->process->now_ns + REFRESH_NS;
+        holder->refresh_ns = state->context->now_ns + REFRESH_NS;
         (void)preserve_send_list(state, state->order.standby, &list);
     }
     flows_clear(&list.flows);

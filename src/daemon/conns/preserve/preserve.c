@@ -17,34 +17,41 @@
 
 #define REPORT_AGAIN_NS (10 * NS_PER_MS)
 
+void preserve_context_init(struct preserve_context *context)
+{
+    context->kernel_error = 1;
+    /* Start from the clock, to avoid the serial numbers that an earlier daemon used. */
+    context->serial = (uint32_t)(clock_now_ns() / 1000);
+}
+
 static bool is_vip(const struct conf *conf, unsigned vip, uint32_t id)
 {
     return vip < conf->vip_count && conf->vips[vip].address_count > 0 &&
            name_id(conf->vips[vip].name) == id;
 }
 
-static bool is_peer(const struct process *process, uint8_t node)
+static bool is_peer(const struct preserve_context *context, uint8_t node)
 {
-    return node < NODES_MAX && node != process->self &&
-           (conf_nodes(&process->conf) >> node & 1) != 0;
+    return node < NODES_MAX && node != context->self &&
+           (conf_nodes(context->conf) >> node & 1) != 0;
 }
 
-static struct preserve_vip *open_state(struct process *process, unsigned vip)
+static struct preserve_vip *open_state(struct preserve_context *context, unsigned vip)
 {
-    struct preserve_vip *state = process->vips[vip];
+    struct preserve_vip *state = context->vips[vip];
 
     if (state != NULL)
         return state;
     state = calloc(1, sizeof(*state));
     if (state == NULL)
         return NULL;
-    state->process = process;
-    state->vip = (struct vip_ref){&process->conf, vip};
-    state->id = name_id(process->conf.vips[vip].name);
+    state->context = context;
+    state->vip = (struct vip_ref){context->conf, vip};
+    state->id = name_id(context->conf->vips[vip].name);
     state->order.standby = NODE_NONE;
     state->probe_fd = -1;
     state->list_ns = CLOCK_NEVER_NS;
-    process->vips[vip] = state;
+    context->vips[vip] = state;
     return state;
 }
 
@@ -52,34 +59,35 @@ static struct preserve_vip *open_state(struct process *process, unsigned vip)
  * long during a switchover. */
 static void test_kernel_rules(struct preserve_vip *state)
 {
-    struct process *process = state->process;
+    struct preserve_context *context = state->context;
 
     if (vip_ref_section(state->vip)->keep_connections_ns == 0)
         return;
-    if (process->kernel_error > 0)
-        process->kernel_error = forward_rules_try(&process->kernel, state->vip);
-    if (process->kernel_error < 0)
-        preserve_fail(state, process->kernel_error);
+    if (context->kernel_error > 0)
+        context->kernel_error = forward_rules_try(context->kernel, state->vip);
+    if (context->kernel_error < 0)
+        preserve_fail(state, context->kernel_error);
 }
 
-void preserve_on_order(struct process *process, const struct ipc_preserve_order *order)
+void preserve_on_order(struct preserve_context *context, const struct ipc_preserve_order *order)
 {
     struct preserve_vip *state =
-        is_vip(&process->conf, order->vip, order->vip_id) ? open_state(process, order->vip) : NULL;
+        is_vip(context->conf, order->vip, order->vip_id) ? open_state(context, order->vip) : NULL;
 
+    context->now_ns = clock_now_ns();
     if (state == NULL) {
         const struct ipc_preserve_report none = {
             .type = IPC_PRESERVE_REPORT, .vip = order->vip, .sequence = order->sequence};
 
-        (void)ipc_send(process->engine_fd, &none);
+        (void)ipc_send(context->engine_fd, &none);
         return;
     }
     state->order = *order;
-    if (!is_peer(process, order->successor))
+    if (!is_peer(context, order->successor))
         state->order.successor = NODE_NONE;
-    if (!is_peer(process, order->standby))
+    if (!is_peer(context, order->standby))
         state->order.standby = NODE_NONE;
-    if (process->conf.vips[order->vip].keep_connections_ns == 0)
+    if (context->conf->vips[order->vip].keep_connections_ns == 0)
         holder_drop(state, UINT64_MAX);
     test_kernel_rules(state);
     former_on_order(state);
@@ -94,17 +102,18 @@ static void end_transfer(struct preserve_vip *state, bool has_arrived)
         state->holder.refresh_ns = 0;
 }
 
-void preserve_on_parcel(struct process *process, const struct ipc_preserve_parcel *parcel)
+void preserve_on_parcel(struct preserve_context *context, const struct ipc_preserve_parcel *parcel)
 {
     struct preserve_vip *state = NULL;
     struct message message;
 
-    if (!is_peer(process, parcel->node) || !message_decode(parcel, &message) ||
+    context->now_ns = clock_now_ns();
+    if (!is_peer(context, parcel->node) || !message_decode(parcel, &message) ||
         message.type > MESSAGE_DONE)
         return;
-    for (unsigned vip = 0; vip < process->conf.vip_count && state == NULL; vip++)
-        if (is_vip(&process->conf, vip, message.vip))
-            state = open_state(process, vip);
+    for (unsigned vip = 0; vip < context->conf->vip_count && state == NULL; vip++)
+        if (is_vip(context->conf, vip, message.vip))
+            state = open_state(context, vip);
     if (state == NULL)
         return;
     if (message.type == MESSAGE_READY || message.type == MESSAGE_FORWARDING)
@@ -112,11 +121,11 @@ void preserve_on_parcel(struct process *process, const struct ipc_preserve_parce
     else if (message.type != MESSAGE_ACK)
         holder_on_message(state, parcel->node, &message);
     else if (parcel->node == state->out.node &&
-             transfer_out_ack(&state->out, &message, process->now_ns))
+             transfer_out_ack(&state->out, &message, context->now_ns))
         end_transfer(state, true);
 }
 
-void preserve_read_probes(struct preserve_vip *state)
+static void read_probes(struct preserve_vip *state)
 {
     for (unsigned i = 0; i < FRAMES_MAX; i++) {
         uint8_t mac[KERNEL_MAC_BYTES];
@@ -131,16 +140,32 @@ void preserve_read_probes(struct preserve_vip *state)
     }
 }
 
-static void list_connections(struct process *process, uint32_t vips, bool is_preview)
+void preserve_watch(const struct preserve_context *context, struct loop *loop)
 {
-    struct listing listing = {.conf = &process->conf, .vips = vips, .is_nat_only = is_preview};
-    const uint64_t begin_ns = clock_read_ns(CLOCK_PROCESS_CPUTIME_ID);
-    const int result = listing_run(&process->kernel, &listing);
+    for (unsigned vip = 0; vip < VIPS_MAX; vip++)
+        if (context->vips[vip] != NULL)
+            loop_watch(loop, context->vips[vip]->probe_fd, POLLIN);
+    loop_wake_at(loop, context->wake_ns);
+}
 
-    process->list_cost_ns = clock_read_ns(CLOCK_PROCESS_CPUTIME_ID) - begin_ns;
-    process->now_ns = clock_now_ns();
+void preserve_read_probes(struct preserve_context *context, const struct loop *loop)
+{
+    context->now_ns = clock_now_ns();
+    for (unsigned vip = 0; vip < VIPS_MAX; vip++)
+        if (context->vips[vip] != NULL && loop_events(loop, context->vips[vip]->probe_fd) != 0)
+            read_probes(context->vips[vip]);
+}
+
+static void list_connections(struct preserve_context *context, uint32_t vips, bool is_preview)
+{
+    struct listing listing = {.conf = context->conf, .vips = vips, .is_nat_only = is_preview};
+    const uint64_t begin_ns = clock_read_ns(CLOCK_PROCESS_CPUTIME_ID);
+    const int result = listing_run(context->kernel, &listing);
+
+    context->list_cost_ns = clock_read_ns(CLOCK_PROCESS_CPUTIME_ID) - begin_ns;
+    context->now_ns = clock_now_ns();
     EACH_BIT (slot, vips) {
-        struct preserve_vip *state = process->vips[slot];
+        struct preserve_vip *state = context->vips[slot];
         struct flows *found = &listing.flows[state->vip.index];
 
         state->list_ns = CLOCK_NEVER_NS;
@@ -155,13 +180,13 @@ static void list_connections(struct process *process, uint32_t vips, bool is_pre
         }
         flows_clear(found);
     }
-    process->wake_ns = process->now_ns;
+    context->wake_ns = context->now_ns;
 }
 
 /* A transfer that is waiting for its turn still sends an occasional chunk, to avoid a timeout. */
 static void step_transfer(struct preserve_vip *state, bool has_turn)
 {
-    const uint64_t now_ns = state->process->now_ns;
+    const uint64_t now_ns = state->context->now_ns;
     struct message chunk;
 
     if (state->in.bytes != NULL && preserve_is_due(state, state->in.give_up_ns))
@@ -170,7 +195,7 @@ static void step_transfer(struct preserve_vip *state, bool has_turn)
         return;
     if (preserve_is_due(state, state->out.give_up_ns)) {
         end_transfer(state, false);
-        state->process->wake_ns = now_ns;
+        state->context->wake_ns = now_ns;
         return;
     }
     while ((has_turn || now_ns >= state->out.resend_ns) &&
@@ -205,10 +230,10 @@ static void report_state(struct preserve_vip *state)
         now.forwarded[node] = cap_count(state->holder.owners[node].count);
     if (state->order.type == 0 || memcmp(&now, &state->reported, sizeof(now)) == 0)
         return;
-    if (ipc_send(state->process->engine_fd, &now) == 0)
+    if (ipc_send(state->context->engine_fd, &now) == 0)
         state->reported = now;
     else
-        (void)preserve_is_due(state, state->process->now_ns + REPORT_AGAIN_NS);
+        (void)preserve_is_due(state, state->context->now_ns + REPORT_AGAIN_NS);
 }
 
 static void close_probes(struct preserve_vip *state)
@@ -218,14 +243,16 @@ static void close_probes(struct preserve_vip *state)
     state->probe_fd = -1;
 }
 
-void preserve_step_all(struct process *process)
+void preserve_step_all(struct preserve_context *context)
 {
     unsigned transfers = 0;
     uint32_t due = 0;
     uint32_t offering = 0;
 
+    context->now_ns = clock_now_ns();
+    context->wake_ns = CLOCK_NEVER_NS;
     for (unsigned vip = 0; vip < VIPS_MAX; vip++) {
-        struct preserve_vip *state = process->vips[vip];
+        struct preserve_vip *state = context->vips[vip];
 
         if (state == NULL)
             continue;
@@ -242,14 +269,14 @@ void preserve_step_all(struct process *process)
             close_probes(state);
     }
     if ((due & offering) != 0)
-        list_connections(process, due & offering, true);
+        list_connections(context, due & offering, true);
     else if (due != 0)
-        list_connections(process, due, false);
+        list_connections(context, due, false);
 }
 
-static void close_state(struct process *process, unsigned vip)
+static void close_state(struct preserve_context *context, unsigned vip)
 {
-    struct preserve_vip *state = process->vips[vip];
+    struct preserve_vip *state = context->vips[vip];
 
     if (state == NULL)
         return;
@@ -264,7 +291,7 @@ static void close_state(struct process *process, unsigned vip)
     flows_clear(&state->holder.tickle.flows);
     flows_clear(&state->holder.aborted.flows);
     free(state);
-    process->vips[vip] = NULL;
+    context->vips[vip] = NULL;
 }
 
 static bool has_same_addresses(struct vip_ref before, struct vip_ref after)
@@ -277,21 +304,21 @@ static bool has_same_addresses(struct vip_ref before, struct vip_ref after)
     return true;
 }
 
-void preserve_reconfigure(struct process *process, const struct conf *next)
+void preserve_reconfigure(struct preserve_context *context, const struct conf *next)
 {
     uint64_t changed = 0;
 
-    for (unsigned node = 0; node < process->conf.node_count; node++)
+    for (unsigned node = 0; node < context->conf->node_count; node++)
         if (node >= next->node_count ||
-            strcmp(process->conf.nodes[node].name, next->nodes[node].name) != 0)
+            strcmp(context->conf->nodes[node].name, next->nodes[node].name) != 0)
             changed |= UINT64_C(1) << node;
     for (unsigned vip = 0; vip < VIPS_MAX; vip++) {
-        struct preserve_vip *state = process->vips[vip];
+        struct preserve_vip *state = context->vips[vip];
 
         if (state == NULL)
             continue;
         if (!is_vip(next, vip, state->id)) {
-            close_state(process, vip);
+            close_state(context, vip);
         } else if (!has_same_addresses(state->vip, (struct vip_ref){next, vip})) {
             holder_drop(state, UINT64_MAX);
             former_end(state);
@@ -302,8 +329,8 @@ void preserve_reconfigure(struct process *process, const struct conf *next)
     }
 }
 
-void preserve_end_all(struct process *process)
+void preserve_end_all(struct preserve_context *context)
 {
     for (unsigned vip = 0; vip < VIPS_MAX; vip++)
-        close_state(process, vip);
+        close_state(context, vip);
 }

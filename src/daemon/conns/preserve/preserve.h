@@ -7,16 +7,25 @@
 
 #include "preserve/preserve_vip.h"
 
+#include "ipc/loop.h"
+
+/* Completes a context in which the first four fields are set, and the rest is zero. */
+void preserve_context_init(struct preserve_context *context);
+
 /* Handles a validated command from the engine. The first one for a VIP allocates its state. */
-void preserve_on_order(struct process *process, const struct ipc_preserve_order *order);
-void preserve_on_parcel(struct process *process, const struct ipc_preserve_parcel *parcel);
-void preserve_read_probes(struct preserve_vip *state);
+void preserve_on_order(struct preserve_context *context, const struct ipc_preserve_order *order);
+void preserve_on_parcel(struct preserve_context *context, const struct ipc_preserve_parcel *parcel);
+
+/* Adds the probe sockets and the next deadline to the loop. Call preserve_step_all() first. */
+void preserve_watch(const struct preserve_context *context, struct loop *loop);
+/* Reads the probe sockets that loop_wait() has reported. */
+void preserve_read_probes(struct preserve_context *context, const struct loop *loop);
 
 /* Does the work that is due for all VIPs, and reports changes to the engine. */
-void preserve_step_all(struct process *process);
+void preserve_step_all(struct preserve_context *context);
 
-/* Ends whatever a new configuration invalidates. Call it before replacing `process->conf`. */
-void preserve_reconfigure(struct process *process, const struct conf *next);
+/* Ends whatever a new configuration invalidates. Call it before replacing the configuration. */
+void preserve_reconfigure(struct preserve_context *context, const struct conf *next);
 
 /* Removes everything that need not outlive the daemon. */
-void preserve_end_all(struct process *process);
+void preserve_end_all(struct preserve_context *context);

@@ -10,11 +10,11 @@
 
 bool preserve_is_due(struct preserve_vip *state, uint64_t at_ns)
 {
-    struct process *process = state->process;
+    struct preserve_context *context = state->context;
 
-    if (at_ns <= process->now_ns)
+    if (at_ns <= context->now_ns)
         return true;
-    process->wake_ns = span_min(at_ns, process->wake_ns);
+    context->wake_ns = span_min(at_ns, context->wake_ns);
     return false;
 }
 
@@ -25,7 +25,7 @@ void preserve_send(const struct preserve_vip *state, uint8_t node, struct messag
     message.vip = state->id;
     message_encode(&message, &parcel);
     parcel.node = node;
-    (void)ipc_send(state->process->engine_fd, &parcel);
+    (void)ipc_send(state->context->engine_fd, &parcel);
 }
 
 bool preserve_send_list(struct preserve_vip *state, uint8_t node, const struct transfer_list *list)
@@ -33,21 +33,21 @@ bool preserve_send_list(struct preserve_vip *state, uint8_t node, const struct t
     transfer_out_end(&state->out);
     state->out.bytes = transfer_encode(list, &state->out.length);
     state->out.node = node;
-    state->out.serial = ++state->process->serial;
+    state->out.serial = ++state->context->serial;
     transfer_out_start(&state->out, clock_now_ns());
     return state->out.bytes != NULL;
 }
 
 void preserve_list_later(struct preserve_vip *state, uint64_t min_ns, unsigned cpu_share)
 {
-    const uint64_t rest_ns = cpu_share * state->process->list_cost_ns;
+    const uint64_t rest_ns = cpu_share * state->context->list_cost_ns;
 
-    state->list_ns = state->process->now_ns + span_max(rest_ns, min_ns);
+    state->list_ns = state->context->now_ns + span_max(rest_ns, min_ns);
 }
 
 int preserve_read_link(struct preserve_vip *state)
 {
-    return vip_link_read(&state->process->kernel.route, state->vip, state->order.interface,
+    return vip_link_read(&state->context->kernel->route, state->vip, state->order.interface,
                          &state->link);
 }
 
@@ -62,14 +62,14 @@ int preserve_open_probes(struct preserve_vip *state)
 static void remove_table(struct preserve_vip *state)
 {
     if (state->table.name[0] != '\0')
-        (void)channels_remove_table(&state->process->kernel, NFPROTO_NETDEV, state->table.name);
+        (void)channels_remove_table(state->context->kernel, NFPROTO_NETDEV, state->table.name);
     state->table.name[0] = '\0';
 }
 
 int preserve_write_table(struct preserve_vip *state)
 {
     const struct holder *holder = &state->holder;
-    struct channels *kernel = &state->process->kernel;
+    struct channels *kernel = state->context->kernel;
     struct rules rules = {.ifindex = state->link.device.ifindex,
                           .own_mac = state->link.host.mac,
                           .is_parked = state->former.is_parked,
@@ -128,8 +128,8 @@ void preserve_note_obstacle(struct preserve_vip *state, uint8_t node,
 
     state->obstacle = (uint8_t)obstacle;
     state->obstacle_node = node;
-    if (obstacle != OBSTACLE_NONE && node != state->process->self)
+    if (obstacle != OBSTACLE_NONE && node != state->context->self)
         log_notice("vip %s: connections are not kept with %s: %s",
-                   vip_ref_section(state->vip)->name, state->process->conf.nodes[node].name,
+                   vip_ref_section(state->vip)->name, state->context->conf->nodes[node].name,
                    causes[obstacle]);
 }

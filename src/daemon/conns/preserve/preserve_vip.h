@@ -7,7 +7,6 @@
 
 #include "base/parking.h"
 #include "base/tickle.h"
-#include "pools/ports.h"
 #include "preserve/forward_rules.h"
 #include "preserve/probe.h"
 #include "preserve/transfer.h"
@@ -83,7 +82,7 @@ struct holder {
 };
 
 struct preserve_vip {
-    struct process *process;
+    struct preserve_context *context;
     struct vip_ref vip;
     uint32_t id;
     struct ipc_preserve_order order;
@@ -101,20 +100,18 @@ struct preserve_vip {
     struct holder holder;
 };
 
-struct process {
-    int parent_fd;
+/* What the VIPs share. */
+struct preserve_context {
     int engine_fd;
-    struct conf conf;
+    struct channels *kernel;
+    const struct conf *conf;
     unsigned self;
-    struct channels kernel;
     uint64_t now_ns;
-    uint64_t wake_ns;
-    uint64_t sweep_ns;
+    uint64_t wake_ns;      /* when preserve_step_all() next has work */
     uint64_t list_cost_ns; /* CPU time that it last took to list the connections */
     uint32_t serial;
     int kernel_error;                    /* result of forward_rules_try(); 1 before the first try */
     struct preserve_vip *vips[VIPS_MAX]; /* NULL until the VIP's first order or message */
-    struct ports ports;
 };
 
 /* Returns true if `at_ns` has passed. Otherwise makes sure that the loop wakes up by then. */

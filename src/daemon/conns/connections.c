@@ -45,6 +45,7 @@
 #include "preserve/legacy_parking.h"
 #include "preserve/preserve.h"
 
+#include "common/array.h"
 #include "ipc/loop.h"
 #include "ipc/parent.h"
 #include "log/log.h"
@@ -86,8 +87,7 @@ static const struct sandbox_call calls[] = {
 
 static int confine(const struct privilege_user *user)
 {
-    const struct sandbox_list list = {calls, sizeof(calls) / sizeof(calls[0]),
-                                      .uses_sockets = true};
+    const struct sandbox_list list = {calls, ARRAY_SIZE(calls), .uses_sockets = true};
     int result = privilege_retain_network(user);
 
     if (result < 0)

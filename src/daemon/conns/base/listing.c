@@ -3,6 +3,8 @@
 
 #include "base/topology.h"
 
+#include "common/array.h"
+
 #include <errno.h>
 #include <linux/inet_diag.h>
 #include <linux/netfilter/nf_conntrack_common.h>
@@ -402,7 +404,7 @@ static void visit_outdated(void *arg, struct nlmsghdr *answer)
     if (!purge->is_outdated(purge->arg, &entry))
         return;
     struct nl_msg *removal = conntrack_request(IPCTNL_MSG_CT_DELETE, 0, header->nfgen_family);
-    for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(keys); i++) {
         const struct nlattr *key = all.by_type[keys[i] & NLA_TYPE_MASK];
 
         if (key != NULL)
@@ -426,8 +428,8 @@ void listing_set_label(struct netlink *netfilter, const struct conntrack_entry *
                        unsigned label, bool is_set)
 {
     struct nl_msg *change = conntrack_request(IPCTNL_MSG_CT_NEW, 0, entry->client.family);
-    uint32_t bit[sizeof(entry->labels) / sizeof(entry->labels[0])] = {0};
-    const uint32_t none[sizeof(bit) / sizeof(bit[0])] = {0};
+    uint32_t bit[ARRAY_SIZE(entry->labels)] = {0};
+    const uint32_t none[ARRAY_SIZE(bit)] = {0};
 
     bit[label / 32] = UINT32_C(1) << label % 32;
     netlink_put(change, CTA_TUPLE_ORIG | NLA_F_NESTED, nla_data(entry->key),

@@ -2,6 +2,7 @@
 #include "base/parking.h"
 
 #include "common/fnv.h"
+#include "common/number.h"
 
 #include <errno.h>
 #include <linux/fib_rules.h>
@@ -10,7 +11,6 @@
 #include <linux/rtnetlink.h>
 #include <netinet/in.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #define RULE_PRIORITY 7112
@@ -347,7 +347,7 @@ static void note_device(void *arg, struct nlmsghdr *answer)
     struct kernel_link link;
 
     if (kernel_link_parse(answer, &link) && kernel_name_is_parking(link.name))
-        add_tag(arg, (uint32_t)strtoul(link.name + strlen(KERNEL_PARKING_PREFIX), NULL, 16));
+        add_tag(arg, (uint32_t)number_leading(link.name + strlen(KERNEL_PARKING_PREFIX), 16));
 }
 
 int parking_sweep(struct channels *kernel, bool all)

@@ -3,6 +3,7 @@
 
 #include "base/segment.h"
 
+#include "common/array.h"
 #include "common/span.h"
 #include "conf/endpoint.h"
 #include "host/frame.h"
@@ -92,7 +93,7 @@ void tickle_step(struct tickle *tickle, const struct vip_link *link, struct vip_
 
         send_tickles(fds[flow->family == AF_INET6], flow);
     }
-    for (size_t i = 0; i < sizeof(fds) / sizeof(fds[0]); i++)
+    for (size_t i = 0; i < ARRAY_SIZE(fds); i++)
         if (fds[i] >= 0)
             (void)close(fds[i]);
     if (tickle->next < tickle->flows.count)

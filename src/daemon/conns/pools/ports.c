@@ -3,6 +3,7 @@
 
 #include "base/parking.h"
 
+#include "common/array.h"
 #include "common/clock.h"
 #include "common/span.h"
 #include "ipc/alive.h"
@@ -128,7 +129,7 @@ static void attach_filter(int fd, struct sock_filter load, uint32_t value, bool 
         BPF_STMT(BPF_RET | BPF_K, UINT32_MAX),
         BPF_STMT(BPF_RET | BPF_K, 0),
     };
-    const struct sock_fprog program = {sizeof(steps) / sizeof(steps[0]), steps};
+    const struct sock_fprog program = {ARRAY_SIZE(steps), steps};
 
     (void)setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &program, sizeof(program));
 }

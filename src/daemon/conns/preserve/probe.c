@@ -3,6 +3,7 @@
 
 #include "base/segment.h"
 
+#include "common/array.h"
 #include "common/bytes.h"
 #include "host/frame.h"
 #include "host/packet.h"
@@ -70,8 +71,7 @@ static const struct sock_filter filter[] = {
 /* Only an ETH_P_ALL socket sees frames before the ingress chain does. */
 int probe_open(uint32_t ifindex)
 {
-    const struct sock_fprog program = {sizeof(filter) / sizeof(filter[0]),
-                                       (struct sock_filter *)(uintptr_t)filter};
+    const struct sock_fprog program = {ARRAY_SIZE(filter), (struct sock_filter *)(uintptr_t)filter};
     const int fd = packet_open_filtered(SOCK_RAW, ETH_P_ALL, ifindex, program);
     const int on = 1;
 

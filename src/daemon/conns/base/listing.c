@@ -207,7 +207,7 @@ void listing_abort_all(struct netlink *diag, struct vip_ref vip, uint64_t idle_m
  * conntrack table has more entries than this. */
 #define PREVIEW_ENTRIES_MAX 20000
 
-/* Returns one of TCP_CONNTRACK_*, which is NONE for other protocols. */
+/* Returns the state as one of TCP_CONNTRACK_*, or TCP_CONNTRACK_NONE for another protocol. */
 static uint8_t tcp_state_of(struct nlattr *info)
 {
     const struct netlink_attributes protocol = netlink_parse_nested(info);

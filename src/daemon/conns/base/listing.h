@@ -35,9 +35,9 @@ struct conntrack_entry {
     bool is_established;      /* TCP, and its handshake is complete */
     bool is_connecting;       /* TCP, and its SYN has had no reply */
     bool is_open;             /* TCP, and neither closed nor reset */
-    bool has_zone;            /* in the client's direction only */
+    bool has_zone;            /* the client's direction is in a conntrack zone */
     uint32_t labels[4];       /* a bit for each; none if both directions are in a zone */
-    const struct nlattr *key; /* identifies it to the kernel */
+    const struct nlattr *key; /* identifies the entry to the kernel */
 };
 
 /* Deletes the conntrack entries for which `is_outdated` returns true. */

@@ -104,8 +104,8 @@ void tickle_step(struct tickle *tickle, const struct vip_link *link, struct vip_
         flows_clear(&tickle->flows);
 }
 
-/* Conntrack ignores both kinds of segment. It would take a bare ACK for a new connection that
- * clashes with the real one, and change its port. */
+/* Sends SYN+ACK or FIN+ACK, which conntrack ignores. Conntrack would take a bare ACK for a new
+ * connection that clashes with the real one, and change its port. */
 bool tickle_container(const struct conntrack_entry *entry, bool is_final)
 {
     const struct segment_ends ends = {.family = entry->client.family,

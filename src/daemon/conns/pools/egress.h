@@ -9,7 +9,7 @@
 
 struct egress {
     uint32_t wanted; /* a bit for each VIP with a sender, held or not */
-    uint32_t failed; /* those of them whose rules the kernel has refused */
+    uint32_t failed; /* the wanted VIPs whose rules the kernel has refused */
     struct egress_rules rules;
 };
 
@@ -28,7 +28,7 @@ struct egress_change egress_update(struct egress *egress, const struct port_rule
 const struct mapping_sender *egress_find_sender(const struct egress_source *source,
                                                 const struct conf_address *address);
 
-/* Returns the VIP that the connection would come from if it were not older than its sender's rule,
- * or VIPS_MAX. */
+/* Finds a sender's connection that is older than the sender's rule, and so has another source
+ * address. Returns the VIP that should be its source, or VIPS_MAX for any other connection. */
 unsigned egress_find_bypassed(const struct egress *egress, struct netlink *route,
                               const struct conntrack_entry *entry);

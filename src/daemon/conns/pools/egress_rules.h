@@ -14,10 +14,11 @@
  * tag does not survive routing; hence the label.
  *
  * A conntrack entry outlives the rules, and a UDP flow keeps its entry alive for ever. Only these
- * rules lead to the zone, so the flow starts afresh, from the node's address, if the daemon is
+ * rules lead to the zone, so the flow starts again, from the node's address, if the daemon is
  * killed.
  *
- * A TCP connection cannot start afresh, so the guard outlives the process, as the entry does:
+ * A TCP connection cannot change its source, so a third table, the guard, outlives the process as
+ * the conntrack entry does:
  *
  *   inet    forward      ended, or orphaned for too long:  reset R
  *           postrouting  translated to A, which is not local:  drop
@@ -29,9 +30,9 @@
 /* Conntrack labels, of which there are 128. Other programs count from 0. */
 enum egress_label {
     LABEL_SENDER = 112,
-    LABEL_TRANSLATED, /* by the rules of any daemon */
-    LABEL_ENDED,
-    LABEL_ORPHANED, /* its daemon has shut down, and no other looks after it yet */
+    LABEL_TRANSLATED, /* some daemon's rules have changed the source to a pool address */
+    LABEL_ENDED,      /* the guard resets the connection */
+    LABEL_ORPHANED,   /* the daemon has shut down, and no new one has taken the connection over */
 };
 
 /* The rules of one pool address. All zero unless it is on this host and has senders. */

@@ -111,7 +111,8 @@ static bool find_replica(const struct mapping *mapping, struct routing_targets *
     return find_container(targets, replica);
 }
 
-/* Fills in the sender's veth. A known sender keeps it, as a replica does. */
+/* Fills in the sender's veth, and returns false if there is none. The kernel is asked only about a
+ * new sender, as for replicas. */
 static bool find_sender(const struct mapping *mapping, struct routing_targets *targets,
                         struct mapping_sender *sender)
 {

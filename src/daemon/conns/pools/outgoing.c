@@ -12,17 +12,19 @@
 
 /* How long a container waits for its address although it could reconnect from the node's. */
 #define PATIENCE_S 20U
-/* Conntrack forgets a connection with unacknowledged data after 5 minutes. Its container could no
- * longer be told then. */
+/* Conntrack forgets a connection with unacknowledged data after 5 minutes. After that, its
+ * container could no longer be reset. */
 #define SUSPENSION_MAX_NS (240 * NS_PER_S)
 
-/* A handover goes first, and so does the sweep of incoming flows, which may free a UDP port. */
+/* A sweep waits briefly, so that it delays no handover and follows the sweep of incoming flows,
+ * which may free a UDP port. */
 #define SWEEP_DELAY_NS (20 * NS_PER_MS)
 #define REPEAT_NS      NS_PER_S
 /* A test may be lost while the network learns where the address is, or until a switch port
  * forwards. The pauses between tests double, so they span a minute. */
 #define TESTS 7U
-/* A busy flow may return before the first sweep has reached the entry that blocks its port. */
+/* A busy flow may get a new entry before the first sweep has deleted the entry that blocks its
+ * source port, so a second sweep follows. */
 #define RECLAIMS 2U
 
 #define BIT(vip) (UINT32_C(1) << (vip))
@@ -38,7 +40,7 @@ enum fate {
 
 static bool is_here(const struct outgoing *outgoing, unsigned vip)
 {
-    /* The answer has to agree with the list of senders. */
+    /* With egress, use the state of the rules, so that the result agrees with their senders. */
     if ((outgoing->egress.wanted & BIT(vip)) != 0)
         return outgoing->egress.rules.sources[vip].sender_count > 0;
     return rtnetlink_is_local(&outgoing->kernel->route, &outgoing->addresses[vip].address, 0);
@@ -61,7 +63,7 @@ static bool could_reconnect(const struct outgoing *outgoing, unsigned vip)
     return mapping->sender_count == 0;
 }
 
-/* Brings the VIP's clocks up to date, and returns what becomes of its connections. */
+/* Updates the VIP's timestamps, and returns what to do with its connections. */
 static enum fate review_address(struct outgoing *outgoing, unsigned vip, uint64_t now_ns)
 {
     struct outgoing_address *one = &outgoing->addresses[vip];
@@ -86,17 +88,18 @@ static enum fate review_address(struct outgoing *outgoing, unsigned vip, uint64_
 
 struct sweep {
     struct outgoing *outgoing;
-    uint32_t cut;  /* a bit for each VIP whose connections end wherever it is */
-    bool is_first; /* of this daemon */
-    bool is_last;
+    uint32_t cut;  /* a bit for each VIP whose connections end even if this host has it */
+    bool is_first; /* the first sweep after the start */
+    bool is_last;  /* the last sweep before the exit */
 
     enum fate fates[VIPS_MAX];
     uint32_t used;  /* a bit for each VIP that is the source of an entry */
-    bool has_tcp;   /* a TCP connection goes on */
+    bool has_tcp;   /* at least one TCP connection remains */
     bool is_ending; /* an entry stays only until its container has been reset */
 };
 
-/* Has the guard reset the container. Returns true if the entry is no longer needed for that. */
+/* Makes the guard reset the container's connection. Returns true if the conntrack entry is no
+ * longer needed for that. */
 static bool reset_connection(struct netlink *netfilter, const struct conntrack_entry *entry,
                              bool *has_warned)
 {
@@ -108,7 +111,7 @@ static bool reset_connection(struct netlink *netfilter, const struct conntrack_e
         log_warning("cannot reset a container's connection, which may hang: the firewall drops the "
                     "packet; accept all output to Docker's bridges");
     }
-    return listing_has_label(entry, LABEL_ENDED); /* by the previous sweep */
+    return listing_has_label(entry, LABEL_ENDED); /* the previous sweep has labelled it */
 }
 
 /* Before an exit, gives a busy kernel the time to pass tickles, ACKs and resets. */
@@ -139,7 +142,7 @@ static bool visit_tcp(struct sweep *sweep, unsigned vip, const struct conntrack_
                           sweep->is_last);
     if (sweep->fates[vip] == FATE_TEST) {
         if (egress_find_sender(source, &entry->client) == NULL)
-            return end_entry(sweep, entry); /* the address is back for another container */
+            return end_entry(sweep, entry); /* another container uses the address now */
         if (entry->is_open && entry->is_established)
             (void)tickle_container(entry, false);
     }
@@ -147,7 +150,8 @@ static bool visit_tcp(struct sweep *sweep, unsigned vip, const struct conntrack_
     return false;
 }
 
-/* Judges a flow that is not TCP. Such a flow never ends by itself. */
+/* Returns true if the entry of a flow other than TCP must be deleted. The entry of a busy flow
+ * would never expire. */
 static bool is_outdated_flow(const struct sweep *sweep, unsigned vip,
                              const struct conntrack_entry *entry)
 {
@@ -156,7 +160,8 @@ static bool is_outdated_flow(const struct sweep *sweep, unsigned vip,
         egress_find_sender(&outgoing->egress.rules.sources[vip], &entry->client);
     const bool has_own_port = entry->source_port == entry->client_port;
 
-    /* In the zone, the entry goes on receiving and does not keep the container from sending. */
+    /* An entry in the conntrack zone can stay: it still passes replies, and the container's packets
+     * no longer match it. */
     if (sweep->fates[vip] == FATE_SUSPEND)
         return !entry->has_zone;
     if (sender == NULL)
@@ -223,12 +228,13 @@ static void plan_next_sweep(const struct sweep *sweep)
     outgoing->watched = outgoing->egress.wanted | sweep->used;
 }
 
-/* Set the first four fields of `sweep`, and zero the rest. Returns it with the findings. */
+/* Goes through the conntrack table, and returns `sweep` with the results. Set its first four
+ * fields, and zero the rest. */
 static struct sweep run_sweep(struct sweep sweep)
 {
     struct outgoing *outgoing = sweep.outgoing;
 
-    outgoing_update(outgoing); /* or an old rule could bring an entry back */
+    outgoing_update(outgoing); /* an outdated rule could create a deleted entry again */
     EACH_BIT (vip, outgoing->watched) {
         const enum fate fate = review_address(outgoing, vip, clock_now_ns());
 
@@ -285,8 +291,8 @@ void outgoing_note_moves(struct outgoing *outgoing, uint32_t vips)
     }
 }
 
-/* In a split brain the address may never leave this host, while the other holder resets partners.
- */
+/* A change counts as a move even if the address stays on this host, because in a split brain the
+ * other holder may have reset the partners. */
 void outgoing_note_elsewhere(struct outgoing *outgoing, uint32_t vips)
 {
     outgoing_note_moves(outgoing, outgoing->elsewhere ^ vips);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * outgoing: looks after the connections that containers have opened from a pool address. A TCP
+ * outgoing: manages the connections that containers have opened from a pool address. A TCP
  * connection survives, or its container gets a reset:
  *
  *   the address is             the connection is
@@ -14,7 +14,8 @@
  * makes the container send an ACK. The guard replies to that with a reset if the connection has
  * been ended, and the partner does if it has lost the connection.
  *
- * Other protocols start afresh when their entry is deleted.
+ * A flow of another protocol needs no reset: once its entry is deleted, its next packet starts a
+ * new flow.
  */
 #pragma once
 
@@ -25,11 +26,12 @@
 
 struct outgoing_address {
     struct conf_address address;
-    unsigned ifindex;    /* of the interface that it was last on, or 0 */
-    uint64_t left_ns;    /* when it left this host; 0 while it is here */
-    uint64_t waiting_ns; /* since when its containers could have used the node's address instead */
-    unsigned tests_left; /* sweeps that are to test its TCP connections */
-    unsigned reclaims_left; /* sweeps that are to give its UDP flows their own source port */
+    unsigned ifindex; /* the interface that last had the address, or 0 */
+    uint64_t left_ns; /* when the address left this host; 0 while it is here */
+    /* Since when its containers could have reconnected from the node's own address. */
+    uint64_t waiting_ns;
+    unsigned tests_left;    /* how many more sweeps test its TCP connections */
+    unsigned reclaims_left; /* how many more sweeps restore the source ports of its UDP flows */
 };
 
 struct outgoing {
@@ -41,30 +43,31 @@ struct outgoing {
     uint32_t elsewhere; /* a bit for each VIP that another node holds */
     uint32_t suspended; /* a bit for each VIP whose connections await its return */
     uint64_t sweep_ns;  /* when to go through the conntrack table */
-    uint64_t review_ns; /* when to look at the suspended VIPs */
-    bool has_warned;    /* of a firewall that drops the tickles */
+    uint64_t review_ns; /* when to check whether a suspension has ended */
+    bool has_warned;    /* a firewall that drops the tickles has been logged */
     struct outgoing_address addresses[VIPS_MAX];
     struct egress egress;
 };
 
-/* Takes over the connections that an earlier daemon has left. `was_killed` means that there may be
- * some although there is no guard. */
+/* Takes over the connections that an earlier daemon has left. If that daemon `was_killed`, there
+ * may be such connections even without a guard. */
 void outgoing_open(struct outgoing *outgoing, const struct conf *conf, bool was_killed);
 
-/* Follows a change of the mappings or of this host's addresses. */
+/* Updates the rules after a change of the mappings or of this host's addresses. */
 void outgoing_update(struct outgoing *outgoing);
-/* Notes that these VIPs have come or gone, or both. */
+/* Records that these VIPs have arrived on this host or left it, or both. */
 void outgoing_note_moves(struct outgoing *outgoing, uint32_t vips);
-/* Notes which VIPs other nodes hold now. */
+/* Records which VIPs other nodes hold now. */
 void outgoing_note_elsewhere(struct outgoing *outgoing, uint32_t vips);
-/* Ends the connections of VIPs whose mappings have been emptied for good. */
+/* Ends the connections of VIPs whose mappings have been removed permanently. */
 void outgoing_end(struct outgoing *outgoing, uint32_t vips);
 
 void outgoing_watch(const struct outgoing *outgoing, struct loop *loop);
 /* Does the work that is due. */
 void outgoing_step(struct outgoing *outgoing);
 
-/* Counts the connections that bypass each VIP. This reads the whole conntrack table. */
+/* Counts, for each VIP, the connections of its senders that have another source address. This reads
+ * the whole conntrack table. */
 struct ipc_egress_counts outgoing_count(const struct outgoing *outgoing);
 
 /* Leaves the suspended connections to the next daemon. Empty all mappings first. */

@@ -63,7 +63,7 @@ void statement_match_tag(struct nftnl_rule *rule, uint32_t operation, enum tag t
 void statement_add_label(struct nftnl_rule *rule, unsigned label);
 void statement_match_label(struct nftnl_rule *rule, unsigned label);
 
-/* Matches once `delay_s` have passed on the wall clock. */
+/* Matches every packet from `delay_s` seconds after this call, by the wall clock. */
 void statement_match_after(struct nftnl_rule *rule, uint32_t delay_s);
 /* Matches a TCP segment, drops it and replies with a reset. */
 void statement_reset(struct nftnl_rule *rule);

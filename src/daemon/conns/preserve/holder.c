@@ -314,8 +314,8 @@ static bool is_overdue(const struct owner *owner, enum probe_kind kind)
     return owner->has_replied[kind] && owner->misses[kind] > 0;
 }
 
-/* ARP is needed where pings are dropped, and to learn quickly whether a missed probe was an
- * accident. */
+/* Returns true if this round sends an ARP probe. That is needed where pings are dropped, and to
+ * learn quickly whether a missed probe was a single loss. */
 static bool needs_arp(const struct owner *owner, bool pings)
 {
     if (!owner->has_replied[PROBE_ARP])
@@ -341,9 +341,9 @@ static void probe_owners(struct preserve_vip *state)
         preserve_read_link(state) == 0)
         (void)abort_on_error(state, preserve_write_table(state));
     EACH_BIT (node, holder->forwards_to) {
-        const bool asks = needs_arp(&holder->owners[node], pings);
+        const bool sends_arp = needs_arp(&holder->owners[node], pings);
 
-        if (asks)
+        if (sends_arp)
             count_probe(&holder->owners[node], PROBE_ARP);
         if (pings)
             count_probe(&holder->owners[node], PROBE_PING);
@@ -352,7 +352,7 @@ static void probe_owners(struct preserve_vip *state)
             holder_drop(state, NODE_BIT(node));
             continue;
         }
-        if (asks)
+        if (sends_arp)
             probe_send_arp(state->probe_fd, &state->link, &holder->hosts[node]);
         if (pings)
             probe_send_ping(state->probe_fd, &state->link, state->vip, &holder->hosts[node]);

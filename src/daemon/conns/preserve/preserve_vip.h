@@ -136,7 +136,8 @@ int preserve_open_probes(struct preserve_vip *state);
  * Returns 0 or -errno. */
 int preserve_write_table(struct preserve_vip *state);
 
-/* Are idle connections left alone when their time ends, as in a plain move? The VIP may return. */
+/* Returns true if idle connections are not reset when their time ends. As after a plain move, they
+ * then work again if the VIP returns. */
 bool preserve_spares_idle(const struct preserve_vip *state);
 
 /* Records that this host cannot preserve connections, and logs that once. It is a warning only if

@@ -230,6 +230,7 @@ static void describe_item(const struct draft *draft, const struct item *item, st
     const struct ipc_subject *subject = item->subject;
 
     ret->event = wording_of(draft, item)->event;
+    ret->is_first_hold = item->kind == ITEM_MOVED && subject->moves.is_first != 0;
     ipc_text_set(ret->reason, sizeof ret->reason, item->reason);
     if (item->call != NULL) {
         describe_call(item->call, ret);
@@ -307,11 +308,12 @@ static void update_fact(struct fact *fact, const struct ipc_situation *now)
 
 void bulletin_update(struct bulletin *bulletin, const struct ipc_situation *now)
 {
-    if (!bulletin->is_overdue)
-        return;
-    update_fact(&bulletin->first, now);
-    for (size_t i = 0; i < bulletin->other_count; i++)
-        update_fact(&bulletin->others[i], now);
+    for (size_t i = 0; i <= bulletin->other_count; i++) {
+        struct fact *fact = i == 0 ? &bulletin->first : &bulletin->others[i - 1];
+
+        if (bulletin->is_overdue || fact->is_first_hold)
+            update_fact(fact, now);
+    }
 }
 
 void bulletin_free(struct bulletin *bulletin)

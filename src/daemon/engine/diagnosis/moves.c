@@ -102,7 +102,8 @@ static void note_gain(struct engine *engine, const struct change *change, const 
 {
     struct move *move = &engine->diagnosis.moves[change->vip];
 
-    if (move->was_held || change->node != NODE_NONE)
+    move->is_first = !move->was_held && change->node == NODE_NONE;
+    if (!move->is_first)
         move->gains++;
     else if (move->kind == MOVE_NONE)
         move->was_first = true;

@@ -20,6 +20,7 @@ struct move {
     struct mono open_until; /* until then a failover may turn out to be a clean shutdown */
     bool was_held;          /* since the start, or since the address was last free */
     bool was_first;         /* this node was the first holder that it has seen in this run */
+    bool is_first;          /* the VIP has not come to this node again since then */
     uint8_t gains;          /* see struct ipc_moves */
     uint8_t yields;
     char reason[CAUSE_TEXT]; /* why the VIP last came to this node */

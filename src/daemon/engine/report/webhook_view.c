@@ -82,6 +82,7 @@ static void describe_moves(const struct engine *engine, uint8_t vip, struct ipc_
     if (move->vip != engine->core_config.vips[vip].id)
         return;
     ret->gains = (uint8_t)(move->gains + (has_resumed ? 1 : 0));
+    ret->is_first = move->is_first;
     ret->ends_crash = has_resumed && runs->was_running && has_just_started(engine);
     ret->yields = move->yields;
     ipc_text_set(ret->reason, sizeof ret->reason, move->reason);

@@ -76,6 +76,23 @@ static void test_a_move_is_never_withdrawn_but_renamed_if_it_is_outdated(void **
     assert_string_equal(bulletin.others[0].event, "held");
 }
 
+static void test_a_first_holder_that_has_given_the_vip_up_does_not_post_holding(void **state)
+{
+    (void)state;
+    now.count = 3;
+    now.subjects[0].moves.is_first = now.subjects[1].moves.is_first = 1;
+    now.subjects[1].holder[1] = now.subjects[2].holder[1] = '2';
+    bulletin_write(&now, items, 3, &bulletin);
+    bulletin_update(&bulletin, &now);
+    assert_string_equal(bulletin.first.event, "holding");
+    assert_string_equal(bulletin.others[0].event, "held");
+    assert_string_equal(bulletin.others[1].event, "holding"); /* a brief move */
+
+    now.subjects[0].holder[1] = '2'; /* while the receiver is still booting */
+    bulletin_update(&bulletin, &now);
+    assert_string_equal(bulletin.first.event, "held");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -83,6 +100,8 @@ int main(void)
         cmocka_unit_test_setup(test_many_names_leave_room_for_the_cause, set_up),
         cmocka_unit_test_setup(test_a_text_that_is_too_long_stays_valid, set_up),
         cmocka_unit_test_setup(test_a_move_is_never_withdrawn_but_renamed_if_it_is_outdated,
+                               set_up),
+        cmocka_unit_test_setup(test_a_first_holder_that_has_given_the_vip_up_does_not_post_holding,
                                set_up),
     };
 

@@ -54,6 +54,7 @@ struct item {
 /* An item as data for programs. A text is empty if it does not apply. */
 struct fact {
     const char *event;
+    bool is_first_hold; /* the sender was the first holder after a start, and nothing has moved */
     char state[IPC_HOOK_STATE_MAX];
     char vip[CONF_NAME_MAX + 1];
     char service[CONF_NAME_MAX + 1];
@@ -88,8 +89,9 @@ void bulletin_write(const struct ipc_situation *now, const struct item *items, s
 void bulletin_write_test(const struct ipc_situation *now, struct bulletin *ret);
 bool bulletin_is_test(const struct bulletin *bulletin);
 
-/* Renames an overdue `holding` to `held` if the VIP is elsewhere by now. A program that follows the
- * sender of `holding` would otherwise end up with the wrong node. */
+/* Call before each attempt to deliver. If the VIP is elsewhere by now, renames `holding` to `held`
+ * in an overdue message and for a first holder. A program that follows the sender of `holding`
+ * would otherwise end up with the wrong node. Other moves keep the name that programs expect. */
 void bulletin_update(struct bulletin *bulletin, const struct ipc_situation *now);
 
 void bulletin_free(struct bulletin *bulletin);

@@ -54,6 +54,7 @@ enum condition {
 struct ipc_moves {
     uint8_t gains;      /* times that the VIP came to this node, other than at its first use */
     uint8_t yields;     /* times that this node left it to a second holder */
+    uint8_t is_first;   /* 1: the last gain only made this node the first holder after a start */
     uint8_t ends_crash; /* 1: this node is the first holder after its unclean shutdown */
     char reason[IPC_REASON_MAX]; /* of the last gain */
 };

@@ -20,9 +20,10 @@
 #define WARM_UP_MAX_NS (20 * NS_PER_S)
 /* A second node repeats a VIP's incident this long, as the first may not reach the receiver. */
 #define REMINDER_NS (2 * NS_PER_M)
-/* A new cause of an outage is told after this long. The time doubles, as causes may alternate. */
-#define CAUSE_NS            (5 * NS_PER_S)
-#define CAUSE_DOUBLINGS_MAX 7
+/* A new cause of an outage is reported after this long. A node that returns to end the outage
+ * changes the cause too, until its warm-up is over. The time doubles, as causes may alternate. */
+#define CAUSE_NS            WARM_UP_NS
+#define CAUSE_DOUBLINGS_MAX 5
 /* An outage this long is told in spite of flapping, and so is any other state after a while. */
 #define LONG_STATE_NS  (3 * NS_PER_M)
 #define LONG_OUTAGE_NS (10 * NS_PER_S)

@@ -392,6 +392,20 @@ static void test_an_outage_is_told_again_when_its_cause_changes_for_good(void **
     EXPECT(600, "n1: VIP web is served again, by n1\n");
 }
 
+static void test_a_voter_that_returns_and_abstains_is_no_new_alarm(void **state)
+{
+    (void)state;
+    world.nodes[N2].is_up = world.nodes[N3].is_up = false;
+    world.web.cause = 1;
+    set_web(NOBODY, CONDITION_DOWN);
+    EXPECT(60, "n1: VIP web is down\nn1: nodes n2, n3 are lost\n");
+    restart(N3);
+    world.web.cause = 2;
+    pass_ms(CONF_LEASE_MAX_NS / NS_PER_MS);
+    set_web(N1, CONDITION_FINE);
+    EXPECT(60, "n1: node n3 is back\nn1: VIP web is served again, by n1\n");
+}
+
 static void test_each_node_that_told_of_an_outage_ends_it(void **state)
 {
     (void)state;
@@ -602,6 +616,7 @@ int main(void)
         cmocka_unit_test_setup(test_a_check_that_changes_no_verdict_is_told_by_its_node, set_up),
         cmocka_unit_test_setup(test_a_late_message_is_followed_by_the_present_state, set_up),
         cmocka_unit_test_setup(test_what_was_undelivered_at_a_restart_is_told_afterwards, set_up),
+        cmocka_unit_test_setup(test_a_voter_that_returns_and_abstains_is_no_new_alarm, set_up),
         cmocka_unit_test_setup(test_each_node_that_told_of_an_outage_ends_it, set_up),
         cmocka_unit_test_setup(test_unrelated_failovers_do_not_hide_a_flapping_node, set_up),
         cmocka_unit_test_setup(test_a_holder_that_keeps_crashing_is_told_only_as_its_vip, set_up),

@@ -34,27 +34,53 @@ bool failures_include_check(const struct engine *engine, uint8_t index)
     return !check->role && (check->weight <= 0 || failures_affect_holder(engine, index));
 }
 
-/* Returns those of the nodes that have been heard, and are not drained for maintenance. */
-static uint64_t in_service(const struct engine *engine, uint64_t nodes)
+/* Returns true if the node has been heard, and has neither been drained nor shut down cleanly. */
+static bool is_in_service(const struct engine *engine, uint8_t node)
 {
-    uint64_t ret = 0;
+    const struct node_view view = engine_node(engine, node);
 
-    EACH_BIT (node, nodes & conf_nodes(&engine->conf)) {
-        const struct record *record = engine_node(engine, node).record;
+    return view.record != NULL && (view.record->flags & RECORD_DRAINED) == 0 &&
+           (view.state != MEMBER_LEFT || view.crashed);
+}
 
-        if (record != NULL && (record->flags & RECORD_DRAINED) == 0)
-            ret |= UINT64_C(1) << node;
-    }
-    return ret;
+/* Returns true if only planned work leaves the VIP without a standby. */
+static bool is_gap_planned(const struct engine *engine, uint8_t vip)
+{
+    const struct verdict_state *verdict = &engine->diagnosis.verdicts[vip];
+
+    if (verdict->value != VERDICT_UNPROTECTED)
+        return false;
+    if (verdict->cause == CAUSE_DRAINED)
+        return true;
+    EACH_BIT (node, engine->diagnosis.failures.vips[vip].unfit & conf_nodes(&engine->conf))
+        if (is_in_service(engine, node))
+            return false;
+    return true;
 }
 
 /* A standby may be missing for as long as a restart takes. */
 static bool has_lost_protection(const struct engine *engine, const struct verdict_state *verdict)
 {
-    return verdict_misses_standby(verdict) &&
-           mono_elapsed(engine->now, verdict->since) >= absence_delay_ns(&engine->conf) &&
+    return mono_elapsed(engine->now, verdict->since) >= absence_delay_ns(&engine->conf) &&
            mono_elapsed(engine->now, engine->diagnosis.failures.arrival) >=
                IPC_WARM_UP_MS * NS_PER_MS;
+}
+
+/* A lack of standbys counts once. After planned work it does not count, however long the node's
+ * service takes to start. */
+static void observe_standbys(struct engine *engine, uint8_t index)
+{
+    const struct verdict_state *verdict = &engine->diagnosis.verdicts[index];
+    struct vip_failures *vip = &engine->diagnosis.failures.vips[index];
+
+    if (is_gap_planned(engine, index)) {
+        vip->is_gap_settled = true;
+    } else if (!verdict_misses_standby(verdict)) {
+        vip->is_gap_settled = false;
+    } else if (!vip->is_gap_settled && has_lost_protection(engine, verdict)) {
+        vip->is_gap_settled = true;
+        flapping_add(&vip->flapping, (struct failures){.standbys = vip->unfit}, engine->now);
+    }
 }
 
 static void observe_vip(struct engine *engine, uint8_t index)
@@ -64,11 +90,7 @@ static void observe_vip(struct engine *engine, uint8_t index)
 
     if (verdict->value != VERDICT_UNKNOWN)
         flapping_observe(&vip->flapping, verdict->value == VERDICT_DOWN, engine->now);
-    if (has_lost_protection(engine, verdict) && in_service(engine, vip->unfit) != 0 &&
-        vip->counted.ns != verdict->since.ns) {
-        vip->counted = verdict->since;
-        flapping_add(&vip->flapping, (struct failures){.standbys = vip->unfit}, engine->now);
-    }
+    observe_standbys(engine, index);
     flapping_observe(&vip->faults, core_view_presence(engine->core, index).state == VIP_FAULT,
                      engine->now);
 }
@@ -98,7 +120,19 @@ static void observe_peer(struct engine *engine, uint8_t index)
         node->incarnation = incarnation;
         engine->diagnosis.failures.arrival = engine->now;
     }
-    observe_absence(engine, node, !is_live && in_service(engine, UINT64_C(1) << index) != 0);
+    observe_absence(engine, node, !is_live && is_in_service(engine, index));
+}
+
+/* A check that has failed during a drain may pass only some time after the undrain. */
+static void observe_check(struct engine *engine, uint8_t check)
+{
+    struct flapping *flapping = &engine->diagnosis.failures.checks[check];
+    const bool is_failing = failures_include_check(engine, check);
+
+    if (failures_are_expected(engine, check))
+        flapping_excuse(flapping, is_failing);
+    else
+        flapping_observe(flapping, is_failing, engine->now);
 }
 
 void failures_observe(struct engine *engine)
@@ -112,10 +146,7 @@ void failures_observe(struct engine *engine)
     EACH_BIT (vip, conf_vips(&engine->conf))
         observe_vip(engine, vip);
     EACH_BIT (check, conf_checks(&engine->conf))
-        flapping_observe(&engine->diagnosis.failures.checks[check],
-                         failures_include_check(engine, check) &&
-                             !failures_are_expected(engine, check),
-                         engine->now);
+        observe_check(engine, check);
 }
 
 uint64_t failures_checked_vips(const struct engine *engine, uint8_t check)

@@ -16,7 +16,7 @@ struct vip_failures {
     struct flapping before_failover; /* to take back one that turns out to be a clean shutdown */
     struct flapping faults;          /* this node cannot add the address */
     uint64_t unfit;                  /* bit per node to which the verdict's cause applies */
-    struct mono counted; /* when the last verdict "unprotected" began that has counted */
+    bool is_gap_settled; /* the present lack of a standby has been counted, or is planned work */
 };
 
 /* This node itself fails when it is isolated. */

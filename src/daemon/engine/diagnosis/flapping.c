@@ -64,6 +64,11 @@ void flapping_observe(struct flapping *flapping, bool is_failing, struct mono no
         flapping_prolong(flapping, now);
 }
 
+void flapping_excuse(struct flapping *flapping, bool is_failing)
+{
+    flapping->is_failing = is_failing;
+}
+
 void flapping_prolong(struct flapping *flapping, struct mono now)
 {
     if (flapping_lasts(flapping, now))

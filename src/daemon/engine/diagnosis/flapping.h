@@ -33,6 +33,9 @@ void flapping_add(struct flapping *flapping, struct failures failure, struct mon
 /* Records whether the subject itself fails now. Each onset is a failure. */
 void flapping_observe(struct flapping *flapping, bool is_failing, struct mono now);
 
+/* Records the same during planned work. A failure that begins then never counts. */
+void flapping_excuse(struct flapping *flapping, bool is_failing);
+
 /* Records a change that is no failure, but shows that the subject has not settled yet. */
 void flapping_prolong(struct flapping *flapping, struct mono now);
 

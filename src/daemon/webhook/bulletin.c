@@ -2,6 +2,7 @@
 #include "webhook/bulletin.h"
 
 #include "ipc/checker.h"
+#include "text/buffer.h"
 #include "text/utf8.h"
 
 #include <stdio.h>
@@ -12,8 +13,8 @@
 #define PREDICATE_MAX   (2 * IPC_REASON_MAX + 3 * CONF_NAME_MAX + 64)
 #define TEST_EVENT      "test"
 
-/* A sentence is the names, a verb and the rest. In the rest, %h is the holder, %n this node, %r a
- * colon and the reason if there is one, and %f the number of failures. */
+/* A sentence is the names, a verb and the rest. In the rest, %h is the holder, %n this node, and %f
+ * the number of failures. %r is the reason, if any, after a colon, and %b after "because". */
 struct wording {
     const char *event;
     const char *singular;
@@ -37,8 +38,8 @@ static const struct wording wordings[ITEM_KIND_COUNT] = {
                        "no other node, and cannot tell whether the VIPs are served"},
     [ITEM_CONNECTED] = {"connected", "hears", "hear", "the other nodes again"},
     [ITEM_SINGLE] = {"connected", "is", "are", "now the only node of its cluster"},
-    [ITEM_FAULT] = {"fault", "is", "are", "in fault on %n%r"},
-    [ITEM_FAULT_OVER] = {"standby", "is", "are", "no longer in fault on %n"},
+    [ITEM_FAULT] = {"fault", "cannot be", "cannot be", "held by %n%r"},
+    [ITEM_FAULT_OVER] = {"standby", "can be", "can be", "held by %n again"},
     [ITEM_CHECK_FAILED] = {"health", "fails", "fail", "on %n%r"},
     [ITEM_CHECK_PASSES] = {"health", "works", "work", "again on %n"},
     [ITEM_CHECK_REMOVED] = {"removed", "no longer applies", "no longer apply", "to %n"},
@@ -56,7 +57,7 @@ static const struct wording wordings[ITEM_KIND_COUNT] = {
 };
 
 static const struct wording brief_move = {"holding", "is", "are",
-                                          "now held by %h, after a moment on %n%r"};
+                                          "now held by %h; %n was briefly the holder%b"};
 
 static const char *const nouns[SUBJECT_KIND_COUNT] = {
     [SUBJECT_VIP] = "VIP",     [SUBJECT_NODE] = "node", [SUBJECT_CONTACT] = "node",
@@ -89,26 +90,26 @@ static const struct wording *wording_of(const struct draft *draft, const struct 
 static void write_rest(const struct draft *draft, const struct item *item,
                        char ret[static PREDICATE_MAX])
 {
-    static const char letters[] = "hnrf";
+    static const char letters[] = "hnrbf";
     char failures[16];
-    const char *const values[] = {item->subject->holder, draft->now->self, item->reason, failures};
+    const char *const values[] = {item->subject->holder, draft->now->self, item->reason,
+                                  item->reason, failures};
 
     (void)snprintf(failures, sizeof failures, "%u", item->failures);
     ret[0] = '\0';
     for (const char *at = wording_of(draft, item)->rest; *at != '\0'; at++) {
         if (*at == '%') {
             at++;
-            if (*at == 'r' && item->reason[0] != '\0')
-                append(ret, PREDICATE_MAX, ": ");
+            if ((*at == 'r' || *at == 'b') && item->reason[0] != '\0')
+                append(ret, PREDICATE_MAX, *at == 'r' ? ": " : ", because ");
             append(ret, PREDICATE_MAX, values[strchr(letters, *at) - letters]);
         } else {
             append(ret, PREDICATE_MAX, (const char[]){*at, '\0'});
         }
     }
-    if (item->remark != NULL) {
-        append(ret, PREDICATE_MAX, " (");
-        append(ret, PREDICATE_MAX, item->remark);
-        append(ret, PREDICATE_MAX, ")");
+    if (item->past_outage != NULL) {
+        append(ret, PREDICATE_MAX, "; ");
+        append(ret, PREDICATE_MAX, item->past_outage);
     }
 }
 
@@ -182,6 +183,20 @@ static void write_sentences(const struct draft *draft, bool of_vips)
             if (item->kind == kind && (item->subject->kind == SUBJECT_VIP) == of_vips &&
                 starts_sentence(draft, item))
                 write_sentence(draft, item);
+    }
+}
+
+/* A crash gets a sentence of its own, so that nobody reads it as part of a check's output. */
+static void write_crash(const struct draft *draft)
+{
+    for (const struct item *item = draft->items; item < draft->items + draft->count; item++) {
+        if (item->follows_crash) {
+            (void)buffer_append_or_mark(
+                draft->text, BULLETIN_TEXT_MAX,
+                "; node %s has restarted after an unclean shutdown, such as a crash or power cut",
+                draft->now->self);
+            return;
+        }
     }
 }
 
@@ -282,6 +297,7 @@ void bulletin_write(const struct ipc_situation *now, const struct item *items, s
                 add_fact(&draft, item, ret);
     write_sentences(&draft, true);
     write_sentences(&draft, false);
+    write_crash(&draft);
     utf8_clean(ret->text); /* truncation may have split a character */
 }
 

@@ -121,15 +121,19 @@ static enum item_kind end_item(const struct topic *topic)
     return topic->subject.condition == CONDITION_FINE ? ITEM_PROTECTED : ITEM_AS_INTENDED;
 }
 
-/* Returns what the previous run could not tell, for the first message of this one; or NULL. */
-static const char *find_remark(const struct topic *topic)
+/* The first message of a run adds what the previous run could not report. */
+static struct item make_item(enum item_kind kind, const struct topic *topic, const char *reason)
 {
-    if (topic->has_spoken)
-        return NULL;
-    if (topic->is_owed && topic->told == CONDITION_DOWN && topic->subject.past_outage[0] != '\0')
-        return topic->subject.past_outage;
-    return topic->subject.moves.ends_crash != 0 ? "after an unclean shutdown, such as a power cut"
-                                                : NULL;
+    const struct ipc_subject *subject = &topic->subject;
+    const bool owes_outage = !topic->has_spoken && topic->is_owed &&
+                             topic->told == CONDITION_DOWN && subject->past_outage[0] != '\0';
+
+    return (struct item){.kind = kind,
+                         .failures = subject->incidents.count,
+                         .subject = subject,
+                         .reason = reason,
+                         .past_outage = owes_outage ? subject->past_outage : NULL,
+                         .follows_crash = !topic->has_spoken && subject->moves.ends_crash != 0};
 }
 
 _Static_assert(ITEM_KIND_COUNT <= 32, "topic.posted has a bit for each");
@@ -152,11 +156,7 @@ static void add_item(struct items *items, enum item_kind kind, struct topic *top
                      const char *reason)
 {
     if (!is_posted(topic, kind))
-        items->list[items->count++] = (struct item){.kind = kind,
-                                                    .failures = topic->subject.incidents.count,
-                                                    .subject = &topic->subject,
-                                                    .reason = reason,
-                                                    .remark = find_remark(topic)};
+        items->list[items->count++] = make_item(kind, topic, reason);
     topic->posted &= ~(UINT32_C(1) << kind);
 }
 

@@ -54,9 +54,9 @@ const TITLES = {
     if (node) return ['warn', `${vip} ${is} held by ${node}, which ${here()} does not hear`];
     return ['bad', `${vip} ${is} also used by another host`];
   },
-  state({ vip, is, from, to }) {
-    if (to === 'fault') return ['bad', `${vip} ${is} in fault on ${here()}`];
-    return from === 'fault' ? ['idle', `${vip} ${is} no longer in fault on ${here()}`] : null;
+  state({ vip, from, to }) {
+    if (to === 'fault') return ['bad', `${here()} cannot hold ${vip}`];
+    return from === 'fault' ? ['idle', `${here()} can hold ${vip} again`] : null;
   },
   verified({ vip, is, node, from, to }) {
     if (to === 'unverified') return ['bad', `${vip} ${is} unreachable on ${node}`];
@@ -72,7 +72,12 @@ const TITLES = {
   take({ vip, is, from, to }) {
     return ['idle', `${vip} ${is} ${to ? '' : 'no longer '}taken by ${to || from}`];
   },
-  daemon: ({ node, to }) => ['idle', `vipgossipd ${to} on ${node || 'this host'}`],
+  daemon({ node, to }) {
+    const host = node || 'this host';
+    return to === 'recovered'
+      ? ['warn', `vipgossipd restarted on ${host} after a crash or power cut`]
+      : ['idle', `vipgossipd ${to} on ${host}`];
+  },
   drain: ({ vip, node, to }) => ['idle', `${node} was ${to}${vip ? ` for ${vip}` : ''}`],
 };
 

@@ -9,6 +9,7 @@
 #include "common/name.h"
 #include "engine/convert.h"
 #include "ipc/status.h"
+#include "text/buffer.h"
 
 const char *text_node(const struct conf *conf, uint8_t node)
 {
@@ -152,32 +153,37 @@ static const char *other_node_label(const struct change *change)
     return gives_away ? " (next holder: " : " (";
 }
 
-const char *text_change(const struct conf *conf, const struct change *change, const char *why,
-                        char text[static TEXT_MAX])
+/* Returns the other node of a change, or NULL if there is none or `why` already names it. */
+static const char *find_other_node(const struct conf *conf, const struct change *change,
+                                   const char *why)
+{
+    const bool has_other = change->type == CHANGE_VIP || change->type == CHANGE_VERIFIED ||
+                           change->type == CHANGE_AVAILABILITY || change->type == CHANGE_CONFLICT;
+    const char *other = has_other ? text_node(conf, change->node) : NULL;
+    const bool is_refined = strcmp(why, reason_text(change->reason)) != 0;
+
+    return other != NULL && is_refined && strstr(why, other) != NULL ? NULL : other;
+}
+
+const char *text_change(const struct conf *conf, const struct change *change,
+                        struct explanation explanation, char text[static TEXT_MAX])
 {
     const struct subject subject = subject_of(conf, change);
-    const bool has_other = change->type == CHANGE_VIP || change->type == CHANGE_VERIFIED ||
-                           change->type == CHANGE_AVAILABILITY;
-    const char *other = has_other ? text_node(conf, change->node) : NULL;
+    const char *other = find_other_node(conf, change, explanation.why);
     char reason[TEXT_MAX / 2];
 
-    text_reason(change, why, "", reason);
-    if (other != NULL && strcmp(why, reason_text(change->reason)) != 0 &&
-        strstr(why, other) != NULL)
-        other = NULL; /* the reason already names that node */
-    if (change->type == CHANGE_CONFLICT) {
-        other = text_node(conf, change->node);
-        (void)snprintf(text, TEXT_MAX, "%s %s: %s%s%s%s", subject.kind, subject.name, reason,
-                       other != NULL ? " (" : "", other != NULL ? other : "",
-                       other != NULL ? ")" : "");
-        return text;
-    }
-    (void)snprintf(
-        text, TEXT_MAX, "%s %s: %s%s -> %s%s%s%s%s%s", subject.kind, subject.name,
-        changes[change->type].what, or_nobody(text_change_value(conf, change->type, change->from)),
-        or_nobody(text_change_value(conf, change->type, change->to)), reason[0] != '\0' ? ": " : "",
-        reason, other != NULL ? other_node_label(change) : "", other != NULL ? other : "",
-        other != NULL ? ")" : "");
+    text_reason(change, explanation.why, "", reason);
+    (void)snprintf(text, TEXT_MAX, "%s %s", subject.kind, subject.name);
+    if (change->type != CHANGE_CONFLICT)
+        (void)buffer_append(text, TEXT_MAX, ": %s%s -> %s", changes[change->type].what,
+                            or_nobody(text_change_value(conf, change->type, change->from)),
+                            or_nobody(text_change_value(conf, change->type, change->to)));
+    if (reason[0] != '\0')
+        (void)buffer_append(text, TEXT_MAX, ": %s", reason);
+    if (explanation.detail[0] != '\0')
+        (void)buffer_append(text, TEXT_MAX, ": %s", explanation.detail);
+    if (other != NULL)
+        (void)buffer_append(text, TEXT_MAX, "%s%s)", other_node_label(change), other);
     return text;
 }
 

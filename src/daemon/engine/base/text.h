@@ -40,9 +40,15 @@ const char *text_error(int32_t error);
 void text_reason(const struct change *change, const char *why, const char *detail,
                  char text[static TEXT_MAX / 2]);
 
+/* Why a change has happened. Either text may be empty. */
+struct explanation {
+    const char *why;    /* such as "the interface went down" */
+    const char *detail; /* such as "eth0 has no carrier" */
+};
+
 /* Formats a log line, such as "vip ingress: standby -> holding: swarm-2 stopped responding". */
-const char *text_change(const struct conf *conf, const struct change *change, const char *why,
-                        char text[static TEXT_MAX]);
+const char *text_change(const struct conf *conf, const struct change *change,
+                        struct explanation explanation, char text[static TEXT_MAX]);
 
 #define CAUSE_TEXT 224
 

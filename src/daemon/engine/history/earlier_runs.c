@@ -56,8 +56,9 @@ static void read_verdict(struct earlier_runs *runs, struct cursor event)
     if (strcmp(find_field(event, "to", text), "unused") == 0)
         runs->in_use &= ~(UINT32_C(1) << vip);
     if (strcmp(text, "down") == 0)
-        (void)snprintf(runs->outages[vip], EARLIER_OUTAGE_TEXT, "down since %.19sZ: %.190s",
-                       find_field(event, "time", time), find_field(event, "reason", text));
+        (void)snprintf(runs->outages[vip], EARLIER_OUTAGE_TEXT,
+                       "the outage began at %.19sZ: %.180s", find_field(event, "time", time),
+                       find_field(event, "reason", text));
     else
         runs->outages[vip][0] = '\0';
     runs->was_running = true; /* the start itself may have been overwritten */

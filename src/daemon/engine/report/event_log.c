@@ -39,9 +39,9 @@ static void write_log(const struct engine *engine, const struct change *change, 
         (change->reason == REASON_CHECK_OK || change->reason == REASON_CHECK_FAILED);
     char text[TEXT_MAX];
 
-    (void)text_change(&engine->conf, change, is_implied ? "" : why, text);
-    log_fields(is_bad ? LOG_LEVEL_WARNING : LOG_LEVEL_NOTICE, journal, "%s%s%s", text,
-               detail[0] != '\0' ? ": " : "", detail);
+    (void)text_change(&engine->conf, change, (struct explanation){is_implied ? "" : why, detail},
+                      text);
+    log_fields(is_bad ? LOG_LEVEL_WARNING : LOG_LEVEL_NOTICE, journal, "%s", text);
 }
 
 /* Writes a change to the log and the history. */
@@ -68,7 +68,8 @@ static bool defer_suspicion(struct engine *engine, const struct change *change)
     if (change->to == MEMBER_SUSPECT ||
         (change->from == MEMBER_SUSPECT && change->reason == REASON_HEARD)) {
         engine->report.suspected_ms[change->node] = clock_wall_ms();
-        log_debug("%s", text_change(&engine->conf, change, reason_text(change->reason), text));
+        log_debug("%s", text_change(&engine->conf, change,
+                                    (struct explanation){reason_text(change->reason), ""}, text));
         return true;
     }
     if (change->from == MEMBER_SUSPECT) {
@@ -125,7 +126,8 @@ void event_log_verdict(struct engine *engine, uint8_t vip, enum verdict from)
     };
 
     log_fields(verdict->value == VERDICT_DOWN ? LOG_LEVEL_WARNING : LOG_LEVEL_NOTICE, journal,
-               "%s is %s: %s", fields.vip, fields.to, fields.reason);
+               "%s%s is %s: %s", verdict->value == VERDICT_UNKNOWN ? "the state of " : "",
+               fields.vip, fields.to, fields.reason);
     event_log_fields(engine, &fields);
 }
 

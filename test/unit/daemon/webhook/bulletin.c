@@ -93,6 +93,19 @@ static void test_a_first_holder_that_has_given_the_vip_up_does_not_post_holding(
     assert_string_equal(bulletin.first.event, "held");
 }
 
+static void test_a_crash_is_reported_once_and_apart_from_the_reasons(void **state)
+{
+    (void)state;
+    items[0].kind = ITEM_DOWN;
+    items[0].follows_crash = items[1].follows_crash = true;
+    now.subjects[1].holder[1] = '2';
+    bulletin_write(&now, items, 2, &bulletin);
+    assert_string_equal(bulletin.text,
+                        "VIP v0 (service shop) is down: 100%h; VIP v1 (service shop) is now held "
+                        "by n2; n1 was briefly the holder, because 100%h; node n1 has restarted "
+                        "after an unclean shutdown, such as a crash or power cut");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -103,6 +116,7 @@ int main(void)
                                set_up),
         cmocka_unit_test_setup(test_a_first_holder_that_has_given_the_vip_up_does_not_post_holding,
                                set_up),
+        cmocka_unit_test_setup(test_a_crash_is_reported_once_and_apart_from_the_reasons, set_up),
     };
 
     return cmocka_run_group_tests_name("webhook_bulletin", tests, NULL, NULL);

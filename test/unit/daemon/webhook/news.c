@@ -284,7 +284,7 @@ static void test_every_message_about_a_round_trip_names_the_last_holder(void **s
     pass_ms(300);
     set_web(N1, CONDITION_FINE);
     EXPECT(60, "n1: VIP web is now held by n1\n"
-               "n2: VIP web is now held by n1, after a moment on n2\n");
+               "n2: VIP web is now held by n1; n2 was briefly the holder\n");
 }
 
 static void flap(unsigned times)

@@ -47,7 +47,8 @@ struct item {
     unsigned failures; /* for ITEM_FLAPPING and ITEM_STABLE */
     const struct ipc_subject *subject;
     const char *reason;               /* may be empty */
-    const char *remark;               /* about the previous run, or NULL */
+    const char *past_outage;          /* an outage that the previous run did not report, or NULL */
+    bool follows_crash;               /* the first item about a VIP after an unclean shutdown */
     const struct ipc_hook_call *call; /* the hook's event, if the item is one */
 };
 

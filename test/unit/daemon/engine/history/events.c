@@ -97,10 +97,26 @@ static void test_the_log_line_says_who_and_why(void **state)
 
     (void)state;
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
-        assert_string_equal(
-            text_change(&conf, cases[i].change, reason_text(cases[i].change->reason), text),
-            cases[i].line);
+        const struct explanation explanation = {reason_text(cases[i].change->reason), ""};
+
+        assert_string_equal(text_change(&conf, cases[i].change, explanation, text), cases[i].line);
     }
+}
+
+static void test_the_detail_follows_the_reason_and_not_the_next_holder(void **state)
+{
+    const struct change change = {.type = CHANGE_VIP,
+                                  .node = 1,
+                                  .from = VIP_HOLDING,
+                                  .to = VIP_RELEASING,
+                                  .reason = REASON_LINK};
+    const struct explanation explanation = {reason_text(REASON_LINK), "eth0 has no carrier"};
+    char text[TEXT_MAX];
+
+    (void)state;
+    assert_string_equal(text_change(&conf, &change, explanation, text),
+                        "vip ingress: holding -> releasing: the interface went down: eth0 has no "
+                        "carrier (next holder: swarm-2)");
 }
 
 static void test_a_change_without_reason_ends_after_the_states(void **state)
@@ -110,7 +126,8 @@ static void test_a_change_without_reason_ends_after_the_states(void **state)
 
     (void)state;
     change.reason = REASON_NONE;
-    assert_string_equal(text_change(&conf, &change, "", text), "node swarm-3: alive -> suspect");
+    assert_string_equal(text_change(&conf, &change, (struct explanation){"", ""}, text),
+                        "node swarm-3: alive -> suspect");
 }
 
 /* The value of `key` in a map, as text; "null" for nil, "missing" if it is not there. */
@@ -408,6 +425,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_maps_and_arrays_count_themselves_in_the_shortest_form),
         cmocka_unit_test(test_the_log_line_says_who_and_why),
+        cmocka_unit_test(test_the_detail_follows_the_reason_and_not_the_next_holder),
         cmocka_unit_test(test_a_change_without_reason_ends_after_the_states),
         cmocka_unit_test(test_an_event_has_every_key_that_is_documented),
         cmocka_unit_test(test_the_oldest_events_are_forgotten_first),

@@ -75,8 +75,8 @@ groups:
         annotations:
           summary: No node holds VIP {{ $labels.vip }} of cluster {{ $labels.cluster }}
           description: >-
-            Clients cannot reach its addresses. Run `vipgossip status` on any node to see the cause
-            and the fix.
+            Clients cannot reach its addresses, unless another program such as keepalived still
+            serves them. Run `vipgossip status` on any node to see the cause and the fix.
 
       # In a network partition, each side sees only its own holder.
       - alert: VipgossipVipWithTwoHolders
@@ -228,13 +228,15 @@ groups:
           description: >-
             Run `vipgossip status` on any node to see which node differs and how to fix it.
 
-      # Releases before 1.4 only count the moves.
+      # A rolling update or a database switchover looks like a failure, but a few of them make a
+      # VIP flap only briefly. Releases before 1.4 only count the moves.
       - alert: VipgossipVipFlaps
         expr: |
           max by (cluster, vip) (
             (vipgossip_vip_flapping or vipgossip_vip_moves >= bool 12)
             * on (job, instance) group_left (cluster) instance:vipgossip_trusted:info
           ) == 1
+        for: 5m
         labels:
           severity: warning
         annotations:
@@ -242,6 +244,21 @@ groups:
           description: >-
             Run `vipgossip events --since 30m` to see why. The usual causes are an intermittent
             check and packet loss.
+
+      # Planned work never makes a node flap, so this alert does not wait.
+      - alert: VipgossipNodeFlaps
+        expr: |
+          max by (cluster, node) (
+            vipgossip_node_flapping
+            * on (job, instance) group_left (cluster) instance:vipgossip_trusted:info
+          ) == 1
+        labels:
+          severity: warning
+        annotations:
+          summary: Node {{ $labels.node }} of cluster {{ $labels.cluster }} is flapping
+          description: >-
+            It keeps crashing, or losing its power or network. Run `vipgossip events --since 30m` on
+            that node to see which.
 
       # Any other critical problem, such as an address conflict or a lost quorum.
       - alert: VipgossipCritical

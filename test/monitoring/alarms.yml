@@ -109,8 +109,8 @@ tests:
             exp_annotations:
               summary: No node holds VIP nobody of cluster one
               description: >-
-                Clients cannot reach its addresses. Run `vipgossip status` on any node to see the
-                cause and the fix.
+                Clients cannot reach its addresses, unless another program such as keepalived still
+                serves them. Run `vipgossip status` on any node to see the cause and the fix.
       - eval_time: 2m
         alertname: VipgossipVipWithTwoHolders
         exp_alerts:
@@ -173,7 +173,8 @@ tests:
               summary: The nodes of cluster one have different configurations
               description: >-
                 Run `vipgossip status` on any node to see which node differs and how to fix it.
-      - eval_time: 4m
+      - {eval_time: 5m, alertname: VipgossipVipFlaps}
+      - eval_time: 7m
         alertname: VipgossipVipFlaps
         exp_alerts:
           - exp_labels: {severity: warning, cluster: one, vip: flaps}
@@ -242,5 +243,5 @@ tests:
             exp_annotations:
               summary: No node holds VIP 10.0.0.1 of cluster one
               description: >-
-                Clients cannot reach its addresses. Run `vipgossip status` on any node to see the
-                cause and the fix.
+                Clients cannot reach its addresses, unless another program such as keepalived still
+                serves them. Run `vipgossip status` on any node to see the cause and the fix.

@@ -108,6 +108,13 @@ class Observers(unittest.TestCase):
     def test_an_outage_with_an_alert_of_its_own_is_not_named_twice(self):
         self.expect(HEALTHY | node("n1", served=0, tier=1), alerts("VipUnhealthy"))
 
+    def test_a_vip_that_keeps_flapping_is_named(self):
+        self.expect(HEALTHY | node("n1", flapping=1), alerts("VipFlaps"))
+
+    def test_a_node_that_keeps_crashing_is_named(self):
+        crashes = {'vipgossip_node_flapping{job="v",instance="n1",node="n2"}': 1}
+        self.expect(HEALTHY | crashes, alerts("NodeFlaps n2"))
+
     def test_the_states_of_a_node_do_not_add_up(self):
         self.expect(node("n1", "alive alive left") | node("n2", "alive alive unknown"),
                     shows_nodes("alive alive left"))

@@ -100,6 +100,8 @@ static const struct family node_families[] = {
     {"node_healthy", "1 if the node reports that it is healthy.", FACT(node, healthy), UNIT_PLAIN},
     {"node_drained", "1 if the node reports that it is drained for all VIPs.", FACT(node, drained),
      UNIT_PLAIN},
+    {"node_flapping", "1 while the node keeps crashing or being lost.", FACT(node, flapping),
+     UNIT_PLAIN},
     {"node_config_differs", "1 if the node's configuration differs from this node's.",
      FACT(node, config), UNIT_DIFFERS},
     {"node_wrong_macs", "Packets in the node's name that failed authentication.",

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
-"""Compares what 1.2.0, 1.3.0 and this tree post to the shipped script's URL."""
+"""Compares what earlier releases and this tree post to the shipped script's URL."""
 import collections
+import signal
 import subprocess
 import time
 
@@ -38,6 +39,21 @@ def split_brain(cluster, room):
     cluster.settle("n1")
 
 
+def boot(gap_seconds):
+    """Returns a power cut after which the standby starts that much before the preferred node."""
+    def situation(cluster, room):
+        for node in cluster.nodes.values():
+            node.kill(signal.SIGSTOP)
+        for node in cluster.nodes.values():
+            node.kill()
+            node.host.ns.ip("addr flush dev eth0 dynamic")
+        room.bodies.clear()
+        cluster.start("n2")
+        time.sleep(gap_seconds)
+        cluster.start("n1").settle("n1")
+    return situation
+
+
 def record(make_cluster, api, commit, situation, path=chat.PATH):
     cluster = make_cluster(2, interval="400ms")
     script = cluster["n1"].directory / "webhook"
@@ -71,6 +87,17 @@ def test_a_program_gets_the_posts_of_both_releases_once(make_cluster, api, situa
     assert all(old.keys() <= new.keys() for old in first + second for new in this)
     for kind, times in count(first, names).items():
         assert count(this, names)[kind] == times
+
+
+@timing.sensitive()
+@pytest.mark.parametrize("gap_seconds", (0, 0.5, 1, 1.5, 2.5))
+def test_after_a_boot_the_last_holding_comes_from_the_holder(make_cluster, api, gap_seconds):
+    """Without a gap, the order of the starts is chance, and so is whether the VIP moves."""
+    first, second, this = (
+        [post["node"] for post in record(make_cluster, api, commit, boot(gap_seconds))
+         if post["event"] == "holding"] for commit in (earlier.V1_2, earlier.V1_3, None))
+    assert set(first + second) <= {"n1"}
+    assert this in (["n1"], ["n2", "n1"])
 
 
 @timing.sensitive()

@@ -11,7 +11,8 @@ import subprocess
 from lab import paths, roots
 
 FILE = paths.ROOT / "integration" / "earlier-version"
-OLDEST = "04a0ba4bde30f3d9effdd3dbc3513e0ebc5aef17"  # the oldest release that is still tested
+FIRST = "ad214bd7ca22723a0a6da58eee5c3d8e26f48c68"  # the first release
+OLDEST = "04a0ba4bde30f3d9effdd3dbc3513e0ebc5aef17"  # the oldest whose package is still tested
 V1_0 = "b1648183c2ce189b2993d4fc75f2cc4db3a901be"
 V1_1 = "4bc9ba3e9959c66e786728fdf939be94b2691d52"
 V1_2 = "1670e8b307ea229cefe2a611f15dd5bcbff29382"  # the last release without pause_tolerance

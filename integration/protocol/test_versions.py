@@ -28,7 +28,8 @@ CHECKER = "vipgossip-check"  # what the kernel keeps of its name
     pytest.param(earlier.V1_2, id="1.2.0", marks=pytest.mark.long),
     pytest.param(earlier.V1_1, id="1.1.0", marks=pytest.mark.long),
     pytest.param(earlier.V1_0, id="1.0.0", marks=pytest.mark.long),
-    pytest.param(earlier.OLDEST, id="oldest", marks=pytest.mark.long)])
+    pytest.param(earlier.OLDEST, id="oldest", marks=pytest.mark.long),
+    pytest.param(earlier.FIRST, id="first", marks=pytest.mark.long)])
 def programs(request):
     """Version to where its programs are."""
     reason = earlier.missing(request.param)
@@ -66,7 +67,7 @@ def all_is_well(cluster, programs):
             status = node.status()
             assert status["status"] == "ok", status["problems"]
             assert {one["config"] for one in status["nodes"]} == {"same"}
-            assert not any(one["config_vips"] for one in status["nodes"])
+            assert not any(one.get("config_vips") for one in status["nodes"])
             assert node.tool("status").returncode == 0
         node.programs = own
 

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: MIT
-"""Upgrades from 1.2.0 or later and back, with pools, and with all keys that a node knows."""
+"""Upgrades from earlier releases and back, with pools, stored state, and all keys that a node
+knows. Each test runs with every release that has its feature."""
 import json
 
 import pytest
@@ -12,23 +13,25 @@ OLD, NEW = "earlier", "this"
 LEASE_MS = 800
 PORT = "25"
 PATH = "/topic"
+RELEASES = {"0.1.0": earlier.OLDEST, "1.0.0": earlier.V1_0, "1.1.0": earlier.V1_1,
+            "1.2.0": earlier.V1_2, "1.3.0": earlier.V1_3, "1.4.0": earlier.V1_4}
 NEW_KEYS = {"pause_tolerance": "3s", "webhook": f"http://127.0.0.1:9100{PATH}"}
 
 pytestmark = pytest.mark.long
 
 
 class Site:
-    """A cluster whose nodes have the new keys, unless they run 1.2.0."""
+    """A cluster whose nodes have the new keys, unless they run a release before 1.3.0."""
 
-    def __init__(self, cluster, api, commit):
+    def __init__(self, cluster, api, release):
         self.cluster = cluster
-        self.programs = {OLD: earlier.programs(commit), NEW: paths.BUILD}
-        self.commit = commit
+        self.programs = {OLD: earlier.programs(RELEASES[release]), NEW: paths.BUILD}
+        self.release = release
         self.own = {name: {} for name in cluster.nodes}
         self.receivers = [api(cluster, name, {PATH: (204, {}, b"")}) for name in cluster.nodes]
 
-    def runs_1_2(self, node):
-        return self.commit == earlier.V1_2 and node.programs != paths.BUILD
+    def runs_before_1_3(self, node):
+        return self.release < "1.3.0" and node.programs != paths.BUILD
 
     def add_pool(self, mode):
         """Runs a container with a mapped port and the label for egress on each node."""
@@ -45,7 +48,7 @@ class Site:
         node = self.cluster[name]
         node.programs = self.programs[version]
         settings = config.merge(self.cluster.config, self.own[name])
-        node.write_config(config.merge(settings, {} if self.runs_1_2(node) else NEW_KEYS))
+        node.write_config(config.merge(settings, {} if self.runs_before_1_3(node) else NEW_KEYS))
         node.start("-n", name)
 
     def change(self, name, version):
@@ -53,9 +56,9 @@ class Site:
         self.start(name, version)
 
     def wait_ready(self):
-        """Waits until n1 serves both addresses, and each node votes and has no problem. 1.2.0
-        takes the label for egress for a typing error, and serves the address all the same."""
-        has_old = any(map(self.runs_1_2, self.cluster.nodes.values()))
+        """Waits until n1 serves both addresses, and each node votes and has no problem. Releases
+        before 1.3.0 call the label for egress misspelt, and serve the address all the same."""
+        has_old = any(map(self.runs_before_1_3, self.cluster.nodes.values()))
 
         def is_ready(node):
             status = node.status()
@@ -74,12 +77,15 @@ class Site:
         return {json.loads(body)["event"] for one in self.receivers for body in one.bodies}
 
 
-@pytest.fixture(params=[earlier.V1_2, earlier.V1_3, earlier.V1_4], ids=["1.2.0", "1.3.0", "1.4.0"])
-def make_site(make_cluster, api, request):
-    commit = request.param
-    if reason := earlier.missing(commit):
+def since(first):
+    return pytest.mark.parametrize("release", [name for name in RELEASES if name >= first])
+
+
+@pytest.fixture
+def make_site(make_cluster, api, release):
+    if reason := earlier.missing(RELEASES[release]):
         pytest.skip(reason)
-    return lambda nodes, **keys: Site(make_cluster(nodes, interval="200ms", **keys), api, commit)
+    return lambda nodes, **keys: Site(make_cluster(nodes, interval="200ms", **keys), api, release)
 
 
 def events(node):
@@ -93,6 +99,7 @@ def wait_history(cluster, node, history):
     cluster.wait_until(lambda: events(node)[:len(history)] == history, "the history is back")
 
 
+@since("1.1.0")
 @pytest.mark.root("rewrite packets")
 @pytest.mark.parametrize("order", (("n3", "n2", "n1"), ("n1", "n2", "n3")), ids="-".join)
 @pytest.mark.parametrize("mode", ("available", "quorum"))
@@ -120,6 +127,7 @@ def test_an_upgrade_and_a_downgrade_each_move_the_addresses_once_and_back(make_s
     assert {"test"} <= site.reported_events() <= {"test", "holding"}
 
 
+@since("1.0.0")
 @pytest.mark.parametrize("first, second", [(OLD, NEW), (NEW, OLD)])
 @timing.sensitive()
 def test_the_state_of_an_open_cluster_survives_a_change_of_version_and_back(make_site, first,
@@ -134,7 +142,7 @@ def test_the_state_of_an_open_cluster_survives_a_change_of_version_and_back(make
     cluster["n1"].stop_cleanly()  # from now on, only the stored list names n1
     for version in (second, first):
         cluster.wait_holder("n2")
-        if not site.runs_1_2(node):
+        if not site.runs_before_1_3(node):
             cluster.wait_until(lambda: node.vip()["verdict"] == "unprotected", "n2 has a verdict")
         history = events(node)
         site.change("n2", version)
@@ -146,6 +154,23 @@ def test_the_state_of_an_open_cluster_survives_a_change_of_version_and_back(make
     assert (node.state / "incidents").exists()
 
 
+@since("0.1.0")
+@timing.sensitive()
+def test_the_history_survives_an_upgrade(make_site):
+    site = make_site(2)
+    cluster, node = site.cluster, site.cluster["n2"]
+    site.start("n1", OLD)
+    site.start("n2", OLD)
+    cluster.settle("n1")
+    times = {one["time"] for one in events(node)}
+    assert times
+    site.change("n2", NEW)
+    cluster.wait_until(node.status, "n2 runs")
+    cluster.wait_until(lambda: times <= {one["time"] for one in events(node)},
+                       "the history is back")
+
+
+@since("1.2.0")
 @timing.sensitive()
 def test_a_history_with_an_unclean_end_survives_a_downgrade(make_site):
     site = make_site(2)

@@ -178,9 +178,9 @@ static bool has_webhook(const struct engine *engine, uint8_t peer)
     const struct record *own = engine_node(engine, engine->core_config.self).record;
     const struct record *record = engine_node(engine, peer).record;
 
-    if (record != NULL && record_protocol(record) >= PROTOCOL_1_3)
+    if (record != NULL && record_can(record, CAN_REPORT_WEBHOOK))
         return record->has_webhook;
-    return own != NULL && record_protocol(own) < PROTOCOL_1_3;
+    return own != NULL && !record_can(own, CAN_REPORT_WEBHOOK);
 }
 
 static enum condition describe_contact(const struct engine *engine)

@@ -273,7 +273,7 @@ static void add_fact(const struct draft *draft, const struct item *item, struct 
         describe_item(draft, item, &ret->others[ret->other_count++]);
 }
 
-bool bulletin_is_one_sided(const struct ipc_situation *now, const struct item *items, size_t count)
+static bool is_one_sided(const struct ipc_situation *now, const struct item *items, size_t count)
 {
     /* A move has happened, whichever node was cut off, and so has this node's own event. */
     for (const struct item *item = items; item < items + count; item++)
@@ -288,7 +288,7 @@ void bulletin_write(const struct ipc_situation *now, const struct item *items, s
 {
     const struct draft draft = {now, items, count, ret->text};
 
-    *ret = (struct bulletin){.is_one_sided = bulletin_is_one_sided(now, items, count),
+    *ret = (struct bulletin){.is_one_sided = is_one_sided(now, items, count),
                              .others = count > 1 ? calloc(count - 1, sizeof *ret->others) : NULL};
     memcpy(ret->node, now->self, sizeof ret->node);
     for (unsigned kind = 0; kind < ITEM_KIND_COUNT; kind++)

@@ -279,13 +279,11 @@ bool news_step(struct news *news, const struct ipc_situation *now, struct bullet
         if (!news->topics[i].is_one_sided)
             news->topics[i].told_before = news->topics[i].told;
     collect(news, now, &items);
+    bulletin_write(now, items.list, items.count, ret);
     for (unsigned i = 0; i < news->count; i++)
         if (news->topics[i].told_ns == now->now_ns)
-            news->topics[i].is_one_sided = bulletin_is_one_sided(now, items.list, items.count);
-    if (items.count == 0)
-        return false;
-    bulletin_write(now, items.list, items.count, ret);
-    return true;
+            news->topics[i].is_one_sided = ret->is_one_sided;
+    return items.count > 0;
 }
 
 /* --- what has become of the messages --- */

@@ -80,11 +80,8 @@ struct bulletin {
     size_t other_count;
 };
 
-/* Returns true if a message with these items may blame the wrong nodes, and can be withdrawn. */
-bool bulletin_is_one_sided(const struct ipc_situation *now, const struct item *items, size_t count);
-
-/* Writes the message for at least one item. Items that differ only in their name share a sentence.
- */
+/* Writes the message, and decides whether it is one-sided and so can be withdrawn. Items that
+ * differ only in their name share a sentence. A message without items needs no bulletin_free(). */
 void bulletin_write(const struct ipc_situation *now, const struct item *items, size_t count,
                     struct bulletin *ret);
 void bulletin_write_test(const struct ipc_situation *now, struct bulletin *ret);

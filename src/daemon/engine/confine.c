@@ -6,6 +6,7 @@
  */
 #include "confine.h"
 
+#include "common/array.h"
 #include "log/log.h"
 #include "sandbox/sandbox.h"
 
@@ -36,7 +37,7 @@ static const struct sandbox_call calls[] = {
 
 int confine_engine(void)
 {
-    const struct sandbox_list list = {calls, sizeof(calls) / sizeof(calls[0]), .uses_sockets = true,
+    const struct sandbox_list list = {calls, ARRAY_SIZE(calls), .uses_sockets = true,
                                       .is_server = true};
 
     sandbox_try_forbid_files(NULL, "engine");

@@ -7,6 +7,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "common/array.h"
 #include "engine/engine.h"
 #include "ipc/ipc.h"
 #include "log/log.h"
@@ -37,7 +38,7 @@ static void leave_signals_to_parent(void)
 {
     static const int signals[] = {SIGINT, SIGTERM, SIGHUP, SIGPIPE};
 
-    for (size_t i = 0; i < sizeof signals / sizeof signals[0]; i++)
+    for (size_t i = 0; i < ARRAY_SIZE(signals); i++)
         (void)signal(signals[i], SIG_IGN);
 }
 

@@ -5,7 +5,6 @@
 #include "text/buffer.h"
 #include "text/utf8.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -71,15 +70,6 @@ struct draft {
     char *text; /* BULLETIN_TEXT_MAX bytes */
 };
 
-/* Appends to a string. A truncated result ends in "...". */
-static void append(char *text, size_t size, const char *more)
-{
-    const size_t used = strlen(text);
-
-    if ((size_t)snprintf(text + used, size - used, "%s", more) >= size - used)
-        memcpy(text + size - sizeof "...", "...", sizeof "...");
-}
-
 static const struct wording *wording_of(const struct draft *draft, const struct item *item)
 {
     if (item->kind == ITEM_MOVED && strcmp(item->subject->holder, draft->now->self) != 0)
@@ -87,30 +77,31 @@ static const struct wording *wording_of(const struct draft *draft, const struct 
     return &wordings[item->kind];
 }
 
+static void write_placeholder(const struct draft *draft, const struct item *item, char letter,
+                              char ret[static PREDICATE_MAX])
+{
+    if (letter == 'h')
+        (void)buffer_append_or_mark(ret, PREDICATE_MAX, "%s", item->subject->holder);
+    else if (letter == 'n')
+        (void)buffer_append_or_mark(ret, PREDICATE_MAX, "%s", draft->now->self);
+    else if (letter == 'f')
+        (void)buffer_append_or_mark(ret, PREDICATE_MAX, "%u", item->failures);
+    else if (item->reason[0] != '\0')
+        (void)buffer_append_or_mark(ret, PREDICATE_MAX, "%s%s", letter == 'b' ? ", because " : ": ",
+                                    item->reason);
+}
+
 static void write_rest(const struct draft *draft, const struct item *item,
                        char ret[static PREDICATE_MAX])
 {
-    static const char letters[] = "hnrbf";
-    char failures[16];
-    const char *const values[] = {item->subject->holder, draft->now->self, item->reason,
-                                  item->reason, failures};
-
-    (void)snprintf(failures, sizeof failures, "%u", item->failures);
     ret[0] = '\0';
-    for (const char *at = wording_of(draft, item)->rest; *at != '\0'; at++) {
-        if (*at == '%') {
-            at++;
-            if ((*at == 'r' || *at == 'b') && item->reason[0] != '\0')
-                append(ret, PREDICATE_MAX, *at == 'r' ? ": " : ", because ");
-            append(ret, PREDICATE_MAX, values[strchr(letters, *at) - letters]);
-        } else {
-            append(ret, PREDICATE_MAX, (const char[]){*at, '\0'});
-        }
-    }
-    if (item->past_outage != NULL) {
-        append(ret, PREDICATE_MAX, "; ");
-        append(ret, PREDICATE_MAX, item->past_outage);
-    }
+    for (const char *at = wording_of(draft, item)->rest; *at != '\0'; at++)
+        if (*at == '%')
+            write_placeholder(draft, item, *++at, ret);
+        else
+            (void)buffer_append_or_mark(ret, PREDICATE_MAX, "%c", *at);
+    if (item->past_outage != NULL)
+        (void)buffer_append_or_mark(ret, PREDICATE_MAX, "; %s", item->past_outage);
 }
 
 static bool share_sentence(const struct draft *draft, const struct item *a, const struct item *b)
@@ -149,14 +140,12 @@ static unsigned write_names(const struct draft *draft, const struct item *first,
             more++;
             continue;
         }
-        append(ret, BULLETIN_TEXT_MAX, named++ > 0 ? ", " : "");
-        append(ret, BULLETIN_TEXT_MAX,
-               ipc_hook_call_name(item->subject->name, item->subject->service, name));
+        (void)buffer_append_or_mark(
+            ret, BULLETIN_TEXT_MAX, "%s%s", named++ > 0 ? ", " : "",
+            ipc_hook_call_name(item->subject->name, item->subject->service, name));
     }
-    if (more > 0) {
-        (void)snprintf(name, sizeof name, " and %u more", more);
-        append(ret, BULLETIN_TEXT_MAX, name);
-    }
+    if (more > 0)
+        (void)buffer_append_or_mark(ret, BULLETIN_TEXT_MAX, " and %u more", more);
     return named + more;
 }
 
@@ -165,14 +154,13 @@ static void write_sentence(const struct draft *draft, const struct item *first)
     const struct wording *wording = wording_of(draft, first);
     char names[BULLETIN_TEXT_MAX];
     char rest[PREDICATE_MAX];
-    char sentence[2 * BULLETIN_TEXT_MAX];
     const bool is_plural = write_names(draft, first, names) > 1;
 
     write_rest(draft, first, rest);
-    (void)snprintf(sentence, sizeof sentence, "%s%s%s %s %s %s", draft->text[0] != '\0' ? "; " : "",
-                   nouns[first->subject->kind], is_plural ? "s" : "", names,
-                   is_plural ? wording->plural : wording->singular, rest);
-    append(draft->text, BULLETIN_TEXT_MAX, sentence);
+    (void)buffer_append_or_mark(draft->text, BULLETIN_TEXT_MAX, "%s%s%s %s %s %s",
+                                buffer_separator(draft->text, "; "), nouns[first->subject->kind],
+                                is_plural ? "s" : "", names,
+                                is_plural ? wording->plural : wording->singular, rest);
 }
 
 /* A phone shows only the beginning, so what clients notice comes before its cause. */

@@ -2,6 +2,7 @@
 #include "webhook/ledger.h"
 
 #include "ipc/checker.h"
+#include "text/buffer.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -20,17 +21,16 @@ static const char *const conditions[CONDITION_UNKNOWN] = {
 
 void ledger_format(const struct news *news, char ret[static LEDGER_MAX])
 {
-    char *end = ret;
-
-    *end = '\0';
+    ret[0] = '\0';
     for (unsigned i = 0; i < news->count; i++) {
         const struct topic *topic = &news->topics[i];
         const bool is_owed = topic->is_owed || topic->is_undelivered || topic->is_flapping;
 
         if (is_owed || topic->told != CONDITION_FINE)
-            end += snprintf(end, LEDGER_LINE_MAX, "%s %s %s %s %s\n", kinds[topic->subject.kind],
-                            topic->subject.name, conditions[topic->told], is_owed ? "owed" : "told",
-                            topic->author);
+            (void)buffer_append_whole(ret, LEDGER_MAX, "%s %s %s %s %s\n",
+                                      kinds[topic->subject.kind], topic->subject.name,
+                                      conditions[topic->told], is_owed ? "owed" : "told",
+                                      topic->author);
     }
 }
 

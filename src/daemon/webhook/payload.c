@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "webhook/payload.h"
 
+#include "common/number.h"
 #include "conf/url.h"
 
 #include <ctype.h>
@@ -252,7 +253,7 @@ static void set_priority(json_t *object, const char *text, const struct bulletin
         conf_url_parse(text, &url) == NULL ? find_parameter(&url, "priority") : NULL;
 
     if (chosen != NULL && isdigit((unsigned char)chosen[0]))
-        (void)json_object_set_new(object, "priority", json_integer(strtol(chosen, NULL, 10)));
+        (void)json_object_set_new(object, "priority", json_integer(number_leading(chosen, 10)));
     else if (strcmp(bulletin->first.event, "down") == 0)
         (void)json_object_set_new(object, "priority", json_integer(GOTIFY_OUTAGE_PRIORITY));
 }

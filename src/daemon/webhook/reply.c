@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: MIT
 #include "webhook/reply.h"
 
+#include "common/array.h"
 #include "ipc/checker.h"
+#include "text/buffer.h"
 #include "text/secret.h"
 
 #include <ctype.h>
-#include <stdio.h>
 #include <string.h>
 
 /* A word of the URL that is this long is hidden even inside another word, as after "%2F". */
@@ -40,7 +41,7 @@ static bool is_common_word(const char *word, size_t length)
                                         "https", "id",       "key",   "message", "messages",
                                         "ntfy",  "services", "token", "webhook", "webhooks"};
 
-    for (size_t i = 0; i < sizeof words / sizeof words[0]; i++)
+    for (size_t i = 0; i < ARRAY_SIZE(words); i++)
         if (strlen(words[i]) == length && strncmp(words[i], word, length) == 0)
             return true;
     return false;
@@ -66,22 +67,21 @@ static bool is_from_url(const char *word, size_t length, const char *url)
 void reply_describe(const struct reply *reply, const char *url, const char *proxy,
                     char ret[static IPC_REPLY_MAX])
 {
-    char line[IPC_REPLY_MAX];
-    size_t used = (size_t)snprintf(line, sizeof line, "%s%s%s", reply->outcome,
-                                   reply->remedy != NULL ? "; " : "",
-                                   reply->remedy != NULL ? reply->remedy : "");
+    char line[IPC_REPLY_MAX] = "";
+    bool fits = buffer_append(line, sizeof line, "%s%s%s", reply->outcome,
+                              reply->remedy != NULL ? "; " : "",
+                              reply->remedy != NULL ? reply->remedy : "");
     const char *gap = ": ";
     const char *at = reply->body + strspn(reply->body, " \t\r\n");
 
-    while (*at != '\0' && used < sizeof line) {
+    while (*at != '\0' && fits) {
         const size_t length = word_length(at) > 0 ? word_length(at) : 1;
         const size_t spaces = strspn(at + length, " \t\r\n");
 
         if (is_from_url(at, length, url) || is_from_url(at, length, proxy))
-            used += (size_t)snprintf(line + used, sizeof line - used, "%s" SECRET_HIDDEN, gap);
+            fits = buffer_append(line, sizeof line, "%s" SECRET_HIDDEN, gap);
         else
-            used +=
-                (size_t)snprintf(line + used, sizeof line - used, "%s%.*s", gap, (int)length, at);
+            fits = buffer_append(line, sizeof line, "%s%.*s", gap, (int)length, at);
         gap = spaces > 0 ? " " : "";
         at += length + spaces;
     }

@@ -6,6 +6,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "common/array.h"
 #include "conf/endpoint.h"
 #include "ipc/status.h"
 
@@ -21,7 +22,7 @@ static const struct {
     {"IPv4", {AF_INET, 32, {203, 0, 113, 1}}},
     {"IPv6", {AF_INET6, 128, {0x3f, 0xff, [15] = 1}}},
 };
-#define FAMILY_COUNT (sizeof families / sizeof families[0])
+#define FAMILY_COUNT ARRAY_SIZE(families)
 
 bool host_faults_on_keeper(struct host_faults *host_faults, const struct ipc_message *message)
 {

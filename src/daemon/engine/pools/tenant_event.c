@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "log/log.h"
+#include "text/buffer.h"
 
 /* Lists a tenant's ports, such as "443, 53/udp", cut to fit. */
 static void describe_ports(const struct ipc_tenant *tenant, char text[static TEXT_MAX / 2])
@@ -13,12 +14,9 @@ static void describe_ports(const struct ipc_tenant *tenant, char text[static TEX
     char port[INVENTORY_PORT_TEXT];
 
     text[0] = '\0';
-    for (unsigned i = 0; i < tenant->port_count; i++) {
-        const size_t used = strlen(text);
-
-        (void)snprintf(text + used, TEXT_MAX / 2 - used, "%s%s", i > 0 ? ", " : "",
-                       inventory_port_text(&tenant->ports[i], port));
-    }
+    for (unsigned i = 0; i < tenant->port_count; i++)
+        (void)buffer_append(text, TEXT_MAX / 2, "%s%s", buffer_separator(text, ", "),
+                            inventory_port_text(&tenant->ports[i], port));
 }
 
 void tenant_event_report(struct engine *engine, uint8_t vip, const struct ipc_tenant *from,

@@ -2,6 +2,8 @@
 /* changes: hands each change of the core to those who explain it, act on it and record it. */
 #include "state.h"
 
+#include "text/buffer.h"
+
 #include <stdio.h>
 #include <string.h>
 
@@ -22,12 +24,10 @@ static void describe_preserved(const struct engine *engine, const struct change 
         return;
     }
     for (uint8_t node = 0; node < engine->conf.node_count; node++) {
-        const size_t used = strlen(text);
-
         if (view.preserved_by[node] != 0) {
-            (void)snprintf(text + used, TEXT_MAX / 2 - used, "%s%s%d on %s", used > 0 ? ", " : "",
-                           count_prefix(view.preserved_by[node]), view.preserved_by[node],
-                           text_node(&engine->conf, node));
+            (void)buffer_append(text, TEXT_MAX / 2, "%s%s%d on %s", buffer_separator(text, ", "),
+                                count_prefix(view.preserved_by[node]), view.preserved_by[node],
+                                text_node(&engine->conf, node));
         }
     }
 }

@@ -263,7 +263,8 @@ static void add_fact(const struct draft *draft, const struct item *item, struct 
 
 static bool is_one_sided(const struct ipc_situation *now, const struct item *items, size_t count)
 {
-    /* A move has happened, whichever node was cut off, and so has this node's own event. */
+    /* A move is never withdrawn: it has happened, whichever node was cut off. The same is true of
+     * the hook's events about this node. */
     for (const struct item *item = items; item < items + count; item++)
         if (item->kind == ITEM_MOVED || item->kind == ITEM_FLAPPING ||
             (item->call != NULL && item->kind != ITEM_NODE_LOST))

@@ -10,7 +10,7 @@
 #define PAUSE_NS    (500 * NS_PER_MS)
 #define WAIT_MAX_NS (5 * NS_PER_S)
 
-/* Returns the item that tells of an event, whose subject is `ret`. */
+/* Returns the item that describes an event, whose subject is `ret`. */
 static struct item item_of(const struct ipc_hook_call *call, struct ipc_subject *ret)
 {
     const bool passes = strcmp(call->state, "ok") == 0;
@@ -85,7 +85,7 @@ static void update_reasons(const struct feed *feed, const struct ipc_situation *
 }
 
 /* An event must not overtake another one about its VIP. */
-static bool shares_first_post(const struct feed *feed, unsigned index)
+static bool can_join_first_post(const struct feed *feed, unsigned index)
 {
     const struct ipc_hook_call *first = feed->calls[0];
     const struct ipc_hook_call *call = feed->calls[index];
@@ -105,7 +105,7 @@ bool feed_next(struct feed *feed, const struct ipc_situation *now, struct bullet
 
     update_reasons(feed, now);
     for (unsigned i = 0; i < feed->count; i++) {
-        if (shares_first_post(feed, i)) {
+        if (can_join_first_post(feed, i)) {
             items[count] = item_of(feed->calls[i], &subjects[count]);
             posted[count++] = feed->calls[i];
         } else {

@@ -26,10 +26,10 @@ void ledger_format(const struct news *news, char ret[static LEDGER_MAX])
         const struct topic *topic = &news->topics[i];
         const bool is_owed = topic->is_owed || topic->is_undelivered || topic->is_flapping;
 
-        if (is_owed || topic->told != CONDITION_FINE)
+        if (is_owed || topic->reported != CONDITION_FINE)
             (void)buffer_append_whole(ret, LEDGER_MAX, "%s %s %s %s %s\n",
                                       kinds[topic->subject.kind], topic->subject.name,
-                                      conditions[topic->told], is_owed ? "owed" : "told",
+                                      conditions[topic->reported], is_owed ? "owed" : "told",
                                       topic->author);
     }
 }
@@ -46,16 +46,16 @@ static void parse_line(char *line, struct news *news)
 {
     const int kind = index_of(strsep(&line, " "), kinds, SUBJECT_KIND_COUNT);
     const char *name = strsep(&line, " ");
-    const int told = index_of(strsep(&line, " "), conditions, CONDITION_UNKNOWN);
+    const int reported = index_of(strsep(&line, " "), conditions, CONDITION_UNKNOWN);
     const char *debt = strsep(&line, " ");
 
-    if (kind < 0 || told < 0 || line == NULL || name[0] == '\0')
+    if (kind < 0 || reported < 0 || line == NULL || name[0] == '\0')
         return;
     struct topic *topic = news_topic(news, (enum subject_kind)kind, name);
 
     if (topic == NULL)
         return;
-    topic->told = (enum condition)told;
+    topic->reported = (enum condition)reported;
     topic->is_owed = strcmp(debt, "owed") == 0;
     ipc_text_set(topic->author, sizeof topic->author, line);
 }

@@ -8,9 +8,9 @@
 
 #include <string.h>
 
-/* A message also takes along what would be due this soon. */
+/* A message also includes the items that would be due within this time. */
 #define HORIZON_NS (2500 * NS_PER_MS)
-/* A node that is found absent this soon after its turn to speak may not have spoken. */
+/* A node that is found absent this soon after its turn to report may not have sent the message. */
 #define DOUBT_NS (3 * NS_PER_S)
 
 #define STORIES_PER_TOPIC 2 /* in one message, such as a move and the end of lost protection */
@@ -63,7 +63,8 @@ static void relieve_absent_nodes(struct topic *topic, const struct ipc_situation
     if (topic->author[0] == '\0' || !reporter_is_absent(topic->author, now))
         return;
     topic->author[0] = '\0';
-    if (now->now_ns < topic->told_ns + DOUBT_NS && strcmp(reporter_of(topic, now), now->self) == 0)
+    if (now->now_ns < topic->reported_ns + DOUBT_NS &&
+        strcmp(reporter_of(topic, now), now->self) == 0)
         topic->is_owed = true;
 }
 
@@ -93,7 +94,7 @@ static void observe(struct news *news, const struct ipc_situation *now)
     news->count = kept;
 }
 
-/* --- what is told --- */
+/* --- what is reported --- */
 
 /* Returns the item that states the present condition. */
 static enum item_kind state_item(const struct topic *topic)
@@ -116,7 +117,7 @@ static enum item_kind end_item(const struct topic *topic)
 {
     if (!topic_is_vip(topic))
         return state_item(topic);
-    if (topic->told != CONDITION_IMPAIRED)
+    if (topic->reported != CONDITION_IMPAIRED)
         return topic->seen == CONDITION_UNKNOWN ? ITEM_MAYBE_SERVED : ITEM_SERVED;
     return topic->subject.condition == CONDITION_FINE ? ITEM_PROTECTED : ITEM_AS_INTENDED;
 }
@@ -125,15 +126,15 @@ static enum item_kind end_item(const struct topic *topic)
 static struct item make_item(enum item_kind kind, const struct topic *topic, const char *reason)
 {
     const struct ipc_subject *subject = &topic->subject;
-    const bool owes_outage = !topic->has_spoken && topic->is_owed &&
-                             topic->told == CONDITION_DOWN && subject->past_outage[0] != '\0';
+    const bool owes_outage = !topic->has_sent && topic->is_owed &&
+                             topic->reported == CONDITION_DOWN && subject->past_outage[0] != '\0';
 
     return (struct item){.kind = kind,
                          .failures = subject->incidents.count,
                          .subject = subject,
                          .reason = reason,
                          .past_outage = owes_outage ? subject->past_outage : NULL,
-                         .follows_crash = !topic->has_spoken && subject->moves.ends_crash != 0};
+                         .follows_crash = !topic->has_sent && subject->moves.ends_crash != 0};
 }
 
 _Static_assert(ITEM_KIND_COUNT <= 32, "topic.posted has a bit for each");
@@ -190,50 +191,54 @@ static void add_story(struct items *items, enum story story, struct topic *topic
     }
 }
 
-/* Records that a story has been told, by this node or another. */
-static void note_told(struct topic *topic, const struct plan *plan, const struct ipc_situation *now)
+/* Records that a story has been reported, by this node or another. */
+static void note_reported(struct topic *topic, const struct plan *plan,
+                          const struct ipc_situation *now)
 {
     if (plan->story == STORY_MOVE || plan->story == STORY_FLAPPING) {
         topic->is_flapping = plan->story == STORY_FLAPPING;
         topic->gained_ns = 0;
         return;
     }
-    topic->told_cause = topic->subject.cause;
+    topic->reported_cause = topic->subject.cause;
     topic->causes = plan->story == STORY_CAUSE ? topic->causes + 1 : 0;
-    /* Each node that has told of an outage ends it, as only one may reach the receiver. */
-    if (plan->story == STORY_CAUSE && strcmp(plan->speaker, now->self) != 0)
+    /* Every node that reported the outage also reports its end, because the others may be unable to
+     * reach the receiver. */
+    if (plan->story == STORY_CAUSE && strcmp(plan->reporter, now->self) != 0)
         return;
     if (plan->story == STORY_SUMMARY) {
         topic->is_flapping = false;
         topic->owes_summary = false;
     }
-    /* The end of an outage names the holder, but may have been told before a further move. */
-    if (plan->story == STORY_SUMMARY || (!condition_is_served(topic->told) && !topic->has_moved))
+    /* The end of an outage names the holder, but may have been reported before a further move. */
+    if (plan->story == STORY_SUMMARY ||
+        (!condition_is_served(topic->reported) && !topic->has_moved))
         topic->gained_ns = 0;
     /* Standbys often recover a little later than the holder, so the lack of one is a new story. */
-    topic->told = plan->story == STORY_END ? CONDITION_FINE : topic->seen;
-    topic->told_ns = now->now_ns;
-    ipc_text_set(topic->author, sizeof topic->author, plan->speaker);
+    topic->reported = plan->story == STORY_END ? CONDITION_FINE : topic->seen;
+    topic->reported_ns = now->now_ns;
+    ipc_text_set(topic->author, sizeof topic->author, plan->reporter);
 }
 
-static void tell(struct topic *topic, const struct plan *plan, const struct ipc_situation *now,
-                 struct items *items)
+static void report(struct topic *topic, const struct plan *plan, const struct ipc_situation *now,
+                   struct items *items)
 {
-    /* The hook's event has named this node, which had the VIP only for a moment. */
+    /* The hook's event has announced this node as the holder, but the VIP has left again. Correct
+     * that. */
     if (plan->story == STORY_MOVE && is_posted(topic, ITEM_MOVED) &&
         strcmp(topic->subject.holder, now->self) != 0)
         add_item(items, ITEM_HELD, topic, topic->subject.reason);
     add_story(items, plan->story, topic);
-    note_told(topic, plan, now);
+    note_reported(topic, plan, now);
     topic->owes_summary |= plan->story == STORY_FLAPPING;
-    topic->said = topic->told;
-    topic->has_spoken = true;
-    memcpy(topic->said_holder, topic->subject.holder, sizeof topic->said_holder);
+    topic->sent = topic->reported;
+    topic->has_sent = true;
+    memcpy(topic->sent_holder, topic->subject.holder, sizeof topic->sent_holder);
     topic->is_undelivered = true;
     topic->is_owed = false;
 }
 
-/* Records what the other nodes are telling. Returns true if this node has a story that is due. */
+/* Records what the other nodes are reporting. Returns true if this node has a story that is due. */
 static bool follow_others(struct news *news, const struct ipc_situation *now)
 {
     bool is_due = false;
@@ -243,10 +248,10 @@ static bool follow_others(struct news *news, const struct ipc_situation *now)
 
         if (plan.due_ns > now->now_ns)
             continue;
-        if (strcmp(plan.speaker, now->self) == 0)
+        if (strcmp(plan.reporter, now->self) == 0)
             is_due = true;
         else
-            note_told(&news->topics[i], &plan, now);
+            note_reported(&news->topics[i], &plan, now);
     }
     return is_due;
 }
@@ -258,8 +263,8 @@ static void collect(struct news *news, const struct ipc_situation *now, struct i
         for (unsigned i = 0; i < news->count; i++) {
             const struct plan plan = schedule_next(news, &news->topics[i], now);
 
-            if (plan.due_ns <= now->now_ns + HORIZON_NS && strcmp(plan.speaker, now->self) == 0)
-                tell(&news->topics[i], &plan, now, ret);
+            if (plan.due_ns <= now->now_ns + HORIZON_NS && strcmp(plan.reporter, now->self) == 0)
+                report(&news->topics[i], &plan, now, ret);
         }
     }
 }
@@ -277,11 +282,11 @@ bool news_step(struct news *news, const struct ipc_situation *now, struct bullet
         return false;
     for (unsigned i = 0; i < news->count; i++)
         if (!news->topics[i].is_one_sided)
-            news->topics[i].told_before = news->topics[i].told;
+            news->topics[i].reported_before = news->topics[i].reported;
     collect(news, now, &items);
     bulletin_write(now, items.list, items.count, ret);
     for (unsigned i = 0; i < news->count; i++)
-        if (news->topics[i].told_ns == now->now_ns)
+        if (news->topics[i].reported_ns == now->now_ns)
             news->topics[i].is_one_sided = ret->is_one_sided;
     return items.count > 0;
 }
@@ -294,7 +299,8 @@ void news_confirm(struct news *news)
         struct topic *topic = &news->topics[i];
 
         if (topic->is_undelivered && !topic->is_flapping &&
-            (topic->said != topic->told || strcmp(topic->said_holder, topic->subject.holder) != 0))
+            (topic->sent != topic->reported ||
+             strcmp(topic->sent_holder, topic->subject.holder) != 0))
             topic->is_owed = true;
         topic->is_undelivered = false;
         topic->is_one_sided = false;
@@ -307,8 +313,8 @@ void news_withdraw(struct news *news, uint64_t now_ns)
         struct topic *topic = &news->topics[i];
 
         if (topic->is_one_sided) {
-            topic->told = topic->told_before;
-            topic->said = topic->told_before;
+            topic->reported = topic->reported_before;
+            topic->sent = topic->reported_before;
             topic->is_one_sided = false;
             topic->is_owed = topic->is_owed || topic_is_vip(topic);
         }

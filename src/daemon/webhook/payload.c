@@ -92,8 +92,9 @@ static bool has_parameter(const struct conf_url *url, const char *name)
     return find_parameter(url, name) != NULL;
 }
 
-/* Self-hosted chats have any name, and programs use /hooks/NAME too. But Mattermost's paths end in
- * a key of fixed length, and Rocket.Chat's in an id and such a token. */
+/* A self-hosted chat can have any host name, and programs use /hooks/NAME too. But a path of
+ * Mattermost ends in a key of fixed length, and one of Rocket.Chat in an id and a token of fixed
+ * length. */
 static bool has_chat_hook(const struct conf_url *url)
 {
     static const char hooks[] = "/hooks/";
@@ -229,8 +230,8 @@ static json_t *make_fact(const struct conf *conf, const struct fact *fact)
     // clang-format on
 }
 
-/* Returns an object with the keys of the hook's input, the time and all facts. Takes over `text`.
- */
+/* Returns an object with the keys of the hook's input, the time and all facts. Takes ownership of
+ * `text`. */
 static json_t *make_event(const struct conf *conf, const struct bulletin *bulletin, json_t *text)
 {
     json_t *event = make_fact(conf, &bulletin->first);

@@ -27,7 +27,7 @@ bool reporter_is_absent(const char *node, const struct ipc_situation *now)
     return strcmp(node, now->self) != 0;
 }
 
-/* A holder also tells of the lost protection, so one message can have both. */
+/* A holder also reports the lost protection, so one message can cover that and the lost node. */
 static const char *reporter_of_nodes(const struct ipc_situation *now)
 {
     const struct ipc_subject *first = NULL;

@@ -11,24 +11,26 @@
 #define SETTLE_MAX_NS (5 * NS_PER_S)
 /* A node that returns may take its VIPs back. The end of its absence should name that holder. */
 #define RECOVERY_NS (2 * NS_PER_S)
-/* Long enough for a failed check to show in a verdict, which then tells of it. */
+/* Long enough for a failed check to show in a verdict, whose message then covers the check. */
 #define LOCAL_FAILURE_NS (3 * NS_PER_S)
 /* After a boot, services may start later than the daemon. */
 #define STARTUP_NS (10 * NS_PER_S)
 /* A node that keeps restarting extends its warm-up only up to the limit. */
 #define WARM_UP_NS     (IPC_WARM_UP_MS * NS_PER_MS)
 #define WARM_UP_MAX_NS (20 * NS_PER_S)
-/* A second node repeats a VIP's incident this long, as the first may not reach the receiver. */
+/* A second node repeats a VIP's incident after this long, because the first may be unable to reach
+ * the receiver. */
 #define REMINDER_NS (2 * NS_PER_M)
 /* A new cause of an outage is reported after this long. A node that returns to end the outage
  * changes the cause too, until its warm-up is over. The time doubles, as causes may alternate. */
 #define CAUSE_NS            WARM_UP_NS
 #define CAUSE_DOUBLINGS_MAX 5
-/* An outage this long is told in spite of flapping, and so is any other state after a while. */
+/* During flapping, an outage is still reported after LONG_OUTAGE_NS, and any other state after
+ * LONG_STATE_NS. */
 #define LONG_STATE_NS  (3 * NS_PER_M)
 #define LONG_OUTAGE_NS (10 * NS_PER_S)
 /* The nodes see a change at slightly different times. The others therefore assume an onset later
- * than it is told, and an end earlier: in doubt, they tell their own moves. */
+ * than it is reported, and an end earlier: in doubt, they report their own moves. */
 #define SKEW_NS (500 * NS_PER_MS)
 
 static const struct plan nothing = {STORY_NONE, UINT64_MAX, ""};
@@ -38,9 +40,9 @@ static struct plan earlier(struct plan a, struct plan b)
     return b.due_ns < a.due_ns ? b : a;
 }
 
-static uint64_t skew_ns(const char *speaker, const struct ipc_situation *now)
+static uint64_t skew_ns(const char *reporter, const struct ipc_situation *now)
 {
-    return strcmp(speaker, now->self) == 0 ? 0 : SKEW_NS;
+    return strcmp(reporter, now->self) == 0 ? 0 : SKEW_NS;
 }
 
 static uint64_t onset_ns(const struct news *news, const struct topic *topic,
@@ -62,11 +64,12 @@ static uint64_t onset_ns(const struct news *news, const struct topic *topic,
 static struct plan plan_onset(const struct news *news, const struct topic *topic,
                               const struct ipc_situation *now)
 {
-    const char *speaker = reporter_of(topic, now);
+    const char *reporter = reporter_of(topic, now);
 
     if (topic->subject.is_muted != 0)
         return nothing;
-    return (struct plan){STORY_ONSET, onset_ns(news, topic, now) + skew_ns(speaker, now), speaker};
+    return (struct plan){STORY_ONSET, onset_ns(news, topic, now) + skew_ns(reporter, now),
+                         reporter};
 }
 
 static bool has_troubled_vip(const struct news *news)
@@ -74,35 +77,35 @@ static bool has_troubled_vip(const struct news *news)
     for (unsigned i = 0; i < news->count; i++) {
         const struct topic *topic = &news->topics[i];
 
-        if (topic_is_vip(topic) && topic->told == topic->seen &&
-            (topic->told == CONDITION_IMPAIRED || topic->told == CONDITION_DOWN))
+        if (topic_is_vip(topic) && topic->reported == topic->seen &&
+            (topic->reported == CONDITION_IMPAIRED || topic->reported == CONDITION_DOWN))
             return true;
     }
     return false;
 }
 
-/* The node that told of an incident also ends it, so the two messages arrive in order. */
+/* The node that reported an incident also reports its end, so the two messages arrive in order. */
 static struct plan plan_end(const struct news *news, const struct topic *topic,
                             const struct ipc_situation *now)
 {
-    const char *speaker = topic->author[0] != '\0' ? topic->author : reporter_of(topic, now);
-    uint64_t delay_ns = topic->told == CONDITION_DOWN ? SETTLE_NS : RECOVERY_NS;
+    const char *reporter = topic->author[0] != '\0' ? topic->author : reporter_of(topic, now);
+    uint64_t delay_ns = topic->reported == CONDITION_DOWN ? SETTLE_NS : RECOVERY_NS;
 
     if (topic->subject.kind == SUBJECT_NODE && has_troubled_vip(news))
         delay_ns = SETTLE_MAX_NS; /* the VIP's end may follow, and share the message */
     const uint64_t due_ns = span_min(topic->changed_ns + delay_ns, topic->seen_ns + SETTLE_MAX_NS);
 
-    return (struct plan){STORY_END, due_ns - skew_ns(speaker, now), speaker};
+    return (struct plan){STORY_END, due_ns - skew_ns(reporter, now), reporter};
 }
 
-/* An outage is told again if it outlasts a restart of its author, whose message may have given the
- * shutdown as the cause. */
+/* An outage is reported again if it outlasts a restart of its author, whose message may have given
+ * the shutdown as the cause. */
 static struct plan plan_reminder(const struct news *news, const struct topic *topic,
                                  const struct ipc_situation *now)
 {
     const bool is_author = strcmp(topic->author, now->self) == 0;
 
-    if (is_author && topic->told == CONDITION_DOWN && topic->told_ns < news->started_ns &&
+    if (is_author && topic->reported == CONDITION_DOWN && topic->reported_ns < news->started_ns &&
         now->is_last == 0)
         return (struct plan){STORY_REMINDER, onset_ns(news, topic, now), now->self};
     if (!is_author && strcmp(reporter_other_than(topic->author, now), now->self) == 0)
@@ -114,7 +117,7 @@ static struct plan plan_cause(const struct topic *topic, const struct ipc_situat
 {
     const uint64_t delay_ns = CAUSE_NS << span_min(topic->causes, CAUSE_DOUBLINGS_MAX);
 
-    if (topic->told_cause == 0 || topic->told_cause == topic->subject.cause)
+    if (topic->reported_cause == 0 || topic->reported_cause == topic->subject.cause)
         return nothing;
     return (struct plan){STORY_CAUSE, topic->cause_ns + delay_ns, reporter_of(topic, now)};
 }
@@ -122,14 +125,14 @@ static struct plan plan_cause(const struct topic *topic, const struct ipc_situat
 static struct plan plan_condition(const struct news *news, const struct topic *topic,
                                   const struct ipc_situation *now)
 {
-    const bool is_end = condition_is_served(topic->told) ? topic->seen == CONDITION_FINE
-                                                         : condition_is_served(topic->seen);
+    const bool is_end = condition_is_served(topic->reported) ? topic->seen == CONDITION_FINE
+                                                             : condition_is_served(topic->seen);
 
-    if (topic->seen != topic->told)
+    if (topic->seen != topic->reported)
         return is_end ? plan_end(news, topic, now) : plan_onset(news, topic, now);
-    if (topic->told == CONDITION_DOWN)
+    if (topic->reported == CONDITION_DOWN)
         return earlier(plan_reminder(news, topic, now), plan_cause(topic, now));
-    if (topic->told == CONDITION_IMPAIRED && topic_is_vip(topic))
+    if (topic->reported == CONDITION_IMPAIRED && topic_is_vip(topic))
         return plan_reminder(news, topic, now);
     return nothing;
 }
@@ -139,15 +142,16 @@ static struct plan plan_move(const struct topic *topic, const struct ipc_situati
 {
     if (topic->gained_ns == 0 || topic->subject.holder[0] == '\0' ||
         topic->seen == CONDITION_DOWN ||
-        (!condition_is_served(topic->told) && topic->seen != CONDITION_UNKNOWN))
+        (!condition_is_served(topic->reported) && topic->seen != CONDITION_UNKNOWN))
         return nothing;
     return (struct plan){STORY_MOVE,
                          span_min(topic->changed_ns + SETTLE_NS, topic->gained_ns + SETTLE_MAX_NS),
                          now->self};
 }
 
-/* Returns true if the messages about a VIP already tell of this check's or node's failures. A
- * node's failure may be counted just before its VIP's, but any further lead shows another cause. */
+/* Returns true if the messages about a VIP already cover this check's or node's failures. A node's
+ * failure may be counted just before its VIP's. If the node has failed more often than that, its
+ * failures have another cause. */
 static bool flaps_with_vip(const struct news *news, const struct topic *topic)
 {
     const struct ipc_incidents *own = &topic->subject.incidents;
@@ -155,8 +159,8 @@ static bool flaps_with_vip(const struct news *news, const struct topic *topic)
     for (unsigned i = 0; !topic_is_vip(topic) && i < news->count; i++) {
         const struct ipc_incidents *vip = &news->topics[i].subject.incidents;
 
-        if (topic_is_vip(&news->topics[i]) && vip->count > 1 && topic->told_ns < vip->first_ns &&
-            own->first_ns <= vip->last_ns &&
+        if (topic_is_vip(&news->topics[i]) && vip->count > 1 &&
+            topic->reported_ns < vip->first_ns && own->first_ns <= vip->last_ns &&
             (topic_is_local_failure(topic) || own->count <= vip->count + 1))
             return true;
     }
@@ -189,7 +193,7 @@ static struct plan plan_while_flapping(const struct news *news, const struct top
 
     if (!is_clear(topic))
         return nothing;
-    if ((topic->seen == CONDITION_DOWN) != (topic->told == CONDITION_DOWN))
+    if ((topic->seen == CONDITION_DOWN) != (topic->reported == CONDITION_DOWN))
         return plan_condition(news, topic, now);
     if (topic->subject.incidents.is_flapping != 0)
         return now->now_ns >= topic->changed_ns + LONG_STATE_NS ? plan_condition(news, topic, now)
@@ -211,7 +215,7 @@ static bool contact_flaps(const struct news *news)
  * it. Its peers may stay away for days, and "down" must not remain the last word. */
 static bool has_recovered_alone(const struct topic *topic, const struct ipc_situation *now)
 {
-    if (topic->told != CONDITION_DOWN || topic->seen != CONDITION_UNKNOWN ||
+    if (topic->reported != CONDITION_DOWN || topic->seen != CONDITION_UNKNOWN ||
         strcmp(topic->subject.holder, now->self) != 0)
         return false;
     for (unsigned i = 0; i < now->count; i++)
@@ -234,7 +238,7 @@ struct plan schedule_next(const struct news *news, const struct topic *topic,
 
     if (!is_clear(topic))
         return move;
-    if (topic->is_owed && topic->seen == topic->told && !contact_flaps(news))
+    if (topic->is_owed && topic->seen == topic->reported && !contact_flaps(news))
         return earlier(move,
                        (struct plan){STORY_STATE, topic->changed_ns + RECOVERY_NS, now->self});
     return earlier(move, plan_condition(news, topic, now));

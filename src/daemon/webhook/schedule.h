@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* schedule: what is to be told next about a topic, when, and by which node. */
+/* schedule: what is to be reported next about a topic, when, and by which node. */
 #pragma once
 
 #include "webhook/news.h"
@@ -11,15 +11,15 @@ enum story {
     STORY_REMINDER, /* it goes on */
     STORY_CAUSE,    /* an outage goes on, for another reason */
     STORY_MOVE,     /* a VIP has come to this node */
-    STORY_STATE,    /* the present state, whatever has been told */
-    STORY_FLAPPING, /* changes are no longer told one by one */
+    STORY_STATE,    /* the present state, whatever has been reported */
+    STORY_FLAPPING, /* changes are no longer reported one by one */
     STORY_SUMMARY,  /* they have stopped */
 };
 
 struct plan {
     enum story story;
-    uint64_t due_ns; /* for another node's story: when to assume that it is told */
-    const char *speaker;
+    uint64_t due_ns; /* for another node's story: when to assume that it is reported */
+    const char *reporter;
 };
 
 struct plan schedule_next(const struct news *news, const struct topic *topic,

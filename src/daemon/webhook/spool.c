@@ -6,7 +6,8 @@
 #define PAUSE_FIRST_NS   NS_PER_S
 #define PAUSE_MAX_NS     (10 * NS_PER_S)
 #define PAUSE_EXPIRED_NS (5 * NS_PER_M)
-/* A longer pause would hold back the next outage, and some receivers mean milliseconds. */
+/* A longer pause would delay the message about the next outage. Also, some receivers give
+ * Retry-After in milliseconds. */
 #define RETRY_AFTER_MAX_S 60
 
 static void remove_at(struct spool *spool, unsigned index)

@@ -15,8 +15,8 @@ static void observe_moves(struct topic *topic, const struct ipc_moves *moves,
         if (topic->gained_ns == 0)
             topic->gained_ns = now->now_ns;
     }
-    /* The other holder has gained nothing, so it has nothing to tell. */
-    if (moves->yields != before->yields && strcmp(topic->said_holder, now->self) == 0)
+    /* The other holder has gained nothing, so only this node can correct its earlier message. */
+    if (moves->yields != before->yields && strcmp(topic->sent_holder, now->self) == 0)
         topic->is_owed = true;
 }
 
@@ -26,7 +26,7 @@ static enum condition relevant_condition(const struct topic *topic)
     const struct ipc_subject *subject = &topic->subject;
 
     if (subject->condition == CONDITION_UNUSED)
-        return topic_is_vip(topic) && (topic->was_used || topic->told != CONDITION_FINE)
+        return topic_is_vip(topic) && (topic->was_used || topic->reported != CONDITION_FINE)
                    ? CONDITION_UNUSED
                    : CONDITION_FINE;
     if (subject->is_intended != 0)
@@ -81,6 +81,6 @@ void topic_observe(struct topic *topic, const struct ipc_subject *subject,
 
 bool topic_is_closed(const struct topic *topic)
 {
-    return (topic->told == CONDITION_FINE || topic->told == CONDITION_UNUSED) && !topic->is_owed &&
-           !topic->is_flapping && !topic->is_undelivered;
+    return (topic->reported == CONDITION_FINE || topic->reported == CONDITION_UNUSED) &&
+           !topic->is_owed && !topic->is_flapping && !topic->is_undelivered;
 }

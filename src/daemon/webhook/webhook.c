@@ -10,9 +10,9 @@
  *   reply     how a request ended, without the URL
  *   ledger    the open incidents, for the next run
  *   feed      the hook's events, for programs
- *   news      what people are told
- *   schedule  when they are told
- *   reporter  which node tells them
+ *   news      what is reported
+ *   schedule  when it is reported
+ *   reporter  which node reports it
  *   topic     the recent history of one VIP, node or check
  *   bulletin  the words of a message
  */
@@ -252,7 +252,7 @@ static void on_situation(struct webhook *webhook)
     if (has_news)
         enqueue(webhook, &bulletin);
     if (webhook->spool.count == 0)
-        news_confirm(&webhook->news); /* events may have told all of it */
+        news_confirm(&webhook->news); /* the hook's events may have covered every item */
     if (situation->test != 0 && situation->test != webhook->test)
         begin_test(webhook);
     report_delivery(webhook);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* bulletin: words the items of news that are due together as one message. */
+/* bulletin: writes one message from the items that are due together. */
 #pragma once
 
 #include "ipc/checker.h"
@@ -71,7 +71,7 @@ struct fact {
 /* A message. Release it with bulletin_free(). */
 struct bulletin {
     int64_t wall_ms;   /* set by the caller */
-    bool is_one_sided; /* may blame the wrong nodes, as this one heard no other */
+    bool is_one_sided; /* it may blame the wrong nodes, as the sender heard no peer */
     bool is_overdue;   /* it waited while this node was cut off from a running peer */
     char node[CONF_NAME_MAX + 1];
     char text[BULLETIN_TEXT_MAX];

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
  * feed: the hook's events as posts, for a program that expects them as from the shipped script.
- * Each is a post of its own, except that the same change of several VIPs shares one. It does no
- * I/O.
+ * Each event is a post of its own, except that the same change of several VIPs shares one. This
+ * module does no I/O.
  */
 #pragma once
 
@@ -19,7 +19,8 @@ struct feed {
     struct ipc_hook_call *calls[FEED_MAX];
 };
 
-/* Copies an event, and tells `news` not to repeat it. A full feed leaves the event to `news`. */
+/* Copies an event, and records in `news` that it is posted. If the feed is full, `news` reports the
+ * change instead. */
 void feed_add(struct feed *feed, struct news *news, const struct ipc_hook_call *call,
               uint64_t now_ns);
 

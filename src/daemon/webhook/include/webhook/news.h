@@ -1,20 +1,20 @@
 // SPDX-License-Identifier: MIT
 /*
- * news: decides what people are told, when, and by which node. It reads no clock and does no I/O.
+ * news: decides what is reported, when, and by which node. It reads no clock and does no I/O.
  *
- * A message states the difference between what is true and what has been told, once that has
+ * A message states the difference between what is true and what has been reported, once that has
  * lasted. So every incident gets an end, and the last message is true.
  *
- * The nodes exchange nothing for this. All follow every incident and pick the same node to tell it;
- * the others assume that it has. Where their views may differ, the rules prefer a second message to
- * none.
+ * The nodes exchange nothing for this. All follow every incident and pick the same node to report
+ * it; the others assume that it has. Where their views may differ, the rules prefer a second
+ * message to none.
  */
 #pragma once
 
 #include "webhook/bulletin.h"
 #include "webhook/topic.h"
 
-/* Subjects that are no longer listed stay until their end has been told. */
+/* Subjects that are no longer listed stay until their end has been reported. */
 #define NEWS_TOPICS_MAX (2 * IPC_SUBJECTS_MAX)
 
 /* Starts zeroed. */
@@ -25,10 +25,11 @@ struct news {
     struct topic topics[NEWS_TOPICS_MAX];
 };
 
-/* Returns true, and fills `ret`, if this node has something to tell. */
+/* Returns true, and fills `ret`, if this node has a message to send. */
 bool news_step(struct news *news, const struct ipc_situation *now, struct bulletin *ret);
 
-/* Records that an event of the hook has told this item, so that the next message leaves it out. */
+/* Records that this item was posted as an event of the hook, so that the next message leaves it
+ * out. */
 void news_note_posted(struct news *news, const struct item *item);
 
 /* Records that no message waits any more. A late one may have arrived after newer ones from other
@@ -38,8 +39,8 @@ void news_confirm(struct news *news);
 /* Records that the one-sided messages were discarded, because this node may have been cut off. */
 void news_withdraw(struct news *news, uint64_t now_ns);
 
-/* Records that a message was lost, so the state of all that it may have been about is told again.
- */
+/* Records that a message was lost. The present state of every topic that it may have covered is
+ * then sent again. */
 void news_repeat(struct news *news);
 
 /* Finds or adds a topic. Returns NULL if there is no room. */

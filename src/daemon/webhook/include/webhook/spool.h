@@ -23,7 +23,8 @@ struct spool {
     } entries[SPOOL_MAX];
 };
 
-/* Takes over a message. A full spool drops its second, because the first may be on its way. */
+/* Takes ownership of a message. When full, drops the second-oldest message, because the oldest may
+ * be in transit. */
 void spool_add(struct spool *spool, const struct bulletin *bulletin, uint64_t now_ns);
 
 /* Returns when to send the first message, or UINT64_MAX if there is none. */

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* topic: the recent history of one subject, and what people have been told about it. */
+/* topic: the recent history of one subject, and what has been reported about it. */
 #pragma once
 
 #include "ipc/webhook.h"
@@ -14,31 +14,31 @@ struct topic {
     uint64_t changed_ns; /* the last change of condition or holder */
     uint64_t cause_ns;   /* the last change of `subject.cause` */
     uint64_t flapped_ns; /* when the engine last called it flapping */
-    uint64_t gained_ns;  /* when the VIP came to this node, if that is untold; otherwise 0 */
+    uint64_t gained_ns;  /* when the VIP came to this node, if not yet reported; otherwise 0 */
     bool was_used;       /* it has had a holder in this run */
     bool was_fine;       /* it has passed, or been served, in this run */
     bool has_moved;      /* it has left a working holder since it was last down or free */
     char last_holder[CONF_NAME_MAX + 1]; /* empty once that node has been absent */
     char failure[IPC_REASON_MAX]; /* the reason of the last incident, if this node knows it */
 
-    /* What any node has told, as far as this one can infer. */
-    enum condition told;
-    uint64_t told_ns;
-    uint16_t told_cause;            /* 0: unknown */
-    unsigned causes;                /* further causes of this outage that have been told */
+    /* What any node has reported, as far as this node can infer. */
+    enum condition reported;
+    uint64_t reported_ns;
+    uint16_t reported_cause;        /* 0: unknown */
+    unsigned causes;                /* further causes of this outage that have been reported */
     char author[CONF_NAME_MAX + 1]; /* empty once that node has been absent */
     bool is_flapping;
 
-    /* What this node has told. */
-    enum condition said;
-    char said_holder[CONF_NAME_MAX + 1];
+    /* What this node has reported. */
+    enum condition sent;
+    char sent_holder[CONF_NAME_MAX + 1];
     bool owes_summary;
-    bool has_spoken; /* in this run */
-    uint32_t posted; /* bit per enum item_kind that an event of the hook has told already */
+    bool has_sent;   /* in this run */
+    uint32_t posted; /* bit per enum item_kind that was posted as an event of the hook */
     bool is_undelivered;
-    bool is_one_sided;          /* undelivered, and written while this node heard no other */
-    enum condition told_before; /* `told` before that */
-    bool is_owed;               /* people may have a wrong picture, which this node must correct */
+    bool is_one_sided;              /* undelivered, and written while this node heard no other */
+    enum condition reported_before; /* `reported` before that */
+    bool is_owed; /* people may have a wrong picture, which this node must correct */
 };
 
 /* Records the present state of the topic's subject. */

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* webhook: the process that tells people what happens to the VIPs. */
+/* webhook: the process that sends messages about what happens to the VIPs. */
 #pragma once
 
 /* Runs until the engine exits or a reload removes the webhook. Returns the exit code. */

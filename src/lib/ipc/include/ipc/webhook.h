@@ -67,15 +67,15 @@ struct ipc_incidents {
     uint32_t is_flapping;
 };
 
-/* Something that people may have to be told about. */
+/* Something that a message may be about. */
 struct ipc_subject {
-    uint8_t kind;        /* enum subject_kind */
-    uint8_t condition;   /* enum condition */
-    uint16_t cause;      /* of an outage: never 0, and changes when the cause does */
-    uint8_t is_intended; /* 1: a VIP is unprotected on purpose */
-    uint8_t is_muted;    /* 1: the condition is no news, or a VIP's verdict already tells of it */
+    uint8_t kind;           /* enum subject_kind */
+    uint8_t condition;      /* enum condition */
+    uint16_t cause;         /* of an outage: never 0, and changes when the cause does */
+    uint8_t is_intended;    /* 1: a VIP is unprotected on purpose */
+    uint8_t is_muted;       /* 1: the condition is no news, or a VIP's verdict already covers it */
     uint8_t is_unreachable; /* 1: the holder has lost the network, and may not reach the receiver */
-    uint8_t lacks_webhook;  /* 1: a live peer to which no message can be left */
+    uint8_t lacks_webhook;  /* 1: a live peer that cannot send messages */
     struct ipc_moves moves;
     struct ipc_incidents incidents;
     char name[CONF_NAME_MAX + 1];
@@ -83,7 +83,7 @@ struct ipc_subject {
     char holder[CONF_NAME_MAX + 1];
     char check[CONF_NAME_MAX + 1];    /* the failed check behind the condition of a VIP */
     char reason[IPC_REASON_MAX];      /* of the condition */
-    char past_outage[IPC_REASON_MAX]; /* one that the previous run did not see end */
+    char past_outage[IPC_REASON_MAX]; /* an outage that outlasted the previous run */
 };
 
 #define IPC_SUBJECTS_MAX (2 * VIPS_MAX + NODES_MAX + CHECKS_MAX)

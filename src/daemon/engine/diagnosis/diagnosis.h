@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* diagnosis: answers once what status, the metrics and the messages ask. */
+/* diagnosis: works out the verdicts and causes that status, metrics and messages share. */
 #pragma once
 
 #include "diagnosis/failures.h"
@@ -42,7 +42,7 @@ struct cause moves_note(struct engine *engine, const struct change *change);
 void failures_observe(struct engine *engine);
 /* Returns true if this node holds a VIP to which the check applies. */
 bool failures_affect_holder(const struct engine *engine, uint8_t check);
-/* Returns true if the check fails on this node, and that means that something is wrong. */
+/* Returns true if the check fails on this node, and its failure is a fault. */
 bool failures_include_check(const struct engine *engine, uint8_t index);
 /* Returns a bit for each VIP that the check names, or for all if it names none. */
 uint64_t failures_checked_vips(const struct engine *engine, uint8_t check);
@@ -60,7 +60,8 @@ enum own_fault {
 };
 
 bool isolation_hears_a_peer(const struct engine *engine);
-/* Returns true if this node hears no other, and the fault may be its own. */
+/* Returns true if this node hears no peer, and the fault may be its own. */
 bool isolation_is_possible(const struct engine *engine);
-/* Answers the same for a CHANGE_HOLDER as it happens, before any verdict has settled. */
+/* Decides whether this node's own network explains a CHANGE_HOLDER. The answer is needed at once,
+ * before any verdict has settled. */
 enum own_fault isolation_explains(const struct engine *engine, const struct change *move);

@@ -20,8 +20,8 @@ bool failures_affect_holder(const struct engine *engine, uint8_t check)
     return false;
 }
 
-/* A role check fails on all nodes but one. A positive weight is a bonus, but may have drawn the VIP
- * to a dead service. */
+/* A role check normally fails on all nodes but one. A failed check with a positive weight raises
+ * the priority, so it is a fault only on the holder, whose service may be dead. */
 bool failures_include_check(const struct engine *engine, uint8_t index)
 {
     const struct conf_check *check = &engine->conf.checks[index];

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* failures: what counts as a failure of each VIP, node and check, and their recent ones. */
+/* failures: decides what counts as a failure of a VIP, node or check, and keeps the count. */
 #pragma once
 
 #include "conf/conf.h"
@@ -13,13 +13,13 @@ uint64_t absence_delay_ns(const struct conf *conf);
 
 struct vip_failures {
     struct flapping flapping;
-    struct flapping before_failover; /* to take back one that turns out to be a clean shutdown */
+    struct flapping before_failover; /* restored if the failover was a clean shutdown */
     struct flapping faults;          /* this node cannot add the address */
     uint64_t unfit;                  /* bit per node to which the verdict's cause applies */
     bool is_gap_settled; /* the present lack of a standby has been counted, or is planned work */
 };
 
-/* This node itself fails when it is isolated. */
+/* For this node itself, an absence is a time in which it is isolated. */
 struct node_failures {
     struct flapping flapping;
     struct mono absent_since; /* 0 while it is present */

@@ -17,7 +17,7 @@ struct failures {
 /* Starts zeroed. */
 struct flapping {
     uint32_t count;           /* incidents of the present series */
-    uint32_t close;           /* the last of them that came in quick succession */
+    uint32_t close;           /* latest incidents that came in quick succession */
     uint32_t rounds;          /* times that the flapping has begun in this series */
     struct mono first;        /* when the series began */
     struct mono last;         /* its last failure */

@@ -6,7 +6,7 @@
 
 #include "engine/convert.h"
 
-/* A node that shuts down gives up its first VIPs at most this long before it says why. */
+/* During a shutdown, a node may release VIPs up to this long before it announces the shutdown. */
 #define SHUTDOWN_NS (5 * NS_PER_S)
 
 static bool was_requested(const struct engine *engine, const struct change *change)
@@ -45,7 +45,8 @@ static enum move_kind classify(const struct engine *engine, const struct change 
     return kinds[reason] != MOVE_NONE ? kinds[reason] : MOVE_FAILOVER;
 }
 
-/* A pool address follows its containers through each update. The verdict counts any outage. */
+/* A pool address that only follows its containers, as in an update, has not failed over. If clients
+ * had an outage, the verdict counts that. */
 static void count_failover(struct engine *engine, const struct change *change, enum reason reason)
 {
     struct vip_failures *vip = &engine->diagnosis.failures.vips[change->vip];
@@ -147,7 +148,8 @@ static void note_shutdown(struct engine *engine, uint8_t node)
     }
 }
 
-/* A holder that goes while this node hears nobody, and returns with its VIP, never lost it. */
+/* If a holder went silent while this node heard nobody, and still has its VIP when it is heard
+ * again, the VIP never moved. */
 static void resolve_doubts(struct engine *engine, uint8_t node, const struct record *record)
 {
     EACH_BIT (vip, conf_vips(&engine->conf)) {

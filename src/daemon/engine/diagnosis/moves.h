@@ -10,7 +10,7 @@ enum move_kind {
     MOVE_REQUESTED, /* by a drain, a take or a clean shutdown */
     MOVE_PREFERRED, /* from a working holder to a node that ranks higher */
     MOVE_FAILOVER,
-    MOVE_APPARENT, /* this node lost its own network, and with it sight of the holder */
+    MOVE_APPARENT, /* this node lost its own network, and cannot hear the holder */
 };
 
 struct move {

@@ -17,7 +17,7 @@
 #define SERIES_EPISODES 3U
 #define SERIES_GAP_NS   (900 * NS_PER_S)
 
-/* Loss from which connections suffer badly, and the seconds with new loss that make it lasting. */
+/* A link is lossy from 15 % loss, once packets were lost in 8 different seconds. */
 #define HEAVY_LOSS_PERMILLE 150
 #define LOSSY_SECONDS       8U
 
@@ -111,7 +111,8 @@ static void sample_loss(struct symptoms_node *node, int loss_permille, struct mo
     node->loss_permille = loss_permille;
 }
 
-/* The rate alone would outlast a repair by minutes, as it covers hundreds of packets. */
+/* The loss rate covers hundreds of packets, so it stays high for minutes after a repair. Recent
+ * losses are therefore required too. */
 bool symptoms_is_lossy(const struct symptoms_node *node, struct mono now)
 {
     return node->loss_permille >= HEAVY_LOSS_PERMILLE &&

@@ -46,7 +46,7 @@ struct symptoms_node {
     struct episode duplicate; /* one count per second with datagrams from a duplicate node */
     struct mono drained;      /* when the peer was first seen drained */
     int loss_permille;        /* at the last sample */
-    struct episode losses;    /* one count per second in which that has risen */
+    struct episode losses;    /* one count per second in which the loss rate has risen */
 };
 
 /* A holder that lost the VIP while it was running, because its host stalled or was unreachable. */

@@ -61,7 +61,7 @@ static void read_verdict(struct earlier_runs *runs, struct cursor event)
                        find_field(event, "reason", text));
     else
         runs->outages[vip][0] = '\0';
-    runs->was_running = true; /* the start itself may have been overwritten */
+    runs->was_running = true; /* the event of the start may have been overwritten */
 }
 
 static void read_daemon(struct earlier_runs *runs, struct cursor event)

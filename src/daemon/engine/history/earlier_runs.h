@@ -19,13 +19,13 @@ struct earlier_runs {
     uint32_t in_use;   /* bit per VIP that has had a holder, and has not been free since */
     bool was_running;  /* the last run has no clean shutdown */
     uint32_t reported; /* `count` a second ago, or UINT32_MAX once a crash has been reported */
-    char outages[VIPS_MAX][EARLIER_OUTAGE_TEXT]; /* the time and cause of one that had not ended */
+    char outages[VIPS_MAX][EARLIER_OUTAGE_TEXT]; /* time and cause of an unfinished outage */
 };
 
 /* Reads one stored event, oldest first. Ignores what it does not understand. */
 void earlier_runs_read(struct earlier_runs *runs, const char *event, size_t length);
 /* Returns false if the core knows all that was read. */
 bool earlier_runs_next(struct earlier_runs *runs, struct event *ret);
-/* Returns true, once, if the last run ended uncleanly. Call every second: the events have all
- * arrived when a second has brought none. */
+/* Returns true, once, if the last run ended uncleanly. Call every second. The stored events count
+ * as complete once a second passes without a new one. */
 bool earlier_runs_has_crash(struct earlier_runs *runs);

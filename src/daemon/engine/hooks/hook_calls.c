@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * hook_calls: calls the hook. It gets every change of this node at once, because it may act on
- * each VIP. What people are told is up to the webhook process.
+ * hook_calls: calls the hook. The hook gets every change of this node at once, because it may act
+ * on each VIP. The webhook process decides which messages people get.
  */
 #include "state.h"
 
@@ -31,7 +31,7 @@ static bool has_receiver(const struct engine *engine)
     return engine->conf.hook.count > 0 || engine->conf.webhook_is_hook;
 }
 
-/* Takes over `call`. */
+/* Takes ownership of `call`. */
 static void send_call(struct engine *engine, struct ipc_hook_call *call)
 {
     call->type = IPC_CHECKER_HOOK_CALL;
@@ -151,8 +151,8 @@ static bool is_free_pool_address(const struct engine *engine, uint8_t vip)
     return engine->conf.vips[vip].pool != 0 && !core_view_tenancy(engine->core, vip).is_used;
 }
 
-/* Hooks go by the id. If the webhook process posts their events, they go by the name as it does
- * (reporter.c), or it would repeat the loss of a node that another holder has posted. */
+/* VIPs are ordered by id. If the webhook process posts the hook's events, they are ordered by name,
+ * as in its reporter.c. Otherwise two holders could each post the loss of a node. */
 static bool is_lower(const struct engine *engine, uint8_t vip, uint8_t other)
 {
     if (!engine->conf.webhook_is_hook)

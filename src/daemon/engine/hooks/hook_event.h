@@ -19,8 +19,8 @@ struct ipc_hook_call *hook_event_of_change(const struct change *change, const st
 struct ipc_hook_call *hook_event_of_node(enum ipc_hook_event event, const struct conf *conf,
                                          uint8_t vip, const struct vip_view *view);
 
-/* A node that becomes responsible within this time after ABSENCE_DELAY_NS reports the loss too. Its
- * predecessor may have gone before its own delay was over. */
+/* A node that becomes the reporter within this time after ABSENCE_DELAY_NS reports the lost node
+ * too, because the former reporter may have failed before it could. */
 #define ABSENCE_HANDOVER_NS (15 * NS_PER_S)
 
 struct absence {

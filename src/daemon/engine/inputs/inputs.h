@@ -71,7 +71,7 @@ void driver_on_unreachable(void *arg, uint8_t peer, enum udp_refusal why);
 
 /* --- from_keeper.c --- */
 
-/* Tells a new core what the keeper has reported before its start. */
+/* Passes to a new core what the keeper reported before the core started. */
 void from_keeper_start(struct engine *engine);
 void from_keeper_every_second(struct engine *engine);
 void from_keeper_message(void *arg, const struct ipc_message *message);

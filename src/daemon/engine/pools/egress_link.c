@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* egress_link: tells the conns process when another node holds an address with vipgossip.egress,
- * and has it count the connections that bypass such addresses. */
+/* egress_link: notifies the conns process when another node holds an address with vipgossip.egress,
+ * and asks it to count the connections that bypass such addresses. */
 #include "state.h"
 
 #include "engine/convert.h"
@@ -12,7 +12,8 @@ static bool send_order(struct engine *engine, uint32_t elsewhere, bool wants_cou
     return channel_send(&engine->links.connections.channel, &order) == 0;
 }
 
-/* A node that shuts down does not wait until its successor holds the address. */
+/* A node that shuts down may exit before its successor holds the address, so a release to that
+ * successor counts too. */
 static bool is_elsewhere(const struct engine *engine, uint8_t vip)
 {
     const uint8_t self = engine->core_config.self;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* egress_link: what the engine and the conns process tell each other about vipgossip.egress. */
+/* egress_link: the messages between the engine and the conns process about vipgossip.egress. */
 #pragma once
 
 #include "ipc/connections.h"
@@ -7,5 +7,5 @@
 struct egress_link {
     uint32_t vips;      /* bit per VIP for which a container on this node has had the label */
     uint32_t elsewhere; /* those of them that another node holds, as last sent */
-    const struct ipc_egress_counts *counts; /* only while a status with them is being packed */
+    const struct ipc_egress_counts *counts; /* NULL unless a status reply is being packed */
 };

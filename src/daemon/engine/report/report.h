@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* report: tells what has happened; the webhook process decides on the messages. */
+/* report: records what has happened; the webhook process decides on the messages. */
 #pragma once
 
 #include "core/verdict.h"
@@ -48,7 +48,7 @@ void webhook_link_close(struct engine *engine);
 
 /* --- webhook_view.c; these need `engine->report.webhook.situation` --- */
 
-/* Records what the next description could not see any more, such as a peer's return. */
+/* Records a change that leaves no trace in the next situation, such as a peer's return. */
 void webhook_view_note(const struct engine *engine, const struct change *change);
 /* Fills in all of `message` but `is_last`, `reunions` and `test`. */
 void webhook_view_describe(const struct engine *engine, struct ipc_situation *message);

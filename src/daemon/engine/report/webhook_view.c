@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
-/* For this long after the start, the end of the previous run is worth a remark. */
+/* For this long after the start, messages mention how the previous run ended. */
 #define RECENT_START_NS (10 * NS_PER_M)
 
 void webhook_view_note(const struct engine *engine, const struct change *change)
@@ -47,7 +47,7 @@ static struct ipc_incidents describe_incidents(const struct engine *engine,
                                   .is_flapping = flapping_lasts(flapping, engine->now)};
 }
 
-/* Gives the verdict's reason, and this node's result of the check that it names. */
+/* Sets the verdict's reason. If that refers to a check, adds this node's result of the check. */
 static void explain_verdict(const struct engine *engine, uint8_t vip, struct ipc_subject *subject)
 {
     const uint8_t check = engine->diagnosis.verdict_checks[vip];
@@ -72,7 +72,8 @@ static bool has_just_started(const struct engine *engine)
     return mono_elapsed(engine->now, engine->started) < RECENT_START_NS;
 }
 
-/* The first holder is news if an earlier run knew the VIP, as its messages may name another. */
+/* The first holder is news if an earlier run knew the VIP, because that run's last message may have
+ * announced another holder. */
 static void describe_moves(const struct engine *engine, uint8_t vip, struct ipc_moves *ret)
 {
     const struct move *move = &engine->diagnosis.moves[vip];
@@ -221,7 +222,7 @@ static void describe_nodes(const struct engine *engine, struct ipc_situation *me
     }
 }
 
-/* A node that stops leaves the news to the others. The last one tells of the outage itself. */
+/* A node that stops leaves the news to the others. The last node reports the outage itself. */
 static void describe_shutdown(const struct engine *engine, struct ipc_situation *message)
 {
     const bool is_outage = message->is_last != 0 && !isolation_hears_a_peer(engine);

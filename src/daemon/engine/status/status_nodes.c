@@ -177,9 +177,8 @@ static const char *config_text(const struct engine *engine, const struct node_vi
                : "differs";
 }
 
-/* Packs the node's swarm availability, and the manager that reported it last. */
-/* Returns true if the node left with a swarm's drain that has ended since, which its last record
- * cannot say. Only a manager knows the active nodes by name. */
+/* Returns true if the node stopped because the swarm drained it, and the swarm has activated it
+ * since. The node's last record cannot show that, and only a manager knows the active nodes. */
 static bool is_reactivated(const struct engine *engine, uint8_t index, const struct node_view *view)
 {
     const struct ipc_stack *active = &engine->diagnosis.redundancy.stack;
@@ -196,6 +195,7 @@ static bool is_reactivated(const struct engine *engine, uint8_t index, const str
            manager->swarm.exception_count == 0;
 }
 
+/* Packs the node's swarm availability, and the manager that reported it last. */
 static void pack_availability(const struct engine *engine, uint8_t index,
                               const struct node_view *view, struct pack *pack)
 {

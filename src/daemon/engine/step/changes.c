@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* changes: hands each change of the core to those who explain it, act on it and record it. */
+/* changes: passes each change of the core to the diagnosis, the hook and the history. */
 #include "state.h"
 
 #include "text/buffer.h"

@@ -6,7 +6,6 @@ import statistics
 import textwrap
 
 import scenarios
-import schedule
 import subject
 
 COLUMNS = 120
@@ -123,8 +122,7 @@ SECTIONS = [
       *idle_rows("3 nodes, mode quorum", "idle_3_quorum"),
       *idle_rows("3 nodes, open cluster", "idle_3_open"),
       *idle_rows("3 nodes, 1000 connections, `tickle`", "idle_tickle"),
-      *idle_rows("5 nodes", "idle_5"), *idle_rows("20 nodes", "idle_20"),
-      ("20 nodes: memory of the holder", "idle_20", "pss_holder_kb", "MiB")]),
+      *idle_rows("5 nodes", "idle_5")]),
     ("Idle cost of a pool",
      "Four clusters of three nodes are measured at the same time. The pools have "
      f"{len(subject.POOL)} addresses, and {subject.SERVICES} services with one mapped port each "
@@ -151,14 +149,6 @@ SECTIONS = [
       for label, figure, unit in (("outage when the holder's host dies", "outage_ms", "ms"),
                                   ("CPU time of the holder", "cpu_holder_ms_per_s", "ms/s"))
       for nodes in (3, 64)]),
-    ("Forming a cluster",
-     "One node holds the VIP, and 63 more start on the same machine. The CPU time is that of all "
-     "daemons, from their start until 4 s after each has listed all nodes as alive. Starting "
-     "them at once saturates the machine, so in some runs the holder misses its deadline.",
-     [(f"At once, {kind}: {label}", "forming_at_once", f"{figure}_{kind}", unit)
-      for label, figure, unit in (("time", "formed_s", "s"), ("CPU time", "cpu_all_ms", "ms"),
-                                  ("longest vacancy of the VIP", "vacant_ms", "ms"))
-      for kind in ("closed", "open")]),
     ("Forwarded connections",
      "After a planned move, the new holder [forwards existing TCP connections](../CONNECTIONS.md) "
      "to the old one.",
@@ -207,14 +197,7 @@ def summary():
 
 
 def method(saved):
-    about, results = saved["machine"], saved["results"]
-    stalls = [value for programs in results.values() for figures in programs.values()
-              for value in figures.get("_stall_ms_max", [])]
-
-    def names(company):
-        return ", ".join(f"`{entry.name}`" for entry in schedule.TABLE
-                         if entry.company == company and entry.name in results) or "none"
-
+    about = saved["machine"]
     return ["## Method", "", *table(["Setup", ""], [
         ["Command", f"`scripts/bench --rounds {saved['rounds']} --write`, as root; "
                     "`--only SCENARIO` runs one scenario"],
@@ -227,12 +210,9 @@ def method(saved):
             "spread the fault evenly over the heartbeat interval. The tables below give the "
             "median and, in parentheses, the maximum."),
         *paragraph(
-            "The two products take turns on an otherwise idle machine, with two exceptions. "
-            f"They run at the same time in {names(schedule.PAIR)}. Up to "
-            f"{schedule.SHARED_CLUSTERS} clusters share the machine in {names(schedule.SHARED)}. "
-            f"The machine itself stalled for more than {STALL_MS} ms in "
-            f"{sum(value > STALL_MS for value in stalls)} of the {len(stalls)} runs with a "
-            "client.")]
+            "The machine is otherwise idle. The two products take turns, except in some long "
+            "scenarios, whose clusters run at the same time. `test/bench/schedule.py` lists "
+            "those.")]
 
 
 def detail(measured, unit):

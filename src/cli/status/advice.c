@@ -7,10 +7,11 @@
 #include <stdarg.h>
 #include <string.h>
 
-/* Finds the daemon's container by its image and health check, so its name does not matter. */
+/* Finds the daemon's container by its image and health check, so its name does not matter. During
+ * an update there are two containers, and both reach the running daemon. */
 #define DOCKER_EXEC_HEAD \
     "docker exec $(docker ps -qf label=org.opencontainers.image.title=vipgossip"
-#define DOCKER_EXEC_TAIL "-f health=healthy -f health=starting)"
+#define DOCKER_EXEC_TAIL "-f health=healthy -f health=starting | head -n 1)"
 
 struct advice_text advice_format(const char *format, ...)
 {

@@ -162,7 +162,7 @@ static void test_no_host_is_told_to_flush_an_address(void **state)
 
 #define DOCKER                                                                       \
     "docker exec $(docker ps -qf label=org.opencontainers.image.title=vipgossip -f " \
-    "health=healthy -f health=starting) "
+    "health=healthy -f health=starting | head -n 1) "
 
 static void test_commands_are_printed_as_the_host_can_run_them(void **state)
 {

@@ -72,8 +72,9 @@ static void judge_obstacle(const struct doctor *doctor, const char *vip,
         {"no_reply", "that node did not reply in time", "Check the load and the log of that node"},
         {"refused", "that host cannot keep connections", run_doctor.text},
         {"filtered", "a full-size test frame with a foreign source address did not arrive",
-         "Give both nodes the same MTU, and turn off port security or source filters for them; or "
-         "set keep_connections to 0s"},
+         "Give both nodes the same MTU, turn off port security or source filters for them, and let "
+         "the hypervisor's firewall admit the cluster's UDP port from any address; or set "
+         "keep_connections to 0s"},
         {"unreachable", "the former holder did not reply to probes",
          "Check the link between the two nodes, and that their firewalls allow ping to the VIP"},
     };

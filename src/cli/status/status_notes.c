@@ -286,9 +286,11 @@ static void print_obstacle(const struct snapshot *facts, const struct snapshot_v
         (void)fprintf(out, ", because %s cannot keep connections: %s", node,
                       advice_run(facts, RUN_DOCTOR, node).text);
     else if (strcmp(obstacle, "filtered") == 0)
-        (void)fputs(", because a full-size test frame with a foreign source address did not "
-                    "arrive: compare the MTUs, and check port security or source filters",
-                    out);
+        (void)fputs(
+            ", because a full-size test packet from a foreign address (192.0.0.8 or 100::1) did "
+            "not arrive: compare the MTUs, and check port security, IP filters and the "
+            "hypervisor's firewall, which must admit the cluster's UDP port from any address",
+            out);
     else if (strcmp(obstacle, "unreachable") == 0)
         (void)fputs(", because the former holder did not reply to probes: check its host, link and "
                     "firewall",

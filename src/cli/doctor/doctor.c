@@ -31,6 +31,9 @@ enum needs {
     /* The check finds causes of problems that `status` reports. While a daemon runs, the result is
      * never more severe than the daemon's status. */
     EXPLAINS_STATUS = 1U << 5,
+    /* The check also works before the daemon starts. But a running daemon's status can refute its
+     * findings, so it is skipped if this user may not read the status. */
+    USES_STATUS = 1U << 6,
 };
 #define NEEDS_LINK (NEEDS_CONF | NEEDS_HOST | NEEDS_HOLDER)
 
@@ -43,7 +46,7 @@ static const struct {
     {"configuration", doctor_configuration, 0,
      "the configuration is valid, as with 'vipgossipd -t'"},
     {"key", doctor_key, NEEDS_CONF, "the key exists, is valid and is private"},
-    {"node", doctor_node, NEEDS_CONF | NEEDS_HOST | EXPLAINS_STATUS,
+    {"node", doctor_node, NEEDS_CONF | NEEDS_HOST | USES_STATUS | EXPLAINS_STATUS,
      "this host's addresses identify one node"},
     {"state_dir", doctor_state_dir, NEEDS_CONF, "the drain state can be stored"},
     {"programs", doctor_programs, NEEDS_CONF,
@@ -53,7 +56,7 @@ static const struct {
      "the VIPs' services are installed, and the daemon may start them"},
     {"checks", doctor_checks, NEEDS_DAEMON | EXPLAINS_STATUS, "this node's health checks pass"},
     {"targets", doctor_targets, NEEDS_CONF, "no health check connects to its own VIP"},
-    {"capabilities", doctor_capabilities, NEEDS_CONF,
+    {"capabilities", doctor_capabilities, NEEDS_CONF | USES_STATUS,
      "CAP_NET_ADMIN and CAP_NET_RAW are available"},
     {"limits", doctor_limits, NEEDS_CONF, "resource limits suffice (locked memory, open files)"},
     {"kernel", doctor_kernel, 0, "the kernel supports address marks, Landlock and seccomp"},
@@ -61,7 +64,8 @@ static const struct {
     {"daemon", doctor_daemon, 0, "the daemon is running, and its status is OK"},
     {"agreement", doctor_agreement, NEEDS_CONF | NEEDS_DAEMON,
      "all nodes and the file match the running configuration"},
-    {"port", doctor_port, NEEDS_CONF | EXPLAINS_STATUS, "no other program uses the UDP port"},
+    {"port", doctor_port, NEEDS_CONF | USES_STATUS | EXPLAINS_STATUS,
+     "no other program uses the UDP port"},
     {"interface", doctor_interface, NEEDS_LINK | EXPLAINS_STATUS,
      "each VIP's interface exists, is up and has a carrier"},
     {"route", doctor_route, NEEDS_LINK,
@@ -93,13 +97,13 @@ static const struct {
      "other nodes are discovered, and none with the key is refused"},
     {"peers", doctor_peers, NEEDS_CONF | NEEDS_DAEMON,
      "heartbeats pass both ways between this node and each peer"},
-    {"reachable", doctor_reachable, NEEDS_CONF | NEEDS_HOST | EXPLAINS_STATUS,
+    {"reachable", doctor_reachable, NEEDS_CONF | NEEDS_HOST | USES_STATUS | EXPLAINS_STATUS,
      "each peer's UDP port is reachable"},
     {"duplicate", doctor_duplicate, NEEDS_LINK,
      "only the holder replies to ARP requests for a VIP"},
     {"vrrp", doctor_vrrp, NEEDS_CONF | NEEDS_HOST, "no VRRP or CARP router advertises a VIP"},
-    {"mac", doctor_mac, NEEDS_LINK, "virtual MAC addresses can work here"},
-    {"cloud", doctor_cloud, NEEDS_CONF, "no cloud network drops VIP traffic"},
+    {"mac", doctor_mac, NEEDS_LINK | USES_STATUS, "virtual MAC addresses can work here"},
+    {"cloud", doctor_cloud, NEEDS_CONF | USES_STATUS, "no cloud network drops VIP traffic"},
     {"clock", doctor_clock, 0, "informational: clocks need not be synchronised"},
 };
 #define CHECK_COUNT  (sizeof(checks) / sizeof(checks[0]))
@@ -233,6 +237,7 @@ static int find_self(const struct doctor *doctor)
 static void gather_facts(struct doctor *doctor, const struct invocation *invocation)
 {
     doctor->socket = invocation->socket;
+    doctor->lacks_root = geteuid() != 0;
     read_configuration(doctor, invocation->config);
     doctor->has_host = host_read(&doctor->host) == 0;
     if (!invocation->socket_is_given && doctor->has_conf)
@@ -260,8 +265,12 @@ static void gather_facts(struct doctor *doctor, const struct invocation *invocat
 /* Returns why a check cannot run, or NULL. */
 static const char *why_skipped(const struct doctor *doctor, unsigned needs)
 {
+    if ((needs & (NEEDS_DAEMON | USES_STATUS)) != 0 && doctor_is_locked_out(doctor))
+        return "needs permission to query the daemon";
     if ((needs & NEEDS_CONF) != 0 && !doctor->has_conf)
-        return "needs a valid configuration";
+        return doctor_needs_root_for(doctor, doctor->file)
+                   ? "needs permission to read the configuration"
+                   : "needs a valid configuration";
     if ((needs & NEEDS_HOST) != 0 && !doctor->has_host)
         return "cannot read the host's interfaces and addresses";
     if ((needs & NEEDS_DAEMON) != 0 && !doctor->status->is_known)

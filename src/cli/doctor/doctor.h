@@ -112,6 +112,7 @@ struct doctor {
     const char *file;                    /* path of the configuration, NULL: the environment */
     char daemon_file[CONF_PATH_MAX + 1]; /* the running daemon's file */
     const char *socket;
+    bool lacks_root; /* doctor itself, so its own access and limits say nothing about the daemon */
     bool has_conf;
     struct conf conf;
     struct conf_error conf_error; /* set unless has_conf */
@@ -215,6 +216,10 @@ void doctor_proxy_note(struct doctor_scan *scan, const struct conf_address *addr
 
 /* --- helpers, doctor_host.c --- */
 
+/* Returns whether the file may exist, but only another user can read it. */
+bool doctor_needs_root_for(const struct doctor *doctor, const char *path);
+/* Returns whether a daemon may be running that this user is not allowed to query. */
+bool doctor_is_locked_out(const struct doctor *doctor);
 bool doctor_has_net_admin(const struct doctor *doctor);
 bool doctor_is_witness(const struct doctor *doctor);
 /* Returns whether this node may hold the VIP. If not, the VIP's interface is not checked. */

@@ -54,6 +54,11 @@ void doctor_configuration(const struct doctor *doctor, struct doctor_line *line)
         check_unit_can_read(doctor, doctor->file != NULL ? doctor->file : "", line);
         return;
     }
+    if (doctor_needs_root_for(doctor, doctor->file)) {
+        doctor_say(line, DOCTOR_SKIP, "no permission to read %s", doctor->file);
+        doctor_remedy_sudo(doctor, line);
+        return;
+    }
     if (launch_obstacle() != NULL) {
         doctor_say(line, DOCTOR_FAIL, "%s", launch_obstacle());
         doctor_remedy(line, "Upgrade this host; the configuration has not been read");
@@ -71,19 +76,16 @@ void doctor_configuration(const struct doctor *doctor, struct doctor_line *line)
                       doctor_quote(doctor, RUN_DAEMON("-t")).text);
 }
 
-static bool is_unreadable(const char *path)
-{
-    return path[0] != '\0' && access(path, R_OK) < 0 && errno == EACCES && geteuid() != 0;
-}
-
 /* Returns a file with a secret that this user may not read, or NULL. */
-static const char *find_unreadable_secret(const struct conf *conf)
+static const char *find_unreadable_secret(const struct doctor *doctor)
 {
-    if (conf->key_text[0] == '\0' && is_unreadable(conf->key_file))
+    const struct conf *conf = &doctor->conf;
+
+    if (conf->key_text[0] == '\0' && doctor_needs_root_for(doctor, conf->key_file))
         return conf->key_file;
-    if (is_unreadable(conf->node_key_file))
+    if (doctor_needs_root_for(doctor, conf->node_key_file))
         return conf->node_key_file;
-    return is_unreadable(conf->webhook_file) ? conf->webhook_file : NULL;
+    return doctor_needs_root_for(doctor, conf->webhook_file) ? conf->webhook_file : NULL;
 }
 
 static void say_bad_key(const struct conf_error *error, struct doctor_line *line)
@@ -101,7 +103,7 @@ void doctor_key(const struct doctor *doctor, struct doctor_line *line)
 {
     const struct conf *conf = &doctor->conf;
     const bool in_text = conf->key_text[0] != '\0';
-    const char *unreadable = find_unreadable_secret(conf);
+    const char *unreadable = find_unreadable_secret(doctor);
     struct conf_keys keys;
     struct conf_error error = {0};
 

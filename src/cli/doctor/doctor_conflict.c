@@ -5,7 +5,6 @@
  */
 #include "doctor.h"
 
-#include <errno.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -92,7 +91,7 @@ static void say_own(const struct doctor *doctor, const struct kernel_address *ad
     const char *interface = link != NULL ? link->name : "?";
     const char *text = CONF_NETWORK_STRING(&address->address);
 
-    if (doctor->status->is_known || doctor->socket_error == EACCES) {
+    if (doctor->status->is_known || doctor_is_locked_out(doctor)) {
         doctor_say(line, DOCTOR_OK, "%s is on %s, held by vipgossipd", text, interface);
     } else if (address->valid_s == UINT32_MAX) {
         doctor_say(line, DOCTOR_WARN, "%s was left on %s by a vipgossipd that was killed", text,

@@ -6,7 +6,6 @@
 #include "status/advice.h"
 #include "status/problems.h"
 
-#include <errno.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -37,7 +36,9 @@ static void say_no_daemon(const struct doctor *doctor, struct doctor_line *line)
 {
     const long pid = doctor_find_process(doctor, DAEMON);
 
-    if (doctor->socket_error == EACCES || doctor->socket_error == EPERM) {
+    if (doctor_needs_root_for(doctor, doctor->file)) {
+        doctor_say(line, DOCTOR_SKIP, "cannot find " DAEMON " without its configuration");
+    } else if (doctor_is_locked_out(doctor)) {
         doctor_say(line, DOCTOR_SKIP, "no permission to use %s", doctor->socket);
         doctor_remedy_sudo(doctor, line);
     } else if (pid != 0) {

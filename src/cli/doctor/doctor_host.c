@@ -165,6 +165,19 @@ bool doctor_mentions(const struct doctor *doctor, const char *directory, const c
     return mentions;
 }
 
+bool doctor_needs_root_for(const struct doctor *doctor, const char *path)
+{
+    return doctor->lacks_root && path != NULL && access(path, R_OK) < 0 && errno == EACCES;
+}
+
+/* The configuration names the socket, so without it the daemon may not be found. */
+bool doctor_is_locked_out(const struct doctor *doctor)
+{
+    return !doctor->status->is_known &&
+           (doctor->socket_error == EACCES || doctor->socket_error == EPERM ||
+            doctor_needs_root_for(doctor, doctor->file));
+}
+
 bool doctor_is_witness(const struct doctor *doctor)
 {
     return doctor->self >= 0 && doctor->conf.nodes[doctor->self].witness;

@@ -132,6 +132,11 @@ void doctor_limits(const struct doctor *doctor, struct doctor_line *line)
     struct rlimit locked;
     struct rlimit rt;
 
+    check_file_limit(doctor, line);
+    if (doctor->lacks_root && !doctor->status->container) {
+        doctor_say(line, DOCTOR_SKIP, "this user's limits are not those of vipgossipd");
+        return;
+    }
     if (getrlimit(RLIMIT_MEMLOCK, &locked) < 0 || getrlimit(RLIMIT_RTPRIO, &rt) < 0)
         return;
     if ((own & BIT_LOCK) == 0 && locked.rlim_cur < LOCKED_BYTES) {
@@ -145,7 +150,6 @@ void doctor_limits(const struct doctor *doctor, struct doctor_line *line)
         advise_limit(doctor, "LimitRTPRIO=10, RestrictRealtime=no and SystemCallFilter=@resources",
                      "--cap-add SYS_NICE", line);
     }
-    check_file_limit(doctor, line);
     doctor_say(line, DOCTOR_OK, "keys can be locked in memory%s",
                doctor->conf.realtime ? ", and real-time priority is permitted" : "");
 }

@@ -11,6 +11,18 @@
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
+
+/* Returns true, after reporting it, if the file is in a directory that is closed to this user. The
+ * daemon may still have access. */
+static bool skip_if_invisible(const struct doctor *doctor, const char *subject, const char *path,
+                              struct doctor_line *line)
+{
+    if (!doctor->lacks_root || access(path, F_OK) == 0 || errno != EACCES)
+        return false;
+    doctor_say(line, DOCTOR_SKIP, "%s: only root can examine %s", subject, path);
+    return true;
+}
 
 /* Reports a program that exists, but that the daemon cannot run. */
 static void check_daemon_can_run(const struct doctor *doctor, const char *subject, const char *path,
@@ -36,7 +48,7 @@ static void check_program(const struct doctor *doctor, const char *subject, cons
 {
     struct stat status;
 
-    if (program[0] != '/')
+    if (program[0] != '/' || skip_if_invisible(doctor, subject, program, line))
         return;
     if (stat(program, &status) == 0 && S_ISREG(status.st_mode) && (status.st_mode & 0111) != 0) {
         check_daemon_can_run(doctor, subject, program, line);
@@ -81,6 +93,8 @@ static void check_socket(const struct doctor *doctor, const char *subject, const
     struct passwd user;
     struct stat status;
 
+    if (skip_if_invisible(doctor, subject, path, line))
+        return;
     if (stat(path, &status) < 0 || !S_ISSOCK(status.st_mode)) {
         doctor_say(line, DOCTOR_WARN, "%s: there is no socket at %s", subject, path);
         if (doctor->status->container)
@@ -108,7 +122,7 @@ static void check_certificate(const struct doctor *doctor, const char *subject, 
     struct passwd user;
     struct stat status;
 
-    if (path[0] == '\0')
+    if (path[0] == '\0' || skip_if_invisible(doctor, subject, path, line))
         return;
     const char *why =
         stat(path, &status) < 0 ? strerror(errno) : doctor_why_hidden(doctor, path, text);

@@ -363,8 +363,10 @@ void doctor_port(const struct doctor *doctor, struct doctor_line *line)
         doctor_say(line, DOCTOR_OK, "UDP port %u is in use by " DAEMON, port);
         return;
     }
-    doctor_say(line, DOCTOR_FAIL, "UDP port %u is used by %s (pid %ld)", port,
-               pid != 0 ? name : "another process", pid);
+    if (pid != 0)
+        doctor_say(line, DOCTOR_FAIL, "UDP port %u is used by %s (pid %ld)", port, name, pid);
+    else
+        doctor_say(line, DOCTOR_FAIL, "UDP port %u is used by another process", port);
     doctor_remedy(line, "Choose another port on every node, or stop that program if it is not "
-                        "needed ('ss -ulpn' shows it)");
+                        "needed ('ss -ulpn' as root shows it)");
 }

@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #define TEXT_BYTES 256
@@ -40,8 +41,19 @@ static bool read_namespace(const char *root, const char *pid, char ret[static TE
     return length > 0;
 }
 
-/* True if the process shares this network namespace, or cannot be inspected. An exiting process
- * still has a name, but no namespace. */
+/* Returns an inode that identifies the process's network namespace, or 0. Unlike the link to the
+ * namespace, this is not reserved for the process's owner. */
+static ino_t find_network_inode(const char *root, const char *pid)
+{
+    char path[PATH_MAX];
+    struct stat status;
+
+    (void)snprintf(path, sizeof(path), "%s/proc/%s/net/dev", root, pid);
+    return stat(path, &status) == 0 ? status.st_ino : 0;
+}
+
+/* Returns whether the process shares this network namespace. An exiting process still has a name,
+ * but no namespace. */
 static bool shares_network(const char *root, const char *pid)
 {
     char ours[TEXT_BYTES];
@@ -50,7 +62,7 @@ static bool shares_network(const char *root, const char *pid)
     if (!read_namespace(root, "self", ours))
         return true;
     if (!read_namespace(root, pid, theirs))
-        return errno != ENOENT;
+        return errno != ENOENT && find_network_inode(root, pid) == find_network_inode(root, "self");
     return strcmp(ours, theirs) == 0;
 }
 

@@ -42,6 +42,8 @@ static int refuse_file(const char *path, int reason, FILE *err)
                   path);
     else if (reason == ENOENT || reason == ENOTDIR)
         cli_error(err, "cannot create %s: the directory does not exist", path);
+    else if (reason == EACCES && geteuid() != 0)
+        cli_error(err, "cannot write %s: %s; run this command with sudo", path, strerror(reason));
     else
         cli_error(err, "cannot write %s: %s", path, strerror(reason));
     return CLI_REFUSED;

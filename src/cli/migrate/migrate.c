@@ -393,12 +393,28 @@ static bool roll_back(struct migration *self)
     return true;
 }
 
+/* Advises an import only if that would not overwrite a configuration. */
+static void report_bad_configuration(const struct conf_error *error, FILE *err)
+{
+    struct stat status;
+
+    if (stat(CONF_FILE_DEFAULT, &status) == 0 && status.st_size > 0)
+        cli_error(err, "%s", error->text);
+    else
+        cli_error(err, "%s\nTo create it, run 'vipgossip import >" CONF_FILE_DEFAULT "'.",
+                  error->text);
+}
+
 static int run_step(const struct invocation *invocation, bool (*step)(struct migration *self))
 {
-    struct migration *self = calloc(1, sizeof(*self));
     struct conf_error error;
     bool is_done = false;
 
+    /* A member of the daemon's group could drain and undrain, but not stop keepalived. */
+    if (geteuid() != 0)
+        return CLI_FAIL(CLI_REFUSED, invocation->streams.err,
+                        "migrate starts and stops services; run it with sudo");
+    struct migration *self = calloc(1, sizeof(*self));
     if (self == NULL)
         return CLI_REFUSED;
     self->in = invocation->streams.in;
@@ -409,8 +425,7 @@ static int run_step(const struct invocation *invocation, bool (*step)(struct mig
     if (conf_read_file(CONF_FILE_DEFAULT, NULL, &self->conf, &error) == 0)
         is_done = self->facts != NULL && step(self);
     else
-        cli_error(self->err, "%s\nTo create it, run 'vipgossip import >" CONF_FILE_DEFAULT "'.",
-                  error.text);
+        report_bad_configuration(&error, self->err);
     snapshot_free(self->facts);
     free(self);
     return is_done ? CLI_DONE : CLI_REFUSED;

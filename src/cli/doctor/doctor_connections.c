@@ -17,6 +17,13 @@ static bool is_on_loopback(const struct doctor *doctor, const struct conf_vip *v
     return strcmp(doctor_vip_interface(doctor, vip), "lo") == 0;
 }
 
+/* Every drain tries to preserve connections. That this host cannot is a fault only if the
+ * configuration asks for it, with keep_connections. */
+static enum doctor_result severity_of(const struct conf_vip *vip)
+{
+    return vip->preserve_only_on_drain ? DOCTOR_OK : DOCTOR_WARN;
+}
+
 void doctor_try_preserve_rules(struct doctor *doctor)
 {
     for (unsigned i = 0; i < doctor->conf.vip_count && doctor->preserve_rules_error == 0; i++) {
@@ -27,7 +34,8 @@ void doctor_try_preserve_rules(struct doctor *doctor)
     }
 }
 
-static void judge_rules(const struct doctor *doctor, struct doctor_line *line)
+static void judge_rules(const struct doctor *doctor, enum doctor_result severity,
+                        struct doctor_line *line)
 {
     const int error = doctor->preserve_rules_error;
 
@@ -35,7 +43,7 @@ static void judge_rules(const struct doctor *doctor, struct doctor_line *line)
         doctor_say(line, DOCTOR_SKIP, "only root can test whether the kernel can keep connections");
     } else if (error != 0) {
         doctor_say(
-            line, DOCTOR_WARN,
+            line, severity,
             "a planned move resets connections: the kernel rejects the rules that keep them (%s)",
             strerror(error));
         doctor_remedy(line, error == EPERM
@@ -51,7 +59,7 @@ static void judge_ipvs(const struct doctor *doctor, const struct conf_vip *vip,
 {
     if (!doctor_has_ipvs_service(doctor, vip))
         return;
-    doctor_say(line, DOCTOR_WARN,
+    doctor_say(line, severity_of(vip),
                "IPVS on this host balances VIP %s, so a planned move resets those connections",
                vip->name);
     doctor_remedy(
@@ -93,10 +101,12 @@ static void judge_daemon(const struct doctor *doctor, struct doctor_line *line)
 {
     EACH_VIP (vip, doctor->status) {
         const struct snapshot_kept *kept = &vip->kept_connections;
+        const bool is_wanted = kept->configured != TRUTH_NO;
 
         if (kept->error != NULL) {
-            doctor_say(line, DOCTOR_WARN, "vipgossipd cannot keep the connections of VIP %s: %s",
-                       vip->name, kept->error);
+            doctor_say(line, is_wanted ? DOCTOR_WARN : DOCTOR_OK,
+                       "vipgossipd cannot keep the connections of VIP %s: %s", vip->name,
+                       kept->error);
             if (kept->error_number == EPERM)
                 doctor_remedy(line, ADVICE_USER_NAMESPACE);
             else
@@ -105,7 +115,7 @@ static void judge_daemon(const struct doctor *doctor, struct doctor_line *line)
                               doctor_advise_restart(doctor).text);
         }
         EACH_ENTRY (node, &kept->obstacles)
-            if (node->text != NULL)
+            if (node->text != NULL && (is_wanted || strcmp(node->text, "refused") != 0))
                 judge_obstacle(doctor, vip->name, node, line);
     }
 }
@@ -113,6 +123,7 @@ static void judge_daemon(const struct doctor *doctor, struct doctor_line *line)
 void doctor_connections(const struct doctor *doctor, struct doctor_line *line)
 {
     const struct conf_vip *on_loopback = NULL;
+    enum doctor_result severity = DOCTOR_OK;
     bool any = false;
 
     for (unsigned i = 0; i < doctor->conf.vip_count; i++) {
@@ -125,6 +136,8 @@ void doctor_connections(const struct doctor *doctor, struct doctor_line *line)
             continue;
         }
         any = true;
+        if (severity_of(vip) > severity)
+            severity = severity_of(vip);
         judge_ipvs(doctor, vip, line);
     }
     if (!any) {
@@ -132,7 +145,7 @@ void doctor_connections(const struct doctor *doctor, struct doctor_line *line)
                    on_loopback != NULL ? "the VIP is on lo" : "keep_connections is 0s");
         return;
     }
-    judge_rules(doctor, line);
+    judge_rules(doctor, severity, line);
     judge_daemon(doctor, line);
     if (doctor->preserve_rules_error == 0)
         doctor_say(

@@ -302,6 +302,8 @@ static void print_obstacle(const struct snapshot *facts, const struct snapshot_v
 static void print_preserved(const struct snapshot *facts, const struct snapshot_vip *vip, FILE *out)
 {
     const struct snapshot_kept *kept = &vip->kept_connections;
+    /* A host need not be able to keep connections unless the configuration asks for it. */
+    const bool is_wanted = kept->configured != TRUTH_NO;
 
     if (kept->here > 0) {
         print_served(snapshot_text_or(facts->node, "this node"), kept->here, vip, out);
@@ -311,7 +313,7 @@ static void print_preserved(const struct snapshot *facts, const struct snapshot_
         print_served(node->name, node->number, vip, out);
         (void)fputs(".\n", out);
     }
-    if (kept->error != NULL && !snapshot_self(facts)->witness) {
+    if (is_wanted && kept->error != NULL && !snapshot_self(facts)->witness) {
         (void)fprintf(out,
                       "Note: a planned move resets the connections of VIP %s, because this host "
                       "cannot keep them (%s).\n",
@@ -323,7 +325,7 @@ static void print_preserved(const struct snapshot *facts, const struct snapshot_
                          advice_quote(facts, RUN_DOCTOR, ADVICE_HERE).text);
     }
     EACH_ENTRY (node, &kept->obstacles)
-        if (node->text != NULL)
+        if (node->text != NULL && (is_wanted || strcmp(node->text, "refused") != 0))
             print_obstacle(facts, vip, node->name, node->text, out);
 }
 

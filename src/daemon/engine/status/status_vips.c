@@ -93,9 +93,10 @@ static void pack_obstacles(const struct engine *engine, const struct vip_view *v
 }
 
 /* Packs the number of connections preserved across a switchover, on this node and on the others. */
-static void pack_preserved(const struct engine *engine, const struct vip_view *view,
+static void pack_preserved(const struct engine *engine, uint8_t index, const struct vip_view *view,
                            struct pack *pack)
 {
+    const struct conf_vip *vip = &engine->conf.vips[index];
     bool is_capped = view->preserved == IPC_COUNT_CAPPED;
 
     pack_key_map(pack, STATUS_KEY(vip, kept_connections));
@@ -115,6 +116,8 @@ static void pack_preserved(const struct engine *engine, const struct vip_view *v
     pack_key_uint_if(pack, STATUS_KEY(kept, error_number), view->preserve_error != 0,
                      (uint64_t)view->preserve_error);
     pack_obstacles(engine, view, pack);
+    pack_key_bool(pack, STATUS_KEY(kept, configured),
+                  vip->keep_connections_ns != 0 && !vip->preserve_only_on_drain);
     pack_end(pack);
 }
 
@@ -353,7 +356,7 @@ static void pack_vip(const struct engine *engine, uint8_t index, struct pack *pa
     pack_key_nodes(engine, pack, STATUS_KEY(vip, cut_off), view.cut_off);
     pack_key_duration(pack, STATUS_KEY(vip, verified_ms), view.verified_ns, NS_PER_MS);
     pack_conflict(engine, &view, pack);
-    pack_preserved(engine, &view, pack);
+    pack_preserved(engine, index, &view, pack);
     pack_vip_symptoms(engine, index, pack);
     pack_end(pack);
 }

@@ -98,6 +98,19 @@ static void test_what_the_daemon_could_not_do_is_said(void **state)
            "restart vipgossipd");
 }
 
+static void test_without_keep_connections_a_host_need_not_keep_them(void **state)
+{
+    struct patient *patient = *state;
+
+    patient->doctor.conf.vips[0].preserve_only_on_drain = true;
+    patient->doctor.preserve_rules_error = EPERM;
+    lay(patient, "/proc/self/status", "CapEff:\t000001ffffffffff\n");
+    lay(patient, "/proc/net/ip_vs", "IP\nProt\n  ->\nTCP  0A000064:0050 rr \n");
+    answer(patient, "{\"vips\": [{\"kept_connections\": {\"configured\": false, \"error\": \"No\", "
+                    "\"obstacles\": {\"two\": \"refused\"}}}]}");
+    expect(patient, doctor_connections, DOCTOR_OK, "a planned move resets connections", "0s");
+}
+
 #define KEEPING(name) cmocka_unit_test_setup_teardown(name, set_up, patient_tear_down)
 
 int main(void)
@@ -105,6 +118,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         KEEPING(test_connections_are_kept_where_nothing_is_in_the_way),
         KEEPING(test_a_kernel_that_refuses_the_rules_is_told_from_a_user_who_may_not_ask),
+        KEEPING(test_without_keep_connections_a_host_need_not_keep_them),
         KEEPING(test_a_vip_on_lo_keeps_none),
         KEEPING(test_ipvs_on_a_vip_is_a_warning),
         KEEPING(test_each_obstacle_but_an_old_release_is_a_warning),

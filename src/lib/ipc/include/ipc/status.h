@@ -53,7 +53,8 @@ extern const char *const ipc_mac_faults[IPC_MAC_FAULT_COUNT];
 
 #define STATUS_kept(X) \
     X(NUMBER, here) X(FLAG, counting) X(NUMBER, ends_ms) X(MAP, elsewhere) X(FLAG, capped) \
-    X(TEXT, error) X(NUMBER, error_number) X(LIST, not_with) X(MAP, obstacles)
+    X(TEXT, error) X(NUMBER, error_number) X(LIST, not_with) X(MAP, obstacles) \
+    X(TRUTH, configured)
 
 #define STATUS_tenant(X) \
     X(NAME, node) X(NAME, service) X(FLAG, ready) X(FLAG, starting) X(FLAG, competes) \

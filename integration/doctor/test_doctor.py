@@ -255,7 +255,7 @@ def test_interface_that_is_missing_down_or_without_a_network_fails(make_cluster)
     node.write_config(config.merge(cluster.config, {"vip": {"web": {"interface": "eth9"}}}))
     assert_line(doctor(node)["interface"], "fail", "no interface eth9", "ip link")
     node.write_config(config.merge(cluster.config, {"vip": {"web": {"address": ["192.0.2.1"]}}}))
-    assert_line(doctor(node)["interface"], "fail", "contains 192.0.2.1", 'interface = "eth0"')
+    assert_line(doctor(node)["interface"], "fail", "contains 192.0.2.1", "is wrong, correct it")
     node.write_config(config.merge(cluster.config, {"vip": {"web": {
         "address": ["192.0.2.1"], "interface": "eth0"}}}))
     found = doctor(node)

@@ -28,9 +28,13 @@ static void say_no_interface(const struct doctor *doctor, const struct conf_vip 
     doctor_say(line, DOCTOR_FAIL, "%s %s: no connected network on this host contains %s",
                vip->pool != 0 ? "pool" : "VIP", conf_vip_section_name(&doctor->conf, vip),
                CONF_ADDRESS_STRING(&doctor->conf.addresses[vip->address_first]));
-    doctor_remedy(line, "Give this host an address in that network, or set %s%s",
-                  advise_interface(doctor, "eth0").text,
-                  doctor->status->environment ? "" : ", or leave this node out of its `nodes`");
+    doctor_remedy(line,
+                  "If the address is wrong, correct it in %s on every node ('ip route' lists this "
+                  "host's networks). If it is right, give this host an address in that network%s; "
+                  "set %s only if a router sends the address there",
+                  advice_configuration(doctor->status),
+                  doctor->status->environment ? "" : ", or leave this node out of its `nodes`",
+                  advise_interface(doctor, "NAME").text);
 }
 
 /* Returns the bridge or bond that the interface is a port of, or NULL. */

@@ -130,11 +130,13 @@ static void report_link(const struct view *view, const struct snapshot_vip *vip,
         else
             problems_remedy(
                 view,
-                "give %s an address in that network; or set the VIP's interface in %s and %s%s",
-                view->self, configuration, apply.text,
-                view->facts->environment ? ""
-                                         : "; or leave this node out of the VIP's `nodes` on every "
-                                           "node, and reload them all");
+                "if the address is wrong, correct it in %s on every node, and %s. If it is right, "
+                "give %s an address in that network%s; set the VIP's interface only if a router "
+                "sends the address there",
+                configuration, advice_apply(view->facts, ADVICE_EACH).text, view->self,
+                view->facts->environment
+                    ? ""
+                    : ", or leave this node out of the VIP's `nodes` on every node");
     } else if (vip->link == IPC_LINK_NO_IPV6) {
         problems_add(view, PROBLEM(status, "interface_no_ipv6"), "%s: IPv6 is disabled on %s", head,
                      interface);

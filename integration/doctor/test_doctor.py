@@ -486,3 +486,25 @@ def test_a_vpn_route_to_the_lan_and_a_rule_behind_an_owned_table_are_found(make_
         found = doctor(node)
     assert_line(found["route"], "warn", "10.77.0.2 leaves by vpn0", "is on eth0", "VPN")
     assert_line(found["firewall"], "fail", "table inet host")
+
+
+def test_a_key_file_that_has_changed_is_named_until_it_is_reloaded(make_cluster):
+    cluster = make_cluster(2)
+    node = cluster["n2"]
+    node.write_key(node.tool("keygen").stdout)
+    cluster.start("n1")
+    cluster.wait_holder("n1")
+    cluster.start("n2")
+    cluster.wait_until(lambda: "key_mismatch" in (node.status() or {}).get("problem_codes", []),
+                       "n2 complains")
+    changed = f"{node.key} has changed since vipgossipd read it"
+    assert changed not in node.tool("status").stdout
+    node.write_key(cluster.key)
+    facts = node.status()
+    remedies = dict(zip(facts["problem_codes"], facts["problem_remedies"]))
+    assert remedies["key_mismatch"].startswith(changed)
+    assert f"Note: {changed}" in node.tool("status").stdout
+    assert_line(doctor(node)["agreement"], "warn", changed, "vipgossip reload")
+    node.order("reload")
+    cluster.wait_until(lambda: node.status()["status"] == "ok", "n2 has joined")
+    assert changed not in node.tool("status").stdout

@@ -63,7 +63,7 @@ static const struct {
     {"service", doctor_service, 0, "the unit starts at boot"},
     {"daemon", doctor_daemon, 0, "the daemon is running, and its status is OK"},
     {"agreement", doctor_agreement, NEEDS_CONF | NEEDS_DAEMON,
-     "all nodes and the file match the running configuration"},
+     "all nodes and the files match the running configuration"},
     {"port", doctor_port, NEEDS_CONF | USES_STATUS | EXPLAINS_STATUS,
      "no other program uses the UDP port"},
     {"interface", doctor_interface, NEEDS_LINK | EXPLAINS_STATUS,
@@ -212,7 +212,7 @@ static void fetch_status(struct doctor *doctor)
 
     if (status == NULL)
         return;
-    snapshot_check_file(status);
+    snapshot_check_files(status);
     snapshot_free(doctor->status);
     doctor->status = status;
 }

@@ -184,6 +184,11 @@ void doctor_agreement(const struct doctor *doctor, struct doctor_line *line)
                    doctor->source);
         doctor_remedy(line, "To apply it, %s", advice_apply(doctor->status, ADVICE_HERE).text);
     }
+    for (size_t i = 0; i < doctor->status->changed_secrets.count; i++) {
+        doctor_say(line, DOCTOR_WARN, "%s has changed since " DAEMON " read it",
+                   doctor->status->changed_secrets.items[i]);
+        doctor_remedy(line, "To apply it, %s", advice_apply(doctor->status, ADVICE_HERE).text);
+    }
     if (strcmp(version, VG_VERSION) != 0) {
         doctor_say(line, DOCTOR_WARN, DAEMON " is version %s, but this command is " VG_VERSION,
                    version);

@@ -146,6 +146,20 @@ struct advice_text advice_apply(const struct snapshot *facts, const char *node)
     return advice_run(facts, RUN_TOOL("reload"), node);
 }
 
+struct advice_text advice_apply_changed(const struct snapshot *facts, const char *file)
+{
+    return advice_format("%s has changed since vipgossipd read it: %s", file,
+                         advice_apply(facts, snapshot_text_or(facts->node, ADVICE_HERE)).text);
+}
+
+struct advice_text advice_for_key(const struct snapshot *facts, const char *remedy)
+{
+    if (!snapshot_has(&facts->changed_secrets, facts->key_file))
+        return advice_format("%s", remedy);
+    return advice_format("%s. If that does not help: %s",
+                         advice_apply_changed(facts, facts->key_file).text, remedy);
+}
+
 const char *advice_configuration(const struct snapshot *facts)
 {
     if (facts->environment)
@@ -312,8 +326,7 @@ struct diagnosis refusal_of_other(const struct snapshot *facts,
         ret.problem = advice_format("%s at %s has the cluster key, but is not listed on %s", other,
                                     address, self);
         if (facts->is_file_newer)
-            ret.remedy = advice_format("%s has changed since vipgossipd read it: %s",
-                                       facts->config_file, advice_apply(facts, self).text);
+            ret.remedy = advice_apply_changed(facts, facts->config_file);
         else
             advise_listing(facts, refusal, &ret);
     } else if (refusal->why == REFUSED_IS_FULL) {

@@ -49,14 +49,18 @@ static void report_unreachable_node(const struct view *view, const struct snapsh
         problems_add(view, CRITICAL("held_by_unheard_node"),
                      "VIP %s is in use on %s (%s), which %s does not hear", vip->name, node, mac,
                      view->self);
-    if (is_mismatched(other))
-        problems_remedy(view, "give %s and %s the same cluster %s", view->self, node,
-                        peer_state(other) == PEER_OTHER_KEY ? "key" : "name");
-    else
+    if (peer_state(other) == PEER_OTHER_KEY) {
+        problems_remedy(view, "give %s and %s the same cluster key, and %s", view->self, node,
+                        advice_apply(view->facts, "the node that you changed").text);
+        problems_suspect_key(view);
+    } else if (peer_state(other) == PEER_OTHER_CLUSTER) {
+        problems_remedy(view, "give %s and %s the same cluster name", view->self, node);
+    } else {
         problems_remedy(view,
                         "%s: a firewall may drop its heartbeats, or its "
                         "daemon may have left the address behind",
                         advice_run(view->facts, RUN_DOCTOR, node).text);
+    }
 }
 
 /* Reports a conflict that is probably caused by one of `nodes`, which have a different key or
@@ -71,6 +75,7 @@ static void report_mismatched(const struct view *view, const struct snapshot_vip
                  problems_join_names(nodes).text);
     problems_remedy(view, "give all nodes the same cluster key and name; do not remove the "
                           "address by hand, because that node may be serving it");
+    problems_suspect_key(view);
 }
 
 /* The remedy for a foreign host, which may have a legitimate claim to the address. */
@@ -97,6 +102,7 @@ void problems_advise_unreachable_peer(const struct view *view)
     problems_remedy(
         view, "if that host is a node, leave the address on it: %s. Otherwise, " FOREIGN_REMEDY,
         cause, advice_configuration(facts));
+    problems_suspect_key(view);
     problems_refer(view, "; ", view->self, " for more");
 }
 

@@ -74,8 +74,7 @@ static void report_mismatch(const struct view *view, const char *outlier,
                  "the configuration of %s differs from that of %s%s", outlier,
                  problems_join_names(others).text, where);
     if (facts->is_file_newer)
-        problems_remedy(view, "%s has changed since vipgossipd read it: %s", facts->config_file,
-                        advice_apply(facts, view->self).text);
+        problems_remedy(view, "%s", advice_apply_changed(facts, facts->config_file).text);
     else
         problems_remedy(view,
                         "if a change is being rolled out, complete it on all nodes; otherwise "
@@ -166,6 +165,8 @@ static void advise_mismatch(const struct view *view, struct mismatch mismatch,
     else
         ret->remedy = advice_format("compare the cluster %s on both, correct the wrong one, and %s",
                                     what, restart.text);
+    if (mismatch.is_key)
+        ret->remedy = advice_for_key(facts, ret->remedy.text);
 }
 
 /* The other nodes, grouped by why they are not heard. */

@@ -38,6 +38,7 @@ static bool find_unanswered_join(const struct view *view)
                     "start vipgossip there; if it runs, compare the key and the cluster name, and "
                     "allow UDP port %d; if that host is gone, put a current node into %s, and %s",
                     (int)facts->port, join_key(view), advice_apply(facts, view->self).text);
+    problems_suspect_key(view);
     return true;
 }
 
@@ -118,6 +119,7 @@ static void report_too_few(const struct view *view, int live)
                      live, wanted);
     }
     remedy_shortage(view, NULL, otherwise);
+    problems_suspect_key(view);
 }
 
 static void judge_standby(const struct view *view, const struct snapshot_vip *vip)

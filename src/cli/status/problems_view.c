@@ -95,6 +95,13 @@ void problems_remedy(const struct view *view, const char *format, ...)
     va_end(arguments);
 }
 
+void problems_suspect_key(const struct view *view)
+{
+    const char *remedy = json_field_text_or(view->problems->newest, "remedy", "");
+
+    problems_remedy(view, "%s", advice_for_key(view->facts, remedy).text);
+}
+
 void problems_select_vip(const struct view *view, const char *name)
 {
     view->problems->vip = NULL;

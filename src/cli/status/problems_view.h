@@ -55,6 +55,8 @@ bool problems_add_outage(const struct view *view, struct problem_kind kind);
 /* Sets the remedy of the problem that was added last. */
 void problems_remedy(const struct view *view, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
+/* Marks that remedy as one for a cluster key that may differ; see advice_for_key(). */
+void problems_suspect_key(const struct view *view);
 /* Appends to that remedy the advice to run doctor on `node`, between `glue` and `purpose`. Doctor
  * itself omits this if it runs on that node. NULL stands for this host. */
 void problems_refer(const struct view *view, const char *glue, const char *node,

@@ -104,10 +104,12 @@ static bool judge_held_on_link(const struct view *view, const struct snapshot_vi
         return false;
     problems_add(view, WARNING("holder_unheard"),
                  "VIP %s stays on a node whose heartbeats do not reach %s", vip->name, view->self);
-    if (problems_has_mismatch(view))
+    if (problems_has_mismatch(view)) {
         problems_remedy(view, "give all nodes the same cluster key and name");
-    else
+        problems_suspect_key(view);
+    } else {
         problems_refer(view, "", view->self, " to find where UDP is dropped or misrouted");
+    }
     return true;
 }
 

@@ -372,14 +372,22 @@ void snapshot_free(struct snapshot *snapshot)
 }
 
 /* Any change of the modification time counts: the clock may have been set, or an older file copied
- * into place. */
-void snapshot_check_file(struct snapshot *snapshot)
+ * into place. A relative path is meaningless outside the daemon. */
+static bool has_changed(const char *path, int64_t mtime_ms)
 {
     struct stat status;
 
-    snapshot->is_file_newer =
-        snapshot->reload.error == NULL && snapshot->config_file != NULL &&
-        stat(snapshot->config_file, &status) == 0 &&
-        (int64_t)status.st_mtim.tv_sec * 1000 + status.st_mtim.tv_nsec / 1000000 !=
-            snapshot->config_mtime_ms;
+    return path != NULL && path[0] == '/' && stat(path, &status) == 0 &&
+           (int64_t)status.st_mtim.tv_sec * 1000 + status.st_mtim.tv_nsec / 1000000 != mtime_ms;
+}
+
+void snapshot_check_files(struct snapshot *snapshot)
+{
+    /* With environment variables every reload fails, so its error is not reported. */
+    if (snapshot->reload.error != NULL && !snapshot->environment)
+        return;
+    snapshot->is_file_newer = has_changed(snapshot->config_file, snapshot->config_mtime_ms);
+    EACH_ENTRY (file, &snapshot->secret_mtimes_ms)
+        if (has_changed(file->name, file->number))
+            snapshot_append(&snapshot->changed_secrets, file->name);
 }

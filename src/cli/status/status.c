@@ -523,7 +523,7 @@ static int show(const char *socket, const struct style *style, FILE *err)
         print_headline(style, STATUS_UNKNOWN, error.text);
         return code;
     }
-    snapshot_check_file(facts);
+    snapshot_check_files(facts);
     facts->footnote = style->json ? NULL : &footnote;
     problems_judge(facts, &problems);
     problems_write(&problems, facts->json);

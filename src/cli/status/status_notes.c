@@ -429,12 +429,18 @@ static void print_lost_routes(const struct snapshot *facts, FILE *out)
     print_remedy(out, ADVICE_RESTORE_ROUTE);
 }
 
+static void print_changed_file(const struct snapshot *facts, const char *path, FILE *out)
+{
+    (void)fprintf(out, "Note: %s has changed since vipgossipd read it.\n", path);
+    print_remedy(out, "to apply it, %s", advice_apply(facts, ADVICE_HERE).text);
+}
+
 static void print_notes(const struct snapshot *facts, FILE *out)
 {
-    if (facts->is_file_newer) {
-        (void)fprintf(out, "Note: %s has changed since vipgossipd read it.\n", facts->config_file);
-        print_remedy(out, "to apply it, %s", advice_apply(facts, ADVICE_HERE).text);
-    }
+    if (facts->is_file_newer)
+        print_changed_file(facts, facts->config_file, out);
+    for (size_t i = 0; i < facts->changed_secrets.count; i++)
+        print_changed_file(facts, facts->changed_secrets.items[i], out);
     if (facts->starting && facts->waits_for == NULL)
         (void)fprintf(out, "Note: %s is starting and claims nothing yet.\n",
                       snapshot_text_or(facts->node, "this node"));

@@ -173,6 +173,18 @@ static void pack_names(const struct engine *engine, struct pack *pack)
     pack_end(pack);
 }
 
+static void pack_secret_mtimes(const struct conf *conf, struct pack *pack)
+{
+    pack_key_map(pack, STATUS_KEY(top, secret_mtimes_ms));
+    if (conf->key_file_mtime_ms > 0)
+        pack_key_int(pack, conf->key_file, conf->key_file_mtime_ms);
+    if (conf->node_key_file_mtime_ms > 0)
+        pack_key_int(pack, conf->node_key_file, conf->node_key_file_mtime_ms);
+    if (conf->webhook_file_mtime_ms > 0)
+        pack_key_int(pack, conf->webhook_file, conf->webhook_file_mtime_ms);
+    pack_end(pack);
+}
+
 static void pack_host(const struct engine *engine, struct pack *pack)
 {
     const struct symptoms *symptoms = &engine->diagnosis.symptoms;
@@ -186,6 +198,7 @@ static void pack_host(const struct engine *engine, struct pack *pack)
         pack_key_nil(pack, STATUS_KEY(top, config_file));
         pack_key_nil(pack, STATUS_KEY(top, config_mtime_ms));
     }
+    pack_secret_mtimes(&engine->conf, pack);
     pack_key_text(pack, STATUS_KEY(top, state_dir), engine->conf.state_dir);
     pack_names(engine, pack);
     host_faults_pack(&engine->diagnosis.host_faults, &engine->conf, pack);

@@ -66,6 +66,11 @@ struct advice_text advice_disable(const struct snapshot *facts, const char *node
 struct advice_text advice_log(const struct snapshot *facts, const char *node);
 /* Advises how to put a changed configuration into effect. */
 struct advice_text advice_apply(const struct snapshot *facts, const char *node);
+/* Advises applying a file of this host that has changed since the daemon read it. */
+struct advice_text advice_apply_changed(const struct snapshot *facts, const char *file);
+/* Returns `remedy`, which is for a cluster key that may differ. If this node's key file has changed
+ * since, that may be the correction, so the advice to apply it comes first. */
+struct advice_text advice_for_key(const struct snapshot *facts, const char *remedy);
 /* Returns "vipgossip.conf", the path given with -c, or "the VIPGOSSIP_ variables". */
 const char *advice_configuration(const struct snapshot *facts);
 /* Returns the settings that let a VIP stay on a host that stalls. */

@@ -152,9 +152,10 @@ struct snapshot {
     bool is_known;
     json_t *json;               /* owns the strings */
     const char *socket;         /* the control socket that was queried, or NULL */
-    bool is_file_newer;         /* see snapshot_check_file() */
+    bool is_file_newer;         /* see snapshot_check_files() */
+    struct snapshot_list changed_secrets; /* likewise */
     struct advice_footnote *footnote; /* see advice.h; NULL: commands are written in full */
- struct snapshot_vip no_vip; /* returned by failed lookups */
+    struct snapshot_vip no_vip; /* returned by failed lookups */
     struct snapshot_node no_node;
     STATUS_top(SNAPSHOT_MEMBER)
 };
@@ -195,9 +196,10 @@ void snapshot_add_counts(struct snapshot **snapshot);
  * code. */
 int snapshot_query(const struct invocation *invocation, struct snapshot **ret);
 void snapshot_free(struct snapshot *snapshot);
-/* Sets `is_file_newer` if the configuration file has changed since the daemon read it. A file that
- * a reload has refused is reported as reload_failed instead. */
-void snapshot_check_file(struct snapshot *snapshot);
+/* Sets `is_file_newer` if the configuration file has changed since the daemon read it, and lists
+ * the key and webhook files that have in `changed_secrets`. A file that a reload has refused is
+ * reported as reload_failed instead. */
+void snapshot_check_files(struct snapshot *snapshot);
 
 /* Lookups. A failed lookup returns an empty entry, never NULL. `name` may be NULL. */
 const struct snapshot_vip *snapshot_vip(const struct snapshot *snapshot, const char *name);

@@ -131,6 +131,7 @@ extern const char *const ipc_mac_faults[IPC_MAC_FAULT_COUNT];
     X(FLAG, starting) X(NUMBER, abstains_ms) X(FLAG, mute) X(FLAG, isolated) X(FLAG, checker_lost) \
     X(NUMBER, interval_ms) X(NUMBER, port) X(TEXT, key_file) X(TEXT, state_dir) \
     X(TEXT, config_file) X(NUMBER, config_mtime_ms) X(FLAG, environment) X(FLAG, container) \
+    X(MAP, secret_mtimes_ms) \
     X(TEXT, alias_of) X(LIST, unmatched_names) X(LIST, ambiguous_names) \
     X(LIST, missing_interfaces) X(LIST, unplugged_interfaces) X(MAP, lost_networks) \
     X(LIST, lost_default_routes) \

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: MIT
 """The commands of docs/KEEPALIVED.md, on hosts with systemd and Debian's keepalived."""
+import re
 import socket
 import time
 
@@ -124,6 +125,27 @@ def finish(cluster, hosts, holders):
         assert report.outage_ms < OUTAGE_MS + report.stall_ms_max
 
 
+def assert_migrating(cluster, host, code, step):
+    """No channel calls the VIP down, and every remedy leads to the next step."""
+    cluster.wait_until(lambda: code in host.facts()["problem_codes"], f"status reports {code}")
+    facts = host.facts()
+    assert (facts["vips"][0]["verdict"], facts["status"]) == ("unknown", "critical")
+    remedies = facts["problem_remedies"] + [
+        line["remedy"] for line in host.ask("doctor")["checks"] if line["result"] == "fail"]
+    assert all("vipgossip migrate" in remedy for remedy in remedies), remedies
+    assert f"run 'vipgossip migrate {step}'" in remedies[0]
+    said = host.shell("vipgossip status; vipgossip doctor; vipgossip events; vipgossip metrics")
+    print(said.partition("# ")[0])
+    assert not re.search(r"is down:|VIP down|-> down|undrain|^vipgossip_vip_served", said, re.M)
+
+
+def complaints(host):
+    """Maps the checks about keepalived and the daemon that doctor does not pass to their remedy."""
+    names = ("service", "daemon", "address", "rivals", "duplicate", "vrrp")
+    return {line["name"]: line["remedy"] for line in host.ask("doctor")["checks"]
+            if line["name"] in names and line["result"] in ("warn", "fail")}
+
+
 def go_back(hosts):
     for host in hosts:
         host.shell("vipgossip migrate back")
@@ -149,6 +171,42 @@ def test_scripts_keep_their_user_and_their_order(make_hosts):
     cluster.wait_until(lambda: hosts[1].told()[-3:] == ["master root", "stop root", "master root"],
                        "keepalived's notify_master follows our notify_stop")
     cluster.wait_holder("n2")
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("place", ("/16", "/32 dev lo"))
+def test_status_and_doctor_are_true_at_every_step(make_hosts, place):
+    cluster, hosts = make_hosts(*(instance(VIP, priority).replace("/16", place)
+                                  for priority in (150, 100, 50)))
+    master, backups, is_routed = hosts[0], hosts[1:], "lo" in place
+    master.shell(IMPORT, (0, 1))
+    remedies = complaints(master).values()
+    assert remedies and all("migrate prepare" in remedy for remedy in remedies), remedies
+    prepare(backups)
+    for host in backups:
+        assert_migrating(cluster, host, "vip_unknown" if is_routed else "address_conflict",
+                         "prepare")
+    prepare([master])
+    assert_migrating(cluster, master, "address_added_locally", "finish")
+    assert_migrating(cluster, backups[0], "vip_unknown" if is_routed else "address_added_locally",
+                     "finish")
+    for host in hosts[::-1]:
+        host.shell("vipgossip migrate finish")
+    cluster.wait_until(lambda: all(host.facts()["status"] == "ok" for host in hosts), "all is well")
+    assert [complaints(host) for host in hosts[:2]] == [{}, {}]
+    master.shell("systemctl enable keepalived")
+    assert list(complaints(master)) == ["rivals"]
+    master.shell("systemctl disable keepalived")
+    backups[0].shell("vipgossip migrate back")
+    assert "enable --now keepalived" in complaints(backups[0])["daemon"]
+    assert master.facts()["vips"][0]["verdict"] == "served"
+
+
+@pytest.mark.long
+def test_a_master_that_is_prepared_first_names_the_other_hosts(make_hosts):
+    cluster, hosts = make_hosts(instance(VIP, 150), instance(VIP, 100))
+    prepare(hosts[:1])
+    assert_migrating(cluster, hosts[0], "too_few_nodes", "prepare")
 
 
 @pytest.mark.long

@@ -108,8 +108,9 @@ def test_a_drain_a_failover_and_the_death_of_the_daemon_are_seen_as_they_happen(
 @timing.sensitive()
 def test_each_problem_has_its_own_headline_and_a_command_to_copy(three, page):
     three["n1"].kill()
-    three.net.hosts["n3"].ns.ip("addr add 10.77.0.100/32 dev eth0")
-    page.wait_text("#vips", "down\\s+another program has added the address on n3")
+    for name in ("n2", "n3"):
+        three.net.hosts[name].ns.ip("addr add 10.77.0.100/32 dev eth0")
+    page.wait_text("#vips", "down\\s+another program has added the address on n2 and n3")
     page.wait_text("#problems", "Node n1 ")
     # Until n1 stops counting as the holder, the remedy is a different one.
     page.wait_text("#events", "web is no longer held by n1")

@@ -338,6 +338,17 @@ static struct finding judge_minority(const struct core *core)
                          core->nodes & ~members_live(core)));
 }
 
+/* If another program has added the VIP on just one node, clients reach that node. Returns whether
+ * it is a healthy candidate. */
+static bool may_serve_without_holding(const struct subject *subject, uint64_t occupied)
+{
+    const struct core *core = subject->core;
+    EACH_BIT (node, occupied & core->config.vips[subject->vip].candidates)
+        if (occupied == BIT(node) && members_entry(core, node, subject->vip) != NULL)
+            return !is_unhealthy(core, subject->vip, node);
+    return false;
+}
+
 static struct finding judge_vacancy(const struct subject *subject)
 {
     const struct core *core = subject->core;
@@ -345,10 +356,14 @@ static struct finding judge_vacancy(const struct subject *subject)
     const uint64_t occupied = core_view_occupied(core, vip);
     const uint8_t next = group_best(core, vip, 0);
 
+    if (subject->facts->is_migrating && !core_is_starting(core))
+        return passing(found(VERDICT_UNKNOWN, CAUSE_MIGRATING, occupied));
     if (occupied == 0 && has_unheard_holder(subject))
         return passing(found(VERDICT_UNKNOWN, CAUSE_HOLDER_UNHEARD, 0));
     if (core_is_starting(core))
         return passing(found(VERDICT_UNKNOWN, CAUSE_STARTING, 0));
+    if (may_serve_without_holding(subject, occupied))
+        return passing(found(VERDICT_UNKNOWN, CAUSE_ADDED_LOCALLY, occupied));
     if (lease_is_needed(core, vip) && !own_sees_majority(core))
         return judge_minority(core);
     if (may_be_isolated(subject))

@@ -151,6 +151,12 @@ static void on_keys(void *arg, const char *which, struct pack *pack)
     pack_end(pack);
 }
 
+static void on_migration(void *arg, bool is_under_way)
+{
+    (void)arg;
+    (void)is_under_way;
+}
+
 static void open_server(struct lab *lab)
 {
     const struct control_source source = {.status = on_status,
@@ -161,6 +167,7 @@ static void open_server(struct lab *lab)
                                           .forget = on_forget,
                                           .keys = on_keys,
                                           .test = on_test,
+                                          .migration = on_migration,
                                           .arg = lab};
     const int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
     memset(&lab->address, 0, sizeof(lab->address));

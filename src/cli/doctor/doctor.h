@@ -149,6 +149,10 @@ void doctor_remedy_sudo(const struct doctor *doctor, struct doctor_line *line);
 /* Remedies for this host, such as "run 'systemctl start vipgossipd' on this host". */
 struct advice_text doctor_advise_start(const struct doctor *doctor);
 struct advice_text doctor_advise_restart(const struct doctor *doctor);
+/* Returns whether `vipgossip migrate` can replace that program on this host. */
+bool doctor_can_migrate(const struct doctor *doctor, const char *program);
+/* Sets the remedy to the remaining steps of that migration. */
+void doctor_remedy_migrate(const struct doctor *doctor, struct doctor_line *line);
 /* Advises stopping and disabling another program, such as keepalived. */
 struct advice_text doctor_advise_disable(const struct doctor *doctor, const char *program);
 /* Formats a setting as `interface = "br0" in the vip section` or as `VIPGOSSIP_INTERFACE=br0`. */
@@ -206,6 +210,12 @@ bool doctor_mode_allows(const struct stat *status, const struct passwd *user, un
 const char *doctor_why_hidden(const struct doctor *doctor, const char *path,
                               char why[static DOCTOR_WHY_MAX]);
 
+/* --- keepalived, doctor_conflict.c --- */
+
+/* Returns whether keepalived is configured with a VIP here, and `vipgossip migrate` can replace it.
+ * That command, not the operator, should then enable and start vipgossipd. */
+bool doctor_has_keepalived_setup(const struct doctor *doctor);
+
 /* --- detecting proxy ARP, doctor_conflict.c --- */
 
 /* If a foreign host uses a VIP, chooses unused addresses in its network to probe, and returns the
@@ -253,6 +263,8 @@ bool doctor_is_heard(const struct doctor *doctor, const char *name);
 void doctor_sysctl_name(const char *interface, char name[static 16]);
 /* Reads vipgossipd.service; returns false if it is not installed. */
 bool doctor_read_unit(const struct doctor *doctor, char *text, size_t size);
+bool doctor_has_systemd(const struct doctor *doctor);
+bool doctor_starts_at_boot(const struct doctor *doctor, const char *unit);
 const char *doctor_plural(unsigned count);
 
 /* Probes the network and listens to it for about two seconds. */

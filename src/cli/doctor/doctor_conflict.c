@@ -48,8 +48,13 @@ static void say_foreign(const struct doctor *doctor, const struct kernel_address
     const char *daemon = doctor_find_other_daemon(doctor, &pid);
     const bool is_own = doctor_is_own_address(doctor, address);
 
-    if (link != NULL && link->isolated && address->address.family == AF_INET &&
-        (link->ifindex == KERNEL_LOOPBACK || strcmp(link->name, "kube-ipvs0") == 0)) {
+    if (daemon != NULL && doctor_can_migrate(doctor, daemon) &&
+        doctor_has_keepalived_setup(doctor)) {
+        doctor_say(line, DOCTOR_FAIL, "%s is on %s, probably added by keepalived (pid %ld)", text,
+                   interface, pid);
+        doctor_remedy_migrate(doctor, line);
+    } else if (link != NULL && link->isolated && address->address.family == AF_INET &&
+               (link->ifindex == KERNEL_LOOPBACK || strcmp(link->name, "kube-ipvs0") == 0)) {
         doctor_say(line, DOCTOR_FAIL,
                    "%s is on %s, so this host answers ARP for it even as a standby", text,
                    interface);
@@ -135,26 +140,49 @@ void doctor_address(const struct doctor *doctor, struct doctor_line *line)
         doctor_say(line, DOCTOR_OK, "no VIP is on this host now");
 }
 
+/* Finds a file of keepalived that contains a VIP's address. */
+static bool find_keepalived_file(const struct doctor *doctor, char ret_path[static DOCTOR_PATH_MAX],
+                                 char ret_address[static CONF_ADDRESS_TEXT])
+{
+    for (unsigned i = 0; doctor->has_conf && i < doctor->conf.address_count; i++) {
+        (void)conf_address_text(&doctor->conf.addresses[i], false, ret_address);
+        if (doctor_mentions(doctor, "/etc/keepalived", ret_address, ret_path))
+            return true;
+    }
+    return false;
+}
+
+bool doctor_has_keepalived_setup(const struct doctor *doctor)
+{
+    char address[CONF_ADDRESS_TEXT];
+    char path[DOCTOR_PATH_MAX];
+
+    return doctor_has_systemd(doctor) && find_keepalived_file(doctor, path, address);
+}
+
 void doctor_other_daemons(const struct doctor *doctor, struct doctor_line *line)
 {
-    const struct conf *conf = &doctor->conf;
     char text[CONF_ADDRESS_TEXT];
     char path[DOCTOR_PATH_MAX];
     long pid;
     const char *daemon = doctor_find_other_daemon(doctor, &pid);
-    bool mentions = false;
+    const bool mentions = find_keepalived_file(doctor, path, text);
 
-    for (unsigned i = 0; i < conf->address_count && !mentions; i++) {
-        (void)conf_address_text(&conf->addresses[i], false, text);
-        mentions = doctor_mentions(doctor, "/etc/keepalived", text, path);
-    }
     if (mentions && daemon != NULL) {
         doctor_say(line, DOCTOR_FAIL, "%s is running (pid %ld), and %s contains the VIP %s", daemon,
                    pid, path, text);
-        doctor_remedy(line,
-                      "To migrate, %s on all nodes but one; start vipgossipd on every node; then "
-                      "stop the last %s",
-                      doctor_advise_disable(doctor, daemon).text, daemon);
+        if (doctor_can_migrate(doctor, daemon))
+            doctor_remedy_migrate(doctor, line);
+        else
+            doctor_remedy(
+                line,
+                "To migrate, %s on all nodes but one; start vipgossipd on every node; then "
+                "stop the last %s",
+                doctor_advise_disable(doctor, daemon).text, daemon);
+    } else if (mentions && doctor_has_systemd(doctor) &&
+               !doctor_starts_at_boot(doctor, "keepalived.service")) {
+        doctor_say(line, DOCTOR_OK, "keepalived is stopped and disabled; %s remains for a rollback",
+                   path);
     } else if (mentions) {
         doctor_say(line, DOCTOR_WARN, "keepalived is not running, but %s still contains the VIP %s",
                    path, text);
@@ -385,7 +413,10 @@ static void judge_answers(const struct doctor *doctor, uint16_t address, struct 
         doctor_say(line, DOCTOR_OK, "%s replies from its virtual MAC address", text);
     } else if (node_of_mac(doctor, answers[0]->mac) == NULL) {
         doctor_say(line, DOCTOR_WARN, "%s is in use on %s", text, one);
-        doctor_remedy(line, ADVICE_COMPARE_MAC);
+        if (snapshot_is_migrating(doctor->status, NULL))
+            doctor_remedy_migrate(doctor, line);
+        else
+            doctor_remedy(line, ADVICE_COMPARE_MAC);
     } else {
         doctor_say(line, DOCTOR_OK, "%s answers for %s", one, text);
     }
@@ -423,10 +454,13 @@ static void judge_vrrp_router(const struct doctor *doctor, const struct vrrp_adv
                    "%s advertises %s (VIP %s) by VRRP, with router id %u and priority %u", from,
                    conf_address_text(&speaker->addresses[i], false, text), vip->name,
                    (unsigned)speaker->id, (unsigned)speaker->priority);
-        doctor_remedy(
-            line,
-            "Stop keepalived on all other hosts first, or one of them takes over; then %s on %s",
-            doctor_advise_disable(doctor, "keepalived").text, from);
+        if (doctor_has_keepalived_setup(doctor))
+            doctor_remedy_migrate(doctor, line);
+        else
+            doctor_remedy(line,
+                          "Stop keepalived on all other hosts first, or one of them takes over; "
+                          "then %s on %s",
+                          doctor_advise_disable(doctor, "keepalived").text, from);
         return;
     }
     for (unsigned i = 0; i < doctor->scan.answer_count; i++) {

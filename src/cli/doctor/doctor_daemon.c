@@ -11,11 +11,30 @@
 
 #define DAEMON "vipgossipd"
 
+/* Returns whether the host is as it is before a migration, or after a rollback. */
+static bool is_left_to_keepalived(const struct doctor *doctor)
+{
+    return !doctor->status->is_known && !doctor_is_locked_out(doctor) &&
+           !doctor_starts_at_boot(doctor, "vipgossipd.service") &&
+           doctor_has_keepalived_setup(doctor);
+}
+
+static void advise_either_daemon(const struct doctor *doctor, struct doctor_line *line)
+{
+    if (doctor_find_process(doctor, "keepalived") != 0)
+        doctor_remedy_migrate(doctor, line);
+    else
+        doctor_remedy(line,
+                      "To use vipgossip, %s. To complete a rollback, run 'systemctl enable --now "
+                      "keepalived' once " DAEMON " has stopped on every host",
+                      advice_migrate(doctor->status).text);
+}
+
 void doctor_service(const struct doctor *doctor, struct doctor_line *line)
 {
     char unit[DOCTOR_FILE_MAX];
 
-    if (!doctor_exists(doctor, "/run/systemd/system")) {
+    if (!doctor_has_systemd(doctor)) {
         doctor_say(line, DOCTOR_SKIP,
                    "systemd is not running, so it is unknown whether " DAEMON " starts at boot");
         return;
@@ -24,12 +43,15 @@ void doctor_service(const struct doctor *doctor, struct doctor_line *line)
         doctor_say(line, DOCTOR_SKIP, "vipgossipd.service is not installed");
         return;
     }
-    if (doctor_exists(doctor, "/etc/systemd/system/multi-user.target.wants/vipgossipd.service")) {
+    if (doctor_starts_at_boot(doctor, "vipgossipd.service")) {
         doctor_say(line, DOCTOR_OK, "vipgossipd.service starts at boot");
         return;
     }
     doctor_say(line, DOCTOR_WARN, "vipgossipd.service is installed, but not enabled");
-    doctor_remedy(line, "Run 'systemctl enable vipgossipd'");
+    if (is_left_to_keepalived(doctor))
+        advise_either_daemon(doctor, line);
+    else
+        doctor_remedy(line, "Run 'systemctl enable vipgossipd'");
 }
 
 static void say_no_daemon(const struct doctor *doctor, struct doctor_line *line)
@@ -51,9 +73,12 @@ static void say_no_daemon(const struct doctor *doctor, struct doctor_line *line)
     } else {
         doctor_say(line, DOCTOR_WARN, DAEMON " is not running: nothing listens at %s",
                    doctor->socket);
-        doctor_remedy(line, "After fixing any other problems, %s; if it does not stay up, %s",
-                      doctor_advise_start(doctor).text,
-                      advice_log(doctor->status, ADVICE_HERE).text);
+        if (is_left_to_keepalived(doctor))
+            advise_either_daemon(doctor, line);
+        else
+            doctor_remedy(line, "After fixing any other problems, %s; if it does not stay up, %s",
+                          doctor_advise_start(doctor).text,
+                          advice_log(doctor->status, ADVICE_HERE).text);
     }
 }
 

@@ -90,9 +90,9 @@ void doctor_guess_deployment(struct doctor *doctor)
     ret->socket = doctor->socket;
     ret->config_file = doctor->file;
     ret->environment = doctor->file == NULL;
-    ret->container = !doctor_exists(doctor, "/run/systemd/system") &&
-                     (ret->environment || getenv("container") != NULL ||
-                      doctor_find_process(doctor, "vipgossipd") == 1);
+    ret->container =
+        !doctor_has_systemd(doctor) && (ret->environment || getenv("container") != NULL ||
+                                        doctor_find_process(doctor, "vipgossipd") == 1);
 }
 
 struct advice_text doctor_quote(const struct doctor *doctor, struct advice_command command)
@@ -120,6 +120,21 @@ struct advice_text doctor_advise_start(const struct doctor *doctor)
 struct advice_text doctor_advise_restart(const struct doctor *doctor)
 {
     return advice_restart(doctor->status, ADVICE_HERE);
+}
+
+bool doctor_can_migrate(const struct doctor *doctor, const char *program)
+{
+    return strcmp(program, "keepalived") == 0 && doctor_has_systemd(doctor);
+}
+
+void doctor_remedy_migrate(const struct doctor *doctor, struct doctor_line *line)
+{
+    const struct advice_text steps = advice_migrate(doctor->status);
+
+    if (snapshot_is_migrating(doctor->status, NULL))
+        doctor_remedy(line, "Continue the migration: %s", steps.text);
+    else
+        doctor_remedy(line, "To replace keepalived, %s", steps.text);
 }
 
 struct advice_text doctor_advise_disable(const struct doctor *doctor, const char *program)

@@ -311,6 +311,19 @@ bool doctor_read_unit(const struct doctor *doctor, char *text, size_t size)
     return false;
 }
 
+bool doctor_has_systemd(const struct doctor *doctor)
+{
+    return doctor_exists(doctor, "/run/systemd/system");
+}
+
+bool doctor_starts_at_boot(const struct doctor *doctor, const char *unit)
+{
+    char path[DOCTOR_PATH_MAX];
+
+    (void)snprintf(path, sizeof(path), "/etc/systemd/system/multi-user.target.wants/%s", unit);
+    return doctor_exists(doctor, path);
+}
+
 const char *doctor_plural(unsigned count)
 {
     return count == 1 ? "" : "s";

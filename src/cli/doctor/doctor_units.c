@@ -60,14 +60,6 @@ static bool is_installed(const struct doctor *doctor, const char *unit)
     return false;
 }
 
-static bool starts_at_boot(const struct doctor *doctor, const char *unit)
-{
-    char path[DOCTOR_PATH_MAX];
-
-    (void)snprintf(path, sizeof(path), "/etc/systemd/system/multi-user.target.wants/%s", unit);
-    return doctor_exists(doctor, path);
-}
-
 static bool has_polkit(const struct doctor *doctor)
 {
     return doctor_exists(doctor, "/usr/lib/polkit-1/polkitd") ||
@@ -154,7 +146,7 @@ static void check_unit(const struct doctor *doctor, const char *unit, struct doc
     } else if (!is_installed(doctor, unit)) {
         doctor_say(line, DOCTOR_FAIL, "%s is not installed", unit);
         doctor_remedy(line, "Install it, or correct 'service' (see 'systemctl list-unit-files')");
-    } else if (starts_at_boot(doctor, unit)) {
+    } else if (doctor_starts_at_boot(doctor, unit)) {
         doctor_say(line, DOCTOR_WARN,
                    "%s is enabled, so it also starts on nodes that do not hold the VIP", unit);
         doctor_remedy(line, "Run 'systemctl disable %s'", unit);
@@ -187,7 +179,7 @@ void doctor_units(const struct doctor *doctor, struct doctor_line *line)
         count += conf->vips[i].services.count;
     doctor_say(line, DOCTOR_OK, "%u unit%s follow%s a VIP", count, doctor_plural(count),
                count == 1 ? "s" : "");
-    if (count > 0 && !doctor_exists(doctor, "/run/systemd/system")) {
+    if (count > 0 && !doctor_has_systemd(doctor)) {
         doctor_say(line, DOCTOR_FAIL, "'service' needs systemd, which is not running here");
         doctor_remedy(line, "Run vipgossipd on a host with systemd, or remove 'service'");
         return;

@@ -55,8 +55,9 @@ struct migration {
     FILE *err;
     struct snapshot *facts; /* the latest status; empty if the daemon did not reply */
     struct conf conf;
-    uint32_t absent; /* bit per routed VIP that this host lacks while keepalived runs */
-    uint32_t copies; /* bit per routed cloud VIP that keepalived has on the uplink */
+    bool reports_migration; /* each query also reports to the daemon that keepalived may serve */
+    uint32_t absent;        /* bit per routed VIP that this host lacks while keepalived runs */
+    uint32_t copies;        /* bit per routed cloud VIP that keepalived has on the uplink */
 };
 
 static bool run(const struct migration *self, const char *const *words)
@@ -68,21 +69,31 @@ static bool run(const struct migration *self, const char *const *words)
     return result == 0;
 }
 
-/* Sends CONTROL_DRAIN or CONTROL_UNDRAIN for one VIP, and ignores the reply. */
-static void send_request(const struct migration *self, const char *order, const char *vip)
+/* Sends a request, and ignores the reply. */
+static void notify(const struct migration *self, const char *request)
 {
-    char request[CONTROL_REQUEST_MAX];
     struct client_error error;
     json_t *reply = NULL;
 
-    (void)snprintf(request, sizeof(request), "%s %s", order, vip);
     (void)client_query(self->socket, request, &reply, &error);
     json_decref(reply);
+}
+
+/* Sends CONTROL_DRAIN or CONTROL_UNDRAIN for one VIP. */
+static void send_request(const struct migration *self, const char *order, const char *vip)
+{
+    char request[CONTROL_REQUEST_MAX];
+
+    (void)snprintf(request, sizeof(request), "%s %s", order, vip);
+    notify(self, request);
 }
 
 static bool refresh_status(struct migration *self)
 {
     struct client_error error;
+
+    if (self->reports_migration)
+        notify(self, CONTROL_MIGRATING);
     struct snapshot *facts = snapshot_fetch(self->socket, &error);
 
     if (facts == NULL)
@@ -256,6 +267,7 @@ static bool is_served(const struct snapshot *facts)
 
 static bool prepare(struct migration *self)
 {
+    self->reports_migration = true;
     if (!has_script_service(self) || !install_key(self) || !drain_routed_vips(self) ||
         !RUN(self, "systemctl", "--quiet", "enable", "--now", "vipgossipd"))
         return false;
@@ -285,6 +297,7 @@ static bool watch(struct migration *self)
 {
     struct snapshot *before = NULL;
 
+    self->reports_migration = true;
     (void)find_local_addresses(self);
     for (;;) {
         if (refresh_status(self) && progress_is_ready(self->facts)) {
@@ -308,6 +321,7 @@ static bool watch(struct migration *self)
     snapshot_free(before);
     (void)wait_until(self, progress_has_holders, TAKEOVER_MS);
     request_for_other_vips(self, CONTROL_UNDRAIN);
+    notify(self, CONTROL_MIGRATED);
     return true;
 }
 

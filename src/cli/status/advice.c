@@ -106,6 +106,41 @@ struct advice_text advice_undrain(const struct snapshot *facts, const struct sna
     return advice_run(facts, RUN_TOOL(advice_format("undrain --vip %s", vip).text), node->name);
 }
 
+/* `migrate prepare` drains every node for the VIP, except that of keepalived's master. */
+static bool has_prepared_master(const struct snapshot *facts, const struct snapshot_vip *vip)
+{
+    EACH_NODE (node, facts)
+        if (!snapshot_has(&node->drained_vips, vip->name))
+            return true;
+    return vip->taken_on.count > 0;
+}
+
+/* Returns whether the cluster shows no sign of a host that has yet to be prepared. */
+static bool seems_prepared(const struct snapshot *facts)
+{
+    EACH_NODE (node, facts)
+        if (node->state != NODE_IS_ALIVE)
+            return false;
+    EACH_VIP (vip, facts)
+        if (snapshot_is_migrating(facts, vip) && !has_prepared_master(facts, vip))
+            return false;
+    return facts->nodes_count > 1;
+}
+
+struct advice_text advice_migrate(const struct snapshot *facts)
+{
+    const struct advice_text prepare =
+        advice_quote(facts, RUN_TOOL("migrate prepare"), ADVICE_EACH);
+    const struct advice_text finish = advice_quote(facts, RUN_TOOL("migrate finish"), ADVICE_EACH);
+
+    if (!snapshot_is_migrating(facts, NULL))
+        return advice_format("run %s on every host, then %s on each", prepare.text, finish.text);
+    if (seems_prepared(facts))
+        return advice_format("if every host is prepared, run %s on each", finish.text);
+    return advice_format("run %s on the remaining hosts, then %s on each", prepare.text,
+                         finish.text);
+}
+
 static struct advice_text advise_on_node(const struct snapshot *facts, const char *on_host,
                                          const char *in_container, const char *node)
 {

@@ -161,7 +161,45 @@ bool problems_find_conflict(const struct view *view, const struct snapshot_vip *
 /* A node that has stopped responding this many times is reported as the cause of the moves. */
 #define SILENCES_MANY 3
 
+#define UNPREPARED_HOST \
+    "the migration is not finished: VIP %s is still on a host that has not joined (%s)"
+
 #define ADVICE_OWN_ADDRESS "if %s needs that address for itself, give the VIP an unused address"
+
+bool problems_find_migration(const struct view *view, const struct snapshot_vip *vip)
+{
+    if (vip->holder != NULL || !snapshot_is_migrating(view->facts, vip))
+        return false;
+    if (vip->taken_on.count > 0)
+        problems_add(view, CRITICAL("address_added_locally"),
+                     "the migration is not finished: keepalived still has VIP %s on %s", vip->name,
+                     problems_join_names(&vip->taken_on).text);
+    else if (vip->answered_by != NULL)
+        problems_add(view, CRITICAL("address_answered"), UNPREPARED_HOST, vip->name,
+                     vip->answered_by);
+    else if (vip->conflict.is_known && !vip->conflict.ended)
+        problems_add(view, CRITICAL("address_conflict"), UNPREPARED_HOST, vip->name,
+                     vip->conflict.mac);
+    else
+        problems_add(
+            view, CRITICAL("vip_unknown"),
+            "the migration is not finished: keepalived may still have VIP %s on another host",
+            vip->name);
+    problems_remedy(view, "%s", advice_migrate(view->facts).text);
+    if (vip->taken_on.count == 0) {
+        problems_suspect_key(view);
+        problems_refer(view, "; if all are prepared but do not hear each other, ", view->self, "");
+    }
+    return true;
+}
+
+/* `vipgossip migrate` needs systemd, which a container lacks. */
+static struct advice_text advise_replacing_keepalived(const struct view *view, const char *master)
+{
+    if (!view->facts->container)
+        return advice_migrate(view->facts);
+    return advice_format("stop keepalived on all other hosts first and on %s last", master);
+}
 
 bool problems_find_added_locally(const struct view *view, const struct snapshot_vip *vip)
 {
@@ -180,10 +218,8 @@ bool problems_find_added_locally(const struct view *view, const struct snapshot_
             problems_add(view, CRITICAL("address_added_locally"),
                          "VIP %s is on %s, added by keepalived or by hand, so no node claims it",
                          vip->name, where);
-            problems_remedy(view,
-                            "to migrate, stop keepalived on all other hosts first and on %s "
-                            "last; " ADVICE_OWN_ADDRESS,
-                            where, where);
+            problems_remedy(view, "to replace keepalived, %s; " ADVICE_OWN_ADDRESS,
+                            advise_replacing_keepalived(view, where).text, where);
         }
         problems_refer(view, "; otherwise ", where, " to see what added it");
     }

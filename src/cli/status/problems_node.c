@@ -254,7 +254,8 @@ void problems_find_cut_off(struct view *view)
     /* Packets with the wrong key or name have arrived, so this host's network works. */
     if (silence.wrong_key.count + silence.other_cluster.count > 0)
         blame_key_or_name(view, &silence);
-    else if (silence.names.count > 1 && silence.silent == silence.names.count)
+    else if (silence.names.count > 1 && silence.silent == silence.names.count &&
+             !snapshot_is_migrating(view->facts, NULL))
         report_silence_of_all(view, &silence);
 }
 
@@ -346,7 +347,12 @@ static void judge_dead(const struct view *view, const struct snapshot_node *node
     const bool has_replied =
         node->refusal == ICMP_IS_PORT_CLOSED || node->refusal == ICMP_IS_FIREWALL;
 
-    if (view->facts->isolated && !has_replied) {
+    if (heard_ms < 0 && node->refusal == ICMP_IS_PORT_CLOSED &&
+        snapshot_is_migrating(view->facts, NULL)) {
+        problems_add(view, WARNING("daemon_down"), "node %s does not run vipgossipd yet", name);
+        problems_remedy(view, "%s",
+                        advice_run(view->facts, RUN_TOOL("migrate prepare"), name).text);
+    } else if (view->facts->isolated && !has_replied) {
         problems_add(view, WARNING("node_dead"),
                      "%s does not hear %s, and cannot tell which of them is at fault", view->self,
                      name);

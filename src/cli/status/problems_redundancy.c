@@ -85,7 +85,11 @@ static void remedy_shortage(const struct view *view, const struct snapshot_vip *
     const struct snapshot *facts = view->facts;
     const struct snapshot_list stopped = find_stopped(view, vip);
 
-    if (vip != NULL && stopped.count > 1)
+    if (snapshot_is_migrating(facts, NULL))
+        problems_remedy(
+            view, "%s; if another host is prepared already, compare the key, and allow UDP port %d",
+            advice_migrate(facts).text, (int)facts->port);
+    else if (vip != NULL && stopped.count > 1)
         problems_remedy(view, "%s", advice_start(facts, problems_join_names(&stopped).text).text);
     else if (stopped.count > 0)
         problems_remedy(view, "%s; if it is running already, %s",

@@ -127,6 +127,8 @@ void problems_report_egress(const struct view *view, const struct snapshot_mista
  * result. */
 bool problems_find_conflict(const struct view *view, const struct snapshot_vip *vip);
 bool problems_has_mismatch(const struct view *view);
+/* Returns true, after reporting the next step, if the VIP waits for the end of a migration. */
+bool problems_find_migration(const struct view *view, const struct snapshot_vip *vip);
 /* Reports a VIP that another program has added. Returns true if that leaves it without a holder. */
 bool problems_find_added_locally(const struct view *view, const struct snapshot_vip *vip);
 /* Returns a node that two hosts claim to be, or NULL. That would explain VIP conflicts and

@@ -549,6 +549,14 @@ static bool yields_to_other_host(const struct snapshot_vip *vip)
 void problems_find_vip(const struct view *view, const struct snapshot_vip *vip)
 {
     const struct snapshot_list *holders = &vip->holders;
+
+    if (problems_find_migration(view, vip)) {
+        (void)judge_link(view, vip);
+        if (vip->error != NULL && vip->taken_on.count == 0)
+            (void)judge_faults(view, vip);
+        judge_mac(view, vip);
+        return;
+    }
     const bool lacks_container = problems_find_tenants(view, vip);
     bool explained = problems_find_added_locally(view, vip);
 

@@ -30,6 +30,14 @@ const struct snapshot_vip *snapshot_skip_free(const struct snapshot *snapshot,
     return NULL;
 }
 
+bool snapshot_is_migrating(const struct snapshot *snapshot, const struct snapshot_vip *vip)
+{
+    EACH_VIP (one, snapshot)
+        if ((vip == NULL || one == vip) && snapshot_equals(one->verdict_cause, "migrating"))
+            return true;
+    return false;
+}
+
 size_t snapshot_count_vips(const struct snapshot *snapshot)
 {
     size_t count = 0;

@@ -94,6 +94,9 @@ static void print_drained(const struct snapshot *facts, const struct snapshot_no
     for (size_t i = 0; i < vips->count; i++) {
         const char *vip = vips->items[i];
 
+        /* The migration ends its own drains. An earlier end could give the VIP two holders. */
+        if (snapshot_is_migrating(facts, snapshot_vip(facts, vip)))
+            continue;
         (void)fprintf(out, "Note: %s is drained for VIP %s", name, vip);
         print_drain_details(node, out);
         print_remedy(
@@ -138,7 +141,8 @@ static void print_left(const struct snapshot *facts, const struct snapshot_node 
 {
     const bool is_host_down = node->refusal == ICMP_IS_NO_HOST;
 
-    if (peer_state(node) != PEER_LEFT || node->last_heard_ms < GRACE_MS)
+    if (peer_state(node) != PEER_LEFT || node->last_heard_ms < GRACE_MS ||
+        snapshot_is_migrating(facts, NULL))
         return;
     (void)fprintf(out, "Note: %s was shut down %s ago, and %s.\n", node->name,
                   duration_from_ms(node->last_heard_ms).text,

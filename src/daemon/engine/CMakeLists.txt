@@ -4,7 +4,8 @@ vg_library(engine
           status/status_nodes.c status/status_pools.c status/status_reply.c status/status_vips.c
           inputs/cloud_hook.c inputs/driver.c inputs/from_checker.c inputs/from_keeper.c
           inputs/orphan.c inputs/reload.c
-          requests/drain.c requests/keyprobe.c requests/message_request.c requests/take_request.c
+          requests/drain.c requests/keyprobe.c requests/message_request.c
+          requests/migration_request.c requests/take_request.c
           peers/peering.c peers/sideband.c
           pools/demand.c pools/egress_link.c pools/inventories.c pools/inventory.c pools/pools.c
           pools/tenant_event.c

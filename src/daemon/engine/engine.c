@@ -27,6 +27,7 @@
  *   drain             drain and undrain
  *   take_request      take and release
  *   message_request   a test message
+ *   migration_request whether a migration from keepalived is under way
  *   keyprobe          which keys the peers accept, for a rotation
  *
  * peers/: what nodes exchange besides heartbeats
@@ -229,6 +230,7 @@ static int open_inputs(struct engine *engine, const struct engine_descriptors *d
                                            .forget = peering_forget,
                                            .keys = keyprobe_request,
                                            .test = message_request_serve,
+                                           .migration = migration_request_serve,
                                            .arg = engine};
 
     engine->pools.inventories.send = parcels_send;

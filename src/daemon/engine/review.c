@@ -37,6 +37,8 @@ void review_run(struct engine *engine)
             event_log_verdict(engine, vip, before.value);
         engine->review_due = mono_min(engine->review_due, engine->diagnosis.verdicts[vip].due);
     }
+    if (mono_before(engine->now, engine->requests.migration_ends))
+        engine->review_due = mono_min(engine->review_due, engine->requests.migration_ends);
     failures_observe(engine);
 }
 

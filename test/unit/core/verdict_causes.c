@@ -122,6 +122,24 @@ static void test_a_foreign_host_may_be_the_standby_that_a_node_has_never_met(voi
     free(core);
 }
 
+static void test_a_vip_that_keepalived_may_serve_is_not_down(void **unused)
+{
+    (void)unused;
+    struct core_config config = default_config();
+    config.node_count = 1;
+    struct core *core = start_core(&config);
+    run(core, 3 * T_NS / 4);
+    see_foreign_host(core);
+    run(core, 5 * T_NS);
+    see_foreign_host(core);
+    expect(core, (struct verdict_facts){.needs_no_standby = true, .is_migrating = true}, "unknown",
+           "migrating");
+    step(core, NS_PER_MS, (struct event){.type = EVENT_FRAME, .frame.here = FRAME_HERE});
+    run(core, T_NS);
+    expect(core, needs_no_standby, "unknown", "added_locally");
+    free(core);
+}
+
 static void test_a_pool_address_without_a_container_is_down_only_if_wanted(void **unused)
 {
     (void)unused;
@@ -180,6 +198,7 @@ int main(void)
         cmocka_unit_test(test_a_failed_standby_is_missed_even_if_none_is_needed),
         cmocka_unit_test(test_a_crashed_standby_is_lost_rather_than_stopped),
         cmocka_unit_test(test_a_foreign_host_may_be_the_standby_that_a_node_has_never_met),
+        cmocka_unit_test(test_a_vip_that_keepalived_may_serve_is_not_down),
         cmocka_unit_test(test_a_pool_address_without_a_container_is_down_only_if_wanted),
         cmocka_unit_test(test_a_container_that_starts_does_not_end_an_outage),
         cmocka_unit_test(test_an_address_is_unused_at_once_only_at_startup),

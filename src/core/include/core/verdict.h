@@ -46,6 +46,8 @@ enum verdict {
     X(HOLDER_UNHEARD, "holder_unheard")                                      \
     X(LINK_UNTESTED, "link_untested")                                        \
     X(OTHER_ADDRESSES, "other_addresses")                                    \
+    X(ADDED_LOCALLY, "added_locally")                                        \
+    X(MIGRATING, "migrating")                                                \
     X(NOT_REQUESTED, "not_requested")
 
 enum verdict_cause {
@@ -61,6 +63,7 @@ struct verdict_facts {
     bool is_starting;      /* pool address: a container that requests it is not ready yet */
     bool service_failed;   /* the VIP's `service` has failed on this node */
     bool link_failed;      /* the VIP's interface on this node is unusable */
+    bool is_migrating;     /* `vipgossip migrate` is under way, so keepalived may serve the VIP */
     bool needs_no_standby; /* the configuration asks for none, as with min_nodes = 1 */
 };
 

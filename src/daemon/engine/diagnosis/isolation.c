@@ -13,7 +13,8 @@ bool isolation_hears_a_peer(const struct engine *engine)
 static bool cannot_tell(const struct verdict_state *verdict)
 {
     return verdict->value == VERDICT_UNKNOWN && verdict->cause != CAUSE_STARTING &&
-           verdict->cause != CAUSE_CONTAINER_STARTING;
+           verdict->cause != CAUSE_CONTAINER_STARTING && verdict->cause != CAUSE_ADDED_LOCALLY &&
+           verdict->cause != CAUSE_MIGRATING;
 }
 
 bool isolation_is_possible(const struct engine *engine)

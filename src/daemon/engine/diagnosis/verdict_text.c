@@ -191,6 +191,8 @@ static const struct {
     [CAUSE_LINK_UNTESTED] = {.of_one =
                                  "was cut off from its network, and no peer is left to retest"},
     [CAUSE_OTHER_ADDRESSES] = {.of_one = "holds it with other addresses"},
+    [CAUSE_ADDED_LOCALLY] = {.say = say_conflict},
+    [CAUSE_MIGRATING] = {.plain = "keepalived may serve it until the migration is finished"},
     [CAUSE_NOT_REQUESTED] = {.plain = "no container requests it"},
 };
 

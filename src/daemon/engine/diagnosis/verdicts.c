@@ -39,6 +39,8 @@ static struct verdict_facts gather_facts(const struct engine *engine, uint8_t vi
 
     if (engine->conf.vips[vip].pool != 0)
         add_pool_facts(engine, vip, &ret);
+    else
+        ret.is_migrating = mono_before(engine->now, engine->requests.migration_ends);
     return ret;
 }
 

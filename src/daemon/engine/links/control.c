@@ -31,6 +31,8 @@ static const struct {
     {CONTROL_KEYS, REQUEST_KEYS, true},
     {CONTROL_TEST, REQUEST_TEST, false},
     {CONTROL_TEST_RESULT, REQUEST_TEST_RESULT, false},
+    {CONTROL_MIGRATING, REQUEST_MIGRATING, false},
+    {CONTROL_MIGRATED, REQUEST_MIGRATED, false},
 };
 
 /* Checks that the line ends after the command or, if `has_name`, continues with an argument. */
@@ -287,6 +289,11 @@ static void pack_reply(struct control_client *client, enum request request, cons
     case REQUEST_TEST:
     case REQUEST_TEST_RESULT:
         source->test(source->arg, request == REQUEST_TEST, pack);
+        break;
+    case REQUEST_MIGRATING:
+    case REQUEST_MIGRATED:
+        source->migration(source->arg, request == REQUEST_MIGRATING);
+        pack_result(NULL, pack);
         break;
     case REQUEST_RELOAD:
         pack_map(pack);

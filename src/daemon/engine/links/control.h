@@ -30,6 +30,8 @@ enum request {
     REQUEST_KEYS,
     REQUEST_TEST,
     REQUEST_TEST_RESULT,
+    REQUEST_MIGRATING,
+    REQUEST_MIGRATED,
 };
 
 /* Parses the first line of `bytes`. `ret_name` (CONTROL_REQUEST_MAX bytes) receives the argument,
@@ -79,6 +81,8 @@ struct control_source {
     void (*keys)(void *arg, const char *which, struct pack *pack);
     /* Calls the hook with a test message if `sends`, and packs the state of that call. */
     void (*test)(void *arg, bool sends, struct pack *pack);
+    /* Records whether a migration from keepalived is under way. */
+    void (*migration)(void *arg, bool is_under_way);
     void *arg;
 };
 

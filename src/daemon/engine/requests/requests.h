@@ -22,6 +22,7 @@ struct requests {
         int64_t by;    /* uid that requested the drain; -1: unknown */
     } drain;
     struct keyprobe keyprobe;
+    struct mono migration_ends; /* unless `vipgossip migrate` reports again; 0: none is under way */
 };
 
 /* --- drain.c --- */
@@ -43,6 +44,11 @@ void take_request_serve(void *arg, const struct take_request *request, struct pa
 
 /* Implements control_source.test. */
 void message_request_serve(void *arg, bool sends, struct pack *pack);
+
+/* --- migration_request.c --- */
+
+/* Implements control_source.migration. */
+void migration_request_serve(void *arg, bool is_under_way);
 
 /* --- keyprobe.c --- */
 

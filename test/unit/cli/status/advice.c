@@ -233,8 +233,8 @@ static void test_a_better_node_that_waits_is_not_called_missing(void **state)
 static void test_a_keepalived_that_serves_is_stopped_last(void **state)
 {
     static const struct advice cases[] = {
-        {"'taken_on':['a']", {ALIVE}, "on a last", "remove"},
-        {"'taken_on':['b']", {ALIVE}, "on all other hosts first and on b last", "this host"},
+        {"'taken_on':['a']", {ALIVE}, "'vipgossip migrate finish' on each", "remove"},
+        {"'taken_on':['b']", {ALIVE}, "'vipgossip migrate prepare' on every host", "this host"},
     };
 
     (void)state;

@@ -58,6 +58,8 @@ void advice_print_footnote(const struct snapshot *facts, FILE *out);
 /* Advises ending the node's drain: that of its swarm, of the whole node, or else of `vip`. */
 struct advice_text advice_undrain(const struct snapshot *facts, const struct snapshot_node *node,
                                   const char *vip);
+/* Advises the remaining steps of a migration from keepalived. */
+struct advice_text advice_migrate(const struct snapshot *facts);
 /* Returns "run 'systemctl restart vipgossipd' on NODE", or its equivalent for a container. */
 struct advice_text advice_restart(const struct snapshot *facts, const char *node);
 struct advice_text advice_start(const struct snapshot *facts, const char *node);

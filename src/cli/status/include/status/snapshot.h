@@ -214,6 +214,9 @@ bool snapshot_is_free(const struct snapshot_vip *vip);
 /* Returns the first VIP at or after `from` that is not free, or NULL. */
 const struct snapshot_vip *snapshot_skip_free(const struct snapshot *snapshot,
                                               const struct snapshot_vip *from);
+/* Returns true between `migrate prepare` and `migrate finish`, while keepalived may serve the VIP,
+ * or any VIP if that is NULL. */
+bool snapshot_is_migrating(const struct snapshot *snapshot, const struct snapshot_vip *vip);
 /* Counts the VIPs that are not free. */
 size_t snapshot_count_vips(const struct snapshot *snapshot);
 

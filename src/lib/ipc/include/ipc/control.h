@@ -22,6 +22,9 @@
  *                        replied to the last probe, each with the key that it used
  *   test-message         calls the hook with the event "test"; replies like "test-result"
  *   test-result          "timeout_ms" while that call runs, then its "output" or "failure"
+ *   migrating            for the next 30 s, keepalived may serve a VIP that has no holder; an
+ *                        empty map
+ *   migrated             ends that at once; likewise
  */
 #pragma once
 
@@ -40,6 +43,8 @@
 #define CONTROL_KEYS         "keys"
 #define CONTROL_TEST         "test-message"
 #define CONTROL_TEST_RESULT  "test-result"
+#define CONTROL_MIGRATING    "migrating"
+#define CONTROL_MIGRATED     "migrated"
 
 /* The prefix of the error for an unknown request. It is the same in every release. */
 #define CONTROL_NO_SUCH_REQUEST "no such request"

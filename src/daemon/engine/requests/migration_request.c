@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: MIT
+/*
+ * migration_request: records that `vipgossip migrate` is under way. Only the verdicts depend on
+ * that: the daemon cannot see by itself that keepalived serves a VIP on another host.
+ */
+#include "state.h"
+
+/* The report expires, so that a command that was killed cannot hide a later outage. */
+#define REPORT_VALID_NS (30 * NS_PER_S)
+
+void migration_request_serve(void *arg, bool is_under_way)
+{
+    struct engine *engine = arg;
+    const struct mono now = clock_now();
+
+    engine->has_changed |= is_under_way != mono_before(now, engine->requests.migration_ends);
+    engine->requests.migration_ends =
+        is_under_way ? mono_add(now, REPORT_VALID_NS) : (struct mono){0};
+}

@@ -274,7 +274,9 @@ static bool follow_daemon(struct follower *follower, struct client_error *error)
  * after the daemon exits, before the program has been run with "standby". */
 static void follow(struct follower *follower)
 {
+    const struct invocation *invocation = follower->invocation;
     struct client_error error = {.text = ""};
+    bool has_warned = false;
 
     (void)sigemptyset(&follower->signals);
     (void)sigaddset(&follower->signals, SIGTERM);
@@ -283,6 +285,11 @@ static void follow(struct follower *follower)
         (void)sigprocmask(SIG_BLOCK, &follower->signals, NULL);
     while (!follow_daemon(follower, &error)) {
         notify_lost(follower);
+        /* A daemon that is not running will return, but a missing permission needs a person. */
+        if (!has_warned && access(invocation->socket, W_OK) < 0 && errno == EACCES) {
+            cli_error(invocation->streams.err, "%s", error.text);
+            has_warned = true;
+        }
         if (is_stopped(follower, RETRY_S * 1000))
             break;
     }

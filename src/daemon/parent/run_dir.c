@@ -57,18 +57,15 @@ static bool is_listened_on(const struct sockaddr_un *address)
 static int remove_stale(const struct sockaddr_un *address)
 {
     struct stat status;
-    int checks = 0;
 
     if (lstat(address->sun_path, &status) < 0)
         return errno == ENOENT ? 0 : -errno;
     if (!S_ISSOCK(status.st_mode))
         return -EEXIST;
-    while (is_listened_on(address)) {
-        if (++checks == IN_USE_CHECKS)
-            return -EADDRINUSE;
-        (void)usleep(IN_USE_WAIT_US);
-    }
-    return unlink(address->sun_path) < 0 ? -errno : 0;
+    if (is_listened_on(address))
+        return -EADDRINUSE;
+    /* A daemon that is exiting may have removed its socket just now. */
+    return unlink(address->sun_path) < 0 && errno != ENOENT ? -errno : 0;
 }
 
 /* Under systemd the parent already runs with the group, so the socket needs no chown. */
@@ -112,7 +109,7 @@ static int open_locked(const struct sockaddr_un *address, int *ret_fd)
     return result;
 }
 
-int control_socket_open(const char *path)
+int control_socket_try(const char *path)
 {
     struct sockaddr_un address = {.sun_family = AF_UNIX};
     const int directory = open_directory(path);
@@ -124,6 +121,17 @@ int control_socket_open(const char *path)
         result = flock(directory, LOCK_EX) < 0 ? -errno : open_locked(&address, &fd);
         (void)close(directory);
     }
+    return result < 0 ? result : fd;
+}
+
+int control_socket_open(const char *path)
+{
+    int result = control_socket_try(path);
+
+    for (int checks = 1; result == -EADDRINUSE && checks < IN_USE_CHECKS; checks++) {
+        (void)usleep(IN_USE_WAIT_US);
+        result = control_socket_try(path);
+    }
     if (result == -EADDRINUSE)
         log_error("another vipgossipd is listening on %s; a second instance needs its own "
                   "control_socket and state_dir",
@@ -132,7 +140,7 @@ int control_socket_open(const char *path)
         log_error("%s exists and is not a socket; remove it, or set control_socket", path);
     else if (result < 0)
         log_error("cannot create the control socket %s: %s", path, strerror(-result));
-    return result < 0 ? -1 : fd;
+    return result < 0 ? -1 : result;
 }
 
 void control_socket_close(int fd, const char *path)

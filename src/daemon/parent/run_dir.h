@@ -8,7 +8,11 @@
 #include "conf/conf.h"
 
 /* Creates the control socket with its owner and mode. Returns the listening descriptor
- * (close-on-exec, non-blocking), or logs the reason and returns -1. */
+ * (close-on-exec, non-blocking), -EADDRINUSE while another daemon listens, or another -errno. */
+int control_socket_try(const char *path);
+
+/* Like control_socket_try(), but gives another daemon a second to exit. On failure, logs the reason
+ * and returns -1. */
 int control_socket_open(const char *path);
 
 /* Unlinks the path before closing the descriptor. In the other order, a daemon that starts in

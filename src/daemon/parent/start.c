@@ -2,7 +2,7 @@
 /*
  * The modules of the parent. Each calls only the layers below it, which test/layers.sh checks:
  *
- *   start         startup, including the wait for an address or for a duplicate node to go away
+ *   start         startup, which may wait for the old daemon, an address or a duplicate node
  *   supervise     the event loop: signals, children that exit or freeze, shutdown
  *   open_cluster  the members of an open cluster, and this node's name and addresses in it
  *   reloader      reads a new configuration and hands it to the children
@@ -38,6 +38,9 @@
 
 /* How long an engine that only answers status requests may take to exit. */
 #define IDLE_STOP_NS NS_PER_S
+
+/* How often to try the control socket while the old daemon runs. Clients may wait for this. */
+#define PREDECESSOR_POLL_MS 20
 
 /* Returned by a startup step, instead of an exit code, to continue. */
 #define CONTINUE (-1)
@@ -156,6 +159,39 @@ static int open_control(struct parent *parent)
     if (parent->control_fd < 0)
         parent->control_fd = control_socket_open(parent->setup->conf.control_socket);
     return parent->control_fd < 0 ? -1 : 0;
+}
+
+/* Returns true for the main process of a task that Swarm starts beside the task that it replaces.
+ * stack.yml sets the variable, whose name lacks our prefix because earlier releases refuse unknown
+ * ones. A daemon that `docker exec` starts inherits it, but is not process 1 or its child. */
+static bool is_started_first(void)
+{
+    const char *value = getenv("SWARM_START_FIRST");
+
+    return value != NULL && strcmp(value, "yes") == 0 && (getpid() == 1 || getppid() == 1);
+}
+
+/* Waits until the old daemon has exited, and opens the control socket. Until then the old daemon
+ * serves, and answers this container's health check, which makes Swarm stop it. The host and the
+ * stored state must be read only afterwards, because the old daemon still changes both. */
+static int wait_for_predecessor(struct parent *parent)
+{
+    const char *path = parent->setup->conf.control_socket;
+    struct pollfd signals = {.fd = parent->signal_fd, .events = POLLIN};
+    int fd = control_socket_try(path);
+
+    if (fd == -EADDRINUSE)
+        log_notice("another vipgossipd is listening on %s; waiting for Swarm to stop it", path);
+    while (fd == -EADDRINUSE) {
+        if (poll(&signals, 1, PREDECESSOR_POLL_MS) > 0 && stop_was_signalled(parent->signal_fd)) {
+            log_notice("stopped");
+            return START_EXIT_OK;
+        }
+        fd = control_socket_try(path);
+    }
+    if (fd >= 0) /* otherwise open_control() reports the error */
+        parent->control_fd = fd;
+    return CONTINUE;
 }
 
 static int find_identity(struct conf *conf)
@@ -305,7 +341,9 @@ static int run(struct parent *parent)
         log_error("cannot open sockets and timers: %s", strerror(-result));
         return START_EXIT_FAILED;
     }
-    result = find_self(parent);
+    result = is_started_first() ? wait_for_predecessor(parent) : CONTINUE;
+    if (result == CONTINUE)
+        result = find_self(parent);
     if (result == CONTINUE)
         result = wait_for_duplicate(parent);
     if (result != CONTINUE)

@@ -54,6 +54,7 @@
 #include "pools/pools.h"
 #include "programs/programs.h"
 
+#include "common/array.h"
 #include "ipc/alive.h"
 #include "ipc/channel_uv.h"
 #include "ipc/parent.h"
@@ -294,7 +295,7 @@ static int open_channels(struct checker *checker)
                                        .batch = UINT_MAX,
                                        .on_batch = pause_while_hook_runs,
                                        .on_end = on_engine_end};
-    for (size_t i = 0; error == 0 && i < sizeof(channels) / sizeof(channels[0]); i++) {
+    for (size_t i = 0; error == 0 && i < ARRAY_SIZE(channels); i++) {
         channels[i]->arg = checker;
         error = channel_open(channels[i], &checker->loop);
     }

@@ -2,10 +2,12 @@
 #include "run_dir.h"
 
 #include "common/clock.h"
+#include "common/number.h"
 #include "conf/conf.h"
 #include "ipc/control.h"
 #include "launch/privilege.h"
 #include "log/log.h"
+#include "text/textfile.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -14,7 +16,6 @@
 #include <libgen.h>
 #include <stdbool.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/file.h>
 #include <sys/socket.h>
@@ -168,27 +169,19 @@ uint64_t abstain_duration_ms(const struct abstain_note *note, const char *boot_i
 /* Reads the first line of a file, without the newline. */
 static int read_line(const char *path, char *text, size_t size)
 {
-    const int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
+    const ssize_t length = textfile_read(path, O_NOFOLLOW, text, size);
 
-    if (fd < 0)
-        return -errno;
-    const ssize_t length = read(fd, text, size - 1);
-    (void)close(fd);
-    if (length < 0)
-        return -EIO;
-    text[length] = '\0';
     text[strcspn(text, "\n")] = '\0';
-    return 0;
+    return length < 0 ? (int)length : 0;
 }
 
-/* Parses a decimal number that must be followed by `end`, and skips both. */
+/* Parses a decimal number that must be followed by `end`, and skips both. Refuses an overflow. */
 static bool parse_number(char **text, char end, uint64_t *ret)
 {
-    if (**text < '0' || **text > '9')
-        return false;
-    errno = 0;
-    *ret = strtoull(*text, text, 10);
-    return errno == 0 && *(*text)++ == end;
+    const size_t digits = number_scan(*text, 10, ret);
+
+    *text += digits;
+    return digits > 0 && *ret != UINT64_MAX && *(*text)++ == end;
 }
 
 static bool read_voted_note(const char *path, struct abstain_note *ret)
@@ -294,12 +287,10 @@ static bool read_duplicate_note(int fd, struct duplicate_note *ret)
 {
     char text[NOTE_MAX];
     char *rest = text + strlen(DUPLICATE_HEADER);
-    const ssize_t length = read(fd, text, sizeof(text) - 1);
     uint64_t times;
 
-    if (length <= 0)
+    if (textfile_read_fd(fd, text, sizeof(text)) <= 0)
         return false;
-    text[length] = '\0';
     if (strncmp(text, DUPLICATE_HEADER, strlen(DUPLICATE_HEADER)) != 0 ||
         !parse_number(&rest, ' ', &ret->ended_ms) || !parse_number(&rest, '\n', &times) ||
         *rest != '\0' || times > EXITS_MAX)

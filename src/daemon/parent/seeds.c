@@ -3,6 +3,7 @@
  * DNS name, so that a slow resolver cannot delay the parent. */
 #include "parent.h"
 
+#include "common/array.h"
 #include "common/clock.h"
 #include "conf/endpoint.h"
 #include "log/log.h"
@@ -74,8 +75,7 @@ static const struct sandbox_call calls[] = {
 /* Missing Landlock support is not logged here, because other processes have already logged it. */
 int resolver_confine(const struct privilege_user *user)
 {
-    const struct sandbox_list list = {calls, sizeof(calls) / sizeof(calls[0]),
-                                      .uses_sockets = true};
+    const struct sandbox_list list = {calls, ARRAY_SIZE(calls), .uses_sockets = true};
     int result = privilege_drop_engine(user);
 
     if (result < 0)

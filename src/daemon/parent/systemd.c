@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "systemd.h"
 
+#include "common/number.h"
 #include "common/span.h"
 #include "launch/launch.h"
 #include "launch/privilege.h"
@@ -43,13 +44,9 @@ void notify_send(const char *text)
 static uint64_t environment_number(const char *name)
 {
     const char *text = getenv(name);
-    char *end;
-    unsigned long long number;
+    uint64_t number;
 
-    if (text == NULL || text[0] < '0' || text[0] > '9')
-        return 0;
-    number = strtoull(text, &end, 10);
-    return *end == '\0' && number <= UINT64_MAX / NS_PER_US ? number : 0;
+    return text != NULL && number_parse(text, UINT64_MAX / NS_PER_US, &number) ? number : 0;
 }
 
 uint64_t notify_watchdog_ns(void)

@@ -3,7 +3,10 @@
 #include "state/state.h"
 
 #include "common/name.h"
+#include "common/number.h"
 #include "log/log.h"
+#include "text/buffer.h"
+#include "text/textfile.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -11,7 +14,6 @@
 #include <limits.h>
 #include <stdbool.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -34,11 +36,7 @@ static long file_read(const char *directory, const char *name, struct file_text 
     const int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
     if (fd < 0)
         return errno == ENOENT || errno == ENOTDIR ? 0 : -errno;
-    ssize_t length = read(fd, ret.bytes, ret.max + 1);
-    if (length < 0)
-        length = -errno;
-    else
-        ret.bytes[length] = '\0';
+    const ssize_t length = textfile_read_fd(fd, ret.bytes, ret.max + 2);
     if (ret_written != NULL && fstat(fd, &status) == 0)
         *ret_written = status.st_mtim;
     (void)close(fd);
@@ -186,18 +184,16 @@ uint32_t epoch_file_read(int directory, const char *path)
     const int flags = O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK;
     const int fd = directory < 0 ? -1 : openat(directory, EPOCH_FILE, flags);
     char text[EPOCH_TEXT_MAX] = "";
-    unsigned long long epoch;
-    char *end;
+    const char *rest = text;
+    uint64_t epoch;
 
     if (directory < 0 || (fd < 0 && errno == ENOENT))
         return 0;
     if (fd >= 0) {
-        if (read(fd, text, sizeof(text) - 1) < 0)
-            text[0] = '\0';
+        (void)textfile_read_fd(fd, text, sizeof(text));
         (void)close(fd);
     }
-    epoch = strtoull(text, &end, 10);
-    if (end != text && strcmp(end, "\n") == 0 && epoch <= UINT32_MAX)
+    if (number_next(&rest, 10, &epoch) && strcmp(rest, "\n") == 0 && epoch <= UINT32_MAX)
         return (uint32_t)epoch;
     log_warning("%s/" EPOCH_FILE " is unreadable or malformed; ignoring it", path);
     return 0;
@@ -224,14 +220,14 @@ static bool parse_identity(char *text, void *arg)
 {
     struct conf_identity *ret = arg;
     const char *name = strsep(&text, " ");
-    char *end = NULL;
+    const char *rest = text;
 
-    if (text == NULL || !name_is_valid(name))
+    if (rest == NULL || !name_is_valid(name) || !number_next(&rest, 16, &ret->machine) ||
+        *rest != ' ')
         return false;
     memcpy(ret->name, name, strlen(name));
-    ret->machine = strtoull(text, &end, 16);
-    for (unsigned i = 0; end != text && *end == ' ' && i < CONF_NAME_STATUS_COUNT; i++) {
-        if (strcmp(end + 1, standings[i]) == 0) {
+    for (unsigned i = 0; i < CONF_NAME_STATUS_COUNT; i++) {
+        if (strcmp(rest + 1, standings[i]) == 0) {
             ret->name_status = (uint8_t)i;
             return true;
         }
@@ -264,14 +260,9 @@ int identity_file_write(int directory, const char *cluster, const struct conf_id
 #define FORGOTTEN_MAX    (TOMBSTONES_MAX * sizeof("!ffffffff 4294967295"))
 #define MEMBERS_TEXT_MAX ((size_t)NODES_MAX * LINE_MAX_BYTES + FORGOTTEN_MAX)
 
-static bool parse_number(const char *word, int base, uint64_t max, uint64_t *ret)
+static bool parse_number(const char *word, unsigned base, uint64_t max, uint64_t *ret)
 {
-    char *end = NULL;
-
-    if (word == NULL)
-        return false;
-    *ret = strtoull(word, &end, base);
-    return end != word && *end == '\0' && *ret <= max;
+    return word != NULL && number_next(&word, base, ret) && *word == '\0' && *ret <= max;
 }
 
 static bool parse_member(char *line, struct conf_member *ret)
@@ -341,23 +332,22 @@ int members_file_write(int directory, const char *cluster,
     const struct ipc_forgotten *forgotten = &remembered->forgotten;
     char text[MEMBERS_TEXT_MAX];
     char address[CONF_ADDRESS_TEXT];
-    size_t length = (size_t)snprintf(text, sizeof(text), "%s\n", cluster);
 
     if (!conf_members_are_valid(members) || forgotten->count > TOMBSTONES_MAX)
         return -EINVAL;
+    (void)snprintf(text, sizeof(text), "%s\n", cluster);
     for (unsigned i = 0; i < members->count; i++) {
         const struct conf_member *member = &members->items[i];
 
-        length += (size_t)snprintf(text + length, sizeof(text) - length, "%s %u %" PRIx64,
-                                   member->name, member->priority, member->swarm_key);
+        buffer_append(text, sizeof(text), "%s %u %" PRIx64, member->name, member->priority,
+                      member->swarm_key);
         for (unsigned path = 0; path < member->address_count; path++)
-            length += (size_t)snprintf(text + length, sizeof(text) - length, " %s",
-                                       conf_address_text(&member->addresses[path], false, address));
-        text[length++] = '\n';
+            buffer_append(text, sizeof(text), " %s",
+                          conf_address_text(&member->addresses[path], false, address));
+        buffer_append(text, sizeof(text), "\n");
     }
     for (unsigned i = 0; i < forgotten->count; i++)
-        length +=
-            (size_t)snprintf(text + length, sizeof(text) - length, "!%08" PRIx32 " %" PRIu32 "\n",
-                             forgotten->ids[i], forgotten->since_s[i]);
-    return file_replace(directory, MEMBERS_FILE, text, length);
+        buffer_append(text, sizeof(text), "!%08" PRIx32 " %" PRIu32 "\n", forgotten->ids[i],
+                      forgotten->since_s[i]);
+    return file_replace(directory, MEMBERS_FILE, text, strlen(text));
 }

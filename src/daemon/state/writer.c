@@ -2,6 +2,7 @@
 /* writer: the event loop of vipgossip-state. */
 #include "state/state.h"
 
+#include "common/array.h"
 #include "common/clock.h"
 #include "ipc/alive.h"
 #include "ipc/loop.h"
@@ -72,7 +73,7 @@ static int open_events(int directory)
  * process must create files there. */
 static int confine(struct state *state)
 {
-    const struct sandbox_list list = {.calls = calls, .count = sizeof(calls) / sizeof(calls[0])};
+    const struct sandbox_list list = {.calls = calls, .count = ARRAY_SIZE(calls)};
     const struct state_setup *setup = state->setup;
     struct privilege_user user = setup->user;
     struct stat status;

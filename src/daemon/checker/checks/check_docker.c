@@ -18,6 +18,7 @@
 #include "checks/task.h"
 #include "docker/docker_swarm.h"
 
+#include "common/array.h"
 #include "log/log.h"
 
 #include <inttypes.h>
@@ -168,7 +169,7 @@ static void fail_inactive_swarm(struct task *task, const char *state, const char
             return;
         }
     }
-    for (size_t i = 0; i < sizeof(states) / sizeof(states[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(states); i++) {
         const char *more = why[0] != '\0' ? why : states[i].remedy;
 
         if (strcmp(state, states[i].state) != 0)

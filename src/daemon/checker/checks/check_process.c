@@ -11,6 +11,7 @@
 #include "checks/task.h"
 
 #include "host/proc.h"
+#include "text/textfile.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -54,9 +55,7 @@ static long read_file(const char *path, char *ret, size_t size)
     else if (!S_ISREG(status.st_mode))
         length = -ENOTSUP;
     else
-        length = read(fd, ret, size - 1);
-    if (length == -1)
-        length = -errno;
+        length = textfile_read_fd(fd, ret, size);
     (void)close(fd);
     ret[length > 0 ? length : 0] = '\0';
     return length;

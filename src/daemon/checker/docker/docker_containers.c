@@ -4,6 +4,8 @@
 #include "docker/docker.h"
 #include "docker/docker_state.h"
 
+#include "common/number.h"
+
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -327,7 +329,7 @@ void containers_find_similar(struct containers *containers, const char *json, si
 
 /* Returns true for a signal that stops the container, as opposed to one that requests a reload or
  * log rotation. */
-static bool is_stop_signal(const struct container *container, long number)
+static bool is_stop_signal(const struct container *container, int64_t number)
 {
     return number == SIGTERM || number == SIGKILL || number == container->stop_signal;
 }
@@ -338,7 +340,7 @@ static void apply_event(struct container *container, const json_t *event, uint64
     const json_t *attributes = json_object_get(json_object_get(event, "Actor"), "Attributes");
     const char *action = docker_string(event, "Action");
     const char *network = docker_string(attributes, "name");
-    const long signal = strtol(docker_string(attributes, "signal"), NULL, 10);
+    const int64_t signal = number_leading(docker_string(attributes, "signal"), 10);
     enum container_state state = container->state;
 
     if (strcmp(action, "die") == 0 || strcmp(action, "died") == 0 ||
@@ -416,8 +418,8 @@ static void note_ending(struct endings *endings, const struct container *contain
     const struct container_exit exit = {
         .labels = &container->labels,
         .container = container->id,
-        .has_failed =
-            container->is_condemned || strtol(docker_string(attributes, "exitCode"), NULL, 10) != 0,
+        .has_failed = container->is_condemned ||
+                      number_leading(docker_string(attributes, "exitCode"), 10) != 0,
         .never_passed = container->is_condemned && !container->was_healthy,
         .started_ns = container->started_ns,
         .now_ns = now_ns};

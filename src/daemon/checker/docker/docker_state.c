@@ -3,10 +3,11 @@
 
 #include "docker/docker.h"
 
+#include "common/array.h"
+#include "common/number.h"
 #include "common/span.h"
 
 #include <signal.h>
-#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
@@ -68,7 +69,7 @@ unsigned state_ruled_out_by(const char *action)
         {"destroy", UP | PAUSED | DOWN},
     };
 
-    for (size_t i = 0; i < sizeof(events) / sizeof(events[0]); i++)
+    for (size_t i = 0; i < ARRAY_SIZE(events); i++)
         if (strcmp(action, events[i].action) == 0)
             return events[i].states;
     return 0;
@@ -96,9 +97,9 @@ static int signal_number(const char *text)
                    {"USR1", SIGUSR1}, {"USR2", SIGUSR2}, {"WINCH", SIGWINCH}, {"PWR", SIGPWR}};
     const char *name = strncasecmp(text, "SIG", 3) == 0 ? text + 3 : text;
     const bool is_realtime = strncasecmp(name, "RTMIN", 5) == 0;
-    const long number = strtol(is_realtime ? name + 5 : name, NULL, 10);
+    const int64_t number = number_leading(is_realtime ? name + 5 : name, 10);
 
-    for (size_t i = 0; i < sizeof(signals) / sizeof(signals[0]); i++)
+    for (size_t i = 0; i < ARRAY_SIZE(signals); i++)
         if (strcasecmp(name, signals[i].name) == 0)
             return signals[i].number;
     if (number < 0 || number >= NSIG)
@@ -112,7 +113,7 @@ static bool has_fixed_port(json_t *bindings)
          at = json_object_iter_next(bindings, at)) {
         const json_t *first = json_array_get(json_object_iter_value(at), 0);
 
-        if (strtol(docker_string(first, "HostPort"), NULL, 10) > 0)
+        if (number_leading(docker_string(first, "HostPort"), 10) > 0)
             return true;
     }
     return false;

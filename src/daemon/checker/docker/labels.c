@@ -3,13 +3,14 @@
 
 #include "docker/docker.h"
 
+#include "common/array.h"
 #include "common/name.h"
+#include "common/number.h"
 #include "ipc/checker.h"
 
 #include <ctype.h>
 #include <netinet/in.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
@@ -179,10 +180,9 @@ static bool next_item(const char **list, char ret[static IPC_SUBJECT_MAX])
 /* Reads a number up to `max`. Returns 0 if there is none. */
 static unsigned parse_number(const char **text, unsigned max)
 {
-    const size_t digits = strspn(*text, "0123456789");
-    const unsigned long number = digits > 0 ? strtoul(*text, NULL, 10) : 0;
+    uint64_t number;
 
-    *text += digits;
+    *text += number_scan(*text, 10, &number);
     return number <= max ? (unsigned)number : 0;
 }
 
@@ -290,7 +290,7 @@ static bool parse_boolean(const char *text, bool *ret)
 
     if (!next_item(&text, word) || next_item(&text, surplus))
         return false;
-    for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(words); i++) {
         *ret = strcasecmp(word, words[i][true]) == 0;
         if (*ret || strcasecmp(word, words[i][false]) == 0)
             return true;

@@ -6,9 +6,11 @@
 
 #include "common/bits.h"
 #include "common/name.h"
+#include "text/buffer.h"
 
 #include <netinet/in.h>
 #include <stdio.h>
+#include <string.h>
 
 /* A container that refuses connections for this long is no longer just starting. */
 #define LISTEN_GRACE_NS (10 * NS_PER_S)
@@ -134,7 +136,6 @@ static void check_unmapped(const struct survey *survey, struct container *contai
     struct ipc_port ports[IPC_PORTS_MAX];
     unsigned count = networks_list_ports(container, false, ports);
     char text[IPC_SUBJECT_MAX] = "";
-    size_t length = 0;
 
     if (count > 0)
         container->wanted_facts |= networks_needed_facts(container); /* for the probe */
@@ -146,10 +147,9 @@ static void check_unmapped(const struct survey *survey, struct container *contai
             return;
     }
     count = count > 0 ? count : networks_list_ports(container, true, ports);
-    for (unsigned i = 0; i < count && length + sizeof(",65535/udp") < sizeof(text); i++)
-        length +=
-            (size_t)snprintf(text + length, sizeof(text) - length, "%s%hu%s", i > 0 ? "," : "",
-                             ports[i].port, ports[i].protocol == IPPROTO_UDP ? "/udp" : "");
+    for (unsigned i = 0; i < count && strlen(text) + sizeof(",65535/udp") < sizeof(text); i++)
+        buffer_append(text, sizeof(text), "%s%hu%s", buffer_separator(text, ","), ports[i].port,
+                      ports[i].protocol == IPPROTO_UDP ? "/udp" : "");
     if (container->facts[CONTAINER_DETAILS] != NULL)
         add_mistake(survey, container, IPC_MISTAKE_NO_PORTS, text);
 }

@@ -3,8 +3,10 @@
 
 #include "base/spawn.h"
 
+#include "common/number.h"
 #include "common/span.h"
 #include "log/log.h"
+#include "text/buffer.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -27,11 +29,10 @@ struct environment {
 /* Writes the VIP's addresses, separated by spaces and without prefix lengths. */
 static void write_addresses(const struct ipc_hook_call *call, char *text, size_t size)
 {
-    size_t length = (size_t)snprintf(text, size, "VIPGOSSIP_ADDRESSES=");
-
-    for (unsigned i = 0; i < call->address_count && length < size; i++)
-        length += (size_t)snprintf(text + length, size - length, "%s%s", i > 0 ? " " : "",
-                                   CONF_ADDRESS_STRING(&call->addresses[i]));
+    (void)snprintf(text, size, "VIPGOSSIP_ADDRESSES=");
+    for (unsigned i = 0; i < call->address_count; i++)
+        buffer_append(text, size, "%s%s", i > 0 ? " " : "",
+                      CONF_ADDRESS_STRING(&call->addresses[i]));
 }
 
 struct sentence {
@@ -175,9 +176,10 @@ static void report_result(const struct hook *hook, enum ipc_hook_end end, const 
     if (hook->vip[0] == '\0' && strcmp(hook->event, ipc_hook_event_name(IPC_EVENT_TEST)) != 0)
         return;
     if (end == IPC_HOOK_END_NOT_MOVED && strncmp(line, IPC_HOOK_WAIT, strlen(IPC_HOOK_WAIT)) == 0) {
-        char *rest;
-        const unsigned long wait_s = strtoul(line + strlen(IPC_HOOK_WAIT), &rest, 10);
+        const char *rest = line + strlen(IPC_HOOK_WAIT);
+        uint64_t wait_s;
 
+        (void)number_next(&rest, 10, &wait_s);
         result.wait_s = wait_s < IPC_HOOK_WAIT_MAX_S ? (uint32_t)wait_s : IPC_HOOK_WAIT_MAX_S;
         line = rest + strspn(rest, " ");
     }

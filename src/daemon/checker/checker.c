@@ -43,7 +43,7 @@
  *
  * base/: what several parts use
  *   probes             connects to the ports of containers
- *   handshake          tests one TCP port, unseen by its server
+ *   handshake          tests one TCP port without completing the connection
  *   fetch              the HTTP client
  *   spawn              runs a program, and collects its output
  */

@@ -160,7 +160,7 @@ void reload_members(struct parent *parent, const struct conf *conf);
 bool reload_is_under_way(const struct parent *parent);
 void reload_step(struct parent *parent);
 void reload_close(struct parent *parent);
-/* Warns of settings that will not work as written, in a configuration that was just read. */
+/* Logs a warning for each setting that will not work as written. Call it after each read. */
 void reload_log_notes(const struct conf *conf);
 
 /* Restarts the DNS lookups of the `join` entries, using the running configuration. */

@@ -40,7 +40,7 @@ struct fetch_tls {
     const char *ca_file; /* trusted in place of the system's certificates */
     const char *cert_file;
     const char *key_file;
-    unsigned ca_unchanged_s; /* CA certificates that were read longer ago are read again */
+    unsigned ca_unchanged_s; /* the longest time for which to cache the CA certificates */
     bool insecure;
 };
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* checks: runs the configured checks, one task for each. task.h is for the kinds of checks. */
+/* checks: runs the configured checks, each as a task. Every kind of check implements task.h. */
 #pragma once
 
 #include "conf/conf.h"
@@ -32,6 +32,5 @@ void tasks_pass_reply(struct tasks *tasks, const struct ipc_neighbour *answer);
 void tasks_run_now(struct tasks *tasks, const char *name);
 
 void tasks_end(struct tasks *tasks);
-/* Frees the ended tasks that are no longer in use. Once the loop has drained, that is all of
- * them. */
+/* Frees the ended tasks that are no longer in use. After the loop has finished, none is in use. */
 void tasks_free(struct tasks *tasks);

@@ -80,8 +80,8 @@ struct container {
 
     /* For survey.c and tenants.c. */
     struct labels labels;
-    uint32_t vips;        /* one bit per VIP that it can serve */
-    uint32_t egress_vips; /* one bit per VIP that it has been a sender of */
+    uint32_t vips;        /* one bit per VIP that the container can serve */
+    uint32_t egress_vips; /* one bit per VIP from which it has connected out */
     struct probe_result probed;
     enum tenant_health grade;
     uint8_t shortfall; /* see enum shortfall */
@@ -162,7 +162,7 @@ enum container_state container_state(const struct container *container);
 
 struct containers_summary {
     bool serves;
-    bool is_pending;  /* facts are due, which may change the summary */
+    bool is_pending;  /* lookups are still due, and may change the summary */
     unsigned count;   /* of the service's containers */
     uint64_t wait_ns; /* time until a new container counts as ready; 0 if there is none */
     char detail[2 * IPC_DETAIL_MAX];

@@ -301,8 +301,9 @@ static bool is_past_start(struct survey *survey, const struct container *contain
            survey_has_reached(survey, container->seen_ns + LISTEN_GRACE_NS);
 }
 
-/* Returns true for a new container that has mapped UDP ports, and may still open its TCP ports. As
- * a last resort it serves UDP at once, but displaces nobody. That rank needs fail_open. */
+/* Returns true for a new container that has mapped UDP ports, and may still open its TCP ports.
+ * Such a container serves UDP at once if no other can, but never takes the address from another.
+ * That requires fail_open, without which a degraded container does not serve at all. */
 static bool may_yet_listen(struct survey *survey, const struct container *container)
 {
     return container->labels.port_count > 0 && container->started_ns != 0 &&

@@ -61,8 +61,8 @@ static bool has_finishing(const struct survey *survey, unsigned vip)
     return false;
 }
 
-/* Returns true if a finishing container listened on TCP, and its successors do not yet. Their grade
- * does not show that if they also have a UDP port. */
+/* Returns true if a finishing container listened on TCP, and its successors do not listen yet.
+ * A successor's grade does not reveal this if the successor also has a UDP port. */
 static bool awaits_listener(const struct survey *survey, unsigned vip, uint32_t service)
 {
     bool has_listened = false;
@@ -257,8 +257,9 @@ static void build_mapping(const struct survey *survey, unsigned vip, const struc
     }
 }
 
-/* Returns true if the container asks to connect out from the VIP. A stop signal ends the request
- * for the address of one that has never served, but it may still have to talk to its partners. */
+/* Returns true if the container asks to connect out from the VIP. A container that has never served
+ * stops requesting the address at its stop signal. It keeps its egress until it exits, because it
+ * may still have to reach its partners. */
 static bool wants_egress(const struct container *container, unsigned vip)
 {
     const uint32_t kept = container->state == CONTAINER_STOPPING ? container->egress_vips : 0;
@@ -267,9 +268,9 @@ static bool wants_egress(const struct container *container, unsigned vip)
            ((container->vips | kept) >> vip & 1) != 0 && !container->has_exited;
 }
 
-/* Returns false, and names the mistake, if the container cannot connect out from the VIP. One that
- * has a pool address of each family, but sends in only one, makes none: all its traffic is covered.
- */
+/* Returns false, and reports the mistake, if the container cannot connect out from the VIP. No
+ * mistake is reported for a container that has a pool address of each family but can send in only
+ * one, because the other address covers all its traffic. */
 static bool can_send(const struct survey *survey, unsigned vip, const struct labels *labels,
                      uint8_t own_family)
 {
@@ -287,7 +288,7 @@ static bool can_send(const struct survey *survey, unsigned vip, const struct lab
     return has_family;
 }
 
-/* Returns true if the container has lost its clients to another one, which needs its UDP ports. */
+/* Returns true if another container now gets this one's clients, and so needs its UDP ports. */
 static bool is_replaced(const struct survey *survey, unsigned vip,
                         const struct container *container, const struct ipc_tenant *tenant)
 {
@@ -297,7 +298,7 @@ static bool is_replaced(const struct survey *survey, unsigned vip,
 }
 
 /* Grants egress to the running containers of the mapped service, healthy or not: a health check may
- * need the partner. Those that have served come first, as the number of senders is limited. */
+ * need the partner. The number of senders is limited, so containers that have served come first. */
 static void add_senders(const struct survey *survey, unsigned vip, bool have_served,
                         struct tenancy *ret)
 {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* programs: runs the hook and the notify scripts, and has systemd's units follow their VIPs. */
+/* programs: runs the hook and the notify scripts, and starts and stops the VIPs' systemd units. */
 #pragma once
 
 #include "programs/hook.h"

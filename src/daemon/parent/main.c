@@ -15,6 +15,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 static void print_note(void *arg, const char *text)
 {
@@ -111,6 +112,8 @@ static int clean_up(void)
     if (guards < 0)
         log_error("cannot remove the nftables tables of virtual MAC addresses: %s",
                   strerror(-guards));
+    if (geteuid() != 0)
+        log_warning("only root can find and remove all leftovers; run this command with sudo");
     return result < 0 || guards < 0 ? START_EXIT_FAILED : START_EXIT_OK;
 }
 

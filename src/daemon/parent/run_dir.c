@@ -140,7 +140,10 @@ int control_socket_open(const char *path)
     else if (result == -EEXIST)
         log_error("%s exists and is not a socket; remove it, or set control_socket", path);
     else if (result < 0)
-        log_error("cannot create the control socket %s: %s", path, strerror(-result));
+        log_error("cannot create the control socket %s: %s%s", path, strerror(-result),
+                  result == -EACCES && geteuid() != 0
+                      ? "; run vipgossipd as root, or from its systemd unit"
+                      : "");
     return result < 0 ? -1 : result;
 }
 

@@ -4,6 +4,7 @@
  * pages. */
 #include "parent.h"
 
+#include "common/array.h"
 #include "common/clock.h"
 #include "conf/members.h"
 #include "conns/connections.h"
@@ -179,7 +180,7 @@ static _Noreturn void exec_engine(struct parent *parent, const char *path)
         AT(IPC_FD_OWN_ALIVE) = child->alive_fd,
         AT(IPC_FD_WEBHOOK) = parent->channels[CHANNEL_ENGINE_WEBHOOK][0],
     };
-    const size_t count = waits ? IPC_FD_EVENTS - LAUNCH_FD_FIRST : sizeof(fds) / sizeof(fds[0]);
+    const size_t count = waits ? IPC_FD_EVENTS - LAUNCH_FD_FIRST : ARRAY_SIZE(fds);
 
     /* The engine must not see the arguments of checks and hooks, or the webhook's URL. */
     explicit_bzero(parent->setup->conf.words, sizeof(parent->setup->conf.words));
@@ -242,7 +243,7 @@ static _Noreturn void exec_checker(const struct parent *parent)
     };
 
     execute(&(struct launch_program){child->name, child->name, parent->checker_file, fds,
-                                     sizeof(fds) / sizeof(fds[0])},
+                                     ARRAY_SIZE(fds)},
             setup < 0 ? setup : privilege_drop_checker(&parent->user, &parent->setup->conf));
 }
 
@@ -289,7 +290,7 @@ static _Noreturn void exec_webhook(const struct parent *parent)
     };
 
     execute(&(struct launch_program){child->name, child->name, parent->webhook_program, fds,
-                                     sizeof(fds) / sizeof(fds[0])},
+                                     ARRAY_SIZE(fds)},
             error);
 }
 
@@ -459,7 +460,7 @@ void children_reconfigure(struct parent *parent, bool checker_fits)
 
     if (!gateway_is_needed(&parent->setup->conf))
         child_close_socket(&parent->children[CHILD_GATEWAY]);
-    for (size_t i = 0; i < sizeof(helpers) / sizeof(helpers[0]); i++)
+    for (size_t i = 0; i < ARRAY_SIZE(helpers); i++)
         if (helpers[i]->fd >= 0)
             kill_unless_sent(helpers[i], ipc_send(helpers[i]->fd, parent->setup));
     reconfigure_checker(parent, checker_fits);

@@ -9,14 +9,13 @@ import time
 import pytest
 
 from lab import artifacts, docker_hosts, http_client, mock_docker, pages, watch
-from lab.docker_hosts import VIP, until
+from lab.docker_hosts import TASK, VIP, until
 
 pytestmark = pytest.mark.docker
 STACK = artifacts.stack().read_bytes()
 SERVICE = "proxy_traefik"  # which the documents follow
 DEPLOY = (f"VIPGOSSIP_VIRTUAL_IPS={VIP} VIPGOSSIP_FOLLOW={SERVICE} "
           "docker stack deploy --resolve-image never -c - vipgossip")
-TASK = "$(docker ps -q -f name=vipgossip_vipgossip)"
 # How long two hosts may have the VIP: in a switchover, and after a kill. The kernel then removes
 # the address after kernel_lease (2 s), which it counts in whole seconds.
 IN_ORDER_MS = 100

@@ -20,7 +20,11 @@ PACKAGES = ["systemd", "systemd-sysv", "dbus", "iproute2", "iptables", "nftables
             "docker.io", "busybox-static"]
 # Debian 12 has Docker 20.10. Debian testing has 28 or later, with the client in its own package.
 NEWER_SUITE, NEWER_PACKAGES = "testing", ["docker-cli"]
-PATIENCE_SECONDS = 180
+# An update of stack.yml takes 40 s for each node, and as long again at the end.
+PATIENCE_SECONDS = 300
+COMMAND_SECONDS = 900
+# The daemon's container in the stack. During an update there are two.
+TASK = "$(docker ps -q -f name=vipgossip_vipgossip | head -n 1)"
 # cgroup2 has to be the only hierarchy, as on Debian, also where this machine has others.
 BOOT = """
 at=$1 lower=$2 group=$3 net=$4 name=$5
@@ -110,7 +114,7 @@ class Host:
         done = subprocess.run(
             ["nsenter", "-t", str(self.init()), "-a", "-r", "-w", "env", "-i", "HOME=/root",
              "PATH=/usr/local/bin:/usr/sbin:/usr/bin", "bash", "-ec", f"cd; {line}"],
-            input=stdin, capture_output=True, timeout=600, check=False)
+            input=stdin, capture_output=True, timeout=COMMAND_SECONDS, check=False)
         assert not check or done.returncode == 0, f"{self.name}: {line}: {done.stderr!r}"
         return done.stdout.decode(errors="replace").strip()
 

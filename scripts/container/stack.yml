@@ -51,19 +51,34 @@ services:
       VIPGOSSIP_FOLLOW:
       VIPGOSSIP_DOCKER: /var/run/docker.sock
       VIPGOSSIP_KEY_FILE: /run/secrets/vipgossip.key
+      # For `order: start-first` below: the new daemon waits until the old one has exited.
+      SWARM_START_FIRST: "yes"
     secrets: [vipgossip.key]
+    # Fails only if no daemon replies. While the new daemon waits, the old one replies for it.
+    healthcheck:
+      test: [CMD, sh, -c, "vipgossip status --no-count; test $$? -ne 3"]
+      interval: 4s
+      timeout: 10s
+      retries: 2
+      start_period: 30s
     deploy:
       mode: global
       restart_policy:
         condition: any
         delay: 1s
-      # Two daemons on one host would compete for the port.
       update_config:
-        order: stop-first
+        # The old daemon serves until the new one has its image, its configuration and its key.
+        order: start-first
         parallelism: 1
-        delay: 10s
-        # A deploy without the variables fails on the first node, and is undone.
+        # If the new daemon fails, Swarm must know that before the next node's turn. One that hangs
+        # takes 28 s to fail: two health checks of 4 + 5 s, and 10 s until Docker kills it.
+        delay: 35s
+        # Longer than the delay, after which Swarm first looks at a failure on the last node.
+        monitor: 37s
         failure_action: rollback
+      # Swarm restarts a failed task, which would compete with a replacement that starts first.
+      rollback_config:
+        order: stop-first
   # http://127.0.0.1:9712/ on each node: the status page, /status, /metrics and /events.
   serve:
     image: ${VIPGOSSIP_IMAGE:-localhost:0/vipgossip}

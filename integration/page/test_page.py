@@ -108,13 +108,12 @@ def test_a_drain_a_failover_and_the_death_of_the_daemon_are_seen_as_they_happen(
 @timing.sensitive()
 def test_each_problem_has_its_own_headline_and_a_command_to_copy(three, page):
     three["n1"].kill()
-    for name in ("n2", "n3"):
-        three.net.hosts[name].ns.ip("addr add 10.77.0.100/32 dev eth0")
-    page.wait_text("#vips", "down\\s+another program has added the address on n2 and n3")
+    three.net.hosts["n3"].ns.ip("addr add 10.77.0.100/32 dev eth0")
+    page.wait_text("#vips", "unknown state\\s+another program has added the address on n3")
     page.wait_text("#problems", "Node n1 ")
     # Until n1 stops counting as the holder, the remedy is a different one.
     page.wait_text("#events", "web is no longer held by n1")
-    page.wait_text("#headline", "^web is down$")
+    page.wait_text("#headline", "^VIP web is on n3, added by")
     status, level, headlines, title, command = page.run(VERDICT)
     assert level == "CRITICAL"
     problems = [problem for problem, is_folded in zip(status["problems"], status["problem_folded"])

@@ -34,7 +34,8 @@ def tests_of(path):
         return []
     below = (path if path.is_dir() else path.parent).relative_to(base)
     folder = str(below).partition("/include")[0]
-    if folder.startswith("daemon/"):  # the parts of a process are also tested through it
+    # The parts of a process, and of these two libraries, are also tested through the whole.
+    if folder.startswith(("daemon/", "lib/conf/", "cli/import/")):
         folder = "/".join(below.parts[:2])
     units = [one for one in (UNITS / folder).rglob("*.c") if not one.with_suffix(".h").exists()]
     if not units and folder in CLUSTERS:

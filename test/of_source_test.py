@@ -12,7 +12,7 @@ def names(path):
 class Choice(unittest.TestCase):
     def test_a_module_gets_its_own_tests(self):
         self.assertEqual(names("src/core/quorum/lease.c"), {"lease.c", "lease_removal.c"})
-        self.assertEqual(names("src/lib/conf/conf_key.c"), {"conf_key.c"})
+        self.assertEqual(names("src/lib/conf/model/key.c"), {"key.c"})
         self.assertEqual(names("src/lib/host/include/host/frame.h"), {"frame.c"})
 
     def test_a_folder_gets_all_its_tests(self):

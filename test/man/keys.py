@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
-"""Compares the manual with the table in conf_keywords.c: the keys of each section, their defaults
+"""Compares the manual with the table in keywords.c: the keys of each section, their defaults
 and ranges, which are required, need a restart or are hashed, and the environment variables.
 
 Usage: keys.py ROOT. Prints one line per difference, and exits with 1 if there is any.
@@ -111,7 +111,7 @@ def list_differences(what, rows, mark, text, in_prose):
 
 
 def differences(read):
-    rows = rows_of(read("lib/conf/conf_keywords.c"))
+    rows = rows_of(read("lib/conf/model/keywords.c"))
     constants = constants_of(read("lib/common/include/common/cluster.h")
                              + read("lib/conf/include/conf/conf.h")
                              + read("lib/conf/include/conf/keywords.h"))
@@ -129,7 +129,7 @@ def differences(read):
     yield from list_differences("RELOAD in vipgossipd(8)", rows, "CONF_RESTART",
                                 sections_of(read("man/vipgossipd.8"))["RELOAD"],
                                 ("NODE", "address"))
-    names = re.findall(r'\{(?:\.name = )?PREFIX "(\w+)"[,}]', read("lib/conf/conf_environment.c"))
+    names = re.findall(r'\{(?:\.name = )?PREFIX "(\w+)"[,}]', read("lib/conf/environment/environment.c"))
     names += re.findall(r'\.variable = "VIPGOSSIP_(\w+)"', "".join(rows.values()))
     yield from set_differences("environment", {"VIPGOSSIP_" + name for name in names},
                                set(re.findall(r"^\.It Ev (\w+)", page, re.M)))

@@ -285,10 +285,10 @@ UNITS = QUORUM_UNITS | {
             "        begin_hello(core);")]},
     },
     "conf_change": {
-        "voters go in any number with the last VIP in mode quorum": {"lib/conf/conf_change.c": [(
+        "voters go in any number with the last VIP in mode quorum": {"lib/conf/model/change.c": [(
             "    if (first_quorum_vip(reload->before) == NULL && first_quorum_vip(after) == NULL)",
             "    if (first_quorum_vip(after) == NULL)")]},
-        "an address leaves mode quorum under another name": {"lib/conf/conf_change.c": [(
+        "an address leaves mode quorum under another name": {"lib/conf/model/change.c": [(
             "(now->mode != CONF_QUORUM && was->mode != CONF_QUORUM)",
             "now->mode != CONF_QUORUM")]},
     },

@@ -11,7 +11,7 @@ import sys
 import tempfile
 import unittest
 
-KEYWORDS = pathlib.Path(__file__).resolve().parents[2] / "src/lib/conf/conf_keywords.c"
+KEYWORDS = pathlib.Path(__file__).resolve().parents[2] / "src/lib/conf/model/keywords.c"
 DAEMON = None
 BASE = 'cluster = "a"\nvip "web" { address = "10.1.0.9" }\n'
 NODES = "".join(f'node "n{i}" {{ address = "10.1.0.{i}" }}\n' for i in (1, 2, 3))

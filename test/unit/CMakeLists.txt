@@ -20,7 +20,7 @@ function(vg_unit_helper NAME)
 endfunction()
 
 # vg_units(FILE... [LINK library...] [INCLUDE folder...]): a test of LIBRARY for each file.
-# daemon/keeper/base/vip.c becomes the test keeper_vip, and lib/conf/conf_key.c the test conf_key.
+# daemon/keeper/base/vip.c becomes the test keeper_vip, and lib/conf/model/key.c the test conf_key.
 function(vg_units)
   cmake_parse_arguments(ARG "" "" "LINK;INCLUDE" ${ARGN})
   foreach(file ${ARG_UNPARSED_ARGUMENTS})

@@ -1,49 +1,53 @@
 // SPDX-License-Identifier: MIT
 /*
- * The modules of conf. Each calls only the layers below it, which test/layers.sh checks.
- * First the parser:
+ * The modules of conf, by part. Each calls only those below it, which test/layers.sh checks.
  *
- *   conf              entry points: reads a file or the environment, and identifies this node
- *   conf_environment  VIPGOSSIP_* variables
- *   conf_keepalived   KEEPALIVED_* variables
- *   conf_keepalived_check  their checks
- *   conf_keepalived_hook   their notify script
- *   conf_virtual      the addresses in KEEPALIVED_VIRTUAL_IPS
- *   conf_variable     values of variables, and the checks that VIPGOSSIP_* variables define
- *   conf_image_port   the address that KEEPALIVED_CHECK_IP selects; import uses it too
- *   conf_image        what each KEEPALIVED_* variable means; import uses it too
- *   conf_list         lists in variables
- *   conf_webhook      the URL in webhook_file, or in a hook that is the shipped script
- *   conf_validate     rules that involve several keys or sections
- *   conf_file         the grammar, and hints for syntax errors
- *   conf_scan         the tokenizer
- *   conf_section      the start and end of a section, and computed defaults
- *   conf_setting      sets a key as its row in the table prescribes
- *   conf_pool         the ranges of a pool, and its expansion to VIPs
- *   conf_check        parsers for the values of check keys
- *   conf_route        the parser for routes
- *   conf_value        parsers for names, paths, numbers, durations and addresses
+ * ./: the entry points
+ *   conf              reads a file or the environment, and identifies this node
  *
- * Then the modules that work on a parsed configuration. A program that needs only these does not
- * link the parser:
+ * environment/: reads a configuration from variables
+ *   environment       VIPGOSSIP_* variables
+ *   keepalived        KEEPALIVED_* variables, in place of those that are not set
+ *   keepalived_check  their checks
+ *   keepalived_hook   their notify script
+ *   virtual           their addresses
+ *   variable          the value of a variable, and the checks that VIPGOSSIP_* variables define
  *
- *   conf_notes        warnings about a valid configuration
- *   conf_circular     recognizes a check that connects to its own VIP
- *   conf_summary      describes what a reload changes
- *   conf_change       what a reload changes, what it refuses, and the slots that it preserves
- *   conf_hash         the settings that must match on all nodes, as a hash and as text
- *   conf_key          cluster keys and node keys
- *   conf_pause        the times that follow from pause_tolerance
- *   conf_members      the members of an open cluster, and the settings that their names select
- *   conf_query        lookups and derived values
- *   conf_url          splits and validates URLs
- *   conf_keywords     the table of keys
- *   conf_typo         recognizes values that would be misread
- *   conf_address      compares, formats and converts addresses and routes
- *   conf_fail         error messages
+ * image/: what the variables of keepalived's images mean, for the daemon and for import
+ *   image_port        the address that KEEPALIVED_CHECK_IP selects
+ *   image             the table of variables, and their defaults
+ *   list              lists in a variable
+ *
+ * parse/: turns text into settings, and validates them
+ *   webhook           the URL in webhook_file, or in a hook that is the shipped script
+ *   validate          rules that involve several keys or sections
+ *   file              the grammar, and hints for syntax errors
+ *   scan              the tokenizer
+ *   section           the start and end of a section, and computed defaults
+ *   setting           sets a key as its row in the table prescribes
+ *   pool              the ranges of a pool, and its expansion to VIPs
+ *   check             parsers for the values of check keys
+ *   route             the parser for routes
+ *   value             parsers for names, paths, numbers, durations and addresses
+ *
+ * model/: works on a parsed configuration; a program that needs no more does not link the parser
+ *   notes             warnings about a valid configuration
+ *   circular          recognizes a check that connects to its own VIP
+ *   summary           describes what a reload changes
+ *   change            what a reload changes, what it refuses, and the slots that it preserves
+ *   hash              the settings that must match on all nodes, as a hash and as text
+ *   key               cluster keys and node keys
+ *   pause             the times that follow from pause_tolerance
+ *   members           the members of an open cluster, and the settings that their names select
+ *   query             lookups and derived values
+ *   url               splits and validates URLs
+ *   keywords          the table of keys
+ *   typo              recognizes values that would be misread
+ *   address           compares, formats and converts addresses and routes
+ *   fail              error messages
  */
 #include "conf/conf.h"
-#include "conf_variable.h"
+#include "environment/variable.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -78,7 +78,7 @@ struct conf_input {
  * caller stores in->text, which the parser may replace, or set to NULL to store nothing. */
 typedef int conf_parser(struct conf_input *in);
 
-/* conf_fail.c */
+/* fail.c */
 
 /* Writes "FILE:LINE: KEY: message" without control characters and secrets. Returns -1. */
 int conf_fail(const struct conf_place *place, const char *format, ...)
@@ -101,7 +101,7 @@ struct conf_nearest {
 
 void conf_nearest_try(struct conf_nearest *nearest, const char *word, const char *candidate);
 
-/* conf_scan.c */
+/* scan.c */
 
 enum conf_token_kind {
     CONF_TOKEN_END,
@@ -139,23 +139,23 @@ int conf_scan(struct conf_scanner *scanner, struct conf_token *ret);
 int conf_token_text(const struct conf_place *place, const struct conf_token *token,
                     struct conf_string *ret);
 
-/* conf_file.c, conf_environment.c, conf_validate.c */
+/* file.c, environment.c, validate.c */
 
 /* Parses a configuration. text[length] must be NUL. */
 int conf_file_parse(struct conf_draft *draft, const char *text, size_t length);
 int conf_environment_read(struct conf_draft *draft);
 int conf_validate(struct conf_draft *draft);
 
-/* conf_url.c */
+/* url.c */
 
 #define CONF_PASSWORD_HINT "(in a password, write # as %23, / as %2F and ? as %3F)"
 
-/* conf_webhook.c */
+/* webhook.c */
 
 /* Sets conf.webhook from webhook_file, or in place of a hook that is the shipped script. */
 int conf_webhook_resolve(struct conf_draft *draft);
 
-/* conf_section.c */
+/* section.c */
 
 void conf_draft_init(struct conf_draft *draft, const char *file, struct conf_error *error);
 /* Fills conf.settings, and removes the nodes without an address from conf.nodes. */
@@ -166,7 +166,7 @@ int conf_section_begin(struct conf_target *target, const struct conf_place *plac
 int conf_section_end(struct conf_target *target, const struct conf_place *place,
                      enum conf_section section);
 
-/* conf_pool.c */
+/* pool.c */
 
 /* Returns why a key or section of a vip is not allowed in a pool, or NULL if it is. */
 const char *conf_pool_refusal(const char *key);
@@ -179,7 +179,7 @@ void conf_pool_scope_checks(struct conf *conf);
 /* Refuses a check that would then apply to nothing. */
 int conf_pool_validate_checks(const struct conf_draft *draft);
 
-/* conf_setting.c */
+/* setting.c */
 
 /* Sets a key, or appends to a list, in the section that `target` points at. */
 int conf_set(struct conf_target *target, const struct conf_place *place,
@@ -196,12 +196,12 @@ int conf_node_add(struct conf_draft *draft, const struct conf_place *place, cons
 /* Looks up a node that a key refers to; in an open cluster, adds it. Returns its index, or -1. */
 int conf_node_named(struct conf_draft *draft, const struct conf_place *place, const char *name);
 
-/* conf_check.c */
+/* check.c */
 
 /* Returns the parser for a type of check key, or NULL for any other type. */
 conf_parser *conf_check_parser(enum conf_type type);
 
-/* conf_value.c */
+/* value.c */
 
 int conf_value_name(const struct conf_place *place, const char *text,
                     char ret[static CONF_NAME_MAX + 1]);
@@ -219,7 +219,7 @@ int conf_value_vip_address(const struct conf_place *place, const char *text,
 /* Parses an address, and appends it to the VIP being read. */
 int conf_value_add_vip_address(const struct conf_input *in, const char *text);
 
-/* conf_typo.c */
+/* typo.c */
 
 /* Looks for `text` in a NULL-terminated list, ignoring case. */
 bool conf_is_one_of(const char *text, const char *const *words);
@@ -237,7 +237,7 @@ bool conf_typo_is_other_port(const char *url, const char *text);
  * 0 if there is none or it counts as a comment for this key. */
 size_t conf_typo_port_length(const char *key, const struct conf_token *value);
 
-/* conf_route.c */
+/* route.c */
 
 /* Parses a route in the syntax of `ip route`. */
 int conf_value_route(const struct conf_place *place, const char *text, struct conf_route *ret);
@@ -245,12 +245,12 @@ int conf_value_route(const struct conf_place *place, const char *text, struct co
 int conf_route_check(const struct conf_place *place, const struct conf *conf,
                      const struct conf_vip *vip, struct conf_route *route);
 
-/* conf_query.c */
+/* query.c */
 
 /* Returns true if an earlier VIP belongs to the same pool. */
 bool conf_vip_repeats_pool(const struct conf *conf, int vip);
 
-/* conf_key.c */
+/* key.c */
 
 /* Parses one or two cluster keys into ret->cluster and ret->cluster_count. */
 int conf_keys_read_text(const struct conf_place *place, const char *text, struct conf_keys *ret);

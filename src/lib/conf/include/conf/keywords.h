@@ -18,7 +18,7 @@ enum conf_section {
     CONF_SECTION_VIP,
     CONF_SECTION_VIP_NODE,
     CONF_SECTION_NOTIFY,
-    CONF_SECTION_POOL, /* also takes keys of a vip; see conf_pool.c */
+    CONF_SECTION_POOL, /* also takes keys of a vip; see pool.c */
     CONF_SECTION_CHECK,
     CONF_SECTION_COUNT,
 };
@@ -39,7 +39,7 @@ enum conf_type {
     CONF_TYPE_PATH,
     CONF_TYPE_INTERFACE,
     CONF_TYPE_PROGRAM,
-    /* Types that are specific to one key (conf_setting.c). */
+    /* Types that are specific to one key (setting.c). */
     CONF_TYPE_JOIN,
     CONF_TYPE_HEARTBEAT_INTERFACE,
     CONF_TYPE_PAUSE_TOLERANCE,
@@ -64,7 +64,7 @@ enum conf_type {
     CONF_TYPE_CANDIDATE,
     CONF_TYPE_VIP_NODE_PRIORITY,
     CONF_TYPE_POOL_ADDRESS,
-    /* Types of check keys (conf_check.c). */
+    /* Types of check keys (check.c). */
     CONF_TYPE_DOCKER_SOCKET,
     CONF_TYPE_CONTAINER,
     CONF_TYPE_URL,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * Recognizes values that would be silently misread. A configuration that worked must keep loading,
- * so each test is narrow; a value that may be intended only causes a warning (conf_notes.c).
+ * so each test is narrow; a value that may be intended only causes a warning (notes.c).
  */
 #include "conf_internal.h"
 

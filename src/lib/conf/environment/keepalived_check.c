@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "conf_keepalived_check.h"
+#include "environment/keepalived_check.h"
 
 #include "common/name.h"
 #include "conf/image_port.h"

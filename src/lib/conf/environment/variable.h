@@ -4,9 +4,9 @@
 
 #include "conf/environment.h"
 #include "conf_internal.h"
-#include "conf_list.h"
+#include "image/list.h"
 
-/* conf_keepalived.c */
+/* keepalived.c */
 
 /* Returns true if KEEPALIVED_* variables are in use, that is, if they list peers or addresses. */
 bool conf_keepalived_is_set(void);
@@ -22,7 +22,7 @@ bool conf_keepalived_has_password(void);
 const char *conf_keepalived_file(void);
 void conf_keepalived_notes(conf_noter *note, void *arg);
 
-/* conf_virtual.c */
+/* virtual.c */
 
 struct conf_virtual {
     struct conf_address address;
@@ -42,7 +42,7 @@ int conf_virtual_read(struct conf_virtuals *list, const struct conf_place *place
 int conf_virtual_apply(struct conf_virtuals *list, struct conf_target *target,
                        const struct conf_place *place);
 
-/* conf_variable.c */
+/* variable.c */
 
 /* Returns a copy of a variable's value without surrounding white space and quotes, which
  * docker --env-file leaves in place. The caller frees it. NULL: not set, or out of memory. */

@@ -3,10 +3,10 @@
  * Applies KEEPALIVED_*, the variables of the common keepalived images, in place of the VIPGOSSIP_*
  * variables that are not set. conf/image.h says what they mean.
  */
-#include "conf_variable.h"
+#include "environment/variable.h"
 
-#include "conf_keepalived_check.h"
-#include "conf_keepalived_hook.h"
+#include "environment/keepalived_check.h"
+#include "environment/keepalived_hook.h"
 
 #include <assert.h>
 #include <sodium.h>

@@ -2,9 +2,9 @@
 /*
  * Reads the whole configuration from VIPGOSSIP_* variables, for containers. All virtual addresses
  * form one VIP, and a node is named after its address; values are parsed as in a file. A
- * KEEPALIVED_* variable may stand in for one that is not set (conf_keepalived.c).
+ * KEEPALIVED_* variable may stand in for one that is not set (keepalived.c).
  */
-#include "conf_variable.h"
+#include "environment/variable.h"
 
 #include "text/secret.h"
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* Values of environment variables, and the checks that VIPGOSSIP_* variables define. */
-#include "conf_variable.h"
+#include "environment/variable.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * Sets a key as its row in conf_keywords prescribes, from a file, a variable or the default. The
- * parsers for the values are here too, except those of check keys (conf_check.c).
+ * parsers for the values are here too, except those of check keys (check.c).
  */
 #include "conf_internal.h"
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "conf_keepalived_hook.h"
+#include "environment/keepalived_hook.h"
 
 #include <stdio.h>
 #include <string.h>

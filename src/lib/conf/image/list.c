@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "conf_list.h"
+#include "image/list.h"
 
 #include <string.h>
 

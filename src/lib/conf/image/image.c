@@ -2,7 +2,7 @@
 #include "conf/image.h"
 
 #include "conf_internal.h"
-#include "conf_list.h"
+#include "image/list.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -4,7 +4,7 @@
  * dev eth1", to VIPs. A VIP has one interface, so addresses on several become a group of VIPs.
  * Each node has its own variables and interface names, and all must derive the same VIPs.
  */
-#include "conf_variable.h"
+#include "environment/variable.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -3,8 +3,9 @@
  * A Compose file or script of any bytes: its YAML tree stays within the limits, and no value breaks
  * out of its statement in the keepalived.conf that is written for it.
  */
-#include "container_hosts.h"
-#include "expand.h"
+#include "base/input.h"
+#include "container/container_hosts.h"
+#include "keepalived/expand.h"
 
 #include <string.h>
 

@@ -523,7 +523,7 @@ class Mounts(unittest.TestCase):
 
 class Manual(unittest.TestCase):
     def test_has_every_keyword_that_import_knows(self):
-        source = (ROOT / "src/cli/import/keyword.c").read_text(encoding="utf-8")
+        source = (ROOT / "src/cli/import/keepalived/keyword.c").read_text(encoding="utf-8")
         manual = (ROOT / "docs/reference/KEYWORDS.md").read_text(encoding="utf-8")
         known = re.findall(r'^    \{"(\w+)", (?:CONVERTED|INFO|REVIEW),', source, re.M)
         known += re.findall(r'\{"(\w+)", [a-z]+\}', source)  # the converted sections

@@ -1,10 +1,14 @@
 # SPDX-License-Identifier: MIT
 vg_library(import
-  SOURCES arena.c container.c container_conf.c container_file.c container_text.c container_value.c
-          container_hosts.c container_setup.c
-          container_yaml.c document.c expand.c import.c input.c keyword.c local_host.c model.c
-          note.c plan.c plan_check.c plan_election.c plan_network.c plan_node.c plan_notify.c
-          plan_route.c plan_vip.c plan_write.c program.c reliance.c result_notes.c tree.c value.c
+  SOURCES command.c result_notes.c
+          plan/plan.c plan/plan_check.c plan/plan_election.c plan/plan_network.c plan/plan_node.c
+          plan/plan_notify.c plan/plan_route.c plan/plan_vip.c plan/plan_write.c plan/program.c
+          plan/reliance.c plan/words.c
+          container/container.c container/container_conf.c container/container_file.c
+          container/container_hosts.c container/container_setup.c container/container_text.c
+          container/container_value.c container/container_yaml.c container/document.c
+          keepalived/expand.c keepalived/keyword.c keepalived/model.c keepalived/tree.c
+          base/arena.c base/input.c base/local_host.c base/note.c base/value.c
   LINK vg_conf vg_script vg_servers vg_shared)
 
 if(TARGET PkgConfig::YAML)

@@ -2,7 +2,7 @@
 /* result_notes: the notes that follow from the finished configuration, not from a keyword. */
 #pragma once
 
-#include "note.h"
+#include "base/note.h"
 
 #include "conf/conf.h"
 

@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: MIT
 vg_units(import.c import_images.c)
 # This test has its own copy of document.c, compiled without libyaml.
-vg_units(document_absent.c)
-target_sources(test_import_document_absent PRIVATE ${PROJECT_SOURCE_DIR}/src/cli/import/document.c)
+vg_units(container/document_absent.c)
+target_sources(test_import_document_absent
+  PRIVATE ${PROJECT_SOURCE_DIR}/src/cli/import/container/document.c)
+vg_layers(command.c)

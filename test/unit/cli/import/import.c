@@ -3,9 +3,9 @@
  * The language of keepalived, up to what its words mean: test/tool/import.py has what becomes of
  * whole files.
  */
-#include "expand.h"
-#include "program.h"
-#include "value.h"
+#include "base/value.h"
+#include "keepalived/expand.h"
+#include "plan/program.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

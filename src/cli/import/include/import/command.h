@@ -1,10 +1,5 @@
 // SPDX-License-Identifier: MIT
-/*
- * import: converts keepalived's configuration into a vipgossip.conf.
- *
- * The stages are input (reads text), expand (include, @ID, definitions, sequences), tree
- * (statements), plan (nodes, VIPs, checks and scripts of all files together) and plan_write.
- */
+/* import: converts keepalived's configuration into a vipgossip.conf. */
 #pragma once
 
 #include "shared/invocation.h"

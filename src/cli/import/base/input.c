@@ -1,0 +1,239 @@
+// SPDX-License-Identifier: MIT
+#include "base/input.h"
+#include "base/value.h"
+
+#include "conf/character.h"
+#include "conf/key.h"
+#include "text/utf8.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <fnmatch.h>
+#include <glob.h>
+#include <poll.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#define PIPE_WAIT_MS 10000
+
+/* Maps typographic quotes, dashes and blanks to ASCII. Returns 0 for other characters. */
+static char plain_character(uint32_t code)
+{
+    if (code >= 0x201c && code <= 0x201e)
+        return '"';
+    if (code >= 0x2018 && code <= 0x201a)
+        return '\'';
+    if ((code >= 0x2010 && code <= 0x2014) || code == 0x2212)
+        return '-';
+    return conf_is_blank(code) && code > 0x7f ? ' ' : '\0';
+}
+
+/* Appends the normalised form of the character at `at`, and returns the bytes consumed. */
+static size_t clean_character(const char *at, char **ret)
+{
+    uint32_t code;
+    const size_t length = utf8_decode(at, &code);
+
+    if (length == 0) { /* not UTF-8: assume Latin-1 */
+        const unsigned char byte = (unsigned char)*at;
+        if (byte != 0xa0)
+            *(*ret)++ = (char)(0xc0 | byte >> 6);
+        *(*ret)++ = byte != 0xa0 ? (char)(0x80 | (byte & 0x3f)) : ' ';
+        return 1;
+    }
+    if (plain_character(code) != '\0') {
+        *(*ret)++ = plain_character(code);
+    } else if (!conf_is_invisible(code)) {
+        memcpy(*ret, at, length);
+        *ret += length;
+    }
+    return length;
+}
+
+const char *source_clean(struct arena *arena, const char *bytes)
+{
+    static const char mark[] = "\xef\xbb\xbf"; /* U+FEFF, the byte order mark */
+    const size_t length = strlen(bytes);
+    const bool has_newline = strchr(bytes, '\n') != NULL;
+    char *ret = arena_alloc(arena, 2 * length + 1);
+    char *end = ret;
+
+    if (ret == NULL)
+        return "";
+    for (size_t at = strncmp(bytes, mark, strlen(mark)) == 0 ? strlen(mark) : 0; at < length;) {
+        const char byte = bytes[at];
+        if (byte == '\r' && bytes[at + 1] == '\n') {
+            at++;
+        } else if (byte == '\r' || (byte > '\0' && byte < ' ' && byte != '\n')) {
+            *end++ = byte == '\r' && !has_newline ? '\n' : ' ';
+            at++;
+        } else {
+            at += clean_character(bytes + at, &end);
+        }
+    }
+    *end = '\0';
+    return ret;
+}
+
+const char *source_read_stream(struct arena *arena, FILE *stream, const char **ret_error)
+{
+    char *bytes = calloc(1, SOURCE_BYTES_MAX + 2);
+    const char *ret = NULL;
+
+    *ret_error = "out of memory";
+    if (bytes == NULL)
+        return NULL;
+    const size_t length = fread(bytes, 1, SOURCE_BYTES_MAX + 1, stream);
+    if (ferror(stream) != 0)
+        *ret_error = arena_format(arena, "cannot read the file: %s", strerror(errno));
+    else if (length > SOURCE_BYTES_MAX)
+        *ret_error = "the file is larger than 1 MiB";
+    else if (conf_is_utf16(bytes, length))
+        *ret_error = "the file is in UTF-16; save it as UTF-8";
+    else if (memchr(bytes, '\0', length) != NULL)
+        *ret_error = "not a text file";
+    else
+        ret = arena_text(arena, bytes, length);
+    free(bytes);
+    return arena->is_full ? NULL : ret;
+}
+
+/* Opens a regular file or a pipe. Returns the descriptor, or -1 with a message in `ret_error`. */
+static int open_source(struct arena *arena, const char *path, const char **ret_error)
+{
+    struct stat status;
+    /* Without O_NONBLOCK open() would wait for ever on a pipe without a writer. */
+    const int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
+
+    if (fd < 0) {
+        *ret_error = arena_format(arena, "cannot open the file: %s%s", strerror(errno),
+                                  errno == EACCES ? "; run as root" : "");
+        return -1;
+    }
+    *ret_error = NULL;
+    if (fstat(fd, &status) < 0)
+        *ret_error = arena_format(arena, "cannot stat the file: %s", strerror(errno));
+    else if (S_ISDIR(status.st_mode))
+        *ret_error = arena_format(arena,
+                                  "is a directory; pass a file, such as "
+                                  "%s/keepalived.conf",
+                                  path);
+    else if (!S_ISREG(status.st_mode) && !S_ISFIFO(status.st_mode))
+        *ret_error = "not a regular file or a pipe";
+    else if (S_ISFIFO(status.st_mode) && fcntl(fd, F_SETFL, O_RDONLY) < 0)
+        *ret_error = arena_format(arena, "cannot read the pipe: %s", strerror(errno));
+    /* Wait for the writer of a named pipe. Without one, the pipe reads as empty. */
+    if (*ret_error == NULL && S_ISFIFO(status.st_mode))
+        (void)poll(&(struct pollfd){.fd = fd, .events = POLLIN}, 1, PIPE_WAIT_MS);
+    if (*ret_error == NULL)
+        return fd;
+    (void)close(fd);
+    return -1;
+}
+
+const char *source_read(struct arena *arena, const char *path, const char **ret_error)
+{
+    const int fd = open_source(arena, path, ret_error);
+    FILE *stream = fd >= 0 ? fdopen(fd, "r") : NULL;
+
+    if (stream == NULL) {
+        if (fd >= 0)
+            (void)close(fd);
+        return NULL;
+    }
+    const char *ret = source_read_stream(arena, stream, ret_error);
+    (void)fclose(stream);
+    return ret;
+}
+
+static const char home[] = "/etc/keepalived/";
+
+const char *include_pattern(const char *line)
+{
+    static const char word[] = "include";
+    const char *at = line + strlen(word);
+
+    if (strncmp(line, word, strlen(word)) != 0)
+        return NULL;
+    at += *at != '\0' && strchr("rmwba", *at) != NULL ? 1 : 0;
+    if (strchr(" \t", *at) == NULL || *at == '\0')
+        return NULL;
+    return at + strspn(at, " \t");
+}
+
+const char *include_directory(struct arena *arena, const char *path)
+{
+    const char *slash = strrchr(path, '/');
+    struct stat status;
+
+    if (stat(path, &status) < 0 || !S_ISREG(status.st_mode))
+        return NULL;
+    if (slash == NULL)
+        return ".";
+    return arena_text(arena, path, slash == path ? 1 : (size_t)(slash - path));
+}
+
+static void add_matches(struct arena *arena, const char *pattern, struct include_files *ret)
+{
+    glob_t found;
+
+    if (glob(pattern, GLOB_BRACE, NULL, &found) != 0)
+        return;
+    for (size_t i = 0; i < found.gl_pathc && ret->count < INCLUDE_FILES_MAX; i++)
+        ret->paths[ret->count++] = arena_text(arena, found.gl_pathv[i], strlen(found.gl_pathv[i]));
+    globfree(&found);
+}
+
+/* Looks for a path such as parts/a.conf under `directory`, and then for parts-a.conf, in case the
+ * files were copied into one flat directory. */
+static void find_copy(struct arena *arena, const char *directory, const char *below,
+                      struct include_files *ret)
+{
+    char *flat = arena_alloc(arena, strlen(below) + 1);
+
+    add_matches(arena, arena_format(arena, "%s/%s", directory, below), ret);
+    if (ret->count > 0 || flat == NULL || strchr(below, '/') == NULL)
+        return;
+    for (size_t i = 0; below[i] != '\0'; i++)
+        flat[i] = below[i] == '/' ? '-' : below[i];
+    add_matches(arena, arena_format(arena, "%s/%s", directory, flat), ret);
+}
+
+void include_find(struct arena *arena, const char *directory, const char *pattern,
+                  struct include_files *ret)
+{
+    const size_t quotes = strspn(pattern, "\"'");
+    const char *path =
+        arena_text(arena, pattern + quotes, strcspn(pattern + quotes, quotes > 0 ? "\"'" : ""));
+
+    ret->count = 0;
+    if (directory == NULL)
+        return;
+    if (path[0] != '/')
+        find_copy(arena, directory, path, ret);
+    else if (strncmp(path, home, strlen(home)) == 0)
+        find_copy(arena, directory, path + strlen(home), ret);
+    if (ret->count == 0 && path[0] == '/')
+        add_matches(arena, path, ret);
+}
+
+bool include_is_given(const char *pattern, const char *file, const char *const *given, size_t count)
+{
+    for (size_t i = 0; i < count; i++)
+        if (strcmp(given[i], file) != 0 &&
+            fnmatch(value_base_name(pattern), value_base_name(given[i]), 0) == 0)
+            return true;
+    return false;
+}
+
+bool include_is_same(const char *path, const char *const *given, size_t count)
+{
+    struct stat wanted, one;
+
+    for (size_t i = 0; i < count && stat(path, &wanted) == 0; i++)
+        if (stat(given[i], &one) == 0 && one.st_dev == wanted.st_dev && one.st_ino == wanted.st_ino)
+            return true;
+    return false;
+}

@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: MIT
+#include "base/local_host.h"
+
+#include "conf/endpoint.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <ifaddrs.h>
+#include <limits.h>
+#include <net/if.h>
+#include <pwd.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+bool local_is_keepalived_path(const char *path)
+{
+    static const char home[] = "/etc/keepalived/";
+    char *real = realpath(path, NULL);
+    const bool ret = real != NULL && strncmp(real, home, strlen(home)) == 0;
+
+    free(real);
+    return ret;
+}
+
+const char *local_name(struct arena *arena)
+{
+    char name[HOST_NAME_MAX + 1] = "";
+
+    if (gethostname(name, sizeof(name) - 1) < 0)
+        return "";
+    return arena_text(arena, name, strcspn(name, "."));
+}
+
+bool local_has_user(const char *name)
+{
+    return getpwnam(name) != NULL;
+}
+
+bool local_has_interface(const char *name)
+{
+    return if_nametoindex(name) != 0;
+}
+
+static bool read_address(struct arena *arena, const struct ifaddrs *one, struct value_address *ret)
+{
+    struct conf_address ip, mask;
+
+    if (one->ifa_addr == NULL || one->ifa_netmask == NULL || !endpoint_read(one->ifa_addr, &ip) ||
+        !endpoint_read(one->ifa_netmask, &mask) ||
+        !value_address(arena, CONF_ADDRESS_STRING(&ip), ret))
+        return false;
+    for (size_t i = 0; i < sizeof(mask.bytes); i++)
+        ret->prefix += (unsigned)__builtin_popcount(mask.bytes[i]);
+    return !conf_address_is_link_local_v6(&ip);
+}
+
+const struct local_address *local_addresses(struct arena *arena)
+{
+    const struct local_address *ret = NULL;
+    struct ifaddrs *all = NULL;
+
+    if (getifaddrs(&all) < 0)
+        return NULL;
+    for (const struct ifaddrs *one = all; one != NULL; one = one->ifa_next) {
+        struct local_address *address = arena_alloc(arena, sizeof(*address));
+
+        if (address == NULL || !read_address(arena, one, &address->value))
+            continue;
+        /* An IPv4 address is listed under its label, such as eth0:1. */
+        address->interface = arena_text(arena, one->ifa_name, strcspn(one->ifa_name, ":"));
+        address->next = ret;
+        ret = address;
+    }
+    freeifaddrs(all);
+    return ret;
+}
+
+/* Returns true if `path` is not an executable. EACCES is inconclusive, because import may be
+ * running without root privileges. */
+static bool is_missing(const char *path)
+{
+    struct stat status;
+
+    if (stat(path, &status) < 0)
+        return errno != EACCES;
+    return !S_ISREG(status.st_mode) || (status.st_mode & (S_IXUSR | S_IXGRP | S_IXOTH)) == 0;
+}
+
+const char *local_find_program(struct arena *arena, const char *path)
+{
+    static const char *const directories[] = {"/usr/local/sbin", "/usr/local/bin", "/usr/sbin",
+                                              "/usr/bin",        "/sbin",          "/bin"};
+
+    if (strchr(path, '/') != NULL)
+        return path[0] != '/' || is_missing(path) ? NULL : path;
+    for (size_t i = 0; i < sizeof(directories) / sizeof(directories[0]); i++) {
+        const char *ret = arena_format(arena, "%s/%s", directories[i], path);
+
+        if (!is_missing(ret))
+            return ret;
+    }
+    return NULL;
+}
+
+bool local_lacks_interpreter(const char *path)
+{
+    const int fd = is_missing(path) ? -1 : open(path, O_RDONLY | O_CLOEXEC);
+    char magic[2] = "";
+
+    if (fd < 0)
+        return false;
+    const bool is_read = read(fd, magic, sizeof(magic)) == sizeof(magic);
+    (void)close(fd);
+    return is_read && memcmp(magic, "#!", 2) != 0 && memcmp(magic, "\177E", 2) != 0;
+}

@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: MIT
+/*
+ * note: what import reports about its input. Each note becomes a comment in the result and a line
+ * on standard error. Those of result_notes.h come too late for a comment.
+ */
+#pragma once
+
+#include "keepalived/tree.h"
+
+enum note_severity {
+    NOTE_INFO,   /* does not affect which node holds a VIP, or which scripts run */
+    NOTE_REVIEW, /* the result differs from keepalived, or needs an action: exit code 1 */
+};
+
+struct note {
+    struct note *next;
+    enum note_severity severity;
+    struct place place;  /* line 0: the whole file; file NULL: no particular file */
+    const void *subject; /* the node or VIP concerned; NULL: the whole result */
+    const char *text;
+};
+
+struct notes {
+    struct arena *arena;
+    struct note *first;
+    struct note *last;
+    unsigned count;
+};
+
+/* The usual values of `what` for note_add(). */
+#define REVIEW_AT(...)  (&(struct note){.severity = NOTE_REVIEW, .place = __VA_ARGS__})
+#define REVIEW_OF(what) (&(struct note){.severity = NOTE_REVIEW, .subject = (what)})
+#define INFO_AT(...)    (&(struct note){.severity = NOTE_INFO, .place = __VA_ARGS__})
+
+/* Adds a note, unless its subject already has one with the same text. */
+void note_add(struct notes *notes, const struct note *what, const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
+
+bool note_exists(const struct notes *notes, enum note_severity weight);
+
+/* Adds a note for each top-level section that is not converted. */
+void keyword_note_sections(struct notes *notes, const struct statement *root);
+
+/* Adds a note, attached to `subject`, for each keyword of a section that is not converted. */
+void keyword_note(struct notes *notes, const struct statement *section, const void *subject);

@@ -1,0 +1,152 @@
+// SPDX-License-Identifier: MIT
+#include "base/value.h"
+
+#include <arpa/inet.h>
+#include <ctype.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define DIGITS_MAX 7 /* longer numbers are out of range and could overflow */
+
+bool value_is_in(const char *list, const char *word)
+{
+    const size_t length = strlen(word);
+
+    for (; *list != '\0'; list += strcspn(list, " ") + 1)
+        if (strcspn(list, " ") == length && memcmp(list, word, length) == 0)
+            return true;
+    return false;
+}
+
+bool value_is_among(const char *const *texts, unsigned count, const char *text)
+{
+    for (unsigned i = 0; i < count; i++)
+        if (strcmp(texts[i], text) == 0)
+            return true;
+    return false;
+}
+
+const char *value_base_name(const char *path)
+{
+    const char *slash = strrchr(path, '/');
+
+    return slash != NULL ? slash + 1 : path;
+}
+
+int64_t value_clamp(int64_t value, int64_t min, int64_t max)
+{
+    return value < min ? min : value > max ? max : value;
+}
+
+bool value_is_template(const char *text)
+{
+    const char *percent = strchr(text, '%');
+
+    return strstr(text, "${") != NULL || strstr(text, "{{") != NULL ||
+           (percent != NULL && strchr(percent + 1, '%') != NULL);
+}
+
+bool value_variable(const char *at, struct value_variable *ret)
+{
+    size_t name = 2;
+
+    if (strncmp(at, "${", 2) != 0)
+        return false;
+    while (isalnum((unsigned char)at[name]) != 0 || at[name] == '_')
+        name++;
+    ret->word = at + name + 2;
+    if (name == 2 || name - 2 > CONF_VARIABLE_MAX || strncmp(at + name, ":-", 2) != 0)
+        return false;
+    ret->word_length = strcspn(ret->word, "}\\");
+    ret->length = name + 2 + ret->word_length + 1;
+    return ret->word[ret->word_length] == '}';
+}
+
+const char *value_with_defaults(struct arena *arena, const char *text)
+{
+    struct value_variable variable;
+    char *ret = strstr(text, "${") != NULL ? arena_alloc(arena, strlen(text) + 1) : NULL;
+    size_t length = 0;
+
+    if (ret == NULL)
+        return text;
+    while (*text != '\0') {
+        if (value_variable(text, &variable)) {
+            memcpy(ret + length, variable.word, variable.word_length);
+            length += variable.word_length;
+            text += variable.length;
+        } else {
+            ret[length++] = *text++;
+        }
+    }
+    return ret;
+}
+
+int value_number(struct arena *arena, const char *text, int otherwise)
+{
+    const char *plain = text != NULL ? value_with_defaults(arena, text) : "";
+    const char *begin = plain + (plain[0] == '-' || plain[0] == '+' ? 1 : 0);
+    const size_t length = strspn(begin, "0123456789");
+
+    if (length == 0 || length > DIGITS_MAX)
+        return otherwise;
+    return (int)strtol(plain, NULL, 10);
+}
+
+int64_t value_ms(struct arena *arena, const char *text, int64_t otherwise)
+{
+    const char *plain = text != NULL ? value_with_defaults(arena, text) : "";
+    const size_t whole = strspn(plain, "0123456789");
+    const char *fraction = plain[whole] == '.' ? plain + whole + 1 : "";
+    const size_t places = strspn(fraction, "0123456789");
+    int64_t ms = 0;
+
+    if (whole > DIGITS_MAX || whole + places == 0)
+        return otherwise;
+    for (size_t i = 0; i < 3; i++)
+        ms = ms * 10 + (i < places ? fraction[i] - '0' : 0);
+    return strtoll(plain, NULL, 10) * 1000 + ms;
+}
+
+static bool is_loopback(const struct conf_address *ip)
+{
+    return ip->family == AF_INET ? ip->bytes[0] == 127
+                                 : memcmp(ip->bytes, &in6addr_loopback, sizeof(ip->bytes)) == 0;
+}
+
+bool value_address(struct arena *arena, const char *text, struct value_address *ret)
+{
+    const char *plain = value_with_defaults(arena, text);
+    const size_t length = strcspn(plain, "/");
+    char host[INET6_ADDRSTRLEN] = "";
+
+    *ret = (struct value_address){0};
+    if (length >= sizeof(host))
+        return false;
+    memcpy(host, plain, length);
+    if (!conf_address_parse(host, &ret->ip) || conf_address_special_kind(&ret->ip) != NULL ||
+        is_loopback(&ret->ip))
+        return false;
+    (void)conf_address_text(&ret->ip, false, ret->text);
+    const int prefix = plain[length] == '/' ? value_number(arena, plain + length + 1, 0) : 0;
+    if (prefix > 0 && prefix <= conf_address_bits(&ret->ip))
+        ret->prefix = (unsigned)prefix;
+    return true;
+}
+
+bool value_is_interface(struct arena *arena, const char *name)
+{
+    const char *plain = value_with_defaults(arena, name);
+    const size_t length = strlen(plain);
+
+    for (size_t i = 0; i < length; i++)
+        if (iscntrl((unsigned char)plain[i]) != 0)
+            return false; /* plan_write() would replace it with a space */
+    return length > 0 && length <= 15 && strcspn(plain, "/: ") == length &&
+           !value_is_template(plain) && strcmp(plain, ".") != 0 && strcmp(plain, "..") != 0;
+}
+
+bool value_has_network(const struct value_address *address)
+{
+    return address->prefix != 0 && address->prefix != conf_address_bits(&address->ip);
+}

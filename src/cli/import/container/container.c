@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: MIT
+#include "container/container.h"
+
+#include <ctype.h>
+#include <string.h>
+
+size_t container_name_length(const char *at)
+{
+    size_t ret = 0;
+
+    while (isalnum((unsigned char)at[ret]) != 0 || at[ret] == '_')
+        ret++;
+    return ret;
+}
+
+bool container_has(const struct container *container, const char *name)
+{
+    for (const struct container_variable *one = container->variables; one != NULL; one = one->next)
+        if (strcmp(one->name, name) == 0)
+            return true;
+    return false;
+}
+
+bool container_has_address(const struct container *container)
+{
+    for (const struct container_variable *one = container->variables; one != NULL; one = one->next)
+        if (strncmp(one->name, CONTAINER_ADDRESS_PREFIX, strlen(CONTAINER_ADDRESS_PREFIX)) == 0)
+            return true;
+    return false;
+}
+
+static void assign(struct containers *all, struct container *to, const char *name,
+                   const char *value)
+{
+    struct container_variable **slot = &to->variables;
+
+    while (*slot != NULL && strcmp((*slot)->name, name) != 0)
+        slot = &(*slot)->next;
+    if (*slot == NULL && (*slot = arena_alloc(all->notes->arena, sizeof(**slot))) == NULL)
+        return;
+    if ((*slot)->value != NULL && (value == NULL || strcmp((*slot)->value, value) != 0))
+        note_add(all->notes, REVIEW_AT(all->place),
+                 "%.64s is set more than once. The result uses the last value.", name);
+    (*slot)->name = name;
+    (*slot)->value = value;
+}
+
+void container_set(struct containers *all, const char *name, const char *value)
+{
+    if (++all->variable_count <= CONTAINER_VARIABLES_MAX)
+        assign(all, &all->group, name, value);
+}
+
+static bool may_join(const struct container *group, const struct container *container)
+{
+    if (container->is_complete)
+        return false;
+    if (!container_has_address(group) || !container_has_address(container))
+        return true;
+    for (const struct container_variable *one = group->variables; one != NULL; one = one->next)
+        if (container_has(container, one->name))
+            return false;
+    return true;
+}
+
+void container_end_group(struct containers *all)
+{
+    const struct container group = all->group;
+
+    all->group = (struct container){0};
+    if (group.variables == NULL)
+        return;
+    if (all->last != NULL && may_join(&group, all->last)) {
+        for (const struct container_variable *one = group.variables; one != NULL; one = one->next)
+            assign(all, all->last, one->name, one->value);
+        return;
+    }
+    struct container *added = arena_alloc(all->notes->arena, sizeof(*added));
+    if (added == NULL)
+        return;
+    *added = group;
+    *(all->last != NULL ? &all->last->next : &all->first) = added;
+    all->last = added;
+}
+
+void container_end(struct containers *all)
+{
+    container_end_group(all);
+    if (all->last != NULL)
+        all->last->is_complete = true;
+}
+
+void container_resume(struct containers *all, const char *service)
+{
+    if (all->last != NULL && all->last->service != NULL && strcmp(all->last->service, service) == 0)
+        all->last->is_complete = false;
+}
+
+void container_note_unread(struct containers *all, const char *kind, const char *name)
+{
+    all->has_unresolved = true;
+    note_add(all->notes, REVIEW_AT(all->place),
+             "%s %.200s is not read, so any variables from there are missing.", kind, name);
+}

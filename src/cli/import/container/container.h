@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: MIT
+/*
+ * container: sorts the KEEPALIVED_* variables of a file into containers.
+ */
+#pragma once
+
+#include "base/note.h"
+#include "container/document.h"
+
+#include "conf/image.h"
+
+#define CONTAINER_ADDRESS_PREFIX IMAGE_PREFIX "VIRTUAL_IP"
+#define CONTAINER_VARIABLES_MAX  4096 /* per file; bounds the quadratic search for names */
+
+struct container_variable {
+    struct container_variable *next;
+    const char *name;
+    const char *value; /* NULL: inherited from whoever starts the container */
+};
+
+struct container {
+    struct container *next;
+    struct container_variable *variables;
+    const char *service; /* its name in a Compose file, or NULL */
+    bool is_complete;    /* no further group may join it */
+};
+
+/* The containers of one file. A reader adds variables in groups, such as a map or a command. */
+struct containers {
+    struct notes *notes;
+    struct place place;
+    struct container *first;
+    struct container *last;
+    struct container group;
+    unsigned variable_count; /* includes those beyond the limit */
+    bool is_compose;
+    bool has_unresolved; /* a note has named something that is defined outside the file */
+};
+
+/* container_file.c */
+
+/* Returns true if `text` is a Compose file, script or env file that sets a container's variables.
+ */
+bool container_is_described(struct arena *arena, const char *text);
+
+/* Returns true if `text` starts a container that mounts a separate keepalived.conf. */
+bool container_mounts_conf(struct arena *arena, const char *text);
+
+/* Fills `all` from a file's `bytes`, for which source_clean() returned `text`. Returns NULL, or the
+ * limit that the file exceeds. */
+const char *container_read_file(struct containers *all, const char *text, const char *bytes);
+
+/* container_yaml.c */
+
+void container_read_yaml(struct containers *all, const struct document_node *root);
+
+/* container_text.c */
+
+void container_read_text(struct containers *all, const char *text);
+
+/* Returns a copy of `text` with blanks in place of its comments. */
+const char *container_strip_comments(struct arena *arena, const char *text);
+
+/* container_value.c */
+
+/* Sets `*ret` to the words of the value, without quotes and list syntax. Each placeholder gets a
+ * note, and is replaced by its default. Returns false if a part of the value remains unknown. */
+bool container_value(struct containers *all, const struct container_variable *variable,
+                     const char **ret);
+
+/* Like container_value(), but for a command, which keeps its inner quotes and punctuation. */
+bool container_command(struct containers *all, const struct container_variable *variable,
+                       const char **ret);
+
+/* Returns the length of the "#PYTHON2BASH:" or "#JSON2BASH:" at `at`, or 0. */
+size_t container_list_mark_length(const char *at);
+
+/* container.c */
+
+/* Returns the length of the name of an environment variable at `at`. */
+size_t container_name_length(const char *at);
+
+bool container_has(const struct container *container, const char *name);
+bool container_has_address(const struct container *container);
+
+/* Sets a variable in the current group. Both strings must last as long as the arena. */
+void container_set(struct containers *all, const char *name, const char *value);
+
+/* Ends the current group. It joins the previous container, unless each has an address and they
+ * have a variable in common. */
+void container_end_group(struct containers *all);
+
+/* Ends the current group and its container. */
+void container_end(struct containers *all);
+
+/* Lets further groups join the last container if it is that of this service. */
+void container_resume(struct containers *all, const char *service);
+
+/* Reports a source of variables that import does not follow, such as an env_file. */
+void container_note_unread(struct containers *all, const char *kind, const char *name);

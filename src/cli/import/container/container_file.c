@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: MIT
+#include "container/container.h"
+
+#include <string.h>
+
+/* Returns true if the path at `at` is keepalived.conf, or a directory where an image reads it. */
+static bool is_conf_path(const char *at)
+{
+    static const char file[] = "keepalived.conf";
+    static const char *const directories[] = {"/etc/keepalived", "/keepalived/assets",
+                                              "/keepalived-conf/assets/confs"};
+
+    for (size_t i = 0; i < sizeof(directories) / sizeof(directories[0]); i++) {
+        if (strncmp(at, directories[i], strlen(directories[i])) != 0)
+            continue;
+        const char *rest = at + strlen(directories[i]);
+
+        /* A longer path names another file there, such as a notify script. */
+        return strchr(":,\"' \t\r\n]}", rest[strspn(rest, "/")]) != NULL;
+    }
+    return strncmp(at, file, strlen(file)) == 0;
+}
+
+static bool has_conf_path(const char *code)
+{
+    for (const char *at = code; *at != '\0'; at++)
+        if (is_conf_path(at))
+            return true;
+    return false;
+}
+
+static bool may_start_container(const char *text)
+{
+    return strstr(text, CONTAINER_ADDRESS_PREFIX) != NULL || strstr(text, "services:") != NULL ||
+           strstr(text, "docker run") != NULL || strstr(text, "podman run") != NULL;
+}
+
+bool container_is_described(struct arena *arena, const char *text)
+{
+    if (!may_start_container(text))
+        return false;
+    const char *code = container_strip_comments(arena, text);
+
+    if (strstr(text, CONTAINER_ADDRESS_PREFIX) != NULL)
+        return strstr(code, "vrrp_instance") == NULL;
+    if (strstr(code, "vrrp_") != NULL || has_conf_path(code))
+        return false;
+    /* The addresses may be in another file, which the reader then names. */
+    return strncmp(code, "services:", strlen("services:")) == 0 ||
+           strstr(code, "\nservices:") != NULL ||
+           (strstr(code, "--env-file") != NULL && strstr(code, "keepalived") != NULL);
+}
+
+bool container_mounts_conf(struct arena *arena, const char *text)
+{
+    const char *code = may_start_container(text) ? container_strip_comments(arena, text) : "";
+
+    return strstr(code, "vrrp_instance") == NULL && has_conf_path(code);
+}
+
+/* Judges by the first word. Parsing would not tell, since a script is often a valid YAML scalar.
+ * A Markdown fence counts, so that pasted YAML is not silently searched as text. */
+static bool looks_like_yaml(const char *code)
+{
+    const char *word = code + strspn(code, " \n[");
+    const size_t length = strcspn(word, " \n=");
+    const char *next = word + length + strspn(word + length, " ");
+
+    if (length == 0)
+        return false;
+    return strchr("{%&`", word[0]) != NULL || strspn(word, "-") == length ||
+           (length > 1 && word[length - 1] == ':' && word[length] != '=') ||
+           (next[0] == ':' && next[1] != '=');
+}
+
+/* Returns NULL, or the limit that the file exceeds. */
+static const char *read_yaml(struct containers *all, const char *text, const char *bytes)
+{
+    struct document document = document_read(all->notes->arena, text);
+
+    /* Cleaning repairs pasted text, but it breaks a string with typographic quotes inside. */
+    if (document.error != NULL && !document.is_too_large && strcmp(text, bytes) != 0) {
+        const struct document original = document_read(all->notes->arena, bytes);
+
+        if (original.error == NULL || original.is_too_large)
+            document = original;
+    }
+    if (document.is_too_large)
+        return document.error;
+    for (const struct document_node *root = document.roots; root != NULL; root = root->next)
+        container_read_yaml(all, root);
+    if (document.error != NULL) {
+        note_add(all->notes, REVIEW_AT({all->place.file, document.error_line}),
+                 "Cannot be read as YAML: %s. It was searched as text, which ignores anchors, "
+                 "merge keys and where a service ends. Compare the result with the file.",
+                 document.error);
+        container_read_text(all, text);
+    }
+    return NULL;
+}
+
+const char *container_read_file(struct containers *all, const char *text, const char *bytes)
+{
+    static const char directory[] = "/container/environment"; /* where osixia reads an env.yaml */
+    const char *code = container_strip_comments(all->notes->arena, text);
+    const char *error = NULL;
+
+    if (looks_like_yaml(code))
+        error = read_yaml(all, text, bytes);
+    else
+        container_read_text(all, text);
+    if (strstr(code, directory) != NULL)
+        note_add(all->notes, REVIEW_AT(all->place),
+                 "A separate file that is mounted in %s is not read. Import that file instead.",
+                 directory);
+    if (all->variable_count > CONTAINER_VARIABLES_MAX)
+        return "the file sets more than 4,096 variables";
+    return error;
+}

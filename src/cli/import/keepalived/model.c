@@ -1,0 +1,247 @@
+// SPDX-License-Identifier: MIT
+#include "keepalived/model.h"
+
+#include "conf/image.h"
+
+#include <string.h>
+
+#define PRIORITY_DEFAULT 100
+
+const char *const model_track_keywords[] = {"track_script", "track_process", "track_interface",
+                                            "track_file"};
+const char *const model_notify_keywords[] = {"notify_master", "notify_backup", "notify_fault",
+                                             "notify_stop", "notify"};
+
+/* The options that may follow an entry, with their number of arguments. */
+static const struct {
+    const char *word;
+    unsigned more;
+} options[] = {
+    {"dev", 1},      {"label", 1},         {"brd", 1},           {"broadcast", 1},
+    {"scope", 1},    {"peer", 1},          {"preferred_lft", 1}, {"track_group", 1},
+    {"home", 0},     {"-nodad", 0},        {"nodad", 0},         {"mngtmpaddr", 0},
+    {"autojoin", 0}, {"noprefixroute", 0}, {"no_track", 0},      {"use_vmac", 0},
+    {"weight", 1},   {"reverse", 0},       {"noreverse", 0},     {"min_ttl", 1},
+    {"max_ttl", 1},
+};
+
+static bool is_option(const char *word, unsigned *ret_more)
+{
+    for (size_t i = 0; i < sizeof(options) / sizeof(options[0]); i++) {
+        if (strcmp(options[i].word, word) == 0) {
+            *ret_more = options[i].more;
+            return true;
+        }
+    }
+    return false;
+}
+
+static void parse_option(const struct statement *line, unsigned word, struct member *ret)
+{
+    const char *name = line->words[word];
+    const char *value = tree_word(line, word + 1);
+
+    if (strcmp(name, "dev") == 0)
+        ret->device = value;
+    else if (strcmp(name, "label") == 0)
+        ret->label = value;
+    else if (strcmp(name, "use_vmac") == 0)
+        ret->has_vmac = true;
+    else if (strcmp(name, "weight") == 0)
+        ret->weight = value;
+    else if (strcmp(name, "reverse") == 0)
+        ret->is_reverse = true;
+}
+
+static const struct statement *find_last(const struct statement *section, const char *keyword)
+{
+    const struct statement *ret = NULL;
+
+    for (const struct statement *one = section->child; one != NULL; one = one->next)
+        if (strcmp(one->words[0], keyword) == 0)
+            ret = one;
+    return ret;
+}
+
+static const char *find_text(const struct statement *section, const char *keyword)
+{
+    const struct statement *found = find_last(section, keyword);
+
+    return found != NULL && found->word_count > 1 ? found->words[1] : NULL;
+}
+
+/* Like find_text(), but returns "" for a bare keyword, and `otherwise` for a missing one. */
+static const char *find_argument(const struct statement *section, const char *keyword,
+                                 const char *otherwise)
+{
+    const struct statement *found = find_last(section, keyword);
+
+    return found != NULL ? tree_word(found, 1) : otherwise;
+}
+
+static const struct statement *block_of(const struct statement *section, const char *keyword)
+{
+    const struct statement *found = find_last(section, keyword);
+
+    return found != NULL ? found->child : NULL;
+}
+
+/* Reads the entries of all `keyword` blocks. A line may hold several entries. */
+static const struct member *read_members(struct arena *arena, const struct statement *section,
+                                         const char *keyword)
+{
+    const struct member *ret = NULL, **end = &ret;
+    struct member *member;
+    unsigned more = 0;
+
+    for (const struct statement *block = section->child; block != NULL; block = block->next) {
+        if (strcmp(block->words[0], keyword) != 0)
+            continue;
+        for (const struct statement *line = block->child; line != NULL; line = line->next) {
+            for (unsigned i = 0;
+                 i < line->word_count && (member = arena_alloc(arena, sizeof(*member))) != NULL;) {
+                *member = (struct member){.statement = line, .text = line->words[i++]};
+                member->is_address = value_address(arena, member->text, &member->value);
+                for (; i < line->word_count && is_option(line->words[i], &more); i += 1 + more)
+                    parse_option(line, i, member);
+                *end = member;
+                end = &member->next;
+            }
+        }
+    }
+    return ret;
+}
+
+static struct unit read_unit(struct arena *arena, const struct statement *section)
+{
+    struct unit ret = {.section = section, .name = tree_word(section, 1)};
+
+    ret.notify_name = ret.name;
+    for (size_t i = 0; i < TRACK_KINDS; i++)
+        ret.tracks[i] = read_members(arena, section, model_track_keywords[i]);
+    /* keepalived uses the first of several identical notify keywords. */
+    for (const struct statement *one = section->child; one != NULL; one = one->next) {
+        for (size_t i = 0; i < NOTIFY_KINDS; i++)
+            if (ret.notifies[i] == NULL && strcmp(one->words[0], model_notify_keywords[i]) == 0)
+                ret.notifies[i] = one;
+    }
+    return ret;
+}
+
+static struct instance read_instance(struct arena *arena, const struct statement *section)
+{
+    const char *state = find_text(section, "state");
+    struct instance ret = {
+        .unit = read_unit(arena, section),
+        .place = section->place,
+        .interface = find_argument(section, "interface", NULL),
+        .router_id_text = find_text(section, "virtual_router_id"),
+        .priority_text = find_text(section, "priority"),
+        .nopreempt = find_last(section, "nopreempt") != NULL,
+        .dont_track_primary = find_last(section, "dont_track_primary"),
+        .has_vmac_addr = find_last(section, "use_vmac_addr") != NULL,
+        .preempt_delay_ms = value_ms(arena, find_text(section, "preempt_delay"), 0),
+        .advert_ms = value_ms(arena, find_text(section, "advert_int"), ADVERT_DEFAULT_MS),
+        .refresh = find_argument(section, "garp_master_refresh", NULL),
+        .unicast_source = find_text(section, "unicast_src_ip"),
+        .multicast_source = find_text(section, "mcast_src_ip"),
+        .vmac = find_last(section, "use_vmac"),
+        .virtual_device =
+            find_argument(section, "use_vmac", find_argument(section, "use_ipvlan", NULL)),
+        .addresses = read_members(arena, section, "virtual_ipaddress"),
+        .excluded_addresses = read_members(arena, section, "virtual_ipaddress_excluded"),
+        .peers = read_members(arena, section, "unicast_peer"),
+        .routes = block_of(section, "virtual_routes"),
+    };
+
+    ret.router_id = value_number(arena, ret.router_id_text, 0);
+    ret.priority = value_number(arena, ret.priority_text, 0);
+    if (ret.priority_text == NULL && state != NULL && strcmp(state, "MASTER") == 0)
+        ret.priority = PRIORITY_OWNER;
+    else if (ret.priority < 1 || ret.priority > PRIORITY_OWNER)
+        ret.priority = PRIORITY_DEFAULT;
+    ret.starts_as_master = state != NULL ? strcmp(value_with_defaults(arena, state), "MASTER") == 0
+                                         : ret.priority == PRIORITY_OWNER;
+    return ret;
+}
+
+static struct tracked read_tracked(struct arena *arena, const struct statement *section)
+{
+    struct tracked ret = {
+        .section = section, .name = tree_word(section, 1), .weight = find_last(section, "weight")};
+
+    if (strcmp(section->words[0], "vrrp_script") == 0) {
+        ret.kind = TRACK_SCRIPT;
+        ret.script = find_last(section, "script");
+        ret.user = find_last(section, "user");
+        ret.interval = find_text(section, "interval");
+        ret.timeout_ms = value_ms(arena, find_text(section, "timeout"), 0);
+        ret.rise = value_number(arena, find_text(section, "rise"), 1);
+        ret.fall = value_number(arena, find_text(section, "fall"), 1);
+        ret.init_fail = find_last(section, "init_fail") != NULL;
+    } else if (strcmp(section->words[0], "vrrp_track_process") == 0) {
+        const int64_t delay_ms = value_ms(arena, find_text(section, "delay"), 0);
+
+        ret.kind = TRACK_PROCESS;
+        ret.path = find_text(section, "process");
+        ret.rise = 1 + (int)(value_ms(arena, find_text(section, "fork_delay"), delay_ms) /
+                             TRACK_INTERVAL_MS);
+        ret.fall = 1 + (int)(value_ms(arena, find_text(section, "terminate_delay"), delay_ms) /
+                             TRACK_INTERVAL_MS);
+    } else {
+        ret.kind = TRACK_FILE;
+        ret.path = find_text(section, "file");
+        ret.has_old_keyword = strcmp(section->words[0], "vrrp_track_file") == 0;
+    }
+    return ret;
+}
+
+static void read_globals(const struct statement *section, struct globals *ret)
+{
+    if (find_text(section, "router_id") != NULL)
+        ret->router_id = find_text(section, "router_id");
+    if (find_last(section, "script_user") != NULL)
+        ret->script_user = find_last(section, "script_user");
+    ret->default_interface = find_argument(section, "default_interface", ret->default_interface);
+    ret->refresh = find_argument(section, "vrrp_garp_master_refresh", ret->refresh);
+}
+
+void model_read(struct arena *arena, struct host *host)
+{
+    const struct instance **instances = &host->instances;
+    const struct sync_group **groups = &host->groups;
+    const struct tracked **objects = &host->tracked;
+
+    for (const struct statement *one = host->root->child; one != NULL; one = one->next) {
+        if (strcmp(one->words[0], "global_defs") == 0) {
+            read_globals(one, &host->globals);
+        } else if (strcmp(one->words[0], "vrrp_instance") == 0) {
+            struct instance *instance = arena_alloc(arena, sizeof(*instance));
+            if (instance == NULL)
+                return;
+            *instance = read_instance(arena, one);
+            if (host->is_container)
+                instance->unit.notify_name = IMAGE_INSTANCE;
+            *instances = instance;
+            instances = &instance->next;
+        } else if (strcmp(one->words[0], "vrrp_sync_group") == 0) {
+            struct sync_group *group = arena_alloc(arena, sizeof(*group));
+            if (group == NULL)
+                return;
+            *group = (struct sync_group){.unit = read_unit(arena, one),
+                                         .members = block_of(one, "group"),
+                                         .uses_weights =
+                                             find_last(one, "sync_group_tracking_weight") != NULL};
+            *groups = group;
+            groups = &group->next;
+        } else if (value_is_in("vrrp_script vrrp_track_process track_file vrrp_track_file ",
+                               one->words[0])) {
+            struct tracked *object = arena_alloc(arena, sizeof(*object));
+            if (object == NULL)
+                return;
+            *object = read_tracked(arena, one);
+            *objects = object;
+            objects = &object->next;
+        }
+    }
+}

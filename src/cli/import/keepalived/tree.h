@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: MIT
+/*
+ * tree: the syntax tree of a keepalived configuration. A statement is a list of words, optionally
+ * followed by a block in braces.
+ */
+#pragma once
+
+#include "base/arena.h"
+
+#define LINE_BYTES_MAX 16384 /* limit after expansion; keepalived accepts 1024 */
+
+struct place {
+    const char *file;
+    int line;
+};
+
+struct statement {
+    struct place place;
+    const char *text;         /* the source text, without any comment */
+    const char *const *words; /* unquoted; the first is the keyword and always exists */
+    unsigned word_count;
+    struct statement *parent;
+    struct statement *child; /* the first statement of the block */
+    struct statement *last_child;
+    struct statement *next; /* the next statement in the same block */
+};
+
+struct tree {
+    struct arena *arena;
+    struct statement root;  /* its children are the sections */
+    struct statement *open; /* the block that receives the next statement */
+    unsigned depth;
+    unsigned ignored_depth;     /* open blocks that lack a statement or nest too deeply */
+    struct place extra_brace;   /* the first unmatched }; line 0: none */
+    struct place missing_brace; /* the first section that is preceded by a missing } */
+};
+
+void tree_init(struct tree *tree, struct arena *arena);
+
+/* Parses one line, which must be free of comments. A block may begin and end within the line. */
+void tree_add_line(struct tree *tree, const struct place *place, const char *line);
+
+/* Returns true if the section that contains `statement` follows the one that contains `other`. */
+bool tree_comes_after(const struct statement *statement, const struct statement *other);
+
+/* Returns word number `index`, or "" if there is none. */
+const char *tree_word(const struct statement *statement, unsigned index);

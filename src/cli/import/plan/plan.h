@@ -1,0 +1,172 @@
+// SPDX-License-Identifier: MIT
+/*
+ * plan: the content of the result. It is built from the files of all hosts: nodes (plan_node.c),
+ * VIPs (plan_vip.c, plan_route.c), networks (plan_network.c), checks (plan_check.c), groups,
+ * priorities and preemption (plan_election.c), and notify scripts (plan_notify.c). plan_write.c
+ * prints it.
+ *
+ * Each step reproduces keepalived's behaviour, or adds a NOTE_REVIEW that explains the difference.
+ */
+#pragma once
+
+#include "base/local_host.h"
+#include "base/note.h"
+#include "keepalived/model.h"
+
+#include "conf/conf.h"
+
+#define HOSTS_MAX   64
+#define DELAY_NEVER (-1)
+
+/* A cluster node: a host whose keepalived configuration was passed to import. */
+struct plan_node {
+    const char *name;
+    const char *addresses[CONF_PATHS_MAX];
+    unsigned address_count;
+    int priority; /* the priority if it is the same for every VIP; otherwise 0 */
+};
+
+struct plan_address {
+    const char *text; /* as printed: may have a prefix or a variable */
+    struct value_address value;
+};
+
+struct plan_vip {
+    const char *name;
+    struct plan_address *addresses; /* room for CONF_ADDRESSES_MAX */
+    unsigned address_count;
+    const struct instance *instances[NODES_MAX]; /* per node; NULL: the node lacks this VIP */
+    const char *devices[NODES_MAX];
+    const char *macs[NODES_MAX]; /* "": the device's own MAC address */
+    uint64_t candidates;         /* bit per node that may hold it */
+    int priorities[NODES_MAX];
+    int bonus[NODES_MAX];  /* added by keepalived's weights while every check passes */
+    const char *group;     /* NULL: none */
+    const char *interface; /* NULL: chosen by the routing table */
+    const char *mac;       /* NULL: none */
+    const char *routes[CONF_ROUTES_MAX];
+    unsigned route_count;
+    bool source;    /* the host may use the VIP as a source address */
+    bool is_merged; /* merged from several instances because of the limit on VIPs */
+    bool preempt;
+    int64_t preempt_delay_ms; /* may be DELAY_NEVER */
+    int64_t refresh_s;        /* 0: default */
+};
+
+struct plan_check {
+    const char *name;
+    const char *key;      /* the kind of check: "exec", "process"... */
+    const char **values;  /* the values of `key`; ends with NULL */
+    const char **exec;    /* an equivalent command, for when a shell wrapper is needed */
+    const char *user;     /* NULL: needs no privileges */
+    const char *interval; /* a template variable, in seconds; may be NULL */
+    int64_t interval_ms;
+    int64_t timeout_ms; /* 0: default */
+    int rise;
+    int fall;
+    int weight; /* 0: none */
+    bool rises_at_start;
+    bool accepts_any_status;
+    bool is_insecure;
+    uint32_t vips;  /* bit per VIP */
+    uint64_t nodes; /* bit per node whose file has this check for these VIPs */
+};
+
+struct plan_notify {
+    unsigned vip;
+    const char *when; /* title of the notify section, such as "master" */
+    const char **exec;
+    const char *user; /* NULL: needs no privileges */
+};
+
+struct plan {
+    struct arena *arena;
+    struct notes *notes;
+    struct host hosts[HOSTS_MAX];
+    unsigned host_count;
+    struct plan_node nodes[NODES_MAX];
+    unsigned node_count;
+    const char *join[NODES_MAX]; /* empty in a closed cluster */
+    unsigned join_count;
+    const char *heartbeat_interfaces[CONF_PATHS_MAX];
+    unsigned heartbeat_interface_count;
+    const struct local_address *local_addresses; /* NULL unless this host's own file was given */
+    struct plan_vip vips[VIPS_MAX];
+    unsigned vip_count;
+    unsigned address_count; /* total for all VIPs */
+    unsigned route_count;
+    struct plan_check checks[CHECKS_MAX];
+    unsigned check_count;
+    struct plan_notify notifies[CONF_NOTIFIES_MAX];
+    unsigned notify_count;
+    int64_t interval_ms; /* the shortest advert_int */
+    bool intervals_differ;
+};
+
+/* Each step adds its part of the plan, and its notes. */
+void plan_nodes(struct plan *plan);
+void plan_vips(struct plan *plan);
+void plan_groups(struct plan *plan);
+void plan_routes(struct plan *plan);
+void plan_networks(struct plan *plan);
+void plan_checks(struct plan *plan);
+void plan_priorities(struct plan *plan);
+void plan_notifies(struct plan *plan);
+
+/* Prints the plan as vipgossip.conf, with each note beside its subject. */
+void plan_write(const struct plan *plan, FILE *out);
+
+/* --- helpers shared by the steps, plan.c --- */
+
+/* Returns true if only one host's configuration is being converted. The other hosts are then
+ * converted separately, so settings that must match on all nodes must not depend on names in this
+ * host's file. */
+bool plan_is_per_host(const struct plan *plan);
+
+/* Returns true if the node is the host that import runs on. */
+bool plan_is_local(const struct plan *plan, unsigned node);
+
+/* Returns true if import is running on that node, and the interface exists there. */
+bool plan_sees_interface(const struct plan *plan, unsigned node, const char *interface);
+
+/* Returns true if this host has an address other than a VIP on the interface. `family` may be
+ * AF_UNSPEC. */
+bool plan_has_host_address(const struct plan *plan, const char *interface, int family);
+
+/* Returns true if `address` is in the network of one of this host's own addresses on `interface`,
+ * or on any interface if that is NULL. */
+bool plan_is_on_link(const struct plan *plan, const char *interface,
+                     const struct value_address *address);
+
+/* Reduces `text` to a name that vipgossip.conf accepts. The result may be "". */
+const char *plan_name(struct arena *arena, const char *text);
+
+/* Concatenates two NULL-terminated lists; `second` may be NULL. Returns NULL if out of memory. */
+const char **plan_concat(struct plan *plan, const char *const *first, const char *const *second);
+bool plan_lists_equal(const char *const *a, const char *const *b);
+
+/* Returns the tracked object of that kind and name in the node's files, or NULL. */
+const struct tracked *plan_find_tracked(const struct plan *plan, unsigned node,
+                                        enum track_kind kind, const char *name);
+
+/* Returns the global_defs of the node's files; later files win. `router_id` is not filled in. */
+struct globals plan_globals(const struct plan *plan, unsigned node);
+
+/* Returns the sync group of an instance, or NULL. */
+const struct sync_group *plan_group_of(const struct plan *plan, unsigned node,
+                                       const struct instance *instance);
+
+bool plan_vip_has(const struct plan_vip *vip, const char *address);
+
+/* Returns true if a node has an address that shares its first `prefix` bits with `address`. */
+bool plan_has_node_in(const struct plan *plan, const struct value_address *address,
+                      unsigned prefix);
+
+/* Returns true if both are the same VIP, or in the same group. */
+bool plan_move_together(const struct plan_vip *a, const struct plan_vip *b);
+
+/* Returns the interface for addresses that have no `dev`, or "" if none is configured. */
+const char *plan_interface(const struct plan *plan, unsigned node, const struct instance *instance);
+
+/* Returns the interface `name`, or its parent if keepalived creates it (use_vmac). */
+const char *plan_device(const struct plan *plan, unsigned node, const char *name);

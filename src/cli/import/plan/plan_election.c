@@ -1,0 +1,238 @@
+// SPDX-License-Identifier: MIT
+/*
+ * The settings that decide an election: which VIPs move together, which node is preferred, and
+ * whether it takes a VIP from a live holder.
+ */
+#include "plan/plan.h"
+
+#include <string.h>
+
+/* Returns the VIP's sync group on that node, or else its instance. */
+static const struct unit *unit_of(const struct plan *plan, const struct plan_vip *vip,
+                                  unsigned node)
+{
+    const struct sync_group *group = plan_group_of(plan, node, vip->instances[node]);
+
+    return group != NULL ? &group->unit : &vip->instances[node]->unit;
+}
+
+/* Returns true if both VIPs have the same candidates, and move together on all of them. */
+static bool move_together(struct plan *plan, const struct plan_vip *a, const struct plan_vip *b)
+{
+    bool on_some = false;
+    bool on_all = a->candidates == b->candidates;
+
+    for (unsigned node = 0; node < plan->node_count; node++) {
+        if (a->instances[node] == NULL || b->instances[node] == NULL)
+            continue;
+        const bool is_same = unit_of(plan, a, node) == unit_of(plan, b, node);
+        on_some |= is_same;
+        on_all &= is_same;
+    }
+    if (on_some && !on_all)
+        note_add(plan->notes, REVIEW_OF(a),
+                 "%s and %s move together in some of the files only. In the result they move "
+                 "separately.",
+                 a->name, b->name);
+    return on_some && on_all;
+}
+
+/* A group is named after its alphabetically first VIP, so that all hosts agree on the name. */
+void plan_groups(struct plan *plan)
+{
+    for (unsigned i = 0; i < plan->vip_count; i++) {
+        struct plan_vip *vip = &plan->vips[i];
+
+        for (unsigned j = 0; j < plan->vip_count; j++) {
+            const struct plan_vip *other = &plan->vips[j];
+
+            if (j == i || !move_together(plan, i < j ? vip : other, i < j ? other : vip))
+                continue;
+            if (vip->group == NULL)
+                vip->group = vip->name;
+            if (strcmp(other->name, vip->group) < 0)
+                vip->group = other->name;
+        }
+    }
+}
+
+#define DELAY_MAX_MS 3600000
+
+/* The lowest and highest priority that a node can have, depending on its check results. */
+struct range {
+    int low;
+    int high;
+};
+
+static bool applies(const struct plan *plan, const struct plan_check *check,
+                    const struct plan_vip *vip, unsigned node)
+{
+    return (check->vips >> (vip - plan->vips) & 1) != 0 && (check->nodes >> node & 1) != 0;
+}
+
+static struct range range_of(const struct plan *plan, const struct plan_vip *vip, unsigned node)
+{
+    const int passing = vip->instances[node]->priority + vip->bonus[node];
+    struct range ret = {passing, passing};
+
+    for (unsigned i = 0; i < plan->check_count; i++) {
+        const struct plan_check *check = &plan->checks[i];
+
+        if (applies(plan, check, vip, node))
+            *(check->weight < 0 ? &ret.low : &ret.high) += check->weight;
+    }
+    return ret;
+}
+
+static void convert_priority(struct plan *plan, struct plan_vip *vip, unsigned node)
+{
+    const struct instance *instance = vip->instances[node];
+    const char *text = instance->priority_text;
+    const struct note what = {.severity = NOTE_REVIEW, .place = instance->place, .subject = vip};
+    const int base = instance->priority;
+    const int passing = base + vip->bonus[node];
+    const int limit = base == PRIORITY_OWNER ? PRIORITY_OWNER : PRIORITY_OWNER - 1;
+
+    vip->priorities[node] = (int)value_clamp(passing, 1, limit);
+    if (text != NULL && (value_is_template(text) || value_number(plan->arena, text, 0) != base))
+        note_add(plan->notes, &what,
+                 "priority %.64s is not a fixed number from 1 to 255. The result uses %d.", text,
+                 base);
+    if (passing < 1 || range_of(plan, vip, node).high > limit)
+        note_add(plan->notes, &what,
+                 "%s: the weights take priority %d beyond the range of 1 to 254, where the result "
+                 "rounds differently. Use smaller priorities or weights on every host.",
+                 vip->name, base);
+}
+
+/* Returns the preempt_delay that keepalived applies to an instance, or DELAY_NEVER. */
+static int64_t delay_of_instance(struct plan *plan, const struct instance *instance)
+{
+    const bool nopreempt = instance->nopreempt;
+    const int64_t delay_ms = instance->preempt_delay_ms;
+    const bool is_owner = instance->priority == PRIORITY_OWNER;
+    const bool is_master = instance->starts_as_master;
+
+    if ((is_master && delay_ms > 0) || ((is_master || is_owner) && nopreempt))
+        note_add(plan->notes, INFO_AT(instance->place),
+                 "keepalived ignores %s with %s, and so does the result.",
+                 nopreempt ? "nopreempt" : "preempt_delay",
+                 is_master ? "state MASTER" : "priority 255");
+    if (is_master)
+        return 0;
+    return nopreempt && !is_owner ? DELAY_NEVER : value_clamp(delay_ms, 0, DELAY_MAX_MS);
+}
+
+/* Returns the node's preempt delay for a VIP. A sync group preempts only when all of its instances
+ * do. */
+static int64_t delay_of(struct plan *plan, const struct plan_vip *vip, unsigned node)
+{
+    int64_t ret = 0;
+
+    for (unsigned i = 0; i < plan->vip_count && ret != DELAY_NEVER; i++) {
+        if (!plan_move_together(vip, &plan->vips[i]) || plan->vips[i].instances[node] == NULL)
+            continue;
+        const int64_t delay_ms = delay_of_instance(plan, plan->vips[i].instances[node]);
+        ret = delay_ms == DELAY_NEVER || delay_ms > ret ? delay_ms : ret;
+    }
+    return ret;
+}
+
+/* Returns true if the node's priority can exceed another node's; if not, it never preempts. */
+static bool can_outrank(const struct plan *plan, const struct plan_vip *vip, unsigned node)
+{
+    for (unsigned i = 0; i < plan->node_count; i++)
+        if (i != node && vip->instances[i] != NULL &&
+            range_of(plan, vip, node).high > range_of(plan, vip, i).low)
+            return true;
+    return false;
+}
+
+/* Chooses one preemption setting for all nodes. If their files differ, the shortest delay wins. */
+static void agree_on_delay(struct plan *plan, struct plan_vip *vip)
+{
+    int64_t agreed = DELAY_NEVER;
+    bool is_first = true;
+
+    for (unsigned node = 0; node < plan->node_count; node++) {
+        if (vip->instances[node] == NULL || !can_outrank(plan, vip, node))
+            continue;
+        const int64_t own = delay_of(plan, vip, node);
+        if (!is_first && own != agreed)
+            note_add(
+                plan->notes, REVIEW_OF(vip),
+                "%s: nopreempt or preempt_delay differs between the nodes. In the result every "
+                "node preempts, after the shortest delay. To keep the difference, run "
+                "'vipgossip import' on each host.",
+                vip->name);
+        if (agreed == DELAY_NEVER || (own != DELAY_NEVER && own < agreed))
+            agreed = own;
+        is_first = false;
+    }
+    vip->preempt = agreed != DELAY_NEVER;
+    vip->preempt_delay_ms = vip->preempt ? agreed : 0;
+}
+
+static void convert_preemption(struct plan *plan, struct plan_vip *vip)
+{
+    if (plan_is_per_host(plan)) {
+        vip->preempt = true; /* must match on all nodes; others may lack nopreempt */
+        vip->preempt_delay_ms = delay_of(plan, vip, 0);
+    } else {
+        agree_on_delay(plan, vip);
+    }
+}
+
+static bool are_ranked_alike(const struct plan *plan, const struct plan_vip *a,
+                             const struct plan_vip *b, unsigned node)
+{
+    for (unsigned i = 0; i < plan->check_count; i++) {
+        const struct plan_check *check = &plan->checks[i];
+
+        if (check->weight != 0 && applies(plan, check, a, node) != applies(plan, check, b, node))
+            return false;
+    }
+    return a->priorities[node] == b->priorities[node];
+}
+
+static void note_group(struct plan *plan, const struct plan_vip *vip)
+{
+    for (const struct plan_vip *other = plan->vips; other < vip; other++) {
+        for (unsigned node = 0; node < plan->node_count && plan_move_together(vip, other); node++)
+            if (vip->instances[node] != NULL && !are_ranked_alike(plan, vip, other, node))
+                note_add(plan->notes, REVIEW_OF(vip),
+                         "%s and %s are in one sync group, with different priorities or weights. "
+                         "In the result the lowest priority counts for the group.",
+                         other->name, vip->name);
+    }
+}
+
+/* Returns the node's priority if it is the same on all of its VIPs, or 0. */
+static int common_priority(const struct plan *plan, unsigned node)
+{
+    int ret = 0;
+
+    for (unsigned i = 0; i < plan->vip_count; i++) {
+        const struct plan_vip *vip = &plan->vips[i];
+
+        if (vip->instances[node] == NULL)
+            continue;
+        if (ret > 0 && ret != vip->priorities[node])
+            return 0;
+        ret = vip->priorities[node];
+    }
+    return ret;
+}
+
+void plan_priorities(struct plan *plan)
+{
+    for (struct plan_vip *vip = plan->vips; vip < plan->vips + plan->vip_count; vip++) {
+        for (unsigned node = 0; node < plan->node_count; node++)
+            if (vip->instances[node] != NULL)
+                convert_priority(plan, vip, node);
+        convert_preemption(plan, vip);
+        note_group(plan, vip);
+    }
+    for (unsigned i = 0; i < plan->node_count; i++)
+        plan->nodes[i].priority = common_priority(plan, i);
+}

@@ -1,0 +1,310 @@
+// SPDX-License-Identifier: MIT
+#include "common/span.h"
+#include "conf/keywords.h"
+#include "conf/pause.h"
+#include "plan/plan.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#define MISSED_ADVERTS  3 /* after which VRRP fails over [RFC 5798 6.1] */
+#define COLUMNS_MAX     96
+#define VALUES_PER_LINE 4
+
+/* Returns true if every ${ in `text` begins a variable with a default. */
+static bool has_variables_only(const char *text)
+{
+    struct value_variable variable;
+
+    for (const char *at = strstr(text, "${"); at != NULL; at = strstr(at, "${")) {
+        if (!value_variable(at, &variable))
+            return false;
+        at += variable.length;
+    }
+    return true;
+}
+
+static void write_quoted(FILE *out, const char *text, char quote)
+{
+    (void)fputc(quote, out);
+    for (; *text != '\0'; text++) {
+        if (*text == quote || *text == '\\')
+            (void)fputc('\\', out);
+        (void)fputc((unsigned char)*text < ' ' ? ' ' : *text, out);
+    }
+    (void)fputc(quote, out);
+}
+
+/* Writes a string. Template variables need double quotes to expand; any other ${ needs single
+ * quotes to stay literal. */
+static void write_string(FILE *out, const char *text)
+{
+    write_quoted(out, text, has_variables_only(text) ? '"' : '\'');
+}
+
+/* Writes `key = VALUE` or a list, without variable expansion. A single path that contains a space
+ * is written as a list with a trailing comma, so that it is not split. */
+static void write_values(FILE *out, const char *key, const char *const *values)
+{
+    const bool is_list = values[1] != NULL || strpbrk(values[0], " \t") != NULL;
+
+    (void)fprintf(out, "%s = %s", key, is_list ? "{" : "");
+    for (unsigned i = 0; values[i] != NULL; i++) {
+        (void)fprintf(out, "%s", i > 0 ? ", " : "");
+        write_quoted(out, values[i], strstr(values[i], "${") != NULL ? '\'' : '"');
+    }
+    (void)fprintf(out, "%s", !is_list ? "" : values[1] == NULL ? ",}" : "}");
+}
+
+static void write_list(FILE *out, const char *key, const char *const *texts, unsigned count)
+{
+    for (unsigned i = 0; i < count; i++) {
+        if (i == 0)
+            (void)fprintf(out, "%s = {", key);
+        else if (i % VALUES_PER_LINE == 0)
+            (void)fprintf(out, ",\n%*s", (int)(strlen(key) + strlen(" = {")), "");
+        else
+            (void)fprintf(out, ", ");
+        write_string(out, texts[i]);
+    }
+    (void)fprintf(out, "%s", count > 0 ? "}\n" : "");
+}
+
+static void write_comment(FILE *out, const char *indent, const char *text)
+{
+    static const char blanks[] = " \t\n\r\v\f";
+    size_t column = 0;
+
+    while (*text != '\0') {
+        const size_t length = strcspn(text, blanks);
+        if (column == 0 || column + 1 + length > COLUMNS_MAX) {
+            (void)fprintf(out, "%s%s#", column > 0 ? "\n" : "", indent);
+            column = strlen(indent) + 1;
+        }
+        (void)fprintf(out, " %.*s", (int)length, text);
+        column += 1 + length;
+        text += length + strspn(text + length, blanks);
+    }
+    if (column > 0)
+        (void)fputc('\n', out);
+}
+
+static void write_notes(const struct plan *plan, FILE *out, const void *subject)
+{
+    for (const struct note *one = plan->notes->first; one != NULL; one = one->next) {
+        if (one->subject != subject)
+            continue;
+        if (subject == NULL && one->place.file != NULL && one->place.line == 0)
+            write_comment(out, "", arena_format(plan->arena, "%s: %s", one->place.file, one->text));
+        else if (subject == NULL && one->place.file != NULL)
+            write_comment(out, "",
+                          arena_format(plan->arena, "%s:%d: %s", one->place.file, one->place.line,
+                                       one->text));
+        else
+            write_comment(out, subject != NULL ? "    " : "", one->text);
+    }
+}
+
+/* Writes a duration such as 90s or 500ms. */
+static void write_duration(FILE *out, const char *indent, const char *key, int64_t ms)
+{
+    if (ms % 1000 == 0)
+        (void)fprintf(out, "%s%s = %" PRId64 "s\n", indent, key, ms / 1000);
+    else
+        (void)fprintf(out, "%s%s = %" PRId64 "ms\n", indent, key, ms);
+}
+
+static void write_node(const struct plan *plan, FILE *out, const struct plan_node *node)
+{
+    (void)fprintf(out, "\nnode \"%s\" {\n", node->name);
+    write_list(out, "    address", node->addresses, node->address_count);
+    if (node->priority > 0)
+        (void)fprintf(out, "    priority = %d\n", node->priority);
+    write_notes(plan, out, node);
+    (void)fprintf(out, "}\n");
+}
+
+static void write_priorities(const struct plan *plan, FILE *out, const struct plan_vip *vip)
+{
+    const char *names[NODES_MAX];
+    unsigned count = 0;
+
+    for (unsigned i = 0; i < plan->node_count; i++)
+        if (vip->instances[i] != NULL)
+            names[count++] = plan->nodes[i].name;
+    write_list(out, "    nodes", names, count < plan->node_count ? count : 0);
+    for (unsigned i = 0; i < plan->node_count; i++) {
+        if (vip->instances[i] == NULL || plan->nodes[i].priority != 0)
+            continue;
+        if (plan_is_per_host(plan))
+            (void)fprintf(out, "    priority = %d\n", vip->priorities[i]);
+        else
+            (void)fprintf(out, "    node \"%s\" { priority = %d }\n", plan->nodes[i].name,
+                          vip->priorities[i]);
+    }
+}
+
+static void write_preemption(FILE *out, const struct plan_vip *vip)
+{
+    (void)fprintf(out, "    %s = false\n", vip->preempt ? "preempt_equal" : "preempt");
+    if (vip->preempt_delay_ms == DELAY_NEVER)
+        (void)fprintf(out, "    preempt_delay = never  # nopreempt, for this node\n");
+    else if (vip->preempt_delay_ms > 0)
+        write_duration(out, "    ", "preempt_delay", vip->preempt_delay_ms);
+}
+
+static void write_notify(FILE *out, const struct plan_notify *notify)
+{
+    (void)fprintf(out, "    notify \"%s\" { ", notify->when);
+    write_values(out, "exec", notify->exec);
+    if (notify->user != NULL)
+        (void)fprintf(out, "  user = \"%s\"", notify->user);
+    (void)fprintf(out, " }\n");
+}
+
+static void write_setting(FILE *out, const char *key, const char *text)
+{
+    if (text == NULL)
+        return;
+    (void)fprintf(out, "    %s = ", key);
+    write_string(out, text);
+    (void)fputc('\n', out);
+}
+
+static void write_vip(const struct plan *plan, FILE *out, const struct plan_vip *vip)
+{
+    const char *addresses[CONF_ADDRESSES_MAX];
+
+    for (unsigned i = 0; i < vip->address_count; i++)
+        addresses[i] = vip->addresses[i].text;
+    (void)fputc('\n', out);
+    if (plan_is_per_host(plan))
+        write_comment(out, "",
+                      arena_format(plan->arena, "vrrp_instance %s",
+                                   plan_name(plan->arena, vip->instances[0]->unit.name)));
+    (void)fprintf(out, "vip \"%s\" {\n", vip->name);
+    write_list(out, "    address", addresses, vip->address_count);
+    write_setting(out, "interface", vip->interface);
+    write_setting(out, "mac", vip->mac);
+    write_setting(out, "group", vip->group);
+    write_setting(out, "source", vip->source ? "true" : NULL);
+    write_list(out, "    route", vip->routes, vip->route_count);
+    write_priorities(plan, out, vip);
+    write_preemption(out, vip);
+    if (vip->refresh_s > 0)
+        write_duration(out, "    ", "announce_refresh", vip->refresh_s * 1000);
+    write_comment(out, "    ",
+                  "As with keepalived, connections end when the VIP moves. Remove the next line to "
+                  "let them finish during 'vipgossip drain', if the service tolerates two servers "
+                  "at once: a web server does, a message broker or a database does not.");
+    write_setting(out, "keep_connections", "0s");
+    for (unsigned i = 0; i < plan->notify_count; i++)
+        if (&plan->vips[plan->notifies[i].vip] == vip)
+            write_notify(out, &plan->notifies[i]);
+    write_notes(plan, out, vip);
+    (void)fprintf(out, "}\n");
+}
+
+static void write_check(const struct plan *plan, FILE *out, const struct plan_check *check)
+{
+    const char *names[VIPS_MAX];
+    unsigned count = 0;
+
+    (void)fprintf(out, "\ncheck \"%s\" {\n    ", check->name);
+    write_values(out, check->key, check->values);
+    (void)fputc('\n', out);
+    write_setting(out, "status", check->accepts_any_status ? "100-599" : NULL);
+    write_setting(out, "insecure", check->is_insecure ? "true" : NULL);
+    write_setting(out, "user", check->user);
+    if (check->interval != NULL)
+        (void)fprintf(out, "    interval = \"%ss\"\n", check->interval);
+    else
+        write_duration(out, "    ", "interval", check->interval_ms);
+    if (check->timeout_ms > 0)
+        write_duration(out, "    ", "timeout", check->timeout_ms);
+    (void)fprintf(out, "    rise = %d\n    fall = %d\n", check->rise, check->fall);
+    if (check->rise > 1 && !check->rises_at_start)
+        (void)fprintf(out, "    rise_at_start = false\n");
+    if (check->weight != 0)
+        (void)fprintf(out, "    weight = %d\n", check->weight);
+    for (unsigned i = 0; i < plan->vip_count; i++)
+        if ((check->vips >> i & 1) != 0)
+            names[count++] = plan->vips[i].name;
+    write_list(out, "    vip", names, count < plan->vip_count ? count : 0);
+    (void)fprintf(out, "}\n");
+}
+
+/* Writes the interval, and a tolerance with which the standbys wait as long as VRRP's did.
+ * keepalived's default interval is omitted: most files merely repeat it, and a shorter one
+ * tolerates longer pauses at the same failover time. */
+static void write_timing(const struct plan *plan, FILE *out)
+{
+    const bool is_default = plan->interval_ms == ADVERT_DEFAULT_MS;
+    const int64_t interval_ms =
+        is_default ? span_parse_ms(conf_keyword(CONF_SECTION_TOP, "interval")->preset)
+                   : plan->interval_ms;
+    const int64_t least_ms =
+        (int64_t)(conf_pause_least_ns((uint64_t)interval_ms * NS_PER_MS) / NS_PER_MS);
+    const int64_t wanted_ms = MISSED_ADVERTS * plan->interval_ms - interval_ms;
+    const int64_t tolerance_ms =
+        value_clamp(wanted_ms, least_ms, (int64_t)(CONF_PAUSE_MAX_NS / NS_PER_MS));
+    const char *likeness =
+        plan->intervals_differ
+            ? ", as with keepalived's shortest advert_int; its other instances tolerated more"
+            : ", as with keepalived";
+
+    if (!is_default)
+        write_duration(out, "", "interval", interval_ms);
+    write_comment(out, "",
+                  arena_format(plan->arena,
+                               "A holder that pauses this long, as for a snapshot, keeps its "
+                               "VIPs%s. Without this line, a dead host is replaced within %" PRId64
+                               " ms instead of %" PRId64 " ms.",
+                               tolerance_ms == wanted_ms
+                                   ? likeness
+                                   : "; keepalived tolerated more, but this is the limit",
+                               interval_ms + least_ms, interval_ms + tolerance_ms));
+    write_duration(out, "", "pause_tolerance", tolerance_ms);
+}
+
+static void write_top(const struct plan *plan, FILE *out)
+{
+    const bool is_per_host = plan_is_per_host(plan);
+    const char *files = "Converted by 'vipgossip import' from";
+
+    for (unsigned i = 0; i < plan->host_count; i++)
+        if (i == 0 || strcmp(plan->hosts[i].file, plan->hosts[i - 1].file) != 0)
+            files = arena_format(plan->arena, "%s %s", files, plan->hosts[i].file);
+    (void)fprintf(out, "# vipgossip.conf for %s. See vipgossip.conf(5).\n",
+                  is_per_host ? "this host; convert the file of each other host too"
+                              : "every node");
+    write_comment(out, "", files);
+    (void)fprintf(out, "\ncluster = \"%s\"\n",
+                  is_per_host ? CONF_CLUSTER_IMPORTED : plan->vips[0].name);
+    (void)fprintf(out, "key_file = \"/etc/vipgossip/cluster.key\"  # the same key on every node\n");
+    write_list(out, "join", plan->join, plan->join_count);
+    write_list(out, "heartbeat_interface", plan->heartbeat_interfaces,
+               plan->heartbeat_interface_count);
+    if (is_per_host && plan->nodes[0].priority > 0)
+        (void)fprintf(out, "priority = %d\n", plan->nodes[0].priority);
+    write_timing(plan, out);
+    (void)fprintf(
+        out, "fail_open = false  # as with keepalived, a node whose check fails never holds\n");
+    if (plan->notify_count > 0)
+        (void)fprintf(
+            out,
+            "hook_timeout = 10m  # notify scripts run one at a time, each at most this long\n");
+}
+
+void plan_write(const struct plan *plan, FILE *out)
+{
+    write_top(plan, out);
+    for (unsigned i = 0; i < plan->node_count && !plan_is_per_host(plan); i++)
+        write_node(plan, out, &plan->nodes[i]);
+    for (unsigned i = 0; i < plan->vip_count; i++)
+        write_vip(plan, out, &plan->vips[i]);
+    for (unsigned i = 0; i < plan->check_count; i++)
+        write_check(plan, out, &plan->checks[i]);
+    (void)fputc('\n', out);
+    write_notes(plan, out, NULL);
+}

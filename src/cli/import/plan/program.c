@@ -1,0 +1,322 @@
+// SPDX-License-Identifier: MIT
+#include "plan/program.h"
+
+#include "conf/conf.h"
+#include "script/script.h"
+
+#include <string.h>
+#include <unistd.h>
+
+static const char *program_name(const struct words *words)
+{
+    return value_base_name(words_at(words, 0));
+}
+
+static bool is_shell_syntax(const char *word)
+{
+    return value_is_in("| || && ; & ", word) || word[strspn(word, "12&")] == '>' ||
+           strncmp(word, "$(", 2) == 0 || word[0] == '`';
+}
+
+/* Returns true if an argument is a path. The file or socket may be readable by root only. */
+static bool names_a_file(const struct words *words)
+{
+    for (unsigned i = 1; i < words->count; i++) {
+        const char *equals = strchr(words->all[i], '=');
+        const char *path = equals != NULL && words->all[i][0] == '-' ? equals + 1 : words->all[i];
+
+        if (path[0] == '/' && strcmp(path, "/dev/null") != 0)
+            return true;
+    }
+    return false;
+}
+
+/* Returns true for programs that are known to behave the same for every user. */
+static bool needs_no_privileges(const struct words *words)
+{
+    const char *name = program_name(words);
+    const char *verb = words_at(words, words_at(words, 1)[0] == '-' ? 2 : 1);
+
+    if (strcmp(name, "systemctl") == 0)
+        return strncmp(verb, "is-", 3) == 0 || strcmp(verb, "status") == 0;
+    return value_is_in("curl dig echo false host logger nc ncat nslookup pgrep pidof true ",
+                       name) &&
+           !names_a_file(words);
+}
+
+static const char *user_of(struct plan *plan, const struct program_site *site, const char *own)
+{
+    const struct statement *global = plan_globals(plan, site->node).script_user;
+
+    if (own[0] != '\0')
+        return own;
+    /* script_user applies only to scripts that come after it in the file. */
+    if (global != NULL && global->word_count > 1 && !tree_comes_after(global, site->statement))
+        return global->words[1];
+    return plan_is_local(plan, site->node) && local_has_user("keepalived_script")
+               ? "keepalived_script"
+               : "root";
+}
+
+/* Explains why keepalived 2 does not run the command, or returns NULL. */
+static const char *why_not_run(const struct words *words, const char *user)
+{
+    if (value_is_in("[[ ! if for while exit cd . source ", words->all[0]))
+        return "keepalived 2 disables it, because it runs scripts without a shell";
+    if (value_is_in("master backup fault stop up down MASTER BACKUP FAULT STOP ", user))
+        return "keepalived ignores it, because it reads a second word outside quotes as a user";
+    return NULL;
+}
+
+static const char **exec_of(struct plan *plan, const struct program_site *site,
+                            const struct words *words)
+{
+    const char *path = words->all[0];
+
+    /* "</PATH" passes if the file can be opened. */
+    if (path[0] == '<')
+        return plan_concat(
+            plan, (const char *const[]){"/usr/bin/test", "-r", NULL},
+            (const char *const[]){path[1] != '\0' ? path + 1 : words_at(words, 1), NULL});
+    /* env searches PATH, and runs a script without #! in a shell; keepalived does both. */
+    if (path[0] != '/' || (plan_is_local(plan, site->node) && local_lacks_interpreter(path)))
+        return plan_concat(plan, (const char *const[]){"/usr/bin/env", NULL}, words->all);
+    return plan_concat(plan, words->all, NULL);
+}
+
+static void note_shell_syntax(struct plan *plan, const struct program_site *site,
+                              const struct words *words)
+{
+    const struct note what = {.severity = NOTE_REVIEW, .place = site->statement->place};
+    const char *path = words->all[0];
+
+    for (unsigned i = 1; i < words->count; i++) {
+        if (!is_shell_syntax(words->all[i]))
+            continue;
+        note_add(
+            plan->notes, &what,
+            "%.80s: keepalived 2 passes '%.20s' as an argument, and so does the result. To use "
+            "a shell, write exec = {\"/bin/sh\", \"-c\", \"COMMAND\"}.",
+            path, words->all[i]);
+        break;
+    }
+    if (plan_is_local(plan, site->node) && path[0] != '<' &&
+        local_find_program(plan->arena, path) == NULL)
+        note_add(
+            plan->notes, &what,
+            "%.80s is not an executable on this host. keepalived ignores such a script, but in "
+            "the result it fails. Install it, or remove its section.",
+            path);
+}
+
+static void note_reliance(struct plan *plan, const struct program_site *site,
+                          const struct program *program)
+{
+    const struct note what = {.severity = NOTE_REVIEW, .place = site->statement->place};
+    const struct reliance found = reliance_find(plan->arena, &program->words, what.place.file);
+    const char *path = program->words.all[0];
+    const char *remedy = site->is_check
+                             ? "Where it stops keepalived, exit with status 1 instead: the "
+                               "node then releases the VIP until the check passes again."
+                             : "Where it stops keepalived to release the VIP, run 'vipgossip "
+                               "drain' instead.";
+
+    if (found.is_found)
+        note_add(plan->notes, &what,
+                 "%.200s mentions keepalived, which no longer runs after the migration. Remove any "
+                 "command that stops, starts or looks for keepalived. %s",
+                 found.place.file != NULL
+                     ? arena_format(plan->arena, "%s:%d", found.place.file, found.place.line)
+                     : site->statement->text,
+                 remedy);
+    else if (site->is_check && program->user != NULL && !found.is_read && path[0] == '/' &&
+             access(path, R_OK) < 0)
+        note_add(plan->notes, &what,
+                 "%.80s cannot be read here. If it stops keepalived to cause a failover, make it "
+                 "exit with status 1 instead.",
+                 path);
+}
+
+bool program_read(struct plan *plan, const struct program_site *site, struct program *ret)
+{
+    const struct note what = {.severity = NOTE_REVIEW, .place = site->statement->place};
+    struct words line;
+
+    *ret = (struct program){0};
+    if (!words_split(plan->arena, site->statement->text, &line) ||
+        !words_split(plan->arena, words_at(&line, 1), &ret->words) || ret->words.count == 0) {
+        note_add(plan->notes, &what,
+                 "%.80s: not converted. The command is empty or too long, or has an unclosed quote "
+                 "or a control character. Put it into a script.",
+                 site->statement->text);
+        return false;
+    }
+    const char *own = !site->is_check      ? words_at(&line, 2)
+                      : site->user != NULL ? tree_word(site->user, 1)
+                                           : "";
+    const char *user = user_of(plan, site, own);
+    if (why_not_run(&ret->words, user) != NULL) {
+        note_add(plan->notes, &what, "%.80s: not converted; %s.", site->statement->text,
+                 why_not_run(&ret->words, user));
+        return false;
+    }
+    if (site->is_check && line.count > 2)
+        note_add(plan->notes, &what,
+                 "%.80s: keepalived ignores arguments outside quotes, and so does the result.",
+                 site->statement->text);
+    note_shell_syntax(plan, site, &ret->words);
+    ret->exec = exec_of(plan, site, &ret->words);
+    if (strcmp(user, "nobody") != 0 && !needs_no_privileges(&ret->words))
+        ret->user = plan_name(plan->arena, user)[0] != '\0' ? plan_name(plan->arena, user) : "root";
+    note_reliance(plan, site, ret);
+    return ret->exec != NULL;
+}
+
+void program_note_user(struct plan *plan, const struct program *program, const struct place *place)
+{
+    if (program->user == NULL)
+        return;
+    note_add(
+        plan->notes, REVIEW_AT(*place),
+        "%.80s ran as %s, and now runs without privileges. To keep its user, run: " SCRIPT_ENABLE,
+        program->words.all[0], program->user);
+}
+
+#define NAME_BYTES "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-"
+
+/* Programs that test whether a process runs. */
+static const struct finder {
+    const char *program;
+    const char *options;  /* options that do not change the test */
+    const char *required; /* options needed to match exact names and send no signal */
+} finders[] = {
+    {"killall", "0qe", "0"},
+    {"pidof", "sxq", ""},
+    {"pgrep", "xon", "x"},
+    {"pkill", "0x", "0x"},
+};
+
+static bool is_name(const char *text)
+{
+    return text[0] != '\0' && text[0] != '-' && strspn(text, NAME_BYTES) == strlen(text);
+}
+
+static const char *find_process_name(const struct finder *finder, const struct words *words)
+{
+    char seen[WORDS_MAX + 1] = "";
+    const char *ret = NULL;
+
+    for (unsigned i = 1; i < words->count; i++) {
+        const char *word = words->all[i];
+
+        if (word[0] == '-' && strlen(word) == 2 && strchr(finder->options, word[1]) != NULL)
+            seen[strlen(seen)] = word[1];
+        else if (ret == NULL && is_name(word))
+            ret = word;
+        else
+            return NULL;
+    }
+    return strspn(finder->required, seen) == strlen(finder->required) ? ret : NULL;
+}
+
+static bool find_process(const struct words *words, struct builtin_check *ret)
+{
+    for (size_t i = 0; i < sizeof(finders) / sizeof(finders[0]); i++)
+        if (strcmp(program_name(words), finders[i].program) == 0)
+            *ret = (struct builtin_check){.key = "process",
+                                          .value = find_process_name(&finders[i], words)};
+    return ret->value != NULL;
+}
+
+static bool set_endpoint(struct arena *arena, const char *host, const char *port,
+                         struct builtin_check *ret)
+{
+    char unused_host[CONF_HOST_MAX + 1];
+    uint16_t unused_port;
+    struct conf_address address;
+    const bool is_v6 = conf_address_parse(host, &address) && address.family == AF_INET6;
+
+    ret->key = "tcp";
+    ret->value = is_v6 ? arena_format(arena, "[%s]:%s", host, port)
+                       : arena_format(arena, "%s:%s", host, port);
+    return (is_v6 || is_name(host)) && conf_split_host_port(ret->value, unused_host, &unused_port);
+}
+
+/* Recognises "</dev/tcp/HOST/PORT". */
+static bool find_dev_tcp(struct arena *arena, const struct words *words, struct builtin_check *ret)
+{
+    static const char device[] = "</dev/tcp/";
+    const char *line = arena_format(arena, "%s%s", words_at(words, 0), words_at(words, 1));
+
+    if (words->count > 2 || strncmp(line, device, strlen(device)) != 0)
+        return false;
+    const char *host = line + strlen(device);
+    const size_t length = strcspn(host, "/");
+    return host[length] == '/' &&
+           set_endpoint(arena, arena_text(arena, host, length), host + length + 1, ret);
+}
+
+/* Recognises "nc -z [-w SECONDS] HOST PORT". */
+static bool find_netcat(struct arena *arena, const struct words *words, struct builtin_check *ret)
+{
+    bool only_connects = false;
+    unsigned i = 1;
+
+    for (; words_at(words, i)[0] == '-'; i++)
+        if (value_is_in("-z -zv -vz ", words->all[i]))
+            only_connects = true;
+        else if (strcmp(words->all[i], "-w") == 0)
+            ret->timeout_ms = value_ms(arena, words_at(words, ++i), 0);
+        else
+            return false;
+    return only_connects && i + 2 == words->count &&
+           set_endpoint(arena, words->all[i], words->all[i + 1], ret);
+}
+
+/* Accepts one plain URL. curl would expand [] and {}, and assumes http without a scheme. */
+static bool set_url(struct arena *arena, const char *url, struct builtin_check *ret)
+{
+    const bool has_scheme = strncmp(url, "http://", 7) == 0 || strncmp(url, "https://", 8) == 0;
+
+    if (ret->value != NULL || url[0] == '\0' || strchr("-|&;<>", url[0]) != NULL ||
+        strpbrk(url, " []{}") != NULL || (!has_scheme && strstr(url, "://") != NULL))
+        return false;
+    ret->value = has_scheme ? url : arena_format(arena, "http://%s", url);
+    return true;
+}
+
+static bool find_curl(struct arena *arena, const struct words *words, struct builtin_check *ret)
+{
+    *ret = (struct builtin_check){.key = "http", .accepts_any_status = true};
+    for (unsigned i = 1; i < words->count; i++) {
+        const char *word = words->all[i];
+        const char *next = words_at(words, i + 1);
+
+        if ((word[0] == '-' && word[1] != '\0' && word[1 + strspn(word + 1, "fksS")] == '\0') ||
+            value_is_in("--fail --insecure --silent --show-error ", word)) {
+            ret->accepts_any_status &= strchr(word, 'f') == NULL;
+            ret->is_insecure |= strchr(word, 'k') != NULL || strcmp(word, "--insecure") == 0;
+        } else if (value_is_in("-o --output ", word) && strcmp(next, "/dev/null") == 0) {
+            i++;
+        } else if (value_is_in("-m --max-time ", word) && value_ms(arena, next, 0) > 0) {
+            ret->timeout_ms = value_ms(arena, next, 0);
+            i++;
+        } else if (!set_url(arena, word, ret)) {
+            return false;
+        }
+    }
+    ret->is_insecure &= ret->value != NULL && strncmp(ret->value, "https:", 6) == 0;
+    return ret->value != NULL;
+}
+
+bool builtin_find(struct arena *arena, const struct words *words, struct builtin_check *ret)
+{
+    *ret = (struct builtin_check){0};
+    if (words_at(words, 0)[0] == '<')
+        return find_dev_tcp(arena, words, ret);
+    if (strcmp(program_name(words), "curl") == 0)
+        return find_curl(arena, words, ret);
+    if (value_is_in("nc ncat ", program_name(words)))
+        return find_netcat(arena, words, ret);
+    return find_process(words, ret);
+}

@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: MIT
+/*
+ * program: keepalived's scripts. Splits a command as keepalived does, finds its user, and finds a
+ * built-in check that can replace it.
+ */
+#pragma once
+
+#include "plan/plan.h"
+#include "plan/words.h"
+
+#include <stdint.h>
+
+/* The place where the configuration names a script. */
+struct program_site {
+    const struct statement *statement; /* KEYWORD "COMMAND" [USER [GROUP]] */
+    const struct statement *user;      /* the `user` line of a vrrp_script, or NULL */
+    unsigned node;
+    bool is_check;
+};
+
+struct program {
+    struct words words; /* the command, split as keepalived does */
+    const char **exec;  /* the command for vipgossip.conf, with an absolute path */
+    const char *user;   /* NULL: the program needs no privileges */
+};
+
+/* Converts a script. Returns false, after adding a note, if keepalived would not run it or it
+ * cannot be converted. */
+bool program_read(struct plan *plan, const struct program_site *site, struct program *ret);
+
+/* If the program has a user, adds a note that it needs vipgossip-scripts to run as that user. */
+void program_note_user(struct plan *plan, const struct program *program, const struct place *place);
+
+struct builtin_check {
+    const char *key; /* "process", "tcp" or "http" */
+    const char *value;
+    bool accepts_any_status; /* http: curl without --fail */
+    bool is_insecure;        /* http: curl --insecure */
+    int64_t timeout_ms;      /* the command's own limit; 0: none */
+};
+
+/* Finds a built-in check that is equivalent to the command. Returns false if there is none. */
+bool builtin_find(struct arena *arena, const struct words *words, struct builtin_check *ret);
+
+struct reliance {
+    bool is_found;
+    struct place place; /* position in a script; file NULL: in the command itself */
+    bool is_read;       /* at least one script was read */
+};
+
+/* Searches for uses of keepalived itself in the command, the scripts that it names, and the scripts
+ * that those call. Each script is also looked for next to the file that names it; for the command,
+ * that file is `configuration`. */
+struct reliance reliance_find(struct arena *arena, const struct words *command,
+                              const char *configuration);

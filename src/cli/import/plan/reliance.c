@@ -1,0 +1,318 @@
+// SPDX-License-Identifier: MIT
+/*
+ * reliance: finds scripts that control or look for keepalived itself. Many check scripts cause a
+ * failover with `systemctl stop keepalived`, which does nothing after the migration.
+ *
+ * The search only looks at words, so it may report false positives. Every mention of keepalived
+ * counts, except in a comment, in a message, after `grep -v`, or in the path of a script or log. So
+ * does any use of a variable whose value mentions keepalived.
+ */
+#include "plan/program.h"
+
+#include <ctype.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#define SCRIPTS_MAX      16
+#define SCRIPT_BYTES_MAX ((size_t)256 * 1024)
+#define VARIABLES_MAX    16
+#define WORD_BYTES       256
+
+/* Words that may precede a program name or an assignment. */
+#define SHELL_PREFIXES \
+    "if then elif else do while until sudo export local readonly declare typeset "
+/* Programs whose arguments are only messages. */
+#define PRINT_PROGRAMS "echo printf print logger log mail mailx sendmail wall curl wget tee "
+/* A path named "keepalived" in one of these directories is data, not the program or service. */
+#define DATA_DIRECTORIES "etc log lib libexec share opt tmp "
+
+struct search {
+    struct arena *arena;
+    const char *scripts[SCRIPTS_MAX]; /* queue of scripts to read */
+    unsigned script_count;
+    unsigned named_count;                      /* how many the command names directly */
+    char variables[VARIABLES_MAX][WORD_BYTES]; /* variables whose values mention keepalived */
+    unsigned variable_count;
+};
+
+/* The role of the next word. */
+enum role {
+    ROLE_PROGRAM,
+    ROLE_ARGUMENT,
+    ROLE_MESSAGE, /* an argument of one of the PRINT_PROGRAMS */
+    ROLE_VALUE,   /* the value of an assignment */
+};
+
+/* The state of the shell pipeline being scanned. */
+struct command {
+    enum role role;
+    enum role outer; /* the role outside the command substitution */
+    unsigned depth;  /* nesting of command substitutions */
+    bool in_backticks;
+    char quote;       /* the open quote, or 0 */
+    bool is_text;     /* inside a quoted message or value: ignore separators */
+    bool has_mention; /* a message mentions keepalived, and may be piped to a shell */
+    bool is_grep;
+    char previous[WORD_BYTES];
+    char variable[WORD_BYTES]; /* the variable being assigned */
+};
+
+static bool ends_with(const char *text, const char *end)
+{
+    return strlen(text) >= strlen(end) && strcmp(text + strlen(text) - strlen(end), end) == 0;
+}
+
+static void add_path(struct search *search, const char *path)
+{
+    struct stat status;
+
+    if (value_is_among(search->scripts, search->script_count, path))
+        return;
+    /* Skip files of size 0: files in /proc report that size, and reading some of them blocks. */
+    if (search->script_count < SCRIPTS_MAX && stat(path, &status) == 0 && S_ISREG(status.st_mode) &&
+        status.st_size > 0 && (size_t)status.st_size <= SCRIPT_BYTES_MAX)
+        search->scripts[search->script_count++] = arena_text(search->arena, path, strlen(path));
+}
+
+/* Queues a script. Its path may contain a variable or exist only on another host, so also look next
+ * to the file that names it. */
+static void add_script(struct search *search, const char *word, const char *named_in)
+{
+    char beside[2 * WORD_BYTES];
+    const int length =
+        snprintf(beside, sizeof(beside), "%.*s%s", (int)(value_base_name(named_in) - named_in),
+                 named_in, value_base_name(word));
+
+    if (word[0] == '/')
+        add_path(search, word);
+    if ((strchr(word, '/') != NULL || ends_with(word, ".sh")) && length < (int)sizeof(beside))
+        add_path(search, beside);
+}
+
+static bool names_keepalived(const char *text)
+{
+    return strstr(text, "eepalived") != NULL; /* also matches "grep [k]eepalived" */
+}
+
+/* Returns true if the path is keepalived's program, unit, PID file or run directory, rather than a
+ * script or log that is merely named after it. */
+static bool is_keepalived_file(const char *path)
+{
+    const char *name = value_base_name(path);
+    const char *directory = name > path ? name - 1 : name;
+    char parent[WORD_BYTES];
+
+    if (ends_with(name, ".pid"))
+        return names_keepalived(name) || strcmp(name, "vrrp.pid") == 0;
+    if (strstr(path, "run/keepalived/") != NULL || strstr(name, "keepalived.service") != NULL)
+        return true;
+    if (strcmp(name, "keepalived") != 0)
+        return false;
+    (void)snprintf(parent, sizeof(parent), "%.*s", (int)(directory - path), path);
+    return !value_is_in(DATA_DIRECTORIES, value_base_name(parent));
+}
+
+static bool is_mention(const struct search *search, const char *word)
+{
+    for (unsigned i = 0; i < search->variable_count; i++)
+        if (strcmp(search->variables[i], word) == 0)
+            return true;
+    if (strchr(word, '/') != NULL || ends_with(word, ".sh") || ends_with(word, ".log") ||
+        ends_with(word, ".conf"))
+        return is_keepalived_file(word);
+    return names_keepalived(word) || value_is_in("keepalive PPID vrrp.pid ", word);
+}
+
+/* Starts tracking a variable. Returns false if the table is full. */
+static bool add_variable(struct search *search, const char *name)
+{
+    if (search->variable_count == VARIABLES_MAX)
+        return false;
+    memcpy(search->variables[search->variable_count++], name, WORD_BYTES);
+    return true;
+}
+
+/* Processes one word. Returns true if the word mentions keepalived, or is a program whose piped
+ * input mentions keepalived and might be executed. */
+static bool scan_word(struct search *search, struct command *command, const char *word, char next)
+{
+    const bool is_named = is_mention(search, word);
+
+    switch (command->role) {
+    case ROLE_MESSAGE:
+        command->has_mention |= is_named;
+        return false;
+    case ROLE_VALUE:
+        return is_named && !add_variable(search, command->variable);
+    case ROLE_ARGUMENT:
+        return is_named && !(command->is_grep && strcmp(command->previous, "-v") == 0);
+    case ROLE_PROGRAM:
+        break;
+    }
+    if (value_is_in(SHELL_PREFIXES, word) || word[0] == '-')
+        return is_named;
+    if (command->depth == 0 && next == '=') {
+        command->role = ROLE_VALUE;
+        (void)snprintf(command->variable, sizeof(command->variable), "%s", word);
+        return false;
+    }
+    command->is_grep = ends_with(word, "grep") && !ends_with(word, "pgrep");
+    /* The output of a substitution is not a message: it becomes part of another command. */
+    command->role = command->depth == 0 && value_is_in(PRINT_PROGRAMS, value_base_name(word))
+                        ? ROLE_MESSAGE
+                        : ROLE_ARGUMENT;
+    return command->role != ROLE_MESSAGE && (is_named || command->has_mention);
+}
+
+static size_t word_length(const char *at)
+{
+    size_t length = 0;
+
+    while (at[length] != '\0' &&
+           (isalnum((unsigned char)at[length]) != 0 || strchr("_./-", at[length]) != NULL))
+        length++;
+    return length;
+}
+
+static void begin_substitution(struct command *command)
+{
+    if (command->depth++ == 0)
+        command->outer = command->role == ROLE_PROGRAM ? ROLE_ARGUMENT : command->role;
+    command->role = ROLE_PROGRAM;
+}
+
+static void end_substitution(struct command *command)
+{
+    if (command->depth > 0 && --command->depth == 0)
+        command->role = command->outer;
+}
+
+static void scan_quote(struct command *command, char quote)
+{
+    if (command->quote == quote) {
+        command->quote = '\0';
+        command->is_text = false;
+    } else if (command->quote == '\0') {
+        command->quote = quote;
+        command->is_text = command->role == ROLE_MESSAGE || command->role == ROLE_VALUE;
+    }
+}
+
+/* Handles a separator outside quoted text. */
+static void scan_syntax(struct command *command, const char *at)
+{
+    if (strchr(";&|", *at) != NULL) {
+        command->role = ROLE_PROGRAM;
+        command->has_mention &= *at == '|' && at[1] != '|';
+    } else if (command->role == ROLE_VALUE && *at == '(') {
+        command->role = ROLE_ARGUMENT; /* an array, or a call in another language */
+    } else if (command->role == ROLE_VALUE && isspace((unsigned char)*at) != 0) {
+        command->role = ROLE_PROGRAM;
+    }
+}
+
+/* Handles the separator at `at`, and returns its length. */
+static size_t scan_separator(struct command *command, const char *at)
+{
+    if ((at[0] == '\\' && at[1] != '\0' && strchr("\n\"'\\", at[1]) != NULL) ||
+        strncmp(at, ">&", 2) == 0 || strncmp(at, "&>", 2) == 0 || strncmp(at, "|\n", 2) == 0) {
+        if (*at == '|')
+            scan_syntax(command, at);
+        return 2;
+    }
+    if (strchr("$<>", at[0]) != NULL && at[1] == '(') {
+        begin_substitution(command);
+        return 2;
+    }
+    if (*at == '\n') /* a newline also closes a stray quote */
+        *command = (struct command){.role = ROLE_PROGRAM};
+    else if (*at == '`' && !command->in_backticks)
+        begin_substitution(command);
+    else if (*at == '`' || *at == ')')
+        end_substitution(command);
+    else if (*at == '"' || *at == '\'')
+        scan_quote(command, *at);
+    else if (!command->is_text || command->depth > 0)
+        scan_syntax(command, at);
+    command->in_backticks ^= *at == '`';
+    return 1;
+}
+
+/* Returns the line of the first mention of keepalived that may matter, or 0. */
+static int search_text(struct search *search, const char *text, const char *file)
+{
+    struct command command = {.role = ROLE_PROGRAM};
+    int line = 1;
+
+    for (const char *at = text; *at != '\0';) {
+        const size_t length = word_length(at);
+        char word[WORD_BYTES];
+
+        if (*at == '#' && command.quote == '\0' &&
+            (at == text || isspace((unsigned char)at[-1]) != 0)) {
+            at += strcspn(at, "\n");
+            continue;
+        }
+        if (length == 0) {
+            at += scan_separator(&command, at);
+            line += at[-1] == '\n' ? 1 : 0;
+            continue;
+        }
+        (void)snprintf(word, sizeof(word), "%.*s", (int)length, at);
+        at += length;
+        if (scan_word(search, &command, word, *at))
+            return line;
+        (void)snprintf(command.previous, sizeof(command.previous), "%s", word);
+        if (command.role != ROLE_MESSAGE)
+            add_script(search, word, file);
+    }
+    return 0;
+}
+
+/* Reads script number `index` into `text`. Returns false for a binary or a data file. */
+static bool read_script(const struct search *search, unsigned index, char *text)
+{
+    const char *path = search->scripts[index];
+    const int fd = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+
+    if (fd < 0)
+        return false;
+    const ssize_t length = read(fd, text, SCRIPT_BYTES_MAX);
+    (void)close(fd);
+    if (length <= 0)
+        return false;
+    text[length] = '\0';
+    return strlen(text) == (size_t)length &&
+           (index < search->named_count || strncmp(text, "#!", 2) == 0 || ends_with(path, ".sh") ||
+            ends_with(path, ".py"));
+}
+
+struct reliance reliance_find(struct arena *arena, const struct words *command,
+                              const char *configuration)
+{
+    struct search search = {.arena = arena};
+    struct reliance ret = {.is_found = false};
+    const char *program = local_find_program(arena, words_at(command, 0));
+    const char *line = "";
+
+    for (unsigned i = 0; i < command->count; i++)
+        line = arena_format(arena, "%s %s", line, command->all[i]);
+    if (program != NULL)
+        add_path(&search, program);
+    ret.is_found = search_text(&search, line, configuration) != 0;
+    search.named_count = search.script_count;
+
+    char *text = malloc(SCRIPT_BYTES_MAX + 1);
+    for (unsigned i = 0; text != NULL && i < search.script_count && !ret.is_found; i++) {
+        if (!read_script(&search, i, text))
+            continue;
+        const int found = search_text(&search, text, search.scripts[i]);
+        ret = (struct reliance){found != 0, {search.scripts[i], found}, .is_read = true};
+    }
+    free(text);
+    return ret;
+}

@@ -47,7 +47,16 @@
  *   fail              error messages
  */
 #include "conf/conf.h"
+
+#include "environment/environment.h"
+#include "environment/keepalived.h"
 #include "environment/variable.h"
+#include "model/fail.h"
+#include "parse/file.h"
+#include "parse/section.h"
+#include "parse/validate.h"
+#include "parse/value.h"
+#include "parse/webhook.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -4,8 +4,20 @@
  * form one VIP, and a node is named after its address; values are parsed as in a file. A
  * KEEPALIVED_* variable may stand in for one that is not set (keepalived.c).
  */
-#include "environment/variable.h"
+#include "environment/environment.h"
 
+#include "environment/keepalived.h"
+#include "environment/variable.h"
+#include "image/list.h"
+#include "model/fail.h"
+#include "model/key.h"
+#include "parse/file.h"
+#include "parse/section.h"
+#include "parse/setting.h"
+#include "parse/value.h"
+
+#include "conf/environment.h"
+#include "conf/image.h"
 #include "text/secret.h"
 
 #include <ctype.h>
@@ -340,6 +352,16 @@ int conf_environment_read(struct conf_draft *draft)
                          PREFIX "KEY or " PREFIX "KEY_FILE is required; generate a key with "
                                 "'vipgossip keygen' and use it on every node");
     return 0;
+}
+
+const char *conf_environment_selector(void)
+{
+    return getenv("VIPGOSSIP_CONFIG") != NULL ? "VIPGOSSIP_CONFIG" : "VIPGOSSIP_PEERS";
+}
+
+bool conf_environment_is_used(void)
+{
+    return getenv(conf_environment_selector()) != NULL;
 }
 
 bool conf_environment_is_source(void)

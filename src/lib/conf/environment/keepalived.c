@@ -1,12 +1,16 @@
 // SPDX-License-Identifier: MIT
-/*
- * Applies KEEPALIVED_*, the variables of the common keepalived images, in place of the VIPGOSSIP_*
- * variables that are not set. conf/image.h says what they mean.
- */
-#include "environment/variable.h"
+#include "environment/keepalived.h"
 
 #include "environment/keepalived_check.h"
 #include "environment/keepalived_hook.h"
+#include "environment/variable.h"
+#include "environment/virtual.h"
+#include "image/list.h"
+#include "model/fail.h"
+#include "parse/value.h"
+
+#include "conf/environment.h"
+#include "conf/image.h"
 
 #include <assert.h>
 #include <sodium.h>

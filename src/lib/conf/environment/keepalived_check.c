@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: MIT
 #include "environment/keepalived_check.h"
 
+#include "model/fail.h"
+#include "parse/section.h"
+#include "parse/setting.h"
+#include "parse/value.h"
+
 #include "common/name.h"
 #include "conf/image_port.h"
 #include "log/log.h"

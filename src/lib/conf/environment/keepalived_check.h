@@ -4,7 +4,7 @@
 
 #include "conf/environment.h"
 #include "conf/image.h"
-#include "conf_internal.h"
+#include "parse/draft.h"
 
 /* Adds the checks. Call it once the VIPs have their interfaces. */
 int keepalived_check_add(const struct image_variable *all, struct conf_target *target);

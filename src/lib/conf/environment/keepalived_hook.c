@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: MIT
 #include "environment/keepalived_hook.h"
 
+#include "model/fail.h"
+#include "parse/setting.h"
+
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>

@@ -4,7 +4,7 @@
 
 #include "conf/environment.h"
 #include "conf/image.h"
-#include "conf_internal.h"
+#include "parse/draft.h"
 
 /* Sets the hook, if a variable names a script that can run. Call it once the priority is set. */
 int keepalived_hook_add(const struct image_variable *all, struct conf_target *target);

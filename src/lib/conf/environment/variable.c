@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: MIT
-/* Values of environment variables, and the checks that VIPGOSSIP_* variables define. */
 #include "environment/variable.h"
+
+#include "model/fail.h"
+#include "parse/section.h"
+#include "parse/setting.h"
+#include "parse/value.h"
+
+#include "conf/image.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -8,16 +14,6 @@
 #include <unistd.h>
 
 #define TEXT_MAX (CONF_HOST_MAX + 16)
-
-const char *conf_environment_selector(void)
-{
-    return getenv("VIPGOSSIP_CONFIG") != NULL ? "VIPGOSSIP_CONFIG" : "VIPGOSSIP_PEERS";
-}
-
-bool conf_environment_is_used(void)
-{
-    return getenv(conf_environment_selector()) != NULL;
-}
 
 char *conf_environment_value(const char *name)
 {

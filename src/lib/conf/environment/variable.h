@@ -1,48 +1,8 @@
 // SPDX-License-Identifier: MIT
-/* Declarations shared by the files that read environment variables. */
+/* Values of environment variables, and the checks that VIPGOSSIP_* variables define. */
 #pragma once
 
-#include "conf/environment.h"
-#include "conf_internal.h"
-#include "image/list.h"
-
-/* keepalived.c */
-
-/* Returns true if KEEPALIVED_* variables are in use, that is, if they list peers or addresses. */
-bool conf_keepalived_is_set(void);
-/* Applies the KEEPALIVED_* variables, if any, that provide the setting `role`. */
-int conf_keepalived_apply(enum image_role role, struct conf_target *target);
-/* Adds the hook and the checks. Call it after all other variables have been applied. */
-int conf_keepalived_finish(struct conf_target *target);
-/* Updates the settings that depend on this host's addresses. */
-void conf_keepalived_adapt(struct conf *conf);
-/* Returns true if the cluster key is derived from a keepalived password. */
-bool conf_keepalived_has_password(void);
-/* Returns the path of an existing keepalived.conf or its template, or NULL. */
-const char *conf_keepalived_file(void);
-void conf_keepalived_notes(conf_noter *note, void *arg);
-
-/* virtual.c */
-
-struct conf_virtual {
-    struct conf_address address;
-    char device[16]; /* empty: use KEEPALIVED_INTERFACE, or else the routing table */
-    bool has_vip;
-};
-
-struct conf_virtuals {
-    const char *interface; /* the value of KEEPALIVED_INTERFACE, or "" */
-    unsigned count;
-    struct conf_virtual all[CONF_ADDRESSES_MAX];
-};
-
-/* Appends the addresses in one variable to `list`. */
-int conf_virtual_read(struct conf_virtuals *list, const struct conf_place *place, const char *text);
-/* Creates the VIPs for `list`. Call it after the nodes have been added. */
-int conf_virtual_apply(struct conf_virtuals *list, struct conf_target *target,
-                       const struct conf_place *place);
-
-/* variable.c */
+#include "parse/draft.h"
 
 /* Returns a copy of a variable's value without surrounding white space and quotes, which
  * docker --env-file leaves in place. The caller frees it. NULL: not set, or out of memory. */
@@ -55,5 +15,18 @@ int conf_set_all_vips(struct conf_target *target, const struct conf_place *place
 int conf_peer_add(struct conf_target *target, const struct conf_place *place,
                   const struct conf_address *address);
 
-conf_setter conf_environment_pool, conf_environment_priority, conf_environment_docker,
-    conf_environment_follow, conf_environment_tcp, conf_environment_http, conf_environment_dns;
+/* Each of these is the conf_setter of one VIPGOSSIP_* variable. */
+int conf_environment_pool(struct conf_target *target, const struct conf_place *place,
+                          const char *text);
+int conf_environment_priority(struct conf_target *target, const struct conf_place *place,
+                              const char *text);
+int conf_environment_docker(struct conf_target *target, const struct conf_place *place,
+                            const char *text);
+int conf_environment_follow(struct conf_target *target, const struct conf_place *place,
+                            const char *text);
+int conf_environment_tcp(struct conf_target *target, const struct conf_place *place,
+                         const char *text);
+int conf_environment_http(struct conf_target *target, const struct conf_place *place,
+                          const char *text);
+int conf_environment_dns(struct conf_target *target, const struct conf_place *place,
+                         const char *text);

@@ -4,7 +4,16 @@
  * dev eth1", to VIPs. A VIP has one interface, so addresses on several become a group of VIPs.
  * Each node has its own variables and interface names, and all must derive the same VIPs.
  */
+#include "environment/virtual.h"
+
 #include "environment/variable.h"
+#include "image/list.h"
+#include "model/fail.h"
+#include "parse/section.h"
+#include "parse/setting.h"
+#include "parse/value.h"
+
+#include "conf/image.h"
 
 #include <stdio.h>
 #include <stdlib.h>

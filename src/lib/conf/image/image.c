@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: MIT
 #include "conf/image.h"
 
-#include "conf_internal.h"
 #include "image/list.h"
+#include "model/fail.h"
+#include "parse/value.h"
+
+#include "conf/keywords.h"
 
 #include <stdio.h>
 #include <string.h>

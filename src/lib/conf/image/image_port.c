@@ -1,8 +1,12 @@
 // SPDX-License-Identifier: MIT
 #include "conf/image_port.h"
 
+#include "model/fail.h"
+#include "parse/value.h"
+
 #include "conf/endpoint.h"
-#include "conf_internal.h"
+#include "conf/image.h"
+#include "conf/keywords.h"
 
 #include <ifaddrs.h>
 #include <stdio.h>

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /* Builds error messages, and finds suggestions for misspelt words. */
-#include "conf_internal.h"
+#include "model/fail.h"
 
+#include "conf/character.h"
 #include "text/secret.h"
 #include "text/utf8.h"
 

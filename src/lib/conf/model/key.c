@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: MIT
 /* Reads and validates the cluster keys and the node key. */
+#include "model/key.h"
+
+#include "model/fail.h"
+
 #include "conf/key.h"
-#include "conf_internal.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: MIT
 #include "conf/pause.h"
-#include "conf_internal.h"
+
+#include "model/query.h"
+
+#include "common/span.h"
+#include "conf/members.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: MIT
 /* Lookups in a parsed configuration, values derived from it, and its integrity check. */
-#include "conf_internal.h"
+#include "model/query.h"
 
+#include "common/span.h"
 #include "conf/change.h"
+#include "conf/keywords.h"
 #include "conf/routed.h"
 
 #include <arpa/inet.h>

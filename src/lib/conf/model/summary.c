@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: MIT
 /* Describes what a reload changes. The keys come from conf_keywords, so a new one needs no code. */
-#include "conf/change.h"
-#include "conf_internal.h"
+#include "model/fail.h"
 
 #include "common/name.h"
+#include "conf/change.h"
+#include "conf/keywords.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -3,7 +3,9 @@
  * Recognizes values that would be silently misread. A configuration that worked must keep loading,
  * so each test is narrow; a value that may be intended only causes a warning (notes.c).
  */
-#include "conf_internal.h"
+#include "model/typo.h"
+
+#include "parse/scan.h"
 
 #include <ctype.h>
 #include <stdlib.h>

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: MIT
-#include "conf/url.h"
-#include "conf_internal.h"
+#include "model/url.h"
 
+#include "model/typo.h"
+
+#include "conf/character.h"
+#include "conf/url.h"
 #include "text/utf8.h"
 
 #include <stdio.h>

@@ -1,9 +1,14 @@
 // SPDX-License-Identifier: MIT
 /* Parsers for the values of check keys. */
-#include "conf/url.h"
-#include "conf_internal.h"
+#include "parse/check.h"
+
+#include "model/fail.h"
+#include "model/query.h"
+#include "model/typo.h"
+#include "parse/value.h"
 
 #include "common/name.h"
+#include "conf/url.h"
 #include "text/secret.h"
 
 #include <stdio.h>

@@ -4,7 +4,14 @@
  * once per kind of section, and each pass stores only that kind. So a vip can refer to nodes, and a
  * check to VIPs, regardless of their order in the file.
  */
-#include "conf_internal.h"
+#include "parse/file.h"
+
+#include "model/fail.h"
+#include "model/typo.h"
+#include "parse/pool.h"
+#include "parse/scan.h"
+#include "parse/section.h"
+#include "parse/setting.h"
 
 #include <ctype.h>
 #include <stdio.h>

@@ -3,7 +3,10 @@
  * Pools. While its section is read, a pool is one VIP that collects the addresses and the settings.
  * At the end of the section, that VIP is split into one VIP per address.
  */
-#include "conf_internal.h"
+#include "parse/pool.h"
+
+#include "model/fail.h"
+#include "parse/value.h"
 
 #include <stdio.h>
 #include <string.h>

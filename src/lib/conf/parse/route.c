@@ -4,7 +4,10 @@
  * "10.20.0.0/16 via 192.168.4.9 dev eth1 src 192.168.4.3 metric 50". Its parts are validated
  * against each other and against the VIP's addresses after the whole file has been read.
  */
-#include "conf_internal.h"
+#include "parse/route.h"
+
+#include "model/fail.h"
+#include "parse/value.h"
 
 #include <arpa/inet.h>
 #include <stdio.h>

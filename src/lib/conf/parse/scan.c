@@ -3,8 +3,11 @@
  * The tokenizer: words, strings and the characters { } = and comma. An unexpected character is
  * reported with advice on what to write instead.
  */
-#include "conf_internal.h"
+#include "parse/scan.h"
 
+#include "model/fail.h"
+
+#include "conf/character.h"
 #include "text/secret.h"
 #include "text/utf8.h"
 

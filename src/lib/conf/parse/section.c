@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: MIT
 /* The start and end of each kind of section, and the defaults that depend on other keys. */
-#include "conf_internal.h"
+#include "parse/section.h"
+
+#include "model/fail.h"
+#include "parse/pool.h"
+#include "parse/setting.h"
+#include "parse/value.h"
 
 #include "conf/pause.h"
 

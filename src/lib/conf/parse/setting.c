@@ -3,7 +3,15 @@
  * Sets a key as its row in conf_keywords prescribes, from a file, a variable or the default. The
  * parsers for the values are here too, except those of check keys (check.c).
  */
-#include "conf_internal.h"
+#include "parse/setting.h"
+
+#include "model/fail.h"
+#include "model/typo.h"
+#include "model/url.h"
+#include "parse/check.h"
+#include "parse/pool.h"
+#include "parse/route.h"
+#include "parse/value.h"
 
 #include "common/name.h"
 #include "conf/routed.h"

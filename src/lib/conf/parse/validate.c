@@ -1,6 +1,13 @@
 // SPDX-License-Identifier: MIT
 /* Rules that involve several keys or sections. They apply to a file and to the environment. */
-#include "conf_internal.h"
+#include "parse/validate.h"
+
+#include "model/fail.h"
+#include "model/typo.h"
+#include "parse/pool.h"
+#include "parse/route.h"
+#include "parse/setting.h"
+#include "parse/value.h"
 
 #include "common/name.h"
 #include "conf/pause.h"

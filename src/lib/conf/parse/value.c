@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: MIT
 /* Parsers for the basic kinds of value. Each error says what is wrong and what is allowed. */
-#include "conf_internal.h"
+#include "parse/value.h"
+
+#include "model/fail.h"
+#include "model/typo.h"
 
 #include "common/name.h"
 #include "text/secret.h"

@@ -3,9 +3,14 @@
  * Finds the webhook's URL if the key `webhook` does not give it: in webhook_file, or as the
  * argument of the shipped script. No message here quotes the URL, which is a password.
  */
+#include "parse/webhook.h"
+
+#include "model/fail.h"
+#include "model/typo.h"
+#include "parse/setting.h"
+
 #include "conf/key.h"
 #include "conf/url.h"
-#include "conf_internal.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -4,7 +4,7 @@
 
 #include "conf_support.h"
 
-#include "conf_internal.h"
+#include "model/key.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -4,7 +4,10 @@
  * out of its statement in the keepalived.conf that is written for it.
  */
 #include "base/input.h"
+#include "container/container_file.h"
 #include "container/container_hosts.h"
+#include "container/container_text.h"
+#include "container/document.h"
 #include "keepalived/expand.h"
 
 #include <string.h>

@@ -46,9 +46,19 @@
  */
 #include "import/command.h"
 
+#include "container/container_file.h"
 #include "container/container_hosts.h"
 #include "keepalived/expand.h"
+#include "keepalived/keyword.h"
 #include "plan/plan.h"
+#include "plan/plan_check.h"
+#include "plan/plan_election.h"
+#include "plan/plan_network.h"
+#include "plan/plan_node.h"
+#include "plan/plan_notify.h"
+#include "plan/plan_route.h"
+#include "plan/plan_vip.h"
+#include "plan/plan_write.h"
 #include "result_notes.h"
 
 #include <errno.h>

@@ -5,7 +5,12 @@
  */
 #pragma once
 
-#include "keepalived/tree.h"
+#include "base/arena.h"
+
+struct place {
+    const char *file;
+    int line;
+};
 
 enum note_severity {
     NOTE_INFO,   /* does not affect which node holds a VIP, or which scripts run */
@@ -37,9 +42,3 @@ void note_add(struct notes *notes, const struct note *what, const char *format, 
     __attribute__((format(printf, 3, 4)));
 
 bool note_exists(const struct notes *notes, enum note_severity weight);
-
-/* Adds a note for each top-level section that is not converted. */
-void keyword_note_sections(struct notes *notes, const struct statement *root);
-
-/* Adds a note, attached to `subject`, for each keyword of a section that is not converted. */
-void keyword_note(struct notes *notes, const struct statement *section, const void *subject);

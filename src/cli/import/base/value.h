@@ -2,7 +2,7 @@
 /* value: reads the values of keepalived's keywords as text, numbers and addresses. */
 #pragma once
 
-#include "keepalived/tree.h"
+#include "base/arena.h"
 
 #include "conf/conf.h"
 

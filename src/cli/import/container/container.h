@@ -5,7 +5,6 @@
 #pragma once
 
 #include "base/note.h"
-#include "container/document.h"
 
 #include "conf/image.h"
 
@@ -36,46 +35,6 @@ struct containers {
     bool is_compose;
     bool has_unresolved; /* a note has named something that is defined outside the file */
 };
-
-/* container_file.c */
-
-/* Returns true if `text` is a Compose file, script or env file that sets a container's variables.
- */
-bool container_is_described(struct arena *arena, const char *text);
-
-/* Returns true if `text` starts a container that mounts a separate keepalived.conf. */
-bool container_mounts_conf(struct arena *arena, const char *text);
-
-/* Fills `all` from a file's `bytes`, for which source_clean() returned `text`. Returns NULL, or the
- * limit that the file exceeds. */
-const char *container_read_file(struct containers *all, const char *text, const char *bytes);
-
-/* container_yaml.c */
-
-void container_read_yaml(struct containers *all, const struct document_node *root);
-
-/* container_text.c */
-
-void container_read_text(struct containers *all, const char *text);
-
-/* Returns a copy of `text` with blanks in place of its comments. */
-const char *container_strip_comments(struct arena *arena, const char *text);
-
-/* container_value.c */
-
-/* Sets `*ret` to the words of the value, without quotes and list syntax. Each placeholder gets a
- * note, and is replaced by its default. Returns false if a part of the value remains unknown. */
-bool container_value(struct containers *all, const struct container_variable *variable,
-                     const char **ret);
-
-/* Like container_value(), but for a command, which keeps its inner quotes and punctuation. */
-bool container_command(struct containers *all, const struct container_variable *variable,
-                       const char **ret);
-
-/* Returns the length of the "#PYTHON2BASH:" or "#JSON2BASH:" at `at`, or 0. */
-size_t container_list_mark_length(const char *at);
-
-/* container.c */
 
 /* Returns the length of the name of an environment variable at `at`. */
 size_t container_name_length(const char *at);

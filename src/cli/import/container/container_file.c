@@ -1,5 +1,9 @@
 // SPDX-License-Identifier: MIT
-#include "container/container.h"
+#include "container/container_file.h"
+
+#include "container/container_text.h"
+#include "container/container_yaml.h"
+#include "container/document.h"
 
 #include <string.h>
 

@@ -2,6 +2,7 @@
 #include "container/container_setup.h"
 
 #include "base/value.h"
+#include "container/container_value.h"
 
 #include <ctype.h>
 #include <string.h>

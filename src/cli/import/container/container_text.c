@@ -3,7 +3,9 @@
  * Finds assignments in text of an unknown language: a shell script, an env file, a unit, a Nomad
  * job or a template. It relies only on what those have in common.
  */
-#include "container/container.h"
+#include "container/container_text.h"
+
+#include "container/container_value.h"
 
 #include "conf/conf.h"
 

@@ -3,9 +3,10 @@
  * Import does not look variables up: its own environment need not be the one in which the container
  * was started.
  */
+#include "container/container_value.h"
+
 #include "base/input.h"
 #include "base/value.h"
-#include "container/container.h"
 
 #include <string.h>
 

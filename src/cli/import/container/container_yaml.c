@@ -3,8 +3,11 @@
  * In a Compose file, each service is a container. Any other YAML is searched as a whole, which
  * covers an env.yaml, an Ansible task, a Kubernetes manifest and the output of `docker inspect`.
  */
+#include "container/container_yaml.h"
+
 #include "base/value.h"
-#include "container/container.h"
+#include "container/container_text.h"
+#include "container/document.h"
 
 #include <string.h>
 

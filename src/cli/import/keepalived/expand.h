@@ -9,6 +9,7 @@
 
 #include "base/input.h"
 #include "base/note.h"
+#include "keepalived/tree.h"
 
 #define IDS_MAX         64
 #define DEFINITIONS_MAX 512

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* How each keepalived keyword is converted. A test compares the tables with KEYWORDS.md. */
+#include "keepalived/keyword.h"
+
 #include "base/note.h"
 #include "base/value.h"
 

@@ -4,6 +4,7 @@
 
 #include "base/input.h"
 #include "base/value.h"
+#include "keepalived/tree.h"
 
 #define PRIORITY_OWNER    255 /* reserved in VRRP for the owner of the address */
 #define ADVERT_DEFAULT_MS 1000

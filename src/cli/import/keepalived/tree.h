@@ -5,14 +5,9 @@
  */
 #pragma once
 
-#include "base/arena.h"
+#include "base/note.h"
 
 #define LINE_BYTES_MAX 16384 /* limit after expansion; keepalived accepts 1024 */
-
-struct place {
-    const char *file;
-    int line;
-};
 
 struct statement {
     struct place place;

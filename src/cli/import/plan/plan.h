@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * plan: the content of the result. It is built from the files of all hosts: nodes (plan_node.c),
- * VIPs (plan_vip.c, plan_route.c), networks (plan_network.c), checks (plan_check.c), groups,
- * priorities and preemption (plan_election.c), and notify scripts (plan_notify.c). plan_write.c
- * prints it.
+ * plan: the content of the result. The steps in plan_*.c build it from the files of all hosts.
  *
  * Each step reproduces keepalived's behaviour, or adds a NOTE_REVIEW that explains the difference.
  */
@@ -103,20 +100,7 @@ struct plan {
     bool intervals_differ;
 };
 
-/* Each step adds its part of the plan, and its notes. */
-void plan_nodes(struct plan *plan);
-void plan_vips(struct plan *plan);
-void plan_groups(struct plan *plan);
-void plan_routes(struct plan *plan);
-void plan_networks(struct plan *plan);
-void plan_checks(struct plan *plan);
-void plan_priorities(struct plan *plan);
-void plan_notifies(struct plan *plan);
-
-/* Prints the plan as vipgossip.conf, with each note beside its subject. */
-void plan_write(const struct plan *plan, FILE *out);
-
-/* --- helpers shared by the steps, plan.c --- */
+/* --- lookups that the steps share --- */
 
 /* Returns true if only one host's configuration is being converted. The other hosts are then
  * converted separately, so settings that must match on all nodes must not depend on names in this

@@ -7,6 +7,9 @@
  * Every node runs every check. A check that only some files have is wrapped in a fixed shell line
  * that receives the command as arguments, so no shell ever parses text from the input.
  */
+#include "plan/plan_check.h"
+
+#include "keepalived/keyword.h"
 #include "plan/program.h"
 
 #include <stdlib.h>

@@ -3,7 +3,9 @@
  * Converts instances into VIPs: one VIP for each interface and MAC address that an instance uses.
  * Instances on two hosts that share an address are the same VIP, whatever their names.
  */
-#include "plan/plan.h"
+#include "plan/plan_vip.h"
+
+#include "keepalived/keyword.h"
 
 #include "conf/routed.h"
 

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: MIT
+#include "plan/plan_write.h"
+
 #include "common/span.h"
 #include "conf/keywords.h"
 #include "conf/pause.h"
-#include "plan/plan.h"
 
 #include <inttypes.h>
 #include <string.h>

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MIT
 #include "plan/program.h"
 
+#include "plan/reliance.h"
+
 #include "conf/conf.h"
 #include "script/script.h"
 

@@ -41,15 +41,3 @@ struct builtin_check {
 
 /* Finds a built-in check that is equivalent to the command. Returns false if there is none. */
 bool builtin_find(struct arena *arena, const struct words *words, struct builtin_check *ret);
-
-struct reliance {
-    bool is_found;
-    struct place place; /* position in a script; file NULL: in the command itself */
-    bool is_read;       /* at least one script was read */
-};
-
-/* Searches for uses of keepalived itself in the command, the scripts that it names, and the scripts
- * that those call. Each script is also looked for next to the file that names it; for the command,
- * that file is `configuration`. */
-struct reliance reliance_find(struct arena *arena, const struct words *command,
-                              const char *configuration);

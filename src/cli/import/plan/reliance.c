@@ -7,7 +7,10 @@
  * counts, except in a comment, in a message, after `grep -v`, or in the path of a script or log. So
  * does any use of a variable whose value mentions keepalived.
  */
-#include "plan/program.h"
+#include "plan/reliance.h"
+
+#include "base/local_host.h"
+#include "base/value.h"
 
 #include <ctype.h>
 #include <fcntl.h>

@@ -4,4 +4,4 @@ vg_units(import.c import_images.c)
 vg_units(container/document_absent.c)
 target_sources(test_import_document_absent
   PRIVATE ${PROJECT_SOURCE_DIR}/src/cli/import/container/document.c)
-vg_layers(command.c)
+vg_layers(command.c --own-headers)

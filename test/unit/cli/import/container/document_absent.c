@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* Import in a build without libyaml. */
+#include "container/container_file.h"
 #include "container/container_hosts.h"
 
 #include <setjmp.h>

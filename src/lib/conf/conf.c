@@ -58,6 +58,8 @@
 #include "parse/value.h"
 #include "parse/webhook.h"
 
+#include "text/textfile.h"
+
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
@@ -128,17 +130,13 @@ static int parse_bytes(struct conf_draft *draft, const struct conf_place *place,
 
 static int read_descriptor(struct conf_draft *draft, const struct conf_place *place, int fd)
 {
-    char *bytes = malloc(FILE_BYTES_MAX + 1);
+    const size_t size = FILE_BYTES_MAX + 2; /* one byte beyond the limit, and a NUL */
+    char *bytes = malloc(size);
     if (bytes == NULL)
         return conf_fail(place, "out of memory");
-    size_t length = 0;
-    ssize_t added = 1;
-    while (added > 0 && length <= FILE_BYTES_MAX) {
-        added = read(fd, bytes + length, FILE_BYTES_MAX + 1 - length);
-        length += added > 0 ? (size_t)added : 0;
-    }
-    const int result = added < 0 ? conf_fail(place, "cannot be read: %s", strerror(errno))
-                                 : parse_bytes(draft, place, bytes, length);
+    const ssize_t length = textfile_read_fd(fd, bytes, size);
+    const int result = length < 0 ? conf_fail(place, "cannot be read: %s", strerror((int)-length))
+                                  : parse_bytes(draft, place, bytes, (size_t)length);
     free(bytes);
     return result;
 }

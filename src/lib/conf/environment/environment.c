@@ -16,9 +16,12 @@
 #include "parse/setting.h"
 #include "parse/value.h"
 
+#include "common/array.h"
 #include "conf/environment.h"
 #include "conf/image.h"
+#include "text/buffer.h"
 #include "text/secret.h"
+#include "text/textfile.h"
 
 #include <ctype.h>
 #include <fcntl.h>
@@ -48,8 +51,9 @@ static int set_peer(struct conf_target *target, const struct conf_place *place, 
     (void)snprintf(host, sizeof(host), "%.*s", (int)length, text);
     if (conf_value_node_address(place, host, &address) < 0) {
         if (isalpha((unsigned char)host[0]) != 0 && strchr(host, ':') == NULL)
-            conf_append(place->error->text, sizeof(place->error->text),
-                        "; an open cluster needs no list, and takes host names in " PREFIX "JOIN");
+            (void)buffer_append_or_mark(
+                place->error->text, sizeof(place->error->text),
+                "; an open cluster needs no list, and takes host names in " PREFIX "JOIN");
         return -1;
     }
     if (conf_peer_add(target, place, &address) < 0)
@@ -61,7 +65,7 @@ static int set_peer(struct conf_target *target, const struct conf_place *place, 
     const int result =
         conf_set(target, place, conf_keyword(CONF_SECTION_NODE, "priority"), text + length + 1);
     if (result < 0)
-        conf_append(place->error->text, sizeof(place->error->text), ", or witness");
+        (void)buffer_append_or_mark(place->error->text, sizeof(place->error->text), ", or witness");
     return result;
 }
 
@@ -101,7 +105,7 @@ static int set_config(struct conf_target *target, const struct conf_place *place
         return conf_fail(place,
                          "takes the text of a configuration, not a path; to read a file, unset "
                          "the variable, and pass -c FILE or mount it at " CONF_FILE_DEFAULT);
-    for (size_t i = 0; i < sizeof(inside) / sizeof(inside[0]); i++)
+    for (size_t i = 0; i < ARRAY_SIZE(inside); i++)
         if (getenv(inside[i]) != NULL)
             return conf_fail(place,
                              "contains the whole configuration; move the setting of %s into it",
@@ -224,7 +228,7 @@ static const struct variable variables[] = {
 /* Returns the variable at `index`. Past the last variable, the result's name is NULL. */
 static struct variable variable_at(size_t index)
 {
-    const size_t listed = sizeof(variables) / sizeof(variables[0]);
+    const size_t listed = ARRAY_SIZE(variables);
     if (index < listed)
         return variables[index];
     for (const struct conf_keyword *key = conf_keywords; key->name != NULL; key++) {
@@ -311,8 +315,8 @@ static int check_name(struct conf_draft *draft, const char *name)
     for (size_t i = 0; variable_at(i).name != NULL; i++) {
         if (strcmp(name, variable_at(i).name) == 0)
             return 0;
-        conf_append(names, sizeof(names), "%s%s", i == 0 ? "" : ", ",
-                    variable_at(i).name + strlen(PREFIX));
+        (void)buffer_append_or_mark(names, sizeof(names), "%s%s", i == 0 ? "" : ", ",
+                                    variable_at(i).name + strlen(PREFIX));
     }
     const char *suggestion = suggest_name(name);
     if (suggestion != NULL)
@@ -395,7 +399,7 @@ void conf_environment_notes(const char *file, conf_noter *note, void *arg)
         note(arg, ignored);
     if (file == NULL && conf_keepalived_is_set())
         conf_keepalived_notes(note, arg);
-    for (size_t i = 0; file == NULL && i < sizeof(variables) / sizeof(variables[0]); i++) {
+    for (size_t i = 0; file == NULL && i < ARRAY_SIZE(variables); i++) {
         if (!is_unused(&variables[i]))
             continue;
         (void)snprintf(
@@ -411,7 +415,7 @@ void conf_environment_wipe_key(void)
 {
     static const char *const names[] = {PREFIX "KEY", PREFIX "WEBHOOK", PREFIX "WEBHOOK_PROXY",
                                         "KEEPALIVED_PASSWORD", "KEEPALIVED_AUTH_PASS"};
-    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
         char *value = getenv(names[i]);
         if (value != NULL)
             explicit_bzero(value, strlen(value));
@@ -429,28 +433,25 @@ bool conf_environment_ignored(const char *file, char *text, size_t size)
         const char *suggestion = file != NULL ? suggest_name(name) : NULL;
         if (strcmp(name, PREFIX "NODE") == 0 || is_from_kubernetes(*entry) != (file == NULL))
             continue;
-        conf_append(text, size, "%s%s", count++ > 0 ? ", " : prefix, name);
+        (void)buffer_append_or_mark(text, size, "%s%s", count++ > 0 ? ", " : prefix, name);
         if (suggestion != NULL && strcmp(suggestion, name) != 0)
-            conf_append(text, size, " (did you mean %s?)", suggestion);
+            (void)buffer_append_or_mark(text, size, " (did you mean %s?)", suggestion);
     }
     if (count == 0 || file == NULL)
         return count > 0;
-    conf_append(text, size, " %s ignored: ", count == 1 ? "is" : "are");
+    (void)buffer_append_or_mark(text, size, " %s ignored: ", count == 1 ? "is" : "are");
     if (strcmp(file, CONF_FILE_DEFAULT) == 0 && access(file, F_OK) < 0)
-        conf_append(text, size, PREFIX "VIRTUAL_IPS is not set, so a configuration file is needed");
+        (void)buffer_append_or_mark(
+            text, size, PREFIX "VIRTUAL_IPS is not set, so a configuration file is needed");
     else
-        conf_append(text, size, "the configuration is read from a file");
+        (void)buffer_append_or_mark(text, size, "the configuration is read from a file");
     return true;
 }
 
 static bool load_offered_key(const char *path, uint8_t ret[static KEY_BYTES])
 {
-    char text[CONF_KEY_TEXT];
-    const int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
-    if (fd < 0)
-        return false;
-    const ssize_t length = read(fd, text, sizeof(text));
-    (void)close(fd);
+    char text[CONF_KEY_TEXT + 1];
+    const ssize_t length = textfile_read(path, O_NOFOLLOW, text, sizeof(text));
     return length > 0 && conf_key_parse(text, (size_t)length, ret) == 0;
 }
 

@@ -9,6 +9,7 @@
 #include "model/fail.h"
 #include "parse/value.h"
 
+#include "common/array.h"
 #include "conf/environment.h"
 #include "conf/image.h"
 
@@ -111,7 +112,7 @@ const char *conf_keepalived_file(void)
     const char *named = getenv(IMAGE_PREFIX "CONF");
     if (named != NULL && named[0] == '/' && access(named, F_OK) == 0)
         return named;
-    for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++)
+    for (size_t i = 0; i < ARRAY_SIZE(files); i++)
         if (access(files[i], F_OK) == 0)
             return files[i];
     return NULL;

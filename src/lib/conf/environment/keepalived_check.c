@@ -6,6 +6,7 @@
 #include "parse/setting.h"
 #include "parse/value.h"
 
+#include "common/array.h"
 #include "common/name.h"
 #include "conf/image_port.h"
 #include "log/log.h"
@@ -67,7 +68,7 @@ static int end_service_check(const struct image_variable *all, struct conf_targe
 {
     if (set_seconds("interval", target, place, IMAGE_CHECK_INTERVAL_DEFAULT) < 0)
         return -1;
-    for (size_t i = 0; i < sizeof(settings) / sizeof(settings[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(settings); i++) {
         const struct image_variable *one = image_get(all, settings[i].role);
 
         if (one != NULL &&

@@ -4,6 +4,8 @@
 #include "model/fail.h"
 #include "parse/setting.h"
 
+#include "common/array.h"
+
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
@@ -62,7 +64,7 @@ static bool next_word(struct image_notify *notify, char ret[static WORD_BYTES])
 static void read_call(const char *text, struct call *ret)
 {
     *ret = (struct call){.notify = image_notify(text)};
-    for (size_t i = 0; i < sizeof(lines) / sizeof(lines[0]); i++)
+    for (size_t i = 0; i < ARRAY_SIZE(lines); i++)
         if (strcmp(lines[i].keyword, ret->notify.keyword) == 0)
             ret->line = lines[i].line;
     /* Skip an interpreter without a path, as in "sh /notify.sh": the hook has no PATH. */
@@ -86,7 +88,7 @@ static int set_hook(struct conf_target *target, const struct conf_place *place, 
 
     (void)snprintf(priority, sizeof(priority), "%u", target->draft->conf.self_priority);
     target->draft->conf.hook.count = 0;
-    for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++)
+    for (size_t i = 0; i < ARRAY_SIZE(words); i++)
         if (conf_set(target, place, key, words[i]) < 0)
             return -1;
     while (next_word(&call->notify, argument))

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
 #include "conf/circular.h"
+#include "common/array.h"
 #include "conf/url.h"
 
 #include <stdio.h>
@@ -76,7 +77,7 @@ static bool is_network_client(const char *path)
 {
     static const char *const names[] = {"curl", "wget",       "nc",         "ncat",     "ping",
                                         "dig",  "pg_isready", "mysqladmin", "redis-cli"};
-    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
+    for (size_t i = 0; i < ARRAY_SIZE(names); i++)
         if (strcmp(basename(path), names[i]) == 0)
             return true;
     return false;

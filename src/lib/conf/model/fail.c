@@ -3,6 +3,7 @@
 #include "model/fail.h"
 
 #include "conf/character.h"
+#include "text/buffer.h"
 #include "text/secret.h"
 #include "text/utf8.h"
 
@@ -69,15 +70,15 @@ static void hide_urls(struct conf_error *error, const char *format)
 
         if (memmem(format, strlen(format), mark, (size_t)(end - mark)) != NULL ||
             (host_end == end && !has_user)) {
-            conf_append(shown, sizeof(shown), "%.*s", (int)(end - rest), rest);
+            (void)buffer_append_or_mark(shown, sizeof(shown), "%.*s", (int)(end - rest), rest);
         } else {
-            conf_append(shown, sizeof(shown), "%.*s" SECRET_HIDDEN "%s",
-                        (int)((has_user ? start : host_end + 1) - rest), rest,
-                        end[-1] == ';' ? ";" : "");
+            (void)buffer_append_or_mark(shown, sizeof(shown), "%.*s" SECRET_HIDDEN "%s",
+                                        (int)((has_user ? start : host_end + 1) - rest), rest,
+                                        end[-1] == ';' ? ";" : "");
         }
         rest = end;
     }
-    conf_append(shown, sizeof(shown), "%s", rest);
+    (void)buffer_append_or_mark(shown, sizeof(shown), "%s", rest);
     memcpy(error->text, shown, sizeof(shown));
 }
 
@@ -87,17 +88,16 @@ int conf_fail(const struct conf_place *place, const char *format, ...)
     size_t size = sizeof(place->error->text);
     text[0] = '\0';
     if (place->file == NULL)
-        conf_append(text, size, "environment: ");
+        (void)buffer_append_or_mark(text, size, "environment: ");
     else if (place->line == 0)
-        conf_append(text, size, "%.300s: ", place->file);
+        (void)buffer_append_or_mark(text, size, "%.300s: ", place->file);
     else
-        conf_append(text, size, "%.300s:%d: ", place->file, place->line);
+        (void)buffer_append_or_mark(text, size, "%.300s:%d: ", place->file, place->line);
     if (place->key != NULL)
-        conf_append(text, size, "%s: ", place->key);
-    size_t length = strlen(text);
+        (void)buffer_append_or_mark(text, size, "%s: ", place->key);
     va_list arguments;
     va_start(arguments, format);
-    (void)vsnprintf(text + length, size - length, format, arguments);
+    (void)buffer_vappend(text, size, format, arguments);
     va_end(arguments);
     hide_urls(place->error, format);
     secret_hide(text);
@@ -150,22 +150,12 @@ int conf_error_set(struct conf_error *error, const char *format, ...)
     return -1;
 }
 
-void conf_append(char *text, size_t size, const char *format, ...)
-{
-    size_t length = strlen(text);
-    va_list arguments;
-    va_start(arguments, format);
-    int added = vsnprintf(text + length, size - length, format, arguments);
-    va_end(arguments);
-    if (added >= 0 && (size_t)added >= size - length)
-        memcpy(text + size - 4, "...", 4);
-}
-
 int conf_fail_node(const struct conf_place *place, const struct conf *conf, const char *name)
 {
     char names[256] = "";
     for (int i = 0; i < conf->node_count; i++)
-        conf_append(names, sizeof(names), "%s%s", i == 0 ? "" : ", ", conf->nodes[i].name);
+        (void)buffer_append_or_mark(names, sizeof(names), "%s%s", i == 0 ? "" : ", ",
+                                    conf->nodes[i].name);
     return conf_fail(place, "\"%.64s\" is not a configured node; the nodes are: %s", name, names);
 }
 

@@ -26,9 +26,6 @@ void conf_fail_hide(struct conf_error *error, const char *source);
 int conf_fail_open(const struct conf_place *place, int reason);
 /* Reports an unknown node name, and lists the valid ones. Returns -1. */
 int conf_fail_node(const struct conf_place *place, const struct conf *conf, const char *name);
-/* Appends to the string in `text`. A truncated result ends in "...". */
-void conf_append(char *text, size_t size, const char *format, ...)
-    __attribute__((format(printf, 3, 4)));
 
 /* The best suggestion so far for a misspelt word. Starts zeroed. */
 struct conf_nearest {

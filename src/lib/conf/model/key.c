@@ -5,6 +5,8 @@
 #include "model/fail.h"
 
 #include "conf/key.h"
+#include "text/buffer.h"
+#include "text/textfile.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -57,21 +59,16 @@ static int file_read(const struct conf_place *place, const struct advice *advice
     if (fd < 0)
         return conf_fail_open(place, errno);
     int result = file_check(place, advice, fd);
-    size_t length = 0;
-    ssize_t added = result == 0 ? 1 : 0;
-    while (added > 0 && length < KEY_FILE_MAX) {
-        added = read(fd, text + length, KEY_FILE_MAX - length);
-        length += added > 0 ? (size_t)added : 0;
-    }
-    if (added < 0)
-        result = conf_fail(place, "cannot be read: %s", strerror(errno));
-    text[length] = '\0';
+    text[0] = '\0';
+    const ssize_t length = result == 0 ? textfile_read_fd(fd, text, KEY_FILE_MAX + 1) : 0;
+    if (length < 0)
+        result = conf_fail(place, "cannot be read: %s", strerror((int)-length));
     (void)close(fd);
     if (result == 0 && length == KEY_FILE_MAX)
         result = conf_fail(place, "too large for a key file" CONF_ADVICE "%s", advice->damaged);
-    else if (result == 0 && conf_is_utf16(text, length))
+    else if (result == 0 && conf_is_utf16(text, (size_t)length))
         result = conf_fail(place, CONF_UTF16_TEXT);
-    else if (result == 0 && strlen(text) != length)
+    else if (result == 0 && strlen(text) != (size_t)length)
         result = conf_fail(place, "contains NUL bytes" CONF_ADVICE "%s", advice->damaged);
     return result;
 }
@@ -161,12 +158,14 @@ static int own_key_check(const struct conf *conf, const struct conf_keys *keys,
     /* Let conf_fail() write only the location, as it would redact the public key. */
     (void)conf_fail(&place, "%s", "");
     if (!node->has_public_key)
-        conf_append(error->text, sizeof(error->text),
-                    "node \"%s\" needs public_key = \"%s\" to match this key", node->name, text);
+        (void)buffer_append_or_mark(error->text, sizeof(error->text),
+                                    "node \"%s\" needs public_key = \"%s\" to match this key",
+                                    node->name, text);
     else
-        conf_append(error->text, sizeof(error->text),
-                    "the public key for this key is %s, but node \"%s\" has a different public_key",
-                    text, node->name);
+        (void)buffer_append_or_mark(
+            error->text, sizeof(error->text),
+            "the public key for this key is %s, but node \"%s\" has a different public_key", text,
+            node->name);
     return -1;
 }
 

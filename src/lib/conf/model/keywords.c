@@ -2,6 +2,7 @@
 /* The table of configuration keys. test/man/keys.py compares it with vipgossip.conf(5). */
 #include "conf/keywords.h"
 
+#include "common/array.h"
 #include "common/span.h"
 
 #include <assert.h>
@@ -192,8 +193,7 @@ const struct conf_keyword conf_keywords[] = {
 };
 // clang-format on
 
-_Static_assert(sizeof(conf_keywords) / sizeof(conf_keywords[0]) <= CONF_KEYWORDS_MAX,
-               "raise CONF_KEYWORDS_MAX");
+_Static_assert(ARRAY_SIZE(conf_keywords) <= CONF_KEYWORDS_MAX, "raise CONF_KEYWORDS_MAX");
 
 const struct conf_keyword *conf_keyword(enum conf_section section, const char *name)
 {

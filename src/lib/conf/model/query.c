@@ -2,6 +2,7 @@
 /* Lookups in a parsed configuration, values derived from it, and its integrity check. */
 #include "model/query.h"
 
+#include "common/number.h"
 #include "common/span.h"
 #include "conf/change.h"
 #include "conf/keywords.h"
@@ -9,7 +10,6 @@
 
 #include <arpa/inet.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 
@@ -150,11 +150,8 @@ const char *conf_word(const struct conf *conf, const struct conf_words *words, u
 /* Parses a port from 1 to 65535 without leading zeros. Returns 0 if it is invalid. */
 static uint16_t port_of(const char *text)
 {
-    size_t length = strspn(text, "0123456789");
-    if (length == 0 || length > 5 || text[length] != '\0' || text[0] == '0')
-        return 0;
-    unsigned long port = strtoul(text, NULL, 10);
-    return port > 65535 ? 0 : (uint16_t)port;
+    uint64_t port;
+    return text[0] != '0' && number_parse(text, UINT16_MAX, &port) ? (uint16_t)port : 0;
 }
 
 bool conf_split_host_port(const char *text, char ret_host[static CONF_HOST_MAX + 1],

@@ -7,8 +7,10 @@
 
 #include "parse/scan.h"
 
+#include "common/array.h"
+#include "common/number.h"
+
 #include <ctype.h>
-#include <stdlib.h>
 #include <string.h>
 
 #define DIGITS "0123456789"
@@ -90,14 +92,14 @@ bool conf_typo_is_other_port(const char *url, const char *text)
     const size_t length = text[0] == '#' ? strspn(text + 1, DIGITS) : 0;
 
     return length > 0 && is_end_of_value(text + 1 + length) &&
-           strtoul(text + 1, NULL, 10) != (strncmp(url, "https:", 6) == 0 ? 443 : 80);
+           number_leading(text + 1, 10) != (strncmp(url, "https:", 6) == 0 ? 443 : 80);
 }
 
 size_t conf_typo_port_length(const char *key, const struct conf_token *value)
 {
     static const struct {
         const char *key;
-        unsigned long harmless; /* the default port: harmless if read as a comment */
+        int64_t harmless; /* the default port: harmless if read as a comment */
     } keys[] = {
         {"server", 53}, {"dns", 53}, {"join", 7112}, {"docker", 2375}, {"docker_socket", 2375},
     };
@@ -109,8 +111,8 @@ size_t conf_typo_port_length(const char *key, const struct conf_token *value)
         return 0;
     if (strcmp(key, "http") == 0)
         return conf_typo_is_other_port(value->begin, after) ? length : 0;
-    for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++)
+    for (size_t i = 0; i < ARRAY_SIZE(keys); i++)
         if (strcmp(key, keys[i].key) == 0)
-            return strtoul(after + 1, NULL, 10) == keys[i].harmless ? 0 : length;
+            return number_leading(after + 1, 10) == keys[i].harmless ? 0 : length;
     return 0;
 }

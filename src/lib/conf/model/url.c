@@ -3,12 +3,12 @@
 
 #include "model/typo.h"
 
+#include "common/number.h"
 #include "conf/character.h"
 #include "conf/url.h"
 #include "text/utf8.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 struct conf_url conf_url_split(const char *text)
@@ -90,9 +90,9 @@ static bool has_valid_port(const struct conf_url *url)
     if (url->port == url->path)
         return true;
     const char *digits = url->port + 1;
-    const unsigned long port = strtoul(digits, NULL, 10);
+    uint64_t port;
 
-    return digits + strspn(digits, "0123456789") == url->path && port >= 1 && port <= UINT16_MAX;
+    return digits + number_scan(digits, 10, &port) == url->path && port >= 1 && port <= UINT16_MAX;
 }
 
 const char *conf_url_parse(const char *text, struct conf_url *ret)

@@ -9,6 +9,7 @@
 
 #include "common/name.h"
 #include "conf/url.h"
+#include "text/buffer.h"
 #include "text/secret.h"
 
 #include <stdio.h>
@@ -281,7 +282,7 @@ static int parse_vip_name(struct conf_input *in)
             is_pool = true;
         }
         if (!conf_vip_repeats_pool(in->conf, i))
-            conf_append(names, sizeof(names), "%s%s", i == 0 ? "" : ", ", name);
+            (void)buffer_append_or_mark(names, sizeof(names), "%s%s", i == 0 ? "" : ", ", name);
     }
     if (is_pool)
         return 0;

@@ -13,6 +13,9 @@
 #include "parse/section.h"
 #include "parse/setting.h"
 
+#include "common/array.h"
+#include "text/buffer.h"
+
 #include <ctype.h>
 #include <stdio.h>
 #include <string.h>
@@ -116,9 +119,9 @@ static void append_hint(enum conf_section section, const char *word, char *text,
 {
     struct conf_nearest nearest = {0};
     const struct conf_keyword *home = conf_keywords;
-    for (size_t i = 0; i < sizeof(unsupported) / sizeof(unsupported[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(unsupported); i++) {
         if (strcmp(word, unsupported[i].word) == 0) {
-            conf_append(text, size, "%s", unsupported[i].instead);
+            (void)buffer_append_or_mark(text, size, "%s", unsupported[i].instead);
             return;
         }
     }
@@ -127,22 +130,23 @@ static void append_hint(enum conf_section section, const char *word, char *text,
     for (size_t i = 0; name_at(section, i) != NULL; i++)
         conf_nearest_try(&nearest, word, name_at(section, i));
     if (strncmp(word, "vrrp_", 5) == 0 || strcmp(word, "global_defs") == 0)
-        conf_append(text, size,
-                    "this is a keepalived keyword: 'vipgossip import FILE' converts a "
-                    "keepalived.conf; valid");
+        (void)buffer_append_or_mark(
+            text, size,
+            "this is a keepalived keyword: 'vipgossip import FILE' converts a "
+            "keepalived.conf; valid");
     else if (strcmp(word, "port") == 0 && section != CONF_SECTION_NODE) /* not the heartbeats' */
-        conf_append(text, size,
-                    "a service's port is part of a check's target, such as "
-                    "tcp = \"127.0.0.1:80\"; valid");
+        (void)buffer_append_or_mark(text, size,
+                                    "a service's port is part of a check's target, such as "
+                                    "tcp = \"127.0.0.1:80\"; valid");
     else if (home->name != NULL && home->section == CONF_SECTION_TOP)
-        conf_append(text, size, "it belongs at the top level; valid");
+        (void)buffer_append_or_mark(text, size, "it belongs at the top level; valid");
     else if (home->name != NULL)
-        conf_append(text, size, "it belongs in a %s section; valid",
-                    conf_sections[home->section].name);
+        (void)buffer_append_or_mark(text, size, "it belongs in a %s section; valid",
+                                    conf_sections[home->section].name);
     else if (nearest.word != NULL)
-        conf_append(text, size, "did you mean %s? Valid", nearest.word);
+        (void)buffer_append_or_mark(text, size, "did you mean %s? Valid", nearest.word);
     else
-        conf_append(text, size, "valid");
+        (void)buffer_append_or_mark(text, size, "valid");
 }
 
 /* Reports an unknown key, with the most likely fix and the list of valid keys. */
@@ -154,7 +158,8 @@ static int fail_with_names(const struct conf_place *place, enum conf_section sec
     char names[320] = "";
     append_hint(section, word, hint, sizeof(hint));
     for (size_t i = 0; name_at(section, i) != NULL; i++)
-        conf_append(names, sizeof(names), "%s%s", i == 0 ? "" : ", ", name_at(section, i));
+        (void)buffer_append_or_mark(names, sizeof(names), "%s%s", i == 0 ? "" : ", ",
+                                    name_at(section, i));
     return conf_fail(place, "%s: unknown key%s%s; %s keys: %s", word, is_top ? "" : " in section ",
                      is_top ? "" : conf_sections[section].name, hint, names);
 }

@@ -8,6 +8,8 @@
 #include "model/fail.h"
 #include "parse/value.h"
 
+#include "common/array.h"
+
 #include <stdio.h>
 #include <string.h>
 
@@ -28,7 +30,7 @@ const char *conf_pool_refusal(const char *key)
         {"source", "the host's own connections must not leave from a service's address"},
     };
 
-    for (size_t i = 0; i < sizeof(reasons) / sizeof(reasons[0]); i++)
+    for (size_t i = 0; i < ARRAY_SIZE(reasons); i++)
         if (strcmp(key, reasons[i][0]) == 0)
             return reasons[i][1];
     return NULL;

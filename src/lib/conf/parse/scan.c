@@ -7,6 +7,7 @@
 
 #include "model/fail.h"
 
+#include "common/array.h"
 #include "conf/character.h"
 #include "text/secret.h"
 #include "text/utf8.h"
@@ -68,7 +69,7 @@ static int fail_string(const struct conf_scanner *scanner, char quote)
     const char *line = scanner->at;
     while (line[-1] != quote)
         line--;
-    for (size_t i = 0; i < sizeof(typographic) / sizeof(typographic[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(typographic); i++) {
         const char *found = strstr(line, typographic[i]);
         if (found != NULL && found < scanner->at)
             return conf_fail(&scanner->place,
@@ -104,7 +105,7 @@ static int fail_character(const struct conf_scanner *scanner)
     memcpy(character, scanner->at, length);
     if (conf_is_invisible(code))
         return conf_fail(&scanner->place, "invisible character %s; delete it", character);
-    for (size_t i = 0; i < sizeof(known) / sizeof(known[0]); i++)
+    for (size_t i = 0; i < ARRAY_SIZE(known); i++)
         if (strstr(known[i].characters, character) != NULL)
             return conf_fail(&scanner->place, "unexpected %s: %s", character, known[i].advice);
     return conf_fail(&scanner->place, "unexpected %s; quote a value that contains this character",

@@ -9,9 +9,11 @@
 #include "parse/setting.h"
 #include "parse/value.h"
 
+#include "common/array.h"
 #include "common/name.h"
 #include "conf/pause.h"
 #include "conf/routed.h"
+#include "text/buffer.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -121,8 +123,8 @@ static int parse_pause_tolerance(struct conf_draft *draft)
         conf_value_duration(place, text, range, &conf->pause_tolerance_ns) == 0)
         return 0;
     conf_fail_hide(draft->error, text);
-    conf_append(draft->error->text, sizeof(draft->error->text),
-                "; without this setting, 0.7 x interval is tolerated");
+    (void)buffer_append_or_mark(draft->error->text, sizeof(draft->error->text),
+                                "; without this setting, 0.7 x interval is tolerated");
     return -1;
 }
 
@@ -379,7 +381,7 @@ int conf_validate(struct conf_draft *draft)
             &place, "no VIP is defined; add a section vip \"NAME\" { address = ... }, or a pool");
     if (check_names(draft) < 0 || check_node_addresses(draft) < 0)
         return -1;
-    for (size_t rule = 0; rule < sizeof(vip_rules) / sizeof(vip_rules[0]); rule++) {
+    for (size_t rule = 0; rule < ARRAY_SIZE(vip_rules); rule++) {
         for (int i = 0; i < draft->conf.vip_count; i++)
             if (vip_rules[rule](draft, i) < 0)
                 return -1;

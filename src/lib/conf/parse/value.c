@@ -5,7 +5,10 @@
 #include "model/fail.h"
 #include "model/typo.h"
 
+#include "common/array.h"
 #include "common/name.h"
+#include "common/number.h"
+#include "text/buffer.h"
 #include "text/secret.h"
 
 #include <arpa/inet.h>
@@ -14,8 +17,6 @@
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
-
-#define DIGITS_MAX 9 /* longer numbers are outside every range; this limit prevents overflow */
 
 int conf_value_name(const struct conf_place *place, const char *text,
                     char ret[static CONF_NAME_MAX + 1])
@@ -74,14 +75,8 @@ int conf_value_interface(const struct conf_place *place, const char *text, char 
  * number, or if it has a leading zero, which could be meant as octal. */
 static size_t digits_parse(const char *text, uint64_t *ret)
 {
-    size_t length = strspn(text, "0123456789");
-    if (length > 1 && text[0] == '0')
-        return 0;
-    uint64_t number = 0;
-    for (size_t i = 0; i < length && i < DIGITS_MAX; i++)
-        number = number * 10 + (uint64_t)(text[i] - '0');
-    *ret = number;
-    return length;
+    const size_t length = number_scan(text, 10, ret);
+    return length > 1 && text[0] == '0' ? 0 : length;
 }
 
 int conf_value_number(const struct conf_place *place, const char *text, struct conf_range range,
@@ -94,7 +89,7 @@ int conf_value_number(const struct conf_place *place, const char *text, struct c
                          "\"%.64s\" is not a whole number without leading zeros; expected %" PRIu64
                          " to %" PRIu64,
                          text, range.min, range.max);
-    if (length > DIGITS_MAX || number < range.min || number > range.max)
+    if (number < range.min || number > range.max)
         return conf_fail(place, "%.64s is out of range; expected %" PRIu64 " to %" PRIu64, text,
                          range.min, range.max);
     *ret = number;
@@ -126,14 +121,15 @@ static int fail_unit(const struct conf_place *place, const char *text, struct co
 
     duration_text(range.min, min, sizeof(min));
     duration_text(range.max, max, sizeof(max));
-    for (size_t i = 0; i < sizeof(units) / sizeof(units[0]) && count < 2; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(units) && count < 2; i++) {
         char offer[40];
 
         (void)snprintf(offer, sizeof(offer), "%.32s%s", text, units[i]);
         const int64_t ms = span_parse_ms(offer);
         /* A range that begins at a second may allow only whole seconds. */
         if (is_in_range(ms, range) && (range.min != NS_PER_S || ms % 1000 == 0))
-            conf_append(offers, sizeof(offers), "%s%s", count++ > 0 ? " or " : "", offer);
+            (void)buffer_append_or_mark(offers, sizeof(offers), "%s%s", count++ > 0 ? " or " : "",
+                                        offer);
     }
     if (count == 0)
         return conf_fail(place,

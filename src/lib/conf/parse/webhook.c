@@ -11,9 +11,9 @@
 
 #include "conf/key.h"
 #include "conf/url.h"
+#include "text/textfile.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <sodium.h>
 #include <stdio.h>
 #include <string.h>
@@ -38,17 +38,7 @@ static ssize_t read_content(const char *path, char ret[static CONTENT_MAX + 1])
     ret[0] = '\0';
     if (stat(path, &status) == 0 && !S_ISREG(status.st_mode))
         return S_ISDIR(status.st_mode) ? -EISDIR : -EINVAL;
-    const int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
-    if (fd < 0)
-        return -errno;
-    const ssize_t length = read(fd, ret, CONTENT_MAX);
-    const int error = errno;
-
-    (void)close(fd);
-    if (length < 0)
-        return -error;
-    ret[length] = '\0';
-    return length;
+    return textfile_read(path, 0, ret, CONTENT_MAX + 1);
 }
 
 static int set_url(struct conf_draft *draft, const struct conf_place *place, const char *url)

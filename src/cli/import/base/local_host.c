@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: MIT
 #include "base/local_host.h"
 
+#include "common/array.h"
 #include "conf/endpoint.h"
+#include "text/textfile.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <ifaddrs.h>
 #include <limits.h>
 #include <net/if.h>
@@ -95,7 +96,7 @@ const char *local_find_program(struct arena *arena, const char *path)
 
     if (strchr(path, '/') != NULL)
         return path[0] != '/' || is_missing(path) ? NULL : path;
-    for (size_t i = 0; i < sizeof(directories) / sizeof(directories[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(directories); i++) {
         const char *ret = arena_format(arena, "%s/%s", directories[i], path);
 
         if (!is_missing(ret))
@@ -106,12 +107,8 @@ const char *local_find_program(struct arena *arena, const char *path)
 
 bool local_lacks_interpreter(const char *path)
 {
-    const int fd = is_missing(path) ? -1 : open(path, O_RDONLY | O_CLOEXEC);
-    char magic[2] = "";
+    char magic[3];
 
-    if (fd < 0)
-        return false;
-    const bool is_read = read(fd, magic, sizeof(magic)) == sizeof(magic);
-    (void)close(fd);
-    return is_read && memcmp(magic, "#!", 2) != 0 && memcmp(magic, "\177E", 2) != 0;
+    return !is_missing(path) && textfile_read(path, 0, magic, sizeof(magic)) == 2 &&
+           strcmp(magic, "#!") != 0 && strcmp(magic, "\177E") != 0;
 }

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: MIT
 #include "base/value.h"
 
+#include "common/number.h"
+
 #include <arpa/inet.h>
 #include <ctype.h>
-#include <stdlib.h>
 #include <string.h>
 
 #define DIGITS_MAX 7 /* longer numbers are out of range and could overflow */
@@ -90,7 +91,7 @@ int value_number(struct arena *arena, const char *text, int otherwise)
 
     if (length == 0 || length > DIGITS_MAX)
         return otherwise;
-    return (int)strtol(plain, NULL, 10);
+    return (int)number_leading(plain, 10);
 }
 
 int64_t value_ms(struct arena *arena, const char *text, int64_t otherwise)
@@ -105,7 +106,7 @@ int64_t value_ms(struct arena *arena, const char *text, int64_t otherwise)
         return otherwise;
     for (size_t i = 0; i < 3; i++)
         ms = ms * 10 + (i < places ? fraction[i] - '0' : 0);
-    return strtoll(plain, NULL, 10) * 1000 + ms;
+    return number_leading(plain, 10) * 1000 + ms;
 }
 
 static bool is_loopback(const struct conf_address *ip)

@@ -5,6 +5,8 @@
 #include "container/container_yaml.h"
 #include "container/document.h"
 
+#include "common/array.h"
+
 #include <string.h>
 
 /* Returns true if the path at `at` is keepalived.conf, or a directory where an image reads it. */
@@ -14,7 +16,7 @@ static bool is_conf_path(const char *at)
     static const char *const directories[] = {"/etc/keepalived", "/keepalived/assets",
                                               "/keepalived-conf/assets/confs"};
 
-    for (size_t i = 0; i < sizeof(directories) / sizeof(directories[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(directories); i++) {
         if (strncmp(at, directories[i], strlen(directories[i])) != 0)
             continue;
         const char *rest = at + strlen(directories[i]);

@@ -7,6 +7,7 @@
 
 #include "container/container_value.h"
 
+#include "common/array.h"
 #include "conf/conf.h"
 
 #include <ctype.h>
@@ -22,7 +23,7 @@ static size_t comment_length(const char *at, char previous, bool is_first_word)
 
     if (previous != ' ' && previous != '\n')
         return 0;
-    for (size_t i = 0; i < sizeof(blocks) / sizeof(blocks[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(blocks); i++) {
         if (strncmp(at, blocks[i][0], strlen(blocks[i][0])) != 0 || (*at == '/' && !is_first_word))
             continue;
         const char *end = strstr(at + 1, blocks[i][1]);
@@ -84,7 +85,7 @@ static const char *skip_token(const char *at)
                                            {"[", "]"},   {"${", "}"},  {"$(", ")"},
                                            {"{{", "}}"}, {"{%", "%}"}, {"\\\"", "\\\""}};
 
-    for (size_t i = 0; i < sizeof(pairs) / sizeof(pairs[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(pairs); i++) {
         if (strncmp(at, pairs[i][0], strlen(pairs[i][0])) != 0)
             continue;
         const char *end = strstr(at + 1, pairs[i][1]);
@@ -246,7 +247,7 @@ static void note_env_files(struct containers *all, const char *text)
 {
     static const char *const words[] = {"--env-file", "env_file", "EnvironmentFile"};
 
-    for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(words); i++) {
         for (const char *at = text; (at = strstr(at, words[i])) != NULL;) {
             at += strlen(words[i]);
             at += strspn(at, "=: \n-[\"'\\");

@@ -8,6 +8,8 @@
 #include "base/input.h"
 #include "base/value.h"
 
+#include "common/array.h"
+
 #include <string.h>
 
 #define VALUE_BYTES_MAX 8192 /* so that the words fit on a line of keepalived.conf */
@@ -34,7 +36,7 @@ size_t container_list_mark_length(const char *at)
 {
     static const char *const marks[] = {"#PYTHON2BASH:", "#JSON2BASH:"};
 
-    for (size_t i = 0; i < sizeof(marks) / sizeof(marks[0]); i++)
+    for (size_t i = 0; i < ARRAY_SIZE(marks); i++)
         if (strncmp(at, marks[i], strlen(marks[i])) == 0)
             return strlen(marks[i]);
     return 0;

@@ -5,6 +5,8 @@
 #include "base/note.h"
 #include "base/value.h"
 
+#include "common/array.h"
+
 #include <string.h>
 
 enum handling {
@@ -238,7 +240,7 @@ static const struct keyword *find(const struct keyword *table, const char *name)
 
 static const struct keyword *table_of(const char *section)
 {
-    for (size_t i = 0; i < sizeof(tables) / sizeof(tables[0]); i++)
+    for (size_t i = 0; i < ARRAY_SIZE(tables); i++)
         if (strcmp(tables[i].section, section) == 0)
             return tables[i].keywords;
     return NULL;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "keepalived/model.h"
 
+#include "common/array.h"
 #include "conf/image.h"
 
 #include <string.h>
@@ -27,7 +28,7 @@ static const struct {
 
 static bool is_option(const char *word, unsigned *ret_more)
 {
-    for (size_t i = 0; i < sizeof(options) / sizeof(options[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(options); i++) {
         if (strcmp(options[i].word, word) == 0) {
             *ret_more = options[i].more;
             return true;

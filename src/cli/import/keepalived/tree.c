@@ -2,6 +2,8 @@
 #include "keepalived/tree.h"
 #include "base/value.h"
 
+#include "common/array.h"
+
 #include <string.h>
 
 #define WORDS_MAX 1024 /* words per statement */
@@ -130,7 +132,7 @@ static size_t variable_length(const char *at)
 {
     static const char *const kinds[][2] = {{"${", "}"}, {"{{", "}}"}, {"{%", "%}"}};
 
-    for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(kinds); i++) {
         const char *end = strncmp(at, kinds[i][0], 2) == 0 ? strstr(at, kinds[i][1]) : NULL;
         if (end != NULL)
             return (size_t)(end - at) + strlen(kinds[i][1]);

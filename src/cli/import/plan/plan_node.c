@@ -5,6 +5,8 @@
  */
 #include "plan/plan_node.h"
 
+#include "common/array.h"
+
 #include <string.h>
 
 /* Strips generic words, such as "keepalived" and "conf", from both ends of a path component. */
@@ -15,7 +17,7 @@ static const char *strip_generic_words(struct plan *plan, const char *part, size
 
     while (before != length) {
         before = length;
-        for (size_t i = 0; i < sizeof(common) / sizeof(common[0]); i++) {
+        for (size_t i = 0; i < ARRAY_SIZE(common); i++) {
             const size_t size = strlen(common[i]);
             if (length >= size && strncmp(part, common[i], size) == 0) {
                 part += size;
@@ -117,7 +119,7 @@ static const char *source_of(struct plan *plan, const struct host *host,
     const char *const texts[] = {instance->unicast_source, instance->multicast_source};
     struct value_address address;
 
-    for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(texts); i++) {
         const char *text = texts[i];
         if (text != NULL && value_address(plan->arena, text, &address) &&
             !conf_address_is_link_local_v6(&address.ip) &&
@@ -200,7 +202,7 @@ static void name_node(struct plan *plan, const struct host *host)
         plan->node_count > 1 && is_alone_in_file(plan, host) ? name_of_file(plan, host->file) : "",
     };
 
-    for (size_t i = 0; node->name == NULL && i < sizeof(names) / sizeof(names[0]); i++)
+    for (size_t i = 0; node->name == NULL && i < ARRAY_SIZE(names); i++)
         if (is_name_free(plan, names[i]))
             node->name = names[i];
 }

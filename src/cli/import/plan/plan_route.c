@@ -2,6 +2,7 @@
 /* Converts virtual_routes. Both keepalived and vipgossip.conf use the syntax of `ip route`. */
 #include "plan/plan_route.h"
 
+#include "common/array.h"
 #include "conf/routed.h"
 
 #include <arpa/inet.h>
@@ -33,7 +34,7 @@ static const char **option_field(struct route *route, const char *word)
         {"protocol", &route->unused}, {"track_group", &route->unused},
     };
 
-    for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++)
+    for (size_t i = 0; i < ARRAY_SIZE(words); i++)
         if (strcmp(words[i].word, word) == 0)
             return words[i].value;
     return NULL;

@@ -3,6 +3,7 @@
 
 #include "plan/reliance.h"
 
+#include "common/array.h"
 #include "conf/conf.h"
 #include "script/script.h"
 
@@ -223,7 +224,7 @@ static const char *find_process_name(const struct finder *finder, const struct w
 
 static bool find_process(const struct words *words, struct builtin_check *ret)
 {
-    for (size_t i = 0; i < sizeof(finders) / sizeof(finders[0]); i++)
+    for (size_t i = 0; i < ARRAY_SIZE(finders); i++)
         if (strcmp(program_name(words), finders[i].program) == 0)
             *ret = (struct builtin_check){.key = "process",
                                           .value = find_process_name(&finders[i], words)};

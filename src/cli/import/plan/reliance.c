@@ -12,8 +12,9 @@
 #include "base/local_host.h"
 #include "base/value.h"
 
+#include "text/textfile.h"
+
 #include <ctype.h>
-#include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -280,15 +281,10 @@ static int search_text(struct search *search, const char *text, const char *file
 static bool read_script(const struct search *search, unsigned index, char *text)
 {
     const char *path = search->scripts[index];
-    const int fd = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+    const ssize_t length = textfile_read(path, 0, text, SCRIPT_BYTES_MAX + 1);
 
-    if (fd < 0)
-        return false;
-    const ssize_t length = read(fd, text, SCRIPT_BYTES_MAX);
-    (void)close(fd);
     if (length <= 0)
         return false;
-    text[length] = '\0';
     return strlen(text) == (size_t)length &&
            (index < search->named_count || strncmp(text, "#!", 2) == 0 || ends_with(path, ".sh") ||
             ends_with(path, ".py"));

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: MIT
 #include "plan/words.h"
 
+#include "common/number.h"
+
 #include <ctype.h>
-#include <stdlib.h>
 #include <string.h>
 
 #define BLANKS " \t\r"
@@ -12,16 +13,14 @@ static char parse_escape(const char **at)
 {
     const bool is_hexadecimal = **at == 'x' && isxdigit((unsigned char)(*at)[1]) != 0;
     char octal[4] = "";
-    unsigned long code;
-    char *end;
+    uint64_t code;
 
     if (is_hexadecimal) {
-        code = strtoul(*at + 1, &end, 16);
-        *at = end;
+        (*at)++;
+        (void)number_next(at, 16, &code);
     } else if (**at >= '0' && **at <= '7') {
         memcpy(octal, *at, strnlen(*at, sizeof(octal) - 1));
-        code = strtoul(octal, &end, 8);
-        *at += end - octal;
+        *at += number_scan(octal, 8, &code);
     } else {
         code = strchr("abcEfnrtv", **at) != NULL ? 0 : (unsigned char)*(*at)++;
     }

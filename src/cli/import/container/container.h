@@ -21,7 +21,7 @@ struct container {
     struct container *next;
     struct container_variable *variables;
     const char *service; /* its name in a Compose file, or NULL */
-    bool is_complete;    /* no further group may join it */
+    bool is_complete;    /* no further group of variables may join it */
 };
 
 /* The containers of one file. A reader adds variables in groups, such as a map or a command. */
@@ -33,7 +33,7 @@ struct containers {
     struct container group;
     unsigned variable_count; /* includes those beyond the limit */
     bool is_compose;
-    bool has_unresolved; /* a note has named something that is defined outside the file */
+    bool has_unresolved; /* a note reports something that is defined outside the file */
 };
 
 /* Returns the length of the name of an environment variable at `at`. */
@@ -45,14 +45,14 @@ bool container_has_address(const struct container *container);
 /* Sets a variable in the current group. Both strings must last as long as the arena. */
 void container_set(struct containers *all, const char *name, const char *value);
 
-/* Ends the current group. It joins the previous container, unless each has an address and they
- * have a variable in common. */
+/* Ends the current group, and adds it to the previous container. The group starts a new container
+ * instead if both have an address and a variable in common. */
 void container_end_group(struct containers *all);
 
 /* Ends the current group and its container. */
 void container_end(struct containers *all);
 
-/* Lets further groups join the last container if it is that of this service. */
+/* Lets further groups join the last container if that container belongs to `service`. */
 void container_resume(struct containers *all, const char *service);
 
 /* Reports a source of variables that import does not follow, such as an env_file. */

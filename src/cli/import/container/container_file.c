@@ -51,7 +51,7 @@ bool container_is_described(struct arena *arena, const char *text)
         return strstr(code, "vrrp_instance") == NULL;
     if (strstr(code, "vrrp_") != NULL || has_conf_path(code))
         return false;
-    /* The addresses may be in another file, which the reader then names. */
+    /* The addresses may be in another file, which a note then reports. */
     return strncmp(code, "services:", strlen("services:")) == 0 ||
            strstr(code, "\nservices:") != NULL ||
            (strstr(code, "--env-file") != NULL && strstr(code, "keepalived") != NULL);
@@ -64,8 +64,9 @@ bool container_mounts_conf(struct arena *arena, const char *text)
     return strstr(code, "vrrp_instance") == NULL && has_conf_path(code);
 }
 
-/* Judges by the first word. Parsing would not tell, since a script is often a valid YAML scalar.
- * A Markdown fence counts, so that pasted YAML is not silently searched as text. */
+/* Guesses from the first word whether the text is YAML. Parsing cannot decide that, because a
+ * script is often a valid YAML scalar. A Markdown fence counts as YAML, so that a pasted file is
+ * not silently searched as text. */
 static bool looks_like_yaml(const char *code)
 {
     const char *word = code + strspn(code, " \n[");
@@ -84,7 +85,8 @@ static const char *read_yaml(struct containers *all, const char *text, const cha
 {
     struct document document = document_read(all->notes->arena, text);
 
-    /* Cleaning repairs pasted text, but it breaks a string with typographic quotes inside. */
+    /* source_clean() repairs pasted text, but breaks a string that contains typographic quotes. So
+     * try the original bytes too. */
     if (document.error != NULL && !document.is_too_large && strcmp(text, bytes) != 0) {
         const struct document original = document_read(all->notes->arena, bytes);
 
@@ -96,10 +98,11 @@ static const char *read_yaml(struct containers *all, const char *text, const cha
     for (const struct document_node *root = document.roots; root != NULL; root = root->next)
         container_read_yaml(all, root);
     if (document.error != NULL) {
-        note_add(all->notes, REVIEW_AT({all->place.file, document.error_line}),
-                 "Cannot be read as YAML: %s. It was searched as text, which ignores anchors, "
-                 "merge keys and where a service ends. Compare the result with the file.",
-                 document.error);
+        note_add(
+            all->notes, REVIEW_AT({all->place.file, document.error_line}),
+            "Cannot be read as YAML: %s. It was searched as text, which ignores anchors, "
+            "merge keys and the boundaries between services. Compare the result with the file.",
+            document.error);
         container_read_text(all, text);
     }
     return NULL;

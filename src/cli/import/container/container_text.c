@@ -78,7 +78,8 @@ static bool follows(const char *text, const char *at, const char *word)
     return (size_t)(at - text) >= length && memcmp(at - length, word, length) == 0;
 }
 
-/* Skips a character, or whatever it opens. Returns NULL if that is not closed. */
+/* Skips one character, or the whole string, list or placeholder that it opens. Returns NULL if the
+ * closing mark is missing. */
 static const char *skip_token(const char *at)
 {
     static const char *const pairs[][2] = {{"\"", "\""}, {"'", "'"},   {"`", "`"},
@@ -167,9 +168,9 @@ struct assignment {
     const char *text; /* from the name, or a quote before it, up to the next variable */
     const char *rest; /* what follows the name */
     size_t column;
-    bool is_argument; /* it follows -e or --env */
+    bool is_argument; /* the name follows -e or --env */
     bool is_command;  /* the value is a command, in which ; and quotes end nothing */
-    bool is_item;     /* it follows the dash of a list */
+    bool is_item;     /* the name follows the dash of a list */
 };
 
 /* Returns the value, or NULL if the variable has none. */
@@ -184,7 +185,7 @@ static const char *read_value(struct arena *arena, const struct assignment *foun
         return NULL;
     const char *value = sign + strspn(sign, found->is_argument ? "=" : "=: ");
     if (*sign == ':' && *value != '\0' && strchr("|>&", *value) != NULL)
-        value += strcspn(value, " \n"); /* YAML's notation, not a part of the value */
+        value += strcspn(value, " \n"); /* skip YAML's block indicator or anchor */
     const char *end =
         skip_value(has_quote && !is_name_quoted ? found->text : value, found->is_argument);
 
@@ -205,7 +206,8 @@ static const char *read_value(struct arena *arena, const struct assignment *foun
 
 /* --- variables --- */
 
-/* Returns the next name from `at` on that is not merely used, as in $NAME; or the end. */
+/* Returns the next name of a variable from `at` on, or the end of the text. Skips references such
+ * as $NAME. */
 static const char *find_name(const char *text, const char *at)
 {
     const char *name;

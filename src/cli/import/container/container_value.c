@@ -21,12 +21,12 @@ struct words {
     const char *name;
     bool is_command; /* quotes, blanks and punctuation are part of the value */
     bool has_unknown;
-    size_t length; /* includes what did not fit */
+    size_t length; /* includes the bytes that did not fit into `text` */
     char text[VALUE_BYTES_MAX];
 };
 
 struct placeholder {
-    size_t length;       /* 0: there is none */
+    size_t length;       /* 0: the text is not a placeholder */
     const char *initial; /* its default; NULL: none */
     size_t initial_length;
     bool is_statement; /* a template's condition or loop, which yields no text */
@@ -171,7 +171,7 @@ static void add_placeholder(struct words *words, const char *at, const struct pl
         return;
     }
     words->has_unknown = true;
-    /* An address is of use without its prefix length. */
+    /* Keep the address even if its prefix length is an unresolved variable. */
     if (!is_between_words(words) && words->text[words->length - 1] == '/')
         words->text[words->length - 1] = ' ';
     else if (found->is_statement)

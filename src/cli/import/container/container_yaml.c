@@ -140,7 +140,7 @@ static void search(struct containers *all, const struct document_node *node)
     all->group = outer;
 }
 
-/* An extension counts only where an alias uses it. */
+/* Returns true for one of Compose's x- keys, whose content counts only where an alias uses it. */
 static bool is_extension(const struct document_node *node)
 {
     return strncmp(node->key, "x-", 2) == 0;
@@ -188,7 +188,7 @@ static void read_services(struct containers *all, const struct document_node *se
         container_end(all);
         read_service(all, one);
     }
-    /* Without an address, any service may be the one that runs keepalived. */
+    /* If no service has a virtual address, any of them may be the one that runs keepalived. */
     if (!has_any_address(all))
         for (const struct document_node *one = services->child; one != NULL; one = one->next)
             note_sources(all, one);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* Builds the tree from libyaml's events. Its own loader has no limits, and no merge keys. */
+/* Builds the tree from libyaml's events. libyaml's own loader has no limits or merge keys. */
 #include "container/document.h"
 
 #ifndef VG_HAS_YAML
@@ -200,7 +200,7 @@ static bool read_members(struct reader *reader, struct collection *map)
             return merge(reader, map, &inherited);
         if (!read_node(reader, &key))
             return false;
-        /* To YAML, {{ name }} is a map whose key is a map. */
+        /* YAML parses a template's {{ name }} as a map whose key is a map. */
         if (key.kind == DOCUMENT_MAP)
             return fail(reader, "found a template placeholder");
         if (!next_event(reader) || !read_node(reader, &value))
@@ -298,7 +298,8 @@ struct document document_read(struct arena *arena, const char *text)
     struct document ret = {0};
     struct reader reader = {.arena = arena, .document = &ret};
 
-    /* libyaml takes quadratic time for these, before it returns an event that could be counted. */
+    /* libyaml takes quadratic time for %TAG directives. It does so before it returns an event, so
+     * the limits could not stop it. */
     if (strstr(text, "%TAG ") != NULL)
         return (struct document){.error = "%TAG directives are not supported"};
     if (yaml_parser_initialize(&reader.parser) == 0)

@@ -188,7 +188,7 @@ static unsigned count_errors(const char *word, const char *candidate)
 {
     const size_t length = strlen(candidate);
 
-    /* By its letters, webhook_url is closer to webhook_file than to webhook. */
+    /* Suggest webhook for webhook_url, although the edit distance to webhook_file is smaller. */
     if (strncmp(word, candidate, length) == 0 &&
         (strcasecmp(word + length, "_url") == 0 || strcasecmp(word + length, "_uri") == 0))
         return 1;

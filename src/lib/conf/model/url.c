@@ -53,7 +53,8 @@ static bool has_blank(const char *text)
     return false;
 }
 
-/* Detects a list. A URL in the query, or after "=" or "/", is a parameter. */
+/* Returns true if the text is a list of URLs. A URL in the query, or after "=" or "/", does not
+ * count, because it is a parameter. */
 static bool has_second_url(const struct conf_url *url)
 {
     for (const char *at = url->authority; at < url->path + url->path_length; at++)

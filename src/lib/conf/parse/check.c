@@ -113,8 +113,8 @@ static int fail_url(const struct conf_place *place, const char *text)
                      at != NULL ? "..." : "", length < 64 ? (int)length : 64, shown);
 }
 
-/* More lenient than conf_url_parse(), because checks have always been: a URL that libcurl refuses
- * fails its check, and does not stop the daemon. */
+/* Accepts more than conf_url_parse(), as earlier releases did. A URL that libcurl refuses makes its
+ * check fail, but does not stop the daemon. */
 static int parse_url(struct conf_input *in)
 {
     const bool is_http =

@@ -134,7 +134,7 @@ static void append_hint(enum conf_section section, const char *word, char *text,
             text, size,
             "this is a keepalived keyword: 'vipgossip import FILE' converts a "
             "keepalived.conf; valid");
-    else if (strcmp(word, "port") == 0 && section != CONF_SECTION_NODE) /* not the heartbeats' */
+    else if (strcmp(word, "port") == 0 && section != CONF_SECTION_NODE) /* not the UDP port */
         (void)buffer_append_or_mark(text, size,
                                     "a service's port is part of a check's target, such as "
                                     "tcp = \"127.0.0.1:80\"; valid");

@@ -337,7 +337,8 @@ static int parse_lease(struct conf_input *in)
     const uint64_t least_ns = 3 * in->conf->interval_ns;
 
     vip->has_lease = true;
-    /* A bare number is refused anyway. Offer no unit for it that mode quorum would refuse next. */
+    /* The error for a number without a unit suggests units. Narrow the range, so that it suggests
+     * none that mode quorum would then refuse. */
     if (in->text[strspn(in->text, "0123456789")] == '\0' && least_ns <= range.max)
         range.min = least_ns;
     return conf_value_duration(in->place, in->text, range, in->field);

@@ -126,7 +126,7 @@ static int fail_unit(const struct conf_place *place, const char *text, struct co
 
         (void)snprintf(offer, sizeof(offer), "%.32s%s", text, units[i]);
         const int64_t ms = span_parse_ms(offer);
-        /* A range that begins at a second may allow only whole seconds. */
+        /* If the minimum is a second or more, the key may accept only whole seconds. */
         if (is_in_range(ms, range) && (range.min != NS_PER_S || ms % 1000 == 0))
             (void)buffer_append_or_mark(offers, sizeof(offers), "%s%s", count++ > 0 ? " or " : "",
                                         offer);

@@ -48,8 +48,8 @@ static int set_url(struct conf_draft *draft, const struct conf_place *place, con
     return conf_set(&target, place, conf_keyword(CONF_SECTION_TOP, "webhook"), url);
 }
 
-/* Skips the same text around the URL as around a key. Unlike a key, a URL may contain commas,
- * quotes and #, so only white space or its closing quote ends it. */
+/* Finds the URL, and skips the text that may also surround a key in a key file. Unlike a key, a URL
+ * may contain commas, quotes and #, so only white space or its closing quote ends it. */
 static int parse_url_file(struct conf_draft *draft, const struct conf_place *place, char *content)
 {
     size_t length;

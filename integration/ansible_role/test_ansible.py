@@ -26,8 +26,8 @@ table inet filter {
     }
 }
 """
-# What inventory.example calls swarm-1 to 3, and where Ansible runs.
-EXAMPLE = {"n1": "192.168.4.1", "n2": "192.168.4.2", "n3": "192.168.4.5", "client": "192.168.4.9"}
+# What inventory.example calls node-1 and node-2, and where Ansible runs.
+EXAMPLE = {"n1": "192.168.4.1", "n2": "192.168.4.2", "client": "192.168.4.9"}
 # Each playbook runs with both versions. What the daemons then do does not depend on the version.
 # Both marks have to share the parameters: pytest keeps a fixture only for the identical object.
 VERSIONS = [pytest.param(name, marks=pytest.mark.xdist_group(name)) for name in ansible.VERSIONS]
@@ -329,6 +329,8 @@ def test_removal_of_all_leaves_nothing(fleet):
 def test_example_deploys_the_package_of_this_tree(fleet):
     """On hosts that have the addresses of the example, and nothing of vipgossip any more."""
     shutil.copytree(ansible.PLAYBOOKS / "inventory.example", fleet.directory / "inventory")
+    file = fleet.directory / "inventory/hosts.yml"
+    file.write_text(file.read_text().replace("vipgossip_release:", "# vipgossip_release:"))
     for name, address in EXAMPLE.items():
         fleet.net.hosts[name].add_address(f"{address}/24")
     (fleet.directory / "build-deb").mkdir()
@@ -337,5 +339,4 @@ def test_example_deploys_the_package_of_this_tree(fleet):
         "ansible_user": "root", "ansible_ssh_private_key_file": str(fleet.directory / "id"),
         "ansible_python_interpreter": "/usr/bin/python3",  # this machine may have another one
         "vipgossip_source": str(fleet.directory), "vipgossip_wait": 10}), inventory="inventory"))
-    # No host has the Docker that the example checks: the VIP stays with the one that got it first.
-    assert fleet.watch.holders("192.168.4.3") in ({"n1"}, {"n2"})
+    assert fleet.watch.holders("192.168.4.100") == {"n1"}

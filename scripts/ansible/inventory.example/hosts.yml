@@ -1,16 +1,29 @@
 # SPDX-License-Identifier: MIT
-# Two nodes that carry the address, and a third one that only votes.
+# The inventory of the role's README. Replace its addresses with yours; the rest is optional.
 ---
 vipgossip:
   hosts:
-    swarm-1:
-      ansible_host: 192.168.4.1
-      vipgossip_priority: 200
-    swarm-2:
-      ansible_host: 192.168.4.2
-    swarm-3:
-      ansible_host: 192.168.4.5
-      vipgossip_witness: true
+    node-1: {ansible_host: 192.168.4.1, vipgossip_priority: 200}
+    node-2: {ansible_host: 192.168.4.2}
+    # A third node that only votes, for mode quorum:
+    # node-3: {ansible_host: 192.168.4.5, vipgossip_witness: true}
   vars:
-    # Whom Ansible logs in as, and how it becomes root.
     ansible_user: admin
+    vipgossip_release: /srv/vipgossip-release
+    vipgossip_cluster: web
+    vipgossip_vips:
+      - {name: web, address: 192.168.4.100}
+      # Where two holders would be worse than none, such as in front of a database:
+      # - name: database
+      #   address: [192.168.4.101, "2001:db8:4::101"]
+      #   mode: quorum
+      #   priorities: {node-2: 250}
+
+    # vipgossip_checks:
+    #   - {name: proxy, tcp: "127.0.0.1:80"}
+
+    # vipgossip_options:
+    #   interval: 100ms
+
+    # The first run creates the key beside the inventory. To keep it in a vault instead:
+    #   head -c 32 /dev/urandom | base64 | ansible-vault encrypt_string --stdin-name vipgossip_key

@@ -151,20 +151,48 @@ def test_key_from_a_vault_needs_no_file(controller):
 
 @pytest.mark.parametrize("variables,why", [
     ({"vipgossip_install": "deb", "vipgossip_source": "/nowhere"},
-     "no package in /nowhere/build-deb. Make one with scripts/package"),
+     "no package in /nowhere/build-deb either, where scripts/package would build one"),
+    ({"vipgossip_install": "host", "vipgossip_source": "/nowhere"}, "/nowhere has no source code"),
     ({"vipgossip_witness": "y"}, "vipgossip_witness is y: write true or false"),
     ({"vipgossip_nonlocal_bind": "y"}, "vipgossip_nonlocal_bind is y: write true or false"),
     ({"vipgossip_vips": [{"name": "web", "address": "10.0.0.9", "priorities": {"bb": 250}}]},
      "priorities for bb; allowed are the hosts of the group vipgossip, a."),
     ({"vipgossip_vips": [], "vipgossip_pools": [
         {"name": "lan", "address": "10.0.0.9", "priorities": {"bb": 250}}]}, "priorities for bb"),
-], ids=["package", "witness", "sysctl", "priorities", "pool"])
+], ids=["package", "source", "witness", "sysctl", "priorities", "pool"])
 def test_what_would_be_misread_is_refused_before_the_first_node(controller, variables, why):
     done = controller.run_tasks("check", {
         "vipgossip_install": "none", "vipgossip_vips": [{"name": "web", "address": "10.0.0.9"}],
         **variables})
     assert done.returncode != 0
     assert why in " ".join(done.stdout.split()), done.stdout
+
+
+SERVICE_DOWN = {"holder_unhealthy": "critical", "check_failed": "critical"}
+
+
+@pytest.mark.parametrize("problems,fails,waits", [
+    ({}, False, False),
+    (SERVICE_DOWN, False, False),
+    ({"check_failed": "warning"}, False, False),
+    ({"no_standby": "warning"}, False, True),
+    ({**SERVICE_DOWN, "no_standby": "warning"}, False, True),
+    ({**SERVICE_DOWN, "split_brain": "critical"}, True, True),
+], ids=["ok", "service", "standby's service", "warning", "service and warning", "critical"])
+def test_the_last_step_does_what_the_readme_says(controller, problems, fails, waits):
+    code = 2 if "critical" in problems.values() else 1 if problems else 0
+    view = {"starting": False, "problem_codes": [*problems], "problem_levels": [*problems.values()]}
+    tool = controller.directory / "bin/vipgossip"
+    tool.parent.mkdir()
+    tool.write_text(f"""#!/bin/sh
+        case $* in *--json) echo '{json.dumps(view)}' ;; *) echo the headline ;; esac
+        exit {code}""")
+    tool.chmod(0o755)
+    done = controller.run_tasks("verify", {"vipgossip_prefix": str(controller.directory),
+                                           "vipgossip_wait": 2})
+    assert (done.returncode != 0, "RETRYING" in done.stdout) == (fails, waits), done.stdout
+    assert ("the headline" in done.stdout) == bool(problems)
+    assert ("the service behind it is not running" in done.stdout) == (code == 2 and not fails)
 
 
 # dpkg compares versions for real. An empty value makes the query fail.

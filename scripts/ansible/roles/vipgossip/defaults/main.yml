@@ -72,11 +72,12 @@ vipgossip_key_path: "{{ inventory_dir }}/vipgossip-{{ vipgossip_cluster }}.key"
 # host:        built from vipgossip_source on each host
 # none:        already installed
 vipgossip_install: deb
-# A release folder on the controller. Each host gets the file for its architecture.
+# The absolute path of a release folder on the controller. Each host gets the file that fits it.
 # vipgossip_release: ...
 # The .rpm of a release is not signed. If you have signed it, true lets rpm check that.
 vipgossip_rpm_signed: false
 # vipgossip_archive: ...
+# A clone on the controller. The default fits only if the playbooks run from that clone.
 vipgossip_source: "{{ playbook_dir | dirname | dirname }}"
 # The default is the newest package that scripts/package has built in vipgossip_source.
 # vipgossip_deb: ...

@@ -69,10 +69,21 @@
   ansible.builtin.assert:
     that: __vipgossip_deb is truthy
     fail_msg: >-
-      There is no package in {{ vipgossip_source }}/build-deb. Make one with scripts/package, or set
-      vipgossip_release or vipgossip_deb.
+      Set vipgossip_release to the folder with the downloaded package, or vipgossip_deb to its path
+      or URL. There is no package in {{ vipgossip_source }}/build-deb either, where scripts/package
+      would build one.
     quiet: true
   when: __vipgossip_install == 'deb'
+        and (not __vipgossip_program.stat.exists or vipgossip_upgrade | default(false) | bool)
+
+- name: Check that the source code is available
+  ansible.builtin.assert:
+    that: (vipgossip_source ~ '/CMakeLists.txt') is file
+    fail_msg: >-
+      vipgossip_install is {{ vipgossip_install }}, but {{ vipgossip_source }} has no source code.
+      Set vipgossip_source to a clone of vipgossip on the controller.
+    quiet: true
+  when: vipgossip_install in ['controller', 'host']
         and (not __vipgossip_program.stat.exists or vipgossip_upgrade | default(false) | bool)
 
 - name: Look for an installation that would hide the package

@@ -79,8 +79,7 @@ def site(request, tmp_path):
     if reason := docker_hosts.missing() or registry.missing():
         pytest.skip(reason)
     suite = pool.SUITES[getattr(request, "param", "docker20")]
-    packages = ["docker-compose", *quick_start.SSH]
-    with contextlib.closing(docker_hosts.Hosts(4, packages, suite)) as hosts, \
+    with contextlib.closing(docker_hosts.Hosts(4, ["docker-compose"], suite)) as hosts, \
             contextlib.closing(watch.Watch(hosts.net)), \
             contextlib.closing(Site(hosts, tmp_path)) as one:
         yield one
@@ -167,18 +166,25 @@ def test_the_quick_start_and_the_upgrade_work_when_pasted_at_once(site):
     assert outage <= FAILOVER_SECONDS
 
 
-def test_a_clone_is_enough_for_a_swarm(site, tmp_path):
-    """The hosts reach no mirror, so the base image has the build tools already."""
+def test_a_clone_is_enough_for_a_swarm(site):
+    """The hosts reach no mirror, so the base image has the build tools already. The README builds
+    on each node; this builds once, and moves the image as INSTALL.md says."""
     site.make_swarm()
-    manager, key = site.nodes[0], quick_start.make_key(tmp_path)
+    manager, *others = site.nodes
     for host in site.nodes:
         host.sh("rm -r release")
-        quick_start.allow_ssh(host.root(), key, {one.name: one.address for one in site.nodes})
     chroot.copy_tree(manager.root() / "root/release")
     base = subprocess.run(["tar", "-C", roots.debian(roots.group("image")), "-c", "."],
                           stdout=subprocess.PIPE, timeout=600, check=True)
     manager.sh("docker import - debian:bookworm-slim", base.stdout)
-    site.paste(pages.block("README.md", "docker build") + quick_start.blocks(HEADING)[0])
+    build, enter = pages.block("README.md", "docker build").splitlines(True)
+    site.paste(build)
+    save, load = re.findall(r"`(docker (?:save|load) .*?)`", (paths.ROOT / INSTALL).read_text())
+    manager.sh(save)
+    for host in others:
+        shutil.copy(manager.root() / "root/image.tar", host.root() / "root")
+        host.sh(load)
+    site.paste(enter + quick_start.blocks(HEADING)[0])
     until(site.is_complete, "status OK with three nodes")
     assert site.served_by()
 

@@ -1,13 +1,15 @@
 # SPDX-License-Identifier: MIT
 """What the documents tell their readers to copy."""
 import re
+import textwrap
 
 from lab import paths
 
 
 def blocks(page: str) -> list[str]:
     """The code blocks of a page, whose path is relative to the project."""
-    return re.findall(r"^```\w*\n(.*?)^```$", (paths.ROOT / page).read_text(), re.M | re.S)
+    found = re.findall(r"^( *)```\w*\n(.*?)^\1```$", (paths.ROOT / page).read_text(), re.M | re.S)
+    return [textwrap.dedent(text) if in_list else text for in_list, text in found]
 
 
 def block(page: str, start: str) -> str:

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: MIT
-"""The quick starts of README.md: their commands, hosts that root reaches by ssh, and the limits."""
-import pathlib
+"""The quick starts of README.md: their commands, how they are pasted, and the limits."""
 import re
-import shutil
 import subprocess
 import time
 from typing import Callable
@@ -12,9 +10,8 @@ from lab import paths
 VIP = "192.168.4.100"
 MOST_COMMANDS = 5
 MOST_SECONDS = 120
-SSH = ["openssh-server", "openssh-client"]
-# A command ends with its line, unless a here-document or a backslash continues it.
-COMMAND = re.compile(r"^[^\n]*<<END\n.*?^END\n|^(?:[^\n]*\\\n)*[^\n]+\n", re.M | re.S)
+# A command ends with its line, unless a here-document, a backslash or a pipe continues it.
+COMMAND = re.compile(r"^[^\n]*<<'?END'?\n.*?^END\n|^(?:[^\n]*[\\|]\n)*[^\n]+\n", re.M | re.S)
 
 
 def blocks(heading: str, kind: str = "sh") -> list[str]:
@@ -25,34 +22,22 @@ def blocks(heading: str, kind: str = "sh") -> list[str]:
             if found == kind]
 
 
-def make_key(directory: pathlib.Path) -> pathlib.Path:
-    subprocess.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", directory / "id"],
-                   check=True, timeout=30)
-    return directory / "id"
-
-
-def allow_ssh(root: pathlib.Path, key: pathlib.Path, addresses: dict[str, str]) -> None:
-    """Lets root of this host reach the named hosts, and be reached, with the key."""
-    ssh = root / "root/.ssh"
-    ssh.mkdir(mode=0o700, exist_ok=True)
-    shutil.copy(key, ssh / "id_ed25519")
-    shutil.copy(key.with_suffix(".pub"), ssh / "authorized_keys")
-    (ssh / "config").write_text("StrictHostKeyChecking accept-new\nLogLevel ERROR\n")
-    with (root / "etc/hosts").open("a") as hosts:
-        hosts.writelines(f"{address} {name}\n" for name, address in addresses.items())
-
-
-def paste(init: int, commands: str) -> str:
-    """Feeds the commands to a root shell in /root/release on the host with that init, as a terminal
-    would: a command that reads its input swallows the next lines. Returns the output."""
+def feed(init: int, shell: list[str], commands: str) -> str:
+    """Feeds the commands to the shell on the host with that init, as a terminal would: a command
+    that reads its input swallows the next lines. Returns the output."""
     *first, last = COMMAND.findall(commands)
     done = subprocess.run(
         ["nsenter", "-t", str(init), "-a", "-r", "-w", "env", "-i", "HOME=/root", "LC_ALL=C.UTF-8",
-         "PATH=/usr/sbin:/usr/bin", "sh", "-c", "cd /root/release && exec bash -eo pipefail"],
+         "PATH=/usr/sbin:/usr/bin", *shell],
         input=f"{''.join(first)}{{ {last}}} && echo pasted\n", stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT, text=True, timeout=5 * MOST_SECONDS, check=False)
     assert done.stdout.endswith("pasted\n"), f"{commands}{done.stdout}"
     return done.stdout.removesuffix("pasted\n")
+
+
+def paste(init: int, commands: str) -> str:
+    """Feeds the commands to a root shell in /root/release."""
+    return feed(init, ["sh", "-c", "cd /root/release && exec bash -eo pipefail"], commands)
 
 
 class Stopwatch:

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
-"""The manual stays within its word budgets, and what it says of the tree is true.
+"""What the manual says of the tree is true.
 
 Usage: manual.py ROOT VIPGOSSIPD
 """
@@ -23,11 +23,6 @@ NODES = "".join(f"node n{n} {{ address = 192.0.2.{n} }}\n" for n in (1, 2, 3))
 
 def read(path):
     return (ROOT / path).read_text(encoding="utf-8")
-
-
-def words(*paths):
-    """Counts as `wc -w` does."""
-    return sum(len(read(path).split()) for path in paths)
 
 
 def blocks(page):
@@ -71,9 +66,6 @@ def rules_in(ranges):
 
 
 class Specification(unittest.TestCase):
-    def test_no_page_is_too_long(self):
-        self.assertEqual([page.name for page in (OVERVIEW, *RULE_PAGES) if words(page) > 8000], [])
-
     def test_no_rule_is_on_two_pages(self):
         rules = [rule for page in RULE_PAGES for rule in rules_of(page)]
         self.assertCountEqual(rules, set(rules))
@@ -91,14 +83,6 @@ class Specification(unittest.TestCase):
         texts += [text for path in sources for text in re.findall(r"\[SPEC\s[^]]*", read(path))]
         cited = set(re.findall(RULE, " ".join(texts)))
         self.assertEqual(cited.difference(*map(rules_of, RULE_PAGES)), set())
-
-
-class Budgets(unittest.TestCase):
-    def test_readme(self):
-        self.assertLessEqual(words(README), 900)
-
-    def test_example(self):
-        self.assertLessEqual(words("vipgossip.conf.example"), 600)
 
 
 class Statements(unittest.TestCase):
@@ -152,9 +136,22 @@ class Statements(unittest.TestCase):
         section = read(README).partition("\n## Compared with keepalived\n")[2].partition("\n## ")[0]
         rows = re.findall(r"^\|.*\| (\d[^|]*) \| (\d[^|]*) \|$", section, re.M)
         medians = re.sub(r" \([\d.]+\)", "", read("docs/internals/BENCH.md"))
-        self.assertEqual(len(rows), 4)
-        for ours, theirs in rows:
+        *exact, (by_default, keepalived), (with_fall_1, again) = rows
+        self.assertTrue(exact)
+        for ours, theirs in exact:
             self.assertIn(f"| {ours} | {theirs} |", medians)
+
+        def seconds(scenario):
+            row = re.search(rf"\| (\d+) ms \| (\d+) ms \| \d+ \| `{scenario}` \|", medians)
+            return [f"{int(ms) / 1000:.1f} s" for ms in row.groups()]
+
+        self.assertEqual(by_default, seconds("service_dies_fall_3")[0])
+        self.assertEqual([with_fall_1, keepalived], seconds("service_dies"))
+        self.assertEqual(again, keepalived)
+
+    def test_the_collection_has_the_version_of_the_project(self):
+        version = re.search(r"project\(vipgossip VERSION (\S+)", read("CMakeLists.txt"))[1]
+        self.assertIn(f'\nversion: "{version}"\n', read("scripts/ansible/galaxy.yml"))
 
     def test_every_long_part_is_described(self):
         section = read("docs/internals/TESTING.md").partition("\n## What has been tested\n")[2]

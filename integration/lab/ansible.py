@@ -17,7 +17,7 @@ ROLE = PLAYBOOKS / "roles" / "vipgossip"
 # Releases of Debian, by the version of ansible-core that each has.
 VERSIONS = {"2.14": "bookworm", "2.19": "trixie"}
 # debootstrap does not find the last one by itself.
-PACKAGES = ["ansible-core", "openssh-client", "python3-cffi-backend"]
+PACKAGES = ["ansible-core", "git", "openssh-client", "python3-cffi-backend"]
 VIP = "10.77.0.100"
 PLAY_SECONDS = 1200
 TOOLS = ("ansible-playbook", "ssh", "ssh-keygen", "sshd")

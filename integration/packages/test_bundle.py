@@ -40,6 +40,10 @@ def test_the_folder_has_each_artifact_its_checksum_and_the_licences(folder):
     assert set(re.findall(r"^(.*): OK$", listed, re.M)) == names - {"SHA256SUMS"}
     assert names >= {"README.md", "INSTALL.md", "LICENSE", "stack.yml", "compose.yml"}
     version = next(folder.glob("*.deb")).name.split("_")[1]
+    assert len(list(folder.glob("vipgossip-vipgossip-*.tar.gz"))) == 1
+    notes = subprocess.run([paths.ROOT / "scripts/release-notes", folder, "https://git.test/a/b",
+                            "v1"], text=True, capture_output=True, check=True).stdout
+    assert names >= set(re.findall(r"/releases/download/v1/(\S+)", notes)) > {"stack.yml"}
     for name, machine in release.MACHINES.items():
         assert names >= {f"vipgossip_{version}_{name}.deb", f"vipgossip-{version}-1.{machine}.rpm",
                          f"vipgossip-{version}-linux-{name}.tar.gz"}

@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: MIT
 """Builds the release of this tree into one folder: for each processor a .deb, an .rpm, a tarball
-with an installer and a container image, with checksums, and the licences and source code of what
-they bundle. Runs on Debian 12 for amd64, and needs root only to install missing packages. With the
-same Debian packages installed, two builds of one commit are identical. docs/INSTALL.md describes
-the files."""
+with an installer and a container image; the Ansible collection; checksums, and the licences and
+source code of what they bundle. Runs on Debian 12 for amd64, and needs root only to install missing
+packages. With the same Debian packages installed, two builds of one commit are identical.
+docs/INSTALL.md describes the files."""
 import argparse
 import hashlib
 import os
@@ -15,7 +15,7 @@ import sys
 import tempfile
 import time
 
-from bundle import compose, debian, files, image, portable, sources
+from bundle import collection, compose, debian, files, image, portable, sources
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 COMPANIONS = ("README.md", "docs/INSTALL.md", "LICENSE")
@@ -90,6 +90,7 @@ def release(architectures: list[str], target: pathlib.Path, repository: str | No
             (work / architecture).mkdir()
             bundled |= build(architecture, folder, work / architecture, published)
         compose.write(folder, published)
+        collection.write(folder)
         for companion in COMPANIONS:
             files.copy(ROOT / companion, folder / pathlib.Path(companion).name)
         (folder / debian.LICENCES).write_text(debian.licences(bundled), encoding="utf-8")

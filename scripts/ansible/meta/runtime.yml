@@ -1,0 +1,3 @@
+# SPDX-License-Identifier: MIT
+---
+requires_ansible: ">=2.14.0"

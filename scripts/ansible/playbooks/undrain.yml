@@ -1,0 +1,1 @@
+../undrain.yml

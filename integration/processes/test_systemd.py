@@ -277,12 +277,19 @@ def test_the_manual_installs_a_build_under_any_prefix(make_cluster, prefix):
     machine.boot()
     steps = pages.block("docs/INSTALL.md", "prefix=").partition("--prefix $prefix\n")[2]
     done = machine.call("sh", "-ec", f"prefix={prefix}\n{steps}"
-                        "$prefix/bin/vipgossip keygen /etc/vipgossip/cluster.key")
+                        "vipgossip keygen /etc/vipgossip/cluster.key; vipgossipd --version")
     assert done.returncode == 0, done.stdout
     machine.write("vipgossip.conf", config.text(cluster.config))
     machine.run("start", "vipgossipd")
     cluster.wait_holder("n1")
     assert machine.run("is-enabled", "vipgossipd") == "enabled\n"
+    for unit in ("vipgossip-serve", "vipgossip-follow", "vipgossip-scripts.socket"):
+        assert machine.run("show", "-P", "LoadState", unit) == "loaded\n"
+    disable = pages.block("docs/INSTALL.md", "systemctl disable").splitlines()[0]
+    done = machine.call("sh", "-ec", f"prefix={prefix}\n{disable}")
+    assert done.returncode == 0, done.stdout
+    cluster.wait_until(lambda: not cluster.holders(), "the VIP is released")
+    assert not list((machine.root / "etc/systemd").rglob("vipgossip*"))
 
 
 @pytest.mark.two_holders("the kernel of a killed holder")

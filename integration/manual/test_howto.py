@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 """The pages in docs/howto, with the real programs. Run by `scripts/test --long howto`, as is
-test_howto_traefik.py."""
+test_howto_traefik.py. test_howto_stock.py follows the pages on stock hosts."""
 import contextlib
 import glob
 import json
@@ -30,44 +30,6 @@ def site(make_cluster):
     return make
 
 
-def test_an_haproxy_pair(site):
-    pair = site("haproxy", "haproxy", "curl")
-    for address in ("192.168.4.11", "192.168.4.12"):
-        pair.client.add_address(f"{address}/24")
-    backend = subprocess.Popen(pair.client.ns.command(
-        "python3", "-m", "http.server", "-d", str(pair.cluster.directory), "8080"),
-        stderr=subprocess.DEVNULL)
-    pair.cluster.closers.append(lambda: (backend.kill(), backend.wait()))
-    (pair.cluster.directory / "index.html").write_text("served")
-    file = pair.cluster.directory / "haproxy.cfg"
-    file.write_text(pair.block("# /etc/haproxy/haproxy.cfg"))
-
-    def is_served(host=VIP):
-        return pair.ask("curl", "-s", "-m", "1", "--noproxy", "*", f"http://{host}/") == "served"
-
-    # HAProxy marks a backend as down if its first check is refused.
-    pair.cluster.wait_until(lambda: is_served("192.168.4.11:8080"), "the backend listens")
-    proxies = {name: pair.spawn(name, "haproxy", "-db", "-f", file) for name in NODES}
-    pair.start()
-    holder, other = pair.roles()
-    assert is_served()
-    pair.hosts[holder].ns.ip("route add unreachable 192.168.4.11", "route add unreachable "
-                             "192.168.4.12")
-    pair.cluster.wait_holder(other, VIP, PATIENCE)
-    assert is_served()
-    pair.hosts[holder].ns.ip("route flush type unreachable")
-    holder, other = pair.roles()
-    for line in pair.block("vipgossip drain").splitlines():
-        done = pair.cluster[holder].tool(*line.partition("#")[0].split()[1:])
-        assert done.returncode == 0, done.stderr
-        assert is_served()
-    assert pair.roles() == [other, holder]
-    holder, other = other, holder
-    proxies[holder].kill(signal.SIGSTOP)
-    pair.cluster.wait_holder(other, VIP)
-    assert is_served()
-
-
 def test_a_dns_pair(site):
     pair = site("dns", "dnsmasq", "busybox")
     servers = {name: pair.spawn(name, "dnsmasq", "-k", "-C", "/dev/null", "--no-resolv",
@@ -88,7 +50,7 @@ def test_a_dns_pair_reports_its_own_outage_through_the_second_resolver(site):
     pair.client.add_address("192.168.4.254/24")
     servers = {name: pair.spawn(name, *dnsmasq) for name in ADDRESSES}
     file = pair.cluster.directory / "resolv.conf"
-    file.write_text(pair.block("# /etc/resolv.conf"))
+    file.write_text(f"nameserver {VIP}\n" + pair.block("# append to /etc/resolv.conf"))
     for node in pair.cluster.nodes.values():
         words = ["unshare", "--mount", "sh", "-c",
                  f'mount --bind {file} /etc/resolv.conf && exec "$@"', "sh", *node.command()]
@@ -237,7 +199,7 @@ def test_the_api_address_of_k3s(site):
     make_k3s_authorities(tls)
     etcd, servers = pair.etcd(), {}
     for name, node in pair.cluster.nodes.items():
-        commands = pair.block("# as root").replace("/var/lib/rancher/k3s/server/tls", str(tls))
+        commands = pair.block("tls=").replace("/var/lib/rancher/k3s/server/tls", str(tls))
         if not subprocess.getoutput("getent group vipgossip"):
             commands = commands.replace("chgrp vipgossip", f"chgrp {os.getgid()}")
         subprocess.run(["sh", "-ec", commands.replace("/etc/vipgossip", str(node.directory))],

@@ -90,7 +90,7 @@ def test_both_services_have_ports_80_and_443_and_see_the_client(site):
 
 def test_the_recipe_does_not_set_keep_connections(site):
     assert "keep_connections" not in site.all[0].sh(
-        "docker exec $(docker ps -q -f name=vipgossip_vipgossip) env").lower()
+        "docker exec $(docker ps -q -f name=vipgossip_vipgossip | head -n 1) env").lower()
 
 
 def test_the_docker_run_line_works_beside_the_stack(site):

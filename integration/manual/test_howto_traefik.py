@@ -8,7 +8,7 @@ import subprocess
 
 import pytest
 
-from lab import artifacts, docker_hosts, http_client, pages
+from lab import artifacts, docker_hosts, http_client, pages, quick_start
 from lab.docker_hosts import VIP, until
 from lab.howto import DEPLOY_SITE, SITE
 
@@ -49,7 +49,8 @@ def deploy(swarm, proxy, stack):
     first = swarm.all[0]
     first.sh("cat >proxy.yml", proxy.replace("traefik:v3", IMAGE).encode())
     first.sh("cat >stack.yml", stack.encode())
-    first.sh("".join(line for line in pages.block(PAGE, "docker stack deploy").splitlines(True)
+    commands = pages.block(PAGE, "docker stack deploy").replace(quick_start.VIP, VIP)
+    first.sh("".join(line for line in commands.splitlines(True)
                      if "secret create" not in line or not first.sh("docker secret ls -q")))
     if not first.sh("docker service ls -q -f name=site"):
         first.sh(DEPLOY_SITE)
@@ -91,6 +92,8 @@ def test_with_the_routing_mesh_the_vip_needs_no_task_beside_it(swarm):
                    artifacts.stack().read_text())
     holder = swarm.holder()
     deploy(swarm, proxy.replace("node.role == manager", f"node.hostname != {holder.name}"), stack)
-    until(lambda: "CHECK_TCP" in holder.sh(f"docker inspect {TASK}", check=False), "it is updated")
+    # The new container exists before the old one stops.
+    until(lambda: "VIPGOSSIP_FOLLOW" not in holder.sh(f"docker inspect {TASK}", check=False),
+          "it is updated")
     settle(swarm)
     assert fetch(swarm, VIP) not in ("", docker_hosts.CLIENT_ADDRESS)

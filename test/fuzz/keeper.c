@@ -21,7 +21,9 @@
 #include <unistd.h>
 
 #include "addresses/addresses.h"
+#include "common/bytes.h"
 #include "common/clock.h"
+#include "common/name.h"
 #include "fake_kernel.h"
 #include "ipc/checker.h"
 #include "keeper.h"
@@ -287,6 +289,32 @@ static void receive_claim(struct lab *lab)
     lab->kernel.frame_length = frame.length;
 }
 
+/* A link frame [SPEC R74] of any kind and with any content. Most name a VIP or the cluster, since
+ * the keeper ignores all others. */
+static void receive_link_frame(struct lab *lab)
+{
+    const struct conf *conf = &lab->keeper.conf;
+    struct input *input = &lab->input;
+    const uint8_t bits = input_u8(input);
+    const unsigned subject = bits >> 3 & 7U;
+    struct frame_link link = {.kind = (enum frame_link_kind)(bits & 7U),
+                              .mac = {2, 0, 0, 0, (uint8_t)(bits >> 6), 1}};
+    struct frame frame;
+
+    if (subject < VIPS)
+        link.vip = name_id(conf->vips[subject].name);
+    else
+        link.vip = subject < 7 ? name_id(conf->cluster) : (uint32_t)input_number(input, 4);
+    link.rank = input_u8(input);
+    bytes_put(link.sender, sizeof(link.sender), input_number(input, 4));
+    bytes_put(link.target, sizeof(link.target), input_number(input, 4));
+    bytes_put(link.neighbour, sizeof(link.neighbour), input_number(input, 4));
+    bytes_put(link.neighbour_mac, FRAME_MAC_BYTES, input_number(input, FRAME_MAC_BYTES));
+    frame_link(&link, &frame);
+    memcpy(lab->kernel.frame, frame.bytes, frame.length);
+    lab->kernel.frame_length = frame.length;
+}
+
 static void act(struct lab *lab)
 {
     const uint8_t op = input_u8(&lab->input);
@@ -307,7 +335,10 @@ static void act(struct lab *lab)
         act_as_parent(lab);
         break;
     case 5:
-        receive_frame(lab);
+        if ((op & 16U) != 0)
+            receive_link_frame(lab);
+        else
+            receive_frame(lab);
         break;
     case 6:
         receive_claim(lab);

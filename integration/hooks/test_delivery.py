@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""The webhook's way to its receiver: proxies, certificates and names."""
+"""The webhook's way to its receiver: proxies, certificates, names and long replies."""
 import json
 import os
 import shutil
@@ -177,3 +177,29 @@ def test_a_start_and_a_reload_warn_of_a_url_without_showing_it(make_cluster):
     cluster.wait_until(lambda: "webhook_proxy: the URL has a second @" in node.log_text(),
                        "the reload warns")
     assert "k3x9" not in node.log_text() and PASSWORD not in node.log_text()
+
+
+@timing.sensitive()
+def test_a_long_reply_in_pieces_is_cut_short_and_harms_nothing(make_cluster, api):
+    cluster = make_cluster(1, webhook=f"http://{RECEIVER}")
+    node = cluster["n1"]
+    page = [b"upstream is down ", *[b"x" * 700] * 13]
+    receiver = api(cluster, "n1", {PATH: (502, {}, page)})
+    cluster.start().wait_holder("n1")
+    webhook = node.pid_of("webhook")
+    refusal = message(node)
+    assert "HTTP 502" in refusal and "upstream is down" in refusal and len(refusal) < 2000
+    receiver.answers[PATH] = (200, {}, page)
+    assert "accepted" in message(node)
+    assert node.pid_of("webhook") == webhook
+
+
+@timing.sensitive()
+def test_the_webhook_delivers_a_switchover_and_exits_with_the_daemon(make_cluster, api):
+    """Only a process that exits is searched for leaks, in a build with sanitizers."""
+    cluster = make_cluster(2, webhook=f"http://{RECEIVER}")
+    receiver = api(cluster, "n2", ACCEPTS)
+    cluster.start().settle("n1")
+    cluster["n1"].stop_cleanly()
+    cluster.wait_until(lambda: any(b"n2" in body for body in receiver.bodies), "n2 posts the move")
+    cluster["n2"].stop_cleanly()

@@ -6,11 +6,14 @@ import pathlib
 import socket
 import socketserver
 import threading
+import time
+
+PIECE_SECONDS = 0.05
 
 
 class Answers(http.server.BaseHTTPRequestHandler):
     """Path to (status, headers, body) from server.answers; what was asked is in
-    server.asked and server.bodies."""
+    server.asked and server.bodies. A body that is a list arrives in those pieces."""
 
     protocol_version = "HTTP/1.1"
 
@@ -20,10 +23,16 @@ class Answers(http.server.BaseHTTPRequestHandler):
         self.server.asked.append((self.path, dict(self.headers)))
         status, headers, body = self.server.answers.get(self.path, (404, {}, b"no such page"))
         self.send_response(status)
-        for name, value in {"Content-Length": str(len(body)), **headers}.items():
+        first, *others = body if isinstance(body, list) else [body]
+        length = len(first) + sum(map(len, others))
+        for name, value in {"Content-Length": str(length), **headers}.items():
             self.send_header(name, value)
         self.end_headers()
-        self.wfile.write(body)
+        self.wfile.write(first)
+        with contextlib.suppress(ConnectionError):  # the client may have read enough
+            for piece in others:
+                time.sleep(PIECE_SECONDS)
+                self.wfile.write(piece)
 
     do_POST = do_PUT = do_GET
 

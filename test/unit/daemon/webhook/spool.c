@@ -12,12 +12,18 @@
 
 static struct spool spool;
 
+/* The messages own memory, so that a sanitizer finds any that the spool does not free. */
 static int set_up(void **state)
 {
     (void)state;
+    spool_clear(&spool);
     memset(&spool, 0, sizeof spool);
-    for (int number = 1; number <= 3; number++)
-        spool_add(&spool, &(struct bulletin){.wall_ms = number}, 0);
+    for (int number = 1; number <= 3; number++) {
+        const struct bulletin bulletin = {.wall_ms = number,
+                                          .others = calloc(1, sizeof(struct fact))};
+
+        spool_add(&spool, &bulletin, 0);
+    }
     return 0;
 }
 

@@ -71,8 +71,9 @@ def pytest_runtest_setup(item):
 
 def end_audit(item):
     """Returns the crashes and the overlaps that the test has not declared."""
+    declared = item.get_closest_marker("two_holders")
     item.audit_errors += audit.end([marker.args[0] for marker in item.iter_markers("crash")],
-                                   item.get_closest_marker("two_holders") is not None)
+                                   declared and audit.TwoHolders(*declared.args, **declared.kwargs))
     return item.audit_errors
 
 

@@ -173,7 +173,7 @@ def test_address_that_another_program_holds_is_a_fault_and_stays(make_cluster):
     assert len(cluster.watch.of(VIP)) == 1  # never touched, not even renewed
 
 
-@pytest.mark.two_holders("an address added by hand")
+@pytest.mark.two_holders("an address added by hand", unhealed=True)
 def test_fault_of_the_best_node_lets_the_next_hold(make_cluster):
     cluster = make_cluster(3)
     cluster.net.hosts["n1"].ns.ip(f"addr add {VIP}/32 dev eth0")

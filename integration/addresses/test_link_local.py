@@ -50,7 +50,7 @@ def test_each_network_has_its_own_holder(make_cluster, settings):
 
 
 @pytest.mark.long
-@pytest.mark.two_holders("one address on two networks")
+@pytest.mark.two_holders("one address on two networks", unhealed=True)
 def test_a_foreign_host_on_one_network_blocks_only_that_vip(make_cluster):
     """It is there from the start, because only a first claim probes the address [SPEC R66]."""
     cluster = make_routers(make_cluster)

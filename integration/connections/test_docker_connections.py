@@ -210,6 +210,7 @@ def test_clients_of_a_former_holder_that_dies_are_told_so(served):
             assert time.monotonic() - begin < sessions.talk.socket.gettimeout()
         finally:
             served.net.heal()
+    served.wait_until(lambda: len(served.holders()) == 1, "the split brain has ended")
 
 
 def test_with_0s_they_are_reset_at_the_move(served):

@@ -443,7 +443,7 @@ def test_dead_peer_and_wrong_key_are_told_apart(make_cluster):
     assert_line(line, "warn", "systemctl start vipgossipd")
 
 
-@pytest.mark.two_holders("an address added by hand")
+@pytest.mark.two_holders("an address added by hand", unhealed=True)
 @timing.sensitive()
 def test_address_that_two_machines_answer_for_fails_on_holder_and_standby(two):
     two.net.hosts["client"].add_address(f"{VIP}/32")

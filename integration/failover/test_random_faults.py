@@ -139,7 +139,7 @@ class Run:
 
 
 @pytest.mark.long
-@pytest.mark.two_holders("random faults; lab/judge.py limits each overlap")
+@pytest.mark.two_holders("random faults; lab/judge.py limits each overlap", quorum="cut off")
 def test_rules_hold_while_faults_come_every_few_seconds(make_cluster):
     seed = int(os.environ.get("VG_SEED", str(int.from_bytes(os.urandom(4), "big"))))
     print(f"seed {seed}, {MINUTES} minutes")

@@ -2,7 +2,8 @@
 """The audit that ends every test: no process has crashed, and no VIP had two holders.
 
 Daemons, hosts and watches enroll themselves, so a test needs no code for it. A test that causes
-one of the two on purpose declares it with the marker `crash` or `two_holders` (pytest.ini).
+one of the two on purpose declares it with the marker `crash` or `two_holders` (pytest.ini). Such a
+test is still audited for everything that the marker does not declare.
 """
 import collections
 import dataclasses
@@ -16,6 +17,16 @@ from lab import safety, timing
 NS_PER_MS = 1e6
 # The overlap that the tests of a switchover allow in mode available.
 HANDOVER_MS = 5
+# The exceptions to "never two holders" in mode quorum, each with its words in docs/GUARANTEES.md.
+QUORUM_CAUSES = {
+    "cut off": "the holder is cut off at that moment",
+    "routed": "the VIP is routed, so that there is no link to probe",
+    "late standby": "the standby starts only afterwards",
+    "frozen with mac": "the VIP has `mac`, the daemon is frozen",
+    "no kernel lease": "`kernel_lease` is `off`",
+    "old standby": "the standby runs 1.1 or older",
+    "one name": "no two machines run under one name",
+}
 
 
 @dataclasses.dataclass
@@ -28,6 +39,16 @@ class Overlap:
     address: str
     start_ns: int
     end_ns: Optional[int]  # None while it lasts
+    is_unhealed: bool = False  # it lasts, and so does a fault that the lab can see
+
+
+@dataclasses.dataclass
+class TwoHolders:
+    """The arguments of the marker `two_holders`."""
+
+    cause: str
+    quorum: Optional[str] = None  # a key of QUORUM_CAUSES, for a VIP in mode quorum
+    unhealed: bool = False  # the test ends with a fault that the lab cannot see
 
 
 Finding = Crash | Overlap
@@ -115,7 +136,18 @@ def judge_overlap(overlap: Overlap, is_quorum: bool) -> Iterator[AssertionError]
         yield timing.TimingError(text, length_ms - HANDOVER_MS, overlap.start_ns, overlap.end_ns)
 
 
-def end(crashes: list[str], two_holders: bool) -> list[AssertionError]:
+def judge_declared_overlap(overlap: Overlap, is_quorum: bool,
+                           declared: TwoHolders) -> Iterator[AssertionError]:
+    if is_quorum and declared.quorum not in QUORUM_CAUSES:
+        yield safety.SafetyError(
+            f"two hosts had {overlap.address} in mode quorum, and the marker two_holders states "
+            f"none of the causes in GUARANTEES.md; quorum= takes {', '.join(QUORUM_CAUSES)}")
+    if overlap.end_ns is None and not overlap.is_unhealed and not declared.unhealed:
+        yield safety.SafetyError(f"two hosts have {overlap.address} at the end of the test, "
+                                 f"although its fault has healed ({declared.cause})")
+
+
+def end(crashes: list[str], two_holders: Optional[TwoHolders]) -> list[AssertionError]:
     """Returns an error for each finding that the test has not declared. Call it before the
     fixtures are torn down, because killing the nodes in turn makes two holders."""
     global current
@@ -127,6 +159,8 @@ def end(crashes: list[str], two_holders: bool) -> list[AssertionError]:
         if isinstance(finding, Crash):
             if not any(re.search(pattern, finding.text) for pattern in crashes):
                 errors.append(safety.SafetyError(f"a process crashed: {finding.text}"))
-        elif finding.start_ns >= audit.since_ns and not two_holders:
-            errors += judge_overlap(finding, finding.address in audit.in_mode_quorum)
+        elif finding.start_ns >= audit.since_ns:
+            is_quorum = finding.address in audit.in_mode_quorum
+            errors += (judge_declared_overlap(finding, is_quorum, two_holders) if two_holders
+                       else judge_overlap(finding, is_quorum))
     return errors

@@ -17,7 +17,7 @@ import pathlib
 import signal
 import time
 
-from lab import netns
+from lab import memory, netns
 
 CLIENT = "client"
 CLIENT_NUMBER = 200
@@ -55,6 +55,11 @@ class Host:
 
     def pids(self):
         return netns.processes(self.ns.name)
+
+    def runs_keeper(self):
+        """False if the host's keeper is dead or frozen."""
+        keeper = memory.named(self.pids(), "keeper")
+        return keeper is not None and state(keeper) not in "TZX"
 
 
 def plug(switch, spaces):
@@ -163,6 +168,9 @@ class Network:
     def set_port(self, name, state):
         """0 is disabled, 3 is forwarding. (`ip link set ... state 0` is taken and does nothing.)"""
         netns.run("bridge", "-n", self.switch.name, "link", "set", "dev", name, "state", state)
+
+    def has_fault(self):
+        return bool(self.rules or self.isolated)
 
     def heal(self):
         for name in self.isolated:

@@ -34,6 +34,7 @@ class Watch:
 
     def __init__(self, network):
         names = {host.ns.name: name for name, host in network.hosts.items()}
+        self.network = network
         self.changed = threading.Condition()
         self.events = []
         self.process = subprocess.Popen([paths.tool("vg-watch"), *names], text=True,
@@ -136,7 +137,14 @@ class Watch:
                 elif address in since_ns:
                     yield audit.Overlap(address, since_ns.pop(address), at_ns)
         for address, start_ns in since_ns.items():
-            yield audit.Overlap(address, start_ns, None)
+            yield audit.Overlap(address, start_ns, None, self.is_unhealed(address))
+
+    def is_unhealed(self, address):
+        """Whether a fault still keeps the holders of the address from settling their conflict:
+        the network drops packets, or the keeper that added the address is dead or frozen."""
+        return self.network.has_fault() or any(
+            event.added and event.is_ours() and not self.network.hosts[name].runs_keeper()
+            for name, event in self.latest(address).items())
 
     def max_gap_ms(self, address, since_ns=0):
         """The longest time in which no host had it, between two holdings or until now."""

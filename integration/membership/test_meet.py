@@ -105,7 +105,7 @@ def test_a_node_behind_a_firewall_meets_one_of_the_first_release(make_open):
     assert cluster.dual_ms() == 0
 
 
-@pytest.mark.two_holders("nodes that cannot meet start together")
+@pytest.mark.two_holders("nodes that cannot meet start together", unhealed=True)
 @timing.sensitive()
 def test_a_closed_port_stays_closed_and_another_key_opens_nothing(make_open):
     cluster = make_open(3)

@@ -19,6 +19,8 @@ LEASE_MS = 400
 MODES = ("available", "quorum")
 VERSIONS = ("earlier", "this")
 PROMPT_SECONDS = 5  # for a reply or a reset; a few retransmissions fit into it
+# In mode quorum, these do not wait for the address of a killed holder to expire.
+WITHOUT_PROBE = (earlier.V1_1, earlier.V1_0, earlier.OLDEST)
 CHECKER = "vipgossip-check"  # what the kernel keeps of its name
 
 
@@ -115,7 +117,10 @@ def test_rolling_change_of_the_version_moves_the_vip_once_and_back(mixed, progra
 @pytest.mark.two_holders("the kernel of a killed or frozen holder")
 @timing.sensitive()
 def test_a_holder_that_ends_in_any_way_is_followed_by_the_other_version(mixed, programs, mode,
-                                                                        version):
+                                                                        version, request):
+    if version == "this" and request.node.callspec.params["programs"] in WITHOUT_PROBE:
+        request.node.add_marker(pytest.mark.two_holders("a killed holder", quorum="old standby"),
+                                append=False)
     cluster = mixed([version, other(version), other(version)], mode)
     holder = cluster["n1"]
     # Its engine alone: the keeper removes the address and sends the last will.

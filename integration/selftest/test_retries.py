@@ -7,7 +7,7 @@ import sys
 
 import pytest
 
-from lab import paths
+from lab import audit, paths
 
 # Each test fails in its first run only.
 PRELUDE = '''
@@ -185,6 +185,25 @@ def test_undeclared(pair):
 def test_declared(pair):
     hold_twice(pair, 0.2)
 
+@pytest.mark.parametrize("cause", [
+    pytest.param(cause, marks=pytest.mark.two_holders("planted", quorum=cause))
+    for cause in (None, "a partition", "cut off")], ids=["none", "unlisted", "listed"])
+def test_declared_in_quorum(pair, cause):
+    pair["n2"].write_config({"vip": {"web": {"address": [cluster.VIP], "mode": "quorum"}}})
+    hold_twice(pair, 0.2)
+
+@pytest.mark.parametrize("fault", [
+    pytest.param(fault, marks=pytest.mark.two_holders("planted", unhealed=fault == "unseen"))
+    for fault in ("healed", "partition", "killed", "frozen", "unseen")])
+def test_two_at_the_end(pair, fault):
+    pair.net.cut("n1", "n2")
+    pair["n2"].host.ns.ip("link add spare type bridge", f"addr add {cluster.VIP}/32 dev spare")
+    pair.wait_until(lambda: len(pair.holders()) == 2, "both hold")
+    if fault != "partition":
+        pair.net.heal()
+    if fault in ("killed", "frozen"):
+        pair["n1"].kill(signal.SIGKILL if fault == "killed" else signal.SIGSTOP)
+
 @pytest.mark.parametrize("mode", ["available", "quorum"])
 def test_stalled_holder(first, pair, mode):
     pair["n2"].write_config({"vip": {"web": {"address": [cluster.VIP], "mode": mode}}})
@@ -282,7 +301,14 @@ def test_a_test_may_have_only_the_crash_or_the_two_holders_that_it_declares(tmp_
     lines, _, output = tally_of(tmp_path, PLANTED + DECLARATIONS, 0)
     assert names(lines, "RETRIED") == {"test_stalled_holder[available]"}, output
     assert names(lines, "FAILED") == {
-        "test_undeclared", "test_stalled_holder[quorum]", "test_crash[SIGABRT]"}, output
+        "test_undeclared", "test_stalled_holder[quorum]", "test_crash[SIGABRT]",
+        "test_declared_in_quorum[none]", "test_declared_in_quorum[unlisted]",
+        "test_two_at_the_end[healed]"}, output
+
+
+def test_the_manual_states_each_cause_of_two_holders_in_mode_quorum():
+    page = " ".join((paths.ROOT / "docs/GUARANTEES.md").read_text(encoding="utf-8").split())
+    assert [words for words in audit.QUORUM_CAUSES.values() if words not in page] == []
 
 
 def test_a_stall_outside_the_failed_wait_earns_no_retry(tmp_path):

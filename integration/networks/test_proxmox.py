@@ -129,6 +129,7 @@ def test_status_names_a_firewall_that_drops_the_test(make_guests, address):
     site = make_guests(firewall, address)
     assert drain(site) == {moves.RESET}
     assert obstacles(site) == {"n2": "filtered"}
+    assert "firewall" in site.cluster["n1"].tool("status").stdout
 
 
 @sites.both_families

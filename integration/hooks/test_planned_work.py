@@ -76,7 +76,7 @@ def test_three_clean_reboots_raise_no_alarm(make_cluster, api, keys, name, servi
         room.serve(name, True)
         wait_recovered(cluster)
     assert_no_alarm(room, recorder)
-    assert room.posts(event="unprotected"), "people still learn that there was no standby"
+    assert room.posts(event="node_lost", peer=name), "the absence itself is still reported"
 
 
 @timing.sensitive()

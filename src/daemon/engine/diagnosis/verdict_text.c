@@ -2,11 +2,10 @@
 #include "diagnosis/verdict_text.h"
 
 #include <stdarg.h>
-#include <stdio.h>
-#include <string.h>
 
 #include "base/text.h"
 #include "common/bits.h"
+#include "text/buffer.h"
 
 #define NAMES_SHOWN_MAX 3
 
@@ -22,11 +21,10 @@ struct names {
 
 __attribute__((format(printf, 2, 3))) static void append(char *text, const char *format, ...)
 {
-    const size_t used = strlen(text);
     va_list arguments;
 
     va_start(arguments, format);
-    (void)vsnprintf(text + used, VERDICT_TEXT - used, format, arguments);
+    (void)buffer_vappend(text, VERDICT_TEXT, format, arguments);
     va_end(arguments);
 }
 

@@ -7,6 +7,8 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "common/array.h"
+#include "common/number.h"
 #include "log/log.h"
 
 #define DRAIN_PRESERVE_MS 30000U
@@ -50,7 +52,7 @@ enum request request_parse(const char *bytes, size_t length, char *ret_name)
     ret_name[0] = '\0';
     if (end == NULL)
         return length < CONTROL_REQUEST_MAX ? REQUEST_PARTIAL : REQUEST_UNKNOWN;
-    for (size_t i = 0; i < sizeof requests / sizeof requests[0]; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(requests); i++) {
         size_t word_length = strlen(requests[i].line);
         size_t line_length = (size_t)(end - bytes);
 
@@ -68,7 +70,8 @@ enum request request_parse(const char *bytes, size_t length, char *ret_name)
 
 bool request_read_drain(enum request request, const char *name, struct drain_request *ret)
 {
-    const size_t digits = strspn(name, "0123456789");
+    uint64_t preserve_ms;
+    const size_t digits = number_scan(name, 10, &preserve_ms);
 
     *ret = (struct drain_request){
         .drained = request != REQUEST_UNDRAIN, .vip = name, .preserve_ms = DRAIN_PRESERVE_MS};
@@ -76,7 +79,7 @@ bool request_read_drain(enum request request, const char *name, struct drain_req
         return true;
     if (digits == 0 || digits > MS_DIGITS_MAX || !matches(name, strlen(name), digits, true))
         return false;
-    ret->preserve_ms = strtoull(name, NULL, 10);
+    ret->preserve_ms = preserve_ms;
     ret->vip = name + digits + (name[digits] != '\0');
     return true;
 }

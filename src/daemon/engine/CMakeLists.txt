@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 vg_library(engine
-  SOURCES confine.c engine.c review.c
+  SOURCES confine.c engine.c refresh.c
           status/status_nodes.c status/status_pools.c status/status_reply.c status/status_vips.c
           inputs/cloud_hook.c inputs/driver.c inputs/from_checker.c inputs/from_keeper.c
           inputs/orphan.c inputs/reload.c

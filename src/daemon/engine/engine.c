@@ -6,7 +6,7 @@
  *
  * ./: runs the loop
  *   engine            startup, shutdown and periodic work
- *   review            updates the diagnosis after a change
+ *   refresh           updates the diagnosis after a change
  *   confine           the seccomp filter
  *
  * status/: builds the reply to `vipgossip status`, and changes nothing
@@ -36,7 +36,7 @@
  *
  * pools/: which services request the addresses of pools
  *   pools             passes the containers' requests to the core and the peers
- *   egress_link       tells the conns process which addresses with egress are elsewhere
+ *   egress_link       notifies the conns process of egress addresses that are elsewhere
  *   tenant_event      the event for an address that goes to another service
  *   demand            whether a service wants an address, or it is free
  *   inventories       fetches the peers' tenants and label mistakes
@@ -52,7 +52,7 @@
  *   hook_event        the hook's events
  *   assignment        whether the hook has moved a cloud VIP, and when to call it again
  *
- * report/: tells what has happened; the webhook process decides on the messages
+ * report/: records what has happened; the webhook process decides on the messages
  *   event_log         writes to the log and the history
  *   webhook_link      messages to and from the webhook process
  *   webhook_view      describes the cluster for that process
@@ -99,7 +99,7 @@
 #include "confine.h"
 #include "engine/convert.h"
 #include "log/log.h"
-#include "review.h"
+#include "refresh.h"
 #include "sandbox/sandbox.h"
 #include "state.h"
 
@@ -196,7 +196,7 @@ static void on_status(void *arg, struct pack *pack)
     struct engine *engine = arg;
 
     engine->now = mono_max(engine->now, clock_now());
-    review_run(engine);
+    refresh_verdicts(engine);
     webhook_link_read(&engine->report.webhook);
     status_reply_pack(engine, pack);
 }
@@ -319,7 +319,7 @@ static void on_second(struct engine *engine)
             event_log_daemon(engine, REASON_ENDED,
                              "the previous run ended uncleanly, as in a power cut or a crash");
         peering_review(engine);
-        review_run(engine);
+        refresh_verdicts(engine);
         redundancy_sample(&engine->diagnosis.redundancy, &engine->conf, &engine->peers.discovery,
                           clock_now());
         hook_calls_absences(engine);
@@ -345,7 +345,7 @@ static void on_prepare(uv_prepare_t *prepare)
     struct mono next = peering_step(engine);
     peering_step_name(engine);
     next = mono_min(next, pools_step(engine));
-    next = mono_min(next, review_step(engine));
+    next = mono_min(next, refresh_step(engine));
     next = mono_min(next, webhook_link_step(engine));
     next = mono_min(next, driver_deadline(engine));
     next = mono_min(next, connections_link_deadline(&engine->links.connections));

@@ -28,7 +28,7 @@ struct engine {
     uv_timer_t bind;          /* retries until the first node address is bound */
     struct clock_timer timer; /* for `second_due` and all other deadlines */
     struct mono second_due;   /* next run of on_second() */
-    struct mono review_due;
+    struct mono refresh_due;
     int alive_fd; /* IPC_FD_OWN_ALIVE, or -1 */
     struct mono started;
     uint8_t deployment; /* enum ipc_deployment */
@@ -48,7 +48,7 @@ struct engine {
     /* Written by: engine inputs requests peers pools step diagnosis */
     uv_loop_t loop;
     struct mono now;  /* time of the last event; never decreases */
-    bool has_changed; /* something has changed since the last review */
+    bool has_changed; /* something has changed since the last refresh */
 
     /* Written by: engine inputs step */
     struct core *core;

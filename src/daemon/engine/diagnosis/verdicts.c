@@ -44,7 +44,7 @@ static struct verdict_facts gather_facts(const struct engine *engine, uint8_t vi
     return ret;
 }
 
-/* A peer names only the check that failed last. */
+/* A peer's record has only the check that failed last, so its other failures go unnoticed. */
 static bool fails_on_all(const struct engine *engine, uint8_t check, uint64_t nodes)
 {
     EACH_BIT (node, nodes) {

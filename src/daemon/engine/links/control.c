@@ -347,7 +347,8 @@ static bool is_counting(const struct control_client *client)
     return client != NULL && client->state == CLIENT_COUNTING;
 }
 
-/* Clients share a count that is under way. Returns false if there can be none. */
+/* Starts counting connections, unless a count is already running. Returns false if that is not
+ * possible. */
 static bool start_counting(struct control_client *client)
 {
     const struct control *control = client->control;

@@ -220,7 +220,7 @@ static unsigned priority_of(const struct engine *engine, uint8_t vip, uint8_t no
     return entry != NULL && engine_is_live(engine, node) ? entry->priority : 0;
 }
 
-/* Says why a node holds the VIP, if no move has brought it there. */
+/* Explains why a node holds a VIP that has never moved. */
 static const char *explain_first_holder(const struct engine *engine, uint8_t vip,
                                         const struct vip_view *view)
 {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* review: brings the diagnosis up to date soon after a change, and reports the new verdicts. */
-#include "review.h"
+/* refresh: brings the diagnosis up to date soon after a change, and reports the new verdicts. */
+#include "refresh.h"
 
 #include "state.h"
 
@@ -22,10 +22,10 @@ static bool is_news(const struct verdict_state *before, const struct verdict_sta
     return before->value != after->value || before->is_intended != after->is_intended;
 }
 
-void review_run(struct engine *engine)
+void refresh_verdicts(struct engine *engine)
 {
     engine->has_changed = false;
-    engine->review_due = MONO_NEVER;
+    engine->refresh_due = MONO_NEVER;
     if (!engine->running || engine->step.ending)
         return;
     engine->now = mono_max(engine->now, clock_now());
@@ -35,18 +35,18 @@ void review_run(struct engine *engine)
         verdicts_judge(engine, vip, service_of(engine, vip));
         if (is_news(&before, &engine->diagnosis.verdicts[vip]))
             event_log_verdict(engine, vip, before.value);
-        engine->review_due = mono_min(engine->review_due, engine->diagnosis.verdicts[vip].due);
+        engine->refresh_due = mono_min(engine->refresh_due, engine->diagnosis.verdicts[vip].due);
     }
     if (mono_before(engine->now, engine->requests.migration_ends))
-        engine->review_due = mono_min(engine->review_due, engine->requests.migration_ends);
+        engine->refresh_due = mono_min(engine->refresh_due, engine->requests.migration_ends);
     failures_observe(engine);
 }
 
-struct mono review_step(struct engine *engine)
+struct mono refresh_step(struct engine *engine)
 {
     if (engine->has_changed)
-        engine->review_due = mono_min(engine->review_due, mono_add(clock_now(), BURST_NS));
-    if (engine->review_due.ns != MONO_NEVER.ns && mono_reached(clock_now(), engine->review_due))
-        review_run(engine);
-    return engine->review_due;
+        engine->refresh_due = mono_min(engine->refresh_due, mono_add(clock_now(), BURST_NS));
+    if (engine->refresh_due.ns != MONO_NEVER.ns && mono_reached(clock_now(), engine->refresh_due))
+        refresh_verdicts(engine);
+    return engine->refresh_due;
 }

@@ -152,6 +152,10 @@ jobs:
           timeout 30 sh -c 'until ip address show trial | grep -F 192.0.2.100/; do sleep 1; done'
           vipgossip status --json
           systemctl stop vipgossipd
+      - name: Begin the notes with the install commands
+        run: >-
+          scripts/release-notes build-release "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
+          "$GITHUB_REF_NAME" >notes.md
       - name: Push the image
         id: push
         run: |
@@ -172,4 +176,6 @@ jobs:
       - name: Check that anyone can pull the image that stack.yml names
         run: docker logout ghcr.io && docker pull "$IMAGE:${GITHUB_REF_NAME#v}"
       - name: Publish the files
-        run: gh release create "$GITHUB_REF_NAME" --verify-tag --generate-notes build-release/*
+        run: >-
+          gh release create "$GITHUB_REF_NAME" --verify-tag --notes-file notes.md --generate-notes
+          build-release/*

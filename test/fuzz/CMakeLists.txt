@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
-# Fuzzers: what comes from outside and crosses a border of trust. CONTRIBUTING.md says how to run
-# them and how to add one; docs/internals/TESTING.md what they prove.
+# Fuzzers: what comes from outside and crosses a border of trust. docs/internals/TESTING.md says how
+# to run them, how to add one, and what they prove.
 #
 # Every build replays the corpora. With -DVG_FUZZ=ON (clang) the whole tree is instrumented, and
 # each fuzzer is a libFuzzer program too, which scripts/fuzz runs.

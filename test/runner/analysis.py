@@ -8,8 +8,8 @@ FOLDERS = ("src", "test")
 
 
 def released() -> set[str]:
-    """Returns the blob ids that were analyzed for a release. That is the newest tag if there is
-    one, because integration/earlier-version lags behind it until the version is raised."""
+    """Returns the blob ids that were analyzed for a release. The newest tag counts too, because
+    a release's own tree names the release before it in integration/earlier-version."""
     tag = tree.git("describe", "--tags", "--abbrev=0", "--match=v[0-9]*") or ""
     analyzed: set[str] = set()
     for release in (tree.previous_release(), *tag.split()):

@@ -155,7 +155,7 @@ jobs:
       - name: Begin the notes with the install commands
         run: >-
           scripts/release-notes build-release "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
-          "$GITHUB_REF_NAME" >notes.md
+          "$GITHUB_REF_NAME" >"$RUNNER_TEMP/notes"
       - name: Push the image
         id: push
         run: |
@@ -177,5 +177,5 @@ jobs:
         run: docker logout ghcr.io && docker pull "$IMAGE:${GITHUB_REF_NAME#v}"
       - name: Publish the files
         run: >-
-          gh release create "$GITHUB_REF_NAME" --verify-tag --notes-file notes.md --generate-notes
+          gh release create "$GITHUB_REF_NAME" --verify-tag --notes-file "$RUNNER_TEMP/notes" --generate-notes
           build-release/*

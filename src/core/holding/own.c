@@ -17,6 +17,8 @@
 #include "membership/members.h"
 #include "quorum/quorum.h"
 
+#include "common/array.h"
+
 /* The time that a node needs from its start to the first result of its checks. */
 #define FIRST_RESULTS_NS (5 * NS_PER_S)
 
@@ -169,7 +171,7 @@ static struct readiness readiness(const struct core *core, uint8_t vip,
         {REASON_TAKEN, beside_taker, beside_taker != VIP_READY_YES},
     };
     struct readiness ret = {.ready = VIP_READY_YES, .is_able = true};
-    for (size_t row = 0; row < sizeof table / sizeof table[0]; row++) {
+    for (size_t row = 0; row < ARRAY_SIZE(table); row++) {
         if (table[row].applies) {
             ret.is_able &=
                 table[row].ready == VIP_READY_VACANT || table[row].reason == REASON_TAKEN;

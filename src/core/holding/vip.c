@@ -7,6 +7,7 @@
 
 #include "base/outbox.h"
 #include "base/timing.h"
+#include "common/array.h"
 #include "common/sole.h"
 #include "core/view.h"
 #include "election/election.h"
@@ -275,7 +276,7 @@ void vip_release(struct core *core, uint8_t vip, uint8_t to, enum reason reason)
 static const uint64_t announce_ns[] = {0, 50 * NS_PER_MS, 200 * NS_PER_MS, 1100 * NS_PER_MS,
                                        5 * NS_PER_S};
 
-#define ANNOUNCE_STEPS (sizeof announce_ns / sizeof announce_ns[0])
+#define ANNOUNCE_STEPS ARRAY_SIZE(announce_ns)
 
 /* The steps that share a second with the first. Switches count ARP packets per second. */
 #define QUICK_REPEATS 2U

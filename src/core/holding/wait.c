@@ -15,6 +15,8 @@
 #include "health/health.h"
 #include "membership/members.h"
 
+#include "common/array.h"
+
 /* The longest wait for fresh results of the checks [SPEC R79]. */
 #define RECHECK_MAX_NS NS_PER_S
 
@@ -121,7 +123,7 @@ struct wait wait_for_claim(const struct core *core, uint8_t vip)
         {WAIT_RECHECK, recheck_ends(core, vip)},
         {WAIT_SETTLING, claim_settled_at(core, vip)},
     };
-    for (size_t row = 0; row < sizeof table / sizeof table[0]; row++)
+    for (size_t row = 0; row < ARRAY_SIZE(table); row++)
         if (mono_before(core->now, table[row].until))
             return table[row];
     return (struct wait){WAIT_NONE, MONO_NEVER};

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "common/name.h"
 
+#include "common/array.h"
 #include "common/bytes.h"
 #include "common/cluster.h"
 
@@ -64,7 +65,7 @@ bool name_is_placeholder(const char *name)
 {
     static const char *const labels[] = {"localhost", "localhost4", "localhost6", "ip6-localhost"};
 
-    for (size_t i = 0; i < sizeof(labels) / sizeof(labels[0]); i++)
+    for (size_t i = 0; i < ARRAY_SIZE(labels); i++)
         if (name_match(name, labels[i]) != NAME_OTHER)
             return true;
     return false;

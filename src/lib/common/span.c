@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MIT
 #include "common/span.h"
 
+#include "common/array.h"
+
 #include <stdlib.h>
 #include <string.h>
 
@@ -17,7 +19,7 @@ int64_t span_parse_ms(const char *text)
 
     if (digits == 0 || (text[0] == '0' && digits > 1))
         return -1;
-    for (size_t i = 0; i < sizeof(units) / sizeof(units[0]); i++)
+    for (size_t i = 0; i < ARRAY_SIZE(units); i++)
         if (strcmp(text + digits, units[i].word) == 0)
             return digits > DIGITS_MAX ? SPAN_TOO_LONG : strtol(text, NULL, 10) * units[i].ms;
     return -1;

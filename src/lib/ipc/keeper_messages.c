@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MIT
 #include "ipc/ipc.h"
 
+#include "common/array.h"
+
 #include <errno.h>
 #include <string.h>
 
@@ -159,7 +161,7 @@ static bool value_is_valid(const struct ipc_message *message, unsigned fields)
 
 static const struct shape *find_shape(uint16_t type)
 {
-    for (size_t i = 0; i < sizeof(shapes) / sizeof(shapes[0]); i++)
+    for (size_t i = 0; i < ARRAY_SIZE(shapes); i++)
         if (shapes[i].type == type)
             return &shapes[i];
     return NULL;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "launch/launch.h"
 
+#include "common/array.h"
 #include "common/span.h"
 
 #include <errno.h>
@@ -28,7 +29,7 @@
 /* The only variables that a program inherits. In particular, VIPGOSSIP_KEY is not passed on. */
 static const char *const passed_names[] = {"JOURNAL_STREAM", "TZ", "ASAN_OPTIONS", "UBSAN_OPTIONS",
                                            "LSAN_OPTIONS"};
-#define PASSED_COUNT (sizeof(passed_names) / sizeof(passed_names[0]))
+#define PASSED_COUNT ARRAY_SIZE(passed_names)
 
 void launch_find(const char *name, char *path, size_t size)
 {
@@ -39,7 +40,7 @@ void launch_find(const char *name, char *path, size_t size)
 
     self[length > 0 ? length : 0] = '\0';
     const char *slash = strrchr(self, '/');
-    for (size_t i = 0; slash != NULL && i < sizeof(places) / sizeof(places[0]); i++)
+    for (size_t i = 0; slash != NULL && i < ARRAY_SIZE(places); i++)
         if (snprintf(path, size, "%.*s/%s/%s", (int)(slash - self), self, places[i], name) <
                 (int)size &&
             access(path, X_OK) == 0)

@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: MIT
-vg_library(log SOURCES log.c LINK vg_text)
+vg_library(log SOURCES log.c LINK vg_common vg_text)

@@ -16,6 +16,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "common/array.h"
 #include "text/utf8.h"
 
 /* The syslog identifier of all the daemon's processes. */
@@ -140,7 +141,7 @@ void log_capture_errors(char *text, size_t size)
 
 int log_level_parse(const char *text)
 {
-    for (size_t i = 0; i < sizeof(levels) / sizeof(levels[0]); i++)
+    for (size_t i = 0; i < ARRAY_SIZE(levels); i++)
         if (strcasecmp(text, levels[i].word) == 0)
             return (int)i;
     return -1;
@@ -259,12 +260,12 @@ void log_from_handler(const char *text)
 {
     const char *const begin[] = {log_state.journal ? "<3>" : log_state.program,
                                  log_state.journal ? "" : ": error: ", text, "\n"};
-    struct iovec parts[sizeof(begin) / sizeof(begin[0])];
+    struct iovec parts[ARRAY_SIZE(begin)];
 
     if (!can_write())
         return;
-    for (size_t i = 0; i < sizeof(begin) / sizeof(begin[0]); i++)
+    for (size_t i = 0; i < ARRAY_SIZE(begin); i++)
         parts[i] = (struct iovec){(void *)(uintptr_t)begin[i], strlen(begin[i])};
-    ssize_t written = writev(STDERR_FILENO, parts, sizeof(begin) / sizeof(begin[0]));
+    ssize_t written = writev(STDERR_FILENO, parts, ARRAY_SIZE(begin));
     (void)written;
 }

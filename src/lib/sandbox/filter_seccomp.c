@@ -8,6 +8,7 @@
  */
 #include "sandbox/sandbox.h"
 
+#include "common/array.h"
 #include "log/log.h"
 
 #include <errno.h>
@@ -202,7 +203,7 @@ static int refuse_io_uring(scmp_filter_ctx filter)
 {
     int result = 0;
 
-    for (size_t i = 0; i < sizeof(rings) / sizeof(rings[0]) && result == 0; i++)
+    for (size_t i = 0; i < ARRAY_SIZE(rings) && result == 0; i++)
         result = seccomp_rule_add(filter, SCMP_ACT_ERRNO(ENOSYS), rings[i], 0);
     return result;
 }
@@ -221,7 +222,7 @@ static int refuse_paths(scmp_filter_ctx filter, const struct sandbox_list *list)
 {
     int result = 0;
 
-    for (size_t i = 0; i < sizeof(path_calls) / sizeof(path_calls[0]) && result == 0; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(path_calls) && result == 0; i++) {
         /* The number is negative if the architecture or libseccomp lacks the call. */
         const int number = seccomp_syscall_resolve_name(path_calls[i]);
 
@@ -241,11 +242,11 @@ static int fill_filter(scmp_filter_ctx filter, const struct sandbox_list *list)
     /* Asks for a binary tree instead of a linear filter, where libseccomp supports it. */
     (void)seccomp_attr_set(filter, SCMP_FLTATR_CTL_OPTIMIZE, 2);
     if (result == 0)
-        result = add_all(filter, common, sizeof(common) / sizeof(common[0]));
+        result = add_all(filter, common, ARRAY_SIZE(common));
     if (result == 0 && list->uses_sockets)
-        result = add_all(filter, sockets, sizeof(sockets) / sizeof(sockets[0]));
+        result = add_all(filter, sockets, ARRAY_SIZE(sockets));
     if (result == 0 && list->is_server)
-        result = add_all(filter, server, sizeof(server) / sizeof(server[0]));
+        result = add_all(filter, server, ARRAY_SIZE(server));
     if (result == 0)
         result = add_call(filter, &own_signal);
     if (result == 0)

@@ -9,6 +9,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include "common/array.h"
 #include "log/log.h"
 
 /* System call names, generated from the build host's headers. libseccomp knows them too, but
@@ -22,7 +23,7 @@ static const struct {
 
 const char *sandbox_call_name(int number)
 {
-    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
+    for (size_t i = 0; i < ARRAY_SIZE(names); i++)
         if (names[i].number == number)
             return names[i].name;
     return NULL;

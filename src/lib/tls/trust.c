@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "tls/trust.h"
 
+#include "common/array.h"
 #include "common/span.h"
 
 #include <stdbool.h>
@@ -21,7 +22,7 @@ static const char *system_bundle(void)
 
     if (built_in == NULL || access(built_in, F_OK) == 0)
         return built_in;
-    for (size_t i = 0; i < sizeof(bundles) / sizeof(bundles[0]); i++)
+    for (size_t i = 0; i < ARRAY_SIZE(bundles); i++)
         if (access(bundles[i], R_OK) == 0)
             return bundles[i];
     return built_in;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "item.h"
 
+#include "common/array.h"
 #include "common/span.h"
 
 #include "record.h"
@@ -323,7 +324,7 @@ static const struct {
     [ITEM_RENEWAL] = {RENEWAL_ELEMENTS, decode_renewal},
     [ITEM_PACE] = {PACE_ELEMENTS, decode_pace},
 };
-#define ITEM_TYPES (sizeof(items) / sizeof(items[0]))
+#define ITEM_TYPES ARRAY_SIZE(items)
 
 static void decode_item(struct decoding *decoding)
 {

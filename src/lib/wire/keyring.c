@@ -11,6 +11,7 @@
 
 #include <sodium.h>
 
+#include "common/array.h"
 #include "core/record.h"
 #include "datagram.h"
 
@@ -23,7 +24,7 @@ static const char *const domain_signature[] = {
     [KEYRING_RECORD] = "vipgossip-1 record",
     [KEYRING_RESPONSE] = "vipgossip-1 echo",
 };
-_Static_assert(sizeof(domain_signature) / sizeof(domain_signature[0]) == KEYRING_PURPOSE_COUNT,
+_Static_assert(ARRAY_SIZE(domain_signature) == KEYRING_PURPOSE_COUNT,
                "every purpose has a domain string");
 
 #define DOMAIN_MAX 32 /* longest domain string */

@@ -6,12 +6,14 @@
 #include "datagram.h"
 #include "replay.h"
 
+#include "common/array.h"
+
 static const char *const drop_names[] = {
 #define X(name, text) [DROP_##name] = (text),
     DROPS(X)
 #undef X
 };
-_Static_assert(sizeof(drop_names) / sizeof(drop_names[0]) == DROP_COUNT, "every drop has a name");
+_Static_assert(ARRAY_SIZE(drop_names) == DROP_COUNT, "every drop has a name");
 
 const char *drop_name(enum drop drop)
 {

@@ -180,8 +180,9 @@ void receive_message(struct core *core, const struct message_in *message)
     handle_exchange(core, message);
 }
 
-/* Do the votes only extend leases that this node holds, as the voter's previous ones did? A
- * holder that is not elected may have put its release off until they arrive [SPEC R105]. */
+/* Returns true if the votes only extend leases that this node holds, like the voter's previous
+ * ones. That is never so for a holder that has lost the election, because it may be waiting for
+ * these votes before it releases the VIP [SPEC R105]. */
 static bool only_extends(const struct core *core, const struct message_in *message)
 {
     const struct grant *grant = &message->grant;

@@ -89,8 +89,8 @@ uint64_t timing_idle_interval(uint64_t interval_ns, uint8_t node_count)
     return span_min(interval_ns * factor, span_max(5 * NS_PER_S, 10 * interval_ns));
 }
 
-/* Returns the time after which the arbiters run although no event or deadline needs them. That only
- * limits the harm of a forgotten deadline: the simulator asserts that this run changes nothing. */
+/* Returns how often the arbiters run without an event or a deadline. This run only limits the harm
+ * of a forgotten deadline; the simulator asserts that it changes nothing. */
 uint64_t timing_fallback(const struct core *core)
 {
     return 4 * timing_idle_interval(core->config.interval_ns, core->size);

@@ -3,8 +3,8 @@
 
 #include "core/core.h"
 
-/* The round that is repeated while a pause of the suspect is tolerated. The remaining rounds come
- * just before the decision, so that a pause that ends at the last moment is noticed. */
+/* While a pause of the suspect is tolerated, this probe round is repeated. The remaining rounds are
+ * sent just before the decision, so that a suspect that resumes at the last moment is noticed. */
 #define PAUSE_ROUND 6U
 
 enum suspicion_kind {
@@ -33,5 +33,6 @@ struct reach {
     uint8_t results;               /* results since hosts are probed too; capped */
     uint8_t streak;                /* consecutive results that contradict CONTACT_CUT_OFF */
     uint8_t missed;                /* the enum reach_level for want of which it was cut off */
-    bool is_past_filter;           /* event.reach.is_past_filter */
+    /* The switch port is not known to pass probes from 0.0.0.0 [SPEC R161]. */
+    bool is_past_filter;
 };

@@ -144,8 +144,9 @@ static bool has_only_older_peers(const struct core *core, uint8_t first)
     return peers != 0;
 }
 
-/* Does the last round speak against this state? Being cut off ends only with replies. If it ended
- * with the peers' evidence, a failure of the gateway would bring the VIP back. */
+/* Returns true if the last round of probes contradicts the current state. Only a reply ends the
+ * cut-off state. If the peers' losing contact ended it too, a gateway failure would move the VIP
+ * back to this node. */
 static bool contradicts(const struct core *core, uint8_t first, const struct event *event)
 {
     const struct reach *reach = &core->reaches[first];
@@ -311,7 +312,8 @@ struct record_contact reach_contact(const struct core *core, uint8_t vip)
     if (is_cut_off(&core->reaches[first]) && core->reaches[first].missed == REACH_PEER &&
         peers_on_link(core, first) == 0)
         ret.flags |= CONTACT_IN_DOUBT; /* only a peer's reply could end this state */
-    /* Behind the same filter, version 1.3.0 reaches nothing, and would take itself for cut off. */
+    /* A node of version 1.3.0 gets no replies behind the same filter. If it saw that this node
+     * does, it would conclude that it is cut off. */
     if (core->reaches[first].is_past_filter) {
         ret.flags |= (uint16_t)(ret.reach << CONTACT_REACH_SHIFT);
         ret.reach = REACH_NOTHING;
@@ -325,8 +327,8 @@ bool reach_is_untested(const struct core *core, uint8_t vip, uint8_t node)
     return entry_has_contact(entry, CONTACT_CUT_OFF) && entry_has_contact(entry, CONTACT_IN_DOUBT);
 }
 
-/* Would a node serve the VIP that is cut off from no link of its group? If not, some clients may
- * still be better off with this node than with none. */
+/* Returns true if a peer that reaches all links of the VIP's group would serve the VIP. Without
+ * such a peer, this node stays eligible, because some clients may still reach it. */
 static bool has_replacement(const struct core *core, uint8_t vip)
 {
     const uint64_t cut_off = nodes_with(core, group_vips(core, vip), CONTACT_CUT_OFF);

@@ -168,7 +168,8 @@ uint8_t group_best(const struct core *core, uint8_t vip, uint64_t excluded)
     return election_best(core, first == VIP_NONE ? vip : first, excluded);
 }
 
-/* An entry also says "unhealthy" if the node merely lacks another VIP of the group. */
+/* Returns true if a check fails on the node. The entry's flag alone does not show that, because it
+ * is also set if the node merely cannot hold another VIP of the group. */
 static bool fails_checks(const struct core *core, uint8_t vip, uint8_t node)
 {
     const struct record *record = &core->members[node].record;
@@ -200,7 +201,8 @@ static uint64_t incomplete_nodes(const struct core *core, uint64_t vips)
     return ret;
 }
 
-/* A healthy peer wins by its rank, and in its own time [SPEC R79]. */
+/* A healthy peer needs no help: it outranks this node, and claims the group when it is ready [SPEC
+ * R79]. */
 bool group_has_last_resort(const struct core *core, uint8_t vip)
 {
     const uint8_t node = group_replacement(core, vip, incomplete_nodes(core, vips_of(core, vip)));

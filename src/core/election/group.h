@@ -33,9 +33,9 @@ bool group_is_elsewhere(const struct core *core, uint8_t vip);
 bool group_is_successor(const struct core *core, uint8_t vip, uint8_t node);
 /* Returns the node elected for the VIP's group, ignoring `excluded`, or NODE_NONE. */
 uint8_t group_best(const struct core *core, uint8_t vip, uint64_t excluded);
-/* Returns the peer outside `excluded` that would get the group if this node stood back. Returns
- * NODE_NONE if there is none, or if its checks fail while this node's pass [SPEC R51]. */
+/* Returns the peer outside `excluded` that would get the group if this node withdrew. Returns
+ * NODE_NONE if there is none, or if that peer's checks fail while this node's pass [SPEC R51]. */
 uint8_t group_replacement(const struct core *core, uint8_t vip, uint64_t excluded);
-/* Could a drained or unhealthy replacement hold the whole group? That peer does not outrank a node
- * that can hold only a part, so such a node has to stand back [SPEC R54]. */
+/* Returns true if a drained or unhealthy peer could hold the whole group. Such a peer does not
+ * outrank a node that can hold only a part of it, so that node has to withdraw [SPEC R54]. */
 bool group_has_last_resort(const struct core *core, uint8_t vip);

@@ -299,7 +299,8 @@ static void make_plan(struct core *core)
 static uint64_t hash_inputs(const struct core *core)
 {
     uint64_t hash = election_mix(core->config.config + core->returning) + core->searching;
-    hash = election_mix(hash) + record_protocol(&core->record); /* shortfalls may not count */
+    /* This node's own level decides whether the election compares shortfalls. */
+    hash = election_mix(hash) + record_protocol(&core->record);
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++)
         hash = election_mix(hash + core->config.vips[vip].id) + core->config.vips[vip].candidates;
     EACH_BIT (node, members_live(core)) {

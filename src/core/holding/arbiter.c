@@ -83,7 +83,8 @@ static bool may_lack_votes(const struct core *core, uint8_t vip, uint8_t claiman
 {
     if (prospect_is_divided(core, claimant) || !tally_is_renewed(core, vip))
         return true;
-    /* After a failed check, even a futile claim is worth it: it lets a third node take over. */
+    /* A holder whose check has failed releases the VIP even to a claimant that cannot win, because
+     * a third node can then take over. */
     return !group_fitness(core, vip).has_failed && prospect_is_out_of_reach(core, vip, claimant);
 }
 

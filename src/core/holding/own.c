@@ -19,7 +19,7 @@
 
 #include "common/array.h"
 
-/* The time that a node needs from its start to the first result of its checks. */
+/* How long a node may take after its start until its checks have their first results. */
 #define FIRST_RESULTS_NS (5 * NS_PER_S)
 
 bool own_is_candidate(const struct core *core, uint8_t vip)

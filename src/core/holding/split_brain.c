@@ -12,8 +12,9 @@
 #include "membership/gossip.h"
 #include "membership/members.h"
 
-/* Once a port forwards, two nodes meet within this time. The kernel repeats an ARP request only
- * once a second, and one may be lost. A round of discovery takes 2 s [SPEC J5]. */
+/* Two nodes hear each other within this time after a switch port begins to forward. The kernel
+ * repeats an ARP request only once a second, and one request may be lost. A round of discovery
+ * takes 2 s [SPEC J5]. */
 #define MEETING_NS (3 * NS_PER_S)
 
 static bool has_live_peer(const struct core *core)
@@ -205,7 +206,8 @@ void split_brain_update(struct core *core, uint8_t vip)
     arbiter->unlisted = unlisted;
     if (arbiter->isolated_until.ns != 0 && !own_is_isolated(core, vip)) {
         arbiter->isolated_until = (struct mono){0};
-        is_new = true; /* no client may have heard the announcements so far */
+        /* The clients may have missed all announcements sent during the isolation. */
+        is_new = true;
     }
     /* Do not announce while this node may have to yield to a holder that does not hear it. That
      * holder would not announce again, so the clients must stay with it [SPEC R68]. */

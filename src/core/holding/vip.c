@@ -278,7 +278,8 @@ static const uint64_t announce_ns[] = {0, 50 * NS_PER_MS, 200 * NS_PER_MS, 1100 
 
 #define ANNOUNCE_STEPS ARRAY_SIZE(announce_ns)
 
-/* The steps that share a second with the first. Switches count ARP packets per second. */
+/* The number of repeats that closely follow the first announcement. Switches limit ARP packets per
+ * second, so these count against the same budget. */
 #define QUICK_REPEATS 2U
 
 /* Returns when the next announcement is allowed. A node that was receiving no traffic would take

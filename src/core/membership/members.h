@@ -34,7 +34,8 @@ bool members_can(const struct core *core, uint8_t node, enum capability capabili
 /* Does the node's host run without its daemon? Its port then rejects every probe, so a single
  * report does not count [SPEC R36]. */
 bool members_port_is_closed(const struct member *member);
-/* The same, but also counts reports that may come from a firewall on one of its paths. */
+/* Like members_port_is_closed(), but also counts reports that may come from a firewall on one of
+ * the paths to the node. */
 bool members_port_may_be_closed(const struct member *member);
 bool members_is_live(const struct core *core, uint8_t node);
 /* Is a heartbeat from the node itself, not relayed, overdue? Also true for unknown and dead nodes

@@ -8,7 +8,7 @@ struct member {
     enum member_state state;
     bool hears_me;              /* its records do not list this node as missing */
     bool is_challenged;         /* being challenged because another incarnation appeared */
-    bool has_rejected_path;     /* this run was heard after a report of a closed port */
+    bool has_rejected_path;     /* a firewall rejects a path: it was heard despite a closed port */
     uint8_t samples;            /* round-trip samples, capped at TIMING_SAMPLES_FEW */
     uint8_t via;                /* node that relayed its newest record, or NODE_NONE */
     uint8_t relays[RELAYS_MAX]; /* nodes chosen to relay its records */
@@ -39,7 +39,7 @@ struct member {
     struct mono sent_to_duplicate; /* when its record was last sent to a duplicate node */
     struct mono answered;          /* when the newest probe that it replied to was sent */
     uint64_t raw_rtt_ns;           /* smoothed round trip, uncapped, for status only */
-    struct mono slow_since;        /* the first of a run of replies slower than T, or 0 */
+    struct mono slow_since;        /* since when its replies take longer than T, or 0 */
     uint8_t raw_samples;
     uint64_t srtt_ns;
     uint64_t rttvar_ns;

@@ -177,8 +177,8 @@ static uint64_t smooth_rtt(const struct member *member, uint64_t rtt_ns)
     return (7 * before_ns + span_min(rtt_ns, 4 * before_ns + OUTLIER_NS)) / 8;
 }
 
-/* One outage delays the replies to all probes that wait meanwhile. A round trip above T therefore
- * counts only if its probe was sent after another slow reply had arrived. */
+/* A single outage delays the replies to all probes that are outstanding during it. A round trip
+ * above T therefore counts only if its probe was sent after another slow reply had arrived. */
 static void sample_raw_rtt(const struct core *core, struct member *member, struct mono sent)
 {
     const uint64_t rtt_ns = mono_elapsed(core->now, sent);

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * prospect: foresees that a claim would fail because the voters' configurations differ. A holder
- * that released the VIP to such a claimant would leave it vacant at every attempt [SPEC R93, R105].
+ * prospect: predicts that a claim would fail because the voters' configurations differ. If the
+ * holder released the VIP to such a claimant, every attempt would leave the VIP without a holder
+ * [SPEC R93, R105].
  */
 #include "membership/members.h"
 #include "quorum/quorum.h"
@@ -26,7 +27,9 @@ static uint64_t longest_reported_ns(const struct core *core, uint8_t voter)
 
 static bool accepts_lease(const struct core *core, uint8_t vip, uint8_t voter, uint8_t claimant)
 {
-    /* The record of a holder, of any VIP, may name a shortened lease [SPEC R140]. */
+    /* A voter with the claimant's configuration accepts its lease. The voter's record cannot be
+     * used to decide that, because it may report a shortened lease while the voter holds any VIP
+     * [SPEC R140]. */
     if (record_of(core, voter)->config == record_of(core, claimant)->config)
         return true;
     const struct record_vip *entry = members_entry(core, voter, vip);
@@ -76,7 +79,8 @@ bool prospect_is_divided(const struct core *core, uint8_t claimant)
     return agreeing != members_live(core) && !electorate_is_majority(core, agreeing);
 }
 
-/* Does the voter grant this holder a lease as long as the claimant's, whatever its record says? */
+/* Returns true if the voter grants this node, the holder, a lease at least as long as the
+ * claimant's. The voter would then accept the claimant's too, whatever its record says. */
 static bool grants_as_much(const struct core *core, uint8_t vip, uint8_t voter, uint8_t claimant)
 {
     const struct lease *lease = &core->leases[vip];
@@ -101,6 +105,7 @@ bool prospect_is_out_of_reach(const struct core *core, uint8_t vip, uint8_t clai
             reached |= are_in_contact(core, voter, claimant) ? BIT(voter) : 0;
         }
     }
-    /* If all are willing, the claimant has judged its contacts itself [SPEC R98]. */
+    /* If all voters are willing, the claimant itself has checked that it reaches a majority [SPEC
+     * R98]. */
     return willing != members_live(core) && !electorate_is_majority(core, reached);
 }

@@ -58,14 +58,15 @@ uint8_t electorate_needed(const struct core *core);
 /* Would the votes of these nodes be enough? */
 bool electorate_is_majority(const struct core *core, uint64_t nodes);
 
-/* Would `claimant` fail to get a majority because voters refuse its lease? Judged by the records of
- * the live voters [SPEC R93]. */
+/* Returns true if the records of the live voters show that too many of them would refuse the lease
+ * of `claimant` [SPEC R93]. */
 bool prospect_is_refused(const struct core *core, uint8_t vip, uint8_t claimant);
 /* Might `claimant` fail to get a majority because the other nodes use a different voter set? Judged
  * by the votes that this node receives as the holder [SPEC R105]. */
 bool prospect_is_divided(const struct core *core, uint8_t claimant);
-/* Do too few of the voters that would vote for `claimant` have direct contact with it? Votes are
- * not relayed. Only the holder can tell [SPEC R105]. */
+/* Returns true if too few of the voters that would vote for `claimant` have direct contact with it.
+ * Votes are not relayed. Call it only on the holder, which knows the leases that they grant [SPEC
+ * R105]. */
 bool prospect_is_out_of_reach(const struct core *core, uint8_t vip, uint8_t claimant);
 
 /* Returns how long before the keeper's deadline a holder gives the VIP up. */

@@ -231,16 +231,17 @@ struct action {
             uint8_t vip;
             uint16_t index; /* the address to verify or announce, or ALL_ADDRESSES */
             uint8_t holder; /* ACTION_VERIFY: the node that should reply */
-            bool is_repeat; /* ACTION_ANNOUNCE: only a guard against loss of the last one */
+            bool is_repeat; /* ACTION_ANNOUNCE: repeats the last one in case it was lost */
             bool is_sole;   /* only for ACTION_SOLE */
             uint32_t epoch; /* ACTION_ADDRESS_ADD: a routed VIP's epoch, else 0 [SPEC E1] */
             struct mono until;
         } address;
         struct {
             uint8_t vip;
-            uint8_t rank;      /* ACTION_LINK_PROBE: priority of a healthy holder, else 0 */
-            uint8_t mac[6];    /* the destination; all zero: a link probe is broadcast */
-            struct mono since; /* ACTION_PROBE_NEIGHBOURS: any frame since then will do */
+            uint8_t rank;   /* ACTION_LINK_PROBE: priority of a healthy holder, else 0 */
+            uint8_t mac[6]; /* the destination; all zero: a link probe is broadcast */
+            /* ACTION_PROBE_NEIGHBOURS sends no probe if a frame has arrived since this time. */
+            struct mono since;
         } link;
         struct {
             uint8_t vip;

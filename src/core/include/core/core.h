@@ -88,7 +88,8 @@ struct core_config {
     uint64_t roles;            /* bitmask of role checks, which have no weight */
     uint64_t rise_at_once;     /* bitmask of checks that ignore `rise` at startup */
     uint64_t swarm_max_age_ns; /* the maximum age of a manager's swarm report */
-    bool (*record_fits)(const struct record *record); /* asks the encoder; a pure function */
+    /* Returns true if the encoded record fits into a datagram. Must be a pure function. */
+    bool (*record_fits)(const struct record *record);
 };
 
 struct core; /* opaque; defined in state.h */

@@ -93,7 +93,8 @@ enum contact_flag {
     CONTACT_CUT_OFF = 1U << 1,  /* another node reaches the link, and the author does not */
     CONTACT_ISOLATED = 1U << 2, /* the author took the VIP while it heard nobody */
 };
-/* The next two bits replace `reach` where version 1.3.0 must not see it [SPEC R41]. */
+/* The next two bits of `flags` carry the value of `reach` if nodes of version 1.3.0 must not see it
+ * [SPEC R41]. */
 #define CONTACT_REACH_SHIFT 3U
 #define CONTACT_FLAGS_ALL   0x1FU
 
@@ -103,7 +104,7 @@ struct record_contact {
     uint32_t neighbour; /* IPv4 address of the gateway or host that replies, or 0 */
 };
 
-/* Returns the enum reach_level that the contact reports in either way. */
+/* Returns the contact's enum reach_level, whether it is stored in `reach` or in `flags`. */
 static inline uint16_t record_reach(const struct record_contact *contact)
 {
     return contact->reach != 0 ? contact->reach : (uint16_t)(contact->flags >> CONTACT_REACH_SHIFT);

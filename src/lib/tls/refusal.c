@@ -3,15 +3,16 @@
 
 #include <string.h>
 
-/* Both ways add an authority. Replacing the bundle would break checks that need the others. */
+/* Both remedies add an authority. Replacing the bundle would break checks that need the other
+ * authorities. */
 #define ADD_AUTHORITY                                                                   \
     "add the authority's certificate to the system's: on Debian, copy it to "           \
     "/usr/local/share/ca-certificates/NAME.crt and run 'update-ca-certificates'; in a " \
     "container, mount it as /etc/ssl/certs/HASH.0, with the HASH from "                 \
     "'openssl x509 -noout -hash -in FILE'"
 
-/* Goes by the text, because CURLINFO_SSL_VERIFYRESULT has no code for a wrong name, and its codes
- * mean something else with each TLS library. */
+/* Matches the error text, because CURLINFO_SSL_VERIFYRESULT has no code for a wrong host name, and
+ * its codes differ between TLS libraries. */
 struct refusal refusal_explain(const char *error)
 {
     if (strstr(error, "subject name") != NULL)

@@ -61,6 +61,6 @@ void trust_limit_caches(CURL *easy, unsigned ca_age_max_s)
 #else
     (void)ca_age_max_s;
 #endif
-    /* A resumed session skips the certificates of both sides. */
+    /* A resumed TLS session would skip the verification of both sides' certificates. */
     (void)curl_easy_setopt(easy, CURLOPT_SSL_SESSIONID_CACHE, 0L);
 }

@@ -70,7 +70,7 @@ struct ipc_preserve_parcel {
     uint8_t bytes[IPC_PARCEL_MAX];
 };
 
-/* What the conns process cannot see about the addresses with vipgossip.egress. */
+/* Engine to conns: the facts about addresses with vipgossip.egress that only the engine knows. */
 struct ipc_egress_order {
     uint16_t type;
     uint16_t wants_counts; /* not 0: reply with IPC_EGRESS_COUNTS */

@@ -58,7 +58,7 @@ enum ipc_type {
     IPC_SOLE_END, /* end IPC_SOLE; reply: IPC_SHORTENED, if the VIP is still here */
     IPC_ECHO,     /* send an echo request on the VIP's link; replies: IPC_ECHOED [SPEC R41] */
     IPC_SURVEY,   /* probe the hosts on that link, and `neighbour`; reply: IPC_SURVEYED */
-    IPC_REPEAT,   /* repeat the last IPC_ANNOUNCE, if the port has room for that [SPEC R162] */
+    IPC_REPEAT,   /* repeat the last IPC_ANNOUNCE, within the port's ARP budget [SPEC R162] */
 
     /* Keeper to engine. */
     IPC_ADDED = 32, /* after an `error`, the keeper cleans up and sends IPC_REMOVED */
@@ -121,11 +121,12 @@ enum ipc_frame {
     IPC_FRAME_HOST = 1,
     IPC_FRAME_GATEWAY, /* the default gateway, perhaps using proxy ARP */
     IPC_FRAME_ROUTER,  /* the default gateway, which has the address itself */
-    IPC_FRAME_VIRTUAL, /* a reply from the VIP's virtual MAC address, which names no host */
+    IPC_FRAME_VIRTUAL, /* a reply from the VIP's virtual MAC, which identifies no host */
     IPC_FRAME_UNASKED, /* like IPC_FRAME_HOST, but certainly not the reply to a probe */
 };
 
-/* The `reason` of IPC_MAC while no probe has been seen to pass the port; otherwise it is 0. */
+/* The `reason` of IPC_MAC until a reply has shown that the switch port passes probes; then it is
+ * 0. */
 #define IPC_PORT_UNTESTED 1
 
 enum ipc_surveyed {

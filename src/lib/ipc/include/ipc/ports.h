@@ -8,7 +8,7 @@
 #include "ipc/pool.h"
 
 #define IPC_REPLICAS_MAX 16                     /* containers per address and node */
-#define IPC_SENDERS_MAX  (2 * IPC_REPLICAS_MAX) /* an update may run two sets of them */
+#define IPC_SENDERS_MAX  (2 * IPC_REPLICAS_MAX) /* old and new replicas during an update */
 
 enum ipc_ports_type {
     IPC_PORTS_MAPPING = IPC_TYPES_PORTS,
@@ -30,13 +30,14 @@ struct ipc_replica {
 enum ipc_sender_state {
     IPC_SENDER_RUNNING,
     IPC_SENDER_PAUSED,
-    IPC_SENDER_REPLACED, /* another container has its clients, and needs its UDP source ports */
+    IPC_SENDER_REPLACED, /* its successor has the clients, and needs its UDP source ports */
 };
 
-/* A container that connects out from an address while this host holds that. */
+/* A container whose outgoing connections use a pool address as their source, while this host holds
+ * that address. */
 struct ipc_sender {
     uint64_t id;                 /* as in struct ipc_replica */
-    struct conf_address address; /* likewise, but always in the family of the pool address */
+    struct conf_address address; /* as there, but always in the pool address's family */
     uint16_t state;              /* enum ipc_sender_state */
 };
 

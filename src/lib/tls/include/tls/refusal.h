@@ -2,7 +2,7 @@
 /* refusal: says in plain words why libcurl has refused a server's certificate. */
 #pragma once
 
-/* Both texts are constants, so they never name the server. */
+/* Both texts are constants, so they never reveal the server's name. */
 struct refusal {
     const char *cause;
     const char *remedy;

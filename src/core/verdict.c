@@ -6,6 +6,7 @@
 #include "core/verdict.h"
 
 #include "base/timing.h"
+#include "common/array.h"
 #include "conflicts/conflict.h"
 #include "conflicts/linkprobe.h"
 #include "conflicts/verify.h"
@@ -108,7 +109,8 @@ static bool may_be_isolated(const struct subject *subject)
            mono_elapsed(core->received, find_silence(core).since) <= core->config.interval_ns / 2;
 }
 
-/* A node that has never met the standby that it expects may just not hear it. */
+/* Returns true if the host that uses the VIP may be a node of this cluster. If this node expects a
+ * standby but has never met one, that host may be the standby, whose heartbeats do not arrive. */
 static bool may_be_a_peer(const struct subject *subject, const struct conflict *conflict)
 {
     const struct core *core = subject->core;
@@ -230,7 +232,7 @@ static enum verdict_cause find_standby_obstacle(const struct subject *subject,
 {
     static const enum verdict_cause obstacles[] = {CAUSE_FAULT, CAUSE_CUT_OFF, CAUSE_NOT_READY};
     const uint32_t owner = tenancy_owner(subject->core, subject->vip, 0);
-    for (size_t i = 0; i < sizeof obstacles / sizeof obstacles[0]; i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(obstacles); i++) {
         EACH_BIT (node, finding->nodes[obstacles[i]]) {
             const struct record_vip *entry = members_entry(subject->core, node, subject->vip);
             if (entry != NULL && (entry->ready != VIP_READY_NO || entry->service != ID_NONE) &&
@@ -338,8 +340,8 @@ static struct finding judge_minority(const struct core *core)
                          core->nodes & ~members_live(core)));
 }
 
-/* If another program has added the VIP on just one node, clients reach that node. Returns whether
- * it is a healthy candidate. */
+/* If another program has added the VIP on exactly one node, clients reach that node. Returns true
+ * if that node is a healthy candidate. */
 static bool may_serve_without_holding(const struct subject *subject, uint64_t occupied)
 {
     const struct core *core = subject->core;

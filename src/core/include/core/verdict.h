@@ -64,7 +64,7 @@ struct verdict_facts {
     bool service_failed;   /* the VIP's `service` has failed on this node */
     bool link_failed;      /* the VIP's interface on this node is unusable */
     bool is_migrating;     /* `vipgossip migrate` is under way, so keepalived may serve the VIP */
-    bool needs_no_standby; /* the configuration asks for none, as with min_nodes = 1 */
+    bool needs_no_standby; /* the configuration requires no standby, as with min_nodes = 1 */
 };
 
 /* The state of a VIP at one instant. */

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MIT
 vg_library(cli SOURCES cli.c commands.c complete.c
-  LINK vg_admin vg_conf vg_decode vg_doctor vg_events vg_import vg_ipc vg_launch vg_migrate
-       vg_report vg_rotate vg_scripts vg_shared vg_status)
+  LINK vg_admin vg_conf vg_decode vg_doctor vg_events vg_import vg_ipc vg_launch vg_metrics
+       vg_migrate vg_report vg_rotate vg_scripts vg_shared vg_status)
 target_compile_definitions(vg_cli PRIVATE VG_VERSION="${PROJECT_VERSION}")
 
 add_executable(vipgossip main.c)

@@ -11,6 +11,7 @@
 #include "import/command.h"
 #include "ipc/control.h"
 #include "launch/launch.h"
+#include "metrics/metrics.h"
 #include "migrate/command.h"
 #include "report/command.h"
 #include "rotate/command.h"

@@ -12,8 +12,8 @@ add_custom_command(OUTPUT ${PAGE_BYTES}
 
 vg_library(serve
   SOURCES answer.c listen.c request.c server.c upstream.c ${PAGE_BYTES}
-  LINK vg_conf vg_ipc vg_launch vg_log vg_sandbox vg_status PkgConfig::UV PkgConfig::MICROHTTPD
-       PkgConfig::JANSSON PkgConfig::SODIUM PkgConfig::SECCOMP)
+  LINK vg_conf vg_ipc vg_launch vg_log vg_metrics vg_sandbox vg_status PkgConfig::UV
+       PkgConfig::MICROHTTPD PkgConfig::JANSSON PkgConfig::SODIUM PkgConfig::SECCOMP)
 
 # `vipgossip serve` executes this program, the only one that links libmicrohttpd.
 add_executable(vipgossip-serve main.c)

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* The performance data of `status --perfdata`, for Nagios and its successors. */
-#include "status/metrics.h"
+#include "perfdata.h"
 
 #include "shared/json_field.h"
 

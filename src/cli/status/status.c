@@ -4,7 +4,6 @@
  * checks:
  *
  *   status               prints the problems and the tables, or everything as JSON
- *   metrics              the status as numbers
  *   perfdata             the performance data for Nagios
  *   status_notes         what an operator should know, but need not fix at once
  *   problems             runs the rules; the rules about this node itself
@@ -24,13 +23,13 @@
  *   snapshot             fetches and parses the daemon's status
  *   snapshot_lookup      lookups in the parsed status
  */
+#include "perfdata.h"
 #include "problems_view.h"
 #include "shared/duration.h"
 #include "shared/json_field.h"
 #include "shared/table.h"
 #include "status/advice.h"
 #include "status/command.h"
-#include "status/metrics.h"
 #include "status/pool.h"
 #include "status/problems.h"
 #include "status_notes.h"

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* What status and metrics make of the addresses of pools, and of mistakes in labels. */
 #include "status/pool.h"
-#include "status/metrics.h"
+#include "metrics/metrics.h"
 #include "status/problems.h"
 #include "tool_support.h"
 

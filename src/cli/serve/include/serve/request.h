@@ -4,7 +4,7 @@
  */
 #pragma once
 
-#include "status/metrics.h"
+#include "metrics/metrics.h"
 
 #include <stdbool.h>
 #include <stddef.h>

@@ -6,10 +6,9 @@
  * sample. Names and units follow OpenMetrics: base units, and `_total` for counters. The
  * OpenMetrics and Prometheus formats differ only in a family's TYPE and HELP lines.
  */
-#include "status/metrics.h"
+#include "metrics/metrics.h"
 
 #include "shared/json_field.h"
-#include "status/command.h"
 #include "status/pool.h"
 #include "status/problems.h"
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "status/metrics.h"
+#include "metrics/metrics.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

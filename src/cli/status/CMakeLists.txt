@@ -1,7 +1,9 @@
 # SPDX-License-Identifier: MIT
 vg_library(status
-  SOURCES advice.c pauses.c peer.c perfdata.c pool.c problems.c problems_conflict.c
-          problems_egress.c problems_node.c problems_outage.c problems_pool.c problems_redundancy.c
-          problems_view.c problems_vip.c problems_webhook.c snapshot.c snapshot_lookup.c status.c
-          status_notes.c
+  SOURCES command.c perfdata.c status_notes.c
+          problems/problems.c problems/problems_conflict.c problems/problems_egress.c
+          problems/problems_node.c problems/problems_outage.c problems/problems_pool.c
+          problems/problems_redundancy.c problems/problems_view.c problems/problems_vip.c
+          problems/problems_webhook.c
+          base/advice.c base/pauses.c base/peer.c base/pool.c base/snapshot.c base/snapshot_lookup.c
   LINK vg_ipc vg_shared)

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: MIT
 #include "status_notes.h"
 
-#include "problems_view.h"
+#include "base/pauses.h"
+#include "problems/problems_view.h"
 #include "shared/duration.h"
 #include "shared/json_field.h"
 #include "shared/table.h"
 #include "status/advice.h"
-#include "status/pauses.h"
 #include "status/peer.h"
 #include "status/problems.h"
 #include "text/utf8.h"

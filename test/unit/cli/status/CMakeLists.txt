@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: MIT
-vg_units(advice.c problems_seeds.c problems_sentences.c status_notes.c)
-vg_units(pool.c problems.c problems_outage.c problems_redundancy.c LINK tool_support)
-vg_layers(status.c)
+vg_units(status_notes.c problems/problems_seeds.c problems/problems_sentences.c base/advice.c)
+vg_units(problems/problems.c problems/problems_outage.c problems/problems_redundancy.c base/pool.c
+  LINK tool_support)
+vg_layers(command.c)

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "problems_view.h"
+#include "problems/problems_view.h"
 
 #include "shared/json_field.h"
 #include "status/peer.h"

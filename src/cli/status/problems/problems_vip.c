@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* The problems of one VIP: its interface, holder, quorum, service and reachability. */
-#include "problems_view.h"
+#include "problems/problems_view.h"
 
 #include "conf/routed.h"
 #include "shared/duration.h"

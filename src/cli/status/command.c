@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: MIT
 /*
- * The modules of `vipgossip status`. Each calls only the layers below it, which test/layers.sh
- * checks:
+ * The modules of `vipgossip status`, by part. Each calls only those below it, which test/layers.sh
+ * checks.
  *
- *   status               prints the problems and the tables, or everything as JSON
+ * ./: prints the status
+ *   command              prints the problems and the tables, or everything as JSON
  *   perfdata             the performance data for Nagios
  *   status_notes         what an operator should know, but need not fix at once
+ *
+ * problems/: decides what is wrong, and what to do about it
  *   problems             runs the rules; the rules about this node itself
  *   problems_node        rules about peers and their configurations
  *   problems_vip         rules about one VIP
@@ -16,6 +19,8 @@
  *   problems_webhook     the rule about undelivered messages
  *   problems_outage      remedies for an outage; verdicts that no rule explains
  *   problems_view        records a problem; what all rules share
+ *
+ * base/: the parsed status, and what the rules and other commands derive from it
  *   pauses               tolerated pauses, and the settings that tolerate one
  *   advice               remedies that fit how the daemon is run
  *   peer                 classifies another node
@@ -23,13 +28,13 @@
  *   snapshot             fetches and parses the daemon's status
  *   snapshot_lookup      lookups in the parsed status
  */
+#include "status/command.h"
 #include "perfdata.h"
-#include "problems_view.h"
+#include "problems/problems_view.h"
 #include "shared/duration.h"
 #include "shared/json_field.h"
 #include "shared/table.h"
 #include "status/advice.h"
-#include "status/command.h"
 #include "status/pool.h"
 #include "status/problems.h"
 #include "status_notes.h"

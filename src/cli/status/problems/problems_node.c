@@ -3,10 +3,10 @@
  * The problems between nodes: a different key, cluster name or configuration, silence, broken
  * paths, and this node being cut off from all others.
  */
-#include "problems_view.h"
+#include "problems/problems_view.h"
 
+#include "base/pauses.h"
 #include "shared/duration.h"
-#include "status/pauses.h"
 #include "status/peer.h"
 
 #include <stdio.h>

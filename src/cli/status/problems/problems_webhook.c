@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* problems_webhook: a webhook that keeps failing, so that nobody would be told of an outage. */
-#include "problems_view.h"
+#include "problems/problems_view.h"
 
 /* A receiver may restart, or move with the VIP that it is behind. */
 #define FAILING_MIN_MS 30000

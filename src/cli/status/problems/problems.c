@@ -2,10 +2,10 @@
 /* Runs the rules that find problems. Also contains the rules about this node itself. */
 #include "status/problems.h"
 
-#include "problems_view.h"
+#include "base/pauses.h"
+#include "problems/problems_view.h"
 #include "shared/duration.h"
 #include "shared/json_field.h"
-#include "status/pauses.h"
 
 #include <stdbool.h>
 #include <stdlib.h>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "status/pauses.h"
+#include "base/pauses.h"
 
 #include "common/span.h"
 #include "conf/pause.h"

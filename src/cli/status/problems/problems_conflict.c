@@ -6,10 +6,10 @@
  * The other host may be a node whose heartbeats are lost, or the rightful owner of the address. So
  * no remedy here advises removing an address unconditionally.
  */
-#include "problems_view.h"
+#include "problems/problems_view.h"
 
+#include "base/pauses.h"
 #include "shared/duration.h"
-#include "status/pauses.h"
 #include "status/peer.h"
 
 #include <inttypes.h>

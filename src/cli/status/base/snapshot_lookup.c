@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
-/* Lookups in a parsed status, and helpers for its strings and lists. */
-#include "status/snapshot.h"
+#include "status/snapshot_lookup.h"
 
 #include "shared/json_field.h"
+#include "status/snapshot.h"
 
 #include <string.h>
 

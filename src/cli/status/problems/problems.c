@@ -3,7 +3,14 @@
 #include "status/problems.h"
 
 #include "base/pauses.h"
+#include "problems/problems_conflict.h"
+#include "problems/problems_node.h"
+#include "problems/problems_outage.h"
+#include "problems/problems_pool.h"
+#include "problems/problems_redundancy.h"
 #include "problems/problems_view.h"
+#include "problems/problems_vip.h"
+#include "problems/problems_webhook.h"
 #include "shared/duration.h"
 #include "shared/json_field.h"
 
@@ -99,6 +106,16 @@ static bool judge_waiting(const struct view *view)
     judge_reload(view, &view->facts->reload);
     problems_find_weakness(view);
     return true;
+}
+
+bool problems_is_normal_failure(const struct snapshot_check *check)
+{
+    if (check->ok != TRUTH_NO)
+        return false;
+    if (check->decides == TRUTH_NO)
+        return true;
+    return (check->role || (check->weight > 0 && !check->on_holder)) && check->detail != NULL &&
+           !check->error;
 }
 
 /* `detail` is that of the newest result, which passes while the check counts up to `rise`. */

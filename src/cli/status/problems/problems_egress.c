@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* The problems of the label vipgossip.egress. They are warnings: the address is still served. */
-#include "problems/problems_view.h"
+#include "problems/problems_egress.h"
 
 #include "status/pool.h"
 

@@ -4,8 +4,9 @@
  * is only a warning, because it affects one service and the cluster works. The text of a label
  * comes from whoever started the container, so no remedy puts it into a command.
  */
-#include "problems/problems_view.h"
+#include "problems/problems_pool.h"
 
+#include "problems/problems_egress.h"
 #include "status/peer.h"
 #include "status/pool.h"
 

@@ -3,7 +3,7 @@
  * Checks that the cluster has enough nodes for the next failover, and that a node of an open
  * cluster can find the others. These rules report only what no other rule has explained.
  */
-#include "problems/problems_view.h"
+#include "problems/problems_redundancy.h"
 
 #include "status/peer.h"
 

@@ -5,7 +5,6 @@
 #include "status/peer.h"
 #include "status/pool.h"
 
-#include <assert.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
@@ -14,20 +13,6 @@
 
 /* A failover takes two intervals on average and five at worst; startup adds one more. */
 #define VACANT_INTERVALS 10
-
-static const char *const status_names[] = {
-    [STATUS_OK] = "ok",
-    [STATUS_WARNING] = "warning",
-    [STATUS_CRITICAL] = "critical",
-    [STATUS_UNKNOWN] = "unknown",
-};
-static_assert(sizeof(status_names) / sizeof(status_names[0]) == STATUS_COUNT, "a name per status");
-
-const char *problems_status_name(enum status status)
-{
-    assert(status < STATUS_COUNT);
-    return status_names[status];
-}
 
 struct names problems_join_names(const struct snapshot_list *list)
 {

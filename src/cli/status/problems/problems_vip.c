@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: MIT
 /* The problems of one VIP: its interface, holder, quorum, service and reachability. */
-#include "problems/problems_view.h"
+#include "problems/problems_vip.h"
 
 #include "conf/routed.h"
+#include "problems/problems_conflict.h"
+#include "problems/problems_outage.h"
+#include "problems/problems_pool.h"
 #include "shared/duration.h"
 #include "status/peer.h"
 
@@ -32,16 +35,6 @@ static void judge_cloud(const struct view *view, const struct snapshot_vip *vip)
                      view->self, vip->name, vip->lookup_error);
         problems_remedy(view, "check the credentials on every node, and the provider's API");
     }
-}
-
-bool problems_is_normal_failure(const struct snapshot_check *check)
-{
-    if (check->ok != TRUTH_NO)
-        return false;
-    if (check->decides == TRUTH_NO)
-        return true;
-    return (check->role || (check->weight > 0 && !check->on_holder)) && check->detail != NULL &&
-           !check->error;
 }
 
 /* Returns true, after reporting it, if the VIP's role check passes on no candidate. */

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* problems_webhook: a webhook that keeps failing, so that nobody would be told of an outage. */
-#include "problems/problems_view.h"
+/* Reports a webhook that keeps failing, because an outage would then go unreported. */
+#include "problems/problems_webhook.h"
 
 /* A receiver may restart, or move with the VIP that it is behind. */
 #define FAILING_MIN_MS 30000

@@ -7,6 +7,7 @@
 
 #include "status/snapshot.h"
 
+#include <assert.h>
 #include <jansson.h>
 #include <stdbool.h>
 
@@ -23,7 +24,18 @@ enum status {
 };
 
 /* Returns "ok", "warning", "critical" or "unknown". */
-const char *problems_status_name(enum status status);
+static inline const char *problems_status_name(enum status status)
+{
+    static const char *const names[STATUS_COUNT] = {
+        [STATUS_OK] = "ok",
+        [STATUS_WARNING] = "warning",
+        [STATUS_CRITICAL] = "critical",
+        [STATUS_UNKNOWN] = "unknown",
+    };
+
+    assert(status < STATUS_COUNT);
+    return names[status];
+}
 
 struct problems {
     enum status status;

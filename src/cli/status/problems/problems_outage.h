@@ -1,0 +1,14 @@
+// SPDX-License-Identifier: MIT
+/* problems_outage: remedies for an outage, and verdicts that no other rule explains. */
+#pragma once
+
+#include "problems/problems_view.h"
+
+/* Sets the remedy for a VIP that no healthy node takes. If one check is the cause, its failures,
+ * which have been reported before, are folded. */
+void problems_advise_outage(const struct view *view, const struct snapshot_vip *vip);
+/* Reports that this node cannot tell whether the VIP is served. */
+void problems_report_unknown(const struct view *view, const struct snapshot_vip *vip,
+                             enum status status);
+/* Makes sure that status is never better than the verdict. Runs after all other rules. */
+void problems_find_unexplained(const struct view *view, const struct snapshot_vip *vip);

@@ -352,7 +352,7 @@ static void print_unhealthy_tenants(const struct snapshot *facts, const struct s
 static void print_proxied(const struct snapshot *facts, FILE *out)
 {
     EACH_MISTAKE (mistake, facts) {
-        if (mistake->kind != MISTAKE_IS_PROXIED)
+        if (mistake->kind != IPC_MISTAKE_PROXIED)
             continue;
         const char *address = snapshot_text_or(mistake->subject, "?");
 

@@ -16,3 +16,9 @@ const char *const ipc_mac_faults[IPC_MAC_FAULT_COUNT] = {[IPC_MAC_REFUSED] = "re
                                                          [IPC_MAC_INTERFACE] = "interface",
                                                          [IPC_MAC_FLOODED] = "flooded",
                                                          [IPC_MAC_UNGUARDED] = "unguarded"};
+
+const char *const ipc_mistake_kinds[IPC_MISTAKE_KIND_COUNT] = {
+#define X(kind, name) [IPC_MISTAKE_##kind] = (name),
+    IPC_MISTAKE_KINDS(X)
+#undef X
+};

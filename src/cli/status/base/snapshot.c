@@ -54,35 +54,6 @@ static const char *const snapshot_configs[] = {
     [CONFIG_IS_SAME] = "same", [CONFIG_IS_DIFFERENT] = "differs"};
 static const char *const snapshot_refusal_reasons[] = {
     [REFUSED_IS_UNLISTED] = "unlisted", [REFUSED_IS_FULL] = "full"};
-static const char *const snapshot_mistake_kinds[] = {[MISTAKE_IS_DOCKER] = "docker",
-                                                     [MISTAKE_IS_OUTSIDE] = "outside",
-                                                     [MISTAKE_IS_BAD_ADDRESS] = "bad_address",
-                                                     [MISTAKE_IS_BAD_PORTS] = "bad_ports",
-                                                     [MISTAKE_IS_UNPUBLISHED] = "unpublished",
-                                                     [MISTAKE_IS_MISSPELT] = "misspelt",
-                                                     [MISTAKE_IS_DEPLOY_LABELS] = "deploy_labels",
-                                                     [MISTAKE_IS_INHERITED] = "inherited",
-                                                     [MISTAKE_IS_NO_ADDRESS] = "no_address",
-                                                     [MISTAKE_IS_NOT_MAPPED] = "not_mapped",
-                                                     [MISTAKE_IS_PROXIED] = "proxied",
-                                                     [MISTAKE_IS_NETWORK] = "network",
-                                                     [MISTAKE_IS_LOOKUP] = "lookup",
-                                                     [MISTAKE_IS_NO_PORTS] = "no_ports",
-                                                     [MISTAKE_IS_MANY_PORTS] = "many_ports",
-                                                     [MISTAKE_IS_MANY_REPLICAS] = "many_replicas",
-                                                     [MISTAKE_IS_RESERVED] = "reserved",
-                                                     [MISTAKE_IS_NO_TASK] = "no_task",
-                                                     [MISTAKE_IS_CLOSED] = "closed",
-                                                     [MISTAKE_IS_UNREACHABLE] = "unreachable",
-                                                     [MISTAKE_IS_FORWARD_DROP] = "forward_drop",
-                                                     [MISTAKE_IS_INPUT_DROP] = "input_drop",
-                                                     [MISTAKE_IS_SOURCE_ROUTE] = "source_route",
-                                                     [MISTAKE_IS_BYPASS] = "bypass",
-                                                     [MISTAKE_IS_BAD_EGRESS] = "bad_egress",
-                                                     [MISTAKE_IS_EGRESS_ALONE] = "egress_alone",
-                                                     [MISTAKE_IS_EGRESS_ROUTED] = "egress_routed",
-                                                     [MISTAKE_IS_EGRESS_FAMILY] = "egress_family",
-                                                     [MISTAKE_IS_EGRESS_FAILED] = "egress_failed"};
 
 /* clang-format off */
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))

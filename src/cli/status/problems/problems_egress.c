@@ -34,23 +34,23 @@ void problems_report_egress(const struct view *view, const struct snapshot_mista
     const char *service = snapshot_text_or(mistake->service, "?");
     const char *subject = snapshot_text_or(mistake->subject, "");
 
-    if (mistake->kind == MISTAKE_IS_BAD_EGRESS) {
+    if (mistake->kind == IPC_MISTAKE_BAD_EGRESS) {
         problems_add(view, WARNING("label_bad_egress"),
                      "service %s has \"%s\" in " EGRESS_LABEL ": expected yes or no", service,
                      subject);
         problems_remedy(
             view, "give %s the label '" EGRESS_LABEL ": \"yes\"' or none" ADVICE_REDEPLOY, service);
-    } else if (mistake->kind == MISTAKE_IS_EGRESS_ALONE) {
+    } else if (mistake->kind == IPC_MISTAKE_EGRESS_ALONE) {
         report_missing_label(view, service, subject);
-    } else if (mistake->kind == MISTAKE_IS_EGRESS_FAMILY) {
+    } else if (mistake->kind == IPC_MISTAKE_EGRESS_FAMILY) {
         report_family(view, service, subject);
-    } else if (mistake->kind == MISTAKE_IS_EGRESS_ROUTED) {
+    } else if (mistake->kind == IPC_MISTAKE_EGRESS_ROUTED) {
         problems_add(view, WARNING("egress_unavailable"),
                      "service %s has " EGRESS_LABEL
                      ", which does not work on the routed address %s",
                      service, subject);
         problems_remedy(view, "remove " EGRESS_LABEL " from %s" ADVICE_REDEPLOY, service);
-    } else if (mistake->kind == MISTAKE_IS_MISSPELT) {
+    } else if (mistake->kind == IPC_MISTAKE_MISSPELT) {
         problems_add(view, WARNING("egress_unavailable"),
                      "service %s has " EGRESS_LABEL ", which the earlier release on %s ignores",
                      service, problems_join_names(&mistake->nodes).text);

@@ -86,8 +86,7 @@ static void judge_competitors(const struct view *view, const struct snapshot_vip
     }
 }
 
-static bool has_mistake(const struct view *view, const char *service,
-                        enum snapshot_mistake_kind kind)
+static bool has_mistake(const struct view *view, const char *service, enum ipc_mistake_kind kind)
 {
     EACH_MISTAKE (mistake, view->facts)
         if (snapshot_equals(mistake->service, service) && mistake->kind == kind)
@@ -99,9 +98,9 @@ static bool has_mistake(const struct view *view, const char *service,
  * labels is no tenant, and may belong to another service of the same name. */
 static bool is_explained(const struct view *view, const char *service)
 {
-    return has_mistake(view, service, MISTAKE_IS_NOT_MAPPED) ||
-           has_mistake(view, service, MISTAKE_IS_RESERVED) ||
-           has_mistake(view, service, MISTAKE_IS_NO_TASK);
+    return has_mistake(view, service, IPC_MISTAKE_NOT_MAPPED) ||
+           has_mistake(view, service, IPC_MISTAKE_RESERVED) ||
+           has_mistake(view, service, IPC_MISTAKE_NO_TASK);
 }
 
 /* Returns the end of the remedy for a service without a working container. */
@@ -240,25 +239,25 @@ static void report_unpublished(const struct view *view, const char *service, con
                     digits, port, strstr(port, "/udp") != NULL ? "/udp" : "");
 }
 
-static void report_bad_value(const struct view *view, enum snapshot_mistake_kind kind,
+static void report_bad_value(const struct view *view, enum ipc_mistake_kind kind,
                              const char *service, const char *value)
 {
-    if (kind == MISTAKE_IS_OUTSIDE) {
+    if (kind == IPC_MISTAKE_OUTSIDE) {
         problems_add(view, WARNING("label_outside_pool"),
                      "service %s requests %s, which is in no pool", service, value);
         advise_address(view, service, value);
-    } else if (kind == MISTAKE_IS_BAD_ADDRESS) {
+    } else if (kind == IPC_MISTAKE_BAD_ADDRESS) {
         problems_add(view, WARNING("label_bad_address"),
                      "service %s has \"%s\" in " ADDRESS_LABEL
                      ": expected one address, or one of each family",
                      service, value);
         advise_address(view, service, value);
-    } else if (kind == MISTAKE_IS_RESERVED) {
+    } else if (kind == IPC_MISTAKE_RESERVED) {
         problems_add(view, WARNING("label_reserved_address"),
                      "service %s requests %s, which belongs to a node or to the gateway", service,
                      value);
         advise_address(view, service, value);
-    } else if (kind == MISTAKE_IS_MANY_PORTS) {
+    } else if (kind == IPC_MISTAKE_MANY_PORTS) {
         problems_add(view, WARNING("label_bad_ports"),
                      "service %s exceeds the limit of %s ports in " PORTS_LABEL, service, value);
         problems_remedy(
@@ -277,17 +276,17 @@ static void report_bad_value(const struct view *view, enum snapshot_mistake_kind
     }
 }
 
-static void report_ignored_label(const struct view *view, enum snapshot_mistake_kind kind,
+static void report_ignored_label(const struct view *view, enum ipc_mistake_kind kind,
                                  const char *service, const char *key)
 {
-    if (kind == MISTAKE_IS_MISSPELT) {
+    if (kind == IPC_MISTAKE_MISSPELT) {
         problems_add(view, WARNING("label_misspelt"), "service %s has the unknown label %s",
                      service, key);
         problems_remedy(view, "rename the label of %s to '%s'" ADVICE_REDEPLOY, service,
                         strcasestr(key, "por") != NULL  ? PORTS_LABEL
                         : strcasestr(key, "eg") != NULL ? EGRESS_LABEL
                                                         : ADDRESS_LABEL);
-    } else if (kind == MISTAKE_IS_DEPLOY_LABELS) {
+    } else if (kind == IPC_MISTAKE_DEPLOY_LABELS) {
         problems_add(view, WARNING("label_under_deploy"),
                      "service %s has %s under deploy.labels, where workers cannot see it", service,
                      key);
@@ -341,7 +340,7 @@ static void report_lookup(const struct view *view, const struct snapshot_mistake
 static void report_replicas(const struct view *view, const struct snapshot_mistake *mistake,
                             const char *service, const char *subject)
 {
-    if (mistake->kind == MISTAKE_IS_NO_TASK) {
+    if (mistake->kind == IPC_MISTAKE_NO_TASK) {
         problems_select_vip(view, subject);
         problems_add(view, CRITICAL("no_healthy_container"),
                      "no task of service %s runs on a node with vipgossip", service);
@@ -373,10 +372,10 @@ static void report_unreachable(const struct view *view, const struct snapshot_mi
 {
     const char *holder = holder_of(view, service);
 
-    if (holder == NULL || has_mistake(view, service, MISTAKE_IS_CLOSED) ||
-        has_mistake(view, service, MISTAKE_IS_FORWARD_DROP) ||
-        has_mistake(view, service, MISTAKE_IS_INPUT_DROP) ||
-        has_mistake(view, service, MISTAKE_IS_BYPASS))
+    if (holder == NULL || has_mistake(view, service, IPC_MISTAKE_CLOSED) ||
+        has_mistake(view, service, IPC_MISTAKE_FORWARD_DROP) ||
+        has_mistake(view, service, IPC_MISTAKE_INPUT_DROP) ||
+        has_mistake(view, service, IPC_MISTAKE_BYPASS))
         return;
     problems_add(view, WARNING("port_unreachable"),
                  "%s cannot connect to port %s on the address of service %s, which %s holds",
@@ -395,7 +394,7 @@ static void report_obstacle(const struct view *view, const struct snapshot_mista
 {
     const char *node = snapshot_first(&mistake->nodes);
 
-    if (mistake->kind == MISTAKE_IS_CLOSED) {
+    if (mistake->kind == IPC_MISTAKE_CLOSED) {
         problems_add(view, WARNING("port_closed"),
                      "a container of service %s on %s refuses connections to its port %s", service,
                      problems_join_names(&mistake->nodes).text, subject);
@@ -403,7 +402,7 @@ static void report_obstacle(const struct view *view, const struct snapshot_mista
                         "read its log on %s; the service must listen on that port, and on 0.0.0.0 "
                         "rather than 127.0.0.1. If the port is unused, do not list or publish it",
                         node);
-    } else if (mistake->kind == MISTAKE_IS_FORWARD_DROP) {
+    } else if (mistake->kind == IPC_MISTAKE_FORWARD_DROP) {
         problems_add(view, WARNING("port_blocked"),
                      "the firewall of %s does not forward the clients of %s to service %s", node,
                      subject, service);
@@ -412,7 +411,7 @@ static void report_obstacle(const struct view *view, const struct snapshot_mista
             "on %s, allow forwarding to the container's ports (ufw: 'ufw route allow'); "
             "Docker does that itself unless daemon.json has \"iptables\": false",
             node);
-    } else if (mistake->kind == MISTAKE_IS_INPUT_DROP) {
+    } else if (mistake->kind == IPC_MISTAKE_INPUT_DROP) {
         problems_add(
             view, WARNING("port_blocked"),
             "the firewall of %s drops clients of %s (service %s) that go through docker-proxy, "
@@ -423,7 +422,7 @@ static void report_obstacle(const struct view *view, const struct snapshot_mista
             "on %s, publish the ports of %s on fixed host ports and allow those, or allow "
             "input from the clients' bridge, as in 'ufw allow in on docker0'",
             node, service);
-    } else if (mistake->kind == MISTAKE_IS_SOURCE_ROUTE) {
+    } else if (mistake->kind == IPC_MISTAKE_SOURCE_ROUTE) {
         problems_add(view, WARNING("replies_misrouted"),
                      "on %s, the replies of service %s miss the routing rule for %s", node, service,
                      subject);
@@ -447,63 +446,64 @@ static void report_mistake(const struct view *view, const struct snapshot_mistak
     const char *subject = snapshot_text_or(mistake->subject, "");
 
     switch (mistake->kind) {
-    case MISTAKE_IS_DOCKER:
+    case IPC_MISTAKE_DOCKER:
         report_docker(view, mistake);
         break;
-    case MISTAKE_IS_OUTSIDE:
-    case MISTAKE_IS_BAD_ADDRESS:
-    case MISTAKE_IS_BAD_PORTS:
-    case MISTAKE_IS_MANY_PORTS:
-    case MISTAKE_IS_RESERVED:
+    case IPC_MISTAKE_OUTSIDE:
+    case IPC_MISTAKE_BAD_ADDRESS:
+    case IPC_MISTAKE_BAD_PORTS:
+    case IPC_MISTAKE_MANY_PORTS:
+    case IPC_MISTAKE_RESERVED:
         report_bad_value(view, mistake->kind, service, subject);
         break;
-    case MISTAKE_IS_UNPUBLISHED:
+    case IPC_MISTAKE_UNPUBLISHED:
         report_unpublished(view, service, subject);
         break;
-    case MISTAKE_IS_MISSPELT:
-    case MISTAKE_IS_DEPLOY_LABELS:
-    case MISTAKE_IS_INHERITED:
+    case IPC_MISTAKE_MISSPELT:
+    case IPC_MISTAKE_DEPLOY_LABELS:
+    case IPC_MISTAKE_INHERITED:
         report_ignored_label(view, mistake->kind, service, subject);
         break;
-    case MISTAKE_IS_NO_ADDRESS:
+    case IPC_MISTAKE_NO_ADDRESS:
         report_no_address(view, service);
         break;
-    case MISTAKE_IS_NOT_MAPPED:
+    case IPC_MISTAKE_NOT_MAPPED:
         report_not_mapped(view, mistake);
         break;
-    case MISTAKE_IS_NETWORK:
+    case IPC_MISTAKE_NETWORK:
         report_network(view, service, subject);
         break;
-    case MISTAKE_IS_LOOKUP:
+    case IPC_MISTAKE_LOOKUP:
         report_lookup(view, mistake, service, subject);
         break;
-    case MISTAKE_IS_NO_PORTS:
+    case IPC_MISTAKE_NO_PORTS:
         report_no_ports(view, service, subject);
         break;
-    case MISTAKE_IS_MANY_REPLICAS:
-    case MISTAKE_IS_NO_TASK:
+    case IPC_MISTAKE_MANY_REPLICAS:
+    case IPC_MISTAKE_NO_TASK:
         report_replicas(view, mistake, service, subject);
         break;
-    case MISTAKE_IS_UNREACHABLE:
+    case IPC_MISTAKE_UNREACHABLE:
         report_unreachable(view, mistake, service);
         break;
-    case MISTAKE_IS_CLOSED:
-    case MISTAKE_IS_FORWARD_DROP:
-    case MISTAKE_IS_INPUT_DROP:
-    case MISTAKE_IS_SOURCE_ROUTE:
-    case MISTAKE_IS_BYPASS:
+    case IPC_MISTAKE_CLOSED:
+    case IPC_MISTAKE_FORWARD_DROP:
+    case IPC_MISTAKE_INPUT_DROP:
+    case IPC_MISTAKE_SOURCE_ROUTE:
+    case IPC_MISTAKE_BYPASS:
         report_obstacle(view, mistake, service, subject);
         break;
-    case MISTAKE_IS_BAD_EGRESS:
-    case MISTAKE_IS_EGRESS_ALONE:
-    case MISTAKE_IS_EGRESS_ROUTED:
-    case MISTAKE_IS_EGRESS_FAMILY:
-    case MISTAKE_IS_EGRESS_FAILED:
+    case IPC_MISTAKE_BAD_EGRESS:
+    case IPC_MISTAKE_EGRESS_ALONE:
+    case IPC_MISTAKE_EGRESS_ROUTED:
+    case IPC_MISTAKE_EGRESS_FAMILY:
+    case IPC_MISTAKE_EGRESS_FAILED:
         problems_report_egress(view, mistake);
         break;
-    case MISTAKE_IS_PROXIED: /* only a note, because the service works */
+    case IPC_MISTAKE_PROXIED: /* only a note, because the service works */
         break;
-    case MISTAKE_IS_UNKNOWN:
+    case IPC_MISTAKE_UNKNOWN:
+    case IPC_MISTAKE_KIND_COUNT:
         problems_add(view, WARNING("label_mistake"),
                      "a later release reports a mistake in the labels of service %s", service);
         problems_remedy(view, "%s",
@@ -515,7 +515,8 @@ static void report_mistake(const struct view *view, const struct snapshot_mistak
 void problems_find_mistakes(const struct view *view)
 {
     EACH_MISTAKE (mistake, view->facts)
-        if (mistake->kind == MISTAKE_IS_MISSPELT && snapshot_equals(mistake->subject, EGRESS_LABEL))
+        if (mistake->kind == IPC_MISTAKE_MISSPELT &&
+            snapshot_equals(mistake->subject, EGRESS_LABEL))
             problems_report_egress(view, mistake); /* from a release without that label */
         else
             report_mistake(view, mistake);

@@ -9,6 +9,7 @@
 
 #include "common/cursor.h"
 #include "ipc/checker.h"
+#include "ipc/status.h"
 
 /* Array lengths. Later versions may append elements. */
 #define INVENTORY_ELEMENTS 2U
@@ -205,39 +206,8 @@ bool inventory_is_reservation(const struct ipc_mistake *mistake)
 
 const char *inventory_mistake_name(uint32_t kind)
 {
-    static const char *const names[IPC_MISTAKE_KIND_COUNT] = {
-        [IPC_MISTAKE_DOCKER] = "docker",
-        [IPC_MISTAKE_OUTSIDE] = "outside",
-        [IPC_MISTAKE_BAD_ADDRESS] = "bad_address",
-        [IPC_MISTAKE_BAD_PORTS] = "bad_ports",
-        [IPC_MISTAKE_UNPUBLISHED] = "unpublished",
-        [IPC_MISTAKE_MISSPELT] = "misspelt",
-        [IPC_MISTAKE_DEPLOY_LABELS] = "deploy_labels",
-        [IPC_MISTAKE_INHERITED] = "inherited",
-        [IPC_MISTAKE_NO_ADDRESS] = "no_address",
-        [IPC_MISTAKE_NOT_MAPPED] = "not_mapped",
-        [IPC_MISTAKE_PROXIED] = "proxied",
-        [IPC_MISTAKE_NETWORK] = "network",
-        [IPC_MISTAKE_LOOKUP] = "lookup",
-        [IPC_MISTAKE_NO_PORTS] = "no_ports",
-        [IPC_MISTAKE_MANY_PORTS] = "many_ports",
-        [IPC_MISTAKE_MANY_REPLICAS] = "many_replicas",
-        [IPC_MISTAKE_RESERVED] = "reserved",
-        [IPC_MISTAKE_NO_TASK] = "no_task",
-        [IPC_MISTAKE_CLOSED] = "closed",
-        [IPC_MISTAKE_UNREACHABLE] = "unreachable",
-        [IPC_MISTAKE_FORWARD_DROP] = "forward_drop",
-        [IPC_MISTAKE_INPUT_DROP] = "input_drop",
-        [IPC_MISTAKE_SOURCE_ROUTE] = "source_route",
-        [IPC_MISTAKE_BYPASS] = "bypass",
-        [IPC_MISTAKE_BAD_EGRESS] = "bad_egress",
-        [IPC_MISTAKE_EGRESS_ALONE] = "egress_alone",
-        [IPC_MISTAKE_EGRESS_ROUTED] = "egress_routed",
-        [IPC_MISTAKE_EGRESS_FAMILY] = "egress_family",
-        [IPC_MISTAKE_EGRESS_FAILED] = "egress_failed",
-    };
-
-    return kind < IPC_MISTAKE_KIND_COUNT && names[kind] != NULL ? names[kind] : "unknown";
+    return kind != IPC_MISTAKE_UNKNOWN && kind < IPC_MISTAKE_KIND_COUNT ? ipc_mistake_kinds[kind]
+                                                                        : "unknown";
 }
 
 const char *inventory_port_text(const struct ipc_port *port, char text[static INVENTORY_PORT_TEXT])

@@ -60,37 +60,73 @@ struct ipc_tenants {
     struct ipc_tenant tenants[TENANTS_MAX];
 };
 
-/* The comments say what the subject is. The values travel between nodes, so only append. */
+/* The mistakes in labels, with their names in the status. Each comment says what the mistake's
+ * subject is. The positions travel between nodes, so only append. */
+#define IPC_MISTAKE_KINDS(X)                                             \
+    /* Docker cannot be read, and there is no service: the reason */     \
+    X(DOCKER, "docker")                                                  \
+    /* the address that is in no pool */                                 \
+    X(OUTSIDE, "outside")                                                \
+    /* the value of vipgossip.address that cannot be parsed */           \
+    X(BAD_ADDRESS, "bad_address")                                        \
+    /* the entry of vipgossip.ports that cannot be parsed */             \
+    X(BAD_PORTS, "bad_ports")                                            \
+    /* the container's port as "53/udp", or "8080:80" if 80 is meant */  \
+    X(UNPUBLISHED, "unpublished")                                        \
+    /* the label's key */                                                \
+    X(MISSPELT, "misspelt")                                              \
+    /* the key of a label that only the Swarm service has */             \
+    X(DEPLOY_LABELS, "deploy_labels")                                    \
+    /* the key of a label that comes from the image */                   \
+    X(INHERITED, "inherited")                                            \
+    /* vipgossip.ports is set without vipgossip.address: empty */        \
+    X(NO_ADDRESS, "no_address")                                          \
+    /* the ports cannot be mapped on this host: the reason */            \
+    X(NOT_MAPPED, "not_mapped")                                          \
+    /* served through docker-proxy, which hides clients: the address */  \
+    X(PROXIED, "proxied")                                                \
+    /* the kind of network that has no published ports, or empty */      \
+    X(NETWORK, "network")                                                \
+    /* Docker fails a request about this service: the reason */          \
+    X(LOOKUP, "lookup")                                                  \
+    /* the address leads to no port: the missing vipgossip.ports */      \
+    X(NO_PORTS, "no_ports")                                              \
+    /* vipgossip.ports exceeds the limit: that limit */                  \
+    X(MANY_PORTS, "many_ports")                                          \
+    /* more containers than get clients: that limit */                   \
+    X(MANY_REPLICAS, "many_replicas")                                    \
+    /* a node's or the gateway's address; the service may be empty */    \
+    X(RESERVED, "reserved")                                              \
+    /* the address of a Swarm service that runs nowhere */               \
+    X(NO_TASK, "no_task")                                                \
+    /* the first TCP port on which a container refuses connections */    \
+    X(CLOSED, "closed")                                                  \
+    /* this node cannot connect to the holder: the port */               \
+    X(UNREACHABLE, "unreachable")                                        \
+    /* the firewall drops packets to the container: the address */       \
+    X(FORWARD_DROP, "forward_drop")                                      \
+    /* the firewall drops packets to docker-proxy: the address */        \
+    X(INPUT_DROP, "input_drop")                                          \
+    /* replies miss a routing rule for the address: the address */       \
+    X(SOURCE_ROUTE, "source_route")                                      \
+    /* replies leave by a second network: its driver */                  \
+    X(BYPASS, "bypass")                                                  \
+    /* the value of vipgossip.egress that is neither yes nor no */       \
+    X(BAD_EGRESS, "bad_egress")                                          \
+    /* vipgossip.egress needs another label: its key */                  \
+    X(EGRESS_ALONE, "egress_alone")                                      \
+    /* vipgossip.egress is set for a routed address: the address */      \
+    X(EGRESS_ROUTED, "egress_routed")                                    \
+    /* the container cannot send in the address's family: the address */ \
+    X(EGRESS_FAMILY, "egress_family")                                    \
+    /* the kernel refuses the rules for vipgossip.egress: the address */ \
+    X(EGRESS_FAILED, "egress_failed")
+
 enum ipc_mistake_kind {
-    IPC_MISTAKE_DOCKER = 1,    /* Docker cannot be read, and there is no service: the reason */
-    IPC_MISTAKE_OUTSIDE,       /* the address that is in no pool */
-    IPC_MISTAKE_BAD_ADDRESS,   /* the value of vipgossip.address that cannot be parsed */
-    IPC_MISTAKE_BAD_PORTS,     /* the entry of vipgossip.ports that cannot be parsed */
-    IPC_MISTAKE_UNPUBLISHED,   /* the container's port as "53/udp", or "8080:80" if 80 is meant */
-    IPC_MISTAKE_MISSPELT,      /* the label's key */
-    IPC_MISTAKE_DEPLOY_LABELS, /* the key of a label that only the Swarm service has */
-    IPC_MISTAKE_INHERITED,     /* the key of a label that comes from the image */
-    IPC_MISTAKE_NO_ADDRESS,    /* vipgossip.ports is set without vipgossip.address: empty */
-    IPC_MISTAKE_NOT_MAPPED,    /* the ports cannot be mapped on this host: the reason */
-    IPC_MISTAKE_PROXIED,       /* served through docker-proxy, which hides clients: the address */
-    IPC_MISTAKE_NETWORK,       /* the kind of network that has no published ports, or empty */
-    IPC_MISTAKE_LOOKUP,        /* Docker fails a request about this service: the reason */
-    IPC_MISTAKE_NO_PORTS,      /* the address leads to no port: the missing vipgossip.ports */
-    IPC_MISTAKE_MANY_PORTS,    /* vipgossip.ports exceeds the limit: that limit */
-    IPC_MISTAKE_MANY_REPLICAS, /* more containers than get clients: that limit */
-    IPC_MISTAKE_RESERVED,      /* a node's or the gateway's address; the service may be empty */
-    IPC_MISTAKE_NO_TASK,       /* the address of a Swarm service that runs nowhere */
-    IPC_MISTAKE_CLOSED,        /* the first TCP port on which a container refuses connections */
-    IPC_MISTAKE_UNREACHABLE,   /* this node cannot connect to the holder: the port */
-    IPC_MISTAKE_FORWARD_DROP,  /* the firewall drops packets to the container: the address */
-    IPC_MISTAKE_INPUT_DROP,    /* the firewall drops packets to docker-proxy: the address */
-    IPC_MISTAKE_SOURCE_ROUTE,  /* replies miss a routing rule for the address: the address */
-    IPC_MISTAKE_BYPASS,        /* replies leave by a second network: its driver */
-    IPC_MISTAKE_BAD_EGRESS,    /* the value of vipgossip.egress that is neither yes nor no */
-    IPC_MISTAKE_EGRESS_ALONE,  /* vipgossip.egress needs another label: its key */
-    IPC_MISTAKE_EGRESS_ROUTED, /* vipgossip.egress is set for a routed address: the address */
-    IPC_MISTAKE_EGRESS_FAMILY, /* the container cannot send in the address's family: the address */
-    IPC_MISTAKE_EGRESS_FAILED, /* the kernel refuses the rules for vipgossip.egress: the address */
+    IPC_MISTAKE_UNKNOWN, /* no mistake, or one that a later release has reported */
+#define X(kind, name) IPC_MISTAKE_##kind,
+    IPC_MISTAKE_KINDS(X)
+#undef X
     IPC_MISTAKE_KIND_COUNT,
 };
 

@@ -19,6 +19,7 @@
 #pragma once
 
 #include "ipc/ipc.h"
+#include "ipc/pool.h"
 
 #include <stddef.h>
 
@@ -36,6 +37,7 @@ enum ipc_wait {
 extern const char *const ipc_waits[IPC_WAIT_COUNT];
 extern const char *const ipc_links[IPC_LINK_COUNT];
 extern const char *const ipc_mac_faults[IPC_MAC_FAULT_COUNT];
+extern const char *const ipc_mistake_kinds[IPC_MISTAKE_KIND_COUNT];
 
 #define STATUS_RELAYED "relayed via " /* begins a node's `path`; the relay's name follows */
 
@@ -61,7 +63,7 @@ extern const char *const ipc_mac_faults[IPC_MAC_FAULT_COUNT];
     X(LIST, ports)
 
 #define STATUS_mistake(X) \
-    X(ENUM, kind, snapshot_mistake_kind) X(TEXT, service) X(TEXT, subject) X(LIST, nodes)
+    X(ENUM, kind, ipc_mistake_kind) X(TEXT, service) X(TEXT, subject) X(LIST, nodes)
 
 /* The further keys of a VIP that is a pool's address. Its "service" is a string. */
 #define STATUS_pool(X) \

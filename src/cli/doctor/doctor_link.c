@@ -10,7 +10,6 @@
 
 #include <linux/rtnetlink.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 
@@ -47,31 +46,19 @@ static const struct kernel_link *find_master(const struct host *host,
 }
 
 /* Writes " && ip route replace default via 10.0.0.254 dev br0" if the default route uses `link`. */
-static void find_default_route(const struct doctor *doctor, const struct kernel_link *link,
-                               const char *to, char text[static 128])
+static void write_route_command(const struct kernel_link *link, const char *to,
+                                char text[static 128])
 {
-    char table[DOCTOR_FILE_MAX];
+    struct conf_address gateway = {0};
+    struct netlink netlink;
 
+    if (netlink_open(&netlink, NETLINK_ROUTE) == 0)
+        gateway = rtnetlink_find_gateway(&netlink, AF_INET, link->ifindex);
+    netlink_close(&netlink);
     text[0] = '\0';
-    (void)doctor_read(doctor, table, sizeof(table), "/proc/net/route");
-    for (const char *at = strchr(table, '\n'); at != NULL; at = strchr(at + 1, '\n')) {
-        const size_t length = strlen(link->name);
-        struct conf_address address = {.family = AF_INET, .prefix = 32};
-        unsigned long destination;
-        uint32_t gateway;
-        char *end;
-
-        if (strncmp(at + 1, link->name, length) != 0 || at[1 + length] != '\t')
-            continue;
-        destination = strtoul(at + 1 + length, &end, 16);
-        gateway = (uint32_t)strtoul(end, NULL, 16);
-        if (destination != 0 || gateway == 0)
-            continue;
-        memcpy(address.bytes, &gateway, sizeof(gateway));
+    if (gateway.family != 0)
         (void)snprintf(text, 128, " && ip route replace default via %s dev %s",
-                       CONF_ADDRESS_STRING(&address), to);
-        return;
-    }
+                       CONF_ADDRESS_STRING(&gateway), to);
 }
 
 /* Returns whether the address must move to the bridge. Of the IPv6 addresses, only the node's own
@@ -115,7 +102,7 @@ static void say_port(const struct doctor *doctor, const struct kernel_link *link
     doctor_say(line, DOCTOR_FAIL, "%s is a port of %s, so addresses on it are unreachable",
                link->name, master->name);
     write_move_commands(doctor, link, master, moves, sizeof(moves));
-    find_default_route(doctor, link, master->name, route);
+    write_route_command(link, master->name, route);
     for (unsigned i = 0; i < doctor->conf.vip_count; i++)
         is_named = is_named || strcmp(doctor->conf.vips[i].interface, link->name) == 0;
     if (is_named || moves[0] == '\0')

@@ -11,7 +11,8 @@
 
 struct reading {
     struct host host;
-    uint32_t metric_min;   /* lowest metric of a default route so far */
+    struct kernel_route default_ipv4; /* the best default routes so far */
+    struct kernel_route default_ipv6;
     bool is_out_of_memory; /* an allocation failed */
 };
 
@@ -122,16 +123,11 @@ static void add_route(void *arg, struct nlmsghdr *message)
     struct host *host = &reading->host;
     struct kernel_route route;
     struct local_route found;
-    unsigned *by_default;
 
     if (!kernel_route_parse(message, &route))
         return;
-    by_default =
-        route.network.family == AF_INET ? &host->default_ifindex_ipv4 : &host->default_ifindex_ipv6;
-    if (route.network.prefix == 0 && (*by_default == 0 || route.metric < reading->metric_min)) {
-        *by_default = route.ifindex;
-        reading->metric_min = route.metric;
-    }
+    rtnetlink_choose_default(
+        route.network.family == AF_INET ? &reading->default_ipv4 : &reading->default_ipv6, &route);
     if (read_connected(&route, &found))
         host->routes = append(reading, host->routes, &host->route_count,
                               (struct iovec){&found, sizeof(found)});
@@ -161,6 +157,8 @@ int host_read(struct host *ret)
     if (is_dump_usable(result))
         result = rtnetlink_dump_routes(&netlink, AF_INET6, 0, NETLINK_VISITOR(add_route, &reading));
     netlink_close(&netlink);
+    reading.host.default_ifindex_ipv4 = reading.default_ipv4.ifindex;
+    reading.host.default_ifindex_ipv6 = reading.default_ipv6.ifindex;
     if (is_dump_usable(result))
         result = reading.is_out_of_memory ? -ENOMEM : 0;
     if (result < 0)

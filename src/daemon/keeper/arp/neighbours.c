@@ -23,38 +23,19 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-struct gateway_search {
-    unsigned ifindex;
-    struct conf_address address; /* family 0: none so far */
-};
-
-/* Takes the interface's first default route with a gateway; the kernel sorts them by metric. */
-static void visit_default_route(void *arg, struct nlmsghdr *message)
-{
-    struct gateway_search *search = arg;
-    struct kernel_route route;
-
-    if (search->address.family == 0 && kernel_route_parse(message, &route) &&
-        route.network.prefix == 0 && route.ifindex == search->ifindex)
-        search->address = route.gateway;
-}
-
 void neighbours_refresh_gateway(struct gateway *gateway, struct netlink *netlink, uint8_t family,
                                 unsigned ifindex)
 {
-    struct gateway_search search = {.ifindex = ifindex};
     struct kernel_neighbour neighbour = {0};
     const uint64_t now_ns = clock_now_ns();
 
     if (gateway->looked_up_ns != 0 && now_ns - gateway->looked_up_ns < NS_PER_S)
         return;
     gateway->looked_up_ns = now_ns;
-    (void)rtnetlink_dump_routes(netlink, family, ifindex,
-                                NETLINK_VISITOR(visit_default_route, &search));
-    gateway->exists = search.address.family != 0;
-    gateway->address = search.address;
+    gateway->address = rtnetlink_find_gateway(netlink, family, ifindex);
+    gateway->exists = gateway->address.family != 0;
     if (gateway->exists)
-        (void)rtnetlink_get_neighbour(netlink, &search.address, ifindex, &neighbour);
+        (void)rtnetlink_get_neighbour(netlink, &gateway->address, ifindex, &neighbour);
     gateway->known = neighbour.has_mac;
     memcpy(gateway->mac, neighbour.mac, FRAME_MAC_BYTES);
     resolver_aim(&gateway->resolver, &gateway->address, gateway->known ? gateway->mac : NULL);

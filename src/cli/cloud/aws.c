@@ -5,6 +5,8 @@
  */
 #include "http.h"
 
+#include "common/array.h"
+#include "common/number.h"
 #include "shared/json_field.h"
 
 #include <arpa/inet.h>
@@ -115,7 +117,7 @@ static enum outcome sign_in(struct call *call)
 static bool is_in_subnet(const struct move *move, char *subnet)
 {
     char *slash = strchr(subnet, '/');
-    const long prefix = slash != NULL ? strtol(slash + 1, NULL, 10) : 0;
+    const int64_t prefix = slash != NULL ? number_leading(slash + 1, 10) : 0;
     struct conf_address network;
 
     if (slash == NULL || prefix < 1 || prefix > 32)
@@ -152,7 +154,7 @@ static enum outcome find_interface(struct call *call, struct move *move)
 {
     static const char *const lists[] = {"mac", "network/interfaces/macs/"};
 
-    for (size_t i = 0; i < sizeof(lists) / sizeof(lists[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(lists); i++) {
         char macs[LIST_MAX];
         char *rest = NULL;
         enum outcome outcome = read_metadata(call, lists[i], macs, sizeof(macs));

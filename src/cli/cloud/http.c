@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MIT
 #include "http.h"
 
+#include "common/array.h"
+#include "common/number.h"
 #include "ipc/checker.h"
 #include "text/secret.h"
 #include "tls/trust.h"
@@ -28,7 +30,7 @@ static bool quotes_secret(const struct call *call, const char *text)
 {
     const char *const secrets[] = {call->token, call->aws.session, call->aws.secret_key};
 
-    for (size_t i = 0; i < sizeof(secrets) / sizeof(secrets[0]); i++)
+    for (size_t i = 0; i < ARRAY_SIZE(secrets); i++)
         if (secrets[i][0] != '\0' && strstr(text, secrets[i]) != NULL)
             return true;
     return false;
@@ -107,9 +109,9 @@ static size_t on_header(const char *bytes, size_t size, size_t count, void *arg)
         return size * count;
     *value++ = '\0';
     if (strcasecmp(line, "Retry-After") == 0)
-        reply->retry_after_s = not_negative(strtoll(value, NULL, 10));
+        reply->retry_after_s = not_negative(number_leading(value, 10));
     else if (strcasecmp(line, "RateLimit-Reset") == 0)
-        reply->reset_s = not_negative(strtoll(value, NULL, 10));
+        reply->reset_s = not_negative(number_leading(value, 10));
     else if (strcasecmp(line, "Date") == 0)
         reply->date_s = not_negative(curl_getdate(value, NULL));
     return size * count;

@@ -5,6 +5,8 @@
  */
 #include "http.h"
 
+#include "common/array.h"
+#include "common/number.h"
 #include "ipc/checker.h"
 
 #include <getopt.h>
@@ -111,7 +113,7 @@ static const char *parse_arguments(int argc, char **argv, struct call *call, str
 {
     if (!parse_options(argc, argv, call, ret))
         return "unknown option or missing value; see vipgossip-cloud --help";
-    for (size_t i = 0; i < sizeof(providers) / sizeof(providers[0]); i++)
+    for (size_t i = 0; i < ARRAY_SIZE(providers); i++)
         if (optind == argc - 1 && strcmp(argv[optind], providers[i]->name) == 0)
             call->provider = providers[i];
     if (call->provider == NULL)
@@ -192,7 +194,7 @@ static int refuse(const char *why)
 
 static int run(struct call *call)
 {
-    const long timeout_ms = strtol(getenv_or_empty("HOOK_TIMEOUT_MS"), NULL, 10);
+    const int64_t timeout_ms = number_leading(getenv_or_empty("HOOK_TIMEOUT_MS"), 10);
     struct move moves[CONF_ADDRESSES_MAX] = {0};
     const size_t count = parse_addresses(getenv_or_empty("VIPGOSSIP_ADDRESSES"), moves);
 

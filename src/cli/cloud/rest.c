@@ -1,13 +1,17 @@
 // SPDX-License-Identifier: MIT
 #include "rest.h"
 
+#include "common/number.h"
 #include "conf/key.h"
+#include "text/textfile.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 static enum outcome refuse_token_file(struct call *call, const char *why)
 {
@@ -16,11 +20,11 @@ static enum outcome refuse_token_file(struct call *call, const char *why)
 
 /* Warns about a token file that others can read. Unlike a key file, it is still used: a refusal
  * would surface only during a failover, and leave the address on a dead node. */
-static void warn_if_exposed(struct call *call, FILE *file)
+static void warn_if_exposed(struct call *call, int fd)
 {
     struct stat status;
 
-    if (fstat(fileno(file), &status) == 0 && S_ISREG(status.st_mode) &&
+    if (fstat(fd, &status) == 0 && S_ISREG(status.st_mode) &&
         conf_key_is_exposed(call->token_file, status.st_mode))
         (void)snprintf(call->warning, sizeof(call->warning),
                        "; warning: token file permissions %04o are too open",
@@ -59,21 +63,20 @@ static enum outcome parse_token(struct call *call, const char *text, size_t size
 static enum outcome read_token(struct call *call)
 {
     char text[sizeof(call->token)];
-    FILE *file = fopen(call->token_file, "re");
+    const int fd = open(call->token_file, O_RDONLY | O_CLOEXEC);
     enum outcome outcome;
 
-    if (file == NULL)
+    if (fd < 0)
         return refuse_token_file(call, strerror(errno));
-    const size_t size = fread(text, 1, sizeof(text) - 1, file);
-    text[size] = '\0';
-    if (ferror(file) != 0)
-        outcome = refuse_token_file(call, strerror(errno));
-    else if (size == sizeof(text) - 1)
+    const ssize_t size = textfile_read_fd(fd, text, sizeof(text));
+    if (size < 0)
+        outcome = refuse_token_file(call, strerror((int)-size));
+    else if ((size_t)size == sizeof(text) - 1)
         outcome = refuse_token_file(call, "too large for a token file");
     else
-        outcome = parse_token(call, text, size);
-    warn_if_exposed(call, file);
-    (void)fclose(file);
+        outcome = parse_token(call, text, (size_t)size);
+    warn_if_exposed(call, fd);
+    (void)close(fd);
     return outcome;
 }
 
@@ -122,7 +125,7 @@ void rest_set_place(struct move *move, const json_t *server)
     move->owner = json_integer_value(server);
     if (!json_is_integer(server))
         move->place = PLACE_NOWHERE;
-    else if (json_integer_value(server) == strtoll(move->target, NULL, 10))
+    else if (json_integer_value(server) == number_leading(move->target, 10))
         move->place = PLACE_HERE;
     else
         move->place = PLACE_ELSEWHERE;

@@ -7,6 +7,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "common/array.h"
 #include "launch/launch.h"
 
 #define PCAPNG_MAGIC "\x0a\x0d\x0d\x0a"
@@ -21,7 +22,7 @@ static bool is_pcap(const uint8_t head[static 4])
         "\x4d\x3c\xb2\xa1",
     };
 
-    for (size_t i = 0; i < sizeof(magics) / sizeof(magics[0]); i++)
+    for (size_t i = 0; i < ARRAY_SIZE(magics); i++)
         if (memcmp(head, magics[i], 4) == 0)
             return true;
     return false;
@@ -37,7 +38,7 @@ static int refuse_compressed(struct capture *capture)
                  {"\x28\xb5\x2f\xfd", "zstdcat"},
                  {"BZh", "bzcat"}};
 
-    for (size_t i = 0; i < sizeof(known) / sizeof(known[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(known); i++) {
         if (memcmp(capture->head, known[i].magic, strlen(known[i].magic)) != 0)
             continue;
         capture->decompressor = known[i].program;

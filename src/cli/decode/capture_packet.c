@@ -2,6 +2,7 @@
 /* Extracts the UDP datagram from a link-layer frame. */
 #include "capture.h"
 
+#include "common/array.h"
 #include "common/bytes.h"
 
 #include <arpa/inet.h>
@@ -119,7 +120,7 @@ static bool skip_link_header(uint32_t link_type, struct packet *packet)
         {LINKTYPE_RAW, 0},  {LINKTYPE_IPV4, 0}, {LINKTYPE_IPV6, 0},
     };
 
-    for (size_t i = 0; i < sizeof(fixed) / sizeof(fixed[0]); i++)
+    for (size_t i = 0; i < ARRAY_SIZE(fixed); i++)
         if (fixed[i].type == link_type)
             return skip_header(packet, fixed[i].bytes);
     return link_type == LINKTYPE_ETHERNET && skip_ethernet(packet);
@@ -143,7 +144,7 @@ bool capture_guess_datagram(const uint8_t *bytes, size_t length, struct captured
     static const uint32_t types[] = {LINKTYPE_RAW, LINKTYPE_ETHERNET, LINKTYPE_SLL, LINKTYPE_SLL2,
                                      LINKTYPE_NULL};
 
-    for (size_t i = 0; i < sizeof(types) / sizeof(types[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(types); i++) {
         *ret = (struct captured){.bytes = NULL};
         if (capture_datagram(types[i], bytes, length, ret))
             return true;

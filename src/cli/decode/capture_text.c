@@ -5,9 +5,10 @@
  */
 #include "capture.h"
 
+#include "common/number.h"
+
 #include <ctype.h>
 #include <errno.h>
-#include <stdlib.h>
 #include <string.h>
 
 /* Returns true if the two bytes are the magic number of a vipgossip packet: a regular datagram, a
@@ -72,12 +73,12 @@ static bool read_row(const char *text, struct row *ret)
     if (digits < OFFSET_MIN || digits > OFFSET_MAX ||
         (!has_colon && strncmp(at, "  ", 2) != 0 && *at != '\n' && *at != '\r' && *at != '\0'))
         return false;
-    *ret = (struct row){.offset = strtoul(text, NULL, 16)};
+    *ret = (struct row){.offset = (size_t)number_leading(text, 16)};
     at += has_colon ? 1 : 0;
     at += strspn(at, " ");
     while (at != NULL && ret->count < ROW_BYTES_MAX && strspn(at, hexadecimal) >= 2) {
         const char byte[] = {at[0], at[1], '\0'};
-        ret->bytes[ret->count++] = (uint8_t)strtoul(byte, NULL, 16);
+        ret->bytes[ret->count++] = (uint8_t)number_leading(byte, 16);
         at = next_byte(at + 2, !has_colon && ret->count == HEXDUMP_HALFWAY);
     }
     return true;

@@ -13,6 +13,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "common/array.h"
 #include "conf/conf.h"
 #include "conf/environment.h"
 #include "conf/key.h"
@@ -182,13 +183,13 @@ static int choose_self(const struct decoder *decoder, int sender, int receiver)
     const int pair[] = {receiver, sender};
     uint8_t public_key[KEY_BYTES];
 
-    for (size_t i = 0; i < sizeof(pair) / sizeof(pair[0]); i++)
+    for (size_t i = 0; i < ARRAY_SIZE(pair); i++)
         if (!decoder->conf.nodes[pair[i]].has_public_key)
             return pair[i];
     if (!decoder->keys.has_node_key)
         return NO_SELF;
     keyring_public_of_seed(decoder->keys.node_key, public_key);
-    for (size_t i = 0; i < sizeof(pair) / sizeof(pair[0]); i++)
+    for (size_t i = 0; i < ARRAY_SIZE(pair); i++)
         if (memcmp(decoder->conf.nodes[pair[i]].public_key, public_key, sizeof(public_key)) == 0)
             return pair[i];
     return NO_SELF;

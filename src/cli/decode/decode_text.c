@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "decode_text.h"
 
+#include "common/array.h"
 #include "common/name.h"
 #include "common/span.h"
 #include "ipc/parcel_message.h"
@@ -230,7 +231,7 @@ static void print_capabilities(const struct decode_text *text, unsigned understa
         {RECORD_SOLE, "holds a VIP that no other node could take"},
     };
 
-    for (size_t i = 0; i < sizeof(parts) / sizeof(parts[0]); i++)
+    for (size_t i = 0; i < ARRAY_SIZE(parts); i++)
         if ((understands & parts[i].bits) != 0)
             decode_text_line(text, "", "%s", parts[i].text);
 }

@@ -7,6 +7,7 @@
  * network probes. Then it runs each check in the table below.
  */
 #include "doctor.h"
+#include "common/array.h"
 #include "conf/environment.h"
 #include "doctor/command.h"
 #include "host/locate.h"
@@ -106,7 +107,7 @@ static const struct {
     {"cloud", doctor_cloud, NEEDS_CONF | USES_STATUS, "no cloud network drops VIP traffic"},
     {"clock", doctor_clock, 0, "informational: clocks need not be synchronised"},
 };
-#define CHECK_COUNT  (sizeof(checks) / sizeof(checks[0]))
+#define CHECK_COUNT  ARRAY_SIZE(checks)
 #define NAME_WIDTH   19
 #define RESULT_WIDTH 6
 

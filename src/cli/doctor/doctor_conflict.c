@@ -5,6 +5,8 @@
  */
 #include "doctor.h"
 
+#include "common/array.h"
+
 #include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -21,12 +23,12 @@ static bool find_origin(const struct doctor *doctor, const char *address,
         "/run/systemd/network", "/etc/NetworkManager/system-connections",
     };
 
-    for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(files); i++) {
         (void)snprintf(found, DOCTOR_PATH_MAX, "%s", files[i]);
         if (doctor_file_mentions(doctor, files[i], address))
             return true;
     }
-    for (size_t i = 0; i < sizeof(directories) / sizeof(directories[0]); i++)
+    for (size_t i = 0; i < ARRAY_SIZE(directories); i++)
         if (doctor_mentions(doctor, directories[i], address, found))
             return true;
     return false;

@@ -4,6 +4,8 @@
 
 #include "conns/trial.h"
 
+#include "common/array.h"
+
 #include <errno.h>
 #include <string.h>
 
@@ -87,7 +89,7 @@ static void judge_obstacle(const struct doctor *doctor, const char *vip,
          "Check the link between the two nodes, and that their firewalls allow ping to the VIP"},
     };
 
-    for (size_t i = 0; i < sizeof(obstacles) / sizeof(obstacles[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(obstacles); i++) {
         if (strcmp(node->text, obstacles[i].name) != 0)
             continue;
         doctor_say(line, DOCTOR_WARN, "connections of VIP %s could not be kept with %s: %s", vip,

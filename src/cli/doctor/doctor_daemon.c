@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* Checks the running daemon, its unit, and whether it runs the current configuration. */
+#include "common/array.h"
 #include "doctor.h"
 #include "shared/duration.h"
 #include "shared/json_field.h"
@@ -111,7 +112,7 @@ static const char *check_of(const char *code)
     char spaced[64];
 
     (void)snprintf(spaced, sizeof(spaced), " %s ", code);
-    for (size_t i = 0; i < sizeof(topics) / sizeof(topics[0]); i++)
+    for (size_t i = 0; i < ARRAY_SIZE(topics); i++)
         if (strstr(topics[i].codes, spaced) != NULL)
             return topics[i].check;
     return "daemon";

@@ -2,6 +2,7 @@
 /* Collects the findings of a check, and formats the remedies that depend on the deployment. */
 #include "doctor.h"
 
+#include "text/buffer.h"
 #include "text/utf8.h"
 
 #include <ctype.h>
@@ -14,12 +15,10 @@
  * appended text. */
 static struct doctor_span append(char *whole, size_t size, const char *text)
 {
-    const size_t used = strlen(whole);
-    const char *between = used > 0 ? "; " : "";
-    const size_t start = used + strlen(between);
+    const char *between = buffer_separator(whole, "; ");
+    const size_t start = strlen(whole) + strlen(between);
 
-    if (snprintf(whole + used, size - used, "%s%s", between, text) >= (int)(size - used))
-        memcpy(whole + size - 4, "...", 4);
+    (void)buffer_append_or_mark(whole, size, "%s%s", between, text);
     return (struct doctor_span){.start = start < size ? start : size - 1, .end = strlen(whole)};
 }
 

@@ -2,14 +2,18 @@
 /* Helpers with which the checks inspect the host: its files, and the interfaces of the VIPs. */
 #include "doctor.h"
 
+#include "common/array.h"
+#include "common/number.h"
+#include "text/textfile.h"
+
 #include <ctype.h>
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <linux/rtnetlink.h>
 #include <stdarg.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 #include <sys/socket.h>
@@ -32,8 +36,6 @@ bool doctor_read(const struct doctor *doctor, char *text, size_t size, const cha
 {
     char path[DOCTOR_PATH_MAX];
     va_list arguments;
-    size_t length = 0;
-    ssize_t got = 1;
 
     va_start(arguments, format);
     (void)vsnprintf(path, sizeof(path), format, arguments);
@@ -43,18 +45,12 @@ bool doctor_read(const struct doctor *doctor, char *text, size_t size, const cha
     text[0] = '\0';
     if (fd < 0)
         return false;
-    while (length < size - 1 && got > 0) {
-        got = read(fd, text + length, size - 1 - length);
-        if (got > 0)
-            length += (size_t)got;
-        else if (got < 0 && errno == EINTR)
-            got = 1;
-    }
+    const ssize_t length = textfile_read_fd(fd, text, size);
+
     (void)close(fd);
     if (length > 0 && text[length - 1] == '\n')
-        length--;
-    text[length] = '\0';
-    return got >= 0;
+        text[length - 1] = '\0';
+    return length >= 0;
 }
 
 bool doctor_exists(const struct doctor *doctor, const char *path)
@@ -69,7 +65,8 @@ long doctor_read_number(const struct doctor *doctor, const char *format, ...)
 {
     char path[DOCTOR_PATH_MAX];
     char text[64];
-    char *end;
+    const char *rest = text;
+    uint64_t number;
     va_list arguments;
 
     va_start(arguments, format);
@@ -77,9 +74,7 @@ long doctor_read_number(const struct doctor *doctor, const char *format, ...)
     va_end(arguments);
     if (!doctor_read(doctor, text, sizeof(text), "%s", path))
         return -1;
-    errno = 0;
-    const long number = strtol(text, &end, 10);
-    return end == text || errno != 0 ? -1 : number;
+    return number_next(&rest, 10, &number) && number <= LONG_MAX ? (long)number : -1;
 }
 
 /* Returns the value if the line assigns `key`, or NULL. */
@@ -116,7 +111,7 @@ bool doctor_is_yes(const char *value)
 {
     static const char *const words[] = {"yes", "y", "true", "t", "on", "1"};
 
-    for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++)
+    for (size_t i = 0; i < ARRAY_SIZE(words); i++)
         if (strcasecmp(value, words[i]) == 0)
             return true;
     return false;
@@ -305,7 +300,7 @@ bool doctor_read_unit(const struct doctor *doctor, char *text, size_t size)
         "/lib/systemd/system/vipgossipd.service",
     };
 
-    for (size_t i = 0; i < sizeof(places) / sizeof(places[0]); i++)
+    for (size_t i = 0; i < ARRAY_SIZE(places); i++)
         if (doctor_read(doctor, text, size, "%s", places[i]))
             return true;
     return false;

@@ -2,9 +2,10 @@
 /* Checks the kernel's features, and the daemon's capabilities and resource limits. */
 #include "doctor.h"
 
+#include "common/number.h"
+
 #include <linux/capability.h>
 #include <linux/landlock.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/resource.h>
 #include <sys/syscall.h>
@@ -27,7 +28,7 @@ static uint64_t read_capabilities(const struct doctor *doctor, const char *set)
     if (!doctor_read(doctor, text, sizeof(text), "/proc/self/status"))
         return 0;
     const char *at = strstr(text, set);
-    return at == NULL ? 0 : strtoull(at + strlen(set) + 1, NULL, 16);
+    return at == NULL ? 0 : (uint64_t)number_leading(at + strlen(set) + 1, 16);
 }
 
 bool doctor_has_net_admin(const struct doctor *doctor)
@@ -118,7 +119,8 @@ static void check_file_limit(const struct doctor *doctor, struct doctor_line *li
     if (pid == 0 || !doctor_read(doctor, text, sizeof(text), "/proc/%ld/limits", pid))
         return;
     const char *found = strstr(text, key);
-    const unsigned long limit = found != NULL ? strtoul(found + sizeof(key) - 1, NULL, 10) : needed;
+    const unsigned long limit =
+        found != NULL ? (unsigned long)number_leading(found + sizeof(key) - 1, 10) : needed;
     if (limit >= needed || limit == 0)
         return;
     doctor_say(line, DOCTOR_WARN, "vipgossipd may open %lu files, but needs up to %lu", limit,

@@ -7,6 +7,7 @@
 
 #include "conf/routed.h"
 #include "host/rtnetlink.h"
+#include "text/buffer.h"
 
 #include <linux/rtnetlink.h>
 #include <stdio.h>
@@ -77,15 +78,13 @@ static void write_move_commands(const struct doctor *doctor, const struct kernel
     commands[0] = '\0';
     for (size_t i = 0; i < doctor->host.address_count; i++) {
         const struct kernel_address *address = &doctor->host.addresses[i];
-        const size_t used = strlen(commands);
         const char *text = CONF_NETWORK_STRING(&address->address);
 
         if (address->ifindex != link->ifindex || !belongs_on_bridge(doctor, &address->address))
             continue;
-        if ((size_t)snprintf(commands + used, size - used,
-                             " && ip address del %s dev %s && ip address add %s dev %s", text,
-                             link->name, text, master->name) >= size - used)
-            commands[used] = '\0';
+        (void)buffer_append_whole(commands, size,
+                                  " && ip address del %s dev %s && ip address add %s dev %s", text,
+                                  link->name, text, master->name);
     }
 }
 

@@ -5,6 +5,8 @@
  */
 #include "doctor.h"
 
+#include "common/array.h"
+
 #include <string.h>
 
 enum cloud_method {
@@ -108,7 +110,7 @@ void doctor_cloud(const struct doctor *doctor, struct doctor_line *line)
 {
     char text[128];
 
-    for (size_t i = 0; i < sizeof(clouds) / sizeof(clouds[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(clouds); i++) {
         (void)doctor_read(doctor, text, sizeof(text), "/sys/class/dmi/id/%s", clouds[i].file);
         if (strncmp(text, clouds[i].prefix, strlen(clouds[i].prefix)) == 0) {
             say_cloud(doctor, &clouds[i], line);
@@ -196,7 +198,7 @@ static void check_hypervisor(const struct doctor *doctor, const struct conf_vip 
     char vendor[128];
 
     (void)doctor_read(doctor, vendor, sizeof(vendor), "/sys/class/dmi/id/sys_vendor");
-    for (size_t i = 0; i < sizeof(hypervisors) / sizeof(hypervisors[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(hypervisors); i++) {
         if (strncmp(vendor, hypervisors[i].vendor, strlen(hypervisors[i].vendor)) != 0)
             continue;
         doctor_say(line, DOCTOR_WARN,

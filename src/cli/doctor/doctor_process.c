@@ -5,12 +5,12 @@
  */
 #include "doctor.h"
 
+#include "common/number.h"
 #include "host/proc.h"
 #include "servers/running.h"
 
 #include <dirent.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -65,7 +65,7 @@ bool doctor_find_file(const struct doctor *doctor, long pid, char *path, size_t 
     (void)doctor_read(doctor, text, sizeof(text), "/proc/%ld/status", pid);
     const char *parent = strstr(text, "PPid:\t");
     return parent != NULL &&
-           find_argument(doctor, strtol(parent + strlen("PPid:\t"), NULL, 10), path, size);
+           find_argument(doctor, (long)number_leading(parent + strlen("PPid:\t"), 10), path, size);
 }
 
 struct search {
@@ -127,7 +127,7 @@ int doctor_find_descriptor(const struct doctor *doctor, long pid, unsigned long 
     while (found < 0 && (entry = readdir(listing)) != NULL) {
         (void)snprintf(path, sizeof(path), "/proc/%ld/fd/%.20s", pid, entry->d_name);
         if (read_link(doctor, path, text) && strcmp(text, wanted) == 0)
-            found = (int)strtol(entry->d_name, NULL, 10);
+            found = (int)number_leading(entry->d_name, 10);
     }
     (void)closedir(listing);
     return found;
@@ -136,7 +136,7 @@ int doctor_find_descriptor(const struct doctor *doctor, long pid, unsigned long 
 static bool note_owner(void *arg, const char *number)
 {
     struct search *search = arg;
-    const long pid = strtol(number, NULL, 10);
+    const long pid = (long)number_leading(number, 10);
 
     if (doctor_find_descriptor(search->doctor, pid, search->inode) >= 0)
         search->pid = pid;

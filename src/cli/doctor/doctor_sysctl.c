@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: MIT
 /* Checks the sysctls that VIP how-to guides often change, and their effect on a /32 address. */
+#include "common/number.h"
 #include "conf/routed.h"
 #include "doctor.h"
 
 #include <arpa/inet.h>
 #include <linux/rtnetlink.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 
@@ -323,7 +323,8 @@ void doctor_ipv6(const struct doctor *doctor, struct doctor_line *line)
 static bool parse_service(const char *text, struct conf_address *ret)
 {
     char ipv6[INET6_ADDRSTRLEN];
-    char *end;
+    const char *end = text + 4;
+    uint64_t ipv4;
 
     if (strncmp(text, "TCP ", 4) != 0 && strncmp(text, "UDP ", 4) != 0)
         return false;
@@ -331,7 +332,7 @@ static bool parse_service(const char *text, struct conf_address *ret)
         *ret = (struct conf_address){.family = AF_INET6, .prefix = 128};
         return inet_pton(AF_INET6, ipv6, ret->bytes) == 1;
     }
-    const unsigned long ipv4 = strtoul(text + 4, &end, 16);
+    (void)number_next(&end, 16, &ipv4);
     *ret = (struct conf_address){.family = AF_INET, .prefix = 32};
     for (unsigned i = 0; i < 4; i++)
         ret->bytes[i] = (uint8_t)(ipv4 >> (24 - 8 * i));

@@ -10,6 +10,8 @@
  */
 #include "doctor.h"
 
+#include "common/array.h"
+#include "common/number.h"
 #include "servers/running.h"
 #include "status/advice.h"
 
@@ -48,14 +50,15 @@ static bool is_wildcard(const struct conf_address *address)
 static bool is_ephemeral(const struct doctor *doctor, unsigned port)
 {
     char text[32];
-    char *end;
+    const char *rest = text;
+    uint64_t first;
 
     if (!doctor_read(doctor, text, sizeof(text), "/proc/sys/net/ipv4/ip_local_port_range"))
         return false;
-    const unsigned long first = strtoul(text, &end, 10);
+    (void)number_next(&rest, 10, &first);
 
     /* Tuning guides extend the range down to 1024, where it includes many service ports. */
-    return port >= (first > 32768 ? first : 32768) && port <= strtoul(end, NULL, 10);
+    return port >= (first > 32768 ? first : 32768) && port <= number_leading(rest, 10);
 }
 
 static bool is_service_port(const struct doctor *doctor, unsigned port)
@@ -64,7 +67,7 @@ static bool is_service_port(const struct doctor *doctor, unsigned port)
      * discovery. */
     static const unsigned others[] = {68, 546, 162, 514, 1900, 3702, 5353, 5355};
 
-    for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++)
+    for (size_t i = 0; i < ARRAY_SIZE(others); i++)
         if (port == others[i])
             return false;
     return port != doctor->conf.port && !is_ephemeral(doctor, port);
@@ -77,7 +80,7 @@ static bool is_exempt(const char *name)
     static const char *const names[] = {"docker-proxy", "dockerd",   "kube-proxy",
                                         "conmon",       "vipgossip", "ntpd"};
 
-    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
+    for (size_t i = 0; i < ARRAY_SIZE(names); i++)
         if (strncmp(name, names[i], strlen(names[i])) == 0)
             return true;
     return false;

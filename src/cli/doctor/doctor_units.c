@@ -5,6 +5,9 @@
  */
 #include "doctor.h"
 
+#include "common/array.h"
+#include "text/buffer.h"
+
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
@@ -24,7 +27,7 @@ static const char *const places[] = {
 static const char *resolved_name(const struct doctor *doctor, const char *unit,
                                  char target[static DOCTOR_PATH_MAX])
 {
-    for (size_t i = 0; i < sizeof(places) / sizeof(places[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(places); i++) {
         char path[DOCTOR_PATH_MAX];
         ssize_t length;
 
@@ -46,7 +49,7 @@ static bool is_installed(const struct doctor *doctor, const char *unit)
     const char *at = strchr(unit, '@');
     const char *type = strrchr(unit, '.');
 
-    for (size_t i = 0; i < sizeof(places) / sizeof(places[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(places); i++) {
         char path[DOCTOR_PATH_MAX];
 
         (void)snprintf(path, sizeof(path), "%s/%s", places[i], unit);
@@ -90,16 +93,14 @@ static void note_missing_rule(const struct doctor *doctor, const char *unit,
 {
     char found[DOCTOR_PATH_MAX];
     char quoted[DOCTOR_PATH_MAX + 2];
-    const size_t used = strlen(missing);
 
     (void)snprintf(quoted, sizeof(quoted), "\"%s\"", unit);
     if ((!has_polkit_without_rules(doctor) &&
          doctor_mentions(doctor, POLKIT_RULES_DIR, unit, found)) ||
         strstr(missing, quoted) != NULL)
         return;
-    const size_t room = MISSING_BYTES - used;
-    if ((size_t)snprintf(missing + used, room, "%s%s", used > 0 ? ", " : "", quoted) >= room)
-        missing[used] = '\0';
+    (void)buffer_append_whole(missing, MISSING_BYTES, "%s%s", buffer_separator(missing, ", "),
+                              quoted);
 }
 
 static void say_missing_rules(const struct doctor *doctor, const char *missing,

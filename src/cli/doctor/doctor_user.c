@@ -8,6 +8,7 @@
  */
 #include "doctor.h"
 
+#include "common/array.h"
 #include "launch/privilege.h"
 
 #include <grp.h>
@@ -58,7 +59,7 @@ static const char *hiding_setting(const struct doctor *doctor, const char *path)
     char unit[DOCTOR_FILE_MAX];
     char value[16];
 
-    for (size_t i = 0; i < sizeof(hidden) / sizeof(hidden[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(hidden); i++) {
         if (strncmp(path, hidden[i].directory, strlen(hidden[i].directory)) != 0 ||
             !doctor_read_unit(doctor, unit, sizeof(unit)))
             continue;
@@ -158,7 +159,7 @@ static enum need need_of_check(const struct conf *conf, unsigned index, const st
         return need_of_command(conf, &check->target, group);
     if (check->kind == CONF_CHECK_PROCESS && conf_word(conf, &check->target, 0)[0] == '/')
         return need_if_unknown(group); /* the PID file's directory may need the group */
-    for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++)
+    for (size_t i = 0; i < ARRAY_SIZE(files); i++)
         need = max_need(need, need_of_file(conf_word(conf, files[i], 0), group));
     return need;
 }
@@ -171,7 +172,7 @@ static enum need need_of(const struct doctor *doctor, const struct group *group)
     enum need need = need_of_command(conf, &conf->hook, group);
 
     /* Most files belong to root's group, so that does not show that the group is needed. */
-    for (size_t i = 0; group->gr_gid != 0 && i < sizeof(files) / sizeof(files[0]); i++)
+    for (size_t i = 0; group->gr_gid != 0 && i < ARRAY_SIZE(files); i++)
         need = max_need(need, need_of_file(files[i], group));
     for (unsigned i = 0; i < conf->check_count; i++)
         need = max_need(need, need_of_check(conf, i, group));

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MIT
 #include "ruleset.h"
 
+#include "common/array.h"
+#include "common/number.h"
 #include "host/local.h"
 #include "shared/json_field.h"
 
@@ -225,7 +227,7 @@ static bool is_opaque(const json_t *statement)
 {
     static const char *const keys[] = {"xt", "limit", "quota", "meter", "ct count", "set"};
 
-    for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++)
+    for (size_t i = 0; i < ARRAY_SIZE(keys); i++)
         if (json_object_get(statement, keys[i]) != NULL)
             return true;
     return false;
@@ -332,17 +334,19 @@ static char *to_lower(char *text)
 static json_t *convert_value(char *text)
 {
     char *slash = strchr(text, '/');
-    char *end;
-    const json_int_t first = strtol(text, &end, 10);
+    const char *end = text;
+    uint64_t number;
+    const bool is_number = number_next(&end, 10, &number);
+    const json_int_t first = (json_int_t)number;
 
     if (slash != NULL) {
         *slash = '\0';
         return json_pack("{s:{s:s, s:I}}", "prefix", "addr", text, "len",
-                         (json_int_t)strtol(slash + 1, NULL, 10));
+                         (json_int_t)number_leading(slash + 1, 10));
     }
-    if (end != text && (*end == '\0' || *end == ':'))
+    if (is_number && (*end == '\0' || *end == ':'))
         return json_pack("{s:[I, I]}", "range", first,
-                         *end == ':' ? (json_int_t)strtol(end + 1, NULL, 10) : first);
+                         *end == ':' ? (json_int_t)number_leading(end + 1, 10) : first);
     if (strchr(text, '+') != NULL)
         *strchr(text, '+') = '*';
     return json_string(text);
@@ -387,7 +391,7 @@ static json_t *convert_option(const char *name, char **line, bool is_negated)
     if (strcmp(name, "-m") == 0 || strcmp(name, "--comment") == 0)
         return json_string(next_word(line));
     (void)snprintf(spaced, sizeof(spaced), " %s ", name);
-    for (size_t i = 0; i < sizeof(options) / sizeof(options[0]); i++)
+    for (size_t i = 0; i < ARRAY_SIZE(options); i++)
         if (strstr(options[i].names, spaced) != NULL)
             return convert_match(&options[i], next_word(line), is_negated);
     return json_pack("{s:n}", "xt");

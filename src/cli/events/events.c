@@ -10,6 +10,7 @@
 #include "shared/client.h"
 #include "shared/json_field.h"
 #include "shared/table.h"
+#include "text/buffer.h"
 #include "text/utf8.h"
 
 #include <stdbool.h>
@@ -56,8 +57,8 @@ static struct local_time to_local_time(const char *rfc3339)
         return ret;
     if (localtime_r(&seconds, &local) == NULL)
         return ret;
-    const size_t used = strftime(ret.text, sizeof(ret.text), "%Y-%m-%d %H:%M:%S", &local);
-    (void)snprintf(ret.text + used, sizeof(ret.text) - used, "%.*s", (int)digits, fraction);
+    (void)strftime(ret.text, sizeof(ret.text), "%Y-%m-%d %H:%M:%S", &local);
+    (void)buffer_append(ret.text, sizeof(ret.text), "%.*s", (int)digits, fraction);
     return ret;
 }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "events/since.h"
 
+#include "common/array.h"
 #include "common/span.h"
 
 #include <ctype.h>
@@ -44,7 +45,7 @@ static int64_t parse_date_ms(const char *text)
     static const char *const forms[] = {"%Y-%m-%dT%H:%M:%S", "%Y-%m-%d %H:%M:%S", "%Y-%m-%dT%H:%M",
                                         "%Y-%m-%d %H:%M", "%Y-%m-%d"};
 
-    for (size_t i = 0; i < sizeof(forms) / sizeof(forms[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(forms); i++) {
         struct tm date = {.tm_isdst = -1};
         const char *rest = strptime(text, forms[i], &date);
         int64_t fraction_ms = 0;

@@ -9,6 +9,7 @@
 #include "ipc/control.h"
 #include "shared/duration.h"
 #include "status/problems.h"
+#include "text/buffer.h"
 #include "text/secret.h"
 
 #include <errno.h>
@@ -99,10 +100,7 @@ static void parse_wait(const char *text, struct request *request)
 
 static void add_allowed_hosts(const char *names, struct request *request)
 {
-    const size_t used = strlen(request->allowed_hosts);
-    const size_t room = sizeof(request->allowed_hosts) - used;
-
-    if ((size_t)snprintf(request->allowed_hosts + used, room, ",%s", names) >= room)
+    if (!buffer_append(request->allowed_hosts, sizeof(request->allowed_hosts), ",%s", names))
         (void)snprintf(request->error, sizeof(request->error), "--allow-host is too long");
 }
 
@@ -162,8 +160,6 @@ static void add_operand(const char *word, struct request *request)
 static void list_options(struct option longs[static OPTIONS_MAX],
                          char letters[static 2 * OPTIONS_MAX + 3])
 {
-    size_t length = 2;
-
     (void)snprintf(letters, 3, "-:");
     for (size_t i = 0; i + 1 < OPTIONS_MAX && option_rows[i].name != NULL; i++) {
         const struct option_row *row = &option_rows[i];
@@ -171,8 +167,8 @@ static void list_options(struct option longs[static OPTIONS_MAX],
         longs[i] = (struct option){row->name, row->value != NULL ? required_argument : no_argument,
                                    NULL, OPTION_ROW + (int)i};
         if (row->letter != 0)
-            length += (size_t)snprintf(letters + length, 3, "%c%s", row->letter,
-                                       row->value != NULL ? ":" : "");
+            (void)buffer_append(letters, 2 * OPTIONS_MAX + 3, "%c%s", row->letter,
+                                row->value != NULL ? ":" : "");
     }
 }
 

@@ -8,6 +8,7 @@
  */
 #include "metrics/metrics.h"
 
+#include "common/array.h"
 #include "shared/json_field.h"
 #include "status/pool.h"
 #include "status/problems.h"
@@ -136,8 +137,6 @@ static const struct family counter_families[] = {
     {0},
 };
 
-#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
-
 enum type {
     TYPE_GAUGE,
     TYPE_COUNTER,
@@ -158,7 +157,7 @@ static const struct {
     [TYPE_INFO] = {"info", "gauge", "_info"},
     [TYPE_STATESET] = {"stateset", "gauge", ""},
 };
-_Static_assert(COUNT(types) == TYPE_COUNT, "a line for each type");
+_Static_assert(ARRAY_SIZE(types) == TYPE_COUNT, "a line for each type");
 
 struct text {
     FILE *out;

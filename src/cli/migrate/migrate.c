@@ -18,6 +18,7 @@
 
 #include "progress.h"
 
+#include "common/array.h"
 #include "common/clock.h"
 #include "conf/key.h"
 #include "conf/routed.h"
@@ -452,7 +453,7 @@ int migrate_command(const struct invocation *invocation)
         bool (*run)(struct migration *self);
     } steps[] = {{"prepare", prepare}, {"watch", watch}, {"finish", finish}, {"back", roll_back}};
 
-    for (size_t i = 0; invocation->operand != NULL && i < sizeof(steps) / sizeof(steps[0]); i++)
+    for (size_t i = 0; invocation->operand != NULL && i < ARRAY_SIZE(steps); i++)
         if (strcmp(steps[i].name, invocation->operand) == 0)
             return run_step(invocation, steps[i].run);
     return CLI_FAIL(CLI_USAGE, invocation->streams.err,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "redact.h"
 
+#include "common/array.h"
 #include "conf/character.h"
 #include "conf/keywords.h"
 #include "text/utf8.h"
@@ -55,7 +56,7 @@ void redact_add_environment(json_t *secrets)
     for (char **entry = environ; *entry != NULL; entry++) {
         const char *value = strchr(*entry, '=');
 
-        for (size_t i = 0; value != NULL && i < sizeof(words) / sizeof(words[0]); i++) {
+        for (size_t i = 0; value != NULL && i < ARRAY_SIZE(words); i++) {
             const char *found = strstr(*entry, words[i]);
 
             /* A path is not a secret. */

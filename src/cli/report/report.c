@@ -11,6 +11,7 @@
 #include "shared/duration.h"
 #include "status/command.h"
 #include "status/peer.h"
+#include "text/textfile.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -166,17 +167,12 @@ static void print_configuration(const struct invocation *invocation, json_t *sec
     }
     (void)fprintf(out, "%s, without comments:\n\n", path);
     char *text = calloc(1, CONFIGURATION_MAX);
-    /* O_NONBLOCK: a named pipe without a writer must not hang the report. */
-    const int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
-    FILE *file = fd >= 0 ? fdopen(fd, "r") : NULL;
-    if (file == NULL || text == NULL) {
-        (void)fprintf(out, "Cannot read the file: %s\n", strerror(errno));
-    } else {
-        (void)!fread(text, 1, CONFIGURATION_MAX - 1, file);
+    const ssize_t length = text != NULL ? textfile_read(path, 0, text, CONFIGURATION_MAX) : -ENOMEM;
+
+    if (length < 0)
+        (void)fprintf(out, "Cannot read the file: %s\n", strerror((int)-length));
+    else
         redact_configuration(text, secrets, out);
-    }
-    if (file != NULL)
-        (void)fclose(file);
     free(text);
 }
 

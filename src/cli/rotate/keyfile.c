@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MIT
 #include "keyfile.h"
 
+#include "text/textfile.h"
+
 #include <errno.h>
 #include <fcntl.h>
 #include <sodium.h>
@@ -144,17 +146,14 @@ void keyfile_close(const struct keyfile *file)
 
 int keyfile_read(int fd, char *text, size_t size)
 {
-    size_t length = 0;
-    ssize_t got = 1;
+    const ssize_t length = textfile_read_fd(fd, text, size);
+    char more[2];
 
-    while (length < size && (got = read(fd, text + length, size - length)) > 0)
-        length += (size_t)got;
-    if (got < 0)
-        return -errno;
-    if (length == size)
-        return -EINVAL;
-    text[length] = '\0';
-    return strlen(text) == length ? 0 : -EINVAL;
+    if (length < 0)
+        return (int)length;
+    return strlen(text) == (size_t)length && textfile_read_fd(fd, more, sizeof(more)) == 0
+               ? 0
+               : -EINVAL;
 }
 
 static int copy_attributes(int from, int to)

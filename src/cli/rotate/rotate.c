@@ -9,6 +9,7 @@
 #include "keyfile.h"
 
 #include "admin/command.h"
+#include "common/array.h"
 #include "doctor/command.h"
 #include "ipc/control.h"
 #include "launch/reader.h"
@@ -233,7 +234,7 @@ static const struct phase *find_phase(const char *name)
     static const struct phase phases[] = {
         {"add", plan_add}, {"switch", plan_switch}, {"remove", plan_remove}};
 
-    for (size_t i = 0; name != NULL && i < sizeof(phases) / sizeof(phases[0]); i++)
+    for (size_t i = 0; name != NULL && i < ARRAY_SIZE(phases); i++)
         if (strcmp(phases[i].name, name) == 0)
             return &phases[i];
     return NULL;

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: MIT
 #include "protection.h"
 
+#include "common/array.h"
 #include "script/script.h"
+#include "text/textfile.h"
 
 #include <ctype.h>
 #include <endian.h>
@@ -225,15 +227,12 @@ static bool is_missing(const char *word)
 
 static bool check_first_line(struct search search, const char *program)
 {
-    const int fd = open(program, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
     char line[FIRST_LINE_MAX + 1] = "";
     const char *words[WORDS_MAX + 1] = {NULL};
     char *rest = line + 2;
 
-    if (fd < 0)
+    if (textfile_read(program, 0, line, sizeof(line)) < 0)
         return true; /* an unreadable program can only be a binary */
-    (void)!read(fd, line, FIRST_LINE_MAX);
-    (void)close(fd);
     if (strncmp(line, "#!", 2) != 0)
         return true;
     line[strcspn(line, "\n")] = '\0';
@@ -370,7 +369,7 @@ static bool check_command(struct search search, const char *program, const char 
     if (!protection_check_path(program, search.user, search.exposed) ||
         ++search.depth > DEPTH_MAX || !check_first_line(search, program))
         return false;
-    for (size_t i = 0; i < sizeof(runners) / sizeof(runners[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(runners); i++) {
         const struct runner *runner = &runners[i];
 
         if (matches(runner->name, strrchr(program, '/') + 1))

@@ -5,6 +5,8 @@
  */
 #include "server.h"
 
+#include "common/array.h"
+
 #include <sodium.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -122,7 +124,7 @@ static enum MHD_Result send_response(struct http_client *client, unsigned code, 
     if (response == NULL)
         return MHD_NO;
     (void)MHD_add_response_header(response, "Content-Type", type);
-    for (size_t i = 0; i < sizeof(headers) / sizeof(headers[0]); i++)
+    for (size_t i = 0; i < ARRAY_SIZE(headers); i++)
         (void)MHD_add_response_header(response, headers[i][0], headers[i][1]);
     if (code == MHD_HTTP_METHOD_NOT_ALLOWED)
         (void)MHD_add_response_header(response, "Allow", "GET, HEAD");
@@ -308,7 +310,7 @@ enum MHD_Result answer_request(void *server, struct MHD_Connection *connection, 
         client->requested_ms = uv_now(client->server->loop);
         return refuse_if_invalid(client, method);
     }
-    for (size_t i = 0; i < sizeof(pages) / sizeof(pages[0]); i++)
+    for (size_t i = 0; i < ARRAY_SIZE(pages); i++)
         if (strcmp(url, pages[i].url) == 0)
             return pages[i].answer(client);
     return refuse(client, MHD_HTTP_NOT_FOUND,

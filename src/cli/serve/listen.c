@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: MIT
 #include "serve/listen.h"
 
+#include "common/number.h"
+
 #include <arpa/inet.h>
 #include <errno.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -33,10 +34,9 @@ static bool split(const char *text, char *host, size_t size, const char **port)
 
 static bool parse_port(const char *text, uint16_t *ret)
 {
-    const size_t digits = strspn(text, "0123456789");
-    const unsigned long value = digits > 0 && digits < 6 ? strtoul(text, NULL, 10) : UINT16_MAX + 1;
+    uint64_t value;
 
-    if (text[digits] != '\0' || value > UINT16_MAX)
+    if (strlen(text) > strlen("65535") || !number_parse(text, UINT16_MAX, &value))
         return false;
     *ret = (uint16_t)value;
     return true;

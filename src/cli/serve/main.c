@@ -5,6 +5,7 @@
  */
 #include "server.h"
 
+#include "common/array.h"
 #include "launch/privilege.h"
 #include "log/log.h"
 #include "sandbox/sandbox.h"
@@ -64,7 +65,7 @@ static int confine_user(const char *socket)
 /* Denies all file access and installs the system call filter. Returns 0 or -errno. */
 static int confine_server(void)
 {
-    const struct sandbox_list list = {calls, sizeof(calls) / sizeof(calls[0]), .uses_sockets = true,
+    const struct sandbox_list list = {calls, ARRAY_SIZE(calls), .uses_sockets = true,
                                       .is_server = true};
 
     sandbox_forbid_dumps();

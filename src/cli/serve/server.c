@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "server.h"
 
+#include "common/array.h"
 #include "log/log.h"
 
 #include <errno.h>
@@ -279,7 +280,7 @@ void server_close(struct server *server)
     (void)MHD_run(server->http);
     MHD_stop_daemon(server->http);
     upstream_close(&server->upstream);
-    for (size_t i = 0; i < sizeof(handles) / sizeof(handles[0]); i++)
+    for (size_t i = 0; i < ARRAY_SIZE(handles); i++)
         uv_close(handles[i], NULL);
     (void)close(server->listener);
 }

@@ -4,6 +4,7 @@
 #include "ipc/control.h"
 #include "shared/client.h"
 #include "status/problems.h"
+#include "text/buffer.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -81,10 +82,8 @@ static void describe_connect_error(struct upstream_failure *ret, const char *soc
         describe(ret, "vipgossip serve is out of memory", "free some memory on this host");
     else
         describe(ret, "cannot connect to vipgossipd", ADVICE_START);
-    const size_t used = strlen(ret->problem);
-
-    (void)snprintf(ret->problem + used, sizeof(ret->problem) - used, ": %s (%s)",
-                   uv_strerror(-error), socket);
+    (void)buffer_append(ret->problem, sizeof(ret->problem), ": %s (%s)", uv_strerror(-error),
+                        socket);
 }
 
 /* Sends a request for the callbacks in `plan`. Returns NULL and `why` if that fails. */

@@ -6,6 +6,9 @@
  */
 #include "dnsmasq_options.h"
 
+#include "common/array.h"
+#include "common/number.h"
+
 #include <dirent.h>
 #include <fnmatch.h>
 #include <limits.h>
@@ -79,13 +82,13 @@ static void parse_ipv6_range(const struct fields *fields, unsigned next, struct 
     ret->start.prefix = 64;
     for (unsigned i = next; i < fields->count; i++) {
         const char *field = fields->all[i];
-        char *end;
-        const unsigned long number = strtoul(field, &end, 10);
+        const char *end = field;
+        uint64_t number;
 
         if (strncmp(field, constructor, strlen(constructor)) == 0)
             (void)snprintf(ret->constructor, sizeof(ret->constructor), "%s",
                            field + strlen(constructor));
-        if (end != field && *end == '\0' && number <= 128) {
+        if (number_next(&end, 10, &number) && *end == '\0' && number <= 128) {
             ret->start.prefix = (uint8_t)number;
             return; /* only the lease time follows */
         }
@@ -220,7 +223,7 @@ static const struct known_option {
     {"conf-file", 'C', true, add_file},
     {"conf-dir", '7', true, add_directory},
 };
-#define KNOWN_COUNT (sizeof(known) / sizeof(known[0]))
+#define KNOWN_COUNT ARRAY_SIZE(known)
 
 static const struct known_option *find_by_name(const char *name)
 {

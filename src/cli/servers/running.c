@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: MIT
 #include "servers/running.h"
 
+#include "common/number.h"
 #include "host/proc.h"
+#include "text/textfile.h"
 
 #include <errno.h>
 #include <limits.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
@@ -23,12 +24,7 @@ static void read_start(const char *root, const char *pid, const char *name,
     char path[PATH_MAX];
 
     (void)snprintf(path, sizeof(path), "%s/proc/%s/%s", root, pid, name);
-    FILE *file = fopen(path, "re");
-    ret[0] = '\0';
-    if (file == NULL)
-        return;
-    ret[fread(ret, 1, TEXT_BYTES - 1, file)] = '\0';
-    (void)fclose(file);
+    (void)textfile_read(path, 0, ret, TEXT_BYTES);
 }
 
 static bool read_namespace(const char *root, const char *pid, char ret[static TEXT_BYTES])
@@ -92,7 +88,7 @@ static bool visit_if_named(void *arg, const char *pid)
     for (const char *const *wanted = search->names; *wanted != NULL; wanted++)
         if (strcmp(name, *wanted) == 0 && !is_dead(search->root, pid) &&
             shares_network(search->root, pid))
-            search->visit(search->arg, strtol(pid, NULL, 10), *wanted);
+            search->visit(search->arg, (long)number_leading(pid, 10), *wanted);
     return true;
 }
 
@@ -121,10 +117,10 @@ static bool parse_endpoint(const char *text, uint8_t family, struct udp_socket *
         uint32_t word;
 
         memcpy(digits, text + 8 * i, 8);
-        word = (uint32_t)strtoul(digits, NULL, 16);
+        word = (uint32_t)number_leading(digits, 16);
         memcpy(ret->address.bytes + 4 * i, &word, sizeof(word));
     }
-    ret->port = (unsigned)strtoul(text + 8 * words + 1, NULL, 16);
+    ret->port = (unsigned)number_leading(text + 8 * words + 1, 16);
     return true;
 }
 
@@ -139,7 +135,7 @@ static bool parse_line(const char *line, uint8_t family, struct udp_socket *ret)
         !parse_endpoint(remote, family, ret))
         return false;
     ret->is_connected = ret->port != 0;
-    ret->inode = strtoul(inode, NULL, 10);
+    ret->inode = (unsigned long)number_leading(inode, 10);
     return parse_endpoint(local, family, ret);
 }
 

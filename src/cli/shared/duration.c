@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "shared/duration.h"
 
+#include "common/array.h"
 #include "common/span.h"
 
 #include <inttypes.h>
@@ -38,7 +39,7 @@ struct duration_text duration_from_ms(int64_t ms)
                        ms % 1000 / 100);
         return ret;
     }
-    for (size_t i = 0; i < sizeof(scales) / sizeof(scales[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(scales); i++) {
         const struct scale *scale = &scales[i];
         const int64_t rest = seconds % scale->size_s / scale->rest_s;
         if (seconds < scale->size_s)

@@ -2,6 +2,8 @@
 /* Adds reason codes to the events that release 0.1.0 has stored, which have none. */
 #include "shared/json_field.h"
 
+#include "common/array.h"
+
 #include <stddef.h>
 
 /* The reason texts of release 0.1.0. They are lookup keys, and must never be reworded. */
@@ -84,7 +86,7 @@ static const char *code_of(const json_t *map)
         return "operator";
     if (json_field_is(map, "kind", "daemon"))
         return json_field_is(map, "to", "started") ? "started" : "shutdown";
-    for (size_t i = 0; i < sizeof(reasons) / sizeof(reasons[0]); i++)
+    for (size_t i = 0; i < ARRAY_SIZE(reasons); i++)
         if (json_field_is(map, "reason", reasons[i].sentence))
             return reasons[i].code;
     return "none";

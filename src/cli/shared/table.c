@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MIT
 #include "shared/table.h"
 
+#include "common/array.h"
+#include "common/number.h"
 #include "text/utf8.h"
 
 #include <assert.h>
@@ -15,7 +17,7 @@ static const char *const colour_codes[] = {
     [COLOUR_NONE] = "",        [COLOUR_GREEN] = "\033[32m", [COLOUR_YELLOW] = "\033[33m",
     [COLOUR_RED] = "\033[31m", [COLOUR_BOLD] = "\033[1m",
 };
-static_assert(sizeof(colour_codes) / sizeof(colour_codes[0]) == COLOUR_COUNT, "a code per colour");
+static_assert(ARRAY_SIZE(colour_codes) == COLOUR_COUNT, "a code per colour");
 
 void table_init(struct table *table, const char *const headings[], size_t columns)
 {
@@ -141,7 +143,7 @@ size_t wrap_columns(FILE *out)
 {
     const char *set = getenv("COLUMNS");
     struct winsize size = {0};
-    size_t columns = set != NULL ? strtoul(set, NULL, 10) : 0;
+    size_t columns = set != NULL ? (size_t)number_leading(set, 10) : 0;
 
     if (columns == 0 && ioctl(fileno(out), TIOCGWINSZ, &size) == 0)
         columns = size.ws_col > 0 ? size.ws_col : 80;

@@ -29,6 +29,7 @@
  *   snapshot_lookup      lookups in the parsed status
  */
 #include "status/command.h"
+#include "common/array.h"
 #include "perfdata.h"
 #include "problems/problems_view.h"
 #include "shared/duration.h"
@@ -260,7 +261,7 @@ static void print_vips(const struct snapshot *facts, const struct style *style)
     struct table table;
     size_t rows = 0;
 
-    table_init(&table, headings, sizeof(headings) / sizeof(headings[0]));
+    table_init(&table, headings, ARRAY_SIZE(headings));
     EACH_VIP (vip, facts) {
         if (vip->pool != NULL)
             continue;
@@ -284,7 +285,7 @@ static void print_pools(const struct snapshot *facts, const struct style *style)
     struct table table;
     size_t rows = 0;
 
-    table_init(&table, headings, sizeof(headings) / sizeof(headings[0]));
+    table_init(&table, headings, ARRAY_SIZE(headings));
     EACH_VIP (vip, facts) {
         if (vip->pool == NULL)
             continue;
@@ -377,7 +378,7 @@ static void print_nodes(const struct snapshot *facts, const struct style *style)
                                            "RTT",  "LOSS",  "PATH",    "CONFIG"};
     struct table table;
 
-    table_init(&table, headings, sizeof(headings) / sizeof(headings[0]));
+    table_init(&table, headings, ARRAY_SIZE(headings));
     EACH_NODE (node, facts) {
         table_add(&table, COLOUR_NONE, "%s", node->name);
         add_node_state(&table, node);
@@ -438,7 +439,7 @@ static void print_checks(const struct snapshot *facts, const struct style *style
     if (facts->checks_count == 0)
         return;
     (void)fputc('\n', style->out);
-    table_init(&table, headings, sizeof(headings) / sizeof(headings[0]));
+    table_init(&table, headings, ARRAY_SIZE(headings));
     EACH_CHECK (check, facts) {
         const char *detail = snapshot_text_or(check->detail, "");
         table_add(&table, COLOUR_NONE, "%s", check->name);

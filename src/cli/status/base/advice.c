@@ -3,6 +3,7 @@
 
 #include "common/span.h"
 #include "ipc/control.h"
+#include "text/buffer.h"
 
 #include <stdarg.h>
 #include <string.h>
@@ -271,11 +272,10 @@ static void advise_section(const struct snapshot *facts, const struct snapshot_r
 {
     const size_t count = host->addresses.count;
     char addresses[256] = "";
-    size_t length = 0;
 
-    for (size_t i = 0; i < count && length < sizeof(addresses); i++)
-        length += (size_t)snprintf(addresses + length, sizeof(addresses) - length, "%s\"%s\"",
-                                   i > 0 ? ", " : "", host->addresses.items[i]);
+    for (size_t i = 0; i < count; i++)
+        (void)buffer_append(addresses, sizeof(addresses), "%s\"%s\"", i > 0 ? ", " : "",
+                            host->addresses.items[i]);
     ret->remedy =
         advice_format("add this to %s on every node that lacks it, in place of any other section "
                       "for %s, and run %s there: "

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MIT
 #include "status/pool.h"
 
+#include "text/buffer.h"
+
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
@@ -28,10 +30,8 @@ bool pool_is_available(const struct snapshot_vip *vip)
 
 static void append(struct pool_text *whole, const char *separator, const char *text)
 {
-    const size_t used = strlen(whole->text);
-
-    (void)snprintf(whole->text + used, sizeof(whole->text) - used, "%s%s",
-                   used > 0 ? separator : "", text);
+    (void)buffer_append(whole->text, sizeof(whole->text), "%s%s",
+                        buffer_separator(whole->text, separator), text);
 }
 
 /* Returns true if both are free, and the second address directly follows the first. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "status/snapshot.h"
 
+#include "common/array.h"
 #include "ipc/control.h"
 #include "shared/json_field.h"
 
@@ -56,7 +57,6 @@ static const char *const snapshot_refusal_reasons[] = {
     [REFUSED_IS_UNLISTED] = "unlisted", [REFUSED_IS_FULL] = "full"};
 
 /* clang-format off */
-#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 #define FIELD(name, how, member) .key = #name, .kind = KIND_##how, .offset = offsetof(OWNER, member)
 #define ROW_AS(name, how, member) {FIELD(name, how, member)}
 #define ROW_TEXT(name)   ROW_AS(name, TEXT, name)
@@ -69,7 +69,7 @@ static const char *const snapshot_refusal_reasons[] = {
 #define ROW_LIST(name)   ROW_AS(name, LIST, name)
 #define ROW_MAP(name)    ROW_AS(name, MAP, name)
 #define ROW_ENUM(name, type) \
-    {FIELD(name, ENUM, name), .words = type##s, .count = COUNT(type##s)}
+    {FIELD(name, ENUM, name), .words = type##s, .count = ARRAY_SIZE(type##s)}
 #define ROW_OBJECT(name, object) {FIELD(name, OBJECT, name), .fields = object##_fields}
 #define ROW_ARRAY(name, object, max)                                      \
     {FIELD(name, ARRAY, name), .fields = object##_fields, .count = (max), \

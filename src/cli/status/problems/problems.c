@@ -3,6 +3,7 @@
 #include "status/problems.h"
 
 #include "base/pauses.h"
+#include "common/array.h"
 #include "problems/problems_conflict.h"
 #include "problems/problems_node.h"
 #include "problems/problems_outage.h"
@@ -288,7 +289,7 @@ static json_t *collect_values(const struct problems *problems, const char *key)
     const json_t *const lists[] = {problems->critical, problems->warnings};
     json_t *ret = json_array();
 
-    for (size_t l = 0; l < sizeof(lists) / sizeof(lists[0]); l++)
+    for (size_t l = 0; l < ARRAY_SIZE(lists); l++)
         for (size_t i = 0; i < json_array_size(lists[l]); i++)
             (void)json_array_append(ret, json_object_get(json_array_get(lists[l], i), key));
     return ret;

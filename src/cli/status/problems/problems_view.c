@@ -4,6 +4,7 @@
 #include "shared/json_field.h"
 #include "status/peer.h"
 #include "status/pool.h"
+#include "text/buffer.h"
 
 #include <stdarg.h>
 #include <stdio.h>
@@ -19,15 +20,13 @@ struct names problems_join_names(const struct snapshot_list *list)
     struct names ret = {.text = ""};
     const size_t count = list->count;
     const size_t shown = count > NAMES_SHOWN_MAX ? NAMES_SHOWN_MAX - 1 : count;
-    size_t used = 0;
 
-    for (size_t i = 0; i < shown && used < sizeof(ret.text); i++) {
+    for (size_t i = 0; i < shown; i++) {
         const char *before = i == 0 ? "" : i + 1 == count ? " and " : ", ";
-        used += (size_t)snprintf(ret.text + used, sizeof(ret.text) - used, "%s%s", before,
-                                 list->items[i]);
+        (void)buffer_append(ret.text, sizeof(ret.text), "%s%s", before, list->items[i]);
     }
-    if (shown < count && used < sizeof(ret.text))
-        (void)snprintf(ret.text + used, sizeof(ret.text) - used, " and %zu more", count - shown);
+    if (shown < count)
+        (void)buffer_append(ret.text, sizeof(ret.text), " and %zu more", count - shown);
     return ret;
 }
 

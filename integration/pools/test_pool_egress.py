@@ -309,7 +309,7 @@ def test_every_node_reports_the_egress_of_the_holder(make_site):
     site.wait_holders("n1")
     older = site.connect(site.run(n2), TCP)
     assert older.ask() == n2.host.v4
-    wait_line(f"Egress: not in force for mail: it lacks the label on n1, which holds {A}")
+    wait_line(f"Egress is inactive for mail: the service lacks the label on n1, which holds {A}")
     assert not n2.vip(A)["egress"]
     plain.end()
     wait_line(f"Egress: mail connects out from {A} on n2 (IPv4 only); ")

@@ -107,7 +107,8 @@ static void print_bypassing(const struct snapshot *facts, const struct snapshot_
     else if (snapshot_equals(vip->holder, facts->node))
         (void)fputs("; older connections may bypass it\n", out);
     else
-        (void)fputs("; status there counts what bypasses it\n", out);
+        (void)fprintf(out, "; the status of %s counts connections from other addresses\n",
+                      snapshot_text_or(vip->holder, "?"));
 }
 
 static void print_egress(const struct snapshot *facts, const struct snapshot_vip *vip, FILE *out)
@@ -120,17 +121,20 @@ static void print_egress(const struct snapshot *facts, const struct snapshot_vip
                       holder, ip_version(vip), covers_both_families(facts, vip) ? "" : " only");
         print_bypassing(facts, vip, out);
     } else if (snapshot_equals(vip->egress_state, "no_holder")) {
-        (void)fprintf(out, "Egress: not in force for %s: no node holds %s\n", service, vip->name);
+        (void)fprintf(out, "Egress is inactive for %s: no node holds %s\n", service, vip->name);
     } else if (snapshot_equals(vip->egress_state, "no_label")) {
-        (void)fprintf(out,
-                      "Egress: not in force for %s: it lacks the label on %s, which holds %s\n",
-                      service, holder, vip->name);
+        (void)fprintf(
+            out, "Egress is inactive for %s: the service lacks the label on %s, which holds %s\n",
+            service, holder, vip->name);
     } else if (snapshot_equals(vip->egress_state, "unavailable")) {
-        (void)fprintf(out, "Egress: not in force for %s over IPv%d: it cannot send from %s on %s\n",
-                      service, ip_version(vip), vip->name, holder);
+        (void)fprintf(
+            out, "Egress is inactive for %s over IPv%d: the service cannot send from %s on %s\n",
+            service, ip_version(vip), vip->name, holder);
     } else {
-        (void)fprintf(out, "Egress: unknown for %s: %s, which holds %s, does not report it\n",
-                      service, holder, vip->name);
+        (void)fprintf(
+            out,
+            "The state of egress for %s is unknown: %s holds %s, but does not report that state\n",
+            service, holder, vip->name);
     }
 }
 

@@ -46,7 +46,7 @@ struct doctor_line {
     enum doctor_result result;
     bool is_last_shown; /* the last finding was recorded, so record its remedy too */
     bool only_warns;    /* failures are downgraded to warnings */
-    bool is_summary;    /* only repeats the result of other checks */
+    bool is_summary;    /* the line only repeats the result of other checks */
     char detail[4096];
     char remedy[8192]; /* empty: nothing to do */
     unsigned finding_count;
@@ -270,12 +270,13 @@ const char *doctor_plural(unsigned count);
 /* Probes the network and listens to it for about two seconds. */
 void doctor_scan_network(struct doctor *doctor);
 
-/* Sends an ARP request through the packet socket `fd`, and returns whether it could. Another host
- * is asked only from an address in its network. `link` may be NULL. */
+/* Sends an ARP request through the packet socket `fd`, and returns whether it could. A request for
+ * another host is sent only if this host has an address in the same network. `link` may be NULL. */
 bool doctor_arp_send(const struct doctor *doctor, int fd, const struct kernel_link *link,
                      struct sender_probe probe);
-/* Adds the hosts to scan.answers that have a VIP, but whose probes port security has dropped. */
-void doctor_arp_look_past_filter(struct doctor *doctor, int fd);
+/* Adds to scan.answers the hosts that have a VIP, but did not reply because port security dropped
+ * the probe. */
+void doctor_arp_find_filtered_hosts(struct doctor *doctor, int fd);
 /* Chooses addresses in the VIP's network that nothing is known to use. */
 struct proxy_samples doctor_proxy_samples(const struct doctor *doctor,
                                           const struct conf_address *vip);

@@ -61,8 +61,8 @@ static bool is_answered(struct exchange *exchange, const struct conf_address *ad
     return false;
 }
 
-/* Finds the host that has the address. A cache ignores the unicast, and a proxy answers for an
- * unused address too. */
+/* Finds the host that has the address. An ARP cache is ruled out because it ignores a unicast
+ * request, and a proxy because it also answers for an unused address. */
 static bool find_owner(const struct doctor *doctor, int fd, const struct conf_address *address,
                        uint8_t ret_mac[static FRAME_MAC_BYTES])
 {
@@ -78,11 +78,12 @@ static bool find_owner(const struct doctor *doctor, int fd, const struct conf_ad
            !is_answered(&exchange, &unused.addresses[0], ret_mac);
 }
 
-void doctor_arp_look_past_filter(struct doctor *doctor, int fd)
+void doctor_arp_find_filtered_hosts(struct doctor *doctor, int fd)
 {
     struct doctor_scan *scan = &doctor->scan;
 
-    /* An answer shows that probes pass. A running daemon reports conflicts itself. */
+    /* Any reply shows that the network passes probes. And a running daemon reports conflicts
+     * itself. */
     if (scan->answer_count > 0 || doctor->status->is_known)
         return;
     for (unsigned i = 0; i < scan->probed_count && scan->answer_count < DOCTOR_ANSWERS_MAX; i++) {

@@ -487,7 +487,7 @@ void doctor_scan_network(struct doctor *doctor)
     }
     mark_absent_peers(&session);
     detect_proxy(&session);
-    doctor_arp_look_past_filter(doctor, session.fds[LISTENER_ARP].fd);
+    doctor_arp_find_filtered_hosts(doctor, session.fds[LISTENER_ARP].fd);
     for (unsigned i = 0; i < LISTENER_COUNT + session.probe_count; i++)
         if (session.fds[i].fd >= 0)
             (void)close(session.fds[i].fd);

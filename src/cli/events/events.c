@@ -69,7 +69,8 @@ static const char *subject_of(const json_t *event)
     return json_field_text_or(event, "vip", json_field_text_or(event, "check", node));
 }
 
-/* Widens the subjects' column for this event, unless the next column would leave the terminal. */
+/* Widens the column of subjects for this event, as long as the next column still fits on the
+ * terminal. */
 static void make_room(struct view *view, const json_t *event)
 {
     const size_t width = strnlen(subject_of(event), CONF_NAME_MAX);
@@ -303,7 +304,7 @@ static int show_stream(const struct invocation *invocation, struct view *view)
         while (has_reader && client_next(&client, &event, &error) == 1) {
             show_event(view, event);
             json_decref(event);
-            has_reader = fflush(view->out) == 0; /* a pipe, too, gets each line at once */
+            has_reader = fflush(view->out) == 0; /* so that a pipe gets each line at once */
         }
         client_close(&client);
     }

@@ -170,7 +170,8 @@ static void on_accept(uv_poll_t *poll, int status, int events)
             continue;
         }
         (void)MHD_add_connection(server->http, fd, (struct sockaddr *)&address, length);
-        /* libmicrohttpd 1.0 only queues the connection, so its slot looks free until it runs. */
+        /* libmicrohttpd 1.0 only queues the connection, so the slot looks free until the library
+         * has run again. */
         run_http(server);
     }
 }

@@ -25,7 +25,7 @@ static bool listens_on_vip_only(const struct server *server, const struct conf_a
            !dnsmasq_options_have_address(options, &own->address);
 }
 
-/* Returns true if it has reported the range. */
+/* Reports an IPv4 range that dnsmasq could not serve on the VIP, and then returns true. */
 static bool review_ipv4(const struct server *server, const struct dnsmasq_range *range,
                         const struct conf_address *vip)
 {
@@ -41,7 +41,7 @@ static bool review_ipv4(const struct server *server, const struct dnsmasq_range 
         return false;
     if (own != NULL && !listens_on_vip_only(server, vip, own))
         return false;
-    /* dnsmasq would not start with a netmask that the range exceeds. */
+    /* dnsmasq refuses to start if the range does not fit into the network of its netmask. */
     if (conf_address_parse(range->end, &end) && !conf_same_network(&end, vip, prefix))
         return false;
     (void)snprintf(problem, sizeof(problem),
@@ -67,7 +67,7 @@ static bool is_range_of(const struct dnsmasq_range *range, const struct conf_add
            (interface[0] == '\0' || fnmatch(range->constructor, interface, 0) == 0);
 }
 
-/* Returns true if it has reported the range. */
+/* Reports an IPv6 range that dnsmasq could not serve on the VIP, and then returns true. */
 static bool review_ipv6(const struct server *server, const struct dnsmasq_range *range,
                         const struct conf_address *vip, const char *interface)
 {

@@ -100,7 +100,8 @@ static bool is_label_of(const struct host *host, const char *pattern, const stru
     return !is_in_use && strncmp(pattern, target->interface, length) == 0 && pattern[length] == ':';
 }
 
-/* Unlike listen-address, any interface option implies lo, which the remedy therefore names. */
+/* An interface option makes dnsmasq listen on lo too, but listen-address does not. So the remedy
+ * adds lo. */
 static void report_label(const struct server *server, const char *label,
                          const struct target *target)
 {
@@ -126,7 +127,8 @@ static void review_labels(const struct server *server, const struct targets *tar
     const struct dnsmasq_options *options = &server->options;
     bool is_reported[DNSMASQ_VALUES_MAX] = {false};
 
-    /* Once keepalived is gone, nothing tells which VIP had which label, so they pair in order. */
+    /* Without keepalived, there is no record of which VIP had which label. The labels are therefore
+     * matched to the VIPs in order. */
     for (const struct target *one = targets->all; one < targets->all + targets->count; one++) {
         if (one->address->family != AF_INET ||
             dnsmasq_options_have_address(options, one->address) ||

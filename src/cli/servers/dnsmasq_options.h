@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* dnsmasq_options: reads from dnsmasq's command line and files where it serves. */
+/* dnsmasq_options: finds out where dnsmasq serves, from its command line and its files. */
 #pragma once
 
 #include "conf/conf.h"

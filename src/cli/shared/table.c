@@ -166,8 +166,8 @@ void wrap_print(FILE *out, const char *text)
     wrap_continue(out, 0, text);
 }
 
-/* Returns the indent of a line that starts with a word of this length. A long command or path moves
- * to the left if that makes it fit. */
+/* Returns the indent of a line that starts with a word of this length. A long command or path gets
+ * a smaller indent if it then fits on the line. */
 static size_t indent_for(struct wrap_layout layout, size_t length)
 {
     return length < layout.columns && layout.indent + length > layout.columns

@@ -190,7 +190,8 @@ static void print_loss(const struct snapshot *facts, const struct snapshot_node 
     }
 }
 
-/* Only a surviving node can report a death, and only the new holder a move. */
+/* Every node needs the webhook: only a surviving node can report that another has died, and only
+ * the new holder reports a move. */
 static void print_missing_webhooks(const struct snapshot *facts, FILE *out)
 {
     struct snapshot_list without = {0};

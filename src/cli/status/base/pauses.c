@@ -29,7 +29,7 @@ int64_t pauses_own_tolerance_ms(const struct snapshot *facts)
     return longer(snapshot_self(facts)->pause_tolerance_ms, 0);
 }
 
-/* A suspect is declared dead when its tolerance ends, so the state alone tells. */
+/* A suspect is declared dead when its tolerance ends, so checking the state is enough. */
 bool pauses_is_tolerated(const struct snapshot *facts, const struct snapshot_node *node)
 {
     return node->state == NODE_IS_SUSPECT &&

@@ -447,7 +447,8 @@ static bool holds_checked_vip(const struct view *view, const struct snapshot_nod
     return false;
 }
 
-/* Returns the weight of the node's failed check, or 0. A standby's bonus is no problem. */
+/* Returns the weight of the node's failed check, or 0. A positive weight counts only on the holder,
+ * because a standby may fail that check on purpose. */
 static int64_t find_failed_weight(const struct view *view, const struct snapshot_node *node)
 {
     EACH_CHECK (check, view->facts)

@@ -5,7 +5,7 @@
 #include "shared/json_field.h"
 #include "status/peer.h"
 
-/* Returns the check because of which the VIP is down, or NULL. */
+/* Returns the check whose failure has caused the VIP's outage, or NULL. */
 static const struct snapshot_check *find_blamed_check(const struct view *view,
                                                       const struct snapshot_vip *vip)
 {
@@ -46,7 +46,8 @@ static bool could_serve(const struct snapshot_node *node, const struct snapshot_
     return vip->pool == NULL;
 }
 
-/* People need not read of the check once more for each node. Programs still get those problems. */
+/* Hides the failures of the check on single nodes from the text, which already names the check. The
+ * JSON still lists them. */
 static void fold_failures(const json_t *list, const char *check)
 {
     for (size_t i = 0; i < json_array_size(list); i++)

@@ -30,8 +30,9 @@ struct names problems_join_names(const struct snapshot_list *list)
     return ret;
 }
 
-/* Returns whether the rules are running for a VIP that is down, and none has said so yet. */
-static bool is_outage_unnamed(const struct problems *problems)
+/* Returns whether the rules are running for a VIP that is down, and no rule has reported its outage
+ * yet. */
+static bool is_outage_unreported(const struct problems *problems)
 {
     return problems->vip != NULL && problems_is_down(problems->vip) &&
            !snapshot_has(&problems->outages, problems->vip->name);
@@ -41,7 +42,7 @@ void problems_add(const struct view *view, struct problem_kind kind, const char 
 {
     struct problems *problems = view->problems;
     const char *vip = problems->vip != NULL ? problems->vip->name : NULL;
-    const bool is_outage = kind.status == STATUS_CRITICAL && is_outage_unnamed(problems);
+    const bool is_outage = kind.status == STATUS_CRITICAL && is_outage_unreported(problems);
     json_t *list = kind.status == STATUS_CRITICAL ? problems->critical : problems->warnings;
     const size_t place = is_outage ? problems->outages.count : json_array_size(list);
     va_list arguments;
@@ -64,7 +65,7 @@ void problems_add(const struct view *view, struct problem_kind kind, const char 
 
 bool problems_add_outage(const struct view *view, struct problem_kind kind)
 {
-    if (kind.status != STATUS_CRITICAL || !is_outage_unnamed(view->problems))
+    if (kind.status != STATUS_CRITICAL || !is_outage_unreported(view->problems))
         return false;
     problems_add(view, kind, "%s", snapshot_text_or(view->problems->vip->verdict_reason, "?"));
     return true;

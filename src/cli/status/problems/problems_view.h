@@ -49,8 +49,8 @@ struct names problems_join_names(const struct snapshot_list *list);
  * status. The first critical problem of a VIP that is down is listed as the cause of its outage. */
 void problems_add(const struct view *view, struct problem_kind kind, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
-/* Adds the outage of the VIP in the words of its verdict. Returns false, and adds nothing, if the
- * VIP is not down or another problem has said so. */
+/* Adds the outage of the VIP, with the verdict's reason as its text. Returns false, and adds
+ * nothing, if the VIP is not down or its outage has been reported already. */
 bool problems_add_outage(const struct view *view, struct problem_kind kind);
 /* Sets the remedy of the problem that was added last. */
 void problems_remedy(const struct view *view, const char *format, ...)
@@ -62,7 +62,8 @@ void problems_suspect_key(const struct view *view);
 void problems_refer(const struct view *view, const char *glue, const char *node,
                     const char *purpose);
 
-/* Makes the next problems those of that VIP, or of none. Needed outside problems_each_vip(). */
+/* Assigns the following problems to that VIP, or to none if `name` is NULL. Only rules that run
+ * outside problems_each_vip() need this. */
 void problems_select_vip(const struct view *view, const char *name);
 /* Records that the last problem is the failure of that check, if any. */
 void problems_blame_check(const struct view *view, const char *check);
@@ -75,7 +76,8 @@ void problems_each_vip(const struct view *view, problems_vip_rule *rule);
  * configuration may be the correct one. */
 bool problems_is_majority(const struct view *view, size_t count);
 
-/* These read the daemon's verdict on a VIP. A start is no reason to doubt it. */
+/* These read the daemon's verdict on a VIP. A node or container that is still starting does not
+ * count as "cannot tell". */
 bool problems_is_down(const struct snapshot_vip *vip);
 bool problems_cannot_tell(const struct snapshot_vip *vip);
 bool problems_has_cause(const struct snapshot_vip *vip, const char *cause);
@@ -94,4 +96,5 @@ bool problems_check_applies(const struct snapshot *facts, const struct snapshot_
 const struct snapshot_node *problems_drained_standby(const struct view *view,
                                                      const struct snapshot_vip *vip);
 
+/* Returns whether a VIP has had no holder for longer than any failover takes. */
 bool problems_is_vacant_too_long(const struct view *view, int64_t vacant_ms);

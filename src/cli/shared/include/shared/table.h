@@ -59,7 +59,8 @@ size_t wrap_columns(FILE *out);
 void wrap_print(FILE *out, const char *text);
 /* Does the same on a line that already has `used` characters. */
 void wrap_continue(FILE *out, size_t used, const char *text);
-/* Ends such a line with `text`, which has no newline, and continues below its first word. */
+/* Ends a line of `used` columns with `text`, which has no newline. Further lines are aligned with
+ * the first word of `text`. */
 void wrap_hanging(FILE *out, size_t used, const char *text);
 
 #define HELP_COLUMNS 80 /* help looks the same on every terminal, and in a pager */

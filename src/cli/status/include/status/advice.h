@@ -87,7 +87,7 @@ int advice_interval_s(const struct snapshot *facts, int64_t rtt_us);
     "current kernels let no unprivileged container rewrite packets: use a privileged container " \
     "or a virtual machine"
 
-/* Status and doctor both tell of a lost default route. */
+/* Status and doctor both report a lost default route. */
 #define ADVICE_LOST_ROUTE \
     "has lost its default route for %s, so it may not reach clients behind a router"
 #define ADVICE_RESTORE_ROUTE                                                                   \

@@ -45,7 +45,7 @@ struct problems {
     json_t *warnings;
     json_t *newest;                 /* the problem that was added last */
     const struct snapshot_vip *vip; /* the VIP whose rules are running, or NULL */
-    struct snapshot_list outages;   /* the VIPs that the first critical problems call down */
+    struct snapshot_list outages;   /* the VIPs whose outage has been reported */
     struct snapshot_list offered;   /* the free addresses that remedies have suggested */
 };
 

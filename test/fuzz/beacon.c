@@ -6,6 +6,7 @@
  */
 #include "wire/beacon.h"
 #include "common/name.h"
+#include "conf/value.h"
 #include "datagram.h"
 #include "engine/convert.h"
 #include "input.h"

@@ -113,7 +113,8 @@ def list_differences(what, rows, mark, text, in_prose):
 def differences(read):
     rows = rows_of(read("lib/conf/model/keywords.c"))
     constants = constants_of(read("lib/common/include/common/cluster.h")
-                             + read("lib/conf/include/conf/conf.h")
+                             + read("lib/conf/include/conf/model.h")
+                             + read("lib/conf/include/conf/query.h")
                              + read("lib/conf/include/conf/keywords.h"))
     page = read("man/vipgossip.conf.5")
     sections = sections_of(page)

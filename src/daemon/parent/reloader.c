@@ -10,6 +10,7 @@
 #include "common/clock.h"
 #include "conf/pause.h"
 #include "conf/slots.h"
+#include "conf/summary.h"
 #include "conf/url.h"
 #include "host/identity.h"
 #include "host/locate.h"

@@ -4,6 +4,7 @@
 
 #include "common/name.h"
 #include "common/number.h"
+#include "conf/value.h"
 #include "log/log.h"
 #include "text/buffer.h"
 #include "text/textfile.h"

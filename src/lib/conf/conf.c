@@ -34,7 +34,8 @@
  *   notes             warnings about a valid configuration
  *   circular          recognizes a check that connects to its own VIP
  *   summary           describes what a reload changes
- *   change            what a reload changes, what it refuses, and the slots that it preserves
+ *   slots             keeps the indexes of nodes, VIPs and checks stable across a reload
+ *   change            what a reload changes, and what it refuses
  *   hash              the settings that must match on all nodes, as a hash and as text
  *   key               cluster keys and node keys
  *   pause             the times that follow from pause_tolerance
@@ -43,6 +44,7 @@
  *   url               splits and validates URLs
  *   keywords          the table of keys
  *   typo              recognizes values that would be misread
+ *   endpoint          converts to and from socket addresses
  *   address           compares, formats and converts addresses and routes
  *   fail              error messages
  */

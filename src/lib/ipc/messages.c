@@ -3,6 +3,7 @@
  * validates the fields of the messages between keeper and engine. */
 #include "ipc/channel.h"
 
+#include "conf/value.h"
 #include "ipc/checker.h"
 #include "ipc/connections.h"
 #include "ipc/ipc.h"

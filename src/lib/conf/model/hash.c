@@ -4,6 +4,7 @@
  * byte order or on the order in the file: each part (a section, address or name) is hashed on its
  * own, and the parts of a set are combined by XOR.
  */
+#include "conf/hash.h"
 #include "common/bytes.h"
 #include "conf/key.h"
 #include "conf/keywords.h"

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: MIT
 /* The warnings that `vipgossipd -t` prints for settings that are valid but rarely intended. */
-#include "model/query.h"
 #include "model/typo.h"
 
 #include "common/span.h"
 #include "conf/circular.h"
 #include "conf/members.h"
+#include "conf/notes.h"
 #include "conf/pause.h"
 #include "conf/routed.h"
 #include "conf/url.h"

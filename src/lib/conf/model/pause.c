@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: MIT
 #include "conf/pause.h"
 
-#include "model/query.h"
-
 #include "common/span.h"
 #include "conf/members.h"
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* Lookups in a parsed configuration, values derived from it, and its integrity check. */
-#include "model/query.h"
+#include "conf/query.h"
 
 #include "common/number.h"
 #include "common/span.h"

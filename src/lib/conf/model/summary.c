@@ -5,6 +5,7 @@
 #include "common/name.h"
 #include "conf/change.h"
 #include "conf/keywords.h"
+#include "conf/summary.h"
 #include "text/buffer.h"
 
 #include <stdio.h>

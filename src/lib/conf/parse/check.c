@@ -3,7 +3,6 @@
 #include "parse/check.h"
 
 #include "model/fail.h"
-#include "model/query.h"
 #include "model/typo.h"
 #include "parse/value.h"
 

@@ -8,6 +8,7 @@
 #include "common/array.h"
 #include "common/name.h"
 #include "common/number.h"
+#include "conf/value.h"
 #include "text/buffer.h"
 #include "text/secret.h"
 

@@ -13,7 +13,7 @@
 
 #include "common/array.h"
 #include "common/span.h"
-#include "conf/environment.h"
+#include "conf/conf.h"
 #include "import/command.h"
 #include "text/buffer.h"
 

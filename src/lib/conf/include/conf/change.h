@@ -25,6 +25,9 @@ struct conf_reload {
 /* Finds the changes. Call it after conf_slots_preserve(). */
 void conf_change_find(const struct conf_reload *reload, struct conf_change *ret);
 
+/* Returns the index in reload->before of the VIP at `after`, or -1 if it is new or replaced. */
+int conf_change_find_vip(const struct conf_reload *reload, unsigned after);
+
 struct conf_keyword;
 
 /* Returns true if `key` has the same value in the old and the new struct of its section. */
@@ -37,10 +40,3 @@ bool conf_change_is_same_check(const struct conf_reload *reload, unsigned before
 
 /* Returns 0 if a running daemon may apply the change, or -1 with the reason in `error`. */
 int conf_change_is_allowed(const struct conf_reload *reload, struct conf_error *error);
-
-/* Writes a summary, such as "2 nodes added, lease of VIP web changed". */
-void conf_change_text(const struct conf_reload *reload, const struct conf_change *change,
-                      char *text, size_t size);
-
-/* Returns true if all counts and indexes are in bounds, and all strings are terminated. */
-bool conf_is_consistent(const struct conf *conf);

@@ -5,7 +5,16 @@
  */
 #pragma once
 
-#include "conf/conf.h"
+#include "conf/model.h"
+
+/* Returns true if VIPGOSSIP_PEERS or VIPGOSSIP_CONFIG is set, which rules out a file. */
+bool conf_environment_is_used(void);
+/* Returns "VIPGOSSIP_CONFIG" if that variable is set, and otherwise "VIPGOSSIP_PEERS". */
+const char *conf_environment_selector(void);
+
+/* Writes a note that lists the ignored variables, or returns false if there are none. If `file` is
+ * given, all but VIPGOSSIP_NODE are ignored; otherwise, only Kubernetes service variables. */
+bool conf_environment_ignored(const char *file, char *text, size_t size);
 
 /* Returns true if the configuration comes from the environment when no file is named: either
  * conf_environment_is_used(), or variables define VIPs or peers and CONF_FILE_DEFAULT is
@@ -37,7 +46,3 @@ bool conf_environment_offer_key(const char *directory, char *text, size_t size);
 /* Overwrites the variables that hold a key or password; /proc would show them even after
  * unsetenv. */
 void conf_environment_wipe_key(void);
-
-/* Adds the local node, named after its only address, to a list that has only its peers. Returns its
- * slot, or -1 if there is no room. */
-int conf_add_self(struct conf *conf, const struct conf_address *address);

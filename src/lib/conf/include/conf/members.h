@@ -5,7 +5,9 @@
  */
 #pragma once
 
-#include "conf/conf.h"
+#include "conf/address.h"
+#include "conf/fail.h"
+#include "conf/query.h"
 
 /* Returns the index of that name in conf->settings, or -1. */
 int conf_settings_index(const struct conf *conf, const char *name);
@@ -74,5 +76,15 @@ bool conf_stays_witness(const struct conf *conf, unsigned slot);
 /* Ranks the nodes by name, so that all nodes of an open cluster list them in the same order. */
 void conf_members_sort(struct conf *conf);
 
-/* Returns true if a configuration file would allow these names, addresses and priorities. */
-bool conf_members_are_valid(const struct conf_members *members);
+/* Makes conf->nodes[index] the local node: sets self_name, and applies the priorities that are
+ * configured for the local node. */
+void conf_set_self(struct conf *conf, int index);
+
+/* Returns one bit for each of the nodes that best match a user-supplied name (see name_match()). */
+uint64_t conf_match_nodes(const struct conf *conf, const char *name);
+/* Returns the slot of the single best match, or -1. */
+int conf_match_node(const struct conf *conf, const char *name);
+
+/* Adds the local node, named after its only address, to a list that has only its peers. Returns its
+ * slot, or -1 if there is no room. */
+int conf_add_self(struct conf *conf, const struct conf_address *address);

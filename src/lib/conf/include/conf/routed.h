@@ -15,9 +15,6 @@ static inline bool conf_is_routed(const char *interface)
     return strcmp(interface, "lo") == 0;
 }
 
-/* Returns true if the hook is vipgossip-cloud, and its --vip options, if any, name this VIP. */
-bool conf_is_in_cloud(const struct conf *conf, const struct conf_vip *vip);
-
 /* Returns true if the VIP is routed and the nodes can find each other only by broadcast, which
  * routed networks rarely forward. */
 static inline bool conf_needs_join(const struct conf *conf, const struct conf_vip *vip)

@@ -29,8 +29,3 @@ const char *conf_url_parse(const char *text, struct conf_url *ret);
 /* Returns why libcurl would refuse the URL or send only a part of it, with the remedy and without
  * quoting it; or NULL. Such a URL must still load, so that an upgrade never stops a daemon. */
 const char *conf_url_warning(const char *text);
-
-struct conf;
-
-/* Calls `note` with the warning for each URL in the configuration that has one. */
-void conf_notes_urls(const struct conf *conf, void (*note)(void *arg, const char *text), void *arg);

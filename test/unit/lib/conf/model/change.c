@@ -13,6 +13,7 @@
 #include <sys/socket.h>
 
 #include "conf/slots.h"
+#include "conf/summary.h"
 
 struct pair {
     struct conf before;

@@ -3,6 +3,7 @@
 #include "conf_support.h"
 
 #include "conf/slots.h"
+#include "conf/summary.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -1,0 +1,8 @@
+// SPDX-License-Identifier: MIT
+/* Applies the parser's rules to values that do not come from a configuration. */
+#pragma once
+
+#include "conf/members.h"
+
+/* Returns true if a configuration file would allow these names, addresses and priorities. */
+bool conf_members_are_valid(const struct conf_members *members);

@@ -122,7 +122,8 @@ static enum image_host classify(const struct image_variable *all, const char *ho
         return IMAGE_HOST_ANY;
     const enum nearness to_vip = find_listed(all, IMAGE_ADDRESSES, &address);
     if (to_vip == SAME_ADDRESS)
-        return IMAGE_HOST_VIP;
+        return IMAGE_HOST_ANY; /* a server may bind only the VIP; conf/circular.h warns of the check
+                                */
     if (find_listed(all, IMAGE_SOURCE, &address) == SAME_ADDRESS)
         return IMAGE_HOST_OWN;
     const enum image_host seen = is_local ? find_on_host(&address) : IMAGE_HOST_UNKNOWN;
@@ -154,11 +155,6 @@ static void write_note(const char *given, struct image_port *ret)
     else if (ret->kind == IMAGE_HOST_OTHER)
         (void)snprintf(note, size, "%.64s is not known to be this host, so %s is checked instead",
                        given, ret->target);
-    else if (ret->kind == IMAGE_HOST_VIP)
-        (void)snprintf(note, size,
-                       "a check that connects to the VIP %.64s tests only the holder, so %s is "
-                       "checked instead",
-                       given, ret->target);
 }
 
 bool image_port_find(const struct image_variable *all, bool is_local, struct image_port *ret)
@@ -171,7 +167,7 @@ bool image_port_find(const struct image_variable *all, bool is_local, struct ima
     if (ret->port == NULL)
         return false;
     ret->kind = classify(all, given, is_local);
-    if (ret->kind == IMAGE_HOST_OTHER || ret->kind == IMAGE_HOST_VIP)
+    if (ret->kind == IMAGE_HOST_OTHER)
         ret->host = strchr(given, ':') != NULL ? "::1" : "127.0.0.1";
     write_endpoint(given, ret->port, ret->given);
     write_endpoint(ret->host, ret->port, ret->target);

@@ -13,11 +13,10 @@
 
 /* What KEEPALIVED_CHECK_IP names. */
 enum image_host {
-    IMAGE_HOST_ANY,     /* nothing, or a loopback address */
+    IMAGE_HOST_ANY,     /* no particular host: nothing, a loopback address or a VIP */
     IMAGE_HOST_OWN,     /* this host, or a container on it */
     IMAGE_HOST_UNKNOWN, /* a name, or an address behind a router: checked as given */
     IMAGE_HOST_OTHER,   /* another host on the network: the loopback address is checked instead */
-    IMAGE_HOST_VIP,     /* the holder: likewise */
 };
 
 struct image_port {

@@ -177,20 +177,29 @@ def test_a_tracked_interface_that_goes_down_moves_the_vip(run):
     run.cluster.wait_holder("n2")
 
 
+def test_a_tracked_interface_that_is_missing_is_reported(run):
+    node = run("n1", KEEPALIVED_TRACK_INTERFACE_1="eth9")
+    run.cluster.wait_until(lambda: '"eth9" is not an interface' in node.log_text(), "the warning")
+    run.cluster.wait_holder("n1")
+
+
 @pytest.mark.parametrize("master, backup", (("n1", "n2"), ("n2", "n1")))
 @pytest.mark.parametrize("old", (None, "MASTER", "BACKUP"), ids="previous release: {}".format)
 @pytest.mark.parametrize("name", ("VIRTUAL_IPS", "VIRTUAL_IPADDRESS_1"))
 @timing.sensitive()
 def test_master_wins_against_backup_without_priorities(run, name, old, master, backup):
-    """With equal priorities a hash decides, which favours one of the two assignments."""
+    """With equal priorities a hash decides, which favours one of the two assignments. The
+    tracked interface is no check in release 1.4, and that difference must raise no alarm."""
     if old and (reason := earlier.missing()):
         pytest.skip(reason)
 
     def start(host, state):
+        run.cluster.net.hosts[host].ns.ip("link add eth1 up type veth peer name end1",
+                                          "link set end1 up")
         path = f"{earlier.programs()}:" if state == old else ""
         return run(host, PATH=path + container.PATH, KEEPALIVED_STATE=state,
                    KEEPALIVED_PASSWORD=None, VIPGOSSIP_KEY=lab_cluster.KEY_EXAMPLE,
-                   VIPGOSSIP_PREEMPT_DELAY="0s",
+                   VIPGOSSIP_PREEMPT_DELAY="0s", KEEPALIVED_TRACK_INTERFACE_1="eth1",
                    **{"KEEPALIVED_VIRTUAL_IPS": None, f"KEEPALIVED_{name}": VIP})
 
     nodes = [start(backup, "BACKUP")]

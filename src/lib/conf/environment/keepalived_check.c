@@ -11,6 +11,7 @@
 #include "conf/image_port.h"
 #include "log/log.h"
 
+#include <net/if.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -218,6 +219,20 @@ int keepalived_check_add(const struct image_variable *all, struct conf_target *t
     return add_links(all, target);
 }
 
+/* Returns what is wrong with an entry, or NULL. A missing interface keeps its check, because it may
+ * be a tunnel that starts later. KEEPALIVED_INTERFACE has a warning of its own. */
+static const char *find_fault(const struct image_variable *all, const struct image_tracked *tracked)
+{
+    if (!is_supported(tracked))
+        return "is not monitored; expected an interface, which may be followed by a weight such as "
+               "'weight -20'";
+    if (if_nametoindex(tracked->interface) == 0 &&
+        strcmp(tracked->interface, image_text(all, IMAGE_INTERFACE, "")) != 0)
+        return "is not an interface of this host, so its check fails until it appears; correct or "
+               "remove the variable if the name is outdated";
+    return NULL;
+}
+
 void keepalived_check_notes(const struct image_variable *all, conf_noter *note, void *arg)
 {
     struct image_tracked tracked;
@@ -231,12 +246,12 @@ void keepalived_check_notes(const struct image_variable *all, conf_noter *note, 
     }
     EACH_VARIABLE (one, all, IMAGE_TRACK) {
         for (const char *rest = one->text; image_next_tracked(&rest, &tracked);) {
-            if (is_supported(&tracked))
+            const char *fault = find_fault(all, &tracked);
+
+            if (fault == NULL)
                 continue;
-            (void)snprintf(text, sizeof(text),
-                           "%s: \"%.64s\" is not monitored; expected an interface, which may be "
-                           "followed by a weight such as 'weight -20'",
-                           one->name, tracked.interface);
+            (void)snprintf(text, sizeof(text), "%s: \"%.64s\" %s", one->name, tracked.interface,
+                           fault);
             note(arg, text);
         }
     }

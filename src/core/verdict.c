@@ -341,13 +341,18 @@ static struct finding judge_minority(const struct core *core)
 }
 
 /* If another program has added the VIP on exactly one node, clients reach that node. Returns true
- * if that node is a healthy candidate. */
+ * if that node is a healthy candidate whose link is not known to have failed. */
 static bool may_serve_without_holding(const struct subject *subject, uint64_t occupied)
 {
     const struct core *core = subject->core;
-    EACH_BIT (node, occupied & core->config.vips[subject->vip].candidates)
-        if (occupied == BIT(node) && members_entry(core, node, subject->vip) != NULL)
-            return !is_unhealthy(core, subject->vip, node);
+    EACH_BIT (node, occupied & core->config.vips[subject->vip].candidates) {
+        const struct record_vip *entry = members_entry(core, node, subject->vip);
+        if (occupied != BIT(node) || entry == NULL)
+            continue;
+        const bool has_link = !entry_has_contact(entry, CONTACT_CUT_OFF) &&
+                              !(node == core->config.self && subject->facts->link_failed);
+        return has_link && !is_unhealthy(core, subject->vip, node);
+    }
     return false;
 }
 

@@ -137,6 +137,7 @@ static void test_a_vip_that_keepalived_may_serve_is_not_down(void **unused)
     step(core, NS_PER_MS, (struct event){.type = EVENT_FRAME, .frame.here = FRAME_HERE});
     run(core, T_NS);
     expect(core, needs_no_standby, "unknown", "added_locally");
+    expect(core, (struct verdict_facts){.link_failed = true}, "down", "address_conflict");
     free(core);
 }
 

@@ -117,6 +117,14 @@ def test_no_command_blames_the_node_or_advises_opening_the_key(machine):
     assert machine.facts()["status"] == "ok"
 
 
+def test_doctor_is_not_ok_if_it_finds_neither_configuration_nor_daemon(machine):
+    (machine.root / "etc/vipgossip/vipgossip.conf").chmod(0o640)
+    machine.run("stop", "vipgossipd")
+    done = run_as(machine, "outsider", "vipgossip doctor")
+    assert done.returncode == 1 and "no daemon listens" in done.stdout, done.stdout
+    assert ASKS_FOR_ROOT.search(done.stdout)
+
+
 class Container:
     """A network namespace that belongs to a user namespace."""
 

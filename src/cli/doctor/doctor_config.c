@@ -55,7 +55,12 @@ void doctor_configuration(const struct doctor *doctor, struct doctor_line *line)
         return;
     }
     if (doctor_needs_root_for(doctor, doctor->file)) {
-        doctor_say(line, DOCTOR_SKIP, "no permission to read %s", doctor->file);
+        /* Without a sign of a daemon either, nothing supports the result "ok". */
+        if (doctor->socket_error == ENOENT || doctor->socket_error == ECONNREFUSED)
+            doctor_say(line, DOCTOR_WARN, "no permission to read %s, and no daemon listens on %s",
+                       doctor->file, doctor->socket);
+        else
+            doctor_say(line, DOCTOR_SKIP, "no permission to read %s", doctor->file);
         doctor_remedy_sudo(doctor, line);
         return;
     }

@@ -193,6 +193,8 @@ def pytest_runtest_makereport(item, call):
         return
     if errors := end_audit(item):
         report.sections.append(("not declared by the test", "\n".join(map(str, errors))))
+    if any(isinstance(error, safety.SafetyError) for error in errors):
+        item.user_properties.append((safety.PROPERTY, "yes"))
     if not is_long(item):
         report.stall_ms, why = min(again.explain(error, stalls.witness())
                                    for error in (call.excinfo.value, *errors))

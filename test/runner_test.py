@@ -172,13 +172,13 @@ class Release(Tree):
             self.script(f"{folder}/file.c", "")
         self.release()
 
-    def red_test(self, alone="", message="late", code=1):
+    def red_test(self, alone="", message="late", code=1, more=""):
         """The part `docker` has a test that fails among others. `alone` is what it gives alone."""
         self.part("docker", 'if [ "$VG_ONLY" = "a: red" ]; then '
                   + JUNIT % f"<testcase classname='a' name='red'>{alone}</testcase>"
                   + f"exit {int('failure' in alone)}; fi\n"
                   + JUNIT % ("<testcase classname='a' name='green'/><testcase classname='a' "
-                             f"name='red'><failure message='{message}'/></testcase>")
+                             f"name='red'><failure message='{message}'/>{more}</testcase>")
                   + f"exit {code}")
 
     def test_each_part_runs_once_and_leaves_nothing_to_commit(self):
@@ -216,6 +216,7 @@ class Release(Tree):
         self.part("egress", JUNIT % "<testcase name='a'/><testcase name='b'><skipped/></testcase>")
         self.assertEqual(self.table("--release"),
                          (1, self.PASSED | {"pools": "failed", "egress": "failed"}))
+        self.assertEqual(self.run_script("--long", "egress").returncode, 1)
 
     def test_a_red_test_that_passes_alone_is_named_as_flaky(self):
         self.red_test()
@@ -226,11 +227,18 @@ class Release(Tree):
 
     def test_a_red_test_stays_red_unless_only_timing_can_explain_it(self):
         for changes in ({"alone": "<failure/>"}, {"alone": "<skipped/>"}, {"code": 2},
+                        {"more": "<properties><property name='unsafe'/></properties>"},
                         {"message": "lab.safety.SafetyError: two hosts had the VIP"}):
             self.red_test(**changes)
             done = self.run_script("--release")
             self.assertEqual(done.returncode, 1, changes)
             self.assertIn("FAILED in docker: a: red\n", done.stdout)
+
+    def test_a_test_that_passes_in_a_second_run_of_one_commit_is_named_as_flaky(self):
+        self.red_test(alone="<failure/>")
+        self.run_script("--release")
+        self.part("docker")
+        self.assertIn("FLAKY in docker: a: red\n", self.run_script("--release").stdout)
 
     def test_a_change_of_the_core_or_the_wire_format_adds_the_whole_search(self):
         for folder in parts.SEARCHED:

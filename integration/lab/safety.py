@@ -10,6 +10,8 @@ import re
 import signal
 from typing import Iterator
 
+# Marks a test in the JUnit file whose audit has failed too; test/runner/run.py does not repeat it.
+PROPERTY = "unsafe"
 CRASH_SIGNALS = {signal.SIGABRT, signal.SIGBUS, signal.SIGFPE, signal.SIGILL, signal.SIGSEGV,
                  signal.SIGSYS}
 CRASH_NUMBERS = "|".join(str(int(one)) for one in CRASH_SIGNALS)

@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: MIT
 """Runs the long parts. scripts/test builds the tree, and then calls `run`, `all` or `release`."""
 import argparse
-import dataclasses
 import os
 import pathlib
 import signal
@@ -15,11 +14,15 @@ SIZE_VARIABLES = ("VG_ONLY", "VG_PARITY_COUNT", "VG_ROUNDS")
 
 
 def run_and_store(part: parts.Part, minutes: int) -> results.Result:
-    """A whole run replaces the part's result in a release's run too, as after a fix."""
-    before = results.read().get(part.name)
+    """A whole run replaces the part's result in a release's run too, as after a fix. That run
+    accepts only the listed skips, so this one then does the same."""
+    is_whole = minutes >= parts.MINUTES_DEFAULT and os.environ.keys().isdisjoint(SIZE_VARIABLES)
+    results.read()  # a damaged file would lose the result
+    if is_whole and part.name in results.of_release():
+        return release.run_part(part, minutes)
     result = run.run(part, minutes)
-    if minutes >= parts.MINUTES_DEFAULT and os.environ.keys().isdisjoint(SIZE_VARIABLES):
-        results.store(part.name, dataclasses.replace(result, after=before.after if before else ""))
+    if is_whole:
+        results.store(part.name, result)
     return result
 
 

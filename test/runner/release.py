@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 """scripts/test --release: runs each part that a release needs until it has passed once."""
 import dataclasses
+import os
 
 from runner import parts, results, run, search, table, tree
 
@@ -17,15 +18,25 @@ def standing() -> dict[str, results.Result]:
     return found
 
 
+def run_part(part: parts.Part, minutes: int) -> results.Result:
+    """Runs and stores a part. What has failed on the same commit and passes now was flaky."""
+    before = results.of_release().get(part.name)
+    os.environ["VG_STRICT"] = "yes"  # for the tally
+    result = run.run(part, minutes, repeats_red_tests=True)
+    earlier = before.failed + before.flaky if before and before.commit == result.commit else []
+    flaky = [test for test in dict.fromkeys(earlier + result.flaky) if test not in result.failed]
+    result = dataclasses.replace(result, flaky=flaky, after=tree.previous_release())
+    results.store(part.name, result)
+    return result
+
+
 def main() -> int:
     needed, before = parts.of_release(), standing()
     unrun = [part for part in needed if part.name not in before]
     red = [part for part in needed if part.name in before and before[part.name].outcome != "passed"]
     for part in unrun + red:
         print(f"== {part.name}", flush=True)
-        minutes = SEARCH_MINUTES if part.name == parts.SEARCH else parts.MINUTES_DEFAULT
-        result = run.run(part, minutes, repeats_red_tests=True)
-        results.store(part.name, dataclasses.replace(result, after=tree.previous_release()))
+        run_part(part, SEARCH_MINUTES if part.name == parts.SEARCH else parts.MINUTES_DEFAULT)
     if not unrun + red:
         print(f"Every part has already passed. To start over, delete {tree.PROGRESS}.")
     found = standing()

@@ -62,13 +62,14 @@ def execute(part: parts.Part, minutes: int, variables: dict[str, str]) -> Attemp
 
 
 def unsafe_tests(junit: pathlib.Path) -> set[str]:
-    """Returns the tests that have failed with the SafetyError of integration/lab/safety.py."""
+    """Returns the tests that had a failure of safety, as integration/lab/safety.py marks it."""
     try:
         cases = ElementTree.parse(junit).iter("testcase")
     except ElementTree.ParseError:  # the tally counts such a file as a failure
         return set()
     return {f"{case.get('classname')}: {case.get('name')}" for case in cases
-            if any("SafetyError" in child.get("message", "") for child in case)}
+            if any("SafetyError" in child.get("message", "") for child in case)
+            or case.find("properties/property[@name='unsafe']") is not None}
 
 
 def attempt(part: parts.Part, minutes: int, **variables: str) -> Attempt:

@@ -6,6 +6,7 @@
  */
 #include "admin/command.h"
 #include "conf/key.h"
+#include "text/buffer.h"
 
 #include <assert.h>
 #include <errno.h>
@@ -106,7 +107,7 @@ int keygen_command(const struct invocation *invocation)
         return CLI_FAIL(CLI_REFUSED, streams->err, "cannot get random numbers from the kernel");
     randombytes_buf(key, sizeof(key));
     conf_key_text(key, line);
-    (void)strcat(line, "\n");
+    (void)buffer_append(line, sizeof(line), "\n");
     if (invocation->operand != NULL) {
         code = write_new_file(invocation->operand, line, streams->err);
     } else {

@@ -3,6 +3,7 @@
 
 #include "common/array.h"
 #include "script/script.h"
+#include "text/buffer.h"
 #include "text/textfile.h"
 
 #include <ctype.h>
@@ -122,7 +123,7 @@ static bool walk_step(struct walk *walk)
     if (used + 1 + length >= PATH_MAX)
         return false;
     if (!is_dots)
-        (void)snprintf(walk->done + used, PATH_MAX - used, "/%.*s", (int)length, name);
+        (void)buffer_append(walk->done, PATH_MAX, "/%.*s", (int)length, name);
     else if (length == 2)
         strip_last_component(walk->done);
     memmove(walk->rest, name + length, strlen(name + length) + 1);

@@ -3,6 +3,7 @@
  * validates the fields of the messages between keeper and engine. */
 #include "ipc/channel.h"
 
+#include "common/array.h"
 #include "conf/value.h"
 #include "ipc/checker.h"
 #include "ipc/connections.h"
@@ -11,6 +12,7 @@
 #include "ipc/ports.h"
 #include "ipc/state.h"
 #include "ipc/webhook.h"
+#include "text/buffer.h"
 #include "text/utf8.h"
 
 #include <netinet/in.h>
@@ -443,7 +445,7 @@ static const struct rule *find_rule(const void *message)
 {
     const uint16_t type = uint16_at(message, 0);
 
-    if (type < sizeof(rules) / sizeof(rules[0]) && rules[type].size != 0)
+    if (type < ARRAY_SIZE(rules) && rules[type].size != 0)
         return &rules[type];
     if (type >= IPC_ADD && type < IPC_TYPES_PARENT)
         return type < IPC_ADDED ? &keeper_request : &keeper_report;
@@ -511,18 +513,13 @@ size_t ipc_hook_call_size(unsigned address_count)
     return sizeof(struct ipc_hook_call) + address_count * sizeof(struct conf_address);
 }
 
-static void add_line(struct ipc_drained *order, const char *line)
-{
-    order->length += (uint32_t)snprintf(order->text + order->length,
-                                        sizeof(order->text) - order->length, "%s\n", line);
-}
-
 void ipc_drained_fill(const struct conf *conf, bool node, uint32_t vips, struct ipc_drained *ret)
 {
     *ret = (struct ipc_drained){.type = IPC_STATE_DRAINED, .sequence = ret->sequence};
     if (node)
-        add_line(ret, IPC_DRAINED_NODE);
+        (void)buffer_append(ret->text, sizeof(ret->text), "%s\n", IPC_DRAINED_NODE);
     for (unsigned vip = 0; vip < conf->vip_count; vip++)
         if ((vips >> vip & 1) != 0)
-            add_line(ret, conf->vips[vip].name);
+            (void)buffer_append(ret->text, sizeof(ret->text), "%s\n", conf->vips[vip].name);
+    ret->length = (uint32_t)strlen(ret->text);
 }

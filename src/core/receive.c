@@ -222,7 +222,7 @@ static bool may_need_relay(const struct core *core, uint8_t node)
 #define EVALUATE_EVERY 8U /* idle heartbeat intervals */
 
 /* Returns how long a renewed record may go without being evaluated in full. A report of a foreign
- * host is judged anew as time passes. */
+ * host is judged again as time passes. */
 static uint64_t evaluate_within_ns(const struct core *core, const struct member *member)
 {
     uint64_t slow_ns = timing_idle_interval(core->config.interval_ns, core->size);

@@ -112,7 +112,8 @@ struct doctor {
     const char *file;                    /* path of the configuration, NULL: the environment */
     char daemon_file[CONF_PATH_MAX + 1]; /* the running daemon's file */
     const char *socket;
-    bool lacks_root; /* doctor itself, so its own access and limits say nothing about the daemon */
+    /* Doctor does not run as root, so its own access and limits say nothing about the daemon's. */
+    bool lacks_root;
     bool has_conf;
     struct conf conf;
     struct conf_error conf_error; /* set unless has_conf */

@@ -19,8 +19,8 @@ static bool is_on_loopback(const struct doctor *doctor, const struct conf_vip *v
     return strcmp(doctor_vip_interface(doctor, vip), "lo") == 0;
 }
 
-/* Every drain tries to preserve connections. That this host cannot is a fault only if the
- * configuration asks for it, with keep_connections. */
+/* Every drain tries to preserve connections. A host that cannot preserve them has a fault only if
+ * keep_connections is set. */
 static enum doctor_result severity_of(const struct conf_vip *vip)
 {
     return vip->preserve_only_on_drain ? DOCTOR_OK : DOCTOR_WARN;

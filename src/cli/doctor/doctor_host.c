@@ -165,7 +165,8 @@ bool doctor_needs_root_for(const struct doctor *doctor, const char *path)
     return doctor->lacks_root && path != NULL && access(path, R_OK) < 0 && errno == EACCES;
 }
 
-/* The configuration names the socket, so without it the daemon may not be found. */
+/* The socket's path is in the configuration, so a user who cannot read that may not find the
+ * daemon. */
 bool doctor_is_locked_out(const struct doctor *doctor)
 {
     return !doctor->status->is_known &&

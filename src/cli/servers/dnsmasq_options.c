@@ -381,7 +381,7 @@ bool dnsmasq_options_have_interface(const struct dnsmasq_options *options, const
 
 bool dnsmasq_options_are_local_only(const struct dnsmasq_options *options)
 {
-    /* local-service is only a default: any other rule of access turns it off. */
+    /* local-service is only a default: any other option that restricts access turns it off. */
     return options->has_local_service && !options->is_dns_off && !options->has_other_access_rule &&
            options->interface_count == 0 && options->listen_count == 0;
 }

@@ -4,7 +4,7 @@
 #include "state.h"
 
 bool vip_is_being_freed(const struct core *core, uint8_t vip);
-/* Starts preempt_delay anew, because this node has just become able to serve [SPEC R53]. */
+/* Restarts preempt_delay, because this node has just become able to serve [SPEC R53]. */
 void vip_start_delay(struct core *core, uint8_t vip);
 void vip_reload(struct core *core, const struct core_reload *reload);
 void vip_set_state(struct core *core, uint8_t vip, enum vip_state state, enum reason reason);

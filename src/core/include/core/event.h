@@ -111,7 +111,7 @@ struct event {
             uint16_t address; /* EVENT_FRAME: index into the VIP's addresses */
             bool is_gateway;  /* EVENT_FRAME: from the default gateway, which may be a proxy */
             bool is_router;   /* EVENT_FRAME: the default gateway has the address itself */
-            bool is_virtual;  /* EVENT_FRAME: a reply from the VIP's own MAC, which names no host */
+            bool is_virtual;  /* EVENT_FRAME: a reply from the virtual MAC; its host is unknown */
             bool is_unasked;  /* EVENT_FRAME: an announcement or a request, not a reply */
             bool is_untested; /* EVENT_MAC: no probe has been seen to pass the port [SPEC R161] */
             uint8_t here;     /* EVENT_FRAME: enum frame_origin */

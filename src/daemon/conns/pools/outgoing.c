@@ -10,7 +10,8 @@
 #include <netinet/in.h>
 #include <time.h>
 
-/* How long a container waits for its address although it could reconnect from the node's. */
+/* How long connections stay suspended although their container could reconnect from the node's own
+ * address. */
 #define PATIENCE_S 20U
 /* Conntrack forgets a connection with unacknowledged data after 5 minutes. After that, its
  * container could no longer be reset. */
@@ -136,7 +137,8 @@ static bool visit_tcp(struct sweep *sweep, unsigned vip, const struct conntrack_
 
     if (sweep->fates[vip] == FATE_SUSPEND && !entry->is_open)
         return true;
-    /* The guard of any stopped cluster resets orphans, so the next daemon clears the label. */
+    /* The guard of any stopped cluster resets orphaned connections, so a daemon that takes a
+     * connection over must clear that label. */
     if (listing_has_label(entry, LABEL_ORPHANED) != sweep->is_last)
         listing_set_label(&sweep->outgoing->kernel->netfilter, entry, LABEL_ORPHANED,
                           sweep->is_last);

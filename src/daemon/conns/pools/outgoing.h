@@ -28,7 +28,8 @@ struct outgoing_address {
     struct conf_address address;
     unsigned ifindex; /* the interface that last had the address, or 0 */
     uint64_t left_ns; /* when the address left this host; 0 while it is here */
-    /* Since when its containers could have reconnected from the node's own address. */
+    /* The time since which the VIP's containers could have reconnected from the node's own
+     * address. */
     uint64_t waiting_ns;
     unsigned tests_left;    /* how many more sweeps test its TCP connections */
     unsigned reclaims_left; /* how many more sweeps restore the source ports of its UDP flows */

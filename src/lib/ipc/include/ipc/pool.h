@@ -30,8 +30,8 @@ struct ipc_port {
 enum ipc_egress {
     IPC_EGRESS_UNKNOWN, /* the node runs a release before 1.4 */
     IPC_EGRESS_OFF,
-    IPC_EGRESS_WANTED, /* a container has the label, but none could connect out from the address */
-    IPC_EGRESS_READY,  /* one does so while the node holds the address */
+    IPC_EGRESS_WANTED, /* a container has the label, but none can use the address */
+    IPC_EGRESS_READY,  /* a container uses it as its source while the node holds it */
 };
 
 /* A service whose containers on this node request an address. */

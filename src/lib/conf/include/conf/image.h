@@ -74,8 +74,8 @@ size_t image_trim(const char **text);
 /* Returns the first variable from `from` on that has the role, or NULL. */
 const struct image_variable *image_next(const struct image_variable *from, enum image_role role);
 
-#define EACH_VARIABLE(one, all, role)                                             \
-    for (const struct image_variable *one = image_next(all, role); (one) != NULL; \
+#define EACH_VARIABLE(one, all, role)                                               \
+    for (const struct image_variable *(one) = image_next(all, role); (one) != NULL; \
          (one) = image_next((one)->next, role))
 
 /* Returns the last variable with the role that is not empty, or NULL. */

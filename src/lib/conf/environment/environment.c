@@ -413,14 +413,10 @@ void conf_environment_notes(const char *file, conf_noter *note, void *arg)
 
 void conf_environment_wipe_key(void)
 {
-    static const char *const names[] = {PREFIX "KEY", PREFIX "WEBHOOK", PREFIX "WEBHOOK_PROXY",
-                                        "KEEPALIVED_PASSWORD", "KEEPALIVED_AUTH_PASS"};
-    for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
-        char *value = getenv(names[i]);
-        if (value != NULL)
-            explicit_bzero(value, strlen(value));
-        (void)unsetenv(names[i]);
-    }
+    conf_variable_wipe(PREFIX "KEY");
+    conf_variable_wipe(PREFIX "WEBHOOK");
+    conf_variable_wipe(PREFIX "WEBHOOK_PROXY");
+    conf_keepalived_wipe_password();
 }
 
 bool conf_environment_ignored(const char *file, char *text, size_t size)

@@ -362,6 +362,17 @@ bool conf_keepalived_has_password(void)
     return result;
 }
 
+void conf_keepalived_wipe_password(void)
+{
+    char name[NAME_BYTES];
+
+    for (const struct image_row *row = image_rows; row->name != NULL; row++) {
+        (void)snprintf(name, sizeof(name), IMAGE_PREFIX "%s", row->name);
+        if (row->role == IMAGE_PASSWORD)
+            conf_variable_wipe(name);
+    }
+}
+
 /* --- notes --- */
 
 /* Returns why a known variable is not needed, or NULL if it is used. */

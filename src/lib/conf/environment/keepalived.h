@@ -19,6 +19,8 @@ int conf_keepalived_finish(struct conf_target *target);
 void conf_keepalived_adapt(struct conf *conf);
 /* Returns true if the cluster key is derived from a keepalived password. */
 bool conf_keepalived_has_password(void);
+/* Overwrites and unsets the variables that hold a password. */
+void conf_keepalived_wipe_password(void);
 /* Returns the path of an existing keepalived.conf or its template, or NULL. */
 const char *conf_keepalived_file(void);
 void conf_keepalived_notes(conf_noter *note, void *arg);

@@ -36,6 +36,14 @@ int conf_variable_apply(const char *name, conf_setter *set, struct conf_target *
     return result;
 }
 
+void conf_variable_wipe(const char *name)
+{
+    char *value = getenv(name);
+    if (value != NULL)
+        explicit_bzero(value, strlen(value));
+    (void)unsetenv(name);
+}
+
 static int begin_check(const char *name, struct conf_target *target, const struct conf_place *place)
 {
     return conf_section_begin(target, place, CONF_SECTION_CHECK, name);

@@ -9,6 +9,8 @@
 char *conf_environment_value(const char *name);
 /* Passes the value of a variable, if it is set, to `set`, and then wipes the copy of the value. */
 int conf_variable_apply(const char *name, conf_setter *set, struct conf_target *target);
+/* Overwrites the value of a variable, and unsets it. */
+void conf_variable_wipe(const char *name);
 int conf_set_all_vips(struct conf_target *target, const struct conf_place *place,
                       const struct conf_keyword *key, const char *text);
 /* Adds a node that is named after its only address. */

@@ -27,7 +27,7 @@ static const char no_program[] = "this image does not run keepalived";
 static const char no_file[] = "this image does not use keepalived.conf";
 
 /* visibilityspots' image has the variables and the default priority of osixia's. */
-static const struct image_row rows[] = {
+const struct image_row image_rows[] = {
     {"UNICAST_PEERS", .role = IMAGE_PEERS},
     {"UNICAST_PEER_#", .role = IMAGE_PEERS},
     {"UNICAST_SRC_IP", .role = IMAGE_SOURCE},
@@ -87,7 +87,7 @@ static bool matches_row(const char *name, size_t length, const struct image_row 
 
 const struct image_row *image_find(const char *name, size_t length)
 {
-    const struct image_row *ret = rows;
+    const struct image_row *ret = image_rows;
 
     while (ret->name != NULL && !matches_row(name, length, ret))
         ret++;

@@ -55,6 +55,9 @@ struct image_row {
     const uint8_t *priorities; /* if the name identifies an image: its default for each state */
 };
 
+/* Ends with a row that has no name. */
+extern const struct image_row image_rows[];
+
 /* The variables of one container form a list. */
 struct image_variable {
     struct image_variable *next;

@@ -130,7 +130,8 @@ def differences(read):
     yield from list_differences("RELOAD in vipgossipd(8)", rows, "CONF_RESTART",
                                 sections_of(read("man/vipgossipd.8"))["RELOAD"],
                                 ("NODE", "address"))
-    names = re.findall(r'\{(?:\.name = )?PREFIX "(\w+)"[,}]', read("lib/conf/environment/environment.c"))
+    names = re.findall(r'\{(?:\.name = )?PREFIX "(\w+)"[,}]',
+                       read("lib/conf/environment/environment.c"))
     names += re.findall(r'\.variable = "VIPGOSSIP_(\w+)"', "".join(rows.values()))
     yield from set_differences("environment", {"VIPGOSSIP_" + name for name in names},
                                set(re.findall(r"^\.It Ev (\w+)", page, re.M)))

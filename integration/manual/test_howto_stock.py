@@ -14,6 +14,7 @@ from lab.stock import VIP
 
 pytestmark = pytest.mark.long
 CONFIGURATION = "# /etc/vipgossip/vipgossip.conf"
+DNS_SERVER, DHCP_SERVER = 6, 54  # options of DHCP
 # One list for most tests, so that they share a mirror.
 SERVERS = ("haproxy", "dnsmasq", "unbound", "bird2", "frr")
 # The addresses that the pages call 192.168.4.3 and .4. The quick start's VIP is the first.
@@ -109,11 +110,19 @@ def resolves(site):
         [(VIP, socket.inet_aton("127.0.0.1"))]
 
 
+def parse_options(message):
+    options, rest = {}, message[240:]
+    while rest[0] != 255:
+        options[rest[0]], rest = rest[2:2 + rest[1]], rest[2 + rest[1]:]
+    return options
+
+
 def offers(site):
-    """Returns the DHCP offers for a DISCOVER that asks for the DNS server."""
+    """Returns the options of each DHCP offer for a DISCOVER that asks for the DNS server."""
     discover = struct.pack("!4BIHH16x6s202x", 1, 1, 6, 0, 1, 0, 0x8000, b"\2\0\0\0\0\1") + \
-        bytes([99, 130, 83, 99, 53, 1, 1, 55, 1, 6, 255])
-    return ask_udp(site, discover, ("255.255.255.255", 67), port=68)
+        bytes([99, 130, 83, 99, 53, 1, 1, 55, 1, DNS_SERVER, 255])
+    return [(sender, parse_options(reply))
+            for sender, reply in ask_udp(site, discover, ("255.255.255.255", 67), port=68)]
 
 
 def test_dns_with_dnsmasq(make_site):
@@ -138,8 +147,9 @@ def test_dns_with_dnsmasq(make_site):
         site.wait(lambda: site.holders(VIP) == [host] and resolves(site), "the VIP resolves")
         # dnsmasq pings an address for three seconds before it offers it.
         site.wait(lambda: offers(site), "a lease is offered")
-        assert all(sender == VIP and bytes([6, 4]) + socket.inet_aton(VIP) in offer
-                   for sender, offer in offers(site))
+        [(sender, options)] = offers(site)
+        assert sender == host.host.v4
+        assert options[DHCP_SERVER] == options[DNS_SERVER] == socket.inet_aton(VIP)
         assert "DHCPOFFER" in host.log("dnsmasq")
         if host is holder:
             assert "DHCPOFFER" not in other.log("dnsmasq")

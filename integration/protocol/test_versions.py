@@ -20,7 +20,7 @@ MODES = ("available", "quorum")
 VERSIONS = ("earlier", "this")
 PROMPT_SECONDS = 5  # for a reply or a reset; a few retransmissions fit into it
 # In mode quorum, these do not wait for the address of a killed holder to expire.
-WITHOUT_PROBE = (earlier.V1_1, earlier.V1_0, earlier.OLDEST)
+WITHOUT_PROBE = (earlier.V1_1, earlier.V1_0, earlier.OLDEST, earlier.FIRST)
 CHECKER = "vipgossip-check"  # what the kernel keeps of its name
 
 

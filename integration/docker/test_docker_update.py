@@ -23,13 +23,13 @@ REGISTRY_PORT = 5000
 # Docker gives up on a registry that does not reply after this time, and uses the loaded image.
 REGISTRY_SECONDS = 10
 TAKEOVER_MS = 3000  # about a second on an idle machine
-# Sends a signal to all processes of the daemon as soon as it has taken over. As process 1, this
-# shell ignores Docker's stop signal.
+# Sends a signal to all processes of the daemon, 2 s after it has taken over. They are the process
+# group of this shell, which as process 1 ignores that signal, and Docker's stop signal too.
 FAULTY_DAEMON = """#!/bin/sh
 /usr/sbin/vipgossipd &
 until grep -qs vipgossip-keep /proc/*/comm; do sleep 0.1; done
-sleep 0.5
-kill -{} -1
+sleep 2
+kill -{} 0
 wait $!
 """
 
@@ -145,14 +145,19 @@ def image_1_4(site):
     return derive_image(site, "1.4", lambda to: shutil.copytree(programs, to, dirs_exist_ok=True))
 
 
-@pytest.fixture
-def overlapping(site):
-    """The host on which an update stays at two containers, because its health check is not due."""
+def begin_overlap(site):
+    """Starts an update that stays at two containers, because its health check is not due. Returns
+    the host that has them."""
     site.all[0].sh("docker service update -d --no-resolve-image --health-interval 1h "
                    f"--health-start-period 1ms {SERVICE}")
     [host] = until(lambda: [one for one in site.all if len(containers(one)) == 2],
                    "a node has two containers")
-    yield host
+    return host
+
+
+@pytest.fixture
+def overlapping(site):
+    yield begin_overlap(site)
     site.all[0].sh(f"docker service rollback -d {SERVICE}")
     assert wait_update(site) == "rollback_completed"
 
@@ -212,15 +217,17 @@ def test_the_manuals_commands_reach_the_daemon_while_two_containers_exist(overla
     assert len(containers(overlapping)) == 2
 
 
-def test_a_drain_of_the_node_ends_both_daemons_and_leaves_no_address(site, overlapping):
-    both = containers(overlapping)
-    site.all[0].sh(f"docker node update --availability drain {overlapping.name}")
+def test_a_drain_of_the_node_ends_both_daemons_and_leaves_no_address(site):
+    host = begin_overlap(site)
+    both = containers(host)
+    site.all[0].sh(f"docker node update --availability drain {host.name}")
     try:
-        until(lambda: not containers(overlapping), "both containers have exited")
-        assert not site.holders(ADDRESSES[overlapping.name])
-        assert overlapping.sh("docker inspect -f '{{.State.ExitCode}}' " + " ".join(both)) == "0\n0"
+        until(lambda: not containers(host), "both containers have exited")
+        assert not site.holders(ADDRESSES[host.name])
+        assert host.sh("docker inspect -f '{{.State.ExitCode}}' " + " ".join(both)) == "0\n0"
+        assert wait_update(site) == "rollback_completed"
     finally:
-        site.all[0].sh(f"docker node update --availability active {overlapping.name}")
+        site.all[0].sh(f"docker node update --availability active {host.name}")
 
 
 @pytest.mark.parametrize("command", [

@@ -61,6 +61,7 @@ services:
       timeout: 10s
       retries: 2
       start_period: 30s
+    stop_grace_period: 7s
     deploy:
       mode: global
       restart_policy:
@@ -71,7 +72,7 @@ services:
         order: start-first
         parallelism: 1
         # If the new daemon fails, Swarm must know that before the next node's turn. One that hangs
-        # takes 28 s to fail: two health checks of 4 + 5 s, and 10 s until Docker kills it.
+        # takes 25 s to fail: two health checks of 4 + 5 s, and the grace period.
         delay: 35s
         # Longer than the delay, after which Swarm first looks at a failure on the last node.
         monitor: 37s

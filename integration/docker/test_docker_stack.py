@@ -274,7 +274,7 @@ def test_the_key_is_rotated_as_the_manual_says(stack, measure):
     assert stack[0].sh("docker secret ls --format '{{.Name}}'") == "vipgossip.key"
     for host in stack:
         events = host.sh(f"docker exec {TASK} vipgossip events --json").splitlines()
-        assert "conflict" not in {json.loads(line)["kind"] for line in events}
+        assert not [line for line in events if json.loads(line)["kind"] == "conflict"]
 
 
 def test_a_remedy_runs_on_the_host_as_printed(stack):

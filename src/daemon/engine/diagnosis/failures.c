@@ -58,7 +58,7 @@ static bool is_gap_planned(const struct engine *engine, uint8_t vip)
     return true;
 }
 
-/* A standby may be missing for as long as a restart takes. */
+/* Returns true if the VIP has lacked a standby for longer than a restart and its warm-up take. */
 static bool has_lost_protection(const struct engine *engine, const struct verdict_state *verdict)
 {
     return mono_elapsed(engine->now, verdict->since) >= absence_delay_ns(&engine->conf) &&
@@ -107,7 +107,8 @@ static void observe_absence(const struct engine *engine, struct node_failures *n
                      engine->now);
 }
 
-/* A daemon that crashes may be back before anyone has missed it. */
+/* A new incarnation counts as a failure too, because a crashed daemon may restart before its peers
+ * declare it dead. */
 static void observe_peer(struct engine *engine, uint8_t index)
 {
     struct node_failures *node = &engine->diagnosis.failures.nodes[index];

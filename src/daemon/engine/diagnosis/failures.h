@@ -19,7 +19,7 @@ struct vip_failures {
     bool is_gap_settled; /* the present lack of a standby has been counted, or is planned work */
 };
 
-/* For this node itself, an absence is a time in which it is isolated. */
+/* The entry of this node itself counts the periods of its isolation as absences. */
 struct node_failures {
     struct flapping flapping;
     struct mono absent_since; /* 0 while it is present */

@@ -110,7 +110,7 @@ static void describe_vip(const struct engine *engine, uint8_t vip, struct ipc_si
                      engine->history.runs.outages[vip]);
     subject->incidents = describe_incidents(engine, &engine->diagnosis.failures.vips[vip].flapping);
     subject->is_intended = verdict->is_intended;
-    /* The first node of a new cluster has lost nothing. */
+    /* A VIP that has no other candidate yet, as in a new cluster, has lost no standby. */
     subject->is_muted =
         verdict->value == VERDICT_UNPROTECTED && verdict->cause == CAUSE_NO_CANDIDATE;
     subject->is_unreachable =
@@ -222,7 +222,8 @@ static void describe_nodes(const struct engine *engine, struct ipc_situation *me
     }
 }
 
-/* A node that stops leaves the news to the others. The last node reports the outage itself. */
+/* A node that shuts down leaves the messages to its peers. Only the last node reports the outage
+ * itself. */
 static void describe_shutdown(const struct engine *engine, struct ipc_situation *message)
 {
     const bool is_outage = message->is_last != 0 && !isolation_hears_a_peer(engine);

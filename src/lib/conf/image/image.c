@@ -35,7 +35,8 @@ const struct image_row image_rows[] = {
     {"VIRTUAL_IP", IMAGE_ADDRESSES, .priorities = shawly},
     {"VIRTUAL_IPADDRESS_#", IMAGE_ADDRESSES, .priorities = arcts},
     {"VIRTUAL_IPADDRESS_EXCLUDED_#", .role = IMAGE_ADDRESSES},
-    /* A prefix must match on all nodes, and earlier releases do not take one from here. */
+    /* The mask is ignored: a prefix must match on all nodes, and earlier releases do not read this
+     * variable. */
     {"VIRTUAL_MASK", IMAGE_MASK, .why = "the address of a VIP needs no prefix"},
     {"INTERFACE", .role = IMAGE_INTERFACE},
     {"TRACK_INTERFACE_#", .role = IMAGE_TRACK},

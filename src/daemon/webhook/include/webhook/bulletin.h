@@ -8,7 +8,8 @@
 /* With its frame and escapes, this stays below Discord's limit of 2,000 characters. */
 #define BULLETIN_TEXT_MAX 800
 
-/* In the order of a message's facts. Programs rely on it, as the first fact names the event. */
+/* A message lists its facts in this order. Programs rely on that, because the first fact determines
+ * the name of the event. */
 enum item_kind {
     ITEM_DOWN,
     ITEM_STILL_DOWN,

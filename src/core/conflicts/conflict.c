@@ -233,11 +233,13 @@ void conflict_on_frame(struct core *core, const struct event *event)
     if (number == MAC_NONE || (number & MAC_GROUP) != 0 || number == own_mac(core, vip))
         return;
     /* The mark outlasts the last container that asked for a pool address [SPEC R49]. */
-    const bool is_disregarded = !event->frame.is_gateway && leftover_on_frame(core, event, number);
+    const bool is_disregarded = leftover_on_frame(core, event, number);
     if (tenancy_is_unused(core, vip))
         return;
     verify_on_frame(core, event, number);
-    if (event->frame.is_gateway)
+    if (event->frame.is_proxy && leftover_may_predate_start(core, vip))
+        claim_answered(core, vip, number);
+    if (frame_is_proxied(event))
         return;
     if (!is_disregarded) {
         claim_answered(core, vip, number);

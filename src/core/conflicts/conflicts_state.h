@@ -4,6 +4,12 @@
 #include "core/core.h"
 #include "core/view.h"
 
+/* May the frame be a proxy's reply for an address that its host does not have? [SPEC R81] */
+static inline bool frame_is_proxied(const struct event *event)
+{
+    return event->frame.is_gateway || event->frame.is_proxy;
+}
+
 /* State of a standby that probes the VIP's link because the holder is silent [SPEC R74..R76]. */
 struct linkprobe {
     bool has_neighbours; /* the keeper had a neighbour to probe */

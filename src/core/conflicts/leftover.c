@@ -55,8 +55,10 @@ static uint64_t dead_nodes(const struct core *core, uint64_t nodes)
     return nodes;
 }
 
-/* Returns when a dead node's kernel must have dropped the addresses. Its long timers are coarse. */
-static struct mono lifetime_ends(const struct core *core, uint8_t vip, uint8_t node)
+/* Returns when the kernel of a node that was dead at `died` must have dropped the addresses. Its
+ * long timers are coarse. */
+static struct mono lifetime_ends_after(const struct core *core, uint8_t vip, uint8_t node,
+                                       struct mono died)
 {
     uint64_t lifetime_ns = core->config.vips[vip].kernel_lease_ns;
     if (lifetime_ns == 0 && lease_is_needed(core, vip))
@@ -65,7 +67,23 @@ static struct mono lifetime_ends(const struct core *core, uint8_t vip, uint8_t n
         lifetime_ns = UNLIMITED_NS;
     if (was_sole(core, vip, node))
         lifetime_ns = span_max(lifetime_ns, SOLE_NS);
-    return mono_add(core->members[node].died, lifetime_ns + lifetime_ns / 8 + NS_PER_S);
+    return mono_add(died, lifetime_ns + lifetime_ns / 8 + NS_PER_S);
+}
+
+static struct mono lifetime_ends(const struct core *core, uint8_t vip, uint8_t node)
+{
+    return lifetime_ends_after(core, vip, node, core->members[node].died);
+}
+
+bool leftover_may_predate_start(const struct core *core, uint8_t vip)
+{
+    if (!lease_is_needed(core, vip))
+        return false;
+    EACH_BIT (node, core->config.vips[vip].candidates & core->nodes & ~BIT(core->config.self))
+        if (core->members[node].state == MEMBER_UNKNOWN &&
+            mono_before(core->now, lifetime_ends_after(core, vip, node, core->started_at)))
+            return true;
+    return false;
 }
 
 /*
@@ -122,8 +140,8 @@ static bool is_replaced(const struct core *core, uint8_t vip)
     return true;
 }
 
-/* Is a probe harmless, and would its silence mean anything? The reply to an IPv6 probe goes to all
- * hosts, and would take the clients from a successor. A node that hears no majority may be cut off
+/* Is a probe harmless, and would its silence mean anything? Some networks learn from the reply,
+ * which would take the clients from a successor. A node that hears no majority may be cut off
  * itself. */
 static bool should_probe(const struct core *core, uint8_t vip)
 {
@@ -288,6 +306,9 @@ static void note_reply(struct core *core, const struct event *event, const struc
 bool leftover_on_frame(struct core *core, const struct event *event, uint64_t mac)
 {
     const uint8_t vip = event->frame.vip;
+    /* A former holder may be a proxy as well. Mode quorum must assume that it has the address. */
+    if (frame_is_proxied(event) && !lease_is_needed(core, vip))
+        return false;
     EACH_BIT (node, core->leftovers[vip].nodes) {
         if (event->frame.is_virtual || may_be_from(core, vip, node, mac)) {
             note_reply(core, event, &core->members[node]);

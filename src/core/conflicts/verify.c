@@ -224,7 +224,7 @@ void verify_on_frame(struct core *core, const struct event *event, uint64_t mac)
         return; /* it arrives even if the probe was lost */
     if (event->frame.is_virtual || macs_is_reported(core, holder, mac)) {
         finish_probe(core, vip, VERIFIED_YES);
-    } else if (event->frame.is_gateway || (core->links[holder].vips & BIT(vip)) == 0) {
+    } else if (frame_is_proxied(event) || (core->links[holder].vips & BIT(vip)) == 0) {
         verify->is_proxied = true;
     } /* any other MAC is left to conflict.c [SPEC R82] */
 }

@@ -105,7 +105,7 @@ static bool reason_is_valid(const struct ipc_message *message, unsigned fields)
     if (fields & FIELD_LINK)
         return message->reason >= IPC_LINK_DOWN && message->reason < IPC_LINK_COUNT;
     if (fields & FIELD_FRAME)
-        return message->reason >= IPC_FRAME_HOST && message->reason <= IPC_FRAME_UNASKED;
+        return message->reason >= IPC_FRAME_HOST && message->reason <= IPC_FRAME_PROXY;
     if (fields & FIELD_UNTESTED)
         return message->reason <= IPC_PORT_UNTESTED;
     if (fields & FIELD_PINGED)

@@ -110,6 +110,7 @@ struct event {
             uint8_t vip;
             uint16_t address; /* EVENT_FRAME: index into the VIP's addresses */
             bool is_gateway;  /* EVENT_FRAME: from the default gateway, which may be a proxy */
+            bool is_proxy;    /* EVENT_FRAME: from a proxy that may also be a node's host */
             bool is_router;   /* EVENT_FRAME: the default gateway has the address itself */
             bool is_virtual;  /* EVENT_FRAME: a reply from the virtual MAC; its host is unknown */
             bool is_unasked;  /* EVENT_FRAME: an announcement or a request, not a reply */

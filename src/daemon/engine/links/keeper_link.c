@@ -451,6 +451,7 @@ bool keeper_link_to_event(const struct keeper_link *link, const struct ipc_messa
         return lost_event(message, ret);
     case IPC_FRAME:
         ret->frame.is_gateway = message->reason == IPC_FRAME_GATEWAY;
+        ret->frame.is_proxy = message->reason == IPC_FRAME_PROXY;
         ret->frame.is_router = message->reason == IPC_FRAME_ROUTER;
         ret->frame.is_virtual = message->reason == IPC_FRAME_VIRTUAL;
         ret->frame.is_unasked = message->reason == IPC_FRAME_UNASKED;

@@ -203,6 +203,53 @@ static void test_silence_counts_once_the_kernel_has_replied(void **state)
     assert_false(is_marked_after(T_NS));
 }
 
+static void reply_as_proxy(bool is_gateway)
+{
+    step(scene.core, 0,
+         (struct event){.type = EVENT_FRAME,
+                        .frame = {.mac = {2, [5] = HOLDER},
+                                  .is_gateway = is_gateway,
+                                  .is_proxy = !is_gateway}});
+}
+
+static void test_only_mode_quorum_counts_a_former_holder_that_is_a_proxy(void **state)
+{
+    (void)state;
+    for (unsigned run = 0; run < 4; run++) {
+        const bool is_quorum = run % 2 == 0;
+        begin(is_quorum ? VIP_QUORUM : VIP_AVAILABLE, LIFETIME_NS);
+        await_mark();
+        reply_as_proxy(run >= 2);
+        assert_int_equal(leftover_has_replied(&scene.core->leftovers[0]), is_quorum);
+    }
+}
+
+static void test_a_proxy_may_be_an_unheard_holder_until_the_lifetime_has_passed(void **state)
+{
+    (void)state;
+    static const struct {
+        uint64_t uptime_ns;
+        enum vip_mode mode;
+        enum member_state holder;
+        bool is_gateway;
+        bool counts;
+    } rows[] = {
+        {EXPIRY_NS - 1, VIP_QUORUM, MEMBER_UNKNOWN, false, true},
+        {EXPIRY_NS, VIP_QUORUM, MEMBER_UNKNOWN, false, false},
+        {0, VIP_QUORUM, MEMBER_UNKNOWN, true, false},
+        {0, VIP_QUORUM, MEMBER_ALIVE, false, false},
+        {0, VIP_AVAILABLE, MEMBER_UNKNOWN, false, false},
+    };
+    for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+        begin(rows[i].mode, LIFETIME_NS);
+        scene.core->members[HOLDER].state = rows[i].holder;
+        scene.core->started_at = scene.core->now;
+        step(scene.core, rows[i].uptime_ns, (struct event){.type = EVENT_TIMER});
+        reply_as_proxy(rows[i].is_gateway);
+        assert_int_equal(scene.core->arbiters[0].answered_mac[5] == HOLDER, rows[i].counts);
+    }
+}
+
 static void test_a_virtual_mac_that_outlasts_the_lease_is_waited_out(void **state)
 {
     (void)state;
@@ -261,6 +308,8 @@ int main(void)
         cmocka_unit_test(test_silence_proves_nothing_to_a_node_that_is_cut_off),
         cmocka_unit_test(test_silence_has_to_do_in_mode_available_or_without_a_lifetime),
         cmocka_unit_test(test_a_reply_from_the_virtual_mac_shows_that_probes_pass),
+        cmocka_unit_test(test_only_mode_quorum_counts_a_former_holder_that_is_a_proxy),
+        cmocka_unit_test(test_a_proxy_may_be_an_unheard_holder_until_the_lifetime_has_passed),
         cmocka_unit_test(test_a_virtual_mac_that_outlasts_the_lease_is_waited_out),
         cmocka_unit_test(test_silence_counts_once_the_kernel_has_replied),
         cmocka_unit_test(test_with_a_second_path_the_probes_pause_until_a_neighbour_replies),

@@ -123,6 +123,7 @@ enum ipc_frame {
     IPC_FRAME_ROUTER,  /* the default gateway, which has the address itself */
     IPC_FRAME_VIRTUAL, /* a reply from the VIP's virtual MAC, which identifies no host */
     IPC_FRAME_UNASKED, /* like IPC_FRAME_HOST, but certainly not the reply to a probe */
+    IPC_FRAME_PROXY,   /* like IPC_FRAME_GATEWAY, but the proxy may be a node's host */
 };
 
 /* The `reason` of IPC_MAC until a reply has shown that the switch port passes probes; then it is

@@ -55,8 +55,7 @@ def test_a_drain_keeps_connections_or_resets_them_behind_a_filter(make_site, net
 @pytest.mark.two_holders("the kernel of a killed holder")
 def test_a_killed_daemon_is_replaced(make_site, net, address, mode, keys):
     site = make_site(net, address, mode=mode, **keys).start()
-    # Linux confirms each new neighbour once, after 5 s. Those ARP requests belong to the start.
-    site.assert_stays("n1", 6 if "arp-limit" in net else 2)
+    site.assert_stays("n1", 2)
     with site.outage_below(sites.KERNEL_LEASE_MS if mode == "quorum" else sites.FAILOVER_MS[mode]):
         site.cluster["n1"].kill()
         site.cluster.wait_holder("n2", address)

@@ -115,6 +115,7 @@ def test_arp_limit_shuts_a_port_at_the_sixteenth_packet_in_a_second(make_link):
     link = make_link(limit)
     frame = request(link.n1.mac, link.n1.v4, UNLISTED)
     send(link.n1, *[frame] * 15, request(link.n1.mac, "::", VIP6))
+    assert reaches(link.n1.ns, link.n2.v4)  # the kernels' packets do not count
     time.sleep(1.05)
     send(link.n1, *[frame] * 8)
     time.sleep(0.5)

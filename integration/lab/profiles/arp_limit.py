@@ -1,13 +1,26 @@
 # SPDX-License-Identifier: MIT
-"""A limit on the ARP packets that a host sends, as dynamic ARP inspection has it."""
+"""A limit on ARP packets, as dynamic ARP inspection has it.
+
+Only the packets of programs count. A real switch counts the kernel's too, but the daemon cannot
+control those, and docs/NETWORK.md therefore says to trust the port.
+"""
 import collections
 import math
 
-from lab import discovery, frames
+from lab import discovery, frames, network
 from lab.profiles import base
 
 CISCO_DEFAULT = 15
 NO_LIMIT = math.inf
+# Marks the kernel's requests, in the target's MAC address, which receivers ignore.
+KERNEL_MARK = "00:00:00:00:00:01"
+
+
+def is_from_kernel(packet: discovery.Packet) -> bool:
+    """The daemon sends no replies but announcements."""
+    if packet.is_request:
+        return packet.frame[32:38] == frames.mac_bytes(KERNEL_MARK)
+    return packet.sender != packet.target
 
 
 class ArpLimit(base.Profile):
@@ -23,9 +36,17 @@ class ArpLimit(base.Profile):
     def start(self) -> None:
         self.cleanup.callback(discovery.Recorder(self.net, self.count).close)
 
+    def plug(self, host: network.Host) -> None:
+        """Frames from packet sockets bypass this hook."""
+        host.ns.run("nft", "-f", "-", stdin=(
+            "table arp limited { chain output { type filter hook output priority 0; "
+            f"arp operation request arp daddr ether set {KERNEL_MARK}; }}; }}\n"))
+
     def count(self, packet: discovery.Packet) -> None:
         port = packet.port
         if not packet.is_arp or not packet.is_from_host or port in (base.UPLINK, discovery.BRIDGE):
+            return
+        if is_from_kernel(packet):
             return
         second = [one for one in [*self.last_second[port], packet]
                   if packet.at_ns - one.at_ns < frames.NS_PER_S]

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 """With one VIP, ordinary events stay under the 15 ARP packets a second that Cisco's switches allow,
-and clients still learn of a move. The counts include the packets of the nodes' kernels."""
+and clients still learn of a move. The counts leave out the packets of the nodes' kernels."""
 import time
 
 import pytest
@@ -46,8 +46,7 @@ def test_an_ordinary_event_stays_under_the_limit(make_site, net, paths, event):
     site.start()
     site.meet_neighbours(4)
     site.wait_ok()
-    # The holder's kernel confirms each new neighbour after 5 s, which belongs to the start.
-    site.assert_stays("n1", 6 if event is blocked_standby else 2)
+    site.assert_stays("n1", 2)
     counter.reset_peaks()
     event(site)
     for name in ("n1", "n2"):
@@ -59,13 +58,10 @@ def test_an_ordinary_event_stays_under_the_limit(make_site, net, paths, event):
 @pytest.mark.parametrize("net", ["router", "plain", "port-security+router"])
 @timing.sensitive()
 def test_a_link_test_and_an_announcement_stay_under_the_limit(make_site, net, seconds):
-    """The announcement after 5 s ends the quick rounds, or precedes them. This bounds only the
-    daemon's share: a kernel would add a request for each new client in the same second."""
+    """The announcement after 5 s ends the quick rounds, or precedes them."""
     counter = arp_limit.ArpLimit(arp_limit.NO_LIMIT)
     site = make_site([counter, *names.parse(net)])
     site.add_second_path()
-    for host in site.net.hosts.values():
-        host.ns.ip("ntable change name arp_cache dev eth0 delay_probe 60000")
     site.cluster.start()
     site.cluster.wait_holder("n1")
     blocked_at = time.monotonic() + seconds
@@ -98,3 +94,23 @@ def test_hosts_that_ignore_one_kind_of_announcement_learn_a_move(make_site, igno
         site.assert_failover()
     for name in (network.CLIENT, router.NAME):
         assert frames.cached_mac(site.net.hosts[name].ns, site.address) == site.net.hosts["n2"].mac
+
+
+@pytest.mark.two_holders("the kernel of a host without power")
+@timing.sensitive()
+def test_every_address_reaches_a_router_that_takes_20_arp_packets_a_second(make_site):
+    addresses = [f"10.77.0.{100 + number}" for number in range(16)]
+    site = make_site("router")
+    site.configure(vip={"web": {"address": addresses}})
+    site.start()
+    gateway = site.net.hosts[router.NAME].ns
+    gateway.ip(*(f"neigh replace {address} dev eth0 lladdr {site.net.hosts['n1'].mac} nud stale"
+                 for address in addresses))
+    gateway.run("nft", "-f", "-", stdin=(
+        "table arp police { chain input { type filter hook input priority 0; "
+        "limit rate over 20/second burst 20 packets drop; }; }\n"))
+    site.power_off("n1")
+    site.cluster.wait_holder("n2", addresses[-1])
+    site.cluster.wait_until(
+        lambda: all(frames.cached_mac(gateway, address) == site.net.hosts["n2"].mac
+                    for address in addresses), "the router has learnt every address", 4)

@@ -32,14 +32,19 @@ _Static_assert(2 * BATCH_ADDRESSES <= PACKET_FRAMES_MAX, "a batch is sent at onc
 /* How long an announcement waits at most for the local route of a new IPv6 address. */
 #define LOCAL_WAIT_MAX_NS (100 * NS_PER_MS)
 
+/* A router that limits ARP takes only the first frames of a burst. The ARP replies therefore follow
+ * all other frames, so that each address has its chance [SPEC R80]. */
 struct batch {
     const uint8_t *virtual_mac;
+    unsigned arp_count; /* see count_arp() */
     unsigned count;
     struct frame frames[PACKET_FRAMES_MAX];
+    unsigned reply_count;
+    struct frame replies[BATCH_ADDRESSES];
 };
 
-/* Even with a virtual MAC address, the last frame has the interface's own as its Ethernet source,
- * so that other nodes can identify the sender. */
+/* Even with a virtual MAC address, an ARP reply or advertisement has the interface's own as its
+ * Ethernet source, so that other nodes can identify the sender. */
 static void batch_add(struct batch *batch, const struct interface *interface,
                       const struct conf_address *address, bool router)
 {
@@ -47,16 +52,30 @@ static void batch_add(struct batch *batch, const struct interface *interface,
 
     if (address->family == AF_INET) {
         frame_arp_request(mac, address->bytes, &batch->frames[batch->count++]);
-        frame_arp_reply(mac, address->bytes, &batch->frames[batch->count++]);
-    } else {
-        /* Port security drops that last frame, and RARP. Switches then learn the virtual MAC
-         * address from this solicitation, which no other host answers. */
-        if (batch->virtual_mac != NULL && interface->port.test.result != SENDER_PORT_OPEN)
-            frame_request(&(struct frame_request){.mac = mac, .sender = address, .target = address},
-                          &batch->frames[batch->count++]);
-        frame_advertisement(mac, address->bytes, router, &batch->frames[batch->count++]);
+        if (batch->arp_count < 2)
+            return;
+        frame_arp_reply(mac, address->bytes, &batch->replies[batch->reply_count]);
+        frame_set_source(&batch->replies[batch->reply_count++], interface->mac);
+        return;
     }
-    frame_set_source(&batch->frames[batch->count - 1], interface->mac);
+    /* Port security drops that advertisement, and RARP. Switches then learn the virtual MAC
+     * address from this solicitation, which no other host answers. */
+    if (batch->virtual_mac != NULL && interface->port.test.result != SENDER_PORT_OPEN)
+        frame_request(&(struct frame_request){.mac = mac, .sender = address, .target = address},
+                      &batch->frames[batch->count++]);
+    frame_advertisement(mac, address->bytes, router, &batch->frames[batch->count]);
+    frame_set_source(&batch->frames[batch->count++], interface->mac);
+}
+
+/* Appends the ARP replies, and addresses all frames to the gateways if this is their pass. */
+static void batch_finish(struct batch *batch, const struct interface *interface, bool to_gateway)
+{
+    memcpy(&batch->frames[batch->count], batch->replies,
+           batch->reply_count * sizeof(batch->replies[0]));
+    batch->count += batch->reply_count;
+    for (unsigned i = 0; to_gateway && i < batch->count; i++)
+        frame_set_destination(&batch->frames[i],
+                              interface->gateways[frame_is_arp(&batch->frames[i]) ? 0 : 1].mac);
 }
 
 /* Returns the end of the next batch: at most BATCH_ADDRESSES addresses on one interface. */
@@ -92,18 +111,17 @@ static void fill_batch(struct keeper *keeper, unsigned vip, unsigned end, struct
     const struct sweep *sweep = &keeper->vips[vip].announce;
     struct interface *interface =
         interfaces_of_address(keeper, vip, section->address_first + sweep->next);
-    const unsigned arp_count = count_arp(keeper, interface, sweep);
     bool is_router_known = false;
     bool router = false;
 
     batch->virtual_mac = virtual_mac_in_use(keeper, vip);
-    batch->count = 0;
+    batch->arp_count = count_arp(keeper, interface, sweep);
+    batch->count = batch->reply_count = 0;
     for (unsigned next = sweep->next; next < end; next++) {
         const struct conf_address *address = &keeper->conf.addresses[section->address_first + next];
-        const unsigned first = batch->count;
         struct gateway *gateway = &interface->gateways[address->family == AF_INET ? 0 : 1];
 
-        if (address->family == AF_INET && arp_count == 0)
+        if (address->family == AF_INET && batch->arp_count == 0)
             continue;
         if (sweep->to_gateway) {
             neighbours_refresh_gateway(gateway, &keeper->netlink, address->family,
@@ -119,11 +137,8 @@ static void fill_batch(struct keeper *keeper, unsigned vip, unsigned end, struct
             is_router_known = true;
         }
         batch_add(batch, interface, address, router);
-        if (address->family == AF_INET)
-            batch->count = first + arp_count;
-        for (unsigned i = first; sweep->to_gateway && i < batch->count; i++)
-            frame_set_destination(&batch->frames[i], gateway->mac);
     }
+    batch_finish(batch, interface, sweep->to_gateway);
 }
 
 /* The kernel adds the local route of an IPv6 address from a work queue, after it has acknowledged

@@ -101,8 +101,8 @@ class Cluster:
             except Exception as error:  # the rest has to go all the same
                 print(f"cluster: closing: {error}")
 
-    def client(self, address=VIP, ns=None):
-        one = client.Client(self.net, address, ns=ns)
+    def client(self, address=VIP, ns=None, per_ms=1):
+        one = client.Client(self.net, address, per_ms=per_ms, ns=ns)
         self.closers.append(one.close)
         return one
 

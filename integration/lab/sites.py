@@ -27,6 +27,8 @@ KERNEL_LEASE_MS = 3600
 CUT_OFF_MS = 3600
 SWITCHOVER_MS = 200
 VERIFY_SECONDS = 25
+# More would overload the userspace datapath of Open vSwitch on a busy machine.
+REQUESTS_PER_MS = 0.1
 DATAGRAM, MAGIC = struct.Struct("II16s"), 0x76677069  # as in test/bench/probe.h
 
 both_families = pytest.mark.parametrize("address", [VIP, VIP6], ids=["v4", "v6"])
@@ -141,7 +143,7 @@ class Site:
     @contextlib.contextmanager
     def outage_below(self, limit_ms: float) -> Iterator[None]:
         """Fails if a client waits that long during the block, beyond the machine's own stall."""
-        running = {where: self.cluster.client(self.address, ns)
+        running = {where: self.cluster.client(self.address, ns, REQUESTS_PER_MS)
                    for where, ns in self.clients.items()}
         time.sleep(0.3)  # an outage that began before the clients would look too short
         yield

@@ -25,6 +25,7 @@
 
 #define NAP_NS        NS_PER_MS
 #define PROBES_MAX    1200000U /* 20 minutes of one per millisecond */
+#define RATE_MIN      0.01
 #define RATE_MAX      100
 #define NAMES_MAX     16U
 #define OUTAGES_MAX   200U
@@ -281,17 +282,17 @@ int main(int argc, char **argv)
     const struct sigaction stop = {.sa_handler = on_signal};
     const struct sched_param priority = {.sched_priority = REALTIME_PRIO};
     int seconds = argc >= 4 ? atoi(argv[3]) : SECONDS_MAX;
-    int rate = argc >= 5 ? atoi(argv[4]) : 1;
+    double rate = argc >= 5 ? strtod(argv[4], NULL) : 1;
     int port = argc >= 3 ? atoi(argv[2]) : 0;
     pid_t recorder = -1;
     bool realtime;
 
-    if (argc < 3 || argc > 5 || port <= 0 || port > UINT16_MAX || seconds <= 0 || rate <= 0 ||
-        rate > RATE_MAX) {
+    if (argc < 3 || argc > 5 || port <= 0 || port > UINT16_MAX || seconds <= 0 ||
+        !(rate >= RATE_MIN && rate <= RATE_MAX)) {
         (void)fprintf(stderr, "usage: vg-ping ADDRESS PORT [SECONDS [RATE]]\n");
         return 2;
     }
-    client.tick_ns = NS_PER_MS / rate;
+    client.tick_ns = (int64_t)((double)NS_PER_MS / rate);
     client.to_length = probe_address(argv[1], (uint16_t)port, &client.to);
     client.fd = client.to_length == 0
                     ? -1

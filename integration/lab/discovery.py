@@ -61,13 +61,14 @@ def request(mac: str, sender: str, target: str) -> bytes:
     return icmpv6(SOLICITATION, mac, packed(sender) + group, bytes(4) + packed(target) + option)
 
 
-def reply(asked: "Packet", mac: str) -> bytes:
-    """Builds the reply that the owner of the requested address would send from that MAC address."""
+def reply(asked: "Packet", mac: str, override: bool = True) -> bytes:
+    """Builds the reply that the owner of the requested address would send from that MAC address.
+    An IPv6 proxy would not `override`."""
     if asked.is_arp:
         frame = arp(REPLY, mac, asked.target, asked.frame[22:32])
     else:
         destination, flags = ((frames.ALL_NODES[1], OVERRIDE) if asked.sender == "::"
-                              else (asked.sender, OVERRIDE | SOLICITED))
+                              else (asked.sender, SOLICITED | (OVERRIDE if override else 0)))
         frame = icmpv6(ADVERTISEMENT, mac, packed(asked.target) + packed(destination),
                        bytes([flags, 0, 0, 0]) + packed(asked.target) + TARGET_OPTION
                        + frames.mac_bytes(mac))

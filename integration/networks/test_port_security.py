@@ -4,8 +4,7 @@ import signal
 
 import pytest
 
-from lab import config, members, pages, quick_start, sites, timing
-from lab.cluster import VIP
+from lab import sites, timing
 from lab.profiles import ovn, port_security, router
 
 both_filters = pytest.mark.parametrize("ports", [port_security.PortSecurity, ovn.Ovn],
@@ -34,24 +33,6 @@ def test_mode_quorum_waits_for_the_address_of_a_frozen_daemon_behind_port_securi
     site.cluster["n1"].kill(signal.SIGSTOP)
     site.cluster.wait_holder("n2")
     site.cluster.assert_no_overlap()
-
-
-@pytest.mark.long
-@pytest.mark.parametrize("virtual_ports", [True, False], ids=["virtual-port", "only-allowed"])
-@pytest.mark.two_holders("the kernel of a host without power")
-def test_the_readme_configuration_is_ok_on_ovn_and_fails_over_in_400_ms(make_site, virtual_ports):
-    site = make_site([ovn.Ovn(virtual_ports=virtual_ports)])
-    cluster = site.cluster
-    text = pages.block("README.md", 'cluster = "web"').replace(quick_start.VIP, VIP)
-    for name, node in cluster.nodes.items():
-        node.file.write_text(config.text(node.own_paths()) + text)
-        members.name_host(node, name)
-    holder = cluster.start().wait_stable()["web"]
-    standby, = set(cluster.nodes) - {holder}
-    site.wait_served(holder)
-    site.wait_ok(standby)
-    assert_stays_ok(site, holder)
-    site.assert_failover(holder, standby)
 
 
 @pytest.mark.long

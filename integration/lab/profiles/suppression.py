@@ -21,6 +21,7 @@ class Suppression(base.Hypervisors):
         super().__init__()
         self.entries: dict[str, tuple[str, str]] = {}  # by IP address: the port and the MAC address
         self.guests: list[str] = []
+        self.withdrawn: set[str] = set()
         self.worker = concurrent.futures.ThreadPoolExecutor(1)
         self.updates: list[concurrent.futures.Future[None]] = []
 
@@ -40,7 +41,7 @@ class Suppression(base.Hypervisors):
         self.guests.append(name)
 
     def learn(self, packet: discovery.Packet) -> None:
-        if not packet.is_from_host or packet.binding is None or packet.port in self.net.isolated:
+        if not packet.is_from_host or packet.binding is None or packet.port in self.withdrawn:
             return
         address, mac = packet.binding
         if packet.port in self.guests and self.entries.get(address) != (packet.port, mac):
@@ -56,6 +57,7 @@ class Suppression(base.Hypervisors):
 
     def withdraw(self, port: str) -> None:
         """Forgets a guest's addresses, as EVPN does once its hypervisor has noticed its death."""
+        self.withdrawn.add(port)
         self.wait_for_routes()
         gone = [address for address, entry in self.entries.copy().items() if entry[0] == port]
         self.net.switch.ip(*(f"neigh replace {address} dev {name}-br nud failed"

@@ -52,20 +52,6 @@ bool gateway_is_needed(const struct conf *conf)
     return is_needed;
 }
 
-/* Builds the probe. Nothing is known about the port here, so a gateway outside this host's networks
- * is asked in both forms. Returns the number of frames. */
-static unsigned build_probes(const struct sender *sender, struct sender_probe probe,
-                             struct frame ret[static 2])
-{
-    const unsigned count = sender_build(sender, probe, &ret[0]);
-
-    if (sender_choose(sender, probe.purpose, probe.target) ==
-        sender_choose(sender, SENDER_PAST_FILTER, probe.target))
-        return count;
-    probe.purpose = SENDER_PAST_FILTER;
-    return count + sender_build(sender, probe, &ret[count]);
-}
-
 /* Probes the gateway at the MAC address `to`, or by broadcast. Returns 0 or -errno. */
 static int send_probe(const struct prober *prober, const struct conf_address *address,
                       const uint8_t *to)
@@ -80,12 +66,11 @@ static int send_probe(const struct prober *prober, const struct conf_address *ad
                   strerror(-result));
     } else if (link != NULL && link->ethernet) {
         const struct sender sender = sender_of_link(prober->conf, &host, link);
-        struct frame frames[2];
-        const unsigned count =
-            build_probes(&sender, (struct sender_probe){SENDER_FOR_HOST, address, to}, frames);
+        struct sender_frames probe = sender_build_for_gateway(&sender, address, to);
 
-        result =
-            count > 0 ? packet_send(prober->send_fd, link->ifindex, frames, count) : -EADDRNOTAVAIL;
+        result = probe.count > 0
+                     ? packet_send(prober->send_fd, link->ifindex, probe.frames, probe.count)
+                     : -EADDRNOTAVAIL;
     } else {
         result = link == NULL ? -ENETUNREACH : -EAFNOSUPPORT;
     }

@@ -34,7 +34,7 @@
  *   listen         detects other hosts that use a VIP
  *   probe          probes the addresses of VIPs
  *   link_frames    exchanges frames with the daemons of other nodes
- *   proxy_arp      distinguishes a gateway that has a VIP from one that answers for other hosts
+ *   proxy_arp      distinguishes a host that has a VIP from one that answers for other hosts
  *   neighbours     the gateway and other hosts on the link of a VIP
  *   sibling        other interfaces of this host on that link
  *

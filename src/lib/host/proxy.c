@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MIT
 #include "host/proxy.h"
 
+#include <string.h>
+
 void proxy_add(struct proxy_samples *samples, struct proxy_network network,
                const struct conf_address *address)
 {
@@ -29,4 +31,51 @@ int proxy_find(const struct proxy_samples *samples, const struct conf_address *a
         if (conf_address_equal(&samples->addresses[i], address))
             return (int)i;
     return -1;
+}
+
+struct proxy_suspect *proxy_find_suspect(struct proxy_suspects *suspects, const uint8_t *mac)
+{
+    for (unsigned i = 0; i < PROXY_SUSPECTS_MAX; i++) {
+        struct proxy_suspect *suspect = &suspects->hosts[i];
+
+        if (suspect->probed_ns != 0 && memcmp(suspect->mac, mac, FRAME_MAC_BYTES) == 0)
+            return suspect;
+    }
+    return NULL;
+}
+
+static struct proxy_suspect *find_oldest(struct proxy_suspects *suspects)
+{
+    struct proxy_suspect *oldest = &suspects->hosts[0];
+
+    for (unsigned i = 1; i < PROXY_SUSPECTS_MAX; i++)
+        if (suspects->hosts[i].probed_ns < oldest->probed_ns)
+            oldest = &suspects->hosts[i];
+    return oldest;
+}
+
+struct proxy_suspect *proxy_add_suspect(struct proxy_suspects *suspects, const uint8_t *mac,
+                                        uint64_t now_ns)
+{
+    struct proxy_suspect *suspect = proxy_find_suspect(suspects, mac);
+
+    if (suspect == NULL)
+        suspect = find_oldest(suspects);
+    *suspect = (struct proxy_suspect){.probed_ns = now_ns};
+    memcpy(suspect->mac, mac, FRAME_MAC_BYTES);
+    return suspect;
+}
+
+void proxy_note_reply(struct proxy_suspects *suspects, const struct frame_binding *binding)
+{
+    struct proxy_suspect *suspect = proxy_find_suspect(suspects, binding->mac);
+    const int sample = suspect != NULL ? proxy_find(&suspect->samples, &binding->address) : -1;
+
+    if (sample >= 0)
+        suspect->answered |= 1U << sample;
+}
+
+bool proxy_is_proven(const struct proxy_suspect *suspect)
+{
+    return suspect != NULL && suspect->answered == (1U << PROXY_SUSPECT_SAMPLES) - 1;
 }

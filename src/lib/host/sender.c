@@ -66,39 +66,156 @@ const struct conf_address *sender_choose(const struct sender *sender, enum sende
 {
     if (purpose == SENDER_ANONYMOUS)
         return NULL;
-    /* Port security passes ::, because every IPv6 host must test its addresses. */
     if (target->family == AF_INET6)
-        return purpose != SENDER_FOR_VIP && sender->ipv6.family != 0 ? &sender->ipv6 : NULL;
+        return sender->ipv6.family != 0 ? &sender->ipv6 : NULL;
     const struct conf_address *near = find_in_network(sender, target);
 
     if (purpose == SENDER_PAST_FILTER || sender->port == SENDER_PORT_FILTERED)
         return near != NULL ? near : find_main(sender);
     /* With rp_filter or arp_ignore=2, a host ignores a request from another network. */
-    return purpose != SENDER_FOR_VIP ? near : NULL;
+    return purpose == SENDER_FOR_HOST ? near : NULL;
+}
+
+/* Builds the request, or the anonymous form if it has no sender. */
+static void build_frame(const struct frame_request *request, struct frame *ret)
+{
+    if (request->sender != NULL) {
+        frame_request(request, ret);
+        return;
+    }
+    frame_probe(request->mac, request->target, ret);
+    if (request->to != NULL)
+        frame_set_destination(ret, request->to);
 }
 
 unsigned sender_build(const struct sender *sender, struct sender_probe probe, struct frame *ret)
 {
-    const struct conf_address *own = sender_choose(sender, probe.purpose, probe.target);
+    const struct frame_request request = {.mac = sender->mac,
+                                          .sender =
+                                              sender_choose(sender, probe.purpose, probe.target),
+                                          .target = probe.target,
+                                          .to = probe.to};
 
-    if (own != NULL) {
-        const struct frame_request request = {.mac = sender->mac,
-                                              .sender = own,
-                                              .target = probe.target,
-                                              .to = probe.to,
-                                              .is_for_all_nodes =
-                                                  probe.purpose == SENDER_FOR_HOLDER};
-
-        frame_request(&request, ret);
-        return 1;
-    }
-    if (probe.target->family == AF_INET6 && probe.purpose != SENDER_FOR_VIP &&
-        probe.purpose != SENDER_FOR_HOLDER)
+    if (request.sender == NULL && probe.target->family == AF_INET6)
         return 0; /* a router that is booting would lose its address [RFC 4862 5.4.3] */
-    frame_probe(sender->mac, probe.target, ret);
-    if (probe.to != NULL)
-        frame_set_destination(ret, probe.to);
+    build_frame(&request, ret);
     return 1;
+}
+
+/* The sender addresses of one probe. NULL stands for the anonymous form. */
+struct forms {
+    const struct conf_address *first;
+    const struct conf_address *second; /* the same as `first` if one frame is enough */
+};
+
+static struct forms only(const struct conf_address *own)
+{
+    return (struct forms){own, own};
+}
+
+static struct sender_frames build_frames(struct frame_request request, struct forms forms)
+{
+    struct sender_frames ret = {.has_ordinary = forms.first != NULL || forms.second != NULL};
+
+    request.sender = forms.first;
+    build_frame(&request, &ret.frames[ret.count++]);
+    request.sender = forms.second;
+    if (forms.second != forms.first)
+        build_frame(&request, &ret.frames[ret.count++]);
+    return ret;
+}
+
+struct sender_frames sender_build_for_gateway(const struct sender *sender,
+                                              const struct conf_address *gateway, const uint8_t *to)
+{
+    const struct forms forms = {sender_choose(sender, SENDER_FOR_HOST, gateway),
+                                sender_choose(sender, SENDER_PAST_FILTER, gateway)};
+
+    if (forms.first == NULL && gateway->family == AF_INET6)
+        return (struct sender_frames){0};
+    return build_frames((struct frame_request){.mac = sender->mac, .target = gateway, .to = to},
+                        forms);
+}
+
+/* An untested port gets both forms. Only the ordinary one passes a filter, and only the anonymous
+ * one reveals a second address of the gateway, or a host that ignores this node's network. */
+static struct forms choose_ipv4_forms(const struct sender *sender,
+                                      const struct sender_vip_probe *probe)
+{
+    const struct conf_address *usual = sender_choose(sender, SENDER_FOR_VIP, probe->target);
+    const struct conf_address *near = sender_choose(sender, SENDER_FOR_HOST, probe->target);
+    const struct conf_address *own = sender_choose(sender, SENDER_PAST_FILTER, probe->target);
+    const bool is_untested = sender->port == SENDER_PORT_UNTESTED;
+    const struct forms both = {usual, is_untested ? own : usual};
+
+    if (probe->follows_ordinary_reply)
+        return only(own);
+    if (probe->is_held)
+        return only(usual);
+    /* A filter on the holder's port drops a virtual MAC address's reply to the anonymous form. */
+    switch (probe->occasion) {
+    case SENDER_DUPLICATE_TEST:
+        /* A sixth packet would take a first start too close to a switch's limit [SPEC R162]. */
+        return probe->attempt % 3 == 2 ? only(usual) : both;
+    case SENDER_VERIFICATION:
+        if (probe->has_virtual_mac)
+            return only((probe->attempt % 2 == 0) == is_untested ? near : usual);
+        return both;
+    case SENDER_SILENT_HOLDER:
+        return probe->has_virtual_mac && near != NULL ? only(near) : both;
+    case SENDER_CONFIRMATION:
+    case SENDER_SAMPLE:
+        break;
+    }
+    return only(usual);
+}
+
+/* Returns the link-local address that follows from a MAC address [RFC 4291 appendix A]. */
+static struct conf_address derive_link_local(const uint8_t mac[static FRAME_MAC_BYTES])
+{
+    return (struct conf_address){.family = AF_INET6,
+                                 .prefix = 64,
+                                 .bytes = {0xfe, 0x80, [8] = mac[0] ^ 2U, mac[1], mac[2], 0xff,
+                                           0xfe, mac[3], mac[4], mac[5]}};
+}
+
+/*
+ * OVN sends a VIP's traffic to the port that last solicited it in the usual way, which includes the
+ * anonymous form. So only the holder may use that form; it needs it, because the reply names a
+ * second holder even with a virtual MAC address.
+ *
+ * Port security passes no link-local address but the `derived` one. That address works even if this
+ * host does not have it, because the reply goes to the MAC address in the solicitation.
+ */
+static struct forms choose_ipv6_forms(const struct sender *sender,
+                                      const struct sender_vip_probe *probe,
+                                      const struct conf_address *derived)
+{
+    const bool has_other = sender->ipv6.family != 0 && !conf_address_equal(&sender->ipv6, derived);
+    const struct conf_address *own = has_other ? &sender->ipv6 : derived;
+
+    if (probe->is_held && !probe->follows_ordinary_reply && probe->occasion != SENDER_SAMPLE)
+        return only(NULL);
+    /* A cache would answer two broadcasts twice, and its second reply would seem a confirmation. */
+    if (probe->occasion == SENDER_DUPLICATE_TEST || probe->occasion == SENDER_VERIFICATION)
+        return only(probe->attempt % 2 == 0 ? own : derived);
+    return (struct forms){own, derived};
+}
+
+struct sender_frames sender_build_for_vip(const struct sender *sender,
+                                          const struct sender_vip_probe *probe)
+{
+    const struct conf_address derived = derive_link_local(sender->mac);
+    /* OVN ignores a solicitation to all nodes. The owner's reply to it has the override flag. */
+    const struct frame_request request = {.mac = sender->mac,
+                                          .target = probe->target,
+                                          .to = probe->to,
+                                          .is_for_all_nodes = probe->occasion != SENDER_SAMPLE ||
+                                                              probe->to != NULL};
+
+    return build_frames(request, probe->target->family == AF_INET
+                                     ? choose_ipv4_forms(sender, probe)
+                                     : choose_ipv6_forms(sender, probe, &derived));
 }
 
 void sender_build_link(const struct sender *sender, enum sender_purpose purpose,

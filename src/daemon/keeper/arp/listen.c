@@ -244,7 +244,7 @@ static void handle_binding(struct keeper *keeper, struct interface *interface,
         message.address = keeper->probes.verified_address[entry->vip];
     message.reason = (uint16_t)classify(keeper, entry->vip, binding, mac);
     memcpy(message.mac, mac, sizeof(message.mac));
-    if (message.reason != IPC_FRAME_GATEWAY)
+    if (message.reason != IPC_FRAME_GATEWAY && message.reason != IPC_FRAME_PROXY)
         vip_note_conflict(&keeper->vips[entry->vip]);
     engine_link_try_send(&keeper->engine, &message);
 }

@@ -4,7 +4,8 @@
  *
  * Their traffic proves that this host can receive [SPEC R75]: the keeper probes a few of them, and
  * any ARP packet or neighbour advertisement that arrives counts. These frames queue in small
- * sockets that are read only on demand, so a busy link never wakes the keeper.
+ * sockets that are read only on demand, so a busy link never wakes the keeper. The addresses of
+ * nodes and VIPs are not probed, because their host may be the one that has just failed.
  */
 #include "arp/neighbours.h"
 
@@ -41,11 +42,13 @@ void neighbours_refresh_gateway(struct gateway *gateway, struct netlink *netlink
     resolver_aim(&gateway->resolver, &gateway->address, gateway->known ? gateway->mac : NULL);
 }
 
-/* Records that the gateway does proxy ARP if the frame is its reply for a sample address. */
-static void note_sample_reply(struct gateway *gateway, const struct frame_binding *binding)
+/* Records the frame if it is the reply of the gateway or a suspect for a sample address. */
+static void note_sample_reply(struct interface *interface, const struct frame_binding *binding)
 {
-    struct gateway_proxy *proxy = &gateway->proxy;
+    const unsigned family = binding->address.family == AF_INET ? 0 : 1;
+    struct gateway_proxy *proxy = &interface->gateways[family].proxy;
 
+    proxy_note_reply(&interface->neighbours.suspects[family], binding);
     proxy->is_proven |= memcmp(binding->mac, proxy->mac, FRAME_MAC_BYTES) == 0 &&
                         proxy_find(&proxy->samples, &binding->address) >= 0;
 }
@@ -105,9 +108,7 @@ void neighbours_close(struct interface *interface)
     neighbours->is_open = false;
 }
 
-/* True for the address of a node or VIP. These are not probed, because their host may be the one
- * that has just failed. */
-static bool is_cluster_address(const struct keeper *keeper, const struct conf_address *address)
+bool neighbours_is_cluster_address(const struct keeper *keeper, const struct conf_address *address)
 {
     return conf_has_node_address(&keeper->conf, address) ||
            lookup_find(&keeper->lookup, address) != NULL;
@@ -130,7 +131,7 @@ void neighbours_add(const struct keeper *keeper, struct interface *interface,
     struct neighbours *neighbours = &interface->neighbours;
 
     if (host->address.family != AF_INET || packet_address_tail(&host->address) == 0 ||
-        (host->mac[0] & 1) != 0 || is_cluster_address(keeper, &host->address))
+        (host->mac[0] & 1) != 0 || neighbours_is_cluster_address(keeper, &host->address))
         return;
     neighbours_forget(interface, host->mac);
     neighbours->count += neighbours->count < NEIGHBOURS_MAX;
@@ -151,7 +152,8 @@ static void note_survey_reply(const struct keeper *keeper, struct interface *int
     const bool was_asked = is_gateway || is_named || (address != 0 && address == survey->host);
     const enum reach_level level = is_gateway ? REACH_GATEWAY : REACH_HOST;
 
-    if (!was_asked || !frame_may_be_reply(host) || is_cluster_address(keeper, &host->address))
+    if (!was_asked || !frame_may_be_reply(host) ||
+        neighbours_is_cluster_address(keeper, &host->address))
         return;
     survey->has_named |= address != 0 && address == survey->named;
     if (level > survey->level) {
@@ -178,7 +180,7 @@ static void read_frames(struct keeper *keeper, struct interface *interface, int 
                 continue; /* a node is no neighbour */
             neighbours_add(keeper, interface, &host);
             note_survey_reply(keeper, interface, &host);
-            note_sample_reply(&interface->gateways[host.address.family == AF_INET ? 0 : 1], &host);
+            note_sample_reply(interface, &host);
         }
     }
 }
@@ -229,7 +231,8 @@ static struct gateway *find_gateway(struct keeper *keeper, struct interface *int
         return NULL;
     neighbours_refresh_gateway(gateway, &keeper->netlink, KEEPER_FAMILY(family),
                                interface->ifindex);
-    return gateway->exists && !is_cluster_address(keeper, &gateway->address) ? gateway : NULL;
+    return gateway->exists && !neighbours_is_cluster_address(keeper, &gateway->address) ? gateway
+                                                                                        : NULL;
 }
 
 void neighbours_resolve_gateway(struct keeper *keeper, struct interface *interface)

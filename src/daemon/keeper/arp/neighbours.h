@@ -44,11 +44,14 @@ struct neighbours {
     unsigned unanswered; /* probes of neighbours_probe() since a frame arrived */
     unsigned count;
     struct neighbour hosts[NEIGHBOURS_MAX]; /* newest first */
+    struct proxy_suspects suspects[KEEPER_FAMILIES];
 };
 
 /* Opens the sockets in `fds`, for each address family that listen.c has a socket for. */
 void neighbours_open(struct interface *interface);
 void neighbours_close(struct interface *interface);
+/* True for the address of a node or VIP. */
+bool neighbours_is_cluster_address(const struct keeper *keeper, const struct conf_address *address);
 /* Reads the collected frames and remembers their senders. */
 void neighbours_read(struct keeper *keeper, struct interface *interface);
 /* Remembers a host, unless it is a node or has the address of a VIP. */

@@ -4,6 +4,7 @@
 
 #include "arp/link_frames.h"
 #include "arp/neighbours.h"
+#include "arp/proxy_arp.h"
 #include "base/interfaces.h"
 #include "base/vip.h"
 #include "state.h"
@@ -18,7 +19,8 @@
 #include <string.h>
 #include <sys/socket.h>
 
-#define BATCH_ADDRESSES PACKET_FRAMES_MAX
+/* Linux delays a proxy's reply by up to 0.8 s. */
+#define PROXY_REPLY_NS NS_PER_S
 
 static bool can_probe(struct keeper *keeper, unsigned vip)
 {
@@ -31,63 +33,54 @@ static bool can_probe(struct keeper *keeper, unsigned vip)
     return false;
 }
 
-/* Might the anonymous form fail for a reason that the test of this node's port cannot show? */
-static bool has_second_form(const struct conf_vip *section, const struct conf_address *address)
+/* Describes a broadcast probe for one of the VIP's addresses. sender.c chooses its form. */
+static struct sender_vip_probe describe(const struct keeper *keeper, unsigned vip,
+                                        enum sender_occasion occasion,
+                                        const struct conf_address *address)
 {
-    return section->has_mac || address->family == AF_INET6;
+    return (struct sender_vip_probe){.occasion = occasion,
+                                     .target = address,
+                                     .attempt = keeper->probes.attempt[vip],
+                                     .is_held = keeper->vips[vip].phase == VIP_HELD,
+                                     .has_virtual_mac = keeper->conf.vips[vip].has_mac};
 }
 
-/* Returns how to ask for the holder. Where there are two forms, a standby retries an unanswered
- * verification in the other. For IPv6 it begins with the one that is safe on OVN, unless the
- * port is known to be open. */
-static enum sender_purpose holder_purpose(struct keeper *keeper, unsigned vip,
-                                          const struct conf_address *address)
+static void count_attempt(struct probes *probes, unsigned vip, bool is_retry)
 {
-    const bool begins_ordinary =
-        address->family == AF_INET6 &&
-        interfaces_of_vip(keeper, vip)->port.test.result != SENDER_PORT_OPEN;
-
-    if (keeper->vips[vip].phase != VIP_ABSENT || !has_second_form(&keeper->conf.vips[vip], address))
-        return SENDER_FOR_VIP;
-    return begins_ordinary != keeper->probes.tries_second_form[vip] ? SENDER_FOR_HOLDER
-                                                                    : SENDER_FOR_VIP;
+    probes->attempt[vip] = is_retry ? (uint8_t)(probes->attempt[vip] + 1) : 0;
 }
 
 void probe_start(struct keeper *keeper, unsigned vip)
 {
+    count_attempt(&keeper->probes, vip, probe_is_pending(keeper, vip));
     if (can_probe(keeper, vip))
         sweep_start(&keeper->vips[vip].probe);
 }
 
 /* The holder's kernel replies even if its daemon is dead, which proves that this host can receive.
- * With a virtual MAC address, a filter on the holder's port drops the reply to the anonymous form.
- * Mode quorum cannot risk that, and needs no reply from a daemon. */
+ * Mode quorum needs only that reply. Mode available needs the daemon's too, and for IPv4 one link
+ * frame asks for both. */
 void probe_link(struct keeper *keeper, unsigned vip, uint8_t rank, const uint8_t *mac)
 {
     static const uint8_t all[FRAME_MAC_BYTES];
     const struct conf_vip *section = &keeper->conf.vips[vip];
     const struct conf_address *address = &keeper->conf.addresses[section->address_first];
-    struct interface *interface = interfaces_of_vip(keeper, vip);
-    const uint8_t *to = memcmp(mac, all, sizeof(all)) != 0 ? mac : NULL;
+    struct sender_vip_probe probe = describe(keeper, vip, SENDER_SILENT_HOLDER, address);
     struct frame_link link = {.kind = FRAME_LINK_PROBE, .rank = rank};
 
     if (section->address_count == 0 || !can_probe(keeper, vip))
         return;
+    probe.to = memcmp(mac, all, sizeof(all)) != 0 ? mac : NULL;
     keeper->probes.needs_unicast[section->address_first] = false;
+    if (section->mode == CONF_QUORUM)
+        keeper->probes.proxy_end_ns[vip] = 0; /* every reply of that kernel must count */
     keeper->probes.reply_end_ns[vip] = clock_now_ns() + PROBE_REPLY_NS;
-    if (section->mode == CONF_QUORUM && has_second_form(section, address)) {
-        switch_port_probe(keeper, interface, (struct sender_probe){SENDER_FOR_HOLDER, address, to});
-        if (address->family == AF_INET6)
-            switch_port_probe(keeper, interface,
-                              (struct sender_probe){SENDER_FOR_VIP, address, to});
-        return;
-    }
-    if (address->family == AF_INET)
-        memcpy(link.target, address->bytes, sizeof(link.target));
+    if (section->mode == CONF_QUORUM || address->family == AF_INET6)
+        switch_port_probe_vip(keeper, interfaces_of_vip(keeper, vip), &probe);
     else
-        switch_port_probe(keeper, interface,
-                          (struct sender_probe){holder_purpose(keeper, vip, address), address, to});
-    link_frames_send(keeper, vip, link, to);
+        memcpy(link.target, address->bytes, sizeof(link.target));
+    if (section->mode != CONF_QUORUM)
+        link_frames_send(keeper, vip, link, probe.to);
 }
 
 /* Prepares a standby's probe, which the holder should answer. */
@@ -95,7 +88,7 @@ static void expect_reply(struct keeper *keeper, unsigned vip)
 {
     struct probes *probes = &keeper->probes;
 
-    probes->tries_second_form[vip] = probes->is_unanswered[vip] && !probes->tries_second_form[vip];
+    count_attempt(probes, vip, probes->is_unanswered[vip]);
     probes->is_unanswered[vip] = true;
     port_security_prompt(&interfaces_of_vip(keeper, vip)->port.test,
                          clock_now_ns() + PROBE_REPLY_NS);
@@ -131,18 +124,25 @@ bool probe_is_pending(const struct keeper *keeper, unsigned vip)
 bool probe_confirm(struct keeper *keeper, const struct lookup_entry *entry,
                    const struct frame_binding *reply)
 {
-    const enum sender_purpose purpose =
-        reply->may_answer_probe ? SENDER_FOR_VIP : SENDER_FOR_HOLDER;
-    const bool is_virtual =
-        memcmp(reply->mac, keeper->conf.vips[entry->vip].mac, FRAME_MAC_BYTES) == 0;
-    const bool may_be_cached = reply->is_solicited && !reply->may_answer_probe;
+    const unsigned vip = entry->vip;
+    const bool is_virtual = memcmp(reply->mac, keeper->conf.vips[vip].mac, FRAME_MAC_BYTES) == 0;
+    const bool is_doubted = probe_is_pending(keeper, vip) &&
+                            keeper->probes.needs_unicast[entry->index] &&
+                            (is_virtual || frame_is_ordinary_reply(reply));
+    const enum proxy_arp_result test =
+        !is_virtual && clock_now_ns() < keeper->probes.proxy_end_ns[vip]
+            ? proxy_arp_test(keeper, vip, reply)
+            : PROXY_ARP_UNPROVEN;
+    struct sender_vip_probe probe = describe(keeper, vip, SENDER_CONFIRMATION, &entry->address);
 
-    if (!probe_is_pending(keeper, entry->vip) || !keeper->probes.needs_unicast[entry->index] ||
-        !(is_virtual || may_be_cached))
+    if (test == PROXY_ARP_PROVEN)
         return false;
+    if (test != PROXY_ARP_BEGUN && !is_doubted)
+        return test == PROXY_ARP_PENDING;
     keeper->probes.needs_unicast[entry->index] = false;
-    switch_port_probe(keeper, interfaces_of_vip(keeper, entry->vip),
-                      (struct sender_probe){purpose, &entry->address, reply->mac});
+    probe.to = reply->mac;
+    probe.follows_ordinary_reply = !reply->may_answer_probe;
+    switch_port_probe_vip(keeper, interfaces_of_vip(keeper, vip), &probe);
     return true;
 }
 
@@ -153,23 +153,41 @@ void probe_note_reply(struct keeper *keeper, unsigned vip)
     keeper->probes.is_unanswered[vip] = false;
 }
 
-/* Builds the sweep's probe for conf.addresses[index]. Returns the number of frames. */
-static unsigned build_probe(struct keeper *keeper, unsigned vip, unsigned index, struct frame *ret)
+/* Notes that caches and proxies may answer the ordinary probe for conf.addresses[index]. */
+static void expect_false_replies(struct keeper *keeper, unsigned vip, unsigned index,
+                                 bool is_verification)
 {
-    const struct conf_vip *section = &keeper->conf.vips[vip];
-    const struct sender *sender = switch_port_sender(keeper, interfaces_of_vip(keeper, vip));
+    struct interface *interface = interfaces_of_vip(keeper, vip);
+    const bool is_ipv4 = keeper->conf.addresses[index].family == AF_INET;
+
+    /* A gateway with proxy ARP must not seem a foreign host. */
+    if (is_ipv4)
+        neighbours_resolve_gateway(keeper, interface);
+    keeper->probes.needs_unicast[index] |= !is_verification;
+    /* An IPv4 holder's reply looks like a proxy's. Behind a filter, every verification would
+     * therefore cost three more ARP packets. */
+    if (!is_verification || !is_ipv4 || interface->port.test.result != SENDER_PORT_FILTERED)
+        keeper->probes.proxy_end_ns[vip] = clock_now_ns() + PROXY_REPLY_NS;
+}
+
+/* Builds the sweep's probe for conf.addresses[index]. Returns the number of frames. */
+static unsigned build_probe(struct keeper *keeper, unsigned vip, unsigned index,
+                            struct frame ret[static SENDER_FRAMES_MAX])
+{
     const bool is_verification = keeper->vips[vip].probe.end != 0;
-    struct sender_probe probe = {SENDER_FOR_VIP, &keeper->conf.addresses[index], NULL};
+    const struct sender_vip_probe probe =
+        describe(keeper, vip, is_verification ? SENDER_VERIFICATION : SENDER_DUPLICATE_TEST,
+                 &keeper->conf.addresses[index]);
+    const struct sender_frames built =
+        sender_build_for_vip(switch_port_sender(keeper, interfaces_of_vip(keeper, vip)), &probe);
 
-    if (is_verification)
-        probe.purpose = holder_purpose(keeper, vip, probe.target);
-    const bool is_ordinary = sender_choose(sender, probe.purpose, probe.target) != NULL;
-
-    /* A gateway with proxy ARP answers the ordinary form, and must not seem a foreign host. */
-    if (is_ordinary && probe.target->family == AF_INET)
-        neighbours_resolve_gateway(keeper, interfaces_of_vip(keeper, vip));
-    keeper->probes.needs_unicast[index] = is_verification ? section->has_mac : is_ordinary;
-    return sender_build(sender, probe, ret);
+    /* A retry in the anonymous form may overtake a cache's reply to the previous attempt. */
+    if (is_verification || probe.attempt == 0)
+        keeper->probes.needs_unicast[index] = is_verification && probe.has_virtual_mac;
+    if (built.has_ordinary)
+        expect_false_replies(keeper, vip, index, is_verification);
+    memcpy(ret, built.frames, built.count * sizeof(*ret));
+    return built.count;
 }
 
 void probe_step(struct keeper *keeper, unsigned vip)
@@ -177,12 +195,12 @@ void probe_step(struct keeper *keeper, unsigned vip)
     const struct conf_vip *section = &keeper->conf.vips[vip];
     struct interface *interface = interfaces_of_vip(keeper, vip);
     struct sweep *sweep = &keeper->vips[vip].probe;
-    struct frame frames[BATCH_ADDRESSES];
+    struct frame frames[PACKET_FRAMES_MAX];
     const unsigned end = sweep_end(sweep, section->address_count);
     unsigned next = sweep->next;
     unsigned count = 0;
 
-    for (; count < BATCH_ADDRESSES && next < end; next++)
+    for (; count + SENDER_FRAMES_MAX <= PACKET_FRAMES_MAX && next < end; next++)
         if (keeper->addresses[section->address_first + next].other_interface == 0)
             count += build_probe(keeper, vip, section->address_first + next, &frames[count]);
     keeper->probes.reply_end_ns[vip] = clock_now_ns() + PROBE_REPLY_NS;

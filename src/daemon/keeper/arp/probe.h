@@ -18,8 +18,9 @@ struct probes {
     uint16_t verified_address[VIPS_MAX];
     uint64_t began_ns[VIPS_MAX];            /* time of the oldest outstanding probe */
     uint64_t reply_end_ns[VIPS_MAX];        /* when the newest probe times out */
-    bool is_unanswered[VIPS_MAX];           /* the last verification */
-    bool tries_second_form[VIPS_MAX];       /* the last verification did [SPEC R160] */
+    uint64_t proxy_end_ns[VIPS_MAX];        /* until then, a reply may be an unknown proxy's */
+    bool is_unanswered[VIPS_MAX];           /* the last verification has had no reply */
+    uint8_t attempt[VIPS_MAX];              /* of the last duplicate test or verification */
     bool needs_unicast[CONF_ADDRESSES_MAX]; /* see probe_confirm() */
 };
 
@@ -30,16 +31,17 @@ void probe_start_one(struct keeper *keeper, unsigned vip, uint16_t index);
 /* Sends the next batch of probes. */
 void probe_step(struct keeper *keeper, unsigned vip);
 
-/* Sends a link probe to `mac`, or to all hosts if that is zero. The daemon of the VIP's holder
- * answers it, and so does its kernel [SPEC R74]. */
+/* Probes a silent holder at `mac`, or all hosts if that is zero. The holder's kernel answers, and
+ * in mode available so does its daemon [SPEC R49, R74]. */
 void probe_link(struct keeper *keeper, unsigned vip, uint8_t rank, const uint8_t *mac);
 
 /* True while a frame can be the reply to a probe for the VIP. */
 bool probe_is_pending(const struct keeper *keeper, unsigned vip);
 /*
- * Repeats a probe by unicast if its first reply proves too little, and then returns true. A network
- * may pass the reply from a virtual MAC address, yet drop frames to it. And a switch may answer an
- * ordinary duplicate test from its cache, which would keep a free address from being claimed.
+ * Returns true if the reply proves too little to count, and then repeats the probe by unicast. A
+ * network may pass the reply from a virtual MAC address, yet drop frames to it. And a switch's
+ * cache or a proxy may answer an ordinary duplicate test, which would keep a free address from
+ * being claimed.
  */
 bool probe_confirm(struct keeper *keeper, const struct lookup_entry *entry,
                    const struct frame_binding *reply);

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: MIT
 /*
- * proxy_arp: the default gateway may reply for a VIP by proxy ARP, which is not a conflict. A proxy
- * is recognized by its replies for a few sample addresses that it is unlikely to own [SPEC R81].
- * When in doubt the gateway counts as a proxy, because a false conflict would keep the VIP from
- * being served.
+ * proxy_arp: a host may reply for a VIP by proxy ARP, which is not a conflict. A proxy is
+ * recognized by its replies for a few sample addresses that it is unlikely to own [SPEC R81].
+ *
+ * When in doubt the default gateway counts as a proxy, because a false conflict would keep the VIP
+ * from being served. Any other host counts as one only once that is proven, because it may be a
+ * holder.
  */
 #include "arp/proxy_arp.h"
 
@@ -25,6 +27,9 @@
 
 /* Interval for probing the sample addresses again, in case frames were lost. */
 #define REPEAT_NS (3 * NS_PER_S)
+
+/* The same for a host other than the gateway. It is less than the pause between claims. */
+#define RETEST_NS (900 * NS_PER_MS)
 
 struct network_search {
     unsigned ifindex;
@@ -96,23 +101,25 @@ static struct proxy_samples choose_samples(const struct sampling *sampling,
     return ret;
 }
 
-/* IPv4 samples have the form of the probe that was answered, since many proxies answer only one. */
-static void probe_samples(struct keeper *keeper, unsigned vip, struct gateway *gateway,
-                          const struct conf_address *address)
+static void probe_gateway_samples(struct keeper *keeper, unsigned vip, struct gateway *gateway,
+                                  const struct conf_address *address)
 {
     struct interface *interface = interfaces_of_vip(keeper, vip);
     const uint64_t took_ns = clock_now_ns() - keeper->probes.began_ns[vip];
     const struct local_route network = find_network(keeper, interface, address);
     struct gateway_proxy *proxy = &gateway->proxy;
-    struct frame frames[PROXY_SAMPLES_MAX];
-    struct sender_probe probe = {.purpose =
-                                     address->family == AF_INET ? SENDER_FOR_VIP : SENDER_FOR_HOST};
+    struct frame frames[PROXY_SAMPLES_MAX * SENDER_FRAMES_MAX];
     unsigned count = 0;
 
     proxy->samples = choose_samples(&(struct sampling){keeper, gateway}, &network, address);
     for (unsigned i = 0; i < proxy->samples.count; i++) {
-        probe.target = &proxy->samples.addresses[i];
-        count += sender_build(switch_port_sender(keeper, interface), probe, &frames[count]);
+        const struct sender_vip_probe probe = {.occasion = SENDER_SAMPLE,
+                                               .target = &proxy->samples.addresses[i]};
+        const struct sender_frames built =
+            sender_build_for_vip(switch_port_sender(keeper, interface), &probe);
+
+        memcpy(&frames[count], built.frames, built.count * sizeof(frames[0]));
+        count += built.count;
     }
     if (count == 0 || switch_port_send(keeper, interface, frames, count) < 0)
         return;
@@ -130,8 +137,11 @@ static bool may_be_proxy(struct keeper *keeper, unsigned vip, const struct frame
     struct gateway_proxy *proxy = &gateway->proxy;
     const uint64_t now_ns = clock_now_ns();
 
-    /* Linux proxy ARP ignores probes, so sample addresses only help with a reply to a probe. */
-    if (binding->is_by_proxy || !binding->may_answer_probe || !interface->neighbours.is_open ||
+    /* An IPv4 gateway often answers ordinary requests for only some addresses, those that it routes
+     * elsewhere. So the samples only help with a reply to an anonymous probe. */
+    const bool can_test = family == 0 ? binding->may_answer_probe : frame_may_be_reply(binding);
+
+    if (binding->is_by_proxy || !can_test || !interface->neighbours.is_open ||
         interface->neighbours.fds[family] < 0)
         return true;
     if (memcmp(proxy->mac, gateway->mac, FRAME_MAC_BYTES) != 0) {
@@ -142,8 +152,96 @@ static bool may_be_proxy(struct keeper *keeper, unsigned vip, const struct frame
     if (proxy->is_proven)
         return true;
     if (proxy->probed_ns == 0 || now_ns - proxy->probed_ns >= REPEAT_NS)
-        probe_samples(keeper, vip, gateway, &binding->address);
+        probe_gateway_samples(keeper, vip, gateway, &binding->address);
     return proxy->due_ns == 0 || now_ns < proxy->due_ns;
+}
+
+/* An IPv6 proxy clears the override flag [RFC 4861 7.2.8]. */
+static bool may_be_proxied(const struct frame_binding *reply)
+{
+    return frame_is_ordinary_reply(reply) &&
+           (reply->address.family == AF_INET || reply->is_by_proxy);
+}
+
+/* Looks up the default gateway, and returns true if it is the host `mac`. */
+static bool is_gateway(struct keeper *keeper, struct interface *interface,
+                       const struct frame_binding *binding, const uint8_t *mac)
+{
+    struct gateway *gateway = &interface->gateways[binding->address.family == AF_INET ? 0 : 1];
+
+    neighbours_refresh_gateway(gateway, &keeper->netlink, binding->address.family,
+                               interface->ifindex);
+    if (gateway->known)
+        return memcmp(gateway->mac, mac, FRAME_MAC_BYTES) == 0;
+    if (!may_be_proxied(binding))
+        return false;
+    neighbours_read(keeper, interface); /* for the reply to neighbours_resolve_gateway() */
+    return memcmp(gateway->resolver.mac, mac, FRAME_MAC_BYTES) == 0;
+}
+
+static struct proxy_suspects *suspects_for(struct interface *interface,
+                                           const struct frame_binding *reply)
+{
+    return &interface->neighbours.suspects[reply->address.family == AF_INET ? 0 : 1];
+}
+
+static bool is_proven_proxy(struct keeper *keeper, struct interface *interface,
+                            const struct frame_binding *reply)
+{
+    if (!may_be_proxied(reply))
+        return false;
+    neighbours_read(keeper, interface); /* collects the replies and drains the socket */
+    return proxy_is_proven(proxy_find_suspect(suspects_for(interface, reply), reply->mac));
+}
+
+/* A peer's address is no sample here, because keepalived on that peer would answer for it. */
+static bool is_excluded_for_suspect(const void *arg, const struct conf_address *address)
+{
+    const struct sampling *sampling = arg;
+
+    return is_excluded(arg, address) || conf_has_node_address(&sampling->keeper->conf, address);
+}
+
+/* Probes the samples by unicast, which Linux answers without its usual delay for proxies. */
+static void probe_suspect(struct keeper *keeper, struct interface *interface,
+                          const struct frame_binding *reply)
+{
+    const struct sampling sampling = {
+        keeper, &interface->gateways[reply->address.family == AF_INET ? 0 : 1]};
+    const struct local_route route = find_network(keeper, interface, &reply->address);
+    const struct proxy_network network = {&route, is_excluded_for_suspect, &sampling};
+    struct proxy_suspect *suspect =
+        proxy_add_suspect(suspects_for(interface, reply), reply->mac, clock_now_ns());
+    struct sender_vip_probe probe = {
+        .occasion = SENDER_SAMPLE, .to = reply->mac, .follows_ordinary_reply = true};
+
+    suspect->awaited = reply->address;
+    proxy_add_distant(&suspect->samples, network, &reply->address, 1);
+    suspect->samples.count = (unsigned)span_min(suspect->samples.count, PROXY_SUSPECT_SAMPLES);
+    for (unsigned i = 0; i < suspect->samples.count; i++) {
+        probe.target = &suspect->samples.addresses[i];
+        switch_port_probe_vip(keeper, interface, &probe);
+    }
+}
+
+enum proxy_arp_result proxy_arp_test(struct keeper *keeper, unsigned vip,
+                                     const struct frame_binding *reply)
+{
+    struct interface *interface = interfaces_of_vip(keeper, vip);
+
+    if (!may_be_proxied(reply) || is_gateway(keeper, interface, reply, reply->mac))
+        return PROXY_ARP_UNPROVEN;
+    if (is_proven_proxy(keeper, interface, reply))
+        return PROXY_ARP_PROVEN;
+    struct proxy_suspect *suspect = proxy_find_suspect(suspects_for(interface, reply), reply->mac);
+
+    if (suspect == NULL || clock_now_ns() - suspect->probed_ns >= RETEST_NS) {
+        probe_suspect(keeper, interface, reply);
+        return PROXY_ARP_BEGUN;
+    }
+    if (conf_address_equal(&suspect->awaited, &reply->address))
+        suspect->awaited = (struct conf_address){0};
+    return suspect->awaited.family != 0 ? PROXY_ARP_PENDING : PROXY_ARP_UNPROVEN;
 }
 
 enum ipc_frame proxy_arp_classify(struct keeper *keeper, unsigned vip,
@@ -151,17 +249,14 @@ enum ipc_frame proxy_arp_classify(struct keeper *keeper, unsigned vip,
 {
     struct interface *interface = interfaces_of_vip(keeper, vip);
     struct gateway *gateway = &interface->gateways[binding->address.family == AF_INET ? 0 : 1];
+    const bool is_from_gateway = is_gateway(keeper, interface, binding, mac);
 
-    neighbours_refresh_gateway(gateway, &keeper->netlink, binding->address.family,
-                               interface->ifindex);
     if (gateway->exists && conf_address_equal(&gateway->address, &binding->address))
         return IPC_FRAME_ROUTER;
-    if (!gateway->known && binding->is_solicited && !binding->may_answer_probe) {
-        neighbours_read(keeper, interface); /* for the reply to neighbours_resolve_gateway() */
-        if (memcmp(gateway->resolver.mac, mac, FRAME_MAC_BYTES) == 0)
-            return IPC_FRAME_GATEWAY;
-    }
-    if (!gateway->known || memcmp(gateway->mac, mac, FRAME_MAC_BYTES) != 0)
-        return IPC_FRAME_HOST;
-    return may_be_proxy(keeper, vip, binding) ? IPC_FRAME_GATEWAY : IPC_FRAME_ROUTER;
+    if (!is_from_gateway)
+        return is_proven_proxy(keeper, interface, binding) ? IPC_FRAME_PROXY : IPC_FRAME_HOST;
+    if (!may_be_proxy(keeper, vip, binding))
+        return IPC_FRAME_ROUTER;
+    return neighbours_is_cluster_address(keeper, &gateway->address) ? IPC_FRAME_PROXY
+                                                                    : IPC_FRAME_GATEWAY;
 }

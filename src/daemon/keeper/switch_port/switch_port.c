@@ -93,6 +93,14 @@ void switch_port_probe(struct keeper *keeper, struct interface *interface,
     (void)switch_port_send(keeper, interface, &frame, count);
 }
 
+void switch_port_probe_vip(struct keeper *keeper, struct interface *interface,
+                           const struct sender_vip_probe *probe)
+{
+    struct sender_frames built = sender_build_for_vip(switch_port_sender(keeper, interface), probe);
+
+    (void)switch_port_send(keeper, interface, built.frames, built.count);
+}
+
 /* A VIP without an IPv4 address on the interface counts as one, for its link frames. */
 static unsigned budget_of(struct keeper *keeper, const struct interface *interface)
 {

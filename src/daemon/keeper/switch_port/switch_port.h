@@ -41,6 +41,10 @@ int switch_port_send(const struct keeper *keeper, struct interface *interface, s
 void switch_port_probe(struct keeper *keeper, struct interface *interface,
                        struct sender_probe probe);
 
+/* Does the same for a probe that concerns a VIP. */
+void switch_port_probe_vip(struct keeper *keeper, struct interface *interface,
+                           const struct sender_vip_probe *probe);
+
 /* True if that many more ARP packets would stay within the port's budget [SPEC R162]. Ask before
  * sending any that can be omitted or put off. */
 bool switch_port_has_room(struct keeper *keeper, struct interface *interface, unsigned packets);

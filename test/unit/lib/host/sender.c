@@ -2,6 +2,8 @@
 /* The sender of each probe [SPEC R160]. */
 #include "host/sender.h"
 
+#include "common/array.h"
+
 #include <arpa/inet.h>
 #include <linux/if_addr.h>
 #include <linux/rtnetlink.h>
@@ -60,13 +62,11 @@ static void test_the_sender_follows_from_the_port_and_the_purpose(void **state)
         {SENDER_PORT_OPEN, SENDER_FOR_VIP, "10.0.1.9", "0.0.0.0"},
         {SENDER_PORT_FILTERED, SENDER_FOR_VIP, "10.0.1.9", "10.0.1.2"},
         {SENDER_PORT_FILTERED, SENDER_FOR_VIP, "10.7.0.9", "10.0.0.2"},
-        {SENDER_PORT_FILTERED, SENDER_FOR_VIP, "fd00::9", "::"},
         {SENDER_PORT_FILTERED, SENDER_ANONYMOUS, "10.0.0.9", "0.0.0.0"},
         {SENDER_PORT_OPEN, SENDER_FOR_HOST, "10.0.1.1", "10.0.1.2"},
         {SENDER_PORT_OPEN, SENDER_FOR_HOST, "10.7.0.1", "0.0.0.0"},
         {SENDER_PORT_FILTERED, SENDER_FOR_HOST, "10.7.0.1", "10.0.0.2"},
         {SENDER_PORT_OPEN, SENDER_FOR_HOST, "fd00::1", "fe80::2"},
-        {SENDER_PORT_OPEN, SENDER_FOR_HOLDER, "10.0.0.9", "10.0.0.2"},
         {SENDER_PORT_UNTESTED, SENDER_PAST_FILTER, "10.7.0.1", "10.0.0.2"},
     };
 
@@ -107,7 +107,7 @@ static void test_an_ipv6_host_is_not_probed_without_a_usable_address(void **stat
     expect_address(frame.bytes + AT_IP_SOURCE, "fd00::2");
 }
 
-static void test_only_a_solicitation_for_the_holder_goes_to_all_nodes(void **state)
+static void test_only_a_solicitation_for_a_vip_goes_to_all_nodes(void **state)
 {
     (void)state;
     const struct sender sender = usual_sender(SENDER_PORT_OPEN);
@@ -119,8 +119,97 @@ static void test_only_a_solicitation_for_the_holder_goes_to_all_nodes(void **sta
     (void)sender_build(&sender, (struct sender_probe){SENDER_FOR_HOST, &target, sender.mac},
                        &frame);
     expect_address(frame.bytes + AT_IP_DESTINATION, "fd00::9");
-    (void)sender_build(&sender, (struct sender_probe){SENDER_FOR_HOLDER, &target, NULL}, &frame);
-    expect_address(frame.bytes + AT_IP_DESTINATION, "ff02::1");
+    const struct sender_frames built = sender_build_for_vip(
+        &sender, &(struct sender_vip_probe){.occasion = SENDER_VERIFICATION, .target = &target});
+
+    expect_address(built.frames[0].bytes + AT_IP_DESTINATION, "ff02::1");
+}
+
+/* `second` is NULL if there is only one frame. */
+static void expect_senders(struct sender_frames built, const char *first, const char *second)
+{
+    const unsigned at = frame_is_arp(&built.frames[0]) ? AT_ARP_SENDER : AT_IP_SOURCE;
+
+    assert_int_equal(built.count, second != NULL ? 2 : 1);
+    expect_address(built.frames[0].bytes + at, first);
+    if (second != NULL)
+        expect_address(built.frames[1].bytes + at, second);
+}
+
+#define V4      "10.0.1.9"
+#define V6      "fd00::9"
+#define NONE    "0.0.0.0"
+#define NEAR    "10.0.1.2"
+#define DERIVED "fe80::ff:fe00:2"
+
+static const struct {
+    enum sender_port port;
+    const char *target;
+    struct sender_vip_probe probe;
+    const char *senders[2];
+} vip_rows[] = {
+    {SENDER_PORT_UNTESTED, V4, {.occasion = SENDER_DUPLICATE_TEST}, {NONE, NEAR}},
+    {SENDER_PORT_UNTESTED, V4, {SENDER_DUPLICATE_TEST, .attempt = 1}, {NONE, NEAR}},
+    {SENDER_PORT_UNTESTED, V4, {SENDER_DUPLICATE_TEST, .attempt = 2}, {NONE}},
+    {SENDER_PORT_UNTESTED, V4, {SENDER_DUPLICATE_TEST, .is_held = true}, {NONE}},
+    {SENDER_PORT_UNTESTED, "10.7.0.9", {.occasion = SENDER_DUPLICATE_TEST}, {NONE, "10.0.0.2"}},
+    {SENDER_PORT_UNTESTED, V4, {.occasion = SENDER_VERIFICATION}, {NONE, NEAR}},
+    {SENDER_PORT_UNTESTED, V4, {SENDER_VERIFICATION, .has_virtual_mac = true}, {NEAR}},
+    {SENDER_PORT_UNTESTED, V4, {.occasion = SENDER_SILENT_HOLDER}, {NONE, NEAR}},
+    {SENDER_PORT_UNTESTED, V4, {.occasion = SENDER_SAMPLE}, {NONE}},
+    {SENDER_PORT_UNTESTED, V4, {SENDER_SAMPLE, .follows_ordinary_reply = true}, {NEAR}},
+    {SENDER_PORT_OPEN, V4, {.occasion = SENDER_DUPLICATE_TEST}, {NONE}},
+    {SENDER_PORT_OPEN, V4, {SENDER_VERIFICATION, .attempt = 1}, {NONE}},
+    {SENDER_PORT_OPEN, V4, {SENDER_VERIFICATION, .has_virtual_mac = true}, {NONE}},
+    {SENDER_PORT_OPEN, V4, {SENDER_VERIFICATION, .attempt = 1, .has_virtual_mac = true}, {NEAR}},
+    {SENDER_PORT_OPEN, V4, {.occasion = SENDER_SILENT_HOLDER}, {NONE}},
+    {SENDER_PORT_OPEN, V4, {SENDER_SILENT_HOLDER, .has_virtual_mac = true}, {NEAR}},
+    {SENDER_PORT_FILTERED, V4, {SENDER_DUPLICATE_TEST, .attempt = 2}, {NEAR}},
+    {SENDER_PORT_FILTERED, V4, {.occasion = SENDER_SILENT_HOLDER}, {NEAR}},
+    {SENDER_PORT_OPEN, V6, {.occasion = SENDER_DUPLICATE_TEST}, {"fe80::2"}},
+    {SENDER_PORT_OPEN, V6, {SENDER_VERIFICATION, .attempt = 1}, {DERIVED}},
+    {SENDER_PORT_OPEN, V6, {.occasion = SENDER_SILENT_HOLDER}, {"fe80::2", DERIVED}},
+    {SENDER_PORT_OPEN, V6, {.occasion = SENDER_CONFIRMATION}, {"fe80::2", DERIVED}},
+    {SENDER_PORT_OPEN, V6, {SENDER_VERIFICATION, .is_held = true}, {"::"}},
+    {SENDER_PORT_OPEN, V6, {SENDER_SAMPLE, .is_held = true}, {"fe80::2", DERIVED}},
+};
+
+static void test_the_forms_for_a_vip_follow_from_the_port_and_the_occasion(void **state)
+{
+    (void)state;
+    for (size_t i = 0; i < ARRAY_SIZE(vip_rows); i++) {
+        const struct sender sender = usual_sender(vip_rows[i].port);
+        const struct conf_address target = parse(vip_rows[i].target);
+        struct sender_vip_probe probe = vip_rows[i].probe;
+
+        probe.target = &target;
+        expect_senders(sender_build_for_vip(&sender, &probe), vip_rows[i].senders[0],
+                       vip_rows[i].senders[1]);
+    }
+}
+
+static void test_a_vip_is_solicited_from_the_derived_address_if_there_is_no_other(void **state)
+{
+    (void)state;
+    const struct conf_address target = parse(V6);
+    const struct sender_vip_probe probe = {.occasion = SENDER_SILENT_HOLDER, .target = &target};
+    struct sender sender = {.mac = {2, [5] = 2}};
+
+    expect_senders(sender_build_for_vip(&sender, &probe), DERIVED, NULL);
+    sender.ipv6 = parse(DERIVED);
+    expect_senders(sender_build_for_vip(&sender, &probe), DERIVED, NULL);
+}
+
+static void test_a_gateway_outside_the_own_networks_is_asked_in_both_forms(void **state)
+{
+    (void)state;
+    const struct conf_address gateways[] = {parse("10.0.1.1"), parse("10.7.0.1"), parse("fe80::1")};
+    struct sender sender = usual_sender(SENDER_PORT_UNTESTED);
+
+    expect_senders(sender_build_for_gateway(&sender, &gateways[0], NULL), NEAR, NULL);
+    expect_senders(sender_build_for_gateway(&sender, &gateways[1], NULL), NONE, "10.0.0.2");
+    sender.ipv6.family = 0;
+    assert_int_equal(sender_build_for_gateway(&sender, &gateways[2], NULL).count, 0);
 }
 
 static void test_an_ordinary_link_frame_has_a_target_and_is_never_a_reply(void **state)
@@ -143,7 +232,10 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_the_sender_follows_from_the_port_and_the_purpose),
         cmocka_unit_test(test_an_ipv6_host_is_not_probed_without_a_usable_address),
-        cmocka_unit_test(test_only_a_solicitation_for_the_holder_goes_to_all_nodes),
+        cmocka_unit_test(test_only_a_solicitation_for_a_vip_goes_to_all_nodes),
+        cmocka_unit_test(test_the_forms_for_a_vip_follow_from_the_port_and_the_occasion),
+        cmocka_unit_test(test_a_vip_is_solicited_from_the_derived_address_if_there_is_no_other),
+        cmocka_unit_test(test_a_gateway_outside_the_own_networks_is_asked_in_both_forms),
         cmocka_unit_test(test_an_ordinary_link_frame_has_a_target_and_is_never_a_reply),
     };
 

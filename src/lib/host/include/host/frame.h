@@ -114,6 +114,12 @@ static inline bool frame_may_be_reply(const struct frame_binding *binding)
     return binding->is_solicited || binding->may_answer_probe;
 }
 
+/* True for the reply to an ordinary request, which caches and proxies answer too. */
+static inline bool frame_is_ordinary_reply(const struct frame_binding *binding)
+{
+    return binding->is_solicited && !binding->may_answer_probe;
+}
+
 /* Extracts the sender of an ARP packet [RFC 5227 2.1.1] or the target of a neighbour advertisement.
  * Returns false for other or malformed frames. */
 bool frame_parse(const uint8_t *bytes, size_t length, struct frame_binding *ret);

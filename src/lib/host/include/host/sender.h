@@ -12,7 +12,8 @@
 #include "host/frame.h"
 #include "host/host.h"
 
-#define SENDER_IPV4_MAX 8
+#define SENDER_IPV4_MAX   8
+#define SENDER_FRAMES_MAX 2
 
 /* What is known about the switch port [SPEC R161]. */
 enum sender_port {
@@ -31,11 +32,8 @@ struct sender {
 };
 
 enum sender_purpose {
-    SENDER_FOR_VIP,  /* a VIP, or the other nodes' daemons: anonymous wherever that passes */
-    SENDER_FOR_HOST, /* another host: ordinary wherever that host would answer */
-    /* A VIP's holder, in the same way. For IPv6 the request goes to all nodes, because OVN takes
-     * the sender of any usual solicitation for a VIP to be its holder. */
-    SENDER_FOR_HOLDER,
+    SENDER_FOR_VIP,     /* an IPv4 VIP, or the other daemons: anonymous wherever that passes */
+    SENDER_FOR_HOST,    /* another host: ordinary wherever that host would answer */
     SENDER_PAST_FILTER, /* ordinary if at all possible */
     SENDER_ANONYMOUS,   /* IPv4 only: a test of whether that form passes */
 };
@@ -44,6 +42,32 @@ struct sender_probe {
     enum sender_purpose purpose;
     const struct conf_address *target;
     const uint8_t *to; /* a MAC address, or NULL to ask all hosts */
+};
+
+/* Why the keeper probes for a VIP. */
+enum sender_occasion {
+    SENDER_DUPLICATE_TEST, /* does any host have the address? [SPEC R66, R88] */
+    SENDER_VERIFICATION,   /* does the holder reply? [SPEC R86] */
+    SENDER_SILENT_HOLDER,  /* does a silent node's kernel still have the address? [SPEC R49] */
+    SENDER_CONFIRMATION,   /* does the host that replied also answer a unicast? */
+    SENDER_SAMPLE,         /* does that host reply for other addresses too? [SPEC R81] */
+};
+
+struct sender_vip_probe {
+    enum sender_occasion occasion;
+    const struct conf_address *target;
+    const uint8_t *to;           /* a MAC address, or NULL to ask all hosts */
+    unsigned attempt;            /* of a duplicate test or verification; the first is 0 */
+    bool follows_ordinary_reply; /* for a confirmation or sample */
+    bool is_held;                /* this node holds the VIP */
+    bool has_virtual_mac;
+};
+
+/* One probe, in each of the forms that it needs. */
+struct sender_frames {
+    unsigned count;
+    bool has_ordinary;
+    struct frame frames[SENDER_FRAMES_MAX];
 };
 
 /* Adds an address of the interface, unless it is unusable or may move to another host. */
@@ -60,6 +84,16 @@ const struct conf_address *sender_choose(const struct sender *sender, enum sende
 /* Builds a probe, and returns the number of frames: 1, or 0 for an IPv6 host while this one has no
  * address to ask from. */
 unsigned sender_build(const struct sender *sender, struct sender_probe probe, struct frame *ret);
+
+/* Builds a probe for the gateway check, which knows nothing about the port. A gateway outside this
+ * host's networks is therefore asked in both forms. */
+struct sender_frames sender_build_for_gateway(const struct sender *sender,
+                                              const struct conf_address *gateway,
+                                              const uint8_t *to);
+
+/* Builds a probe for an address of a VIP, or for a sample. It has at least one frame. */
+struct sender_frames sender_build_for_vip(const struct sender *sender,
+                                          const struct sender_vip_probe *probe);
 
 /* Builds a link frame, in which it fills in `mac` and `sender`. */
 void sender_build_link(const struct sender *sender, enum sender_purpose purpose,
